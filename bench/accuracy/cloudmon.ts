@@ -6,6 +6,12 @@ import { readTimedSet, type TimedSeries } from './input.ts';
 import { writePredictions } from './predictions.ts';
 import type { AccuracyTask } from './task.ts';
 
+const candidates = [
+  { scoreRows: 1, rareQuantile: 0.95 },
+  { scoreRows: 2, rareQuantile: 0.98 },
+  { scoreRows: 4, rareQuantile: 0.99 },
+];
+
 /** Production telemetry of cloud services, one series per file, without a part to learn from. */
 export const task: AccuracyTask = {
   name: 'cloudmon',
@@ -15,13 +21,12 @@ export const task: AccuracyTask = {
     return [out];
   },
   async heldOut(places) {
-    const runs = [1, 2, 4].map((scoreRows) => ({
-      ofScores: `${scoreRows} rows`,
-      ofLevels: 'for all series',
-      results: judgeAll(places.dataDir, { ...serviceSeries, detector: { ...serviceSeries.detector, scoreRows } }),
+    const runs = candidates.map((one) => ({
+      ofScores: { scoreRows: one.scoreRows },
+      ofLevels: { rareQuantile: one.rareQuantile },
+      results: judgeAll(places.dataDir, { ...serviceSeries, detector: { ...serviceSeries.detector, ...one } }),
     }));
-    const rules = Array.from({ length: 31 }, (_, i) => ({ ...serviceSeries.alert, raiseAt: (20 + i) / 10 }));
-    const { predictions, chosen } = heldOutAlerts(places, runs, rules);
+    const { predictions, chosen } = heldOutAlerts(places, runs, serviceSeries.alert);
     writePredictions(path.join(places.predictionsDir, 'cloudmon.jsonl'), predictions);
     return chosen;
   },

@@ -10,20 +10,29 @@ interface Named {
   readonly series: string;
 }
 
+type Setting = Readonly<Record<string, number>>;
+
 /** What one setting makes of every series; all trials have them in the same order. */
 interface Trial<Result> {
-  readonly setting: string;
+  readonly setting: Setting;
   readonly results: readonly Result[];
-  /** Trials with the next lower and higher level. They count as well, so that a plateau wins over a lucky peak. */
-  readonly neighbours?: readonly number[];
 }
 
-/** Of the numbers that per-series.py prints, each summed over the series. */
+/** Settings within such a factor of a candidate are judged with it, so that a plateau wins over a lucky peak. */
+const nearFactors: Setting = { raiseAt: 1.15 };
+
+function isNear(a: Setting, b: Setting): boolean {
+  return Object.keys(a).every(
+    (key) => Math.max(a[key]!, b[key]!) <= (nearFactors[key] ?? 1) * Math.min(a[key]!, b[key]!),
+  );
+}
+
+/** Of the numbers that per-series.py prints, each a mean over the series. */
 const merits = {
-  nab: (sum) => sum(0),
-  vus: (sum) => sum(0),
-  events: (sum) => (2 * sum(0)) / (sum(0) + sum(1) + sum(2)),
-} satisfies Record<string, (sum: (column: number) => number) => number>;
+  nab: (mean) => mean(0),
+  vus: (mean) => mean(0),
+  events: (mean) => (2 * mean(0)) / (mean(0) + mean(1) + mean(2)),
+} satisfies Record<string, (mean: (column: number) => number) => number>;
 
 /** For each series its result under the setting that does best on all other series. */
 export function bestOnOthers<Result extends Named>(
@@ -35,11 +44,14 @@ export function bestOnOthers<Result extends Named>(
   const script = path.join(import.meta.dirname, 'per-series.py');
   const numbers = runScorer(scoreDir, script, [measure, dataDir], input) as number[][][];
   const best = chooseWithout([...trials[0]!.results.keys()], trials, (trial, others) => {
-    const counted = [trials.indexOf(trial), ...(trial.neighbours ?? [])];
-    const rows = counted.flatMap((at) => others.map((other) => numbers[at]![other]!));
-    return merits[measure]((column) => rows.reduce((sum, row) => sum + row[column]!, 0));
+    const near = numbers.filter((_, at) => isNear(trial.setting, trials[at]!.setting));
+    const rows = near.flatMap((ofTrial) => others.map((other) => ofTrial[other]!));
+    return merits[measure]((column) => rows.reduce((sum, row) => sum + row[column]!, 0) / rows.length);
   });
-  return { results: best.map((trial, at) => trial.results[at]!), chosen: tally(best.map((trial) => trial.setting)) };
+  const chosen = Object.keys(trials[0]!.setting).map(
+    (key) => `${key} ${tally(best.map(({ setting }) => setting[key]!))}`,
+  );
+  return { results: best.map((trial, at) => trial.results[at]!), chosen: chosen.join('; ') };
 }
 
 /** A prediction with the levels on which its alerts were raised. */
@@ -53,30 +65,37 @@ export function alertsAt(levels: readonly number[], rules: EpisodeRules): Episod
   return tracker.episodes;
 }
 
-/** Scores and levels do not depend on each other's settings, so one run of a detector tries one of each. */
+/** Scores and levels have settings of their own, so one run of a detector tries some of each. */
 interface Run {
-  readonly ofScores: string;
-  readonly ofLevels: string;
+  readonly ofScores: Setting;
+  readonly ofLevels: Setting;
   readonly results: readonly (Judged & Named)[];
 }
 
+/** From a half to twice a level of 1, in steps of 3 %. */
+const alertLevels = Array.from({ length: 49 }, (_, i) => Number((2 ** (i / 24 - 1)).toFixed(2)));
+
 /** Scores chosen by VUS-PR and alerts chosen by event F1, both on the other series. */
-export function heldOutAlerts(places: Places, runs: readonly Run[], rules: readonly EpisodeRules[]) {
+export function heldOutAlerts(places: Places, runs: readonly Run[], rules: EpisodeRules) {
   const scoreTrials = runs.map(({ ofScores, results }) => ({
     setting: ofScores,
     results: results.map(({ set, series, scores }) => ({ set, series, scores })),
   }));
-  const alertTrials = runs.flatMap(({ ofLevels, results }, run) =>
-    rules.map((rule, at) => ({
-      neighbours: [at - 1, at + 1].filter((near) => near in rules).map((near) => run * rules.length + near),
-      setting: `${rule.raiseAt} ${ofLevels}`,
-      results: results.map(({ set, series, levels }) => ({ set, series, alerts: alertsAt(levels, rule) })),
+  const byLevels = new Map(runs.map((run) => [JSON.stringify(run.ofLevels), run]));
+  const alertTrials = [...byLevels.values()].flatMap(({ ofLevels, results }) =>
+    alertLevels.map((raiseAt) => ({
+      setting: { raiseAt, ...ofLevels },
+      results: results.map(({ set, series, levels }) => ({
+        set,
+        series,
+        alerts: alertsAt(levels, { ...rules, raiseAt }),
+      })),
     })),
   );
   const scored = bestOnOthers(places, 'vus', scoreTrials);
   const alerted = bestOnOthers(places, 'events', alertTrials);
   return {
     predictions: scored.results.map((result, at) => ({ ...result, ...alerted.results[at]! })),
-    chosen: [`Scores fade over ${scored.chosen}.`, `Alert level: ${alerted.chosen}.`],
+    chosen: [`For scores: ${scored.chosen}.`, `For alerts: ${alerted.chosen}.`],
   };
 }

@@ -7,12 +7,6 @@ import { labelledSets, type MachineSet, readMachines } from './machines.ts';
 import { writePredictions } from './predictions.ts';
 import type { AccuracyTask, Places } from './task.ts';
 
-const candidates = [
-  { scoreRows: 4, alertChannels: 3 },
-  { scoreRows: 8, alertChannels: 5 },
-  { scoreRows: 16, alertChannels: 7 },
-];
-
 /** By the root of the data: both sets share their settings, so they are chosen once, on the machines of both. */
 const studies = new Map<string, ReturnType<typeof study>>();
 
@@ -39,15 +33,14 @@ export function multivariateTask(set: MachineSet): AccuracyTask {
 
 function study(places: Places) {
   const machines = labelledSets(places.dataDir).flatMap((set) => readMachines(places.dataDir, set));
-  const runs = candidates.map((scoring) => ({
-    ofScores: `${scoring.scoreRows} rows`,
-    ofLevels: `on ${scoring.alertChannels} channels`,
+  const runs = [4, 8, 16].map((scoreRows) => ({
+    ofScores: { scoreRows },
+    ofLevels: {},
     results: machines.map(({ set, name, train, test }) => {
-      return { set, ...judgeMachine(name, train, test, { ...machineMetrics, scoring }) };
+      return { set, ...judgeMachine(name, train, test, { ...machineMetrics, scoreRows }) };
     }),
   }));
-  const rules = Array.from({ length: 19 }, (_, i) => ({ ...machineMetrics.alert, raiseAt: (2 + i) / 10 }));
-  return heldOutAlerts(places, runs, rules);
+  return heldOutAlerts(places, runs, machineMetrics.alert);
 }
 
 /** Scores the test part row by row. A machine without a usable history gets scores of 0 and no alert: an abstention. */
@@ -63,7 +56,7 @@ export function judgeMachine(
     console.error(`${machine}: not judged, its train part is too short or differs in its metrics`);
     return { series: machine, scores: new Array<number>(rows).fill(0), levels: [], alerts: [] };
   }
-  const detector = new MultivariateDetector(model, settings.scoring);
+  const detector = new MultivariateDetector(model, settings.scoreRows);
   const judged = Array.from({ length: rows }, (_, i) => detector.update(test.map((column) => column[i] ?? Number.NaN)));
   const levels = judged.map(({ level }) => level);
   return {

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { Announcer } from '../../agent/analyze/detect/announcer.ts';
-import { SeriesDetector } from '../../agent/analyze/detect/series-detector.ts';
-import { type AnnouncedSeriesSettings, unknownSeries } from '../../agent/analyze/detect/settings.ts';
+import { News, type NewsSettings } from '../../agent/analyze/detect/news.ts';
+import { unknownSeries } from '../../agent/analyze/detect/settings.ts';
+import { combinations } from './folds.ts';
 import { bestOnOthers } from './held-out-series.ts';
 import { readTimedSet, type TimedSeries } from './input.ts';
 import { type Prediction, writePredictions } from './predictions.ts';
@@ -10,6 +10,8 @@ import type { AccuracyTask } from './task.ts';
 
 /** Whatever is announced is an alarm, in every profile. */
 const thresholds = { standard: 1e-6, reward_low_FP_rate: 1e-6, reward_low_FN_rate: 1e-6 };
+
+const candidates = combinations({ memoryRows: [50, 100, 200], margin: [0.05, 0.1, 0.2], holdRows: [10, 20, 40] });
 
 /** Streams of one value each, scored in [0, 1] from the first row (Lavin and Ahmad 2015, Numenta Anomaly Benchmark). */
 export const task: AccuracyTask = {
@@ -19,19 +21,17 @@ export const task: AccuracyTask = {
     return write(outDir, predictions);
   },
   async heldOut(places) {
-    const files = readTimedSet(places.dataDir, 'nab').map(
-      ([file, rows]) => [file, evidenceOf(rows, unknownSeries)] as const,
-    );
-    const candidates = [50, 100, 200].flatMap((memoryRows) =>
-      [0.05, 0.1, 0.2].map((margin) => ({ ...unknownSeries, memoryRows, margin })),
-    );
-    const trials = candidates.map((settings) => ({
-      setting: `${settings.margin} over ${settings.memoryRows} rows`,
-      results: files.map(([series, evidence]) => ({ set: 'nab', series, scores: announce(evidence, settings) })),
+    const files = readTimedSet(places.dataDir, 'nab');
+    const trials = candidates.map((setting) => ({
+      setting,
+      results: files.map(([file, rows]) => ({
+        set: 'nab',
+        ...announceSeries(file, rows, { ...unknownSeries, ...setting }),
+      })),
     }));
     const { results, chosen } = bestOnOthers(places, 'nab', trials);
     write(places.predictionsDir, results);
-    return [`Margin: ${chosen}.`];
+    return [`Chosen: ${chosen}.`];
   },
 };
 
@@ -43,17 +43,8 @@ function write(outDir: string, predictions: readonly Prediction[]): string[] {
   return [out, beside];
 }
 
-export function announceSeries(series: string, rows: TimedSeries, settings: AnnouncedSeriesSettings): Prediction {
-  return { series, scores: announce(evidenceOf(rows, settings), settings) };
-}
-
-function evidenceOf(rows: TimedSeries, settings: AnnouncedSeriesSettings): number[] {
-  const detector = new SeriesDetector(settings.detector);
-  return Array.from(rows.values, (value, i) => detector.update(value, rows.atMs[i]!).score ?? 0);
-}
-
-/** Evidence is a logarithm of odds, so this is a plain map into [0, 1). */
-function announce(evidence: readonly number[], { memoryRows, margin }: AnnouncedSeriesSettings): number[] {
-  const announcer = new Announcer(memoryRows, margin);
-  return evidence.map((one) => 1 - Math.exp(-announcer.push(one)));
+/** Evidence is a logarithm of odds, so a plain map takes it into [0, 1). */
+export function announceSeries(series: string, rows: TimedSeries, settings: NewsSettings): Prediction {
+  const news = new News(settings);
+  return { series, scores: Array.from(rows.values, (value, i) => 1 - Math.exp(-news.update(value, rows.atMs[i]!))) };
 }

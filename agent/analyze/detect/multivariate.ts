@@ -14,14 +14,10 @@ export interface MultivariateJudgement {
   readonly worstShare: number;
 }
 
-export interface MultivariateScoring {
-  readonly scoreRows: number;
-  /** So many channels, from the first, count for `level`; all count for `score`. */
-  readonly alertChannels: number;
-}
-
 /** A metric within this many usual steps adds no evidence. */
 const usualSteps = 2;
+/** The evidence that a metric has shown over about a day of minutes is its habit, and is taken off what it shows now. */
+const habitRows = 1440;
 /** The median evidence of so many rows is how far the machine has moved since it was fitted, and no event. */
 const standingRows = 360;
 
@@ -32,7 +28,7 @@ const standingRows = 360;
  */
 export class MultivariateDetector {
   readonly #model: MultivariateModel;
-  readonly #scoring: MultivariateScoring;
+  readonly #scoreRows: number;
   #score = 0;
   readonly #standing = new ValueHistory(standingRows, 'recent');
   readonly #lastThree = [0, 0, 0];
@@ -42,10 +38,11 @@ export class MultivariateDetector {
   readonly #standard: Float64Array;
   readonly #residual: Float64Array;
   readonly #evidence: Float64Array;
+  readonly #habits: Float64Array;
 
-  constructor(model: MultivariateModel, scoring: MultivariateScoring) {
+  constructor(model: MultivariateModel, scoreRows: number) {
     this.#model = model;
-    this.#scoring = scoring;
+    this.#scoreRows = scoreRows;
     const columns = [...model.center.keys()];
     this.#pasts = model.channels.map((channel) =>
       channel.kind === 'departure' ? columns.map(() => new RollingMean(channel.lookbackRows)) : null,
@@ -54,6 +51,7 @@ export class MultivariateDetector {
     this.#standard = new Float64Array(model.width);
     this.#residual = new Float64Array(model.width);
     this.#evidence = new Float64Array(model.width);
+    this.#habits = new Float64Array(model.width);
     for (const row of model.tail) this.#remember(row);
     for (let i = 0; i < standingRows; i++) this.#standing.push(0);
     const last = model.tail.at(-1);
@@ -65,13 +63,19 @@ export class MultivariateDetector {
     const { width, channels } = this.#model;
     for (let j = 0; j < width; j++) if (Number.isFinite(row[j])) this.#row[j] = row[j]!;
     this.#evidence.fill(0);
-    let alerting = 0;
-    for (let k = 0; k < channels.length; k++) {
-      this.#weigh(channels[k]!, k);
-      if (k + 1 === this.#scoring.alertChannels) alerting = this.#evidence.reduce((sum, each) => sum + each) / width;
-    }
+    for (let k = 0; k < channels.length; k++) this.#weigh(channels[k]!, k);
+    this.#takeOffHabits();
     this.#remember(this.#row);
-    return { ...this.#judge(), level: this.#level(alerting) };
+    return this.#judge();
+  }
+
+  /** One metric that has drifted, or is always restless, would else outweigh a short event in the others. */
+  #takeOffHabits(): void {
+    for (let j = 0; j < this.#evidence.length; j++) {
+      const beyond = this.#evidence[j]! - this.#habits[j]!;
+      this.#habits[j]! += beyond / habitRows;
+      this.#evidence[j] = Math.max(0, beyond);
+    }
   }
 
   #level(evidence: number): number {
@@ -114,7 +118,7 @@ export class MultivariateDetector {
     }
   }
 
-  #judge(): Omit<MultivariateJudgement, 'level'> {
+  #judge(): MultivariateJudgement {
     let sum = 0;
     let worstMetric = -1;
     let worst = 0;
@@ -128,8 +132,8 @@ export class MultivariateDetector {
     }
     const mean = sum / this.#model.width;
     const worstShare = sum > 0 ? worst / sum : 0;
-    this.#score += (mean - this.#score) / this.#scoring.scoreRows;
-    return { score: this.#score, worstMetric, worstShare };
+    this.#score += (mean - this.#score) / this.#scoreRows;
+    return { score: this.#score, level: this.#level(mean), worstMetric, worstShare };
   }
 }
 

@@ -1,4 +1,3 @@
-import type { Family } from './family.ts';
 import { ValueHistory } from './value-history.ts';
 
 /** A record among fewer values than this is no news. */
@@ -8,8 +7,7 @@ const rowsMin = 60;
  * How far a value lies beyond every earlier one, in units of the usual range (5 % to 95 % of the past): the plainest
  * extreme-value question, with hardly a false answer and many silent ones.
  */
-export class RecordBreak implements Family {
-  readonly name = 'record';
+export class RecordBreak {
   readonly #past = new ValueHistory(4096, 'even');
   #low = Number.POSITIVE_INFINITY;
   #high = Number.NEGATIVE_INFINITY;
@@ -23,9 +21,5 @@ export class RecordBreak implements Family {
     this.#high = Math.max(this.#high, value);
     past.push(value);
     return known ? beyond / range : 0;
-  }
-
-  inWords(steps: number): string {
-    return `${steps.toFixed(1)} usual ranges beyond every earlier value`;
   }
 }

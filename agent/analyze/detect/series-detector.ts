@@ -1,9 +1,9 @@
 import { Agreement } from './agreement.ts';
+import { AlertLevel } from './alert-level.ts';
 import { Departure } from './departure.ts';
 import type { Family, UsualBand } from './family.ts';
 import { Motif } from './motif.ts';
 import { RareStep } from './rare-step.ts';
-import { RecordBreak } from './record.ts';
 import { Restlessness } from './restlessness.ts';
 import { Seasonal } from './seasonal.ts';
 import { ValueHistory } from './value-history.ts';
@@ -11,7 +11,6 @@ import { ValueHistory } from './value-history.ts';
 export type FamilySpec =
   | { readonly kind: 'departure'; readonly spanRows: number }
   | { readonly kind: 'seasonal' }
-  | { readonly kind: 'record' }
   | {
       readonly kind: 'restlessness';
       readonly rows: number;
@@ -27,26 +26,20 @@ export type FamilySpec =
       readonly shapesMax: number;
     };
 
-/** One voice in the ensemble: `weight` times the logarithm of the steps beyond `stepsUsual`, at most `evidenceMax`. */
-export interface Voice {
-  readonly family: FamilySpec;
-  readonly weight: number;
-  /** The same for `level`, which alerts are raised on. */
-  readonly alertWeight: number;
-  readonly stepsUsual: number;
-  readonly evidenceMax: number;
-}
-
 export interface SeriesSettings {
-  readonly voices: readonly Voice[];
+  readonly families: readonly FamilySpec[];
+  /** The evidence of a family is the logarithm of its steps beyond these. */
+  readonly stepsUsual: number;
   /** Evidence fades over this many rows; 1 keeps it sharp. */
   readonly scoreRows: number;
+  /** See `AlertLevel`. */
+  readonly rareQuantile: number;
 }
 
 export interface SeriesJudgement {
   /** 0 is usual, larger is stranger; null when there was no value to judge. */
   readonly score: number | null;
-  /** Evidence of this row alone, for raising alerts early; 0 when there was no value. */
+  /** How rare and how large the departure of this row is, for raising alerts; 0 when there was no value. */
   readonly level: number;
   /** Family that carries most of this row's evidence; null where none has any. */
   readonly family: Family | null;
@@ -59,8 +52,13 @@ export interface SeriesJudgement {
   readonly atThisHour: UsualBand | null;
 }
 
-/** Beyond this, squares and their sums overflow; no metric has such values, so they count as missing. */
-const magnitudeMax = 1e100;
+/** One family, however far off it finds a value, has no more to say than this. */
+const evidenceMax = 4;
+
+/** Beyond 1e100 squares and their sums overflow; no metric has such values, so they count as missing. */
+export function isValue(value: number): boolean {
+  return Math.abs(value) <= 1e100;
+}
 
 /**
  * Several families judge one series and their evidence adds up: a sum of logarithms of heavy-tailed strangeness, so
@@ -70,38 +68,38 @@ export class SeriesDetector {
   readonly #settings: SeriesSettings;
   readonly #families: readonly Family[];
   readonly #recent = new ValueHistory(1000, 'recent');
+  readonly #level: AlertLevel;
   #score = 0;
 
   constructor(settings: SeriesSettings) {
     this.#settings = settings;
-    this.#families = settings.voices.map((voice) => createFamily(voice.family));
+    this.#families = settings.families.map(createFamily);
+    this.#level = new AlertLevel(settings.rareQuantile);
   }
 
   /** @param value NaN, infinite or beyond 1e100 means missing: no opinion, and nothing is learned */
   update(value: number, atMs: number): SeriesJudgement {
     const usualLow = this.#recent.quantile(0.05);
     const usualHigh = this.#recent.quantile(0.95);
-    if (!(Math.abs(value) <= magnitudeMax))
+    if (!isValue(value))
       return { score: null, level: 0, family: null, steps: 0, usualLow, usualHigh, atThisHour: null };
     let sum = 0;
-    let level = 0;
     let most = 0;
     let strongest: Family | null = null;
     let stepsOfStrongest = 0;
     let atThisHour: SeriesJudgement['atThisHour'] = null;
-    for (let k = 0; k < this.#families.length; k++) {
-      const voice = this.#settings.voices[k]!;
-      const family = this.#families[k]!;
+    for (const family of this.#families) {
       const steps = family.update(value, atMs);
-      const evidence = Math.min(voice.evidenceMax, Math.log1p(Math.max(0, steps - voice.stepsUsual)));
-      sum += voice.weight * evidence;
-      level += voice.alertWeight * evidence;
+      const evidence = Math.min(evidenceMax, Math.log1p(Math.max(0, steps - this.#settings.stepsUsual)));
+      sum += evidence;
       atThisHour ??= family.expected ?? null;
       if (evidence <= most) continue;
       most = evidence;
       strongest = family;
       stepsOfStrongest = steps;
     }
+    const expected = atThisHour === null ? Number.NaN : (atThisHour.low + atThisHour.high) / 2;
+    const level = this.#level.update(value, expected, usualLow, usualHigh);
     this.#recent.push(value);
     this.#score += (sum - this.#score) / this.#settings.scoreRows;
     return { score: this.#score, level, family: strongest, steps: stepsOfStrongest, usualLow, usualHigh, atThisHour };
@@ -126,8 +124,6 @@ function createFamily(spec: FamilySpec): Family {
       return new Departure(spec.spanRows);
     case 'seasonal':
       return new Seasonal();
-    case 'record':
-      return new RecordBreak();
     case 'restlessness':
       return new Restlessness(spec.rows, spec.quantile, spec.keep);
     case 'rare-step':

@@ -1,7 +1,7 @@
 import type { EpisodeRules } from './episodes.ts';
-import type { MultivariateScoring } from './multivariate.ts';
 import type { Channel } from './multivariate-model.ts';
-import type { FamilySpec, SeriesSettings, Voice } from './series-detector.ts';
+import type { NewsSettings } from './news.ts';
+import type { FamilySpec, SeriesSettings } from './series-detector.ts';
 
 /*
  * Settings per kind of telemetry, frozen on labelled public data (docs/accuracy.md), for the accuracy runs and the agent
@@ -10,7 +10,8 @@ import type { FamilySpec, SeriesSettings, Voice } from './series-detector.ts';
 
 export interface MultivariateSettings {
   readonly channels: readonly Channel[];
-  readonly scoring: MultivariateScoring;
+  /** Evidence fades over this many rows. */
+  readonly scoreRows: number;
   readonly alert: EpisodeRules;
 }
 
@@ -28,32 +29,27 @@ export const machineMetrics: MultivariateSettings = {
     { kind: 'departure', lookbackRows: 1, unit: 'q99' },
     { kind: 'departure', lookbackRows: 60, unit: 'q99' },
   ],
-  scoring: { scoreRows: 8, alertChannels: 5 },
-  alert: { raiseAt: 0.8, quietRows: 3, rowsMax: 100_000 },
+  scoreRows: 8,
+  alert: { raiseAt: 1.06, quietRows: 3, rowsMax: 100_000 },
 };
-
-export interface AnnouncedSeriesSettings {
-  readonly detector: SeriesSettings;
-  readonly memoryRows: number;
-  /** By how much evidence has to exceed that of those rows to be news; the only threshold there is. */
-  readonly margin: number;
-}
 
 const shape: FamilySpec = { kind: 'motif', rowsPerPoint: 4, pointsPerShape: 2, shapesMax: 4000 };
 const shaking: FamilySpec = { kind: 'restlessness', rows: 48, quantile: 0.99, keep: 'even' };
 
 /** Any single series of which nothing is known, watched from its first row: one early announcement per event. */
-export const unknownSeries: AnnouncedSeriesSettings = {
+export const unknownSeries: NewsSettings = {
   detector: {
-    voices: [
-      voice({ kind: 'agreement', first: shape, second: shaking }, 1, 0.84),
-      voice({ kind: 'record' }, 2, 0),
-      voice({ kind: 'rare-step', rows: 10 }, 1, 1),
+    families: [
+      { kind: 'agreement', first: shape, second: shaking },
+      { kind: 'rare-step', rows: 10 },
     ],
+    stepsUsual: 1,
     scoreRows: 1,
+    rareQuantile: 0.98,
   },
-  memoryRows: 100,
+  memoryRows: 50,
   margin: 0.1,
+  holdRows: 20,
 };
 
 export interface AlertedSeriesSettings {
@@ -64,21 +60,15 @@ export interface AlertedSeriesSettings {
 /** Rates, counts and latencies of a service with a daily rhythm. */
 export const serviceSeries: AlertedSeriesSettings = {
   detector: {
-    voices: [
-      serviceVoice({ kind: 'seasonal' }, 1),
-      serviceVoice({ kind: 'departure', spanRows: 5 }, 0),
-      serviceVoice({ kind: 'departure', spanRows: 24 }, 0),
-      serviceVoice({ kind: 'restlessness', rows: 2, quantile: 0.95, keep: 'recent' }, 1),
+    families: [
+      { kind: 'seasonal' },
+      { kind: 'departure', spanRows: 5 },
+      { kind: 'departure', spanRows: 24 },
+      { kind: 'restlessness', rows: 2, quantile: 0.95, keep: 'recent' },
     ],
+    stepsUsual: 0,
     scoreRows: 2,
+    rareQuantile: 0.98,
   },
-  alert: { raiseAt: 3.34, quietRows: 3, rowsMax: 100_000 },
+  alert: { raiseAt: 0.97, quietRows: 3, rowsMax: 100_000 },
 };
-
-function voice(family: FamilySpec, weight: number, stepsUsual: number): Voice {
-  return { family, weight, alertWeight: weight, stepsUsual, evidenceMax: 20 };
-}
-
-function serviceVoice(family: FamilySpec, alertWeight: number): Voice {
-  return { family, weight: 1, alertWeight, stepsUsual: 0, evidenceMax: 4 };
-}

@@ -1,9 +1,9 @@
 import { entityKey } from '../../../model/entity.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { stated } from '../../../model/statement.ts';
-import { Announcer } from '../detect/announcer.ts';
 import { MultivariateDetector } from '../detect/multivariate.ts';
 import { fitMultivariate } from '../detect/multivariate-model.ts';
+import { News } from '../detect/news.ts';
 import { SeriesDetector } from '../detect/series-detector.ts';
 import { machineMetrics, serviceSeries, unknownSeries } from '../detect/settings.ts';
 import { knownSteps, stepMs, stepsPerDay } from '../models/history.ts';
@@ -118,10 +118,9 @@ function judgeIndicator([of]: readonly SeriesModels[]): Judge {
 }
 
 function judgeSeries([of]: readonly SeriesModels[]): Judge {
-  const detector = new SeriesDetector(unknownSeries.detector);
-  const announcer = new Announcer(unknownSeries.memoryRows, unknownSeries.margin);
+  const news = new News(unknownSeries);
   return (step) => {
-    const score = announcer.push(detector.update(valueAt(of!, step), step * stepMs).score ?? 0);
+    const score = news.update(valueAt(of!, step), step * stepMs);
     return score > 0 ? { of: of!, score } : null;
   };
 }
@@ -141,7 +140,7 @@ function judgeMachine(series: readonly SeriesModels[], firstStep: number): Judge
         columns.map((column) => column.subarray(column.length - rows)),
         machineMetrics.channels,
       );
-      detector = model && new MultivariateDetector(model, machineMetrics.scoring);
+      detector = model && new MultivariateDetector(model, machineMetrics.scoreRows);
     }
     if (detector === null) return null;
     const { level, worstMetric } = detector.update(series.map((one) => valueAt(one, step)));

@@ -111,7 +111,7 @@ test('the metric to blame for a jump is named', () => {
       (channel) => channel.kind === 'range' || ('unit' in channel && channel.unit === 'q99'),
     ),
   )!;
-  const detector = new MultivariateDetector(model, machineMetrics.scoring);
+  const detector = new MultivariateDetector(model, machineMetrics.scoreRows);
   const judgement = detector.update([20, 500, 20]);
   expect(judgement.worstMetric).toBe(1);
   expect(judgement.worstShare).toBeGreaterThan(0.8);
@@ -122,7 +122,7 @@ test('a metric that leaves its relation to the others is strange at a usual valu
   const noise = seededNoise(5);
   const columns = [1, 2, 3, 4].map((factor) => wave.map((value) => factor * value + 0.1 * noise()));
   const channels = machineMetrics.channels.filter((channel) => channel.kind === 'subspace');
-  const detector = new MultivariateDetector(fitMultivariate(columns, channels)!, { scoreRows: 1, alertChannels: 1 });
+  const detector = new MultivariateDetector(fitMultivariate(columns, channels)!, 1);
   expect(detector.update([20, 40, 60, 80]).score).toBe(0);
   expect(detector.update([20, 40, 60, 50]).score).toBeGreaterThan(0.3);
 });
