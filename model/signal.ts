@@ -112,6 +112,10 @@ const table = {
     alone: 'hint',
     means: 'a minute is unlike the days before; only shown, no incident or playbook sees it',
   },
+  'slo-at-risk': {
+    from: 'level',
+    means: 'the indicator of an SLO is `unusual` and nearer to its bound, and nothing else tells of trouble',
+  },
   'slo-burn': { from: 'samples', lastsMs: [0, 10_000], means: 'an error budget is spent too fast' },
   'quorum-at-risk': { from: 'engine', lastsMs: [2_000, 3_000], means: 'a replica group is at its quorum or below it' },
   'leader-flapping': { from: 'engine', means: 'a replica group changes its leader again and again' },

@@ -32,7 +32,7 @@ import type { LevelState } from './live/levels.ts';
 import { findLevels, numbersBy } from './live/levels.ts';
 import { findLogLines } from './live/log-lines.ts';
 import { createLogStreams, type LogStreams } from './live/log-streams.ts';
-import { createLongView, type LongView, takeLongView } from './live/long-view.ts';
+import { createLongView, findSlosAtRisk, type LongView, takeLongView } from './live/long-view.ts';
 import type { PeerState } from './live/peers.ts';
 import { createPeerState, findPeerOutliers } from './live/peers.ts';
 import { findHung } from './live/progress.ts';
@@ -206,6 +206,7 @@ export function analyze(
   const look = lookAt(analysis, monitor, slos, nowMs);
   if (look === null) return nothingSeen;
   const { scene, statuses } = look;
+  const unusual = takeLongView(scene, analysis.longView, analysis.forecasts.bySeries);
   const findings: Finding[] = [
     ...findInstanceStates(scene, analysis.known),
     ...findCrashLoops(scene, analysis.starts),
@@ -219,6 +220,7 @@ export function analyze(
     ...findLeaderFlapping(scene, analysis.leaders),
     ...findChanges(scene),
     ...findInTelemetry(analysis, look),
+    ...findSlosAtRisk(scene, analysis.longView, unusual, analysis.tracks),
     ...findStaleData(scene, analysis.known),
     ...findUnitChanges(scene),
     ...findFrozenData(scene),
@@ -227,7 +229,7 @@ export function analyze(
   ];
   const changed = trackFindings(analysis.tracks, findings, nowMs);
   const { forecasts, predictions, models, keep } = lookAhead(analysis, scene);
-  changed.push(...takeLongView(scene, analysis.longView, analysis.forecasts.bySeries));
+  changed.push(...trackFindings(analysis.longView.tracks, unusual, nowMs));
   const hazards = updateHazards(scene, analysis.hazards);
   return {
     changed,
@@ -281,14 +283,18 @@ export function analyzeHearsay(
   const look = lookAt(analysis, { ...asTold(monitor, trust), inventory: monitor.sight }, slos, nowMs);
   if (look === null) return nothingSeen;
   const states = trust === 'queried' ? findStrangers(analysis, look.scene, monitor.inventory) : [];
-  const found = [...told, ...states, ...findInTelemetry(analysis, look)].map(
-    (finding): Finding => ({ ...finding, explanation: stated('hearsay', { trust, what: finding.explanation }), trust }),
-  );
+  const unusual = takeLongView(look.scene, analysis.longView, analysis.forecasts.bySeries);
+  const atRisk = findSlosAtRisk(look.scene, analysis.longView, unusual, analysis.tracks);
+  const asHeard = (finding: Finding): Finding => {
+    return { ...finding, explanation: stated('hearsay', { trust, what: finding.explanation }), trust };
+  };
+  const found = [...told, ...states, ...findInTelemetry(analysis, look), ...atRisk].map(asHeard);
   const isKnown = (finding: Finding) => analysis.tracks.has(signalIdOf(finding));
   const first = [...found.filter(isKnown), ...found.filter((finding) => !isKnown(finding))];
   const taken = trust === 'pushed' ? first.slice(0, pushedMax) : first;
   const statuses = look.statuses.map((status) => ({ ...status, trust }));
   const changed = trackFindings(analysis.tracks, taken, nowMs);
+  changed.push(...trackFindings(analysis.longView.tracks, unusual.map(asHeard), nowMs));
   // What is pushed teaches no model: that would outlast whoever made it up.
   return { ...nothingSeen, ...(trust === 'queried' && lookAhead(analysis, look.scene)), changed, slos: statuses };
 }

@@ -19,7 +19,7 @@ export function shapeOf(signal: Signal, range: Signal['range'] = signal.range): 
   const value = numbers?.value ?? score;
   const [low, high] = range ?? [value, value];
   const usual = numbers?.usual ? (numbers.usual.low + numbers.usual.high) / 2 : (numbers?.peers?.median ?? 0);
-  const falls = kind === 'peer-outlier' && value < usual;
+  const falls = (kind === 'peer-outlier' || kind === 'slo-at-risk') && value < usual;
   return {
     series: id.slice(kind.length + 1),
     unit: numbers?.unit ?? '',

@@ -18,12 +18,10 @@ interface Trial<Result> {
   readonly results: readonly Result[];
 }
 
-/** Settings within such a factor of a candidate are judged with it, so that a plateau wins over a lucky peak. */
-const nearFactors: Setting = { raiseAt: 1.15 };
-
+/** Alert levels within 15 % of a candidate's are judged with it, so that a plateau wins over a lucky peak. */
 function isNear(a: Setting, b: Setting): boolean {
   return Object.keys(a).every(
-    (key) => Math.max(a[key]!, b[key]!) <= (nearFactors[key] ?? 1) * Math.min(a[key]!, b[key]!),
+    (key) => Math.max(a[key]!, b[key]!) <= (key === 'raiseAt' ? 1.15 : 1) * Math.min(a[key]!, b[key]!),
   );
 }
 

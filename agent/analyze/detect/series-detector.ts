@@ -32,8 +32,8 @@ export interface SeriesSettings {
   readonly stepsUsual: number;
   /** Evidence fades over this many rows; 1 keeps it sharp. */
   readonly scoreRows: number;
-  /** See `AlertLevel`. */
-  readonly rareQuantile: number;
+  /** See `AlertLevel`; absent where no alerts are raised on `level`, which is 0 then. */
+  readonly rareQuantile?: number;
 }
 
 export interface SeriesJudgement {
@@ -68,13 +68,13 @@ export class SeriesDetector {
   readonly #settings: SeriesSettings;
   readonly #families: readonly Family[];
   readonly #recent = new ValueHistory(1000, 'recent');
-  readonly #level: AlertLevel;
+  readonly #level: AlertLevel | null;
   #score = 0;
 
   constructor(settings: SeriesSettings) {
     this.#settings = settings;
     this.#families = settings.families.map(createFamily);
-    this.#level = new AlertLevel(settings.rareQuantile);
+    this.#level = settings.rareQuantile === undefined ? null : new AlertLevel(settings.rareQuantile);
   }
 
   /** @param value NaN, infinite or beyond 1e100 means missing: no opinion, and nothing is learned */
@@ -99,7 +99,7 @@ export class SeriesDetector {
       stepsOfStrongest = steps;
     }
     const expected = atThisHour === null ? Number.NaN : (atThisHour.low + atThisHour.high) / 2;
-    const level = this.#level.update(value, expected, usualLow, usualHigh);
+    const level = this.#level?.update(value, expected, usualLow, usualHigh) ?? 0;
     this.#recent.push(value);
     this.#score += (sum - this.#score) / this.#settings.scoreRows;
     return { score: this.#score, level, family: strongest, steps: stepsOfStrongest, usualLow, usualHigh, atThisHour };

@@ -45,7 +45,6 @@ export const unknownSeries: NewsSettings = {
     ],
     stepsUsual: 1,
     scoreRows: 1,
-    rareQuantile: 0.98,
   },
   memoryRows: 50,
   margin: 0.1,

@@ -1,5 +1,6 @@
 import { entityKey } from '../../../model/entity.ts';
-import type { Signal } from '../../../model/signal.ts';
+import type { SignalNumbers } from '../../../model/signal-numbers.ts';
+import type { Slo } from '../../../model/slo.ts';
 import { stated } from '../../../model/statement.ts';
 import { MultivariateDetector } from '../detect/multivariate.ts';
 import { fitMultivariate } from '../detect/multivariate-model.ts';
@@ -9,11 +10,13 @@ import { machineMetrics, serviceSeries, unknownSeries } from '../detect/settings
 import { knownSteps, stepMs, stepsPerDay } from '../models/history.ts';
 import type { SeriesModels } from '../models/series-models.ts';
 import type { Finding, Scene } from '../signals/finding.ts';
-import { type SignalTracks, trackFindings } from '../signals/lifecycle.ts';
+import { raisedSignals, type SignalTracks } from '../signals/lifecycle.ts';
 import type { ModelsOfSeries } from './usual.ts';
 
 /** Takes the next minute; says which series is strange in it and how much, null where none is. */
-type Judge = (step: number) => { readonly of: SeriesModels; readonly score: number } | null;
+type Judge = (
+  step: number,
+) => { readonly of: SeriesModels; readonly score: number; readonly usual?: SignalNumbers['usual'] } | null;
 
 interface Watch {
   readonly kind: keyof typeof judges;
@@ -28,12 +31,14 @@ interface Watch {
 export interface LongView {
   watches: ReadonlyMap<string, Watch>;
   chosenAtMs: number;
-  /** Apart from the other signals: no incident, cause or plan rests on these. */
+  /** When another detector last told of trouble. */
+  troubleAtMs: number;
+  /** Of `unusual`, apart from the other signals: no incident, cause or plan rests on it. */
   readonly tracks: SignalTracks;
 }
 
 export function createLongView(): LongView {
-  return { watches: new Map(), chosenAtMs: 0, tracks: new Map() };
+  return { watches: new Map(), chosenAtMs: 0, troubleAtMs: 0, tracks: new Map() };
 }
 
 // A watch holds up to half a megabyte.
@@ -43,13 +48,14 @@ const stepsPerTick = 32;
 const measuredMin = 0.96;
 // A finding outlasts the quiet rows that do not split an alert, and the wait for the next one.
 const shownSteps = serviceSeries.alert.quietRows + 3;
+// However rare, a move over less than this share of the way from what is usual to the bound is worth nobody's time.
+const wayToBoundMin = 0.1;
 
 /**
  * The detectors and settings of docs/accuracy.md over means of a minute, once a day of them was seen: what is strange
  * beside days, where the other detectors ask what is strange beside minutes.
- * @returns the signals that were raised, changed or cleared
  */
-export function takeLongView(scene: Pick<Scene, 'nowMs' | 'slos'>, view: LongView, models: ModelsOfSeries): Signal[] {
+export function takeLongView(scene: Pick<Scene, 'nowMs' | 'slos'>, view: LongView, models: ModelsOfSeries): Finding[] {
   if (Math.abs(scene.nowMs - view.chosenAtMs) >= stepMs) choose(scene, view, models);
   const findings: Finding[] = [];
   let budget = stepsPerTick;
@@ -58,7 +64,32 @@ export function takeLongView(scene: Pick<Scene, 'nowMs' | 'slos'>, view: LongVie
     if (watch.found !== null && scene.nowMs < (watch.found.step + shownSteps) * stepMs)
       findings.push(watch.found.finding);
   }
-  return trackFindings(view.tracks, findings, scene.nowMs);
+  return findings;
+}
+
+/**
+ * Those of the long view's findings that open an incident: an SLO's indicator on its way to the bound. Means of a minute come
+ * late and go late, so they speak only where the quick detectors have been silent: they neither repeat nor prolong an incident.
+ * @param others the signals of those detectors
+ */
+export function findSlosAtRisk(
+  { nowMs, slos }: Pick<Scene, 'nowMs' | 'slos'>,
+  view: LongView,
+  unusual: readonly Finding[],
+  others: SignalTracks,
+): Finding[] {
+  const isTrouble = raisedSignals(others).some(({ kind, severity }) => severity !== 'info' && kind !== 'slo-at-risk');
+  view.troubleAtMs = isTrouble ? nowMs : Math.min(view.troubleAtMs, nowMs);
+  if (nowMs - view.troubleAtMs < shownSteps * stepMs) return [];
+  return unusual
+    .filter((finding) => slos.some((slo) => nearsBound(finding, slo)))
+    .map((finding) => ({ ...finding, kind: 'slo-at-risk', severity: 'warning' }));
+}
+
+function nearsBound({ entity, metric, numbers }: Finding, slo: Slo): boolean {
+  if (!numbers?.usual || metric !== slo.metric || entityKey(entity) !== entityKey(slo.entity)) return false;
+  const [sign, edge] = slo.direction === 'below' ? [1, numbers.usual.high] : [-1, numbers.usual.low];
+  return sign * (numbers.value - edge) > wayToBoundMin * Math.max(0, sign * (slo.bound - edge));
 }
 
 function choose({ nowMs, slos }: Pick<Scene, 'nowMs' | 'slos'>, view: LongView, models: ModelsOfSeries): void {
@@ -95,7 +126,7 @@ function catchUp(watch: Watch, budget: number): number {
     const strange = watch.judge(step);
     if (strange === null || strange.of.history.measuredRatio < measuredMin) continue;
     const { entity, metric, unit } = strange.of;
-    const numbers = { value: valueAt(strange.of, step), unit, usual: null, peers: null };
+    const numbers = { value: valueAt(strange.of, step), unit, usual: strange.usual ?? null, peers: null };
     const explanation = stated('level-unusual', { metric, numbers });
     const about = { entity, metric, sinceMs: step * stepMs, score: strange.score, explanation, numbers };
     watch.found = { step, finding: { kind: 'unusual', severity: 'info', model: `long-${kind}`, ...about } };
@@ -112,8 +143,11 @@ function valueAt({ history }: SeriesModels, step: number): number {
 function judgeIndicator([of]: readonly SeriesModels[]): Judge {
   const detector = new SeriesDetector(serviceSeries.detector);
   return (step) => {
-    const { level } = detector.update(valueAt(of!, step), step * stepMs);
-    return level >= serviceSeries.alert.raiseAt ? { of: of!, score: level } : null;
+    const { level, atThisHour, usualLow, usualHigh } = detector.update(valueAt(of!, step), step * stepMs);
+    if (level < serviceSeries.alert.raiseAt) return null;
+    const usual: SignalNumbers['usual'] =
+      atThisHour === null ? { low: usualLow, high: usualHigh, of: 'recent' } : { ...atThisHour, of: 'hour-of-day' };
+    return { of: of!, score: level, usual };
   };
 }
 

@@ -75,6 +75,7 @@ const signals: Readonly<Record<string, string>> = {
   'backlog-growing': '적체 증가',
   'peer-outlier': '같은 그룹과 다름',
   multivariate: '여러 지표 동시 이상',
+  'slo-at-risk': 'SLO 위험',
   'slo-burn': 'SLO 위반 중',
   'quorum-at-risk': '정족수 위험',
   'leader-flapping': '잦은 리더 교체',

@@ -4,6 +4,7 @@ import { machineMetrics, serviceSeries, unknownSeries } from '../../../../agent/
 import { createLongView, takeLongView } from '../../../../agent/analyze/live/long-view.ts';
 import { clearHistory, pushStep, stepMs, stepsPerDay } from '../../../../agent/analyze/models/history.ts';
 import { createSeriesModels } from '../../../../agent/analyze/models/series-models.ts';
+import { trackFindings } from '../../../../agent/analyze/signals/lifecycle.ts';
 import { alertOnSeries } from '../../../../bench/accuracy/cloudmon.ts';
 import { judgeMachine } from '../../../../bench/accuracy/multivariate.ts';
 import { announceSeries } from '../../../../bench/accuracy/nab.ts';
@@ -35,7 +36,7 @@ function told(entity: EntityRef, columns: readonly Float64Array[], slos: readonl
   );
   const view = createLongView();
   return [...timed.atMs].flatMap((nowMs, row) => {
-    const changed = takeLongView({ nowMs, slos }, view, new Map(series.entries()));
+    const changed = trackFindings(view.tracks, takeLongView({ nowMs, slos }, view, new Map(series.entries())), nowMs);
     if (row === restartAt) clearHistory(series[0]!.history);
     for (const [j, { history }] of series.entries()) pushStep(history, columns[j]![row]!);
     return changed;
