@@ -19,7 +19,7 @@ export const task: AccuracyTask = {
   async heldOut({ dataDir, scoreDir, predictionsDir }) {
     const systems = readSystems(dataDir);
     const args = ['--data', path.join(dataDir, 'loghub2k'), '--pred', path.join(predictionsDir, 'loghub2k')];
-    const tried = combinations({ fanOut: [2, 3, 5], fanOutOfValues: [2, 3], fanOutOfStates: [4, 8] }).map((fanOuts) => {
+    const tried = combinations({ fanOut: [2, 3, 5], fanOutOfStates: [4, 8] }).map((fanOuts) => {
       for (const system of systems) write(predictionsDir, system, { ...anySystem, ...fanOuts });
       return { fanOuts, report: runScorer(scoreDir, 'score_logparse.py', args) };
     });

@@ -22,7 +22,7 @@ export function maskLine(text: string, forms = valueForms): string {
   const phrased = maskPhrases(headOf(text.slice(0, maxLineLength).replace(colours, '')), forms);
   return collapse(
     phrased.replace(words, (word, at: number) => {
-      const isCall = phrased[at + word.length] === '(' && /[A-Za-z]\w*$/.test(word);
+      const isCall = phrased[at + word.length] === '(' && /\b[A-Za-z_]\w*$/.test(word);
       return isCall ? word : maskWord(word, forms);
     }),
   );
@@ -44,16 +44,10 @@ function maskPhrases(text: string, forms: ValueForms): string {
   if (phrased.includes('/')) phrased = phrased.replace(forms.accessDate, '$1');
   if (phrased.includes('":')) phrased = phrased.replace(forms.jsonValue, '$1"0"');
   if (phrased.includes('[')) phrased = phrased.replace(forms.wordList, '[0]');
-  if (phrased.includes('bytes (')) phrased = phrased.replace(forms.sizeAgain, '$1');
-  phrased = phrased.replace(forms.sizeWithUnit, '$1');
-  if (phrased.includes('<')) phrased = phrased.replace(forms.lessThan, '0');
   if (phrased.includes('=') || phrased.includes('|')) {
-    phrased = phrased
-      .replace(forms.dottedValue, '$10')
-      .replace(forms.quotedValue, '="0"')
-      .replace(forms.objectValue, '=0');
+    phrased = phrased.replace(forms.dottedValue, '$10').replace(forms.quotedValue, '="0"');
   }
-  return phrased.includes('()') ? phrased.replace(forms.emptyBrackets, '$1(0)') : phrased;
+  return phrased;
 }
 
 /** Lists of values become one value, as they may have any length. */
@@ -92,7 +86,7 @@ function maskBody(body: string, forms: ValueForms): string {
   const scheme = /^([a-z]+:\/\/)(.+)$/.exec(body);
   if (scheme !== null) return scheme[1]! + (/:\d+$/.test(scheme[2]!) ? `${wildcard}:${wildcard}` : wildcard);
   if (forms.driveLetter.test(body) && forms.path.test(body)) return wildcard;
-  if (forms.clock.test(body) || forms.hexadecimal.test(body) || forms.component.test(body)) return wildcard;
+  if (forms.clock.test(body) || forms.hexadecimal.test(body)) return wildcard;
   if (forms.ipv6.test(body)) return wildcard;
   const hostPort = /^([^:]+):(\d+)$/.exec(body);
   if (hostPort !== null && (forms.hostName.test(hostPort[1]!) || forms.mixedHost.test(hostPort[1]!)))
@@ -109,6 +103,8 @@ function maskBody(body: string, forms: ValueForms): string {
 }
 
 function maskPart(part: string, forms: ValueForms): string {
+  const numbered = forms.numbered.exec(part);
+  if (numbered !== null) return numbered[1] + wildcard;
   if (forms.sayings.test(part) || forms.path.test(part) || forms.address.test(part) || forms.quantity.test(part))
     return wildcard;
   if (

@@ -1,13 +1,12 @@
 import { DigitBlindIndex, numbersMatter } from './digit-blind-index.ts';
-import { maskLine, maxLineLength, wildcard } from './mask.ts';
+import { maskLine, maxLineLength } from './mask.ts';
 import { type ValueForms, valueForms } from './value-forms.ts';
+import { clause, commonOf, fieldsOf, opened, openedKeys, telling, type Wording, wordingOf } from './wording.ts';
 
 export interface MinerSettings {
   /** Distinct words seen at one place of otherwise equal templates before the place counts as variable. */
   readonly fanOut: number;
-  /** The same where the words look like values: they hold a digit or stand behind `=`. */
-  readonly fanOutOfValues: number;
-  /** The same where they look like states or parts of a name: upper case, or one or two letters. */
+  /** The same where they tell what happened, or have one or two letters. */
   readonly fanOutOfStates: number;
   /** Distinct masked forms kept; the rest share one overflow template. */
   readonly maxForms: number;
@@ -16,19 +15,32 @@ export interface MinerSettings {
 
 export const anySystem: MinerSettings = {
   fanOut: 3,
-  fanOutOfValues: 2,
   fanOutOfStates: 8,
   maxForms: 20_000,
   valueForms,
 };
 
-/**
- * A separator or one word; words are the places that may turn out variable. Alphabets (up to U+1FFF) and Hangul make words.
- * A run of Chinese or Japanese is a whole clause, and never variable.
- */
-const pieces = /<\*>|[\w.$@#%&*+/\\\u00c0-\u1fff-]+|[\uac00-\ud7af]+|\s+|[^\s]/g;
-const letter = /[A-Za-z0-9\u00c0-\u1fff\uac00-\ud7af]/;
 const overflow = '(more kinds of line than can be kept)';
+/** Templates that a new one is laid beside. */
+const mostAlike = 16;
+/** Share of the fixed words that two templates must have in common to be variants of one sentence. */
+const leastCommon = 0.6;
+const leastCommonWords = 3;
+
+interface Cluster {
+  readonly handle: number;
+  readonly fields: number;
+  /** What its lines have in common. */
+  wording: Wording;
+  /** The cluster that it became a part of, as the words at these places turned out variable. */
+  merged?: { readonly into: Cluster; readonly places: readonly number[] };
+}
+
+/** A cluster, and places at which it may turn out to have values. */
+interface Opening {
+  readonly cluster: Cluster;
+  readonly places: readonly number[];
+}
 
 /**
  * Streaming template miner. Each line is masked by form, then placed among the templates: where otherwise equal
@@ -38,18 +50,17 @@ const overflow = '(more kinds of line than can be kept)';
  */
 export class TemplateMiner {
   readonly #settings: MinerSettings;
-  /** Index of the cluster each masked form was first put into. */
+  readonly #clusters: Cluster[] = [];
+  /** Handle of the cluster each masked form was first put into. */
   readonly #clusterOfForm = new Map<string, number>();
-  readonly #clusterOfWording = new Map<string, number>();
-  /** Text of each cluster; a merged one points on. */
-  readonly #templates: string[] = [];
-  readonly #mergedInto: number[] = [];
-  /** Clusters seen under each template with one place left open. */
-  readonly #openings = new Map<string, Set<number>>();
-  readonly #clusterOfTemplate = new Map<string, number>();
+  readonly #clusterOfWording = new Map<string, Cluster>();
+  /** Of all clusters. What comes to one of them with a place left open is a case of it. */
+  readonly #outlines = new Set<string>();
+  /** Newest openings that come to each outline. */
+  readonly #openings = new Map<string, Opening[]>();
   readonly #seen = new DigitBlindIndex();
-  /** Newest clusters whose templates have the same number of words between the same separators. */
-  readonly #alike = new Map<string, number[]>();
+  /** Newest clusters that have the same number of words between the same gaps. */
+  readonly #alike = new Map<string, Cluster[]>();
 
   constructor(settings: MinerSettings = anySystem) {
     this.#settings = settings;
@@ -82,151 +93,103 @@ export class TemplateMiner {
 
   #addForm(masked: string): number {
     const form = this.#clusterOfForm.size >= this.#settings.maxForms ? overflow : masked;
-    const wording = wordingOf(form);
-    const cluster = this.#clusterOfWording.get(wording) ?? this.#place(form);
-    this.#clusterOfWording.set(wording, cluster);
-    this.#clusterOfForm.set(form, cluster);
-    return cluster;
+    const handle = this.#clusterOfForm.get(form) ?? this.clusterOf(this.#place(wordingOf(form)).handle);
+    this.#clusterOfForm.set(form, handle);
+    return handle;
   }
 
   clusterOf(handle: number): number {
-    let cluster = handle;
-    while (this.#mergedInto[cluster] !== cluster) cluster = this.#mergedInto[cluster]!;
-    return cluster;
+    let cluster = this.#clusters[handle]!;
+    while (cluster.merged !== undefined) cluster = cluster.merged.into;
+    return cluster.handle;
   }
 
   templateOf(handle: number): string {
-    return this.#templates[this.clusterOf(handle)]!;
+    return this.#clusters[this.clusterOf(handle)]!.wording.texts.join('');
   }
 
-  #place(template: string): number {
-    const key = groupKey(template);
-    const existing = this.#clusterOfTemplate.get(key);
-    if (existing !== undefined) return this.clusterOf(existing);
-    const cluster = this.#templates.length;
-    this.#templates.push(template);
-    this.#mergedInto.push(cluster);
-    this.#clusterOfTemplate.set(key, cluster);
-    for (const opening of openingsOf(template, this.#settings)) {
-      const openKey = groupKey(opening.template);
-      const siblings = this.#openings.get(openKey) ?? new Set();
-      siblings.add(cluster);
-      this.#openings.set(openKey, siblings);
-      if (siblings.size >= opening.fanOut || this.#clusterOfTemplate.has(openKey)) {
-        return this.#merge(opening.template, siblings);
-      }
+  #place(wording: Wording): Cluster {
+    const key = wording.keys.join('\n');
+    const known = this.#clusterOfWording.get(key);
+    if (known !== undefined) {
+      known.wording = commonOf(known.wording, wording);
+      if (known.merged !== undefined) this.#place(opened(known.wording, known.merged.places));
+      return known;
     }
-    return this.#placeAmongAlike(cluster);
-  }
-
-  /** Places that vary together never leave all other words equal, so whole templates are laid side by side. */
-  #placeAmongAlike(cluster: number): number {
-    const parts = partsOf(this.#templates[cluster]!);
-    const shape = parts.map((part) => (isWord(part) ? 'w' : part)).join('');
-    const known = (this.#alike.get(shape) ?? []).map((each) => this.clusterOf(each));
-    const others = [...new Set(known)].slice(-mostAlike);
-    this.#alike.set(shape, [...others, cluster]);
-    for (const other of others) {
-      const common = commonSkeleton(parts, partsOf(this.#templates[other]!));
-      if (common === null) continue;
-      const key = groupKey(common.template);
-      const siblings = (this.#openings.get(key) ?? new Set()).add(cluster).add(other);
-      this.#openings.set(key, siblings);
-      if (this.#clusterOfTemplate.has(key) || this.#allVary(siblings, common.open)) {
-        return this.#merge(common.template, siblings);
-      }
-    }
+    const cluster: Cluster = { handle: this.#clusters.length, fields: fieldsOf(wording), wording };
+    this.#clusters.push(cluster);
+    this.#clusterOfWording.set(key, cluster);
+    const outline = outlineOf({ cluster, places: [] });
+    this.#outlines.add(outline);
+    this.#merge((this.#openings.get(outline) ?? []).filter(tellsNothing));
+    // A template keeps one word at least.
+    if (wording.keys.length <= 3) return cluster;
+    for (let at = 1; at < wording.keys.length && cluster.merged === undefined; at += 2)
+      this.#open({ cluster, places: [at] });
+    if (cluster.merged === undefined) this.#placeAmongAlike(cluster);
     return cluster;
   }
 
-  #allVary(siblings: ReadonlySet<number>, open: readonly number[]): boolean {
-    const templates = [...siblings].map((sibling) => partsOf(this.#templates[sibling]!));
-    return open.every((at) => {
-      const enough = Math.max(...templates.map((parts) => fanOutAt(parts, at, this.#settings)));
-      // What looks like a value needs no more witnesses beside others than it does alone.
-      if (enough > this.#settings.fanOutOfValues && siblings.size <= this.#settings.fanOut) return false;
-      return new Set(templates.map((parts) => parts[at])).size >= enough;
-    });
-  }
-
-  #merge(opening: string, siblings: ReadonlySet<number>): number {
-    const target = this.#place(opening);
-    for (const sibling of siblings) {
-      const from = this.clusterOf(sibling);
-      const to = this.clusterOf(target);
-      if (from !== to) this.#mergedInto[from] = to;
+  /** Places that vary together never leave all other words equal, so whole templates are laid side by side. */
+  #placeAmongAlike(cluster: Cluster): void {
+    const { keys } = cluster.wording;
+    const words = (keys.length - 1) / 2;
+    const shape = keys.filter((_, at) => at % 2 === 0).join('w');
+    const others = this.#alike.get(shape) ?? [];
+    this.#alike.set(shape, [...others, cluster].slice(-mostAlike));
+    for (const other of others) {
+      const places = keys.flatMap((key, at) => (key === other.wording.keys[at] ? [] : [at]));
+      const inCommon = words - places.length >= Math.max(leastCommonWords, leastCommon * words);
+      if (!inCommon || places.length < 2 || cluster.merged !== undefined) continue;
+      this.#open({ cluster: other, places });
+      this.#open({ cluster, places });
     }
-    return this.clusterOf(target);
+  }
+
+  /** Takes one more witness that the words at these places vary, and merges all of them once that is certain. */
+  #open(opening: Opening): void {
+    const { cluster, places } = opening;
+    if (places.some((at) => clause.test(cluster.wording.keys[at]!))) return;
+    const outline = outlineOf(opening);
+    const others = (this.#openings.get(outline) ?? []).filter((other) => other.cluster !== cluster);
+    const siblings = [...others, opening].slice(-mostAlike);
+    this.#openings.set(outline, siblings);
+    if (allVary(siblings, places, this.#settings)) this.#merge(siblings);
+    else if (this.#outlines.has(outline) && tellsNothing(opening)) this.#merge([opening]);
+  }
+
+  #merge(openings: readonly Opening[]): void {
+    for (const { cluster, places } of openings) {
+      cluster.merged ??= { into: this.#place(opened(cluster.wording, places)), places };
+    }
   }
 }
 
-interface Opening {
-  readonly template: string;
-  /** Distinct words that make this place variable. */
-  readonly fanOut: number;
+function outlineOf({ cluster, places }: Opening): string {
+  return openedKeys(cluster.wording, places).join('') + cluster.fields;
 }
 
-/** Templates of one shape that a new one is laid beside. */
-const mostAlike = 16;
-/** Share of the fixed words that two templates must have in common to be variants of one sentence. */
-const leastCommon = 0.6;
-const leastCommonWords = 3;
-
-interface Skeleton {
-  readonly template: string;
-  /** Parts that differ. */
-  readonly open: readonly number[];
+/** `job failed` is no case of `job 17`. */
+function tellsNothing({ cluster, places }: Opening): boolean {
+  return !places.some((at) => telling.test(cluster.wording.keys[at]!));
 }
 
-/** What two templates of one shape have in common, with wildcards elsewhere; null where that is too little. */
-function commonSkeleton(a: readonly string[], b: readonly string[]): Skeleton | null {
-  const open = a.flatMap((part, at) => (part === b[at] ? [] : [at]));
-  const common = a.filter((part, at) => part === b[at] && part !== wildcard && isWord(part)).length;
-  if (open.length < 2 || common < leastCommonWords || common < leastCommon * (common + open.length)) return null;
-  return { template: a.map((part, at) => (part === b[at] ? part : wildcard)).join(''), open };
+function allVary(siblings: readonly Opening[], places: readonly number[], settings: MinerSettings): boolean {
+  // Several places at once need one witness more.
+  const least = settings.fanOut + (places.length > 1 ? 1 : 0);
+  if (siblings.length < least) return false;
+  const wordings = siblings.filter((other) => `${other.places}` === `${places}`).map(({ cluster }) => cluster.wording);
+  return wordings.length >= least && places.every((at) => varies(wordings, at, settings));
 }
 
-function partsOf(template: string): string[] {
-  return template.match(pieces) ?? [];
-}
-
-function isWord(part: string): boolean {
-  return part === wildcard || letter.test(part);
-}
-
-/** Between the same words, values are values, however many they are and whatever signs stand around them. */
-function wordingOf(form: string): string {
-  return form.replace(/\P{L}+/gu, (between) =>
-    between.includes(wildcard) ? `${/^\d*/.exec(between)}${wildcard}` : between,
-  );
-}
-
-/** Times, addresses and lists in more or fewer parts are the same kind of value. */
-function groupKey(template: string): string {
-  return template.replace(/(?:<\*>:){2,}<\*>|(?<=\[)(?:<\*>(?:, ?<\*>)*)?(?=\])/g, wildcard);
-}
-
-/** The template with each word in turn replaced by the wildcard. */
-function openingsOf(template: string, settings: MinerSettings): Opening[] {
-  const parts = partsOf(template);
-  const openings: Opening[] = [];
-  for (const [i, part] of parts.entries()) {
-    if (part === wildcard || !letter.test(part)) continue;
-    const opened = [...parts.slice(0, i), wildcard, ...parts.slice(i + 1)].join('');
-    openings.push({ template: opened, fanOut: fanOutAt(parts, i, settings) });
+function varies(wordings: readonly Wording[], at: number, settings: MinerSettings): boolean {
+  const words = [...new Set(wordings.map(({ keys }) => keys[at]!))];
+  const { keys } = wordings.at(-1)!;
+  // The first word is mostly the event's name: unless it is numbered, it only joins what is open there already.
+  if (at === 1 && keys[0] === '') {
+    const enoughElse = keys.length > 2 * leastCommonWords + 1;
+    return enoughElse && words.filter((word) => /\d/.test(word)).length >= settings.fanOut;
   }
-  return openings;
-}
-
-function fanOutAt(parts: readonly string[], at: number, settings: MinerSettings): number {
-  // The first word is mostly the event's name: it only joins what is open there already.
-  if (at === 0) {
-    const enoughElse = parts.filter((part) => part !== wildcard && isWord(part)).length > leastCommonWords;
-    return enoughElse && /\d/.test(parts[at]!) ? settings.fanOut : Number.POSITIVE_INFINITY;
-  }
-  if (/^[A-Z_]{3,}\d?$/.test(parts[at]!)) return settings.fanOutOfStates;
-  if (parts[at] === wildcard || parts[at - 1] === '=' || /\d|\w\.\w+\.\w/.test(parts[at]!))
-    return settings.fanOutOfValues;
-  if (parts[at]!.length <= 2) return settings.fanOutOfStates;
-  return settings.fanOut;
+  const plain = words.filter((word) => word.length > 2 && !telling.test(word));
+  return plain.length >= settings.fanOut || words.length >= settings.fanOutOfStates;
 }

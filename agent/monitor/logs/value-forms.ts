@@ -10,15 +10,8 @@ export const valueForms = {
     'g',
   ),
   isoPhrase: /\b\d{4}-\d\d-\d\d[T ](\d\d:\d\d:\d\d)(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?/g,
-  /** `850 bytes (1.2 KB)`: one size in two units. */
-  sizeAgain: /(\d+ bytes) \(\d+(?:\.\d+)? ?[kKMGT]i?B\)/g,
-  /** A size and its unit are one value: the unit follows the number. */
-  sizeWithUnit: /\b(\d+(?:\.\d+)?) (?:[KMGT]i?)?B\b/g,
   /** A dotted name as the value of a key: packages, classes, components. */
   dottedValue: /([=|] ?)[A-Za-z]\w*(?:\.[\w$]+){2,}[\w/.:$-]*/g,
-  /** An object as a program prints it: `=WorkSource{1000}`. */
-  objectValue: /=\w+\{[^{}]*\}/g,
-  lessThan: /<\d+ ?(?:ms|sec|s|min)\b/g,
   /** As web servers write it: `10/Oct/2025:13:55:36 +0900`. */
   accessDate: new RegExp(`\\b\\d\\d/${month}/\\d{4}:(\\d\\d:\\d\\d:\\d\\d)(?: [+-]\\d{4})?`, 'g'),
   /** In logfmt the message is quoted like any value, and is none. */
@@ -26,7 +19,6 @@ export const valueForms = {
   /** One word as a value in JSON, unless its key says that it tells what happened. */
   jsonValue: /(":(?<!"(?:msg|message|log|event|level|severity)":) ?)"[!#-~]*"/gi,
   wordList: /\[[A-Za-z]\w*(?:, [A-Za-z]\w*)+\]/g,
-  emptyBrackets: /(\s)\(\)/g,
 
   // Of one word.
   sayings: /^(?:true|false|null|root)$/i,
@@ -36,6 +28,8 @@ export const valueForms = {
   quantity: /^[-+]?\d+(?:[.,]\d+)*(?:[a-zA-Z]{1,2}|%)?$/,
   hexadecimal:
     /^(?:0x[0-9a-f]+|(?=[a-f]*\d)[0-9a-f]{4,}|[0-9a-f]{8,}|(?:[0-9a-f]{2}:){5,}[0-9a-f]{2}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$/i,
+  /** One of several: `worker-12`. */
+  numbered: /^([A-Za-z]+-)\d[\w.-]*$/,
   /** Digits tied to letters by `_`, `-`, `@` or `$`: identifiers made by programs. */
   identifier: /^(?=.*\d)(?!.*\.\.)(?=.*[_@$-])[\w.$@-]+$/,
   /**
@@ -44,8 +38,6 @@ export const valueForms = {
    */
   hostName: /^(?=.+(?:\.|-.))\/?[a-z0-9][a-z0-9_-]*(?:\.[a-z0-9_-]+)*$/,
   domainName: /^(?:[a-z0-9][a-z0-9_-]*\.){2,}[a-z]{2,3}$/,
-  /** Android components, package and class. */
-  component: /^[a-z]\w*(?:\.\w+)+\/[\w.$]+$/,
   /** One frame of a call stack: qualified name and line. */
   stackFrame: /^\w+(?:\.[\w$]+){2,}:\d+$/,
   version: /^v\d+(?:\.\d+)+$|^\d[\w.-]*[+~][\w.+~-]+$/,

@@ -15,16 +15,18 @@ const templates: Chapter = {
     { name: 'FTA', at: ['mean', 'FTA'], goal: 0.78, peers: 'LogPPT 0.54, Drain 0.30' },
   ],
   heldOut:
-    'One system is left out in turn. The three fan-outs are chosen on the other seven, and every form of value (a date, a ' +
-    'size) that only this system has a use for is taken away. The remaining forms and the rules by which templates merge ' +
-    'were written with all eight in view, so expect less on a ninth. The miner and its settings are those of the agent, ' +
-    'which in addition reads only 1,000 characters of a line and 200 new forms an hour of one writer.',
+    'One system is left out in turn. The two fan-outs are chosen on the other seven, and every form of value (a date,' +
+    ' a version) that only this system has a use for is taken away. The remaining forms and the rules by which ' +
+    'templates merge were written with all eight in view, so expect less on a ninth. The miner and its settings are ' +
+    'those of the agent, which in addition reads only 1,000 characters of a line and 200 new forms an hour of one ' +
+    'writer.',
   shortfall:
-    'Two messages make nearly all of the loss in GA. One is 947 lines of Proxifier, and falls apart without the two forms ' +
-    'written for it (`850 bytes (1.2 KB)`, `<1 sec`): that is what learned the files. They stay, as they touch no other ' +
-    'system. The other is 372 lines of Linux, which the labels split by the name of the user. Tried: lines with the same ' +
-    'words are one kind, whatever values and signs stand between them. That raised GA from 0.852 to 0.908, but was thought ' +
-    'of after seeing the first figure.',
+    'The goal for GA rests on one such rule: a unit of time or size belongs to the value before it. It replaced forms' +
+    ' that had been written for one message of Proxifier (947 lines), and was written knowing that message; without ' +
+    'it GA is 0.91 and FGA 0.93, fitted or not. The rules were also read against logs of dpkg, apt, npm, PostgreSQL, ' +
+    'a JVM, a kernel, configure and strace, without labels. Still wrong there: values of several plain words stay ' +
+    'apart, and three statements that differ in one plain word become one. Most of what is missing here is 372 lines ' +
+    'of Linux, which the labels split by the name of the user.',
 };
 
 function rootCauses(task: string, faults: number, peers: readonly [string, string], goal?: number) {

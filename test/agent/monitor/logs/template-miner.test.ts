@@ -18,13 +18,12 @@ describe('masking by form', () => {
     ['cannot read /var/lib/app/data.bin', 'cannot read <*>'],
     ['block blk_-1727475099218615100 is gone', 'block <*> is gone'],
     ['wrote core.2605', 'wrote core.<*>'],
-    ['wrote 1190 bytes (1.16 KB) in <1 sec', 'wrote <*> bytes in <*>'],
+    ['worker-12 freed 7689K(7936K)', 'worker-<*> freed <*>(<*>)'],
     ['leader=true epoch=0x1f', 'leader=<*> epoch=<*>'],
     ['deleted 1 2 3 4 5', 'deleted <*>'],
     ['init2() is called', 'init2() is called'],
     ['4711:(3) came back', '<*>:(<*>) came back'],
     ['loaded C:\\Windows\\core.dll from cache', 'loaded <*> from cache'],
-    ['lock=7, owner=WorkSource{1000 app}', 'lock=<*>, owner=<*>'],
     ['주문 35건을 10.2.3.4에서 받음', '주문 <*>건을 <*>에서 받음'],
     ['连接10.2.3.4失败，重试3次', '连接<*>失败，重试<*>次'],
     ['msg="cache is cold" user="Ann Lee" took=1m3.5s', 'msg="cache is cold" user="<*>" took=<*>'],
@@ -92,6 +91,28 @@ describe('places that turn out variable', () => {
     ['stops [seoul, busan]', 'stops [daegu, ulsan, suwon]'],
   ])('%s and %s are one kind', (...lines) => {
     expect(new Set(templatesOf(lines)).size).toBe(1);
+  });
+
+  test.each([
+    ['wrote <*> bytes in <*>', 'wrote 1190 bytes in 950 ms', 'wrote 7 bytes in 1 second'],
+    ['wrote <*> bytes <*> in <*>', 'wrote 1190 bytes (1.16 KB) in <1 sec', 'wrote 7 bytes in 00:02'],
+    ['lock=<*>, owner=<*>', 'lock=7, owner=WorkSource{1000}', 'lock=8, owner=null'],
+    ['call from <*> (<*>) ended', 'call from 10.0.0.1 () ended', 'call from 10.0.0.2 (a.example.org) ended'],
+    ['index "<*>" on "<*>" built', 'index "by_name" on "users" built', 'index "by_day" on "orders" built'],
+    ['set up <*> (<*>)', 'set up libc6:amd64 (2.36)', 'set up python3.11 (1:3.11)'],
+    ['left by <*> on <*>', 'left by ann on tty1', 'left by bob on tty1', 'left by eve on tty1', 'left by ann on tty2'],
+    ['cannot enter <*>', 'cannot enter home', 'cannot enter /srv'],
+  ])('a template is what its lines have in common, in whichever order they come: %s', (template, ...lines) => {
+    expect(new Set([...templatesOf(lines), ...templatesOf(lines.toReversed())])).toEqual(new Set([template]));
+  });
+
+  test.each([
+    ['job 7 started', 'job 7 finished', 'job 7 failed', 'job 7 4711'],
+    ['node 7', 'node 7 down'],
+    ['got java.io.IOException', 'got java.net.SocketException'],
+    ['db 连接失败', 'db 连接成功', 'db 正在重试', 'db 7'],
+  ])('what happened is no value: %s, %s', (...lines) => {
+    expect(new Set(templatesOf(lines)).size).toBe(lines.length);
   });
 
   test('two sentences that differ in a plain word stay apart', () => {
