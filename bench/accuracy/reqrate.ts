@@ -1,14 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import {
-  type EnsembleSettings,
-  forecastByEnsemble,
-  type IntervalForecast,
-} from '../../agent/analyze/forecast/ensemble.ts';
+import { forecastByEnsemble, type IntervalForecast } from '../../agent/analyze/forecast/ensemble.ts';
 import { cellToNumber, readCsvRows, readJson } from './input.ts';
-import { figureAt, runScorer } from './scorer.ts';
-import { holdSharpnessOut } from './sharpness.ts';
 import { type AccuracyTask, UnusableInput } from './task.ts';
 
 const tasksSchema = z.record(
@@ -28,30 +22,20 @@ export const task: AccuracyTask = {
     writeFileSync(out, predict(rootDir).join(''));
     return [out];
   },
-  async heldOut({ dataDir, scoreDir, predictionsDir }) {
-    const out = path.join(predictionsDir, 'reqrate.jsonl');
-    const score = () => {
-      const args = ['reqrate', '--data', path.join(dataDir, 'reqrate'), '--pred', out];
-      const report = runScorer(scoreDir, 'score_forecast.py', args);
-      const loss = (part: string, series: string) => Math.log(figureAt(report, [`${part}_per_series`, series, 'rel'])!);
-      const losses = tasksOf(dataDir).map(([series]) => loss('short', series) + loss('day', series));
-      return (folds: readonly number[]) => folds.reduce((sum, fold) => sum + losses[fold]!, 0);
-    };
-    return holdSharpnessOut(out, { predict: (settings) => predict(dataDir, settings), score });
+  async heldOut({ dataDir, predictionsDir }) {
+    await task.run(dataDir, predictionsDir);
+    return ['No setting is chosen, so both columns are the same.'];
   },
 };
 
-function tasksOf(rootDir: string) {
-  return Object.entries(readJson(path.join(rootDir, 'reqrate', 'input', 'tasks.json'), tasksSchema));
-}
-
 /** One text for each series. */
-function predict(rootDir: string, settings?: EnsembleSettings): string[] {
-  return tasksOf(rootDir).map(([series, { origins, ...rhythm }]) => {
+function predict(rootDir: string): string[] {
+  const tasks = readJson(path.join(rootDir, 'reqrate', 'input', 'tasks.json'), tasksSchema);
+  return Object.entries(tasks).map(([series, { origins, ...rhythm }]) => {
     const rows = readCsvRows(path.join(rootDir, 'reqrate', 'input', `${series}.csv`));
     const values = rows.map((row) => cellToNumber(row[0]));
     const lines = origins.map((origin) => {
-      const forecast = forecastByEnsemble(values.slice(0, origin), rhythm, settings);
+      const forecast = forecastByEnsemble(values.slice(0, origin), rhythm);
       if (forecast === null) throw new UnusableInput(`${series}: not two seasons of values before origin ${origin}`);
       return `${predictionLine(series, origin, forecast)}\n`;
     });

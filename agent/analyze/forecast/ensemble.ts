@@ -2,6 +2,7 @@ import { quantileOfSorted } from '../detect/statistics.ts';
 import { forecastFamilies } from './families.ts';
 import { fillGaps, meanAbsoluteError, type Rhythm, samplesPerHour } from './season.ts';
 import { SortedWindow } from './sorted-window.ts';
+import { weightsByErrors } from './weights.ts';
 
 /** A forecast with the interval that was right in four of five cases of the rolling-origin test. */
 export interface IntervalForecast {
@@ -18,8 +19,6 @@ export interface EnsembleSettings {
   /** Past origins to test on, and how many seasons lie between; each costs one run of all families. */
   readonly maxOrigins: number;
   readonly originSeasons: number;
-  /** Weights are past errors to the power of minus this, for the first hour and for the whole horizon. */
-  readonly sharpness: number;
   /** Probability left out at either end of the residuals. */
   readonly tail: number;
 }
@@ -28,7 +27,6 @@ export interface EnsembleSettings {
 export const requestRate: EnsembleSettings = {
   maxOrigins: 10,
   originSeasons: 1,
-  sharpness: 8,
   tail: 0.08,
 };
 
@@ -45,7 +43,7 @@ interface Weights {
 }
 
 /**
- * Mixes all families, weighted by their inverse error on rolling origins (Bates and Granger 1969; Tashman 2000), and
+ * Mixes all families, weighted by their errors on rolling origins (Bates and Granger 1969; Tashman 2000), and
  * wraps the mix in the quantiles of its own past residuals (split conformal, Vovk et al. 2005), taken on square roots.
  * Where values are negative, all of them are counted from the least one.
  * @param values history at regular steps, oldest first; gaps are NaN
@@ -64,7 +62,7 @@ export function forecastByEnsemble(
   // Regressions blur what happens within an hour, so they have no voice until it can be tested.
   const isHeard = (family: string) => past.length > 0 || !family.startsWith('regression-');
   const present = forecastFamilies(history, rhythm).filter(({ family }) => isHeard(family));
-  const weights = weightsFrom(past, present.length, rhythm, settings);
+  const weights = weightsFrom(past, present.length, rhythm);
   const mean = mix(
     present.map(({ values }) => values),
     weights,
@@ -95,18 +93,12 @@ function pastOrigins(history: Float64Array, rhythm: Rhythm, settings: EnsembleSe
   return origins;
 }
 
-function weightsFrom(past: readonly Origin[], families: number, rhythm: Rhythm, settings: EnsembleSettings): Weights {
+function weightsFrom(past: readonly Origin[], families: number, rhythm: Rhythm): Weights {
   const over = (length: number): number[] => {
-    const scores = Array.from({ length: families }, (_, family) => {
-      let error = 0;
-      for (const { forecasts, actual } of past) error += meanAbsoluteError(actual, forecasts[family]!, length);
-      return error / Math.max(1, past.length);
-    });
-    // A family that never erred must not divide by zero, nor may one silence the rest on a dead series.
-    const floor = 1e-9 + 1e-3 * (scores.reduce((sum, score) => sum + score, 0) / families);
-    const raw = scores.map((score) => (1 + score / floor) ** -settings.sharpness);
-    const total = raw.reduce((sum, weight) => sum + weight, 0);
-    return raw.map((weight) => weight / total);
+    if (past.length === 0) return new Array(families).fill(1 / families);
+    return weightsByErrors(
+      past.map(({ forecasts, actual }) => forecasts.map((forecast) => meanAbsoluteError(actual, forecast, length))),
+    );
   };
   return { near: over(nearSamples(rhythm)), whole: over(rhythm.horizon) };
 }

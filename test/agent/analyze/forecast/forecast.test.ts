@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { carryLevel, pastDays, usualDays } from '../../../../agent/analyze/forecast/day-profile.ts';
 import { forecastByEnsemble } from '../../../../agent/analyze/forecast/ensemble.ts';
 import { solvePositiveDefinite } from '../../../../agent/analyze/forecast/linear-system.ts';
+import { weightsByErrors } from '../../../../agent/analyze/forecast/weights.ts';
 
 const rhythm = { season: 24, horizon: 24 };
 
@@ -41,6 +42,19 @@ describe('forecast by ensemble', () => {
       const { mean, q10, q90 } = forecastByEnsemble(values, rhythm)!;
       expect([...mean, ...q10, ...q90].every((value) => Number.isFinite(value))).toBe(true);
     }
+  });
+});
+
+describe('weights of families', () => {
+  const firstOf = (errors: number[]) => weightsByErrors(errors.map((error) => [error, 10]))[0]!;
+
+  test('the same lead counts for much where it is steady, and for little where it may be luck', () => {
+    expect(firstOf([7.5, 8.5, 8, 8])).toBeGreaterThan(0.99);
+    expect(firstOf([2, 32, 4, 16])).toBeLessThan(0.7);
+  });
+
+  test('one origin silences nobody', () => {
+    expect(firstOf([1])).toBeLessThan(0.9);
   });
 });
 
