@@ -50,7 +50,12 @@ export function wordingOf(form: string): Wording {
 function looksLikeValue(parts: readonly string[], at: number): boolean {
   const [before, part, behind] = [parts[at - 1], parts[at]!, parts[at + 1]];
   const isName = at === 0 || behind === '=' || behind === '(';
-  const isQuoted = (before === '"' || before === "'") && behind === before && parts[at + 2] !== ':';
+  // Within a sentence only: behind a key, what the mask has left in quotes is the message.
+  const isQuoted =
+    (before === '"' || before === "'") &&
+    behind === before &&
+    letter.test(parts[at - 3] ?? '') &&
+    parts[at - 2] === ' ';
   return !isName && (isQuoted || before === '=' || /\d|\w\.\w+\.\w|\/.+\//.test(part)) && !telling.test(part);
 }
 

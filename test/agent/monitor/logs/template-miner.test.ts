@@ -109,6 +109,7 @@ describe('places that turn out variable', () => {
   test.each([
     ['job 7 started', 'job 7 finished', 'job 7 failed', 'job 7 4711'],
     ['node 7', 'node 7 down'],
+    ['{"event":"login","ms":7}', '{"event":"timeout","ms":9}'],
     ['got java.io.IOException', 'got java.net.SocketException'],
     ['db 连接失败', 'db 连接成功', 'db 正在重试', 'db 7'],
   ])('what happened is no value: %s, %s', (...lines) => {
