@@ -1,3 +1,7 @@
+import { copyFileSync } from 'node:fs';
+import path from 'node:path';
+import type { Places } from './task.ts';
+
 /**
  * For each fold (a file, a log system, a fault type), the candidate that does best on all the others.
  * Of equals the first wins, so list candidates in an order that owes nothing to the labels.
@@ -26,4 +30,10 @@ export function combinations<Key extends string>(values: Record<Key, readonly nu
   let all = [{} as Record<Key, number>];
   for (const key in values) all = all.flatMap((some) => values[key].map((value) => ({ ...some, [key]: value })));
   return all;
+}
+
+/** For a task whose every setting follows from the series at hand: the fitted predictions are the held-out ones. */
+export function nothingToChoose({ predictionsDir }: Places, file: string): string[] {
+  copyFileSync(path.join(predictionsDir, 'fitted', file), path.join(predictionsDir, file));
+  return ['No setting is chosen, so both columns are the same.'];
 }

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { forecastByEnsemble } from '../../agent/analyze/forecast/ensemble.ts';
+import { nothingToChoose } from './folds.ts';
 import { cellToNumber, readCsvRows } from './input.ts';
 import { type AccuracyTask, UnusableInput } from './task.ts';
 
@@ -14,10 +15,7 @@ export const task: AccuracyTask = {
     writeFileSync(out, predict(rootDir).join(''));
     return [out];
   },
-  async heldOut({ dataDir, predictionsDir }) {
-    await task.run(dataDir, predictionsDir);
-    return ['No setting is chosen, so both columns are the same.'];
-  },
+  heldOut: async (places) => nothingToChoose(places, 'm4hourly.csv'),
 };
 
 function predict(rootDir: string): string[] {

@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { chapters } from './chapters/all.ts';
 import type { Chapter } from './chapters/chapter.ts';
-import { type Comparison, cells, columns } from './comparison.ts';
+import { type Comparison, cells, columns, type Figure } from './comparison.ts';
 
 const docFile = path.join(import.meta.dirname, '..', '..', 'docs', 'accuracy.md');
 const preface = `# Accuracy on labelled public data
@@ -14,8 +14,9 @@ const preface = `# Accuracy on labelled public data
 **Held out**: each file (machine, log system, fault type) is judged with settings chosen on the others. **Fitted**: the
 shipped settings, on the files on which they were chosen. A loss of more than 5 % and more than one case is marked as a
 setting that learned the files. Only what a program chooses can be held out: rules and constants that were written while
-looking at all files flatter both columns, and each chapter says which. Published results were taken under their
-authors' conditions. How well stated probabilities hold is told in [feedback](feedback.md).`;
+looking at all files flatter both columns, and each chapter says which. **Stricter** is from a single trial in which
+such a rule was left to the folds as well, or taken out: on other files, expect something between the two. Published results
+were taken under their authors' conditions. How well stated probabilities hold is told in [feedback](feedback.md).`;
 const origin = `Do not edit this page. With the data in ROOT and the outside scorers (Python 3 with numpy) in SCORE, it is made by
 \`npm run -s accuracy -- --held-out --data ROOT --score SCORE --out DIR && node bench/accuracy/page.ts DIR\`.`;
 
@@ -38,12 +39,13 @@ function section(chapter: Chapter, comparison: Comparison | undefined): string[]
 
 function page(comparisons: readonly Comparison[]): string {
   const byTitle = new Map(comparisons.map((comparison) => [comparison.title, comparison]));
-  const headline = chapters.flatMap(({ title }) => {
+  const headline = chapters.flatMap(({ title, measures }) => {
+    const stricter = (figure: Figure) => measures.find(({ name }) => name === figure.name)?.stricter ?? '';
     const withGoal = byTitle.get(title)?.figures.filter((figure) => figure.goal !== undefined) ?? [];
-    return withGoal.map((figure, at) => [at === 0 ? title.split(':')[0]! : '', ...cells(figure)]);
+    return withGoal.map((figure, at) => [at === 0 ? title.split(':')[0]! : '', ...cells(figure), stricter(figure)]);
   });
   const sections = chapters.flatMap((chapter) => section(chapter, byTitle.get(chapter.title)));
-  return `${[preface, table(['set', ...columns], headline), origin, ...sections].filter(Boolean).join('\n\n')}\n`;
+  return `${[preface, table(['set', ...columns, 'stricter'], headline), origin, ...sections].filter(Boolean).join('\n\n')}\n`;
 }
 
 const files = process.argv.slice(2).map((dir) => path.join(dir, 'held-out.json'));

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
 import { forecastByEnsemble, type IntervalForecast } from '../../agent/analyze/forecast/ensemble.ts';
+import { nothingToChoose } from './folds.ts';
 import { cellToNumber, readCsvRows, readJson } from './input.ts';
 import { type AccuracyTask, UnusableInput } from './task.ts';
 
@@ -22,10 +23,7 @@ export const task: AccuracyTask = {
     writeFileSync(out, predict(rootDir).join(''));
     return [out];
   },
-  async heldOut({ dataDir, predictionsDir }) {
-    await task.run(dataDir, predictionsDir);
-    return ['No setting is chosen, so both columns are the same.'];
-  },
+  heldOut: async (places) => nothingToChoose(places, 'reqrate.jsonl'),
 };
 
 /** One text for each series. */

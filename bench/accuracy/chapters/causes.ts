@@ -9,8 +9,14 @@ const templates: Chapter = {
   predictions: 'loghub2k',
   measures: [
     { name: 'GA, original labels', at: ['mean', 'GA_orig'], peers: 'Brain 0.985, Drain 0.875' },
-    { name: 'GA, corrected labels', at: ['mean', 'GA'], goal: 0.96, peers: 'Drain 0.87, UniParser 0.87' },
-    { name: 'FGA', at: ['mean', 'FGA'], goal: 0.93, peers: 'LogPPT 0.87, Drain 0.83' },
+    {
+      name: 'GA, corrected labels',
+      at: ['mean', 'GA'],
+      goal: 0.96,
+      stricter: '0.91',
+      peers: 'Drain 0.87, UniParser 0.87',
+    },
+    { name: 'FGA', at: ['mean', 'FGA'], goal: 0.93, stricter: '0.93', peers: 'LogPPT 0.87, Drain 0.83' },
     { name: 'PA', at: ['mean', 'PA'], goal: 0.82, peers: 'UniParser 0.68, Drain 0.35' },
     { name: 'FTA', at: ['mean', 'FTA'], goal: 0.78, peers: 'LogPPT 0.54, Drain 0.30' },
   ],

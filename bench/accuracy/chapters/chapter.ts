@@ -9,6 +9,8 @@ export interface Measure {
   readonly peers: string;
   /** To reach, held out. Measures with a goal are the headline, and those to which the 5 % rule applies. */
   readonly goal?: number;
+  /** What a trial gave in which a rule that has seen all files was left to the folds too, or taken out; `shortfall` tells of it. */
+  readonly stricter?: string;
   readonly lowerIsBetter?: true;
   /** What one case more or less is worth, where the measure counts cases. */
   readonly oneCase?: number;

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { type Chapter, dataOf, labelsOf, type Measure } from './chapter.ts';
 
-type Target = Pick<Measure, 'goal' | 'peers' | 'oneCase'>;
+type Target = Pick<Measure, 'goal' | 'stricter' | 'peers' | 'oneCase'>;
 
 function anomalies(task: string, vus: Target, f1: Target): Omit<Chapter, 'title' | 'protocol'> {
   return {
@@ -18,8 +18,8 @@ function anomalies(task: string, vus: Target, f1: Target): Omit<Chapter, 'title'
   };
 }
 
-function profile(name: string, key: string, goal: number, peers: string): Measure {
-  return { name, at: [key, 'fixed'], goal, oneCase: 100 / 54, peers };
+function profile(name: string, key: string, goal: number, stricter: string, peers: string): Measure {
+  return { name, at: [key, 'fixed'], goal, stricter, oneCase: 100 / 54, peers };
 }
 
 const nab: Chapter = {
@@ -39,9 +39,9 @@ const nab: Chapter = {
   ],
   predictions: 'nab.jsonl',
   measures: [
-    profile('standard', 'standard', 73, 'ARTime 75.5, numenta 72.0, random cut forest 54.3'),
-    profile('few false positives', 'reward_low_FP_rate', 65, 'ARTime 67.2, contextOSE 67.0'),
-    profile('few false negatives', 'reward_low_FN_rate', 80, 'ARTime 80.6, numenta 76.1'),
+    profile('standard', 'standard', 73, '71.0', 'ARTime 75.5, numenta 72.0, random cut forest 54.3'),
+    profile('few false positives', 'reward_low_FP_rate', 65, '65.1', 'ARTime 67.2, contextOSE 67.0'),
+    profile('few false negatives', 'reward_low_FN_rate', 80, '75.1', 'ARTime 80.6, numenta 76.1'),
   ],
   heldOut:
     'An alarm is a new record, or evidence that exceeds the recent past of its own series by a margin; then it holds ' +
@@ -59,7 +59,7 @@ const smd: Chapter = {
   protocol: '8 machines of 38 metrics, 97 events (Su et al., KDD 2019); event-wise, no point adjustment.',
   ...anomalies(
     'smd',
-    { goal: 0.55, peers: 'LSTMAD 0.394, EIF 0.387, PCA 0.334 (6 machines, TSB-AD)' },
+    { goal: 0.55, stricter: '0.51', peers: 'LSTMAD 0.394, EIF 0.387, PCA 0.334 (6 machines, TSB-AD)' },
     { goal: 0.5, oneCase: 1 / 97, peers: '0.52 (threshold in hindsight)' },
   ),
   heldOut:
@@ -92,7 +92,7 @@ const cloud: Chapter = {
   ...anomalies(
     'cloudmon',
     { goal: 0.69, peers: 'seasonal naive 0.451, EWMA 0.307' },
-    { goal: 0.6, oneCase: 1 / 140, peers: '0.44 (threshold in hindsight)' },
+    { goal: 0.6, stricter: '0.577', oneCase: 1 / 140, peers: '0.44 (threshold in hindsight)' },
   ),
   heldOut:
     'Alerts go by how rare a miss is among the earlier misses of its own series, and how large beside its usual ' +

@@ -12,6 +12,7 @@ const m4: Chapter = {
       name: 'OWA',
       at: ['OWA'],
       goal: 0.4,
+      stricter: '0.402',
       lowerIsBetter: true,
       peers: 'Doornik 0.410, ES-RNN 0.440, FFORMA 0.484, seasonal naive 0.627',
     },
