@@ -2,13 +2,13 @@ import type { Action } from '../model/action.ts';
 import type { CommandResult } from '../model/command.ts';
 import type { ActionId, ClusterId, DecisionId, EntityRef } from '../model/entity.ts';
 import type { Incident, IncidentState } from '../model/incident.ts';
-import type { ModelCard } from '../model/model-card.ts';
 import type { Hearsay } from '../model/observation.ts';
 import type { Outcome } from '../model/outcome.ts';
 import type { OwnModel } from '../model/own-model.ts';
 import { isPage, type PredictedEffect } from '../model/plan.ts';
 import type { Statement } from '../model/statement.ts';
 import { type Analysis, createAnalysis, restoreAnalysis, restoreForecasts } from './analyze/analyze.ts';
+import type { FailureModel } from './analyze/failure/failure-model.ts';
 import { findIncidents } from './analyze/find-incidents.ts';
 import { setIncidentState } from './analyze/incidents/incidents.ts';
 import { createReports, type Reports } from './analyze/told/take-reports.ts';
@@ -63,8 +63,8 @@ export type AgentOptions = PlannerScope['options'] & {
   readonly clusterId: ClusterId;
   /** What watches the cluster, and who can do what to it. */
   readonly integrations: readonly IntegrationRole[];
-  /** Models that come with the product, for the registry. */
-  readonly shippedModels?: readonly ModelCard[];
+  /** It comes with the product. */
+  readonly diskModel?: FailureModel | undefined;
   readonly ownModels?: readonly OwnModel[];
   /** It runs beside the agent that acts, to be compared with it: it plans and judges, and neither asks nor begins anything. */
   readonly shadows?: boolean;

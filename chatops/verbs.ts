@@ -3,7 +3,7 @@ import { decisionView } from '../agent/views/decision.ts';
 import type { AgentFace } from '../agent/views/face.ts';
 import { chanceLines } from '../agent/views/feedback.ts';
 import { fleetHeadline, fleetTables, inWords } from '../agent/views/fleet/tables.ts';
-import { forecastsView } from '../agent/views/forecasts.ts';
+import { failingName, forecastsView } from '../agent/views/forecasts.ts';
 import { candidatesText, findEntities, impactView } from '../agent/views/impact.ts';
 import { incidentView } from '../agent/views/incident.ts';
 import { benefitText } from '../agent/views/line.ts';
@@ -203,8 +203,8 @@ function forecastMessage(face: AgentFace, about: string, nowMs: number): Message
         : [t`${entityName(entity)} ${metric} meets its limit in ${durationText(ahead.crossMsP50)}`],
     ),
     ...predictions.map(
-      ({ entity, how, probability, leftMs }) =>
-        t`${entityName(entity)} ${term(how)} ${percentText(probability)} within ${durationText(leftMs)}`,
+      (one) =>
+        t`${failingName(one)} ${term(one.how)} ${percentText(one.probability)} within ${durationText(one.leftMs)}`,
     ),
   ];
   return linesMessage(

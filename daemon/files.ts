@@ -1,13 +1,13 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { diskModelCard } from '../agent/analyze/failure/shipped.ts';
+import type { FailureModel } from '../agent/analyze/failure/failure-model.ts';
+import { parseFailureModel } from '../agent/analyze/failure/parse-model.ts';
 import type { Policy } from '../agent/guard/policy.ts';
 import { parsePolicy } from '../agent/guard/policy-reader.ts';
 import type { PromptTexts } from '../agent/plan/advise/prompt.ts';
 import { type Playbook, parsePlaybook } from '../agent/plan/playbook.ts';
 import { playbooksIn } from '../config/playbook-files.ts';
-import type { ModelCard } from '../model/model-card.ts';
 import type { Problem } from '../model/problem.ts';
 import { t } from '../model/words/language.ts';
 
@@ -78,11 +78,16 @@ function readText(file: string): { ok: true; text: string } | { ok: false; probl
   }
 }
 
-/** What the registry says of the models that come with the product. */
-export function loadShippedModels(): readonly ModelCard[] {
-  const text = readText(join(packageRoot(), 'bench', 'accuracy', 'models', 'disk-failure.json'));
-  const card = text.ok ? diskModelCard(text.text, 0) : null;
-  return card === null ? [] : [card];
+/** The failure model of disks that comes with the product; `bench/accuracy/train/failure.ts` writes it. */
+export function diskModelFile(): string {
+  return join(packageRoot(), 'agent', 'analyze', 'failure', 'disk-failure.json');
+}
+
+/** Undefined where its file is broken: `homeostat backtest failure` says how. */
+export function loadDiskModel(): FailureModel | undefined {
+  const text = readText(diskModelFile());
+  const parsed = text.ok ? parseFailureModel(text.text) : text;
+  return parsed.ok ? parsed.model : undefined;
 }
 
 /** The adviser's prompts, which are files that come with the product. */

@@ -13,6 +13,7 @@ import type { Shell } from '../agent/shell.ts';
 import { liveGrounds } from '../agent/views/ask/grounds.ts';
 import { readerOf } from '../agent/views/ask/reader.ts';
 import type { AgentFace, AgentStatus, OwnStatus } from '../agent/views/face.ts';
+import { diskWarnings } from '../agent/views/forecasts.ts';
 import { pageText } from '../agent/views/page.ts';
 import { type SourceProblem, sourcesView } from '../agent/views/sources.ts';
 import type { CommandRequest, CommandResult } from '../model/command.ts';
@@ -165,9 +166,10 @@ function statusOf(
   const notReadyWhy = trouble ?? (holdsLease ? unseen : t`on standby: another process holds the lease`);
   const pictures = Object.entries(monitor.sight?.observedAtMs ?? {});
   const pictured = agent.options.integrations.filter(({ owns }) => owns.length > 0);
-  const warnings = warningsOf(agent).map((warning) =>
-    escapeText(redactText(sentence(stated('warning', { warning }))), 500),
-  );
+  const warnings = [
+    ...warningsOf(agent).map((warning) => escapeText(redactText(sentence(stated('warning', { warning }))), 500)),
+    ...diskWarnings(knowledge, nowMs),
+  ];
   return {
     clusterId: agent.options.clusterId,
     ready: notReadyWhy === null,

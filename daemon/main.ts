@@ -16,7 +16,7 @@ import { apiKeyOf, investigationOptions } from './ask/configured.ts';
 import { followIncidents } from './ask/follow-incidents.ts';
 import { askIntegrations } from './ask-integrations.ts';
 import { beat } from './beat.ts';
-import { loadPrompts, loadShippedModels } from './files.ts';
+import { loadDiskModel, loadPrompts } from './files.ts';
 import { asMember, joinGroup } from './in-group.ts';
 import { type DaemonOptions, Leadership, type TimedOptions } from './leadership.ts';
 import { type LiveFace, liveFace } from './live-face.ts';
@@ -162,7 +162,7 @@ function agentOptionsOf(
     rehearses: true,
     shadows,
     advice: config.llm === null ? null : { ...config.llm, sureConfidence, prompts: loadPrompts() },
-    shippedModels: loadShippedModels(),
+    diskModel: loadDiskModel(),
   };
 }
 

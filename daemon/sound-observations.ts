@@ -84,6 +84,7 @@ const kinds: Readonly<Record<Observation['kind'], Test>> = {
   log: has({ entity: isEntity, text: isText }),
   event: has({ entity: isEntity, name: oneOf(eventNames), attributes: isObject }),
   span: has({ entity: isEntity, durationMs: isNumber, calls: orNull(isEntity) }),
+  disk: has({ entity: isEntity, device: isText, serial: isId, hour: isNumber, raw: isObject }),
   inventory: has({ part: isPart }),
   alerts: has({
     alerts: listOf(has({ fingerprint: isId, labels: isTexts, summary: isText, startedAtMs: isNumber })),

@@ -36,6 +36,8 @@ export interface FailurePrediction {
   readonly type: 'failure-prediction';
   readonly atMs: number;
   readonly entity: EntityRef;
+  /** Which disk of the node, where it is about one. */
+  readonly disk?: { readonly device: string; readonly serial: string };
   readonly how: string;
   readonly horizonMs: number;
   readonly probability: number;

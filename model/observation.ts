@@ -106,6 +106,19 @@ export interface PlaceInTrace {
   readonly service: string | null;
 }
 
+/** What one disk of a node says of itself (SMART). It is no series: it changes a few times a year, and counts for years. */
+export interface DiskReading extends ObservationBase {
+  readonly kind: 'disk';
+  readonly entity: EntityRef;
+  readonly device: string;
+  readonly serial: string;
+  readonly sizeBytes: number | null;
+  /** Hours that it has been powered on. */
+  readonly hour: number;
+  /** Raw values by the number of their attribute. */
+  readonly raw: Readonly<Record<number, number>>;
+}
+
 /** A full picture of the entity kinds that one source knows; it replaces that source's earlier picture. */
 export interface InventoryObservation extends ObservationBase {
   readonly kind: 'inventory';
@@ -129,4 +142,11 @@ export interface ChangeObservation extends ObservationBase {
 /** What others have to say that is neither measured nor pictured. */
 export type Report = AlertsObservation | ChangeObservation;
 
-export type Observation = MetricSample | LogLine | ClusterEvent | SpanRecord | InventoryObservation | Report;
+export type Observation =
+  | MetricSample
+  | LogLine
+  | ClusterEvent
+  | SpanRecord
+  | DiskReading
+  | InventoryObservation
+  | Report;

@@ -23,6 +23,7 @@ import { findCrashLoops, type StartHistory } from './live/crash-loops.ts';
 import { type CurrentLevels, createCurrentLevels, updateLevels } from './live/current-level.ts';
 import { findCollapse, findFrozenData, findImplausible, findStaleData, findUnitChanges } from './live/data-quality.ts';
 import { findDeclaredTrouble } from './live/declared-trouble.ts';
+import { type Disks, restoreDisks } from './live/disks.ts';
 import { createHazards, type Hazards, takeHazards, updateHazards } from './live/hazards.ts';
 import type { KnownInstances } from './live/instance-state.ts';
 import { findInstanceStates } from './live/instance-state.ts';
@@ -69,6 +70,7 @@ export interface Analysis {
   readonly logs: LogStreams;
   readonly own: OwnModels;
   readonly hazards: Hazards;
+  disks: Disks;
   readonly forecasts: LiveForecasts;
   readonly incidents: IncidentBook;
   /** How the SLOs stand. */
@@ -105,6 +107,7 @@ export function createAnalysis(own = new OwnModels()): Analysis {
     logs: createLogStreams(),
     own,
     hazards: createHazards(own),
+    disks: new Map(),
     forecasts: createLiveForecasts(own),
     incidents: createIncidents(),
     slos: [],
@@ -128,6 +131,7 @@ export function restoreAnalysis(
     restoreIncident(analysis.incidents, incident, diagnosis, knowledge.signals);
   }
   for (const card of knowledge.models.values()) if (card.task !== 'forecast') takeHazards(analysis.hazards, card);
+  analysis.disks = restoreDisks(learned);
   // Signals are found anew on what is observed now; those of before the restart would never be cleared.
   analysis.leftRaised = [...knowledge.signals.values()];
   knowledge.signals.clear();

@@ -1,4 +1,3 @@
-import type { ModelCard } from '../../model/model-card.ts';
 import { type Hearsay, hearsay } from '../../model/observation.ts';
 import type { Slo } from '../../model/slo.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
@@ -7,9 +6,12 @@ import { slosOfDomains } from '../monitor/domains.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import type { StepLog } from '../step-log.ts';
 import { type Analysis, activeSignals, analyze, analyzeHearsay } from './analyze.ts';
+import type { FailureModel } from './failure/failure-model.ts';
+import { diskModelCard } from './failure/shipped.ts';
 import { excusedSignals } from './incidents/heed-feedback.ts';
 import { updateIncidents } from './incidents/incidents.ts';
 import { findRestartsAsked } from './live/declared-trouble.ts';
+import { judgeDisks } from './live/disks.ts';
 import { findAlerts } from './told/find-alerts.ts';
 import { type Reports, takeReports } from './told/take-reports.ts';
 import { tellContexts } from './told/tell-contexts.ts';
@@ -25,8 +27,8 @@ interface AnalysisScope {
   readonly knowledge: Knowledge;
   readonly options: {
     readonly slos: readonly Slo[];
-    /** Models that come with the product, for the registry. */
-    readonly shippedModels?: readonly ModelCard[];
+    /** It comes with the product. */
+    readonly diskModel?: FailureModel | undefined;
   };
 }
 
@@ -61,7 +63,7 @@ export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number)
     if (keep !== null) log.requests.push({ type: 'keep-model', ...keep });
   }
   log.requests.push(...agent.analysis.own.takeRequests());
-  log.note(...unlisted(agent, nowMs));
+  watchDisks(agent, log, nowMs);
   const analyses = [agent.analysis, ...Object.values(agent.hearsay)];
   const feedback = standingFeedback(agent.knowledge, nowMs);
   const { incidents, diagnoses } = updateIncidents(agent.analysis.incidents, {
@@ -76,9 +78,9 @@ export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number)
   tellContexts(agent, log, nowMs);
 }
 
-/** Models that came with the product since the journal was last told of them. */
-function unlisted({ options, knowledge }: AnalysisScope, nowMs: number): ModelCard[] {
-  const { shippedModels = [] } = options;
-  const isKnown = ({ task, series }: ModelCard) => knowledge.models.has(`${task} ${series}`);
-  return shippedModels.filter((card) => !isKnown(card)).map((card) => ({ ...card, atMs: nowMs }));
+function watchDisks({ options, knowledge, analysis, monitor }: AnalysisScope, log: StepLog, nowMs: number): void {
+  const model = options.diskModel;
+  if (model === undefined) return;
+  if (!knowledge.models.has('failure disks')) log.note(diskModelCard(model, nowMs));
+  if (monitor.disks.size > 0) judgeDisks({ disks: analysis.disks, waiting: monitor.disks, model }, log, nowMs);
 }

@@ -16,7 +16,9 @@ export function failingNodeMoves(sight: Sight, outlooks: readonly Outlook[], bus
     policy: { drain },
   } = sight;
   if (drain === undefined) return [];
+  // What a disk's failure costs its node only people know: it may be one of an array.
   const predictions = [...agent.knowledge.predictions.values()]
+    .filter(({ disk }) => disk === undefined)
     .filter(
       ({ entity, atMs, horizonMs, standsForMs = horizonMs }) => entity.kind === 'node' && nowMs - atMs < standsForMs,
     )

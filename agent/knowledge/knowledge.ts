@@ -117,7 +117,7 @@ export function applyRecord(knowledge: Knowledge, record: AgentRecord): void {
       knowledge.forecasts.set(`${entityKey(record.entity)} ${record.metric}`, record);
       return;
     case 'failure-prediction':
-      knowledge.predictions.set(`${entityKey(record.entity)} ${record.how}`, record);
+      knowledge.predictions.set(`${entityKey(record.entity)} ${record.disk?.serial ?? record.how}`, record);
       return;
     case 'incident':
       knowledge.incidents.set(record.id, record);

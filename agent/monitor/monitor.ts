@@ -2,6 +2,7 @@ import type { ClusterId, EntityRef } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type {
   ClusterEvent,
+  DiskReading,
   Hearsay,
   InventoryObservation,
   Observation,
@@ -24,7 +25,7 @@ import { renameObservation, renamePart } from './rename.ts';
 import { seriesName } from './series-name.ts';
 import type { AppendResult, SeriesStore } from './series-store.ts';
 import { aheadMsMax, createSeriesStore, findSeries } from './series-store.ts';
-import { noteHeard, type Scopes, type Sources, scopesOf, takeSample } from './sources.ts';
+import { beyondScope, noteHeard, type Scopes, type Sources, scopesOf, takeSample } from './sources.ts';
 
 export interface MonitorOptions {
   readonly clusterId: ClusterId;
@@ -81,6 +82,8 @@ export interface Monitor extends Told {
   readonly events: ClusterEvent[];
   /** What others had to say since it was last taken from here, with how far each is trusted. */
   readonly reports: { readonly trust: Trust; readonly report: Report }[];
+  /** The newest reading of each disk by its serial number, until it is taken from here. */
+  readonly disks: Map<string, DiskReading>;
   /** The last picture of each source, by the agent's ids. */
   readonly parts: Map<string, SourcedPart>;
   /** The same under the sources' own ids. */
@@ -121,6 +124,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
     scopes: scopesOf(options.integrations ?? []),
     events: [],
     reports: [],
+    disks: new Map(),
     parts: new Map(),
     told: new Map(),
     aliases: new Map(),
@@ -209,6 +213,9 @@ export function observe(
       case 'change':
         monitor.reports.push({ trust, report: observation });
         break;
+      case 'disk':
+        monitor.disks.set(observation.serial, observation);
+        break;
       case 'span':
         takeSpan(monitor, observation, trust, nowMs);
         break;
@@ -218,16 +225,6 @@ export function observe(
   }
   if (pictured) rebuildInventory(monitor, nowMs);
   forgetEvents(monitor, nowMs);
-}
-
-function beyondScope(
-  { scopes, sources }: Monitor,
-  store: SeriesStore,
-  observation: Observation,
-  nowMs: number,
-): Refusal | null {
-  if (observation.kind !== 'metric' && observation.kind !== 'log' && observation.kind !== 'span') return null;
-  return scopes.get(observation.source)?.(observation, { sources, store, nowMs }) ?? null;
 }
 
 /** Single spans say too little of how services hang together. */
@@ -257,8 +254,8 @@ export function refuse({ refused }: Monitor, source: string, why: Refusal, count
  */
 function whyNotTaken(monitor: Monitor, nowMs: number, observation: Observation, trust: Hearsay): Refusal | null {
   const { kind, observedAtMs } = observation;
-  if (kind === 'inventory' && trust === 'queried') return null;
-  if (kind === 'inventory' || kind === 'event') return 'known-better';
+  if (kind === 'inventory' || kind === 'disk') return trust === 'queried' ? null : 'known-better';
+  if (kind === 'event') return 'known-better';
   if (observedAtMs > nowMs + aheadMsMax) return 'ahead-of-time';
   if (kind !== 'metric') return null;
   if (trust === 'queried' && !(monitor.sight !== null && isKnown(observation.entity, monitor.sight)))

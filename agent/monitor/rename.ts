@@ -23,6 +23,7 @@ export function renameObservation(observation: Observation, rename: Rename): Obs
     case 'metric':
     case 'log':
     case 'event':
+    case 'disk':
       return { ...observation, entity: renameRef(observation.entity, rename) };
     // They name things as people do; the agent finds out what is meant.
     case 'alerts':

@@ -1,5 +1,5 @@
 import { entityKey } from '../../model/entity.ts';
-import type { LogLine, MetricSample, Observation, SpanRecord } from '../../model/observation.ts';
+import type { DiskReading, LogLine, MetricSample, Observation, SpanRecord } from '../../model/observation.ts';
 import type { Scope } from '../../model/scope.ts';
 import type { IntegrationRole } from '../integration.ts';
 import { seriesName } from './series-name.ts';
@@ -44,7 +44,7 @@ function claim(sources: Sources, own: SourceBook, id: SeriesId): void {
 /** What owners limit, by source. */
 export type Scopes = ReadonlyMap<string, Gate>;
 /** Tells why a sample, a line or a span is not wanted; null where it is. */
-type Gate = (observation: MetricSample | LogLine | SpanRecord, where: Where) => Beyond | null;
+type Gate = (observation: MetricSample | LogLine | SpanRecord | DiskReading, where: Where) => Beyond | null;
 type Beyond = 'out-of-scope' | 'too-many-series' | 'too-many-bytes' | 'ahead-of-time';
 
 interface Where {
@@ -57,6 +57,17 @@ export function scopesOf(integrations: readonly IntegrationRole[]): Scopes {
   return new Map(
     integrations.flatMap(({ name, scope }) => (scope === undefined ? [] : [[name, metered(gateOf(scope), scope)]])),
   );
+}
+
+export function beyondScope(
+  { scopes, sources }: { readonly scopes: Scopes; readonly sources: Sources },
+  store: SeriesStore,
+  observation: Observation,
+  nowMs: number,
+): Beyond | null {
+  const { kind } = observation;
+  if (kind !== 'metric' && kind !== 'log' && kind !== 'span' && kind !== 'disk') return null;
+  return scopes.get(observation.source)?.(observation, { sources, store, nowMs }) ?? null;
 }
 
 /** A time and a number. */

@@ -1,6 +1,8 @@
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { type FailurePrediction, type Forecast, limitStandsForMs } from '../../model/forecast.ts';
 import type { Inventory } from '../../model/inventory.ts';
+import { durationText, entityName, escapeText, percentText } from '../../model/text.ts';
+import { t } from '../../model/words/language.ts';
 import { type Told, told } from '../../model/words/told.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { indexInventory, isKnown } from '../monitor/inventory-index.ts';
@@ -56,6 +58,22 @@ export function forecastsView(
       .filter((one) => isComing(one, one.horizonMs))
       .toSorted((a, b) => b.probability - a.probability),
   });
+}
+
+/** `worker-3`, or `node-1 sda (Z300ABCD)` of a disk. */
+export function failingName({ entity, disk }: Pick<FailurePrediction, 'entity' | 'disk'>): string {
+  return entityName(entity) + (disk === undefined ? '' : escapeText(` ${disk.device} (${disk.serial})`));
+}
+
+/** A sentence for each disk that should be replaced. No incident tells of them, for nothing is wrong yet. */
+export function diskWarnings(knowledge: Knowledge, nowMs: number): string[] {
+  return [...knowledge.predictions.values()]
+    .filter(({ disk, atMs, standsForMs = 0 }) => disk !== undefined && nowMs - atMs < standsForMs)
+    .sort((a, b) => b.probability - a.probability)
+    .map((one) => {
+      const fails = t`disk ${failingName(one)} may fail within ${durationText(one.horizonMs)} (${percentText(one.probability)})`;
+      return [fails, ...told(one.reasons)].join('; ');
+    });
 }
 
 /** Whether an entity goes on as it was when something was said of it. */

@@ -2,6 +2,7 @@ import { copyFileSync, existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { type FailureModel, HazardTracker, hazardOf } from '../../agent/analyze/failure/failure-model.ts';
 import { parseFailureModel } from '../../agent/analyze/failure/parse-model.ts';
+import { diskModelFile } from '../../daemon/files.ts';
 import { readDrives } from './drives.ts';
 import { readInputText } from './input.ts';
 import { type AccuracyTask, UnusableInput } from './task.ts';
@@ -10,7 +11,7 @@ import { readLives } from './train/training-rows.ts';
 import { foldsBy } from './train/voters.ts';
 
 /** The model is shipped: labels are not there when this is measured. */
-const modelFile = path.join(import.meta.dirname, 'models', 'disk-failure.json');
+const modelFile = diskModelFile();
 
 /** Disks that will fail: a score from every reading on, the threshold at which it is an alarm, and why it was one. */
 export const task: AccuracyTask = {

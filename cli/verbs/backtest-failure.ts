@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { backtestFailure, type DriveBacktest, failureAttributes } from '../../agent/analyze/backtest-failure.ts';
 import { html } from '../../agent/views/page/html.ts';
 import { tableOf } from '../../agent/views/page/page.ts';
-import { packageRoot } from '../../daemon/files.ts';
+import { diskModelFile } from '../../daemon/files.ts';
 import { escapeText, percentText } from '../../model/text.ts';
 import { phrase, t, translated } from '../../model/words/language.ts';
 import { pictureOf, terminalChart, writeReport } from '../backtest-page.ts';
@@ -11,12 +10,12 @@ import { type DrivesFile, readDrivesFile } from '../drives-file.ts';
 import { CliError, exitCodes, type Io, type Options, print } from '../io.ts';
 import { tableText } from '../table.ts';
 
-const modelFile = 'bench/accuracy/models/disk-failure.json';
 const drivesShown = 20;
 
 /** `homeostat backtest failure`. Exit code 8 where a disk would have been an alarm. */
 export async function failure(io: Io, files: readonly string[], options: Options): Promise<number> {
-  const modelText = readFileSync(join(packageRoot(), modelFile), 'utf8');
+  const modelFile = diskModelFile();
+  const modelText = readFileSync(modelFile, 'utf8');
   const attributes = failureAttributes(modelText);
   if ('mistake' in attributes) {
     const told = { code: 'MODEL_BROKEN', message: attributes.mistake, where: modelFile, hint: t`install it anew` };

@@ -2,6 +2,7 @@ import {
   type ComingFailure,
   type ComingForecast,
   type ForecastsView,
+  failingName,
   forecastsView,
 } from '../../agent/views/forecasts.ts';
 import { bandText } from '../../agent/views/line.ts';
@@ -66,7 +67,14 @@ export function forecastsText(
       ? []
       : [
           tableText(
-            [phrase('MAY FAIL'), phrase('HOW'), phrase('WITHIN'), phrase('PROBABILITY'), phrase('MODEL')],
+            [
+              phrase('MAY FAIL'),
+              phrase('HOW'),
+              phrase('WITHIN'),
+              phrase('PROBABILITY'),
+              phrase('MODEL'),
+              phrase('BECAUSE'),
+            ],
             predictions.map(predictionRow),
           ),
         ]),
@@ -88,6 +96,7 @@ function forecastRow(forecast: ComingForecast): (string | null)[] {
   ];
 }
 
-function predictionRow({ entity, how, leftMs, probability, model }: ComingFailure): (string | null)[] {
-  return [entityName(entity), term(how), durationText(leftMs), probability.toFixed(2), model];
+function predictionRow(one: ComingFailure): (string | null)[] {
+  const { how, leftMs, probability, model, reasons } = one;
+  return [failingName(one), term(how), durationText(leftMs), probability.toFixed(2), model, reasons.join('; ') || null];
 }

@@ -2,6 +2,7 @@ import type { CallBudget } from '../../agent/ports.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { ask, type Call, type Failure, type Server } from './client.ts';
+import { disksQuery } from './disks.ts';
 import { latenciesOf, timingQuery, timingsQuery } from './latencies.ts';
 import { momentOf } from './moment.ts';
 import { type Picture, pictureOf } from './picture.ts';
@@ -190,6 +191,8 @@ export interface Eyes {
   around(signal: AbortSignal): Promise<Look<Picture | null>>;
   now(rule: Rule, names: Names, signal: AbortSignal): Promise<Look<MetricSample[]>>;
   latencies(seen: Picture, signal: AbortSignal): Promise<Look<MetricSample[]>>;
+  /** The series that tell of SMART. */
+  disks(signal: AbortSignal): Promise<Look<Series[]>>;
   /** One for each series of people's own. */
   readonly own?: readonly ((signal: AbortSignal) => Promise<Look<MetricSample[]>>)[];
   /** null where nothing is remembered. */
@@ -201,6 +204,13 @@ export function eyesOn(source: Source): Eyes {
     around: (signal) => lookAround(source, signal),
     now: (rule, names, signal) => lookNow(source, rule, names, signal),
     latencies: (seen, signal) => lookAtLatencies(source, seen, signal),
+    disks: (signal) =>
+      look(source, {
+        path: 'query',
+        parameters: { query: disksQuery(source.only) },
+        signal,
+        bytesMax: presentBytesMax,
+      }),
     own: (source.series ?? []).map((series) => (signal) => lookAtOwn(source, series, signal)),
     back: (rule, names, call) => lookBack(source, rule, names, call),
   };

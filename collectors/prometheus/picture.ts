@@ -180,7 +180,7 @@ function served({ labels, state }: Target, names: Names, placeOf: PlaceOf): Foun
 type PlaceOf = (labels: Labels) => Node | undefined;
 
 /** The host that Kubernetes names, or that has the address at which it was asked. */
-function placesBy(hosts: Names['hosts'], nodes: readonly Node[]): PlaceOf {
+export function placesBy(hosts: Names['hosts'], nodes: readonly Node[]): PlaceOf {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const byAddress = new Map([...hosts].map(([instance, { entity }]) => [hostPart(instance), entity.id]));
   return ({ node, instance = '' }) => byId.get(node ?? byAddress.get(hostPart(instance)) ?? '');

@@ -3,6 +3,7 @@ import { entityKey } from '../../model/entity.ts';
 import type { MetricSample, Observation } from '../../model/observation.ts';
 import { repeat } from '../repeat.ts';
 import { problemOf } from './client.ts';
+import { disksIn } from './disks.ts';
 import { type Eyes, pastBefore } from './look.ts';
 import { type Measured, measure, seriesKey } from './measure.ts';
 import { watchMemory } from './memory.ts';
@@ -22,6 +23,8 @@ const pastTimeoutMs = 40_000;
 const partTimeoutMs = 10_000;
 /** An act waits for the facts, and nothing here speaks for or against it. */
 const factsTimeoutMs = 1_000;
+/** SMART values count by the day. */
+const disksEveryMs = 600_000;
 
 /** Brings in what a Prometheus server knows: what there is, and what it has measured of that. */
 export function prometheusCollector({
@@ -37,6 +40,7 @@ export function prometheusCollector({
     start(emit, report) {
       let isStopped = false;
       let looks = 0;
+      let disksDueAtMs = 0;
       let before: ReadonlyMap<string, MetricSample> = new Map();
       const whatIsForgotten = watchMemory();
       const rounds = repeat({ clock, timer, intervalMs }, async () => {
@@ -59,6 +63,12 @@ export function prometheusCollector({
         }
         emit([...newest].flatMap(([key, one]) => (one.observedAtMs > (before.get(key)?.observedAtMs ?? 0) ? one : [])));
         before = newest;
+        if (clock.nowMs() < disksDueAtMs) return;
+        disksDueAtMs = clock.nowMs() + disksEveryMs;
+        const disks = await eyes.disks(AbortSignal.timeout(lookTimeoutMs));
+        if (isStopped) return;
+        if (!disks.ok) report(`disks are not known: ${problemOf(disks)}`);
+        else if (disks.found.length > 0) emit(disksIn(disks.found, seen));
       });
       stop = () => {
         isStopped = true;

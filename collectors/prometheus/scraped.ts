@@ -1,6 +1,7 @@
 import type { CallBudget, Clock } from '../../agent/ports.ts';
 import { t } from '../../model/words/language.ts';
 import { type Access, type Failure, fetchPage } from './client.ts';
+import { diskFacts } from './disks.ts';
 import { type Exposed, readExposition } from './exposition.ts';
 import { hostCores, hostFacts } from './hosts.ts';
 import { isTiming, latenciesOf } from './latencies.ts';
@@ -34,7 +35,7 @@ const facts = new Set([
   activeController,
 ]);
 const states = new Set(kubeStates);
-const measured = new Set(rules.flatMap(seriesOf));
+const measured = new Set([...rules.flatMap(seriesOf), ...diskFacts]);
 
 const pageBytesMax = 16 * 2 ** 20;
 const seriesPerPageMax = 20_000;
@@ -87,6 +88,7 @@ export function eyesOnPages(source: Scraped): Eyes {
       const overMs = first.points[1]!.atMs - first.points[0]!.atMs;
       return { ok: true, found: latenciesOf(ratesOf(timings), seen, overMs) };
     },
+    disks: async () => ({ ok: true, found: all().filter(({ labels }) => diskFacts.includes(labels.__name__!)) }),
     back: null,
   };
 }

@@ -3,6 +3,7 @@ import {
   type ComingFailure,
   type ComingForecast,
   type ForecastsView,
+  failingName,
   forecastsView,
 } from '../../agent/views/forecasts.ts';
 import { type Html, html } from '../../agent/views/page/html.ts';
@@ -27,7 +28,7 @@ export function forecastScreen({ agent, knowledge, nowMs, about }: Scene): Html 
     : headline(t`No limit is in sight.`, t`Series with a forecast: ${view.forecasts.length}.`);
   const reasons = failures
     .slice(0, failuresMax)
-    .map((one) => html`<div><b>${entityName(one.entity)}</b> ${failureText(one)}${list(one.reasons)}</div>`);
+    .map((one) => html`<div><b>${failingName(one)}</b> ${failureText(one)}${list(one.reasons)}</div>`);
   return html`${answer}${searchField(about)}<div class="charts" id="charts">${forecasts.slice(0, chartsMax).map(figure)}</div>${leftOut(forecasts, chartsMax)}
 ${section(t`What may fail`, list(reasons, 'rows'))}${leftOut(failures, failuresMax)}
 ${view.capacity ? section(t`Members needed at the next peak`, capacityTable(view.capacity, at(2).capacity!)) : null}`;
@@ -38,7 +39,9 @@ export function comingUp({ forecasts, predictions, capacity = [] }: ForecastsVie
   const row = (entity: EntityRef, name: string, says: string) =>
     html`<a href="/forecast?${String(new URLSearchParams({ q: entityKey(entity) }))}">${name}</a> <small>${says}</small>`;
   const limits = forecasts.filter(({ ahead }) => ahead !== null);
-  const isNew = ({ entity }: ComingFailure) => !limits.some((one) => entityKey(one.entity) === entityKey(entity));
+  // Disks stand among the warnings.
+  const isNew = ({ entity, disk }: ComingFailure) =>
+    disk === undefined && !limits.some((one) => entityKey(one.entity) === entityKey(entity));
   return [
     ...limits.map((one) => row(one.entity, seriesName(one), limitText(one))),
     ...predictions.filter(isNew).map((one) => row(one.entity, entityName(one.entity), failureText(one))),

@@ -1,5 +1,5 @@
 import { amountText } from '../../agent/views/amounts.ts';
-import { type ComingFailure, type ComingForecast, forecastsView } from '../../agent/views/forecasts.ts';
+import { type ComingFailure, type ComingForecast, failingName, forecastsView } from '../../agent/views/forecasts.ts';
 import type { Forecast } from '../../model/forecast.ts';
 import { clockTime, durationText, entityName, percentText } from '../../model/text.ts';
 import { phrase, t, term } from '../../model/words/language.ts';
@@ -88,11 +88,11 @@ function predictionsPanel(predictions: readonly ComingFailure[]): Panel {
       { title: phrase('BECAUSE'), width: 24, grow: true, priority: 2 },
     ],
     rows: predictions.map((prediction) => ({
-      id: `${prediction.entity.kind}/${prediction.entity.id} ${prediction.how}`,
+      id: `${prediction.entity.kind}/${prediction.entity.id} ${prediction.disk?.serial ?? prediction.how}`,
       about: entityName(prediction.entity),
       opens: null,
       cells: [
-        cell(entityName(prediction.entity)),
+        cell(failingName(prediction)),
         cell(term(prediction.how)),
         cell(
           prediction.probability.toFixed(2),

@@ -29,8 +29,9 @@ const common = [
  * Makers report different attributes, so those that warn are also added up, which means much the same on every type of
  * drive (A. Klein, "What SMART stats tell us about hard drives", Backblaze 2016).
  */
+export const warningAttributes = ['smart_5', 'smart_187', 'smart_188', 'smart_197', 'smart_198'];
 const groups = {
-  'all warnings': ['smart_5', 'smart_187', 'smart_188', 'smart_197', 'smart_198'],
+  'all warnings': warningAttributes,
   'read warnings': ['smart_187', 'smart_197', 'smart_198'],
 };
 const summed = perAttribute.slice(0, -1);

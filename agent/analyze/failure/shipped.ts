@@ -1,23 +1,22 @@
 import type { ModelCard } from '../../../model/model-card.ts';
-import { parseFailureModel } from './parse-model.ts';
+import type { FailureModel } from './failure-model.ts';
 
-/** What the registry says of the disk model that comes with the product; null where its file cannot be read. */
-export function diskModelCard(modelText: string, atMs: number): ModelCard | null {
-  const parsed = parseFailureModel(modelText);
-  if (!parsed.ok) return null;
-  const { trees, horizonHours, alarmScore, unseen } = parsed.model;
+export const diskModelName = 'boosted-trees';
+
+/** What the registry says of the disk model that comes with the product. */
+export function diskModelCard({ trees, horizonHours, alarmScore, unseen }: FailureModel, atMs: number): ModelCard {
   return {
     type: 'model-card',
     atMs,
     task: 'failure',
     series: 'disks',
-    champion: 'boosted-trees',
+    champion: diskModelName,
     former: null,
     pinned: false,
     drifts: 0,
     contenders: [
       {
-        model: 'boosted-trees',
+        model: diskModelName,
         state: 'serves',
         scored: 0,
         errorRatio: null,

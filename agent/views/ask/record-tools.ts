@@ -9,7 +9,7 @@ import { translated } from '../../../model/words/language.ts';
 import { sentence } from '../../../model/words/sentence.ts';
 import { type Decision, isStillIll, type Knowledge, openIncidents } from '../../knowledge/knowledge.ts';
 import { decisionState } from '../decision.ts';
-import { forecastsView } from '../forecasts.ts';
+import { failingName, forecastsView } from '../forecasts.ts';
 import { around, nearness, type Scope } from './scope.ts';
 import { causeOf, decisionsOf, similarIncidents } from './similar.ts';
 
@@ -114,9 +114,9 @@ export function forecasts(scope: Scope): Fact[] {
     const text = words.limit(`${entity.id} ${metric}`, inWords(ahead.value, unit), ahead.crossMsP50);
     return { id: `forecast:${entityKey(entity)}:${metric}`, text };
   });
-  const failures = around(scope, view.predictions).map(({ entity, probability, leftMs }) => ({
-    id: `forecast:${entityKey(entity)}`,
-    text: words.failure(entity.id, probability, leftMs),
+  const failures = around(scope, view.predictions).map((one) => ({
+    id: `forecast:${entityKey(one.entity)}`,
+    text: words.failure(failingName(one), one.probability, one.leftMs),
   }));
   return [...limits, ...failures];
 }

@@ -1,19 +1,19 @@
 /**
  * `node bench/accuracy/train/failure.ts --data ROOT [--out FILE]`: learns the disk failure model from ROOT/backblaze (input and
- * labels) and writes bench/accuracy/models/disk-failure.json. Every drive is first judged by a model that never saw
+ * labels) and writes agent/analyze/failure/disk-failure.json. Every drive is first judged by a model that never saw
  * it (drive-level folds): from those judgements come the alarm threshold and the calibration, and the report on stderr.
  * Takes a minute on one core. Deterministic: the same input gives the same model, byte by byte.
  */
 import { writeFileSync } from 'node:fs';
-import path from 'node:path';
 import { parseArgs } from 'node:util';
 import type { FailureModel } from '../../../agent/analyze/failure/failure-model.ts';
+import { diskModelFile } from '../../../daemon/files.ts';
 import { fitIsotonic } from './isotonic.ts';
 import { alarmScoreAt, shareDetected } from './threshold.ts';
 import { readLives } from './training-rows.ts';
 import { alarmedHealthyShare, foldsBy, horizonHours, judge, trainVoters } from './voters.ts';
 
-const modelFile = path.join(import.meta.dirname, '..', 'models', 'disk-failure.json');
+const modelFile = diskModelFile();
 
 function main(dataDir: string, outFile: string): void {
   const { attributes, lives } = readLives(dataDir);

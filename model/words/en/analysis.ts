@@ -181,6 +181,12 @@ export const analysisWords = {
   'inlet-heat': ({ nowCel, aheadCel }: { nowCel: number; aheadCel: number }) =>
     t`${roughly(nowCel)} °C at its inlet, ${roughly(aheadCel)} °C in three minutes`,
 
+  // Why a disk may fail
+  'smart-count': ({ id, first, peak, now }: { id: number; first: number; peak: number; now: number }) => {
+    const course = peak > now ? t`, was ${peak}` : first < now ? t`, up from ${first}` : '';
+    return `${smartCounts[id]?.() ?? ''} ${now} (SMART ${id}${course})`;
+  },
+
   // The title of an incident: where it sits, and its gravest signal
   trouble: (found: { entity: string; kind: string; metric: string | null; trust: Hearsay | null }) => {
     const { entity, kind, metric, trust } = found;
@@ -231,3 +237,11 @@ function peerLines({ peers }: OddLogLines): string {
 function unitInWords(unit: string | null): string {
   return unit ?? t`an unreadable unit`;
 }
+
+const smartCounts: Readonly<Record<number, () => string>> = {
+  5: () => t`reallocated sectors`,
+  187: () => t`uncorrectable errors`,
+  188: () => t`command timeouts`,
+  197: () => t`pending sectors`,
+  198: () => t`uncorrectable sectors`,
+};

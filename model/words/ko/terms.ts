@@ -237,6 +237,7 @@ export const terms: Readonly<Record<string, string>> = {
   'killed at its memory limit': '메모리 한도 초과로 종료',
   'node out of memory': '노드 메모리 부족',
   'disk full': '디스크 가득 참',
+  'disk fails': '디스크 고장',
   'node goes down': '노드 다운',
   done: '완료',
   version: '버전',

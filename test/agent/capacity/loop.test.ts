@@ -200,7 +200,7 @@ describe('a node that will fail', () => {
   const learned = watchedUntil(startMs, 'series requests', (atMs) =>
     (atMs % 86_400_000) / 3_600_000 < 8.5 ? 600 : 200,
   );
-  const drainedAt = (probability: number, inMinutes: number) => {
+  const drainedAt = (probability: number, inMinutes: number, more = {}) => {
     const desk = deskWith({ drain: { outage: '10m' }, ceiling: 4 }, {}, learned);
     const inMs = inMinutes * minuteMs;
     const about = {
@@ -216,11 +216,14 @@ describe('a node that will fail', () => {
       horizonMs: 2 * inMs,
       expectedInMs: [inMs, inMs, inMs],
       probability,
+      ...more,
     });
     return desk.run(50).sent.find(({ name }) => name === 'node.drain')?.minute;
   };
 
   test('is drained in the quiet time before it does', () => expect(drainedAt(0.9, 120)).toBeGreaterThanOrEqual(30));
   test('is drained at once where there is none', () => expect(drainedAt(0.9, 20)).toBeLessThan(1));
+  test('is left where it is one of its disks', () =>
+    expect(drainedAt(0.9, 20, { disk: { device: 'sda', serial: 'Z301' } })).toBeUndefined());
   test('is left where the move costs more than it saves', () => expect(drainedAt(0.15, 20)).toBeUndefined());
 });

@@ -36,6 +36,7 @@ export const answers = {
   '{0}: {1} of {2} are well': '{0}: {2}개 중 {1}개 정상',
   '{0}: last {1}, {2} {3} ago; between {4} and {5}': '{0}: 최근 {1}, {3} 전 {2}, 범위 {4}~{5}',
   '{0} meets its limit of {1} in about {2}': '{0}: 약 {2} 뒤 한도 {1} 도달',
+  'disk {0} may fail within {1} ({2})': '디스크 {0}: {1} 안에 고장 날 확률 {2}',
   '{0} may fail within {1} ({2})': '{0}: {1} 안에 고장 날 확률 {2}',
   'Answer the plan that waits: {0}': '대기 중인 계획에 답하기: {0}',
   'See the plan that the agent may not carry out: {0}': '에이전트가 실행할 수 없는 계획 확인: {0}',

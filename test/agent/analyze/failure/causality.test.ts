@@ -1,13 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { backtestFailure, failureAttributes } from '../../../../agent/analyze/backtest-failure.ts';
+import { diskModelFile } from '../../../../daemon/files.ts';
 
-const modelText = readFileSync(
-  join(import.meta.dirname, '../../../../bench/accuracy/models/disk-failure.json'),
-  'utf8',
-);
+const modelText = readFileSync(diskModelFile(), 'utf8');
 const attributes = failureAttributes(modelText) as readonly string[];
 
 /** Lives of disks: hours that grow unevenly, raw values that mostly grow, gaps. */

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { createAnalysis } from '../../../../agent/analyze/analyze.ts';
 import { failureProbability, hazardPrior, learnOutcome } from '../../../../agent/analyze/failure/node-hazard.ts';
@@ -7,6 +6,7 @@ import { createHazards, takeHazards, updateHazards } from '../../../../agent/ana
 import { OwnModels } from '../../../../agent/analyze/models/own-models.ts';
 import { createMonitor, observe } from '../../../../agent/monitor/monitor.ts';
 import { topologyOf } from '../../../../agent/monitor/topology.ts';
+import { loadDiskModel } from '../../../../daemon/files.ts';
 import type { FailurePrediction } from '../../../../model/forecast.ts';
 import type { Node } from '../../../../model/inventory.ts';
 import type { ModelCard } from '../../../../model/model-card.ts';
@@ -156,10 +156,8 @@ test('a failure without symptoms makes all failures likelier, one with heat make
   expect(learnOutcome(hazardPrior, hot, false).heat).toBeLessThan(hazardPrior.heat);
 });
 
-test('the disk model that ships has a card; a broken file has none', () => {
-  const file = new URL('../../../../bench/accuracy/models/disk-failure.json', import.meta.url);
-  const card = diskModelCard(readFileSync(file, 'utf8'), 5)!;
+test('the disk model that ships has a card', () => {
+  const card = diskModelCard(loadDiskModel()!, 5);
   expect(card).toMatchObject({ task: 'failure', series: 'disks', champion: 'boosted-trees' });
   expect(card.contenders[0]!.lineage!.parameters).toMatchObject({ horizonHours: 720, alarmedHealthy: 0.0095 });
-  expect(diskModelCard('{', 5)).toBeNull();
 });

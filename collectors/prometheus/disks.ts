@@ -1,0 +1,79 @@
+import type { DiskReading } from '../../model/observation.ts';
+import { type Picture, placesBy } from './picture.ts';
+import { type Only, select } from './rules.ts';
+import type { Labels, Series } from './series.ts';
+import { podOf } from './things.ts';
+
+/*
+ * Names after https://github.com/prometheus-community/smartctl_exporter and smartmon.sh of
+ * https://github.com/prometheus-community/node-exporter-textfile-collector-scripts, which tells neither size nor SMART 189.
+ */
+const smartctl = {
+  about: 'smartctl_device',
+  attribute: 'smartctl_device_attribute',
+  seconds: 'smartctl_device_power_on_seconds',
+  bytes: 'smartctl_device_capacity_bytes',
+};
+const smartmon = {
+  about: 'smartmon_device_info',
+  hours: 'smartmon_power_on_hours_raw_value',
+  attributes: [
+    'reallocated_sector_ct',
+    'spin_retry_count',
+    'power_cycle_count',
+    'reported_uncorrect',
+    'command_timeout',
+    'reallocated_event_count',
+    'current_pending_sector',
+    'offline_uncorrectable',
+  ].map((name) => `smartmon_${name}_raw_value`),
+};
+export const diskFacts = [...Object.values(smartctl), ...Object.values(smartmon).flat()];
+
+/** A disk has some hundred series, of which the failure model needs nine. */
+export function disksQuery(only: Only): string {
+  return select(diskFacts, only, ['attribute_value_type=~"|raw"', 'attribute_id=~"|5|10|12|18[789]|19[678]"']);
+}
+
+/** One reading of each disk whose host is known. Where both exporters tell of one, the fuller is believed. */
+export function disksIn(series: readonly Series[], { part, names }: Picture): DiskReading[] {
+  const placeOf = placesBy(names.hosts, part.nodes ?? []);
+  const nodeOf = (labels: Labels) =>
+    names.hosts.get(labels.instance ?? '')?.entity.id ??
+    placeOf(labels)?.id ??
+    part.instances?.find(({ id }) => id === podOf(labels))?.nodeId;
+  const measured = series.filter(({ points }) => points.length > 0);
+  // Disks behind a RAID controller share a name and differ in `type`.
+  const byDisk = Map.groupBy(measured, ({ labels: { job, instance, device, disk, type } }) =>
+    [job, instance, device, disk, type].join(' '),
+  );
+  const readings = [...byDisk.values()].flatMap((own) => readingOf(own, nodeOf(own[0]!.labels)) ?? []);
+  readings.sort((a, b) => Object.keys(a.raw).length - Object.keys(b.raw).length);
+  return [...new Map(readings.map((one) => [one.serial, one])).values()];
+}
+
+const nameLengthMax = 64;
+
+function readingOf(own: readonly Series[], nodeId: string | null | undefined): DiskReading | null {
+  const named = (name: string) => own.find(({ labels }) => labels.__name__ === name);
+  const last = (name: string) => named(name)?.points.at(-1)?.value;
+  const about = named(smartctl.about) ?? named(smartmon.about);
+  const hour = Math.floor(last(smartmon.hours) ?? (last(smartctl.seconds) ?? Number.NaN) / 3_600);
+  if (!nodeId || !about?.labels.serial_number || !(hour >= 0)) return null;
+  const { serial_number: serial, disk = '', device = disk } = about.labels;
+  const raw = own.flatMap(
+    ({ labels: { smart_id, attribute_id: id = smart_id, attribute_value_type = 'raw' }, points }) =>
+      id !== undefined && attribute_value_type === 'raw' ? [[id, points.at(-1)!.value]] : [],
+  );
+  return {
+    kind: 'disk',
+    source: 'prometheus',
+    observedAtMs: about.points.at(-1)!.atMs,
+    entity: { kind: 'node', id: nodeId },
+    device: device.slice(0, nameLengthMax),
+    serial: serial.slice(0, nameLengthMax),
+    sizeBytes: last(smartctl.bytes) ?? null,
+    hour,
+    raw: Object.fromEntries(raw),
+  };
+}
