@@ -31,7 +31,7 @@ export const feedbackEndpoints = {
     method: 'get',
     path: '/v1/calibration',
     scope: 'read',
-    summary: 'How often each detector and cause was right here, and stated probabilities beside what came',
+    summary: 'How often each detector, cause and prediction was right here, and stated probabilities beside what came',
     answers: z.object({ kinds: rows, fifths: rows }),
   },
 } as const;

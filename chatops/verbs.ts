@@ -3,7 +3,7 @@ import { decisionView } from '../agent/views/decision.ts';
 import type { AgentFace } from '../agent/views/face.ts';
 import { chanceLines } from '../agent/views/feedback.ts';
 import { fleetHeadline, fleetTables, inWords } from '../agent/views/fleet/tables.ts';
-import { failingName, forecastsView } from '../agent/views/forecasts.ts';
+import { failingChance, failingName, forecastsView } from '../agent/views/forecasts.ts';
 import { candidatesText, findEntities, impactView } from '../agent/views/impact.ts';
 import { incidentView } from '../agent/views/incident.ts';
 import { benefitText } from '../agent/views/line.ts';
@@ -17,7 +17,7 @@ import type { Command } from '../model/command.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { causeKinds } from '../model/incident.ts';
 import { feedbackSayings } from '../model/saying.ts';
-import { clockTime, durationText, entityName, escapeText, percentText } from '../model/text.ts';
+import { clockTime, durationText, entityName, escapeText } from '../model/text.ts';
 import { type Language, t, term } from '../model/words/language.ts';
 import { latestDecision } from './incident-card.ts';
 import { partsMessage } from './investigate.ts';
@@ -203,8 +203,7 @@ function forecastMessage(face: AgentFace, about: string, nowMs: number): Message
         : [t`${entityName(entity)} ${metric} meets its limit in ${durationText(ahead.crossMsP50)}`],
     ),
     ...predictions.map(
-      (one) =>
-        t`${failingName(one)} ${term(one.how)} ${percentText(one.probability)} within ${durationText(one.leftMs)}`,
+      (one) => t`${failingName(one)} ${term(one.how)} within ${durationText(one.leftMs)} (${failingChance(one)})`,
     ),
   ];
   return linesMessage(

@@ -35,7 +35,7 @@ export const feedbackVerbs: readonly VerbEntry[] = [
   {
     name: 'feedback calibration',
     args: '',
-    summary: phrase('Show how often each detector and cause was right on this cluster'),
+    summary: phrase('Show how often each detector, cause and prediction was right on this cluster'),
     options: watching,
     example: 'homeostat feedback calibration',
     load: async () => (await import('./verbs/feedback.ts')).showCalibration,

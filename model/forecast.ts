@@ -31,7 +31,7 @@ export interface Forecast {
 /** A limit in sight is told again well within this time while it stays so; an older one has been overtaken, ms. */
 export const limitStandsForMs = 4 * 60_000;
 
-/** Probability that an entity fails within a horizon. Each is scored later, so that calibration is a fact. */
+/** Probability that an entity fails within a horizon. People are shown how often such a one has come true. */
 export interface FailurePrediction {
   readonly type: 'failure-prediction';
   readonly atMs: number;
@@ -39,12 +39,16 @@ export interface FailurePrediction {
   /** Which disk of the node, where it is about one. */
   readonly disk?: { readonly device: string; readonly serial: string };
   readonly how: string;
+  /** What runs into its limit, where that is how. */
+  readonly metric?: string;
   readonly horizonMs: number;
   readonly probability: number;
   /** Expected time until the failure in ms, with an 80 % interval; null where the model gives none. */
   readonly expectedInMs: readonly [p10: number, p50: number, p90: number] | null;
   readonly model: string;
   readonly reasons: readonly Statement[];
+  /** Only in the record that scores it, which predicts nothing. */
+  readonly came?: boolean;
   /** How long it holds unless it is told again, ms; absent: to its horizon. */
   readonly standsForMs?: number;
 }

@@ -14,6 +14,7 @@ import { isKnown } from '../monitor/inventory-index.ts';
 import { asTold, type Monitor } from '../monitor/monitor.ts';
 import { type SeriesId, takeForgotten, takeTouched } from '../monitor/series-store.ts';
 import { topologyOf } from '../monitor/topology.ts';
+import type { Unscored } from './failure/score-predictions.ts';
 import { createIncidents, type IncidentBook } from './incidents/incidents.ts';
 import { restoreIncident } from './incidents/restore.ts';
 import { findBacklogs } from './live/backlog.ts';
@@ -71,6 +72,7 @@ export interface Analysis {
   readonly own: OwnModels;
   readonly hazards: Hazards;
   disks: Disks;
+  readonly unscored: Unscored;
   readonly forecasts: LiveForecasts;
   readonly incidents: IncidentBook;
   /** How the SLOs stand. */
@@ -108,6 +110,7 @@ export function createAnalysis(own = new OwnModels()): Analysis {
     own,
     hazards: createHazards(own),
     disks: new Map(),
+    unscored: new Map(),
     forecasts: createLiveForecasts(own),
     incidents: createIncidents(),
     slos: [],

@@ -7,6 +7,7 @@ import type { Monitor } from '../monitor/monitor.ts';
 import type { StepLog } from '../step-log.ts';
 import { type Analysis, activeSignals, analyze, analyzeHearsay } from './analyze.ts';
 import type { FailureModel } from './failure/failure-model.ts';
+import { scorePredictions } from './failure/score-predictions.ts';
 import { diskModelCard } from './failure/shipped.ts';
 import { excusedSignals } from './incidents/heed-feedback.ts';
 import { updateIncidents } from './incidents/incidents.ts';
@@ -58,8 +59,10 @@ export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number)
   agent.analysis.slos = found.slos.map((slo, i) =>
     slo.value === null ? (heard.map((one) => one.slos[i]!).find(({ value }) => value !== null) ?? slo) : slo,
   );
-  for (const { changed, forecasts, predictions, models, keep } of [found, ...heard]) {
+  for (const [i, { changed, forecasts, predictions, models, keep }] of [found, ...heard].entries()) {
+    const { scene, unscored } = i === 0 ? agent.analysis : agent.hearsay[levels[i - 1]!];
     log.note(...changed, ...forecasts, ...predictions, ...models);
+    if (scene !== null) log.note(...scorePredictions(scene, unscored, predictions, agent.knowledge));
     if (keep !== null) log.requests.push({ type: 'keep-model', ...keep });
   }
   log.requests.push(...agent.analysis.own.takeRequests());

@@ -1,6 +1,6 @@
-/** One thing that the agent claimed: that a detector had found real trouble, or that a cause was the true one. */
+/** One thing that the agent claimed: that a detector had found real trouble, that a cause was the true one, or that a failure would come. */
 export interface Claim {
-  readonly of: 'detector' | 'cause';
+  readonly of: 'detector' | 'cause' | 'failure';
   readonly kind: string;
   /** Claims of about the same strength, which lend each other their record while a kind has little of its own. */
   readonly grade: string;

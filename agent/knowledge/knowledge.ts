@@ -4,7 +4,7 @@ import type { Approval } from '../../model/approval.ts';
 import type { Call } from '../../model/call.ts';
 import type { ActionId, DecisionId, EntityKey, EntityRef, IncidentId } from '../../model/entity.ts';
 import { entityKey, noIncident } from '../../model/entity.ts';
-import type { FailurePrediction, Forecast } from '../../model/forecast.ts';
+import type { Forecast } from '../../model/forecast.ts';
 import type { Diagnosis, Incident } from '../../model/incident.ts';
 import type { IncidentContext } from '../../model/incident-context.ts';
 import type { ModelCard, ModelChange } from '../../model/model-card.ts';
@@ -17,6 +17,7 @@ import type { Statement } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { type CapacityBook, capacityKeptMs, rememberCapacity } from './capacity-book.ts';
 import { type Lessons, rememberCause, rememberEnd, rememberFeedback, rememberIncident } from './lessons.ts';
+import { type Predictions, rememberPrediction } from './predictions.ts';
 import { markRelapses } from './relapse.ts';
 import { changeSeen, type Reported, rememberAlert, rememberChange } from './reported.ts';
 import { isBad } from './track-record.ts';
@@ -48,10 +49,9 @@ export interface Hold {
  * What the journal's records amount to. The live agent and a reader of the file fold the same records with the same
  * function, so a restart and a screen cannot disagree.
  */
-export interface Knowledge extends Reported, Lessons {
+export interface Knowledge extends Reported, Lessons, Predictions {
   readonly signals: Map<string, Signal>;
   readonly forecasts: Map<string, Forecast>;
-  readonly predictions: Map<string, FailurePrediction>;
   readonly incidents: Map<IncidentId, Incident>;
   readonly diagnoses: Map<IncidentId, Diagnosis>;
   readonly decisions: Map<DecisionId, Decision>;
@@ -79,6 +79,7 @@ export function createKnowledge(): Knowledge {
     signals: new Map(),
     forecasts: new Map(),
     predictions: new Map(),
+    predictionsScored: [],
     incidents: new Map(),
     diagnoses: new Map(),
     decisions: new Map(),
@@ -117,7 +118,7 @@ export function applyRecord(knowledge: Knowledge, record: AgentRecord): void {
       knowledge.forecasts.set(`${entityKey(record.entity)} ${record.metric}`, record);
       return;
     case 'failure-prediction':
-      knowledge.predictions.set(`${entityKey(record.entity)} ${record.disk?.serial ?? record.how}`, record);
+      rememberPrediction(knowledge, record);
       return;
     case 'incident':
       knowledge.incidents.set(record.id, record);

@@ -141,7 +141,8 @@ function shownAnalysis(record: Exclude<AgentRecord, DecisionRecord>): Shown {
         id: null,
         what: t`predicts ${term(record.how)}`,
         target: entityName(record.entity),
-        result: record.probability.toFixed(2),
+        result:
+          record.came === undefined ? record.probability.toFixed(2) : record.came ? t`it came` : t`it did not come`,
       };
     case 'incident':
       return {

@@ -47,7 +47,7 @@ export function chanceLines({ real, cause }: Chances): string[] {
 export function calibrationView(knowledge: Knowledge) {
   const calibration = new Calibration();
   const claims = [...knowledge.incidents.values()].map((incident) => judgedClaims(knowledge, incident));
-  const stated = statedInTurn(claims, calibration);
+  const stated = statedInTurn([...claims, ...knowledge.predictionsScored.map((claim) => [claim])], calibration);
   const kinds = new Map(stated.map(({ of, kind, grade }) => [`${of} ${kind} ${grade}`, { of, kind, grade }]));
   return {
     kinds: [...kinds.keys()].sort().map((key) => ({ ...kinds.get(key)!, ...calibration.chanceOf(kinds.get(key)!) })),

@@ -4,7 +4,9 @@ import type { Inventory } from '../../model/inventory.ts';
 import { durationText, entityName, escapeText, percentText } from '../../model/text.ts';
 import { t } from '../../model/words/language.ts';
 import { type Told, told } from '../../model/words/told.ts';
+import { Calibration } from '../knowledge/calibration.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
+import { failureClaim } from '../knowledge/predictions.ts';
 import { indexInventory, isKnown } from '../monitor/inventory-index.ts';
 import { type CapacityView, capacityViews } from './capacity.ts';
 
@@ -24,6 +26,8 @@ export interface ComingForecast extends Forecast {
 export interface ComingFailure extends Told<FailurePrediction> {
   /** What is left of the horizon, ms. */
   readonly leftMs: number;
+  /** How often the like came true on this cluster, for a disk in the fleet that its model learned from; null: not known yet. */
+  readonly chance: number | null;
 }
 
 export interface ForecastScope {
@@ -46,6 +50,10 @@ export function forecastsView(
     isAsked(entity) &&
     nowMs - atMs < Math.min(horizonMs, standsForMs ?? horizonMs) &&
     (inventory === null || isStillThere(entity, atMs, inventory));
+  const calibration = new Calibration();
+  for (const claim of knowledge.predictionsScored) calibration.learn(claim);
+  const chanceOf = (one: FailurePrediction) =>
+    one.disk === undefined ? calibration.chanceOf(failureClaim(one)).probability : one.probability;
   const capacity = capacityViews(knowledge, nowMs, loadFactor).filter(({ entity }) => isAsked(entity));
   return told({
     ...(capacity.length > 0 && { capacity }),
@@ -54,8 +62,8 @@ export function forecastsView(
       .map((forecast) => ({ ...forecast, ahead: limitAhead(forecast, nowMs) }))
       .toSorted((a, b) => inMsOf(a) - inMsOf(b)),
     predictions: [...knowledge.predictions.values()]
-      .map((prediction) => ({ ...prediction, leftMs: prediction.atMs + prediction.horizonMs - nowMs }))
       .filter((one) => isComing(one, one.horizonMs))
+      .map((one) => ({ ...one, leftMs: one.atMs + one.horizonMs - nowMs, chance: chanceOf(one) }))
       .toSorted((a, b) => b.probability - a.probability),
   });
 }
@@ -63,6 +71,10 @@ export function forecastsView(
 /** `worker-3`, or `node-1 sda (Z300ABCD)` of a disk. */
 export function failingName({ entity, disk }: Pick<FailurePrediction, 'entity' | 'disk'>): string {
   return entityName(entity) + (disk === undefined ? '' : escapeText(` ${disk.device} (${disk.serial})`));
+}
+
+export function failingChance({ chance }: ComingFailure): string {
+  return chance === null ? t`chance not known yet` : percentText(chance);
 }
 
 /** A sentence for each disk that should be replaced. No incident tells of them, for nothing is wrong yet. */

@@ -45,13 +45,18 @@ export const task: AccuracyTask = {
   async heldOut({ dataDir, predictionsDir }) {
     const { attributes, lives } = readLives(dataDir);
     const write = (name: string, text: string) => writeFileSync(path.join(predictionsDir, name), text);
-    write('backblaze.csv', nestedPredictions(foldsBy(lives, 'drive'), attributes));
-    write('backblaze-types.csv', nestedPredictions(foldsBy(lives, 'kind'), attributes));
+    const byDrive = nestedPredictions(foldsBy(lives, 'drive'), attributes);
+    const byType = nestedPredictions(foldsBy(lives, 'kind'), attributes);
+    write('backblaze.csv', byDrive.csv);
+    write('backblaze-types.csv', byType.csv);
     write('backblaze-threshold.txt', '1\n');
     // The shipped model knows all these types, and stands beside both.
     const fitted = path.join(predictionsDir, 'fitted');
     copyFileSync(path.join(fitted, 'backblaze.csv'), path.join(fitted, 'backblaze-types.csv'));
-    return [];
+    return [
+      `Probability of failing within 30 days on each day of an alarm, stated / came (drives): ${byDrive.reliability}.`,
+      `With the type unseen: ${byType.reliability}.`,
+    ];
   },
 };
 

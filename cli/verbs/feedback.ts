@@ -31,10 +31,10 @@ export async function listFeedback(io: Io): Promise<number> {
 /** `homeostat feedback calibration`. */
 export async function showCalibration(io: Io): Promise<number> {
   const view = await readView(io, loadConfig(io), '/v1/calibration', calibrationView);
-  const name = { detector: t`detector`, cause: t`cause` };
+  const name = { detector: t`detector`, cause: t`cause`, failure: t`prediction` };
   const kinds = tableText(
     [phrase('CLAIM'), phrase('KIND'), phrase('CONFIDENCE'), phrase('CHANCE')],
-    view.kinds.map((one) => [name[one.of], term(one.kind), one.of === 'cause' ? one.grade : '-', chanceText(one)]),
+    view.kinds.map((one) => [name[one.of], term(one.kind), one.of === 'detector' ? '-' : one.grade, chanceText(one)]),
   );
   const fifths = tableText(
     [phrase('CLAIM'), phrase('FIFTH'), phrase('CASES'), phrase('STATED'), phrase('CAME')],

@@ -2,6 +2,7 @@ import {
   type ComingFailure,
   type ComingForecast,
   type ForecastsView,
+  failingChance,
   failingName,
   forecastsView,
 } from '../../agent/views/forecasts.ts';
@@ -97,6 +98,6 @@ function forecastRow(forecast: ComingForecast): (string | null)[] {
 }
 
 function predictionRow(one: ComingFailure): (string | null)[] {
-  const { how, leftMs, probability, model, reasons } = one;
-  return [failingName(one), term(how), durationText(leftMs), probability.toFixed(2), model, reasons.join('; ') || null];
+  const { how, leftMs, model, reasons } = one;
+  return [failingName(one), term(how), durationText(leftMs), failingChance(one), model, reasons.join('; ') || null];
 }

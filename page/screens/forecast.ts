@@ -3,6 +3,7 @@ import {
   type ComingFailure,
   type ComingForecast,
   type ForecastsView,
+  failingChance,
   failingName,
   forecastsView,
 } from '../../agent/views/forecasts.ts';
@@ -64,8 +65,8 @@ function limitText({ ahead }: ComingForecast): string {
   return t`at its limit in about ${calmDuration(ahead.crossMsP50)}`;
 }
 
-function failureText({ probability, leftMs }: ComingFailure): string {
-  return t`${percentText(probability)} likely to fail within ${calmDuration(leftMs)}`;
+function failureText(one: ComingFailure): string {
+  return t`may fail within ${calmDuration(one.leftMs)} (${failingChance(one)})`;
 }
 
 function figure(forecast: ComingForecast): Html {

@@ -95,7 +95,7 @@ function predictionsPanel(predictions: readonly ComingFailure[]): Panel {
         cell(failingName(prediction)),
         cell(term(prediction.how)),
         cell(
-          prediction.probability.toFixed(2),
+          prediction.chance?.toFixed(2) ?? t`not known`,
           prediction.probability > 0.5 ? 'warn' : 'plain',
           prediction.probability,
         ),

@@ -90,7 +90,7 @@ export function hazardOf(model: FailureModel, history: History): Hazard | undefi
 }
 
 /** The step the log-odds stand on; before the first step, the first one's probability. */
-function calibrated(steps: readonly CalibrationStep[], odds: number): number {
+export function calibrated(steps: readonly CalibrationStep[], odds: number): number {
   let probability = steps[0]?.probability ?? 0;
   for (const step of steps) {
     if (step.logOdds > odds) break;

@@ -1,7 +1,14 @@
+import type { Node } from '../../../model/inventory.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
 
 /** What its predictions, and those of its challengers, say will happen. */
 export const nodeGoesDown = 'node goes down';
+
+/** Null for a node that has left, or was taken out by hand: that says nothing of its health. */
+export function isDown(node: Node | undefined): boolean | null {
+  if (node === undefined || node.cordoned || node.state === 'parked') return null;
+  return node.state === 'not-ready' || node.state === 'unknown';
+}
 
 /** What is seen of a node that may come before its failure. */
 export interface Symptoms {

@@ -10,6 +10,7 @@ import {
   failureReasons,
   type HazardWeights,
   hazardPrior,
+  isDown,
   learnOutcome,
   nodeGoesDown,
   type Symptoms,
@@ -197,9 +198,8 @@ function aheadOf({ monitor, nowMs }: Scene, id: SeriesId): number {
 /** A look is over when its node is down, or its horizon has passed; one whose node left or was cordoned has no answer. */
 function scoreLooks({ topology, nowMs }: Scene, state: Hazards): void {
   const kept = state.open.filter((one) => {
-    const node = topology.nodes.get(one.nodeId);
-    if (node === undefined || node.cordoned || node.state === 'parked') return false;
-    const failed = node.state === 'not-ready' || node.state === 'unknown';
+    const failed = isDown(topology.nodes.get(one.nodeId));
+    if (failed === null) return false;
     if (!failed && nowMs - one.atMs < horizonMs) return true;
     state.scored += 1;
     state.failures += Number(failed);

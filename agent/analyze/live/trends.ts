@@ -303,6 +303,7 @@ function predictionOf(trend: LimitTrend): FailurePrediction | null {
     atMs: trend.atMs,
     entity: trend.entity,
     how,
+    metric: trend.metric,
     horizonMs,
     // The interval is an 80 % one: a crossing inside the horizon even at its slow end is the 90 % case.
     probability: p90 === null ? 0.6 : 0.9,

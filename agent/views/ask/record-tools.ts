@@ -9,7 +9,7 @@ import { translated } from '../../../model/words/language.ts';
 import { sentence } from '../../../model/words/sentence.ts';
 import { type Decision, isStillIll, type Knowledge, openIncidents } from '../../knowledge/knowledge.ts';
 import { decisionState } from '../decision.ts';
-import { failingName, forecastsView } from '../forecasts.ts';
+import { failingChance, failingName, forecastsView } from '../forecasts.ts';
 import { around, nearness, type Scope } from './scope.ts';
 import { causeOf, decisionsOf, similarIncidents } from './similar.ts';
 
@@ -116,7 +116,7 @@ export function forecasts(scope: Scope): Fact[] {
   });
   const failures = around(scope, view.predictions).map((one) => ({
     id: `forecast:${entityKey(one.entity)}`,
-    text: words.failure(failingName(one), one.probability, one.leftMs),
+    text: words.failure(failingName(one), failingChance(one), one.leftMs),
   }));
   return [...limits, ...failures];
 }

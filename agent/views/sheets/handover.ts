@@ -1,7 +1,7 @@
 import { entityKey } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { stated } from '../../../model/statement.ts';
-import { countedText, durationText, ofText, percentText } from '../../../model/text.ts';
+import { countedText, durationText, ofText } from '../../../model/text.ts';
 import { answerTexts as words } from '../../../model/words/en/answers.ts';
 import { inWords } from '../../../model/words/en/numbers.ts';
 import { phrase, t, term } from '../../../model/words/language.ts';
@@ -12,7 +12,7 @@ import { type Knowledge, openIncidents, silencedUntilMs, silenceElsewhere } from
 import type { Row } from '../ask/answer-parts.ts';
 import { shellWord, stepsNow } from '../ask/next-steps.ts';
 import { causeInWords } from '../ask/record-tools.ts';
-import { forecastsView } from '../forecasts.ts';
+import { failingChance, forecastsView } from '../forecasts.ts';
 import { dayText, partsOf, regionalLocale, type Sheet } from './sheet.ts';
 
 const hourMs = 3_600_000;
@@ -119,9 +119,9 @@ function dueBefore(knowledge: Knowledge, untilMs: number, nowMs: number): Row[] 
   const failures = predictions
     .filter(({ probability, leftMs }) => probability >= 0.5 && nowMs + leftMs <= untilMs)
     .filter(({ entity }) => !limited.has(entity.id))
-    .map(({ entity, how, probability, leftMs }) => ({
-      lead: entity.id,
-      text: t`may fail by ${dayText(nowMs + leftMs)} (${term(how)}, ${percentText(probability)}).`,
+    .map((one) => ({
+      lead: one.entity.id,
+      text: t`may fail by ${dayText(nowMs + one.leftMs)} (${term(one.how)}, ${failingChance(one)}).`,
     }));
   return [...limits, ...failures];
 }

@@ -61,8 +61,8 @@ const disks: Chapter = {
   title: 'Backblaze: disks that will fail',
   protocol:
     '21,802 drives, 1,308 failed; an alarm has to come 1 to 30 days ahead and stays on once raised (worn disks do not ' +
-    'heal), so one raised earlier counts as well and is listed apart. This is the model of `homeostat backtest ' +
-    'failure`. The daemon does not run it, for no collector reads SMART; its own model of failing nodes is not ' +
+    'heal), so one raised earlier counts as well and is listed apart. The daemon runs this model with this ' +
+    'threshold on the [SMART values that Prometheus has](prometheus.md#disks); its model of failing nodes is not ' +
     'measured here.',
   scorer: 'score_failure.py',
   args: labelsOf('backblaze', 'labels.csv.gz'),
@@ -80,15 +80,18 @@ const disks: Chapter = {
     { name: 'failed drives alarmed more than 30 days ahead', at: ['fixed', 'early'], peers: '' },
   ],
   heldOut:
-    'Four folds of drives. The trees never saw the fold, and its threshold comes from a cross-validation among the ' +
-    'other three. Not held out: features, the size of the trees and the weight of the sum of warnings, chosen looking' +
-    ' at all drives.',
+    'Four folds of drives. The trees never saw the fold, and its threshold and calibration come from a ' +
+    'cross-validation among the other three. Not held out: features, the size of the trees and the weight of the sum ' +
+    'of warnings, chosen looking at all drives.',
   shortfall:
     'Tried against the gap: other horizons and weights, shallower and randomised trees, the time under watch, a risk ' +
     'for each type of drive. All lie between 0.44 and 0.46, and chance alone is worth 0.014. 407 of the 1,308 ' +
     'failures show none of the five warning attributes (SMART 5, 187, 188, 197, 198) a day before they come; beside ' +
     'the 901 that do stand some 1,730 healthy drives, of which 205 may be alarmed. 0.48 takes about 1.3 % of the ' +
-    'healthy drives.',
+    'healthy drives. Learning one outcome for each drive (multiple-instance boosting) gained 0.012 ± 0.008 in a ' +
+    'trial, and nothing under this protocol (0.446, and 0.381 with the type unseen; that run also left out the size). ' +
+    'Scaling by how common warnings are in a type lost. Of the four fifths with 50 drives, one is off by more than ' +
+    '0.05; with the type unseen two of three are, both too high.',
 };
 
 const unknownTypes: Chapter = {

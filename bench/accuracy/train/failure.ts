@@ -8,7 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import type { FailureModel } from '../../../agent/analyze/failure/failure-model.ts';
 import { diskModelFile } from '../../../daemon/files.ts';
-import { fitIsotonic } from './isotonic.ts';
+import { calibrationOf } from './reliability.ts';
 import { alarmScoreAt, shareDetected } from './threshold.ts';
 import { readLives } from './training-rows.ts';
 import { alarmedHealthyShare, foldsBy, horizonHours, judge, trainVoters } from './voters.ts';
@@ -19,12 +19,6 @@ function main(dataDir: string, outFile: string): void {
   const { attributes, lives } = readLives(dataDir);
   const folds = foldsBy(lives, 'drive');
   const unseen = folds.flatMap((own, i) => judge(trainVoters(folds.toSpliced(i, 1).flat(), attributes), own));
-  const decided = unseen.flatMap(({ hours, odds, endHour, failed }) =>
-    hours.flatMap((hour, i) => {
-      const isLastMonth = endHour - hour <= horizonHours;
-      return isLastMonth && !failed ? [] : { odds: odds[i]!, failed: isLastMonth };
-    }),
-  );
   const alarmScore = alarmScoreAt(unseen, alarmedHealthyShare);
   const unseenDetected = Number(shareDetected(unseen, alarmScore).toFixed(4));
   console.error(`failures detected a day or more ahead, drives unseen: ${unseenDetected}`);
@@ -32,10 +26,7 @@ function main(dataDir: string, outFile: string): void {
     attributes,
     horizonHours,
     trees: trainVoters(lives, attributes),
-    calibration: fitIsotonic(
-      decided.map(({ odds }) => odds),
-      decided.map(({ failed }) => failed),
-    ),
+    calibration: calibrationOf(unseen),
     alarmScore,
     unseen: { alarmedHealthy: alarmedHealthyShare, detectedFailures: unseenDetected },
   };

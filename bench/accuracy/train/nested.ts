@@ -1,13 +1,15 @@
 import type { BoostedTrees } from '../../../agent/analyze/failure/boosted-trees.ts';
+import { calibrationOf, reliabilityText, type Stated, statedDaily } from './reliability.ts';
 import { alarmScoreAt } from './threshold.ts';
 import type { Life } from './training-rows.ts';
 import { alarmedHealthyShare, judge, trainVoters } from './voters.ts';
 
 /**
- * Each fold is scored by trees learned on the others, and its threshold comes from a cross-validation among those
- * others alone. Scores are divided by it, so that 1 is an alarm in all folds.
+ * Each fold is scored by trees learned on the others, and its threshold and calibration come from a cross-validation
+ * among those others alone. Scores are divided by the threshold, so that 1 is an alarm in all folds.
  */
-export function nestedPredictions(folds: readonly Life[][], attributes: readonly string[]): string {
+export function nestedPredictions(folds: readonly Life[][], attributes: readonly string[]) {
+  const stated: Stated[][] = [];
   const trained = new Map<string, BoostedTrees>();
   const without = (...left: number[]) => {
     const key = left.sort().join();
@@ -17,7 +19,9 @@ export function nestedPredictions(folds: readonly Life[][], attributes: readonly
   const lines = folds.flatMap((lives, outer) => {
     const others = folds.flatMap((own, inner) => (inner === outer ? [] : judge(without(outer, inner), own)));
     const alarmScore = alarmScoreAt(others, alarmedHealthyShare);
-    return judge(without(outer), lives).flatMap(({ drive, hours, scores }) => {
+    const judged = judge(without(outer), lives);
+    stated.push(statedDaily(judged, alarmScore, calibrationOf(others)));
+    return judged.flatMap(({ drive, hours, scores }) => {
       let highest = 0;
       return hours.map((hour, i) => {
         highest = Math.max(highest, scores[i]!);
@@ -25,5 +29,5 @@ export function nestedPredictions(folds: readonly Life[][], attributes: readonly
       });
     });
   });
-  return `drive,hour,score\n${lines.join('')}`;
+  return { csv: `drive,hour,score\n${lines.join('')}`, reliability: reliabilityText(stated.flat()) };
 }

@@ -2,7 +2,7 @@ import { type ActionSpec, actionCatalogue } from '../../actions.ts';
 import type { Answer, Flaw, ProvenClaim } from '../../answer.ts';
 import { type CauseKind, causeTraits } from '../../incident.ts';
 import type { Signal } from '../../signal.ts';
-import { clockTime, countedText, durationText, percentText } from '../../text.ts';
+import { clockTime, countedText, durationText } from '../../text.ts';
 import { phrase, t, term, translated } from '../language.ts';
 import { sentence } from '../sentence.ts';
 
@@ -53,8 +53,8 @@ export const answerTexts = {
     t`${name}: last ${it.now}, ${it.first} ${durationText(overMs)} ago; between ${it.low} and ${it.high}`,
   limit: (name: string, limit: string, inMs: number) =>
     t`${name} meets its limit of ${limit} in about ${durationText(inMs)}`,
-  failure: (name: string, ratio: number, withinMs: number) =>
-    t`${name} may fail within ${durationText(withinMs)} (${percentText(ratio)})`,
+  failure: (name: string, chance: string, withinMs: number) =>
+    t`${name} may fail within ${durationText(withinMs)} (${chance})`,
 
   approve: (does: string) => t`Answer the plan that waits: ${does}`,
   byHand: (does: string) => t`See the plan that the agent may not carry out: ${does}`,

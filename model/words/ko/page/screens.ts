@@ -85,7 +85,7 @@ export const screens = {
   'needs {0} at {1}': '{1}에 {0}개 필요',
   'may reach its limit in {0}': '{0} 뒤 한도 도달 가능',
   'at its limit in about {0}': '약 {0} 뒤 한도 도달',
-  '{0} likely to fail within {1}': '{1} 내 장애 확률 {0}',
+  'may fail within {0} ({1})': '{0} 내 장애 가능 ({1})',
   'near {0} at {1}': '{1}에 약 {0} 예상',
   'between {0} and {1} at {2}': '{2}에 {0}~{1} 예상',
   'So far {0} of values fell inside the band.': '지금까지 실측값의 {0}가 예상 범위에 들었습니다.',

@@ -12,6 +12,8 @@ export const records = {
   'call {0}': '호출 {0}',
   'signal {0}': '신호: {0}',
   cleared: '해소됨',
+  'it came': '실제로 일어남',
+  'it did not come': '일어나지 않음',
   'forecast {0}': '예측 {0}',
   'predicts {0}': '{0} 예측',
   'incident {0}': '장애 {0}',
