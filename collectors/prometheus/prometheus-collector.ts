@@ -55,6 +55,13 @@ export function prometheusCollector({
         looks += 1;
         // By the second look engines have told what there is: what they measure themselves is not taken from here.
         if (looks === 1) return;
+        if (clock.nowMs() >= disksDueAtMs) {
+          disksDueAtMs = clock.nowMs() + disksEveryMs;
+          const disks = await eyes.disks(AbortSignal.timeout(lookTimeoutMs));
+          if (isStopped) return;
+          if (!disks.ok) report(`disks are not known: ${problemOf(disks)}`);
+          else if (disks.found.length > 0) emit(disksIn(disks.found, seen));
+        }
         // The past comes first, so that all that is kept of a series is in order.
         if (looks === 2) {
           const gaps = await lookAtPast({ eyes, seen, newest, rules, clock }, (samples) => isStopped || emit(samples));
@@ -63,12 +70,6 @@ export function prometheusCollector({
         }
         emit([...newest].flatMap(([key, one]) => (one.observedAtMs > (before.get(key)?.observedAtMs ?? 0) ? one : [])));
         before = newest;
-        if (clock.nowMs() < disksDueAtMs) return;
-        disksDueAtMs = clock.nowMs() + disksEveryMs;
-        const disks = await eyes.disks(AbortSignal.timeout(lookTimeoutMs));
-        if (isStopped) return;
-        if (!disks.ok) report(`disks are not known: ${problemOf(disks)}`);
-        else if (disks.found.length > 0) emit(disksIn(disks.found, seen));
       });
       stop = () => {
         isStopped = true;
