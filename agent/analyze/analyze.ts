@@ -14,6 +14,7 @@ import { isKnown } from '../monitor/inventory-index.ts';
 import { asTold, type Monitor } from '../monitor/monitor.ts';
 import { type SeriesId, takeForgotten, takeTouched } from '../monitor/series-store.ts';
 import { topologyOf } from '../monitor/topology.ts';
+import type { Unscored } from './failure/score-predictions.ts';
 import { createIncidents, type IncidentBook } from './incidents/incidents.ts';
 import { restoreIncident } from './incidents/restore.ts';
 import { findBacklogs } from './live/backlog.ts';
@@ -23,6 +24,7 @@ import { findCrashLoops, type StartHistory } from './live/crash-loops.ts';
 import { type CurrentLevels, createCurrentLevels, updateLevels } from './live/current-level.ts';
 import { findCollapse, findFrozenData, findImplausible, findStaleData, findUnitChanges } from './live/data-quality.ts';
 import { findDeclaredTrouble } from './live/declared-trouble.ts';
+import { type Disks, restoreDisks } from './live/disks.ts';
 import { createHazards, type Hazards, takeHazards, updateHazards } from './live/hazards.ts';
 import type { KnownInstances } from './live/instance-state.ts';
 import { findInstanceStates } from './live/instance-state.ts';
@@ -69,6 +71,8 @@ export interface Analysis {
   readonly logs: LogStreams;
   readonly own: OwnModels;
   readonly hazards: Hazards;
+  disks: Disks;
+  readonly unscored: Unscored;
   readonly forecasts: LiveForecasts;
   readonly incidents: IncidentBook;
   /** How the SLOs stand. */
@@ -105,6 +109,8 @@ export function createAnalysis(own = new OwnModels()): Analysis {
     logs: createLogStreams(),
     own,
     hazards: createHazards(own),
+    disks: new Map(),
+    unscored: new Map(),
     forecasts: createLiveForecasts(own),
     incidents: createIncidents(),
     slos: [],
@@ -128,6 +134,7 @@ export function restoreAnalysis(
     restoreIncident(analysis.incidents, incident, diagnosis, knowledge.signals);
   }
   for (const card of knowledge.models.values()) if (card.task !== 'forecast') takeHazards(analysis.hazards, card);
+  analysis.disks = restoreDisks(learned);
   // Signals are found anew on what is observed now; those of before the restart would never be cleared.
   analysis.leftRaised = [...knowledge.signals.values()];
   knowledge.signals.clear();

@@ -2,6 +2,7 @@ import { copyFileSync, existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { type FailureModel, HazardTracker, hazardOf } from '../../agent/analyze/failure/failure-model.ts';
 import { parseFailureModel } from '../../agent/analyze/failure/parse-model.ts';
+import { diskModelFile } from '../../daemon/files.ts';
 import { readDrives } from './drives.ts';
 import { readInputText } from './input.ts';
 import { type AccuracyTask, UnusableInput } from './task.ts';
@@ -10,7 +11,7 @@ import { readLives } from './train/training-rows.ts';
 import { foldsBy } from './train/voters.ts';
 
 /** The model is shipped: labels are not there when this is measured. */
-const modelFile = path.join(import.meta.dirname, 'models', 'disk-failure.json');
+const modelFile = diskModelFile();
 
 /** Disks that will fail: a score from every reading on, the threshold at which it is an alarm, and why it was one. */
 export const task: AccuracyTask = {
@@ -44,13 +45,18 @@ export const task: AccuracyTask = {
   async heldOut({ dataDir, predictionsDir }) {
     const { attributes, lives } = readLives(dataDir);
     const write = (name: string, text: string) => writeFileSync(path.join(predictionsDir, name), text);
-    write('backblaze.csv', nestedPredictions(foldsBy(lives, 'drive'), attributes));
-    write('backblaze-types.csv', nestedPredictions(foldsBy(lives, 'kind'), attributes));
+    const byDrive = nestedPredictions(foldsBy(lives, 'drive'), attributes);
+    const byType = nestedPredictions(foldsBy(lives, 'kind'), attributes);
+    write('backblaze.csv', byDrive.csv);
+    write('backblaze-types.csv', byType.csv);
     write('backblaze-threshold.txt', '1\n');
     // The shipped model knows all these types, and stands beside both.
     const fitted = path.join(predictionsDir, 'fitted');
     copyFileSync(path.join(fitted, 'backblaze.csv'), path.join(fitted, 'backblaze-types.csv'));
-    return [];
+    return [
+      `Probability of failing within 30 days on each day of an alarm, stated / came (drives): ${byDrive.reliability}.`,
+      `With the type unseen: ${byType.reliability}.`,
+    ];
   },
 };
 
