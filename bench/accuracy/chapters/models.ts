@@ -91,8 +91,8 @@ const disks: Chapter = {
     'the 901 that do stand some 1,730 healthy drives, of which 205 may be alarmed. 0.48 takes about 1.3 % of the ' +
     'healthy drives. Learning one outcome for each drive (multiple-instance boosting) gained 0.012 ± 0.008 in a ' +
     'trial, and nothing under this protocol (0.446, and 0.381 with the type unseen; that run also left out the size). ' +
-    'Scaling by how common warnings are in a type lost. Of the four fifths with 50 drives, one is off by more than ' +
-    '0.05; with the type unseen two of three are, both too high.',
+    'Scaling by how common warnings are in a type lost. Probabilities are fitted to the time for which a reading stands; ' +
+    'fitted to readings, which was tried first, they were up to 0.27 too high.',
 };
 
 const unknownTypes: Chapter = {

@@ -3,38 +3,46 @@ import type { CalibrationStep } from '../../../agent/analyze/failure/failure-mod
 /** Fewest rows a step may rest on: a probability from fewer would be noise. */
 const leastRows = 500;
 
+/** For how long a drive stood at some log-odds, and for how much of that time its failure was within the horizon. */
+export interface Standing {
+  readonly logOdds: number;
+  readonly hours: number;
+  readonly failingHours: number;
+}
+
+type Pool = { -readonly [Key in keyof Standing | 'rows']: number };
+
 /**
  * Rising step function closest to the outcomes (pool adjacent violators; Ayer et al., 1955), as used to calibrate
  * classifiers by Zadrozny & Elkan (KDD'02).
  */
-export function fitIsotonic(logOdds: readonly number[], failed: readonly boolean[]): CalibrationStep[] {
-  const order = [...logOdds.keys()].sort((a, b) => logOdds[a]! - logOdds[b]!);
-  const pools: { logOdds: number; failures: number; rows: number }[] = [];
-  for (const row of order) {
+export function fitIsotonic(rows: readonly Standing[]): CalibrationStep[] {
+  const pools: Pool[] = [];
+  for (const row of rows.toSorted((a, b) => a.logOdds - b.logOdds)) {
     const open = pools.at(-1);
-    const own = failed[row]! ? 1 : 0;
-    if (open !== undefined && (open.rows < leastRows || open.logOdds === logOdds[row])) {
-      open.failures += own;
-      open.rows += 1;
+    if (open !== undefined && (open.rows < leastRows || open.logOdds === row.logOdds)) {
+      pour({ ...row, rows: 1 }, open);
     } else {
       mergeFalling(pools);
-      pools.push({ logOdds: logOdds[row]!, failures: own, rows: 1 });
+      pools.push({ ...row, rows: 1 });
     }
   }
+  if (pools.length > 1 && pools.at(-1)!.rows < leastRows) pour(pools.pop()!, pools.at(-1)!);
   mergeFalling(pools);
   return pools.map((pool) => ({
     logOdds: Number(pool.logOdds.toPrecision(5)),
-    probability: Number((pool.failures / pool.rows).toPrecision(3)),
+    probability: Number(shareOf(pool).toPrecision(3)),
   }));
 }
 
-function mergeFalling(pools: { logOdds: number; failures: number; rows: number }[]): void {
-  while (pools.length > 1) {
-    const last = pools.at(-1)!;
-    const before = pools.at(-2)!;
-    if (last.failures / last.rows > before.failures / before.rows) return;
-    pools.pop();
-    before.failures += last.failures;
-    before.rows += last.rows;
-  }
+const shareOf = ({ failingHours, hours }: Pool) => failingHours / hours;
+
+function mergeFalling(pools: Pool[]): void {
+  while (pools.length > 1 && shareOf(pools.at(-1)!) <= shareOf(pools.at(-2)!)) pour(pools.pop()!, pools.at(-1)!);
+}
+
+function pour(from: Pool, into: Pool): void {
+  into.hours += from.hours;
+  into.failingHours += from.failingHours;
+  into.rows += from.rows;
 }

@@ -11,18 +11,20 @@ function failsAfter({ endHour, failed }: Judged[number], hour: number): boolean 
   return isLastMonth && !failed ? null : isLastMonth;
 }
 
-/** From log-odds to probabilities, by drives that the trees had not seen. */
+/**
+ * From log-odds to probabilities, by drives that the trees had not seen. A reading counts for as long as it is shown: dying
+ * drives change daily, and by readings they would outvote the worn ones that go on for a year.
+ */
 export function calibrationOf(unseen: Judged) {
-  const decided = unseen.flatMap((drive) =>
-    drive.hours.flatMap((hour, i) => {
-      const failed = failsAfter(drive, hour);
-      return failed === null ? [] : { odds: drive.odds[i]!, failed };
+  const standings = unseen.flatMap(({ hours, odds, endHour, failed }) =>
+    hours.map((from, i) => {
+      const until = hours[i + 1] ?? endHour;
+      const lastingHours = Math.max(0, Math.min(until, endHour - horizonHours) - from);
+      const failingHours = failed ? Math.max(0, until - from - lastingHours) : 0;
+      return { logOdds: odds[i]!, hours: lastingHours + failingHours, failingHours };
     }),
   );
-  return fitIsotonic(
-    decided.map(({ odds }) => odds),
-    decided.map(({ failed }) => failed),
-  );
+  return fitIsotonic(standings.filter(({ hours }) => hours > 0));
 }
 
 export interface Stated {

@@ -50,8 +50,9 @@ test('what each feature adds sums up to the log-odds', () => {
 
 test('calibration rises and keeps the share that failed', () => {
   const odds = Array.from({ length: 4000 }, (_, i) => i / 1000);
-  const failed = odds.map((value, i) => i % 10 < value);
-  const steps = fitIsotonic(odds, failed);
+  const steps = fitIsotonic(
+    odds.map((value, i) => ({ logOdds: value, hours: 1, failingHours: Number(i % 10 < value) })),
+  );
   const probabilities = steps.map((step) => step.probability);
   expect(steps.length).toBeGreaterThan(2);
   expect(probabilities).toEqual([...probabilities].sort((x, y) => x - y));
