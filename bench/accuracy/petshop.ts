@@ -21,7 +21,7 @@ export const task: AccuracyTask = {
     return holdOutFaultTypes(places, {
       set: 'petshop',
       cases: readCases(places.dataDir, 'alerted'),
-      candidates: combinations({ leastTimesUsual: [1, 2, 4], usualQuantile: [0.9, 0.95, 0.99] }),
+      candidates: combinations({ leastTimesUsual: [1, 2, 4] }),
       foldOfCalm: (name) => targets[name]!.metric,
     });
   },

@@ -30,59 +30,71 @@ export interface Suspect {
   readonly node: string;
   /** Harm beyond that of its callees, in the metric's unit times calls. */
   readonly ownHarm: number;
-  /** Own harm against the most the node usually shows over as many rows; above 1 is unusual. */
+  /** Own harm against the most that the usual rows let one expect of it; above 1 is unusual. */
   readonly timesUsual: number;
 }
 
 export const flowSettings = {
-  /** Own harm has to be this often the largest usual one before anybody is blamed. */
+  /** Margin on the usual bound: the past is short, and the next day is never quite like it. */
   leastTimesUsual: 2,
-  /** The usual windows above it may hold incidents nobody labelled. */
-  usualQuantile: 0.95,
 };
 
+/** The usual windows above it may hold incidents nobody labelled. */
+const usualQuantile = 0.95;
 /** Own harm below this share of the worst is not worth naming. */
 const leastShare = 0.02;
-/** The worst has to do at least this share of what the alerting node usually amounts to; lost time is noisy, lost calls are not. */
-const leastOfAlerting: Record<Worse, number> = { higher: 0.02, lower: 0.001 };
 /** A node with less history than this cannot be called unusual. */
 const leastUsualRows = 10;
 
-/** Suspects, worst first; empty when nothing reachable is worse than it usually gets. */
+/**
+ * Suspects, worst first; empty when nothing reachable is worse than it usually gets. Among many nodes one is always having
+ * a bad moment, so the bound is what the worst of them all showed in usual windows of the same length: a conformal bound
+ * on the largest score (Westfall and Young, "Resampling-based multiple testing", 1993).
+ */
 export function rankSuspects(flow: CallFlow, settings = flowSettings): Suspect[] {
-  const rows = Math.max(0, ...[...flow.now.values()].map((record) => record.value.length));
-  const reachable = reachableFrom(flow.alerting, flow.calls).filter((node) => judgeable(flow, node));
-  const harmNow = new Map(reachable.map((node) => [node, total(harm(flow, node, flow.now.get(node)!))]));
-  const suspects = reachable.map((node) => judge(flow, node, rows, harmNow, settings.usualQuantile));
-  const unusual = suspects.filter((suspect) => suspect.ownHarm > 0 && suspect.timesUsual >= settings.leastTimesUsual);
-  unusual.sort((a, b) => b.ownHarm - a.ownHarm);
-  const worst = unusual[0]?.ownHarm ?? 0;
-  if (worst < leastOfAlerting[flow.worse] * usualAmount(flow, rows)) return [];
-  return unusual.filter((suspect) => suspect.ownHarm >= leastShare * worst);
+  const nodes = reachableFrom(flow.alerting, flow.calls).filter((node) => judgeable(flow, node));
+  const rows = Math.max(0, ...nodes.map((node) => flow.now.get(node)!.value.length));
+  const [usual, now] = [windowsOf(flow, nodes, flow.usual, rows), windowsOf(flow, nodes, flow.now, rows)];
+  const ofNodes = nodes.map((_, at) => usual.map(({ harms, spread }) => harms[at]! / spread));
+  // Added to each scale, or a node that happened never to move would be unusual at its first stir (Tusher et al. 2001).
+  const common = total(ofNodes.map(total)) / (nodes.length * usual.length) + Number.EPSILON;
+  const scales = ofNodes.map((harms) => quantile(harms, usualQuantile) + common);
+  const scoresOf = ({ ownHarms, spread }: Window) => ownHarms.map((own, at) => own / spread / scales[at]!);
+  const largest = usual.map((window) => Math.max(1, ...scoresOf(window)));
+  const bound = quantile(largest, usualQuantile);
+  const unusual = scoresOf(now[0]!)
+    .map((score, at) => ({ node: nodes[at]!, ownHarm: now[0]!.ownHarms[at]!, timesUsual: score / bound }))
+    .filter(({ timesUsual }) => timesUsual >= settings.leastTimesUsual)
+    .sort((a, b) => b.ownHarm - a.ownHarm);
+  return unusual.filter(({ ownHarm }) => ownHarm >= leastShare * unusual[0]!.ownHarm);
 }
 
-/** What the alerting node's metric amounts to over as many usual rows: value times calls. */
-function usualAmount(flow: CallFlow, rows: number): number {
-  const usual = flow.usual.get(flow.alerting);
-  const amounts = usual?.value.map((value, row) => value * usual.calls[row]!).filter(Number.isFinite) ?? [];
-  return amounts.length === 0 ? 0 : rows * median(amounts);
+/** Some rows that follow each other; harm is by node. */
+interface Window {
+  readonly harms: readonly number[];
+  readonly ownHarms: readonly number[];
+  /** The noise in a sum over calls grows with the root of their number: divided by that, a busy hour and a night compare. */
+  readonly spread: number;
 }
 
-function judge(
-  flow: CallFlow,
-  node: string,
-  rows: number,
-  harmNow: ReadonlyMap<string, number>,
-  usualQuantile: number,
-): Suspect {
-  const callees = (flow.calls.get(node) ?? []).filter((callee) => callee !== node && harmNow.has(callee));
-  const ownHarm = harmNow.get(node)! - callees.reduce((sum, callee) => sum + harmNow.get(callee)!, 0);
-  const usually = harm(flow, node, flow.usual.get(node)!);
-  const windows = usually
-    .slice(0, Math.max(1, usually.length - rows + 1))
-    .map((_, i) => total(usually.slice(i, i + rows)));
-  const most = quantile(windows, usualQuantile);
-  return { node, ownHarm, timesUsual: ownHarm / Math.max(most, Number.EPSILON) };
+/** Every stretch of so many rows; a single one where there are fewer. */
+function windowsOf(flow: CallFlow, nodes: readonly string[], records: CallFlow['now'], rows: number): Window[] {
+  const harmByRow = nodes.map((node) => harm(flow, node, records.get(node)!));
+  const length = Math.max(rows, ...harmByRow.map((byRow) => byRow.length));
+  const counts = nodes.map((node) => records.get(node)!.calls);
+  const callsByRow = Array.from({ length }, (_, row) => total(counts.map((calls) => Math.max(0, calls[row] || 0))));
+  const callees = nodes.map((node) =>
+    (flow.calls.get(node) ?? []).map((callee) => nodes.indexOf(callee)).filter((at) => at >= 0 && nodes[at] !== node),
+  );
+  return Array.from({ length: length - rows + 1 }, (_, first) => {
+    const within = (byRow: readonly number[]) => total(byRow.slice(first, first + rows));
+    const harms = harmByRow.map(within);
+    return {
+      harms,
+      ownHarms: harms.map((all, at) => all - total(callees[at]!.map((callee) => harms[callee]!))),
+      spread: Math.sqrt(within(callsByRow)) || 1,
+    };
+  });
 }
 
 function judgeable(flow: CallFlow, node: string): boolean {

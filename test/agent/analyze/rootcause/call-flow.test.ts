@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { type CallFlow, type NodeRecord, rankSuspects } from '../../../../agent/analyze/rootcause/call-flow.ts';
+import { RandomStream } from '../../../../sim/kernel/random.ts';
 
 /** Forty usual rows that wobble a little around `level`. */
 const usual = (level: number, calls: number): NodeRecord => ({
@@ -69,6 +70,20 @@ test('falling availability counts as harm only when lower is worse', () => {
   };
   expect(names(failing)).toEqual(['pay']);
   expect(names({ ...failing, worse: 'higher' })).toEqual([]);
+});
+
+test('sixty services with a heavy tail of noise are hardly ever blamed, be it as busy as usual or nine times so', () => {
+  const random = new RandomStream('noise');
+  const nodes = Array.from({ length: 60 }, (_, i) => `service ${i}`);
+  const records = (length: number, calls: number) => {
+    const value = () => Array.from({ length }, () => 1 + Math.log(random.next()) ** 2 / Math.sqrt(calls));
+    return new Map(nodes.map((node) => [node, { value: value(), calls: Array(length).fill(calls) }]));
+  };
+  const calls = new Map([['front', nodes]]);
+  const spoke = Array.from({ length: 60 }, (_, i) =>
+    names({ calls, usual: records(200, 100), now: records(3, i % 2 ? 100 : 900), alerting: 'front', worse: 'higher' }),
+  ).filter((blamed) => blamed.length > 0);
+  expect(spoke.length).toBeLessThanOrEqual(3);
 });
 
 test('missing values, cycles, unknown nodes and short histories end in silence', () => {
