@@ -2,8 +2,8 @@ import path from 'node:path';
 import * as z from 'zod';
 import { backtestDiagnose } from '../../agent/analyze/backtest-diagnose.ts';
 import { flowSettings } from '../../agent/analyze/rootcause/call-flow.ts';
-import { type Cases, holdOutFaultTypes, writeBlamed } from './fault-types.ts';
-import { combinations } from './folds.ts';
+import { isRight, readLabels, writeBlamed } from './fault-types.ts';
+import { chooseWithout } from './folds.ts';
 import { cellToNumber, readCsvRows, readJson } from './input.ts';
 import { type AccuracyTask, UnusableInput } from './task.ts';
 
@@ -11,50 +11,81 @@ import { type AccuracyTask, UnusableInput } from './task.ts';
 export const task: AccuracyTask = {
   name: 'petshop',
   async run(rootDir, outDir) {
-    return [
-      writeBlamed(path.join(outDir, 'petshop.json'), readCases(rootDir, 'alerted'), () => flowSettings),
-      writeBlamed(path.join(outDir, 'petshop-all-metrics.json'), readCases(rootDir, 'all'), () => flowSettings),
-    ];
+    const write = (file: string, shown: Shown) =>
+      writeBlamed(
+        path.join(outDir, file),
+        readCases(rootDir, shown).map(({ name, blame }) => [name, blame(flowSettings)]),
+      );
+    return [write('petshop.json', 'alerted'), write('petshop-all-metrics.json', 'all')];
   },
-  async heldOut(places) {
-    const targets = readTargets(places.dataDir);
-    return holdOutFaultTypes(places, {
-      set: 'petshop',
-      cases: readCases(places.dataDir, 'alerted'),
-      candidates: combinations({ leastTimesUsual: [1, 2, 4] }),
-      foldOfCalm: (name) => targets[name]!.metric,
-    });
+  async heldOut({ dataDir, predictionsDir }) {
+    const labels = readLabels(dataDir, 'petshop');
+    const cases = readCases(dataDir, 'alerted');
+    const rightOf = (settings: typeof flowSettings, some: readonly string[]) =>
+      cases.filter(
+        ({ name, metric, blame }) => some.includes(metric) && isRight(blame(settings), labels[name]?.services ?? []),
+      ).length;
+    // The metric that alerted is the type of the fault.
+    const folds = [...new Set(cases.map(({ metric }) => metric))];
+    const chosen = chooseWithout(folds, candidates, rightOf);
+    const settingsOf = (metric: string) => chosen[folds.indexOf(metric)]!;
+    writeBlamed(
+      path.join(predictionsDir, 'petshop.json'),
+      cases.map(({ name, metric, blame }) => [name, blame(settingsOf(metric))]),
+    );
+    const stretches = readCases(dataDir, 'alerted', everyStretch);
+    const silent = (settings: typeof settingsOf) =>
+      stretches.filter(({ metric, blame }) => blame(settings(metric)).length === 0).length;
+    return [
+      ...folds.map((fold) => `Without ${fold}: a margin of ${settingsOf(fold).leastTimesUsual}.`),
+      `Of all ${stretches.length} stretches from the first normal case to the last it is silent in ${silent(settingsOf)} held out, in ${silent(() => flowSettings)} fitted.`,
+    ];
   },
 };
 
-const readTargets = (rootDir: string) =>
-  readJson(path.join(rootDir, 'petshop', 'input', 'targets.json'), targetsSchema);
+const candidates = [1, 2, 4].map((leastTimesUsual) => ({ leastTimesUsual }));
 
 /** The agent looks at the metric that alerted; `homeostat backtest diagnose` is not told which one did. */
-function readCases(rootDir: string, shown: 'alerted' | 'all'): Cases<typeof flowSettings> {
+type Shown = 'alerted' | 'all';
+type Targets = [name: string, z.infer<typeof targetsSchema>[string]][];
+
+/** The normal cases are a few stretches of the normal recording: here are those between them, too, none overlapping. */
+function everyStretch(targets: Targets): Targets {
+  const calm = targets.flatMap(([, target]) => (target.case_rows ? { ...target, case_rows: target.case_rows } : []));
+  return [...Map.groupBy(calm, ({ metric }) => metric).values()].flatMap((own) => {
+    const [first, last] = own[0]!.case_rows;
+    const rows = last - first + 1;
+    return Array.from({ length: (own.at(-1)!.case_rows[1] + 1 - first) / rows }, (_, i): Targets[number] => [
+      `stretch ${i}`,
+      { ...own[0]!, case_rows: [first + i * rows, last + i * rows] },
+    ]);
+  });
+}
+
+function readCases(rootDir: string, shown: Shown, pick = (targets: Targets) => targets) {
   const dir = path.join(rootDir, 'petshop', 'input');
   const calls = readCalls(path.join(dir, 'graph.csv'));
   const usual = readTable(path.join(dir, 'normal.csv'));
-  return new Map(
-    Object.entries(readTargets(rootDir)).map(([name, target]) => {
-      const now = target.case_rows === undefined ? readTable(path.join(dir, 'cases', `${name}.csv`)) : usual;
-      const before = rowsOf(usual, target.normal_rows);
-      const after = rowsOf(now, target.case_rows);
-      const services = new Map<string, Map<string, number[]>>();
-      for (const column of new Set([...usual.columns, ...now.columns])) {
-        const [node, metric, statistic] = column.split('\u0000') as [string, string, string];
-        const isCount = metric === 'requests' && statistic === 'Sum';
-        if (shown === 'alerted' && !isCount && (metric !== target.metric || statistic !== target.agg)) continue;
-        const metrics = services.get(node) ?? new Map<string, number[]>();
-        services.set(node, metrics);
-        const values = [...valuesOf(usual, before, column), ...valuesOf(now, after, column)];
-        metrics.set(isCount ? 'requests' : `${metric}_${statistic}`, values);
-      }
-      const rows = before.length + after.length;
-      const incident = { services, rows, startRow: before.length, calls, alerting: target.node };
-      return [name, (settings) => backtestDiagnose(incident, settings).suspects.map(({ service }) => service)];
-    }),
-  );
+  return pick(Object.entries(readJson(path.join(dir, 'targets.json'), targetsSchema))).map(([name, target]) => {
+    const now = target.case_rows === undefined ? readTable(path.join(dir, 'cases', `${name}.csv`)) : usual;
+    const before = rowsOf(usual, target.normal_rows);
+    const after = rowsOf(now, target.case_rows);
+    const services = new Map<string, Map<string, number[]>>();
+    for (const column of new Set([...usual.columns, ...now.columns])) {
+      const [node, metric, statistic] = column.split('\u0000') as [string, string, string];
+      const isCount = metric === 'requests' && statistic === 'Sum';
+      if (shown === 'alerted' && !isCount && (metric !== target.metric || statistic !== target.agg)) continue;
+      const metrics = services.get(node) ?? new Map<string, number[]>();
+      services.set(node, metrics);
+      const values = [...valuesOf(usual, before, column), ...valuesOf(now, after, column)];
+      metrics.set(isCount ? 'requests' : `${metric}_${statistic}`, values);
+    }
+    const rows = before.length + after.length;
+    const incident = { services, rows, startRow: before.length, calls, alerting: target.node };
+    const blame = (settings: typeof flowSettings) =>
+      backtestDiagnose(incident, settings).suspects.map(({ service }) => service);
+    return { name, metric: target.metric, blame };
+  });
 }
 
 function rowsOf({ rows }: Table, span: readonly [number, number] | undefined): Table['rows'] {

@@ -61,6 +61,19 @@ test('time lost on the way to a service is not held against its caller', async (
   expect(shop.acts).toEqual([]);
 });
 
+test.each([
+  ['web', 'config.changed', ['web', 'orders']],
+  ['orders', 'workload.deployed', ['orders']],
+] as const)('of the two ends of a slow way, %s leads after %s, with that as evidence', async (id, event, ranked) => {
+  await shop.watch(290, { ms: 5 });
+  shop.change(id, event);
+  await shop.watch(120, { ms: 5, lostMs: 800 });
+  const { causes } = shop.ofType('diagnosis').at(-1)!;
+  expect(causes.map(({ entity }) => entity.id)).toEqual(ranked);
+  expect(causes[0]!.evidenceFor.map(({ signalId }) => signalId)).toContainEqual(expect.stringContaining(event));
+  expect(shop.acts).toEqual([]);
+});
+
 test('what the engine measures of the processor speaks against a slow service', async () => {
   await shop.watch(290, { ms: 5, cpuRatio: 0.1 });
   await shop.watch(120, { ms: 5, ownMs: 800, cpuRatio: 0.7 });

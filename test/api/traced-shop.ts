@@ -50,6 +50,7 @@ export class TracedShop {
   readonly #api: ServedApi;
   readonly #providers: Readonly<Record<Service, TracerProvider>>;
   readonly #logs: LoggerProvider;
+  readonly #events: Observation[] = [];
   readonly agent = createAgentState(
     {
       clusterId: 'test',
@@ -89,6 +90,12 @@ export class TracedShop {
     };
   }
 
+  /** The engine tells of it with the next step. */
+  change(id: Service, name: 'workload.deployed' | 'config.changed'): void {
+    const entity = { kind: 'workload', id } as const;
+    this.#events.push({ kind: 'event', source: 'engine', observedAtMs: this.nowMs, entity, name, attributes: {} });
+  }
+
   async watch(seconds: number, conditions: Conditions): Promise<this> {
     for (const endMs = this.nowMs + seconds * 1_000; this.nowMs < endMs; ) {
       for (let page = 0; page < 15; page += 1) this.#page(this.nowMs + page * 600, conditions);
@@ -115,7 +122,12 @@ export class TracedShop {
     const picture: Observation = { kind: 'inventory', source: 'engine', observedAtMs: this.nowMs, part };
     const { records, requests } = step(this.agent, this.nowMs, [
       { type: 'lease', grant: { epoch: 1, expiresAtMs: this.nowMs + 30_000 } },
-      { type: 'observed', source: 'engine', trust: 'engine', observations: [picture, ...samples] },
+      {
+        type: 'observed',
+        source: 'engine',
+        trust: 'engine',
+        observations: [picture, ...samples, ...this.#events.splice(0)],
+      },
       { type: 'observed', source: 'otlp', trust: 'pushed', observations: pushed },
     ]);
     this.records.push(...records);

@@ -91,7 +91,11 @@ function startCauses(clues: Clues, signals: readonly Signal[], kind: 'crash-loop
 const showsWithinMs = 600_000;
 
 /** A new version or setting of the workload, not long before something began. */
-function changeBefore(clues: Clues, workload: EntityRef, { sinceMs }: Signal): Signal | undefined {
+export function changeBefore(
+  clues: Clues,
+  workload: EntityRef,
+  { sinceMs }: Pick<Signal, 'sinceMs'>,
+): Signal | undefined {
   const changes = ['workload.deployed', 'config.changed'].map((event) => signalOf(clues, workload, 'changed', event));
   return changes.find(
     (change) => change !== undefined && sinceMs >= change.sinceMs - 5_000 && sinceMs <= change.sinceMs + showsWithinMs,

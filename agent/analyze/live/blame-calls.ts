@@ -6,7 +6,7 @@ import { findSeries } from '../../monitor/series-store.ts';
 import { peekWindow } from '../../monitor/series-window.ts';
 import { backtestDiagnose, type Incident, type Suspect } from '../backtest-diagnose.ts';
 import { calleesOf, reachableFrom } from '../rootcause/call-flow.ts';
-import { type Blame, blameServices, type CpuSample } from '../rootcause/trace-blame.ts';
+import { accusedIn, type Blame, blameServices, type CpuSample } from '../rootcause/trace-blame.ts';
 
 /** A level is a median of three rows: it moves one row after the calls do. */
 const lateRows = 2 + settleMs / rowMs;
@@ -53,7 +53,8 @@ export function blameInTraces(monitor: Monitor, service: string, sinceMs: number
   if (!inTraces.has(service)) {
     const reached = new Set(reachableFrom(service, calleesOf(edges.values())));
     const cpuOf = (id: string) => (reached.has(id) ? cpuAround(monitor, id, sinceMs) : []);
-    inTraces.set(service, blameServices({ traced, sinceMs, cpuOf }).find((one) => reached.has(one.service)) ?? null);
+    const blames = blameServices(accusedIn({ traced, sinceMs, cpuOf }));
+    inTraces.set(service, blames.find((one) => reached.has(one.service)) ?? null);
   }
   return inTraces.get(service) ?? null;
 }

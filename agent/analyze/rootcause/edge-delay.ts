@@ -4,7 +4,7 @@
  * garbage collection) do not count.
  */
 import type { Hop } from '../../monitor/calls/traced-minutes.ts';
-import { median } from './order-statistics.ts';
+import { median, quantile } from './order-statistics.ts';
 
 /** Calls of one minute are not independent: more than this many say no more. */
 const mostSamples = 5;
@@ -19,18 +19,18 @@ export interface Delay {
   readonly nats: number;
 }
 
-/**
- * The edges that lose more time than they used to. One that was never seen is held against all others.
- * @param tolerated what edges show by themselves, in nats a call
- */
-export function delaysOf(usual: readonly Hop[], now: readonly Hop[], tolerated: number): Delay[] {
+/** The edges that lose more time than they used to. One that was never seen is held against all others. */
+export function delaysOf(usual: readonly Hop[], now: readonly Hop[]): Delay[] {
   const edgeOf = ({ caller, callee }: Hop) => JSON.stringify([caller, callee]);
   const lossOf = (hops: readonly Hop[]) => Math.max(leastMs, median(hops.flatMap(({ lostMs }) => lostMs)));
   const known = new Map([...Map.groupBy(usual, edgeOf)].map(([edge, hops]) => [edge, lossOf(hops)]));
   const commonMs = median([...known.values()]);
   return now.flatMap((hop) => {
-    const [usualMs, nowMs] = [known.get(edgeOf(hop)) ?? commonMs, lossOf([hop])];
-    const nats = (Math.log(nowMs / usualMs) ** 2 / 2 - tolerated) * Math.min(hop.lostMs.length, mostSamples);
-    return nowMs > usualMs && nats > 0 ? [{ caller: hop.caller, callee: hop.callee, usualMs, nowMs, nats }] : [];
+    const { caller, callee, lostMs } = hop;
+    const usualMs = known.get(edgeOf(hop)) ?? commonMs;
+    // The median is at least this, with about 95 % (the sign test). Of a few calls, all have to be late.
+    const surelyMs = quantile(lostMs, Math.max(0, 0.5 - 1 / Math.sqrt(lostMs.length)));
+    const nats = (Math.log(surelyMs / usualMs) ** 2 / 2) * Math.min(lostMs.length, mostSamples);
+    return surelyMs > usualMs ? [{ caller, callee, usualMs, nowMs: lossOf([hop]), nats }] : [];
   });
 }

@@ -9,23 +9,37 @@ import type { Way } from '../../monitor/calls/traced-minutes.ts';
 /** Added to every count, so that the never seen has a probability: about half a sighting. */
 const prior = 0.5;
 
-/**
- * By service, how much more often it now goes ways it rarely went before, in nats, at the line where it shows most.
- * @param drift a known way may become this many times as frequent only because people ask for other things
- */
-export function deviations(usual: readonly Way[], now: readonly Way[], drift: number): Map<string, number> {
+/** A known way may become this many times as frequent only because people ask for other things. */
+const drift = 3;
+
+/** How much more often a service goes ways it rarely went before, in nats, at the line where it shows most. */
+export interface Deviation {
+  /** Where it goes none of its usual ways any more. */
+  readonly newWays: number;
+  /** Where it still does, only less often. */
+  readonly shiftedWays: number;
+}
+
+export const noDeviation: Deviation = { newWays: 0, shiftedWays: 0 };
+
+/** By service. */
+export function deviations(usual: readonly Way[], now: readonly Way[]): Map<string, Deviation> {
   const forkOf = ({ service, from }: Way) => JSON.stringify([service, from]);
   const known = Map.groupBy(usual, forkOf);
-  const most = new Map<string, number>();
+  const most = new Map<string, Deviation>();
   for (const [fork, after] of Map.groupBy(now, forkOf)) {
     const before = known.get(fork);
+    if (before === undefined) continue;
     const { service } = after[0]!;
-    if (before !== undefined) most.set(service, Math.max(most.get(service) ?? 0, rise(before, after, drift)));
+    const wentBefore = new Set(before.map(({ to }) => to));
+    const kind = after.some(({ to }) => wentBefore.has(to)) ? 'shiftedWays' : 'newWays';
+    const own = most.get(service) ?? noDeviation;
+    most.set(service, { ...own, [kind]: Math.max(own[kind], rise(before, after)) });
   }
   return most;
 }
 
-function rise(before: readonly Way[], after: readonly Way[], drift: number): number {
+function rise(before: readonly Way[], after: readonly Way[]): number {
   const known = Map.groupBy(before, ({ to }) => to);
   const kinds = new Set([...before, ...after].map(({ to }) => to)).size;
   const [beforeTotal, afterTotal] = [tracesOf(before), tracesOf(after)];
@@ -38,7 +52,9 @@ function rise(before: readonly Way[], after: readonly Way[], drift: number): num
   });
   // A defect takes the place of the usual way; a new kind of request only comes beside it.
   const weight = (tracesOf(risen) / afterTotal) ** 2;
-  return risen.reduce((sum, { nats, isError }) => sum + (isError ? nats : weight * nats), 0);
+  // What was seldom seen before is badly known: no more traces count than there were then.
+  const knownShare = Math.min(1, beforeTotal / afterTotal);
+  return knownShare * risen.reduce((sum, { nats, isError }) => sum + (isError ? nats : weight * nats), 0);
 }
 
 function tracesOf(ways: readonly Way[]): number {

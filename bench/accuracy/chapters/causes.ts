@@ -58,14 +58,17 @@ export const causes: readonly Chapter[] = [
       { ...silence, goal: 0.95, oneCase: 1 / 20, peers: 'authors 0.17 (latency) and 1.00 (availability)' },
     ],
     heldOut:
-      'Latency and availability are left out in turn, each with its normal cases; how unusual harm has to be is chosen on ' +
-      'the other, and of equally good settings the most sensitive. The way harm is counted and the least harm worth ' +
-      'naming, which is one constant for each of the two, have seen all cases.',
+      'Latency and availability are left out in turn, each with its normal cases. The bound is what the worst of all ' +
+      'nodes showed in the normal recording, at the traffic of the moment; only the margin on it is chosen on the other ' +
+      'fault type, among 1, 2 and 4, and of equally good ones the most sensitive. Not held out: the way harm is ' +
+      'counted, and the form of the bound, which was picked from some eighty on all cases and on the normal ' +
+      'recording.',
     shortfall:
-      'Availability hardly ever moves, so its cases cannot tell how much noise to allow for, and the setting chosen on them ' +
-      'speaks in two normal cases of latency. Tried on 232 windows of the normal recording, in 7 of which the shipped ' +
-      'setting speaks: no factor at all, only the largest harm of a node’s own past (12 windows, and 4 faults lost); a ' +
-      'lower bar for suspects once any node is unusual (12 windows). Neither was kept.',
+      'The goal for silence is met with no case to spare, and the normal cases of availability cannot tell one margin ' +
+      'from another. The normal recording holds outages that nobody labelled: the conformal bound without a margin ' +
+      'speaks in up to 18 % of its stretches, depending on which half is the past, and a bound at 98 % takes those ' +
+      'outages for usual and loses up to 12 faults. The set has no seasons: with one laid over it (traffic up and down ' +
+      'by 70 %), up to 8 of the 26 faults go unnamed at night.',
   },
   {
     ...blind,
@@ -82,13 +85,19 @@ export const causes: readonly Chapter[] = [
       'agent’s map of calls and its ranking. The agent asks for that only once a service answers late or fails, and whom ' +
       'only log lines speak against (6 of the 13) it names as the place to look, not as a cause.',
     heldOut:
-      'Each of the four fault types is left out in turn, and four settings are chosen on the rest. The three kinds of ' +
-      'evidence and how they are weighed were written with all 13 faults in view: the settings have not seen the fault ' +
-      'type, the method has.',
+      'The weights of four kinds of evidence are learned (a conditional logit, `bench/accuracy/train/ranking.ts`) ' +
+      'without the fault type that they are judged on; the bar follows from the number of services. The set has no ' +
+      'normal cases, so 28 are made: each fault-free minute against the other, and against both what is left of each ' +
+      'faulty minute without the traces that pass the culprit. They rest on 15 minutes and two baselines, and may hold ' +
+      'side effects of the fault. The halves (every other trace) are no further evidence; they show what becomes of ' +
+      'services that are seldom called. Not held out: the kinds of evidence, their constants (a drift of 3, a burst of ' +
+      '15 % of the processor) and the way of training were written with all these cases in view. The weights have not ' +
+      'seen the fault type, the method has.',
     shortfall:
-      'Silence in 0.95 of normal cases is not shown. The set has none, so its two fault-free minutes are held against each ' +
-      'other: held out it is silent in neither, as shipped in one. Allowing for a drift in what people ask for brought them ' +
-      'from 23 nats down to 3 and 10, where the weakest fault has 23. The shipped bar is 4 and not the 16 that the folds ' +
-      'choose: the agent asks only after an alert, and a defect in a service that is seldom called shows less.',
+      'Silence is 0.93 held out, one case short of 0.95; both fault-free minutes are silent. It is paid for with faint ' +
+      'faults: weights by hand and a bar of 4 nats were right in 13 faults and 24 halves, but silent in only 12 normal ' +
+      'cases and 39 halves. Learning gains silence and no first cause. A defect that shows in two traces of a minute, ' +
+      'or leaves some requests on their usual way, may now go unnamed. With 30 % of the traces, drawn five times, it is ' +
+      'right in 42 of 65 where those were in 50. Trained without the halves, an earlier form was silent in 27 and right in 34.',
   },
 ];

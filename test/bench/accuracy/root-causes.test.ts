@@ -52,6 +52,24 @@ test('an empty table and a broken target file end in a message that names the fi
   await expect(petshop.run(root, root)).rejects.toThrow(/targets\.json/);
 });
 
+test('weights that judge a type of fault have not seen it', async () => {
+  const spans = (lostUs: number) =>
+    `trace,span,parent,service,operation,start_us,duration_us\n${[1, 3, 5, 7].map((id) => `${id},a${id},0,gate,/*,0,99999\n${id},b${id},a${id},gate,GET,0,${lostUs + 50}\n${id},c${id},b${id},shop,order,10,50`).join('\n')}\n`;
+  for (const [stem, lostUs] of [
+    ['normal.monday', 2_000],
+    ['cases/late', 20_000],
+  ] as const) {
+    put(`nezha-tt/input/${stem}.trace.csv`, spans(lostUs));
+    put(`nezha-tt/input/${stem}.log.jsonl`, '\n');
+  }
+  put('nezha-tt/input/cases/late.metrics.csv', 'service,timestamp,CpuUsageRate(%)\n');
+  put('nezha-tt/input/targets.json', JSON.stringify({ late: { day: 'monday', window_start_unix: 1000 } }));
+  put('nezha-tt/labels/labels.json', JSON.stringify({ late: { services: ['shop'], fault: 'delay' } }));
+  const [chosen] = await nezha.heldOut!({ dataDir: root, scoreDir: root, predictionsDir: root });
+  expect(chosen).toBe('Without delay: delay: 1, newWays: 1, shiftedWays: 1, cpu: 1.');
+  expect(answers('nezha-tt')).toMatchObject({ late: ['shop', 'gate'], 'the rest of late after monday': [] });
+});
+
 test('a minute without logs or metrics is answered with silence, a missing column with a message', async () => {
   const spans =
     'trace,span,parent,service,operation,start_us,duration_us\n1,1,0,gate,/*,0,100\n1,2,1,shop,order,10,50\n';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { blameServices } from '../../../../agent/analyze/rootcause/trace-blame.ts';
+import { accusedIn, blameServices } from '../../../../agent/analyze/rootcause/trace-blame.ts';
 import { TracedMinutes } from '../../../../agent/monitor/calls/traced-minutes.ts';
 
 interface Trace {
@@ -42,7 +42,8 @@ function blamed(usual: readonly Trace[], now: readonly Trace[], cpuOfShop = 0.03
     { atMs: 0, ratio: 0.02 },
     { atMs: sinceMs, ratio: cpuOfShop },
   ];
-  return blameServices({ traced, sinceMs, cpuOf: (id) => (id === 'shop' ? cpu : []) }).map(({ service }) => service);
+  const accused = accusedIn({ traced, sinceMs, cpuOf: (id) => (id === 'shop' ? cpu : []) });
+  return blameServices(accused).map(({ service }) => service);
 }
 const first = (now: readonly Trace[], cpuOfShop?: number) => blamed(minute({}), now, cpuOfShop)[0];
 
@@ -84,6 +85,22 @@ test('a call that was never seen before is held against all others', () => {
 test('people who ask for other things than before are no defect', () => {
   const mix = (cached: number) => [...minute({ stockSays: ['asked', 'cached'] }, cached), ...minute({}, 100 - cached)];
   expect(blamed(mix(25), mix(70))).toEqual([]);
+});
+
+test('a pause that holds up two of three calls blames nobody, one that holds up all does', () => {
+  expect(first([{}, { lostMs: 400 }, { lostMs: 400 }])).toBeUndefined();
+  expect(first(minute({ lostMs: 400 }, 3))).toBe('stock');
+});
+
+test('what was seen only once before is not known well enough to be missed', () => {
+  expect(blamed(minute({}, 1), minute({ shopSays: ['ordered'] }))).toEqual([]);
+});
+
+test('evidence that is enough among three services is not among three hundred', () => {
+  const none = { delay: 0, newWays: 0, shiftedWays: 0, cpu: 0 };
+  const among = (length: number) =>
+    Array.from({ length }, (_, i) => ({ service: `${i}`, evidence: { ...none, cpu: i === 0 ? 6 : 0 }, delays: [] }));
+  expect([3, 300].map((length) => blameServices(among(length), { ...none, cpu: 1 }).length)).toEqual([1, 0]);
 });
 
 test('what is kept is bounded and ages out, as do lines whose spans never come', () => {

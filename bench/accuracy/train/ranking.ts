@@ -1,0 +1,19 @@
+/**
+ * `node bench/accuracy/train/ranking.ts ROOT`: learns the weights of the kinds of evidence from ROOT/nezha-tt (input and
+ * labels) and writes them where the agent reads them. Deterministic; takes seconds.
+ */
+import { writeFileSync } from 'node:fs';
+import { labelledCases, weightsText } from '../nezha-tt.ts';
+import { learnWeights } from './conditional-logit.ts';
+
+const [dataDir] = process.argv.slice(2);
+if (dataDir === undefined) {
+  console.error('usage: node bench/accuracy/train/ranking.ts ROOT');
+  process.exitCode = 2;
+} else {
+  writeFileSync(
+    new URL('../../../agent/analyze/rootcause/learned-weights.ts', import.meta.url),
+    '/** Written by bench/accuracy/train/ranking.ts; docs/accuracy.md says how they hold on faults that they have not seen. */\n' +
+      `export const learnedWeights = { ${weightsText(learnWeights(labelledCases(dataDir)))} };\n`,
+  );
+}
