@@ -13,39 +13,51 @@ export interface Chance {
   readonly probability: number | null;
   readonly held: number;
   readonly cases: number;
+  /** With fewer judged cases nothing is stated. */
+  readonly casesNeeded: number;
 }
 
-/** With fewer judged cases of a kind nothing is stated. */
-export const casesMin = 5;
+const casesMin = 5;
+/** Only people judge causes, and who judges few picks the wrong ones: so many of those claimed must have been judged. */
+const judgedRatioOfCauses = 0.5;
 /** The other kinds of its grade count as so many cases. */
 const lentCases = 2;
+/** Clusters change, and with them what a detector is worth: a case fades over about so many later ones of its kind. */
+const memoryCases = 100;
+
+const noTally = { claimed: 0, cases: 0, held: 0, recentCases: 0, recentHeld: 0 };
 
 /**
  * How often claims have held on this cluster: histogram binning (B. Zadrozny and C. Elkan 2001), with each kind's share drawn
  * towards that of its grade (the m-estimate of B. Cestnik 1990). Nothing is shipped: another cluster's record is not this one's.
  */
 export class Calibration {
-  readonly #tallies = new Map<string, { held: number; cases: number }>();
+  readonly #tallies = new Map<string, typeof noTally>();
 
   learn(claim: Claim): void {
-    if (claim.held === null) return;
     for (const tally of this.#talliesOf(claim)) {
+      tally.claimed += 1;
+      if (claim.held === null) continue;
       tally.cases += 1;
       tally.held += Number(claim.held);
+      tally.recentCases += 1 - tally.recentCases / memoryCases;
+      tally.recentHeld += Number(claim.held) - tally.recentHeld / memoryCases;
     }
   }
 
   chanceOf(claim: Omit<Claim, 'held'>): Chance {
     const [own, grade] = this.#talliesOf(claim);
     const ofOthers = (grade.held - own.held + 1) / (grade.cases - own.cases + 2);
-    const share = (own.held + lentCases * ofOthers) / (own.cases + lentCases);
+    const share = (own.recentHeld + lentCases * ofOthers) / (own.recentCases + lentCases);
     // No record makes anything certain.
     const percent = Math.max(1, Math.min(99, Math.round(100 * share)));
-    return { probability: own.cases < casesMin ? null : percent / 100, ...own };
+    const { held, cases, claimed } = own;
+    const casesNeeded = Math.max(casesMin, claim.of === 'cause' ? Math.ceil(judgedRatioOfCauses * claimed) : 0);
+    return { probability: cases < casesNeeded ? null : percent / 100, held, cases, casesNeeded };
   }
 
   #talliesOf({ of, kind, grade }: Omit<Claim, 'held'>) {
-    const at = (key: string) => this.#tallies.get(key) ?? this.#tallies.set(key, { held: 0, cases: 0 }).get(key)!;
+    const at = (key: string) => this.#tallies.get(key) ?? this.#tallies.set(key, { ...noTally }).get(key)!;
     return [at(`${of} ${grade} ${kind}`), at(`${of} ${grade}`)] as const;
   }
 }

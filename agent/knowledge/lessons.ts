@@ -16,6 +16,8 @@ export interface Claims {
   readonly shapes: readonly Shape[];
   /** It ended with its signals: not as part of another one, nor by a person's word. */
   readonly ranItsCourse: boolean;
+  /** It opened during, or just after, another one whose cause had been found. */
+  readonly isAftermath: boolean;
 }
 
 /** The part of knowledge that the agent learns from. */
@@ -33,12 +35,26 @@ export function isSameCause(a: NamedCause, b: NamedCause): boolean {
   return a.kind === b.kind && entityKey(a.entity) === entityKey(b.entity);
 }
 
-export function rememberIncident({ claims, signals }: Known, { id, signalIds, resolvedAtMs }: Incident): void {
+export function rememberIncident(knowledge: Known, incident: Incident): void {
+  const { claims, signals } = knowledge;
+  const { id, signalIds, resolvedAtMs } = incident;
   const known = claims.get(id);
   const raised = signalIds.flatMap((signalId) => signals.get(signalId) ?? []);
-  if (known === undefined && raised.length > 0)
-    claims.set(id, { detector: leadSignal(raised).kind, causes: [], shapes: [], ranItsCourse: false });
+  if (known === undefined && raised.length > 0) {
+    const isAftermath = followsAnother(knowledge, incident);
+    claims.set(id, { detector: leadSignal(raised).kind, isAftermath, causes: [], shapes: [], ranItsCourse: false });
+  }
   if (known !== undefined && resolvedAtMs !== null) claims.set(id, { ...known, ranItsCourse: raised.length === 0 });
+}
+
+/** What piled up during a fault shows for about so long after it. */
+const aftermathMs = 120_000;
+
+function followsAnother({ claims, incidents }: Known, { openedAtMs }: Incident): boolean {
+  return incidents
+    .values()
+    .filter(({ id, trust }) => trust !== 'pushed' && claims.get(id)?.causes[0] !== undefined)
+    .some(({ resolvedAtMs }) => openedAtMs <= (resolvedAtMs ?? Infinity) + aftermathMs);
 }
 
 export function rememberCause({ claims }: Lessons, { incidentId, causes: [first] }: Diagnosis): void {

@@ -12,7 +12,7 @@ import { restoreKnowledge } from './restore.ts';
  */
 
 /** A new format is a new number; another one is not read. */
-const format = 2;
+const format = 3;
 
 /** Text of what is known after row `seq`: one line that says what it is, one that holds it. */
 export interface Snapshot {

@@ -2,7 +2,7 @@ import type { IncidentId } from '../../model/entity.ts';
 import { percentText } from '../../model/text.ts';
 import { t } from '../../model/words/language.ts';
 import { told } from '../../model/words/told.ts';
-import { Calibration, type Chance, casesMin, reliabilityOf, statedInTurn } from '../knowledge/calibration.ts';
+import { Calibration, type Chance, reliabilityOf, statedInTurn } from '../knowledge/calibration.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { effectsOf, isSameCause, standingFeedback } from '../knowledge/lessons.ts';
 import { causeClaim, detectorClaim, judgedClaims } from '../knowledge/what-came.ts';
@@ -25,14 +25,14 @@ export function chancesOf(knowledge: Knowledge, id: IncidentId): Chances {
   const first = knowledge.diagnoses.get(id)?.causes[0];
   const cause = first && claims.causes.find((one) => isSameCause(one, first));
   return {
-    real: calibration.chanceOf(detectorClaim(claims.detector)),
+    real: calibration.chanceOf(detectorClaim(claims)),
     cause: cause ? calibration.chanceOf(causeClaim(cause)) : null,
   };
 }
 
-export function chanceText({ probability, held, cases }: Chance): string {
+export function chanceText({ probability, held, cases, casesNeeded }: Chance): string {
   return probability === null
-    ? t`not known yet (${cases} of ${casesMin} cases)`
+    ? t`not known yet (${cases} of ${casesNeeded} cases)`
     : t`${percentText(probability)} (held in ${held} of ${cases})`;
 }
 

@@ -32,9 +32,11 @@ export async function listFeedback(io: Io): Promise<number> {
 export async function showCalibration(io: Io): Promise<number> {
   const view = await readView(io, loadConfig(io), '/v1/calibration', calibrationView);
   const name = { detector: t`detector`, cause: t`cause` };
+  const gradeOf = ({ of, grade }: (typeof view.kinds)[number]) =>
+    of === 'cause' ? grade : grade === 'aftermath' ? t`after another incident` : '-';
   const kinds = tableText(
     [phrase('CLAIM'), phrase('KIND'), phrase('CONFIDENCE'), phrase('CHANCE')],
-    view.kinds.map((one) => [name[one.of], term(one.kind), one.of === 'cause' ? one.grade : '-', chanceText(one)]),
+    view.kinds.map((one) => [name[one.of], term(one.kind), gradeOf(one), chanceText(one)]),
   );
   const fifths = tableText(
     [phrase('CLAIM'), phrase('FIFTH'), phrase('CASES'), phrase('STATED'), phrase('CAME')],

@@ -104,16 +104,22 @@ test('a wrong cause ends the question about its remedy', () => {
 test.each<Saying>(['not-an-incident', 'wrong-cause'])('%s counts against a cause, and keeps no worker dead', (says) => {
   const agent = watched([crash(1), crash(4)].join(), 3, 'autonomous');
   const record = () => calibrationView(known(agent)).kinds[0];
-  expect(record()).toMatchObject({ kind: 'instance-crash', probability: null, held: 1, cases: 1 });
+  expect(record()).toMatchObject({ kind: 'instance-crash', probability: null, held: 0, cases: 0 });
   say(agent, says);
   expect(record()).toMatchObject({ held: 0, cases: 1 });
   agent.runForMs(3 * minuteMs);
   expect(agent.effects()).toEqual(['instance.restart worker-3', 'instance.restart worker-3']);
 });
 
-test('after five cases, with nobody to ask, it says how likely the sixth is', () => {
+test('after five cases it says how likely the sixth is real, and how likely its cause once people have judged', () => {
   const faults = [1, 2, 3, 4, 5, 6].map((n) => crash(n).replace('worker-3', `worker-${n}`));
   const agent = watched(faults.join(), 6.5, 'autonomous');
-  const chances = incidents(agent).map(({ id }) => incidentView(known(agent), id, 0)!.chances.cause?.probability);
-  expect(chances.slice(0, 6)).toEqual([null, null, null, null, null, 0.86]);
+  const crashes = incidents(agent).slice(0, 6);
+  const chances = (of: 'real' | 'cause') =>
+    crashes.map(({ id }) => incidentView(known(agent), id, 0)!.chances[of]?.probability);
+  expect(chances('real')).toEqual([null, null, null, null, null, 0.86]);
+  expect(chances('cause')).toEqual([null, null, null, null, null, null]);
+  for (const { id } of crashes)
+    agent.say('unix:maria', { type: 'feedback', incidentId: id, says: 'right', cause: null, why: 'seen' });
+  expect(chances('cause')).toEqual([null, null, null, null, null, 0.86]);
 });

@@ -1,5 +1,5 @@
 /**
- * `npm run campaign:calibration -- --count N`: the built-in scenarios at N seeds, as the life of one cluster that begins with no
+ * `npm run campaign:calibration -- --count N --seed N`: the built-in scenarios at N seeds, as the life of one cluster that begins with no
  * record. What the agent states of each incident is held against what the simulator really did.
  */
 import { hash } from 'node:crypto';
@@ -35,17 +35,23 @@ function incidentsOf(name: string, seed: number) {
 }
 
 const names = readdirSync(join(packageRoot(), 'sim', 'scenarios')).filter((name) => !name.includes('large'));
-// The rules for what came were made while looking at seed 1.
-const life = Array.from({ length: campaignArguments(2).count }, (_, i) => i + 2).flatMap((seed) =>
+const { count, seed: firstSeed } = campaignArguments(4);
+// The rules were made while looking at these.
+const seenSeeds = 7;
+const life = Array.from({ length: count }, (_, i) => seenSeeds + firstSeed + i).flatMap((seed) =>
   names
     .toSorted((a, b) => (hash('sha1', seed + a) < hash('sha1', seed + b) ? -1 : 1))
     .flatMap((name) => incidentsOf(name, seed)),
 );
 
-const truly = (claims: (typeof life)[number]) => claims.map((one) => ({ ...one, held: one.truth }));
-const told = reliabilityOf(statedInTurn(life.map(truly)));
-console.log('people judge every incident');
-console.table(told);
-console.log('nobody judges any');
-console.table(reliabilityOf(statedInTurn(life).map((one) => ({ ...one, held: one.truth }))));
-process.exitCode = told.some(({ cases, stated, came }) => cases >= 50 && Math.abs(stated - came) > 0.05) ? 1 : 0;
+const truly = <One extends { truth: boolean }>(claims: readonly One[]) =>
+  claims.map((one) => ({ ...one, held: one.truth }));
+const tables = {
+  'people judge every incident': reliabilityOf(statedInTurn(life.map(truly))),
+  'nobody judges any': reliabilityOf(truly(statedInTurn(life))),
+};
+for (const [title, fifths] of Object.entries(tables)) {
+  console.log(title);
+  console.table(fifths);
+  if (fifths.some(({ cases, stated, came }) => cases >= 50 && Math.abs(stated - came) > 0.05)) process.exitCode = 1;
+}

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Claim, reliabilityOf, statedInTurn } from '../../../agent/knowledge/calibration.ts';
+import { Calibration, type Claim, reliabilityOf, statedInTurn } from '../../../agent/knowledge/calibration.ts';
 import { RandomStream } from '../../../sim/kernel/random.ts';
 
 test('in the first 70 incidents of clusters that are all unlike, every fifth lies within 0.05 of what came', () => {
@@ -23,4 +23,18 @@ test('neither other kinds nor cases that nothing has judged end its not knowing'
     Array(20).fill([{ of: 'detector', kind, grade: 'opinion', held }]);
   const stated = statedInTurn([...times('level-high', true), ...times('alert', null)]);
   expect([stated[19]!.probability, stated[39]!.probability]).toEqual([0.95, null]);
+});
+
+test('people who only speak up when a cause is wrong do not make it look hopeless', () => {
+  const calibration = new Calibration();
+  const claim = { of: 'cause', kind: 'load-surge', grade: '0.8-1.0' } as const;
+  for (let i = 0; i < 30; i++) calibration.learn({ ...claim, held: i % 5 === 0 ? false : null });
+  expect(calibration.chanceOf(claim)).toEqual({ probability: null, held: 0, cases: 6, casesNeeded: 15 });
+});
+
+test('a detector that has gone bad is not carried by its good years', () => {
+  const calibration = new Calibration();
+  const claim = { of: 'detector', kind: 'level-high', grade: 'opinion' } as const;
+  for (let i = 0; i < 1_200; i++) calibration.learn({ ...claim, held: i < 1_000 });
+  expect(calibration.chanceOf(claim).probability).toBeLessThan(0.2);
 });

@@ -21,6 +21,7 @@ export const feedback = {
   UNTIL: '기한',
   'no feedback': '피드백 없음',
   detector: '탐지기',
+  'after another incident': '다른 장애 직후',
   CLAIM: '구분',
   KIND: '종류',
   CONFIDENCE: '신뢰도',
