@@ -23,6 +23,7 @@ export const feedback = {
   'no feedback': '피드백 없음',
   detector: '탐지기',
   prediction: '고장 예측',
+  'after another incident': '다른 장애 직후',
   CLAIM: '구분',
   KIND: '종류',
   CONFIDENCE: '신뢰도',
