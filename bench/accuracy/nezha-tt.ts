@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
 import {
@@ -27,10 +28,19 @@ export const task: AccuracyTask = {
     const cases = labelledCases(dataDir);
     const folds = [...new Set(cases.map(({ fold }) => fold))];
     const learned = new Map(folds.map((left) => [left, learnWeights(cases.filter(({ fold }) => fold !== left))]));
-    writeBlamed(
-      path.join(predictionsDir, 'nezha-tt.json'),
-      cases.map(({ name, accused, fold }) => [name, blame(accused, learned.get(fold))]),
-    );
+    const write = (file: string, weightsOf: (fold: string) => ByKind | undefined) =>
+      writeBlamed(
+        path.join(predictionsDir, file),
+        cases.map(({ name, accused, fold }) => [name, blame(accused, weightsOf(fold))]),
+      );
+    write('nezha-tt.json', (fold) => learned.get(fold));
+    write('nezha-tt-normal.json', (fold) => learned.get(fold));
+    write('fitted/nezha-tt-normal.json', () => undefined);
+    const labels = cases
+      .filter(({ sort }) => !sort.startsWith('halves'))
+      .map(({ name, fold, culprits }) => [name, { services: culprits, fault: fold }]);
+    for (const dir of ['', 'fitted'])
+      writeFileSync(path.join(predictionsDir, dir, 'nezha-tt-labels.json'), JSON.stringify(Object.fromEntries(labels)));
     const tally = (weightsOf: (fold: string) => ByKind | undefined) =>
       [...Map.groupBy(cases, ({ sort }) => sort)]
         .map(([sort, some]) => {

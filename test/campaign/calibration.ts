@@ -18,11 +18,11 @@ const loaded = loadAgentFiles({ policy: join(packageRoot(), 'sim', 'policy.yaml'
 if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
 const { files } = loaded;
 
-function incidentsOf(name: string, seed: number) {
+function claimsOf(name: string, seed: number) {
   const { world, shell } = simulate(builtInScenario(name.replace('.yaml', '')), seed, files);
   const { knowledge } = shell!.agent;
   const expected = world.scenario.expect.causes.map(causeKey);
-  return [...knowledge.incidents.values()].map((incident) => {
+  const ofIncidents = [...knowledge.incidents.values()].map((incident) => {
     const metFault = world.truth.faults.some(
       ({ liveAtMs, mitigatedAtMs }) =>
         (liveAtMs ?? Infinity) <= (incident.resolvedAtMs ?? world.endMs) &&
@@ -32,6 +32,7 @@ function incidentsOf(name: string, seed: number) {
     const truths = [metFault && expected.length > 0, ...causes.map((cause) => expected.includes(causeKey(cause)))];
     return judgedClaims(knowledge, incident).map((claim, i) => ({ ...claim, truth: truths[i]! }));
   });
+  return [...ofIncidents, ...knowledge.predictionsScored.map((claim) => [{ ...claim, truth: claim.held! }])];
 }
 
 const names = readdirSync(join(packageRoot(), 'sim', 'scenarios')).filter((name) => !name.includes('large'));
@@ -41,7 +42,7 @@ const seenSeeds = 7;
 const life = Array.from({ length: count }, (_, i) => seenSeeds + firstSeed + i).flatMap((seed) =>
   names
     .toSorted((a, b) => (hash('sha1', seed + a) < hash('sha1', seed + b) ? -1 : 1))
-    .flatMap((name) => incidentsOf(name, seed)),
+    .flatMap((name) => claimsOf(name, seed)),
 );
 
 const truly = <One extends { truth: boolean }>(claims: readonly One[]) =>

@@ -1,3 +1,4 @@
+import path from 'node:path';
 import { type Chapter, dataOf, labelsOf, type Measure } from './chapter.ts';
 
 const templates: Chapter = {
@@ -101,6 +102,15 @@ export const causes: readonly Chapter[] = [
       'services that are seldom called. Not held out: the kinds of evidence, their constants (a drift of 3, a burst of ' +
       '15 % of the processor) and the way of training were written with all these cases in view. The weights have not ' +
       'seen the fault type, the method has.',
+  },
+  {
+    task: 'nezha-tt',
+    title: 'Train Ticket, normal cases: silence where nothing is wrong',
+    protocol: 'The 28 normal cases that are made as told above, with the same weights.',
+    scorer: 'score_rca.py',
+    args: ({ predictionsDir }) => ['--labels', path.join(predictionsDir, 'nezha-tt-labels.json')],
+    predictions: 'nezha-tt-normal.json',
+    measures: [{ ...silence, goal: 0.95, oneCase: 1 / 28 }],
     shortfall:
       'Silence is 0.93 held out, one case short of 0.95; both fault-free minutes are silent. It is paid for with faint ' +
       'faults: weights by hand and a bar of 4 nats were right in 13 faults and 24 halves, but silent in only 12 normal ' +
