@@ -38,7 +38,7 @@ export const task: AccuracyTask = {
     write('fitted/nezha-tt-normal.json', () => undefined);
     const labels = cases
       .filter(({ sort }) => !sort.startsWith('halves'))
-      .map(({ name, fold, culprits }) => [name, { services: culprits, fault: fold }]);
+      .map(({ name, fold, culprits }) => [name, { services: culprits, fault: fold, group: culprits.join() }]);
     for (const dir of ['', 'fitted'])
       writeFileSync(path.join(predictionsDir, dir, 'nezha-tt-labels.json'), JSON.stringify(Object.fromEntries(labels)));
     const tally = (weightsOf: (fold: string) => ByKind | undefined) =>
