@@ -15,7 +15,7 @@ const preface = `# Accuracy on labelled public data
 shipped settings, on the files on which they were chosen. A loss of more than 5 % and more than one case is marked as a
 setting that learned the files. Only what a program chooses can be held out: rules and constants that were written while
 looking at all files flatter both columns, and each chapter says which. **Stricter** is from a single trial in which
-such a rule was left to the folds as well, or taken out: on other files, expect something between the two. Published results
+such a rule was left to the folds as well, or taken out: other files may well give that, or less. Published results
 were taken under their authors' conditions. How well stated probabilities hold is told in [feedback](feedback.md).`;
 const origin = `Do not edit this page. With the data in ROOT and the outside scorers (Python 3 with numpy) in SCORE, it is made by
 \`npm run -s accuracy -- --held-out --data ROOT --score SCORE --out DIR && node bench/accuracy/page.ts DIR\`.`;

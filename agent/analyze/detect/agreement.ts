@@ -1,3 +1,4 @@
+import { t } from '../../../model/words/language.ts';
 import type { Family } from './family.ts';
 
 /** Geometric mean of two families: strange only where both find it so, which silences what only one of them mistakes. */
@@ -19,6 +20,6 @@ export class Agreement implements Family {
   }
 
   inWords(steps: number): string {
-    return `${this.#first.inWords(steps)}, and ${this.#second.inWords(steps)}`;
+    return t`${this.#first.inWords(steps)}, and ${this.#second.inWords(steps)}`;
   }
 }

@@ -1,3 +1,4 @@
+import { t } from '../../../model/words/language.ts';
 import type { Family } from './family.ts';
 import { usualResidual } from './residual-scale.ts';
 import { ValueHistory } from './value-history.ts';
@@ -30,6 +31,6 @@ export class Departure implements Family {
   }
 
   inWords(steps: number): string {
-    return `${steps.toFixed(1)} usual deviations from its recent level`;
+    return t`${steps.toFixed(1)} usual deviations from its recent level`;
   }
 }

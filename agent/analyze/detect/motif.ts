@@ -1,3 +1,4 @@
+import { t } from '../../../model/words/language.ts';
 import type { Family } from './family.ts';
 import { ValueHistory } from './value-history.ts';
 
@@ -48,7 +49,7 @@ export class Motif implements Family {
   }
 
   inWords(steps: number): string {
-    return `a shape ${steps.toFixed(1)} times as far from every earlier one as usual`;
+    return t`a shape ${steps.toFixed(1)} times as far from every earlier one as usual`;
   }
 
   #judge(): number {

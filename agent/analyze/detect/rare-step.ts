@@ -1,3 +1,4 @@
+import { t } from '../../../model/words/language.ts';
 import type { Family } from './family.ts';
 import { RollingMean } from './rolling-mean.ts';
 import { ValueHistory } from './value-history.ts';
@@ -52,7 +53,7 @@ export class RareStep implements Family {
   }
 
   inWords(steps: number): string {
-    return `an order of values ${steps.toFixed(1)} times as rare as usual`;
+    return t`an order of values ${steps.toFixed(1)} times as rare as usual`;
   }
 
   #levelOf(value: number): number {

@@ -1,3 +1,4 @@
+import { t } from '../../../model/words/language.ts';
 import type { Family } from './family.ts';
 import { ValueHistory } from './value-history.ts';
 
@@ -35,6 +36,6 @@ export class Restlessness implements Family {
   }
 
   inWords(steps: number): string {
-    return `it moves ${steps.toFixed(1)} times as much as usual`;
+    return t`it moves ${steps.toFixed(1)} times as much as usual`;
   }
 }

@@ -1,3 +1,4 @@
+import { t } from '../../../model/words/language.ts';
 import type { Family, UsualBand } from './family.ts';
 import { usualResidual } from './residual-scale.ts';
 import { quantileOfSorted } from './statistics.ts';
@@ -53,7 +54,7 @@ export class Seasonal implements Family {
   }
 
   inWords(steps: number): string {
-    return `${steps.toFixed(1)} usual deviations off`;
+    return t`${steps.toFixed(1)} usual deviations off`;
   }
 
   #keepInStep(atMs: number, rowsMax: number): void {

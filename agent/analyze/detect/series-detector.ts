@@ -1,3 +1,4 @@
+import { t } from '../../../model/words/language.ts';
 import { Agreement } from './agreement.ts';
 import { AlertLevel } from './alert-level.ts';
 import { Departure } from './departure.ts';
@@ -109,12 +110,12 @@ export class SeriesDetector {
 /** One sentence with numbers for a person; `unit` follows the numbers and may be empty. */
 export function explainJudgement(value: number, judgement: SeriesJudgement, unit: string): string {
   const show = (each: number): string => `${Number(each.toPrecision(3))}${unit === '' ? '' : ` ${unit}`}`;
-  if (judgement.score === null) return 'no value to judge';
+  if (judgement.score === null) return t`no value to judge`;
   const { usualLow, usualHigh, atThisHour, family, steps } = judgement;
   const band = atThisHour ?? { low: usualLow, high: usualHigh };
-  const usual = Number.isNaN(band.low)
-    ? 'too little known about what is usual'
-    : `usual ${show(band.low)} to ${show(band.high)}${atThisHour === null ? '' : ' at this hour'}`;
+  const [low, high] = [show(band.low), show(band.high)];
+  const known = atThisHour === null ? t`usual ${low} to ${high}` : t`usual ${low} to ${high} at this hour`;
+  const usual = Number.isNaN(band.low) ? t`too little known about what is usual` : known;
   return `${show(value)}, ${usual}${family === null ? '' : `; ${family.inWords(steps)}`}`;
 }
 

@@ -65,6 +65,7 @@ test('weights that judge a type of fault have not seen it', async () => {
   put('nezha-tt/input/cases/late.metrics.csv', 'service,timestamp,CpuUsageRate(%)\n');
   put('nezha-tt/input/targets.json', JSON.stringify({ late: { day: 'monday', window_start_unix: 1000 } }));
   put('nezha-tt/labels/labels.json', JSON.stringify({ late: { services: ['shop'], fault: 'delay' } }));
+  mkdirSync(path.join(root, 'fitted'));
   const [chosen] = await nezha.heldOut!({ dataDir: root, scoreDir: root, predictionsDir: root });
   expect(chosen).toBe('Without delay: delay: 1, newWays: 1, shiftedWays: 1, cpu: 1.');
   expect(answers('nezha-tt')).toMatchObject({ late: ['shop', 'gate'], 'the rest of late after monday': [] });
