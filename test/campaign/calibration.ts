@@ -19,7 +19,8 @@ if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
 const { files } = loaded;
 
 function claimsOf(name: string, seed: number) {
-  const { world, shell } = simulate(builtInScenario(name.replace('.yaml', '')), seed, files);
+  const scenario = builtInScenario(name.replace('.yaml', ''));
+  const { world, shell } = simulate(scenario, seed, files);
   const { knowledge } = shell!.agent;
   const expected = world.scenario.expect.causes.map(causeKey);
   const ofIncidents = [...knowledge.incidents.values()].map((incident) => {
@@ -32,7 +33,10 @@ function claimsOf(name: string, seed: number) {
     const truths = [metFault && expected.length > 0, ...causes.map((cause) => expected.includes(causeKey(cause)))];
     return judgedClaims(knowledge, incident).map((claim, i) => ({ ...claim, truth: truths[i]! }));
   });
-  return [...ofIncidents, ...knowledge.predictionsScored.map((claim) => [{ ...claim, truth: claim.held! }])];
+  if (knowledge.predictions.size === 0) return ofIncidents;
+  // What comes of a prediction shows only where nobody steps in.
+  const { predictionsScored } = simulate(scenario, seed, { ...files, playbooks: [] }).shell!.agent.knowledge;
+  return [...ofIncidents, ...predictionsScored.map((claim) => [{ ...claim, truth: claim.held! }])];
 }
 
 const names = readdirSync(join(packageRoot(), 'sim', 'scenarios')).filter((name) => !name.includes('large'));
