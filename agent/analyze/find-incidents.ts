@@ -5,7 +5,7 @@ import { standingFeedback } from '../knowledge/lessons.ts';
 import { slosOfDomains } from '../monitor/domains.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import type { StepLog } from '../step-log.ts';
-import { type Analysis, activeSignals, analyze, analyzeHearsay } from './analyze.ts';
+import { type Analysis, type AnalysisResult, activeSignals, analyze, analyzeHearsay } from './analyze.ts';
 import type { FailureModel } from './failure/failure-model.ts';
 import { scorePredictions } from './failure/score-predictions.ts';
 import { diskModelCard } from './failure/shipped.ts';
@@ -59,12 +59,8 @@ export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number)
   agent.analysis.slos = found.slos.map((slo, i) =>
     slo.value === null ? (heard.map((one) => one.slos[i]!).find(({ value }) => value !== null) ?? slo) : slo,
   );
-  for (const [i, { changed, forecasts, predictions, models, keep }] of [found, ...heard].entries()) {
-    const { scene, unscored } = i === 0 ? agent.analysis : agent.hearsay[levels[i - 1]!];
-    log.note(...changed, ...forecasts, ...predictions, ...models);
-    if (scene !== null) log.note(...scorePredictions(scene, unscored, predictions, agent.knowledge));
-    if (keep !== null) log.requests.push({ type: 'keep-model', ...keep });
-  }
+  noteResult(agent, log, agent.analysis, found);
+  for (const [i, trust] of levels.entries()) noteResult(agent, log, agent.hearsay[trust], heard[i]!);
   log.requests.push(...agent.analysis.own.takeRequests());
   watchDisks(agent, log, nowMs);
   const analyses = [agent.analysis, ...Object.values(agent.hearsay)];
@@ -79,6 +75,13 @@ export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number)
   });
   log.note(...incidents, ...diagnoses);
   tellContexts(agent, log, nowMs);
+}
+
+function noteResult({ knowledge }: AnalysisScope, log: StepLog, from: Analysis, result: AnalysisResult): void {
+  const { changed, forecasts, predictions, models, keep } = result;
+  log.note(...changed, ...forecasts, ...predictions, ...models);
+  if (from.scene !== null) log.note(...scorePredictions(from.scene, from.unscored, predictions, knowledge));
+  if (keep !== null) log.requests.push({ type: 'keep-model', ...keep });
 }
 
 function watchDisks({ options, knowledge, analysis, monitor }: AnalysisScope, log: StepLog, nowMs: number): void {

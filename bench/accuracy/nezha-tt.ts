@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
 import {
@@ -33,8 +33,8 @@ export const task: AccuracyTask = {
         path.join(predictionsDir, file),
         cases.map(({ name, accused, fold }) => [name, blame(accused, weightsOf(fold))]),
       );
-    write('nezha-tt.json', (fold) => learned.get(fold));
-    write('nezha-tt-normal.json', (fold) => learned.get(fold));
+    const heldOut = write('nezha-tt.json', (fold) => learned.get(fold));
+    copyFileSync(heldOut, path.join(predictionsDir, 'nezha-tt-normal.json'));
     write('fitted/nezha-tt-normal.json', () => undefined);
     const labels = cases
       .filter(({ sort }) => !sort.startsWith('halves'))
