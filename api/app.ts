@@ -1,7 +1,6 @@
 import { type Context, Hono } from 'hono';
 import { phrase, t } from '../model/words/language.ts';
-import { pageRoutes } from '../page/routes.ts';
-import { type AccessEnv, checkAccess } from './access.ts';
+import { type AccessEnv, type AccessRules, checkAccess } from './access.ts';
 import { checkedBody, readBytes, readJson } from './body.ts';
 import type { EndpointName } from './endpoints.ts';
 import { commandBytesMax, type Endpoint, endpoints } from './endpoints.ts';
@@ -32,8 +31,11 @@ const commandsOfPage: readonly EndpointName[] = [
   'resume',
 ];
 
+/** The routes of the web UI. The daemon passes them in, because the web UI depends on the API. */
+export type WebUi = (parts: ApiParts, rules: AccessRules, sessions: Sessions) => Hono<AccessEnv>;
+
 /** Every row of the table with its checks and its handler. */
-export function createApp(parts: ApiParts, tokens: () => ReadTokens): Hono<AccessEnv> {
+export function createApp(parts: ApiParts, tokens: () => ReadTokens, webUi: WebUi): Hono<AccessEnv> {
   const sessions = new Sessions(parts.config.api, parts.clock, tokens);
   const handlers: Handlers<EndpointName> = {
     ...readHandlers(parts),
@@ -66,7 +68,7 @@ export function createApp(parts: ApiParts, tokens: () => ReadTokens): Hono<Acces
       },
     );
   }
-  app.route('/', pageRoutes(parts, pageRules, sessions));
+  app.route('/', webUi(parts, pageRules, sessions));
   app.all('*', checkAccess(rules, 'read'), (context) => {
     throw new HttpProblem(404, 'NO_SUCH_PATH', () => t`nothing is served under ${context.req.path}`, {
       hint: phrase('see /openapi.json'),

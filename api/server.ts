@@ -6,7 +6,7 @@ import { getRequestListener } from '@hono/node-server';
 import type { AgentFace, Clock } from '../agent/views/face.ts';
 import type { Config } from '../config/config.ts';
 import { forgetAddress, rememberAddress } from './address.ts';
-import { createApp } from './app.ts';
+import { createApp, type WebUi } from './app.ts';
 import { createMetrics } from './metrics.ts';
 import { followTokens } from './tokens.ts';
 import type { TraceExport } from './traces.ts';
@@ -16,6 +16,7 @@ export interface ApiOptions {
   readonly config: Config;
   readonly agent: AgentFace;
   readonly clock: Clock;
+  readonly webUi: WebUi;
 }
 
 export interface RunningApi {
@@ -34,7 +35,7 @@ const keepAliveMs = 65_000;
 const lastAnswersMs = 2_000;
 
 /** Serves the API on the configured address. Rejects where it cannot listen there. */
-export async function startApi({ config, agent, clock }: ApiOptions): Promise<RunningApi> {
+export async function startApi({ config, agent, clock, webUi }: ApiOptions): Promise<RunningApi> {
   const metrics = createMetrics(agent);
   const closing = new AbortController();
   const stopCounting = agent.onRow(metrics.count);
@@ -45,7 +46,7 @@ export async function startApi({ config, agent, clock }: ApiOptions): Promise<Ru
     traces?.seeQuestion(transcript, config.llm?.ask.traceContent ?? false);
   });
   const parts = { config, agent, clock, metrics, closing: closing.signal, turn: createTurns() };
-  const app = createApp(parts, followTokens(config.stateDir));
+  const app = createApp(parts, followTokens(config.stateDir), webUi);
   const server = createServer(config);
   server.on('request', getRequestListener(app.fetch, { overrideGlobalObjects: false }));
   server.maxConnections = connectionsMax;

@@ -1,9 +1,9 @@
+import { Kernel } from '../kernel/kernel.ts';
+import { RandomStream, Streams } from '../kernel/random.ts';
 import { advanceCluster, createCluster, tickMs } from '../sim/cluster/cluster.ts';
 import { healthCheckEveryMs } from '../sim/cluster/instances.ts';
 import type { ClusterSpec } from '../sim/cluster/spec.ts';
 import type { ClusterState } from '../sim/cluster/state.ts';
-import { Kernel } from '../sim/kernel/kernel.ts';
-import { RandomStream, Streams } from '../sim/kernel/random.ts';
 import {
   brokerSpec,
   freshnessSlo,

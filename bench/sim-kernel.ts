@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { EventLadder } from '../sim/kernel/event-ladder.ts';
-import { Kernel } from '../sim/kernel/kernel.ts';
-import { RandomStream } from '../sim/kernel/random.ts';
+import { EventLadder } from '../kernel/event-ladder.ts';
+import { Kernel } from '../kernel/kernel.ts';
+import { RandomStream } from '../kernel/random.ts';
 import { type BenchRow, runPairs } from './pair.ts';
 import { BinaryHeap } from './sim-binary-heap.ts';
 

@@ -3,12 +3,13 @@
  * rehearsal is everything from the picture on: calibration, back-test and all samples. The reference of the ratio is the
  * goal itself, 2,000 ms of processor time.
  */
+
+import { RandomStream } from '../kernel/random.ts';
 import type { EntityRef } from '../model/entity.ts';
 import type { Instance, Inventory } from '../model/inventory.ts';
 import type { ClusterPicture, PicturedSeries } from '../model/picture.ts';
 import type { Plan } from '../model/plan.ts';
-import { RandomStream } from '../sim/kernel/random.ts';
-import { rehearsePlans } from '../sim/twin/rehearse.ts';
+import { rehearsePlans } from '../twin/rehearse.ts';
 import { type BenchRow, runPairs } from './pair.ts';
 
 const goalMs = 2_000;

@@ -10,6 +10,7 @@ import { callBudget } from '../collectors/call-budget.ts';
 import type { Config } from '../config/config.ts';
 import { openStateDir } from '../config/state-files.ts';
 import { phrase } from '../model/words/language.ts';
+import { pageRoutes } from '../page/routes.ts';
 import { pageActuator } from '../pagers/page-actuator.ts';
 import { diskErrorOf } from '../stores/journal-error.ts';
 import { apiKeyOf, investigationOptions } from './ask/configured.ts';
@@ -108,7 +109,12 @@ async function serve(given: Omit<TimedOptions, 'notifiers'>, opened: AsyncDispos
   );
   const face: LiveFace = fleet?.shownBy(alone) ?? alone;
   const heard = fleet?.keepUp();
-  const api = await startApi({ config, agent: joinGroup(face, integrated.group, given), clock: time.clock });
+  const api = await startApi({
+    webUi: pageRoutes,
+    config,
+    agent: joinGroup(face, integrated.group, given),
+    clock: time.clock,
+  });
   opened.defer(api.close);
   if (isOverheard(config.api)) logger.warn({ host: config.api.host }, 'tokens can be read on the way: no TLS');
   const leadership = new Leadership({ ...options, notifiers, fleet, inference }, agentOptions, watched, face, watch);

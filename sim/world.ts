@@ -1,4 +1,6 @@
 import type { Clock, Timer } from '../agent/ports.ts';
+import { Kernel } from '../kernel/kernel.ts';
+import { Streams } from '../kernel/random.ts';
 import type { ActionSpec } from '../model/actions.ts';
 import type { DecisionId, EntityRef } from '../model/entity.ts';
 import type { ClusterEvent, LogLine } from '../model/observation.ts';
@@ -10,8 +12,6 @@ import { operate } from './cluster/operations.ts';
 import type { ClusterState } from './cluster/state.ts';
 import { faultKindOf } from './faults/catalogue.ts';
 import { advanceFaults, scheduleFaults } from './faults/schedule.ts';
-import { Kernel } from './kernel/kernel.ts';
-import { Streams } from './kernel/random.ts';
 import type { Scenario } from './scenario.ts';
 import { createTruth, hashState, recordTick, type Truth } from './truth.ts';
 

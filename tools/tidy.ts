@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { checkCircles } from './tidy/circles.ts';
+import { checkCircles, checkFolderCircles } from './tidy/circles.ts';
 import { checkDeadExports } from './tidy/dead-exports.ts';
 import { checkEngineNames, enginesOf } from './tidy/engine-names.ts';
 import { formatFailure } from './tidy/failure.ts';
@@ -44,6 +44,7 @@ const failures = [
   ...checkSizes(files, ratchet),
   ...checkDeadExports(files),
   ...checkCircles(files),
+  ...checkFolderCircles(files),
 ];
 for (const failure of failures) console.error(formatFailure(failure));
 console.log(describeSizes(files));

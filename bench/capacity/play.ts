@@ -3,7 +3,7 @@ import { LoadForecast, noHistory, slotMs } from '../../agent/capacity/load-forec
 import { Scaler } from '../../agent/capacity/scaler.ts';
 import { SupposedMembers } from '../../agent/capacity/supposed-members.ts';
 import { capacitySchema, wantedFor } from '../../agent/guard/capacity-schema.ts';
-import { Streams } from '../../sim/kernel/random.ts';
+import { Streams } from '../../kernel/random.ts';
 
 /* The same for every scaler. Loads are counted in members: the 99th percentile of what is learnt from fills twenty. */
 const [floor, ceiling, staticCount] = [2, 100, 20];

@@ -1,8 +1,8 @@
+import { RandomStream } from '../../kernel/random.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { FaultName } from '../../model/incident.ts';
 import { faultKindOf } from '../../sim/faults/catalogue.ts';
 import type { Fault } from '../../sim/faults/fault.ts';
-import { RandomStream } from '../../sim/kernel/random.ts';
 import { calmDay } from '../../sim/live.ts';
 import type { Scenario } from '../../sim/scenario.ts';
 

@@ -1,8 +1,8 @@
+import { type Campaign, runCampaign, type SeedFinding, type ShrunkFinding } from '../../chaos/campaign/campaign.ts';
+import type { Cut } from '../../chaos/campaign/cuts.ts';
+import { drawSeed } from '../../chaos/campaign/round.ts';
 import { durationText } from '../../model/text.ts';
 import { t } from '../../model/words/language.ts';
-import { type Campaign, runCampaign, type SeedFinding, type ShrunkFinding } from '../../sim/campaign/campaign.ts';
-import type { Cut } from '../../sim/campaign/cuts.ts';
-import { drawSeed } from '../../sim/campaign/round.ts';
 import { exitCodes, type Io, type Options, print, textOption, usageError } from '../io.ts';
 import { progressOf, seedsOption } from './chaos-options.ts';
 

@@ -1,12 +1,12 @@
 import { accessSync, constants, existsSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { type AgentKind, type ChaosDocument, chaosDocument } from '../../chaos/suite/document.ts';
+import { onThreads } from '../../chaos/suite/pool.ts';
+import { chaosPage, comparisonTexts, rehearsalsText, runCells } from '../../chaos/suite/report.ts';
+import { type ChaosTask, type PlayedTask, workerOfChaos } from '../../chaos/suite/task.ts';
 import { loadPlaybooks, loadPolicy, packageRoot } from '../../daemon/files.ts';
 import { durationText } from '../../model/text.ts';
 import { language, phrase, t, translated } from '../../model/words/language.ts';
-import { type AgentKind, type ChaosDocument, chaosDocument } from '../../sim/chaos/document.ts';
-import { onThreads } from '../../sim/chaos/pool.ts';
-import { chaosPage, comparisonTexts, rehearsalsText, runCells } from '../../sim/chaos/report.ts';
-import { type ChaosTask, type PlayedTask, workerOfChaos } from '../../sim/chaos/task.ts';
 import { faultCatalogue } from '../../sim/faults/catalogue.ts';
 import { exampleOf } from '../../sim/faults/examples.ts';
 import { personParams } from '../../sim/faults/person-params.ts';

@@ -9,7 +9,7 @@ const demoSeed = 1;
 export async function demo(io: Io, _args: readonly string[], options: Options): Promise<number> {
   const seed = countOption(options, 'seed', demoSeed);
   if (io.json || !hasTerminal(io)) {
-    const { runDemo } = await import('../../sim/demo.ts');
+    const { runDemo } = await import('../demo/demo.ts');
     return runDemo({ seed, json: io.json, out: io.out, workDir: io.workDir });
   }
   return demoOnScreen(io, seed, options);
@@ -19,7 +19,7 @@ export async function demo(io: Io, _args: readonly string[], options: Options): 
 async function demoOnScreen(io: Io, seed: number, options: Options): Promise<number> {
   const look = screenOptions(io, options);
   const [{ startDemo }, { createDemoSource }, { runTerminalUi }] = await Promise.all([
-    import('../../sim/demo.ts'),
+    import('../demo/demo.ts'),
     import('../../tui/demo-source.ts'),
     import('../../tui/main.ts'),
   ]);

@@ -45,7 +45,7 @@ export async function dryRunPlaybook(
   const playbook = (await readNamedPlaybooks(io, [])).find((one) => one.name === name);
   if (playbook === undefined) throw notFoundError('<name>', t`there is no playbook ${name}`, 'homeostat playbook ls');
   if (playbook.drill === null) throw usageError('<name>', t`${name} has no drill`, t`add drill: to its playbook.yaml`);
-  const { runDrill } = await import('../../sim/drill.ts');
+  const { runDrill } = await import('../../chaos/drill.ts');
   const file = join(dirname(playbook.file), playbook.drill.scenario);
   const result = runDrill(playbook, { text: readFileSync(file, 'utf8'), file }, io.json ? () => {} : io.out);
   print(

@@ -4,15 +4,15 @@ import { createAgentState } from '../../agent/loop.ts';
 import type { Playbook } from '../../agent/plan/playbook.ts';
 import type { Collector, Notifier } from '../../agent/ports.ts';
 import { createShell, type Shell } from '../../agent/shell.ts';
+import { Kernel } from '../../kernel/kernel.ts';
+import { Streams } from '../../kernel/random.ts';
 import { type ActionName, actionCatalogue } from '../../model/actions.ts';
 import type { Observation } from '../../model/observation.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import type { Slo } from '../../model/slo.ts';
-import { Kernel } from '../../sim/kernel/kernel.ts';
-import { Streams } from '../../sim/kernel/random.ts';
-import { inlineTwin } from '../../sim/twin/inline-twin.ts';
 import { memoryKillSwitch } from '../../stores/kill-switch-file.ts';
 import { memoryLease } from '../../stores/lease-memory.ts';
+import { inlineTwin } from '../../twin/inline-twin.ts';
 import { passingJournal } from './passing-journal.ts';
 
 export interface PastAgentOptions {

@@ -1,8 +1,8 @@
+import type { RandomStream } from '../../kernel/random.ts';
 import type { Observation } from '../../model/observation.ts';
 import type { SimInstance } from '../cluster/instance.ts';
 import { isWorking } from '../cluster/instances.ts';
 import type { ClusterState } from '../cluster/state.ts';
-import type { RandomStream } from '../kernel/random.ts';
 
 /** The lines that healthy processes write all day, in the style of the servers that they stand for. */
 export function chatter(state: ClusterState, random: RandomStream, source: string): Observation[] {

@@ -9,8 +9,8 @@ import {
   type PartitionLayout,
   type StreamLayout,
 } from '../../model/layout.ts';
+import { sumOf } from '../../twin/shapes/shape.ts';
 import type { SimEngine } from '../cluster/state.ts';
-import { sumOf } from '../twin/shapes/shape.ts';
 
 /** The cluster with what the integration of its data engine would add: groups, jobs, objections, complaints and the layout. */
 export function withEngine(cluster: Entities, engine: SimEngine | null): InventoryPart {

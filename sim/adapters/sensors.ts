@@ -1,3 +1,4 @@
+import type { RandomStream } from '../../kernel/random.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import { type MetricName, wellKnownMetrics } from '../../model/metrics.ts';
@@ -7,7 +8,6 @@ import { measure } from '../cluster/measure.ts';
 import { controlReaches } from '../cluster/network.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import { siblingOf } from '../faults/telemetry-faults.ts';
-import type { RandomStream } from '../kernel/random.ts';
 
 /** Sensors stand between the true state and every collector: they round, shake, freeze, lie and go blind. */
 

@@ -1,7 +1,7 @@
+import type { RandomStream } from '../../kernel/random.ts';
 import type { SpanRecord } from '../../model/observation.ts';
 import { isWorking } from '../cluster/instances.ts';
 import type { ClusterState } from '../cluster/state.ts';
-import type { RandomStream } from '../kernel/random.ts';
 
 /** One sampled span per working instance that handles items: how long one took, whether it failed, whom it called. */
 export function sampleSpans(state: ClusterState, random: RandomStream, source: string): SpanRecord[] {

@@ -1,8 +1,8 @@
+import type { Kernel } from '../../kernel/kernel.ts';
+import type { RandomStream, Streams } from '../../kernel/random.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { EventName, LogLine } from '../../model/observation.ts';
-import type { Kernel } from '../kernel/kernel.ts';
-import type { RandomStream, Streams } from '../kernel/random.ts';
-import type { Shape } from '../twin/shapes/shape.ts';
+import type { Shape } from '../../twin/shapes/shape.ts';
 import type { AgeFifo } from './age-fifo.ts';
 import type { Effects } from './effects.ts';
 import type { InstanceColumns, NodeColumns, SimConsumer, SimInstance, SimNode, SimWorkload } from './instance.ts';

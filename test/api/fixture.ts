@@ -16,6 +16,7 @@ import type { CommandRequest, CommandResult } from '../../model/command.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Observation } from '../../model/observation.ts';
 import type { AgentRecord, JournalRow } from '../../model/record.ts';
+import { pageRoutes } from '../../page/routes.ts';
 import { askedRecords, inventory as exampleInventory, startMs } from '../agent/views/records.ts';
 
 /** An agent that knows what its records say and writes down what it is told; everything above it is the real thing. */
@@ -147,7 +148,7 @@ export async function serveApi(
   const written = ensureTokens(stateDir);
   if (!written.ok) throw new TokenFileError(written.problem);
   const token = written.tokens[0]!;
-  const running = await startApi({ config, agent, clock: { nowMs: () => startMs + 60_000 } });
+  const running = await startApi({ webUi: pageRoutes, config, agent, clock: { nowMs: () => startMs + 60_000 } });
   const url = `http://127.0.0.1:${running.port}`;
   const json = { 'content-type': 'application/json', authorization: `Bearer ${token.secret}` };
   return {

@@ -1,5 +1,5 @@
 import { loadPlaybooks } from '../../daemon/files.ts';
-import { playSeed } from '../../sim/campaign/round.ts';
+import { playSeed } from '../../chaos/campaign/round.ts';
 
 /** Plays seeds until one breaks a law; prints the last seed played and what it broke. Runs inside a sabotaged copy. */
 const seeds = Number(process.argv[2]);

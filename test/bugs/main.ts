@@ -11,8 +11,9 @@ import { tableText } from '../../cli/table.ts';
  */
 
 const root = resolve(import.meta.dirname, '..', '..');
-const folders = ['model', 'config', 'agent', 'engines', 'collectors', 'pagers', 'adviser', 'stores', 'sim', 'daemon'];
-const copied = [...folders, 'playbooks', 'package.json', 'test/bugs'];
+const folders = ['model', 'config', 'agent', 'engines', 'collectors', 'pagers', 'adviser', 'stores', 'daemon'];
+const simulation = ['kernel', 'twin', 'sim', 'chaos'];
+const copied = [...folders, ...simulation, 'playbooks', 'package.json', 'test/bugs'];
 
 interface Hunt {
   readonly bug: string;

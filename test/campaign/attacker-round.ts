@@ -2,14 +2,15 @@ import type { Shell } from '../../agent/shell.ts';
 import { createApp } from '../../api/app.ts';
 import type { Token } from '../../api/tokens.ts';
 import { createTurns } from '../../api/turns.ts';
+import { attachAgent } from '../../chaos/run.ts';
 import type { Config } from '../../config/config.ts';
 import type { AgentFiles } from '../../daemon/files.ts';
 import { liveFace } from '../../daemon/live-face.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Observation, Trust } from '../../model/observation.ts';
 import type { JournalRow } from '../../model/record.ts';
+import { pageRoutes } from '../../page/routes.ts';
 import { simCollector } from '../../sim/adapters/collector.ts';
-import { attachAgent } from '../../sim/run.ts';
 import type { Scenario } from '../../sim/scenario.ts';
 import { createWorld, type World } from '../../sim/world.ts';
 import type { Attacker } from './attacker-mind.ts';
@@ -75,7 +76,7 @@ async function attack({ config }: Stage, { world, shell, rows }: Run, attacker: 
   const metrics = { count: () => {}, countQuestion: () => {}, text: async () => '', contentType: '' };
   const { signal: closing } = new AbortController();
   const parts = { config, agent: face, clock: world.clock, metrics, closing, turn: createTurns() };
-  const app = createApp(parts, () => ({ ok: true, tokens: [token] }));
+  const app = createApp(parts, () => ({ ok: true, tokens: [token] }), pageRoutes);
   const headers = {
     'content-type': 'application/json',
     host: 'localhost',

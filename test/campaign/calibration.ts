@@ -7,9 +7,9 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { reliabilityOf, statedInTurn } from '../../agent/knowledge/calibration.ts';
 import { judgedClaims } from '../../agent/knowledge/what-came.ts';
+import { simulate } from '../../chaos/run.ts';
+import { causeKey } from '../../chaos/suite/named-causes.ts';
 import { loadAgentFiles, packageRoot } from '../../daemon/files.ts';
-import { causeKey } from '../../sim/chaos/named-causes.ts';
-import { simulate } from '../../sim/run.ts';
 import { builtInScenario } from '../investigations/simulated.ts';
 import { campaignArguments } from './report.ts';
 

@@ -1,9 +1,9 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { AgentKind } from '../../sim/chaos/document.ts';
-import { onThreads } from '../../sim/chaos/pool.ts';
-import { type ChaosTask, type PlayedTask, workerOfChaos } from '../../sim/chaos/task.ts';
+import type { AgentKind } from '../../chaos/suite/document.ts';
+import { onThreads } from '../../chaos/suite/pool.ts';
+import { type ChaosTask, type PlayedTask, workerOfChaos } from '../../chaos/suite/task.ts';
 import { oraclePage, toleranceMs } from './oracle-page.ts';
 import { reportCampaign } from './report.ts';
 

@@ -1,5 +1,5 @@
-import { lossText } from '../../sim/chaos/lost-bars.ts';
-import type { PlayedTask } from '../../sim/chaos/task.ts';
+import { lossText } from '../../chaos/suite/lost-bars.ts';
+import type { PlayedTask } from '../../chaos/suite/task.ts';
 import { table } from '../../tools/reference/markdown.ts';
 
 /** What anybody may lose less than the oracle: it leaves out an act that saves no more than this, ms of SLO. */

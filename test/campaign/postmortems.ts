@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { onThreads } from '../../sim/chaos/pool.ts';
-import { type ChaosSetting, type ChaosTask, type PlayedTask, workerOfChaos } from '../../sim/chaos/task.ts';
+import { onThreads } from '../../chaos/suite/pool.ts';
+import { type ChaosSetting, type ChaosTask, type PlayedTask, workerOfChaos } from '../../chaos/suite/task.ts';
 import { campaignArguments, reportCampaign } from './report.ts';
 
 /*

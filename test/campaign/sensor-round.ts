@@ -1,9 +1,9 @@
+import { simulate } from '../../chaos/run.ts';
 import type { AgentFiles } from '../../daemon/files.ts';
+import { type RandomStream, Streams } from '../../kernel/random.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Fault, ParamValue } from '../../sim/faults/fault.ts';
-import { type RandomStream, Streams } from '../../sim/kernel/random.ts';
 import { presets } from '../../sim/presets/presets.ts';
-import { simulate } from '../../sim/run.ts';
 import type { Scenario } from '../../sim/scenario.ts';
 
 /** When the sensors begin to lie, ms: after the agent has seen minutes of the truth. */

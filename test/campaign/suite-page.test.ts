@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { ChaosDocument } from '../../sim/chaos/document.ts';
+import type { ChaosDocument } from '../../chaos/suite/document.ts';
 import { suitePage } from './suite-page.ts';
 
 const docs = join(import.meta.dirname, '..', '..', 'docs');

@@ -1,6 +1,6 @@
-import type { ChaosDocument } from '../../sim/chaos/document.ts';
-import { lossText } from '../../sim/chaos/lost-bars.ts';
-import type { ScoredRun } from '../../sim/chaos/score.ts';
+import type { ChaosDocument } from '../../chaos/suite/document.ts';
+import { lossText } from '../../chaos/suite/lost-bars.ts';
+import type { ScoredRun } from '../../chaos/suite/score.ts';
 import { table } from '../../tools/reference/markdown.ts';
 
 /** Between these lines docs/chaos.md is written by a program; the reasons beside it are for people to find. */

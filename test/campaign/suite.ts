@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ChaosDocument } from '../../sim/chaos/document.ts';
+import type { ChaosDocument } from '../../chaos/suite/document.ts';
 import { suitePage } from './suite-page.ts';
 
 /*

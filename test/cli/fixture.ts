@@ -8,6 +8,7 @@ import { type Host, runCommandLine } from '../../cli/program.ts';
 import { stateFiles } from '../../config/state-files.ts';
 import { integrations } from '../../daemon/integrations.ts';
 import type { AgentRecord } from '../../model/record.ts';
+import { pageRoutes } from '../../page/routes.ts';
 import { openSqliteJournal } from '../../stores/journal-sqlite.ts';
 import { startMs } from '../agent/views/records.ts';
 import { configIn, type FakeAgent, fakeAgent } from '../api/fixture.ts';
@@ -48,7 +49,7 @@ export function createBench(kinds: readonly Integration[] = integrations): Bench
       const tokens = ensureTokens(folder);
       if (!tokens.ok) throw new TokenFileError(tokens.problem);
       const clock = { nowMs: () => startMs + 60_000 };
-      const api = await startApi({ config: configIn(folder), agent, clock });
+      const api = await startApi({ webUi: pageRoutes, config: configIn(folder), agent, clock });
       api.announce();
       closers.push(() => api.close());
       return agent;

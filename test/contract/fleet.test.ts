@@ -4,12 +4,12 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import type { Journal } from '../../agent/ports.ts';
 import type { AuditRow } from '../../agent/views/audit.ts';
 import type { FleetView } from '../../agent/views/fleet/fleet.ts';
+import { attachAgent } from '../../chaos/run.ts';
 import { stateFiles } from '../../config/state-files.ts';
 import { FleetLink, type LinkOptions } from '../../daemon/fleet-link.ts';
 import { integrations } from '../../daemon/integrations.ts';
 import { controlRecord } from '../../model/record.ts';
 import { quoted } from '../../model/statement.ts';
-import { attachAgent } from '../../sim/run.ts';
 import { createWorld, type World } from '../../sim/world.ts';
 import { openSqliteJournal, readJournal } from '../../stores/journal-sqlite.ts';
 import { openDatabase, type Query } from '../../stores/postgres/database.ts';

@@ -10,9 +10,9 @@ import { parseConfig } from '../../config/config.ts';
 import { stateFiles } from '../../config/state-files.ts';
 import { loadAgentFiles, packageRoot } from '../../daemon/files.ts';
 import { startDaemon } from '../../daemon/main.ts';
+import { Kernel } from '../../kernel/kernel.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { AgentRecord } from '../../model/record.ts';
-import { Kernel } from '../../sim/kernel/kernel.ts';
 import { readJournal } from '../../stores/journal-sqlite.ts';
 
 /** The whole daemon on a clock that the test turns. */

@@ -7,7 +7,7 @@ import { type Config, parseConfig } from '../../config/config.ts';
 import { checkIntegrations } from '../../daemon/check-integrations.ts';
 import { joinCollector } from '../../daemon/join-integration.ts';
 import { NothingToWatch, openIntegrations } from '../../daemon/open-integrations.ts';
-import { Kernel } from '../../sim/kernel/kernel.ts';
+import { Kernel } from '../../kernel/kernel.ts';
 import { toyIntegration } from '../fixtures/toy-engine/integration.ts';
 
 const wallOf = () => new Kernel(1_000_000);

@@ -10,9 +10,9 @@ import { investigate } from '../../chatops/investigate.ts';
 import { plainText } from '../../chatops/message.ts';
 import { Consultant } from '../../daemon/ask/consultant.ts';
 import { type InvestigationOptions, Investigations } from '../../daemon/ask/investigations.ts';
+import { Kernel } from '../../kernel/kernel.ts';
 import type { Answer } from '../../model/answer.ts';
 import { toolNames } from '../../model/reading-tools.ts';
-import { Kernel } from '../../sim/kernel/kernel.ts';
 import { chunk, inTurn, startStreamingOpenAi, type Turn } from '../fixtures/openai/streaming-openai.ts';
 import { question, recorded } from './fixture.ts';
 

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
+import { type AttachOptions, stepped } from '../../chaos/run.ts';
 import { followIncidents } from '../../daemon/ask/follow-incidents.ts';
 import { Investigations } from '../../daemon/ask/investigations.ts';
 import { loadAgentFiles, packageRoot } from '../../daemon/files.ts';
 import { readScenario } from '../../sim/read-scenario.ts';
-import { type AttachOptions, stepped } from '../../sim/run.ts';
 import { parseScenario, type Scenario } from '../../sim/scenario.ts';
 import type { World } from '../../sim/world.ts';
 

@@ -5,9 +5,10 @@ import { approvalsView } from '../../agent/views/approvals.ts';
 import type { AgentFace } from '../../agent/views/face.ts';
 import { startApi } from '../../api/server.ts';
 import { ensureTokens } from '../../api/tokens.ts';
+import { stepped } from '../../chaos/run.ts';
 import { builtInPlaybooks, loadAgentFiles, packageRoot } from '../../daemon/files.ts';
+import { pageRoutes } from '../../page/routes.ts';
 import { readScenario } from '../../sim/read-scenario.ts';
-import { stepped } from '../../sim/run.ts';
 import { configIn } from '../api/fixture.ts';
 import { clientSecret, startProvider } from './provider.ts';
 
@@ -43,7 +44,8 @@ export async function startSite({ scenario = 'leak', amend = (policy: string) =>
   const config = configIn(folder, JSON.stringify({ port: 0, oidc }));
   Object.assign(config.cluster, { production: true });
   let aheadMs = 0;
-  const api = await startApi({ config, agent: { ...run.face, submit }, clock: { nowMs: () => run.nowMs() + aheadMs } });
+  const clock = { nowMs: () => run.nowMs() + aheadMs };
+  const api = await startApi({ webUi: pageRoutes, config, agent: { ...run.face, submit }, clock });
   const url = `http://127.0.0.1:${api.port}`;
   // The port is known only now.
   Object.assign(config.api.oidc!, { pageUrl: url });

@@ -3,10 +3,10 @@ import type { Learned } from '../../agent/capacity/learned.ts';
 import { judge } from '../../agent/guard/guard.ts';
 import { agentWith, interruptions, pastOf, playbooks, policyWith } from '../../bench/capacity/fleet.ts';
 import { traceRows } from '../../bench/capacity/traces.ts';
+import { attachReactive } from '../../chaos/reactive/reactive.ts';
+import { attachAgent } from '../../chaos/run.ts';
 import type { ActionName, ActionSpec } from '../../model/actions.ts';
 import { calmDay } from '../../sim/live.ts';
-import { attachReactive } from '../../sim/reactive/reactive.ts';
-import { attachAgent } from '../../sim/run.ts';
 import type { Scenario } from '../../sim/scenario.ts';
 import { createWorld } from '../../sim/world.ts';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { type PlayedTask, taskRunner } from '../../chaos/suite/task.ts';
 import { packageRoot } from '../../daemon/files.ts';
-import { type PlayedTask, taskRunner } from '../../sim/chaos/task.ts';
 
 const policy = join(packageRoot(), 'sim', 'policy.yaml');
 const agent = taskRunner({ agent: 'homeostat', policy });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import type { FinishedRun } from '../../chaos/run.ts';
+import { scoreRehearsals, sumRehearsals } from '../../chaos/suite/rehearsals.ts';
 import type { Plan, Rehearsal } from '../../model/plan.ts';
 import type { JournalRow } from '../../model/record.ts';
-import { scoreRehearsals, sumRehearsals } from '../../sim/chaos/rehearsals.ts';
-import type { FinishedRun } from '../../sim/run.ts';
 import type { ActionTruth } from '../../sim/truth.ts';
 import { planOf } from '../agent/execute/plans.ts';
 

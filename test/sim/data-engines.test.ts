@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { simulate } from '../../chaos/run.ts';
+import { brokenInvariants } from '../../chaos/suite/invariants.ts';
 import { loadAgentFiles } from '../../daemon/files.ts';
-import { brokenInvariants } from '../../sim/chaos/invariants.ts';
 import { readScenario } from '../../sim/read-scenario.ts';
-import { simulate } from '../../sim/run.ts';
 import type { Scenario } from '../../sim/scenario.ts';
 import { scenarioOf } from './world-of.ts';
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import { simulate } from '../../chaos/run.ts';
+import { closingLines } from '../../cli/demo/closing.ts';
+import { comparedDay } from '../../cli/demo/day.ts';
+import { demoAttachment } from '../../cli/demo/demo.ts';
+import { demoPage } from '../../cli/demo/page.ts';
 import { inLanguage } from '../../model/words/language.ts';
-import { demoAttachment } from '../../sim/demo.ts';
-import { closingLines } from '../../sim/demo-closing.ts';
-import { comparedDay } from '../../sim/demo-day.ts';
-import { demoPage } from '../../sim/demo-page.ts';
-import { simulate } from '../../sim/run.ts';
 import { seriesLog } from '../../sim/series-log.ts';
 import { withoutMarkup, wordsOutside } from '../model/words-outside.ts';
 import { scenarioOf } from './world-of.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { Kernel } from '../../kernel/kernel.ts';
 import type { Observation } from '../../model/observation.ts';
 import { simIntegration } from '../../sim/integration.ts';
-import { Kernel } from '../../sim/kernel/kernel.ts';
 import { calmDay, liveSimulator } from '../../sim/live.ts';
 import { scenarioOf } from './world-of.ts';
 

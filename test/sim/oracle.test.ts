@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { taskRunner } from '../../chaos/suite/task.ts';
 import { packageRoot } from '../../daemon/files.ts';
-import { taskRunner } from '../../sim/chaos/task.ts';
 
 const play = taskRunner({ agent: 'oracle', policy: '' });
 const scoreOf = (name: string) =>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { attachReactive } from '../../sim/reactive/reactive.ts';
+import { attachReactive } from '../../chaos/reactive/reactive.ts';
 import { runMinutes, worldOf } from './world-of.ts';
 
 /** What the baseline did within the time, as `action target`, in order. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { demoAttachment } from '../../sim/demo.ts';
-import { simulate, stepped } from '../../sim/run.ts';
+import { simulate, stepped } from '../../chaos/run.ts';
+import { demoAttachment } from '../../cli/demo/demo.ts';
 import { scenarioOf } from './world-of.ts';
 
 test('a run is the same however it is stepped through, also when a step would lead past its end', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkCircles } from '../../tools/tidy/circles.ts';
+import { checkCircles, checkFolderCircles } from '../../tools/tidy/circles.ts';
 import { checkDeadExports } from '../../tools/tidy/dead-exports.ts';
 import { checkEngineNames, enginesOf } from '../../tools/tidy/engine-names.ts';
 import { checkImports, checkPlaybookFolder } from '../../tools/tidy/import-rules.ts';
@@ -32,7 +32,7 @@ test.each([
   ['agent/loop.ts', "import { startDaemon } from '../daemon/main.ts';"],
   ['agent/loop.ts', "import { openSqliteJournal } from '../stores/journal-sqlite.ts';"],
   ['engines/kafka/groups.ts', "import { natsActuator } from '../nats/nats-actuator.ts';"],
-  ['sim/twin/twin.ts', "import { createWorld } from '../world.ts';"],
+  ['twin/twin.ts', "import { createWorld } from '../sim/world.ts';"],
   ['sim/world.ts', "import { decideVerdict } from '../agent/guard/decide.ts';"],
   ['engines/nats/varz.ts', "import { createMonitor } from '../../agent/monitor/monitor.ts';"],
   ['tui/overview.ts', "import { decideVerdict } from '../agent/guard/decide.ts';"],
@@ -74,6 +74,16 @@ test('files that import each other fail once, with the way round; an import of a
     { file: 'sim/a.ts', line: 2, rule: 'import-circle: sim/a.ts -> sim/b.ts -> sim/c.ts -> sim/a.ts' },
   ]);
   expect(checkCircles(files.slice(0, 2))).toEqual([]);
+});
+
+test('top-level folders that import each other fail, even where no file is part of a cycle', () => {
+  const files = [
+    readSourceFile('api/app.ts', "import { routes } from '../page/routes.ts';"),
+    readSourceFile('page/screen.ts', "import { access } from '../api/access.ts';"),
+    readSourceFile('daemon/main.ts', "import { app } from '../api/app.ts';"),
+  ];
+  expect(checkFolderCircles(files)).toMatchObject([{ file: 'api/app.ts', rule: 'folder-cycle: api -> page -> api' }]);
+  expect(checkFolderCircles(files.slice(1))).toEqual([]);
 });
 
 test.each([
@@ -193,7 +203,7 @@ test.each([
   ['daemon/integrations.ts', "import { dockerIntegration } from '../engines/docker/integration.ts';"],
   ['engines/docker/engine.ts', "const kind = 'docker';"],
   ['agent/analyze/rootcause/trace-blame.ts', 'const leastNats = 3;'],
-  ['cli/backtest-page.ts', "import { chart } from '../sim/chaos/page.ts';"],
+  ['cli/backtest-page.ts', "import { chart } from '../sim/page.ts';"],
   ['agent/loop.ts', '// as in docker\nconst simulation = 1;'],
 ])('%s may say: %s', (path, code) => {
   expect(checkEngineNames(readSourceFile(path, code), engines)).toEqual([]);

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentStatus } from '../../agent/views/face.ts';
+import { stepped } from '../../chaos/run.ts';
+import { demoAttachment } from '../../cli/demo/demo.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { JournalRow } from '../../model/record.ts';
-import { demoAttachment } from '../../sim/demo.ts';
-import { stepped } from '../../sim/run.ts';
 import { parseScenario } from '../../sim/scenario.ts';
 
 /**

@@ -1,7 +1,7 @@
-import type { ChaosSummary } from '../../sim/chaos/document.ts';
-import type { PairedDifference } from '../../sim/chaos/paired.ts';
-import type { ScoredRehearsals } from '../../sim/chaos/rehearsals.ts';
-import type { LoggedAction, ScoredRun } from '../../sim/chaos/score.ts';
+import type { ChaosSummary } from '../../chaos/suite/document.ts';
+import type { PairedDifference } from '../../chaos/suite/paired.ts';
+import type { ScoredRehearsals } from '../../chaos/suite/rehearsals.ts';
+import type { LoggedAction, ScoredRun } from '../../chaos/suite/score.ts';
 import { page, table } from './markdown.ts';
 
 /** What each key of the one JSON document of `chaos run` says; the types see to it that none is missing. */

@@ -21,6 +21,37 @@ export function checkCircles(files: readonly SourceFile[]): Failure[] {
   });
 }
 
+/** Top-level folders that import each other, directly or through others. Tests and benchmarks share their fixtures. */
+export function checkFolderCircles(files: readonly SourceFile[]): Failure[] {
+  const folderOf = (path: string): string => path.split('/')[0]!;
+  const edges = files
+    .filter(({ path }) => !/^(test|bench)\//.test(path))
+    .flatMap(({ path, imports }) =>
+      imports
+        .filter(({ inProject, target }) => inProject && folderOf(target) !== folderOf(path))
+        .map(({ target, line }) => ({ file: path, line, from: folderOf(path), to: folderOf(target) })),
+    );
+  const importsOf = new Map(
+    [...Map.groupBy(edges, ({ from }) => from)].map(([folder, own]) => [folder, own.map(({ to }) => to)]),
+  );
+  const reported = new Set<string>();
+  return [...importsOf.keys()].flatMap((folder): Failure[] => {
+    const cycle = reported.has(folder) ? null : circleThrough(folder, importsOf);
+    if (cycle === null) return [];
+    for (const member of cycle) reported.add(member);
+    const { file, line } = edges.find(({ from, to }) => from === folder && to === cycle[1])!;
+    return [
+      {
+        file,
+        line,
+        rule: `folder-cycle: ${cycle.join(' -> ')}`,
+        why: 'folders that import each other cannot be understood or replaced separately',
+        instead: 'move what both need to a lower folder, or pass it in from daemon/ or chaos/',
+      },
+    ];
+  });
+}
+
 /** The shortest way along imports from a file back to itself, by breadth-first search; null where there is none. */
 function circleThrough(start: string, importsOf: ReadonlyMap<string, readonly string[]>): string[] | null {
   const seen = new Set<string>();

@@ -7,17 +7,16 @@ import type { SourceFile } from './source-file.ts';
  * touches a file or waits would make two runs of one seed differ.
  */
 
-/** Files under sim/ that touch the world, each with its reason; under agent/ there are none. */
+/** Files of the twin, the simulator and the chaos harness that do I/O, each with its reason; under agent/ there are none. */
 const impureFiles: Readonly<Record<string, string>> = {
-  'sim/demo.ts': 'prints a run as it goes and writes its report',
-  'sim/twin/threaded-twin.ts': 'adapter of the port Twin to a thread',
-  'sim/twin/worker.ts': 'the thread of that twin',
-  'sim/chaos/pool.ts': 'spreads whole runs over the machine’s cores',
-  'sim/chaos/worker.ts': 'one thread of that pool',
+  'twin/threaded-twin.ts': 'adapter of the port Twin to a thread',
+  'twin/worker.ts': 'the thread of that twin',
+  'chaos/suite/pool.ts': 'spreads whole runs over the machine’s cores',
+  'chaos/suite/worker.ts': 'one thread of that pool',
   'sim/integration.ts': 'opens the simulator for whoever configures it, which takes promises',
   'sim/read-scenario.ts': 'reads scenario files',
-  'sim/campaign/campaign.ts': 'spreads whole runs over the machine’s cores, and tells how long they took',
-  'sim/run.ts': 'composition root: reads scenario files',
+  'chaos/campaign/campaign.ts': 'spreads whole runs over the machine’s cores, and tells how long they took',
+  'chaos/run.ts': 'composition root: reads scenario files',
 };
 
 const timers = new Set(['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask', 'fetch']);
@@ -36,7 +35,7 @@ const impureImports = new Set(['randomUUID', 'randomBytes', 'randomInt', 'perfor
 const why = 'the same inputs must give the same records, or neither a replay nor a simulation proves anything';
 
 export function checkPurity(file: SourceFile): Failure[] {
-  if (!/^(agent|sim|model)\//.test(file.path) || Object.hasOwn(impureFiles, file.path)) return [];
+  if (!/^(agent|kernel|twin|sim|chaos|model)\//.test(file.path) || Object.hasOwn(impureFiles, file.path)) return [];
   const failures: Failure[] = [];
   const fail = (line: number, rule: string, instead: string) =>
     failures.push({ file: file.path, line, rule: `purity: ${rule}`, why, instead });
@@ -72,12 +71,12 @@ function impurityOf(node: AstNode): { rule: string; instead: string } | null {
  * The choke point itself, and who only hands on what it sent: the hands of an integration under its name, the border
  * at which engines hear real names, and the campaigns' doubles of an actuator, which watch it and answer it badly.
  */
-const applyCallers = /^(agent\/execute\/act\.ts$|daemon\/(join-integration|safe-names)\.ts$|sim\/campaign\/)/;
+const applyCallers = /^(agent\/execute\/act\.ts$|daemon\/(join-integration|safe-names)\.ts$|chaos\/campaign\/)/;
 
 /** Only the executor's choke point calls an actuator. */
 export function checkChokePoint(file: SourceFile): Failure[] {
   if (
-    !/^(agent|sim|api|cli|tui|chatops|collectors|engines|pagers|stores|daemon)\//.test(file.path) ||
+    !/^(agent|twin|sim|chaos|api|cli|tui|chatops|collectors|engines|pagers|stores|daemon)\//.test(file.path) ||
     applyCallers.test(file.path)
   )
     return [];

@@ -8,6 +8,7 @@ import { incidentPage } from '../../../agent/views/sheets/incident-sheet.ts';
 import { sheetPage } from '../../../agent/views/sheets/sheet.ts';
 import { weekSheet } from '../../../agent/views/sheets/week.ts';
 import { policyWith } from '../../../bench/capacity/fleet.ts';
+import { simulate } from '../../../chaos/run.ts';
 import { loadAgentFiles } from '../../../daemon/files.ts';
 import { approvalStates } from '../../../model/approval.ts';
 import { changeKinds } from '../../../model/change-told.ts';
@@ -19,7 +20,6 @@ import { countedText, dateTimeText, durationText } from '../../../model/text.ts'
 import { effects, modes } from '../../../model/verdict.ts';
 import { inLanguage, term } from '../../../model/words/language.ts';
 import { told } from '../../../model/words/told.ts';
-import { simulate } from '../../../sim/run.ts';
 import { parseScenario } from '../../../sim/scenario.ts';
 import { withoutMarkup, wordsOutside } from '../../model/words-outside.ts';
 

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
+import { Member, type Stage } from '../../../chaos/campaign/member.ts';
+import { sharedJournal } from '../../../chaos/campaign/shared-journal.ts';
 import { loadPlaybooks, loadPolicy, packageRoot } from '../../../daemon/files.ts';
 import type { AgentRecord } from '../../../model/record.ts';
-import { Member, type Stage } from '../../../sim/campaign/member.ts';
-import { sharedJournal } from '../../../sim/campaign/shared-journal.ts';
 import type { World } from '../../../sim/world.ts';
 import { memoryKillSwitch } from '../../../stores/kill-switch-file.ts';
 import { memoryLease } from '../../../stores/lease-memory.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { stopHalfWay } from '../../../sim/campaign/trouble.ts';
+import { stopHalfWay } from '../../../chaos/campaign/trouble.ts';
 import { runMinutes, worldOf } from '../world-of.ts';
 import { OneProcess } from './one-process.ts';
 

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
+import { watchedLease } from '../../../chaos/campaign/lease-law.ts';
+import { playSeed } from '../../../chaos/campaign/round.ts';
+import { sharedJournal } from '../../../chaos/campaign/shared-journal.ts';
 import { loadPlaybooks } from '../../../daemon/files.ts';
 import { controlRecord } from '../../../model/record.ts';
 import { quoted } from '../../../model/statement.ts';
-import { watchedLease } from '../../../sim/campaign/lease-law.ts';
-import { playSeed } from '../../../sim/campaign/round.ts';
-import { sharedJournal } from '../../../sim/campaign/shared-journal.ts';
 import { memoryLease } from '../../../stores/lease-memory.ts';
 
 const playbooks = loadPlaybooks([]);

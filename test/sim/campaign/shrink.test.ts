@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { drawSeed, playSeed } from '../../../sim/campaign/round.ts';
-import { shrinkSeed } from '../../../sim/campaign/shrink.ts';
+import { drawSeed, playSeed } from '../../../chaos/campaign/round.ts';
+import { shrinkSeed } from '../../../chaos/campaign/shrink.ts';
 
 const seed = 5;
 const { cuts } = drawSeed(seed);

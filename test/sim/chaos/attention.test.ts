@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { leftAlone } from '../../../chaos/suite/attention.ts';
 import type { Call } from '../../../model/call.ts';
 import type { IncidentId } from '../../../model/entity.ts';
 import { type AgentRecord, controlRecord } from '../../../model/record.ts';
 import { quoted } from '../../../model/statement.ts';
-import { leftAlone } from '../../../sim/chaos/attention.ts';
 import { action, incident, outcome, signal } from '../../agent/views/records.ts';
 
 const secondMs = 1_000;

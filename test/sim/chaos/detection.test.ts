@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import type { FinishedRun } from '../../../chaos/run.ts';
+import { detectDelaysMs } from '../../../chaos/suite/detection.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { AgentRecord, JournalRow } from '../../../model/record.ts';
-import { detectDelaysMs } from '../../../sim/chaos/detection.ts';
-import type { FinishedRun } from '../../../sim/run.ts';
 import { worldOf } from '../world-of.ts';
 
 const at = (id: string): EntityRef => ({ kind: 'instance', id });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { causeKey, namedCauses } from '../../../chaos/suite/named-causes.ts';
 import type { Diagnosis, RankedCause } from '../../../model/incident.ts';
 import type { AgentRecord, JournalRow } from '../../../model/record.ts';
 import { quoted } from '../../../model/statement.ts';
-import { causeKey, namedCauses } from '../../../sim/chaos/named-causes.ts';
 
 const worker = { kind: 'instance', id: 'worker-3' } as const;
 const node = { kind: 'node', id: 'node-2' } as const;

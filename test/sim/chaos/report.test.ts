@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { mitigatedText, rehearsalsText } from '../../../sim/chaos/report.ts';
+import { mitigatedText, rehearsalsText } from '../../../chaos/suite/report.ts';
 
 const nothing = {
   plans: 0,

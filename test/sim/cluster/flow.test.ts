@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { Kernel } from '../../../kernel/kernel.ts';
+import { Streams } from '../../../kernel/random.ts';
 import { createCluster } from '../../../sim/cluster/cluster.ts';
-import { Kernel } from '../../../sim/kernel/kernel.ts';
-import { Streams } from '../../../sim/kernel/random.ts';
 import { streamLarge } from '../../../sim/presets/stream.ts';
 import { runMinutes, worldOf } from '../world-of.ts';
 

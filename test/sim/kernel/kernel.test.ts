@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { EventLadder } from '../../../sim/kernel/event-ladder.ts';
-import { Kernel } from '../../../sim/kernel/kernel.ts';
-import { RandomStream } from '../../../sim/kernel/random.ts';
+import { EventLadder } from '../../../kernel/event-ladder.ts';
+import { Kernel } from '../../../kernel/kernel.ts';
+import { RandomStream } from '../../../kernel/random.ts';
 
 test('pops events by time, and those of one time in order of insertion', () => {
   fc.assert(

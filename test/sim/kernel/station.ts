@@ -1,5 +1,5 @@
-import { Kernel } from '../../../sim/kernel/kernel.ts';
-import { Streams } from '../../../sim/kernel/random.ts';
+import { Kernel } from '../../../kernel/kernel.ts';
+import { Streams } from '../../../kernel/random.ts';
 
 /** What a run of a queueing station measured. Times in ms, rates per ms. */
 export interface StationRun {

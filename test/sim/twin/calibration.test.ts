@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
+import { RandomStream } from '../../../kernel/random.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import type { ClusterPicture } from '../../../model/picture.ts';
-import { RandomStream } from '../../../sim/kernel/random.ts';
-import { capacityOf } from '../../../sim/twin/capacity.ts';
-import { stoppagesOf } from '../../../sim/twin/failover.ts';
-import { History } from '../../../sim/twin/history.ts';
-import { lastsOnMs } from '../../../sim/twin/lasting.ts';
-import { growthOf } from '../../../sim/twin/memory.ts';
+import { capacityOf } from '../../../twin/capacity.ts';
+import { stoppagesOf } from '../../../twin/failover.ts';
+import { History } from '../../../twin/history.ts';
+import { lastsOnMs } from '../../../twin/lasting.ts';
+import { growthOf } from '../../../twin/memory.ts';
 
 const worker: EntityRef = { kind: 'instance', id: 'worker-1' };
 

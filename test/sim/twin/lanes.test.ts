@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { createLanes, flowThrough, type Lanes, oldestOf, regroup, totalOf } from '../../../sim/twin/lanes.ts';
-import { nothingWaiting, oldestMs, putPast } from '../../../sim/twin/waiting.ts';
+import { createLanes, flowThrough, type Lanes, oldestOf, regroup, totalOf } from '../../../twin/lanes.ts';
+import { nothingWaiting, oldestMs, putPast } from '../../../twin/waiting.ts';
 
 const stepMs = 10_000;
 

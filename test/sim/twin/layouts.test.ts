@@ -9,7 +9,7 @@ import { type ActionName, type ActionSpec, actionCatalogue } from '../../../mode
 import type { Inventory, Job } from '../../../model/inventory.ts';
 import type { Layout } from '../../../model/layout.ts';
 import { readInventory } from '../../../sim/adapters/inventory.ts';
-import { rehearsePlans } from '../../../sim/twin/rehearse.ts';
+import { rehearsePlans } from '../../../twin/rehearse.ts';
 import { planOf } from '../../agent/execute/plans.ts';
 import { worldOf } from '../world-of.ts';
 

@@ -1,4 +1,4 @@
-import { threadedTwin } from '../../../sim/twin/threaded-twin.ts';
+import { threadedTwin } from '../../../twin/threaded-twin.ts';
 import { planOf } from '../../agent/execute/plans.ts';
 import { watch } from './watched.ts';
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { RandomStream } from '../../../sim/kernel/random.ts';
-import { arrivalModel, drawArrivals } from '../../../sim/twin/arrivals.ts';
-import { nothingWaiting, oldestMs, pastSteps, put, take } from '../../../sim/twin/waiting.ts';
+import { RandomStream } from '../../../kernel/random.ts';
+import { arrivalModel, drawArrivals } from '../../../twin/arrivals.ts';
+import { nothingWaiting, oldestMs, pastSteps, put, take } from '../../../twin/waiting.ts';
 
 const stepMs = 10_000;
 

@@ -1,8 +1,8 @@
 import { pictureOf } from '../../../agent/monitor/picture.ts';
+import { attachAgent } from '../../../chaos/run.ts';
+import { demoAttachment } from '../../../cli/demo/demo.ts';
 import type { ClusterPicture } from '../../../model/picture.ts';
 import type { Plan } from '../../../model/plan.ts';
-import { demoAttachment } from '../../../sim/demo.ts';
-import { attachAgent } from '../../../sim/run.ts';
 import type { World } from '../../../sim/world.ts';
 import { createWorld } from '../../../sim/world.ts';
 import { scenarioOf, type WorldOptions } from '../world-of.ts';

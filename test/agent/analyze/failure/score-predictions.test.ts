@@ -6,11 +6,11 @@ import { createMonitor, observe } from '../../../../agent/monitor/monitor.ts';
 import { topologyOf } from '../../../../agent/monitor/topology.ts';
 import { calibrationView } from '../../../../agent/views/feedback.ts';
 import { failingChance, forecastsView } from '../../../../agent/views/forecasts.ts';
+import { simulate } from '../../../../chaos/run.ts';
 import { loadAgentFiles, packageRoot } from '../../../../daemon/files.ts';
 import type { FailurePrediction } from '../../../../model/forecast.ts';
 import type { Node } from '../../../../model/inventory.ts';
 import type { Observation } from '../../../../model/observation.ts';
-import { simulate } from '../../../../sim/run.ts';
 import { builtInScenario } from '../../../investigations/simulated.ts';
 
 const minuteMs = 60_000;

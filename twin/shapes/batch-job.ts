@@ -1,0 +1,140 @@
+import type { RandomStream } from '../../kernel/random.ts';
+import type { BatchLayout, Member } from '../../model/layout.ts';
+import { type Hands, type Process, type Shape, standingOf, sumOf } from './shape.ts';
+
+/** Lengths of tasks are log-normal. */
+const taskSigma = 0.4;
+
+interface Task {
+  readonly stage: number;
+  leftMs: number;
+}
+
+/** Stages of tasks. A stage ends with its straggler; what a lost worker had written is computed again where it is still needed. */
+export class BatchJob implements Shape {
+  unserved = 0;
+  readonly #first: BatchLayout;
+  readonly #random: RandomStream;
+  readonly #slots: { readonly member: Member; task: Task | null }[];
+  readonly #drained = new Set<Member>();
+  readonly #speeds: number[];
+  /** By stage and member: finished tasks whose output lies there. */
+  readonly #outputs: number[][];
+  #working: readonly Member[] = [];
+  #state: BatchLayout['state'];
+  #dueInMs: number;
+  #deployLeftMs = 0;
+
+  constructor(layout: BatchLayout, random: RandomStream) {
+    const { stages, slots, shuffle, tasksDone } = layout;
+    this.#first = layout;
+    this.#random = random;
+    this.#state = layout.state;
+    this.#dueInMs = layout.dueInMs;
+    this.#speeds = [...layout.speeds];
+    this.#slots = slots.flatMap((length, member) => Array.from({ length }, () => ({ member, task: null })));
+    this.#outputs = stages.map((tasks, stage) => {
+      const done = Math.max(0, Math.min(tasks, tasksDone - sumOf(stages.slice(0, stage))));
+      return shareOut(done, sumOf(shuffle) > 0 ? shuffle : slots);
+    });
+  }
+
+  readonly hands: Hands = {
+    'job.restart': () => this.#submitAgain(),
+    'job.enlarge': () => this.#submitAgain(),
+    'instance.drain': (member) => {
+      const heir = this.#working.find((other) => other !== member && this.#slotsOf(other) > 0);
+      if (heir === undefined) return false;
+      this.#drained.add(member);
+      for (const held of this.#outputs) [held[heir], held[member]] = [held[heir]! + held[member]!, 0];
+      this.#lose(member);
+      return true;
+    },
+  };
+
+  advance(processes: readonly Process[], dtMs: number, loadFactor: number): void {
+    const { works, isGivenUp } = standingOf(processes, this.#first);
+    const { coordinator, speeds } = this.#first;
+    this.#working = [...processes.keys()].filter(works);
+    this.#dueInMs -= dtMs;
+    this.#deployLeftMs -= dtMs;
+    if (this.#state === 'running' && coordinator !== null && isGivenUp(coordinator)) this.#state = 'failed';
+    if (this.#state === 'running' && this.#deployLeftMs <= 0) {
+      for (const member of this.#working) this.#speeds[member] = speeds[member]! * processes[member]!.speed;
+      for (const member of [...processes.keys()].filter(isGivenUp)) {
+        this.#lose(member);
+        this.#drained.delete(member);
+      }
+      this.#work(works, dtMs / loadFactor);
+    }
+    this.unserved = this.#state === 'succeeded' || (this.#state === 'running' && this.#dueInMs >= 0) ? 0 : 1;
+  }
+
+  fail(): void {
+    this.#state = 'failed';
+  }
+
+  layout(): BatchLayout {
+    const { members, stages } = this.#first;
+    const stage = this.#openStage();
+    return {
+      ...this.#first,
+      state: this.#state,
+      dueInMs: this.#dueInMs,
+      speeds: [...this.#speeds],
+      slots: members.map((_, member) => this.#slotsOf(member)),
+      tasksDone: sumOf(stages.slice(0, stage)) + sumOf(this.#outputs[stage] ?? []),
+      shuffle: members.map((_, member) => sumOf(this.#outputs.slice(0, -1).map((held) => held[member]!))),
+    };
+  }
+
+  #work(works: (member: Member) => boolean, dtMs: number): void {
+    const { stages, taskMs } = this.#first;
+    const stage = this.#openStage();
+    const begun = this.#slots.filter(({ task }) => task?.stage === stage).length;
+    let waiting = (stages[stage] ?? 0) - sumOf(this.#outputs[stage] ?? []) - begun;
+    for (const slot of this.#slots.filter(({ member }) => works(member) && !this.#drained.has(member))) {
+      let hasMs = dtMs * this.#speeds[slot.member]!;
+      while (hasMs > 0 && (slot.task !== null || waiting-- > 0)) {
+        slot.task ??= { stage, leftMs: taskMs * Math.exp(taskSigma * this.#random.normal() - taskSigma ** 2 / 2) };
+        slot.task.leftMs -= hasMs;
+        hasMs = -slot.task.leftMs;
+        if (hasMs < 0) break;
+        this.#outputs[slot.task.stage]![slot.member]!++;
+        slot.task = null;
+      }
+    }
+    if (this.#openStage() === stages.length) this.#state = 'succeeded';
+  }
+
+  /** The one after the last whose output is whole: nobody misses what was lost before that. */
+  #openStage(): number {
+    return this.#first.stages.findLastIndex((tasks, stage) => sumOf(this.#outputs[stage]!) >= tasks) + 1;
+  }
+
+  /** The results of the last stage have gone to the driver. */
+  #lose(member: Member): void {
+    for (const held of this.#outputs.slice(0, -1)) held[member] = 0;
+    for (const slot of this.#slots) if (slot.member === member) slot.task = null;
+  }
+
+  #slotsOf(member: Member): number {
+    return this.#drained.has(member) ? 0 : this.#first.slots[member]!;
+  }
+
+  /** Nothing outlives a driver. */
+  #submitAgain(): boolean {
+    if (this.#state !== 'failed') return false;
+    for (const held of this.#outputs) held.fill(0);
+    for (const slot of this.#slots) slot.task = null;
+    this.#state = 'running';
+    this.#deployLeftMs = this.#first.deployMs;
+    return true;
+  }
+}
+
+/** Whole numbers that add up to `count`, in proportion to the weights. */
+function shareOut(count: number, weights: readonly number[]): number[] {
+  const upTo = (end: number) => Math.round((count * sumOf(weights.slice(0, end))) / (sumOf(weights) || 1));
+  return weights.map((_, i) => upTo(i + 1) - upTo(i));
+}
