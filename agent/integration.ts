@@ -1,6 +1,7 @@
 import type { z } from 'zod';
 import type { ActionName } from '../model/actions.ts';
 import type { ClusterId, EntityKind, EntityRef } from '../model/entity.ts';
+import type { ServerSignature } from '../model/membership.ts';
 import type { Trust } from '../model/observation.ts';
 import type { EngineShape } from '../model/picture.ts';
 import type { Point } from '../model/point.ts';
@@ -24,6 +25,10 @@ export interface IntegrationRole {
   readonly scope?: Scope;
   /** How its instances behave in a rehearsal; absent: they start within seconds, and stay down until somebody starts them. */
   readonly shape?: EngineShape;
+  /** Of an engine whose members a runtime may run. */
+  readonly server?: ServerSignature;
+  /** The operator declares that no configured runtime runs its members. */
+  readonly isExternal?: true;
   /** It tells a share of what is pushed to a group of agents: many series, which come and go with the share. */
   readonly isShare?: true;
 }
@@ -39,7 +44,7 @@ export function trustOf(integrations: readonly IntegrationRole[], source: string
  * configuration: what is large is loaded by `check` and `open`.
  */
 export interface Integration<Settings extends z.ZodObject = z.ZodObject>
-  extends Omit<IntegrationRole, 'name' | 'scope'> {
+  extends Omit<IntegrationRole, 'name' | 'scope' | 'isExternal'> {
   /** As written after `kind:` in homeostat.yaml. */
   readonly kind: string;
   /** What it watches, in a few words. */

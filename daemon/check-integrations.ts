@@ -2,6 +2,7 @@ import type { Finding, Integration } from '../agent/integration.ts';
 import { callBudget } from '../collectors/call-budget.ts';
 import type { Config } from '../config/config.ts';
 import { t, translated } from '../model/words/language.ts';
+import { checkMembers } from './check-members.ts';
 import { inTime } from './in-time.ts';
 import { type Configured, configuredOf, contextOf } from './open-integrations.ts';
 import { systemTime, type Time } from './system-clock.ts';
@@ -27,5 +28,10 @@ export async function checkIntegrations(
       return [{ result: 'FAIL', what: entry.name, says: (error as Error).message, fix }];
     }
   };
-  return (await Promise.all(configuredOf(config, integrations).map(check))).flat();
+  const configured = configuredOf(config, integrations);
+  const findings = await Promise.all(configured.map(check));
+  const failed = configured.filter(
+    (_, i) => findings[i]!.length > 0 && findings[i]!.every(({ result }) => result === 'FAIL'),
+  );
+  return [...findings.flat(), ...(await checkMembers(configured, failed, context))];
 }

@@ -144,10 +144,10 @@ function openOne({ entry, integration }: Configured, context: IntegrationContext
   });
 }
 
-function joinOne({ entry, integration, opened }: Tried, { clock, timer }: IntegrationPorts) {
-  const { name, isNamed, scope } = entry;
-  const { kind, trust, owns, actions, shape, isShare } = integration;
-  const known = {
+/** Its role until it is opened: without actions. */
+export function roleOf({ entry: { name, scope, settings }, integration }: Configured): IntegrationRole {
+  const { kind, trust, owns, shape, isShare, server } = integration;
+  return {
     name,
     kind,
     trust,
@@ -155,8 +155,17 @@ function joinOne({ entry, integration, opened }: Tried, { clock, timer }: Integr
     ...(scope && { scope }),
     ...(shape && { shape }),
     ...(isShare && { isShare }),
+    ...(server && { server }),
+    ...(server && settings.external === true && { isExternal: true }),
+    actions: [],
   };
-  if (!opened.ok) return { role: { ...known, actions: [] }, collectors: [], actuators: [], slos: [] };
+}
+
+function joinOne({ entry, integration, opened }: Tried, { clock, timer }: IntegrationPorts) {
+  const { name, isNamed } = entry;
+  const { owns, actions } = integration;
+  const known = roleOf({ entry, integration });
+  if (!opened.ok) return { role: known, collectors: [], actuators: [], slos: [] };
   const ids = isNamed ? prefixIds(name, owns) : null;
   const joinedAs = { name, ids, clock, timer };
   const { collector, actuator, slos = [] } = opened;

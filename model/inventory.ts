@@ -2,6 +2,7 @@ import type { Complaint } from './complaint.ts';
 import type { Domain } from './domain.ts';
 import type { ActionId, ClusterId, EntityRef } from './entity.ts';
 import type { Layout } from './layout.ts';
+import type { InstanceProfile, MemberEndpoint } from './membership.ts';
 import type { Warning } from './warning.ts';
 import { phrase } from './words/language.ts';
 
@@ -238,6 +239,9 @@ export type IdentifyingAttribute =
 export interface Identity {
   readonly entity: EntityRef;
   readonly attributes: Readonly<Partial<Record<IdentifyingAttribute, string>>>;
+  /** Of a member of an engine; `profile` is of an instance of a runtime. The two are matched. */
+  readonly endpoint?: MemberEndpoint;
+  readonly profile?: InstanceProfile;
 }
 
 /** What may speak against taking an instance away, if only for a moment. */
@@ -245,9 +249,12 @@ export const objectionCodes = {
   LAST_IN_SYNC: phrase('it holds the last copy in sync'),
   BELOW_MIN_IN_SYNC: phrase('too few copies would stay in sync for writes to partitions'),
   QUORUM_LOST: phrase('nothing is known without the controllers'),
+  PARTITIONS_UNKNOWN: phrase('the agent lacks the Describe permission on the topics'),
   NO_SAVEPOINT: phrase('no checkpoint or savepoint works to keep the state'),
   NO_STANDBY: phrase('no standby would take over the state'),
   RUNS_DRIVER: phrase('it runs the driver'),
+  DRIVER_UNKNOWN: phrase('it is unknown which member runs the driver'),
+  SHUFFLE_UNKNOWN: phrase('the driver does not answer, so it is unknown which members hold shuffle data'),
   SHUFFLE_DATA: phrase('it holds shuffle data'),
   ONLY_REPLICA: phrase('it alone has blocks'),
   BLOCKS_UNKNOWN: phrase('it is not known where the blocks are'),

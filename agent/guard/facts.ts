@@ -1,5 +1,5 @@
 import type { ActionSpec } from '../../model/actions.ts';
-import type { DecisionId, EntityKey } from '../../model/entity.ts';
+import type { DecisionId, EntityKey, EntityRef, IncidentId } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { SloStatus } from '../../model/slo-status.ts';
@@ -7,6 +7,7 @@ import type { Statement } from '../../model/statement.ts';
 import type { Hold } from '../knowledge/knowledge.ts';
 import type { PastAction } from '../knowledge/track-record.ts';
 import type { Silence } from '../monitor/silences.ts';
+import type { Unmatched } from '../monitor/unmatched-members.ts';
 import type { Liftable } from './policy-schema.ts';
 
 /** A limit that does not bind for now, and who says so. */
@@ -47,6 +48,9 @@ export interface ClusterFacts {
   readonly canBeDone: (action: ActionSpec) => boolean;
   /** Integrations that do not answer and may know what a plan takes; absent where all do. */
   readonly silences?: readonly Silence[];
+  /** Engines with members that match no instance; absent where there are none. */
+  readonly unmatched?: readonly Unmatched[];
+  readonly openSev1s?: readonly { readonly id: IncidentId; readonly entities: readonly EntityRef[] }[];
   /** Breakers that opened and were not reset by a person, by target, with the reason. They stay open past their window. */
   readonly openBreakers?: ReadonlyMap<EntityKey, Statement>;
   /** When a person last reset the breaker of a target; what came before no longer counts. */

@@ -19,6 +19,7 @@ import { pullRequestOf } from '../monitor/inventory-index.ts';
 import { isPictured, isSilent, type Monitor } from '../monitor/monitor.ts';
 import { doerOf } from '../monitor/owners.ts';
 import { silencesOf } from '../monitor/silences.ts';
+import { unmatchedMembers } from '../monitor/unmatched-members.ts';
 import type { LeaseGrant } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
 import { expireApproval, withdrawApproval } from './approvals.ts';
@@ -26,6 +27,7 @@ import { decideBriefly, decideVerdict } from './decide.ts';
 import { policyOfDomain } from './domain-policy.ts';
 import type { ClusterFacts } from './facts.ts';
 import { footprintChanged } from './footprint.ts';
+import { openSev1s } from './limits/rolling-restart.ts';
 import { lowerMode } from './limits/trust.ts';
 import { liftedLimits } from './overrides.ts';
 import type { Policy } from './policy.ts';
@@ -126,6 +128,8 @@ function clusterFacts(agent: GuardScope, plan: Plan, nowMs: number): ClusterFact
     causeSinceMs: causeSinceMs(agent, plan, nowMs),
     someoneCanAnswer: options.someoneCanAnswer,
     silences: silencesOf(monitor, unheard(agent, plan, nowMs)),
+    unmatched: unmatchedMembers(monitor),
+    openSev1s: openSev1s(knowledge),
     canBeDone: (action) => doerOf(monitor, action) !== null,
     ...breakers(agent),
     recordResetsAtMs: recordResets(agent),

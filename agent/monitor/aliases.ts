@@ -1,6 +1,8 @@
 import type { EntityKey, EntityKind, EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { IdentifyingAttribute, Identity } from '../../model/inventory.ts';
+import type { IntegrationRole } from '../integration.ts';
+import { isDeclaredNoMember, matchMembers, profiledInstances } from './match-members.ts';
 import type { Sources } from './owners.ts';
 import type { Rename } from './rename.ts';
 
@@ -20,21 +22,24 @@ export function findAliases(
   { integrations, parts: told }: Sources,
   before: ReadonlyMap<string, Aliases>,
 ): Map<string, Aliases> {
-  const named = integrations.flatMap(({ name, owns }) => {
-    const identities = told.get(name)?.part.identities ?? [];
-    return identities.length === 0 ? [] : [{ name, owns, identities }];
+  const named = integrations.flatMap((role) => {
+    const identities = told.get(role.name)?.part.identities ?? [];
+    return identities.length === 0 ? [] : [{ role, identities }];
   });
   const aliases = new Map<string, Aliases>();
   const known = new Map<string, string | null>();
   for (const isOwner of named.length < 2 ? [] : [true, false]) {
-    for (const { name, owns, identities } of named) {
+    for (const { role, identities } of named) {
+      const { name, owns } = role;
       const own = identities.filter(({ entity }) => owns.includes(entity.kind) === isOwner);
-      const found = sameThings(own, known, isOwner);
-      const taken = new Set(found.values());
+      const byAttributes = sameThings(own, known, isOwner);
+      const { found, taken } = own.some(({ endpoint }) => endpoint)
+        ? withMembers(role, byAttributes, { integrations, parts: told })
+        : { found: byAttributes, taken: new Set(byAttributes.values()) };
       const kept = [...(before.get(name) ?? [])].filter(
         ([key, id]) => !taken.has(id) && own.some(({ entity }) => entityKey(entity) === key),
       );
-      const all = new Map([...(aliases.get(name) ?? []), ...kept, ...found]);
+      const all = new Map([...(aliases.get(name) ?? []), ...kept, ...found].filter(([key, id]) => !isOwnId(key, id)));
       if (all.size > 0) aliases.set(name, all);
       for (const identity of own) note(known, identity, all.get(entityKey(identity.entity)) ?? identity.entity.id);
     }
@@ -46,6 +51,22 @@ export function findAliases(
     if (workloads.size > 0) aliases.set(name, new Map([...own, ...workloads]));
   }
   return aliases;
+}
+
+const isOwnId = (key: EntityKey, id: string): boolean => key === `instance/${id}`;
+
+/**
+ * Whether a member of an engine is an instance of a runtime takes more than one equal attribute.
+ * @returns also the instances that an earlier alias may no longer point to
+ */
+function withMembers(engine: IntegrationRole, byAttributes: Aliases, sources: Sources) {
+  const instances = profiledInstances(sources);
+  const ids = new Set(instances.map(({ instance }) => instance.id));
+  const found = new Map([...byAttributes].filter(([, id]) => !ids.has(id)));
+  for (const { id, instanceId } of matchMembers(engine, sources))
+    if (instanceId !== null) found.set(`instance/${id}`, instanceId);
+  const excluded = instances.filter(({ profile }) => isDeclaredNoMember(profile)).map(({ instance }) => instance.id);
+  return { found, taken: new Set([...found.values(), ...excluded]) };
 }
 
 /** What a server that we query takes for a workload has no name that engines know: it is the one of its members. */

@@ -11,14 +11,15 @@ export interface Silence {
 
 /**
  * What each integration that does not answer might have spoken about. One that owns nothing has no say. One that has told
- * nothing since the start may know any instance, unless it runs instances itself: then those of others are not its own.
+ * nothing since the start may know any instance, unless it runs instances itself, or is declared to run elsewhere.
  */
 export function silencesOf({ integrations, parts, beganAtMs }: Monitor, unheard: readonly string[]): Silence[] {
-  return integrations.flatMap(({ name, owns }): Silence[] => {
-    if (!unheard.includes(name) || owns.length === 0) return [];
+  return integrations.flatMap(({ name, owns, server, isExternal }): Silence[] => {
     const told = parts.get(name);
+    // An engine that could not be opened has no collector, and so is never among those that were asked.
+    if (!(unheard.includes(name) || (server && told === undefined)) || owns.length === 0) return [];
     if (told !== undefined) return [{ by: name, about: instancesIn(told.part), sinceMs: told.observedAtMs }];
-    return owns.includes('instance') ? [] : [{ by: name, about: null, sinceMs: beganAtMs ?? 0 }];
+    return owns.includes('instance') || isExternal ? [] : [{ by: name, about: null, sinceMs: beganAtMs ?? 0 }];
   });
 }
 

@@ -1,5 +1,5 @@
 import { type EntityRef, entityKey } from '../../model/entity.ts';
-import { instanceStates, type ReplicaGroup } from '../../model/inventory.ts';
+import { instanceStates } from '../../model/inventory.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import { keepsLosingLead } from '../analyze/live/cluster-state.ts';
 import { currentLevel } from '../analyze/live/current-level.ts';
@@ -7,13 +7,14 @@ import { limitOf } from '../analyze/live/limits.ts';
 import { comparedMetric, outlierScore } from '../analyze/live/peers.ts';
 import { silentSinceMs } from '../analyze/live/silent-readers.ts';
 import { theilSen, thin } from '../analyze/live/statistics.ts';
+import { isKnown } from '../monitor/inventory-index.ts';
 import { inSyncOf } from '../monitor/needs.ts';
 import type { SeriesId } from '../monitor/series-store.ts';
 import { findSeries, lastValue } from '../monitor/series-store.ts';
 import { freshnessMs, ratePerSecond, readWindow, type SeriesWindow } from '../monitor/series-window.ts';
-import { groupsOfQueue } from '../monitor/topology.ts';
 import type { ConditionFacts, ConditionFunction, EntityValue } from './condition-facts.ts';
 import { instanceIn, isReady, NoData, nodeIn, topologyIn } from './condition-facts.ts';
+import { expectReporting, groupsOf, inEveryGroup, isWhole } from './group-facts.ts';
 import { jobFunctions } from './job-functions.ts';
 import { metricOf } from './metric-words.ts';
 import { volumeFunctions } from './volume-functions.ts';
@@ -149,9 +150,13 @@ const entities: ConditionFunction[] = [
   },
   {
     signature: 'signal.raised(Entity, string): bool',
-    means: 'a signal of that kind is raised about the entity now',
-    call: (facts, entity, kind) =>
-      facts.signals.some((s) => s.kind === kind && s.entity.kind === entity.kind && s.entity.id === entity.id),
+    means: 'a signal of that kind is raised about the entity now; no answer while its engine does not report it',
+    call: (facts, entity, kind) => {
+      if (facts.signals.some((s) => s.kind === kind && entityKey(s.entity) === entityKey(entity))) return true;
+      expectKnown(facts, entity);
+      expectReporting(facts, entity);
+      return false;
+    },
   },
   {
     signature: 'instance.ready(Entity): bool',
@@ -176,14 +181,15 @@ const entities: ConditionFunction[] = [
   },
   {
     signature: 'group.whole(Entity): bool',
-    means: 'in its replica groups every member is in sync, and no partition lacks a copy',
-    call: (facts, entity) =>
-      groupsOf(facts, entity).every(
-        (group) =>
-          group.hiddenBy === undefined &&
-          inSyncOf(group, topologyIn(facts)) === group.members.length &&
-          !group.partitions?.underReplicated,
-      ),
+    means:
+      'in every replica group that it is in or could be in, all members are in sync and no partition is under-replicated; true for an instance known to be in none',
+    call: isWhole,
+  },
+  {
+    signature: 'workload.inSync(string): bool',
+    means: 'the replica groups of all its instances are whole, and the engines hear every instance that is a member',
+    call: (facts, id) =>
+      isWhole(facts, { kind: 'workload', id }) && members(facts, id).every((one) => isHeard(facts, one.id)),
   },
   {
     signature: 'instance.answers(Entity): bool',
@@ -224,15 +230,13 @@ const entities: ConditionFunction[] = [
   {
     signature: 'instance.leads(Entity): bool',
     means: 'it leads a replica group',
-    call: (facts, entity) => topologyIn(facts).inventory.replicaGroups.some((group) => group.leaderId === entity.id),
+    call: (facts, entity) => groupsOf(facts, entity).some((group) => group.leaderId === entity.id),
   },
   {
     signature: 'instance.keepsLosingLead(Entity): bool',
     means: 'of all members of a replica group it alone has lost the lead in the last three minutes, more than once',
     call: (facts, entity) =>
-      (topologyIn(facts).groupsOfInstance.get(entity.id) ?? []).some(({ id }) =>
-        keepsLosingLead(facts.analysis.leaders, id, entity.id),
-      ),
+      groupsOf(facts, entity).some(({ id }) => keepsLosingLead(facts.analysis.leaders, id, entity.id)),
   },
   {
     signature: 'group.spare(Entity): double',
@@ -241,16 +245,18 @@ const entities: ConditionFunction[] = [
   },
   {
     signature: 'group.writable(Entity): bool',
-    means: 'every replica group that it is in has its quorum; true where it is in none',
+    means: 'every replica group that it is in or could be in has its quorum; true for an instance known to be in none',
     call: (facts, entity) =>
-      (topologyIn(facts).groupsOfInstance.get(entity.id) ?? []).every(
+      inEveryGroup(
+        facts,
+        entity,
         (group) => group.hiddenBy === undefined && inSyncOf(group, topologyIn(facts)) >= group.quorum,
       ),
   },
   {
     signature: 'group.ledBy(Entity): string',
     means: 'id of the leader of a replica group',
-    call: (facts, entity) => topologyIn(facts).groups.get(entity.id)?.leaderId ?? '',
+    call: (facts, { id }) => groupsOf(facts, { kind: 'replica-group', id })[0]!.leaderId ?? '',
   },
   {
     signature: 'node.ready(Entity): bool',
@@ -262,7 +268,10 @@ const entities: ConditionFunction[] = [
     means: 'a signal of that kind is raised now about the node, a node of the zone, or an instance that it carries',
     call: (facts, entity, kind) => {
       const { nodesOfZone, instancesOfNode } = topologyIn(facts);
-      const nodes = entity.kind === 'zone' ? (nodesOfZone.get(entity.id) ?? []).map(({ id }) => id) : [entity.node];
+      const nodes =
+        entity.kind === 'zone'
+          ? (nodesOfZone.get(entity.id) ?? []).map(({ id }) => id)
+          : [nodeIn(facts, entity.node).id];
       const carried = nodes.flatMap((id) => instancesOfNode.get(id) ?? []).map(({ id }) => `instance/${id}`);
       const there = new Set<string>([...nodes.map((id) => `node/${id}`), ...carried]);
       return facts.signals.some((signal) => signal.kind === kind && there.has(entityKey(signal.entity)));
@@ -278,33 +287,28 @@ const entities: ConditionFunction[] = [
     means: 'instances on the node that could run elsewhere',
     call: (facts, { node }) =>
       topologyIn(facts)
-        .instancesOfNode.get(node)
+        .instancesOfNode.get(nodeIn(facts, node).id)
         ?.filter(({ pinned }) => !pinned).length ?? 0,
   },
   {
     signature: 'cluster.illNodes(): double',
     means: 'nodes that are not ready, or short of something, and that nobody has cordoned',
-    call: (facts) =>
-      topologyIn(facts).inventory.nodes.filter((n) => !n.cordoned && (n.state === 'not-ready' || n.shortOf)).length,
+    call: (facts) => allNodes(facts).filter((n) => !n.cordoned && (n.state === 'not-ready' || n.shortOf)).length,
   },
   {
     signature: 'cluster.openNodes(): double',
     means: 'nodes that are ready and not cordoned',
-    call: (facts) => topologyIn(facts).inventory.nodes.filter((n) => n.state === 'ready' && !n.cordoned).length,
+    call: (facts) => allNodes(facts).filter((n) => n.state === 'ready' && !n.cordoned).length,
   },
   {
     signature: 'queue.paused(Entity): bool',
     means: 'its consumers are paused',
-    call: (facts, entity) => {
-      const queue = topologyIn(facts).queues.get(entity.id);
-      if (queue === undefined) throw new NoData(stated('entity-unknown', { kind: 'queue', id: entity.id }));
-      return queue.consumerPaused;
-    },
+    call: (facts, { id }) => queueIn(facts, id).consumerPaused,
   },
   {
     signature: 'queue.stuck(Entity): bool',
     means: 'the engine names a message that no reader digests',
-    call: (facts, entity) => topologyIn(facts).queues.get(entity.id)?.stuckMessageId !== undefined,
+    call: (facts, { id }) => queueIn(facts, id).stuckMessageId !== undefined,
   },
   {
     signature: 'queue.draining(Entity): bool',
@@ -318,6 +322,23 @@ const entities: ConditionFunction[] = [
   },
 ];
 
+function expectKnown(facts: ConditionFacts, entity: EntityRef): void {
+  if (!isKnown(entity, topologyIn(facts).inventory))
+    throw new NoData(stated('not-in-inventory', { target: entity.id }));
+}
+
+function allNodes(facts: ConditionFacts) {
+  const { nodes } = topologyIn(facts).inventory;
+  if (nodes.length === 0) throw new NoData(stated('no-inventory'));
+  return nodes;
+}
+
+function queueIn(facts: ConditionFacts, id: string) {
+  expectKnown(facts, { kind: 'queue', id });
+  expectReporting(facts, { kind: 'queue', id });
+  return topologyIn(facts).queues.get(id)!;
+}
+
 /** A cluster that has said nothing since an instance was started has not heard it: so it is with the one that speaks for all. */
 function isHeard(facts: ConditionFacts, id: string): boolean {
   const isIt = ({ entity }: { readonly entity: EntityRef }) => entity.kind === 'instance' && entity.id === id;
@@ -326,12 +347,6 @@ function isHeard(facts: ConditionFacts, id: string): boolean {
     if (complaints === undefined || !identities.some(isIt)) return true;
     return observedAtMs > (startedAtMs ?? 0) && !complaints.some((one) => one.kind === 'unheard' && isIt(one));
   });
-}
-
-function groupsOf(facts: ConditionFacts, { kind, id }: EntityRef): readonly ReplicaGroup[] {
-  const topology = topologyIn(facts);
-  if (kind === 'replica-group') return [topology.groups.get(id)].flatMap((group) => group ?? []);
-  return kind === 'queue' ? groupsOfQueue(topology, id) : (topology.groupsOfInstance.get(id) ?? []);
 }
 
 function groupSpare(facts: ConditionFacts, entity: EntityValue): number {

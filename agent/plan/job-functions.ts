@@ -1,10 +1,21 @@
-import { type ConditionFunction, jobIn } from './condition-facts.ts';
+import { stated } from '../../model/statement.ts';
+import { type ConditionFacts, type ConditionFunction, jobIn, NoData } from './condition-facts.ts';
+import { expectReporting } from './group-facts.ts';
+
+function reported<Field extends 'state' | 'repeatable' | 'parallelism' | 'parallelismMax'>(field: Field) {
+  return (facts: ConditionFacts, { id }: { readonly id: string }) => {
+    const value = jobIn(facts, id)[field];
+    expectReporting(facts, { kind: 'job', id });
+    if (value === undefined) throw new NoData(stated('job-field-unknown', { job: id, field }));
+    return value;
+  };
+}
 
 export const jobFunctions: ConditionFunction[] = [
   {
     signature: 'job.state(Entity): string',
     means: 'pending, running, succeeded, failed, stopped or unknown',
-    call: (facts, entity) => jobIn(facts, entity.id).state,
+    call: reported('state'),
   },
   {
     signature: 'job.attempts(Entity): double',
@@ -13,18 +24,18 @@ export const jobFunctions: ConditionFunction[] = [
   },
   {
     signature: 'job.repeatable(Entity): bool',
-    means: 'its engine does not say that it must not run again',
-    call: (facts, entity) => jobIn(facts, entity.id).repeatable ?? true,
+    means: 'its engine says that it may run again; no answer where the engine does not say',
+    call: reported('repeatable'),
   },
   {
     signature: 'job.parallelism(Entity): double',
-    means: 'of its widest part; 0 where its engine does not tell',
-    call: (facts, entity) => jobIn(facts, entity.id).parallelism ?? 0,
+    means: 'of its widest part; no answer where its engine does not say',
+    call: reported('parallelism'),
   },
   {
     signature: 'job.parallelismMax(Entity): double',
     means: 'as far as it could be rescaled with the slots that are free',
-    call: (facts, entity) => jobIn(facts, entity.id).parallelismMax ?? 0,
+    call: reported('parallelismMax'),
   },
   {
     signature: 'job.restorable(Entity): bool',

@@ -34,7 +34,7 @@ export const volumeFunctions: ConditionFunction[] = [
     means: 'every volume of an instance is as large as was ordered',
     call: ({ topology }, { id }) => {
       const volumes = topology?.instances.get(id)?.volumes;
-      if (volumes === undefined) throw new NoData(stated('no-volume', { entity: id }));
+      if (volumes === undefined || volumes.length === 0) throw new NoData(stated('no-volume', { entity: id }));
       return volumes.every(({ bytes, orderedBytes = 0 }) => bytes >= usableRatio * orderedBytes);
     },
   },

@@ -13,7 +13,9 @@ import { keepsUp, neededInstances } from './needed-instances.ts';
 import { beyondOneReader, isReadEvenly, sentIsRead } from './sent-load.ts';
 
 export function members(facts: ConditionFacts, workloadId: string) {
-  return topologyIn(facts).instancesOfWorkload.get(workloadId) ?? [];
+  const { instancesOfWorkload } = topologyIn(facts);
+  // Only a workload that is known can be known to have no instances.
+  return instancesOfWorkload.get(workloadId) ?? (workloadIn(facts, workloadId) && []);
 }
 
 function workloadIn(facts: ConditionFacts, id: string) {
@@ -108,7 +110,9 @@ export const workloadFunctions: ConditionFunction[] = [
     signature: 'workload.dependenciesWell(string): bool',
     means: 'no signal is raised about a workload that it depends on, or about an instance of one',
     call: (facts, id) => {
-      const needed = new Set(workloadsNeededBy(topologyIn(facts), id).map((workload) => workload.id));
+      const needed = new Set(
+        workloadsNeededBy(topologyIn(facts), workloadIn(facts, id).id).map((workload) => workload.id),
+      );
       const ill = facts.signals.filter(({ severity }) => severity !== 'info');
       return !ill.some(({ entity }) => needed.has(new EntityValue(entity, facts.topology).workload));
     },

@@ -14,6 +14,7 @@ import {
 } from './container.ts';
 import { engineStatus } from './engine.ts';
 import type { ContainerHistory } from './history.ts';
+import { machineOf, toProfile } from './profile.ts';
 
 /** What `docker info` tells that matters here. */
 export interface EngineInfo {
@@ -92,6 +93,7 @@ export function toInventory(
   const siteId = info.labels['homeostat.site'] ?? 'default';
   const zoneId = info.labels['homeostat.zone'] ?? 'default';
   const instances = containers.map((container) => toInstance(container, info.name, history.see(container)));
+  const machine = machineOf(info.name, containers);
   return {
     sites: [{ id: siteId, kind: 'core' }],
     zones: [{ id: zoneId, siteId }],
@@ -101,7 +103,7 @@ export function toInventory(
     edges: [...instances.map(({ id }) => runsOn(id, info.name)), ...toQueueEdges(containers)],
     identities: [
       { entity: { kind: 'node', id: info.name }, attributes: { 'host.name': info.name } },
-      ...containers.map(toIdentity),
+      ...containers.map((one) => ({ ...toIdentity(one), profile: toProfile(one, machine) })),
     ],
   };
 }

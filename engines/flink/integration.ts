@@ -14,6 +14,7 @@ export const flinkIntegration: Integration<typeof settings> = {
   example: { urls: ['http://jobmanager:8081'] },
   trust: 'engine',
   owns: ['job'],
+  server: { names: 'flink|(job|task)managers?(\\.sh)?|org\\.apache\\.flink\\.runtime\\..+', ports: [6123] },
   actions: ['job.rescale', 'job.stop', 'job.restart', 'job.restore'],
   questions: {
     checkpoints: {

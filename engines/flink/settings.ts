@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { accessSettings, address } from '../../collectors/access.ts';
 import { durationMs } from '../../config/units.ts';
+import { memberSettings } from '../member-settings.ts';
 
 const job = z.strictObject({
   jar: z
@@ -21,5 +22,6 @@ export const settings = z.object({
     .default({})
     .describe('by name, what Flink does not tell of a job: `jar`, `entryClass`, `args`, `reads`, `lateAfter`'),
   ...accessSettings,
+  ...memberSettings,
 });
 export type Settings = z.output<typeof settings>;

@@ -116,6 +116,7 @@ export class Hdfs {
     const listed = group.members.map(({ instanceId: id, online, drained = false }) => ({
       id,
       host: id,
+      port: Number(/\d+$/.exec(nameNode.dataNodes.find((one) => one.id === id)?.xferaddr ?? '')?.[0]) || undefined,
       isHeard: online || drained,
     }));
     const { identities, complaints } = await this.#members.see(

@@ -16,6 +16,11 @@ export const hadoopIntegration: Integration<typeof settings> = {
   example: { nameNodes: ['http://namenode:9870'], resourceManagers: ['http://resourcemanager:8088'] },
   trust: 'engine',
   owns: ['replica-group', 'job'],
+  server: {
+    names:
+      'hadoop|hdfs|(hadoop-)?((name|data)node|(resource|node)manager)s?|org\\.apache\\.hadoop\\.(hdfs|yarn)\\.server\\..+',
+    ports: [8020, 8042, 8088, 9864, 9866, 9870],
+  },
   actions: ['instance.drain', 'instance.undrain', 'instance.decommission', 'replica.rebalance', 'job.move', 'job.kill'],
   questions: {
     report: {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { accessSettings, address } from '../../collectors/access.ts';
 import { durationMs } from '../../config/units.ts';
+import { memberSettings } from '../member-settings.ts';
 
 const file = z.string().min(1);
 
@@ -23,5 +24,6 @@ export const settings = z.object({
     .default(3_600_000)
     .describe('a MapReduce or Tez application hangs where its progress has stood still for so long'),
   ...accessSettings,
+  ...memberSettings,
 });
 export type Settings = z.output<typeof settings>;

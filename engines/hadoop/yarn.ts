@@ -22,6 +22,7 @@ const app = z.object({
   runningContainers: number.default(0),
   diagnostics: text.default(''),
   masterNodeId: text.optional(),
+  unmanagedApplication: z.boolean().default(false),
 });
 type App = z.output<typeof app>;
 const active = z.object({ clusterInfo: z.object({ haState: z.literal('ACTIVE', { error: 'it is a standby' }) }) });
@@ -77,14 +78,7 @@ export class Yarn {
       edges: mastered.map(
         ({ id, masterNodeId }): Edge => ({ kind: 'runs-on', from: job(id), to: member(idOf(masterNodeId!)) }),
       ),
-      objections: mastered.map(
-        ({ id, masterNodeId }): Objection => ({
-          instanceId: idOf(masterNodeId!),
-          code: 'RUNS_DRIVER',
-          of: job(id),
-          values: {},
-        }),
-      ),
+      objections: open.flatMap((one) => objectionsOf(one, all)),
       complaints: [
         ...complaints,
         ...all
@@ -163,6 +157,15 @@ const hostOf = (nodeId: string): string => nodeId.replace(/:-?\d+$/, '');
 /** Its port is another after every start, unless it was fixed. */
 const idOf = (nodeId: string): string => `nodemanager@${hostOf(nodeId)}`;
 const waits = ({ state, runningContainers }: App): boolean => state === 'ACCEPTED' && runningContainers < 1;
+
+/** An application whose master runs on a NodeManager that is not named may have it on any. */
+function objectionsOf(one: App, nodeManagers: readonly { id: string; isHeard: boolean }[]): Objection[] {
+  const isUnplaced = !one.masterNodeId && one.state === 'RUNNING' && !one.unmanagedApplication;
+  const code = isUnplaced ? 'DRIVER_UNKNOWN' : 'RUNS_DRIVER';
+  return nodeManagers
+    .filter(({ id, isHeard }) => isHeard && (isUnplaced || id === idOf(one.masterNodeId ?? '')))
+    .map(({ id }) => ({ instanceId: id, code, of: job(one.id), values: {} }));
+}
 
 /** `FINISHED` only says that its master has said goodbye. */
 const states: Readonly<Record<string, Job['state']>> = {

@@ -1,10 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { IntegrationContext } from '../../agent/integration.ts';
-import type { Kept } from '../../agent/ports.ts';
+import type { Clock, Kept } from '../../agent/ports.ts';
 import { Brokers } from './brokers.ts';
-import { listMoves, type Throttled, throttle } from './requests.ts';
+import { listMoves, readThrottles, writeThrottles } from './requests.ts';
 import type { Settings } from './settings.ts';
 import { type Quorum, readState, type State } from './state.ts';
+import { type Addition, missing, type Resource, throttleKeys, withAdded, withoutAdded } from './throttles.ts';
 
 /** What Kafka no longer tells when it is needed. It outlasts a restart of the agent. */
 interface Memory {
@@ -12,7 +13,13 @@ interface Memory {
   readonly voters: Quorum['voters'];
   /** By broker: the partitions whose first replica it was. */
   readonly drained: Readonly<Record<number, readonly string[]>>;
-  readonly throttled: (Throttled & { readonly atMs: number }) | null;
+  /** What the agent has added to the throttles. `brokers` and `topics` are those that an earlier release throttled whole. */
+  readonly throttled: {
+    readonly additions?: readonly Addition[];
+    readonly brokers: readonly number[];
+    readonly topics: readonly string[];
+    readonly atMs: number;
+  } | null;
 }
 
 /** A throttle is set before its move begins. */
@@ -22,12 +29,17 @@ export class Cluster {
   readonly brokers: Brokers;
   readonly #bootstrap: readonly string[];
   readonly #kept: Kept;
+  readonly #clock: Clock;
+  readonly #moveBytesPerS: number;
+  #throttling: Promise<void> = Promise.resolve();
   #memory: Memory | null = null;
 
   constructor(settings: Settings, context: IntegrationContext) {
     this.brokers = new Brokers(settings, context);
     this.#bootstrap = settings.brokers;
     this.#kept = context.kept;
+    this.#clock = context.clock;
+    this.#moveBytesPerS = settings.moveBytesPerS;
   }
 
   get memory(): Memory {
@@ -60,24 +72,69 @@ export class Cluster {
     return state;
   }
 
-  /** Each broker takes its own setting. @param bytesPerS null lifts it */
-  async setThrottle(
-    { through, brokers }: State,
-    { brokers: ids, topics }: Throttled,
-    bytesPerS: number | null,
-  ): Promise<void> {
-    for (const { id, address } of brokers.filter((one) => ids.includes(one.id)))
-      await this.brokers.change(address, throttle({ brokers: [id], topics: [] }, bytesPerS));
-    await this.brokers.change(through, throttle({ brokers: [], topics }, bytesPerS));
+  /** Adds what the operator's throttles lack of the wanted ones. Each addition is remembered before it is sent. */
+  addThrottles(state: State, wanted: readonly Addition[]): Promise<void> {
+    return this.#exclusively(async () => {
+      for (const [resource, own] of Map.groupBy(wanted, (one) => one.resource)) {
+        const address = addressFor(state, resource);
+        const current = await this.brokers.change(address, readThrottles(resource));
+        const additions = own.flatMap((one) => missing(one, current));
+        this.#rememberThrottles([...this.#added(), ...additions], this.#clock.nowMs());
+        if (additions.length > 0)
+          await this.brokers.change(address, writeThrottles(resource, withAdded(additions, current)));
+      }
+    });
   }
 
-  /** The end of a move, hours after its call. A throttle that stayed would hold back the next broker that has to catch up. */
-  async liftThrottleOnceMoved(state: State, nowMs: number): Promise<void> {
-    const { throttled } = this.memory;
-    if (throttled === null || state.quorum === null || nowMs - throttled.atMs < throttledAtLeastMs) return;
-    if ((await this.brokers.change(state.through, listMoves)).length > 0) return;
-    const topics = throttled.topics.filter((name) => state.partitions.some(({ topic }) => topic === name));
-    await this.setThrottle(state, { ...throttled, topics }, null);
-    this.remember({ throttled: null });
+  /**
+   * Takes the agent's additions out once no move runs, whether it completed, was cancelled or never began. A throttle that
+   * stayed would hold back the next broker that has to catch up. What fails is tried again in a later call.
+   */
+  async restoreThrottles(state: State): Promise<void> {
+    if (this.memory.throttled === null || state.quorum === null) return;
+    await this.#exclusively(async () => {
+      const { throttled } = this.memory;
+      if (throttled === null || this.#clock.nowMs() - throttled.atMs < throttledAtLeastMs) return;
+      if ((await this.brokers.change(state.through, listMoves)).length > 0) return;
+      const all = [...Map.groupBy(this.#added(), (one) => one.resource)];
+      const results = await Promise.allSettled(all.map(([resource, own]) => this.#restore(state, resource, own)));
+      const left = all.flatMap(([, own], i) => (results[i]!.status === 'rejected' ? own : []));
+      this.#rememberThrottles(left, throttled.atMs);
+    });
   }
+
+  async #restore(state: State, resource: Resource, additions: readonly Addition[]): Promise<void> {
+    if (typeof resource === 'string' && !state.partitions.some(({ topic }) => topic === resource)) return;
+    const address = addressFor(state, resource);
+    const restored = withoutAdded(additions, await this.brokers.change(address, readThrottles(resource)));
+    if (Object.keys(restored).length > 0) await this.brokers.change(address, writeThrottles(resource, restored));
+  }
+
+  #added(): readonly Addition[] {
+    const { additions = [], brokers = [], topics = [] } = this.memory.throttled ?? {};
+    const whole = [...brokers, ...topics].flatMap((resource) => {
+      const entries = [typeof resource === 'number' ? String(this.#moveBytesPerS) : '*'];
+      return throttleKeys(resource).map((key) => ({ resource, key, entries }));
+    });
+    return [...whole, ...additions];
+  }
+
+  #rememberThrottles(additions: readonly Addition[], atMs: number): void {
+    this.remember({ throttled: additions.length === 0 ? null : { brokers: [], topics: [], additions, atMs } });
+  }
+
+  /** Throttles are read and then written: a restore must not run in the middle of the next move's start. */
+  #exclusively(work: () => Promise<void>): Promise<void> {
+    const done = this.#throttling.then(work);
+    this.#throttling = done.catch(() => {});
+    return done;
+  }
+}
+
+/** @throws Error for a broker that is down */
+function addressFor({ brokers, through }: State, resource: Resource): string {
+  if (typeof resource === 'string') return through;
+  const broker = brokers.find(({ id, isListed }) => id === resource && isListed);
+  if (broker === undefined) throw new Error(`broker ${resource} is down`);
+  return broker.address;
 }

@@ -1,11 +1,12 @@
-import type { Clock } from '../../agent/ports.ts';
 import type { Hand, Order, Polled } from '../polled.ts';
 import type { Cluster } from './cluster.ts';
-import { idOf, isUp } from './picture.ts';
+import { idOf } from './picture.ts';
+import { partitionsToMove, planMoves } from './placement.ts';
 import { electPreferred, listMoves, quotaOf, reassign, setQuota } from './requests.ts';
 import { isMisled, keyOf, type Partition, type State } from './state.ts';
+import { wantedThrottles } from './throttles.ts';
 
-export function handsOn(cluster: Cluster, moveBytesPerS: number, clock: Clock): Polled['hands'] {
+export function handsOn(cluster: Cluster, moveBytesPerS: number): Polled['hands'] {
   return {
     'replica.elect-preferred': {
       async prepare() {
@@ -16,7 +17,7 @@ export function handsOn(cluster: Cluster, moveBytesPerS: number, clock: Clock): 
     },
     'instance.drain': demote(cluster),
     'instance.undrain': promote(cluster),
-    'instance.decommission': moveOff(cluster, moveBytesPerS, clock),
+    'instance.decommission': moveOff(cluster, moveBytesPerS),
     'traffic.limit-client': limitClient(cluster),
   };
 }
@@ -94,54 +95,30 @@ function promote(cluster: Cluster): Hand<'instance.undrain'> {
   };
 }
 
-function moveOff(cluster: Cluster, bytesPerS: number, clock: Clock): Hand<'instance.decommission'> {
+function moveOff(cluster: Cluster, bytesPerS: number): Hand<'instance.decommission'> {
   return {
     async prepare(order) {
       const state = await atRest(cluster, order);
-      const moved = elsewhere(state, state.id);
-      const throttled = {
-        brokers: state.brokers.filter(isUp).map(({ id }) => id),
-        topics: [...new Set(moved.map(({ topic }) => topic))],
-      };
+      const moves = planMoves(state, state.id);
+      const moved = moves.map(({ partition, to }) => ({
+        ...partition,
+        replicas: partition.replicas.map((one) => (one === state.id ? to : one)),
+      }));
+      const isEmptied = moved.length === state.partitions.filter(({ replicas }) => replicas.includes(state.id)).length;
       return async () => {
-        cluster.remember({
-          throttled: { ...throttled, atMs: clock.nowMs() },
-          drained: { ...cluster.memory.drained, [state.id]: [] },
-        });
-        await cluster.setThrottle(state, throttled, bytesPerS);
+        await cluster.addThrottles(state, wantedThrottles(moves, bytesPerS));
+        if (isEmptied) cluster.remember({ drained: { ...cluster.memory.drained, [state.id]: [] } });
         await cluster.brokers.change(state.through, reassign(moved));
       };
     },
     async isDone(order) {
-      const { id, partitions, moves } = await about(cluster, order);
+      const state = await about(cluster, order);
       return (
-        moves.some(({ removingReplicas }) => removingReplicas.includes(id)) ||
-        partitions.every(({ replicas }) => !replicas.includes(id))
+        state.moves.some(({ removingReplicas }) => removingReplicas.includes(state.id)) ||
+        partitionsToMove(state, state.id).every(({ leader }) => leader < 0)
       );
     },
   };
-}
-
-/** The partitions of a broker, each with another in its place: of the same rack where there is one, and with the fewest replicas. */
-function elsewhere({ brokers, partitions }: State, id: number): Partition[] {
-  const { rack } = brokers.find((one) => one.id === id)!;
-  const able = brokers
-    .filter((one) => isUp(one) && one.dirs.every(({ errorCode }) => errorCode === 0))
-    .map((one) => ({
-      id: one.id,
-      isFar: Number(one.rack !== rack),
-      load: partitions.filter(({ replicas }) => replicas.includes(one.id)).length,
-    }));
-  return partitions
-    .filter(({ replicas }) => replicas.includes(id))
-    .map((partition) => {
-      const [to] = able
-        .filter((one) => !partition.replicas.includes(one.id))
-        .sort((a, b) => a.isFar - b.isFar || a.load - b.load);
-      if (to === undefined) throw new Error(`no broker is left to take a replica of ${keyOf(partition)}`);
-      to.load += 1;
-      return { ...partition, replicas: partition.replicas.map((one) => (one === id ? to.id : one)) };
-    });
 }
 
 function limitClient(cluster: Cluster): Hand<'traffic.limit-client'> {

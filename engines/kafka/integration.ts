@@ -14,6 +14,10 @@ export const kafkaIntegration: Integration<typeof settings> = {
   example: { brokers: ['kafka-1:9092', 'kafka-2:9092'] },
   trust: 'engine',
   owns: ['replica-group', 'queue'],
+  server: {
+    names: '(cp-)?kafka|cp-server|brokers?|kafka\\.Kafka|kafka[-_](server-start|run|native)(\\.sh)?',
+    ports: [9092, 9093],
+  },
   actions: [
     'replica.elect-preferred',
     'instance.drain',

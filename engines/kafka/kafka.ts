@@ -35,7 +35,7 @@ class Kafka implements Polled {
     this.#settings = settings;
     this.#context = context;
     this.#cluster = new Cluster(settings, context);
-    this.hands = handsOn(this.#cluster, settings.moveBytesPerS, context.clock);
+    this.hands = handsOn(this.#cluster, settings.moveBytesPerS);
   }
 
   async look(_signal: AbortSignal, isForEffect: boolean): Promise<Look> {
@@ -102,13 +102,21 @@ class Kafka implements Polled {
     const ofBrokers = brokers.map(({ id, address, isListed, tookMs }) => ({
       id: idOf(id),
       host: hostOf(address) || (voters.find((one) => one.id === id)?.host ?? ''),
+      port: Number(address.slice(address.lastIndexOf(':') + 1)) || undefined,
+      nativeId: String(id),
       isHeard: quorum === null ? tookMs !== null : isListed,
     }));
     const apart = voters.filter(({ id }) => !brokers.some((one) => one.id === id));
     return [
       ...ofBrokers,
-      ...apart.map(({ id, host, isCaughtUp }) => ({ id: idOf(id), host, isHeard: isCaughtUp })),
-    ].filter(({ host }) => host !== '');
+      ...apart.map(({ id, host, port, isCaughtUp }) => ({
+        id: idOf(id),
+        host,
+        port,
+        nativeId: String(id),
+        isHeard: isCaughtUp,
+      })),
+    ];
   }
 
   /** By the middle of their last answers: every JVM pauses now and then. One that never answers is not slow. */
@@ -132,7 +140,7 @@ class Kafka implements Polled {
     this.#exported.atMs = nowMs;
     void Promise.allSettled([
       readExporters(state.brokers, this.#settings).then((complaints) => Object.assign(this.#exported, { complaints })),
-      this.#cluster.liftThrottleOnceMoved(state, nowMs),
+      this.#cluster.restoreThrottles(state),
     ]);
   }
 }

@@ -8,6 +8,7 @@ export const allBrokers = { kind: 'replica-group', id: 'kafka' } as const;
 export const idOf = (node: number): string => `kafka-node-${node}`;
 
 export const isUp = ({ isListed, tookMs }: Broker): boolean => isListed && tookMs !== null;
+export const hasFailedDisk = ({ dirs }: Broker): boolean => dirs.some(({ errorCode }) => errorCode !== 0);
 
 /**
  * The brokers with their partitions, and the controllers with their quorum.
@@ -57,19 +58,25 @@ export function groupsOf(
 }
 
 /** What breaks if this one stops. A copy on a broker that does not answer is none, whatever the controllers still believe. */
-export function objectionsOf({ brokers, partitions, quorum }: State): Objection[] {
+export function objectionsOf({ brokers, partitions, quorum, hidesTopics }: State): Objection[] {
   const up = new Set(brokers.filter(isUp).map(({ id }) => id));
-  return [...up].flatMap((id): Objection[] => {
+  // One that only the agent cannot reach may serve everyone else, for as long as the controllers list it.
+  const mayServe = brokers.filter((one) => isUp(one) || (one.isListed && quorum !== null));
+  return mayServe.flatMap((broker): Objection[] => {
+    const { id } = broker;
     const about = { instanceId: idOf(id), of: allBrokers };
     // It would not even end: an orderly stop waits for the controllers.
     if (quorum === null) return [{ ...about, code: 'QUORUM_LOST', values: {} }];
+    if (hidesTopics) return [{ ...about, code: 'PARTITIONS_UNKNOWN', values: {} }];
     const left = ({ inSync }: Partition) => inSync.filter((other) => other !== id && up.has(other)).length;
     const needing = partitions.filter((one) => one.inSync.includes(id) && left(one) < one.minInSync);
     const last = needing.filter((one) => left(one) === 0);
-    if (last.length > 0) return [{ ...about, code: 'LAST_IN_SYNC', values: { partitions: last.length } }];
+    // Moving the replicas of a failed disk takes none that is in sync.
+    const except = hasFailedDisk(broker) && { exceptHandovers: true as const };
+    if (last.length > 0) return [{ ...about, ...except, code: 'LAST_IN_SYNC', values: { partitions: last.length } }];
     return needing.length === 0
       ? []
-      : [{ ...about, code: 'BELOW_MIN_IN_SYNC', values: { partitions: needing.length } }];
+      : [{ ...about, ...except, code: 'BELOW_MIN_IN_SYNC', values: { partitions: needing.length } }];
   });
 }
 

@@ -4,11 +4,13 @@ import {
   type Connection,
   createAPI,
   describeClientQuotasV1,
+  describeConfigsV4,
   incrementalAlterConfigsV1,
   listPartitionReassignmentsV0,
   Writer,
 } from '@platformatic/kafka';
 import { byTopic, type Partition, topicResource } from './state.ts';
+import { type Configs, type Resource, throttleKeys } from './throttles.ts';
 
 /* All that the agent ever asks Kafka to change. No unclean election, no other setting, no offset: there is no request for them. */
 
@@ -55,34 +57,31 @@ export const reassign = (partitions: readonly Partition[]) => (c: Connection) =>
 export const listMoves = async (c: Connection) =>
   (await listPartitionReassignmentsV0.api.async(c, withinMs, null)).topics.flatMap(({ partitions }) => partitions);
 
-export interface Throttled {
-  readonly brokers: readonly number[];
-  readonly topics: readonly string[];
-}
+const named = (resource: Resource) =>
+  ({
+    resourceType: typeof resource === 'number' ? brokerResource : topicResource,
+    resourceName: String(resource),
+  }) as const;
 
-/** Replicas that are in sync are never held back by it. @param bytesPerS null lifts it */
-export const throttle =
-  ({ brokers, topics }: Throttled, bytesPerS: number | null) =>
-  (c: Connection) => {
-    const configs = (what: string, value: string) =>
-      ['leader', 'follower']
-        .map((side) => `${side}.replication.throttled.${what}`)
-        .map((name) =>
-          bytesPerS === null ? ({ name, configOperation: 1 } as const) : ({ name, configOperation: 0, value } as const),
-        );
-    const ofBrokers = brokers.map(
-      (id) =>
-        ({
-          resourceType: brokerResource,
-          resourceName: String(id),
-          configs: configs('rate', String(bytesPerS)),
-        }) as const,
-    );
-    const ofTopics = topics.map(
-      (resourceName) => ({ resourceType: topicResource, resourceName, configs: configs('replicas', '*') }) as const,
-    );
-    return incrementalAlterConfigsV1.api.async(c, [...ofBrokers, ...ofTopics], false);
+/** `ConfigSource`: dynamic for a topic, for a broker, and as the default of all brokers. */
+const dynamicSources: readonly number[] = [1, 2, 3];
+
+/** A broker reports only its own settings. */
+export const readThrottles =
+  (resource: Resource) =>
+  async (c: Connection): Promise<Configs> => {
+    const asked = { ...named(resource), configurationKeys: throttleKeys(resource) };
+    const { results } = await describeConfigsV4.api.async(c, [asked], false, false);
+    const set = results[0]!.configs.filter(({ configSource }) => dynamicSources.includes(configSource));
+    return Object.fromEntries(set.map(({ name, value }) => [name, value ?? null]));
   };
+
+export const writeThrottles = (resource: Resource, values: Configs) => (c: Connection) => {
+  const configs = Object.entries(values).map(([name, value]) =>
+    value === null ? ({ name, configOperation: 1 } as const) : ({ name, configOperation: 0, value } as const),
+  );
+  return incrementalAlterConfigsV1.api.async(c, [{ ...named(resource), configs }], false);
+};
 
 const key = 'producer_byte_rate';
 

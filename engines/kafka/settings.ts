@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { accessSettings } from '../../collectors/access.ts';
 import { bytes } from '../../config/units.ts';
+import { memberSettings } from '../member-settings.ts';
 
 const { caFile, certFile, keyFile } = accessSettings;
 
@@ -30,6 +31,9 @@ export const settings = z.object({
   clientBytesPerS: bytes
     .optional()
     .describe('a client id that writes twice this to one broker runs away, and may be limited to it'),
-  moveBytesPerS: bytes.default(50 * 2 ** 20).describe('throttle of each broker while replicas are moved'),
+  moveBytesPerS: bytes
+    .default(50 * 2 ** 20)
+    .describe('throttle while replicas are moved, for each broker that has none'),
+  ...memberSettings,
 });
 export type Settings = z.output<typeof settings>;

@@ -9,6 +9,8 @@ export interface Partition {
   /** The preferred leader first. */
   readonly replicas: readonly number[];
   readonly inSync: readonly number[];
+  /** Replicas on a failed disk, or on a broker that is down. */
+  readonly offline?: readonly number[];
   /** As it is in effect, which a broker's own file need not say. */
   readonly minInSync: number;
 }
@@ -26,7 +28,12 @@ export interface Broker {
 
 export interface Quorum {
   readonly leader: number;
-  readonly voters: readonly { readonly id: number; readonly host: string; readonly isCaughtUp: boolean }[];
+  readonly voters: readonly {
+    readonly id: number;
+    readonly host: string;
+    readonly port?: number | undefined;
+    readonly isCaughtUp: boolean;
+  }[];
 }
 
 export interface State {
@@ -36,6 +43,8 @@ export interface State {
   /** Frozen as they were, and looking well, where there is no quorum. */
   readonly partitions: readonly Partition[];
   readonly quorum: Quorum | null;
+  /** The brokers store partitions, and the metadata shows this user none. */
+  readonly hidesTopics?: boolean;
 }
 
 export const topicResource = 2;
@@ -68,7 +77,14 @@ export async function readState(
       const probed = await (probes.get(address) ?? (told && probe(brokers, address)))?.catch(() => undefined);
       return { id, address, rack: told?.rack ?? null, isListed: told !== undefined, tookMs: null, dirs: [], ...probed };
     });
-  return { through, quorum, partitions, brokers: await Promise.all(all) };
+  const hidesTopics = partitions.length === 0 && (await storesPartitions(brokers, through));
+  return { through, quorum, partitions, hidesTopics, brokers: await Promise.all(all) };
+}
+
+/** Metadata leaves out, without an error, the topics that a user may not describe. Log directories do not. */
+async function storesPartitions(brokers: Brokers, address: string): Promise<boolean> {
+  const { results } = await brokers.read(address, (c) => describeLogDirsV4.api.async(c, null));
+  return results.some(({ topics }) => topics.some(({ partitions }) => partitions.length > 0));
 }
 
 /** A crash shows here at once, and to the controllers after nine seconds. */
@@ -101,6 +117,7 @@ async function readQuorum(brokers: Brokers, address: string): Promise<[string, Q
   const voters = log.currentVoters.map(({ replicaId: id, lastCaughtUpTimestamp }) => ({
     id,
     host: nodes.find(({ nodeId }) => nodeId === id)?.listeners[0]?.host ?? '',
+    port: nodes.find(({ nodeId }) => nodeId === id)?.listeners[0]?.port,
     isCaughtUp: leadersMs - lastCaughtUpTimestamp < caughtUpWithinMs,
   }));
   return [address, { leader: log.leaderId, voters }];
@@ -119,11 +136,13 @@ async function withMinimums(
   const { results } = await brokers.read(through, (c) => describeConfigsV4.api.async(c, asked, false, false));
   const minimums = new Map(results.map(({ resourceName, configs }) => [resourceName, configs[0]?.value]));
   return topics.flatMap(({ name, partitions }) =>
-    partitions.map(({ partitionIndex: index, leaderId: leader, replicaNodes: replicas, isrNodes: inSync }) => {
-      // Where it may not be read, every copy counts.
-      const minInSync = Math.min(replicas.length, Number(minimums.get(name!) ?? replicas.length));
-      return { topic: name!, index, leader, replicas, inSync, minInSync };
-    }),
+    partitions.map(
+      ({ partitionIndex: index, leaderId: leader, replicaNodes: replicas, isrNodes: inSync, offlineReplicas }) => {
+        // Where it may not be read, every copy counts.
+        const minInSync = Math.min(replicas.length, Number(minimums.get(name!) ?? replicas.length));
+        return { topic: name!, index, leader, replicas, inSync, offline: offlineReplicas, minInSync };
+      },
+    ),
   );
 }
 

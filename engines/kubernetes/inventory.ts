@@ -16,6 +16,7 @@ import {
   type Pod,
 } from './objects.ts';
 import { toInstance } from './pods.ts';
+import { toProfile } from './profile.ts';
 import { quantityOf } from './quantity.ts';
 import { domainsOf } from './teams.ts';
 import { type Measured, warningsOf } from './warnings.ts';
@@ -54,7 +55,10 @@ export function toInventory(
       ...instances.flatMap(({ id, nodeId }) => (nodeId === null ? [] : [runsOn(id, nodeId)])),
       ...keeperNames.flatMap((name) => cluster.all(name).flatMap(declaredEdges)),
     ],
-    identities: [...nodes.map(({ metadata: { name } }) => hostIdentity(name)), ...members.map(podIdentity)],
+    identities: [
+      ...nodes.map(({ metadata: { name } }) => hostIdentity(name)),
+      ...members.map((one) => podIdentity(one, cluster)),
+    ],
     objections: objectionsOf(cluster, members),
     domains,
     warnings: [...warningsOf(cluster, measured, nowMs), ...mistakes],
@@ -170,7 +174,8 @@ const hostIdentity = (name: string): Identity => ({
   attributes: { 'host.name': name },
 });
 
-function podIdentity({ id, pod: { metadata, status } }: Member): Identity {
+function podIdentity({ id, pod }: Member, cluster: Objects): Identity {
+  const { metadata, spec, status } = pod;
   const container = status.containerStatuses?.[0]?.containerID?.replace(/^.*:\/\//, '');
   return {
     entity: { kind: 'instance', id },
@@ -179,5 +184,6 @@ function podIdentity({ id, pod: { metadata, status } }: Member): Identity {
       ...(container === undefined ? {} : { 'container.id': container }),
       ...(status.podIP === undefined ? {} : { 'server.address': status.podIP }),
     },
+    profile: toProfile(pod, cluster.get('nodes', spec.nodeName ?? '')),
   };
 }

@@ -1,3 +1,5 @@
+import type { InstanceProfile } from '../../model/membership.ts';
+
 /*
  * Objects of the Kubernetes API, as far as they are used (https://kubernetes.io/docs/reference/kubernetes-api/). Fields that
  * may be absent there are optional here: a cluster may be older, or hide them.
@@ -75,6 +77,8 @@ export interface ContainerStatus {
 }
 
 export interface Pod extends KubernetesObject {
+  /** Ours, of the whole pod. */
+  readonly profile?: Omit<InstanceProfile, 'machine'>;
   readonly spec: {
     readonly nodeName?: string;
     readonly containers: readonly Container[];
@@ -85,6 +89,7 @@ export interface Pod extends KubernetesObject {
     readonly phase?: string;
     readonly reason?: string;
     readonly podIP?: string;
+    readonly hostIP?: string;
     readonly startTime?: string;
     readonly conditions?: readonly Condition[];
     readonly containerStatuses?: readonly ContainerStatus[];

@@ -10,11 +10,13 @@ import type {
   Node,
   Pod,
 } from './objects.ts';
+import { podProfile } from './profile.ts';
 
 /** An object with what somebody reads of it: a pod of 10 KB takes one. The variables of containers are never kept. */
 export function slim(name: CollectionName, object: KubernetesObject): KubernetesObject {
   const { managedFields = [], annotations: all = {}, ...rest } = object.metadata;
-  if (name === 'pods') return slimPod({ ...(object as Pod), metadata: rest });
+  if (name === 'pods')
+    return { ...slimPod({ ...(object as Pod), metadata: rest }), profile: podProfile(object as Pod) } as Pod;
   const { 'kubectl.kubernetes.io/last-applied-configuration': _, ...annotations } = all;
   const metadata = { ...rest, annotations, managedFields: managers(managedFields) };
   if (name === 'nodes') return slimNode({ ...(object as Node), metadata });
@@ -51,7 +53,7 @@ function slimPod({ metadata, spec, status }: Pod): Pod {
       volumes: spec.volumes?.filter((one) => one.persistentVolumeClaim !== undefined) ?? [],
     },
     status: {
-      ...pick(status, 'phase', 'reason', 'podIP'),
+      ...pick(status, 'phase', 'reason', 'podIP', 'hostIP'),
       conditions: slimConditions(status.conditions?.filter(isRead) ?? []),
       containerStatuses: slimStatuses(status.containerStatuses),
       initContainerStatuses: slimStatuses(status.initContainerStatuses),

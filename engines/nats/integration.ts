@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Integration } from '../../agent/integration.ts';
 import { phrase } from '../../model/words/language.ts';
+import { memberSettings } from '../member-settings.ts';
 
 const settings = z.object({
   monitor: z
@@ -11,6 +12,7 @@ const settings = z.object({
     .describe(
       'monitoring address of each NATS server by the id of its instance, which is `east/broker-1` where `east` runs it',
     ),
+  ...memberSettings,
 });
 
 const brokersOf = ({ monitor }: z.output<typeof settings>) =>
@@ -24,6 +26,7 @@ export const natsIntegration: Integration<typeof settings> = {
   example: { monitor: { 'broker-1': 'http://10.0.0.11:8222', 'broker-2': 'http://10.0.0.12:8222' } },
   trust: 'engine',
   owns: ['replica-group', 'queue'],
+  server: { names: 'nats(-server)?|brokers?', ports: [4222, 6222, 8222] },
   actions: ['replica.transfer-leader'],
   questions: {
     copies: {

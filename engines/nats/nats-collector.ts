@@ -1,7 +1,8 @@
 import type { CallBudget, Clock, Collector, FactsAnswer, Timer } from '../../agent/ports.ts';
 import { repeat } from '../../collectors/repeat.ts';
-import type { Edge, Identity, InventoryPart } from '../../model/inventory.ts';
+import type { Edge, InventoryPart } from '../../model/inventory.ts';
 import type { ClusterEvent, Observation } from '../../model/observation.ts';
+import { Members, speakerAt } from '../members.ts';
 import { brokerRounds, type Round } from './brokers.ts';
 import { type StreamPicture, streamPictures, toObjections } from './groups.ts';
 import type { BrokerAddress } from './monitoring.ts';
@@ -36,17 +37,19 @@ export function natsCollector(options: NatsCollectorOptions): Collector {
   const pace = { clock: options.clock, timer: options.timer, intervalMs: options.intervalMs ?? 2_000 };
   const leaders = new Map<string, string>();
   const disagreements = new Map<string, number>();
+  const members = new Members();
   let stopRounds = (): void => {};
 
-  const observe = (round: Round): Observation[] => {
+  const observe = async (round: Round): Promise<Observation[]> => {
     const observedAtMs = options.clock.nowMs();
     const pictures = streamPictures(round.brokers);
+    const { identities } = await members.see(serversOf(options.brokers, round, pictures), observedAtMs);
     return [
       {
         kind: 'inventory',
         source: 'nats',
         observedAtMs,
-        part: { ...toPart(pictures), identities: options.brokers.map(toIdentity) },
+        part: { ...toPart(pictures), identities },
       },
       ...pictures.flatMap((picture) => electionOf(picture, leaders)),
       ...pictures.flatMap(streamSamples),
@@ -63,7 +66,8 @@ export function natsCollector(options: NatsCollectorOptions): Collector {
         if (stopped) return;
         if (isSilent(round)) return report(`no broker answers: ${round.silences.join('; ')}`);
         for (const words of lasting(streamPictures(round.brokers), disagreements)) report(words);
-        emit(observe(round));
+        const observations = await observe(round);
+        if (!stopped) emit(observations);
       });
       stopRounds = () => {
         stopped = true;
@@ -75,10 +79,10 @@ export function natsCollector(options: NatsCollectorOptions): Collector {
     },
     readFacts({ timeoutMs }, done) {
       const patienceMs = Math.max(1, Math.min(roundTimeoutMs, timeoutMs - answerMarginMs));
-      void ask(AbortSignal.timeout(patienceMs)).then((round) => {
+      void ask(AbortSignal.timeout(patienceMs)).then(async (round) => {
         const answer: FactsAnswer = isSilent(round)
           ? { ok: false, code: 'NATS_UNREACHABLE', message: `no broker answers: ${round.silences.join('; ')}` }
-          : { ok: true, observations: observe(round) };
+          : { ok: true, observations: await observe(round) };
         done(answer);
       });
     },
@@ -103,9 +107,18 @@ function toPart(pictures: readonly StreamPicture[]): InventoryPart {
   };
 }
 
-/** Its engine may know a server under another id, and at the same address. */
-function toIdentity({ instanceId, url }: BrokerAddress): Identity {
-  return { entity: { kind: 'instance', id: instanceId }, attributes: { 'server.address': new URL(url).hostname } };
+/** The servers that are configured, and those that only their peers name: of these the server name is all that is known. */
+function serversOf(configured: readonly BrokerAddress[], { brokers }: Round, pictures: readonly StreamPicture[]) {
+  const isOnline = (id: string) => brokers.some(({ instanceId, online }) => instanceId === id && online);
+  const serving = pictures.flatMap(({ best }) => [
+    ...(best.leader === null ? [] : [best.leader]),
+    ...best.replicas.flatMap(({ name, current }) => (current ? name : [])),
+  ]);
+  const others = serving.filter((name) => !brokers.some((one) => one.serverName === name || one.instanceId === name));
+  return [
+    ...configured.map(({ instanceId: id, url }) => ({ ...speakerAt(url), id, isHeard: isOnline(id) })),
+    ...[...new Set(others)].map((id) => ({ id, host: id, isHeard: true })),
+  ];
 }
 
 function toEdges(id: string, members: readonly { readonly instanceId: string }[]): Edge[] {

@@ -6,7 +6,7 @@ import { activeOf, jsonIn, type Rest } from '../rest.ts';
 /* The master's `/json`, and https://spark.apache.org/docs/latest/monitoring.html#rest-api of drivers, as far as they are used. */
 
 const [text, number] = [z.string(), z.number()];
-const worker = z.object({ id: text, host: text, state: text, memory: number });
+const worker = z.object({ id: text, host: text, state: text, memory: number, coresused: number.optional() });
 const app = z.object({
   id: text,
   name: text,

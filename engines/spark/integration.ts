@@ -14,6 +14,10 @@ export const sparkIntegration: Integration<typeof settings> = {
   example: { urls: ['http://spark-master:8080'] },
   trust: 'engine',
   owns: ['job', 'replica-group'],
+  server: {
+    names: 'spark|spark-class|start-(master|worker)\\.sh|org\\.apache\\.spark\\.deploy\\.(master|worker)\\..+',
+    ports: [7077],
+  },
   actions: ['instance.drain', 'job.restart', 'job.enlarge', 'job.kill'],
   questions: {
     stages: {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { accessSettings, address } from '../../collectors/access.ts';
 import { durationMs } from '../../config/units.ts';
+import { memberSettings } from '../member-settings.ts';
 
 const application = z.strictObject({
   submission: z.string().min(1).describe('file with the request by which it is submitted to the REST port'),
@@ -22,5 +23,6 @@ export const settings = z.object({
     .default(3_600_000)
     .describe('an application hangs where no task has ended for so long while some run'),
   ...accessSettings,
+  ...memberSettings,
 });
 export type Settings = z.output<typeof settings>;

@@ -105,7 +105,10 @@ class Spark implements Polled {
     const edges = jobs
       .filter(({ state }) => state === 'running' || state === 'failed')
       .flatMap(({ id }) => identities.map(({ entity: to }): Edge => ({ kind: 'runs-on', from: job(id), to })));
-    const objections = running.flatMap((one) => objectionsOf(one, executorsOf(one), master));
+    const objections = [
+      ...running.flatMap((one) => objectionsOf(one, executorsOf(one), master)),
+      ...undeclaredDrivers(master, applications),
+    ];
     const hosts = workers.map(({ host }) => host);
     const layouts = applications.flatMap((one, i) => {
       const told = this.#told.get(one.app?.id ?? '');
@@ -209,13 +212,28 @@ function unfitFor({ name }: Application, executors: readonly Executor[], before:
   });
 }
 
+/** The master says where each driver runs, also one that belongs to no declared application. */
+function undeclaredDrivers({ drivers, workers }: Master, applications: readonly Application[]): Objection[] {
+  const declared = new Set(applications.flatMap((one) => one.drivers));
+  return drivers
+    .filter((driver) => driver.state === 'RUNNING' && !declared.has(driver))
+    .flatMap((driver) =>
+      workers
+        .filter(({ id, state }) => id === driver.worker && state !== 'DEAD')
+        .map(({ host }): Objection => ({ instanceId: host, code: 'RUNS_DRIVER', of: job(driver.id), values: {} })),
+    );
+}
+
 /** What a worker that is dead or drained had is lost, or has been moved. */
 function objectionsOf(application: Application, executors: readonly Executor[], master: Master): Objection[] {
   const isAtWork = executors.some(({ activeTasks }) => activeTasks > 0);
-  return master.workers.flatMap(({ host: instanceId, state }): Objection[] => {
+  return master.workers.flatMap(({ host: instanceId, state, coresused }): Objection[] => {
     const about = { instanceId, of: job(application.name) };
     if (state !== 'DEAD' && driverHostOf(application, master) === instanceId)
       return [{ ...about, code: 'RUNS_DRIVER', values: {} }];
+    // A driver that has answered lists at least itself.
+    if (executors.length === 0 && state === 'ALIVE' && coresused !== 0)
+      return [{ ...about, code: 'SHUFFLE_UNKNOWN', values: {}, exceptHandovers: true }];
     const bytes = executors.reduce(
       (total, one) => total + (one.isActive && one.host === instanceId ? one.totalShuffleWrite : 0),
       0,

@@ -12,6 +12,7 @@ import { executionWords } from './en/execution.ts';
 import { feedbackWords } from './en/feedback.ts';
 import { guardWords } from './en/guard.ts';
 import { journalWords } from './en/journal.ts';
+import { memberWords } from './en/members.ts';
 import { modelWords } from './en/models.ts';
 import { planWords } from './en/plan.ts';
 import { reportWords } from './en/reports.ts';
@@ -36,6 +37,7 @@ export const en = {
   'reason-with-detail': ({ code, detail }: { code: ReasonCode; detail: string }) =>
     `${code}: ${translated(reasonCodes[code])} (${detail})`,
   ...guardWords,
+  ...memberWords,
   ...planWords,
   ...twinWords,
   ...conditionWords,

@@ -2,6 +2,7 @@ import { chat } from './ko/chat/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
 import { feedback } from './ko/feedback/all.ts';
 import { fleet } from './ko/fleet/all.ts';
+import { members } from './ko/members.ts';
 import { page } from './ko/page/all.ts';
 import { statements } from './ko/statements/all.ts';
 import { store } from './ko/store/all.ts';
@@ -14,6 +15,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...store,
   ...page,
   ...fleet,
+  ...members,
   ...feedback,
   ...terminal,
   ...commandLine,

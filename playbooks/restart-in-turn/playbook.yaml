@@ -12,6 +12,7 @@ trigger:
 checks:
   - instance.dueForRestart(target)
   - group.whole(target)
+  - workload.inSync(target.workload)      # the previous member too, whichever group it is in
   - workload.healthyShare(target.workload) >= 1.0
   - '!entity.held(target)'
 

@@ -122,6 +122,7 @@ function describeJob({ id, spec, state, attempts, stage, startedAtMs, suspendedS
     workloadId: spec.workload,
     state,
     attempts,
+    repeatable: true,
     stages,
     ...deadline,
     ...(attempts === 0 && suspendedSinceMs !== undefined && { suspendedSinceMs }),

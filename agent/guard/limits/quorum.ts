@@ -6,14 +6,19 @@ import { holdsUp } from '../../monitor/needs.ts';
 import { passed, refused } from '../check.ts';
 import type { Judged } from '../guard-input.ts';
 import { takenBy } from '../taken.ts';
+import { restartBesideSev1 } from './rolling-restart.ts';
 
 const name = 'limits.keepQuorum';
+/** When to check again whether an incident is resolved, ms. */
+const againMs = 5_000;
 
 /**
  * No replica group falls below its quorum or its minimum in sync by what the plan takes, on top of what is down and in
  * flight. A group that is broken already may still be mended: a plan that takes none of its members costs it nothing.
  */
 export function checkQuorum(judged: Judged): Check {
+  const sev1 = restartBesideSev1(judged);
+  if (sev1 !== null) return refused(name, 'deny', 'GUARD_QUORUM', sev1, againMs);
   const said: Statement[] = [];
   for (const group of judged.facts.inventory.replicaGroups) {
     const transfer = badTransfer(group, judged);

@@ -1,6 +1,6 @@
 version: 1
 playbook: move-replicas-off-broker
-summary: Move the replicas of a broker that has lost a disk to others
+summary: Move the replicas of a failed disk to other brokers
 
 params:
   member: { type: instance, from: cause }
@@ -12,7 +12,7 @@ trigger:
 
 checks:
   - signal.raised(target, "disk-offline")
-  - '!instance.drained(target)'
+  - '!group.whole(target)'
   - '!entity.held(target)'
 
 steps:
@@ -25,7 +25,6 @@ verify:
   after: 10s
   within: 6h
   expect:
-    - instance.drained(target)
     - group.whole(target)
 
 undo: { reason: "data that has moved stays where it went" }

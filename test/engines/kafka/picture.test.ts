@@ -22,7 +22,17 @@ test.each<[string, State, string[]]>([
   ['all are in sync', stateWith([1, 2, 3]), []],
   ['one is behind', stateWith([1, 2]), ['1 BELOW_MIN_IN_SYNC', '2 BELOW_MIN_IN_SYNC']],
   ['two are behind', stateWith([1]), ['1 LAST_IN_SYNC']],
-  ['two are dead, which the controllers do not know yet', stateWith([1, 2, 3], [2, 3]), ['1 LAST_IN_SYNC']],
+  [
+    'two are dead, which the controllers do not know yet',
+    stateWith([1, 2, 3], [2, 3]),
+    ['1 LAST_IN_SYNC', '2 BELOW_MIN_IN_SYNC', '3 BELOW_MIN_IN_SYNC'],
+  ],
+  ['only the agent cannot reach the last one in sync', stateWith([1], [1]), ['1 LAST_IN_SYNC']],
+  [
+    'topics are hidden from the agent',
+    { ...stateWith([]), partitions: [], hidesTopics: true },
+    [1, 2, 3].map((id) => `${id} PARTITIONS_UNKNOWN`),
+  ],
   ['the quorum is lost', { ...stateWith([1, 2, 3], [2, 3]), quorum: null }, ['1 QUORUM_LOST']],
 ])('which brokers may not be stopped where %s', (_, state, objections) => {
   expect(objectionsOf(state).map(({ instanceId, code }) => `${instanceId.at(-1)} ${code}`)).toEqual(objections);

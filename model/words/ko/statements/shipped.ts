@@ -23,7 +23,7 @@ export const shipped = {
   'Take the lead of its partitions from a slow broker': '느린 브로커의 파티션 리더 이전',
   'Give partitions back to their preferred leaders': '파티션을 선호 리더로 복원',
   'Set a quota for a client that writes more than any may': '과다하게 쓰는 클라이언트에 쿼터 설정',
-  'Move the replicas of a broker that has lost a disk to others': '디스크를 잃은 브로커의 복제본 이전',
+  'Move the replicas of a failed disk to other brokers': '고장 난 디스크의 복제본을 다른 브로커로 이전',
   'Kill a job that has finished no task for too long': '오랫동안 진행이 없는 작업 강제 종료',
   'Move the pods of the one node that is lost or under pressure': '다운되었거나 자원이 부족한 노드의 파드 이전',
   'Double a volume that is about to be full': '곧 가득 찰 볼륨을 두 배로 확장',

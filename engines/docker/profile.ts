@@ -1,0 +1,61 @@
+import type { ContainerInspectInfo } from 'dockerode';
+import type { InstanceProfile } from '../../model/membership.ts';
+import { boundTo, imageName, localAddresses, programsIn } from '../instance-profile.ts';
+import { composeLabel, label } from './container.ts';
+
+/** Ids of the engine members that a container runs, separated by commas, or `none`. */
+const memberLabel = 'homeostat.member';
+
+const networksOf = ({ NetworkSettings }: ContainerInspectInfo) => Object.entries(NetworkSettings.Networks ?? {});
+
+/** The Docker Engine is on the machine of the agent. An agent in a container reaches that machine at a gateway. */
+export function machineOf(name: string, containers: readonly ContainerInspectInfo[]): string[] {
+  const gateways = containers.flatMap(networksOf).flatMap(([, { Gateway }]) => Gateway || []);
+  return [...new Set([name, 'host.docker.internal', ...localAddresses(), ...gateways])];
+}
+
+export function toProfile(container: ContainerInspectInfo, machine: readonly string[]): InstanceProfile {
+  const { Labels, Hostname, Domainname, Image, Entrypoint, Cmd } = container.Config;
+  const networks = networksOf(container);
+  const usesHostNetwork = container.HostConfig.NetworkMode === 'host';
+  const name = container.Name.replace(/^\//, '');
+  const hostNames = [
+    name,
+    Labels[composeLabel.service],
+    // On the network of the host it has the host's name.
+    ...(usesHostNetwork ? [] : [Hostname, Domainname && `${Hostname}.${Domainname}`]),
+    ...networks.flatMap(([network, { Aliases }]) => [`${name}.${network}`, ...(Aliases ?? [])]),
+  ];
+  const addresses = [Labels[label.address], ...networks.flatMap(([, one]) => [one.IPAddress, one.GlobalIPv6Address])];
+  return {
+    memberIds: Labels[memberLabel]?.match(/[^,\s]+/g) ?? [],
+    addresses: present(addresses),
+    hostNames: present(hostNames),
+    machine,
+    usesHostNetwork,
+    published: publishedBy(container),
+    ports: portsOf(container),
+    programs: [imageName(Image), ...programsIn([Entrypoint ?? [], Cmd ?? []].flat())],
+    mayKeepData: !(label.role in Labels) && (container.Mounts ?? []).some(({ RW }) => RW),
+  };
+}
+
+const present = (values: readonly (string | undefined)[]): string[] => [...new Set(values.flatMap((one) => one || []))];
+
+type Bindings = Record<string, readonly { HostIp?: string; HostPort?: string }[] | null>;
+
+/** Ports that Docker chose show only while the container runs; those that were asked for, also while it is stopped. */
+function publishedBy({ NetworkSettings, HostConfig }: ContainerInspectInfo): InstanceProfile['published'] {
+  return [NetworkSettings.Ports, HostConfig.PortBindings]
+    .flatMap((bindings: Bindings | null) => Object.entries(bindings ?? {}))
+    .flatMap(([port, bindings]) => (port.endsWith('/udp') ? [] : (bindings ?? [])))
+    .map(({ HostIp, HostPort }) => ({ address: boundTo(HostIp), port: Number(HostPort) }))
+    .filter(({ port }) => port > 0);
+}
+
+/** Listeners that are set in the environment replace the default ports of the image. */
+function portsOf({ Config: { Env, ExposedPorts } }: ContainerInspectInfo): number[] {
+  const listeners = (Env ?? []).filter((one) => /^\w+_LISTENERS=/.test(one)).join(',');
+  const ports = listeners.match(/(?<=:)\d+(?=,|$)/g) ?? Object.keys(ExposedPorts ?? {});
+  return ports.map((port) => Number.parseInt(port, 10));
+}

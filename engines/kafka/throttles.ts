@@ -1,0 +1,61 @@
+import type { Move } from './placement.ts';
+
+/* Replication throttles (KIP-73): a rate on each broker, and on each topic a list of the replicas that it applies to. */
+
+/** A broker by its id, or a topic by its name. */
+export type Resource = number | string;
+/** Dynamic settings by key; null where one is not set. */
+export type Configs = Readonly<Record<string, string | null>>;
+
+/** What the agent has added to one setting: a whole rate, or entries of a list. */
+export interface Addition {
+  readonly resource: Resource;
+  readonly key: string;
+  readonly entries: readonly string[];
+}
+
+export const throttleKeys = (resource: Resource): string[] =>
+  ['leader', 'follower'].map(
+    (side) => `${side}.replication.throttled.${typeof resource === 'number' ? 'rate' : 'replicas'}`,
+  );
+
+/** The throttles under which the moves should run, if the operator had none. */
+export function wantedThrottles(moves: readonly Move[], bytesPerS: number): Addition[] {
+  const brokers = new Set(moves.flatMap(({ partition, to }) => [...partition.inSync, to]));
+  const rates = [...brokers].flatMap((resource) =>
+    throttleKeys(resource).map((key) => ({ resource, key, entries: [String(bytesPerS)] })),
+  );
+  const lists = [...Map.groupBy(moves, ({ partition }) => partition.topic)].flatMap(([resource, own]) => {
+    const [leader, follower] = throttleKeys(resource) as [string, string];
+    const sources = own.flatMap(({ partition: { index, replicas } }) => replicas.map((id) => `${index}:${id}`));
+    return [
+      { resource, key: leader, entries: sources },
+      { resource, key: follower, entries: own.map(({ partition, to }) => `${partition.index}:${to}`) },
+    ];
+  });
+  return [...rates, ...lists];
+}
+
+const entriesOf = (value: string | null | undefined): string[] => value?.match(/[^,\s]+/g) ?? [];
+
+/** What of a wanted throttle is left to add. A rate that the operator has set stays as it is, and `*` covers every replica. */
+export function missing(wanted: Addition, current: Configs): Addition[] {
+  const present = entriesOf(current[wanted.key]);
+  const isCovered = typeof wanted.resource === 'number' ? present.length > 0 : present.includes('*');
+  const entries = isCovered ? [] : wanted.entries.filter((one) => !present.includes(one));
+  return entries.length === 0 ? [] : [{ ...wanted, entries }];
+}
+
+export const withAdded = (additions: readonly Addition[], current: Configs): Configs =>
+  Object.fromEntries(additions.map(({ key, entries }) => [key, [...entriesOf(current[key]), ...entries].join(',')]));
+
+/** The settings that change when the additions are taken out. What the operator has set since stays too. */
+export function withoutAdded(additions: readonly Addition[], current: Configs): Configs {
+  const changed = [...Map.groupBy(additions, ({ key }) => key)].flatMap(([key, own]) => {
+    const added = new Set(own.flatMap(({ entries }) => entries));
+    const present = entriesOf(current[key]);
+    const left = present.filter((one) => !added.has(one));
+    return left.length === present.length ? [] : [[key, left.join(',') || null] as const];
+  });
+  return Object.fromEntries(changed);
+}

@@ -1,0 +1,9 @@
+import { z } from 'zod';
+
+/** Settings of every engine whose processes a runtime may run. */
+export const memberSettings = {
+  external: z
+    .boolean()
+    .optional()
+    .describe('true where its servers run outside the configured runtimes, as a managed service does'),
+};
