@@ -54,14 +54,14 @@ begin() {
   docker network inspect "$name" >/dev/null 2>&1 || docker network create --subnet "$net.0/24" --ip-range "$net.128/25" "$name" >/dev/null
 }
 
-# member WORKLOAD NUMBER ROLE LAST-NUMBER-OF-ADDRESS COMMAND: leaves alone what runs.
+# member WORKLOAD NUMBER ROLE LAST-NUMBER-OF-ADDRESS COMMAND: leaves alone what runs. `publish` may hold a port binding.
 member() {
   local id=$1-$2 mounts=() folder
   docker start "$name-$id" >/dev/null 2>&1 && return
   for folder in /usr "$java_home" /etc/java* /etc/alternatives; do [ -e "$folder" ] && mounts+=(-v "$folder:$folder:ro"); done
   docker run -d --pull never --init --name "$name-$id" --hostname "$name-$id" --network "$name" --ip "$net.$4" --restart no \
     --label "homeostat.cluster=$name" --label "homeostat.workload=$1" --label "homeostat.role=$3" --label "homeostat.address=$net.$4" \
-    "${mounts[@]}" -v "$cache:/cache:ro" -v "$jvm:/jvm:ro" -v "$run:/data" -e "JAVA_HOME=$java_home" -e "PATH=$java_home/bin:/usr/bin" \
+    ${publish:+-p "$publish"} "${mounts[@]}" -v "$cache:/cache:ro" -v "$jvm:/jvm:ro" -v "$run:/data" -e "JAVA_HOME=$java_home" -e "PATH=$java_home/bin:/usr/bin" \
     $image bash -c "$5" >/dev/null
 }
 

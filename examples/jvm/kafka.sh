@@ -1,19 +1,23 @@
 kafka=kafka-${KAFKA_VERSION:-4.4.0}
 
 # start_brokers: three that are the controllers too, and as many more as BROKERS says. KAFKA_MORE holds further settings.
+# RACKS='a b c' gives each a rack. With LOOPBACK=1 broker N also advertises 127.0.0.1:1909N, which Docker publishes, and
+# 127.0.0.1:2909N, for a proxy to its port 9097.
 start_brokers() {
   jars "$kafka" "org.apache.kafka:kafka_2.13:${kafka#*-}" org.apache.logging.log4j:log4j-slf4j-impl:2.26.1
   jars jmx-exporter io.prometheus.jmx:jmx_prometheus_javaagent:1.0.1
-  local java="java $quick -Xmx320m -cp '/cache/$kafka/jars/*'" n roles listeners
+  local java="java $quick -Xmx320m -cp '/cache/$kafka/jars/*'" n roles listeners publish racks=(${RACKS:-})
   for n in $(seq "${BROKERS:-3}"); do
     roles=broker listeners=INSIDE://:9092${KAFKA_MORE:+,SCRAM://:9094,CERTIFICATE://:9095}
     [ "$n" -gt 3 ] || roles+=,controller
+    publish=${LOOPBACK:+127.0.0.1:1909$n:9096}
     cat >"$run/broker-$n.properties" <<PROPERTIES
 node.id=$n
 process.roles=$roles
-listeners=$listeners$([ "$n" -gt 3 ] || echo ,CONTROLLER://:9093)
-advertised.listeners=${listeners//\/\/:///$net.1$n:}
-listener.security.protocol.map=INSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT,SCRAM:SASL_SSL,CERTIFICATE:SSL
+listeners=$listeners${LOOPBACK:+,PUBLISHED://:9096,PROXIED://:9097}$([ "$n" -gt 3 ] || echo ,CONTROLLER://:9093)
+advertised.listeners=${listeners//\/\/:///$net.1$n:}${LOOPBACK:+,PUBLISHED://127.0.0.1:1909$n,PROXIED://127.0.0.1:2909$n}
+${RACKS:+broker.rack=${racks[n - 1]}}
+listener.security.protocol.map=INSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT,SCRAM:SASL_SSL,CERTIFICATE:SSL,PUBLISHED:PLAINTEXT,PROXIED:PLAINTEXT
 inter.broker.listener.name=INSIDE
 controller.listener.names=CONTROLLER
 controller.quorum.voters=1@$net.11:9093,2@$net.12:9093,3@$net.13:9093

@@ -4,6 +4,7 @@ import { kafkaAccess, kerberos } from './data-engines/access.ts';
 import { flinkWithStandby, hadoopWithStandby, sparkBehindProxy } from './data-engines/as-in-production.ts';
 import { Example, withinMs } from './data-engines/example.ts';
 import { faults, slowDisk, wrongMoments } from './data-engines/faults.ts';
+import { kafkaMembers } from './data-engines/kafka-members.ts';
 import { expectItLasts, expectMended, incidentsOf, play } from './data-engines/played.ts';
 import { isNightly } from './fixture/nightly.ts';
 import { until } from './fixture/until.ts';
@@ -58,6 +59,7 @@ describe.runIf(canRun('docker', 'java'))('side by side', () => {
 
 if (isNightly) {
   describe('an older kafka, with TLS and ACLs', kafkaAccess);
+  describe('kafka in racks, at published ports and behind a proxy', kafkaMembers);
   describe('an older flink, with a standby, behind a proxy', flinkWithStandby);
   describe('an older spark, behind a proxy', sparkBehindProxy);
   describe('an older hadoop, with a standby', hadoopWithStandby);
