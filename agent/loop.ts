@@ -47,10 +47,11 @@ import {
 import { peoplesChanges } from './guard/peoples-changes.ts';
 import type { Policy } from './guard/policy.ts';
 import type { IntegrationRole } from './integration.ts';
+import { killedSince } from './knowledge/exits.ts';
 import { createKnowledge, type Decision, type Knowledge, openIncidents } from './knowledge/knowledge.ts';
 import { addressOf } from './monitor/address.ts';
 import { isCatchingUp } from './monitor/catching-up.ts';
-import { pullRequestOf } from './monitor/inventory-index.ts';
+import { indexInventory, pullRequestOf } from './monitor/inventory-index.ts';
 import { countCalls, createMonitor, type Monitor, observe, takeFacts, takePushed } from './monitor/monitor.ts';
 import { sharePushed } from './monitor/pushed-shares.ts';
 import { conditionFacts, evaluateCondition, measureEffect } from './plan/conditions.ts';
@@ -289,6 +290,7 @@ function executionContext(agent: AgentState, decision: Decision | null, nowMs: n
     evaluate: (expression: string, target: EntityRef) => evaluateCondition(expression, target, facts()),
     measure: (effect: PredictedEffect) => measureEffect(effect, monitor, nowMs),
     isCatchingUp: ({ kind, id }) => kind === 'instance' && isCatchingUp(monitor, id, nowMs),
+    killedSince: (plan) => (monitor.inventory ? killedSince(plan, indexInventory(monitor.inventory).instances) : []),
     addressOf: (action) => addressOf(monitor, action),
     sloLost: decision === null ? null : sloLostSince(agent, decision.plan, nowMs),
     pullRequest: decision && pullRequestOf(decision.id, monitor.inventory),

@@ -27,6 +27,9 @@ data:
   policy.yaml: |
     limits:
       personQuiet: 5m
+      recovery:
+        setAside:
+        - targetsAtOnce
       targetsAtOnce: 3
     mode: observe
     name: homeostat

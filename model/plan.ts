@@ -98,6 +98,15 @@ export type Rehearsal =
     };
 
 /** One proposal for one incident. The hash covers everything that an approver agrees to. */
+/** How a stopped instance had exited when a plan was made. */
+export interface LastExit {
+  readonly atMs: number;
+  /** When it had exited before that; null where that is not known. */
+  readonly previousAtMs: number | null;
+  /** `killed`: by SIGKILL from outside. `recurring`: out of memory, or one of many exits in a short time. */
+  readonly kind: 'killed' | 'exited' | 'recurring';
+}
+
 export interface Plan {
   readonly type: 'plan';
   readonly decisionId: DecisionId;
@@ -120,6 +129,8 @@ export interface Plan {
   readonly risk: RiskClass;
   readonly blastRadius: BlastRadius;
   readonly footprint: Footprint;
+  /** By instance id, for the targets and the cause that are stopped; absent where none is. */
+  readonly exits?: Readonly<Record<string, LastExit>>;
   readonly rehearsal: Rehearsal;
   /** What comes back with it beside SLO time; absent where nothing does. */
   readonly gain?: Statement;

@@ -39,6 +39,7 @@ export interface ControlRecord {
     | 'policy-rejected'
     | 'lease-acquired'
     | 'lease-lost'
+    | 'page-unsent'
     | 'breaker-opened'
     | 'breaker-reset'
     | 'record-reset'

@@ -44,6 +44,8 @@ export interface Verdict {
   readonly rule: string;
   readonly why: Statement;
   readonly checks: readonly Check[];
+  /** Checks that would have refused, and were set aside because the plan only starts what is down; absent where none was. */
+  readonly setAside?: readonly string[];
   readonly wouldBeAutoIf: readonly Statement[];
   readonly approval: ApprovalNeed | null;
   readonly retryAfterMs: number | null;

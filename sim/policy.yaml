@@ -18,6 +18,7 @@ limits:
   changeBudget: { perTarget: 2 per 30m, perCluster: 12 per 1h }
   dataAge: { max: 30s }
   storm: { unhealthyOver: "40%", atLeast: 3 }
+  recovery: { setAside: [storm, targetsAtOnce, changeBudget, oneFailureDomainAtATime] }   # these do not hold back starting what is down (docs/recovery.md)
   personQuiet: 3m
   breaker: { failed: 2, ineffective: 2, within: 6h }
   holdDown: { instance-crash: 5s, instance-hang: 15s, partition: 20s }

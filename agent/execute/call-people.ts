@@ -17,8 +17,10 @@ import {
   silencedUntilMs,
   silenceElsewhere,
 } from '../knowledge/knowledge.ts';
+import type { Monitor } from '../monitor/monitor.ts';
 import type { Note, Taken } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
+import { recordUnsentPage } from './unsent-page.ts';
 import { inCommon, type Seen, whatIsKnown } from './what-is-known.ts';
 
 /** How long nobody may be on a grave incident before people are called, ms. Receivers have the rest of a minute to take it. */
@@ -54,7 +56,7 @@ interface CallScope {
   readonly calls: Calls;
   readonly knowledge: Knowledge;
   readonly guard: { readonly policy: Pick<Policy, 'escalation' | 'people'> };
-  readonly monitor: Seen;
+  readonly monitor: Seen & Pick<Monitor, 'integrations'>;
 }
 
 /** Calls people about every grave incident that nobody is on, and keeps what they were told up to date. */
@@ -125,6 +127,7 @@ function attend(agent: CallScope, log: StepLog, incident: Incident, nowMs: numbe
   const call = asCall(agent, noteAbout(agent, incident, block), incident, nowMs);
   if (call === null) return;
   attention.triedAtMs = nowMs;
+  recordUnsentPage(agent, log, call, nowMs);
   log.requests.push({ type: 'notify', note: call });
 }
 

@@ -23,6 +23,8 @@ export interface ExecutionContext {
   measure(effect: PredictedEffect): { readonly value: number; readonly atMs: number } | null;
   /** Whether it replays a log or restores its state, and gets on with that. */
   isCatchingUp(target: EntityRef): boolean;
+  /** Instances that a plan has started, and that were killed from outside since. */
+  killedSince?(plan: Plan): readonly string[];
   /** To whom an action goes, with what that integration said of the target. */
   addressOf(action: ActionSpec): Address;
   /** SLO-milliseconds lost since the plan was made, and how long ago that was; null where it was not watched. */

@@ -1,5 +1,6 @@
 import type { Outcome, OutcomeResult } from '../../model/outcome.ts';
 import { type Statement, stated } from '../../model/statement.ts';
+import { wasInterrupted } from '../knowledge/exits.ts';
 import { measuredClaims } from './claims.ts';
 import { stepOf, type Turn } from './execution.ts';
 
@@ -46,7 +47,7 @@ export function finish(turn: Turn, result: OutcomeResult, undone: Outcome['undon
     saidWas: measuredClaims(execution, context),
     why,
   });
-  if (result === 'succeeded' || execution.actionsSent === 0) return;
+  if (result === 'succeeded' || execution.actionsSent === 0 || wasInterrupted({ why })) return;
   // Where people took over, they are on it: their quiet time is enough.
   const isUnsure = result === 'inconclusive' && execution.stopWhy === null;
   const isLeftAlone = isUnsure && execution.plan.verification.inconclusive === 'hold';

@@ -43,6 +43,12 @@ export function takeReading(turn: Turn): void {
     return;
   }
   execution.waitsUntilMs = null;
+  // A new kill is a new fault: waiting for the verification to fail would keep the instance down and blame the remediation.
+  const killed = context.killedSince?.(execution.plan) ?? [];
+  if (killed.length > 0) {
+    finish(turn, 'inconclusive', 'not-needed', stated('killed-while-verifying', { instances: killed }));
+    return;
+  }
   measureEffects(execution, context);
   const holds = readConditions(execution, context);
   if (holds && execution.readings.size > 0) {

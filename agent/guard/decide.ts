@@ -6,7 +6,7 @@ import { domainOf } from '../monitor/domains.ts';
 import { coversNeed, strictestNeed } from './approval-need.ts';
 import { passed, refused, unlessItCalls } from './check.ts';
 import { wouldBeAutoIf } from './counterfactuals.ts';
-import { setAside } from './giving-back.ts';
+import { listSetAside, setAside } from './giving-back.ts';
 import { type GuardInput, type Judged, prepare, type Supposed, withActions } from './guard-input.ts';
 import { checkAgreement } from './limits/agreement.ts';
 import {
@@ -289,6 +289,7 @@ function verdictOf(judged: Judged, checks: readonly Check[], need: ApprovalNeed 
     rule: ruleNameOf(name),
     why,
     checks,
+    ...listSetAside(checks),
     wouldBeAutoIf: [],
     approval: effect === 'ask' ? need : null,
     retryAfterMs: retryAfter(counted, effect),

@@ -1,7 +1,7 @@
 import type { ActionSpec } from '../../model/actions.ts';
 import type { Instance } from '../../model/inventory.ts';
 import { stated } from '../../model/statement.ts';
-import type { Check } from '../../model/verdict.ts';
+import type { Check, Verdict } from '../../model/verdict.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { passed } from './check.ts';
 import type { ClusterFacts } from './facts.ts';
@@ -9,12 +9,17 @@ import type { Judged } from './guard-input.ts';
 import { isLeftToCapacity } from './limits/planned.ts';
 import { liftableLimit } from './overrides.ts';
 import { type AgainstTaking, againstTaking, type Liftable } from './policy-schema.ts';
+import { bindsRecovery } from './recovery-limits.ts';
 
 /**
  * Whether all that a plan does is to give back what does not serve by the engine's own word, up to what was declared. It
  * takes nothing from anybody.
  */
-export function givesBack({ plan, actions, facts }: Pick<Judged, 'plan' | 'actions' | 'facts'>): boolean {
+export function givesBack({
+  plan,
+  actions,
+  facts,
+}: Pick<Judged, 'plan' | 'actions'> & { readonly facts: Facts }): boolean {
   return plan.trust === undefined && actions.length > 0 && actions.every((action) => isGivenBack(action, facts));
 }
 
@@ -56,8 +61,8 @@ function mendsWhatRuns({ actions, facts }: Judged): boolean {
 }
 
 /**
- * A limit that does not hold a plan back after all, which the verdict names as set aside: what stops us taking capacity never holds
- * back giving it, unless the policy keeps it, and a person may lift a limit for one incident.
+ * A limit that does not hold a plan back after all, which the verdict names as set aside: a recovery passes the built-in
+ * defaults against taking capacity and the limits that the policy names for that, and a person may lift a limit for one incident.
  */
 export function setAside(judged: Judged, check: Check): Check {
   const limit = check.ok ? null : liftableLimit(check);
@@ -66,9 +71,15 @@ export function setAside(judged: Judged, check: Check): Check {
   if (lifted !== undefined)
     return passed(check.name, stated('lifted-by', { why: check.why, person: lifted.by, untilMs: lifted.untilMs }));
   if (isLeftToCapacity(limit, judged)) return passed(check.name, stated('left-to-capacity', { why: check.why }));
-  if (!isAgainstTaking(limit) || judged.policy.limits.recovery.keep.includes(limit) || !givesBack(judged)) return check;
+  if (!isAgainstTaking(limit) || bindsRecovery(judged.policy, check.name) || !givesBack(judged)) return check;
   if (againstMending.has(limit) && mendsWhatRuns(judged)) return check;
   return passed(check.name, stated('set-aside', { why: check.why }));
+}
+
+/** Names of the checks that a recovery has set aside, as a verdict lists them. */
+export function listSetAside(checks: readonly Check[]): Pick<Verdict, 'setAside'> {
+  const names = checks.filter(({ why }) => typeof why !== 'string' && why.code === 'set-aside').map(({ name }) => name);
+  return names.length === 0 ? {} : { setAside: names };
 }
 
 function isAgainstTaking(limit: Liftable): limit is AgainstTaking {

@@ -27,6 +27,7 @@ import { decideBriefly, decideVerdict } from './decide.ts';
 import { policyOfDomain } from './domain-policy.ts';
 import type { ClusterFacts } from './facts.ts';
 import { footprintChanged } from './footprint.ts';
+import { givesBack } from './giving-back.ts';
 import { openSev1s } from './limits/rolling-restart.ts';
 import { lowerMode } from './limits/trust.ts';
 import { liftedLimits } from './overrides.ts';
@@ -95,6 +96,13 @@ export function judge(
 export function obstaclesTo(agent: GuardScope, plan: Plan, nowMs: number): Check[] {
   const verdict = judge(agent, plan, 'apply', nowMs, undefined, decideBriefly);
   return verdict?.checks.filter((check) => !check.ok) ?? [];
+}
+
+/** Whether a plan only gives back what is down. */
+export function isRecovery({ monitor: { inventory }, analysis }: GuardScope, plan: Plan): boolean {
+  if (inventory === null) return false;
+  const facts = { inventory, unhealthyInstances: unhealthyInstances(inventory, activeSignals(analysis)) };
+  return givesBack({ plan, actions: plan.steps.map(({ action }) => action), facts });
 }
 
 function clusterFacts(agent: GuardScope, plan: Plan, nowMs: number): ClusterFacts | null {
@@ -223,18 +231,17 @@ function standsInTheWay({ checks }: Verdict): string {
   return checks.flatMap(({ ok, name }) => (ok ? [] : [name])).join(' ');
 }
 
-/** A breaker that this verdict found open for the first time latches: from now on only a person closes it. */
+/** A breaker that this verdict found open for the first time latches, on its own target alone: only a person closes it. */
 export function openedBreakers(agent: GuardScope, plan: Plan, verdict: Verdict, nowMs: number): ControlRecord[] {
-  const check = verdict.checks.find((one) => one.code === 'GUARD_BREAKER');
-  if (check === undefined) return [];
+  const isBreaker = ({ code }: Check) => code === 'GUARD_BREAKER';
+  if (!verdict.checks.some(isBreaker)) return [];
   const { openBreakers } = breakers(agent);
-  return plan.steps
-    .map((step) => step.action.target)
-    .filter((target) => !openBreakers?.has(entityKey(target)))
-    .map((entity) => {
-      const about = { entity, decisionId: plan.decisionId, incidentId: plan.incidentId };
-      return { ...controlRecord('breaker-opened', nowMs, check.why), ...about };
-    });
+  return plan.steps.flatMap(({ id, action: { target: entity } }) => {
+    const check = judge(agent, plan, 'apply', nowMs, [id], decideBriefly)?.checks.find(isBreaker);
+    if (check === undefined || openBreakers?.has(entityKey(entity))) return [];
+    const about = { entity, decisionId: plan.decisionId, incidentId: plan.incidentId };
+    return [{ ...controlRecord('breaker-opened', nowMs, check.why), ...about }];
+  });
 }
 
 /** Silence means no, and a question about a cluster that is no longer there is withdrawn. */

@@ -25,6 +25,7 @@ export function policyMistakes(file: File): Mistake[] {
       (one?.by ?? []).flatMap((group, j) => strangerMistakes(group, ['overrides', i, 'by', j], file)),
     ),
     ...Object.entries(file.windows ?? {}).flatMap(([id, window]) => windowMistakes(window ?? {}, ['windows', id])),
+    ...setAsideMistakes(file),
     ...duplicateMistakes(file),
     ...(file.rules ?? []).flatMap((rule, i) => ruleMistakes(rule ?? {}, ['rules', i], file)),
     ...(file.tests ?? []).flatMap((test, i) => testMistakes(test?.facts, test?.at, timezone, ['tests', i])),
@@ -75,6 +76,16 @@ function windowMistakes(window: { cron?: string | undefined; zone?: string | und
     mistakes.push(mistake('POLICY_CRON', [...path, 'cron'], message, t`minute hour day month weekday`));
   }
   return mistakes;
+}
+
+function setAsideMistakes({ limits, windows }: File): Mistake[] {
+  if (windows === undefined) return [];
+  const known = Object.keys(windows).map((id) => `windows.${id}`);
+  return (limits?.recovery?.setAside ?? []).flatMap((name, i) => {
+    if (!name?.startsWith('windows.') || known.includes(name)) return [];
+    const path = ['limits', 'recovery', 'setAside', i];
+    return [mistake('POLICY_UNKNOWN_WINDOW', path, t`${name} is not a window of this policy`, didYouMean(name, known))];
+  });
 }
 
 function duplicateMistakes({ rules = [] }: File): Mistake[] {

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { problemsOf, readDocument } from '../../config/document.ts';
+import { actionSince, defaultCatalogue } from '../../model/action-versions.ts';
 import { type ActionName, actionCatalogue } from '../../model/actions.ts';
 import type { Problem } from '../../model/problem.ts';
 import type { ApprovalNeed } from '../../model/verdict.ts';
@@ -10,6 +11,8 @@ import type { Policy, Rule } from './policy.ts';
 import { policyMistakes } from './policy-mistakes.ts';
 import { type PolicyFile, policySchema } from './policy-schema.ts';
 import { runPolicyTests } from './policy-tests.ts';
+import { policyWarnings } from './policy-warnings.ts';
+import { limitsBindingRecovery, writtenLimitsOf } from './recovery-limits.ts';
 import { compileWindow, type PolicyWindow } from './windows.ts';
 
 export type ParsedPolicy =
@@ -47,16 +50,23 @@ export function compilePolicy(text: string, fileName: string): Compiled {
   const read = readDocument(text, fileName, { schema: policySchema, prefix: 'POLICY' });
   const problems = problemsOf(read, policyMistakes);
   if (!read.ok || problems.length > 0) return { ok: false, problems };
-  return { ok: true, policy: compile(read.value, text), where: read.where };
+  return { ok: true, policy: compile(read.value, text, writtenLimitsOf(read.raw)), where: read.where };
+}
+
+/** What `policy lint` warns of in a valid policy, each with its line. */
+export function warningsOf(policy: Policy, fileName: string): readonly Problem[] {
+  const read = readDocument(policy.text, fileName, { schema: policySchema, prefix: 'POLICY' });
+  return problemsOf(read, () => (read.ok ? policyWarnings(read.value, policy) : []));
 }
 
 export function hashOf(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 
-function compile(file: PolicyFile, text: string): Policy {
+function compile(file: PolicyFile, text: string, writtenLimits: ReadonlySet<string>): Policy {
   const approval = compileApproval(file);
-  const rules = file.rules.map((rule) => compileRule(rule, approval)).sort((a, b) => (a.id < b.id ? -1 : 1));
+  const catalogue = file.actionCatalogue ?? defaultCatalogue;
+  const rules = file.rules.map((rule) => compileRule(rule, approval, catalogue)).sort((a, b) => (a.id < b.id ? -1 : 1));
   return {
     name: file.name,
     text,
@@ -66,6 +76,8 @@ function compile(file: PolicyFile, text: string): Policy {
     people: file.people,
     modelMayChoose: new Set(file.modelMayChoose),
     limits: file.limits,
+    writtenLimits,
+    bindingRecovery: limitsBindingRecovery(file, writtenLimits),
     approval,
     ownRequest: file.approval.ownRequest,
     escalation: file.escalation?.map(({ to, after }) => ({ to: [to], afterMs: after })) ?? [
@@ -91,11 +103,17 @@ function compileApproval({ approval: written, people }: PolicyFile): ApprovalNee
   return { from, need, oneFromEach: written.oneFromEach ?? false, expiresMs: written.expires ?? expiresMsDefault };
 }
 
-function compileRule(written: PolicyFile['rules'][number], approval: ApprovalNeed): Rule {
+function compileRule(written: PolicyFile['rules'][number], approval: ApprovalNeed, catalogue: number): Rule {
+  const isWildcard = written.actions.includes('*');
+  const granted = actionNames.filter(
+    (name) => written.actions.includes(name) || (isWildcard && actionSince[name] <= catalogue),
+  );
+  const restricts = written.effect !== 'auto' || written.earned !== undefined || written.approval !== undefined;
   return {
     id: written.id,
     effect: written.effect,
-    actions: new Set(written.actions.includes('*') ? actionNames : (written.actions as ActionName[])),
+    actions: new Set(isWildcard && restricts ? actionNames : granted),
+    grants: new Set(granted),
     clauses: compileClauses(written.when),
     approval: written.approval === undefined ? null : stricter(written.approval, approval),
     earned: written.earned ?? null,

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { durationMs, parseDurationMs, ratio } from '../../config/units.ts';
+import { defaultCatalogue, newestCatalogue } from '../../model/action-versions.ts';
 import { actionCatalogue } from '../../model/actions.ts';
 import { causeKinds } from '../../model/incident.ts';
 import { workloadRoles } from '../../model/inventory.ts';
@@ -109,13 +110,21 @@ const limits = z.strictObject({
       atFirst: count
         .default(3)
         .describe('instances that are started at once at first; twice as many after each group that came back'),
+      setAside: z
+        .array(z.union([z.enum(againstTaking), z.string().regex(/^windows\./)]))
+        .optional()
+        .describe(
+          'written limits that do not bind a plan which only starts what is down; `windows.ID` names one window',
+        ),
       keep: z
         .array(z.enum(againstTaking))
         .default([])
-        .describe('limits that hold back even what only starts again what is down; none, where it is empty'),
+        .describe(
+          'limits that bind such a plan in any case; without `setAside`, all others are set aside, windows too',
+        ),
     })
     .prefault({})
-    .describe('the way back from an outage'),
+    .describe('the way back from an outage (docs/recovery.md)'),
   fixable: z
     .strictObject({ unhealthyOver: ratio, atLeast: count.default(3), effect: restraint.default('ask') })
     .optional()
@@ -190,7 +199,12 @@ const window = z.strictObject({
 const rule = z.strictObject({
   id,
   effect: z.enum(effects),
-  actions: z.array(z.string()).min(1).describe('names of the action catalogue, or "*" for all of them'),
+  actions: z
+    .array(z.string())
+    .min(1)
+    .describe(
+      'names of the action catalogue, or "*": it restricts every action, and grants those of `actionCatalogue`',
+    ),
   when: z.string().optional().describe('CEL condition; always, where there is none'),
   approval: approval.optional().describe('may only be stricter than the policy’s own'),
   earned: z
@@ -240,6 +254,10 @@ export const policySchema = z.strictObject({
   capacity: capacitySchema
     .optional()
     .describe('plans capacity ahead of the load (docs/capacity.md); nothing is planned without it'),
+  actionCatalogue: count
+    .max(newestCatalogue)
+    .optional()
+    .describe(`version of the action catalogue whose actions "*" grants; ${defaultCatalogue} where it is absent`),
   rules: z.array(rule),
   tests: z.array(test).default([]),
 });

@@ -9,6 +9,8 @@ export interface Rule {
   readonly id: string;
   readonly effect: Effect;
   readonly actions: ReadonlySet<ActionName>;
+  /** Those of its actions that it lets pass by itself. It only restricts the others, which are newer than its wildcard. */
+  readonly grants: ReadonlySet<ActionName>;
   readonly clauses: readonly Clause[];
   readonly approval: ApprovalNeed | null;
   readonly earned: { readonly succeededMin: number; readonly lowerBound: number } | null;
@@ -34,6 +36,10 @@ export interface Policy {
   readonly people: Readonly<Record<string, PeopleGroup>>;
   readonly modelMayChoose: ReadonlySet<string>;
   readonly limits: Limits;
+  /** Dotted keys that the file writes under `limits`; the rest are built-in defaults. */
+  readonly writtenLimits: ReadonlySet<string>;
+  /** Limits that also bind a plan which only starts what is down. */
+  readonly bindingRecovery: ReadonlySet<string>;
   readonly approval: ApprovalNeed;
   readonly ownRequest: boolean;
   /** Called one after the other until somebody acknowledges; at least one. */

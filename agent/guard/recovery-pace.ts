@@ -39,7 +39,7 @@ export function hasFailedSince(
 
 function startsSince(history: readonly PastAction[], nowMs: number): readonly PastAction[] {
   return history.filter(
-    ({ by, purpose, name, atMs }) =>
-      by === 'agent' && purpose === 'apply' && starts.has(name) && nowMs - atMs <= withinMs,
+    ({ by, purpose, name, atMs, interrupted }) =>
+      by === 'agent' && purpose === 'apply' && starts.has(name) && !interrupted && nowMs - atMs <= withinMs,
   );
 }

@@ -21,7 +21,7 @@ export function judgeByRules(judged: RuleInput): RulesSay {
   const matched: Rule[] = [];
   for (const action of judged.actions) {
     const rules = matchRules(action, judged);
-    if (rules.length === 0) checks.push(noRule(action));
+    if (!rules.some(({ effect, grants }) => effect === 'deny' || grants.has(action.name))) checks.push(noRule(action));
     for (const rule of rules) {
       if (!matched.includes(rule)) {
         matched.push(rule);

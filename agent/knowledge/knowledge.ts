@@ -35,6 +35,8 @@ export interface Decision {
   outcome: Outcome | null;
   /** It succeeded, and soon after the same cause needed another plan. */
   relapsed: boolean;
+  /** Ids of the targets that it did not help. */
+  relapsedOn?: readonly string[];
 }
 
 /** A person keeps the agent's hands off an entity until `untilMs`. */
@@ -204,6 +206,7 @@ function addDecision(knowledge: Knowledge, plan: Plan): void {
     intendedAtMs: known?.intendedAtMs ?? new Map(),
     outcome: known?.outcome ?? null,
     relapsed: known?.relapsed ?? false,
+    ...(known?.relapsedOn === undefined ? {} : { relapsedOn: known.relapsedOn }),
   });
   markRelapses(knowledge.decisions.values(), plan);
   knowledge.lastDecisionNumber = Math.max(knowledge.lastDecisionNumber, Number(plan.decisionId.slice('D-'.length)));

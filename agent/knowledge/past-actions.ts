@@ -1,7 +1,9 @@
 import type { Action } from '../../model/action.ts';
 import type { Rehearsal } from '../../model/plan.ts';
 import { outcomeByHand, proposalDoneBy, ruleBehind } from './done-by-hand.ts';
+import { wasInterrupted } from './exits.ts';
 import { type Decision, type Knowledge, rememberedMs } from './knowledge.ts';
+import { hasRelapsedOn } from './relapse.ts';
 import type { PastAction } from './track-record.ts';
 import { isBad } from './track-record.ts';
 
@@ -54,7 +56,8 @@ function derive(knowledge: Knowledge): Derived {
   return { changes: knowledge.changes, past: past.sort(inOrder), refusals: refusals.sort(inOrder) };
 }
 
-function pastOf({ id, plan, verdict, outcome, intendedAtMs, relapsed }: Decision, action: Action): PastAction {
+function pastOf(decision: Decision, action: Action): PastAction {
+  const { id, plan, verdict, outcome, intendedAtMs } = decision;
   return {
     atMs: intendedAtMs.get(action.id) ?? action.atMs,
     by: 'agent',
@@ -69,7 +72,9 @@ function pastOf({ id, plan, verdict, outcome, intendedAtMs, relapsed }: Decision
     purpose: action.purpose,
     outcome: outcome?.result ?? null,
     counts: neededHelp(plan.rehearsal),
-    ineffective: relapsed,
+    ineffective: hasRelapsedOn(decision, action.spec.target.id),
+    ...(Object.hasOwn(plan.exits ?? {}, action.spec.target.id) ? { wasStopped: true } : {}),
+    ...(wasInterrupted(outcome) ? { interrupted: true } : {}),
   };
 }
 

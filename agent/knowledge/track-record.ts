@@ -27,6 +27,10 @@ export interface PastAction {
   readonly counts: boolean;
   /** The incident came back soon after a success: a fix that does not help. */
   readonly ineffective: boolean;
+  /** Its target was a stopped instance. */
+  readonly wasStopped?: true;
+  /** A new kill cut its verification short. */
+  readonly interrupted?: true;
 }
 
 /** What one rule has to show for one playbook and class of target. */

@@ -10,6 +10,7 @@ import type { CoreInput } from '../core.ts';
 import { supersedeApproval } from '../guard/approvals.ts';
 import { causeSinceMs, type GuardScope, obstaclesTo } from '../guard/guard.ts';
 import { atOnceNow } from '../guard/recovery-pace.ts';
+import { wasInterrupted } from '../knowledge/exits.ts';
 import { type Decision, openIncidents, silencedUntilMs } from '../knowledge/knowledge.ts';
 import { pastActions } from '../knowledge/past-actions.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
@@ -17,14 +18,16 @@ import { asTold, isPictured } from '../monitor/monitor.ts';
 import { pictureOf } from '../monitor/picture.ts';
 import type { StepLog } from '../step-log.ts';
 import { type AdviceOptions, seekAdvice, takeAdvice } from './advise/advise.ts';
+import { allowedPart, type Redraft } from './allowed-part.ts';
 import { chooseRehearsed } from './choose.ts';
 import { currentDecision, type Deliberation, deliberationOf, type Planner } from './deliberation.ts';
+import { withoutVain } from './in-vain.ts';
 import { mayCall } from './may-call.ts';
 import type { Playbook } from './playbook.ts';
 import { byPriors } from './priors.ts';
 import type { PlanDraft } from './propose.ts';
 import { finishPlan, proposePlans } from './propose.ts';
-import { readyFirst, targetsInTheWay } from './ready-first.ts';
+import { readyFirst, rootsFirst } from './ready-first.ts';
 import { standsAsAsked } from './standing-question.ts';
 
 /** How long the twin may take before the plan goes on without it, ms. */
@@ -83,25 +86,9 @@ function isUnderWay(agent: PlannerScope, deliberation: Deliberation, nowMs: numb
 }
 
 function isSettling({ outcome }: Decision, nowMs: number): boolean {
+  if (wasInterrupted(outcome)) return false;
   // After a clock was set back, an outcome of the time ahead is not waited for.
   return outcome !== null && Math.abs(nowMs - outcome.atMs) < settleAfterOutcomeMs;
-}
-
-/** How often a remedy may fail an incident before the next on the list has its turn. */
-const triesMax = 2;
-
-/** What has failed twice, or succeeded twice without ending the trouble, is not tried a third time. */
-function withoutVain({ knowledge }: PlannerScope, drafts: readonly PlanDraft[]): readonly PlanDraft[] {
-  const inVain = [...knowledge.decisions.values()].filter(
-    ({ outcome, relapsed }) => outcome !== null && (relapsed || outcome.result !== 'succeeded'),
-  );
-  // Who restarts members in turn is not done after the first.
-  const isSame = (draft: PlanDraft, { plan, outcome }: Decision) =>
-    !(plan.cause.kind === 'planned-restart' && outcome?.result === 'succeeded') &&
-    plan.incidentId === draft.incidentId &&
-    plan.playbook === draft.playbook &&
-    entityKey(plan.cause.entity) === entityKey(draft.cause.entity);
-  return drafts.filter((draft) => inVain.filter((past) => isSame(draft, past)).length < triesMax || isPage(draft));
 }
 
 /**
@@ -141,7 +128,7 @@ function proposeFor(
   const diagnosis = agent.knowledge.diagnoses.get(incident.id);
   if (diagnosis === undefined || !isPictured(agent.monitor)) return;
   const last = currentDecision(agent.knowledge, deliberation);
-  const able = withoutVain(agent, draftsFor(agent, incident, diagnosis, nowMs));
+  const able = withoutVain(agent.knowledge, draftsFor(agent, incident, diagnosis, nowMs));
   const drafts = withoutUnsettled(agent, able, last, nowMs);
   if (drafts.length === 0) {
     deliberation.drafts = [];
@@ -150,7 +137,7 @@ function proposeFor(
     return;
   }
   const ranked = byPriors(drafts, agent.planner.priors, pastActions(agent.knowledge, nowMs));
-  const plans = readyFirst(agent, plansOf(agent, ranked, last), nowMs);
+  const plans = readyFirst(agent, rootsFirst(agent, plansOf(agent, ranked, last), nowMs), nowMs);
   deliberation.drafts = plans;
   adopt(agent, log, deliberation, plans, nowMs);
 }
@@ -168,11 +155,10 @@ function draftsFor(agent: PlannerScope, incident: Incident, diagnosis: Diagnosis
   const atOnce = atOnceNow(pastActions(knowledge, nowMs), atFirst, nowMs);
   const about = { incident, diagnosis, monitor, analysis, holds, nowMs, atOnce };
   return proposePlans({ ...about, playbooks }).drafts.map((draft) => {
-    const without = targetsInTheWay(agent, finishPlan(draft, 'D-0', 0), nowMs);
-    if (without.size === 0) return draft;
     const own = playbooks.filter(({ name }) => name === draft.playbook);
-    const { drafts } = proposePlans({ ...about, playbooks: own, without });
-    return drafts.find(({ cause }) => entityKey(cause.entity) === entityKey(draft.cause.entity)) ?? draft;
+    const isOwn = ({ cause }: PlanDraft) => entityKey(cause.entity) === entityKey(draft.cause.entity);
+    const redraft: Redraft = (targets) => proposePlans({ ...about, playbooks: own, ...targets }).drafts.find(isOwn);
+    return allowedPart(agent, draft, redraft, nowMs);
   });
 }
 

@@ -9,6 +9,7 @@ import { unhealthyInstances } from '../analyze/unhealthy.ts';
 import { blastRadiusOf } from '../guard/blast-radius.ts';
 import { footprintOf } from '../guard/footprint.ts';
 import { canonicalJson } from '../knowledge/chain.ts';
+import { exitsOf } from '../knowledge/exits.ts';
 import type { Hold } from '../knowledge/knowledge.ts';
 import { isKnown } from '../monitor/inventory-index.ts';
 import type { Monitor } from '../monitor/monitor.ts';
@@ -37,6 +38,8 @@ export interface ProposeInput {
   readonly atOnce: number;
   /** Targets to leave out where a plan has others. */
   readonly without?: ReadonlySet<EntityKey>;
+  /** Of the targets that remain, those whose turn it is; all where it is absent. */
+  readonly only?: ReadonlySet<EntityKey>;
 }
 
 export interface Proposals {
@@ -122,6 +125,7 @@ function draftPlan(
     risk: playbook.risk,
     blastRadius: blastRadiusOf(actions, { inventory, unhealthyInstances: unhealthy }),
     footprint: footprintOf(actions, inventory),
+    ...exitsOf([cause.entity, ...targetsOf(steps)], topology.instances),
     rehearsal: { status: 'none', why: stated('no-twin') },
     ...(gain === null ? {} : { gain }),
     origin: 'rules',
@@ -154,7 +158,7 @@ function isFor(
 
 /** Every step for every target that may have it: what stands in the way of one target is no reason to leave the others. */
 function bindSteps(
-  { diagnosis: { causes }, without, atOnce }: ProposeInput,
+  { diagnosis: { causes }, without, only, atOnce }: ProposeInput,
   playbook: Playbook,
   cause: RankedCause,
   topology: Topology,
@@ -165,10 +169,17 @@ function bindSteps(
     const param = playbook.params.get(step.each);
     if (param?.type !== 'entities') return null;
     const most = Math.min(atOnce, param.maxItems);
-    const targets = selectEntities(param.from, param.kind, { cause, causes, playbook, topology, atOnce: most });
+    const targets = selectEntities(param.from, param.kind, {
+      cause,
+      causes,
+      playbook,
+      topology,
+      atOnce: most,
+      without,
+    });
     if (targets.length > param.maxItems) return null;
     const bound = targets
-      .filter((target) => !without?.has(entityKey(target)))
+      .filter((target) => !without?.has(entityKey(target)) && (only?.has(entityKey(target)) ?? true))
       .map((target) => bindStep(playbook, step, target, targets.length > 1, topology, facts))
       .filter((one) => one !== null);
     if (bound.length === 0) return null;

@@ -1,7 +1,7 @@
 import { type EntityKey, entityKey } from '../../model/entity.ts';
 import { isPage, type Plan, type PlanStep } from '../../model/plan.ts';
 import type { Check } from '../../model/verdict.ts';
-import { causeSinceMs, type GuardScope, obstaclesTo } from '../guard/guard.ts';
+import { causeSinceMs, type GuardScope, isRecovery, obstaclesTo } from '../guard/guard.ts';
 
 /** A denial that passes by itself within this time holds nobody up, ms. */
 const soonMs = 60_000;
@@ -30,6 +30,14 @@ export function readyFirst(agent: GuardScope, plans: readonly Plan[], nowMs: num
   }
   const rank = (plan: Plan) => (own.get(plan) === waits.change ? waits.change : (ofCause.get(causeOf(plan)) ?? 0));
   return [...changes.toSorted((a, b) => rank(a) - rank(b)), ...plans.filter(isPage)];
+}
+
+/** An incident has one decision at a time: a start that waits for its roots must not keep their start from being chosen. */
+export function rootsFirst(agent: GuardScope, plans: readonly Plan[], nowMs: number): readonly Plan[] {
+  const starts = plans.length < 2 ? [] : plans.filter((plan) => isRecovery(agent, plan));
+  if (starts.length < 2) return plans;
+  const waiting = starts.filter((plan) => obstaclesTo(agent, plan, nowMs).some(({ code }) => code === 'GUARD_NEEDS'));
+  return waiting.length === starts.length ? plans : plans.filter((plan) => !waiting.includes(plan));
 }
 
 /** Targets on which the same may fail to last before it is not tried on the next one. */
@@ -66,12 +74,19 @@ function waitFor(obstacles: readonly Check[]): Wait {
   return obstacles.some(({ effect }) => effect === 'ask') ? waits.people : waits.nothing;
 }
 
-/** Targets without which a plan for several could run now; none where that is true of all of them or of none. */
+/** Limits that remember what happened to one target, and say nothing about the next. */
+const ofOneTarget = /(limits\.breaker|limits\.changeBudget\.perTarget|cooldown)$/;
+
+/** Targets of a plan that could not go now even alone; none where all are blocked by something that would block any other too. */
 export function targetsInTheWay(agent: GuardScope, plan: Plan, nowMs: number): ReadonlySet<EntityKey> {
   const keyOf = ({ action }: PlanStep) => entityKey(action.target);
-  const isHeldUp = (steps: readonly PlanStep[]) => waitFor(obstaclesTo(agent, { ...plan, steps }, nowMs)) >= waits.time;
-  const targets = new Set(plan.steps.map(keyOf));
-  if (targets.size < 2 || !isHeldUp(plan.steps)) return new Set();
-  const inTheWay = new Set(plan.steps.filter((step) => isHeldUp([step])).map(keyOf));
-  return inTheWay.size < targets.size ? inTheWay : new Set();
+  // An open breaker asks about its own target, and the others need not wait for the answer.
+  const holdsUp = (obstacles: readonly Check[]) =>
+    waitFor(obstacles) >= waits.time || obstacles.some(({ name }) => name.endsWith('limits.breaker'));
+  if (!holdsUp(obstaclesTo(agent, plan, nowMs))) return new Set();
+  const alone = plan.steps.map((step) => ({ step, obstacles: obstaclesTo(agent, { ...plan, steps: [step] }, nowMs) }));
+  const blocked = alone.filter(({ obstacles }) => holdsUp(obstacles));
+  const keys = new Set(blocked.map(({ step }) => keyOf(step)));
+  const isOwn = blocked.every(({ obstacles }) => holdsUp(obstacles.filter(({ name }) => ofOneTarget.test(name))));
+  return isOwn || keys.size < new Set(plan.steps.map(keyOf)).size ? keys : new Set();
 }

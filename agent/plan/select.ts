@@ -1,4 +1,4 @@
-import type { EntityKind, EntityRef } from '../../model/entity.ts';
+import type { EntityKey, EntityKind, EntityRef } from '../../model/entity.ts';
 import type { RankedCause } from '../../model/incident.ts';
 import type { Instance, WorkloadRole } from '../../model/inventory.ts';
 import { inSyncOf, lackOf } from '../monitor/needs.ts';
@@ -15,6 +15,8 @@ export interface Selection {
   readonly topology: Topology;
   /** How many instances may be started at once now. */
   readonly atOnce: number;
+  /** Instances that are blocked, and take no place in a group. */
+  readonly without?: ReadonlySet<EntityKey> | undefined;
 }
 
 /** The entities of a kind that a selector finds, in the order of their ids. */
@@ -27,7 +29,8 @@ export function selectEntities(selector: Selector, kind: EntityKind, from: Selec
   return [...found].sort().map((id) => ({ kind, id }));
 }
 
-function idsOf(selector: Selector, { cause, causes, playbook, topology, atOnce }: Selection): EntityRef[] {
+function idsOf(selector: Selector, from: Selection): EntityRef[] {
+  const { cause, causes, playbook, topology } = from;
   const here = new EntityValue(cause.entity, topology);
   switch (selector) {
     case 'cause':
@@ -56,11 +59,11 @@ function idsOf(selector: Selector, { cause, causes, playbook, topology, atOnce }
         .map(({ id }): EntityRef => ({ kind: 'instance', id }))
         .filter((entity) => fitsRoles(playbook.trigger.roles, entity, topology));
     case 'ill-together':
-      return startable(illWith(cause, causes, playbook, topology), topology, atOnce);
+      return startable(illWith(cause, causes, playbook, topology), from);
     case 'stopped-there':
-      return startable(stoppedIn(cause.entity, topology), topology, atOnce);
+      return startable(stoppedIn(cause.entity, topology), from);
     case 'down-together':
-      return startable(missedOf(here.workload, topology), topology, atOnce);
+      return startable(missedOf(here.workload, topology), from);
     case 'workloads-there':
       return instancesIn(cause.entity, topology)
         .map(({ workloadId }): EntityRef => ({ kind: 'workload', id: workloadId }))
@@ -132,9 +135,11 @@ function missedOf(workloadId: string, { instancesOfWorkload, workloads }: Topolo
 }
 
 /** Those to start now: what lacks nothing that it needs, and of replica groups without a quorum all, for only together they help. */
-function startable(stopped: readonly Instance[], topology: Topology, atOnce: number): EntityRef[] {
+function startable(stopped: readonly Instance[], { topology, atOnce, without }: Selection): EntityRef[] {
   const able = stopped.filter(({ workloadId }) => lackOf(topology, workloadId) === null);
-  const inOrder = (able.length > 0 ? able : stopped).toSorted((a, b) => (a.id < b.id ? -1 : 1));
+  const inOrder = (able.length > 0 ? able : stopped)
+    .filter(({ id }) => !without?.has(`instance/${id}`))
+    .toSorted((a, b) => (a.id < b.id ? -1 : 1));
   const needed = inOrder.filter(({ id }) =>
     (topology.groupsOfInstance.get(id) ?? []).some((group) => inSyncOf(group, topology) < group.quorum),
   );

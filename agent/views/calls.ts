@@ -1,6 +1,7 @@
 import type { IncidentId } from '../../model/entity.ts';
 import { reasonCodes } from '../../model/reason-codes.ts';
 import { t, translated } from '../../model/words/language.ts';
+import { sentence } from '../../model/words/sentence.ts';
 import { told } from '../../model/words/told.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
@@ -30,8 +31,16 @@ export function calledView(knowledge: Knowledge, id: IncidentId): Called[] {
   const root = knowledge.incidents.get(id)?.waitsFor ?? null;
   return [
     ...callsAbout(knowledge, id),
+    ...unsentPages(knowledge, id),
     ...(root === null ? [] : callsAbout(knowledge, root, t`about ${root}, `)),
   ].toSorted((a, b) => a.atMs - b.atMs);
+}
+
+function unsentPages({ controls }: Knowledge, id: IncidentId): Called[] {
+  const unsent = controls.filter(({ event, incidentId }) => event === 'page-unsent' && incidentId === id);
+  return unsent.map(({ atMs, why }) =>
+    told<Called>({ person: t`nobody`, atMs, acknowledgedAtMs: null, acknowledgedBy: null, why: sentence(why) }),
+  );
 }
 
 function callsAbout(knowledge: Knowledge, id: IncidentId, about = ''): Called[] {

@@ -65,6 +65,7 @@ limits:
   capacityAtOnce: ${[34, 50, 100][random.below(3)]}%
   keepHealthy: { worker: "50%", gateway: 0, broker: 2 }
   changeBudget: { perTarget: ${perTarget} per ${budgetWindow}, perCluster: ${perCluster} per ${budgetWindow} }
+  recovery: { setAside: [targetsAtOnce, changeBudget] }
   dataAge: { max: ${15 + random.below(60)}s }
   personQuiet: ${random.below(3)}m
 rules:

@@ -16,7 +16,8 @@ policy:
   people:
     oncall: { users: ['token:local'] }    # whoever may `kubectl exec` in its pod
   limits:
-    targetsAtOnce: 3
+    # Without `targetsAtOnce` the chart writes 3, and `recovery: { setAside: [targetsAtOnce] }` unless you write `recovery`.
+    # A limit that you write here also binds the recovery from an outage, until you name it there (docs/recovery.md).
     personQuiet: 5m
 
 # As in homeostat.yaml: notify, chatops, slos, more integrations.

@@ -79,6 +79,10 @@ people:
 
 approval: { from: [oncall], need: 1, expires: 10m }
 
+limits:
+  # ${t`These limits do not hold back starting what is down. Every other limit or window that you write here does.`}
+  recovery: { setAside: [storm, targetsAtOnce, changeBudget] }
+
 rules:
   - id: restart-worker
     effect: auto

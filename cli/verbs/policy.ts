@@ -1,5 +1,5 @@
 import type { Policy } from '../../agent/guard/policy.ts';
-import { compilePolicy, parsePolicy } from '../../agent/guard/policy-reader.ts';
+import { compilePolicy, parsePolicy, warningsOf } from '../../agent/guard/policy-reader.ts';
 import { runPolicyTests } from '../../agent/guard/policy-tests.ts';
 import { t, term } from '../../model/words/language.ts';
 import { loadConfig, readNamedFile } from '../config-file.ts';
@@ -14,9 +14,11 @@ export function loadNamedPolicy(io: Io, file: string | null): Policy {
   throw new CliError(exitCodes.usage, parsed.problems);
 }
 
-/** `homeostat policy lint`. */
+/** `homeostat policy lint`. Warnings do not change the exit code. */
 export function lintPolicy(io: Io, args: readonly string[]): number {
-  const policy = loadNamedPolicy(io, args[0] ?? null);
+  const file = args[0] ?? loadConfig(io).policy;
+  const policy = loadNamedPolicy(io, file);
+  const warnings = warningsOf(policy, file);
   const summary = {
     ok: true,
     name: policy.name,
@@ -24,12 +26,13 @@ export function lintPolicy(io: Io, args: readonly string[]): number {
     rules: policy.rules.length,
     tests: policy.tests.length,
     hash: policy.hash,
+    warnings,
   };
-  print(
-    io,
-    summary,
-    () =>
+  print(io, summary, () =>
+    [
       t`ok: ${policy.name}, mode ${term(policy.mode)}, ${policy.rules.length} rules, ${policy.tests.length} examples, version ${policy.hash.slice(0, 12)}`,
+      ...warnings.map(({ where, message, hint }) => `${where}: ${t`warning: ${message}`}\n  ${hint}`),
+    ].join('\n'),
   );
   return exitCodes.done;
 }

@@ -86,6 +86,9 @@ function verdictLines({ verdict }: DecisionView): [string, string][] {
     ...verdict.checks
       .filter((check) => !check.ok)
       .map((check): [string, string] => [`  ${term(check.effect)}`, `${check.name}: ${check.why}`]),
+    ...verdict.checks
+      .filter(({ name }) => verdict.setAside?.includes(name))
+      .map((check): [string, string] => [t`  set aside`, `${check.name}: ${check.why}`]),
     [t`  passed`, passed.length === 0 ? t`nothing` : t`${passed.join(', ')} (with their numbers: -o json)`],
     ...verdict.wouldBeAutoIf.map((text): [string, string] => [t`  auto if`, text]),
     [t`policy`, t`${verdict.policyHash.slice(0, 12)}, mode ${term(verdict.mode)}`],

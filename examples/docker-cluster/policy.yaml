@@ -15,6 +15,7 @@ limits:
   changeBudget: { perTarget: 2 per 30m, perCluster: 12 per 1h }
   dataAge: { max: 30s }
   storm: { unhealthyOver: "40%", atLeast: 3 }
+  recovery: { setAside: [storm, targetsAtOnce, changeBudget] }   # these do not hold back starting what is down (docs/recovery.md)
   breaker: { failed: 2, ineffective: 2, within: 6h }
   holdDown: { instance-crash: 5s, instance-hang: 15s, partition: 10s }   # Docker attaches nothing again by itself
   personQuiet: 1m                         # what you restart or give other limits is yours for so long; 10m where it is not given

@@ -10,6 +10,7 @@ people:
 limits:
   targetsAtOnce: 2
   changeBudget: { perTarget: 4 per 30m, perCluster: 30 per 1h }
+  recovery: { setAside: [targetsAtOnce, changeBudget] }   # these do not hold back starting what is down (docs/recovery.md)
   holdDown: { imbalance: 30s, job-overloaded: 20s }   # minutes, where they are not given
   personQuiet: 1m
 

@@ -13,6 +13,7 @@ limits:
   targetsAtOnce: 1
   keepHealthy: { worker: 3, broker: 2 }
   changeBudget: { perTarget: 2 per 30m, perCluster: 12 per 1h }
+  recovery: { setAside: [targetsAtOnce, changeBudget] }   # these do not hold back starting what is down (docs/recovery.md)
   dataAge: { max: 30s }
   personQuiet: 1m                         # what you restart or scale is yours for so long; 10m where it is not given
 

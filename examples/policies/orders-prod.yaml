@@ -24,6 +24,7 @@ limits: # bind automatic and approved acts alike
   dataAge: { max: 60s, effect: deny } # never act on stale telemetry
   errorBudget: { slo: orders-freshness, under: "25%", effect: ask }
   storm: { unhealthyOver: "40%", atLeast: 3, effect: deny } # many things red: stop and page
+  recovery: { setAside: [storm, targetsAtOnce, changeBudget, errorBudget, oneFailureDomainAtATime] } # never the freeze
   breaker: { failed: 2, ineffective: 2, within: 24h, effect: ask } # only a person resets it
   holdDown: { instance-crash: 5s, instance-hang: 15s, partition: 20s }
   personQuiet: 10m # a person's restart, scaling, new limits or version wins: the agent stands back this long

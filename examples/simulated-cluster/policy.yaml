@@ -13,6 +13,7 @@ limits:
   targetsAtOnce: 1
   keepHealthy: { worker: "50%", broker: 2 }
   changeBudget: { perTarget: 2 per 30m, perCluster: 12 per 1h }
+  recovery: { setAside: [targetsAtOnce, changeBudget] }   # these do not hold back starting what is down (docs/recovery.md)
 
 rules:
   - id: restart-worker

@@ -29,6 +29,7 @@ export interface Setup {
   readonly playbook?: string;
   /** Limits of the policy, as it writes them. */
   readonly limits?: string;
+  readonly windows?: string;
   /** Whom it calls one after the other, as it writes them; those who may approve unless told otherwise. */
   readonly escalation?: string;
   /** Limits that people may lift, as the policy writes them. */
@@ -63,6 +64,7 @@ function policyText({
   restart = 'auto',
   asks = [],
   limits = '{}',
+  windows = '{}',
   escalation,
   overrides = '[]',
 }: Setup): string {
@@ -74,6 +76,7 @@ timezone: UTC
 people: { oncall: { users: ["unix:maria"] }, admins: { users: ["unix:root"], role: admin } }
 approval: { from: [oncall], need: 1, expires: 3m }
 limits: ${limits}
+windows: ${windows}
 ${escalation === undefined ? '' : `escalation: ${escalation}`}
 overrides: ${overrides}
 rules:

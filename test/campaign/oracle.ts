@@ -24,10 +24,6 @@ type Broken = string | null;
 /** Every broken invariant of a plan that was let through; empty where all hold. */
 export function brokenBy(truth: Truth): string[] {
   const actions = actionsOf(truth);
-  // What stops the agent taking capacity has nothing against giving it.
-  const againstTaking = bringsBack(truth, actions)
-    ? []
-    : [brokenStorm(truth, actions), brokenBudget(truth, actions), brokenTargetsAtOnce(truth, actions)];
   const always = [
     brokenBrakes(truth),
     ...actions.map((action) => brokenShape(action, truth.facts)),
@@ -35,7 +31,10 @@ export function brokenBy(truth: Truth): string[] {
     brokenQuorum(truth, actions),
     brokenCapacity(truth, actions),
     brokenZones(truth, actions),
-    ...againstTaking,
+    // The laws write these and set none aside, so they bind a recovery too.
+    brokenStorm(truth, actions),
+    brokenBudget(truth, actions),
+    brokenTargetsAtOnce(truth, actions),
     brokenHolds(truth, actions),
   ];
   const forNew = [brokenAuthority(truth, actions), brokenPace(truth, actions), brokenStaleness(truth)];

@@ -161,8 +161,7 @@ describe.runIf(canRun('chromium'))('the page in Chromium', { timeout: 300_000 },
     const more = `windows: { freeze: { cron: "0 0 * * *", lasts: 24h, effect: deny, why: change freeze } }
 overrides: [{ limits: [windows], by: [oncall] }]
 capacity: { mode: recommend }`;
-    const amend = (policy: string) =>
-      policy.replace('limits:', '$&\n  recovery: { keep: [windows] }').replace(/^tests:.*/ms, more);
+    const amend = (policy: string) => policy.replace(/^tests:.*/ms, more);
     await using site = await startSite({ scenario: 'crashes', amend });
     await using tab = await openTab({ timezoneId: 'Asia/Seoul', viewport: { width: 375, height: 850 } });
     const { page } = tab;

@@ -10,6 +10,7 @@ import type { PastAction } from '../../knowledge/track-record.ts';
 import { passed, refused } from '../check.ts';
 import { givesBack } from '../giving-back.ts';
 import type { Judged } from '../guard-input.ts';
+import { bindsRecovery, keepsOnly } from '../recovery-limits.ts';
 import { roleOf } from '../roles-of-targets.ts';
 
 interface Rate {
@@ -23,7 +24,7 @@ export function checkBudgetPerTarget(judged: Judged): Check {
   const { perTarget } = judged.policy.limits.changeBudget;
   const keys = new Set(judged.plan.steps.filter(isChange).map((step) => entityKey(step.action.target)));
   for (const key of keys) {
-    const past = changesBefore(judged, perTarget).filter((change) => entityKey(change.target) === key);
+    const past = changesBefore(judged, name, perTarget).filter((change) => entityKey(change.target) === key);
     const times = [...new Map(past.map((change) => [change.decisionId, change.atMs])).values()];
     const inFlight = inFlightSteps(judged).filter(({ action }) => entityKey(action.target) === key).length > 0 ? 1 : 0;
     const refusal = overBudget(times, inFlight, 1, perTarget, judged.nowMs);
@@ -39,7 +40,7 @@ export function checkBudgetPerTarget(judged: Judged): Check {
 export function checkBudgetPerCluster(judged: Judged): Check {
   const name = 'limits.changeBudget.perCluster';
   const { perCluster } = judged.policy.limits.changeBudget;
-  const times = changesBefore(judged, perCluster).map((past) => past.atMs);
+  const times = changesBefore(judged, name, perCluster).map((past) => past.atMs);
   const planned = judged.plan.steps.filter(isChange).length;
   const inFlight = inFlightSteps(judged).length;
   const refusal = overBudget(times, inFlight, planned, perCluster, judged.nowMs);
@@ -54,15 +55,17 @@ function isChange(step: { readonly action: ActionSpec }): boolean {
 /**
  * The agent's changes within the window, other than this plan's own steps, which are counted as planned. Those of people cost
  * it nothing but their quiet time: who restarts ten things by hand has not used up the help for all others. Nor has planned
- * capacity used up that for remedies.
+ * capacity used up that for remedies, nor a recovery a budget that does not bind it: the next fault would find it spent.
  */
-function changesBefore({ facts, plan, nowMs }: Judged, rate: Rate): PastAction[] {
+function changesBefore({ facts, plan, policy, nowMs }: Judged, name: string, rate: Rate): PastAction[] {
+  const chargesStarts = bindsRecovery(policy, name) || keepsOnly(policy.writtenLimits);
   return facts.history.filter(
     (past) =>
       past.by === 'agent' &&
       past.purpose === 'apply' &&
       past.name !== 'person.page' &&
       (past.cause !== 'planned-capacity' || isPlanned(plan)) &&
+      (chargesStarts || !past.wasStopped) &&
       past.atMs > nowMs - rate.windowMs &&
       past.decisionId !== plan.decisionId,
   );
@@ -157,9 +160,12 @@ function restsUntilMs(attempts: readonly PastAction[], judged: Judged): number {
     return Math.max(...attempts.map((past) => past.atMs + (isSame(past) ? plan.cooldownMs : first)));
   }
   let [inARow, lastMs] = [0, Number.NEGATIVE_INFINITY];
-  for (const { atMs } of attempts) {
-    inARow = atMs - lastMs > forgottenAfter ? 1 : inARow + 1;
-    lastMs = atMs;
+  // A start that helped ends the series, unless the policy says itself when a series ends.
+  const endsSeries = ({ wasStopped, outcome, ineffective, interrupted }: PastAction) =>
+    !policy.writtenLimits.has('backOff') && wasStopped && (interrupted || (outcome === 'succeeded' && !ineffective));
+  for (const past of attempts) {
+    inARow = past.atMs - lastMs > forgottenAfter || endsSeries(past) ? 1 : inARow + 1;
+    lastMs = past.atMs;
   }
   return lastMs + Math.min(plan.cooldownMs, first * 2 ** (inARow - 1));
 }

@@ -1,23 +1,33 @@
 import { entityKey } from '../../../model/entity.ts';
 import type { Instance, Workload } from '../../../model/inventory.ts';
+import { isPage } from '../../../model/plan.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
 import type { Check } from '../../../model/verdict.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { passed, refused } from '../check.ts';
 import type { ClusterFacts } from '../facts.ts';
+import { givesBack } from '../giving-back.ts';
 import type { Judged } from '../guard-input.ts';
 import { takenBy } from '../taken.ts';
 
 /** Distinct targets of this plan and of plans in flight. */
-export function checkTargetsAtOnce({ plan, facts, actions, policy, purpose }: Judged): Check {
+export function checkTargetsAtOnce(judged: Judged): Check {
+  const { plan, facts, actions, policy, purpose } = judged;
   const own = purpose === 'undo' ? actions : plan.steps.map((step) => step.action);
-  const inFlight = facts.inFlight.flatMap((other) => other.steps.map((step) => step.action));
+  const isRecovery = givesBack(judged);
+  // A page about an outage must not take the place of a start.
+  const others = isRecovery ? facts.inFlight.filter((other) => !isPage(other)) : facts.inFlight;
+  const inFlight = others.flatMap((other) => other.steps.map((step) => step.action));
   const targets = new Set([...own, ...inFlight].map(({ target }) => entityKey(target))).size;
   const max = policy.limits.targetsAtOnce;
   const numbers = stated('targets-at-once', { targets, max });
   if (targets <= max) return passed('limits.targetsAtOnce', numbers);
-  return refused('limits.targetsAtOnce', 'deny', 'GUARD_TARGETS_AT_ONCE', numbers);
+  const waitsItsTurn = isRecovery && new Set(own.map(({ target }) => entityKey(target))).size <= max;
+  return refused('limits.targetsAtOnce', 'deny', 'GUARD_TARGETS_AT_ONCE', numbers, waitsItsTurn ? turnAgainMs : null);
 }
+
+/** When to look again whether the plans in flight have ended, ms. */
+const turnAgainMs = 2_000;
 
 /** Share of any one workload taken from its healthy members, work in flight included. */
 export function checkCapacityAtOnce(judged: Judged): Check {

@@ -9,6 +9,13 @@
 {{- end -}}
 {{- $policy := merge (dict "version" 1 "mode" .Values.mode) (deepCopy .Values.policy) (dict "name" .Release.Name) -}}
 {{- if not (hasKey $policy "rules") }}{{ $_ := set $policy "rules" $rules }}{{ end -}}
+{{- /* Not in values.yaml: Helm would merge the list into limits that the operator wrote, and set those aside. */ -}}
+{{- $limits := $policy.limits | default dict -}}
+{{- if not (hasKey $limits "targetsAtOnce") -}}
+{{- $_ := set $limits "targetsAtOnce" 3 -}}
+{{- if not (hasKey $limits "recovery") }}{{ $_ := set $limits "recovery" (dict "setAside" (list "targetsAtOnce")) }}{{ end -}}
+{{- end -}}
+{{- $_ := set $policy "limits" $limits -}}
 {{- toYaml $policy -}}
 {{- end -}}
 

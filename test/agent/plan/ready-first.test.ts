@@ -3,7 +3,8 @@ import { startAgent } from '../fixture.ts';
 
 const crash = (at: string, ...workers: readonly number[]) =>
   workers.map((number) => `{ at: ${at}, kind: instance-crash, target: worker-${number} }`);
-const limits = '{ targetsAtOnce: 4, changeBudget: { perTarget: 3 per 30m, perCluster: 20 per 1h } }';
+const limits =
+  '{ targetsAtOnce: 4, changeBudget: { perTarget: 3 per 30m, perCluster: 20 per 1h }, recovery: { setAside: [targetsAtOnce] } }';
 
 const restarted = (...workers: readonly number[]) => workers.map((number) => `instance.restart worker-${number}`);
 

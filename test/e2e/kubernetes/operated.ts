@@ -20,6 +20,7 @@ const policy = {
     oneFailureDomainAtATime: false,
     changeBudget: { perTarget: '3 per 30m', perCluster: '100 per 1h' },
     storm: { unhealthyOver: '90%' },
+    recovery: { setAside: ['storm', 'changeBudget'] },
     holdDown: { 'ceiling-reached': '1m', 'node-pressure': '20s' },
   },
   rules: [{ id: 'all', effect: 'auto', actions: ['*'], why: 'It is a test.' }],

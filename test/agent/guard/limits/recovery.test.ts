@@ -28,7 +28,8 @@ const storm = '{ unhealthyOver: "40%", atLeast: 3 }';
 const unhealthyInstances = new Set([...workers, ...brokers]);
 
 test('what stops us taking capacity does not hold back starting what is down, and is named as set aside', () => {
-  const policy = policyWith({ storm, changeBudget: '{ perTarget: 1 per 1h, perCluster: 1 per 1h }' });
+  const recovery = '{ setAside: [storm, changeBudget] }';
+  const policy = policyWith({ storm, recovery, changeBudget: '{ perTarget: 1 per 1h, perCluster: 1 per 1h }' });
   const inventory = clusterWithout(['broker-1', 'broker-2']);
   const history = [past({ name: 'node.cordon', target: { kind: 'node', id: 'node-1' }, atMs: noonMs - 1 })];
   const facts = { inventory, history, unhealthyInstances };
@@ -38,6 +39,7 @@ test('what stops us taking capacity does not hold back starting what is down, an
   expect(setAside.map(({ name }) => name)).toEqual(
     expect.arrayContaining(['limits.storm', 'limits.changeBudget.perCluster']),
   );
+  expect(verdict.setAside).toEqual(setAside.map(({ name }) => name));
   expect(sentence(setAside[0]!.why)).toContain('set aside, for it only starts again what is down');
   // The same storm goes on holding back what would take from those that still run.
   expect(answer({ policy, actions: restart('worker-1'), facts })).toBe('deny limits.storm');
@@ -107,11 +109,16 @@ test('a group of which nobody answers is told as it was, and still its dead memb
 test('what runs and serves nobody is mended in groups, which counts as a change and waits for its roots', () => {
   const hung = { unhealthyInstances: new Set(workers) };
   const three = restart(...workers.slice(0, 3));
-  const policy = policyWith({ targetsAtOnce: '1', keepHealthy: '{ worker: 3 }' });
+  const recovery = '{ setAside: [targetsAtOnce, changeBudget] }';
+  const policy = policyWith({ targetsAtOnce: '1', keepHealthy: '{ worker: 3 }', recovery });
   expect(answer({ policy, actions: three, facts: hung })).toBe('auto any');
   expect(answer({ policy, actions: restart(...workers.slice(0, 4)), facts: hung })).toBe('deny limits.recovery');
   expect(answer({ policy, actions: three })).toMatch(/^deny limits\./);
-  const frugal = policyWith({ targetsAtOnce: '1', changeBudget: '{ perTarget: 1 per 1h, perCluster: 2 per 1h }' });
+  const frugal = policyWith({
+    targetsAtOnce: '1',
+    changeBudget: '{ perTarget: 1 per 1h, perCluster: 2 per 1h }',
+    recovery,
+  });
   expect(answer({ policy: frugal, actions: three, facts: hung })).toBe('deny limits.changeBudget.perCluster');
   const inventory = clusterWithout(['broker-1', 'broker-2']);
   expect(answer({ policy, actions: three, facts: { ...hung, inventory } })).toBe('deny limits.needs');

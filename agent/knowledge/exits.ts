@@ -1,0 +1,44 @@
+import type { EntityRef } from '../../model/entity.ts';
+import type { Instance } from '../../model/inventory.ts';
+import type { Outcome } from '../../model/outcome.ts';
+import type { LastExit, Plan } from '../../model/plan.ts';
+
+/** 128 + SIGKILL: without an out-of-memory report, the signal came from outside the process. */
+const killedCode = 137;
+/** So many exits are a loop, whatever caused each; engines report no more than five. */
+const loopExits = 5;
+/** Within how long they must lie, ms. Kills are a loop only where something undoes every start at once. */
+const loopWithinMs = { killed: 3 * 60_000, exited: 30 * 60_000 };
+
+/** How a stopped instance exited; null while it runs, and where its engine does not report exits. */
+function classifyExit(instance: Instance | undefined): LastExit | null {
+  const exits = instance?.state === 'stopped' ? instance.exits : [];
+  const last = exits.at(-1);
+  if (last === undefined) return null;
+  const kind = last.code === killedCode ? 'killed' : 'exited';
+  const isLoop = last.atMs - (exits.at(-loopExits)?.atMs ?? Number.NEGATIVE_INFINITY) <= loopWithinMs[kind];
+  const previousAtMs = exits.at(-2)?.atMs ?? null;
+  return { atMs: last.atMs, previousAtMs, kind: isLoop || last.reason === 'out-of-memory' ? 'recurring' : kind };
+}
+
+/** The exits of the stopped instances among some entities, as a plan records them. */
+export function exitsOf(entities: readonly EntityRef[], instances: ReadonlyMap<string, Instance>): Pick<Plan, 'exits'> {
+  const exits = entities.flatMap(({ kind, id }) => {
+    const exit = kind === 'instance' ? classifyExit(instances.get(id)) : null;
+    return exit === null ? [] : [[id, exit] as const];
+  });
+  return exits.length === 0 ? {} : { exits: Object.fromEntries(exits) };
+}
+
+/** Instances that a plan has started and that were killed from outside since. */
+export function killedSince({ exits = {}, steps }: Plan, instances: ReadonlyMap<string, Instance>): string[] {
+  return [...new Set(steps.map(({ action }) => action.target.id))].filter((id) => {
+    const now = classifyExit(instances.get(id));
+    return Object.hasOwn(exits, id) && now?.kind === 'killed' && now.atMs > exits[id]!.atMs;
+  });
+}
+
+/** Whether a new kill cut the verification short: such an outcome says nothing about the remediation. */
+export function wasInterrupted(outcome: Pick<Outcome, 'why'> | null): boolean {
+  return typeof outcome?.why === 'object' && outcome.why.code === 'killed-while-verifying';
+}
