@@ -1,9 +1,8 @@
 import type { DecisionId, EntityRef, IncidentId } from '../../model/entity.ts';
 import type { Experience } from '../../model/fleet.ts';
-import type { Rehearsal } from '../../model/plan.ts';
+import type { Plan, Rehearsal } from '../../model/plan.ts';
 import { type Decision, type Knowledge, openIncidents } from '../knowledge/knowledge.ts';
 import type { OpenQuestion } from './advise/question.ts';
-import type { PlanDraft } from './propose.ts';
 
 /** Candidates that wait for the twin before one of them becomes a decision. */
 export interface PendingRehearsal {
@@ -23,9 +22,9 @@ export interface Deliberation {
   pending: PendingRehearsal | null;
   /** Hashes of the candidates among which the current decision was chosen. */
   considered: string;
-  /** The ranked drafts of the last proposal: what an adviser may choose from. */
-  drafts: readonly PlanDraft[];
-  /** Playbook that the adviser prefers; null without one. */
+  /** What an adviser may choose from: the rules' choice, then the other plans that are not barred. */
+  drafts: readonly Plan[];
+  /** Playbook that the adviser prefers, until the next decision is made; null without one. */
   preferred: { readonly playbook: string; readonly target: EntityRef } | null;
   /** When questions that nobody had answered were last put again. */
   askedAnewAtMs: number;

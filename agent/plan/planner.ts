@@ -18,6 +18,7 @@ import { asTold, isPictured } from '../monitor/monitor.ts';
 import { pictureOf } from '../monitor/picture.ts';
 import type { StepLog } from '../step-log.ts';
 import { type AdviceOptions, seekAdvice, takeAdvice } from './advise/advise.ts';
+import { isInAdviceWindow, plansToOffer, preferredPlan } from './advise/preference.ts';
 import { allowedPart, type Redraft } from './allowed-part.ts';
 import { chooseRehearsed } from './choose.ts';
 import { currentDecision, type Deliberation, deliberationOf, type Planner } from './deliberation.ts';
@@ -67,6 +68,7 @@ function deliberate(agent: PlannerScope, log: StepLog, nowMs: number): void {
       dropCurrent(agent, log, deliberation, nowMs, stated('incident-silenced'));
       continue;
     }
+    dropStalledPreference(agent, log, deliberation, nowMs);
     proposeFor(agent, log, incident, deliberation, nowMs);
   }
   for (const deliberation of agent.planner.deliberations.values()) {
@@ -75,6 +77,14 @@ function deliberate(agent: PlannerScope, log: StepLog, nowMs: number): void {
     if (isUnderWay(agent, deliberation, nowMs)) continue;
     dropCurrent(agent, log, deliberation, nowMs, stated('incident-over', { incident: incident.id }));
   }
+}
+
+/** A preferred plan that is barred, or has not started in time, gives way to the rules. */
+function dropStalledPreference(agent: PlannerScope, log: StepLog, deliberation: Deliberation, nowMs: number): void {
+  const current = currentDecision(agent.knowledge, deliberation);
+  if (current?.plan.origin !== 'model' || current.outcome !== null) return;
+  if (isInAdviceWindow(agent.knowledge, current, nowMs) && !isBarred(agent, current.plan, nowMs)) return;
+  dropCurrent(agent, log, deliberation, nowMs, stated('preferred-plan-stalled'));
 }
 
 function isUnderWay(agent: PlannerScope, deliberation: Deliberation, nowMs: number): boolean {
@@ -138,7 +148,6 @@ function proposeFor(
   }
   const ranked = byPriors(drafts, agent.planner.priors, pastActions(agent.knowledge, nowMs));
   const plans = readyFirst(agent, rootsFirst(agent, plansOf(agent, ranked, last), nowMs), nowMs);
-  deliberation.drafts = plans;
   adopt(agent, log, deliberation, plans, nowMs);
 }
 
@@ -178,24 +187,15 @@ function isOpen(decision: Decision | null): decision is Decision {
 }
 
 /**
- * What one decision is chosen from: the adviser's preference alone, else the first of those that people did not refuse.
+ * What one decision is chosen from: the first of the plans that people did not refuse.
  * @param calls whether calling a person would tell them something new
  */
 function candidatesOf(
-  { preferred }: Deliberation,
   plans: readonly Plan[],
   refused: ReadonlyMap<string, 'rejected' | 'expired'>,
   calls: boolean,
 ): readonly Plan[] {
   const left = plans.filter(({ planHash }) => !refused.has(planHash));
-  const chosen =
-    preferred === null
-      ? undefined
-      : left.find(
-          ({ playbook, cause }) =>
-            playbook === preferred.playbook && entityKey(cause.entity) === entityKey(preferred.target),
-        );
-  if (chosen !== undefined && chosen !== plans[0]) return [{ ...chosen, origin: 'model' }];
   const [changes, pages] = [left.filter((plan) => !isPage(plan)), calls ? left.filter(isPage) : []];
   return [...changes.slice(0, candidatesMax), ...pages.slice(0, 1)];
 }
@@ -213,23 +213,28 @@ function adopt(
   const incident = agent.knowledge.incidents.get(deliberation.incidentId)!;
   const calls = mayCall(agent, incident, nowMs);
   const refused = refusedByPeople(agent, deliberation, nowMs);
-  const plans = candidatesOf(deliberation, all, refused, calls).slice(0, rehearses ? undefined : 1);
+  const plans = candidatesOf(all, refused, calls).slice(0, rehearses ? undefined : 1);
   if (plans.length === 0) {
     if (!calls && isOpen(current) && isPage(current.plan))
       dropCurrent(agent, log, deliberation, nowMs, stated('people-know'));
     return;
   }
-  if (standsAsAsked(current, plans[0], nowMs)) return;
   const considered = plans.map((plan) => plan.planHash).join(' ');
   const isStanding = (plan: Plan) => isOpen(current) && plan.planHash === current.plan.planHash;
-  if (deliberation.considered === considered && plans.some(isStanding)) return;
+  const isUnchanged = deliberation.considered === considered || current?.plan.origin === 'model';
+  const stands = standsAsAsked(current, plans[0], nowMs) || (isUnchanged && plans.some(isStanding));
+  if (stands && deliberation.preferred === null) return;
   const rehearsals = rehearses ? rehearsed(agent, log, deliberation, plans, considered, nowMs) : [];
   if (rehearsals === null) return;
   deliberation.pending = null;
   deliberation.considered = considered;
   const candidates = plans.map((plan, index) => ({ ...plan, rehearsal: rehearsals[index] ?? plan.rehearsal }));
   const possible = candidates.filter((plan) => !isBarred(agent, plan, nowMs));
-  const chosen = chooseRehearsed(possible.length > 0 ? possible : candidates);
+  const ofRules = chooseRehearsed(possible.length > 0 ? possible : candidates);
+  deliberation.drafts = plansToOffer(ofRules, possible);
+  const preferred = preferredPlan(deliberation);
+  deliberation.preferred = null;
+  const chosen = preferred === null || isBarred(agent, preferred, nowMs) ? ofRules : preferred;
   if (!isStanding(chosen)) decideOn(agent, log, deliberation, chosen, nowMs);
 }
 
@@ -252,6 +257,7 @@ function refusedByPeople(
   for (const { plan, approval } of decisions.values()) {
     if (plan.incidentId !== incidentId || approval === null) continue;
     if (approval.state === 'rejected') refused.set(plan.planHash, 'rejected');
+    if (plan.origin === 'model') continue;
     if (approval.state !== 'expired' || approval.atMs <= deliberation.askedAnewAtMs) continue;
     lastExpiredAtMs = approval.atMs;
     if (!refused.has(plan.planHash)) refused.set(plan.planHash, 'expired');

@@ -4,6 +4,7 @@ import { feedback } from './ko/feedback/all.ts';
 import { fleet } from './ko/fleet/all.ts';
 import { members } from './ko/members.ts';
 import { page } from './ko/page/all.ts';
+import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
 import { statements } from './ko/statements/all.ts';
 import { store } from './ko/store/all.ts';
@@ -16,6 +17,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...store,
   ...page,
   ...policy,
+  ...paging,
   ...fleet,
   ...members,
   ...feedback,

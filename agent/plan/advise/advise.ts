@@ -7,6 +7,7 @@ import { redactText } from '../../knowledge/redact.ts';
 import type { ModelAnswer, ModelRequest } from '../../ports.ts';
 import type { StepLog } from '../../step-log.ts';
 import { currentDecision, type Deliberation, deliberationOf, type Planner } from '../deliberation.ts';
+import { adviceWindowMs } from './preference.ts';
 import { type AdviceLanguage, type PromptTexts, systemPrompt, userPrompt } from './prompt.ts';
 import { type AskedQuestion, buildQuestion } from './question.ts';
 import { checkReply, replyMax, replySchema } from './reply.ts';
@@ -131,7 +132,9 @@ function takeAnswer(agent: AdviceScope, log: StepLog, nowMs: number, id: Decisio
   agent.planner.questions.delete(id);
   if (open === undefined || decision === undefined) return;
   const deliberation = deliberationOf(agent.planner, decision.plan.incidentId);
-  const begun = agent.executions.has(id) || decision.outcome !== null || deliberation.current !== id;
+  const isOver = decision.outcome !== null || deliberation.current !== id;
+  const isLate = Math.abs(nowMs - decision.plan.atMs) >= adviceWindowMs || decision.approval?.state === 'approved';
+  const begun = agent.executions.has(id) || isOver || isLate;
   const { result, why, prefers, ...more } = weigh(open.asked, answer, begun);
   if (prefers !== undefined) deliberation.preferred = { playbook: prefers.playbook, target: prefers.cause.entity };
   log.note({ ...adviceRecord(decision, open.request, nowMs, result, why, answer), ...more });

@@ -26,6 +26,7 @@ export const planWords = {
   'plan-replaced': ({ decision }: { decision: string }) => t`${decision} replaced it`,
 
   // What came of asking a language model.
+  'preferred-plan-stalled': () => t`the plan that the model preferred did not start in time; the rules decide again`,
   'adviser-failed': ({ status, detail }: { status: string; detail: string }) => `${status}: ${detail}`,
   'adviser-over-incident': ({ tokens, max }: { tokens: number; max: number }) =>
     t`${tokens} of ${max} tokens an incident`,

@@ -1,0 +1,63 @@
+/**
+ * `npm run campaign:advice -- [--all | SCENARIO...] [--seed N]`: in every scenario in which the model is consulted, every valid
+ * reply, early and late, ends the incidents no later than no reply does, plus the bound.
+ */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { adviceDelayMsMax } from '../../agent/plan/advise/preference.ts';
+import { packageRoot } from '../../daemon/files.ts';
+import type { Scenario } from '../../sim/scenario.ts';
+import { builtInScenario } from '../investigations/simulated.ts';
+import { advisedRun, endOf, type Setting } from './advice-round.ts';
+import { reportCampaign } from './report.ts';
+
+const { values, positionals } = parseArgs({
+  options: { all: { type: 'boolean' }, seed: { type: 'string', default: '1' } },
+  allowPositionals: true,
+});
+const seed = Number(values.seed);
+const builtIn = readdirSync(join(packageRoot(), 'sim', 'scenarios')).map((file) => file.replace('.yaml', ''));
+const names = values.all ? builtIn : positionals.length > 0 ? positionals : ['slow-node'];
+// The run without arguments is a sample for CI.
+const others: readonly Setting[] =
+  values.all || positionals.length > 0 ? ['alone', 'approved', 'trusted'] : ['trusted'];
+const delaysMs = [1_000, 15_000];
+const failures: string[] = [];
+let [cases, consulted, worstMs] = [0, 0, 0];
+
+/** @returns whether the model was consulted */
+function tryReplies(scenario: Scenario, setting: Setting): boolean {
+  const without = advisedRun(scenario, seed, setting, null);
+  without.finish();
+  if (without.offered.size === 0) return false;
+  const endMs = endOf(without);
+  // What the rules leave open, advice cannot make end later.
+  if (!Number.isFinite(endMs)) return true;
+  const longer = { ...scenario, durationMs: Math.max(scenario.durationMs, endMs + adviceDelayMsMax) };
+  for (const plan of [...without.offered, 'none']) {
+    for (const afterMs of delaysMs) {
+      const run = advisedRun(longer, seed, setting, { plan, afterMs });
+      run.world.runUntilMs(run.startMs + endMs);
+      while (!Number.isFinite(endOf(run)) && run.nowMs() < run.startMs + endMs + adviceDelayMsMax)
+        run.world.runUntilMs(run.nowMs() + 10_000);
+      const lateMs = endOf(run) - endMs;
+      cases += 1;
+      worstMs = Math.max(worstMs, lateMs);
+      if (lateMs > adviceDelayMsMax) failures.push(`${scenario.name}, ${setting}: ${plan} after ${afterMs} ms`);
+    }
+  }
+  return true;
+}
+
+for (const name of names) {
+  const scenario = builtInScenario(name);
+  // More plans are on offer where an operator can be asked: a scenario that consults nobody then never does.
+  if (!tryReplies(scenario, 'unanswered')) continue;
+  for (const setting of others) tryReplies(scenario, setting);
+  consulted += 1;
+  console.log(`${name}: ${cases} cases so far, at most ${worstMs / 1_000} s later`);
+}
+if (cases === 0) failures.push('the model was not consulted in any scenario');
+const details = `${consulted} scenarios, at most ${worstMs / 1_000} s later of ${adviceDelayMsMax / 1_000} s allowed`;
+reportCampaign('advice', cases, failures, details);
