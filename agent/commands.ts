@@ -89,6 +89,9 @@ function carryOut(agent: CommandScope, log: StepLog, request: CommandRequest, no
     }
     case 'silence':
       return carry('silenced', command, { incidentId: command.incidentId, untilMs: nowMs + command.forMs });
+    case 'mute':
+    case 'unmute':
+      return mute(agent, log, command, person, nowMs);
     case 'own': {
       if (command.offer) return offerHandover(agent, log, request, { ...command, ...command.offer }, nowMs);
       const message = stated('owned-by', { person: person.id, incident: command.incidentId });
@@ -112,6 +115,22 @@ function carryOut(agent: CommandScope, log: StepLog, request: CommandRequest, no
       command satisfies never;
       return { ok: false, code: 'COMMAND_UNKNOWN', message: stated('no-such-command'), hint: null };
   }
+}
+
+function mute(
+  agent: CommandScope,
+  log: StepLog,
+  command: Extract<Command, { type: 'mute' | 'unmute' }>,
+  person: Person,
+  nowMs: number,
+): Result {
+  const { incidentId, why } = command;
+  if (agent.knowledge.incidents.get(incidentId)?.resolvedAtMs !== null)
+    return { ok: false, code: 'INCIDENT_NOT_OPEN', message: stated('not-open', { incident: incidentId }), hint: null };
+  const [event, untilMs] =
+    command.type === 'mute' ? (['muted', nowMs + command.forMs] as const) : (['unmuted', null] as const);
+  log.note({ ...controlRecord(event, nowMs, quoted(why)), person, incidentId, untilMs });
+  return { ok: true, message: nowHolds(command, agent, nowMs) };
 }
 
 /** Only to somebody who could take it: else the one who leaves would wait for ever. */

@@ -49,8 +49,6 @@ export type CoreInput =
       readonly output: readonly number[] | null;
     }
   | { readonly type: 'command'; readonly request: CommandRequest }
-  /** At least one receiver took it. */
-  | { readonly type: 'delivered'; readonly note: Note }
   | ({ readonly type: 'taken' } & Taken)
   | ({ readonly type: 'fleet' } & FleetNews)
   | { readonly type: 'lease'; readonly grant: LeaseGrant | null }

@@ -63,7 +63,7 @@ function refusal({ incidents, signals, diagnoses, feedback }: Knowledge, { incid
   const outage = incident.signalIds.flatMap((id) => signals.get(id) ?? []).find(isBeyondDoubt);
   if (outage === undefined) return null;
   const message = stated('beyond-doubt', { ...about, what: outage.entity.id, why: outage.explanation });
-  return no('FEEDBACK_OUTAGE', message, `silence ${incidentId} --for 2h --why TEXT`);
+  return no('FEEDBACK_OUTAGE', message, `mute ${incidentId} --for 2h --why TEXT`);
 }
 
 /** Those that have ended, those that an earlier word took down, and those that last. */

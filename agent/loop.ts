@@ -178,7 +178,6 @@ function monitor(agent: AgentState, log: StepLog, nowMs: number, inputs: readonl
       case 'command':
       case 'action-answer':
       case 'intent-kept':
-      case 'delivered':
       case 'taken':
         break;
       default:

@@ -14,6 +14,8 @@ export type Order = Extract<
       | 'release'
       | 'restart-in-turn'
       | 'silence'
+      | 'mute'
+      | 'unmute'
       | 'stop-after-step'
       | 'reset-breaker'
       | 'reset-record';
@@ -45,6 +47,10 @@ export function nowHolds(order: Order, { guard, monitor }: OrderScope, nowMs: nu
       const { incidentId, forMs } = order;
       return stated('now-silenced', { incident: incidentId, untilMs: nowMs + forMs, forMs });
     }
+    case 'mute':
+      return stated('now-muted', { incident: order.incidentId, untilMs: nowMs + order.forMs, forMs: order.forMs });
+    case 'unmute':
+      return stated('now-unmuted', { incident: order.incidentId });
     case 'stop-after-step':
       return stated('now-ends-after-step', { decision: order.decisionId });
     case 'reset-breaker':

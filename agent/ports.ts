@@ -2,9 +2,9 @@ import type { ActionName, ActionSpec } from '../model/actions.ts';
 import type { ActionId, DecisionId, EntityRef, IncidentId } from '../model/entity.ts';
 import type { FleetNews } from '../model/fleet.ts';
 import type { Observation } from '../model/observation.ts';
+import type { Callee, Note, Notification } from '../model/paging.ts';
 import type { ClusterPicture } from '../model/picture.ts';
 import type { Plan, Rehearsal } from '../model/plan.ts';
-import type { ReasonCode } from '../model/reason-codes.ts';
 import type { AgentRecord, JournalRow } from '../model/record.ts';
 
 /*
@@ -236,26 +236,7 @@ export interface Twin {
   rehearse(plans: readonly Plan[], picture: ClusterPicture, done: (rehearsals: readonly Rehearsal[]) => void): void;
 }
 
-/** A group of the policy's `people` that is called. */
-export interface Callee {
-  readonly group: string;
-  /** Id of its Slack user group, where it has one. */
-  readonly slackGroup?: string;
-}
-
-export interface Note {
-  readonly severity: 1 | 2 | 3 | 4;
-  readonly title: string;
-  readonly text: string;
-  readonly incidentId: IncidentId | null;
-  readonly decisionId: DecisionId | null;
-  /** What did not do it without people, as a journal row will say it; null for what is about no incident. */
-  readonly reason: { readonly rule: string; readonly code: ReasonCode } | null;
-  /** Whose business it is; absent: whoever is reached. */
-  readonly to?: readonly Callee[];
-  /** Which rung of the policy's ladder that is, from 1. */
-  readonly rung?: number;
-}
+export type { Callee, Note };
 
 /** What people were told of one incident, for receivers in which that stands until it is taken back. */
 export interface Alert {
@@ -264,6 +245,21 @@ export interface Alert {
   readonly sinceMs: number;
   /** null while the incident is open. */
   readonly endedAtMs: number | null;
+  /** The journal says that this receiver has the page. */
+  readonly isDelivered?: true;
+}
+
+/** Is shown a notification when it is raised, and after every change until each receiver has answered once. */
+export type Watcher = (notification: Notification) => void;
+
+/** Hands a page to the outbox. */
+export type SendPage = (note: Note, watch: Watcher) => void;
+
+/** What a failed delivery means for a retry. */
+export interface Failure {
+  /** The same request would be rejected again: a wrong key, channel or address. */
+  readonly permanent: boolean;
+  readonly retryAfterMs?: number | undefined;
 }
 
 /** Somebody said in the receiver that an incident is theirs. */
@@ -280,10 +276,14 @@ export interface Notifier {
   readonly escalates?: true;
   /** Whether a note is for it; absent: all are. */
   takes?(note: Note): boolean;
-  notify(note: Note, done: (delivered: boolean, detail: string) => void): void;
+  /** One attempt; the outbox retries. Without `failure`, a failed one counts as transient. */
+  notify(note: Note, done: (delivered: boolean, detail: string, failure?: Failure) => void): void;
   /**
-   * Says anew which alerts stand, and which have ended; called every minute while there are any. Only where a receiver
+   * Says anew which alerts stand, every minute, and which have ended, until it took that. Only where a receiver
    * forgets an alert that is not renewed, or knows who took it: to all others this would be noise.
    */
-  renew?(alerts: readonly Alert[], done: (delivered: boolean, detail: string, taken?: readonly Taken[]) => void): void;
+  renew?(
+    alerts: readonly Alert[],
+    done: (delivered: boolean, detail: string, taken?: readonly Taken[], failure?: Failure) => void,
+  ): void;
 }

@@ -1,7 +1,7 @@
 import type { CommandRequest, CommandResult } from '../model/command.ts';
 import type { ActionId } from '../model/entity.ts';
 import type { Observation } from '../model/observation.ts';
-import type { JournalRow } from '../model/record.ts';
+import type { AgentRecord, JournalRow } from '../model/record.ts';
 import type { Statement } from '../model/statement.ts';
 import { inLanguage, type Language, language } from '../model/words/language.ts';
 import { told } from '../model/words/told.ts';
@@ -14,6 +14,7 @@ import { type AgentState, step } from './loop.ts';
 import { namesAt, outward } from './monitor/aliases.ts';
 import { joinFacts } from './monitor/join-facts.ts';
 import { renameRef } from './monitor/rename.ts';
+import { Outbox } from './paging/outbox.ts';
 import type {
   Actuator,
   Clock,
@@ -31,6 +32,7 @@ import type {
   Notifier,
   Timer,
   Twin,
+  Watcher,
 } from './ports.ts';
 
 /** Corrections of the clock below this are everyday, and a deadline that moves by as much harms nobody, ms. */
@@ -84,6 +86,8 @@ export interface Shell {
   drain(): boolean;
   submit(request: CommandRequest, done: (result: CommandResult) => void): void;
   push(input: CoreInput): void;
+  /** Sends the page of a `person.page` step like any other. */
+  page(note: Note, watch: Watcher): void;
 }
 
 /**
@@ -101,6 +105,8 @@ class PortShell implements Shell {
   readonly #commandCallbacks = new Map<string, ((result: CommandResult<Statement>) => void)[]>();
   /** Calls that wait for a store that answers later, or have left after it and are not answered. */
   readonly #underWay = new Set<ActionId>();
+  /** null in a shadow or a standby, which notify nobody. */
+  readonly #outbox: Outbox | null;
   #isDraining = false;
   #inputs: CoreInput[] = [];
   #cancelTick: () => void = () => {};
@@ -112,6 +118,17 @@ class PortShell implements Shell {
     this.agent = agent;
     this.#ports = ports;
     this.#options = options;
+    this.#outbox = agent.options.shadows
+      ? null
+      : new Outbox({
+          knowledge: agent.knowledge,
+          notifiers: ports.notifiers,
+          language: options.callsIn,
+          record: (records) => this.#record(records),
+          wake: () => this.#turnSoon(),
+          onTaken: (taken) => this.push({ type: 'taken', ...taken }),
+          onProblem: options.onProblem,
+        });
   }
 
   start(): void {
@@ -155,7 +172,16 @@ class PortShell implements Shell {
   push(input: CoreInput): void {
     if (!this.#running) return;
     this.#inputs.push(input);
-    if (input.type === 'observed' || input.type === 'inferred' || this.#soon !== null) return;
+    if (input.type !== 'observed' && input.type !== 'inferred') this.#turnSoon();
+  }
+
+  page(note: Note, watch: Watcher): void {
+    this.#outbox?.raise({ ...note, title: redactText(note.title), text: redactText(note.text) }, watch);
+    this.#turnSoon();
+  }
+
+  #turnSoon(): void {
+    if (!this.#running || this.#soon !== null) return;
     this.#soon = this.#ports.timer.setAt(this.#ports.clock.nowMs(), () => {
       this.#soon = null;
       this.#turn();
@@ -210,6 +236,7 @@ class PortShell implements Shell {
     if (records.length > 0) this.#tell(this.#ports.journal.append(nowMs, records));
     for (const input of inputs) if (input.type === 'intent-kept') this.#underWay.delete(input.action.id);
     for (const request of requests) this.#perform(request);
+    this.#outbox?.flush(nowMs);
   }
 
   #tell(rows: readonly JournalRow[]): void {
@@ -247,7 +274,7 @@ class PortShell implements Shell {
         return;
       }
       case 'notify':
-        this.#notify(request.note);
+        this.#outbox?.raise(inWords(request.note, this.#options.callsIn));
         return;
       case 'renew-alerts':
         this.#renew(request.alerts);
@@ -290,32 +317,16 @@ class PortShell implements Shell {
     });
   }
 
-  /** Tells everybody, and the core as soon as one of them took it. */
-  #notify(notice: Notice): void {
-    const note = inWords(notice, this.#options.callsIn);
-    const { rung = 1 } = note;
-    let isDelivered = false;
-    for (const notifier of this.#ports.notifiers) {
-      // It has known since the first rung, and goes its own way from there.
-      if ((notifier.escalates && rung > 1) || notifier.takes?.(note) === false) continue;
-      notifier.notify(note, (delivered, detail) => {
-        if (!delivered) this.#options.onProblem(notifier.name, detail);
-        else if (!isDelivered) this.push({ type: 'delivered', note });
-        isDelivered ||= delivered;
-      });
-    }
+  /** Records of the shell's own, between two steps. */
+  #record(records: readonly AgentRecord[]): void {
+    const rows = this.#ports.journal.append(this.#ports.clock.nowMs(), records);
+    for (const { record } of rows) applyRecord(this.agent.knowledge, record);
+    this.#tell(rows);
   }
 
   #renew(notices: readonly StandingNotice[]): void {
     const alerts = notices.map((notice) => ({ ...notice, note: inWords(notice.note, this.#options.callsIn) }));
-    for (const notifier of this.#ports.notifiers) {
-      const own = alerts.filter(({ note }) => notifier.takes?.(note) ?? true);
-      if (own.length === 0) continue;
-      notifier.renew?.(own, (delivered, detail, taken = []) => {
-        if (!delivered) this.#options.onProblem(notifier.name, detail);
-        for (const one of taken) this.push({ type: 'taken', ...one });
-      });
-    }
+    this.#outbox?.renew(alerts, this.#ports.clock.nowMs());
   }
 
   #actPorts() {

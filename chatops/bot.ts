@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Clock, Timer } from '../agent/ports.ts';
-import { type AgentFace, silencedUntilMs } from '../agent/views/face.ts';
+import { type AgentFace, muteOf, silencedUntilMs } from '../agent/views/face.ts';
 import type { Config } from '../config/config.ts';
 import type { Command, CommandResult, LiveGroups } from '../model/command.ts';
 import type { IncidentId } from '../model/entity.ts';
@@ -211,6 +211,8 @@ export class Bot {
     if (verb === 'own') return this.#act(came, { type: 'own', incidentId }, key);
     if (verb === 'handover') return this.#handOver(came, incidentId, rest.slice(about.length).trim(), key);
     if (verb === 'override') return this.#override(came, incidentId, rest.slice(about.length).trim(), key);
+    if (verb === 'mute' || verb === 'unmute')
+      return this.#mute(came, verb, incidentId, rest.slice(about.length).trim(), key);
     if (verb === 'feedback') return this.#feedback(came, feedbackIn(rest.slice(about.length).trim(), incidentId), key);
     // A typed answer is about what people saw last, not about what has come in its place since.
     const card = this.#options.store.card(incidentId);
@@ -241,6 +243,15 @@ export class Bot {
 
   async #feedback(came: Came, command: Command | null, key: string): Promise<void> {
     if (command === null) return this.#tell(came, () => t`Such as: feedback 0042 not-an-incident. Nothing ran.`);
+    const result = await this.#ask(came, command, key);
+    await this.#tell(came, () => (result.ok ? escapeText(result.message) : this.#refusalWords(result, command)));
+  }
+
+  async #mute(came: Came, type: 'mute' | 'unmute', incidentId: IncidentId, words: string, key: string): Promise<void> {
+    const timed = liftOf(words);
+    const command: Command | null | undefined =
+      type === 'unmute' ? { type, incidentId, why: words } : timed && { type, incidentId, ...timed };
+    if (!command) return this.#tell(came, () => t`Such as: mute 0042 2h the fix is on its way. Nothing ran.`);
     const result = await this.#ask(came, command, key);
     await this.#tell(came, () => (result.ok ? escapeText(result.message) : this.#refusalWords(result, command)));
   }
@@ -380,8 +391,9 @@ export class Bot {
       noteOf(row, incidentId === null ? null : (store.card(incidentId)?.severity ?? null)),
     );
     const untilMs = incidentId === null ? 0 : silencedUntilMs(face.knowledge(), incidentId);
-    // A silenced incident goes on in its thread, where nobody is called.
-    if (note !== null) store.addNote(row.atMs < untilMs ? { ...note, alsoInChannel: false } : note);
+    const isMuted = incidentId !== null && muteOf(face.knowledge(), incidentId, row.atMs) !== null;
+    // A silenced or muted incident goes on in its thread, where nobody is called.
+    if (note !== null) store.addNote(row.atMs < untilMs || isMuted ? { ...note, alsoInChannel: false } : note);
     const incident = incidentId === null ? undefined : face.knowledge().incidents.get(incidentId);
     if (incident !== undefined) store.touch(incident.id, incident.severity);
   }

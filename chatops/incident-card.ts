@@ -151,7 +151,7 @@ function silenceFacts(knowledge: Knowledge, { id, resolvedAtMs }: Incident): Fac
   const untilMs = silencedUntilMs(knowledge, id);
   return untilMs === 0 || resolvedAtMs !== null
     ? []
-    : [{ label: t`Silenced`, value: [t`until ${clockTime(untilMs)} UTC`] }];
+    : [{ label: t`Silenced`, value: [t`until ${clockTime(untilMs)} UTC: no pages and no remediation`] }];
 }
 
 /** Who was called last, and who took it. */

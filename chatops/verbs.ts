@@ -7,6 +7,7 @@ import { failingChance, failingName, forecastsView } from '../agent/views/foreca
 import { candidatesText, findEntities, impactView } from '../agent/views/impact.ts';
 import { incidentView } from '../agent/views/incident.ts';
 import { benefitText } from '../agent/views/line.ts';
+import { pagingWarnings } from '../agent/views/notifications.ts';
 import { overview } from '../agent/views/overview.ts';
 import { handoverSheet, shiftMs } from '../agent/views/sheets/handover.ts';
 import { incidentSheet } from '../agent/views/sheets/incident-sheet.ts';
@@ -36,7 +37,18 @@ export const readVerbs = [
   'help',
 ] as const;
 /** Words that change something; they are taken only in the listed channels. */
-export const writeVerbs = ['approve', 'deny', 'own', 'handover', 'override', 'feedback', 'pause', 'resume'] as const;
+export const writeVerbs = [
+  'approve',
+  'deny',
+  'own',
+  'handover',
+  'override',
+  'mute',
+  'unmute',
+  'feedback',
+  'pause',
+  'resume',
+] as const;
 
 export type ReadVerb = (typeof readVerbs)[number];
 export type WriteVerb = (typeof writeVerbs)[number];
@@ -142,6 +154,7 @@ export function helpMessage(): Message {
   return linesMessage(t`Homeostat understands`, [
     t`status | inc 0042 | why 0042 | forecast [entity] | impact ENTITY | policy | report [0042|handover|week] | help`,
     t`approve 0042 [note] | reject 0042 [note] | own 0042 | override 0042 [30m WHY] | pause WHY | resume WHY`,
+    t`mute 0042 2h WHY (pages only; remediation continues) | unmute 0042`,
     t`handover 0042 @PERSON [note] | fleet | lang en|ko`,
     t`feedback 0042 right|wrong-cause [CAUSE]|not-an-incident|undo [note]`,
     t`and any question, in English or Korean: why is orders late?`,
@@ -164,6 +177,7 @@ function statusMessage(face: AgentFace, nowMs: number): Message {
     ...openIncidents
       .slice(0, linesMax)
       .map(({ id, severity, state, title }) => `${id} SEV${severity} ${term(state)}: ${title}`),
+    ...openIncidents.flatMap(pagingWarnings).slice(0, linesMax),
   ]);
 }
 

@@ -58,6 +58,7 @@ export interface LiveFace extends AgentFace {
   noteProblem(source: string, problem: string): string;
   /** Ids of the Slack user groups that the policy names now. */
   slackGroups(): string[];
+  page: Shell['page'];
   /** For whoever is called about a decision. */
   pageText(id: DecisionId): string;
   /** Null while this process does not act. */
@@ -103,6 +104,7 @@ export function liveFace(
       for (const listener of listeners) listener(row);
     },
     slackGroups: () => Object.values(agent().guard.policy.people).flatMap(({ slackGroup }) => slackGroup ?? []),
+    page: (note, watch) => shell?.page(note, watch),
     pageText: (id) => pageText(agent(), id),
     acting: () => shell?.agent ?? null,
     fleet: () => null,

@@ -51,6 +51,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const keepBot =
     !(config.slack ?? config.discord) || shadows ? null : (await import('../chatops/keep-bot.ts')).keepBots;
   const opened = new AsyncDisposableStack();
+  opened.defer(trouble.stop);
   try {
     const port = await serve({ ...options, time, trouble, model, keepBot }, opened);
     return { port, close: () => opened.disposeAsync() };
@@ -142,11 +143,11 @@ function tellRejections(logger: Logger): () => void {
 function withPager(
   opened: OpenIntegrations,
   notifiers: readonly Notifier[],
-  face: () => Pick<LiveFace, 'pageText' | 'callees'>,
+  face: () => Pick<LiveFace, 'page' | 'pageText' | 'callees'>,
   { language }: Config,
 ): OpenIntegrations {
   const pager = pageActuator(
-    notifiers,
+    notifiers.length === 0 ? null : (note, watch) => face().page(note, watch),
     (id) => face().pageText(id),
     () => face().callees(),
     language,

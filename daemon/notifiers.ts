@@ -49,8 +49,8 @@ function receiversOf(
   clock: Clock,
 ): Notifier[] {
   return [
-    ...(pagerduty === null ? [] : [pagerdutyNotifier(pagerduty, clusterId, clock)]),
-    ...(jsm === null ? [] : [jsmNotifier(jsm, clusterId, clock)]),
+    ...(pagerduty === null ? [] : [pagerdutyNotifier(pagerduty, clusterId)]),
+    ...(jsm === null ? [] : [jsmNotifier(jsm, clusterId)]),
     ...(webhookUrl === null ? [] : [webhookNotifier(webhookUrl)]),
     ...(alertmanagerUrl === null ? [] : [alertmanagerNotifier(alertmanagerUrl, clock)]),
   ];

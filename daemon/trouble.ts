@@ -1,5 +1,7 @@
 import type { Logger } from 'pino';
-import type { Clock, Note, Notifier } from '../agent/ports.ts';
+import { applyRecord, createKnowledge } from '../agent/knowledge/knowledge.ts';
+import { Outbox } from '../agent/paging/outbox.ts';
+import type { Clock, Note, Notifier, Timer } from '../agent/ports.ts';
 import { inLanguage, phrase, type Spoken, t, translated } from '../model/words/language.ts';
 
 /** People are called again while it lasts, for alerts end by themselves, ms. */
@@ -24,22 +26,21 @@ export interface Trouble {
    */
   begin(cause: Cause, then?: string): Promise<void>;
   end(): void;
+  /** Ends the retries, so that the process can exit. */
+  stop(): void;
 }
 
-export function ownTrouble(
-  clusterId: string,
-  {
-    clock,
-    notifiers,
-    logger,
-    language = 'en',
-  }: {
-    readonly clock: Clock;
-    readonly notifiers: readonly Notifier[];
-    readonly logger: Logger;
-    readonly language?: Spoken | undefined;
-  },
-): Trouble {
+interface TroubleOptions {
+  readonly clock: Clock;
+  readonly timer: Timer;
+  readonly notifiers: readonly Notifier[];
+  readonly logger: Logger;
+  readonly language?: Spoken | undefined;
+}
+
+export function ownTrouble(clusterId: string, options: TroubleOptions): Trouble {
+  const { clock, logger, language = 'en' } = options;
+  const outbox = memoryOutbox(options);
   let now: (() => string) | null = null;
   let isTold = false;
   const toldAtMs = new Map<string, number>();
@@ -52,9 +53,6 @@ export function ownTrouble(
       ...about,
     }));
   };
-  const heard = (notifier: Notifier) => (delivered: boolean, detail: string) => {
-    if (!delivered) logger.warn({ source: notifier.name }, detail);
-  };
   return {
     now: () => now?.() ?? null,
     async begin({ code, tell, wayOut }, then = phrase('it then goes on by itself')) {
@@ -66,24 +64,46 @@ export function ownTrouble(
       isTold = true;
       toldAtMs.set(code, clock.nowMs());
       const note = noteOf(now);
-      await Promise.all(
-        notifiers.map(
-          (notifier) =>
-            new Promise<void>((answered) =>
-              notifier.notify(note, (...answer) => {
-                heard(notifier)(...answer);
-                answered();
-              }),
-            ),
-        ),
-      );
+      await new Promise<void>((answered) => {
+        outbox.raise(note, ({ deliveries }) => {
+          if (deliveries.every(({ status }) => status !== 'pending')) answered();
+        });
+        outbox.flush();
+      });
     },
     end() {
       if (now === null) return;
-      const ended = { note: noteOf(now), sinceMs: clock.nowMs(), endedAtMs: clock.nowMs() };
+      if (isTold) outbox.raise({ ...noteOf(now), kind: 'resolve' });
       now = null;
-      if (isTold) for (const notifier of notifiers) notifier.renew?.([ended], heard(notifier));
       isTold = false;
+      outbox.flush();
     },
+    stop: outbox.stop,
   };
+}
+
+/** Retries like the agent's own outbox, but in memory: the journal may be what has failed. */
+function memoryOutbox({ clock, timer, notifiers, logger }: TroubleOptions) {
+  const knowledge = createKnowledge();
+  let isStopped = false;
+  let cancel = () => {};
+  const flush = () => {
+    cancel();
+    if (outbox.flush(clock.nowMs()) && !isStopped) cancel = timer.setAt(clock.nowMs() + 1_000, flush);
+  };
+  const outbox = new Outbox({
+    knowledge,
+    notifiers,
+    record: (records) => {
+      for (const record of records) applyRecord(knowledge, record);
+    },
+    wake: () => queueMicrotask(flush),
+    onTaken: () => {},
+    onProblem: (source, problem) => logger.warn({ source }, problem),
+  });
+  const stop = () => {
+    isStopped = true;
+    cancel();
+  };
+  return { raise: outbox.raise.bind(outbox), flush, stop };
 }

@@ -13,6 +13,8 @@ export interface Call {
   readonly to: readonly string[];
   /** Which rung of the policy's ladder they are, from 1. Absent in older journals, which knew one. */
   readonly rung?: number;
+  /** The notification whose first delivery this is. Absent in older journals. */
+  readonly pageId?: string;
   /** Why people: the rule or playbook that did not do it alone, and what it said as a code. */
   readonly rule: string;
   readonly code: ReasonCode;

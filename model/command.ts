@@ -27,7 +27,10 @@ export type Command =
   | { readonly type: 'hold'; readonly entity: EntityRef; readonly forMs: number; readonly why: string }
   | { readonly type: 'release'; readonly entity: EntityRef; readonly why: string }
   | { readonly type: 'restart-in-turn'; readonly entity: EntityRef; readonly why: string }
+  /** `silence` stops pages and remediation, `mute` pages only. */
   | { readonly type: 'silence'; readonly incidentId: IncidentId; readonly forMs: number; readonly why: string }
+  | { readonly type: 'mute'; readonly incidentId: IncidentId; readonly forMs: number; readonly why: string }
+  | { readonly type: 'unmute'; readonly incidentId: IncidentId; readonly why: string }
   /** With `offer` it asks another to take the incident over, and changes nothing until they own it. */
   | {
       readonly type: 'own';

@@ -11,6 +11,7 @@ import type { Diagnosis, Incident } from './incident.ts';
 import type { IncidentContext } from './incident-context.ts';
 import type { ModelCard, ModelChange } from './model-card.ts';
 import type { Outcome } from './outcome.ts';
+import type { Notification } from './paging.ts';
 import type { Plan } from './plan.ts';
 import type { Signal } from './signal.ts';
 import type { Statement } from './statement.ts';
@@ -30,6 +31,8 @@ export interface ControlRecord {
     | 'released'
     | 'restart-asked'
     | 'silenced'
+    | 'muted'
+    | 'unmuted'
     | 'owned'
     | 'feedback'
     | 'handover-offered'
@@ -113,6 +116,7 @@ export type AgentRecord =
   | Action
   | Outcome
   | Call
+  | Notification
   | FiredAlert
   | Change
   | IncidentContext

@@ -2,7 +2,7 @@ import type { Note, Notifier } from '../agent/ports.ts';
 
 /**
  * All notifiers, each for its own notes: a team's pager takes what is that team's, and the platform's take the rest. What a
- * team's pager fails to take goes to the platform's too.
+ * team's pager fails to take becomes the platform's too, and the outbox sends it there.
  * @param pagerOf the name that the owner of a note's incident has given
  */
 export function byTeam(
@@ -17,10 +17,9 @@ export function byTeam(
     name: `${team}/${inner.name}`,
     takes: (note) => pagerOf(note) === team,
     notify: (note, done) =>
-      inner.notify(note, (delivered, detail) => {
-        if (!delivered && !isPlatforms(note)) for (const other of platform) other.notify(note, () => {});
+      inner.notify(note, (delivered, detail, failure) => {
         if (!delivered) lost.add(note.incidentId);
-        done(delivered, detail);
+        done(delivered, detail, failure);
       }),
   });
   return [

@@ -1,12 +1,19 @@
 import type { Alert, Clock, Note, Notifier } from '../agent/ports.ts';
+import { failureOf, reasonOf, refusalOf } from './failure.ts';
 import { below, send } from './send.ts';
 
 /** An alert that is not sent again ends by itself in Alertmanager after this, ms. */
 const alertLastsMs = 15 * 60_000;
+/** Longer than Alertmanager's default `group_wait`, ms. */
+const noticeLastsMs = 2 * 60_000;
 
 /** Sends each note as one JSON object to a URL. */
 export function webhookNotifier(url: string): Notifier {
-  return { name: 'webhook', notify: (note, done) => post(url, note, done) };
+  return {
+    name: 'webhook',
+    notify: ({ id, key: _, kind, ...note }, done) =>
+      post(url, kind === 'notice' ? { kind, ...note } : note, done, id === undefined ? {} : { 'idempotency-key': id }),
+  };
 }
 
 /**
@@ -32,9 +39,18 @@ export function alertmanagerNotifier(baseUrl: string, clock: Clock): Notifier {
   };
   return {
     name: 'alertmanager',
-    notify: (note, done) => send([{ note, sinceMs: clock.nowMs(), endedAtMs: null }], done),
-    renew: send,
+    notify(note, done) {
+      if (note.kind === 'notice') post(url, [noticeOf(note, clock.nowMs())], done);
+      else send([{ note, sinceMs: clock.nowMs(), endedAtMs: null }], done);
+    },
+    renew: (alerts, done) => send(alerts, (delivered, detail, failure) => done(delivered, detail, [], failure)),
   };
+}
+
+/** It is never renewed, so it ends by itself. An alert that arrives already ended would reach no receiver. */
+function noticeOf(note: Note, nowMs: number) {
+  const alert = alertOf({ note, sinceMs: nowMs, endedAtMs: nowMs + noticeLastsMs }, nowMs);
+  return { ...alert, labels: { ...alert.labels, alertname: 'HomeostatNotice', severity: 'info' } };
 }
 
 function severityOf({ severity }: Note): 'critical' | 'warning' {
@@ -57,9 +73,15 @@ function alertOf({ note, sinceMs, endedAtMs }: Alert, nowMs: number, route: { re
 }
 
 /** Sends JSON once; a receiver that hangs is given up. */
-export function post(url: string, body: unknown, done: (delivered: boolean, detail: string) => void): void {
-  send(url, { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }).then(
-    (response) => done(response.ok, `${new URL(url).host} answered ${response.status}`),
-    (error: Error) => done(false, `${new URL(url).host}: ${error.message}`),
+export function post(
+  url: string,
+  body: unknown,
+  done: Parameters<Notifier['notify']>[1],
+  headers: Record<string, string> = {},
+): void {
+  const host = URL.parse(url)?.host ?? 'the receiver';
+  send(url, { headers: { 'content-type': 'application/json', ...headers }, body: JSON.stringify(body) }).then(
+    (response) => done(response.ok, `${host} answered ${response.status}`, refusalOf(response, host).failure),
+    (error: Error) => done(false, `${host}: ${reasonOf(error)}`, failureOf(error)),
   );
 }

@@ -1,7 +1,7 @@
-import type { Clock, Note, Notifier } from '../agent/ports.ts';
+import type { Note, Notifier } from '../agent/ports.ts';
 import type { JsmConfig } from '../config/notify.ts';
 import { below, secretIn, send } from './send.ts';
-import { toldOnce } from './told-once.ts';
+import { accepted, type Desk, toldOnce } from './told-once.ts';
 
 /** Longer ones are cut or refused (https://developer.atlassian.com/cloud/jira/service-desk-ops/rest/v2/api-group-integration-events). */
 const messageLengthMax = 130;
@@ -11,34 +11,40 @@ const descriptionLengthMax = 15_000;
  * One alert of Jira Service Management for each incident: the API integration of a team opens and closes it by its alias, an
  * account of the site reads who acknowledged it.
  */
-export function jsmNotifier(config: JsmConfig, clusterId: string, clock: Clock): Notifier {
+export function jsmNotifier(config: JsmConfig, clusterId: string): Notifier {
   const { account } = config;
   const event = (path: string, body: object) =>
     send(below(config.baseUrl, `/jsm/ops/integration/v2/alerts${path}`), {
       headers: { 'content-type': 'application/json', authorization: `GenieKey ${secretIn(config.apiKeyFile)}` },
       body: JSON.stringify({ source: 'Homeostat', ...body }),
     });
-  const desk = {
+  const desk: Desk = {
     name: 'jsm',
-    open: (key: string, { severity, title, text }: Note) =>
+    open: (key: string, { kind, severity, title, text }: Note) =>
       event('', {
         message: title.slice(0, messageLengthMax),
         alias: key,
         description: `${title}\n${text}`.slice(0, descriptionLengthMax),
         entity: clusterId,
-        priority: `P${severity}`,
+        priority: kind === 'notice' ? 'P5' : `P${severity}`,
       }),
     close: (key: string) => event(`/${encodeURIComponent(key)}/close?identifierType=alias`, {}),
+    // It has nothing but alerts: this one has the lowest priority and is closed at once.
+    async notice(key, note) {
+      accepted(await desk.open(key, note));
+      return desk.close(key);
+    },
   };
-  const reader = account === null ? {} : { takenBy: (key: string) => takenBy(config.baseUrl, account, key) };
-  return toldOnce({ ...desk, ...reader }, clusterId, clock);
+  if (account === null) return toldOnce(desk, clusterId);
+  return toldOnce({ ...desk, takenBy: (key, isOurs) => takenBy(config.baseUrl, account, key, isOurs) }, clusterId);
 }
 
-/** Only an open alert is found by its alias. */
+/** Only an open alert is found by its alias. It counts as acknowledged where a person owns it, not an integration or a rule. */
 async function takenBy(
   baseUrl: string,
   account: NonNullable<JsmConfig['account']>,
   key: string,
+  isOurs: (createdAt: string | undefined) => boolean,
 ): Promise<string | null> {
   const url = below(baseUrl, `/jsm/ops/api/${account.cloudId}/v1/alerts/alias`);
   url.searchParams.set('alias', key);
@@ -48,10 +54,13 @@ async function takenBy(
     headers: { accept: 'application/json', authorization: `Basic ${credentials}` },
   });
   if (response.status === 404) return null;
-  if (!response.ok) throw new Error(`${url.host} answered ${response.status}`);
-  const { acknowledged, owner } = (await response.json()) as {
+  accepted(response);
+  const { acknowledged, owner, createdAt, integrationName } = (await response.json()) as {
     readonly acknowledged?: boolean;
-    readonly owner?: string;
+    readonly owner?: string | null;
+    readonly createdAt?: string;
+    readonly integrationName?: string;
   };
-  return acknowledged === true ? owner || 'somebody' : null;
+  if (acknowledged !== true || !owner || !isOurs(createdAt)) return null;
+  return ['System', 'Alert API', integrationName].includes(owner) ? null : owner;
 }

@@ -1,15 +1,16 @@
-import type { ActionAnswer, ActionCall, Actuator, Callee, Note, Notifier } from '../agent/ports.ts';
+import type { ActionAnswer, ActionCall, Actuator, Callee, Note, SendPage } from '../agent/ports.ts';
 import type { DecisionId } from '../model/entity.ts';
+import { isDelivered } from '../model/paging.ts';
 import { inLanguage, type Language, translated } from '../model/words/language.ts';
 
 /**
- * The hand that reaches people: `person.page` through every notifier. It succeeds when at least one of them delivered.
- * With no notifier it can do nothing, so that nobody believes that a page went out.
+ * The hand that reaches people: `person.page` through the outbox. It succeeds as soon as one receiver has it; the others are retried.
+ * @param send null without a receiver: it can then do nothing, so that nobody believes that a page went out
  * @param tellOf what people should know of a decision for which they are called
  * @param callees who they are
  */
 export function pageActuator(
-  notifiers: readonly Notifier[],
+  send: SendPage | null,
   tellOf: (id: DecisionId) => string = () => '',
   callees: () => readonly Callee[] = () => [],
   spoken: Language = 'en',
@@ -17,10 +18,10 @@ export function pageActuator(
   const answered = new Map<string, ActionAnswer>();
   return {
     name: 'page',
-    actions: new Set(notifiers.length === 0 ? [] : ['person.page' as const]),
+    actions: new Set(send === null ? [] : ['person.page' as const]),
     apply: (call, done) =>
       inLanguage(spoken, () =>
-        page(notifiers, { tellOf, callees }, call, (answer) => {
+        page(send, { tellOf, callees }, call, (answer) => {
           answered.set(call.actionId, answer);
           done(answer);
         }),
@@ -33,12 +34,12 @@ export function pageActuator(
 }
 
 function page(
-  notifiers: readonly Notifier[],
+  send: SendPage | null,
   { tellOf, callees }: { readonly tellOf: (id: DecisionId) => string; readonly callees: () => readonly Callee[] },
   call: ActionCall,
   done: (answer: ActionAnswer) => void,
 ): void {
-  if (call.spec.name !== 'person.page') {
+  if (send === null || call.spec.name !== 'person.page') {
     queueMicrotask(() => done({ status: 'refused', detail: `page cannot do ${call.spec.name}` }));
     return;
   }
@@ -54,16 +55,12 @@ function page(
     reason: { rule: call.spec.name, code: 'PLAN_NONE' },
     to: callees(),
   };
-  const details: string[] = [];
-  let delivered = 0;
-  const meant = notifiers.filter((notifier) => notifier.takes?.(note) ?? true);
-  if (meant.length === 0) queueMicrotask(() => done({ status: 'refused', detail: 'nobody is configured for it' }));
-  for (const notifier of meant) {
-    notifier.notify(note, (ok, detail) => {
-      delivered += ok ? 1 : 0;
-      details.push(`${notifier.name}: ${detail}`);
-      if (details.length < meant.length) return;
-      done({ status: delivered > 0 ? 'ok' : 'refused', detail: details.join('; ') });
-    });
-  }
+  let isAnswered = false;
+  send(note, ({ deliveries }) => {
+    const isTaken = isDelivered({ deliveries });
+    if (isAnswered || (!isTaken && deliveries.some(({ status }) => status === 'pending'))) return;
+    isAnswered = true;
+    const details = deliveries.map(({ receiver, status, detail }) => `${receiver}: ${detail || status}`);
+    done({ status: isTaken ? 'ok' : 'refused', detail: details.join('; ') || 'nobody is configured for it' });
+  });
 }

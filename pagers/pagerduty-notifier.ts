@@ -1,7 +1,7 @@
-import type { Clock, Note, Notifier } from '../agent/ports.ts';
+import type { Note, Notifier } from '../agent/ports.ts';
 import type { PagerDutyConfig } from '../config/notify.ts';
 import { below, secretIn, send } from './send.ts';
-import { toldOnce } from './told-once.ts';
+import { accepted, type Desk, toldOnce } from './told-once.ts';
 
 const severities = { 1: 'critical', 2: 'error', 3: 'warning', 4: 'info' } as const satisfies Record<
   Note['severity'],
@@ -11,14 +11,14 @@ const severities = { 1: 'critical', 2: 'error', 3: 'warning', 4: 'info' } as con
 const summaryLengthMax = 1_024;
 
 /** One incident of PagerDuty for each of ours: Events API v2 opens and resolves it, the REST API tells who acknowledged it. */
-export function pagerdutyNotifier(config: PagerDutyConfig, clusterId: string, clock: Clock): Notifier {
+export function pagerdutyNotifier(config: PagerDutyConfig, clusterId: string): Notifier {
   const { apiTokenFile } = config;
-  const event = (body: object) =>
-    send(below(config.eventsUrl, '/v2/enqueue'), {
+  const event = (body: object, path = '/v2/enqueue') =>
+    send(below(config.eventsUrl, path), {
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify({ routing_key: secretIn(config.routingKeyFile), ...body }),
     });
-  const desk = {
+  const desk: Desk = {
     name: 'pagerduty',
     open: (key: string, { severity, title, text }: Note) =>
       event({
@@ -33,23 +33,37 @@ export function pagerdutyNotifier(config: PagerDutyConfig, clusterId: string, cl
         },
       }),
     close: (key: string) => event({ event_action: 'resolve', dedup_key: key }),
+    // A change event is listed on the service and opens no incident.
+    notice: (_key, { title, text }) =>
+      event(
+        { payload: { summary: title.slice(0, summaryLengthMax), source: clusterId, custom_details: { text } } },
+        '/v2/change/enqueue',
+      ),
   };
-  const reader = apiTokenFile === null ? {} : { takenBy: (key: string) => takenBy(config.apiUrl, apiTokenFile, key) };
-  return toldOnce({ ...desk, ...reader }, clusterId, clock);
+  if (apiTokenFile === null) return toldOnce(desk, clusterId);
+  return toldOnce({ ...desk, takenBy: (key, isOurs) => takenBy(config.apiUrl, apiTokenFile, key, isOurs) }, clusterId);
 }
 
-interface Person {
+/** A user, a service or an integration. */
+interface Actor {
+  readonly type?: string;
   readonly summary?: string;
 }
 
 interface Incident {
   readonly status?: string;
-  readonly acknowledgements?: readonly { readonly acknowledger?: Person }[];
-  readonly last_status_change_by?: Person;
+  readonly created_at?: string;
+  readonly acknowledgements?: readonly { readonly acknowledger?: Actor }[];
+  readonly last_status_change_by?: Actor;
 }
 
-/** Who resolved it by hand has seen to it, too. */
-async function takenBy(apiUrl: string, tokenFile: string, key: string): Promise<string | null> {
+/** A user who resolved it by hand has seen to it, too. A change by a service or an integration is no acknowledgement. */
+async function takenBy(
+  apiUrl: string,
+  tokenFile: string,
+  key: string,
+  isOurs: (createdAt: string | undefined) => boolean,
+): Promise<string | null> {
   const url = below(apiUrl, '/incidents');
   url.searchParams.set('incident_key', key);
   const response = await send(url, {
@@ -59,9 +73,14 @@ async function takenBy(apiUrl: string, tokenFile: string, key: string): Promise<
       authorization: `Token token=${secretIn(tokenFile)}`,
     },
   });
-  if (!response.ok) throw new Error(`${url.host} answered ${response.status}`);
+  accepted(response);
   const { incidents = [] } = (await response.json()) as { readonly incidents?: readonly Incident[] };
-  const taken = incidents.find(({ status }) => status !== 'triggered');
-  if (taken === undefined) return null;
-  return (taken.acknowledgements?.at(-1)?.acknowledger ?? taken.last_status_change_by)?.summary ?? 'somebody';
+  const user = incidents
+    .filter(({ status, created_at }) => status !== 'triggered' && isOurs(created_at))
+    .flatMap(({ acknowledgements = [], last_status_change_by }) => [
+      last_status_change_by,
+      ...acknowledgements.map(({ acknowledger }) => acknowledger),
+    ])
+    .findLast((actor) => actor?.type === 'user_reference' || actor?.type === 'user');
+  return user === undefined ? null : (user.summary ?? 'somebody');
 }

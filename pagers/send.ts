@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { Refusal } from './failure.ts';
 
 /** How long a receiver may take, ms. A page that hangs must not hold up the loop's answer for longer than a call may. */
 const timeoutMs = 5_000;
@@ -17,7 +18,8 @@ export async function send(
   if (response.status < 300 || response.status > 399) return response;
   // Only the server is named: the paths of webhooks are secrets.
   const leadsTo = URL.parse(response.headers.get('location') ?? '', String(url))?.origin ?? 'nowhere';
-  throw new Error(`redirect ${response.status} to ${leadsTo}, which is not followed; configure the receiver itself`);
+  const message = `redirect ${response.status} to ${leadsTo}, which is not followed; configure the receiver itself`;
+  throw new Refusal(message, { permanent: true });
 }
 
 /** An address below a configured one, which may have a path of its own. */

@@ -1,4 +1,5 @@
 import type { Note, Notifier } from '../agent/ports.ts';
+import { failureOf, Refusal, reasonOf, refusalOf, retryAfterMsOf } from './failure.ts';
 import { secretIn, send } from './send.ts';
 
 export interface SlackNotifierOptions {
@@ -8,9 +9,13 @@ export interface SlackNotifierOptions {
   readonly botTokenFile: string;
   /** Id of the channel that pages go to. */
   readonly channel: string;
-  /** That of the team whose note it is, where it has one. Where Slack refuses that, the note goes to `channel`. */
+  /** That of the team whose note it is, where it has one. Where Slack rejects that for good, the note goes to `channel`. */
   readonly channelOf?: (note: Note) => string | null;
 }
+
+/** Errors about the token, the channel or the message. Any other, such as `ratelimited` or `internal_error`, is retried. */
+const permanentErrors =
+  /^(invalid_|not_|no_|missing_|token_|restricted_action|account_inactive|channel_not_found|is_archived|msg_too_long|(ekm_|team_)?access_)/;
 
 /** Sends each note to a channel (`chat.postMessage`). It needs no running bot: a page must not wait for a socket. */
 export function slackNotifier(options: SlackNotifierOptions): Notifier {
@@ -18,23 +23,28 @@ export function slackNotifier(options: SlackNotifierOptions): Notifier {
     name: 'slack',
     notify: (note, done) =>
       void postToOwner(options, note).then(
-        (detail) => done(detail === null, detail ?? 'slack took it'),
-        (error: Error) => done(false, `slack: ${error.message}`),
+        () => done(true, 'slack took it'),
+        (error: Error) =>
+          done(false, error instanceof Refusal ? error.message : `slack: ${reasonOf(error)}`, failureOf(error)),
       ),
   };
 }
 
-async function postToOwner(options: SlackNotifierOptions, note: Note): Promise<string | null> {
+async function postToOwner(options: SlackNotifierOptions, note: Note): Promise<void> {
   const channel = options.channelOf?.(note) ?? null;
-  return channel !== null && (await post({ ...options, channel }, note)) === null ? null : post(options, note);
+  if (channel === null) return post(options, note);
+  return post({ ...options, channel }, note).catch((error) => {
+    if (failureOf(error).permanent) return post(options, note);
+    throw error;
+  });
 }
 
-/** @returns what Slack objects to, or null. Only who is called is mentioned: text from outside is escaped, no link unfurled. */
-async function post({ slackApiUrl, botTokenFile, channel }: SlackNotifierOptions, note: Note): Promise<string | null> {
+/** Only who is called is mentioned: text from outside is escaped, no link unfurled. */
+async function post({ slackApiUrl, botTokenFile, channel }: SlackNotifierOptions, note: Note): Promise<void> {
   const { severity, title, text, incidentId, decisionId, to = [] } = note;
   const about = [incidentId, decisionId].filter((id) => id !== null).join(' ');
   const mentions = to.flatMap(({ slackGroup }) => (slackGroup === undefined ? [] : [`<!subteam^${slackGroup}> `]));
-  const words = `SEV${severity} ${title}\n${text}${about === '' ? '' : `\n${about}`}`;
+  const words = `${note.kind === 'notice' ? '' : `SEV${severity} `}${title}\n${text}${about === '' ? '' : `\n${about}`}`;
   const response = await send(new URL('chat.postMessage', slackApiUrl), {
     headers: { authorization: `Bearer ${secretIn(botTokenFile)}` },
     body: new URLSearchParams({
@@ -44,9 +54,13 @@ async function post({ slackApiUrl, botTokenFile, channel }: SlackNotifierOptions
       unfurl_media: 'false',
     }),
   });
-  if (!response.ok) return `slack answered ${response.status}`;
+  if (!response.ok) throw refusalOf(response, 'slack');
   const answer = (await response.json()) as { readonly ok?: boolean; readonly error?: string };
-  return answer.ok === true ? null : `slack refused: ${answer.error ?? 'it did not say why'}`;
+  if (answer.ok === true) return;
+  throw new Refusal(`slack refused: ${answer.error ?? 'it did not say why'}`, {
+    permanent: permanentErrors.test(answer.error ?? ''),
+    retryAfterMs: retryAfterMsOf(response.headers),
+  });
 }
 
 /** After https://api.slack.com/reference/surfaces/formatting: these three make mentions and links. */

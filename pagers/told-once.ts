@@ -1,4 +1,5 @@
-import type { Alert, Clock, Note, Notifier, Taken } from '../agent/ports.ts';
+import type { Alert, Note, Notifier, Taken } from '../agent/ports.ts';
+import { failureOf, reasonOf, refusalOf } from './failure.ts';
 
 /** A tool that calls people by itself, by the requests that it takes. `key` names one incident and stays the same. */
 export interface Desk {
@@ -6,36 +7,39 @@ export interface Desk {
   /** Opens an alert; one that is open under this key is left as it is. */
   open(key: string, note: Note): Promise<Response>;
   close(key: string): Promise<Response>;
-  /** Who acknowledged it there; null while nobody has. Absent where we may not read it. */
-  takenBy?(key: string): Promise<string | null>;
+  /** Leaves a record that wakes nobody and does not stay open. */
+  notice(key: string, note: Note): Promise<Response>;
+  /**
+   * The person who acknowledged it there; null while none has. Absent where we may not read it.
+   * @param isOurs whether an alert with this creation time can stem from the page
+   */
+  takenBy?(key: string, isOurs: (createdAt: string | undefined) => boolean): Promise<string | null>;
 }
 
-/** A receiver that wants to be left alone and does not say for how long gets this much time, ms. */
-const restMsDefault = 30_000;
+/** How far the tool's clock may be behind ours, ms. */
+const skewMs = 30_000;
 
-/**
- * Tells such a tool once that an incident needs people and once that it is over, each until it took it, and asks it every minute
- * who acknowledged.
- */
-export function toldOnce(desk: Desk, clusterId: string, clock: Clock): Notifier {
-  const known = new Map<string, 'open' | 'taken' | 'closed'>();
-  const keyOf = ({ incidentId }: Note) => `homeostat-${clusterId}-${incidentId ?? 'agent'}`;
-  const send = patiently(clock);
+/** Opens and closes one alert per incident in such a tool, and asks it at every renewal who acknowledged. */
+export function toldOnce(desk: Desk, clusterId: string): Notifier {
+  const known = new Map<string, 'open' | 'taken'>();
+  const keyOf = ({ key, incidentId }: Note) => `homeostat-${clusterId}-${key ?? incidentId ?? 'agent'}`;
 
-  const open = async (note: Note) => {
-    await send(() => desk.open(keyOf(note), note));
+  const notify = async (note: Note) => {
+    if (note.kind === 'notice') return accepted(await desk.notice(keyOf(note), note));
+    accepted(await desk.open(keyOf(note), note));
     known.set(keyOf(note), 'open');
   };
-  const renew = async ({ note, endedAtMs }: Alert): Promise<Taken[]> => {
+  const renew = async ({ note, sinceMs, endedAtMs, isDelivered }: Alert): Promise<Taken[]> => {
     const key = keyOf(note);
-    const state = known.get(key);
     if (endedAtMs !== null) {
-      if (state !== 'closed') await send(() => desk.close(key));
-      known.set(key, 'closed');
+      accepted(await desk.close(key));
+      known.delete(key);
       return [];
     }
-    if (state === undefined || state === 'closed') await open(note);
-    const by = state === 'open' ? ((await desk.takenBy?.(key)) ?? null) : null;
+    if (!known.has(key) && !isDelivered) return notify(note).then(() => []);
+    if (known.get(key) === 'taken') return [];
+    const isOurs = (createdAt = '') => !(Date.parse(createdAt) < sinceMs - skewMs);
+    const by = (await desk.takenBy?.(key, isOurs)) ?? null;
     if (by === null || note.incidentId === null) return [];
     known.set(key, 'taken');
     return [{ incidentId: note.incidentId, by: `${desk.name}:${by.slice(0, 100)}` }];
@@ -45,34 +49,21 @@ export function toldOnce(desk: Desk, clusterId: string, clock: Clock): Notifier 
     name: desk.name,
     escalates: true,
     notify: (note, done) =>
-      void open(note).then(
+      void notify(note).then(
         () => done(true, `${desk.name} took it`),
-        (error: Error) => done(false, `${desk.name}: ${error.message}`),
+        (error: Error) => done(false, `${desk.name}: ${reasonOf(error)}`, failureOf(error)),
       ),
     renew: (alerts, done) =>
       void Promise.allSettled(alerts.map(renew)).then((ends) => {
-        const problems = ends.flatMap((end) => (end.status === 'rejected' ? [(end.reason as Error).message] : []));
+        const errors = ends.flatMap((end) => (end.status === 'rejected' ? [end.reason as Error] : []));
         const taken = ends.flatMap((end) => (end.status === 'fulfilled' ? end.value : []));
-        const detail = problems.length === 0 ? 'up to date' : [...new Set(problems)].join('; ');
-        done(problems.length === 0, `${desk.name}: ${detail}`, taken);
+        const detail = errors.length === 0 ? 'up to date' : [...new Set(errors.map(reasonOf))].join('; ');
+        done(errors.length === 0, `${desk.name}: ${detail}`, taken, errors.map(failureOf)[0]);
       }),
   };
 }
 
-/** Sends what is accepted or says why not. Who asks for a pause (429) is not asked again before that is over. */
-function patiently(clock: Clock): (request: () => Promise<Response>) => Promise<void> {
-  let restsUntilMs = 0;
-  return async (request) => {
-    const leftMs = restsUntilMs - clock.nowMs();
-    if (leftMs > 0) throw new Error(`it wants a pause, for ${Math.ceil(leftMs / 1_000)} s more`);
-    const response = await request();
-    if (response.status === 429) restsUntilMs = clock.nowMs() + pauseOf(response);
-    if (!response.ok) throw new Error(`${new URL(response.url).host} answered ${response.status}`);
-  };
-}
-
-/** Seconds or a date (RFC 9110, 10.2.3); only seconds are taken, for a date is of another clock. */
-function pauseOf({ headers }: Response): number {
-  const seconds = Number(headers.get('retry-after') ?? Number.NaN);
-  return Number.isFinite(seconds) && seconds > 0 ? seconds * 1_000 : restMsDefault;
+/** @throws Refusal where the tool did not accept the request */
+export function accepted(response: Response): void {
+  if (!response.ok) throw refusalOf(response, new URL(response.url).host);
 }

@@ -2,6 +2,7 @@ import { type Decision, type Knowledge, rememberedMs } from '../agent/knowledge/
 import { showsRelapse } from '../agent/knowledge/relapse.ts';
 import { isBad } from '../agent/knowledge/track-record.ts';
 import { type DecisionId, entityKey, type IncidentId } from '../model/entity.ts';
+import { retriedMsMax } from '../model/paging.ts';
 import type { AgentRecord, ControlRecord, JournalRow } from '../model/record.ts';
 import { stated } from '../model/statement.ts';
 import type { ErasableJournal } from './journal-sqlite.ts';
@@ -74,6 +75,8 @@ function stillCounts(record: AgentRecord, { knowledge, nowMs, decisions }: Stand
       return knowledge.alerts.get(record.id)?.endedAtMs === null;
     case 'change':
       return false;
+    case 'notification':
+      return isOpen(record.incidentId, knowledge) || nowMs - record.raisedAtMs < retriedMsMax;
     case 'diagnosis':
     case 'call':
     case 'context':
@@ -118,7 +121,8 @@ function isFailureThatCounts({ outcome, relapsed, verdict }: Decision, { control
   );
 }
 
-function controlCounts(record: ControlRecord, { paused, holds }: Knowledge, nowMs: number): boolean {
+function controlCounts(record: ControlRecord, knowledge: Knowledge, nowMs: number): boolean {
+  const { paused, holds } = knowledge;
   const { event, entity, untilMs } = record;
   switch (event) {
     case 'paused':
@@ -126,6 +130,9 @@ function controlCounts(record: ControlRecord, { paused, holds }: Knowledge, nowM
       return paused !== null;
     case 'held':
       return entity !== null && (holds.get(entityKey(entity))?.untilMs ?? 0) > nowMs;
+    case 'unmuted':
+      return record.incidentId !== null && isOpen(record.incidentId, knowledge);
+    case 'muted':
     case 'silenced':
     case 'feedback':
       return (untilMs ?? 0) > nowMs;

@@ -4,7 +4,7 @@ import { type Incident, isGrave } from '../../model/incident.ts';
 import { controlRecord } from '../../model/record.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import type { CoreInput, Notice, StandingNotice } from '../core.ts';
-import { calleesOf, rungDue } from '../guard/escalation.ts';
+import { calleesOf, raisedAbout, rungDue } from '../guard/escalation.ts';
 import type { Policy } from '../guard/policy.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
 import { blockedBy } from '../knowledge/blocked-by.ts';
@@ -17,6 +17,7 @@ import {
   silencedUntilMs,
   silenceElsewhere,
 } from '../knowledge/knowledge.ts';
+import { muteOf, pagesOf } from '../knowledge/notifications.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import type { Note, Taken } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
@@ -25,19 +26,15 @@ import { inCommon, type Seen, whatIsKnown } from './what-is-known.ts';
 
 /** How long nobody may be on a grave incident before people are called, ms. Receivers have the rest of a minute to take it. */
 const aloneMsMax = 50_000;
-/** Pause before a call that no receiver took is made again, ms. */
-const tryAgainMs = 20_000;
 /** How often receivers are told which alerts stand, ms: some forget what is not renewed. */
 const renewMs = 60_000;
-/** How long they are told that an alert has ended, ms: the first word may be lost. */
+/** How long after an incident's end its resolve may still be raised, ms: the agent may have stopped in between. */
 const endingMs = 5 * 60_000;
 
 /** How one grave incident stands with people. */
 interface Attention {
   /** Since when nothing has been done about it; null while something is, or need not be. */
   aloneSinceMs: number | null;
-  /** When receivers were last asked to take a call about it. */
-  triedAtMs: number;
 }
 
 /** What is remembered of calling people. */
@@ -61,24 +58,22 @@ interface CallScope {
 
 /** Calls people about every grave incident that nobody is on, and keeps what they were told up to date. */
 export function callPeople(agent: CallScope, log: StepLog, nowMs: number, inputs: readonly CoreInput[]): void {
-  for (const input of inputs) {
-    if (input.type === 'delivered') recordCall(agent, log, nowMs, input.note);
-    if (input.type === 'taken') recordTaken(agent, log, nowMs, input);
-  }
+  for (const input of inputs) if (input.type === 'taken') recordTaken(agent, log, nowMs, input);
   for (const incident of openIncidents(agent.knowledge)) attend(agent, log, incident, nowMs);
-  forgetEnded(agent);
+  forgetEnded(agent, log, nowMs);
   renewAlerts(agent, log, nowMs);
 }
 
-/** A call counts once somebody took it: until then it is made again. */
+/** For a page that an engine delivered, as the simulator does. The outbox records its own. */
 export function recordCall(
-  { guard }: CallScope,
+  { guard, knowledge }: CallScope,
   log: StepLog,
   nowMs: number,
   told: Omit<Note, 'title' | 'text' | 'to'>,
 ): void {
   const { incidentId, decisionId, severity, reason, rung = 1 } = told;
   if (incidentId === null || reason === null) return;
+  if (pagesOf(knowledge, incidentId).some(({ note }) => note.decisionId === decisionId)) return;
   const to = guard.policy.escalation[rung - 1]?.to ?? [];
   log.note({ type: 'call', atMs: nowMs, incidentId, decisionId, severity, to, rung, ...reason });
 }
@@ -96,6 +91,7 @@ export function callAfterAct(agent: CallScope, told: Notice, nowMs: number): Not
   if (told.incidentId === noIncident) return { ...told, incidentId: null };
   const incident = told.incidentId === null ? undefined : agent.knowledge.incidents.get(told.incidentId);
   if (incident === undefined) return told;
+  if (muteOf(agent.knowledge, incident.id, nowMs) !== null) return null;
   // About a grave one people are called once nothing else is tried; what only they can settle is told at once.
   const mayBeMended = isGrave(incident) && told.reason?.code !== 'PLAN_AWAITS_MERGE';
   const isLater = mayBeMended || silenceElsewhere(agent.knowledge, incident.id, nowMs) !== null;
@@ -121,12 +117,11 @@ function attend(agent: CallScope, log: StepLog, incident: Incident, nowMs: numbe
   if (attention.aloneSinceMs === null || nowMs - attention.aloneSinceMs < aloneMsMax) return;
   // What somebody has just said needs a moment to take effect.
   const heardAtMs = acknowledgementsOf(knowledge, incident.id).at(-1)?.atMs ?? Number.NEGATIVE_INFINITY;
-  if (Math.abs(nowMs - heardAtMs) < aloneMsMax || Math.abs(nowMs - attention.triedAtMs) < tryAgainMs) return;
+  if (Math.abs(nowMs - heardAtMs) < aloneMsMax) return;
   if (!isStillIll(knowledge, incident)) return;
   const [block = noPlan] = blocksOf(knowledge, incident, nowMs);
   const call = asCall(agent, noteAbout(agent, incident, block), incident, nowMs);
   if (call === null) return;
-  attention.triedAtMs = nowMs;
   recordUnsentPage(agent, log, call, nowMs);
   log.requests.push({ type: 'notify', note: call });
 }
@@ -136,19 +131,47 @@ function isBeingSeenTo(knowledge: Knowledge, incident: Incident, nowMs: number):
   const decision = lastDecision(knowledge, incident);
   // A plan that only looks whether it may begin has done nothing yet.
   const isUnderWay = decision !== null && decision.actions.size > 0 && decision.outcome === null;
-  const isQuiet =
-    silencedUntilMs(knowledge, incident.id) > nowMs || silenceElsewhere(knowledge, incident.id, nowMs) !== null;
-  return isUnderWay || incident.waitsFor != null || isQuiet;
+  return isUnderWay || incident.waitsFor != null || isQuiet(knowledge, incident.id, nowMs);
+}
+
+function isQuiet(knowledge: Knowledge, id: IncidentId, nowMs: number): boolean {
+  const isMuted = muteOf(knowledge, id, nowMs) !== null || silenceElsewhere(knowledge, id, nowMs) !== null;
+  return isMuted || silencedUntilMs(knowledge, id) > nowMs;
 }
 
 /** After a restart an incident has been alone since the last thing that was done about it. */
 function attentionTo({ calls, knowledge }: CallScope, incident: Incident): Attention {
   const aloneSinceMs = lastDecision(knowledge, incident)?.outcome?.atMs ?? incident.openedAtMs;
-  return calls.attention.get(incident.id) ?? { aloneSinceMs, triedAtMs: Number.NEGATIVE_INFINITY };
+  return calls.attention.get(incident.id) ?? { aloneSinceMs };
 }
 
-function forgetEnded({ calls: { attention }, knowledge }: CallScope): void {
-  for (const id of attention.keys()) if (knowledge.incidents.get(id)?.resolvedAtMs !== null) attention.delete(id);
+/** A SEV1 that ended before anybody was paged still gets a notice. */
+function forgetEnded({ calls: { attention }, knowledge }: CallScope, log: StepLog, nowMs: number): void {
+  for (const id of attention.keys()) {
+    const incident = knowledge.incidents.get(id);
+    if (incident?.resolvedAtMs === null) continue;
+    attention.delete(id);
+    if (incident?.severity !== 1 || raisedAbout(knowledge, id).some(isGrave) || isQuiet(knowledge, id, nowMs)) continue;
+    // One that was merged into another is not over.
+    if (incident.title.code !== 'part-of') log.requests.push({ type: 'notify', note: noticeOf(knowledge, incident) });
+  }
+}
+
+/** It has the lowest severity, because a receiver may decide by that alone whether to wake anybody. */
+function noticeOf({ decisions }: Knowledge, { id, title, decisionIds, openedAtMs, atMs }: Incident): Notice {
+  const done = decisionIds.flatMap((one) => [...(decisions.get(one)?.actions.values() ?? [])]).filter(({ ok }) => ok);
+  return {
+    kind: 'notice',
+    severity: 4,
+    title: stated('resolved-without-page', { incident: id, title, afterMs: atMs - openedAtMs }),
+    text: [
+      ...done.map(({ spec }) => stated('action', { spec })),
+      stated('command', { command: `homeostat incident show ${id}` }),
+    ],
+    incidentId: id,
+    decisionId: decisionIds.at(-1) ?? null,
+    reason: null,
+  };
 }
 
 function renewAlerts(agent: CallScope, log: StepLog, nowMs: number): void {
@@ -162,10 +185,12 @@ function renewAlerts(agent: CallScope, log: StepLog, nowMs: number): void {
 /** One alert for every incident of which people were told, until it is over. */
 function alertsOf(agent: CallScope, nowMs: number): StandingNotice[] {
   const { knowledge } = agent;
-  return [...knowledge.calls].flatMap(([id, calls]) => {
+  return [...new Set([...knowledge.calls.keys(), ...knowledge.notifications.keys()])].flatMap((id) => {
     const incident = knowledge.incidents.get(id);
     const endedAtMs = incident?.resolvedAtMs ?? null;
     if (incident === undefined || (endedAtMs !== null && nowMs - endedAtMs > endingMs)) return [];
+    const calls = raisedAbout(knowledge, id);
+    if (calls.length === 0) return [];
     const about = noteAbout(agent, incident, blocksOf(knowledge, incident, nowMs)[0] ?? null);
     // Who was called for something grave is not told later that it is less.
     const severity = Math.min(incident.severity, ...calls.map((call) => call.severity)) as Incident['severity'];

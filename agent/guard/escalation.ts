@@ -1,7 +1,9 @@
+import type { Call } from '../../model/call.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { type Incident, isGrave } from '../../model/incident.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
+import { pagesOf } from '../knowledge/notifications.ts';
 import type { Callee } from '../ports.ts';
 import type { Policy } from './policy.ts';
 
@@ -21,7 +23,7 @@ export function rungDue(
   const counts = ({ atMs }: { readonly atMs: number }) => Math.abs(nowMs - atMs) < countsMs;
   const word = acknowledgementsOf(knowledge, id).filter(counts).at(-1);
   if (word?.handsBack === false) return null;
-  const called = callsAbout(knowledge, id).findLast(
+  const called = raisedAbout(knowledge, id).findLast(
     (call) =>
       counts(call) && call.atMs > (word?.atMs ?? Number.NEGATIVE_INFINITY) && (isGrave(call) || !isGrave({ severity })),
   );
@@ -31,8 +33,15 @@ export function rungDue(
   return rung !== undefined && Math.abs(nowMs - called.atMs) >= rung.afterMs ? next : null;
 }
 
-function callsAbout({ calls }: Knowledge, id: IncidentId) {
-  return calls.get(id) ?? [];
+/** Pages by when they were raised, oldest first: one that is delivered late or never does not hold back the next rung. */
+export function raisedAbout(knowledge: Knowledge, id: IncidentId): Pick<Call, 'atMs' | 'severity' | 'rung'>[] {
+  const pages = pagesOf(knowledge, id).map(({ raisedAtMs, note: { severity, rung = 1 } }) => ({
+    atMs: raisedAtMs,
+    severity,
+    rung,
+  }));
+  const others = (knowledge.calls.get(id) ?? []).filter(({ pageId }) => pageId === undefined);
+  return [...others, ...pages].toSorted((a, b) => a.atMs - b.atMs);
 }
 
 /** Who stands on a rung, from 1. */

@@ -70,6 +70,8 @@ const roleNeeded: Readonly<Record<Command['type'], Role>> = {
   pause: 'operator',
   hold: 'operator',
   silence: 'operator',
+  mute: 'operator',
+  unmute: 'operator',
   own: 'operator',
   feedback: 'operator',
   override: 'operator',

@@ -16,6 +16,7 @@ const orders: Readonly<Partial<Record<ControlRecord['event'], Pick<Acknowledgeme
   overridden: { handsBack: true },
   // It keeps everybody quiet for its time, and nobody wants it forgotten afterwards.
   silenced: { handsBack: true },
+  muted: { handsBack: true },
 };
 
 /** Everything by which people acknowledged an incident, oldest first. */

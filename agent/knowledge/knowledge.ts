@@ -17,6 +17,7 @@ import type { Statement } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { type CapacityBook, capacityKeptMs, rememberCapacity } from './capacity-book.ts';
 import { type Lessons, rememberCause, rememberEnd, rememberFeedback, rememberIncident } from './lessons.ts';
+import { type Notified, rememberNotification } from './notifications.ts';
 import { type Predictions, rememberPrediction } from './predictions.ts';
 import { markRelapses } from './relapse.ts';
 import { changeSeen, type Reported, rememberAlert, rememberChange } from './reported.ts';
@@ -51,7 +52,7 @@ export interface Hold {
  * What the journal's records amount to. The live agent and a reader of the file fold the same records with the same
  * function, so a restart and a screen cannot disagree.
  */
-export interface Knowledge extends Reported, Lessons, Predictions {
+export interface Knowledge extends Reported, Lessons, Predictions, Notified {
   readonly signals: Map<string, Signal>;
   readonly forecasts: Map<string, Forecast>;
   readonly incidents: Map<IncidentId, Incident>;
@@ -86,6 +87,7 @@ export function createKnowledge(): Knowledge {
     diagnoses: new Map(),
     decisions: new Map(),
     calls: new Map(),
+    notifications: new Map(),
     contexts: new Map(),
     alerts: new Map(),
     changesMade: new Map(),
@@ -134,6 +136,9 @@ export function applyRecord(knowledge: Knowledge, record: AgentRecord): void {
       return;
     case 'call':
       knowledge.calls.set(record.incidentId, [...(knowledge.calls.get(record.incidentId) ?? []), record]);
+      return;
+    case 'notification':
+      rememberNotification(knowledge, record);
       return;
     case 'alert':
       rememberAlert(knowledge, record, record.atMs - rememberedMs);
@@ -252,6 +257,7 @@ function forgetIncidents(knowledge: Knowledge, beforeMs: number): void {
     incidents.delete(id);
     diagnoses.delete(id);
     calls.delete(id);
+    knowledge.notifications.delete(id);
     contexts.delete(id);
     claims.delete(id);
   }

@@ -5,6 +5,7 @@ import { t, term, translated } from '../../model/words/language.ts';
 import { sentence } from '../../model/words/sentence.ts';
 import { told } from '../../model/words/told.ts';
 import { alertState, benefitText } from './line.ts';
+import { deliveriesText, kindName } from './notifications.ts';
 
 /** One journal row as people read it. */
 export interface AuditRow {
@@ -23,7 +24,7 @@ export interface AuditRow {
 
 type DecisionRecord = Extract<
   AgentRecord,
-  { type: 'plan' | 'verdict' | 'approval' | 'action' | 'outcome' | 'call' | 'control' | 'advice' }
+  { type: 'plan' | 'verdict' | 'approval' | 'action' | 'outcome' | 'call' | 'notification' | 'control' | 'advice' }
 >;
 
 type Shown = Pick<AuditRow, 'id' | 'what' | 'target'> & Partial<Pick<AuditRow, 'who' | 'effect' | 'result'>>;
@@ -36,6 +37,7 @@ const decisionTypes: ReadonlySet<AgentRecord['type']> = new Set([
   'action',
   'outcome',
   'call',
+  'notification',
   'control',
   'advice',
 ]);
@@ -104,6 +106,8 @@ function shownOf(record: AgentRecord): Shown {
         target: record.incidentId,
         result: `${record.rule}: ${translated(reasonCodes[record.code])}`,
       };
+    case 'notification':
+      return { id: record.incidentId, what: kindName(record.kind), target: null, result: deliveriesText(record) };
     case 'control':
       return {
         id: record.decisionId ?? record.incidentId,

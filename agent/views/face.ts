@@ -17,6 +17,7 @@ import type { SourceRow } from './sources.ts';
 
 export type { Command } from '../../model/command.ts';
 export { type Decision, type Knowledge, silencedUntilMs } from '../knowledge/knowledge.ts';
+export { muteOf } from '../knowledge/notifications.ts';
 export type { Clock } from '../ports.ts';
 export type { EngineAnswer };
 

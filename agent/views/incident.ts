@@ -11,6 +11,7 @@ import { type Background, backgroundOf } from './background.ts';
 import { type Called, calledLines, calledView } from './calls.ts';
 import { type DecisionSummary, decisionSummary } from './decision.ts';
 import { type Chances, chancesOf } from './feedback.ts';
+import { type Mute, muteView, type NotificationView, notificationLines, notificationsView } from './notifications.ts';
 import { deedsOfPeople } from './people-did.ts';
 
 /** An incident in one row of a list. */
@@ -26,7 +27,12 @@ export interface IncidentSummary {
   readonly causes: readonly { readonly kind: string; readonly entity: string; readonly confidence: number }[];
   /** What keeps the agent from doing anything about it; empty while it acts. */
   readonly blockedBy: readonly Told<BlockedBy>[];
+  /** Pages that at least one receiver accepted. */
   readonly called: readonly Called[];
+  /** Every page, notice and resolve, with how it stands with each receiver. */
+  readonly notifications: readonly NotificationView[];
+  /** null unless its pages are muted. */
+  readonly muted: Mute | null;
   readonly decisionIds: readonly string[];
 }
 
@@ -71,6 +77,8 @@ function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number
     causes: causes.map(({ kind, entity, confidence }) => ({ kind, entity: entityName(entity), confidence })),
     blockedBy: incidentBlockedBy(knowledge, incident, nowMs),
     called: calledView(knowledge, incident.id),
+    notifications: notificationsView(knowledge, incident.id),
+    muted: muteView(knowledge, incident, nowMs),
     decisionIds: incident.decisionIds,
   });
 }
@@ -104,7 +112,7 @@ function timelineOf(
   if (diagnosis !== null) entries.push({ atMs: diagnosis.atMs, text: diagnosisText(diagnosis) });
   entries.push(...deeds);
   for (const decision of decisions) entries.push(...decisionEntries(decision));
-  entries.push(...calledLines(incident.called));
+  entries.push(...calledLines(incident.called), ...notificationLines(incident.notifications));
   if (incident.resolvedAtMs !== null) entries.push({ atMs: incident.resolvedAtMs, text: term('resolved') });
   return entries.toSorted((a, b) => a.atMs - b.atMs);
 }

@@ -56,6 +56,7 @@ export function textOf(record: AgentRecord): string | null {
     case 'diagnosis':
     case 'approval':
     case 'call':
+    case 'notification':
     case 'control':
     case 'advice':
     case 'model-change':

@@ -8,7 +8,9 @@ import type { Knowledge } from '../knowledge/knowledge.ts';
 const deeds: Readonly<Partial<Record<ControlRecord['event'], string>>> = {
   held: phrase('kept the agent’s hands off'),
   released: phrase('ended the hold'),
-  silenced: phrase('silenced it'),
+  silenced: phrase('silenced it, which stops pages and remediation'),
+  muted: phrase('muted its pages'),
+  unmuted: phrase('unmuted its pages'),
   overridden: phrase('lifted a brake'),
   'stop-after-step': phrase('stopped the plan'),
 };
@@ -32,7 +34,7 @@ export function deedsOfPeople(
       if (event === 'person-change-seen' || event === 'handover-offered') return { atMs, text: sentence(why) };
       return person === null || !(event in deeds)
         ? []
-        : { atMs, text: `${person.id} ${translated(deeds[event]!)}: ${sentence(why)}` };
+        : { atMs, text: [`${person.id} ${translated(deeds[event]!)}`, sentence(why)].filter(Boolean).join(': ') };
     });
   // Most of it comes when all is over.
   const feedback = controls

@@ -15,6 +15,8 @@ type CommandNames =
   | 'own'
   | 'override'
   | 'silence'
+  | 'mute'
+  | 'unmute'
   | 'giveFeedback'
   | 'stopAfterStep'
   | 'pause'
@@ -47,6 +49,10 @@ export function commandHandlers({ agent }: ApiParts): Handlers<CommandNames> {
     },
     silence: ({ context, id, body }) =>
       submit(context, { type: 'silence', incidentId: incidentOf(agent, id), forMs: body.for, why: body.why }),
+    mute: ({ context, id, body }) =>
+      submit(context, { type: 'mute', incidentId: incidentOf(agent, id), forMs: body.for, why: body.why }),
+    unmute: ({ context, id, body }) =>
+      submit(context, { type: 'unmute', incidentId: incidentOf(agent, id), why: body.why ?? '' }),
     giveFeedback: ({ context, id, body: { says, cause = null, why } }) =>
       submit(context, { type: 'feedback', incidentId: id as IncidentId, says, cause, why }),
     stopAfterStep: ({ context, id, body }) => {

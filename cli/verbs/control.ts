@@ -140,6 +140,17 @@ export function silence(io: Io, args: readonly string[], options: Options): Prom
   return tell(io, loadConfig(io), path, { for: durationOption(options), why: requiredOption(options, 'why') });
 }
 
+/** `homeostat mute`. */
+export function mute(io: Io, args: readonly string[], options: Options): Promise<number> {
+  const path = `/v1/incidents/${incidentId(args[0]!)}/mute`;
+  return tell(io, loadConfig(io), path, { for: durationOption(options), why: requiredOption(options, 'why') });
+}
+
+/** `homeostat unmute`. */
+export function unmute(io: Io, args: readonly string[], { why }: Options): Promise<number> {
+  return tell(io, loadConfig(io), `/v1/incidents/${incidentId(args[0]!)}/unmute`, { why });
+}
+
 /** `homeostat breaker reset`. */
 export async function resetBreaker(io: Io, args: readonly string[], options: Options): Promise<number> {
   const config = loadConfig(io);

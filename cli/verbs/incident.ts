@@ -7,6 +7,7 @@ import {
   incidentsView,
   incidentView,
 } from '../../agent/views/incident.ts';
+import { pagingWarnings } from '../../agent/views/notifications.ts';
 import { clockTime, dateTimeText, durationText } from '../../model/text.ts';
 import { phrase, t, term } from '../../model/words/language.ts';
 import { loadConfig } from '../config-file.ts';
@@ -66,6 +67,7 @@ export function incidentText(view: IncidentView): string {
     ...causeLines(view),
     ...(diagnosis?.notSeen ?? []).map((text) => t`not seen: ${text}`),
     ...chanceLines(view.chances),
+    ...pagingWarnings(view),
     ...blockedLines(view),
     ...backgroundLines(view),
     '',

@@ -1,4 +1,5 @@
 import type { OwnStatus } from '../../agent/views/face.ts';
+import { pagingWarnings } from '../../agent/views/notifications.ts';
 import type { Overview } from '../../agent/views/overview.ts';
 import { clockTime, countedText, durationText } from '../../model/text.ts';
 import { phrase, t, term } from '../../model/words/language.ts';
@@ -36,6 +37,7 @@ function overviewText(io: Io, view: Overview): string {
       t`OPEN INCIDENTS (${view.openIncidents.length})`,
       incidentTable(io, view.openIncidents),
       ...waitingLines(view),
+      ...view.openIncidents.flatMap(pagingWarnings),
     ].join('\n'),
     ...(view.status.warnings === undefined ? [] : [[t`AHEAD`, ...view.status.warnings].join('\n')]),
     ...(view.holds.length === 0 ? [] : [`${t`HELD`}\n${holdsTable(io, view.holds)}`]),

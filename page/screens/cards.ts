@@ -4,6 +4,7 @@ import { calledView } from '../../agent/views/calls.ts';
 import { decisionView } from '../../agent/views/decision.ts';
 import { forecastsView } from '../../agent/views/forecasts.ts';
 import type { Need } from '../../agent/views/needs-you.ts';
+import { muteView, notificationsView, pagingWarnings } from '../../agent/views/notifications.ts';
 import { type Html, html } from '../../agent/views/page/html.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -61,7 +62,9 @@ function severityMark(severity: number, isRed: boolean): Html {
 }
 
 /** Since when, and who is on it. */
-function standing({ knowledge, nowMs, names }: Scene, { id, state, openedAtMs }: Incident): string {
+function standing({ knowledge, nowMs, names }: Scene, incident: Incident): string {
+  const { id, state, openedAtMs } = incident;
+  const paging = { id, muted: muteView(knowledge, incident, nowMs), notifications: notificationsView(knowledge, id) };
   const call = calledView(knowledge, id).at(-1);
   const owner = knowledge.controls.findLast(({ event, incidentId }) => event === 'owned' && incidentId === id)?.person
     ?.id;
@@ -70,7 +73,7 @@ function standing({ knowledge, nowMs, names }: Scene, { id, state, openedAtMs }:
     : call
       ? t`${call.person} was called at ${clockTime(call.atMs)}.`
       : '';
-  return `${t`${id}, for ${calmDuration(nowMs - openedAtMs)}.`} ${translated(doing[state])} ${who}`;
+  return `${t`${id}, for ${calmDuration(nowMs - openedAtMs)}.`} ${translated(doing[state])} ${[who, ...pagingWarnings(paging)].join(' ')}`;
 }
 
 function bothRoads({ agent, knowledge, nowMs }: Scene, question: ApprovalView): Html {

@@ -36,6 +36,8 @@ export interface Setup {
   readonly overrides?: string;
   /** Whether a receiver takes what people are told; yes unless told otherwise. */
   readonly delivers?: () => boolean;
+  /** Instead of that receiver. */
+  readonly notifiers?: readonly Notifier[];
 }
 
 const startDeadInstance = `
@@ -110,10 +112,10 @@ export function startAgent(setup: Setup = {}, adviserOf?: (world: World) => Advi
       if (isTaken) notes.push(note);
       world.timer.setAt(world.clock.nowMs(), () => done(isTaken, 'as the test says'));
     },
-    renew: (alerts) => renewals.push(alerts),
+    renew: (alerts, done) => done(renewals.push(alerts) > 0, 'up to date'),
   };
   const options: AttachOptions = {
-    notifiers: [pager],
+    notifiers: setup.notifiers ?? [pager],
     policy: policy.policy,
     playbooks:
       setup.playbook === undefined

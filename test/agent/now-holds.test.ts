@@ -16,7 +16,7 @@ test.each<[Command, RegExp]>([
   [{ type: 'release', entity: worker3, why: 'x' }, /^worker-3 is released: the agent may act on it again$/],
   [
     { type: 'silence', incidentId: 'INC-0001', forMs: 60_000, why: 'known' },
-    /^INC-0001 is silenced until .* \(1 min\): no plan is made for it; end it with homeostat silence INC-0001 --for 1s/,
+    /^INC-0001 is silenced until .* \(1 min\): no pages and no remediation .*; end it with homeostat silence INC-0001 --for 1s/,
   ],
   [{ type: 'pause', why: 'move', now: false }, /^paused: no new plan begins on .*; end it with homeostat resume$/],
   [

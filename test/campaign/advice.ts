@@ -5,7 +5,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { adviceDelayMsMax } from '../../agent/plan/advise/preference.ts';
 import { packageRoot } from '../../daemon/files.ts';
 import type { Scenario } from '../../sim/scenario.ts';
 import { builtInScenario } from '../investigations/simulated.ts';
@@ -22,6 +21,8 @@ const names = values.all ? builtIn : positionals.length > 0 ? positionals : ['sl
 // The run without arguments is a sample for CI.
 const others: readonly Setting[] =
   values.all || positionals.length > 0 ? ['alone', 'approved', 'trusted'] : ['trusted'];
+/** The bound that docs/ask.md states, ms. */
+const adviceDelayMsMax = 10 * 60_000;
 const delaysMs = [1_000, 15_000];
 const failures: string[] = [];
 let [cases, consulted, worstMs] = [0, 0, 0];

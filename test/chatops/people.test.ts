@@ -96,6 +96,19 @@ test('feedback is answered with what it changes', async () => {
   expect(card.text).toContain('but hot-key');
 });
 
+test('pages are muted and unmuted from chat, and status shows it', async () => {
+  await asked();
+  const said = async (text: string) => {
+    await say(maria, text);
+    return JSON.stringify(chat.slack.calls.at(-1)!.body);
+  };
+  expect(await said('mute 1')).toContain('Such as: mute 0042');
+  expect(await said('mute 1 2h known')).toContain('remediation continues');
+  expect(await said('status')).toContain('pages are muted until');
+  await said('unmute 1');
+  expect(await said('status')).not.toContain('muted');
+});
+
 test('all that the bot says is from the catalogue', async () => {
   const card = await asked('marked');
   for (const verb of writeVerbs) await say(outsider, `${verb} 1`);

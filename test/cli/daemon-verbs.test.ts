@@ -113,6 +113,8 @@ test.each([
   ],
   ['release worker-1 --why x', { type: 'release', entity: { kind: 'instance', id: 'worker-1' }, why: 'x' }],
   ['ack 1', { type: 'own', incidentId: 'INC-0001' }],
+  ['mute 1 --for 1h --why known', { type: 'mute', incidentId: 'INC-0001', forMs: 3_600_000, why: 'known' }],
+  ['unmute 1', { type: 'unmute', incidentId: 'INC-0001', why: '' }],
   ['silence 1 --for 1h --why known', { type: 'silence', incidentId: 'INC-0001', forMs: 3_600_000, why: 'known' }],
   ['breaker reset worker-2 --why x', { type: 'reset-breaker', entity: { kind: 'instance', id: 'worker-2' }, why: 'x' }],
   ['record reset restart-worker --why x', { type: 'reset-record', rule: 'restart-worker', why: 'x' }],

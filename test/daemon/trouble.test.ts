@@ -5,13 +5,15 @@ import { ownTrouble } from '../../daemon/trouble.ts';
 import { JournalError } from '../../stores/journal-error.ts';
 
 const minuteMs = 60_000;
+const timer = { setAt: () => () => {} };
 
 test('people are called when the agent can do nothing, and again while that lasts, but not at every try', () => {
   const notes: Note[] = [];
   let nowMs = 0;
   const trouble = ownTrouble('orders', {
     clock: { nowMs: () => nowMs },
-    notifiers: [{ name: 'pager', notify: (note) => notes.push(note) }],
+    timer,
+    notifiers: [{ name: 'pager', notify: (note, done) => done(notes.push(note) > 0, '') }],
     logger: pino({ enabled: false }),
   });
   expect(trouble.now()).toBeNull();
@@ -29,11 +31,31 @@ test('they are called in the team’s language, and whoever asks is answered in 
   const notes: Note[] = [];
   const trouble = ownTrouble('orders', {
     clock: { nowMs: () => 0 },
-    notifiers: [{ name: 'pager', notify: (note) => notes.push(note) }],
+    timer,
+    notifiers: [{ name: 'pager', notify: (note, done) => done(notes.push(note) > 0, '') }],
     logger: pino({ enabled: false }),
     language: 'ko',
   });
   trouble.begin(new JournalError('JOURNAL_FULL', '/state'));
   expect(`${notes[0]!.title} ${notes[0]!.text}`.match(/\w+/g)).toEqual(['orders', 'JOURNAL_FULL', 'state']);
   expect(trouble.now()).toContain('no space is left');
+});
+
+test('a receiver that fails is retried', async () => {
+  let [nowMs, tries] = [0, 0];
+  let fire = () => {};
+  const trouble = ownTrouble('orders', {
+    clock: { nowMs: () => nowMs },
+    timer: {
+      setAt(_atMs, next) {
+        fire = next;
+        return () => {};
+      },
+    },
+    notifiers: [{ name: 'pager', notify: (_note, done) => done(++tries > 1, '') }],
+    logger: pino({ enabled: false }),
+  });
+  await trouble.begin(new JournalError('JOURNAL_FULL', '/state'));
+  for (; nowMs < minuteMs; nowMs += 1_000) fire();
+  expect(tries).toBe(2);
 });

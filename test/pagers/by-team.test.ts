@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest';
 import type { Note, Notifier } from '../../agent/ports.ts';
 import { byTeam } from '../../pagers/by-team.ts';
+import { outboxOver } from '../fixtures/pagers/outbox.ts';
 
 test.each([
   ['payments', ['payments']],
   [null, ['platform']],
   ['unknown', ['platform']],
   ['broken', ['broken', 'platform']],
-])('a call for the pager %s is tried at %s', (pager, expected) => {
+])('a call for the pager %s is tried at %s', async (pager, expected) => {
   const tried: string[] = [];
   const receiver = (name: string): Notifier => ({
     name,
@@ -15,7 +16,8 @@ test.each([
   });
   const teams = new Map(['payments', 'broken'].map((name) => [name, [receiver(name)]]));
   const note: Note = { severity: 2, title: 'down', text: '', incidentId: 'INC-1', decisionId: null, reason: null };
-  for (const one of byTeam([receiver('platform')], teams, () => pager))
-    if (one.takes?.(note)) one.notify(note, () => {});
+  const outbox = outboxOver(byTeam([receiver('platform')], teams, () => pager));
+  outbox.page(note);
+  await outbox.at(0);
   expect(tried).toEqual(expected);
 });

@@ -42,15 +42,13 @@ async function jsm(alert: () => object | null = () => ({ status: 'open', acknowl
   const server = await strictServer(endpoints(alert));
   const reader = { cloudId: 'cloud-1', email: 'agent@example.org', apiTokenFile: secretFile('api-token') };
   const config = { apiKeyFile: secretFile(apiKey), account: reader, baseUrl: server.url };
-  let nowMs = 0;
-  const notifier = jsmNotifier(config, 'lab', { nowMs: () => nowMs });
-  return { server, notifier, later: (ms: number) => (nowMs += ms) };
+  const notifier = jsmNotifier(config, 'lab');
+  return { server, notifier };
 }
 
-test('one alert is opened under one alias and closed once when its incident is over', async () => {
+test('one alert is opened under one alias and closed when its incident is over', async () => {
   const { server, notifier } = await jsm();
   expect(await notified(notifier, { ...note, title: 'x'.repeat(500) })).toEqual([true, 'jsm took it']);
-  await renewed(notifier, 5);
   await renewed(notifier, 5);
   expect(server.got).toMatchObject([
     { what: 'POST /jsm/ops/integration/v2/alerts', given: { alias, priority: 'P1', entity: 'lab' } },
@@ -69,15 +67,24 @@ test('who acknowledged it there is told here, once', async () => {
   expect((await renewed(notifier)).taken).toEqual([]);
 });
 
-test('what it refuses or does not answer is told and sent again, after the pause that it asks for', async () => {
-  const { server, notifier, later } = await jsm();
+test.each([
+  { owner: 'maria@example.org', createdAt: '1969-12-31T23:00:00Z' },
+  { owner: '' },
+  { owner: 'System' },
+  { owner: 'Deploy bot', integrationName: 'Deploy bot' },
+])('an acknowledged alert with %j is no acknowledgement', async (alert) => {
+  const { notifier } = await jsm(() => ({ status: 'open', acknowledged: true, ...alert }));
+  await notified(notifier);
+  expect(await renewed(notifier)).toMatchObject({ delivered: true, taken: [] });
+});
+
+test('what it refuses or does not answer is told and sent again', async () => {
+  const { server, notifier } = await jsm();
   server.failWith({ status: 500 });
   expect((await notified(notifier))[1]).toContain('answered 500');
   server.failWith({ status: 429, headers: { 'retry-after': '60' } });
   expect((await notified(notifier))[1]).toContain('answered 429');
   server.failWith(null);
-  expect((await renewed(notifier)).detail).toContain('wants a pause, for 60 s more');
-  later(60_000);
   expect((await renewed(notifier)).delivered).toBe(true);
   expect(server.got).toHaveLength(1);
   const wrong = await jsm(undefined, 'wrong');

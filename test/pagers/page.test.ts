@@ -5,6 +5,7 @@ import type { ActionAnswer, ActionCall, Actuator, Alert } from '../../agent/port
 import { t } from '../../model/words/language.ts';
 import { alertmanagerNotifier, webhookNotifier } from '../../pagers/http-notifiers.ts';
 import { pageActuator } from '../../pagers/page-actuator.ts';
+import { outboxOver } from '../fixtures/pagers/outbox.ts';
 
 const servers: Server[] = [];
 afterEach(() => {
@@ -44,13 +45,13 @@ function apply(actuator: Actuator, to = call): Promise<ActionAnswer> {
 
 test('a page is in the language of calls', async () => {
   const { url, got } = await receiver(200);
-  await apply(pageActuator([webhookNotifier(url)], () => t`The agent is on it.`, undefined, 'ko'));
+  await apply(pageActuator(outboxOver([webhookNotifier(url)]).page, () => t`The agent is on it.`, undefined, 'ko'));
   expect(got[0]!.body).toMatchObject({ text: '에이전트가 대응 중입니다.\nhomeostat why D-7' });
 });
 
 test('reaches a webhook with the summary and the decision', async () => {
   const { url, got } = await receiver(200);
-  expect(await apply(pageActuator([webhookNotifier(url)]))).toMatchObject({ status: 'ok' });
+  expect(await apply(pageActuator(outboxOver([webhookNotifier(url)]).page))).toMatchObject({ status: 'ok' });
   expect(got[0]!.body).toMatchObject({
     title: 'quorum at risk',
     incidentId: 'INC-0003',
@@ -61,7 +62,7 @@ test('reaches a webhook with the summary and the decision', async () => {
 
 test('tells people what is known of the decision, and where there is more', async () => {
   const { url, got } = await receiver(200);
-  await apply(pageActuator([webhookNotifier(url)], (id) => `crash-loop, ${id}`));
+  await apply(pageActuator(outboxOver([webhookNotifier(url)]).page, (id) => `crash-loop, ${id}`));
   expect(got[0]!.body).toMatchObject({ text: 'crash-loop, D-7\nhomeostat why D-7' });
 });
 
@@ -75,7 +76,7 @@ describe('an alert in Alertmanager', () => {
 
   test('is the one of its incident, so that a second outage is news', async () => {
     const { url, got } = await receiver(200);
-    const pager = pageActuator([alertmanagerNotifier(url, { nowMs: () => 0 })]);
+    const pager = pageActuator(outboxOver([alertmanagerNotifier(url, { nowMs: () => 0 })]).page);
     expect(await apply(pager)).toMatchObject({ status: 'ok' });
     expect(await apply(pager, { ...call, incidentId: 'INC-0004' })).toMatchObject({ status: 'ok' });
     expect(got.map(({ url: path }) => path)).toEqual(['/api/v2/alerts', '/api/v2/alerts']);
@@ -132,21 +133,24 @@ describe('an alert in Alertmanager', () => {
 test.each([301, 302, 303, 307, 308])('follows no redirect %i, and names where it leads', async (status) => {
   const elsewhere = await receiver(200);
   const { url } = await receiver(status, `${elsewhere.url}/secret-path`);
-  const answer = await apply(pageActuator([webhookNotifier(url)]));
-  expect(answer).toMatchObject({ status: 'refused', detail: expect.stringContaining(`to ${elsewhere.url},`) });
+  const answer = await apply(pageActuator(outboxOver([webhookNotifier(url)]).page));
+  expect(answer).toMatchObject({
+    status: 'refused',
+    detail: expect.stringContaining(`to http://[ip]:${new URL(elsewhere.url).port},`),
+  });
   expect(elsewhere.got).toEqual([]);
 });
 
 test('is refused when nobody was reached, and delivered when one of two was', async () => {
   const { url } = await receiver(500);
-  expect(await apply(pageActuator([webhookNotifier(url)]))).toMatchObject({ status: 'refused' });
+  expect(await apply(pageActuator(outboxOver([webhookNotifier(url)]).page))).toMatchObject({ status: 'refused' });
   const heard = {
     name: 'radio',
     notify: (_note: unknown, done: (ok: boolean, detail: string) => void) => done(true, 'heard'),
   };
-  expect(await apply(pageActuator([webhookNotifier(url), heard]))).toMatchObject({ status: 'ok' });
+  expect(await apply(pageActuator(outboxOver([webhookNotifier(url), heard]).page))).toMatchObject({ status: 'ok' });
 });
 
 test('can do nothing without a notifier', () => {
-  expect(pageActuator([]).actions.size).toBe(0);
+  expect(pageActuator(null).actions.size).toBe(0);
 });

@@ -48,17 +48,15 @@ async function pagerduty(
   const server = await strictServer(endpoints(incident));
   const [routingKeyFile, apiTokenFile] = keys.map(secretFile) as [string, string];
   const config = { routingKeyFile, apiTokenFile, eventsUrl: server.url, apiUrl: `${server.url}/` };
-  let nowMs = 0;
-  const notifier = pagerdutyNotifier(config, 'lab', { nowMs: () => nowMs });
-  return { server, notifier, later: (ms: number) => (nowMs += ms) };
+  const notifier = pagerdutyNotifier(config, 'lab');
+  return { server, notifier };
 }
 
-test('one incident is opened under one key and resolved once when it is over', async () => {
+test('one incident is opened under one key and resolved when it is over', async () => {
   const { server, notifier } = await pagerduty();
   expect(await notified(notifier)).toEqual([true, 'pagerduty took it']);
   await renewed(notifier);
   expect(await renewed(notifier, 5)).toMatchObject({ delivered: true });
-  await renewed(notifier, 5);
   const events = server.got.filter(({ what }) => what === 'POST /v2/enqueue').map(({ given }) => given);
   expect(events).toMatchObject([
     { event_action: 'trigger', dedup_key: key, payload: { severity: 'critical', source: 'lab' } },
@@ -71,13 +69,19 @@ test('who acknowledged it there is told here, once', async () => {
   const { notifier } = await pagerduty(() => incident);
   await notified(notifier);
   expect((await renewed(notifier)).taken).toEqual([]);
-  incident = { status: 'acknowledged', acknowledgements: [{ acknowledger: { summary: 'Maria Lopez' } }] };
+  incident = {
+    status: 'acknowledged',
+    acknowledgements: [{ acknowledger: { type: 'user_reference', summary: 'Maria Lopez' } }],
+  };
   expect((await renewed(notifier)).taken).toEqual([{ incidentId: 'INC-0007', by: 'pagerduty:Maria Lopez' }]);
   expect((await renewed(notifier)).taken).toEqual([]);
 });
 
 test('who resolved it by hand is told, too', async () => {
-  const { notifier } = await pagerduty(() => ({ status: 'resolved', last_status_change_by: { summary: 'Ivo' } }));
+  const { notifier } = await pagerduty(() => ({
+    status: 'resolved',
+    last_status_change_by: { type: 'user_reference', summary: 'Ivo' },
+  }));
   await notified(notifier);
   expect((await renewed(notifier)).taken).toEqual([{ incidentId: 'INC-0007', by: 'pagerduty:Ivo' }]);
 });
@@ -94,15 +98,21 @@ test('what it did not take is sent again with the next renewal', async () => {
   expect(server.got).toMatchObject([{ given: { event_action: 'trigger', dedup_key: key } }]);
 });
 
-test('a pause that it asks for is kept', async () => {
-  const { server, notifier, later } = await pagerduty();
-  server.failWith({ status: 429, headers: { 'retry-after': '60' } });
-  expect((await notified(notifier))[1]).toContain('answered 429');
-  server.failWith(null);
-  later(59_000);
-  expect(await notified(notifier)).toEqual([false, 'pagerduty: it wants a pause, for 1 s more']);
-  later(1_000);
-  expect((await notified(notifier))[0]).toBe(true);
+test.each([
+  ['an older incident with the same key', '2026-03-03T09:00:00Z', 'user_reference', 0],
+  ['a resolve by the service', '2026-03-03T10:00:01Z', 'service_reference', 0],
+  ['a resolve by an integration', '2026-03-03T10:00:01Z', 'events_api_v2_inbound_integration_reference', 0],
+  ['a resolve by a user', '2026-03-03T10:00:01Z', 'user_reference', 1],
+])('%s, created at %s by a %s, makes %i acknowledgements', async (_what, created_at, type, count) => {
+  const { server, notifier } = await pagerduty(() => ({
+    status: 'resolved',
+    created_at,
+    last_status_change_by: { type },
+  }));
+  const { taken } = await renewed(notifier, null, { sinceMs: Date.parse('2026-03-03T10:00:00Z'), isDelivered: true });
+  expect(taken).toHaveLength(count);
+  // After a restart, a page that the journal knows as delivered is not triggered again.
+  expect(server.got.filter(({ what }) => what.startsWith('POST'))).toEqual([]);
 });
 
 test('a wrong key, a missing file and a redirect are told and never followed', async () => {

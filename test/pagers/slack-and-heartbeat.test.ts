@@ -38,7 +38,7 @@ const note = {
 
 function page(slackApiUrl: string, botTokenFile: string, to = channel): Promise<[boolean, string]> {
   const notifier = slackNotifier({ slackApiUrl, botTokenFile, channel: to });
-  return new Promise((resolve) => notifier.notify(note, (...answer) => resolve(answer)));
+  return new Promise((resolve) => notifier.notify(note, (delivered, detail) => resolve([delivered, detail])));
 }
 
 test('a page is a message in the channel of Slack, and text from outside mentions nobody', async () => {

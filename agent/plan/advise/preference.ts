@@ -6,10 +6,8 @@ import type { Deliberation } from '../deliberation.ts';
 
 /** A preferred plan must start within this time of the rules' plan that the model was asked about, ms. */
 export const adviceWindowMs = 150_000;
-/** Longest that a preferred plan may take by its own timeouts, verification included, ms. */
+/** Longest that it may take by its own timeouts and verification, ms. With the window and 30 s to settle: 10 min (docs/ask.md). */
 const runMsMax = 7 * 60_000;
-/** How much later than without advice an incident may end: both of these, and 30 s for a failed plan to settle, ms. */
-export const adviceDelayMsMax = adviceWindowMs + runMsMax + 30_000;
 
 /** What the model may choose from: the rules' choice first, then the plans that would hold it up for a bounded time only. */
 export function plansToOffer(chosen: Plan, possible: readonly Plan[]): readonly Plan[] {

@@ -8,6 +8,7 @@ import { alertText, changeText } from '../background.ts';
 import { calledLines } from '../calls.ts';
 import { type DecisionView, decisionView } from '../decision.ts';
 import { type IncidentView, incidentView } from '../incident.ts';
+import { notificationLines } from '../notifications.ts';
 import { deedsOfPeople } from '../people-did.ts';
 import { causeText, doneText } from '../plain-words.ts';
 import { type Html, html } from './html.ts';
@@ -60,9 +61,11 @@ export function storyOf(knowledge: Knowledge, view: IncidentView): Story {
     moments: [
       ...backgroundMoments(view),
       ...noticedMoments(view),
-      ...[...calledLines(view.called), ...deedsOfPeople(knowledge, knowledge.incidents.get(incident.id)!)].map(
-        ({ atMs, text }): Moment => ({ atMs, tone: 'other', what: t`People`, text: html`${text}` }),
-      ),
+      ...[
+        ...calledLines(view.called),
+        ...notificationLines(view.notifications),
+        ...deedsOfPeople(knowledge, knowledge.incidents.get(incident.id)!),
+      ].map(({ atMs, text }): Moment => ({ atMs, tone: 'other', what: t`People`, text: html`${text}` })),
       ...decisions.flatMap(({ id }) => momentsOf(decisionView(knowledge, id)!)),
     ].toSorted((a, b) => a.atMs - b.atMs),
   };

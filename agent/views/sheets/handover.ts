@@ -9,6 +9,7 @@ import { sentence } from '../../../model/words/sentence.ts';
 import { told } from '../../../model/words/told.ts';
 import { incidentBlockedBy } from '../../knowledge/blocked-by.ts';
 import { type Knowledge, openIncidents, silencedUntilMs, silenceElsewhere } from '../../knowledge/knowledge.ts';
+import { muteOf } from '../../knowledge/notifications.ts';
 import type { Row } from '../ask/answer-parts.ts';
 import { shellWord, stepsNow } from '../ask/next-steps.ts';
 import { causeInWords } from '../ask/record-tools.ts';
@@ -93,10 +94,17 @@ function exceptions(knowledge: Knowledge, { id }: Incident, nowMs: number): Row[
     .filter(({ incidentId, untilMs }) => incidentId === id && (untilMs ?? 0) > nowMs)
     .filter(
       ({ event, untilMs }) =>
-        event === 'overridden' || (event === 'silenced' && untilMs === silencedUntilMs(knowledge, id)),
+        event === 'overridden' ||
+        (event === 'muted' && untilMs === muteOf(knowledge, id, nowMs)?.untilMs) ||
+        (event === 'silenced' && untilMs === silencedUntilMs(knowledge, id)),
     )
     .map(({ event, limits = [], person, untilMs, why }) => ({
-      lead: event === 'silenced' ? t`${id} is silenced.` : t`Override of ${limits.join(', ')} for ${id}.`,
+      lead:
+        event === 'overridden'
+          ? t`Override of ${limits.join(', ')} for ${id}.`
+          : event === 'muted'
+            ? t`Pages for ${id} are muted.`
+            : t`${id} is silenced: no pages and no remediation.`,
       text: `${byText(person?.id ?? t`somebody`, untilMs!, nowMs)}: ${sentence(why)}`,
     }));
   const silence = silenceElsewhere(knowledge, id, nowMs);

@@ -1,5 +1,5 @@
 import type { ReasonCode } from '../../reason-codes.ts';
-import { ofText, zonedTime } from '../../text.ts';
+import { durationText, ofText, zonedTime } from '../../text.ts';
 import { phrase, t, term, translated } from '../language.ts';
 
 /** What a person can do about a refusal. What is not here is mended in the cluster. */
@@ -40,6 +40,8 @@ export const callWords = {
     t`A repository owns it. Merge or close ${url}; the agent verifies what arrives.`,
   'not-merged': ({ url }: { url: string }) => t`${url} was closed, or has not arrived within a day`,
   'agent-is-on-it': () => t`The agent is on it.`,
+  'resolved-without-page': ({ incident, title, afterMs }: { incident: string; title: string; afterMs: number }) =>
+    t`No action needed: SEV1 ${incident} was resolved after ${durationText(afterMs)} without a page: ${title}`,
   'incident-is-over': () => t`It is over.`,
   'nothing-is-done': ({ rule, why }: { rule: string; why: string }) =>
     t`Nothing is being done, by rule ${rule}: ${why}`,

@@ -23,7 +23,10 @@ const orders = {
     t`the members of ${target} will be restarted one at a time, as far as the policy allows; homeostat status follows it, homeostat hold ${target} stops it`,
   'now-released': ({ target }: { target: string }) => t`${target} is released: the agent may act on it again`,
   'now-silenced': ({ incident, ...time }: { incident: string; untilMs: number; forMs: number }) =>
-    t`${incident} is silenced ${until(time)}: no plan is made for it; end it with homeostat silence ${incident} --for 1s --why "..."`,
+    t`${incident} is silenced ${until(time)}: no pages and no remediation (homeostat mute stops pages only); end it with homeostat silence ${incident} --for 1s --why "..."`,
+  'now-muted': ({ incident, ...time }: { incident: string; untilMs: number; forMs: number }) =>
+    t`pages for ${incident} are muted ${until(time)}; remediation continues; end it with homeostat unmute ${incident}`,
+  'now-unmuted': ({ incident }: { incident: string }) => t`pages for ${incident} are not muted`,
   'now-ends-after-step': ({ decision }: { decision: string }) => t`${decision} ends after the step that runs now`,
   'now-breaker-closed': ({ target }: { target: string }) =>
     t`the breaker of ${target} is closed: the agent may try again what kept failing`,

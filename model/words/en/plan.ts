@@ -19,7 +19,7 @@ export const planWords = {
   'unknown-before': ({ target }: { target: string }) => t`what ${target} was before is not known`,
 
   // Why a plan no longer stands.
-  'incident-silenced': () => t`a person silenced the incident`,
+  'incident-silenced': () => t`an operator silenced the incident, which stops its remediation`,
   'incident-over': ({ incident }: { incident: string }) => t`${incident} is over`,
   'no-playbook-fits': () => t`no playbook fits the cluster as it is now`,
   'people-know': () => t`people know of it, or are called by other means`,

@@ -41,7 +41,6 @@ export const bot = {
   Gains: '기대 효과',
   Twin: '트윈',
   Expects: '예상',
-  'until {0} UTC': '{0} UTC까지',
   Called: '호출',
   '{0}, nobody is on it yet': '{0}, 아직 확인한 사람 없음',
   ', owner ': ', 담당 ',

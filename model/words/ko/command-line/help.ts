@@ -40,7 +40,6 @@ export const help = {
   'Show what stands in the way of an incident’s remedy, and lift what the policy lets you lift':
     '조치를 막는 제한을 보여 주고, 정책이 허용하는 것은 해제합니다',
   'lift it for so long, such as 30m; only look without it': '해제할 기간(예: 30m). 생략하면 조회만',
-  'Make no plans for an incident for a while': '이 장애에 한동안 계획을 세우지 않습니다',
   'how long, such as 2h': '기간(예: 2h)',
   'Stop new plans; with --now every effect at once, by the STOP file':
     '새 계획을 멈춥니다. --now는 STOP 파일로 모든 조치를 즉시 멈춥니다',

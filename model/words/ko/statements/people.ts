@@ -44,8 +44,6 @@ export const people = {
   'the members of {0} will be restarted one at a time, as far as the policy allows; homeostat status follows it, homeostat hold {1} stops it':
     '정책이 허용하는 범위에서 {0} 멤버를 하나씩 재시작합니다. 확인: homeostat status, 중단: homeostat hold {1}',
   '{0} is released: the agent may act on it again': '{0} 보류 해제: 에이전트가 다시 조치할 수 있습니다',
-  '{0} is silenced {1}: no plan is made for it; end it with homeostat silence {2} --for 1s --why "..."':
-    '{0} 알림 중지, {1}: 계획을 세우지 않습니다. 해제: homeostat silence {2} --for 1s --why "..."',
   '{0} ends after the step that runs now': '{0} 계획은 현재 단계까지만 실행합니다',
   'the breaker of {0} is closed: the agent may try again what kept failing':
     '{0} 차단기 초기화: 실패하던 조치를 다시 시도할 수 있습니다',

@@ -58,7 +58,6 @@ export const plans = {
     '{2} 복제본 {1}개 중 {0}개 동기화 회복{3}; 그 전까지는 {4}',
   '{0} of {1} instances of {2} work again; until then {3}': '{2} 인스턴스 {1}개 중 {0}개 가동; 그 전까지는 {3}개',
   'what {0} was before is not known': '{0}의 이전 상태를 알 수 없음',
-  'a person silenced the incident': '담당자가 장애 알림을 중지함',
   '{0} is over': '{0} 종료됨',
   'no playbook fits the cluster as it is now': '현재 클러스터에 맞는 플레이북이 없음',
   'people know of it, or are called by other means': '담당자가 이미 알고 있거나 다른 경로로 호출됨',

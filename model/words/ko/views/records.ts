@@ -61,7 +61,6 @@ export const records = {
   ', from {0} on': ', {0}부터',
   'kept the agent’s hands off': '님이 조치를 보류함',
   'ended the hold': '님이 보류를 해제함',
-  'silenced it': '님이 알림을 중지함',
   'lifted a brake': '님이 제한을 해제함',
   'stopped the plan': '님이 계획을 중단함',
   '{0} approved {1}': '{0} 님이 {1} 승인',
