@@ -1,4 +1,3 @@
-import { preparsePolicySet, statefulIsAuthorized } from '@cedar-policy/cedar-wasm/nodejs';
 import { type GuardInput, ruleDecision } from '../agent/guard/decide.ts';
 import type { Policy } from '../agent/guard/policy.ts';
 import { parsePolicy } from '../agent/guard/policy-reader.ts';
@@ -6,14 +5,14 @@ import { type ActionName, actionCatalogue } from '../model/actions.ts';
 import { workloadRoles } from '../model/inventory.ts';
 
 /*
- * The same 100 rules three times: as a policy of ours, as Cedar policies, and as a bare loop over plain predicates.
+ * The same 100 rules twice: as a policy of ours, and as a bare loop over plain predicates.
  */
 
 export interface PlainRule {
   readonly effect: 'auto' | 'deny';
   readonly action: ActionName;
   readonly role: string;
-  /** Least confidence in percent. Cedar has no fractions. */
+  /** Least confidence in percent. */
   readonly confidence: number;
   readonly signals: number;
 }
@@ -64,30 +63,6 @@ export function compileOurs(): Policy {
 /** True where our rules alone would let the input act. */
 export function decideOurs(input: GuardInput): boolean {
   return ruleDecision(input) === 'auto';
-}
-
-const policySetId = 'bench';
-
-export function prepareCedar(): void {
-  const text = plainRules.map(
-    ({ effect, action, role, confidence, signals }) =>
-      `${effect === 'deny' ? 'forbid' : 'permit'}(principal, action == Action::"${action}", resource) when { context.role == "${role}" && context.confidence >= ${confidence} && context.signals >= ${signals} };`,
-  );
-  const answer = preparsePolicySet(policySetId, { staticPolicies: text.join('\n') });
-  if (answer.type !== 'success') throw new Error(JSON.stringify(answer.errors));
-}
-
-export function decideCedar({ action, role, confidence, signals }: PlainRequest): boolean {
-  const answer = statefulIsAuthorized({
-    principal: { type: 'Agent', id: 'homeostat' },
-    action: { type: 'Action', id: action },
-    resource: { type: 'Target', id: 'target' },
-    context: { role, confidence, signals },
-    preparsedPolicySetId: policySetId,
-    entities: [],
-  });
-  if (answer.type !== 'success') throw new Error(JSON.stringify(answer.errors));
-  return answer.response.decision === 'allow';
 }
 
 /** What nothing can beat by much: one pass over plain predicates, strictest wins. */

@@ -1,41 +1,24 @@
 import { performance } from 'node:perf_hooks';
 import type { GuardInput } from '../agent/guard/decide.ts';
 import { explainInput } from '../agent/guard/explain.ts';
-import {
-  compileOurs,
-  decideBare,
-  decideCedar,
-  decideOurs,
-  type PlainRequest,
-  plainRequests,
-  prepareCedar,
-} from './guard-rules.ts';
+import { compileOurs, decideBare, decideOurs, type PlainRequest, plainRequests } from './guard-rules.ts';
 import { type BenchRow, runPairs } from './pair.ts';
 
 /*
- * P11: a hundred rules, from the plan and the facts to the effect, beside Cedar's pre-parsed policies in WebAssembly and
- * beside a bare loop. The answers of all three must be equal before anything is timed.
+ * P11: a hundred rules, from the plan and the facts to the effect, beside a bare loop.
+ * The answers of both must be equal before anything is timed.
  */
 
 const roundsOurs = 20;
-const roundsCedar = 2;
 /** Rounds for a p99.9: over all pairs, a million decisions of ours. */
 const roundsOursRare = 200;
-const roundsCedarRare = 10;
 
 export function benchGuard(): readonly BenchRow[] {
   const policy = compileOurs();
   const inputs = plainRequests.map((request) => inputOf(request, policy));
-  prepareCedar();
   assertEqualAnswers(inputs);
   const ours = () => nsPerDecision(inputs, decideOurs, roundsOurs);
   const rows = [
-    runPairs({
-      name: 'P11 guard, 100 rules: decisions per second beside cedar-wasm pre-parsed',
-      unit: 'decisions/s',
-      candidate: () => 1e9 / ours(),
-      reference: () => 1e9 / nsPerDecision(plainRequests, decideCedar, roundsCedar),
-    }),
     runPairs({
       name: 'P11 guard, 100 rules: time per decision beside a bare rule loop',
       unit: 'ns',
@@ -43,10 +26,10 @@ export function benchGuard(): readonly BenchRow[] {
       reference: () => nsPerDecision(plainRequests, decideBare, roundsOurs),
     }),
     runPairs({
-      name: 'P11 guard, 100 rules: p99.9 of one decision beside cedar-wasm',
+      name: 'P11 guard, 100 rules: p99.9 of one decision beside a bare rule loop',
       unit: 'us',
       candidate: () => microsecondsP999(inputs, decideOurs, roundsOursRare),
-      reference: () => microsecondsP999(plainRequests, decideCedar, roundsCedarRare),
+      reference: () => microsecondsP999(plainRequests, decideBare, roundsOursRare),
     }),
   ];
   if (allowed === 0) throw new Error('no decision was counted');
@@ -65,7 +48,7 @@ function inputOf(request: PlainRequest, policy: ReturnType<typeof compileOurs>):
 function assertEqualAnswers(inputs: readonly GuardInput[]): void {
   plainRequests.forEach((request, index) => {
     const ours = decideOurs(inputs[index]!);
-    if (ours !== decideCedar(request) || ours !== decideBare(request)) {
+    if (ours !== decideBare(request)) {
       throw new Error(`the answers differ for ${JSON.stringify(request)}`);
     }
   });

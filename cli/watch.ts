@@ -19,7 +19,7 @@ export async function watch(host: Host, io: Io, options: Options, look: Look): P
   const written = await writerOf(options);
   const redraws = host.stdout.isTTY && host.env.TERM !== 'dumb' && !io.json;
   const ended = new AbortController();
-  process.once('SIGINT', () => ended.abort());
+  process.on('SIGINT', () => ended.abort());
   // The reader has had enough, as `head` does.
   host.stdout.on('error', () => ended.abort());
   let before = { answer: '', notes: '' };

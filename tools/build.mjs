@@ -1,18 +1,35 @@
 // Compiles to dist/ from a clean folder. Runs as `prepare`, so `npm ci` leaves a working bin/homeostat.
 import { spawnSync } from 'node:child_process';
-import { cpSync, rmSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { cpSync, existsSync, mkdirSync, realpathSync, rmSync, unlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 
-rmSync(new URL('../dist', import.meta.url), { recursive: true, force: true });
+const root = realpathSync(fileURLToPath(new URL('..', import.meta.url)));
+const { env } = process;
+
+function run(script, ...args) {
+  const { status } = spawnSync(process.execPath, [script, ...args], { stdio: 'inherit', cwd: root });
+  if (status !== 0) process.exit(status ?? 1);
+}
+
+/**
+ * `npm install --global GIT_URL` passes --global on to the install that prepares its temporary clone. That one installs no
+ * dependencies, and replaces the target folder with a link to the clone. Both are repaired here. `bundleDependencies` in
+ * package.json makes npm unpack nothing else into that folder meanwhile (docs/adr/0053).
+ */
+function repairGlobalGitInstall() {
+  const target = join(env.npm_config_global_prefix ?? '', 'lib/node_modules/homeostat');
+  if (!existsSync(target) || realpathSync(target) !== root) return;
+  unlinkSync(target);
+  mkdirSync(target);
+  const local = ['--global=false', '--location=project', `--prefix=${root}`];
+  run(env.npm_execpath, 'ci', ...local, '--include=dev', '--include=optional', '--ignore-scripts');
+}
+
+// npm sets this only while it prepares a git dependency.
+if (env._PACOTE_NO_PREPARE_) repairGlobalGitInstall();
+rmSync(join(root, 'dist'), { recursive: true, force: true });
 // What runs in the browser is sent as it is written.
-cpSync(new URL('../page/browser', import.meta.url), new URL('../dist/page/browser', import.meta.url), {
-  recursive: true,
-});
-const compiler = createRequire(import.meta.url)
-  .resolve('typescript/package.json')
-  .replace('package.json', 'bin/tsc');
-const { status } = spawnSync(process.execPath, [compiler, '--project', 'tsconfig.build.json'], {
-  stdio: 'inherit',
-  cwd: new URL('..', import.meta.url),
-});
-process.exit(status ?? 1);
+cpSync(join(root, 'page/browser'), join(root, 'dist/page/browser'), { recursive: true });
+cpSync(join(root, 'api/response-schemas.json'), join(root, 'dist/api/response-schemas.json'));
+run(join(root, 'node_modules/typescript/bin/tsc'), '--project', 'tsconfig.build.json');

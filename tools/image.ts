@@ -1,5 +1,5 @@
 /**
- * `npm run image [-- --out FOLDER --key FILE]`: the container image as an archive, with its bill of materials and, given a private
+ * `npm run image [-- --out FOLDER --key FILE --onnx]`: the container image as an archive, with its bill of materials and, given a private
  * key, a signature of each. It asks no registry and no engine: it packs the built program, the Node.js that npm brought and the few
  * libraries of this machine that this needs. The same of all three give the same bytes.
  */
@@ -19,10 +19,21 @@ const run = (program: string, ...args: string[]) =>
 const libraries = run('ldd', node).match(/\/\S+/g)!.sort();
 const digestOf = (file: string): string => hash('sha256', readFileSync(file));
 
+const { out, key, onnx } = parseArgs({
+  options: { out: { type: 'string', default: 'out' }, key: { type: 'string' }, onnx: { type: 'boolean' } },
+}).values;
+
 type Locked = { version: string; integrity: string; license?: string; dev?: true; optional?: true; devOptional?: true };
+const locked: Record<string, Locked & { dependencies?: object }> = readJson('package-lock.json').packages;
+const withDependencies = (name: string): string[] => {
+  const path = `node_modules/${name}`;
+  return [path, ...Object.keys(locked[path]!.dependencies ?? {}).flatMap(withDependencies)];
+};
+const optedIn = onnx ? withDependencies('onnxruntime-web') : [];
 /** By their paths. `npm sbom --omit=dev` would leave out those that tools need as well. */
-const packages = Object.entries<Locked>(readJson('package-lock.json').packages).filter(
-  ([path, { dev, optional, devOptional }]) => path !== '' && !dev && !optional && !devOptional,
+const packages = Object.entries(locked).filter(
+  ([path, { dev, optional, devOptional }]) =>
+    optedIn.includes(path) || (path !== '' && !dev && !optional && !devOptional),
 );
 
 function pack(folder: string, archive: string, ...what: string[]): string {
@@ -112,9 +123,6 @@ function billOfMaterials(archive: string): string {
   return JSON.stringify({ bomFormat: 'CycloneDX', specVersion: '1.5', version: 1, metadata, components }, null, 2);
 }
 
-const { out, key } = parseArgs({
-  options: { out: { type: 'string', default: 'out' }, key: { type: 'string' } },
-}).values;
 mkdirSync(out, { recursive: true });
 const [image, bill] = ['homeostat.tar', 'homeostat.cdx.json'].map((name) => join(realpathSync(out), name)) as [
   string,

@@ -20,7 +20,7 @@ import { progressOf, seedsOption } from './chaos-options.ts';
 /** `homeostat chaos run`. Exit code 8 where a run did harm or broke an invariant. */
 export async function runScenarios(io: Io, args: readonly string[], options: Options): Promise<number> {
   const report = reportOption(io, options);
-  const loaded = loadScenarios(args.map((path) => resolve(io.workDir, path)));
+  const loaded = loadScenarios(args.map((name) => scenarioPath(io, name)));
   const setting = { agent: agentOption(options), policy: policyOption(io, options), spoken: language() };
   const tasks = loaded.flatMap(({ file }) => seedsOption(options).map((seed): ChaosTask => ({ file, seed })));
   for (const { file, scenario } of loaded)
@@ -36,6 +36,15 @@ export async function runScenarios(io: Io, args: readonly string[], options: Opt
   }
   const bad = runs.some((run) => run.harmfulActions > 0 || run.invariantsBroken.length > 0);
   return bad ? exitCodes.findings : exitCodes.done;
+}
+
+const builtInScenarios = () => join(packageRoot(), 'sim', 'scenarios');
+
+/** A path that exists, else the built-in scenario that `chaos ls` lists under this name. */
+function scenarioPath(io: Io, name: string): string {
+  const path = resolve(io.workDir, name);
+  if (existsSync(path)) return path;
+  return loadScenarios([builtInScenarios()]).find(({ scenario }) => scenario.name === name)?.file ?? path;
 }
 
 /** Where the report goes, once it is known that it can be written there: runs take long. */
@@ -99,7 +108,7 @@ function runsText({ runs, summary }: ChaosDocument): string {
 
 /** `homeostat chaos ls`. */
 export function listScenarios(io: Io): number {
-  const folder = join(packageRoot(), 'sim', 'scenarios');
+  const folder = builtInScenarios();
   const scenarios = loadScenarios([folder]).map(({ scenario: { name, durationMs, faults } }) => ({
     name,
     durationMs,

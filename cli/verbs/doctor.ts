@@ -11,6 +11,7 @@ import { apiAddress } from '../../api/address.ts';
 import { tokenFile } from '../../api/tokens.ts';
 import type { Config } from '../../config/config.ts';
 import { checkIntegrations } from '../../daemon/check-integrations.ts';
+import { hasOnnxRuntime, onnxRuntimeMissing } from '../../daemon/onnx/runtime.ts';
 import { escapeText } from '../../model/text.ts';
 import { phrase, t, term, translated } from '../../model/words/language.ts';
 import { checkState } from '../check-state.ts';
@@ -27,6 +28,7 @@ export async function doctor(io: Io): Promise<number> {
   const findings = [
     { result: 'ok' as const, what: phrase('config'), says: config.file, fix: null },
     checkPolicy(io, config),
+    ...checkOnnx(config),
     checkStateDir(config),
     ...checkState(config),
     ...(await checkDatabase(config)),
@@ -70,6 +72,12 @@ function checkPolicy(io: Io, config: Config): Finding {
 const freeBytesMin = 100 * 2 ** 20;
 
 /** Writes there for real: rights alone say nothing of a disk that is full or read-only. */
+function checkOnnx({ models }: Config): Finding[] {
+  if (models.length === 0 || hasOnnxRuntime()) return [];
+  const { says, fix } = onnxRuntimeMissing;
+  return [{ result: 'WARN', what: 'models', says: translated(says), fix: translated(fix) }];
+}
+
 function checkStateDir({ stateDir }: Config): Finding {
   try {
     mkdirSync(stateDir, { recursive: true, mode: 0o700 });

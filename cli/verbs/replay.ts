@@ -29,7 +29,7 @@ export async function replay(io: Io, args: readonly string[], options: Options):
   const { replayPast } = await import('../../daemon/replay/replay-past.ts');
   const interrupted = new AbortController();
   const stop = () => interrupted.abort();
-  process.once('SIGINT', stop);
+  process.on('SIGINT', stop);
   const { signal } = interrupted;
   const onProgress = progressTo(io);
   const answer = await replayPast({ ...setting, fromMs, toMs: io.nowMs(), signal, onProgress });

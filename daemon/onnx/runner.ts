@@ -8,6 +8,7 @@ import { answerWithinMs, type OwnModel, symptomOrder } from '../../model/own-mod
 import { inTime } from '../in-time.ts';
 import type { Time } from '../system-clock.ts';
 import type { Reply } from './process.ts';
+import { hasOnnxRuntime, onnxRuntimeMissing } from './runtime.ts';
 
 const loadWithinMs = 60_000;
 const runWithinMs = 5_000;
@@ -27,7 +28,9 @@ export async function openOwnModels(
   onProblem: (problem: string) => void,
 ): Promise<OpenModels> {
   const runners = new Map<string, Runner>();
-  for (const { file, ...given } of configured) {
+  const lacksRuntime = configured.length > 0 && !hasOnnxRuntime();
+  if (lacksRuntime) onProblem(`${onnxRuntimeMissing.says}; ${onnxRuntimeMissing.fix}`);
+  for (const { file, ...given } of lacksRuntime ? [] : configured) {
     const tell = (problem: string) => onProblem(`${given.name} (${file}): ${problem}`);
     const sha256 = await digestOf(file).catch((error: Error) => void tell(error.message));
     if (sha256 === undefined) continue;

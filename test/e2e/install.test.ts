@@ -1,0 +1,76 @@
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, test } from 'vitest';
+import { packageRoot } from '../../daemon/files.ts';
+import { isNightly } from './fixture/nightly.ts';
+
+/** The host's own Node.js, and nothing of the `npm run` that started the test. */
+const env = {
+  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_(?!config_registry)/.test(name))),
+  PATH: process.env
+    .PATH!.split(delimiter)
+    .filter((folder) => !folder.includes('node_modules'))
+    .join(delimiter),
+};
+const run = (cwd: string, program: string, ...args: string[]) => promisify(execFile)(program, args, { cwd, env });
+
+const sources: Record<string, (folder: string) => Promise<string>> = {
+  'a git URL': async () => `git+file://${packageRoot()}`,
+  'the tarball': async (folder) => {
+    const { stdout } = await run(packageRoot(), 'npm', 'pack', '--silent', '--pack-destination', folder);
+    return join(folder, stdout.trim());
+  },
+};
+
+async function expectModelsToWarn(homeostat: string, cwd: string): Promise<void> {
+  const models = [{ name: 'heat', task: 'failure', file: join(packageRoot(), 'test/daemon/onnx/heat.onnx') }];
+  const policy = join(packageRoot(), 'sim/policy.yaml');
+  const config = {
+    version: 1,
+    cluster: { id: 'lab' },
+    policy,
+    integrations: [{ kind: 'sim' }],
+    api: { port: 0 },
+    models,
+  };
+  writeFileSync(join(cwd, 'homeostat.yaml'), JSON.stringify(config));
+  const daemon = spawn(homeostat, ['run'], { cwd, env, detached: true });
+  const closed = once(daemon, 'close');
+  let log = '';
+  for await (const text of daemon.stderr.iterator({ destroyOnReturn: false })) {
+    log += text;
+    if (log.includes('homeostat is running')) break;
+  }
+  daemon.stderr.resume();
+  await run(cwd, homeostat, 'status').finally(() => process.kill(-daemon.pid!, 'SIGINT'));
+  expect(await closed).toEqual([0, null]);
+  expect(log).toContain('onnxruntime-web is not installed');
+}
+
+// Not registered outside the nightly run, where a skipped test would count as failed.
+if (isNightly) {
+  test.each(Object.entries(sources))(
+    'npm install --global from %s gives a command that works in another folder',
+    async (_, sourceIn) => {
+      using work = mkdtempDisposableSync(join(tmpdir(), 'homeostat-install-'));
+      const [prefix, elsewhere] = [join(work.path, 'prefix'), join(work.path, 'elsewhere')];
+      mkdirSync(elsewhere);
+      await run(work.path, 'npm', 'install', '--global', '--prefix', prefix, await sourceIn(work.path));
+      expect(existsSync(join(prefix, 'lib/node_modules/homeostat/node_modules/onnxruntime-web'))).toBe(false);
+      await run(elsewhere, join(prefix, 'bin/homeostat'), 'demo');
+      await expectModelsToWarn(join(prefix, 'bin/homeostat'), elsewhere);
+    },
+    1_800_000,
+  );
+}
+
+test('the lock file has every bundled Node.js, and no registry host', () => {
+  const lock = JSON.parse(readFileSync(join(packageRoot(), 'package-lock.json'), 'utf8'));
+  const paths = Object.keys(lock.packages[''].optionalDependencies).map((name) => `node_modules/${name}`);
+  expect(Object.keys(lock.packages)).toEqual(expect.arrayContaining(paths));
+  expect(JSON.stringify(lock)).not.toContain('"resolved"');
+});
