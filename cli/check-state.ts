@@ -5,6 +5,7 @@ import { readTokens } from '../api/tokens.ts';
 import type { Config } from '../config/config.ts';
 import { filesOpenToOthers, stateFiles } from '../config/state-files.ts';
 import { phrase, t } from '../model/words/language.ts';
+import { checkStateFormats } from '../stores/format-version.ts';
 import { JournalError } from '../stores/journal-error.ts';
 import { verifyJournal } from '../stores/journal-file.ts';
 import { openSqliteLease } from '../stores/lease-sqlite.ts';
@@ -18,6 +19,7 @@ export function checkState(config: Config): Finding[] {
     checkOwner(config),
     checkTokens(config),
     checkFile(config, phrase('journal'), journal, () => {
+      checkStateFormats(config.stateDir);
       const { rows, findings } = verifyJournal(config.stateDir, config.audit.anchorPath);
       if (findings[0] !== undefined) throw new JournalError('JOURNAL_CORRUPT', findings[0].why);
       return t`${rows} rows, and the chain holds`;

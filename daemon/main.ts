@@ -12,6 +12,7 @@ import { openStateDir } from '../config/state-files.ts';
 import { phrase } from '../model/words/language.ts';
 import { pageRoutes } from '../page/routes.ts';
 import { pageActuator } from '../pagers/page-actuator.ts';
+import { checkStateFormats } from '../stores/format-version.ts';
 import { diskErrorOf } from '../stores/journal-error.ts';
 import { apiKeyOf, investigationOptions } from './ask/configured.ts';
 import { followIncidents } from './ask/follow-incidents.ts';
@@ -67,6 +68,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
 async function serve(given: Omit<TimedOptions, 'notifiers'>, opened: AsyncDisposableStack): Promise<number> {
   const options = asMember(given);
   const { config, logger, time, trouble } = options;
+  checkStateFormats(config.stateDir);
   const notifiers = notifiersOf(
     config,
     time.clock,

@@ -1,6 +1,7 @@
 import { DatabaseSync, type SQLInputValue } from 'node:sqlite';
 import { ownFile } from '../config/state-files.ts';
 import type { Spent } from '../model/answer.ts';
+import { checkFormat, markFormat } from './format-version.ts';
 
 /** Less than any journal is kept, ms. */
 const keptMs = 30 * 86_400_000;
@@ -87,8 +88,10 @@ export class InvestigationStore<Transcript, Chart> {
   #rows(sql: string, ...values: SQLInputValue[]) {
     try {
       if (this.#database === null) {
+        if (this.#path !== null) checkFormat('investigations', this.#path);
         this.#database = new DatabaseSync(this.#path === null ? ':memory:' : ownFile(this.#path), { timeout: 500 });
         this.#database.exec(tables);
+        markFormat('investigations', this.#database);
       }
       return this.#database.prepare(sql).all(...values);
     } catch (error) {

@@ -18,6 +18,7 @@ export const journalErrorCodes = {
   STORE_FORKED: phrase('the two journals tell different histories'),
   STORE_FOLDER_IN_USE: phrase('another process works in this state directory'),
   STORE_IN_USE: phrase('an agent holds the lease'),
+  STORE_TOO_NEW: phrase('a newer release of Homeostat wrote this store; it was left unchanged'),
   STORE_AHEAD: phrase('the journal that is there is longer already'),
 } as const;
 
@@ -47,6 +48,7 @@ const wayOutOf: Readonly<Record<JournalErrorCode, string>> = {
   STORE_FORKED: phrase('find out which is true; to go by the database, move journal.db and its anchor away'),
   STORE_FOLDER_IN_USE: phrase('end it, or give each copy a stateDir of its own'),
   STORE_IN_USE: phrase('end every copy first; the lease of one that was killed lasts 30 s'),
+  STORE_TOO_NEW: phrase('run the newer release, or restore the backup from before the upgrade (docs/upgrading.md)'),
   STORE_AHEAD: phrase('no row is ever taken away: to go back, begin with an empty store'),
 };
 

@@ -17,6 +17,7 @@ import type { Person } from '../model/approval.ts';
 import type { AgentRecord, ControlRecord, JournalRow } from '../model/record.ts';
 import type { Statement } from '../model/statement.ts';
 import { type AnchorFile, openAnchor, readAnchor } from './anchor-file.ts';
+import { checkFormat, markFormat } from './format-version.ts';
 import { JournalError, journalErrorOf } from './journal-error.ts';
 import { removeSnapshot } from './snapshot-file.ts';
 
@@ -92,6 +93,7 @@ class FileJournal implements SqliteJournal {
 
   constructor(path: string, anchor: string | null) {
     this.#path = path;
+    checkFormat('journal', path);
     // Before SQLite makes a file where there is none.
     if (anchor !== null) checkStillThere(path, anchor);
     this.#database = new DatabaseSync(ownFile(path));
@@ -107,6 +109,7 @@ class FileJournal implements SqliteJournal {
       this.#head = headOf(this.#last);
       checkTail(this.#database, this.#head, path);
       if (anchor !== null) checkAnchor(this.#database, this.#head, anchor);
+      markFormat('journal', this.#database);
       this.#anchor = anchor === null ? null : openAnchor(anchor);
       this.#anchor?.write(this.#head);
     } catch (error) {
@@ -199,6 +202,7 @@ class FileJournal implements SqliteJournal {
 /** Opens a journal for reading while a daemon may be writing it. @throws JournalError where there is none */
 export function readJournal(path: string): JournalReader {
   if (!existsSync(path)) throw new JournalError('JOURNAL_IO', `${path}: no such file`);
+  checkFormat('journal', path);
   try {
     const database = new DatabaseSync(path, { readOnly: true });
     database.exec(`PRAGMA busy_timeout = ${busyMs}`);

@@ -1,6 +1,7 @@
 import { DatabaseSync } from 'node:sqlite';
 import type { Lease } from '../agent/ports.ts';
 import { ownFile } from '../config/state-files.ts';
+import { checkFormat, markFormat } from './format-version.ts';
 import { holderLock } from './holder-lock.ts';
 import { JournalError, journalErrorOf } from './journal-error.ts';
 import { leaseOver } from './lease-memory.ts';
@@ -72,6 +73,7 @@ export function leaseHolder(path: string, nowMs: number): string | null {
 }
 
 function openDatabase(path: string): DatabaseSync {
+  checkFormat('lease', path);
   try {
     const database = new DatabaseSync(ownFile(path));
     try {
@@ -98,7 +100,10 @@ function prepare(database: DatabaseSync, path: string): void {
      CREATE TABLE IF NOT EXISTS lease (id INTEGER PRIMARY KEY CHECK (id = 1), holder TEXT NOT NULL,
        epoch INTEGER NOT NULL, expires_at_ms INTEGER NOT NULL) STRICT;`,
   );
-  exclusively(database, path, () => addTtl(database));
+  exclusively(database, path, () => {
+    addTtl(database);
+    markFormat('lease', database);
+  });
 }
 
 /** Older files do not tell for how long the lease was asked: agents ask for 30 s. */

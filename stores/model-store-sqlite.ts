@@ -1,6 +1,7 @@
 import { DatabaseSync } from 'node:sqlite';
 import type { ModelStore } from '../agent/ports.ts';
 import { ownFile } from '../config/state-files.ts';
+import { checkFormat, markFormat } from './format-version.ts';
 
 /** Longest wait for another process that closes the same file, ms. */
 const busyMs = 2_000;
@@ -36,10 +37,12 @@ export function openSqliteModelStore(path: string, report: (problem: string) => 
 }
 
 function open(path: string): DatabaseSync {
+  checkFormat('models', path);
   const database = new DatabaseSync(ownFile(path), { timeout: busyMs });
   // A power cut may lose the last states; the file stays whole.
   database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL');
   database.exec('CREATE TABLE IF NOT EXISTS model (key TEXT PRIMARY KEY, text TEXT NOT NULL) STRICT');
+  markFormat('models', database);
   return database;
 }
 

@@ -12,7 +12,7 @@ import { restoreKnowledge } from './restore.ts';
  */
 
 /** A new format is a new number; another one is not read. */
-const format = 3;
+export const snapshotFormat = 3;
 
 /** Text of what is known after row `seq`: one line that says what it is, one that holds it. */
 export interface Snapshot {
@@ -26,7 +26,7 @@ export function takeSnapshot(knowledge: Knowledge, seq: number, atMs: number): S
   const digest = hash('sha256', body, 'hex');
   const nothing = { person: null, entity: null, decisionId: null, incidentId: null, mode: null, untilMs: null };
   return {
-    text: `${JSON.stringify({ format, seq, digest })}\n${body}\n`,
+    text: `${JSON.stringify({ format: snapshotFormat, seq, digest })}\n${body}\n`,
     record: {
       type: 'control',
       atMs,
@@ -77,7 +77,7 @@ function openSnapshot(text: string): { seq: number; digest: string; knowledge: K
   const end = text.indexOf('\n');
   try {
     const head = JSON.parse(text.slice(0, end));
-    if (head.format !== format || !Number.isSafeInteger(head.seq)) return `it has format ${head.format}`;
+    if (head.format !== snapshotFormat || !Number.isSafeInteger(head.seq)) return `it has format ${head.format}`;
     const body = text.slice(end + 1, -1);
     if (hash('sha256', body, 'hex') !== head.digest) return 'it is torn or was edited';
     return { seq: head.seq, digest: head.digest, knowledge: parseKnowledge(body) };

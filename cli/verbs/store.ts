@@ -32,6 +32,8 @@ export async function copy(io: Io, _args: readonly string[], options: Options): 
   if (to !== 'postgres' && to !== 'sqlite') throw usageError('--to', t`postgres or sqlite`);
   const config = loadConfig(io);
   const rows = await withDatabase(config, async (database, agent) => {
+    // Refuses a newer schema.
+    await schemaVersion(database.query);
     const here = leaseHolder(stateFiles(config.stateDir).lease, io.nowMs());
     const holder = here ?? (to === 'sqlite' ? (await standingOf(database.query, agent, 0)).holder : null);
     if (holder !== null) throw new JournalError('STORE_IN_USE', holder);
@@ -77,8 +79,6 @@ export async function migrateSchema(io: Io, _args: readonly string[], options: O
   if (!/^\d+$/.test(asked) || to > newestVersion) throw usageError('--to', t`a version from 0 to ${newestVersion}`);
   const from = await withDatabase(loadConfig(io), async (database) => {
     const found = await schemaVersion(database.query);
-    if (found > newestVersion)
-      throw usageError('store', t`schema ${found} is of a newer homeostat, which alone can take it back`);
     if (to >= found) return migrate(database, to);
     if (options.yes !== true)
       throw usageError('--yes', t`going back drops tables, for every agent in this database`, t`add --yes`);

@@ -1,8 +1,9 @@
+import { refuseNewer } from '../format-version.ts';
 import type { Database, Query } from './database.ts';
 
 /**
  * Version N of the schema is the first N of these. One that was released is never edited, and each only adds: during an
- * upgrade older agents work on the newer schema.
+ * upgrade the older agents that are running finish on the newer schema. None starts on it.
  */
 const migrations: readonly { readonly up: string; readonly down: string }[] = [
   {
@@ -34,20 +35,23 @@ const migrations: readonly { readonly up: string; readonly down: string }[] = [
 
 export const newestVersion = migrations.length;
 
-/** 0 where there is nothing yet. */
+/** 0 where there is nothing yet. @throws JournalError where it is newer than this release */
 export async function schemaVersion(query: Query): Promise<number> {
   const tables = await query(`SELECT FROM pg_tables WHERE schemaname = 'homeostat' AND tablename = 'migrations'`);
-  return tables.length === 0 ? 0 : (await query('SELECT FROM homeostat.migrations')).length;
+  if (tables.length === 0) return 0;
+  const [row] = await query<{ found: number }>('SELECT coalesce(max(version), 0) AS found FROM homeostat.migrations');
+  refuseNewer('PostgreSQL', row!.found, newestVersion);
+  return row!.found;
 }
 
 /**
  * All the way or not at all, and one process at a time.
- * @param to forwards or back to this version; without it forwards, and a newer schema stays as it is
+ * @param to forwards or back to this version; without it forwards
  * @returns the version that it found
  */
 export async function migrate(database: Database, to?: number): Promise<number> {
   const found = await schemaVersion(database.query);
-  if (found > newestVersion || found === (to ?? newestVersion)) return found;
+  if (found === (to ?? newestVersion)) return found;
   return database.transaction(async (query) => {
     await query(`SELECT pg_advisory_xact_lock(hashtext('homeostat.migrations'))`);
     await query(`CREATE SCHEMA IF NOT EXISTS homeostat;

@@ -1,0 +1,64 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { expect, onTestFinished, test } from 'vitest';
+import { InvestigationStore } from '../../stores/investigations-sqlite.ts';
+import { openSqliteJournal } from '../../stores/journal-sqlite.ts';
+import { openSqliteLease } from '../../stores/lease-sqlite.ts';
+import { openSqliteModelStore } from '../../stores/model-store-sqlite.ts';
+import { releases, startAgent, unpack } from '../releases/fixture.ts';
+
+const fail = (problem: string) => {
+  throw new Error(problem);
+};
+
+const uses: Record<string, (path: string) => void> = {
+  'journal.db': (path) => openSqliteJournal(path, { anchor: null }).close(),
+  'lease.db': (path) => openSqliteLease(path).close(),
+  'models.db': (path) => openSqliteModelStore(path, fail).close(),
+  'investigations.db': (path) => {
+    const store = new InvestigationStore(path, fail);
+    store.chart('INC-0001');
+    store.close();
+  },
+};
+
+function stateFile(name: string) {
+  const bench = unpack(releases[0]!);
+  onTestFinished(bench.remove);
+  return { bench, path: join(bench.folder, '.homeostat', name) };
+}
+
+function pragma(path: string, text: string) {
+  using database = new DatabaseSync(path);
+  return database.prepare(`PRAGMA ${text}`).get();
+}
+
+test.each(Object.entries(uses))('%s gets its format, and a newer one is refused unchanged', async (name, use) => {
+  const { bench, path } = stateFile(name);
+  use(path);
+  expect(pragma(path, 'user_version')!.user_version).toBeGreaterThan(0);
+  pragma(path, 'user_version = 99');
+  const bytes = readFileSync(path);
+  expect(() => use(path)).toThrow(/STORE_TOO_NEW.*format 99/);
+  await expect(startAgent(bench, Date.now())).rejects.toThrow(`${path}: format 99`);
+  expect(readFileSync(path).equals(bytes)).toBe(true);
+  expect(readdirSync(join(path, '..'))).not.toContain(`${name}-wal`);
+});
+
+test('commands name a newer journal and what to do', async () => {
+  const { bench, path } = stateFile('journal.db');
+  pragma(path, 'user_version = 99');
+  const { exitCode, stderr } = await bench.run('audit verify');
+  expect(exitCode).toBe(1);
+  expect(stderr).toMatch(/journal\.db: format 99 > 2\) \[STORE_TOO_NEW\]\n {2}hint: run the newer release/);
+});
+
+test('a newer snapshot is refused, and one that is merely torn is not', async () => {
+  const { bench, path } = stateFile('snapshot.json');
+  writeFileSync(path, '{"format":99,"seq":1}\n');
+  await expect(startAgent(bench, Date.now())).rejects.toMatchObject({ code: 'STORE_TOO_NEW' });
+  expect(readdirSync(join(path, '..'))).not.toContain('api-address');
+  writeFileSync(path, '{"form');
+  await (await startAgent(bench, Date.now())).close();
+});
