@@ -2,8 +2,6 @@ import { z } from 'zod';
 import { toolArguments } from '../agent/views/ask/look.ts';
 import { toolNames } from '../model/reading-tools.ts';
 
-const anyObject = z.looseObject({});
-
 /** The investigator's rows of the table of endpoints. */
 export const askEndpoints = {
   ask: {
@@ -26,7 +24,6 @@ export const askEndpoints = {
     scope: 'read',
     summary: 'Uses one of the investigator’s tools; those that quote need the scope answer',
     query: toolArguments.extend({ tool: z.enum(toolNames) }),
-    answers: anyObject,
   },
   logs: {
     method: 'get',
@@ -34,13 +31,11 @@ export const askEndpoints = {
     scope: 'answer',
     summary: 'The last lines of an entity, or of its instances, without secrets',
     query: z.object({ entity: z.string().min(1).max(300) }),
-    answers: anyObject,
   },
   recording: {
     method: 'get',
     path: '/v1/recording',
     scope: 'admin',
     summary: 'All that an investigation may look at, to be kept as a case',
-    answers: anyObject,
   },
 } as const;

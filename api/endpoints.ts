@@ -18,7 +18,8 @@ export interface Endpoint {
   readonly needsIdempotencyKey?: true;
   /** Largest body in bytes; commands are small, telemetry is not. */
   readonly bodyBytesMax?: number;
-  readonly answers: z.ZodType;
+  /** Absent: the response has its type in responses.ts. */
+  readonly answers?: z.ZodType;
   readonly mediaType?: string;
   /** Media types of a body that its handler reads from its bytes; absent: the body is JSON, and checked against `body`. */
   readonly takes?: readonly string[];
@@ -67,17 +68,15 @@ const otlp = {
   bodyBytesMax: telemetryBytesMax,
   body: z.custom<Uint8Array>(),
   takes: Object.values(otlpMedia),
-  answers: anyObject,
 } as const;
 
 export const endpoints = {
-  healthz: { method: 'get', path: '/healthz', scope: 'read', summary: 'Whether the process runs', answers: anyObject },
+  healthz: { method: 'get', path: '/healthz', scope: 'read', summary: 'Whether the process runs' },
   readyz: {
     method: 'get',
     path: '/readyz',
     scope: 'read',
     summary: 'Whether the agent sees its cluster',
-    answers: anyObject,
   },
   metrics: {
     method: 'get',
@@ -87,20 +86,28 @@ export const endpoints = {
     answers: z.string(),
     mediaType: 'text/plain',
   },
-  openapi: { method: 'get', path: '/openapi.json', scope: 'read', summary: 'This document', answers: anyObject },
+  openapi: {
+    method: 'get',
+    path: '/openapi.json',
+    scope: 'read',
+    summary: 'This document',
+    answers: z.object({
+      openapi: z.string(),
+      info: z.object({ title: z.string(), version: z.string() }),
+      paths: z.record(z.string(), z.unknown()),
+    }),
+  },
   status: {
     method: 'get',
     path: '/v1/status',
     scope: 'read',
     summary: 'What needs people, what is wrong, what was done',
-    answers: anyObject,
   },
   sources: {
     method: 'get',
     path: '/v1/sources',
     scope: 'read',
     summary: 'What arrives from whom, how late and how complete, and what was left out, with its remedy',
-    answers: z.object({ sources: z.array(anyObject) }),
   },
   fleet: {
     method: 'get',
@@ -108,7 +115,6 @@ export const endpoints = {
     scope: 'read',
     summary:
       'All agents of its database: trouble, who is on it, policies that differ, what was learned; null without a fleet',
-    answers: z.object({ fleet: anyObject.nullable() }),
   },
   incidents: {
     method: 'get',
@@ -116,28 +122,24 @@ export const endpoints = {
     scope: 'read',
     summary: 'Incidents, the open ones first',
     query: z.object({ state: z.enum(['open', 'resolved', 'all']).default('all') }),
-    answers: z.object({ incidents: z.array(anyObject) }),
   },
   incident: {
     method: 'get',
     path: '/v1/incidents/:id',
     scope: 'read',
     summary: 'One incident with its timeline',
-    answers: anyObject,
   },
   decision: {
     method: 'get',
     path: '/v1/decisions/:id',
     scope: 'read',
     summary: 'Everything that carries one decision id',
-    answers: anyObject,
   },
   approvals: {
     method: 'get',
     path: '/v1/approvals',
     scope: 'read',
     summary: 'Questions that wait for people',
-    answers: z.object({ approvals: z.array(anyObject) }),
   },
   answer: {
     method: 'post',
@@ -180,7 +182,6 @@ export const endpoints = {
         (body) => (body.for === undefined) === (body.why === undefined),
         'needs both `for` and `why`, or neither',
       ),
-    answers: command.extend({ brakes: z.array(anyObject) }),
   },
   silence: {
     method: 'post',
@@ -301,14 +302,12 @@ export const endpoints = {
     scope: 'read',
     summary: 'The model registry: who serves, who competes, with scores and lineage, and what changed',
     query: z.object({ series: z.string().min(1).optional() }),
-    answers: z.object({ models: z.array(anyObject), changes: z.array(anyObject) }),
   },
   inventory: {
     method: 'get',
     path: '/v1/inventory',
     scope: 'read',
     summary: 'The cluster as the agent believes it to be',
-    answers: anyObject,
   },
   impact: {
     method: 'get',
@@ -316,7 +315,6 @@ export const endpoints = {
     scope: 'read',
     summary: 'What stops if an entity stops',
     query: z.object({ entity: z.string().min(1) }),
-    answers: anyObject,
   },
   describe: {
     method: 'get',
@@ -325,7 +323,6 @@ export const endpoints = {
     scope: 'answer',
     summary: 'What its engines say of an entity when they are asked: logs, events, consumers',
     query: z.object({ entity: z.string().min(1) }),
-    answers: anyObject,
   },
   ...askEndpoints,
   forecasts: {
@@ -337,11 +334,6 @@ export const endpoints = {
       entity: z.string().min(1).optional(),
       load: z.coerce.number().positive().max(10_000).optional().describe('what if the load were so many times as high'),
     }),
-    answers: z.object({
-      forecasts: z.array(anyObject),
-      predictions: z.array(anyObject),
-      capacity: z.array(anyObject).optional(),
-    }),
   },
   alerts: {
     method: 'get',
@@ -349,7 +341,6 @@ export const endpoints = {
     scope: 'read',
     summary: 'Rules whose alerts nobody needs, or that come late, each as it should be',
     query: z.object({ fromMs: z.coerce.number().min(0).default(0) }),
-    answers: z.object({ findings: z.array(anyObject) }),
   },
   events: {
     method: 'get',
@@ -375,7 +366,6 @@ export const endpoints = {
     summary: 'Alertmanager webhook, version 4',
     bodyBytesMax: telemetryBytesMax,
     body: anyObject,
-    answers: anyObject,
   },
   otlpMetrics: { ...otlp, path: '/v1/otlp/v1/metrics', summary: 'Metrics by OTLP, in JSON or protocol buffers' },
   otlpLogs: { ...otlp, path: '/v1/otlp/v1/logs', summary: 'Logs by OTLP, in JSON or protocol buffers' },

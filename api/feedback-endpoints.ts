@@ -2,8 +2,6 @@ import { z } from 'zod';
 import { causeKinds } from '../model/incident.ts';
 import { feedbackSayings } from '../model/saying.ts';
 
-const rows = z.array(z.looseObject({}));
-
 /** The rows of the table of endpoints by which the agent is judged. */
 export const feedbackEndpoints = {
   giveFeedback: {
@@ -25,13 +23,11 @@ export const feedbackEndpoints = {
     path: '/v1/feedback',
     scope: 'read',
     summary: 'What people said of incidents that still counts, and what it changes',
-    answers: z.object({ feedback: rows }),
   },
   calibration: {
     method: 'get',
     path: '/v1/calibration',
     scope: 'read',
     summary: 'How often each detector, cause and prediction was right here, and stated probabilities beside what came',
-    answers: z.object({ kinds: rows, fifths: rows }),
   },
 } as const;

@@ -5,6 +5,7 @@ import type { Config } from '../config/config.ts';
 import type { AccessEnv } from './access.ts';
 import type { EndpointName, endpoints } from './endpoints.ts';
 import type { OwnMetrics } from './metrics.ts';
+import type { Responses } from './responses.ts';
 import type { Turn } from './turns.ts';
 
 /** What handlers may reach. */
@@ -34,9 +35,15 @@ export interface ApiRequest<Name extends EndpointName> {
   readonly query: Parsed<Name, 'query'>;
 }
 
+type Answer<Name extends EndpointName> = Name extends keyof Responses
+  ? Responses[Name]
+  : (typeof endpoints)[Name] extends { readonly answers: z.ZodType }
+    ? object
+    : never;
+
 /** Answers with plain data, which is sent as JSON, or with a response of its own. */
 export type Handler<Name extends EndpointName> = (
   request: ApiRequest<Name>,
-) => Response | object | Promise<Response | object>;
+) => Response | Answer<Name> | Promise<Response | Answer<Name>>;
 
 export type Handlers<Names extends EndpointName> = { readonly [Name in Names]: Handler<Name> };

@@ -1,13 +1,22 @@
+import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { type Endpoint, endpoints } from './endpoints.ts';
 import { version } from './version.ts';
 
+/** Of response-schemas.json. */
+interface Derived {
+  readonly properties: Readonly<Record<string, { readonly $ref?: string }>>;
+  readonly $defs: Readonly<Record<string, object>>;
+}
+
 /** OpenAPI 3.1 (https://spec.openapis.org/oas/v3.1.1), whose schemas are plain JSON Schema. */
 export function openApiDocument(): Record<string, unknown> {
+  const text = readFileSync(new URL('./response-schemas.json', import.meta.url), 'utf8');
+  const derived: Derived = JSON.parse(text.replaceAll('#/$defs/', '#/components/schemas/'));
   const paths: Record<string, Record<string, unknown>> = {};
   for (const [name, endpoint] of Object.entries<Endpoint>(endpoints)) {
     const path = endpoint.path.replace(/:(\w+)/g, '{$1}');
-    paths[path] = { ...paths[path], [endpoint.method]: operation(name, endpoint) };
+    paths[path] = { ...paths[path], [endpoint.method]: operation(name, endpoint, derived) };
   }
   return {
     openapi: '3.1.0',
@@ -16,7 +25,7 @@ export function openApiDocument(): Record<string, unknown> {
     paths,
     components: {
       securitySchemes: { token: { type: 'http', scheme: 'bearer' } },
-      schemas: { Problem: z.toJSONSchema(problem) },
+      schemas: { ...derived.$defs, Problem: jsonSchema(problem) },
     },
   };
 }
@@ -36,8 +45,9 @@ const problem = z.object({
 
 const jsonSchema = (schema: z.ZodType) => z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
 
-function operation(name: string, endpoint: Endpoint): Record<string, unknown> {
-  const { body } = endpoint;
+function operation(name: string, endpoint: Endpoint, derived: Derived): Record<string, unknown> {
+  const { body, answers } = endpoint;
+  const schema = answers === undefined ? responseOf(name, derived) : jsonSchema(answers);
   return {
     operationId: name,
     summary: endpoint.summary,
@@ -47,7 +57,7 @@ function operation(name: string, endpoint: Endpoint): Record<string, unknown> {
     responses: {
       200: {
         description: 'Done',
-        content: { [endpoint.mediaType ?? 'application/json']: { schema: jsonSchema(endpoint.answers) } },
+        content: { [endpoint.mediaType ?? 'application/json']: { schema } },
       },
       default: {
         description: 'Not done, with the reason and a hint',
@@ -55,6 +65,12 @@ function operation(name: string, endpoint: Endpoint): Record<string, unknown> {
       },
     },
   };
+}
+
+/** Written out at the top, so that a reader sees the fields at the route. */
+function responseOf(name: string, { properties, $defs }: Derived): object {
+  const schema = properties[name]!;
+  return schema.$ref === undefined ? schema : $defs[schema.$ref.split('/').at(-1)!]!;
 }
 
 function contentOf({ takes = ['application/json'] }: Endpoint, body: z.ZodType): Record<string, unknown> {

@@ -261,6 +261,8 @@ function stalePages(pages: Readonly<Record<string, string>>): string[] {
 }
 
 if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
+  // Before the pages, for openapi.json is made from what this writes.
+  if (!process.argv.includes('--check')) (await import('./type-schemas.ts')).writeTypeSchemas();
   const pages = referencePages(integrations);
   const stale = stalePages(pages);
   if (process.argv.includes('--check')) {

@@ -25,6 +25,8 @@ export interface IncidentSummary {
   readonly resolvedAtMs: number | null;
   /** The likeliest first; none before a diagnosis or when it abstained. */
   readonly causes: readonly { readonly kind: string; readonly entity: string; readonly confidence: number }[];
+  /** The first of `causes`, or null. */
+  readonly cause: IncidentSummary['causes'][number] | null;
   /** What keeps the agent from doing anything about it; empty while it acts. */
   readonly blockedBy: readonly Told<BlockedBy>[];
   /** Pages that at least one receiver accepted. */
@@ -65,7 +67,8 @@ function bySeverity(a: Incident, b: Incident): number {
 }
 
 function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number): IncidentSummary {
-  const causes = knowledge.diagnoses.get(incident.id)?.causes ?? [];
+  const diagnosed = knowledge.diagnoses.get(incident.id)?.causes ?? [];
+  const causes = diagnosed.map(({ kind, entity, confidence }) => ({ kind, entity: entityName(entity), confidence }));
   return told({
     id: incident.id,
     severity: incident.severity,
@@ -74,7 +77,8 @@ function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number
     entity: entityName(incident.entity),
     openedAtMs: incident.openedAtMs,
     resolvedAtMs: incident.resolvedAtMs,
-    causes: causes.map(({ kind, entity, confidence }) => ({ kind, entity: entityName(entity), confidence })),
+    causes,
+    cause: causes[0] ?? null,
     blockedBy: incidentBlockedBy(knowledge, incident, nowMs),
     called: calledView(knowledge, incident.id),
     notifications: notificationsView(knowledge, incident.id),

@@ -2,6 +2,7 @@ import type { Outcome } from '../../model/outcome.ts';
 import { actionName } from '../../model/text.ts';
 import { type Told, told } from '../../model/words/told.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
+import type { ApprovalView } from './approvals.ts';
 import type { AgentStatus } from './face.ts';
 import { type IncidentSummary, incidentsView } from './incident.ts';
 import { type Need, needsYou } from './needs-you.ts';
@@ -19,7 +20,8 @@ export interface LastAction {
 /** What needs me, what is wrong, what was done: the first page of every face. */
 export interface Overview {
   readonly status: Told<AgentStatus>;
-  readonly needsYou: readonly Need[];
+  /** An approval request has its fields twice: in `question`, and at the top, where older clients read them. */
+  readonly needsYou: readonly (Need & Partial<Omit<ApprovalView, keyof Need>>)[];
   readonly openIncidents: readonly IncidentSummary[];
   readonly holds: readonly { readonly entity: string; readonly untilMs: number; readonly why: string }[];
   /** Of the last 24 hours, the newest first. */
@@ -30,7 +32,7 @@ export function overview(knowledge: Knowledge, status: AgentStatus | Told<AgentS
   const holds = [...knowledge.holds].filter(([, hold]) => hold.untilMs > nowMs);
   return told({
     status,
-    needsYou: needsYou(knowledge, nowMs),
+    needsYou: needsYou(knowledge, nowMs).map((need) => ({ ...need.question, ...need })),
     openIncidents: incidentsView(knowledge, nowMs).filter((incident) => incident.resolvedAtMs === null),
     holds: holds.map(([entity, { untilMs, why }]) => ({ entity, untilMs, why })),
     lastActions: lastActions(knowledge, nowMs - lastActionsMs),

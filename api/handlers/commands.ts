@@ -2,6 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import type { Context } from 'hono';
 import type { AgentFace, Command } from '../../agent/views/face.ts';
 import type { Person } from '../../model/approval.ts';
+import type { CommandResult } from '../../model/command.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { phrase } from '../../model/words/language.ts';
 import type { AccessEnv } from '../access.ts';
@@ -83,7 +84,7 @@ function incidentOf(agent: AgentFace, id: string): IncidentId {
   return agent.knowledge().incidents.get(id as IncidentId)?.id ?? notFound('incident', id);
 }
 
-type Submit = (context: Context<AccessEnv>, command: Command) => Promise<object>;
+type Submit = (context: Context<AccessEnv>, command: Command) => Promise<Extract<CommandResult, { ok: true }>>;
 
 function createSubmit(agent: AgentFace): Submit {
   /** Digest of the command by key: a key is used for one command only (IETF draft, Idempotency-Key header). */

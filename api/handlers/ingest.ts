@@ -15,7 +15,7 @@ import type { Point } from '../../model/point.ts';
 import { phrase } from '../../model/words/language.ts';
 import type { Caller } from '../access.ts';
 import { checkedBody } from '../body.ts';
-import type { ApiParts, Handler, Handlers } from '../handler.ts';
+import type { ApiParts, ApiRequest, Handlers } from '../handler.ts';
 import { alertsTold, createSeenAlerts, webhookSchema } from '../ingest/alertmanager.ts';
 import { changeTold, readChange } from '../ingest/changes.ts';
 import { encodingOf, type RejectedName, takenAnswer } from '../ingest/otlp-answer.ts';
@@ -64,7 +64,7 @@ function otlpHandlers({ agent, config, clock, turn }: ApiParts): Handlers<OtlpNa
       observed: (content: Content, listener: Listener) => Push<Observation>,
       rejectedName: RejectedName,
       pointsOf?: (content: Content, listener: Listener) => Push<Point>,
-    ): Handler<OtlpNames> =>
+    ): ((request: Omit<ApiRequest<OtlpNames>, 'query'>) => Promise<Response>) =>
     async ({ body, context }) => {
       const caller = context.get('caller');
       shares.check(caller);

@@ -5,12 +5,12 @@ import { calibrationView, feedbackView } from '../../agent/views/feedback.ts';
 import { forecastsView } from '../../agent/views/forecasts.ts';
 import { candidatesText, findEntities, impactView } from '../../agent/views/impact.ts';
 import { incidentsView, incidentView } from '../../agent/views/incident.ts';
+import { inventoryView } from '../../agent/views/inventory.ts';
 import { modelsView } from '../../agent/views/models.ts';
 import { overview } from '../../agent/views/overview.ts';
 import { type DecisionId, type EntityRef, entityKey, type IncidentId } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { phrase, t } from '../../model/words/language.ts';
-import { told } from '../../model/words/told.ts';
 
 import type { ApiParts, Handlers } from '../handler.ts';
 import { openApiDocument } from '../openapi.ts';
@@ -56,7 +56,7 @@ export function readHandlers({ agent, clock, metrics }: ApiParts): Handlers<Read
     incident: ({ id }) => incidentView(agent.knowledge(), id as IncidentId, clock.nowMs()) ?? notFound('incident', id),
     decision: ({ id }) => decisionView(agent.knowledge(), id as DecisionId) ?? notFound('decision', id),
     approvals: () => ({ approvals: approvalsView(agent.knowledge(), clock.nowMs()) }),
-    inventory: () => told(inventoryOf(agent.inventory())),
+    inventory: () => inventoryView(inventoryOf(agent.inventory())),
     impact: ({ query }) => {
       const inventory = inventoryOf(agent.inventory());
       return impactView(inventory, entityOf(inventory, query.entity));
@@ -79,8 +79,8 @@ export function readHandlers({ agent, clock, metrics }: ApiParts): Handlers<Read
   };
 }
 
-function readiness(status: { readonly ready: boolean; readonly notReadyWhy: string | null }): object {
-  if (status.ready) return { status: 'ready' };
+function readiness(status: { readonly ready: boolean; readonly notReadyWhy: string | null }) {
+  if (status.ready) return { status: 'ready' } as const;
   throw new HttpProblem(503, 'NOT_READY', status.notReadyWhy ?? phrase('the agent has not seen its cluster yet'), {
     hint: 'homeostat doctor',
   });

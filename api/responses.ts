@@ -1,0 +1,54 @@
+import type { AlertHygiene } from '../agent/views/alert-hygiene.ts';
+import type { ApprovalView } from '../agent/views/approvals.ts';
+import type { Recording } from '../agent/views/ask/recording.ts';
+import type { DecisionView } from '../agent/views/decision.ts';
+import type { EngineAnswer } from '../agent/views/face.ts';
+import type { calibrationView, feedbackView } from '../agent/views/feedback.ts';
+import type { FleetView } from '../agent/views/fleet/fleet.ts';
+import type { ForecastsView } from '../agent/views/forecasts.ts';
+import type { ImpactView } from '../agent/views/impact.ts';
+import type { IncidentSummary, IncidentView } from '../agent/views/incident.ts';
+import type { InventoryView } from '../agent/views/inventory.ts';
+import type { Logs } from '../agent/views/logs.ts';
+import type { ModelsView } from '../agent/views/models.ts';
+import type { Overview } from '../agent/views/overview.ts';
+import type { SourceRow } from '../agent/views/sources.ts';
+import type { Look } from '../model/answer.ts';
+import type { CommandResult } from '../model/command.ts';
+import type { EntityRef } from '../model/entity.ts';
+
+interface OtlpResponse<Count extends string> {
+  readonly partialSuccess?: Readonly<Record<Count | 'errorMessage', string>>;
+}
+
+/**
+ * The JSON responses of the endpoints that have no `answers` schema. Handlers are type-checked against these, and
+ * `node tools/reference.ts` derives response-schemas.json from them.
+ */
+export interface Responses {
+  readonly healthz: { readonly status: 'ok'; readonly version: string };
+  readonly readyz: { readonly status: 'ready' };
+  readonly status: Overview;
+  readonly sources: { readonly sources: readonly SourceRow[] };
+  readonly fleet: { readonly fleet: FleetView | null };
+  readonly incidents: { readonly incidents: readonly IncidentSummary[] };
+  readonly incident: IncidentView;
+  readonly decision: DecisionView;
+  readonly approvals: { readonly approvals: readonly ApprovalView[] };
+  readonly override: Required<Extract<CommandResult, { ok: true }>>;
+  readonly feedback: ReturnType<typeof feedbackView>;
+  readonly calibration: ReturnType<typeof calibrationView>;
+  readonly models: ModelsView;
+  readonly inventory: InventoryView;
+  readonly impact: ImpactView;
+  readonly describe: { readonly entity: EntityRef; readonly answers: readonly EngineAnswer[] };
+  readonly look: Look;
+  readonly logs: Logs;
+  readonly recording: Recording;
+  readonly forecasts: ForecastsView;
+  readonly alerts: AlertHygiene;
+  readonly alertmanager: { readonly accepted: number; readonly repeated: number };
+  readonly otlpMetrics: OtlpResponse<'rejectedDataPoints'>;
+  readonly otlpLogs: OtlpResponse<'rejectedLogRecords'>;
+  readonly otlpTraces: OtlpResponse<'rejectedSpans'>;
+}

@@ -1,0 +1,9 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { typeSchemas } from '../../tools/type-schemas.ts';
+
+test('the schemas of responses and fixtures say what the types say', () => {
+  for (const [path, text] of Object.entries(typeSchemas()))
+    expect(readFileSync(join(import.meta.dirname, '../..', path), 'utf8'), 'run node tools/reference.ts').toBe(text);
+});
