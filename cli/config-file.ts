@@ -5,6 +5,7 @@ import { type Config, parseConfig } from '../config/config.ts';
 import { environmentOverrides, type Override } from '../config/overrides.ts';
 import { t } from '../model/words/language.ts';
 import { CliError, exitCodes, type Io } from './io.ts';
+import { tellWarnings } from './problems.ts';
 
 /** A configuration file that was found, with its text. */
 export interface ConfigFile {
@@ -47,8 +48,9 @@ function isFile(path: string): boolean {
 export function loadConfig(io: Io, flags: readonly Override[] = []): Config {
   const { path, text, overrides } = findConfigFile(io, flags);
   const parsed = parseConfig(text, path, { kinds: io.integrations, overrides });
-  if (parsed.ok) return parsed.config;
-  throw new CliError(exitCodes.usage, parsed.problems);
+  if (!parsed.ok) throw new CliError(exitCodes.usage, parsed.problems);
+  tellWarnings(io, parsed.warnings);
+  return parsed.config;
 }
 
 /** The text of a file that the person named. @throws CliError with exit code 2 where it cannot be read */

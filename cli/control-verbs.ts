@@ -78,7 +78,11 @@ export const controlVerbs: readonly VerbEntry[] = [
     alias: 'pause',
     args: '[why]',
     summary: phrase('Stop new plans; with --now every effect at once, by the STOP file'),
-    options: [['--now', phrase('write STOP into the state directory, also without a daemon')], why],
+    options: [
+      ['--now', phrase('write STOP into the state directory, also without a daemon')],
+      ['--state-dir <dir>', phrase('with --now: the state directory of the agent; needs no configuration')],
+      why,
+    ],
     example: 'homeostat pause "database move"',
     load: async () => (await import('./verbs/control.ts')).pause,
   },

@@ -6,6 +6,7 @@ import type { Problem } from '../model/problem.ts';
 import { t } from '../model/words/language.ts';
 import { findConfigFile, loadConfig } from './config-file.ts';
 import { CliError, exitCodes, type Io, usageError } from './io.ts';
+import { tellWarnings } from './problems.ts';
 
 /**
  * Playbooks of files, of one playbook's folder, or of a folder of such folders; a name that is no path means the playbook
@@ -35,6 +36,7 @@ function readPlaybooks(io: Io, paths: readonly string[]): Playbook[] {
     else problems.push(...parsed.problems);
   }
   if (problems.length > 0) throw new CliError(exitCodes.usage, problems);
+  for (const { warnings = [] } of playbooks) tellWarnings(io, warnings);
   return playbooks;
 }
 

@@ -13,6 +13,19 @@ export function tellProblems(io: Io, problems: readonly Problem[]): void {
   for (const problem of problems) io.log(problemText(problem));
 }
 
+/** By the `log` of a command, which may read one file several times. */
+const warned = new WeakMap<Io['log'], Set<string>>();
+
+/** Prints each warning once, on stderr, in JSON mode too. */
+export function tellWarnings({ log }: Io, warnings: readonly Problem[]): void {
+  const seen = warned.get(log) ?? new Set();
+  warned.set(log, seen);
+  for (const text of warnings.map(problemText)) {
+    if (!seen.has(text)) log(`${t`warning:`} ${text}`);
+    seen.add(text);
+  }
+}
+
 /** An error with what it tells people: also what the system refused, such as a full disk. Null for a fault of ours. */
 export function toldError(error: unknown): CliError | null {
   if (error instanceof CliError) return error;

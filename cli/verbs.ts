@@ -251,7 +251,7 @@ export const verbs: readonly VerbEntry[] = [
   {
     name: 'chaos run',
     args: '<path...>',
-    summary: phrase('Run scenarios on the simulator and score the agent'),
+    summary: phrase('Run scenarios on the simulator and score the agent: files, folders, or names from chaos ls'),
     options: [
       seeds,
       [
@@ -314,6 +314,14 @@ export const verbs: readonly VerbEntry[] = [
     options: [['--origin', phrase('also where each value came from')], columns],
     example: 'homeostat config show --origin',
     load: async () => (await import('./verbs/config.ts')).showConfig,
+  },
+  {
+    name: 'config migrate',
+    args: '[file]',
+    summary: phrase('Rewrite a configuration and its playbooks from an older format, with backups'),
+    options: [['--dry-run', phrase('print the new files and write nothing')]],
+    example: 'homeostat config migrate --dry-run',
+    load: async () => (await import('./verbs/config-migrate.ts')).migrateConfig,
   },
   {
     name: 'shell completion',

@@ -101,7 +101,7 @@ export interface Config {
 }
 
 export type ParsedConfig =
-  | { readonly ok: true; readonly config: Config }
+  | { readonly ok: true; readonly config: Config; readonly warnings: readonly Problem[] }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 /**
@@ -115,7 +115,7 @@ export function parseConfig(text: string, fileName: string, surroundings: Config
     const message = t`an edge keeps its journal itself: write either store or edge`;
     return { ok: false, problems: [{ code: 'CONFIG_VALUE', message, where: read.where(['edge']), hint: null }] };
   }
-  return { ok: true, config: compileConfig(read.value, resolve(fileName)) };
+  return { ok: true, config: compileConfig(read.value, resolve(fileName)), warnings: read.warnings };
 }
 
 /** JSON Schema of `homeostat.yaml`, for editors and the reference. */

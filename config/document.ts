@@ -12,6 +12,8 @@ export interface DocumentFormat<Schema extends z.ZodType> {
   readonly schema: Schema;
   /** Of a document with several forms the one that its author meant, from the plain data; otherwise `schema` itself. */
   readonly formOf?: (data: unknown) => z.ZodType<z.output<Schema>>;
+  /** Brings a document of an older format up to date, in place. */
+  readonly convert?: (document: Document) => void;
   /** Leads the codes of its problems: `CONFIG` gives `CONFIG_UNKNOWN_KEY`. */
   readonly prefix: string;
 }
@@ -78,6 +80,7 @@ export function readDocument<Schema extends z.ZodType>(
     }));
     return { ok: false, problems, readable: null, where };
   }
+  format.convert?.(document);
   const plain = toPlainData(document);
   if (plain === null) {
     return { ok: false, problems: [aliasProblem(document, format.prefix, at)], readable: null, where };

@@ -1,63 +1,81 @@
-import { Document, isMap, isNode, isScalar, LineCounter, type Pair, parseDocument, YAMLMap, YAMLSeq } from 'yaml';
+import { Document, isMap, isNode, isScalar, type Pair, parseDocument, Scalar, type YAMLMap, YAMLSeq } from 'yaml';
 
 /*
- * Before there was a list of integrations, a file named one engine below `engine:`, and further kinds stood beside it.
+ * Format 1 of the configuration names one engine below `engine:`, with `nats:` beside it. Format 2 has the list `integrations`.
  */
 
-/** A file of that form and what to write instead. */
-export interface OldForm {
-  /** Keys that became entries of the list. */
-  readonly keys: readonly string[];
-  /** Where the first of them stands in the text, counted from 1. */
-  readonly line: number;
-  readonly col: number;
-  /** The whole text in the form of today. */
-  readonly today: string;
-}
-
-/** Null for a text that is not of that form, sound or not. */
-export function readOldForm(text: string, kinds: readonly string[]): OldForm | null {
-  const lineCounter = new LineCounter();
-  const document = parseDocument(text, { lineCounter });
+/**
+ * Moves the keys of format 1 into `integrations`. Values keep their positions, so errors still name the author's lines.
+ * @returns the top-level pairs that were replaced; none where the document is not of format 1
+ */
+export function convertOldForm(document: Document, kinds: readonly string[]): Pair[] {
   const { contents: root } = document;
-  if (document.errors.length > 0 || !isMap(root) || root.has('integrations')) return null;
+  if (!isMap(root) || root.has('integrations')) return [];
   const old = root.items.filter((pair) => keyOf(pair) === 'engine' || kinds.includes(keyOf(pair)));
   const [first] = old;
-  if (first === undefined) return null;
+  if (first === undefined) return [];
   const list = new YAMLSeq();
-  list.items = old.flatMap((pair) => {
-    if (keyOf(pair) !== 'engine') return [entryOf(document, pair)];
-    if (!isMap(pair.value)) return [];
-    list.commentBefore = pair.value.commentBefore ?? null;
-    return pair.value.items.map((engine) => entryOf(document, engine));
-  });
-  const found = { keys: old.map(keyOf), ...lineCounter.linePos(spanOf(first)[0]) };
-  if (root.flow === true) {
-    root.items = root.items.flatMap((pair) =>
-      pair === first ? [document.createPair('integrations', list)] : old.includes(pair) ? [] : [pair],
-    );
-    return { ...found, today: document.toString(layout) };
+  const key = Object.assign(
+    new Scalar('integrations'),
+    isScalar(first.key) ? { ...first.key, value: 'integrations' } : {},
+  );
+  const enginePair = old.find((pair) => keyOf(pair) === 'engine');
+  const engine = enginePair?.value;
+  if (enginePair && isMap(engine)) {
+    list.commentBefore = commentsOf(enginePair, enginePair !== first);
+    list.comment = engine.comment ?? null;
   }
-  const written = new Document({ integrations: list }).toString(layout);
-  // From the end, so that the places before stay where they are; all other lines stay as their author laid them out.
-  const today = old.toReversed().reduce((rest, pair) => {
+  const entries = [...(isMap(engine) ? engine.items : []), ...old.filter((pair) => keyOf(pair) !== 'engine')];
+  list.items = entries.map((pair) => entryOf(document, pair, pair !== first));
+  list.range = key.range ?? null;
+  root.items = root.items.flatMap((pair) =>
+    pair === first ? [document.createPair(key, list)] : old.includes(pair) ? [] : [pair],
+  );
+  return old;
+}
+
+/** The text in format 2, with its comments; null where it is not of format 1. */
+export function rewriteOldForm(text: string, kinds: readonly string[]): string | null {
+  if (text.includes('\r\n'))
+    return rewriteOldForm(text.replace(/\r+\n/g, '\n'), kinds)?.replaceAll('\n', '\r\n') ?? null;
+  const document = parseDocument(text);
+  const old = document.errors.length === 0 ? convertOldForm(document, kinds) : [];
+  const [first] = old;
+  if (first === undefined) return null;
+  const [start] = spanOf(first);
+  const isAtMargin = (document.contents as YAMLMap).flow !== true && (start === 0 || text[start - 1] === '\n');
+  if (!isAtMargin) return document.toString(layout);
+  const written = new Document({ integrations: document.get('integrations') }).toString(layout);
+  // From the end, so that earlier offsets stay valid. All other lines stay as their author laid them out.
+  return old.toReversed().reduce((rest, pair) => {
     const [from, to] = spanOf(pair);
-    return rest.slice(0, from) + (pair === first ? written + rest.slice(to) : rest.slice(to).replace(/^\n/, ''));
+    if (pair === first) return rest.slice(0, from) + written + rest.slice(to);
+    // The comment above a moved key has moved with it.
+    const before = rest.slice(0, from);
+    const kept = isScalar(pair.key) && pair.key.commentBefore ? before.replace(/(?<=\n)( *(#.*)?\n)+$/, '') : before;
+    return kept + (kept === before ? rest.slice(to).replace(/^\n/, '') : rest.slice(to));
   }, text);
-  return { ...found, today };
 }
 
 /** Long lines stay long. */
 const layout = { lineWidth: 0 };
 
-/** `NAME: { … }` as `{ kind: NAME, … }`. */
-function entryOf(document: Document, pair: Pair): YAMLMap {
-  const entry = isMap(pair.value) ? pair.value : new YAMLMap();
+/** `NAME: { … }` as `{ kind: NAME, … }`. What is no map stays as it is, to be refused. */
+function entryOf(document: Document, pair: Pair, isMoved: boolean): unknown {
+  const entry = pair.value;
+  if (!isMap(entry)) return entry;
+  entry.commentBefore = commentsOf(pair, isMoved);
   entry.items.unshift(document.createPair('kind', keyOf(pair)));
   return entry;
 }
 
-function keyOf({ key }: Pair): string {
+/** The comment above a key that stays in its place stays there. */
+function commentsOf({ key, value }: Pair, isMoved: boolean): string | null {
+  const nodes = [...(isMoved ? [key] : []), value].filter((node) => isNode(node));
+  return nodes.flatMap((node) => node.commentBefore ?? []).join('\n') || null;
+}
+
+export function keyOf({ key }: Pair): string {
   return isScalar(key) ? String(key.value) : '';
 }
 

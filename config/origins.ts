@@ -16,7 +16,7 @@ export function configOrigins(
   fileName: string,
   surroundings: ConfigSurroundings,
 ):
-  | { readonly ok: true; readonly values: readonly ConfigValue[] }
+  | { readonly ok: true; readonly values: readonly ConfigValue[]; readonly warnings: readonly Problem[] }
   | { readonly ok: false; readonly problems: readonly Problem[] } {
   const read = readConfig(text, fileName, surroundings);
   if (!read.ok) return read;
@@ -29,7 +29,7 @@ export function configOrigins(
     const fromFile = written.has(key) ? read.where(path) : 'default';
     return { key, value: valueAt(read.value, path), origin: overridden.get(key) ?? fromFile };
   });
-  return { ok: true, values };
+  return { ok: true, values, warnings: read.warnings };
 }
 
 function valueAt(data: unknown, path: readonly PropertyKey[]): unknown {

@@ -1,8 +1,9 @@
+import type { Document } from 'yaml';
 import type { Problem } from '../model/problem.ts';
 import { t } from '../model/words/language.ts';
 import { type ReadDocument, readDocument } from './document.ts';
 import type { IntegrationKind } from './integrations.ts';
-import { readOldForm } from './old-form.ts';
+import { convertOldForm, keyOf } from './old-form.ts';
 import { amendWith, type Override } from './overrides.ts';
 import { configSchema, type RawConfig } from './schema.ts';
 
@@ -19,21 +20,22 @@ export function readConfig(
   text: string,
   fileName: string,
   { kinds, overrides = [] }: ConfigSurroundings,
-): ReadDocument<RawConfig> | { readonly ok: false; readonly problems: readonly Problem[] } {
-  const old = oldFormProblem(text, fileName, kinds);
-  if (old !== null) return { ok: false, problems: [old] };
-  const format = { schema: configSchema(kinds), prefix: 'CONFIG' };
-  return readDocument(text, fileName, format, (raw) => amendWith(raw, overrides));
-}
-
-/** A file of the form of before has one mistake, whatever else is in it: the text to write instead is told with it. */
-function oldFormProblem(text: string, fileName: string, kinds: readonly IntegrationKind[]): Problem | null {
-  const old = readOldForm(
-    text,
-    kinds.map(({ kind }) => kind),
-  );
-  if (old === null) return null;
-  const message = t`${old.keys.join(t` and `)} became entries of the list \`integrations\``;
-  const hint = t`the same file in the form of today:\n\n${old.today}`;
-  return { code: 'CONFIG_OLD_FORM', message, where: `${fileName}:${old.line}:${old.col}`, hint };
+):
+  | (ReadDocument<RawConfig> & { readonly warnings: readonly Problem[] })
+  | { readonly ok: false; readonly problems: readonly Problem[] } {
+  let oldKeys: string[] = [];
+  const convert = (document: Document) => {
+    const names = kinds.map(({ kind }) => kind);
+    oldKeys = convertOldForm(document, names).map((pair) => `\`${keyOf(pair)}:\``);
+  };
+  const format = { schema: configSchema(kinds), prefix: 'CONFIG', convert };
+  const read = readDocument(text, fileName, format, (raw) => amendWith(raw, overrides));
+  if (!read.ok) return read;
+  const warning = {
+    code: 'CONFIG_OLD_FORM',
+    message: t`deprecated: ${oldKeys.join(', ')}, read as entries of \`integrations:\``,
+    where: read.where(['integrations']),
+    hint: t`homeostat config migrate rewrites the file`,
+  };
+  return { ...read, warnings: oldKeys.length === 0 ? [] : [warning] };
 }

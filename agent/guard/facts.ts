@@ -23,6 +23,8 @@ export interface ClusterFacts {
   readonly freshlyRead: boolean;
   /** Age in ms of the oldest data that the plan rests on. */
   readonly dataAgeMs: number;
+  /** The deprecated `drill.ageMs`. */
+  readonly drillAgeMs?: number;
   /** Ids of instances that are not healthy, by state, readiness or an active critical signal. */
   readonly unhealthyInstances: ReadonlySet<string>;
   /** Most instances seen at once in the last hour: what a collapse is measured against. */

@@ -31,6 +31,7 @@ export const ruleVariables = {
   data: { ageMs: 'double' },
   cluster: { id: 'string', unhealthyRatio: 'double' },
   rehearsal: { status: 'string', recoversAlone: 'double', sparedMs: 'double' },
+  drill: { ageMs: 'double' },
   record: { succeeded: 'double', failed: 'double', lowerBound: 'double' },
   errorBudget: { ratio: 'double' },
 } as const;
@@ -59,6 +60,7 @@ export interface RuleFacts {
   readonly cluster: { readonly id: string; readonly unhealthyRatio: number };
   /** `sparedMs`: SLO time, or service time, that half of the samples spare at least; NaN where nothing was rehearsed. */
   readonly rehearsal: { readonly status: string; readonly recoversAlone: number; readonly sparedMs: number };
+  readonly drill: { readonly ageMs: number };
   readonly record: { readonly succeeded: number; readonly failed: number; readonly lowerBound: number };
   readonly errorBudget: { readonly ratio: number };
   /** Whether a policy means the target's `field` by a name. Without it only the whole id will do. */
@@ -158,6 +160,11 @@ class LazyRuleFacts implements RuleFacts {
     const recoversAlone = rehearsal.status === 'rehearsed' ? rehearsal.recoversAlone : Number.NaN;
     const sparedMs = rehearsal.status === 'rehearsed' ? rehearsal.spared[1] : Number.NaN;
     return { status: rehearsal.status, recoversAlone, sparedMs };
+  }
+
+  /** Deprecated. No drill is ever recorded, so only a policy's tests give it a value. */
+  get drill() {
+    return { ageMs: this.#facts.drillAgeMs ?? Number.POSITIVE_INFINITY };
   }
 
   get record() {

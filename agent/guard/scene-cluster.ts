@@ -173,6 +173,7 @@ function factsOf(scene: Scene, action: ActionSpec, inventory: Inventory, policy:
     inventory,
     freshlyRead: true,
     dataAgeMs: scene.dataAgeMs,
+    drillAgeMs: scene.drillAgeMs,
     unhealthyInstances: unhealthyOf(scene, action, inventory),
     baselineInstances: inventory.instances.length,
     holds: scene.held

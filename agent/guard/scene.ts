@@ -35,6 +35,7 @@ export interface Scene {
   readonly recordLowerBound: number;
   readonly recordDemoted: boolean;
   readonly recoversAlone: number | null;
+  readonly drillAgeMs: number;
   readonly usedOnTarget: number;
   readonly usedInCluster: number;
   readonly mode: Mode;
@@ -72,6 +73,7 @@ export function calmScene(mode: Mode, atMs: number): Scene {
     recordLowerBound: 0.99,
     recordDemoted: false,
     recoversAlone: null,
+    drillAgeMs: 0,
     usedOnTarget: 0,
     usedInCluster: 0,
     mode,
@@ -135,6 +137,7 @@ const setters: Readonly<Record<string, Setter>> = {
   'record.lowerBound': number('recordLowerBound'),
   'record.demoted': truth('recordDemoted'),
   'rehearsal.recoversAlone': number('recoversAlone'),
+  'drill.ageMs': number('drillAgeMs'),
   'budget.usedOnTarget': number('usedOnTarget'),
   'budget.usedInCluster': number('usedInCluster'),
   mode: oneOf('mode', modes),

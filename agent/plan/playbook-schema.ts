@@ -135,7 +135,10 @@ export const playbookSchema = z.strictObject({
     .union([z.strictObject({ reason: z.string().min(10) }), z.strictObject({ action: z.literal('inverse') })])
     .describe('`action: inverse`, or the `reason` why there is no way back'),
   drill: z
-    .strictObject({ scenario: z.string().describe('a scenario file beside the playbook') })
+    .strictObject({
+      scenario: z.string().describe('a scenario file beside the playbook'),
+      every: durationMs.optional().meta({ deprecated: true, description: 'deprecated and ignored' }),
+    })
     .optional()
     .describe('what `playbook run --dry-run` plays'),
   tests: z.array(test).default([]).describe('what `playbook test` runs'),

@@ -1,3 +1,4 @@
+import { parseFixture } from '../../config/fixture.ts';
 import { type ActionName, actionCatalogue } from '../../model/actions.ts';
 import { entityKinds } from '../../model/entity.ts';
 import type { Observation } from '../../model/observation.ts';
@@ -31,11 +32,10 @@ export function runPlaybookTests(
 }
 
 function runTest(playbook: Playbook, test: PlaybookTest, fixture: string): PlaybookTestResult {
-  const observations = fixture
-    .split('\n')
-    .filter((line) => line.trim() !== '')
-    .map((line) => JSON.parse(line) as Observation);
-  const drafts = replay(playbook, observations);
+  const parsed = parseFixture(fixture, test.fixture);
+  if (!parsed.ok)
+    return { name: test.name, ok: false, why: `${parsed.problems[0]!.where}: ${parsed.problems[0]!.message}` };
+  const drafts = replay(playbook, parsed.observations);
   const planned = drafts.map((draft) =>
     draft.steps.map(({ action }) => `${action.name} ${action.target.id}`).join(', '),
   );

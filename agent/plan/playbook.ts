@@ -5,6 +5,7 @@ import type { EntityKind } from '../../model/entity.ts';
 import type { CauseKind } from '../../model/incident.ts';
 import type { WorkloadRole } from '../../model/inventory.ts';
 import type { Problem } from '../../model/problem.ts';
+import { t } from '../../model/words/language.ts';
 import { metricOf } from './metric-words.ts';
 import { playbookMistakes } from './playbook-mistakes.ts';
 import type { PlaybookText, Selector } from './playbook-schema.ts';
@@ -70,6 +71,8 @@ export interface Playbook {
   readonly tests: readonly PlaybookTest[];
   /** The gravest of its actions. */
   readonly risk: RiskClass;
+  /** Deprecated keys in its file. */
+  readonly warnings?: readonly Problem[];
 }
 
 export type ParsedPlaybook =
@@ -83,7 +86,14 @@ export function parsePlaybook(text: string, fileName: string): ParsedPlaybook {
   const read = readDocument(text, fileName, { schema: playbookSchema, prefix: 'PLAYBOOK' });
   const problems = problemsOf(read, playbookMistakes);
   if (!read.ok || problems.length > 0) return { ok: false, problems };
-  return { ok: true, playbook: compile(read.value, fileName) };
+  const deprecated = {
+    code: 'PLAYBOOK_DEPRECATED',
+    message: t`drill.every is deprecated and ignored`,
+    where: read.where(['drill', 'every']),
+    hint: t`delete the key, or run homeostat config migrate`,
+  };
+  const warnings = read.value.drill?.every === undefined ? [] : [deprecated];
+  return { ok: true, playbook: { ...compile(read.value, fileName), warnings } };
 }
 
 function compile(text: PlaybookText, file: string): Playbook {
@@ -116,7 +126,7 @@ function compile(text: PlaybookText, file: string): Playbook {
       afterwards: text.verify.afterwards,
     },
     noUndoReason: 'reason' in text.undo ? text.undo.reason : null,
-    drill: text.drill ?? null,
+    drill: text.drill === undefined ? null : { scenario: text.drill.scenario },
     tests: text.tests.map((test) => ({ ...test, expect: test.expect === 'abstain' ? null : test.expect.plan })),
     risk: risks[Math.max(...text.steps.map((step) => risks.indexOf(actionCatalogue[step.action].risk)))]!,
   };

@@ -3,6 +3,7 @@ import { escapeText } from '../../model/text.ts';
 import { phrase } from '../../model/words/language.ts';
 import { findConfigFile } from '../config-file.ts';
 import { CliError, exitCodes, type Io, type Options, print } from '../io.ts';
+import { tellWarnings } from '../problems.ts';
 import { listText } from '../table.ts';
 
 /** `homeostat config show`. It holds no secrets: keys are named by file. */
@@ -10,6 +11,7 @@ export function showConfig(io: Io, _args: readonly string[], options: Options): 
   const { path, text, overrides } = findConfigFile(io);
   const known = configOrigins(text, path, { kinds: io.integrations, overrides });
   if (!known.ok) throw new CliError(exitCodes.usage, known.problems);
+  tellWarnings(io, known.warnings);
   const origin = options.origin === true;
   const values = known.values.map(({ key, value, origin: from }) =>
     origin ? { key, value, origin: from } : { key, value },

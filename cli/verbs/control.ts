@@ -24,16 +24,20 @@ import {
   textOption,
   usageError,
 } from '../io.ts';
+import { stopTarget } from '../stop-target.ts';
 
 /** `homeostat pause`. With `--now` the STOP file is written first, by this process: it needs neither daemon nor free space. */
 export async function pause(io: Io, args: readonly string[], options: Options): Promise<number> {
-  const config = loadConfig(io);
   const why = args[0] ?? textOption(options, 'why') ?? 'paused from the command line';
-  if (options.now !== true) return tell(io, config, '/v1/pause', { why, now: false });
+  const stateDir = textOption(options, 'stateDir');
+  if (options.now !== true && stateDir !== null) throw usageError('--state-dir', t`--now is missing`, t`add --now`);
+  if (options.now !== true) return tell(io, loadConfig(io), '/v1/pause', { why, now: false });
+  const { config, knowsAddress, missesStore } = stopTarget(io, stateDir);
   const problem = engageStop(config, why);
-  if (config.store) return stopAll(io, config, why, problem);
-  const told = await tellIfItCan(io, config, { why, now: true });
+  const told = knowsAddress && (await tellIfItCan(io, config, { why, now: true }));
+  if (config.store) return stopAll(io, config, why, problem, told);
   if (problem !== null && !told) throw notStopped(io, config, problem);
+  if (missesStore && !told) throw new CliError(exitCodes.failed, { ...stopNotShared(null), where: 'store' });
   const message =
     problem === null
       ? t`STOP is written to ${config.stateDir}; no effect leaves until homeostat resume`
@@ -43,8 +47,7 @@ export async function pause(io: Io, args: readonly string[], options: Options): 
 }
 
 /** Where copies share a database, STOP is given only once that has it: by way of the daemon, or else from here. */
-async function stopAll(io: Io, config: Config, why: string, problem: string | null): Promise<number> {
-  const daemon = await tellIfItCan(io, config, { why, now: true });
+async function stopAll(io: Io, config: Config, why: string, problem: string | null, daemon: boolean): Promise<number> {
   const give = ({ query }: Database, agent: string) =>
     problem === null ? new SharedStop(config.stateDir).tell(query, agent) : giveStop(query, agent, why);
   try {

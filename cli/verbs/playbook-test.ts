@@ -1,16 +1,19 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { runPlaybookTests } from '../../agent/plan/playbook-tests.ts';
+import { parseFixture } from '../../config/fixture.ts';
 import { phrase, t } from '../../model/words/language.ts';
-import { exitCodes, type Io, notFoundError, print, usageError } from '../io.ts';
+import { readNamedFile } from '../config-file.ts';
+import { CliError, exitCodes, type Io, notFoundError, print, usageError } from '../io.ts';
 import { readNamedPlaybooks } from '../playbook-files.ts';
+import { tellWarnings } from '../problems.ts';
 import { listText } from '../table.ts';
 
 /** `homeostat playbook test`. Exit code 1 where one of a playbook's own tests fails. */
 export async function testPlaybooks(io: Io, args: readonly string[]): Promise<number> {
   const playbooks = await readNamedPlaybooks(io, args);
   const tests = playbooks.flatMap((playbook) =>
-    runPlaybookTests(playbook, (name) => readFileSync(join(dirname(playbook.file), name), 'utf8')).map((result) => ({
+    runPlaybookTests(playbook, (name) => readFixture(io, join(dirname(playbook.file), name))).map((result) => ({
       playbook: playbook.name,
       ...result,
     })),
@@ -27,6 +30,15 @@ export async function testPlaybooks(io: Io, args: readonly string[]): Promise<nu
     ].join('\n'),
   );
   return tests.every((test) => test.ok) ? exitCodes.done : exitCodes.failed;
+}
+
+/** @throws CliError with exit code 2 where it is invalid */
+function readFixture(io: Io, file: string): string {
+  const { text } = readNamedFile(io, file);
+  const parsed = parseFixture(text, file);
+  if (!parsed.ok) throw new CliError(exitCodes.usage, parsed.problems);
+  tellWarnings(io, parsed.warnings);
+  return text;
 }
 
 /** `homeostat playbook run NAME --dry-run`: the playbook's own drill, on the simulated cluster. */

@@ -3,13 +3,16 @@ import { compilePolicy, parsePolicy, warningsOf } from '../../agent/guard/policy
 import { runPolicyTests } from '../../agent/guard/policy-tests.ts';
 import { t, term } from '../../model/words/language.ts';
 import { loadConfig, readNamedFile } from '../config-file.ts';
+import { policyDeprecations } from '../deprecations.ts';
 import { CliError, exitCodes, type Io, print } from '../io.ts';
+import { tellWarnings } from '../problems.ts';
 import { padded } from '../table.ts';
 
 /** The policy of a file, or of the configuration where none is named. @throws CliError with every mistake, exit code 2 */
 export function loadNamedPolicy(io: Io, file: string | null): Policy {
   const { path, text } = readNamedFile(io, file ?? loadConfig(io).policy);
   const parsed = parsePolicy(text, path);
+  if (parsed.ok) tellWarnings(io, policyDeprecations(parsed.policy, path));
   if (parsed.ok) return parsed.policy;
   throw new CliError(exitCodes.usage, parsed.problems);
 }
@@ -42,6 +45,7 @@ export function testPolicyFile(io: Io, args: readonly string[]): number {
   const { path, text } = readNamedFile(io, args[0] ?? loadConfig(io).policy);
   const compiled = compilePolicy(text, path);
   if (!compiled.ok) throw new CliError(exitCodes.usage, compiled.problems);
+  tellWarnings(io, policyDeprecations(compiled.policy, path));
   const results = runPolicyTests(compiled.policy);
   const failed = results.filter((result) => !result.ok);
   print(io, { examples: results.length, failed: failed.length, results }, () =>

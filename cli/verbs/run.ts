@@ -9,9 +9,10 @@ import type { Problem } from '../../model/problem.ts';
 import { language, speak, t, translated } from '../../model/words/language.ts';
 import { diskErrorOf } from '../../stores/journal-error.ts';
 import { loadConfig } from '../config-file.ts';
+import { policyDeprecations } from '../deprecations.ts';
 import { CliError, countOption, exitCodes, type Io, type Options, textOption } from '../io.ts';
 import { journalProblem } from '../journal.ts';
-import { tellProblems, toldError } from '../problems.ts';
+import { tellProblems, tellWarnings, toldError } from '../problems.ts';
 import { aloneOf, tellIncidents, writeAloneConfig } from './run-alone.ts';
 
 /** `homeostat run`: the daemon. It ends on SIGINT or SIGTERM. */
@@ -27,6 +28,8 @@ export async function run(io: Io, _args: readonly string[], options: Options): P
     const problems = [policy, playbooks].flatMap((loaded) => (loaded.ok ? [] : loaded.problems));
     throw new CliError(exitCodes.usage, problems);
   }
+  tellWarnings(io, policyDeprecations(policy.policy, config.policy));
+  for (const { warnings = [] } of playbooks.playbooks) tellWarnings(io, warnings);
   const { integrations } = io;
   const files = { policy: policy.policy, playbooks: playbooks.playbooks };
   const spoken = language();
@@ -102,10 +105,11 @@ function endAnyway(graceMs: number): void {
   setTimeout(end, graceMs).unref();
 }
 
+/** The listeners stay: one Ctrl-C arrives twice, from the terminal and from a launcher (bin/homeostat, npm) that forwards it. */
 function stopSignal(): Promise<void> {
   return new Promise((resolve) => {
-    process.once('SIGINT', () => resolve());
-    process.once('SIGTERM', () => resolve());
+    process.on('SIGINT', () => resolve());
+    process.on('SIGTERM', () => resolve());
   });
 }
 

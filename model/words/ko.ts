@@ -10,11 +10,13 @@ import { statements } from './ko/statements/all.ts';
 import { store } from './ko/store/all.ts';
 import { stream } from './ko/stream/all.ts';
 import { terminal } from './ko/terminal/all.ts';
+import { upgrade } from './ko/upgrade/all.ts';
 import { views } from './ko/views/all.ts';
 
 /** Every text for people in Korean, by its English. `node tools/words.ts` tells which are missing. */
 export const ko: Readonly<Record<string, string>> = {
   ...store,
+  ...upgrade,
   ...page,
   ...policy,
   ...paging,

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { configJsonSchema, parseConfig } from '../../config/config.ts';
-import { readOldForm } from '../../config/old-form.ts';
+import { rewriteOldForm } from '../../config/old-form.ts';
 import { configOrigins } from '../../config/origins.ts';
 import { environmentOverrides, type Override } from '../../config/overrides.ts';
 import { parseDurationMs, parseRatio } from '../../config/units.ts';
@@ -145,11 +145,9 @@ test('any number of integrations, several of one kind under names of their own',
   ]);
 });
 
-test('a file of the form of before comes back in that of today, ready to be pasted, its comments kept', () => {
+test('a file of format 1 is rewritten in format 2, its comments kept', () => {
   const text = readFileSync(join(import.meta.dirname, 'homeostat', 'old-form.yaml'), 'utf8');
-  const parsed = parseConfig(text, file, { kinds });
-  const hint = parsed.ok ? null : parsed.problems[0]!.hint;
-  const today = hint!.slice(hint!.indexOf('\n\n') + 2);
+  const today = rewriteOldForm(text, ['docker', 'nats'])!;
   expect(today).toBe(`version: 1
 cluster: { id: lab }
 policy: ./policy.yaml                     # what it may do
@@ -169,5 +167,5 @@ test.each([
   ['{"version":1,"cluster":{"id":"lab"},"engine":{"sim":{"seed":3}},"api":{"port":1}}', [{ kind: 'sim', seed: 3 }]],
   ['version: 1\ncluster: { id: lab }\nengine: { docker: {} }', [{ kind: 'docker' }]],
 ])('the old form is read however it is laid out: %s', (text, integrations) => {
-  expect(parse(readOldForm(text, ['docker', 'sim'])!.today)).toMatchObject({ version: 1, integrations });
+  expect(parse(rewriteOldForm(text, ['docker', 'sim'])!)).toMatchObject({ version: 1, integrations });
 });

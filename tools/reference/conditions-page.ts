@@ -49,6 +49,7 @@ const variables: Readonly<Record<Variable, readonly [means: string, goesOn: stri
   'rehearsal.status': ['whether the twin played it', ' == "rehearsed"'],
   'rehearsal.recoversAlone': ['share of rehearsals that recover with nothing done', ' < 0.5'],
   'rehearsal.sparedMs': ['SLO time that half of the rehearsals spare at least', ' > 60000'],
+  'drill.ageMs': ['deprecated: infinite in a running agent, 0 in tests unless set', ' > 0'],
   'record.succeeded': ['successes of this rule and playbook on such targets', ' >= 5'],
   'record.failed': ['their failures', ' == 0'],
   'record.lowerBound': ['lower bound of their chance to succeed', ' >= 0.7'],

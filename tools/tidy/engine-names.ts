@@ -5,7 +5,8 @@ import type { SourceFile } from './source-file.ts';
 /** Where no engine may be named: the core, what people configure, the process, and the faces. */
 const neutral = /^(model|agent|config|daemon|collectors|api|tui|chatops|cli)\//;
 /** The one list of them, the verbs that are about the simulator, and the names of series, which are read without the engine's integration. */
-const exempt = /^(daemon\/integrations|cli\/(verbs\/chaos|demo\/demo)|collectors\/prometheus\/(questions|replicated|rules))\.ts$/;
+const exempt =
+  /^(daemon\/integrations|cli\/(verbs\/chaos|demo\/demo)|collectors\/prometheus\/(questions|replicated|rules))\.ts$/;
 /** What the integrations say, in Korean. */
 const translations = 'model/words/ko/command-line/doctor.ts';
 /** Nats are also the unit in which evidence is counted. */

@@ -52,6 +52,7 @@ const disturbed: SetFacts = {
   'record.lowerBound': 0.25,
   'record.demoted': 'true',
   'rehearsal.recoversAlone': 0.75,
+  'drill.ageMs': 5_000,
   'budget.usedOnTarget': 2,
   'budget.usedInCluster': 3,
   mode: 'propose',

@@ -177,7 +177,8 @@ export const help = {
   'List the record of each rule: how often it succeeded, what it earned':
     '규칙별 성공 횟수와 자동 실행 자격을 나열합니다',
   'Start the record of a rule anew after a bad outcome': '결과가 나빴던 규칙의 실적을 초기화합니다',
-  'Run scenarios on the simulator and score the agent': '시뮬레이터에서 시나리오를 실행하고 에이전트를 채점합니다',
+  'Run scenarios on the simulator and score the agent: files, folders, or names from chaos ls':
+    '시뮬레이터에서 시나리오를 실행하고 에이전트를 채점합니다: 파일, 폴더 또는 chaos ls의 이름',
   'homeostat, reactive (ordinary automation), none, or oracle (the best that can be done)':
     'homeostat, reactive(일반 자동화), none, oracle(이론상 최선)',
   'policy file; default the shipped sim/policy.yaml': '정책 파일. 기본값은 내장 sim/policy.yaml',

@@ -52,8 +52,6 @@ export const mistakes = {
   'another integration is called {0} too': '이름이 {0}인 연동이 또 있습니다',
   'give each a `name` of its own': '각각 다른 `name`을 지정하세요',
   'is not a cloud id': '클라우드 ID가 아닙니다',
-  '{0} became entries of the list `integrations`': '{0} 설정은 `integrations` 목록의 항목으로 바뀌었습니다',
-  'the same file in the form of today:\n\n{0}': '현재 형식으로 바꾼 파일:\n\n{0}',
   'takes either Socket Mode or HTTP': '소켓 모드와 HTTP 중 하나만 설정해야 합니다',
   'appTokenFile: FILE, or http: { port, signingSecretFile }':
     'appTokenFile: FILE 또는 http: { port, signingSecretFile }',

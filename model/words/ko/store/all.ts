@@ -40,8 +40,6 @@ export const store = {
   'now take store out of the configuration, and start this copy alone':
     '이제 설정에서 store를 빼고 이 복제본만 시작하세요',
   'a version from 0 to {0}': '0부터 {0}까지의 버전',
-  'schema {0} is of a newer homeostat, which alone can take it back':
-    '스키마 {0}: 더 새로운 homeostat의 것이어서 그 버전으로만 되돌릴 수 있음',
   'going back drops tables, for every agent in this database':
     '되돌리면 이 데이터베이스의 모든 에이전트가 쓰는 테이블이 삭제됨',
   'the schema was at version {0}, and is at {1}': '스키마 버전: 이전 {0}, 현재 {1}',

@@ -1,0 +1,15 @@
+import type { Policy } from '../agent/guard/policy.ts';
+import type { Problem } from '../model/problem.ts';
+import { t } from '../model/words/language.ts';
+
+/** Rules that read `drill.ageMs`. */
+export function policyDeprecations({ rules }: Policy, where: string): Problem[] {
+  return rules
+    .filter(({ clauses }) => clauses.some(({ text }) => /\bdrill\s*\.\s*ageMs\b/.test(text)))
+    .map(({ id }) => ({
+      code: 'POLICY_DEPRECATED',
+      message: t`rule ${id}: drill.ageMs is deprecated, and always infinite in a running agent`,
+      where,
+      hint: t`remove it from the condition, or use \`earned:\` to require a track record`,
+    }));
+}
