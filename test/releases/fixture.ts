@@ -1,0 +1,71 @@
+import { execFileSync } from 'node:child_process';
+import { globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setImmediate as breathe } from 'node:timers/promises';
+import { pino } from 'pino';
+import { parseConfig } from '../../config/config.ts';
+import { loadAgentFiles } from '../../daemon/files.ts';
+import { integrations } from '../../daemon/integrations.ts';
+import { startDaemon } from '../../daemon/main.ts';
+import { Kernel } from '../../kernel/kernel.ts';
+import { type Bench, createBench } from '../cli/fixture.ts';
+
+export const releases = globSync('*/files.tar.gz', { cwd: import.meta.dirname })
+  .map(dirname)
+  .sort();
+
+export function frozenLines(release: string, name: string): string[] {
+  return readFileSync(join(import.meta.dirname, release, name), 'utf8')
+    .trimEnd()
+    .split('\n');
+}
+
+/** A working directory with the release's agent (configuration, policy, `.homeostat/`), and its shipped files in `files/`. */
+export function unpack(release: string): Bench {
+  const bench = createBench();
+  const tar = (...args: string[]) =>
+    execFileSync('tar', ['-C', bench.folder, '-xzf', join(import.meta.dirname, release, 'files.tar.gz'), ...args]);
+  tar('--strip-components=1', 'agent');
+  tar('files');
+  return bench;
+}
+
+/** The current daemon on the configuration of a bench, in virtual time. */
+export async function startAgent({ folder }: Bench, startMs: number) {
+  const file = join(folder, 'homeostat.yaml');
+  const parsed = parseConfig(readFileSync(file, 'utf8'), file, { kinds: integrations });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+  const { config } = parsed;
+  const loaded = loadAgentFiles(config);
+  if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
+  const clock = new Kernel(startMs);
+  const logger = pino({ level: 'silent' });
+  const daemon = await startDaemon({ ...loaded.files, config, logger, integrations, time: { clock, timer: clock } });
+  const [{ secret }] = JSON.parse(readFileSync(join(config.stateDir, 'tokens.json'), 'utf8')).tokens;
+  const headers = { authorization: `Bearer ${secret}`, 'content-type': 'application/json', connection: 'close' };
+  /** A command is answered by a step of the loop, which needs the clock. */
+  const during = async <Result>(work: Promise<Result>) => {
+    while ((await Promise.race([work.then(() => 'done'), breathe()])) !== 'done') clock.runUntilMs(clock.nowMs());
+    return work;
+  };
+  const call = async (path: string, body?: object) => {
+    const sent = body && { method: 'POST', body: JSON.stringify(body) };
+    return (await during(fetch(`http://127.0.0.1:${daemon.port}${path}`, { headers, ...sent }))).text();
+  };
+  const second = async () => {
+    clock.runUntilMs(clock.nowMs() + 1_000);
+    await breathe();
+  };
+  return {
+    call,
+    during,
+    close: daemon.close,
+    /** Turns the clock until the answer of a route has this text, for ten minutes at most. */
+    async until(path: string, text: string) {
+      for (let seconds = 0; !(await call(path)).includes(text); seconds++) {
+        if (seconds === 600) throw new Error(`${path} never had ${text}`);
+        await second();
+      }
+    },
+  };
+}

@@ -1,0 +1,106 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { z } from 'zod';
+import { openApiDocument } from '../../api/openapi.ts';
+import { frozenLines, releases, startAgent, unpack } from './fixture.ts';
+import { type Fields, fieldsIn, ownMetricsIn, probes } from './surface.ts';
+
+/** A number in 65a6770 and a string since d794f80; no answer can be both (docs/upgrading.md). */
+const retyped = ['generation'];
+
+const bench = unpack(releases[0]!);
+let agent: Awaited<ReturnType<typeof startAgent>>;
+const current = new Map<string, Fields>();
+
+beforeAll(async () => {
+  // From nothing, for old records would supply fields that the current code does not write.
+  rmSync(join(bench.folder, '.homeostat'), { recursive: true });
+  // The command line reads the wall clock, and looks back from it.
+  agent = await startAgent(bench, Date.now() - 120_000);
+  await agent.until('/v1/status', '"succeeded"');
+  await agent.until('/v1/approvals', '"planHash"');
+  for (const probe of probes) {
+    const output = probe.startsWith('/')
+      ? await agent.call(probe)
+      : (await agent.during(bench.run(`${probe} -o json`))).stdout;
+    current.set(probe, fieldsIn(output, 'any'));
+  }
+}, 120_000);
+
+afterAll(async () => {
+  await agent.close();
+  await bench.remove();
+});
+
+test.each(releases)('every JSON field of release %s is there, with its type', (release) => {
+  const broken = frozenLines(release, 'fields.jsonl').flatMap((line) => {
+    const [probe, path, fields] = JSON.parse(line) as [string, string, Fields[string]];
+    // A list may be empty in this run. Where the field that holds it is gone, the line of its parent fails.
+    const found = current.get(probe)![path] ?? (path === '$' ? {} : fields);
+    const fits = (key: string, type: string) =>
+      key in found && (found[key] === type || [type, found[key]].includes('null') || retyped.includes(key));
+    return Object.entries(fields).flatMap(([key, type]) =>
+      fits(key, type) ? [] : `${probe}: ${path}.${key} (${type})`,
+    );
+  });
+  expect(broken).toEqual([]);
+});
+
+test.each(releases)('every own metric of release %s is there', async (release) => {
+  const frozen = frozenLines(release, 'names.txt').filter((name) => name.startsWith('own-metric'));
+  expect(ownMetricsIn(await agent.call('/metrics'))).toEqual(expect.arrayContaining(frozen));
+});
+
+const { paths, components } = JSON.parse(
+  JSON.stringify(openApiDocument()).replaceAll('#/components/schemas/', '#/$defs/'),
+);
+const schemaOf = (path: string, method: string) =>
+  paths[path][method].responses[200].content['application/json']?.schema;
+
+function violations(schema: object, answer: string): unknown[] {
+  return z.fromJSONSchema({ ...schema, $defs: components.schemas }).safeParse(JSON.parse(answer)).error?.issues ?? [];
+}
+
+async function expectReadsToFit({ call }: typeof agent): Promise<void> {
+  for (const path of Object.keys(paths).filter((one) => paths[one].get && schemaOf(one, 'get'))) {
+    const ids = path.includes('incidents') ? ['INC-0001'] : ['D-1', 'D-2'];
+    const query = { '/v1/look': '?tool=incidents', '/v1/forecasts': '' }[path] ?? '?entity=worker-3';
+    for (const url of new Set(ids.map((id) => path.replace('{id}', id) + query))) {
+      expect.soft(violations(schemaOf(path, 'get'), await call(url)), url).toEqual([]);
+    }
+  }
+}
+
+test('every JSON response in openapi.json names its fields', () => {
+  const all = Object.keys(paths).flatMap((path) =>
+    Object.keys(paths[path]).map((method) => [path, schemaOf(path, method)]),
+  );
+  expect(all.filter(([, schema]) => schema && Object.keys(schema.properties ?? {}).length === 0)).toEqual([]);
+  expect(violations(schemaOf('/v1/incidents', 'get'), '{"incidents":[{"id":1}]}')).not.toEqual([]);
+});
+
+test('real responses fit openapi.json', async () => {
+  await expectReadsToFit(agent);
+  const posts = {
+    '/v1/incidents/{id}/override': {},
+    '/v1/incidents/{id}/own': {},
+    '/v1/tickets': {},
+    '/v1/hooks/alertmanager': { version: '4', groupKey: 'g', status: 'firing', alerts: [] },
+    '/v1/otlp/v1/metrics': { resourceMetrics: [] },
+  };
+  for (const [path, body] of Object.entries(posts)) {
+    const answer = await agent.call(path.replace('{id}', 'INC-0001'), body);
+    expect.soft(violations(schemaOf(path, 'post'), answer), `${path}: ${answer}`).toEqual([]);
+  }
+  expect(violations(components.schemas.Problem, await agent.call('/v1/decisions/D-999'))).toEqual([]);
+});
+
+test.each(releases)('responses from the journal of release %s fit openapi.json', async (release) => {
+  const old = unpack(release);
+  onTestFinished(old.remove);
+  const upgraded = await startAgent(old, Date.now());
+  onTestFinished(upgraded.close);
+  await upgraded.until('/readyz', '"ready"');
+  await expectReadsToFit(upgraded);
+});
