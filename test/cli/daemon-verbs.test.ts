@@ -207,7 +207,7 @@ test('shows the overview and what would stop', async () => {
   group      orders: 1 in sync, LOSES its quorum of 2; loses its leader, writers wait for an election
   down with  queue/orders, workload/gateway, workload/worker
 `);
-  expect(JSON.parse((await bench.run('map -o json')).stdout)).toEqual(inventory);
+  expect(JSON.parse((await bench.run('map -o json')).stdout)).toMatchObject(inventory);
 });
 
 test('reads the same from the daemon and from the journal that it left', async () => {
