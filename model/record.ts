@@ -42,7 +42,6 @@ export interface ControlRecord {
     | 'policy-rejected'
     | 'lease-acquired'
     | 'lease-lost'
-    | 'page-unsent'
     | 'breaker-opened'
     | 'breaker-reset'
     | 'record-reset'

@@ -18,10 +18,8 @@ import {
   silenceElsewhere,
 } from '../knowledge/knowledge.ts';
 import { muteOf, pagesOf } from '../knowledge/notifications.ts';
-import type { Monitor } from '../monitor/monitor.ts';
 import type { Note, Taken } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
-import { recordUnsentPage } from './unsent-page.ts';
 import { inCommon, type Seen, whatIsKnown } from './what-is-known.ts';
 
 /** How long nobody may be on a grave incident before people are called, ms. Receivers have the rest of a minute to take it. */
@@ -53,7 +51,7 @@ interface CallScope {
   readonly calls: Calls;
   readonly knowledge: Knowledge;
   readonly guard: { readonly policy: Pick<Policy, 'escalation' | 'people'> };
-  readonly monitor: Seen & Pick<Monitor, 'integrations'>;
+  readonly monitor: Seen;
 }
 
 /** Calls people about every grave incident that nobody is on, and keeps what they were told up to date. */
@@ -122,7 +120,6 @@ function attend(agent: CallScope, log: StepLog, incident: Incident, nowMs: numbe
   const [block = noPlan] = blocksOf(knowledge, incident, nowMs);
   const call = asCall(agent, noteAbout(agent, incident, block), incident, nowMs);
   if (call === null) return;
-  recordUnsentPage(agent, log, call, nowMs);
   log.requests.push({ type: 'notify', note: call });
 }
 

@@ -1,10 +1,10 @@
 import type { IncidentId } from '../../model/entity.ts';
 import { reasonCodes } from '../../model/reason-codes.ts';
 import { t, translated } from '../../model/words/language.ts';
-import { sentence } from '../../model/words/sentence.ts';
 import { told } from '../../model/words/told.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
+import { pagesOf } from '../knowledge/notifications.ts';
 
 /** One call of people about an incident. */
 export interface Called {
@@ -14,6 +14,8 @@ export interface Called {
   readonly acknowledgedAtMs: number | null;
   readonly acknowledgedBy: string | null;
   readonly why: string;
+  /** Absent where a receiver accepted it. */
+  readonly sent?: false;
 }
 
 /** Who was called and who took it, as lines of a timeline; whoever took several calls at once did so once. */
@@ -23,7 +25,8 @@ export function calledLines(called: readonly Called[]): { readonly atMs: number;
       atMs === null ? [] : [[`${atMs} ${by}`, { atMs, text: t`${by} knows of it` }]],
     ),
   );
-  return [...called.map(({ atMs, person, why }) => ({ atMs, text: t`called ${person}: ${why}` })), ...taken.values()];
+  const sent = called.filter((one) => one.sent !== false);
+  return [...sent.map(({ atMs, person, why }) => ({ atMs, text: t`called ${person}: ${why}` })), ...taken.values()];
 }
 
 /** Who was called about an incident, oldest first. Who was called about the one that it waits for is on both. */
@@ -31,16 +34,17 @@ export function calledView(knowledge: Knowledge, id: IncidentId): Called[] {
   const root = knowledge.incidents.get(id)?.waitsFor ?? null;
   return [
     ...callsAbout(knowledge, id),
-    ...unsentPages(knowledge, id),
     ...(root === null ? [] : callsAbout(knowledge, root, t`about ${root}, `)),
   ].toSorted((a, b) => a.atMs - b.atMs);
 }
 
-function unsentPages({ controls }: Knowledge, id: IncidentId): Called[] {
-  const unsent = controls.filter(({ event, incidentId }) => event === 'page-unsent' && incidentId === id);
-  return unsent.map(({ atMs, why }) =>
-    told<Called>({ person: t`nobody`, atMs, acknowledgedAtMs: null, acknowledgedBy: null, why: sentence(why) }),
-  );
+/** The first page that was due while no receiver was configured. */
+export function unsentPages(knowledge: Knowledge, id: IncidentId): Called[] {
+  const page = pagesOf(knowledge, id).find(({ deliveries }) => deliveries.length === 0);
+  if (page === undefined) return [];
+  const [reason] = page.note.text.split('\n');
+  const why = t`a page was due, but no receiver is configured (set notify: in the configuration): ${reason}`;
+  return [{ person: t`nobody`, atMs: page.raisedAtMs, acknowledgedAtMs: null, acknowledgedBy: null, why, sent: false }];
 }
 
 function callsAbout(knowledge: Knowledge, id: IncidentId, about = ''): Called[] {

@@ -8,7 +8,7 @@ import { type Told, told } from '../../model/words/told.ts';
 import { type BlockedBy, incidentBlockedBy } from '../knowledge/blocked-by.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { type Background, backgroundOf } from './background.ts';
-import { type Called, calledLines, calledView } from './calls.ts';
+import { type Called, calledLines, calledView, unsentPages } from './calls.ts';
 import { type DecisionSummary, decisionSummary } from './decision.ts';
 import { type Chances, chancesOf } from './feedback.ts';
 import { type Mute, muteView, type NotificationView, notificationLines, notificationsView } from './notifications.ts';
@@ -29,7 +29,7 @@ export interface IncidentSummary {
   readonly cause: IncidentSummary['causes'][number] | null;
   /** What keeps the agent from doing anything about it; empty while it acts. */
   readonly blockedBy: readonly Told<BlockedBy>[];
-  /** Pages that at least one receiver accepted. */
+  /** Pages that at least one receiver accepted, and with `sent: false` one that had no receiver. */
   readonly called: readonly Called[];
   /** Every page, notice and resolve, with how it stands with each receiver. */
   readonly notifications: readonly NotificationView[];
@@ -80,7 +80,7 @@ function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number
     causes,
     cause: causes[0] ?? null,
     blockedBy: incidentBlockedBy(knowledge, incident, nowMs),
-    called: calledView(knowledge, incident.id),
+    called: [...unsentPages(knowledge, incident.id), ...calledView(knowledge, incident.id)],
     notifications: notificationsView(knowledge, incident.id),
     muted: muteView(knowledge, incident, nowMs),
     decisionIds: incident.decisionIds,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { calledView } from '../../agent/views/calls.ts';
+import { incidentView } from '../../agent/views/incident.ts';
 import { type RunningAgent, type Setup, startAgent } from './fixture.ts';
 
 const brokers = ['broker-1', 'broker-2', 'broker-3'];
@@ -65,16 +65,9 @@ test('an outage that a freeze window prolongs is paged, with the window as the r
 });
 
 test('without a receiver that page is recorded once as not sent, and is no call', () => {
-  const agent = outage(workers, { windows: always('deny'), delivers: () => false }, 0);
-  const { monitor, knowledge } = agent.shell.agent;
-  // The simulated cluster can always page; a daemon without `notify:` cannot.
-  const integrations = monitor.integrations.map((one) => ({
-    ...one,
-    actions: one.actions.filter((name) => name !== 'person.page'),
-  }));
-  Object.assign(monitor, { integrations });
-  agent.runForMs(100_000);
+  const agent = outage(workers, { windows: always('deny'), notifiers: [] }, 100);
   expect(agent.ofType('call')).toEqual([]);
   const why = expect.stringMatching(/no receiver is configured.*windows\.freeze/);
-  expect(calledView(knowledge, 'INC-0001')).toMatchObject([{ person: 'nobody', why }]);
+  const { called } = incidentView(agent.shell.agent.knowledge, 'INC-0001', agent.records.at(-1)!.atMs)!;
+  expect(called).toMatchObject([{ person: 'nobody', why, sent: false }]);
 });

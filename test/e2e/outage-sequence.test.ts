@@ -68,9 +68,9 @@ describe.runIf(isNightly && canRun('docker', 'example-image'))('outages in seque
     await until('the policy is loaded', 60_000, () => loaded() > policies);
     kill(workers);
     const { incidentId } = await agent.untilRecord(
-      'control',
+      'notification',
       180_000,
-      ({ event, why }) => event === 'page-unsent' && JSON.stringify(why).includes('windows.freeze'),
+      ({ kind, note }) => kind === 'page' && note.text.includes('windows.freeze'),
     );
     expect(workers.filter(cluster.running)).toEqual([]);
     const { called } = JSON.parse((await agent.cli('incident', 'show', incidentId!)).stdout);

@@ -144,8 +144,6 @@ const recovery = {
   'set-aside': ({ why }: { why: string }) => t`${why}; set aside, for it only starts again what is down`,
   'killed-while-verifying': ({ instances }: { instances: readonly string[] }) =>
     t`${instances.join(', ')} was started, and killed again (SIGKILL) during verification; that is handled as a new fault`,
-  'no-receiver': ({ why }: { why: string }) =>
-    t`a page was due, but no receiver is configured (set notify: in the configuration): ${why}`,
   'lifted-by': ({ why, person, untilMs }: { why: string; person: string; untilMs: number }) =>
     t`${why}; set aside by ${personName(person)} until ${clockTime(untilMs)}`,
   'gives-nothing-back': () => t`it is no start of what is down`,

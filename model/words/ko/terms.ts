@@ -263,7 +263,6 @@ export const terms: Readonly<Record<string, string>> = {
   'policy-rejected': '정책 거부',
   'lease-acquired': '리스 확보',
   'lease-lost': '리스 상실',
-  'page-unsent': '호출 미발송',
   'breaker-opened': '차단기 작동',
   'breaker-reset': '차단기 초기화',
   'record-reset': '실적 초기화',
