@@ -1,3 +1,4 @@
+import type { ActionName } from './actions.ts';
 import type { Complaint } from './complaint.ts';
 import type { Domain } from './domain.ts';
 import type { ActionId, ClusterId, EntityRef } from './entity.ts';
@@ -54,6 +55,8 @@ export interface Workload {
   /** Version or image that should run, and the one before it where it is known. */
   readonly version: string | null;
   readonly previousVersion: string | null;
+  /** Why a rollback to `previousVersion` cannot help; absent where it may. */
+  readonly sameDefect?: SameDefect;
   /** Opaque, where the engine has one: another whenever its declaration has changed. */
   readonly generation?: string;
   /** Absent while every member has the version that it should. `stuck`: the engine has stopped expecting that they will. */
@@ -69,6 +72,12 @@ export interface Workload {
   };
   readonly domainId?: string;
   readonly labels: Readonly<Record<string, string>>;
+}
+
+export interface SameDefect {
+  readonly reason: 'needs-the-same' | 'only-restarted' | 'fails-too' | 'rolled-back-from';
+  /** What both versions need and cannot get, as the engine names it: `Secret bank-link`. */
+  readonly detail?: string;
 }
 
 /**
@@ -211,7 +220,15 @@ export interface Job {
   readonly stages?: { readonly done: number; readonly all: number };
 }
 
-export const edgeKinds = ['runs-on', 'depends-on', 'replicates', 'produces-to', 'consumes-from'] as const;
+/** `connects-to` is inferred from an address in a workload's configuration; `depends-on` is declared or observed. */
+export const edgeKinds = [
+  'runs-on',
+  'depends-on',
+  'connects-to',
+  'replicates',
+  'produces-to',
+  'consumes-from',
+] as const;
 export type EdgeKind = (typeof edgeKinds)[number];
 
 export interface Edge {
@@ -260,7 +277,14 @@ export const objectionCodes = {
   BLOCKS_UNKNOWN: phrase('it is not known where the blocks are'),
   DISRUPTION_BUDGET: phrase('nothing is left of the disruption budget'),
   NO_IMAGES: phrase('many images cannot be had from the registry'),
+  NOT_REPEATABLE: phrase('it is not known to be safe to repeat the work'),
+  DO_NOT_DISRUPT: phrase('a do-not-disrupt annotation protects the work'),
+  TERMINATING: phrase('it is already terminating within the grace period'),
 } as const;
+
+/** Objections that last as long as the work does: waiting does not lift them. */
+export const protectsWork = (code: keyof typeof objectionCodes): boolean =>
+  code === 'NOT_REPEATABLE' || code === 'DO_NOT_DISRUPT';
 
 /** An integration's word against taking an instance away. It never speaks against starting what is dead. */
 export interface Objection {
@@ -273,6 +297,8 @@ export interface Objection {
   readonly exceptRollouts?: true;
   /** Nor against the engine's own drain or decommission, by which the member hands over what it has. */
   readonly exceptHandovers?: true;
+  /** The actions that it objects to; absent: all that take the instance away. */
+  readonly onlyAgainst?: readonly ActionName[];
 }
 
 /** An action that was handed to the repository that owns its target. It is no longer told once the change has arrived. */

@@ -34,6 +34,8 @@ export const reasonCodes = {
   GUARD_STORM: phrase('too much is unhealthy at once: our view or something fundamental is broken'),
   GUARD_NEEDS: phrase('what it cannot do without is down and comes first'),
   GUARD_ELSEWHERE: phrase('those that were started first did not come back: what they lack is elsewhere'),
+  GUARD_SHARED_CAUSE: phrase('replicas are unready together, and a restart does not reach their shared cause'),
+  GUARD_SAME_DEFECT: phrase('the previous version has the same defect'),
   GUARD_ORDERLY_STOP: phrase('it was stopped as a whole, perhaps on purpose'),
   GUARD_BREAKER: phrase('the same fix keeps failing or does not help'),
   GUARD_EARNED: phrase('the record does not earn autonomy yet'),

@@ -20,6 +20,7 @@ import {
 import { muteOf, pagesOf } from '../knowledge/notifications.ts';
 import type { Note, Taken } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
+import { needsOperator } from './needs-operator.ts';
 import { inCommon, type Seen, whatIsKnown } from './what-is-known.ts';
 
 /** How long nobody may be on a grave incident before people are called, ms. Receivers have the rest of a minute to take it. */
@@ -109,7 +110,8 @@ function asCall(agent: CallScope, told: Notice, incident: Incident, nowMs: numbe
 function attend(agent: CallScope, log: StepLog, incident: Incident, nowMs: number): void {
   const { knowledge, calls } = agent;
   const attention = attentionTo(agent, incident);
-  const isAlone = isGrave(incident) && !isBeingSeenTo(knowledge, incident, nowMs);
+  const isAlone =
+    (isGrave(incident) || needsOperator(knowledge, incident, nowMs)) && !isBeingSeenTo(knowledge, incident, nowMs);
   attention.aloneSinceMs = isAlone ? Math.min(attention.aloneSinceMs ?? nowMs, nowMs) : null;
   calls.attention.set(incident.id, attention);
   if (attention.aloneSinceMs === null || nowMs - attention.aloneSinceMs < aloneMsMax) return;

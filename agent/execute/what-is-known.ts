@@ -4,6 +4,7 @@ import type { Instance, Inventory } from '../../model/inventory.ts';
 import { quoted, type Statement, stated } from '../../model/statement.ts';
 import { redactText } from '../knowledge/redact.ts';
 import type { Monitor } from '../monitor/monitor.ts';
+import { protectedWorkIn } from './needs-operator.ts';
 
 /** What people are told of a cause may come from a picture of the cluster and from logs, where there are any. */
 export type Seen = Pick<Monitor, 'logs'> & { readonly inventory: Inventory | null };
@@ -30,6 +31,7 @@ export function whatIsKnown(
   return [
     stated('known-cause', { cause: kind, of: entity.id }),
     ...reasons,
+    ...(entity.kind === 'instance' ? [] : protectedWorkIn(entity, inventory)),
     ...inCommon(entity, { logs, inventory }),
     ...written,
   ];

@@ -27,6 +27,7 @@ import { checkPlanned } from './limits/planned.ts';
 import { checkQuorum } from './limits/quorum.ts';
 import { checkCapacityAtOnce, checkFailureDomain, checkKeepHealthy, checkTargetsAtOnce } from './limits/reach.ts';
 import { checkNeeds, checkOrderlyStop, checkRecoveryPace } from './limits/recovery.ts';
+import { checkSharedCause } from './limits/shared-cause.ts';
 import {
   checkFootprint,
   checkParameters,
@@ -136,7 +137,7 @@ function decide(input: Supposed): Verdict {
     return verdictOf(judged, [...limits, ...denialsByRules(judged), ...boundByPlatform(judged, limits)], null);
   const said = judgeByRules(judged);
   const more = [...applyOnly.map((limit) => limit(judged)), ...checkWindows(judged), ...checkPlanned(judged)];
-  const rest = more.map((check) => setAside(judged, check));
+  const rest = [...checkSharedCause(judged), ...more.map((check) => setAside(judged, check))];
   const ofTeams = domainsOf(judged).flatMap((domain) => narrowedBy(domain, judged, [...limits, ...rest]));
   const ofPlatform = boundByPlatform(judged, [...limits, ...rest]);
   const settled = settleAsk(judged, [...limits, ...rest, ...said.checks, ...ofTeams, ...ofPlatform], said);

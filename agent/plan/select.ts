@@ -2,6 +2,7 @@ import type { EntityKey, EntityKind, EntityRef } from '../../model/entity.ts';
 import type { RankedCause } from '../../model/incident.ts';
 import type { Instance, WorkloadRole } from '../../model/inventory.ts';
 import { inSyncOf, lackOf } from '../monitor/needs.ts';
+import { isReady, restartGroupMax } from '../monitor/shared-cause.ts';
 import type { Topology } from '../monitor/topology.ts';
 import { producersOf, queuesReadBy } from '../monitor/topology.ts';
 import { EntityValue } from './condition-facts.ts';
@@ -59,7 +60,7 @@ function idsOf(selector: Selector, from: Selection): EntityRef[] {
         .map(({ id }): EntityRef => ({ kind: 'instance', id }))
         .filter((entity) => fitsRoles(playbook.trigger.roles, entity, topology));
     case 'ill-together':
-      return startable(illWith(cause, causes, playbook, topology), from);
+      return smallGroup(illWith(cause, causes, playbook, topology), from);
     case 'stopped-there':
       return startable(stoppedIn(cause.entity, topology), from);
     case 'down-together':
@@ -124,6 +125,21 @@ function illWith(
     .filter(({ kind, confidence }) => kind === cause.kind && confidence >= trigger.minConfidence)
     .flatMap(({ entity }) => instances.get(entity.id) ?? [])
     .filter(({ workloadId }) => workloadId === own.workloadId);
+}
+
+/** Replicas that run and do not serve may share a cause that no restart reaches: a small group goes first (docs/adr/0049). */
+function smallGroup(ill: readonly Instance[], from: Selection): EntityRef[] {
+  const { cause, topology, atOnce, without } = from;
+  const running = ill.find(({ state, networkAttached }) => state === 'running' && networkAttached);
+  if (running === undefined) return startable(ill, from);
+  const most = restartGroupMax(topology.instancesOfWorkload.get(running.workloadId) ?? []);
+  // Each cause then has a plan of its own, so a replica that is refused holds up no other.
+  if (most === 1) return [cause.entity];
+  // The diagnosis still names those that have just recovered.
+  const unreadyFirst = ill
+    .filter(({ id }) => !without?.has(`instance/${id}`))
+    .toSorted((a, b) => Number(isReady(a)) - Number(isReady(b)) || (a.id < b.id ? -1 : 1));
+  return startable(unreadyFirst.slice(0, Math.min(most, atOnce)), from);
 }
 
 /** Stopped instances of a workload, where fewer run than should. */

@@ -16,6 +16,7 @@ import { memberWords } from './en/members.ts';
 import { modelWords } from './en/models.ts';
 import { planWords } from './en/plan.ts';
 import { reportWords } from './en/reports.ts';
+import { sharedCauseWords } from './en/shared-cause.ts';
 import { twinWords } from './en/twin.ts';
 import { warningWords } from './en/warnings.ts';
 import { shipped } from './ko/statements/shipped.ts';
@@ -38,6 +39,7 @@ export const en = {
     `${code}: ${translated(reasonCodes[code])} (${detail})`,
   ...guardWords,
   ...memberWords,
+  ...sharedCauseWords,
   ...planWords,
   ...twinWords,
   ...conditionWords,

@@ -1,7 +1,7 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { stated } from '../../../model/statement.ts';
-import { lacksRoom } from './engine-causes.ts';
+import { lacksRoom, sameDefectIn } from './engine-causes.ts';
 import { type Clues, type Hypothesis, signalOf, Weighing } from './hypothesis.ts';
 
 // This share of a workload must show the symptom for it to be shared.
@@ -16,7 +16,7 @@ export function changeCauses(clues: Clues): Hypothesis[] {
     }),
   );
   return [...ids].flatMap((id) => [
-    changed(clues, { kind: 'workload', id }, 'bad-deploy', 'workload.deployed'),
+    ...(sameDefectIn(clues, id) ? [] : [changed(clues, { kind: 'workload', id }, 'bad-deploy', 'workload.deployed')]),
     changed(clues, { kind: 'workload', id }, 'config-error', 'config.changed'),
   ]);
 }

@@ -1,7 +1,7 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import type { CauseKind } from '../../../model/incident.ts';
 import type { Signal, SignalKind } from '../../../model/signal.ts';
-import { stated } from '../../../model/statement.ts';
+import { type Statement, stated } from '../../../model/statement.ts';
 import { isDiskUsage } from '../../monitor/series-name.ts';
 import { queuesReadBy } from '../../monitor/topology.ts';
 import { endOneAfterAnother } from './deadly-queue.ts';
@@ -15,6 +15,7 @@ export function engineCauses(clues: Clues): Hypothesis[] {
   return [
     ...startCauses(clues, of('crash-looping'), 'crash-loop'),
     ...startCauses(clues, of('pending'), 'cannot-start'),
+    ...of('rollout-stuck').flatMap((signal) => stuckWithoutChange(clues, signal)),
     ...of('stuck-terminating').map((signal) => stuck(clues, signal)),
     ...of('members-missing').map((signal) => removed(clues, signal)),
     ...of('job-failed').map(means('job-failed')),
@@ -67,6 +68,21 @@ export function lacksRoom({ topology }: Clues, workloadId: string): boolean {
   return all.some((one) => one?.pending?.reason === 'unschedulable' || one?.pending?.reason === 'quota');
 }
 
+/** Whether the engine rules out the last rollout as the cause, and why: the previous version would fail too. */
+export function sameDefectIn({ topology }: Clues, workload: string): Statement | undefined {
+  const defect = topology.workloads.get(workload)?.sameDefect;
+  return defect && stated('rollback-cannot-help', { workload, defect });
+}
+
+function stuckWithoutChange(clues: Clues, signal: Signal): Hypothesis[] {
+  const why = sameDefectIn(clues, signal.entity.id);
+  const isExplained = clues.all.some(
+    (one) => (one.kind === 'pending' || one.kind === 'crash-looping') && clues.own.some(({ id }) => id === one.id),
+  );
+  if (why === undefined || isExplained) return [];
+  return [new Weighing('cannot-start', signal.entity).signal(signal, 4).fact(true, 0.5, why).hypothesis];
+}
+
 /** One cause for each instance, or one for the workload where the incident is about all of it. */
 function startCauses(clues: Clues, signals: readonly Signal[], kind: 'crash-loop' | 'cannot-start'): Hypothesis[] {
   const { entity: place } = clues.incident;
@@ -74,10 +90,13 @@ function startCauses(clues: Clues, signals: readonly Signal[], kind: 'crash-loop
   return (together ? signals.slice(0, 1) : signals).map((signal) => {
     const workloadId = clues.topology.instances.get(signal.entity.id)?.workloadId ?? '';
     const queues = queuesReadBy(clues.topology, workloadId);
-    return new Weighing(kind, together ? place : signal.entity)
-      .signal(signal, 5)
+    const change = changeBefore(clues, { kind: 'workload', id: workloadId }, signal);
+    const sameDefect = change && sameDefectIn(clues, workloadId);
+    const weighing = new Weighing(kind, together ? place : signal.entity).signal(signal, 5);
+    if (sameDefect !== undefined) weighing.fact(true, 0.5, sameDefect);
+    return weighing
       .fact(together, 0.5, stated('instances-alike', { instances: signals.length, of: place.id }))
-      .signal(changeBefore(clues, { kind: 'workload', id: workloadId }, signal), lacksRoom(clues, workloadId) ? 0 : -5)
+      .signal(change, sameDefect !== undefined || lacksRoom(clues, workloadId) ? 0 : -5)
       .fact(
         kind === 'crash-loop' && queues.some(({ id }) => endOneAfterAnother(clues, { kind: 'queue', id })),
         -4,

@@ -5,6 +5,7 @@ import { forecasts } from './forecasts.ts';
 import { guard } from './guard.ts';
 import { people } from './people.ts';
 import { plans } from './plans.ts';
+import { sharedCause } from './shared-cause.ts';
 import { shipped } from './shipped.ts';
 
 export const statements = {
@@ -15,5 +16,6 @@ export const statements = {
   ...guard,
   ...people,
   ...plans,
+  ...sharedCause,
   ...shipped,
 };

@@ -1,0 +1,39 @@
+import type { Instance, Workload } from '../../model/inventory.ts';
+import type { Topology } from './topology.ts';
+
+/* Replicas that turn unready together more likely share a cause than hang each for its own (docs/adr/0049). */
+
+/** The first group of restarts is at most this large, and at most half of the replicas. */
+const firstGroupMax = 3;
+
+export const isReady = ({ state, ready }: Instance): boolean => state === 'running' && ready !== false;
+
+/** How many running replicas may be restarted at once: never all, and twice as many as are ready again. */
+export function restartGroupMax(replicas: readonly Instance[]): number {
+  const first = Math.min(firstGroupMax, Math.floor(replicas.length / 2));
+  return Math.max(1, first, Math.min(replicas.length - 1, 2 * replicas.filter(isReady).length));
+}
+
+/** Workloads that one is declared to depend on, or whose address its configuration names. */
+export function dependenciesOf({ inventory, workloads }: Topology, workloadId: string): Workload[] {
+  return inventory.edges.flatMap(({ kind, from, to }) => {
+    const isOwn = from.kind === 'workload' && from.id === workloadId && to.kind === 'workload';
+    return isOwn && (kind === 'depends-on' || kind === 'connects-to') ? (workloads.get(to.id) ?? []) : [];
+  });
+}
+
+export function readyReplicasOf({ instancesOfWorkload }: Topology, workloadId: string): Instance[] {
+  return (instancesOfWorkload.get(workloadId) ?? []).filter(isReady);
+}
+
+/** A dependency without a ready replica. One that waits for this workload in turn does not count, or neither would ever be restarted. */
+export function downDependencyOf(topology: Topology, workloadId: string): Workload | undefined {
+  const downOf = (id: string) =>
+    dependenciesOf(topology, id).filter((one) => readyReplicasOf(topology, one.id).length === 0);
+  return downOf(workloadId).find((dependency) => {
+    const reached = new Set([dependency.id]);
+    for (const id of reached) for (const next of downOf(id)) reached.add(next.id);
+    const runs = topology.instancesOfWorkload.get(dependency.id)?.some(({ state }) => state === 'running');
+    return !runs || !reached.has(workloadId);
+  });
+}

@@ -1,0 +1,173 @@
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { CoreInput, CoreRequest } from '../../agent/core.ts';
+import { createAgentState, step } from '../../agent/loop.ts';
+import { loadAgentFiles, packageRoot } from '../../daemon/files.ts';
+import type { Instance, InventoryPart, Workload } from '../../model/inventory.ts';
+import { sentence } from '../../model/words/sentence.ts';
+import { act, answer, cluster, instance, noonMs, policyWith } from './guard/fixture.ts';
+
+const loaded = loadAgentFiles({ policy: join(packageRoot(), 'examples/kubernetes/policy.yaml'), playbooks: [] });
+if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
+const { playbooks } = loaded.files;
+
+const workload = (id: string, desired: number): Workload => ({
+  id,
+  role: 'worker',
+  desired,
+  version: 'v1',
+  previousVersion: null,
+  labels: {},
+});
+const link = (from: string, to: string) =>
+  ({ kind: 'connects-to', from: { kind: 'workload', id: from }, to: { kind: 'workload', id: to } }) as const;
+
+/** The real loop over `web`, whose replicas are all unready and connect to `db`. A restarted one starts for 20 s. */
+class Outage {
+  nowMs = noonMs;
+  db: Instance[] = [instance('db-1', 'db', 'node-1')];
+  more: InventoryPart = {};
+  readonly web: Instance[];
+  /** The targets of each plan that acted. */
+  readonly groups = new Map<string, string[]>();
+  readonly pages: string[] = [];
+  readonly #restartHelps: boolean;
+  #answers: CoreInput[] = [];
+  readonly #agent = createAgentState(
+    {
+      clusterId: 'c',
+      slos: [],
+      playbooks,
+      integrations: [
+        { name: 'engine', trust: 'engine', owns: ['instance', 'workload', 'node'], actions: ['instance.restart'] },
+      ],
+      someoneCanAnswer: true,
+      rehearses: false,
+      advice: null,
+    },
+    policyWith(),
+  );
+
+  constructor(replicas: number, restartHelps: boolean) {
+    this.#restartHelps = restartHelps;
+    this.web = Array.from({ length: replicas }, (_, i) => instance(`web-${i + 1}`, 'web', 'node-1', { ready: false }));
+  }
+
+  sizes = () => [...this.groups.values()].map(({ length }) => length);
+
+  run(seconds: number): this {
+    for (let second = 0; second < seconds; second += 1) {
+      this.nowMs += 1_000;
+      for (const [i, one] of this.web.entries())
+        if (one.state === 'starting' && this.nowMs - one.startedAtMs! >= 20_000)
+          this.web[i] = { ...one, state: 'running', ready: this.#restartHelps };
+      const { requests } = step(this.#agent, this.nowMs, [
+        { type: 'lease', grant: { epoch: 1, expiresAtMs: this.nowMs + 60_000 } },
+        { type: 'observed', source: 'engine', trust: 'engine', observations: [this.#inventory()] },
+        ...this.#answers,
+      ]);
+      this.#answers = requests.flatMap((request) => this.#answer(request));
+    }
+    return this;
+  }
+
+  #inventory() {
+    const { sites, zones, nodes } = cluster();
+    const workloads = [workload('web', this.web.length), workload('db', this.db.length)];
+    const own = { workloads, instances: [...this.web, ...this.db], edges: [link('web', 'db')] };
+    const part = { sites, zones, nodes, ...own, ...this.more };
+    return { kind: 'inventory', source: 'engine', observedAtMs: this.nowMs, part } as const;
+  }
+
+  #answer(request: CoreRequest): CoreInput[] {
+    if (request.type === 'notify') this.pages.push(request.note.text.map((line) => sentence(line)).join('\n'));
+    if (request.type === 'read-facts')
+      return [
+        {
+          type: 'facts',
+          decisionId: request.decisionId,
+          answer: { ok: true, observations: [this.#inventory()], unheard: [] },
+        },
+      ];
+    if (request.type === 'act') return [{ ...request, type: 'intent-kept' }];
+    if (request.type !== 'send') return [];
+    const { id, decisionId, spec } = request.action;
+    this.groups.set(decisionId, [...(this.groups.get(decisionId) ?? []), spec.target.id]);
+    const i = this.web.findIndex((one) => one.id === spec.target.id);
+    this.web[i] = { ...this.web[i]!, state: 'starting', startedAtMs: this.nowMs, generation: id };
+    return [{ type: 'action-answer', actionId: id, answer: { status: 'ok', detail: 'restarted' } }];
+  }
+}
+
+test.each([
+  [2, [1, 1]],
+  [3, [1, 2]],
+  [4, [2, 2]],
+  [6, [3, 3]],
+])('%i replicas that all hang are all healed, in groups of %j', (replicas, sizes) => {
+  const outage = new Outage(replicas, true).run(180);
+  expect(outage.sizes()).toEqual(sizes);
+  expect(outage.web.every(({ ready }) => ready)).toBe(true);
+  expect(outage.pages).toEqual([]);
+});
+
+test.each([
+  [2, 1],
+  [3, 1],
+  [4, 2],
+  [9, 3],
+])('of %i replicas that a restart does not help, only %i are tried, and the on-call is paged', (replicas, size) => {
+  const outage = new Outage(replicas, false).run(720);
+  expect(outage.sizes()).toEqual([size]);
+  expect(outage.pages.join()).toMatch(/restarting web-.* did not help/);
+});
+
+test.each([1, 2, 4])(
+  '%i replicas whose dependency is scaled to 0 are left alone, and the page names it',
+  (replicas) => {
+    const outage = new Outage(replicas, true);
+    outage.db = [];
+    expect(outage.run(300).sizes()).toEqual([]);
+    expect(outage.pages[0]).toContain('its dependency db is scaled to 0');
+    outage.db = [instance('db-1', 'db', 'node-1', { startedAtMs: outage.nowMs })];
+    expect(outage.run(40).sizes()).toEqual([]);
+    expect(outage.run(120).web.every(({ ready }) => ready)).toBe(true);
+  },
+);
+
+test('a protected replica is paged about, also at SEV3, and holds up no other', () => {
+  const outage = new Outage(2, true);
+  const of = { kind: 'workload', id: 'web' } as const;
+  outage.more = { objections: [{ instanceId: 'web-1', code: 'NOT_REPEATABLE', of, values: {} }] };
+  expect([...outage.run(180).groups.values()]).toEqual([['web-2']]);
+  expect(outage.pages[0]).toContain('web-1: it is not known to be safe to repeat the work');
+});
+
+function restarting(targets: readonly string[], unready: readonly string[], ...edges: ReturnType<typeof link>[]) {
+  const instances = cluster().instances.map((one) => ({ ...one, ready: !unready.includes(one.id) }));
+  const facts = { inventory: cluster({ instances, edges }), unhealthyInstances: new Set(unready) };
+  return answer({ actions: targets.map((id) => act('instance.restart', id)), facts });
+}
+const workers = [1, 2, 3, 4, 5, 6].map((n) => `worker-${n}`);
+
+test('whoever made the plan, the first group has a limit', () => {
+  expect(restarting(workers.slice(0, 3), workers)).toBe('auto any');
+  expect(restarting(workers.slice(0, 4), workers)).toBe('deny limits.sharedCause');
+});
+
+test('an unready dependency holds back neither one replica among ready peers, nor workloads that wait for each other', () => {
+  const [toGateway, back] = [link('worker', 'gateway'), link('gateway', 'worker')];
+  expect(restarting(['worker-1'], [...workers, 'gateway-1'], toGateway)).toBe('deny limits.sharedCause');
+  expect(restarting(['worker-1'], ['worker-1', 'gateway-1'], toGateway)).toBe('auto any');
+  expect(restarting(['worker-1'], [...workers, 'gateway-1'], toGateway, back)).toBe('auto any');
+});
+
+test('a rollback to a version with the same defect is refused', () => {
+  const rollingBack = (more: Partial<Workload>) => {
+    const workloads = cluster().workloads.map((one) => ({ ...one, previousVersion: 'v0', ...more }));
+    const actions = [act('workload.rollback', 'worker', { toVersion: 'v0' })];
+    return answer({ actions, facts: { inventory: cluster({ workloads }) } });
+  };
+  expect(rollingBack({})).toBe('auto any');
+  expect(rollingBack({ sameDefect: { reason: 'only-restarted' } })).toBe('deny limits.sameDefect');
+});
