@@ -9,6 +9,7 @@
       { group: apps, resource: statefulsets, verbs: [ get, list, watch ] },
       { group: apps, resource: daemonsets, verbs: [ get, list, watch ] },
       { group: apps, resource: replicasets, verbs: [ get, list, watch ] },
+      { group: "", resource: services, verbs: [ get, list, watch ] },
       { group: batch, resource: jobs, verbs: [ get, list, watch ] },
       { group: batch, resource: cronjobs, verbs: [ get, list, watch ] },
       { group: autoscaling, resource: horizontalpodautoscalers, verbs: [ get, list, watch ] },

@@ -75,13 +75,24 @@ function keeperEvents({ before, after }: Change<Keeper>): Told[] {
   const entity = { kind: 'workload', id: idOf(after) } as const;
   const [from = 1, to = 1] = [before, after].map(({ spec }) => spec.replicas);
   const [previous, version] = [templateOf(before), templateOf(after)];
-  const rollout = { previous, version, ...originOf(after), ...whoSet(after, 'template') };
+  const rollout = { previous, version, ...originOf(after), ...whoRolledOut(before, after) };
   return [
     ...(from === to
       ? []
       : [{ entity, name: 'workload.scaled', attributes: { from, to, ...whoSet(after, 'replicas') } } as const]),
     ...(previous === version ? [] : [{ entity, name: 'workload.deployed', attributes: rollout } as const]),
   ];
+}
+
+/**
+ * The API server records no manager for a change that only removes a field, as the agent's own rollback may. An operator's tool
+ * whose entry was there before is therefore not named: the core then goes by its own actions.
+ */
+function whoRolledOut(before: Keeper, after: Keeper): Told['attributes'] {
+  const who = whoSet(after, 'template');
+  const timesOf = ({ metadata }: Keeper) =>
+    metadata.managedFields?.flatMap(({ manager, time }) => (manager === who.tool ? [time] : [])).join();
+  return who.tool !== undefined && timesOf(before) === timesOf(after) ? {} : who;
 }
 
 /** What the agent would have been told of a rollout, had it been there. */

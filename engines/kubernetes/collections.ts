@@ -9,6 +9,7 @@ export interface Collections {
   readonly statefulsets: objects.Keeper;
   readonly daemonsets: objects.Keeper;
   readonly replicasets: objects.ReplicaSet;
+  readonly services: objects.Service;
   readonly jobs: objects.Job;
   readonly cronjobs: objects.CronJob;
   readonly horizontalpodautoscalers: objects.Autoscaler;
@@ -46,6 +47,7 @@ export const collections: Readonly<Record<CollectionName, Collection>> = {
   statefulsets: keepers,
   daemonsets: keepers,
   replicasets: { ...keepers, why: 'which version a pod is of, and which one came before' },
+  services: { apiVersion: 'v1', why: 'which workloads another one depends on' },
   jobs: { apiVersion: 'batch/v1', decides: true, why: 'which jobs failed' },
   cronjobs: { apiVersion: 'batch/v1', why: 'which jobs should have run' },
   horizontalpodautoscalers: {

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ActionAnswer } from '../../agent/ports.ts';
+import { objectionCodes } from '../../model/inventory.ts';
 import {
   type Call,
   type CallOf,
@@ -16,8 +17,9 @@ import {
   unknown,
 } from './call.ts';
 import { pathOf, selecting } from './collections.ts';
-import { controllerOf, type Node, type Pod } from './objects.ts';
+import { controllerOf, idOf, type Job, type Node, type Pod } from './objects.ts';
 import { isPinned } from './pods.ts';
+import { protectionOf } from './protection.ts';
 
 /**
  * A pod cannot be restarted, only replaced: it is evicted, which its disruption budget may forbid for now, and whoever keeps
@@ -31,8 +33,17 @@ export async function replacePod(call: CallOf<'instance.restart'>, known: Pod | 
   if (generation !== null && uid !== generation) throw new Refusal(`${spec.target.id} is filled by another pod by now`);
   if (deletionTimestamp !== undefined) throw new Refusal(`somebody else has told ${name} to end`);
   if (controllerOf(pod) === undefined) throw new Refusal(`nobody would make ${name} again: no workload keeps it`);
+  await refuseProtected(call, pod);
   await evict(call, pod, spec.params.graceMs);
   return ok(`${name} was told to end; another takes its place`);
+}
+
+/** The guard has checked this, but a drain also meets pods that are new or in namespaces that are not watched. */
+async function refuseProtected(call: Call, pod: Pod): Promise<void> {
+  const owner = controllerOf(pod);
+  const job = owner?.kind === 'Job' ? await read<Job>(call, pathOf('jobs', pod.metadata.namespace!, owner.name)) : null;
+  const code = protectionOf(pod, job?.object);
+  if (code !== null) throw new Refusal(`pod ${idOf(pod)} is not evicted: ${objectionCodes[code]} (${code})`);
 }
 
 /**
@@ -66,7 +77,9 @@ const askAgainMs = 2_000;
 export async function empty(call: CallOf<'node.drain'>): Promise<ActionAnswer> {
   for (;;) {
     const held: string[] = [];
-    for (const pod of await podsToMove(call)) {
+    const pods = await podsToMove(call);
+    for (const pod of pods) await refuseProtected(call, pod);
+    for (const pod of pods) {
       await evict(call, pod, call.spec.params.graceMs).catch((error) => {
         if (hasStatus(error, 429)) held.push(pod.metadata.name);
         // Else its workload has replaced it meanwhile.

@@ -1,5 +1,6 @@
 import type { Edge, Identity, InventoryPart, Job, Node, Volume } from '../../model/inventory.ts';
 import type { Objects } from './cluster.ts';
+import { serviceEdges } from './dependencies.ts';
 import type { Member } from './members.ts';
 import { objectionsOf } from './objections.ts';
 import {
@@ -17,10 +18,12 @@ import {
 } from './objects.ts';
 import { toInstance } from './pods.ts';
 import { toProfile } from './profile.ts';
+import { protections } from './protection.ts';
 import { quantityOf } from './quantity.ts';
+import { startAllowances } from './startup.ts';
 import { domainsOf } from './teams.ts';
 import { type Measured, warningsOf } from './warnings.ts';
-import { keeperNames, workloadsOf } from './workloads.ts';
+import { keeperNames, rolloutOf, workloadsOf } from './workloads.ts';
 
 const zoneKey = 'topology.kubernetes.io/zone';
 const regionKey = 'topology.kubernetes.io/region';
@@ -34,11 +37,14 @@ export function toInventory(
 ): InventoryPart {
   const nodes = cluster.all('nodes');
   const said = lastWords(cluster.all('events'));
+  const keepers = keeperNames.flatMap((name) => cluster.all(name));
+  const allowances = startAllowances(members, keepers.filter((one) => rolloutOf(one, false) === 'rolling').map(idOf));
   const instances = members.map((member) =>
     toInstance(member.pod, {
       ...member,
       said: said.get(member.pod.metadata.uid) ?? null,
       volumes: volumesOf(cluster, member.pod, measured),
+      startAllowedMs: allowances.get(member.workloadId)!,
       nowMs,
     }),
   );
@@ -48,18 +54,19 @@ export function toInventory(
     sites: [...new Set(zones.values())].map((id) => ({ id, kind: 'core' })),
     zones: [...zones].map(([id, siteId]) => ({ id, siteId })),
     nodes: nodes.map(toNode),
-    workloads: workloadsOf(cluster, members),
+    workloads: workloadsOf(cluster, members, instances),
     instances,
     jobs: lastRuns(cluster.all('jobs')).map(toJob),
     edges: [
       ...instances.flatMap(({ id, nodeId }) => (nodeId === null ? [] : [runsOn(id, nodeId)])),
-      ...keeperNames.flatMap((name) => cluster.all(name).flatMap(declaredEdges)),
+      ...keepers.flatMap(declaredEdges),
+      ...serviceEdges(cluster, keepers),
     ],
     identities: [
       ...nodes.map(({ metadata: { name } }) => hostIdentity(name)),
       ...members.map((one) => podIdentity(one, cluster)),
     ],
-    objections: objectionsOf(cluster, members),
+    objections: [...members.flatMap((one) => protections(cluster, one, nowMs)), ...objectionsOf(cluster, members)],
     domains,
     warnings: [...warningsOf(cluster, measured, nowMs), ...mistakes],
   };

@@ -54,6 +54,38 @@ export interface Container {
   readonly name: string;
   readonly image?: string;
   readonly resources?: { readonly limits?: Quantities; readonly requests?: Quantities };
+  readonly command?: readonly string[];
+  readonly args?: readonly string[];
+  readonly env?: readonly { readonly value?: string }[];
+  readonly startupProbe?: Probe;
+  readonly readinessProbe?: Probe;
+  readonly livenessProbe?: Probe;
+}
+
+export interface Probe {
+  readonly initialDelaySeconds?: number;
+  readonly periodSeconds?: number;
+  readonly failureThreshold?: number;
+  readonly exec?: { readonly command?: readonly string[] };
+  readonly httpGet?: { readonly host?: string };
+  readonly tcpSocket?: { readonly host?: string };
+}
+
+export interface Template {
+  readonly metadata?: Pick<ObjectMeta, 'labels' | 'annotations'>;
+  readonly spec: {
+    readonly containers: readonly Container[];
+    readonly initContainers?: readonly Container[];
+    readonly serviceAccountName?: string;
+  };
+}
+
+/** Ours, for comparing two revisions. */
+export interface TemplateFacts {
+  /** Digest of all but what only forces a rollout. */
+  readonly content: string;
+  /** What its pods cannot start without: `Secret/bank-link`, `ConfigMap/settings/KEY`, `image/shop:2`. */
+  readonly references: readonly string[];
 }
 
 export interface ContainerState {
@@ -82,6 +114,9 @@ export interface Pod extends KubernetesObject {
   readonly spec: {
     readonly nodeName?: string;
     readonly containers: readonly Container[];
+    readonly restartPolicy?: string;
+    /** Ours: how long its probes allow it to take until it is ready. */
+    readonly probesAllowMs?: number;
     readonly terminationGracePeriodSeconds?: number;
     readonly volumes?: readonly { readonly persistentVolumeClaim?: { readonly claimName: string } }[];
   };
@@ -96,6 +131,13 @@ export interface Pod extends KubernetesObject {
     readonly initContainerStatuses?: readonly ContainerStatus[];
   };
 }
+
+/** Annotations that protect a pod, each with the one value that does not: a value that is not understood protects. */
+export const podMarks = {
+  'karpenter.sh/do-not-disrupt': 'false',
+  'karpenter.sh/do-not-evict': 'false',
+  'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true',
+};
 
 export interface Node extends KubernetesObject {
   readonly spec: { readonly unschedulable?: boolean };
@@ -113,10 +155,11 @@ export interface Keeper extends KubernetesObject {
     readonly replicas?: number;
     readonly paused?: boolean;
     readonly strategy?: { readonly type?: string };
-    readonly template: {
+    readonly template: Template & {
       /** Ours, of the whole template: variables, and the checksums of configuration and secrets that charts put there, count too. */
       readonly digest?: string;
-      readonly spec: { readonly containers: readonly Container[] };
+      /** Ours: digests of the hosts that it names. */
+      readonly hosts?: readonly string[];
     };
   };
   readonly status: {
@@ -136,12 +179,23 @@ export interface Keeper extends KubernetesObject {
 export interface ReplicaSet extends KubernetesObject {
   readonly spec: {
     readonly replicas?: number;
-    readonly template: { readonly spec: { readonly containers: readonly Container[] } };
+    readonly template: Template & { readonly facts?: TemplateFacts };
   };
 }
 
+export interface Service extends KubernetesObject {
+  readonly spec: { readonly selector?: Readonly<Record<string, string>>; readonly clusterIP?: string };
+}
+
 export interface Job extends KubernetesObject {
-  readonly spec: { readonly activeDeadlineSeconds?: number; readonly completions?: number; readonly suspend?: boolean };
+  readonly spec: {
+    readonly activeDeadlineSeconds?: number;
+    readonly completions?: number;
+    readonly suspend?: boolean;
+    readonly backoffLimit?: number;
+    readonly backoffLimitPerIndex?: number;
+    readonly podFailurePolicy?: object;
+  };
   readonly status: {
     readonly active?: number;
     readonly failed?: number;

@@ -29,10 +29,13 @@ export interface PodContext {
   /** What the engine's parts have said of it last; null where they said nothing. */
   readonly said: string | null;
   readonly volumes: readonly Volume[];
+  /** How long pods of its workload may take to become ready, unless their probes allow more. */
+  readonly startAllowedMs: number;
   readonly nowMs: number;
 }
 
-export function toInstance(pod: Pod, { id, workloadId, version, said, volumes, nowMs }: PodContext): Instance {
+export function toInstance(pod: Pod, context: PodContext): Instance {
+  const { id, workloadId, version, volumes } = context;
   const { metadata, spec, status } = pod;
   const statuses = status.containerStatuses ?? [];
   return {
@@ -40,7 +43,7 @@ export function toInstance(pod: Pod, { id, workloadId, version, said, volumes, n
     name: metadata.name,
     workloadId,
     nodeId: spec.nodeName ?? null,
-    ...stateOf(pod, said, nowMs),
+    ...stateOf(pod, context),
     ...(isPinned(pod) && { pinned: true }),
     ...(volumes.length > 0 && { volumes }),
     ready: isTrue(status.conditions, 'Ready'),
@@ -57,7 +60,9 @@ export function toInstance(pod: Pod, { id, workloadId, version, said, volumes, n
 }
 
 /** A pod has as many states as containers; the one that keeps it from working is told. */
-function stateOf({ metadata, status }: Pod, said: string | null, nowMs: number): Pick<Instance, 'state' | 'pending'> {
+function stateOf(pod: Pod, context: PodContext): Pick<Instance, 'state' | 'pending'> {
+  const { metadata, status } = pod;
+  const { said } = context;
   if (status.reason === 'Evicted') return { state: 'evicted' };
   if (metadata.deletionTimestamp !== undefined) return { state: 'terminating' };
   if (status.phase === 'Succeeded' || status.phase === 'Failed') return { state: 'stopped' };
@@ -72,7 +77,7 @@ function stateOf({ metadata, status }: Pod, said: string | null, nowMs: number):
   const unscheduled = status.conditions?.find(({ type, status: is }) => type === 'PodScheduled' && is === 'False');
   if (unscheduled !== undefined) return { state: 'pending', pending: unscheduledFor(unscheduled) };
   if (status.phase === 'Unknown') return { state: 'unknown' };
-  if (status.phase === 'Running' && waiting.length === 0) return { state: whileRunning(status, nowMs) };
+  if (status.phase === 'Running' && waiting.length === 0) return whileRunning(pod, context);
   return said !== null && /volume|mount/i.test(said)
     ? { state: 'pending', pending: { reason: 'volume', detail: said } }
     : { state: 'starting' };
@@ -82,14 +87,26 @@ function stateOf({ metadata, status }: Pod, said: string | null, nowMs: number):
 const startMaxMs = 600_000;
 
 /** A pod is `Running` also between two starts of a container, and before it has ever been ready. */
-function whileRunning({ conditions, containerStatuses = [] }: Pod['status'], nowMs: number): Instance['state'] {
+function whileRunning(
+  { spec, status }: Pod,
+  { startAllowedMs, nowMs }: PodContext,
+): Pick<Instance, 'state' | 'pending'> {
+  const { conditions, containerStatuses = [] } = status;
   const ended = containerStatuses.filter(({ state }) => state?.terminated !== undefined);
-  if (ended.length > 0) return ended.some(({ restartCount }) => restartCount > 1) ? 'crash-looping' : 'starting';
+  if (ended.length > 0)
+    return { state: ended.some(({ restartCount }) => restartCount > 1) ? 'crash-looping' : 'starting' };
   const ready = conditionOf(conditions, 'Ready');
   const sinceMs = startedAtMs(containerStatuses) ?? nowMs;
   // Times are whole seconds, and a kubelet notes a restart a moment after it.
   const wasNeverReady = ready?.status !== 'True' && Date.parse(ready?.lastTransitionTime ?? '') <= sinceMs + 2_000;
-  return wasNeverReady && nowMs - sinceMs < startMaxMs ? 'starting' : 'running';
+  if (!wasNeverReady) return { state: 'running' };
+  const allowedMs = Math.max(spec.probesAllowMs ?? 0, Math.min(startAllowedMs, startMaxMs));
+  if (nowMs - sinceMs < allowedMs) return { state: 'starting' };
+  // An overdue pod is reported, and not yet evicted: it may only be slow.
+  const detail = `readiness probe has not passed within ${Math.round(allowedMs / 1_000)} s of the start`;
+  return nowMs - sinceMs < startMaxMs
+    ? { state: 'pending', pending: { reason: 'other', detail } }
+    : { state: 'running' };
 }
 
 /** Those of daemon sets, what a kubelet starts by itself, and what nobody keeps. */

@@ -9,23 +9,38 @@ import type {
   ManagedFields,
   Node,
   Pod,
+  Template,
 } from './objects.ts';
+import { podMarks } from './objects.ts';
 import { podProfile } from './profile.ts';
+import { probesAllowMs } from './startup.ts';
+import { hostsIn, templateFacts } from './templates.ts';
+
+const podAnnotations = [...Object.keys(podMarks), 'homeostat.dev/idempotent'];
 
 /** An object with what somebody reads of it: a pod of 10 KB takes one. The variables of containers are never kept. */
 export function slim(name: CollectionName, object: KubernetesObject): KubernetesObject {
   const { managedFields = [], annotations: all = {}, ...rest } = object.metadata;
-  if (name === 'pods')
-    return { ...slimPod({ ...(object as Pod), metadata: rest }), profile: podProfile(object as Pod) } as Pod;
+  if (name === 'pods') {
+    const metadata = { ...rest, annotations: pick(all, ...podAnnotations) };
+    return { ...slimPod({ ...(object as Pod), metadata }), profile: podProfile(object as Pod) } as Pod;
+  }
   const { 'kubectl.kubernetes.io/last-applied-configuration': _, ...annotations } = all;
   const metadata = { ...rest, annotations, managedFields: managers(managedFields) };
   if (name === 'nodes') return slimNode({ ...(object as Node), metadata });
   const { spec } = object as { readonly spec?: Partial<Keeper['spec']> };
-  const template = spec?.template && {
-    digest: hash('sha256', JSON.stringify(spec.template)).slice(0, 8),
-    spec: { containers: slimContainers(spec.template.spec.containers) },
-  };
+  const template = spec?.template && slimTemplate(name, spec.template);
   return { ...object, metadata, ...(spec && { spec: { ...spec, template, jobTemplate: undefined } }) };
+}
+
+function slimTemplate(name: CollectionName, template: Template) {
+  const kept = {
+    digest: hash('sha256', JSON.stringify(template)).slice(0, 8),
+    spec: { containers: slimContainers(template.spec.containers) },
+  };
+  if (name === 'jobs') return kept;
+  if (name === 'replicasets') return { ...kept, facts: templateFacts(template) };
+  return { ...kept, metadata: pick(template.metadata ?? {}, 'labels'), hosts: hostsIn(template) };
 }
 
 function pick<From extends object, Key extends keyof From>(from: From, ...keys: Key[]): Pick<From, Key> {
@@ -48,7 +63,8 @@ function slimPod({ metadata, spec, status }: Pod): Pod {
   return {
     metadata,
     spec: {
-      ...pick(spec, 'nodeName'),
+      ...pick(spec, 'nodeName', 'restartPolicy'),
+      probesAllowMs: probesAllowMs(spec.containers),
       containers: slimContainers(spec.containers),
       volumes: spec.volumes?.filter((one) => one.persistentVolumeClaim !== undefined) ?? [],
     },

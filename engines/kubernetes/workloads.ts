@@ -1,14 +1,16 @@
-import { type Workload, type WorkloadRole, workloadRoles } from '../../model/inventory.ts';
+import { type Instance, type Workload, type WorkloadRole, workloadRoles } from '../../model/inventory.ts';
 import type { Objects } from './cluster.ts';
 import { imagesOf, type Member, versionOf } from './members.ts';
 import { type Autoscaler, conditionOf, controllerOf, idOf, type Keeper, markOf, type ReplicaSet } from './objects.ts';
+import { rollbackTarget, sameDefectOf } from './rollback.ts';
 
 const keeperKinds = { deployments: 'Deployment', statefulsets: 'StatefulSet', daemonsets: 'DaemonSet' } as const;
 type KeeperName = keyof typeof keeperKinds;
 export const keeperNames = Object.keys(keeperKinds) as KeeperName[];
 
-export function workloadsOf(cluster: Objects, members: readonly Member[]): Workload[] {
+export function workloadsOf(cluster: Objects, members: readonly Member[], instances: readonly Instance[]): Workload[] {
   const sets = revisionsOf(cluster);
+  const pods = Map.groupBy(instances, ({ workloadId }) => workloadId);
   const autoscalers = new Map(
     cluster.all('horizontalpodautoscalers').map((one) => {
       const { kind, name } = one.spec.scaleTargetRef;
@@ -21,7 +23,13 @@ export function workloadsOf(cluster: Objects, members: readonly Member[]): Workl
   const kept = keeperNames.flatMap((name) =>
     cluster.all(name).map((keeper) => {
       const autoscaler = autoscalers.get(`${keeperKinds[name]} ${idOf(keeper)}`);
-      const workload = toWorkload(name, keeper, sets.get(keeper.metadata.uid) ?? [], autoscaler);
+      const workload = toWorkload(
+        name,
+        keeper,
+        sets.get(keeper.metadata.uid) ?? [],
+        pods.get(idOf(keeper)) ?? [],
+        autoscaler,
+      );
       // Of a namespace that is being deleted the pods go first, and nobody misses them.
       const { pending: _, ...unwanted } = { ...workload, desired: 0 };
       return ending.has(keeper.metadata.namespace!) ? unwanted : workload;
@@ -67,12 +75,18 @@ export function generationOf({ metadata }: Keeper, autoscaler: Autoscaler | unde
 function toWorkload(
   name: KeeperName,
   keeper: Keeper,
-  [newest, previous]: readonly ReplicaSet[],
+  [newest, ...older]: readonly ReplicaSet[],
+  pods: readonly Instance[],
   autoscaler?: Autoscaler,
 ): Workload {
   const { metadata, spec, status } = keeper;
+  const previous = rollbackTarget(older, pods);
   const rollout = rolloutOf(keeper, previous !== undefined);
   const failure = conditionOf(status.conditions, 'ReplicaFailure')?.message;
+  const pending = failure
+    ? ({ reason: /quota/.test(failure) ? 'quota' : 'other', detail: failure } as const)
+    : undefined;
+  const sameDefect = newest && previous && sameDefectOf(newest, previous, pods, pending);
   return {
     id: idOf(keeper),
     role: roleOf(name, keeper),
@@ -83,7 +97,8 @@ function toWorkload(
     previousVersion: previous === undefined || markOf(keeper, 'rollback') === 'never' ? null : versionOf(previous),
     generation: generationOf(keeper, autoscaler),
     ...(rollout && { rollout }),
-    ...(failure && { pending: { reason: /quota/.test(failure) ? 'quota' : 'other', detail: failure } }),
+    ...(pending && { pending }),
+    ...(sameDefect && { sameDefect }),
     ...(autoscaler && { autoscaler: boundsOf(autoscaler) }),
     domainId: metadata.namespace ?? '',
     labels: metadata.labels ?? {},
@@ -91,7 +106,7 @@ function toWorkload(
 }
 
 /** As `kubectl rollout status` would tell. A first version that never comes up has no change to blame. */
-function rolloutOf({ metadata, spec, status }: Keeper, hasPast: boolean): Workload['rollout'] {
+export function rolloutOf({ metadata, spec, status }: Keeper, hasPast: boolean): Workload['rollout'] {
   const progress = conditionOf(status.conditions, 'Progressing');
   if (spec.paused) return 'paused';
   if ((status.observedGeneration ?? 0) < (metadata.generation ?? 0)) return 'rolling';

@@ -7,6 +7,7 @@ import { example, kubeconfig, sh } from './kubernetes/cluster.ts';
 import { firstDay } from './kubernetes/first-day.ts';
 import { flinkInPods } from './kubernetes/flink-in-pods.ts';
 import { interleavings, owners } from './kubernetes/hands.ts';
+import { noHarm } from './kubernetes/no-harm.ts';
 import { onCallTable } from './kubernetes/on-call.ts';
 import { rights } from './kubernetes/rights.ts';
 import { serverTrouble } from './kubernetes/server-trouble.ts';
@@ -25,6 +26,7 @@ describe.runIf(canRun('kubernetes'))('a real Kubernetes', () => {
   describe.concurrent('owners', owners);
   describe('people', interleavings);
   describe('the on-call table', onCallTable);
+  describe('no harm', noHarm);
   if (isNightly) describe('Flink in pods', flinkInPods);
   if (isNightly) describe.concurrent('planned capacity', capacity);
   describe('the API server', serverTrouble);

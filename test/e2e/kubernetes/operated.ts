@@ -27,6 +27,8 @@ const policy = {
 };
 
 interface More {
+  /** The text of another policy than the one that allows everything. */
+  readonly policy?: string;
   readonly capacity?: object;
   /** What its model store holds at the start. */
   readonly learned?: Readonly<Record<string, object>>;
@@ -40,7 +42,7 @@ export async function operate(settings: object = {}, beside: readonly object[] =
     join(folder, name),
   ) as [string, string, string];
   mkdirSync(stateDir, { mode: 0o700 });
-  writeFileSync(policyFile, stringify({ ...policy, capacity: more.capacity }));
+  writeFileSync(policyFile, more.policy ?? stringify({ ...policy, capacity: more.capacity }));
   for (const [key, state] of Object.entries(more.learned ?? {})) {
     const store = openSqliteModelStore(stateFiles(stateDir).models, console.error);
     store.save(key, JSON.stringify(state));

@@ -58,7 +58,7 @@ test.each<[CollectionName, object, string]>([
 });
 
 test.each([
-  ['is slow to start', 5, 5, 'starting'],
+  ['is slow to start', 1, 1, 'starting'],
   ['has not started in ten minutes', 11, 11, 'running'],
   ['was ready', 5, 1, 'running'],
 ])('a pod that is not ready and %s', (_, startedAgo, notReadyAgo, state) => {

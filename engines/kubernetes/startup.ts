@@ -1,0 +1,34 @@
+import { type Container, conditionOf, type Pod, type Probe } from './objects.ts';
+
+/** Many programs need longer to warm up than their probes declare. */
+const startMinMs = 120_000;
+
+/** How long the probes of the slowest container allow it to take until it is ready. The defaults are those of Kubernetes. */
+export function probesAllowMs(containers: readonly Container[]): number {
+  const allowedS = (probe: Probe | undefined) =>
+    probe ? (probe.initialDelaySeconds ?? 0) + (probe.periodSeconds ?? 10) * (probe.failureThreshold ?? 3) : 0;
+  const each = containers.map(
+    (one) => allowedS(one.startupProbe) + Math.max(allowedS(one.readinessProbe), allowedS(one.livenessProbe)),
+  );
+  return 1_000 * Math.max(0, ...each);
+}
+
+/**
+ * By workload: how long its pods may take to become ready. Twice what a ready replica has taken is no failure, and a rollout
+ * has its own deadline: a release that is only slow must not be rolled back.
+ */
+export function startAllowances(
+  members: readonly { readonly workloadId: string; readonly pod: Pod }[],
+  rolling: readonly string[],
+): ReadonlyMap<string, number> {
+  const allowed = new Map(rolling.map((id) => [id, Number.POSITIVE_INFINITY]));
+  for (const { workloadId, pod } of members)
+    allowed.set(workloadId, Math.max(allowed.get(workloadId) ?? startMinMs, 2 * tookMs(pod)));
+  return allowed;
+}
+
+function tookMs({ status: { conditions, containerStatuses } }: Pod): number {
+  const ready = conditionOf(conditions, 'Ready');
+  const startedAt = containerStatuses?.[0]?.state?.running?.startedAt ?? '';
+  return (ready?.status === 'True' && Date.parse(ready.lastTransitionTime ?? '') - Date.parse(startedAt)) || 0;
+}

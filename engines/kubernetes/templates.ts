@@ -1,0 +1,78 @@
+import { hash } from 'node:crypto';
+import type { Container, Template, TemplateFacts } from './objects.ts';
+
+/* What is derived from a whole pod template before `slim` drops most of it. */
+
+const digestOf = (value: unknown): string => hash('sha256', JSON.stringify(value)).slice(0, 8);
+
+/** Annotations whose only purpose is to make a controller replace its pods. */
+const forcesRollout =
+  /^(kubectl\.kubernetes\.io\/restartedAt$|homeostat\.dev\/restarted-by$|checksum\/|reloader\.stakater\.com\/)/;
+
+export function templateFacts(template: Template): TemplateFacts {
+  const { metadata = {}, spec } = template;
+  const labels = Object.entries(metadata.labels ?? {}).filter(([key]) => key !== 'pod-template-hash');
+  const annotations = Object.entries(metadata.annotations ?? {}).filter(([key]) => !forcesRollout.test(key));
+  const references = [
+    ...containersOf(template).map(({ image }) => `image/${image}`),
+    `ServiceAccount/${spec.serviceAccountName ?? 'default'}`,
+    ...referencesIn(spec),
+  ];
+  return { content: digestOf([labels, annotations, spec]), references: [...new Set(references)] };
+}
+
+const containersOf = ({ spec }: Template): Container[] => [...(spec.initContainers ?? []), ...spec.containers];
+
+/** Fields of variables, volumes and projected volumes that name another object. */
+const referenceKinds = new Map([
+  ...['secretRef', 'secretKeyRef', 'secret'].map((field) => [field, 'Secret'] as const),
+  ...['configMapRef', 'configMapKeyRef', 'configMap'].map((field) => [field, 'ConfigMap'] as const),
+  ['persistentVolumeClaim', 'PersistentVolumeClaim'],
+]);
+
+interface Reference {
+  readonly name?: string;
+  readonly secretName?: string;
+  readonly claimName?: string;
+  readonly key?: string;
+  readonly items?: readonly { readonly key: string }[];
+  readonly optional?: boolean;
+}
+
+function referencesIn(value: unknown): string[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([field, inner]) => {
+    const kind = referenceKinds.get(field);
+    if (kind === undefined) return referencesIn(inner);
+    const { name, secretName, claimName, key, items = [], optional } = inner as Reference;
+    const object = `${kind}/${secretName ?? claimName ?? name}`;
+    const keys = key === undefined ? items.map((item) => item.key) : [key];
+    return optional ? [] : [object, ...keys.map((one) => `${object}/${one}`)];
+  });
+}
+
+/** Bounds the memory for a template that holds a long script. */
+const hostsMax = 200;
+
+/** A variable may hold a password, so only digests of its words are kept. */
+export const hostDigest = (host: string): string => digestOf(host.toLowerCase());
+
+/** Digests of the words in variables, commands, arguments and readiness probes that may be a host: `db`, `db.shop`, `10.96.0.7`. */
+export function hostsIn(template: Template): string[] {
+  const hosts = containersOf(template).flatMap(({ env = [], command = [], args = [], readinessProbe: probe }) => {
+    const values = [...env.map(({ value = '' }) => value), ...args, (probe?.httpGet ?? probe?.tcpSocket)?.host ?? ''];
+    const scripts = [...command, ...(probe?.exec?.command ?? [])];
+    // A bare word is a host only as a whole value: in a script it is a command.
+    const bare = values.flatMap((one) => /^(?:-[\w-]+=)?([a-z][a-z0-9-]*)$/.exec(one)?.[1] ?? []);
+    return [...bare, ...[...values, ...scripts].flatMap(addressesIn)];
+  });
+  return [...new Set(hosts)].slice(0, hostsMax).map(hostDigest);
+}
+
+function addressesIn(text: string): string[] {
+  return [...text.matchAll(/(\/\/|@)?([\w.-]+)(:\d)?/g)].flatMap(([, before, word = '', port]) => {
+    // The kubelet gives each container the address of every Service as NAME_SERVICE_HOST.
+    if (word.endsWith('_SERVICE_HOST')) return word.replace('_SERVICE_HOST', '').replaceAll('_', '-');
+    return before || port || word.includes('.') ? word.replace(/^(?:[^.]+\.)?([^.]+\.[^.]+)\.svc(?:\..*)?$/, '$1') : [];
+  });
+}

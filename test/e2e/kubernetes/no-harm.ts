@@ -1,0 +1,152 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { isNightly } from '../fixture/nightly.ts';
+import { until } from '../fixture/until.ts';
+import { type App, app, example, job, Space, serves } from './cluster.ts';
+import { operate } from './operated.ts';
+import { isRolledOut } from './rows.ts';
+
+const withinMs = 600_000;
+const policy = readFileSync(join(example, 'policy.yaml'), 'utf8');
+
+/** An agent of its own for one namespace: to a single one, all these faults together would be a storm. */
+async function watch({ name }: Space) {
+  const agent = await operate({ namespaces: [name] }, [], { policy });
+  const seen = <Found>(what: string, probe: () => Found | undefined): Promise<Found> =>
+    until(`${what}: ${agent.stateDir}`, withinMs, () => probe() ?? null, agent.story, 1_000);
+  const refusals = () => agent.records('verdict').map(({ checks }) => JSON.stringify(checks.filter(({ ok }) => !ok)));
+  const succeeded = () => {
+    const good = agent.records('outcome').filter(({ result }) => result === 'succeeded');
+    return agent.changes().filter((one) => good.some(({ decisionId }) => decisionId === one.decisionId));
+  };
+  return {
+    ...agent,
+    seen,
+    paged: (words: string) => seen(`a page with "${words}"`, () => agent.calls.find((one) => one.includes(words))),
+    /** Waits until the guard names this objection although the hold-down is over. */
+    objected: (code: string) =>
+      seen(code, () => refusals().find((text) => text.includes(code) && !text.includes('GUARD_HOLD_DOWN'))),
+    remediated: (count: number) =>
+      seen(`${count} changes that succeed`, () => (succeeded().length >= count ? succeeded() : undefined)),
+  };
+}
+
+const podsOf = async (space: Space) => (await space.get('pods', '.items[*].metadata.name')).split(' ');
+const hang = (space: Space, pod: string) => space.kubectl(`exec ${pod} -- rm /ready`);
+
+const bank = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'bank' }, stringData: { KEY: 'none' } };
+const envFrom = [{ secretRef: { name: 'bank' } }];
+
+/** Under the example's own policy: faults whose usual remediation would do harm, each beside one in which it helps. */
+export function noHarm(): void {
+  describe('side by side', { concurrent: true, timeout: 2 * withinMs }, () => {
+    protectedPods();
+    if (isNightly) sharedCauses();
+    if (isNightly) rollbacks();
+  });
+}
+
+function protectedPods(): void {
+  test('an unready pod of a Job is not evicted, and the Job runs on', async () => {
+    await using space = await Space.create();
+    await space.apply(job({ runs: serves, spec: { parallelism: 4, completions: 4 } }));
+    await space.kubectl("wait job/nightly --timeout=180s --for=jsonpath='{.status.ready}'=4");
+    await using agent = await watch(space);
+    const pods = await podsOf(space);
+    await hang(space, pods[0]!);
+    await (isNightly ? agent.paged('safe to repeat') : agent.objected('NOT_REPEATABLE'));
+    expect([agent.changes(), await podsOf(space)]).toEqual([[], pods]);
+  });
+
+  test('a pod marked do-not-disrupt is evicted only once the annotation is removed', async () => {
+    await using space = await Space.create();
+    await space.start(app({ runs: serves }));
+    await using agent = await watch(space);
+    const [pod = ''] = await podsOf(space);
+    await space.kubectl(`annotate pod ${pod} karpenter.sh/do-not-disrupt=true`);
+    await hang(space, pod);
+    await (isNightly ? agent.paged('do-not-disrupt') : agent.objected('DO_NOT_DISRUPT'));
+    expect(agent.changes()).toEqual([]);
+    await space.kubectl(`annotate pod ${pod} karpenter.sh/do-not-disrupt-`);
+    await agent.remediated(1);
+    expect(await podsOf(space)).not.toContain(pod);
+  });
+}
+
+/** Four replicas that are ready while the Service `backend` answers. */
+async function startWithBackend(space: Space, address: (clusterIp: string) => string): Promise<void> {
+  const spec = { selector: { app: 'backend' }, ports: [{ port: 8080 }] };
+  await space.start(app({ name: 'backend', replicas: 1, runs: serves }), {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: 'backend' },
+    spec,
+  });
+  const host = address(await space.get('service/backend', '.spec.clusterIP'));
+  const follows = `while sleep 2; do nc -w 3 ${host} 8080 </dev/null && touch /ready || rm -f /ready; done 2>/dev/null`;
+  await space.start(app({ replicas: 4, runs: `${follows} & exec httpd -f -p 8080 -h /` }));
+}
+
+function sharedCauses(): void {
+  test('no replica is evicted while its dependency is down, and the page names that', async () => {
+    await using space = await Space.create();
+    await startWithBackend(space, () => '$BACKEND_SERVICE_HOST');
+    await using agent = await watch(space);
+    await space.kubectl('scale deployment/backend --replicas=0');
+    await agent.paged(`dependency ${space.name}/backend is scaled to 0`);
+    await space.kubectl('scale deployment/backend --replicas=1');
+    await space.kubectl('rollout status --timeout=120s deployments');
+    expect(agent.changes()).toEqual([]);
+  });
+
+  test('where the dependency is not known, one group is tried and no more', async () => {
+    await using space = await Space.create();
+    await startWithBackend(space, () => '$(env | sed -n "s/^BACKEND_PORT_8080_TCP_ADDR=//p")');
+    await using agent = await watch(space);
+    await space.kubectl('scale deployment/backend --replicas=0');
+    const { decisionId } = await agent.seen('an eviction', () => agent.changes()[0]);
+    const outcome = await agent.seen('its outcome', () =>
+      agent.records('outcome').find((one) => one.decisionId === decisionId),
+    );
+    expect(outcome.result).toBe('failed');
+    await agent.paged('did not help');
+    expect(agent.changes().length).toBeLessThanOrEqual(2);
+  });
+
+  test('replicas that all hang are all replaced, in more than one group', async () => {
+    await using space = await Space.create();
+    await space.start(app({ replicas: 3, runs: serves }));
+    await using agent = await watch(space);
+    await Promise.all((await podsOf(space)).map((pod) => hang(space, pod)));
+    const done = await agent.remediated(3);
+    expect(new Set(done.map(({ decisionId }) => decisionId)).size).toBeGreaterThan(1);
+    expect(await isRolledOut(space)).toBe(true);
+  });
+}
+
+function rollbacks(): void {
+  const needsBank: App = { runs: serves, container: { envFrom } };
+
+  test('a restart after a Secret was deleted is not rolled back, and the page names the Secret', async () => {
+    await using space = await Space.create();
+    await space.start(bank, app(needsBank));
+    await using agent = await watch(space);
+    await space.kubectl('delete secret bank');
+    await space.kubectl('rollout restart deployment/app');
+    await agent.paged('previous version also needs Secret bank');
+    expect(agent.changes()).toEqual([]);
+  });
+
+  test('a release that adds a missing Secret is rolled back, which is not recorded as a change by a person', async () => {
+    await using space = await Space.create();
+    await space.start(app({ runs: serves }));
+    await using agent = await watch(space);
+    const spec = { template: { spec: { containers: [{ name: 'app', envFrom }] } } };
+    await space.kubectl(`patch deployment/app -p '${JSON.stringify({ spec })}'`);
+    const [rollback] = await agent.remediated(1);
+    expect([rollback!.spec.name, await isRolledOut(space)]).toEqual(['workload.rollback', true]);
+    const byPeople = agent.records('control').filter(({ event }) => event === 'person-change-seen');
+    expect(byPeople).toHaveLength(1);
+  });
+}

@@ -1,0 +1,133 @@
+import { expect, test } from 'vitest';
+import { toEvents } from '../../../engines/kubernetes/changes.ts';
+import { slim } from '../../../engines/kubernetes/slim.ts';
+import { ago, inventoryOf, named, ownedBy, running, waiting } from './objects.ts';
+
+const template = (container: object = {}, spec: object = {}, metadata: object = {}) => ({
+  metadata,
+  spec: { containers: [{ name: 'app', image: 'app:1', ...container }], ...spec },
+});
+const deployment = (name: string, own: object = template({}, {}, { labels: { app: name } }), status: object = {}) => ({
+  metadata: named(name),
+  spec: { template: own },
+  status,
+});
+const pod = (name: string, set: string, status: object, container: object = {}) => ({
+  metadata: named(name, ownedBy('ReplicaSet', set)),
+  spec: { containers: [container] },
+  status,
+});
+
+type Revision = readonly [template: object, pod?: object | undefined, createdAgo?: number];
+
+/** The Deployment with these revisions, oldest first. */
+function workloadOf(...revisions: Revision[]) {
+  const replicasets = revisions.map(([template, , createdAgo = 900], i) => ({
+    metadata: named(`v${i + 1}`, {
+      ...ownedBy('Deployment', 'app'),
+      creationTimestamp: ago(createdAgo),
+      labels: { 'pod-template-hash': `v${i + 1}` },
+      annotations: { 'deployment.kubernetes.io/revision': `${i + 1}` },
+    }),
+    spec: { template },
+  }));
+  const pods = revisions.flatMap(([, status], i) => (status ? pod(`p${i}`, `v${i + 1}`, status) : []));
+  return inventoryOf({ deployments: [deployment('app')], replicasets, pods }).workloads![0]!;
+}
+
+const secret = { envFrom: [{ secretRef: { name: 'bank' } }] };
+const key = (name: string) => ({ env: [{ valueFrom: { configMapKeyRef: { name: 'settings', key: name } } }] });
+const claim = { volumes: [{ persistentVolumeClaim: { claimName: 'data' } }] };
+const next = { args: ['--new'] };
+const noSecret = waiting('CreateContainerConfigError', 'secret "bank" not found');
+const noKey = waiting('CreateContainerConfigError', "couldn't find key b in ConfigMap shop/settings");
+const noImage = (image: string) => waiting('ImagePullBackOff', `Back-off pulling image "${image}"`);
+const noClaim = {
+  conditions: [{ type: 'PodScheduled', status: 'False', message: 'persistentvolumeclaim "data" not found.' }],
+};
+const crashes = waiting('CrashLoopBackOff');
+const restarted = { annotations: { 'kubectl.kubernetes.io/restartedAt': ago(1) } };
+
+test.each<[string, object, object, object, string?]>([
+  ['needs the same Secret', template(secret), template({ ...secret, ...next }), noSecret, 'Secret bank'],
+  ['does not need the Secret', template(), template(secret), noSecret],
+  [
+    'can do without the Secret',
+    template({ envFrom: [{ secretRef: { name: 'bank', optional: true } }] }),
+    template(secret),
+    noSecret,
+  ],
+  ['needs the same key', template(key('b')), template({ ...key('b'), ...next }), noKey, 'ConfigMap settings/b'],
+  ['needs another key', template(key('a')), template(key('b')), noKey],
+  ['needs the same claim', template({}, claim), template(next, claim), noClaim, 'PersistentVolumeClaim data'],
+  ['has the same image', template(), template(next), noImage('app:1'), 'image app:1'],
+  ['has another image', template(), template({ image: 'app:2' }), noImage('app:2')],
+  ['differs by a restart', template(), template({}, {}, restarted), crashes, 'only-restarted'],
+  ['differs by an argument', template(), template(next, {}, restarted), crashes],
+])('the same defect, where the previous revision %s', (_, before, now, status, expected) => {
+  const { sameDefect } = workloadOf([before, running(true)], [now, status]);
+  expect(sameDefect?.detail ?? sameDefect?.reason).toBe(expected);
+});
+
+test('a previous revision that fails too, or was rolled back from, is known to be bad', () => {
+  const reasonAfter = (previous: Revision) => workloadOf(previous, [template(next), crashes]).sameDefect?.reason;
+  expect(reasonAfter([template(), crashes])).toBe('fails-too');
+  expect(reasonAfter([template(), undefined, 60])).toBe('rolled-back-from');
+  expect(reasonAfter([template(), undefined, 9_000])).toBeUndefined();
+});
+
+test('after two bad releases the rollback goes to the revision that still serves', () => {
+  const workload = workloadOf([template(), running(true)], [template(next)], [template(next, {}, restarted), crashes]);
+  expect([workload.previousVersion, workload.sameDefect]).toEqual(['app:1 (v1)', undefined]);
+});
+
+test.each<[string, number, string, object?, object?, object?]>([
+  ['within two minutes', 110, 'starting'],
+  ['after two minutes', 130, 'pending'],
+  ['within its startup probe', 800, 'starting', { startupProbe: { failureThreshold: 90 } }],
+  ['after its initial delay', 340, 'pending', { readinessProbe: { initialDelaySeconds: 300 } }],
+  ['beside a replica that took as long', 300, 'starting', {}, running(true, 900, 700)],
+  ['in a rollout', 300, 'starting', {}, running(true), { replicas: 2, updatedReplicas: 1 }],
+])('a pod that was never ready, %s', (_, seconds, state, container, peer = running(true), status = {}) => {
+  const { instances } = inventoryOf({
+    deployments: [deployment('app', template(), status)],
+    pods: [pod('a', 'app', running(false, seconds, seconds), container), pod('b', 'app', peer)],
+  });
+  expect(instances![0]!.state).toBe(state);
+});
+
+test.each<[object, boolean]>([
+  [{ env: [{ value: 'http://seats:8080/v1' }] }, true],
+  [{ env: [{ value: 'postgres://u:p@seats.shop.svc.cluster.local/db' }] }, true],
+  [{ args: ['--backend=seats'] }, true],
+  [{ command: ['sh', '-c', 'wget $SEATS_SERVICE_HOST'] }, true],
+  [{ readinessProbe: { exec: { command: ['nc', '10.96.0.7', '80'] } } }, true],
+  [{ env: [{ value: 'http://seats.other:8080' }] }, false],
+  [{ command: ['sh', '-c', 'echo no seats left'] }, false],
+])('a container with %j connects to the Service seats: %s', (container, connects) => {
+  const { edges } = inventoryOf({
+    deployments: [deployment('app', template(container)), deployment('seatmap')],
+    services: [{ metadata: named('seats'), spec: { selector: { app: 'seatmap' }, clusterIP: '10.96.0.7' } }],
+  });
+  const found = edges!.map(({ kind, from, to }) => `${from.id} ${kind} ${to.id}`);
+  expect(found).toEqual(connects ? ['shop/app connects-to shop/seatmap'] : []);
+});
+
+test('the values of variables are not kept', () => {
+  const kept = slim('deployments', deployment('app', template({ env: [{ value: 'hunter2' }] })) as never);
+  expect(JSON.stringify(kept)).not.toContain('hunter2');
+});
+
+test('a change that only removes a field is not attributed to the tool that last set one', () => {
+  const version = (generation: number, setAgo: number, container: object) => {
+    const managedFields = [
+      { manager: 'kubectl-patch', time: ago(setAgo), fieldsV1: { 'f:spec': { 'f:template': {} } } },
+    ];
+    const metadata = named('app', { generation, managedFields });
+    return slim('deployments', { metadata, spec: { template: template(container) } } as never);
+  };
+  const toolOf = (before: object, after: object) =>
+    toEvents('deployments', { before, after } as never, () => null)[0]!.attributes.tool;
+  expect(toolOf(version(1, 900, {}), version(2, 90, secret))).toBe('kubectl-patch');
+  expect(toolOf(version(2, 90, secret), version(3, 90, {}))).toBeUndefined();
+});
