@@ -6,6 +6,7 @@ import { loadAgentFiles, packageRoot } from '../../daemon/files.ts';
 import type { Instance, InventoryPart, Workload } from '../../model/inventory.ts';
 import { sentence } from '../../model/words/sentence.ts';
 import { act, answer, cluster, instance, noonMs, policyWith } from './guard/fixture.ts';
+import { ToldAgent } from './told-agent.ts';
 
 const loaded = loadAgentFiles({ policy: join(packageRoot(), 'examples/kubernetes/policy.yaml'), playbooks: [] });
 if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
@@ -170,4 +171,23 @@ test('a rollback to a version with the same defect is refused', () => {
   };
   expect(rollingBack({})).toBe('auto any');
   expect(rollingBack({ sameDefect: { reason: 'only-restarted' } })).toBe('deny limits.sameDefect');
+});
+
+test.each<[string, Partial<Workload>, Partial<Instance>]>([
+  ['bad-deploy', {}, { state: 'pending' }],
+  ['cannot-start', { sameDefect: { reason: 'only-restarted' } }, { state: 'pending' }],
+  ['cannot-start', { sameDefect: { reason: 'only-restarted' }, rollout: 'stuck' }, { state: 'starting' }],
+])('a failure after a rollout is diagnosed as %s with %j', (kind, ofWorkload, ofInstance) => {
+  const told = new ToldAgent().watch(2);
+  const { workloads, instances } = told.inventory;
+  told.inventory = {
+    ...told.inventory,
+    workloads: workloads.with(0, { ...workloads[0]!, rollout: 'rolling', ...ofWorkload }),
+    instances: instances.with(0, { ...instances[0]!, ready: false, ...ofInstance }),
+  };
+  const entity = { kind: 'workload', id: 'worker' } as const;
+  const deployed = { name: 'workload.deployed', entity, attributes: { previous: 'v0', version: 'v1' } } as const;
+  told.tell('engine', { kind: 'event', source: 'engine', observedAtMs: told.nowMs, ...deployed }).watch(60);
+  const causes = told.records.findLast((record) => record.type === 'diagnosis')?.causes ?? [];
+  expect(causes.map((cause) => cause.kind)).toEqual([kind]);
 });
