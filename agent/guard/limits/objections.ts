@@ -1,5 +1,5 @@
 import { entityKey } from '../../../model/entity.ts';
-import { type Objection, protectsWork } from '../../../model/inventory.ts';
+import type { Objection } from '../../../model/inventory.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
 import type { Check } from '../../../model/verdict.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
@@ -27,8 +27,8 @@ export function checkObjections(judged: Judged): Check {
     ({ name }) => name === 'instance.drain' || name === 'instance.decommission',
   );
   const objection = facts.inventory.objections?.find(
-    ({ instanceId, code, exceptRollouts, exceptHandovers, onlyAgainst }) =>
-      (running.has(instanceId) || (protectsWork(code) && mayBeScaledIn(instanceId, judged))) &&
+    ({ instanceId, exceptRollouts, exceptHandovers, onlyAgainst }) =>
+      running.has(instanceId) &&
       (onlyAgainst === undefined || judged.actions.some(({ name }) => onlyAgainst.includes(name))) &&
       !(exceptRollouts && judged.oneByOne.has(instanceId)) &&
       !(exceptHandovers && onlyHandsOver),
@@ -58,13 +58,6 @@ function takenWhileRunning({ actions, blast, facts }: Judged): ReadonlySet<strin
       (id) => instances.get(id)?.state !== 'stopped',
     ),
   );
-}
-
-/** The engine chooses which members a scale-in removes, so it may be any of them. */
-function mayBeScaledIn(instanceId: string, { actions, facts: { inventory } }: Judged): boolean {
-  const instance = indexInventory(inventory).instances.get(instanceId);
-  if (instance === undefined || instance.state === 'stopped') return false;
-  return actions.some((action) => takenBy(action, inventory).anyOf?.workloadId === instance.workloadId);
 }
 
 function mayKnow({ about }: Silence, instanceIds: readonly string[]): boolean {
