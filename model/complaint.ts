@@ -17,8 +17,15 @@ export type Complaint = { readonly entity: EntityRef } & (
       readonly bytesPerS: number;
       readonly allowedPerS: number;
     }
-  | { readonly kind: 'job-looping'; readonly restarts: number; readonly detail: string }
+  | {
+      readonly kind: 'job-looping';
+      readonly restarts: number;
+      readonly detail: string;
+      /** Its last one, and the oldest that it may be restored from. */
+      readonly savepoint?: { readonly ageMs: number; readonly maxAgeMs: number };
+      readonly isIoError?: boolean;
+    }
   | { readonly kind: 'job-saturated'; readonly busyRatio: number; readonly detail: string }
-  | { readonly kind: 'job-waiting' | 'checkpoints-fail'; readonly detail: string }
+  | { readonly kind: 'job-waiting' | 'checkpoints-fail' | 'job-state-lost'; readonly detail: string }
   | { readonly kind: 'job-stalled' | 'job-behind'; readonly forMs: number }
 );

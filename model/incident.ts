@@ -60,6 +60,7 @@ const table = {
   'job-starved': { told: phrase('* got nothing to run on'), simulated: false },
   'job-hang': { told: phrase('* hung'), simulated: false },
   'checkpoint-failure': { told: phrase('Checkpoints of * failed'), simulated: false },
+  'state-lost': { told: phrase('* began without its state'), simulated: false },
   'planned-restart': { told: phrase('* was to be restarted in turn'), simulated: false },
   'planned-capacity': { told: phrase('Capacity of * was to change as planned'), simulated: false },
   'job-failed': { told: phrase('* failed') },

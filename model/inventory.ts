@@ -4,6 +4,7 @@ import type { Domain } from './domain.ts';
 import type { ActionId, ClusterId, EntityRef } from './entity.ts';
 import type { Layout } from './layout.ts';
 import type { InstanceProfile, MemberEndpoint } from './membership.ts';
+import type { RestartRisk } from './restart-risk.ts';
 import type { Warning } from './warning.ts';
 import { phrase } from './words/language.ts';
 
@@ -125,6 +126,10 @@ export interface Instance {
   readonly state: InstanceState;
   /** Why it is pending; absent in every other state. */
   readonly pending?: Pending;
+  /** While it is terminating: when its grace period ends. Absent where the engine does not say. */
+  readonly graceEndsAtMs?: number;
+  /** How long its owner allows it for a shutdown, where the engine does not apply that by itself. */
+  readonly stopTimeoutMs?: number;
   /** Nobody would make it again elsewhere: a drain leaves it on its node. */
   readonly pinned?: true;
   /** Those that go wherever it goes; their samples carry the attribute `volume`. */
@@ -324,6 +329,7 @@ export interface InventoryPart {
   /** Every one that stands now: whoever reads facts before an effect hears them with the picture. */
   readonly objections?: readonly Objection[];
   readonly complaints?: readonly Complaint[];
+  readonly restartRisks?: readonly RestartRisk[];
   readonly layouts?: readonly Layout[];
   readonly domains?: readonly Domain[];
   readonly warnings?: readonly Warning[];
@@ -331,7 +337,7 @@ export interface InventoryPart {
 }
 
 /** Lists that no source owns: those of all sources are put together as they are. */
-export const plainLists = ['complaints', 'layouts', 'domains', 'warnings', 'pullRequests'] as const;
+export const plainLists = ['complaints', 'restartRisks', 'layouts', 'domains', 'warnings', 'pullRequests'] as const;
 type PlainList = (typeof plainLists)[number];
 
 /** What there is, and how it hangs together. */

@@ -79,6 +79,7 @@ const table = {
   'job-stalled': { from: 'engine', means: 'a job runs and finishes no task' },
   'job-behind': { from: 'engine', lastsMs: [5_000, 10_000], means: 'the watermark of a job is later than it may be' },
   'checkpoints-fail': { from: 'engine', lastsMs: [20_000, 3_000], means: 'a job can save its state no more' },
+  'job-state-lost': { from: 'engine', means: 'a job began without the state of its previous run' },
   'restart-asked': { from: 'engine', means: 'a person wants the members of a workload restarted in turn' },
   'level-high': {
     from: 'level',

@@ -20,6 +20,7 @@ import {
   checkStop,
   checkStorm,
 } from './limits/brakes.ts';
+import { checkInterruptions, checkTerminating } from './limits/interruptions.ts';
 import { checkObjections } from './limits/objections.ts';
 import { checkBudgetPerCluster, checkBudgetPerTarget, checkCooldown, checkHoldDown } from './limits/pace.ts';
 import { checkHolds, checkPersonChange } from './limits/people.ts';
@@ -132,12 +133,12 @@ function decide(input: Supposed): Verdict {
   const shape = checkParameters(judged);
   // The other checks read the catalogue by the action's name; they have nothing to say about what is not in it.
   if (!shape.ok) return verdictOf(judged, [checkStop(judged), shape], null);
-  const limits = always.map((limit) => setAside(judged, limit(judged)));
+  const limits = [...checkTerminating(judged), ...always.map((limit) => setAside(judged, limit(judged)))];
   if (judged.purpose === 'undo')
     return verdictOf(judged, [...limits, ...denialsByRules(judged), ...boundByPlatform(judged, limits)], null);
   const said = judgeByRules(judged);
   const more = [...applyOnly.map((limit) => limit(judged)), ...checkWindows(judged), ...checkPlanned(judged)];
-  const rest = [...checkSharedCause(judged), ...more.map((check) => setAside(judged, check))];
+  const rest = [...checkInterruptions(judged), ...checkSharedCause(judged), ...more.map((check) => setAside(judged, check))];
   const ofTeams = domainsOf(judged).flatMap((domain) => narrowedBy(domain, judged, [...limits, ...rest]));
   const ofPlatform = boundByPlatform(judged, [...limits, ...rest]);
   const settled = settleAsk(judged, [...limits, ...rest, ...said.checks, ...ofTeams, ...ofPlatform], said);
@@ -189,6 +190,7 @@ function refusalsBy(own: Judged, said: readonly Check[], name: string, code: Che
   const ofChanges = () => [
     ...[...applyOnly.map((limit) => limit(own)), ...checkWindows(own)].map((check) => setAside(own, check)),
     ...judgeByRules(own).checks.filter((check) => check.code !== 'GUARD_NO_RULE'),
+    ...checkInterruptions(own),
     checkMode(own),
   ];
   return [

@@ -9,7 +9,7 @@ import { type Statement, stated } from '../../model/statement.ts';
  */
 
 /** An hour: longer than any engine's grace period, short enough to notice a unit mix-up. */
-const graceMsMax = 3_600_000;
+export const graceMsMax = 3_600_000;
 const instancesMax = 10_000;
 const coresMax = 1_024;
 /** 64 TiB. */

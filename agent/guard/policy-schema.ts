@@ -142,6 +142,10 @@ const limits = z.strictObject({
     .partialRecord(z.enum([...causeKinds, ...workloadRoles]), durationMs)
     .default({})
     .describe('how long a condition must last before acting, per cause or role; the longest that applies'),
+  restartPaused: z
+    .enum(effects)
+    .default('ask')
+    .describe('restarting, stopping or resuming a paused container; `auto` treats it as hung'),
   personQuiet: durationMs
     .default(600_000)
     .describe(

@@ -35,6 +35,8 @@ const ofTheMoment = new Set([
   'freshFacts',
   'inventory',
   'holds',
+  'terminating',
+  'restartRisk',
   'personChange',
 ]);
 

@@ -87,6 +87,7 @@ export function renamePart(part: InventoryPart, rename: Rename): InventoryPart {
       })),
     }),
     complaints: (complaint) => ({ ...complaint, entity: renameRef(complaint.entity, rename) }),
+    restartRisks: (risk) => ({ ...risk, entity: renameRef(risk.entity, rename) }),
     layouts: (layout) => ({
       ...layout,
       of: renameRef(layout.of, rename),

@@ -20,7 +20,9 @@ import { EntityValue } from './condition-facts.ts';
 import { type ConditionFacts, conditionFacts, evaluateCondition, evaluateNumber } from './conditions.ts';
 import { gainOf } from './gain.ts';
 import type { Playbook, PlaybookStep } from './playbook.ts';
+import { withRestoreFacts } from './restore-facts.ts';
 import { fitsRoles, selectEntities } from './select.ts';
+import { withStopTimeout } from './stop-timeout.ts';
 import { tightestVolume } from './volume-functions.ts';
 
 /** A plan that is no decision yet. */
@@ -111,7 +113,11 @@ function draftPlan(
     atMs: input.nowMs,
     playbook: playbook.name,
     cause: { ...pick(cause), signals: cause.evidenceFor.filter((one) => one.signalId !== null).length },
-    summary: stated('playbook-for', { text: playbook.summary.replace(/\.$/, ''), targets }),
+    summary: withRestoreFacts(
+      stated('playbook-for', { text: playbook.summary.replace(/\.$/, ''), targets }),
+      actions,
+      inventory,
+    ),
     steps,
     checks: playbook.checks,
     verification: {
@@ -183,7 +189,7 @@ function bindSteps(
       .map((target) => bindStep(playbook, step, target, targets.length > 1, topology, facts))
       .filter((one) => one !== null);
     if (bound.length === 0) return null;
-    steps.push(...bound);
+    steps.push(...bound.map((one) => withStopTimeout(one, topology, facts.signals)));
   }
   return steps;
 }

@@ -44,6 +44,8 @@ export function toInstance(pod: Pod, context: PodContext): Instance {
     workloadId,
     nodeId: spec.nodeName ?? null,
     ...stateOf(pod, context),
+    // The API server sets it to the end of the grace period.
+    ...(metadata.deletionTimestamp !== undefined && { graceEndsAtMs: Date.parse(metadata.deletionTimestamp) }),
     ...(isPinned(pod) && { pinned: true }),
     ...(volumes.length > 0 && { volumes }),
     ready: isTrue(status.conditions, 'Ready'),

@@ -18,6 +18,7 @@ limits:
   recovery: { setAside: [storm, targetsAtOnce, changeBudget] }   # these do not hold back starting what is down (docs/recovery.md)
   breaker: { failed: 2, ineffective: 2, within: 6h }
   holdDown: { instance-crash: 5s, instance-hang: 15s, partition: 10s }   # Docker attaches nothing again by itself
+  restartPaused: auto                     # here `docker pause` stands for a hang; by default a paused container needs an approval
   personQuiet: 1m                         # what you restart or give other limits is yours for so long; 10m where it is not given
 
 rules:

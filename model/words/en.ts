@@ -16,6 +16,7 @@ import { memberWords } from './en/members.ts';
 import { modelWords } from './en/models.ts';
 import { planWords } from './en/plan.ts';
 import { reportWords } from './en/reports.ts';
+import { restartWords } from './en/restarts.ts';
 import { sharedCauseWords } from './en/shared-cause.ts';
 import { twinWords } from './en/twin.ts';
 import { warningWords } from './en/warnings.ts';
@@ -53,6 +54,7 @@ export const en = {
   ...causeWords,
   ...reportWords,
   ...complaintWords,
+  ...restartWords,
   ...warningWords,
   ...capacityWords,
 };

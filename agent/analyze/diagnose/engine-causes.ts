@@ -19,6 +19,7 @@ export function engineCauses(clues: Clues): Hypothesis[] {
     ...of('stuck-terminating').map((signal) => stuck(clues, signal)),
     ...of('members-missing').map((signal) => removed(clues, signal)),
     ...of('job-failed').map(means('job-failed')),
+    ...of('job-state-lost').map(means('state-lost')),
     ...of('node-pressure').map(means('node-pressure')),
     ...of('at-ceiling').map(means('ceiling-reached')),
     ...of('trend-to-limit').filter(isOwnVolume).map(means('disk-fill')),

@@ -35,9 +35,11 @@ export function findInstanceStates(scene: Scene, known: KnownInstances): Finding
 }
 
 /** Workloads of which fewer instances exist than should, whatever those do; who is gone is named where it was seen. */
-function findMissingMembers({ inventory, topology }: Scene, known: KnownInstances): Finding[] {
+function findMissingMembers({ inventory, topology, nowMs }: Scene, known: KnownInstances): Finding[] {
+  // Within its grace period a member keeps its place: not every engine starts a successor before it has exited.
+  const isThere = ({ state, graceEndsAtMs = 0 }: Instance) => !isLeaving.has(state) || nowMs < graceEndsAtMs;
   return inventory.workloads.flatMap(({ id, desired, pending, rollout }): Finding[] => {
-    const there = (topology.instancesOfWorkload.get(id) ?? []).filter(({ state }) => !isLeaving.has(state)).length;
+    const there = (topology.instancesOfWorkload.get(id) ?? []).filter(isThere).length;
     // Those that cannot be made, or are being replaced, were not removed.
     if (there >= desired || pending !== undefined || rollout === 'rolling') return [];
     const unlisted = [...known].filter(([name, { workloadId }]) => workloadId === id && !topology.instances.has(name));

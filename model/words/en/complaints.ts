@@ -27,7 +27,9 @@ function whatOf(it: Complaint): string {
     case 'client-floods':
       return t`the client ${it.clientId} writes ${inWords(it.bytesPerS, 'By')} a second to one broker`;
     case 'job-looping':
-      return t`restarted ${it.restarts} times without getting on: ${it.detail}`;
+      return [t`restarted ${it.restarts} times without getting on: ${it.detail}`, ...aboutRestoring(it)].join('; ');
+    case 'job-state-lost':
+      return t`began without its state; the previous run's last checkpoint is ${it.detail}. Resume the job from it, or take a savepoint to accept the new state`;
     case 'job-saturated':
       return t`${it.detail} is busy ${percent(it.busyRatio)} of its time`;
     case 'job-waiting':
@@ -39,4 +41,11 @@ function whatOf(it: Complaint): string {
     case 'job-behind':
       return t`its watermark is ${durationInWords(it.forMs)} behind`;
   }
+}
+
+function aboutRestoring({ savepoint, isIoError }: Extract<Complaint, { kind: 'job-looping' }>): string[] {
+  if (isIoError) return [t`a savepoint does not fix an I/O error: check the job's sources and sinks`];
+  if (savepoint === undefined) return [];
+  const [age, maxAge] = [savepoint.ageMs, savepoint.maxAgeMs].map(durationInWords);
+  return [t`its last savepoint is ${age} old (\`savepointMaxAge\` is ${maxAge})`];
 }

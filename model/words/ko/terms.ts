@@ -46,6 +46,7 @@ const causes: Readonly<Record<string, string>> = {
   'job-starved': '작업 자원 부족',
   'job-hang': '작업 멈춤',
   'checkpoint-failure': '체크포인트 실패',
+  'state-lost': '상태 유실',
   'planned-capacity': '계획된 용량 변경',
   'planned-restart': '계획된 재시작',
 };
@@ -100,6 +101,7 @@ const signals: Readonly<Record<string, string>> = {
   'job-stalled': '진행 없음',
   'job-behind': '워터마크 지연',
   'checkpoints-fail': '체크포인트 실패',
+  'job-state-lost': '상태 없이 시작됨',
   'restart-asked': '재시작 요청됨',
 };
 

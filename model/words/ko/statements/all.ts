@@ -5,6 +5,7 @@ import { forecasts } from './forecasts.ts';
 import { guard } from './guard.ts';
 import { people } from './people.ts';
 import { plans } from './plans.ts';
+import { restarts } from './restarts.ts';
 import { sharedCause } from './shared-cause.ts';
 import { shipped } from './shipped.ts';
 
@@ -16,6 +17,7 @@ export const statements = {
   ...guard,
   ...people,
   ...plans,
+  ...restarts,
   ...sharedCause,
   ...shipped,
 };

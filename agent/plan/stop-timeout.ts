@@ -1,0 +1,15 @@
+import type { PlanStep } from '../../model/plan.ts';
+import type { Signal } from '../../model/signal.ts';
+import { unhealthyInstances } from '../analyze/unhealthy.ts';
+import { graceMsMax } from '../guard/parameters.ts';
+import type { Topology } from '../monitor/topology.ts';
+
+/** An instance that still works gets the stop time-out that its owner declared. One that hangs would only let it pass. */
+export function withStopTimeout(step: PlanStep, topology: Topology, signals: readonly Signal[]): PlanStep {
+  const { action } = step;
+  if (action.name !== 'instance.restart' && action.name !== 'instance.stop') return step;
+  const graceMs = Math.min(graceMsMax, topology.instances.get(action.target.id)?.stopTimeoutMs ?? 0);
+  const longerMs = graceMs - action.params.graceMs;
+  if (!(longerMs > 0) || unhealthyInstances(topology.inventory, signals).has(action.target.id)) return step;
+  return { ...step, action: { ...action, params: { graceMs } }, timeoutMs: step.timeoutMs + longerMs };
+}
