@@ -4,6 +4,7 @@ import type { ActionAnswer, ActionCall } from '../../agent/ports.ts';
 import { generationOf, instanceIdOf, versionOf, workloadIdOf } from './container.ts';
 import { engineStatus, engineWords } from './engine.ts';
 import { desiredOf, readContainers } from './inventory.ts';
+import type { Lifecycles } from './lifecycles.ts';
 import type { RemovedContainers } from './removed.ts';
 
 /** One call while it is being carried out. */
@@ -17,6 +18,7 @@ export interface Call<Spec extends ActionCall['spec'] = ActionCall['spec']> {
   readonly generation: string | null;
   readonly startedAtMs: number | null | undefined;
   readonly removed: Pick<RemovedContainers, 'of' | 'missed'>;
+  readonly lifecycles: Lifecycles;
   /** Unix time in ms after which nothing more is sent to the engine, for the lease may be another's by then. */
   readonly notAfterMs: number;
   /** Ends with the call's time. A process that was stopped and woken may hear of it too late, hence `notAfterMs`. */
@@ -58,10 +60,20 @@ export function answerOfError(error: unknown, call: Call): ActionAnswer {
   return turnedDown ? refused(`the engine refused: ${engineWords(error)}`) : unknown(engineWords(error));
 }
 
+async function readMembers({ docker, label, signal, lifecycles }: Call): Promise<ContainerInspectInfo[]> {
+  return lifecycles.membersOf(await readContainers(docker, label, signal));
+}
+
+/** The refusal where one of them is shutting down, which may have begun after the guard read its facts; else null. */
+export function refuseTerminating(call: Call, containers: readonly ContainerInspectInfo[]): ActionAnswer | null {
+  const found = containers.find((container) => call.lifecycles.graceEndsAtMs(container, Date.now()) !== null);
+  return found === undefined ? null : refused(`${instanceIdOf(found)} is shutting down within its grace period`);
+}
+
 /** The container of an instance of this cluster, or the refusal. */
 export async function findInstance(call: Call): Promise<ContainerInspectInfo | ActionAnswer> {
   const { id } = call.spec.target;
-  const containers = await readContainers(call.docker, call.label, call.signal);
+  const containers = await readMembers(call);
   const found = containers.filter((container) => instanceIdOf(container) === id);
   if (found.length === 0) return refused(`there is no instance ${id} with ${call.label}`);
   if (found.length > 1) return refused(`${found.length} containers say that they are ${id}`);
@@ -80,7 +92,7 @@ export async function findWorkload(
   least: 0 | 1 = 1,
 ): Promise<readonly ContainerInspectInfo[] | ActionAnswer> {
   const { id } = call.spec.target;
-  const containers = await readContainers(call.docker, call.label, call.signal);
+  const containers = await readMembers(call);
   const own = containers.filter((container) => workloadIdOf(container) === id);
   const missed = call.removed.missed(containers).filter((container) => workloadIdOf(container) === id);
   const newest = own.at(-1) ?? missed[0];

@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import type { Finding } from '../../agent/integration.ts';
 import { phrase, t } from '../../model/words/language.ts';
-import { composeServiceOf, label as ownLabels } from './container.ts';
+import { composeServiceOf, label as ownLabels, swarmTaskLabel } from './container.ts';
 import { engineStatus, engineWords, lazyDocker } from './engine.ts';
 
 /** No container has this name, so a call on it tells who may act and changes nothing. */
@@ -22,7 +22,8 @@ export async function checkDocker(socketPath: string, label: string, signal: Abo
         fix: null,
       },
       containersFinding(listed.length, label),
-      ...undeclaredFindings(listed),
+      ...undeclaredFindings(listed.filter(({ Labels }) => !(swarmTaskLabel in Labels))),
+      ...lifecycleFindings(listed),
       mayAct === 404
         ? { result: 'ok', what: phrase('rights'), says: t`may read and act`, fix: null }
         : {
@@ -59,6 +60,19 @@ function undeclaredFindings(listed: readonly Docker.ContainerInfo[]): Finding[] 
   const says = t`nothing says how many should run of ${undeclared.map(([id]) => id).join(', ')}`;
   const fix = t`give the containers the label ${ownLabels.desired}=COUNT, or one that is removed is not missed`;
   return [{ result: 'WARN', what: phrase('declared'), says, fix }];
+}
+
+function lifecycleFindings(listed: readonly Docker.ContainerInfo[]): Finding[] {
+  const about = { result: 'WARN', what: phrase('containers') } as const;
+  const tasks = listed.filter(({ Labels }) => swarmTaskLabel in Labels).length;
+  const findings = listed.flatMap(({ Names, Labels: { [ownLabels.lifecycle]: value = 'service' } }): Finding[] => {
+    if (value === 'service' || value === 'one-shot') return [];
+    const says = t`${Names[0]?.slice(1)} has the unknown value ${value} in ${ownLabels.lifecycle}`;
+    return [{ ...about, says, fix: t`set the label to service or one-shot` }];
+  });
+  if (tasks === 0) return findings;
+  const says = t`${tasks} containers are Swarm tasks, which are neither watched nor restarted`;
+  return [...findings, { ...about, says, fix: t`monitor Swarm services through Prometheus` }];
 }
 
 function remedyOf(error: unknown): string {

@@ -12,6 +12,8 @@ export const label = {
   /** How many instances the workload should have; the newest container's word counts. */
   desired: 'homeostat.desired',
   version: 'homeostat.version',
+  /** `service` or `one-shot`; inferred where it is absent. */
+  lifecycle: 'homeostat.lifecycle',
   /** Network that the container must be attached to; the one it was created with where it is absent. */
   network: 'homeostat.network',
   /** Its IPv4 address there: the engine forgets it when the network is disconnected. */
@@ -35,7 +37,11 @@ export const composeLabel = {
   /** `True` on what `docker compose run` has started once. */
   oneOff: 'com.docker.compose.oneoff',
   replaces: 'com.docker.compose.replace',
+  /** `SERVICE:CONDITION:RESTART`, separated by commas. */
+  dependsOn: 'com.docker.compose.depends_on',
 } as const;
+
+export const swarmTaskLabel = 'com.docker.swarm.task.id';
 
 /** `PROJECT-SERVICE`, as the names of its containers begin; null where Compose does not keep the container running. */
 export function composeServiceOf(labels: Readonly<Record<string, string>>): string | null {
@@ -57,6 +63,8 @@ export function carries(labels: Readonly<Record<string, string>>, wanted: string
 
 const noDate = '0001-01-01T00:00:00Z';
 const nanosPerCore = 1e9;
+/** Stands for a stop time-out of -1, which waits for ever. */
+const unlimitedStopMs = 3_600_000;
 
 function nameOf(container: ContainerSettings): string {
   return container.Name.replace(/^\//, '');
@@ -135,6 +143,13 @@ export function memoryLimitOf({ HostConfig }: ContainerInspectInfo): number | nu
   return HostConfig.Memory || null;
 }
 
+/** `--stop-timeout` or `stop_grace_period`; null where none is declared. */
+export function stopTimeoutMsOf({ Config }: ContainerInspectInfo): number | null {
+  const { StopTimeout: seconds } = Config as { StopTimeout?: number | null };
+  if (seconds == null) return null;
+  return seconds < 0 ? unlimitedStopMs : seconds * 1_000;
+}
+
 /** Name of the network that the container must be on, or null where it has none of its own (`host`, `none`, another's). */
 export function declaredNetwork(container: ContainerSettings): string | null {
   const named = container.Config.Labels[label.network] ?? container.HostConfig.NetworkMode ?? 'default';
@@ -161,12 +176,14 @@ export interface SeenBefore {
 }
 
 export function toInstance(container: ContainerInspectInfo, nodeId: string, seen: SeenBefore): Instance {
+  const stopTimeoutMs = stopTimeoutMsOf(container);
   return {
     id: instanceIdOf(container),
     name: nameOf(container),
     workloadId: workloadIdOf(container),
     nodeId,
     state: stateOf(container),
+    ...(stopTimeoutMs !== null && { stopTimeoutMs }),
     ready: readyOf(container),
     generation: generationOf(container),
     startedAtMs: engineTimeMs(container.State.StartedAt),

@@ -13,6 +13,7 @@ import {
   startInstance,
   stopInstance,
 } from './instance.ts';
+import { Lifecycles } from './lifecycles.ts';
 import type { RemovedContainers } from './removed.ts';
 import { readBackResources, setResources } from './resources.ts';
 import { readBackScale, scaleWorkload } from './scale.ts';
@@ -25,6 +26,8 @@ export interface DockerActuatorOptions {
   readonly lastAddressOf?: (instanceId: string) => string | null;
   /** What was removed, so that it can be made again. */
   readonly removed?: Pick<RemovedContainers, 'of' | 'missed'>;
+  /** The collector's, which has heard the stop signals. */
+  readonly lifecycles?: Lifecycles;
 }
 
 type Doable = Extract<ActionSpec, { name: (typeof dockerActions)[number] }>;
@@ -47,6 +50,7 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
     generation: call.generation,
     startedAtMs: call.startedAtMs,
     removed: options.removed ?? { of: () => [], missed: () => [] },
+    lifecycles: options.lifecycles ?? new Lifecycles(),
     notAfterMs,
     signal,
     sent: { count: 0 },

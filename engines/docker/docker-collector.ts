@@ -7,6 +7,7 @@ import { type DockerAddress, lazyDocker } from './engine.ts';
 import { followEvents } from './event-stream.ts';
 import { containerOf, type EngineEvent, toClusterEvent } from './events.ts';
 import type { Endpoint } from './inventory.ts';
+import type { Lifecycles } from './lifecycles.ts';
 import { type HeardUntil, type LogStreams, logStreams } from './log-streams.ts';
 import { type ClusterReader, clusterReader } from './reader.ts';
 import type { RemovedContainers } from './removed.ts';
@@ -25,6 +26,8 @@ export interface DockerCollectorOptions {
   readonly kept?: Kept;
   /** Time between two pictures when nothing happens; an event asks for one at once. 2,000 unless told. */
   readonly intervalMs?: number;
+  /** How long a container counts as terminating after its stop signal, at least. */
+  readonly shutdownGraceMs?: number | undefined;
 }
 
 export interface DockerCollector extends Collector {
@@ -32,6 +35,7 @@ export interface DockerCollector extends Collector {
   lastAddressOf(instanceId: string): string | null;
   /** What was removed while it watched, for the hand that makes it again. */
   readonly removed: Pick<RemovedContainers, 'of' | 'missed'>;
+  readonly lifecycles: Lifecycles;
 }
 
 /** Longest wait for the engine when nobody waits for an answer. */
@@ -57,7 +61,7 @@ interface Watch {
  */
 export function dockerCollector(options: DockerCollectorOptions): DockerCollector {
   const docker = lazyDocker(options.address, options.calls ?? null);
-  const reader = clusterReader(docker, options.label, options.clock, options.kept ?? null);
+  const reader = clusterReader(docker, options.label, options.clock, options.kept ?? null, options.shutdownGraceMs);
   let sink: ((batch: readonly Observation[]) => void) | null = null;
   let stopWatching = (): void => {};
   const emit = (batch: readonly Observation[]): void => {
@@ -70,6 +74,7 @@ export function dockerCollector(options: DockerCollectorOptions): DockerCollecto
     name: 'docker',
     lastAddressOf: reader.lastAddressOf,
     removed: reader.removed,
+    lifecycles: reader.lifecycles,
     start(emitBatch, report) {
       sink = emitBatch;
       const ending = new AbortController();
@@ -141,10 +146,11 @@ async function lookOnce({ reader, stats, logs, emit, report, signal }: Watch): P
 /** @returns whether the event is about this cluster, so that the inventory may have changed */
 function hear({ options, reader, emit }: Watch, event: EngineEvent): boolean {
   reader.removed.hear(event);
+  reader.lifecycles.hear(event);
   const known = reader.containers().find(({ Id }) => Id === containerOf(event));
   const isImplied = reader.history.note(event) === 'implied';
   const told = toClusterEvent(event, options.label, known && instanceIdOf(known));
-  if (told && !isImplied) emit([told]);
+  if (told && !isImplied && !reader.isIgnored(containerOf(event))) emit([told]);
   return known !== undefined || carries(event.Actor.Attributes ?? {}, options.label);
 }
 

@@ -12,13 +12,14 @@ export interface EngineEvent {
 
 /**
  * Actions asked from the engine. Creation is no event of the model, but it changes the inventory, and a stop tells whether
- * what is removed next was taken away on purpose. `restart` is told only where somebody ordered it: the engine's own restart
+ * what is removed next was taken away on purpose. `kill` tells of every signal, and so of a shutdown. `restart` is told only where somebody ordered it: the engine's own restart
  * policy dies and starts.
  */
 export const watchedActions = [
   'create',
   'start',
   'restart',
+  'kill',
   'die',
   'stop',
   'oom',

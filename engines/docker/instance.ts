@@ -1,7 +1,18 @@
 import type { ContainerInspectInfo, EndpointSettings } from 'dockerode';
 import type { ActionAnswer } from '../../agent/ports.ts';
 import type { ActionSpec } from '../../model/actions.ts';
-import { type Call, findInstance, ignoreAlreadyDone, isAnswer, ok, partial, refused, send, unknown } from './call.ts';
+import {
+  type Call,
+  findInstance,
+  ignoreAlreadyDone,
+  isAnswer,
+  ok,
+  partial,
+  refused,
+  refuseTerminating,
+  send,
+  unknown,
+} from './call.ts';
 import {
   addressOf,
   declaredNetwork,
@@ -23,19 +34,28 @@ const graceSeconds = (graceMs: number): number => Math.ceil(graceMs / 1_000);
 export async function restartInstance(call: Call<Spec<'instance.restart'>>): Promise<ActionAnswer> {
   const found = await findInstance(call);
   if (isAnswer(found)) return found;
+  const refusal = refuseTerminating(call, [found]);
+  if (refusal !== null) return refusal;
   const container = call.docker.getContainer(found.Id);
   const was = stateOf(found);
-  if (was === 'paused') {
+  // Compose or an operator started it after the guard read its facts: that new process is not the one to kill.
+  const isNew = call.startedAtMs !== undefined && call.startedAtMs !== engineTimeMs(found.State.StartedAt);
+  if (isNew && found.State.Status === 'running') return ok(`${instanceIdOf(found)} already ${describe(found)}`);
+  if (was === 'stopped') await send(call, () => container.start({ abortSignal: call.signal })).catch(ignoreAlreadyDone);
+  else await call.lifecycles.whileRestarting(found, () => stopAndStart(call, found));
+  const now = await container.inspect({ abortSignal: call.signal });
+  return ok(`${instanceIdOf(now)} was ${was}, ${describe(now)}`);
+}
+
+async function stopAndStart(call: Call<Spec<'instance.restart'>>, { Id, State }: ContainerInspectInfo): Promise<void> {
+  const container = call.docker.getContainer(Id);
+  if (State.Paused) {
     // A frozen process hears no polite signal: the grace would pass in vain, and thawed it would go on with stale work.
     await send(call, () => container.kill({ signal: 'SIGKILL', abortSignal: call.signal }));
     await container.wait({ condition: 'not-running', abortSignal: call.signal });
-  }
-  if (was === 'stopped' || was === 'paused')
     await send(call, () => container.start({ abortSignal: call.signal })).catch(ignoreAlreadyDone);
-  else
+  } else
     await send(call, () => container.restart({ t: graceSeconds(call.spec.params.graceMs), abortSignal: call.signal }));
-  const now = await container.inspect({ abortSignal: call.signal });
-  return ok(`${instanceIdOf(now)} was ${was}, ${describe(now)}`);
 }
 
 export async function startInstance(call: Call<Spec<'instance.start'>>): Promise<ActionAnswer> {
@@ -50,6 +70,8 @@ export async function startInstance(call: Call<Spec<'instance.start'>>): Promise
 export async function stopInstance(call: Call<Spec<'instance.stop'>>): Promise<ActionAnswer> {
   const found = await findInstance(call);
   if (isAnswer(found)) return found;
+  const refusal = refuseTerminating(call, [found]);
+  if (refusal !== null) return refusal;
   const container = call.docker.getContainer(found.Id);
   const t = graceSeconds(call.spec.params.graceMs);
   await send(call, () => container.stop({ t, abortSignal: call.signal })).catch(ignoreAlreadyDone);

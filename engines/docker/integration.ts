@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Integration } from '../../agent/integration.ts';
+import { durationMs } from '../../config/units.ts';
 import { phrase } from '../../model/words/language.ts';
 import { dockerActions } from './actions.ts';
 
@@ -10,6 +11,11 @@ const settings = z.object({
     .min(1)
     .optional()
     .describe('containers with this label are the cluster; default `homeostat.cluster=<cluster.id>`'),
+  shutdownGrace: durationMs
+    .optional()
+    .describe(
+      'how long a container is left alone after its stop signal, unless its own stop time-out is longer; default 10m',
+    ),
 });
 
 /** `key=value` that the containers of the cluster carry. */
@@ -49,8 +55,9 @@ export const dockerIntegration: Integration<typeof settings> = {
       import('./docker-actuator.ts'),
     ]);
     const shared = { label: labelOf(given, clusterId), address: { socketPath: given.socketPath } };
-    const collector = dockerCollector({ ...shared, clock, timer, calls, kept });
-    const actuator = dockerActuator({ ...shared, lastAddressOf: collector.lastAddressOf, removed: collector.removed });
+    const collector = dockerCollector({ ...shared, clock, timer, calls, kept, shutdownGraceMs: given.shutdownGrace });
+    const { lastAddressOf, removed, lifecycles } = collector;
+    const actuator = dockerActuator({ ...shared, lastAddressOf, removed, lifecycles });
     return { ok: true, collector, actuator };
   },
 };

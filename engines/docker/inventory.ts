@@ -84,11 +84,13 @@ function toEngineInfo(info: {
 /**
  * The full picture of one Docker host. An engine knows no zones: its labels `homeostat.zone` and `homeostat.site` name them.
  * @param missed containers that were removed and should be there, the last to go first
+ * @param lastAddressOf where a container that has no address now last had one
  */
 export function toInventory(
   { info, containers }: EnginePicture,
   history: ContainerHistory,
   missed: readonly ContainerSettings[] = [],
+  lastAddressOf: (container: ContainerInspectInfo) => string | null = () => null,
 ): InventoryPart {
   const siteId = info.labels['homeostat.site'] ?? 'default';
   const zoneId = info.labels['homeostat.zone'] ?? 'default';
@@ -103,13 +105,16 @@ export function toInventory(
     edges: [...instances.map(({ id }) => runsOn(id, info.name)), ...toQueueEdges(containers)],
     identities: [
       { entity: { kind: 'node', id: info.name }, attributes: { 'host.name': info.name } },
-      ...containers.map((one) => ({ ...toIdentity(one), profile: toProfile(one, machine) })),
+      ...containers.map((one) => ({
+        ...toIdentity(one, lastAddressOf(one)),
+        profile: toProfile(one, machine, lastAddressOf(one)),
+      })),
     ],
   };
 }
 
-function toIdentity(container: ContainerInspectInfo): Identity {
-  const address = container.Config.Labels[label.address] ?? addressOf(container);
+function toIdentity(container: ContainerInspectInfo, lastAddress: string | null): Identity {
+  const address = container.Config.Labels[label.address] ?? addressOf(container) ?? lastAddress;
   return {
     entity: { kind: 'instance', id: instanceIdOf(container) },
     attributes: { 'container.id': container.Id, ...(address === null ? {} : { 'server.address': address }) },

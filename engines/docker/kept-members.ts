@@ -48,6 +48,9 @@ export function keptMembers(kept: Kept): KeptMembers {
       const present = members.present.map(settingsOf);
       const fits = fitting([...members.gone.map(({ container }) => container), ...present]);
       kept.write({
+        // Other sections stay.
+        ...(kept.read() as object | null),
+        heard: undefined,
         format,
         atMs: nowMs,
         ...members,

@@ -14,7 +14,7 @@ export function machineOf(name: string, containers: readonly ContainerInspectInf
   return [...new Set([name, 'host.docker.internal', ...localAddresses(), ...gateways])];
 }
 
-export function toProfile(container: ContainerInspectInfo, machine: readonly string[]): InstanceProfile {
+export function toProfile(container: ContainerInspectInfo, machine: readonly string[], lastAddress: string | null = null): InstanceProfile {
   const { Labels, Hostname, Domainname, Image, Entrypoint, Cmd } = container.Config;
   const networks = networksOf(container);
   const usesHostNetwork = container.HostConfig.NetworkMode === 'host';
@@ -29,7 +29,7 @@ export function toProfile(container: ContainerInspectInfo, machine: readonly str
   const addresses = [Labels[label.address], ...networks.flatMap(([, one]) => [one.IPAddress, one.GlobalIPv6Address])];
   return {
     memberIds: Labels[memberLabel]?.match(/[^,\s]+/g) ?? [],
-    addresses: present(addresses),
+    addresses: present([...addresses, lastAddress ?? undefined]),
     hostNames: present(hostNames),
     machine,
     usesHostNetwork,

@@ -56,6 +56,11 @@ export class RemovedContainers {
     if (Action === 'destroy') this.#removedAtMs.set(ID, Math.floor(timeNano / 1e6));
   }
 
+  /** A container that is still there and is no member, such as a finished one-shot, is never missed. */
+  forget(containerIds: ReadonlySet<string>): void {
+    this.#present = this.#present.filter(({ Id }) => !containerIds.has(Id));
+  }
+
   /** @param now every container of the cluster, oldest first */
   note(now: readonly ContainerSettings[], nowMs: number): void {
     const isThere = among(now);

@@ -1,7 +1,17 @@
 import type { ContainerInspectInfo } from 'dockerode';
 import type { ActionAnswer } from '../../agent/ports.ts';
 import type { ActionSpec } from '../../model/actions.ts';
-import { type Call, findWorkload, ignoreAlreadyDone, isAnswer, ok, partial, refused, send } from './call.ts';
+import {
+  type Call,
+  findWorkload,
+  ignoreAlreadyDone,
+  isAnswer,
+  ok,
+  partial,
+  refused,
+  refuseTerminating,
+  send,
+} from './call.ts';
 import { cloneOf, furtherNetworksOf, nextName, whyNotCloned } from './clone.ts';
 import { type ContainerSettings, composeLabel, instanceIdOf, label, stateOf, versionOf } from './container.ts';
 import { desiredOf } from './inventory.ts';
@@ -78,6 +88,8 @@ async function shrink(call: ScaleCall, own: readonly ContainerInspectInfo[], to:
   const removable = own.filter((container) => label.createdBy in container.Config.Labels).slice(-surplus);
   if (removable.length < surplus)
     return refused(`only ${removable.length} of the ${surplus} surplus instances were added by a scaling and may go`);
+  const refusal = refuseTerminating(call, removable);
+  if (refusal !== null) return refusal;
   for (const found of removable.toReversed()) {
     const container = call.docker.getContainer(found.Id);
     await send(call, () => container.stop({ t: removalGraceSeconds, abortSignal: call.signal })).catch(

@@ -31,10 +31,10 @@ function handsOn(running: () => ContractCluster) {
   let last = 0;
   return {
     running,
-    act(spec: ActionSpec, seen: Partial<DockerActuatorOptions> = {}) {
+    act(spec: ActionSpec, seen: Partial<DockerActuatorOptions> = {}, startedAtMs?: number) {
       last += 1;
       const about = { actionId: `D-2.${last}`, incidentId: 'INC-0002' } as const;
-      const call: ActionCall = { ...about, spec, epoch: 1, generation: null, timeoutMs: 30_000 };
+      const call: ActionCall = { ...about, spec, epoch: 1, generation: null, startedAtMs, timeoutMs: 30_000 };
       const actuator = dockerActuator({ label: running().label, ...seen });
       return answerOf<ActionAnswer>(null, (done) => actuator.apply(call, done));
     },
@@ -57,6 +57,15 @@ function processTests({ act, instance }: Hands): void {
       status: 'ok',
     });
     expect(state(target.id)).toBe('running');
+  });
+
+  test('does not kill a process that somebody started after the facts were read', async () => {
+    const target = instance('worker-1');
+    const before = startedAt(target.id);
+    expect(await act({ name: 'instance.restart', target, params: { graceMs: 0 } }, {}, 1)).toMatchObject({
+      status: 'ok',
+    });
+    expect(startedAt(target.id)).toBe(before);
   });
 
   test('restarts a paused instance without waiting for its grace, and it runs thawed', async () => {

@@ -3,43 +3,7 @@ import { expect, test } from 'vitest';
 import { generationOf, toInstance } from '../../../engines/docker/container.ts';
 import { containerHistory } from '../../../engines/docker/history.ts';
 import { toInventory } from '../../../engines/docker/inventory.ts';
-
-interface Shape {
-  name?: string;
-  id?: string;
-  created?: string;
-  status?: string;
-  health?: string;
-  startedAt?: string;
-  finishedAt?: string;
-  restarts?: number;
-  memory?: number;
-  networks?: Record<string, object>;
-  labels?: Record<string, string>;
-}
-
-function container(shape: Shape = {}): ContainerInspectInfo {
-  const { name = 'worker-1', status = 'running', health } = shape;
-  return {
-    Id: shape.id ?? name,
-    Name: `/${name}`,
-    Created: shape.created ?? '2026-01-05T08:00:00Z',
-    RestartCount: shape.restarts ?? 0,
-    State: {
-      Status: status,
-      Running: status === 'running' || status === 'paused',
-      Paused: status === 'paused',
-      OOMKilled: false,
-      ExitCode: 137,
-      FinishedAt: shape.finishedAt ?? '2026-01-05T08:30:00Z',
-      StartedAt: shape.startedAt ?? '2026-01-05T08:00:01Z',
-      Health: health === undefined ? undefined : { Status: health },
-    },
-    HostConfig: { Memory: shape.memory ?? 0, NetworkMode: 'orders-net' },
-    Config: { Image: 'i:1', Labels: { 'homeostat.workload': 'worker', ...shape.labels } },
-    NetworkSettings: { Networks: shape.networks ?? { 'orders-net': { IPAddress: '10.0.0.5' } } },
-  } as unknown as ContainerInspectInfo;
-}
+import { container } from './container.ts';
 
 const fresh = { exits: [] };
 const info = { name: 'host-1', cpuCores: 2, memoryBytes: 1e9, labels: {}, upSinceMs: null };

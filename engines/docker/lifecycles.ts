@@ -1,0 +1,130 @@
+import { constants } from 'node:os';
+import type { ContainerInspectInfo } from 'dockerode';
+import type { Kept } from '../../agent/ports.ts';
+import type { Instance } from '../../model/inventory.ts';
+import type { RestartRisk } from '../../model/restart-risk.ts';
+import { addressOf, engineTimeMs, instanceIdOf, stopTimeoutMsOf } from './container.ts';
+import type { EngineEvent } from './events.ts';
+import type { EnginePicture } from './inventory.ts';
+import { type Lifecycle, lifecycleOf, ranMsOf, waitingState } from './one-shot.ts';
+
+/** What the engine forgets about a container. */
+interface Remembered {
+  /** When each signal was last sent, by its number. */
+  readonly signals?: Readonly<Record<string, number>>;
+  readonly address?: string;
+}
+
+/** Tells which containers are members of the cluster, and which of those are shutting down or waiting to start. */
+export class Lifecycles {
+  readonly #kept: Kept | null;
+  readonly #graceMs: number;
+  readonly #remembered: Map<string, Remembered>;
+  /** Until when the agent's own restart of a container lasted. */
+  readonly #restartedAtMs = new Map<string, number>();
+  #written: string;
+  #engineUpSinceMs: number | null = null;
+
+  /** @param graceMs the least grace of a shutdown: events do not carry the time-out of `docker stop -t` */
+  constructor(kept: Kept | null = null, graceMs = 600_000) {
+    this.#kept = kept;
+    this.#graceMs = graceMs;
+    this.#remembered = new Map(kept?.read() as [string, Remembered][] | null);
+    this.#written = JSON.stringify([...this.#remembered]);
+  }
+
+  hear({ Type, Action, Actor: { ID, Attributes }, timeNano }: EngineEvent): void {
+    if (Type !== 'container' || Action !== 'kill' || Attributes?.signal === undefined) return;
+    const before = this.#remembered.get(ID);
+    const atMs = Math.max(Math.floor(timeNano / 1e6), before?.signals?.[Attributes.signal] ?? 0);
+    this.#remembered.set(ID, { ...before, signals: { ...before?.signals, [Attributes.signal]: atMs } });
+  }
+
+  /** Takes in a snapshot of all containers with the cluster's label, and forgets all others. */
+  note({ containers, info }: EnginePicture): void {
+    this.#engineUpSinceMs = info.upSinceMs;
+    const ids = new Set(containers.map(({ Id }) => Id));
+    for (const known of [this.#remembered, this.#restartedAtMs])
+      for (const id of known.keys()) if (!ids.has(id)) known.delete(id);
+    for (const container of containers) {
+      const address = addressOf(container);
+      if (address === null) continue;
+      for (const [id, { address: old, ...rest }] of this.#remembered)
+        if (old === address && id !== container.Id) this.#remembered.set(id, rest);
+      this.#remembered.set(container.Id, { ...this.#remembered.get(container.Id), address });
+    }
+    const text = JSON.stringify([...this.#remembered]);
+    if (text !== this.#written) this.#kept?.write([...this.#remembered]);
+    this.#written = text;
+  }
+
+  /** Where a stopped container last ran, unless another has the address now: other engines know it by that. */
+  lastAddressOf({ Id }: ContainerInspectInfo): string | null {
+    return this.#remembered.get(Id)?.address ?? null;
+  }
+
+  /** Without one-shot containers and Swarm's tasks, which the agent neither watches nor touches. */
+  membersOf(all: readonly ContainerInspectInfo[]): ContainerInspectInfo[] {
+    return all.filter((container) => ['service', 'unsure'].includes(this.#lifecycleOf(container, all)));
+  }
+
+  risksOf(all: readonly ContainerInspectInfo[]): RestartRisk[] {
+    return all
+      .filter((container) => this.#lifecycleOf(container, all) === 'unsure')
+      .map((container) => ({
+        kind: 'may-be-one-shot',
+        entity: { kind: 'instance', id: instanceIdOf(container) },
+        exitCode: container.State.ExitCode,
+        ranMs: ranMsOf(container),
+      }));
+  }
+
+  /** The state of a container where Docker's own status hides it; else null. */
+  stateOf(
+    container: ContainerInspectInfo,
+    all: readonly ContainerInspectInfo[],
+    nowMs: number,
+  ): Pick<Instance, 'state' | 'pending' | 'graceEndsAtMs'> | null {
+    const graceEndsAtMs = this.graceEndsAtMs(container, nowMs);
+    if (graceEndsAtMs !== null) return { state: 'terminating', graceEndsAtMs };
+    const isRestarting = container.State.Status === 'exited' && nowMs <= (this.#restartedAtMs.get(container.Id) ?? 0);
+    return isRestarting ? { state: 'starting' } : waitingState(container, all, nowMs);
+  }
+
+  /** Null unless it is shutting down. A process that has ignored its stop signal for the whole grace counts as running again. */
+  graceEndsAtMs(container: ContainerInspectInfo, nowMs: number): number | null {
+    const sinceMs = this.#stopSignalAtMs(container);
+    if (sinceMs === null || container.State.Status !== 'running') return null;
+    const endsAtMs = sinceMs + Math.max(this.#graceMs, stopTimeoutMsOf(container) ?? 0);
+    return nowMs < endsAtMs ? endsAtMs : null;
+  }
+
+  /** The exit in the middle of the agent's own restart is no crash. */
+  async whileRestarting({ Id }: ContainerInspectInfo, restart: () => Promise<unknown>): Promise<void> {
+    this.#restartedAtMs.set(Id, Number.POSITIVE_INFINITY);
+    await restart().finally(() => this.#restartedAtMs.set(Id, Date.now()));
+  }
+
+  #lifecycleOf(container: ContainerInspectInfo, all: readonly ContainerInspectInfo[]): Lifecycle {
+    const wasStopped = this.#stopSignalAtMs(container) !== null;
+    return lifecycleOf(container, { all, wasStopped, engineUpSinceMs: this.#engineUpSinceMs });
+  }
+
+  /** When its current or last run was last told to stop. */
+  #stopSignalAtMs({ Id, Config, State }: ContainerInspectInfo): number | null {
+    const signals = this.#remembered.get(Id)?.signals ?? {};
+    const { StopSignal = 'TERM' } = Config as { StopSignal?: string };
+    const atMs = Math.max(...['TERM', 'INT', StopSignal].map((name) => signals[signalNumber(name)] ?? 0));
+    return atMs > (engineTimeMs(State.StartedAt) ?? Number.POSITIVE_INFINITY) ? atMs : null;
+  }
+}
+
+/** The first real-time signal as Docker counts it; systemd stops on `SIGRTMIN+3`. */
+const realTimeMin = 34;
+
+/** Docker takes `SIGQUIT`, `quit` and `3` alike. */
+function signalNumber(written: string): number {
+  const name = written.toUpperCase().replace(/^SIG/, '');
+  if (name.startsWith('RTMIN')) return realTimeMin + Number(name.slice('RTMIN'.length));
+  return constants.signals[`SIG${name}` as NodeJS.Signals] ?? Number(name);
+}

@@ -1,0 +1,127 @@
+import type { ContainerInspectInfo } from 'dockerode';
+import type { Instance } from '../../model/inventory.ts';
+import { composeLabel, engineTimeMs, instanceIdOf, label, roleOf, swarmTaskLabel, workloadIdOf } from './container.ts';
+
+/* Docker does not say whether a container is a service or runs once. docs/adr/0048 gives the reasons for these rules. */
+
+/** `unsure`: it has exited, and may be either. */
+export type Lifecycle = 'service' | 'one-shot' | 'swarm-task' | 'unsure';
+
+export interface Evidence {
+  /** Every container with the cluster's label. */
+  readonly all: readonly ContainerInspectInfo[];
+  /** Its last run was sent a stop signal through Docker. */
+  readonly wasStopped: boolean;
+  readonly engineUpSinceMs: number | null;
+}
+
+/** Few one-shot tasks run for longer, ms. */
+const longRunMs = 3_600_000;
+/** What exited this shortly before the engine started may have been stopped by a reboot, ms. */
+const rebootMs = 15 * 60_000;
+/** Higher exit codes are 128 + a signal, or 255 after the engine died. */
+const ownExitCodeMax = 128;
+/** Compose has given up on a container once nothing in its project was created, started or ended for this long, ms. */
+const composeQuietMs = 60_000;
+const completed = 'service_completed_successfully';
+
+export function lifecycleOf(container: ContainerInspectInfo, evidence: Evidence): Lifecycle {
+  const { Config, State } = container;
+  if (swarmTaskLabel in Config.Labels) return 'swarm-task';
+  // `docker compose run` copies the labels of its service, so this goes before the owner's label.
+  if (Config.Labels[composeLabel.oneOff] === 'True') return 'one-shot';
+  const declared = Config.Labels[label.lifecycle];
+  if (declared === 'service' || declared === 'one-shot') return declared;
+  if (evidence.all.some((other) => awaitsCompletion(other, container))) return 'one-shot';
+  const exitedByItself = State.Status === 'exited' && State.ExitCode <= ownExitCodeMax && !evidence.wasStopped;
+  if (!exitedByItself || State.OOMKilled || isService(container)) return 'service';
+  if (looksLongRunning(container, evidence)) return State.ExitCode === 0 ? 'unsure' : 'service';
+  return State.ExitCode === 0 ? 'one-shot' : 'unsure';
+}
+
+function isService(container: ContainerInspectInfo): boolean {
+  const { Config, HostConfig, State } = container;
+  const policy = HostConfig.RestartPolicy?.Name;
+  return (
+    policy === 'always' ||
+    policy === 'unless-stopped' ||
+    (policy === 'on-failure' && State.ExitCode !== 0) ||
+    label.desired in Config.Labels ||
+    roleOf(container) !== 'worker' ||
+    Object.keys(HostConfig.PortBindings ?? {}).length > 0 ||
+    // A migration inherits the health check of the application's image, but does not pass it.
+    (State.Health?.Log ?? []).some(({ ExitCode }) => ExitCode === 0)
+  );
+}
+
+function looksLongRunning(container: ContainerInspectInfo, { all, engineUpSinceMs }: Evidence): boolean {
+  const beforeEngineMs = (engineUpSinceMs ?? 0) - (engineTimeMs(container.State.FinishedAt) ?? 0);
+  const isPeer = (other: ContainerInspectInfo) => workloadIdOf(other) === workloadIdOf(container);
+  return (
+    label.role in container.Config.Labels ||
+    ranMsOf(container) >= longRunMs ||
+    (beforeEngineMs >= 0 && beforeEngineMs <= rebootMs) ||
+    all.some((other) => other.State.Running && isPeer(other))
+  );
+}
+
+/** How long the last run of an exited container lasted. */
+export function ranMsOf({ State }: ContainerInspectInfo): number {
+  return Math.max(0, Date.parse(State.FinishedAt) - (engineTimeMs(State.StartedAt) ?? Number.POSITIVE_INFINITY));
+}
+
+/** The `depends_on` condition under which Compose starts a container after another; undefined where there is none. */
+function conditionOn({ Config: { Labels: own } }: ContainerInspectInfo, { Config }: ContainerInspectInfo) {
+  const {
+    [composeLabel.project]: project,
+    [composeLabel.service]: service,
+    [composeLabel.oneOff]: oneOff,
+  } = Config.Labels;
+  if (project !== own[composeLabel.project] || oneOff === 'True') return undefined;
+  const entries = own[composeLabel.dependsOn]?.split(',').map((entry) => entry.split(':'));
+  return entries?.find(([name]) => name === service)?.[1];
+}
+
+const awaitsCompletion = (container: ContainerInspectInfo, other: ContainerInspectInfo): boolean =>
+  conditionOn(container, other) === completed;
+
+/**
+ * Compose creates all containers first and starts each when its `depends_on` conditions hold. Until then a container is not
+ * down: starting it would run the application before its migration.
+ * @returns null where it waits for nothing
+ */
+export function waitingState(
+  container: ContainerInspectInfo,
+  all: readonly ContainerInspectInfo[],
+  nowMs: number,
+): Pick<Instance, 'state' | 'pending'> | null {
+  if (container.State.Status !== 'created') return null;
+  const awaited = all.filter((other) => {
+    const { Status, ExitCode, Health } = other.State;
+    const condition = conditionOn(container, other);
+    if (condition === completed) return Status !== 'exited' || ExitCode !== 0;
+    if (condition === 'service_healthy') return Health?.Status !== 'healthy';
+    return condition !== undefined && Status === 'created';
+  });
+  const failed = awaited.find(({ State }) => State.Status === 'exited');
+  if (failed === undefined)
+    return awaited.length > 0 || isComposeAtWork(container, all, nowMs) ? { state: 'starting' } : null;
+  const detail = `depends_on ${instanceIdOf(failed)}, which exited with code ${failed.State.ExitCode}`;
+  return { state: 'pending', pending: { reason: 'other', detail } };
+}
+
+function isComposeAtWork(
+  { Config }: ContainerInspectInfo,
+  all: readonly ContainerInspectInfo[],
+  nowMs: number,
+): boolean {
+  const project = Config.Labels[composeLabel.project];
+  return (
+    all
+      .filter((other) => project !== undefined && other.Config.Labels[composeLabel.project] === project)
+      // The restarts of a crash loop must not hold it back for ever.
+      .filter(({ RestartCount }) => RestartCount === 0)
+      .flatMap(({ Created, State }) => [Created, State.StartedAt, State.FinishedAt])
+      .some((at) => nowMs - Date.parse(at) < composeQuietMs)
+  );
+}

@@ -1,0 +1,107 @@
+import { expect, test } from 'vitest';
+import type { Kept } from '../../../agent/ports.ts';
+import { Lifecycles } from '../../../engines/docker/lifecycles.ts';
+import { lifecycleOf, waitingState } from '../../../engines/docker/one-shot.ts';
+import { keptInMemory } from '../kept.ts';
+import { container, type Shape } from './container.ts';
+
+const compose = (service: string, more: Record<string, string> = {}) => ({
+  'homeostat.workload': service,
+  'com.docker.compose.project': 'shop',
+  'com.docker.compose.service': service,
+  ...more,
+});
+const after = (condition: string) => compose('app', { 'com.docker.compose.depends_on': `migrate:${condition}:false` });
+const app = container({ name: 'app', status: 'created', labels: after('service_completed_successfully') });
+/** It ran for half an hour. */
+const exited = (exitCode: number, more: Shape = {}) =>
+  container({ name: 'migrate', status: 'exited', exitCode, ...more, labels: compose('migrate', more.labels) });
+const restarts = (Name: string) => ({ hostConfig: { RestartPolicy: { Name } } });
+const alone = { all: [], wasStopped: false, engineUpSinceMs: null };
+const nextDay = { finishedAt: '2026-01-06T08:00:00Z' };
+const service = { 'homeostat.lifecycle': 'service' };
+
+test.each([
+  ['exited with 0 by itself', exited(0), {}, 'one-shot'],
+  ['exited with 0 under on-failure', exited(0, restarts('on-failure')), {}, 'one-shot'],
+  ['never passed the health check of its image', exited(0, { health: 'unhealthy', checks: [1] }), {}, 'one-shot'],
+  ['failed and is awaited', exited(1), { all: [app] }, 'one-shot'],
+  ['was killed and is awaited', exited(137), { all: [app] }, 'one-shot'],
+  ['was killed and is labelled', exited(137, { labels: { 'homeostat.lifecycle': 'one-shot' } }), {}, 'one-shot'],
+  [
+    'is a one-off of a service',
+    exited(1, { labels: { ...service, 'com.docker.compose.oneoff': 'True' } }),
+    {},
+    'one-shot',
+  ],
+  ['belongs to Swarm', exited(137, { labels: { 'com.docker.swarm.task.id': 'a' } }), {}, 'swarm-task'],
+  ['failed by itself', exited(1), {}, 'unsure'],
+  ['exited with 0 after a day', exited(0, nextDay), {}, 'unsure'],
+  ['exited with 0 before a reboot', exited(0), { engineUpSinceMs: Date.parse('2026-01-05T08:33:00Z') }, 'unsure'],
+  ['failed after a day', exited(1, nextDay), {}, 'service'],
+  ['failed beside a running replica', exited(1), { all: [container({ labels: compose('migrate') })] }, 'service'],
+  ['was killed', exited(137), {}, 'service'],
+  ['was stopped', exited(0), { wasStopped: true }, 'service'],
+  ['is labelled', exited(0, { labels: service }), { all: [app] }, 'service'],
+  ['declares a count', exited(0, { labels: { 'homeostat.desired': '1' } }), {}, 'service'],
+  ['has a restart policy', exited(0, restarts('unless-stopped')), {}, 'service'],
+  ['publishes a port', exited(0, { hostConfig: { PortBindings: { '80/tcp': [] } } }), {}, 'service'],
+  ['passed its health check', exited(0, { health: 'unhealthy', checks: [0] }), {}, 'service'],
+])('a container that %s', (_, one, evidence, lifecycle) => {
+  expect(lifecycleOf(one, { ...alone, ...evidence })).toBe(lifecycle);
+});
+
+test('a container that Compose holds back is not down, and is pending once what it awaits has failed', () => {
+  const laterMs = Date.parse('2026-01-05T08:31:00Z');
+  const running = container({ labels: compose('migrate'), health: 'starting' });
+  expect(waitingState(app, [running], laterMs)).toEqual({ state: 'starting' });
+  expect(waitingState(app, [exited(3)], laterMs)?.pending?.detail).toBe('depends_on migrate, which exited with code 3');
+  expect(waitingState(app, [exited(0)], laterMs - 1)).toEqual({ state: 'starting' });
+  expect(waitingState(app, [exited(0)], laterMs)).toBeNull();
+  const waits = (condition: string) =>
+    waitingState(container({ status: 'created', labels: after(condition) }), [running], laterMs);
+  expect([waits('service_healthy'), waits('service_started')]).toEqual([{ state: 'starting' }, null]);
+});
+
+const signalledAtMs = Date.parse('2026-01-05T09:00:00Z');
+const info = { name: 'host', cpuCores: 1, memoryBytes: 1, labels: {}, upSinceMs: null };
+
+function signalled(signal: number, kept: Kept | null = null): Lifecycles {
+  const lifecycles = new Lifecycles(kept);
+  const Actor = { ID: 'worker-1', Attributes: { signal: String(signal) } };
+  lifecycles.hear({ Type: 'container', Action: 'kill', Actor, timeNano: signalledAtMs * 1e6 });
+  return lifecycles;
+}
+
+test.each([
+  ['TERM', 15, {}, 599, true],
+  ['TERM that it has ignored', 15, {}, 600, false],
+  ['TERM, within a longer stop time-out', 15, { config: { StopTimeout: 900 } }, 899, true],
+  ['TERM, past a shorter stop time-out', 15, { config: { StopTimeout: 10 } }, 300, true],
+  ['TERM in an earlier run', 15, { startedAt: '2026-01-05T09:00:01Z' }, 5, false],
+  ['its own stop signal', 3, { config: { StopSignal: 'SIGQUIT' } }, 5, true],
+  ['its real-time stop signal', 37, { config: { StopSignal: 'SIGRTMIN+3' } }, 5, true],
+  ['HUP', 1, {}, 5, false],
+  ['USR2', 12, {}, 5, false],
+])('whether a container is terminating after %s', (_, signal, shape, seconds, isTerminating) => {
+  const state = signalled(signal).stateOf(container(shape), [], signalledAtMs + seconds * 1_000)?.state;
+  expect(state).toBe(isTerminating ? 'terminating' : undefined);
+});
+
+test('the next process knows of a shutdown, and of an address until another container takes it', () => {
+  const kept = keptInMemory();
+  signalled(15, kept).note({ info, containers: [container()] });
+  const next = new Lifecycles(kept);
+  expect(next.graceEndsAtMs(container(), signalledAtMs)).toBe(signalledAtMs + 600_000);
+  const dead = container({ status: 'exited', networks: {} });
+  expect(next.lastAddressOf(dead)).toBe('10.0.0.5');
+  next.note({ info, containers: [dead, container({ name: 'other' })] });
+  expect(next.lastAddressOf(dead)).toBeNull();
+});
+
+test('the exit within the agent’s own restart is no crash, and a later one is', async () => {
+  const [lifecycles, dead] = [new Lifecycles(), container({ status: 'exited' })];
+  const stateAt = (nowMs: number) => lifecycles.stateOf(dead, [], nowMs)?.state;
+  await lifecycles.whileRestarting(dead, async () => expect(stateAt(Date.now())).toBe('starting'));
+  expect(stateAt(Date.now() + 1)).toBeUndefined();
+});
