@@ -15,6 +15,8 @@ export interface Polled {
    * @throws Error with a sentence that helps
    */
   look(signal: AbortSignal, isForEffect: boolean): Promise<Look>;
+  /** What an earlier process of the agent knew and the guard needs even if the engine never answers. */
+  readonly remembered?: InventoryPart | null;
   readonly hands: { readonly [Name in ActionName]?: Hand<Name> };
   /** Lines for people, the newest last. */
   describe(subject: Subject, signal: AbortSignal, t: Say): Promise<string[]>;
@@ -74,6 +76,8 @@ function eyesOf(source: string, engine: Polled, { clock, timer }: IntegrationCon
   return {
     name: source,
     start(emit, report) {
+      if (engine.remembered)
+        emit([{ source, observedAtMs: clock.nowMs(), kind: 'inventory', part: engine.remembered }]);
       rounds = repeat({ clock, timer, intervalMs: lookEveryMs }, () =>
         observe(lookWithinMs, false).then(emit, ({ message }) => report(message)),
       );

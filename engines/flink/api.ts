@@ -1,21 +1,34 @@
 import { z } from 'zod';
 import { activeOf, firstLine, type Rest } from '../rest.ts';
+import { type Listed, listedRun, runsByJob } from './runs.ts';
 
 /* https://nightlies.apache.org/flink/flink-docs-stable/docs/ops/rest_api/, as far as it is used. */
 
 const [text, number] = [z.string(), z.number()];
-const listed = z.object({ jid: text, name: text, state: text, 'start-time': number });
 const worker = z.object({ path: text, freeSlots: number, slotsNumber: number, timeSinceLastHeartbeat: number });
+const metrics = z.object({ 'accumulated-busy-time': z.union([number, text]).optional() });
 const vertex = z.object({
   id: text,
   name: text,
   parallelism: number,
   maxParallelism: number,
-  metrics: z.object({ 'accumulated-busy-time': z.union([number, text]).optional() }),
+  metrics,
 });
-const details = z.object({ now: number, vertices: z.array(vertex), schedulerType: text.nullish() });
+const details = z.object({
+  now: number,
+  vertices: z.array(vertex),
+  schedulerType: text.nullish(),
+  'job-type': text.nullish(),
+  plan: z.object({ type: text.nullish() }).nullish(),
+});
 const saved = z
-  .object({ id: number, external_path: text.nullish(), is_savepoint: z.boolean(), trigger_timestamp: number.nullish() })
+  .object({
+    id: number,
+    external_path: text.nullish(),
+    is_savepoint: z.boolean(),
+    trigger_timestamp: number.nullish(),
+    state_size: number.nullish(),
+  })
   .nullish();
 const checkpoints = z.object({
   latest: z.object({
@@ -29,25 +42,19 @@ const exceptions = z.object({
   exceptionHistory: z.object({ entries: z.array(z.object({ stacktrace: text, timestamp: number })) }),
 });
 
-export type Listed = z.output<typeof listed>;
-export const hasEnded = ({ state }: Listed): boolean => ['FINISHED', 'CANCELED', 'FAILED'].includes(state);
-
 /** A standby answers for the leader, or not at all. */
 export async function readCluster(servers: readonly Rest[], signal: AbortSignal) {
   const [rest, { jobs }] = await activeOf(servers, (one) =>
-    one.get('/jobs/overview', z.object({ jobs: z.array(listed) }), signal),
+    one.get('/jobs/overview', z.object({ jobs: z.array(listedRun) }), signal),
   );
   const [{ taskmanagers }, config] = await Promise.all([
     rest.get('/taskmanagers', z.object({ taskmanagers: z.array(worker) }), signal),
     rest.get('/jobmanager/config', z.array(z.object({ key: text, value: text })), signal),
   ]);
-  // A job that is run again has another id and the same name. One that runs goes before all that have ended.
-  const inOrder = jobs.toSorted(
-    (a, b) => Number(hasEnded(b)) - Number(hasEnded(a)) || a['start-time'] - b['start-time'],
-  );
   return {
     rest,
-    runs: Map.groupBy(inOrder, ({ name }) => name),
+    listed: jobs,
+    runs: runsByJob(jobs),
     config: new Map(config.map(({ key, value }) => [key, value])),
     // Whatever its name says, it is a moment.
     taskManagers: taskmanagers.map(({ path, timeSinceLastHeartbeat: heardAtMs, ...slots }) => ({
@@ -59,24 +66,32 @@ export async function readCluster(servers: readonly Rest[], signal: AbortSignal)
 }
 export type Cluster = Awaited<ReturnType<typeof readCluster>>;
 
+const nullWhereAbsent = (error: Error) => (/answers 404/.test(error.message) ? null : Promise.reject(error));
+
+/** Failures of files, networks and other services, by the classes and messages of an exception and its causes. */
+const ioFailure =
+  /\bjava\.(io|nio|net|sql)\.\w|IOException|SQLException|Timeout|timed out|ConnectException|Connection (refused|reset)|Unavailable|kafka\.common\.|KafkaException|amazon|No space left/i;
+
 export async function readRun(rest: Rest, { jid }: Listed, signal: AbortSignal) {
   const [told, states, thrown] = await Promise.all([
     rest.get(`/jobs/${jid}`, details, signal),
     // A job without checkpointing answers 404.
-    rest
-      .get(`/jobs/${jid}/checkpoints`, checkpoints, signal)
-      .catch((error) => (/answers 404/.test(error.message) ? null : Promise.reject(error))),
+    rest.get(`/jobs/${jid}/checkpoints`, checkpoints, signal).catch(nullWhereAbsent),
     rest.get(`/jobs/${jid}/exceptions?maxExceptions=8`, exceptions, signal),
   ]);
-  const failures = thrown.exceptionHistory.entries.map(({ stacktrace, timestamp: atMs }) => ({
-    atMs,
-    root: firstLine(stacktrace.split('Caused by: ').at(-1)!),
-    /** Not for want of a TaskManager, or of time for a checkpoint. */
-    isOwn:
-      !/NoResourceAvailable|TaskManager|TaskExecutor|RemoteTransport|PartitionConnection|RecipientUnreachable|checkpoint tolerable/i.test(
-        stacktrace.replace(/^\s+at .*/gm, ''),
-      ),
-  }));
+  const failures = thrown.exceptionHistory.entries.map(({ stacktrace, timestamp: atMs }) => {
+    const messages = stacktrace.replace(/^\s+at .*/gm, '');
+    return {
+      atMs,
+      root: firstLine(stacktrace.split('Caused by: ').at(-1)!),
+      /** Not for want of a TaskManager, or of time for a checkpoint. */
+      isOwn:
+        !/NoResourceAvailable|TaskManager|TaskExecutor|RemoteTransport|PartitionConnection|RecipientUnreachable|checkpoint tolerable/i.test(
+          messages,
+        ),
+      isIo: ioFailure.test(messages),
+    };
+  });
   return {
     ...told,
     latest: states?.latest ?? {},
@@ -85,6 +100,26 @@ export async function readRun(rest: Rest, { jid }: Listed, signal: AbortSignal) 
   };
 }
 export type Run = Awaited<ReturnType<typeof readRun>>;
+
+export const isBatch = (run: Run): boolean => (run['job-type'] ?? run.plan?.type) === 'BATCH';
+
+/** The accumulated busy time of every subtask, by vertex, ms. A vertex itself only has their sum, which hides skew. */
+export function readSubtaskBusyMs(
+  rest: Rest,
+  jid: string,
+  { vertices }: Run,
+  signal: AbortSignal,
+): Promise<number[][]> {
+  const shape = z.object({ subtasks: z.array(z.object({ metrics })) });
+  return Promise.all(
+    vertices.map(async (one) => {
+      const path = `/jobs/${jid}/vertices/${one.id}`;
+      const read = one.parallelism > 1 ? await rest.get(path, shape, signal).catch(nullWhereAbsent) : null;
+      if (read === null) return [Number(one.metrics['accumulated-busy-time']) / one.parallelism || 0];
+      return read.subtasks.map((subtask) => Number(subtask.metrics['accumulated-busy-time']) || 0);
+    }),
+  );
+}
 
 /** Of its last vertex, Unix ms; null without one. */
 export async function readWatermark(
@@ -105,3 +140,11 @@ export async function readWatermark(
 const bounds = z.record(text, z.object({ parallelism: z.object({ lowerBound: number, upperBound: number }) }));
 export const readBounds = (rest: Rest, jid: string, signal: AbortSignal) =>
   rest.get(`/jobs/${jid}/resource-requirements`, bounds, signal);
+
+/** Why its last two checkpoints have failed; null where they have not. */
+export function checkpointFailure({ latest: { completed, savepoint, restored, failed } }: Run): string | null {
+  const goodId = Math.max(0, ...[completed, savepoint, restored].map((one) => one?.id ?? 0));
+  return failed != null && failed.id > goodId + 1
+    ? (failed.failure_message?.slice(0, 200) ?? 'it does not say why')
+    : null;
+}

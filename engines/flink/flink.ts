@@ -1,29 +1,45 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { IntegrationContext, Subject } from '../../agent/integration.ts';
-import type { Clock } from '../../agent/ports.ts';
+import type { Clock, Kept } from '../../agent/ports.ts';
 import { accessOf } from '../../collectors/access.ts';
 import { parseDurationMs } from '../../config/units.ts';
 import type { Complaint } from '../../model/complaint.ts';
-import type { Edge, Identity, Job, Objection } from '../../model/inventory.ts';
+import type { Edge, Identity, InventoryPart, Job, Objection } from '../../model/inventory.ts';
 import type { Layout } from '../../model/layout.ts';
+import type { RestartRisk } from '../../model/restart-risk.ts';
 import { isoTime } from '../../model/text.ts';
 import { type Say, t } from '../../model/words/language.ts';
+import { keptSection } from '../kept-section.ts';
 import { Members, speakerAt } from '../members.ts';
 import type { Look, Polled } from '../polled.ts';
 import { Rest } from '../rest.ts';
-import { type Cluster, hasEnded, type Listed, type Run, readCluster, readRun, readWatermark } from './api.ts';
+import { type Cluster, type Run, readCluster, readRun, readSubtaskBusyMs, readWatermark } from './api.ts';
+import { hasStandby, isAdaptive, isApplicationMode } from './deployment.ts';
 import { handsOn, type Reach } from './hands.ts';
 import { checkpointsOf, layoutOf, type Progress, usuallyLateAfterMs } from './layout.ts';
+import { isUnsaved, restoreFacts, whyNotRescaled, whyNotRestored, whyNotSubmitted } from './refusals.ts';
+import { hasEnded, type Listed, sharesName } from './runs.ts';
 import { SavedStates } from './saved.ts';
 import type { Settings } from './settings.ts';
-import { checkpointFailure, Troubles } from './troubles.ts';
-
-/** Flink lists what has ended for an hour: one that is gone sooner was not ended by anybody. */
-const forgottenWithinMs = 50 * 60_000;
+import { forgottenWithinMs, isStateless, StateLoss } from './state-loss.ts';
+import { Troubles } from './troubles.ts';
 
 export const openFlink = (settings: Settings, context: IntegrationContext) => new Flink(settings, context);
 
+interface SeenJob {
+  readonly job: Job;
+  readonly complaints: Complaint[];
+  readonly objections: Objection[];
+  readonly risks: RestartRisk[];
+}
+
 class Flink implements Polled {
   readonly hands: Polled['hands'];
+  remembered: InventoryPart | null;
+  readonly #keptRisks: Kept;
+  readonly #stateLoss: StateLoss;
+  /** The last of each TaskManager, by host. */
+  #heartbeats = new Map<string, number>();
   readonly #reach: Reach;
   readonly #clock: Clock;
   readonly #members = new Members();
@@ -36,16 +52,23 @@ class Flink implements Polled {
     const servers = settings.urls.map(
       (url) => new Rest(url, { what: 'a JobManager', access: accessOf(settings, pathOf), calls }),
     );
-    this.#reach = { servers, saved: new SavedStates(kept), jobs: settings.jobs, pathOf };
+    // Earlier releases kept only the list of saved states.
+    const upgraded = (value: unknown) => (Array.isArray(value) ? { saved: value } : value);
+    const sections: Kept = { read: () => upgraded(kept.read()), write: (value) => kept.write(value) };
+    this.#keptRisks = keptSection(sections, 'risks');
+    this.remembered = this.#keptRisks.read() as InventoryPart | null;
+    this.#stateLoss = new StateLoss(keptSection(sections, 'stateful'));
+    this.#reach = { servers, saved: new SavedStates(keptSection(sections, 'saved')), jobs: settings.jobs, pathOf };
     this.#clock = clock;
     this.hands = handsOn(this.#reach);
   }
 
   async look(signal: AbortSignal): Promise<Look> {
     const cluster = await readCluster(this.#reach.servers, signal);
-    const lasts = [...cluster.runs.values()].map((runs) => runs.at(-1)!);
+    const lasts = [...cluster.runs].map(([id, runs]) => ({ id, ...runs.at(-1)! }));
     this.#followed = new Map(lasts.map(({ jid }) => [jid, this.#followed.get(jid) ?? { troubles: new Troubles() }]));
-    const seen = await Promise.all(lasts.map((last) => this.#lookAt(last, cluster, signal)));
+    const seen = await Promise.all(lasts.map((last) => this.#lookAt(last.id, last, cluster, signal)));
+    this.#stateLoss.keep(this.#clock.nowMs());
     const jobs = [...seen.map(({ job }) => job), ...this.#forgotten(cluster)];
     const workers = cluster.taskManagers.map(({ host }) => ({ id: host, host, isHeard: true }));
     // Which of several answers first says nothing of the others.
@@ -53,7 +76,7 @@ class Flink implements Polled {
     const { identities, complaints } = await this.#members.see([...managers, ...workers], this.#clock.nowMs());
     const edges = jobs.flatMap(({ id }) => {
       const from = { kind: 'job', id } as const;
-      const reads = this.#reach.jobs[id]?.reads ?? [];
+      const reads = this.#reach.jobs[cluster.runs.get(id)?.[0]?.name ?? id]?.reads ?? [];
       return [
         ...identities.map(({ entity: to }): Edge => ({ kind: 'runs-on', from, to })),
         ...reads.map((queue): Edge => ({ kind: 'consumes-from', from, to: { kind: 'queue', id: queue } })),
@@ -65,8 +88,10 @@ class Flink implements Polled {
       identities,
       layouts: this.#layoutsOf(jobs, identities, cluster),
       objections: seen.flatMap((one) => one.objections),
-      complaints: [...complaints, ...seen.flatMap((one) => one.complaints)],
+      complaints: [...this.#atLastHeartbeats(complaints, cluster), ...seen.flatMap((one) => one.complaints)],
+      restartRisks: seen.flatMap((one) => one.risks).slice(0, 1),
     };
+    this.#remember(part);
     return { part, summary: t`${workers.length} TaskManagers, ${jobs.length} jobs at ${cluster.rest.url}` };
   }
 
@@ -84,41 +109,76 @@ class Flink implements Polled {
     ];
   }
 
-  async #lookAt(
-    listed: Listed,
-    cluster: Cluster,
-    signal: AbortSignal,
-  ): Promise<{ job: Job; complaints: Complaint[]; objections: Objection[] }> {
-    const { name: id, jid } = listed;
-    const followed = this.#followed.get(jid)!;
+  async #lookAt(id: string, listed: Listed, cluster: Cluster, signal: AbortSignal): Promise<SeenJob> {
+    const followed = this.#followed.get(listed.jid)!;
     const run = followed.ended ?? (await readRun(cluster.rest, listed, signal));
-    const { jar, lateAfter } = this.#reach.jobs[id] ?? {};
-    if (jar !== undefined) this.#reach.saved.note(listed, run, this.#clock.nowMs());
-    const job = { ...this.#about(id, cluster), ...standingOf(listed, run, cluster) };
+    const { saved, jobs } = this.#reach;
+    if (jobs[id]?.jar !== undefined) saved.note(listed, run, this.#clock.nowMs(), sharesName(cluster.runs, id));
+    const settings = jobs[listed.name];
+    const restore = restoreFacts(run, saved.all.get(id), settings);
+    const isRescalable = whyNotRescaled(run, cluster, settings) === null;
+    const job = { ...this.#about(id, cluster, restore), ...standingOf(listed, run, cluster, isRescalable) };
+    const seen = {
+      job,
+      risks: risksOf(job, listed, run, cluster),
+      complaints: this.#stateLoss.see(id, listed, run, cluster),
+    };
     if (hasEnded(listed)) {
       followed.ended = run;
-      return { job, complaints: [], objections: [] };
+      return { ...seen, objections: [] };
     }
+    const found = await this.#measure(id, listed, run, cluster, signal);
+    return {
+      ...seen,
+      // Capacity is planned by this number.
+      job: { ...job, ...(isRescalable && followed.troubles.busyTasks(run)) },
+      complaints: [
+        ...seen.complaints,
+        ...found.map((one) => (one.kind === 'job-looping' ? { ...one, ...restore } : one)),
+      ],
+      objections: objectionsOf(id, listed, run, cluster),
+    };
+  }
+
+  async #measure(id: string, listed: Listed, run: Run, cluster: Cluster, signal: AbortSignal): Promise<Complaint[]> {
+    const { jid, name, state } = listed;
+    const { troubles } = this.#followed.get(jid)!;
+    const { lateAfter } = this.#reach.jobs[name] ?? {};
     const entity = { kind: 'job', id } as const;
-    const isTimed = lateAfter !== undefined && listed.state === 'RUNNING';
+    const isTimed = lateAfter !== undefined && state === 'RUNNING';
     const behindMs = isTimed ? run.now - ((await readWatermark(cluster.rest, jid, run, signal)) ?? run.now) : 0;
-    const complaints = followed.troubles.of(entity, listed, run, behindMs);
+    const isDue = state === 'RUNNING' && troubles.isSampleDue(run);
+    const busyMs = isDue ? await readSubtaskBusyMs(cluster.rest, jid, run, signal) : undefined;
+    const complaints = troubles.of(entity, listed, run, behindMs, busyMs);
     if (isTimed && behindMs > lateAfter) complaints.push({ kind: 'job-behind', entity, forMs: behindMs });
     this.#progress.set(id, {
       ...checkpointsOf(listed, run),
       atMs: this.#clock.nowMs(),
       parallelism: run.parallelism,
       parallelismMin: isAdaptive(run, cluster) ? 1 : run.parallelism,
-      busyRatio: followed.troubles.busyRatio,
+      busyRatio: troubles.busyRatio,
       isLooping: complaints.some(({ kind }) => kind === 'job-looping'),
       behindMs: Math.max(0, behindMs),
       lateAfterMs: lateAfter ?? usuallyLateAfterMs,
     });
-    return {
-      job: { ...job, ...followed.troubles.busyTasks(run) },
-      complaints,
-      objections: objectionsOf(listed, run, cluster),
-    };
+    return complaints;
+  }
+
+  /** Flink lists a dead TaskManager until its heartbeat times out, by when its successor may have started: that is not hung. */
+  #atLastHeartbeats(complaints: readonly Complaint[], { taskManagers }: Cluster): Complaint[] {
+    const unheard = complaints.map(({ entity }) => entity.id);
+    const missed = [...this.#heartbeats].filter(([host]) => unheard.includes(host));
+    this.#heartbeats = new Map([...missed, ...taskManagers.map(({ host, heardAtMs }) => [host, heardAtMs] as const)]);
+    return complaints.map((one) =>
+      one.kind === 'unheard' ? { ...one, heardAtMs: this.#heartbeats.get(one.entity.id) ?? one.heardAtMs } : one,
+    );
+  }
+
+  /** A dead JobManager cannot say what starting it would lose, so the next process of the agent must know already. */
+  #remember({ identities, restartRisks }: Required<Pick<InventoryPart, 'identities' | 'restartRisks'>>): void {
+    const now = restartRisks.length === 0 ? null : { identities, restartRisks };
+    if (!isDeepStrictEqual(now, this.remembered)) this.#keptRisks.write(now);
+    this.remembered = now;
   }
 
   #layoutsOf(jobs: readonly Job[], identities: readonly Identity[], cluster: Cluster): Layout[] {
@@ -137,15 +197,17 @@ class Flink implements Polled {
     );
   }
 
-  #about(id: string, { runs, taskManagers }: Cluster): Omit<Job, 'state'> {
+  #about(id: string, cluster: Cluster, restore: ReturnType<typeof restoreFacts> = {}): Omit<Job, 'state'> {
+    const { runs, taskManagers } = cluster;
+    const canSubmit = whyNotSubmitted(id, cluster, this.#reach.jobs[id]) === null;
     const saved = this.#reach.saved.all.get(id);
     const attempts = Math.max(1, runs.get(id)?.filter(({ state }) => state === 'FAILED').length ?? 0);
     return {
       id,
       workloadId: '',
       attempts,
-      repeatable: saved?.checkpoint != null && taskManagers.length > 0,
-      restorable: saved?.savepoint != null,
+      repeatable: canSubmit && saved?.checkpoint != null && taskManagers.length > 0,
+      restorable: canSubmit && whyNotRestored(restore) === null,
     };
   }
 
@@ -164,12 +226,6 @@ class Flink implements Polled {
   }
 }
 
-const hasStandby = ({ config }: Cluster): boolean =>
-  (config.get('high-availability.type') ?? config.get('high-availability') ?? 'none').toLowerCase() !== 'none';
-
-const isAdaptive = ({ schedulerType }: Run, { config }: Cluster): boolean =>
-  /adaptive$/i.test(schedulerType ?? config.get('jobmanager.scheduler') ?? '');
-
 /** Those at work, by whether they have missed a heartbeat. */
 function workersOf({ taskManagers, config }: Cluster, nowMs: number) {
   const written = config.get('heartbeat.interval') ?? '10000';
@@ -178,7 +234,12 @@ function workersOf({ taskManagers, config }: Cluster, nowMs: number) {
   return Object.groupBy(atWork, ({ heardAtMs }) => (nowMs - heardAtMs > everyMs + 3_000 ? 'silent' : 'heard'));
 }
 
-function standingOf({ state }: Listed, run: Run, cluster: Cluster): Pick<Job, 'state'> & Partial<Job> {
+function standingOf(
+  { state }: Listed,
+  run: Run,
+  cluster: Cluster,
+  isRescalable: boolean,
+): Pick<Job, 'state'> & Partial<Job> {
   const { parallelism, vertices, latest, failures } = run;
   if (state === 'FAILED') return { state: 'failed', reason: failures[0]?.root ?? 'it does not say why' };
   if (state === 'CANCELED' || state === 'FINISHED')
@@ -186,7 +247,10 @@ function standingOf({ state }: Listed, run: Run, cluster: Cluster): Pick<Job, 's
   if (state !== 'RUNNING') return { state: 'pending' };
   // Flink goes on saying so until it has given up on its last worker.
   if (workersOf(cluster, run.now).heard === undefined) return { state: 'unknown', reason: 'no TaskManager is heard' };
-  const free = isAdaptive(run, cluster) ? cluster.taskManagers.reduce((sum, { freeSlots }) => sum + freeSlots, 0) : 0;
+  const free =
+    isRescalable && isAdaptive(run, cluster)
+      ? cluster.taskManagers.reduce((sum, { freeSlots }) => sum + freeSlots, 0)
+      : 0;
   return {
     state: 'running',
     parallelism,
@@ -195,16 +259,21 @@ function standingOf({ state }: Listed, run: Run, cluster: Cluster): Pick<Job, 's
 }
 
 /** With any of its workers a job goes back to its last checkpoint. A worker that is silent has taken that with it already. */
-function objectionsOf({ name: id, state }: Listed, run: Run, cluster: Cluster): Objection[] {
+function objectionsOf(id: string, { state }: Listed, run: Run, cluster: Cluster): Objection[] {
   const about = { of: { kind: 'job', id }, values: {} } as const;
-  const { completed, savepoint, restored } = run.latest;
-  const isUnsaved =
-    state === 'RUNNING' && (checkpointFailure(run) !== null || (completed ?? savepoint ?? restored) == null);
-  const workers = isUnsaved ? (workersOf(cluster, run.now).heard ?? []) : [];
+  const workers = state === 'RUNNING' && isUnsaved(run) ? (workersOf(cluster, run.now).heard ?? []) : [];
   return [
     ...workers.map(({ host }): Objection => ({ ...about, instanceId: host, code: 'NO_SAVEPOINT' })),
     ...(hasStandby(cluster)
       ? []
       : [{ ...about, instanceId: speakerAt(cluster.rest.url).id, code: 'NO_STANDBY' } as const]),
   ];
+}
+
+/** What a JobManager without high availability would lose of a job. Its objection ends when it no longer answers; this stays. */
+function risksOf({ id: job, repeatable }: Job, listed: Listed, run: Run, cluster: Cluster): RestartRisk[] {
+  if (hasStandby(cluster) || (isStateless(run) && !hasEnded(listed))) return [];
+  const entity = { kind: 'instance', id: speakerAt(cluster.rest.url).id } as const;
+  if (isApplicationMode(cluster)) return [{ kind: 'job-starts-empty', entity, job }];
+  return hasEnded(listed) || repeatable ? [] : [{ kind: 'job-is-lost', entity, job }];
 }

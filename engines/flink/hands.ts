@@ -5,7 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { type Hand, type Order, type Polled, TurnedDown } from '../polled.ts';
 import { firstLine, type Rest } from '../rest.ts';
-import { hasEnded, readBounds, readCluster, readRun } from './api.ts';
+import { readBounds, readCluster, readRun } from './api.ts';
+import { restoreFacts, whyNotRescaled, whyNotRestored, whyNotSubmitted } from './refusals.ts';
+import { hasEnded } from './runs.ts';
 import type { SavedStates } from './saved.ts';
 import type { Settings } from './settings.ts';
 
@@ -28,8 +30,11 @@ const askAgainMs = 500;
 async function about({ servers }: Reach, { spec, signal }: Order) {
   const cluster = await readCluster(servers, signal);
   const runs = cluster.runs.get(spec.target.id) ?? [];
-  if (runs.filter((one) => !hasEnded(one)).length > 1) throw new Error(`several jobs are called ${spec.target.id}`);
-  return { ...cluster, runs, last: runs.at(-1) };
+  return { ...cluster, cluster, runs, last: runs.at(-1) };
+}
+
+function refuse(why: string | null): void {
+  if (why !== null) throw new Error(why);
 }
 
 async function running(reach: Reach, order: Order) {
@@ -41,16 +46,21 @@ async function running(reach: Reach, order: Order) {
 function rescale(reach: Reach): Hand<'job.rescale'> {
   return {
     async prepare(order) {
-      const { rest, last, taskManagers } = await running(reach, order);
-      const { parallelism: from, vertices } = await readRun(rest, last, order.signal);
+      const { rest, last, taskManagers, cluster } = await running(reach, order);
+      const run = await readRun(rest, last, order.signal);
+      refuse(whyNotRescaled(run, cluster, reach.jobs[last.name]));
+      const { parallelism: from, vertices } = run;
       const { parallelism: to } = order.spec.params;
       const free = taskManagers.reduce((sum, { freeSlots }) => sum + freeSlots, 0);
       // Flink would answer 200 and do nothing.
       if (to > from + free) throw new Error(`only ${free} slots are free`);
+      const before = await readBounds(rest, last.jid, order.signal);
       const bounds = vertices.map(({ id, parallelism, maxParallelism }) => {
         // What its author made narrower than the rest stays so.
         const upperBound = Math.min(to, parallelism === from ? maxParallelism : parallelism);
-        return [id, { parallelism: { lowerBound: 1, upperBound } }];
+        const lowerBound = before[id]?.parallelism.lowerBound ?? 1;
+        if (lowerBound > upperBound) throw new Error(`the lower bound of vertex ${id} is ${lowerBound}`);
+        return [id, { parallelism: { lowerBound, upperBound } }];
       });
       return () =>
         rest.send('PUT', `/jobs/${last.jid}/resource-requirements`, Object.fromEntries(bounds), order.signal);
@@ -98,12 +108,17 @@ function runAgain<Name extends 'job.restart' | 'job.restore'>(
   return {
     async prepare(order) {
       const { spec, signal } = order as Order;
-      const { rest, last } = await about(reach, order);
-      if (last !== undefined) reach.saved.note(last, await readRun(rest, last, signal), Date.now());
-      const { jar, entryClass, args: programArgsList } = reach.jobs[spec.target.id] ?? {};
-      const { [from]: savepointPath, parallelism } = reach.saved.all.get(spec.target.id) ?? {};
-      if (jar === undefined) throw new Error(`no \`jar\` is configured for ${spec.target.id}`);
+      const { rest, last, cluster } = await about(reach, order);
+      const settings = reach.jobs[spec.target.id];
+      refuse(whyNotSubmitted(spec.target.id, cluster, settings));
+      const seen = last && (await readRun(rest, last, signal));
+      if (last && seen) reach.saved.note(last, seen, Date.now(), false);
+      const { jar = '', entryClass, args: programArgsList } = settings ?? {};
+      const saved = reach.saved.all.get(spec.target.id);
+      const { [from]: savepointPath, parallelism } = saved ?? {};
       if (savepointPath == null) throw new Error(`no ${from} of ${spec.target.id} is known`);
+      if (from === 'savepoint')
+        refuse(whyNotRestored(restoreFacts(seen ?? { now: Date.now(), failures: [] }, saved, settings)));
       if (from === 'checkpoint' && last !== undefined && !hasEnded(last)) throw new Error(`${spec.target.id} runs`);
       const form = new FormData();
       form.set('jarfile', await openAsBlob(reach.pathOf(jar)), basename(jar));
@@ -121,6 +136,6 @@ function runAgain<Name extends 'job.restart' | 'job.restore'>(
         });
       };
     },
-    isDone: async (order) => (await about(reach, order)).runs.some(({ jid }) => jid === idOf(order)),
+    isDone: async (order) => (await about(reach, order)).listed.some(({ jid }) => jid === idOf(order)),
   };
 }

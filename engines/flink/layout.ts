@@ -1,7 +1,7 @@
 import type { Job } from '../../model/inventory.ts';
 import type { StreamLayout } from '../../model/layout.ts';
-import type { Cluster, Listed, Run } from './api.ts';
-import { checkpointFailure } from './troubles.ts';
+import { type Cluster, checkpointFailure, type Run } from './api.ts';
+import type { Listed } from './runs.ts';
 
 /** As measured on 2.3: a TaskManager registers, a dead one is still counted, a job that has its slots runs. */
 const timing = { startMs: [4_000, 9_000], givesUpAfterMs: 16_000, deployMs: 10_000 } as const;

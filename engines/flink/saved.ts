@@ -1,11 +1,16 @@
 import type { Kept } from '../../agent/ports.ts';
-import { hasEnded, type Listed, type Run } from './api.ts';
+import type { Run } from './api.ts';
+import { hasEnded, type Listed } from './runs.ts';
 
 export interface Saved {
   readonly jid: string;
   /** The newest state from which it can go on, and the last that somebody saved on purpose. */
   readonly checkpoint: string | null;
   readonly savepoint: string | null;
+  /** When that was taken; for one that the run began from, when it began. */
+  readonly savepointAtMs?: number | null;
+  /** Another job had the same name, so the next run under it may not be this one's successor. */
+  readonly isShared?: boolean;
   readonly parallelism: number;
   /** When it was last seen at work; null once it has been seen to end. */
   readonly ranAtMs: number | null;
@@ -27,7 +32,7 @@ export class SavedStates {
     return this.#all;
   }
 
-  note(listed: Listed, { latest, parallelism }: Run, nowMs: number): void {
+  note(listed: Listed, { latest, parallelism }: Run, nowMs: number, isShared: boolean): void {
     const { name, jid } = listed;
     const before = this.all.get(name);
     const usable = [latest.restored, latest.savepoint, latest.completed].flatMap((one) =>
@@ -36,14 +41,16 @@ export class SavedStates {
     const [newest] = usable.toSorted((a, b) => b.id - a.id);
     // A run that began from nothing has nothing to do with the state of those before.
     const hasBegunAnew = before?.jid !== jid && listed.state === 'RUNNING' && latest.restored == null;
-    const past = hasBegunAnew ? undefined : before;
+    const past = hasBegunAnew || (before?.isShared && before.jid !== jid) ? undefined : before;
+    const savepoint = usable.findLast((one) => one.is_savepoint && !/\/chk-\d+$/.test(one.external_path!));
+    const knownAtMs =
+      savepoint === undefined || savepoint.external_path === past?.savepoint ? past?.savepointAtMs : null;
     const now: Saved = {
       jid: listed.state === 'RUNNING' ? jid : (before?.jid ?? jid),
       checkpoint: newest?.external_path ?? past?.checkpoint ?? null,
-      savepoint:
-        usable.findLast((one) => one.is_savepoint && !/\/chk-\d+$/.test(one.external_path!))?.external_path ??
-        past?.savepoint ??
-        null,
+      savepoint: savepoint?.external_path ?? past?.savepoint ?? null,
+      savepointAtMs: savepoint?.trigger_timestamp ?? knownAtMs ?? (savepoint ? listed['start-time'] : null),
+      isShared,
       parallelism: Math.max(
         parallelism,
         before?.jid === jid || listed.state !== 'RUNNING' ? (before?.parallelism ?? 1) : 1,

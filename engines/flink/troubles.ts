@@ -1,6 +1,7 @@
 import type { Complaint } from '../../model/complaint.ts';
 import type { EntityRef } from '../../model/entity.ts';
-import type { Listed, Run } from './api.ts';
+import { checkpointFailure, isBatch, type Run } from './api.ts';
+import type { Listed } from './runs.ts';
 
 const loopRestarts = 5;
 /** The default strategy waits up to a minute between two tries. */
@@ -14,10 +15,26 @@ const busyOverMs = 20_000;
 /** What takes more than one look at a run of a job to see. */
 export class Troubles {
   #checkpoint: { id: number | undefined; atMs: number; gotOnAtMs: number } | null = null;
-  #busy: { atMs: number; totalsMs: number[]; ratios: number[]; behindMs: number; catchesUp: boolean } | null = null;
+  #busy: {
+    atMs: number;
+    totalsMs: readonly (readonly number[])[];
+    /** By vertex: of its busiest subtask, and the mean of all. */
+    ratios: number[];
+    means: number[];
+    behindMs: number;
+    catchesUp: boolean;
+  } | null = null;
 
-  /** @param behindMs of its watermark; 0 where that is not known */
-  of(entity: EntityRef, { state }: Listed, run: Run, behindMs: number): Complaint[] {
+  /** Whether the busy times of its subtasks are needed now. A batch job is meant to be busy. */
+  isSampleDue(run: Run): boolean {
+    return !isBatch(run) && (this.#busy === null || run.now - this.#busy.atMs >= busyOverMs);
+  }
+
+  /**
+   * @param behindMs of its watermark; 0 where that is not known
+   * @param subtaskBusyMs by vertex, where a sample is due; without them the mean of each vertex counts
+   */
+  of(entity: EntityRef, { state }: Listed, run: Run, behindMs: number, subtaskBusyMs?: number[][]): Complaint[] {
     const failing = checkpointFailure(run);
     const restarts = this.#restarts(run);
     if (restarts.length >= loopRestarts && run.now - restarts[0]!.atMs < loopEndsAfterMs)
@@ -26,7 +43,7 @@ export class Troubles {
       this.#busy = null;
       return state === 'CREATED' ? [{ kind: 'job-waiting', entity, detail: 'no slots' }] : [];
     }
-    const ratios = this.#busyRatios(run, behindMs);
+    const ratios = isBatch(run) ? [] : this.#busyRatios(run, behindMs, subtaskBusyMs);
     const busyRatio = Math.min(1, Math.max(...ratios));
     const detail = run.vertices[ratios.indexOf(Math.max(...ratios))]?.name.slice(0, 100) ?? '';
     return [
@@ -37,14 +54,14 @@ export class Troubles {
     ];
   }
 
-  /** Of its busiest vertex; null until it has run for long enough. */
+  /** Of its busiest subtask; null until it has run for long enough. */
   get busyRatio(): number | null {
     return Math.min(1, Math.max(0, ...(this.#busy?.ratios ?? []))) || null;
   }
 
   /** As of the last look. Nothing until it is known, nor where the totals began anew with a restart. */
   busyTasks({ vertices }: Run): { readonly busyTasks?: number } {
-    const tasks = (this.#busy?.ratios ?? []).map((ratio, i) => Math.min(1, ratio) * (vertices[i]?.parallelism ?? 0));
+    const tasks = (this.#busy?.means ?? []).map((ratio, i) => Math.min(1, ratio) * (vertices[i]?.parallelism ?? 0));
     return tasks.some((busy) => busy > 0) && tasks.every((busy) => busy >= 0) ? { busyTasks: Math.max(...tasks) } : {};
   }
 
@@ -59,24 +76,22 @@ export class Troubles {
     return since(this.#checkpoint.gotOnAtMs);
   }
 
-  /** From what each vertex has added up, for the gauge is a slow average that begins at its highest. */
-  #busyRatios({ vertices, now }: Run, behindMs: number): number[] {
-    const totalsMs = vertices.map(
-      ({ metrics, parallelism }) => Number(metrics['accumulated-busy-time']) / parallelism || 0,
-    );
-    const before = this.#busy ?? { atMs: now, totalsMs, ratios: [], behindMs, catchesUp: false };
+  /** From what each subtask has added up, for the gauge is a slow average that begins at its highest. */
+  #busyRatios(run: Run, behindMs: number, subtaskBusyMs: readonly (readonly number[])[] | undefined): number[] {
+    const { vertices, now } = run;
+    if (this.#busy !== null && !this.isSampleDue(run)) return this.#busy.ratios;
+    const totalsMs =
+      subtaskBusyMs ??
+      vertices.map(({ metrics, parallelism }) => [Number(metrics['accumulated-busy-time']) / parallelism || 0]);
+    const before = this.#busy ?? { atMs: now, totalsMs: [], behindMs };
     const overMs = now - before.atMs;
-    const ratios = totalsMs.map((ms, i) => (before.totalsMs[i] ? (ms - before.totalsMs[i]) / overMs : 0));
+    const bySubtask = totalsMs.map((all, i) =>
+      all.map((ms, j) => (before.totalsMs[i]?.[j] ? (ms - before.totalsMs[i][j]) / overMs : 0)),
+    );
+    const ratios = bySubtask.map((all) => Math.max(0, ...all));
+    const means = bySubtask.map((all) => all.reduce((sum, ratio) => sum + ratio / all.length, 0));
     const catchesUp = before.behindMs - behindMs > catchesUpRatio * overMs;
-    this.#busy = overMs < busyOverMs ? before : { atMs: now, totalsMs, ratios, behindMs, catchesUp };
-    return this.#busy.ratios;
+    this.#busy = { atMs: now, totalsMs, ratios, means, behindMs, catchesUp };
+    return ratios;
   }
-}
-
-/** Why its last two checkpoints have failed; null where they have not. */
-export function checkpointFailure({ latest: { completed, savepoint, restored, failed } }: Run): string | null {
-  const goodId = Math.max(0, ...[completed, savepoint, restored].map((one) => one?.id ?? 0));
-  return failed != null && failed.id > goodId + 1
-    ? (failed.failure_message?.slice(0, 200) ?? 'it does not say why')
-    : null;
 }

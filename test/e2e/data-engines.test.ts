@@ -5,6 +5,7 @@ import { flinkWithStandby, hadoopWithStandby, sparkBehindProxy } from './data-en
 import { Example, withinMs } from './data-engines/example.ts';
 import { faults, slowDisk, wrongMoments } from './data-engines/faults.ts';
 import { kafkaMembers } from './data-engines/kafka-members.ts';
+import { flinkKeepsState } from './data-engines/flink-state.ts';
 import { expectItLasts, expectMended, incidentsOf, play } from './data-engines/played.ts';
 import { isNightly } from './fixture/nightly.ts';
 import { until } from './fixture/until.ts';
@@ -61,6 +62,7 @@ if (isNightly) {
   describe('an older kafka, with TLS and ACLs', kafkaAccess);
   describe('kafka in racks, at published ports and behind a proxy', kafkaMembers);
   describe('an older flink, with a standby, behind a proxy', flinkWithStandby);
+  describe('a real flink and the state of its jobs', flinkKeepsState);
   describe('an older spark, behind a proxy', sparkBehindProxy);
   describe('an older hadoop, with a standby', hadoopWithStandby);
   describe('a real ResourceManager with Kerberos', kerberos);

@@ -28,7 +28,7 @@ const [flink, spark, yarn] = [
 ];
 const elects = '(, replica.elect-preferred \\S+)?';
 
-const takeSavepoint = `
+export const takeSavepoint = `
   job=$(curl -s ${flink}/jobs | grep -oP '\\w{32}(?=","status":"RUNNING)')
   id=$(curl -s ${flink}/jobs/$job/savepoints -d '{}' | grep -oP '\\w{32}')
   timeout 60 bash -c "until curl -s ${flink}/jobs/$job/savepoints/$id | grep location; do sleep 0.5; done"`;

@@ -11,7 +11,7 @@ const soon = { timeout: 180_000, interval: 1_000 };
 /** The example's Flink and its job, with this machine's Java mounted into the pods. @returns the address of its JobManager */
 async function startFlink(space: Space, data: string): Promise<string> {
   const told = await sh(`. examples/jvm/common.sh; . $jvm/flink.sh; run=${data}; prepare_flink
-    printf '%s\\n' "$java_home/bin/$flink_java" $cache /usr /lib /lib64 $java_home /etc/java*`);
+    printf '%s\\n' "$java_home/bin/$flink_java.runtime" $cache /usr /lib /lib64 $java_home /etc/java*`);
   const [java, cache, ...same] = told.split('\n');
   const folders = Object.entries({
     ...Object.fromEntries(same.map((path) => [path, path])),

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Listed, Run } from '../../../engines/flink/api.ts';
+import type { Run } from '../../../engines/flink/api.ts';
+import type { Listed } from '../../../engines/flink/runs.ts';
 import { Troubles } from '../../../engines/flink/troubles.ts';
 
 test.each([
