@@ -22,7 +22,6 @@ checks:
   # Facts, not signals: who passes the health check again needs no restart, however long the silence was.
   - instance.state(target) == "paused" || !instance.ready(target) || !instance.answers(target)
   - instance.state(target) != "stopped"
-  - instance.state(target) != "terminating"
   - node.ready(target)
   - "!entity.held(target)"
 

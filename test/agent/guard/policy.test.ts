@@ -87,6 +87,7 @@ rules:
     storm: { unhealthyOver: 0.4, atLeast: 3, effect: 'deny' },
     breaker: { failed: 2, ineffective: 2, within: 86_400_000, effect: 'ask' },
     holdDown: {},
+    restartPaused: 'ask',
     personQuiet: 600_000,
   });
 });

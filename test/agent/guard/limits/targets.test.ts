@@ -76,7 +76,7 @@ test('a changed footprint denies: generation, members of a replica group, cluste
   const changed = (id: string, more: object) =>
     made.instances.map((one) => (one.id === id ? { ...one, ...more } : one));
   expect(seen(cluster({ version: 99 }))).toBe('auto any');
-  expect(seen(cluster({ instances: changed('worker-1', { state: 'paused' }) }))).toBe('auto any');
+  expect(seen(cluster({ instances: changed('worker-1', { state: 'starting' }) }))).toBe('auto any');
   expect(seen(cluster({ instances: changed('worker-1', { generation: '2' }) }))).toBe('deny footprint');
   expect(seen(cluster({ clusterId: 'other' }))).toBe('deny footprint');
   const broker = planFor([act('instance.restart', 'broker-1')], made);
