@@ -44,7 +44,8 @@ export function flinkKeepsState(): void {
     await example.sh(
       `${takeSavepoint}; until mv .run/counts .run/away-$RANDOM && (set -C; : >.run/counts); do :; done`,
     );
-    await agent.untilRecord('plan', withinMs, ({ cause }) => cause.kind === 'restart-loop');
+    await agent.untilRecord('diagnosis', withinMs, ({ causes }) => causes[0]?.kind === 'restart-loop');
+    await example.play(10_000);
     await example.sh('rm .run/counts');
     await until(
       'the sink is back',
