@@ -14,7 +14,11 @@ export function machineOf(name: string, containers: readonly ContainerInspectInf
   return [...new Set([name, 'host.docker.internal', ...localAddresses(), ...gateways])];
 }
 
-export function toProfile(container: ContainerInspectInfo, machine: readonly string[], lastAddress: string | null = null): InstanceProfile {
+export function toProfile(
+  container: ContainerInspectInfo,
+  machine: readonly string[],
+  lastAddress: string | null = null,
+): InstanceProfile {
   const { Labels, Hostname, Domainname, Image, Entrypoint, Cmd } = container.Config;
   const networks = networksOf(container);
   const usesHostNetwork = container.HostConfig.NetworkMode === 'host';

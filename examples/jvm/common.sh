@@ -61,9 +61,8 @@ member() {
   for folder in /usr "$java_home" /etc/java* /etc/alternatives; do [ -e "$folder" ] && mounts+=(-v "$folder:$folder:ro"); done
   docker run -d --pull never --init --name "$name-$id" --hostname "$name-$id" --network "$name" --ip "$net.$4" --restart no \
     --label "homeostat.cluster=$name" --label "homeostat.workload=$1" --label "homeostat.role=$3" --label "homeostat.address=$net.$4" \
-    ${publish:+-p "$publish"} "${mounts[@]}" -v "$cache:/cache:ro" -v "$jvm:/jvm:ro" -v "$run:/data" -e "JAVA_HOME=$java_home" -e "PATH=$java_home/bin:/usr/bin" \
     --label homeostat.lifecycle=service \
-    "${mounts[@]}" -v "$cache:/cache:ro" -v "$jvm:/jvm:ro" -v "$run:/data" -e "JAVA_HOME=$java_home" -e "PATH=$java_home/bin:/usr/bin" \
+    ${publish:+-p "$publish"} "${mounts[@]}" -v "$cache:/cache:ro" -v "$jvm:/jvm:ro" -v "$run:/data" -e "JAVA_HOME=$java_home" -e "PATH=$java_home/bin:/usr/bin" \
     $image bash -c "$5" >/dev/null
 }
 
