@@ -3,6 +3,7 @@ import type { Command, CommandRequest, CommandResult, ModelOrder } from '../mode
 import { type DecisionId, type EntityRef, entityKey, type IncidentId } from '../model/entity.ts';
 import { type ControlRecord, controlRecord } from '../model/record.ts';
 import { quoted, type Statement, stated } from '../model/statement.ts';
+import { acceptIncident } from './accept.ts';
 import { orderModel } from './analyze/models/order-model.ts';
 import { type Executions, stopAfterStep } from './execute/executor.ts';
 import { type FeedbackScope, takeFeedback } from './feedback.ts';
@@ -100,6 +101,8 @@ function carryOut(agent: CommandScope, log: StepLog, request: CommandRequest, no
     }
     case 'feedback':
       return takeFeedback(agent, log, { ...command, person }, nowMs);
+    case 'accept':
+      return acceptIncident(agent, log, { ...command, person }, nowMs);
     case 'override':
       return override(agent, log, { ...request, command }, nowMs);
     case 'stop-after-step':

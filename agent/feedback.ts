@@ -7,7 +7,8 @@ import { controlRecord } from '../model/record.ts';
 import { type Statement, stated } from '../model/statement.ts';
 import type { Analysis } from './analyze/analyze.ts';
 import { corrected, raisedShapes } from './analyze/incidents/heed-feedback.ts';
-import { closeIncident, forgetDiagnosis } from './analyze/incidents/incidents.ts';
+import { forgetDiagnosis } from './analyze/incidents/incidents.ts';
+import { closeIncident } from './analyze/incidents/resolve.ts';
 import { refitSoon } from './analyze/models/judged.ts';
 import { type Executions, stopAfterStep } from './execute/executor.ts';
 import { type Knowledge, rememberedMs } from './knowledge/knowledge.ts';
@@ -94,6 +95,6 @@ function changeCourse(agent: FeedbackScope, log: StepLog, feedback: Feedback, no
     const isMoot = says === 'not-an-incident' || denied.some((one) => isSameCause(one, plan.cause));
     if (plan.incidentId === incidentId && isMoot) stopAfterStep(agent.executions, plan.decisionId);
   }
-  if (says === 'not-an-incident') log.note(...closeIncident(agent.analysis.incidents, incidentId, nowMs));
+  if (says === 'not-an-incident') log.note(...closeIncident(agent.analysis.incidents, incidentId, 'accepted', nowMs));
   else log.note({ ...corrected(agent.knowledge.diagnoses.get(incidentId)!, [], [feedback]), atMs: nowMs });
 }

@@ -207,6 +207,14 @@ export const endpoints = {
     body: z.strictObject({ why: why.optional() }),
     answers: command,
   },
+  accept: {
+    method: 'post',
+    path: '/v1/incidents/:id/accept',
+    scope: 'answer',
+    summary: 'Closes an incident as accepted: the current level opens no other, a worse one does',
+    body: z.strictObject({ why }),
+    answers: command,
+  },
   ...feedbackEndpoints,
   stopAfterStep: {
     method: 'post',

@@ -208,15 +208,15 @@ export class Bot {
     }
     const incidentId = incidentIdOf(about);
     if (incidentId === null) return this.#tell(came, () => t`Which incident? Such as: ${verb} 0042. Nothing ran.`);
+    const note = rest.slice(about.length).trim();
     if (verb === 'own') return this.#act(came, { type: 'own', incidentId }, key);
-    if (verb === 'handover') return this.#handOver(came, incidentId, rest.slice(about.length).trim(), key);
-    if (verb === 'override') return this.#override(came, incidentId, rest.slice(about.length).trim(), key);
-    if (verb === 'mute' || verb === 'unmute')
-      return this.#mute(came, verb, incidentId, rest.slice(about.length).trim(), key);
-    if (verb === 'feedback') return this.#feedback(came, feedbackIn(rest.slice(about.length).trim(), incidentId), key);
+    if (verb === 'handover') return this.#handOver(came, incidentId, note, key);
+    if (verb === 'override') return this.#override(came, incidentId, note, key);
+    if (verb === 'mute' || verb === 'unmute') return this.#mute(came, verb, incidentId, note, key);
+    if (verb === 'accept') return this.#act(came, { type: 'accept', incidentId, why: note || '-' }, key);
+    if (verb === 'feedback') return this.#feedback(came, feedbackIn(note, incidentId), key);
     // A typed answer is about what people saw last, not about what has come in its place since.
     const card = this.#options.store.card(incidentId);
-    const note = rest.slice(about.length).trim();
     const meaning: Meaning = {
       verb: verb === 'approve' ? 'approve' : 'deny',
       incidentId,

@@ -3,7 +3,7 @@ import { calledView } from '../agent/views/calls.ts';
 import { decisionState } from '../agent/views/decision.ts';
 import { type Decision, type Knowledge, silencedUntilMs } from '../agent/views/face.ts';
 import { chanceLines, chancesOf } from '../agent/views/feedback.ts';
-import { diagnosisText } from '../agent/views/incident.ts';
+import { diagnosisText, labelled } from '../agent/views/incident.ts';
 import { rehearsalText } from '../agent/views/line.ts';
 import type { Approval } from '../model/approval.ts';
 import type { IncidentId } from '../model/entity.ts';
@@ -51,7 +51,9 @@ export function incidentCard(
     ...handoverFacts(knowledge, incident),
     ...calledFacts(knowledge, incidentId),
     ...silenceFacts(knowledge, incident),
-    ...(incident.resolvedAtMs === null ? [] : [{ label: t`Ended`, value: [clockTime(incident.resolvedAtMs)] }]),
+    ...(incident.resolvedAtMs === null
+      ? []
+      : [{ label: t`Ended`, value: [labelled(clockTime(incident.resolvedAtMs), incident)] }]),
   ];
   return {
     message: {

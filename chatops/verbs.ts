@@ -46,6 +46,7 @@ export const writeVerbs = [
   'mute',
   'unmute',
   'feedback',
+  'accept',
   'pause',
   'resume',
 ] as const;
@@ -156,6 +157,7 @@ export function helpMessage(): Message {
     t`approve 0042 [note] | reject 0042 [note] | own 0042 | override 0042 [30m WHY] | pause WHY | resume WHY`,
     t`mute 0042 2h WHY (pages only; remediation continues) | unmute 0042`,
     t`handover 0042 @PERSON [note] | fleet | lang en|ko`,
+    t`accept 0042 WHY`,
     t`feedback 0042 right|wrong-cause [CAUSE]|not-an-incident|undo [note]`,
     t`and any question, in English or Korean: why is orders late?`,
   ]);

@@ -38,6 +38,14 @@ export const controlVerbs: readonly VerbEntry[] = [
     load: async () => (await import('./verbs/control.ts')).acknowledge,
   },
   {
+    name: 'incident accept',
+    args: '<incident>',
+    summary: phrase('Close an incident by accepting the current level; a worse one opens a new incident'),
+    options: [why],
+    example: 'homeostat incident accept INC-0042 --why "the consumer group is retired"',
+    load: async () => (await import('./verbs/control.ts')).accept,
+  },
+  {
     name: 'incident override',
     alias: 'override',
     args: '<incident>',

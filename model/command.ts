@@ -31,6 +31,7 @@ export type Command =
   | { readonly type: 'silence'; readonly incidentId: IncidentId; readonly forMs: number; readonly why: string }
   | { readonly type: 'mute'; readonly incidentId: IncidentId; readonly forMs: number; readonly why: string }
   | { readonly type: 'unmute'; readonly incidentId: IncidentId; readonly why: string }
+  | { readonly type: 'accept'; readonly incidentId: IncidentId; readonly why: string }
   /** With `offer` it asks another to take the incident over, and changes nothing until they own it. */
   | {
       readonly type: 'own';

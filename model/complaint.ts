@@ -18,6 +18,17 @@ export type Complaint = { readonly entity: EntityRef } & (
       readonly allowedPerS: number;
     }
   | {
+      readonly kind: 'consumer-stalled';
+      readonly sinceMs: number;
+      /** How many of its partitions are stalled, and their lag together. */
+      readonly stalled: number;
+      readonly partitions: number;
+      readonly lag: number;
+      readonly hasMembers: boolean;
+      /** Names of the first of them. */
+      readonly detail: string;
+    }
+  | {
       readonly kind: 'job-looping';
       readonly restarts: number;
       readonly detail: string;

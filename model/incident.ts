@@ -55,6 +55,7 @@ const table = {
   'unfit-member': { told: phrase('* became unfit for work'), simulated: false },
   imbalance: { told: phrase('* was out of balance'), holdDownMs: 300_000, simulated: false },
   'runaway-client': { told: phrase('A client flooded *'), simulated: false },
+  'consumer-stall': { told: phrase('Consumers of * stopped committing'), simulated: false },
   'restart-loop': { told: phrase('* restarted again and again'), simulated: false },
   'job-overloaded': { told: phrase('* had more work than it could do'), holdDownMs: 120_000, simulated: false },
   'job-starved': { told: phrase('* got nothing to run on'), simulated: false },
@@ -90,6 +91,12 @@ export const incidentStates = [
 ] as const;
 export type IncidentState = (typeof incidentStates)[number];
 
+/**
+ * Why an incident was closed (docs/adr/0050). `removed`: its subject was deleted or scaled to zero. `accepted`: by an operator.
+ * `merged`: another incident continues it. `expired`: pushed telemetry stopped, and the limit on such incidents was reached.
+ */
+export type Resolution = 'recovered' | 'removed' | 'accepted' | 'merged' | 'expired';
+
 /** Correlated signals with one presumed cause. */
 export interface Incident {
   readonly type: 'incident';
@@ -98,6 +105,12 @@ export interface Incident {
   readonly openedAtMs: number;
   readonly resolvedAtMs: number | null;
   readonly state: IncidentState;
+  /** Absent while it is open, and in records of earlier releases. */
+  readonly resolution?: Resolution;
+  /** What must still be measured before it closes; present while none of its signals is raised and it has not recovered. */
+  readonly pendingRecovery?: Statement;
+  /** The workloads that its signals were about, whose instances may be gone by the time that it recovers. */
+  readonly workloadIds?: readonly string[];
   /** 1 (worst) to 4. */
   readonly severity: 1 | 2 | 3 | 4;
   readonly title: Statement;

@@ -174,6 +174,13 @@ const table = {
     forecast: { queue: 1 },
   },
   'queue.dequeued': { unit: '{message}', type: 'counter', of: ['queue'], means: 'messages acknowledged', bad: 'falls' },
+  'queue.commit_interval': {
+    unit: 'ms',
+    type: 'gauge',
+    of: ['queue'],
+    means: 'time between the commits of a consumer group',
+    bad: null,
+  },
   'queue.redelivered': {
     unit: '{message}',
     type: 'counter',

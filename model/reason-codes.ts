@@ -51,6 +51,7 @@ export const reasonCodes = {
   GUARD_NOBODY_TO_ASK: phrase('nobody could answer'),
   GUARD_ERROR: phrase('the guard itself failed, so the answer is no'),
   DIAGNOSIS_ABSTAINED: phrase('no cause is sure enough to act on'),
+  RECOVERY_PENDING: phrase('no signal is raised, but recovery has not been measured'),
   PLAN_NONE: phrase('no playbook fits what is known'),
   PLAN_AWAITS_MERGE: phrase('a repository owns the target, and a pull request waits there'),
   PLAN_NOT_SUCCEEDED: phrase('what was done did not succeed'),

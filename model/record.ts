@@ -1,3 +1,4 @@
+import type { AcceptedLevel } from './accepted-level.ts';
 import type { Action } from './action.ts';
 import type { FiredAlert } from './alert.ts';
 import type { Approval, Person } from './approval.ts';
@@ -35,6 +36,8 @@ export interface ControlRecord {
     | 'unmuted'
     | 'owned'
     | 'feedback'
+    | 'accepted'
+    | 'acceptance-ended'
     | 'handover-offered'
     | 'overridden'
     | 'stop-after-step'
@@ -60,6 +63,8 @@ export interface ControlRecord {
   readonly versions?: { readonly from: string | null; readonly to: string | null };
   /** What now stands of people's word on the incident; absent where it was taken back. */
   readonly feedback?: Feedback;
+  /** The levels that stay accepted for the incident from now on. */
+  readonly accepted?: readonly AcceptedLevel[];
   /** The policy rule whose track record was reset. */
   readonly rule?: string;
   /** First and last journal row whose content was erased; their hashes stay, so the chain still verifies. */

@@ -73,6 +73,7 @@ const table = {
   },
   unbalanced: { from: 'engine', lastsMs: [30_000, 3_000], means: 'leaders or data are spread unevenly' },
   'client-floods': { from: 'engine', lastsMs: [15_000, 3_000], means: 'a client writes more than any may' },
+  'consumer-stalled': { from: 'engine', means: 'a consumer group commits nothing in a partition whose log end moves' },
   'job-looping': { from: 'engine', lastsMs: [0, 15_000], means: 'a job restarts again and again' },
   'job-saturated': { from: 'engine', lastsMs: [15_000, 10_000], means: 'a part of a job is busy all the time' },
   'job-waiting': { from: 'engine', lastsMs: [45_000, 3_000], means: 'a job gets nothing to run on' },

@@ -59,7 +59,7 @@ function stillCounts(record: AgentRecord, { knowledge, nowMs, decisions }: Stand
   const isKept = (id: DecisionId) => decisions.has(id) || numberOf(id) === knowledge.lastDecisionNumber;
   switch (record.type) {
     case 'signal':
-      return knowledge.signals.has(record.id);
+      return knowledge.signals.has(record.id) || knowledge.clearedSignals.get(record.id)?.atMs === record.atMs;
     case 'capacity':
     case 'forecast':
     case 'failure-prediction':
@@ -122,7 +122,7 @@ function isFailureThatCounts({ outcome, relapsed, verdict }: Decision, { control
 }
 
 function controlCounts(record: ControlRecord, knowledge: Knowledge, nowMs: number): boolean {
-  const { paused, holds } = knowledge;
+  const { paused, holds, accepted } = knowledge;
   const { event, entity, untilMs } = record;
   switch (event) {
     case 'paused':
@@ -136,6 +136,9 @@ function controlCounts(record: ControlRecord, knowledge: Knowledge, nowMs: numbe
     case 'silenced':
     case 'feedback':
       return (untilMs ?? 0) > nowMs;
+    case 'accepted':
+    case 'acceptance-ended':
+      return accepted.has(record.incidentId!);
     case 'person-change-seen':
       return record.atMs >= nowMs - rememberedMs;
     case 'breaker-opened':

@@ -15,9 +15,10 @@ import { asTold, type Monitor } from '../monitor/monitor.ts';
 import { type SeriesId, takeForgotten, takeTouched } from '../monitor/series-store.ts';
 import { topologyOf } from '../monitor/topology.ts';
 import type { Unscored } from './failure/score-predictions.ts';
-import { createIncidents, type IncidentBook } from './incidents/incidents.ts';
+import type { IncidentBook } from './incidents/book.ts';
+import { createIncidents } from './incidents/incidents.ts';
 import { restoreIncident } from './incidents/restore.ts';
-import { findBacklogs } from './live/backlog.ts';
+import { findBacklogs, type UsualDepths } from './live/backlog.ts';
 import type { LeaderHistory } from './live/cluster-state.ts';
 import { findChanges, findLeaderFlapping, findNodesDown, findQuorumAtRisk } from './live/cluster-state.ts';
 import { findCrashLoops, type StartHistory } from './live/crash-loops.ts';
@@ -51,6 +52,7 @@ import {
   writeServed,
 } from './models/live-forecasts.ts';
 import { OwnModels } from './models/own-models.ts';
+import type { Exclusions } from './signals/exclusions.ts';
 import { type Finding, type Scene, signalIdOf, withoutTrust } from './signals/finding.ts';
 import type { SignalTracks } from './signals/lifecycle.ts';
 import { raisedSignals, trackFindings } from './signals/lifecycle.ts';
@@ -63,6 +65,7 @@ export interface Analysis {
   readonly leaders: LeaderHistory;
   readonly current: CurrentLevels;
   readonly levels: LevelState;
+  readonly usualDepths: UsualDepths;
   readonly joint: JointState;
   readonly longView: LongView;
   readonly peers: PeerState;
@@ -80,6 +83,8 @@ export interface Analysis {
   /** Signals that stood when the process before this one ended, until the journal is told that they are over. */
   leftRaised: readonly Signal[];
   scene: Scene | null;
+  /** What its baselines must not learn from. */
+  exclusions?: Exclusions;
 }
 
 export interface AnalysisResult {
@@ -101,6 +106,7 @@ export function createAnalysis(own = new OwnModels()): Analysis {
     leaders: new Map(),
     current: createCurrentLevels(),
     levels: new Map(),
+    usualDepths: new Map(),
     joint: createJointState(),
     longView: createLongView(),
     peers: createPeerState(),
@@ -129,9 +135,10 @@ export function restoreAnalysis(
   own?: readonly OwnModel[],
 ): Analysis {
   const analysis = restoreForecasts(knowledge, learned, new OwnModels(own));
+  const signals = new Map([...knowledge.clearedSignals, ...knowledge.signals]);
   for (const incident of openIncidents(knowledge)) {
     const diagnosis = knowledge.diagnoses.get(incident.id) ?? null;
-    restoreIncident(analysis.incidents, incident, diagnosis, knowledge.signals);
+    restoreIncident(analysis.incidents, incident, diagnosis, signals);
   }
   for (const card of knowledge.models.values()) if (card.task !== 'forecast') takeHazards(analysis.hazards, card);
   analysis.disks = restoreDisks(learned);
@@ -181,7 +188,8 @@ function lookAt(analysis: Analysis, monitor: Monitor, slos: readonly Slo[], nowM
   const { inventory } = monitor;
   if (inventory === null) return null;
   const placed = placeSlos(inventory, slos);
-  const scene: Scene = { monitor, inventory, topology: topologyOf(inventory), slos: placed, nowMs };
+  const { exclusions } = analysis;
+  const scene: Scene = { monitor, inventory, topology: topologyOf(inventory), slos: placed, nowMs, exclusions };
   analysis.scene = scene;
   fitTrends(scene, analysis.trends);
   return { scene, touched, statuses: assessSlos(scene, analysis.slo) };
@@ -196,7 +204,7 @@ function findInTelemetry(analysis: Analysis, { scene, touched, statuses }: Look)
     ...findJoint(scene, analysis.joint, analysis.levels, { touched, tracks: analysis.tracks }),
     ...(touched.length > 0 ? findPeerOutliers(scene, analysis.peers, analysis.current) : analysis.peers.findings),
     ...findTrends(scene, analysis.trends, numbersOf),
-    ...findBacklogs(scene, numbersOf),
+    ...findBacklogs(scene, analysis.usualDepths, numbersOf),
     ...findSloBurn(scene, analysis.slo, statuses, numbersOf),
     ...findLogLines(scene, analysis.logs),
   ];

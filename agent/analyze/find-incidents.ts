@@ -9,10 +9,14 @@ import { type Analysis, type AnalysisResult, activeSignals, analyze, analyzeHear
 import type { FailureModel } from './failure/failure-model.ts';
 import { scorePredictions } from './failure/score-predictions.ts';
 import { diskModelCard } from './failure/shipped.ts';
+import { exclusionsOf } from './incidents/exclusions.ts';
 import { excusedSignals } from './incidents/heed-feedback.ts';
 import { updateIncidents } from './incidents/incidents.ts';
 import { findRestartsAsked } from './live/declared-trouble.ts';
 import { judgeDisks } from './live/disks.ts';
+import { coveredSignals, endAcceptances } from './recovery/accepted-levels.ts';
+import { recoveryIn } from './recovery/recovery.ts';
+import { acceptSteadyShifts } from './recovery/steady-shift.ts';
 import { findAlerts } from './told/find-alerts.ts';
 import { type Reports, takeReports } from './told/take-reports.ts';
 import { tellContexts } from './told/tell-contexts.ts';
@@ -46,6 +50,9 @@ export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number)
   const alerts = findAlerts(agent.knowledge);
   const slos = [...agent.options.slos, ...slosOfDomains(agent.monitor.inventory)];
   const asked = findRestartsAsked(agent.knowledge, agent.monitor.inventory, nowMs);
+  const { incidents: book } = agent.analysis;
+  agent.analysis.exclusions = exclusionsOf(book, agent.knowledge, undefined, nowMs);
+  for (const trust of hearsay) agent.hearsay[trust].exclusions = exclusionsOf(book, agent.knowledge, trust, nowMs);
   const found = analyze(agent.analysis, agent.monitor, slos, nowMs, asked);
   // An alert is a report, whoever tells of it: what its rule means no program can know.
   const told = { queried: [], pushed: alerts };
@@ -63,10 +70,20 @@ export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number)
   for (const [i, trust] of levels.entries()) noteResult(agent, log, agent.hearsay[trust], heard[i]!);
   log.requests.push(...agent.analysis.own.takeRequests());
   watchDisks(agent, log, nowMs);
+  correlate(agent, log, nowMs);
+  tellContexts(agent, log, nowMs);
+}
+
+/** Opens and continues incidents by the signals that nobody accepted, and closes those that have recovered. */
+function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
   const analyses = [agent.analysis, ...Object.values(agent.hearsay)];
+  log.note(...endAcceptances(agent, agent.knowledge, nowMs));
+  const covered = coveredSignals(agent, agent.knowledge);
   const feedback = standingFeedback(agent.knowledge, nowMs);
   const { incidents, diagnoses } = updateIncidents(agent.analysis.incidents, {
     signals: analyses.flatMap(activeSignals),
+    isAccepted: covered,
+    recoveryOf: (signal, incident) => recoveryIn(agent, signal, incident),
     feedback,
     excused: excusedSignals(analyses, feedback, nowMs),
     monitor: agent.monitor,
@@ -74,7 +91,7 @@ export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number)
     nextIncidentNumber: agent.knowledge.lastIncidentNumber + 1,
   });
   log.note(...incidents, ...diagnoses);
-  tellContexts(agent, log, nowMs);
+  log.note(...acceptSteadyShifts(agent, agent.analysis.incidents, nowMs));
 }
 
 function noteResult({ knowledge }: AnalysisScope, log: StepLog, from: Analysis, result: AnalysisResult): void {

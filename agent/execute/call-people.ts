@@ -206,8 +206,7 @@ function alertsOf(agent: CallScope, nowMs: number): StandingNotice[] {
 function noteAbout({ knowledge, monitor }: CallScope, incident: Incident, block: Block | null): Notice {
   const decision = lastDecision(knowledge, incident);
   const isOver = incident.resolvedAtMs !== null;
-  const stands =
-    block === null ? [stated(isOver ? 'incident-is-over' : 'agent-is-on-it')] : blockLines(block, decision);
+  const stands = block === null ? [isOver ? endOf(incident) : stated('agent-is-on-it')] : blockLines(block, decision);
   const diagnosis = knowledge.diagnoses.get(incident.id);
   const [cause] = diagnosis?.causes ?? [];
   const known = isOver
@@ -225,6 +224,10 @@ function noteAbout({ knowledge, monitor }: CallScope, incident: Incident, block:
     decisionId: decision?.id ?? null,
     reason: block === null ? null : { rule: block.rule, code: block.code },
   };
+}
+
+function endOf({ resolution = 'recovered' }: Incident): Statement {
+  return resolution === 'recovered' ? stated('incident-is-over') : stated('closed-unrecovered', { resolution });
 }
 
 /** The change that most likely has to do with it, where there is one nearby. */

@@ -138,7 +138,11 @@ function decide(input: Supposed): Verdict {
     return verdictOf(judged, [...limits, ...denialsByRules(judged), ...boundByPlatform(judged, limits)], null);
   const said = judgeByRules(judged);
   const more = [...applyOnly.map((limit) => limit(judged)), ...checkWindows(judged), ...checkPlanned(judged)];
-  const rest = [...checkInterruptions(judged), ...checkSharedCause(judged), ...more.map((check) => setAside(judged, check))];
+  const rest = [
+    ...checkInterruptions(judged),
+    ...checkSharedCause(judged),
+    ...more.map((check) => setAside(judged, check)),
+  ];
   const ofTeams = domainsOf(judged).flatMap((domain) => narrowedBy(domain, judged, [...limits, ...rest]));
   const ofPlatform = boundByPlatform(judged, [...limits, ...rest]);
   const settled = settleAsk(judged, [...limits, ...rest, ...said.checks, ...ofTeams, ...ofPlatform], said);

@@ -74,6 +74,7 @@ const roleNeeded: Readonly<Record<Command['type'], Role>> = {
   unmute: 'operator',
   own: 'operator',
   feedback: 'operator',
+  accept: 'operator',
   override: 'operator',
   'stop-after-step': 'operator',
   'pin-model': 'operator',

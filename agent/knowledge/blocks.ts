@@ -28,6 +28,8 @@ const settlingMs = 60_000;
 /** Why nothing is being done about an incident, what decided first; empty while something is. */
 export function blocksOf(knowledge: Knowledge, incident: Incident, nowMs: number): readonly Block[] {
   const decision = lastDecision(knowledge, incident);
+  if (incident.pendingRecovery !== undefined && incident.state !== 'verifying')
+    return block('recovery', 'RECOVERY_PENDING', incident.pendingRecovery);
   switch (incident.state) {
     case 'planned':
     case 'waiting-approval':

@@ -42,8 +42,9 @@ export function proposalDoneBy(
 
 /** Whether it ended the incident; null while that is open. */
 export function outcomeByHand({ plan }: Decision, atMs: number, { incidents }: Knowledge): OutcomeResult | null {
-  const resolvedAtMs = incidents.get(plan.incidentId)?.resolvedAtMs ?? null;
-  if (resolvedAtMs === null) return null;
+  const { resolvedAtMs = null, resolution } = incidents.get(plan.incidentId) ?? {};
+  // Closing an incident that has not recovered says nothing of what was done.
+  if (resolvedAtMs === null || resolution === 'accepted' || resolution === 'removed') return null;
   return resolvedAtMs - atMs <= helpsWithinMs ? 'succeeded' : 'failed';
 }
 

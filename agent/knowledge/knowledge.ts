@@ -19,6 +19,7 @@ import { type CapacityBook, capacityKeptMs, rememberCapacity } from './capacity-
 import { type Lessons, rememberCause, rememberEnd, rememberFeedback, rememberIncident } from './lessons.ts';
 import { type Notified, rememberNotification } from './notifications.ts';
 import { type Predictions, rememberPrediction } from './predictions.ts';
+import { forgetCleared, type RecoveryFacts, rememberAccepted, rememberCleared } from './recovery-facts.ts';
 import { markRelapses } from './relapse.ts';
 import { changeSeen, type Reported, rememberAlert, rememberChange } from './reported.ts';
 import { isBad } from './track-record.ts';
@@ -52,7 +53,7 @@ export interface Hold {
  * What the journal's records amount to. The live agent and a reader of the file fold the same records with the same
  * function, so a restart and a screen cannot disagree.
  */
-export interface Knowledge extends Reported, Lessons, Predictions, Notified {
+export interface Knowledge extends Reported, Lessons, Predictions, Notified, RecoveryFacts {
   readonly signals: Map<string, Signal>;
   readonly forecasts: Map<string, Forecast>;
   readonly incidents: Map<IncidentId, Incident>;
@@ -93,6 +94,8 @@ export function createKnowledge(): Knowledge {
     changesMade: new Map(),
     claims: new Map(),
     feedback: new Map(),
+    clearedSignals: new Map(),
+    accepted: new Map(),
     holds: new Map(),
     controls: [],
     modelChanges: [],
@@ -116,6 +119,7 @@ export function applyRecord(knowledge: Knowledge, record: AgentRecord): void {
       else {
         knowledge.signals.delete(record.id);
         rememberEnd(knowledge, record);
+        rememberCleared(knowledge, record);
       }
       return;
     case 'forecast':
@@ -127,6 +131,7 @@ export function applyRecord(knowledge: Knowledge, record: AgentRecord): void {
     case 'incident':
       knowledge.incidents.set(record.id, record);
       rememberIncident(knowledge, record);
+      forgetCleared(knowledge, record);
       knowledge.lastIncidentNumber = Math.max(knowledge.lastIncidentNumber, Number(record.id.slice('INC-'.length)));
       if (record.resolvedAtMs !== null) forgetIncidents(knowledge, record.atMs - rememberedMs);
       return;
@@ -270,9 +275,9 @@ export function openIncidents({ incidents }: Knowledge): Incident[] {
     .sort((a, b) => a.severity - b.severity || a.openedAtMs - b.openedAtMs || (a.id < b.id ? -1 : 1));
 }
 
-/** Whether any signal of an incident is still raised; otherwise it only waits to be over. */
-export function isStillIll({ signals }: Knowledge, { signalIds }: Incident): boolean {
-  return signalIds.some((id) => signals.has(id));
+/** Whether a signal of an incident is still raised or it has not recovered; otherwise it only waits to be over. */
+export function isStillIll({ signals }: Knowledge, { signalIds, pendingRecovery }: Incident): boolean {
+  return pendingRecovery !== undefined || signalIds.some((id) => signals.has(id));
 }
 
 /** The quiet that somebody asked for where their alerts are kept: people are not called, and plans go on. */
@@ -304,6 +309,10 @@ function applyControl(knowledge: Knowledge, record: ControlRecord): void {
       return;
     case 'feedback':
       rememberFeedback(knowledge, record);
+      return;
+    case 'accepted':
+    case 'acceptance-ended':
+      rememberAccepted(knowledge, record);
       return;
     case 'resumed':
       knowledge.paused = null;

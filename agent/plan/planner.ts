@@ -138,7 +138,10 @@ function proposeFor(
   const diagnosis = agent.knowledge.diagnoses.get(incident.id);
   if (diagnosis === undefined || !isPictured(agent.monitor)) return;
   const last = currentDecision(agent.knowledge, deliberation);
-  const able = withoutVain(agent.knowledge, draftsFor(agent, incident, diagnosis, nowMs));
+  // Without a raised signal the diagnosis is about the past.
+  const able = incident.pendingRecovery
+    ? []
+    : withoutVain(agent.knowledge, draftsFor(agent, incident, diagnosis, nowMs));
   const drafts = withoutUnsettled(agent, able, last, nowMs);
   if (drafts.length === 0) {
     deliberation.drafts = [];

@@ -1,5 +1,5 @@
 import type { IncidentId } from '../../model/entity.ts';
-import type { Diagnosis, Incident } from '../../model/incident.ts';
+import type { Diagnosis, Incident, Resolution } from '../../model/incident.ts';
 import type { Signal } from '../../model/signal.ts';
 import { actionName, entityName } from '../../model/text.ts';
 import { t, term } from '../../model/words/language.ts';
@@ -23,6 +23,10 @@ export interface IncidentSummary {
   readonly entity: string;
   readonly openedAtMs: number;
   readonly resolvedAtMs: number | null;
+  /** Why it was closed. */
+  readonly resolution?: Resolution;
+  /** What it waits for while none of its signals is raised. */
+  readonly pendingRecovery?: string;
   /** The likeliest first; none before a diagnosis or when it abstained. */
   readonly causes: readonly { readonly kind: string; readonly entity: string; readonly confidence: number }[];
   /** The first of `causes`, or null. */
@@ -77,6 +81,8 @@ function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number
     entity: entityName(incident.entity),
     openedAtMs: incident.openedAtMs,
     resolvedAtMs: incident.resolvedAtMs,
+    ...(incident.resolution && { resolution: incident.resolution }),
+    ...(incident.pendingRecovery && { pendingRecovery: incident.pendingRecovery }),
     causes,
     cause: causes[0] ?? null,
     blockedBy: incidentBlockedBy(knowledge, incident, nowMs),
@@ -117,8 +123,14 @@ function timelineOf(
   entries.push(...deeds);
   for (const decision of decisions) entries.push(...decisionEntries(decision));
   entries.push(...calledLines(incident.called), ...notificationLines(incident.notifications));
-  if (incident.resolvedAtMs !== null) entries.push({ atMs: incident.resolvedAtMs, text: term('resolved') });
+  if (incident.resolvedAtMs !== null)
+    entries.push({ atMs: incident.resolvedAtMs, text: labelled(term('resolved'), incident) });
   return entries.toSorted((a, b) => a.atMs - b.atMs);
+}
+
+/** A text about the end of an incident, with the reason where that was not its recovery: `resolved (accepted)`. */
+export function labelled(text: string, { resolution }: Pick<Incident, 'resolution'>): string {
+  return resolution === undefined || resolution === 'recovered' ? text : `${text} (${term(resolution)})`;
 }
 
 /** The leading cause with its confidence, or why there is none. */

@@ -31,7 +31,8 @@ export function deedsOfPeople(
     .filter(({ atMs }) => atMs >= openedAtMs && atMs <= (resolvedAtMs ?? atMs))
     .filter((one) => one.incidentId === id || (one.entity !== null && entityKey(one.entity) === entityKey(entity)))
     .flatMap(({ atMs, event, person, why }) => {
-      if (event === 'person-change-seen' || event === 'handover-offered') return { atMs, text: sentence(why) };
+      if (event === 'person-change-seen' || event === 'handover-offered' || event === 'accepted')
+        return { atMs, text: sentence(why) };
       return person === null || !(event in deeds)
         ? []
         : { atMs, text: [`${person.id} ${translated(deeds[event]!)}`, sentence(why)].filter(Boolean).join(': ') };

@@ -18,6 +18,7 @@ type CommandNames =
   | 'silence'
   | 'mute'
   | 'unmute'
+  | 'accept'
   | 'giveFeedback'
   | 'stopAfterStep'
   | 'pause'
@@ -54,6 +55,7 @@ export function commandHandlers({ agent }: ApiParts): Handlers<CommandNames> {
       submit(context, { type: 'mute', incidentId: incidentOf(agent, id), forMs: body.for, why: body.why }),
     unmute: ({ context, id, body }) =>
       submit(context, { type: 'unmute', incidentId: incidentOf(agent, id), why: body.why ?? '' }),
+    accept: ({ context, id, body }) => submit(context, { type: 'accept', incidentId: incidentOf(agent, id), ...body }),
     giveFeedback: ({ context, id, body: { says, cause = null, why } }) =>
       submit(context, { type: 'feedback', incidentId: id as IncidentId, says, cause, why }),
     stopAfterStep: ({ context, id, body }) => {

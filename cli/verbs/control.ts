@@ -132,6 +132,12 @@ export function restart(io: Io, args: readonly string[], options: Options): Prom
   return tell(io, loadConfig(io), '/v1/restart', { workload: args[0], why: requiredOption(options, 'why') });
 }
 
+/** `homeostat incident accept`. */
+export function accept(io: Io, args: readonly string[], options: Options): Promise<number> {
+  const path = `/v1/incidents/${incidentId(args[0]!)}/accept`;
+  return tell(io, loadConfig(io), path, { why: requiredOption(options, 'why') });
+}
+
 /** `homeostat ack`. */
 export function acknowledge(io: Io, args: readonly string[]): Promise<number> {
   return tell(io, loadConfig(io), `/v1/incidents/${incidentId(args[0]!)}/own`, {});

@@ -6,6 +6,7 @@ import {
   type IncidentView,
   incidentsView,
   incidentView,
+  labelled,
 } from '../../agent/views/incident.ts';
 import { pagingWarnings } from '../../agent/views/notifications.ts';
 import { clockTime, dateTimeText, durationText } from '../../model/text.ts';
@@ -35,7 +36,7 @@ export function incidentTable(io: Io, incidents: readonly IncidentSummary[]): st
       row.id,
       row.severity,
       durationText((row.resolvedAtMs ?? io.nowMs()) - row.openedAtMs),
-      term(row.state),
+      labelled(term(row.state), row),
       causeText(row),
       row.title,
     ]),
@@ -61,7 +62,7 @@ export function incidentText(view: IncidentView): string {
   const end =
     incident.resolvedAtMs === null ? term(incident.state) : t`resolved ${dateTimeText(incident.resolvedAtMs)}`;
   return [
-    t`${incident.id}  severity ${incident.severity}  ${end}`,
+    t`${incident.id}  severity ${incident.severity}  ${labelled(end, incident)}`,
     incident.title,
     '',
     ...causeLines(view),

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { IntegrationContext } from '../../agent/integration.ts';
 import type { Clock, Kept } from '../../agent/ports.ts';
 import { Brokers } from './brokers.ts';
+import type { KeptGroup } from './group-progress.ts';
 import { listMoves, readThrottles, writeThrottles } from './requests.ts';
 import type { Settings } from './settings.ts';
 import { type Quorum, readState, type State } from './state.ts';
@@ -11,6 +12,8 @@ import { type Addition, missing, type Resource, throttleKeys, withAdded, without
 interface Memory {
   readonly addresses: Readonly<Record<number, string>>;
   readonly voters: Quorum['voters'];
+  /** Consumer groups, by id. */
+  readonly groups?: readonly [string, KeptGroup][];
   /** By broker: the partitions whose first replica it was. */
   readonly drained: Readonly<Record<number, readonly string[]>>;
   /** What the agent has added to the throttles. `brokers` and `topics` are those that an earlier release throttled whole. */

@@ -1,119 +1,111 @@
-import { listGroupsV4, listOffsetsV7, offsetFetchV8 } from '@platformatic/kafka';
+import type { Complaint } from '../../model/complaint.ts';
 import type { Queue } from '../../model/inventory.ts';
 import { type MetricName, wellKnownMetrics } from '../../model/metrics.ts';
 import type { Look } from '../polled.ts';
-import type { Brokers } from './brokers.ts';
-import { isUp } from './picture.ts';
-import { byTopic, keyOf, type State } from './state.ts';
+import { GroupProgress, type KeptGroup } from './group-progress.ts';
+import type { Group, GroupQuery } from './read-groups.ts';
+import type { Settings } from './settings.ts';
 
-export interface Group {
-  readonly id: string;
-  readonly state: string;
-  /** The end is not known of a partition whose leader is silent. */
-  readonly offsets: readonly {
-    readonly partition: string;
-    readonly committed: number;
-    readonly end: number | undefined;
-  }[];
-}
+/** A group without members that has read records this recent has died; one that stopped earlier counts as abandoned. */
+const recentMs = 3_600_000;
+/** A group is in no list for a moment when its coordinator moves. */
+const deletedAfterPolls = 3;
 
-/** Each broker is asked for the groups that it coordinates and the partitions that it leads: one that fails costs only those. */
-export async function readGroups(brokers: Brokers, state: State): Promise<Group[]> {
-  const each = async <Told>(ask: (broker: State['brokers'][number]) => Promise<Told[]>) =>
-    (await Promise.all(state.brokers.filter(isUp).map((broker) => ask(broker).catch(() => [])))).flat();
-  const committing = each(async ({ address }) => {
-    const states = new Map(
-      (await brokers.read(address, (c) => listGroupsV4.api.async(c, [], []))).groups.map((one) => [
-        one.groupId,
-        one.groupState,
-      ]),
-    );
-    const asked = [...states.keys()].map((groupId) => ({ groupId, memberEpoch: -1, topics: null }));
-    const { groups } =
-      asked.length === 0
-        ? { groups: [] }
-        : await brokers.read(address, (c) => offsetFetchV8.api.async(c, asked, false));
-    return groups.map(({ groupId: id, topics }) => ({ id, state: states.get(id)!, topics }));
-  });
-  const ending = each(async ({ id, address }) => {
-    const led = state.partitions.filter(({ leader, topic }) => leader === id && !topic.startsWith('__'));
-    const asked = byTopic(led, ({ index }) => ({ partitionIndex: index, currentLeaderEpoch: -1, timestamp: -1n }));
-    return flat((await brokers.read(address, (c) => listOffsetsV7.api.async(c, -1, 0, asked))).topics);
-  });
-  const ends = new Map((await ending).map(({ partition, offset }) => [partition, Number(offset)]));
-  return (await committing).map(({ topics, ...group }) => ({
-    ...group,
-    offsets: flat(topics).map(({ partition, committedOffset }) => ({
-      partition,
-      committed: Number(committedOffset),
-      end: ends.get(partition),
-    })),
-  }));
-}
+type Selection = Settings['groups'];
 
-function flat<Part extends { partitionIndex: number; errorCode: number }>(
-  topics: readonly { name: string; partitions: Part[] }[],
-) {
-  return topics.flatMap(({ name: topic, partitions }) =>
-    partitions.flatMap((one) =>
-      one.errorCode === 0 ? { ...one, partition: keyOf({ topic, index: one.partitionIndex }) } : [],
-    ),
-  );
-}
-
-interface Followed {
-  committed: number;
-  isRead: boolean;
-  partitions: number;
-  seenAtMs: number;
-  /** By partition: ends that have not been committed yet, with when each was first seen. */
-  readonly waiting: Map<string, { end: number; atMs: number }[]>;
-}
-
-const forgottenAfterMs = 600_000;
-const marksMax = 100;
-
-/** Consumer groups as queues. Kafka does not tell how old a lag is; that follows from when its end was first seen. */
+/** Consumer groups as queues, with their lag and whether they stall. */
 export class Lags {
-  readonly #groups = new Map<string, Followed>();
+  readonly #groups = new Map<string, GroupProgress>();
+  readonly #missedPolls = new Map<string, number>();
+  /** Groups of which it has been settled whether they were in use before the agent started. */
+  readonly #classified = new Set<string>();
+  readonly #selection: Selection;
+  readonly #isWatched: (id: string) => boolean;
+  /** Set once all groups have been listed: whichever appears later is new. */
+  #hasListedAll = false;
 
-  see(groups: readonly Group[], nowMs: number): { queues: Queue[]; samples: NonNullable<Look['samples']> } {
-    const samples = groups.filter(({ offsets }) => offsets.length > 0).flatMap((group) => this.#follow(group, nowMs));
-    for (const [id, { seenAtMs }] of this.#groups) if (nowMs - seenAtMs > forgottenAfterMs) this.#groups.delete(id);
+  /** @param kept what `kept()` returned before the agent was restarted */
+  constructor(selection: Selection = { include: ['*'], exclude: [] }, kept: readonly [string, KeptGroup][] = []) {
+    const [included, excluded] = [patternOf(selection.include), patternOf(selection.exclude)];
+    this.#selection = selection;
+    this.#isWatched = (id) => included.test(id) && !excluded.test(id);
+    for (const [id, group] of kept.filter(([id]) => this.#isWatched(id))) {
+      this.#groups.set(id, new GroupProgress(0, group));
+      this.#classified.add(id);
+    }
+  }
+
+  query(nowMs: number): GroupQuery {
+    const isNeeded = ({ id, state }: Pick<Group, 'id' | 'state'>) => state === 'Empty' && this.#isUnclassified(id);
+    return { isWatched: this.#isWatched, history: { sinceMs: nowMs - recentMs, isNeeded } };
+  }
+
+  /** @param isComplete no other group exists; otherwise those that are missing stay as they were */
+  see(
+    groups: readonly Group[],
+    nowMs: number,
+    isComplete = false,
+  ): { queues: Queue[]; samples: NonNullable<Look['samples']>; complaints: Complaint[] } {
+    const samples = groups.flatMap((group) => this.#follow(group, nowMs));
+    if (isComplete) this.#forgetDeleted(new Set(groups.map(({ id }) => id)));
+    this.#hasListedAll ||= isComplete;
     return {
       samples,
-      queues: [...this.#groups].map(([id, { partitions }]) => ({
+      queues: [...this.#groups].map(([id, { partitionCount: partitions }]) => ({
         id,
         kind: 'consumer-group',
         consumerPaused: false,
         partitions,
       })),
+      complaints: [...this.#groups].flatMap(([id, group]) => group.complaints(id)),
     };
   }
 
-  #follow({ id, state, offsets }: Group, nowMs: number) {
-    const sum = (of: (one: Group['offsets'][number]) => number) => offsets.reduce((total, one) => total + of(one), 0);
-    const committed = sum((one) => one.committed);
-    const known = this.#groups.get(id) ?? { committed, isRead: false, waiting: new Map() as Followed['waiting'] };
-    // One that was given up falls behind for a week, and hurts nobody. Flink's has no members either, and moves.
-    const isRead = known.isRead || state !== 'Empty' || committed !== known.committed;
-    this.#groups.set(id, { ...known, committed, isRead, partitions: offsets.length, seenAtMs: nowMs });
-    if (!isRead) return [];
-    const agesMs = offsets.map(({ partition, committed: at, end = at }) => {
-      const marks = [...(known.waiting.get(partition) ?? []), { end, atMs: nowMs }].filter((mark) => mark.end > at);
-      known.waiting.set(partition, marks.length > marksMax ? marks.filter((_, i) => i % 2 === 0) : marks);
-      return nowMs - (marks[0]?.atMs ?? nowMs);
-    });
-    const end = sum((one) => Math.max(one.committed, one.end ?? Number.NaN));
-    const values = {
-      'queue.depth': end - committed,
-      'queue.enqueued': end,
-      'queue.dequeued': committed,
-      'queue.oldest_age': Math.max(...agesMs),
-    };
-    return Object.entries(values).flatMap(([name, value]) => {
+  kept(): [string, KeptGroup][] {
+    return [...this.#groups].filter(([id]) => !this.#isUnclassified(id)).map(([id, group]) => [id, group.kept()]);
+  }
+
+  #follow(group: Group, nowMs: number) {
+    const { id } = group;
+    if (this.#hasListedAll && !this.#groups.has(id)) this.#classified.add(id);
+    const progress = this.#groups.get(id) ?? new GroupProgress(nowMs);
+    this.#groups.set(id, progress);
+    this.#missedPolls.delete(id);
+    progress.isInUse ||= this.#selection.include.includes(id) || this.#wasInUse(group);
+    progress.see(group, nowMs);
+    if (!progress.isInUse) return [];
+    return Object.entries(progress.values(group, nowMs)).map(([name, value]) => {
       const { unit, type } = wellKnownMetrics[name as MetricName];
-      return Number.isNaN(value) ? [] : { entity: { kind: 'queue', id } as const, name, unit, type, value };
+      return { entity: { kind: 'queue', id } as const, name, unit, type, value };
     });
   }
+
+  #isUnclassified(id: string): boolean {
+    const known = this.#groups.get(id);
+    return known === undefined ? !this.#hasListedAll : !known.isInUse && !this.#classified.has(id);
+  }
+
+  /** Of a group that is older than this process. */
+  #wasInUse({ id, state, offsets }: Group): boolean {
+    if (!this.#isUnclassified(id)) return false;
+    if (offsets.every(({ firstRecent }) => firstRecent !== undefined)) this.#classified.add(id);
+    return (
+      state !== 'Empty' ||
+      offsets.some(({ committed, firstRecent = -1 }) => firstRecent >= 0 && committed > firstRecent)
+    );
+  }
+
+  #forgetDeleted(listed: ReadonlySet<string>): void {
+    for (const id of this.#groups.keys()) {
+      if (listed.has(id)) continue;
+      const missed = (this.#missedPolls.get(id) ?? 0) + 1;
+      this.#missedPolls.set(id, missed);
+      if (missed >= deletedAfterPolls)
+        for (const of of [this.#groups, this.#missedPolls, this.#classified]) of.delete(id);
+    }
+  }
+}
+
+function patternOf(names: readonly string[]): RegExp {
+  return new RegExp(`^(?:${names.map((name) => name.split('*').map(RegExp.escape).join('.*')).join('|')})$`, 's');
 }

@@ -6,11 +6,12 @@ import { Members } from '../members.ts';
 import type { Look, Polled } from '../polled.ts';
 import { hostOf } from './brokers.ts';
 import { Cluster } from './cluster.ts';
-import { Lags, readGroups } from './consumers.ts';
+import { Lags } from './consumers.ts';
 import { readExporters } from './exporter.ts';
 import { handsOn } from './hands.ts';
 import { layoutOf } from './layout.ts';
 import { allBrokers, complaintsOf, groupsOf, idOf, lateAmong, median, objectionsOf, warningsOf } from './picture.ts';
+import { readGroups } from './read-groups.ts';
 import type { Settings } from './settings.ts';
 import { keyOf, type State } from './state.ts';
 
@@ -27,7 +28,7 @@ class Kafka implements Polled {
   readonly #context: IntegrationContext;
   readonly #cluster: Cluster;
   readonly #members = new Members();
-  readonly #lags = new Lags();
+  #lags: Lags | undefined;
   #answersMs = new Map<number, number[]>();
   #exported: { atMs: number; complaints: readonly Complaint[] } = { atMs: 0, complaints: [] };
 
@@ -44,10 +45,7 @@ class Kafka implements Polled {
     const { voters, drained } = this.#cluster.memory;
     const { identities, complaints: unheard } = await this.#members.see(this.#nodesOf(state), nowMs);
     // Lags decide no effect, and a slow broker would make its facts late.
-    const { queues, samples } = this.#lags.see(
-      isForEffect ? [] : await readGroups(this.#cluster.brokers, state),
-      nowMs,
-    );
+    const { queues, samples, complaints: stalled } = await this.#seeGroups(isForEffect ? null : state, nowMs);
     if (!isForEffect) this.#besides(state, nowMs);
     const part = {
       replicaGroups: groupsOf(state, voters, Object.keys(drained).map(Number)),
@@ -56,7 +54,13 @@ class Kafka implements Polled {
       identities,
       objections: objectionsOf(state),
       layouts: [layoutOf(state, voters)],
-      complaints: [...unheard, ...complaintsOf(state), ...this.#lateOf(state), ...this.#exported.complaints],
+      complaints: [
+        ...unheard,
+        ...complaintsOf(state),
+        ...this.#lateOf(state),
+        ...this.#exported.complaints,
+        ...stalled,
+      ],
       warnings: warningsOf(state),
     };
     const controllers = state.quorum === null ? t`NO QUORUM` : t`${voters.length} controllers`;
@@ -71,7 +75,7 @@ class Kafka implements Polled {
     const state = await this.#cluster.read();
     if (kind === 'queue') {
       const { state: doing = t`not known`, offsets = [] } =
-        (await readGroups(this.#cluster.brokers, state)).find((one) => one.id === id) ?? {};
+        (await readGroups(this.#cluster.brokers, state)).groups.find((one) => one.id === id) ?? {};
       return [
         ...offsets.map(
           ({ partition, committed, end }) =>
@@ -90,6 +94,16 @@ class Kafka implements Polled {
       ...lines,
       t`${ill.length} of ${state.partitions.length} partitions lack copies; controller ${state.quorum.leader} is active`,
     ];
+  }
+
+  /** @param state null: the groups as they were last read */
+  async #seeGroups(state: State | null, nowMs: number) {
+    this.#lags ??= new Lags(this.#settings.groups, this.#cluster.memory.groups);
+    if (state === null) return this.#lags.see([], nowMs);
+    const { groups, isComplete } = await readGroups(this.#cluster.brokers, state, this.#lags.query(nowMs));
+    const seen = this.#lags.see(groups, nowMs, isComplete);
+    this.#cluster.remember({ groups: this.#lags.kept() });
+    return seen;
   }
 
   close(): void {

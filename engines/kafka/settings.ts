@@ -22,6 +22,16 @@ export const settings = z.object({
     })
     .optional()
     .describe('who the agent is, unless its certificate says so'),
+  groups: z
+    .strictObject({
+      include: z
+        .array(z.string().min(1))
+        .default(['*'])
+        .describe('ids, with `*` for any text; a group that is named in full never counts as abandoned'),
+      exclude: z.array(z.string().min(1)).default(['console-consumer-*']).describe('the same; it overrides `include`'),
+    })
+    .prefault({})
+    .describe('which consumer groups are monitored'),
   exporterPort: z
     .int()
     .min(1)

@@ -15,6 +15,7 @@ import { journalWords } from './en/journal.ts';
 import { memberWords } from './en/members.ts';
 import { modelWords } from './en/models.ts';
 import { planWords } from './en/plan.ts';
+import { recoveryWords } from './en/recovery.ts';
 import { reportWords } from './en/reports.ts';
 import { restartWords } from './en/restarts.ts';
 import { sharedCauseWords } from './en/shared-cause.ts';
@@ -48,6 +49,7 @@ export const en = {
   ...callWords,
   ...commandWords,
   ...feedbackWords,
+  ...recoveryWords,
   ...journalWords,
   ...modelWords,
   ...analysisWords,

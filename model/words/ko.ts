@@ -6,6 +6,7 @@ import { members } from './ko/members.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
+import { recovery } from './ko/recovery/all.ts';
 import { statements } from './ko/statements/all.ts';
 import { store } from './ko/store/all.ts';
 import { stream } from './ko/stream/all.ts';
@@ -23,6 +24,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...fleet,
   ...members,
   ...feedback,
+  ...recovery,
   ...terminal,
   ...commandLine,
   ...stream,

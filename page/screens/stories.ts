@@ -1,4 +1,5 @@
 import { chanceLines, chancesOf } from '../../agent/views/feedback.ts';
+import { labelled } from '../../agent/views/incident.ts';
 import { Html, html } from '../../agent/views/page/html.ts';
 import { incidentPage } from '../../agent/views/sheets/incident-sheet.ts';
 import { sheetPage } from '../../agent/views/sheets/sheet.ts';
@@ -34,7 +35,7 @@ export function storiesScreen({ knowledge, about }: Scene): Html {
     const [tone, end] =
       one.resolvedAtMs === null
         ? ['other', t`not over`]
-        : ['held', t`over after ${calmDuration(one.resolvedAtMs - one.openedAtMs)}`];
+        : ['held', labelled(t`over after ${calmDuration(one.resolvedAtMs - one.openedAtMs)}`, one)];
     return html`<span><time>${clockTime(one.openedAtMs).slice(0, 5)}</time> ${storyLink(knowledge, one)} <small>${one.id}</small></span><span class="state ${tone}">${end}</span>`;
   };
   const days = Map.groupBy(found.slice(0, storiesMax), ({ openedAtMs }) => dateText(openedAtMs));

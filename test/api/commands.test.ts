@@ -87,6 +87,7 @@ test.each([
     { for: '30m', why: 'w' },
     { type: 'silence', incidentId: 'INC-0001', forMs: 1_800_000, why: 'w' },
   ],
+  ['/v1/incidents/INC-0001/accept', { why: 'w' }, { type: 'accept', incidentId: 'INC-0001', why: 'w' }],
   ['/v1/incidents/INC-0001/own', {}, { type: 'own', incidentId: 'INC-0001' }],
   ['/v1/approvals/D-1/revoke', {}, { type: 'revoke', decisionId: 'D-1', reason: null }],
   ['/v1/decisions/D-1/stop-after-step', { why: 'w' }, { type: 'stop-after-step', decisionId: 'D-1', why: 'w' }],

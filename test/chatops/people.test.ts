@@ -46,6 +46,15 @@ test('an incident changes hands when the other takes it, and can come back', asy
   expect(card.text).toContain('owner @Maria Lopez');
 });
 
+test('an operator accepts the level of an incident, with a reason', async () => {
+  const card = await asked();
+  await say(outsider, 'accept 1 fine');
+  expect(toldLast()).toContain('U0OUTSIDER is a viewer');
+  await say(maria, 'accept 1 five workers are enough');
+  await chat.runForMs(3_000);
+  expect(wordsOf(card)).toContain('(accepted)');
+});
+
 test('nothing is handed over by or to somebody without the right, to nobody, or where nothing is open', async () => {
   await asked();
   for (const [who, text, why] of [

@@ -112,6 +112,7 @@ test.each([
     { type: 'hold', entity: { kind: 'queue', id: 'orders' }, forMs: 1_800_000, why: 'x' },
   ],
   ['release worker-1 --why x', { type: 'release', entity: { kind: 'instance', id: 'worker-1' }, why: 'x' }],
+  ['incident accept 1 --why retired', { type: 'accept', incidentId: 'INC-0001', why: 'retired' }],
   ['ack 1', { type: 'own', incidentId: 'INC-0001' }],
   ['mute 1 --for 1h --why known', { type: 'mute', incidentId: 'INC-0001', forMs: 3_600_000, why: 'known' }],
   ['unmute 1', { type: 'unmute', incidentId: 'INC-0001', why: '' }],

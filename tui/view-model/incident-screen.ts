@@ -1,7 +1,7 @@
 import { approvalsView } from '../../agent/views/approvals.ts';
 import { alertText, changeText } from '../../agent/views/background.ts';
 import { type DecisionView, decisionView } from '../../agent/views/decision.ts';
-import { type IncidentView, incidentView } from '../../agent/views/incident.ts';
+import { type IncidentView, incidentView, labelled } from '../../agent/views/incident.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { clockTime } from '../../model/text.ts';
 import { t, term } from '../../model/words/language.ts';
@@ -64,7 +64,7 @@ function shownDecision({ decisions }: IncidentView, { knowledge, nowMs }: Pictur
 function titleLines({ incident }: IncidentView, { nowMs }: Picture, view: View): Line[] {
   const until = incident.resolvedAtMs ?? nowMs;
   const time = shortDuration(until - incident.openedAtMs);
-  const age = incident.resolvedAtMs === null ? t`open ${time}` : t`lasted ${time}`;
+  const age = incident.resolvedAtMs === null ? t`open ${time}` : labelled(t`lasted ${time}`, incident);
   const text = ` ${incident.id}  ${incident.title}   SEV${incident.severity}   ${term(incident.state)}   ${age}`;
   if (view.isPlain) return [line(span(text, 'strong'))];
   return wrap(text, view.columns)

@@ -44,6 +44,7 @@ const ofThemselves: readonly (readonly [SignalKind, CauseKind])[] = [
   ['job-stalled', 'job-hang'],
   ['checkpoints-fail', 'checkpoint-failure'],
   ['job-behind', 'job-late'],
+  ['consumer-stalled', 'consumer-stall'],
   ['unbalanced', 'imbalance'],
 ];
 

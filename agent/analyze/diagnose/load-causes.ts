@@ -79,7 +79,9 @@ function lookAt(clues: Clues, queue: EntityRef): QueueClues {
     enqueued,
     redelivered: signalOf(clues, queue, 'level-high', 'queue.redelivered'),
     ill: [...clues.all, ...clues.own].find(
-      (s) => s.severity === 'critical' && s.entity.kind !== 'queue' && s.metric !== 'memory.usage',
+      (s) =>
+        (s.severity === 'critical' && s.entity.kind !== 'queue' && s.metric !== 'memory.usage') ||
+        (s.kind === 'consumer-stalled' && s.entity.id === queue.id),
     ),
     busiest,
     failing: ofReaders.filter(

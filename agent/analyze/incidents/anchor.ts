@@ -243,6 +243,11 @@ function onset(group: SignalGroup): number {
   return Math.min(...group.signals.map((signal) => signal.sinceMs));
 }
 
+/** Whether trouble in one entity can show in another. */
+export function canAffect(cause: EntityRef, entity: EntityRef, topology: Topology): boolean {
+  return entityKey(cause) === entityKey(entity) || touches(cause, upstreamOf(entity, topology), topology);
+}
+
 /** Ids of the instances on which an entity depends. */
 function upstreamOf(entity: EntityRef, topology: Topology): ReadonlySet<string> {
   const members = (workloadId: string) => (topology.instancesOfWorkload.get(workloadId) ?? []).map((i) => i.id);

@@ -49,13 +49,18 @@ export function hasRoom(open: readonly Incident[], group: SignalGroup): boolean 
   if (trust === undefined) return true;
   const key = entityKey(group.anchor);
   if (open.some(({ entity }) => entityKey(entity) === key)) return false;
-  return trust !== 'pushed' || open.filter((one) => one.trust === trust).length < pushedMax;
+  return !isAtLimit(open, trust);
 }
 
 /** Signals that may speak in the diagnosis of an incident: those whose word goes as far as its own, or farther. */
 export function heardIn({ trust: own }: Incident, signals: readonly Signal[]): readonly Signal[] {
   const lesser: readonly Signal['trust'][] = own === undefined ? hearsay : hearsay.slice(hearsay.indexOf(own) + 1);
   return signals.filter(({ trust }) => trust === undefined || !lesser.includes(trust));
+}
+
+/** Whether no more incidents of its trust may be opened. */
+export function isAtLimit(open: readonly Incident[], trust: Signal['trust']): boolean {
+  return trust === 'pushed' && open.filter((one) => one.trust === trust).length >= pushedMax;
 }
 
 export function gravestOf({ trust }: Incident): Incident['severity'] {

@@ -4,6 +4,7 @@ import type { Feedback } from '../../../model/feedback.ts';
 import type { Diagnosis, Incident } from '../../../model/incident.ts';
 import { leadSignal, type Signal } from '../../../model/signal.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
+import { isOpinion } from '../../knowledge/shapes.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { lastAtMs, seriesOf } from '../../monitor/series-store.ts';
 import type { Topology } from '../../monitor/topology.ts';
@@ -11,37 +12,17 @@ import { consumersOf, topologyOf } from '../../monitor/topology.ts';
 import { diagnose } from '../diagnose/diagnose.ts';
 import type { SignalGroup } from './anchor.ts';
 import { isSilence } from './anchor.ts';
-import { calmMsOf, gravestOf, groupsByTrust, hasRoom, heardIn, type TopologyFor, trustOf } from './by-trust.ts';
+import type { Case, IncidentBook } from './book.ts';
+import { gravestOf, groupsByTrust, hasRoom, heardIn, type TopologyFor, trustOf } from './by-trust.ts';
 import { isTrouble, severityOf } from './gravity.ts';
 import { corrected } from './heed-feedback.ts';
-
-/** One open incident and what the correlator remembers of it. */
-interface Case {
-  incident: Incident;
-  diagnosis: Diagnosis | null;
-  /** Every signal that ever belonged to it, as last seen. */
-  readonly signals: Map<string, Signal>;
-  /** Ids of signals that had ended when something else went down: they do not speak about that. */
-  readonly past: Set<string>;
-  /** Since when none of its signals is raised; null while one is. */
-  quietSinceMs: number | null;
-  diagnosedAtMs: number;
-  /** Since when another cause leads only because the first one's evidence is gone; null while it does not. */
-  aftermathSinceMs: number | null;
-}
+import { type RecoveryInput, resolved, resolveQuiet, withoutPending } from './resolve.ts';
 
 /** How long what lingers after its cause counts as that cause's aftermath; then it has a cause of its own, ms. */
 const aftermathMs = 120_000;
 
-export interface IncidentBook {
-  readonly cases: Map<IncidentId, Case>;
-}
-
-export interface IncidentInput {
-  /** Raised signals, of every severity and trust. */
-  readonly signals: readonly Signal[];
+export interface IncidentInput extends RecoveryInput {
   readonly monitor: Monitor;
-  readonly nowMs: number;
   /** First number that is free. */
   readonly nextIncidentNumber: number;
   /** What people said of incidents, and the ids of the signals that open none because of it. */
@@ -58,7 +39,7 @@ export interface IncidentChanges {
 const diagnoseEveryMs = 5_000;
 
 export function createIncidents(): IncidentBook {
-  return { cases: new Map() };
+  return { cases: new Map(), recovered: [] };
 }
 
 /** Folds the raised signals into incidents; returns the incidents and diagnoses that changed. */
@@ -69,7 +50,8 @@ export function updateIncidents(book: IncidentBook, input: IncidentInput): Incid
   const before = new Map([...book.cases].map(([id, one]) => [id, one.incident]));
   const over: Incident[] = [];
   let number = input.nextIncidentNumber;
-  for (const group of groupsByTrust(input.signals, topologyFor, input.monitor.calls)) {
+  const unaccepted = input.signals.filter((signal) => !input.isAccepted?.(signal));
+  for (const group of groupsByTrust(unaccepted, topologyFor, input.monitor.calls)) {
     const held = casesOf(book, group);
     const open = [...book.cases.values()].map(({ incident }) => incident);
     const unexcused = group.signals.filter(({ id }) => !input.excused?.has(id));
@@ -80,7 +62,7 @@ export function updateIncidents(book: IncidentBook, input: IncidentInput): Incid
       one.signals.set(signal.id, signal);
       one.past.delete(signal.id);
     }
-    one.incident = describe(one, group, input.nowMs);
+    one.incident = describe(one, group, topologyFor(one.incident.trust), input.nowMs);
   }
   over.push(...resolveQuiet(book, input));
   const diagnoses = diagnoseOpen(book, input, topologyFor);
@@ -99,11 +81,14 @@ function casesOf(book: IncidentBook, group: SignalGroup): Case[] {
   const key = entityKey(group.anchor);
   const isApart = group.signals.every(isSilence);
   const isSilenceOf = ({ signals }: Case) => signals.size > 0 && [...signals.values()].every(isSilence);
+  // One that only waits for a level to return must not tie a later fault to its diagnosis and its spent remediations.
+  const awaitsLevel = ({ incident, signals }: Case) =>
+    incident.pendingRecovery !== undefined && signals.values().every(isOpinion);
   return [...book.cases.values()].filter(
     (one) =>
       one.incident.trust === trustOf(group) &&
       (group.signals.some((signal) => one.signals.has(signal.id)) ||
-        (!isApart && entityKey(one.incident.entity) === key && !isSilenceOf(one))),
+        (!isApart && entityKey(one.incident.entity) === key && !isSilenceOf(one) && !awaitsLevel(one))),
   );
 }
 
@@ -141,14 +126,14 @@ function mergeInto(book: IncidentBook, kept: Case, other: Case, nowMs: number): 
   for (const [id, signal] of other.signals) kept.signals.set(id, signal);
   book.cases.delete(other.incident.id);
   const title = stated('part-of', { title: other.incident.title, incident: kept.incident.id });
-  return { ...other.incident, atMs: nowMs, resolvedAtMs: nowMs, state: 'resolved', title };
+  return { ...resolved(other.incident, 'merged', nowMs), title };
 }
 
 /** The incident as its signals have it now; the same object when nothing that matters moved. */
-function describe(one: Case, group: SignalGroup, nowMs: number): Incident {
-  const old = one.incident;
+function describe(one: Case, group: SignalGroup, topology: Topology, nowMs: number): Incident {
+  const old = withoutPending(one.incident, nowMs);
   one.quietSinceMs = null;
-  const signalIds = [...one.signals.keys()].sort();
+  const signalIds = [...new Set([...old.signalIds, ...one.signals.keys()])].sort();
   // An incident grows graver with its signals; it does not shrink before it is over.
   const gravity = Math.max(gravestOf(old), severityOf(group.signals));
   const severity = Math.min(old.severity, gravity) as Incident['severity'];
@@ -156,7 +141,17 @@ function describe(one: Case, group: SignalGroup, nowMs: number): Incident {
   const entity = width[group.anchor.kind] < width[old.entity.kind] ? old.entity : group.anchor;
   const title = entityKey(old.entity) === entityKey(entity) ? old.title : titleOf(entity, group);
   const same = severity === old.severity && title === old.title && signalIds.join() === old.signalIds.join();
-  return same ? old : { ...old, atMs: nowMs, severity, title, entity, signalIds };
+  if (same) return old;
+  const known = [entity, ...one.signals.values().map((signal) => signal.entity)].flatMap((of) =>
+    workloadOf(of, topology),
+  );
+  const workloadIds = [...new Set([...(old.workloadIds ?? []), ...known])].sort();
+  return { ...old, atMs: nowMs, severity, title, entity, signalIds, ...(workloadIds.length > 0 && { workloadIds }) };
+}
+
+function workloadOf({ kind, id }: EntityRef, { instances, workloads }: Topology): string[] {
+  const workloadId = kind === 'instance' ? instances.get(id)?.workloadId : kind === 'workload' ? id : undefined;
+  return workloadId !== undefined && workloads.has(workloadId) ? [workloadId] : [];
 }
 
 /** Where it sits, and its gravest signal. */
@@ -177,30 +172,6 @@ const width: Readonly<Record<EntityKind, number>> = {
   site: 4,
   cluster: 5,
 };
-
-function resolveQuiet(book: IncidentBook, input: IncidentInput): Incident[] {
-  const raised = new Set(input.signals.map((signal) => signal.id));
-  const over: Incident[] = [];
-  for (const [id, one] of book.cases) {
-    if ([...one.signals.keys()].some((signalId) => raised.has(signalId))) {
-      one.quietSinceMs = null;
-      continue;
-    }
-    one.quietSinceMs = Math.min(one.quietSinceMs ?? input.nowMs, input.nowMs);
-    // What is being acted on is not over before its outcome is known.
-    const busy = one.incident.state === 'acting';
-    if (busy || input.nowMs - one.quietSinceMs < calmMsOf(one.incident)) continue;
-    over.push(...closeIncident(book, id, input.nowMs));
-  }
-  return over;
-}
-
-/** @returns the record of its end; none where it was not open */
-export function closeIncident({ cases }: IncidentBook, id: IncidentId, nowMs: number): Incident[] {
-  const one = cases.get(id);
-  cases.delete(id);
-  return one === undefined ? [] : [{ ...one.incident, atMs: nowMs, resolvedAtMs: nowMs, state: 'resolved' }];
-}
 
 /** The next step diagnoses it anew, bound by nothing that was said before. */
 export function forgetDiagnosis({ cases }: IncidentBook, id: IncidentId): void {

@@ -1,6 +1,6 @@
 import type { Diagnosis, Incident } from '../../../model/incident.ts';
 import type { Signal } from '../../../model/signal.ts';
-import type { IncidentBook } from './incidents.ts';
+import type { IncidentBook } from './book.ts';
 
 /** Puts an incident that was open before a restart back into the book, so that its signals continue it. */
 export function restoreIncident(

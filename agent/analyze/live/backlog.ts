@@ -1,11 +1,18 @@
+import { commitOverdueMs } from '../../../model/commit-interval.ts';
+import type { EntityRef } from '../../../model/entity.ts';
 import { stated } from '../../../model/statement.ts';
 import { losesGround } from '../../monitor/loses-ground.ts';
-import { findSeries, lastValue } from '../../monitor/series-store.ts';
-import { freshnessMs, readWindow } from '../../monitor/series-window.ts';
+import { findSeries, lastAtMs, lastValue, type SeriesId } from '../../monitor/series-store.ts';
+import { freshnessMs, oldestAtMs, readWindow } from '../../monitor/series-window.ts';
+import { openSinceMs, symptomOf, withoutExcluded } from '../signals/exclusions.ts';
 import type { Finding, Scene } from '../signals/finding.ts';
 import type { NumbersOf } from './levels.ts';
 import { median, theilSen, thin } from './statistics.ts';
 
+/** The last baseline of each queue, for when an incident leaves too few samples to take one from. */
+export type UsualDepths = Map<string, number>;
+
+const metric = 'queue.depth';
 const recentMs = 45_000;
 const pastMs = 900_000;
 const pointsMin = 6;
@@ -13,49 +20,77 @@ const pointsMin = 6;
 const depthMin = 50;
 const usualTimes = 10;
 const surelyZ = 3;
-// A group tells how far it is only now and then: what it read since seems to wait.
-const commitsWithinMs = 30_000;
 const lastingMs = 20_000;
 
 /** Queues that have held far more than usual for a while and do not shrink. */
-export function findBacklogs(scene: Scene, numbersOf: NumbersOf): Finding[] {
+export function findBacklogs(scene: Scene, usualDepths: UsualDepths, numbersOf: NumbersOf): Finding[] {
+  for (const id of usualDepths.keys()) if (!scene.topology.queues.has(id)) usualDepths.delete(id);
   return scene.inventory.queues.flatMap((queue): Finding[] => {
     const entity = { kind: 'queue', id: queue.id } as const;
     const { series } = scene.monitor;
-    const id = findSeries(series, entity, 'queue.depth');
+    const id = findSeries(series, entity, metric);
     if (id === null || freshnessMs(series, id, scene.nowMs) > 15_000) return [];
     const depth = lastValue(series, id)!;
     // Most queues at most times: nothing that the past could say would make this a backlog.
-    if (depth < depthMin) return [];
-    const age = queue.kind === 'consumer-group' ? findSeries(series, entity, 'queue.oldest_age') : null;
-    if (age !== null && lastValue(series, age)! < commitsWithinMs) return [];
+    if (depth < depthMin || awaitsCommit(scene, entity)) return [];
     const recent = readWindow(series, id, scene.nowMs - recentMs, scene.nowMs);
-    const past = readWindow(series, id, scene.nowMs - pastMs, scene.nowMs - recentMs);
     if (recent.values.length < pointsMin) return [];
-    // Where it has fallen behind for as long as we know it, that past is not what is usual.
-    const usual = past.values.length < pointsMin || losesGround(scene, queue.id) ? 0 : median(past.values);
-    const far = Math.max(depthMin, usualTimes * usual);
+    const usual = usualDepth(scene, usualDepths, entity, id);
+    const far = farOf(scene, entity, usual);
     // A pile that a restart or a pause left behind is gone within this time.
     const lately = readWindow(series, id, scene.nowMs - lastingMs, scene.nowMs).values;
     if (depth < far || lately.some((value) => value < far)) return [];
     const thinned = thin(recent, 30);
     const trend = theilSen(thinned.atMs, thinned.values);
-    if (trend === null || trend.z < -surelyZ) return [];
+    // Without a baseline, a depth that does not grow may be how this queue always is.
+    if (trend === null || trend.z < (usual === null ? surelyZ : -surelyZ)) return [];
     const numbers = numbersOf(id, depth);
     const pace = { perSecond: trend.slope * 1_000, overMs: recentMs };
-    const explanation = stated('messages-wait', { numbers, usualDepth: usual, ...pace });
-    return [
-      {
-        kind: 'backlog-growing',
-        entity,
-        metric: 'queue.depth',
-        sinceMs: null,
-        score: trend.z,
-        severity: 'warning',
-        model: 'theil-sen',
-        explanation,
-        numbers,
-      },
-    ];
+    const explanation = stated('messages-wait', { numbers, usualDepth: usual ?? 0, ...pace });
+    const found = { kind: 'backlog-growing', sinceMs: null, severity: 'warning', model: 'theil-sen' } as const;
+    return [{ ...found, entity, metric, score: trend.z, explanation, numbers }];
   });
+}
+
+/** The depth that a queue must get below before it has recovered; null where it has. */
+export function depthToRecover(scene: Scene, usualDepths: UsualDepths, entity: EntityRef, id: SeriesId): number | null {
+  const { series } = scene.monitor;
+  const far = farOf(scene, entity, usualDepth(scene, usualDepths, entity, id));
+  if (lastValue(series, id)! < far) return null;
+  // An age counts from when the agent first saw the lag: one as old as its series may be far older.
+  const age = findSeries(series, entity, 'queue.oldest_age');
+  const isMeasured =
+    age !== null && lastValue(series, age)! < lastAtMs(series, age)! - oldestAtMs(series, age)! - 1_000;
+  return isMeasured && awaitsCommit(scene, entity) ? null : far;
+}
+
+/** A group tells how far it is only now and then: what it read since seems to wait. */
+function awaitsCommit({ monitor: { series }, topology }: Scene, entity: EntityRef): boolean {
+  if (topology.queues.get(entity.id)?.kind !== 'consumer-group') return false;
+  const [ageMs, intervalMs] = ['queue.oldest_age', 'queue.commit_interval'].map((name) => {
+    const id = findSeries(series, entity, name);
+    return id === null ? null : lastValue(series, id);
+  });
+  return ageMs != null && ageMs < commitOverdueMs(intervalMs ?? 0);
+}
+
+function farOf({ exclusions }: Scene, { id }: EntityRef, usual: number | null): number {
+  return (
+    exclusions?.ceilings.get(`backlog-growing:queue/${id}:${metric}`) ?? Math.max(depthMin, usualTimes * (usual ?? 0))
+  );
+}
+
+/** Null where there is no baseline. */
+function usualDepth(scene: Scene, known: UsualDepths, entity: EntityRef, id: SeriesId): number | null {
+  const { exclusions, monitor, nowMs } = scene;
+  // Where it has fallen behind for as long as we know it, that past is not what is usual.
+  if (losesGround(scene, entity.id)) return 0;
+  const recorded = symptomOf(exclusions, 'backlog-growing', entity, metric)?.explanation;
+  const said = recorded?.code === 'hearsay' ? recorded.values.what : recorded;
+  if (typeof said === 'object' && said.code === 'messages-wait') known.set(entity.id, said.values.usualDepth);
+  else if (openSinceMs(exclusions, entity) === null || !known.has(entity.id)) {
+    const past = withoutExcluded(exclusions, entity, readWindow(monitor.series, id, nowMs - pastMs, nowMs - recentMs));
+    if (past.length >= pointsMin) known.set(entity.id, median(past));
+  }
+  return known.get(entity.id) ?? null;
 }

@@ -14,7 +14,7 @@ const staleMsMin = 15_000;
 // An exporter that restarts is silent for a while.
 const silentMsMin = 75_000;
 const collapseRatio = 0.5;
-const collapseInstancesMin = 4;
+export const collapseInstancesMin = 4;
 
 /** Pictures and samples that stopped coming while their source should still speak. */
 export function findStaleData(scene: Scene, known: KnownInstances): Finding[] {

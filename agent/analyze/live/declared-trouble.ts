@@ -29,6 +29,8 @@ function ofComplaint(complaint: Complaint, { topology }: Scene): Finding[] {
       ...fact,
       kind,
       entity,
+      // A signal is recorded again when its score has doubled.
+      ...(kind === 'consumer-stalled' && { score: Math.max(fact.score, complaint.lag) }),
       severity: mild.has(kind) ? 'warning' : 'critical',
       explanation: stated('complaint', { complaint }),
     },

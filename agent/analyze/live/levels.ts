@@ -1,10 +1,13 @@
+import { entityKey } from '../../../model/entity.ts';
 import { wellKnown } from '../../../model/metrics.ts';
+import type { Signal } from '../../../model/signal.ts';
 import type { SignalNumbers } from '../../../model/signal-numbers.ts';
 import { stated } from '../../../model/statement.ts';
 import type { SeriesId } from '../../monitor/series-store.ts';
 import { labelsOf, lastAtMs } from '../../monitor/series-store.ts';
 import { type Cusum, createCusum, cusumLimit, pushCusum } from '../detect/cusum.ts';
 import type { Band } from '../models/season.ts';
+import { openSinceMs, symptomOf } from '../signals/exclusions.ts';
 import type { Finding, Scene } from '../signals/finding.ts';
 import { type CurrentLevels, currentLevel } from './current-level.ts';
 import { peerNumbers, unitOf } from './peer-levels.ts';
@@ -196,8 +199,12 @@ function usualOf(scene: Scene, state: LevelState, id: SeriesId): Usual | null {
   if (known !== undefined && (isOdd(known) || scene.nowMs - known.refreshedAtMs < refreshEveryMs)) {
     if (scene.nowMs - known.refreshedAtMs < pastMs) return known;
   }
-  const recent = recentUsual(scene, id);
-  if (recent === null) return null;
+  const { entity, metric } = labelsOf(scene.monitor.series, id);
+  const isInIncident = openSinceMs(scene.exclusions, entity) !== null;
+  if (known !== undefined && isInIncident) return known;
+  const recent = recordedUsual(symptomOf(scene.exclusions, 'level-high', entity, metric)) ?? recentUsual(scene, id);
+  // Right after a long incident too few samples are left to learn from.
+  if (recent === null) return known !== undefined && scene.exclusions?.spans.has(entityKey(entity)) ? known : null;
   const { values, center, spread } = recent;
   const fresh: Usual = {
     refreshedAtMs: scene.nowMs,
@@ -212,6 +219,13 @@ function usualOf(scene: Scene, state: LevelState, id: SeriesId): Usual | null {
   };
   state.set(id, fresh);
   return fresh;
+}
+
+/** The baseline from before a restart of the agent, as the signal of an open incident recorded it. */
+function recordedUsual(signal: Signal | undefined): ReturnType<typeof recentUsual> {
+  const usual = signal?.numbers?.usual;
+  if (!usual || usual.high <= usual.low) return null;
+  return { values: [], center: (usual.low + usual.high) / 2, spread: (usual.high - usual.low) / 4 };
 }
 
 /** One more than the longest excursion of the past, within bounds. */

@@ -2,6 +2,7 @@ import type { EntityRef } from '../../../model/entity.ts';
 import { entityKey } from '../../../model/entity.ts';
 import type { LogTally, LogWindow } from '../../monitor/log-window.ts';
 import type { Past } from '../../monitor/logs/surprise.ts';
+import { openSinceMs } from '../signals/exclusions.ts';
 import type { Scene } from '../signals/finding.ts';
 
 /** Lines of one entity in one slice of time. */
@@ -45,6 +46,8 @@ export interface LogStream {
   ordersBefore: Past;
   /** While something is unusual, what is usual stays as it was; null: nothing is. */
   oddSinceMs: number | null;
+  /** It, or a member that wrote lately, is part of an open incident. */
+  isInIncident: boolean;
 }
 
 export interface LogStreams {
@@ -79,7 +82,12 @@ export function readLogs(scene: Scene, state: LogStreams): void {
     state.byKey.clear();
     state.generation = logs.generation;
   }
-  for (const stream of state.byKey.values()) moveOn(stream, scene.nowMs);
+  const isInIncident = ({ entity }: { entity: EntityRef }) => openSinceMs(scene.exclusions, entity) !== null;
+  for (const stream of state.byKey.values()) {
+    stream.isInIncident =
+      isInIncident(stream) || stream.slices.some(({ byEntity }) => byEntity.values().some(isInIncident));
+    moveOn(stream, scene.nowMs);
+  }
   for (const tally of tallies) {
     const stream = streamOf(scene, state, tally.entity);
     if (stream !== null) count(stream, logs, tally, scene.nowMs);
@@ -103,6 +111,7 @@ function streamOf({ topology, nowMs }: Scene, state: LogStreams, entity: EntityR
     freshBefore: { count: 0, overMs: 0 },
     ordersBefore: { count: 0, overMs: 0 },
     oddSinceMs: null,
+    isInIncident: false,
   };
   state.byKey.set(key, fresh);
   return fresh;
@@ -116,8 +125,8 @@ function moveOn(stream: LogStream, nowMs: number): void {
   while (stream.slices.length > slicesKept) forgetSlice(stream, nowMs);
 }
 
-function mayLearn({ oddSinceMs }: LogStream, nowMs: number): boolean {
-  return oddSinceMs === null || nowMs - oddSinceMs > oddForMs;
+function mayLearn({ oddSinceMs, isInIncident }: LogStream, nowMs: number): boolean {
+  return !isInIncident && (oddSinceMs === null || nowMs - oddSinceMs > oddForMs);
 }
 
 function endMinute(stream: LogStream, nowMs: number): void {

@@ -9,6 +9,7 @@ import { SeriesDetector } from '../detect/series-detector.ts';
 import { machineMetrics, serviceSeries, unknownSeries } from '../detect/settings.ts';
 import { knownSteps, stepMs, stepsPerDay } from '../models/history.ts';
 import type { SeriesModels } from '../models/series-models.ts';
+import { openSinceMs } from '../signals/exclusions.ts';
 import type { Finding, Scene } from '../signals/finding.ts';
 import { raisedSignals, type SignalTracks } from '../signals/lifecycle.ts';
 import type { ModelsOfSeries } from './usual.ts';
@@ -55,12 +56,16 @@ const wayToBoundMin = 0.1;
  * The detectors and settings of docs/accuracy.md over means of a minute, once a day of them was seen: what is strange
  * beside days, where the other detectors ask what is strange beside minutes.
  */
-export function takeLongView(scene: Pick<Scene, 'nowMs' | 'slos'>, view: LongView, models: ModelsOfSeries): Finding[] {
+export function takeLongView(
+  scene: Pick<Scene, 'nowMs' | 'slos' | 'exclusions'>,
+  view: LongView,
+  models: ModelsOfSeries,
+): Finding[] {
   if (Math.abs(scene.nowMs - view.chosenAtMs) >= stepMs) choose(scene, view, models);
   const findings: Finding[] = [];
   let budget = stepsPerTick;
   for (const watch of view.watches.values()) {
-    budget -= catchUp(watch, budget);
+    budget -= catchUp(watch, budget, openSinceMs(scene.exclusions, watch.series[0]!.entity) !== null);
     if (watch.found !== null && scene.nowMs < (watch.found.step + shownSteps) * stepMs)
       findings.push(watch.found.finding);
   }
@@ -116,12 +121,14 @@ function hasItsPast({ series, firstStep }: Watch): boolean {
 }
 
 /** @returns how much of the budget it took */
-function catchUp(watch: Watch, budget: number): number {
+function catchUp(watch: Watch, budget: number, isInIncident: boolean): number {
   const { kind, series, firstStep, nextStep } = watch;
   const endStep = series.reduce((least, { history }) => Math.min(least, history.endStep), Number.POSITIVE_INFINITY);
   if (endStep < Math.max(nextStep, firstStep + stepsPerDay) || !hasItsPast(watch)) return 0;
   const steps = Math.min(budget, endStep + 1 - nextStep);
   for (let step = nextStep; step < nextStep + steps; step++) {
+    // These detectors learn from every minute that they judge; that of a machine is only fitted once a week.
+    if (isInIncident && kind !== 'machine') continue;
     watch.judge ??= judges[kind](series, firstStep);
     const strange = watch.judge(step);
     if (strange === null || strange.of.history.measuredRatio < measuredMin) continue;

@@ -4,6 +4,7 @@ import { peekWindow } from '../../monitor/series-window.ts';
 import { stepMs } from '../models/history.ts';
 import { type Band, usualOfSeason } from '../models/season.ts';
 import type { SeriesModels } from '../models/series-models.ts';
+import { openSinceMs, withoutExcluded } from '../signals/exclusions.ts';
 import type { Scene } from '../signals/finding.ts';
 import { limitOf } from './limits.ts';
 import { centerOf, madToSigma } from './statistics.ts';
@@ -20,6 +21,7 @@ const pastMs = 1_200_000;
 // The newest minute stays out of what is usual, or a fault would soon call itself usual.
 const recentMs = 60_000;
 const samplesMin = 20;
+const seasonalForMs = 23 * 3_600_000;
 // Of what is measured once a minute, twenty minutes do not hold as many: then the past is as long as this many samples.
 const pastSamples = 30;
 // Even the calmest series may move by this share of its level.
@@ -61,14 +63,17 @@ function pastLevels(scene: Scene, id: SeriesId): ArrayLike<number> {
   const { series } = scene.monitor;
   const overMs = Math.max(pastMs, pastSamples * series.cadenceMs[id]!);
   const window = peekWindow(series, id, scene.nowMs - overMs, scene.nowMs - recentMs);
-  if (!series.names.isCounter(id)) return window.values;
-  const rates: number[] = [];
+  const { entity } = labelsOf(series, id);
+  if (!series.names.isCounter(id)) return withoutExcluded(scene.exclusions, entity, window);
+  const rates = { atMs: [] as number[], values: [] as number[] };
   for (let i = 1; i < window.values.length; i += 1) {
     const grown = window.values[i]! - window.values[i - 1]!;
     const overMs = window.atMs[i]! - window.atMs[i - 1]!;
-    if (grown >= 0 && overMs > 0) rates.push((grown / overMs) * 1_000);
+    if (grown < 0 || overMs <= 0) continue;
+    rates.atMs.push(window.atMs[i]!);
+    rates.values.push((grown / overMs) * 1_000);
   }
-  return rates;
+  return withoutExcluded(scene.exclusions, entity, rates);
 }
 
 /** What the newest sample says by itself: its value, or a counter's rate since the one before; null without that. */
@@ -92,6 +97,9 @@ export function usualNow(
   { recent, id, models }: { readonly recent: Band; readonly id: SeriesId; readonly models: SeriesModels | null },
 ): UsualLevel {
   if (models === null || models.season.serving === 'recent') return { ...recent, of: 'recent' };
+  // The same hour of yesterday would be part of the incident.
+  if (scene.nowMs - (openSinceMs(scene.exclusions, models.entity) ?? scene.nowMs) > seasonalForMs)
+    return { ...recent, of: 'recent' };
   const { season, history } = models;
   const of = models.season.serving;
   const hours = usualOfSeason(season, history, Math.floor(scene.nowMs / stepMs)).map(({ center, spread }) => {

@@ -7,6 +7,7 @@ import type { Slo } from '../../../model/slo.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import type { Topology } from '../../monitor/topology.ts';
+import type { Exclusions } from './exclusions.ts';
 
 /** What one detector says in one tick. The life of a signal is made of consecutive findings with the same id. */
 export interface Finding {
@@ -30,6 +31,8 @@ export interface Scene {
   readonly topology: Topology;
   readonly slos: readonly Slo[];
   readonly nowMs: number;
+  /** Absent where no incidents are kept. */
+  readonly exclusions?: Exclusions | undefined;
 }
 
 export function signalIdOf(finding: Finding): string {

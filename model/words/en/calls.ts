@@ -4,6 +4,7 @@ import { phrase, t, term, translated } from '../language.ts';
 
 /** What a person can do about a refusal. What is not here is mended in the cluster. */
 const remedies: Readonly<Partial<Record<ReasonCode, string>>> = {
+  RECOVERY_PENDING: phrase('measured recovery, or homeostat incident accept INCIDENT --why TEXT'),
   GUARD_NO_RULE: phrase('a rule of the policy that lets it pass (homeostat policy explain)'),
   GUARD_RULE_DENY: phrase('another rule in the policy'),
   GUARD_MODE: phrase('a higher mode in the policy'),

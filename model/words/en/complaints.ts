@@ -1,4 +1,5 @@
 import type { Complaint } from '../../complaint.ts';
+import { zonedTime } from '../../text.ts';
 import { t, term } from '../language.ts';
 import { durationInWords, inWords } from './numbers.ts';
 
@@ -9,6 +10,13 @@ export const complaintWords = {
 };
 
 const percent = (ratio: number): string => `${Math.round(100 * ratio)} %`;
+
+function stalledText(it: Extract<Complaint, { kind: 'consumer-stalled' }>): string {
+  const what = t`no commit since ${zonedTime(it.sinceMs)} in ${it.stalled} of ${it.partitions} partitions (${it.detail}) while the log end moves; lag ${it.lag}`;
+  return it.hasMembers
+    ? t`${what}; the group has members: check their logs for a hang or a record that keeps failing`
+    : t`${what}; the group has no members: start its consumers, or delete the group if it is retired`;
+}
 
 function whatOf(it: Complaint): string {
   switch (it.kind) {
@@ -26,6 +34,8 @@ function whatOf(it: Complaint): string {
         : t`its members differ by ${percent(it.ratio)} in how full they are`;
     case 'client-floods':
       return t`the client ${it.clientId} writes ${inWords(it.bytesPerS, 'By')} a second to one broker`;
+    case 'consumer-stalled':
+      return stalledText(it);
     case 'job-looping':
       return [t`restarted ${it.restarts} times without getting on: ${it.detail}`, ...aboutRestoring(it)].join('; ');
     case 'job-state-lost':

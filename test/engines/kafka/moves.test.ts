@@ -81,7 +81,7 @@ function kafkaWith(configs: Record<string, Configs>, memory: unknown = null) {
   /** A new agent process on the same state directory. */
   const agent = () => {
     const context = { kept, clock: { nowMs: () => kafka.nowMs } } as unknown as IntegrationContext;
-    const cluster = new Cluster({ brokers: [], moveBytesPerS: 500 }, context);
+    const cluster = new Cluster({ brokers: [], groups: { include: [], exclude: [] }, moveBytesPerS: 500 }, context);
     cluster.brokers.change = async (address, request) =>
       request({
         send: (key: number, _version: number, payload: () => { buffer: Buffer }, ...rest: unknown[]) =>

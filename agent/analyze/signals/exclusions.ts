@@ -1,0 +1,39 @@
+import { type EntityKey, type EntityRef, entityKey } from '../../../model/entity.ts';
+import type { Signal, SignalKind } from '../../../model/signal.ts';
+
+/** What baselines must not learn from (docs/adr/0050). Signal ids are without their trust. */
+export interface Exclusions {
+  /** When each entity was part of an incident; `toMs` is infinite while that is open. */
+  readonly spans: ReadonlyMap<EntityKey, readonly { readonly fromMs: number; readonly toMs: number }[]>;
+  /** Signals of open incidents: they hold the baselines from before. */
+  readonly symptoms: ReadonlyMap<string, Signal>;
+  /** The worst value that is still accepted, by signal id. */
+  readonly ceilings: ReadonlyMap<string, number>;
+}
+
+/** Since when an entity has been part of an open incident; null where it is not. */
+export function openSinceMs(exclusions: Exclusions | undefined, entity: EntityRef): number | null {
+  if (!exclusions?.spans.size) return null;
+  const open = exclusions.spans.get(entityKey(entity))?.filter(({ toMs }) => toMs === Number.POSITIVE_INFINITY);
+  return open?.length ? Math.min(...open.map(({ fromMs }) => fromMs)) : null;
+}
+
+export function symptomOf(
+  exclusions: Exclusions | undefined,
+  kind: SignalKind,
+  entity: EntityRef,
+  metric: string,
+): Signal | undefined {
+  return exclusions?.symptoms.get(`${kind}:${entityKey(entity)}:${metric}`);
+}
+
+/** The values that were measured outside the entity's incidents. */
+export function withoutExcluded(
+  exclusions: Exclusions | undefined,
+  entity: EntityRef,
+  { atMs, values }: { readonly atMs: ArrayLike<number>; readonly values: ArrayLike<number> },
+): ArrayLike<number> {
+  const spans = exclusions?.spans.get(entityKey(entity));
+  if (spans === undefined) return values;
+  return Array.from(values).filter((_, i) => spans.every(({ fromMs, toMs }) => atMs[i]! < fromMs || atMs[i]! > toMs));
+}

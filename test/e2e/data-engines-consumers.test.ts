@@ -1,0 +1,135 @@
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Admin, Consumer, Producer, stringSerializers } from '@platformatic/kafka';
+import { expect, onTestFinished, test } from 'vitest';
+import { stringify } from 'yaml';
+import { canRun } from '../servers/availability.ts';
+import { startSingleBroker } from './data-engines/single-broker.ts';
+import { freePort, siteOf, startAgent } from './fixture/agent.ts';
+import { isNightly } from './fixture/nightly.ts';
+import { until } from './fixture/until.ts';
+
+const withinMs = 240_000;
+
+/** A broker with the topics `orders`, written to every second, `payments`, written in one transaction, and `idle`. */
+async function startKafka() {
+  const broker = await startSingleBroker();
+  onTestFinished(broker.stop, 30_000);
+  const client = { bootstrapBrokers: [broker.address], clientId: 'test', retries: 20, connectTimeout: 20_000 };
+  const admin = new Admin(client);
+  await until('the broker answers', withinMs, () => admin.listTopics().then(Boolean, () => false), broker.log, 1_000);
+  await admin.createTopics({ topics: ['orders', 'idle'], partitions: 3, replicas: 1 });
+  await admin.createTopics({ topics: ['payments'], partitions: 60, replicas: 1 });
+  const messages = (topic: string, partitions: number) =>
+    Array.from({ length: 60 }, (_, i) => ({ topic, partition: i % partitions, value: 'x' }));
+  const producer = new Producer({ ...client, serializers: stringSerializers });
+  const payer = new Producer({ ...client, serializers: stringSerializers, idempotent: true, transactionalId: 'payer' });
+  await producer.send({ messages: messages('idle', 3) });
+  let rounds = 0;
+  const write = () => producer.send({ messages: messages('orders', 3) }).then(() => rounds++, console.error);
+  const load = setInterval(write, 1_000);
+  const consumers: Consumer[] = [];
+  onTestFinished(async () => {
+    clearInterval(load);
+    await Promise.allSettled([
+      ...consumers.map((one) => one.close(true)),
+      producer.close(),
+      payer.close(),
+      admin.close(),
+    ]);
+  }, 60_000);
+  return {
+    address: broker.address,
+    admin,
+    async pay() {
+      const transaction = await payer.beginTransaction();
+      await transaction.send({ messages: messages('payments', 60) });
+      await transaction.commit();
+    },
+    /** Until the load has written for so many more seconds. */
+    async play(seconds: number) {
+      const end = rounds + seconds;
+      await until('the load goes on', 3_000 * seconds, () => rounds >= end);
+    },
+    async consume(groupId: string, topic: string, autocommit = 2_000, more: object = {}) {
+      const consumer = new Consumer({ ...client, groupId, maxWaitTime: 1_000, ...more });
+      consumers.push(consumer);
+      const stream = await consumer.consume({
+        topics: [topic],
+        mode: 'committed',
+        fallbackMode: 'earliest',
+        autocommit,
+      });
+      stream.on('error', console.error).resume();
+      return () => consumer.close(true);
+    },
+  };
+}
+
+async function siteFor(address: string) {
+  const folder = mkdtempSync(join(tmpdir(), 'e2e-groups-'));
+  const [config, stateDir] = [join(folder, 'homeostat.yaml'), join(folder, 'state')];
+  const policy = join(import.meta.dirname, '../../examples/jvm/policy.yaml');
+  mkdirSync(stateDir, { mode: 0o700 });
+  const integrations = [{ kind: 'kafka', brokers: [address] }];
+  const api = { port: await freePort() };
+  writeFileSync(config, stringify({ version: 1, cluster: { id: 'kafka' }, stateDir, policy, integrations, api }));
+  return siteOf(config, stateDir, policy);
+}
+
+if (isNightly)
+  test.runIf(canRun('docker', 'java'))(
+    'on a real Kafka healthy groups raise no incident, and dead ones stay open until they catch up, are accepted or are deleted',
+    async () => {
+      const kafka = await startKafka();
+      const protocols = { moved: {}, 'moved-848': { groupProtocol: 'consumer' } };
+      const early = await Promise.all([
+        ...Object.entries(protocols).map(([id, more]) => kafka.consume(id, 'orders', 2_000, more)),
+        kafka.consume('died-before', 'orders'),
+      ]);
+      await kafka.play(10);
+      await Promise.all(early.map((close) => close()));
+      const [billing, retired] = await Promise.all([
+        kafka.consume('billing', 'orders'),
+        kafka.consume('retired', 'orders'),
+        kafka.consume('every-60s', 'orders', 60_000),
+        kafka.consume('every-180s', 'orders', 180_000),
+        kafka.consume('transactional', 'payments'),
+        ...Object.entries(protocols).map(([id, more]) => kafka.consume(id, 'idle', 2_000, more)),
+      ]);
+      await kafka.pay();
+
+      const site = await siteFor(kafka.address);
+      let agent = await startAgent(site);
+      onTestFinished(() => agent.stop(), 30_000);
+      await agent.untilReady();
+      const incidents = () => [...new Map(site.records('incident').map((one) => [one.id, one])).values()];
+      const ofGroups = () => incidents().filter(({ entity }) => entity.kind === 'queue');
+      const ends = () =>
+        Object.fromEntries(ofGroups().map(({ entity, resolution }) => [entity.id, resolution ?? 'open']));
+      const idOf = (group: string) => ofGroups().find(({ entity }) => entity.id === group)!.id;
+      const visitors = await Promise.all(['console-consumer-4711', 'a-look'].map((id) => kafka.consume(id, 'orders')));
+      await kafka.play(20);
+      await Promise.all([...visitors, billing, retired].map((close) => close()));
+
+      await kafka.play(200);
+      const dead = { billing: 'open', retired: 'open', 'died-before': 'open' };
+      expect(ends(), site.story()).toEqual(dead);
+      const shown = JSON.parse((await site.cli('incident', 'show', idOf('billing'))).stdout);
+      expect(shown).toMatchObject({ severity: 3, causes: [{ kind: 'consumer-stall' }] });
+      expect(await site.cli('incident', 'accept', idOf('retired'), '--why', 'retired')).toMatchObject({ code: 0 });
+      await agent.stop();
+      agent = await startAgent(site);
+      await agent.untilReady();
+      await kafka.play(120);
+      expect(ends(), site.story()).toEqual({ ...dead, retired: 'accepted' });
+
+      await kafka.consume('billing', 'orders');
+      await kafka.admin.deleteGroups({ groups: ['died-before'] });
+      await until('all are closed', withinMs, () => !Object.values(ends()).includes('open'), site.story);
+      expect(ends()).toEqual({ billing: 'recovered', retired: 'accepted', 'died-before': 'removed' });
+      expect(ofGroups()).toHaveLength(3);
+    },
+    1_500_000,
+  );
