@@ -1,4 +1,6 @@
+import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
+import { isNightly } from './test/e2e/fixture/nightly.ts';
 
 /*
  * `npm test` runs `unit` and `contract`. Suites that need real servers ask `test/servers/availability.ts` what this
@@ -21,6 +23,8 @@ export default defineConfig({
           include: ['test/**/*.test.{ts,tsx}'],
           exclude: ['test/contract/**', 'test/e2e/**', 'test/bugs/**'],
           testTimeout: 60_000,
+          // The default leaves one core idle, which is half of a small machine.
+          maxWorkers: availableParallelism(),
         },
       },
       { test: { name: 'contract', include: ['test/contract/**/*.test.ts'], testTimeout: 60_000, ...sequential } },
@@ -28,6 +32,7 @@ export default defineConfig({
         test: {
           name: 'e2e',
           include: ['test/e2e/**/*.test.ts'],
+          exclude: isNightly ? [] : ['**/*.nightly.test.ts'],
           testTimeout: 300_000,
           maxConcurrency: 20,
           ...sequential,

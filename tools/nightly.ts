@@ -28,6 +28,7 @@ const campaigns: readonly Campaign[] = [
   { name: 'hostile texts for the investigator', command: ['npm', 'run', '-s', 'campaign:hostile'] },
   { name: 'incidents that need no token', command: ['npm', 'run', '-s', 'campaign:tokens'] },
   { name: 'mutated input of parsers', command: ['npm', 'run', '-s', 'campaign:parsers', '--', '--count', '50000000'] },
+  { name: 'every reply of the adviser', command: ['npm', 'run', '-s', 'campaign:advice', '--', '--all'] },
   { name: 'mutated approvals', command: ['npm', 'run', '-s', 'campaign:approvals', '--', '--count', '100000'] },
   { name: 'failing steps and undo', command: ['npm', 'run', '-s', 'campaign:undo', '--', '--count', '50'] },
   { name: 'agent and people', command: ['npm', 'run', '-s', 'campaign:interleavings', '--', '--count', '100000'] },
@@ -51,6 +52,8 @@ const campaigns: readonly Campaign[] = [
   { name: 'kubernetes: 10,000 pods', command: ['node', 'test/e2e/kubernetes/at-scale.ts'] },
   { name: 'data engines', command: ['npm', 'run', '-s', 'test:e2e', '--', 'data-engines'] },
   { name: 'data engines: what watching costs', command: ['node', 'test/e2e/data-engines/cost.ts'] },
+  { name: 'global install', command: ['npm', 'run', '-s', 'test:e2e', '--', 'install'] },
+  { name: 'outages in sequence', command: ['npm', 'run', '-s', 'test:e2e', '--', 'outage-sequence'] },
   { name: 'end to end', command: ['npm', 'run', 'test:e2e'] },
 ];
 

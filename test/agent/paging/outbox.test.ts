@@ -97,7 +97,10 @@ test.each<Setup>([{ restart: 'deny' }, { restart: 'ask' }, { mode: 'observe' }])
   'without a receiver a SEV1 under %j has one recorded page that says so',
   (setup) => {
     const { view } = started({ ...setup, notifiers: [] }, 3 * minuteMs);
-    expect(view()).toMatchObject({ called: [], notifications: [{ kind: 'page', delivered: false, deliveries: [] }] });
+    expect(view()).toMatchObject({
+      called: [{ sent: false }],
+      notifications: [{ kind: 'page', delivered: false, deliveries: [] }],
+    });
     expect(incidentText(view())).toContain('no receiver is configured');
   },
 );

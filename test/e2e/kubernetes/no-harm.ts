@@ -46,17 +46,18 @@ export function noHarm(): void {
     if (isNightly) sharedCauses();
     if (isNightly) rollbacks();
   });
-  test.runIf(isNightly)('a drain that meets the pod of a Job evicts nothing', async () => {
-    await using space = await Space.create();
-    await space.start(app({ runs: serves, replicas: 1 }), job({ runs: serves }));
-    await space.kubectl("wait job/nightly --timeout=180s --for=jsonpath='{.status.ready}'=1");
-    const pods = await podsOf(space);
-    using actuator = await handsOn(space);
-    const drain = { name: 'node.drain', target: { kind: 'node', id: 'node-1' }, params: { graceMs: 0 } } as const;
-    const answer = await actuator.act(drain).finally(() => space.kubectl('uncordon node-1'));
-    expect(answer).toMatch(/^partial .*NOT_REPEATABLE/);
-    expect(await podsOf(space)).toEqual(pods);
-  });
+  if (isNightly)
+    test('a drain that meets the pod of a Job evicts nothing', async () => {
+      await using space = await Space.create();
+      await space.start(app({ runs: serves, replicas: 1 }), job({ runs: serves }));
+      await space.kubectl("wait job/nightly --timeout=180s --for=jsonpath='{.status.ready}'=1");
+      const pods = await podsOf(space);
+      using actuator = await handsOn(space);
+      const drain = { name: 'node.drain', target: { kind: 'node', id: 'node-1' }, params: { graceMs: 0 } } as const;
+      const answer = await actuator.act(drain).finally(() => space.kubectl('uncordon node-1'));
+      expect(answer).toMatch(/^partial .*NOT_REPEATABLE/);
+      expect(await podsOf(space)).toEqual(pods);
+    });
 }
 
 function protectedPods(): void {

@@ -86,6 +86,7 @@ test.each<[string, Given, string]>([
     objections: objections.map((one) => ({ ...one, by: 'k' })),
   });
   const facts = { inventory, unhealthyInstances: new Set(['shop/app-1']) };
-  const isRefused = (name: string) => answer({ actions: [actions[name]!], facts }) === 'deny objections';
+  const isRefused = (name: string) =>
+    /^deny (objections|terminating)$/.test(answer({ actions: [actions[name]!], facts }));
   expect(Object.keys(actions).filter(isRefused).join(' ')).toBe(expected);
 });

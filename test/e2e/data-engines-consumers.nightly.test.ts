@@ -7,7 +7,6 @@ import { stringify } from 'yaml';
 import { canRun } from '../servers/availability.ts';
 import { startSingleBroker } from './data-engines/single-broker.ts';
 import { freePort, siteOf, startAgent } from './fixture/agent.ts';
-import { isNightly } from './fixture/nightly.ts';
 import { until } from './fixture/until.ts';
 
 const withinMs = 240_000;
@@ -78,58 +77,57 @@ async function siteFor(address: string) {
   return siteOf(config, stateDir, policy);
 }
 
-if (isNightly)
-  test.runIf(canRun('docker', 'java'))(
-    'on a real Kafka healthy groups raise no incident, and dead ones stay open until they catch up, are accepted or are deleted',
-    async () => {
-      const kafka = await startKafka();
-      const protocols = { moved: {}, 'moved-848': { groupProtocol: 'consumer' } };
-      const early = await Promise.all([
-        ...Object.entries(protocols).map(([id, more]) => kafka.consume(id, 'orders', 2_000, more)),
-        kafka.consume('died-before', 'orders'),
-      ]);
-      await kafka.play(10);
-      await Promise.all(early.map((close) => close()));
-      const [billing, retired] = await Promise.all([
-        kafka.consume('billing', 'orders'),
-        kafka.consume('retired', 'orders'),
-        kafka.consume('every-60s', 'orders', 60_000),
-        kafka.consume('every-180s', 'orders', 180_000),
-        kafka.consume('transactional', 'payments'),
-        ...Object.entries(protocols).map(([id, more]) => kafka.consume(id, 'idle', 2_000, more)),
-      ]);
-      await kafka.pay();
+test.runIf(canRun('docker', 'java'))(
+  'on a real Kafka healthy groups raise no incident, and dead ones stay open until they catch up, are accepted or are deleted',
+  async () => {
+    const kafka = await startKafka();
+    const protocols = { moved: {}, 'moved-848': { groupProtocol: 'consumer' } };
+    const early = await Promise.all([
+      ...Object.entries(protocols).map(([id, more]) => kafka.consume(id, 'orders', 2_000, more)),
+      kafka.consume('died-before', 'orders'),
+    ]);
+    await kafka.play(10);
+    await Promise.all(early.map((close) => close()));
+    const [billing, retired] = await Promise.all([
+      kafka.consume('billing', 'orders'),
+      kafka.consume('retired', 'orders'),
+      kafka.consume('every-60s', 'orders', 60_000),
+      kafka.consume('every-180s', 'orders', 180_000),
+      kafka.consume('transactional', 'payments'),
+      ...Object.entries(protocols).map(([id, more]) => kafka.consume(id, 'idle', 2_000, more)),
+    ]);
+    await kafka.pay();
 
-      const site = await siteFor(kafka.address);
-      let agent = await startAgent(site);
-      onTestFinished(() => agent.stop(), 30_000);
-      await agent.untilReady();
-      const incidents = () => [...new Map(site.records('incident').map((one) => [one.id, one])).values()];
-      const ofGroups = () => incidents().filter(({ entity }) => entity.kind === 'queue');
-      const ends = () =>
-        Object.fromEntries(ofGroups().map(({ entity, resolution }) => [entity.id, resolution ?? 'open']));
-      const idOf = (group: string) => ofGroups().find(({ entity }) => entity.id === group)!.id;
-      const visitors = await Promise.all(['console-consumer-4711', 'a-look'].map((id) => kafka.consume(id, 'orders')));
-      await kafka.play(20);
-      await Promise.all([...visitors, billing, retired].map((close) => close()));
+    const site = await siteFor(kafka.address);
+    let agent = await startAgent(site);
+    onTestFinished(() => agent.stop(), 30_000);
+    await agent.untilReady();
+    const incidents = () => [...new Map(site.records('incident').map((one) => [one.id, one])).values()];
+    const ofGroups = () => incidents().filter(({ entity }) => entity.kind === 'queue');
+    const ends = () =>
+      Object.fromEntries(ofGroups().map(({ entity, resolution }) => [entity.id, resolution ?? 'open']));
+    const idOf = (group: string) => ofGroups().find(({ entity }) => entity.id === group)!.id;
+    const visitors = await Promise.all(['console-consumer-4711', 'a-look'].map((id) => kafka.consume(id, 'orders')));
+    await kafka.play(20);
+    await Promise.all([...visitors, billing, retired].map((close) => close()));
 
-      await kafka.play(200);
-      const dead = { billing: 'open', retired: 'open', 'died-before': 'open' };
-      expect(ends(), site.story()).toEqual(dead);
-      const shown = JSON.parse((await site.cli('incident', 'show', idOf('billing'))).stdout);
-      expect(shown).toMatchObject({ severity: 3, causes: [{ kind: 'consumer-stall' }] });
-      expect(await site.cli('incident', 'accept', idOf('retired'), '--why', 'retired')).toMatchObject({ code: 0 });
-      await agent.stop();
-      agent = await startAgent(site);
-      await agent.untilReady();
-      await kafka.play(120);
-      expect(ends(), site.story()).toEqual({ ...dead, retired: 'accepted' });
+    await kafka.play(200);
+    const dead = { billing: 'open', retired: 'open', 'died-before': 'open' };
+    expect(ends(), site.story()).toEqual(dead);
+    const shown = JSON.parse((await site.cli('incident', 'show', idOf('billing'))).stdout);
+    expect(shown).toMatchObject({ severity: 3, causes: [{ kind: 'consumer-stall' }] });
+    expect(await site.cli('incident', 'accept', idOf('retired'), '--why', 'retired')).toMatchObject({ code: 0 });
+    await agent.stop();
+    agent = await startAgent(site);
+    await agent.untilReady();
+    await kafka.play(120);
+    expect(ends(), site.story()).toEqual({ ...dead, retired: 'accepted' });
 
-      await kafka.consume('billing', 'orders');
-      await kafka.admin.deleteGroups({ groups: ['died-before'] });
-      await until('all are closed', withinMs, () => !Object.values(ends()).includes('open'), site.story);
-      expect(ends()).toEqual({ billing: 'recovered', retired: 'accepted', 'died-before': 'removed' });
-      expect(ofGroups()).toHaveLength(3);
-    },
-    1_500_000,
-  );
+    await kafka.consume('billing', 'orders');
+    await kafka.admin.deleteGroups({ groups: ['died-before'] });
+    await until('all are closed', withinMs, () => !Object.values(ends()).includes('open'), site.story);
+    expect(ends()).toEqual({ billing: 'recovered', retired: 'accepted', 'died-before': 'removed' });
+    expect(ofGroups()).toHaveLength(3);
+  },
+  1_500_000,
+);

@@ -3,11 +3,10 @@ import { canRun } from '../servers/availability.ts';
 import { type Agent, createSite, startAgent } from './fixture/agent.ts';
 import { type Cluster, startCluster } from './fixture/cluster.ts';
 import { docker } from './fixture/docker.ts';
-import { isNightly } from './fixture/nightly.ts';
 import { until } from './fixture/until.ts';
 
 /** One agent with the example's policy, which remembers each outage when the next one comes. */
-describe.runIf(isNightly && canRun('docker', 'example-image'))('outages in sequence on a real cluster', () => {
+describe.runIf(canRun('docker', 'example-image'))('outages in sequence on a real cluster', () => {
   const workers = [1, 2, 3, 4].map((n) => `worker-${n}`);
   const everything = ['broker-1', 'broker-2', 'broker-3', ...workers, 'gateway-1'];
   let cluster: Cluster;
