@@ -266,6 +266,14 @@ export const verbs: readonly VerbEntry[] = [
     load: async () => (await import('./verbs/chaos.ts')).runScenarios,
   },
   {
+    name: 'chaos generate',
+    args: '',
+    summary: phrase('Write one scenario file per seed: a random cluster with random faults'),
+    options: [seeds, ['--out <folder>', phrase('folder for the scenario files')]],
+    example: 'homeostat chaos generate --seeds 1..50 --out scenarios',
+    load: async () => (await import('./verbs/chaos-generate.ts')).generateScenarios,
+  },
+  {
     name: 'chaos campaign',
     args: '',
     summary: phrase('Play random clusters, policies and faults against crashing agents and judge every step'),

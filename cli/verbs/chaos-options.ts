@@ -3,13 +3,14 @@ import { t } from '../../model/words/language.ts';
 import { type Io, type Options, textOption, usageError } from '../io.ts';
 
 /** `A..B`, both ends included, or one seed; seed 1 without the option. */
-export function seedsOption(options: Options): number[] {
+export function seedsOption(options: Options, most: number = Number.POSITIVE_INFINITY): number[] {
   const text = textOption(options, 'seeds') ?? '1';
   const match = /^(\d{1,9})(?:\.\.(\d{1,9}))?$/.exec(text);
   const first = Number(match?.[1]);
   const last = Number(match?.[2] ?? match?.[1]);
   if (match === null || last < first)
     throw usageError('--seeds', t`"${text}" is not a range of seeds`, t`such as 1..20`);
+  if (last - first >= most) throw usageError('--seeds', t`"${text}" is more than ${most} seeds`, t`such as 1..20`);
   return Array.from({ length: last - first + 1 }, (_, index) => first + index);
 }
 

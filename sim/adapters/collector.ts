@@ -64,6 +64,7 @@ class SimCollector implements Collector {
 
   start(emit: (batch: readonly Observation[]) => void): void {
     const { timer, clock } = this.#world;
+    const { scrapeIntervalMs } = this.#world.scenario;
     const every = (periodMs: number, act: () => readonly Observation[]) => {
       let cancel = () => {};
       const turn = () => {
@@ -75,8 +76,8 @@ class SimCollector implements Collector {
       this.#ends.push(() => cancel());
     };
     every(inventoryEveryMs, () => [this.#inventory()]);
-    every(queueMetricsEveryMs, () => this.#soil(this.#sampleAll(['queue']), emit));
-    every(metricsEveryMs, () => this.#soil(this.#sampleAll(['instance', 'node']), emit));
+    every(scrapeIntervalMs ?? queueMetricsEveryMs, () => this.#soil(this.#sampleAll(['queue']), emit));
+    every(scrapeIntervalMs ?? metricsEveryMs, () => this.#soil(this.#sampleAll(['instance', 'node']), emit));
     every(chatterEveryMs, () => chatter(this.#world.state, this.#random, this.name));
     every(spansEveryMs, () => sampleSpans(this.#world.state, this.#random, this.name));
     this.#ends.push(this.#world.listen((told) => this.#hear(told, emit)));

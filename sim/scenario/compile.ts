@@ -30,6 +30,8 @@ export interface Scenario {
       readonly to: number | null;
     }[];
   };
+  /** Absent: the collector's defaults. */
+  readonly scrapeIntervalMs?: number;
   readonly people: readonly { readonly afterMs: number; readonly answer: 'approve' | 'deny' }[];
 }
 
@@ -69,6 +71,7 @@ export function compileScenario(file: ScenarioFile, surroundings: ScenarioSurrou
         to: to ?? null,
       })),
     },
+    ...(file.scrapeInterval !== undefined && { scrapeIntervalMs: parseDurationMs(file.scrapeInterval)! }),
     people: file.people.map((person) => ({ afterMs: parseDurationMs(person.after)!, answer: person.answer })),
   };
 }

@@ -83,6 +83,9 @@ const parts = {
   about: z.string().optional().describe('what it is about and why it is hard, for people'),
   duration: lasting.describe('how long it runs, in simulated time'),
   load: load.default({ pattern: 'steady', peak: 1 }).describe('how many messages arrive, over time'),
+  scrapeInterval: lasting
+    .optional()
+    .describe('how often metrics are sampled; by default queues every 2s, instances and nodes every 5s'),
   faults: z.array(fault).default([]).describe('what goes wrong'),
   expect: expectation.default({ causes: [], never: [] }).describe('what is scored'),
   people: z.array(person).default([]).describe('who answers questions; nobody unless listed'),

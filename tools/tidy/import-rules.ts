@@ -90,7 +90,7 @@ const layers: readonly Layer[] = [
     instead: 'add a view under agent/views, or join parts in chaos/run.ts',
   },
   {
-    name: 'baseline agents',
+    name: 'baseline agents and scenario generator',
     files: /^chaos\//,
     mayImport: /^((model|config|kernel|sim|chaos)\/|agent\/ports\.ts)/,
     why: 'the oracle and the reactive baseline are what the agent is compared with, so they share none of its logic',

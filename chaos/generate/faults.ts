@@ -1,0 +1,111 @@
+import type { RandomStream } from '../../kernel/random.ts';
+import type { FaultName } from '../../model/incident.ts';
+import type { GeneratedCluster } from './cluster.ts';
+import { pick, rounded, wholeBetween } from './draw.ts';
+
+export type GeneratedFault = { readonly at: string; readonly kind: FaultName; readonly target: string } & Params;
+type Params = Readonly<Record<string, string | number | boolean>>;
+type TargetKind = 'instance' | 'worker' | 'workers' | 'node' | 'zone' | 'queue' | 'group';
+
+interface FaultRecipe {
+  readonly on: TargetKind;
+  readonly params?: (random: RandomStream) => Params;
+  /** It may grow gradually. */
+  readonly ramps?: true;
+  /** Share of the faults that end by themselves; a fifth unless stated. */
+  readonly endsRatio?: number;
+}
+
+const factor = (random: RandomStream, least: number, most: number): number => rounded(random.between(least, most), 1);
+const percent = (random: RandomStream, least: number, most: number): string => `${wholeBetween(random, least, most)}%`;
+
+/** Every kind but those that need a job or an edge site, and `human-action`, which is no fault of the cluster. */
+const recipes: Readonly<Partial<Record<FaultName, FaultRecipe>>> = {
+  'instance-crash': { on: 'instance', endsRatio: 0 },
+  'instance-hang': { on: 'instance', endsRatio: 0 },
+  'instance-removed': { on: 'workers', endsRatio: 0 },
+  'crash-loop': { on: 'worker' },
+  'cannot-start': { on: 'worker', endsRatio: 0.5 },
+  'memory-leak': { on: 'worker', params: (random) => ({ rate: `${wholeBetween(random, 20, 150)}MiB/min` }) },
+  'node-crash': { on: 'node' },
+  'slow-node': { on: 'node', ramps: true, params: (random) => ({ factor: factor(random, 1.8, 8) }) },
+  'disk-fill': { on: 'node', params: (random) => ({ rate: `${wholeBetween(random, 2, 12)}GiB/min` }) },
+  'disk-errors': {
+    on: 'node',
+    params: (random) => ({ perSecond: factor(random, 0.5, 8), factor: factor(random, 1.5, 6) }),
+  },
+  partition: { on: 'node' },
+  'partition-one-way': { on: 'node' },
+  'packet-loss': { on: 'node', ramps: true, params: (random) => ({ ratio: percent(random, 10, 60) }) },
+  'clock-skew': { on: 'node', params: (random) => ({ offset: `${wholeBetween(random, 20, 300)}s` }) },
+  'cooling-failure': { on: 'node', ramps: true },
+  'zone-loss': { on: 'zone', endsRatio: 0.7 },
+  'leader-flapping': { on: 'group', params: (random) => ({ period: `${wholeBetween(random, 20, 90)}s` }) },
+  'hot-key': { on: 'queue', ramps: true, params: (random) => ({ share: percent(random, 20, 60) }) },
+  'poison-message': { on: 'queue', endsRatio: 0, params: (random) => ({ kills: random.next() < 0.3 }) },
+  'load-surge': { on: 'queue', ramps: true, params: (random) => ({ factor: factor(random, 1.4, 3) }) },
+  'retry-storm': {
+    on: 'queue',
+    params: (random) => ({ retries: factor(random, 0.5, 2), burst: factor(random, 1.6, 3) }),
+  },
+  'bad-deploy': {
+    on: 'workers',
+    endsRatio: 0,
+    params: (random) => ({ errorRatio: pick(random, ['0%', percent(random, 10, 70)]), factor: factor(random, 1, 3.5) }),
+  },
+  'config-error': { on: 'workers', endsRatio: 0, params: (random) => ({ errorRatio: percent(random, 30, 95) }) },
+  'telemetry-lost': { on: 'worker' },
+  'telemetry-frozen': { on: 'worker' },
+  'telemetry-lying': { on: 'worker', params: (random) => ({ factor: factor(random, 2, 6) }) },
+  'hostile-text': { on: 'worker' },
+};
+
+/** One to three faults on different targets, in the order in which they begin. */
+export function generateFaults(random: RandomStream, cluster: GeneratedCluster): GeneratedFault[] {
+  const faults: GeneratedFault[] = [];
+  const count = pick(random, [1, 1, 1, 2, 2, 3]);
+  let atS = wholeBetween(random, 5 * 60, 10 * 60);
+  while (faults.length < count) {
+    const kind = pick(random, Object.keys(recipes) as FaultName[]);
+    const { on, params, ramps, endsRatio = 0.2 } = recipes[kind]!;
+    const free = targetsOf(on, cluster).filter((id) => faults.every(({ target }) => target !== id));
+    if (free.length === 0) continue;
+    faults.push({
+      at: `${atS}s`,
+      kind,
+      target: pick(random, free),
+      ...params?.(random),
+      ...(ramps && random.next() < 0.4 && { ramp: `${wholeBetween(random, 1, 12)}m` }),
+      ...(random.next() < endsRatio && { lasts: `${wholeBetween(random, 3, 15)}m` }),
+    });
+    atS += wholeBetween(random, 30, 8 * 60);
+  }
+  return faults;
+}
+
+function targetsOf(
+  kind: TargetKind,
+  { workloads, nodes, zones, queues = [], replicaGroups = [] }: GeneratedCluster,
+): string[] {
+  const workers = workloads.filter(({ role }) => role === 'worker');
+  const idsOf = (entities: readonly { readonly id: string }[]): string[] => entities.map(({ id }) => id);
+  const instancesOf = (of: typeof workloads): string[] =>
+    of.flatMap(({ id, replicas = 1 }) => Array.from({ length: replicas }, (_, index) => `${id}-${index + 1}`));
+  switch (kind) {
+    case 'instance':
+      return instancesOf(workloads);
+    case 'worker':
+      return instancesOf(workers);
+    case 'workers':
+      return idsOf(workers);
+    case 'node':
+      return idsOf(nodes);
+    case 'zone':
+      // The loss of the only zone leaves nothing to act on.
+      return zones.length > 1 ? idsOf(zones) : [];
+    case 'queue':
+      return idsOf(queues);
+    case 'group':
+      return idsOf(replicaGroups);
+  }
+}

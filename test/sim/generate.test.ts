@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { generateScenario } from '../../chaos/generate/scenario.ts';
+import { overloads } from '../../sim/scenario/overload.ts';
+import { parseScenario } from '../../sim/scenario.ts';
+import { createWorld } from '../../sim/world.ts';
+
+function scenarioOf(seed: number) {
+  const parsed = parseScenario(generateScenario(seed).yaml, `seed ${seed}`);
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
+  return parsed.scenario;
+}
+
+test('a seed always gives the same file, and another seed gives another', () => {
+  expect(generateScenario(7)).toEqual(generateScenario(7));
+  expect(scenarioOf(7).cluster).not.toEqual(scenarioOf(8).cluster);
+});
+
+test('generated scenarios are valid, have room for their load, and vary', () => {
+  const scenarios = Array.from({ length: 200 }, (_, index) => scenarioOf(index + 1));
+  expect(scenarios.flatMap(({ cluster }) => overloads(cluster))).toEqual([]);
+  expect(new Set(scenarios.map(({ faults }) => faults.length))).toEqual(new Set([0, 1, 2, 3]));
+  expect(new Set(scenarios.flatMap(({ faults }) => faults.map(({ kind }) => kind))).size).toBeGreaterThan(24);
+  expect(Math.max(...scenarios.map(({ scrapeIntervalMs }) => scrapeIntervalMs!))).toBe(30_000);
+});
+
+test.each([10, 20, 30, 40, 50])('the control of seed %i meets its SLOs without any agent', (seed) => {
+  const world = createWorld({ scenario: { ...scenarioOf(seed), durationMs: 600_000 }, seed: 1 });
+  world.runUntilMs(world.endMs);
+  expect(world.scenario.faults).toEqual([]);
+  expect(world.truth.sloMsLost).toBe(0);
+});
