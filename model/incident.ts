@@ -14,6 +14,8 @@ export interface CauseTraits {
   readonly holdDownMs?: number;
   /** The simulator cannot bring it about. */
   readonly simulated?: false;
+  /** Never diagnosed: the suspect of a generic mitigation, which needs only an SLO at risk. */
+  readonly generic?: true;
 }
 
 const table = {
@@ -66,6 +68,11 @@ const table = {
   'planned-capacity': { told: phrase('Capacity of * was to change as planned'), simulated: false },
   'job-failed': { told: phrase('* failed') },
   'job-late': { told: phrase('* missed its deadline') },
+  'suspected-change': { told: phrase('A recent change of * was suspected'), simulated: false, generic: true },
+  'suspected-capacity': { told: phrase('* was suspected of lacking capacity'), simulated: false, generic: true },
+  'suspected-node': { told: phrase('Node * was suspected as an outlier'), simulated: false, generic: true },
+  'suspected-instance': { told: phrase('Instance * was suspected as an outlier'), simulated: false, generic: true },
+  'suspected-overload': { told: phrase('* was suspected of being overloaded'), simulated: false, generic: true },
 } as const satisfies Readonly<Record<string, CauseTraits>>;
 
 /** What a diagnosis may name. */

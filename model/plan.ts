@@ -1,7 +1,7 @@
 import { type ActionSpec, onlyCall, type RiskClass } from './actions.ts';
 import type { Cost } from './cost.ts';
 import type { ClusterId, DecisionId, EntityRef, IncidentId } from './entity.ts';
-import type { CauseKind } from './incident.ts';
+import { type CauseKind, causeTraits } from './incident.ts';
 import type { Hearsay } from './observation.ts';
 import type { Statement } from './statement.ts';
 
@@ -126,6 +126,8 @@ export interface Plan {
   readonly checks: readonly string[];
   readonly verification: Verification;
   readonly cooldownMs: number;
+  /** The first pause before the same is done to a target again; it doubles up to `cooldownMs`. Absent: always `cooldownMs`. */
+  readonly backOffMs?: number;
   readonly risk: RiskClass;
   readonly blastRadius: BlastRadius;
   readonly footprint: Footprint;
@@ -148,6 +150,11 @@ export interface Plan {
 /** Whether all that a plan does is to call a person. */
 export function isPage({ steps }: Pick<Plan, 'steps'>): boolean {
   return onlyCall(steps.map(({ action }) => action));
+}
+
+/** Whether it acts on a suspect for an SLO at risk, without a diagnosis. */
+export function isGeneric({ cause }: Pick<Plan, 'cause'>): boolean {
+  return causeTraits[cause.kind]?.generic === true;
 }
 
 /** Whether it is a planned change of capacity, and no remedy. */

@@ -3,6 +3,7 @@ version: 1
 name: simulated
 mode: autonomous
 timezone: UTC
+genericMitigations: true
 
 people:
   oncall: { users: ["unix:oncall", "token:local"] }
@@ -85,8 +86,26 @@ rules:
   - id: not-rehearsed-with-gain
     effect: ask
     actions: [node.drain, workload.rollback, workload.set-resources, traffic.shed, job.restart]
-    when: "!(rehearsal.sparedMs > 60000.0 && diagnosis.confidence >= 0.7)"
+    when: "!plan.generic && !(rehearsal.sparedMs > 60000.0 && diagnosis.confidence >= 0.7)"
     why: Touches more than one part, and nothing says that it would help; a person decides.
+
+  - id: mitigate-first
+    effect: auto
+    actions: [workload.rollback, node.drain]
+    when: plan.generic
+    why: An SLO is at risk and no diagnosed remediation can run; the SLO verifies the action.
+
+  - id: shed-without-diagnosis
+    effect: ask
+    actions: [traffic.shed]
+    when: plan.generic
+    why: Rejected load is lost, and the cause is not known; a person decides.
+
+  - id: mitigate-by-scaling
+    effect: auto
+    actions: [workload.scale]
+    when: plan.generic && target.role != "broker" && plan.change <= 12.0
+    why: Extra replicas take nothing away, and are removed again unless they help.
 
   - id: stuck-message
     effect: auto

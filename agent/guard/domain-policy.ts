@@ -59,5 +59,6 @@ function read(platform: Policy, text: string): Narrowing | Statement {
     named: Object.keys(own.value.limits),
     capacity: isStricter ? undefined : platform.capacity,
     modelMayChoose: platform.modelMayChoose,
+    genericMitigations: platform.genericMitigations,
   };
 }

@@ -75,6 +75,7 @@ function compile(file: PolicyFile, text: string, writtenLimits: ReadonlySet<stri
     timezone: file.timezone,
     people: file.people,
     modelMayChoose: new Set(file.modelMayChoose),
+    genericMitigations: file.genericMitigations,
     limits: file.limits,
     writtenLimits,
     bindingRecovery: limitsBindingRecovery(file, writtenLimits),

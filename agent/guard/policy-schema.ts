@@ -242,6 +242,12 @@ export const policySchema = z.strictObject({
     .array(z.string())
     .default([])
     .describe('playbooks that a language model may prefer without asking a person'),
+  genericMitigations: z
+    .boolean()
+    .default(false)
+    .describe(
+      'whether to plan mitigations without a diagnosis while an SLO is at risk; rules and limits still judge them',
+    ),
   limits: limits.prefault({}),
   approval: approval
     .extend({ ownRequest: z.boolean().default(false).describe('whether whoever asked may approve') })

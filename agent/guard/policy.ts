@@ -35,6 +35,7 @@ export interface Policy {
   readonly timezone: string;
   readonly people: Readonly<Record<string, PeopleGroup>>;
   readonly modelMayChoose: ReadonlySet<string>;
+  readonly genericMitigations: boolean;
   readonly limits: Limits;
   /** Dotted keys that the file writes under `limits`; the rest are built-in defaults. */
   readonly writtenLimits: ReadonlySet<string>;

@@ -2,7 +2,7 @@ import { type ActionSpec, actionCatalogue } from '../../model/actions.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Instance, Inventory } from '../../model/inventory.ts';
-import type { Plan } from '../../model/plan.ts';
+import { isGeneric, type Plan } from '../../model/plan.ts';
 import type { TrackRecord } from '../knowledge/track-record.ts';
 import { type InventoryIndex, indexInventory, isKnown } from '../monitor/inventory-index.ts';
 import type { ClusterFacts } from './facts.ts';
@@ -26,7 +26,15 @@ export const ruleVariables = {
     healthy: 'bool',
     labels: 'map<string, string>',
   },
-  plan: { playbook: 'string', origin: 'string', targets: 'double', to: 'double', change: 'double', bytes: 'double' },
+  plan: {
+    playbook: 'string',
+    origin: 'string',
+    generic: 'bool',
+    targets: 'double',
+    to: 'double',
+    change: 'double',
+    bytes: 'double',
+  },
   diagnosis: { cause: 'string', confidence: 'double', signals: 'double' },
   data: { ageMs: 'double' },
   cluster: { id: 'string', unhealthyRatio: 'double' },
@@ -49,6 +57,7 @@ export interface RuleFacts {
   readonly plan: {
     readonly playbook: string;
     readonly origin: string;
+    readonly generic: boolean;
     readonly targets: number;
     readonly to: number;
     readonly change: number;
@@ -128,6 +137,7 @@ class LazyRuleFacts implements RuleFacts {
     this.#counts ??= {
       playbook: this.#plan.playbook,
       origin: this.#plan.origin,
+      generic: isGeneric(this.#plan),
       targets: new Set(this.#plan.steps.map((step) => entityKey(step.action.target))).size,
       bytes: bytesOf(this.#action) ?? Number.NaN,
       ...readCount(this.#action, this.#facts.inventory),

@@ -14,6 +14,7 @@ import { findSeries, lastValue } from '../monitor/series-store.ts';
 import { freshnessMs, ratePerSecond, readWindow, type SeriesWindow } from '../monitor/series-window.ts';
 import type { ConditionFacts, ConditionFunction, EntityValue } from './condition-facts.ts';
 import { instanceIn, isReady, NoData, nodeIn, topologyIn } from './condition-facts.ts';
+import { mitigationFunctions } from './generic/functions.ts';
 import { expectReporting, groupsOf, inEveryGroup, isWhole } from './group-facts.ts';
 import { jobFunctions } from './job-functions.ts';
 import { metricOf } from './metric-words.ts';
@@ -361,5 +362,6 @@ export const conditionFunctions: readonly ConditionFunction[] = [
   ...workloadFunctions,
   ...volumeFunctions,
   ...jobFunctions,
+  ...mitigationFunctions,
   ...entities,
 ];

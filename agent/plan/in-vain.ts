@@ -1,5 +1,6 @@
 import { entityKey } from '../../model/entity.ts';
-import { isPage } from '../../model/plan.ts';
+import { isGeneric, isPage } from '../../model/plan.ts';
+import { canonicalJson } from '../knowledge/chain.ts';
 import { wasInterrupted } from '../knowledge/exits.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { hasRelapsedOn } from '../knowledge/relapse.ts';
@@ -7,6 +8,8 @@ import type { PlanDraft } from './propose.ts';
 
 /** How often a remedy may fail an incident before the next on the list has its turn. */
 const triesMax = 2;
+/** How often it may be stopped before its first action, as when a check has flipped. */
+const unstartedMax = 4;
 
 /** What has failed twice, or succeeded twice without ending the trouble, is not tried a third time. */
 export function withoutVain(knowledge: Knowledge, drafts: readonly PlanDraft[]): readonly PlanDraft[] {
@@ -14,12 +17,27 @@ export function withoutVain(knowledge: Knowledge, drafts: readonly PlanDraft[]):
     ({ outcome, relapsed }) =>
       outcome !== null && !wasInterrupted(outcome) && (relapsed || outcome.result !== 'succeeded'),
   );
-  return drafts.filter(
-    (draft) =>
-      inVain.filter((past) => isSame(draft, past)).length < triesMax ||
-      isPage(draft) ||
-      isLeftToBreaker(knowledge, draft),
-  );
+  const triesOf = (draft: PlanDraft) =>
+    inVain.filter((past) => isSame(draft, past)).reduce((sum, past) => sum + weightOf(past), 0);
+  return drafts
+    .filter((draft) => triesOf(draft) < triesMax || isPage(draft) || isLeftToBreaker(knowledge, draft))
+    .filter((draft) => !undoesRollback(knowledge, draft));
+}
+
+/** How many tries a decision has used. A generic mitigation that did not help had the wrong suspect, and gets no second. */
+function weightOf({ actions, plan, outcome }: Decision): number {
+  if (actions.size === 0) return triesMax / unstartedMax;
+  return isGeneric(plan) && outcome?.result !== 'succeeded' ? triesMax : 1;
+}
+
+/** After a rollback the previous version is the bad one: going back to it would release it again. */
+function undoesRollback({ decisions }: Knowledge, { steps }: PlanDraft): boolean {
+  const rollbacks = steps.filter(({ action }) => action.name === 'workload.rollback');
+  if (rollbacks.length === 0) return false;
+  const undos = [...decisions.values()]
+    .filter(({ outcome }) => outcome?.result === 'succeeded' || outcome?.result === 'inconclusive')
+    .flatMap(({ plan }) => plan.steps.map(({ undo }) => canonicalJson(undo)));
+  return rollbacks.some(({ action }) => undos.includes(canonicalJson(action)));
 }
 
 function isSame(draft: PlanDraft, past: Decision): boolean {

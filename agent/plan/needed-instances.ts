@@ -79,14 +79,20 @@ function expectedPerS(facts: ConditionFacts, queueId: string): number {
 /** Growth of a counter a second. @throws NoData where it is not known well enough */
 export function paceOf(facts: ConditionFacts, entity: EntityRef, metric: string): number {
   const { monitor, nowMs } = facts;
-  const pace = ratePerSecond(monitor.series, seriesOf(facts, entity, metric), nowMs, rateOverMs);
+  const id = seriesOf(facts, entity, metric);
+  const pace = ratePerSecond(monitor.series, id, nowMs, spanMs(monitor, id));
   if (pace === null) throw new NoData(stated('few-samples-of', { metric, entity: entity.id }));
   return pace;
 }
 
+/** With a long scrape interval, long enough to hold a sample even where one was lost. */
+function spanMs({ series }: ConditionFacts['monitor'], id: number): number {
+  return Math.max(rateOverMs, 2.2 * series.cadenceMs[id]!);
+}
+
 function seriesOf({ monitor, nowMs }: ConditionFacts, entity: EntityRef, metric: string) {
   const id = findSeries(monitor.series, entity, metric);
-  if (id === null || freshnessMs(monitor.series, id, nowMs) > rateOverMs)
+  if (id === null || freshnessMs(monitor.series, id, nowMs) > spanMs(monitor, id))
     throw new NoData(stated('metric-unknown', { metric, entity: entity.id }));
   return id;
 }

@@ -2,7 +2,7 @@ import type { DecisionId } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import { type Diagnosis, type Incident, isGrave } from '../../model/incident.ts';
 import type { Hearsay } from '../../model/observation.ts';
-import { isPage, type Plan, type Rehearsal } from '../../model/plan.ts';
+import { isGeneric, isPage, type Plan, type Rehearsal } from '../../model/plan.ts';
 import type { Slo } from '../../model/slo.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import type { Analysis } from '../analyze/analyze.ts';
@@ -22,13 +22,15 @@ import { isInAdviceWindow, plansToOffer, preferredPlan } from './advise/preferen
 import { allowedPart, type Redraft } from './allowed-part.ts';
 import { chooseRehearsed } from './choose.ts';
 import { currentDecision, type Deliberation, deliberationOf, type Planner } from './deliberation.ts';
+import { genericDrafts } from './generic/drafts.ts';
 import { withoutVain } from './in-vain.ts';
 import { mayCall } from './may-call.ts';
 import type { Playbook } from './playbook.ts';
 import { byPriors } from './priors.ts';
 import type { PlanDraft } from './propose.ts';
 import { finishPlan, proposePlans } from './propose.ts';
-import { readyFirst, rootsFirst } from './ready-first.ts';
+import { inOrder, rootsFirst } from './ready-first.ts';
+import { hasStaleRehearsal } from './stale-rehearsal.ts';
 import { standsAsAsked } from './standing-question.ts';
 
 /** How long the twin may take before the plan goes on without it, ms. */
@@ -37,6 +39,8 @@ const rehearsalPatienceMs = 10_000;
 const candidatesMax = 5;
 /** How long a finished decision's effect may take to show in the signals before the incident is planned anew, ms. */
 const settleAfterOutcomeMs = 30_000;
+/** The same after a plan that changed nothing. */
+const replanAfterMs = 10_000;
 
 /** What the planner is given of the agent: the guard tells it what may be done. */
 export interface PlannerScope extends GuardScope {
@@ -69,6 +73,9 @@ function deliberate(agent: PlannerScope, log: StepLog, nowMs: number): void {
       continue;
     }
     dropStalledPreference(agent, log, deliberation, nowMs);
+    const current = currentDecision(agent.knowledge, deliberation);
+    if (current !== null && hasStaleRehearsal(agent, incident, current, nowMs))
+      dropCurrent(agent, log, deliberation, nowMs, stated('twin-unreliable'));
     proposeFor(agent, log, incident, deliberation, nowMs);
   }
   for (const deliberation of agent.planner.deliberations.values()) {
@@ -95,10 +102,11 @@ function isUnderWay(agent: PlannerScope, deliberation: Deliberation, nowMs: numb
   return agent.executions.has(decision.id);
 }
 
-function isSettling({ outcome }: Decision, nowMs: number): boolean {
+function isSettling({ outcome, actions }: Decision, nowMs: number): boolean {
   if (wasInterrupted(outcome)) return false;
+  const waitMs = actions.size === 0 ? replanAfterMs : settleAfterOutcomeMs;
   // After a clock was set back, an outcome of the time ahead is not waited for.
-  return outcome !== null && Math.abs(nowMs - outcome.atMs) < settleAfterOutcomeMs;
+  return outcome !== null && Math.abs(nowMs - outcome.atMs) < waitMs;
 }
 
 /**
@@ -125,7 +133,9 @@ function withoutUnsettled(
     steps.every(
       ({ action }) => action.name === 'instance.restart' && instances.get(action.target.id)?.state === 'stopped',
     );
-  return drafts.filter((draft) => isNextInLine(draft) || startsTheDead(draft));
+  // A generic mitigation would otherwise get ahead of the better plans that have to wait.
+  const mayFollow = (draft: PlanDraft) => !isGeneric(draft) || draft.playbook === last.plan.playbook;
+  return drafts.filter((draft) => (isNextInLine(draft) && mayFollow(draft)) || startsTheDead(draft));
 }
 
 function proposeFor(
@@ -150,7 +160,7 @@ function proposeFor(
     return;
   }
   const ranked = byPriors(drafts, agent.planner.priors, pastActions(agent.knowledge, nowMs));
-  const plans = readyFirst(agent, rootsFirst(agent, plansOf(agent, ranked, last), nowMs), nowMs);
+  const plans = inOrder(agent, rootsFirst(agent, plansOf(agent, ranked, last), nowMs), nowMs);
   adopt(agent, log, deliberation, plans, nowMs);
 }
 
@@ -166,12 +176,14 @@ function draftsFor(agent: PlannerScope, incident: Incident, diagnosis: Diagnosis
   const { atFirst } = agent.guard.policy.limits.recovery;
   const atOnce = atOnceNow(pastActions(knowledge, nowMs), atFirst, nowMs);
   const about = { incident, diagnosis, monitor, analysis, holds, nowMs, atOnce };
-  return proposePlans({ ...about, playbooks }).drafts.map((draft) => {
+  const diagnosed = proposePlans({ ...about, playbooks }).drafts.map((draft) => {
     const own = playbooks.filter(({ name }) => name === draft.playbook);
     const isOwn = ({ cause }: PlanDraft) => entityKey(cause.entity) === entityKey(draft.cause.entity);
     const redraft: Redraft = (targets) => proposePlans({ ...about, playbooks: own, ...targets }).drafts.find(isOwn);
     return allowedPart(agent, draft, redraft, nowMs);
   });
+  const generic = agent.guard.policy.genericMitigations ? genericDrafts({ ...about, playbooks }, knowledge) : [];
+  return [...diagnosed, ...generic];
 }
 
 /** Drafts as the next decision would have them; the one that is decided on already stays what it is. */
@@ -231,7 +243,7 @@ function adopt(
   if (rehearsals === null) return;
   deliberation.pending = null;
   deliberation.considered = considered;
-  const candidates = plans.map((plan, index) => ({ ...plan, rehearsal: rehearsals[index] ?? plan.rehearsal }));
+  const candidates = plans.map((plan, index) => ({ ...plan, rehearsal: credible(plan, rehearsals[index]) }));
   const possible = candidates.filter((plan) => !isBarred(agent, plan, nowMs));
   const ofRules = chooseRehearsed(possible.length > 0 ? possible : candidates);
   deliberation.drafts = plansToOffer(ofRules, possible);
@@ -239,6 +251,15 @@ function adopt(
   deliberation.preferred = null;
   const chosen = preferred === null || isBarred(agent, preferred, nowMs) ? ofRules : preferred;
   if (!isStanding(chosen)) decideOn(agent, log, deliberation, chosen, nowMs);
+}
+
+/**
+ * A generic mitigation is planned only while its SLO is measured to be at risk. A twin that expects doing nothing to lose
+ * nothing then contradicts the measurement, and must not veto.
+ */
+function credible(plan: Plan, rehearsal: Rehearsal = plan.rehearsal): Rehearsal {
+  if (!isGeneric(plan) || rehearsal.status !== 'rehearsed' || rehearsal.service !== undefined) return rehearsal;
+  return rehearsal.doNothing[1] > 0 ? rehearsal : { status: 'cannot-rehearse', why: stated('twin-unreliable') };
 }
 
 /** How long a question that nobody answered rests before it is put again, ms: a grave incident cannot wait. */

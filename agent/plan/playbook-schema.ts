@@ -32,6 +32,8 @@ export const selectors = {
   'workloads-there':
     "The workloads that the trigger's roles name and that have instances on the cause, a node or a zone, or are the cause",
   'alone-there': 'The workloads of which every instance is on the cause, a node or a zone',
+  'mostly-there':
+    "The first workload outside replica groups that has more than half of its replicas on the cause's node",
   'groups-led': 'The replica groups that the cause, or an instance of its node, leads',
   outdated:
     "Of the instances of the cause's workload that do not work and have another version than they should, the last",
@@ -102,6 +104,9 @@ export const playbookSchema = z.strictObject({
       engine: name.optional().describe('only where an integration of this kind would carry out the steps'),
       minConfidence: ratio.default(0.6).describe('only for a cause that is so sure; 0.6 unless it is given'),
       cooldown: durationMs.describe('how long until it may run again on the same target'),
+      backOff: durationMs
+        .optional()
+        .describe('a shorter first pause, which doubles with each run on the same target, up to `cooldown`'),
     })
     .describe('when it is thought of'),
   diagnose: z

@@ -54,6 +54,7 @@ export interface Playbook {
     readonly engine: string | null;
     readonly minConfidence: number;
     readonly cooldownMs: number;
+    readonly backOffMs?: number;
   };
   readonly diagnose: { readonly require: number; readonly of: readonly string[] };
   readonly checks: readonly string[];
@@ -114,6 +115,7 @@ function compile(text: PlaybookText, file: string): Playbook {
       engine: text.trigger.engine ?? null,
       minConfidence: text.trigger.minConfidence,
       cooldownMs: text.trigger.cooldown,
+      ...(text.trigger.backOff !== undefined && { backOffMs: text.trigger.backOff }),
     },
     diagnose: text.diagnose,
     checks: text.checks,

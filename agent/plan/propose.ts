@@ -128,6 +128,7 @@ function draftPlan(
       ...(playbook.verify.afterwards === 'undo' ? { afterwards: 'undo' } : {}),
     },
     cooldownMs: playbook.trigger.cooldownMs,
+    ...(playbook.trigger.backOffMs !== undefined && { backOffMs: playbook.trigger.backOffMs }),
     risk: playbook.risk,
     blastRadius: blastRadiusOf(actions, { inventory, unhealthyInstances: unhealthy }),
     footprint: footprintOf(actions, inventory),

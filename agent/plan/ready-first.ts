@@ -1,5 +1,5 @@
 import { type EntityKey, entityKey } from '../../model/entity.ts';
-import { isPage, type Plan, type PlanStep } from '../../model/plan.ts';
+import { isGeneric, isPage, type Plan, type PlanStep } from '../../model/plan.ts';
 import type { Check } from '../../model/verdict.ts';
 import { causeSinceMs, type GuardScope, isRecovery, obstaclesTo } from '../guard/guard.ts';
 
@@ -10,11 +10,36 @@ const soonMs = 60_000;
 const waits = { nothing: 0, people: 1, time: 2, change: 3 } as const;
 type Wait = (typeof waits)[keyof typeof waits];
 
+/** Together no more than the planner rehearses for one decision. */
+const genericMax = 2;
+const deniedMax = 3;
+
+/**
+ * The plans for diagnosed causes. Where none of them can run soon or be put to an approver, the generic mitigations that
+ * can are added.
+ */
+export function inOrder(agent: GuardScope, plans: readonly Plan[], nowMs: number): readonly Plan[] {
+  const diagnosed = readyFirst(
+    agent,
+    plans.filter((plan) => !isGeneric(plan)),
+    nowMs,
+  );
+  const generic = plans.filter(isGeneric);
+  if (generic.length === 0) return diagnosed;
+  const waitOf = (plan: Plan) => (isPage(plan) ? waits.time : waitFor(obstaclesTo(agent, plan, nowMs)));
+  const byWait = Map.groupBy(diagnosed, waitOf);
+  if (byWait.has(waits.nothing) || byWait.has(waits.people)) return diagnosed;
+  const ready = generic.filter((plan) => waitOf(plan) <= waits.people).slice(0, genericMax);
+  if (ready.length === 0) return diagnosed;
+  // A plan that is denied before its rehearsal may pass after it, and then ranks first.
+  return [...(byWait.get(waits.change) ?? []).slice(0, deniedMax), ...ready, ...(byWait.get(waits.time) ?? [])];
+}
+
 /**
  * Plans in the rules' order, but those for a cause about which something may be done now come before those whose cause
  * must wait: one target that is refused, asked about or cooling down holds up no other.
  */
-export function readyFirst(agent: GuardScope, plans: readonly Plan[], nowMs: number): readonly Plan[] {
+function readyFirst(agent: GuardScope, plans: readonly Plan[], nowMs: number): readonly Plan[] {
   const changes = plans.filter((plan) => !isPage(plan));
   if (new Set(changes.map(causeOf)).size < 2) return plans;
   const obstacles = new Map(changes.map((plan) => [plan, obstaclesTo(agent, plan, nowMs)]));

@@ -76,6 +76,8 @@ function idsOf(selector: Selector, from: Selection): EntityRef[] {
         .filter((id) => (topology.instancesOfWorkload.get(id) ?? []).every((one) => ids.has(one.id)))
         .map((id): EntityRef => ({ kind: 'workload', id }));
     }
+    case 'mostly-there':
+      return mostlyOn(here.node, topology).slice(0, 1);
     case 'oldest':
       return oldestOf(here.workload, topology);
     case 'outdated':
@@ -161,6 +163,18 @@ function startable(stopped: readonly Instance[], { topology, atOnce, without }: 
   );
   const chosen = needed.length > 0 ? needed : inOrder.slice(0, atOnce);
   return chosen.map(({ id }): EntityRef => ({ kind: 'instance', id }));
+}
+
+/** Workloads that a drain of a ready node would leave with less than half of their replicas, and that can be scaled. */
+function mostlyOn(
+  nodeId: string,
+  { nodes, instancesOfNode, instancesOfWorkload, groupsOfInstance }: Topology,
+): EntityRef[] {
+  if (nodes.get(nodeId)?.state !== 'ready') return [];
+  const movable = (instancesOfNode.get(nodeId) ?? []).filter(({ id, pinned }) => !pinned && !groupsOfInstance.has(id));
+  return [...Map.groupBy(movable, ({ workloadId }) => workloadId)]
+    .filter(([id, there]) => 2 * there.length > (instancesOfWorkload.get(id)?.length ?? 0))
+    .map(([id]) => ({ kind: 'workload', id }));
 }
 
 function oldestOf(workloadId: string, { instancesOfWorkload }: Topology): EntityRef[] {

@@ -3,6 +3,7 @@ import { commandLine } from './ko/command-line/all.ts';
 import { feedback } from './ko/feedback/all.ts';
 import { fleet } from './ko/fleet/all.ts';
 import { members } from './ko/members/all.ts';
+import { mitigation } from './ko/mitigation/all.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
@@ -21,6 +22,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...page,
   ...policy,
   ...paging,
+  ...mitigation,
   ...fleet,
   ...members,
   ...feedback,

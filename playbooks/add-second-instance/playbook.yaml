@@ -9,6 +9,7 @@ params:
 trigger:
   causes: [slow-node, disk-errors, cooling-failure]
   cooldown: 10m
+  backOff: 30s
 
 diagnose:                        # it still fails: who stuttered and recovered is left alone
   require: 1

@@ -17,6 +17,7 @@ trigger:
   causes: [node-crash, partition, zone-loss, edge-link-loss, slow-node, cooling-failure, packet-loss, human-action]
   roles: [worker]
   cooldown: 2m
+  backOff: 30s
 
 checks:
   - "!workload.keepsUp(target.workload)"

@@ -8,6 +8,7 @@ params:
 trigger:
   causes: [slow-node, disk-errors, packet-loss, cooling-failure]
   cooldown: 30m
+  backOff: 1m
 
 diagnose:                        # it still fails: who stuttered and recovered is left alone
   require: 1

@@ -8,6 +8,7 @@ params:
 trigger:
   causes: [slow-node, disk-errors, cooling-failure]
   cooldown: 10m
+  backOff: 1m
 
 checks:
   # It still fails: who stuttered and recovered is left alone.

@@ -8,6 +8,7 @@ params:
 trigger:
   causes: [bad-deploy, config-error]
   cooldown: 1h
+  backOff: 1m
 
 diagnose:
   require: 1

@@ -16,6 +16,7 @@ params:
 trigger:
   causes: [load-surge, retry-storm]
   cooldown: 2m
+  backOff: 30s
 
 diagnose:
   require: 1

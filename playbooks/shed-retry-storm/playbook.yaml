@@ -8,6 +8,7 @@ params:
 trigger:
   causes: [retry-storm]
   cooldown: 30m
+  backOff: 1m
 
 diagnose:
   require: 1

@@ -9,6 +9,7 @@ trigger:
   causes: [slow-node, disk-errors, packet-loss, disk-fill, cooling-failure, leader-flapping]
   roles: [broker]
   cooldown: 15m
+  backOff: 1m
 
 checks:
   - group.spare(target) >= 1.0

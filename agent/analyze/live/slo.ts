@@ -28,7 +28,7 @@ export function createSloState(): SloState {
 }
 
 const minuteMs = 60_000;
-// An older sample says nothing of now.
+// An older sample says nothing of now, unless the scrape interval is as long.
 const freshWithinMs = 30_000;
 // A breach that lasts this long is more than a spike.
 const burnAfterMs = 10_000;
@@ -86,7 +86,9 @@ function charge(ledger: SloLedger, nowMs: number, elapsedMs: number): void {
 function currentValue(scene: Scene, slo: Slo): number | null {
   const { series } = scene.monitor;
   const id = findSeries(series, slo.entity, slo.metric);
-  return id === null || freshnessMs(series, id, scene.nowMs) > freshWithinMs ? null : lastValue(series, id);
+  if (id === null) return null;
+  const allowedMs = Math.max(freshWithinMs, 2.2 * series.cadenceMs[id]!);
+  return freshnessMs(series, id, scene.nowMs) > allowedMs ? null : lastValue(series, id);
 }
 
 /** SLOs that are broken now and have been for more than a moment. */

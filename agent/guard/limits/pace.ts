@@ -157,7 +157,9 @@ function restsUntilMs(attempts: readonly PastAction[], judged: Judged): number {
     const names = new Set(actions.map(({ name }) => name));
     const isSame = ({ name, cause }: PastAction) =>
       name !== null && names.has(name) && (cause !== 'planned-capacity' || isPlanned(plan));
-    return Math.max(...attempts.map((past) => past.atMs + (isSame(past) ? plan.cooldownMs : first)));
+    const repeats = attempts.filter((past) => isSame(past) && judged.nowMs - past.atMs < 2 * plan.cooldownMs).length;
+    const pauseMs = Math.min(plan.cooldownMs, (plan.backOffMs ?? plan.cooldownMs) * 2 ** Math.max(0, repeats - 1));
+    return Math.max(...attempts.map((past) => past.atMs + (isSame(past) ? pauseMs : first)));
   }
   let [inARow, lastMs] = [0, Number.NEGATIVE_INFINITY];
   // A start that helped ends the series, unless the policy says itself when a series ends.

@@ -10,6 +10,7 @@ function spokenRange({ minMs, maxMs }: { minMs: number; maxMs: number }): string
 export const twinWords = {
   'no-twin': () => t`no twin`,
   'twin-late': ({ withinMs }: { withinMs: number }) => t`the twin gave no answer within ${spokenMs(withinMs)}`,
+  'twin-unreliable': () => t`the twin is unreliable here: it predicts no loss, but the SLO is measured to be at risk`,
   'twin-failed': ({ detail }: { detail: string }) => t`the twin failed: ${detail}`,
   'twin-misses-target': ({ target }: { target: string }) => t`${target} is not in the twin`,
   'load-unknown': ({ queue }: { queue: string }) => t`too little is known of the load of queue ${queue}`,

@@ -244,6 +244,7 @@ test('what a condition may know besides its target', () => {
     capacity: 'takes',
   });
   expect(known.plan).toEqual({
+    generic: false,
     playbook: 'restart-dead-instance',
     origin: 'rules',
     targets: 2,

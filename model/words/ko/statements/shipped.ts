@@ -127,4 +127,23 @@ export const shipped = {
   'Workers are replaceable; the queue delivers again what was not acknowledged.':
     '워커는 교체할 수 있고, 미확인 메시지는 큐가 다시 전달합니다.',
   'Brokers hold the data; a person looks first.': '브로커는 데이터를 갖고 있어 담당자가 먼저 확인합니다.',
+  'Roll back a recent change upstream of an SLO at risk': '위험한 SLO의 상위에서 일어난 최근 변경을 롤백합니다',
+  'Add replicas to a workload that an SLO at risk depends on': '위험한 SLO가 의존하는 워크로드에 레플리카를 추가합니다',
+  'Move work off an outlier node that an SLO at risk depends on':
+    '위험한 SLO가 의존하는 이상치 노드에서 작업을 옮깁니다',
+  'Start replicas elsewhere for a workload that would lose most of its own in the drain of an outlier node':
+    '이상치 노드를 드레인하면 레플리카 대부분을 잃을 워크로드의 레플리카를 다른 노드에서 먼저 시작합니다',
+  'Restart an instance that is slower or fails more than its peers while an SLO is at risk':
+    'SLO가 위험한 동안 다른 레플리카보다 느리거나 오류가 많은 인스턴스를 재시작합니다',
+  'a restart cannot be undone': '재시작은 되돌릴 수 없습니다',
+  'Move the leader of a replica group off an outlier node while an SLO is at risk':
+    'SLO가 위험한 동안 레플리카 그룹의 리더를 이상치 노드에서 옮깁니다',
+  'Shed load, as a last resort, while saturated consumers keep an SLO violated':
+    '컨슈머가 포화되어 SLO 위반이 계속되면 최후의 수단으로 부하를 차단합니다',
+  'An SLO is at risk and no diagnosed remediation can run; the SLO verifies the action.':
+    'SLO가 위험하고 진단에 따른 조치는 실행할 수 없습니다. 조치는 SLO로 검증합니다.',
+  'Rejected load is lost, and the cause is not known; a person decides.':
+    '거부된 부하는 유실되고 원인도 알 수 없어 담당자가 결정합니다.',
+  'Extra replicas take nothing away, and are removed again unless they help.':
+    '레플리카 추가는 아무것도 줄이지 않으며, 도움이 되지 않으면 다시 제거합니다.',
 };

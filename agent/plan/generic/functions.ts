@@ -1,0 +1,63 @@
+import { stated } from '../../../model/statement.ts';
+import { median } from '../../analyze/live/statistics.ts';
+import { consumersOf, queuesReadBy, queuesWrittenBy } from '../../monitor/topology.ts';
+import { type ConditionFacts, type ConditionFunction, isReady, NoData, topologyIn } from '../condition-facts.ts';
+import { members } from '../workload-functions.ts';
+import { isRecovering, sloTrend } from './slo-trend.ts';
+import { costSinceRollout, cpuRatios, saturatedRatio } from './workload-load.ts';
+
+/** The condition functions that generic mitigations use. */
+export const mitigationFunctions: ConditionFunction[] = [
+  {
+    signature: 'slo.recovering(string): bool',
+    means: 'the SLO with this id is met and not heading for a violation, or its indicator is on its way back',
+    call: (facts, id) => {
+      const slo = facts.analysis.scene?.slos.find((one) => one.id === id);
+      const trend = slo === undefined ? null : sloTrend(facts, slo);
+      if (trend === null) throw new NoData(stated('few-samples'));
+      return isRecovering(trend);
+    },
+  },
+  {
+    signature: 'workload.costSinceRollout(string): double',
+    means: 'time per successful item, divided by what it was before the current version started; 1 where unknown',
+    call: (facts, id) => costSinceRollout(facts, id) ?? 1,
+  },
+  {
+    signature: 'workload.saturated(string): bool',
+    means: 'at least half of its ready replicas are known to use 90 % of their CPU limit',
+    call: (facts, id) => median(cpuRatios(facts, id)) >= saturatedRatio,
+  },
+  {
+    signature: 'workload.scaledOut(string): double',
+    means: 'desired replicas plus as many as are ready (two at least, one where none is), at most one per partition',
+    call: scaledOut,
+  },
+  {
+    signature: 'workload.spreadOut(string): double',
+    means: 'twice the number of replicas on the node that has most of them',
+    call: (facts, id) =>
+      2 * Math.max(0, ...[...Map.groupBy(members(facts, id), ({ nodeId }) => nodeId).values()].map((on) => on.length)),
+  },
+  {
+    signature: 'workload.consumerLoad(string): double',
+    means: 'CPU utilization of the busiest consumer of what it sends',
+    call: (facts, id) => {
+      const topology = topologyIn(facts);
+      const consumers = queuesWrittenBy(topology, id).flatMap((queue) => consumersOf(topology, queue.id));
+      const ratios = consumers.flatMap((consumer) => cpuRatios(facts, consumer.id));
+      if (ratios.length === 0) throw new NoData(stated('few-samples'));
+      return Math.max(...ratios);
+    },
+  },
+];
+
+function scaledOut(facts: ConditionFacts, id: string): number {
+  const topology = topologyIn(facts);
+  const own = members(facts, id);
+  const ready = own.filter(isReady).length;
+  const desired = topology.workloads.get(id)?.desired ?? own.length;
+  if (ready === 0) return desired + 1;
+  const partitions = queuesReadBy(topology, id).reduce((sum, queue) => sum + (queue.partitions ?? Infinity), 0);
+  return desired + Math.max(0, Math.min(Math.max(2, ready), partitions - ready));
+}

@@ -1,0 +1,32 @@
+version: 1
+playbook: mitigate-drain
+summary: Move work off an outlier node that an SLO at risk depends on
+
+params:
+  node: { type: node, from: node }
+
+trigger:
+  causes: [suspected-node]
+  minConfidence: 0%
+  cooldown: 30m
+  backOff: 1m
+
+checks:
+  - cluster.openNodes() >= 2.0
+  - node.carries(target) >= 1.0
+  - "!entity.held(target)"
+
+steps:
+  - id: drain
+    each: node
+    action: node.drain
+    params: { graceMs: 10000 }
+    timeout: 2m
+
+verify:
+  after: 30s
+  within: 150s
+  expect:
+    - slo.recovering("$slo")
+
+undo: { reason: "moved instances stay where they went; uncordon reopens the node" }

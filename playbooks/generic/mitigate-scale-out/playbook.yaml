@@ -1,0 +1,34 @@
+version: 1
+playbook: mitigate-scale-out
+summary: Add replicas to a workload that an SLO at risk depends on
+
+params:
+  workload: { type: workload, from: workload }
+  replicas: { type: number, value: workload.scaledOut(target.workload), min: 1, max: 64 }
+
+trigger:
+  causes: [suspected-capacity]
+  roles: [worker, gateway]
+  minConfidence: 0%
+  cooldown: 10m
+  backOff: 30s
+
+checks:
+  - workload.scaledOut(target.workload) > workload.desired(target.workload)
+  - "!entity.held(target)"
+
+steps:
+  - id: scale
+    each: workload
+    action: workload.scale
+    params: { to: $replicas }
+    timeout: 2m
+
+verify:
+  after: 30s
+  within: 150s
+  expect:
+    # Replicas that are fully used stay, even where they are not enough.
+    - slo.recovering("$slo") || workload.saturated(target.workload)
+
+undo: { action: inverse }
