@@ -51,11 +51,10 @@ export const outages: readonly Outage[] = [
     },
   },
   { name: 'workers-hang', strike: () => hang(...workers) },
-  { name: 'workers-removed', inCi: true, strike: () => void docker('rm', '--force', ...workers) },
+  { name: 'workers-removed', strike: () => void docker('rm', '--force', ...workers) },
   { name: 'brokers-removed', strike: () => void docker('rm', '--force', ...brokersByRole().slice(0, 2)) },
   {
     name: 'workers-cut-off',
-    inCi: true,
     strike() {
       for (const worker of workers) docker('network', 'disconnect', clusterId, worker);
     },
@@ -87,7 +86,6 @@ export const outages: readonly Outage[] = [
   },
   {
     name: 'agent-killed',
-    inCi: true,
     async strike(operator) {
       hang(...workers);
       if (!operator.isAgent) return;

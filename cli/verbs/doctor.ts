@@ -71,13 +71,13 @@ function checkPolicy(io: Io, config: Config): Finding {
 /** Less room than this on the disk of the state directory is worth a word: weeks of a calm journal. */
 const freeBytesMin = 100 * 2 ** 20;
 
-/** Writes there for real: rights alone say nothing of a disk that is full or read-only. */
 function checkOnnx({ models }: Config): Finding[] {
   if (models.length === 0 || hasOnnxRuntime()) return [];
   const { says, fix } = onnxRuntimeMissing;
   return [{ result: 'WARN', what: 'models', says: translated(says), fix: translated(fix) }];
 }
 
+/** Writes there for real: rights alone say nothing of a disk that is full or read-only. */
 function checkStateDir({ stateDir }: Config): Finding {
   try {
     mkdirSync(stateDir, { recursive: true, mode: 0o700 });

@@ -5,6 +5,7 @@ import { canRun } from '../servers/availability.ts';
 import { type Agent, createSite, type PolicyFile, type Site, startAgent } from './fixture/agent.ts';
 import { type Cluster, startCluster } from './fixture/cluster.ts';
 import { docker } from './fixture/docker.ts';
+import { isNightly } from './fixture/nightly.ts';
 import { until } from './fixture/until.ts';
 
 /** Everything that must keep the agent's hands off, and crashes of the agent itself, on one small cluster. */
@@ -47,14 +48,15 @@ describe.runIf(canRun('docker', 'example-image'))('restraint on a real cluster',
     expect(cluster.running(victim)).toBe(false);
   }
 
-  test('without a fault for two minutes nothing is done', async () => {
-    const agent = await watch();
-    // Here time itself is what is tested.
-    await new Promise((resolve) => setTimeout(resolve, 120_000));
-    expect(await agent.ready()).toBe(true);
-    expect(agent.records('plan')).toEqual([]);
-    expect(agent.records('action')).toEqual([]);
-  });
+  if (isNightly)
+    test('without a fault for two minutes nothing is done', async () => {
+      const agent = await watch();
+      // Here time itself is what is tested.
+      await new Promise((resolve) => setTimeout(resolve, 120_000));
+      expect(await agent.ready()).toBe(true);
+      expect(agent.records('plan')).toEqual([]);
+      expect(agent.records('action')).toEqual([]);
+    });
 
   test('mode observe says what it would do and does nothing', async () => {
     const agent = await watch((policy) => {

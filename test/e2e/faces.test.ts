@@ -16,6 +16,7 @@ import { canRun } from '../servers/availability.ts';
 import { type Agent, createSite, type Site, startAgent } from './fixture/agent.ts';
 import { type Cluster, startCluster } from './fixture/cluster.ts';
 import { docker } from './fixture/docker.ts';
+import { isNightly } from './fixture/nightly.ts';
 import { openTerminal, type Terminal } from './fixture/terminal.ts';
 import { until } from './fixture/until.ts';
 
@@ -223,43 +224,47 @@ describe.runIf(canRun('docker', 'example-image', 'tmux'))('faces of one agent on
     expect((await site.cli('approve', question.decisionId)).code).toBe(3);
   }
 
-  test.each([
+  const rounds = [
     { face: inTerminal, victim: 'worker-1', restarted: false, when: 'at once' },
     { face: inSlack, victim: 'worker-2', restarted: false, when: 'at once' },
     { face: onCommandLine, victim: 'worker-3', restarted: false, when: 'at once' },
     { face: inTerminal, victim: 'worker-4', restarted: true, when: 'after the agent was killed' },
     { face: inSlack, victim: 'worker-5', restarted: true, when: 'after the agent was killed' },
     { face: onCommandLine, victim: 'worker-6', restarted: true, when: 'after the agent was killed' },
-  ])('$face.name approves $when: it runs once, and the others say who it was', async (round) => {
-    const { face, victim, restarted } = round;
-    onTestFailed(() => console.error(everything()));
-    const killedAtMs = Date.now();
-    docker('kill', cluster.container(victim));
-    const question = await untilAsked(victim, killedAtMs);
-    for (const each of faces) await each.sees(question);
-    if (restarted) {
-      await agent.kill();
-      await onScreen('LOST');
-      await startAgentOnSite();
-      await until('the screen has found it again', 60_000, () => !terminal.screen().includes('LOST'), everything);
-    }
-    expect(cluster.running(victim)).toBe(false);
+  ];
+  test.each(isNightly ? rounds : rounds.slice(0, 4))(
+    '$face.name approves $when: it runs once, and the others say who it was',
+    async (round) => {
+      const { face, victim, restarted } = round;
+      onTestFailed(() => console.error(everything()));
+      const killedAtMs = Date.now();
+      docker('kill', cluster.container(victim));
+      const question = await untilAsked(victim, killedAtMs);
+      for (const each of faces) await each.sees(question);
+      if (restarted) {
+        await agent.kill();
+        await onScreen('LOST');
+        await startAgentOnSite();
+        await until('the screen has found it again', 60_000, () => !terminal.screen().includes('LOST'), everything);
+      }
+      expect(cluster.running(victim)).toBe(false);
 
-    await approveIn(face, question);
+      await approveIn(face, question);
 
-    const { decisionId } = question;
-    const outcome = await site.untilRecord('outcome', 120_000, (found) => found.decisionId === decisionId);
-    expect(outcome.result).toBe('succeeded');
-    await cluster.untilHealthy(victim, 60_000);
-    const effects = site.records('action').filter(({ spec }) => spec.target.id === cluster.container(victim));
-    expect(effects.filter(({ state }) => state === 'intended')).toHaveLength(1);
-    await until('Docker tells of the start', 30_000, () => cluster.starts(victim, killedAtMs) > 0);
-    expect(cluster.starts(victim, killedAtMs)).toBe(1);
-    await until(
-      'the message says how it ended',
-      30_000,
-      () => wordsOf(cardOf(question)!).includes('SUCCEEDED'),
-      everything,
-    );
-  });
+      const { decisionId } = question;
+      const outcome = await site.untilRecord('outcome', 120_000, (found) => found.decisionId === decisionId);
+      expect(outcome.result).toBe('succeeded');
+      await cluster.untilHealthy(victim, 60_000);
+      const effects = site.records('action').filter(({ spec }) => spec.target.id === cluster.container(victim));
+      expect(effects.filter(({ state }) => state === 'intended')).toHaveLength(1);
+      await until('Docker tells of the start', 30_000, () => cluster.starts(victim, killedAtMs) > 0);
+      expect(cluster.starts(victim, killedAtMs)).toBe(1);
+      await until(
+        'the message says how it ended',
+        30_000,
+        () => wordsOf(cardOf(question)!).includes('SUCCEEDED'),
+        everything,
+      );
+    },
+  );
 });

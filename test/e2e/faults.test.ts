@@ -5,6 +5,7 @@ import { canRun } from '../servers/availability.ts';
 import { type Agent, createSite, startAgent } from './fixture/agent.ts';
 import { type Cluster, leaderOf, startCluster } from './fixture/cluster.ts';
 import { containerState, docker, memoryMiB } from './fixture/docker.ts';
+import { isNightly } from './fixture/nightly.ts';
 import { until } from './fixture/until.ts';
 
 /*
@@ -125,26 +126,27 @@ describe.runIf(canRun('docker', 'example-image'))('faults on a real cluster', ()
 });
 
 /** On a cluster of its own: a broker may deadlock of this, and take the readers with it. */
-test.runIf(canRun('docker', 'example-image'))(
-  'a leader whose disk was full for a moment is restarted before any other broker',
-  async () => {
-    const cluster = startCluster({ name: 'full', subnet: '172.28.101', workers: 4 });
-    onTestFinished(cluster.down, 60_000);
-    const agent = await startAgent(await createSite(cluster));
-    onTestFinished(agent.stop, 60_000);
-    await agent.untilReady();
-    const leader = leaderOf(cluster);
-    // JetStream gives up at the first write that fails, and does not try again when there is room.
-    const fill = 'dd if=/dev/zero of=/data/fill bs=1M count=200 2>/dev/null; sleep 5; rm /data/fill';
-    docker('exec', cluster.container(leader), 'sh', '-c', fill);
-    const { spec, decisionId } = await agent.untilRecord('action', 150_000, (one) =>
-      one.spec.target.id.includes('broker'),
-    );
-    expect(spec).toMatchObject({ name: 'instance.restart', target: { id: cluster.container(leader) } });
-    // Now and then a server of this version never catches up again. Then the agent must say so.
-    const { result } = await agent.untilRecord('outcome', 240_000, (one) => one.decisionId === decisionId);
-    expect(['succeeded', 'failed']).toContain(result);
-    if (result === 'succeeded') await cluster.untilHealthy(leader, 60_000);
-  },
-  540_000,
-);
+if (isNightly)
+  test.runIf(canRun('docker', 'example-image'))(
+    'a leader whose disk was full for a moment is restarted before any other broker',
+    async () => {
+      const cluster = startCluster({ name: 'full', subnet: '172.28.101', workers: 4 });
+      onTestFinished(cluster.down, 60_000);
+      const agent = await startAgent(await createSite(cluster));
+      onTestFinished(agent.stop, 60_000);
+      await agent.untilReady();
+      const leader = leaderOf(cluster);
+      // JetStream gives up at the first write that fails, and does not try again when there is room.
+      const fill = 'dd if=/dev/zero of=/data/fill bs=1M count=200 2>/dev/null; sleep 5; rm /data/fill';
+      docker('exec', cluster.container(leader), 'sh', '-c', fill);
+      const { spec, decisionId } = await agent.untilRecord('action', 150_000, (one) =>
+        one.spec.target.id.includes('broker'),
+      );
+      expect(spec).toMatchObject({ name: 'instance.restart', target: { id: cluster.container(leader) } });
+      // Now and then a server of this version never catches up again. Then the agent must say so.
+      const { result } = await agent.untilRecord('outcome', 240_000, (one) => one.decisionId === decisionId);
+      expect(['succeeded', 'failed']).toContain(result);
+      if (result === 'succeeded') await cluster.untilHealthy(leader, 60_000);
+    },
+    540_000,
+  );

@@ -20,7 +20,8 @@ export const env = {
 
 /** Runs lines as the cluster's administrator would, with its `kubectl` and `helm`. */
 export async function sh(lines: string, input?: string): Promise<string> {
-  const running = promisify(execFile)('bash', ['-euo', 'pipefail', '-c', lines], {
+  // With a socket as stdin, bash may take itself for a remote shell and read bashrc, which fails under -u.
+  const running = promisify(execFile)('bash', ['--norc', '-euo', 'pipefail', '-c', lines], {
     cwd: root,
     env,
     maxBuffer: 2 ** 28,
