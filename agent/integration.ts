@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import type { ActionName } from '../model/actions.ts';
+import type { ConditionType } from '../model/condition.ts';
 import type { ClusterId, EntityKind, EntityRef } from '../model/entity.ts';
 import type { ServerSignature } from '../model/membership.ts';
 import type { Trust } from '../model/observation.ts';
@@ -21,6 +22,8 @@ export interface IntegrationRole {
   /** Kinds of entity of which it tells the truth. */
   readonly owns: readonly EntityKind[];
   readonly actions: readonly ActionName[];
+  /** The kinds of fault that it can report. */
+  readonly conditions?: readonly ConditionType[];
   /** What its owner lets it tell; absent: everything. */
   readonly scope?: Scope;
   /** How its instances behave in a rehearsal; absent: they start within seconds, and stay down until somebody starts them. */

@@ -9,6 +9,8 @@ export const entityKinds = [
   'replica-group',
   'queue',
   'job',
+  // Any other object of an engine, known only from a condition: `Ingress/shop/web`.
+  'resource',
 ] as const;
 
 export type EntityKind = (typeof entityKinds)[number];

@@ -1,5 +1,6 @@
 import type { ActionName } from './actions.ts';
 import type { Complaint } from './complaint.ts';
+import type { Condition } from './condition.ts';
 import type { Domain } from './domain.ts';
 import type { ActionId, ClusterId, EntityRef } from './entity.ts';
 import type { Layout } from './layout.ts';
@@ -329,6 +330,7 @@ export interface InventoryPart {
   /** Every one that stands now: whoever reads facts before an effect hears them with the picture. */
   readonly objections?: readonly Objection[];
   readonly complaints?: readonly Complaint[];
+  readonly conditions?: readonly Condition[];
   readonly restartRisks?: readonly RestartRisk[];
   readonly layouts?: readonly Layout[];
   readonly domains?: readonly Domain[];
@@ -337,7 +339,15 @@ export interface InventoryPart {
 }
 
 /** Lists that no source owns: those of all sources are put together as they are. */
-export const plainLists = ['complaints', 'restartRisks', 'layouts', 'domains', 'warnings', 'pullRequests'] as const;
+export const plainLists = [
+  'complaints',
+  'conditions',
+  'restartRisks',
+  'layouts',
+  'domains',
+  'warnings',
+  'pullRequests',
+] as const;
 type PlainList = (typeof plainLists)[number];
 
 /** What there is, and how it hangs together. */

@@ -32,3 +32,8 @@ export function stated<Code extends keyof Words>(
 export function quoted(text: string): Statement {
   return stated('quoted', { text });
 }
+
+/** `templated(phrase('Service {0} selects no pod'), name)`: the English template is its translation key. */
+export function templated(template: string, ...values: readonly (string | number | Statement)[]): Statement {
+  return stated('templated', { template, detail: values.map((one) => (typeof one === 'number' ? `${one}` : one)) });
+}

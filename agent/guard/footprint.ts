@@ -67,6 +67,7 @@ function instancesBehind(target: EntityRef, inventory: Inventory): string[] {
     case 'cluster':
     case 'site':
     case 'zone':
+    case 'resource':
       return [];
     default:
       target.kind satisfies never;

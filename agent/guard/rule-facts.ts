@@ -249,6 +249,7 @@ function readByKind(target: EntityRef, facts: ClusterFacts): Partial<TargetFacts
     case 'site':
     case 'zone':
     case 'queue':
+    case 'resource':
       return {};
     default:
       target.kind satisfies never;

@@ -21,6 +21,7 @@ export function generationOf(target: EntityRef, inventory: Inventory): string {
     case 'cluster':
     case 'site':
     case 'zone':
+    case 'resource':
       return 'there';
     default:
       target.kind satisfies never;

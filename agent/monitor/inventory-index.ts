@@ -70,6 +70,8 @@ export function isKnown(entity: EntityRef, inventory: Inventory): boolean {
       return index.queues.has(entity.id);
     case 'job':
       return index.jobs.has(entity.id);
+    case 'resource':
+      return false;
     default:
       entity.kind satisfies never;
       return false;

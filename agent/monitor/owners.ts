@@ -56,5 +56,7 @@ export function tellsOf(part: InventoryPart, entity: EntityRef): boolean {
       return has(part.queues);
     case 'job':
       return has(part.jobs);
+    case 'resource':
+      return part.conditions?.some((one) => one.entity.kind === 'resource' && one.entity.id === entity.id) ?? false;
   }
 }

@@ -87,6 +87,11 @@ export function renamePart(part: InventoryPart, rename: Rename): InventoryPart {
       })),
     }),
     complaints: (complaint) => ({ ...complaint, entity: renameRef(complaint.entity, rename) }),
+    conditions: (condition) => ({
+      ...condition,
+      entity: renameRef(condition.entity, rename),
+      explains: condition.explains.map((one) => renameRef(one, rename)),
+    }),
     restartRisks: (risk) => ({ ...risk, entity: renameRef(risk.entity, rename) }),
     layouts: (layout) => ({
       ...layout,

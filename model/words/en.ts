@@ -31,6 +31,9 @@ import { translated } from './language.ts';
 export const en = {
   /** Somebody's own words; only what the shipped playbooks and policies say is translated. */
   quoted: ({ text }: { text: string }) => (Object.hasOwn(shipped, text) ? translated(text) : text),
+  /** A sentence that an integration declares, so that the core needs no code for it. */
+  templated: ({ template, detail }: { template: string; detail: readonly string[] }) =>
+    translated(template).replace(/\{(\d+)\}/g, (_, place) => detail[place] ?? ''),
   /** `worker-3: it is not ready`. */
   about: ({ what, why }: { what: string; why: string }) => `${what}: ${why}`,
   action: ({ spec }: { spec: ActionSpec }): string => actionName(spec),

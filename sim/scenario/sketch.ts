@@ -50,6 +50,7 @@ function sketchOfFile(file: Readable<ClusterFile>): Sketch {
       'replica-group': ids('replica-group', file.replicaGroups),
       queue: ids('queue', file.queues),
       job: ids('job', file.jobs),
+      resource: [],
     },
     mayBe: (kind, id) =>
       unsure.has(kind) || (kind === 'instance' && countless.some((workload) => id.startsWith(`${workload}-`))),

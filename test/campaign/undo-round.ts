@@ -102,6 +102,7 @@ function targetsFor({ kind, maxItems }: EntitiesParam, { int }: Choices): Entity
     zone: inventory.zones,
     site: inventory.sites,
     cluster: [{ id: inventory.clusterId }],
+    resource: [{ id: 'Service/web' }],
   };
   const all = lists[kind];
   const from = int(all.length);

@@ -165,6 +165,7 @@ const width: Readonly<Record<EntityKind, number>> = {
   queue: 0,
   'replica-group': 0,
   job: 0,
+  resource: 0,
   instance: 1,
   node: 2,
   workload: 2,

@@ -156,6 +156,7 @@ export const terms: Readonly<Record<string, string>> = {
   workload: '워크로드',
   instance: '인스턴스',
   'replica-group': '복제 그룹',
+  resource: '리소스',
   queue: '큐',
   job: '작업',
   broker: '브로커',

@@ -21,6 +21,7 @@ const targets: Readonly<Record<EntityKind, string>> = {
   'replica-group': 'orders',
   queue: 'orders',
   job: 'job-1',
+  resource: 'Service/web',
 };
 
 const actionNames = Object.keys(actionCatalogue) as ActionName[];

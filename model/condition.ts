@@ -1,0 +1,85 @@
+import type { EntityRef } from './entity.ts';
+import type { Statement } from './statement.ts';
+
+/** From the bottom up. A cause on a lower layer of a dependency path explains the symptoms above it. */
+export const layers = ['zone', 'node', 'storage', 'configuration', 'instance', 'workload', 'network', 'job'] as const;
+export type Layer = (typeof layers)[number];
+
+/** A kind of fault that an integration or the configuration declares. Its id is the cause that a diagnosis names. */
+export interface ConditionType {
+  /** Kebab case, and never renamed: journals and playbook triggers hold it. */
+  readonly id: string;
+  /** A `phrase`, with `*` for the entity. */
+  readonly title: string;
+  readonly layer: Layer;
+  /** Where a condition states no impact of its own. */
+  readonly severity: 1 | 2 | 3 | 4;
+  /** How long it must last before it opens an incident. */
+  readonly holdDownMs: number;
+  /** What the on-call should check: a `phrase` or a URL. */
+  readonly runbook?: string;
+}
+
+/** An object under its engine's own names, as its command line accepts them. */
+export interface ObjectRef {
+  readonly kind: string;
+  readonly namespace: string | null;
+  readonly name: string;
+  readonly container?: string;
+}
+
+/** Values are JSON with secrets redacted; null where the field was absent. */
+export interface FieldChange {
+  readonly path: string;
+  readonly before: string | null;
+  readonly after: string | null;
+}
+
+/** One recorded change of one object. */
+export interface ObjectChange {
+  readonly id: string;
+  readonly object: ObjectRef;
+  readonly atMs: number;
+  /** The field manager or user, where the engine records one. */
+  readonly by: string | null;
+  readonly fields: readonly FieldChange[];
+  /** Whether `change.revert` can restore it. */
+  readonly revertible: boolean;
+}
+
+export interface Fix {
+  readonly text: Statement;
+  /** Arguments of a command for the operator, shell-quoted when shown. The agent never runs it. */
+  readonly command?: readonly string[];
+}
+
+/** A fault that an integration reports for as long as it lasts, with its explanation. */
+export interface Condition {
+  /** The id of a declared `ConditionType`. */
+  readonly type: string;
+  /** Stable while the fault lasts. One key is one incident, however many pods or runs show it. */
+  readonly key: string;
+  /** What the incident is about: a workload, job or node where one fits, else a `resource`. */
+  readonly entity: EntityRef;
+  /** Other entities whose symptoms it explains. A workload stands for its instances too. */
+  readonly explains: readonly EntityRef[];
+  /** The object at fault. */
+  readonly object: ObjectRef;
+  /** The engine's own term, such as `CrashLoopBackOff`. */
+  readonly reason: string | null;
+  /** The cause in one sentence. */
+  readonly summary: Statement;
+  /** The spec field at fault. */
+  readonly field?: { readonly path: string; readonly value: string };
+  /** The most abnormal first. */
+  readonly evidence: readonly Statement[];
+  /** The change that preceded it. */
+  readonly change?: ObjectChange;
+  readonly fix?: Fix;
+  /** 0..1. */
+  readonly confidence: number;
+  /** By impact; absent: that of its type. */
+  readonly severity?: 1 | 2 | 3 | 4;
+  /** It rests on log text alone, so it is shown and paged and never justifies an action. */
+  readonly suspected?: true;
+}
