@@ -68,6 +68,7 @@ const lists: Readonly<Record<string, Test>> = {
   objections: has({ instanceId: isId, of: isEntity, values: isObject }),
   domains: has({ id: isId, approvers: listOf(isId), policy: orNull(isText), slos: listOf(has({ entity: isEntity })) }),
   complaints: has({ entity: isEntity, kind: oneOf(signalKinds) }),
+  conditions: has({ type: isId, key: isId, entity: isEntity, explains: listOf(isEntity) }),
   restartRisks: has({ entity: isEntity, kind: isId }),
   layouts: has({ of: isEntity, kind: isId, members: listOf(isId) }),
   warnings: has({ about: isId, kind: isId }),

@@ -15,7 +15,7 @@ import { compactDuration } from './words.ts';
 
 /** Workloads, replica groups and queues in one row each, with the next limit that any part of them meets. */
 export function clusterPanel(picture: Picture, glyphs: Glyphs): Panel {
-  const rows = picture.inventory === null ? [] : partsOf(told(picture.inventory));
+  const rows = picture.inventory === null ? [] : partsOf(told({ ...picture.inventory, conditions: [] }));
   const coming = forecastsView(picture.knowledge, picture).forecasts;
   return {
     key: 'cluster',

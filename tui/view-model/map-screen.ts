@@ -15,7 +15,7 @@ import type { UiState } from './ui-state.ts';
 
 /** Every entity that can be chosen, with its health and where it runs. */
 export function mapPanels(picture: Picture): Panel[] {
-  const inventory = picture.inventory === null ? null : told(picture.inventory);
+  const inventory = picture.inventory === null ? null : told({ ...picture.inventory, conditions: [] });
   const entries = inventory === null ? [] : entriesOf(inventory);
   return [
     {
@@ -78,7 +78,7 @@ export function mapLines(
   view: View,
 ): Line[] {
   if (picture.inventory === null) return panelLines(panels, ui, height, view);
-  const inventory = told(picture.inventory);
+  const inventory = told({ ...picture.inventory, conditions: [] });
   const zones = view.isPlain ? [] : zoneLines(inventory, picture, view).slice(0, Math.max(0, Math.floor(height * 0.4)));
   const impact = impactLines(inventory, panels[0]?.selected ?? null, view);
   return [...zones, ...panelLines(panels, ui, Math.max(3, height - zones.length - impact.length), view), ...impact];
