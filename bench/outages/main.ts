@@ -12,8 +12,10 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
  * nothing outlives this call.
  */
 export function playOutages(args: readonly string[]): number {
-  const { status } = spawnSync(process.execPath, ['tools/build.mjs'], { cwd: root, stdio: 'inherit' });
-  if (status !== 0) return 1;
+  // CI has just built, and other tests run from dist/ meanwhile.
+  const isBuilt = process.env.HOMEOSTAT_CI === '1';
+  if (!isBuilt && spawnSync(process.execPath, ['tools/build.mjs'], { cwd: root, stdio: 'inherit' }).status !== 0)
+    return 1;
   // Short: a socket's path has 107 characters at most, and the engine adds its own to these.
   const folder = mkdtempSync(join(tmpdir(), 'outages-'));
   // The first process of a namespace must take in orphans, which a shell does and Node.js does not.
