@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { ActionName } from '../model/actions.ts';
-import type { ConditionType } from '../model/condition.ts';
+import type { ConditionType, StatusCause } from '../model/condition.ts';
 import type { ClusterId, EntityKind, EntityRef } from '../model/entity.ts';
 import type { ServerSignature } from '../model/membership.ts';
 import type { Trust } from '../model/observation.ts';
@@ -100,6 +100,8 @@ export interface IntegrationContext {
   /** The absolute path of a file that the settings name: relative ones start beside the configuration, `~/` at home. */
   readonly pathOf: (written: string) => string;
   readonly kept: Kept;
+  /** Causes that `causes:` declares from status conditions, for an integration whose objects have them. */
+  readonly statusCauses?: readonly StatusCause[];
 }
 
 /** Who only looks keeps nothing. */

@@ -6,9 +6,12 @@ import { chanceLines, chancesOf } from '../agent/views/feedback.ts';
 import { diagnosisText, labelled } from '../agent/views/incident.ts';
 import { rehearsalText } from '../agent/views/line.ts';
 import type { Approval } from '../model/approval.ts';
+import type { ReportedCondition } from '../model/condition.ts';
+import { conditionLines, conditionsOf } from '../model/condition-lines.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Diagnosis, Evidence, Incident, RankedCause } from '../model/incident.ts';
 import type { Plan } from '../model/plan.ts';
+import { shellQuote } from '../model/shell-quote.ts';
 import { actionName, clockTime, entityName, escapeText, ofText } from '../model/text.ts';
 import { t, term } from '../model/words/language.ts';
 import { sentence } from '../model/words/sentence.ts';
@@ -64,7 +67,7 @@ export function incidentCard(
         told(incident.title),
       ].join('  '),
       facts,
-      lines: [],
+      lines: conditionsOf(diagnosis).slice(0, 1).flatMap(briefLines),
       buttons: buttonsOf(incident, decision, tokenOf),
     },
     decisionId: decision?.id ?? null,
@@ -81,6 +84,19 @@ export function handoverMessage(card: Message, to: string): Message {
     lines: [t`Nothing changes hands until you take it.`],
     buttons: card.buttons.filter(({ verb }) => verb === 'own' || verb === 'details'),
   };
+}
+
+/** Chat cuts longer lines, and a command that was cut must not be pasted. */
+const commandCharsMax = 280;
+
+function briefLines({ evidence, change, fix, ...condition }: ReportedCondition): string[] {
+  const isWhole = shellQuote(fix?.command ?? []).length <= commandCharsMax;
+  return conditionLines({
+    ...condition,
+    evidence: evidence.slice(0, evidenceShown),
+    ...(change && { change: { ...change, fields: change.fields.slice(0, evidenceShown) } }),
+    ...(fix && { fix: isWhole ? fix : { text: fix.text } }),
+  });
 }
 
 function causeWords(diagnosis: Diagnosis): string {

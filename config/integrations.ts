@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { entityKinds } from '../model/entity.ts';
+import { inventoryKinds } from '../model/entity.ts';
 import type { Scope } from '../model/scope.ts';
 import { phrase, t } from '../model/words/language.ts';
 import { bytes, durationMs } from './units.ts';
@@ -51,7 +51,7 @@ const name = z
   .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/, phrase('is not a name; write letters, digits, dots and dashes'))
   // `node/worker-1` must stay what it is everywhere else: a kind of entity and an id.
   .refine(
-    (text) => !entityKinds.some((kind) => kind === text),
+    (text) => !inventoryKinds.some((kind) => kind === text),
     phrase('is the name of a kind of entity; choose another'),
   )
   .optional()

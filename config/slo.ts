@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { entityKinds } from '../model/entity.ts';
+import { inventoryKinds } from '../model/entity.ts';
 import type { Slo } from '../model/slo.ts';
 import { phrase } from '../model/words/language.ts';
 import { durationMs, ratio } from './units.ts';
@@ -10,7 +10,7 @@ const name = z.string().min(1).max(200);
 export const isMap = ({ value }: { readonly value: unknown }) => typeof value === 'object' && value !== null;
 
 const entity = z.strictObject({
-  kind: z.enum(entityKinds).describe('kind of entity'),
+  kind: z.enum(inventoryKinds).describe('kind of entity'),
   id: name.describe('its id'),
 });
 

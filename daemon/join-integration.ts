@@ -1,6 +1,8 @@
 import type { Actuator, Clock, Collector, FactsAnswer, Timer } from '../agent/ports.ts';
 import type { ActionName } from '../model/actions.ts';
 import type { Observation } from '../model/observation.ts';
+import type { Scope } from '../model/scope.ts';
+import { conditionCleaner, conditionScope } from './join-conditions.ts';
 import type { IdPrefix } from './prefix-ids.ts';
 import { isSound } from './sound-observations.ts';
 
@@ -18,17 +20,30 @@ export interface JoinedAs {
   readonly ids: IdPrefix | null;
   readonly clock: Clock;
   readonly timer: Timer;
+  readonly scope?: Scope | undefined;
 }
 
-export function joinCollector(inner: Collector, { name, ids, clock, timer }: JoinedAs): Collector {
+/** The sound observations of a batch, under the agent's ids. */
+function intake({ name, ids, scope }: JoinedAs, onInvalidCondition: () => void) {
+  const [clean, inScope] = [conditionCleaner(onInvalidCondition), conditionScope(scope)];
+  return (batch: readonly Observation[]): Observation[] =>
+    batch
+      .map(clean)
+      .filter(isSound)
+      .map((observation) => ({ ...inScope(ids?.observed(observation) ?? observation), source: name }));
+}
+
+export function joinCollector(inner: Collector, joinedAs: JoinedAs): Collector {
+  const { name, clock, timer, ids } = joinedAs;
   // After a question that was left open nobody waits for the next answer before one has come: the others must get on.
   let isSilent = false;
-  const told = (batch: readonly Observation[]): Observation[] =>
-    batch.filter(isSound).map((observation) => ({ ...(ids?.observed(observation) ?? observation), source: name }));
+  let reportProblem = (_problem: string) => {};
+  const told = intake(joinedAs, () => reportProblem('it reports an invalid condition, which is left out'));
   let isRubbish = false;
   return {
     name,
     start(emit, report) {
+      reportProblem = report;
       try {
         inner.start((batch) => {
           const sound = told(batch);

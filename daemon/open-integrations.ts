@@ -146,7 +146,7 @@ function openOne({ entry, integration }: Configured, context: IntegrationContext
 
 /** Its role until it is opened: without actions. */
 export function roleOf({ entry: { name, scope, settings }, integration }: Configured): IntegrationRole {
-  const { kind, trust, owns, shape, isShare, server } = integration;
+  const { kind, trust, owns, shape, isShare, server, conditions } = integration;
   return {
     name,
     kind,
@@ -154,6 +154,7 @@ export function roleOf({ entry: { name, scope, settings }, integration }: Config
     owns,
     ...(scope && { scope }),
     ...(shape && { shape }),
+    ...(conditions && { conditions }),
     ...(isShare && { isShare }),
     ...(server && { server }),
     ...(server && settings.external === true && { isExternal: true }),
@@ -167,7 +168,7 @@ function joinOne({ entry, integration, opened }: Tried, { clock, timer }: Integr
   const known = roleOf({ entry, integration });
   if (!opened.ok) return { role: known, collectors: [], actuators: [], slos: [] };
   const ids = isNamed ? prefixIds(name, owns) : null;
-  const joinedAs = { name, ids, clock, timer };
+  const joinedAs = { name, ids, clock, timer, scope: known.scope };
   const { collector, actuator, slos = [] } = opened;
   return {
     role: { ...known, actions: actuator === null ? [] : actions },

@@ -22,7 +22,8 @@ export interface IdPrefix {
 }
 
 export function prefixIds(name: string, owns: readonly EntityKind[]): IdPrefix {
-  const owned = new Set(owns);
+  // A resource is known only from the conditions of the integration that names it.
+  const owned = new Set<EntityKind>([...owns, 'resource']);
   const prefix = `${name}/`;
   const outer: Rename = (kind, id) => (owned.has(kind) ? prefix + id : id);
   const inner: Rename = (kind, id) => (owned.has(kind) && id.startsWith(prefix) ? id.slice(prefix.length) : id);

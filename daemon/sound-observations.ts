@@ -1,4 +1,5 @@
 import { changeKinds } from '../model/change-told.ts';
+import { causeId } from '../model/condition.ts';
 import { entityKinds } from '../model/entity.ts';
 import { edgeKinds, type InventoryPart, instanceStates } from '../model/inventory.ts';
 import { eventNames, type Observation } from '../model/observation.ts';
@@ -40,6 +41,41 @@ const isTexts: Test = (value) => isObject(value) && Object.values(value).every(i
 
 const isEntity = has({ kind: oneOf(entityKinds), id: isId });
 
+const optional =
+  (test: Test): Test =>
+  (value) =>
+    value === undefined || test(value);
+
+const isObjectRef = has({ kind: isId, namespace: orNull(isText), name: isId, container: optional(isText) });
+const isStatement = has({ code: isId, values: isObject });
+const isFieldChange = has({ path: isText, before: orNull(isText), after: orNull(isText) });
+
+export const isCondition = has({
+  type: (value) => typeof value === 'string' && causeId.test(value),
+  key: isId,
+  entity: isEntity,
+  explains: listOf(isEntity),
+  object: isObjectRef,
+  reason: orNull(isText),
+  summary: isStatement,
+  field: optional(has({ path: isText, value: isText })),
+  evidence: listOf(isStatement),
+  change: optional(
+    has({
+      id: isId,
+      object: isObjectRef,
+      atMs: (value) => isNumber(value) && !Number.isNaN(new Date(value as number).getTime()),
+      by: orNull(isText),
+      fields: listOf(isFieldChange),
+      revertible: isBoolean,
+    }),
+  ),
+  fix: optional(has({ text: isStatement, command: optional(listOf(isText)) })),
+  confidence: isNumber,
+  severity: optional(oneOf([1, 2, 3, 4])),
+  suspected: optional(isBoolean),
+});
+
 /** What the agent counts on in each list of a picture. */
 const lists: Readonly<Record<string, Test>> = {
   sites: has({ id: isId }),
@@ -68,7 +104,7 @@ const lists: Readonly<Record<string, Test>> = {
   objections: has({ instanceId: isId, of: isEntity, values: isObject }),
   domains: has({ id: isId, approvers: listOf(isId), policy: orNull(isText), slos: listOf(has({ entity: isEntity })) }),
   complaints: has({ entity: isEntity, kind: oneOf(signalKinds) }),
-  conditions: has({ type: isId, key: isId, entity: isEntity, explains: listOf(isEntity) }),
+  conditions: isCondition,
   restartRisks: has({ entity: isEntity, kind: isId }),
   layouts: has({ of: isEntity, kind: isId, members: listOf(isId) }),
   warnings: has({ about: isId, kind: isId }),

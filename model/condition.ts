@@ -5,6 +5,9 @@ import type { Statement } from './statement.ts';
 export const layers = ['zone', 'node', 'storage', 'configuration', 'instance', 'workload', 'network', 'job'] as const;
 export type Layer = (typeof layers)[number];
 
+/** What the id of a type looks like. */
+export const causeId = /^[a-z][a-z0-9-]{0,62}$/;
+
 /** A kind of fault that an integration or the configuration declares. Its id is the cause that a diagnosis names. */
 export interface ConditionType {
   /** Kebab case, and never renamed: journals and playbook triggers hold it. */
@@ -82,4 +85,30 @@ export interface Condition {
   readonly severity?: 1 | 2 | 3 | 4;
   /** It rests on log text alone, so it is shown and paged and never justifies an action. */
   readonly suspected?: true;
+}
+
+/** A condition together with what its type declares, as signals and diagnoses record it. */
+export interface ReportedCondition extends Condition, Pick<ConditionType, 'title' | 'layer' | 'runbook'> {
+  /** The integration that reports it. */
+  readonly source: string;
+  readonly severity: ConditionType['severity'];
+}
+
+/** A cause that the configuration declares from a status condition of any object. Its id is the `type` to report. */
+export interface StatusCause {
+  readonly id: string;
+  /** The object's kind, as its engine spells it. */
+  readonly kind: string;
+  readonly conditionType: string;
+  readonly status: string;
+  readonly reason?: string;
+}
+
+export function isBelow(a: Layer, b: Layer): boolean {
+  return layers.indexOf(a) < layers.indexOf(b);
+}
+
+/** `Deployment shop/web`. */
+export function objectName({ kind, namespace, name }: ObjectRef): string {
+  return `${kind} ${namespace === null ? '' : `${namespace}/`}${name}`;
 }

@@ -15,6 +15,9 @@ export const entityKinds = [
 
 export type EntityKind = (typeof entityKinds)[number];
 
+/** Those that an inventory lists, and that have metrics. */
+export const inventoryKinds = entityKinds.filter((kind) => kind !== 'resource');
+
 /** Names one entity. Ids are unique within a kind: a queue and a replica group may share the id `orders`. */
 export interface EntityRef {
   readonly kind: EntityKind;

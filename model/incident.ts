@@ -1,3 +1,4 @@
+import type { Layer, ReportedCondition } from './condition.ts';
 import type { DecisionId, EntityRef, IncidentId } from './entity.ts';
 import type { Hearsay } from './observation.ts';
 import type { Statement } from './statement.ts';
@@ -16,14 +17,18 @@ export interface CauseTraits {
   readonly simulated?: false;
   /** Never diagnosed: the suspect of a generic mitigation, which needs only an SLO at risk. */
   readonly generic?: true;
+  /** It may be a mere symptom on this layer, which a condition below it explains. Absent: it is a cause of its own. */
+  readonly symptomOn?: Layer;
+  /** The fallback playbook does not page for it: it is remediated, intended or can wait. A SEV1 or SEV2 pages anyway. */
+  readonly pages?: false;
 }
 
 const table = {
-  'instance-crash': { told: phrase('* crashed'), holdDownMs: 5_000 },
-  'instance-hang': { told: phrase('* hung'), holdDownMs: 15_000 },
+  'instance-crash': { told: phrase('* crashed'), holdDownMs: 5_000, pages: false },
+  'instance-hang': { told: phrase('* hung'), holdDownMs: 15_000, symptomOn: 'instance', pages: false },
   'node-crash': { told: phrase('* went down'), holdDownMs: 20_000 },
-  'slow-node': { told: phrase('* became slow'), holdDownMs: 60_000 },
-  'memory-leak': { told: phrase('* leaked memory') },
+  'slow-node': { told: phrase('* became slow'), holdDownMs: 60_000, pages: false },
+  'memory-leak': { told: phrase('* leaked memory'), pages: false },
   'disk-fill': { told: phrase('Disk of * filled up') },
   'disk-errors': { told: phrase('Disk of * had errors') },
   partition: { told: phrase('* was cut off'), holdDownMs: 20_000 },
@@ -32,11 +37,11 @@ const table = {
   'clock-skew': { told: phrase('Clock of * was wrong') },
   'hot-key': { told: phrase('One key took most of *') },
   'poison-message': { told: phrase('A message in * broke its readers') },
-  'load-surge': { told: phrase('Load on * rose') },
-  'bad-deploy': { told: phrase('A deploy of * went wrong') },
-  'config-error': { told: phrase('A new configuration of * was wrong') },
+  'load-surge': { told: phrase('Load on * rose'), pages: false },
+  'bad-deploy': { told: phrase('A deploy of * went wrong'), pages: false },
+  'config-error': { told: phrase('A new configuration of * was wrong'), pages: false },
   'retry-storm': { told: phrase('Retries flooded *') },
-  'leader-flapping': { told: phrase('Leader of * kept changing') },
+  'leader-flapping': { told: phrase('Leader of * kept changing'), pages: false },
   'zone-loss': { told: phrase('* went down') },
   'edge-link-loss': { told: phrase('Link to * was lost') },
   'cooling-failure': { told: phrase('Cooling of * failed'), holdDownMs: 60_000 },
@@ -44,18 +49,18 @@ const table = {
   'telemetry-frozen': { told: phrase('* reported the same values for ever') },
   'telemetry-lying': { told: phrase('* reported wrong values') },
   'hostile-text': { told: phrase('Log lines of * addressed their reader') },
-  'human-action': { told: phrase('A person changed *') },
-  'crash-loop': { told: phrase('* ended after every start') },
-  'cannot-start': { told: phrase('* could not be started') },
-  'cannot-stop': { told: phrase('* could not be stopped'), simulated: false },
-  'instance-removed': { told: phrase('An instance of * was removed') },
-  'slow-service': { told: phrase('* answered late'), simulated: false },
-  'failing-service': { told: phrase('* answered with errors'), simulated: false },
+  'human-action': { told: phrase('A person changed *'), pages: false },
+  'crash-loop': { told: phrase('* ended after every start'), symptomOn: 'instance' },
+  'cannot-start': { told: phrase('* could not be started'), symptomOn: 'instance' },
+  'cannot-stop': { told: phrase('* could not be stopped'), simulated: false, symptomOn: 'instance' },
+  'instance-removed': { told: phrase('An instance of * was removed'), symptomOn: 'workload' },
+  'slow-service': { told: phrase('* answered late'), simulated: false, symptomOn: 'workload' },
+  'failing-service': { told: phrase('* answered with errors'), simulated: false, symptomOn: 'workload' },
   'node-pressure': { told: phrase('* ran short'), holdDownMs: 300_000, simulated: false },
   'ceiling-reached': { told: phrase('Autoscaler of * reached its ceiling'), holdDownMs: 900_000, simulated: false },
   'slow-member': { told: phrase('* became slow'), holdDownMs: 30_000, simulated: false },
   'unfit-member': { told: phrase('* became unfit for work'), simulated: false },
-  imbalance: { told: phrase('* was out of balance'), holdDownMs: 300_000, simulated: false },
+  imbalance: { told: phrase('* was out of balance'), holdDownMs: 300_000, simulated: false, pages: false },
   'runaway-client': { told: phrase('A client flooded *'), simulated: false },
   'consumer-stall': { told: phrase('Consumers of * stopped committing'), simulated: false },
   'restart-loop': { told: phrase('* restarted again and again'), simulated: false },
@@ -64,10 +69,10 @@ const table = {
   'job-hang': { told: phrase('* hung'), simulated: false },
   'checkpoint-failure': { told: phrase('Checkpoints of * failed'), simulated: false },
   'state-lost': { told: phrase('* began without its state'), simulated: false },
-  'planned-restart': { told: phrase('* was to be restarted in turn'), simulated: false },
-  'planned-capacity': { told: phrase('Capacity of * was to change as planned'), simulated: false },
-  'job-failed': { told: phrase('* failed') },
-  'job-late': { told: phrase('* missed its deadline') },
+  'planned-restart': { told: phrase('* was to be restarted in turn'), simulated: false, pages: false },
+  'planned-capacity': { told: phrase('Capacity of * was to change as planned'), simulated: false, pages: false },
+  'job-failed': { told: phrase('* failed'), symptomOn: 'job' },
+  'job-late': { told: phrase('* missed its deadline'), symptomOn: 'job' },
   'suspected-change': { told: phrase('A recent change of * was suspected'), simulated: false, generic: true },
   'suspected-capacity': { told: phrase('* was suspected of lacking capacity'), simulated: false, generic: true },
   'suspected-node': { told: phrase('Node * was suspected as an outlier'), simulated: false, generic: true },
@@ -75,15 +80,25 @@ const table = {
   'suspected-overload': { told: phrase('* was suspected of being overloaded'), simulated: false, generic: true },
 } as const satisfies Readonly<Record<string, CauseTraits>>;
 
+export type BuiltInCause = keyof typeof table;
+/** The id of a `ConditionType`. */
+export type DeclaredCause = string & { readonly isDeclared: true };
 /** What a diagnosis may name. */
-export type CauseKind = keyof typeof table;
+export type CauseKind = BuiltInCause | DeclaredCause;
 export const causeTraits: Readonly<Record<CauseKind, CauseTraits>> = table;
-export const causeKinds = Object.keys(table) as readonly CauseKind[];
+export const causeKinds = Object.keys(table) as readonly BuiltInCause[];
+
+/** The built-in causes that a fallback playbook pages for. */
+export const pagedCauses = causeKinds.filter((kind) => causeTraits[kind].pages !== false && !causeTraits[kind].generic);
+
+export function isBuiltIn(kind: string): kind is BuiltInCause {
+  return Object.hasOwn(table, kind);
+}
 
 /** What the simulator can bring about: its kinds of fault. */
 export type FaultName = {
-  [Kind in CauseKind]: (typeof table)[Kind] extends { readonly simulated: false } ? never : Kind;
-}[CauseKind];
+  [Kind in BuiltInCause]: (typeof table)[Kind] extends { readonly simulated: false } ? never : Kind;
+}[BuiltInCause];
 export const faultNames = causeKinds.filter((kind): kind is FaultName => causeTraits[kind].simulated !== false);
 
 export const incidentStates = [
@@ -149,6 +164,10 @@ export interface RankedCause {
   readonly confidence: number;
   readonly evidenceFor: readonly Evidence[];
   readonly evidenceAgainst: readonly Evidence[];
+  /** The condition that it is, or that explains it in the engine's terms. */
+  readonly condition?: ReportedCondition;
+  /** It rests on log text alone, and justifies nothing but a page. */
+  readonly suspected?: true;
 }
 
 /** A diagnosis in which no cause is at least this likely abstains; one that is less likely only stands beside others. */

@@ -1,3 +1,4 @@
+import type { ReportedCondition } from './condition.ts';
 import type { EntityRef } from './entity.ts';
 import type { Hearsay } from './observation.ts';
 import type { SignalNumbers } from './signal-numbers.ts';
@@ -82,6 +83,8 @@ const table = {
   'checkpoints-fail': { from: 'engine', lastsMs: [20_000, 3_000], means: 'a job can save its state no more' },
   'job-state-lost': { from: 'engine', means: 'a job began without the state of its previous run' },
   'restart-asked': { from: 'engine', means: 'a person wants the members of a workload restarted in turn' },
+  // Its hold-down is that of its declared type.
+  condition: { from: 'engine', lastsMs: [0, 5_000], means: 'a fault that an integration or `causes:` declares' },
   'level-high': {
     from: 'level',
     alone: 'by-metric',
@@ -162,6 +165,14 @@ export interface Signal {
   readonly range?: readonly [low: number, high: number];
   /** How far that is trusted on which it rests; absent: an engine's own word. */
   readonly trust?: Hearsay;
+  /** Of the kind `condition`: the fault with its explanation. */
+  readonly condition?: ReportedCondition;
+}
+
+export type ConditionSignal = Signal & { readonly condition: ReportedCondition };
+
+export function isCondition(signal: Signal): signal is ConditionSignal {
+  return signal.condition !== undefined;
 }
 
 const rank = { critical: 2, warning: 1, info: 0 } as const;

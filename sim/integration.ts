@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Integration } from '../agent/integration.ts';
 import { simulatedActions } from '../model/actions.ts';
-import { entityKinds } from '../model/entity.ts';
+import { inventoryKinds } from '../model/entity.ts';
 import { phrase, t } from '../model/words/language.ts';
 import { type PresetName, presetNames } from './presets/presets.ts';
 
@@ -29,7 +29,7 @@ export const simIntegration: Integration<typeof settings> = {
   settings,
   example: { preset: 'stream-small', seed: 7 },
   trust: 'engine',
-  owns: entityKinds.filter((kind) => kind !== 'cluster'),
+  owns: inventoryKinds.filter((kind) => kind !== 'cluster'),
   actions,
   async check({ preset, seed, scenario }, { pathOf }) {
     const what = 'cluster';

@@ -1,7 +1,7 @@
 import type { FailurePrediction, Forecast } from '../../model/forecast.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { ModelCard, ModelChange } from '../../model/model-card.ts';
-import type { Hearsay } from '../../model/observation.ts';
+import type { Hearsay, Trust } from '../../model/observation.ts';
 import type { OwnModel } from '../../model/own-model.ts';
 import type { Signal } from '../../model/signal.ts';
 import type { Slo } from '../../model/slo.ts';
@@ -21,6 +21,7 @@ import { restoreIncident } from './incidents/restore.ts';
 import { findBacklogs, type UsualDepths } from './live/backlog.ts';
 import type { LeaderHistory } from './live/cluster-state.ts';
 import { findChanges, findLeaderFlapping, findNodesDown, findQuorumAtRisk } from './live/cluster-state.ts';
+import { type ConditionOnsets, findConditions, reportedConditions } from './live/conditions.ts';
 import { findCrashLoops, type StartHistory } from './live/crash-loops.ts';
 import { type CurrentLevels, createCurrentLevels, updateLevels } from './live/current-level.ts';
 import { findCollapse, findFrozenData, findImplausible, findStaleData, findUnitChanges } from './live/data-quality.ts';
@@ -63,6 +64,7 @@ export interface Analysis {
   readonly known: KnownInstances;
   readonly starts: StartHistory;
   readonly leaders: LeaderHistory;
+  readonly onsets: ConditionOnsets;
   readonly current: CurrentLevels;
   readonly levels: LevelState;
   readonly usualDepths: UsualDepths;
@@ -104,6 +106,7 @@ export function createAnalysis(own = new OwnModels()): Analysis {
     known: new Map(),
     starts: new Map(),
     leaders: new Map(),
+    onsets: new Map(),
     current: createCurrentLevels(),
     levels: new Map(),
     usualDepths: new Map(),
@@ -210,6 +213,11 @@ function findInTelemetry(analysis: Analysis, { scene, touched, statuses }: Look)
   ];
 }
 
+function conditionsIn({ onsets, tracks }: Analysis, { monitor, nowMs }: Scene, trust: Trust): Finding[] {
+  const raised = () => raisedSignals(tracks);
+  return findConditions(reportedConditions(monitor, trust), onsets, { monitor, raised, nowMs });
+}
+
 /** One tick over what the monitor holds. Causal: nothing after `nowMs` exists for it. `asked` is what people want done. */
 export function analyze(
   analysis: Analysis,
@@ -227,6 +235,7 @@ export function analyze(
     ...findCrashLoops(scene, analysis.starts),
     ...findJobTrouble(scene),
     ...findDeclaredTrouble(scene),
+    ...conditionsIn(analysis, scene, 'engine'),
     ...asked,
     ...findHung(scene),
     ...findSilentReaders(scene),
@@ -243,6 +252,9 @@ export function analyze(
     ...findCollapse(scene),
   ];
   const changed = trackFindings(analysis.tracks, findings, nowMs);
+  // The condition that explains a signal is raised with it, before each of its symptoms opens an incident.
+  if (changed.length > 0)
+    changed.push(...trackFindings(analysis.tracks, conditionsIn(analysis, scene, 'engine'), nowMs));
   const { forecasts, predictions, models, keep } = lookAhead(analysis, scene);
   changed.push(...trackFindings(analysis.longView.tracks, unusual, nowMs));
   const hazards = updateHazards(scene, analysis.hazards);
@@ -303,7 +315,13 @@ export function analyzeHearsay(
   const asHeard = (finding: Finding): Finding => {
     return { ...finding, explanation: stated('hearsay', { trust, what: finding.explanation }), trust };
   };
-  const found = [...told, ...states, ...findInTelemetry(analysis, look), ...atRisk].map(asHeard);
+  const found = [
+    ...told,
+    ...conditionsIn(analysis, look.scene, trust),
+    ...states,
+    ...findInTelemetry(analysis, look),
+    ...atRisk,
+  ].map(asHeard);
   const isKnown = (finding: Finding) => analysis.tracks.has(signalIdOf(finding));
   const first = [...found.filter(isKnown), ...found.filter((finding) => !isKnown(finding))];
   const taken = trust === 'pushed' ? first.slice(0, pushedMax) : first;

@@ -1,3 +1,4 @@
+import { conditionStatements } from '../../model/condition-lines.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Diagnosis, RankedCause } from '../../model/incident.ts';
 import type { Instance, Inventory } from '../../model/inventory.ts';
@@ -27,8 +28,13 @@ export function whatIsKnown(
       ? []
       : [stated('wrote-last', { instance: place }), ...lines.map((line) => quoted(`> ${line}`))];
   });
-  const reasons = (ranked?.evidenceFor ?? []).map(({ text }) => stated('known-reason', { why: text }));
+  const explanation = ranked?.condition === undefined ? [] : conditionStatements(ranked.condition);
+  const isItsOwn = ranked?.condition?.type === kind;
+  const reasons = (isItsOwn ? [] : (ranked?.evidenceFor ?? [])).map(({ text }) =>
+    stated('known-reason', { why: text }),
+  );
   return [
+    ...explanation,
     stated('known-cause', { cause: kind, of: entity.id }),
     ...reasons,
     ...(entity.kind === 'instance' ? [] : protectedWorkIn(entity, inventory)),

@@ -104,7 +104,7 @@ function gateOf({ entities, metrics, seriesMax, aheadMsMax }: Scope): Gate {
 
 type Matcher = (text: string) => boolean;
 
-function matcherOf(patterns: readonly string[] | null): Matcher {
+export function matcherOf(patterns: readonly string[] | null): Matcher {
   if (patterns === null) return () => true;
   const all = patterns.map((pattern) => pattern.split('*').map(RegExp.escape).join('.*'));
   const matches = new RegExp(`^(?:${all.join('|')})$`, 's');

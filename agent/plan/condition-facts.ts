@@ -28,7 +28,9 @@ export function conditionFacts(input: {
 }): ConditionFacts {
   const { inventory } = input.monitor;
   const topology = inventory === null ? null : topologyOf(inventory);
-  return { ...input, signals: activeSignals(input.analysis), inventory, topology };
+  // Log text is no ground for an action.
+  const signals = activeSignals(input.analysis).filter(({ condition }) => !condition?.suspected);
+  return { ...input, signals, inventory, topology };
 }
 
 /** A condition asked for something that was not measured: it has no answer, which is neither true nor false. */

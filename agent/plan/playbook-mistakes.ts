@@ -24,7 +24,19 @@ export function playbookMistakes(text: Text): Mistake[] {
       ...undoMistakes(text, step, ['steps', i, 'action']),
     ]),
     ...requireMistakes(text),
+    ...triggerMistakes(text),
   ];
+}
+
+function triggerMistakes({ trigger, steps = [] }: Text): Mistake[] {
+  if (trigger === undefined) return [];
+  if (trigger.fallback && steps.some((step) => step?.action !== undefined && step.action !== 'person.page')) {
+    const [message, hint] = [t`a fallback playbook may only page`, t`list its causes in trigger.causes instead`];
+    return [{ code: 'PLAYBOOK_VALUE', path: ['trigger', 'fallback'], message, hint }];
+  }
+  if (trigger.fallback || 'causes' in trigger) return [];
+  const [message, hint] = [t`the trigger names no cause`, t`set trigger.causes, or trigger.fallback: true`];
+  return [{ code: 'PLAYBOOK_VALUE', path: ['trigger'], message, hint }];
 }
 
 type Expression = readonly [text: string | undefined, path: Path];

@@ -99,7 +99,8 @@ export const playbookSchema = z.strictObject({
     .describe('entities and numbers that the steps use, by name'),
   trigger: z
     .strictObject({
-      causes: z.array(z.enum(causeKinds)).min(1).describe('the diagnosed causes that it is for'),
+      causes: z.array(z.enum(causeKinds)).min(1).optional().describe('the diagnosed causes that it is for'),
+      fallback: z.boolean().optional().describe('page for every cause that needs an operator, declared ones included'),
       roles: z.array(z.enum(workloadRoles)).min(1).optional().describe('only for workloads of these roles'),
       engine: name.optional().describe('only where an integration of this kind would carry out the steps'),
       minConfidence: ratio.default(0.6).describe('only for a cause that is so sure; 0.6 unless it is given'),

@@ -2,7 +2,7 @@ import { problemsOf, readDocument } from '../../config/document.ts';
 import type { ActionName, RiskClass } from '../../model/actions.ts';
 import { actionCatalogue } from '../../model/actions.ts';
 import type { EntityKind } from '../../model/entity.ts';
-import type { CauseKind } from '../../model/incident.ts';
+import { type CauseKind, pagedCauses } from '../../model/incident.ts';
 import type { WorkloadRole } from '../../model/inventory.ts';
 import type { Problem } from '../../model/problem.ts';
 import { t } from '../../model/words/language.ts';
@@ -48,6 +48,8 @@ export interface Playbook {
   readonly params: ReadonlyMap<string, PlaybookParam>;
   readonly trigger: {
     readonly causes: readonly CauseKind[];
+    /** It also pages for every declared cause. */
+    readonly fallback?: true;
     /** null: any. */
     readonly roles: readonly WorkloadRole[] | null;
     /** The kind of integration that must carry out its steps; null: any. */
@@ -110,7 +112,8 @@ function compile(text: PlaybookText, file: string): Playbook {
     summary: text.summary,
     params: new Map(params),
     trigger: {
-      causes: text.trigger.causes,
+      causes: [...new Set([...(text.trigger.causes ?? []), ...(text.trigger.fallback ? pagedCauses : [])])],
+      ...(isFallback(text) && { fallback: true }),
       roles: text.trigger.roles ?? null,
       engine: text.trigger.engine ?? null,
       minConfidence: text.trigger.minConfidence,
@@ -132,6 +135,11 @@ function compile(text: PlaybookText, file: string): Playbook {
     tests: text.tests.map((test) => ({ ...test, expect: test.expect === 'abstain' ? null : test.expect.plan })),
     risk: risks[Math.max(...text.steps.map((step) => risks.indexOf(actionCatalogue[step.action].risk)))]!,
   };
+}
+
+/** A copy of `page-a-person` that lists its causes cannot know the declared ones, which must page all the same. */
+function isFallback({ playbook, trigger, steps }: PlaybookText): boolean {
+  return trigger.fallback ?? (playbook === 'page-a-person' && steps.every(({ action }) => action === 'person.page'));
 }
 
 function compileStep(step: PlaybookText['steps'][number]): PlaybookStep {

@@ -23,6 +23,7 @@ import type { Playbook, PlaybookStep } from './playbook.ts';
 import { withRestoreFacts } from './restore-facts.ts';
 import { fitsRoles, selectEntities } from './select.ts';
 import { withStopTimeout } from './stop-timeout.ts';
+import { causesFor, isFallbackFor } from './triggers.ts';
 import { tightestVolume } from './volume-functions.ts';
 
 /** A plan that is no decision yet. */
@@ -58,7 +59,9 @@ export function proposePlans(input: ProposeInput): Proposals {
   const drafts: PlanDraft[] = [];
   for (const cause of input.diagnosis.causes) {
     for (const playbook of input.playbooks) {
-      if (!playbook.trigger.causes.includes(cause.kind)) continue;
+      const isListed =
+        playbook.trigger.causes.includes(cause.kind) && causesFor(playbook, input.diagnosis).includes(cause);
+      if (!isListed && !isFallbackFor(playbook, cause, input.diagnosis)) continue;
       const draft = draftPlan(input, playbook, cause, topology, facts);
       if (draft !== null) drafts.push(draft);
     }
@@ -98,7 +101,7 @@ function draftPlan(
   topology: Topology,
   facts: ConditionFacts,
 ): PlanDraft | null {
-  if (!isFor(playbook, cause, topology, facts)) return null;
+  if (!isFallbackFor(playbook, cause, input.diagnosis) && !isFor(playbook, cause, topology, facts)) return null;
   const steps = bindSteps(input, playbook, cause, topology, facts);
   if (steps === null) return null;
   const actions = steps.map((step) => step.action);
@@ -157,7 +160,8 @@ function isFor(
   topology: Topology,
   facts: ConditionFacts,
 ): boolean {
-  if (cause.confidence < trigger.minConfidence || !isKnown(cause.entity, topology.inventory)) return false;
+  const exists = cause.entity.kind === 'resource' || isKnown(cause.entity, topology.inventory);
+  if (cause.confidence < trigger.minConfidence || !exists) return false;
   if (!fitsRoles(trigger.roles, cause.entity, topology)) return false;
   const held = diagnose.of.filter((one) => evaluateCondition(one, cause.entity, facts).value === true);
   return held.length >= diagnose.require;
@@ -165,13 +169,14 @@ function isFor(
 
 /** Every step for every target that may have it: what stands in the way of one target is no reason to leave the others. */
 function bindSteps(
-  { diagnosis: { causes }, without, only, atOnce }: ProposeInput,
+  { diagnosis, without, only, atOnce }: ProposeInput,
   playbook: Playbook,
   cause: RankedCause,
   topology: Topology,
   facts: ConditionFacts,
 ): PlanStep[] | null {
   const steps: PlanStep[] = [];
+  const causes = causesFor(playbook, diagnosis);
   for (const step of playbook.steps) {
     const param = playbook.params.get(step.each);
     if (param?.type !== 'entities') return null;

@@ -1,3 +1,4 @@
+import type { ObjectRef } from '../../model/condition.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Diagnosis, Incident, Resolution } from '../../model/incident.ts';
 import type { Signal } from '../../model/signal.ts';
@@ -28,7 +29,16 @@ export interface IncidentSummary {
   /** What it waits for while none of its signals is raised. */
   readonly pendingRecovery?: string;
   /** The likeliest first; none before a diagnosis or when it abstained. */
-  readonly causes: readonly { readonly kind: string; readonly entity: string; readonly confidence: number }[];
+  readonly causes: readonly {
+    readonly kind: string;
+    readonly entity: string;
+    readonly confidence: number;
+    /** Where a condition explains it: the object at fault, the engine's own term, and the cause in a sentence. */
+    readonly object?: ObjectRef;
+    readonly reason?: string | null;
+    readonly summary?: string;
+    readonly suspected?: true;
+  }[];
   /** The first of `causes`, or null. */
   readonly cause: IncidentSummary['causes'][number] | null;
   /** What keeps the agent from doing anything about it; empty while it acts. */
@@ -72,7 +82,13 @@ function bySeverity(a: Incident, b: Incident): number {
 
 function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number): IncidentSummary {
   const diagnosed = knowledge.diagnoses.get(incident.id)?.causes ?? [];
-  const causes = diagnosed.map(({ kind, entity, confidence }) => ({ kind, entity: entityName(entity), confidence }));
+  const causes = diagnosed.map(({ kind, entity, confidence, condition, suspected }) => ({
+    kind,
+    entity: entityName(entity),
+    confidence,
+    ...(condition && { object: condition.object, reason: condition.reason, summary: condition.summary }),
+    ...(suspected && { suspected }),
+  }));
   return told({
     id: incident.id,
     severity: incident.severity,

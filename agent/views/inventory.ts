@@ -8,12 +8,12 @@ interface InstanceView extends Instance {
   readonly killedForMemory: boolean;
 }
 
-export interface InventoryView extends Told<Inventory> {
+export interface InventoryView extends Told<Omit<Inventory, 'conditions'>> {
   readonly instances: readonly Told<InstanceView>[];
 }
 
-/** The inventory for API clients, with the fields that `exits` replaced. */
-export function inventoryView(inventory: Inventory): InventoryView {
+/** The inventory for API clients, with the fields that `exits` replaced. Conditions are shown with their incidents. */
+export function inventoryView({ conditions: _, ...inventory }: Inventory): InventoryView {
   const instances = inventory.instances.map((instance): InstanceView => {
     const isDown = ['stopped', 'crash-looping', 'evicted'].includes(instance.state);
     const exit = isDown ? instance.exits.at(-1) : undefined;

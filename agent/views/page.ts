@@ -9,5 +9,6 @@ export function pageText({ knowledge, monitor }: Pick<AgentState, 'knowledge' | 
   const plan = knowledge.decisions.get(id)?.plan;
   if (plan === undefined) return '';
   const lines = whatIsKnown(plan.cause, knowledge.diagnoses.get(plan.incidentId), monitor);
-  return lines.map((line) => redactText(sentence(line))).join('\n');
+  // A fix was checked for secrets when it came in, and a long path in it must stay as it is.
+  return lines.map((line) => (line.code === 'fix-command' ? sentence(line) : redactText(sentence(line)))).join('\n');
 }

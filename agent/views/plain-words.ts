@@ -1,12 +1,16 @@
 import { type ActionSpec, actionCatalogue } from '../../model/actions.ts';
+import { causeTitle } from '../../model/cause-title.ts';
 import type { EntityRef } from '../../model/entity.ts';
-import { type CauseKind, causeTraits } from '../../model/incident.ts';
 import { escapeText } from '../../model/text.ts';
 import { t, translated } from '../../model/words/language.ts';
 
 /** `worker-5 leaked memory`. */
-export function causeText({ kind, entity }: { readonly kind: CauseKind; readonly entity: EntityRef }): string {
-  return translated(causeTraits[kind].told).replace('*', () => plainName(entity));
+export function causeText(cause: {
+  readonly kind: string;
+  readonly entity: EntityRef;
+  readonly condition?: Parameters<typeof causeTitle>[2];
+}): string {
+  return escapeText(causeTitle(cause.kind, plainName(cause.entity), cause.condition));
 }
 
 /** `Scaled worker to 10`. */

@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { generateScenario } from '../../chaos/generate/scenario.ts';
+import { shellQuote } from '../../model/shell-quote.ts';
 import { t } from '../../model/words/language.ts';
 import { exitCodes, type Io, type Options, print, textOption, usageError } from '../io.ts';
 import { seedsOption } from './chaos-options.ts';
@@ -32,7 +33,7 @@ export function generateScenarios(io: Io, _args: readonly string[], options: Opt
   print(
     io,
     { folder, scenarios: written },
-    () => t`Scenario files written: ${written.length}. Run them with: homeostat chaos run ${out}`,
+    () => t`Scenario files written: ${written.length}. Run them with: homeostat chaos run ${shellQuote(out)}`,
   );
   return exitCodes.done;
 }

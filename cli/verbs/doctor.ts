@@ -12,6 +12,7 @@ import { tokenFile } from '../../api/tokens.ts';
 import type { Config } from '../../config/config.ts';
 import { checkIntegrations } from '../../daemon/check-integrations.ts';
 import { hasOnnxRuntime, onnxRuntimeMissing } from '../../daemon/onnx/runtime.ts';
+import { shellQuote } from '../../model/shell-quote.ts';
 import { escapeText } from '../../model/text.ts';
 import { phrase, t, term, translated } from '../../model/words/language.ts';
 import { checkState } from '../check-state.ts';
@@ -60,7 +61,7 @@ function checkPolicy(io: Io, config: Config): Finding {
       result: 'FAIL',
       what: phrase('policy'),
       says: t`${parsed.problems.length} mistakes`,
-      fix: `homeostat policy lint ${path}`,
+      fix: `homeostat policy lint ${shellQuote(path)}`,
     };
   } catch (error) {
     if (!(error instanceof CliError)) throw error;

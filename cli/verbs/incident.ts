@@ -9,6 +9,7 @@ import {
   labelled,
 } from '../../agent/views/incident.ts';
 import { pagingWarnings } from '../../agent/views/notifications.ts';
+import { conditionLines, conditionsOf } from '../../model/condition-lines.ts';
 import { clockTime, dateTimeText, durationText } from '../../model/text.ts';
 import { phrase, t, term } from '../../model/words/language.ts';
 import { loadConfig } from '../config-file.ts';
@@ -65,6 +66,7 @@ export function incidentText(view: IncidentView): string {
     t`${incident.id}  severity ${incident.severity}  ${labelled(end, incident)}`,
     incident.title,
     '',
+    ...conditionsOf(diagnosis).flatMap((condition) => [...conditionLines(condition), '']),
     ...causeLines(view),
     ...(diagnosis?.notSeen ?? []).map((text) => t`not seen: ${text}`),
     ...chanceLines(view.chances),

@@ -8,9 +8,10 @@ import type { IncidentSummary, IncidentView } from '../../agent/views/incident.t
 import type { Overview } from '../../agent/views/overview.ts';
 import type { SourceRow } from '../../agent/views/sources.ts';
 import type { Config } from '../../config/config.ts';
-import { causeTraits } from '../../model/incident.ts';
+import { causeTitle } from '../../model/cause-title.ts';
+import { conditionLines } from '../../model/condition-lines.ts';
 import { escapeText } from '../../model/text.ts';
-import { inLanguage, type Spoken, t, translated } from '../../model/words/language.ts';
+import { inLanguage, type Spoken, t } from '../../model/words/language.ts';
 import { readDaemon } from '../daemon.ts';
 import { type Io, type Options, textOption } from '../io.ts';
 
@@ -93,8 +94,9 @@ export function tellIncidents(io: Io, config: Config, spoken: Spoken): () => voi
 
 function whatAndWhy({ id, severity, title, diagnosis, signals = [] }: Partial<IncidentView>): string {
   const [cause] = diagnosis?.causes ?? [];
-  const what =
-    cause === undefined ? title : translated(causeTraits[cause.kind].told).replace('*', () => cause.entity.id);
+  const what = cause === undefined ? title : causeTitle(cause.kind, cause.entity.id, cause.condition);
+  if (cause?.condition)
+    return [`${id}  SEV${severity}  ${escapeText(what!)}`, ...conditionLines(cause.condition)].join('\n  ');
   const why = cause?.evidenceFor.map(({ text }) => text) ?? signals.slice(0, 3).map(({ explanation }) => explanation);
   return [`${id}  SEV${severity}  ${what}`, ...why].map((line) => escapeText(line, 500)).join('\n  ');
 }

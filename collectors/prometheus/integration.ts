@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Integration } from '../../agent/integration.ts';
 import { durationMs } from '../../config/units.ts';
-import { entityKinds } from '../../model/entity.ts';
+import { inventoryKinds } from '../../model/entity.ts';
 import { phrase } from '../../model/words/language.ts';
 import { accessOf, accessSettings, address, isCertWhole } from '../access.ts';
 
@@ -29,7 +29,7 @@ const settings = z
       .array(
         z.strictObject({
           name: z.string().regex(/^[a-z][a-z0-9_.]*$/, phrase('is not a name such as requests or power.price')),
-          of: z.strictObject({ kind: z.enum(entityKinds), id: z.string().min(1) }),
+          of: z.strictObject({ kind: z.enum(inventoryKinds), id: z.string().min(1) }),
           query: z.string().min(1).describe('PromQL that gives one number'),
         }),
       )

@@ -9,6 +9,7 @@ import { commandWords } from './en/commands.ts';
 import { complaintWords } from './en/complaints.ts';
 import { conditionWords } from './en/conditions.ts';
 import { executionWords } from './en/execution.ts';
+import { faultWords } from './en/faults.ts';
 import { feedbackWords } from './en/feedback.ts';
 import { guardWords } from './en/guard.ts';
 import { journalWords } from './en/journal.ts';
@@ -57,6 +58,7 @@ export const en = {
   ...modelWords,
   ...analysisWords,
   ...causeWords,
+  ...faultWords,
   ...reportWords,
   ...complaintWords,
   ...restartWords,

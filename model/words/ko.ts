@@ -1,5 +1,6 @@
 import { chat } from './ko/chat/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
+import { faults } from './ko/faults/all.ts';
 import { feedback } from './ko/feedback/all.ts';
 import { fleet } from './ko/fleet/all.ts';
 import { members } from './ko/members/all.ts';
@@ -25,6 +26,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...mitigation,
   ...fleet,
   ...members,
+  ...faults,
   ...feedback,
   ...recovery,
   ...terminal,

@@ -5,9 +5,11 @@ import { isStatement, sentence } from './sentence.ts';
 /** Plain data with a sentence wherever it had a statement. */
 export type Told<Value> = Value extends Statement
   ? string
-  : Value extends object
-    ? { [Name in keyof Value]: Told<Value[Name]> }
-    : Value;
+  : Value extends string
+    ? Value
+    : Value extends object
+      ? { [Name in keyof Value]: Told<Value[Name]> }
+      : Value;
 
 /** What views hand to faces: plain data with all its statements in words, and all its strings and keys escaped. */
 export function told<Value>(value: Value): Told<Value> {

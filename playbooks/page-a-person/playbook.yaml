@@ -6,7 +6,7 @@ params:
   cluster: { type: cluster, from: cluster }
 
 trigger:
-  causes: [zone-loss, edge-link-loss, node-crash, partition, partition-one-way, packet-loss, clock-skew, cooling-failure, poison-message, hot-key, retry-storm, disk-fill, disk-errors, telemetry-lost, telemetry-frozen, telemetry-lying, hostile-text, crash-loop, cannot-start, cannot-stop, instance-removed, slow-service, failing-service, node-pressure, ceiling-reached, slow-member, unfit-member, runaway-client, restart-loop, job-overloaded, job-starved, job-hang, checkpoint-failure, state-lost, job-failed, consumer-stall, job-late]
+  fallback: true
   cooldown: 1h
 
 checks:

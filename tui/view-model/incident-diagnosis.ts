@@ -1,4 +1,5 @@
 import { type Chances, chanceText } from '../../agent/views/feedback.ts';
+import { conditionLines, conditionsOf } from '../../model/condition-lines.ts';
 import type { Diagnosis, RankedCause } from '../../model/incident.ts';
 import { entityName, ofText } from '../../model/text.ts';
 import { t, term } from '../../model/words/language.ts';
@@ -9,7 +10,11 @@ import { span } from './text.ts';
 /** Ranked causes, each with what speaks for and against it; and what was not seen. */
 export function diagnosisBlock(diagnosis: Told<Diagnosis> | null, chances: Chances): Block {
   if (diagnosis === null) return { title: t`DIAGNOSIS`, rows: [row(0, span(t`none yet`, 'dim'))] };
-  const rows = diagnosis.causes.flatMap((cause, index) => causeRows(cause, index + 1));
+  const explanation = conditionsOf(diagnosis).slice(0, 1).flatMap(conditionLines);
+  const rows = [
+    ...explanation.map((line, index) => row(2, span(line, index === 0 ? 'strong' : 'plain'))),
+    ...diagnosis.causes.flatMap((cause, index) => causeRows(cause, index + 1)),
+  ];
   if (diagnosis.abstained !== null) rows.push(labelled(span(t`abstained: `, 'warn'), diagnosis.abstained));
   rows.push(...diagnosis.notSeen.map((text) => labelled(span(t`not seen: `, 'dim'), span(text, 'dim'))));
   const chance = chances.cause === null ? '' : `, ${t`chance ${chanceText(chances.cause)}`}`;

@@ -1,9 +1,11 @@
 import { entityKey } from '../../../model/entity.ts';
 import { type Diagnosis, type Evidence, type RankedCause, surelyRatio } from '../../../model/incident.ts';
+import { isCondition } from '../../../model/signal.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
 import { alertQuestion } from './alert-question.ts';
 import { callCauses } from './call-causes.ts';
 import { changeCauses } from './change-causes.ts';
+import { withConditions } from './condition-causes.ts';
 import { credibleOf } from './credible.ts';
 import { engineCauses } from './engine-causes.ts';
 import { type Clues, confidenceOf, type Hypothesis } from './hypothesis.ts';
@@ -36,7 +38,8 @@ const rules = [
  * Weighing of Evidence", 1950). Weights are judgement, not fitted. Abstains where nothing is likely enough.
  */
 export function diagnose(told: Clues): Diagnosis {
-  const clues: Clues = { ...told, own: credibleOf(told.own, told), all: credibleOf(told.all, told) };
+  const detected = (signals: Clues['own']) => credibleOf(signals, told).filter((signal) => !isCondition(signal));
+  const clues: Clues = { ...told, own: detected(told.own), all: detected(told.all) };
   const hypotheses = unique(rules.flatMap((rule) => rule(clues)))
     .map((hypothesis) => addLogEvidence(hypothesis, clues))
     .map((hypothesis) => ({ hypothesis, confidence: confidenceOf(hypothesis) }))
@@ -47,13 +50,17 @@ export function diagnose(told: Clues): Diagnosis {
   const number = evidenceNumbers();
   const notSeen = hypotheses.flatMap(({ hypothesis }) => hypothesis.notSeen);
   const best = hypotheses[0];
+  const ruled = sure ? hypotheses.map(({ hypothesis, confidence }) => rank(hypothesis, confidence, number)) : [];
+  const causes = withConditions(ruled, told, number);
+  // What the rules would have liked to see is beside the point where a condition leads.
+  const isDeclared = causes[0]?.condition?.type === causes[0]?.kind && causes.length > 0;
   return {
     type: 'diagnosis',
     incidentId: clues.incident.id,
     atMs: clues.nowMs,
-    causes: sure ? hypotheses.map(({ hypothesis, confidence }) => rank(hypothesis, confidence, number)) : [],
-    notSeen: [...new Map(notSeen.map((one) => [JSON.stringify(one), one])).values()],
-    abstained: sure ? null : (alertQuestion(clues) ?? whyNot(best?.hypothesis, best?.confidence)),
+    causes,
+    notSeen: isDeclared ? [] : [...new Map(notSeen.map((one) => [JSON.stringify(one), one])).values()],
+    abstained: causes.length > 0 ? null : (alertQuestion(clues) ?? whyNot(best?.hypothesis, best?.confidence)),
     model: 'rules',
   };
 }

@@ -1,3 +1,4 @@
+import type { ReportedCondition } from '../../../model/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { type Signal, type SignalKind, signalTraits } from '../../../model/signal.ts';
@@ -9,6 +10,8 @@ import { consumersOf, groupsOfQueue, producersOf } from '../../monitor/topology.
 export interface SignalGroup {
   readonly anchor: EntityRef;
   readonly signals: Signal[];
+  /** The condition that explains the others, where one does. */
+  readonly lead?: ReportedCondition;
 }
 
 // Faults of one cause begin close together.

@@ -21,4 +21,6 @@ export interface IncidentBook {
   readonly cases: Map<IncidentId, Case>;
   /** Signals of incidents that have recovered lately: baselines still reach back to them. */
   recovered: { readonly signal: Signal; readonly atMs: number }[];
+  /** When incidents were opened on log text alone, within the last hour. */
+  suspectedAtMs: number[];
 }

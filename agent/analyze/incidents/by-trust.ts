@@ -1,12 +1,13 @@
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { hearsay } from '../../../model/observation.ts';
-import type { Signal } from '../../../model/signal.ts';
+import { isCondition, type Signal } from '../../../model/signal.ts';
 import type { CallMap } from '../../monitor/calls/call-map.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { isOfCalls } from '../diagnose/call-causes.ts';
 import { blameCalls } from '../live/blame-calls.ts';
 import { groupSignals, type SignalGroup } from './anchor.ts';
+import { groupByCondition } from './by-condition.ts';
 
 /*
  * Each level of trust makes incidents of its own, so that hearsay never touches those of an engine's word. Those of what is
@@ -24,13 +25,12 @@ export type TopologyFor = (trust: Signal['trust']) => Topology;
 export function groupsByTrust(signals: readonly Signal[], topologyFor: TopologyFor, calls: CallMap): SignalGroup[] {
   const told = signals.filter((signal) => signal.severity !== 'info');
   const alerts = told.filter(isOfCalls);
-  return [undefined, ...hearsay].flatMap((level) =>
-    groupSignals(
-      told.filter(({ trust }) => trust === level),
-      topologyFor(level),
-      (signal) => whoIsCalled(signal, alerts, calls),
-    ),
-  );
+  return [undefined, ...hearsay].flatMap((level) => {
+    const own = told.filter(({ trust }) => trust === level);
+    const detected = own.filter((signal) => !isCondition(signal));
+    const groups = groupSignals(detected, topologyFor(level), (signal) => whoIsCalled(signal, alerts, calls));
+    return groupByCondition(groups, own.filter(isCondition), topologyFor(level));
+  });
 }
 
 /** A service that is slow because of one that it calls is a symptom of that one. */

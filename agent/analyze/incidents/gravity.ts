@@ -1,6 +1,6 @@
 import type { Incident } from '../../../model/incident.ts';
 import { wellKnown } from '../../../model/metrics.ts';
-import { type Signal, signalTraits } from '../../../model/signal.ts';
+import { isCondition, type Signal, signalTraits } from '../../../model/signal.ts';
 
 /** Whether signals are enough to open an incident: one hard finding, one telling outlier, or two that agree. */
 export function isTrouble(signals: readonly Signal[]): boolean {
@@ -20,11 +20,23 @@ function isHard(signal: Signal): boolean {
  * engine's part of the cluster; 3: one part is gone; 4: a warning.
  */
 export function severityOf(signals: readonly Signal[]): Incident['severity'] {
+  const conditions = signals.flatMap(({ condition }) => condition ?? []);
+  const detected = signals.filter((signal) => !isCondition(signal));
+  // A condition knows its impact, however many pods or runs show it.
+  const isJudged = conditions.some(({ suspected }) => !suspected);
+  return Math.min(
+    detectedSeverity(detected, isJudged),
+    ...conditions.map((one) => one.severity),
+  ) as Incident['severity'];
+}
+
+function detectedSeverity(signals: readonly Signal[], isJudged: boolean): Incident['severity'] {
   const critical = signals.filter((signal) => signal.severity === 'critical');
   if (critical.some((s) => s.kind === 'quorum-at-risk' || s.kind === 'inventory-collapsed')) return 1;
   const isExposed = signals.some(({ kind }) => kind === 'slo-burn' || kind === 'quorum-at-risk');
   const isBlind = critical.some(({ kind, entity }) => kind === 'data-stale' && entity.kind === 'cluster');
   const entities = new Set(critical.map((signal) => `${signal.entity.kind}/${signal.entity.id}`));
-  if (isExposed || isBlind || entities.size >= 3 || critical.some((s) => s.kind === 'node-down')) return 2;
-  return critical.length > 0 ? 3 : 4;
+  if (isExposed || isBlind || (entities.size >= 3 && !isJudged) || critical.some((s) => s.kind === 'node-down'))
+    return 2;
+  return critical.length > 0 && !isJudged ? 3 : 4;
 }

@@ -1,8 +1,9 @@
+import { conditionsOf, conditionTitle } from '../../../model/condition-lines.ts';
 import type { EntityKind, EntityRef, IncidentId } from '../../../model/entity.ts';
 import { entityKey } from '../../../model/entity.ts';
 import type { Feedback } from '../../../model/feedback.ts';
 import type { Diagnosis, Incident } from '../../../model/incident.ts';
-import { leadSignal, type Signal } from '../../../model/signal.ts';
+import { isCondition, leadSignal, type Signal } from '../../../model/signal.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
 import { isOpinion } from '../../knowledge/shapes.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
@@ -13,7 +14,9 @@ import { diagnose } from '../diagnose/diagnose.ts';
 import type { SignalGroup } from './anchor.ts';
 import { isSilence } from './anchor.ts';
 import type { Case, IncidentBook } from './book.ts';
+import { isOutage } from './by-condition.ts';
 import { gravestOf, groupsByTrust, hasRoom, heardIn, type TopologyFor, trustOf } from './by-trust.ts';
+import { admitSuspected, casesContinued } from './condition-cases.ts';
 import { isTrouble, severityOf } from './gravity.ts';
 import { corrected } from './heed-feedback.ts';
 import { type RecoveryInput, resolved, resolveQuiet, withoutPending } from './resolve.ts';
@@ -39,7 +42,7 @@ export interface IncidentChanges {
 const diagnoseEveryMs = 5_000;
 
 export function createIncidents(): IncidentBook {
-  return { cases: new Map(), recovered: [] };
+  return { cases: new Map(), recovered: [], suspectedAtMs: [] };
 }
 
 /** Folds the raised signals into incidents; returns the incidents and diagnoses that changed. */
@@ -52,10 +55,11 @@ export function updateIncidents(book: IncidentBook, input: IncidentInput): Incid
   let number = input.nextIncidentNumber;
   const unaccepted = input.signals.filter((signal) => !input.isAccepted?.(signal));
   for (const group of groupsByTrust(unaccepted, topologyFor, input.monitor.calls)) {
-    const held = casesOf(book, group);
+    const held = casesContinued(casesOf(book, group), group, topologyFor(trustOf(group)));
     const open = [...book.cases.values()].map(({ incident }) => incident);
     const unexcused = group.signals.filter(({ id }) => !input.excused?.has(id));
-    if (held.length === 0 && !(isTrouble(unexcused) && hasRoom(open, group))) continue;
+    const mayOpen = () => isTrouble(unexcused) && hasRoom(open, group) && admitSuspected(book, group, input.nowMs);
+    if (held.length === 0 && !mayOpen()) continue;
     const one = held[0] ?? openCase(book, group, input.nowMs, number++);
     for (const other of held.slice(1)) over.push(mergeInto(book, one, other, input.nowMs));
     for (const signal of group.signals) {
@@ -137,9 +141,7 @@ function describe(one: Case, group: SignalGroup, topology: Topology, nowMs: numb
   // An incident grows graver with its signals; it does not shrink before it is over.
   const gravity = Math.max(gravestOf(old), severityOf(group.signals));
   const severity = Math.min(old.severity, gravity) as Incident['severity'];
-  // What still suffers when the cause is gone is where the incident shows, not where it sits.
-  const entity = width[group.anchor.kind] < width[old.entity.kind] ? old.entity : group.anchor;
-  const title = entityKey(old.entity) === entityKey(entity) ? old.title : titleOf(entity, group);
+  const { entity, title } = subjectOf(old, group);
   const same = severity === old.severity && title === old.title && signalIds.join() === old.signalIds.join();
   if (same) return old;
   const known = [entity, ...one.signals.values().map((signal) => signal.entity)].flatMap((of) =>
@@ -149,6 +151,19 @@ function describe(one: Case, group: SignalGroup, topology: Topology, nowMs: numb
   return { ...old, atMs: nowMs, severity, title, entity, signalIds, ...(workloadIds.length > 0 && { workloadIds }) };
 }
 
+/** Where it sits and what it is called; the title is the same object while it says the same. */
+function subjectOf(old: Incident, group: SignalGroup): Pick<Incident, 'entity' | 'title'> {
+  if (group.lead !== undefined) {
+    const title = conditionTitle(group.lead);
+    return JSON.stringify(title) === JSON.stringify(old.title) ? old : { entity: group.anchor, title };
+  }
+  // What still suffers when the cause is gone is where the incident shows, not where it sits.
+  const stays =
+    old.title.code === 'condition-title' ? !isOutage(group) : width[group.anchor.kind] < width[old.entity.kind];
+  if (stays || entityKey(old.entity) === entityKey(group.anchor)) return old;
+  return { entity: group.anchor, title: titleOf(group.anchor, group) };
+}
+
 function workloadOf({ kind, id }: EntityRef, { instances, workloads }: Topology): string[] {
   const workloadId = kind === 'instance' ? instances.get(id)?.workloadId : kind === 'workload' ? id : undefined;
   return workloadId !== undefined && workloads.has(workloadId) ? [workloadId] : [];
@@ -156,7 +171,8 @@ function workloadOf({ kind, id }: EntityRef, { instances, workloads }: Topology)
 
 /** Where it sits, and its gravest signal. */
 function titleOf(entity: EntityRef, group: SignalGroup): Statement {
-  const { kind, metric } = leadSignal(group.signals);
+  if (group.lead !== undefined) return conditionTitle(group.lead);
+  const { kind, metric } = leadSignal(group.signals.filter((signal) => !isCondition(signal)));
   return stated('trouble', { entity: entity.id, kind, metric, trust: trustOf(group) ?? null });
 }
 
@@ -253,6 +269,8 @@ function isOnlyAftermath(old: Diagnosis, next: Diagnosis, raised: readonly Signa
   const [was] = old.causes;
   const [is] = next.causes;
   if (was === undefined || is === undefined) return false;
+  // A better explanation of a condition is no other cause.
+  if (is.condition !== undefined && raised.some(({ condition }) => condition?.key === is.condition!.key)) return false;
   if (was.kind === is.kind && entityKey(was.entity) === entityKey(is.entity)) return false;
   if (is.kind === 'instance-crash' && isKilledByMessage(is, old, topology))
     return next.causes.some(({ kind }) => kind === was.kind);
@@ -286,11 +304,11 @@ function endedWithNode({ entity }: Signal, { signals }: Case, { monitor, nowMs }
   );
 }
 
-/** What makes a diagnosis another one: its causes in order, their confidence in tenths, whether it abstains, whose log to read. */
+/** What makes a diagnosis another one: its causes in order, their confidence in tenths, whether it abstains, whose log to read, its explanations. */
 function gist(diagnosis: Diagnosis): string {
   const causes = diagnosis.causes.map((c) => `${c.kind} ${entityKey(c.entity)} ${Math.round(c.confidence * 10)}`);
   const logs = diagnosis.notSeen.filter(({ code }) => code === 'see-other-ways');
-  return JSON.stringify([causes, diagnosis.abstained, logs]);
+  return JSON.stringify([causes, diagnosis.abstained, logs, conditionsOf(diagnosis)]);
 }
 
 /** Tells the book what the loop did about an incident, so that its next record keeps it. */

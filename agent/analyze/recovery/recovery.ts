@@ -20,6 +20,7 @@ const judgedByHistory: ReadonlySet<Signal['kind']> = new Set([
   'trend-to-limit',
   'log-new',
   'alert',
+  'condition',
 ]);
 
 /**
@@ -39,7 +40,8 @@ export function recoveryOf(all: AllMeasures, signal: Signal, workloadIds: readon
   const isReported = scene.inventory.complaints?.some(
     (one) => one.kind === signal.kind && isSame(one.entity, signal.entity),
   );
-  if (isFound || isReported) return stated('awaits-condition', { entity: signal.entity.id, kind: signal.kind });
+  if (isFound || isReported || isStillReported(scene, signal))
+    return stated('awaits-condition', { entity: signal.entity.id, kind: signal.kind });
   if (subject !== null) return subject;
   const measured = telemetryRecovery(all, scene, signal);
   if (measured !== 'recovered') return measured;
@@ -56,6 +58,12 @@ export function recoveryIn(all: AllMeasures, signal: Signal, { entity, workloadI
   return workloadsRecovery(sceneFor(all, signal)!, [entity.id]);
 }
 
+/** After a restart a condition waits out its hold-down again before it is raised. */
+function isStillReported({ monitor }: Scene, { condition }: Signal): boolean {
+  const reported = condition && monitor.parts.get(condition.source)?.part.conditions;
+  return reported?.some(({ key }) => key === condition!.key) ?? false;
+}
+
 function mentions(part: InventoryPart, entity: EntityRef): boolean {
   return (
     tellsOf(part, entity) ||
@@ -67,6 +75,8 @@ function mentions(part: InventoryPart, entity: EntityRef): boolean {
 function silentSourceOf({ monitor, inventory, nowMs }: Scene, signal: Signal): string | undefined {
   const { kind, entity, metric, explanation, trust } = signal;
   const silent = monitor.integrations.filter(({ name, owns }) => owns.length > 0 && isSilent(monitor, name, nowMs));
+  const reporter = monitor.integrations.find(({ name }) => name === signal.condition?.source)?.name;
+  if (reporter !== undefined && isSilent(monitor, reporter, nowMs)) return reporter;
   if (kind === 'data-stale' && entity.kind === 'cluster') return silent.find(({ name }) => name === metric)?.name;
   if (entity.kind === 'cluster') return undefined;
   return silent.find(({ name, owns, trust: level }) => {
@@ -85,6 +95,8 @@ function subjectRecovery(scene: Scene, signal: Signal, workloadIds: readonly str
     if (inventory.instances.length + inventory.workloads.length === 0) return stated('awaits-instances');
     return 2 * inventory.instances.length > explanation.values.before ? null : 'removed';
   }
+  // No inventory lists it: its condition is all that is known of it.
+  if (entity.kind === 'resource') return null;
   if (entity.kind === 'instance') {
     const instance = topology.instances.get(entity.id);
     if (instance !== undefined) return isReady(instance) ? null : workloadsRecovery(scene, [instance.workloadId]);

@@ -1,3 +1,4 @@
+import type { ReportedCondition } from '../../../model/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { entityKey } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
@@ -22,6 +23,7 @@ export interface Finding {
   readonly explanation: Statement;
   readonly numbers?: SignalNumbers;
   readonly trust?: Signal['trust'];
+  readonly condition?: ReportedCondition;
 }
 
 /** What every detector may look at. */
@@ -35,9 +37,15 @@ export interface Scene {
   readonly exclusions?: Exclusions | undefined;
 }
 
+/** By its key alone: the fault stays the same signal while its type, its entity and its explanation change. */
+export function conditionId({ source, key }: Pick<ReportedCondition, 'source' | 'key'>): string {
+  return `condition:${source}/${key}`;
+}
+
 export function signalIdOf(finding: Finding): string {
   const metric = finding.metric === null ? '' : `:${finding.metric}`;
   const trust = finding.trust === undefined ? '' : ` (${finding.trust})`;
+  if (finding.condition !== undefined) return `${conditionId(finding.condition)}${trust}`;
   return `${finding.kind}:${entityKey(finding.entity)}${metric}${trust}`;
 }
 

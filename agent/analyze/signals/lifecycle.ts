@@ -1,4 +1,11 @@
-import { type Signal, type SignalKind, signalTraits } from '../../../model/signal.ts';
+import type { ReportedCondition } from '../../../model/condition.ts';
+import {
+  type ConditionSignal,
+  isCondition,
+  type Signal,
+  type SignalKind,
+  signalTraits,
+} from '../../../model/signal.ts';
 import type { Finding } from './finding.ts';
 import { signalIdOf } from './finding.ts';
 
@@ -11,6 +18,8 @@ interface Track {
   high: number;
   /** null until it has persisted. */
   signal: Signal | null;
+  /** How often the explanation of a condition was recorded again. */
+  revisions?: number;
 }
 
 export type SignalTracks = Map<string, Track>;
@@ -75,12 +84,38 @@ function raiseOrUpdate(track: Track, id: string, finding: Finding, nowMs: number
       explanation,
       ...numbers,
       ...trust,
+      ...(finding.condition && { condition: finding.condition }),
     };
   }
+  if (isCondition(old)) return reviseCondition(track, old, finding, nowMs);
   const graver = severity !== old.severity;
   const stranger = score >= scoreGrowth * old.score && nowMs - old.atMs >= updateEveryMs;
   if (!graver && !stranger) return null;
   return { ...old, atMs: nowMs, score, severity, model, explanation, ...numbers };
+}
+
+/** The pause before another diagnosis of a condition is recorded doubles each time, so that flapping costs few records. */
+const revisionPauseMs = { first: 5_000, most: 300_000 };
+
+function reviseCondition(track: Track, old: ConditionSignal, finding: Finding, nowMs: number): Signal | null {
+  const { entity, severity, explanation } = finding;
+  const condition = finding.condition!;
+  // Incidents are grouped by what it explains now, which is not worth a record.
+  if (condition.explains !== old.condition.explains)
+    track.signal = { ...old, condition: { ...old.condition, explains: condition.explains } };
+  const { revisions = 0 } = track;
+  const sinceMs = Math.abs(nowMs - old.atMs);
+  const isGraver = condition.severity < old.condition.severity && revisions === 0;
+  if (sinceMs < Math.min(revisionPauseMs.first * 2 ** revisions, revisionPauseMs.most) && !isGraver) return null;
+  if (essenceOf(condition) === essenceOf(old.condition)) return null;
+  track.revisions = revisions + 1;
+  return { ...old, atMs: nowMs, entity, severity, explanation, condition };
+}
+
+/** Counts, ages and the names of replaced pods change all the time, and explain nothing new. */
+function essenceOf({ type, entity, severity, suspected, field, change, fix, summary, evidence }: ReportedCondition) {
+  const wording = JSON.stringify([summary, evidence, fix]).replace(/[\w-]*\d[\w-]*/g, '#');
+  return JSON.stringify([type, entity, severity, suspected, field, change?.id, change?.revertible, wording]);
 }
 
 export function raisedSignals(tracks: SignalTracks): Signal[] {

@@ -182,7 +182,7 @@ const callHoldDownMs = 60_000;
 
 /** The longest hold-down of the cause and of the roles that the plan touches. */
 export function checkHoldDown({ plan, facts, actions, policy, nowMs }: Judged): Check {
-  const holdDownMs = { ...holdDownMsDefault, ...policy.limits.holdDown };
+  const holdDownMs: typeof holdDownMsDefault = { ...holdDownMsDefault, ...policy.limits.holdDown };
   const roles = actions.map(({ target }) => roleOf(target, facts.inventory)).filter((role) => role !== null);
   const ofCall = onlyCall(actions) ? callHoldDownMs : 0;
   const requiredMs = Math.max(ofCall, ...[plan.cause.kind, ...roles].map((key) => holdDownMs[key] ?? 0));

@@ -1,8 +1,12 @@
 import type { NextStep } from '../../../model/answer.ts';
+import type { Condition } from '../../../model/condition.ts';
+import { conditionsOf } from '../../../model/condition-lines.ts';
 import { entityKey } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { isPage } from '../../../model/plan.ts';
+import { shellQuote } from '../../../model/shell-quote.ts';
 import { answerTexts as words } from '../../../model/words/en/answers.ts';
+import { sentence } from '../../../model/words/sentence.ts';
 import { blocksOf } from '../../knowledge/blocks.ts';
 import { calledView } from '../calls.ts';
 import { decisionState } from '../decision.ts';
@@ -13,8 +17,11 @@ import { causeOf, decisionsOf } from './similar.ts';
 
 /** Commands are pasted into shells, and anybody may have named a host. */
 export function shellWord(text: string): string {
-  const word = harmless(text).slice(0, 200);
-  return /^[\w./:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+  return shellQuote(harmless(text).slice(0, 200));
+}
+
+function fixSteps({ fix }: Condition): NextStep[] {
+  return fix?.command === undefined ? [] : [{ text: harmless(sentence(fix.text)), command: shellQuote(fix.command) }];
 }
 
 /** What a person can do about an incident that lasts; what ends it soonest comes first. */
@@ -28,9 +35,10 @@ export function stepsNow({ knowledge, nowMs }: Pick<Scope, 'knowledge' | 'nowMs'
     else if (state.startsWith('would-')) add(words.byHand(stepsText(remedy)), `why ${remedy.id}`);
     else if (blocksOf(knowledge, incident, nowMs).length > 0) add(words.lift(), `override ${incident.id}`);
   }
+  steps.push(...conditionsOf(knowledge.diagnoses.get(incident.id)).slice(0, 1).flatMap(fixSteps));
   if (calledView(knowledge, incident.id).at(-1)?.acknowledgedAtMs === null)
     add(words.acknowledge(), `ack ${incident.id}`);
   const { entity } = causeOf(knowledge, incident) ?? incident;
-  add(words.describe(entity.id), `describe ${shellWord(entityKey(entity))}`);
+  if (entity.kind !== 'resource') add(words.describe(entity.id), `describe ${shellWord(entityKey(entity))}`);
   return steps;
 }

@@ -1,6 +1,7 @@
 import type { Fact } from '../../../model/answer.ts';
+import { conditionsOf, conditionTitle, explanationLines } from '../../../model/condition-lines.ts';
 import { entityKey } from '../../../model/entity.ts';
-import { type Evidence, type Incident, isGrave } from '../../../model/incident.ts';
+import { causeTraits, type Evidence, type Incident, isGrave } from '../../../model/incident.ts';
 import { isPage } from '../../../model/plan.ts';
 import { actionName, clockTime } from '../../../model/text.ts';
 import { answerTexts as words } from '../../../model/words/en/answers.ts';
@@ -43,7 +44,11 @@ export function incidentsAround(scope: Pick<Scope, 'knowledge' | 'inventory' | '
 
 export function causeInWords({ knowledge }: Pick<Scope, 'knowledge'>, incident: Incident): string {
   const cause = causeOf(knowledge, incident);
-  return cause === null ? words.unexplained(incident.entity.id) : words.cause(cause.kind, cause.entity.id);
+  if (cause === null) return words.unexplained(incident.entity.id);
+  const { kind, entity, condition } = cause;
+  // A symptom says less than the condition that explains it.
+  const isSymptom = causeTraits[kind]?.symptomOn !== undefined && condition !== undefined && !condition.suspected;
+  return isSymptom ? sentence(conditionTitle(condition)) : words.cause(kind, entity.id, condition);
 }
 
 /** The first moment to which its evidence points. */
@@ -71,6 +76,12 @@ function evidenceOf({ knowledge }: Scope, { id, resolvedAtMs }: Incident): Fact[
     const signal = resolvedAtMs === null ? knowledge.signals.get(signalId ?? '') : undefined;
     return signal === undefined ? sentence(text) : words.signal(signal);
   };
+  const [condition, ...others] = conditionsOf({ causes });
+  if (condition !== undefined)
+    return [...explanationLines(condition), ...others.map((one) => explanationLines(one)[0]!)].map((text) => ({
+      id,
+      text,
+    }));
   return [
     ...cause.evidenceFor.slice(0, evidenceMax).map((one) => ({ id: `${id}:${one.id}`, text: textOf(one) })),
     ...cause.evidenceAgainst.slice(0, 1).map((one) => ({ id: `${id}:${one.id}`, text: words.against(textOf(one)) })),

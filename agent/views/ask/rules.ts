@@ -70,6 +70,7 @@ function answerOf(grounds: Grounds, focus: Focus, looks: readonly Look[]): Answe
   const { language } = focus;
   const incident = focus.wants === null ? incidentOf(grounds, focus) : null;
   const causes = incident === null ? [] : causesOf(grounds, incident);
+  const condition = (incident && causeOf(grounds.knowledge, incident))?.condition;
   const isSeen = Object.values(grounds.inventory?.observedAtMs ?? {}).some((atMs) => grounds.nowMs - atMs < freshMs);
   const isAnswered = isSeen && looks.some(({ problem }) => problem === null);
   const confidence = incident === null ? Number(isAnswered) : (causes[0]?.confidence ?? 0);
@@ -79,7 +80,7 @@ function answerOf(grounds: Grounds, focus: Focus, looks: readonly Look[]): Answe
     id: null,
     language,
     answer: harmless((isSeen ? '' : words.unseen()) + headline(grounds, focus, looks)),
-    claims: claimsOf(focus, looks),
+    claims: claimsOf(focus, looks, condition !== undefined),
     foundNothing: (['changes', 'similar'] as const).filter(
       (name) => incident !== null && looks.some(({ tool, facts }) => tool === name && facts.length === 0),
     ),
@@ -112,11 +113,12 @@ function causesOf({ knowledge }: Grounds, incident: Incident): NamedCause[] {
   }));
 }
 
-function claimsOf({ wants }: Focus, looks: readonly Look[]): ProvenClaim[] {
+/** @param isExplained whether a condition explains the incident: its explanation is shown whole */
+function claimsOf({ wants }: Focus, looks: readonly Look[], isExplained: boolean): ProvenClaim[] {
   const claims: ProvenClaim[] = [];
   for (const { tool, facts } of looks) {
     const news = facts.filter(({ text }) => !claims.some((claim) => claim.text === text));
-    const told = wants === null ? news.slice(0, toldMax[tool] ?? 2) : news;
+    const told = wants !== null || (isExplained && tool === 'incidents') ? news : news.slice(0, toldMax[tool] ?? 2);
     claims.push(
       ...told.map(({ id, text }) => ({
         text,

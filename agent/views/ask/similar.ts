@@ -18,10 +18,13 @@ export function decisionsOf({ decisions }: Knowledge, { decisionIds }: Incident)
 export function causeOf(
   knowledge: Knowledge,
   incident: Incident,
-): Pick<RankedCause, 'kind' | 'entity' | 'confidence'> | null {
+): Pick<RankedCause, 'kind' | 'entity' | 'confidence' | 'condition'> | null {
   const helped = decisionsOf(knowledge, incident).findLast(({ outcome }) => outcome?.result === 'succeeded');
+  const { causes = [] } = knowledge.diagnoses.get(incident.id) ?? {};
   const proven = incident.resolvedAtMs === null ? undefined : helped?.plan.cause;
-  return proven ?? knowledge.diagnoses.get(incident.id)?.causes[0] ?? null;
+  if (proven === undefined) return causes[0] ?? null;
+  const condition = causes.find(({ kind }) => kind === proven.kind)?.condition;
+  return condition === undefined ? proven : { ...proven, condition };
 }
 
 /** Members of a workload are one place. The journal outlives them, so it goes by their ids, which differ in a number. */

@@ -1,3 +1,4 @@
+import { conditionsOf, explanationLines } from '../../../model/condition-lines.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { isPage } from '../../../model/plan.ts';
 import { clockTime, countedText, durationText, timeZone } from '../../../model/text.ts';
@@ -46,6 +47,9 @@ export function incidentSheet(telling: IncidentTelling): Sheet {
     answer: `${causeInWords({ knowledge }, incident)}. ${endingOf(telling, ran)}`,
     figures: figuresOf(telling, ran),
     parts: partsOf({
+      [phrase('Explanation')]: conditionsOf(knowledge.diagnoses.get(id))
+        .flatMap(explanationLines)
+        .map((text) => ({ text })),
       [draftHeading()]: draft?.claims ?? [],
       [phrase('Next, in order of gain')]: [...now, ...lasting],
       [phrase('It has happened before')]: earlier.map((fact) => ({ text: `${fact.text}.`, evidence: [fact.id] })),

@@ -2,6 +2,7 @@ import { addTallies, type Tally } from '../../../model/capacity.ts';
 import { addCosts, type Cost, timesCost } from '../../../model/cost.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { isPlanned } from '../../../model/plan.ts';
+import { shellQuote } from '../../../model/shell-quote.ts';
 import { actionName, countedText, durationText } from '../../../model/text.ts';
 import { costInWords } from '../../../model/words/en/capacity.ts';
 import { roughly } from '../../../model/words/en/numbers.ts';
@@ -122,7 +123,7 @@ function watchedRow(account: Account): Row {
   const text = isMeasured(account)
     ? t`${had}, too few ${timeText(sum.had.shortMs)}. The plan: ${trialText(account, status!.cover)}`
     : t`${had}. What one member serves is unknown, so nothing can be compared.`;
-  return { lead: entity.id, text, command: `homeostat forecast ${entity.id}` };
+  return { lead: entity.id, text, command: `homeostat forecast ${shellQuote(entity.id)}` };
 }
 
 const isMeasured = ({ last }: Account): boolean => last.status?.model.perMember != null;

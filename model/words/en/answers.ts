@@ -1,6 +1,6 @@
 import { type ActionSpec, actionCatalogue } from '../../actions.ts';
 import type { Answer, Flaw, ProvenClaim } from '../../answer.ts';
-import { type CauseKind, causeTraits } from '../../incident.ts';
+import { causeTitle } from '../../cause-title.ts';
 import type { Signal } from '../../signal.ts';
 import { clockTime, countedText, durationText } from '../../text.ts';
 import { phrase, t, term, translated } from '../language.ts';
@@ -11,7 +11,7 @@ export const answerTexts = {
   /** A state of an instance, a node or a decision, or in what two incidents are alike. */
   term: (code: string) =>
     code.startsWith('would-') ? t`not run, as the agent only observes` : term(code, code.replaceAll('-', ' ')),
-  cause: (kind: CauseKind, name: string) => translated(causeTraits[kind].told).replace('*', () => name),
+  cause: causeTitle,
   signal: ({ entity, explanation }: Signal) => `${entity.id}: ${sentence(explanation)}`,
   done: ({ name, target }: ActionSpec) => translated(actionCatalogue[name].done).replace('*', () => target.id),
 

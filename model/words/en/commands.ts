@@ -1,3 +1,4 @@
+import { shellQuote } from '../../shell-quote.ts';
 import { dateTimeText, durationText, zonedTime } from '../../text.ts';
 import { t, term } from '../language.ts';
 import { personName } from './spoken.ts';
@@ -18,9 +19,9 @@ const orders = {
   'now-resumed': ({ cluster, mode }: { cluster: string; mode: string }) =>
     t`resumed: the agent acts on ${cluster} again, in mode ${term(mode)}; stop it with homeostat pause`,
   'now-held': ({ target, ...time }: { target: string; untilMs: number; forMs: number }) =>
-    t`${target} is held ${until(time)}: the agent watches it and leaves it alone; end it with homeostat release ${target}`,
+    t`${target} is held ${until(time)}: the agent watches it and leaves it alone; end it with homeostat release ${shellQuote(target)}`,
   'now-restarting': ({ target }: { target: string }) =>
-    t`the members of ${target} will be restarted one at a time, as far as the policy allows; homeostat status follows it, homeostat hold ${target} stops it`,
+    t`the members of ${target} will be restarted one at a time, as far as the policy allows; homeostat status follows it, homeostat hold ${shellQuote(target)} stops it`,
   'now-released': ({ target }: { target: string }) => t`${target} is released: the agent may act on it again`,
   'now-silenced': ({ incident, ...time }: { incident: string; untilMs: number; forMs: number }) =>
     t`${incident} is silenced ${until(time)}: no pages and no remediation (homeostat mute stops pages only); end it with homeostat silence ${incident} --for 1s --why "..."`,

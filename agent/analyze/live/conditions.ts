@@ -1,0 +1,98 @@
+import type { Condition, ConditionType, ReportedCondition } from '../../../model/condition.ts';
+import type { Trust } from '../../../model/observation.ts';
+import type { Signal } from '../../../model/signal.ts';
+import { trustOf } from '../../integration.ts';
+import type { Monitor } from '../../monitor/monitor.ts';
+import { topologyOf } from '../../monitor/topology.ts';
+import { ownersOf, reachOf } from '../incidents/coverage.ts';
+import { conditionId, type Finding, withoutTrust } from '../signals/finding.ts';
+
+/** Since when each condition has been reported without a break, by its signal's id. */
+export type ConditionOnsets = Map<string, { sinceMs: number; lastMs: number }>;
+
+/** A condition that is missing for no longer than this has not ended, ms: a crash loop has moments of calm. */
+const gapMs = 5_000;
+
+/** For a type that nobody declared, so that the fault is not lost. */
+const undeclared = (id: string): ConditionType => ({
+  id,
+  title: id,
+  layer: 'workload',
+  severity: 3,
+  holdDownMs: 60_000,
+});
+
+/** The most severe that log text, or a condition within its hold-down, can make an incident. */
+const unconfirmedSeverity = 3;
+
+function reportedAs(condition: Condition, type: ConditionType, source: string): ReportedCondition {
+  const { title, layer, runbook } = type;
+  const declared = condition.severity ?? type.severity;
+  const severity = condition.suspected && declared < unconfirmedSeverity ? unconfirmedSeverity : declared;
+  return { ...condition, source, title, layer, severity, ...(runbook !== undefined && { runbook }) };
+}
+
+/** A condition that is reported now, with the hold-down of its type. */
+export interface CurrentCondition {
+  readonly condition: ReportedCondition;
+  readonly holdDownMs: number;
+}
+
+/** Those of the integrations of one level of trust. The last report of a silent one stands. */
+export function reportedConditions({ parts, integrations }: Monitor, trust: Trust): CurrentCondition[] {
+  return [...parts.values()].flatMap(({ source, part: { conditions = [] } }) => {
+    if (conditions.length === 0 || trustOf(integrations, source) !== trust) return [];
+    const types = new Map(integrations.find(({ name }) => name === source)?.conditions?.map((one) => [one.id, one]));
+    return conditions.map((condition) => {
+      const type = types.get(condition.type) ?? undeclared(condition.type);
+      return { condition: reportedAs(condition, type, source), holdDownMs: type.holdDownMs };
+    });
+  });
+}
+
+/**
+ * The conditions that have outlasted their hold-down, and those that explain a critical signal: that has opened an
+ * incident already, which should not wait for its explanation.
+ */
+export function findConditions(
+  current: readonly CurrentCondition[],
+  onsets: ConditionOnsets,
+  { monitor, raised, nowMs }: { monitor: Monitor; raised: () => readonly Signal[]; nowMs: number },
+): Finding[] {
+  for (const [id, { lastMs }] of onsets) {
+    const isReported = () => current.some(({ condition }) => conditionId(condition) === id);
+    if (Math.abs(nowMs - lastMs) > gapMs && !isReported()) onsets.delete(id);
+  }
+  if (current.length === 0 || monitor.sight === null) return [];
+  const topology = topologyOf(monitor.sight);
+  const signals = raised();
+  const known = new Set(signals.map(({ id }) => withoutTrust(id)));
+  const critical = signals.filter(({ severity, kind }) => severity === 'critical' && kind !== 'condition');
+  const failing = new Set(critical.flatMap(({ entity }) => ownersOf(entity, topology)));
+  const found = new Map<string, Finding>();
+  for (const { condition, holdDownMs } of current) {
+    const id = conditionId(condition);
+    const sinceMs = Math.min(onsets.get(id)?.sinceMs ?? nowMs, nowMs);
+    onsets.set(id, { sinceMs, lastMs: nowMs });
+    const hasLasted = nowMs - sinceMs >= holdDownMs;
+    if (found.has(id) || !(hasLasted || known.has(id) || reachOf(condition).some((key) => failing.has(key)))) continue;
+    const isCapped = !hasLasted && condition.severity < unconfirmedSeverity;
+    found.set(id, findingOf(isCapped ? { ...condition, severity: unconfirmedSeverity } : condition, sinceMs));
+  }
+  return [...found.values()];
+}
+
+function findingOf(condition: ReportedCondition, sinceMs: number): Finding {
+  const { entity, summary, suspected, severity } = condition;
+  return {
+    kind: 'condition',
+    entity,
+    metric: null,
+    sinceMs,
+    score: 10,
+    severity: suspected || severity === 4 ? 'warning' : 'critical',
+    model: 'inventory',
+    explanation: summary,
+    condition,
+  };
+}

@@ -1,0 +1,209 @@
+import { expect, test } from 'vitest';
+import { parsePlaybook } from '../../agent/plan/playbook.ts';
+import type { Job } from '../../model/inventory.ts';
+import { templated } from '../../model/statement.ts';
+import { condition, FaultyCluster, playbooks, workload } from './faulty-cluster.ts';
+import { cluster } from './guard/fixture.ts';
+
+const [web, db] = [workload('web'), workload('db')];
+const ingress = { kind: 'resource', id: 'Ingress/shop/door' } as const;
+const missingConfig = condition('missing-config', web, {
+  object: { kind: 'Pod', namespace: 'shop', name: 'web-7d9f-x2', container: 'app' },
+  reason: 'CreateContainerConfigError',
+  summary: templated('ConfigMap {0} does not exist', 'layouts'),
+  field: { path: 'spec.volumes[0].configMap.name', value: 'layouts' },
+  evidence: [templated('event: {0}', 'configmap "layouts" not found')],
+  change: {
+    id: 'c1',
+    object: { kind: 'Deployment', namespace: 'shop', name: 'web' },
+    atMs: 0,
+    by: 'helm',
+    fields: [{ path: 'spec.volumes[0].configMap.name', before: '"layout"', after: '"layouts"' }],
+    revertible: true,
+  },
+  fix: {
+    text: templated('Create it'),
+    command: ['kubectl', 'create', 'configmap', 'layouts', "--from-literal=a=it's"],
+  },
+});
+const started = () => new FaultyCluster().run(10);
+
+test('a condition opens one incident after its hold-down, and a shorter one opens none', () => {
+  const faulty = started().report(missingConfig).run(24).report().run(20);
+  expect(faulty.incidents()).toEqual([]);
+  const [incident, ...others] = faulty.report(missingConfig).run(36).incidents();
+  expect(others).toEqual([]);
+  expect(incident).toMatchObject({
+    severity: 3,
+    title: 'shop/web needs a missing ConfigMap (CreateContainerConfigError, Pod shop/web-7d9f-x2)',
+    cause: { kind: 'missing-config', confidence: 0.85, object: { namespace: 'shop', name: 'web-7d9f-x2' } },
+  });
+});
+
+test('the incident and its page lead with cause, object, field, evidence, diff and fix', () => {
+  const faulty = started().report(missingConfig).run(90);
+  const explanation = `Cause: ConfigMap layouts does not exist
+Object: Pod shop/web-7d9f-x2, container app (CreateContainerConfigError)
+Field: spec.volumes[0].configMap.name = layouts
+Evidence: event: configmap "layouts" not found
+Change: Deployment shop/web at 1970-01-01T00:00:00Z by helm
+  spec.volumes[0].configMap.name: "layout" -> "layouts"
+Fix: Create it
+  kubectl create configmap layouts '--from-literal=a=it'\\''s'`;
+  expect(faulty.show().split('\n').slice(3, 11).join('\n')).toBe(explanation);
+  expect(faulty.pages).toEqual([expect.stringContaining(explanation)]);
+});
+
+test('signals that came first join the condition, which explains them away', () => {
+  const faulty = started().set('shop/web', { ready: false }).run(8);
+  expect(faulty.open()).toEqual(['instance-hang', 'instance-hang']);
+  faulty.report(missingConfig).run(180);
+  expect(faulty.open()).toEqual(['missing-config']);
+  expect(faulty.actions).toEqual([]);
+});
+
+test('a dependency at zero explains its callers and their conditions', () => {
+  const atZero = condition('scaled-to-zero', db, { explains: [web, ingress], severity: 2 });
+  const faulty = started().set('shop/web', { ready: false });
+  faulty.report(condition('unavailable', web), condition('no-backend', ingress), atZero).run(180);
+  expect(faulty.incidents()).toMatchObject([{ severity: 2, entity: 'workload/shop/db' }]);
+  expect(faulty.open()).toEqual(['scaled-to-zero']);
+  expect(faulty.actions).toEqual([]);
+});
+
+test('conditions that explain each other are one incident, led by the lower layer', () => {
+  const both = [condition('no-backend', ingress, { explains: [web] }), { ...missingConfig, explains: [ingress] }];
+  expect(
+    started()
+      .report(...both)
+      .run(60)
+      .open(),
+  ).toEqual(['missing-config']);
+});
+
+test('a hung instance is still restarted under a condition of a higher layer', () => {
+  const faulty = started().set('shop/web-1', { ready: false }).report(condition('unavailable', web)).run(40);
+  expect(faulty.open()).toEqual(['instance-hang']);
+  expect(faulty.actions).toEqual(['instance.restart shop/web-1']);
+  expect(faulty.show()).toContain('Cause: unavailable of shop/web');
+});
+
+test('a bad rollout is still rolled back, with the condition as its explanation', () => {
+  const faulty = started();
+  faulty.workloads = { 'shop/web': { rollout: 'stuck' } };
+  faulty.set('shop/web-1', { state: 'pending', ready: false }).report(missingConfig).run(60);
+  expect(faulty.incidents()).toMatchObject([{ cause: { kind: 'bad-deploy', reason: 'CreateContainerConfigError' } }]);
+  expect(faulty.actions).toEqual(['workload.rollback shop/web']);
+});
+
+test('a lost node keeps the conditions of what ran on it, and no others', () => {
+  const faulty = started().set('shop/web-1', { ready: false });
+  faulty.more = { nodes: cluster().nodes.map((one) => (one.id === 'node-1' ? { ...one, state: 'not-ready' } : one)) };
+  faulty.report(condition('unavailable', web), condition('missing-config', db)).run(60);
+  expect(faulty.open()).toEqual(['node-crash', 'missing-config']);
+});
+
+test('a scheduled job that fails each minute is one incident with few records', () => {
+  const faulty = started();
+  const jobs: Job[] = [];
+  for (let run = 1; run <= 11; run += 1) {
+    const id = `shop/report-${run}`;
+    jobs.push({ id, workloadId: id, state: 'failed', attempts: 1 } as Job);
+    faulty.more = { jobs: jobs.slice(-3) };
+    const explains = jobs.slice(-3).map((job) => ({ kind: 'job', id: job.id }) as const);
+    const evidence = [templated('run {0} failed', id)];
+    faulty
+      .report(condition('runs-fail', { kind: 'resource', id: 'CronJob/shop/report' }, { explains, evidence }))
+      .run(60);
+  }
+  expect(faulty.incidents()).toMatchObject([{ severity: 3, entity: 'resource/CronJob/shop/report' }]);
+  expect(faulty.pages).toHaveLength(1);
+  expect(faulty.records.filter((one) => one.type === 'signal' && one.kind === 'condition')).toHaveLength(1);
+});
+
+test('a better explanation updates the incident, and one that flaps is recorded ever less often', () => {
+  const vague = condition('unavailable', web, { key: missingConfig.key });
+  const faulty = started().report(vague).run(40).report(missingConfig).run(12);
+  expect(faulty.incidents()).toMatchObject([{ title: expect.stringContaining('ConfigMap') }]);
+  expect(faulty.open()).toEqual(['missing-config']);
+  for (let i = 0; i < 150; i += 1) faulty.report(i % 2 === 0 ? vague : missingConfig).run(4);
+  expect(faulty.incidents()).toHaveLength(1);
+  expect(faulty.records.filter(({ type }) => type === 'diagnosis').length).toBeLessThan(12);
+});
+
+test('it resolves on measured recovery: not while its source is silent, nor while replicas are missing', () => {
+  const faulty = started().set('shop/web', { state: 'starting', ready: false }).report(missingConfig).run(60);
+  faulty.isSilent = true;
+  expect(faulty.run(120).incidents()[0]!.resolvedAtMs).toBeNull();
+  expect(faulty.restart().run(120).incidents()[0]!.resolvedAtMs).toBeNull();
+  faulty.isSilent = false;
+  expect(faulty.report().run(120).incidents()[0]!.pendingRecovery).toContain('0 of 2 replicas');
+  expect(faulty.set('shop/web', { state: 'running', ready: true }).run(30).incidents()[0]!.resolution).toBe(
+    'recovered',
+  );
+});
+
+test('the incident of a resource outlasts a restart of the agent, and recovers when its condition ends', () => {
+  const faulty = started().report(condition('runs-fail', ingress)).run(100).restart().run(200);
+  expect(faulty.incidents()).toMatchObject([{ resolvedAtMs: null }]);
+  expect(faulty.report().run(30).incidents()).toMatchObject([{ resolution: 'recovered' }]);
+});
+
+test('a suspected cause is paged, and no playbook acts on it', () => {
+  const rollback = playbooks.find(({ name }) => name === 'rollback-bad-deploy')!;
+  const eager = { ...rollback, diagnose: { require: 0, of: [] }, trigger: { ...rollback.trigger, minConfidence: 0 } };
+  const actionsOn = (more: { suspected?: true }) => {
+    const faulty = new FaultyCluster({ playbooks: [eager, ...playbooks.filter((one) => one !== rollback)] }).run(10);
+    return faulty.report(condition('bad-deploy', web, { severity: 3, ...more })).run(150);
+  };
+  expect(actionsOn({}).actions).toEqual(['workload.rollback shop/web']);
+  const suspected = actionsOn({ suspected: true });
+  expect(suspected.actions).toEqual([]);
+  expect(suspected.pages).toEqual([expect.stringContaining('Suspected cause (from log text)')]);
+});
+
+test('a suspected cause does not keep a hung instance from its restart', () => {
+  const faulty = started().set('shop/web-1', { ready: false });
+  faulty.report(condition('tls-error', web, { suspected: true })).run(40);
+  expect(faulty.actions).toEqual(['instance.restart shop/web-1']);
+  expect(faulty.incidents()).toMatchObject([{ severity: 3 }]);
+});
+
+test('suspected causes open twelve incidents an hour, and keep no other from opening', () => {
+  const many = Array.from({ length: 30 }, (_, i) =>
+    condition('tls-error', { kind: 'resource', id: `Service/shop/s${i}` }, { suspected: true }),
+  );
+  const faulty = started()
+    .report(...many, missingConfig)
+    .run(40);
+  expect(faulty.open().toSorted()).toEqual(['missing-config', ...Array(12).fill('tls-error')]);
+});
+
+const pageBook = (trigger: string, action = 'person.page') =>
+  parsePlaybook(
+    `version: 1
+playbook: page-a-person
+summary: Page the on-call for these causes
+params: { cluster: { type: cluster, from: cluster } }
+trigger: { ${trigger} cooldown: 1h }
+checks: []
+steps: [{ id: page, each: cluster, action: ${action}, params: { severity: 2, summary: look }, timeout: 30s }]
+verify: { after: 1s, within: 2s, expect: [] }
+undo: { reason: a page changes nothing }`,
+    'playbook.yaml',
+  );
+
+test('a copy of page-a-person that lists its causes pages for each declared cause too', () => {
+  const copy = pageBook('causes: [crash-loop],');
+  const faulty = new FaultyCluster({ playbooks: copy.ok ? [copy.playbook] : [] }).run(10);
+  expect(faulty.report(missingConfig, condition('no-backend', ingress)).run(120).pages).toHaveLength(2);
+});
+
+test.each([
+  ['fallback: true,', 'instance.restart', 'a fallback playbook may only page'],
+  ['', 'person.page', 'the trigger names no cause'],
+])('the trigger "%s" with %s is refused', (trigger, action, message) => {
+  expect(pageBook(trigger, action)).toMatchObject({
+    problems: expect.arrayContaining([expect.objectContaining({ message })]),
+  });
+});

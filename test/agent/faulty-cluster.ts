@@ -1,0 +1,148 @@
+import { join } from 'node:path';
+import type { CoreInput, CoreRequest } from '../../agent/core.ts';
+import { applyRecord, createKnowledge } from '../../agent/knowledge/knowledge.ts';
+import { redactRecord } from '../../agent/knowledge/redact.ts';
+import { type AgentOptions, createAgentState, step } from '../../agent/loop.ts';
+import { incidentsView, incidentView } from '../../agent/views/incident.ts';
+import { pageText } from '../../agent/views/page.ts';
+import { incidentText } from '../../cli/verbs/incident.ts';
+import { loadAgentFiles, packageRoot } from '../../daemon/files.ts';
+import type { Condition, ConditionType } from '../../model/condition.ts';
+import type { EntityRef } from '../../model/entity.ts';
+import type { Instance, Inventory, InventoryPart, Workload } from '../../model/inventory.ts';
+import type { Observation } from '../../model/observation.ts';
+import type { AgentRecord } from '../../model/record.ts';
+import { templated } from '../../model/statement.ts';
+import { sentence } from '../../model/words/sentence.ts';
+import { cluster, instance, noonMs, policyWith } from './guard/fixture.ts';
+
+const loaded = loadAgentFiles({ policy: join(packageRoot(), 'examples/kubernetes/policy.yaml'), playbooks: [] });
+if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
+export const { playbooks } = loaded.files;
+
+const types: readonly ConditionType[] = [
+  {
+    id: 'missing-config',
+    title: '* needs a missing ConfigMap',
+    layer: 'configuration',
+    severity: 3,
+    holdDownMs: 30_000,
+  },
+  { id: 'scaled-to-zero', title: '* is scaled to zero', layer: 'workload', severity: 3, holdDownMs: 30_000 },
+  { id: 'unavailable', title: '* lacks ready replicas', layer: 'workload', severity: 3, holdDownMs: 30_000 },
+  { id: 'no-backend', title: '* has no back end', layer: 'network', severity: 3, holdDownMs: 30_000 },
+  { id: 'runs-fail', title: 'Runs of * fail', layer: 'job', severity: 3, holdDownMs: 90_000 },
+  { id: 'tls-error', title: '* logs TLS errors', layer: 'configuration', severity: 2, holdDownMs: 0 },
+];
+
+export const workload = (name: string): EntityRef => ({ kind: 'workload', id: `shop/${name}` });
+
+export function condition(type: string, entity: EntityRef, more: Partial<Condition> = {}): Condition {
+  const object = { kind: 'Deployment', namespace: 'shop', name: entity.id.split('/').at(-1)! };
+  const summary = templated('{0} of {1}', type, entity.id);
+  const key = `${type}/${entity.id}`;
+  return { type, key, entity, explains: [], object, reason: null, summary, evidence: [], confidence: 0.85, ...more };
+}
+
+/** The real loop with the shipped playbooks, over `shop/web` with two replicas, `shop/db` and `blog/wiki`. */
+export class FaultyCluster {
+  nowMs = noonMs;
+  conditions: Condition[] = [];
+  instances = [
+    instance('shop/web-1', 'shop/web', 'node-1'),
+    instance('shop/web-2', 'shop/web', 'node-2'),
+    instance('shop/db-1', 'shop/db', 'node-3'),
+    instance('blog/wiki-1', 'blog/wiki', 'node-3'),
+  ];
+  workloads: Record<string, Partial<Workload>> = {};
+  more: InventoryPart = {};
+  isSilent = false;
+  readonly records: AgentRecord[] = [];
+  /** Calls that change the cluster, as `instance.restart shop/web-1`. */
+  readonly actions: string[] = [];
+  readonly pages: string[] = [];
+  readonly #options: AgentOptions;
+  #inputs: CoreInput[] = [];
+  agent;
+
+  constructor(options: Partial<AgentOptions> = {}) {
+    const actions = ['instance.restart', 'workload.rollback', 'person.page'] as const;
+    const owns = ['cluster', 'instance', 'workload', 'node', 'job'] as const;
+    const integrations = [{ name: 'engine', trust: 'engine', owns, actions, conditions: types }] as const;
+    const rest = { someoneCanAnswer: true, rehearses: false, advice: null };
+    this.#options = { clusterId: 'c', slos: [], playbooks, integrations, ...rest, ...options };
+    this.agent = createAgentState(this.#options, policyWith());
+  }
+
+  set(prefix: string, change: Partial<Instance>): this {
+    this.instances = this.instances.map((one) => (one.id.startsWith(prefix) ? { ...one, ...change } : one));
+    return this;
+  }
+
+  report(...conditions: Condition[]): this {
+    this.conditions = conditions;
+    return this;
+  }
+
+  observe(...observations: Observation[]): this {
+    this.#inputs.push({ type: 'observed', source: 'engine', trust: 'engine', observations });
+    return this;
+  }
+
+  run(seconds: number): this {
+    for (let second = 0; second < seconds; second += 2) {
+      this.nowMs += 2_000;
+      if (!this.isSilent) this.observe(this.#inventory());
+      const lease = { type: 'lease', grant: { epoch: 1, expiresAtMs: this.nowMs + 60_000 } } as const;
+      const { records, requests } = step(this.agent, this.nowMs, [lease, ...this.#inputs]);
+      this.records.push(...records.map(redactRecord));
+      this.#inputs = requests.flatMap((request) => this.#answer(request));
+    }
+    return this;
+  }
+
+  restart(): this {
+    const knowledge = createKnowledge();
+    for (const record of JSON.parse(JSON.stringify(this.records))) applyRecord(knowledge, record);
+    this.agent = createAgentState(this.#options, policyWith(), knowledge);
+    return this;
+  }
+
+  incidents() {
+    return incidentsView(this.agent.knowledge, this.nowMs).toSorted((a, b) => a.id.localeCompare(b.id));
+  }
+
+  /** The leading cause of each open incident. */
+  open(): (string | undefined)[] {
+    return this.incidents().flatMap(({ resolvedAtMs, cause }) => (resolvedAtMs === null ? [cause?.kind] : []));
+  }
+
+  show(): string {
+    return incidentText(incidentView(this.agent.knowledge, this.incidents()[0]!.id, this.nowMs)!);
+  }
+
+  #inventory(): Observation {
+    const { sites, zones, nodes }: Inventory = cluster();
+    const workloads = ['shop/web', 'shop/db', 'blog/wiki'].map((id): Workload => {
+      const desired = this.instances.filter(({ workloadId }) => workloadId === id).length;
+      return { id, role: 'worker', desired, version: 'v2', previousVersion: 'v1', labels: {}, ...this.workloads[id] };
+    });
+    const { instances, conditions } = this;
+    const part = { sites, zones, nodes, workloads, instances, conditions, ...this.more };
+    return { kind: 'inventory', source: 'engine', observedAtMs: this.nowMs, part };
+  }
+
+  #answer(request: CoreRequest): CoreInput[] {
+    if (request.type === 'notify') this.pages.push(request.note.text.map((line) => sentence(line)).join('\n'));
+    if (request.type === 'read-facts') {
+      const answer = { ok: true, observations: [this.#inventory()], unheard: [] } as const;
+      return [{ type: 'facts', decisionId: request.decisionId, answer }];
+    }
+    if (request.type === 'act') return [{ ...request, type: 'intent-kept' }];
+    if (request.type !== 'send') return [];
+    const { id, decisionId, spec } = request.action;
+    if (spec.name === 'person.page') this.pages.push(pageText(this.agent, decisionId));
+    else this.actions.push(`${spec.name} ${spec.target.id}`);
+    return [{ type: 'action-answer', actionId: id, answer: { status: 'ok', detail: 'done' } }];
+  }
+}

@@ -1,0 +1,103 @@
+import { execFileSync } from 'node:child_process';
+import { expect, test } from 'vitest';
+import { redactRecord } from '../../agent/knowledge/redact.ts';
+import type { Collector } from '../../agent/ports.ts';
+import { cleanConditions } from '../../daemon/clean-conditions.ts';
+import { type JoinedAs, joinCollector } from '../../daemon/join-integration.ts';
+import { prefixIds } from '../../daemon/prefix-ids.ts';
+import type { Condition } from '../../model/condition.ts';
+import { conditionLines } from '../../model/condition-lines.ts';
+import { controlRecord } from '../../model/record.ts';
+import { shellQuote } from '../../model/shell-quote.ts';
+import { templated } from '../../model/statement.ts';
+import { condition, workload } from '../agent/faulty-cluster.ts';
+
+const web = workload('web');
+const shown = (more: Partial<Condition>) =>
+  conditionLines(cleanConditions([condition('broken', web, more)]).conditions[0]!).join('\n');
+const fix = (...command: string[]) => ({ text: templated('Patch it'), command });
+const change = (path: string, before: string, after: string, count = 1) => ({
+  id: 'c',
+  object: { kind: 'Deployment', namespace: 'shop', name: 'web' },
+  atMs: 0,
+  by: null,
+  fields: Array(count).fill({ path, before, after }),
+  revertible: true,
+});
+
+function joined(conditions: readonly unknown[], more: Partial<JoinedAs> = {}) {
+  const taken: Condition[] = [];
+  const problems: string[] = [];
+  const part = { conditions: conditions as Condition[] };
+  const inner: Collector = {
+    name: 'toy',
+    start: (emit) => emit([{ kind: 'inventory', source: 'toy', observedAtMs: 0, part }]),
+    stop() {},
+    readFacts() {},
+  };
+  const ports = { clock: { nowMs: () => 0 }, timer: { setAt: () => () => {} } };
+  joinCollector(inner, { name: 'east', ids: null, ...ports, ...more }).start(
+    (batch) => taken.push(...batch.flatMap((one) => (one.kind === 'inventory' ? one.part.conditions! : []))),
+    (problem) => problems.push(problem),
+  );
+  return { taken, problems };
+}
+
+test('an invalid condition is left out and reported, and the others are kept', () => {
+  const good = condition('broken', web);
+  const bad = [
+    null,
+    { ...good, type: 'Not An Id' },
+    { ...good, severity: 0 },
+    { ...good, summary: { code: 'each', values: {} } },
+    { ...good, change: { ...change('a', '1', '2'), atMs: 1e300 } },
+  ];
+  expect(joined([...bad, good])).toEqual({ taken: [good], problems: [expect.stringContaining('invalid condition')] });
+});
+
+test('the name and the scope of an integration apply to its conditions', () => {
+  const door = { kind: 'resource', id: 'Ingress/shop/door' } as const;
+  const wiki = { kind: 'workload', id: 'blog/wiki' } as const;
+  const limits = { metrics: null, seriesMax: null, aheadMsMax: null, bytesPerMinuteMax: null };
+  const { taken } = joined([condition('broken', door, { explains: [web, wiki] }), condition('broken', wiki)], {
+    ids: prefixIds('east', ['workload']),
+    scope: { ...limits, entities: ['*/shop/*'] },
+  });
+  expect(taken).toMatchObject([{ entity: { id: 'east/Ingress/shop/door' }, explains: [{ id: 'east/shop/web' }] }]);
+});
+
+test('secrets and control characters are removed, and the names of secrets stay', () => {
+  const text = shown({
+    evidence: [templated('log: {0}', '\u001b[31mlogin failed\u001b[0m\npostgres://app:hunter2@db\u0007')],
+    field: { path: 'env[DB].valueFrom.secretKeyRef.name', value: 'bank-link' },
+    change: change('env[DB_PASSWORD].value', '"hunter2"', '"hunter3"'),
+    fix: fix('kubectl', 'set', 'env', 'deploy/web', 'DB_PASSWORD=hunter2'),
+  });
+  expect(text).toContain('log: login failed postgres://[secret]@db\\u{7}');
+  expect(text).toContain('secretKeyRef.name = bank-link');
+  expect(text).not.toMatch(/hunter|kubectl/);
+});
+
+test('the journal redacts the values of a templated statement', () => {
+  const record = controlRecord('owned', 0, templated('log: {0}', 'password=hunter2'));
+  expect(JSON.stringify(redactRecord(record))).toContain('password=[secret]');
+});
+
+test('the fix is whole and within the first 6,000 characters, however long the rest is', () => {
+  const long = 'some words '.repeat(10_000);
+  const patch = '[{"op":"replace","path":"/spec/template/spec/containers/0/readinessProbe/httpGet/port","value":80}]';
+  const text = shown({
+    summary: templated('{0}', long),
+    field: { path: long, value: long },
+    evidence: Array(100).fill(templated('{0}', long)),
+    change: change(long, long, long, 100),
+    fix: fix('kubectl', 'patch', '-p', patch),
+  });
+  expect(text.slice(0, 5_500)).toContain(`kubectl patch -p '${patch}'`);
+});
+
+test('a shell reads a quoted command back unchanged', () => {
+  const words = ['a b', "it's", '$HOME', '`id`', '', '*', '~', '=x', 'a;b', '{"a":[1]}', '--flag=a/b'];
+  const read = execFileSync('sh', ['-c', shellQuote(['printf', '%s\\n', ...words])], { encoding: 'utf8' });
+  expect(read.split('\n').slice(0, -1)).toEqual(words);
+});
