@@ -7,6 +7,7 @@ import type { Outcome } from '../model/outcome.ts';
 import type { OwnModel } from '../model/own-model.ts';
 import { isPage, type PredictedEffect } from '../model/plan.ts';
 import type { Statement } from '../model/statement.ts';
+import type { UserCause } from '../model/user-cause.ts';
 import { type Analysis, createAnalysis, restoreAnalysis, restoreForecasts } from './analyze/analyze.ts';
 import type { FailureModel } from './analyze/failure/failure-model.ts';
 import { findIncidents } from './analyze/find-incidents.ts';
@@ -64,6 +65,7 @@ export type AgentOptions = PlannerScope['options'] & {
   readonly clusterId: ClusterId;
   /** What watches the cluster, and who can do what to it. */
   readonly integrations: readonly IntegrationRole[];
+  readonly causes?: readonly UserCause[] | undefined;
   /** It comes with the product. */
   readonly diskModel?: FailureModel | undefined;
   readonly ownModels?: readonly OwnModel[];

@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type Playbook, parsePlaybook } from '../agent/plan/playbook.ts';
+import { declaredCauses } from '../config/causes.ts';
 import { playbooksIn } from '../config/playbook-files.ts';
 import type { Problem } from '../model/problem.ts';
 import { t } from '../model/words/language.ts';
@@ -30,14 +31,25 @@ export async function readNamedPlaybooks(io: Io, names: readonly string[]): Prom
 function readPlaybooks(io: Io, paths: readonly string[]): Playbook[] {
   const playbooks: Playbook[] = [];
   const problems: Problem[] = [];
+  const declared = causesKnownTo(io);
   for (const file of paths.flatMap((path) => playbookFiles(resolve(io.workDir, path)))) {
-    const parsed = parsePlaybook(readFileSync(file, 'utf8'), file);
+    const parsed = parsePlaybook(readFileSync(file, 'utf8'), file, declared);
     if (parsed.ok) playbooks.push(parsed.playbook);
     else problems.push(...parsed.problems);
   }
   if (problems.length > 0) throw new CliError(exitCodes.usage, problems);
   for (const { warnings = [] } of playbooks) tellWarnings(io, warnings);
   return playbooks;
+}
+
+/** Those of the integrations, and of the configuration where there is a valid one: a playbook can be checked without it. */
+export function causesKnownTo(io: Io): string[] {
+  try {
+    return declaredCauses(io.integrations, loadConfig(io).causes);
+  } catch (error) {
+    if (error instanceof CliError) return declaredCauses(io.integrations);
+    throw error;
+  }
 }
 
 function playbookFiles(path: string): string[] {

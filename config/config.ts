@@ -3,7 +3,9 @@ import { z } from 'zod';
 import type { Spent } from '../model/answer.ts';
 import type { Problem } from '../model/problem.ts';
 import type { Slo } from '../model/slo.ts';
+import type { UserCause } from '../model/user-cause.ts';
 import { t } from '../model/words/language.ts';
+import { compileCause } from './causes.ts';
 import { compileIntegration, type IntegrationConfig, type IntegrationKind } from './integrations.ts';
 import { compileNotify, type NotifyConfig } from './notify.ts';
 import { type ConfigSurroundings, readConfig } from './read-config.ts';
@@ -76,6 +78,7 @@ export interface Config {
   readonly runbooks: readonly string[];
   readonly integrations: readonly IntegrationConfig[];
   readonly slos: readonly Slo[];
+  readonly causes?: readonly UserCause[];
   readonly models: RawConfig['models'];
   readonly api: {
     readonly host: string;
@@ -148,6 +151,7 @@ function compileConfig(raw: RawConfig, file: string): Config {
     runbooks: raw.runbooks.map(inFolder),
     integrations: raw.integrations.map(compileIntegration),
     slos: raw.slos.map(compileSlo),
+    ...(raw.causes.length > 0 && { causes: raw.causes.map(compileCause) }),
     models: raw.models.map((model) => ({ ...model, file: inFolder(model.file) })),
     api: {
       host: raw.api.host,

@@ -11,6 +11,7 @@ export interface IntegrationKind {
   readonly means: string;
   /** What may stand beside `kind` and `name`. */
   readonly settings: z.ZodObject;
+  readonly conditions?: readonly { readonly id: string }[];
 }
 
 /** One entry of `integrations:`. */

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { phrase } from '../model/words/language.ts';
+import { causesSchema } from './causes.ts';
 import { type IntegrationKind, integrationsSchema } from './integrations.ts';
 import { notifySchema } from './notify.ts';
 import { isMap, sloSchema } from './slo.ts';
@@ -181,6 +182,9 @@ export function configSchema(kinds: readonly IntegrationKind[]) {
       'what runs the cluster and what watches it; each kind has keys of its own',
     ),
     slos: z.array(sloSchema).default([]).describe('service-level objectives'),
+    causes: causesSchema(kinds)
+      .default([])
+      .describe('your own causes, from an alert, a log signature or a status condition'),
     models: z
       .array(model)
       .max(8)

@@ -7,9 +7,12 @@ import type { Policy } from '../agent/guard/policy.ts';
 import { parsePolicy } from '../agent/guard/policy-reader.ts';
 import type { PromptTexts } from '../agent/plan/advise/prompt.ts';
 import { type Playbook, parsePlaybook } from '../agent/plan/playbook.ts';
+import { declaredCauses } from '../config/causes.ts';
 import { playbooksIn } from '../config/playbook-files.ts';
 import type { Problem } from '../model/problem.ts';
+import type { UserCause } from '../model/user-cause.ts';
 import { t } from '../model/words/language.ts';
+import { integrations } from './integrations.ts';
 
 /** What the agent is given in files. Reading them is all that happens here; what they say is checked where it belongs. */
 export interface AgentFiles {
@@ -21,9 +24,10 @@ export interface AgentFiles {
 export function loadAgentFiles(paths: {
   readonly policy: string;
   readonly playbooks: readonly string[];
+  readonly causes?: readonly UserCause[];
 }): Loaded<'files', AgentFiles> {
   const policy = loadPolicy(paths.policy);
-  const playbooks = loadPlaybooks(paths.playbooks);
+  const playbooks = loadPlaybooks(paths.playbooks, declaredCauses(integrations, paths.causes));
   if (policy.ok && playbooks.ok) return { ok: true, files: { policy: policy.policy, playbooks: playbooks.playbooks } };
   return { ok: false, problems: [...(policy.ok ? [] : policy.problems), ...(playbooks.ok ? [] : playbooks.problems)] };
 }
@@ -43,14 +47,17 @@ export function mistakesOf(loaded: Loaded<'policy', Policy>): string {
 }
 
 /** Reads every `FOLDER/NAME/playbook.yaml`; all mistakes of all files at once. */
-export function loadPlaybooks(folders: readonly string[]): Loaded<'playbooks', readonly Playbook[]> {
+export function loadPlaybooks(
+  folders: readonly string[],
+  declared: readonly string[] = declaredCauses(integrations),
+): Loaded<'playbooks', readonly Playbook[]> {
   const playbooks: Playbook[] = [];
   const problems = folders
     .filter((folder) => !existsSync(folder))
     .map((where): Problem => ({ code: 'FILE_UNREADABLE', message: t`is not there`, where, hint: t`check the path` }));
   for (const file of (folders.length === 0 ? [builtInPlaybooks()] : folders).flatMap(playbooksIn)) {
     const text = readText(file);
-    const parsed = text.ok ? parsePlaybook(text.text, file) : text;
+    const parsed = text.ok ? parsePlaybook(text.text, file, declared) : text;
     if (parsed.ok) playbooks.push(parsed.playbook);
     else problems.push(...parsed.problems);
   }

@@ -167,6 +167,7 @@ function agentOptionsOf(
     slos: config.slos.length > 0 ? config.slos : slos,
     playbooks,
     integrations: roles,
+    causes: config.causes,
     someoneCanAnswer: true,
     rehearses: true,
     shadows,

@@ -66,9 +66,13 @@ export function configuredOf(config: Config, integrations: readonly Integration[
   }));
 }
 
-export function contextOf({ cluster, file }: Config, ports: IntegrationPorts): Omit<CheckContext, 'signal'> {
+export function contextOf(
+  { cluster, file, causes = [] }: Config,
+  ports: IntegrationPorts,
+): Omit<CheckContext, 'signal'> {
   const pathOf = (written: string) => resolve(dirname(file), written.replace(/^~(?=\/)/, homedir));
-  return { ...ports, clusterId: cluster.id, pathOf };
+  const statusCauses = causes.flatMap(({ id, status }) => (status === undefined ? [] : { id, ...status }));
+  return { ...ports, clusterId: cluster.id, pathOf, statusCauses };
 }
 
 /**

@@ -68,7 +68,8 @@ export function conditionTitle(
 ): Statement {
   const { title: template, entity, reason, object } = condition;
   const parts = entity.id.split('/');
-  const isNamed = parts.includes(object.name) && (object.namespace === null || parts.includes(object.namespace));
+  const isNamed =
+    object.name === entity.id || [object.namespace ?? object.name, object.name].every((one) => parts.includes(one));
   return stated('condition-title', {
     template,
     entity: entity.id,

@@ -13,6 +13,7 @@ import { commonKeys, paramRows, personRows } from '../cli/fault-params.ts';
 import { exitCodes } from '../cli/io.ts';
 import { everyVerbTakes } from '../cli/verb-entry.ts';
 import { type VerbEntry, verbs } from '../cli/verbs.ts';
+import { declaredCauses } from '../config/causes.ts';
 import { configJsonSchema } from '../config/config.ts';
 import { environmentKeys } from '../config/overrides.ts';
 import { integrations } from '../daemon/integrations.ts';
@@ -29,6 +30,7 @@ import { scenarioJsonSchema } from '../sim/scenario/json-schema.ts';
 import { chaosPage } from './reference/chaos-page.ts';
 import { conditionsPage } from './reference/conditions-page.ts';
 import { dashboards } from './reference/dashboards.ts';
+import { declaredConditions } from './reference/declared-conditions.ts';
 import { integrationsPage } from './reference/integrations-page.ts';
 import { type JsonSchema, keyRows, page, table } from './reference/markdown.ts';
 import { playbooksPage } from './reference/playbooks-page.ts';
@@ -53,7 +55,7 @@ export function referencePages(kinds: readonly Integration[]): Readonly<Record<s
     'playbooks.md': playbooksPage(),
     'conditions.md': conditionsPage(),
     'scenario.md': scenarioPage(),
-    'faults.md': faultsPage(),
+    'faults.md': faultsPage(kinds),
     'chaos.md': chaosPage(),
     'metrics.md': metricsPage(),
     'tools.md': toolsPage(),
@@ -63,7 +65,7 @@ export function referencePages(kinds: readonly Integration[]): Readonly<Record<s
     '../../charts/homeostat/rights.yaml': rightsOfChart(),
     'homeostat-config-v1.schema.json': json(config),
     'homeostat-policy-v1.schema.json': json(policyJsonSchema()),
-    'homeostat-playbook-v1.schema.json': json(playbookJsonSchema()),
+    'homeostat-playbook-v1.schema.json': json(playbookJsonSchema(declaredCauses(kinds))),
     'homeostat-scenario-v1.schema.json': json(scenarioJsonSchema()),
     '../../examples/monitoring/agent.json': json(dashboards().agent),
     '../../examples/monitoring/cluster.json': json(dashboards().cluster),
@@ -161,7 +163,7 @@ function actionsPage(): string {
   return page('Actions', table(['Action', 'Target', 'Parameters', 'Risk', 'Capacity', 'Undo', 'Done twice'], rows));
 }
 
-function faultsPage(): string {
+function faultsPage(reporters: readonly Integration[]): string {
   const kinds = faultCatalogue.map(({ kind, targets, means }) => [`\`${kind}\``, targets.join(', '), means]);
   const others = Object.entries(causeTraits).flatMap(([kind, { simulated, told }]) =>
     simulated === false ? `\`${kind}\` (${told.replace('*', 'something')})` : [],
@@ -179,6 +181,7 @@ function faultsPage(): string {
     ),
     table(['Kind', 'Targets', 'Means'], kinds),
     `A diagnosis may name each of them, and besides them ${others.join(', ')}.`,
+    ...declaredConditions(reporters),
     'These causes must have lasted for a while before the agent acts, longer on a broker; `limits.holdDown` of the policy may change it.',
     table(['Cause', 'Lasts'], waits),
     table(['Kind', 'Parameter', 'Unit', 'Range', 'Default', 'Means'], params),

@@ -21,7 +21,7 @@ import { restoreIncident } from './incidents/restore.ts';
 import { findBacklogs, type UsualDepths } from './live/backlog.ts';
 import type { LeaderHistory } from './live/cluster-state.ts';
 import { findChanges, findLeaderFlapping, findNodesDown, findQuorumAtRisk } from './live/cluster-state.ts';
-import { type ConditionOnsets, findConditions, reportedConditions } from './live/conditions.ts';
+import { type ConditionOnsets, type CurrentCondition, findConditions, reportedConditions } from './live/conditions.ts';
 import { findCrashLoops, type StartHistory } from './live/crash-loops.ts';
 import { type CurrentLevels, createCurrentLevels, updateLevels } from './live/current-level.ts';
 import { findCollapse, findFrozenData, findImplausible, findStaleData, findUnitChanges } from './live/data-quality.ts';
@@ -45,6 +45,7 @@ import type { SloState } from './live/slo.ts';
 import { assessSlos, createSloState, findSloBurn } from './live/slo.ts';
 import type { TrendState } from './live/trends.ts';
 import { createTrendState, findTrends, fitTrends, writeForecasts } from './live/trends.ts';
+import { logConditions } from './live/user-conditions.ts';
 import {
   createLiveForecasts,
   type KeptState,
@@ -213,9 +214,15 @@ function findInTelemetry(analysis: Analysis, { scene, touched, statuses }: Look)
   ];
 }
 
-function conditionsIn({ onsets, tracks }: Analysis, { monitor, nowMs }: Scene, trust: Trust): Finding[] {
+function conditionsIn(
+  { onsets, tracks }: Analysis,
+  { monitor, nowMs }: Scene,
+  trust: Trust,
+  alerted: readonly CurrentCondition[] = [],
+): Finding[] {
   const raised = () => raisedSignals(tracks);
-  return findConditions(reportedConditions(monitor, trust), onsets, { monitor, raised, nowMs });
+  const current = [...reportedConditions(monitor, trust), ...logConditions(monitor, trust, nowMs), ...alerted];
+  return findConditions(current, onsets, { monitor, raised, nowMs });
 }
 
 /** One tick over what the monitor holds. Causal: nothing after `nowMs` exists for it. `asked` is what people want done. */
@@ -294,6 +301,8 @@ const pushedMax = 50;
 interface HeardAs {
   readonly trust: Hearsay;
   readonly told: readonly Finding[];
+  /** The user's causes that its alerts mean. */
+  readonly alerted?: readonly CurrentCondition[];
 }
 
 /**
@@ -303,7 +312,7 @@ interface HeardAs {
 export function analyzeHearsay(
   analysis: Analysis,
   monitor: Monitor,
-  { trust, told }: HeardAs,
+  { trust, told, alerted }: HeardAs,
   slos: readonly Slo[],
   nowMs: number,
 ): AnalysisResult {
@@ -317,7 +326,7 @@ export function analyzeHearsay(
   };
   const found = [
     ...told,
-    ...conditionsIn(analysis, look.scene, trust),
+    ...conditionsIn(analysis, look.scene, trust, alerted),
     ...states,
     ...findInTelemetry(analysis, look),
     ...atRisk,

@@ -14,6 +14,7 @@ import { excusedSignals } from './incidents/heed-feedback.ts';
 import { updateIncidents } from './incidents/incidents.ts';
 import { findRestartsAsked } from './live/declared-trouble.ts';
 import { judgeDisks } from './live/disks.ts';
+import { alertConditions } from './live/user-conditions.ts';
 import { coveredSignals, endAcceptances } from './recovery/accepted-levels.ts';
 import { recoveryIn } from './recovery/recovery.ts';
 import { acceptSteadyShifts } from './recovery/steady-shift.ts';
@@ -55,12 +56,13 @@ export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number)
   for (const trust of hearsay) agent.hearsay[trust].exclusions = exclusionsOf(book, agent.knowledge, trust, nowMs);
   const found = analyze(agent.analysis, agent.monitor, slos, nowMs, asked);
   // An alert is a report, whoever tells of it: what its rule means no program can know.
-  const told = { queried: [], pushed: alerts };
+  const alerted = alertConditions(agent.monitor, agent.knowledge.alerts.values());
+  const told = { queried: { told: [] }, pushed: { told: alerts, alerted } };
   // Beside samples: a server may only tell what there is.
   const hasSaid = { queried: agent.monitor.sight !== agent.monitor.inventory, pushed: alerts.length > 0 };
   const levels = hearsay.filter((trust) => agent.monitor.hearsay.has(trust) || hasSaid[trust]);
   const heard = levels.map((trust) =>
-    analyzeHearsay(agent.hearsay[trust], agent.monitor, { trust, told: told[trust] }, slos, nowMs),
+    analyzeHearsay(agent.hearsay[trust], agent.monitor, { trust, ...told[trust] }, slos, nowMs),
   );
   // Of those who measure an SLO, it stands as they say whose word goes farthest.
   agent.analysis.slos = found.slos.map((slo, i) =>

@@ -5,16 +5,19 @@ import type {
   DiskReading,
   Hearsay,
   InventoryObservation,
+  LogLine,
   Observation,
   Report,
   SpanRecord,
   Trust,
 } from '../../model/observation.ts';
+import type { UserCause } from '../../model/user-cause.ts';
 import { type IntegrationRole, trustOf } from '../integration.ts';
 import { type Aliases, findAliases, inward } from './aliases.ts';
 import { Baseline } from './baseline.ts';
 import { CallMap } from './calls/call-map.ts';
 import { callSamples } from './calls/told-calls.ts';
+import { forgetEvents } from './forget-events.ts';
 import { isKnown } from './inventory-index.ts';
 import { LogWindow } from './log-window.ts';
 import type { SourcedPart } from './merge-inventory.ts';
@@ -26,11 +29,13 @@ import { seriesName } from './series-name.ts';
 import type { AppendResult, SeriesStore } from './series-store.ts';
 import { aheadMsMax, createSeriesStore, findSeries } from './series-store.ts';
 import { beyondScope, noteHeard, type Scopes, type Sources, scopesOf, takeSample } from './sources.ts';
+import { UserCauses } from './user-causes.ts';
 
 export interface MonitorOptions {
   readonly clusterId: ClusterId;
   /** What is configured to watch the cluster, in that order. */
   readonly integrations?: readonly IntegrationRole[];
+  readonly causes?: readonly UserCause[] | undefined;
   readonly maxSeries?: number;
   readonly samplesPerSeries?: number;
   /** How long events are kept. */
@@ -63,6 +68,7 @@ export type Refusal =
 export interface Monitor extends Told {
   readonly clusterId: ClusterId;
   readonly integrations: readonly IntegrationRole[];
+  readonly causes: UserCauses;
   /** When anything was observed first; null before. */
   beganAtMs: number | null;
   /** What engines tell: all that is acted on, and all that holds an act back. */
@@ -103,7 +109,6 @@ export interface Monitor extends Told {
   dataAgeMs(nowMs: number, entities?: readonly EntityRef[]): number;
 }
 
-const hourMs = 3_600_000;
 const minuteMs = 60_000;
 
 export function createMonitor(options: MonitorOptions): Monitor {
@@ -113,6 +118,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
   const monitor: Monitor = {
     clusterId,
     integrations: options.integrations ?? [],
+    causes: new UserCauses(options.causes),
     beganAtMs: null,
     inventory: null,
     sight: null,
@@ -205,9 +211,7 @@ export function observe(
         addEvent(monitor, observation);
         break;
       case 'log':
-        monitor.calls.traced.hear(observation, nowMs);
-        if (!linesOf(monitor, trust).observe(observation, nowMs))
-          refuse(monitor, observation.source, 'too-much-at-once');
+        takeLine(monitor, observation, trust, nowMs);
         break;
       case 'alerts':
       case 'change':
@@ -224,7 +228,13 @@ export function observe(
     }
   }
   if (pictured) rebuildInventory(monitor, nowMs);
-  forgetEvents(monitor, nowMs);
+  forgetEvents(monitor.events, monitor.eventsKeptMs, nowMs);
+}
+
+function takeLine(monitor: Monitor, line: LogLine, trust: Trust, nowMs: number): void {
+  monitor.calls.traced.hear(line, nowMs);
+  monitor.causes.observe(line, trust, monitor.sight, nowMs);
+  if (!linesOf(monitor, trust).observe(line, nowMs)) refuse(monitor, line.source, 'too-much-at-once');
 }
 
 /** Single spans say too little of how services hang together. */
@@ -272,19 +282,6 @@ function byOurNames({ aliases }: Monitor, told: Observation): Observation {
   if (aliases.size === 0 || told.kind === 'inventory') return told;
   const own = aliases.get(told.source);
   return own === undefined ? told : renameObservation(told, inward(own));
-}
-
-/** What a person did is remembered for a day: it explains what lasts long after other events explain nothing. */
-const personKeptMs = 24 * hourMs;
-
-function forgetEvents(monitor: Monitor, nowMs: number): void {
-  const { events } = monitor;
-  const oldestMs = nowMs - monitor.eventsKeptMs;
-  if (events.length === 0 || events[0]!.observedAtMs >= oldestMs) return;
-  const kept = events.filter(
-    ({ name, observedAtMs }) => observedAtMs >= (name === 'person.acted' ? nowMs - personKeptMs : oldestMs),
-  );
-  if (kept.length < events.length) events.splice(0, events.length, ...kept);
 }
 
 function takePart(monitor: Monitor, observation: InventoryObservation): boolean {

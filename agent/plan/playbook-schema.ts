@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { durationMs, ratio } from '../../config/units.ts';
 import { type ActionName, actionCatalogue } from '../../model/actions.ts';
-import { causeKinds } from '../../model/incident.ts';
+import { type CauseKind, causeKinds } from '../../model/incident.ts';
 import { workloadRoles } from '../../model/inventory.ts';
 import { phrase } from '../../model/words/language.ts';
 
@@ -90,7 +90,7 @@ const test = z.strictObject({
     .describe('the plan that must come of it, or `abstain`'),
 });
 
-export const playbookSchema = z.strictObject({
+const playbookSchema = z.strictObject({
   version: z.literal(1).describe('of this format'),
   playbook: name.describe('its name, and that of its folder'),
   summary: z.string().min(10).max(200).describe('what it does, for whoever is asked'),
@@ -150,9 +150,20 @@ export const playbookSchema = z.strictObject({
   tests: z.array(test).default([]).describe('what `playbook test` runs'),
 });
 
-export type PlaybookText = z.output<typeof playbookSchema>;
+/** The same where triggers may also name these declared causes. */
+export function playbookSchemaWith(declared: readonly string[]) {
+  const { trigger } = playbookSchema.shape;
+  const known = z.enum([...causeKinds, ...declared] as CauseKind[]);
+  const causes = z.array(known).min(1).optional().describe(trigger.shape.causes.description!);
+  return playbookSchema.extend({ trigger: trigger.extend({ causes }).describe(trigger.description!) });
+}
+
+export type PlaybookText = z.output<ReturnType<typeof playbookSchemaWith>>;
 
 /** JSON Schema of `playbook.yaml`, for editors and the reference. */
-export function playbookJsonSchema(): Record<string, unknown> {
-  return z.toJSONSchema(playbookSchema, { io: 'input', unrepresentable: 'any' }) as Record<string, unknown>;
+export function playbookJsonSchema(declared: readonly string[] = []): Record<string, unknown> {
+  return z.toJSONSchema(playbookSchemaWith(declared), { io: 'input', unrepresentable: 'any' }) as Record<
+    string,
+    unknown
+  >;
 }

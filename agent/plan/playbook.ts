@@ -5,11 +5,12 @@ import type { EntityKind } from '../../model/entity.ts';
 import { type CauseKind, pagedCauses } from '../../model/incident.ts';
 import type { WorkloadRole } from '../../model/inventory.ts';
 import type { Problem } from '../../model/problem.ts';
+import { remembered } from '../../model/remembered.ts';
 import { t } from '../../model/words/language.ts';
 import { metricOf } from './metric-words.ts';
 import { playbookMistakes } from './playbook-mistakes.ts';
 import type { PlaybookText, Selector } from './playbook-schema.ts';
-import { playbookSchema } from './playbook-schema.ts';
+import { playbookSchemaWith } from './playbook-schema.ts';
 
 export type PlaybookParam =
   | { readonly type: 'entities'; readonly kind: EntityKind; readonly from: Selector; readonly maxItems: number }
@@ -84,9 +85,15 @@ export type ParsedPlaybook =
 
 const risks: readonly RiskClass[] = ['safe', 'low', 'high', 'severe'];
 
-/** Reads one `playbook.yaml`. All mistakes are told at once, each with its line. */
-export function parsePlaybook(text: string, fileName: string): ParsedPlaybook {
-  const read = readDocument(text, fileName, { schema: playbookSchema, prefix: 'PLAYBOOK' });
+const noCauses: readonly string[] = [];
+const schemaFor = remembered(playbookSchemaWith);
+
+/**
+ * Reads one `playbook.yaml`. All mistakes are told at once, each with its line.
+ * @param declared the causes that integrations and the configuration declare
+ */
+export function parsePlaybook(text: string, fileName: string, declared: readonly string[] = noCauses): ParsedPlaybook {
+  const read = readDocument(text, fileName, { schema: schemaFor(declared), prefix: 'PLAYBOOK' });
   const problems = problemsOf(read, playbookMistakes);
   if (!read.ok || problems.length > 0) return { ok: false, problems };
   const deprecated = {

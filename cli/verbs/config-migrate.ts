@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { parsePlaybook } from '../../agent/plan/playbook.ts';
+import { declaredCauses } from '../../config/causes.ts';
 import { parseConfig } from '../../config/config.ts';
 import { rewriteOldForm } from '../../config/old-form.ts';
 import { withoutDrillEvery } from '../../config/old-playbook.ts';
@@ -22,12 +23,13 @@ export function migrateConfig(io: Io, [named]: readonly string[], options: Optio
   const parsed = parse(text);
   if (!parsed.ok) throw new CliError(exitCodes.usage, parsed.problems);
   const kinds = io.integrations.map(({ kind }) => kind);
+  const declared = declaredCauses(io.integrations, parsed.config.causes);
   const rewrites = [
     ...checked(path, rewriteOldForm(text, kinds), (source) => {
       const again = parse(source);
       return again.ok && isDeepStrictEqual(again.config, parsed.config);
     }),
-    ...[...new Set(parsed.config.playbooks.flatMap(playbooksIn))].flatMap(playbookRewrite),
+    ...[...new Set(parsed.config.playbooks.flatMap(playbooksIn))].flatMap((file) => playbookRewrite(file, declared)),
   ];
   const dryRun = options.dryRun === true;
   const files = rewrites.map((one) => ({ ...one, backup: dryRun ? null : replaceFile(one.file, one.text) }));
@@ -44,12 +46,12 @@ export function migrateConfig(io: Io, [named]: readonly string[], options: Optio
   return exitCodes.done;
 }
 
-function playbookRewrite(file: string): Rewrite[] {
+function playbookRewrite(file: string, declared: readonly string[]): Rewrite[] {
   const text = readFileSync(file, 'utf8');
-  const before = parsePlaybook(text, file);
+  const before = parsePlaybook(text, file, declared);
   if (!before.ok) throw new CliError(exitCodes.usage, before.problems);
   return checked(file, withoutDrillEvery(text), (source) => {
-    const after = parsePlaybook(source, file);
+    const after = parsePlaybook(source, file, declared);
     return after.ok && isDeepStrictEqual(after.playbook, { ...before.playbook, warnings: [] });
   });
 }

@@ -87,7 +87,8 @@ function blockedLines({ blockedBy }: IncidentView): string[] {
 }
 
 function backgroundLines({ incident, changedBefore, alerts, quiet }: IncidentView): string[] {
-  const changes = changedBefore.map((change) => `  ${changeText(change, incident.openedAtMs)}`);
+  const related = changedBefore.filter(({ nearness }) => nearness !== 'elsewhere');
+  const changes = related.map((change) => `  ${changeText(change, incident.openedAtMs)}`);
   return [
     ...(quiet === null ? [] : ['', quiet]),
     ...(changes.length === 0 ? [] : ['', t`CHANGED BEFORE`, ...changes]),

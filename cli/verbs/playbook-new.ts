@@ -6,7 +6,7 @@ import { nearestWord } from '../../config/nearest-word.ts';
 import { builtInPlaybooks } from '../../daemon/files.ts';
 import { t, translated } from '../../model/words/language.ts';
 import { exitCodes, type Io, type Options, print, textOption, usageError } from '../io.ts';
-import { readNamedPlaybooks } from '../playbook-files.ts';
+import { causesKnownTo, readNamedPlaybooks } from '../playbook-files.ts';
 
 interface Question {
   /** The option that answers it beforehand. */
@@ -27,7 +27,8 @@ export async function newPlaybook(io: Io, [given = 'playbooks']: readonly string
   const folder = resolve(io.workDir, given);
   const ask = (question: Question) => answerOf(io, options, question);
 
-  const cause = await ask(causeQuestion(known));
+  const declared = causesKnownTo(io);
+  const cause = await ask(causeQuestion(known, declared));
   const remedies = remediesFor(cause, known);
   const remedy = chosen(remedies, await ask(remedyQuestion(remedies)))!;
   const when = await ask({
@@ -35,7 +36,7 @@ export async function newPlaybook(io: Io, [given = 'playbooks']: readonly string
     asks: t`3/4 Under which further condition? Enter for none.`,
     help: t`Such as ${'target.workload == "worker"'}; docs/reference/conditions.md has all.`,
     fallback: '',
-    mistakeOf: (answer) => lint(draft(remedy, cause, answer, remedy.name)),
+    mistakeOf: (answer) => lint(draft(remedy, cause, answer, remedy.name), declared),
   });
   const name = await ask({
     option: 'name',
@@ -45,7 +46,7 @@ export async function newPlaybook(io: Io, [given = 'playbooks']: readonly string
     mistakeOf: (answer) =>
       existsSync(join(folder, answer)) || known.some((one) => one.name === answer)
         ? t`there is a playbook ${answer} already`
-        : lint(draft(remedy, cause, when, answer)),
+        : lint(draft(remedy, cause, when, answer), declared),
   });
 
   const file = join(folder, name, 'playbook.yaml');
@@ -82,8 +83,8 @@ async function answerOf(
   }
 }
 
-function causeQuestion(known: readonly Playbook[]): Question {
-  const causes: string[] = [...new Set(known.flatMap(({ trigger }) => trigger.causes))].sort();
+function causeQuestion(known: readonly Playbook[], declared: readonly string[]): Question {
+  const causes: string[] = [...new Set([...known.flatMap(({ trigger }) => trigger.causes), ...declared])].sort();
   return {
     option: 'cause',
     asks: t`1/4 Which cause is it for?`,
@@ -138,12 +139,13 @@ function draft(remedy: Playbook, cause: string, when: string, name: string): str
     if (remedy.name === 'page-a-person') document.set('diagnose', { require: 1, of: [when] });
     else document.addIn(['checks'], when);
   }
+  document.deleteIn(['trigger', 'fallback']);
   document.delete('drill');
   document.delete('tests');
   return document.toString({ lineWidth: 0 });
 }
 
-function lint(text: string): string | null {
-  const parsed = parsePlaybook(text, 'playbook.yaml');
+function lint(text: string, declared: readonly string[]): string | null {
+  const parsed = parsePlaybook(text, 'playbook.yaml', declared);
   return parsed.ok ? null : parsed.problems.flatMap(({ message, hint }) => [message, hint ?? []].flat()).join('; ');
 }

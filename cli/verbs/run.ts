@@ -1,4 +1,5 @@
 import { readTokens, TokenFileError } from '../../api/tokens.ts';
+import { declaredCauses } from '../../config/causes.ts';
 import type { Config } from '../../config/config.ts';
 import type { Override } from '../../config/overrides.ts';
 import { shadowOf } from '../../config/shadow.ts';
@@ -23,7 +24,7 @@ export async function run(io: Io, _args: readonly string[], options: Options): P
   const shadows = options.shadow === true;
   const config = shadows ? shadowOf(written) : written;
   const policy = loadPolicy(config.policy);
-  const playbooks = loadPlaybooks(config.playbooks);
+  const playbooks = loadPlaybooks(config.playbooks, declaredCauses(io.integrations, config.causes));
   if (!policy.ok || !playbooks.ok) {
     const problems = [policy, playbooks].flatMap((loaded) => (loaded.ok ? [] : loaded.problems));
     throw new CliError(exitCodes.usage, problems);

@@ -62,6 +62,11 @@ test('signals that came first join the condition, which explains them away', () 
   expect(faulty.actions).toEqual([]);
 });
 
+test('replicas that a network fault makes unready are not restarted', () => {
+  const faulty = started().set('shop/web', { ready: false }).report(condition('no-backend', web)).run(60);
+  expect([faulty.open(), faulty.actions]).toEqual([['no-backend'], []]);
+});
+
 test('a dependency at zero explains its callers and their conditions', () => {
   const atZero = condition('scaled-to-zero', db, { explains: [web, ingress], severity: 2 });
   const faulty = started().set('shop/web', { ready: false });

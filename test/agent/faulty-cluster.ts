@@ -10,7 +10,7 @@ import { loadAgentFiles, packageRoot } from '../../daemon/files.ts';
 import type { Condition, ConditionType } from '../../model/condition.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Instance, Inventory, InventoryPart, Workload } from '../../model/inventory.ts';
-import type { Observation } from '../../model/observation.ts';
+import type { Observation, Trust } from '../../model/observation.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import { templated } from '../../model/statement.ts';
 import { sentence } from '../../model/words/sentence.ts';
@@ -84,8 +84,8 @@ export class FaultyCluster {
     return this;
   }
 
-  observe(...observations: Observation[]): this {
-    this.#inputs.push({ type: 'observed', source: 'engine', trust: 'engine', observations });
+  observe(observation: Observation, trust: Trust = 'engine'): this {
+    this.#inputs.push({ type: 'observed', source: observation.source, trust, observations: [observation] });
     return this;
   }
 

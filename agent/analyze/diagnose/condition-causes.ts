@@ -5,7 +5,7 @@ import { type CauseKind, causeTraits, type Evidence, type RankedCause, surelyRat
 import { type ConditionSignal, isCondition } from '../../../model/signal.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
 import type { Topology } from '../../monitor/topology.ts';
-import { byDepth, explainsAway, ownersOf, reachOf, rootsOf } from '../incidents/coverage.ts';
+import { byDepth, explainsSymptom, ownersOf, reachOf, rootsOf } from '../incidents/coverage.ts';
 import type { Clues } from './hypothesis.ts';
 
 /** What is left of a cause that a condition explains: it is listed, and too unlikely for a playbook. */
@@ -41,7 +41,7 @@ export function withConditions(ruled: readonly RankedCause[], clues: Clues, numb
   const judged = ruled.map((cause) => {
     const layer = causeTraits[cause.kind]?.symptomOn;
     const by =
-      layer && ordered.find(({ condition }) => explainsAway(condition, { entity: cause.entity, layer }, topology));
+      layer && ordered.find(({ condition }) => explainsSymptom(condition, { entity: cause.entity, layer }, topology));
     return by ? demoted(cause, by.condition) : cause;
   });
   const sure = judged.filter(({ confidence }) => confidence >= surelyRatio);

@@ -21,7 +21,7 @@ export function reachOf({ entity, explains, suspected }: Condition): EntityKey[]
  * The one rule of explaining away: a condition explains what is on a higher layer of its own entity, and what it lists
  * as depending on it.
  */
-export function explainsAway(
+function explainsAway(
   condition: ReportedCondition,
   symptom: Pick<ReportedCondition, 'entity' | 'layer' | 'suspected'>,
   topology: Topology,
@@ -31,6 +31,16 @@ export function explainsAway(
   if (!owners.includes(entityKey(condition.entity)))
     return condition.explains.some((one) => owners.includes(entityKey(one)));
   return isBelow(condition.layer, symptom.layer) || (symptom.suspected === true && !condition.suspected);
+}
+
+/** The same for a symptom that a detector found. A workload that a network fault is reported for calls through it. */
+export function explainsSymptom(
+  condition: ReportedCondition,
+  symptom: Pick<ReportedCondition, 'entity' | 'layer'>,
+  topology: Topology,
+): boolean {
+  const onPath = condition.layer === 'network' ? { ...condition, layer: 'configuration' as const } : condition;
+  return explainsAway(onPath, symptom, topology);
 }
 
 /** Which is the likelier root, where neither explains the other or both do. */

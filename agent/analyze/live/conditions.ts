@@ -25,28 +25,29 @@ const undeclared = (id: string): ConditionType => ({
 /** The most severe that log text, or a condition within its hold-down, can make an incident. */
 const unconfirmedSeverity = 3;
 
-function reportedAs(condition: Condition, type: ConditionType, source: string): ReportedCondition {
-  const { title, layer, runbook } = type;
-  const declared = condition.severity ?? type.severity;
-  const severity = condition.suspected && declared < unconfirmedSeverity ? unconfirmedSeverity : declared;
-  return { ...condition, source, title, layer, severity, ...(runbook !== undefined && { runbook }) };
-}
-
 /** A condition that is reported now, with the hold-down of its type. */
 export interface CurrentCondition {
   readonly condition: ReportedCondition;
   readonly holdDownMs: number;
 }
 
+export function currentCondition(reported: Condition, type: ConditionType, source: string): CurrentCondition {
+  const { title, layer, runbook, holdDownMs } = type;
+  const declared = reported.severity ?? type.severity;
+  const severity = reported.suspected && declared < unconfirmedSeverity ? unconfirmedSeverity : declared;
+  return {
+    condition: { ...reported, source, title, layer, severity, ...(runbook !== undefined && { runbook }) },
+    holdDownMs,
+  };
+}
+
 /** Those of the integrations of one level of trust. The last report of a silent one stands. */
-export function reportedConditions({ parts, integrations }: Monitor, trust: Trust): CurrentCondition[] {
+export function reportedConditions({ parts, integrations, causes }: Monitor, trust: Trust): CurrentCondition[] {
   return [...parts.values()].flatMap(({ source, part: { conditions = [] } }) => {
     if (conditions.length === 0 || trustOf(integrations, source) !== trust) return [];
-    const types = new Map(integrations.find(({ name }) => name === source)?.conditions?.map((one) => [one.id, one]));
-    return conditions.map((condition) => {
-      const type = types.get(condition.type) ?? undeclared(condition.type);
-      return { condition: reportedAs(condition, type, source), holdDownMs: type.holdDownMs };
-    });
+    const own = integrations.find(({ name }) => name === source)?.conditions ?? [];
+    const types = new Map([...causes.all, ...own].map((one) => [one.id, one]));
+    return conditions.map((one) => currentCondition(one, types.get(one.type) ?? undeclared(one.type), source));
   });
 }
 
@@ -59,10 +60,8 @@ export function findConditions(
   onsets: ConditionOnsets,
   { monitor, raised, nowMs }: { monitor: Monitor; raised: () => readonly Signal[]; nowMs: number },
 ): Finding[] {
-  for (const [id, { lastMs }] of onsets) {
-    const isReported = () => current.some(({ condition }) => conditionId(condition) === id);
-    if (Math.abs(nowMs - lastMs) > gapMs && !isReported()) onsets.delete(id);
-  }
+  const ids = new Set(current.map(({ condition }) => conditionId(condition)));
+  for (const [id, { lastMs }] of onsets) if (!ids.has(id) && Math.abs(nowMs - lastMs) > gapMs) onsets.delete(id);
   if (current.length === 0 || monitor.sight === null) return [];
   const topology = topologyOf(monitor.sight);
   const signals = raised();

@@ -110,7 +110,7 @@ function subjectRecovery(scene: Scene, signal: Signal, workloadIds: readonly str
   }
   if (isKnown(entity, inventory)) return stateRecovery(scene, entity);
   // What only telemetry names is missing from the inventory whenever that telemetry is.
-  const wasListed = trust === undefined || signalTraits[signal.kind].from === 'engine';
+  const wasListed = trust === undefined || (signalTraits[signal.kind].from === 'engine' && signal.kind !== 'condition');
   return wasListed && !monitor.parts.values().some(({ part }) => mentions(part, entity)) ? 'removed' : null;
 }
 

@@ -18,6 +18,7 @@ const reachMs: Readonly<Record<Nearness, number>> = {
 /** A change there is as telling as one here that is so many times as old. */
 const farness: Readonly<Record<Nearness, number>> = { here: 1, near: 5, elsewhere: 30 };
 const changesMax = 10;
+const subjectsMax = 20;
 const alertsMax = 20;
 /** An alert that began within this of an incident tells of the same trouble, ms: rules wait for minutes. */
 const sameTroubleMs = 15 * 60_000;
@@ -59,10 +60,21 @@ function contextOf(agent: ReportScope, incident: Incident, topology: Topology, n
     type: 'context',
     incidentId: incident.id,
     atMs: nowMs,
-    changes: changesBefore(knowledge, incident, nearness),
+    changes: changesBefore(knowledge, incident, changeNearness(knowledge, incident, topology)),
     alertIds: alerts.map(({ id }) => id),
     lossSinceMs: lossSinceMs(knowledge, incident),
     silence: silenceAbout(agent, incident, alerts, topology, nowMs),
+  };
+}
+
+/** What an incident's conditions are about, or explain, counts like its own entity. */
+function changeNearness({ signals }: Knowledge, { entity, signalIds }: Incident, topology: Topology): NearnessOf {
+  const conditions = signalIds.flatMap((id) => signals.get(id)?.condition ?? []);
+  const subjects = [entity, ...conditions.flatMap((one) => [one.entity, ...one.explains])].slice(0, subjectsMax);
+  const tests = subjects.map((subject) => nearnessTo(subject, topology));
+  return (changed) => {
+    const found = tests.map((test) => test(changed));
+    return (['here', 'near'] as const).find((one) => found.includes(one)) ?? 'elsewhere';
   };
 }
 

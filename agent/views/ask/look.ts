@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { nearestWord } from '../../../config/nearest-word.ts';
 import type { Look } from '../../../model/answer.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
@@ -7,9 +6,10 @@ import { readingTools, type ToolName, toolParameters } from '../../../model/read
 import { escapeText } from '../../../model/text.ts';
 import { answerTexts as words } from '../../../model/words/en/answers.ts';
 import { redactText } from '../../knowledge/redact.ts';
-import { allEntities, findEntities } from '../../monitor/find-entities.ts';
+import { findEntities } from '../../monitor/find-entities.ts';
 import { events, inventory, isWell, map, series, traces } from './cluster-tools.ts';
 import type { Grounds } from './grounds.ts';
+import { conditionSubjects, lastRuns, nearMatches } from './names.ts';
 import type { Reader } from './reader.ts';
 import { anomalies, changes, forecasts, incidents, journal, playbooks, similar } from './record-tools.ts';
 import type { Fetched, Scope, Tool } from './scope.ts';
@@ -59,7 +59,13 @@ export function argumentsOf(tool: ToolName): z.ZodObject {
 export function entitiesNamed({ inventory: seen, knowledge }: Grounds, name: string): EntityRef[] {
   const found = seen === null ? [] : findEntities(seen, name);
   const queues = found.filter(({ kind }) => kind === 'queue');
-  if (found.length > 0) return queues.length > 0 ? queues : found;
+  if (queues.length > 0) return queues;
+  // A job and the workload of its instances share their id.
+  const isTwin = ({ kind, id }: EntityRef) =>
+    kind === 'workload' && found.some((one) => one.kind === 'job' && one.id === id);
+  if (found.length > 0) return found.filter((one) => !isTwin(one));
+  const others = seen && [conditionSubjects(seen, name), lastRuns(seen, name)].find(({ length }) => length > 0);
+  if (others) return others;
   const past = [...knowledge.incidents.values(), ...knowledge.signals.values()].map(({ entity }) => entity);
   return past.filter((entity) => `/${entityKey(entity)}`.endsWith(`/${name}`)).slice(-1);
 }
@@ -71,7 +77,7 @@ export function incidentNamed({ knowledge }: Grounds, name: string): Incident | 
 }
 
 export function unknownText({ inventory: seen }: Grounds, name: string): string {
-  return words.unknown(name, nearestWord(name, seen === null ? [] : allEntities(seen).map(({ id }) => id)));
+  return words.unknown(name, (seen && nearMatches(seen, name).join(', ')) || null);
 }
 
 /** What a call is about, or why it cannot be made. */
@@ -91,9 +97,10 @@ export function scopeOf(grounds: Grounds, reader: Reader, call: ToolCall): Scope
 /** Of whom engines are asked: the entity, and of a workload the members that are worst off. */
 export function speakersOf({ entity, inventory: seen }: Scope): EntityRef[] {
   if (entity === null) return [];
-  const members = (seen?.instances ?? [])
-    .filter(({ workloadId }) => entity.kind === 'workload' && workloadId === entity.id)
-    .toSorted((a, b) => Number(isWell(a)) - Number(isWell(b)));
+  const hasMembers = entity.kind === 'workload' || entity.kind === 'job';
+  const all = (seen?.instances ?? []).filter(({ workloadId }) => hasMembers && workloadId === entity.id);
+  // The log of a healthy old replica says nothing about the one that fails.
+  const members = all.every(isWell) ? all : all.filter((one) => !isWell(one));
   return [entity, ...members.slice(0, speakersMax).map(({ id }): EntityRef => ({ kind: 'instance', id }))];
 }
 

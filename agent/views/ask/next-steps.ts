@@ -20,7 +20,7 @@ export function shellWord(text: string): string {
   return shellQuote(harmless(text).slice(0, 200));
 }
 
-function fixSteps({ fix }: Condition): NextStep[] {
+export function fixSteps({ fix }: Condition): NextStep[] {
   return fix?.command === undefined ? [] : [{ text: harmless(sentence(fix.text)), command: shellQuote(fix.command) }];
 }
 

@@ -1,6 +1,7 @@
 import type { Fact } from '../../../model/answer.ts';
+import type { Condition } from '../../../model/condition.ts';
 import { conditionsOf, conditionTitle, explanationLines } from '../../../model/condition-lines.ts';
-import { entityKey } from '../../../model/entity.ts';
+import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import { causeTraits, type Evidence, type Incident, isGrave } from '../../../model/incident.ts';
 import { isPage } from '../../../model/plan.ts';
 import { actionName, clockTime } from '../../../model/text.ts';
@@ -23,15 +24,18 @@ const dayMs = 86_400_000;
 export function incidentsAround(scope: Pick<Scope, 'knowledge' | 'inventory' | 'entity' | 'nowMs'>): Incident[] {
   const { knowledge, entity, nowMs } = scope;
   const near = nearness(scope);
+  const isHere = (one: Incident) => [one.entity, ...reachOf(knowledge, one)].some((other) => near(other) === 'here');
   const touches = (one: Incident) =>
-    near(one.entity) !== 'elsewhere' || one.signalIds.some((id) => knowledge.signals.get(id)?.entity.id === entity?.id);
+    isHere(one) ||
+    (near(one.entity) !== 'elsewhere' && !isInOtherNamespace(one.entity, entity)) ||
+    one.signalIds.some((id) => knowledge.signals.get(id)?.entity.id === entity?.id);
   const open = openIncidents(knowledge).filter(touches);
   const roots = openIncidents(knowledge).filter(({ id }) => open.some(({ waitsFor }) => waitsFor === id));
   const merits = [
     (one: Incident) => isStillIll(knowledge, one),
     (one: Incident) => one.waitsFor == null,
     (one: Incident) => causeOf(knowledge, one) !== null,
-    (one: Incident) => near(one.entity) === 'here',
+    isHere,
   ];
   const byMerit = (a: Incident, b: Incident) =>
     merits.reduce((order, has) => order || Number(has(b)) - Number(has(a)), 0);
@@ -40,6 +44,35 @@ export function incidentsAround(scope: Pick<Scope, 'knowledge' | 'inventory' | '
     .filter((one) => nowMs - (one.resolvedAtMs ?? 0) < dayMs && (causeOf(knowledge, one) !== null || isGrave(one)))
     .filter((one) => near(one.entity) === 'here' || (isGrave(one) && touches(one)))
     .toReversed();
+}
+
+/** What the raised conditions of an incident are about, and what they explain. */
+function reachOf({ signals }: Knowledge, { signalIds }: Incident): EntityRef[] {
+  return signalIds.flatMap((id) => signals.get(id)?.condition ?? []).flatMap((one) => [one.entity, ...one.explains]);
+}
+
+/** All that an incident is about. */
+export function subjectsOf(knowledge: Knowledge, incident: Incident): EntityRef[] {
+  const signalled = incident.signalIds.flatMap((id) => knowledge.signals.get(id)?.entity ?? []);
+  return [incident.entity, ...signalled, ...reachOf(knowledge, incident)];
+}
+
+/** Instances of two namespaces that merely share a node say nothing about each other. */
+function isInOtherNamespace(one: EntityRef, asked: EntityRef | null): boolean {
+  const namespaceOf = ({ id }: EntityRef) => id.slice(0, id.lastIndexOf('/') + 1);
+  return one.kind === 'instance' && asked?.kind === 'instance' && namespaceOf(one) !== namespaceOf(asked);
+}
+
+/** The conditions around an entity that no signal stands for yet, its own first. */
+export function earlyConditions(scope: Pick<Scope, 'knowledge' | 'inventory' | 'entity'>): Condition[] {
+  const near = nearness(scope);
+  const raised = new Set([...scope.knowledge.signals.values()].map(({ condition }) => condition?.key));
+  const isOwn = ({ entity }: Condition) => Number(near(entity) === 'here');
+  return (scope.inventory?.conditions ?? [])
+    .filter(
+      ({ key, entity, explains }) => !raised.has(key) && [entity, ...explains].some((one) => near(one) === 'here'),
+    )
+    .toSorted((a, b) => isOwn(b) - isOwn(a) || b.confidence - a.confidence);
 }
 
 export function causeInWords({ knowledge }: Pick<Scope, 'knowledge'>, incident: Incident): string {
@@ -92,10 +125,12 @@ function evidenceOf({ knowledge }: Scope, { id, resolvedAtMs }: Incident): Fact[
 }
 
 export function anomalies(scope: Scope): Fact[] {
-  return around(scope, scope.knowledge.signals.values()).map((one) => ({
-    id: `signal:${one.id}`,
-    text: words.signal(one),
-  }));
+  const early = earlyConditions(scope).flatMap((one, index) => {
+    const lines = explanationLines(one).slice(0, index === 0 && scope.entity !== null ? undefined : 2);
+    return lines.map((text) => ({ id: `condition:${entityKey(one.entity)}`, text }));
+  });
+  const raised = around(scope, scope.knowledge.signals.values());
+  return [...early, ...raised.map((one) => ({ id: `signal:${one.id}`, text: words.signal(one) }))];
 }
 
 export function stepsText({ plan }: Decision): string {

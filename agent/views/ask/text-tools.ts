@@ -7,6 +7,11 @@ import type { Fetched, Scope } from './scope.ts';
 /* Tools that quote. Secrets go before a text is taken apart: a key spans lines, and a template would disguise it. */
 
 const trouble = /error|fail|fatal|panic|exception|refused|denied|timed? ?out|killed/i;
+const warning = /\bwarning\b/i;
+
+export function soundsLikeTrouble(text: string): boolean {
+  return trouble.test(text) || warning.test(text);
+}
 
 /** What sounds like trouble first, else the newest. */
 export function logs(scope: Scope, { heard }: Fetched): Fact[] {
@@ -32,8 +37,9 @@ function templatesOf(lines: readonly string[]): string[] {
   return [...kinds].map(([template, alike]) => (alike.length === 1 ? alike[0]! : `${alike.length} × ${template}`));
 }
 
+/** Warnings first, then what else sounds like trouble; of each the newest first. */
 export function engine(_scope: Scope, { heard }: Fetched): Fact[] {
-  return heard.flatMap(({ entity, answers }) =>
+  const facts = heard.flatMap(({ entity, answers }) =>
     answers
       .filter(({ question }) => question !== 'logs')
       .flatMap(({ integration, question, lines, problem }) =>
@@ -43,6 +49,8 @@ export function engine(_scope: Scope, { heard }: Fetched): Fact[] {
         })),
       ),
   );
+  const rank = ({ text }: Fact) => Number(warning.test(text)) + Number(soundsLikeTrouble(text));
+  return facts.toSorted((a, b) => rank(b) - rank(a));
 }
 
 /** A word counts twice in a heading or in the name of the file. */

@@ -2,14 +2,19 @@ import { type EntityRef, entityKey, type IncidentId } from '../../../model/entit
 import type { ToolName } from '../../../model/reading-tools.ts';
 import type { Spoken } from '../../../model/words/language.ts';
 import { languageOf } from './answer-parts.ts';
+import { isWell } from './cluster-tools.ts';
 import type { Grounds } from './grounds.ts';
 import { entitiesNamed, incidentNamed } from './look.ts';
-import { incidentsAround } from './record-tools.ts';
+import { isNamespace, isWithin } from './names.ts';
+import { incidentsAround, subjectsOf } from './record-tools.ts';
+import { isOrdinary, subjectOf } from './subject-words.ts';
 
 /** What rules make of a question. */
 export interface Focus {
   readonly language: Spoken;
   readonly entity: EntityRef | null;
+  /** Where a namespace is asked about, and nothing in it by name. */
+  readonly namespace?: string;
   readonly incidentId: IncidentId | null;
   /** The one thing that is asked for; null: the whole story. */
   readonly wants: ToolName | null;
@@ -51,6 +56,7 @@ export function understand(question: string, grounds: Grounds, before: Focus | n
       ? { ...nothing, unclear: { name: id, candidates: [] } }
       : { ...nothing, incidentId: incident.id };
   }
+  if (named?.isNamespace) return { ...nothing, ...aboutNamespace(grounds, named.name, wants) };
   if (named !== null && named.found.length !== 1)
     return { ...nothing, unclear: { name: named.name, candidates: named.found.map(entityKey) } };
   const goesOn =
@@ -66,12 +72,53 @@ export function understand(question: string, grounds: Grounds, before: Focus | n
   };
 }
 
+function aboutNamespace(grounds: Grounds, namespace: string, wants: ToolName | null) {
+  const { knowledge, inventory } = grounds;
+  const isOwn = (entity: EntityRef) => isWithin(entity, namespace);
+  const incident = incidentsAround({ ...grounds, entity: null }).find((one) => subjectsOf(knowledge, one).some(isOwn));
+  if (incident !== undefined && wants === null) return { incidentId: incident.id };
+  // A tool takes one entity: the one that is worst off speaks for the namespace.
+  const ailing = inventory?.instances.find((one) => !isWell(one) && isOwn({ kind: 'instance', id: one.id }));
+  const entity =
+    incident?.entity ??
+    inventory?.conditions?.find((one) => isOwn(one.entity))?.entity ??
+    (ailing && ({ kind: 'workload', id: ailing.workloadId } as const));
+  return entity === undefined ? { namespace } : { entity };
+}
+
+interface Named {
+  readonly name: string;
+  readonly found: readonly EntityRef[];
+  readonly isNamespace?: true;
+}
+
 /** What is plainly a name, known or not, goes before a word that happens to be one. */
-function namedIn(question: string, names: readonly string[], grounds: Grounds) {
+function namedIn(question: string, names: readonly string[], grounds: Grounds): Named | null {
+  const { inventory } = grounds;
   const isPlainlyName = (name: string) => /^[a-z].*-\d+$/i.test(name) || question.includes(`\`${name}\``);
-  const meant = names.map((name) => {
-    const forms = [...new Set([name, name.toLowerCase(), name.replace(/s$/, '')])];
-    return { name, found: forms.map((form) => entitiesNamed(grounds, form)).find((found) => found.length > 0) ?? [] };
-  });
-  return meant.find(({ name }) => isPlainlyName(name)) ?? meant.find(({ found }) => found.length > 0) ?? null;
+  const subject = subjectOf(question, names);
+  const namespaces = names.filter((name) => inventory !== null && isNamespace(inventory, name));
+  // `web in shop` is the web of that namespace, or none.
+  const [stated] = namespaces.filter((name) =>
+    new RegExp(`\\b(in|namespace|-n) (the )?\`?${RegExp.escape(name)}(?![\\w-])`).test(question),
+  );
+  const meant = names
+    .filter((name) => name !== stated)
+    .map((name): Named => {
+      const forms = [...new Set([name, name.toLowerCase(), name.replace(/s$/, '')])];
+      const all = forms.map((form) => entitiesNamed(grounds, form)).find((found) => found.length > 0) ?? [];
+      const found = all.filter((one) => stated === undefined || one.kind === 'node' || isWithin(one, stated));
+      return { name, found, ...(found.length === 0 && namespaces.includes(name) && { isNamespace: true }) };
+    });
+  const preferences: readonly ((one: Named) => boolean)[] = [
+    ({ name }) => isPlainlyName(name),
+    ({ name, found }) => name === subject && found.length > 0,
+    ({ name, found }) => found.length > 0 && !isOrdinary(name),
+    // Only an inventory can tell that a name is unknown.
+    ({ name }) => name === subject && inventory !== null,
+    ({ found }) => found.length > 0,
+    ({ name, isNamespace }) => isNamespace === true && !isOrdinary(name),
+  ];
+  const [best] = preferences.flatMap((prefers) => meant.find(prefers) ?? []);
+  return best ?? (stated === undefined ? null : { name: stated, found: [], isNamespace: true });
 }

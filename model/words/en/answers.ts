@@ -21,6 +21,8 @@ export const answerTexts = {
   onlyNear: (name: string) => t`No detector finds fault with ${name} itself. Around it: `,
   allWell: (name: string | null, elsewhere: number) =>
     `${name === null ? t`No incident is open` : t`No incident is open around ${name}`}${elsewhere === 0 ? '' : t`; elsewhere: ${elsewhere}`}.`,
+  notYetIncident: (object: string, cause: string) => t`${object}: ${cause}; no incident is open for it yet.`,
+  errorsQuoted: () => t`Its logs or events show errors.`,
   unseen: () => t`The cluster is not seen now; this is what was known last. `,
   unknown: (name: string, nearest: string | null) =>
     nearest === null ? t`Nothing is known of ${name}.` : t`Nothing is known of ${name}; did you mean ${nearest}?`,

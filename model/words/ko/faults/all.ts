@@ -17,4 +17,12 @@ export const faults = {
   'list its causes in trigger.causes instead': '대신 trigger.causes에 원인을 나열하세요',
   'the trigger names no cause': '트리거에 원인이 없습니다',
   'set trigger.causes, or trigger.fallback: true': 'trigger.causes 또는 trigger.fallback: true를 설정하세요',
+  'its log repeats lines with: {0}': '로그에 다음을 포함한 줄이 반복됨: {0}',
+  'is not an id such as pool-exhausted': 'pool-exhausted 같은 ID가 아닙니다',
+  'is the name of a built-in cause': '내장 원인의 이름입니다',
+  'choose another id': '다른 ID를 사용하세요',
+  'needs exactly one of alert, log and status': 'alert, log, status 중 정확히 하나가 필요합니다',
+  'is declared twice': '두 번 선언되었습니다',
+  '{0}: {1}; no incident is open for it yet.': '{0}: {1}. 아직 열린 인시던트는 없습니다.',
+  'Its logs or events show errors.': '로그 또는 이벤트에 오류가 있습니다.',
 };

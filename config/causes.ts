@@ -1,0 +1,86 @@
+import { z } from 'zod';
+import { causeId, layers } from '../model/condition.ts';
+import { isBuiltIn } from '../model/incident.ts';
+import type { UserCause } from '../model/user-cause.ts';
+import { phrase } from '../model/words/language.ts';
+import type { IntegrationKind } from './integrations.ts';
+import { isMap } from './slo.ts';
+import { durationMs } from './units.ts';
+
+const text = z.string().min(1).max(200);
+
+const log = z.strictObject({
+  contains: z.array(text).min(1).max(5).describe('a line matches if it holds all of these texts, in any case'),
+  atLeast: z.int().min(1).max(100).default(3).describe('matching lines of one workload that are needed'),
+  within: durationMs.default(300_000).describe('the time in which they must come'),
+});
+
+const status = z.strictObject({
+  kind: text.describe('kind of object, as its engine spells it'),
+  type: text.describe('type of the status condition'),
+  status: z.enum(['True', 'False', 'Unknown']).default('False').describe('the status that means the fault, in quotes'),
+  reason: text.optional().describe('only with this reason'),
+});
+
+/** The ids of the condition types that integrations and `causes:` declare. */
+export function declaredCauses(
+  kinds: readonly Pick<IntegrationKind, 'conditions'>[],
+  causes: readonly UserCause[] = [],
+): string[] {
+  return [...new Set([...kinds.flatMap(({ conditions = [] }) => conditions), ...causes].map(({ id }) => id))];
+}
+
+export function causesSchema(kinds: readonly IntegrationKind[]) {
+  const taken = declaredCauses(kinds);
+  const cause = z
+    .strictObject({
+      id: z
+        .string()
+        .regex(causeId, { error: phrase('is not an id such as pool-exhausted') })
+        // Under such a name an alert would trigger the playbooks of a measured fault.
+        .refine((id) => !isBuiltIn(id) && !taken.includes(id), {
+          message: phrase('is the name of a built-in cause'),
+          params: { hint: phrase('choose another id') },
+        })
+        .describe('the name of the cause in diagnoses and playbook triggers'),
+      title: text.describe('title of its incidents; `*` stands for the entity'),
+      alert: text.optional().describe('the name of the alert that means it'),
+      log: log.optional().describe('the log lines that suggest it; such a cause is suspected, and only paged'),
+      status: status.optional().describe('the status condition that means it, on any object'),
+      layer: z.enum(layers).default('workload').describe('it explains the symptoms of its entity on higher layers'),
+      severity: z.literal([1, 2, 3, 4]).default(3).describe('from an alert or a log, 3 at most'),
+      holdDown: durationMs.default(60_000).describe('how long it must last before it opens an incident'),
+      runbook: z.string().min(1).max(500).optional().describe('what the on-call should check: a text or a URL'),
+    })
+    .refine((one) => [one.alert, one.log, one.status].filter((given) => given !== undefined).length === 1, {
+      message: phrase('needs exactly one of alert, log and status'),
+      params: { hint: 'alert: HighErrorRate' },
+      when: isMap,
+    });
+  return z
+    .array(cause)
+    .max(100)
+    .superRefine((all, context) => {
+      for (const [index, { id }] of all.entries())
+        if (all.findIndex((one) => one.id === id) < index) {
+          const params = { hint: phrase('choose another id') };
+          context.addIssue({ code: 'custom', path: [index, 'id'], message: phrase('is declared twice'), params });
+        }
+    });
+}
+
+export function compileCause(raw: z.output<ReturnType<typeof causesSchema>>[number]): UserCause {
+  const { id, title, layer, severity, holdDown: holdDownMs, runbook, alert, log, status } = raw;
+  const reason = status?.reason === undefined ? {} : { reason: status.reason };
+  return {
+    id,
+    title,
+    layer,
+    severity,
+    holdDownMs,
+    ...(runbook !== undefined && { runbook }),
+    ...(alert !== undefined && { alert }),
+    ...(log && { log: { contains: log.contains, atLeast: log.atLeast, withinMs: log.within } }),
+    ...(status && { status: { kind: status.kind, conditionType: status.type, status: status.status, ...reason } }),
+  };
+}

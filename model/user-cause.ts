@@ -1,0 +1,16 @@
+import type { ConditionType, StatusCause } from './condition.ts';
+
+export interface LogSignature {
+  /** A line matches where it holds all of these, in any case. */
+  readonly contains: readonly string[];
+  readonly atLeast: number;
+  readonly withinMs: number;
+}
+
+/** One entry of `causes:`, with exactly one of `alert`, `log` and `status`. */
+export interface UserCause extends ConditionType {
+  /** Name of the alerting rule. */
+  readonly alert?: string;
+  readonly log?: LogSignature;
+  readonly status?: Omit<StatusCause, 'id'>;
+}

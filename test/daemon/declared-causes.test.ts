@@ -1,0 +1,98 @@
+import { afterEach, expect, test } from 'vitest';
+import type { Integration, IntegrationContext } from '../../agent/integration.ts';
+import { incidentPage } from '../../agent/views/sheets/incident-sheet.ts';
+import { incidentCard } from '../../chatops/incident-card.ts';
+import { parseConfig } from '../../config/config.ts';
+import { integrations } from '../../daemon/integrations.ts';
+import { causeId } from '../../model/condition.ts';
+import { ko } from '../../model/words/ko.ts';
+import { referencePages } from '../../tools/reference.ts';
+import { createBench } from '../cli/fixture.ts';
+import { toyIntegration } from '../fixtures/toy-engine/integration.ts';
+import { press, recordedPicture, screenText, viewOf, withRecords } from '../tui/pictures.ts';
+import { type Lab, startLab } from './lab.ts';
+
+const kinds = [...integrations, toyIntegration];
+
+let lab: Lab | null = null;
+afterEach(async () => {
+  await lab?.close();
+  lab = null;
+});
+
+test('a condition that only the folder of its engine knows is diagnosed, and shown in every front end', async () => {
+  lab = await startLab('[{ kind: toy, name: east, workers: 2, lid: jammed }]', kinds);
+  await lab.pass(10);
+  const [cause, command] = ['Cause: A marble is stuck in the hinge of top', "toyctl shake 'the box'"];
+  const title = 'The lid of east/Lid/nursery/top is jammed (HingeStuck)';
+  expect(await lab.call('/v1/incidents')).toMatchObject({
+    incidents: [{ title, cause: { kind: 'lid-jammed', object: { namespace: 'nursery', name: 'top' } } }],
+  });
+  const [inventory, records] = [await lab.inventory(), lab.records()];
+  const picture = withRecords({ ...recordedPicture(), rows: [], inventory, nowMs: records.at(-1)!.atMs }, records);
+  const screen = screenText(picture, press(['enter'], picture, viewOf()), viewOf());
+  const card = incidentCard(picture.knowledge, 'INC-0001', 'lab', () => '')!.message.lines.join('\n');
+  for (const shown of [screen, card]) expect(shown).toEqual(expect.stringMatching(`(?:${cause})[^]*${command}`));
+  const page = incidentPage({
+    ...picture,
+    incident: picture.knowledge.incidents.get('INC-0001')!,
+    clusterId: 'lab',
+    chart: null,
+    draft: null,
+  });
+  expect(page).toMatch(new RegExp(`${cause}[^]*toyctl shake`));
+});
+
+test('it is in the reference, and playbooks can name it and the causes of the configuration', async () => {
+  expect(referencePages(kinds)['faults.md']).toContain(
+    '| `lid-jammed` | The lid of NAME is jammed | storage | SEV3 | 3 s |',
+  );
+  const bench = createBench(kinds);
+  const causes = 'causes: [{ id: lid-squeaks, title: squeaks, alert: Squeak }]';
+  bench.write(
+    'homeostat.yaml',
+    `version: 1\ncluster: { id: lab }\nintegrations: [{ kind: toy, workers: 1 }]\n${causes}\n`,
+  );
+  const written = (cause: string) =>
+    bench.run(`playbook new own --cause ${cause} --like page-a-person --when true --name on-${cause}`);
+  for (const cause of ['lid-jammed', 'lid-squeaks']) expect((await written(cause)).stdout).toContain('it passes lint');
+  expect((await bench.run('playbook lint own')).stderr).toBe('');
+  expect((await written('lid-jamed')).stderr).toContain('did you mean lid-jammed?');
+  await bench.remove();
+});
+
+test('every shipped condition type has a valid id of its own, and a Korean title', () => {
+  const flawed = integrations.flatMap(({ conditions = [] }) =>
+    conditions.filter(
+      ({ id, title }, index) =>
+        !causeId.test(id) || !Object.hasOwn(ko, title) || conditions.findIndex((one) => one.id === id) < index,
+    ),
+  );
+  expect(flawed).toEqual([]);
+});
+
+test('status causes are handed to the integrations', async () => {
+  const toy = toyIntegration as Integration;
+  let given: IntegrationContext['statusCauses'];
+  const open: Integration['open'] = (settings, context) => {
+    given = context.statusCauses;
+    return toy.open(settings, context);
+  };
+  const keys = 'causes: [{ id: cert-stale, title: stale, status: { kind: Certificate, type: Ready } }]';
+  lab = await startLab('[{ kind: toy, workers: 1 }]', [{ ...toy, open }], 0, { keys });
+  expect(given).toEqual([{ id: 'cert-stale', kind: 'Certificate', conditionType: 'Ready', status: 'False' }]);
+});
+
+test.each([
+  ['{ id: bad-deploy, title: x, alert: A }', 'causes[0].id is the name of a built-in cause'],
+  ['{ id: lid-jammed, title: x, alert: A }', 'causes[0].id is the name of a built-in cause'],
+  ['{ id: My Cause, title: x, alert: A }', 'causes[0].id is not an id'],
+  ['{ id: a, title: x }', 'needs exactly one of alert, log and status'],
+  ['{ id: a, title: x, alert: A, log: { contains: [b] } }', 'needs exactly one of alert, log and status'],
+  ['{ id: a, title: x, alert: A }, { id: a, title: y, alert: B }', 'causes[1].id is declared twice'],
+])('causes: [%s] is refused with its line', (causes, message) => {
+  const text = `version: 1\ncluster: { id: lab }\nintegrations: [{ kind: toy, workers: 1 }]\ncauses: [${causes}]\n`;
+  expect(parseConfig(text, '/homeostat.yaml', { kinds })).toMatchObject({
+    problems: [{ message: expect.stringContaining(message), where: expect.stringContaining('homeostat.yaml:4:') }],
+  });
+});

@@ -1,0 +1,100 @@
+import { expect, test } from 'vitest';
+import { liveGrounds } from '../../agent/views/ask/grounds.ts';
+import { Investigations } from '../../daemon/ask/investigations.ts';
+import type { Job } from '../../model/inventory.ts';
+import { templated } from '../../model/statement.ts';
+import { condition, FaultyCluster, workload } from '../agent/faulty-cluster.ts';
+import { question } from './fixture.ts';
+
+const broken = condition(
+  'no-backend',
+  { kind: 'resource', id: 'Service/shop/tariffs' },
+  {
+    object: { kind: 'Service', namespace: 'shop', name: 'tariffs' },
+    explains: [workload('web')],
+    summary: templated('Service tariffs selects no pod'),
+    field: { path: 'spec.selector', value: 'app=tariff' },
+    fix: { text: templated('Correct the selector'), command: ['kubectl', 'patch', '-p', '{"a":1}'] },
+  },
+);
+const said: Readonly<Record<string, Readonly<Record<string, string[]>>>> = {
+  'shop/db': { events: ['1 Warning FailedMount: no volume', ...[2, 3, 4, 5, 6, 7].map((at) => `${at} Normal Pulled`)] },
+  'shop/web-1': { logs: ['error: an old replica'] },
+  'shop/web-2': { logs: ['fatal: no such table', 'listening'] },
+};
+
+async function ask(faulty: FaultyCluster, text: string) {
+  const answer = await new Investigations({
+    grounds: () => liveGrounds(faulty.agent, faulty.nowMs),
+    describe: async ({ id }) =>
+      Object.entries(said[id] ?? {}).map(([asked, lines]) => ({
+        integration: 'engine',
+        question: asked,
+        means: '',
+        lines,
+        problem: null,
+      })),
+  }).ask(question(text));
+  return { ...answer, facts: answer.claims.map((claim) => claim.text).join('\n') };
+}
+
+const withIncident = new FaultyCluster().report(broken).run(40);
+
+test.each([
+  'Why does web get errors?',
+  'why is tariffs down?',
+  'what is wrong with Service/tariffs?',
+  'Is anything wrong in shop?',
+  'why does web in namespace shop fail?',
+  'what is wrong?',
+  'why is everything so slow?',
+  'why are the pods crashing?',
+])('"%s" is answered with the cause, the field and the fix', async (text) => {
+  const { answer, facts, nextSteps, causes } = await ask(withIncident, text);
+  expect(answer).toContain('Service/shop/tariffs has no back end');
+  expect(facts).toMatch(/Cause: Service tariffs selects no pod.*Field: spec.selector = app=tariff/s);
+  expect(nextSteps[0]).toEqual({ text: 'Correct the selector', command: `kubectl patch -p '{"a":1}'` });
+  expect(causes[0]!.confidence).toBe(0.85);
+});
+
+test.each([
+  ['Why does vouchers not scale up?', 'Nothing is known of vouchers.'],
+  ['Why does the new version of avatars not come up?', 'Nothing is known of avatars.'],
+  ['Why can nobody reach brochure from outside?', 'Nothing is known of brochure.'],
+  ['Is anything wrong with wikki?', 'Nothing is known of wikki; did you mean blog/wiki?'],
+  ['why is the deployment pay-api failing?', 'Nothing is known of pay-api.'],
+  ['why does web in blog fail?', 'Nothing is known of web'],
+  ['vouchers가 왜 안 되나요?', 'vouchers'],
+  ['Is anything wrong with wiki?', 'No incident is open around blog/wiki'],
+  ['Is anything wrong in blog?', 'No incident is open around blog'],
+])('"%s" is not answered with the incident of another namespace', async (text, expected) => {
+  const { answer, facts, causes } = await ask(withIncident, text);
+  expect(answer).toContain(expected);
+  expect([causes, facts.includes('tariffs')]).toEqual([[], false]);
+});
+
+test('a condition within its hold-down is explained when asked about', async () => {
+  const early = new FaultyCluster().report(broken).run(4);
+  const { answer, facts, nextSteps } = await ask(early, 'Why does web get errors?');
+  expect(early.incidents()).toEqual([]);
+  expect(answer).toBe('Service shop/tariffs: Service tariffs selects no pod; no incident is open for it yet.');
+  expect([facts.includes('spec.selector'), nextSteps.length]).toEqual([true, 1]);
+});
+
+test('without an incident it quotes warning events first, and the log of the replica that fails', async () => {
+  const calm = new FaultyCluster().set('shop/web-2', { state: 'starting', ready: false }).run(4);
+  expect(await ask(calm, 'what is wrong with db?')).toMatchObject({
+    answer: 'No incident is open around shop/db. Its logs or events show errors.',
+    facts: expect.stringMatching(/FailedMount.*7 Normal/s),
+    sure: 'likely',
+  });
+  const { facts } = await ask(calm, 'what is wrong with web?');
+  expect([facts.includes('no such table'), facts.includes('an old replica')]).toEqual([true, false]);
+});
+
+test('the name of a scheduled job means its last run', async () => {
+  const faulty = new FaultyCluster();
+  const run = (id: string, state: Job['state']) => ({ id, workloadId: id, state, attempts: 1 }) as Job;
+  faulty.more = { jobs: [run('shop/report-9', 'succeeded'), run('shop/report-10', 'failed')] };
+  expect((await ask(faulty.run(6), 'Why does report produce no files?')).answer).toContain('shop/report-10 failed');
+});

@@ -1,0 +1,21 @@
+import type { Integration } from '../../agent/integration.ts';
+import { durationText } from '../../model/text.ts';
+import { table } from './markdown.ts';
+
+/** One table for each integration that declares condition types. */
+export function declaredConditions(integrations: readonly Integration[]): string[] {
+  return integrations.flatMap(({ kind, conditions = [] }) => {
+    const rows = conditions.map(({ id, title, layer, severity, holdDownMs }) => [
+      `\`${id}\``,
+      title.replace('*', 'NAME'),
+      layer,
+      `SEV${severity}`,
+      durationText(holdDownMs),
+    ]);
+    if (rows.length === 0) return [];
+    return [
+      `The integration \`${kind}\` declares these [conditions](../incidents.md#conditions), which playbook triggers can name as causes:`,
+      table(['Cause', 'Title', 'Layer', 'Default severity', 'Hold-down'], rows),
+    ];
+  });
+}
