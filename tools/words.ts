@@ -1,10 +1,14 @@
-/** `node tools/words.ts [FOLDER...]` prints the texts that the catalogue lacks, as lines for it. */
-import { globSync, readFileSync } from 'node:fs';
+/**
+ * `node tools/words.ts [FOLDER...]` prints the texts that the catalogue lacks, as lines for it.
+ * `node tools/words.ts --reword FILE` changes the English of texts and re-keys their translations.
+ */
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from '@babel/parser';
 import { parse as parseYaml } from 'yaml';
 import { ko } from '../model/words/ko.ts';
 import { keyOf } from '../model/words/language.ts';
+import { reword } from './reword.ts';
 import { type AstNode, childrenOf } from './tidy/ast.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -63,6 +67,11 @@ function textsBelow(node: AstNode): string[] {
   return callee?.name === 'phrase' ? [given[0]!.value] : below;
 }
 
-if (import.meta.main)
+if (import.meta.main && process.argv[2] === '--reword') {
+  const [file] = process.argv.slice(3);
+  const errors = file && existsSync(file) ? reword(root, readFileSync(file, 'utf8')) : ['--reword needs a YAML file'];
+  if (errors.length > 0) console.error(`${errors.join('\n')}\nNothing was changed.`);
+  process.exitCode = errors.length > 0 ? 1 : 0;
+} else if (import.meta.main)
   for (const text of textsIn(process.argv.length > 2 ? process.argv.slice(2) : undefined))
     if (!Object.hasOwn(ko, text)) console.log(`  ${JSON.stringify(text)}: '',`);
