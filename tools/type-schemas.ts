@@ -13,6 +13,13 @@ const sources = [
 
 type Schema = Record<string, unknown>;
 
+/** Statements nest without end and gain codes with every release, so their forms are not spelled out. */
+const statement: Schema = {
+  type: 'object',
+  properties: { code: { type: 'string' }, values: { type: 'object' } },
+  required: ['code', 'values'],
+};
+
 /** The text of each file, by its path from the root of the project. */
 export function typeSchemas(): Record<string, string> {
   const api = new API({ cwd: root });
@@ -61,8 +68,13 @@ class Converter {
     if (type.isTypeReference() && (checker.isArrayType(type) || checker.isTupleType(type))) {
       return { type: 'array', items: this.#union(checker.getTypeArguments(type), field) };
     }
+    if (type.isObjectType() && this.#isStatement(type)) return statement;
     if (type.isObjectType() || type.isIntersectionType()) return this.#named(type, field, () => this.#object(type));
     throw new Error(`${checker.typeToString(type)} has no form in JSON`);
+  }
+
+  #isStatement(type: Type): boolean {
+    return `${this.#checker.getPropertiesOfType(type).map(({ name }) => name)}` === 'code,values';
   }
 
   #union(types: readonly Type[], field: string): Schema {
