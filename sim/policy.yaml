@@ -35,7 +35,7 @@ rules:
     effect: auto
     actions: [instance.restart, instance.start, instance.reconnect-network]
     when: (target.role == "broker" || target.role == "storage" || target.role == "coordinator") && !target.healthy
-    why: A member that is down holds no quorum up; starting it only helps.
+    why: A member that is down does not count toward the quorum; starting it only helps.
 
   - id: scale-workers
     effect: auto
@@ -47,18 +47,18 @@ rules:
     effect: auto
     actions: [workload.scale]
     when: target.role == "gateway" && plan.to == 2.0
-    why: What sits alone on a failing node has somewhere else to go.
+    why: A workload that runs only on a failing node gets an instance elsewhere.
 
   - id: replace-removed
     effect: auto
     actions: [workload.scale]
     when: plan.change == 0.0
-    why: As many as were declared; what somebody removed comes back.
+    why: Restores the declared replica count after instances were removed.
 
   - id: move-leader
     effect: auto
     actions: [replica.transfer-leader]
-    why: A planned change of leader is a pause of a moment; an unplanned one is longer.
+    why: A planned leader change pauses writes briefly; an unplanned one takes longer.
 
   - id: cordon
     effect: auto
@@ -75,13 +75,13 @@ rules:
     effect: auto
     actions: [instance.restart]
     when: target.role == "broker" && diagnosis.cause == "leader-flapping" && diagnosis.confidence >= 0.7
-    why: It stops writers every time it loses the lead; this is one time more, and the last.
+    why: Writers stall each time it loses leadership; a restart stalls them one last time.
 
   - id: rehearsed-with-gain
     effect: auto
     actions: [node.drain, workload.rollback, workload.set-resources, traffic.shed, job.restart]
     when: rehearsal.sparedMs > 60000.0 && diagnosis.confidence >= 0.7
-    why: It can be taken back, and its rehearsal spares more than a minute of SLO time.
+    why: It can be undone, and its rehearsal saves more than a minute of SLO time.
 
   - id: not-rehearsed-with-gain
     effect: ask
@@ -110,7 +110,7 @@ rules:
   - id: stuck-message
     effect: auto
     actions: [queue.quarantine-message]
-    why: The engine itself names one message that no reader digests; it is kept, and a person can put it back.
+    why: The engine itself identifies the poison message; it is kept, and an operator can put it back.
 
   - id: wide
     effect: ask

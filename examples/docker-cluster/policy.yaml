@@ -50,7 +50,7 @@ rules:
     effect: auto
     actions: [workload.scale]
     when: plan.change == 0.0
-    why: As many as were declared; what somebody removed comes back.
+    why: Restores the declared replica count after instances were removed.
 
   - id: healthy-broker
     effect: ask

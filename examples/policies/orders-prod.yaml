@@ -33,7 +33,7 @@ approval:
   from: [oncall]
   need: 1
   expires: 10m # silence is a deny
-  ownRequest: false # whoever asked may not approve
+  ownRequest: false # the requester may not approve their own request
 
 escalation: # who is called about something grave that nobody is on; the next one where nobody acknowledges
   - { to: oncall }

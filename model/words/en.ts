@@ -22,6 +22,7 @@ import { restartWords } from './en/restarts.ts';
 import { sharedCauseWords } from './en/shared-cause.ts';
 import { twinWords } from './en/twin.ts';
 import { warningWords } from './en/warnings.ts';
+import { earlierQuotes } from './ko/earlier-quotes.ts';
 import { shipped } from './ko/statements/shipped.ts';
 import { translated } from './language.ts';
 
@@ -31,7 +32,8 @@ import { translated } from './language.ts';
  */
 export const en = {
   /** Somebody's own words; only what the shipped playbooks and policies say is translated. */
-  quoted: ({ text }: { text: string }) => (Object.hasOwn(shipped, text) ? translated(text) : text),
+  quoted: ({ text }: { text: string }) =>
+    Object.hasOwn(shipped, text) || Object.hasOwn(earlierQuotes, text) ? translated(text) : text,
   /** A sentence that an integration declares, so that the core needs no code for it. */
   templated: ({ template, detail }: { template: string; detail: readonly string[] }) =>
     translated(template).replace(/\{(\d+)\}/g, (_, place) => detail[place] ?? ''),

@@ -1,6 +1,6 @@
 version: 1
 playbook: add-second-instance
-summary: Add an instance elsewhere where all of a workload sits on what is failing
+summary: Add an instance elsewhere when all instances of a workload are on failing nodes
 
 params:
   alone: { type: workload, from: alone-there, maxItems: 3 }

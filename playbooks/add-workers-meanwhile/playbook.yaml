@@ -1,6 +1,6 @@
 version: 1
 playbook: add-workers-meanwhile
-summary: Add workers, four at most, while those that a fault has left or slowed down do not keep up
+summary: Add up to four workers while those that survived a fault cannot keep up
 
 params:
   workers: { type: workload, from: workloads-there, maxItems: 2 }

@@ -1,6 +1,6 @@
 version: 1
 playbook: cordon-failing-node
-summary: Place nothing new on a node that is failing
+summary: Cordon a failing node
 
 params:
   node: { type: node, from: node }

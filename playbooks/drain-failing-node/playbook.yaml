@@ -1,6 +1,6 @@
 version: 1
 playbook: drain-failing-node
-summary: Move what runs on a failing node to others
+summary: Drain a failing node
 
 params:
   nodes: { type: node, from: nodes-there, maxItems: 3 }

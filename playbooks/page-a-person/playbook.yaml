@@ -1,6 +1,6 @@
 version: 1
 playbook: page-a-person
-summary: Call a person where nothing that is safe to do by itself would help
+summary: Page the on-call when no safe automatic action would help
 
 params:
   cluster: { type: cluster, from: cluster }

@@ -1,6 +1,6 @@
 version: 1
 playbook: page-about-rollout
-summary: Call a person about a bad rollout that cannot be taken back
+summary: Page the on-call about a bad rollout that cannot be rolled back
 
 params:
   cluster: { type: cluster, from: cluster }

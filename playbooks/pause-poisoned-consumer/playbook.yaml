@@ -1,6 +1,6 @@
 version: 1
 playbook: pause-poisoned-consumer
-summary: Stop reading a queue whose messages take its readers down
+summary: Pause consumption of a queue whose messages crash its consumers
 
 params:
   queue: { type: queue, from: queue }

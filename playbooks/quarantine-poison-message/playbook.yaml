@@ -1,6 +1,6 @@
 version: 1
 playbook: quarantine-poison-message
-summary: Put aside the one message that no reader digests, so that what waits behind it goes on
+summary: Quarantine a poison message, so that the backlog behind it can drain
 
 params:
   queue: { type: queue, from: queue }

@@ -1,6 +1,6 @@
 version: 1
 playbook: raise-memory-limit
-summary: Give a workload half as much memory again whose processes are killed at their limit as soon as they start
+summary: Raise the memory limit by 50 % for a workload that runs out of memory at startup
 
 params:
   workload: { type: workload, from: workload }

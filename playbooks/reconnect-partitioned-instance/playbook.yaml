@@ -1,6 +1,6 @@
 version: 1
 playbook: reconnect-partitioned-instance
-summary: Attach an instance to its network again
+summary: Reconnect an instance to its network
 
 params:
   cut: { type: instance, from: ill-together, maxItems: 10 }

@@ -1,6 +1,6 @@
 version: 1
 playbook: replace-removed-instance
-summary: Put back what somebody removed, up to the declared number of instances
+summary: Recreate removed instances, up to the declared replica count
 
 params:
   workload: { type: workload, from: workload }

@@ -1,6 +1,6 @@
 version: 1
 playbook: restart-after-outage
-summary: Start again what went down with its node, once the node is back
+summary: Start the instances that went down with their node, once the node is back
 
 params:
   dead: { type: instance, from: stopped-there, maxItems: 10 }

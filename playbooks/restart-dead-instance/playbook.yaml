@@ -1,6 +1,6 @@
 version: 1
 playbook: restart-dead-instance
-summary: Start an instance again whose process has ended
+summary: Restart an instance whose process has exited
 
 params:
   dead: { type: instance, from: down-together, maxItems: 10 }

@@ -1,6 +1,6 @@
 version: 1
 playbook: restart-flapping-leader
-summary: Restart the member that loses the lead of its group again and again
+summary: Restart the member whose leadership is flapping
 
 params:
   flapping: { type: instance, from: members, maxItems: 10 }

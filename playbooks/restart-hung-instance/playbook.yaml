@@ -1,6 +1,6 @@
 version: 1
 playbook: restart-hung-instance
-summary: Restart an instance that runs but does nothing
+summary: Restart a hung instance
 
 params:
   hung: { type: instance, from: ill-together, maxItems: 10 }

@@ -1,6 +1,6 @@
 version: 1
 playbook: restart-in-turn
-summary: Restart the next member of a workload, while all copies are in sync
+summary: Restart the next member of a workload, while all replicas are in sync
 
 params:
   member: { type: instance, from: oldest }

@@ -1,6 +1,6 @@
 version: 1
 playbook: rollback-bad-deploy
-summary: Return a workload to the version before the one that broke it
+summary: Roll a workload back to the version before the one that broke it
 
 params:
   workload: { type: workload, from: workload }

@@ -1,6 +1,6 @@
 version: 1
 playbook: scale-on-backlog
-summary: Add workers, four at most, while more arrives than the present ones can finish
+summary: Add up to four workers while the load exceeds their capacity
 
 params:
   workers: { type: workload, from: workload }

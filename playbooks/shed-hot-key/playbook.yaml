@@ -1,6 +1,6 @@
 version: 1
 playbook: shed-hot-key
-summary: Turn away a part of the load while one key has more messages than its reader can do
+summary: Shed part of the load while a hot key overloads its consumer
 
 params:
   gateway: { type: workload, from: producer }

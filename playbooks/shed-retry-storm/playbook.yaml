@@ -1,6 +1,6 @@
 version: 1
 playbook: shed-retry-storm
-summary: Turn away a part of the load until a queue that feeds on its own retries has drained
+summary: Shed part of the load until a queue in a retry storm has drained
 
 params:
   gateway: { type: workload, from: producer }

@@ -1,6 +1,6 @@
 version: 1
 playbook: rescale-saturated-job
-summary: Double the parallelism of a job that is busy all the time
+summary: Double the parallelism of a saturated job
 
 params:
   job: { type: job, from: cause }

@@ -1,6 +1,6 @@
 version: 1
 playbook: restore-looping-job
-summary: Put a job that restarts for ever back to its last savepoint
+summary: Restore a job in a restart loop from its last savepoint
 
 params:
   job: { type: job, from: cause }

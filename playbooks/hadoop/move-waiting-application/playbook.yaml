@@ -1,6 +1,6 @@
 version: 1
 playbook: move-waiting-application
-summary: Move an application that its queue does not start to one that has room
+summary: Move a pending application to a queue that has capacity
 
 params:
   job: { type: job, from: cause }

@@ -1,6 +1,6 @@
 version: 1
 playbook: run-balancer
-summary: Run the balancer where DataNodes differ widely in how full they are
+summary: Run the balancer when disk usage differs widely between DataNodes
 
 params:
   group: { type: replica-group, from: cause }

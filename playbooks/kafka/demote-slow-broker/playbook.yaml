@@ -1,6 +1,6 @@
 version: 1
 playbook: demote-slow-broker
-summary: Take the lead of its partitions from a slow broker
+summary: Move partition leadership away from a slow broker
 
 params:
   member: { type: instance, from: cause }

@@ -1,6 +1,6 @@
 version: 1
 playbook: limit-runaway-client
-summary: Set a quota for a client that writes more than any may
+summary: Set a quota for a client that exceeds the allowed write rate
 
 params:
   group: { type: replica-group, from: cause }

@@ -1,6 +1,6 @@
 version: 1
 playbook: raise-autoscaler-ceiling
-summary: Let an autoscaler that stands at its ceiling make half as many again
+summary: Raise the maximum of an autoscaler by 50 % when it has reached it
 
 params:
   workload: { type: workload, from: workload }

@@ -1,6 +1,6 @@
 version: 1
 playbook: replace-outdated-member
-summary: Replace the broken member of a stateful set whose template has been mended
+summary: Replace the broken pod of a StatefulSet whose template has been fixed
 
 params:
   member: { type: instance, from: outdated }

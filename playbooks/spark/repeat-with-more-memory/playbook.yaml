@@ -1,6 +1,6 @@
 version: 1
 playbook: repeat-with-more-memory
-summary: Run an application again with twice the memory, whose executors ran out of it
+summary: Rerun an application with twice the memory after its executors ran out of it
 
 params:
   job: { type: job, from: cause }

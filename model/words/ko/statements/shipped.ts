@@ -8,59 +8,54 @@ export const shipped = {
   'the message is kept in quarantine, from where a person puts it back':
     '메시지는 격리 보관되며 담당자가 되돌려 넣을 수 있음',
   'a page changes nothing in the cluster': '호출은 클러스터를 바꾸지 않음',
-  'Add an instance elsewhere where all of a workload sits on what is failing':
+  'Add an instance elsewhere when all instances of a workload are on failing nodes':
     '워크로드 전체가 장애 지점에 있을 때 다른 곳에 인스턴스 추가',
-  'Add workers, four at most, while those that a fault has left or slowed down do not keep up':
+  'Add up to four workers while those that survived a fault cannot keep up':
     '장애로 처리량이 부족한 동안 워커를 최대 4개 추가',
-  'Place nothing new on a node that is failing': '고장 징후가 있는 노드에 새 배치 차단',
-  'Move what runs on a failing node to others': '고장 징후가 있는 노드의 인스턴스 이전',
-  'Double the parallelism of a job that is busy all the time': '포화된 작업의 병렬도를 두 배로 상향',
-  'Put a job that restarts for ever back to its last savepoint': '재시작을 반복하는 작업을 마지막 세이브포인트로 복원',
+  'Cordon a failing node': '고장 징후가 있는 노드에 새 배치 차단',
+  'Drain a failing node': '고장 징후가 있는 노드의 인스턴스 이전',
+  'Double the parallelism of a saturated job': '포화된 작업의 병렬도를 두 배로 상향',
+  'Restore a job in a restart loop from its last savepoint': '재시작을 반복하는 작업을 마지막 세이브포인트로 복원',
   'Put a DataNode that has lost a disk into maintenance': '디스크를 잃은 DataNode를 유지보수 모드로 전환',
-  'Move an application that its queue does not start to one that has room':
-    '대기 중인 애플리케이션을 여유 있는 큐로 이동',
-  'Run the balancer where DataNodes differ widely in how full they are': 'DataNode 사용률 차이가 클 때 밸런서 실행',
-  'Take the lead of its partitions from a slow broker': '느린 브로커의 파티션 리더 이전',
+  'Move a pending application to a queue that has capacity': '대기 중인 애플리케이션을 여유 있는 큐로 이동',
+  'Run the balancer when disk usage differs widely between DataNodes': 'DataNode 사용률 차이가 클 때 밸런서 실행',
+  'Move partition leadership away from a slow broker': '느린 브로커의 파티션 리더 이전',
   'Give partitions back to their preferred leaders': '파티션을 선호 리더로 복원',
-  'Set a quota for a client that writes more than any may': '과다하게 쓰는 클라이언트에 쿼터 설정',
+  'Set a quota for a client that exceeds the allowed write rate': '과다하게 쓰는 클라이언트에 쿼터 설정',
   'Move the replicas of a failed disk to other brokers': '고장 난 디스크의 복제본을 다른 브로커로 이전',
   'Kill a job that has finished no task for too long': '오랫동안 진행이 없는 작업 강제 종료',
   'Move the pods of the one node that is lost or under pressure': '다운되었거나 자원이 부족한 노드의 파드 이전',
   'Double a volume that is about to be full': '곧 가득 찰 볼륨을 두 배로 확장',
   'Pause a failing rollout that must not be rolled back': '롤백할 수 없는 실패한 롤아웃 일시 정지',
-  'Let an autoscaler that stands at its ceiling make half as many again':
-    '상한에 닿은 오토스케일러의 상한을 1.5배로 상향',
-  'Replace the broken member of a stateful set whose template has been mended':
+  'Raise the maximum of an autoscaler by 50 % when it has reached it': '상한에 닿은 오토스케일러의 상한을 1.5배로 상향',
+  'Replace the broken pod of a StatefulSet whose template has been fixed':
     '템플릿이 수정된 스테이트풀셋의 고장 난 멤버 교체',
-  'Call a person where nothing that is safe to do by itself would help': '안전한 자동 조치가 없을 때 담당자 호출',
-  'Call a person about a bad rollout that cannot be taken back': '되돌릴 수 없는 배포 결함으로 담당자 호출',
-  'Stop reading a queue whose messages take its readers down': '컨슈머를 다운시키는 큐의 소비 중단',
-  'Put aside the one message that no reader digests, so that what waits behind it goes on':
-    '처리할 수 없는 메시지를 격리해 적체 해소',
-  'Give a workload half as much memory again whose processes are killed at their limit as soon as they start':
+  'Page the on-call when no safe automatic action would help': '안전한 자동 조치가 없을 때 담당자 호출',
+  'Page the on-call about a bad rollout that cannot be rolled back': '되돌릴 수 없는 배포 결함으로 담당자 호출',
+  'Pause consumption of a queue whose messages crash its consumers': '컨슈머를 다운시키는 큐의 소비 중단',
+  'Quarantine a poison message, so that the backlog behind it can drain': '처리할 수 없는 메시지를 격리해 적체 해소',
+  'Raise the memory limit by 50 % for a workload that runs out of memory at startup':
     '시작 직후 메모리 초과로 종료되는 워크로드의 한도를 1.5배로 상향',
   'Reboot a node that does not come back by itself': '스스로 복구되지 않는 노드 재부팅',
   'Free the scratch space of a node before its disk is full': '디스크가 차기 전에 노드의 임시 공간 정리',
-  'Attach an instance to its network again': '인스턴스를 네트워크에 재연결',
-  'Put back what somebody removed, up to the declared number of instances': '삭제된 인스턴스를 선언된 수만큼 복구',
-  'Start again what went down with its node, once the node is back': '노드 복구 후, 함께 다운됐던 인스턴스 재시작',
-  'Start an instance again whose process has ended': '프로세스가 종료된 인스턴스 재시작',
+  'Reconnect an instance to its network': '인스턴스를 네트워크에 재연결',
+  'Recreate removed instances, up to the declared replica count': '삭제된 인스턴스를 선언된 수만큼 복구',
+  'Start the instances that went down with their node, once the node is back':
+    '노드 복구 후, 함께 다운됐던 인스턴스 재시작',
+  'Restart an instance whose process has exited': '프로세스가 종료된 인스턴스 재시작',
   'Start a failed job again from its last finished stage': '실패한 작업을 마지막 완료 스테이지부터 재시작',
-  'Restart the member that loses the lead of its group again and again': '리더를 반복해서 잃는 멤버 재시작',
-  'Restart an instance that runs but does nothing': '실행 중이나 멈춰 있는 인스턴스 재시작',
-  'Restart the next member of a workload, while all copies are in sync':
+  'Restart the member whose leadership is flapping': '리더를 반복해서 잃는 멤버 재시작',
+  'Restart a hung instance': '실행 중이나 멈춰 있는 인스턴스 재시작',
+  'Restart the next member of a workload, while all replicas are in sync':
     '모든 복제본이 동기화된 상태에서 다음 멤버 재시작',
   'Start a worker again that was killed at its memory limit': '메모리 한도 초과로 종료된 워커 재시작',
   'Restart a worker whose memory will reach its limit, before it is killed': '메모리가 한도에 닿기 전에 워커 재시작',
-  'Return a workload to the version before the one that broke it': '워크로드를 문제 이전 버전으로 롤백',
-  'Add workers, four at most, while more arrives than the present ones can finish':
-    '유입량이 처리량을 넘는 동안 워커를 최대 4개 추가',
-  'Turn away a part of the load while one key has more messages than its reader can do':
-    '특정 키에 메시지가 쏠리는 동안 부하 일부 차단',
-  'Turn away a part of the load until a queue that feeds on its own retries has drained':
-    '재시도로 불어난 큐가 빌 때까지 부하 일부 차단',
+  'Roll a workload back to the version before the one that broke it': '워크로드를 문제 이전 버전으로 롤백',
+  'Add up to four workers while the load exceeds their capacity': '유입량이 처리량을 넘는 동안 워커를 최대 4개 추가',
+  'Shed part of the load while a hot key overloads its consumer': '특정 키에 메시지가 쏠리는 동안 부하 일부 차단',
+  'Shed part of the load until a queue in a retry storm has drained': '재시도로 불어난 큐가 빌 때까지 부하 일부 차단',
   'Decommission a worker on which tasks fail that succeed elsewhere': '태스크가 유독 실패하는 워커 제외',
-  'Run an application again with twice the memory, whose executors ran out of it':
+  'Rerun an application with twice the memory after its executors ran out of it':
     '익스큐터 메모리가 부족했던 애플리케이션을 두 배의 메모리로 재실행',
   'Move leadership away from a broker whose node or disk is failing':
     '노드나 디스크에 고장 징후가 있는 브로커의 리더 이전',
@@ -98,24 +93,24 @@ export const shipped = {
   'it had failed; running it again takes nothing away': '이미 실패한 작업이라 재실행해도 잃을 것이 없음',
   'Workers and gateways are replaceable; the queue delivers again what was not acknowledged.':
     '워커와 게이트웨이는 교체할 수 있고, 미확인 메시지는 큐가 다시 전달합니다.',
-  'A member that is down holds no quorum up; starting it only helps.':
+  'A member that is down does not count toward the quorum; starting it only helps.':
     '다운된 멤버는 정족수에 기여하지 않으므로 시작해서 나쁠 것이 없습니다.',
   'Bounded, cheap, and taken back as easily.': '범위와 비용이 작고 쉽게 되돌릴 수 있습니다.',
-  'What sits alone on a failing node has somewhere else to go.':
+  'A workload that runs only on a failing node gets an instance elsewhere.':
     '고장 징후가 있는 노드에만 있던 워크로드가 옮겨 갈 곳을 얻습니다.',
-  'As many as were declared; what somebody removed comes back.': '삭제된 인스턴스를 선언된 수만큼만 복구합니다.',
-  'A planned change of leader is a pause of a moment; an unplanned one is longer.':
+  'Restores the declared replica count after instances were removed.': '삭제된 인스턴스를 선언된 수만큼만 복구합니다.',
+  'A planned leader change pauses writes briefly; an unplanned one takes longer.':
     '계획된 리더 교체는 잠깐이지만, 갑작스러운 교체는 더 오래 멈춥니다.',
   'New work goes elsewhere; nothing that runs is touched.':
     '새 작업만 다른 곳에 배치하고 실행 중인 것은 건드리지 않습니다.',
   'A change of leader stops writers for a moment.': '리더가 바뀌는 동안 쓰기가 잠시 멈춥니다.',
-  'It stops writers every time it loses the lead; this is one time more, and the last.':
+  'Writers stall each time it loses leadership; a restart stalls them one last time.':
     '리더를 잃을 때마다 쓰기가 멈추므로, 한 번 더 멈추고 끝내는 편이 낫습니다.',
-  'It can be taken back, and its rehearsal spares more than a minute of SLO time.':
+  'It can be undone, and its rehearsal saves more than a minute of SLO time.':
     '되돌릴 수 있고, 리허설상 SLO 손실을 1분 넘게 줄입니다.',
   'Touches more than one part, and nothing says that it would help; a person decides.':
     '여러 곳에 영향을 주고 효과의 근거도 없어 담당자가 결정합니다.',
-  'The engine itself names one message that no reader digests; it is kept, and a person can put it back.':
+  'The engine itself identifies the poison message; it is kept, and an operator can put it back.':
     '엔진이 처리 불가 메시지를 특정했습니다. 메시지는 보관되며 되돌려 넣을 수 있습니다.',
   'Touches more than one part; a person decides.': '여러 곳에 영향을 주므로 담당자가 결정합니다.',
   'Data may be lost; two people decide.': '데이터가 손실될 수 있어 두 사람이 결정합니다.',
