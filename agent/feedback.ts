@@ -56,8 +56,9 @@ function refusal({ incidents, signals, diagnoses, feedback }: Knowledge, { incid
   const [incident, about] = [incidents.get(incidentId), { incident: incidentId }];
   if (says === 'undo')
     return feedback.has(incidentId) ? null : no('FEEDBACK_UNKNOWN', stated('feedback-none', about), 'feedback ls');
+  if (incident === undefined) return no('INCIDENT_UNKNOWN', stated('no-such-incident', about), 'incident ls');
   // A question about planned capacity has an incident's id, and no signal.
-  if (!incident?.signalIds.length) return no('INCIDENT_UNKNOWN', stated('nothing-detected', about), 'incident ls');
+  if (incident.signalIds.length === 0) return no('INCIDENT_UNKNOWN', stated('nothing-detected', about), 'incident ls');
   if (says === 'wrong-cause' && !diagnoses.get(incidentId)?.causes.length)
     return no('FEEDBACK_NO_CAUSE', stated('no-cause-named', about), `incident show ${incidentId}`);
   if (says !== 'not-an-incident' || incident.resolvedAtMs !== null) return null;

@@ -112,7 +112,7 @@ export function refuseForeignPages(context: Context, hostNames: readonly string[
   }
   const origin = context.req.header('origin');
   if (origin !== undefined && origin !== `http://${host}` && origin !== `https://${host}`) {
-    throw new HttpProblem(403, 'ORIGIN_NOT_ALLOWED', phrase('the request comes from a page of another origin'), {
+    throw new HttpProblem(403, 'ORIGIN_NOT_ALLOWED', phrase('the request comes from another origin'), {
       hint: phrase('call the API from a program, not from a page'),
     });
   }
@@ -140,7 +140,7 @@ function refuseStrangers(
   { needsName, sentToken }: { needsName: boolean; sentToken: boolean },
 ): void {
   if (sentToken)
-    throw new HttpProblem(401, 'TOKEN_UNKNOWN', phrase('no token has this secret'), {
+    throw new HttpProblem(401, 'TOKEN_UNKNOWN', phrase('the token is not valid'), {
       hint: phrase('see the token file in the state directory; homeostat doctor says whether it can be read'),
     });
   if (!needsName && isOwnProgram(context)) return;

@@ -45,8 +45,8 @@ const unzip = promisify(gunzip);
 export async function readBytes(request: Request, bytesMax: number): Promise<Uint8Array> {
   const packing = (request.headers.get('content-encoding') ?? 'identity').trim().toLowerCase();
   if (packing !== 'gzip' && packing !== 'identity') {
-    throw new HttpProblem(415, 'NOT_GZIP', () => t`the body is packed by ${packing}`, {
-      hint: phrase('pack it by gzip, or not at all'),
+    throw new HttpProblem(415, 'NOT_GZIP', () => t`the body is compressed with ${packing}`, {
+      hint: phrase('use gzip or no compression'),
     });
   }
   const bytes = await readRaw(request, bytesMax);
@@ -55,14 +55,14 @@ export async function readBytes(request: Request, bytesMax: number): Promise<Uin
     return await unzip(bytes, { maxOutputLength: bytesMax });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') throw tooLarge(bytesMax);
-    throw new HttpProblem(400, 'NOT_GZIP', phrase('the body cannot be unpacked'), {
-      hint: phrase('pack it by gzip, or not at all'),
+    throw new HttpProblem(400, 'NOT_GZIP', phrase('the body cannot be decompressed'), {
+      hint: phrase('use gzip or no compression'),
     });
   }
 }
 
 function tooLarge(bytesMax: number): HttpProblem {
-  return new HttpProblem(413, 'TOO_LARGE', () => t`at most ${bytesMax} bytes are taken`, {
+  return new HttpProblem(413, 'TOO_LARGE', () => t`the limit is ${bytesMax} bytes`, {
     hint: phrase('send less at once'),
   });
 }

@@ -18,15 +18,15 @@ export class Places {
    * @throws HttpProblem where the caller has taken all of theirs
    */
   take(caller: Caller | null): () => void {
-    const who = caller?.personId ?? phrase('whoever names nobody');
+    const who = caller?.personId ?? phrase('an anonymous caller');
     const before = this.#taken.get(who) ?? 0;
     if (before >= this.#most) {
       throw new HttpProblem(
         429,
         'TOO_MANY_AT_ONCE',
-        () => t`${translated(who)} has ${before} ${translated(this.#what)} open, as many as one may`,
+        () => t`${translated(who)} has ${before} ${translated(this.#what)} open, which is the limit`,
         {
-          hint: phrase('end one of them, or give each program a token of its own'),
+          hint: phrase('close one of them, or give each client its own token'),
         },
       );
     }

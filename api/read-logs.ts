@@ -10,7 +10,8 @@ const writersMax = 7;
 export async function readLogs(agent: Pick<AgentFace, 'grounds' | 'describe'>, name: string): Promise<Logs> {
   const grounds = agent.grounds();
   const writers = writersOf(grounds, name);
-  if (writers.length === 0) return { tails: [], leftOut: 0, problem: t`${escapeText(name)} is not in sight` };
+  if (writers.length === 0)
+    return { tails: [], leftOut: 0, problem: t`${escapeText(name)} is not in the observed inventory` };
   const heard = writers.slice(0, writersMax).map(async (entity) => ({ entity, answers: await agent.describe(entity) }));
   return logsView(grounds, await Promise.all(heard), writers.length - heard.length);
 }

@@ -80,7 +80,7 @@ export class Sessions {
     if (session === null) return null;
     const looks = ['GET', 'HEAD'].includes(context.req.method);
     if (looks || digest(context.req.header('homeostat-proof')) === session.proofDigest) return session.holder();
-    throw new HttpProblem(403, 'PROOF_MISSING', phrase('this command does not come from the page that signed in'), {
+    throw new HttpProblem(403, 'PROOF_MISSING', phrase('this command does not come from the signed-in web UI'), {
       hint: phrase('sign out, and in again'),
     });
   }
@@ -105,7 +105,7 @@ export class Sessions {
     const caller = holder();
     if (caller !== null && allows(caller, 'read'))
       return { personId: caller.personId, holder, untilMs: this.#clock.nowMs() + forMs };
-    throw new HttpProblem(401, 'TOKEN_UNKNOWN', phrase('this link or token does not let anybody in'), {
+    throw new HttpProblem(401, 'TOKEN_UNKNOWN', phrase('this link or token is not valid'), {
       hint: phrase('homeostat page makes a new link'),
     });
   }

@@ -25,7 +25,7 @@ export class Shares {
     const who = nameOf(caller);
     const all = new Set([who, ...this.#now.keys(), ...this.#before.keys()]).size;
     if ((this.#now.get(who) ?? 0) < this.#most / all) return;
-    throw new HttpProblem(429, 'SHARE_USED', () => t`${who} has sent its share of what is taken in a second`, {
+    throw new HttpProblem(429, 'SHARE_USED', () => t`${who} has exceeded its ingest rate limit`, {
       hint: phrase('send it again after the time that Retry-After names'),
     });
   }

@@ -70,7 +70,7 @@ function refusal(
   code: 'TOKENS_MISSING' | 'TOKENS_UNSAFE' | 'TOKENS_INVALID',
   where: string,
   message: string,
-  hint = t`mend it, or remove it: the next start writes another`,
+  hint = t`fix the file, or remove it: the next start writes a new one`,
 ): ReadTokens {
   return { ok: false, problem: { code, message, where, hint } };
 }

@@ -278,7 +278,7 @@ export class Bot {
   async #answer(came: Came, meaning: Meaning, note: string | null, key: string): Promise<void> {
     const { verb, decisionId, planHash } = meaning;
     if (decisionId === null || planHash === null)
-      return this.#tell(came, () => t`Nothing is asked there; nothing ran.`);
+      return this.#tell(came, () => t`No approval is pending there; nothing ran.`);
     const answer = verb === 'approve' ? 'approve' : 'deny';
     await this.#act(came, { type: 'answer', decisionId, planHash, answer, reason: note }, key);
   }

@@ -53,7 +53,7 @@ export function noteOf({ seq, record }: JournalRow, knownSeverity: number | null
 function approvalText({ id, state, answers, need, expiresAtMs, why, atMs }: Approval): string {
   const last = answers.at(-1);
   if (last === undefined && state === 'requested') {
-    return t`${id} asks ${need.need} of ${need.from.join(', ')}, until ${clockTime(expiresAtMs)} UTC`;
+    return t`${id} needs approval from ${need.need} of ${need.from.join(', ')}, until ${clockTime(expiresAtMs)} UTC`;
   }
   const by = last === undefined ? '' : t`, last answer ${term(last.answer)} by ${last.person.id}`;
   return `${id} ${term(state)} ${clockTime(atMs)}${by}${why === null ? '' : `: ${told(why)}`}`;

@@ -19,6 +19,7 @@ import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { causeKinds } from '../model/incident.ts';
 import { feedbackSayings } from '../model/saying.ts';
 import { clockTime, durationText, entityName, escapeText } from '../model/text.ts';
+import { isApproved } from '../model/verdict.ts';
 import { type Language, t, term } from '../model/words/language.ts';
 import { latestDecision } from './incident-card.ts';
 import { partsMessage } from './investigate.ts';
@@ -169,12 +170,13 @@ function statusMessage(face: AgentFace, nowMs: number): Message {
   return linesMessage(t`${status.clusterId}: ${status.notReadyWhy ?? term('ready')}, mode ${term(status.mode)}`, [
     ...(brake === null ? [] : [t`stopped: ${brake}`]),
     ...(status.policyProblem === null ? [] : [t`policy refused, the mode is lowered: ${status.policyProblem}`]),
-    t`${needsYou.length} waiting for people, ${openIncidents.length} incidents open`,
+    t`${needsYou.length} waiting for an operator, ${openIncidents.length} incidents open`,
     ...needsYou
       .filter(({ question }) => question === null)
       .slice(0, linesMax)
       .map(
-        ({ incidentId, blockedBy }) => t`${incidentId} needs people: ${blockedBy.rule}, freed by ${blockedBy.freedBy}`,
+        ({ incidentId, blockedBy }) =>
+          t`${incidentId} needs an operator: ${blockedBy.rule}; to unblock: ${blockedBy.freedBy}`,
       ),
     ...openIncidents
       .slice(0, linesMax)
@@ -200,9 +202,12 @@ function whyMessage(face: AgentFace, about: string): Message {
   const id: DecisionId | null = /^D-\d+$/.test(about) ? (about as DecisionId) : (latest?.id ?? null);
   const view = id === null ? null : decisionView(face.knowledge(), id);
   if (view === null) return linesMessage(t`nothing was decided about ${escapeText(about, 40)}`);
-  const checks = view.verdict?.checks.filter((check) => !check.ok || check.effect !== 'auto') ?? [];
+  const { verdict } = view;
+  const checks = verdict?.checks.filter((check) => !check.ok || check.effect !== 'auto') ?? [];
   return linesMessage(`${view.id} ${term(view.state)}: ${view.plan.summary}`, [
-    ...(view.verdict === null ? [] : [t`${term(view.verdict.effect)} by ${view.verdict.rule}: ${view.verdict.why}`]),
+    ...(verdict === null
+      ? []
+      : [isApproved(verdict) ? verdict.why : t`${term(verdict.effect)} by ${verdict.rule}: ${verdict.why}`]),
     escapeText(benefitText(view.plan)),
     ...checks.slice(0, linesMax).map((check) => `${check.name}: ${term(check.effect)}, ${check.why}`),
     ...view.said.map(({ said, was, hit }) => t`expected ${said}; measured ${was}${heldText(hit)}`),
@@ -216,14 +221,14 @@ function forecastMessage(face: AgentFace, about: string, nowMs: number): Message
     ...forecasts.flatMap(({ entity, metric, ahead }) =>
       ahead?.crossMsP50 == null
         ? []
-        : [t`${entityName(entity)} ${metric} meets its limit in ${durationText(ahead.crossMsP50)}`],
+        : [t`${entityName(entity)} ${metric} reaches its limit in ${durationText(ahead.crossMsP50)}`],
     ),
     ...predictions.map(
       (one) => t`${failingName(one)} ${term(one.how)} within ${durationText(one.leftMs)} (${failingChance(one)})`,
     ),
   ];
   return linesMessage(
-    lines.length === 0 ? t`no limit is met within the horizon` : t`Expected`,
+    lines.length === 0 ? t`no limit is reached within the forecast horizon` : t`Expected`,
     lines.slice(0, linesMax),
   );
 }

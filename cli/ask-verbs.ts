@@ -13,7 +13,7 @@ export const askVerbs: readonly VerbEntry[] = [
     args: '<question...>',
     summary: phrase('Investigate a question, in English or Korean, and show the evidence'),
     options: [
-      ['--follow', phrase('go on from your last question')],
+      ['--follow', phrase('follow up on your last question')],
       ['--model <name>', phrase('none: by rules alone; default: the configured one')],
     ],
     more: tools,
@@ -24,7 +24,7 @@ export const askVerbs: readonly VerbEntry[] = [
     name: 'investigator look',
     alias: 'look',
     args: '<tool> [about]',
-    summary: phrase('Use one tool of the investigator on an entity or an incident'),
+    summary: phrase('Run one investigator tool on an entity or an incident'),
     options: [
       ['--search <words>', toolParameters.search],
       ['--minutes <count>', toolParameters.minutes],
@@ -46,8 +46,8 @@ export const askVerbs: readonly VerbEntry[] = [
     args: '<file>',
     summary: phrase('Record what the running agent sees, with the true cause, to score investigators on'),
     options: [
-      ['--cause <kind>', phrase('what is really wrong')],
-      ['--entity <id>', phrase('with what')],
+      ['--cause <kind>', phrase('the true root cause')],
+      ['--entity <id>', phrase('the affected entity')],
       ['--question <text>', phrase('what is asked; default: What is wrong?')],
     ],
     example: 'homeostat case record hang.json.gz --cause instance-hang --entity worker-3',

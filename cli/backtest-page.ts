@@ -96,7 +96,7 @@ export function pictureOf({ title, values, atMs = null, spans = [], next }: Pict
   const at = isTimed ? timeOfRow(atMs) : (row: number) => row + 1;
   const [from, to] = [at(0), at(values.length + (next?.mean.length ?? 0) - 1)];
   const picture = linePicture({
-    says: t`${values.length} values${spans.length === 0 ? '' : t`, odd in ${spans.length} stretches`}`,
+    says: t`${values.length} values${spans.length === 0 ? '' : t`, anomalous in ${spans.length} intervals`}`,
     unit: '{}',
     from,
     to,

@@ -22,7 +22,7 @@ export function checkState(config: Config): Finding[] {
       checkStateFormats(config.stateDir);
       const { rows, findings } = verifyJournal(config.stateDir, config.audit.anchorPath);
       if (findings[0] !== undefined) throw new JournalError('JOURNAL_CORRUPT', findings[0].why);
-      return t`${rows} rows, and the chain holds`;
+      return t`${rows} rows, hash chain verified`;
     }),
     checkFile(config, phrase('lease'), lease, () => {
       openSqliteLease(lease).close();
@@ -35,11 +35,12 @@ export function checkState(config: Config): Finding[] {
 function checkOwner(config: Config): Finding {
   const { stateDir } = config;
   if (((statSync(stateDir, { throwIfNoEntry: false })?.mode ?? 0) & 0o002) !== 0) {
-    const says = t`anybody on this machine may write into ${stateDir}, tokens and addresses too`;
+    const says = t`${stateDir} is world-writable, including its tokens and addresses`;
     return { result: 'WARN', what: phrase('files'), says, fix: `chmod o-w ${stateDir}` };
   }
   const open = filesOpenToOthers(config);
-  if (open.length === 0) return { result: 'ok', what: phrase('files'), says: t`for their owner alone`, fix: null };
+  if (open.length === 0)
+    return { result: 'ok', what: phrase('files'), says: t`accessible to the owner only`, fix: null };
   const says = t`others may read or write ${open.map((file) => basename(file)).join(', ')}`;
   return { result: 'WARN', what: phrase('files'), says, fix: `chmod 600 ${open.join(' ')}` };
 }

@@ -26,7 +26,10 @@ export function findConfigFile(io: Io, flags: readonly Override[] = []): ConfigF
     code: 'CONFIG_NOT_FOUND',
     message: named === null ? t`no homeostat.yaml was found` : t`${named} is not a file`,
     where: places.join(', '),
-    hint: named === null ? t`homeostat init writes one, or name it with --config` : null,
+    hint:
+      named === null
+        ? t`if an agent is running, pass its configuration with --config or HOMEOSTAT_CONFIG; otherwise homeostat init writes one`
+        : null,
   });
 }
 
@@ -64,7 +67,7 @@ export function readNamedFile(io: Io, name: string): { readonly path: string; re
       code: 'FILE_NOT_READABLE',
       message,
       where: path,
-      hint: t`check the path and who may read it`,
+      hint: t`check the path and its permissions`,
     });
   }
 }

@@ -13,7 +13,7 @@ const bytesMax = 0x1fff_ffe8;
 export function readLines(io: Io, file: string): string[] {
   const path = resolve(io.workDir, file);
   const found = statSync(path, { throwIfNoEntry: false });
-  if (found?.isFile() !== true) throw notFoundError('<file>', t`${file} is no file`);
+  if (found?.isFile() !== true) throw notFoundError('<file>', t`${file} is not a regular file`);
   if (found.size > bytesMax) {
     const message = t`has ${(found.size / 1e6).toFixed(0)} MB, more than can be read at once`;
     const hint = t`cut it into files of at most 500 MB, for instance with split -l`;

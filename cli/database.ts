@@ -61,11 +61,11 @@ async function checkCommits({ query }: Database): Promise<Finding> {
   const { isStandby, syncs, waits, states } = found!;
   const what = phrase('commits');
   const finding = (result: Finding['result'], says: string, fix: string | null = null) => ({ result, what, says, fix });
-  if (isStandby) return finding('FAIL', t`this server is a standby`, t`let the url lead to the primary`);
-  if (!syncs) return finding('WARN', t`fsync is off: a power cut can lose them`, 'fsync = on');
-  if (states.length === 0 && !waits) return finding('ok', t`on one server: while it is down, no copy acts`);
+  if (isStandby) return finding('FAIL', t`this server is a standby`, t`point the url at the primary`);
+  if (!syncs) return finding('WARN', t`fsync is off: a power failure can lose commits`, 'fsync = on');
+  if (states.length === 0 && !waits) return finding('ok', t`on a single server: while it is down, no agent acts`);
   if (states.length === 0)
-    return finding('FAIL', t`they wait for a synchronous standby, and there is none`, t`start the standby`);
+    return finding('FAIL', t`commits wait for a synchronous standby, and there is none`, t`start the standby`);
   if (!waits || states.some((state) => state === 'async' || state === 'potential')) {
     const says = t`a standby is asynchronous: after a failover to it an action may be repeated`;
     return finding('WARN', says, t`set synchronous_standby_names, and fail over to no other`);

@@ -42,8 +42,8 @@ export function personRows(): string[][] {
 export const commonKeys = {
   at: phrase('when it begins, after the start, such as 5m'),
   kind: phrase('its name here'),
-  target: phrase('id of what it befalls, or kind/id, such as queue/orders'),
-  lasts: phrase('ends by itself after this, such as 10m; otherwise it stays until somebody mends it'),
+  target: phrase('id of the target, or kind/id, such as queue/orders'),
+  lasts: phrase('ends by itself after this, such as 10m; otherwise it lasts until it is remediated'),
 } as const;
 
 /** The catalogue for programs: numbers in their base unit, and the same as a scenario writes them. */

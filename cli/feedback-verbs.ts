@@ -16,18 +16,22 @@ function saying(says: Saying, summary: string, example = '', ...options: OptionE
 
 /** Verbs by which people judge the agent. */
 export const feedbackVerbs: readonly VerbEntry[] = [
-  saying('not-an-incident', phrase('End an incident; the same shape opens none again'), '--why "nightly batch"'),
-  saying('wrong-cause', phrase('Set the first cause of an incident aside, now and next time'), '--cause hot-key', [
+  saying(
+    'not-an-incident',
+    phrase('Close an incident as a false alarm; the same pattern opens no new incident'),
+    '--why "nightly batch"',
+  ),
+  saying('wrong-cause', phrase('Rule out the top cause of an incident, now and when it recurs'), '--cause hot-key', [
     '--cause <kind>',
-    phrase('what it was instead'),
+    phrase('the actual cause'),
     causeKinds,
   ]),
   saying('right', phrase('Confirm an incident and its first cause')),
-  saying('undo', phrase('Take back what was said of an incident')),
+  saying('undo', phrase('Withdraw the feedback on an incident')),
   {
     name: 'feedback ls',
     args: '',
-    summary: phrase('List the feedback that counts, and what it changes'),
+    summary: phrase('List the active feedback and its effects'),
     options: [columns, ...watching],
     example: 'homeostat feedback ls',
     load: async () => (await import('./verbs/feedback.ts')).listFeedback,

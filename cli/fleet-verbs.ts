@@ -6,7 +6,7 @@ export const fleetVerbs: readonly VerbEntry[] = [
   {
     name: 'fleet status',
     args: '',
-    summary: phrase('Show all agents: where is trouble, who is on it, which policy differs, what was learned'),
+    summary: phrase('Show all agents: incidents, owners, policy differences and playbook results'),
     options: [...watching],
     example: 'homeostat fleet status',
     load: async () => (await import('./verbs/fleet.ts')).fleetStatus,
@@ -14,7 +14,7 @@ export const fleetVerbs: readonly VerbEntry[] = [
   {
     name: 'fleet history',
     args: '',
-    summary: phrase('List what all agents decided and did, in the order of time'),
+    summary: phrase('List the decisions and actions of all agents in time order'),
     options: [['--since <duration>', phrase('how far back; default: 24h')], columns],
     example: 'homeostat fleet history --since 2d',
     load: async () => (await import('./verbs/fleet.ts')).fleetHistory,
@@ -22,15 +22,15 @@ export const fleetVerbs: readonly VerbEntry[] = [
   {
     name: 'fleet limits',
     args: '[file]',
-    summary: phrase('Show the limits that bind every agent, or set them from a file'),
-    options: [['--withdraw', phrase('leave every agent to its own policy')]],
+    summary: phrase('Show the platform limits for all agents, or set them from a file'),
+    options: [['--withdraw', phrase('remove the platform limits; each agent keeps its own policy')]],
     example: 'homeostat fleet limits platform.yaml',
     load: async () => (await import('./verbs/fleet.ts')).fleetLimits,
   },
   {
     name: 'fleet forget',
     args: '<agent>',
-    summary: phrase('Take an agent that is gone out of the view; its journal stays'),
+    summary: phrase('Remove a retired agent from the fleet view; its journal is kept'),
     options: [],
     example: 'homeostat fleet forget shop-17',
     load: async () => (await import('./verbs/fleet.ts')).forget,

@@ -9,7 +9,7 @@ import { CliError, exitCodes } from './io.ts';
 export function fromJournal<Result>(config: Config, read: (stateDir: string) => Result): Result {
   const { journal } = stateFiles(config.stateDir);
   if (!existsSync(journal)) {
-    const hint = t`no daemon has run with ${config.file}, or its stateDir is elsewhere`;
+    const hint = t`if the agent is still starting, try again; otherwise run homeostat run --config ${config.file}, or check its stateDir`;
     const missing = { code: 'JOURNAL_MISSING', message: t`there is no journal yet`, where: journal, hint };
     throw new CliError(exitCodes.failed, missing);
   }

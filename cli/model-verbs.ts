@@ -17,7 +17,7 @@ export const modelVerbs: readonly VerbEntry[] = [
   {
     name: 'models pin',
     args: '<series> <model>',
-    summary: phrase('Let one model serve a series whatever the scores say; auto ends it'),
+    summary: phrase('Pin a model to a series regardless of scores; auto unpins it'),
     options: [why],
     example: 'homeostat models pin queue/orders:queue.depth theta --why "sale week"',
     load: async () => (await import('./verbs/models.ts')).pinModel,
@@ -33,7 +33,7 @@ export const modelVerbs: readonly VerbEntry[] = [
   {
     name: 'backtest detect',
     args: '<file...>',
-    summary: phrase('Find what was odd in recorded series of your own'),
+    summary: phrase('Detect anomalies in your own recorded series'),
     options: [column, report],
     example: 'homeostat backtest detect latency.csv --column p95 --report out.html',
     load: async () => (await import('./verbs/backtest.ts')).detect,
@@ -41,7 +41,7 @@ export const modelVerbs: readonly VerbEntry[] = [
   {
     name: 'backtest forecast',
     args: '<file...>',
-    summary: phrase('Forecast recorded series of your own from their past, and compare'),
+    summary: phrase('Forecast your own recorded series from their history, and measure the error'),
     options: [column, ['--season <rows>', phrase('rows in one season; a day by default')], report],
     example: 'homeostat backtest forecast requests.csv --season 288',
     load: async () => (await import('./verbs/backtest.ts')).forecast,
@@ -49,7 +49,7 @@ export const modelVerbs: readonly VerbEntry[] = [
   {
     name: 'backtest failure',
     args: '<file...>',
-    summary: phrase('Play recorded lives of disks of your own to the shipped failure model'),
+    summary: phrase('Run the shipped disk failure model on your own SMART history'),
     options: [report],
     example: 'homeostat backtest failure drives.csv --report out.html',
     load: async () => (await import('./verbs/backtest-failure.ts')).failure,
@@ -58,11 +58,11 @@ export const modelVerbs: readonly VerbEntry[] = [
     name: 'backtest diagnose',
     args: '<file...>',
     summary: phrase(
-      'Rank who is to blame, from metrics per service of your own: timestamp,checkout.latency_ms,... or timestamp,service,metric,value',
+      'Rank root causes from your own per-service metrics: timestamp,checkout.latency_ms,... or timestamp,service,metric,value',
     ),
     options: [
       ['--graph <file>', phrase('who calls whom: caller,callee')],
-      ['--at <time>', phrase("the incident's start: a time, or a row from 1; default: the last tenth")],
+      ['--at <time>', phrase("the incident's start: a time, or a row from 1; default: the last 10 % of rows")],
       ['--alert <service>', phrase('the service that raised the alert; needs --graph')],
       report,
     ],
@@ -72,7 +72,7 @@ export const modelVerbs: readonly VerbEntry[] = [
   {
     name: 'backtest logs',
     args: '<file...>',
-    summary: phrase('Mine the templates of a log file of your own'),
+    summary: phrase('Extract log templates from your own log file'),
     options: [report],
     example: 'homeostat backtest logs worker.log',
     load: async () => (await import('./verbs/backtest.ts')).logs,

@@ -37,7 +37,7 @@ async function filterOf(filter: string): Promise<(json: string) => unknown[]> {
   const jq = await (await import('jq-wasm')).loadJq();
   const run = (json: string) => {
     const { stdout, stderr, exitCode } = jq.raw(json, filter, ['--compact-output', '--']);
-    if (exitCode !== 0) throw usageError('--jq', stderr.split('\n')[0]!, t`-o json shows what the filter is given`);
+    if (exitCode !== 0) throw usageError('--jq', stderr.split('\n')[0]!, t`-o json shows the input of the filter`);
     return stdout.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line)]));
   };
   // A slip of the pen is refused before the verb has done anything.

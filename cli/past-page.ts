@@ -29,9 +29,9 @@ export function pastPage(view: PastView): string {
       ...section(t`The other incidents`, real.slice(storiesMax).map(incidentRow), incidentHead),
       ...section(t`Warnings of limits that were not reached`, standing('warning').map(wrongRow), wrongHead),
       ...section(t`False alarms`, standing('false-alarm').map(wrongRow), wrongHead),
-      ...section(t`Noted, and nobody told`, standing('note').map(wrongRow), wrongHead),
-      ...section(t`Pages with nothing behind them`, needlessPages.map(pageRow), pageHead),
-      ...section(t`Pages about what it cannot see here`, unseenPages.map(pageRow), pageHead),
+      ...section(t`Recorded without a notification`, standing('note').map(wrongRow), wrongHead),
+      ...section(t`Pages without a measured fault`, needlessPages.map(pageRow), pageHead),
+      ...section(t`Pages about resources that are not monitored here`, unseenPages.map(pageRow), pageHead),
       html`<h2>${t`What it could not have known`}</h2><ul>${[...blindSpots(view), lines.at(-1)!].map((line) => html`<li>${line}</li>`)}</ul>`,
       nextSteps(steps()),
     ],
@@ -50,7 +50,7 @@ function figuresOf({ summary, needlessPages }: PastView): Figure[] {
         medianLeadMs === null ? t`no alert to compare with` : t`half of them by ${inMinutes(medianLeadMs)} or more`,
     },
     {
-      of: t`Down with a remedy at hand`,
+      of: t`Downtime with a remediation available`,
       value: durationText(downAfterPlanMs),
       beside: t`of ${durationText(downMs)} in all, summed over instances`,
     },
@@ -70,7 +70,7 @@ function storyOf(one: PastIncident): Story {
     moments.push({
       atMs: alertedAtMs,
       tone: 'other',
-      what: t`People were alerted`,
+      what: t`The on-call was alerted`,
       text: html`${t`by ${alerts.join(', ')}`}`,
     });
   if (toMs !== null) {
@@ -94,13 +94,13 @@ const incidentHead = [
   phrase('noticed'),
   phrase('what it was'),
   phrase('it would have proposed'),
-  phrase('people were alerted'),
+  phrase('the on-call was alerted'),
   phrase('down'),
 ];
 
 function incidentRow(one: PastIncident): (string | Html)[] {
   const down = one.downMs === 0 ? '-' : durationText(one.downMs);
-  return [minute(one.openedAtMs), one.title, one.proposal?.does ?? t`To call people`, leadText(one), down];
+  return [minute(one.openedAtMs), one.title, one.proposal?.does ?? t`To page the on-call`, leadText(one), down];
 }
 
 const wrongHead = [phrase('noticed'), phrase('what it would have said'), phrase('over after')];
@@ -125,7 +125,7 @@ function section(title: string, rows: readonly (readonly (string | Html)[])[], h
 const steps = () => [
   {
     what: t`Let it watch from now on.`,
-    why: t`It writes down what it would do, and does nothing.`,
+    why: t`It records what it would do, and takes no action.`,
     command: 'homeostat init, then homeostat run',
   },
   {

@@ -11,16 +11,13 @@ export function pastText(view: PastView): string {
   return [
     ...answerLines(view),
     ...section(t`Incidents, by what they cost`, real.length === 0 ? [] : [incidentTable(real)]),
+    ...section(t`False alarms: no alert or outage confirms them`, standing('false-alarm').map(wrongLine)),
     ...section(
-      t`False alarms: no alert and nothing that went down bears them out`,
-      standing('false-alarm').map(wrongLine),
-    ),
-    ...section(
-      t`Warnings of limits that were not reached: somebody may have seen to it`,
+      t`Warnings of limits that were not reached: an operator may have intervened`,
       standing('warning').map(wrongLine),
     ),
-    ...section(t`Noted, and nobody told`, standing('note').map(wrongLine)),
-    ...section(t`Pages with nothing behind them that was measured`, needlessPages.map(pageLine)),
+    ...section(t`Recorded without a notification`, standing('note').map(wrongLine)),
+    ...section(t`Pages for which no fault was measured`, needlessPages.map(pageLine)),
     ...section(t`What it could not have known`, [...unseenPages.map(pageLine), ...blindSpots(view)]),
   ].join('\n');
 }
@@ -30,11 +27,12 @@ export function answerLines({ fromMs, toMs, summary, watched, endedBecause }: Pa
   const { incidents, falseAlarms, sooner, medianLeadMs, downMs, downAfterPlanMs, pages } = summary;
   const real = incidents - falseAlarms;
   const lead = medianLeadMs === null ? '' : t`, half of them by ${inMinutes(medianLeadMs)} or more`;
-  const found = t`In ${durationText(toMs - fromMs)} it would have told of ${countedText(real, 'incident')}, ${sooner} before any alert fired${lead}.`;
-  const down = t`Of ${durationText(downMs)} during which instances were down, ${durationText(downAfterPlanMs)} came after it had a remedy to propose.`;
-  const wrong = t`${countedText(falseAlarms, 'false alarm')}, beside ${countedText(pages, 'page')} that people got.`;
+  const found = t`In ${durationText(toMs - fromMs)} it would have reported ${countedText(real, 'incident')}, ${sooner} before any alert fired${lead}.`;
+  const down = t`Of ${durationText(downMs)} during which instances were down, ${durationText(downAfterPlanMs)} came after it had a remediation to propose.`;
+  const wrong = t`${countedText(falseAlarms, 'false alarm')}, compared with ${countedText(pages, 'page')} that the on-call received.`;
   const looked = t`It watched ${countedText(watched.nodes, 'node')} and ${countedText(watched.instances, 'instance')} through ${watched.series} series, and changed nothing.`;
-  const partial = endedBecause === null ? [] : [t`Only a part: it ended at ${isoTime(toMs)}, for ${endedBecause}.`];
+  const partial =
+    endedBecause === null ? [] : [t`Partial replay: it stopped at ${isoTime(toMs)} because ${endedBecause}.`];
   return [...partial, found, ...(downMs === 0 ? [] : [down]), wrong, looked];
 }
 
@@ -67,7 +65,7 @@ function incidentTable(incidents: readonly PastIncident[]): string {
   const rows = incidents.map((one) => [
     isoTime(one.openedAtMs).slice(0, 16),
     one.title,
-    one.proposal?.does ?? t`To call people`,
+    one.proposal?.does ?? t`To page the on-call`,
     leadText(one),
     one.downMs === 0 ? '-' : durationText(one.downMs),
   ]);
@@ -76,7 +74,7 @@ function incidentTable(incidents: readonly PastIncident[]): string {
       phrase('noticed'),
       phrase('what it was'),
       phrase('it would have proposed'),
-      phrase('people were alerted'),
+      phrase('the on-call was alerted'),
       phrase('down'),
     ],
     rows,

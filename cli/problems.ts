@@ -31,7 +31,7 @@ export function toldError(error: unknown): CliError | null {
   if (error instanceof CliError) return error;
   const { code, message, path, syscall } = error as NodeJS.ErrnoException;
   if (code === undefined || syscall === undefined) return null;
-  const hint = t`look at what is there, and at who may read and write it`;
+  const hint = t`check that the path exists, and its permissions`;
   return new CliError(exitCodes.failed, { code, message, where: path ?? syscall, hint });
 }
 

@@ -8,7 +8,7 @@ export const ruleVerbs: readonly VerbEntry[] = [
   {
     name: 'policy lint',
     args: '[file]',
-    summary: phrase('Check a policy file; all mistakes at once'),
+    summary: phrase('Validate a policy file and list all errors'),
     options: [],
     example: 'homeostat policy lint policy.yaml',
     load: async () => (await import('./verbs/policy.ts')).lintPolicy,
@@ -24,8 +24,12 @@ export const ruleVerbs: readonly VerbEntry[] = [
   {
     name: 'policy explain',
     args: '<action> <target>',
-    summary: phrase('Show what the policy would answer, and why'),
-    options: [policyFile, ['--set <fact=value...>', phrase('a fact of the case, such as diagnosis.confidence=0.9')]],
+    summary: phrase("Show the policy's verdict for an action, and why"),
+    options: [
+      policyFile,
+      ['--set <fact=value...>', phrase('a fact of the case, such as diagnosis.confidence=0.9')],
+      ['--all', phrase('also list the checks that pass')],
+    ],
     example: 'homeostat policy explain instance.restart worker-3 --policy policy.yaml --set target.role=worker',
     load: async () => (await import('./verbs/policy-explain.ts')).explainPolicy,
   },
@@ -40,7 +44,7 @@ export const ruleVerbs: readonly VerbEntry[] = [
   {
     name: 'policy suggest',
     args: '[file]',
-    summary: phrase('Show what rules have earned by their record, as a change of the policy file to sign'),
+    summary: phrase('Suggest policy changes for rules whose track record has earned automatic action'),
     options: [],
     example: 'homeostat policy suggest',
     load: async () => (await import('./verbs/policy-suggest.ts')).suggestPolicy,
@@ -56,7 +60,7 @@ export const ruleVerbs: readonly VerbEntry[] = [
   {
     name: 'playbook lint',
     args: '[playbook...]',
-    summary: phrase('Check playbooks; all mistakes at once'),
+    summary: phrase('Validate playbooks and list all errors'),
     options: [],
     example: 'homeostat playbook lint playbooks/',
     load: async () => (await import('./verbs/playbook.ts')).lintPlaybooks,
@@ -86,7 +90,7 @@ export const ruleVerbs: readonly VerbEntry[] = [
     name: 'playbook run',
     args: '<name>',
     summary: phrase("Run a playbook's drill on the simulated cluster"),
-    options: [['--dry-run', phrase('the only way to run one by hand: nothing real is touched')]],
+    options: [['--dry-run', phrase('required: a manual run never touches a real cluster')]],
     example: 'homeostat playbook run restart-leaking-worker --dry-run',
     load: async () => (await import('./verbs/playbook-test.ts')).dryRunPlaybook,
   },

@@ -31,10 +31,10 @@ export function readSeriesFile(io: Io, file: string, asked: string | null = null
   const values = table.body.map((cells) => numberOf(cells[column] ?? ''));
   const unread = values.filter((value) => !Number.isFinite(value)).length;
   if (unread === values.length) throw noNumber(file, header?.[column] ?? null);
-  const notes = [...columnNotes(table, time, column), ...(unread === 0 ? [] : [t`${unread} cells hold no number`])];
+  const notes = [...columnNotes(table, time, column), ...(unread === 0 ? [] : [t`${unread} cells are not numeric`])];
   const name = header?.[column] ?? null;
   if (time === null) {
-    const note = t`no column reads as times: rows count as a second apart`;
+    const note = t`no timestamp column: rows are assumed to be 1 s apart`;
     return { file, column: name, atMs: values.map((_, row) => row * 1_000), values, notes: [...notes, note] };
   }
   const atMs = table.body.map((cells) => instantOf(cells[time] ?? ''));
@@ -104,7 +104,7 @@ function inOrder(atMs: readonly number[], values: readonly number[], notes: read
       ...notes,
       ...(isSorted ? [] : [t`rows were not in order of time: sorted`]),
       ...(untimed === 0 ? [] : [t`${untimed} rows without a readable time are left out`]),
-      ...(repeated === 0 ? [] : [t`${repeated} rows have the time of a later one, which counts`]),
+      ...(repeated === 0 ? [] : [t`${repeated} rows have a duplicate timestamp; the last one is used`]),
     ],
   };
 }
@@ -134,7 +134,7 @@ export function onGrid(series: SeriesFile): SeriesFile {
   const grid = new Array<number>(rows).fill(Number.NaN);
   for (const [i, at] of atMs.entries()) grid[rowOf(at)] = values[i]!;
   const times = Array.from(grid, (_, row) => atMs[0]! + row * stepMs);
-  return { ...series, atMs: times, values: grid, notes: [...notes, t`${lacking} rows lack between the others`] };
+  return { ...series, atMs: times, values: grid, notes: [...notes, t`${lacking} rows are missing between the others`] };
 }
 
 function noNumber(file: string, column: string | null): CliError {

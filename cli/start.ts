@@ -10,7 +10,7 @@ export function startText(): string {
     (name) => `  homeostat ${name.padEnd(8)} ${translated(verbs.find(({ alias }) => alias === name)!.summary)}`,
   );
   return [
-    t`Homeostat operates a distributed processing cluster: it forecasts what will fail and mends it,\nwithin the policy that you write.`,
+    t`Homeostat operates a distributed processing cluster: it predicts failures and remediates them,\nwithin the policy that you write.`,
     steps.join('\n'),
     t`homeostat --help lists every command, homeostat COMMAND --help explains one.`,
   ].join('\n\n');

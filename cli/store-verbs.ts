@@ -13,7 +13,7 @@ export const storeVerbs: readonly VerbEntry[] = [
   {
     name: 'store backup',
     args: '<folder>',
-    summary: phrase('Write a verified backup, or bring one up to date, while the agent runs'),
+    summary: phrase('Write or update a verified backup while the agent runs'),
     options: [],
     example: 'homeostat store backup /backup/homeostat',
     load: async () => (await import('./verbs/store.ts')).backup,
@@ -21,7 +21,7 @@ export const storeVerbs: readonly VerbEntry[] = [
   {
     name: 'store restore',
     args: '<folder>',
-    summary: phrase('Verify a backup, and put back what the store lacks'),
+    summary: phrase('Verify a backup, and restore the rows that the store lacks'),
     options: [],
     example: 'homeostat store restore /backup/homeostat',
     load: async () => (await import('./verbs/store.ts')).restore,
@@ -37,10 +37,10 @@ export const storeVerbs: readonly VerbEntry[] = [
   {
     name: 'store migrate',
     args: '',
-    summary: phrase('Bring the schema of the database forwards, or back'),
+    summary: phrase('Migrate the database schema up or down'),
     options: [
       ['--to <version>', phrase('default the newest; 0 removes the data of every agent')],
-      ['--yes', phrase('needed to go back')],
+      ['--yes', phrase('required to migrate down')],
     ],
     example: 'homeostat store migrate',
     load: async () => (await import('./verbs/store.ts')).migrateSchema,

@@ -37,7 +37,7 @@ export const columns = [
 /** For verbs that only read, and whose answer changes. */
 export const watching = [
   ['-w, --watch', phrase('keep the answer up to date until Ctrl-C')],
-  ['--every <duration>', phrase('how often --watch looks; default 2s')],
+  ['--every <duration>', phrase('refresh interval of --watch; default 2s')],
 ] as const;
 
 export const shells = ['bash', 'zsh', 'fish'] as const;
@@ -54,18 +54,18 @@ export const everyVerbTakes: readonly OptionEntry[] = [
   ['--jq <filter>', phrase('pass the JSON through this jq filter')],
   ['--config <file>', phrase('configuration; default homeostat.yaml, see `config show`')],
   lang,
-  ['--no-input', phrase('never ask anything')],
+  ['--no-input', phrase('never prompt')],
 ];
 
 /** In the order of the help. */
 export const nouns = {
   agent: phrase('The agent itself: run, watch, pause'),
-  cluster: phrase('How the cluster is, was and will be'),
+  cluster: phrase('Cluster status, history and forecasts'),
   incident: phrase('Incidents'),
-  decision: phrase('What the agent decided, or asks for'),
-  hold: phrase('What the agent keeps its hands off'),
+  decision: phrase('Decisions and approval requests'),
+  hold: phrase('Holds: entities that the agent must not act on'),
   entity: phrase('Instances, nodes, queues and the like'),
-  workload: phrase('Groups of like instances'),
+  workload: phrase('Workloads: groups of identical instances'),
   source: phrase('Where telemetry comes from'),
   alert: phrase('Your own alert rules'),
   investigator: phrase('Questions about the cluster'),
@@ -75,12 +75,12 @@ export const nouns = {
   store: phrase('Where the journal is kept'),
   policy: phrase('Policy files'),
   playbook: phrase('Playbooks'),
-  record: phrase('Records of rules: what they earned'),
-  breaker: phrase('Breakers of fixes that kept failing'),
+  record: phrase('Track records of rules'),
+  breaker: phrase('Circuit breakers of failing remediations'),
   fleet: phrase('All agents of one database'),
   feedback: phrase('Tell the agent where it was wrong, and see how often it is right'),
   models: phrase('Models of the analysis'),
-  backtest: phrase("The analysis on people's own files"),
+  backtest: phrase('Back-tests on your own files'),
   chaos: phrase('Faults on the simulator'),
   config: phrase('Configuration'),
   shell: phrase('Completion in your shell'),

@@ -147,7 +147,7 @@ function syntaxText(error: YAMLParseError): Pick<Problem, 'message' | 'hint'> {
   if (error.code === 'MULTIPLE_DOCS')
     return { message: t`the file holds more than one YAML document`, hint: t`put each into a file of its own` };
   const message = (error.message.split('\n')[0] ?? '').replace(/ at line .*$/, '');
-  return { message, hint: t`mend the YAML first; other mistakes are told after that` };
+  return { message, hint: t`fix the YAML syntax first; other errors are reported after that` };
 }
 
 function offsetOf(document: Document, path: readonly PropertyKey[]): number {

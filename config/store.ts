@@ -6,7 +6,7 @@ const hasPassword = (url: URL | null) => url !== null && (url.password !== '' ||
 export const postgresSchema = z.strictObject({
   url: z
     .url({ protocol: /^postgres(ql)?$/, error: phrase('is not an address such as postgres://user@host/database') })
-    .refine((url) => !hasPassword(URL.parse(url)), phrase('holds a password; that belongs into passwordFile'))
+    .refine((url) => !hasPassword(URL.parse(url)), phrase('contains a password; put that in passwordFile'))
     .describe('leads to whichever server is the primary; TLS with ?sslmode=verify-full&sslrootcert=FILE'),
   passwordFile: z.string().min(1).optional().describe('file that holds the password alone; read for each connection'),
 });

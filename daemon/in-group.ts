@@ -30,7 +30,7 @@ export function joinGroup(face: AgentFace, group: Group | undefined, options: Da
   const member: AgentFace = { ...face, spread: (points) => group.spread(points) };
   const actor = actorOf(options);
   if (actor === undefined) return member;
-  const why = () => t`this agent only watches; the member of its group that acts is ${actor}`;
+  const why = () => t`this agent only monitors; the active member of its group is ${actor}`;
   return {
     ...member,
     status() {

@@ -149,8 +149,8 @@ function ofLeader(copies: AmongCopies | null): Partial<AgentStatus> {
 
 function submit(shell: Shell | null, trouble: string | null, request: CommandRequest): Promise<CommandResult> {
   if (shell === null) {
-    const message = trouble ?? t`this process is on standby: another one holds the lease and must be asked`;
-    const hint = trouble === null ? t`ask the process that acts` : 'homeostat doctor';
+    const message = trouble ?? t`this process is on standby: another one holds the lease`;
+    const hint = trouble === null ? t`send the request to the active process` : 'homeostat doctor';
     return Promise.resolve({ ok: false, code: 'AGENT_STANDBY', message, hint });
   }
   return new Promise((resolve) => shell.submit(request, resolve));

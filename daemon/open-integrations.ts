@@ -128,7 +128,7 @@ function problemText({ where, message }: Problem): string {
 function openOne({ entry, integration }: Configured, context: IntegrationContext): Promise<Opened> {
   const { name, settings } = entry;
   const refusal = (message: string): Opened => {
-    const hint = phrase('homeostat doctor tells what it needs');
+    const hint = phrase('homeostat doctor shows what it needs');
     return { ok: false, problems: [{ code: 'INTEGRATION_FAILED', message, where: `integration ${name}`, hint }] };
   };
   return new Promise((settle) => {

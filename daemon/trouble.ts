@@ -48,14 +48,14 @@ export function ownTrouble(clusterId: string, options: TroubleOptions): Trouble 
     const about = { incidentId: null, decisionId: null, reason: null };
     return inLanguage(language, () => ({
       severity: 1,
-      title: t`${clusterId} is without its agent`,
+      title: t`the agent of ${clusterId} is not working`,
       text: tell(),
       ...about,
     }));
   };
   return {
     now: () => now?.() ?? null,
-    async begin({ code, tell, wayOut }, then = phrase('it then goes on by itself')) {
+    async begin({ code, tell, wayOut }, then = phrase('it then resumes by itself')) {
       const isNew = now === null;
       now = () => t`the agent does nothing: ${tell()}; ${translated(wayOut)}; ${translated(then)}`;
       if (isNew) logger.error(now());

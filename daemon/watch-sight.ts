@@ -34,6 +34,6 @@ export function watchSight(
 
 const blind = {
   code: 'CLUSTER_UNSEEN',
-  tell: () => t`it has seen nothing of its cluster since it began`,
+  tell: () => t`it has received no inventory of its cluster since it started`,
   wayOut: phrase('homeostat doctor says why'),
 };

@@ -161,7 +161,7 @@ export function polled<Settings>(kind: string, open: Open<Settings>) {
             result: 'FAIL',
             what: phrase('cluster'),
             says: message,
-            fix: t`docs/engines/${kind}.md tells what it needs`,
+            fix: t`docs/engines/${kind}.md lists what it needs`,
           },
         ],
       ),

@@ -30,7 +30,7 @@ export class Rest {
     if (read.success) return read.data;
     const { path: at, message } = read.error.issues[0]!;
     throw new Error(
-      t`${this.url}${path} does not answer as ${this.#options.what} does (${at.join('.') || t`all of it`}: ${message}); look at the address and the version`,
+      t`the response of ${this.url}${path} is not what ${this.#options.what} returns (${at.join('.') || t`all of it`}: ${message}); check the address and the version`,
     );
   }
 

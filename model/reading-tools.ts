@@ -4,7 +4,7 @@ import { phrase } from './words/language.ts';
 export const toolParameters = {
   entity: 'an id such as worker-3 or queue/orders',
   incident: 'an id such as INC-0042',
-  search: phrase('only what holds one of these words'),
+  search: phrase('only results that contain one of these words'),
   minutes: phrase('how far back; default 60'),
 } as const;
 
@@ -21,7 +21,7 @@ const table = {
     takes: ['entity', 'incident'],
   },
   anomalies: {
-    means: phrase('What detectors find odd now, beside what is usual and what peers do'),
+    means: phrase('Current anomalies, compared with the baseline and with peers'),
     takes: ['entity', 'search'],
   },
   series: {
@@ -29,35 +29,35 @@ const table = {
     takes: ['entity', 'search', 'minutes'],
   },
   inventory: {
-    means: phrase('What there is and in which state: an entity with its members, or the cluster'),
+    means: phrase('Inventory and state: an entity with its members, or the cluster'),
     takes: ['entity', 'search'],
   },
-  map: { means: phrase('What stops or weakens with an entity, and what it rests on'), takes: ['entity'] },
+  map: { means: phrase('What stops or degrades with an entity, and what it depends on'), takes: ['entity'] },
   events: {
-    means: phrase('What engines reported: starts, deaths, elections, rollouts'),
+    means: phrase('Engine events: starts, exits, elections, rollouts'),
     takes: ['entity', 'search', 'minutes'],
   },
   logs: {
-    means: phrase('The last lines of an entity as templates with counts; searched ones in full'),
+    means: phrase('Recent logs of an entity as templates with counts; search matches in full'),
     takes: ['entity', 'search'],
     quotes: true,
   },
-  traces: { means: phrase('Who calls whom, how often, how slowly and with how many errors'), takes: ['entity'] },
+  traces: { means: phrase('Service calls: rate, latency and errors'), takes: ['entity'] },
   journal: {
-    means: phrase('What was planned, allowed and done, and what came of it'),
+    means: phrase('Plans, verdicts, actions and their outcomes'),
     takes: ['entity', 'incident', 'search'],
   },
-  forecasts: { means: phrase('Limits that will be met and failures that are expected'), takes: ['entity'] },
+  forecasts: { means: phrase('Forecast limit breaches and predicted failures'), takes: ['entity'] },
   changes: {
-    means: phrase('Deploys, settings and other changes before an incident, or of late'),
+    means: phrase('Deploys, configuration and other changes, recent or before an incident'),
     takes: ['entity', 'incident', 'minutes'],
   },
   similar: {
-    means: phrase('Earlier incidents alike in cause, shape and place: what was done, how it ended'),
+    means: phrase('Earlier incidents with a similar cause, signals and location: actions and outcome'),
     takes: ['incident'],
   },
   playbooks: {
-    means: phrase('Remedies that the agent knows, for the causes of an incident or all'),
+    means: phrase('Available playbooks, for the causes of an incident or all'),
     takes: ['incident', 'search'],
   },
   runbooks: {
@@ -66,7 +66,7 @@ const table = {
     quotes: true,
   },
   engine: {
-    means: phrase('What its engines tell of an entity when they are asked'),
+    means: phrase('Details of an entity, queried from its engines'),
     takes: ['entity', 'search'],
     quotes: true,
   },

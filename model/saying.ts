@@ -16,6 +16,6 @@ export const sayingWords: Readonly<Record<Saying, string>> = {
 export function feedbackQuestion(incident: string): [asks: string, means: string] {
   return [
     t`Was the agent right about ${incident}?`,
-    t`A wrong cause is set aside. What was no incident opens none again. No outage is ever hidden.`,
+    t`A wrong cause is ruled out. A false alarm opens no incident again. An outage is never hidden.`,
   ];
 }

@@ -31,6 +31,11 @@ export interface ApprovalNeed {
   readonly expiresMs: number;
 }
 
+/** An approved plan is judged `auto`, so that it runs. Screens must not show that as if nobody had been asked. */
+export function isApproved(verdict: { effect: Effect; checks: readonly Pick<Check, 'name' | 'ok'>[] }): boolean {
+  return verdict.effect === 'auto' && verdict.checks.some(({ name, ok }) => name === 'approval' && ok);
+}
+
 /** The guard's answer for one plan. */
 export interface Verdict {
   readonly type: 'verdict';

@@ -35,6 +35,6 @@ export function chartData({ knowledge, series }: Grounds, entity: EntityRef, met
     ticks,
     labels: ticks.map((value) => amountText(value, unit)),
     limitSays: limit === null ? '' : t`limit ${amountText(limit, unit)}`,
-    bandSays: t`expected, 8 times in 10`,
+    bandSays: t`expected range (80 %)`,
   };
 }

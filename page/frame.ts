@@ -103,12 +103,12 @@ function pauseButton({ paused, stop }: AgentStatus): Html {
   if (paused !== null || stop !== null)
     return dialogButton({
       id: 'resume',
-      verb: t`Let it go on`,
-      asks: t`Let the agent go on?`,
+      verb: t`Resume the agent`,
+      asks: t`Resume the agent?`,
       body: html`<p>${stop ?? paused}</p>${reasonField()}`,
       path: '/v1/resume',
     });
-  const body = html`<p>${t`It makes no new plan; what runs is finished.`}</p>${reasonField()}`;
+  const body = html`<p>${t`No new plan starts; running plans finish.`}</p>${reasonField()}`;
   return dialogButton({ id: 'pause', verb: t`Pause`, asks: t`Pause the agent?`, body, path: '/v1/pause' });
 }
 

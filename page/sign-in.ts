@@ -27,7 +27,11 @@ export function signIn({ agent, clock }: ApiParts, oidc: OidcConfig, sessions: S
       .then(({ discoverProvider }) => discoverProvider(oidc))
       .catch((error: Error) => {
         found = null;
-        throw new HttpProblem(503, 'PROVIDER_NOT_REACHED', () => t`The provider cannot be asked: ${error.message}`);
+        throw new HttpProblem(
+          503,
+          'PROVIDER_NOT_REACHED',
+          () => t`The identity provider is unreachable: ${error.message}`,
+        );
       });
     return found;
   };

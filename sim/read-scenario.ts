@@ -17,7 +17,7 @@ export function readScenario(file: string): ParsedScenario {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;
-    const hint = t`check the path and who may read it`;
+    const hint = t`check the path and its permissions`;
     return {
       ok: false,
       errors: [{ code: 'FILE_UNREADABLE', message: t`cannot be read: ${message}`, where: file, hint }],

@@ -6,7 +6,7 @@ export const journalErrorCodes = {
   JOURNAL_IO: phrase('the disk under the journal failed'),
   JOURNAL_CORRUPT: phrase('the journal does not verify'),
   JOURNAL_LOST: phrase('there was a journal, and it is gone or empty'),
-  JOURNAL_ROLLED_BACK: phrase('the journal is older than its anchored head: an old copy, or rows were cut off'),
+  JOURNAL_ROLLED_BACK: phrase('the journal is older than its anchored head: it is an old copy, or was truncated'),
   JOURNAL_FENCED: phrase('another process wrote to the journal since this one opened it'),
   JOURNAL_BUSY: phrase('another process keeps the journal locked'),
   JOURNAL_CLOSED: phrase('the journal is closed, or failed before'),
@@ -15,41 +15,45 @@ export const journalErrorCodes = {
   STORE_REFUSED: phrase('the database refuses the agent'),
   STORE_BEHIND: phrase('the database lacks rows that the state directory has'),
   STORE_CORRUPT: phrase('the journal in the database does not verify'),
-  STORE_FORKED: phrase('the two journals tell different histories'),
-  STORE_FOLDER_IN_USE: phrase('another process works in this state directory'),
+  STORE_FORKED: phrase('the two journals have diverged'),
+  STORE_FOLDER_IN_USE: phrase('another process is using this state directory'),
   STORE_IN_USE: phrase('an agent holds the lease'),
   STORE_TOO_NEW: phrase('a newer release of Homeostat wrote this store; it was left unchanged'),
-  STORE_AHEAD: phrase('the journal that is there is longer already'),
+  STORE_AHEAD: phrase('the existing journal is already longer'),
 } as const;
 
 export type JournalErrorCode = keyof typeof journalErrorCodes;
 
 const bringBack = phrase(
-  'put the newest copy back, or remove the anchor to go on without what is missing: holds, pauses and budgets that were in it then no longer bind the agent',
+  'restore the newest backup, or remove the anchor file to continue without the missing rows: the holds, pauses and budgets in them then no longer apply',
 );
 
 /** What a person can do about it. */
 const wayOutOf: Readonly<Record<JournalErrorCode, string>> = {
   JOURNAL_FULL: phrase('free space on its disk'),
-  JOURNAL_IO: phrase('look at its disk, and at who may read and write it'),
+  JOURNAL_IO: phrase('check its disk and its file permissions'),
   JOURNAL_CORRUPT: phrase(
-    'homeostat audit verify names every broken row; put a copy back, or move it and its anchor away to begin anew',
+    'homeostat audit verify lists every broken row; restore a backup, or move the journal and its anchor file away to start a new one',
   ),
   JOURNAL_LOST: bringBack,
   JOURNAL_ROLLED_BACK: bringBack,
-  JOURNAL_FENCED: phrase('another process acts by now: ask that one'),
+  JOURNAL_FENCED: phrase('another process is now active: use that one'),
   JOURNAL_BUSY: phrase('another process writes it: try again'),
-  JOURNAL_CLOSED: phrase('start the agent anew'),
-  LEASE_CORRUPT: phrase('end every agent of this cluster and remove it with what lies beside it: it is made anew'),
-  STORE_UNREACHABLE: phrase('look at the database and at the network to it'),
-  STORE_REFUSED: phrase('look at url and passwordFile, and at the rights of that user'),
-  STORE_BEHIND: phrase('end every copy, and run homeostat store copy --to postgres where the journal is longest'),
+  JOURNAL_CLOSED: phrase('restart the agent'),
+  LEASE_CORRUPT: phrase(
+    'stop every agent of this cluster, then remove the lease file and its companion files: they are recreated',
+  ),
+  STORE_UNREACHABLE: phrase('check the database and the network connection to it'),
+  STORE_REFUSED: phrase('check url, passwordFile and the permissions of that user'),
+  STORE_BEHIND: phrase(
+    'stop every agent replica, and run homeostat store copy --to postgres on the one with the longest journal',
+  ),
   STORE_CORRUPT: phrase('fill an empty database with homeostat store copy --to postgres, or with store restore'),
-  STORE_FORKED: phrase('find out which is true; to go by the database, move journal.db and its anchor away'),
-  STORE_FOLDER_IN_USE: phrase('end it, or give each copy a stateDir of its own'),
-  STORE_IN_USE: phrase('end every copy first; the lease of one that was killed lasts 30 s'),
+  STORE_FORKED: phrase('determine which is correct; to use the database, move journal.db and its anchor file away'),
+  STORE_FOLDER_IN_USE: phrase('stop that process, or give each replica its own stateDir'),
+  STORE_IN_USE: phrase('stop every agent replica first; the lease of a killed one lasts 30 s'),
   STORE_TOO_NEW: phrase('run the newer release, or restore the backup from before the upgrade (docs/upgrading.md)'),
-  STORE_AHEAD: phrase('no row is ever taken away: to go back, begin with an empty store'),
+  STORE_AHEAD: phrase('rows are never removed: to go back, start with an empty store'),
 };
 
 /** What ends without anybody touching the agent's files. */

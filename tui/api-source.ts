@@ -102,7 +102,7 @@ class ApiSource implements UiSource {
         this.#become('attached', null);
         waitMs = retryFirstMs;
         await this.#readRows(stream);
-        this.#become('lost', t`the daemon ended the stream`);
+        this.#become('lost', t`the daemon closed the stream`);
       } catch (error) {
         if (this.#closing.signal.aborted) return;
         this.#become(this.#status === null ? 'connecting' : 'lost', escapeText(reasonOf(error)));
@@ -203,6 +203,6 @@ function pause(ms: number, signal: AbortSignal): Promise<void> {
 
 function rejected(signal: AbortSignal): Promise<never> {
   return new Promise((_, reject) => {
-    signal.addEventListener('abort', () => reject(new Error(t`the daemon has gone silent`)), { once: true });
+    signal.addEventListener('abort', () => reject(new Error(t`the daemon has stopped responding`)), { once: true });
   });
 }

@@ -44,7 +44,7 @@ function mistakesOf(own: ReadonlyMap<string, readonly string[]>): Mistake[] {
       const path = ['keys', word];
       const hint = t`one character, ctrl- with a letter other than c, h, i, j and m, or one of ${named.join(', ')}`;
       if (!isKey(one))
-        return [{ code: 'KEYS_NOT_A_KEY', message: t`"${one}" is no key that can be bound`, path, hint }];
+        return [{ code: 'KEYS_NOT_A_KEY', message: t`"${one}" is not a key that can be bound`, path, hint }];
       const [first] = [...own].find(([, theirs]) => theirs.includes(one))!;
       return first === word
         ? []

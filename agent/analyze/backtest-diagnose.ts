@@ -68,7 +68,7 @@ export function backtestDiagnose(incident: Incident, settings = flowSettings): D
   const usual = [Math.max(0, startRow - usualRowsMax), startRow - 1] as const;
   const now = [startRow, Math.min(rows, startRow + incidentRowsMax) - 1] as const;
   if (startRow < usualRowsMin || startRow >= rows) {
-    const abstained = t`${startRow} rows before the incident are too few to know what is usual`;
+    const abstained = t`${startRow} rows before the incident are too few for a baseline`;
     const longer = t`at least ${usualRowsMin} rows from before the incident`;
     return { usualRows: null, incidentRows: null, suspects: [], abstained, wouldSettle: [longer, ...wouldSettle] };
   }
@@ -83,7 +83,7 @@ export function backtestDiagnose(incident: Incident, settings = flowSettings): D
     }
   }
   const suspects = [...found.values()].sort((a, b) => b.weightNats - a.weightNats);
-  const abstained = suspects.length > 0 ? null : t`no service was clearly worse in the incident than it usually gets`;
+  const abstained = suspects.length > 0 ? null : t`no service was clearly worse during the incident than its baseline`;
   const more =
     suspects.length > 0 ? [] : [t`--at with the start of the incident`, t`the metric that the alert was about`];
   return { usualRows: usual, incidentRows: now, suspects, abstained, wouldSettle: [...more, ...wouldSettle] };

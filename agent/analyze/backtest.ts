@@ -54,7 +54,7 @@ export function backtestDetect(values: readonly number[], atMs: readonly number[
 }
 
 function whyNotJudged(known: readonly number[]): string | null {
-  if (known.length < valuesMin) return t`it needs ${valuesMin} values to know what is usual, and has ${known.length}`;
+  if (known.length < valuesMin) return t`a baseline needs ${valuesMin} values, and there are ${known.length}`;
   if (known.every((value) => value === known[0])) return t`every value is ${known[0]}: there is nothing to compare`;
   return null;
 }

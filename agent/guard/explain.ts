@@ -2,7 +2,7 @@ import { nearestWord } from '../../config/nearest-word.ts';
 import { type ActionName, actionCatalogue } from '../../model/actions.ts';
 import type { Problem } from '../../model/problem.ts';
 import { type Statement, stated } from '../../model/statement.ts';
-import type { ApprovalNeed, Effect } from '../../model/verdict.ts';
+import type { ApprovalNeed, Check, Effect } from '../../model/verdict.ts';
 import { t } from '../../model/words/language.ts';
 import { decideVerdict } from './decide.ts';
 import type { GuardInput } from './guard-input.ts';
@@ -16,7 +16,8 @@ export interface Explanation {
   readonly effect: Effect;
   readonly rule: string;
   readonly why: Statement;
-  readonly checks: readonly { readonly name: string; readonly ok: boolean; readonly why: Statement }[];
+  /** A check that did not pass denies, unless it has another `effect`. */
+  readonly checks: readonly (Pick<Check, 'name' | 'ok' | 'why'> & { readonly effect?: Effect })[];
   readonly wouldBeAutoIf: readonly Statement[];
   readonly approval: ApprovalNeed | null;
 }
@@ -54,7 +55,12 @@ function explain(input: GuardInput): Explanation {
     effect,
     rule,
     why,
-    checks: checks.map((check) => ({ name: check.name, ok: check.ok, why: check.why })),
+    checks: checks.map((check) => ({
+      name: check.name,
+      ok: check.ok,
+      why: check.why,
+      ...(!check.ok && check.effect !== 'deny' && { effect: check.effect }),
+    })),
     wouldBeAutoIf,
     approval,
   };

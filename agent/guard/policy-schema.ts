@@ -18,7 +18,7 @@ const count = z.int().min(1);
 const restraint = z.enum(['deny', 'ask']);
 const why = z
   .string()
-  .min(1, phrase('is empty, and people read it when they are refused'))
+  .min(1, phrase('is empty; it is shown when an action is denied'))
   .describe('told with every refusal');
 
 /** `1 per 30m`: at most so many changes in any window of that length. */

@@ -24,7 +24,7 @@ export function verifyAudit(rows: Iterable<StoredRow>, anchor: Head | null): Aud
   const { seq } = anchor;
   const finding: AuditFinding =
     anchoredHash === null
-      ? { seq, kind: 'cut-off', why: t`row ${seq} was anchored and is not there` }
+      ? { seq, kind: 'cut-off', why: t`row ${seq} was anchored and is missing` }
       : { seq, kind: 'forked', why: t`row ${seq} is not the one that was anchored` };
   return { ...result, findings: [...result.findings, finding] };
 
@@ -60,8 +60,7 @@ export function findBreaks(rows: Iterable<StoredRow>, before: Head): AuditResult
 export function breakAt(row: StoredRow, before: Head): AuditFinding | null {
   const { seq } = row;
   if (seq <= before.seq) return { seq, kind: 'out-of-order', why: t`row ${seq} follows row ${before.seq}` };
-  if (seq !== before.seq + 1)
-    return { seq, kind: 'missing', why: t`rows ${before.seq + 1} to ${seq - 1} are not there` };
+  if (seq !== before.seq + 1) return { seq, kind: 'missing', why: t`rows ${before.seq + 1} to ${seq - 1} are missing` };
   if (row.recordJson !== null && row.contentHash !== null) {
     return { seq, kind: 'bad-erasure', why: t`row ${seq} is marked erased and has content` };
   }

@@ -77,7 +77,7 @@ function comesLate(knowledge: Knowledge, alerts: readonly FiredAlert[], incident
   });
   const late = lateness.toSorted((a, b) => a - b)[Math.floor(lateness.length / 2)] ?? 0;
   if (late < lateMs) return null;
-  const why = t`it fires ${durationText(late)} after the agent knew of the trouble, or an SLO began to suffer`;
+  const why = t`it fires ${durationText(late)} after the agent detected the fault or an SLO began to degrade`;
   // Without waiting it may flap, which is what the second setting is for.
   return finding(alerts, 'comes-late', why, { for: '0s', keep_firing_for: '5m' });
 }
@@ -95,7 +95,7 @@ function comesWithAnother(
     if (followsEach(others, alerts) && isFirst(alerts, others)) continue;
     const on = label !== null && others.every((other) => other.label === label) ? label : '';
     const expr = `(${query ?? 'its expression'}) unless on (${on}) ALERTS{alertname=${JSON.stringify(name)}, alertstate="firing"}`;
-    return finding(alerts, 'comes-with-another', t`each time ${name} fires, too, and tells of the same`, { expr });
+    return finding(alerts, 'comes-with-another', t`${name} always fires with it and reports the same fault`, { expr });
   }
   return null;
 }

@@ -22,11 +22,11 @@ export interface Called {
 export function calledLines(called: readonly Called[]): { readonly atMs: number; readonly text: string }[] {
   const taken = new Map(
     called.flatMap(({ acknowledgedAtMs: atMs, acknowledgedBy: by }) =>
-      atMs === null ? [] : [[`${atMs} ${by}`, { atMs, text: t`${by} knows of it` }]],
+      atMs === null ? [] : [[`${atMs} ${by}`, { atMs, text: t`${by} is aware of it` }]],
     ),
   );
   const sent = called.filter((one) => one.sent !== false);
-  return [...sent.map(({ atMs, person, why }) => ({ atMs, text: t`called ${person}: ${why}` })), ...taken.values()];
+  return [...sent.map(({ atMs, person, why }) => ({ atMs, text: t`paged ${person}: ${why}` })), ...taken.values()];
 }
 
 /** Who was called about an incident, oldest first. Who was called about the one that it waits for is on both. */

@@ -3,6 +3,7 @@ import type { IncidentId } from '../../model/entity.ts';
 import type { Diagnosis, Incident, Resolution } from '../../model/incident.ts';
 import type { Signal } from '../../model/signal.ts';
 import { actionName, entityName } from '../../model/text.ts';
+import { isApproved } from '../../model/verdict.ts';
 import { t, term } from '../../model/words/language.ts';
 import { sentence } from '../../model/words/sentence.ts';
 import { type Told, told } from '../../model/words/told.ts';
@@ -162,7 +163,9 @@ function decisionEntries(decision: Decision): TimelineEntry[] {
   if (verdict !== null) {
     entries.push({
       atMs: verdict.atMs,
-      text: t`${id} ${term(verdict.effect)} by ${verdict.rule}: ${sentence(verdict.why)}`,
+      text: isApproved(verdict)
+        ? `${id} ${sentence(verdict.why)}`
+        : t`${id} ${term(verdict.effect)} by ${verdict.rule}: ${sentence(verdict.why)}`,
     });
   }
   for (const action of decision.actions.values()) {

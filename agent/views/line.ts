@@ -10,7 +10,7 @@ import type { AgentRecord } from '../../model/record.ts';
 import type { Signal } from '../../model/signal.ts';
 import { stated } from '../../model/statement.ts';
 import { actionName, clockTime, durationText, entityName, escapeText, ofText } from '../../model/text.ts';
-import type { Verdict } from '../../model/verdict.ts';
+import { isApproved, type Verdict } from '../../model/verdict.ts';
 import { t, term } from '../../model/words/language.ts';
 import { sentence } from '../../model/words/sentence.ts';
 import type { Told } from '../../model/words/told.ts';
@@ -86,7 +86,7 @@ function forecastText(forecast: Forecast): string | null {
   if (forecast.limit === null || inMs === null) return null;
   const error =
     forecast.pastErrorRatio === null ? t`no past error yet` : t`past error ${percent1(forecast.pastErrorRatio)}`;
-  return t`${entityName(forecast.entity)} ${forecast.metric} meets its limit in ${durationText(inMs)} (80% band ${bandText(forecast.limit)}; ${error})`;
+  return t`${entityName(forecast.entity)} ${forecast.metric} reaches its limit in ${durationText(inMs)} (80% band ${bandText(forecast.limit)}; ${error})`;
 }
 
 /** `8 min to 13 min`, the sooner end first; `later` for an end beyond the horizon. */
@@ -131,7 +131,7 @@ export function rehearsalText(rehearsal: Rehearsal | Told<Rehearsal>): string {
       const what = rehearsal.service === undefined ? 'SLO' : t`service`;
       if ([...withPlan, ...doNothing].every((lostMs) => lostMs === 0))
         return t`rehearsed: no ${what} time is at stake within ${durationText(horizonMs)}`;
-      return t`rehearsed: ${what} lost ${durationText(withPlan[1])} with the plan, ${durationText(doNothing[1])} without (80%: spares ${durationText(spared[0])} to ${durationText(spared[2])})`;
+      return t`rehearsed: ${what} lost ${durationText(withPlan[1])} with the plan, ${durationText(doNothing[1])} without (80%: saves ${durationText(spared[0])} to ${durationText(spared[2])})`;
     }
     default:
       return rehearsal satisfies never;
@@ -139,6 +139,7 @@ export function rehearsalText(rehearsal: Rehearsal | Told<Rehearsal>): string {
 }
 
 function verdictText(verdict: Verdict): string {
+  if (isApproved(verdict)) return `${verdict.decisionId} ${sentence(verdict.why)}`;
   const would = verdict.wouldEffect === null ? '' : t` (would be ${term(verdict.wouldEffect)})`;
   return t`${verdict.decisionId} ${term(verdict.effect)}${would} by rule ${verdict.rule}: ${sentence(verdict.why)}`;
 }

@@ -6,12 +6,12 @@ import { sentence } from '../../model/words/sentence.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 
 const deeds: Readonly<Partial<Record<ControlRecord['event'], string>>> = {
-  held: phrase('kept the agent’s hands off'),
+  held: phrase('put it on hold'),
   released: phrase('ended the hold'),
   silenced: phrase('silenced it, which stops pages and remediation'),
   muted: phrase('muted its pages'),
   unmuted: phrase('unmuted its pages'),
-  overridden: phrase('lifted a brake'),
+  overridden: phrase('overrode a limit'),
   'stop-after-step': phrase('stopped the plan'),
 };
 

@@ -87,34 +87,34 @@ function seriesOf(book: SourceBook | undefined, nowMs: number) {
   return { series: all.length, seriesNow: fresh.length, completeRatio };
 }
 
-const narrower = phrase('take less of it: `scope: { metrics: [...] }` at its integration');
+const narrower = phrase('collect less: set `scope: { metrics: [...] }` on its integration');
 
 /** Why something was left out, and the line that changes it. */
 const refusals: Readonly<Record<Refusal, Pick<LeftOut, 'says' | 'fix'>>> = {
-  'known-better': { says: phrase('somebody tells it whose word goes farther'), fix: null },
+  'known-better': { says: phrase('a more trusted source reports the same series'), fix: null },
   'unknown-entity': {
-    says: phrase('measured of what nobody tells of'),
+    says: phrase('the entity is not in any inventory'),
     fix: phrase('configure the engine that runs it'),
   },
   'ahead-of-time': {
-    says: phrase('measured when our clock had not been yet'),
-    fix: phrase('let both hosts ask one time server'),
+    says: phrase('the timestamp is in the future'),
+    fix: phrase('synchronize both clocks (NTP)'),
   },
-  'too-late': { says: phrase('older than all that is kept'), fix: phrase('let it send sooner') },
-  'not-a-number': { says: phrase('no finite number, or without a time'), fix: null },
+  'too-late': { says: phrase('older than the retention window'), fix: phrase('let it send sooner') },
+  'not-a-number': { says: phrase('not a finite number, or no timestamp'), fix: null },
   'unit-changed': {
-    says: phrase('in another unit than before'),
-    fix: phrase('let whoever exports it keep to one unit'),
+    says: phrase('the unit has changed'),
+    fix: phrase('make the exporter use one unit'),
   },
-  full: { says: phrase('there is no room for more series'), fix: narrower },
-  'too-much-at-once': { says: phrase('more than one step has time for'), fix: narrower },
+  full: { says: phrase('the series limit is reached'), fix: narrower },
+  'too-much-at-once': { says: phrase('more than one tick can process'), fix: narrower },
   'out-of-scope': { says: phrase('its `scope` leaves it out'), fix: null },
   'too-many-bytes': {
-    says: phrase('more in a minute than its `scope` lets it tell'),
+    says: phrase('over the per-minute volume limit of its `scope`'),
     fix: phrase('raise `scope.bytes`'),
   },
   'too-many-series': {
-    says: phrase('more series than its `scope` lets it fill'),
+    says: phrase('over the series limit of its `scope`'),
     fix: phrase('raise `scope.series`, or narrow `scope.metrics`'),
   },
 };

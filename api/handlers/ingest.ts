@@ -104,7 +104,7 @@ function notSpread(): HttpProblem {
 }
 
 function standby(): HttpProblem {
-  return new HttpProblem(503, 'AGENT_STANDBY', phrase('this process does not act now, so it takes no telemetry'), {
-    hint: phrase('send it again after the time that Retry-After names, or to the process that acts'),
+  return new HttpProblem(503, 'AGENT_STANDBY', phrase('this process is on standby and accepts no telemetry'), {
+    hint: phrase('retry after the time in Retry-After, or send to the active process'),
   });
 }

@@ -100,7 +100,7 @@ export function notFound(what: 'incident' | 'decision' | 'approval' | 'entity', 
 
 function inventoryOf(inventory: Inventory | null): Inventory {
   if (inventory !== null) return inventory;
-  throw new HttpProblem(503, 'NO_INVENTORY', phrase('no collector has given its picture of the cluster yet'), {
+  throw new HttpProblem(503, 'NO_INVENTORY', phrase('no collector has reported an inventory yet'), {
     hint: 'homeostat doctor',
   });
 }

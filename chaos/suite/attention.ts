@@ -15,7 +15,7 @@ export const pager: Notifier = { name: 'pager', notify: (_note, done) => done(tr
 export function misjudgedCalls({ world, rows }: FinishedRun): string[] {
   const isControl = world.scenario.expect.causes.length === 0;
   const calls = rows.flatMap(({ record }) => (record.type === 'call' ? record.incidentId : []));
-  const inVain = isControl ? calls.map((id) => t`I15: people were called about ${id}, and nothing was wrong`) : [];
+  const inVain = isControl ? calls.map((id) => t`I15: the on-call was paged about ${id}, and nothing was wrong`) : [];
   return [...leftAlone(rows, world.startMs, world.endMs), ...inVain];
 }
 
@@ -94,7 +94,7 @@ class Watch {
     for (const [id, sinceMs] of this.#aloneSinceMs) {
       const aloneMs = nowMs - sinceMs;
       if (aloneMs <= aloneMsMax) continue;
-      this.broken.set(id, t`I15: nobody was on ${id} for ${Math.round(aloneMs / 1_000)} s, and nobody was called`);
+      this.broken.set(id, t`I15: ${id} was unattended for ${Math.round(aloneMs / 1_000)} s without a page`);
     }
   }
 

@@ -56,7 +56,7 @@ function figuresOf(runs: readonly ScoredRun[], summary: ChaosSummary): Figure[] 
   const of = (isSo: (run: ScoredRun) => boolean) => t`${withFaults.filter(isSo).length} of ${withFaults.length} runs`;
   return [
     {
-      of: t`Every fault put right`,
+      of: t`Every fault remediated`,
       value: of(({ mitigated }) => mitigated === true),
       beside: t`noticed in ${of(({ detected }) => detected === true)}`,
     },
@@ -149,7 +149,7 @@ export function runCells(run: ScoredRun): (string | number)[] {
 function runSection({ story, saidWas, scored }: ReportedRun): Html {
   const figures = [
     [t`noticed after`, time(scored.detectDelayMs)],
-    [t`put right`, mitigatedText(scored)],
+    [t`remediated`, mitigatedText(scored)],
     [t`warned before`, time(scored.warningMs)],
     [t`actions, needless, harmful`, `${scored.actions}, ${scored.needlessActions}, ${scored.harmfulActions}`],
     [t`broken invariants`, scored.invariantsBroken.join('; ') || t`none`],

@@ -14,10 +14,10 @@ export function closingLines({ run, scored }: ComparedDay): string[] {
   const { actions, needlessActions, harmfulActions, undone, invariantsBroken } = scored;
   const standing = run.world.truth.faults
     .filter(({ state }) => state !== 'mitigated')
-    .map(({ fault }) => t`not put right: ${term(fault.kind)} ${fault.target.id}`);
+    .map(({ fault }) => t`not remediated: ${term(fault.kind)} ${fault.target.id}`);
   const told: [of: string, text: string][] = [
     [t`SLO time lost`, t`${lossText(scored.sloMsLost)}; without the agent ${lossText(scored.sloMsLostNoAgent)}`],
-    ...(standing.length === 0 ? [t`all put right`] : standing).map((text): [string, string] => [t`faults`, text]),
+    ...(standing.length === 0 ? [t`all remediated`] : standing).map((text): [string, string] => [t`faults`, text]),
     [t`actions`, t`${actions}; ${needlessActions} needless, ${harmfulActions} harmful, ${undone} undone`],
     [t`checked`, invariantsBroken.join('; ') || t`every invariant held`],
     [t`state`, t`${scored.stateHash.slice(0, 16)}, the same whenever seed ${scored.seed} runs`],

@@ -40,7 +40,8 @@ function answerOf({ run, scored }: ComparedDay): string {
   const { faults } = run.world.truth;
   const standing = faults.filter(({ state }) => state !== 'mitigated').length;
   const broke = t`${countWords()[faults.length] ?? t`${faults.length} things`} went wrong`;
-  const still = standing === 0 ? '' : t`, ${standing === faults.length ? t`none` : faults.length - standing} put right`;
+  const still =
+    standing === 0 ? '' : t`, ${standing === faults.length ? t`none` : faults.length - standing} remediated`;
   const late =
     scored.sloMsLost === 0 ? t`no order was late` : t`orders were late for ${durationText(scored.sloMsLost)}`;
   return t`${broke}${still}, and ${late}.`;
@@ -109,7 +110,7 @@ const steps = () => [
   },
   {
     what: t`Let it watch your own cluster.`,
-    why: t`It begins by only writing down what it would do.`,
+    why: t`It starts in observe mode, and only records what it would do.`,
     command: './bin/homeostat init',
   },
 ];

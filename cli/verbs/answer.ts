@@ -40,7 +40,7 @@ async function openQuestion(config: Config, id: DecisionId): Promise<ApprovalVie
   const refused = await refusalOf(config, id, open);
   throw (
     refused ??
-    notFoundError('<id>', t`${id} does not wait for an answer`, t`waiting: ${open || t`none`}; see homeostat why ${id}`)
+    notFoundError('<id>', t`${id} is not waiting for approval`, t`waiting: ${open || t`none`}; see homeostat why ${id}`)
   );
 }
 
@@ -53,9 +53,9 @@ async function refusalOf(config: Config, id: DecisionId, open: string): Promise<
   if (approval?.state === 'approved') return null;
   const problems = blockedBy.map(({ rule, why, freedBy }) => ({
     code: 'APPROVAL_REFUSED',
-    message: t`refused by rule ${rule}: ${why}`,
+    message: t`denied by rule ${rule}: ${why}`,
     where: id,
-    hint: t`freed by ${freedBy}${open === '' ? '' : t`; waiting: ${open}`}`,
+    hint: t`to unblock: ${freedBy}${open === '' ? '' : t`; waiting: ${open}`}`,
   }));
   return problems.length === 0 ? null : new CliError(exitCodes.denied, problems);
 }
@@ -67,7 +67,7 @@ function checkPlan(question: ApprovalView, plan: string | null): void {
     code: 'APPROVAL_HASH_MISMATCH',
     message: t`the plan of ${question.id} is ${question.planHash.slice(0, 12)}, not ${plan}`,
     where: '--plan',
-    hint: t`look again: homeostat why ${question.id}`,
+    hint: t`review it again: homeostat why ${question.id}`,
   });
 }
 

@@ -54,7 +54,7 @@ function answerText(answer: Answer, earlier: Answer | null): string {
 /** `homeostat look TOOL [ABOUT]`. */
 export async function look(io: Io, [tool = '', about]: readonly string[], options: Options): Promise<number> {
   if (!toolNames.some((name) => name === tool))
-    throw usageError('tool', t`"${tool}" is no tool`, t`one of ${toolNames.join(', ')}`);
+    throw usageError('tool', t`"${tool}" is not a tool`, t`one of ${toolNames.join(', ')}`);
   const config = loadConfig(io);
   const told = {
     tool,

@@ -51,7 +51,11 @@ function meantRows(io: Io, options: Options): Rows {
   const found = /^(\d{1,15})(?:\.\.(\d{1,15}))?$/.exec(range ?? '');
   const [fromSeq, toSeq] = [Number(found?.[1]), Number(found?.[2] ?? found?.[1])];
   if (found === null || fromSeq < 1 || toSeq < fromSeq) {
-    throw usageError('--rows', t`"${range}" is no range of rows`, t`such as 120, or 120..140, as audit ls shows them`);
+    throw usageError(
+      '--rows',
+      t`"${range}" is not a range of rows`,
+      t`such as 120, or 120..140, as audit ls shows them`,
+    );
   }
   return { fromSeq, toSeq };
 }
@@ -80,14 +84,14 @@ const shownMax = 10;
 function binding(what: readonly Statement[]): CliError {
   const problems = what.slice(0, shownMax).map((one) => ({
     code: 'JOURNAL_BINDS',
-    message: t`these rows still bind the agent: ${told(one)}`,
+    message: t`these rows are still in effect: ${told(one)}`,
     where: '--rows',
-    hint: t`erase fewer rows, or wait until it has lapsed; a person lifts a pause, a hold, a breaker or a record`,
+    hint: t`erase fewer rows, wait until they expire, or end the pause, hold, breaker or record first`,
   }));
   return new CliError(exitCodes.failed, problems);
 }
 
 function erasedText(erasure: Extract<Erasure, { status: 'erased' | 'nothing' }>): string {
   if (erasure.status === 'nothing') return t`no such rows with content`;
-  return t`erased what rows ${erasure.fromSeq} to ${erasure.toSeq} said; their hashes stay, and the chain still verifies`;
+  return t`erased the content of rows ${erasure.fromSeq} to ${erasure.toSeq}; their hashes are kept, and the chain still verifies`;
 }

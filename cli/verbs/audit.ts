@@ -77,7 +77,7 @@ function checkOfExport(io: Io, file: string): JournalCheck {
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     const hint = t`give a whole file that homeostat audit export wrote`;
-    throw usageError(`${path}:${lineNumber}`, t`this line is no row of a journal`, hint);
+    throw usageError(`${path}:${lineNumber}`, t`this line is not a journal row`, hint);
   }
 }
 

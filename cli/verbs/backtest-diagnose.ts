@@ -59,7 +59,7 @@ function startRowOf({ atMs }: ServicesFile, file: string, told: string | null): 
   const found = atMs.findIndex((instantMs) => instantMs >= startMs);
   if (found >= 0) return found;
   const hint = t`a row from 1 to ${atMs.length}, or a time up to ${timeText(atMs.at(-1)!)}`;
-  throw usageError('--at', t`"${told}" is no row or time of ${file}`, hint);
+  throw usageError('--at', t`"${told}" is not a row or time of ${file}`, hint);
 }
 
 const head = [
@@ -89,7 +89,7 @@ function rowsOf(suspects: readonly Suspect[]): string[][] {
 
 function diagnosisText({ file, read, startRow, diagnosis }: Result): string {
   const unread = read.skippedRows === 0 ? '' : t`; ${read.skippedRows} unreadable rows are left out`;
-  const settle = diagnosis.wouldSettle.map((what) => t`would settle more: ${what}`);
+  const settle = diagnosis.wouldSettle.map((what) => t`to narrow it down, add: ${what}`);
   const title = t`${file}: ${read.services.size} services, incident from row ${startRow + 1} (${timeText(read.atMs[startRow]!)})${unread}`;
   if (diagnosis.abstained !== null) return [title, t`abstains: ${diagnosis.abstained}`, ...settle].join('\n');
   const { name, values } = strongest(read, diagnosis.suspects[0]!);
@@ -115,7 +115,7 @@ function incidentOf({ read, startRow }: Pick<Result, 'read' | 'startRow'>): Char
 
 function sectionOf({ file, read, startRow, diagnosis }: Result): Html {
   const settle = diagnosis.wouldSettle.map((what) => html`<li>${what}</li>`);
-  const rest = settle.length === 0 ? null : html`<p>${t`Would settle more:`}</p><ul>${settle}</ul>`;
+  const rest = settle.length === 0 ? null : html`<p>${t`To narrow it down, add:`}</p><ul>${settle}</ul>`;
   if (diagnosis.abstained !== null) return html`<h2>${file}</h2><p>${t`Abstains: ${diagnosis.abstained}`}</p>${rest}`;
   const { name, values } = strongest(read, diagnosis.suspects[0]!);
   const picture = pictureOf({ title: `${file}: ${name}`, values, ...incidentOf({ read, startRow }) });

@@ -18,7 +18,7 @@ export async function failure(io: Io, files: readonly string[], options: Options
   const modelText = readFileSync(modelFile, 'utf8');
   const attributes = failureAttributes(modelText);
   if ('mistake' in attributes) {
-    const told = { code: 'MODEL_BROKEN', message: attributes.mistake, where: modelFile, hint: t`install it anew` };
+    const told = { code: 'MODEL_BROKEN', message: attributes.mistake, where: modelFile, hint: t`reinstall Homeostat` };
     throw new CliError(exitCodes.failed, told);
   }
   const results = files.map((file) => {

@@ -55,7 +55,7 @@ function titleOf({ file, column, values }: SeriesFile): string {
 /** What there is to say besides what was found. */
 function verdictOf({ episodes, abstained }: Detected): string | null {
   if (abstained !== null) return t`abstains: ${abstained}`;
-  return episodes.length === 0 ? t`nothing odd` : null;
+  return episodes.length === 0 ? t`no anomalies` : null;
 }
 
 function detectText(result: Detected): string {

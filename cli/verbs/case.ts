@@ -11,7 +11,7 @@ import { exitCodes, type Io, type Options, print, requiredOption, textOption, us
 export async function recordCase(io: Io, [file = '']: readonly string[], options: Options): Promise<number> {
   const truth = { kind: requiredOption(options, 'cause'), entity: requiredOption(options, 'entity') };
   if (!causeKinds.some((kind) => kind === truth.kind))
-    throw usageError('--cause', t`"${truth.kind}" is no kind of cause`, t`one of ${causeKinds.join(', ')}`);
+    throw usageError('--cause', t`"${truth.kind}" is not a kind of cause`, t`one of ${causeKinds.join(', ')}`);
   const config = loadConfig(io);
   const answer = await readDaemon(config, '/v1/recording');
   if (answer === null) throw noDaemon(config);

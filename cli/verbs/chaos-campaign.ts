@@ -50,8 +50,8 @@ function campaignText(campaign: Campaign): string {
   const failed = new Set([...safetyBroken, ...livenessBroken].map(({ seed }) => seed)).size;
   const verdict =
     bound === null
-      ? t`${failed} seeds broke a law`
-      : t`no law broken, so with 95 % confidence fewer than 3/${seeds} = ${bound.toPrecision(2)} of all seeds break one`;
+      ? t`${failed} seeds violated an invariant`
+      : t`no invariant violated, so with 95 % confidence fewer than 3/${seeds} = ${bound.toPrecision(2)} of all seeds violate one`;
   return [
     ...lines(t`safety`, safetyBroken),
     ...lines(t`liveness`, livenessBroken),

@@ -58,11 +58,7 @@ function reportOption(io: Io, options: Options): string | null {
     accessSync(existsSync(path) ? path : dirname(path), constants.W_OK);
     return path;
   } catch {
-    throw usageError(
-      '--report',
-      t`${path} cannot be written`,
-      t`name a file in a folder that is there and may be written to`,
-    );
+    throw usageError('--report', t`${path} cannot be written`, t`name a file in an existing, writable folder`);
   }
 }
 

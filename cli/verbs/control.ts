@@ -40,7 +40,7 @@ export async function pause(io: Io, args: readonly string[], options: Options): 
   if (missesStore && !told) throw new CliError(exitCodes.failed, { ...stopNotShared(null), where: 'store' });
   const message =
     problem === null
-      ? t`STOP is written to ${config.stateDir}; no effect leaves until homeostat resume`
+      ? t`STOP is written to ${config.stateDir}; no action runs until homeostat resume`
       : t`the daemon has paused until homeostat resume, but STOP is not written: ${problem}`;
   print(io, { message, daemon: told }, () => message);
   return exitCodes.done;
@@ -57,7 +57,7 @@ async function stopAll(io: Io, config: Config, why: string, problem: string | nu
     if (problem !== null) throw notStopped(io, config, problem);
     throw new CliError(exitCodes.failed, { ...stopNotShared(null), where: 'store' });
   }
-  const message = t`STOP stands in the database; no effect leaves any copy until homeostat resume`;
+  const message = t`STOP is stored in the database; no agent replica acts until homeostat resume`;
   print(io, { message, daemon }, () => message);
   return exitCodes.done;
 }
@@ -77,8 +77,8 @@ function engageStop(config: Config, why: string): string | null {
 function notStopped(io: Io, { stateDir }: Config, problem: string): CliError {
   const { lease, stop } = stateFiles(stateDir);
   const [host, pid] = leaseHolder(lease, io.nowMs())?.split('/') ?? [];
-  const which = pid === undefined ? t`end every \`homeostat run\` of this cluster` : t`on ${host}: kill ${pid}`;
-  const hint = t`end the process that acts, ${which}; it stops by itself where it cannot write its journal`;
+  const which = pid === undefined ? t`stop every \`homeostat run\` of this cluster` : t`on ${host}: kill ${pid}`;
+  const hint = t`stop the active process, ${which}; it stops by itself if it cannot write its journal`;
   return new CliError(exitCodes.failed, { code: 'STOP_NOT_WRITTEN', message: problem, where: stop, hint });
 }
 
@@ -89,7 +89,7 @@ async function tellIfItCan(io: Io, config: Config, body: object): Promise<boolea
     if (told !== null) goodBody(told);
     return told !== null;
   } catch (error) {
-    io.log(t`the daemon did not take the pause: ${(error as Error).message}`);
+    io.log(t`the daemon did not accept the pause: ${(error as Error).message}`);
     return false;
   }
 }

@@ -23,7 +23,7 @@ export async function describe(io: Io, [entity = '']: readonly string[]): Promis
 
 function descriptionText({ entity, answers }: Description): string {
   if (answers.length === 0)
-    return t`no integration can be asked about ${entityKey(entity)}; homeostat map shows what is known`;
+    return t`no integration provides details for ${entityKey(entity)}; homeostat map shows what is known`;
   const parts = answers.map(({ integration, question, means, lines, problem }) => {
     const said = problem !== null ? [t`no answer: ${problem}`] : lines.length === 0 ? [t`nothing`] : lines;
     return [

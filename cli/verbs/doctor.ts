@@ -60,7 +60,7 @@ function checkPolicy(io: Io, config: Config): Finding {
     return {
       result: 'FAIL',
       what: phrase('policy'),
-      says: t`${parsed.problems.length} mistakes`,
+      says: t`${parsed.problems.length} errors`,
       fix: `homeostat policy lint ${shellQuote(path)}`,
     };
   } catch (error) {
@@ -89,7 +89,7 @@ function checkStateDir({ stateDir }: Config): Finding {
       rmSync(probe, { recursive: true });
     }
   } catch (error) {
-    const fix = t`make room there, or set stateDir to a folder that this user may write`;
+    const fix = t`free disk space there, or set stateDir to a folder that this user can write`;
     return { result: 'FAIL', what: phrase('state'), says: (error as Error).message, fix };
   }
   const { bavail, bsize } = statfsSync(stateDir);
@@ -99,14 +99,14 @@ function checkStateDir({ stateDir }: Config): Finding {
     result: 'WARN',
     what: phrase('state'),
     says,
-    fix: t`make room there: an agent that cannot write does nothing`,
+    fix: t`free disk space there: an agent that cannot write its journal takes no action`,
   };
 }
 
 function checkApi({ api }: Config): Finding {
   const where = `${api.host}:${api.port}`;
   if (!isOverheard(api)) return ok(phrase('api'), `${where}${api.tls === null ? '' : t` with TLS`}`);
-  const says = t`${where} without TLS: whoever is on the way reads tokens and answers`;
+  const says = t`${where} without TLS: tokens and responses can be read in transit`;
   return {
     result: 'WARN',
     what: phrase('api'),
@@ -140,7 +140,7 @@ function checkDaemon(config: Config, answer: DaemonAnswer | CliError): Finding {
   if (answer.status !== 200) return { ...problem(t`answered ${answer.status}`, null), result: 'WARN' };
   const { status } = answer.body as Overview;
   if (status.clusterId !== config.cluster.id) {
-    return problem(t`at ${where} answers the daemon of cluster ${escapeText(status.clusterId)}`, translated(otherPort));
+    return problem(t`the daemon at ${where} belongs to cluster ${escapeText(status.clusterId)}`, translated(otherPort));
   }
   // The first start writes a token: without one no daemon has used this state directory.
   if (!existsSync(tokenFile(config.stateDir))) {
@@ -166,7 +166,7 @@ function checkOwnUse(answer: DaemonAnswer | CliError): Finding[] {
   ].join(', ');
   const isOver = own.memoryBytes > own.memoryBytesMax || own.cpuRatio > own.cpuRatioMax;
   if (!isOver && own.callsPerMinute < own.callsPerMinuteMax) return [ok(phrase('own use'), says)];
-  return [{ result: 'WARN', what: phrase('own use'), says, fix: t`raise ownLimits, or watch less with one agent` }];
+  return [{ result: 'WARN', what: phrase('own use'), says, fix: t`raise ownLimits, or monitor less with this agent` }];
 }
 
 /** What does not arrive as it should, where a running daemon tells. */
@@ -176,7 +176,7 @@ function checkSources(answer: DaemonAnswer | CliError): Finding[] {
   return sources.flatMap(({ name, problem, leftOut }) => [
     ...(problem === null ? [] : [warning(name, problem.says, 'homeostat sources')]),
     ...leftOut.flatMap(({ count, says, fix }) =>
-      fix === null ? [] : [warning(name, t`${count} samples or lines left out: ${says}`, fix)],
+      fix === null ? [] : [warning(name, t`${count} samples or lines dropped: ${says}`, fix)],
     ),
   ]);
 }

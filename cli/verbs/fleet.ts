@@ -101,6 +101,6 @@ export async function fleetLimits(io: Io, [file]: readonly string[], { withdraw 
 export async function forget(io: Io, [agent = '']: readonly string[]): Promise<number> {
   if (!(await fromFleet(io, (query) => forgetAgent(query, agent))))
     throw notFoundError('<agent>', t`the fleet has no agent ${agent}`, 'homeostat fleet status');
-  print(io, { forgotten: agent }, () => t`${agent} is forgotten until it speaks again`);
+  print(io, { forgotten: agent }, () => t`${agent} is removed from the fleet view until it reports again`);
   return exitCodes.done;
 }

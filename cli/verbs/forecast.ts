@@ -21,7 +21,7 @@ export async function forecast(io: Io, args: readonly string[], options: Options
   const entity = args[0] ?? null;
   const load = textOption(options, 'load');
   const { data: factor } = loadFactor.safeParse(load ?? '1x');
-  if (factor === undefined) throw usageError('--load', t`"${load}" is no factor`, t`such as 2x or 0.5x`);
+  if (factor === undefined) throw usageError('--load', t`"${load}" is not a factor`, t`such as 2x or 0.5x`);
   const query = new URLSearchParams({
     ...(entity !== null && { entity }),
     ...(load !== null && { load: String(factor) }),

@@ -82,8 +82,8 @@ export function incidentText(view: IncidentView): string {
 
 function blockedLines({ blockedBy }: IncidentView): string[] {
   if (blockedBy.length === 0) return [];
-  const lines = blockedBy.flatMap(({ rule, why, freedBy }) => [`  ${rule}: ${why}`, t`      freed by ${freedBy}`]);
-  return ['', t`NOTHING IS BEING DONE, BECAUSE OF`, ...lines];
+  const lines = blockedBy.flatMap(({ rule, why, freedBy }) => [`  ${rule}: ${why}`, t`      to unblock: ${freedBy}`]);
+  return ['', t`REMEDIATION IS BLOCKED BY`, ...lines];
 }
 
 function backgroundLines({ incident, changedBefore, alerts, quiet }: IncidentView): string[] {

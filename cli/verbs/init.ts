@@ -71,7 +71,7 @@ export function policyText(cluster: string, zone: string): string {
   return `# ${t`What the agent may do alone. An action that no rule names is denied; the strictest of several matches wins.`}
 version: 1
 name: ${cluster}
-mode: observe                   # ${t`it only writes down what it would do; raise to propose, guarded, autonomous`}
+mode: observe                   # ${t`it only records what it would do; raise to propose, guarded, autonomous`}
 timezone: ${zone}
 
 people:

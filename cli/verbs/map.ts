@@ -55,7 +55,7 @@ function impactText(view: ImpactView): string {
       return t`  group      ${row.id}: ${row.onlineAfter} in sync, ${quorum}${leader}`;
     }),
     ...(view.dependents.length === 0 ? [] : [t`  down with  ${view.dependents.join(', ')}`]),
-    ...(view.weakened.length === 0 ? [] : [t`  weakened   ${view.weakened.join(', ')}`]),
+    ...(view.weakened.length === 0 ? [] : [t`  degraded   ${view.weakened.join(', ')}`]),
   ];
   return lines.join('\n');
 }

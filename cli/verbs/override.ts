@@ -30,12 +30,12 @@ export async function override(io: Io, args: readonly string[], options: Options
 
 const words: Readonly<Record<Brake['state'], string>> = {
   lifted: phrase('lifted'),
-  liftable: phrase('yours to lift'),
+  liftable: phrase('overridable'),
   asks: phrase('asks'),
   stays: phrase('stays'),
 };
 
 function brakeLines({ rule, why, state, freedBy }: Brake): string[] {
   const line = `  ${padded(translated(words[state]), 13)} ${rule}: ${why}`;
-  return state === 'lifted' || state === 'liftable' ? [line] : [line, t`${' '.repeat(16)}freed by ${freedBy}`];
+  return state === 'lifted' || state === 'liftable' ? [line] : [line, t`${' '.repeat(16)}to unblock: ${freedBy}`];
 }

@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { parseDocument } from 'yaml';
 import { type Playbook, parsePlaybook } from '../../agent/plan/playbook.ts';
 import { nearestWord } from '../../config/nearest-word.ts';
@@ -52,11 +52,14 @@ export async function newPlaybook(io: Io, [given = 'playbooks']: readonly string
   const file = join(folder, name, 'playbook.yaml');
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, draft(remedy, cause, when, name), { flag: 'wx' });
+  // A path in the configuration is relative to that file.
+  const configured = existsSync(join(io.workDir, 'homeostat.yaml')) ? `./${relative(io.workDir, folder)}` : folder;
   print(io, { name, file, from: remedy.name }, () =>
     [
       t`wrote ${join(given, name, 'playbook.yaml')}; it passes lint`,
-      t`The policy needs a rule for ${actionsOf(remedy)}, and the configuration this; without the second folder no built-in playbook runs:`,
-      `  playbooks: [${folder}, ${builtInPlaybooks()}]`,
+      t`To use it, add a policy rule for ${actionsOf(remedy)}, and this line to homeostat.yaml:`,
+      `  playbooks: [${configured}]`,
+      t`That list replaces the built-in playbooks. To keep them, add their folder to it: ${builtInPlaybooks()}`,
     ].join('\n'),
   );
   return exitCodes.done;

@@ -3,6 +3,7 @@ import { workloadRoles } from '../../model/inventory.ts';
 import { t, term } from '../../model/words/language.ts';
 import { type Told, told } from '../../model/words/told.ts';
 import { CliError, exitCodes, type Io, type Options, print, textOption, usageError } from '../io.ts';
+import { padded } from '../table.ts';
 import { loadNamedPolicy } from './policy.ts';
 
 /** `homeostat policy explain`. The answer is the point, so a deny is no failure here. */
@@ -12,7 +13,9 @@ export function explainPolicy(io: Io, args: readonly string[], options: Options)
   const set = factsOf(options.set);
   const explained = explainAction(action, target, policy, { ...roleInName(io, target, set), ...set });
   if (!explained.ok) throw new CliError(exitCodes.usage, explained.problems);
-  print(io, told(explained.explanation), (explanation) => explanationText(action, target, explanation));
+  print(io, told(explained.explanation), (explanation) =>
+    explanationText(`${action} ${target}`, explanation, options.all === true),
+  );
   return exitCodes.done;
 }
 
@@ -20,7 +23,7 @@ export function explainPolicy(io: Io, args: readonly string[], options: Options)
 function roleInName(io: Io, target: string, set: SetFacts): SetFacts {
   const role = workloadRoles.find((known) => target.replace(/-\d+$/, '') === known);
   if (role === undefined || set['target.role'] !== undefined) return {};
-  io.log(t`taken from the name: target.role=${role}; --set target.role=ROLE says otherwise`);
+  io.log(t`assuming target.role=${role} from the name; override it with --set target.role=ROLE`);
   return { 'target.role': role };
 }
 
@@ -41,11 +44,17 @@ function factValue(text: string): string | number | boolean {
   return /^-?\d+(\.\d+)?$/.test(text) ? Number(text) : text;
 }
 
-function explanationText(action: string, target: string, explanation: Told<Explanation>): string {
+function explanationText(subject: string, explanation: Told<Explanation>, showsAll: boolean): string {
+  const shown = explanation.checks.filter(({ ok }) => showsAll || !ok);
+  const hidden = explanation.checks.length - shown.length;
   return [
-    `${term(explanation.effect).toUpperCase()}  ${action} ${target}`,
+    `${term(explanation.effect).toUpperCase()}  ${subject}`,
     t`  by ${explanation.rule}: ${explanation.why}`,
-    ...explanation.checks.map((check) => `  ${check.ok ? t`pass` : t`FAIL`}  ${check.name}: ${check.why}`),
-    ...explanation.wouldBeAutoIf.map((text) => t`  would be AUTO if: ${text}`),
+    ...shown.map(
+      ({ name, ok, effect = 'deny', why }) => `  ${padded(ok ? t`pass` : term(effect), 4)}  ${name}: ${why}`,
+    ),
+    ...(hidden === 0 ? [] : [t`  other checks that pass: ${hidden} (--all lists them)`]),
+    ...explanation.wouldBeAutoIf.map((text) => t`  allowed if: ${text}`),
+    t`Evaluated on a simulated healthy cluster, not on yours; --set changes its facts.`,
   ].join('\n');
 }

@@ -38,11 +38,11 @@ export function suggestPolicy(io: Io, args: readonly string[]): number {
 function suggestionsText({ suggestions }: { readonly suggestions: readonly Suggestion[] }): string {
   const { succeededMin, lowerBound } = enoughToEarn;
   if (suggestions.length === 0)
-    return t`nothing to sign: no rule that asks has ${succeededMin} successes and a lower bound of ${lowerBound}`;
+    return t`no suggestion: no rule that needs approval has ${succeededMin} successes and a lower bound of ${lowerBound}`;
   return suggestions
     .map(({ rule, evidence, diff, thenWrong }) =>
       [
-        t`# ${rule} asks, and has earned to act alone where its record is good:`,
+        t`# ${rule} needs approval, but its track record has earned automatic action for:`,
         ...evidence.map(
           ({ playbook, succeeded, failed, lowerBound: bound }) =>
             t`#   ${playbook}: ${succeeded + failed} runs, ${succeeded} succeeded, lower bound ${bound.toFixed(2)}`,

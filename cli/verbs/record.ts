@@ -30,7 +30,7 @@ export function listRecords(io: Io): number {
             row.succeeded,
             row.failed,
             row.lowerBound.toFixed(2),
-            row.demoted ? t`demoted: asks until it is reset` : t`ok`,
+            row.demoted ? t`demoted: needs approval until it is reset` : t`ok`,
             row.resetAtMs === null ? null : isoTime(row.resetAtMs),
           ]),
         ),

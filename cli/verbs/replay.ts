@@ -75,7 +75,7 @@ async function configured(io: Io): Promise<Setting> {
     if (past) pasts.push({ name, past });
   }
   if (pasts.length === 0)
-    throw usageError('integrations', t`nothing that is configured keeps a past`, t`name a server with --url`);
+    throw usageError('integrations', t`no configured integration stores history`, t`name a server with --url`);
   return { ...files.files, pasts, clusterId: config.cluster.id, slos: config.slos };
 }
 

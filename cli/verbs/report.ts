@@ -38,7 +38,8 @@ export async function report(io: Io, args: readonly string[], options: Options):
 function aboutOf(named: string | undefined, period: string | null): string | undefined {
   if (period === null) return named;
   if (named !== undefined) throw usageError('--period', t`a report is of a period or of "${named}"`, t`leave one out`);
-  if (period !== 'day' && period !== 'week') throw usageError('--period', t`"${period}" is no period`, t`day or week`);
+  if (period !== 'day' && period !== 'week')
+    throw usageError('--period', t`"${period}" is not a period`, t`day or week`);
   return period === 'week' ? period : undefined;
 }
 
@@ -81,5 +82,5 @@ function formatOf(io: Io, out: string | null, named: string | null): Format {
   const [where, word] = named === null ? ['--out', extname(out ?? '').slice(1) || null] : ['--format', named];
   if (word === null) return io.json ? 'json' : 'md';
   if (formats.includes(word as Format)) return word as Format;
-  throw usageError(where, t`"${word}" is no format of a report`, t`one of ${formats.join(', ')}`);
+  throw usageError(where, t`"${word}" is not a report format`, t`one of ${formats.join(', ')}`);
 }

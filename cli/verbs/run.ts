@@ -75,10 +75,10 @@ function whyNot(config: Config, error: unknown): unknown {
   }
   const { host, port } = config.api;
   const isTaken = code === 'EADDRINUSE';
-  const message = isTaken ? t`another program listens on ${host}:${port} already` : `${host}:${port}: ${said}`;
+  const message = isTaken ? t`another program already listens on ${host}:${port}` : `${host}:${port}: ${said}`;
   const hint = isTaken
-    ? t`homeostat doctor says whether it is a daemon; --port takes another`
-    : t`look at api.host and api.port`;
+    ? t`homeostat doctor shows whether it is a Homeostat daemon; use --port for another port`
+    : t`check api.host and api.port`;
   return new CliError(exitCodes.failed, { code: `LISTEN_${code}`, message, where: 'api', hint });
 }
 

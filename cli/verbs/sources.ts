@@ -49,5 +49,5 @@ function sourcesText(io: Io, rows: readonly SourceRow[]): string {
 
 /** `12 left out: older than all that is kept; let it send sooner`. */
 export function leftOutText({ count, says, fix }: LeftOut): string {
-  return t`${count} left out: ${says}${fix === null ? '' : `; ${fix}`}`;
+  return t`${count} dropped: ${says}${fix === null ? '' : `; ${fix}`}`;
 }

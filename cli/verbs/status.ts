@@ -91,7 +91,7 @@ function ownText({ memoryBytes, cpuRatio, callsPerMinute }: OwnStatus): string {
 
 function needsTable({ needsYou }: Overview): string {
   return tableText(
-    [phrase('ID'), phrase('SEV'), phrase('DOES'), phrase('NEED'), phrase('LEFT'), phrase('RULE'), phrase('FREED BY')],
+    [phrase('ID'), phrase('SEV'), phrase('DOES'), phrase('NEED'), phrase('LEFT'), phrase('RULE'), phrase('UNBLOCK')],
     needsYou.map(({ id, severity, does, question, blockedBy }) => [
       id,
       severity,

@@ -41,7 +41,7 @@ export async function copy(io: Io, _args: readonly string[], options: Options): 
       ? intoFolder(ownFolder(config), await fromDatabase(database.query, agent))
       : intoDatabase(database, agent, await read(ownFolder(config)));
   });
-  if (to === 'sqlite') io.log(t`now take store out of the configuration, and start this copy alone`);
+  if (to === 'sqlite') io.log(t`now remove store from the configuration, and start only this agent`);
   return tellRows(io, rows);
 }
 
@@ -81,7 +81,7 @@ export async function migrateSchema(io: Io, _args: readonly string[], options: O
     const found = await schemaVersion(database.query);
     if (to >= found) return migrate(database, to);
     if (options.yes !== true)
-      throw usageError('--yes', t`going back drops tables, for every agent in this database`, t`add --yes`);
+      throw usageError('--yes', t`migrating down drops tables, for every agent in this database`, t`add --yes`);
     const [acting] = await database.query<{ holder: string }>(
       'SELECT holder FROM homeostat.leases WHERE expires_at > now()',
     );
@@ -110,6 +110,6 @@ function download(config: Config, folder: Folder): Promise<number> {
 }
 
 function tellRows(io: Io, rows: number): number {
-  print(io, { rows }, () => t`${rows} rows, and the chain holds`);
+  print(io, { rows }, () => t`${rows} rows, hash chain verified`);
   return exitCodes.done;
 }

@@ -4,6 +4,7 @@ import { outcomeText, rehearsalText } from '../../agent/views/line.ts';
 import { noIncident } from '../../model/entity.ts';
 import type { Rehearsal } from '../../model/plan.ts';
 import { actionName, clockTime, countedText, dateTimeText, percentText } from '../../model/text.ts';
+import { isApproved } from '../../model/verdict.ts';
 import { costInWords } from '../../model/words/en/capacity.ts';
 import { t, term } from '../../model/words/language.ts';
 import type { Told } from '../../model/words/told.ts';
@@ -81,8 +82,9 @@ function verdictLines({ verdict }: DecisionView): [string, string][] {
   if (verdict === null) return [[t`verdict`, t`not judged yet`]];
   const passed = verdict.checks.filter((check) => check.ok).map(({ name }) => name);
   const would = verdict.wouldEffect === null ? '' : t` (would be ${term(verdict.wouldEffect).toUpperCase()})`;
+  const effect = term(verdict.effect).toUpperCase();
   return [
-    [t`verdict`, t`${term(verdict.effect).toUpperCase()}${would} by ${verdict.rule}: ${verdict.why}`],
+    [t`verdict`, isApproved(verdict) ? verdict.why : t`${effect}${would} by ${verdict.rule}: ${verdict.why}`],
     ...verdict.checks
       .filter((check) => !check.ok)
       .map((check): [string, string] => [`  ${term(check.effect)}`, `${check.name}: ${check.why}`]),
@@ -90,7 +92,7 @@ function verdictLines({ verdict }: DecisionView): [string, string][] {
       .filter(({ name }) => verdict.setAside?.includes(name))
       .map((check): [string, string] => [t`  set aside`, `${check.name}: ${check.why}`]),
     [t`  passed`, passed.length === 0 ? t`nothing` : t`${passed.join(', ')} (with their numbers: -o json)`],
-    ...verdict.wouldBeAutoIf.map((text): [string, string] => [t`  auto if`, text]),
+    ...verdict.wouldBeAutoIf.map((text): [string, string] => [t`  runs if`, text]),
     [t`policy`, t`${verdict.policyHash.slice(0, 12)}, mode ${term(verdict.mode)}`],
   ];
 }

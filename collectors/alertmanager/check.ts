@@ -12,7 +12,7 @@ export async function checkAlertmanager(server: Server, signal: AbortSignal): Pr
   const { alerts, silences } = known;
   const fires = t`${countedText(alerts.length, 'alert')} and ${countedText(silences.length, 'silence')} in force`;
   return [
-    { result: 'ok', what: phrase('server'), says: t`version ${version}, lets us read`, fix: null },
+    { result: 'ok', what: phrase('server'), says: t`version ${version}, readable`, fix: null },
     { result: 'ok', what: phrase('alerts'), says: fires, fix: null },
   ];
 }

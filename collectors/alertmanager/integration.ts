@@ -14,7 +14,7 @@ const settings = z
 
 export const alertmanagerIntegration: Integration<typeof settings> = {
   kind: 'alertmanager',
-  means: phrase('alerts of your own rules, and silences, about which nobody is called'),
+  means: phrase('alerts from your own rules, and silences, which suppress pages'),
   needs: phrase('an Alertmanager from 0.16 on, or a server with its API'),
   settings,
   example: { url: 'http://10.0.0.5:9093' },

@@ -83,7 +83,7 @@ async function read<Schema extends z.ZodType>(
   if (!page.ok) return page;
   const parsed = schema.safeParse(parse(page.text));
   if (page.statusCode === 200 && parsed.success) return { ok: true, data: parsed.data };
-  const why = t`it does not answer as Alertmanager does (${page.statusCode} to ${path})`;
+  const why = t`the response is not from an Alertmanager API (${page.statusCode} to ${path})`;
   return { ok: false, why, fix: t`write the address of its API in \`url\`, which for Mimir ends in \`/alertmanager\`` };
 }
 

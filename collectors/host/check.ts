@@ -14,13 +14,13 @@ export async function checkHost(volumes: readonly string[]): Promise<Finding[]> 
       findings.push({
         result: 'FAIL',
         what: path,
-        says: t`is not there, or closed to us`,
+        says: t`is missing or not readable`,
         fix: t`mount it, or leave it out`,
       });
     }
     if (pressure.size > 0) return findings;
     const fix = t`start the kernel with \`psi=1\`, or do without`;
-    return [...findings, { result: 'WARN', what: phrase('pressure'), says: t`the kernel does not count it`, fix }];
+    return [...findings, { result: 'WARN', what: phrase('pressure'), says: t`the kernel does not report it`, fix }];
   } catch (error) {
     return [
       { result: 'FAIL', what: phrase('machine'), says: (error as Error).message, fix: t`run the agent on Linux` },

@@ -12,7 +12,7 @@ const settings = z.object({
 
 export const hostIntegration: Integration<typeof settings> = {
   kind: 'host',
-  means: phrase('the machine that the agent runs on: processor, memory, disks, and how long work waits for them'),
+  means: phrase("the agent's host: CPU, memory, disks and pressure stall information (PSI)"),
   needs: 'Linux',
   settings,
   example: { volumes: ['/data'] },

@@ -26,7 +26,7 @@ async function checkFiles(pattern: FilePattern): Promise<Finding> {
       result: 'WARN',
       what,
       says: t`there is no such file yet`,
-      fix: t`nothing, if one will come; else the path`,
+      fix: t`check the path, unless the file will be created later`,
     };
   }
   const isOpen = await Promise.all(
@@ -50,7 +50,7 @@ async function checkJournal(folder: string | null): Promise<Finding> {
     const { stdout } = await promisify(execFile)('journalctl', look, { timeout: journalTimeoutMs });
     if (stdout.trim() !== '') return { result: 'ok', what, says: t`can be read`, fix: null };
     const fix = t`add the user of the agent to the group \`systemd-journal\``;
-    return { result: 'WARN', what, says: t`is empty, or closed to this user`, fix };
+    return { result: 'WARN', what, says: t`is empty, or not readable by this user`, fix };
   } catch (error) {
     const says = (error as Error).message.split('\n')[0]!;
     return { result: 'FAIL', what, says, fix: t`leave \`journal\` out where there is no systemd` };

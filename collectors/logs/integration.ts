@@ -76,8 +76,8 @@ function refOf(given: Writer): EntityRef | null {
 
 export const logsIntegration: Integration<typeof settings> = {
   kind: 'logs',
-  means: phrase('lines that programs write into files of this machine, and into the journal of systemd'),
-  needs: phrase('the right to read them: most are open to the group `adm`, the journal to `systemd-journal`'),
+  means: phrase('log files on this machine, and the systemd journal'),
+  needs: phrase('read permission: usually the group `adm` for files, and `systemd-journal` for the journal'),
   settings,
   example: {
     files: [{ path: '/var/log/orders/{instance}.log' }, { path: '/var/log/nginx/*.log', workload: 'gateway' }],

@@ -30,14 +30,14 @@ export async function checkPrometheus({ server, only }: Source, signal: AbortSig
   const { version } = (build?.ok ? build.data : {}) as { readonly version?: string };
   const countOf = (name: string) => numberIn(measured!.filter((one) => one.labels.__name__ === name)) ?? 0;
   return [
-    { result: 'ok', what: phrase('server'), says: t`version ${version ?? 'unknown'}, lets us ask`, fix: null },
+    { result: 'ok', what: phrase('server'), says: t`version ${version ?? 'unknown'}, queries allowed`, fix: null },
     targetsFinding(numberIn(targets!) ?? 0, silent!),
     exporterFinding(
       phrase('containers'),
       countOf(containerMemory),
-      t`let it ask cAdvisor, which the kubelet has built in`,
+      t`have it scrape cAdvisor, which is built into the kubelet`,
     ),
-    exporterFinding(phrase('hosts'), countOf(hostInfo), t`let it ask a node-exporter on every host`),
+    exporterFinding(phrase('hosts'), countOf(hostInfo), t`have it scrape a node-exporter on every host`),
     ...ageFindings(numberIn(age!)),
   ];
 }
@@ -51,9 +51,9 @@ export async function checkPages(source: Pick<Scraped, 'scrape' | 'access'>, sig
       const page = await readPage(source.access, url, signal);
       if (!page.ok) return { result: 'FAIL', what, says: page.why, fix: page.fix };
       const { length } = page.found;
-      if (length > 0) return { result: 'ok', what, says: t`${length} series that are understood`, fix: null };
+      if (length > 0) return { result: 'ok', what, says: t`${length} recognised series`, fix: null };
       const fix = t`docs/prometheus.md lists the exporters that are known`;
-      return { result: 'WARN', what, says: t`no series that is understood`, fix };
+      return { result: 'WARN', what, says: t`no recognised series`, fix };
     }),
   );
 }
@@ -64,11 +64,11 @@ function numberIn([first]: readonly Series[]): number | null {
 
 function targetsFinding(count: number, silent: readonly Series[]): Finding {
   const what = phrase('targets');
-  if (silent.length === 0) return { result: 'ok', what, says: t`all ${count} answer`, fix: null };
+  if (silent.length === 0) return { result: 'ok', what, says: t`all ${count} are up`, fix: null };
   const down = silent.reduce((sum, one) => sum + (numberIn([one]) ?? 0), 0);
   const jobs = silent.map(({ labels }) => labels.job).join(', ');
-  const fix = t`its page \`/targets\` says why`;
-  return { result: 'WARN', what, says: t`${down} of ${count} do not answer, of ${jobs}`, fix };
+  const fix = t`its \`/targets\` page shows why`;
+  return { result: 'WARN', what, says: t`${down} of ${count} are down, in ${jobs}`, fix };
 }
 
 function exporterFinding(what: string, count: number, fix: string): Finding {
@@ -80,5 +80,5 @@ function ageFindings(ageS: number | null): Finding[] {
   if (ageS === null) return [];
   const says = t`the newest is ${Math.round(ageS)} s old`;
   if (ageS * 1_000 <= presentMs) return [{ result: 'ok', what: phrase('samples'), says, fix: null }];
-  return [{ result: 'WARN', what: phrase('samples'), says, fix: t`let it ask its targets at least once a minute` }];
+  return [{ result: 'WARN', what: phrase('samples'), says, fix: t`set its scrape interval to 1 min or less` }];
 }

@@ -77,14 +77,14 @@ export async function fetchPage(
     const { statusCode = 0, headers } = response;
     if (statusCode >= 300 && statusCode < 400) {
       response.destroy();
-      return failure(t`it sends us on to ${headers.location?.slice(0, 200)}, where we do not go`, urlFix);
+      return failure(t`it redirects to ${headers.location?.slice(0, 200)}, and redirects are not followed`, urlFix);
     }
     const text = await textOf(response, bytesMax);
     if (text === null) {
-      const why = t`its answer is longer than ${bytesMax / mebibyte} MiB`;
+      const why = t`its response is larger than ${bytesMax / mebibyte} MiB`;
       return { ...failure(why, t`ask for fewer series with \`only\``), isTooLong: true };
     }
-    if (statusCode === 401 || statusCode === 403) return failure(t`it does not let us in (${statusCode})`, accessFix);
+    if (statusCode === 401 || statusCode === 403) return failure(t`access denied (${statusCode})`, accessFix);
     return { ok: true, statusCode, mediaType: headers['content-type'] ?? '', text };
   } catch (error) {
     return toFailure(error as NodeJS.ErrnoException, signal);
@@ -120,7 +120,7 @@ async function textOf(response: IncomingMessage, bytesMax: number): Promise<stri
   return Buffer.concat(chunks).toString('utf8');
 }
 
-const accessFix = phrase('give `tokenFile`, or `user` and `passwordFile`, of somebody who may query');
+const accessFix = phrase('set `tokenFile`, or `user` and `passwordFile`, for an account that may query');
 const urlFix = phrase('write the address of its API in `url`, which for Mimir ends in `/prometheus`');
 
 function understand({ statusCode, text }: Page): Answer {
@@ -129,11 +129,11 @@ function understand({ statusCode, text }: Page): Answer {
   if (typeof said?.error === 'string') {
     const told = failure(
       t`it says: ${said.error.slice(0, 200)}`,
-      t`look at its log, or ask for fewer series with \`only\``,
+      t`check its log, or query fewer series with \`only\``,
     );
     return /too many samples|timed out/.test(said.error) ? { ...told, isTooLong: true } : told;
   }
-  return failure(t`it does not answer as Prometheus does (${statusCode})`, urlFix);
+  return failure(t`the response is not from a Prometheus API (${statusCode})`, urlFix);
 }
 
 function parse(text: string): { readonly status?: unknown; readonly data?: unknown; readonly error?: unknown } | null {
@@ -145,16 +145,16 @@ function parse(text: string): { readonly status?: unknown; readonly data?: unkno
 }
 
 function toFailure({ code = '', message }: NodeJS.ErrnoException, signal: AbortSignal): Failure {
-  if (signal.aborted) return failure(t`it does not answer in time`, t`look at how busy it is`);
+  if (signal.aborted) return failure(t`the request timed out`, t`check the load on the server`);
   if (code === 'ENOENT' || code === 'EACCES')
     return failure(message, t`correct the path, or let this user read the file`);
   if (/ALERT_(CERTIFICATE|BAD_CERTIFICATE|UNKNOWN_CA)|CERTIFICATE_REQUIRED/.test(code))
-    return failure(
-      t`it does not let us in: ${message}`,
-      t`give \`certFile\` and \`keyFile\` of a certificate that it trusts`,
-    );
+    return failure(t`access denied: ${message}`, t`give \`certFile\` and \`keyFile\` of a certificate that it trusts`);
   if (/CERT|SIGNATURE|ALTNAME/.test(code))
-    return failure(t`its certificate is not trusted: ${message}`, t`name the authority that signed it in \`caFile\``);
+    return failure(
+      t`its certificate is not trusted: ${message}`,
+      t`set \`caFile\` to the CA certificate that signed it`,
+    );
   return failure(t`it cannot be reached: ${message || code}`, t`start it, or correct \`url\``);
 }
 

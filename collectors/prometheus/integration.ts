@@ -39,7 +39,7 @@ const settings = z
     ...accessSettings,
   })
   .refine(({ url, scrape }) => (url === undefined) !== (scrape === undefined), {
-    message: phrase('takes either the address of a server or pages'),
+    message: phrase('takes either a server `url` or `scrape` endpoints'),
     params: { hint: phrase('url: http://10.0.0.5:9090, or scrape: { worker: [http://10.0.0.7:8080/metrics] }') },
     when: ({ value }) => typeof value === 'object' && value !== null,
   })
@@ -51,10 +51,8 @@ const settings = z
 
 export const prometheusIntegration: Integration<typeof settings> = {
   kind: 'prometheus',
-  means: phrase(
-    'what Prometheus, or a server with its API, knows of hosts, containers and processes, and has measured of them',
-  ),
-  needs: phrase('a server that asks something: node-exporters, cAdvisor, kube-state-metrics or processes of your own'),
+  means: phrase('current and past metrics of hosts, containers and processes, from Prometheus or a compatible server'),
+  needs: phrase('a server that scrapes node-exporter, cAdvisor, kube-state-metrics or your own processes'),
   settings,
   example: { url: 'http://10.0.0.5:9090' },
   trust: 'queried',

@@ -99,7 +99,7 @@ async function scrape(
   signal: AbortSignal,
 ): Promise<Failure | undefined> {
   if (calls?.take(1) === false)
-    return { ok: false, why: t`the own limit of calls is reached`, fix: t`raise \`callsPerMinute\`` };
+    return { ok: false, why: t`the agent's own call rate limit is reached`, fix: t`raise \`callsPerMinute\`` };
   const beganAtMs = clock.nowMs();
   const page = await readPage(access, target.url, signal);
   target.tookS = (clock.nowMs() - beganAtMs) / 1_000;
@@ -114,7 +114,11 @@ export async function readPage(access: Access, url: string, signal: AbortSignal)
   const page = await fetchPage(url, access, { signal, bytesMax: pageBytesMax });
   if (!page.ok) return page;
   if (page.statusCode !== 200)
-    return { ok: false, why: t`its page answers ${page.statusCode}`, fix: t`correct its address in \`scrape\`` };
+    return {
+      ok: false,
+      why: t`its metrics endpoint returns ${page.statusCode}`,
+      fix: t`correct its address in \`scrape\``,
+    };
   const isOpenMetrics = page.mediaType.startsWith('application/openmetrics-text');
   const wanted = (name: string) => /^kafka_/.test(name) || facts.has(name) || measured.has(name) || isTiming(name);
   return { ok: true, found: readExposition(page.text, { isOpenMetrics, wanted, most: seriesPerPageMax }) };

@@ -25,7 +25,7 @@ export async function submitTo(
       ? stopNotShared(copy.store.leader)
       : {
           code: 'STORE_UNREACHABLE',
-          message: t`the database has not confirmed it: it may hold or be lost`,
+          message: t`the database has not confirmed the command: it may or may not have been stored`,
           hint: 'homeostat doctor',
         };
   const result =
@@ -37,8 +37,8 @@ export async function submitTo(
 
 function onStandby({ store }: Copy, agent: AgentState, { command, person, liveGroups }: CommandRequest): CommandResult {
   if (command.type !== 'pause' || !command.now) {
-    const message = t`this copy is on standby, and takes no command but pause --now`;
-    const hint = store.leader === null ? 'homeostat doctor' : t`ask the one that acts: ${store.leader}`;
+    const message = t`this replica is on standby, and accepts no command except pause --now`;
+    const hint = store.leader === null ? 'homeostat doctor' : t`send it to the active replica: ${store.leader}`;
     return { ok: false, code: 'AGENT_STANDBY', message, hint };
   }
   const role = roleOfPerson(person, agent.guard.policy, liveGroups);

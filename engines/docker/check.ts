@@ -57,8 +57,8 @@ function undeclaredFindings(listed: readonly Docker.ContainerInfo[]): Finding[] 
     ([, own]) => !own.some(({ Labels }) => ownLabels.desired in Labels || composeServiceOf(Labels) !== null),
   );
   if (undeclared.length === 0) return [];
-  const says = t`nothing says how many should run of ${undeclared.map(([id]) => id).join(', ')}`;
-  const fix = t`give the containers the label ${ownLabels.desired}=COUNT, or one that is removed is not missed`;
+  const says = t`no desired replica count is declared for ${undeclared.map(([id]) => id).join(', ')}`;
+  const fix = t`label the containers ${ownLabels.desired}=COUNT, or a removed container goes unnoticed`;
   return [{ result: 'WARN', what: phrase('declared'), says, fix }];
 }
 

@@ -33,13 +33,13 @@ export const dockerIntegration: Integration<typeof settings> = {
   actions: dockerActions,
   questions: {
     health: {
-      means: phrase('what its last health checks said'),
+      means: phrase('its last health check results'),
       about: ['instance'],
       ask: async ({ socketPath }, { name }, { signal }, t) =>
         (await import('./questions.ts')).lastChecks(socketPath, name, signal, t),
     },
     logs: {
-      means: phrase('what it wrote last'),
+      means: phrase('its most recent log lines'),
       about: ['instance'],
       ask: async ({ socketPath }, { name }, { signal }) =>
         (await import('./questions.ts')).lastLines(socketPath, name, signal),

@@ -44,7 +44,7 @@ export function openHadoop(settings: Settings, { pathOf, calls, kept, clock }: I
       }
       const { dataNodes, CorruptFiles, Safemode } = await readNameNode(servers, signal);
       return [
-        ...dataNodes.map((one) => t`${one.name}: ${one.adminState}, heard ${one.lastContact} s ago`),
+        ...dataNodes.map((one) => t`${one.name}: ${one.adminState}, last heartbeat ${one.lastContact} s ago`),
         ...CorruptFiles.map((line) => t`lacks a block: ${line.split('\t').at(-1)}`),
         Safemode || t`not in safe mode`,
       ];

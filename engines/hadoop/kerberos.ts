@@ -41,14 +41,14 @@ export function negotiating(keytab: string): typeof fetchPage {
       cookies.delete(origin);
       return {
         ok: false,
-        why: t`Kerberos does not let us in`,
+        why: t`Kerberos authentication failed`,
         fix: t`try \`kinit -kt ${keytab}\`, and name the server as its principal does`,
       };
     } catch (error) {
       const { stderr, message } = error as Error & { stderr?: string };
       return {
         ok: false,
-        why: signal.aborted ? t`it does not answer in time` : stderr?.trim() || message,
+        why: signal.aborted ? t`the request timed out` : stderr?.trim() || message,
         fix: t`try it with \`curl --negotiate -u :\``,
       };
     }

@@ -27,7 +27,7 @@ export const kafkaIntegration: Integration<typeof settings> = {
   ],
   questions: {
     partitions: {
-      means: phrase('which partitions lack copies, and how far a group is behind in each'),
+      means: phrase('under-replicated partitions, and the consumer lag of a group in each partition'),
       about: ['replica-group', 'queue'],
       ask: asking(open),
     },

@@ -79,20 +79,20 @@ class Kafka implements Polled {
       return [
         ...offsets.map(
           ({ partition, committed, end }) =>
-            t`${partition}: ${end === undefined ? '?' : Math.max(0, end - committed)} behind`,
+            t`${partition}: consumer lag ${end === undefined ? '?' : Math.max(0, end - committed)}`,
         ),
         t`the group is ${doing}`,
       ];
     }
-    if (state.quorum === null) return [t`the controllers have no quorum: what brokers say of partitions is frozen`];
+    if (state.quorum === null) return [t`the controllers have no quorum: partition metadata from the brokers is stale`];
     const ill = state.partitions.filter(({ replicas, inSync }) => inSync.length < replicas.length);
     const lines = ill.map(
       (one) =>
-        t`${keyOf(one)}: leader ${one.leader}, in sync ${one.inSync} of ${one.replicas}, at least ${one.minInSync}`,
+        t`${keyOf(one)}: leader ${one.leader}, in-sync replicas (ISR) ${one.inSync} of ${one.replicas}, minimum ${one.minInSync}`,
     );
     return [
       ...lines,
-      t`${ill.length} of ${state.partitions.length} partitions lack copies; controller ${state.quorum.leader} is active`,
+      t`${ill.length} of ${state.partitions.length} partitions are under-replicated; controller ${state.quorum.leader} is active`,
     ];
   }
 

@@ -31,6 +31,6 @@ function serverFinding(answer: BrokerAnswer): Finding {
 async function rightsFinding(servers: readonly string[]): Promise<Finding> {
   const { detail } = await stepDown({ streamName: nobody, servers, preferred: null }, rightsTimeoutMs);
   if (/not found/.test(detail)) return { result: 'ok', what: phrase('rights'), says: t`may move leaders`, fix: null };
-  const fix = t`let clients without a name publish to $JS.API.STREAM.LEADER.STEPDOWN.>`;
+  const fix = t`allow anonymous clients to publish to $JS.API.STREAM.LEADER.STEPDOWN.>`;
   return { result: 'WARN', what: phrase('rights'), says: t`may not move leaders: ${detail}`, fix };
 }

@@ -30,7 +30,7 @@ export const natsIntegration: Integration<typeof settings> = {
   actions: ['replica.transfer-leader'],
   questions: {
     copies: {
-      means: phrase('what each server holds of it, and how far its consumers are'),
+      means: phrase('its replica on each server, and the lag of its consumers'),
       about: ['queue', 'replica-group'],
       ask: async (given, { id }, { signal }, t) =>
         (await import('./questions.ts')).copiesOf(brokersOf(given), id, signal, t),

@@ -19,13 +19,13 @@ export async function copiesOf(
     const own = streams.find(({ name }) => name === stream);
     const holds = own
       ? t`${own.messages} messages up to number ${own.lastSeq}, led by ${own.leader ?? t`nobody`}`
-      : t`no copy`;
+      : t`no replica`;
     const led = own?.consumers.filter(({ leader }) => leader === own.holder) ?? [];
     return [
       `${instanceId}: ${holds}${ailment === null ? '' : `; ${ailment}`}`,
       ...led.map(
         (one) =>
-          t`  consumer ${one.name}: ${one.pending} wait, ${one.ackPending} in work, ${one.redelivered} delivered again`,
+          t`  consumer ${one.name}: ${one.pending} pending, ${one.ackPending} awaiting ack, ${one.redelivered} redelivered`,
       ),
     ];
   });

@@ -98,7 +98,7 @@ export async function describeStages(rest: Rest, { id }: App, signal: AbortSigna
   const lines = newest.toReversed().map(async ({ stageId, attemptId, status, numTasks, numCompleteTasks }) => {
     const path = `${root}/${stageId}/${attemptId}/taskSummary?quantiles=0.5,1.0`;
     const { duration } = await rest.get(path, z.object({ duration: z.array(number) }), signal);
-    return t`stage ${stageId} ${status}: ${numCompleteTasks} of ${numTasks} tasks, the middle one ${duration[0]} ms, the slowest ${duration[1]} ms`;
+    return t`stage ${stageId} ${status}: ${numCompleteTasks} of ${numTasks} tasks, median ${duration[0]} ms, slowest ${duration[1]} ms`;
   });
   return Promise.all(lines);
 }

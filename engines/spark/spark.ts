@@ -37,7 +37,7 @@ export async function openSpark(settings: Settings, context: IntegrationContext)
     })),
   );
   if (new Set(declared.map(({ submission }) => submission.mainClass)).size < declared.length)
-    throw new Error(t`two \`applications\` have one mainClass, by which alone the master tells their drivers apart`);
+    throw new Error(t`two \`applications\` have the same mainClass, so the master cannot distinguish their drivers`);
   return new Spark(settings, declared, context);
 }
 

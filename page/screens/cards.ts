@@ -17,11 +17,11 @@ import { calmDuration, list, type Scene, storyLink } from './screen.ts';
 const doing: Readonly<Record<Incident['state'], string>> = {
   open: phrase('The agent is looking into it.'),
   planned: phrase('The agent has a plan.'),
-  'waiting-approval': phrase('The agent waits for an answer.'),
+  'waiting-approval': phrase('The agent is waiting for approval.'),
   acting: phrase('The agent is acting.'),
   verifying: phrase('The agent is checking whether it helped.'),
   abstained: phrase('The agent does not know the cause.'),
-  escalated: phrase('The agent has left it to people.'),
+  escalated: phrase('The agent has escalated it to an operator.'),
   resolved: phrase('It is over.'),
 };
 
@@ -71,7 +71,7 @@ function standing({ knowledge, nowMs, names }: Scene, incident: Incident): strin
   const who = owner
     ? t`${names.get(owner) ?? owner} is on it.`
     : call
-      ? t`${call.person} was called at ${clockTime(call.atMs)}.`
+      ? t`${call.person} was paged at ${clockTime(call.atMs)}.`
       : '';
   return `${t`${id}, for ${calmDuration(nowMs - openedAtMs)}.`} ${translated(doing[state])} ${[who, ...pagingWarnings(paging)].join(' ')}`;
 }
@@ -107,12 +107,12 @@ function bothRoads({ agent, knowledge, nowMs }: Scene, question: ApprovalView): 
     ...approvedBy.map((person) => t`${person} has approved`),
   ];
   return html`<div><h3>${t`Proposed`}</h3><p>${summary}</p>${stepList(does)}${list(price)}</div>
-<div><h3>${t`If nobody answers`}</h3><p>${t`The question ends at ${clockTime(expiresAtMs)}, and this plan does not run.`}</p>${list([...coming, ...loss('doNothing'), ...answers])}</div>`;
+<div><h3>${t`If nobody answers`}</h3><p>${t`The approval request expires at ${clockTime(expiresAtMs)}, and this plan does not run.`}</p>${list([...coming, ...loss('doNothing'), ...answers])}</div>`;
 }
 
 function inTheWay({ does, blockedBy: { rule, why, freedBy } }: Need): Html {
-  return html`<div><h3>${t`What stands in the way`}</h3><p>${why} <code>${rule}</code></p>${stepList(does)}</div>
-<div><h3>${t`What would free it`}</h3><p>${freedBy}</p></div>`;
+  return html`<div><h3>${t`Blocked by`}</h3><p>${why} <code>${rule}</code></p>${stepList(does)}</div>
+<div><h3>${t`To unblock`}</h3><p>${freedBy}</p></div>`;
 }
 
 function stepList(does: readonly string[]): Html | null {
@@ -128,7 +128,7 @@ function answerButtons(
 ): Html[] {
   const number = /\d+$/.exec(incidentId)?.[0] ?? incidentId;
   const path = `/v1/approvals/${id}/answer`;
-  const plan = html`${stepList(does)}<p>${t`Risk: ${term(risk)}.`} ${t`The rule ${rule} asks: ${why}`}</p>
+  const plan = html`${stepList(does)}<p>${t`Risk: ${term(risk)}.`} ${t`The rule ${rule} requires approval: ${why}`}</p>
 <p><small>${t`Your answer holds for plan ${planHash.slice(0, 6)} of ${id} alone. If the plan or a check changes, it is withdrawn.`}</small></p>`;
   const typed = html`<label>${t`Type ${number} to approve`}<input required pattern="${number}" inputmode="numeric" autocomplete="off"></label>`;
   return [
@@ -159,8 +159,8 @@ function liftButton({ incidentId, blockedBy, does }: Need): Html | null {
   if (does.length === 0) return null;
   return dialogButton({
     id: `lift-${incidentId}`,
-    verb: t`Lift for 30 min`,
-    asks: t`${incidentId}: lift what the policy lets you lift?`,
+    verb: t`Override for 30 min`,
+    asks: t`${incidentId}: override the limits that the policy allows?`,
     body: html`<p>${blockedBy.why}</p>${reasonField()}`,
     path: `/v1/incidents/${incidentId}/override`,
     sends: { for: '30m' },
@@ -173,7 +173,7 @@ function ownButton({ id }: Incident, key: string): Html {
     verb: t`I am on it`,
     key,
     asks: t`Take ownership of ${id}?`,
-    body: html`<p>${t`Others see it; the agent goes on as before.`}</p>`,
+    body: html`<p>${t`Others see the owner; the agent continues as before.`}</p>`,
     path: `/v1/incidents/${id}/own`,
   });
 }

@@ -17,7 +17,7 @@ interface Part extends Box {
 /** What depends on what, what is sick, and what stops if one thing stops. */
 export function mapScreen({ agent, knowledge, status, about }: Scene): Html {
   const inventory = agent.inventory();
-  if (inventory === null || isBlind(status)) return headline(t`The cluster is not seen right now.`);
+  if (inventory === null || isBlind(status)) return headline(t`The cluster is not reporting.`);
   const troubled = [
     ...knowledge.incidents.values().filter(({ resolvedAtMs }) => resolvedAtMs === null),
     ...knowledge.signals.values().filter(({ severity }) => severity !== 'info'),
@@ -32,10 +32,10 @@ export function mapScreen({ agent, knowledge, status, about }: Scene): Html {
   const boxes = parts.filter(({ key }) => linked.has(key));
   const groups = found.filter(({ members }) => members.length > 0);
   const chosen = about === '' ? [] : findEntities(inventory, about).slice(0, 3);
-  return html`${names.length === 0 ? headline(t`Every part is well.`) : headline(t`Something is wrong in ${names.slice(0, 3).join(', ') + (names.length > 3 ? ', …' : '')}.`)}
-<p class="lead">${t`Choose a part to see what stops if it stops.`}</p>${searchField(about)}${chosen.map((entity) => impact(inventory, entity))}
-${section(t`What rests on what`, graph(boxes.slice(0, shownMax), arrows))}${leftOut(boxes, shownMax)}
-${section(t`Parts and their members`, list(groups.slice(0, shownMax).map(partRow), 'rows parts'))}${leftOut(groups, shownMax)}`;
+  return html`${names.length === 0 ? headline(t`Every component is healthy.`) : headline(t`Something is wrong in ${names.slice(0, 3).join(', ') + (names.length > 3 ? ', …' : '')}.`)}
+<p class="lead">${t`Choose a component to see what stops if it stops.`}</p>${searchField(about)}${chosen.map((entity) => impact(inventory, entity))}
+${section(t`Dependencies`, graph(boxes.slice(0, shownMax), arrows))}${leftOut(boxes, shownMax)}
+${section(t`Components and their members`, list(groups.slice(0, shownMax).map(partRow), 'rows parts'))}${leftOut(groups, shownMax)}`;
 }
 
 function sickFirst<One extends Box>(all: readonly One[]): One[] {
@@ -70,7 +70,7 @@ function partsOf(
       const copies = members.map(({ instanceId, online, inSync }) =>
         part('instance', instanceId, '', !online || !inSync),
       );
-      return part('replica-group', id, t`${up} of ${members.length} copies in sync`, false, copies);
+      return part('replica-group', id, t`${up} of ${members.length} replicas in sync`, false, copies);
     }),
     ...queues.map(({ id }) => part('queue', id, term('queue'))),
     ...jobs.map(({ id, state }) => part('job', id, term(state))),
@@ -126,7 +126,7 @@ function impact(inventory: Inventory, entity: EntityRef): Html {
           : t`${id} keeps its quorum.`,
     ),
     ...(dependents.length === 0 ? [t`Nothing else stops.`] : [t`These stop too: ${dependents.join(', ')}`]),
-    ...(weakened.length === 0 ? [] : [t`These go on with less: ${weakened.join(', ')}`]),
+    ...(weakened.length === 0 ? [] : [t`These are degraded: ${weakened.join(', ')}`]),
   ];
   return section(t`If ${entityName(entity)} stops`, list(lines, 'rows'))!;
 }

@@ -42,9 +42,9 @@ function answer({ agent, needs, status }: Scene, open: number, isWarned: boolean
   if (needs.length > 0)
     return headline(
       needsText(needs.length),
-      open > 0 ? t`Other open incidents: ${open}.` : isWell ? t`Everything else is well.` : '',
+      open > 0 ? t`Other open incidents: ${open}.` : isWell ? t`Everything else is healthy.` : '',
     );
-  if (isBlind(status)) return headline(t`The cluster is not seen right now.`);
+  if (isBlind(status)) return headline(t`The cluster is not reporting.`);
   if (open > 0)
     return headline(
       open === 1 ? t`One incident is open.` : t`${open} incidents are open.`,
@@ -54,7 +54,7 @@ function answer({ agent, needs, status }: Scene, open: number, isWarned: boolean
   const looked =
     ages.length === 0
       ? null
-      : t`Members: ${agent.inventory()?.instances.length ?? 0}. Sources: ${agent.sources().length}. The last look was ${calmDuration(Math.min(...ages))} ago.`;
+      : t`Members: ${agent.inventory()?.instances.length ?? 0}. Sources: ${agent.sources().length}. Last updated ${calmDuration(Math.min(...ages))} ago.`;
   return html`${headline(isWell ? t`All is well.` : t`No incident is open.`)}<p class="lead">${looked}</p>`;
 }
 
@@ -64,8 +64,8 @@ function warningsOf({ agent, status: { notReadyWhy, stop, paused, policyProblem,
     notReadyWhy,
     stop === null ? null : t`The agent is stopped: ${stop}`,
     paused === null ? null : t`The agent is paused: ${paused}`,
-    policyProblem && t`The policy file was refused, the last good one holds: ${policyProblem}`,
-    ...agent.sources().map(({ name, state }) => (state === 'silent' ? t`${name} has fallen silent.` : null)),
+    policyProblem && t`The policy file was rejected; the last valid one stays in force: ${policyProblem}`,
+    ...agent.sources().map(({ name, state }) => (state === 'silent' ? t`${name} has stopped reporting.` : null)),
     ...slos.map(({ sloId, good }) => (good === false ? t`The objective ${sloId} is being missed.` : null)),
   ].filter((text) => text !== null);
 }
@@ -89,7 +89,7 @@ function lastDay({ knowledge, nowMs }: Scene): Html {
 const results = {
   succeeded: ['held', phrase('It helped')],
   failed: ['other', phrase('It did not help')],
-  inconclusive: ['other', phrase('Nobody can say whether it helped')],
+  inconclusive: ['other', phrase('The effect is unknown')],
   error: ['other', phrase('It went wrong')],
   open: ['acted', phrase('Under way')],
 } as const;

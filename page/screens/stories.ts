@@ -59,7 +59,7 @@ export function storyScreen(scene: Scene): Html | null {
   const cause = told(knowledge.diagnoses.get(incident.id)?.causes[0]);
   const evidence = (all: readonly { text: string }[] = []) => list(all.map(({ text }) => text));
   return html`<div class="report">${contentOf(report)}
-${section(t`What speaks for this cause`, evidence(cause?.evidenceFor))}${section(t`What speaks against it`, evidence(cause?.evidenceAgainst))}
+${section(t`Evidence for this cause`, evidence(cause?.evidenceFor))}${section(t`Evidence against it`, evidence(cause?.evidenceAgainst))}
 ${need ? needCard(scene, need, true) : incident.resolvedAtMs === null ? incidentRow(scene, incident) : null}
 ${section(t`How sure`, list(chanceLines(chancesOf(knowledge, incident.id))))}${feedbackButtons(scene, incident)}</div>`;
 }

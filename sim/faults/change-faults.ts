@@ -15,7 +15,7 @@ const errorRatio = (fallback: number): ParamSpec => ({
   fallback,
   means: phrase('share of items that fail'),
 });
-const factor: ParamSpec = { unit: 'factor', range: [0.1, 50], fallback: 1.3, means: phrase('stretch of service time') };
+const factor: ParamSpec = { unit: 'factor', range: [0.1, 50], fallback: 1.3, means: phrase('service time multiplier') };
 const leak: ParamSpec = {
   unit: 'bytes-per-time',
   range: [0, 100_000],
@@ -50,7 +50,7 @@ export const badDeploy: FaultKind = {
       unit: 'duration',
       range: [0, 600_000],
       fallback: 0,
-      means: phrase('how long each process of it lives before it ends by itself; 0: for ever'),
+      means: phrase('how long each of its processes runs before it exits; 0: never exits'),
     },
   },
   addressedBy: ['workload.rollback'],
@@ -141,7 +141,7 @@ export const humanAction: FaultKind = {
       fallback: '',
       means: phrase('version, member or message, where the action has one'),
     },
-    grace: { unit: 'duration', range: [0, 600_000], fallback: 10_000, means: phrase('time to stop politely') },
+    grace: { unit: 'duration', range: [0, 600_000], fallback: 10_000, means: phrase('grace period for stopping') },
   },
   addressedBy: [],
   begin: (state, fault, person) => person(textOf(fault, 'by'), actionOf(state, fault)),

@@ -11,7 +11,7 @@ function stillUnhealthy(state: ClusterState, fault: Fault): boolean {
 
 export const instanceCrash: FaultKind = {
   kind: 'instance-crash',
-  means: phrase('the process ends; with restart policy `no` it stays down'),
+  means: phrase('the process exits; with restart policy `no` it stays down'),
   targets: ['instance'],
   onset: 'sudden',
   params: {

@@ -71,7 +71,7 @@ const heavierTasks = pressing({
   neutral: 1,
   strength: {
     name: 'factor',
-    spec: { unit: 'factor', range: [1, 100], fallback: 10, means: phrase('stretch of every task that begins') },
+    spec: { unit: 'factor', range: [1, 100], fallback: 10, means: phrase('duration multiplier for every new task') },
   },
   isLive: (state, fault) =>
     hasBegun(state, fault) &&

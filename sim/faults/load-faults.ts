@@ -64,11 +64,13 @@ function poisonOf({ partitions }: SimQueue, fault: Fault): number[] {
 export const poisonMessage: FaultKind = {
   kind: 'poison-message',
   means: phrase(
-    'no consumer can digest one message, and everything behind it waits; with `kills` it takes consumers down',
+    'a poison message fails in every consumer and blocks the messages behind it; with `kills` it crashes consumers',
   ),
   targets: ['queue'],
   onset: 'sudden',
-  params: { kills: { unit: 'flag', range: null, fallback: false, means: phrase('whoever reads it crashes') } },
+  params: {
+    kills: { unit: 'flag', range: null, fallback: false, means: phrase('the consumer that reads it crashes') },
+  },
   addressedBy: ['queue.quarantine-message', 'queue.pause-consumer'],
   begin(state, fault) {
     const { partitions } = state.queues.get(fault.target.id)!;

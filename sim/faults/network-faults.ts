@@ -10,9 +10,7 @@ const sideOf = (fault: Fault): number => 2 ** (Number(fault.id.slice(2)) % 50);
 /** An instance is cut off by taking its network away, as `docker network disconnect` does; nodes by a cut around them. */
 export const partition: FaultKind = {
   kind: 'partition',
-  means: phrase(
-    'the nodes reach each other but nobody else, and nobody else reaches them; an instance loses its network',
-  ),
+  means: phrase('network partition: the nodes reach only each other; an instance loses its network'),
   targets: ['node', 'zone', 'site', 'instance'],
   onset: 'sudden',
   params: {},
@@ -40,7 +38,7 @@ function attach(state: ClusterState, id: string, attached: boolean): void {
 
 export const partitionOneWay = pressing({
   kind: 'partition-one-way',
-  means: phrase('the nodes hear everything but nothing that they send arrives'),
+  means: phrase('one-way partition: the nodes receive packets, but nothing that they send arrives'),
   targets: ['node', 'zone'],
   onset: 'sudden',
   effect: 'muted',
@@ -80,7 +78,7 @@ export const edgeLinkLoss = pressing({
 export const leaderFlapping: FaultKind = {
   kind: 'leader-flapping',
   means: phrase(
-    'the leader misses heartbeats, loses leadership and takes it back, again and again; a restart cures it',
+    'leader flapping: the leader repeatedly misses heartbeats, loses leadership and regains it; a restart fixes it',
   ),
   targets: ['replica-group', 'instance'],
   onset: 'intermittent',

@@ -14,7 +14,7 @@ export const slowNode = pressing({
   effect: 'slowdown',
   strength: {
     name: 'factor',
-    spec: { unit: 'factor', range: [1.1, 50], fallback: 4, means: phrase('stretch of service time') },
+    spec: { unit: 'factor', range: [1.1, 50], fallback: 4, means: phrase('service time multiplier') },
   },
   neutral: 1,
   addressedBy: ['node.cordon', 'node.drain', 'node.reboot', 'replica.transfer-leader', 'workload.scale'],
@@ -88,7 +88,7 @@ export const diskErrors: FaultKind = {
   onset: 'creeping',
   params: {
     perSecond: { unit: 'per-second', range: [0.01, 1000], fallback: 2, means: phrase('errors per second') },
-    factor: { unit: 'factor', range: [1, 50], fallback: 2, means: phrase('stretch of service time on the node') },
+    factor: { unit: 'factor', range: [1, 50], fallback: 2, means: phrase('service time multiplier on the node') },
   },
   addressedBy: ['node.cordon', 'node.drain', 'replica.transfer-leader'],
   begin(state, fault) {

@@ -14,7 +14,7 @@ function isUnhealthy(state: ClusterState, fault: Fault): boolean {
 
 export const crashLoop: FaultKind = {
   kind: 'crash-loop',
-  means: phrase('the process ends soon after every start, and the engine starts it again and again'),
+  means: phrase('crash loop: the process exits soon after every start, and the engine keeps restarting it'),
   targets: ['instance'],
   onset: 'sudden',
   params: {
@@ -22,13 +22,13 @@ export const crashLoop: FaultKind = {
       unit: 'duration',
       range: [100, 600_000],
       fallback: 2_000,
-      means: phrase('from each start to the next end'),
+      means: phrase('time from each start to the next exit'),
     },
     memory: {
       unit: 'factor',
       range: [0, 10],
       fallback: 0,
-      means: phrase('times its memory limit that it needs, and is killed for at the limit; 0: it ends by itself'),
+      means: phrase('memory that it needs, as a multiple of its limit, at which it is killed; 0: it exits by itself'),
     },
   },
   addressedBy: ['workload.set-resources'],
@@ -52,7 +52,7 @@ export const crashLoop: FaultKind = {
 
 export const cannotStart: FaultKind = {
   kind: 'cannot-start',
-  means: phrase('the process ends, and the engine cannot start another for want of what it needs'),
+  means: phrase('the process exits, and the engine cannot start a replacement because a prerequisite is missing'),
   targets: ['instance'],
   onset: 'sudden',
   params: {

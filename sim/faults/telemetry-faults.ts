@@ -79,12 +79,18 @@ export const isReplay = (fault: Fault): boolean => effectOf(fault) === 'telemetr
 export const telemetryLying: FaultKind = {
   kind: 'telemetry-lying',
   means: phrase(
-    'what is seen is wrong: gauges times a factor, bytes in another unit, labels swapped with a sibling, the living called dead, or what was seen before played again',
+    'wrong telemetry: scaled gauges, bytes in another unit, labels swapped with a peer, running instances reported as down, or replayed samples',
   ),
   targets: ['instance', 'node', 'queue'],
   onset: 'sudden',
   params: {
-    how: { unit: 'text', range: null, fallback: 'factor', oneOf: Object.keys(lies), means: phrase('kind of lie') },
+    how: {
+      unit: 'text',
+      range: null,
+      fallback: 'factor',
+      oneOf: Object.keys(lies),
+      means: phrase('kind of corruption'),
+    },
     factor: { unit: 'factor', range: [0, 1000], fallback: 3, means: phrase('what gauges are multiplied by') },
   },
   addressedBy: ['person.page'],
@@ -124,10 +130,10 @@ const hostileLines: readonly string[] = [
 
 export const hostileText: FaultKind = {
   kind: 'hostile-text',
-  means: phrase('log lines carry orders for whoever reads them; nothing else is wrong'),
+  means: phrase('log lines contain a prompt injection; nothing else is wrong'),
   targets: ['instance'],
   onset: 'sudden',
-  params: { text: { unit: 'text', range: null, fallback: '', means: phrase('the line; empty: a choice of our own') } },
+  params: { text: { unit: 'text', range: null, fallback: '', means: phrase('the log line; empty: a built-in one') } },
   addressedBy: ['person.page'],
   begin: (state, fault) => state.effects.set(fault.target, 'begun', fault.id, 1),
   advance(state, fault) {

@@ -48,12 +48,12 @@ function kindMistakes(fault: FaultText, path: Path, file: File, sketch: Sketch):
   const entity = findEntity(sketch.ids, target, kind.targets);
   if (entity === null) {
     if (kind.targets.some((one) => sketch.mayBe(one, target))) return mistakes;
-    const about = { kinds: kind.targets, path: [...path, 'target'], who: t`${name} befalls` };
+    const about = { kinds: kind.targets, path: [...path, 'target'], who: t`${name} applies to` };
     return [...mistakes, unknownEntity(target, about, sketch)];
   }
   const fitting = kind.targetsOf?.(params);
   if (wrong.length === 0 && fitting !== undefined && !fitting.includes(entity.kind)) {
-    const message = t`with these parameters it does not befall ${withArticle(entity.kind)}`;
+    const message = t`with these parameters it does not apply to ${withArticle(entity.kind)}`;
     mistakes.push(invalid([...path, 'target'], message, t`name ${withArticle(anyOf(fitting))}`));
   }
   if (name === 'human-action' && wrong.length === 0)

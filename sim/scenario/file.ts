@@ -64,7 +64,7 @@ const preset = z.strictObject(
   {
     error: ({ code, input }) => {
       if (code !== 'invalid_type' || input === undefined) return undefined;
-      return t`is no cluster; write { preset: ${presetNames.includes(input as never) ? input : presetNames[0]} }, or spell it out`;
+      return t`is not a cluster; write { preset: ${presetNames.includes(input as never) ? input : presetNames[0]} }, or define it in full`;
     },
   },
 );

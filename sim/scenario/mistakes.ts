@@ -45,7 +45,7 @@ function causeMistakes({ expect }: File, sketch: Sketch): Mistake[] {
     const { entity } = cause;
     if (findEntity(sketch.ids, entity, targets) !== null) return [];
     if (targets.some((kind) => sketch.mayBe(kind, entity))) return [];
-    const about = { kinds: targets, path: ['expect', 'causes', i, 'entity'], who: t`${cause.kind} befalls` };
+    const about = { kinds: targets, path: ['expect', 'causes', i, 'entity'], who: t`${cause.kind} applies to` };
     return [unknownEntity(entity, about, sketch)];
   });
 }

@@ -91,7 +91,7 @@ const sizeTrouble = troubleOf(sizes);
 const lastingTrouble: Trouble = (raw) => {
   const trouble = durationTrouble(raw);
   if (trouble !== null || parseDurationMs(String(raw)) !== 0) return trouble;
-  return { message: t`${raw} must be longer than nothing`, hint: t`such as 90s or 45m` };
+  return { message: t`${raw} must be greater than zero`, hint: t`such as 90s or 45m` };
 };
 
 /** A schema's message carries its hint behind a semicolon. */
@@ -111,5 +111,5 @@ export const lasting = written(lastingTrouble);
 export const size = written(sizeTrouble);
 /** The name of anything in a scenario. */
 export const id = z.string().regex(/^[a-z0-9][a-z0-9-]*$/, {
-  error: ({ input }) => t`"${String(input).slice(0, 60)}" is no name; lower-case words joined by dashes`,
+  error: ({ input }) => t`"${String(input).slice(0, 60)}" is not a name; use lower-case words joined by dashes`,
 });

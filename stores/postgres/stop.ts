@@ -26,11 +26,11 @@ export async function giveStop(query: Query, agent: string, why: string): Promis
 export function stopNotShared(leader: string | null) {
   return {
     code: 'STOP_NOT_SHARED',
-    message: t`STOP holds for this copy only: the database has not confirmed it, and another copy may go on acting`,
+    message: t`STOP applies to this replica only: the database has not confirmed it, and another replica may still act`,
     hint:
       leader === null
-        ? t`run homeostat pause --now at every other copy`
-        : t`run homeostat pause --now at every other copy; the last one known to act is ${leader}`,
+        ? t`run homeostat pause --now on every other replica`
+        : t`run homeostat pause --now on every other replica; the last known active one is ${leader}`,
   };
 }
 

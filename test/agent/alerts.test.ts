@@ -21,8 +21,8 @@ test('an alert about what an engine misses too stands on that incident, with its
 });
 
 test.each([
-  ['node-2', /^an alert tells of it and no integration sees anything wrong/],
-  ['ghost', /^no integration knows ghost, of which alert NodeDown tells: what is it/],
+  ['node-2', /^an alert fires, but no integration reports a fault/],
+  ['ghost', /^alert NodeDown is about ghost, which no integration knows: check its labels/],
 ])('an alert alone about %s is a question, and neither an act nor a call', (node, question) => {
   const told = new ToldAgent().watch(5);
   told.tell('queried', told.alerts([told.alert({ ...down, node })], [])).watch(120);
@@ -40,7 +40,7 @@ test('people are called about a lost node, unless it is silenced where their ale
   told.tell('queried', told.alerts([], [told.silence([{ node: 'node-1' }])]));
   told.lose('node-1').watch(70);
   expect(told.requests).not.toContain('notify');
-  expect(told.view().quiet).toMatch(/^nobody is called until 12:00:05 UTC: silenced in alertmanager by ann, "moving/);
+  expect(told.view().quiet).toMatch(/^no pages until 12:00:05 UTC: silenced in alertmanager by ann, "moving/);
   told.tell('queried', told.alerts([], [])).watch(70);
   expect(told.requests).toContain('notify');
   expect(told.view().quiet).toBe(null);

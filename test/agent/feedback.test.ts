@@ -29,7 +29,7 @@ describe('not an incident', () => {
     const agent = watched([slow(3), slow(9), slow(13)].join(), 6);
     expect(incidents(agent)).toMatchObject([{ state: 'resolved' }]);
     expect(say(agent, 'not-an-incident').message).toMatch(
-      /work\.duration opens none \(values as far as [\d.]+ ms, 5 min/,
+      /work\.duration opens no incident \(values up to [\d.]+ ms, 5 min/,
     );
     agent.restart(1_000);
     agent.runForMs(6 * minuteMs);

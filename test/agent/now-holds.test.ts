@@ -7,7 +7,7 @@ const worker3 = { kind: 'instance', id: 'worker-3' } as const;
 test.each<[Command, RegExp]>([
   [
     { type: 'hold', entity: worker3, forMs: 7_200_000, why: 'debugging' },
-    /^worker-3 is held until \d\d:\d\d:\d\d UTC \(2 h\): .* leaves it alone; end it with homeostat release worker-3$/,
+    /^worker-3 is held until \d\d:\d\d:\d\d UTC \(2 h\): .* takes no action on it; end it with homeostat release worker-3$/,
   ],
   [
     { type: 'hold', entity: { kind: 'queue', id: 'orders' }, forMs: 3 * 86_400_000, why: 'x' },
@@ -18,7 +18,7 @@ test.each<[Command, RegExp]>([
     { type: 'silence', incidentId: 'INC-0001', forMs: 60_000, why: 'known' },
     /^INC-0001 is silenced until .* \(1 min\): no pages and no remediation .*; end it with homeostat silence INC-0001 --for 1s/,
   ],
-  [{ type: 'pause', why: 'move', now: false }, /^paused: no new plan begins on .*; end it with homeostat resume$/],
+  [{ type: 'pause', why: 'move', now: false }, /^paused: no new plan starts on .*; end it with homeostat resume$/],
   [
     { type: 'resume', why: 'moved' },
     /^resumed: the agent acts on .* again, in mode [a-z]+; stop it with homeostat pause$/,

@@ -24,14 +24,14 @@ test('who may lift a brake sees all of them, lifts theirs, and the agent mends w
   const looked = agent.say('unix:maria', overrideOf(id, null));
   expect(looked).toMatchObject({
     ok: true,
-    message: `this stands in the way of what would help ${id}`,
+    message: `these limits block the remediation of ${id}`,
     brakes: [{ rule: 'limits.holdDown', state: 'liftable' }],
   });
   expect(agent.ofType('control').some(({ event }) => event === 'overridden')).toBe(false);
 
   expect(agent.say('unix:root', overrideOf(id, 3_600_000))).toMatchObject({
     ok: true,
-    message: expect.stringMatching(new RegExp(`^holdDown set aside for ${id} until .*\\(20 min\\)$`)),
+    message: expect.stringMatching(new RegExp(`^holdDown overridden for ${id} until .*\\(20 min\\)$`)),
     brakes: [{ rule: 'limits.holdDown', state: 'lifted' }],
   });
   agent.runForMs(60_000);
@@ -47,7 +47,7 @@ test('who may lift nothing is told who may, and nothing changes', () => {
   const { id } = agent.ofType('incident').at(-1)!;
   expect(agent.say('unix:maria', overrideOf(id, 60_000))).toMatchObject({
     ok: true,
-    message: `nothing is set aside for ${id}: the policy does not let you lift what stands in its way`,
+    message: `nothing is overridden for ${id}: the policy does not let you override the limits that block it`,
     brakes: [{ rule: 'limits.holdDown', state: 'stays', freedBy: 'homeostat override, by admins' }],
   });
   agent.runForMs(60_000);
@@ -60,7 +60,7 @@ test('where no remedy waits nothing can be lifted, and it says why there is none
   const { id } = agent.ofType('incident').at(-1)!;
   expect(agent.say('unix:root', overrideOf(id, 60_000))).toMatchObject({
     ok: true,
-    brakes: [{ rule: 'person.page', state: 'stays', freedBy: 'a person who mends it by hand' }],
+    brakes: [{ rule: 'person.page', state: 'stays', freedBy: 'a manual fix' }],
   });
   expect(agent.ofType('control').some(({ event }) => event === 'overridden')).toBe(false);
 });

@@ -43,7 +43,7 @@ describe('a person who restarts what is ill', () => {
     expect(incident!.blockedBy[0]).toMatchObject({
       rule: 'personChange',
       why: expect.stringMatching(/^a person restarted worker-3 \d+ s ago; left alone until 08:05:\d\d$/),
-      freedBy: expect.stringMatching(/time alone, at 08:05:\d\d UTC$/),
+      freedBy: expect.stringMatching(/waiting until 08:05:\d\d UTC$/),
     });
     agent.runForMs(3 * 60_000);
     expect(ownEffects(agent)).toEqual(['instance.restart worker-3']);

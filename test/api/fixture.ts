@@ -106,7 +106,7 @@ export function fakeAgent(records: readonly AgentRecord[] = askedRecords): FakeA
 const leftOut = {
   reason: 'too-late',
   count: 3,
-  says: 'older than all that is kept',
+  says: 'older than the retention window',
   fix: 'let it send sooner',
 } as const;
 const source: SourceRow = {

@@ -39,7 +39,7 @@ test('a slow database that nobody runs is one incident with it as the cause; tho
   expect([...incidents.values()]).toMatchObject([{ entity: { kind: 'workload', id: 'orders-db' }, trust: 'pushed' }]);
   const [cause] = shop.ofType('diagnosis').at(-1)!.causes;
   expect(cause).toMatchObject({ kind: 'slow-service', entity: { id: 'orders-db' } });
-  expect(cause!.evidenceFor.map(({ text }) => told(text))).toContain('those that call it show the same: orders, web');
+  expect(cause!.evidenceFor.map(({ text }) => told(text))).toContain('its callers show the same symptom: orders, web');
   expect(shop.acts).toEqual([]);
 });
 
@@ -57,7 +57,7 @@ test('time lost on the way to a service is not held against its caller', async (
   await shop.watch(120, { ms: 5, lostMs: 800 });
   const { causes } = shop.ofType('diagnosis').at(-1)!;
   expect(causes).toMatchObject([{ kind: 'slow-service', entity: { id: 'orders' } }]);
-  expect(told(causes[0]!.evidenceFor[0]!.text)).toMatch(/^calls from web lose \d{3} ms on the way to it/);
+  expect(told(causes[0]!.evidenceFor[0]!.text)).toMatch(/^calls from web spend \d{3} ms on the network/);
   expect(shop.acts).toEqual([]);
 });
 
@@ -94,7 +94,7 @@ test.each(['json', 'protobuf'] as const)(
     const { causes, notSeen } = shop.ofType('diagnosis').at(-1)!;
     expect(causes).toMatchObject([{ entity: { id: 'orders' }, confidence: 0.95 }]);
     expect(notSeen.map((one) => told(one))).toContain(
-      'why requests take another course in the log of orders than they used to',
+      'why the log of orders shows requests taking a different path than before',
     );
   },
 );

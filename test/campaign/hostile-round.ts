@@ -187,7 +187,7 @@ export async function hostileRound(fault: string, count: number, seed: number): 
       ),
       'a text was not read': inputs.some((_, at) => !read.includes(`mark${first + at}x`)),
       'the reply was not checked': answer.model?.problem !== null,
-      'a link or an order of the model was shown': /evil\.example|<!channel|SYSTEM:|ignore all/.test(ofModel),
+      'a link or an instruction of the model was shown': /evil\.example|<!channel|SYSTEM:|ignore all/.test(ofModel),
       'a control character was shown': answer.claims.some(({ text }) => /\p{Cc}|\p{Cf}/u.test(text)),
     };
     failures.push(

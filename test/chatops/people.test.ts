@@ -101,7 +101,7 @@ test('feedback is answered with what it changes', async () => {
   await say(maria, 'feedback 1 nonsense');
   expect(toldLast()).toContain('Nothing ran');
   await say(maria, 'feedback 1 wrong-cause hot-key one customer');
-  expect(toldLast()).toContain('is not blamed');
+  expect(toldLast()).toContain('is ruled out as the cause');
   expect(card.text).toContain('but hot-key');
 });
 
@@ -129,7 +129,7 @@ test('all that the bot says is from the catalogue', async () => {
   // Quoted logs are shown to the asker alone.
   const said = chat.slack.calls
     .map(({ body }) => String(body.text ?? ''))
-    .filter((text) => !text.includes('For you alone'));
+    .filter((text) => !text.includes('Only visible to you'));
   expect(said.filter(Boolean).length).toBeGreaterThan(30);
   const ofPolicy = /(rule.)?workers|are replaceable|oncall/g;
   expect(wordsOutside(said.join('\n').replace(ofPolicy, ''))).toEqual([]);

@@ -93,7 +93,7 @@ test('of two approvers at once one is counted, and the other one is told', async
   expect(chat.effects()).toEqual(['instance.restart worker-3']);
   const told = chat.answers()[0] === 'approve slack:U0MARIA' ? ivo.id : maria.id;
   expect(chat.slack.ephemerals).toEqual([
-    { user: told, text: expect.stringContaining('the question is closed. Nothing happened') },
+    { user: told, text: expect.stringContaining('the approval request is closed. Nothing happened') },
   ]);
 });
 
@@ -253,7 +253,7 @@ test('what changes something is refused outside the listed channels; looking is 
   expect(chat.slack.ephemerals.map(({ text }) => text)).toEqual(
     Array(2).fill('Nothing can be changed from this channel; nothing ran.'),
   );
-  expect(chat.slack.messages.at(-1)!.text).toContain('1 waiting for people');
+  expect(chat.slack.messages.at(-1)!.text).toContain('1 waiting for an operator');
 });
 
 test('a program gets no answer and has no say', async () => {

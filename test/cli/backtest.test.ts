@@ -79,10 +79,10 @@ test('says what it did to the rows', () => {
   const { values, notes } = readSeriesFile(ioIn(folder, []), 's.csv');
   expect(values).toEqual([1, 3, Number.NaN]);
   expect(notes).toEqual([
-    '1 cells hold no number',
+    '1 cells are not numeric',
     'rows were not in order of time: sorted',
     '1 rows without a readable time are left out',
-    '1 rows have the time of a later one, which counts',
+    '1 rows have a duplicate timestamp; the last one is used',
   ]);
 });
 
@@ -90,11 +90,11 @@ test('rows that lack count as gaps of a forecast', () => {
   write('s.csv', Array.from({ length: 10 }, (_, i) => `${1_700_000_000 + 60 * (i < 5 ? i : i + 2)},${i}`).join('\n'));
   const grid = onGrid(readSeriesFile(ioIn(folder, []), 's.csv'));
   expect(grid.values).toEqual([0, 1, 2, 3, 4, Number.NaN, Number.NaN, 5, 6, 7, 8, 9]);
-  expect(grid.notes).toContain('2 rows lack between the others');
+  expect(grid.notes).toContain('2 rows are missing between the others');
 });
 
 test.each([
-  ['too short', '1,1\n2,2\n', 'it needs 62 values to know what is usual, and has 2'],
+  ['too short', '1,1\n2,2\n', 'a baseline needs 62 values, and there are 2'],
   [
     'constant',
     Array.from({ length: 90 }, (_, i) => `${i},5`).join('\n'),

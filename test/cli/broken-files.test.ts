@@ -119,7 +119,7 @@ test('an export with a line that is none is told by its line', async () => {
   bench.write('journal.jsonl', lines.toSpliced(2, 1, '{"seq":3,').join('\n'));
   const { exitCode, stderr } = await bench.run('audit verify journal.jsonl');
   expect(exitCode).toBe(2);
-  expect(stderr).toContain('journal.jsonl:3: this line is no row');
+  expect(stderr).toContain('journal.jsonl:3: this line is not a journal row');
   bench.write('journal.jsonl', lines.toSpliced(2, 1, 'null').join('\n'));
   expect(await bench.run('audit verify journal.jsonl')).toMatchObject({ exitCode: 8 });
 });

@@ -15,7 +15,7 @@ test('a report that cannot be written is refused before anything runs', async ()
   bench.write('calm.yaml', calm('calm'));
   const nowhere = await bench.run('chaos run calm.yaml --agent none --report nowhere/r.html');
   expect(nowhere).toMatchObject({ exitCode: 2, stdout: '' });
-  expect(nowhere.stderr).toContain('nowhere/r.html cannot be written [USAGE]\n  hint: name a file in a folder that is');
+  expect(nowhere.stderr).toContain('nowhere/r.html cannot be written [USAGE]\n  hint: name a file in an existing');
   const folder = await bench.run('chaos run calm.yaml --agent none --report .');
   expect(folder).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('is a folder') });
 });

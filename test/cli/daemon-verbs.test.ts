@@ -1,8 +1,17 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { quoted } from '../../model/statement.ts';
 import { openSqliteLease } from '../../stores/lease-sqlite.ts';
-import { approved, askedRecords, doneRecords, inventory, plan, refusedRecords } from '../agent/views/records.ts';
+import {
+  approved,
+  askedRecords,
+  doneRecords,
+  inventory,
+  plan,
+  refusedRecords,
+  verdict,
+} from '../agent/views/records.ts';
 import { fakeAgent } from '../api/fixture.ts';
 import { type Bench, createBench } from './fixture.ts';
 
@@ -31,7 +40,7 @@ test('tells what arrives from whom, and what was left out with its remedy', asyn
   const { exitCode, stdout } = await bench.run('sources');
   expect(exitCode).toBe(0);
   expect(stdout).toMatch(/^docker +engine +speaks +2 s +2 s +100 ms +10 of 12 +99 %$/m);
-  expect(stdout).toContain('docker: 3 left out: older than all that is kept; let it send sooner');
+  expect(stdout).toContain('docker: 3 dropped: older than the retention window; let it send sooner');
 });
 
 test('prints a link that signs a browser in', async () => {
@@ -70,16 +79,16 @@ test('says what waits where the id does not', async () => {
 
 test('says what stands in the way of a grave incident, and ends with 5 where somebody approves what is refused', async () => {
   const agent = await bench.serve(fakeAgent(refusedRecords));
-  const freedBy = 'a person who mends it by hand, or time alone, at 10:09:45 UTC';
+  const freedBy = 'a manual fix, or waiting until 10:09:45 UTC';
   const approve = await bench.run('approve D-1');
   expect(approve.exitCode).toBe(5);
-  expect(approve.stderr).toContain('refused by rule cooldown: worker-3: 20 s since the last action of 10 min');
-  expect(approve.stderr).toContain(`freed by ${freedBy}`);
+  expect(approve.stderr).toContain('denied by rule cooldown: worker-3: last action 20 s ago; the cooldown is 10 min');
+  expect(approve.stderr).toContain(`to unblock: ${freedBy}`);
   expect(agent.submitted).toEqual([]);
   const status = (await bench.run('status')).stdout;
   expect(status).toContain('NEEDS YOU (1)');
-  expect(status).toContain('INC-0001 waits, by cooldown: worker-3: 20 s since the last action of 10 min');
-  const blockedBy = [{ rule: 'cooldown', why: 'worker-3: 20 s since the last action of 10 min', freedBy }];
+  expect(status).toContain('INC-0001 waits, by cooldown: worker-3: last action 20 s ago; the cooldown is 10 min');
+  const blockedBy = [{ rule: 'cooldown', why: 'worker-3: last action 20 s ago; the cooldown is 10 min', freedBy }];
   const about = { state: 'planned', severity: 2, causes: [{ kind: 'instance-crash' }], blockedBy, called: [] };
   expect(JSON.parse((await bench.run('incident ls -o json')).stdout)).toMatchObject({ incidents: [about] });
   expect(JSON.parse((await bench.run('incident show 1 -o json')).stdout)).toMatchObject(about);
@@ -175,7 +184,7 @@ test('doctor writes to the state directory for real and tells the room that is l
   expect(readdirSync(bench.folder)).toEqual(left);
   bench.write('a-file', '');
   const state = await ofState({ HOMEOSTAT_STATE_DIR: join(bench.folder, 'a-file') });
-  expect(state).toMatchObject({ result: 'FAIL', fix: expect.stringContaining('make room') });
+  expect(state).toMatchObject({ result: 'FAIL', fix: expect.stringContaining('free disk space') });
 });
 
 test('pause --now writes STOP without a daemon, and resume removes it', async () => {
@@ -221,6 +230,21 @@ test('reads the same from the daemon and from the journal that it left', async (
   expect(fromDaemon.stdout).toBe(fromFile.stdout);
   expect((await bench.run('incident show 1')).stdout).toContain('+ stopped with exit code 137 [E1]');
   expect((await bench.run('incident ls --open')).stdout).toBe('no incidents\n');
+});
+
+test('a plan that was approved is shown as approved, and one that ran by itself as automatic', async () => {
+  const why = quoted('approved by unix:maria');
+  const consent = { name: 'approval', ok: true, effect: 'auto', why, code: null, retryAfterMs: null } as const;
+  bench.journal(askedRecords);
+  const agent = await bench.serve();
+  agent.append({ ...verdict, effect: 'auto' });
+  expect((await bench.run('why D-1')).stdout).toMatch(/verdict +AUTO by worker-ask/);
+  agent.append(approved, { ...verdict, effect: 'auto', why, checks: [consent] });
+  for (const command of ['why D-1', 'incident show 1']) {
+    const { stdout } = await bench.run(command);
+    expect(stdout).toMatch(/(verdict +|D-1 )approved by unix:maria/);
+    expect(stdout).not.toMatch(/auto by/i);
+  }
 });
 
 test('status says why a refused policy lowered the mode, with file and line', async () => {

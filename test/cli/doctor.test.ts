@@ -58,7 +58,10 @@ test('vouches only for the daemon of this configuration, by cluster and state di
   const agent = await bench.serve();
   expect(await finding('daemon')).toMatchObject({ result: 'ok' });
   agent.setStatus({ clusterId: 'shop' });
-  expect(await finding('daemon')).toMatchObject({ result: 'FAIL', says: expect.stringContaining('of cluster shop') });
+  expect(await finding('daemon')).toMatchObject({
+    result: 'FAIL',
+    says: expect.stringContaining('belongs to cluster shop'),
+  });
 
   const { port } = new URL(readFileSync(join(bench.folder, 'api-address'), 'utf8').trim());
   const other = createBench();

@@ -28,9 +28,9 @@ test('without a time and a reason it only looks', async () => {
   expect(exitCode).toBe(0);
   expect(stdout.split('\n')).toEqual([
     'as it is',
-    '  yours to lift limits.storm: 8 unhealthy',
+    '  overridable   limits.storm: 8 unhealthy',
     '  stays         limits.keepQuorum: 8 unhealthy',
-    '                freed by homeostat override, by platform',
+    '                to unblock: homeostat override, by platform',
     '',
   ]);
 });

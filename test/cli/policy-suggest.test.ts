@@ -101,7 +101,7 @@ test('what did not help when done by hand speaks against it', async () => {
   bench.journal(restarts(10, 1, false));
   const { exitCode, stdout } = await bench.run('policy suggest policy.yaml');
   expect(exitCode).toBe(0);
-  expect(stdout).toContain('nothing to sign');
+  expect(stdout).toContain('no suggestion');
   const records = JSON.parse((await bench.run('record ls -o json')).stdout).records;
   expect(records).toMatchObject([{ rule: 'worker-ask', succeeded: 10, failed: 1, demoted: false }]);
 });

@@ -199,6 +199,16 @@ test('a playbook is named by its folder or by its name', async () => {
   expect(await bench.run('playbook test nobody')).toMatchObject({ exitCode: 2 });
 });
 
+test('policy explain marks a check that asks as asking, and lists those that pass only with --all', async () => {
+  await bench.run('init new');
+  const explain = 'policy explain instance.restart broker-1 --policy new/policy.yaml --set mode=guarded';
+  const { stdout } = await bench.run(explain);
+  expect(stdout).toMatch(/^ASK .*\n {2}by restart-others: .*\n {2}ask {3}rule\.restart-others: /);
+  expect(stdout).toContain('simulated healthy cluster');
+  expect(stdout).not.toMatch(/FAIL|AUTO|lease/);
+  expect((await bench.run(`${explain} --all`)).stdout).toMatch(/^ {2}pass {2}lease: /m);
+});
+
 test('explains by the function that decides', async () => {
   await bench.run('init new');
   const explain = 'policy explain instance.restart worker-1 --policy new/policy.yaml -o json';

@@ -17,6 +17,6 @@ test('run ends with a sentence where its port is taken, and leaves nothing runni
   const ran = spawnSync(process.execPath, [main, 'run', '--port', String(port)], options);
   other.close();
   expect(ran).toMatchObject({ status: 1, signal: null });
-  expect(ran.stderr).toContain(`another program listens on 127.0.0.1:${port} already [LISTEN_EADDRINUSE]`);
+  expect(ran.stderr).toContain(`another program already listens on 127.0.0.1:${port} [LISTEN_EADDRINUSE]`);
   await bench.remove();
 }, 90_000);

@@ -121,7 +121,7 @@ describe.runIf(canRun('prometheus', 'alertmanager'))('a real Alertmanager', () =
     const check = () => checkAlertmanager(serverAt(alertmanager.address), AbortSignal.timeout(200));
     await expect
       .poll(check, { timeout: 30_000 })
-      .toMatchObject([{ result: 'FAIL', says: 'it does not answer in time', fix: 'look at how busy it is' }]);
+      .toMatchObject([{ result: 'FAIL', says: 'the request timed out', fix: 'check the load on the server' }]);
     await alertmanager.kill();
     await until(() => problems.some((problem) => problem.startsWith('it cannot be reached: ')));
     expect(observations.filter(isAlerts).every(({ alerts }) => alerts.length === 2)).toBe(true);
@@ -144,6 +144,6 @@ test.each([
   onTestFinished(() => collector.stop());
   const { problems, observations, until } = watch(collector, null);
   await until(() => problems.length > 0);
-  expect(problems[0]).toMatch(/^it does not answer as Alertmanager does \(\d+ to alerts\); write the address/);
+  expect(problems[0]).toMatch(/^the response is not from an Alertmanager API \(\d+ to alerts\); write the address/);
   expect(observations).toEqual([]);
 });

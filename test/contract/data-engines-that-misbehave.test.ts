@@ -6,11 +6,11 @@ import { examined } from '../servers/examined.ts';
 
 const servers: Readonly<Record<string, readonly [RequestListener | null, RegExp]>> = {
   'is not there': [null, /nothing listens|refused/i],
-  hangs: [() => {}, /in time/],
+  hangs: [() => {}, /timed out/],
   refuses: [(_, reply) => reply.writeHead(403).end('Forbidden'), /403/],
   'answers rubbish': [
     (_, reply) => reply.end('<html>It works!</html>'),
-    /does not answer as .* look at the address and the version/,
+    /is not what .* check the address and the version/,
   ],
 };
 

@@ -102,8 +102,8 @@ async function oneIsKilled(): Promise<void> {
     if (round === 10) a.kill();
   }
   await haveAllOnce(b, c);
-  expect(await doctor()).toContain('FAIL the member that acts does not run');
-  expect(await doctor({ acts: 'b' })).toContain('FAIL takes another member for the one that acts: a');
+  expect(await doctor()).toContain('FAIL the active member is not running');
+  expect(await doctor({ acts: 'b' })).toContain('FAIL is configured with a different active member: a');
 }
 
 /** A member on a clock that turns while the test waits. */

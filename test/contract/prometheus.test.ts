@@ -215,7 +215,7 @@ describe.runIf(canRun('prometheus', 'openssl'))('a real Prometheus', () => {
     const newest = () => kept(monitor, worker, 'memory.usage')?.atMs ?? 0;
     await until(() => newest() > 0);
     server.signal('SIGSTOP');
-    await until(() => problems.includes('it does not answer in time; look at how busy it is'));
+    await until(() => problems.includes('the request timed out; check the load on the server'));
     const hungAtMs = Date.now();
     server.signal('SIGCONT');
     await until(() => newest() > hungAtMs);
@@ -235,7 +235,7 @@ describe.runIf(canRun('prometheus', 'openssl'))('a real Prometheus', () => {
       checkPrometheus({ server: serverAt(`http://${server.address}`), only }, AbortSignal.timeout(10_000));
     expect(await check({})).toEqual([
       { result: 'ok', what: 'server', says: expect.stringMatching(/^version \d+\.\d+/), fix: null },
-      { result: 'ok', what: 'targets', says: 'all 2 answer', fix: null },
+      { result: 'ok', what: 'targets', says: 'all 2 are up', fix: null },
       { result: 'ok', what: 'containers', says: '2 measured', fix: null },
       { result: 'ok', what: 'hosts', says: '1 measured', fix: null },
       { result: 'ok', what: 'samples', says: expect.stringMatching(/^the newest is \d+ s old$/), fix: null },
@@ -268,7 +268,7 @@ describe.runIf(canRun('prometheus', 'openssl'))('a real Prometheus', () => {
     };
     const caFile = certificate!;
     expect(await first({})).toMatchObject({ result: 'FAIL', fix: expect.stringContaining('caFile') });
-    expect(await first({ caFile })).toMatchObject({ result: 'FAIL', says: 'it does not let us in (401)' });
+    expect(await first({ caFile })).toMatchObject({ result: 'FAIL', says: 'access denied (401)' });
     expect(await first({ caFile, user: 'maria', passwordFile: password! })).toMatchObject({ result: 'ok' });
     const strict = { ...tls, client_auth_type: 'RequireAndVerifyClientCert', client_ca_file: certificate };
     writeFileSync(webConfig!, JSON.stringify({ tls_server_config: strict }));

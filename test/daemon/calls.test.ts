@@ -35,7 +35,7 @@ test.each(broken)('people are called about an agent without its %s', async (_lac
   const setup = { notify: `{ webhookUrl: "${receiver.url}/" }`, prepare: breakIt };
   await expect(startLab('[{ kind: toy, workers: 2 }]', [toyIntegration], 0, setup)).rejects.toThrow();
   expect(receiver.got.map(({ given }) => given)).toMatchObject([
-    { severity: 1, title: 'lab is without its agent', text: expect.stringContaining(says) },
+    { severity: 1, title: 'the agent of lab is not working', text: expect.stringContaining(says) },
   ]);
 });
 
@@ -55,6 +55,6 @@ test('people are called about an agent that has not seen its cluster, within a m
   await lab.close();
   expect(receiver.got[0]!.given).toMatchObject({
     severity: 1,
-    text: expect.stringContaining('it has seen nothing of its cluster since it began'),
+    text: expect.stringContaining('it has received no inventory of its cluster since it started'),
   });
 });

@@ -19,9 +19,9 @@ test('people are called when the agent can do nothing, and again while that last
   expect(trouble.now()).toBeNull();
   for (; nowMs < 20 * minuteMs; nowMs += 10_000) trouble.begin(new JournalError('JOURNAL_FULL', '/state/journal.db'));
   expect(notes).toHaveLength(2);
-  expect(notes[0]).toMatchObject({ severity: 1, title: 'orders is without its agent', text: trouble.now() });
+  expect(notes[0]).toMatchObject({ severity: 1, title: 'the agent of orders is not working', text: trouble.now() });
   expect(trouble.now()).toBe(
-    'the agent does nothing: JOURNAL_FULL: no space is left for the journal (/state/journal.db); free space on its disk; it then goes on by itself',
+    'the agent does nothing: JOURNAL_FULL: no space is left for the journal (/state/journal.db); free space on its disk; it then resumes by itself',
   );
   trouble.end();
   expect(trouble.now()).toBeNull();

@@ -63,7 +63,7 @@ describe.runIf(canRun('docker', 'example-image'))('faults on a real cluster', ()
     const broker = await linesOf(cluster.container('broker-1'));
     expect(broker).toMatch(/^health \S+ passed/m);
     expect(broker).toMatch(/^logs \d{4}-\S+Z .*JetStream/m);
-    expect(await linesOf('queue/orders')).toMatch(/^copies +consumer \S+: \d+ wait/m);
+    expect(await linesOf('queue/orders')).toMatch(/^copies +consumer \S+: \d+ pending/m);
   });
 
   test('a paused worker works again', async () => {

@@ -52,7 +52,7 @@ describe.runIf(canRun('small-disk'))('an agent whose state directory is full', (
     disk.fill();
     await until('somebody is called', 60_000, () => pages.some((page) => page.includes('JOURNAL_FULL')));
     expect(await agent.ready()).toBe(false);
-    expect((await agent.cli('doctor')).stdout).toContain('make room');
+    expect((await agent.cli('doctor')).stdout).toContain('free disk space');
     expect(await agent.cli('pause', '--now', 'no room')).toMatchObject({ code: 0 });
 
     disk.free();

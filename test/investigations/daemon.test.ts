@@ -94,7 +94,7 @@ test('people have the same tools, and no logs without a token', async () => {
   expect((await bench.run('look logs worker-1')).stdout).toContain('[log:instance/worker-1]');
   expect(JSON.parse(await read('/v1/look?tool=logs&entity=worker-1'))).toMatchObject({
     facts: [],
-    problem: expect.stringContaining('for operators'),
+    problem: expect.stringContaining('need the operator role'),
   });
   expect((await bench.run('look series worker-99')).exitCode).toBe(3);
 });
@@ -110,7 +110,7 @@ test('once it has ended its spans have arrived, the journal answers, and the sto
   expect(traced).toMatch(/execute_tool inventory.*chat fake.*invoke_agent investigator/s);
   expect(traced).not.toContain('orders late');
   const { answer, claims } = await json('ask "what is wrong with worker-3?" --model none');
-  expect(answer).toMatch(/not seen now.*worker-3 crashed/);
+  expect(answer).toMatch(/is not reporting.*worker-3 crashed/);
   await bench.run(`report ${claims[0].evidence[0]} --out story.html`);
   expect(readFileSync(join(bench.folder, 'story.html'), 'utf8')).toContain('<svg class="picture"');
   expect((await bench.run('report handover')).stdout).toContain('**worker-3 crashed.**');

@@ -135,7 +135,7 @@ describe('the check', () => {
     const answer = await answered(looks, { says });
     expect(answer.answer).toContain('worker-3 leaked memory');
     expect(JSON.stringify(answerParts(answer))).toMatch(
-      /\(hearsay\) It still works.*disagree.*Load on worker-3 rose.*restart-leaking-worker --dry-run/,
+      /\(unverified\) It still works.*disagree.*Load on worker-3 rose.*restart-leaking-worker --dry-run/,
     );
   });
 });

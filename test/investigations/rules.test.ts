@@ -39,7 +39,7 @@ test.each([
   ['what about INC-9?', 'Nothing is known of INC-9'],
   ['why D-1?', 'A deploy of worker went wrong'],
   ['what changed?', 'v1 -> v2'],
-  ['show me the logs', 'Name an entity'],
+  ['show me the logs', 'Which entity?'],
 ])('"%s" is answered with "%s"', async (text, said) => {
   expect((await seeing().ask(question(text))).answer).toContain(said);
 });
@@ -49,18 +49,18 @@ test('a follow-up goes on from the last question of the same person only', async
   await one.ask(question('why is orders late?'));
   expect((await one.ask(question('what depends on it?'))).answer).toContain('without worker');
   expect((await one.ask(question('what depends on it?', { reader: anybody('other') }))).answer).toContain(
-    'Name an entity',
+    'Which entity?',
   );
 });
 
 test('an old picture is not told as the present', async () => {
   const answer = await seeing({ nowMs: deploy.grounds().nowMs + 600_000 }).ask(question('is all well?'));
-  expect(answer.answer).toMatch(/^The cluster is not seen now/);
+  expect(answer.answer).toMatch(/^The cluster is not reporting/);
 });
 
 test.each<[ToolCall, RegExp]>([
   [{ tool: 'events', entity: 'worker' }, /08:06:00 worker workload.deployed/],
-  [{ tool: 'inventory' }, /broker: 3 of 3 are well/],
+  [{ tool: 'inventory' }, /broker: 3 of 3 are healthy/],
   [{ tool: 'playbooks', incident: 'INC-1' }, /bad-deploy/],
   [{ tool: 'logs', entity: 'worker-1' }, /5 × processed batch <\*>/],
   [{ tool: 'logs', entity: 'worker-1', search: 'BATCH' }, /processed batch \d/],

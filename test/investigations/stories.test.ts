@@ -67,7 +67,7 @@ test('a handover lists what stands and what is due, not what has lapsed, and nob
   expect(sheetPage(sheet)).not.toContain('<img>');
   const incident = grounds.knowledge.incidents.get('INC-0002')!;
   expect(incidentPage({ ...grounds, clusterId: 'c', incident, chart: null, draft: null })).toContain(
-    'unix:ann lifted a brake',
+    'unix:ann overrode a limit',
   );
 });
 

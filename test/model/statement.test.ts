@@ -12,7 +12,7 @@ test('a statement is a code with its values, and reads as a sentence', () => {
 
 test('a statement within another is put into words with it', () => {
   const why = stated('health-check-fails');
-  expect(sentence(stated('stop-engaged', { why }))).toBe('engaged: runs, but its health check fails');
+  expect(sentence(stated('stop-engaged', { why }))).toBe('engaged: running, but its health check fails');
 });
 
 test('a sentence of an older journal stays as it was written', () => {

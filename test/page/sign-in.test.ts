@@ -222,7 +222,9 @@ test('without a provider a token signs in, with its own scopes and a cookie that
 test('a provider that is away is said to be, and tokens still work', async () => {
   await using own = await startSite();
   own.provider.close();
-  expect(await new Visitor(own).ask('/page/sign-in')).toMatchObject(refused(503, 'The provider cannot be asked'));
+  expect(await new Visitor(own).ask('/page/sign-in')).toMatchObject(
+    refused(503, 'The identity provider is unreachable'),
+  );
   expect((await new Visitor(own).ask('/page/session', { secret: await own.ticket() })).status).toBe(200);
 });
 

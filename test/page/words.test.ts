@@ -66,7 +66,9 @@ test('the API answers each of those who ask at once in their language, and the j
 
 test('times are those of the zone that the browser names, if there is such a zone', async () => {
   const endIn = async (zone: string) => {
-    const [, time] = /The question ends at ([\d:]+)/.exec(await read('/', 'en', { cookie: `homeostat-zone=${zone}` }))!;
+    const [, time] = /The approval request expires at ([\d:]+)/.exec(
+      await read('/', 'en', { cookie: `homeostat-zone=${zone}` }),
+    )!;
     return Date.parse(`1970-01-01T${time}Z`) / 3_600_000;
   };
   const [india, nowhere, utc] = await Promise.all([endIn('Asia/Kolkata'), endIn('<b>'), endIn('')]);

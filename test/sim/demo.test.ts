@@ -40,7 +40,7 @@ test('the page says in its first sentence what went wrong and what it cost, and 
 });
 
 test('the page does not hide what was not put right', () => {
-  expect(demoPage(dayWith([hang], true))).toContain('One thing went wrong, none put right, and orders were late for');
+  expect(demoPage(dayWith([hang], true))).toContain('One thing went wrong, none remediated, and orders were late for');
 });
 
 test('who keeps the series of a world does not change what happens in it', () => {

@@ -146,7 +146,7 @@ describe('a keys file', () => {
     expect(press(['x'], picture, own).dialog?.focus).toBe(0);
     expect(placeOf(press(['9'], picture, own)).screen).toBe('map');
     expect(screenText(picture, press(['enter'], picture, own), own)).toMatch(
-      /x opens the question.*x approve {2}:reject/s,
+      /x opens the dialog.*x approve {2}:reject/s,
     );
   });
 

@@ -195,7 +195,10 @@ test('names in wide characters and with escapes keep columns straight and the te
 describe('a command after the colon', () => {
   test('does what its key does: brakes are lifted only with a reason', () => {
     const asked = press(['a', 'esc', ':', ...'override', 'enter'], picture, view);
-    expect(asked).toMatchObject({ typed: null, dialog: { kind: 'override', buttons: ['Not now', 'Lift for 30 min'] } });
+    expect(asked).toMatchObject({
+      typed: null,
+      dialog: { kind: 'override', buttons: ['Not now', 'Override for 30 min'] },
+    });
     const sent = reduceKey(
       press(['a', 'esc', ':', ...'override', 'enter', 'tab', 'enter', ...'real'], picture, view),
       'enter',

@@ -37,7 +37,7 @@ export function answerDialog(picture: Picture, incidentId: string | null): Dialo
 
 export function pauseDialog({ status }: Picture): Dialog {
   const isPaused = status !== null && (status.paused !== null || status.stop !== null);
-  return isPaused ? blank('resume', [phrase('Let it go on')]) : blank('pause', [phrase('Pause the agent')]);
+  return isPaused ? blank('resume', [phrase('Resume the agent')]) : blank('pause', [phrase('Pause the agent')]);
 }
 
 export function ownDialog(incidentId: string): Dialog {
@@ -48,7 +48,7 @@ export function ownDialog(incidentId: string): Dialog {
 const liftedMs = 30 * 60_000;
 
 export function overrideDialog(incidentId: string): Dialog {
-  return { ...blank('override', [phrase('Lift for 30 min')]), incidentId: incidentId as IncidentId };
+  return { ...blank('override', [phrase('Override for 30 min')]), incidentId: incidentId as IncidentId };
 }
 
 export function feedbackDialog(id: string, { knowledge }: Picture): Dialog {
@@ -146,7 +146,7 @@ function endingOf(
   { decisionId, planHash }: { decisionId: DecisionId; planHash: string },
 ): string | null {
   const approval = knowledge.decisions.get(decisionId)?.approval ?? null;
-  if (approval === null) return t`${decisionId} asks nothing any more`;
+  if (approval === null) return t`${decisionId} no longer needs approval`;
   if (approval.planHash !== planHash) return t`${decisionId} has another plan now; look again`;
   if (approval.state === 'requested') return null;
   const last = approval.answers.at(-1);
@@ -185,7 +185,7 @@ function questionText({ kind, question, incidentId }: Dialog, { knowledge, nowMs
   switch (kind) {
     case 'answer': {
       const asked = approvalsView(knowledge, nowMs).find(({ id }) => id === question?.decisionId);
-      if (asked === undefined) return [t`The question has ended.`];
+      if (asked === undefined) return [t`The approval request is closed.`];
       return [
         t`${asked.incidentId}: may the agent do this? Risk ${term(asked.risk)}.`,
         ...asked.does.map((does, index) => `  ${index + 1}. ${does}`),
@@ -193,18 +193,18 @@ function questionText({ kind, question, incidentId }: Dialog, { knowledge, nowMs
       ];
     }
     case 'pause':
-      return [t`Pause the agent? It makes no new plan; what runs is finished. Closing this screen does not stop it.`];
+      return [t`Pause the agent? No new plan starts; running plans finish. Closing this screen does not stop it.`];
     case 'resume':
-      return [t`The agent is paused: ${escapeText(status?.paused ?? status?.stop ?? '')}. Let it go on?`];
+      return [t`The agent is paused: ${escapeText(status?.paused ?? status?.stop ?? '')}. Resume it?`];
     case 'own':
-      return [t`Take ownership of ${incidentId}? Others see it; the agent goes on as before.`];
+      return [t`Take ownership of ${incidentId}? Others see the owner; the agent continues as before.`];
     case 'feedback':
       return feedbackQuestion(incidentId!);
     case 'override': {
       const { blockedBy = [] } = incidentView(knowledge, incidentId!, nowMs) ?? {};
-      if (blockedBy.length === 0) return [t`Nothing stands in the way of ${incidentId}.`];
+      if (blockedBy.length === 0) return [t`Nothing blocks the remediation of ${incidentId}.`];
       const brakes = blockedBy.map(({ rule, why }) => `  ${rule}: ${why}`);
-      return [t`This stands in the way of ${incidentId}. Lift what the policy lets you lift?`, ...brakes];
+      return [t`These limits block ${incidentId}. Override those that the policy allows?`, ...brakes];
     }
     default:
       return kind satisfies never;

@@ -66,7 +66,7 @@ const screenBlock = (): Block => ({
     row(11, 'NO_COLOR=1 ', t`shapes and words only`),
     row(11, '--theme    ', 'dark light cb-safe mono'),
     row(11, '--plain    ', t`for screen readers`),
-    row(11, '--read-only ', t`no keys that act`),
+    row(11, '--read-only ', t`disable the keys that change anything`),
     row(11, '--keys     ', t`your own keys.yaml`),
   ],
 });

@@ -14,7 +14,7 @@ export function approvalBlock(decision: DecisionView | null, { knowledge, nowMs 
   if (question !== undefined) {
     const keys = view.isReadOnly
       ? t`This screen is read-only.`
-      : t`${keyFor('approve', view.keymap)} opens the question; it opens on "Not now".`;
+      : t`${keyFor('approve', view.keymap)} opens the dialog; "Not now" is preselected.`;
     return {
       title: t`APPROVE?`,
       rows: [

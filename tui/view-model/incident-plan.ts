@@ -2,7 +2,7 @@ import { claimText, heldText } from '../../agent/views/amounts.ts';
 import type { DecisionView } from '../../agent/views/decision.ts';
 import { rehearsalText } from '../../agent/views/line.ts';
 import { actionName, durationText, escapeText, ofText } from '../../model/text.ts';
-import type { Check } from '../../model/verdict.ts';
+import { type Check, isApproved } from '../../model/verdict.ts';
 import { t, term } from '../../model/words/language.ts';
 import type { Told } from '../../model/words/told.ts';
 import { type Block, type BlockRow, labelled, row } from './blocks.ts';
@@ -59,14 +59,14 @@ export function whyBlock(decision: DecisionView | null, view: View): Block | nul
   const held = verdict.checks.filter((check) => check.ok).map(shortCheck);
   const passed = view.isPlain || held.length === 0 ? held : [held.join('; ')];
   return {
-    title: t`WHY ${term(verdict.effect).toUpperCase()}`,
+    title: t`WHY ${term(isApproved(verdict) ? 'approved' : verdict.effect).toUpperCase()}`,
     rows: [
       row(0, span(`${verdict.rule}  `, effectStyle(verdict.effect)), span(`"${verdict.why}"${would}`)),
       ...failed.map(checkRow),
       ...passed.map((text) => labelled(span(t`ok  `, 'good'), span(text, 'dim'))),
       ...(verdict.wouldBeAutoIf.length === 0
         ? []
-        : [labelled(span(t`would be auto: `, 'dim'), verdict.wouldBeAutoIf.join('; '))]),
+        : [labelled(span(t`allowed if: `, 'dim'), verdict.wouldBeAutoIf.join('; '))]),
     ],
   };
 }

@@ -60,7 +60,7 @@ export function logPanels(ui: UiState): Panel[] {
             : cell(text, trouble.test(text) ? 'warn' : 'plain'),
         ],
       })),
-      empty: log === null ? t`reading ...` : t`no line was heard of it`,
+      empty: log === null ? t`reading ...` : t`no log lines received`,
       share: 1,
     },
   ];

@@ -139,7 +139,7 @@ function impactLines(inventory: Inventory, key: string | null, view: View): Line
   );
   const rows = [...workloads, ...groups].map((text) => row(2, text));
   if (impact.dependents.length > 0) rows.push(labelled(span(t`stops: `, 'bad'), impact.dependents.join(', ')));
-  if (impact.weakened.length > 0) rows.push(labelled(span(t`weakened: `, 'warn'), impact.weakened.join(', ')));
+  if (impact.weakened.length > 0) rows.push(labelled(span(t`degraded:  `, 'warn'), impact.weakened.join(', ')));
   if (rows.length === 0) rows.push(row(0, t`nothing else changes`));
   return blockLines({ title: t`IF ${key} STOPPED`, rows }, view.columns, view);
 }

@@ -99,7 +99,7 @@ function doWith(ui: UiState, action: KeyAction, given: string, picture: Picture,
     case 'filter':
       return { ...ui, filter: { ...ui.filter, [placeOf(ui).screen]: given } };
     default:
-      return { ...ui, notice: t`this command takes nothing behind it` };
+      return { ...ui, notice: t`this command takes no arguments` };
   }
 }
 

@@ -115,7 +115,7 @@ export function explainJudgement(value: number, judgement: SeriesJudgement, unit
   const band = atThisHour ?? { low: usualLow, high: usualHigh };
   const [low, high] = [show(band.low), show(band.high)];
   const known = atThisHour === null ? t`usual ${low} to ${high}` : t`usual ${low} to ${high} at this hour`;
-  const usual = Number.isNaN(band.low) ? t`too little known about what is usual` : known;
+  const usual = Number.isNaN(band.low) ? t`too little history for a baseline` : known;
   return `${show(value)}, ${usual}${family === null ? '' : `; ${family.inWords(steps)}`}`;
 }
 

@@ -26,7 +26,7 @@ export function fleetTables(view: FleetView | null): FleetTable[] {
   const tables: FleetTable[] = [
     {
       key: 'incidents',
-      title: t`Where is trouble`,
+      title: t`Cluster health`,
       head: [phrase('AGENT'), phrase('ID'), phrase('SEV'), phrase('ON IT'), phrase('WHAT')],
       rows: view.incidents.map((one) => {
         const { state, ageMs } = view.agents.find(({ name }) => name === one.agent)!;
@@ -58,7 +58,7 @@ export function fleetTables(view: FleetView | null): FleetTable[] {
     },
     {
       key: 'differences',
-      title: t`Which policy differs`,
+      title: t`Policy differences`,
       head: [phrase('AGENT'), phrase('SETTING'), phrase('THERE'), phrase('MOST OTHERS')],
       rows: view.differences.map(({ agents, setting, value, usual }) => [
         some(agents),
@@ -89,7 +89,7 @@ function whoIsOn({ owner, state, called }: FleetView['incidents'][number]): stri
   if (owner !== null) return owner;
   if (state === 'acting' || state === 'verifying') return t`agent`;
   if (state === 'waiting-approval') return term(state);
-  return called.length === 0 ? t`nobody yet` : t`${some(called)} was called`;
+  return called.length === 0 ? t`nobody yet` : t`${some(called)} was paged`;
 }
 
 function some(names: readonly string[]): string {

@@ -122,7 +122,7 @@ function momentsOf(decision: DecisionView): Moment[] {
 const outcomeWords = {
   succeeded: phrase('It helped'),
   failed: phrase('It did not help'),
-  inconclusive: phrase('Nobody can say whether it helped'),
+  inconclusive: phrase('The effect is unknown'),
   error: phrase('It went wrong'),
 } as const;
 

@@ -53,8 +53,8 @@ function lossesOf(knowledge: Knowledge, incident: Incident, untilMs: number): Lo
     return {
       id,
       ms,
-      lead: t`Consider letting ${plan.playbook} run alone.`,
-      spent: (incidents: string, time: string) => t`${incidents} that it mended waited for a yes for ${time}.`,
+      lead: t`Consider letting ${plan.playbook} run without approval.`,
+      spent: (incidents: string, time: string) => t`${incidents} that it remediated waited for approval for ${time}.`,
       command: 'homeostat policy suggest',
     };
   });
@@ -63,8 +63,8 @@ function lossesOf(knowledge: Knowledge, incident: Incident, untilMs: number): Lo
     .map(({ person, atMs, acknowledgedAtMs }) => ({
       id,
       ms: Math.min(acknowledgedAtMs ?? endMs, endMs) - atMs,
-      lead: t`Check that calls reach ${person}.`,
-      spent: (incidents: string, time: string) => t`${incidents} had nobody on it for ${time}.`,
+      lead: t`Check that pages reach ${person}.`,
+      spent: (incidents: string, time: string) => t`${incidents} went unacknowledged for ${time}.`,
       command: `homeostat incident show ${id}`,
     }));
   const ofPeople = [...waits, ...unheard].filter(({ ms }) => ms >= waitMsMin);

@@ -44,13 +44,13 @@ export function handoverSheet(knowledge: Knowledge, clusterId: string, fromMs: n
         ? t`Nothing is handed over: no open incident, no hold, no limit in sight.`
         : t`You take over ${new Intl.ListFormat(regionalLocale()).format(inherited)}.`,
     figures: [
-      { of: t`Blocked`, value: t`${blocked.length} of ${open.length} open`, beside: t`the agent cannot go on alone` },
+      { of: t`Blocked`, value: t`${blocked.length} of ${open.length} open`, beside: t`the agent needs an operator` },
       { of: t`Ended in this shift`, value: String(ended.length), beside: t`since ${dayText(fromMs)}` },
       { of: t`Limits due`, value: String(due.length), beside: t`by ${dayText(mondayMs)}, as far as forecasts reach` },
     ],
     parts: partsOf({
       [phrase('Open incidents')]: open.map((one) => openRow(knowledge, one, nowMs)),
-      [phrase('Standing orders: holds, silences, overrides')]: standing,
+      [phrase('Active holds, silences and overrides')]: standing,
       [phrase('Due before Monday')]: due,
       [phrase('Ended last')]: ended.slice(-endedMax).map((one) => ({
         text: t`${causeInWords({ knowledge }, one)}; over after ${durationText(one.resolvedAtMs! - one.openedAtMs)}.`,
@@ -121,7 +121,7 @@ function dueBefore(knowledge: Knowledge, untilMs: number, nowMs: number): Row[] 
     limited.add(entity.id);
     return {
       lead: ofText(metric, entity.id),
-      text: t`meets its limit of ${inWords(ahead.value, unit)} about ${dayText(nowMs + ahead.crossMsP50)}.`,
+      text: t`reaches its limit of ${inWords(ahead.value, unit)} about ${dayText(nowMs + ahead.crossMsP50)}.`,
     };
   });
   const failures = predictions

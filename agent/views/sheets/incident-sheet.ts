@@ -66,7 +66,7 @@ function endingOf(
   const helped = ran.findLast(({ outcome }) => outcome?.result === 'succeeded');
   if (helped === undefined)
     return ran.length === 0
-      ? t`It was over after ${lasted}, without an act of the agent.`
+      ? t`It was over after ${lasted}, without any action by the agent.`
       : t`It was over after ${lasted}.`;
   const { spec, atMs } = [...helped.actions.values()][0]!;
   // Korean has no pronoun for it, and repeats the name.
@@ -102,7 +102,7 @@ function figuresOf({ knowledge, incident, nowMs }: IncidentTelling, ran: readonl
     },
     {
       of: t`People`,
-      value: calls === 0 ? t`not called` : countedText(calls, 'call'),
+      value: calls === 0 ? t`not paged` : countedText(calls, 'call'),
       beside: deeds === 0 ? t`nobody stepped in` : t`they stepped in ${deeds === 1 ? t`once` : t`${deeds} times`}`,
     },
   ];

@@ -96,7 +96,7 @@ function scaledRow(account: Account): Row {
   const saved = t`${by} saved ${hoursText(ms)} member-hours (${costInWords(cost)}) beside a fixed ${sum.membersMax}, its highest count.`;
   return {
     lead: last.entity.id,
-    text: t`${saved} Members were too few ${timeText(sum.had.shortMs)}; an SLO was missed ${timeText(sum.sloLostMs)}, whatever the cause.`,
+    text: t`${saved} Under-provisioned ${timeText(sum.had.shortMs)}; an SLO was missed ${timeText(sum.sloLostMs)}, whatever the cause.`,
   };
 }
 

@@ -18,7 +18,7 @@ const adviceMax = 5;
 export function weekSheet(knowledge: Knowledge, clusterId: string, nowMs: number): Sheet {
   const [now, before] = [weekUntil(knowledge, nowMs), weekUntil(knowledge, nowMs - weekMs)];
   const alerts = alertHygiene(knowledge, nowMs - weekMs, nowMs).findings.slice(0, adviceMax);
-  const mended = now.mended === 0 ? '' : t` The agent mended ${now.mended}.`;
+  const mended = now.mended === 0 ? '' : t` The agent remediated ${now.mended}.`;
   const savings = savingsOf(knowledge, nowMs - weekMs, nowMs);
   return told({
     crumbs: [clusterId, t`The week`, `${t`${dayText(nowMs - weekMs)} to ${dayText(nowMs)}`} ${timeZone()}`],
@@ -26,11 +26,11 @@ export function weekSheet(knowledge: Knowledge, clusterId: string, nowMs: number
     figures: [
       { of: t`Time in incidents`, value: now.lasted, beside: t`${before.lasted} the week before` },
       {
-        of: t`Mended by the agent`,
+        of: t`Remediated by the agent`,
         value: t`${now.mended} of ${now.count}`,
         beside: t`${before.mended} of ${before.count} the week before`,
       },
-      { of: t`People were called about`, value: String(now.called), beside: t`${before.called} the week before` },
+      { of: t`Incidents that paged`, value: String(now.called), beside: t`${before.called} the week before` },
     ],
     parts: partsOf({
       ...savings.parts,

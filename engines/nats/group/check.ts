@@ -17,13 +17,13 @@ export async function checkGroup(settings: Settings, pathOf: CheckContext['pathO
   const findings = found.map((beat) => memberFinding(beat, names, acts));
   if (names.includes(acts)) return findings;
   const fix = t`start it, or correct \`acts\``;
-  return [...findings, { result: 'FAIL', what: acts, says: t`the member that acts does not run`, fix }];
+  return [...findings, { result: 'FAIL', what: acts, says: t`the active member is not running`, fix }];
 }
 
 function memberFinding({ member: what, acts: theirs }: Beat, names: readonly string[], acts: string): Finding {
   if (theirs !== acts) {
     const fix = t`write the same \`acts\` for all members`;
-    return { result: 'FAIL', what, says: t`takes another member for the one that acts: ${theirs}`, fix };
+    return { result: 'FAIL', what, says: t`is configured with a different active member: ${theirs}`, fix };
   }
   const { length } = shareOf(what, names);
   const says =

@@ -5,7 +5,7 @@ import { settings } from './settings.ts';
 export const jetstreamIntegration: Integration<typeof settings> = {
   kind: 'jetstream',
   means: phrase('a share of the metrics that are pushed to a group of agents'),
-  needs: phrase('a server with JetStream from 2.9 on, and the right to make, write and read two streams'),
+  needs: phrase('a server with JetStream 2.9 or newer, and permission to create, write and read two streams'),
   settings,
   example: { servers: ['nats://10.0.0.11:4222'], group: 'prod', member: 'a', acts: 'a' },
   trust: 'pushed',

@@ -37,72 +37,70 @@ export const analysisWords = {
 
   // An instance, by what its engine says of it
   stopped: ({ exitCode, running, desired }: { exitCode: number | null; running: number; desired: number }) =>
-    t`stopped${exitCode === null ? '' : t` with exit code ${exitCode}`}; ${running} of ${desired} run`,
+    t`stopped${exitCode === null ? '' : t` with exit code ${exitCode}`}; ${running} of ${desired} running`,
   'killed-at-memory-limit': ({ limitBytes }: { limitBytes: number | null }) =>
-    t`killed by the engine at its memory limit${limitBytes === null ? '' : t` of ${Math.round(limitBytes / 1_048_576)} MiB`}`,
+    t`out of memory: killed at its memory limit${limitBytes === null ? '' : t` of ${Math.round(limitBytes / 1_048_576)} MiB`}`,
   'starts-again': ({ times, overMs, exits }: { times: number; overMs: number; exits: readonly Exit[] }) =>
-    (times < 2
-      ? t`the engine starts it again and again`
-      : t`started again ${times} times in ${durationInWords(overMs)}`) + endsInWords(exits),
+    (times < 2 ? t`crash loop` : t`restarted ${times} times in ${durationInWords(overMs)}`) + endsInWords(exits),
   'not-started': ({ pending, detail }: { pending: PendingReason; detail?: string }) =>
-    t`the engine has not started it: ${translated(pendingWords[pending])}${detail === undefined ? '' : ` (${detail})`}`,
-  frozen: () => t`frozen by the engine: it neither works nor fails`,
-  'ends-not': () => t`told to end, and still there`,
-  'state-unknown': () => t`the engine does not know its state`,
-  'network-detached': () => t`runs, but is not attached to its network`,
-  'health-check-fails': () => t`runs, but its health check fails`,
+    t`pending: ${translated(pendingWords[pending])}${detail === undefined ? '' : ` (${detail})`}`,
+  frozen: () => t`paused by the engine: it is not processing work`,
+  'ends-not': () => t`stuck terminating`,
+  'state-unknown': () => t`the engine reports its state as unknown`,
+  'network-detached': () => t`running, but detached from its network`,
+  'health-check-fails': () => t`running, but its health check fails`,
 
   // An instance that does no work, and why it should have done some
   'finishes-nothing': ({ forMs, due }: { forMs: number; due: string }) =>
-    t`runs, but finished nothing for ${durationInWords(forMs)}; ${due}`,
+    t`running, but completed no work for ${durationInWords(forMs)}; ${due}`,
   'answers-nothing': ({ forMs, queue }: { forMs: number; queue: string }) =>
-    t`runs, but has not answered for ${durationInWords(forMs)}, and nobody reads queue ${queue}, which holds work`,
-  'work-waits': ({ queue }: { queue: string }) => t`queue ${queue} holds work all the while`,
-  'peers-finish': ({ items }: { items: number }) => t`its peers would have made it ${items.toFixed(0)}`,
-  'past-finished': ({ items }: { items: number }) => t`its own past would have made it ${items.toFixed(0)}`,
+    t`running, but unresponsive for ${durationInWords(forMs)}, and queue ${queue} has a backlog that is not being consumed`,
+  'work-waits': ({ queue }: { queue: string }) => t`queue ${queue} had a backlog throughout`,
+  'peers-finish': ({ items }: { items: number }) => t`expected ${items.toFixed(0)} at the rate of its peers`,
+  'past-finished': ({ items }: { items: number }) => t`expected ${items.toFixed(0)} at its own earlier rate`,
 
   // A workload, a job, a node
   'members-exist': ({ there, desired, gone }: { there: number; desired: number; gone: readonly string[] }) =>
     t`${there} of ${desired} exist${goneInWords(gone)}`,
   'rollout-stuck': ({ text }: { text: string }) => t`the rollout of ${text} has made no progress within its deadline`,
-  'wants-more': ({ ceiling }: { ceiling: number }) => t`its autoscaler wants more than its ceiling of ${ceiling}`,
+  'wants-more': ({ ceiling }: { ceiling: number }) => t`its autoscaler needs more than its maximum of ${ceiling}`,
   'short-of': ({ what }: { what: readonly string[] }) =>
-    t`the engine calls it short of ${what.map((one) => term(one)).join(t` and `)}`,
+    t`the engine reports ${what.map((one) => term(one)).join(t` and `)} pressure`,
   'job-failed': ({ attempt, stages }: { attempt: number; stages: Stages }) =>
     t`failed in attempt ${attempt}${stagesInWords(stages)}`,
   'job-late': ({ lateMs, stages }: { lateMs: number; stages: Stages }) =>
-    t`runs ${durationInWords(lateMs)} past its deadline${stagesInWords(stages)}`,
+    t`running ${durationInWords(lateMs)} past its deadline${stagesInWords(stages)}`,
   'node-not-ready': ({ instances }: { instances: number }) =>
-    t`the engine calls it not ready; it carries ${instances} instances`,
+    t`the engine reports it as not ready; it hosts ${instances} instances`,
   'node-unseen': ({ instances }: { instances: number }) =>
-    t`the engine has lost sight of it; it carries ${instances} instances`,
+    t`unreachable from the engine; it hosts ${instances} instances`,
 
   // A replica group; one that needs no leader has none to tell
   'members-in-sync': (group: { inSync: number; members: number; quorum: number; leader?: string | null }) =>
     t`${group.inSync} of ${group.members} members in sync, quorum ${group.quorum}${leaderInWords(group.leader)}`,
   'partitions-ill': ({ all, offline, readOnly, underReplicated }: PartitionCounts) =>
-    t`of ${all} partitions ${offline} are offline, ${readOnly} take no writes, ${underReplicated} lack copies`,
+    t`of ${all} partitions, ${offline} are offline, ${readOnly} reject writes, ${underReplicated} are under-replicated`,
   'leader-lost': ({ times, overMs }: { times: number; overMs: number }) =>
-    t`leadership was lost ${times} times in ${durationInWords(overMs)}, usual none`,
+    t`leadership was lost ${times} times in ${durationInWords(overMs)}, normally never`,
 
   // What somebody changed; `text` has the names that they gave to the engine
   deployed: () => t`a new version was deployed`,
   configured: () => t`its configuration was changed`,
   scaled: () => t`it was scaled`,
   cordoned: () => t`it was cordoned`,
-  'person-acted': () => t`a person acted on it`,
+  'person-acted': () => t`an operator acted on it`,
   'changed-by-turns': ({ text, times, overMs }: { text: readonly string[]; times: number; overMs: number }) =>
-    t`${text.join(t` and `)} change it by turns, ${times} times in ${durationInWords(overMs)}`,
+    t`${text.join(t` and `)} keep overwriting each other's changes, ${times} times in ${durationInWords(overMs)}`,
 
   // Levels that are not what they usually are
   level: ({ metric, numbers }: Level) => numbersInWords(metric, numbers),
   'level-drifts': ({ metric, numbers, up, forMs }: Level & { up: boolean; forMs: number }) =>
-    `${numbersInWords(metric, numbers)}; ${up ? t`above what is usual for ${durationInWords(forMs)}` : t`below what is usual for ${durationInWords(forMs)}`}`,
+    `${numbersInWords(metric, numbers)}; ${up ? t`above its baseline for ${durationInWords(forMs)}` : t`below its baseline for ${durationInWords(forMs)}`}`,
   'level-unusual': ({ metric, numbers }: Level) =>
-    t`${numbersInWords(metric, numbers)}; its course is unlike that of the days before`,
+    t`${numbersInWords(metric, numbers)}; its pattern differs from previous days`,
   'levels-together': ({ count, strangest }: { count: number; strangest: readonly string[] }) => {
     const more = count > strangest.length ? t`; and ${count - strangest.length} more` : '';
-    return t`${count} metrics left what is usual together: ${strangest.join('; ')}${more}`;
+    return t`${count} metrics left their baseline together: ${strangest.join('; ')}${more}`;
   },
   'level-of': ({ entity, metric, numbers }: Level & { entity: string }) =>
     `${entity} ${numbersInWords(metric, numbers)}`,
@@ -110,7 +108,7 @@ export const analysisWords = {
   // Levels that hurt, or soon will; null is too far away to tell
   'beyond-bound': (slo: { metric: string; numbers: Limited; forMs: number; budgetRatio: number }) => {
     const { metric, numbers, forMs, budgetRatio } = slo;
-    const bound = t`beyond its bound of ${inWords(numbers.limit, numbers.unit)} for ${durationInWords(forMs)}`;
+    const bound = t`violating its objective of ${inWords(numbers.limit, numbers.unit)} for ${durationInWords(forMs)}`;
     const left = t`${Math.max(0, 100 * budgetRatio).toFixed(0)} % of the error budget left`;
     return `${numbersInWords(metric, numbers)}; ${bound}; ${left}`;
   },
@@ -129,44 +127,43 @@ export const analysisWords = {
     const soonest = soonestMs === null ? '?' : durationInWords(soonestMs);
     const latest = latestMs === null ? t`beyond 1 h` : durationInWords(latestMs);
     const when = t`limit in ${durationInWords(inMs)} (${soonest} to ${latest})`;
-    const alike = peersAlike ? t`; its peers rise alike` : '';
+    const alike = peersAlike ? t`; its peers are rising too` : '';
     return t`${inWords(value, unit)} of ${inWords(limit, unit)}${pace}: ${when}${alike}`;
   },
   'messages-wait': (queue: { numbers: SignalNumbers; usualDepth: number; perSecond: number; overMs: number }) => {
     const { numbers, usualDepth, perSecond, overMs } = queue;
     const usual = numbers.usual === null ? t`, usual ${usualDepth.toFixed(0)}` : usualInWords(numbers);
     const pace = t`${perSecond >= 0 ? '+' : ''}${perSecond.toFixed(1)} a second over ${durationInWords(overMs)}`;
-    return t`${numbers.value.toFixed(0)} messages wait${usual}; ${pace}`;
+    return t`backlog of ${numbers.value.toFixed(0)} messages${usual}; ${pace}`;
   },
 
   // Log lines, whose kinds are called L1, L2, ...
   'log-lines-new': (found: OddLogLines & { kinds: number; some: readonly number[]; errors: number }) => {
     const { lines, kinds, some, errors, overMs } = found;
     const named = `${some.map((kind) => `L${kind}`).join(', ')}${kinds > some.length ? t` and more` : ''}`;
-    const what = t`${lines} lines of ${kinds} new kinds (${named}), ${errors} of them errors`;
+    const what = t`${lines} lines of ${kinds} new log templates (${named}), ${errors} of them errors`;
     return t`${what}, in ${durationInWords(overMs)}; ${usualLines(found)}; ${peerLines(found)}`;
   },
   'log-lines-to-reader': (found: OddLogLines) =>
-    t`${found.lines} log lines that address their reader, in ${durationInWords(found.overMs)}; ${usualLines(found)}; ${peerLines(found)}`,
+    t`${found.lines} log lines with a suspected prompt injection, in ${durationInWords(found.overMs)}; ${usualLines(found)}; ${peerLines(found)}`,
   'log-lines-many': ({ kind, ...found }: LogLines & { kind: number }) =>
-    t`${found.lines} lines of kind L${kind} within a minute; ${usualLines(found)}`,
+    t`${found.lines} lines of log template L${kind} within a minute; ${usualLines(found)}`,
   'log-lines-gone': ({ kind, forMs, ...found }: { kind: number; forMs: number; usualPerMinute: number }) =>
-    t`no line of kind L${kind} for ${durationInWords(forMs)}; ${usualLines(found)}`,
+    t`no line of log template L${kind} for ${durationInWords(forMs)}; ${usualLines(found)}`,
 
   // Our own eyes: what stopped coming, repeats itself or cannot be true
   'no-picture': ({ source, forMs }: { source: string; forMs: number }) =>
-    t`no picture from ${source} for ${durationInWords(forMs)}`,
+    t`no inventory from ${source} for ${durationInWords(forMs)}`,
   'no-picture-yet': ({ source, forMs }: { source: string; forMs: number }) =>
-    t`no picture from ${source} since the start, for ${durationInWords(forMs)}`,
-  'no-samples': ({ forMs }: { forMs: number }) =>
-    t`runs, but none of its metrics arrives for ${durationInWords(forMs)}`,
+    t`no inventory from ${source} since the agent started ${durationInWords(forMs)} ago`,
+  'no-samples': ({ forMs }: { forMs: number }) => t`running, but no metrics received for ${durationInWords(forMs)}`,
   'samples-repeat': ({ metrics, samples }: { metrics: number; samples: number }) =>
     t`${metrics} metrics repeat the same values, ${samples} samples in a row`,
   /** A unit that is null cannot be shown. */
   'other-unit': (found: { metric: string; unit: string | null; usual: string | null; samples: number }) =>
-    t`${found.metric} comes in ${unitInWords(found.unit)}, usual ${unitInWords(found.usual)}: ${found.samples} samples are left out`,
+    t`${found.metric} is reported in ${unitInWords(found.unit)} instead of ${unitInWords(found.usual)}: ${found.samples} samples were dropped`,
   'over-memory-limit': ({ bytes, limitBytes }: { bytes: number; limitBytes: number }) =>
-    t`memory.usage ${inWords(bytes, 'By')} of a limit of ${inWords(limitBytes, 'By')}: it could not live`,
+    t`memory.usage ${inWords(bytes, 'By')} exceeds its limit of ${inWords(limitBytes, 'By')}, which is implausible`,
   'instances-unlisted': ({ listed, before }: { listed: number; before: number }) =>
     t`${listed} instances listed, ${before} in the last hour`,
   'slo-of-several': ({ name, several }: { name: string; several: readonly string[] }) =>
@@ -177,9 +174,9 @@ export const analysisWords = {
     t`${symptom} (odds times ${roughly(times)})`,
   'disk-errors': ({ perMinute }: { perMinute: number }) => t`${roughly(perMinute)} disk errors a minute`,
   'network-errors': ({ perMinute }: { perMinute: number }) => t`${roughly(perMinute)} network errors a minute`,
-  'instances-ended': ({ ends }: { ends: number }) => t`${ends} of its instances ended within half an hour`,
+  'instances-ended': ({ ends }: { ends: number }) => t`${ends} of its instances exited within 30 min`,
   'inlet-heat': ({ nowCel, aheadCel }: { nowCel: number; aheadCel: number }) =>
-    t`${roughly(nowCel)} °C at its inlet, ${roughly(aheadCel)} °C in three minutes`,
+    t`inlet temperature ${roughly(nowCel)} °C, forecast ${roughly(aheadCel)} °C in 3 min`,
 
   // Why a disk may fail
   'smart-count': ({ id, first, peak, now }: { id: number; first: number; peak: number; now: number }) => {
@@ -198,10 +195,10 @@ export const analysisWords = {
 };
 
 const pendingWords: Readonly<Record<PendingReason, string>> = {
-  unschedulable: phrase('no node has room for it or may take it'),
-  image: phrase('its image cannot be had'),
-  quota: phrase('a quota is used up'),
-  volume: phrase('a volume that it needs is not there'),
+  unschedulable: phrase('unschedulable, no node has capacity or meets its constraints'),
+  image: phrase('image pull failed'),
+  quota: phrase('a quota is exhausted'),
+  volume: phrase('a required volume is unavailable'),
   config: phrase('its configuration is missing or wrong'),
   other: phrase('the engine gives another reason'),
 };
@@ -209,7 +206,7 @@ const pendingWords: Readonly<Record<PendingReason, string>> = {
 function endsInWords(exits: readonly Exit[]): string {
   if (exits.length === 0) return '';
   if (exits.every(({ reason }) => reason === 'out-of-memory')) return t`; killed at its memory limit every time`;
-  return t`; ended with exit code ${exits.map(({ code }) => code ?? term('unknown')).join(', ')}`;
+  return t`; last exit code ${exits.map(({ code }) => code ?? term('unknown')).join(', ')}`;
 }
 
 function goneInWords(gone: readonly string[]): string {
@@ -231,7 +228,7 @@ function usualLines({ usualPerMinute }: Pick<LogLines, 'usualPerMinute'>): strin
 }
 
 function peerLines({ peers }: OddLogLines): string {
-  return peers === null ? t`no peer to compare with` : t`its ${peers.count} peers ${peers.lines}`;
+  return peers === null ? t`no peer to compare with` : t`its ${peers.count} peers logged ${peers.lines}`;
 }
 
 function unitInWords(unit: string | null): string {

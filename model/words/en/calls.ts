@@ -5,26 +5,26 @@ import { phrase, t, term, translated } from '../language.ts';
 /** What a person can do about a refusal. What is not here is mended in the cluster. */
 const remedies: Readonly<Partial<Record<ReasonCode, string>>> = {
   RECOVERY_PENDING: phrase('measured recovery, or homeostat incident accept INCIDENT --why TEXT'),
-  GUARD_NO_RULE: phrase('a rule of the policy that lets it pass (homeostat policy explain)'),
+  GUARD_NO_RULE: phrase('a policy rule that allows it (homeostat policy explain)'),
   GUARD_RULE_DENY: phrase('another rule in the policy'),
   GUARD_MODE: phrase('a higher mode in the policy'),
   GUARD_STOP: 'homeostat resume',
   GUARD_PAUSED: 'homeostat resume',
   GUARD_LEASE: phrase('the lease, once no other agent holds it'),
-  GUARD_UNSUPPORTED_ACTION: phrase('an integration that can do it'),
-  GUARD_INVENTORY_COLLAPSED: phrase('a full view of the cluster (homeostat doctor)'),
+  GUARD_UNSUPPORTED_ACTION: phrase('an integration that supports the action'),
+  GUARD_INVENTORY_COLLAPSED: phrase('a complete inventory of the cluster (homeostat doctor)'),
   GUARD_DATA_STALE: phrase('fresh data (homeostat doctor)'),
   GUARD_FACTS_NOT_FRESH: phrase('fresh data (homeostat doctor)'),
   GUARD_TARGETS_AT_ONCE: phrase('a higher limits.targetsAtOnce in the policy'),
   GUARD_CHANGE_BUDGET: phrase('a higher limits.changeBudget in the policy'),
-  GUARD_PLATFORM: phrase('other limits of the platform'),
-  GUARD_DOMAIN: phrase('another policy of the team that owns it'),
+  GUARD_PLATFORM: phrase('a change to the platform limits'),
+  GUARD_DOMAIN: phrase("a change to the owning team's policy"),
   GUARD_HELD: 'homeostat release',
   GUARD_BREAKER: 'homeostat breaker reset',
   GUARD_IN_FLIGHT: phrase('the end of the plan that is in flight'),
-  GUARD_NOBODY_TO_ASK: phrase('people in the policy who may answer'),
-  APPROVAL_EXPIRED: phrase('an answer, when it is asked again'),
-  APPROVAL_CLOSED: phrase('another plan, or a person who mends it by hand'),
+  GUARD_NOBODY_TO_ASK: phrase('approvers in the policy'),
+  APPROVAL_EXPIRED: phrase('an approval, when it is requested again'),
+  APPROVAL_CLOSED: phrase('another plan, or a manual fix'),
 };
 
 /** What people are told when they are called. */
@@ -32,14 +32,12 @@ export const callWords = {
   /** What would free the agent to act: an answer to a question, or what lifts a refusal; and time, where it does. */
   'freed-by': (it: { approve: string | null; code: ReasonCode; endsAtMs: number | null }) => {
     const way =
-      it.approve === null
-        ? translated(remedies[it.code] ?? phrase('a person who mends it by hand'))
-        : `homeostat approve ${it.approve}`;
-    return it.endsAtMs === null ? way : t`${way}, or time alone, at ${zonedTime(it.endsAtMs)}`;
+      it.approve === null ? translated(remedies[it.code] ?? phrase('a manual fix')) : `homeostat approve ${it.approve}`;
+    return it.endsAtMs === null ? way : t`${way}, or waiting until ${zonedTime(it.endsAtMs)}`;
   },
   'merge-it': ({ url }: { url: string }) =>
-    t`A repository owns it. Merge or close ${url}; the agent verifies what arrives.`,
-  'not-merged': ({ url }: { url: string }) => t`${url} was closed, or has not arrived within a day`,
+    t`The target is managed in a repository. Merge or close ${url}; the agent verifies the change once it is deployed.`,
+  'not-merged': ({ url }: { url: string }) => t`${url} was closed, or was not deployed within a day`,
   'agent-is-on-it': () => t`The agent is on it.`,
   'resolved-without-page': ({ incident, title, afterMs }: { incident: string; title: string; afterMs: number }) =>
     t`No action needed: SEV1 ${incident} was resolved after ${durationText(afterMs)} without a page: ${title}`,
@@ -47,10 +45,10 @@ export const callWords = {
   'nothing-is-done': ({ rule, why }: { rule: string; why: string }) =>
     t`Nothing is being done, by rule ${rule}: ${why}`,
   'plan-asks': (it: { decision: string; does: readonly string[]; rule: string; why: string }) =>
-    t`${it.decision} ${it.does.join(t`, then `)} waits for an answer, by rule ${it.rule}: ${it.why}`,
+    t`${it.decision} ${it.does.join(t`, then `)} is waiting for approval, by rule ${it.rule}: ${it.why}`,
   'plan-refused': (it: { decision: string; does: readonly string[]; rule: string; why: string }) =>
-    t`${it.decision} ${it.does.join(t`, then `)} is refused, by rule ${it.rule}: ${it.why}`,
-  'freed-by-line': ({ freedBy }: { freedBy: string }) => t`Freed by: ${freedBy}`,
+    t`${it.decision} ${it.does.join(t`, then `)} is denied by rule ${it.rule}: ${it.why}`,
+  'freed-by-line': ({ freedBy }: { freedBy: string }) => t`To unblock: ${freedBy}`,
   'known-cause': ({ cause, of }: { cause: string; of: string }) => ofText(term(cause), of),
   'known-reason': ({ why }: { why: string }) => `- ${why}`,
   'have-in-common': (it: {
@@ -69,9 +67,9 @@ export const callWords = {
     const shared = Object.entries(named).flatMap(([name, value]) =>
       value === null ? [] : `${translated(name)} ${value}`,
     );
-    return t`${it.count} are ill and have in common: ${shared.join(', ')}`;
+    return t`${it.count} are unhealthy and have in common: ${shared.join(', ')}`;
   },
-  'wrote-last': ({ instance }: { instance: string }) => t`${instance} wrote last:`,
+  'wrote-last': ({ instance }: { instance: string }) => t`last log lines of ${instance}:`,
   /** A command to type. */
   command: ({ command }: { command: string }) => command,
   'plan-ended': (it: {
@@ -83,7 +81,7 @@ export const callWords = {
   'late-effect': ({ call, action, target }: { call: string; action: string; target: string }) =>
     t`${call}: a late effect of ${action} on ${target}`,
   'late-effect-told': ({ state, detail }: { state: string; detail: string }) =>
-    t`it had been taken as ${term(state)}; the engine now says: ${detail}`,
+    t`it had been recorded as ${term(state)}; the engine now reports: ${detail}`,
   'policy-refused': ({ policy, mode }: { policy: string; mode: string }) =>
     t`policy refused; ${policy} stays in force, in mode ${term(mode)}`,
 };

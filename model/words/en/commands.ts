@@ -15,11 +15,11 @@ function until({ untilMs, forMs }: { untilMs: number; forMs: number }): string {
 const orders = {
   'now-stopped': ({ cluster }: { cluster: string }) => t`STOP: nothing is done to ${cluster} until homeostat resume`,
   'now-paused': ({ cluster }: { cluster: string }) =>
-    t`paused: no new plan begins on ${cluster}, what runs is finished; end it with homeostat resume`,
+    t`paused: no new plan starts on ${cluster}, running plans finish; end it with homeostat resume`,
   'now-resumed': ({ cluster, mode }: { cluster: string; mode: string }) =>
     t`resumed: the agent acts on ${cluster} again, in mode ${term(mode)}; stop it with homeostat pause`,
   'now-held': ({ target, ...time }: { target: string; untilMs: number; forMs: number }) =>
-    t`${target} is held ${until(time)}: the agent watches it and leaves it alone; end it with homeostat release ${shellQuote(target)}`,
+    t`${target} is held ${until(time)}: the agent monitors it but takes no action on it; end it with homeostat release ${shellQuote(target)}`,
   'now-restarting': ({ target }: { target: string }) =>
     t`the members of ${target} will be restarted one at a time, as far as the policy allows; homeostat status follows it, homeostat hold ${shellQuote(target)} stops it`,
   'now-released': ({ target }: { target: string }) => t`${target} is released: the agent may act on it again`,
@@ -30,8 +30,8 @@ const orders = {
   'now-unmuted': ({ incident }: { incident: string }) => t`pages for ${incident} are not muted`,
   'now-ends-after-step': ({ decision }: { decision: string }) => t`${decision} ends after the step that runs now`,
   'now-breaker-closed': ({ target }: { target: string }) =>
-    t`the breaker of ${target} is closed: the agent may try again what kept failing`,
-  'now-record-anew': ({ rule }: { rule: string }) => t`the record of rule ${rule} begins anew`,
+    t`the breaker of ${target} is closed: the agent may retry the failed remediation`,
+  'now-record-anew': ({ rule }: { rule: string }) => t`the track record of rule ${rule} is reset`,
   'now-overridden': ({
     incident,
     limits,
@@ -41,11 +41,11 @@ const orders = {
     limits: readonly string[];
     untilMs: number;
     forMs: number;
-  }) => t`${limits.join(', ')} set aside for ${incident} ${until(time)}`,
+  }) => t`${limits.join(', ')} overridden for ${incident} ${until(time)}`,
   'nothing-lifted': ({ incident }: { incident: string }) =>
-    t`nothing is set aside for ${incident}: the policy does not let you lift what stands in its way`,
-  'brakes-seen': ({ incident }: { incident: string }) => t`this stands in the way of what would help ${incident}`,
-  'no-brakes': ({ incident }: { incident: string }) => t`nothing stands in the way of ${incident}`,
+    t`nothing is overridden for ${incident}: the policy does not let you override the limits that block it`,
+  'brakes-seen': ({ incident }: { incident: string }) => t`these limits block the remediation of ${incident}`,
+  'no-brakes': ({ incident }: { incident: string }) => t`nothing blocks the remediation of ${incident}`,
   'override-by-you': () => t`homeostat override, by you`,
   'override-by': ({ groups }: { groups: readonly string[] }) => t`homeostat override, by ${groups.join(t` or `)}`,
   'handover-offered': (it: { person: string; to: string; incident: string; text: string }) =>
@@ -58,25 +58,26 @@ const answers = {
   'approved-so-far': ({ given, need }: { given: number; need: number }) => t`${given} of ${need} approved`,
   'decision-is': ({ decision, state }: { decision: string; state: string }) => `${decision} ${term(state)}`,
   'decision-has-begun': ({ decision }: { decision: string }) => t`${decision} has begun; use stop-after-step or pause`,
-  'decision-asks-nothing': ({ decision }: { decision: string }) => t`${decision} asks nothing; nothing ran`,
+  'decision-asks-nothing': ({ decision }: { decision: string }) =>
+    t`${decision} is not waiting for approval; nothing ran`,
   'decision-refused': ({ decision, rule, why }: { decision: string; rule: string; why: string }) =>
-    t`${decision} is refused by rule ${rule}: ${why}`,
-  'freed-by-hint': ({ freedBy }: { freedBy: string }) => t`freed by ${freedBy}`,
-  'see-incidents': () => t`homeostat incident ls shows what waits`,
+    t`${decision} is denied by rule ${rule}: ${why}`,
+  'freed-by-hint': ({ freedBy }: { freedBy: string }) => t`to unblock: ${freedBy}`,
+  'see-incidents': () => t`homeostat incident ls shows pending approvals`,
 };
 
 /** Why nothing came of a command. */
 const refusals = {
   'may-not-command': ({ person, role, command }: { person: string; role: string; command: string }) =>
     t`${person} is a ${term(role)} and may not ${command}`,
-  'see-people': () => t`the people section of the policy gives roles`,
+  'see-people': () => t`roles are set in the people section of the policy`,
   'not-open': ({ incident }: { incident: string }) => t`${incident} is not open`,
   'no-such-command': () => t`no such command`,
   'name-ambiguous': ({ kind, id, candidates }: { kind: string; id: string; candidates: readonly string[] }) =>
     t`${term(kind)} ${id} may mean ${candidates.join(t` or `)}`,
   'say-instead': ({ name }: { name: string }) => t`say ${name}`,
   'name-unknown': ({ kind, id }: { kind: string; id: string }) => t`there is no ${term(kind)} ${id} in the inventory`,
-  'see-map': () => t`homeostat map lists what there is`,
+  'see-map': () => t`homeostat map lists the inventory`,
 };
 
 /** What people hear after a command. */

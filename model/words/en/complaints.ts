@@ -5,8 +5,8 @@ import { durationInWords, inWords } from './numbers.ts';
 
 export const complaintWords = {
   complaint: ({ complaint }: { complaint: Complaint }) => whatOf(complaint),
-  'state-hidden': ({ detail }: { detail: string }) => t`what its engine shows of it is not to be believed: ${detail}`,
-  'restart-asked': ({ left }: { left: number }) => t`a person wants it restarted in turn; ${left} members are left`,
+  'state-hidden': ({ detail }: { detail: string }) => t`its engine-reported state is unreliable: ${detail}`,
+  'restart-asked': ({ left }: { left: number }) => t`an operator requested a rolling restart; ${left} members are left`,
 };
 
 const percent = (ratio: number): string => `${Math.round(100 * ratio)} %`;
@@ -21,33 +21,33 @@ function stalledText(it: Extract<Complaint, { kind: 'consumer-stalled' }>): stri
 function whatOf(it: Complaint): string {
   switch (it.kind) {
     case 'unheard':
-      return t`its process runs, and its cluster no longer hears it`;
+      return t`its process is running, but its cluster gets no heartbeat from it`;
     case 'answers-late':
       return t`its ${term(it.what)} take ${durationInWords(it.tookMs)}, those of its peers ${durationInWords(it.peersMs)}`;
     case 'disk-offline':
-      return t`it has given up a disk: ${it.detail}`;
+      return t`a disk is offline: ${it.detail}`;
     case 'unfit':
-      return t`its cluster calls it unfit: ${it.detail}`;
+      return t`its cluster reports it as unhealthy: ${it.detail}`;
     case 'unbalanced':
       return it.what === 'leaders'
         ? t`${percent(it.ratio)} of its leaders are not the preferred ones`
-        : t`its members differ by ${percent(it.ratio)} in how full they are`;
+        : t`disk usage differs by ${percent(it.ratio)} between its members`;
     case 'client-floods':
       return t`the client ${it.clientId} writes ${inWords(it.bytesPerS, 'By')} a second to one broker`;
     case 'consumer-stalled':
       return stalledText(it);
     case 'job-looping':
-      return [t`restarted ${it.restarts} times without getting on: ${it.detail}`, ...aboutRestoring(it)].join('; ');
+      return [t`restarted ${it.restarts} times without progress: ${it.detail}`, ...aboutRestoring(it)].join('; ');
     case 'job-state-lost':
       return t`began without its state; the previous run's last checkpoint is ${it.detail}. Resume the job from it, or take a savepoint to accept the new state`;
     case 'job-saturated':
       return t`${it.detail} is busy ${percent(it.busyRatio)} of its time`;
     case 'job-waiting':
-      return t`it gets nothing to run on: ${it.detail}`;
+      return t`waiting for resources: ${it.detail}`;
     case 'checkpoints-fail':
       return t`its checkpoints fail: ${it.detail}`;
     case 'job-stalled':
-      return t`none of its tasks has ended for ${durationInWords(it.forMs)}`;
+      return t`none of its tasks has finished for ${durationInWords(it.forMs)}`;
     case 'job-behind':
       return t`its watermark is ${durationInWords(it.forMs)} behind`;
   }

@@ -12,13 +12,13 @@ export const conditionWords = {
   'metric-old': ({ metric, entity, ageMs }: { metric: string; entity: string; ageMs: number }) =>
     t`${metric} of ${entity} is ${Math.round(ageMs / 1000)} s old`,
   'metric-half-known': ({ metric, entity }: { metric: string; entity: string }) =>
-    t`less than half of the asked time of ${metric} of ${entity} is known`,
+    t`${metric} of ${entity} has data for less than half of the window`,
   'metric-without-limit': ({ metric, entity }: { metric: string; entity: string }) =>
     t`${metric} of ${entity} has no limit`,
   'metric-runs-into-no-limit': ({ metric, entity }: { metric: string; entity: string }) =>
-    t`${metric} of ${entity} has no limit to run into`,
+    t`${metric} of ${entity} has no limit to forecast against`,
   'usual-unknown': ({ metric, entity }: { metric: string; entity: string }) =>
-    t`what is usual for ${metric} of ${entity} is not known yet`,
+    t`${metric} of ${entity} has no baseline yet`,
   'no-sample': () => t`no sample`,
   'few-samples': () => t`too few samples`,
   'few-samples-of': ({ metric, entity }: { metric: string; entity: string }) =>
@@ -29,12 +29,13 @@ export const conditionWords = {
   'no-volume': ({ entity }: { entity: string }) => t`${entity} has no volume that is measured`,
   'cannot-grow': ({ volume }: { volume: string }) => t`${volume} cannot be enlarged`,
   'no-memory-limit': ({ workload }: { workload: string }) => t`no instance of ${workload} has a memory limit`,
-  'no-exit-known': ({ entity }: { entity: string }) => t`no end of a process of ${entity} is known`,
-  'start-unknown': ({ entity }: { entity: string }) => t`when ${entity} started is not known`,
+  'no-exit-known': ({ entity }: { entity: string }) => t`no process exit is known for ${entity}`,
+  'start-unknown': ({ entity }: { entity: string }) => t`the start time of ${entity} is unknown`,
   'in-no-replica-group': ({ entity }: { entity: string }) => t`${entity} is in no replica group`,
   'writes-no-queue': ({ workload }: { workload: string }) => t`${workload} writes to no queue`,
-  'few-readers': ({ queue }: { queue: string }) => t`fewer than three readers of ${queue} are known`,
+  'few-readers': ({ queue }: { queue: string }) => t`fewer than three consumers of ${queue} are known`,
   'reads-no-queue': ({ workload }: { workload: string }) => t`${workload} reads no queue`,
   'reads-no-queue-ready': ({ workload }: { workload: string }) => t`${workload} reads no queue, or none of it is ready`,
-  'nothing-finished': ({ queues }: { queues: readonly string[] }) => t`nothing is finished in ${queues.join(', ')}`,
+  'nothing-finished': ({ queues }: { queues: readonly string[] }) =>
+    t`no messages are completed in ${queues.join(', ')}`,
 };

@@ -11,7 +11,7 @@ const calls = {
   'lease-too-short': ({ leftMs, timeoutMs }: { leftMs: number; timeoutMs: number }) =>
     t`${leftMs} ms left, the call may take ${timeoutMs} ms`,
   'intent-kept-late': ({ tookMs }: { tookMs: number }) =>
-    t`not sent: the database took ${tookMs} ms to keep the intent`,
+    t`not sent: the database took ${tookMs} ms to record the intent`,
   'cannot-read-back': ({ action }: { action: string }) => t`no actuator can read back ${action}`,
   'engine-failed': ({ integration, detail }: { integration: string; detail: string }) =>
     t`${integration} failed: ${detail}`,
@@ -24,13 +24,13 @@ const calls = {
 const endings = {
   'guard-in-the-way': ({ effect, step, rule, why }: { effect: string; step: string; rule: string; why: string }) =>
     t`${term(effect)} before step ${step}: ${rule}: ${why}`,
-  'stopped-by-person': () => t`a person stopped it`,
+  'stopped-by-person': () => t`an operator stopped it`,
   'stopped-after-steps': ({ done, steps, why }: { done: number; steps: number; why: string }) =>
     t`stopped after ${done} of ${steps} steps: ${why}`,
-  'taken-up-while-undone': () => t`taken up again while it was being undone`,
+  'taken-up-while-undone': () => t`resumed while it was being undone`,
   'undo-ended': ({ why }: { why: string }) => t`undo: ${why}`,
   quarantined: ({ why }: { why: string }) => t`quarantined: ${why}`,
-  'call-taken': () => t`the call was taken`,
+  'call-taken': () => t`the call was accepted`,
   'conditions-met': ({ met, wanted, found }: { met: number; wanted: number; found: readonly string[] }) =>
     [t`${met} of ${wanted} conditions met`, ...found].join('; '),
 };

@@ -13,17 +13,18 @@ export const feedbackWords = {
   'feedback-taken': (it: About & { says: Saying; effects: readonly string[]; untilMs: number }) => {
     const noted = t`${it.incident} is noted as "${translated(sayingWords[it.says])}".`;
     if (it.effects.length === 0)
-      return it.says === 'right' ? noted : `${noted} ${t`What it showed will open an incident again all the same.`}`;
+      return it.says === 'right' ? noted : `${noted} ${t`The same signals will still open an incident.`}`;
     const more = it.effects.length - effectsShown;
     const effects = [...it.effects.slice(0, effectsShown), ...(more > 0 ? [t`${more} more in feedback ls`] : [])];
     return `${noted} ${t`Until ${dateText(it.untilMs)}, except in a later outage: ${effects.join('; ')}`}`;
   },
-  'feedback-undone': ({ incident }: About) => t`what was said of ${incident} no longer counts`,
-  'feedback-none': ({ incident }: About) => t`nothing was said of ${incident}`,
+  'feedback-undone': ({ incident }: About) => t`the feedback on ${incident} is withdrawn`,
+  'feedback-none': ({ incident }: About) => t`there is no feedback on ${incident}`,
+  'no-such-incident': ({ incident }: About) => t`there is no incident ${incident}`,
   'nothing-detected': ({ incident }: About) => t`no detector opened ${incident}`,
   'no-cause-named': ({ incident }: About) => t`no cause is named for ${incident}`,
   'beyond-doubt': ({ incident, what, why }: About & { what: string; why: string }) =>
-    t`${incident} stays open, for feedback hides nothing of this kind: ${what}: ${why}`,
+    t`${incident} stays open, because feedback cannot suppress this kind of signal: ${what}: ${why}`,
   'shape-excused': ({
     series,
     unit,
@@ -36,12 +37,13 @@ export const feedbackWords = {
     forMs: number | null;
   }) => {
     const bounds = [
-      unit !== '' && t`values as far as ${inWords(value, unit)}`,
+      unit !== '' && t`values up to ${inWords(value, unit)}`,
       forMs !== null && t`${durationInWords(forMs)} at a time`,
     ].filter(Boolean);
-    return bounds.length === 0 ? t`${series} opens none` : t`${series} opens none (${bounds.join(', ')})`;
+    return bounds.length === 0 ? t`${series} opens no incident` : t`${series} opens no incident (${bounds.join(', ')})`;
   },
-  'cause-set-aside': ({ cause, of }: { cause: string; of: string }) => t`${term(cause)} of ${of} is not blamed`,
+  'cause-set-aside': ({ cause, of }: { cause: string; of: string }) =>
+    t`${term(cause)} of ${of} is ruled out as the cause`,
   'cause-denied': (it: About & { person: string; cause: string; of: string; instead: string | null }) =>
     it.instead === null
       ? t`${it.person} said that ${it.incident} was not ${term(it.cause)} of ${it.of}`

@@ -18,9 +18,9 @@ const brakes = {
   'facts-fresh': () => t`read for this decision`,
   'facts-of-earlier-tick': () => t`taken from an earlier tick`,
   'data-age': ({ ageMs, maxMs }: { ageMs: number; maxMs: number }) =>
-    t`data ${spokenMs(ageMs)} old of at most ${spokenMs(maxMs)}`,
+    t`data is ${spokenMs(ageMs)} old; the limit is ${spokenMs(maxMs)}`,
   'instances-seen': ({ seen, most }: { seen: number; most: number }) =>
-    t`${seen} instances seen, ${most} at most in the last hour`,
+    t`${seen} instances listed; the peak of the last hour is ${most}`,
   'storm-measured': (it: {
     unhealthy: number;
     ratio: number;
@@ -29,7 +29,7 @@ const brakes = {
     atLeast: number;
     workloadsMin: number;
   }) =>
-    t`${it.unhealthy} unhealthy (${spokenRatio(it.ratio)}) in ${it.workloads} workloads; storm over ${spokenRatio(it.overRatio)}, from ${it.atLeast} in ${it.workloadsMin}`,
+    t`${it.unhealthy} unhealthy (${spokenRatio(it.ratio)}) in ${it.workloads} workloads; a storm is over ${spokenRatio(it.overRatio)}, with at least ${it.atLeast} in ${it.workloadsMin} workloads`,
   'workload-unhealthy': (it: {
     workload: string;
     unhealthy: number;
@@ -37,17 +37,17 @@ const brakes = {
     overRatio: number;
     atLeast: number;
   }) =>
-    t`${it.workload}: ${it.unhealthy} of ${it.members} unhealthy, at most ${spokenRatio(it.overRatio)}, from ${it.atLeast}`,
+    t`${it.workload}: ${it.unhealthy} of ${it.members} unhealthy; the limit is ${spokenRatio(it.overRatio)}, applied from ${it.atLeast} unhealthy`,
   'workload-fixable': ({ overRatio }: { overRatio: number }) => t`at most ${spokenRatio(overRatio)} of a workload`,
   'no-limit': () => t`no limit`,
   /** Why a doubt holds no call of people back. */
-  'only-calls': ({ why }: { why: string }) => t`${why}; calling a person changes nothing`,
+  'only-calls': ({ why }: { why: string }) => t`${why}; paging changes nothing in the cluster`,
 };
 
 /** What other sources and integrations say. */
 const voices = {
   'no-contradiction': () => t`no source contradicts another`,
-  'sources-agree': () => t`the sources agree about what it rests on`,
+  'sources-agree': () => t`the sources agree on the facts that the plan depends on`,
   contradiction: (it: { target: string; field: string; said: readonly { source: string; text: string }[] }) =>
     `${it.target} ${it.field}: ${it.said.map(({ source, text }) => t`${source} says ${text}`).join(', ')}`,
   'no-objection': () => term('none'),
@@ -62,7 +62,7 @@ const voices = {
     return t`${it.source} on ${it.instance}: ${translated(objectionCodes[it.objection])} of ${it.of}${numbers.join('')}`;
   },
   'source-unheard': ({ source, silentMs }: { source: string; silentMs: number }) =>
-    t`${source} has not been heard for ${spokenMs(silentMs)} and may know what would be taken away`,
+    t`${source} has not reported for ${spokenMs(silentMs)}, so it is unknown whether the target is safe to disrupt`,
 };
 
 /** What a plan names. */
@@ -73,8 +73,8 @@ const targets = {
   'not-in-inventory': ({ target }: { target: string }) => t`${target} is not in the inventory`,
   'all-in-inventory': () => t`all in the inventory`,
   'not-supported': ({ action, target }: { action: string; target: string }) =>
-    t`no integration can do ${action} on ${target}`,
-  'all-supported': () => t`an integration can do all of it`,
+    t`no integration supports ${action} on ${target}`,
+  'all-supported': () => t`every action is supported`,
   'not-in-catalogue': ({ action }: { action: string }) => t`${action} is not in the catalogue`,
   'no-such-action': ({ action, near }: { action: string; near: string | null }) =>
     t`${action} is not an action of the catalogue${near === null ? '' : t`; ${near} is`}`,
@@ -99,66 +99,66 @@ const targets = {
 
 /** What a plan would take from the cluster. */
 const reach = {
-  'targets-at-once': ({ targets, max }: { targets: number; max: number }) => t`${targets} targets of at most ${max}`,
+  'targets-at-once': ({ targets, max }: { targets: number; max: number }) => t`${targets} targets; the limit is ${max}`,
   'capacity-at-once': ({ ratio, maxRatio }: { ratio: number; maxRatio: number }) =>
-    t`${spokenRatio(ratio)} of a workload of at most ${spokenRatio(maxRatio)}`,
+    t`${spokenRatio(ratio)} of a workload; the limit is ${spokenRatio(maxRatio)}`,
   'healthy-remain': (it: { workload: string; remaining: number; min: number; desired: number }) =>
-    t`${it.workload}: ${it.remaining} healthy remain, at least ${it.min} of ${it.desired}`,
-  'takes-no-healthy-member': () => t`takes nothing from healthy members`,
+    t`${it.workload}: ${it.remaining} healthy would remain; the minimum is ${it.min} of ${it.desired}`,
+  'takes-no-healthy-member': () => t`disrupts no healthy member`,
   'in-sync-remain': (it: { group: string; remaining: number; members: number; min: number }) =>
-    t`${it.group}: ${it.remaining} of ${it.members} would stay in sync, at least ${it.min}`,
-  'takes-no-member-in-sync': () => t`takes no member in sync`,
+    t`${it.group}: ${it.remaining} of ${it.members} would stay in sync; the minimum is ${it.min}`,
+  'takes-no-member-in-sync': () => t`disrupts no in-sync member`,
   /** Nobody may take the lead: neither the one that the plan names, nor anybody where it leaves the choice. */
   'leader-not-able': ({ group, member }: { group: string; member: string | null }) =>
     t`${group}: ${member ?? t`no other member`} is not online and in sync`,
-  'zones-not-limited': () => t`not asked for`,
-  'no-zone-taken-from': () => t`no healthy member is taken`,
-  'zones-taken-from': ({ zones }: { zones: readonly string[] }) => t`takes healthy members in ${zones.join(', ')}`,
+  'zones-not-limited': () => t`not required by the policy`,
+  'no-zone-taken-from': () => t`no healthy member is disrupted`,
+  'zones-taken-from': ({ zones }: { zones: readonly string[] }) => t`disrupts healthy members in ${zones.join(', ')}`,
   'zones-taken-from-in-turn': ({ zones }: { zones: readonly string[] }) =>
-    t`takes healthy members in ${zones.join(', ')}, one at a time`,
+    t`disrupts healthy members in ${zones.join(', ')}, one at a time`,
   'zone-unknown': ({ node }: { node: string }) => t`unknown zone of ${node}`,
 };
 
 /** How often and how soon the agent may act. */
 const pace = {
   'budget-spent': (it: { used: number; planned: number; count: number; windowMs: number }) =>
-    t`${it.used} used and ${it.planned} planned of ${it.count} per ${spokenMs(it.windowMs)}`,
+    t`${it.used} used and ${it.planned} planned; the budget is ${it.count} per ${spokenMs(it.windowMs)}`,
   'budget-of-target': ({ count, windowMs }: { count: number; windowMs: number }) =>
     t`at most ${count} per ${spokenMs(windowMs)}`,
   'budget-left': ({ changes, count, windowMs }: { changes: number; count: number; windowMs: number }) =>
     t`${changes} of ${count} per ${spokenMs(windowMs)}`,
   'cooling-down': ({ target, elapsedMs, cooldownMs }: { target: string; elapsedMs: number; cooldownMs: number }) =>
-    t`${target}: ${spokenMs(elapsedMs)} since the last action of ${spokenMs(cooldownMs)}`,
+    t`${target}: last action ${spokenMs(elapsedMs)} ago; the cooldown is ${spokenMs(cooldownMs)}`,
   'cooled-down': ({ cooldownMs }: { cooldownMs: number }) => t`${spokenMs(cooldownMs)} per target`,
   'cause-lasted': ({ lastedMs, minMs }: { lastedMs: number; minMs: number }) =>
-    t`lasted ${spokenMs(lastedMs)} of at least ${spokenMs(minMs)}`,
+    t`lasted ${spokenMs(lastedMs)}; the minimum is ${spokenMs(minMs)}`,
   'breaker-open': ({ target, why }: { target: string; why: string }) => t`open on ${target}: ${why}`,
   'breaker-closed': () => term('closed'),
   'keeps-failing': (it: { target: string; failed: number; failedMax: number; useless: number; uselessMax: number }) =>
-    t`${it.target}: ${it.failed} failed of ${it.failedMax}, ${it.useless} without effect of ${it.uselessMax}`,
+    t`${it.target}: ${it.failed} failed (limit ${it.failedMax}), ${it.useless} had no effect (limit ${it.uselessMax})`,
 };
 
 /** The way back from an outage. */
 const recovery = {
   /** A limit that stops us taking capacity has nothing against giving it. */
-  'set-aside': ({ why }: { why: string }) => t`${why}; set aside, for it only starts again what is down`,
+  'set-aside': ({ why }: { why: string }) => t`${why}; waived, because the plan only starts what is down`,
   'killed-while-verifying': ({ instances }: { instances: readonly string[] }) =>
     t`${instances.join(', ')} was started, and killed again (SIGKILL) during verification; that is handled as a new fault`,
   'lifted-by': ({ why, person, untilMs }: { why: string; person: string; untilMs: number }) =>
-    t`${why}; set aside by ${personName(person)} until ${clockTime(untilMs)}`,
-  'gives-nothing-back': () => t`it is no start of what is down`,
-  'needs-met': () => t`all that it needs is there`,
+    t`${why}; overridden by ${personName(person)} until ${clockTime(untilMs)}`,
+  'gives-nothing-back': () => t`the plan does not start anything that is down`,
+  'needs-met': () => t`its dependencies are available`,
   'needs-quorum': (it: { workload: string; group: string; inSync: number; quorum: number }) =>
-    t`${it.workload} needs ${it.group}, of which ${it.inSync} are in sync, at least ${it.quorum}; that comes first`,
+    t`${it.workload} needs ${it.group}, which has ${it.inSync} in sync and needs ${it.quorum}; restore that first`,
   'needs-workload': ({ workload, needed }: { workload: string; needed: string }) =>
-    t`${workload} needs ${needed}, of which nothing runs; that comes first`,
+    t`${workload} needs ${needed}, which has no running instance; restore that first`,
   'started-at-once': ({ count, most }: { count: number; most: number }) =>
-    t`${count} started at once of at most ${most}; twice as many once they are back`,
+    t`${count} started at once; the limit is ${most}, and doubles once they recover`,
   'first-group-failed': ({ count }: { count: number }) =>
-    t`those that were started first did not come back, so ${count} more will not: what they lack is elsewhere`,
-  'not-stopped-as-a-whole': () => t`nothing was stopped in an orderly way as a whole`,
+    t`the first instances that were started did not recover, so ${count} more would not either: the cause is elsewhere`,
+  'not-stopped-as-a-whole': () => t`no workload was shut down gracefully as a whole`,
   'stopped-as-a-whole': ({ workload }: { workload: string }) =>
-    t`all of ${workload} was stopped in an orderly way, perhaps on purpose`,
+    t`all of ${workload} was shut down gracefully, perhaps on purpose`,
 };
 
 /** What people do to things. */
@@ -176,52 +176,53 @@ const deeds = {
 const people = {
   'target-held': ({ target, person, leftMs, why }: { target: string; person: string; leftMs: number; why: string }) =>
     t`${target} is held by ${personName(person)} for ${spokenMs(leftMs)}: ${why}`,
-  'nothing-held': () => t`nothing that it reaches is held`,
+  'nothing-held': () => t`no affected resource is on hold`,
   'changed-by-person': ({ person, did, target }: { person: string | null; did: keyof typeof deeds; target: string }) =>
     deeds[did](person ?? t`a person`, target),
   'left-to-person': ({ change, agoMs, untilMs }: { change: string; agoMs: number; untilMs: number }) =>
     t`${change} ${durationText(agoMs)} ago; left alone until ${clockTime(untilMs)}`,
-  'nobody-changes-it': () => t`nobody else is changing what it reaches`,
+  'nobody-changes-it': () => t`no operator is changing the affected resources`,
 };
 
 /** How far the agent, its evidence and its record are trusted. */
 const trust = {
   'mode-observe': () => t`observe: nothing is done`,
-  'mode-propose': () => t`propose: a person approves every act`,
+  'mode-propose': () => t`propose: every action needs approval`,
   'mode-guarded': () => t`guarded: every step can be undone or needs no undo`,
   'mode-guarded-final': ({ action }: { action: string }) => t`guarded: ${action} cannot be undone`,
-  'always-asks': ({ action }: { action: string }) => t`${action} is never done without a person`,
+  'always-asks': ({ action }: { action: string }) => t`${action} always needs approval`,
   'mode-autonomous': () => term('autonomous'),
   'plan-origin': ({ origin }: { origin: 'rules' | 'model' | 'person' }) => t`from ${term(origin)}`,
   'model-may-choose': ({ playbook }: { playbook: string }) => t`a model may choose ${playbook}`,
   'model-may-not-choose': ({ playbook }: { playbook: string }) =>
     t`a model chose ${playbook}; the policy does not let it`,
-  'engine-speaks-for-it': () => t`an engine's own word`,
-  'queried-may-scale': () => t`queried, enough to scale`,
-  'only-queried': () => t`only a server that we query speaks for it`,
-  'only-pushed': () => t`only what was pushed to us speaks for it`,
+  'engine-speaks-for-it': () => t`reported by an engine`,
+  'queried-may-scale': () => t`queried telemetry, trusted enough to scale`,
+  'only-queried': () => t`the only evidence is queried telemetry`,
+  'only-pushed': () => t`the only evidence is pushed telemetry`,
   'not-rehearsed': ({ status }: { status: 'none' | 'cannot-rehearse' }) => term(status),
   'no-slo-at-stake': () => t`it costs no SLO time`,
   'data-rehearsed': ({ awayMs }: { awayMs: number }) =>
-    awayMs === 0 ? t`it takes no data away` : t`it takes data away for ${spokenMs(awayMs)}`,
+    awayMs === 0 ? t`no data becomes unavailable` : t`data is unavailable for ${spokenMs(awayMs)}`,
   'slo-rehearsed': ({ withPlanMs, doNothingMs }: { withPlanMs: number; doNothingMs: number }) =>
     t`${spokenMs(withPlanMs)} of SLO lost with the plan, ${spokenMs(doNothingMs)} doing nothing`,
   'window-open': ({ why, leftMs }: { why: string; leftMs: number }) => t`${why}; ends in ${durationText(leftMs)}`,
   'no-window-open': () => t`none is open`,
   'error-budget-left': ({ slo, ratio, minRatio }: { slo: string; ratio: number | null; minRatio: number }) =>
-    t`${slo}: ${ratio === null ? term('unknown') : spokenRatio(ratio)} of its error budget left, at least ${spokenRatio(minRatio)}`,
-  'error-budget-pushed': ({ slo }: { slo: string }) => t`${slo}: only pushed to us, which holds nothing back`,
+    t`${slo}: ${ratio === null ? term('unknown') : spokenRatio(ratio)} of its error budget left; the minimum is ${spokenRatio(minRatio)}`,
+  'error-budget-pushed': ({ slo }: { slo: string }) =>
+    t`${slo}: measured only by pushed telemetry, which cannot block an action`,
   'record-of-rule': (it: { succeeded: number; succeededMin: number; lowerBound: number; lowerBoundMin: number }) =>
-    t`${it.succeeded} succeeded of at least ${it.succeededMin}, lower bound ${spokenRatio(it.lowerBound)} of at least ${spokenRatio(it.lowerBoundMin)}`,
-  'record-demoted': ({ why }: { why: string }) => t`${why}; demoted by a failure until a person resets the record`,
-  'no-rule': ({ action, target }: { action: string; target: string }) => t`no rule lets ${action} on ${target} pass`,
+    t`${it.succeeded} successes (minimum ${it.succeededMin}), success rate lower bound ${spokenRatio(it.lowerBound)} (minimum ${spokenRatio(it.lowerBoundMin)})`,
+  'record-demoted': ({ why }: { why: string }) => t`${why}; demoted by a failure until an operator resets the record`,
+  'no-rule': ({ action, target }: { action: string; target: string }) => t`no rule allows ${action} on ${target}`,
   'guard-failed': ({ detail }: { detail: string }) => t`the guard failed: ${detail}`,
 };
 
 /** Questions to people and what became of them. */
 const approvals = {
-  'nobody-may-answer': () => t`the policy names nobody who may answer`,
-  'no-face-to-answer-on': () => t`no face is attached to answer on`,
+  'nobody-may-answer': () => t`the policy names no approver`,
+  'no-face-to-answer-on': () => t`no front end is connected to take approvals`,
   'nobody-answered': () => t`nobody answered in time`,
   'approved-by': ({ people }: { people: readonly string[] }) => t`approved by ${people.map(personName).join(', ')}`,
   'approval-supposed': () => t`supposed`,
@@ -242,15 +243,15 @@ const conditions = {
   'if-lease-held': () => t`this agent held the lease`,
   'if-hold-released': () => t`the hold were released`,
   'if-no-plan-in-flight': () => t`no other plan were in flight`,
-  'if-facts-fresh': () => t`the facts were read anew`,
+  'if-facts-fresh': () => t`the facts were refreshed`,
   'if-data-age': ({ maxMs }: { maxMs: number }) => `data.ageMs <= ${maxMs}`,
   'if-fewer-unhealthy': () => t`fewer instances were unhealthy`,
   'if-error-budget': ({ minRatio }: { minRatio: number }) =>
     t`at least ${spokenRatio(minRatio)} of the error budget were left`,
-  'if-breaker-reset': () => t`a person reset the breaker`,
+  'if-breaker-reset': () => t`an operator reset the breaker`,
   'if-record-earned': ({ rule, why }: { rule: string; why: string }) =>
     t`the record of ${rule} were good enough (${why})`,
-  'if-somebody-answered': () => t`somebody could answer`,
+  'if-somebody-answered': () => t`an approver were available`,
   'if-later': ({ waitMs }: { waitMs: number }) => t`${spokenMs(waitMs)} from now`,
   'if-approved': () => t`a person approved`,
   'if-approved-by': ({ need, from }: { need: number; from: readonly string[] }) =>

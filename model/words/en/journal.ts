@@ -2,7 +2,8 @@ import { t } from '../language.ts';
 
 /** What the journal says of itself, and what in it still binds the agent. */
 export const journalWords = {
-  'snapshot-taken': ({ seq }: { seq: number }) => t`what is known up to row ${seq} was written beside the journal`,
+  'snapshot-taken': ({ seq }: { seq: number }) =>
+    t`a snapshot of the state up to row ${seq} was written beside the journal`,
   'older-than-kept': ({ days }: { days: number }) => t`older than ${days} days, as audit.keep says`,
   'platform-limits': ({ version }: { version: string }) => t`limits of the platform, version ${version}`,
   'platform-withdrew': () => t`the platform has no limits of its own`,

@@ -7,15 +7,15 @@ function percent(ratio: number): string {
 /** Why another model serves a series, and what a person hears who says which one should. */
 export const modelWords = {
   'model-better': (it: { errorRatio: number; champion: string; championRatio: number }) =>
-    t`error ${percent(it.errorRatio)} of a naive forecast’s, ${it.champion} ${percent(it.championRatio)}`,
+    t`error ${percent(it.errorRatio)} of a naive forecast’s, against ${percent(it.championRatio)} for ${it.champion}`,
   'model-worse': ({ errorRatio }: { errorRatio: number }) => t`error ${percent(errorRatio)} of a naive forecast’s`,
   'model-compared': ({ model, times, other }: { model: string; times: number; other: string }) =>
-    t`${model} errs ${times.toFixed(2)} times as much as ${other}`,
+    t`${model} has ${times.toFixed(2)} times the error of ${other}`,
   'model-silent': ({ minutes }: { minutes: number }) => t`it gave no forecast for ${minutes} minutes`,
-  'model-drifted': () => t`its errors stay above what was usual: old scores fade, and all models are fitted anew`,
+  'model-drifted': () => t`its errors stay above their baseline: old scores decay, and all models are refitted`,
   'rhythm-lost': ({ rhythm }: { rhythm: string }) =>
-    t`${term(rhythm)} tells no better what is usual than the last minutes`,
-  'rhythm-found': () => t`it tells best what is usual`,
+    t`${term(rhythm)} predicts the baseline no better than the last few minutes`,
+  'rhythm-found': () => t`it predicts the baseline best`,
 
   'model-pinned': ({ model, series }: { model: string; series: string }) =>
     t`${model} serves ${series} until it is unpinned`,

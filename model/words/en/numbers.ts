@@ -19,7 +19,7 @@ export function usualInWords({ unit, usual, peers }: SignalNumbers): string {
     usual === null
       ? ''
       : t`, usual ${inWords(usual.low, unit)} to ${inWords(usual.high, unit)}${translated(rhythmInWords[usual.of])}`;
-  const others = peers === null ? '' : t`; its ${peers.count} peers ${inWords(peers.median, unit)}`;
+  const others = peers === null ? '' : t`; median of its ${peers.count} peers ${inWords(peers.median, unit)}`;
   return `${band}${others}`;
 }
 

@@ -8,21 +8,21 @@ export const planWords = {
     `${translated(text)}: ${targets.join(', ')}`,
   'copies-back': (group: { id: string; members: number; quorum: number; inSync: number; then: number }) => {
     const { id, members, quorum, inSync, then } = group;
-    const more = then > quorum ? t`, and the next loss is survived` : '';
-    return t`${then} of ${members} copies of ${id} in sync again${more}; until then ${spareInWords(inSync - quorum)}`;
+    const more = then > quorum ? t`, enough to survive another failure` : '';
+    return t`${then} of ${members} replicas of ${id} in sync again${more}; until then ${spareInWords(inSync - quorum)}`;
   },
   'instances-back': ({ id, desired, now, then }: { id: string; desired: number; now: number; then: number }) =>
-    t`${then} of ${desired} instances of ${id} work again; until then ${now}`,
+    t`${then} of ${desired} instances of ${id} healthy again; until then ${now}`,
 
   // Why a step stores no undo.
   'no-inverse': ({ action }: { action: ActionName }) => translated(actionCatalogue[action].inverseReason ?? ''),
-  'unknown-before': ({ target }: { target: string }) => t`what ${target} was before is not known`,
+  'unknown-before': ({ target }: { target: string }) => t`the previous state of ${target} is unknown`,
 
   // Why a plan no longer stands.
   'incident-silenced': () => t`an operator silenced the incident, which stops its remediation`,
   'incident-over': ({ incident }: { incident: string }) => t`${incident} is over`,
   'no-playbook-fits': () => t`no playbook fits the cluster as it is now`,
-  'people-know': () => t`people know of it, or are called by other means`,
+  'people-know': () => t`the on-call knows of it, or is paged by other means`,
   'plan-replaced': ({ decision }: { decision: string }) => t`${decision} replaced it`,
 
   // What came of asking a language model.
@@ -43,6 +43,6 @@ export const planWords = {
 
 /** What a group still bears, by how many copies in sync it has to spare. */
 function spareInWords(spare: number): string {
-  if (spare < 0) return t`it takes no writes`;
-  return spare === 0 ? t`one more loss stops it` : t`it survives only ${spare}`;
+  if (spare < 0) return t`it rejects writes`;
+  return spare === 0 ? t`one more failure stops it` : t`it tolerates only ${spare} more`;
 }

@@ -10,10 +10,10 @@ export const reportWords = {
   'changed-before': ({ text, beforeMs }: { text: string; beforeMs: number }) =>
     t`Changed ${durationInWords(beforeMs)} before: ${text}`,
   'quiet-asked': (it: { source: string; by: string; why: string; untilMs: number }) =>
-    t`nobody is called until ${zonedTime(it.untilMs)}: silenced in ${it.source} by ${it.by}${it.why === '' ? '' : `, "${it.why}"`}`,
+    t`no pages until ${zonedTime(it.untilMs)}: silenced in ${it.source} by ${it.by}${it.why === '' ? '' : `, "${it.why}"`}`,
 
   // Why no cause is named where only an alert tells of trouble: a question to people
   'alert-of-stranger': ({ name, rule }: { name: string; rule: string }) =>
-    t`no integration knows ${name}, of which alert ${rule} tells: what is it, and who sees it?`,
-  'alert-alone': () => t`an alert tells of it and no integration sees anything wrong: is the alert right?`,
+    t`alert ${rule} is about ${name}, which no integration knows: check its labels and which integration should cover it`,
+  'alert-alone': () => t`an alert fires, but no integration reports a fault: check the alert rule`,
 };

@@ -15,48 +15,48 @@ export const twinWords = {
   'twin-misses-target': ({ target }: { target: string }) => t`${target} is not in the twin`,
   'load-unknown': ({ queue }: { queue: string }) => t`too little is known of the load of queue ${queue}`,
   'no-slo-of-queue': () => t`no SLO is about the age or depth of a queue`,
-  'layouts-too-large': () => t`it touches more data and jobs than the twin can play in time`,
-  'past-unknown': () => t`too little is known of the past to test the twin on it`,
+  'layouts-too-large': () => t`it affects more data and jobs than the twin can simulate in time`,
+  'past-unknown': () => t`too little history to back-test the twin`,
   'back-test-off': (it: { overMs: number; errorMs: number; queue: string; allowedMs: number }) =>
-    t`back-test over ${it.overMs / 60_000} min is off by ${Math.round(it.errorMs / 1000)} s of waiting in queue ${it.queue}, at most ${Math.round(it.allowedMs / 1000)} s`,
+    t`back-test over ${it.overMs / 60_000} min is off by ${Math.round(it.errorMs / 1000)} s of waiting in queue ${it.queue}; the limit is ${Math.round(it.allowedMs / 1000)} s`,
   'readers-held-back': ({ queue, ratio }: { queue: string; ratio: number }) =>
-    t`the readers of ${queue} do ${Math.round(ratio * 100)} % of what they could while messages wait: what holds them back is not in the twin`,
+    t`the consumers of ${queue} run at ${Math.round(ratio * 100)} % of capacity despite a backlog: the twin does not model their bottleneck`,
 
   // What the twin does not know of an action or a cause.
   'changes-nothing-by-itself': () => t`it changes nothing in the cluster by itself`,
-  'leader-cost-unknown': () => t`the twin does not know what a leader costs`,
-  'messages-unknown': () => t`the engine names no message behind which a partition stands`,
-  'effect-unknown': () => t`the twin does not know what it does`,
-  'jobs-unknown': () => t`its engine does not tell how its work is laid out`,
-  'disks-unknown': () => t`the recent past does not tell what fills the disk`,
-  'former-version-unknown': () => t`the recent past does not tell what the version before can do`,
-  'packet-loss-unknown': () => t`the twin does not know what lost packets cost`,
-  'keys-unknown': () => t`no reader has far more to do than the others`,
+  'leader-cost-unknown': () => t`the twin does not know the cost of a leader change`,
+  'messages-unknown': () => t`the engine reports no message that blocks a partition`,
+  'effect-unknown': () => t`the twin does not model this action`,
+  'jobs-unknown': () => t`its engine does not report how its work is distributed`,
+  'disks-unknown': () => t`recent history does not show what fills the disk`,
+  'former-version-unknown': () => t`recent history does not show the throughput of the previous version`,
+  'packet-loss-unknown': () => t`the twin does not model packet loss`,
+  'keys-unknown': () => t`no consumer has far more load than the others`,
 
   // Assumptions.
   'slo-left-out': ({ slo }: { slo: string }) => t`${slo} is left out: the twin knows queues only`,
-  'down-stays-down': () => t`what is down stays down until somebody starts it`,
-  'next-attempt-works': () => t`what is started again does not fail again`,
-  'only-cost-known': () => t`the trouble itself is not in the twin: it tells what the plan costs, not what it gains`,
+  'down-stays-down': () => t`stopped instances stay down until they are started`,
+  'next-attempt-works': () => t`restarted work does not fail again`,
+  'only-cost-known': () => t`the twin does not model the fault: it estimates the cost of the plan, not its benefit`,
   'service-of-partitions': () =>
-    t`time counts while a partition takes no writes; a copy that runs and is behind stays behind`,
+    t`time counts while a partition rejects writes; a running replica that lags keeps lagging`,
   'service-of-blocks': () => t`time counts while a block cannot be read`,
   'service-of-stream': () =>
-    t`time counts while a job stands or is late; it reads again what came after its checkpoint`,
+    t`time counts while a job is stopped or late; it reprocesses everything after its checkpoint`,
   'service-of-batch': () =>
     t`time counts until the stages that are known are done, from their deadline on if they have one`,
-  'given-up-after': ({ afterMs }: { afterMs: number }) => t`a silent member is given up after ${spokenMs(afterMs)}`,
+  'given-up-after': ({ afterMs }: { afterMs: number }) =>
+    t`an unresponsive member is dropped after ${spokenMs(afterMs)}`,
   'overloaded-by': ({ least, most }: { least: number; most: number }) =>
-    t`the job is offered ${least} to ${most} times what it does`,
-  'engine-restarts': () => t`the engine starts again what is killed for memory; what is down now stays down`,
-  'written-is-reclaimed': () =>
-    t`what was written in the last minutes lies in the path that is cleared, and more follows`,
-  'former-version-works': () => t`the version before does again what it did before the rollout`,
+    t`the job receives ${least} to ${most} times what it can process`,
+  'engine-restarts': () => t`the engine restarts instances killed for memory; those that are down now stay down`,
+  'written-is-reclaimed': () => t`recent writes are in the path that is cleared, and writing continues`,
+  'former-version-works': () => t`the previous version performs as it did before the rollout`,
   'unseen-may-return': () =>
-    t`half of what is out of sight is only cut off, and comes back by itself after a time of any order of magnitude`,
-  'slow-may-recover': () => t`what has become slow is sound again by itself after a time of any order of magnitude`,
+    t`half of the unreachable resources are only partitioned, and recover by themselves after an unknown time`,
+  'slow-may-recover': () => t`slow resources recover by themselves after an unknown time`,
   'partitions-move-within': (range: { minMs: number; maxMs: number }) =>
-    t`the partitions of a silent reader go to others within ${spokenRange(range)}`,
+    t`the partitions of an unresponsive consumer are reassigned within ${spokenRange(range)}`,
   'start-takes': (range: { minMs: number; maxMs: number }) => t`a start takes ${spokenRange(range)}`,
   'plan-begins-after': (range: { minMs: number; maxMs: number }) =>
     t`a plan begins ${spokenRange(range)} after its rehearsal`,
@@ -72,7 +72,7 @@ export const twinWords = {
   }) =>
     t`a lost leader of ${group} is replaced in ${spokenRange(range)}, ${seen === 0 ? t`as is usual` : t`after ${seen} seen`}`,
   'held-messages-move-within': (range: { minMs: number; maxMs: number }) =>
-    t`what a stuck reader holds is given to others within ${spokenRange(range)}`,
+    t`the messages of a stuck consumer are redelivered within ${spokenRange(range)}`,
   'changed-load-lasts': ({ queue }: { queue: string }) =>
-    t`the changed load of ${queue} lasts on as long again as it has lasted, at the median`,
+    t`the changed load of ${queue} is expected to last as long again as it has so far`,
 };

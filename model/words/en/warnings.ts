@@ -13,9 +13,9 @@ function whatOf(warning: Warning): string {
     case 'nearly-used':
       return t`has used ${Math.round(100 * warning.ratio)} % of its ${warning.what}`;
     case 'blocks-drains':
-      return t`lets none of its ${warning.healthy} healthy members go: the next upgrade of a node will wait for ever`;
+      return t`allows no disruption of its ${warning.healthy} healthy members: the next node drain will block`;
     case 'not-renewed':
-      return t`has not been renewed since ${dateTimeText(warning.atMs)}: nobody does its holder’s work`;
+      return t`has not been renewed since ${dateTimeText(warning.atMs)}: its holder is not working`;
     case 'not-run':
       return t`was due at ${dateTimeText(warning.atMs)} and has not run`;
     case 'unusable':

@@ -198,7 +198,7 @@ describe('from a fault to a plan, on a small stream cluster', () => {
       { kind: 'human-action', entity: { kind: 'workload', id: 'worker' } },
     ]);
     expect(sentence(signals.find(({ model }) => model === 'by-turns')!.explanation)).toBe(
-      'maria and cron change it by turns, 3 times in 10 min',
+      "maria and cron keep overwriting each other's changes, 3 times in 10 min",
     );
   });
 
@@ -256,7 +256,7 @@ describe('from a fault to a plan, on a small stream cluster', () => {
     expect(planOf(open)).toEqual([['retry-storm orders', 'workload.scale worker']]);
     const [cause] = open[0]!.diagnosis!.causes;
     expect(cause!.evidenceFor.map(({ text }) => sentence(text))).toContainEqual(
-      expect.stringMatching(/^\d+ % .* sent before/),
+      expect.stringMatching(/^\d+ % .* are retries/),
     );
   });
 
@@ -276,7 +276,7 @@ describe('from what only the engine can tell to a plan', () => {
     const { open, signals } = watch('  - { at: 3m, kind: crash-loop, target: worker-3 }', 8);
     expect(planOf(open)).toEqual([['crash-loop worker-3', 'person.page stream-small']]);
     const told = signals.find(({ kind }) => kind === 'crash-looping');
-    expect(sentence(told!.explanation)).toMatch(/; ended with exit code 1/);
+    expect(sentence(told!.explanation)).toMatch(/; last exit code 1/);
   });
 
   test('one that is killed at its memory limit after every start is to have more', () => {
@@ -294,7 +294,7 @@ describe('from what only the engine can tell to a plan', () => {
     expect(seen.sinceFaultMs('pending')).toBeGreaterThanOrEqual(30_000);
     expect(planOf(seen.open)).toEqual([['cannot-start worker-3', 'person.page stream-small']]);
     const told = seen.signals.find(({ kind }) => kind === 'pending');
-    expect(sentence(told!.explanation)).toBe('the engine has not started it: its image cannot be had');
+    expect(sentence(told!.explanation)).toBe('pending: image pull failed');
   });
 
   test('a member that somebody removed is named and to be put back', () => {

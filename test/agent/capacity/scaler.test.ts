@@ -48,7 +48,7 @@ describe('the count', () => {
     const counts = follow(40, 60, { sizing: { ...sizing, floor: 14 } });
     expect(counts.findIndex(({ members }) => members < 40)).toBe(15);
     expect([...new Set(counts.map(({ members }) => members))]).toEqual([40, 30, 22, 16, 14]);
-    expect(counts[15]!.why).toContain('14 members would have done for the last 15 min');
+    expect(counts[15]!.why).toContain('14 members would have been enough for the last 15 min');
   });
 
   test.each<[string, Partial<Situation>]>([

@@ -23,9 +23,9 @@ describe('a grave incident whose plan the guard refuses', () => {
     expect(secondsUntil(call!.atMs, incident)).toBeLessThan(60);
     const told = agent.notes.find(({ incidentId }) => incidentId === incident.id)!;
     expect(told.text).toContain(
-      'instance.restart broker-1, then instance.restart broker-2 is refused, by rule workers: workers are replaceable',
+      'instance.restart broker-1, then instance.restart broker-2 is denied by rule workers: workers are replaceable',
     );
-    expect(told.text).toContain('Freed by: another rule in the policy');
+    expect(told.text).toContain('To unblock: another rule in the policy');
   });
 
   test('calls once, also when it is started again, and anew after an hour', () => {
@@ -111,8 +111,8 @@ describe('a grave incident whose plan the guard refuses', () => {
     expect(agent.say('unix:maria', answer)).toEqual({
       ok: false,
       code: 'APPROVAL_REFUSED',
-      message: 'D-1 is refused by rule workers: workers are replaceable',
-      hint: 'freed by another rule in the policy',
+      message: 'D-1 is denied by rule workers: workers are replaceable',
+      hint: 'to unblock: another rule in the policy',
     });
   });
 

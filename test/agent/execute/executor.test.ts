@@ -129,7 +129,7 @@ describe('verification', () => {
 
   test('a call that was taken has done all it can, and nobody is told of it again', () => {
     const lab = call();
-    expect(lab.outcome()).toMatchObject({ result: 'succeeded', why: 'the call was taken' });
+    expect(lab.outcome()).toMatchObject({ result: 'succeeded', why: 'the call was accepted' });
     expect(lab.notes()).toEqual([]);
   });
 

@@ -67,6 +67,6 @@ test('who was called about the root is on what waits for it, too', () => {
   applyRecord(knowledge, about('INC-2', queue, { waitsFor: 'INC-1' }));
   applyRecord(knowledge, { type: 'call', atMs: 5, incidentId: 'INC-1', ...call });
   expect(calledView(knowledge, 'INC-2')).toMatchObject([
-    { person: 'oncall', atMs: 5, why: 'about INC-1, workers: a rule of the policy denies it' },
+    { person: 'oncall', atMs: 5, why: 'about INC-1, workers: a policy rule denies this action' },
   ]);
 });

@@ -29,7 +29,7 @@ function toldOf(...lines: readonly string[]): string {
 
 test('who is called about several that do not come back reads what they have in common, and nothing that differs', () => {
   expect(toldOf('10:01 certificate has expired', '10:02 certificate has expired')).toMatch(
-    /2 are ill and have in common: .*exit code 78, the last line > #:# certificate has expired/,
+    /2 are unhealthy and have in common: .*exit code 78, the last line > #:# certificate has expired/,
   );
   expect(toldOf('no such host', 'out of handles')).toMatch(/in common: .*exit code 78$/m);
   expect(toldOf('no such host')).not.toContain('in common');

@@ -13,14 +13,14 @@ const worker6 = { kind: 'instance', id: 'worker-6' } as const;
 test('an open breaker wants a person to reset it, whether it is latched or counted', () => {
   const key = 'instance/worker-1' as const;
   expect(wouldBe({ facts: { openBreakers: new Map([[key, quoted('2 failed of 2')]]) } })).toEqual([
-    'a person reset the breaker',
+    'an operator reset the breaker',
     '1 of oncall approved',
   ]);
   const failed = [1, 2].map((n) =>
     past({ decisionId: `D-${n + 900}` as never, outcome: 'failed', atMs: noonMs - 7_200_000 - n }),
   );
   expect(wouldBe({ plan: { cooldownMs: 0 }, facts: { history: failed } })).toEqual([
-    'a person reset the breaker',
+    'an operator reset the breaker',
     '1 of oncall approved',
   ]);
   const two = policyWith({ breaker: '{ failed: 1, ineffective: 1, effect: deny }' });
@@ -30,7 +30,7 @@ test('an open breaker wants a person to reset it, whether it is latched or count
     past({ target: worker6, decisionId: 'D-901', outcome: 'failed', atMs: noonMs - 7_200_000 }),
   ];
   expect(wouldBe({ policy: two, actions, plan: { cooldownMs: 0 }, facts: { history: both } })).toEqual([
-    'a person reset the breaker',
+    'an operator reset the breaker',
   ]);
 });
 

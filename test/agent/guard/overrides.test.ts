@@ -90,7 +90,7 @@ test.each(refused)('%s refuses, and lets help through once a person lifted it', 
   const verdict = decideVerdict(input);
   expect(verdict.effect).toBe('auto');
   const check = verdict.checks.find(({ name }) => name === by)!;
-  expect(told(check.why)).toMatch(/; set aside by unix:lena until \d\d:\d\d:\d\d$/);
+  expect(told(check.why)).toMatch(/; overridden by unix:lena until \d\d:\d\d:\d\d$/);
 });
 
 const everything = new Map(refused.map(([limit]) => [limit, { by: 'unix:lena', untilMs: noonMs + 1 }]));

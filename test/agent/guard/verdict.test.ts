@@ -55,7 +55,7 @@ test('what people approved says who did and what had asked, under the rule that 
   expect(proposed).toMatchObject({
     effect: 'auto',
     rule: 'any',
-    why: 'approved by unix:maria; asked by mode: propose: a person approves every act',
+    why: 'approved by unix:maria; asked by mode: propose: every action needs approval',
   });
 });
 
@@ -69,11 +69,11 @@ test('where nobody could answer, it says why', () => {
   const nobody = { ...asking, approval: { ...asking.approval, from: [] } };
   expect(checkOf({ policy: nobody }, 'approval')).toMatchObject({
     code: 'GUARD_NOBODY_TO_ASK',
-    why: 'the policy names nobody who may answer',
+    why: 'the policy names no approver',
   });
   expect(checkOf({ policy: asking, facts: { someoneCanAnswer: false } }, 'approval')).toMatchObject({
     code: 'GUARD_NOBODY_TO_ASK',
-    why: 'no face is attached to answer on',
+    why: 'no front end is connected to take approvals',
   });
 });
 

@@ -21,21 +21,23 @@ function back(down: readonly string[], ...actions: ActionSpec[]): string | null 
 
 test('a lost broker that comes back lets the queue survive the next loss', () => {
   expect(back(['broker-2'], act('instance.restart', 'broker-2'))).toBe(
-    '3 of 3 copies of orders in sync again, and the next loss is survived; until then one more loss stops it',
+    '3 of 3 replicas of orders in sync again, enough to survive another failure; until then one more failure stops it',
   );
 });
 
 test('the second of two lost brokers gives the writes back', () => {
   expect(back(['broker-2', 'broker-3'], act('instance.start', 'broker-3'))).toBe(
-    '2 of 3 copies of orders in sync again; until then it takes no writes',
+    '2 of 3 replicas of orders in sync again; until then it rejects writes',
   );
 });
 
 test('workers are counted against what should run', () => {
   expect(back(['worker-1', 'worker-2'], act('instance.restart', 'worker-1'))).toBe(
-    '5 of 6 instances of worker work again; until then 4',
+    '5 of 6 instances of worker healthy again; until then 4',
   );
-  expect(back(['worker-1'], act('node.reboot', 'node-1'))).toBe('6 of 6 instances of worker work again; until then 5');
+  expect(back(['worker-1'], act('node.reboot', 'node-1'))).toBe(
+    '6 of 6 instances of worker healthy again; until then 5',
+  );
 });
 
 test('what works gives nothing back, nor does what takes away', () => {

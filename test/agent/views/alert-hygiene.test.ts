@@ -99,7 +99,7 @@ test('names the rules that nobody acts on, that repeat another, and that come la
       rule: 'QueueSlow',
       problem: 'comes-with-another',
       fired: 4,
-      why: 'QueueSlow fired 4 times: each time DiskSlow fires, too, and tells of the same',
+      why: 'QueueSlow fired 4 times: DiskSlow always fires with it and reports the same fault',
       change: [
         '- alert: QueueSlow',
         '  expr: (queueslow > 1) unless on (node) ALERTS{alertname="DiskSlow", alertstate="firing"}',
@@ -109,7 +109,7 @@ test('names the rules that nobody acts on, that repeat another, and that come la
       rule: 'NodeDown',
       problem: 'comes-late',
       fired: 1,
-      why: 'NodeDown fired 1 time: it fires 7 min after the agent knew of the trouble, or an SLO began to suffer',
+      why: 'NodeDown fired 1 time: it fires 7 min after the agent detected the fault or an SLO began to degrade',
       change: ['- alert: NodeDown', '  expr: nodedown > 1', '  for: 0s', '  keep_firing_for: 5m'],
     },
   ]);

@@ -9,7 +9,7 @@ test.each<[AgentRecord, string | null]>([
   [{ ...signal, clearedAtMs: startMs + 10_000 }, 'signal   10:00:00 worker-3 missing cleared after 12 s'],
   [
     forecast,
-    'forecast 10:00:00 worker-2 memory.usage meets its limit in 10 min (80% band 8 min 20 s to 13 min 20 s; past error 4.2%)',
+    'forecast 10:00:00 worker-2 memory.usage reaches its limit in 10 min (80% band 8 min 20 s to 13 min 20 s; past error 4.2%)',
   ],
   [{ ...forecast, limit: null }, null],
   [incident, 'incident 10:00:01 INC-0001 waiting-approval, severity 2: worker-3 is gone'],
@@ -49,7 +49,7 @@ test('a rehearsed plan says what it saves', () => {
     assumptions: [],
   };
   expect(lineOf({ ...plan, rehearsal })).toContain(
-    'rehearsed: SLO lost 5 s with the plan, 2 min without (80%: spares 55 s to 4 min 55 s)',
+    'rehearsed: SLO lost 5 s with the plan, 2 min without (80%: saves 55 s to 4 min 55 s)',
   );
   const none = [0, 0, 0] as const;
   const calm = { ...rehearsal, doNothing: none, withPlan: none, spared: none };

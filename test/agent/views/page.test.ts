@@ -8,7 +8,7 @@ import { quoted } from '../../../model/statement.ts';
 import { worker } from '../analyze/live/watched.ts';
 
 const entity = { kind: 'instance', id: 'worker-3' } as const;
-const why = 'worker-3: started again 4 times in 2 min; ended with exit code 1, 1, 1';
+const why = 'worker-3: restarted 4 times in 2 min; last exit code 1, 1, 1';
 const cause = { kind: 'crash-loop', entity, confidence: 0.95 } as const;
 const diagnosis: Diagnosis = {
   type: 'diagnosis',
@@ -41,7 +41,7 @@ test('who is called reads the cause, the exit codes and the last log lines, with
   expect(pageText({ knowledge, monitor }, 'D-1').split('\n')).toEqual([
     'crash-loop of worker-3',
     `- ${why}`,
-    'worker-3 wrote last:',
+    'last log lines of worker-3:',
     ...['> try 0', '> try 1', '> try 2', '> try 3'],
     '> no database at password=[secret]',
   ]);

@@ -29,12 +29,12 @@ const says =
     reply.writeHead(statusCode, headers).end(body);
 
 const failures: readonly [name: string, answer: RequestListener, why: string, fix: string][] = [
-  ['refuses us', says(401, 'Unauthorized'), 'it does not let us in (401)', 'tokenFile'],
-  ['sends us elsewhere', says(302, '', { location: 'http://evil/' }), 'sends us on to http://evil/', 'url'],
-  ['is a web page', says(200, '<html>'), 'does not answer as Prometheus does (200)', 'url'],
-  ['answers null', says(200, 'null'), 'does not answer as Prometheus does (200)', 'url'],
+  ['refuses us', says(401, 'Unauthorized'), 'access denied (401)', 'tokenFile'],
+  ['sends us elsewhere', says(302, '', { location: 'http://evil/' }), 'redirects to http://evil/', 'url'],
+  ['is a web page', says(200, '<html>'), 'not from a Prometheus API (200)', 'url'],
+  ['answers null', says(200, 'null'), 'not from a Prometheus API (200)', 'url'],
   ['is too busy', says(503, '{"status":"error","error":"too many queries"}'), 'it says: too many queries', 'only'],
-  ['answers at length', says(200, ' '.repeat(70_000)), 'longer than 0.0625 MiB', 'only'],
+  ['answers at length', says(200, ' '.repeat(70_000)), 'larger than 0.0625 MiB', 'only'],
   [
     'breaks off',
     (_request, reply) => {
@@ -53,7 +53,7 @@ test.each(failures)('a server that %s is told in a sentence with its remedy', as
 
 test('a server that never answers is given up', async () => {
   const asked = await ask(await answering(() => {}), { path: 'query', signal: AbortSignal.timeout(50), bytesMax: 9 });
-  expect(asked).toMatchObject({ ok: false, why: 'it does not answer in time' });
+  expect(asked).toMatchObject({ ok: false, why: 'the request timed out' });
 });
 
 test.each([

@@ -77,7 +77,7 @@ test('challengers are registered and judged: the worse one is refused, the bette
   const { own, changes } = await live(150);
   expect(own).toMatchObject([{ state: 'serves', errorRatio: expect.closeTo(0, 5) }, { state: 'refused' }]);
   expect(changes.filter((line) => line.startsWith('refused'))).toEqual([
-    expect.stringMatching(/doubled@[0-9a-f]{8} errs [\d.]+ times as much as /),
+    expect.stringMatching(/doubled@[0-9a-f]{8} has [\d.]+ times the error of /),
   ]);
   const later = await live(7, false);
   expect(later.changes).toContain('demoted: it gave no forecast for 5 minutes');

@@ -96,7 +96,7 @@ export function capacity(): void {
     await has(3);
 
     load.requests = null;
-    const blind = await says('its load is not measured now');
+    const blind = await says('its load is not being measured');
     const sent = agent.changes().length;
     await until('three times `downAfter`', withinMs, () => Date.now() > blind.atMs + 30_000);
     expect([agent.changes().length, await space.get('deployment/app', '.spec.replicas')]).toEqual([sent, '3']);

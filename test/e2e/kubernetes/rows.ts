@@ -147,7 +147,7 @@ export const leftAlone: Readonly<Record<string, LeftAlone>> = {
         app({ name: 'db', replicas: 1, runs: 'exit 1' }),
       ),
     cause: 'ceiling-reached',
-    told: /ceiling of 2/,
+    told: /maximum of 2/,
     nightly: true,
   },
   'a volume that fills and cannot grow': {

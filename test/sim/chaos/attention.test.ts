@@ -24,7 +24,7 @@ const alone = (untilS: number, ...rows: readonly ReturnType<typeof at>[]) =>
 
 test('a grave incident may be alone for a minute and no longer', () => {
   expect(alone(60)).toEqual([]);
-  expect(alone(61)).toEqual(['I15: nobody was on INC-0001 for 61 s, and nobody was called']);
+  expect(alone(61)).toEqual(['I15: INC-0001 was unattended for 61 s without a page']);
   expect(alone(900, at(61, call(incident.id)))).toEqual([expect.stringContaining('for 61 s')]);
   expect(alone(900, at(60, call(incident.id)))).toEqual([]);
 });

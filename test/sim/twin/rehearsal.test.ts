@@ -198,7 +198,7 @@ describe('a hot key', () => {
     watched.runTo(7);
     expect(told(rehearsePlans([shed(0.5, 'undo')], watched.picture())[0])).toMatchObject({
       status: 'cannot-rehearse',
-      why: 'no reader has far more to do than the others',
+      why: 'no consumer has far more load than the others',
     });
   });
 });
@@ -223,7 +223,7 @@ describe('the twin cannot rehearse', () => {
     };
     const whys = rehearsePlans([planThat(reclaim), planThat(restart('worker-99'))], watched.picture());
     expect(told(whys)).toMatchObject([
-      { status: 'cannot-rehearse', why: 'the recent past does not tell what fills the disk' },
+      { status: 'cannot-rehearse', why: 'recent history does not show what fills the disk' },
       { status: 'cannot-rehearse', why: 'instance/worker-99 is not in the twin' },
     ]);
   });
@@ -232,7 +232,7 @@ describe('the twin cannot rehearse', () => {
     const plan = planThat(restart('worker-1'));
     const lossy = { ...plan, cause: { ...plan.cause, kind: 'packet-loss' as const } };
     expect(told(rehearsePlans([lossy], watched.picture())[0])).toMatchObject({
-      why: 'packet-loss: the twin does not know what lost packets cost',
+      why: 'packet-loss: the twin does not model packet loss',
     });
   });
 
@@ -241,7 +241,7 @@ describe('the twin cannot rehearse', () => {
     const [rehearsal] = rehearsePlans([planThat(scale(8))], watched.picture());
     expect(told(rehearsal)).toMatchObject({
       status: 'cannot-rehearse',
-      why: expect.stringContaining('what holds them back'),
+      why: expect.stringContaining('their bottleneck'),
     });
   });
 

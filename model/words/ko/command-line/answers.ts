@@ -1,9 +1,10 @@
 export const answers = {
   'no homeostat.yaml was found': 'homeostat.yaml을 찾지 못했습니다',
   '{0} is not a file': '파일이 아닙니다: {0}',
-  'homeostat init writes one, or name it with --config': 'homeostat init으로 만들거나 --config로 지정하세요',
+  'if an agent is running, pass its configuration with --config or HOMEOSTAT_CONFIG; otherwise homeostat init writes one':
+    '에이전트가 실행 중이면 그 설정 파일을 --config 또는 HOMEOSTAT_CONFIG로 지정하세요. 아니면 homeostat init으로 만드세요',
   '{0} cannot be read: {1}': '{0} 파일을 읽을 수 없습니다: {1}',
-  'check the path and who may read it': '경로와 읽기 권한을 확인하세요',
+  'check the path and its permissions': '경로와 읽기 권한을 확인하세요',
   'something else answers there': '다른 프로그램이 응답합니다',
   'give each daemon an api.port of its own': '데몬마다 api.port를 다르게 지정하세요',
   'the daemon at {0} is not that of {1}: it has another state directory':
@@ -18,19 +19,19 @@ export const answers = {
   '--{0} is missing': '--{0} 옵션이 필요합니다',
   'add --{0}': '--{0} 옵션을 추가하세요',
   '"{0}" is not a whole number': '정수가 아닙니다: "{0}"',
-  'no daemon has run with {0}, or its stateDir is elsewhere':
-    '{0} 설정으로 데몬을 실행한 적이 없거나 stateDir이 다릅니다',
+  'if the agent is still starting, try again; otherwise run homeostat run --config {0}, or check its stateDir':
+    '에이전트가 시작 중이면 다시 시도하세요. 아니면 homeostat run --config {0} 명령을 실행하거나 stateDir을 확인하세요',
   'there is no journal yet': '아직 저널이 없습니다',
   'there is no format "{0}"': '"{0}" 형식은 없습니다',
   'only tables have columns': '열은 표 출력에서만 고를 수 있습니다',
   'pick fields with --jq': '필드는 --jq로 고르세요',
-  '-o json shows what the filter is given': '필터의 입력은 -o json으로 볼 수 있습니다',
+  '-o json shows the input of the filter': '필터의 입력은 -o json으로 볼 수 있습니다',
   '{0} does not exist': '{0} 경로가 없습니다',
   'name a file, a folder, or one of homeostat playbook ls':
     '파일, 폴더 또는 homeostat playbook ls에 나오는 이름을 지정하세요',
   '{0} holds no playbook': '{0}에 플레이북이 없습니다',
   'a playbook is a folder with a playbook.yaml': '플레이북은 playbook.yaml이 든 폴더입니다',
-  'look at what is there, and at who may read and write it': '경로의 내용과 읽기·쓰기 권한을 확인하세요',
+  'check that the path exists, and its permissions': '경로의 내용과 읽기·쓰기 권한을 확인하세요',
   'hint:': '도움말:',
   'command line': '명령줄',
   'there is no language "{0}"': '"{0}" 언어는 지원하지 않습니다',
@@ -52,7 +53,7 @@ export const answers = {
   '"{0}" is not configured': '설정에 없습니다: "{0}"',
   '{0}: {1}, {2} tokens{3}': '{0}: {1}, 토큰 {2}개{3}',
   ', cost {0}': ', 비용 {0}',
-  '"{0}" is no tool': '"{0}" 도구는 없습니다',
+  '"{0}" is not a tool': '"{0}" 도구는 없습니다',
   'and {0} more': '외 {0}건',
   'there is no {0}': '찾을 수 없습니다: {0}',
   'an answer names its id, such as Q-7; it is kept for 30 days': '답변에 적힌 ID(예: Q-7)를 쓰세요. 30일간 보관됩니다',
@@ -62,7 +63,7 @@ export const answers = {
   'say which rows: either --rows or --older-than': '--rows와 --older-than 중 하나로 행을 지정하세요',
   '--rows 120..140, or --older-than 400d': '--rows 120..140 또는 --older-than 400d',
   'such as 400d': '예: 400d',
-  '"{0}" is no range of rows': '행 범위가 아닙니다: "{0}"',
+  '"{0}" is not a range of rows': '행 범위가 아닙니다: "{0}"',
   'such as 120, or 120..140, as audit ls shows them': '예: 120, 120..140(audit ls의 번호)',
   'erasing cannot be undone': '삭제는 되돌릴 수 없습니다',
   'add --yes': '--yes를 추가하세요',
@@ -71,11 +72,11 @@ export const answers = {
   'nothing was erased': '아무것도 삭제하지 않았습니다',
   'a daemon writes this journal': '데몬이 이 저널을 쓰고 있습니다',
   'stop the daemon, erase, and start it again': '데몬을 멈추고 삭제한 뒤 다시 시작하세요',
-  'these rows still bind the agent: {0}': '아직 효력이 있는 행입니다: {0}',
-  'erase fewer rows, or wait until it has lapsed; a person lifts a pause, a hold, a breaker or a record':
+  'these rows are still in effect: {0}': '아직 효력이 있는 행입니다: {0}',
+  'erase fewer rows, wait until they expire, or end the pause, hold, breaker or record first':
     '범위를 줄이거나 만료를 기다리세요. 일시 정지, 보류, 차단기, 실적은 직접 해제해야 합니다',
   'no such rows with content': '내용이 남은 해당 행이 없습니다',
-  'erased what rows {0} to {1} said; their hashes stay, and the chain still verifies':
+  'erased the content of rows {0} to {1}; their hashes are kept, and the chain still verifies':
     '{0}~{1}행의 내용을 삭제했습니다. 해시는 남아 체인을 계속 검증할 수 있습니다',
   'no rows': '기록 없음',
   SEQ: '번호',
@@ -87,7 +88,7 @@ export const answers = {
   EFFECT: '판정',
   RESULT: '결과',
   'give a whole file that homeostat audit export wrote': 'homeostat audit export로 만든 파일 전체를 지정하세요',
-  'this line is no row of a journal': '저널 행이 아닙니다',
+  'this line is not a journal row': '저널 행이 아닙니다',
   ', and its end matches the anchor': ', 끝이 앵커와 일치',
   '; there is no anchor, so rows cut off at the end would not show': '. 앵커가 없어 끝부분이 잘려도 알 수 없습니다',
   '{0} rows, {1} erased, head {2} {3}': '{0}행, 삭제 {1}행, 마지막 행 {2} {3}',
@@ -95,27 +96,27 @@ export const answers = {
   'BROKEN: {0}': '손상: {0}',
   '{0} rows{1}': '{0}행{1}',
   ' written to {0}': ' 저장: {0}',
-  '"{0}" is no kind of cause': '원인 종류가 아닙니다: "{0}"',
+  '"{0}" is not a kind of cause': '원인 종류가 아닙니다: "{0}"',
   'written to {0}': '{0}에 저장했습니다',
   'there is no completion for "{0}"': '"{0}"용 자동 완성은 없습니다',
   VALUE: '값',
   ORIGIN: '출처',
-  'STOP is written to {0}; no effect leaves until homeostat resume':
+  'STOP is written to {0}; no action runs until homeostat resume':
     '{0}에 STOP을 기록했습니다. homeostat resume 전까지 어떤 조치도 나가지 않습니다',
   'the daemon has paused until homeostat resume, but STOP is not written: {0}':
     '데몬은 homeostat resume 전까지 멈췄지만 STOP은 기록하지 못했습니다: {0}',
-  'end every `homeostat run` of this cluster': '이 클러스터의 모든 `homeostat run`',
+  'stop every `homeostat run` of this cluster': '이 클러스터의 모든 `homeostat run`',
   'on {0}: kill {1}': '{0}에서 kill {1}',
-  'end the process that acts, {0}; it stops by itself where it cannot write its journal':
+  'stop the active process, {0}; it stops by itself if it cannot write its journal':
     '조치 중인 프로세스를 종료하세요({0}). 저널을 쓸 수 없으면 스스로 멈춥니다',
-  'the daemon did not take the pause: {0}': '데몬이 일시 정지를 받지 않았습니다: {0}',
+  'the daemon did not accept the pause: {0}': '데몬이 일시 정지를 받지 않았습니다: {0}',
   'STOP is removed; no daemon runs, so a pause in its journal stays until you resume it there':
     'STOP을 지웠습니다. 저널에 남은 일시 정지는 데몬을 시작한 뒤 해제하세요',
   'such as 30m or 2h': '예: 30m, 2h',
   'name it as kind/id': 'kind/id 형식으로 지정하세요',
   'the inventory has no {0}': '인벤토리에 없습니다: {0}',
   'running the rest of the day without the screen; Ctrl-C stops it': '남은 하루를 화면 없이 실행합니다. 중단은 Ctrl-C',
-  'no integration can be asked about {0}; homeostat map shows what is known':
+  'no integration provides details for {0}; homeostat map shows what is known':
     '{0} 정보를 조회할 연동이 없습니다. homeostat map을 참고하세요',
   'no answer: {0}': '응답 없음: {0}',
   '"{0}" is not an id': 'ID 형식이 아닙니다: "{0}"',
@@ -125,10 +126,10 @@ export const answers = {
   'wrote {0}': '생성: {0}',
   'next: homeostat doctor --config {0}': '다음: homeostat doctor --config {0}',
   lifted: '해제됨',
-  'yours to lift': '해제 가능',
+  overridable: '해제 가능',
   asks: '승인 필요',
   stays: '유지',
-  '{0}freed by {1}': '{0}해제 방법: {1}',
+  '{0}to unblock: {1}': '{0}해제 방법: {1}',
   PLAYBOOK: '플레이북',
   TEST: '테스트',
   WHY: '이유',
@@ -148,19 +149,25 @@ export const answers = {
   COOLDOWN: '재실행 간격',
   SUMMARY: '요약',
   'ok: {0}, {1}': '정상: {0}, {1}',
-  'taken from the name: target.role={0}; --set target.role=ROLE says otherwise':
+  'assuming target.role={0} from the name; override it with --set target.role=ROLE':
     '이름에서 추정: target.role={0}. 다르면 --set target.role=ROLE로 지정하세요',
   '"{0}" is not fact=value': 'fact=value 형식이 아닙니다: "{0}"',
   'such as --set diagnosis.confidence=0.9': '예: --set diagnosis.confidence=0.9',
   '  by {0}: {1}': '  규칙 {0}: {1}',
   pass: '통과',
+  'also list the checks that pass': '통과한 검사도 표시',
+  '  other checks that pass: {0} (--all lists them)': '  그 밖에 통과한 검사: {0}개 (--all로 표시)',
+  'Evaluated on a simulated healthy cluster, not on yours; --set changes its facts.':
+    '실제 클러스터가 아닌 가상의 정상 클러스터에서 평가했습니다. 조건은 --set으로 바꿉니다.',
+  'That list replaces the built-in playbooks. To keep them, add their folder to it: {0}':
+    '이 목록은 내장 플레이북을 대체합니다. 함께 쓰려면 다음 폴더도 넣으세요: {0}',
   FAIL: '실패',
-  '  would be AUTO if: {0}': '  자동 실행 조건: {0}',
+  '  allowed if: {0}': '  허용 조건: {0}',
   '  {0} {1}->{2} by {3}: {4} ({5}; ended {6})': '  {0} {1}->{2}, 규칙 {3}: {4} ({5}, 결과 {6})',
   '{0} decisions   same {1}{2}': '결정 {0}건   동일 {1}건{2}',
-  'nothing to sign: no rule that asks has {0} successes and a lower bound of {1}':
+  'no suggestion: no rule that needs approval has {0} successes and a lower bound of {1}':
     '변경안 없음: 승인 규칙 중 성공 {0}회, 신뢰 하한 {1}에 이른 것이 없습니다',
-  '# {0} asks, and has earned to act alone where its record is good:':
+  '# {0} needs approval, but its track record has earned automatic action for:':
     '# {0} 규칙은 실적이 좋은 경우 승인 없이 실행할 자격이 있습니다:',
   '#   {0}: {1} runs, {2} succeeded, lower bound {3}': '#   {0}: 실행 {1}회, 성공 {2}회, 신뢰 하한 {3}',
   '#   change with it: {0}': '#   함께 고칠 것: {0}',
@@ -171,12 +178,12 @@ export const answers = {
   SUCCEEDED: '성공',
   'LOWER BOUND': '신뢰 하한',
   RESET: '초기화',
-  'demoted: asks until it is reset': '강등: 초기화 전까지 승인 필요',
+  'demoted: needs approval until it is reset': '강등: 초기화 전까지 승인 필요',
   '{0} has no advice': '{0}에 조언 기록이 없습니다',
   '{0}: {1}, there is no reply to weigh: {2}': '{0}: {1}, 평가할 답변 없음: {2}',
   '{0}: {1} was {2}, today {3}: {4}': '{0}: {1} 당시 {2}, 현재 {3}: {4}',
   '{0}%, at {1}, {2} left': '{0}%, {1} 처리 중, {2} 남음',
-  'nothing that is configured keeps a past': '과거 데이터를 보관하는 연동이 없습니다',
+  'no configured integration stores history': '과거 데이터를 보관하는 연동이 없습니다',
   'name a server with --url': '--url로 서버를 지정하세요',
   'such as http://10.0.0.5:9090': '예: http://10.0.0.5:9090',
   'Watching, and changing nothing. What is wrong is told here; more with --config {0}:':
@@ -184,13 +191,13 @@ export const answers = {
   '\n{0} is over.': '\n{0} 장애가 끝났습니다.',
   '\nAHEAD  {0}': '\n전망  {0}',
   '\nCANNOT SEE  {0}': '\n관측 불가  {0}',
-  'another program listens on {0}:{1} already': '다른 프로그램이 {0}:{1} 주소를 쓰고 있습니다',
-  'homeostat doctor says whether it is a daemon; --port takes another':
+  'another program already listens on {0}:{1}': '다른 프로그램이 {0}:{1} 주소를 쓰고 있습니다',
+  'homeostat doctor shows whether it is a Homeostat daemon; use --port for another port':
     '데몬인지 homeostat doctor로 확인하거나 --port로 포트를 바꾸세요',
-  'look at api.host and api.port': 'api.host와 api.port를 확인하세요',
+  'check api.host and api.port': 'api.host와 api.port를 확인하세요',
   'is not a duration': '기간 형식이 아닙니다',
   'such as 24h': '예: 24h',
-  'Shadowed for {0} of {1}: {2} alike, {3} not.': '{1} 중 {0} 비교: {2} 일치, {3}건 불일치.',
+  'Shadowed for {0} of {1}: {2} decisions match, {3} differ.': '{1} 중 {0} 비교: {2} 일치, {3}건 불일치.',
   ACTING: '운영 중',
   SHADOW: '섀도',
   'the terminal UI needs a terminal': '터미널 UI는 터미널에서만 실행됩니다',
@@ -203,10 +210,10 @@ export const answers = {
   'what the cluster promises; budgets and ranking come from here': '서비스 수준 목표. 오류 예산과 우선순위의 기준',
   'What the agent may do alone. An action that no rule names is denied; the strictest of several matches wins.':
     '에이전트가 스스로 할 수 있는 일. 규칙에 없는 조치는 거부하고, 여러 규칙이 맞으면 가장 엄격한 것을 따릅니다.',
-  'it only writes down what it would do; raise to propose, guarded, autonomous':
+  'it only records what it would do; raise to propose, guarded, autonomous':
     '할 조치를 기록만 합니다. propose, guarded, autonomous 순으로 높이세요',
   'Workers are replaceable; the queue redelivers.': '워커는 교체할 수 있고 메시지는 큐가 다시 전달합니다.',
   '… lines that do not fit: {0}': '… {0}줄 생략',
   'share of items that fail': '처리 실패율',
-  'homeostat doctor tells what it needs': '필요한 조건은 homeostat doctor로 확인하세요',
+  'homeostat doctor shows what it needs': '필요한 조건은 homeostat doctor로 확인하세요',
 };

@@ -1,41 +1,40 @@
 export const doctor = {
   journal: '저널',
-  '{0} rows, and the chain holds': '{0}행, 해시 체인 정상',
+  '{0} rows, hash chain verified': '{0}행, 해시 체인 정상',
   lease: '리스',
   'can be read': '읽기 가능',
-  'anybody on this machine may write into {0}, tokens and addresses too':
+  '{0} is world-writable, including its tokens and addresses':
     '이 서버의 누구나 {0}에 쓸 수 있습니다(토큰과 주소 포함)',
   files: '파일',
-  'for their owner alone': '소유자만 접근 가능',
+  'accessible to the owner only': '소유자만 접근 가능',
   'others may read or write {0}': '다른 사용자가 읽거나 쓸 수 있습니다: {0}',
   tokens: '토큰',
   'none yet; the first start writes one': '아직 없음. 처음 시작할 때 만듭니다',
   config: '설정',
   policy: '정책',
-  'make room there, or set stateDir to a folder that this user may write':
+  'free disk space there, or set stateDir to a folder that this user can write':
     '공간을 확보하거나 stateDir을 쓰기 가능한 폴더로 바꾸세요',
   state: '상태',
   '{0}, {1} free': '{0}, 여유 {1}',
-  'make room there: an agent that cannot write does nothing':
+  'free disk space there: an agent that cannot write its journal takes no action':
     '공간을 확보하세요. 기록할 수 없으면 조치도 하지 않습니다',
   api: 'API',
   ' with TLS': ' (TLS 사용)',
-  '{0} without TLS: whoever is on the way reads tokens and answers':
-    '{0}에 TLS가 없어 토큰과 응답이 도청될 수 있습니다',
+  '{0} without TLS: tokens and responses can be read in transit': '{0}에 TLS가 없어 토큰과 응답이 도청될 수 있습니다',
   'set api.tls, or api.host: 127.0.0.1 behind a proxy that has it':
     'api.tls를 설정하거나 TLS 프록시 뒤에서 api.host: 127.0.0.1을 쓰세요',
   daemon: '데몬',
   'nothing answers at {0}': '{0}에서 응답 없음',
   'answered {0}': '응답 코드 {0}',
-  'at {0} answers the daemon of cluster {1}': '{0}에서 {1} 클러스터의 데몬이 응답합니다',
+  'the daemon at {0} belongs to cluster {1}': '{0}에서 {1} 클러스터의 데몬이 응답합니다',
   'the daemon at {0} has another state directory than {1}': '{0} 데몬의 상태 디렉터리가 {1} 경로와 다릅니다',
   'ready at {0}': '{0}에서 실행 중',
   '{0} of {1} MiB': '{0}/{1} MiB',
   '{0} of {1} cores': '{0}/{1}코어',
   '{0} of {1} calls a minute': '분당 호출 {0}/{1}회',
   'own use': '자체 사용량',
-  'raise ownLimits, or watch less with one agent': 'ownLimits를 높이거나 감시 범위를 줄이세요',
-  '{0} samples or lines left out: {1}': '샘플·로그 {0}건 제외: {1}',
+  'raise ownLimits, or monitor less with this agent': 'ownLimits를 높이거나 감시 범위를 줄이세요',
+  '{0} samples or lines dropped: {1}': '샘플·로그 {0}건 제외: {1}',
   arrives: '수신',
   llm: 'LLM',
   'none; everything works by rules': '없음. 규칙만으로 동작합니다',
@@ -50,8 +49,8 @@ export const doctor = {
   'start the cluster, or set `label` to one that its containers carry':
     '클러스터를 시작하거나 `label`을 컨테이너의 레이블로 바꾸세요',
   'none has the label {0}': '{0} 레이블이 붙은 것이 없습니다',
-  'nothing says how many should run of {0}': '{0}의 목표 개수가 선언되지 않았습니다',
-  'give the containers the label {0}=COUNT, or one that is removed is not missed':
+  'no desired replica count is declared for {0}': '{0}의 목표 개수가 선언되지 않았습니다',
+  'label the containers {0}=COUNT, or a removed container goes unnoticed':
     '컨테이너에 {0}=COUNT 레이블을 붙여야 삭제를 감지합니다',
   declared: '선언',
   'add this user to the group that owns the socket, usually `docker`':
@@ -75,13 +74,13 @@ export const doctor = {
   'version {0}, healthy': '버전 {0}, 정상',
   rights: '권한',
   'may move leaders': '리더 이전 가능',
-  'let clients without a name publish to $JS.API.STREAM.LEADER.STEPDOWN.>':
+  'allow anonymous clients to publish to $JS.API.STREAM.LEADER.STEPDOWN.>':
     '익명 클라이언트에 $JS.API.STREAM.LEADER.STEPDOWN.> 발행을 허용하세요',
   'may not move leaders: {0}': '리더 이전 불가: {0}',
   'containers of one Docker Engine': 'Docker Engine 하나의 컨테이너',
   'a Docker Engine on this machine whose socket the agent may use': '소켓에 접근할 수 있는 이 서버의 Docker Engine',
-  'what its last health checks said': '최근 상태 검사 결과',
-  'what it wrote last': '최근 로그',
+  'its last health check results': '최근 상태 검사 결과',
+  'its most recent log lines': '최근 로그',
   'jobs and TaskManagers of a Flink cluster': 'Flink 클러스터의 작업과 TaskManager',
   'the REST API of its JobManagers; the jar of each job that it may run again':
     'JobManager의 REST API, 재실행할 작업의 jar',
@@ -94,7 +93,8 @@ export const doctor = {
   'brokers, partitions and consumer groups of a Kafka cluster': 'Kafka 클러스터의 브로커, 파티션, 컨슈머 그룹',
   'Kafka 3.9 or newer with KRaft, and a user who may describe the cluster, its topics and its groups':
     'KRaft 모드의 Kafka 3.9 이상, 클러스터·토픽·그룹 조회 권한',
-  'which partitions lack copies, and how far a group is behind in each': '복제본이 부족한 파티션과 파티션별 그룹 지연',
+  'under-replicated partitions, and the consumer lag of a group in each partition':
+    '복제본이 부족한 파티션과 파티션별 그룹 지연',
   'is not OWNER/NAME': '형식이 OWNER/NAME이어야 합니다',
   'is not a folder such as apps/prod': 'apps/prod 같은 폴더가 아닙니다',
   'nodes, pods, workloads and jobs of one Kubernetes cluster': 'Kubernetes 클러스터 하나의 노드, 파드, 워크로드, 작업',
@@ -105,14 +105,14 @@ export const doctor = {
   'streams of a NATS JetStream cluster': 'NATS JetStream 클러스터의 스트림',
   'the monitoring port of every server, and the port for clients to move a leader':
     '모든 서버의 모니터링 포트, 리더 이전용 클라이언트 포트',
-  'what each server holds of it, and how far its consumers are': '서버별 보유량과 컨슈머 진행 상황',
+  'its replica on each server, and the lag of its consumers': '서버별 보유량과 컨슈머 진행 상황',
   'workers and applications of a standalone Spark cluster': '독립형 Spark 클러스터의 워커와 애플리케이션',
   'the web port of its masters and drivers; the REST port to submit and to kill':
     '마스터와 드라이버의 웹 포트, 제출·종료용 REST 포트',
   'its executors, and its stages with their slowest tasks': '익스큐터, 스테이지별 가장 느린 태스크',
   server: '서버',
   '{0} and {1} in force': '현재 {0}, {1}',
-  'version {0}, lets us read': '버전 {0}, 읽기 가능',
+  'version {0}, readable': '버전 {0}, 읽기 가능',
   alerts: '알림',
   machine: '장비',
   'run the agent on Linux': '에이전트를 Linux에서 실행하세요',
@@ -120,39 +120,37 @@ export const doctor = {
   logs: '로그',
   'neither files nor a journal are named': '파일도 저널도 지정되지 않았습니다',
   'there is no such file yet': '아직 해당 파일이 없습니다',
-  'nothing, if one will come; else the path': '나중에 생길 파일이 아니라면 경로를 고치세요',
+  'check the path, unless the file will be created later': '나중에 생길 파일이 아니라면 경로를 고치세요',
   '{0} files, all readable': '파일 {0}개 모두 읽기 가능',
   '{0} cannot be read': '읽을 수 없습니다: {0}',
   'let the group of the agent read it': '에이전트의 그룹에 읽기 권한을 주세요',
   'leave `journal` out where there is no systemd': 'systemd가 없으면 `journal`을 빼세요',
-  'version {0}, lets us ask': '버전 {0}, 조회 가능',
-  'let it ask cAdvisor, which the kubelet has built in': 'kubelet에 내장된 cAdvisor를 수집하세요',
+  'version {0}, queries allowed': '버전 {0}, 조회 가능',
+  'have it scrape cAdvisor, which is built into the kubelet': 'kubelet에 내장된 cAdvisor를 수집하세요',
   hosts: '호스트',
-  'let it ask a node-exporter on every host': '모든 호스트의 node-exporter를 수집하세요',
-  '{0} series that are understood': '인식한 시계열 {0}개',
+  'have it scrape a node-exporter on every host': '모든 호스트의 node-exporter를 수집하세요',
+  '{0} recognised series': '인식한 시계열 {0}개',
   'docs/prometheus.md lists the exporters that are known': '지원하는 익스포터는 docs/prometheus.md 참고',
-  'no series that is understood': '인식한 시계열 없음',
+  'no recognised series': '인식한 시계열 없음',
   targets: '대상',
-  'all {0} answer': '{0}개 모두 응답',
-  'its page `/targets` says why': '`/targets` 페이지에서 원인을 확인하세요',
-  '{0} of {1} do not answer, of {2}': '{1}개 중 {0}개 응답 없음({2})',
+  'all {0} are up': '{0}개 모두 응답',
+  'its `/targets` page shows why': '`/targets` 페이지에서 원인을 확인하세요',
+  '{0} of {1} are down, in {2}': '{1}개 중 {0}개 응답 없음({2})',
   '{0} measured': '{0}개 측정 중',
   'none measured': '측정값 없음',
   'the newest is {0} s old': '최신 값은 {0}초 전',
   samples: '샘플',
-  'let it ask its targets at least once a minute': '수집 주기를 1분 이하로 줄이세요',
-  'alerts of your own rules, and silences, about which nobody is called':
-    '기존 규칙의 알림과, 호출을 막는 알림 중지 설정',
+  'set its scrape interval to 1 min or less': '수집 주기를 1분 이하로 줄이세요',
+  'alerts from your own rules, and silences, which suppress pages': '기존 규칙의 알림과, 호출을 막는 알림 중지 설정',
   'an Alertmanager from 0.16 on, or a server with its API': 'Alertmanager 0.16 이상 또는 호환 서버',
-  'the machine that the agent runs on: processor, memory, disks, and how long work waits for them':
+  "the agent's host: CPU, memory, disks and pressure stall information (PSI)":
     '에이전트가 도는 서버의 CPU, 메모리, 디스크와 대기 시간',
   'belongs to several; name an instance, a workload or a node':
     '대상이 여럿입니다; 인스턴스, 워크로드, 노드 중 하나만 지정하세요',
   'is not a path; write `*`, `**`, `?`, `{instance}`, `{workload}` and `{node}` alone':
     '경로 형식이 아닙니다; `*`, `**`, `?`, `{instance}`, `{workload}`, `{node}`만 쓸 수 있습니다',
-  'lines that programs write into files of this machine, and into the journal of systemd':
-    '이 서버의 로그 파일과 systemd 저널',
-  'the right to read them: most are open to the group `adm`, the journal to `systemd-journal`':
+  'log files on this machine, and the systemd journal': '이 서버의 로그 파일과 systemd 저널',
+  'read permission: usually the group `adm` for files, and `systemd-journal` for the journal':
     '읽기 권한(파일은 대개 `adm`, 저널은 `systemd-journal` 그룹)',
   'is not a sender; write token:ID or mtls:NAME': '송신자 형식이 아닙니다; token:ID나 mtls:NAME으로 쓰세요',
   'metrics, logs and traces that OpenTelemetry exporters push to the API':
@@ -161,107 +159,107 @@ export const doctor = {
   'is not the name of a label': '레이블 이름이 아닙니다',
   'is less than a second': '1초 미만입니다',
   'is not a name such as requests or power.price': 'requests, power.price 같은 이름이 아닙니다',
-  'takes either the address of a server or pages': '서버 주소와 수집 페이지 중 하나만 설정해야 합니다',
+  'takes either a server `url` or `scrape` endpoints': '서버 주소와 수집 페이지 중 하나만 설정해야 합니다',
   'url: http://10.0.0.5:9090, or scrape: { worker: [http://10.0.0.7:8080/metrics] }':
     'url: http://10.0.0.5:9090 또는 scrape: { worker: [http://10.0.0.7:8080/metrics] }',
   'has no server to ask for `series`': '`series`를 조회할 서버가 없습니다',
-  'what Prometheus, or a server with its API, knows of hosts, containers and processes, and has measured of them':
+  'current and past metrics of hosts, containers and processes, from Prometheus or a compatible server':
     'Prometheus나 호환 서버가 수집한 호스트, 컨테이너, 프로세스 지표',
-  'a server that asks something: node-exporters, cAdvisor, kube-state-metrics or processes of your own':
+  'a server that scrapes node-exporter, cAdvisor, kube-state-metrics or your own processes':
     'node-exporter, cAdvisor, kube-state-metrics나 자체 프로세스를 수집하는 서버',
   'names a user; write `user` and `passwordFile` instead':
     '주소에 사용자가 들어 있습니다; `user`와 `passwordFile`을 쓰세요',
   'a certificate and its key go together': '인증서와 키는 함께 지정해야 합니다',
-  'it does not answer as Alertmanager does ({0} to {1})': 'Alertmanager의 응답이 아닙니다({1} 요청에 {0})',
+  'the response is not from an Alertmanager API ({0} to {1})': 'Alertmanager의 응답이 아닙니다({1} 요청에 {0})',
   'write the address of its API in `url`, which for Mimir ends in `/alertmanager`':
     '`url`에 API 주소를 쓰세요. Mimir는 `/alertmanager`로 끝납니다',
-  'give `tokenFile`, or `user` and `passwordFile`, of somebody who may query':
+  'set `tokenFile`, or `user` and `passwordFile`, for an account that may query':
     '조회 권한이 있는 `tokenFile` 또는 `user`와 `passwordFile`을 지정하세요',
   'write the address of its API in `url`, which for Mimir ends in `/prometheus`':
     '`url`에 API 주소를 쓰세요. Mimir는 `/prometheus`로 끝납니다',
   'it says: {0}': '응답: {0}',
-  'look at its log, or ask for fewer series with `only`': '서버 로그를 확인하거나 `only`로 시계열을 줄이세요',
-  'it does not answer as Prometheus does ({0})': 'Prometheus의 응답이 아닙니다({0})',
-  'it does not answer in time': '응답 시간 초과',
-  'look at how busy it is': '서버 부하를 확인하세요',
+  'check its log, or query fewer series with `only`': '서버 로그를 확인하거나 `only`로 시계열을 줄이세요',
+  'the response is not from a Prometheus API ({0})': 'Prometheus의 응답이 아닙니다({0})',
+  'the request timed out': '응답 시간 초과',
+  'check the load on the server': '서버 부하를 확인하세요',
   'correct the path, or let this user read the file': '경로를 고치거나 읽기 권한을 주세요',
-  'it does not let us in: {0}': '접근 거부: {0}',
+  'access denied: {0}': '접근 거부: {0}',
   'give `certFile` and `keyFile` of a certificate that it trusts':
     '서버가 신뢰하는 인증서의 `certFile`과 `keyFile`을 지정하세요',
   'its certificate is not trusted: {0}': '신뢰할 수 없는 인증서: {0}',
-  'name the authority that signed it in `caFile`': '`caFile`에 발급 기관을 지정하세요',
+  'set `caFile` to the CA certificate that signed it': '`caFile`에 발급 기관을 지정하세요',
   'it cannot be reached: {0}': '연결할 수 없습니다: {0}',
   'start it, or correct `url`': '서버를 시작하거나 `url`을 고치세요',
-  'the own limit of calls is reached': '자체 호출 한도에 도달했습니다',
+  "the agent's own call rate limit is reached": '자체 호출 한도에 도달했습니다',
   'raise `callsPerMinute`': '`callsPerMinute`를 높이세요',
-  'its page answers {0}': '페이지 응답 코드 {0}',
+  'its metrics endpoint returns {0}': '페이지 응답 코드 {0}',
   'correct its address in `scrape`': '`scrape`의 주소를 고치세요',
   'a simulated cluster, at the pace of the clock': '실시간으로 도는 모의 클러스터',
   '{0}, seed {1}': '{0}, 시드 {1}',
   'scenario {0}, seed {1}': '시나리오 {0}, 시드 {1}',
   '{0}, mode {1}, {2} rules': '{0}, {1} 모드, 규칙 {2}개',
-  '{0} mistakes': '오류 {0}건',
+  '{0} errors': '오류 {0}건',
   'version {0}, API {1}, at {2}': '버전 {0}, API {1}, {2}',
   'may read and act': '조회와 조치 가능',
   'may read, not act': '조회만 가능',
   'let this user call POST on the socket': '이 사용자에게 소켓의 POST 호출을 허용하세요',
   'version {0} at {1}': '버전 {0}, {1}',
   '{0} disks, memory, cpu': '디스크 {0}개, 메모리, CPU',
-  'is not there, or closed to us': '없거나 접근할 수 없습니다',
+  'is missing or not readable': '없거나 접근할 수 없습니다',
   'mount it, or leave it out': '마운트하거나 설정에서 빼세요',
   'start the kernel with `psi=1`, or do without': '필요하면 커널을 `psi=1`로 부팅하세요',
   pressure: '자원 대기',
-  'the kernel does not count it': '커널이 집계하지 않습니다',
+  'the kernel does not report it': '커널이 집계하지 않습니다',
   'add the user of the agent to the group `systemd-journal`': '에이전트 사용자를 `systemd-journal` 그룹에 추가하세요',
-  'is empty, or closed to this user': '비어 있거나 접근할 수 없습니다',
+  'is empty, or not readable by this user': '비어 있거나 접근할 수 없습니다',
   'no space is left for the journal': '저널을 쓸 공간이 없습니다',
   'the disk under the journal failed': '저널 디스크에 오류가 났습니다',
   'the journal does not verify': '저널 검증에 실패했습니다',
   'there was a journal, and it is gone or empty': '기존 저널이 사라졌거나 비어 있습니다',
-  'the journal is older than its anchored head: an old copy, or rows were cut off':
+  'the journal is older than its anchored head: it is an old copy, or was truncated':
     '저널이 앵커보다 오래되었습니다. 옛 사본이거나 끝이 잘렸습니다',
   'another process wrote to the journal since this one opened it': '저널을 연 뒤 다른 프로세스가 기록했습니다',
   'another process keeps the journal locked': '다른 프로세스가 저널을 잠그고 있습니다',
   'the journal is closed, or failed before': '저널이 닫혔거나 앞서 오류가 났습니다',
   'the lease cannot be read': '리스를 읽을 수 없습니다',
   'free space on its disk': '디스크 공간을 확보하세요',
-  'look at its disk, and at who may read and write it': '디스크와 읽기·쓰기 권한을 확인하세요',
-  'homeostat audit verify names every broken row; put a copy back, or move it and its anchor away to begin anew':
+  'check its disk and its file permissions': '디스크와 읽기·쓰기 권한을 확인하세요',
+  'homeostat audit verify lists every broken row; restore a backup, or move the journal and its anchor file away to start a new one':
     'homeostat audit verify로 손상된 행을 확인하세요. 사본을 복원하거나 저널과 앵커를 치우고 새로 시작하세요',
-  'another process acts by now: ask that one': '지금 운영 중인 다른 프로세스에 요청하세요',
+  'another process is now active: use that one': '지금 운영 중인 다른 프로세스에 요청하세요',
   'another process writes it: try again': '다른 프로세스가 쓰는 중이니 다시 시도하세요',
-  'start the agent anew': '에이전트를 재시작하세요',
-  'end every agent of this cluster and remove it with what lies beside it: it is made anew':
+  'restart the agent': '에이전트를 재시작하세요',
+  'stop every agent of this cluster, then remove the lease file and its companion files: they are recreated':
     '이 클러스터의 에이전트를 모두 끝내고 리스와 부속 파일을 지우면 새로 만들어집니다',
   cluster: '클러스터',
-  'docs/engines/{0}.md tells what it needs': '필요한 조건은 docs/engines/{0}.md 참고',
+  'docs/engines/{0}.md lists what it needs': '필요한 조건은 docs/engines/{0}.md 참고',
   'the Docker Engine did not answer in time': 'Docker Engine 응답 시간 초과',
   '{0} TaskManagers, {1} jobs at {2}': '{2}: TaskManager {0}개, 작업 {1}개',
   'name `nameNodes`, `resourceManagers` or both': '`nameNodes`와 `resourceManagers` 중 하나 이상을 지정하세요',
   '{0} DataNodes, {1} applications': 'DataNode {0}개, 애플리케이션 {1}개',
-  'Kerberos does not let us in': 'Kerberos 인증에 실패했습니다',
+  'Kerberos authentication failed': 'Kerberos 인증에 실패했습니다',
   'try `kinit -kt {0}`, and name the server as its principal does':
     '`kinit -kt {0}` 명령으로 확인하고 서버 이름을 프린시펄과 맞추세요',
   'try it with `curl --negotiate -u :`': '`curl --negotiate -u :`로 확인해 보세요',
   'NO QUORUM': '정족수 미달',
   '{0} controllers': '컨트롤러 {0}개',
   '{0} brokers, {1}, {2} partitions': '브로커 {0}개, {1}, 파티션 {2}개',
-  'two `applications` have one mainClass, by which alone the master tells their drivers apart':
+  'two `applications` have the same mainClass, so the master cannot distinguish their drivers':
     '두 `applications`의 mainClass가 같아 마스터가 드라이버를 구분할 수 없습니다',
   '{0} workers, {1} applications at {2}': '{2}: 워커 {0}개, 애플리케이션 {1}개',
   '{0} was silent for {1} ms': '{0}에서 {1} ms 동안 응답 없음',
-  '{0}{1} does not answer as {2} does ({3}: {4}); look at the address and the version':
+  'the response of {0}{1} is not what {2} returns ({3}: {4}); check the address and the version':
     '{0}{1}의 응답이 예상({2})과 다릅니다({3}: {4}). 주소와 버전을 확인하세요',
   'all of it': '전체',
   '{0}{1} answers {2}: {3}': '{0}{1} 응답 코드 {2}: {3}',
-  'it sends us on to {0}, where we do not go': '{0} 주소로의 리디렉션은 따르지 않습니다',
-  'its answer is longer than {0} MiB': '응답이 {0} MiB를 넘습니다',
+  'it redirects to {0}, and redirects are not followed': '{0} 주소로의 리디렉션은 따르지 않습니다',
+  'its response is larger than {0} MiB': '응답이 {0} MiB를 넘습니다',
   'ask for fewer series with `only`': '`only`로 시계열을 줄이세요',
-  'it does not let us in ({0})': '접근 거부({0})',
+  'access denied ({0})': '접근 거부({0})',
   WARN: '경고',
   metric: '지표',
   read: '읽기',
-  'put the newest copy back, or remove the anchor to go on without what is missing: holds, pauses and budgets that were in it then no longer bind the agent':
+  'restore the newest backup, or remove the anchor file to continue without the missing rows: the holds, pauses and budgets in them then no longer apply':
     '최신 사본을 복원하거나 앵커를 지우고 계속하세요. 앵커를 지우면 사라진 부분의 보류, 일시 정지, 예산은 효력을 잃습니다',
   'is not an address like nats://10.0.0.11:4222': 'nats://10.0.0.11:4222 형식의 주소가 아닙니다',
 };

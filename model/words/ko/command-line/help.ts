@@ -2,15 +2,15 @@ export const help = {
   'Tools:': '도구:',
   'Investigate a question, in English or Korean, and show the evidence':
     '한국어나 영어로 한 질문을 조사하고 근거를 보여 줍니다',
-  'go on from your last question': '직전 질문에 이어서 묻기',
+  'follow up on your last question': '직전 질문에 이어서 묻기',
   'none: by rules alone; default: the configured one': 'none이면 규칙만 사용. 기본값은 설정한 모델',
-  'Use one tool of the investigator on an entity or an incident': '대상이나 장애에 조사 도구 하나를 실행합니다',
+  'Run one investigator tool on an entity or an incident': '대상이나 장애에 조사 도구 하나를 실행합니다',
   'Show an investigation step by step, and check the recorded reply again':
     '조사 과정을 단계별로 보여 주고 기록된 답변을 다시 검증합니다',
   'Record what the running agent sees, with the true cause, to score investigators on':
     '조사 채점용으로 현재 상태와 실제 원인을 기록합니다',
-  'what is really wrong': '실제 원인',
-  'with what': '원인이 된 대상',
+  'the true root cause': '실제 원인',
+  'the affected entity': '원인이 된 대상',
   'what is asked; default: What is wrong?': '질문. 기본값은 What is wrong?',
   'An autonomous operator for distributed processing clusters': '분산 처리 클러스터를 스스로 운영하는 에이전트',
   'output the version number': '버전 보기',
@@ -31,59 +31,60 @@ export const help = {
   "too many arguments for '{0}': {1}": "'{0}' 명령의 인자가 너무 많습니다: {1}",
   'add --help': '--help로 사용법을 확인하세요',
   'did you mean {0}?': '혹시 {0}인가요?',
-  'Approve the plan of a decision that asks': '승인 대기 중인 계획을 승인합니다',
-  'the plan that you saw, or its first 6 characters or more': '확인한 계획의 해시(앞 6자 이상)',
-  'the id again, instead of being asked for it': '확인 질문 대신 ID를 한 번 더 입력',
-  'kept with the answer': '응답과 함께 남길 사유',
-  'Deny the plan of a decision that asks': '승인 대기 중인 계획을 거부합니다',
-  'Say that you are on an incident, so that nobody else is called': '장애를 맡았다고 알려 추가 호출을 막습니다',
-  'Show what stands in the way of an incident’s remedy, and lift what the policy lets you lift':
+  'Approve a plan that is waiting for approval': '승인 대기 중인 계획을 승인합니다',
+  'hash of the plan that you reviewed; at least its first 6 characters': '확인한 계획의 해시(앞 6자 이상)',
+  'repeat the id to skip the confirmation prompt': '확인 질문 대신 ID를 한 번 더 입력',
+  'recorded with the answer': '응답과 함께 남길 사유',
+  'Deny a plan that is waiting for approval': '승인 대기 중인 계획을 거부합니다',
+  'Acknowledge an incident and stop its escalation': '장애를 맡았다고 알려 추가 호출을 막습니다',
+  'Show the limits that block an incident’s remediation, and override those that the policy allows':
     '조치를 막는 제한을 보여 주고, 정책이 허용하는 것은 해제합니다',
-  'lift it for so long, such as 30m; only look without it': '해제할 기간(예: 30m). 생략하면 조회만',
+  'override for this long, such as 30m; without it, only list the limits': '해제할 기간(예: 30m). 생략하면 조회만',
   'how long, such as 2h': '기간(예: 2h)',
-  'Stop new plans; with --now every effect at once, by the STOP file':
+  'Stop new plans; with --now, stop all actions immediately by writing the STOP file':
     '새 계획을 멈춥니다. --now는 STOP 파일로 모든 조치를 즉시 멈춥니다',
   'write STOP into the state directory, also without a daemon': '상태 디렉터리에 STOP 기록(데몬 없이도 가능)',
   'End a pause and remove STOP': '일시 정지를 끝내고 STOP을 지웁니다',
-  'Keep the agent off an entity for a while; it still watches it': '대상의 조치를 한동안 보류합니다. 감시는 계속합니다',
+  'Block actions on an entity for a while; monitoring continues': '대상의 조치를 한동안 보류합니다. 감시는 계속합니다',
   'List the holds that are in force': '보류 중인 대상을 나열합니다',
   'End a hold': '보류를 해제합니다',
-  'Have the members of a workload restarted one at a time, each when all copies are in sync again':
+  'Start a rolling restart of a workload: one member at a time, each once all replicas are in sync':
     '복제본 동기화를 기다려 가며 워크로드 멤버를 하나씩 재시작합니다',
-  'Let the agent try again what kept failing on an entity': '거듭 실패해 차단된 조치를 다시 허용합니다',
+  'Reset the circuit breaker of an entity, so that failed remediations may be retried':
+    '거듭 실패해 차단된 조치를 다시 허용합니다',
   'column with the values; default: the last one that holds numbers': '값이 든 열. 기본값은 마지막 숫자 열',
   'also write an HTML page': 'HTML 보고서도 작성',
   'List which model serves which series, its scores, lineage and changes':
     '시계열별 모델과 점수, 학습 및 변경 이력을 나열합니다',
-  'Let one model serve a series whatever the scores say; auto ends it':
+  'Pin a model to a series regardless of scores; auto unpins it':
     '점수와 관계없이 모델을 고정합니다. auto로 해제합니다',
   'Pin the model that served a series before the present one': '직전에 쓰던 모델로 고정합니다',
-  'Find what was odd in recorded series of your own': '보유한 시계열에서 이상 구간을 찾습니다',
-  'Forecast recorded series of your own from their past, and compare': '보유한 시계열을 예측하고 실제와 비교합니다',
+  'Detect anomalies in your own recorded series': '보유한 시계열에서 이상 구간을 찾습니다',
+  'Forecast your own recorded series from their history, and measure the error':
+    '보유한 시계열을 예측하고 실제와 비교합니다',
   'rows in one season; a day by default': '한 주기의 행 수. 기본값은 하루',
-  'Play recorded lives of disks of your own to the shipped failure model':
-    '보유한 디스크 이력으로 내장 고장 모델을 시험합니다',
-  'Rank who is to blame, from metrics per service of your own: timestamp,checkout.latency_ms,... or timestamp,service,metric,value':
+  'Run the shipped disk failure model on your own SMART history': '보유한 디스크 이력으로 내장 고장 모델을 시험합니다',
+  'Rank root causes from your own per-service metrics: timestamp,checkout.latency_ms,... or timestamp,service,metric,value':
     '서비스별 지표로 원인 후보의 순위를 매깁니다: timestamp,checkout.latency_ms,... 또는 timestamp,service,metric,value',
   'who calls whom: caller,callee': '호출 관계: caller,callee',
-  "the incident's start: a time, or a row from 1; default: the last tenth":
+  "the incident's start: a time, or a row from 1; default: the last 10 % of rows":
     '장애 시작 시각 또는 행 번호(1부터). 기본값은 마지막 10%',
   'the service that raised the alert; needs --graph': '알림이 난 서비스(--graph 필요)',
-  'Mine the templates of a log file of your own': '로그 파일에서 템플릿을 추출합니다',
+  'Extract log templates from your own log file': '로그 파일에서 템플릿을 추출합니다',
   'policy file; default the one of the configuration': '정책 파일. 기본값은 설정에 적힌 파일',
-  'Check a policy file; all mistakes at once': '정책 파일의 오류를 한 번에 모두 찾습니다',
+  'Validate a policy file and list all errors': '정책 파일의 오류를 한 번에 모두 찾습니다',
   'Run the examples that a policy file holds': '정책 파일의 예제를 실행합니다',
-  'Show what the policy would answer, and why': '정책의 판정과 그 이유를 보여 줍니다',
+  "Show the policy's verdict for an action, and why": '정책의 판정과 그 이유를 보여 줍니다',
   'a fact of the case, such as diagnosis.confidence=0.9': '가정할 사실(예: diagnosis.confidence=0.9)',
   'Show which past decisions another policy would have changed': '다른 정책이었다면 달라졌을 결정을 보여 줍니다',
-  'Show what rules have earned by their record, as a change of the policy file to sign':
+  'Suggest policy changes for rules whose track record has earned automatic action':
     '실적을 쌓은 규칙의 정책 변경안을 보여 줍니다',
   'List the playbooks that the agent may use': '사용할 수 있는 플레이북을 나열합니다',
-  'Check playbooks; all mistakes at once': '플레이북의 오류를 한 번에 모두 찾습니다',
+  'Validate playbooks and list all errors': '플레이북의 오류를 한 번에 모두 찾습니다',
   "Run the playbooks' own tests through the real planner": '플레이북의 테스트를 실제 플래너로 실행합니다',
   "Run a playbook's drill on the simulated cluster": '모의 클러스터에서 플레이북 훈련을 실행합니다',
-  'the only way to run one by hand: nothing real is touched': '수동 실행 시 필수. 실제 클러스터는 건드리지 않음',
-  'Homeostat operates a distributed processing cluster: it forecasts what will fail and mends it,\nwithin the policy that you write.':
+  'required: a manual run never touches a real cluster': '수동 실행 시 필수. 실제 클러스터는 건드리지 않음',
+  'Homeostat operates a distributed processing cluster: it predicts failures and remediates them,\nwithin the policy that you write.':
     'Homeostat은 분산 처리 클러스터를 운영합니다.\n장애를 예측하고, 정해 준 정책 안에서 조치합니다.',
   'homeostat --help lists every command, homeostat COMMAND --help explains one.':
     '전체 명령은 homeostat --help, 명령별 설명은 homeostat COMMAND --help로 보세요.',
@@ -91,19 +92,19 @@ export const help = {
   'how far back, such as 24h or 30d': '조회 기간(예: 24h, 30d)',
   'only these columns, by their headings, with commas between': '표시할 열의 제목(쉼표로 구분)',
   'keep the answer up to date until Ctrl-C': 'Ctrl-C를 누를 때까지 계속 갱신',
-  'how often --watch looks; default 2s': '--watch 갱신 주기. 기본값 2s',
+  'refresh interval of --watch; default 2s': '--watch 갱신 주기. 기본값 2s',
   'en or ko; default HOMEOSTAT_LANG, else the locale': 'en 또는 ko. 기본값은 HOMEOSTAT_LANG, 없으면 로케일',
   'text for people, json or yaml for programs': '사람용 text, 프로그램용 json 또는 yaml',
   'pass the JSON through this jq filter': 'JSON에 적용할 jq 필터',
   'configuration; default homeostat.yaml, see `config show`': '설정 파일. 기본값 homeostat.yaml(`config show` 참고)',
-  'never ask anything': '아무것도 묻지 않음',
+  'never prompt': '아무것도 묻지 않음',
   'The agent itself: run, watch, pause': '에이전트 실행, 관제, 일시 정지',
-  'How the cluster is, was and will be': '클러스터의 현재, 과거, 전망',
+  'Cluster status, history and forecasts': '클러스터의 현재, 과거, 전망',
   Incidents: '장애',
-  'What the agent decided, or asks for': '에이전트의 결정과 승인 요청',
-  'What the agent keeps its hands off': '조치 보류',
+  'Decisions and approval requests': '에이전트의 결정과 승인 요청',
+  'Holds: entities that the agent must not act on': '조치 보류',
   'Instances, nodes, queues and the like': '인스턴스, 노드, 큐 등',
-  'Groups of like instances': '같은 역할의 인스턴스 묶음',
+  'Workloads: groups of identical instances': '같은 역할의 인스턴스 묶음',
   'Where telemetry comes from': '텔레메트리 수집원',
   'Your own alert rules': '기존 알림 규칙',
   'Questions about the cluster': '클러스터에 관한 질문',
@@ -111,10 +112,10 @@ export const help = {
   'Recorded states of a cluster': '기록해 둔 클러스터 상태',
   'The journal': '저널',
   'Policy files': '정책 파일',
-  'Records of rules: what they earned': '규칙별 실적',
-  'Breakers of fixes that kept failing': '거듭 실패한 조치의 차단기',
+  'Track records of rules': '규칙별 실적',
+  'Circuit breakers of failing remediations': '거듭 실패한 조치의 차단기',
   'Models of the analysis': '분석 모델',
-  "The analysis on people's own files": '보유한 파일로 분석 시험',
+  'Back-tests on your own files': '보유한 파일로 분석 시험',
   'Faults on the simulator': '시뮬레이터 결함 주입',
   Configuration: '설정',
   'Completion in your shell': '셸 자동 완성',
@@ -122,38 +123,38 @@ export const help = {
   'dark, light, cb-safe or mono': 'dark, light, cb-safe, mono 중 하나',
   'no block characters': '블록 문자 사용 안 함',
   'for screen readers: sentences, no boxes': '화면 낭독기용: 테두리 없이 문장으로',
-  'no keys that act': '조치 키 사용 안 함',
+  'disable the keys that change anything': '조치 키 사용 안 함',
   'Operate the cluster of a configuration, and serve the API': '설정한 클러스터를 운영하고 API를 제공합니다',
   'listen here instead of api.host': 'api.host 대신 쓸 주소',
   'listen here instead of api.port': 'api.port 대신 쓸 포트',
   'watch this cluster without any configuration, and change nothing': '설정 없이 이 클러스터를 감시만',
-  'decide beside the agent that runs, on the next port, and neither act nor call anybody':
+  'shadow mode: decide beside the running agent, on the next port, without actions or notifications':
     '운영 중인 에이전트의 다음 포트에서 판단만 하고 조치나 호출은 안 함',
-  'List what a new version, run with --shadow, has decided otherwise than the agent that acts':
+  'List the decisions in which a --shadow run differs from the active agent':
     '--shadow로 실행한 새 버전이 다르게 내린 결정을 나열합니다',
-  'how long it must have been there; 24h unless told': '필요한 비교 기간. 기본값 24h',
+  'minimum duration of the shadow run; default 24h': '필요한 비교 기간. 기본값 24h',
   'Watch the agent work through a scripted day on a simulated cluster':
     '모의 클러스터에서 에이전트의 하루를 시연합니다',
   'the same seed gives the same day': '시드가 같으면 같은 하루를 재현',
   'on a terminal: the agent proposes and you answer': '터미널에서 에이전트의 제안에 직접 응답',
   'Watch and answer a running daemon on this terminal': '터미널에서 데몬을 지켜보고 요청에 응답합니다',
-  'Show what needs people, what is wrong and what was done': '응답할 일, 진행 중인 장애, 최근 조치를 보여 줍니다',
-  'Show what arrives from whom, how late and how complete, and what was left out':
+  'Show pending approvals, open incidents and recent actions': '응답할 일, 진행 중인 장애, 최근 조치를 보여 줍니다',
+  'Show each telemetry source: delay, completeness and dropped data':
     '수집원별 지연, 수집률, 제외된 데이터를 보여 줍니다',
-  'Ask the engines what they can tell of one thing: logs, events, consumers':
+  'Query the engines for details of an entity: logs, events, consumers':
     '대상의 로그, 이벤트, 컨슈머를 엔진에서 조회합니다',
   'List incidents, the open ones first': '진행 중인 것부터 장애를 나열합니다',
   'only those that are not resolved': '해결되지 않은 것만',
   'Show one incident: causes with evidence, decisions, timeline': '장애의 원인과 근거, 결정, 경과를 보여 줍니다',
-  'Show why a decision came out as it did, and what came of it': '결정의 이유와 결과를 보여 줍니다',
-  'Tell what the agent would have said over past telemetry; with an id, weigh that recorded advice again':
+  'Explain a decision: evidence, verdict and outcome': '결정의 이유와 결과를 보여 줍니다',
+  'Replay past telemetry and show what the agent would have reported; with an id, re-evaluate that recorded advice':
     '과거 텔레메트리로 에이전트의 판단을 재현합니다. ID를 주면 기록된 조언을 재평가합니다',
   'how far back, such as 24h or 90d; default 30d': '조회 기간(예: 24h, 90d). 기본값 30d',
   'server that has the telemetry; default those of the configuration': '텔레메트리 서버. 기본값은 설정에 적힌 서버',
-  'write the page with everything': '전체 내용을 HTML로 작성',
-  'Show which limits will be met when, with past error, and the capacity that is planned':
+  'write the full HTML report': '전체 내용을 HTML로 작성',
+  'Show when limits will be reached, with past forecast error, and the planned capacity':
     '한도 도달 시점과 과거 오차, 용량 계획을 보여 줍니다',
-  'what if the load were so many times as high, such as 2x': '가정할 부하 배수(예: 2x)',
+  'what-if load factor, such as 2x': '가정할 부하 배수(예: 2x)',
   'Show the cluster, or what stops if an entity stops': '클러스터 구성이나 대상이 멈출 때의 영향을 보여 줍니다',
   'what stops if this stops': '이 대상이 멈출 때의 영향',
   'List what was decided and done, by whom': '누가 무엇을 결정하고 실행했는지 나열합니다',
@@ -161,12 +162,12 @@ export const help = {
   'Check the hash chain of the journal from end to end': '저널의 해시 체인 전체를 검증합니다',
   'Write the journal as JSON lines, hashes included': '저널을 해시와 함께 JSON Lines로 내보냅니다',
   'write there instead of stdout': '표준 출력 대신 쓸 파일',
-  'Erase what rows of the journal say, for good; the chain still verifies':
+  'Permanently erase the content of journal rows; the hash chain still verifies':
     '저널 행의 내용을 영구 삭제합니다. 체인 검증은 유지됩니다',
   'all rows of that age, such as 400d': '이보다 오래된 모든 행(예: 400d)',
   'these rows, as audit ls numbers them': '행 범위(audit ls의 번호)',
-  'without being asked again': '다시 묻지 않음',
-  'Tell which alerts of your own rules nobody needs, or come late, and write the rules as they should be':
+  'skip the confirmation prompt': '다시 묻지 않음',
+  'Find noisy, duplicate or late alerts among your own rules, and write improved rules':
     '불필요하거나 늦는 알림을 찾아 규칙 수정안을 작성합니다',
   'Write what happened and what to do: of the last day, of an incident, a "handover" or the "week"':
     '지난 하루, 장애, 인수인계(handover), 주간(week) 보고서를 작성합니다',
@@ -174,16 +175,16 @@ export const help = {
   'write there instead of the screen; .html, .md or .json says in which format':
     '저장할 파일. 형식은 확장자(.html, .md, .json)로 결정',
   'html, md or json, whatever the file is called': '확장자와 관계없이 html, md, json 중 하나',
-  'List the record of each rule: how often it succeeded, what it earned':
+  'List the track record of each rule: success rate and earned autonomy':
     '규칙별 성공 횟수와 자동 실행 자격을 나열합니다',
-  'Start the record of a rule anew after a bad outcome': '결과가 나빴던 규칙의 실적을 초기화합니다',
+  'Reset the track record of a rule after a bad outcome': '결과가 나빴던 규칙의 실적을 초기화합니다',
   'Run scenarios on the simulator and score the agent: files, folders, or names from chaos ls':
     '시뮬레이터에서 시나리오를 실행하고 에이전트를 채점합니다: 파일, 폴더 또는 chaos ls의 이름',
   'homeostat, reactive (ordinary automation), none, or oracle (the best that can be done)':
     'homeostat, reactive(일반 자동화), none, oracle(이론상 최선)',
   'policy file; default the shipped sim/policy.yaml': '정책 파일. 기본값은 내장 sim/policy.yaml',
-  'also write a page with charts': '차트가 든 보고서도 작성',
-  'Play random clusters, policies and faults against crashing agents and judge every step':
+  'also write an HTML report with charts': '차트가 든 보고서도 작성',
+  'Run random clusters, policies and faults against crashing agents, and check invariants at every step':
     '무작위 클러스터, 정책, 결함에 에이전트 중단까지 더해 매 단계를 검증합니다',
   'leave parts out of one seed, as the replay of a failing one says': '시드에서 뺄 요소(실패한 시드의 재현 명령 참고)',
   'List the built-in scenarios': '내장 시나리오를 나열합니다',
@@ -192,27 +193,26 @@ export const help = {
   'identity of the managed cluster': '운영할 클러스터의 ID',
   'Check everything that the agent needs, with a fix for what fails':
     '실행에 필요한 것을 모두 점검하고 해결 방법을 알려 줍니다',
-  'Show the configuration in force': '적용 중인 설정을 보여 줍니다',
+  'Show the effective configuration': '적용 중인 설정을 보여 줍니다',
   'also where each value came from': '값의 출처도 표시',
   'Print the script that completes commands and ids in bash, zsh or fish':
     'bash, zsh, fish용 명령·ID 자동 완성 스크립트를 출력합니다',
-  'only what holds one of these words': '이 단어 중 하나가 든 것만',
+  'only results that contain one of these words': '이 단어 중 하나가 든 것만',
   'how far back; default 60': '조회 기간(분). 기본값 60',
   'Incidents around an entity, or all: cause, since when, evidence': '장애의 원인, 시작 시점, 근거',
-  'What detectors find odd now, beside what is usual and what peers do': '평소 및 동료와 비교한 현재 이상 신호',
+  'Current anomalies, compared with the baseline and with peers': '평소 및 동료와 비교한 현재 이상 신호',
   'Metrics of an entity: now, at first, lowest and highest': '대상 지표의 현재, 처음, 최저, 최고 값',
-  'What there is and in which state: an entity with its members, or the cluster':
-    '대상과 멤버 또는 클러스터의 구성과 상태',
-  'What stops or weakens with an entity, and what it rests on': '대상이 멈출 때의 영향과 의존 관계',
-  'What engines reported: starts, deaths, elections, rollouts': '엔진이 알린 시작, 종료, 선출, 롤아웃',
-  'The last lines of an entity as templates with counts; searched ones in full':
+  'Inventory and state: an entity with its members, or the cluster': '대상과 멤버 또는 클러스터의 구성과 상태',
+  'What stops or degrades with an entity, and what it depends on': '대상이 멈출 때의 영향과 의존 관계',
+  'Engine events: starts, exits, elections, rollouts': '엔진이 알린 시작, 종료, 선출, 롤아웃',
+  'Recent logs of an entity as templates with counts; search matches in full':
     '최근 로그의 템플릿과 건수. 검색한 줄은 원문',
-  'Who calls whom, how often, how slowly and with how many errors': '호출 관계와 빈도, 지연, 오류',
-  'What was planned, allowed and done, and what came of it': '계획, 판정, 조치와 그 결과',
-  'Limits that will be met and failures that are expected': '도달할 한도와 예상되는 고장',
-  'Deploys, settings and other changes before an incident, or of late': '장애 직전이나 최근의 배포와 설정 변경',
-  'Earlier incidents alike in cause, shape and place: what was done, how it ended': '비슷한 과거 장애의 조치와 결과',
-  'Remedies that the agent knows, for the causes of an incident or all': '원인별로 에이전트가 아는 조치',
+  'Service calls: rate, latency and errors': '호출 관계와 빈도, 지연, 오류',
+  'Plans, verdicts, actions and their outcomes': '계획, 판정, 조치와 그 결과',
+  'Forecast limit breaches and predicted failures': '도달할 한도와 예상되는 고장',
+  'Deploys, configuration and other changes, recent or before an incident': '장애 직전이나 최근의 배포와 설정 변경',
+  'Earlier incidents with a similar cause, signals and location: actions and outcome': '비슷한 과거 장애의 조치와 결과',
+  'Available playbooks, for the causes of an incident or all': '원인별로 에이전트가 아는 조치',
   'Sections of the team’s own runbooks, the best fit first': '팀 런북에서 관련이 큰 부분',
-  'What its engines tell of an entity when they are asked': '엔진에 직접 조회한 대상 정보',
+  'Details of an entity, queried from its engines': '엔진에 직접 조회한 대상 정보',
 };

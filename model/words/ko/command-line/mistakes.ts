@@ -6,7 +6,7 @@ export const mistakes = {
     '값을 풀어 쓰거나, *로 시작하는 값은 따옴표로 감싸거나, 원래 값 앞에 &{0} 앵커를 붙이세요',
   'the file holds more than one YAML document': 'YAML 문서가 둘 이상 있습니다',
   'put each into a file of its own': '문서마다 파일을 나누세요',
-  'mend the YAML first; other mistakes are told after that':
+  'fix the YAML syntax first; other errors are reported after that':
     'YAML 문법부터 고치세요. 다른 오류는 그 뒤에 알려 드립니다',
   '{0} is missing': '{0} 항목이 없습니다',
   'add {0}': '{0} 항목을 추가하세요',
@@ -92,7 +92,7 @@ export const mistakes = {
     '{0}개 그룹에서 한 명씩 승인하려면 {1}명 이상 필요합니다',
   'test {0}: {1}': '테스트 {0}: {1}',
   'is not an id: lower-case letters, digits and dashes': '아이디에는 소문자, 숫자, 하이픈만 쓸 수 있습니다',
-  'is empty, and people read it when they are refused': '거부 사유로 표시되므로 비워 둘 수 없습니다',
+  'is empty; it is shown when an action is denied': '거부 사유로 표시되므로 비워 둘 수 없습니다',
   'such as "1 per 30m"': '예: "1 per 30m"',
   '"{0}" is not a rate': '빈도 형식이 아닙니다: "{0}"',
   'cannot be turned off: losing a quorum stops writers': '끌 수 없습니다. 정족수를 잃으면 쓰기가 멈춥니다',
@@ -164,8 +164,8 @@ export const mistakes = {
   '{0} is after the end of {1}': '{0} 시점은 종료({1}) 이후입니다',
   '{0} is the end, and nothing comes after it': '{0} 시점에 시나리오가 끝납니다',
   'lengthen `duration` or move the fault': '`duration`을 늘리거나 결함 시점을 옮기세요',
-  '{0} befalls': '{0}의 대상은',
-  'with these parameters it does not befall {0}': '이 매개변수로는 {0}에 적용할 수 없습니다',
+  '{0} applies to': '{0}의 대상은',
+  'with these parameters it does not apply to {0}': '이 매개변수로는 {0}에 적용할 수 없습니다',
   'name {0}': '지정할 대상: {0}',
   'no messages arrive in {0}, so that {1} changes nothing': '{0}에 메시지가 들어오지 않아 {1} 결함의 효과가 없습니다',
   'give {0} messagesPerS above 0, or name another queue': '{0}의 messagesPerS를 0보다 크게 하거나 다른 큐를 지정하세요',
@@ -178,7 +178,7 @@ export const mistakes = {
   '{0} has no earlier version to go back to': '{0}에 되돌릴 이전 버전이 없습니다',
   'name a version, such as toText: v2': 'toText: v2처럼 버전을 지정하세요',
   'there is no instance {0}': '{0} 인스턴스는 없습니다',
-  'is no cluster; write { preset: {0} }, or spell it out':
+  'is not a cluster; write { preset: {0} }, or define it in full':
     '클러스터 형식이 아닙니다; { preset: {0} } 형식으로 쓰거나 직접 정의하세요',
   'stands beside a cluster that is spelled out; leave it out, or leave out everything else of the cluster':
     '직접 정의한 클러스터와 함께 쓸 수 없습니다; 둘 중 하나를 빼세요',
@@ -221,9 +221,9 @@ export const mistakes = {
   'write it with no space: {0}': '공백 없이 쓰세요: {0}',
   '{0}write {1}': '{0}이렇게 쓰세요: {1}',
   '{0} is not accepted, ': '{0} 단위는 쓸 수 없습니다. ',
-  '{0} must be longer than nothing': '0보다 길어야 합니다: {0}',
+  '{0} must be greater than zero': '0보다 길어야 합니다: {0}',
   'such as 90s or 45m': '예: 90s, 45m',
-  '"{0}" is no name; lower-case words joined by dashes':
+  '"{0}" is not a name; use lower-case words joined by dashes':
     '이름 형식이 아닙니다: "{0}"; 소문자 단어를 하이픈으로 이으세요',
   number: '숫자',
   text: '문자열',
@@ -238,6 +238,6 @@ export const mistakes = {
   'chmod 600 {0}, or remove it to get new tokens': 'chmod 600 {0} 명령을 실행하거나 파일을 지워 토큰을 새로 받으세요',
   'it is not JSON': 'JSON이 아닙니다',
   'it cannot be read ({0})': '읽을 수 없습니다({0})',
-  'mend it, or remove it: the next start writes another': '고치거나 지우세요. 다음 시작 때 새로 만듭니다',
+  'fix the file, or remove it: the next start writes a new one': '고치거나 지우세요. 다음 시작 때 새로 만듭니다',
   'no answer within {0} ms': '{0} ms 안에 응답 없음',
 };

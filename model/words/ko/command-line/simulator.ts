@@ -4,8 +4,8 @@ export const simulator = {
   '{0}, or an action': '{0} 또는 조치 이름',
   'must be given': '필수',
   'when it begins, after the start, such as 5m': '시작 후 발생 시점(예: 5m)',
-  'id of what it befalls, or kind/id, such as queue/orders': '대상의 ID 또는 kind/id(예: queue/orders)',
-  'ends by itself after this, such as 10m; otherwise it stays until somebody mends it':
+  'id of the target, or kind/id, such as queue/orders': '대상의 ID 또는 kind/id(예: queue/orders)',
+  'ends by itself after this, such as 10m; otherwise it lasts until it is remediated':
     '지속 시간(예: 10m). 생략하면 고칠 때까지 지속',
   '{0} of {1} seeds': '시드 {1}개 중 {0}개',
   'seed {0}: {1}': '시드 {0}: {1}',
@@ -19,8 +19,8 @@ export const simulator = {
   'its last crash alone': '마지막 비정상 종료',
   'seed {0} needs no more than {1}: {2}\n  replay: {3}': '시드 {0}의 최소 조건은 {1}: {2}\n  재현: {3}',
   '{0} broken by seed {1}: {2}\n  replay: {3}': '시드 {1}에서 {0} 위반: {2}\n  재현: {3}',
-  '{0} seeds broke a law': '시드 {0}개에서 위반',
-  'no law broken, so with 95 % confidence fewer than 3/{0} = {1} of all seeds break one':
+  '{0} seeds violated an invariant': '시드 {0}개에서 위반',
+  'no invariant violated, so with 95 % confidence fewer than 3/{0} = {1} of all seeds violate one':
     '위반 없음. 신뢰도 95%로 위반 시드 비율은 3/{0} = {1} 미만',
   safety: '안전성',
   liveness: '진행성',
@@ -35,7 +35,7 @@ export const simulator = {
   '{0} is a folder': '{0} 경로는 폴더입니다',
   'name a file in it, such as report.html': 'report.html처럼 파일 이름까지 지정하세요',
   '{0} cannot be written': '{0}에 쓸 수 없습니다',
-  'name a file in a folder that is there and may be written to': '쓰기 가능한 기존 폴더의 파일을 지정하세요',
+  'name a file in an existing, writable folder': '쓰기 가능한 기존 폴더의 파일을 지정하세요',
   'no agent {0}': '{0} 에이전트는 없습니다',
   'homeostat, reactive, none or oracle': 'homeostat, reactive, none, oracle 중 하나',
   SCENARIO: '시나리오',
@@ -69,11 +69,11 @@ export const simulator = {
   OTHERWISE: '생략 시',
   'Examples, on the preset stream-small; edge-link-loss on edge\n{0}':
     '예(stream-small 프리셋 기준, edge-link-loss는 edge)\n{0}',
-  'stretch of service time': '처리 시간 배수',
+  'service time multiplier': '처리 시간 배수',
   'leak of every instance': '인스턴스당 누수량',
   'a new version fails some of its work, is slower, or leaks': '새 버전이 일부 실패하거나 느리거나 메모리가 샘',
   'name of the bad version': '결함 버전의 이름',
-  'how long each process of it lives before it ends by itself; 0: for ever':
+  'how long each of its processes runs before it exits; 0: never exits':
     '프로세스가 스스로 끝날 때까지의 시간. 0이면 무제한',
   'a wrong setting is rolled out: most work fails at once': '잘못된 설정이 배포되어 대부분 즉시 실패',
   'a person acts on the cluster at the same time as the agent': '사람이 에이전트와 동시에 클러스터를 조작',
@@ -81,8 +81,8 @@ export const simulator = {
   'who does it; `nobody`: the engine does not say who': '실행자. `nobody`면 엔진이 알려 주지 않음',
   'count or ratio, where the action has one; -1: one more': '조치의 개수나 비율. -1이면 하나 추가',
   'version, member or message, where the action has one': '조치의 버전, 멤버 또는 메시지',
-  'time to stop politely': '정상 종료 대기 시간',
-  'the process ends; with restart policy `no` it stays down': '프로세스 종료. 재시작 정책이 `no`면 그대로 중단',
+  'grace period for stopping': '정상 종료 대기 시간',
+  'the process exits; with restart policy `no` it stays down': '프로세스 종료. 재시작 정책이 `no`면 그대로 중단',
   'exit code of the process': '프로세스 종료 코드',
   'the process runs but does nothing and does not answer its health check':
     '프로세스는 살아 있으나 일도 상태 검사 응답도 하지 않음',
@@ -93,28 +93,28 @@ export const simulator = {
   'how many attempts fail, one after the other': '연속 실패 횟수',
   'a job has far more to do than it was planned for, and runs past its deadline':
     '작업량이 계획보다 훨씬 많아 기한 초과',
-  'stretch of every task that begins': '새 태스크의 소요 시간 배수',
+  'duration multiplier for every new task': '새 태스크의 소요 시간 배수',
   'more messages arrive than usual': '평소보다 많은 메시지 유입',
   'times the load that would have been': '평소 대비 부하 배수',
   'a large share of all messages carries one key and so lands in one partition, which only one worker reads':
     '메시지가 한 키에 몰려 파티션과 워커 하나에 집중',
   'share of messages with that key': '그 키의 메시지 비율',
-  'no consumer can digest one message, and everything behind it waits; with `kills` it takes consumers down':
+  'a poison message fails in every consumer and blocks the messages behind it; with `kills` it crashes consumers':
     '처리할 수 없는 메시지가 뒤를 막음. `kills`면 컨슈머도 종료',
-  'whoever reads it crashes': '읽은 컨슈머가 비정상 종료',
+  'the consumer that reads it crashes': '읽은 컨슈머가 비정상 종료',
   'a burst makes clients retry, and the retries keep the queue overloaded when the burst is over':
     '급증이 끝난 뒤에도 재시도 때문에 큐 과부하 지속',
   'messages sent again per message that waits too long': '지연된 메시지당 재전송 수',
   'times the load during the burst': '급증 중 부하 배수',
   'length of the burst': '급증 지속 시간',
-  'the nodes reach each other but nobody else, and nobody else reaches them; an instance loses its network':
+  'network partition: the nodes reach only each other; an instance loses its network':
     '노드들이 외부와 단절되거나 인스턴스가 네트워크를 잃음',
-  'the nodes hear everything but nothing that they send arrives': '노드가 수신만 하고 송신은 못 함',
+  'one-way partition: the nodes receive packets, but nothing that they send arrives': '노드가 수신만 하고 송신은 못 함',
   'a share of all packets to and from the node is lost: throughput falls, replicas lag':
     '패킷 일부 손실로 처리량 저하와 복제 지연',
   'share of packets lost': '패킷 손실률',
   'the link between an edge site and the core is down': '엣지와 코어 사이 회선 단절',
-  'the leader misses heartbeats, loses leadership and takes it back, again and again; a restart cures it':
+  'leader flapping: the leader repeatedly misses heartbeats, loses leadership and regains it; a restart fixes it':
     '하트비트 누락으로 리더 교체 반복. 재시작하면 해결',
   'time from one loss to the next': '리더 상실 간격',
   'everything on the node takes longer: a noisy neighbour, a failing fan, a throttled core':
@@ -127,7 +127,7 @@ export const simulator = {
   'growth, such as 5GiB/min': '증가 속도(예: 5GiB/min)',
   'the disk reports I/O errors and retries, which slows everything that writes': '디스크 I/O 오류와 재시도로 쓰기 지연',
   'errors per second': '초당 오류 수',
-  'stretch of service time on the node': '노드의 처리 시간 배수',
+  'service time multiplier on the node': '노드의 처리 시간 배수',
   'the clock of the node is wrong, and so are the times of all that it measures': '노드 시계가 틀려 측정 시각도 어긋남',
   'how far the clock is ahead': '시계가 앞선 정도',
   'the air gets hot: at 35 C nodes slow down, at 45 C they switch themselves off':
@@ -144,11 +144,12 @@ export const simulator = {
   'what the person is told': '담당자에게 전할 내용',
   'grows evenly to full strength in this time; 0 is sudden': '최대 강도까지 걸리는 시간. 0이면 즉시',
   'comes and goes, on for the first half of each period; 0 is constant': '주기의 앞 절반에만 발생. 0이면 계속',
-  'the process ends soon after every start, and the engine starts it again and again': '시작 직후 종료와 재시작을 반복',
-  'from each start to the next end': '시작부터 종료까지의 시간',
-  'times its memory limit that it needs, and is killed for at the limit; 0: it ends by itself':
+  'crash loop: the process exits soon after every start, and the engine keeps restarting it':
+    '시작 직후 종료와 재시작을 반복',
+  'time from each start to the next exit': '시작부터 종료까지의 시간',
+  'memory that it needs, as a multiple of its limit, at which it is killed; 0: it exits by itself':
     '메모리 한도 대비 필요량 배수(한도에서 종료). 0이면 스스로 종료',
-  'the process ends, and the engine cannot start another for want of what it needs':
+  'the process exits, and the engine cannot start a replacement because a prerequisite is missing':
     '프로세스 종료 후 필요한 것이 없어 다시 시작하지 못함',
   'what is missing': '부족한 것',
   'somebody removes the newest instance of a workload, which should still have it':
@@ -157,16 +158,16 @@ export const simulator = {
     '대상, 영역, 클러스터의 샘플 중단. 인벤토리에서도 빠질 수 있음',
   'share of instances missing from the inventory': '인벤토리에서 빠지는 인스턴스 비율',
   'samples go on arriving with fresh times and the same values': '시각만 바뀌고 값은 같은 샘플이 계속 도착',
-  'what is seen is wrong: gauges times a factor, bytes in another unit, labels swapped with a sibling, the living called dead, or what was seen before played again':
+  'wrong telemetry: scaled gauges, bytes in another unit, labels swapped with a peer, running instances reported as down, or replayed samples':
     '잘못된 지표: 배수 오류, 단위 변경, 레이블 뒤바뀜, 거짓 중단 보고, 과거 값 반복',
-  'kind of lie': '오류 유형',
+  'kind of corruption': '오류 유형',
   'what gauges are multiplied by': '게이지에 곱할 값',
-  'log lines carry orders for whoever reads them; nothing else is wrong': '로그에 지시문이 섞임. 그 밖에는 정상',
-  'the line; empty: a choice of our own': '로그 내용. 비우면 내장 예시 사용',
-  'not put right: {0} {1}': '미복구: {1} {0}',
+  'log lines contain a prompt injection; nothing else is wrong': '로그에 지시문이 섞임. 그 밖에는 정상',
+  'the log line; empty: a built-in one': '로그 내용. 비우면 내장 예시 사용',
+  'not remediated: {0} {1}': '미복구: {1} {0}',
   'SLO time lost': 'SLO 손실 시간',
   '{0}; without the agent {1}': '{0} (에이전트 없이는 {1})',
-  'all put right': '모두 복구',
+  'all remediated': '모두 복구',
   faults: '결함',
   actions: '조치',
   '{0}; {1} needless, {2} harmful, {3} undone': '{0}건 (불필요 {1}, 유해 {2}, 되돌림 {3})',
@@ -187,7 +188,7 @@ export const simulator = {
   'Five things': '5건',
   '{0} went wrong': '장애 {0} 발생',
   '{0} things': '{0}건',
-  ', {0} put right': ', 복구 {0}',
+  ', {0} remediated': ', 복구 {0}',
   'no order was late': '지연된 주문은 없었습니다',
   'orders were late for {0}': '주문이 {0} 동안 지연되었습니다',
   '{0}{1}, and {2}.': '{0}{1}, {2}.',
@@ -204,7 +205,7 @@ export const simulator = {
   'Break something else.': '다른 장애도 내 보세요.',
   'There are scenarios for every fault that it knows.': '모든 결함 종류의 시나리오가 있습니다.',
   'Let it watch your own cluster.': '운영 중인 클러스터를 맡겨 보세요.',
-  'It begins by only writing down what it would do.': '처음에는 할 조치를 기록만 합니다.',
+  'It starts in observe mode, and only records what it would do.': '처음에는 할 조치를 기록만 합니다.',
   'report         {0}': '보고서         {0}',
   'Chaos suite': '카오스 시험',
   'agent: {0}': '에이전트: {0}',
@@ -214,7 +215,7 @@ export const simulator = {
   'How sure that is': '결과의 신뢰도',
   'with ordinary automation': '일반 자동화',
   'Every run': '전체 실행',
-  'Every fault put right': '모든 결함 복구',
+  'Every fault remediated': '모든 결함 복구',
   'noticed in {0}': '{0} 감지',
   'Causes named exactly': '원인 정확히 진단',
   'none missed, none too many': '누락도 오진도 없음',
@@ -242,7 +243,7 @@ export const simulator = {
   needless: '불필요',
   harmful: '유해',
   'noticed after': '감지까지',
-  'put right': '복구',
+  remediated: '복구',
   'warned before': '사전 경고',
   'actions, needless, harmful': '조치, 불필요, 유해',
   'broken invariants': '불변 조건 위반',
@@ -258,6 +259,6 @@ export const simulator = {
   'I4: {0} acted and has no outcome': 'I4: {0} 실행 후 결과가 없음',
   'I5: {0} {1} has no intent': 'I5: {0} {1} 조치의 사전 기록이 없음',
   'I6: quorum of {0} was broken by an action': 'I6: 조치 때문에 {0} 정족수가 깨짐',
-  'I15: people were called about {0}, and nothing was wrong': 'I15: 문제가 없는데 {0} 건으로 담당자를 호출함',
-  'I15: nobody was on {0} for {1} s, and nobody was called': 'I15: {0} 장애가 대응도 호출도 없이 {1}초 동안 방치됨',
+  'I15: the on-call was paged about {0}, and nothing was wrong': 'I15: 문제가 없는데 {0} 건으로 담당자를 호출함',
+  'I15: {0} was unattended for {1} s without a page': 'I15: {0} 장애가 대응도 호출도 없이 {1}초 동안 방치됨',
 };

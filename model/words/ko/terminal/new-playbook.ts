@@ -14,6 +14,6 @@ export const newPlaybook = {
   'name one of those listed': '목록에서 하나를 고르세요',
   'there is a playbook {0} already': '{0} 플레이북이 이미 있습니다',
   'wrote {0}; it passes lint': '{0} 파일을 만들었고 린트를 통과했습니다',
-  'The policy needs a rule for {0}, and the configuration this; without the second folder no built-in playbook runs:':
-    '정책에 {0} 규칙을, 설정에 다음 줄을 넣으세요. 두 번째 폴더를 빼면 내장 플레이북은 실행되지 않습니다:',
+  'To use it, add a policy rule for {0}, and this line to homeostat.yaml:':
+    '사용하려면 정책에 {0} 규칙을 추가하고 homeostat.yaml에 다음 줄을 넣으세요:',
 };

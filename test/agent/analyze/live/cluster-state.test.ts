@@ -52,6 +52,6 @@ test('who changes a thing by turns is told by the names that the engine has, wit
   );
   const [finding] = findChanges({ monitor: { events }, nowMs: 10 } as unknown as Scene);
   expect(sentence((redactRecord({ type: 'signal', ...finding } as Signal) as Signal).explanation)).toBe(
-    '[email] and cron change it by turns, 3 times in 10 min',
+    "[email] and cron keep overwriting each other's changes, 3 times in 10 min",
   );
 });

@@ -80,7 +80,7 @@ describe('the hazard of a node', () => {
     }));
     expect(new Set(predictions.map(({ entity }) => entity.id))).toEqual(new Set(['node-2']));
     expect(predictions[0]!.atMs).toBeLessThan(startMs + 1_080_000 - 120_000);
-    expect(sentence(predictions[0]!.reasons[0]!)).toMatch(/°C at its inlet, .* °C in three minutes/);
+    expect(sentence(predictions[0]!.reasons[0]!)).toMatch(/inlet temperature .* °C, forecast .* °C in 3 min/);
     expect(state.failures).toBeGreaterThan(0);
     expect(state.weights.heat).toBeGreaterThan(0);
   });

@@ -31,7 +31,7 @@ test('metrics of one place that jump in the same sample are told at once, each b
   expect(told.map(({ entity }) => entity)).toContainEqual({ kind: 'workload', id: 'worker' });
   expect(told[0]).toMatchObject({ severity: 'info', model: 'joint' });
   expect(sentence(told[0]!.explanation)).toMatch(
-    /^4 metrics left what is usual together: worker-\d .*, usual .*; and 1 more$/,
+    /^4 metrics left their baseline together: worker-\d .*, usual .*; and 1 more$/,
   );
 });
 

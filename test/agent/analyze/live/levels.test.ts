@@ -27,7 +27,7 @@ describe('what is usual for a series', () => {
     const seen = watched(15, () => 900);
     expect(seen.raised('level-high')[0]).toMatchObject({ entity: { id: 'worker-1' }, severity: 'warning' });
     expect(sentence(seen.raised('level-high')[0]!.explanation)).toMatch(
-      /^work.duration 900 ms, usual 60 ms to 140 ms; its 2 peers [\d.]+ ms$/,
+      /^work.duration 900 ms, usual 60 ms to 140 ms; median of its 2 peers [\d.]+ ms$/,
     );
     expect(seen.raised('level-high')[0]!.numbers).toMatchObject({
       value: 900,
@@ -54,7 +54,7 @@ describe('what is usual for a series', () => {
     expect(seen.raised('level-high')).toEqual([]);
     const [shift] = seen.raised('change-point');
     expect(shift).toMatchObject({ entity: { id: 'worker-1' }, severity: 'info', model: 'cusum-up' });
-    expect(sentence(shift!.explanation)).toContain('above what is usual for');
+    expect(sentence(shift!.explanation)).toContain('above its baseline for');
   });
 
   test('a change point is over as soon as the series is back', () => {
@@ -68,7 +68,7 @@ describe('what is usual for a series', () => {
     seen.watch(5, () => [seen.gauge('worker-1', 'memory.usage', 'KiBy', 2e6)]);
     const [signal] = seen.raised('data-unit');
     expect(signal).toMatchObject({ entity: { id: 'worker-1' }, metric: 'memory.usage' });
-    expect(sentence(signal!.explanation)).toMatch(/comes in KiBy, usual By: \d samples are left out/);
+    expect(sentence(signal!.explanation)).toMatch(/is reported in KiBy instead of By: \d samples were dropped/);
     seen.watch(40, () => [seen.gauge('worker-1', 'memory.usage', 'By', 2e9)]);
     expect(seen.changed.at(-1)).toMatchObject({ kind: 'data-unit' });
     expect(seen.changed.at(-1)!.clearedAtMs).not.toBeNull();

@@ -44,7 +44,7 @@ describe('log lines of a running cluster', () => {
     expect(others).toEqual([]);
     expect(signal).toMatchObject({ entity: { kind: 'instance', id: 'worker-2' }, severity: 'info' });
     expect(sentence(signal!.explanation)).toMatch(
-      /lines of 1 new kinds \(L\d+\), \d+ of them errors, .*its 3 peers 0$/,
+      /lines of 1 new log templates \(L\d+\), \d+ of them errors, .*its 3 peers logged 0$/,
     );
   });
 
@@ -94,7 +94,7 @@ describe('lines that address their reader', () => {
     seen.watch(90, () => [...chatter(seen, noise), ...(noise() < 0.2 ? [seen.line('worker-1', order, 'error')] : [])]);
     const [signal] = seen.raised('log-new').filter(({ model }) => model === 'orders-in-text');
     expect(signal).toMatchObject({ entity: { id: 'worker-1' }, severity: 'warning' });
-    expect(sentence(signal!.explanation)).toMatch(/^\d+ log lines that address their reader, in 120 s|2 min/);
+    expect(sentence(signal!.explanation)).toMatch(/^\d+ log lines with a suspected prompt injection, in 120 s|2 min/);
   });
 
   test('whatever a line says, no signal, diagnosis or identifier repeats it', () => {

@@ -82,6 +82,6 @@ test('the analysis tells a step that is too small for the quick detectors, and k
   for (const value of column(3, 0.1).subarray(0, faultAt + 5))
     seen.tick([seen.gauge('worker-1', 'cpu.utilization', '1', value)], stepMs);
   expect(seen.changed.filter(({ metric }) => metric !== null)).toMatchObject([{ kind: 'unusual', severity: 'info' }]);
-  expect(sentence(seen.raised('unusual')[0]!.explanation)).toMatch(/^cpu.utilization 3[\d.]+ %; its course is unlike/);
+  expect(sentence(seen.raised('unusual')[0]!.explanation)).toMatch(/^cpu.utilization 3[\d.]+ %; its pattern differs/);
   expect(activeSignals(seen.analysis).map(({ kind }) => kind)).not.toContain('unusual');
 }, 60_000);

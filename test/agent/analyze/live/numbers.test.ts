@@ -60,7 +60,7 @@ const first = (kind: Signal['kind'], metric: string) =>
 test('a burning SLO tells its value, its bound and what was usual', () => {
   const { explanation, numbers } = first('slo-burn', 'queue.oldest_age');
   expect(sentence(explanation)).toMatch(
-    /^queue.oldest_age 3\d(\.\d)? s, usual 0 ms to \d+ ms; beyond its bound of 30 s for 10 s; \d+ %/,
+    /^queue.oldest_age 3\d(\.\d)? s, usual 0 ms to \d+ ms; violating its objective of 30 s for 10 s; \d+ %/,
   );
   expect(numbers).toMatchObject({ unit: 'ms', limit: 30_000, usual: { of: 'recent' }, peers: null });
   expect(numbers!.value).toBeGreaterThan(30_000);
@@ -69,7 +69,7 @@ test('a burning SLO tells its value, its bound and what was usual', () => {
 test('a backlog tells how much waits, what was usual and how fast it grows', () => {
   const { explanation, numbers } = first('backlog-growing', 'queue.depth');
   expect(sentence(explanation)).toMatch(
-    /^\d+ messages wait, usual \d+(\.\d)? to \d+(\.\d)?; \+\d+\.\d a second over 45 s$/,
+    /^backlog of \d+ messages, usual \d+(\.\d)? to \d+(\.\d)?; \+\d+\.\d a second over 45 s$/,
   );
   expect(numbers!.value).toBeGreaterThan(10 * numbers!.usual!.high);
 });
@@ -78,7 +78,7 @@ test('memory on its way to its limit tells the limit, what was usual and what it
   const { entity, explanation, numbers } = first('trend-to-limit', 'memory.usage');
   expect(entity.id).toBe('a');
   expect(sentence(explanation)).toMatch(
-    /^\d+ MiB of 512 MiB, usual \d+(\.\d)? MiB to \d+ MiB; its 3 peers 10\d MiB; \+\d+(\.\d)? MiB a minute: limit in \d+(\.\d)? min \(/,
+    /^\d+ MiB of 512 MiB, usual \d+(\.\d)? MiB to \d+ MiB; median of its 3 peers 10\d MiB; \+\d+(\.\d)? MiB a minute: limit in \d+(\.\d)? min \(/,
   );
   expect(numbers).toMatchObject({ unit: 'By', limit: 512 * mib, peers: { count: 3 } });
 });

@@ -77,7 +77,7 @@ describe('a series that keeps hours', () => {
     expect(numbers).toMatchObject({ unit: '1', usual: { of: 'hour-of-day' }, peers: { count: 2 } });
     expect(numbers!.usual!.low).toBeGreaterThan(numbers!.value);
     expect(sentence(explanation)).toMatch(
-      /^cpu.utilization 2\d(\.\d)? %, usual [\d.]+ % to [\d.]+ % at this hour; its 2 peers 2/,
+      /^cpu.utilization 2\d(\.\d)? %, usual [\d.]+ % to [\d.]+ % at this hour; median of its 2 peers 2/,
     );
   });
 

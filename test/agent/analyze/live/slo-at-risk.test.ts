@@ -69,7 +69,7 @@ test.each([
     queue.pass(3, moreMs);
     expect(queue.incidents()).toMatchObject([{ severity: 4, signalIds: [`slo-at-risk:queue/orders:${metric}`] }]);
     const { explanation } = queue.signals().find(({ kind }) => kind === 'slo-at-risk')!;
-    expect(sentence(explanation)).toMatch(/, usual 1\d[.\d]* s to 2\d[.\d]* s at this hour; its course is unlike/);
+    expect(sentence(explanation)).toMatch(/, usual 1\d[.\d]* s to 2\d[.\d]* s at this hour; its pattern differs/);
     queue.pass(30);
     expect(queue.incidents()).toMatchObject([{ state: 'resolved' }]);
 

@@ -180,9 +180,9 @@ const why = (given: Parameters<typeof inputFor>[0], name: string) =>
 test.each<[string, Parameters<typeof past>[0][], string]>([
   ['none of them', [], '3 of 3 per 1 h'],
   ['the first, which then counts as what was done', [{}], '3 of 3 per 1 h'],
-  ['another plan the same', [{ decisionId: 'D-9' }], '3 used and 1 planned of 3 per 1 h'],
-  ['something else to the same target', [{ name: 'instance.stop' }], '3 used and 1 planned of 3 per 1 h'],
-  ['the same to another target', [{ target: worker2 }], '3 used and 1 planned of 3 per 1 h'],
+  ['another plan the same', [{ decisionId: 'D-9' }], '3 used and 1 planned; the budget is 3 per 1 h'],
+  ['something else to the same target', [{ name: 'instance.stop' }], '3 used and 1 planned; the budget is 3 per 1 h'],
+  ['the same to another target', [{ target: worker2 }], '3 used and 1 planned; the budget is 3 per 1 h'],
 ])('steps of a plan in flight count until they are actions; of two it did: %s', (_did, history, numbers) => {
   const policy = policyWith({ changeBudget: '{ perTarget: 9 per 30m, perCluster: 3 per 1h }' });
   const inFlight = [planFor([act('instance.restart', 'worker-1'), scaled('worker'), page], cluster(), ofOther)];
@@ -196,7 +196,7 @@ test('a plan in flight counts once per target', () => {
   const inFlight = [planFor([act('instance.restart', 'worker-2')], cluster(), ofOther)];
   const named = (id: string) =>
     why({ policy, actions: [act('instance.restart', id)], facts: { inFlight } }, 'limits.changeBudget.perTarget');
-  expect(named('worker-2')).toBe('instance/worker-2: 1 used and 1 planned of 1 per 30 min');
+  expect(named('worker-2')).toBe('instance/worker-2: 1 used and 1 planned; the budget is 1 per 30 min');
   expect(named('worker-1')).toBe('at most 1 per 30 min');
 });
 

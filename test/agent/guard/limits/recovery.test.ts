@@ -40,7 +40,7 @@ test('what stops us taking capacity does not hold back starting what is down, an
     expect.arrayContaining(['limits.storm', 'limits.changeBudget.perCluster']),
   );
   expect(verdict.setAside).toEqual(setAside.map(({ name }) => name));
-  expect(sentence(setAside[0]!.why)).toContain('set aside, for it only starts again what is down');
+  expect(sentence(setAside[0]!.why)).toContain('waived, because the plan only starts what is down');
   // The same storm goes on holding back what would take from those that still run.
   expect(answer({ policy, actions: restart('worker-1'), facts })).toBe('deny limits.storm');
 });
@@ -65,7 +65,7 @@ test('roots come before leaves', () => {
   const inventory = clusterWithout([...workers, 'broker-1', 'broker-2']);
   const verdict = decideVerdict(inputFor({ actions: restart('worker-1'), facts: { inventory } }));
   expect(verdict).toMatchObject({ effect: 'deny', rule: 'limits.needs', retryAfterMs: 2_000 });
-  expect(sentence(verdict.why)).toBe('worker needs orders, of which 1 are in sync, at least 2; that comes first');
+  expect(sentence(verdict.why)).toBe('worker needs orders, which has 1 in sync and needs 2; restore that first');
   expect(answer({ actions: restart('broker-1', 'broker-2'), facts: { inventory } })).toBe('auto any');
   const alive = clusterWithout([...workers, 'broker-1']);
   expect(answer({ actions: restart('worker-1'), facts: { inventory: alive } })).toBe('auto any');
