@@ -52,7 +52,7 @@ describe('the count', () => {
   });
 
   test.each<[string, Partial<Situation>]>([
-    ['not measured', { load: null }],
+    ['not being measured', { load: null }],
     ['ill', { unwell: quoted('ill') }],
   ])('goes up and never down while it is %s', (said, given) => {
     expect(follow(40, 60, given).at(-1)).toMatchObject({ members: 40, why: expect.stringContaining(said) });
