@@ -1,0 +1,27 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: postbox}
+spec:
+  replicas: 1
+  selector: {matchLabels: {app: postbox}}
+  template:
+    metadata: {labels: {app: postbox}}
+    spec:
+      terminationGracePeriodSeconds: 1
+      dnsPolicy: Default
+      containers:
+        - name: app
+          image: docker.io/homeostat/example:1
+          imagePullPolicy: Never
+          command:
+            - sh
+            - -c
+            - |
+              if ! [ -e /state/initialized ]; then touch /state/initialized; echo "WARN schema created, restarting"; exit 1; fi
+              echo ok >/tmp/index.html
+              echo "INFO listening on :8080"
+              exec httpd -f -p 8080 -h /tmp
+          ports: [{name: http, containerPort: 8080}]
+          readinessProbe: {httpGet: {path: /, port: http}, periodSeconds: 10, timeoutSeconds: 5}
+          volumeMounts: [{name: state, mountPath: /state}]
+      volumes: [{name: state, emptyDir: {}}]
