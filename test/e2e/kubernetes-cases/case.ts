@@ -1,0 +1,31 @@
+import { globSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { z } from 'zod';
+
+const caseSchema = z
+  .strictObject({
+    question: z.string(),
+    control: z.boolean(),
+    object: z.string(),
+    mustName: z.array(z.array(z.string().min(1)).min(1)),
+    fix: z.string(),
+    origin: z.string(),
+    proof: z.string(),
+    note: z.string().optional(),
+  })
+  .refine(({ control, mustName }) => control || mustName.length > 0, 'a fault needs at least one group in mustName');
+
+/** A fault or a healthy control. README.md describes the fields. */
+export type Case = z.output<typeof caseSchema> & { readonly name: string; readonly folder: string };
+
+export function loadCases(only = /./): Case[] {
+  return globSync('*/case.json', { cwd: import.meta.dirname })
+    .toSorted()
+    .map((file) => {
+      const path = join(import.meta.dirname, file);
+      const parsed = caseSchema.safeParse(JSON.parse(readFileSync(path, 'utf8')));
+      if (!parsed.success) throw new Error(`${path}: ${z.prettifyError(parsed.error)}`);
+      return { ...parsed.data, name: basename(dirname(path)), folder: dirname(path) };
+    })
+    .filter(({ name }) => only.test(name));
+}
