@@ -1,6 +1,7 @@
 import { Command, type CommanderError, Option } from 'commander';
 import { version } from '../api/version.ts';
 import { t, translated } from '../model/words/language.ts';
+import { firstCommands, helpGroupOf, helpGroups } from './help-groups.ts';
 import { type CliError, type Host, type Options, usageError } from './io.ts';
 import { everyVerbTakes, lang, nouns, type OptionEntry, type VerbEntry } from './verb-entry.ts';
 import { verbs } from './verbs.ts';
@@ -13,26 +14,40 @@ export function createProgram(host: Host, perform: Perform): Command {
     .description(t`An autonomous operator for distributed processing clusters`)
     .addOption(optionOf(lang))
     .version(version, '-V, --version', t`output the version number`)
-    .helpCommand('help [command]', t`display help for command`)
     .addHelpText(
       'after',
       `${exampleText('homeostat demo')}\n\n${t`Start here: homeostat init, then homeostat doctor.`}`,
     );
-  for (const [noun, means] of Object.entries(nouns)) {
-    const entries = verbs.filter(({ name }) => name.startsWith(`${noun} `));
-    const parent = newCommand(noun, host)
-      .description(translated(means))
-      .helpCommand('help [command]', t`display help for command`)
-      .addHelpText('after', exampleText(entries[0]!.example));
-    for (const entry of entries)
-      parent.addCommand(verbCommand(entry, entry.name.split(' ')[1]!, host, perform), {
-        isDefault: entry.alias === noun,
-      });
-    program.addCommand(parent);
+  const shortForms = verbs
+    .filter(({ alias }) => alias !== undefined && !Object.hasOwn(nouns, alias))
+    .map((entry) => ({ noun: entry.name.split(' ')[0]!, command: verbCommand(entry, entry.alias!, host, perform) }));
+  const parents = Object.entries(nouns).map(([noun, means]) => ({
+    noun,
+    command: nounCommand(noun, means, host, perform),
+  }));
+  // Commander lists groups, and the commands within them, in the order in which they are added.
+  const rank = (command: Command) => firstCommands.indexOf(command.name());
+  const all = [...shortForms, ...parents].toSorted((a, b) => rank(a.command) - rank(b.command));
+  for (const heading of Object.values(helpGroups)) {
+    for (const { command } of all.filter(({ noun, command }) => helpGroupOf(command.name(), noun) === heading))
+      program.addCommand(command.helpGroup(translated(heading)));
   }
-  for (const entry of verbs.filter(({ alias }) => alias !== undefined && !Object.hasOwn(nouns, alias)))
-    program.addCommand(verbCommand(entry, entry.alias!, host, perform).helpGroup(t`Short forms:`));
-  return program;
+  return program
+    .commandsGroup(translated(helpGroups.administer))
+    .helpCommand('help [command]', t`display help for command`);
+}
+
+function nounCommand(noun: string, means: string, host: Host, perform: Perform): Command {
+  const entries = verbs.filter(({ name }) => name.startsWith(`${noun} `));
+  const parent = newCommand(noun, host)
+    .description(translated(means))
+    .helpCommand('help [command]', t`display help for command`)
+    .addHelpText('after', exampleText(entries[0]!.example));
+  for (const entry of entries)
+    parent.addCommand(verbCommand(entry, entry.name.split(' ')[1]!, host, perform), {
+      isDefault: entry.alias === noun,
+    });
+  return parent;
 }
 
 const exampleText = (example: string) => `\n${t`Example:`}\n  ${example}`;

@@ -4,6 +4,7 @@ import { earlierQuotes } from './ko/earlier-quotes.ts';
 import { faults } from './ko/faults/all.ts';
 import { feedback } from './ko/feedback/all.ts';
 import { fleet } from './ko/fleet/all.ts';
+import { helpGroups } from './ko/help-groups/all.ts';
 import { members } from './ko/members/all.ts';
 import { mitigation } from './ko/mitigation/all.ts';
 import { page } from './ko/page/all.ts';
@@ -27,6 +28,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...paging,
   ...mitigation,
   ...fleet,
+  ...helpGroups,
   ...members,
   ...faults,
   ...feedback,

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { version } from '../../api/version.ts';
+import { firstCommands, helpGroupOf, helpGroups } from '../../cli/help-groups.ts';
 import { verbs } from '../../cli/verbs.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import { controlOf } from '../agent/knowledge/records.ts';
@@ -29,6 +30,17 @@ test('alone it says what it is and which commands come first', async () => {
     const { summary } = verbs.find((verb) => verb.alias === name)!;
     expect(stdout).toMatch(new RegExp(`homeostat ${name} +${summary}\\n`));
   }
+});
+
+test('the help lists every command once, by task, with those for getting started on top', async () => {
+  const { stdout } = await bench.run('--help');
+  const listed = [...stdout.slice(0, stdout.indexOf('Example:')).matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name);
+  const all = new Set(['help', ...verbs.flatMap(({ name, alias }) => [name.split(' ')[0], alias ?? []].flat())]);
+  expect(listed.toSorted()).toEqual([...all].toSorted());
+  expect(listed.slice(0, firstCommands.length)).toEqual(firstCommands);
+  expect(stdout.match(/^[A-Z].*:$/gm)).toEqual(['Options:', ...Object.values(helpGroups), 'Example:']);
+  expect(helpGroupOf('new-short-form', 'incident')).toBe(helpGroups.respond);
+  expect(helpGroupOf('new-noun', 'new-noun')).toBe(helpGroups.investigate);
 });
 
 test('a noun without its verb lists its verbs', async () => {

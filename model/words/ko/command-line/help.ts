@@ -17,7 +17,6 @@ export const help = {
   'display help for command': '도움말 보기',
   'Start here: homeostat init, then homeostat doctor.':
     '처음이라면 homeostat init, homeostat doctor 순으로 실행하세요.',
-  'Short forms:': '단축 명령:',
   'Example:': '예:',
   'Usage:': '사용법:',
   'Options:': '옵션:',
