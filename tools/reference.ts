@@ -34,6 +34,7 @@ import { declaredConditions } from './reference/declared-conditions.ts';
 import { integrationsPage } from './reference/integrations-page.ts';
 import { type JsonSchema, keyRows, page, table } from './reference/markdown.ts';
 import { playbooksPage } from './reference/playbooks-page.ts';
+import { policyPage } from './reference/policy-page.ts';
 import { rightsOfChart, rightsPage } from './reference/rights-pages.ts';
 import { scenarioPage } from './reference/scenario-page.ts';
 
@@ -50,6 +51,7 @@ export function referencePages(kinds: readonly Integration[]): Readonly<Record<s
     'cli.md': cliPage(),
     'config.md': configPage(config),
     'integrations.md': integrationsPage(kinds, config.properties?.integrations?.items?.oneOf ?? []),
+    'policy.md': policyPage(),
     'api.md': apiPage(),
     'actions.md': actionsPage(),
     'playbooks.md': playbooksPage(),
@@ -83,6 +85,7 @@ function indexPage(): string {
     [
       '- [Command line](cli.md)',
       '- [Configuration](config.md), with its [schema](homeostat-config-v1.schema.json), and the [integrations](integrations.md) that it may list',
+      '- [Policy](policy.md): modes, rules, limits, approvals and freeze windows',
       '- Schemas of [policy files](homeostat-policy-v1.schema.json), [playbooks](homeostat-playbook-v1.schema.json) and [scenarios](homeostat-scenario-v1.schema.json)',
       '- [Playbooks](playbooks.md), and the [conditions](conditions.md) of playbooks and policies',
       '- [Rights on Kubernetes](kubernetes-rights.md), each with its reason',

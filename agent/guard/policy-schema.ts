@@ -15,11 +15,11 @@ import { capacitySchema } from './capacity-schema.ts';
 
 const id = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, phrase('is not an id: lower-case letters, digits and dashes'));
 const count = z.int().min(1);
-const restraint = z.enum(['deny', 'ask']);
+const restraint = z.enum(['deny', 'ask']).describe('the verdict while this applies');
 const why = z
   .string()
   .min(1, phrase('is empty; it is shown when an action is denied'))
-  .describe('told with every refusal');
+  .describe('the reason, shown in verdicts');
 
 /** `1 per 30m`: at most so many changes in any window of that length. */
 const rate = z.string().transform((text, context) => {
@@ -59,57 +59,75 @@ const liftable = [...againstTaking, 'recovery', 'breaker', 'backOff', 'holdDown'
 export type Liftable = (typeof liftable)[number];
 
 const approval = z.strictObject({
-  from: z.array(id).min(1).optional().describe('groups of `people` whose members may answer'),
-  need: count.optional().describe('distinct people who must approve'),
+  from: z
+    .array(id)
+    .min(1)
+    .optional()
+    .describe(
+      'groups of `people` whose members may approve; by default every group with the role `approver` or `admin`',
+    ),
+  need: count.optional().describe('number of distinct people who must approve; 1 by default'),
   oneFromEach: z.boolean().optional().describe('at least one approval from every group in `from`'),
-  expires: durationMs.optional().describe('an unanswered question is a deny after this long'),
+  expires: durationMs.optional().describe('an unanswered approval request is denied after this time; 10m by default'),
 });
 
 const limits = z.strictObject({
-  targetsAtOnce: count.default(1).describe('distinct targets of one plan, plans in flight included'),
-  capacityAtOnce: ratio.default(0.5).describe('share of any workload that may be taken from its healthy members'),
+  targetsAtOnce: count.default(1).describe('maximum number of distinct targets, counting plans in flight'),
+  capacityAtOnce: ratio
+    .default(0.5)
+    .describe('maximum share of a workload whose healthy members may be taken out of service at once'),
   keepHealthy: z
     .partialRecord(z.enum(workloadRoles), leastHealthy)
     .default({})
-    .describe('healthy members that must remain, per role; half where a role is not named'),
+    .describe(
+      'healthy members that must remain, per workload role, as a count or a share; 50% for a role that is not listed',
+    ),
   keepQuorum: z
     .literal(true, { error: phrase('cannot be turned off: losing a quorum stops writers') })
     .default(true)
-    .describe('no replica group falls below its quorum or its minimum in sync'),
+    .describe('no replica group may lose its quorum or fall below its minimum of in-sync replicas (ISR)'),
   oneFailureDomainAtATime: z.boolean().default(true).describe('healthy members are taken from one zone at most'),
   changeBudget: z
     .strictObject({
-      perTarget: rate.default({ count: 1, windowMs: 1_800_000 }),
-      perCluster: rate.default({ count: 6, windowMs: 3_600_000 }),
+      perTarget: rate.default({ count: 1, windowMs: 1_800_000 }).describe('changes of one target'),
+      perCluster: rate.default({ count: 6, windowMs: 3_600_000 }).describe('changes in the whole cluster'),
     })
     .prefault({})
-    .describe('the agent’s own changes per window, counting work in flight'),
+    .describe('rate limit on the agent’s own changes, counting plans in flight'),
   backOff: z
     .strictObject({
       first: durationMs
         .default(10_000)
-        .describe('pause after the first act on an instance; it doubles, up to that of the playbook'),
-      forgottenAfter: durationMs.default(600_000).describe('an instance that needed nothing for this long begins anew'),
+        .describe('wait after the first action on an instance; it doubles, up to the playbook’s cooldown'),
+      forgottenAfter: durationMs.default(600_000).describe('the back-off resets after this time without an action'),
     })
     .prefault({})
-    .describe('pauses between acts on one instance'),
+    .describe('waits between actions on one instance'),
   dataAge: z
-    .strictObject({ max: durationMs.default(60_000), effect: restraint.default('deny') })
+    .strictObject({ max: durationMs.default(60_000).describe('maximum age'), effect: restraint.default('deny') })
     .prefault({})
-    .describe('oldest data that a plan may rest on'),
+    .describe('restricts plans that are based on stale telemetry'),
   errorBudget: z
-    .strictObject({ slo: z.string().min(1), under: ratio, effect: restraint.default('ask') })
+    .strictObject({
+      slo: z.string().min(1).describe('id of an SLO in the configuration'),
+      under: ratio.describe('share of the error budget'),
+      effect: restraint.default('ask'),
+    })
     .optional()
-    .describe('restraint while an SLO has less than this share of its error budget left'),
+    .describe('restricts actions while an SLO has less than a share of its error budget left, or is not measured'),
   storm: z
-    .strictObject({ unhealthyOver: ratio.default(0.4), atLeast: count.default(3), effect: restraint.default('deny') })
+    .strictObject({
+      unhealthyOver: ratio.default(0.4).describe('share of all instances'),
+      atLeast: count.default(3).describe('minimum number of unhealthy instances'),
+      effect: restraint.default('deny'),
+    })
     .prefault({})
-    .describe('too much unhealthy at once'),
+    .describe('restricts actions while much of the cluster, across several workloads, is unhealthy'),
   recovery: z
     .strictObject({
       atFirst: count
         .default(3)
-        .describe('instances that are started at once at first; twice as many after each group that came back'),
+        .describe('size of the first group of instances to start; it doubles after each group that recovers'),
       setAside: z
         .array(z.union([z.enum(againstTaking), z.string().regex(/^windows\./)]))
         .optional()
@@ -124,20 +142,26 @@ const limits = z.strictObject({
         ),
     })
     .prefault({})
-    .describe('the way back from an outage (docs/recovery.md)'),
+    .describe('limits for plans that only start what is down (docs/recovery.md)'),
   fixable: z
-    .strictObject({ unhealthyOver: ratio, atLeast: count.default(3), effect: restraint.default('ask') })
+    .strictObject({
+      unhealthyOver: ratio.describe('share of the workload’s instances'),
+      atLeast: count.default(3).describe('minimum number of unhealthy instances'),
+      effect: restraint.default('ask'),
+    })
     .optional()
-    .describe('more of one workload than this is not mended instance by instance: something under it is broken'),
+    .describe(
+      'restricts remediation of single instances while much of their workload is unhealthy, which suggests a shared cause',
+    ),
   breaker: z
     .strictObject({
-      failed: count.default(2),
-      ineffective: count.default(2),
-      within: durationMs.default(86_400_000),
+      failed: count.default(2).describe('failed remediations that open it'),
+      ineffective: count.default(2).describe('remediations that open it by succeeding without lasting effect'),
+      within: durationMs.default(86_400_000).describe('the period in which they are counted'),
       effect: restraint.default('ask'),
     })
     .prefault({})
-    .describe('fixes that fail, or that succeed without helping, per target and cause; only a person resets it'),
+    .describe('circuit breaker per target and cause; it stays open until `homeostat breaker reset`'),
   holdDown: z
     .partialRecord(z.enum([...causeKinds, ...workloadRoles]), durationMs)
     .default({})
@@ -149,7 +173,7 @@ const limits = z.strictObject({
   personQuiet: durationMs
     .default(600_000)
     .describe(
-      'how long a target is left alone after a person changed it: a restart, another number, limits, configuration or version that the agent did not send, and whatever else the engine puts a person’s name to; not an unsigned stop or removal, which looks like a fault, nor what a controller does',
+      'how long a target is left alone after an operator changed it: a restart, scaling, new limits, configuration or version, or any change that the engine attributes to a person. Changes by controllers, and unattributed stops or removals, do not count',
     ),
 });
 
@@ -160,8 +184,13 @@ const group = z
     slackGroup: z
       .string()
       .regex(/^S[A-Z0-9]{2,}$/, phrase('is not a Slack user-group id such as S0ONCALL'))
-      .optional(),
-    oidcGroup: z.string().min(1).optional().describe('whoever signs in to the page with this group is a member'),
+      .optional()
+      .describe('id of a Slack user group whose members belong to this group'),
+    oidcGroup: z
+      .string()
+      .min(1)
+      .optional()
+      .describe('OpenID Connect group whose members belong to this group in the web UI'),
     users: z
       .array(
         z
@@ -171,7 +200,8 @@ const group = z
             phrase('is not an identity such as unix:maria, slack:U012AB or token:ci'),
           ),
       )
-      .default([]),
+      .default([])
+      .describe('identities: unix:NAME, token:ID, mtls:CN, slack:ID, discord:ID or oidc:SUBJECT'),
     role: role.default('approver').describe('what its members may do: viewer < operator < approver < admin'),
   })
   .refine((value) => value.users.length > 0 || value.slackGroup !== undefined || value.oidcGroup !== undefined, {
@@ -180,63 +210,72 @@ const group = z
   });
 
 const override = z.strictObject({
-  limits: z.array(z.enum(liftable)).min(1).describe('never a quorum, the lease, a hold or STOP'),
+  limits: z
+    .array(z.enum(liftable))
+    .min(1)
+    .describe('limits that may be lifted; never a quorum, the lease, a hold or STOP'),
   by: z.array(id).min(1).describe('groups of `people`'),
-  atMost: durationMs.default(3_600_000),
+  atMost: durationMs.default(3_600_000).describe('longest duration of an override'),
 });
 
 const rung = z.strictObject({
   to: id.describe('a group of `people`'),
-  after: durationMs
-    .default(0)
-    .describe('how long after the call before it, where nobody acknowledged that; at once, where it is absent'),
+  after: durationMs.default(0).describe('delay after the previous page, if that was not acknowledged'),
 });
 
 const window = z.strictObject({
-  cron: z.string().describe('when it begins'),
-  lasts: durationMs,
+  cron: z.string().describe('when it begins, as a five-field cron expression'),
+  lasts: durationMs.describe('its duration'),
   zone: z.string().optional().describe('IANA time zone; the policy’s own where it is not named'),
   effect: restraint,
   why,
 });
 
 const rule = z.strictObject({
-  id,
-  effect: z.enum(effects),
+  id: id.describe('unique name, shown in verdicts'),
+  effect: z.enum(effects).describe('the verdict for the actions that it matches'),
   actions: z
     .array(z.string())
     .min(1)
     .describe(
       'names of the action catalogue, or "*": it restricts every action, and grants those of `actionCatalogue`',
     ),
-  when: z.string().optional().describe('CEL condition; always, where there is none'),
-  approval: approval.optional().describe('may only be stricter than the policy’s own'),
-  earned: z
-    .strictObject({ succeededMin: count, lowerBound: ratio })
+  when: z.string().optional().describe('CEL condition; without one the rule always matches'),
+  approval: approval
     .optional()
-    .describe('an auto rule answers ask until its own verified record clears both'),
+    .describe('`from`, `need`, `oneFromEach` and `expires` for this rule; may only be stricter than `approval`'),
+  earned: z
+    .strictObject({
+      succeededMin: count.describe('minimum number of verified successes'),
+      lowerBound: ratio.describe('minimum lower confidence bound of the success rate'),
+    })
+    .optional()
+    .describe('earned autonomy: an `auto` rule asks until its track record meets both thresholds'),
   why,
 });
 
 const fact = z.union([z.string(), z.number(), z.boolean()]);
 
 const test = z.strictObject({
-  name: z.string().optional(),
-  action: z.string(),
-  target: z.string().min(1),
+  name: z.string().optional().describe('shown when the test fails'),
+  action: z.string().describe('the action to judge'),
+  target: z.string().min(1).describe('id of its target'),
   facts: z.record(z.string(), fact).default({}).describe('facts that differ from a calm, healthy cluster'),
   at: z.string().default('2026-01-07T12:00').describe('local time in the policy’s zone, or with an offset'),
-  expect: z.enum(effects),
+  expect: z.enum(effects).describe('the expected verdict'),
   by: z.string().optional().describe('the rule or limit that must have decided'),
   need: count.optional().describe('how many people must be asked'),
 });
 
 /** The policy file, version 1. */
 export const policySchema = z.strictObject({
-  version: z.literal(1),
-  name: id,
+  version: z.literal(1).describe('version of this format'),
+  name: id.describe('name of the policy'),
   mode: z.enum(modes).describe('ceiling: observe < propose < guarded < autonomous'),
-  timezone: z.string().min(1, phrase('is required: windows have no silent default zone')),
+  timezone: z
+    .string()
+    .min(1, phrase('is required: windows have no silent default zone'))
+    .describe('IANA time zone of windows and tests'),
   people: z.record(id, group).default({}),
   modelMayChoose: z
     .array(z.string())
@@ -250,15 +289,13 @@ export const policySchema = z.strictObject({
     ),
   limits: limits.prefault({}),
   approval: approval
-    .extend({ ownRequest: z.boolean().default(false).describe('whether whoever asked may approve') })
+    .extend({ ownRequest: z.boolean().default(false).describe('whether the requester of an action may approve it') })
     .prefault({}),
   escalation: z
     .array(rung)
     .min(1)
     .optional()
-    .describe(
-      'whom the agent calls, one group after the other, until somebody says that they are on it; else who may approve',
-    ),
+    .describe('groups to page in turn until one acknowledges; by default the groups in `approval.from`'),
   overrides: z.array(override).default([]).describe('which limits people may lift for one incident, and for how long'),
   windows: z.record(id, window).default({}),
   capacity: capacitySchema
