@@ -45,13 +45,13 @@ function score(chapter: Chapter, places: Places): unknown {
   return runScorer(places.scoreDir, chapter.scorer, args);
 }
 
-const shown = (value: number | null) => (value === null ? '-' : value.toFixed(Math.abs(value) < 10 ? 3 : 1));
+export const shown = (value: number | null) => (value === null ? '-' : value.toFixed(Math.abs(value) < 10 ? 3 : 1));
 
 /** Scorers round what they print, which must not make one case look like more. */
 const rounding = 0.001;
 
 /** Whether the goal is reached; and a loss of more than 5 % and more than one case is a setting that learned the files. */
-function verdict({ heldOut, fitted, goal, lowerIsBetter, oneCase = 0 }: Figure): string {
+export function verdict({ heldOut, fitted, goal, lowerIsBetter, oneCase = 0 }: Figure): string {
   if (goal === undefined || heldOut === null || fitted === null) return '';
   const behind = (other: number) => (lowerIsBetter ? heldOut - other : other - heldOut);
   const reach = behind(goal) > 0 ? `missed by ${Number(behind(goal).toPrecision(2))}` : 'reached';
@@ -59,7 +59,7 @@ function verdict({ heldOut, fitted, goal, lowerIsBetter, oneCase = 0 }: Figure):
   return `${goal}: ${reach}${learned ? '; a setting learned the files' : ''}`;
 }
 
-export const columns = ['measure', 'held out', 'fitted', 'difference', 'goal'];
+const columns = ['measure', 'held out', 'fitted', 'difference', 'goal'];
 
 export function cells(figure: Figure): string[] {
   const { name, heldOut, fitted } = figure;

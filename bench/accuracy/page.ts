@@ -6,19 +6,42 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { chapters } from './chapters/all.ts';
 import type { Chapter } from './chapters/chapter.ts';
-import { type Comparison, cells, columns, type Figure } from './comparison.ts';
+import { type Comparison, type Figure, shown, verdict } from './comparison.ts';
 
 const docFile = path.join(import.meta.dirname, '..', '..', 'docs', 'accuracy.md');
 const preface = `# Accuracy on labelled public data
 
-**Held out**: each file (machine, log system, fault type) is judged with settings chosen on the others. **Fitted**: the
-shipped settings, on the files on which they were chosen. A loss of more than 5 % and more than one case is marked as a
-setting that learned the files. Only what a program chooses can be held out: rules and constants that were written while
-looking at all files flatter both columns, and each chapter says which. **Stricter** is from a single trial in which
-such a rule was left to the folds as well, or taken out: other files may well give that, or less. Published results
-were taken under their authors' conditions. How well stated probabilities hold is told in [feedback](feedback.md).`;
-const origin = `Do not edit this page. With the data in ROOT and the outside scorers (Python 3 with numpy) in SCORE, it is made by
-\`npm run -s accuracy -- --held-out --data ROOT --score SCORE --out DIR && node bench/accuracy/page.ts DIR\`.`;
+**Expect lower scores on your own data.** The algorithms were developed on the files below, and several sets are small. On files that
+were never used in development, root cause analysis, alerting and log parsing all scored clearly lower than they do here.
+
+The table gives a cautious figure for each task that [the command](#reproducing-the-figures) reproduces. The sections have the
+other measures, the source of the data and the limits of each figure.`;
+const method = `## Method
+
+- **Held out**: each file (machine, log system or fault type) is scored with settings that were chosen on the others.
+- **Fitted**: the shipped settings, on the files on which they were chosen.
+- Only numeric settings can be held out. Rules and constants that were written with all files in view inflate both columns; each
+  section names them ([ADR 42](adr/0042-figures-are-held-out.md)).
+- Published results were measured under their authors' conditions. [Feedback](feedback.md) covers the calibration of stated probabilities.
+
+| Measure | Meaning |
+| --- | --- |
+| NAB score | 100 for a perfect detector, 0 for one that never alarms; three profiles weigh the errors differently |
+| event F1 | F1 over labelled events, at the detector's own alert threshold |
+| VUS-PR | volume under the precision-recall surface; needs no threshold |
+| GA, PA; FGA, FTA | share of lines that are grouped, or parsed, correctly; the same as F1 over templates |
+| AC@1, AC@3 | share of faults whose true cause is ranked first, or among the first three |
+| OWA, relative MAE | forecast error relative to a naive forecast; lower is better |
+
+## Reproducing the figures
+
+\`\`\`sh
+npm run -s accuracy -- --held-out --data ROOT --score SCORE --out DIR
+node bench/accuracy/page.ts DIR     # rewrites this page; its text is in bench/accuracy
+\`\`\`
+
+Neither the data (ROOT) nor the scorers (SCORE, Python 3 with numpy) are in this repository. The data is a subset of each source,
+converted to the layout that the readers in \`bench/accuracy\` expect. To measure on your own files, use \`homeostat backtest\`.`;
 
 function table(head: readonly string[], rows: readonly string[][]): string {
   return [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
@@ -32,20 +55,36 @@ function wrapped(text = ''): string {
 function section(chapter: Chapter, comparison: Comparison | undefined): string[] {
   const heading = [`## ${chapter.title}`, wrapped(chapter.protocol)];
   if (comparison === undefined) return [...heading, 'Not measured.'];
-  const rows = comparison.figures.map((figure) => [...cells(figure), figure.peers]);
-  const prose = [chapter.heldOut, comparison.chosen.join(' '), chapter.shortfall];
-  return [...heading, table([...columns, 'published or baseline'], rows), ...prose.map((text) => wrapped(text))];
+  const rows = comparison.figures.map((one) => [
+    one.name,
+    shown(one.heldOut),
+    shown(one.fitted),
+    verdict(one),
+    one.peers,
+  ]);
+  const folds = wrapped(comparison.chosen.join(' '));
+  return [
+    ...heading,
+    table(['Measure', 'Held out', 'Fitted', 'Goal', 'Published or baseline'], rows),
+    wrapped(chapter.heldOut),
+    wrapped(chapter.shortfall),
+    folds && `<details><summary>Settings and results of the folds</summary>\n\n${folds}\n\n</details>`,
+  ];
+}
+
+function summaryRows({ title, headline }: Chapter, figures: readonly Figure[] = []): string[][] {
+  const figure = figures.find(({ name }) => name === headline?.measure);
+  if (headline === undefined || figure === undefined) return [];
+  const value = figure.heldOut === null ? `${shown(figure.fitted)} (fitted)` : shown(figure.heldOut);
+  return [[headline.task, title.split(':')[0]!, headline.cases, figure.name.split(':')[0]!, value]];
 }
 
 function page(comparisons: readonly Comparison[]): string {
   const byTitle = new Map(comparisons.map((comparison) => [comparison.title, comparison]));
-  const headline = chapters.flatMap(({ title, measures }) => {
-    const stricter = (figure: Figure) => measures.find(({ name }) => name === figure.name)?.stricter ?? '';
-    const withGoal = byTitle.get(title)?.figures.filter((figure) => figure.goal !== undefined) ?? [];
-    return withGoal.map((figure, at) => [at === 0 ? title.split(':')[0]! : '', ...cells(figure), stricter(figure)]);
-  });
+  const summary = chapters.flatMap((chapter) => summaryRows(chapter, byTitle.get(chapter.title)?.figures));
   const sections = chapters.flatMap((chapter) => section(chapter, byTitle.get(chapter.title)));
-  return `${[preface, table(['set', ...columns, 'stricter'], headline), origin, ...sections].filter(Boolean).join('\n\n')}\n`;
+  const parts = [preface, table(['Task', 'Data', 'Cases', 'Measure', 'Result'], summary), method, ...sections];
+  return `${parts.filter(Boolean).join('\n\n')}\n`;
 }
 
 const files = process.argv.slice(2).map((dir) => path.join(dir, 'held-out.json'));

@@ -7,10 +7,8 @@ export interface Measure {
   readonly at: readonly string[];
   /** What others reach, with their names. */
   readonly peers: string;
-  /** To reach, held out. Measures with a goal are the headline, and those to which the 5 % rule applies. */
+  /** To reach, held out. The 5 % rule applies to measures with a goal. */
   readonly goal?: number;
-  /** What a trial gave in which a rule that has seen all files was left to the folds too, or taken out; `shortfall` tells of it. */
-  readonly stricter?: string;
   readonly lowerIsBetter?: true;
   /** What one case more or less is worth, where the measure counts cases. */
   readonly oneCase?: number;
@@ -20,6 +18,9 @@ export interface Chapter {
   /** The set, as `--only` names it. */
   readonly task: string;
   readonly title: string;
+  /** Its row in the summary, where this chapter has the most cautious figure for a task. */
+  readonly headline?: { readonly task: string; readonly measure: string; readonly cases: string };
+  /** Where the data comes from, and how it is scored. */
   readonly protocol: string;
   readonly scorer: string;
   /** Arguments besides `--pred` and `--threshold`. */
@@ -31,7 +32,7 @@ export interface Chapter {
   readonly measures: readonly Measure[];
   /** What is left out in turn, what is chosen without it, and which rules and constants have seen all files. */
   readonly heldOut?: string;
-  /** Where a figure falls short of its goal: by how much, what was tried, and what the ceiling seems to be. */
+  /** Why the figures may be optimistic, and known weaknesses. */
   readonly shortfall?: string;
 }
 
