@@ -2,7 +2,7 @@
 set -euo pipefail
 # Owned by the namespace, the cluster-scoped object is garbage-collected with it.
 uid=$(kubectl get namespace "$NS" -o jsonpath='{.metadata.uid}')
-kubectl patch crd "buckets.$NS.example.com" --type=merge -p "{metadata: {ownerReferences: [{apiVersion: v1, kind: Namespace, name: $NS, uid: $uid}]}}"
+kubectl patch crd "buckets.$NS.example.com" --type=merge -p "metadata: {ownerReferences: [{apiVersion: v1, kind: Namespace, name: $NS, uid: $uid}]}"
 kubectl wait --for=condition=Established "crd/buckets.$NS.example.com"
 kubectl create -f - <<YAML
 apiVersion: $NS.example.com/v1

@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
 set -euo pipefail
-kubectl patch job reindex -p '{spec: {suspend: false}}'
+kubectl patch job reindex -p 'spec: {suspend: false}'

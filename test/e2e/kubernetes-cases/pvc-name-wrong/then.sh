@@ -2,6 +2,6 @@
 set -euo pipefail
 # Owned by the namespace, the cluster-scoped object is garbage-collected with it.
 uid=$(kubectl get namespace "$NS" -o jsonpath='{.metadata.uid}')
-kubectl patch pv "$NS" --type=merge -p "{metadata: {ownerReferences: [{apiVersion: v1, kind: Namespace, name: $NS, uid: $uid}]}}"
+kubectl patch pv "$NS" --type=merge -p "metadata: {ownerReferences: [{apiVersion: v1, kind: Namespace, name: $NS, uid: $uid}]}"
 kubectl rollout status deploy/gallery --timeout=240s
-kubectl patch deploy/gallery -p '{spec: {template: {spec: {volumes: [{name: data, persistentVolumeClaim: {claimName: photo-store-v2}}]}}}}'
+kubectl patch deploy/gallery -p 'spec: {template: {spec: {volumes: [{name: data, persistentVolumeClaim: {claimName: photo-store-v2}}]}}}'
