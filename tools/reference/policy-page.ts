@@ -74,7 +74,7 @@ export function policyPage(): string {
     'The policy file says what the agent may do. The guard judges each plan against every rule, limit and window, and the strictest verdict wins: `deny`, then `ask` (needs an approval), then `auto`. An action that no rule allows is denied. The order of rules does not matter.',
     'The agent reloads the file when it changes. If the new file is invalid, the last valid policy stays in force, in mode `propose` at most. Editors can use the [JSON Schema](homeostat-policy-v1.schema.json).',
     '## Example',
-    `[${exampleFile}](../../${exampleFile}) restarts workers unattended, except during a weekend freeze:`,
+    `[${exampleFile}](../../${exampleFile}) restarts workers unattended, except during a weekend freeze. \`policy lint\` warns that the freeze also blocks recovery from an outage.`,
     `\`\`\`yaml\n${example}\`\`\``,
     `\`\`\`sh\nhomeostat policy lint ${exampleFile}\nhomeostat policy explain instance.restart worker-1 --policy ${exampleFile} --set target.role=worker\n\`\`\``,
     'Durations are written `90s`, `45m`, `1h30m` or `7d`; shares `"40%"` or `0.4`; rates `1 per 30m`.',
