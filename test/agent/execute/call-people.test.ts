@@ -83,7 +83,7 @@ describe('a grave incident whose plan the guard refuses', () => {
       { person: 'oncall', acknowledgedAtMs: expect.any(Number), acknowledgedBy: 'unix:maria' },
       { person: 'admins', acknowledgedAtMs: expect.any(Number), acknowledgedBy: 'unix:maria' },
     ]);
-    expect(timeline.filter(({ text }) => text === 'unix:maria knows of it')).toHaveLength(1);
+    expect(timeline.filter(({ text }) => text === 'unix:maria is aware of it')).toHaveLength(1);
   });
 
   test('is theirs who took the call in the tool that made it', () => {
