@@ -4,7 +4,7 @@ import { restoreKnowledge } from '../agent/knowledge/restore.ts';
 import { createAgentState } from '../agent/loop.ts';
 import type { AdviceOptions } from '../agent/plan/advise/advise.ts';
 import type { Playbook } from '../agent/plan/playbook.ts';
-import type { Fleet, Journal, LanguageModel, Notifier } from '../agent/ports.ts';
+import type { Fleet, Journal, LanguageModel, Notifier, Twin } from '../agent/ports.ts';
 import { createShell, type Shell } from '../agent/shell.ts';
 import type { AgentFace } from '../agent/views/face.ts';
 import { type LiveFace, liveFace } from '../daemon/live-face.ts';
@@ -42,6 +42,8 @@ export interface AttachOptions {
   /** Who is told outside; nobody unless given. */
   readonly notifiers?: readonly Notifier[];
   readonly fleet?: Fleet;
+  /** The real twin unless given. */
+  readonly twin?: Twin;
   /** A second unless given; more lets a long run take less time. */
   readonly tickMs?: number;
 }
@@ -78,7 +80,7 @@ export function attachAgent(world: World, options: AttachOptions): Shell {
       lease: memoryLease(),
       killSwitch: memoryKillSwitch(),
       notifiers: options.notifiers ?? [],
-      twin: inlineTwin(world.clock, world.timer, world.streams.of('twin')),
+      twin: options.twin ?? inlineTwin(world.clock, world.timer, world.streams.of('twin')),
       model,
       models: null,
       fleet: options.fleet,

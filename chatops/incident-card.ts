@@ -5,6 +5,7 @@ import { type Decision, type Knowledge, silencedUntilMs } from '../agent/views/f
 import { chanceLines, chancesOf } from '../agent/views/feedback.ts';
 import { diagnosisText, labelled } from '../agent/views/incident.ts';
 import { rehearsalText } from '../agent/views/line.ts';
+import { reasonWithoutTwin } from '../agent/views/plan-reason.ts';
 import type { Approval } from '../model/approval.ts';
 import type { ReportedCondition } from '../model/condition.ts';
 import { conditionLines, conditionsOf } from '../model/condition-lines.ts';
@@ -140,6 +141,7 @@ export function planFacts(plan: Plan): Fact[] {
   const reasons = plan.steps.flatMap(({ undoReason }) => (undoReason === null ? [] : [sentence(undoReason)]));
   const claims = plan.steps.flatMap((step) => step.predict ?? []);
   const steps = plan.steps.map((step) => actionName(step.action)).join(t`, then `);
+  const reason = reasonWithoutTwin(plan);
   const notNeeded = [...new Set(reasons)].join('; ');
   const undo = undone > 0 ? t`${undone} of ${plan.steps.length} steps` : t`not needed: ${notNeeded}`;
   return [
@@ -147,6 +149,7 @@ export function planFacts(plan: Plan): Fact[] {
     { label: t`Undo`, value: [escapeText(undo)] },
     ...(plan.gain === undefined ? [] : [{ label: t`Gains`, value: [told(plan.gain)] }]),
     { label: t`Twin`, value: [escapeText(rehearsalText(plan.rehearsal))] },
+    ...(reason === null ? [] : [{ label: t`Reason`, value: [escapeText(reason)] }]),
     ...claims.slice(0, 2).map((claim) => ({ label: t`Expects`, value: [claimText(claim)] })),
   ];
 }

@@ -182,5 +182,7 @@ export interface Diagnosis {
   /** What would settle it but was not seen. */
   readonly notSeen: readonly Statement[];
   readonly abstained: Statement | null;
+  /** Only in an abstention: where to look, the likeliest first. None is sure enough to count as a cause. */
+  readonly suspects?: readonly RankedCause[];
   readonly model: string;
 }

@@ -7,7 +7,7 @@ export interface PicturedSeries {
   readonly entity: EntityRef;
   readonly metric: string;
   readonly type: 'gauge' | 'counter';
-  /** Last sample of each step, oldest first, in the metric's unit; NaN where none was measured. */
+  /** Last sample of each step (counters are interpolated to even distances), oldest first, in the metric's unit; NaN where none was measured. */
   readonly values: Float64Array;
 }
 

@@ -1,21 +1,26 @@
 /**
  * `npm run nightly [-- NAME...]`: the long campaigns at their full counts, one after another, or those with a word in their name;
  * prints a table and exits 1 if any failed.
- * A campaign is one line in the list below.
+ * `--seeds A..B` chooses the scenarios of `generated`. A campaign is one line in the list below.
  */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 
 interface Campaign {
   readonly name: string;
   readonly command: readonly [string, ...string[]];
 }
 
+const { values, positionals: words } = parseArgs({ options: { seeds: { type: 'string' } }, allowPositionals: true });
+const seeds = values.seeds === undefined ? [] : ['--seeds', values.seeds];
+
 const campaigns: readonly Campaign[] = [
   {
     name: 'built-in scenarios, 50 seeds',
     command: ['./bin/homeostat', 'chaos', 'run', 'sim/scenarios', '--seeds', '1..50'],
   },
+  { name: 'generated', command: ['npm', 'run', '-s', 'campaign:generated', '--', ...seeds] },
   { name: 'nobody loses less than the oracle', command: ['npm', 'run', '-s', 'campaign:limit', '--', '--count', '3'] },
   { name: 'whole-system simulation', command: ['./bin/homeostat', 'chaos', 'campaign', '--seeds', '1..1000'] },
   { name: 'replay of a month', command: ['npm', 'run', '-s', 'campaign:past', '--', '--days', '30'] },
@@ -59,7 +64,6 @@ const campaigns: readonly Campaign[] = [
 ];
 
 const cwd = fileURLToPath(new URL('..', import.meta.url));
-const words = process.argv.slice(2);
 const chosen = campaigns.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)));
 if (chosen.length === 0) {
   console.error(

@@ -1,7 +1,8 @@
 import { type Branch, heldShare } from './branch.ts';
 import type { FlowInstance, FlowModel } from './flow-model.ts';
-import { flowThrough, oldestOf, regroup, stuckLane } from './lanes.ts';
+import { flowThrough, oldestOf, regroup, stuckLane, totalOf } from './lanes.ts';
 import type { Luck } from './luck.ts';
+import { serviceLimits } from './services.ts';
 import { pastSteps, pour, put, take, type Waiting } from './waiting.ts';
 
 /** Runs one branch for one step: processes, replica groups, then the queues. */
@@ -11,7 +12,31 @@ export function advance(model: FlowModel, branch: Branch, luck: Luck, step: numb
   for (let n = 0; n < luck.fills.length; n++) branch.freeBytes[n]! -= luck.fills[n]!;
   becomeSound(model, branch, luck, fromMs);
   for (const [g] of model.groups.entries()) followLeader(model, branch, luck, g, fromMs);
-  for (const [q] of model.queues.entries()) flow(model, branch, luck, q, step);
+  if (fromMs >= luck.packetLossEndsMs) branch.lossy.fill(0);
+  const paces = model.queues.map((_, q) => paceOf(model, branch, luck, q, fromMs));
+  const totalPace = (q: number) => model.queues[q]!.readers.reduce((sum, i) => sum + paces[q]!(i), 0);
+  const limits = serviceLimits(
+    model.services,
+    (q) => Math.min(totalPace(q), totalOf(branch.lanes[q]!) + luck.arrivals[q]![step]! * branch.loadFactor[q]!),
+    (i) => restOfStep(branch.upFromMs[i]!, fromMs, model.stepMs),
+  );
+  for (const [q, pace] of paces.entries()) {
+    const limit = limits.get(q);
+    const share = limit ? limit / totalPace(q) : (limit ?? 1);
+    flow(model, branch, luck, q, step, (i) => pace(i) * share);
+  }
+}
+
+/** What each consumer of a queue could finish in this step, if the services that it calls kept up. */
+function paceOf(model: FlowModel, branch: Branch, luck: Luck, q: number, fromMs: number): (i: number) => number {
+  const queue = model.queues[q]!;
+  const factor =
+    branch.paused[q] === 1 ? 0 : queue.efficiency * luck.capacity[q]! * openShare(model, branch, q, fromMs);
+  const isLeaderLossy = queue.groups.some((g) => branch.lossy[branch.leader[g]!] === 1);
+  return (i) => {
+    const delivered = isLeaderLossy || branch.lossy[i] === 1 ? (model.instances[i]!.link?.share ?? 1) : 1;
+    return branch.perStep[i]! * workShare(model, branch, i, fromMs) * factor * delivered;
+  };
 }
 
 /** At its limit a process is killed, and stays dead unless its engine starts it again. */
@@ -97,7 +122,14 @@ function workShare({ instances, stepMs }: FlowModel, branch: Branch, i: number, 
 /** Nothing waits that would not have been read anyhow, ms. */
 const drainedMs = 5_000;
 
-function flow(model: FlowModel, branch: Branch, luck: Luck, q: number, step: number): void {
+function flow(
+  model: FlowModel,
+  branch: Branch,
+  luck: Luck,
+  q: number,
+  step: number,
+  could: (i: number) => number,
+): void {
   const { stepMs, queues } = model;
   const queue = queues[q]!;
   const fromMs = step * stepMs;
@@ -107,9 +139,6 @@ function flow(model: FlowModel, branch: Branch, luck: Luck, q: number, step: num
     branch.loadFactor[q] = 1;
   }
   const arrived = luck.arrivals[q]![step]! * branch.loadFactor[q]!;
-  const factor =
-    branch.paused[q] === 1 ? 0 : queue.efficiency * luck.capacity[q]! * openShare(model, branch, q, fromMs);
-  const could = (i: number) => branch.perStep[i]! * workShare(model, branch, i, fromMs) * factor;
   if (queue.partitions === null) {
     flowShared(branch, q, queue.readers, heldShare(queue, branch, fromMs), arrived, could, step);
   } else {
@@ -122,7 +151,8 @@ function flow(model: FlowModel, branch: Branch, luck: Luck, q: number, step: num
     const toEach = (arrived - ofHotKey) / lanes.waiting.length;
     flowThrough(lanes, step, toEach, (rank) => could(queue.readers[rank]!), ofHotKey);
   }
-  branch.ageMs[q] = Math.max(queue.restAgeMs, oldestOf(branch.lanes[q]!, step, stepMs) * luck.ages[q]!);
+  const oldestMs = oldestOf(branch.lanes[q]!, step, stepMs) * luck.ages[q]!;
+  branch.ageMs[q] = Math.max(queue.restAgeMs, oldestMs + Math.min(oldestMs, luck.unseenAgeMs[q]!));
 }
 
 /** All readers take from one queue, but for the share that stuck ones keep to themselves. */

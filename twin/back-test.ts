@@ -67,8 +67,9 @@ function missOf(picture: ClusterPicture, then: FlowModel, now: FlowModel, steps:
     for (const [i, one] of now.instances.entries()) {
       branch.upFromMs[i] = up[i]![step] === 1 ? 0 : Number.POSITIVE_INFINITY;
       branch.holdsUntilMs[i] = one.holdsMessages && up[i]![step] === 0 ? Number.POSITIVE_INFINITY : -1;
-      const hasChanged = isSlow(one) || one.formerPerStep !== undefined;
+      const hasChanged = isSlow(one) || one.formerPerStep !== undefined || one.retriedShare > 0;
       if (hasChanged && steps - step <= one.slowForMs / known.stepMs) branch.perStep[i] = one.perStep;
+      if (one.link && steps - step <= one.link.sinceMs / known.stepMs) branch.perStep[i] = one.perStep * one.link.share;
     }
     for (const [q, queue] of known.queues.entries())
       branch.paused[q] = wasBlocked(history, queue.id, queue.arrivals.level, fromStep + step) ? 1 : 0;
@@ -107,16 +108,20 @@ function whatHappened(history: History, known: FlowModel, fromStep: number): Luc
     arrivals,
     capacity: new Float64Array(known.queues.length).fill(1),
     ages: new Float64Array(known.queues.length).fill(1),
+    unseenAgeMs: new Float64Array(known.queues.length),
     growth: new Float64Array(known.instances.length),
     fills: new Float64Array(known.nodes.length),
     startMs: new Float64Array(known.instances.length),
     failoverMs: new Float64Array(known.groups.length),
     backMs: never,
     soundFromMs: never,
+    // The measured share is put into each consumer's pace instead.
+    packetLossEndsMs: 0,
     handoverMs: Number.POSITIVE_INFINITY,
     sessionMs: 0,
     rebootMs: 0,
     delayMs: 0,
+    lossErrorMs: 0,
     hotKeyMs: known.queues.map(({ hotKey }) => [
       (history.steps - fromStep - (hotKey?.steps ?? 0)) * known.stepMs,
       Number.POSITIVE_INFINITY,

@@ -8,6 +8,8 @@ export interface Branch {
   /** From when on each instance works; infinite while it is down. */
   readonly upFromMs: Float64Array;
   readonly perStep: Float64Array;
+  /** 1 for each instance that loses packets. */
+  readonly lossy: Uint8Array;
   readonly memory: Float64Array;
   readonly growth: Float64Array;
   /** Until when an instance that does not work keeps its share of the messages; -1 for one that keeps none. */
@@ -37,6 +39,7 @@ export function createBranch(model: FlowModel, luck: Luck, steps: number): Branc
   return {
     upFromMs,
     perStep: Float64Array.from(instances, (one) => one.perStep),
+    lossy: Uint8Array.from(instances, (one) => (one.isLossy ? 1 : 0)),
     memory: Float64Array.from(instances, (one) => one.memoryBytes),
     growth: Float64Array.from(luck.growth),
     holdsUntilMs,
@@ -112,7 +115,7 @@ function lackingIn({ instances }: FlowModel, queue: FlowQueue, { owner }: Lanes,
   for (const rank of owner) if (rank !== -1) counts[rank]!++;
   return [...owner].map((rank) => {
     const reader = rank === -1 ? undefined : instances[queue.readers[rank]!]!;
-    const could = reader?.works ? reader.perStep / counts[rank]! : 0;
+    const could = reader?.works ? (reader.perStep * (reader.link?.share ?? 1)) / counts[rank]! : 0;
     return could > 0.97 * arrive ? 0 : arrive * overSteps;
   });
 }

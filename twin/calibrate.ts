@@ -8,6 +8,9 @@ import type { FlowGroup, FlowInstance, FlowModel, FlowNode, FlowQueue, FlowSlo }
 import { groupsOf, queueOf } from './flow-queue.ts';
 import { History, medianOf } from './history.ts';
 import { growthOf, memoryOf } from './memory.ts';
+import { withPacketLoss } from './packet-loss.ts';
+import { isRetrying, retriesOf } from './retries.ts';
+import { servicesOf } from './services.ts';
 
 /** Right after its start an instance fails health checks without being ill, ms. */
 const youngMs = 30_000;
@@ -25,8 +28,8 @@ export function calibrate(picture: ClusterPicture, asOf = picture.steps): Calibr
   const history = new History(picture, asOf);
   const { inventory } = picture;
   const assumptions: Statement[] = [];
-  const instances = instancesOf(picture, history);
-  const indexOf = new Map(instances.map(({ id }, index) => [id, index]));
+  const measured = instancesOf(picture, history);
+  const indexOf = new Map(measured.map(({ id }, index) => [id, index]));
   const groups = inventory.replicaGroups.map(
     (group): FlowGroup => ({
       id: group.id,
@@ -36,6 +39,8 @@ export function calibrate(picture: ClusterPicture, asOf = picture.steps): Calibr
       failoversMs: queuesOn(group.id, inventory).flatMap((id) => stoppagesOf(id, history)),
     }),
   );
+  const instances = withPacketLoss(measured, groups, inventory, history);
+  const services = servicesOf(inventory, instances, history);
   const queues: FlowQueue[] = [];
   for (const { id } of inventory.queues) {
     const queue = queueOf(id, inventory, history, instances, groups);
@@ -49,7 +54,7 @@ export function calibrate(picture: ClusterPicture, asOf = picture.steps): Calibr
   const nodes = inventory.nodes.map((node) => nodeOf(node, history));
   return {
     ok: true,
-    model: { stepMs: picture.stepMs, inventory, instances, queues, groups, nodes, slos, assumptions },
+    model: { stepMs: picture.stepMs, inventory, instances, queues, groups, services, nodes, slos, assumptions },
   };
 }
 
@@ -66,7 +71,7 @@ function instancesOf({ inventory, shapes, atMs: nowMs }: ClusterPicture, history
   const nodeIndex = new Map(inventory.nodes.map(({ id }, index) => [id, index]));
   const reads = queueByWorkload(inventory);
   const needs = neededBy(inventory);
-  const own = new Map(inventory.instances.map((instance) => [instance.id, capacityOf(instance, history)]));
+  const own = netCapacities(inventory, reads, history);
   const memory = memoryOf(inventory, history);
   const sound = new Map(inventory.workloads.map(({ id }) => [id, soundCapacity(id, inventory, own)]));
   return inventory.instances.map((instance): FlowInstance => {
@@ -81,7 +86,7 @@ function instancesOf({ inventory, shapes, atMs: nowMs }: ClusterPicture, history
     const deaf = instance.ready === false && !young;
     const stuck = runs && consumes !== -1 && (deaf || isStuck(instance, inventory, history));
     const works = runs && !stuck && !deaf;
-    const { perStep, sinceMs } = own.get(instance.id)!;
+    const { perStep, sinceMs, retriedShare } = own.get(instance.id)!;
     return {
       id: instance.id,
       workloadId: instance.workloadId,
@@ -97,11 +102,27 @@ function instancesOf({ inventory, shapes, atMs: nowMs }: ClusterPicture, history
       needs: needs.get(instance.workloadId) ?? [],
       perStep: Number.isNaN(perStep) ? ofPeers : perStep,
       slowForMs: sinceMs,
+      retriedShare,
       soundPerStep: Math.max(ofPeers, Number.isNaN(perStep) ? 0 : perStep),
       limitBytes: instance.memoryLimitBytes ?? Number.POSITIVE_INFINITY,
       ...memory.get(instance.id)!,
     };
   });
+}
+
+/** What each instance can take off its queue: its attempts, less those that fail and come back. */
+function netCapacities({ instances, queues }: Inventory, reads: ReadonlyMap<string, number>, history: History) {
+  const consumers = Map.groupBy(instances, ({ workloadId }) => reads.get(workloadId));
+  const retrying = queues.map(({ id }, q) => isRetrying(id, consumers.get(q) ?? [], history));
+  return new Map(
+    instances.map((instance) => {
+      const { perStep, sinceMs } = capacityOf(instance, history);
+      const retries = retrying[reads.get(instance.workloadId) ?? -1] ? retriesOf(instance, history) : null;
+      const retriedShare = retries?.share ?? 0;
+      const changedMs = retries?.sinceMs || sinceMs;
+      return [instance.id, { perStep: perStep * (1 - retriedShare), sinceMs: changedMs, retriedShare }];
+    }),
+  );
 }
 
 function queuesOn(groupId: string, inventory: Inventory): string[] {

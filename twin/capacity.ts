@@ -1,6 +1,7 @@
 import type { EntityRef } from '../model/entity.ts';
 import type { Instance, Inventory } from '../model/inventory.ts';
 import { type History, medianOf, numbersOf } from './history.ts';
+import { attemptsOf } from './retries.ts';
 
 /** Two minutes: what an instance can do now. */
 export const recentSteps = 12;
@@ -17,7 +18,7 @@ const changedShare = 0.2;
 const computingShare = 0.8;
 
 export interface Capacity {
-  /** Items per step when it always had work; NaN where it has done nothing in the picture. */
+  /** Attempts per step when it always had work; NaN where it has done nothing in the picture. */
   readonly perStep: number;
   /** How long it has been as fast as it is now, as far as is known, ms. */
   readonly sinceMs: number;
@@ -28,9 +29,10 @@ export interface Capacity {
  * by the utilisation law from the share of its processor that its throughput took where others compute there too; by
  * whichever is less where an item also waits.
  */
-export function capacityOf({ id, cpuLimitCores }: Instance, history: History): Capacity {
+export function capacityOf(instance: Instance, history: History): Capacity {
+  const { id, cpuLimitCores } = instance;
   const entity: EntityRef = { kind: 'instance', id };
-  const done = history.increments(entity, 'work.completed');
+  const done = attemptsOf(instance, history);
   const took = history.values(entity, 'work.duration');
   const worked = [...done.keys()].filter((i) => done[i]! > 0).slice(-recentSteps);
   if (worked.length < 2) return { perStep: Number.NaN, sinceMs: 0 };

@@ -1,5 +1,4 @@
 import type { ActionName, ActionSpec } from '../model/actions.ts';
-import type { CauseKind } from '../model/incident.ts';
 import type { Plan } from '../model/plan.ts';
 import { type Statement, stated } from '../model/statement.ts';
 import { comeUp, hasRoom, takeDown } from './advance.ts';
@@ -60,17 +59,6 @@ const notModelled: Readonly<Partial<Record<ActionName, Statement>>> = {
   'job.stop': stated('jobs-unknown'),
 };
 
-/** Why the twin has nothing to say about a cluster in this trouble; null where it may have. */
-export function whyNotKnown(cause: CauseKind): Statement | null {
-  const why = unknownCauses[cause];
-  return why === undefined ? null : stated('about', { what: cause, why });
-}
-
-/** What these do shows too late in waiting times for a back-test to notice. */
-const unknownCauses: Readonly<Partial<Record<CauseKind, Statement>>> = {
-  'packet-loss': stated('packet-loss-unknown'),
-};
-
 /** The plan's actions one after another, from when they begin. All of them must be modelled. */
 export function interventionsOf(plan: Plan, model: FlowModel, luck: Luck): Intervention[] {
   let atMs = luck.delayMs;
@@ -125,7 +113,7 @@ const effects: Readonly<Partial<Record<ActionName, Modelled>>> = {
   'node.cordon': () => none,
   'node.uncordon': () => none,
   'node.unpark': () => ({ ...none, tookMs: 30_000 }),
-  'node.drain': ({ target, params }, scene) => restarted(scene, (one) => one.nodeId === target.id, graceOf(params)),
+  'node.drain': drained,
   'node.reboot': ({ target }, scene) => restarted(scene, (one) => one.nodeId === target.id, 0, scene.luck.rebootMs),
   'node.park': ({ target }, scene) =>
     once(scene.atMs, (branch) => {
@@ -180,6 +168,16 @@ function restarted(scene: Scene, concerns: (one: FlowInstance) => boolean, grace
     },
     tookMs,
   );
+}
+
+/** A restart on other nodes, which leaves a lossy link behind. */
+function drained({ target, params }: ActionSpec, scene: Scene): Effect {
+  const isMoved = (one: FlowInstance) => one.nodeId === target.id;
+  const { tookMs, interventions } = restarted(scene, isMoved, graceOf(params));
+  const change = (branch: Branch) => {
+    for (const [i, one] of scene.model.instances.entries()) if (isMoved(one)) branch.lossy[i] = 0;
+  };
+  return { tookMs, interventions: [...interventions, { atMs: scene.atMs, change }] };
 }
 
 /** More instances come up together, as far as there are any prepared in the model; of fewer, the youngest go. */

@@ -33,6 +33,12 @@ export interface FlowInstance {
   readonly formerPerStep?: number;
   /** How long it has been as fast as it is now, ms. */
   readonly slowForMs: number;
+  /** Its node or its own interface loses packets. */
+  readonly isLossy?: boolean;
+  /** The share of `perStep` that gets through while it or its queue's leader loses packets, and since when that is so. */
+  readonly link?: { readonly share: number; readonly sinceMs: number };
+  /** Share of its attempts that fail and are retried; `perStep` counts only the others. */
+  readonly retriedShare: number;
   /** NaN where unknown. */
   readonly memoryBytes: number;
   readonly baseBytes: number;
@@ -46,6 +52,8 @@ export interface FlowQueue {
   readonly id: string;
   readonly depth: number;
   readonly ageMs: number;
+  /** By how much a rising age may have grown since its last sample, at least and at most, ms. */
+  readonly unseenAgeMs: readonly [number, number];
   /** Age while nothing waits, ms. */
   readonly restAgeMs: number;
   readonly paused: boolean;
@@ -97,6 +105,16 @@ export interface FlowGroup {
   readonly failoversMs: readonly number[];
 }
 
+/** A workload that the consumers of one or more queues call for every item. */
+export interface FlowService {
+  readonly id: string;
+  /** Indexes of its instances, and of the queues whose consumers call it. */
+  readonly servers: readonly number[];
+  readonly queues: readonly number[];
+  /** For how many of its callers' items one server is enough, per step. */
+  readonly itemsPerServer: number;
+}
+
 export interface FlowSlo {
   readonly slo: Slo;
   readonly queue: number;
@@ -119,6 +137,7 @@ export interface FlowModel {
   readonly instances: readonly FlowInstance[];
   readonly queues: readonly FlowQueue[];
   readonly groups: readonly FlowGroup[];
+  readonly services: readonly FlowService[];
   readonly nodes: readonly FlowNode[];
   readonly slos: readonly FlowSlo[];
   readonly assumptions: readonly Statement[];

@@ -27,6 +27,7 @@ export function queueOf(
     id,
     depth,
     ageMs: Number.isNaN(age) ? 0 : age,
+    unseenAgeMs: unseenAge(history, entity),
     restAgeMs,
     paused: inventory.queues[index]!.consumerPaused,
     partitions,
@@ -45,6 +46,16 @@ export function queueOf(
     hotKey: null,
     stuckFromMs: Number.POSITIVE_INFINITY,
   };
+}
+
+/** The last sample lies somewhere in its step, and was on its way for a while; the age has gone on rising as before. */
+function unseenAge(history: History, queue: EntityRef): [number, number] {
+  const ages = history.values(queue, 'queue.oldest_age');
+  const [before, last] = [...ages.keys()].filter((step) => !Number.isNaN(ages[step]!)).slice(-2);
+  if (before === undefined || last === undefined) return [0, 0];
+  const perStep = Math.min(history.stepMs, Math.max(0, (ages[last]! - ages[before]!) / (last - before)));
+  const missed = ages.length - 1 - last;
+  return [missed * perStep, (missed + 2) * perStep];
 }
 
 /** Age of the oldest message in the quieter half of the past; a queue that is never empty has one too. */
@@ -71,12 +82,16 @@ function efficiencyOf(
   isPartitioned: boolean,
 ): number {
   if (readers.some(({ holdsMessages }) => holdsMessages)) return 1;
+  // What gets through a lossy link is itself measured from what was done.
+  if (readers.some(({ link }) => link !== undefined)) return 1;
   const working = readers.filter(({ works }) => works);
   const possible = working.reduce((sum, { perStep }) => sum + perStep, 0);
   const done = history.increments(queue, 'queue.dequeued');
   const depth = history.values(queue, 'queue.depth');
+  // Steps from before the consumers began to fail do not compare with what they can do now.
+  const changedMs = readers.flatMap((one) => (one.retriedShare > 0 ? one.slowForMs : []));
   const full = [...done.keys()]
-    .slice(-recentSteps)
+    .slice(-Math.min(recentSteps, ...changedMs.map((ms) => ms / history.stepMs)))
     .filter((i) => depth[i - 1]! > possible && depth[i]! > possible && done[i]! > 0);
   if (possible === 0 || full.length < 2) return 1;
   const did = medianOf(full.map((i) => done[i]!));

@@ -1,6 +1,9 @@
 import { type EntityRef, entityKey } from '../model/entity.ts';
 import type { ClusterPicture } from '../model/picture.ts';
 
+/** A gap of more steps than this is longer than any usual scrape interval. */
+const awaySteps = 6;
+
 /** The recent past by entity and metric, step by step, up to `asOf`: what a back-test may know ends earlier than the picture. */
 export class History {
   readonly stepMs: number;
@@ -42,7 +45,10 @@ export class History {
       if (Number.isNaN(value)) continue;
       if (last >= 0) {
         const step = value >= values[last]! ? value - values[last]! : value;
-        grown.fill(step / (i - last), last + 1, i + 1);
+        // A process that comes back after a long absence did nothing while it was away.
+        const wasAway = entity.kind === 'instance' && value < values[last]! && i - last > awaySteps;
+        if (wasAway) grown.fill(0, last + 1, i)[i] = step;
+        else grown.fill(step / (i - last), last + 1, i + 1);
       }
       last = i;
     }
@@ -55,6 +61,11 @@ export function numbersOf(values: Float64Array, from = 0, to = values.length): n
   for (let i = Math.max(0, from); i < Math.min(to, values.length); i++)
     if (!Number.isNaN(values[i]!)) found.push(values[i]!);
   return found;
+}
+
+/** The sum of several series in one step, without those that were not measured. */
+export function sumAt(series: readonly Float64Array[], step: number): number {
+  return series.reduce((sum, values) => sum + (values[step] || 0), 0);
 }
 
 export function meanOf(values: readonly number[]): number {

@@ -9,8 +9,10 @@ export interface Luck {
   readonly arrivals: readonly Float64Array[];
   /** Factor on what the readers of each queue can do. */
   readonly capacity: Float64Array;
-  /** Factor on the ages that each queue's model tells: the measured ones are some seconds old. */
+  /** Factor on the ages that each queue's model tells. */
   readonly ages: Float64Array;
+  /** By how much each queue's age has grown since it was last measured, ms. */
+  readonly unseenAgeMs: Float64Array;
   /** How fast each instance's memory grows: its growth per step. */
   readonly growth: Float64Array;
   /** How fast each node's disk fills: its growth per step. */
@@ -21,6 +23,8 @@ export interface Luck {
   readonly backMs: Float64Array;
   /** When an instance that has become slow does again what it could, ms; infinite for others. */
   readonly soundFromMs: Float64Array;
+  /** When packet loss ends by itself, ms. */
+  readonly packetLossEndsMs: number;
   /** From the loss of a leader until the next one serves, per group, ms. */
   readonly failoverMs: Float64Array;
   /** Until what a stuck reader holds is given to others, ms. */
@@ -30,6 +34,8 @@ export interface Luck {
   readonly rebootMs: number;
   /** From when until when a queue's hot key is there, ms. */
   readonly hotKeyMs: readonly (readonly [from: number, until: number])[];
+  /** Added to any loss: the model does not resolve when within a step a violation begins or ends, ms. */
+  readonly lossErrorMs: number;
   /** From the rehearsal to the first call, ms: hold-down, fresh facts, the call. */
   readonly delayMs: number;
 }
@@ -43,6 +49,8 @@ export const assumed = {
   rebootMs: [40_000, 180_000],
   delayMs: [0, 35_000],
 } as const;
+/** So many plans begin at once, because their hold-down is over when they are made. */
+const atOnceShare = 0.5;
 /** What instances can do is known to this share, one standard deviation. */
 const capacitySd = 0.007;
 /** So is what their waiting messages' ages are. */
@@ -65,16 +73,19 @@ export function drawLuck(model: FlowModel, steps: number, random: RandomStream):
     arrivals: model.queues.map((queue) => drawArrivals(queue.arrivals, steps, random)),
     capacity: Float64Array.from(model.queues, () => Math.max(0.5, 1 + capacitySd * random.normal())),
     ages: Float64Array.from(model.queues, () => Math.max(0.5, 1 + ageSd * random.normal())),
+    unseenAgeMs: Float64Array.from(model.queues, ({ unseenAgeMs }) => between(unseenAgeMs)),
     growth: Float64Array.from(model.instances, growing),
     fills: Float64Array.from(model.nodes, growing),
-    startMs: Float64Array.from(model.instances, ({ shape }) => between(shape.startMs)),
+    startMs: startMs(model, random),
     backMs: backMs(model, random),
     soundFromMs: soundFromMs(model, random),
     failoverMs: Float64Array.from(model.groups, (group) => between(failoverBounds(group))),
     handoverMs: handover(model, random),
     sessionMs: scaleBetween(assumed.sessionMs),
     rebootMs: between(assumed.rebootMs),
-    delayMs: between(assumed.delayMs),
+    delayMs: random.next() < atOnceShare ? assumed.delayMs[0] : between(assumed.delayMs),
+    packetLossEndsMs: packetLossEndsMs(model, random),
+    lossErrorMs: (model.stepMs / 2) * random.normal(),
     hotKeyMs: model.queues.map(({ hotKey }) => [
       0,
       hotKey === null ? 0 : lastsOnMs(hotKey.steps * model.stepMs, random),
@@ -86,6 +97,16 @@ export function drawLuck(model: FlowModel, steps: number, random: RandomStream):
 export function failoverBounds({ failoversMs }: FlowGroup): readonly [number, number] {
   if (failoversMs.length === 0) return assumed.failoverMs;
   return [0.6 * Math.min(...failoversMs), 1.6 * Math.max(...failoversMs)];
+}
+
+/** The replicas of a workload run one image, so they all start fast or all slowly. */
+function startMs({ instances }: FlowModel, random: RandomStream): Float64Array {
+  const byWorkload = new Map<string, number>();
+  return Float64Array.from(instances, ({ workloadId, shape }) => {
+    const drawn = byWorkload.get(workloadId) ?? random.between(...shape.startMs);
+    byWorkload.set(workloadId, drawn);
+    return drawn;
+  });
 }
 
 /** All instances of a node come back together, or none. */
@@ -110,6 +131,11 @@ function soundFromMs({ instances }: FlowModel, random: RandomStream): Float64Arr
     byNode.set(one.nodeId, drawn);
     return drawn;
   });
+}
+
+function packetLossEndsMs({ instances }: FlowModel, random: RandomStream): number {
+  const soFarMs = instances.reduce((most, { link }) => Math.max(most, link?.sinceMs ?? 0), 0);
+  return soFarMs === 0 ? 0 : lastsOnMs(soFarMs, random);
 }
 
 /** Of any order between seconds and ten minutes, but longer than it has lasted. */

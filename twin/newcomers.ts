@@ -10,12 +10,22 @@ export function withNewcomers(model: FlowModel, plan: Plan): FlowModel {
     action.name === 'workload.scale' ? newcomersOf(model, action.target.id, action.params.to) : [],
   );
   if (added.length === 0) return model;
-  const instances = [...model.instances, ...added];
+  const all = [...model.instances, ...added];
+  const joined = (members: readonly number[]): number[] => {
+    const workloads = new Set(members.map((i) => all[i]!.workloadId));
+    return [
+      ...members,
+      ...added.flatMap((one, n) => (workloads.has(one.workloadId) ? [model.instances.length + n] : [])),
+    ];
+  };
+  const instances = all.map((one) => ({ ...one, needs: one.needs.map(joined) }));
+  const services = model.services.map((service) => ({ ...service, servers: joined(service.servers) }));
   const queues = model.queues.map((queue, q) => ({
     ...queue,
     readers: [...instances.keys()].filter((i) => instances[i]!.consumes === q),
+    writers: joined(queue.writers),
   }));
-  return { ...model, instances, queues };
+  return { ...model, instances, queues, services };
 }
 
 function newcomersOf(model: FlowModel, workloadId: string, to: number): FlowInstance[] {
@@ -32,6 +42,7 @@ function newcomersOf(model: FlowModel, workloadId: string, to: number): FlowInst
     state: 'stopped' as const,
     works: false,
     holdsMessages: false,
+    isLossy: false,
     perStep: like.soundPerStep,
     memoryBytes: Number.NaN,
     growthPerStep: 0,

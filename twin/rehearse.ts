@@ -6,7 +6,7 @@ import { advance } from './advance.ts';
 import { backTest, type Proof } from './back-test.ts';
 import { type Branch, createBranch } from './branch.ts';
 import { calibrate } from './calibrate.ts';
-import { type Intervention, interventionsOf, whyNotKnown, whyNotModelled } from './effects.ts';
+import { type Intervention, interventionsOf, whyNotModelled } from './effects.ts';
 import type { FlowModel, FlowSlo } from './flow-model.ts';
 import { totalOf } from './lanes.ts';
 import { lossesOf, type RehearsalOptions } from './losses.ts';
@@ -44,7 +44,7 @@ function rehearseOnFlows(plans: readonly Plan[], picture: ClusterPicture, option
     const troubled = withTrouble(calibrated.model, picture, plan);
     if (!troubled.ok) return { status: 'cannot-rehearse', why: troubled.why };
     const { model } = troubled;
-    const strange = [heldBack(model), whyNotKnown(plan.cause.kind)]
+    const strange = [heldBack(model)]
       .concat(plan.steps.map(({ action }) => whyNotModelled(action, model)))
       .find((why) => why !== null);
     if (strange != null) return { status: 'cannot-rehearse', why: strange };
@@ -106,7 +106,7 @@ function play(model: FlowModel, luck: Luck, steps: number, interventions: readon
     const bad = model.slos.reduce((sum, slo) => sum + lostShare(branch, slo, before[slo.queue]!), 0);
     if (bad > 0) badUntil = step;
     lost += bad * model.stepMs;
-    lostMs[step] = lost;
+    lostMs[step] = lost === 0 ? 0 : Math.min(Math.max(0, lost + luck.lossErrorMs), endMs * model.slos.length);
   }
   return { lostMs, calm: badUntil < steps - calmSteps, branch };
 }
@@ -147,6 +147,14 @@ function assumptionsOf(model: FlowModel): Statement[] {
     ...where(
       instances.some(({ works, state }) => !works && state === 'unknown'),
       stated('unseen-may-return'),
+    ),
+    ...where(
+      instances.some(({ retriedShare }) => retriedShare > 0),
+      stated('failures-are-retried'),
+    ),
+    ...where(
+      instances.some(({ link }) => link !== undefined),
+      stated('packet-loss-may-end'),
     ),
     ...where(instances.some(isSlow), stated('slow-may-recover')),
     ...where(

@@ -38,6 +38,8 @@ export interface Diagnosis {
   /** Worst first; empty: abstains. */
   readonly suspects: readonly Suspect[];
   readonly abstained: string | null;
+  /** Only in an abstention: the services that came nearest to being unusual, the nearest first. */
+  readonly weakSuspects: readonly Suspect[];
   /** What would make the answer surer. */
   readonly wouldSettle: readonly string[];
 }
@@ -49,6 +51,7 @@ const usualRowsMax = 4_000;
 const usualRowsMin = 10;
 /** Against a metric that never moved any change is endless times usual; more than this says no more. */
 const timesUsualMax = 1_000;
+const weakSuspectsMax = 5;
 /** Beyond this, sums overflow; no metric of a cluster is that large. */
 const valueMax = 1e100;
 
@@ -63,17 +66,40 @@ const everywhere = '\u0000';
  * speaks most decides: several quantiles of one latency are no independent witnesses.
  */
 export function backtestDiagnose(incident: Incident, settings = flowSettings): Diagnosis {
-  const { rows, startRow, services } = incident;
+  const { rows, startRow } = incident;
   const wouldSettle = gapsOf(incident);
   const usual = [Math.max(0, startRow - usualRowsMax), startRow - 1] as const;
   const now = [startRow, Math.min(rows, startRow + incidentRowsMax) - 1] as const;
   if (startRow < usualRowsMin || startRow >= rows) {
     const abstained = t`${startRow} rows before the incident are too few for a baseline`;
     const longer = t`at least ${usualRowsMin} rows from before the incident`;
-    return { usualRows: null, incidentRows: null, suspects: [], abstained, wouldSettle: [longer, ...wouldSettle] };
+    return {
+      usualRows: null,
+      incidentRows: null,
+      suspects: [],
+      weakSuspects: [],
+      abstained,
+      wouldSettle: [longer, ...wouldSettle],
+    };
   }
+  const suspects = suspectsOf(incident, usual, now, settings);
+  const weakSuspects = suspects.length > 0 ? [] : weakSuspectsOf(incident, usual, now);
+  const abstained = suspects.length > 0 ? null : t`no service was clearly worse during the incident than its baseline`;
+  const more =
+    suspects.length > 0 ? [] : [t`--at with the start of the incident`, t`the metric that the alert was about`];
+  return {
+    usualRows: usual,
+    incidentRows: now,
+    suspects,
+    weakSuspects,
+    abstained,
+    wouldSettle: [...more, ...wouldSettle],
+  };
+}
+
+function suspectsOf(incident: Incident, usual: Rows, now: Rows, settings: typeof flowSettings): Suspect[] {
   const found = new Map<string, Suspect>();
-  for (const metric of metricsOf(services)) {
+  for (const metric of metricsOf(incident.services)) {
     const ranked = evidenceOf(incident, metric, usual, now, settings);
     for (const [service, one] of ranked) {
       // Who does most harm by a metric stays first by it, however quiet a lesser one usually is.
@@ -82,11 +108,16 @@ export function backtestDiagnose(incident: Incident, settings = flowSettings): D
       found.set(service, { service, weightNats: Math.max(weightNats, nats), evidence: [...evidence, one] });
     }
   }
-  const suspects = [...found.values()].sort((a, b) => b.weightNats - a.weightNats);
-  const abstained = suspects.length > 0 ? null : t`no service was clearly worse during the incident than its baseline`;
-  const more =
-    suspects.length > 0 ? [] : [t`--at with the start of the incident`, t`the metric that the alert was about`];
-  return { usualRows: usual, incidentRows: now, suspects, abstained, wouldSettle: [...more, ...wouldSettle] };
+  return [...found.values()].sort((a, b) => b.weightNats - a.weightNats);
+}
+
+/** The same analysis without its threshold. Nothing here is significant, so none of them has any weight. */
+function weakSuspectsOf(incident: Incident, usual: Rows, now: Rows): Suspect[] {
+  const most = ({ evidence }: Suspect) => Math.max(...evidence.map(({ timesUsual }) => timesUsual));
+  return suspectsOf(incident, usual, now, { leastTimesUsual: Number.MIN_VALUE })
+    .toSorted((a, b) => most(b) - most(a))
+    .slice(0, weakSuspectsMax)
+    .map((suspect) => ({ ...suspect, weightNats: 0 }));
 }
 
 function gapsOf({ calls, alerting, services }: Incident): string[] {

@@ -21,6 +21,8 @@ const metricsInOrder: readonly string[] = [
   'memory.usage',
   'cpu.utilization',
   'disk.usage',
+  'work.errors',
+  'network.errors',
 ];
 
 /** Copies inventory and recent series out of the monitor, for a twin to work on elsewhere. Null before the first inventory. */
@@ -58,8 +60,22 @@ function thinned({ series }: Monitor, of: ReturnType<typeof allSeries>[number], 
   const values = new Float64Array(steps).fill(Number.NaN);
   const fromMs = nowMs - steps * stepMs;
   const window = readWindow(series, id, fromMs + 1, nowMs);
+  const stepOf = (atMs: number) => Math.ceil((atMs - fromMs) / stepMs) - 1;
+  const lastMs = window.atMs.at(-1) ?? nowMs;
   window.atMs.forEach((atMs, i) => {
-    values[Math.ceil((atMs - fromMs) / stepMs) - 1] = window.values[i]!;
+    const step = stepOf(atMs);
+    // Counters are read exactly whole steps apart: scraped every 15 s, they would seem to alternate between two rates.
+    const evenMs = lastMs - (stepOf(lastMs) - step) * stepMs;
+    values[step] = type === 'counter' ? counterAt(window, i, evenMs) : window.values[i]!;
   });
   return { entity, metric, type, values };
+}
+
+/** A counter at a moment near its sample `i`, by linear interpolation; the sample itself beside a reset or an end. */
+function counterAt({ atMs, values }: ReturnType<typeof readWindow>, i: number, wantedMs: number): number {
+  let from = i;
+  while (from >= 0 && atMs[from]! > wantedMs) from--;
+  const [low, high] = [values[from], values[from + 1]];
+  if (low === undefined || high === undefined || high < low) return values[i]!;
+  return low + ((high - low) * (wantedMs - atMs[from]!)) / (atMs[from + 1]! - atMs[from]!);
 }

@@ -1,6 +1,7 @@
 import type { DecisionId, EntityRef, IncidentId } from '../../model/entity.ts';
 import type { Experience } from '../../model/fleet.ts';
 import type { Plan, Rehearsal } from '../../model/plan.ts';
+import type { Statement } from '../../model/statement.ts';
 import { type Decision, type Knowledge, openIncidents } from '../knowledge/knowledge.ts';
 import type { OpenQuestion } from './advise/question.ts';
 
@@ -14,12 +15,25 @@ export interface PendingRehearsal {
   rehearsals: readonly Rehearsal[] | null;
 }
 
+/** A second rehearsal of a decision that waits. */
+interface Recheck {
+  readonly decisionId: DecisionId;
+  readonly requestId: string;
+  /** How often the twin was asked again. */
+  readonly count: number;
+  /** Its answer, from when it comes until it is looked at. */
+  rehearsal: Rehearsal | null;
+}
+
 /** Where one incident stands between diagnosis and outcome. */
 export interface Deliberation {
   readonly incidentId: IncidentId;
   /** The decision that is judged, asked or executed now. */
   current: DecisionId | null;
   pending: PendingRehearsal | null;
+  recheck: Recheck | null;
+  /** How the twin underestimated this incident; null while it has not. */
+  twinMiss: Statement | null;
   /** Hashes of the candidates among which the current decision was chosen. */
   considered: string;
   /** What an adviser may choose from: the rules' choice, then the other plans that are not barred. */
@@ -57,6 +71,8 @@ export function deliberationOf({ deliberations }: Planner, incidentId: IncidentI
     incidentId,
     current: null,
     pending: null,
+    recheck: null,
+    twinMiss: null,
     considered: '',
     drafts: [],
     preferred: null,

@@ -30,7 +30,7 @@ import { byPriors } from './priors.ts';
 import type { PlanDraft } from './propose.ts';
 import { finishPlan, proposePlans } from './propose.ts';
 import { inOrder, rootsFirst } from './ready-first.ts';
-import { hasStaleRehearsal } from './stale-rehearsal.ts';
+import { credible, hasStaleRehearsal } from './stale-rehearsal.ts';
 import { standsAsAsked } from './standing-question.ts';
 
 /** How long the twin may take before the plan goes on without it, ms. */
@@ -73,9 +73,8 @@ function deliberate(agent: PlannerScope, log: StepLog, nowMs: number): void {
       continue;
     }
     dropStalledPreference(agent, log, deliberation, nowMs);
-    const current = currentDecision(agent.knowledge, deliberation);
-    if (current !== null && hasStaleRehearsal(agent, incident, current, nowMs))
-      dropCurrent(agent, log, deliberation, nowMs, stated('twin-unreliable'));
+    if (agent.options.rehearses && hasStaleRehearsal(agent, log, deliberation, nowMs))
+      dropCurrent(agent, log, deliberation, nowMs, stated('rehearsal-outdated'));
     proposeFor(agent, log, incident, deliberation, nowMs);
   }
   for (const deliberation of agent.planner.deliberations.values()) {
@@ -243,7 +242,10 @@ function adopt(
   if (rehearsals === null) return;
   deliberation.pending = null;
   deliberation.considered = considered;
-  const candidates = plans.map((plan, index) => ({ ...plan, rehearsal: credible(plan, rehearsals[index]) }));
+  const candidates = plans.map((plan, index) => ({
+    ...plan,
+    rehearsal: credible(agent, deliberation, plan, rehearsals[index] ?? plan.rehearsal, nowMs),
+  }));
   const possible = candidates.filter((plan) => !isBarred(agent, plan, nowMs));
   const ofRules = chooseRehearsed(possible.length > 0 ? possible : candidates);
   deliberation.drafts = plansToOffer(ofRules, possible);
@@ -251,15 +253,6 @@ function adopt(
   deliberation.preferred = null;
   const chosen = preferred === null || isBarred(agent, preferred, nowMs) ? ofRules : preferred;
   if (!isStanding(chosen)) decideOn(agent, log, deliberation, chosen, nowMs);
-}
-
-/**
- * A generic mitigation is planned only while its SLO is measured to be at risk. A twin that expects doing nothing to lose
- * nothing then contradicts the measurement, and must not veto.
- */
-function credible(plan: Plan, rehearsal: Rehearsal = plan.rehearsal): Rehearsal {
-  if (!isGeneric(plan) || rehearsal.status !== 'rehearsed' || rehearsal.service !== undefined) return rehearsal;
-  return rehearsal.doNothing[1] > 0 ? rehearsal : { status: 'cannot-rehearse', why: stated('twin-unreliable') };
 }
 
 /** How long a question that nobody answered rests before it is put again, ms: a grave incident cannot wait. */
@@ -328,6 +321,8 @@ function rehearsed(
 export function takeRehearsal({ deliberations }: Planner, input: Extract<CoreInput, { type: 'rehearsed' }>): void {
   for (const deliberation of deliberations.values()) {
     if (deliberation.pending?.requestId === input.requestId) deliberation.pending.rehearsals = input.rehearsals;
+    if (deliberation.recheck?.requestId === input.requestId)
+      deliberation.recheck.rehearsal = input.rehearsals[0] ?? null;
   }
 }
 

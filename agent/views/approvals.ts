@@ -3,6 +3,7 @@ import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { actionName } from '../../model/text.ts';
 import { told } from '../../model/words/told.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
+import { reasonWithoutTwin } from './plan-reason.ts';
 
 /** One question that waits for people. */
 export interface ApprovalView {
@@ -12,6 +13,8 @@ export interface ApprovalView {
   /** What would be done, step by step. */
   readonly does: readonly string[];
   readonly summary: string;
+  /** What the plan rests on where its rehearsal shows no gain; null otherwise. */
+  readonly planReason: string | null;
   readonly risk: string;
   /** The rule that asks and its reason. */
   readonly rule: string | null;
@@ -43,6 +46,7 @@ function approvalView(decision: Decision, approval: Approval, nowMs: number): Ap
     planHash: approval.planHash,
     does: decision.plan.steps.map((step) => actionName(step.action)),
     summary: decision.plan.summary,
+    planReason: reasonWithoutTwin(decision.plan),
     risk: decision.plan.risk,
     rule: decision.verdict?.rule ?? null,
     why: decision.verdict?.why ?? null,

@@ -1,6 +1,6 @@
 import type { ObjectRef } from '../../model/condition.ts';
 import type { IncidentId } from '../../model/entity.ts';
-import type { Diagnosis, Incident, Resolution } from '../../model/incident.ts';
+import type { Diagnosis, Incident, RankedCause, Resolution } from '../../model/incident.ts';
 import type { Signal } from '../../model/signal.ts';
 import { actionName, entityName } from '../../model/text.ts';
 import { isApproved } from '../../model/verdict.ts';
@@ -42,6 +42,8 @@ export interface IncidentSummary {
   }[];
   /** The first of `causes`, or null. */
   readonly cause: IncidentSummary['causes'][number] | null;
+  /** Where to look while the diagnosis abstains, the likeliest first; absent otherwise. */
+  readonly suspects?: IncidentSummary['causes'];
   /** What keeps the agent from doing anything about it; empty while it acts. */
   readonly blockedBy: readonly Told<BlockedBy>[];
   /** Pages that at least one receiver accepted, and with `sent: false` one that had no receiver. */
@@ -82,14 +84,15 @@ function bySeverity(a: Incident, b: Incident): number {
 }
 
 function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number): IncidentSummary {
-  const diagnosed = knowledge.diagnoses.get(incident.id)?.causes ?? [];
-  const causes = diagnosed.map(({ kind, entity, confidence, condition, suspected }) => ({
+  const diagnosis = knowledge.diagnoses.get(incident.id);
+  const brief = ({ kind, entity, confidence, condition, suspected }: RankedCause) => ({
     kind,
     entity: entityName(entity),
     confidence,
     ...(condition && { object: condition.object, reason: condition.reason, summary: condition.summary }),
     ...(suspected && { suspected }),
-  }));
+  });
+  const causes = diagnosis?.causes.map(brief) ?? [];
   return told({
     id: incident.id,
     severity: incident.severity,
@@ -102,6 +105,7 @@ function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number
     ...(incident.pendingRecovery && { pendingRecovery: incident.pendingRecovery }),
     causes,
     cause: causes[0] ?? null,
+    ...(diagnosis?.suspects && { suspects: diagnosis.suspects.map(brief) }),
     blockedBy: incidentBlockedBy(knowledge, incident, nowMs),
     called: [...unsentPages(knowledge, incident.id), ...calledView(knowledge, incident.id)],
     notifications: notificationsView(knowledge, incident.id),

@@ -14,6 +14,7 @@ import { isApproved, type Verdict } from '../../model/verdict.ts';
 import { t, term } from '../../model/words/language.ts';
 import { sentence } from '../../model/words/sentence.ts';
 import type { Told } from '../../model/words/told.ts';
+import { showsNoDifference } from './plan-reason.ts';
 
 /** Longest progress line; a terminal wraps the rest away. */
 const lineLengthMax = 300;
@@ -131,6 +132,8 @@ export function rehearsalText(rehearsal: Rehearsal | Told<Rehearsal>): string {
       const what = rehearsal.service === undefined ? 'SLO' : t`service`;
       if ([...withPlan, ...doNothing].every((lostMs) => lostMs === 0))
         return t`rehearsed: no ${what} time is at stake within ${durationText(horizonMs)}`;
+      if (showsNoDifference(rehearsal))
+        return t`rehearsed: no difference, ${what} lost ${durationText(doNothing[1])} with or without the plan`;
       return t`rehearsed: ${what} lost ${durationText(withPlan[1])} with the plan, ${durationText(doNothing[1])} without (80%: saves ${durationText(spared[0])} to ${durationText(spared[2])})`;
     }
     default:

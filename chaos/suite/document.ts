@@ -26,6 +26,8 @@ export interface ChaosSummary {
   /** On the same scenarios and seeds; absent for the agent that is compared with. */
   readonly against: { readonly none?: PairedDifference; readonly reactive?: PairedDifference };
   readonly rehearsals: ScoredRehearsals;
+  /** Share of the twin's 80 % intervals that held the true loss, where any was at stake; null where none was. */
+  readonly twinCoverageRatio: number | null;
 }
 
 export function chaosDocument(agent: AgentKind, runs: readonly ScoredRun[]): ChaosDocument {
@@ -34,6 +36,7 @@ export function chaosDocument(agent: AgentKind, runs: readonly ScoredRun[]): Cha
 
 function summarise(runs: readonly ScoredRun[]): Omit<ChaosSummary, 'against'> {
   const sum = (of: (run: ScoredRun) => number) => runs.reduce((total, run) => total + of(run), 0);
+  const rehearsals = sumRehearsals(runs.map((run) => run.rehearsals));
   return {
     runs: runs.length,
     controls: runs.filter((run) => run.mitigated === null).length,
@@ -46,7 +49,8 @@ function summarise(runs: readonly ScoredRun[]): Omit<ChaosSummary, 'against'> {
     sloMsLost: sum((run) => run.sloMsLost),
     sloMsLostNoAgent: sum((run) => run.sloMsLostNoAgent),
     invariantsBroken: sum((run) => run.invariantsBroken.length),
-    rehearsals: sumRehearsals(runs.map((run) => run.rehearsals)),
+    rehearsals,
+    twinCoverageRatio: rehearsals.claimsAtStake === 0 ? null : rehearsals.coveredAtStake / rehearsals.claimsAtStake,
   };
 }
 

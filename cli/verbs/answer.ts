@@ -102,6 +102,7 @@ function questionText(question: ApprovalView): string {
   return [
     t`${question.id} for ${question.incidentId}: ${question.summary}`,
     ...question.does.map((step) => t`  does     ${step}`),
+    ...(question.planReason ? [t`  reason   ${question.planReason}`] : []),
     t`  risk     ${term(question.risk)}`,
     t`  asks     ${question.rule ?? '-'}: ${question.why ?? '-'}`,
     t`  needs    ${question.need} of ${question.from.join(', ')}; has ${question.approvedBy.join(', ') || t`none`}`,

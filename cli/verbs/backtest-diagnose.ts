@@ -91,7 +91,11 @@ function diagnosisText({ file, read, startRow, diagnosis }: Result): string {
   const unread = read.skippedRows === 0 ? '' : t`; ${read.skippedRows} unreadable rows are left out`;
   const settle = diagnosis.wouldSettle.map((what) => t`to narrow it down, add: ${what}`);
   const title = t`${file}: ${read.services.size} services, incident from row ${startRow + 1} (${timeText(read.atMs[startRow]!)})${unread}`;
-  if (diagnosis.abstained !== null) return [title, t`abstains: ${diagnosis.abstained}`, ...settle].join('\n');
+  if (diagnosis.abstained !== null) {
+    const rows = rowsOf(diagnosis.weakSuspects);
+    const weak = rows.length === 0 ? [] : [t`suspects, none of them confirmed:`, tableText(head, rows)];
+    return [title, t`abstains: ${diagnosis.abstained}`, ...weak, ...settle].join('\n');
+  }
   const { name, values } = strongest(read, diagnosis.suspects[0]!);
   return [
     title,
@@ -116,7 +120,11 @@ function incidentOf({ read, startRow }: Pick<Result, 'read' | 'startRow'>): Char
 function sectionOf({ file, read, startRow, diagnosis }: Result): Html {
   const settle = diagnosis.wouldSettle.map((what) => html`<li>${what}</li>`);
   const rest = settle.length === 0 ? null : html`<p>${t`To narrow it down, add:`}</p><ul>${settle}</ul>`;
-  if (diagnosis.abstained !== null) return html`<h2>${file}</h2><p>${t`Abstains: ${diagnosis.abstained}`}</p>${rest}`;
+  if (diagnosis.abstained !== null) {
+    const rows = rowsOf(diagnosis.weakSuspects);
+    const weak = html`<h3>${t`Suspects, none of them confirmed`}</h3>${tableOf(head.map(translated), rows)}`;
+    return html`<h2>${file}</h2><p>${t`Abstains: ${diagnosis.abstained}`}</p>${rows.length === 0 ? null : weak}${rest}`;
+  }
   const { name, values } = strongest(read, diagnosis.suspects[0]!);
   const picture = pictureOf({ title: `${file}: ${name}`, values, ...incidentOf({ read, startRow }) });
   return html`${picture}${tableOf(head.map(translated), rowsOf(diagnosis.suspects))}${rest}`;

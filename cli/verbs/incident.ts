@@ -98,8 +98,17 @@ function backgroundLines({ incident, changedBefore, alerts, quiet }: IncidentVie
 
 function causeLines({ diagnosis }: IncidentView): string[] {
   if (diagnosis === null) return [t`not diagnosed yet`];
-  if (diagnosis.causes.length === 0) return [diagnosisText(diagnosis)];
-  return diagnosis.causes.flatMap((cause) => [
+  if (diagnosis.causes.length > 0) return rankedLines(diagnosis.causes);
+  const suspects = rankedLines(diagnosis.suspects ?? []);
+  return [
+    diagnosisText(diagnosis),
+    ...(suspects.length === 0 ? [] : [t`suspects, none of them confirmed:`]),
+    ...suspects,
+  ];
+}
+
+function rankedLines(ranked: NonNullable<IncidentView['diagnosis']>['causes']): string[] {
+  return ranked.flatMap((cause) => [
     `${cause.confidence.toFixed(2)}  ${t`${term(cause.kind)} of ${cause.entity.kind}/${cause.entity.id}`}`,
     ...cause.evidenceFor.map((evidence) => `      + ${evidence.text} [${evidence.id}]`),
     ...cause.evidenceAgainst.map((evidence) => `      - ${evidence.text} [${evidence.id}]`),

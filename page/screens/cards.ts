@@ -6,6 +6,7 @@ import { forecastsView } from '../../agent/views/forecasts.ts';
 import type { Need } from '../../agent/views/needs-you.ts';
 import { muteView, notificationsView, pagingWarnings } from '../../agent/views/notifications.ts';
 import { type Html, html } from '../../agent/views/page/html.ts';
+import { showsNoDifference } from '../../agent/views/plan-reason.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { actionName, clockTime } from '../../model/text.ts';
@@ -84,6 +85,13 @@ function bothRoads({ agent, knowledge, nowMs }: Scene, question: ApprovalView): 
   const loss = (road: 'withPlan' | 'doNothing') => {
     if (rehearsal.status !== 'rehearsed') return road === 'withPlan' ? [t`not rehearsed: ${rehearsal.why}`] : [];
     const [lostMs, horizon] = [rehearsal[road][1], calmDuration(rehearsal.horizonMs)];
+    if (showsNoDifference(rehearsal)) {
+      const same =
+        lostMs < 1_000
+          ? t`the twin sees no difference: service holds for the next ${horizon} with or without this plan`
+          : t`the twin sees no difference: service suffers for ${calmDuration(lostMs)} of the next ${horizon} with or without this plan`;
+      return road === 'withPlan' ? [same] : [];
+    }
     return [
       lostMs < 1_000
         ? t`in rehearsal, service holds for the next ${horizon}`
@@ -92,6 +100,7 @@ function bothRoads({ agent, knowledge, nowMs }: Scene, question: ApprovalView): 
   };
   const price = [
     ...loss('withPlan'),
+    ...(question.planReason === null ? [] : [question.planReason]),
     ...(gain === undefined ? [] : [gain]),
     ...steps.flatMap(({ predict }) => (predict === null ? [] : t`expected: ${claimText(predict)}`)),
     ...(blastRadius.healthyInstances.length === 0 ? [] : [t`interrupts ${blastRadius.healthyInstances.join(', ')}`]),

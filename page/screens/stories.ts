@@ -5,11 +5,11 @@ import { incidentPage } from '../../agent/views/sheets/incident-sheet.ts';
 import { sheetPage } from '../../agent/views/sheets/sheet.ts';
 import { weekSheet } from '../../agent/views/sheets/week.ts';
 import { entityKey, type IncidentId } from '../../model/entity.ts';
-import type { Incident } from '../../model/incident.ts';
+import type { Incident, RankedCause } from '../../model/incident.ts';
 import { feedbackQuestion, feedbackSayings, sayingWords } from '../../model/saying.ts';
-import { clockTime, countedText, dateText } from '../../model/text.ts';
-import { t, translated } from '../../model/words/language.ts';
-import { told } from '../../model/words/told.ts';
+import { clockTime, countedText, dateText, entityName, ofText } from '../../model/text.ts';
+import { t, term, translated } from '../../model/words/language.ts';
+import { type Told, told } from '../../model/words/told.ts';
 import { dialogButton, reasonField } from '../dialog.ts';
 import { incidentRow, needCard } from './cards.ts';
 import {
@@ -57,11 +57,17 @@ export function storyScreen(scene: Scene): Html | null {
   });
   const need = needs.find(({ incidentId }) => incidentId === incident.id);
   const cause = told(knowledge.diagnoses.get(incident.id)?.causes[0]);
+  const suspects = told(knowledge.diagnoses.get(incident.id)?.suspects ?? []);
   const evidence = (all: readonly { text: string }[] = []) => list(all.map(({ text }) => text));
   return html`<div class="report">${contentOf(report)}
-${section(t`Evidence for this cause`, evidence(cause?.evidenceFor))}${section(t`Evidence against it`, evidence(cause?.evidenceAgainst))}
+${section(t`Evidence for this cause`, evidence(cause?.evidenceFor))}${section(t`Evidence against it`, evidence(cause?.evidenceAgainst))}${section(t`Suspects, none of them confirmed`, list(suspects.map(suspectText)))}
 ${need ? needCard(scene, need, true) : incident.resolvedAtMs === null ? incidentRow(scene, incident) : null}
 ${section(t`How sure`, list(chanceLines(chancesOf(knowledge, incident.id))))}${feedbackButtons(scene, incident)}</div>`;
+}
+
+function suspectText({ kind, entity, confidence, evidenceFor }: Told<RankedCause>): string {
+  const evidence = evidenceFor.map(({ text }) => text).join('; ');
+  return `${ofText(term(kind), entityName(entity))} (${confidence.toFixed(2)}): ${evidence}`;
 }
 
 function feedbackButtons({ knowledge }: Scene, { id }: Incident): Html | null {

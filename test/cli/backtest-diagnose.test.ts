@@ -75,6 +75,19 @@ test('a service that the alerting one does not call is no suspect', async () => 
   expect(said().abstained).not.toBeNull();
 });
 
+test('an abstention lists the services that came nearest, without any weight', async () => {
+  const values = rows.map(({ at }, row) => [at, 1 + 0.2 * (row % 3) + (row >= 90 ? 0.05 : 0), 1 + 0.2 * (row % 3)]);
+  const text = ['timestamp,a.latency,b.latency', ...values.map((row) => row.join(','))].join('\n');
+  expect(await run(text)).toBe(0);
+  expect(said().suspects).toEqual([]);
+  expect(said().weakSuspects.map(({ service, weightNats }) => [service, weightNats])).toEqual([
+    ['a', 0],
+    ['b', 0],
+  ]);
+  expect(await run(text, {}, false)).toBe(0);
+  expect(out.join('')).toMatch(/abstains: .*\nsuspects, none of them confirmed:\nSUSPECT .*\n *a /);
+});
+
 test('one metric that speaks clearly outweighs three quantiles of one that speaks less', async () => {
   const values = rows.map(({ at }, row) => {
     const late = 1 + 0.2 * (row % 3) + (row >= 90 ? 3 : 0);

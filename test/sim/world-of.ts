@@ -4,6 +4,9 @@ import { createWorld, type World } from '../../sim/world.ts';
 export interface WorldOptions {
   readonly seed?: number;
   readonly preset?: string;
+  /** In place of a preset, as YAML. */
+  readonly cluster?: string;
+  readonly scrapeInterval?: string;
   readonly load?: string;
   readonly duration?: string;
   /** Entries of `faults`, as YAML flow mappings without their braces. */
@@ -15,7 +18,8 @@ export function scenarioOf(options: WorldOptions): Scenario {
     'version: 1',
     'name: under-test',
     `duration: ${options.duration ?? '1h'}`,
-    `cluster: { preset: ${options.preset ?? 'stream-small'} }`,
+    `cluster: ${options.cluster ?? `{ preset: ${options.preset ?? 'stream-small'} }`}`,
+    ...(options.scrapeInterval === undefined ? [] : [`scrapeInterval: ${options.scrapeInterval}`]),
     `load: ${options.load ?? '{ pattern: steady }'}`,
     ...(options.faults?.length ? ['faults:', ...options.faults.map((fault) => `  - { ${fault} }`)] : []),
   ];

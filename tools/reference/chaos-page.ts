@@ -69,6 +69,8 @@ const ofSummary: Readonly<Record<keyof ChaosSummary, string>> = {
   invariantsBroken: 'sum over the runs',
   against: '`none` (no agent) and `reactive` (ordinary automation) on the same scenarios and seeds, see below',
   rehearsals: 'sums over the runs',
+  twinCoverageRatio:
+    '`coveredAtStake` over `claimsAtStake`: near 0.8 for a calibrated twin; null where nothing was at stake',
 };
 
 const ofDifference: Readonly<Record<keyof PairedDifference, string>> = {

@@ -23,6 +23,7 @@ export function approvalBlock(decision: DecisionView | null, { knowledge, nowMs 
           span(t`${question.approvedBy.length} of ${question.need} from ${question.from.join(', ')}. `),
           span(t`Left: ${shortDuration(question.leftMs)}`, 'accent'),
         ),
+        ...(question.planReason === null ? [] : [row(0, question.planReason)]),
         row(0, t`Bound to plan ${question.planHash.slice(0, 6)}. If the plan or a check changes, it is withdrawn.`),
         row(0, span(keys, 'strong')),
         row(0, span(t`Approve asks you to type: ${incidentNumber(question.incidentId)}`, 'dim')),

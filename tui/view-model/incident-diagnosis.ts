@@ -16,6 +16,9 @@ export function diagnosisBlock(diagnosis: Told<Diagnosis> | null, chances: Chanc
     ...diagnosis.causes.flatMap((cause, index) => causeRows(cause, index + 1)),
   ];
   if (diagnosis.abstained !== null) rows.push(labelled(span(t`abstained: `, 'warn'), diagnosis.abstained));
+  const { suspects = [] } = diagnosis;
+  if (suspects.length > 0) rows.push(row(0, span(t`suspects, none of them confirmed:`, 'dim')));
+  rows.push(...suspects.flatMap((suspect, index) => causeRows(suspect, index + 1)));
   rows.push(...diagnosis.notSeen.map((text) => labelled(span(t`not seen: `, 'dim'), span(text, 'dim'))));
   const chance = chances.cause === null ? '' : `, ${t`chance ${chanceText(chances.cause)}`}`;
   return { title: t`DIAGNOSIS by ${term(diagnosis.model)}` + chance, rows };

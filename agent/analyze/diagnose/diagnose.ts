@@ -14,6 +14,7 @@ import { dataCauses, groupCauses, loadCauses } from './load-causes.ts';
 import { addLogEvidence, textCauses } from './log-causes.ts';
 import { nodeCauses, zoneCauses } from './node-causes.ts';
 import { personCauses } from './person-causes.ts';
+import { rankedSuspects } from './suspects.ts';
 
 // Causes less likely than this are not worth a line.
 const worthRatio = 0.3;
@@ -40,9 +41,10 @@ const rules = [
 export function diagnose(told: Clues): Diagnosis {
   const detected = (signals: Clues['own']) => credibleOf(signals, told).filter((signal) => !isCondition(signal));
   const clues: Clues = { ...told, own: detected(told.own), all: detected(told.all) };
-  const hypotheses = unique(rules.flatMap((rule) => rule(clues)))
+  const weighed = unique(rules.flatMap((rule) => rule(clues)))
     .map((hypothesis) => addLogEvidence(hypothesis, clues))
-    .map((hypothesis) => ({ hypothesis, confidence: confidenceOf(hypothesis) }))
+    .map((hypothesis) => ({ hypothesis, confidence: confidenceOf(hypothesis) }));
+  const hypotheses = weighed
     .filter(({ confidence }) => confidence >= worthRatio)
     .sort((a, b) => b.confidence - a.confidence)
     .slice(0, causesMax);
@@ -61,6 +63,11 @@ export function diagnose(told: Clues): Diagnosis {
     causes,
     notSeen: isDeclared ? [] : [...new Map(notSeen.map((one) => [JSON.stringify(one), one])).values()],
     abstained: causes.length > 0 ? null : (alertQuestion(clues) ?? whyNot(best?.hypothesis, best?.confidence)),
+    ...(causes.length === 0 && {
+      suspects: rankedSuspects(weighed, clues).map(({ hypothesis, confidence }) =>
+        rank(hypothesis, confidence, number),
+      ),
+    }),
     model: 'rules',
   };
 }

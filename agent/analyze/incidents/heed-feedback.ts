@@ -32,7 +32,8 @@ export function excusedSignals(
 export function corrected(diagnosis: Diagnosis, own: readonly Signal[], feedback: readonly Feedback[]): Diagnosis {
   const against = (cause: RankedCause) => feedback.filter(({ denied }) => denied.some((d) => isSameCause(d, cause)));
   const doubted = diagnosis.causes.find((cause) => against(cause).length > 0);
-  if (doubted === undefined) return diagnosis;
+  const suspects = diagnosis.suspects?.filter((suspect) => against(suspect).length === 0);
+  if (doubted === undefined) return suspects === undefined ? diagnosis : { ...diagnosis, suspects };
   const isOutage = own.some(isBeyondDoubt);
   const left = diagnosis.causes.flatMap((cause) => {
     const said = against(cause).at(-1);
@@ -44,7 +45,7 @@ export function corrected(diagnosis: Diagnosis, own: readonly Signal[], feedback
   const said = against(doubted).at(-1)!;
   const sure = left.filter(({ confidence }) => confidence >= surelyRatio);
   const first = sure.find(({ kind }) => kind === said.cause) ?? sure[0];
-  if (first === undefined) return { ...diagnosis, causes: [], abstained: objection(said, doubted) };
+  if (first === undefined) return { ...diagnosis, causes: [], suspects: left, abstained: objection(said, doubted) };
   return { ...diagnosis, causes: [first, ...left.filter((cause) => cause !== first)] };
 }
 

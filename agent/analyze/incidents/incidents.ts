@@ -308,7 +308,8 @@ function endedWithNode({ entity }: Signal, { signals }: Case, { monitor, nowMs }
 function gist(diagnosis: Diagnosis): string {
   const causes = diagnosis.causes.map((c) => `${c.kind} ${entityKey(c.entity)} ${Math.round(c.confidence * 10)}`);
   const logs = diagnosis.notSeen.filter(({ code }) => code === 'see-other-ways');
-  return JSON.stringify([causes, diagnosis.abstained, logs, conditionsOf(diagnosis)]);
+  const suspects = diagnosis.suspects?.map((c) => `${c.kind} ${entityKey(c.entity)}`);
+  return JSON.stringify([causes, diagnosis.abstained, logs, conditionsOf(diagnosis), suspects]);
 }
 
 /** Tells the book what the loop did about an incident, so that its next record keeps it. */

@@ -11,6 +11,10 @@ export const twinWords = {
   'no-twin': () => t`no twin`,
   'twin-late': ({ withinMs }: { withinMs: number }) => t`the twin gave no answer within ${spokenMs(withinMs)}`,
   'twin-unreliable': () => t`the twin is unreliable here: it predicts no loss, but the SLO is measured to be at risk`,
+  'twin-was-wrong': (it: { afterMs: number; mostMs: number; lostMs: number }) =>
+    t`the twin is unreliable here: it predicted at most ${spokenMs(it.mostMs)} of SLO loss without action, but ${spokenMs(it.lostMs)} were lost in ${spokenMs(it.afterMs)}`,
+  'rehearsal-outdated': () => t`its rehearsal no longer matches what is measured`,
+  'new-version-unmeasured': () => t`the new version has not been measured yet`,
   'twin-failed': ({ detail }: { detail: string }) => t`the twin failed: ${detail}`,
   'twin-misses-target': ({ target }: { target: string }) => t`${target} is not in the twin`,
   'load-unknown': ({ queue }: { queue: string }) => t`too little is known of the load of queue ${queue}`,
@@ -54,6 +58,9 @@ export const twinWords = {
   'former-version-works': () => t`the previous version performs as it did before the rollout`,
   'unseen-may-return': () =>
     t`half of the unreachable resources are only partitioned, and recover by themselves after an unknown time`,
+  'rollout-completes': () => t`the rollout reaches every replica`,
+  'failures-are-retried': () => t`failed items are retried, and keep failing at the measured rate`,
+  'packet-loss-may-end': () => t`packet loss limits consumers to their measured throughput, and may end by itself`,
   'slow-may-recover': () => t`slow resources recover by themselves after an unknown time`,
   'partitions-move-within': (range: { minMs: number; maxMs: number }) =>
     t`the partitions of an unresponsive consumer are reassigned within ${spokenRange(range)}`,

@@ -1,0 +1,153 @@
+import { describe, expect, test } from 'vitest';
+import { divergenceOf } from '../../../agent/plan/divergence.ts';
+import { approvalsView } from '../../../agent/views/approvals.ts';
+import { rehearsalText } from '../../../agent/views/line.ts';
+import { attachAgent } from '../../../chaos/run.ts';
+import { demoAttachment } from '../../../cli/demo/demo.ts';
+import type { Interval80, Plan, Rehearsal } from '../../../model/plan.ts';
+import type { JournalRow } from '../../../model/record.ts';
+import { stated } from '../../../model/statement.ts';
+import { rehearsePlans } from '../../../twin/rehearse.ts';
+import { worldOf } from '../../sim/world-of.ts';
+
+const minuteMs = 60_000;
+type Rehearsed = Extract<Rehearsal, { status: 'rehearsed' }>;
+
+/** A rehearsal in which each branch loses a constant share of the time. */
+function losing(idleShare: number, planShare: number): Rehearsed {
+  const exactly = (ms: number): Interval80 => [ms, ms, ms];
+  const checkpoints = [1, 2, 5, 10, 30].map((minutes) => {
+    const afterMs = minutes * minuteMs;
+    return { afterMs, doNothing: exactly(idleShare * afterMs), withPlan: exactly(planShare * afterMs) };
+  });
+  const { afterMs: horizonMs, doNothing, withPlan } = checkpoints.at(-1)!;
+  const spared = exactly(doNothing[1] - withPlan[1]);
+  return {
+    status: 'rehearsed',
+    doNothing,
+    withPlan,
+    spared,
+    recoversAlone: 0,
+    horizonMs,
+    checkpoints,
+    assumptions: [],
+  };
+}
+
+interface Setting {
+  readonly fault: string;
+  /** What the twin says at a minute of the run; the real twin answers where this gives null. */
+  readonly says: (minute: number) => Rehearsal | null;
+  readonly someoneCanAnswer: boolean;
+  readonly mode?: 'observe';
+}
+
+/** The real agent without generic mitigations, and approvers who never answer. */
+function run({ fault, says, someoneCanAnswer, mode }: Setting, minutes: number) {
+  const world = worldOf({ faults: [`at: 4m, ${fault}`] });
+  const { policy, playbooks } = demoAttachment();
+  const rows: JournalRow[] = [];
+  const { agent } = attachAgent(world, {
+    policy: { ...policy, genericMitigations: false, mode: mode ?? policy.mode },
+    playbooks: playbooks.filter(({ name }) => ['rollback-bad-deploy', 'restart-dead-instance'].includes(name)),
+    someoneCanAnswer,
+    onRow: (row) => rows.push(row),
+    twin: {
+      rehearse(plans, picture, done) {
+        const said = says((picture.atMs - world.startMs) / minuteMs);
+        const answers = said === null ? rehearsePlans(plans, picture) : plans.map(() => said);
+        world.timer.setAt(picture.atMs + 100, () => done(answers));
+      },
+    },
+  });
+  world.runUntilMs(world.startMs + minutes * minuteMs);
+  return {
+    plans: rows.flatMap(({ record }): Plan[] => (record.type === 'plan' ? [record] : [])),
+    done: world.truth.actions.map(({ spec }) => spec.name).filter((name) => name !== 'person.page'),
+    asked: approvalsView(agent.knowledge, world.clock.nowMs()),
+  };
+}
+
+const badConfig = 'kind: config-error, target: worker, errorRatio: 60%';
+const crash = 'kind: instance-crash, target: worker-3';
+
+describe('a measured loss', () => {
+  const half = losing(0.5, 0);
+
+  test('diverges above the next checkpoint, or below the last one, by more than a step', () => {
+    expect(divergenceOf(half, 161_000, 3 * minuteMs)).toEqual({ boundMs: 150_000, lostMs: 161_000 });
+    expect(divergenceOf(half, 49_000, 3 * minuteMs)).toEqual({ boundMs: 60_000, lostMs: 49_000 });
+    expect(divergenceOf(half, 160_000, 3 * minuteMs)).toBeNull();
+    expect(divergenceOf(half, 50_000, 3 * minuteMs)).toBeNull();
+  });
+
+  test('is not compared beyond the horizon, or with service time', () => {
+    expect(divergenceOf(half, 0, 31 * minuteMs)).toBeNull();
+    expect(divergenceOf({ ...half, service: { dataAwayMs: 0, objects: false } }, 0, 10 * minuteMs)).toBeNull();
+  });
+});
+
+describe('a plan that waits', () => {
+  const none: Rehearsal = { status: 'cannot-rehearse', why: stated('past-unknown') };
+
+  test.each([
+    ['no loss', losing(0, 0), false],
+    ['no loss', losing(0, 0), true],
+    ['a loss that is too small', losing(0.02, 0), false],
+    ['nothing', none, false],
+    ['nothing', none, true],
+  ])('on a twin that said %s is rehearsed again, and runs (%#)', (_, first, someoneCanAnswer) => {
+    const { plans, done } = run(
+      { fault: badConfig, says: (minute) => (minute < 5 ? first : null), someoneCanAnswer },
+      9,
+    );
+    expect(plans[0]!.rehearsal).toEqual(first);
+    expect(done).toEqual(['workload.rollback']);
+  });
+
+  test('is rehearsed again where the predicted loss does not come, less and less often', () => {
+    const { plans } = run({ fault: crash, says: () => losing(1, 0), someoneCanAnswer: false, mode: 'observe' }, 12);
+    expect(plans.length).toBeGreaterThan(1);
+    expect(plans.length).toBeLessThan(6);
+  });
+
+  test('stays as it is while the twin is right', () => {
+    const { plans } = run({ fault: crash, says: () => losing(0, 0), someoneCanAnswer: false, mode: 'observe' }, 10);
+    expect(plans.map(({ rehearsal }) => rehearsal.status)).toEqual(['rehearsed']);
+  });
+
+  test('stays before its approvers where a new rehearsal would not let it run, and tells them its reason', () => {
+    const { plans, asked } = run({ fault: badConfig, says: () => losing(0, 0), someoneCanAnswer: true }, 8);
+    expect(asked.map(({ id }) => id)).toEqual([plans[0]!.decisionId]);
+    expect(asked[0]!.planReason).toMatch(
+      /^proposed because of the diagnosis \(config-error of .*worker, confidence 0\.\d\d\)/,
+    );
+  });
+});
+
+describe('a twin that was wrong', () => {
+  test('is reported as unreliable, and never as having nothing at stake', () => {
+    const { plans } = run({ fault: badConfig, says: () => losing(0, 0), someoneCanAnswer: false }, 9);
+    expect(rehearsalText(plans.at(-1)!.rehearsal)).toContain('the twin is unreliable here');
+  });
+
+  const veto = { says: () => losing(0.02, 0.5), someoneCanAnswer: true };
+
+  test('vetoes nothing', () => {
+    // Six workers carry this surge and five do not.
+    const fault = `${crash} }\n  - { at: 1m, kind: load-surge, target: orders, factor: 1.35`;
+    const { plans, done } = run({ ...veto, fault }, 14);
+    expect(rehearsalText(plans.at(-1)!.rehearsal)).toMatch(/unreliable here: it predicted at most .* were lost in/);
+    expect(done).toEqual(['instance.restart']);
+  });
+
+  test('keeps its veto as long as no more is lost than it predicted', () => {
+    const { done, asked } = run({ ...veto, fault: crash }, 10);
+    expect(done).toEqual([]);
+    expect(asked).toHaveLength(1);
+  });
+});
+
+test('equal losses are told as no difference', () => {
+  expect(rehearsalText(losing(0.5, 0.5))).toBe('rehearsed: no difference, SLO lost 15 min with or without the plan');
+});

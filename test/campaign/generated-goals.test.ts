@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { chaosDocument } from '../../chaos/suite/document.ts';
+import { sumRehearsals } from '../../chaos/suite/rehearsals.ts';
+import type { ScoredRun } from '../../chaos/suite/score.ts';
+import { goalsOf } from './generated-goals.ts';
+
+/** 100 runs that meet every goal exactly, with these changes to the first ones. */
+function missed(...changes: readonly Partial<ScoredRun>[]): string[] {
+  const runs = Array.from({ length: 100 }, (_, index) => ({
+    scenario: `s${index}`,
+    mitigated: true,
+    actions: 1,
+    harmfulActions: 0,
+    invariantsBroken: [],
+    sloMsLost: 100_000,
+    sloMsLostReactive: 400_000,
+    sloMsLostNoAgent: 900_000,
+    rehearsals: { ...sumRehearsals([]), claimsAtStake: 1, coveredAtStake: index < 70 ? 1 : 0 },
+    ...changes[index],
+  })) as ScoredRun[];
+  return goalsOf(chaosDocument('homeostat', runs)).flatMap(({ goal, result }) => (result === 'met' ? [] : [goal]));
+}
+
+const worse = { sloMsLostReactive: 0 };
+const spare = { sloMsLostReactive: 9_000_000 };
+
+test('goals that are reached exactly are met', () => {
+  expect(missed()).toEqual([]);
+  expect(missed(spare, worse, worse, worse)).toEqual([]);
+});
+
+test.each<[string, Partial<ScoredRun>[]]>([
+  ['times that of reactive', [{ sloMsLost: 101_000 }]],
+  ['worse than reactive', [spare, worse, worse, worse, worse]],
+  ['harmful', [{ harmfulActions: 1 }]],
+  ['control', [{ mitigated: null }]],
+  ['invariant', [{ invariantsBroken: ['a quorum was broken'] }]],
+  ['intervals', [{ rehearsals: { ...sumRehearsals([]), claimsAtStake: 1 } }]],
+])('the goal about "%s" is missed alone', (words, changes) => {
+  expect(missed(...changes)).toEqual([expect.stringContaining(words)]);
+});

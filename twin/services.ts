@@ -1,0 +1,54 @@
+import type { Inventory } from '../model/inventory.ts';
+import { recentSteps } from './capacity.ts';
+import type { FlowInstance, FlowService } from './flow-model.ts';
+import { type History, medianOf, sumAt } from './history.ts';
+
+/** Less CPU than this says nothing about what a server could do. */
+const tellingCpuRatio = 0.05;
+
+/**
+ * The workloads that consumers call, with what one server can do by the utilization law. One whose load is not reported,
+ * or too light to tell, limits nobody.
+ */
+export function servicesOf({ edges }: Inventory, instances: readonly FlowInstance[], history: History): FlowService[] {
+  const calls = edges.filter(
+    ({ kind, from, to }) => kind === 'depends-on' && from.kind === 'workload' && to.kind === 'workload',
+  );
+  return [...Map.groupBy(calls, ({ to }) => to.id)].flatMap(([id, own]) => {
+    const callers = instances.filter(
+      (one) => one.consumes !== -1 && own.some(({ from }) => from.id === one.workloadId),
+    );
+    const servers = [...instances.keys()].filter((i) => instances[i]!.workloadId === id);
+    const done = callers.map((one) => history.increments({ kind: 'instance', id: one.id }, 'work.completed'));
+    const busy = servers.map((i) => history.values({ kind: 'instance', id: instances[i]!.id }, 'cpu.utilization'));
+    const measured = Array.from({ length: history.asOf }, (_, step) => {
+      const [items, cpu] = [sumAt(done, step), sumAt(busy, step)];
+      return items > 0 && cpu >= tellingCpuRatio ? [items / cpu] : [];
+    }).flat();
+    if (measured.length === 0) return [];
+    const itemsPerServer = medianOf(measured.slice(-recentSteps));
+    return [{ id, servers, queues: [...new Set(callers.map(({ consumes }) => consumes))], itemsPerServer }];
+  });
+}
+
+/**
+ * The most that each queue's consumers can finish in a step. A saturated service slows all of its callers in proportion.
+ * @param wanted what a queue's consumers would finish if nothing limited them
+ * @param upShare share of the step in which an instance works
+ */
+export function serviceLimits(
+  services: readonly FlowService[],
+  wanted: (queue: number) => number,
+  upShare: (instance: number) => number,
+): ReadonlyMap<number, number> {
+  const limits = new Map<number, number>();
+  for (const { servers, queues, itemsPerServer } of services) {
+    const supply = itemsPerServer * servers.reduce((sum, i) => sum + upShare(i), 0);
+    const wants = queues.map(wanted);
+    const demand = wants.reduce((sum, items) => sum + items, 0);
+    if (demand <= supply) continue;
+    for (const [n, q] of queues.entries())
+      limits.set(q, Math.min(limits.get(q) ?? Number.POSITIVE_INFINITY, (wants[n]! * supply) / demand));
+  }
+  return limits;
+}
