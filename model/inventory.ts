@@ -3,11 +3,20 @@ import type { Complaint } from './complaint.ts';
 import type { Condition } from './condition.ts';
 import type { Domain } from './domain.ts';
 import type { ActionId, ClusterId, EntityRef } from './entity.ts';
+import type { Exit, objectionCodes, PartitionCounts, PendingReason, SameDefect, Stages } from './inventory-terms.ts';
 import type { Layout } from './layout.ts';
 import type { InstanceProfile, MemberEndpoint } from './membership.ts';
 import type { RestartRisk } from './restart-risk.ts';
 import type { Warning } from './warning.ts';
-import { phrase } from './words/language.ts';
+
+export {
+  type Exit,
+  objectionCodes,
+  type PartitionCounts,
+  type PendingReason,
+  pendingReasons,
+  type SameDefect,
+} from './inventory-terms.ts';
 
 export const workloadRoles = ['broker', 'worker', 'coordinator', 'storage', 'gateway'] as const;
 export type WorkloadRole = (typeof workloadRoles)[number];
@@ -76,12 +85,6 @@ export interface Workload {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-export interface SameDefect {
-  readonly reason: 'needs-the-same' | 'only-restarted' | 'fails-too' | 'rolled-back-from';
-  /** What both versions need and cannot get, as the engine names it: `Secret bank-link`. */
-  readonly detail?: string;
-}
-
 /**
  * `pending`: wanted, and nothing has been started yet. `crash-looping`: the engine starts it again and again. `terminating`:
  * told to end, and still there. `evicted`: its node sent it away.
@@ -99,21 +102,10 @@ export const instanceStates = [
 ] as const;
 export type InstanceState = (typeof instanceStates)[number];
 
-/** What an instance waits for before it can be started. */
-export const pendingReasons = ['unschedulable', 'image', 'quota', 'volume', 'config', 'other'] as const;
-export type PendingReason = (typeof pendingReasons)[number];
-
 /** With the engine's own words where it has some. */
 export interface Pending {
   readonly reason: PendingReason;
   readonly detail: string | null;
-}
-
-/** How one process of an instance ended. */
-export interface Exit {
-  readonly atMs: number;
-  readonly code: number | null;
-  readonly reason: 'exited' | 'out-of-memory' | 'evicted' | 'unknown';
 }
 
 export interface Instance {
@@ -157,17 +149,6 @@ export interface ReplicaMember {
   readonly inSync: boolean;
   /** Its engine gives it no work, as it was told to. */
   readonly drained?: true;
-}
-
-/** Parts of a group that are replicated each for itself, as the partitions of a Kafka topic are, by how they stand. */
-export interface PartitionCounts {
-  readonly all: number;
-  /** Fewer copies in sync than there should be. */
-  readonly underReplicated: number;
-  /** Too few copies in sync to take writes. */
-  readonly readOnly: number;
-  /** Nobody serves them. */
-  readonly offline: number;
 }
 
 /** A Raft or ISR group. `quorum` is the least number of online in-sync members that keeps it writable. */
@@ -223,7 +204,7 @@ export interface Job {
   /** When it should be done at the latest, where somebody said so. */
   readonly deadlineAtMs?: number;
   /** Where the engine tells. */
-  readonly stages?: { readonly done: number; readonly all: number };
+  readonly stages?: Stages;
 }
 
 /** `connects-to` is inferred from an address in a workload's configuration; `depends-on` is declared or observed. */
@@ -266,27 +247,6 @@ export interface Identity {
   readonly endpoint?: MemberEndpoint;
   readonly profile?: InstanceProfile;
 }
-
-/** What may speak against taking an instance away, if only for a moment. */
-export const objectionCodes = {
-  LAST_IN_SYNC: phrase('it holds the last in-sync replica'),
-  BELOW_MIN_IN_SYNC: phrase('too few in-sync replicas (ISR) would remain for writes to partitions'),
-  QUORUM_LOST: phrase('the state is unknown without the controllers'),
-  PARTITIONS_UNKNOWN: phrase('the agent lacks the Describe permission on the topics'),
-  NO_SAVEPOINT: phrase('no usable checkpoint or savepoint preserves the state'),
-  NO_STANDBY: phrase('no standby would take over the state'),
-  RUNS_DRIVER: phrase('it runs the driver'),
-  DRIVER_UNKNOWN: phrase('it is unknown which member runs the driver'),
-  SHUFFLE_UNKNOWN: phrase('the driver does not answer, so it is unknown which members hold shuffle data'),
-  SHUFFLE_DATA: phrase('it holds shuffle data'),
-  ONLY_REPLICA: phrase('it holds the only replica of blocks'),
-  BLOCKS_UNKNOWN: phrase('block locations are unknown'),
-  DISRUPTION_BUDGET: phrase('the disruption budget (PDB) allows no more disruptions'),
-  NO_IMAGES: phrase('many image pulls from the registry are failing'),
-  NOT_REPEATABLE: phrase('it is not known to be safe to repeat the work'),
-  DO_NOT_DISRUPT: phrase('a do-not-disrupt annotation protects the work'),
-  TERMINATING: phrase('it is already terminating within the grace period'),
-} as const;
 
 /** Objections that last as long as the work does: waiting does not lift them. */
 export const protectsWork = (code: keyof typeof objectionCodes): boolean =>

@@ -3,16 +3,7 @@ import type { ChangeTold } from './change-told.ts';
 import type { EntityRef } from './entity.ts';
 import type { InventoryPart } from './inventory.ts';
 
-/**
- * Levels of trust below that of an engine, the higher first. A server that the owner configured and we query may justify
- * scaling. What is pushed to us is a report: whoever may send samples may have made it up, so it can raise a signal and a
- * question, and alone never justifies an act.
- */
-export const hearsay = ['queried', 'pushed'] as const;
-export type Hearsay = (typeof hearsay)[number];
-
-/** How far the word of a source goes. An engine's own word about its objects is fact. */
-export type Trust = 'engine' | Hearsay;
+export { type Hearsay, hearsay, type Trust } from './trust.ts';
 
 /** Where an observation comes from and when it was true; telemetry is hostile input until proven fresh and complete. */
 interface ObservationBase {

@@ -61,6 +61,8 @@ class Converter {
     if (type.flags & TypeFlags.BooleanLike) return { type: 'boolean', const: checker.typeToString(type) === 'true' };
     if (type.isLiteralType()) return { type: typeof type.value, const: type.value };
     if (type.flags & TypeFlags.StringLike) return { type: 'string' };
+    if (type.isIntersectionType() && type.getTypes().some(({ flags }) => flags & TypeFlags.String))
+      return { type: 'string' };
     if (type.flags & TypeFlags.NumberLike) return { type: 'number' };
     if (type.flags & TypeFlags.Null) return { type: 'null' };
     if (type.flags & (TypeFlags.Unknown | TypeFlags.Any)) return {};

@@ -84,12 +84,12 @@ test('status causes are handed to the integrations', async () => {
 });
 
 test.each([
-  ['{ id: bad-deploy, title: x, alert: A }', 'causes[0].id is the name of a built-in cause'],
-  ['{ id: lid-jammed, title: x, alert: A }', 'causes[0].id is the name of a built-in cause'],
-  ['{ id: My Cause, title: x, alert: A }', 'causes[0].id is not an id'],
+  ['{ id: bad-deploy, title: x, alert: A }', 'causes[0].id: is the name of a built-in cause'],
+  ['{ id: lid-jammed, title: x, alert: A }', 'causes[0].id: is the name of a built-in cause'],
+  ['{ id: My Cause, title: x, alert: A }', 'causes[0].id: is not an id'],
   ['{ id: a, title: x }', 'needs exactly one of alert, log and status'],
   ['{ id: a, title: x, alert: A, log: { contains: [b] } }', 'needs exactly one of alert, log and status'],
-  ['{ id: a, title: x, alert: A }, { id: a, title: y, alert: B }', 'causes[1].id is declared twice'],
+  ['{ id: a, title: x, alert: A }, { id: a, title: y, alert: B }', 'causes[1].id: is declared twice'],
 ])('causes: [%s] is refused with its line', (causes, message) => {
   const text = `version: 1\ncluster: { id: lab }\nintegrations: [{ kind: toy, workers: 1 }]\ncauses: [${causes}]\n`;
   expect(parseConfig(text, '/homeostat.yaml', { kinds })).toMatchObject({

@@ -2,8 +2,9 @@ import type { FiredAlert } from '../../../model/alert.ts';
 import type { Condition } from '../../../model/condition.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Trust } from '../../../model/observation.ts';
-import { stated } from '../../../model/statement.ts';
+import { stated, templated } from '../../../model/statement.ts';
 import type { UserCause } from '../../../model/user-cause.ts';
+import { phrase } from '../../../model/words/language.ts';
 import { redactText } from '../../knowledge/redact.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { type CurrentCondition, currentCondition } from './conditions.ts';
@@ -29,7 +30,7 @@ export function logConditions({ causes }: Monitor, trust: Trust, nowMs: number):
   if (trust === 'queried') return [];
   return causes.met(trust === 'pushed', nowMs).map(({ cause, entity, last }) =>
     declared(cause, entity, {
-      summary: stated('log-signature', { text: cause.log!.contains.join(', ') }),
+      summary: templated(phrase('its log repeats lines with: {0}'), cause.log!.contains.join(', ')),
       evidence: [stated('about', { what: last.entity.id, why: redactText(last.text).slice(0, lineCharsMax) })],
       confidence: confidence.log,
       suspected: true,

@@ -9,9 +9,7 @@ const ordinary = new Set(
   latency error traffic load lag backlog throughput performance processing request response message data memory cpu disk storage
   capacity slo sla alert incident page problem issue failure outage change log event trace metric forecast runbook playbook plan
   action restart start slow late down up wrong well ok okay fine healthy broken high low going happening happened failing
-  be been being to of in on at for with and or about time kubernetes k8s docker kafka flink spark hadoop dns tls oom http api`.split(
-    /\s+/,
-  ),
+  be been being to of in on at for with and or about time dns tls oom http api`.split(/\s+/),
 );
 
 export function isOrdinary(word: string): boolean {

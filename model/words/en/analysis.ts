@@ -1,6 +1,6 @@
-import type { Exit, Job, PartitionCounts, PendingReason } from '../../inventory.ts';
-import type { Hearsay } from '../../observation.ts';
+import type { Exit, Stages as JobStages, PartitionCounts, PendingReason } from '../../inventory-terms.ts';
 import type { SignalNumbers } from '../../signal-numbers.ts';
+import type { Hearsay } from '../../trust.ts';
 import { locale, phrase, t, term, translated } from '../language.ts';
 import { durationInWords, inWords, numbersInWords, roughly, usualInWords } from './numbers.ts';
 
@@ -25,7 +25,7 @@ interface OddLogLines extends LogLines {
   readonly peers: { readonly count: number; readonly lines: number } | null;
 }
 
-type Stages = NonNullable<Job['stages']> | null;
+type Stages = JobStages | null;
 
 /**
  * What detectors find. Each is said of the entity that its signal is about, which stands before it:

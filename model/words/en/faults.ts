@@ -25,6 +25,5 @@ export const faultWords = {
   'condition-fix': ({ why }: { why: string }) => t`Fix: ${why}`,
   'fix-command': ({ command }: { command: string }) => `  ${command}`,
   'condition-runbook': ({ runbook }: { runbook: string }) => t`Runbook: ${translated(runbook)}`,
-  'log-signature': ({ text }: { text: string }) => t`its log repeats lines with: ${text}`,
   'explained-by': ({ why }: { why: string }) => t`a symptom of: ${why}`,
 };

@@ -1,4 +1,4 @@
-import { objectionCodes } from '../../inventory.ts';
+import { objectionCodes } from '../../inventory-terms.ts';
 import { clockTime, durationText } from '../../text.ts';
 import { t, term, translated } from '../language.ts';
 import { personName, spokenMs, spokenRatio } from './spoken.ts';

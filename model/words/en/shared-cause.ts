@@ -1,4 +1,4 @@
-import type { SameDefect } from '../../inventory.ts';
+import type { SameDefect } from '../../inventory-terms.ts';
 import { t } from '../language.ts';
 
 interface Unready {

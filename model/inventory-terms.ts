@@ -1,0 +1,58 @@
+import { phrase } from './words/language.ts';
+
+/* The parts of an inventory that statements quote. They are apart from it, because its conditions hold statements. */
+
+export interface SameDefect {
+  readonly reason: 'needs-the-same' | 'only-restarted' | 'fails-too' | 'rolled-back-from';
+  /** What both versions need and cannot get, as the engine names it: `Secret bank-link`. */
+  readonly detail?: string;
+}
+
+/** What an instance waits for before it can be started. */
+export const pendingReasons = ['unschedulable', 'image', 'quota', 'volume', 'config', 'other'] as const;
+export type PendingReason = (typeof pendingReasons)[number];
+
+/** How one process of an instance ended. */
+export interface Exit {
+  readonly atMs: number;
+  readonly code: number | null;
+  readonly reason: 'exited' | 'out-of-memory' | 'evicted' | 'unknown';
+}
+
+/** Parts of a group that are replicated each for itself, as the partitions of a Kafka topic are, by how they stand. */
+export interface PartitionCounts {
+  readonly all: number;
+  /** Fewer copies in sync than there should be. */
+  readonly underReplicated: number;
+  /** Too few copies in sync to take writes. */
+  readonly readOnly: number;
+  /** Nobody serves them. */
+  readonly offline: number;
+}
+
+/** What may speak against taking an instance away, if only for a moment. */
+export const objectionCodes = {
+  LAST_IN_SYNC: phrase('it holds the last in-sync replica'),
+  BELOW_MIN_IN_SYNC: phrase('too few in-sync replicas (ISR) would remain for writes to partitions'),
+  QUORUM_LOST: phrase('the state is unknown without the controllers'),
+  PARTITIONS_UNKNOWN: phrase('the agent lacks the Describe permission on the topics'),
+  NO_SAVEPOINT: phrase('no usable checkpoint or savepoint preserves the state'),
+  NO_STANDBY: phrase('no standby would take over the state'),
+  RUNS_DRIVER: phrase('it runs the driver'),
+  DRIVER_UNKNOWN: phrase('it is unknown which member runs the driver'),
+  SHUFFLE_UNKNOWN: phrase('the driver does not answer, so it is unknown which members hold shuffle data'),
+  SHUFFLE_DATA: phrase('it holds shuffle data'),
+  ONLY_REPLICA: phrase('it holds the only replica of blocks'),
+  BLOCKS_UNKNOWN: phrase('block locations are unknown'),
+  DISRUPTION_BUDGET: phrase('the disruption budget (PDB) allows no more disruptions'),
+  NO_IMAGES: phrase('many image pulls from the registry are failing'),
+  NOT_REPEATABLE: phrase('it is not known to be safe to repeat the work'),
+  DO_NOT_DISRUPT: phrase('a do-not-disrupt annotation protects the work'),
+  TERMINATING: phrase('it is already terminating within the grace period'),
+} as const;
+
+/** Progress of a job. */
+export interface Stages {
+  readonly done: number;
+  readonly all: number;
+}
