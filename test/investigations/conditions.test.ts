@@ -1,10 +1,14 @@
 import { expect, test } from 'vitest';
+import { checkedAnswer } from '../../agent/views/ask/check.ts';
 import { liveGrounds } from '../../agent/views/ask/grounds.ts';
+import { lookAt, scopeOf } from '../../agent/views/ask/look.ts';
+import { ruledAnswer } from '../../agent/views/ask/rules.ts';
+import { understand } from '../../agent/views/ask/understand.ts';
 import { Investigations } from '../../daemon/ask/investigations.ts';
 import type { Job } from '../../model/inventory.ts';
 import { templated } from '../../model/statement.ts';
 import { condition, FaultyCluster, workload } from '../agent/faulty-cluster.ts';
-import { question } from './fixture.ts';
+import { admin, question } from './fixture.ts';
 
 const broken = condition(
   'no-backend',
@@ -97,4 +101,21 @@ test('the name of a scheduled job means its last run', async () => {
   const run = (id: string, state: Job['state']) => ({ id, workloadId: id, state, attempts: 1 }) as Job;
   faulty.more = { jobs: [run('shop/report-9', 'succeeded'), run('shop/report-10', 'failed')] };
   expect((await ask(faulty.run(6), 'Why does report produce no files?')).answer).toContain('shop/report-10 failed');
+});
+
+test('a model’s sentence that rests on the explanation of a condition is marked as unverified', () => {
+  const grounds = liveGrounds(withIncident.agent, withIncident.nowMs);
+  const focus = understand('what is wrong?', grounds, null);
+  const call = { tool: 'incidents' } as const;
+  const looks = [lookAt('rules', call, scopeOf(grounds, admin, call), { heard: [], runbooks: [] })];
+  const claims = ['INC-0001', 'condition:INC-0001'].map((id) => ({ text: 'It is broken.', evidence: [id] }));
+  const ruled = ruledAnswer(grounds, focus, looks);
+  const answer = checkedAnswer({
+    ruled,
+    looks,
+    playbooks: [],
+    model: 'm',
+    reply: { text: JSON.stringify({ claims }) },
+  });
+  expect(answer.claims.filter(({ from }) => from === 'model').map(({ hearsay }) => hearsay)).toEqual([false, true]);
 });

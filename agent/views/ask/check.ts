@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Answer, Fact, Flaw, Look, NamedCause, ProvenClaim } from '../../../model/answer.ts';
 import { entityKinds } from '../../../model/entity.ts';
-import { causeKinds } from '../../../model/incident.ts';
+import { causeKinds, isBuiltIn } from '../../../model/incident.ts';
 import { readingTools } from '../../../model/reading-tools.ts';
 import { answerTexts as words } from '../../../model/words/en/answers.ts';
 import { inLanguage } from '../../../model/words/language.ts';
@@ -9,6 +9,7 @@ import { readsAsOrder } from '../../monitor/logs/orders.ts';
 import { parseJson, replyMax } from '../../plan/advise/reply.ts';
 import type { Grounds } from './grounds.ts';
 import { harmless, haveQuoted } from './look.ts';
+import { isFromCondition } from './record-tools.ts';
 
 /*
  * Holds a model's reply against what tools found. It proves that a sentence names records that were read and takes its
@@ -85,7 +86,12 @@ function readReply(text: string): Reply | undefined {
 
 function isDisputed(causes: readonly NamedCause[]): boolean {
   const theirs = causes.find(({ by }) => by === 'model');
-  return theirs !== undefined && (theirs.kind !== causes[0]!.kind || theirs.entity !== causes[0]!.entity);
+  // A model is offered the built-in causes only, so it cannot agree with a declared one.
+  return (
+    theirs !== undefined &&
+    isBuiltIn(causes[0]!.kind) &&
+    (theirs.kind !== causes[0]!.kind || theirs.entity !== causes[0]!.entity)
+  );
 }
 
 /** None where one of them was never read. */
@@ -93,7 +99,7 @@ function cited(evidence: readonly string[], looks: readonly Look[]): (Fact & { r
   const found = looks.flatMap(({ tool, facts }) =>
     facts
       .filter(({ id }) => evidence.includes(id))
-      .map((fact) => ({ ...fact, isQuote: readingTools[tool].quotes === true })),
+      .map((fact) => ({ ...fact, isQuote: readingTools[tool].quotes === true || isFromCondition(fact) })),
   );
   return evidence.every((id) => found.some((fact) => fact.id === id)) ? found : [];
 }

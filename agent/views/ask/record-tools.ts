@@ -17,6 +17,9 @@ import { causeOf, decisionsOf, similarIncidents } from './similar.ts';
 
 /* Tools that read what the journal amounts to. */
 
+/** The explanation of a condition may quote logs and events, so it proves to a model only that they were written. */
+export const isFromCondition = ({ id }: Fact): boolean => /^(signal:)?condition:/.test(id);
+
 const evidenceMax = 3;
 const dayMs = 86_400_000;
 
@@ -112,7 +115,7 @@ function evidenceOf({ knowledge }: Scope, { id, resolvedAtMs }: Incident): Fact[
   const [condition, ...others] = conditionsOf({ causes });
   if (condition !== undefined)
     return [...explanationLines(condition), ...others.map((one) => explanationLines(one)[0]!)].map((text) => ({
-      id,
+      id: `condition:${id}`,
       text,
     }));
   return [
