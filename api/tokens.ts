@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { fieldName } from '../config/document.ts';
 import { stateFiles } from '../config/state-files.ts';
 import type { Problem } from '../model/problem.ts';
+import { shellQuote } from '../model/shell-quote.ts';
 import { t } from '../model/words/language.ts';
 
 /** Each scope includes those before it. `ingest` stands aside: it may only push telemetry. */
@@ -52,7 +53,7 @@ export function readTokens(stateDir: string): ReadTokens {
       'TOKENS_UNSAFE',
       where,
       t`others may read it`,
-      t`chmod 600 ${where}, or remove it to get new tokens`,
+      t`chmod 600 ${shellQuote(where)}, or remove it to get new tokens`,
     );
   }
   try {

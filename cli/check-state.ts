@@ -4,6 +4,7 @@ import type { Finding } from '../agent/integration.ts';
 import { readTokens } from '../api/tokens.ts';
 import type { Config } from '../config/config.ts';
 import { filesOpenToOthers, stateFiles } from '../config/state-files.ts';
+import { shellQuote } from '../model/shell-quote.ts';
 import { phrase, t } from '../model/words/language.ts';
 import { checkStateFormats } from '../stores/format-version.ts';
 import { JournalError } from '../stores/journal-error.ts';
@@ -36,13 +37,13 @@ function checkOwner(config: Config): Finding {
   const { stateDir } = config;
   if (((statSync(stateDir, { throwIfNoEntry: false })?.mode ?? 0) & 0o002) !== 0) {
     const says = t`${stateDir} is world-writable, including its tokens and addresses`;
-    return { result: 'WARN', what: phrase('files'), says, fix: `chmod o-w ${stateDir}` };
+    return { result: 'WARN', what: phrase('files'), says, fix: `chmod o-w ${shellQuote(stateDir)}` };
   }
   const open = filesOpenToOthers(config);
   if (open.length === 0)
     return { result: 'ok', what: phrase('files'), says: t`accessible to the owner only`, fix: null };
   const says = t`others may read or write ${open.map((file) => basename(file)).join(', ')}`;
-  return { result: 'WARN', what: phrase('files'), says, fix: `chmod 600 ${open.join(' ')}` };
+  return { result: 'WARN', what: phrase('files'), says, fix: `chmod 600 ${shellQuote(open)}` };
 }
 
 function checkTokens({ stateDir }: Config): Finding {

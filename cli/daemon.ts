@@ -3,6 +3,7 @@ import { apiAddress } from '../api/address.ts';
 import { readTokens } from '../api/tokens.ts';
 import type { Config } from '../config/config.ts';
 import type { Problem } from '../model/problem.ts';
+import { shellQuote } from '../model/shell-quote.ts';
 import { language, phrase, t, translated } from '../model/words/language.ts';
 import { CliError, exitCodes } from './io.ts';
 
@@ -135,6 +136,6 @@ export function noDaemon(config: Config): CliError {
     code: 'DAEMON_NOT_RUNNING',
     message: t`no daemon answers`,
     where: apiAddress(config),
-    hint: t`start it: homeostat run --config ${config.file}`,
+    hint: t`start it: homeostat run --config ${shellQuote(config.file)}`,
   });
 }

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Config } from '../config/config.ts';
 import { stateFiles } from '../config/state-files.ts';
+import { shellQuote } from '../model/shell-quote.ts';
 import { t, translated } from '../model/words/language.ts';
 import { JournalError } from '../stores/journal-error.ts';
 import { CliError, exitCodes } from './io.ts';
@@ -9,7 +10,7 @@ import { CliError, exitCodes } from './io.ts';
 export function fromJournal<Result>(config: Config, read: (stateDir: string) => Result): Result {
   const { journal } = stateFiles(config.stateDir);
   if (!existsSync(journal)) {
-    const hint = t`if the agent is still starting, try again; otherwise run homeostat run --config ${config.file}, or check its stateDir`;
+    const hint = t`if the agent is still starting, try again; otherwise run homeostat run --config ${shellQuote(config.file)}, or check its stateDir`;
     const missing = { code: 'JOURNAL_MISSING', message: t`there is no journal yet`, where: journal, hint };
     throw new CliError(exitCodes.failed, missing);
   }

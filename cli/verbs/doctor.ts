@@ -135,7 +135,7 @@ function checkDaemon(config: Config, answer: DaemonAnswer | CliError): Finding {
     fix,
   });
   if (answer instanceof CliError) return problem(answer.message, answer.problems[0]?.hint ?? null);
-  const start = `homeostat run --config ${config.file}`;
+  const start = `homeostat run --config ${shellQuote(config.file)}`;
   if (answer === null) return { ...problem(t`nothing answers at ${where}`, start), result: 'WARN' };
   if (answer.status !== 200) return { ...problem(t`answered ${answer.status}`, null), result: 'WARN' };
   const { status } = answer.body as Overview;

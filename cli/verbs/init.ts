@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import type { Integration } from '../../agent/integration.ts';
+import { shellQuote } from '../../model/shell-quote.ts';
 import { phrase, t, translated } from '../../model/words/language.ts';
 import { CliError, exitCodes, type Io, type Options, print, textOption, usageError } from '../io.ts';
 
@@ -29,7 +30,9 @@ export function init(io: Io, args: readonly string[], options: Options): number 
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text, { flag: 'wx' });
   const written = Object.keys(files).map((name) => join(folder, name));
   print(io, { written }, () =>
-    [...written.map((file) => t`wrote ${file}`), t`next: homeostat doctor --config ${written[0]}`].join('\n'),
+    [...written.map((file) => t`wrote ${file}`), t`next: homeostat doctor --config ${shellQuote(written[0]!)}`].join(
+      '\n',
+    ),
   );
   return exitCodes.done;
 }

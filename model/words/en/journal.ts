@@ -1,3 +1,4 @@
+import { shellQuote } from '../../shell-quote.ts';
 import { t } from '../language.ts';
 
 /** What the journal says of itself, and what in it still binds the agent. */
@@ -28,7 +29,7 @@ export const journalWords = {
     /** The rule whose record a failure counts against; null where it is none. */
     against: string | null;
   }) => {
-    const lifted = it.against === null ? '' : t`; homeostat record reset ${it.against} lifts it`;
+    const lifted = it.against === null ? '' : t`; homeostat record reset ${shellQuote(it.against)} lifts it`;
     return t`${it.by}: ${it.action ?? t`a change`} on ${it.target} at ${it.atMs}, ${it.outcome}${lifted}`;
   },
 };
