@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { ActionName } from '../model/actions.ts';
-import type { ConditionType, StatusCause } from '../model/condition.ts';
+import type { Condition, ConditionType, StatusCause } from '../model/condition.ts';
 import type { ClusterId, EntityKind, EntityRef } from '../model/entity.ts';
 import type { ServerSignature } from '../model/membership.ts';
 import type { Trust } from '../model/observation.ts';
@@ -64,6 +64,8 @@ export interface Integration<Settings extends z.ZodObject = z.ZodObject>
   check(settings: z.output<Settings>, context: CheckContext): Promise<readonly Finding[]>;
   /** Prepares eyes and hands. It does not connect: what cannot be reached yet is the collector's to report. */
   open(settings: z.output<Settings>, context: IntegrationContext): Promise<Opened>;
+  /** Reads the cluster once and returns its faults. Changes nothing. @throws why it cannot be read */
+  scan?(settings: z.output<Settings>, context: ScanContext): Promise<Scan>;
   /** The other agent that acts on this cluster by these settings, while this one only watches. */
   yieldsTo?(settings: z.output<Settings>): string | null;
   /** What it can be asked about one thing, by the name that people type: `logs`. */
@@ -108,6 +110,15 @@ export interface IntegrationContext {
 export interface CheckContext extends Omit<IntegrationContext, 'kept'> {
   /** Aborted when nobody waits for the answer any more. */
   readonly signal: AbortSignal;
+}
+
+export type ScanContext = Pick<CheckContext, 'clock' | 'timer' | 'pathOf' | 'statusCauses' | 'signal'>;
+
+export interface Scan {
+  /** The most severe first. */
+  readonly conditions: readonly Condition[];
+  /** What was not checked, and why. */
+  readonly notes: readonly string[];
 }
 
 /** One thing that was looked at. */

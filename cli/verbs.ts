@@ -78,6 +78,15 @@ export const verbs: readonly VerbEntry[] = [
     load: async () => (await import('./verbs/status.ts')).status,
   },
   {
+    name: 'cluster scan',
+    alias: 'scan',
+    args: '',
+    summary: phrase('Diagnose a cluster once, without a daemon, and print each fault with its fix'),
+    options: [['--kubeconfig <file>', phrase('scan this cluster instead of the configured one')]],
+    example: 'homeostat scan --kubeconfig ~/.kube/config',
+    load: async () => (await import('./verbs/scan.ts')).scan,
+  },
+  {
     name: 'agent page',
     alias: 'page',
     args: '',

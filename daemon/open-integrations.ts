@@ -66,14 +66,16 @@ export function configuredOf(config: Config, integrations: readonly Integration[
   }));
 }
 
-export function contextOf(
-  { cluster, file, causes = [] }: Config,
-  ports: IntegrationPorts,
-): Omit<CheckContext, 'signal'> {
-  const pathOf = (written: string) => resolve(dirname(file), written.replace(/^~(?=\/)/, homedir));
-  const statusCauses = causes.flatMap(({ id, status }) => (status === undefined ? [] : { id, ...status }));
-  return { ...ports, clusterId: cluster.id, pathOf, statusCauses };
+export function contextOf(config: Config, ports: IntegrationPorts): Omit<CheckContext, 'signal'> {
+  return { ...ports, clusterId: config.cluster.id, ...surroundingsOf(config) };
 }
+
+export function surroundingsOf({ file, causes = [] }: Config): Pick<CheckContext, 'pathOf' | 'statusCauses'> {
+  const statusCauses = causes.flatMap(({ id, status }) => (status === undefined ? [] : { id, ...status }));
+  return { pathOf: pathFrom(dirname(file)), statusCauses };
+}
+
+export const pathFrom = (folder: string) => (written: string) => resolve(folder, written.replace(/^~(?=\/)/, homedir));
 
 /**
  * Opens all integrations of a configuration side by side. One that fails or hangs is told as a problem, and the others

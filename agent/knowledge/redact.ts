@@ -1,4 +1,5 @@
 import type { AgentRecord } from '../../model/record.ts';
+import { type Pattern, secretPatterns } from '../../model/secret-patterns.ts';
 
 /*
  * Keeps secrets and personal data out of the journal and out of prompts. Only free text is touched: ids, numbers and
@@ -6,41 +7,9 @@ import type { AgentRecord } from '../../model/record.ts';
  * address, because the record is about it.
  */
 
-interface Pattern {
-  readonly label: string;
-  readonly find: RegExp;
-  readonly put?: string;
-}
-
-/**
- * In this order: the more specific first. Formats after the vendors' own pages and RFC 7519 (tokens), RFC 3986 (userinfo).
- * What may be long is looked for only from the beginning of a word, or a word of 100,000 letters is read 100,000 times.
- */
+/** From mailboxes on, the patterns also match what ordinary things are called, by addresses and long mixed words. */
 const patterns: readonly Pattern[] = [
-  { label: 'key', find: /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g },
-  {
-    label: 'token',
-    find: /(?<![\w-])(?=[\w-]+\.[\w-]{4,}\.)([\w-]*?)\beyJ[\w-]{8,}\.[\w-]{4,}\.[\w-]*/g,
-    put: '$1[token]',
-  },
-  {
-    label: 'token',
-    find: /\b(?:gh[pousr]_|github_pat_|glpat-|xox[abeoprs]-|xapp-|sk-|sk_live_|rk_live_|npm_|hvs\.)[\w-]{10,}/g,
-  },
-  { label: 'key', find: /\b(?:AKIA|ASIA)[0-9A-Z]{16}\b/g },
-  { label: 'key', find: /\bAIza[\w-]{30,}/g },
-  { label: 'secret', find: /(:\/\/)[^\s/:@]+:[^\s/@]+(?=@)/g, put: '$1[secret]' },
-  {
-    label: 'secret',
-    find: /\b((?:proxy-)?authorization["']?\s*[:=]\s*["']?)(?:(?:bearer|basic|token)\s+)?[^\s"',;]+/gi,
-    put: '$1[secret]',
-  },
-  { label: 'token', find: /\b(bearer\s+)[\w.~+/-]{8,}=*/gi, put: '$1[token]' },
-  {
-    label: 'secret',
-    find: /((?:password|passwd|pwd|secret|token|api[_-]?key|access[_-]?key|private[_-]?key|credentials?)["']?\s*[:=]\s*)(?:"[^"]*"|'[^']*'|[^\s"',;&]+)/gi,
-    put: '$1[secret]',
-  },
+  ...secretPatterns,
   { label: 'email', find: /(?<![\w.%+-])[\w.%+-]+@[\w-]+(?:\.[\w-]+)*\.[a-z]{2,}\b/gi },
   { label: 'ip', find: /(?<![\w.])(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)\.){3}(?:25[0-5]|2[0-4]\d|1?\d?\d)(?![\w.]*\d)/g },
   {
@@ -67,18 +36,12 @@ export function redactText(text: string, keep: ReadonlySet<string> = noNames): s
 
 const noNames: ReadonlySet<string> = new Set();
 
-/** From mailboxes on, the patterns also match what ordinary things are called, by addresses and long mixed words. */
-const certain = patterns.slice(
-  0,
-  patterns.findIndex(({ label }) => label === 'email'),
-);
-
 /** So are ports (`token:8080`) and words behind a prefix that vendors use as well (`sk-orders-worker-1`). */
 const ordinary = /^\d{1,5}$|^(?:sk|xapp)-(?!.*[a-z0-9]{16})/i;
 
 /** The name of an entity with each secret in it replaced by what stands in for it; a name that is an address stays. */
 export function redactName(name: string, standInFor: (secret: string) => string): string {
-  return certain.reduce((clean, { find, put }) => {
+  return secretPatterns.reduce((clean, { find, put }) => {
     // Where a pattern puts something, it puts back its first group, which only leads up to the secret.
     const lead = (first: string) => (put === undefined ? '' : first);
     return clean.replace(find, (found: string, first: string) => {

@@ -33,6 +33,8 @@ export interface Request {
 /** One API server, as one user. Every call opens with fresh credentials, for tokens end and are renewed. */
 export interface KubernetesApi {
   readonly server: string;
+  /** That of the kubeconfig's context; null where it names none. */
+  readonly namespace: string | null;
   /** @throws ApiError, or what the network says */
   ask(request: Request): Promise<unknown>;
   /** The answer as text, for what is no JSON: logs and metrics. */
@@ -49,14 +51,18 @@ export interface KubernetesApi {
 }
 
 /** Puts into the options of a request whom to trust, and who asks. */
-export type Sign = (options: RequestOptions) => Promise<void>;
+export interface Sign {
+  (options: RequestOptions): Promise<void>;
+  /** Drops cached credentials that the server has rejected. @returns whether new ones are worth a try */
+  readonly renew?: () => boolean;
+}
 
 /** More than the largest page of a list; what is longer is no answer of a Kubernetes API. */
 const answerBytesMax = 256 * 1_048_576;
 const agent = new Agent({ keepAlive: true });
 
-export function kubernetesApi(server: string, sign: Sign): KubernetesApi {
-  const open = async (one: Request, idleMs: number, through: Agent | false = agent) => {
+export function kubernetesApi(server: string, sign: Sign, namespace: string | null = null): KubernetesApi {
+  const send = async (one: Request, idleMs: number, through: Agent | false) => {
     const url = new URL(server.replace(/\/$/, '') + one.path);
     const body = one.body === undefined ? undefined : JSON.stringify(one.body);
     const contentType = one.method === 'PATCH' ? 'application/json-patch+json' : 'application/json';
@@ -80,6 +86,13 @@ export function kubernetesApi(server: string, sign: Sign): KubernetesApi {
       sent.end(body);
     });
   };
+  const open = async (one: Request, idleMs: number, through: Agent | false = agent) => {
+    const response = await send(one, idleMs, through);
+    // The server has done nothing with a request that it did not authenticate, so it is safe to repeat.
+    if (response.statusCode !== 401 || !sign.renew?.()) return response;
+    response.resume();
+    return send(one, idleMs, through);
+  };
   const text = async (one: Request): Promise<string> => {
     const response = await open(one, 30_000);
     const whole = await readAll(response);
@@ -88,6 +101,7 @@ export function kubernetesApi(server: string, sign: Sign): KubernetesApi {
   };
   return {
     server,
+    namespace,
     text,
     ask: async (one) => JSON.parse(await text(one)),
     async follow(one, idleMs, onLine) {

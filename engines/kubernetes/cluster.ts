@@ -9,14 +9,20 @@ import {
   pathOf,
   selecting,
 } from './collections.ts';
+import { kept } from './diagnosis/kept.ts';
 import { type Change, Followed } from './follow.ts';
+import type { ChangeHistory } from './history/history.ts';
 import type { KubernetesObject, Pod } from './objects.ts';
-import { slim } from './slim.ts';
 
 /** The objects of a cluster, as they were last told. */
 export interface Objects {
   all<Name extends CollectionName>(name: Name): Collections[Name][];
   get<Name extends CollectionName>(name: Name, id: string): Collections[Name] | undefined;
+}
+
+export interface KnownObjects extends Objects {
+  /** Whether the collection is listed and up to date there, so that an object that it lacks does not exist. */
+  knows(name: CollectionName, namespace: string | null): boolean;
 }
 
 export interface ClusterOptions {
@@ -25,6 +31,9 @@ export interface ClusterOptions {
   readonly timer: Timer;
   /** Those whose objects are watched; empty: all, for which the rights of the whole cluster are needed. */
   readonly namespaces: readonly string[];
+  /** List each collection, and watch none. */
+  readonly isListedOnce?: boolean;
+  readonly history?: ChangeHistory;
   readonly onChange: <Name extends CollectionName>(name: Name, change: Change<Collections[Name]>) => void;
 }
 
@@ -41,24 +50,30 @@ interface Source {
 }
 
 /** The whole cluster as the API server tells it, kept up to date. */
-export class Cluster implements Objects {
+export class Cluster implements KnownObjects {
   readonly #sources: readonly Source[];
   readonly #byName: ReadonlyMap<CollectionName, readonly Source[]>;
 
-  constructor({ namespaces, onChange, ...ports }: ClusterOptions) {
+  constructor({ namespaces, onChange, history, ...ports }: ClusterOptions) {
     this.#sources = collectionNames.flatMap((name) => {
       const isSplit = namespaces.length > 0 && (name === 'namespaces' || !collections[name].ofCluster);
       return (isSplit ? namespaces : [null]).map((namespace) => {
         // A role within a namespace can let its own object be read, and not watched.
         const isOne = name === 'namespaces' && namespace !== null;
+        const { kind, fieldSelector, labelSelector } = collections[name];
         const path = isOne
           ? pathOf(name, null, namespace)
-          : selecting(pathOf(name, namespace), collections[name].fieldSelector);
+          : selecting(pathOf(name, namespace), fieldSelector ?? labelSelector, fieldSelector ? 'field' : 'label');
         const followed = new Followed<KubernetesObject>({
           ...ports,
           path,
           isOne,
-          keep: (object) => slim(name, object),
+          keep: (object) => kept(name, object),
+          onWhole: ({ before, after }, isFirstList) => {
+            if (isFirstList && after !== null) history?.seen(kind, after);
+            // The history has its own copy of what was there before.
+            else history?.record(kind, after === null ? before : null, after, ports.clock.nowMs());
+          },
           onChange: (change) => onChange(name, change as Change<never>),
         });
         return { name, namespace, path, followed };
@@ -74,6 +89,24 @@ export class Cluster implements Objects {
   get<Name extends CollectionName>(name: Name, id: string): Collections[Name] | undefined {
     const source = this.#byName.get(name)!.find(({ followed }) => followed.objects.has(id));
     return source?.followed.objects.get(id) as Collections[Name] | undefined;
+  }
+
+  knows(name: CollectionName, namespace: string | null): boolean {
+    return this.#byName
+      .get(name)!
+      .some(
+        ({ followed, ...source }) =>
+          (source.namespace ?? namespace) === namespace && followed.heardAtMs !== null && followed.trouble === null,
+      );
+  }
+
+  /** The collections that the server has, and does not list. */
+  unreadable(): CollectionName[] {
+    return [
+      ...new Set(
+        this.#sources.flatMap(({ name, followed }) => (followed.trouble === null || followed.isAbsent ? [] : name)),
+      ),
+    ];
   }
 
   /** Whether every collection has been listed once, or refused. */

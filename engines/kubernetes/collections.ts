@@ -1,7 +1,7 @@
 import type * as objects from './objects.ts';
 
 /** What is watched, by the names that `can-i` and roles use. */
-export interface Collections {
+export interface Collections extends Readonly<Record<keyof typeof referenced, objects.KubernetesObject>> {
   readonly nodes: objects.Node;
   readonly namespaces: objects.KubernetesObject;
   readonly pods: objects.Pod;
@@ -25,12 +25,14 @@ export interface Collections {
 export type CollectionName = keyof Collections;
 
 interface Collection {
+  readonly kind: string;
   readonly apiVersion: string;
   /** What it is read for, in words for the person who grants that. */
   readonly why: string;
   /** It lives in no namespace. */
   readonly ofCluster?: true;
   readonly fieldSelector?: string;
+  readonly labelSelector?: string;
   /** Without it there is no picture; the others only add to it. */
   readonly needed?: true;
   /** It is read anew before every effect, as all are that are needed. */
@@ -39,39 +41,122 @@ interface Collection {
 
 const keepers = { apiVersion: 'apps/v1', needed: true, why: 'how many pods there should be' } as const;
 
+const network = { apiVersion: 'networking.k8s.io/v1', why: 'whether traffic can reach a Service' } as const;
+const gateway = { ...network, apiVersion: 'gateway.networking.k8s.io/v1' } as const;
+const rbac = { apiVersion: 'rbac.authorization.k8s.io/v1', why: 'why a service account is denied a request' } as const;
+const admission = { why: 'why a pod is refused at admission', ofCluster: true } as const;
+const webhooks = { ...admission, apiVersion: 'admissionregistration.k8s.io/v1' } as const;
+
+/** Read only for the diagnosis, which treats a kind that it may not read as unknown. */
+const referenced = {
+  configmaps: { kind: 'ConfigMap', apiVersion: 'v1', why: 'which ConfigMaps and keys exist, and what changed in them' },
+  serviceaccounts: { kind: 'ServiceAccount', apiVersion: 'v1', why: admission.why },
+  limitranges: { kind: 'LimitRange', apiVersion: 'v1', why: admission.why },
+  controllerrevisions: { kind: 'ControllerRevision', apiVersion: 'apps/v1', why: 'what the last rollout changed' },
+  // The slices of a Service with a selector follow from its pods.
+  endpointslices: {
+    kind: 'EndpointSlice',
+    ...network,
+    apiVersion: 'discovery.k8s.io/v1',
+    labelSelector: 'endpointslice.kubernetes.io/managed-by!=endpointslice-controller.k8s.io',
+  },
+  ingresses: { kind: 'Ingress', ...network },
+  ingressclasses: { kind: 'IngressClass', ...network, ofCluster: true },
+  networkpolicies: { kind: 'NetworkPolicy', ...network },
+  httproutes: { kind: 'HTTPRoute', ...gateway },
+  grpcroutes: { kind: 'GRPCRoute', ...gateway },
+  gateways: { kind: 'Gateway', ...gateway },
+  gatewayclasses: { kind: 'GatewayClass', ...gateway, ofCluster: true },
+  roles: { kind: 'Role', ...rbac },
+  rolebindings: { kind: 'RoleBinding', ...rbac },
+  clusterroles: { kind: 'ClusterRole', ...rbac, ofCluster: true },
+  clusterrolebindings: { kind: 'ClusterRoleBinding', ...rbac, ofCluster: true },
+  priorityclasses: { kind: 'PriorityClass', ...admission, apiVersion: 'scheduling.k8s.io/v1' },
+  runtimeclasses: { kind: 'RuntimeClass', ...admission, apiVersion: 'node.k8s.io/v1' },
+  validatingwebhookconfigurations: { kind: 'ValidatingWebhookConfiguration', ...webhooks },
+  mutatingwebhookconfigurations: { kind: 'MutatingWebhookConfiguration', ...webhooks },
+  apiservices: {
+    kind: 'APIService',
+    apiVersion: 'apiregistration.k8s.io/v1',
+    ofCluster: true,
+    why: 'which aggregated APIs are unavailable',
+  },
+} as const satisfies Readonly<Record<string, Collection>>;
+
 export const collections: Readonly<Record<CollectionName, Collection>> = {
-  nodes: { apiVersion: 'v1', ofCluster: true, decides: true, why: 'which nodes are ready, and how large they are' },
-  namespaces: { apiVersion: 'v1', ofCluster: true, decides: true, why: 'which team owns what, and what it allows' },
-  pods: { apiVersion: 'v1', needed: true, why: 'what runs, what does not, and why' },
-  deployments: keepers,
-  statefulsets: keepers,
-  daemonsets: keepers,
-  replicasets: { ...keepers, why: 'which version a pod is of, and which one came before' },
-  services: { apiVersion: 'v1', why: 'which workloads another one depends on' },
-  jobs: { apiVersion: 'batch/v1', decides: true, why: 'which jobs failed' },
-  cronjobs: { apiVersion: 'batch/v1', why: 'which jobs should have run' },
+  nodes: {
+    kind: 'Node',
+    apiVersion: 'v1',
+    ofCluster: true,
+    decides: true,
+    why: 'which nodes are ready, and how large they are',
+  },
+  namespaces: {
+    kind: 'Namespace',
+    apiVersion: 'v1',
+    ofCluster: true,
+    decides: true,
+    why: 'which team owns what, and what it allows',
+  },
+  pods: { kind: 'Pod', apiVersion: 'v1', needed: true, why: 'what runs, what does not, and why' },
+  deployments: { kind: 'Deployment', ...keepers },
+  statefulsets: { kind: 'StatefulSet', ...keepers },
+  daemonsets: { kind: 'DaemonSet', ...keepers },
+  replicasets: { kind: 'ReplicaSet', ...keepers, why: 'which version a pod is of, and which one came before' },
+  services: { kind: 'Service', apiVersion: 'v1', why: 'which workloads another one depends on' },
+  jobs: { kind: 'Job', apiVersion: 'batch/v1', decides: true, why: 'which jobs failed' },
+  cronjobs: { kind: 'CronJob', apiVersion: 'batch/v1', why: 'which jobs should have run' },
   horizontalpodautoscalers: {
+    kind: 'HorizontalPodAutoscaler',
     apiVersion: 'autoscaling/v2',
     decides: true,
     why: 'what an autoscaler decides is left to it',
   },
-  poddisruptionbudgets: { apiVersion: 'policy/v1', decides: true, why: 'how many pods may be missing' },
-  persistentvolumeclaims: { apiVersion: 'v1', decides: true, why: 'how large a volume was ordered' },
-  persistentvolumes: { apiVersion: 'v1', ofCluster: true, why: 'which volumes have failed' },
-  storageclasses: { apiVersion: 'storage.k8s.io/v1', ofCluster: true, why: 'which volumes can grow' },
-  resourcequotas: { apiVersion: 'v1', why: 'which quotas are nearly used' },
+  poddisruptionbudgets: {
+    kind: 'PodDisruptionBudget',
+    apiVersion: 'policy/v1',
+    decides: true,
+    why: 'how many pods may be missing',
+  },
+  persistentvolumeclaims: {
+    kind: 'PersistentVolumeClaim',
+    apiVersion: 'v1',
+    decides: true,
+    why: 'how large a volume was ordered',
+  },
+  persistentvolumes: { kind: 'PersistentVolume', apiVersion: 'v1', ofCluster: true, why: 'which volumes have failed' },
+  storageclasses: {
+    kind: 'StorageClass',
+    apiVersion: 'storage.k8s.io/v1',
+    ofCluster: true,
+    why: 'which volumes can grow',
+  },
+  resourcequotas: { kind: 'ResourceQuota', apiVersion: 'v1', why: 'which quotas are nearly used' },
   // Those of nodes are renewed by the hundred each second, and say no more than the nodes do.
   leases: {
+    kind: 'Lease',
     apiVersion: 'coordination.k8s.io/v1',
     fieldSelector: 'metadata.namespace!=kube-node-lease',
     why: 'which controllers have lost their leader',
   },
-  certificates: { apiVersion: 'cert-manager.io/v1', why: 'when certificates end, without their secrets' },
+  certificates: {
+    kind: 'Certificate',
+    apiVersion: 'cert-manager.io/v1',
+    why: 'when certificates end, without their secrets',
+  },
   // What is as it should be is said a hundred times as often.
-  events: { apiVersion: 'v1', fieldSelector: 'type=Warning', why: 'what the engine itself says is wrong' },
+  events: {
+    kind: 'Event',
+    apiVersion: 'v1',
+    fieldSelector: 'type=Warning',
+    why: 'what the engine itself says is wrong',
+  },
+  ...referenced,
 };
 
 export const collectionNames = Object.keys(collections) as CollectionName[];
+
+export const isOnlyDiagnosed = (name: CollectionName): boolean => Object.hasOwn(referenced, name);
 
 /** `''` for the core group. */
 export const groupOf = (apiVersion: string): string => apiVersion.replace(/\/?[^/]*$/, '');
@@ -86,5 +171,5 @@ export function pathIn(apiVersion: string, plural: string, namespace: string | n
   return `${root}${within}/${plural}${object && `/${encodeURIComponent(object)}`}`;
 }
 
-export const selecting = (path: string, fieldSelector: string | undefined): string =>
-  fieldSelector === undefined ? path : `${path}?fieldSelector=${encodeURIComponent(fieldSelector)}`;
+export const selecting = (path: string, selector: string | undefined, of: 'field' | 'label' = 'field'): string =>
+  selector === undefined ? path : `${path}?${of}Selector=${encodeURIComponent(selector)}`;

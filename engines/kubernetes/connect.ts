@@ -1,4 +1,6 @@
 import { readFile } from 'node:fs/promises';
+import type { RequestOptions } from 'node:https';
+import type { KubeConfig } from '@kubernetes/client-node';
 import { type KubernetesApi, kubernetesApi, type Sign } from './api.ts';
 
 export interface ClusterAccess {
@@ -26,7 +28,58 @@ export async function connect({ kubeconfig, context }: ClusterAccess): Promise<K
   }
   const cluster = config.getCurrentCluster();
   if (!cluster) throw new Error('no cluster in the kubeconfig; set `context`');
-  return kubernetesApi(cluster.server, (options) => config.applyToHTTPSOptions(options));
+  const namespace = config.getContextObject(config.getCurrentContext())?.namespace ?? null;
+  const user = config.getCurrentUser();
+  if (!user?.exec) return kubernetesApi(cluster.server, (options) => config.applyToHTTPSOptions(options), namespace);
+  const key = JSON.stringify([cluster.server, user]);
+  if (!pluginSigners.has(key))
+    pluginSigners.set(
+      key,
+      signByPlugin(config, () => new KubeConfig()),
+    );
+  return kubernetesApi(cluster.server, pluginSigners.get(key)!, namespace);
+}
+
+/** By server and user, so that the collector, the actuator and every question share one run of the plugin. */
+const pluginSigners = new Map<string, Sign>();
+/** Credentials that are rejected sooner than this after the plugin's run are wrong, not expired. */
+const renewAfterMs = 10_000;
+
+/** The client library starts an exec plugin for each concurrent request, and for every one if the token has no expiry. */
+function signByPlugin(config: KubeConfig, blank: () => KubeConfig): Sign {
+  let held: { readonly plain: Promise<KubeConfig>; readonly atMs: number } | null = null;
+  let renewedAtMs = 0;
+  const run = async () => {
+    const signed: RequestOptions & { headers: Record<string, string> } = { headers: {} };
+    await config.applyToHTTPSOptions(signed);
+    const base64 = (pem: unknown) => Buffer.from(String(pem ?? '')).toString('base64');
+    const { exec: _, ...user } = config.getCurrentUser()!;
+    const token = signed.headers.Authorization?.replace(/^Bearer /, '') ?? '';
+    const plain = blank();
+    plain.loadFromClusterAndUser(config.getCurrentCluster()!, {
+      ...user,
+      token,
+      certData: base64(signed.cert),
+      keyData: base64(signed.key),
+    });
+    return plain;
+  };
+  const isOld = () => held !== null && Date.now() - held.atMs > renewAfterMs;
+  const sign = async (options: RequestOptions) => {
+    held ??= { plain: run(), atMs: Date.now() };
+    const plain = await held.plain.catch((error) => {
+      if (isOld()) held = null;
+      throw error;
+    });
+    // An expired client certificate may fail the handshake instead of the request, so it is not held for long.
+    if (held && plain.getCurrentUser()?.certData && Date.now() - held.atMs > 30 * renewAfterMs) held = null;
+    await plain.applyToHTTPSOptions(options);
+  };
+  const renew = () => {
+    if (isOld()) [held, renewedAtMs] = [null, Date.now()];
+    return Date.now() - renewedAtMs < renewAfterMs;
+  };
+  return Object.assign(sign, { renew });
 }
 
 export const addressOf = (host: string, port: number | string): string =>

@@ -13,6 +13,9 @@ export interface FollowOptions<T extends KubernetesObject> {
   /** What is kept of an object: memory is for what somebody reads. */
   readonly keep: (object: T) => T;
   readonly onChange: (change: Change<T>) => void;
+  /** Every new version with `after` as the server sent it, also those of the first list. */
+  readonly onWhole?: (change: Change<T>, isFirstList: boolean) => void;
+  readonly isListedOnce?: boolean;
 }
 
 /** `before` or `after` is null where the object did not or does not exist; the first list brings no changes. */
@@ -48,7 +51,7 @@ export class Followed<T extends KubernetesObject> {
   readonly #ending = new AbortController();
   #heardAtMs: number | null = null;
   #trouble: string | null = null;
-  #isBarred = false;
+  #failedWith = 0;
 
   constructor(options: FollowOptions<T>) {
     this.#options = options;
@@ -71,7 +74,12 @@ export class Followed<T extends KubernetesObject> {
 
   /** Whether the server has never told it, for want of a right or because it has no such thing. */
   get isBarred(): boolean {
-    return this.#isBarred && this.#heardAtMs === null;
+    return (this.#failedWith === 403 || this.isAbsent) && this.#heardAtMs === null;
+  }
+
+  /** Whether the server has no such kind. */
+  get isAbsent(): boolean {
+    return this.#failedWith === 404;
   }
 
   end(): void {
@@ -94,8 +102,7 @@ export class Followed<T extends KubernetesObject> {
       for (const item of page.items) {
         const id = idOf(item);
         seen.add(id);
-        if (isPart === null || this.#isOlder(id, item.metadata.resourceVersion))
-          this.#put(id, this.#options.keep(item));
+        if (isPart === null || this.#isOlder(id, item.metadata.resourceVersion)) this.#put(id, item);
       }
       next = page.metadata.continue ?? '';
       if (next !== '') continue;
@@ -112,11 +119,13 @@ export class Followed<T extends KubernetesObject> {
     return known === undefined || BigInt(known) < BigInt(version);
   }
 
-  #put(id: string, after: T | null): void {
+  #put(id: string, whole: T | null): void {
+    const after = whole && this.#options.keep(whole);
     const before = this.#objects.get(id) ?? null;
     if (after === null) this.#objects.delete(id);
     else this.#objects.set(id, after);
     const isNews = before?.metadata.resourceVersion !== after?.metadata.resourceVersion;
+    if (isNews) this.#options.onWhole?.({ before, after: whole }, this.#heardAtMs === null);
     if (isNews && this.#heardAtMs !== null) this.#options.onChange({ before, after });
   }
 
@@ -127,6 +136,7 @@ export class Followed<T extends KubernetesObject> {
     while (!signal.aborted) {
       try {
         version ??= await this.#listAll();
+        if (this.#options.isListedOnce) return;
         version = this.#options.isOne ? await this.#sleep(pauseMs.max).then(() => null) : await this.#watch(version);
         pause = pauseMs.first;
       } catch (error) {
@@ -135,7 +145,7 @@ export class Followed<T extends KubernetesObject> {
         // Only a list tells that all is known again; after `410 Gone`, or from a server put back from a backup, nothing else does.
         version = null;
         this.#trouble = error instanceof Error ? error.message : String(error);
-        this.#isBarred = status === 403 || status === 404;
+        this.#failedWith = status;
         await this.#sleep(
           Math.max(retryAfterMs ?? 0, (this.isBarred ? pauseMs.barred : pause) * (0.75 + 0.5 * Math.random())),
         );
@@ -153,7 +163,7 @@ export class Followed<T extends KubernetesObject> {
 
   /** @returns where to take it up again, once the server has ended it */
   async #watch(since: string): Promise<string> {
-    const { api, path, clock, keep } = this.#options;
+    const { api, path, clock } = this.#options;
     let version = since;
     const query = `watch=1&allowWatchBookmarks=true&resourceVersion=${since}&timeoutSeconds=${watchS()}`;
     await api.follow({ path: withQuery(path, query), signal: this.#ending.signal }, idleMs, (line) => {
@@ -163,7 +173,7 @@ export class Followed<T extends KubernetesObject> {
       version = object.metadata.resourceVersion;
       this.#heardAtMs = clock.nowMs();
       if (type !== 'BOOKMARK' && this.#isOlder(idOf(object), version))
-        this.#put(idOf(object), type === 'DELETED' ? null : keep(object));
+        this.#put(idOf(object), type === 'DELETED' ? null : object);
     });
     return version;
   }

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { Integration } from '../../agent/integration.ts';
 import { webUrl } from '../../config/units.ts';
 import { phrase } from '../../model/words/language.ts';
+import { conditionTypes } from './diagnosis/condition-types.ts';
 import { kubernetesActions } from './rights.ts';
 
 const repository = z.strictObject({
@@ -53,12 +54,13 @@ export const kubernetesIntegration: Integration<typeof settings> = {
   trust: 'engine',
   owns: ['site', 'zone', 'node', 'workload', 'instance', 'job'],
   actions: kubernetesActions,
+  conditions: conditionTypes,
   // A pod is scheduled, may have to fetch its image, and must pass a probe; a kubelet's first back-off is ten seconds.
   shape: { startMs: [3_000, 30_000], restartsAfterMs: 10_000 },
   questions: {
     events: {
       means: phrase('what the cluster has noted on it'),
-      about: ['instance', 'workload', 'node', 'job'],
+      about: ['instance', 'workload', 'node', 'job', 'resource'],
       ask: async (given, subject, { pathOf, signal }) =>
         (await import('./questions.ts')).eventsOf(accessOf(given, pathOf), subject, signal),
     },
@@ -73,7 +75,11 @@ export const kubernetesIntegration: Integration<typeof settings> = {
     const { checkKubernetes } = await import('./check.ts');
     return checkKubernetes(accessOf(given, pathOf), given, signal);
   },
-  async open({ namespaces, kubelets, repositories, ...given }, { clock, timer, pathOf, kept }) {
+  async scan(given, context) {
+    const { scanKubernetes } = await import('./scan.ts');
+    return scanKubernetes(accessOf(given, context.pathOf), given.namespaces, context);
+  },
+  async open({ namespaces, kubelets, repositories, ...given }, { clock, timer, pathOf, kept, statusCauses = [] }) {
     const [{ kubernetesCollector }, { kubernetesActuator }, { connect }, { PullRequests }] = await Promise.all([
       import('./kubernetes-collector.ts'),
       import('./kubernetes-actuator.ts'),
@@ -83,7 +89,7 @@ export const kubernetesIntegration: Integration<typeof settings> = {
     const open = () => connect(accessOf(given, pathOf));
     const placed = repositories.map((one) => ({ ...one, tokenFile: pathOf(one.tokenFile) }));
     const pullRequests = new PullRequests(placed, { kept, clock });
-    const collector = kubernetesCollector({ open, pullRequests, kubelets, namespaces, clock, timer });
+    const collector = kubernetesCollector({ open, statusCauses, pullRequests, kubelets, namespaces, clock, timer });
     return { ok: true, collector, actuator: kubernetesActuator({ open, pullRequests, podIn: collector.podIn }) };
   },
 };

@@ -1,11 +1,15 @@
 import type { Collector } from '../../agent/ports.ts';
 import { type Repetition, repeat } from '../../collectors/repeat.ts';
 import type { KubernetesApi } from './api.ts';
+import { ChangeHistory } from './history/history.ts';
 import type { Pod } from './objects.ts';
 import type { PullRequests } from './pull-requests.ts';
+import { namespacesToWatch } from './scope.ts';
 import { Watch, type WatchOptions } from './watch.ts';
 
-export interface KubernetesCollectorOptions extends Pick<WatchOptions, 'namespaces' | 'kubelets' | 'clock' | 'timer'> {
+export interface KubernetesCollectorOptions
+  extends Pick<WatchOptions, 'namespaces' | 'kubelets' | 'clock' | 'timer'>,
+    Partial<Pick<WatchOptions, 'history' | 'statusCauses'>> {
   /** Reads the kubeconfig, and throws where it cannot be used. */
   readonly open: () => Promise<KubernetesApi>;
   readonly pullRequests: PullRequests;
@@ -13,6 +17,8 @@ export interface KubernetesCollectorOptions extends Pick<WatchOptions, 'namespac
 
 const lookEveryMs = 2_000;
 const measureEveryMs = 15_000;
+const diagnoseEveryMs = 10_000;
+const customEveryMs = 60_000;
 
 export interface KubernetesCollector extends Collector {
   /** Who filled a place when that was last looked at, for the hand that replaces it; null where nobody did. */
@@ -23,6 +29,8 @@ export interface KubernetesCollector extends Collector {
 export function kubernetesCollector({
   open,
   pullRequests,
+  history = new ChangeHistory(),
+  statusCauses = [],
   ...options
 }: KubernetesCollectorOptions): KubernetesCollector {
   let watch: Watch | null = null;
@@ -39,12 +47,24 @@ export function kubernetesCollector({
       // Until it succeeds: the kubeconfig may be there next time.
       every(lookEveryMs, async () => {
         const api = await open();
+        const namespaces = await namespacesToWatch(api, options.namespaces, AbortSignal.timeout(10_000));
         if (rounds !== own) return;
         own[0]!.end();
-        const opened = new Watch({ ...options, api, emit, pullRequests: () => pullRequests.all() });
+        const opened = new Watch({
+          ...options,
+          api,
+          emit,
+          history,
+          statusCauses,
+          namespaces,
+          isNarrowed: namespaces !== options.namespaces,
+          pullRequests: () => pullRequests.all(),
+        });
         watch = opened;
         every(lookEveryMs, () => opened.look());
         every(measureEveryMs, () => opened.measure());
+        every(diagnoseEveryMs, () => opened.diagnose());
+        every(customEveryMs, () => opened.readCustomResources());
         every(measureEveryMs, () => pullRequests.follow(api));
       });
     },

@@ -31,7 +31,7 @@ function holds({ spec, status = {} }: DisruptionBudget, pod: Pod): boolean {
   );
 }
 
-function selects(
+export function selects(
   { matchLabels = {}, matchExpressions = [] }: Selector,
   labels: Readonly<Record<string, string>>,
 ): boolean {

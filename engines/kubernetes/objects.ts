@@ -13,6 +13,7 @@ export interface ObjectMeta {
   readonly generation?: number;
   readonly creationTimestamp: string;
   readonly deletionTimestamp?: string;
+  readonly finalizers?: readonly string[];
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
   readonly ownerReferences?: readonly OwnerReference[];
@@ -94,6 +95,7 @@ export interface ContainerState {
   readonly terminated?: {
     readonly exitCode: number;
     readonly reason?: string;
+    readonly message?: string;
     readonly startedAt?: string;
     readonly finishedAt?: string;
   };
@@ -115,6 +117,7 @@ export interface Pod extends KubernetesObject {
     readonly nodeName?: string;
     readonly containers: readonly Container[];
     readonly restartPolicy?: string;
+    readonly priority?: number;
     /** Ours: how long its probes allow it to take until it is ready. */
     readonly probesAllowMs?: number;
     readonly terminationGracePeriodSeconds?: number;
@@ -123,6 +126,7 @@ export interface Pod extends KubernetesObject {
   readonly status: {
     readonly phase?: string;
     readonly reason?: string;
+    readonly message?: string;
     readonly podIP?: string;
     readonly hostIP?: string;
     readonly startTime?: string;
@@ -140,9 +144,13 @@ export const podMarks = {
 };
 
 export interface Node extends KubernetesObject {
-  readonly spec: { readonly unschedulable?: boolean };
+  readonly spec: {
+    readonly unschedulable?: boolean;
+    readonly taints?: readonly { readonly key: string; readonly value?: string; readonly effect: string }[];
+  };
   readonly status: {
     readonly capacity?: Quantities;
+    readonly allocatable?: Quantities;
     readonly conditions?: readonly Condition[];
     readonly addresses?: readonly { readonly type: string; readonly address: string }[];
     readonly daemonEndpoints?: { readonly kubeletEndpoint?: { readonly Port: number } };
@@ -225,6 +233,8 @@ export interface Autoscaler extends KubernetesObject {
 export interface DisruptionBudget extends KubernetesObject {
   readonly spec: {
     readonly selector?: Selector;
+    readonly minAvailable?: number | string;
+    readonly maxUnavailable?: number | string;
     readonly unhealthyPodEvictionPolicy?: string;
   };
   readonly status?: {
@@ -286,10 +296,14 @@ export interface EngineEvent extends KubernetesObject {
     readonly namespace?: string;
     readonly name: string;
     readonly uid?: string;
+    readonly fieldPath?: string;
   };
   readonly reason?: string;
   readonly message?: string;
   readonly type?: string;
+  readonly count?: number;
+  readonly series?: { readonly count?: number; readonly lastObservedTime?: string };
+  readonly firstTimestamp?: string | null;
   readonly lastTimestamp?: string | null;
   readonly eventTime?: string | null;
 }
@@ -306,6 +320,14 @@ export const controllerOf = ({ metadata }: KubernetesObject): OwnerReference | u
 
 export const conditionOf = (conditions: readonly Condition[] | undefined, type: string): Condition | undefined =>
   conditions?.find((one) => one.type === type);
+
+/** A scheduling gate holds it back on purpose, as a batch queue does. */
+export const isGated = ({ status }: Pod): boolean =>
+  conditionOf(status.conditions, 'PodScheduled')?.reason === 'SchedulingGated';
+
+/** It waits for a node as its owner means it to: behind a gate, or as a placeholder with a negative priority. */
+export const isQueued = (pod: Pod): boolean =>
+  pod.spec.nodeName === undefined && (isGated(pod) || (pod.spec.priority ?? 0) < 0);
 
 /** What people tell the agent on an object, as a label or an annotation: `role` is `homeostat.dev/role`. */
 export const markOf = ({ metadata }: KubernetesObject, name: string): string | undefined =>

@@ -5,6 +5,7 @@ import {
   type ContainerStatus,
   conditionOf,
   controllerOf,
+  isQueued,
   isTrue,
   type Pod,
 } from './objects.ts';
@@ -76,6 +77,7 @@ function stateOf(pod: Pod, context: PodContext): Pick<Instance, 'state' | 'pendi
     const why = waitingReasons[reason];
     if (why !== undefined) return { state: 'pending', pending: { reason: why, detail: message ?? reason } };
   }
+  if (isQueued(pod)) return { state: 'starting' };
   const unscheduled = status.conditions?.find(({ type, status: is }) => type === 'PodScheduled' && is === 'False');
   if (unscheduled !== undefined) return { state: 'pending', pending: unscheduledFor(unscheduled) };
   if (status.phase === 'Unknown') return { state: 'unknown' };

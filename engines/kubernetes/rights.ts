@@ -22,7 +22,7 @@ export const rightsToSee: readonly Right[] = [
     why,
     ...(ofCluster && resource !== 'namespaces' && { ofCluster }),
   })),
-  { group: '', resource: 'pods/log', verbs: ['get'], why: 'what a pod wrote last, when somebody asks' },
+  { group: '', resource: 'pods/log', verbs: ['get'], why: 'why a container fails, and which errors a ready one logs' },
   { group: 'metrics.k8s.io', resource: 'pods', verbs: ['list'], why: 'use of processor and memory' },
   { group: 'metrics.k8s.io', resource: 'nodes', verbs: ['list'], why: 'use of processor and memory', ofCluster: true },
 ];

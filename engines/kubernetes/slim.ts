@@ -18,7 +18,7 @@ import { hostsIn, templateFacts } from './templates.ts';
 
 const podAnnotations = [...Object.keys(podMarks), 'homeostat.dev/idempotent'];
 
-/** An object with what somebody reads of it: a pod of 10 KB takes one. The variables of containers are never kept. */
+/** An object with what somebody reads of it: a pod of 10 KB takes one. It has no variables of containers. */
 export function slim(name: CollectionName, object: KubernetesObject): KubernetesObject {
   const { managedFields = [], annotations: all = {}, ...rest } = object.metadata;
   if (name === 'pods') {
@@ -27,6 +27,7 @@ export function slim(name: CollectionName, object: KubernetesObject): Kubernetes
   }
   const { 'kubectl.kubernetes.io/last-applied-configuration': _, ...annotations } = all;
   const metadata = { ...rest, annotations, managedFields: managers(managedFields) };
+  if (name === 'events') return { ...object, metadata: rest };
   if (name === 'nodes') return slimNode({ ...(object as Node), metadata });
   const { spec } = object as { readonly spec?: Partial<Keeper['spec']> };
   const template = spec?.template && slimTemplate(name, spec.template);
@@ -53,7 +54,7 @@ const slimContainers = (containers: readonly Container[]): Container[] =>
   containers.map((one) => pick(one, 'name', 'image', 'resources'));
 
 const slimConditions = (conditions: readonly Condition[]): Condition[] =>
-  conditions.map((one) => pick(one, 'type', 'status', 'message', 'lastTransitionTime'));
+  conditions.map((one) => pick(one, 'type', 'status', 'reason', 'message', 'lastTransitionTime'));
 
 const slimStatuses = (statuses: readonly ContainerStatus[] = []): ContainerStatus[] =>
   statuses.map((one) => pick(one, 'name', 'ready', 'restartCount', 'containerID', 'state', 'lastState'));
@@ -63,13 +64,13 @@ function slimPod({ metadata, spec, status }: Pod): Pod {
   return {
     metadata,
     spec: {
-      ...pick(spec, 'nodeName', 'restartPolicy'),
+      ...pick(spec, 'nodeName', 'restartPolicy', 'priority'),
       probesAllowMs: probesAllowMs(spec.containers),
       containers: slimContainers(spec.containers),
       volumes: spec.volumes?.filter((one) => one.persistentVolumeClaim !== undefined) ?? [],
     },
     status: {
-      ...pick(status, 'phase', 'reason', 'podIP', 'hostIP'),
+      ...pick(status, 'phase', 'reason', 'message', 'podIP', 'hostIP'),
       conditions: slimConditions(status.conditions?.filter(isRead) ?? []),
       containerStatuses: slimStatuses(status.containerStatuses),
       initContainerStatuses: slimStatuses(status.initContainerStatuses),
@@ -79,7 +80,11 @@ function slimPod({ metadata, spec, status }: Pod): Pod {
 
 function slimNode({ metadata, spec, status }: Node): Node {
   const conditions = slimConditions(status.conditions ?? []);
-  return { metadata, spec, status: { ...pick(status, 'capacity', 'addresses', 'daemonEndpoints'), conditions } };
+  return {
+    metadata,
+    spec,
+    status: { ...pick(status, 'capacity', 'allocatable', 'addresses', 'daemonEndpoints'), conditions },
+  };
 }
 
 /** Who has set which fields of the `spec`, without what lies below them. */

@@ -1,7 +1,15 @@
 import { Cron } from 'croner';
 import { nearlyRatio, type Warning } from '../../model/warning.ts';
 import type { Objects } from './cluster.ts';
-import { type Certificate, type CronJob, type DisruptionBudget, idOf, type Lease, type Quota } from './objects.ts';
+import {
+  type Certificate,
+  type CronJob,
+  controllerOf,
+  type DisruptionBudget,
+  idOf,
+  type Lease,
+  type Quota,
+} from './objects.ts';
 import { quantityOf } from './quantity.ts';
 
 /** What no object of the API server tells. */
@@ -58,8 +66,11 @@ function ofQuota(quota: Quota): Warning[] {
 
 function ofBudget(budget: DisruptionBudget): Warning[] {
   const { currentHealthy: healthy = 0, desiredHealthy = 0, expectedPods = 0 } = budget.status ?? {};
-  const letsNoneGo = healthy > 0 && desiredHealthy >= expectedPods;
-  return letsNoneGo ? [{ kind: 'blocks-drains', about: `disruption budget ${idOf(budget)}`, healthy }] : [];
+  // An operator that guards its primary with a budget moves it by itself when the node is drained.
+  const letsNoneGo = healthy > 0 && desiredHealthy >= expectedPods && controllerOf(budget) === undefined;
+  const { minAvailable, maxUnavailable } = budget.spec;
+  const field = minAvailable === undefined ? `maxUnavailable: ${maxUnavailable}` : `minAvailable: ${minAvailable}`;
+  return letsNoneGo ? [{ kind: 'blocks-drains', about: `disruption budget ${idOf(budget)} (${field})`, healthy }] : [];
 }
 
 /** What was uninstalled leaves its lease behind, and so does every API server: after a day nobody misses the holder. */

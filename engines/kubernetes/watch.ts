@@ -1,16 +1,24 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock, FactsRequest, Timer } from '../../agent/ports.ts';
+import type { Condition } from '../../model/condition.ts';
 import type { InventoryPart, PullRequest } from '../../model/inventory.ts';
 import type { Observation } from '../../model/observation.ts';
+import type { Warning } from '../../model/warning.ts';
 import { rolloutBefore, toEvents } from './changes.ts';
 import { Cluster } from './cluster.ts';
+import { isOnlyDiagnosed } from './collections.ts';
+import { Diagnostician, type DiagnosticianOptions } from './diagnosis/diagnostician.ts';
+import type { ChangeHistory } from './history/history.ts';
 import { toInventory } from './inventory.ts';
 import { type Member, membersOf, type Places, versionOf } from './members.ts';
 import { conditionOf, type KubernetesObject, type Pod } from './objects.ts';
 import { Usage, type UsageOptions } from './usage.ts';
 import { revisionsOf } from './workloads.ts';
 
-export interface WatchOptions extends UsageOptions {
+export interface WatchOptions extends UsageOptions, Pick<DiagnosticianOptions, 'statusCauses'> {
+  readonly history: ChangeHistory;
+  /** Only the context's namespace is watched, because the others are forbidden. */
+  readonly isNarrowed: boolean;
   readonly clock: Clock;
   readonly timer: Timer;
   readonly emit: (batch: readonly Observation[]) => void;
@@ -28,6 +36,11 @@ const restMaxMs = 10_000;
 const settleMs = 45_000;
 const certificatesEveryMs = 3_600_000;
 
+/** For each round of the diagnosis. */
+const logBudget = { reads: 20, atOnce: 4 } as const;
+const logsWithinMs = 8_000;
+const customWithinMs = 45_000;
+
 const source = 'kubernetes';
 
 /** One cluster while it is watched. */
@@ -35,10 +48,13 @@ export class Watch {
   readonly #options: WatchOptions;
   readonly #cluster: Cluster;
   readonly #usage: Usage;
+  readonly #diagnostician: Diagnostician;
+  #conditions: readonly Condition[] = [];
   #members: readonly Member[] = [];
   #places: Places = new Map();
   #placeByUid = new Map<string, string>();
   #drawn: { readonly part: InventoryPart; readonly atMs: number } | null = null;
+  readonly #ending = new AbortController();
   #hasChanged = false;
   /** When the server was last seen to be well, and to be away. */
   #wellAtMs = Number.POSITIVE_INFINITY;
@@ -52,7 +68,12 @@ export class Watch {
     this.#cluster = new Cluster({
       ...options,
       onChange: (name, change) => {
-        if (name === 'leases' || isDeepStrictEqual(content(change.before), content(change.after))) return;
+        if (
+          name === 'leases' ||
+          isOnlyDiagnosed(name) ||
+          isDeepStrictEqual(content(change.before), content(change.after))
+        )
+          return;
         this.#hasChanged = true;
         // As of the last look: to deal out all places anew for every new pod would take the square of their number.
         const told = toEvents(name, change, (pod) => this.#placeByUid.get(pod.metadata.uid) ?? null);
@@ -60,6 +81,7 @@ export class Watch {
           emit(told.map((event) => ({ kind: 'event', source, observedAtMs: clock.nowMs(), ...event })));
       },
     });
+    this.#diagnostician = new Diagnostician(this.#cluster, options);
   }
 
   podIn(place: string): Pod | null {
@@ -96,6 +118,25 @@ export class Watch {
     this.#hasChanged ||= sizes() !== before;
   }
 
+  /** Reads the logs that are due, and finds the conditions that the next inventory reports. */
+  async diagnose(): Promise<void> {
+    if (this.#drawn === null || this.#cluster.trouble(this.#options.clock.nowMs()) !== null) return;
+    await this.#diagnostician.readLogs(
+      logBudget,
+      AbortSignal.any([this.#ending.signal, AbortSignal.timeout(logsWithinMs)]),
+    );
+    const conditions = this.#diagnostician.conditions();
+    if (isDeepStrictEqual(conditions, this.#conditions)) return;
+    this.#conditions = conditions;
+    this.#drawn = { ...this.#drawn, part: { ...this.#drawn.part, conditions } };
+  }
+
+  /** Where discovery fails, the API server is in trouble, which `look` reports. */
+  readCustomResources(): Promise<void> {
+    const signal = AbortSignal.any([this.#ending.signal, AbortSignal.timeout(customWithinMs)]);
+    return this.#diagnostician.readCustomResources(signal).catch(() => {});
+  }
+
   async readFacts({ entities, timeoutMs }: FactsRequest): Promise<Observation> {
     const observedAtMs = this.#options.clock.nowMs();
     const namespaces = new Set(entities.flatMap(({ id }) => /^([a-z0-9-]+)\//.exec(id)?.[1] ?? []));
@@ -106,6 +147,7 @@ export class Watch {
   }
 
   end(): void {
+    this.#ending.abort();
     this.#cluster.end();
   }
 
@@ -139,7 +181,12 @@ export class Watch {
     const seen = toInventory(this.#cluster, this.#members, { volumes, certificates: this.#certificates.ends }, atMs);
     const unheard =
       trouble === null ? [] : [{ kind: 'unusable', about: 'what kubelets measure', detail: trouble } as const];
-    const part = { ...seen, warnings: [...seen.warnings!, ...unheard], pullRequests: this.#options.pullRequests() };
+    const warnings = [
+      ...seen.warnings!,
+      ...unheard,
+      ...(this.#options.isNarrowed ? [narrowedTo(this.#options.namespaces)] : []),
+    ];
+    const part = { ...seen, warnings, conditions: this.#conditions, pullRequests: this.#options.pullRequests() };
     this.#drawn = { part, atMs };
     this.#hasChanged = false;
     return part;
@@ -157,6 +204,12 @@ export class Watch {
     });
   }
 }
+
+const narrowedTo = ([namespace]: readonly string[]): Warning => ({
+  kind: 'unusable',
+  about: 'the list of all namespaces',
+  detail: `forbidden, so only the context's namespace ${namespace} is watched; set \`namespaces\` to choose`,
+});
 
 /** A heartbeat moves nothing but the version. */
 const content = (object: KubernetesObject | null) =>

@@ -25,7 +25,7 @@ const secretShapes: readonly RegExp[] = [
 ];
 
 /** The value with every secret in it replaced. `name` is the key or variable that holds it. */
-function redact(value: unknown, name: string): unknown {
+export function redact(value: unknown, name: string): unknown {
   if (Array.isArray(value)) return value.map((item, index) => redact(item, flagOf(value[index - 1]) ?? name));
   if (isMap(value)) {
     const nameOf = (key: string) => (key === 'value' && typeof value.name === 'string' ? value.name : key);

@@ -1,0 +1,47 @@
+import type { Address } from './shapes.ts';
+
+const hostAndPort = /(?<![\w.-])(?<host>[a-z0-9][a-z0-9.-]{0,200})(?::(?<port>\d{2,5})\b)?(?![\w-])/gi;
+/** How resolvers and clients of the common languages name a host without a port. */
+const namedHost =
+  /\b(?:lookup|ENOTFOUND|EAI_AGAIN|resolve(?: host(?:name)?)?:?|host(?: ?name)?[=:]?|server at|bad address|UnknownHostException:|(?:connect(?:ing|ion)?|reach|waiting) (?:to|for)|can't find)\s*["']?([a-z0-9][a-z0-9.-]{0,200})/gi;
+
+/** The hosts in a text: after `//` or `@`, before a port, or with a cluster suffix. */
+export function addressesIn(text: string): Address[] {
+  const found: Address[] = [];
+  for (const match of text.matchAll(hostAndPort)) {
+    const { host = '', port } = match.groups!;
+    const before = text.slice(Math.max(0, match.index - 2), match.index);
+    const isLed = before === '//' || before.endsWith('@');
+    const isHost = /^[a-z]|^\d+(\.\d+){3}$/i.test(host) && !text.slice(match.index + host.length).match(/^:[^\s/@]*@/);
+    if (isHost && (isLed || port !== undefined || /\.svc\b|^\d+(\.\d+){3}$/.test(host)))
+      found.push({ host: normalised(host), port: port === undefined ? null : Number(port) });
+  }
+  // The kubelet gives each container the address of every Service as NAME_SERVICE_HOST.
+  for (const [, name = ''] of text.matchAll(/\b([A-Z][A-Z0-9_]{0,62})_SERVICE_HOST\b/g))
+    found.push({ host: name.toLowerCase().replaceAll('_', '-'), port: null });
+  return found;
+}
+
+/** Of a variable or a key: a whole value may be a bare host name. */
+export function addressesInValue(name: string, value: string): Address[] {
+  const isSecret = /pass|pwd|secret|token|credential|key$/i.test(name) && !value.includes('://');
+  if (isSecret) return [];
+  const bare = /^(?:--?[\w.-]+=)?([a-z][a-z0-9-]{1,62}(?:\.[a-z0-9-]+)*)$/.exec(value.trim())?.[1];
+  return bare === undefined ? addressesIn(value) : [{ host: bare, port: null }];
+}
+
+export function addressesInLog(line: string): Address[] {
+  const named = [...line.matchAll(namedHost)].map(([, host = '']) => ({ host: normalised(host), port: null }));
+  return [...addressesIn(line), ...named];
+}
+
+const normalised = (host: string): string => host.toLowerCase().replace(/[.-]+$/, '');
+
+/** The Service that a name would resolve to from a namespace, were it there; null for a name outside the cluster. */
+export function serviceNameOf(host: string, namespace: string): { name: string; namespace: string } | null {
+  const inCluster = /^(.+)\.svc(?:\.|$)/.exec(host)?.[1];
+  const labels = (inCluster ?? host).split('.');
+  if (labels.length === 1) return { name: labels[0]!, namespace };
+  if (inCluster === undefined && labels.length > 2) return null;
+  return { name: labels.at(-2)!, namespace: labels.at(-1)! };
+}

@@ -1,0 +1,80 @@
+import { templated } from '../../../model/statement.ts';
+import { phrase } from '../../../model/words/language.ts';
+import type { Autoscaler } from '../objects.ts';
+import { type Cause, confidence, describeFix, eventLines, fieldLines, named } from './cause.ts';
+import type { Graph } from './graph.ts';
+import { locate } from './paths.ts';
+import { dangling, referencesOf } from './references.ts';
+import { conditionLine } from './statuses.ts';
+import { Subject } from './subject.ts';
+import { idOfRef, refOf, resourceOf, wantedOf } from './workloads.ts';
+
+/** Metrics are missing for a while after every start of a pod or of the metrics server. */
+const metricsPatienceMs = 5 * 60_000;
+
+export function autoscalerCause(graph: Graph, autoscaler: Autoscaler): Cause | null {
+  const object = refOf('HorizontalPodAutoscaler', autoscaler);
+  const base = { type: 'autoscaler-failing', object, entity: resourceOf(object) } as const;
+  const [reference] = referencesOf(object, autoscaler);
+  if (reference === undefined) return null;
+  const failing = autoscaler.status?.conditions?.find(
+    ({ type, status, reason }) =>
+      status === 'False' && /^(AbleToScale|ScalingActive)$/.test(type) && /Failed|Invalid|Ambiguous/.test(reason ?? ''),
+  );
+  const events = eventLines(graph.events(object.kind, autoscaler), 1);
+  const missing = dangling(graph, reference);
+  if (missing !== null)
+    return {
+      ...missing,
+      ...base,
+      reason: failing?.reason ?? missing.reason,
+      evidence: [...events, ...missing.evidence],
+    };
+  const workload = graph.workloads.get(idOfRef(reference.to));
+  const { minReplicas = 1, maxReplicas } = autoscaler.spec;
+  if (failing === undefined || minReplicas === maxReplicas || (workload && wantedOf(workload) === 0)) return null;
+  const utilised = locate(autoscaler, 'spec.metrics.resource').flatMap(({ value }) => {
+    const { name, target } = value as { name: string; target: { type: string } };
+    return target.type === 'Utilization' ? name : [];
+  });
+  const spec = workload && new Subject(graph, workload, workload.pods[0]).spec;
+  const lacking = utilised.flatMap((resource) =>
+    (spec?.containers ?? [])
+      .filter(({ resources }) => !(resources?.requests?.[resource] ?? resources?.limits?.[resource]))
+      .map(({ name }) => ({ name, resource })),
+  );
+  const reported = templated(phrase('{0} reports {1}'), named(object), conditionLine(failing));
+  const reason = failing.reason ?? null;
+  if (workload && lacking.length > 0) {
+    const { name, resource } = lacking[0]!;
+    const text = templated(phrase('Give the container a {0} request that fits its use'), resource);
+    return {
+      ...base,
+      related: [workload.ref],
+      reason,
+      summary: templated(
+        phrase('{0} cannot compute utilization: container {1} of {2} has no resources.requests.{3}'),
+        named(object),
+        name,
+        named(workload.ref),
+        resource,
+      ),
+      evidence: [reported],
+      fix: new Subject(graph, workload, null, name).containerFix(text, {
+        resources: { requests: { [resource]: resource === 'cpu' ? '100m' : '128Mi' } },
+      }),
+      confidence: confidence.proven,
+    };
+  }
+  if (graph.ageMs(failing.lastTransitionTime) < (/Metric/.test(reason ?? '') ? metricsPatienceMs : 0)) return null;
+  const evidence = fieldLines(object, autoscaler, 'spec.scaleTargetRef|metrics');
+  return {
+    ...base,
+    severity: 4,
+    reason,
+    summary: reported,
+    evidence,
+    fix: describeFix(object),
+    confidence: confidence.reported,
+  };
+}

@@ -1,0 +1,119 @@
+import { ApiError, type KubernetesApi } from '../api.ts';
+import { collections, groupOf, pathIn } from '../collections.ts';
+import { valueAt } from './paths.ts';
+import type { CustomObject } from './snapshot.ts';
+import { conditionsOf } from './statuses.ts';
+
+interface Resource {
+  readonly name: string;
+  readonly kind: string;
+  readonly namespaced: boolean;
+  readonly verbs: readonly string[];
+}
+
+type Kind = Resource & { readonly apiVersion: string };
+
+const limits = { groups: 100, kinds: 150, objectsPerList: 250, atOnce: 4, discoveryMs: 5 * 60_000 } as const;
+
+const builtInGroup =
+  /^([^.]+|(admissionregistration|apiextensions|apiregistration|authentication|(rbac\.)?authorization|certificates|coordination|discovery|events|\w+\.apiserver|networking|node|resource|scheduling|storage|storagemigration|(\w+\.)?metrics)\.k8s\.io)$/;
+/** Large or numerous, and without a health of their own. */
+const records = /Report$|Revision$|^Cilium(Endpoint|Identity)|^(CertificateRequest|Order)$/;
+
+/** Finds the custom resources that may be listed, and keeps the status of their objects. */
+export class CustomResources {
+  readonly #api: KubernetesApi;
+  readonly #namespaces: readonly string[];
+  #kinds: readonly Kind[] = [];
+  #discoveredAtMs = Number.NEGATIVE_INFINITY;
+  readonly #byPath = new Map<string, readonly CustomObject[]>();
+
+  constructor(api: KubernetesApi, namespaces: readonly string[]) {
+    this.#api = api;
+    this.#namespaces = namespaces;
+  }
+
+  get objects(): CustomObject[] {
+    return [...this.#byPath.values()].flat();
+  }
+
+  /** A kind that is forbidden is left out until the next discovery. One that fails otherwise keeps its last objects. */
+  async read(nowMs: number, signal: AbortSignal): Promise<void> {
+    if (nowMs - this.#discoveredAtMs > limits.discoveryMs) {
+      this.#kinds = await this.#discover(signal);
+      this.#discoveredAtMs = nowMs;
+    }
+    const lists = this.#kinds.flatMap((kind) => {
+      const within = this.#namespaces.length === 0 ? [null] : kind.namespaced ? this.#namespaces : [];
+      return within.map((namespace) => ({ kind, path: pathIn(kind.apiVersion, kind.name, namespace) }));
+    });
+    for (const path of this.#byPath.keys()) if (!lists.some((one) => one.path === path)) this.#byPath.delete(path);
+    const refused = new Set<Kind>();
+    await inTurns(lists, async ({ kind, path }) => {
+      try {
+        const { items } = (await this.#api.ask({ path: `${path}?limit=${limits.objectsPerList}`, signal })) as {
+          items: CustomObject[];
+        };
+        this.#byPath.set(
+          path,
+          items.map((one) => statusPart(kind, one)),
+        );
+      } catch (error) {
+        if (!(error instanceof ApiError) || (error.status !== 403 && error.status !== 404)) return;
+        this.#byPath.delete(path);
+        refused.add(kind);
+      }
+    });
+    this.#kinds = this.#kinds.filter(
+      (kind) => !refused.has(kind) || lists.some((one) => one.kind === kind && this.#byPath.has(one.path)),
+    );
+  }
+
+  async #discover(signal: AbortSignal): Promise<Kind[]> {
+    const { groups } = (await this.#api.ask({ path: '/apis', signal })) as {
+      groups: { name: string; preferredVersion: { groupVersion: string } }[];
+    };
+    const isWatched = (group: string, { name }: Resource) =>
+      Object.entries(collections).some(([plural, one]) => plural === name && groupOf(one.apiVersion) === group);
+    const kinds: Kind[] = [];
+    await inTurns(
+      groups.filter(({ name }) => !builtInGroup.test(name)).slice(0, limits.groups),
+      async ({ name, preferredVersion }) => {
+        const apiVersion = preferredVersion.groupVersion;
+        // An aggregated API that is down is reported through its APIService.
+        const answer = await this.#api.ask({ path: `/apis/${apiVersion}`, signal }).catch(() => null);
+        for (const one of valueAt<Resource[]>(answer, 'resources') ?? [])
+          if (!one.name.includes('/') && one.verbs.includes('list') && !records.test(one.kind) && !isWatched(name, one))
+            kinds.push({ ...one, apiVersion });
+      },
+    );
+    return kinds
+      .sort((a, b) => `${a.apiVersion}${a.name}`.localeCompare(`${b.apiVersion}${b.name}`))
+      .slice(0, limits.kinds);
+  }
+}
+
+async function inTurns<Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> {
+  const rest = items.values();
+  const worker = async () => {
+    for (const item of rest) await work(item);
+  };
+  await Promise.all(Array.from({ length: limits.atOnce }, worker));
+}
+
+/** The spec of a custom resource may hold anything, so only the fields that declare it idle are kept. */
+function statusPart({ kind, apiVersion }: Kind, object: CustomObject): CustomObject {
+  const { managedFields: _, annotations = {}, ...metadata } = object.metadata;
+  const some = (from: unknown, pattern: RegExp) =>
+    Object.fromEntries(Object.entries(from ?? {}).filter(([key]) => pattern.test(key)));
+  return {
+    kind,
+    apiVersion,
+    metadata: { ...metadata, annotations: some(annotations, /paused|hibernation/) as Record<string, string> },
+    spec: some(object.spec, /^(suspend|paused|replicas)$/),
+    status: {
+      ...some(object.status, /^(phase|state|health|message|reason|error|finishedAt|completionTimestamp)$/),
+      conditions: conditionsOf(object),
+    },
+  };
+}

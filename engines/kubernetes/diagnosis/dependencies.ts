@@ -1,0 +1,274 @@
+import { nearestWord } from '../../../config/nearest-word.ts';
+import type { ObjectRef } from '../../../model/condition.ts';
+import { type Statement, templated } from '../../../model/statement.ts';
+import { phrase } from '../../../model/words/language.ts';
+import { addressesInLog, serviceNameOf } from './addresses.ts';
+import { type Cause, confidence, editFix, fieldLine, fieldLines, listed, named } from './cause.ts';
+import type { Graph } from './graph.ts';
+import { distinct } from './log-lines.ts';
+import { policyCause } from './network-policies.ts';
+import { flat } from './paths.ts';
+import { rbacCause } from './rbac.ts';
+import { dangling, referencesOf } from './references.ts';
+import { backendsOf, listeningOf, serviceCause } from './services.ts';
+import type { Address, Service } from './shapes.ts';
+import { signatureOf } from './signatures.ts';
+import type { Subject } from './subject.ts';
+import { declaredOf, isReady, refOf, specPathOf, type Workload } from './workloads.ts';
+
+/** An address that a failing workload calls. */
+interface Call extends Address {
+  readonly service: Service | undefined;
+  /** The field that holds the address; absent where only the log names it. */
+  readonly source: { readonly object: ObjectRef; readonly path: string } | undefined;
+  readonly isLogged: boolean;
+}
+
+function serviceAt(graph: Graph, host: string, namespace: string): Service | undefined {
+  const byAddress = graph.once(
+    'services by address',
+    () => new Map(graph.all<Service>('services').map((one) => [one.spec.clusterIP, one])),
+  );
+  const name = serviceNameOf(host, namespace);
+  const find = (one: { name: string; namespace: string }) => graph.find<Service>({ kind: 'Service', ...one });
+  // `db-0.db` is a pod behind the headless Service `db`.
+  const asPod =
+    name && !host.includes('.svc') && host.includes('.') ? find({ name: name.namespace, namespace }) : undefined;
+  return byAddress.get(host) ?? (name ? find(name) : undefined) ?? asPod;
+}
+
+/** The calls that its errors name; where they name none and are network errors, every Service that its spec names. */
+export function callsOf(subject: Subject, lines: readonly string[]): Call[] {
+  const { graph, workload, pod } = subject;
+  const { namespace } = workload.ref;
+  const text = lines.join('\n');
+  const words = new Set(text.toLowerCase().match(/[a-z0-9][a-z0-9.-]*[a-z0-9]/g));
+  const logged = lines
+    .flatMap(addressesInLog)
+    .map((one) => ({ ...one, service: serviceAt(graph, one.host, namespace) }));
+  const declared = [
+    ...declaredOf(workload, pod).addresses.map((one) => ({
+      ...one,
+      object: workload.ref,
+      path: `${specPathOf(workload)}.${one.path}`,
+    })),
+    ...subject.configMaps.flatMap(({ ref, map }) => map.addresses.map((one) => ({ ...one, object: ref }))),
+  ].map(({ host, port, ...source }): Call => {
+    const service = serviceAt(graph, host, namespace);
+    const same = logged.filter((one) => one.host === host || (service !== undefined && one.service === service));
+    const isLogged = same.length > 0 || (words.has(host) && (service !== undefined || port !== null));
+    return { host, port: same.find((one) => one.port !== null)?.port ?? port, service, source, isLogged };
+  });
+  const others = logged
+    .filter(({ host, service }) => !declared.some((one) => one.host === host || (service && one.service === service)))
+    .map((one) => ({ ...one, source: undefined, isLogged: true }));
+  const named = [...declared.filter(({ isLogged }) => isLogged), ...others];
+  const isOwn = ({ service }: Call) => service && backendsOf(graph, service).some((one) => one.workload === workload);
+  const namesOne = named.some(({ service, port, source }) => service ?? port ?? source);
+  if (namesOne || !lines.some((line) => signatureOf(line)?.isNetwork)) return named.slice(0, 8);
+  return [...named, ...declared.filter((one) => one.service && !isOwn(one))].slice(0, 20);
+}
+
+/**
+ * The fault in another object that explains a workload's errors; null where the graph shows none.
+ * @param isSettled the errors have lasted, so a merely possible cause may be named too
+ */
+export function causeBehind(subject: Subject, lines: readonly string[], isSettled: boolean): Cause | null {
+  const denied = rbacCause(subject, lines);
+  if (denied !== null) return denied;
+  const kinds = new Set(lines.map((line) => signatureOf(line)?.id));
+  // An answer from the server, such as a refused password, shows that the path to it works.
+  if (!kinds.has(undefined) && !lines.some((line) => signatureOf(line)?.isNetwork)) return null;
+  const dns = { from: subject.workload, to: null, other: 'DNS', port: 53, protocol: 'UDP' };
+  const calls = callsOf(subject, lines);
+  for (const call of calls) {
+    const cause = call.service
+      ? callCause(subject, call, call.service, kinds)
+      : unknownHostCause(subject, call, kinds, isSettled);
+    if (cause === null) continue;
+    const { source, host, port } = call;
+    const from =
+      source && cause.field?.path !== source.path
+        ? [fieldLine(source.object, source.path, `${host}${port ? `:${port}` : ''}`)]
+        : [];
+    return {
+      ...cause,
+      evidence: [...cause.evidence, ...from],
+      suspected: cause.suspected ?? (source ? undefined : true),
+    };
+  }
+  return kinds.has('dns') ? policyCause(subject.graph, dns) : null;
+}
+
+function addressCause(subject: Subject, call: Call, summary: Statement, evidence: Statement[]): Cause {
+  const { object = subject.workload.ref, path } = call.source ?? {};
+  return {
+    type: 'address-wrong',
+    object,
+    reason: null,
+    summary,
+    field: path === undefined ? undefined : { path, value: `${call.host}${call.port ? `:${call.port}` : ''}` },
+    evidence,
+    fix:
+      path === undefined
+        ? { text: templated(phrase('Correct the address {0}, or create its Service'), call.host) }
+        : editFix(object, path),
+    confidence: path === undefined ? confidence.likely : confidence.reported,
+  };
+}
+
+function callCause(
+  subject: Subject,
+  call: Call,
+  service: Service,
+  kinds: ReadonlySet<string | undefined>,
+): Cause | null {
+  const { graph, workload, pod } = subject;
+  const ref = refOf('Service', service);
+  const { ports = [], clusterIP, externalName, internalTrafficPolicy } = service.spec;
+  if (externalName !== undefined) return aliasCause(graph, service, externalName);
+  const port = ports.find((one) => one.port === call.port);
+  if (call.port !== null && port === undefined && clusterIP !== 'None') {
+    const summary = templated(
+      phrase('{0} calls port {1} of {2}, which does not expose it'),
+      named(workload.ref),
+      call.port,
+      named(ref),
+    );
+    return { ...addressCause(subject, call, summary, fieldLines(ref, service, 'spec.ports')), related: [ref] };
+  }
+  const broken = serviceCause(graph, service, 'failing', port?.port ?? null);
+  if (broken !== null) return broken;
+  const backends = backendsOf(graph, service).filter(({ pods }) => pods.some(isReady));
+  const { targetPort = call.port, protocol = 'TCP' } = port ?? (ports.length === 1 ? ports[0]! : {});
+  const blocked = backends.map((one) =>
+    policyCause(graph, { from: workload, to: one.workload, port: targetPort, protocol }),
+  );
+  if (!kinds.has('dns') && blocked.length > 0 && blocked.every(Boolean)) return blocked[0]!;
+  const nodeName = pod?.spec.nodeName;
+  const isLocal = backends.some(({ pods }) => pods.some((one) => one.spec.nodeName === nodeName));
+  if (internalTrafficPolicy !== 'Local' || backends.length === 0 || nodeName === undefined || isLocal) return null;
+  return {
+    type: 'service-misconfigured',
+    object: ref,
+    reason: 'NoLocalEndpoints',
+    summary: templated(phrase('{0} routes only within a node, and has no pod on node {1}'), named(ref), nodeName),
+    field: { path: 'spec.internalTrafficPolicy', value: 'Local' },
+    evidence: [],
+    fix: editFix(ref, 'spec.internalTrafficPolicy'),
+    confidence: confidence.proven,
+  };
+}
+
+function aliasCause(graph: Graph, service: Service, externalName: string): Cause | null {
+  const object = refOf('Service', service);
+  const name = externalName.includes('.svc') ? serviceNameOf(externalName, '') : null;
+  const reference = { from: object, path: 'spec.externalName', pointer: '', keys: [], port: null, isOptional: false };
+  const cause = name && dangling(graph, { ...reference, to: { kind: 'Service', ...name } });
+  return (
+    cause && { ...cause, field: { path: reference.path, value: externalName }, fix: editFix(object, reference.path) }
+  );
+}
+
+function unknownHostCause(
+  subject: Subject,
+  call: Call,
+  kinds: ReadonlySet<string | undefined>,
+  isSettled: boolean,
+): Cause | null {
+  const { graph, workload } = subject;
+  const { namespace } = workload.ref;
+  const governing = graph
+    .workloadsIn(namespace)
+    .flatMap(({ ref, object }) =>
+      ref.kind === 'StatefulSet' && call.host.startsWith(`${ref.name}-`) ? referencesOf(ref, object) : [],
+    )
+    .map((one) => dangling(graph, one))
+    .find(Boolean);
+  if (governing) return governing;
+  if (!isSettled || /^(localhost|127\.|0\.0\.0\.0)/.test(call.host)) return null;
+  const name = serviceNameOf(call.host, namespace);
+  const isInside =
+    name !== null &&
+    (call.host.includes('.svc') || graph.namespaceOf(name.namespace) !== undefined || !call.host.includes('.'));
+  if (!isInside) {
+    const connection = {
+      from: workload,
+      to: null,
+      other: call.host,
+      port: call.port,
+      protocol: 'TCP',
+      isExternal: true,
+    };
+    return call.port !== null && (kinds.has('timeout') || kinds.has('refused')) ? policyCause(graph, connection) : null;
+  }
+  const ref = { kind: 'Service', ...name };
+  const isAddress = call.port !== null || call.source !== undefined || kinds.has('dns');
+  // A source file with its line number looks like a host with its port, so something else must show that it is a host.
+  if (!isAddress || !graph.isMissing(ref) || (call.source === undefined && !kinds.has('dns'))) return null;
+  const elsewhere = graph.all<Service>('services').filter(({ metadata }) => metadata.name === name.name);
+  const near = graph.namesLike(ref);
+  const summary = templated(
+    phrase('{0} calls {1}, but {2} does not exist'),
+    named(workload.ref),
+    call.host,
+    named(ref),
+  );
+  const evidence = [
+    ...(near.length > 0
+      ? [templated(phrase('Nearest existing {0}: {1}'), 'Service', nearestWord(name.name, near) ?? listed(near, 3))]
+      : []),
+    ...elsewhere
+      .slice(0, 2)
+      .map(({ metadata }) =>
+        templated(
+          phrase('A Service of that name is in another namespace: {0}'),
+          `${metadata.name}.${metadata.namespace}`,
+        ),
+      ),
+  ];
+  return { ...addressCause(subject, call, summary, evidence), related: [ref] };
+}
+
+/** The workloads behind the Services that its errors name. */
+export const calleesOf = (subject: Subject, lines: readonly string[]): Workload[] =>
+  callsOf(subject, lines)
+    .flatMap(({ service }) => (service ? backendsOf(subject.graph, service) : []))
+    .map(({ workload }) => workload)
+    .filter((one) => one !== subject.workload);
+
+/** What is known of the other end, for errors that no broken object explains. */
+export function calleeLines(subject: Subject, lines: readonly string[]): Statement[] {
+  const { graph } = subject;
+  const services = new Set(callsOf(subject, lines).flatMap(({ service, isLogged }) => (isLogged && service) || []));
+  return [...services].slice(0, 2).flatMap((service) => {
+    const ref = refOf('Service', service);
+    const { name, namespace = '' } = service.metadata;
+    const slices = graph
+      .all('endpointslices', namespace)
+      .filter(({ metadata }) => metadata.labels?.['kubernetes.io/service-name'] === name);
+    const backends = backendsOf(graph, service)
+      .slice(0, 3)
+      .flatMap(({ workload, pods }) => {
+        const errors = distinct(graph.snapshot.logsOf(workload.id)[0]?.errors ?? [], 1);
+        return [
+          templated(
+            phrase('{0} selects {1} with {2}: {3} of {4} pods are ready'),
+            named(ref),
+            named(workload.ref),
+            flat(service.spec.selector),
+            pods.filter(isReady).length,
+            pods.length,
+          ),
+          ...[...errors, ...listeningOf(graph, workload)].map((line) =>
+            templated(phrase('{0} logs: {1}'), named(workload.ref), line),
+          ),
+        ];
+      });
+    return [
+      ...backends,
+      ...fieldLines(ref, service, 'spec.externalName|ports'),
+      ...slices.slice(0, 1).flatMap((one) => fieldLines(refOf('EndpointSlice', one), one, 'endpoints|ports')),
+    ];
+  });
+}

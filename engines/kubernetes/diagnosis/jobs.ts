@@ -1,0 +1,129 @@
+import { Cron } from 'croner';
+import { templated } from '../../../model/statement.ts';
+import { phrase } from '../../../model/words/language.ts';
+import { type Condition, type CronJob, controllerOf, isTrue } from '../objects.ts';
+import { type Cause, confidence, eventLines, fieldLines, kubectl, message, named, target } from './cause.ts';
+import { lastWords, logLine, readingOf } from './containers.ts';
+import { causeBehind } from './dependencies.ts';
+import type { Graph } from './graph.ts';
+import { valueAt } from './paths.ts';
+import { podCause } from './pods.ts';
+import type { AnyObject } from './shapes.ts';
+import { Subject } from './subject.ts';
+import { createdAtMs, newestFirst, refOf, type Workload } from './workloads.ts';
+
+/** A one-off Job or bare pod that failed longer ago is history. */
+export const failureKeptMs = 24 * 3_600_000;
+/** Failed attempts from which a Job that still retries is reported. */
+const attemptsMin = 4;
+
+const failureOf = ({ status }: AnyObject): Condition | undefined =>
+  status?.conditions?.find((one) => (one.type === 'Failed' || one.type === 'FailureTarget') && one.status === 'True');
+
+const isFinished = (job: AnyObject): boolean =>
+  failureOf(job) !== undefined || isTrue(job.status?.conditions, 'Complete');
+
+/** The run that counts, if it failed: the last that finished, or one whose attempts all fail. */
+export function failedRun(graph: Graph, { ref, object, children }: Workload): AnyObject | undefined {
+  if (object?.spec?.suspend === true) return undefined;
+  const isFailing = (job: AnyObject) =>
+    (valueAt<number>(job, 'status.failed') ?? 0) >= attemptsMin && !valueAt(job, 'status.succeeded');
+  const job = children.find((one) => isFinished(one) || isFailing(one));
+  if (job === undefined || isTrue(job.status?.conditions, 'Complete')) return undefined;
+  // The history limit may have removed the successful run that came after it.
+  if (Date.parse(valueAt(object, 'status.lastSuccessfulTime') ?? '') > createdAtMs(job)) return undefined;
+  return ref.kind === 'Job' && graph.ageMs(failureOf(job)?.lastTransitionTime) > failureKeptMs ? undefined : job;
+}
+
+export const failedPodOf = ({ pods }: Workload, job: AnyObject) =>
+  pods
+    .filter((pod) => controllerOf(pod)?.uid === job.metadata.uid && pod.status.phase === 'Failed')
+    .sort(newestFirst)[0];
+
+export function runCause(graph: Graph, workload: Workload): Cause | null {
+  const job = failedRun(graph, workload);
+  if (job === undefined) return blockedCause(graph, workload);
+  const failure = failureOf(job);
+  const ref = refOf('Job', job);
+  const reason = failure?.reason ?? 'BackOff';
+  const failed = failure
+    ? templated(phrase('{0} failed with {1}: {2}'), named(ref), reason, message(failure.message))
+    : templated(
+        phrase('{0} has failed {1} times and is still retrying'),
+        named(ref),
+        valueAt<number>(job, 'status.failed')!,
+      );
+  const pod = reason === 'DeadlineExceeded' ? undefined : failedPodOf(workload, job);
+  if (pod !== undefined) {
+    const cause = podCause(graph, workload, pod);
+    const isOwn = cause.type === 'container-crashing';
+    return { ...cause, ...(isOwn && { type: 'run-failed', reason }), evidence: [...cause.evidence, failed] };
+  }
+  const subject = new Subject(graph, workload);
+  const words = lastWords(subject);
+  const reading = readingOf(subject, words);
+  const deadline = reason === 'DeadlineExceeded' ? job.spec?.activeDeadlineSeconds : undefined;
+  const path = `${workload.ref.kind === 'CronJob' ? 'spec.jobTemplate.' : ''}spec.activeDeadlineSeconds`;
+  const behind = causeBehind(subject, words, true);
+  if (behind !== null) return { ...behind, evidence: [failed, ...words.map(logLine), ...behind.evidence] };
+  return {
+    ...reading,
+    type: 'run-failed',
+    object: workload.ref,
+    reason,
+    summary: failed,
+    field: deadline === undefined ? undefined : { path, value: String(deadline) },
+    evidence: [
+      ...words.map(logLine),
+      ...eventLines(graph.events('Job', job).filter((one) => one.reason !== reason)),
+      ...reading.evidence,
+    ],
+    ...(deadline !== undefined && {
+      fix: { text: templated(phrase('Raise activeDeadlineSeconds, or find out why the run takes so long')) },
+    }),
+    confidence: words.length > 0 || deadline !== undefined ? confidence.reported : confidence.symptom,
+  };
+}
+
+/** Scheduled runs that `concurrencyPolicy: Forbid` must have skipped before the active one counts as hanging. */
+const skippedMin = 5;
+
+function blockedCause(graph: Graph, workload: Workload): Cause | null {
+  const { ref, object, children, pods } = workload;
+  const [active, before] = children;
+  if (object?.spec?.concurrencyPolicy !== 'Forbid' || object.spec.suspend || !active || isFinished(active)) return null;
+  const tookMs = Date.parse(valueAt(before, 'status.completionTime') ?? '') - (before ? createdAtMs(before) : 0) || 0;
+  const ageMs = graph.ageMs(active.metadata.creationTimestamp);
+  const isBounded = active.spec?.activeDeadlineSeconds !== undefined || active.spec?.suspend === true;
+  if (isBounded || ageMs < 2 * tookMs || !(skippedAtMs(object as CronJob, active) < graph.nowMs)) return null;
+  const job = refOf('Job', active);
+  return {
+    type: 'run-blocked',
+    object: ref,
+    reason: 'JobAlreadyActive',
+    summary: templated(phrase('{0} skips its runs because {1} is still running'), named(ref), named(job)),
+    field: { path: 'spec.concurrencyPolicy', value: 'Forbid' },
+    evidence: [
+      ...lastWords(new Subject(graph, workload, pods.toSorted(newestFirst)[0])).map(logLine),
+      ...fieldLines(ref, object, 'spec.schedule'),
+    ],
+    fix: {
+      text: templated(phrase('If the run hangs, delete it and set activeDeadlineSeconds')),
+      command: kubectl(job, 'delete', target(job)),
+    },
+    confidence: confidence.likely,
+  };
+}
+
+function skippedAtMs({ spec }: CronJob, active: AnyObject): number {
+  try {
+    const runs = new Cron(spec.schedule, { timezone: spec.timeZone ?? 'UTC' }).nextRuns(
+      skippedMin,
+      new Date(createdAtMs(active)),
+    );
+    return runs.at(-1)?.getTime() ?? Number.NaN;
+  } catch {
+    // Kubernetes knows a few forms more, such as `@every 1h`.
+    return Number.NaN;
+  }
+}

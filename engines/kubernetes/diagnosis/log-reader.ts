@@ -1,0 +1,71 @@
+import { ApiError, type KubernetesApi } from '../api.ts';
+import { pathOf } from '../collections.ts';
+import { excerptOf, isOngoing } from './log-lines.ts';
+import type { LogExcerpt, LogRequest } from './snapshot.ts';
+
+const limits = { lines: 100, bytes: 131_072, excerptsPerWorkload: 8, keptMs: 3_600_000, answerMs: 5_000 } as const;
+
+/** Reads the ends of container logs, and keeps a short excerpt of each. */
+export class LogReader {
+  readonly #api: KubernetesApi;
+  readonly #byOwner = new Map<string, readonly LogExcerpt[]>();
+  /** Whether the API server has refused a read for lack of permission. */
+  isForbidden = false;
+
+  constructor(api: KubernetesApi) {
+    this.#api = api;
+  }
+
+  of(owner: string): readonly LogExcerpt[] {
+    return this.#byOwner.get(owner) ?? [];
+  }
+
+  /** @returns how many of the requests were sent before the signal ended the round */
+  async read(
+    requests: readonly LogRequest[],
+    atOnce: number,
+    nowMs: () => number,
+    signal: AbortSignal,
+  ): Promise<number> {
+    let sent = 0;
+    const work = async () => {
+      while (sent < requests.length && !signal.aborted) {
+        const request = requests[sent++]!;
+        const text = await this.#text(request, signal);
+        this.#keep(request, text, nowMs());
+      }
+    };
+    await Promise.all(Array.from({ length: atOnce }, work));
+    for (const [owner, [newest]] of this.#byOwner)
+      if (nowMs() - newest!.askedAtMs > limits.keptMs) this.#byOwner.delete(owner);
+    return sent;
+  }
+
+  /** Null where it cannot be read: the pod may be gone, or its node unreachable. */
+  #text({ namespace, pod, container, previous }: LogRequest, signal: AbortSignal): Promise<string | null> {
+    const query = `container=${encodeURIComponent(container)}&previous=${previous}&timestamps=true&tailLines=${limits.lines}&limitBytes=${limits.bytes}`;
+    const inTime = AbortSignal.any([signal, AbortSignal.timeout(limits.answerMs)]);
+    return this.#api.text({ path: `${pathOf('pods', namespace, pod)}/log?${query}`, signal: inTime }).catch((error) => {
+      this.isForbidden ||= error instanceof ApiError && error.status === 403;
+      return null;
+    });
+  }
+
+  #keep(request: LogRequest, text: string | null, nowMs: number): void {
+    const all = this.of(request.owner);
+    const before = all.find(
+      (one) => one.pod === request.pod && one.container === request.container && one.previous === request.previous,
+    );
+    const read = excerptOf(request, text ?? '', nowMs);
+    // A container that has just restarted has an empty log; what the run before wrote still explains it.
+    const stays = before !== undefined && read.last.length === 0 && request.isFailing;
+    const continues = before !== undefined && isOngoing(before) && isOngoing(read);
+    const errorsSinceMs = continues ? Math.min(before.errorsSinceMs, read.errorsSinceMs) : read.errorsSinceMs;
+    // A failed read says nothing about the errors, so they stand until the excerpt is too old.
+    const excerpt = stays || (before && text === null) ? { ...before, askedAtMs: nowMs } : { ...read, errorsSinceMs };
+    this.#byOwner.set(
+      request.owner,
+      [excerpt, ...all.filter((one) => one !== before)].slice(0, limits.excerptsPerWorkload),
+    );
+  }
+}

@@ -1,0 +1,66 @@
+/** A field that a pattern has found. */
+export interface Located {
+  /** For people: `containers[name=app].image`. */
+  readonly path: string;
+  /** For a JSON patch: `/containers/0/image`. */
+  readonly pointer: string;
+  readonly value: unknown;
+  readonly parent: Readonly<Record<string, unknown>>;
+}
+
+const isTree = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;
+
+/** The fields at a dotted pattern. A list on the way stands for each of its items, and `a|b` for either key. */
+export function locate(root: unknown, pattern: string): Located[] {
+  let found: Located[] = [{ path: '', pointer: '', value: root, parent: {} }];
+  for (const step of pattern.split('.')) {
+    const keys = step.split('|');
+    found = found.flatMap(itemsOf).flatMap(({ path, pointer, value: parent }) => {
+      if (!isTree(parent)) return [];
+      return keys
+        .filter((key) => parent[key] !== undefined && parent[key] !== null)
+        .map((key) => ({
+          path: path ? `${path}.${key}` : key,
+          pointer: `${pointer}/${key}`,
+          value: parent[key],
+          parent,
+        }));
+    });
+    if (found.length === 0) break;
+  }
+  return found;
+}
+
+export function itemsOf(one: Located): Located[] {
+  if (!Array.isArray(one.value)) return [one];
+  return one.value.map((value, index) => ({
+    path: `${one.path}[${typeof value?.name === 'string' ? `name=${value.name}` : index}]`,
+    pointer: `${one.pointer}/${index}`,
+    value,
+    parent: one.parent,
+  }));
+}
+
+export const valueAt = <Value>(root: unknown, pattern: string): Value | undefined =>
+  locate(root, pattern)[0]?.value as Value | undefined;
+
+const shownMax = 320;
+
+/** A value on one line: `httpGet.path=/, httpGet.port=8080`. */
+export function flat(value: unknown): string {
+  return shortened(leaves(value, '').join(', ').replace(/\s+/g, ' '), shownMax);
+}
+
+function leaves(value: unknown, path: string): string[] {
+  const here = (text: string) => [path ? `${path}=${text}` : text];
+  if (Array.isArray(value))
+    return here(`[${value.map((item) => (isTree(item) ? `{${leaves(item, '').join(', ')}}` : item)).join(', ')}]`);
+  if (!isTree(value)) return here(value === '' ? '""' : String(value));
+  const entries = Object.entries(value).filter(([, inner]) => inner !== undefined);
+  if (entries.length === 0) return here('{}');
+  return entries.flatMap(([key, inner]) => leaves(inner, path ? `${path}.${key}` : key));
+}
+
+/** Keeps the end too: a chain of wrapped errors has its cause last. */
+export const shortened = (text: string, lengthMax: number): string =>
+  text.length <= lengthMax ? text : `${text.slice(0, lengthMax / 2)} … ${text.slice(3 - lengthMax / 2)}`;

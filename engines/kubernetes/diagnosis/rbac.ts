@@ -1,0 +1,77 @@
+import { type Statement, templated } from '../../../model/statement.ts';
+import { phrase } from '../../../model/words/language.ts';
+import { type Cause, confidence, fieldLines, kubectl, named } from './cause.ts';
+import { dangling, referencesOf } from './references.ts';
+import type { Binding } from './shapes.ts';
+import type { Subject } from './subject.ts';
+import { refOf } from './workloads.ts';
+
+/** The API server's denial. Its parts go into a command, so each is limited to the characters of a name. */
+const denial =
+  /User "system:serviceaccount:([\w-]+):([\w.-]+)" cannot ([a-z]+) resource "([\w./-]+)" in API group "([\w.-]*)"(?: in the namespace "([\w-]+)")?/;
+
+/** Ties a denial in the log to the pod's own service account and to its bindings. */
+export function rbacCause(subject: Subject, lines: readonly string[]): Cause | null {
+  const match = lines.map((line) => denial.exec(line.replaceAll('\\', ''))).find(Boolean);
+  const { graph, workload, spec } = subject;
+  const [, namespace, name, verb = '', resource = '', group, within] = match ?? [];
+  if (namespace !== workload.ref.namespace || name !== (spec.serviceAccountName ?? 'default')) return null;
+  const object = { kind: 'ServiceAccount', namespace, name };
+  const isOwn = ({ subjects = [], metadata }: Binding) =>
+    subjects.some(
+      (one) =>
+        one.kind === 'ServiceAccount' && one.name === name && (one.namespace ?? metadata.namespace) === namespace,
+    );
+  const all = [
+    ...graph.all<Binding>('rolebindings', within ?? namespace).map((one) => ['RoleBinding', one] as const),
+    ...graph
+      .all<Binding>('clusterrolebindings')
+      .filter(isOwn)
+      .map((one) => ['ClusterRoleBinding', one] as const),
+  ];
+  const own = all.filter(([, one]) => isOwn(one));
+  const shown = (own.length > 0 ? own : all).slice(0, 3);
+  const roles = shown.flatMap(([kind, binding]) => referencesOf(refOf(kind, binding), binding));
+  const bound = roles.flatMap((reference, index): Statement[] => [
+    ...(own.length > 0 ? [] : fieldLines(reference.from, shown[index]![1], 'subjects')),
+    dangling(graph, reference)?.summary ??
+      templated(phrase('{0} grants {1}'), named(reference.from), named(reference.to)),
+    ...fieldLines(reference.to, graph.find(reference.to), 'rules'),
+  ]);
+  const isUnbound = own.length === 0 && graph.snapshot.objects.knows('rolebindings', within ?? namespace);
+  const role = `${name}-${verb}-${resource.replace('/', '-')}`;
+  const [plural, subresource] = resource.split('/');
+  const qualified = `${plural}${group && `.${group}`}${subresource ? `/${subresource}` : ''}`;
+  return {
+    type: 'rbac-denied',
+    object,
+    related: [...roles.flatMap(({ from, to }) => [from, to]), workload.ref],
+    reason: 'Forbidden',
+    summary: within
+      ? templated(phrase('{0} may not {1} {2} in namespace {3}'), named(object), verb, qualified, within)
+      : templated(
+          phrase('{0} may not {1} {2} at the cluster scope, which needs a ClusterRoleBinding'),
+          named(object),
+          verb,
+          qualified,
+        ),
+    evidence: [
+      ...(isUnbound ? [templated(phrase('No RoleBinding names this service account'))] : []),
+      ...bound,
+      ...subject.lines('serviceAccountName'),
+    ],
+    fix: {
+      text: templated(phrase('If it should have this permission, create the role and bind it to {0}'), named(object)),
+      command: kubectl(
+        { namespace: within ?? null },
+        'create',
+        within ? 'role' : 'clusterrole',
+        role,
+        `--verb=${verb}`,
+        `--resource=${qualified}`,
+      ),
+    },
+    confidence: confidence.reported,
+    suspected: true,
+  };
+}

@@ -1,0 +1,151 @@
+import { nearestWord } from '../../../config/nearest-word.ts';
+import type { ObjectRef } from '../../../model/condition.ts';
+import { type Statement, templated } from '../../../model/statement.ts';
+import { phrase } from '../../../model/words/language.ts';
+import { collectionNames, collections } from '../collections.ts';
+import { type Cause, confidence, listed, named, setFix } from './cause.ts';
+import type { Graph } from './graph.ts';
+import { type Located, locate } from './paths.ts';
+import type { ConfigMap, Service } from './shapes.ts';
+
+type Row = readonly [from: string, path: string, to: string];
+
+const containers = 'containers|initContainers';
+
+/**
+ * Which field names which kind of object. `PodSpec` stands for every pod template. Beside the name there may be a `kind`,
+ * a `namespace`, a `port`, a `key`, `items` and `optional`, which mean the same in every row.
+ */
+const table: readonly Row[] = [
+  ['PodSpec', `${containers}.envFrom.configMapRef.name`, 'ConfigMap'],
+  ['PodSpec', `${containers}.env.valueFrom.configMapKeyRef.name`, 'ConfigMap'],
+  ['PodSpec', 'volumes.configMap.name', 'ConfigMap'],
+  ['PodSpec', 'volumes.projected.sources.configMap.name', 'ConfigMap'],
+  ['PodSpec', `${containers}.envFrom.secretRef.name`, 'Secret'],
+  ['PodSpec', `${containers}.env.valueFrom.secretKeyRef.name`, 'Secret'],
+  ['PodSpec', 'volumes.secret.secretName', 'Secret'],
+  ['PodSpec', 'volumes.projected.sources.secret.name', 'Secret'],
+  ['PodSpec', 'imagePullSecrets.name', 'Secret'],
+  ['PodSpec', 'volumes.persistentVolumeClaim.claimName', 'PersistentVolumeClaim'],
+  ['PodSpec', 'serviceAccountName', 'ServiceAccount'],
+  ['PodSpec', 'priorityClassName', 'PriorityClass'],
+  ['PodSpec', 'runtimeClassName', 'RuntimeClass'],
+  ['PodSpec', 'nodeName', 'Node'],
+  ['StatefulSet', 'spec.serviceName', 'Service'],
+  ['PersistentVolumeClaim', 'spec.volumeName', 'PersistentVolume'],
+  ['PersistentVolumeClaim', 'spec.storageClassName', 'StorageClass'],
+  ['HorizontalPodAutoscaler', 'spec.scaleTargetRef.name', 'Deployment'],
+  ['Ingress', 'spec.rules.http.paths.backend.service.name', 'Service'],
+  ['Ingress', 'spec.defaultBackend.service.name', 'Service'],
+  ['Ingress', 'spec.ingressClassName', 'IngressClass'],
+  ['HTTPRoute', 'spec.rules.backendRefs.name', 'Service'],
+  ['HTTPRoute', 'spec.parentRefs.name', 'Gateway'],
+  ['GRPCRoute', 'spec.rules.backendRefs.name', 'Service'],
+  ['GRPCRoute', 'spec.parentRefs.name', 'Gateway'],
+  ['Gateway', 'spec.gatewayClassName', 'GatewayClass'],
+  ['ValidatingWebhookConfiguration', 'webhooks.clientConfig.service.name', 'Service'],
+  ['MutatingWebhookConfiguration', 'webhooks.clientConfig.service.name', 'Service'],
+  ['APIService', 'spec.service.name', 'Service'],
+  ['RoleBinding', 'roleRef.name', 'Role'],
+  ['ClusterRoleBinding', 'roleRef.name', 'ClusterRole'],
+];
+
+const rowsByKind = Map.groupBy(table, ([from]) => from);
+const clusterKinds = new Set(
+  collectionNames.flatMap((name) => (collections[name].ofCluster ? collections[name].kind : [])),
+);
+
+export interface Reference extends Pick<Located, 'path' | 'pointer'> {
+  readonly from: ObjectRef;
+  readonly to: ObjectRef;
+  readonly keys: readonly string[];
+  readonly port: number | string | null;
+  readonly isOptional: boolean;
+}
+
+interface Beside {
+  readonly kind?: string;
+  readonly namespace?: string;
+  readonly key?: string;
+  readonly items?: readonly { readonly key: string }[];
+  readonly optional?: boolean;
+  readonly weight?: number;
+  readonly port?: number | { readonly number?: number; readonly name?: string };
+}
+
+/** @param specPath where `root` is within the object, if it is a pod spec */
+export function referencesOf(from: ObjectRef, root: unknown, specPath: string | null = null): Reference[] {
+  return (rowsByKind.get(specPath === null ? from.kind : 'PodSpec') ?? []).flatMap(([, pattern, usualKind]) =>
+    locate(root, pattern).flatMap(({ path, pointer, value, parent }) => {
+      if (value === '') return [];
+      const {
+        kind = usualKind,
+        namespace = from.namespace,
+        key,
+        items = [],
+        optional,
+        weight,
+        port,
+      } = parent as Beside;
+      return {
+        from,
+        to: { kind, namespace: clusterKinds.has(kind) ? null : namespace, name: String(value) },
+        path: specPath === null ? path : `${specPath}.${path}`,
+        pointer: specPath === null ? pointer : `/${specPath.replaceAll('.', '/')}${pointer}`,
+        keys: key === undefined ? items.map((item) => item.key) : [key],
+        port: (typeof port === 'object' ? (port.number ?? port.name) : port) ?? null,
+        isOptional: optional === true || weight === 0,
+      };
+    }),
+  );
+}
+
+/** Why a reference leads nowhere: the object, a key or a port of it is missing. Null where it holds, or cannot be checked. */
+export function dangling(graph: Graph, reference: Reference): Cause | null {
+  const { to, keys, port, isOptional } = reference;
+  if (isOptional) return null;
+  if (graph.isMissing(to)) return missingObject(graph, reference);
+  const had = to.kind === 'ConfigMap' ? graph.find<ConfigMap>(to)?.keys : undefined;
+  const key = had && keys.find((one) => !had.includes(one));
+  if (had && key !== undefined) return missingPart(reference, templated(phrase('key {0}'), key), had);
+  const service = to.kind === 'Service' && port !== null ? graph.find<Service>(to) : undefined;
+  const ports = service?.spec.ports ?? [];
+  if (!service || service.spec.type === 'ExternalName' || ports.some((one) => one.port === port || one.name === port))
+    return null;
+  const offered = ports.map((one) => (one.name ? `${one.port} (${one.name})` : `${one.port}`));
+  return missingPart(reference, templated(phrase('port {0}'), port!), offered);
+}
+
+export function missingObject(graph: Graph, { from, to, path, pointer }: Reference): Cause {
+  const names = graph.namesLike(to);
+  const meant = nearestWord(to.name, names) ?? (names.length === 1 && to.namespace !== null ? names[0]! : null);
+  const isMutable =
+    !/^(Pod|Job|PersistentVolumeClaim|(Cluster)?RoleBinding)$/.test(from.kind) && !path.endsWith('serviceName');
+  const wasDeleted = graph.snapshot.changesOf(to).length > 0;
+  const create = { text: templated(phrase('Create {0}, or correct {1} of {2}'), named(to), path, named(from)) };
+  return {
+    type: 'reference-missing',
+    object: from,
+    related: [to],
+    reason: 'NotFound',
+    summary: templated(phrase('{0} refers to {1}, which does not exist'), named(from), named(to)),
+    field: { path, value: to.name },
+    evidence: names.length === 0 ? [] : [templated(phrase('Nearest existing {0}: {1}'), to.kind, listed(names, 3))],
+    fix: meant !== null && isMutable && !wasDeleted ? setFix(from, path, pointer, meant) : create,
+    confidence: confidence.proven,
+  };
+}
+
+export function missingPart({ from, to, path }: Reference, part: Statement, had: readonly string[]): Cause {
+  return {
+    type: 'reference-missing',
+    object: from,
+    related: [to],
+    reason: 'NotFound',
+    summary: templated(phrase('{0} refers to {1} of {2}, which does not exist'), named(from), part, named(to)),
+    field: { path, value: to.name },
+    evidence: had.length === 0 ? [] : [templated(phrase('{0} has only: {1}'), named(to), listed(had, 12))],
+    fix: { text: templated(phrase('Add {0} to {1}, or correct the reference in {2}'), part, named(to), named(from)) },
+    confidence: confidence.proven,
+  };
+}

@@ -1,0 +1,138 @@
+import { nearestWord } from '../../../config/nearest-word.ts';
+import type { Fix, ObjectRef } from '../../../model/condition.ts';
+import { type Statement, templated } from '../../../model/statement.ts';
+import { phrase } from '../../../model/words/language.ts';
+import type { Pod } from '../objects.ts';
+import { editFix, fieldLine, kubectl, named, target } from './cause.ts';
+import type { Graph } from './graph.ts';
+import { flat, itemsOf, locate } from './paths.ts';
+import { type Reference, referencesOf } from './references.ts';
+import type { ConfigMap, ContainerSpec, PodSpec } from './shapes.ts';
+import { declaredOf, specPathOf, type Workload } from './workloads.ts';
+
+interface Field {
+  readonly path: string;
+  readonly value: string;
+}
+
+/** The workload, pod and container that a rule explains, with access to their spec. */
+export class Subject {
+  readonly graph: Graph;
+  readonly workload: Workload;
+  readonly pod: Pod | null;
+  readonly spec: PodSpec;
+  readonly container: ContainerSpec | undefined;
+
+  constructor(graph: Graph, workload: Workload, pod: Pod | null = null, containerName?: string) {
+    this.graph = graph;
+    this.workload = workload;
+    this.pod = pod;
+    this.spec = declaredOf(workload, pod).spec;
+    const all = [...this.spec.containers, ...(this.spec.initContainers ?? [])];
+    this.container = all.find(({ name }) => name === containerName);
+  }
+
+  get ref(): ObjectRef {
+    return { ...this.workload.ref, ...(this.container && { container: this.container.name }) };
+  }
+
+  get isInit(): boolean {
+    return this.container !== undefined && !this.spec.containers.includes(this.container);
+  }
+
+  /** `container app of pod shop/web-5d9c7-x2x7q`. */
+  get name(): Statement {
+    const { namespace } = this.workload.ref;
+    const whole = named(this.pod ? { kind: 'Pod', namespace, name: this.pod.metadata.name } : this.workload.ref);
+    if (this.container === undefined) return templated('{0}', whole);
+    return this.isInit
+      ? templated(phrase('Init container {0} of {1}'), this.container.name, whole)
+      : templated(phrase('Container {0} of {1}'), this.container.name, whole);
+  }
+
+  get references(): Reference[] {
+    return referencesOf(this.workload.ref, this.spec, specPathOf(this.workload));
+  }
+
+  /** The fields of the pod spec that are set. `container.` stands for its container, or for each where it has none. */
+  fields(...patterns: readonly string[]): Field[] {
+    const own = this.container && `[name=${this.container.name}]`;
+    return patterns.flatMap((pattern) => {
+      const isOwn = pattern.startsWith('container.');
+      return locate(this.spec, pattern.replace(/^container\./, 'containers|initContainers.'))
+        .filter(({ path }) => !isOwn || !own || /^\w+(\[.*?\])/.exec(path)?.[1] === own)
+        .map(({ path, value }) => ({ path: `${specPathOf(this.workload)}.${path}`, value: flat(withoutToken(value)) }))
+        .filter(({ value }) => value !== '{}' && value !== '[]');
+    });
+  }
+
+  lines(...patterns: readonly string[]): Statement[] {
+    return this.fields(...patterns).map(({ path, value }) => fieldLine(this.workload.ref, shortPath(path), value));
+  }
+
+  /** The variables, arguments and ConfigMap entries whose name or value the text mentions. */
+  mentionedIn(text: string): Statement[] {
+    const words = new Set(text.match(/[\w-]{3,}/g));
+    const variables = [...words].filter((word) => /^[A-Z][A-Z0-9]*_[A-Z0-9_]+$/.test(word));
+    const isNamed = (name: string) => (/[_.A-Z]/.test(name) && text.includes(name)) || nearestWord(name, variables);
+    const isQuoted = (value: unknown) =>
+      typeof value === 'string' &&
+      (words.has(value) || (value.length > 4 && value.length < 200 && text.includes(value.replace(/^\w+:\/\//, ''))));
+    const own = locate(this.container ?? this.spec.containers, 'env|args')
+      .flatMap(itemsOf)
+      .filter(({ value }) => {
+        const { name = '', value: set = value } = value as { name?: string; value?: unknown };
+        return isNamed(name) || isQuoted(set);
+      })
+      .map(({ path, value }) => {
+        const { name: _, ...rest } = value as Record<string, unknown>;
+        return fieldLine(this.workload.ref, path, typeof value === 'string' ? value : (rest.value ?? rest));
+      });
+    const entries = this.configMaps.flatMap(({ ref, map }) =>
+      Object.entries(map.data)
+        .filter(([key, value]) => isNamed(key) || isQuoted(value.trim()))
+        .map(([key, value]) => fieldLine(ref, `data.${key}`, value)),
+    );
+    return [...own, ...entries].slice(0, 4);
+  }
+
+  get configMaps(): { readonly ref: ObjectRef; readonly map: ConfigMap }[] {
+    const refs = new Map(
+      this.references.flatMap(({ to }) => (to.kind === 'ConfigMap' ? [[to.name, to] as const] : [])),
+    );
+    refs.delete('kube-root-ca.crt');
+    return [...refs.values()].flatMap((ref) => {
+      const map = this.graph.find<ConfigMap>(ref);
+      return map ? { ref, map } : [];
+    });
+  }
+
+  /** A strategic merge patch of the pod spec. A pod, a Job and an operator's pods cannot be patched, so they get only the text. */
+  patchFix(text: Statement, patch: object): Fix {
+    const { ref, object } = this.workload;
+    if (object === null || ref.kind === 'Pod' || ref.kind === 'Job') return { text };
+    const nested = specPathOf(this.workload)
+      .split('.')
+      .reduceRight((inner, key) => ({ [key]: inner }), patch);
+    return { text, command: kubectl(ref, 'patch', target(ref), '-p', JSON.stringify(nested)) };
+  }
+
+  containerFix(text: Statement, patch: object): Fix {
+    const list = this.isInit ? 'initContainers' : 'containers';
+    return this.patchFix(text, { [list]: [{ name: this.container?.name, ...patch }] });
+  }
+
+  editFix(field: Field | undefined): Fix | undefined {
+    if (field === undefined) return undefined;
+    const fix = editFix(this.workload.ref, shortPath(field.path));
+    return /^(Pod|Job)$/.test(this.workload.ref.kind) ? { text: fix.text } : fix;
+  }
+}
+
+const shortPath = (path: string): string => path.replace(/^(spec\.jobTemplate\.)?spec\.template\.spec\./, '');
+
+/** Every pod has the volume with its service account token and two default tolerations; they explain nothing. */
+const withoutToken = (value: unknown): unknown =>
+  Array.isArray(value)
+    ? value.filter((one) => one?.name !== 'kube-api-access' && one?.tolerationSeconds !== 300)
+    : value;

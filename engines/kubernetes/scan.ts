@@ -1,0 +1,48 @@
+import type { Scan, ScanContext } from '../../agent/integration.ts';
+import { t } from '../../model/words/language.ts';
+import { Cluster } from './cluster.ts';
+import { type ClusterAccess, connect } from './connect.ts';
+import { Diagnostician } from './diagnosis/diagnostician.ts';
+import { namespacesToWatch } from './scope.ts';
+
+const logBudget = { reads: 400, atOnce: 12 } as const;
+/** For logs and custom resources, after the objects are listed. */
+const evidenceMs = 6_000;
+
+/** Lists the cluster once and diagnoses it. @throws where the pods and workloads cannot be read */
+export async function scanKubernetes(
+  access: ClusterAccess,
+  configured: readonly string[],
+  context: ScanContext,
+): Promise<Scan> {
+  const { clock, timer, signal, statusCauses = [] } = context;
+  const api = await connect(access);
+  const namespaces = await namespacesToWatch(api, configured, signal);
+  const cluster = new Cluster({ api, clock, timer, namespaces, isListedOnce: true, onChange: () => {} });
+  try {
+    while (!cluster.isListed()) {
+      signal.throwIfAborted();
+      await new Promise<void>((resolve) => timer.setAt(clock.nowMs() + 20, resolve));
+    }
+  } finally {
+    cluster.end();
+  }
+  const trouble = cluster.trouble(clock.nowMs());
+  if (trouble !== null) throw new Error(`${api.server}: ${trouble}`);
+  const diagnostician = new Diagnostician(cluster, { api, clock, namespaces, statusCauses, history: { of: () => [] } });
+  const inTime = AbortSignal.any([signal, AbortSignal.timeout(evidenceMs)]);
+  const [unread, customError] = await Promise.all([
+    diagnostician.readLogs(logBudget, inTime),
+    diagnostician.readCustomResources(inTime).catch((error: Error) => error.message),
+  ]);
+  const unknown = [...cluster.unreadable(), ...(diagnostician.logs.isForbidden ? ['pods/log'] : [])];
+  const notes = [
+    ...(namespaces === configured
+      ? []
+      : [t`Only the context's namespace ${namespaces[0]} was scanned: listing pods in all namespaces is forbidden.`]),
+    ...(unknown.length === 0 ? [] : [t`Not checked, because they cannot be read: ${unknown.join(', ')}.`]),
+    ...(unread === 0 ? [] : [t`${unread} container logs were not read, to stay within the budget.`]),
+    ...(customError ? [t`Custom resources were not checked: ${customError}`] : []),
+  ];
+  return { conditions: diagnostician.conditions(), notes };
+}
