@@ -26,6 +26,8 @@ config: {}
 kubernetes: {}
 # Objects of operators that it may change instead of what they keep, such as scaledobjects.
 operators: []
+# API groups of custom resources whose status conditions it may read, such as kafka.strimzi.io.
+statusGroups: []
 # A secret of yours whose keys become files in /etc/homeostat-secrets, for the `...File` settings.
 secretName: ''
 

@@ -1,6 +1,7 @@
 import { chat } from './ko/chat/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
 import { earlierQuotes } from './ko/earlier-quotes.ts';
+import { diagnosis } from './ko/diagnosis/all.ts';
 import { faults } from './ko/faults/all.ts';
 import { feedback } from './ko/feedback/all.ts';
 import { fleet } from './ko/fleet/all.ts';
@@ -22,6 +23,7 @@ import { views } from './ko/views/all.ts';
 /** Every text for people in Korean, by its English. `node tools/words.ts` tells which are missing. */
 export const ko: Readonly<Record<string, string>> = {
   ...earlierQuotes,
+  ...diagnosis,
   ...store,
   ...upgrade,
   ...page,

@@ -42,6 +42,10 @@
 {{- range ternary list .Values.operators (empty $toAct) -}}
 {{- $toAct = append $toAct (get $known.operators . | required (printf "operators: %s is not known" .)) -}}
 {{- end -}}
+{{- range .Values.statusGroups }}
+{{- if not (regexMatch "^[a-z0-9-]+([.][a-z0-9-]+)+$" .) }}{{ fail (printf "statusGroups: %q is not the API group of a custom resource" .) }}{{ end }}
+  - { apiGroups: [{{ quote . }}], resources: ["*"], verbs: [list] }
+{{- end }}
 {{- range concat $known.see $toAct | uniq }}
 {{- if not (and .ofCluster $.Values.namespaces) }}
   - { apiGroups: [{{ quote .group }}], resources: [{{ .resource }}], verbs: [{{ join ", " .verbs }}] }

@@ -6,7 +6,7 @@ const namedHost =
   /\b(?:lookup|ENOTFOUND|EAI_AGAIN|resolve(?: host(?:name)?)?:?|host(?: ?name)?[=:]?|server at|bad address|UnknownHostException:|(?:connect(?:ing|ion)?|reach|waiting) (?:to|for)|can't find)\s*["']?([a-z0-9][a-z0-9.-]{0,200})/gi;
 
 /** The hosts in a text: after `//` or `@`, before a port, or with a cluster suffix. */
-export function addressesIn(text: string): Address[] {
+function addressesIn(text: string): Address[] {
   const found: Address[] = [];
   for (const match of text.matchAll(hostAndPort)) {
     const { host = '', port } = match.groups!;

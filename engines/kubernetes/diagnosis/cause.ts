@@ -65,7 +65,7 @@ export const kubectl = ({ namespace }: Pick<ObjectRef, 'namespace'>, ...words: s
 export const target = ({ kind, name }: ObjectRef): string => `${kind.toLowerCase()}/${name}`;
 
 /** Sets one field, or removes it where no value is given. */
-export function patchCommand(object: ObjectRef, pointer: string, value?: unknown): string[] {
+function patchCommand(object: ObjectRef, pointer: string, value?: unknown): string[] {
   const operation = value === undefined ? { op: 'remove', path: pointer } : { op: 'replace', path: pointer, value };
   return kubectl(object, 'patch', target(object), '--type=json', '-p', JSON.stringify([operation]));
 }

@@ -38,7 +38,7 @@ function serviceAt(graph: Graph, host: string, namespace: string): Service | und
 }
 
 /** The calls that its errors name; where they name none and are network errors, every Service that its spec names. */
-export function callsOf(subject: Subject, lines: readonly string[]): Call[] {
+function callsOf(subject: Subject, lines: readonly string[]): Call[] {
   const { graph, workload, pod } = subject;
   const { namespace } = workload.ref;
   const text = lines.join('\n');

@@ -8,7 +8,6 @@ import { flat, locate, valueAt } from './paths.ts';
 import type { Labels, Service, ServicePort } from './shapes.ts';
 import { Subject } from './subject.ts';
 import {
-  declaredOf,
   entitiesOf,
   isBatch,
   isLive,
@@ -180,13 +179,7 @@ export const listeningOf = (graph: Graph, workload: Workload): string[] =>
     .slice(0, 1);
 
 /** `containerPort` is only a declaration, so a number that the spec, its ConfigMaps or the log mention anywhere is not called wrong. */
-function portCause(
-  graph: Graph,
-  service: Service,
-  port: ServicePort,
-  workload: Workload,
-  demand: Demand,
-): Cause | null {
+function portMismatch(graph: Graph, service: Service, port: ServicePort, workload: Workload, demand: Demand) {
   const { targetPort = port.port, protocol = 'TCP' } = port;
   const subject = new Subject(graph, workload, workload.pods.find(isReady));
   const declared = [...subject.spec.containers, ...(subject.spec.initContainers ?? [])].flatMap(
@@ -221,18 +214,24 @@ function portCause(
     const texts = JSON.stringify([subject.spec.containers, subject.configMaps.map(({ map }) => map.data), listening]);
     if (open.length === 0 || new RegExp(`\\b${targetPort}\\b`).test(texts)) return null;
   }
+  const [otherProtocol] = isDeclared ? [] : hits(targetPort).map((one) => one.protocol ?? 'TCP');
+  return { declared, open, listening, otherProtocol };
+}
+
+function portCause(graph: Graph, service: Service, port: ServicePort, workload: Workload, demand: Demand): Cause | null {
+  const mismatch = portMismatch(graph, service, port, workload, demand);
+  if (mismatch === null) return null;
+  const { declared, open, listening, otherProtocol } = mismatch;
+  const { targetPort = port.port, protocol = 'TCP' } = port;
   const base = about(service);
   const index = service.spec.ports!.indexOf(port);
-  const isProtocol = hits(targetPort).length > 0 && !isDeclared;
-  const [key, value, meant] = isProtocol
-    ? ['protocol', protocol, hits(targetPort)[0]!.protocol ?? 'TCP']
-    : ['targetPort', targetPort, open[0]];
+  const [key, value, meant] = otherProtocol ? ['protocol', protocol, otherProtocol] : ['targetPort', targetPort, open[0]];
   const path = `spec.ports[${index}].${key}`;
   const offered = declared.map(
     (one) => `${one.containerPort}/${one.protocol ?? 'TCP'}${one.name ? ` (${one.name})` : ''}`,
   );
   const isShared = backendsOf(graph, service).filter(({ pods }) => pods.length > 0).length > 1;
-  const declares = declaredOf(workload).spec.containers.length > 0 && offered.length > 0;
+  const declares = offered.length > 0;
   return {
     ...base,
     severity: demand === 'none' ? 3 : 2,

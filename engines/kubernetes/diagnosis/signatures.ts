@@ -17,7 +17,7 @@ const security = ['container.securityContext', 'securityContext'];
 const mounts = ['container.volumeMounts', 'volumes'];
 
 /** The more specific first. */
-export const signatures: readonly Signature[] = [
+const signatures: readonly Signature[] = [
   {
     id: 'rbac',
     pattern: /is forbidden: User|cannot \w+ resource \\?"/,
