@@ -10,6 +10,7 @@ import { interleavings, owners } from './kubernetes/hands.ts';
 import { noHarm } from './kubernetes/no-harm.ts';
 import { onCallTable } from './kubernetes/on-call.ts';
 import { rights } from './kubernetes/rights.ts';
+import { scan } from './kubernetes/scan.ts';
 import { serverTrouble } from './kubernetes/server-trouble.ts';
 
 /** The example's cluster: a real control plane and a real node, whose first start builds them. One that runs is used, and left. */
@@ -24,6 +25,7 @@ describe.runIf(canRun('kubernetes'))('a real Kubernetes', () => {
   describe('my Kubernetes', firstDay);
   describe.concurrent('rights', rights);
   describe.concurrent('owners', owners);
+  describe('scan', scan);
   describe('people', interleavings);
   describe('the on-call table', onCallTable);
   describe('no harm', noHarm);
