@@ -1,8 +1,7 @@
 import type { CheckContext, Finding, IntegrationContext, Opened, Question, Subject } from '../agent/integration.ts';
 import type { ActionAnswer, ActionCall, Actuator, Collector } from '../agent/ports.ts';
 import { type Repetition, repeat } from '../collectors/repeat.ts';
-import type { ActionParams } from '../model/action-params.ts';
-import type { ActionName, ActionSpec } from '../model/actions.ts';
+import type { ActionName, ActionParams, ActionSpec } from '../model/actions.ts';
 import type { InventoryPart } from '../model/inventory.ts';
 import type { MetricSample, Observation } from '../model/observation.ts';
 import { phrase, type Say, t } from '../model/words/language.ts';

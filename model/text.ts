@@ -1,6 +1,6 @@
-import type { ActionSpec } from './actions.ts';
+import { type ActionSpec, actionCatalogue } from './actions.ts';
 import { type EntityRef, entityKey } from './entity.ts';
-import { language, locale, phrase, t, translated } from './words/language.ts';
+import { language, locale, phrase, translated } from './words/language.ts';
 
 /*
  * What may reach a screen. Telemetry, names and log lines are hostile: they may hold terminal escapes, forged line
@@ -40,18 +40,9 @@ export function entityName(entity: EntityRef): string {
 
 /** `instance.restart worker-3`, with the number where a number is the point. What kind its target is, the action says. */
 export function actionName(spec: ActionSpec): string {
-  return `${spec.name} ${escapeText(spec.target.id, 200)}${amountOf(spec)}`;
-}
-
-const to = (amount: number | string) => t` to ${amount}`;
-
-function amountOf({ name, params }: ActionSpec): string {
-  if (name === 'workload.set-autoscaler') return to(`${params.floor}..${params.ceiling}`);
-  if (name === 'job.rescale') return to(params.parallelism);
-  if (name === 'job.move') return to(escapeText(params.queue, 200));
-  if (name === 'traffic.limit-client') return t` for ${escapeText(params.clientId, 200)}`;
-  if (name === 'storage.enlarge') return to(`${Math.round(params.bytes / 2 ** 20)} MiB`);
-  return name === 'workload.scale' ? to(params.to) : '';
+  // A journal or a rejected plan may name an action that this release does not have.
+  const detail = actionCatalogue[spec.name]?.detail?.(spec.params) ?? '';
+  return `${spec.name} ${escapeText(spec.target.id, 200)}${escapeText(detail, 200)}`;
 }
 
 /** The Swedish form of a time is nearly that of ISO 8601: `2026-03-07 10:00:00`. */

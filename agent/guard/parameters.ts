@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { type ActionName, type ActionSpec, actionCatalogue } from '../../model/actions.ts';
+import type { Parameter } from '../../model/actions/parameters.ts';
+import { type ActionKind, type ActionName, type ActionSpec, actionCatalogue } from '../../model/actions.ts';
 import { entityKinds } from '../../model/entity.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 
@@ -8,70 +9,37 @@ import { type Statement, stated } from '../../model/statement.ts';
  * journal, so every plan is held against these before anything else is believed about it.
  */
 
-/** An hour: longer than any engine's grace period, short enough to notice a unit mix-up. */
-export const graceMsMax = 3_600_000;
-const instancesMax = 10_000;
-const coresMax = 1_024;
-/** 64 TiB. */
-const memoryBytesMax = 64 * 1024 ** 4;
-const memoryBytesMin = 4 * 1024 ** 2;
+function valueSchema(parameter: Parameter): z.ZodType {
+  switch (parameter.type) {
+    case 'integer':
+      return parameter.max === undefined ? z.int().min(parameter.min) : z.int().min(parameter.min).max(parameter.max);
+    case 'number':
+      return (parameter.above === undefined ? z.number().min(parameter.min ?? 0) : z.number().gt(parameter.above)).max(
+        parameter.max,
+      );
+    case 'text':
+      return z.string().min(1).max(parameter.lengthMax);
+    case 'choice':
+      return z.enum(parameter.of);
+  }
+}
 
-const name = z.string().min(1).max(253);
-const none = z.strictObject({});
-const grace = z.strictObject({ graceMs: z.int().min(0).max(graceMsMax) });
+function schemaOf({ params, conflict }: ActionKind): z.ZodObject {
+  const shape = Object.entries(params).map(([key, one]) => [
+    key,
+    one.nullable ? valueSchema(one).nullable() : valueSchema(one),
+  ]);
+  const schema = z.strictObject(Object.fromEntries(shape));
+  if (conflict === undefined) return schema;
+  return schema.superRefine((values, context) => {
+    const message = conflict(values);
+    if (message !== null) context.addIssue(message);
+  });
+}
 
-const resources = z
-  .strictObject({
-    cpuCores: z.number().positive().max(coresMax).nullable(),
-    memoryBytes: z.int().min(memoryBytesMin).max(memoryBytesMax).nullable(),
-  })
-  .refine((params) => params.cpuCores !== null || params.memoryBytes !== null, 'changes nothing');
-
-const count = z.int().min(0).max(instancesMax);
-const bounds = z
-  .strictObject({ floor: count, ceiling: count.min(1) })
-  .refine(({ floor, ceiling }) => floor <= ceiling, 'has its floor above its ceiling');
-
-const schemas: Readonly<Record<ActionName, z.ZodObject>> = {
-  'instance.restart': grace,
-  'instance.stop': grace,
-  'instance.start': none,
-  'instance.reconnect-network': none,
-  'workload.scale': z.strictObject({ to: count }),
-  'workload.set-resources': resources,
-  'workload.rollback': z.strictObject({ toVersion: name }),
-  'workload.restart': none,
-  'workload.pause-rollout': none,
-  'workload.resume-rollout': none,
-  'workload.set-autoscaler': bounds,
-  'node.cordon': none,
-  'node.uncordon': none,
-  'node.drain': grace,
-  'node.reboot': grace,
-  'node.park': none,
-  'node.unpark': none,
-  'replica.transfer-leader': z.strictObject({ from: name, to: name.nullable() }),
-  'replica.rebalance': none,
-  'queue.pause-consumer': none,
-  'queue.resume-consumer': none,
-  'queue.quarantine-message': z.strictObject({ messageId: name }),
-  'job.restart': none,
-  'job.stop': none,
-  'storage.reclaim': z.strictObject({ pathId: name }),
-  'storage.enlarge': z.strictObject({ volumeId: name, bytes: z.int().min(1) }),
-  'traffic.shed': z.strictObject({ ratio: z.number().min(0).max(1) }),
-  'instance.drain': none,
-  'instance.undrain': none,
-  'instance.decommission': none,
-  'replica.elect-preferred': none,
-  'traffic.limit-client': z.strictObject({ clientId: name, bytesPerS: z.int().min(1).nullable() }),
-  'job.rescale': z.strictObject({ parallelism: count.min(1) }),
-  'job.restore': none,
-  'job.enlarge': z.strictObject({ memoryBytes: z.int().min(memoryBytesMin).max(memoryBytesMax) }),
-  'job.move': z.strictObject({ queue: name }),
-  'job.kill': none,
-  'person.page': z.strictObject({ severity: z.int().min(1).max(4), summary: z.string().min(1).max(500) }),
-};
+const schemas = Object.fromEntries(
+  Object.entries(actionCatalogue).map(([name, entry]) => [name, schemaOf(entry)]),
+) as Readonly<Record<ActionName, z.ZodObject>>;
 
 /** Names of the parameters that an action takes. */
 export function parametersOf(name: ActionName): string[] {

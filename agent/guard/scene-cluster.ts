@@ -1,5 +1,3 @@
-import type { ActionParams } from '../../model/action-params.ts';
-
 import { type ActionName, type ActionSpec, actionCatalogue } from '../../model/actions.ts';
 import type { EntityKind } from '../../model/entity.ts';
 import type { Instance, Inventory, Node, WorkloadRole } from '../../model/inventory.ts';
@@ -48,47 +46,13 @@ export function inputOf(scene: Scene, name: ActionName, targetId: string, policy
 }
 
 function actionOf(scene: Scene, name: ActionName, id: string): ActionSpec {
-  const params: ActionParams = {
-    'instance.restart': { graceMs: 10_000 },
-    'instance.stop': { graceMs: 10_000 },
-    'instance.start': {},
-    'instance.reconnect-network': {},
-    'workload.scale': { to: scene.to ?? desiredOf(scene) + (scene.change ?? 1) },
-    'workload.set-resources': { cpuCores: 1, memoryBytes: scene.bytes ?? null },
-    'workload.rollback': { toVersion: 'previous' },
-    'workload.restart': {},
-    'workload.pause-rollout': {},
-    'workload.resume-rollout': {},
-    'workload.set-autoscaler': { floor: 1, ceiling: scene.to ?? desiredOf(scene) + (scene.change ?? 1) },
-    'storage.enlarge': { volumeId: 'data', bytes: scene.bytes ?? 2 ** 30 },
-    'instance.drain': {},
-    'instance.undrain': {},
-    'instance.decommission': {},
-    'replica.elect-preferred': {},
-    'traffic.limit-client': { clientId: 'client', bytesPerS: 2 ** 20 },
-    'job.rescale': { parallelism: scene.to ?? 4 },
-    'job.restore': {},
-    'job.enlarge': { memoryBytes: scene.bytes ?? 2 ** 30 },
-    'job.move': { queue: 'other' },
-    'job.kill': {},
-    'node.cordon': {},
-    'node.uncordon': {},
-    'node.drain': { graceMs: 10_000 },
-    'node.reboot': { graceMs: 10_000 },
-    'node.park': {},
-    'node.unpark': {},
-    'replica.transfer-leader': { from: 'member-0', to: null },
-    'replica.rebalance': {},
-    'queue.pause-consumer': {},
-    'queue.resume-consumer': {},
-    'queue.quarantine-message': { messageId: 'example' },
-    'job.restart': {},
-    'job.stop': {},
-    'storage.reclaim': { pathId: 'example' },
-    'traffic.shed': { ratio: 0.1 },
-    'person.page': { severity: 3, summary: 'example' },
-  };
-  return { name, target: { kind: actionCatalogue[name].targetKind, id }, params: params[name] } as ActionSpec;
+  const { targetKind: kind, sample } = actionCatalogue[name];
+  const count = scene.to ?? desiredOf(scene) + (scene.change ?? 1);
+  return {
+    name,
+    target: { kind, id },
+    params: sample({ to: scene.to, count, bytes: scene.bytes ?? null }),
+  } as ActionSpec;
 }
 
 /** Desired members: where a count was set, that from which the change leads to it. */

@@ -1,7 +1,7 @@
+import { graceMsMax } from '../../model/actions/parameters.ts';
 import type { PlanStep } from '../../model/plan.ts';
 import type { Signal } from '../../model/signal.ts';
 import { unhealthyInstances } from '../analyze/unhealthy.ts';
-import { graceMsMax } from '../guard/parameters.ts';
 import type { Topology } from '../monitor/topology.ts';
 
 /** An instance that still works gets the stop time-out that its owner declared. One that hangs would only let it pass. */

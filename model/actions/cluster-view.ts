@@ -1,0 +1,44 @@
+import type { Complaint } from '../complaint.ts';
+import type { EntityRef } from '../entity.ts';
+
+/*
+ * What catalogue entries read of the indexed inventory. The inventory names actions, so its own types cannot be imported here;
+ * the compiler checks that it fits.
+ */
+
+export interface MemberView {
+  readonly id: string;
+  readonly version: string | null;
+  readonly pinned?: boolean;
+  readonly cpuLimitCores: number | null;
+  readonly memoryLimitBytes: number | null;
+}
+
+interface WorkloadView {
+  readonly desired: number;
+  readonly version: string | null;
+  readonly previousVersion: string | null;
+  readonly autoscaler?: { readonly floor: number; readonly ceiling: number };
+}
+
+interface JobView {
+  readonly workloadId: string;
+  readonly parallelism?: number;
+  readonly queue?: string;
+  readonly spareQueue?: string;
+}
+
+export interface InventoryView {
+  readonly edges: readonly { readonly kind: string; readonly from: EntityRef; readonly to: EntityRef }[];
+  readonly complaints?: readonly Complaint[];
+}
+
+export interface ClusterView {
+  readonly inventory: InventoryView;
+  readonly workloads: ReadonlyMap<string, WorkloadView>;
+  readonly jobs: ReadonlyMap<string, JobView>;
+  readonly groups: ReadonlyMap<string, { readonly leaderId: string | null }>;
+  readonly queues: ReadonlyMap<string, { readonly stuckMessageId?: string }>;
+  readonly instancesOfWorkload: ReadonlyMap<string, readonly MemberView[]>;
+  readonly instancesOfNode: ReadonlyMap<string, readonly MemberView[]>;
+}

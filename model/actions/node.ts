@@ -1,0 +1,73 @@
+import { phrase } from '../words/language.ts';
+import { action, inverse, none } from './entry.ts';
+import { graceful, noParams } from './parameters.ts';
+import { itsNode, nodeWith } from './taken.ts';
+
+export const nodeActions = {
+  'node.cordon': action({
+    since: 1,
+    targetKind: 'node',
+    risk: 'safe',
+    capacity: 'takes',
+    done: phrase('Cordoned *'),
+    ...inverse('node.uncordon'),
+    idempotency: 'cordoning a cordoned node changes nothing',
+    ...noParams,
+    takes: itsNode,
+  }),
+  'node.uncordon': action({
+    since: 1,
+    targetKind: 'node',
+    risk: 'safe',
+    capacity: 'gives',
+    done: phrase('Uncordoned *'),
+    ...inverse('node.cordon'),
+    idempotency: 'uncordoning an open node changes nothing',
+    ...noParams,
+    takes: itsNode,
+  }),
+  'node.drain': action({
+    since: 1,
+    targetKind: 'node',
+    risk: 'high',
+    capacity: 'takes',
+    done: phrase('Drained *'),
+    ...none(phrase('moved instances stay where they went; uncordon reopens the node'), true),
+    idempotency: 'draining an empty node changes nothing',
+    ...graceful,
+    takes: (id, cluster) => nodeWith(id, cluster, ({ pinned }) => pinned !== true),
+  }),
+  'node.reboot': action({
+    since: 1,
+    targetKind: 'node',
+    risk: 'severe',
+    capacity: 'gives',
+    done: phrase('Rebooted *'),
+    ...none(phrase('a reboot cannot be taken back'), false),
+    idempotency: 'repeated only if the boot id of the intent still holds',
+    ...graceful,
+    takes: (id, cluster) => nodeWith(id, cluster),
+  }),
+  'node.park': action({
+    since: 1,
+    targetKind: 'node',
+    risk: 'high',
+    capacity: 'takes',
+    done: phrase('Parked *'),
+    ...inverse('node.unpark'),
+    idempotency: 'parking a parked node changes nothing',
+    ...noParams,
+    takes: (id, cluster) => nodeWith(id, cluster),
+  }),
+  'node.unpark': action({
+    since: 1,
+    targetKind: 'node',
+    risk: 'safe',
+    capacity: 'gives',
+    done: phrase('Unparked *'),
+    ...inverse('node.park'),
+    idempotency: 'unparking a running node changes nothing',
+    ...noParams,
+    takes: itsNode,
+  }),
+};
