@@ -109,6 +109,13 @@ const lists: Readonly<Record<string, Test>> = {
   layouts: has({ of: isEntity, kind: isId, members: listOf(isId) }),
   warnings: has({ about: isId, kind: isId }),
   pullRequests: has({ actionId: isId, url: isId, state: isId }),
+  revertibleChanges: has({
+    id: isId,
+    entity: isEntity,
+    workloadIds: listOf(isId),
+    affectedIds: listOf(isId),
+    rolledIds: listOf(isId),
+  }),
 } satisfies Record<keyof InventoryPart, Test>;
 
 /** Who has seen no change may tell the same picture again. */

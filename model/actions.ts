@@ -1,3 +1,4 @@
+import { changeActions } from './actions/change.ts';
 import { dataActions } from './actions/data.ts';
 import { dataEngineActions } from './actions/data-engine.ts';
 import type { ActionEntry } from './actions/entry.ts';
@@ -16,6 +17,7 @@ const entries = {
   ...dataActions,
   ...dataEngineActions,
   ...personActions,
+  ...changeActions,
 };
 
 export type ActionName = keyof typeof entries;

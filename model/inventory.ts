@@ -7,6 +7,7 @@ import type { Exit, objectionCodes, PartitionCounts, PendingReason, SameDefect, 
 import type { Layout } from './layout.ts';
 import type { InstanceProfile, MemberEndpoint } from './membership.ts';
 import type { RestartRisk } from './restart-risk.ts';
+import type { RevertibleChange } from './revertible-change.ts';
 import type { Warning } from './warning.ts';
 
 export {
@@ -296,6 +297,7 @@ export interface InventoryPart {
   readonly domains?: readonly Domain[];
   readonly warnings?: readonly Warning[];
   readonly pullRequests?: readonly PullRequest[];
+  readonly revertibleChanges?: readonly RevertibleChange[];
 }
 
 /** Lists that no source owns: those of all sources are put together as they are. */
@@ -307,6 +309,7 @@ export const plainLists = [
   'domains',
   'warnings',
   'pullRequests',
+  'revertibleChanges',
 ] as const;
 type PlainList = (typeof plainLists)[number];
 

@@ -46,6 +46,8 @@ export const reasonCodes = {
   GUARD_INSTANCE_PAUSED: phrase('the target is paused, perhaps on purpose'),
   GUARD_RESTART_RISK: phrase('a restart may repeat one-shot work or lose the state of a job'),
   GUARD_PERSON_CHANGE: phrase('an operator is changing the same target'),
+  GUARD_RECENT_CHANGE: phrase('the change to revert may have been made by hand a short time ago'),
+  GUARD_NOT_REVERTIBLE: phrase('the change can no longer be reverted as planned'),
   GUARD_IN_FLIGHT: phrase('another plan is in flight'),
   GUARD_FOOTPRINT_CHANGED: phrase('the cluster has changed since the plan was made'),
   GUARD_NOBODY_TO_ASK: phrase('no approver is available'),

@@ -28,6 +28,7 @@ import { checkPlanned } from './limits/planned.ts';
 import { checkQuorum } from './limits/quorum.ts';
 import { checkCapacityAtOnce, checkFailureDomain, checkKeepHealthy, checkTargetsAtOnce } from './limits/reach.ts';
 import { checkNeeds, checkOrderlyStop, checkRecoveryPace } from './limits/recovery.ts';
+import { checkReverts } from './limits/reverts.ts';
 import { checkSharedCause } from './limits/shared-cause.ts';
 import {
   checkFootprint,
@@ -141,6 +142,7 @@ function decide(input: Supposed): Verdict {
   const rest = [
     ...checkInterruptions(judged),
     ...checkSharedCause(judged),
+    ...checkReverts(judged),
     ...more.map((check) => setAside(judged, check)),
   ];
   const ofTeams = domainsOf(judged).flatMap((domain) => narrowedBy(domain, judged, [...limits, ...rest]));
@@ -195,6 +197,7 @@ function refusalsBy(own: Judged, said: readonly Check[], name: string, code: Che
     ...[...applyOnly.map((limit) => limit(own)), ...checkWindows(own)].map((check) => setAside(own, check)),
     ...judgeByRules(own).checks.filter((check) => check.code !== 'GUARD_NO_RULE'),
     ...checkInterruptions(own),
+    ...checkReverts(own),
     checkMode(own),
   ];
   return [

@@ -3,6 +3,7 @@ import type { EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Footprint } from '../../model/plan.ts';
+import { changesOf } from '../../model/revertible-change.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import { generationOf } from '../monitor/generation.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
@@ -67,8 +68,11 @@ function instancesBehind(target: EntityRef, inventory: Inventory): string[] {
     case 'cluster':
     case 'site':
     case 'zone':
-    case 'resource':
       return [];
+    case 'resource':
+      return changesOf(inventory, target)
+        .flatMap(({ affectedIds }) => affectedIds)
+        .flatMap((id) => ids(index.instancesOfWorkload.get(id)));
     default:
       target.kind satisfies never;
       return [];

@@ -59,8 +59,8 @@ export function invalidAction(action: ActionSpec): Statement | null {
   if (!Object.hasOwn(actionCatalogue, action.name)) return stated('not-in-catalogue', { action: action.name });
   const checkedTarget = target.safeParse(action.target);
   if (!checkedTarget.success) return stated('target-invalid', { detail: checkedTarget.error.issues[0]!.message });
-  const { targetKind } = actionCatalogue[action.name];
-  if (action.target.kind !== targetKind)
+  const { targetKind, otherTargetKind } = actionCatalogue[action.name];
+  if (action.target.kind !== targetKind && action.target.kind !== otherTargetKind)
     return stated('target-of-other-kind', { action: action.name, takes: targetKind, given: action.target.kind });
   const checked = schemas[action.name].safeParse(action.params);
   if (checked.success) return null;

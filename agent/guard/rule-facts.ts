@@ -3,6 +3,7 @@ import type { EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Instance, Inventory } from '../../model/inventory.ts';
 import { isGeneric, type Plan } from '../../model/plan.ts';
+import { changesOf } from '../../model/revertible-change.ts';
 import type { TrackRecord } from '../knowledge/track-record.ts';
 import { type InventoryIndex, indexInventory, isKnown } from '../monitor/inventory-index.ts';
 import type { ClusterFacts } from './facts.ts';
@@ -249,8 +250,11 @@ function readByKind(target: EntityRef, facts: ClusterFacts): Partial<TargetFacts
     case 'site':
     case 'zone':
     case 'queue':
-    case 'resource':
       return {};
+    case 'resource': {
+      const workloadId = changesOf(facts.inventory, target)[0]?.workloadIds[0];
+      return workloadId === undefined ? {} : readWorkload(workloadId, index);
+    }
     default:
       target.kind satisfies never;
       return {};

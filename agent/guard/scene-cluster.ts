@@ -62,7 +62,8 @@ function desiredOf({ to, change }: Scene): number {
   return to >= by ? to - by : to + by;
 }
 
-function inventoryOf(scene: Scene, { target }: ActionSpec): Inventory {
+function inventoryOf(scene: Scene, action: ActionSpec): Inventory {
+  const { target } = action;
   const idOf = (kind: EntityKind, other: string) => (target.kind === kind ? target.id : other);
   const workloadId = idOf('workload', scene.workload);
   const nodeId = idOf('node', scene.node);
@@ -108,7 +109,16 @@ function inventoryOf(scene: Scene, { target }: ActionSpec): Inventory {
     queues: target.kind === 'queue' ? [{ id: target.id, kind: 'stream', consumerPaused: false }] : [],
     jobs: target.kind === 'job' ? [{ id: target.id, workloadId, state: 'running', attempts: 1 }] : [],
     edges: [],
+    ...changesFor(action, workloadId),
   };
+}
+
+/** An old change of the target, which a fault of the example workload is blamed on. */
+function changesFor({ name, target, params }: ActionSpec, workloadId: string): Pick<Inventory, 'revertibleChanges'> {
+  if (name !== 'change.revert') return {};
+  const scope = { workloadIds: [workloadId], affectedIds: [workloadId], rolledIds: [] };
+  const state = { atMs: 0, mayBeManual: false, isOffered: true, triedAtMs: null, faultLasts: true };
+  return { revertibleChanges: [{ id: params.changeId, entity: target, ...scope, ...state }] };
 }
 
 function instanceOf(own: Pick<Instance, 'id' | 'workloadId' | 'nodeId' | 'labels'>): Instance {

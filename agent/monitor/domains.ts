@@ -1,6 +1,7 @@
 import type { Domain } from '../../model/domain.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
+import { changesOf } from '../../model/revertible-change.ts';
 import type { Slo } from '../../model/slo.ts';
 import { indexInventory } from './inventory-index.ts';
 
@@ -9,7 +10,8 @@ export function domainOf({ kind, id }: EntityRef, inventory: Inventory | null): 
   if (inventory?.domains === undefined) return null;
   const { instances, workloads, jobs } = indexInventory(inventory);
   const workloadId = kind === 'instance' ? instances.get(id)?.workloadId : kind === 'workload' ? id : undefined;
-  const { domainId } = (kind === 'job' ? jobs.get(id) : workloads.get(workloadId ?? '')) ?? {};
+  const listed = kind === 'job' ? jobs.get(id) : workloads.get(workloadId ?? '');
+  const { domainId } = (kind === 'resource' ? changesOf(inventory, { kind, id })[0] : listed) ?? {};
   return inventory.domains.find((domain) => domain.id === domainId) ?? null;
 }
 

@@ -11,6 +11,7 @@ import type {
   Zone,
 } from '../../model/inventory.ts';
 import { remembered } from '../../model/remembered.ts';
+import { changesOf } from '../../model/revertible-change.ts';
 
 /** The inventory by id. */
 export interface InventoryIndex {
@@ -71,7 +72,7 @@ export function isKnown(entity: EntityRef, inventory: Inventory): boolean {
     case 'job':
       return index.jobs.has(entity.id);
     case 'resource':
-      return false;
+      return changesOf(inventory, entity).length > 0;
     default:
       entity.kind satisfies never;
       return false;

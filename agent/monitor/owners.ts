@@ -1,6 +1,7 @@
 import type { ActionSpec } from '../../model/actions.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Identity, InventoryPart } from '../../model/inventory.ts';
+import { changesOf } from '../../model/revertible-change.ts';
 import type { IntegrationRole } from '../integration.ts';
 import type { SourcedPart } from './merge-inventory.ts';
 
@@ -57,6 +58,7 @@ export function tellsOf(part: InventoryPart, entity: EntityRef): boolean {
     case 'job':
       return has(part.jobs);
     case 'resource':
+      if (changesOf(part, entity).length > 0) return true;
       return part.conditions?.some((one) => one.entity.kind === 'resource' && one.entity.id === entity.id) ?? false;
   }
 }

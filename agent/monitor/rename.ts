@@ -2,6 +2,7 @@ import type { ActionSpec } from '../../model/actions.ts';
 import type { EntityKind, EntityRef } from '../../model/entity.ts';
 import type { Edge, InventoryPart } from '../../model/inventory.ts';
 import type { Observation } from '../../model/observation.ts';
+import type { RevertibleChange } from '../../model/revertible-change.ts';
 import type { ActionCall } from '../ports.ts';
 
 /** The id under which another knows an entity. */
@@ -43,6 +44,19 @@ export function renameCall(call: ActionCall, rename: Rename): ActionCall {
   const params = { from: rename('instance', from), to: to && rename('instance', to) };
   const generation = call.generation && rename('instance', call.generation);
   return { ...call, generation, spec: { ...spec, params } };
+}
+
+function renameChange(change: RevertibleChange, rename: Rename): RevertibleChange {
+  const { entity, workloadIds, affectedIds, rolledIds, scales } = change;
+  const workload = (id: string) => rename('workload', id);
+  return {
+    ...change,
+    entity: renameRef(entity, rename),
+    workloadIds: workloadIds.map(workload),
+    affectedIds: affectedIds.map(workload),
+    rolledIds: rolledIds.map(workload),
+    ...(scales && { scales: { ...scales, workloadId: workload(scales.workloadId) } }),
+  };
 }
 
 type Lists = { [Key in keyof Required<InventoryPart>]: Required<InventoryPart>[Key][number] };
@@ -100,6 +114,7 @@ export function renamePart(part: InventoryPart, rename: Rename): InventoryPart {
     }),
     warnings: (warning) => warning,
     pullRequests: (request) => request,
+    revertibleChanges: (change) => renameChange(inDomain(change), rename),
   };
   // A list that is absent means "not my business" and stays absent.
   const lists = Object.entries(part) as [keyof Lists, readonly unknown[]][];

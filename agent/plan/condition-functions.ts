@@ -18,6 +18,7 @@ import { mitigationFunctions } from './generic/functions.ts';
 import { expectReporting, groupsOf, inEveryGroup, isWhole } from './group-facts.ts';
 import { jobFunctions } from './job-functions.ts';
 import { metricOf } from './metric-words.ts';
+import { revertFunctions } from './reverts.ts';
 import { volumeFunctions } from './volume-functions.ts';
 import { members, workloadFunctions } from './workload-functions.ts';
 
@@ -364,4 +365,5 @@ export const conditionFunctions: readonly ConditionFunction[] = [
   ...jobFunctions,
   ...mitigationFunctions,
   ...entities,
+  ...revertFunctions,
 ];

@@ -34,7 +34,7 @@ function triggerMistakes({ trigger, steps = [] }: Text): Mistake[] {
     const [message, hint] = [t`a fallback playbook may only page`, t`list its causes in trigger.causes instead`];
     return [{ code: 'PLAYBOOK_VALUE', path: ['trigger', 'fallback'], message, hint }];
   }
-  if (trigger.fallback || 'causes' in trigger) return [];
+  if (trigger.fallback || trigger.anyCondition || 'causes' in trigger) return [];
   const [message, hint] = [t`the trigger names no cause`, t`set trigger.causes, or trigger.fallback: true`];
   return [{ code: 'PLAYBOOK_VALUE', path: ['trigger'], message, hint }];
 }

@@ -39,12 +39,13 @@ export const selectors = {
     "Of the instances of the cause's workload that do not work and have another version than they should, the last",
   oldest: "Of the instances of the cause's workload the one that has run longest",
   members: 'The members of the replica group that is the cause',
+  changed: "The object whose revertible change the cause's condition is blamed on; a `resource` here may be a workload",
   cluster: 'The cluster as a whole',
 } as const;
 export type Selector = keyof typeof selectors;
 
 const entityParam = z.strictObject({
-  type: z.enum(['instance', 'node', 'workload', 'queue', 'replica-group', 'job', 'cluster']),
+  type: z.enum(['instance', 'node', 'workload', 'queue', 'replica-group', 'job', 'cluster', 'resource']),
   from: z.enum(Object.keys(selectors) as [Selector, ...Selector[]]),
   maxItems: z.int().min(1).max(10).default(1),
 });
@@ -101,6 +102,7 @@ const playbookSchema = z.strictObject({
     .strictObject({
       causes: z.array(z.enum(causeKinds)).min(1).optional().describe('the diagnosed causes that it is for'),
       fallback: z.boolean().optional().describe('page for every cause that needs an operator, declared ones included'),
+      anyCondition: z.boolean().optional().describe('also for every cause that an engine-reported condition explains'),
       roles: z.array(z.enum(workloadRoles)).min(1).optional().describe('only for workloads of these roles'),
       engine: name.optional().describe('only where an integration of this kind would carry out the steps'),
       minConfidence: ratio.default(0.6).describe('only for a cause that is so sure; 0.6 unless it is given'),

@@ -51,6 +51,8 @@ export interface Playbook {
     readonly causes: readonly CauseKind[];
     /** It also pages for every declared cause. */
     readonly fallback?: true;
+    /** It is also for every cause that has a condition. */
+    readonly anyCondition?: true;
     /** null: any. */
     readonly roles: readonly WorkloadRole[] | null;
     /** The kind of integration that must carry out its steps; null: any. */
@@ -121,6 +123,7 @@ function compile(text: PlaybookText, file: string): Playbook {
     trigger: {
       causes: [...new Set([...(text.trigger.causes ?? []), ...(text.trigger.fallback ? pagedCauses : [])])],
       ...(isFallback(text) && { fallback: true }),
+      ...(text.trigger.anyCondition && { anyCondition: true }),
       roles: text.trigger.roles ?? null,
       engine: text.trigger.engine ?? null,
       minConfidence: text.trigger.minConfidence,

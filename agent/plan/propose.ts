@@ -21,9 +21,10 @@ import { type ConditionFacts, conditionFacts, evaluateCondition, evaluateNumber 
 import { gainOf } from './gain.ts';
 import type { Playbook, PlaybookStep } from './playbook.ts';
 import { withRestoreFacts } from './restore-facts.ts';
+import { withRevertedFields } from './reverts.ts';
 import { fitsRoles, selectEntities } from './select.ts';
 import { withStopTimeout } from './stop-timeout.ts';
-import { causesFor, isFallbackFor } from './triggers.ts';
+import { causesFor, isFallbackFor, isTriggeredBy } from './triggers.ts';
 import { tightestVolume } from './volume-functions.ts';
 
 /** A plan that is no decision yet. */
@@ -59,8 +60,7 @@ export function proposePlans(input: ProposeInput): Proposals {
   const drafts: PlanDraft[] = [];
   for (const cause of input.diagnosis.causes) {
     for (const playbook of input.playbooks) {
-      const isListed =
-        playbook.trigger.causes.includes(cause.kind) && causesFor(playbook, input.diagnosis).includes(cause);
+      const isListed = isTriggeredBy(playbook, cause) && causesFor(playbook, input.diagnosis).includes(cause);
       if (!isListed && !isFallbackFor(playbook, cause, input.diagnosis)) continue;
       const draft = draftPlan(input, playbook, cause, topology, facts);
       if (draft !== null) drafts.push(draft);
@@ -83,9 +83,12 @@ export const risks: readonly RiskClass[] = ['safe', 'low', 'high', 'severe'];
 /** Surest cause first; then what changes something before what only tells a person; then least risk and least cost. */
 function rank(drafts: readonly PlanDraft[]): PlanDraft[] {
   const pages = (draft: PlanDraft) => (isPage(draft) ? 1 : 0);
+  // A revert waits for an approval, and must not hold up a rollback that needs none.
+  const reverts = ({ steps }: PlanDraft) => Number(steps.some(({ action }) => action.name === 'change.revert'));
   return drafts.toSorted(
     (a, b) =>
       pages(a) - pages(b) ||
+      reverts(a) - reverts(b) ||
       b.cause.confidence - a.cause.confidence ||
       risks.indexOf(a.risk) - risks.indexOf(b.risk) ||
       a.blastRadius.capacityRatio - b.blastRadius.capacityRatio ||
@@ -117,7 +120,11 @@ function draftPlan(
     playbook: playbook.name,
     cause: { ...pick(cause), signals: cause.evidenceFor.filter((one) => one.signalId !== null).length },
     summary: withRestoreFacts(
-      stated('playbook-for', { text: playbook.summary.replace(/\.$/, ''), targets }),
+      withRevertedFields(
+        stated('playbook-for', { text: playbook.summary.replace(/\.$/, ''), targets }),
+        actions,
+        inventory,
+      ),
       actions,
       inventory,
     ),

@@ -8,6 +8,7 @@ import { producersOf, queuesReadBy } from '../monitor/topology.ts';
 import { EntityValue } from './condition-facts.ts';
 import type { Playbook } from './playbook.ts';
 import type { Selector } from './playbook-schema.ts';
+import { changedObject } from './reverts.ts';
 
 export interface Selection {
   readonly cause: RankedCause;
@@ -22,6 +23,7 @@ export interface Selection {
 
 /** The entities of a kind that a selector finds, in the order of their ids. */
 export function selectEntities(selector: Selector, kind: EntityKind, from: Selection): EntityRef[] {
+  if (selector === 'changed' && kind === 'resource') return idsOf(selector, from);
   const found = new Set(
     idsOf(selector, from)
       .filter((ref) => ref.kind === kind && ref.id !== '')
@@ -89,6 +91,8 @@ function idsOf(selector: Selector, from: Selection): EntityRef[] {
         kind: 'instance',
         id,
       }));
+    case 'changed':
+      return changedObject(cause, topology.inventory);
     case 'cluster':
       return [{ kind: 'cluster', id: topology.inventory.clusterId }];
   }

@@ -10,6 +10,10 @@ export function isFallbackFor({ trigger }: Playbook, cause: RankedCause, { cause
   return trigger.fallback === true && cause === causes[0] && (!isBuiltIn(cause.kind) || cause.suspected === true);
 }
 
+export function isTriggeredBy({ trigger }: Playbook, { kind, condition }: RankedCause): boolean {
+  return trigger.causes.includes(kind) || (trigger.anyCondition === true && condition !== undefined);
+}
+
 /** The causes that a playbook may be run for. A suspected one justifies nothing but a page. */
 export function causesFor(playbook: Playbook, { causes }: Diagnosis): readonly RankedCause[] {
   return onlyPages(playbook) ? causes : causes.filter(({ suspected }) => !suspected);

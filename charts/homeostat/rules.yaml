@@ -39,3 +39,9 @@ autonomous:
     actions: [storage.enlarge]
     when: plan.bytes <= 536870912000.0
     why: Up to 500 GiB. It cannot be taken back.
+# In every mode, with `revertChanges: true`.
+revertChanges:
+  - id: revert-change
+    effect: ask
+    actions: [change.revert]
+    why: The change may have been intended.

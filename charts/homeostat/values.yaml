@@ -28,6 +28,9 @@ kubernetes: {}
 operators: []
 # API groups of custom resources whose status conditions it may read, such as kafka.strimzi.io.
 statusGroups: []
+# Lets it ask to revert the change behind a fault: adds an `ask` rule for `change.revert`, and permission to patch workloads,
+# Services, ConfigMaps, Ingresses, HTTPRoutes, NetworkPolicies and autoscalers (docs/kubernetes.md).
+revertChanges: false
 # A secret of yours whose keys become files in /etc/homeostat-secrets, for the `...File` settings.
 secretName: ''
 

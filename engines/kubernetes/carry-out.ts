@@ -3,7 +3,7 @@ import type { ActionAnswer } from '../../agent/ports.ts';
 import { type Call, dryRun, hasStatus, ok, Refusal, read, refused, send, tell } from './call.ts';
 import { groupOf, pathIn } from './collections.ts';
 import type { Edit } from './edits.ts';
-import { toPatch, unmet } from './fields.ts';
+import { toPatch, unmet, valueAt } from './fields.ts';
 import { controllerOf, idOf } from './objects.ts';
 import { type Owner, operators, ownerOf, ownerWords, placeIn } from './owners.ts';
 import type { PullRequests } from './pull-requests.ts';
@@ -65,7 +65,13 @@ const triesMax = 20;
 
 /** Holds only for the version that was read. Where just the status has moved on, it is tried again with the new one. */
 async function patch(call: Call, { path, object, fields, subresource }: Edit): Promise<void> {
-  const declared = (one: Edit['object']) => [one.spec, one.metadata.uid, one.metadata.generation, ownerOf(one)];
+  const declared = (one: Edit['object']) => [
+    one.spec,
+    one.metadata.uid,
+    one.metadata.generation,
+    ownerOf(one),
+    fields.map(({ at }) => valueAt(one, at)),
+  ];
   const request = { method: 'PATCH', path: path + (subresource ?? '') } as const;
   await dryRun(call, { ...request, body: toPatch(object, fields) });
   let now = object;

@@ -40,6 +40,15 @@ export async function checkKubernetes(
   }
 }
 
+const purposes = {
+  see: phrase('rights to see'),
+  act: phrase('rights to act'),
+  revert: phrase('permissions to revert changes'),
+};
+
+/** Writing to Services, ConfigMaps and NetworkPolicies is opt-in. */
+const { 'change.revert': toRevert, ...toAct } = rightsToAct;
+
 /** A right in one namespace; `''` stands for the whole cluster. */
 type Placed = Right & { readonly namespace: string };
 
@@ -68,7 +77,7 @@ async function rightsFindings(
     ({ userInfo }) => userInfo.username,
     () => 'USER',
   );
-  const finding = async (purpose: 'see' | 'act', rights: readonly Right[]): Promise<Finding> => {
+  const finding = async (purpose: keyof typeof purposes, rights: readonly Right[]): Promise<Finding> => {
     const placed = rights.flatMap((right) =>
       (right.ofCluster || namespaces.length === 0 ? [''] : namespaces).map((namespace) => ({
         ...right,
@@ -77,17 +86,22 @@ async function rightsFindings(
     );
     const had = await Promise.all(placed.map(has));
     const missing = placed.filter((_, index) => !had[index]);
-    const what = purpose === 'see' ? phrase('rights to see') : phrase('rights to act');
+    const what = purposes[purpose];
     if (missing.length === 0) return { result: 'ok', what, says: t`all there`, fix: null };
     const isBlind = purpose === 'see' && missing.some(isNeeded);
-    const says = t`missing: ${[...new Set(missing.map(wordsOf))].join(', ')}`;
-    return { result: isBlind ? 'FAIL' : 'WARN', what, says, fix: grantOf(`homeostat-${purpose}`, user, missing) };
+    const [names, fix] = [
+      [...new Set(missing.map(wordsOf))].join(', '),
+      grantOf(`homeostat-${purpose}`, user, missing),
+    ];
+    if (purpose === 'revert') return { result: 'ok', what, says: t`optional, not granted: ${names}`, fix };
+    return { result: isBlind ? 'FAIL' : 'WARN', what, says: t`missing: ${names}`, fix };
   };
   const { groups } = (await api.ask({ path: '/apis', signal })) as { readonly groups: readonly { name: string }[] };
   const overOperators = rightsOverOperators.filter(({ group }) => groups.some(({ name }) => name === group));
   return Promise.all([
     finding('see', [...rightsToSee, ...(kubelets === 'direct' ? [rightToMeasure] : [])]),
-    finding('act', [...new Set(Object.values(rightsToAct).flat()), rightToTell, ...overOperators]),
+    finding('act', [...new Set(Object.values(toAct).flat()), rightToTell, ...overOperators]),
+    finding('revert', toRevert),
   ]);
 }
 

@@ -55,13 +55,16 @@ async function readWorkload(call: Call): Promise<Kept> {
   throw new Refusal(`there is no deployment or stateful set ${call.spec.target.id}`);
 }
 
-/** The guard counts on members being replaced in turn (docs/adr/0008). */
 async function readRolling(call: Call): Promise<Kept> {
   const kept = await readWorkload(call);
-  const { spec, status } = kept.object;
-  if (spec.strategy?.type === 'Recreate' && (status.readyReplicas ?? 0) > 1)
-    throw new Refusal(`${call.spec.target.id} would end all of its pods at once: its strategy is Recreate`);
+  expectRolling(kept.object);
   return kept;
+}
+
+/** The guard counts on members being replaced in turn (docs/adr/0008). */
+export function expectRolling(keeper: Keeper): void {
+  if (keeper.spec.strategy?.type === 'Recreate' && (keeper.status.readyReplicas ?? 0) > 1)
+    throw new Refusal(`${idOf(keeper)} would end all of its pods at once: its strategy is Recreate`);
 }
 
 function asFound(autoscaler: Autoscaler): Found<Autoscaler> {
@@ -151,8 +154,12 @@ export async function rollBack(call: CallOf<'workload.rollback'>): Promise<Edit>
 }
 
 export async function rollOutAnew(call: Call): Promise<Edit> {
+  return restartOf(call, await readRolling(call));
+}
+
+export function restartOf(call: Call, workload: Found): Edit {
   const at = ['spec', 'template', 'metadata', 'annotations', 'homeostat.dev/restarted-by'];
-  return { ...(await readRolling(call)), fields: [{ at, to: call.actionId }], words: 'Roll out anew', isPassing: true };
+  return { ...workload, fields: [{ at, to: call.actionId }], words: 'Roll out anew', isPassing: true };
 }
 
 export async function setPaused(call: Call, isPaused: boolean): Promise<Edit> {

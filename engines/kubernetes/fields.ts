@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
+import { isItem, isMap, type PathStep } from './history/diff.ts';
 
-/** A key, or the item of a list that has this name: a repository may hold containers in another order. */
-export type Step = string | { readonly name: string };
+/** A repository may hold containers in another order, so an item of a list is named by its merge key. */
+export type Step = PathStep;
 
 /** One value that an object should have; without `to` it should have none there. */
 export interface Field {
@@ -16,13 +17,16 @@ export function keysOf(object: unknown, at: readonly Step[]): (string | number)[
   const keys: (string | number)[] = [];
   let here = object;
   for (const step of at) {
-    const key = typeof step === 'string' ? step : (namesIn(here) ?? []).indexOf(step.name);
+    const key = typeof step === 'string' ? step : indexOfItem(here, step);
     if (key === -1) return null;
     keys.push(key);
     here = (here as Tree | undefined)?.[key];
   }
   return keys;
 }
+
+const indexOfItem = (list: unknown, step: Exclude<Step, string>): number =>
+  Array.isArray(list) ? list.findIndex((item) => isItem(item, step)) : -1;
 
 export const valueAt = (object: unknown, at: readonly Step[]): unknown =>
   keysOf(object, at)?.reduce((here, key) => (here as Tree | undefined)?.[key], object);
@@ -55,8 +59,6 @@ export function differences(from: unknown, to: unknown, at: readonly Step[]): Fi
   if (!isMap(from) || !isMap(to)) return [{ at, to }];
   return Object.keys({ ...from, ...to }).flatMap((key) => differences(from[key], to[key], [...at, key]));
 }
-
-const isMap = (value: unknown): value is Tree => typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Null for what is no list of things with a name of their own each. */
 function namesIn(list: unknown): string[] | null {

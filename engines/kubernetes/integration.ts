@@ -3,6 +3,7 @@ import type { Integration } from '../../agent/integration.ts';
 import { webUrl } from '../../config/units.ts';
 import { phrase } from '../../model/words/language.ts';
 import { conditionTypes } from './diagnosis/condition-types.ts';
+import { keptPart } from './kept-parts.ts';
 import { kubernetesActions } from './rights.ts';
 
 const repository = z.strictObject({
@@ -80,17 +81,34 @@ export const kubernetesIntegration: Integration<typeof settings> = {
     return scanKubernetes(accessOf(given, context.pathOf), given.namespaces, context);
   },
   async open({ namespaces, kubelets, repositories, ...given }, { clock, timer, pathOf, kept, statusCauses = [] }) {
-    const [{ kubernetesCollector }, { kubernetesActuator }, { connect }, { PullRequests }] = await Promise.all([
-      import('./kubernetes-collector.ts'),
-      import('./kubernetes-actuator.ts'),
-      import('./connect.ts'),
-      import('./pull-requests.ts'),
-    ]);
+    const [{ kubernetesCollector }, { kubernetesActuator }, { connect }, { PullRequests }, { Reverts }] =
+      await Promise.all([
+        import('./kubernetes-collector.ts'),
+        import('./kubernetes-actuator.ts'),
+        import('./connect.ts'),
+        import('./pull-requests.ts'),
+        import('./history/reverts.ts'),
+      ]);
     const open = () => connect(accessOf(given, pathOf));
     const placed = repositories.map((one) => ({ ...one, tokenFile: pathOf(one.tokenFile) }));
-    const pullRequests = new PullRequests(placed, { kept, clock });
-    const collector = kubernetesCollector({ open, statusCauses, pullRequests, kubelets, namespaces, clock, timer });
-    return { ok: true, collector, actuator: kubernetesActuator({ open, pullRequests, podIn: collector.podIn }) };
+    const pullRequests = new PullRequests(placed, { kept: keptPart(kept, 'pullRequests'), clock });
+    const { ChangeHistory } = await import('./history/history.ts');
+    const reverts = new Reverts(new ChangeHistory(keptPart(kept, 'changes')), clock);
+    const collector = kubernetesCollector({
+      open,
+      reverts,
+      statusCauses,
+      pullRequests,
+      kubelets,
+      namespaces,
+      clock,
+      timer,
+    });
+    return {
+      ok: true,
+      collector,
+      actuator: kubernetesActuator({ open, pullRequests, reverts, podIn: collector.podIn }),
+    };
   },
 };
 

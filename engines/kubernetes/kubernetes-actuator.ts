@@ -6,16 +6,15 @@ import { answerOfError, type Call, refused, unknown } from './call.ts';
 import { carryOut, lookBack } from './carry-out.ts';
 import * as edits from './edits.ts';
 import { empty, readBackDrain, readBackReplaced, replacePod } from './evict.ts';
+import { type RevertOptions, readBackRevert, revertChange } from './history/revert.ts';
 import { readBackJob, restartJob } from './jobs.ts';
 import type { Pod } from './objects.ts';
-import type { PullRequests } from './pull-requests.ts';
 import { type KubernetesAction, kubernetesActions } from './rights.ts';
 
-export interface KubernetesActuatorOptions {
+export interface KubernetesActuatorOptions extends RevertOptions {
   readonly open: () => Promise<KubernetesApi>;
   /** Who fills a place. */
   readonly podIn: (place: string) => Pod | null;
-  readonly pullRequests: PullRequests;
 }
 
 type Doable = Extract<ActionSpec, { name: KubernetesAction }>;
@@ -65,16 +64,18 @@ export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator
 
 const isDoable = (spec: ActionSpec): spec is Doable => kubernetesActions.some((name) => name === spec.name);
 
-async function perform(call: Call<Doable>, { podIn, pullRequests }: KubernetesActuatorOptions): Promise<ActionAnswer> {
-  const { spec } = call;
+async function perform(call: Call<Doable>, options: KubernetesActuatorOptions): Promise<ActionAnswer> {
+  const [{ spec }, { podIn, pullRequests }] = [call, options];
+  if (spec.name === 'change.revert') return revertChange({ ...call, spec }, options);
   if (spec.name === 'instance.restart') return replacePod({ ...call, spec }, podIn(spec.target.id));
   if (spec.name === 'job.restart') return restartJob(call);
   const answer = await carryOut(call, await editOf({ ...call, spec }), pullRequests);
   return spec.name === 'node.drain' ? empty({ ...call, spec }) : answer;
 }
 
-async function inspectEffect(call: Call<Doable>, { pullRequests }: KubernetesActuatorOptions): Promise<ActionAnswer> {
-  const { spec } = call;
+async function inspectEffect(call: Call<Doable>, options: KubernetesActuatorOptions): Promise<ActionAnswer> {
+  const [{ spec }, { pullRequests }] = [call, options];
+  if (spec.name === 'change.revert') return readBackRevert({ ...call, spec }, options);
   if (spec.name === 'instance.restart') return readBackReplaced(call);
   if (spec.name === 'job.restart') return readBackJob(call);
   if (spec.name === 'node.drain') return readBackDrain(call);
@@ -82,7 +83,9 @@ async function inspectEffect(call: Call<Doable>, { pullRequests }: KubernetesAct
   return lookBack(call, await editOf({ ...call, spec, generation: null }), pullRequests);
 }
 
-function editOf(call: Call<Exclude<Doable, { name: 'instance.restart' | 'job.restart' }>>): Promise<edits.Edit> {
+function editOf(
+  call: Call<Exclude<Doable, { name: 'instance.restart' | 'job.restart' | 'change.revert' }>>,
+): Promise<edits.Edit> {
   const { spec } = call;
   switch (spec.name) {
     case 'workload.scale':

@@ -1,15 +1,14 @@
 import type { Collector } from '../../agent/ports.ts';
 import { type Repetition, repeat } from '../../collectors/repeat.ts';
 import type { KubernetesApi } from './api.ts';
-import { ChangeHistory } from './history/history.ts';
 import type { Pod } from './objects.ts';
 import type { PullRequests } from './pull-requests.ts';
 import { namespacesToWatch } from './scope.ts';
 import { Watch, type WatchOptions } from './watch.ts';
 
 export interface KubernetesCollectorOptions
-  extends Pick<WatchOptions, 'namespaces' | 'kubelets' | 'clock' | 'timer'>,
-    Partial<Pick<WatchOptions, 'history' | 'statusCauses'>> {
+  extends Pick<WatchOptions, 'namespaces' | 'kubelets' | 'clock' | 'timer' | 'reverts'>,
+    Partial<Pick<WatchOptions, 'statusCauses'>> {
   /** Reads the kubeconfig, and throws where it cannot be used. */
   readonly open: () => Promise<KubernetesApi>;
   readonly pullRequests: PullRequests;
@@ -29,7 +28,6 @@ export interface KubernetesCollector extends Collector {
 export function kubernetesCollector({
   open,
   pullRequests,
-  history = new ChangeHistory(),
   statusCauses = [],
   ...options
 }: KubernetesCollectorOptions): KubernetesCollector {
@@ -54,7 +52,7 @@ export function kubernetesCollector({
           ...options,
           api,
           emit,
-          history,
+          history: options.reverts.history,
           statusCauses,
           namespaces,
           isNarrowed: namespaces !== options.namespaces,

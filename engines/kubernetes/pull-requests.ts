@@ -120,7 +120,8 @@ export class PullRequests {
 
 /** The same for the same edit of the same declaration, whoever asks and however often. */
 function branchOf({ object: { metadata, spec }, fields }: Edit): string {
-  const what = JSON.stringify([metadata.uid, metadata.generation ?? spec, fields]);
+  // A ConfigMap has neither generation nor spec, and no status that would move its version.
+  const what = JSON.stringify([metadata.uid, metadata.generation ?? spec ?? metadata.resourceVersion, fields]);
   return `homeostat/${metadata.name}-${hash('sha256', what).slice(0, 10)}`;
 }
 
@@ -142,7 +143,7 @@ async function editedFile(forge: Forge, edit: Edit): Promise<File> {
 
 function describe({ spec, actionId, incidentId }: Call, { path }: File, commit = 'an unknown commit'): string {
   const origin =
-    spec.name === 'workload.rollback'
+    spec.name === 'workload.rollback' || spec.name === 'change.revert'
       ? `The trouble came with the last change of ${path}: ${commit}.`
       : `${path} was last changed by ${commit}.`;
   const why = `\`homeostat why ${actionId.split('.')[0]}\` shows the evidence`;

@@ -1,5 +1,6 @@
 import type { ActionName } from '../../model/actions.ts';
 import { collections, groupOf } from './collections.ts';
+import { revertibleKinds } from './history/revertible.ts';
 import { operators } from './owners.ts';
 
 /** One thing that the API server may be asked to do, as roles name it. */
@@ -88,6 +89,9 @@ export const rightsToAct = {
       why: 'a failed job is made anew, a suspended one started',
     },
   ],
+  'change.revert': [...revertibleKinds.values()].map(({ apiVersion, plural }) =>
+    patch(groupOf(apiVersion), plural, 'the fields that one recorded change altered are restored'),
+  ),
 } as const satisfies Readonly<Partial<Record<ActionName, readonly Right[]>>>;
 
 export type KubernetesAction = keyof typeof rightsToAct;

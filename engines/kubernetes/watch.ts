@@ -9,6 +9,7 @@ import { Cluster } from './cluster.ts';
 import { isOnlyDiagnosed } from './collections.ts';
 import { Diagnostician, type DiagnosticianOptions } from './diagnosis/diagnostician.ts';
 import type { ChangeHistory } from './history/history.ts';
+import type { Reverts } from './history/reverts.ts';
 import { toInventory } from './inventory.ts';
 import { type Member, membersOf, type Places, versionOf } from './members.ts';
 import { conditionOf, type KubernetesObject, type Pod } from './objects.ts';
@@ -17,6 +18,7 @@ import { revisionsOf } from './workloads.ts';
 
 export interface WatchOptions extends UsageOptions, Pick<DiagnosticianOptions, 'statusCauses'> {
   readonly history: ChangeHistory;
+  readonly reverts: Reverts;
   /** Only the context's namespace is watched, because the others are forbidden. */
   readonly isNarrowed: boolean;
   readonly clock: Clock;
@@ -128,7 +130,7 @@ export class Watch {
     const conditions = this.#diagnostician.conditions();
     if (isDeepStrictEqual(conditions, this.#conditions)) return;
     this.#conditions = conditions;
-    this.#drawn = { ...this.#drawn, part: { ...this.#drawn.part, conditions } };
+    this.#drawn = { ...this.#drawn, part: { ...this.#drawn.part, ...this.#diagnosed() } };
   }
 
   /** Where discovery fails, the API server is in trouble, which `look` reports. */
@@ -174,6 +176,10 @@ export class Watch {
     });
   }
 
+  #diagnosed(): Pick<InventoryPart, 'conditions' | 'revertibleChanges'> {
+    return { conditions: this.#conditions, revertibleChanges: this.#options.reverts.offer(this.#conditions) };
+  }
+
   #draw(atMs: number): InventoryPart {
     const { volumes, trouble } = this.#usage;
     ({ members: this.#members, places: this.#places } = membersOf(this.#cluster, this.#places));
@@ -186,7 +192,7 @@ export class Watch {
       ...unheard,
       ...(this.#options.isNarrowed ? [narrowedTo(this.#options.namespaces)] : []),
     ];
-    const part = { ...seen, warnings, conditions: this.#conditions, pullRequests: this.#options.pullRequests() };
+    const part = { ...seen, warnings, ...this.#diagnosed(), pullRequests: this.#options.pullRequests() };
     this.#drawn = { part, atMs };
     this.#hasChanged = false;
     return part;

@@ -47,6 +47,11 @@ rules:
     when: target.role != "worker"
     why: Brokers hold the data of the queue.
 
+  - id: revert-change
+    effect: ask
+    actions: [change.revert]
+    why: The change may have been intended.
+
   - id: page
     effect: auto
     actions: [person.page]

@@ -1,5 +1,6 @@
 import type { Complaint } from '../complaint.ts';
 import type { EntityRef } from '../entity.ts';
+import type { RevertibleChange } from '../revertible-change.ts';
 
 /*
  * What catalogue entries read of the indexed inventory. The inventory names actions, so its own types cannot be imported here;
@@ -31,6 +32,7 @@ interface JobView {
 export interface InventoryView {
   readonly edges: readonly { readonly kind: string; readonly from: EntityRef; readonly to: EntityRef }[];
   readonly complaints?: readonly Complaint[];
+  readonly revertibleChanges?: readonly RevertibleChange[];
 }
 
 export interface ClusterView {

@@ -25,6 +25,8 @@ export interface ActionEntry<Params, Inverse extends string | null> {
   /** The catalogue version that introduced it. A released version never gets another action (docs/adr/0052). */
   readonly since: number;
   readonly targetKind: EntityKind;
+  /** A second kind that it may act on. */
+  readonly otherTargetKind?: EntityKind;
   readonly risk: RiskClass;
   /** null: its count says so, beside what there is (`capacityOf` of the guard). */
   readonly capacity: Capacity | null;

@@ -19,6 +19,7 @@ import { planWords } from './en/plan.ts';
 import { recoveryWords } from './en/recovery.ts';
 import { reportWords } from './en/reports.ts';
 import { restartWords } from './en/restarts.ts';
+import { revertWords } from './en/revert.ts';
 import { sharedCauseWords } from './en/shared-cause.ts';
 import { twinWords } from './en/twin.ts';
 import { warningWords } from './en/warnings.ts';
@@ -48,6 +49,7 @@ export const en = {
   ...guardWords,
   ...memberWords,
   ...sharedCauseWords,
+  ...revertWords,
   ...planWords,
   ...twinWords,
   ...conditionWords,

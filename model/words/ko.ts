@@ -13,6 +13,7 @@ import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
 import { recovery } from './ko/recovery/all.ts';
+import { revert } from './ko/revert/all.ts';
 import { statements } from './ko/statements/all.ts';
 import { store } from './ko/store/all.ts';
 import { stream } from './ko/stream/all.ts';
@@ -37,6 +38,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...faults,
   ...feedback,
   ...recovery,
+  ...revert,
   ...terminal,
   ...commandLine,
   ...stream,

@@ -21,7 +21,8 @@ import type { Enacted } from './laws.ts';
  */
 
 export const campaignNowMs = 1_767_783_600_000;
-const actionNames = Object.keys(actionCatalogue) as ActionName[];
+/** The drawn clusters record no changes; `reverts.test.ts` covers the limits of a revert. */
+const actionNames = (Object.keys(actionCatalogue) as ActionName[]).filter((name) => name !== 'change.revert');
 
 /** One situation; `law` is what the policy that judges says. */
 export function drawSituation(choices: Choices, enacted: readonly Enacted[]): { input: GuardInput; enacted: Enacted } {

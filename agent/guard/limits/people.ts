@@ -5,6 +5,7 @@ import type { PastAction } from '../../knowledge/track-record.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { passed, refused } from '../check.ts';
 import type { Judged } from '../guard-input.ts';
+import { revertedBy } from './reverts.ts';
 
 /** What a person holds, the agent observes and leaves alone: the entity itself and all that belongs to it. */
 export function checkHolds(judged: Judged): Check {
@@ -18,13 +19,19 @@ export function checkHolds(judged: Judged): Check {
   return passed('holds', stated('nothing-held'));
 }
 
+/** One change is stamped twice, as an event and in the history, ms apart. */
+const sameChangeMs = 250;
+
 /** A person who is changing the same thing wins: the agent stands back for a while. */
 export function checkPersonChange(judged: Judged): Check {
   const quietMs = judged.policy.limits.personQuiet;
   const reached = entitiesReached(judged);
+  // The change that a revert takes back is no reason to refuse it: `checkReverts` asks instead. A later one is.
+  const reverted = judged.actions.flatMap((action) => revertedBy(action, judged.facts.inventory));
+  const sinceMs = Math.max(...reverted.map(({ atMs }) => atMs + sameChangeMs));
   let last: PastAction | null = null;
   for (const past of judged.facts.history) {
-    if (past.by !== 'person' || !reached.has(entityKey(past.target))) continue;
+    if (past.by !== 'person' || past.atMs <= sinceMs || !reached.has(entityKey(past.target))) continue;
     if (last === null || past.atMs >= last.atMs) last = past;
   }
   const elapsedMs = judged.nowMs - (last?.atMs ?? Number.NEGATIVE_INFINITY);

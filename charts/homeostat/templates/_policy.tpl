@@ -7,6 +7,7 @@
 {{- range get $reach .Values.mode | required "mode is observe, propose, guarded or autonomous" -}}
 {{- $rules = concat $rules (get $known .) -}}
 {{- end -}}
+{{- if .Values.revertChanges }}{{ $rules = concat $rules $known.revertChanges }}{{ end -}}
 {{- $policy := merge (dict "version" 1 "mode" .Values.mode) (deepCopy .Values.policy) (dict "name" .Release.Name) -}}
 {{- if not (hasKey $policy "rules") }}{{ $_ := set $policy "rules" $rules }}{{ end -}}
 {{- /* Not in values.yaml: Helm would merge the list into limits that the operator wrote, and set those aside. */ -}}
@@ -34,7 +35,8 @@
 {{- $toAct := list -}}
 {{- range $rule := (include "homeostat.policy" . | fromYaml).rules -}}
 {{- range $action, $rights := $known.actions -}}
-{{- if and (ne $.Values.mode "observe") (ne $rule.effect "deny") (or (has $action $rule.actions) (has "*" $rule.actions)) -}}
+{{- $isOptedIn := or (ne $action "change.revert") $.Values.revertChanges -}}
+{{- if and $isOptedIn (ne $.Values.mode "observe") (ne $rule.effect "deny") (or (has $action $rule.actions) (has "*" $rule.actions)) -}}
 {{- $toAct = concat $toAct $rights -}}
 {{- end -}}
 {{- end -}}

@@ -1,3 +1,6 @@
+import { controllerOf, type KubernetesObject, markOf, podMarks } from '../objects.ts';
+import type { Difference } from './diff.ts';
+
 /** The kinds whose changes can be reverted. Secrets, RBAC, admission control and cluster-wide objects are never among them. */
 export const revertibleKinds: ReadonlyMap<string, { readonly apiVersion: string; readonly plural: string }> = new Map([
   ['Deployment', { apiVersion: 'apps/v1', plural: 'deployments' }],
@@ -11,3 +14,18 @@ export const revertibleKinds: ReadonlyMap<string, { readonly apiVersion: string;
   ['NetworkPolicy', { apiVersion: 'networking.k8s.io/v1', plural: 'networkpolicies' }],
   ['HTTPRoute', { apiVersion: 'gateway.networking.k8s.io/v1', plural: 'httproutes' }],
 ]);
+
+/** Whether this change may be taken back on the object as it is now. */
+export function isRevertible(kind: string, object: KubernetesObject, differences: readonly Difference[]): boolean {
+  // An operator would write the change again.
+  if (!revertibleKinds.has(kind) || differences.length === 0 || controllerOf(object) !== undefined) return false;
+  // A release that has migrated a database says so.
+  if (markOf(object, 'rollback') === 'never' && differences.some(({ at }) => at[1] !== 'replicas')) return false;
+  return !differences.some(isProtected);
+}
+
+/** What restrains the agent, and the identity whose permissions a pod has. */
+function isProtected({ at }: Difference): boolean {
+  const field = String(at.at(-1));
+  return field.startsWith('homeostat.dev/') || Object.hasOwn(podMarks, field) || /^serviceAccount(Name)?$/.test(field);
+}

@@ -55,6 +55,7 @@ const expected: Readonly<Record<ActionName, readonly [healthy: number, workloads
   'storage.reclaim': [0, ''],
   'traffic.shed': [0, 'worker'],
   'person.page': [0, ''],
+  'change.revert': [0, 'Service/web'],
 };
 
 test.each(Object.keys(actionCatalogue) as ActionName[])('%s', (name) => {

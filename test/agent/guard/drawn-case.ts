@@ -139,7 +139,8 @@ export function drawCase(seed: number): GuardInput {
   };
 }
 
-const actionNames = Object.keys(actionCatalogue) as ActionName[];
+/** The drawn clusters record no changes; `reverts.test.ts` covers the limits of a revert. */
+const actionNames = (Object.keys(actionCatalogue) as ActionName[]).filter((name) => name !== 'change.revert');
 
 function drawInventory({ pick, chance, int }: Choices): Inventory {
   const base = cluster();

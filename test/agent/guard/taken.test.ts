@@ -74,6 +74,7 @@ const taken: Readonly<Partial<Record<ActionName, object>>> = {
   'job.enlarge': { workloadIds: ['worker'] },
   'job.move': { workloadIds: ['worker'] },
   'job.kill': { workloadIds: ['worker'] },
+  'change.revert': { workloadIds: ['Service/web'], oneByOne: true },
 };
 
 test.each(actionNames)('%s takes what it takes, and nothing else', (name) => {

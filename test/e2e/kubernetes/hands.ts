@@ -3,6 +3,8 @@ import type { ActionAnswer, FactsAnswer } from '../../../agent/ports.ts';
 import { systemTime } from '../../../daemon/system-clock.ts';
 import type { KubernetesApi } from '../../../engines/kubernetes/api.ts';
 import { connect } from '../../../engines/kubernetes/connect.ts';
+import { ChangeHistory } from '../../../engines/kubernetes/history/history.ts';
+import { Reverts } from '../../../engines/kubernetes/history/reverts.ts';
 import { kubernetesActuator } from '../../../engines/kubernetes/kubernetes-actuator.ts';
 import { kubernetesCollector } from '../../../engines/kubernetes/kubernetes-collector.ts';
 import { PullRequests } from '../../../engines/kubernetes/pull-requests.ts';
@@ -18,14 +20,16 @@ import { app, autoscaler, budget, kubeconfig, quota, Space } from './cluster.ts'
 export async function handsOn({ name }: Space, file = kubeconfig, meddle = (api: KubernetesApi) => api) {
   const api = await connect({ kubeconfig: file });
   const pullRequests = new PullRequests([], { ...systemTime, kept: { read: () => null, write: () => {} } });
+  const reverts = new Reverts(new ChangeHistory(), systemTime.clock);
   const eyes = kubernetesCollector({
     open: async () => api,
     namespaces: [name],
     kubelets: 'none',
     pullRequests,
+    reverts,
     ...systemTime,
   });
-  const hands = kubernetesActuator({ open: async () => meddle(api), podIn: eyes.podIn, pullRequests });
+  const hands = kubernetesActuator({ open: async () => meddle(api), podIn: eyes.podIn, pullRequests, reverts });
   await new Promise<void>((seen) =>
     eyes.start(
       ([first]) => first?.kind === 'inventory' && seen(),

@@ -9,6 +9,8 @@ import type { ActionSpec } from '../../../model/actions.ts';
 import { app, autoscaler, claim, job, kubeconfigWith, root, Space, sh } from './cluster.ts';
 import { handsOn } from './hands.ts';
 
+/** The permissions of `change.revert` are opt-in. */
+const grantedByMode = kubernetesActions.filter((name) => name !== 'change.revert');
 const onNodes = ['node.cordon', 'node.drain', 'node.uncordon'] as const;
 const cases: readonly [mode: string, inOneNamespace: boolean, refused: readonly KubernetesAction[]][] = [
   ['observe', false, kubernetesActions],
@@ -85,7 +87,7 @@ export function rights(): void {
       const answerTo = (name: KubernetesAction) =>
         refused.includes(name) ? /^refused \w+: not allowed .* is forbidden: User/ : /^ok ok: (?!.*already)/;
       expect(await everyAction(space, kubeconfig)).toEqual(
-        Object.fromEntries(kubernetesActions.map((name) => [name, expect.stringMatching(answerTo(name))])),
+        Object.fromEntries(grantedByMode.map((name) => [name, expect.stringMatching(answerTo(name))])),
       );
       for (const never of [
         'get secrets',
@@ -106,9 +108,10 @@ export function rights(): void {
     const check = () =>
       checkKubernetes(access, { namespaces: [space.name], kubelets: 'direct' }, AbortSignal.timeout(60_000));
     const results = async () => (await check()).map(({ result }) => result);
-    expect(await results()).toEqual(['ok', 'FAIL', 'WARN']);
+    expect(await results()).toEqual(['ok', 'FAIL', 'WARN', 'ok']);
     for (const { fix } of await check()) await sh(fix ?? '');
-    await expect.poll(results, { timeout: 60_000 }).toEqual(['ok', 'ok', 'ok']);
+    await expect.poll(results, { timeout: 60_000 }).toEqual(['ok', 'ok', 'ok', 'ok']);
+    expect((await check()).map(({ fix }) => fix)).toEqual([null, null, null, null]);
   });
 
   test('the plain manifests are what the chart makes', async () => {
