@@ -105,6 +105,11 @@ rules:
     when: target.role == "worker" && plan.to >= 1 && plan.to <= 16 && plan.change <= 4
     why: "${phrase('Capacity costs money.')}"
 
+  - id: revert-change
+    effect: ask
+    actions: [change.revert]
+    why: "${phrase('The change may have been intended.')}"
+
   - id: page
     effect: auto
     actions: [person.page]

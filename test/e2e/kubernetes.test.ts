@@ -9,6 +9,7 @@ import { flinkInPods } from './kubernetes/flink-in-pods.ts';
 import { interleavings, owners } from './kubernetes/hands.ts';
 import { noHarm } from './kubernetes/no-harm.ts';
 import { onCallTable } from './kubernetes/on-call.ts';
+import { repairs, revertAction } from './kubernetes/reverts.ts';
 import { rights } from './kubernetes/rights.ts';
 import { scan } from './kubernetes/scan.ts';
 import { serverTrouble } from './kubernetes/server-trouble.ts';
@@ -28,6 +29,8 @@ describe.runIf(canRun('kubernetes'))('a real Kubernetes', () => {
   describe('scan', scan);
   describe('people', interleavings);
   describe('the on-call table', onCallTable);
+  describe.concurrent('reverting a change', revertAction);
+  describe('faults made by a change', repairs);
   describe('no harm', noHarm);
   if (isNightly) describe('Flink in pods', flinkInPods);
   if (isNightly) describe.concurrent('planned capacity', capacity);

@@ -13,6 +13,7 @@ const targets: Readonly<Record<string, string>> = {
   queue: 'orders',
   job: 'job-1',
   cluster: 'test',
+  resource: 'Service/web',
 };
 
 /** Instances that one action takes from the healthy cluster, and the workloads that it touches. */

@@ -1,5 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { ChangeHistory, templateDiff } from '../../../engines/kubernetes/history/history.ts';
+import { Reverts } from '../../../engines/kubernetes/history/reverts.ts';
+import { keptPart } from '../../../engines/kubernetes/kept-parts.ts';
+import type { Condition } from '../../../model/condition.ts';
+import { quoted } from '../../../model/statement.ts';
 
 let version = 0;
 function object(body: object, metadata: object = {}) {
@@ -112,6 +116,83 @@ describe('the change history', () => {
     expect(history.of(ref('Service'))).toMatchObject([
       { revertible: false, fields: [{ before: '"web"', after: null }] },
     ]);
+  });
+
+  test.each([
+    ['a mark that restrains the agent', {}, { annotations: { 'homeostat.dev/role': 'worker' } }],
+    [
+      'a release that must not be rolled back',
+      template({ image: 'web:2' }),
+      { annotations: { 'homeostat.dev/rollback': 'never' } },
+    ],
+    ['what an operator owns', template({ image: 'web:2' }), { ownerReferences: [{ controller: true }] }],
+    [
+      'a service account',
+      { spec: { template: { spec: { ...template({}).spec.template.spec, serviceAccountName: 'b' } } } },
+      {},
+    ],
+    ['a value that is too long to keep', template({ args: ['x'.repeat(40_000)] }), {}],
+  ])('offers no revert of %s', (what, body, metadata) => {
+    const first = object(template({}), what.includes('mark') ? {} : metadata);
+    expect(changesOf('Deployment', first, object({ ...template({}), ...body }, metadata))).toMatchObject([
+      { revertible: false },
+    ]);
+  });
+
+  test('outlasts a restart without storing a secret, beside the pull requests of an earlier release', () => {
+    let stored = '[{"actionId":"D-1.1"}]';
+    const kept = { read: () => JSON.parse(stored), write: (value: unknown) => (stored = JSON.stringify(value)) };
+    const states = [
+      { MODE: 'a', TOKEN: 'hunter2' },
+      { MODE: 'b', TOKEN: 'hunter2' },
+      { MODE: 'b', TOKEN: 'hunter3' },
+    ].map((data) => object({ data }));
+    const first = new ChangeHistory(keptPart(kept, 'changes'));
+    first.seen('ConfigMap', states[0]!);
+    for (const state of states.slice(1)) first.record('ConfigMap', null, state, 0);
+    first.save();
+    const next = new ChangeHistory(keptPart(kept, 'changes'));
+    next.seen('ConfigMap', states[2]!);
+    const revertible = (history: ChangeHistory) => history.of(ref('ConfigMap')).map((one) => one.revertible);
+    expect([revertible(first), revertible(next)]).toEqual([
+      [true, true],
+      [false, true],
+    ]);
+    expect(stored).not.toContain('hunter');
+    expect(keptPart(kept, 'pullRequests').read()).toEqual([{ actionId: 'D-1.1' }]);
+  });
+
+  test('a change is offered with the readers of its ConfigMap, unless its condition is only suspected', () => {
+    const history = new ChangeHistory();
+    const reader = template({ envFrom: [{ configMapRef: { name: 'web' } }] });
+    for (const name of ['failing', 'healthy']) history.seen('Deployment', object(reader, { name }));
+    history.seen('Deployment', object(template({ args: ['web'] }), { name: 'unrelated' }));
+    for (const n of ['1', '2']) history.record('ConfigMap', null, object({ data: { n } }), 0);
+    const about = {
+      type: 't',
+      key: 'k',
+      reason: null,
+      summary: quoted('t'),
+      evidence: [],
+      confidence: 1,
+      explains: [],
+    };
+    const entity = { kind: 'workload', id: 'shop/failing' } as const;
+    const condition: Condition = {
+      ...about,
+      entity,
+      object: ref('ConfigMap'),
+      change: history.of(ref('ConfigMap'))[0]!,
+    };
+    const reverts = new Reverts(history, { nowMs: () => 0 });
+    expect(reverts.offer([condition])).toMatchObject([
+      {
+        entity: { kind: 'resource', id: 'ConfigMap/shop/web' },
+        workloadIds: ['shop/failing', 'shop/healthy'],
+        rolledIds: ['shop/failing'],
+      },
+    ]);
+    expect(reverts.offer([{ ...condition, suspected: true }])).toEqual([]);
   });
 
   test('keeps ten changes of an object, for a day', () => {

@@ -1,0 +1,300 @@
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { stringify } from 'yaml';
+import type { ActionAnswer } from '../../../agent/ports.ts';
+import { systemTime } from '../../../daemon/system-clock.ts';
+import type { KubernetesApi } from '../../../engines/kubernetes/api.ts';
+import { connect } from '../../../engines/kubernetes/connect.ts';
+import { ChangeHistory } from '../../../engines/kubernetes/history/history.ts';
+import { Reverts } from '../../../engines/kubernetes/history/reverts.ts';
+import { kubernetesActuator } from '../../../engines/kubernetes/kubernetes-actuator.ts';
+import { PullRequests } from '../../../engines/kubernetes/pull-requests.ts';
+import type { Condition } from '../../../model/condition.ts';
+import { quoted } from '../../../model/statement.ts';
+import { startForge } from '../../servers/forge.ts';
+import { isNightly } from '../fixture/nightly.ts';
+import { until } from '../fixture/until.ts';
+import { app, autoscaler, kubeconfig, Space, serves } from './cluster.ts';
+import { type Operated, operate } from './operated.ts';
+
+const service = (name: string, metadata: object = {}) => ({
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: { name, ...metadata },
+  spec: { selector: { app: name }, ports: [{ port: 80, targetPort: 8080 }] },
+});
+const settings = (data: object) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'settings' }, data });
+const readsSettings = { envFrom: [{ configMapRef: { name: 'settings' } }] };
+const set = (space: Space, object: string, path: string, value: unknown) =>
+  space.kubectl(`patch ${object} --type=json -p '${JSON.stringify([{ op: 'replace', path, value }])}'`);
+
+interface Setting {
+  readonly meddle?: (api: KubernetesApi) => KubernetesApi;
+  readonly repositories?: ConstructorParameters<typeof PullRequests>[0];
+}
+
+/** The actuator, with a history of what `change` did to one object, and a fault of the workload `app` that is blamed on it. */
+async function changed(
+  space: Space,
+  kind: string,
+  name: string,
+  change: () => Promise<unknown>,
+  setting: Setting = {},
+) {
+  const { meddle = (api) => api, repositories = [] } = setting;
+  const get = async (what: string) => JSON.parse(await space.kubectl(`get ${what} -o json --show-managed-fields`));
+  const history = new ChangeHistory();
+  for (const one of (await get('deployments,services,configmaps')).items) history.seen(one.kind, one);
+  await change();
+  const look = async () => history.record(kind, null, await get(`${kind}/${name}`), Date.now());
+  await look();
+  const object = { kind, namespace: space.name, name };
+  const entity = { kind: 'workload', id: `${space.name}/app` } as const;
+  const about = { type: 'test', key: 'test', reason: null, summary: quoted('test'), evidence: [], confidence: 1 };
+  const condition: Condition = { ...about, entity, explains: [], object, change: history.of(object)[0]! };
+  const reverts = new Reverts(history, systemTime.clock);
+  const { id: changeId, entity: target, rolledIds } = reverts.offer([condition])[0]!;
+  const api = await connect({ kubeconfig });
+  const pullRequests = new PullRequests(repositories, { ...systemTime, kept: { read: () => null, write: () => {} } });
+  const actuator = kubernetesActuator({ open: async () => meddle(api), podIn: () => null, pullRequests, reverts });
+  let number = 0;
+  return {
+    authors: () => look().then(() => history.of(object).map(({ by }) => by)),
+    /** `ANSWER READ-BACK: DETAIL`. */
+    async restore(restore: 'before' | 'after'): Promise<string> {
+      number += 1;
+      const spec = {
+        name: 'change.revert',
+        target,
+        params: { changeId, restore, rollouts: rolledIds.length },
+      } as const;
+      const call = {
+        actionId: `D-${number}.1`,
+        incidentId: 'INC-1',
+        spec,
+        epoch: 1,
+        generation: null,
+        timeoutMs: 60_000,
+      } as const;
+      const { status, detail } = await new Promise<ActionAnswer>((done) => actuator.apply(call, done));
+      const back = await new Promise<ActionAnswer>((done) => actuator.readBack(call, 0, done));
+      return `${status} ${back.status}: ${detail}`;
+    },
+  };
+}
+
+/** Runs `around` for the first write that is not a dry run. */
+function atFirstWrite(around: (send: () => Promise<unknown>) => Promise<unknown>): Setting {
+  let isFirst = true;
+  const meddle = (api: KubernetesApi): KubernetesApi => ({
+    ...api,
+    ask(request) {
+      if (!isFirst || request.method !== 'PATCH' || request.path.includes('dryRun')) return api.ask(request);
+      isFirst = false;
+      return around(() => api.ask(request));
+    },
+  });
+  return { meddle };
+}
+
+export function revertAction(): void {
+  test('only the changed fields are restored, in place, and the undo sets them again', async () => {
+    await using space = await Space.create();
+    await space.apply(app({ replicas: 0, container: { env: ['A', 'B', 'C'].map((name) => ({ name, value: '1' })) } }));
+    const change = await changed(space, 'Deployment', 'app', () => space.kubectl('set env deployment/app A=2 B- D=1'));
+    await space.kubectl('set env deployment/app C=3');
+    const env = async () => (await space.kubectl('set env deployment/app --list')).split('\n').slice(1).join(' ');
+    expect(await change.restore('before')).toMatch(/^ok ok: .*Revert change/);
+    expect(await env()).toBe('A=1 B=1 C=3');
+    expect(await change.restore('after')).toMatch(/^ok ok: .*Reapply change/);
+    expect(await env()).toBe('A=2 C=3 D=1');
+  });
+
+  test('a revert that only removes a field is recorded as the agent’s own', async () => {
+    await using space = await Space.create();
+    await space.apply(settings({ A: '1' }));
+    const change = await changed(space, 'ConfigMap', 'settings', () => space.apply(settings({ A: '1', B: '2' })));
+    expect(await change.restore('before')).toMatch(/^ok ok/);
+    expect(await change.authors()).toEqual(['homeostat', 'pipeline']);
+  });
+
+  test('a field that was changed again is left alone, also between the read and the write', async () => {
+    await using space = await Space.create();
+    await space.apply(settings({ A: '1' }));
+    const meanwhile = atFirstWrite((send) => space.apply(settings({ A: '3' })).then(send));
+    const change = await changed(space, 'ConfigMap', 'settings', () => space.apply(settings({ A: '2' })), meanwhile);
+    expect(await change.restore('before')).toMatch(/^refused refused: .*has been modified/);
+    expect(await change.restore('before')).toMatch(/^refused refused: data.A of ConfigMap .* has changed since/);
+    expect(await space.get('configmap/settings', '.data.A')).toBe('3');
+  });
+
+  test('the failing reader of a ConfigMap is restarted; after a lost answer the read-back tells that it was not', async () => {
+    await using space = await Space.create();
+    const readers = ['app', 'other'].map((name) => app({ name, replicas: 0, container: readsSettings }));
+    await space.apply(settings({ A: '1' }), ...readers);
+    const lost = atFirstWrite((send) => send().then(() => Promise.reject(new Error('connection reset'))));
+    const change = await changed(space, 'ConfigMap', 'settings', () => space.apply(settings({ A: '2' })), lost);
+    expect(await change.restore('before')).toMatch(/^unknown partial/);
+    expect(await change.restore('before')).toMatch(/^ok ok: .*restarted \S+\/app$/);
+    expect(await space.get('deployments', '.items[*].metadata.generation')).toBe('2 1');
+  });
+
+  test('what Argo CD owns is reverted by a pull request of one line', async () => {
+    await using space = await Space.create();
+    const { project, repository, close } = await startForge('github');
+    using _ = { [Symbol.dispose]: close };
+    const owned = service('app', {
+      annotations: { 'argocd.argoproj.io/tracking-id': `${repository.owns[0]}:/Service:app` },
+    });
+    await space.apply(owned);
+    project.main.set('apps/app.yaml', stringify(owned).replace('8080', '9090'));
+    const sync = () => set(space, 'service/app', '/spec/ports/0/targetPort', 9090);
+    const change = await changed(space, 'Service', 'app', sync, { repositories: [repository] });
+    expect(await change.restore('before')).toMatch(/^ok ok: .*proposed in/);
+    expect(await space.get('service/app', '.spec.ports[0].targetPort')).toBe('9090');
+    project.merge(project.pulls[0]!);
+    expect(project.read('main', 'apps/app.yaml')).toBe(stringify(owned));
+  });
+}
+
+interface Fault {
+  readonly healthy: readonly object[];
+  /** The field that is changed, as an object and a JSON pointer. */
+  readonly field: readonly [object: string, pointer: string];
+  readonly to: unknown;
+  /** Pods read a ConfigMap only when they start. */
+  readonly restartsPods?: true;
+  readonly nightly?: true;
+}
+
+const web = (more: object = {}) =>
+  app({ runs: serves, replicas: 1, container: { ports: [{ containerPort: 8080 }] }, ...more });
+const ingress = {
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'Ingress',
+  metadata: { name: 'app' },
+  spec: { defaultBackend: { service: { name: 'app', port: { number: 80 } } } },
+};
+const client = app({
+  name: 'client',
+  replicas: 1,
+  runs: `while sleep 1; do if wget -q -T 2 -O /dev/null http://$APP_SERVICE_HOST/ready; then touch /ready; else rm -f /ready; fi; done & exec httpd -f -p 8080 -h /`,
+});
+
+const faults: Readonly<Record<string, Fault>> = {
+  'a Service selector': {
+    healthy: [service('app'), web(), ingress],
+    field: ['service/app', '/spec/selector/app'],
+    to: 'ap',
+  },
+  'an Ingress back end': {
+    healthy: [service('app'), web(), ingress],
+    field: ['ingress/app', '/spec/defaultBackend/service/name'],
+    to: 'ap',
+  },
+  'a targetPort': {
+    healthy: [service('app'), web(), ingress],
+    field: ['service/app', '/spec/ports/0/targetPort'],
+    to: 9090,
+    nightly: true,
+  },
+  'a ConfigMap value that is read at start': {
+    healthy: [
+      settings({ MODE: 'fast' }),
+      web({ runs: '[ "$MODE" = fast ] && touch /ready; exec httpd -f -p 8080 -h /', container: readsSettings }),
+    ],
+    field: ['configmap/settings', '/data/MODE'],
+    to: 'fsat',
+    restartsPods: true,
+    nightly: true,
+  },
+  'a dependency scaled to zero': {
+    healthy: [service('app'), web(), client],
+    field: ['deployment/app', '/spec/replicas'],
+    to: 0,
+    nightly: true,
+  },
+  'the target of an autoscaler': {
+    healthy: [web(), autoscaler('app', 1, 1)],
+    field: ['hpa/app', '/spec/scaleTargetRef/name'],
+    to: 'ap',
+    nightly: true,
+  },
+};
+
+const policy = stringify({
+  version: 1,
+  name: 'reverts',
+  mode: 'guarded',
+  timezone: 'UTC',
+  people: { oncall: { users: ['token:local'] } },
+  approval: { from: ['oncall'] },
+  // The faults are played side by side.
+  limits: { targetsAtOnce: 10, changeBudget: { perCluster: '20 per 1h' }, storm: { unhealthyOver: '90%' } },
+  rules: [
+    { id: 'revert', effect: 'ask', actions: ['change.revert'], why: 'It is a test.' },
+    { id: 'page', effect: 'auto', actions: ['person.page'], why: 'It is a test.' },
+  ],
+});
+
+const withinMs = 480_000;
+
+async function fieldOf(space: Space, [object, pointer]: Fault['field']): Promise<unknown> {
+  const whole = JSON.parse(await space.kubectl(`get ${object} -o json`));
+  return pointer
+    .split('/')
+    .slice(1)
+    .reduce((here, key) => here[key], whole);
+}
+
+async function expectRepaired(agent: Operated, space: Space, { field, to, restartsPods }: Fault): Promise<void> {
+  const seen = <Found>(what: string, probe: () => Found | undefined) =>
+    until(
+      `${what}: ${agent.stateDir} ${space.name}`,
+      withinMs,
+      () => probe() ?? null,
+      () => '',
+      1_000,
+    );
+  const before = await fieldOf(space, field);
+  await set(space, ...field, to);
+  if (restartsPods) await space.kubectl('delete pods --all');
+  const isOwn = (id: string) =>
+    agent
+      .records('plan')
+      .some(({ decisionId, steps }) => decisionId === id && steps[0]!.action.target.id.includes(space.name));
+  const { id } = await seen('an approval request', () => agent.records('approval').find((one) => isOwn(one.id)));
+  expect((await agent.cli('why', id)).stdout).toContain(String(to));
+  expect(await fieldOf(space, field)).toBe(to);
+  expect(await agent.cli('approve', id, '--yes')).toMatchObject({ code: 0 });
+  const outcome = await seen('the outcome', () => agent.records('outcome').find(({ decisionId }) => decisionId === id));
+  expect(outcome).toMatchObject({ result: 'succeeded' });
+  expect(await fieldOf(space, field)).toBe(before);
+  await space.kubectl('wait --for=condition=Available --timeout=5s deployments --all');
+  const isAfter = ({ atMs }: { atMs: number }) =>
+    atMs >= agent.records('action').find((one) => one.decisionId === id)!.atMs;
+  const byPeople = agent
+    .records('control')
+    .filter(({ event, entity }) => event === 'person-change-seen' && entity?.id.includes(space.name));
+  expect(byPeople.filter(isAfter)).toEqual([]);
+}
+
+export function repairs(): void {
+  const played = Object.entries(faults).filter(([, { nightly }]) => isNightly || !nightly);
+  const spaces = new Map<string, Space>();
+  let agent: Operated;
+  beforeAll(async () => {
+    for (const [name] of played) spaces.set(name, await Space.create());
+    await Promise.all(played.map(([name, { healthy }]) => spaces.get(name)!.start(...healthy)));
+    agent = await operate({ namespaces: [...spaces.values()].map(({ name }) => name), kubelets: 'none' }, [], {
+      policy,
+    });
+  }, withinMs);
+  afterAll(async () => {
+    await Promise.all([agent, ...spaces.values()].map((one) => one?.[Symbol.asyncDispose]()));
+  });
+  describe('with an approval', { concurrent: true, timeout: 2 * withinMs }, () => {
+    test.each(played)('%s is reverted, and the recovery verified', (name, fault) =>
+      expectRepaired(agent, spaces.get(name)!, fault),
+    );
+  });
+}
