@@ -30,6 +30,7 @@ import { byPriors } from './priors.ts';
 import type { PlanDraft } from './propose.ts';
 import { finishPlan, proposePlans } from './propose.ts';
 import { inOrder, rootsFirst } from './ready-first.ts';
+import { mayPlan } from './reverts.ts';
 import { credible, hasStaleRehearsal } from './stale-rehearsal.ts';
 import { standsAsAsked } from './standing-question.ts';
 
@@ -182,7 +183,7 @@ function draftsFor(agent: PlannerScope, incident: Incident, diagnosis: Diagnosis
     return allowedPart(agent, draft, redraft, nowMs);
   });
   const generic = agent.guard.policy.genericMitigations ? genericDrafts({ ...about, playbooks }, knowledge) : [];
-  return [...diagnosed, ...generic];
+  return [...diagnosed.filter((draft) => mayPlan(draft, agent.guard.policy)), ...generic];
 }
 
 /** Drafts as the next decision would have them; the one that is decided on already stays what it is. */

@@ -34,6 +34,11 @@ export async function revertChange(call: RevertCall, { reverts, pullRequests }: 
     throw new Refusal(`no revertible change ${changeId} of ${call.spec.target.id} is on record`);
   const edit = await editOf(call, recorded);
   expectUnchanged(edit.object, recorded, restore);
+  const owner = ownerOf(edit.object);
+  // A list is sent as a whole, so it may hold a secret that the change did not touch.
+  const isSecret = [...recorded.differences, ...edit.fields.map(({ at, to }) => ({ at, after: to }))].some(holdsSecret);
+  if (owner !== null && isSecret)
+    throw new Refusal(`${ownerWords[owner.kind]} ${owner.name} owns it, and a pull request would show a secret`);
   const blame = reverts.blameFor(recorded, restore === 'before' ? 'now' : 'tried');
   if (blame === undefined || blame.scope.rolledIds.length !== rollouts)
     throw new Refusal(`the fault that change ${changeId} was blamed for has changed since the plan was made`);
@@ -45,9 +50,9 @@ export async function revertChange(call: RevertCall, { reverts, pullRequests }: 
     await dryRun(call, { method: 'PATCH', path, body: toPatch(object, fields) });
   reverts.noteAttempt(recorded, blame);
   const answer = await carryOut(call, edit, pullRequests).catch((error) =>
-    Promise.reject(withoutValues(error, recorded)),
+    Promise.reject(isSecret ? withoutValues(error) : error),
   );
-  if (answer.status !== 'ok' || restarts.length === 0 || ownerOf(edit.object) !== null) return answer;
+  if (answer.status !== 'ok' || restarts.length === 0 || owner !== null) return answer;
   for (const restart of restarts) await carryOut(call, restart, pullRequests);
   return ok(`${answer.detail}; restarted ${blame.scope.rolledIds.join(', ')}`);
 }
@@ -100,9 +105,6 @@ function expectUnchanged(
   const what = `${object.kind} ${object.metadata.namespace}/${object.metadata.name}`;
   if (object.metadata.uid !== uid) throw new Refusal(`${what} was deleted and created again after change ${change.id}`);
   if (!isRevertible(object.kind, object, differences)) throw new Refusal(`${what} is protected against this revert`);
-  const owner = ownerOf(object);
-  if (owner !== null && differences.some(holdsSecret))
-    throw new Refusal(`${ownerWords[owner.kind]} ${owner.name} owns ${what}, and a pull request would show a secret`);
   const declared = declaredPart(object);
   if (differences.every((one) => holds(declared, one, restore))) return;
   const changed = differences.find((one) => !holds(declared, one, restore === 'before' ? 'after' : 'before'));
@@ -111,8 +113,8 @@ function expectUnchanged(
 }
 
 /** Validation errors and admission webhooks quote the values that they reject. */
-function withoutValues(error: unknown, { differences }: Recorded): unknown {
-  if (!(error instanceof ApiError) || !differences.some(holdsSecret)) return error;
+function withoutValues(error: unknown): unknown {
+  if (!(error instanceof ApiError)) return error;
   return new ApiError(
     error.status,
     error.reason,

@@ -262,10 +262,12 @@ async function expectRepaired(agent: Operated, space: Space, { field, to, restar
     agent
       .records('plan')
       .some(({ decisionId, steps }) => decisionId === id && steps[0]!.action.target.id.includes(space.name));
-  const { id } = await seen('an approval request', () => agent.records('approval').find((one) => isOwn(one.id)));
+  const { id, planHash } = await seen('an approval request', () =>
+    agent.records('approval').find((one) => isOwn(one.id)),
+  );
   expect((await agent.cli('why', id)).stdout).toContain(String(to));
   expect(await fieldOf(space, field)).toBe(to);
-  expect(await agent.cli('approve', id, '--yes')).toMatchObject({ code: 0 });
+  expect(await agent.cli('approve', id, '--confirm', id, '--plan', planHash)).toMatchObject({ code: 0 });
   const outcome = await seen('the outcome', () => agent.records('outcome').find(({ decisionId }) => decisionId === id));
   expect(outcome).toMatchObject({ result: 'succeeded' });
   expect(await fieldOf(space, field)).toBe(before);
