@@ -177,7 +177,7 @@ const ingress = {
 const client = app({
   name: 'client',
   replicas: 1,
-  runs: `while sleep 1; do if wget -q -T 2 -O /dev/null http://$APP_SERVICE_HOST/ready; then touch /ready; else rm -f /ready; fi; done & exec httpd -f -p 8080 -h /`,
+  runs: 'while sleep 2; do nc -w 2 $APP_SERVICE_HOST 80 </dev/null && touch /ready || rm -f /ready; done & exec httpd -f -p 8080 -h /',
 });
 
 const faults: Readonly<Record<string, Fault>> = {
