@@ -30,7 +30,7 @@ describe.runIf(canRun('kubernetes'))('a real Kubernetes', () => {
   describe('people', interleavings);
   describe('the on-call table', onCallTable);
   describe.concurrent('reverting a change', revertAction);
-  describe('faults made by a change', repairs);
+  describe.concurrent('faults made by a change', repairs);
   describe('no harm', noHarm);
   if (isNightly) describe('Flink in pods', flinkInPods);
   if (isNightly) describe.concurrent('planned capacity', capacity);

@@ -172,7 +172,9 @@ export class ChangeHistory {
     const by = authorOf(object, differences)?.manager ?? (wasTried ? ownName : null);
     const isAutoscaling = by === 'kube-controller-manager' && differences.every(isReplicas);
     if (isAutoscaling) return;
-    const revertible = by !== ownName && differences.every(isComplete) && isRevertible(ref.kind, object, differences);
+    // An approver must be shown every field that is restored.
+    const isWhole = differences.length <= limits.fieldsShown && differences.every(isComplete);
+    const revertible = by !== ownName && isWhole && isRevertible(ref.kind, object, differences);
     const fields = differences.slice(0, limits.fieldsShown).map(toFieldChange);
     const change = { id: idOf(object), object: ref, atMs, by, fields, revertible };
     this.#add({ change, uid: object.metadata.uid, differences: revertible ? differences : [] });

@@ -131,6 +131,11 @@ describe('the change history', () => {
       { spec: { template: { spec: { ...template({}).spec.template.spec, serviceAccountName: 'b' } } } },
       {},
     ],
+    [
+      'more fields than are shown',
+      template(Object.fromEntries(Array.from({ length: 21 }, (_, n) => [`f${n}`, n]))),
+      {},
+    ],
     ['a value that is too long to keep', template({ args: ['x'.repeat(40_000)] }), {}],
   ])('offers no revert of %s', (what, body, metadata) => {
     const first = object(template({}), what.includes('mark') ? {} : metadata);
