@@ -154,7 +154,7 @@ function apiPage(): string {
 function actionsPage(): string {
   const rows = Object.entries(actionCatalogue).map(([name, kind]) => [
     `\`${name}\``,
-    kind.targetKind,
+    [kind.targetKind, kind.otherTargetKind].filter(Boolean).join(' or '),
     parametersOf(name as ActionName)
       .map((parameter) => `\`${parameter}\``)
       .join(', '),
