@@ -19,6 +19,8 @@ export const revertibleKinds: ReadonlyMap<string, { readonly apiVersion: string;
 export function isRevertible(kind: string, object: KubernetesObject, differences: readonly Difference[]): boolean {
   // An operator would write the change again.
   if (!revertibleKinds.has(kind) || differences.length === 0 || controllerOf(object) !== undefined) return false;
+  // On EKS this ConfigMap maps IAM identities to RBAC groups.
+  if (object.metadata.namespace === 'kube-system' && object.metadata.name === 'aws-auth') return false;
   // A release that has migrated a database says so.
   if (markOf(object, 'rollback') === 'never' && differences.some(({ at }) => at[1] !== 'replicas')) return false;
   return !differences.some(isProtected);

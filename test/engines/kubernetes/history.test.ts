@@ -112,6 +112,9 @@ describe('the change history', () => {
     expect(changesOf('Secret', object({ data: { a: '1' } }), object({ data: { a: '2' } }))).toEqual([]);
     expect(changesOf('Role', object({ rules: [1] }), object({ rules: [2] }))).toMatchObject([{ revertible: false }]);
     const history = new ChangeHistory();
+    const awsAuth = { namespace: 'kube-system', name: 'aws-auth' };
+    for (const mapRoles of ['a', 'b']) history.record('ConfigMap', null, object({ data: { mapRoles } }, awsAuth), 0);
+    expect(history.of({ kind: 'ConfigMap', ...awsAuth })[0]).toMatchObject({ revertible: false });
     history.record('Service', object({ spec: {} }), null, 0);
     expect(history.of(ref('Service'))).toMatchObject([
       { revertible: false, fields: [{ before: '"web"', after: null }] },
