@@ -30,6 +30,14 @@ const inventory: Inventory = cluster({
       allowedPerS: 1,
     },
   ],
+  revertibleChanges: [
+    {
+      id: 'C-1',
+      entity: { kind: 'resource', id: 'Service/web' },
+      ...{ atMs: 0, mayBeManual: false, isOffered: true, triedAtMs: null, faultLasts: true },
+      ...{ workloadIds: ['worker'], affectedIds: ['worker'], rolledIds: [] },
+    },
+  ],
   queues: cluster().queues.map((one) => ({ ...one, stuckMessageId: 'msg-1' })),
   workloads: cluster().workloads.map((one) => ({ ...one, version: 'v2', previousVersion: 'v1' })),
 });
