@@ -21,6 +21,27 @@
       { group: coordination.k8s.io, resource: leases, verbs: [ get, list, watch ] },
       { group: cert-manager.io, resource: certificates, verbs: [ get, list, watch ] },
       { group: "", resource: events, verbs: [ get, list, watch ] },
+      { group: "", resource: configmaps, verbs: [ get, list, watch ] },
+      { group: "", resource: serviceaccounts, verbs: [ get, list, watch ] },
+      { group: "", resource: limitranges, verbs: [ get, list, watch ] },
+      { group: apps, resource: controllerrevisions, verbs: [ get, list, watch ] },
+      { group: discovery.k8s.io, resource: endpointslices, verbs: [ get, list, watch ] },
+      { group: networking.k8s.io, resource: ingresses, verbs: [ get, list, watch ] },
+      { group: networking.k8s.io, resource: ingressclasses, verbs: [ get, list, watch ], ofCluster: true },
+      { group: networking.k8s.io, resource: networkpolicies, verbs: [ get, list, watch ] },
+      { group: gateway.networking.k8s.io, resource: httproutes, verbs: [ get, list, watch ] },
+      { group: gateway.networking.k8s.io, resource: grpcroutes, verbs: [ get, list, watch ] },
+      { group: gateway.networking.k8s.io, resource: gateways, verbs: [ get, list, watch ] },
+      { group: gateway.networking.k8s.io, resource: gatewayclasses, verbs: [ get, list, watch ], ofCluster: true },
+      { group: rbac.authorization.k8s.io, resource: roles, verbs: [ get, list, watch ] },
+      { group: rbac.authorization.k8s.io, resource: rolebindings, verbs: [ get, list, watch ] },
+      { group: rbac.authorization.k8s.io, resource: clusterroles, verbs: [ get, list, watch ], ofCluster: true },
+      { group: rbac.authorization.k8s.io, resource: clusterrolebindings, verbs: [ get, list, watch ], ofCluster: true },
+      { group: scheduling.k8s.io, resource: priorityclasses, verbs: [ get, list, watch ], ofCluster: true },
+      { group: node.k8s.io, resource: runtimeclasses, verbs: [ get, list, watch ], ofCluster: true },
+      { group: admissionregistration.k8s.io, resource: validatingwebhookconfigurations, verbs: [ get, list, watch ], ofCluster: true },
+      { group: admissionregistration.k8s.io, resource: mutatingwebhookconfigurations, verbs: [ get, list, watch ], ofCluster: true },
+      { group: apiregistration.k8s.io, resource: apiservices, verbs: [ get, list, watch ], ofCluster: true },
       { group: "", resource: pods/log, verbs: [ get ] },
       { group: metrics.k8s.io, resource: pods, verbs: [ list ] },
       { group: metrics.k8s.io, resource: nodes, verbs: [ list ], ofCluster: true },
@@ -61,7 +82,21 @@
           { group: "", resource: pods/eviction, verbs: [ create ] },
           { group: "", resource: events, verbs: [ create ] }
         ],
-      job.restart: [ { group: batch, resource: jobs, verbs: [ create, delete, patch ] }, { group: "", resource: events, verbs: [ create ] } ]
+      job.restart: [ { group: batch, resource: jobs, verbs: [ create, delete, patch ] }, { group: "", resource: events, verbs: [ create ] } ],
+      change.revert:
+        [
+          { group: apps, resource: deployments, verbs: [ patch ] },
+          { group: apps, resource: statefulsets, verbs: [ patch ] },
+          { group: apps, resource: daemonsets, verbs: [ patch ] },
+          { group: batch, resource: cronjobs, verbs: [ patch ] },
+          { group: autoscaling, resource: horizontalpodautoscalers, verbs: [ patch ] },
+          { group: "", resource: services, verbs: [ patch ] },
+          { group: "", resource: configmaps, verbs: [ patch ] },
+          { group: networking.k8s.io, resource: ingresses, verbs: [ patch ] },
+          { group: networking.k8s.io, resource: networkpolicies, verbs: [ patch ] },
+          { group: gateway.networking.k8s.io, resource: httproutes, verbs: [ patch ] },
+          { group: "", resource: events, verbs: [ create ] }
+        ]
     },
   operators:
     {
