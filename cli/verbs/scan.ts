@@ -59,7 +59,11 @@ function targetsOf(io: Io, options: Options): Target[] {
     const config = loadConfig(io);
     const able = configuredOf(config, io.integrations).filter(({ integration }) => integration.scan);
     if (able.length === 0)
-      throw usageError(config.file, t`no configured integration can be scanned`, t`name a cluster with --${io.integrations.find((one) => one.scan)?.alone}`);
+      throw usageError(
+        config.file,
+        t`no configured integration can be scanned`,
+        t`name a cluster with --${io.integrations.find((one) => one.scan)?.alone}`,
+      );
     return able.map(({ integration, entry }) => ({
       integration,
       settings: entry.settings,

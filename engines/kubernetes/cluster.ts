@@ -11,7 +11,6 @@ import {
 } from './collections.ts';
 import { kept } from './diagnosis/kept.ts';
 import { type Change, Followed } from './follow.ts';
-import type { ChangeHistory } from './history/history.ts';
 import type { KubernetesObject, Pod } from './objects.ts';
 
 /** The objects of a cluster, as they were last told. */
@@ -33,7 +32,10 @@ export interface ClusterOptions {
   readonly namespaces: readonly string[];
   /** List each collection, and watch none. */
   readonly isListedOnce?: boolean;
-  readonly history?: ChangeHistory;
+  readonly history?: {
+    seen(kind: string, object: object): void;
+    record(kind: string, before: object | null, after: object | null, atMs: number): void;
+  };
   readonly onChange: <Name extends CollectionName>(name: Name, change: Change<Collections[Name]>) => void;
 }
 

@@ -1,7 +1,7 @@
 import { chat } from './ko/chat/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
-import { earlierQuotes } from './ko/earlier-quotes.ts';
 import { diagnosis } from './ko/diagnosis/all.ts';
+import { earlierQuotes } from './ko/earlier-quotes.ts';
 import { faults } from './ko/faults/all.ts';
 import { feedback } from './ko/feedback/all.ts';
 import { fleet } from './ko/fleet/all.ts';

@@ -218,14 +218,22 @@ function portMismatch(graph: Graph, service: Service, port: ServicePort, workloa
   return { declared, open, listening, otherProtocol };
 }
 
-function portCause(graph: Graph, service: Service, port: ServicePort, workload: Workload, demand: Demand): Cause | null {
+function portCause(
+  graph: Graph,
+  service: Service,
+  port: ServicePort,
+  workload: Workload,
+  demand: Demand,
+): Cause | null {
   const mismatch = portMismatch(graph, service, port, workload, demand);
   if (mismatch === null) return null;
   const { declared, open, listening, otherProtocol } = mismatch;
   const { targetPort = port.port, protocol = 'TCP' } = port;
   const base = about(service);
   const index = service.spec.ports!.indexOf(port);
-  const [key, value, meant] = otherProtocol ? ['protocol', protocol, otherProtocol] : ['targetPort', targetPort, open[0]];
+  const [key, value, meant] = otherProtocol
+    ? ['protocol', protocol, otherProtocol]
+    : ['targetPort', targetPort, open[0]];
   const path = `spec.ports[${index}].${key}`;
   const offered = declared.map(
     (one) => `${one.containerPort}/${one.protocol ?? 'TCP'}${one.name ? ` (${one.name})` : ''}`,

@@ -11,7 +11,11 @@ async function tenantOf(space: Space): Promise<{ file: string; starts: () => num
   await space.kubectl(`create role tenant --verb=get,list --resource=${resources}`);
   await space.kubectl(`create rolebinding tenant --role=tenant --serviceaccount=${space.name}:tenant`);
   const apiVersion = 'client.authentication.k8s.io/v1';
-  const credential = { apiVersion, kind: 'ExecCredential', status: { token: await space.kubectl('create token tenant') } };
+  const credential = {
+    apiVersion,
+    kind: 'ExecCredential',
+    status: { token: await space.kubectl('create token tenant') },
+  };
   const file = kubeconfigWith({});
   const [command, log] = [join(dirname(file), 'plugin'), join(dirname(file), 'starts')];
   writeFileSync(command, `#!/bin/sh\nprintf x >>${log}\necho '${JSON.stringify(credential)}'\n`);
@@ -26,18 +30,26 @@ async function tenantOf(space: Space): Promise<{ file: string; starts: () => num
 export function scan(): void {
   test('scan explains a fault with permissions for one namespace, and starts the exec plugin once', async () => {
     await using space = await Space.create();
-    const broken = app({ replicas: 1, runs: 'sleep 600', container: { envFrom: [{ secretRef: { name: 'bank-link' } }] } });
+    const broken = app({
+      replicas: 1,
+      runs: 'sleep 600',
+      container: { envFrom: [{ secretRef: { name: 'bank-link' } }] },
+    });
     await space.apply(broken, app({ name: 'parked', replicas: 0 }));
     const { file, starts } = await tenantOf(space);
     let runs = 0;
     const run = async () => {
       runs += 1;
-      const [code, ...json] = (await sh(`bin/homeostat scan --kubeconfig ${file} -o json && echo 0 || echo $?`)).split('\n').reverse();
+      const [code, ...json] = (await sh(`bin/homeostat scan --kubeconfig ${file} -o json && echo 0 || echo $?`))
+        .split('\n')
+        .reverse();
       return { code, ...JSON.parse(json.reverse().join('\n')) };
     };
     await expect.poll(run, { timeout: 90_000, interval: 5_000 }).toMatchObject({
       code: '8',
-      findings: [{ object: `Deployment/${space.name}/app`, cause: expect.stringContaining(`Secret ${space.name}/bank-link`) }],
+      findings: [
+        { object: `Deployment/${space.name}/app`, cause: expect.stringContaining(`Secret ${space.name}/bank-link`) },
+      ],
       notes: [expect.stringContaining(`namespace ${space.name}`), expect.stringContaining('configmaps')],
     });
     expect(starts()).toBe(runs);

@@ -1,0 +1,131 @@
+import { describe, expect, test } from 'vitest';
+import { kept } from '../../../engines/kubernetes/diagnosis/kept.ts';
+import { excerptOf, isPersistent } from '../../../engines/kubernetes/diagnosis/log-lines.ts';
+import type { Condition } from '../../../model/condition.ts';
+import { conditionLines } from '../../../model/condition-lines.ts';
+import { conditionsIn, recording } from './recorded.ts';
+
+/** Twenty faults and seven healthy setups on the example's cluster, each in its own namespace. */
+const recorded = recording('faulty-cluster');
+const conditions = conditionsIn(recorded);
+const textOf = (condition: Condition | undefined) => (condition ? conditionLines(condition).join('\n') : '');
+const about = (name: string, all = conditions) => all.find(({ object }) => object.name === name);
+
+const faults: readonly (readonly [object: string, type: string, ...facts: string[]])[] = [
+  ['gatehouse', 'service-misconfigured', 'failed calling webhook', 'vouchers'],
+  ['daytime', 'autoscaler-failing', 'quoting-api', '"value":"quotes"'],
+  ['newsletter', 'reference-missing', 'mail-layouts'],
+  ['reminders', 'container-crashing', 'SMTP_RELAY', 'CrashLoopBackOff'],
+  ['settlement', 'run-failed', 'eod-drops'],
+  ['seatmap', 'scaled-to-zero', 'itinerary', 'scale deployment/seatmap'],
+  ['avatars', 'image-pull-failed', 'example:1.8-rc', 'app=docker.io/homeostat/example:1', 'Change:'],
+  ['frontdoor', 'reference-missing', 'leaflet-web', 'brochure'],
+  ['catalogue', 'container-crashing', 'Init container prepare', 'sku_alias'],
+  ['indexer', 'container-oom-killed', '37Mi', '"memory":"74Mi"'],
+  ['baseline-b', 'network-policy-blocks', 'picker', 'stockroom', 'tier=inner'],
+  ['transcoder', 'pod-unschedulable', 'accelerator=vega-nine'],
+  ['team-share', 'quota-exceeded', 'requests.cpu', 'thumbnails'],
+  ['toggle-reader', 'rbac-denied', 'list configmaps', 'Role viewer'],
+  ['wishlist', 'probe-failing', '9137', '"port":8080'],
+  ['ranker', 'pod-unschedulable', 'memory=640Gi'],
+  ['payouts', 'reference-missing', 'Secret', 'bank-link'],
+  ['tariffs', 'service-misconfigured', 'tariff-engine', '{"app":"tariffs"}'],
+  ['geocoder', 'service-misconfigured', '8471', '"value":8417'],
+  ['scans-data', 'volume-unavailable', 'quick-nvme', 'archiver'],
+];
+
+describe('the diagnosis of a recorded cluster', () => {
+  test.each(faults)('explains %s as %s', (name, type, ...facts) => {
+    expect(about(name)?.type).toBe(type);
+    for (const fact of facts) expect(textOf(about(name))).toContain(fact);
+  });
+
+  test('reports each fault once, and nothing about the healthy setups', () => {
+    expect(conditions).toHaveLength(faults.length);
+  });
+
+  test('ranks a workload without a ready pod above a rollout that is only held up', () => {
+    expect([about('reminders')?.severity, about('avatars')?.severity]).toEqual([2, 4]);
+  });
+
+  test('calls nothing missing in a kind that it cannot read', () => {
+    const { services: _, ...objects } = recorded.objects;
+    expect(about('frontdoor', conditionsIn({ ...recorded, objects }))).toBeUndefined();
+  });
+
+  test('blames neither a replica count of zero nor a NetworkPolicy while no caller fails', () => {
+    const quiet = conditionsIn({ ...recorded, logs: {} });
+    expect([about('seatmap', quiet), about('baseline-b', quiet)]).toEqual([undefined, undefined]);
+  });
+
+  test('only suspects what rests on log text', () => {
+    expect(conditions.filter(({ suspected }) => suspected).map(({ type }) => type)).toEqual(['rbac-denied']);
+  });
+
+  test('reports a failing custom resource unless it is suspended, and by the declared cause if there is one', () => {
+    const metadata = {
+      name: 'orders',
+      namespace: 'data',
+      uid: 'u',
+      resourceVersion: '1',
+      creationTimestamp: '2020-01-01T00:00:00Z',
+    };
+    const status = {
+      conditions: [{ type: 'Ready', status: 'False', reason: 'NoQuorum', message: '1 of 3 brokers' }],
+    } as const;
+    const kafka = { kind: 'Kafka', apiVersion: 'kafka.example/v1', metadata, status };
+    const found = (more: Parameters<typeof conditionsIn>[1]) => conditionsIn({ ...recorded, objects: {} }, more);
+    expect(textOf(found({ custom: [kafka] })[0])).toContain('Ready=False (NoQuorum): 1 of 3 brokers');
+    expect(found({ custom: [{ ...kafka, spec: { suspend: true } }] })).toEqual([]);
+    const statusCauses = [{ id: 'kafka-down', kind: 'Kafka', conditionType: 'Ready', status: 'False' }];
+    expect(found({ custom: [kafka], statusCauses }).map(({ type }) => type)).toEqual(['kafka-down']);
+  });
+});
+
+describe('the log of a ready pod', () => {
+  const request = { owner: '', namespace: '', pod: '', container: '', previous: false, isFailing: false };
+  /** One line every 5 s, until now. */
+  const logOf = (lineAt: (index: number) => string) => {
+    const lines = Array.from(
+      { length: 100 },
+      (_, index) => `${new Date(5_000 * index).toISOString()} ${lineAt(index)}`,
+    );
+    return excerptOf(request, lines.join('\n'), 500_000);
+  };
+
+  test.each<[string, boolean, (index: number) => string]>([
+    [
+      'a steady known error among other lines',
+      true,
+      (i) => (i % 8 ? 'INFO served' : 'ERROR x509: certificate has expired'),
+    ],
+    ['steady unknown errors as JSON', true, () => '{"level":"error","msg":"ledger is out of balance"}'],
+    ['errors that have stopped', false, (i) => (i < 60 ? 'ERROR connection refused' : 'INFO served')],
+    ['errors that have just begun', false, (i) => (i > 94 ? 'ERROR connection refused' : 'INFO served')],
+    ['error words at level INFO', false, () => 'INFO 0 errors, 2 requests timed out'],
+    ['mistakes of clients', false, () => 'ERROR status=404 GET /favicon.ico'],
+    ['retries that succeed', false, (i) => (i % 2 ? 'INFO retry succeeded' : 'WARN connection reset, retrying')],
+  ])('with %s is a fault: %s', (_, isFault, lineAt) => expect(isPersistent(logOf(lineAt))).toBe(isFault));
+
+  test('is kept without its secrets', () => {
+    expect(JSON.stringify(logOf(() => 'ERROR postgres://app:hunter2@db:5432 password=hunter2'))).not.toContain(
+      'hunter2',
+    );
+  });
+});
+
+test('a template and a ConfigMap are kept with their addresses and without their secrets', () => {
+  const env = [
+    { name: 'DB_PASSWORD', value: 'hunter2' },
+    { name: 'DB_URL', value: 'postgres://app:hunter2@db:5432/shop' },
+  ];
+  const template = { spec: { containers: [{ name: 'app', env }] } };
+  const data = Object.fromEntries(env.map(({ name, value }) => [name, value]));
+  for (const object of [
+    kept('deployments', { metadata: {}, spec: { template } } as never),
+    kept('configmaps', { metadata: {}, data } as never),
+  ]) {
+    expect(JSON.stringify(object)).not.toContain('hunter2');
+    expect(JSON.stringify(object)).toContain('"host":"db","port":5432');
+  }
+});
