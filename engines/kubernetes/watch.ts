@@ -51,6 +51,7 @@ export class Watch {
   readonly #cluster: Cluster;
   readonly #usage: Usage;
   readonly #diagnostician: Diagnostician;
+  #diagnosisError: string | null = null;
   #conditions: readonly Condition[] = [];
   #members: readonly Member[] = [];
   #places: Places = new Map();
@@ -127,10 +128,8 @@ export class Watch {
       logBudget,
       AbortSignal.any([this.#ending.signal, AbortSignal.timeout(logsWithinMs)]),
     );
-    const conditions = this.#diagnostician.conditions();
-    if (isDeepStrictEqual(conditions, this.#conditions)) return;
-    this.#conditions = conditions;
-    this.#drawn = { ...this.#drawn, part: { ...this.#drawn.part, ...this.#diagnosed() } };
+    if (this.#rediagnose()) this.#drawn = { ...this.#drawn, part: { ...this.#drawn.part, ...this.#diagnosed() } };
+    if (this.#diagnosisError !== null) throw new Error(`the diagnosis failed: ${this.#diagnosisError}`);
   }
 
   /** Where discovery fails, the API server is in trouble, which `look` reports. */
@@ -176,12 +175,28 @@ export class Watch {
     });
   }
 
+  /** An object that a rule cannot digest must not cost the inventory. @returns whether the conditions have changed */
+  #rediagnose(): boolean {
+    try {
+      const conditions = this.#diagnostician.conditions();
+      this.#diagnosisError = null;
+      if (isDeepStrictEqual(conditions, this.#conditions)) return false;
+      this.#conditions = conditions;
+      return true;
+    } catch (error) {
+      this.#diagnosisError = (error as Error).message;
+      return false;
+    }
+  }
+
   #diagnosed(): Pick<InventoryPart, 'conditions' | 'revertibleChanges'> {
     return { conditions: this.#conditions, revertibleChanges: this.#options.reverts.offer(this.#conditions) };
   }
 
   #draw(atMs: number): InventoryPart {
     const { volumes, trouble } = this.#usage;
+    // Or a new run of a failing CronJob would be in the inventory before the condition that explains it.
+    this.#rediagnose();
     ({ members: this.#members, places: this.#places } = membersOf(this.#cluster, this.#places));
     this.#placeByUid = new Map(this.#members.map(({ id, pod }) => [pod.metadata.uid, id]));
     const seen = toInventory(this.#cluster, this.#members, { volumes, certificates: this.#certificates.ends }, atMs);
