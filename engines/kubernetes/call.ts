@@ -1,6 +1,6 @@
 import type { ActionAnswer, ActionCall } from '../../agent/ports.ts';
 import { ApiError, type KubernetesApi, type Request } from './api.ts';
-import { ownName } from './changes.ts';
+import { ownName } from './managers.ts';
 import type { KubernetesObject } from './objects.ts';
 
 /** One call while it is being carried out. */

@@ -1,14 +1,10 @@
 import type { ClusterEvent, EventName } from '../../model/observation.ts';
 import type { CollectionName, Collections } from './collections.ts';
 import type { Change } from './follow.ts';
+import { toolsOfPeople } from './managers.ts';
 import { imagesOf } from './members.ts';
 import { type ContainerStatus, idOf, type Keeper, type KubernetesObject, type Node, type Pod } from './objects.ts';
 import { ownerOf } from './owners.ts';
-
-/** Programs of people, as the API server notes them beside the fields that they set. */
-export const toolsOfPeople = /^(kubectl|k9s|lens|headlamp|oc|curl|Mozilla)/i;
-/** The agent's own name as the field manager of what it changes. */
-export const ownName = 'homeostat';
 
 type Told = Pick<ClusterEvent, 'entity' | 'name' | 'attributes'>;
 

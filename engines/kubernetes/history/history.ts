@@ -3,7 +3,7 @@ import type { Kept } from '../../../agent/ports.ts';
 import type { FieldChange, ObjectChange, ObjectRef } from '../../../model/condition.ts';
 import { remembered } from '../../../model/remembered.ts';
 import type { RevertScope } from '../../../model/revertible-change.ts';
-import { ownName } from '../changes.ts';
+import { ownName } from '../managers.ts';
 import type { KubernetesObject } from '../objects.ts';
 import { authorOf, declaredPart, isComplete } from './declared.ts';
 import { type Difference, diff, pathText, valueIn } from './diff.ts';

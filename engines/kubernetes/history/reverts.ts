@@ -2,7 +2,7 @@ import type { Clock } from '../../../agent/ports.ts';
 import type { Condition } from '../../../model/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { RevertibleChange } from '../../../model/revertible-change.ts';
-import { toolsOfPeople } from '../changes.ts';
+import { toolsOfPeople } from '../managers.ts';
 import type { Blame, ChangeHistory, Recorded } from './history.ts';
 import { blameOf, workloadKinds } from './scope.ts';
 
