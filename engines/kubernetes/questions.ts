@@ -4,7 +4,9 @@ import { pathOf, selecting } from './collections.ts';
 import { type ClusterAccess, connect } from './connect.ts';
 import { statusesOf } from './diagnosis/availability.ts';
 import { withoutSecrets } from './diagnosis/log-lines.ts';
+import { rolloutHolds } from './diagnosis/workloads.ts';
 import { type EngineEvent, isTrue, type Pod } from './objects.ts';
+import { keeperNames } from './workloads.ts';
 
 const linesMax = 20;
 const listedMax = 500;
@@ -35,20 +37,35 @@ export async function eventsOf(access: ClusterAccess, subject: Subject, signal: 
   const [namespace, name] = objectOf(subject);
   const path = pathOf('events', namespace);
   const hasParts = subject.kind === 'workload' || subject.kind === 'job';
-  const [own, warnings] = await Promise.all([
+  const [holds, own, warnings] = await Promise.all([
+    subject.kind === 'workload' ? holdsOn(api, namespace, name, signal) : [],
     list<EngineEvent>(api, path, `involvedObject.name=${name}`, signal),
     hasParts ? list<EngineEvent>(api, path, `type=Warning,involvedObject.name!=${name}`, signal) : [],
   ]);
   const lineOf = ({ involvedObject: about, lastTimestamp, eventTime, type, reason, message = '' }: EngineEvent) =>
     `${lastTimestamp ?? eventTime} ${type} ${reason}: ${withoutSecrets(message)}${about.name === name ? '' : ` (${about.kind} ${about.name})`}`;
   const all = [...own, ...warnings.filter(({ involvedObject }) => isPartOf(name, involvedObject.name))];
-  return [false, true].flatMap((isWarning) =>
+  const lines = [false, true].flatMap((isWarning) =>
     all
       .filter(({ type }) => (type === 'Warning') === isWarning)
       .map(lineOf)
       .sort()
       .slice(-linesMax),
   );
+  return [...lines, ...holds];
+}
+
+/** No event says that a rollout is held back, so the spec is quoted. The name is that of at most one of these kinds. */
+async function holdsOn(
+  api: KubernetesApi,
+  namespace: string | null,
+  name: string,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const objects = await Promise.all(
+    keeperNames.map((kind) => api.ask({ path: pathOf(kind, namespace, name), signal }).catch(() => null)),
+  );
+  return objects.flatMap(rolloutHolds).map(({ path, value }) => `${name} ${path}: ${value}`);
 }
 
 /** Of each container that has run, the failing one last: with its previous run where it has restarted, and how that ended. */

@@ -91,7 +91,9 @@ function startPatienceMs(graph: Graph, workload: Workload, pod: Pod): number {
   const tookMs = graph.once(`start ${workload.id}`, () => startAllowances(members, []).get(workload.id)!);
   const deadlineS = valueAt<number>(workload.object, 'spec.progressDeadlineSeconds') ?? 600;
   const isDefault = deadlineS === 600 || deadlineS === 2 ** 31 - 1;
-  const ownMs = isDefault ? Math.max(tookMs, patience.starting) : secondMs * deadlineS;
+  // A server that answers its probe with 404 has started, and lacks the path.
+  const isMisdirected = graph.events('Pod', pod).some(({ message = '' }) => /statuscode: 40[145]/.test(message));
+  const ownMs = isDefault ? Math.max(tookMs, isMisdirected ? 0 : patience.starting) : secondMs * deadlineS;
   return Math.max(ownMs, (pod.spec.probesAllowMs ?? 0) + 30 * secondMs);
 }
 

@@ -89,7 +89,7 @@ export function causeBehind(subject: Subject, lines: readonly string[], isSettle
     const { source, host, port } = call;
     const from =
       source && cause.field?.path !== source.path
-        ? [fieldLine(source.object, source.path, `${host}${port ? `:${port}` : ''}`)]
+        ? [fieldLine(source.object, source.path.replace(/^.*template\.spec\./, ''), `${host}${port ? `:${port}` : ''}`)]
         : [];
     return {
       ...cause,

@@ -5,7 +5,7 @@ import { collectionNames, collections } from '../collections.ts';
 import type { Autoscaler } from '../objects.ts';
 import { autoscalerCause } from './autoscalers.ts';
 import { severityOf } from './availability.ts';
-import { type Cause, confidence, describeFix, eventLines, listed, named } from './cause.ts';
+import { type Cause, confidence, describeFix, eventLines, fieldLine, listed, named } from './cause.ts';
 import { changeBefore } from './changes.ts';
 import type { Graph } from './graph.ts';
 import { routeCause, routeCollections } from './routes.ts';
@@ -13,7 +13,7 @@ import { serviceCause } from './services.ts';
 import type { AnyObject, Service } from './shapes.ts';
 import { conditionLine, conditionsOf, deletionCause, repeatedWarnings, statusCause } from './statuses.ts';
 import { workloadCauses } from './workload-causes.ts';
-import { entitiesOf, idOfRef, refOf, resourceOf, type Workload } from './workloads.ts';
+import { entitiesOf, idOfRef, refOf, resourceOf, rolloutHolds, type Workload } from './workloads.ts';
 
 interface Found {
   readonly cause: Cause;
@@ -130,6 +130,7 @@ function toCondition(graph: Graph, key: string, same: readonly Found[]): Conditi
   const lines = [
     ...cause.evidence.slice(0, limits.evidence),
     ...added,
+    ...(owner ? rolloutHolds(owner.object).map(({ path, value }) => fieldLine(owner.ref, path, value)) : []),
     ...(affected.length > 0 ? [templated(phrase('Affects {0}'), listed(affected))] : []),
   ];
   const change = changeBefore(graph, cause, graph.workloads.get(key) ?? workload);

@@ -3,7 +3,7 @@ import type { EntityRef } from '../../../model/entity.ts';
 import type { Objects } from '../cluster.ts';
 import { collections } from '../collections.ts';
 import { controllerOf, idOf, isTrue, type KubernetesObject, type Pod } from '../objects.ts';
-import { valueAt } from './paths.ts';
+import { type Located, locate, valueAt } from './paths.ts';
 import type { AnyObject, Declared, Labels } from './shapes.ts';
 
 /** The topmost owner of some pods: a Deployment, a CronJob, an operator's object, or a bare pod itself. */
@@ -97,6 +97,12 @@ export const labelsOf = (workload: Workload): Labels =>
 export function specPathOf({ ref, object }: Workload): string {
   if (ref.kind === 'CronJob') return 'spec.jobTemplate.spec.template.spec';
   return ref.kind === 'Pod' || object === null ? 'spec' : 'spec.template.spec';
+}
+
+/** The fields by which its owner holds back a rollout, so that a corrected template does not reach its pods. */
+export function rolloutHolds(object: unknown): Located[] {
+  const paths = ['spec.paused', 'spec.updateStrategy.type', 'spec.updateStrategy.rollingUpdate.partition'];
+  return paths.flatMap((path) => locate(object, path)).filter(({ value }) => value && value !== 'RollingUpdate');
 }
 
 export const resourceOf = (object: ObjectRef): EntityRef => ({ kind: 'resource', id: idOfRef(object) });
