@@ -162,7 +162,7 @@ export interface Keeper extends KubernetesObject {
   readonly spec: {
     readonly replicas?: number;
     readonly paused?: boolean;
-    readonly strategy?: { readonly type?: string };
+    readonly strategy?: { readonly type?: string; readonly rollingUpdate?: { readonly maxSurge?: number | string } };
     readonly template: Template & {
       /** Ours, of the whole template: variables, and the checksums of configuration and secrets that charts put there, count too. */
       readonly digest?: string;

@@ -1,12 +1,14 @@
 import { Cron } from 'croner';
 import { nearlyRatio, type Warning } from '../../model/warning.ts';
 import type { Objects } from './cluster.ts';
+import type { CollectionName } from './collections.ts';
 import {
   type Certificate,
   type CronJob,
   controllerOf,
   type DisruptionBudget,
   idOf,
+  type Keeper,
   type Lease,
   type Quota,
 } from './objects.ts';
@@ -31,7 +33,10 @@ export function warningsOf(cluster: Objects, { volumes, certificates }: Measured
   return [
     ...[...certificates].flatMap(([whose, atMs]) => expiring(`certificate of ${whose}`, atMs, nowMs)),
     ...cluster.all('certificates').flatMap((one) => ofCertificate(one, nowMs)),
-    ...cluster.all('resourcequotas').flatMap(ofQuota),
+    ...cluster
+      .all('resourcequotas')
+      .filter((one) => ofQuota(one).length > 0 && !isFixedInSize(cluster, one.metadata.namespace))
+      .flatMap(ofQuota),
     ...[...volumes].flatMap(([id, one]) => nearlyUsed(`claim ${id}`, 'bytes', one.usedBytes / one.capacityBytes)),
     ...cluster.all('poddisruptionbudgets').flatMap(ofBudget),
     ...cluster.all('leases').flatMap((one) => ofLease(one, nowMs)),
@@ -55,6 +60,17 @@ function ofCertificate(certificate: Certificate, nowMs: number): Warning[] {
   return Date.parse(renewalTime) > nowMs
     ? []
     : expiring(`certificate ${idOf(certificate)}`, Date.parse(notAfter), nowMs);
+}
+
+/** No rollout, autoscaler or job in the namespace ever needs an extra pod, so a quota that fits it exactly is no risk. */
+function isFixedInSize(cluster: Objects, namespace: string | undefined): boolean {
+  const within = <Name extends CollectionName>(name: Name) =>
+    cluster.all(name).filter(({ metadata }) => metadata.namespace === namespace);
+  const deployments = within('deployments');
+  const surges = ({ spec: { strategy } }: Keeper) =>
+    strategy?.type !== 'Recreate' && !/^0%?$/.test(`${strategy?.rollingUpdate?.maxSurge}`);
+  const growing = (['horizontalpodautoscalers', 'cronjobs', 'jobs'] as const).some((name) => within(name).length > 0);
+  return deployments.length + within('statefulsets').length > 0 && !deployments.some(surges) && !growing;
 }
 
 function ofQuota(quota: Quota): Warning[] {

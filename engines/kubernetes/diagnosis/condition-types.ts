@@ -26,7 +26,7 @@ const types = {
   'address-wrong': ['network', phrase('* calls an address that nothing serves')],
   'network-policy-blocks': ['network', phrase('* blocks traffic that is needed')],
   'run-failed': ['job', phrase('A run of * failed')],
-  'run-blocked': ['job', phrase('* starts no new runs')],
+  'run-blocked': ['job', phrase('A run of * does not finish')],
 } as const satisfies Readonly<Record<string, readonly [Layer, string]>>;
 
 export type ConditionId = keyof typeof types;

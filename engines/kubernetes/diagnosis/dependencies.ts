@@ -186,7 +186,9 @@ function unknownHostCause(
     .map((one) => dangling(graph, one))
     .find(Boolean);
   if (governing) return governing;
-  if (!isSettled || /^(localhost|127\.|0\.0\.0\.0)/.test(call.host)) return null;
+  if (!isSettled) return null;
+  if (/^(localhost$|127\.|0\.0\.0\.0)/.test(call.host))
+    return kinds.has('refused') ? loopbackCause(subject, call) : null;
   const name = serviceNameOf(call.host, namespace);
   const isInside =
     name !== null &&
@@ -228,6 +230,19 @@ function unknownHostCause(
       ),
   ];
   return { ...addressCause(subject, call, summary, evidence), related: [ref] };
+}
+
+/** It calls its own pod, in which no other container could answer. */
+function loopbackCause(subject: Subject, call: Call): Cause | null {
+  const { spec, workload } = subject;
+  const isAlone = spec.containers.length === 1 && !spec.initContainers?.length && !spec.hostNetwork;
+  if (!isAlone || call.source === undefined || /command|args/.test(call.source.path)) return null;
+  const summary = templated(
+    phrase('{0} calls {1}, which is its own pod, where nothing answers'),
+    named(workload.ref),
+    call.host,
+  );
+  return { ...addressCause(subject, call, summary, []), confidence: confidence.likely };
 }
 
 /** The workloads behind the Services that its errors name. */

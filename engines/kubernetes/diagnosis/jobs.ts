@@ -2,7 +2,7 @@ import { Cron } from 'croner';
 import { templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
 import { type Condition, type CronJob, controllerOf, isTrue } from '../objects.ts';
-import { type Cause, confidence, eventLines, fieldLines, kubectl, message, named, target } from './cause.ts';
+import { type Cause, confidence, eventLines, fieldLine, fieldLines, kubectl, message, named, target } from './cause.ts';
 import { lastWords, logLine, readingOf } from './containers.ts';
 import { causeBehind } from './dependencies.ts';
 import type { Graph } from './graph.ts';
@@ -10,12 +10,15 @@ import { valueAt } from './paths.ts';
 import { podCause } from './pods.ts';
 import type { AnyObject } from './shapes.ts';
 import { Subject } from './subject.ts';
-import { createdAtMs, newestFirst, refOf, type Workload } from './workloads.ts';
+import { createdAtMs, isLive, newestFirst, refOf, type Workload } from './workloads.ts';
 
 /** A one-off Job or bare pod that failed longer ago is history. */
 export const failureKeptMs = 24 * 3_600_000;
 /** Failed attempts from which a Job that still retries is reported. */
 const attemptsMin = 4;
+
+/** Containers that work side by side may finish hours apart, so only one that is named like a helper is blamed. */
+const helperName = /sidecar|proxy|istio|envoy|linkerd|agent|log|fluent|forward|ship|export|metric|collector|vault/;
 
 const failureOf = ({ status }: AnyObject): Condition | undefined =>
   status?.conditions?.find((one) => (one.type === 'Failed' || one.type === 'FailureTarget') && one.status === 'True');
@@ -42,7 +45,7 @@ export const failedPodOf = ({ pods }: Workload, job: AnyObject) =>
 
 export function runCause(graph: Graph, workload: Workload): Cause | null {
   const job = failedRun(graph, workload);
-  if (job === undefined) return blockedCause(graph, workload);
+  if (job === undefined) return sidecarCause(graph, workload) ?? blockedCause(graph, workload);
   const failure = failureOf(job);
   const ref = refOf('Job', job);
   const reason = failure?.reason ?? 'BackOff';
@@ -85,6 +88,36 @@ export function runCause(graph: Graph, workload: Workload): Cause | null {
   };
 }
 
+/** Time for another container to finish its part after the first one has. */
+const sidecarPatienceMs = 3 * 60_000;
+
+/** The first container has done its work, and a helper that never exits keeps the Job active. */
+function sidecarCause(graph: Graph, workload: Workload): Cause | null {
+  for (const pod of workload.pods.filter(isLive)) {
+    const statuses = pod.status.containerStatuses ?? [];
+    const main = statuses.find(({ name }) => name === pod.spec.containers[0]?.name);
+    const exit = main?.state?.terminated;
+    const running = statuses.find(({ state }) => state?.running);
+    if (exit?.exitCode !== 0 || running === undefined || !helperName.test(running.name)) continue;
+    if (graph.ageMs(exit.finishedAt) < sidecarPatienceMs) continue;
+    const subject = new Subject(graph, workload, pod, running.name);
+    return {
+      type: 'run-blocked',
+      object: subject.ref,
+      reason: 'NotReady',
+      summary: templated(
+        phrase('{0} is still running after container {1} has completed, so the Job never completes'),
+        subject.name,
+        main!.name,
+      ),
+      evidence: fieldLines(workload.ref, workload.object, 'spec.concurrencyPolicy'),
+      fix: { text: templated(phrase('Make it a native sidecar: an init container with restartPolicy Always')) },
+      confidence: confidence.reported,
+    };
+  }
+  return null;
+}
+
 /** Scheduled runs that `concurrencyPolicy: Forbid` must have skipped before the active one counts as hanging. */
 const skippedMin = 5;
 
@@ -106,6 +139,14 @@ function blockedCause(graph: Graph, workload: Workload): Cause | null {
     evidence: [
       ...lastWords(new Subject(graph, workload, pods.toSorted(newestFirst)[0])).map(logLine),
       ...fieldLines(ref, object, 'spec.schedule'),
+      ...pods
+        .filter(isLive)
+        .flatMap((pod) =>
+          (pod.status.containerStatuses ?? []).map(({ name, state = {} }) =>
+            fieldLine(refOf('Pod', pod), `containerStatuses[name=${name}]`, Object.keys(state).join()),
+          ),
+        )
+        .slice(0, 4),
     ],
     fix: {
       text: templated(phrase('If the run hangs, delete it and set activeDeadlineSeconds')),

@@ -77,7 +77,8 @@ interface Beside {
 export function referencesOf(from: ObjectRef, root: unknown, specPath: string | null = null): Reference[] {
   return (rowsByKind.get(specPath === null ? from.kind : 'PodSpec') ?? []).flatMap(([, pattern, usualKind]) =>
     locate(root, pattern).flatMap(({ path, pointer, value, parent }) => {
-      if (value === '') return [];
+      // The API server adds the volume with the token to every pod.
+      if (value === '' || path.includes('[name=kube-api-access]')) return [];
       const {
         kind = usualKind,
         namespace = from.namespace,

@@ -8,6 +8,7 @@ import { flat, locate, valueAt } from './paths.ts';
 import type { Labels, Service, ServicePort } from './shapes.ts';
 import { Subject } from './subject.ts';
 import {
+  declaredOf,
   entitiesOf,
   isBatch,
   isLive,
@@ -212,7 +213,15 @@ function portMismatch(graph: Graph, service: Service, port: ServicePort, workloa
   const open = [...new Set([...logged, ...declared.map(({ containerPort }) => containerPort), ...probed])];
   if (typeof targetPort === 'number' && hits(targetPort).length === 0) {
     const texts = JSON.stringify([subject.spec.containers, subject.configMaps.map(({ map }) => map.data), listening]);
-    if (open.length === 0 || new RegExp(`\\b${targetPort}\\b`).test(texts)) return null;
+    // Pods that declare no port are strays only beside those of another workload that declare this one.
+    const isStray =
+      demand === 'failing' &&
+      backendsOf(graph, service).some((one) =>
+        locate(declaredOf(one.workload).spec, 'containers.ports.containerPort').some(
+          ({ value }) => value === targetPort,
+        ),
+      );
+    if ((open.length === 0 && !isStray) || new RegExp(`\\b${targetPort}\\b`).test(texts)) return null;
   }
   const [otherProtocol] = isDeclared ? [] : hits(targetPort).map((one) => one.protocol ?? 'TCP');
   return { declared, open, listening, otherProtocol };

@@ -100,7 +100,6 @@ export class Subject {
     const refs = new Map(
       this.references.flatMap(({ to }) => (to.kind === 'ConfigMap' ? [[to.name, to] as const] : [])),
     );
-    refs.delete('kube-root-ca.crt');
     return [...refs.values()].flatMap((ref) => {
       const map = this.graph.find<ConfigMap>(ref);
       return map ? { ref, map } : [];

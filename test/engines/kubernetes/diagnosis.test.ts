@@ -1,8 +1,12 @@
+import { hash } from 'node:crypto';
+import { globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { kept } from '../../../engines/kubernetes/diagnosis/kept.ts';
 import { excerptOf, isPersistent } from '../../../engines/kubernetes/diagnosis/log-lines.ts';
 import type { Condition } from '../../../model/condition.ts';
 import { conditionLines } from '../../../model/condition-lines.ts';
+import { inventoryOf, named } from './objects.ts';
 import { conditionsIn, recording } from './recorded.ts';
 
 /** Twenty faults and seven healthy setups on the example's cluster, each in its own namespace. */
@@ -128,4 +132,33 @@ test('a template and a ConfigMap are kept with their addresses and without their
     expect(JSON.stringify(object)).not.toContain('hunter2');
     expect(JSON.stringify(object)).toContain('"host":"db","port":5432');
   }
+});
+
+describe('the recorded fault cases of the end-to-end suite', () => {
+  const found = conditionsIn(recording('fault-cases'));
+  const folder = join(import.meta.dirname, '../../e2e/kubernetes-cases');
+  // The recording holds no custom resources.
+  const names = globSync('*/case.json', { cwd: folder })
+    .map(dirname)
+    .filter((name) => name !== 'custom-resource-failing');
+
+  test.each(names)('%s', (name) => {
+    const { control, mustName } = JSON.parse(readFileSync(join(folder, name, 'case.json'), 'utf8'));
+    const namespace = `t${hash('sha256', name).slice(0, 6)}x`;
+    const own = found.filter(({ object }) => object.namespace === namespace);
+    const text = own.map(textOf).join('\n').toLowerCase();
+    expect(own.length === 0).toBe(control);
+    expect(mustName.filter((group: string[]) => !group.some((word) => text.includes(word.toLowerCase())))).toEqual([]);
+  });
+});
+
+test('a full quota is a warning only where a rollout needs an extra pod', () => {
+  const quota = { metadata: named('seats'), status: { hard: { pods: '2' }, used: { pods: '2' } } };
+  const warningsWith = (type: string) => {
+    const spec = { strategy: { type }, template: { spec: { containers: [] } } };
+    return inventoryOf({ resourcequotas: [quota], deployments: [{ metadata: named('app'), spec, status: {} }] })
+      .warnings;
+  };
+  expect(warningsWith('RollingUpdate')).toMatchObject([{ kind: 'nearly-used' }]);
+  expect(warningsWith('Recreate')).toEqual([]);
 });

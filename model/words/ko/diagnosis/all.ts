@@ -45,7 +45,13 @@ export const diagnosis = {
   '* calls an address that nothing serves': '*이(가) 서비스되지 않는 주소를 호출함',
   '* blocks traffic that is needed': '*이(가) 필요한 트래픽을 차단함',
   'A run of * failed': '* 실행 실패',
-  '* starts no new runs': '*이(가) 새 실행을 시작하지 않음',
+  'A run of * does not finish': '* 실행이 끝나지 않음',
+  '{0} calls {1}, which is its own pod, where nothing answers':
+    '{0}이(가) 자신의 파드인 {1}을(를) 호출하지만 응답하는 프로세스가 없습니다',
+  '{0} is still running after container {1} has completed, so the Job never completes':
+    '컨테이너 {1}이(가) 완료된 뒤에도 {0}이(가) 실행 중이어서 잡이 완료되지 않습니다',
+  'Make it a native sidecar: an init container with restartPolicy Always':
+    'restartPolicy가 Always인 초기화 컨테이너(네이티브 사이드카)로 바꾸세요',
   'Log: {0}': '로그: {0}',
   'It reads {0}, with the keys {1}': '{0}을(를) 읽습니다(키: {1})',
   'It reads the Secrets {0}': '시크릿 {0}을(를) 읽습니다',
