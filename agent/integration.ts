@@ -9,6 +9,7 @@ import type { Point } from '../model/point.ts';
 import type { Problem } from '../model/problem.ts';
 import type { Scope } from '../model/scope.ts';
 import type { Slo } from '../model/slo.ts';
+import type { LogCause } from '../model/user-cause.ts';
 import type { Say } from '../model/words/language.ts';
 import type { Actuator, CallBudget, Clock, Collector, Kept, Past, Timer } from './ports.ts';
 
@@ -104,6 +105,8 @@ export interface IntegrationContext {
   readonly kept: Kept;
   /** Causes that `causes:` declares from status conditions, for an integration whose objects have them. */
   readonly statusCauses?: readonly StatusCause[];
+  /** Those that it declares from log signatures, for an integration that does not hand over its log lines. */
+  readonly logCauses?: readonly LogCause[];
 }
 
 /** Who only looks keeps nothing. */
@@ -112,7 +115,7 @@ export interface CheckContext extends Omit<IntegrationContext, 'kept'> {
   readonly signal: AbortSignal;
 }
 
-export type ScanContext = Pick<CheckContext, 'clock' | 'timer' | 'pathOf' | 'statusCauses' | 'signal'>;
+export type ScanContext = Pick<CheckContext, 'clock' | 'timer' | 'pathOf' | 'statusCauses' | 'logCauses' | 'signal'>;
 
 export interface Scan {
   /** The most severe first. */

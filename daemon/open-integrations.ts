@@ -70,9 +70,13 @@ export function contextOf(config: Config, ports: IntegrationPorts): Omit<CheckCo
   return { ...ports, clusterId: config.cluster.id, ...surroundingsOf(config) };
 }
 
-export function surroundingsOf({ file, causes = [] }: Config): Pick<CheckContext, 'pathOf' | 'statusCauses'> {
+export function surroundingsOf({
+  file,
+  causes = [],
+}: Config): Pick<CheckContext, 'pathOf' | 'statusCauses' | 'logCauses'> {
   const statusCauses = causes.flatMap(({ id, status }) => (status === undefined ? [] : { id, ...status }));
-  return { pathOf: pathFrom(dirname(file)), statusCauses };
+  const logCauses = causes.flatMap(({ id, log }) => (log === undefined ? [] : { id, ...log }));
+  return { pathOf: pathFrom(dirname(file)), statusCauses, logCauses };
 }
 
 export const pathFrom = (folder: string) => (written: string) => resolve(folder, written.replace(/^~(?=\/)/, homedir));

@@ -9,7 +9,7 @@ const scanTimeoutMs = 90_000;
 export function scanIntegration(
   integration: Integration,
   settings: Record<string, unknown>,
-  context: Pick<ScanContext, 'pathOf' | 'statusCauses'>,
+  context: Pick<ScanContext, 'pathOf' | 'statusCauses' | 'logCauses'>,
 ): Promise<Scan> {
   return inTime(systemTime, scanTimeoutMs, (signal) =>
     integration.scan!(settings, { ...context, ...systemTime, signal }),

@@ -14,3 +14,8 @@ export interface UserCause extends ConditionType {
   readonly log?: LogSignature;
   readonly status?: Omit<StatusCause, 'id'>;
 }
+
+/** A cause from a log signature, for an integration that samples logs itself. Its id is the `type` to report. */
+export interface LogCause extends LogSignature {
+  readonly id: string;
+}

@@ -14,7 +14,7 @@ import { aloneOf } from './run-alone.ts';
 interface Target {
   readonly integration: Integration;
   readonly settings: Record<string, unknown>;
-  readonly context: Pick<ScanContext, 'pathOf' | 'statusCauses'>;
+  readonly context: Pick<ScanContext, 'pathOf' | 'statusCauses' | 'logCauses'>;
 }
 
 /** `homeostat scan`. Exit code 8 with findings. It needs no daemon, and changes nothing. */

@@ -80,7 +80,8 @@ export const kubernetesIntegration: Integration<typeof settings> = {
     const { scanKubernetes } = await import('./scan.ts');
     return scanKubernetes(accessOf(given, context.pathOf), given.namespaces, context);
   },
-  async open({ namespaces, kubelets, repositories, ...given }, { clock, timer, pathOf, kept, statusCauses = [] }) {
+  async open({ namespaces, kubelets, repositories, ...given }, context) {
+    const { clock, timer, pathOf, kept, statusCauses = [], logCauses = [] } = context;
     const [{ kubernetesCollector }, { kubernetesActuator }, { connect }, { PullRequests }, { Reverts }] =
       await Promise.all([
         import('./kubernetes-collector.ts'),
@@ -98,6 +99,7 @@ export const kubernetesIntegration: Integration<typeof settings> = {
       open,
       reverts,
       statusCauses,
+      logCauses,
       pullRequests,
       kubelets,
       namespaces,

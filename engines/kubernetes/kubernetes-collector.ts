@@ -8,7 +8,7 @@ import { Watch, type WatchOptions } from './watch.ts';
 
 export interface KubernetesCollectorOptions
   extends Pick<WatchOptions, 'namespaces' | 'kubelets' | 'clock' | 'timer' | 'reverts'>,
-    Partial<Pick<WatchOptions, 'statusCauses'>> {
+    Partial<Pick<WatchOptions, 'statusCauses' | 'logCauses'>> {
   /** Reads the kubeconfig, and throws where it cannot be used. */
   readonly open: () => Promise<KubernetesApi>;
   readonly pullRequests: PullRequests;

@@ -15,7 +15,7 @@ export async function scanKubernetes(
   configured: readonly string[],
   context: ScanContext,
 ): Promise<Scan> {
-  const { clock, timer, signal, statusCauses = [] } = context;
+  const { clock, timer, signal, statusCauses = [], logCauses = [] } = context;
   const api = await connect(access);
   const namespaces = await namespacesToWatch(api, configured, signal);
   const cluster = new Cluster({ api, clock, timer, namespaces, isListedOnce: true, onChange: () => {} });
@@ -29,7 +29,14 @@ export async function scanKubernetes(
   }
   const trouble = cluster.trouble(clock.nowMs());
   if (trouble !== null) throw new Error(`${api.server}: ${trouble}`);
-  const diagnostician = new Diagnostician(cluster, { api, clock, namespaces, statusCauses, history: { of: () => [] } });
+  const diagnostician = new Diagnostician(cluster, {
+    api,
+    clock,
+    namespaces,
+    statusCauses,
+    logCauses,
+    history: { of: () => [] },
+  });
   const inTime = AbortSignal.any([signal, AbortSignal.timeout(evidenceMs)]);
   const [unread, customError] = await Promise.all([
     diagnostician.readLogs(logBudget, inTime),

@@ -16,7 +16,7 @@ import { conditionOf, type KubernetesObject, type Pod } from './objects.ts';
 import { Usage, type UsageOptions } from './usage.ts';
 import { revisionsOf } from './workloads.ts';
 
-export interface WatchOptions extends UsageOptions, Pick<DiagnosticianOptions, 'statusCauses'> {
+export interface WatchOptions extends UsageOptions, Pick<DiagnosticianOptions, 'statusCauses' | 'logCauses'> {
   readonly history: ChangeHistory;
   readonly reverts: Reverts;
   /** Only the context's namespace is watched, because the others are forbidden. */

@@ -12,6 +12,7 @@ import { routeCause, routeCollections } from './routes.ts';
 import { serviceCause } from './services.ts';
 import type { AnyObject, Service } from './shapes.ts';
 import { conditionLine, conditionsOf, deletionCause, repeatedWarnings, statusCause } from './statuses.ts';
+import { userLogConditions } from './user-log-causes.ts';
 import { workloadCauses } from './workload-causes.ts';
 import { entitiesOf, idOfRef, refOf, resourceOf, rolloutHolds, type Workload } from './workloads.ts';
 
@@ -41,7 +42,7 @@ export function diagnose(graph: Graph): Condition[] {
         first!.cause.type !== 'status-failing' || !declared.some(({ object }) => idOfRef(object) === key),
     )
     .map(([key, same]) => toCondition(graph, key, same));
-  return [...declared, ...conditions]
+  return [...declared, ...userLogConditions(graph), ...conditions]
     .sort((a, b) => (a.severity ?? 3) - (b.severity ?? 3) || (a.key < b.key ? -1 : 1))
     .slice(0, limits.conditions);
 }

@@ -1,5 +1,6 @@
 import type { Clock } from '../../../agent/ports.ts';
 import type { Condition, StatusCause } from '../../../model/condition.ts';
+import type { LogCause } from '../../../model/user-cause.ts';
 import type { KubernetesApi } from '../api.ts';
 import type { KnownObjects } from '../cluster.ts';
 import type { ChangeHistory } from '../history/history.ts';
@@ -15,6 +16,7 @@ export interface DiagnosticianOptions {
   readonly namespaces: readonly string[];
   readonly history: Pick<ChangeHistory, 'of'>;
   readonly statusCauses: readonly StatusCause[];
+  readonly logCauses?: readonly LogCause[];
 }
 
 export interface LogBudget {
@@ -33,7 +35,7 @@ export class Diagnostician {
     this.#options = options;
     this.#objects = objects;
     this.#custom = new CustomResources(options.api, options.namespaces);
-    this.logs = new LogReader(options.api);
+    this.logs = new LogReader(options.api, options.logCauses);
   }
 
   /** @returns how many logs were due and not read */

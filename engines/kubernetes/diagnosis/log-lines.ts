@@ -1,4 +1,5 @@
 import { secretPatterns } from '../../../model/secret-patterns.ts';
+import type { LogCause } from '../../../model/user-cause.ts';
 import { shortened } from './paths.ts';
 import { signatureOf } from './signatures.ts';
 import type { LogExcerpt, LogLine, LogRequest } from './snapshot.ts';
@@ -30,10 +31,18 @@ function isError(text: string, recovers: boolean): boolean {
   return level === 'error' || (!recovers && signatureOf(text) !== undefined);
 }
 
+const holdsAll = (text: string, parts: readonly string[]): boolean =>
+  parts.every((part) => text.toLowerCase().includes(part.toLowerCase()));
+
 const limits = { errors: 30, last: 4, lineLength: 320, scannedLength: 2_000 } as const;
 
 /** @param text lines that each start with their RFC 3339 timestamp, as the kubelet returns them */
-export function excerptOf(request: LogRequest, text: string, readAtMs: number): LogExcerpt {
+export function excerptOf(
+  request: LogRequest,
+  text: string,
+  readAtMs: number,
+  causes: readonly LogCause[] = [],
+): LogExcerpt {
   const lines = text.split('\n').flatMap((line) => {
     const [, time = '', rest = ''] = /^(\d{4}-\S+) (.*)/.exec(line.slice(0, limits.scannedLength)) ?? [];
     // biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes start with ESC
@@ -57,6 +66,12 @@ export function excerptOf(request: LogRequest, text: string, readAtMs: number): 
     errors: errors.map(shown),
     last: lines.slice(-limits.last).map(shown),
     listening: listening ? shown(listening).text : null,
+    matches: causes.flatMap((cause) => {
+      const found = lines.filter(
+        (line) => readAtMs - line.atMs <= cause.withinMs && holdsAll(line.text, cause.contains),
+      );
+      return found.length >= cause.atLeast ? { cause, last: shown(found.at(-1)!) } : [];
+    }),
   });
 }
 

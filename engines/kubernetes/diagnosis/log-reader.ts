@@ -1,3 +1,4 @@
+import type { LogCause } from '../../../model/user-cause.ts';
 import { ApiError, type KubernetesApi } from '../api.ts';
 import { pathOf } from '../collections.ts';
 import { excerptOf, isOngoing } from './log-lines.ts';
@@ -8,12 +9,14 @@ const limits = { lines: 100, bytes: 131_072, excerptsPerWorkload: 8, keptMs: 3_6
 /** Reads the ends of container logs, and keeps a short excerpt of each. */
 export class LogReader {
   readonly #api: KubernetesApi;
+  readonly #causes: readonly LogCause[];
   readonly #byOwner = new Map<string, readonly LogExcerpt[]>();
   /** Whether the API server has refused a read for lack of permission. */
   isForbidden = false;
 
-  constructor(api: KubernetesApi) {
+  constructor(api: KubernetesApi, causes: readonly LogCause[] = []) {
     this.#api = api;
+    this.#causes = causes;
   }
 
   of(owner: string): readonly LogExcerpt[] {
@@ -56,7 +59,7 @@ export class LogReader {
     const before = all.find(
       (one) => one.pod === request.pod && one.container === request.container && one.previous === request.previous,
     );
-    const read = excerptOf(request, text ?? '', nowMs);
+    const read = excerptOf(request, text ?? '', nowMs, this.#causes);
     // A container that has just restarted has an empty log; what the run before wrote still explains it.
     const stays = before !== undefined && read.last.length === 0 && request.isFailing;
     const continues = before !== undefined && isOngoing(before) && isOngoing(read);

@@ -1,4 +1,5 @@
 import type { ObjectChange, ObjectRef, StatusCause } from '../../../model/condition.ts';
+import type { LogCause } from '../../../model/user-cause.ts';
 import type { KnownObjects } from '../cluster.ts';
 import type { AnyObject } from './shapes.ts';
 
@@ -33,6 +34,8 @@ export interface LogExcerpt extends LogRequest {
   readonly last: readonly LogLine[];
   /** The line in which the program says where it listens. */
   readonly listening: string | null;
+  /** The signatures of the configuration that it meets, each with its newest line. */
+  readonly matches: readonly { readonly cause: LogCause; readonly last: LogLine }[];
 }
 
 export interface CustomObject extends AnyObject {

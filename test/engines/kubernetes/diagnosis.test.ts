@@ -162,3 +162,22 @@ test('a full quota is a warning only where a rollout needs an extra pod', () => 
   expect(warningsWith('RollingUpdate')).toMatchObject([{ kind: 'nearly-used' }]);
   expect(warningsWith('Recreate')).toEqual([]);
 });
+
+describe('a log signature of the configuration', () => {
+  const cause = { id: 'stock-slow', contains: ['STOCKROOM', 'timed out'], atLeast: 3, withinMs: 300_000 };
+  const found = (more: object) =>
+    conditionsIn(recorded, {}, [{ ...cause, ...more }]).filter(({ type }) => type === cause.id);
+
+  test('is a suspected cause of the workload whose pod logs it', () => {
+    expect(found({})).toMatchObject([{ object: { name: 'picker', container: 'app' }, suspected: true }]);
+    expect(textOf(found({})[0])).toContain('timed out');
+  });
+
+  test('is quiet while the lines are too few or too old', () => {
+    expect([found({ atLeast: 101 }), found({ withinMs: 1 }), found({ contains: ['stockroom', 'ledger'] })]).toEqual([
+      [],
+      [],
+      [],
+    ]);
+  });
+});

@@ -11,6 +11,7 @@ import { logRequests } from '../../../engines/kubernetes/diagnosis/log-requests.
 import type { Snapshot } from '../../../engines/kubernetes/diagnosis/snapshot.ts';
 import { idOf, type KubernetesObject } from '../../../engines/kubernetes/objects.ts';
 import type { Condition } from '../../../model/condition.ts';
+import type { LogCause } from '../../../model/user-cause.ts';
 
 /** Objects and logs as a real API server returned them. A collection that is absent cannot be read. */
 export interface Recording {
@@ -23,7 +24,11 @@ export interface Recording {
 export const recording = (name: string): Recording =>
   JSON.parse(gunzipSync(readFileSync(join(import.meta.dirname, `${name}.json.gz`))).toString());
 
-export function conditionsIn({ nowMs, objects: given, logs }: Recording, more: Partial<Snapshot> = {}): Condition[] {
+export function conditionsIn(
+  { nowMs, objects: given, logs }: Recording,
+  more: Partial<Snapshot> = {},
+  logCauses: readonly LogCause[] = [],
+): Condition[] {
   const byId = (name: string, all: KubernetesObject[]) =>
     new Map(all.map((one) => [idOf(one), kept(name as never, one)]));
   const held = new Map(Object.entries(given).map(([name, all]) => [name, byId(name, all)]));
@@ -34,7 +39,7 @@ export function conditionsIn({ nowMs, objects: given, logs }: Recording, more: P
   } as KnownObjects;
   const snapshot = { objects, nowMs, custom: [], statusCauses: [], logsOf: () => [], changesOf: () => [], ...more };
   const excerpts = logRequests(new Graph(snapshot)).map((one) =>
-    excerptOf(one, logs[`${one.pod}/${one.container}/${one.previous}`] ?? '', nowMs),
+    excerptOf(one, logs[`${one.pod}/${one.container}/${one.previous}`] ?? '', nowMs, logCauses),
   );
   const byOwner = Map.groupBy(excerpts, ({ owner }) => owner);
   return diagnose(new Graph({ ...snapshot, logsOf: (owner) => byOwner.get(owner) ?? [] }));
