@@ -132,8 +132,8 @@ export type ActionAnswer<Detail = string> =
   | { readonly status: 'ok'; readonly detail: Detail }
   /** Nothing was changed. */
   | { readonly status: 'refused'; readonly detail: Detail }
-  /** Some of it took effect, and the rest will not. */
-  | { readonly status: 'partial'; readonly detail: Detail }
+  /** Some of it took effect, and the rest will not; if it is `resumable`, the same call again goes on with the rest. */
+  | { readonly status: 'partial'; readonly detail: Detail; readonly resumable?: true }
   /** It may or may not have happened. */
   | { readonly status: 'unknown'; readonly detail: Detail };
 

@@ -30,6 +30,7 @@ data:
       recovery:
         setAside:
         - targetsAtOnce
+      scope: namespace
       targetsAtOnce: 3
     mode: observe
     name: homeostat

@@ -339,3 +339,8 @@ export interface Inventory extends Entities, Pick<InventoryPart, PlainList> {
   /** With the integration that objects; absent where none does. */
   readonly objections?: readonly (Objection & { readonly by: string })[];
 }
+
+/** Runs, is attached to its network, and its health check (where it has one) passes. */
+export function isReady({ state, ready, networkAttached }: Instance): boolean {
+  return state === 'running' && ready !== false && networkAttached;
+}

@@ -47,6 +47,8 @@ export interface PlanStep {
   /** Stored before acting. Null only with a reason. */
   readonly undo: ActionSpec | null;
   readonly undoReason: Statement | null;
+  /** CEL conditions on its target that must hold, within `timeoutMs`, before the next step begins. */
+  readonly until?: readonly string[];
 }
 
 export interface Verification {
@@ -145,6 +147,11 @@ export interface Plan {
   readonly trust?: Hearsay;
   /** Hex SHA-256 over playbook, steps, checks, verification and footprint. */
   readonly planHash: string;
+}
+
+/** Whether a step prepares later ones. Its `until` verifies it; the plan's checks and verification are about the other steps. */
+export function isPreparation({ until }: { readonly until?: readonly string[] | undefined }): boolean {
+  return until !== undefined;
 }
 
 /** Whether all that a plan does is to call a person. */

@@ -159,6 +159,8 @@ export interface Signal {
   readonly metric: string | null;
   /** First moment at which the evidence points to the fault. */
   readonly sinceMs: number;
+  /** For how long it was found in the episodes shortly before this one; absent unless it is flapping. */
+  readonly flappedMs?: number;
   /** null while it is raised. */
   readonly clearedAtMs: number | null;
   /** Detector's own scale, larger is stranger; robust z where there is one. */

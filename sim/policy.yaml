@@ -18,7 +18,7 @@ limits:
   oneFailureDomainAtATime: true
   changeBudget: { perTarget: 2 per 30m, perCluster: 12 per 1h }
   dataAge: { max: 30s }
-  storm: { unhealthyOver: "40%", atLeast: 3 }
+  storm: { unhealthyOver: "40%", atLeast: 3, allowReschedule: true }
   recovery: { setAside: [storm, targetsAtOnce, changeBudget, oneFailureDomainAtATime] }   # these do not hold back starting what is down (docs/recovery.md)
   personQuiet: 3m
   breaker: { failed: 2, ineffective: 2, within: 6h }
@@ -41,6 +41,12 @@ rules:
     effect: auto
     actions: [workload.scale]
     when: target.role == "worker" && plan.to >= 2.0 && plan.change <= 4.0
+    why: Bounded, cheap, and taken back as easily.
+
+  - id: scale-to-the-load
+    effect: auto
+    actions: [workload.scale]
+    when: target.role == "worker" && diagnosis.cause == "load-surge" && plan.to >= 2.0 && plan.change <= 12.0
     why: Bounded, cheap, and taken back as easily.
 
   - id: second-gateway

@@ -56,12 +56,14 @@ import {
 import { OwnModels } from './models/own-models.ts';
 import type { Exclusions } from './signals/exclusions.ts';
 import { type Finding, type Scene, signalIdOf, withoutTrust } from './signals/finding.ts';
+import { accumulateFlaps, type Episodes } from './signals/flapping.ts';
 import type { SignalTracks } from './signals/lifecycle.ts';
 import { raisedSignals, trackFindings } from './signals/lifecycle.ts';
 
 /** Everything that detectors remember from tick to tick. Owned by the loop. */
 export interface Analysis {
   readonly tracks: SignalTracks;
+  readonly episodes: Episodes;
   readonly known: KnownInstances;
   readonly starts: StartHistory;
   readonly leaders: LeaderHistory;
@@ -104,6 +106,7 @@ export interface AnalysisResult {
 export function createAnalysis(own = new OwnModels()): Analysis {
   return {
     tracks: new Map(),
+    episodes: new Map(),
     known: new Map(),
     starts: new Map(),
     leaders: new Map(),
@@ -258,7 +261,7 @@ export function analyze(
     ...findImplausible(scene),
     ...findCollapse(scene),
   ];
-  const changed = trackFindings(analysis.tracks, findings, nowMs);
+  const changed = accumulateFlaps(analysis.episodes, trackFindings(analysis.tracks, findings, nowMs), nowMs);
   // The condition that explains a signal is raised with it, before each of its symptoms opens an incident.
   if (changed.length > 0)
     changed.push(...trackFindings(analysis.tracks, conditionsIn(analysis, scene, 'engine'), nowMs));

@@ -1,9 +1,8 @@
 import { timesCost } from '../../model/cost.ts';
-import type { Node } from '../../model/inventory.ts';
+import { isReady, type Node } from '../../model/inventory.ts';
 import { stated } from '../../model/statement.ts';
 import { isMeant } from '../guard/capacity-schema.ts';
 import { doerOf } from '../monitor/owners.ts';
-import { isReady } from '../plan/condition-facts.ts';
 import { slotMs } from './load-forecast.ts';
 import { membersFor, membersFull, withinBounds } from './members-for.ts';
 import { doneTo, type Move } from './move.ts';

@@ -1,7 +1,6 @@
 import { type EntityRef, entityKey } from '../../model/entity.ts';
-import type { Queue, Workload } from '../../model/inventory.ts';
+import { isReady, type Queue, type Workload } from '../../model/inventory.ts';
 import { consumersOf, type Topology } from '../monitor/topology.ts';
-import { isReady } from '../plan/condition-facts.ts';
 import { Meter, membersOf, type Sight, sumOf } from './sight.ts';
 
 /** What the load of a workload is measured by. */

@@ -2,7 +2,7 @@ import type { Action } from '../../model/action.ts';
 import { type ActionSpec, halfOf } from '../../model/actions.ts';
 import type { ActionId, DecisionId, EntityRef } from '../../model/entity.ts';
 import type { PullRequest } from '../../model/inventory.ts';
-import type { Plan, PlanStep, PredictedEffect } from '../../model/plan.ts';
+import { isPreparation, type Plan, type PlanStep, type PredictedEffect } from '../../model/plan.ts';
 import type { ReasonCode } from '../../model/reason-codes.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import { quoted, type Statement, stated } from '../../model/statement.ts';
@@ -187,9 +187,10 @@ export function enter(execution: Execution, phase: Phase, atMs: number): void {
   execution.nextAtMs = atMs;
 }
 
-/** Targets of the plan's steps, each once. */
+/** What the plan's checks and verification are about, each once. */
 export function targetsOf(plan: Plan): readonly EntityRef[] {
-  const byKey = new Map(plan.steps.map(({ action }) => [`${action.target.kind}/${action.target.id}`, action.target]));
+  const steps = plan.steps.filter((step) => !isPreparation(step));
+  const byKey = new Map(steps.map(({ action }) => [`${action.target.kind}/${action.target.id}`, action.target]));
   return [...byKey.values()];
 }
 

@@ -14,6 +14,7 @@ import {
   readBackAgain,
   readFactsAgain,
   refuseStep,
+  resumeStep,
   stopPartWay,
   type Transition,
   takeEffect,
@@ -44,7 +45,7 @@ export { resumeExecutions } from './resume.ts';
  *
  * Undoing runs through the same phases with purpose `undo`, step by step from the last one that took effect. A step that
  * is read back as half done runs through them with purpose `finish`, where something can finish it. No answer in time
- * counts as `no-facts` or `unknown`. Nothing new is begun while the lease is not held.
+ * counts as `no-facts` or `unknown`. After a step with `until`, `checking` repeats until those conditions hold. Nothing new is begun while the lease is not held.
  */
 type Happening = 'facts' | 'no-facts' | CallAnswer['status'];
 
@@ -116,6 +117,8 @@ export function onActionAnswer(
     }
     return takeLateAnswer(executions, actionId, answer, context);
   }
+  if (answer.status === 'partial' && answer.resumable && execution.purpose !== 'finish')
+    return turn(executions, execution, context, (t) => resumeStep(t, detailOf(answer)));
   return happen(executions, execution, context, answer.status, detailOf(answer));
 }
 

@@ -1,9 +1,11 @@
 import type { Action, ActionState } from '../../model/action.ts';
 import { type ActionName, halfOf } from '../../model/actions.ts';
 import { type ActionId, type EntityRef, entityKey } from '../../model/entity.ts';
+import { isPreparation } from '../../model/plan.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { answerDueAtMs, callTimeoutMs } from './ask.ts';
+import { awaitPreparation } from './await-preparation.ts';
 import { type Execution, enter, explain, specOf, stepOf, type Turn, targetsOf } from './execution.ts';
 import { endStopped, endUndone, finish } from './finish.ts';
 import { awaitLateAnswer } from './late-answers.ts';
@@ -38,6 +40,7 @@ export const judgeAndAct: Transition = (turn) => {
   }
   const step = stepOf(execution);
   const { plan, purpose } = execution;
+  if (awaitPreparation(turn)) return;
   if (isNoLongerNeeded(turn)) {
     nextStep(turn);
     return;
@@ -74,7 +77,7 @@ function isNoLongerNeeded({ execution, context }: Turn): boolean {
   const { plan, purpose, stepIndex, actionsSent } = execution;
   const { target } = stepOf(execution).action;
   const isTouched = plan.steps.slice(0, stepIndex).some(({ action }) => isSame(action.target, target));
-  if (purpose !== 'apply' || actionsSent === 0 || isTouched) return false;
+  if (purpose !== 'apply' || actionsSent === 0 || isTouched || isPreparation(stepOf(execution))) return false;
   return plan.checks.some((check) => context.evaluate(check, target).value === false);
 }
 
@@ -83,7 +86,11 @@ function waitOrStop(turn: Turn, { effect, rule, why, retryAfterMs }: Verdict): v
   const { execution, context } = turn;
   const step = stepOf(execution);
   const retryAtMs = context.nowMs + Math.max(againMs, retryAfterMs ?? 0);
-  if (effect === 'deny' && retryAfterMs !== null && retryAtMs <= execution.stepBeganAtMs + step.timeoutMs) {
+  const { call } = execution;
+  // What the last call of a resumed step has replaced may still be starting.
+  const isResumed = call?.stepId === step.id && call.purpose === execution.purpose && call.ok === false;
+  const passes = retryAfterMs !== null || (isResumed && rule === 'limits.keepHealthy');
+  if (effect === 'deny' && passes && retryAtMs <= execution.stepBeganAtMs + step.timeoutMs) {
     execution.nextAtMs = retryAtMs;
     return;
   }
@@ -137,7 +144,7 @@ function isStartedWithNext({ plan, purpose, stepIndex }: Execution): boolean {
   const next = plan.steps[stepIndex + 1];
   if (purpose !== 'apply' || next === undefined || plan.blastRadius.healthyInstances.length > 0) return false;
   const isSent = plan.steps.slice(0, stepIndex + 1).some(({ action }) => isSame(action.target, next.action.target));
-  if (isSent) return false;
+  if (isSent || isPreparation(plan.steps[stepIndex]!)) return false;
   return [plan.steps[stepIndex]!, next].every(({ action, undo }) => startsOne.has(action.name) && undo === null);
 }
 
@@ -179,7 +186,7 @@ export const takeEffect: Transition = (turn, detail) => {
 
 /** The engine has what this step wants of it. */
 function takenUp(turn: Turn): void {
-  turn.execution.applied.push(turn.execution.stepIndex);
+  markApplied(turn.execution);
   nextStep(turn);
 }
 
@@ -205,9 +212,25 @@ export const stopPartWay: Transition = (turn, detail) => {
   recordCall(turn, 'answered', false, detail);
   execution.lastEffectAtMs = context.nowMs;
   const why = explain('STEP_PARTIAL', ofStep(execution, detail));
-  if (execution.purpose === 'apply') execution.applied.push(execution.stepIndex);
+  if (execution.purpose === 'apply') markApplied(execution);
   fail(turn, { result: 'error', why });
 };
+
+/** The engine has done what fits into one call. The step is judged and sent again while its timeout lasts. */
+export const resumeStep: Transition = (turn, detail) => {
+  const { execution, context } = turn;
+  if (context.nowMs >= execution.stepBeganAtMs + stepOf(execution).timeoutMs) {
+    stopPartWay(turn, detail);
+    return;
+  }
+  recordCall(turn, 'answered', false, detail);
+  markApplied(execution);
+  enter(execution, 'checking', context.nowMs);
+};
+
+function markApplied({ applied, stepIndex }: Execution): void {
+  if (!applied.includes(stepIndex)) applied.push(stepIndex);
+}
 
 /** Whoever carried it out is gone: what is left is done now, for nobody else would. */
 export const finishStep: Transition = (turn, detail) => {

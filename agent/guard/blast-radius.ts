@@ -8,6 +8,8 @@ import { type Taken, takenBy } from './taken.ts';
 export interface BlastFacts extends Pick<ClusterFacts, 'inventory' | 'unhealthyInstances'> {
   /** Instances that plans in flight take: an engine that chooses will choose others. */
   readonly takenInFlight?: ReadonlySet<string>;
+  /** Instances that a scale-in is known to remove before any other. */
+  readonly removedFirst?: ReadonlySet<string>;
 }
 
 /**
@@ -64,7 +66,7 @@ function chosenByEngine(taken: Taken, gone: ReadonlySet<string>, facts: BlastFac
   const members = indexInventory(facts.inventory).instancesOfWorkload.get(workloadId) ?? [];
   const grouped = new Set(facts.inventory.replicaGroups.flatMap((group) => group.members.map((one) => one.instanceId)));
   const costs = (id: string) => !facts.unhealthyInstances.has(id) && !gone.has(id);
-  const cost = (id: string) => (costs(id) ? 2 : 0) + (grouped.has(id) ? 1 : 0);
+  const cost = (id: string) => (facts.removedFirst?.has(id) ? 4 : 0) + (costs(id) ? 2 : 0) + (grouped.has(id) ? 1 : 0);
   const ids = members.map((member) => member.id).sort((a, b) => cost(b) - cost(a) || (a < b ? -1 : 1));
   return ids.slice(0, count);
 }

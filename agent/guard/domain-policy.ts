@@ -50,7 +50,10 @@ function read(platform: Policy, text: string): Narrowing | Statement {
   const compiled = compilePolicy(JSON.stringify({ version: 1, name, people, timezone, ...own.value }), 'policy');
   if (!compiled.ok) return wrong(compiled.problems);
   const named = Object.entries(compiled.policy.limits).filter(([limit]) => limit in own.value.limits);
-  const limits = { ...platform.limits, ...Object.fromEntries(named) };
+  // A cluster must not loosen, by its own scope, a limit that the platform or a team has written.
+  const isScoped = ['targetsAtOnce', 'oneFailureDomainAtATime'].some((limit) => limit in own.value.limits);
+  const scope = isScoped ? compiled.policy.limits.scope : platform.limits.scope;
+  const limits = { ...platform.limits, scope, ...Object.fromEntries(named) };
   // Planned capacity sets aside limits of the platform, and none that a team has written.
   const isStricter = ['changeBudget', 'keepHealthy', 'capacityAtOnce'].some((limit) => limit in own.value.limits);
   return {

@@ -71,7 +71,7 @@ export function prepare(input: Supposed): Judged {
   const given = withActions(input);
   const inFlight = facts.inFlight.flatMap((other) => other.steps.map((step) => step.action));
   const takenInFlight = new Set(inFlight.flatMap((action) => takenBy(action, facts.inventory).instanceIds));
-  const seen = { ...facts, takenInFlight };
+  const seen = { ...facts, takenInFlight, removedFirst: failedAdditions(input) };
   const { actions } = given;
   return {
     ...given,
@@ -79,4 +79,13 @@ export function prepare(input: Supposed): Judged {
     oneByOne: takenOneByOne(actions, seen),
     takenInFlight,
   };
+}
+
+/**
+ * Replicas that came after a plan was made and do not serve. Undoing its scale-out removes these: engines take the newest
+ * replicas or the unready ones first, and these are both.
+ */
+function failedAdditions({ plan: { footprint }, purpose, facts }: Supposed): ReadonlySet<string> {
+  if (purpose !== 'undo' || footprint.members.length === 0) return new Set();
+  return facts.unhealthyInstances.difference(new Set(footprint.members));
 }

@@ -6,6 +6,7 @@ import type { ClusterEvent } from '../../model/observation.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import { controlRecord } from '../../model/record.ts';
+import type { Signal } from '../../model/signal.ts';
 import { quoted, type Statement, stated } from '../../model/statement.ts';
 import type { Check, Mode, Verdict } from '../../model/verdict.ts';
 import type { Analysis } from '../analyze/analyze.ts';
@@ -133,7 +134,7 @@ function clusterFacts(agent: GuardScope, plan: Plan, nowMs: number): ClusterFact
     paused: knowledge.paused,
     stop: agent.guard.stop,
     lease: agent.guard.lease,
-    causeSinceMs: causeSinceMs(agent, plan, nowMs),
+    causeSinceMs: causeSinceMs(agent, plan, nowMs, ({ sinceMs, flappedMs = 0 }) => sinceMs - flappedMs),
     someoneCanAnswer: options.someoneCanAnswer,
     silences: silencesOf(monitor, unheard(agent, plan, nowMs)),
     unmatched: unmatchedMembers(monitor),
@@ -170,6 +171,7 @@ export function causeSinceMs(
   agent: GuardScope,
   { incidentId, cause }: Pick<Plan, 'incidentId' | 'cause'>,
   nowMs: number,
+  onsetOf = (signal: Signal): number => signal.sinceMs,
 ) {
   const { incidents, signals, diagnoses } = agent.knowledge;
   const incident = incidents.get(incidentId);
@@ -180,7 +182,7 @@ export function causeSinceMs(
   const ranked = diagnoses.get(incidentId)?.causes.find(({ kind, entity }) => kind === cause.kind && isSame(entity));
   const evidence = new Set(ranked?.evidenceFor.map(({ signalId }) => signalId));
   const speaking = about.filter(({ id }) => evidence.has(id));
-  const sinceMs = Math.min(...(speaking.length > 0 ? speaking : about).map((signal) => signal.sinceMs));
+  const sinceMs = Math.min(...(speaking.length > 0 ? speaking : about).map(onsetOf));
   return Number.isFinite(sinceMs) ? sinceMs : (incident?.openedAtMs ?? nowMs);
 }
 

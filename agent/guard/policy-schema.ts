@@ -73,6 +73,12 @@ const approval = z.strictObject({
 
 const limits = z.strictObject({
   targetsAtOnce: count.default(1).describe('maximum number of distinct targets, counting plans in flight'),
+  scope: z
+    .enum(['cluster', 'namespace'])
+    .default('cluster')
+    .describe(
+      'where plans in flight count toward `targetsAtOnce` and `oneFailureDomainAtATime`; one on a node counts everywhere',
+    ),
   capacityAtOnce: ratio
     .default(0.5)
     .describe('maximum share of a workload whose healthy members may be taken out of service at once'),
@@ -120,6 +126,10 @@ const limits = z.strictObject({
       unhealthyOver: ratio.default(0.4).describe('share of all instances'),
       atLeast: count.default(3).describe('minimum number of unhealthy instances'),
       effect: restraint.default('deny'),
+      allowReschedule: z
+        .boolean()
+        .default(false)
+        .describe('the loss of one node or one zone does not hold back draining the lost nodes'),
     })
     .prefault({})
     .describe('restricts actions while much of the cluster, across several workloads, is unhealthy'),

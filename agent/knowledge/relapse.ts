@@ -44,6 +44,7 @@ function relapsedTargets({ outcome, plan: earlier }: Pick<Ended, 'outcome' | 'pl
   if (outcome?.result !== 'succeeded' || isPage(earlier) || plan.trust === 'pushed') return [];
   // Load that goes on rising needs one change after the other.
   if (isPlanned(plan) || earlier.cause.kind !== plan.cause.kind) return [];
+  if (rollsBackAnotherVersion(earlier, plan)) return [];
   const sinceMs = plan.atMs - outcome.atMs;
   if (sinceMs <= 0 || sinceMs > (external.has(plan.cause.kind) ? stableMs : relapseMs)) return [];
   const targets = earlier.steps.map(({ action }) => action.target.id);
@@ -55,6 +56,14 @@ function relapsedTargets({ outcome, plan: earlier }: Pick<Ended, 'outcome' | 'pl
   const isBack =
     entityKey(earlier.cause.entity) === entityKey(entity) && (!exits.has(entity.id) || recurred(entity.id));
   return isBack ? targets : [];
+}
+
+/** A second bad release says nothing against the rollback of the first. The undo of a rollback names the version that it removes. */
+function rollsBackAnotherVersion(earlier: Plan, later: Plan): boolean {
+  const [first, second] = [earlier, later].map(({ steps: [step] }) =>
+    step?.undo?.name === 'workload.rollback' ? step.undo.params.toVersion : null,
+  );
+  return first !== null && second !== null && first !== second;
 }
 
 /** Whether an exit shows that the start which was verified at some instant did not help. */

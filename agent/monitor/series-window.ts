@@ -115,6 +115,11 @@ export function freshnessMs(store: SeriesStore, id: SeriesId, nowMs: number): nu
   return at === null ? Number.POSITIVE_INFINITY : Math.max(0, nowMs - at);
 }
 
+/** A span that holds a sample even where one scrape was lost, and is at least `leastMs`. */
+export function sampleSpanMs(store: SeriesStore, id: SeriesId, leastMs: number): number {
+  return Math.max(leastMs, 2.2 * store.cadenceMs[id]!);
+}
+
 /** Share of the samples that the series' own cadence promises over the last `overMs`, 0..1; null before a cadence is known. */
 export function completenessRatio(store: SeriesStore, id: SeriesId, nowMs: number, overMs: number): number | null {
   const cadenceMs = store.cadenceMs[id]!;

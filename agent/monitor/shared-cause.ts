@@ -1,12 +1,10 @@
-import type { Instance, Workload } from '../../model/inventory.ts';
+import { type Instance, isReady, type Workload } from '../../model/inventory.ts';
 import type { Topology } from './topology.ts';
 
 /* Replicas that turn unready together more likely share a cause than hang each for its own (docs/adr/0049). */
 
 /** The first group of restarts is at most this large, and at most half of the replicas. */
 const firstGroupMax = 3;
-
-export const isReady = ({ state, ready }: Instance): boolean => state === 'running' && ready !== false;
 
 /** How many running replicas may be restarted at once: never all, and twice as many as are ready again. */
 export function restartGroupMax(replicas: readonly Instance[]): number {

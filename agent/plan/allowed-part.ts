@@ -1,5 +1,5 @@
 import { type EntityKey, entityKey } from '../../model/entity.ts';
-import type { Plan, PlanStep } from '../../model/plan.ts';
+import { isPreparation, type Plan, type PlanStep } from '../../model/plan.ts';
 import type { Check } from '../../model/verdict.ts';
 import { type GuardScope, isRecovery, obstaclesTo } from '../guard/guard.ts';
 import { pastActions } from '../knowledge/past-actions.ts';
@@ -9,7 +9,7 @@ import { finishPlan, type PlanDraft, type ProposeInput } from './propose.ts';
 import { targetsInTheWay } from './ready-first.ts';
 
 /** The same playbook's draft for the same cause, with fewer targets; undefined where none is left. */
-export type Redraft = (targets: Pick<ProposeInput, 'without' | 'only'>) => PlanDraft | undefined;
+export type Redraft = (targets: Pick<ProposeInput, 'without' | 'only' | 'increaseMax'>) => PlanDraft | undefined;
 
 /** Groups that are tried, one after the other, until one has no blocked target. */
 const groupsMax = 5;
@@ -19,16 +19,24 @@ const asPlan = (draft: PlanDraft) => finishPlan(draft, 'D-0', 0);
 
 /** Of a plan for several targets the part that may run, where the whole may not. */
 export function allowedPart(agent: GuardScope, whole: PlanDraft, redraft: Redraft, nowMs: number): PlanDraft {
-  if (new Set(whole.steps.map(keyOf)).size < 2) return whole;
+  if (new Set(whole.steps.map(keyOf)).size < 2 || whole.steps.some(isPreparation)) return whole;
   const { draft, without } = withoutBlocked(agent, whole, redraft, nowMs);
   const plan = asPlan(draft);
-  const only = isRecovery(agent, plan) ? targetsThatFit(agent, plan, nowMs) : null;
+  const isDivisible = isRecovery(agent, plan) || drainsOnlyDeadNodes(agent, plan);
+  const only = isDivisible ? targetsThatFit(agent, plan, nowMs) : null;
   const part = only === null ? undefined : redraft({ without, only });
   if (part === undefined) return draft;
   // A member cannot become ready before its group has a quorum, which may take the members that are still to be started.
   return leavesQuorumForLater(agent, part, draft)
     ? { ...part, verification: { ...part.verification, expect: runs } }
     : part;
+}
+
+function drainsOnlyDeadNodes({ monitor }: GuardScope, { steps }: Plan): boolean {
+  const { nodes } = topologyOf(monitor.inventory!);
+  return steps.every(
+    ({ action }) => action.name === 'node.drain' && nodes.get(action.target.id)?.state === 'not-ready',
+  );
 }
 
 const runs = ['instance.state(target) == "running" || instance.state(target) == "starting"'];

@@ -80,11 +80,6 @@ export function instanceIn(facts: ConditionFacts, id: string): Instance {
   return instance;
 }
 
-/** Runs, and its health check (where it has one) passes. */
-export function isReady(instance: Instance): boolean {
-  return instance.state === 'running' && instance.ready !== false && instance.networkAttached;
-}
-
 export function jobIn(facts: ConditionFacts, id: string) {
   const job = topologyIn(facts).jobs.get(id);
   if (job === undefined) throw new NoData(stated('entity-unknown', { kind: 'job', id }));

@@ -1,5 +1,5 @@
 import { type EntityRef, entityKey } from '../../model/entity.ts';
-import { instanceStates } from '../../model/inventory.ts';
+import { instanceStates, isReady } from '../../model/inventory.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import { keepsLosingLead } from '../analyze/live/cluster-state.ts';
 import { currentLevel } from '../analyze/live/current-level.ts';
@@ -8,12 +8,13 @@ import { comparedMetric, outlierScore } from '../analyze/live/peers.ts';
 import { silentSinceMs } from '../analyze/live/silent-readers.ts';
 import { theilSen, thin } from '../analyze/live/statistics.ts';
 import { isKnown } from '../monitor/inventory-index.ts';
+import { lostFailureDomain } from '../monitor/lost-domain.ts';
 import { inSyncOf } from '../monitor/needs.ts';
 import type { SeriesId } from '../monitor/series-store.ts';
 import { findSeries, lastValue } from '../monitor/series-store.ts';
 import { freshnessMs, ratePerSecond, readWindow, type SeriesWindow } from '../monitor/series-window.ts';
 import type { ConditionFacts, ConditionFunction, EntityValue } from './condition-facts.ts';
-import { instanceIn, isReady, NoData, nodeIn, topologyIn } from './condition-facts.ts';
+import { instanceIn, NoData, nodeIn, topologyIn } from './condition-facts.ts';
 import { mitigationFunctions } from './generic/functions.ts';
 import { expectReporting, groupsOf, inEveryGroup, isWhole } from './group-facts.ts';
 import { jobFunctions } from './job-functions.ts';
@@ -264,6 +265,11 @@ const entities: ConditionFunction[] = [
     signature: 'node.ready(Entity): bool',
     means: 'the engine calls the node ready',
     call: (facts, entity) => nodeIn(facts, entity.node).state === 'ready',
+  },
+  {
+    signature: 'node.lostAlone(Entity): bool',
+    means: 'it is down and not cordoned, alone or with its whole zone, while all other schedulable nodes are ready',
+    call: (facts, entity) => lostFailureDomain(topologyIn(facts).inventory).has(nodeIn(facts, entity.node).id),
   },
   {
     signature: 'node.shows(Entity, string): bool',

@@ -45,6 +45,9 @@ function isSame(draft: PlanDraft, past: Decision): boolean {
   // Who restarts members in turn is not done after the first.
   if (plan.cause.kind === 'planned-restart' && outcome?.result === 'succeeded') return false;
   if (plan.incidentId !== draft.incidentId || plan.playbook !== draft.playbook) return false;
+  // The nodes of a zone are handled a few at a time: each has tries of its own.
+  if (draft.cause.entity.kind === 'zone' && draft.steps.every(({ action }) => action.target.kind === 'node'))
+    return Object.keys(draft.footprint.targets).some((key) => key in plan.footprint.targets);
   if (!startsStopped(draft)) return entityKey(plan.cause.entity) === entityKey(draft.cause.entity);
   // A group names one instance as its cause, whose crash loop says nothing about starting the others.
   const hadItInVain = (id: string) =>

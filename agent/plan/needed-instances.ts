@@ -1,10 +1,10 @@
 import type { EntityRef } from '../../model/entity.ts';
-import type { Queue } from '../../model/inventory.ts';
+import { isReady, type Queue } from '../../model/inventory.ts';
 import { stated } from '../../model/statement.ts';
 import { findSeries, lastValue } from '../monitor/series-store.ts';
-import { freshnessMs, ratePerSecond } from '../monitor/series-window.ts';
+import { freshnessMs, ratePerSecond, sampleSpanMs } from '../monitor/series-window.ts';
 import { queuesReadBy } from '../monitor/topology.ts';
-import { type ConditionFacts, isReady, NoData, topologyIn } from './condition-facts.ts';
+import { type ConditionFacts, NoData, topologyIn } from './condition-facts.ts';
 
 /** Rates are taken over this: long enough for two samples, short enough to see the start of a surge, ms. */
 const rateOverMs = 20_000;
@@ -80,19 +80,14 @@ function expectedPerS(facts: ConditionFacts, queueId: string): number {
 export function paceOf(facts: ConditionFacts, entity: EntityRef, metric: string): number {
   const { monitor, nowMs } = facts;
   const id = seriesOf(facts, entity, metric);
-  const pace = ratePerSecond(monitor.series, id, nowMs, spanMs(monitor, id));
+  const pace = ratePerSecond(monitor.series, id, nowMs, sampleSpanMs(monitor.series, id, rateOverMs));
   if (pace === null) throw new NoData(stated('few-samples-of', { metric, entity: entity.id }));
   return pace;
 }
 
-/** With a long scrape interval, long enough to hold a sample even where one was lost. */
-function spanMs({ series }: ConditionFacts['monitor'], id: number): number {
-  return Math.max(rateOverMs, 2.2 * series.cadenceMs[id]!);
-}
-
 function seriesOf({ monitor, nowMs }: ConditionFacts, entity: EntityRef, metric: string) {
   const id = findSeries(monitor.series, entity, metric);
-  if (id === null || freshnessMs(monitor.series, id, nowMs) > spanMs(monitor, id))
+  if (id === null || freshnessMs(monitor.series, id, nowMs) > sampleSpanMs(monitor.series, id, rateOverMs))
     throw new NoData(stated('metric-unknown', { metric, entity: entity.id }));
   return id;
 }

@@ -19,6 +19,7 @@ import { pictureOf } from '../monitor/picture.ts';
 import type { StepLog } from '../step-log.ts';
 import { type AdviceOptions, seekAdvice, takeAdvice } from './advise/advise.ts';
 import { isInAdviceWindow, plansToOffer, preferredPlan } from './advise/preference.ts';
+import { allowedIncrease } from './allowed-increase.ts';
 import { allowedPart, type Redraft } from './allowed-part.ts';
 import { chooseRehearsed } from './choose.ts';
 import { currentDecision, type Deliberation, deliberationOf, type Planner } from './deliberation.ts';
@@ -29,10 +30,11 @@ import type { Playbook } from './playbook.ts';
 import { byPriors } from './priors.ts';
 import type { PlanDraft } from './propose.ts';
 import { finishPlan, proposePlans } from './propose.ts';
-import { inOrder, rootsFirst } from './ready-first.ts';
+import { handoverFirst, inOrder, rootsFirst } from './ready-first.ts';
 import { mayPlan } from './reverts.ts';
 import { credible, hasStaleRehearsal } from './stale-rehearsal.ts';
 import { standsAsAsked } from './standing-question.ts';
+import { isStopgapInsufficient, withoutRunning } from './stopgap.ts';
 
 /** How long the twin may take before the plan goes on without it, ms. */
 const rehearsalPatienceMs = 10_000;
@@ -68,6 +70,7 @@ export function makePlans(agent: PlannerScope, log: StepLog, nowMs: number, inpu
 function deliberate(agent: PlannerScope, log: StepLog, nowMs: number): void {
   for (const incident of openIncidents(agent.knowledge)) {
     const deliberation = deliberationOf(agent.planner, incident.id);
+    if (isStopgapInsufficient(agent, incident, deliberation, nowMs)) deliberation.current = null;
     if (isUnderWay(agent, deliberation, nowMs)) continue;
     if (silencedUntilMs(agent.knowledge, incident.id) > nowMs) {
       dropCurrent(agent, log, deliberation, nowMs, stated('incident-silenced'));
@@ -123,6 +126,10 @@ function withoutUnsettled(
   if (last === null || !isSettling(last, nowMs)) return drafts;
   // A call or a cordon touches nothing that would have to settle.
   if (last.plan.risk === 'safe') return drafts.filter((draft) => !isPage(draft));
+  // A handover is followed by the drain that has waited for it.
+  const drains = ({ steps }: PlanDraft) => steps.some(({ action }) => action.name === 'node.drain');
+  if (last.plan.steps.every(({ action }) => action.name === 'replica.transfer-leader') && drafts.some(drains))
+    return drafts.filter(drains);
   const did = new Set(last.plan.steps.map(({ action }) => action.name));
   const to = new Set(last.plan.steps.map(({ action }) => entityKey(action.target)));
   const isNextInLine = (draft: PlanDraft) =>
@@ -152,7 +159,7 @@ function proposeFor(
   const able = incident.pendingRecovery
     ? []
     : withoutVain(agent.knowledge, draftsFor(agent, incident, diagnosis, nowMs));
-  const drafts = withoutUnsettled(agent, able, last, nowMs);
+  const drafts = withoutUnsettled(agent, withoutRunning(agent, able), last, nowMs);
   if (drafts.length === 0) {
     deliberation.drafts = [];
     if (last !== null && isSettling(last, nowMs)) return;
@@ -160,7 +167,8 @@ function proposeFor(
     return;
   }
   const ranked = byPriors(drafts, agent.planner.priors, pastActions(agent.knowledge, nowMs));
-  const plans = inOrder(agent, rootsFirst(agent, plansOf(agent, ranked, last), nowMs), nowMs);
+  const due = handoverFirst(agent, rootsFirst(agent, plansOf(agent, ranked, last), nowMs), nowMs);
+  const plans = inOrder(agent, due, nowMs);
   adopt(agent, log, deliberation, plans, nowMs);
 }
 
@@ -180,10 +188,13 @@ function draftsFor(agent: PlannerScope, incident: Incident, diagnosis: Diagnosis
     const own = playbooks.filter(({ name }) => name === draft.playbook);
     const isOwn = ({ cause }: PlanDraft) => entityKey(cause.entity) === entityKey(draft.cause.entity);
     const redraft: Redraft = (targets) => proposePlans({ ...about, playbooks: own, ...targets }).drafts.find(isOwn);
-    return allowedPart(agent, draft, redraft, nowMs);
+    const isReducible = own.some(({ steps }) => steps.some(({ reducible }) => reducible));
+    return (isReducible ? allowedIncrease : allowedPart)(agent, draft, redraft, nowMs);
   });
-  const generic = agent.guard.policy.genericMitigations ? genericDrafts({ ...about, playbooks }, knowledge) : [];
-  return [...diagnosed.filter((draft) => mayPlan(draft, agent.guard.policy)), ...generic];
+  const planned = diagnosed.filter((draft) => mayPlan(draft, agent.guard.policy));
+  if (!agent.guard.policy.genericMitigations) return planned;
+  const partOf = (draft: PlanDraft, redraft: Redraft) => allowedPart(agent, draft, redraft, nowMs);
+  return [...planned, ...genericDrafts({ ...about, playbooks }, knowledge, partOf)];
 }
 
 /** Drafts as the next decision would have them; the one that is decided on already stays what it is. */

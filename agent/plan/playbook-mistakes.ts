@@ -22,6 +22,7 @@ export function playbookMistakes(text: Text): Mistake[] {
       ...paramMistakes(text, step, ['steps', i, 'params']),
       ...metricMistakes(step, ['steps', i, 'predict', 'metric']),
       ...undoMistakes(text, step, ['steps', i, 'action']),
+      ...optionMistakes(step, i === text.steps!.length - 1, ['steps', i]),
     ]),
     ...requireMistakes(text),
     ...triggerMistakes(text),
@@ -46,6 +47,11 @@ function expressionMistakes(text: Text): Mistake[] {
     ...(text.diagnose?.of ?? []).map((one, i): Expression => [one, ['diagnose', 'of', i]]),
     ...(text.checks ?? []).map((one, i): Expression => [one, ['checks', i]]),
     ...(text.verify?.expect ?? []).map((one, i): Expression => [one, ['verify', 'expect', i]]),
+    ...(text.steps ?? []).flatMap((step, i) =>
+      (['when', 'until'] as const).flatMap((key) =>
+        (step?.[key] ?? []).map((one, j): Expression => [one, ['steps', i, key, j]]),
+      ),
+    ),
   ];
   const numbers: Expression[] = [
     ...Object.entries(text.params ?? {}).flatMap(([name, param]): Expression[] =>
@@ -109,6 +115,19 @@ function paramMistakes(text: Text, { params = {} }: StepText, path: Path): Mista
     const hint = t`number parameters: ${numbers.join(', ') || t`none`}`;
     return [{ code: 'PLAYBOOK_PARAMETER', message, hint, path: [...path, key] }];
   });
+}
+
+function optionMistakes({ action, when, until, reducible }: StepText, isLast: boolean, path: Path): Mistake[] {
+  const mistake = (key: string, message: string, hint: string): Mistake[] => [
+    { code: 'PLAYBOOK_PARAMETER', message, hint, path: [...path, key] },
+  ];
+  if (isLast && until !== undefined)
+    return mistake('until', t`no step follows that could wait`, t`move the conditions to verify.expect`);
+  if (isLast && when !== undefined)
+    return mistake('when', t`the last step cannot be skipped`, t`move the conditions to checks`);
+  if (reducible === true && action !== undefined && action !== 'workload.scale')
+    return mistake('reducible', t`only workload.scale can be reduced`, t`remove reducible`);
+  return [];
 }
 
 function metricMistakes({ predict }: StepText, path: Path): Mistake[] {

@@ -33,7 +33,9 @@ export const selectors = {
     "The workloads that the trigger's roles name and that have instances on the cause, a node or a zone, or are the cause",
   'alone-there': 'The workloads of which every instance is on the cause, a node or a zone',
   'mostly-there':
-    "The first workload outside replica groups that has more than half of its replicas on the cause's node",
+    "Workloads outside replica groups that have more than half of their replicas on the cause's node, up to `maxItems`",
+  'nodes-down':
+    'The one node or zone that is down, where the cause is part of it: its nodes with movable instances, up to `maxItems`',
   'groups-led': 'The replica groups that the cause, or an instance of its node, leads',
   outdated:
     "Of the instances of the cause's workload that do not work and have another version than they should, the last",
@@ -77,6 +79,20 @@ const step = z.strictObject({
     .default({})
     .describe('those of the action; `$name` is a number parameter'),
   timeout: durationMs.describe('how long the action may take'),
+  when: z.array(condition).min(1).optional().describe('a target for which these do not all hold skips the step'),
+  until: z
+    .array(condition)
+    .min(1)
+    .optional()
+    .describe(
+      'the next step waits, up to `timeout`, for these; they replace `checks` and `verify.expect` for this step',
+    ),
+  reducible: z
+    .boolean()
+    .default(false)
+    .describe(
+      'for `workload.scale`: where the rules do not allow the whole increase, plan the largest that they allow',
+    ),
   predict: predict.optional().describe('what is expected of it, to stand beside what was measured'),
 });
 
@@ -140,8 +156,13 @@ const playbookSchema = z.strictObject({
     })
     .describe('how success is measured'),
   undo: z
-    .union([z.strictObject({ reason: z.string().min(10) }), z.strictObject({ action: z.literal('inverse') })])
-    .describe('`action: inverse`, or the `reason` why there is no way back'),
+    .union([
+      z.strictObject({ reason: z.string().min(10) }),
+      z.strictObject({ action: z.literal('inverse'), reason: z.string().min(10).optional() }),
+    ])
+    .describe(
+      '`action: inverse`, or the `reason` why there is no way back; with both, steps that have an inverse are undone',
+    ),
   drill: z
     .strictObject({
       scenario: z.string().describe('a scenario file beside the playbook'),

@@ -24,6 +24,11 @@ export interface PlaybookStep {
   /** Literals, or `$name` for a number parameter. */
   readonly params: Readonly<Record<string, string | number | null>>;
   readonly timeoutMs: number;
+  readonly when?: readonly string[] | undefined;
+  readonly until?: readonly string[] | undefined;
+  readonly reducible: boolean;
+  /** null: it is undone by its inverse. */
+  readonly noUndoReason: string | null;
   readonly predict: {
     readonly metric: string;
     readonly of: 'target' | 'queue';
@@ -71,8 +76,6 @@ export interface Playbook {
     readonly inconclusive: 'page' | 'hold';
     readonly afterwards: 'keep' | 'undo';
   };
-  /** null: every step is undone by its inverse. */
-  readonly noUndoReason: string | null;
   readonly drill: { readonly scenario: string } | null;
   readonly tests: readonly PlaybookTest[];
   /** The gravest of its actions. */
@@ -132,7 +135,7 @@ function compile(text: PlaybookText, file: string): Playbook {
     },
     diagnose: text.diagnose,
     checks: text.checks,
-    steps: text.steps.map(compileStep),
+    steps: text.steps.map((step) => compileStep(step, text.undo)),
     verify: {
       afterMs: text.verify.after,
       withinMs: text.verify.within,
@@ -140,7 +143,6 @@ function compile(text: PlaybookText, file: string): Playbook {
       inconclusive: text.verify.inconclusive,
       afterwards: text.verify.afterwards,
     },
-    noUndoReason: 'reason' in text.undo ? text.undo.reason : null,
     drill: text.drill === undefined ? null : { scenario: text.drill.scenario },
     tests: text.tests.map((test) => ({ ...test, expect: test.expect === 'abstain' ? null : test.expect.plan })),
     risk: risks[Math.max(...text.steps.map((step) => risks.indexOf(actionCatalogue[step.action].risk)))]!,
@@ -152,14 +154,19 @@ function isFallback({ playbook, trigger, steps }: PlaybookText): boolean {
   return trigger.fallback ?? (playbook === 'page-a-person' && steps.every(({ action }) => action === 'person.page'));
 }
 
-function compileStep(step: PlaybookText['steps'][number]): PlaybookStep {
+function compileStep(step: PlaybookText['steps'][number], undo: PlaybookText['undo']): PlaybookStep {
   const { predict } = step;
+  const isUndone = 'action' in undo && actionCatalogue[step.action].inverse !== null;
   return {
     id: step.id,
     each: step.each,
     action: step.action,
     params: step.params,
     timeoutMs: step.timeout,
+    when: step.when,
+    until: step.until,
+    reducible: step.reducible,
+    noUndoReason: isUndone ? null : (undo.reason ?? null),
     predict:
       predict === undefined
         ? null

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { ActionSpec, RiskClass } from '../../model/actions.ts';
 import { type DecisionId, type EntityKey, type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Diagnosis, Incident, RankedCause } from '../../model/incident.ts';
-import { isPage, type Plan, type PlanStep } from '../../model/plan.ts';
+import { isPage, isPreparation, type Plan, type PlanStep } from '../../model/plan.ts';
 import { quoted, stated } from '../../model/statement.ts';
 import type { Analysis } from '../analyze/analyze.ts';
 import { unhealthyInstances } from '../analyze/unhealthy.ts';
@@ -44,6 +44,8 @@ export interface ProposeInput {
   readonly without?: ReadonlySet<EntityKey>;
   /** Of the targets that remain, those whose turn it is; all where it is absent. */
   readonly only?: ReadonlySet<EntityKey>;
+  /** Replicas that a reducible step adds at most. */
+  readonly increaseMax?: number;
 }
 
 export interface Proposals {
@@ -66,7 +68,16 @@ export function proposePlans(input: ProposeInput): Proposals {
       if (draft !== null) drafts.push(draft);
     }
   }
-  return { drafts: withoutDoubles(rank(drafts)) };
+  return { drafts: withoutDoubles(rank(withoutShadowed(drafts, input.playbooks))) };
+}
+
+/** Where a playbook for one engine acts on the same targets in the same way, the general one has nothing to add. */
+function withoutShadowed(drafts: readonly PlanDraft[], playbooks: readonly Playbook[]): readonly PlanDraft[] {
+  if (drafts.length < 2) return drafts;
+  const specific = new Set(playbooks.filter(({ trigger }) => trigger.engine !== null).map(({ name }) => name));
+  const actionsOf = ({ steps }: PlanDraft) => canonicalJson(steps.map(({ action }) => action));
+  const covered = new Set(drafts.filter(({ playbook }) => specific.has(playbook)).map(actionsOf));
+  return drafts.filter((draft) => specific.has(draft.playbook) || isPage(draft) || !covered.has(actionsOf(draft)));
 }
 
 /** Several causes may ask for the same: then the surest speaks for it. */
@@ -176,7 +187,7 @@ function isFor(
 
 /** Every step for every target that may have it: what stands in the way of one target is no reason to leave the others. */
 function bindSteps(
-  { diagnosis, without, only, atOnce }: ProposeInput,
+  { diagnosis, without, only, atOnce, increaseMax }: ProposeInput,
   playbook: Playbook,
   cause: RankedCause,
   topology: Topology,
@@ -194,17 +205,32 @@ function bindSteps(
       playbook,
       topology,
       atOnce: most,
+      maxItems: param.maxItems,
       without,
     });
     if (targets.length > param.maxItems) return null;
-    const bound = targets
+    const due = targets.filter((target) => allHold(step.when ?? [], target, facts));
+    if (step.when !== undefined && due.length === 0) continue;
+    const bound = due
       .filter((target) => !without?.has(entityKey(target)) && (only?.has(entityKey(target)) ?? true))
       .map((target) => bindStep(playbook, step, target, targets.length > 1, topology, facts))
-      .filter((one) => one !== null);
+      .filter((one) => one !== null)
+      .map((one) => (step.reducible ? reduced(one, increaseMax, topology) : one));
     if (bound.length === 0) return null;
     steps.push(...bound.map((one) => withStopTimeout(one, topology, facts.signals)));
   }
   return steps;
+}
+
+function allHold(conditions: readonly string[], target: EntityRef, facts: ConditionFacts): boolean {
+  return conditions.every((condition) => evaluateCondition(condition, target, facts).value === true);
+}
+
+function reduced(step: PlanStep, increaseMax: number | undefined, { workloads }: Topology): PlanStep {
+  const { action } = step;
+  if (increaseMax === undefined || action.name !== 'workload.scale') return step;
+  const to = Math.min(action.params.to, (workloads.get(action.target.id)?.desired ?? 0) + increaseMax);
+  return { ...step, action: { ...action, params: { to } } };
 }
 
 function bindStep(
@@ -215,11 +241,11 @@ function bindStep(
   topology: Topology,
   facts: ConditionFacts,
 ): PlanStep | null {
-  if (playbook.checks.some((check) => evaluateCondition(check, target, facts).value !== true)) return null;
+  if (!isPreparation(step) && !allHold(playbook.checks, target, facts)) return null;
   const params = bindParams(playbook, step, target, facts);
   const action = params === null ? null : bindAction(step.action, target, params, topology);
   if (action === null) return null;
-  const { noUndoReason } = playbook;
+  const { noUndoReason, until } = step;
   const inverse = noUndoReason === null ? inverseOf(action, topology) : { undo: null, reason: quoted(noUndoReason) };
   return {
     id: several ? `${step.id}-${target.id}` : step.id,
@@ -228,6 +254,7 @@ function bindStep(
     predict: predictedEffect(step, target, topology, facts),
     undo: inverse.undo,
     undoReason: inverse.reason,
+    ...(until !== undefined && { until }),
   };
 }
 

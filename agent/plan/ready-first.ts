@@ -2,6 +2,7 @@ import { type EntityKey, entityKey } from '../../model/entity.ts';
 import { isGeneric, isPage, type Plan, type PlanStep } from '../../model/plan.ts';
 import type { Check } from '../../model/verdict.ts';
 import { causeSinceMs, type GuardScope, isRecovery, obstaclesTo } from '../guard/guard.ts';
+import { indexInventory } from '../monitor/inventory-index.ts';
 
 /** A denial that passes by itself within this time holds nobody up, ms. */
 const soonMs = 60_000;
@@ -55,6 +56,24 @@ function readyFirst(agent: GuardScope, plans: readonly Plan[], nowMs: number): r
   }
   const rank = (plan: Plan) => (own.get(plan) === waits.change ? waits.change : (ofCause.get(causeOf(plan)) ?? 0));
   return [...changes.toSorted((a, b) => rank(a) - rank(b)), ...plans.filter(isPage)];
+}
+
+/**
+ * Stopping a leader costs an election, and under load its followers may lack its last entries. Where the leader can be handed
+ * over soon, plans that drain its node wait for that.
+ */
+export function handoverFirst(agent: GuardScope, plans: readonly Plan[], nowMs: number): readonly Plan[] {
+  const drained = ({ steps }: Plan) =>
+    steps.flatMap(({ action }) => (action.name === 'node.drain' ? action.target.id : []));
+  if (plans.every((plan) => drained(plan).length === 0)) return plans;
+  const { instances, nodes } = indexInventory(agent.monitor.inventory!);
+  const leaving = plans.flatMap((plan) => {
+    const nodeIds = plan.steps.flatMap(({ action }) =>
+      action.name === 'replica.transfer-leader' ? (instances.get(action.params.from)?.nodeId ?? []) : [],
+    );
+    return nodeIds.length > 0 && waitFor(obstaclesTo(agent, plan, nowMs)) === waits.nothing ? nodeIds : [];
+  });
+  return plans.filter((plan) => !drained(plan).some((id) => leaving.includes(id) && nodes.get(id)?.state === 'ready'));
 }
 
 /** An incident has one decision at a time: a start that waits for its roots must not keep their start from being chosen. */

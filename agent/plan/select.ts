@@ -1,8 +1,9 @@
 import type { EntityKey, EntityKind, EntityRef } from '../../model/entity.ts';
 import type { RankedCause } from '../../model/incident.ts';
-import type { Instance, WorkloadRole } from '../../model/inventory.ts';
+import { type Instance, isReady, type WorkloadRole } from '../../model/inventory.ts';
+import { lostFailureDomain } from '../monitor/lost-domain.ts';
 import { inSyncOf, lackOf } from '../monitor/needs.ts';
-import { isReady, restartGroupMax } from '../monitor/shared-cause.ts';
+import { restartGroupMax } from '../monitor/shared-cause.ts';
 import type { Topology } from '../monitor/topology.ts';
 import { producersOf, queuesReadBy } from '../monitor/topology.ts';
 import { EntityValue } from './condition-facts.ts';
@@ -17,11 +18,12 @@ export interface Selection {
   readonly topology: Topology;
   /** How many instances may be started at once now. */
   readonly atOnce: number;
+  readonly maxItems: number;
   /** Instances that are blocked, and take no place in a group. */
   readonly without?: ReadonlySet<EntityKey> | undefined;
 }
 
-/** The entities of a kind that a selector finds, in the order of their ids. */
+/** The entities of a kind that a selector finds, in the order of their ids unless it ranks them. */
 export function selectEntities(selector: Selector, kind: EntityKind, from: Selection): EntityRef[] {
   if (selector === 'changed' && kind === 'resource') return idsOf(selector, from);
   const found = new Set(
@@ -29,7 +31,7 @@ export function selectEntities(selector: Selector, kind: EntityKind, from: Selec
       .filter((ref) => ref.kind === kind && ref.id !== '')
       .map((ref) => ref.id),
   );
-  return [...found].sort().map((id) => ({ kind, id }));
+  return (selector === 'nodes-down' ? [...found] : [...found].sort()).map((id) => ({ kind, id }));
 }
 
 function idsOf(selector: Selector, from: Selection): EntityRef[] {
@@ -79,7 +81,9 @@ function idsOf(selector: Selector, from: Selection): EntityRef[] {
         .map((id): EntityRef => ({ kind: 'workload', id }));
     }
     case 'mostly-there':
-      return mostlyOn(here.node, topology).slice(0, 1);
+      return mostlyOn(here.node, topology).slice(0, from.maxItems);
+    case 'nodes-down':
+      return nodesDown(placeOf(cause.entity, here), topology).slice(0, from.maxItems);
     case 'oldest':
       return oldestOf(here.workload, topology);
     case 'outdated':
@@ -110,6 +114,19 @@ function instancesIn(place: EntityRef, { inventory, nodes, instancesOfWorkload }
   const zones = inventory.zones.filter(({ id, siteId }) => (place.kind === 'site' ? siteId : id) === place.id);
   const ids = new Set(zones.map(({ id }) => id));
   return inventory.instances.filter(({ nodeId }) => ids.has(nodes.get(nodeId ?? '')?.zoneId ?? ''));
+}
+
+/** The lost node or zone that a place is part of. Nodes with a workload's last replica, or with members of replica groups, come first. */
+function nodesDown(place: EntityRef, topology: Topology): EntityRef[] {
+  const lost = lostFailureDomain(topology.inventory);
+  const isLost = ({ nodeId }: Instance) => lost.has(nodeId ?? '');
+  if (!instancesIn(place, topology).some(isLost)) return [];
+  const urgency = ({ id, workloadId }: Instance) =>
+    2 * Number(topology.instancesOfWorkload.get(workloadId)?.every(isLost)) + Number(topology.groupsOfInstance.has(id));
+  const stranded = topology.inventory.instances
+    .filter((instance) => isLost(instance) && !instance.pinned)
+    .toSorted((a, b) => urgency(b) - urgency(a));
+  return [...new Set(stranded.map(({ nodeId }) => nodeId ?? ''))].map((id) => ({ kind: 'node', id }));
 }
 
 function stoppedIn(place: EntityRef, topology: Topology): Instance[] {

@@ -1,8 +1,8 @@
-import type { Queue } from '../../model/inventory.ts';
+import { isReady, type Queue } from '../../model/inventory.ts';
 import { stated } from '../../model/statement.ts';
 import { median } from '../analyze/live/statistics.ts';
 import { consumersOf, queuesWrittenBy } from '../monitor/topology.ts';
-import { type ConditionFacts, isReady, NoData, topologyIn } from './condition-facts.ts';
+import { type ConditionFacts, NoData, topologyIn } from './condition-facts.ts';
 import { paceOf, workOf } from './needed-instances.ts';
 
 /** Partitions are never dealt out quite evenly; a reader with this much more to do than the others has a hot key. */

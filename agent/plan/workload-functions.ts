@@ -1,14 +1,8 @@
+import { isReady } from '../../model/inventory.ts';
 import { stated } from '../../model/statement.ts';
 import { workloadsNeededBy } from '../monitor/needs.ts';
 import { findSeries, lastValue } from '../monitor/series-store.ts';
-import {
-  type ConditionFacts,
-  type ConditionFunction,
-  EntityValue,
-  isReady,
-  NoData,
-  topologyIn,
-} from './condition-facts.ts';
+import { type ConditionFacts, type ConditionFunction, EntityValue, NoData, topologyIn } from './condition-facts.ts';
 import { keepsUp, neededInstances } from './needed-instances.ts';
 import { beyondOneReader, isReadEvenly, sentIsRead } from './sent-load.ts';
 
@@ -34,6 +28,15 @@ export const workloadFunctions: ConditionFunction[] = [
     signature: 'workload.ready(string): double',
     means: 'instances that run and are ready',
     call: (facts, id) => members(facts, id).filter(isReady).length,
+  },
+  {
+    signature: 'workload.readyOnOpenNodes(string): double',
+    means: 'instances that are ready on nodes that are ready and not cordoned',
+    call: (facts, id) =>
+      members(facts, id).filter((instance) => {
+        const node = topologyIn(facts).nodes.get(instance.nodeId ?? '');
+        return isReady(instance) && node?.state === 'ready' && !node.cordoned;
+      }).length,
   },
   {
     signature: 'workload.members(string): double',

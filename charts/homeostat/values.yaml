@@ -10,13 +10,13 @@ imagePullSecrets: []
 # A new version that decides beside the one above and does nothing; `homeostat shadow` lists where they differ.
 shadowImage: ''
 
-# As in policy.yaml. Without `rules` those of rules.yaml for the mode hold.
+# As in policy.yaml. Without `rules` those of rules.yaml for the mode hold, and `autonomous` also sets `genericMitigations`.
 policy:
   timezone: UTC
   people:
     oncall: { users: ['token:local'] }    # whoever may `kubectl exec` in its pod
   limits:
-    # Without `targetsAtOnce` the chart writes 3, and `recovery: { setAside: [targetsAtOnce] }` unless you write `recovery`.
+    # Without `targetsAtOnce` the chart writes 3, `scope: namespace`, and `recovery: { setAside: [targetsAtOnce] }` unless you write `recovery`.
     # A limit that you write here also binds the recovery from an outage, until you name it there (docs/recovery.md).
     personQuiet: 5m
 

@@ -83,6 +83,7 @@ people:
 approval: { from: [oncall], need: 1, expires: 10m }
 
 limits:
+  scope: namespace              # ${t`a plan in one namespace does not hold up another`}
   # ${t`These limits do not hold back starting what is down. Every other limit or window that you write here does.`}
   recovery: { setAside: [storm, targetsAtOnce, changeBudget] }
 

@@ -8,4 +8,5 @@ export const dockerActions = [
   'instance.reconnect-network',
   'workload.scale',
   'workload.set-resources',
+  'workload.rollback',
 ] as const satisfies readonly ActionName[];

@@ -16,7 +16,9 @@ import {
 import { Lifecycles } from './lifecycles.ts';
 import type { RemovedContainers } from './removed.ts';
 import { readBackResources, setResources } from './resources.ts';
+import { readBackRollback, rollBack } from './rollback.ts';
 import { readBackScale, scaleWorkload } from './scale.ts';
+import type { VersionHistory } from './versions.ts';
 
 export interface DockerActuatorOptions {
   /** Label that the cluster's containers carry, such as `homeostat.cluster=orders-local`; others are never touched. */
@@ -28,6 +30,8 @@ export interface DockerActuatorOptions {
   readonly removed?: Pick<RemovedContainers, 'of' | 'missed'>;
   /** The collector's, which has heard the stop signals. */
   readonly lifecycles?: Lifecycles;
+  /** The collector's; without it nothing is rolled back. */
+  readonly versions?: VersionHistory | undefined;
 }
 
 type Doable = Extract<ActionSpec, { name: (typeof dockerActions)[number] }>;
@@ -64,7 +68,9 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
         ? refused(`not begun within ${call.timeoutMs} ms`)
         : unknown(`the engine has not answered within ${call.timeoutMs} ms`),
     );
-    const work = perform(opened as Call<Doable>, lastAddressOf).catch((error) => answerOfError(error, opened));
+    const work = perform(opened as Call<Doable>, lastAddressOf, options.versions).catch((error) =>
+      answerOfError(error, opened),
+    );
     return Promise.race([work, late]);
   };
 
@@ -89,7 +95,11 @@ function isDoable(spec: ActionSpec): spec is Doable {
   return dockerActions.some((name) => name === spec.name);
 }
 
-function perform(call: Call<Doable>, lastAddressOf: (instanceId: string) => string | null): Promise<ActionAnswer> {
+function perform(
+  call: Call<Doable>,
+  lastAddressOf: (instanceId: string) => string | null,
+  versions: VersionHistory | undefined,
+): Promise<ActionAnswer> {
   const { spec } = call;
   switch (spec.name) {
     case 'instance.restart':
@@ -104,6 +114,8 @@ function perform(call: Call<Doable>, lastAddressOf: (instanceId: string) => stri
       return scaleWorkload({ ...call, spec });
     case 'workload.set-resources':
       return setResources({ ...call, spec });
+    case 'workload.rollback':
+      return rollBack({ ...call, spec }, versions);
   }
 }
 
@@ -123,6 +135,8 @@ function inspectEffect(call: Call<Doable>, intendedAtMs: number): Promise<Action
       return readBackScale({ ...call, spec });
     case 'workload.set-resources':
       return readBackResources({ ...call, spec });
+    case 'workload.rollback':
+      return readBackRollback({ ...call, spec });
   }
 }
 

@@ -12,6 +12,7 @@ import { type HeardUntil, type LogStreams, logStreams } from './log-streams.ts';
 import { type ClusterReader, clusterReader } from './reader.ts';
 import type { RemovedContainers } from './removed.ts';
 import { type StatsStreams, type StatsTarget, statsStreams } from './stats-streams.ts';
+import type { VersionHistory } from './versions.ts';
 import { readWorkerMetrics } from './worker-metrics.ts';
 
 export interface DockerCollectorOptions {
@@ -28,6 +29,8 @@ export interface DockerCollectorOptions {
   readonly intervalMs?: number;
   /** How long a container counts as terminating after its stop signal, at least. */
   readonly shutdownGraceMs?: number | undefined;
+  /** Where earlier versions are noted; without it no workload has one to roll back to. */
+  readonly versions?: VersionHistory | undefined;
 }
 
 export interface DockerCollector extends Collector {
@@ -61,7 +64,14 @@ interface Watch {
  */
 export function dockerCollector(options: DockerCollectorOptions): DockerCollector {
   const docker = lazyDocker(options.address, options.calls ?? null);
-  const reader = clusterReader(docker, options.label, options.clock, options.kept ?? null, options.shutdownGraceMs);
+  const reader = clusterReader(
+    docker,
+    options.label,
+    options.clock,
+    options.kept ?? null,
+    options.shutdownGraceMs,
+    options.versions,
+  );
   let sink: ((batch: readonly Observation[]) => void) | null = null;
   let stopWatching = (): void => {};
   const emit = (batch: readonly Observation[]): void => {

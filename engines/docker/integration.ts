@@ -16,6 +16,10 @@ const settings = z.object({
     .describe(
       'how long a container is left alone after its stop signal, unless its own stop time-out is longer; default 10m',
     ),
+  rollback: z
+    .boolean()
+    .optional()
+    .describe('whether `workload.rollback` may recreate stateless containers as they were under the previous version'),
 });
 
 /** `key=value` that the containers of the cluster carry. */
@@ -50,11 +54,13 @@ export const dockerIntegration: Integration<typeof settings> = {
     return checkDocker(given.socketPath, labelOf(given, clusterId), signal);
   },
   async open(given, { clusterId, clock, timer, calls, kept }) {
-    const [{ dockerCollector }, { dockerActuator }] = await Promise.all([
+    const [{ dockerCollector }, { dockerActuator }, { VersionHistory }] = await Promise.all([
       import('./docker-collector.ts'),
       import('./docker-actuator.ts'),
+      import('./versions.ts'),
     ]);
-    const shared = { label: labelOf(given, clusterId), address: { socketPath: given.socketPath } };
+    const versions = given.rollback ? new VersionHistory() : undefined;
+    const shared = { label: labelOf(given, clusterId), address: { socketPath: given.socketPath }, versions };
     const collector = dockerCollector({ ...shared, clock, timer, calls, kept, shutdownGraceMs: given.shutdownGrace });
     const { lastAddressOf, removed, lifecycles } = collector;
     const actuator = dockerActuator({ ...shared, lastAddressOf, removed, lifecycles });

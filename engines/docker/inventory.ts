@@ -161,7 +161,7 @@ function toWorkloads(containers: readonly ContainerSettings[], missed: readonly 
       role: roleOf(newest),
       desired: desiredOf(own, gone),
       version: versionOf(newest),
-      previousVersion: own.map(versionOf).findLast((version) => version !== versionOf(newest)) ?? null,
+      previousVersion: null,
       labels: {},
     };
   });

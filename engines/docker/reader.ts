@@ -11,6 +11,7 @@ import { type Endpoint, type EnginePicture, readPicture, toEndpoint, toInventory
 import { Lifecycles } from './lifecycles.ts';
 import { pastEvents } from './past-events.ts';
 import { RemovedContainers } from './removed.ts';
+import type { VersionHistory } from './versions.ts';
 import { workloadChanges } from './workload-changes.ts';
 
 export type Reading =
@@ -51,11 +52,13 @@ export function clusterReader(
   clock: Clock,
   kept: Kept | null,
   shutdownGraceMs?: number,
+  versions?: VersionHistory,
 ): ClusterReader {
   const memory: Memory = {
     history: containerHistory(),
     removed: new RemovedContainers(kept),
     lifecycles: new Lifecycles(kept && keptSection(kept, 'lifecycles'), shutdownGraceMs),
+    versions,
     addresses: new Map(),
     members: null,
     ignored: new Set(),
@@ -91,6 +94,7 @@ export function clusterReader(
 }
 
 interface Memory extends Pick<ClusterReader, 'history' | 'removed' | 'lifecycles'> {
+  readonly versions: VersionHistory | undefined;
   readonly addresses: Map<string, string>;
   /** As of the last snapshot; null before the first. */
   members: readonly ContainerInspectInfo[] | null;
@@ -119,6 +123,7 @@ function take(memory: Memory, seen: EnginePicture, observedAtMs: number): Cluste
   const changes = before && workloadChanges({ before, now: members, removed }, observedAtMs);
   removed.forget(memory.ignored);
   removed.note(members, observedAtMs);
+  memory.versions?.note(members, (id) => removed.of(id).length > 0);
   history.keep(memberIds);
   for (const container of members) {
     const address = addressOf(container);
@@ -132,12 +137,14 @@ function take(memory: Memory, seen: EnginePicture, observedAtMs: number): Cluste
   return [...(changes ?? removed.events()), ...finished];
 }
 
-function partOf({ history, removed, lifecycles, members }: Memory, seen: EnginePicture, nowMs: number): InventoryPart {
+function partOf(memory: Memory, seen: EnginePicture, nowMs: number): InventoryPart {
+  const { history, removed, lifecycles, versions, members } = memory;
   const containers = members ?? [];
   const lastAddressOf = (container: ContainerInspectInfo) => lifecycles.lastAddressOf(container);
   const part = toInventory({ ...seen, containers }, history, removed.missed(containers), lastAddressOf);
   return {
     ...part,
+    workloads: part.workloads!.map((one) => ({ ...one, previousVersion: versions?.previousOf(one.id) ?? null })),
     instances: part.instances!.map((one, i) => ({
       ...one,
       ...lifecycles.stateOf(containers[i]!, seen.containers, nowMs),

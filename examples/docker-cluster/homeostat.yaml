@@ -8,6 +8,7 @@ integrations:
   - kind: docker
     socketPath: /var/run/docker.sock
     label: homeostat.cluster=orders-local # containers with this label are the cluster
+    rollback: true                        # a bad release is undone by recreating containers as they were
   - kind: nats
     monitor:
       broker-1: http://172.28.5.11:8222

@@ -3,6 +3,7 @@ version: 1
 name: orders-local
 mode: guarded                             # acts alone only where an action can be undone or needs no undo
 timezone: UTC
+genericMitigations: true                  # while an SLO is at risk, act on a suspect without a diagnosis (docs/mitigation.md)
 
 people:
   oncall: { users: ["token:local"] }      # the token that the first start writes
@@ -39,6 +40,12 @@ rules:
     actions: [instance.restart, instance.start, instance.reconnect-network]
     when: target.role == "broker" && !target.healthy
     why: A broker that is down holds no quorum up; the other two have every order.
+
+  - id: roll-back
+    effect: auto
+    actions: [workload.rollback]
+    when: target.role == "worker"
+    why: The version before ran; one container is replaced at a time.
 
   - id: scale-workers
     effect: auto

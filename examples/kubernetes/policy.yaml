@@ -3,6 +3,7 @@ version: 1
 name: example
 mode: guarded                             # acts alone only where an action can be undone or needs no undo
 timezone: UTC
+genericMitigations: true                  # while an SLO is at risk, act on a suspect without a diagnosis (docs/mitigation.md)
 
 people:
   oncall: { users: ["token:local"] }      # the token that the first start writes
@@ -11,6 +12,7 @@ approval: { from: [oncall], need: 1, expires: 10m }
 
 limits:
   targetsAtOnce: 1
+  scope: namespace                        # a plan in one namespace does not hold up another
   keepHealthy: { worker: 3, broker: 2 }
   changeBudget: { perTarget: 2 per 30m, perCluster: 12 per 1h }
   recovery: { setAside: [targetsAtOnce, changeBudget] }   # these do not hold back starting what is down (docs/recovery.md)

@@ -3,6 +3,7 @@ version: 1
 name: rehearsal-room
 mode: guarded                             # acts alone only where an action can be undone or needs no undo
 timezone: UTC
+genericMitigations: true                  # while an SLO is at risk, act on a suspect without a diagnosis (docs/mitigation.md)
 
 people:
   oncall: { users: ["token:local"] }      # the token that the first start writes

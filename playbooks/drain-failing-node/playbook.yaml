@@ -6,7 +6,7 @@ params:
   nodes: { type: node, from: nodes-there, maxItems: 3 }
 
 trigger:
-  causes: [slow-node, disk-errors, cooling-failure]
+  causes: [slow-node, disk-errors, packet-loss, cooling-failure]
   cooldown: 10m
   backOff: 1m
 

@@ -8,6 +8,7 @@ params:
 trigger:
   causes: [job-hang]
   cooldown: 30m
+  backOff: 5m
 
 checks:
   - job.state(target) == "running"

@@ -9,6 +9,7 @@ trigger:
   causes: [poison-message]
   minConfidence: 80%
   cooldown: 1h
+  backOff: 2m
 
 diagnose:
   require: 1

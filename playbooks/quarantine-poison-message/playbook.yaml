@@ -9,6 +9,7 @@ trigger:
   causes: [poison-message]
   minConfidence: 70%
   cooldown: 2m
+  backOff: 15s
 
 checks:
   - queue.stuck(target)

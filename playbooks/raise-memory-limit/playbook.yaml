@@ -9,6 +9,7 @@ params:
 trigger:
   causes: [crash-loop]
   cooldown: 1h
+  backOff: 5m
 
 diagnose:
   require: 1

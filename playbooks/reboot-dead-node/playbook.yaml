@@ -8,6 +8,7 @@ params:
 trigger:
   causes: [node-crash]
   cooldown: 2h
+  backOff: 20m
 
 diagnose:
   require: 1

@@ -8,6 +8,7 @@ params:
 trigger:
   causes: [disk-fill]
   cooldown: 1h
+  backOff: 10m
 
 diagnose:
   require: 1

@@ -9,6 +9,7 @@ params:
 trigger:
   causes: [instance-removed]
   cooldown: 10m
+  backOff: 10s
 
 checks:
   - workload.members(target.workload) < workload.desired(target.workload)

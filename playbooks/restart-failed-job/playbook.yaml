@@ -8,6 +8,7 @@ params:
 trigger:
   causes: [job-failed]
   cooldown: 10m
+  backOff: 2m
 
 diagnose:
   require: 1

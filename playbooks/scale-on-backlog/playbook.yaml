@@ -1,17 +1,17 @@
 version: 1
 playbook: scale-on-backlog
-summary: Add up to four workers while the load exceeds their capacity
+summary: Add as many workers as the load needs and the policy allows
 
 params:
   workers: { type: workload, from: workload }
   enough:
     type: number
-    value: >-
-      workload.needed(target.workload) > workload.desired(target.workload) + 4.0
-      ? workload.desired(target.workload) + 4.0
+    value: >-                    # an estimate that is far off adds no more than this
+      workload.needed(target.workload) > 2.0 * workload.desired(target.workload) + 4.0
+      ? 2.0 * workload.desired(target.workload) + 4.0
       : workload.needed(target.workload)
     min: 1
-    max: 16
+    max: 64
 
 trigger:
   causes: [load-surge, retry-storm]
@@ -34,6 +34,7 @@ steps:
     each: workers
     action: workload.scale
     params: { to: $enough }
+    reducible: true
     timeout: 2m
     predict: { metric: depth, of: queue, becomes: below, value: 1000, within: 10m, probability: 0.7 }
 

@@ -10,6 +10,7 @@ trigger:
   causes: [hot-key]
   minConfidence: 70%
   cooldown: 2m
+  backOff: 30s
 
 diagnose:
   require: 1

@@ -23,6 +23,7 @@ export function advisedRun(
   seed: number,
   setting: Setting,
   reply: { readonly plan: string; readonly afterMs: number } | null,
+  playbooks = agentFiles.playbooks,
 ) {
   const offered = new Set<string>();
   const model: LanguageModel = {
@@ -34,10 +35,11 @@ export function advisedRun(
       run.world.timer.setAt(run.nowMs() + reply.afterMs, () => done(answer));
     },
   };
-  const { policy, playbooks } = agentFiles;
+  const { policy } = agentFiles;
   const people = setting === 'approved' ? [{ afterMs: 60_000, answer: 'approve' as const }] : scenario.people;
   const run = runOf({ ...scenario, people }, seed, {
     adviser: { model, options },
+    playbooks,
     someoneCanAnswer: people.length > 0 || setting === 'unanswered',
     policy: setting === 'trusted' ? { ...policy, modelMayChoose: new Set(playbooks.map(({ name }) => name)) } : policy,
   });

@@ -123,7 +123,7 @@ function bound(playbook: Playbook, step: PlaybookStep, target: EntityRef, where:
   const action = bindAction(step.action, target, Object.fromEntries(params), where);
   if (action === null) throw new Error(`${playbook.name}: ${step.action} of ${target.id} could not be bound`);
   const inverse =
-    playbook.noUndoReason === null ? inverseOf(action, where) : { undo: null, reason: quoted(playbook.noUndoReason) };
+    step.noUndoReason === null ? inverseOf(action, where) : { undo: null, reason: quoted(step.noUndoReason) };
   return {
     id: `${step.id}-${target.id}`,
     action,

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
+import { compilePolicy } from '../../agent/guard/policy-reader.ts';
+import { generateScenario } from '../../chaos/generate/scenario.ts';
 import { simulate } from '../../chaos/run.ts';
 import { isHarmful } from '../../chaos/suite/harm.ts';
 import { loadAgentFiles } from '../../daemon/files.ts';
@@ -9,11 +11,21 @@ const loaded = loadAgentFiles({ policy: new URL('../../sim/policy.yaml', import.
 if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
 const { files } = loaded;
 
-function play(faults: object[], { optIn = true, duration = '14m', scrapeInterval = '5s' } = {}) {
+/** The simulator's policy with a passage replaced. */
+function policyWith(passage: string | RegExp, replacement: string) {
+  const compiled = compilePolicy(files.policy.text.replace(passage, replacement), 'test');
+  if (!compiled.ok || compiled.policy.text === files.policy.text) throw new Error(`cannot replace ${passage}`);
+  return compiled.policy;
+}
+
+function play(
+  faults: object[],
+  { optIn = true, duration = '14m', scrapeInterval = '5s', zones = 1, policy = files.policy, only = '' } = {},
+) {
   const cluster = {
     sites: [{ id: 'site', kind: 'core' }],
-    zones: [{ id: 'zone', site: 'site' }],
-    nodes: [1, 2, 3, 4].map((n) => ({ id: `node-${n}`, zone: 'zone', cpuCores: 8 })),
+    zones: Array.from({ length: zones }, (_, n) => ({ id: `zone-${n}`, site: 'site' })),
+    nodes: [1, 2, 3, 4].map((n) => ({ id: `node-${n}`, zone: `zone-${n % zones}`, cpuCores: 8 })),
     workloads: [
       { id: 'enrich', role: 'worker', replicas: 4, serviceMs: 11, consumes: 'in' },
       { id: 'gateway', role: 'gateway', replicas: 1, serviceMs: 0.2, produces: 'in' },
@@ -27,14 +39,16 @@ function play(faults: object[], { optIn = true, duration = '14m', scrapeInterval
   );
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
   const { world, rows } = simulate(parsed.scenario, 1, {
-    ...files,
-    policy: { ...files.policy, genericMitigations: optIn },
+    playbooks: files.playbooks.filter(({ name }) => only === '' || only.split(' and ').includes(name)),
+    policy: { ...policy, genericMitigations: optIn },
   });
   const actions = world.truth.actions.filter(({ byPerson, spec }) => !byPerson && spec.name !== 'person.page');
   expect(actions.filter((action) => isHarmful(action, world))).toEqual([]);
   return {
     actions: actions.map(({ spec }) => `${spec.name} ${spec.target.id}`),
     plans: rows.flatMap(({ record }) => (record.type === 'plan' ? [record] : [])),
+    scaledTo: actions.flatMap(({ spec }) => (spec.name === 'workload.scale' ? spec.params.to : [])),
+    records: rows.map(({ record }) => record),
     lostMs: world.truth.sloMsLost,
     version: world.state.workloads.get('enrich')!.version,
   };
@@ -81,4 +95,77 @@ test('a singleton on a slow node gets a second replica before the node is draine
 
 test('nothing is done while no SLO is at risk', () => {
   expect(play([{ ...slower, factor: 1.15 }]).actions).toEqual([]);
+});
+
+const withoutRehearsal = policyWith(/rehearsal.sparedMs > 60000.0 && /g, '');
+
+test.each(['mitigate-move', 'cordon-failing-node and move-off-failing-node'])(
+  '%s: one plan starts a replacement and drains',
+  (only) => {
+    const faults = [{ at: '4m', kind: 'slow-node', target: 'node-1', factor: 8 }];
+    const run = play(faults, { policy: withoutRehearsal, duration: '8m', only });
+    const move = run.plans.at(-1)!;
+    const own = run.records.filter((record) => 'decisionId' in record && record.decisionId === move.decisionId);
+    expect(own.flatMap((one) => (one.type === 'action' && one.state === 'intended' ? one.spec.name : []))).toEqual([
+      ...(only === 'mitigate-move' ? ['node.cordon'] : []),
+      'workload.scale',
+      'node.drain',
+    ]);
+    expect(own.at(-1)).toMatchObject({ type: 'outcome', result: 'succeeded' });
+  },
+);
+
+test('a second, different rollout that fails is rolled back by its diagnosis', () => {
+  const failing = { ...slower, errorRatio: '60%', factor: 1 };
+  const run = play([failing, { ...failing, at: '11m', version: 'v3' }], {
+    optIn: false,
+    duration: '16m',
+    policy: withoutRehearsal,
+  });
+  expect(run.actions).toEqual(['workload.rollback enrich', 'workload.rollback enrich']);
+  expect(run.version).toBe('v1');
+});
+
+test('what ran in a lost zone is rescheduled, but not against a storm limit that does not allow it', () => {
+  const faults = [{ at: '4m', kind: 'zone-loss', target: 'zone-1' }];
+  const run = play(faults, { zones: 2, duration: '8m' });
+  expect(run.actions).toEqual(expect.arrayContaining(['node.drain node-1', 'node.drain node-3']));
+  expect(run.lostMs).toBeLessThan(60_000);
+  const policy = policyWith(', allowReschedule: true', '');
+  expect(play(faults, { zones: 2, duration: '8m', policy }).actions).toEqual([]);
+});
+
+test('a surge is met by one plan, or by the largest part of it that the rules allow', () => {
+  const faults = [{ at: '4m', kind: 'load-surge', target: 'in', factor: 3 }];
+  expect(play(faults, { duration: '6m' }).scaledTo[0]).toBeGreaterThan(8);
+  const policy = policyWith(/plan.change <= \d+.0/g, 'plan.change <= 3.0');
+  expect(play(faults, { duration: '6m', policy }).scaledTo[0]).toBe(7);
+});
+
+test('shed load does not keep the incident from its next plan', () => {
+  const faults = [
+    { at: '4m', kind: 'hot-key', target: 'in', share: '50%' },
+    { at: '6m', kind: 'poison-message', target: 'in' },
+  ];
+  const { actions, records } = play(faults, { duration: '11m' });
+  expect(actions.slice(0, 2)).toEqual(['traffic.shed gateway', 'queue.quarantine-message in']);
+  const sent = records.flatMap((one) => (one.type === 'action' && one.state === 'intended' ? one : []));
+  expect(sent[1]!.incidentId).toBe(sent[0]!.incidentId);
+});
+
+test('every shipped playbook backs off: by its own first pause, or by the policy’s for instances', () => {
+  const flat = files.playbooks.filter(
+    ({ trigger, steps }) =>
+      trigger.backOffMs === undefined && !steps.every(({ action }) => /^(instance|person)\./.test(action)),
+  );
+  expect(flat.map(({ name }) => name)).toEqual([]);
+});
+
+test('the leader is handed over before its node is drained', () => {
+  const parsed = parseScenario(generateScenario(1094).yaml.replace('duration: 40m', 'duration: 19m'), 'test');
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
+  const { truth } = simulate(parsed.scenario, 1, files).world;
+  const names = truth.actions.map(({ spec }) => `${spec.name} ${spec.target.id}`);
+  expect(names.slice(names.indexOf('replica.transfer-leader main'))).toContain('node.drain node-1');
+  expect(truth.breaches.filter(({ action }) => action !== null)).toEqual([]);
 });

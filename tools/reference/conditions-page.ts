@@ -72,9 +72,10 @@ export function conditionsPage(): string {
 }
 
 function functionRows(): string[][] {
-  const inUse = shippedPlaybooks().flatMap(({ diagnose, checks, verify }) => [
+  const inUse = shippedPlaybooks().flatMap(({ diagnose, checks, steps, verify }) => [
     ...diagnose.of,
     ...checks,
+    ...steps.flatMap(({ when = [], until = [] }) => [...when, ...until]),
     ...verify.expect,
   ]);
   const numbers = shippedPlaybooks().flatMap(({ params }) =>

@@ -1,8 +1,8 @@
 import type { ReportedCondition } from '../../../model/condition.ts';
 import { type EntityKey, type EntityRef, entityKey } from '../../../model/entity.ts';
+import { isReady } from '../../../model/inventory.ts';
 import type { ConditionSignal, Signal } from '../../../model/signal.ts';
 import type { Topology } from '../../monitor/topology.ts';
-import { isReady } from '../recovery/measures.ts';
 import type { SignalGroup } from './anchor.ts';
 import { byDepth, ownersOf, reachOf, rootsOf } from './coverage.ts';
 

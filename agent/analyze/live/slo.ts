@@ -5,7 +5,7 @@ import { type Statement, stated } from '../../../model/statement.ts';
 import { findEntities } from '../../monitor/find-entities.ts';
 import { isKnown } from '../../monitor/inventory-index.ts';
 import { findSeries, lastValue } from '../../monitor/series-store.ts';
-import { freshnessMs } from '../../monitor/series-window.ts';
+import { freshnessMs, sampleSpanMs } from '../../monitor/series-window.ts';
 import type { Finding, Scene } from '../signals/finding.ts';
 import type { NumbersOf } from './levels.ts';
 
@@ -87,7 +87,7 @@ function currentValue(scene: Scene, slo: Slo): number | null {
   const { series } = scene.monitor;
   const id = findSeries(series, slo.entity, slo.metric);
   if (id === null) return null;
-  const allowedMs = Math.max(freshWithinMs, 2.2 * series.cadenceMs[id]!);
+  const allowedMs = sampleSpanMs(series, id, freshWithinMs);
   return freshnessMs(series, id, scene.nowMs) > allowedMs ? null : lastValue(series, id);
 }
 

@@ -74,9 +74,9 @@ const z80 = 1.2816;
  * ranks of Kendall's statistic: P. K. Sen, "Estimates of the regression coefficient based on Kendall's tau", 1968.
  * Cost is quadratic: give it at most some 50 points, in time order.
  */
-export function theilSen(atMs: ArrayLike<number>, values: ArrayLike<number>): Trend | null {
+export function theilSen(atMs: ArrayLike<number>, values: ArrayLike<number>, pointsMin = 8): Trend | null {
   const n = values.length;
-  if (n < 8) return null;
+  if (n < pointsMin) return null;
   const slopes = new Float64Array((n * (n - 1)) / 2);
   let count = 0;
   let kendall = 0;

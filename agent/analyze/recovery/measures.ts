@@ -1,5 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
-import type { Instance } from '../../../model/inventory.ts';
+import { isReady } from '../../../model/inventory.ts';
 import { type Hearsay, hearsay } from '../../../model/observation.ts';
 import type { Signal } from '../../../model/signal.ts';
 import type { Statement } from '../../../model/statement.ts';
@@ -65,10 +65,6 @@ export function readingOf(all: AllMeasures, about: Pick<Signal, 'trust' | 'entit
 
 export function isFresh({ monitor: { series }, nowMs }: Scene, id: SeriesId): boolean {
   return freshnessMs(series, id, nowMs) <= Math.max(freshWithinMs, freshCadences * series.cadenceMs[id]!);
-}
-
-export function isReady({ state, ready, networkAttached }: Instance): boolean {
-  return state === 'running' && ready !== false && networkAttached;
 }
 
 export function replicasOf({ workloads, instancesOfWorkload }: Topology, id: string) {

@@ -1,6 +1,6 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
-import type { InventoryPart } from '../../../model/inventory.ts';
+import { type InventoryPart, isReady } from '../../../model/inventory.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { stated } from '../../../model/statement.ts';
 import { isKnown } from '../../monitor/inventory-index.ts';
@@ -8,7 +8,7 @@ import { isSilent } from '../../monitor/monitor.ts';
 import { tellsOf } from '../../monitor/owners.ts';
 import { collapseInstancesMin } from '../live/data-quality.ts';
 import type { Scene } from '../signals/finding.ts';
-import { type AllMeasures, isReady, isSame, measuresFor, type Recovery, replicasOf, sceneFor } from './measures.ts';
+import { type AllMeasures, isSame, measuresFor, type Recovery, replicasOf, sceneFor } from './measures.ts';
 import { telemetryRecovery } from './telemetry.ts';
 
 /** Detectors and engines that judge by history need this long after a start to find a fault again, ms. */

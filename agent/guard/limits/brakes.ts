@@ -4,6 +4,7 @@ import type { Plan } from '../../../model/plan.ts';
 import { stated } from '../../../model/statement.ts';
 import type { Check } from '../../../model/verdict.ts';
 import { type InventoryIndex, indexInventory } from '../../monitor/inventory-index.ts';
+import { lostFailureDomain } from '../../monitor/lost-domain.ts';
 import { groupsNeededBy, holdsUp } from '../../monitor/needs.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import { passed, refused, unlessItCalls } from '../check.ts';
@@ -98,7 +99,14 @@ export function checkStorm(judged: Judged): Check {
   const numbers = stated('storm-measured', { unhealthy: unhealthy.length, ratio, workloads, ...limits });
   const isStorm = ratio > unhealthyOver && unhealthy.length >= atLeast && workloads >= stormWorkloadsMin;
   if (!isStorm) return passed('limits.storm', numbers);
+  if (policy.limits.storm.allowReschedule && drainsLostNodes(judged))
+    return passed('limits.storm', stated('storm-of-one-domain', { why: numbers }));
   return unlessItCalls(judged, refused('limits.storm', effect, 'GUARD_STORM', numbers));
+}
+
+function drainsLostNodes({ actions, facts }: Judged): boolean {
+  const lost = lostFailureDomain(facts.inventory);
+  return actions.every(({ name, target }) => name === 'node.drain' && lost.has(target.id));
 }
 
 /**

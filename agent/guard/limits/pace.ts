@@ -40,7 +40,14 @@ export function checkBudgetPerTarget(judged: Judged): Check {
 export function checkBudgetPerCluster(judged: Judged): Check {
   const name = 'limits.changeBudget.perCluster';
   const { perCluster } = judged.policy.limits.changeBudget;
-  const times = changesBefore(judged, name, perCluster).map((past) => past.atMs);
+  // A step that took several calls is one change.
+  const stepOf = (past: PastAction, index: number) =>
+    past.name === 'workload.rollback' && past.decisionId !== null
+      ? `${past.decisionId} ${entityKey(past.target)}`
+      : index;
+  const times = [
+    ...new Map(changesBefore(judged, name, perCluster).map((past, i) => [stepOf(past, i), past.atMs])).values(),
+  ];
   const planned = judged.plan.steps.filter(isChange).length;
   const inFlight = inFlightSteps(judged).length;
   const refusal = overBudget(times, inFlight, planned, perCluster, judged.nowMs);

@@ -9,14 +9,16 @@ import type { ClusterFacts } from '../facts.ts';
 import { givesBack } from '../giving-back.ts';
 import type { Judged } from '../guard-input.ts';
 import { takenBy } from '../taken.ts';
+import { inFlightInScope } from './scope.ts';
+import { surgeOf } from './surge.ts';
 
 /** Distinct targets of this plan and of plans in flight. */
 export function checkTargetsAtOnce(judged: Judged): Check {
-  const { plan, facts, actions, policy, purpose } = judged;
+  const { plan, actions, policy, purpose } = judged;
   const own = purpose === 'undo' ? actions : plan.steps.map((step) => step.action);
   const isRecovery = givesBack(judged);
   // A page about an outage must not take the place of a start.
-  const others = isRecovery ? facts.inFlight.filter((other) => !isPage(other)) : facts.inFlight;
+  const others = inFlightInScope(judged).filter((other) => !isRecovery || !isPage(other));
   const inFlight = others.flatMap((other) => other.steps.map((step) => step.action));
   const targets = new Set([...own, ...inFlight].map(({ target }) => entityKey(target))).size;
   const max = policy.limits.targetsAtOnce;
@@ -73,7 +75,8 @@ interface Lost {
   readonly remaining: number;
 }
 
-function lostByWorkload({ blast, facts, takenInFlight, oneByOne }: Judged): Lost[] {
+function lostByWorkload(judged: Judged): Lost[] {
+  const { blast, facts, takenInFlight, oneByOne } = judged;
   const index = indexInventory(facts.inventory);
   const isHealthy = (id: string) => !facts.unhealthyInstances.has(id);
   const taken = new Set(blast.healthyInstances);
@@ -84,11 +87,13 @@ function lostByWorkload({ blast, facts, takenInFlight, oneByOne }: Judged): Lost
     const inFlight = members.filter((one) => isHealthy(one.id) && takenInFlight.has(one.id) && !atOnce.has(one.id));
     const left = members.filter((one) => isHealthy(one.id) && !atOnce.has(one.id) && !takenInFlight.has(one.id));
     const serving = left.filter(isServing);
+    const workload = index.workloads.get(id) ?? unknownWorkload(id, members.length);
+    const surge = surgeOf(id, judged);
     return {
-      workload: index.workloads.get(id) ?? unknownWorkload(id, members.length),
+      workload: { ...workload, desired: workload.desired + surge },
       lost: members.filter((one) => atOnce.has(one.id)).length + nextOf(left, oneByOne),
       inFlight: inFlight.length,
-      remaining: serving.length - nextOf(serving, oneByOne),
+      remaining: serving.length + surge - nextOf(serving, oneByOne),
     };
   });
 }
@@ -112,9 +117,12 @@ function unknownWorkload(id: string, members: number): Workload {
  * removes members on purpose and whose engine spreads what remains; and members that are replaced one by one, where
  * nothing else is taken meanwhile.
  */
-export function checkFailureDomain({ actions, facts, policy, takenInFlight, oneByOne }: Judged): Check {
+export function checkFailureDomain(judged: Judged): Check {
+  const { actions, facts, policy, oneByOne } = judged;
   const name = 'limits.oneFailureDomainAtATime';
   if (!policy.limits.oneFailureDomainAtATime) return passed(name, stated('zones-not-limited'));
+  const inFlight = inFlightInScope(judged).flatMap(({ steps }) => steps.map(({ action }) => action));
+  const takenInFlight = new Set(inFlight.flatMap((one) => takenBy(one, facts.inventory).instanceIds));
   const interrupted = new Set([
     ...takenInFlight,
     ...actions.flatMap((one) => takenBy(one, facts.inventory).instanceIds),

@@ -1,8 +1,10 @@
 import { entityKey } from '../../../model/entity.ts';
-import type { Incident } from '../../../model/incident.ts';
-import { isPage } from '../../../model/plan.ts';
+import type { Incident, RankedCause } from '../../../model/incident.ts';
+import { isPage, isPreparation } from '../../../model/plan.ts';
 import type { Slo } from '../../../model/slo.ts';
+import { canonicalJson } from '../../knowledge/chain.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
+import type { Redraft } from '../allowed-part.ts';
 import { type ConditionFacts, conditionFacts } from '../condition-facts.ts';
 import { type PlanDraft, type ProposeInput, proposePlans } from '../propose.ts';
 import { isAtRisk, type SloTrend, sloTrend } from './slo-trend.ts';
@@ -31,7 +33,19 @@ export function slosAtRisk(facts: ConditionFacts, incident: Incident): SloAtRisk
 }
 
 /** Generic mitigations for the SLOs of an incident, in the order in which to try them. Each is verified by its SLO. */
-export function genericDrafts(input: ProposeInput, knowledge: Knowledge): PlanDraft[] {
+export function genericDrafts(
+  input: ProposeInput,
+  knowledge: Knowledge,
+  partOf: (whole: PlanDraft, redraft: Redraft) => PlanDraft,
+): PlanDraft[] {
+  const draftsOn = (suspect: RankedCause) => {
+    const about = { ...input, diagnosis: { ...input.diagnosis, causes: [suspect] } };
+    return wholeFirst(proposePlans(about).drafts).map((draft) =>
+      partOf(draft, (part) =>
+        proposePlans({ ...about, ...part }).drafts.find(({ playbook }) => playbook === draft.playbook),
+      ),
+    );
+  };
   const facts = conditionFacts(input);
   const changedAtMs = lastChangeAtMs(knowledge, input.incident);
   return slosAtRisk(facts, input.incident)
@@ -39,9 +53,18 @@ export function genericDrafts(input: ProposeInput, knowledge: Knowledge): PlanDr
     .flatMap(({ slo, trend, sinceMs }) =>
       suspectsFor(facts, slo, sinceMs)
         .filter(({ kind }) => kind === 'suspected-change' || trend.level > 1 || input.nowMs - sinceMs >= transientMs)
-        .flatMap((suspect) => proposePlans({ ...input, diagnosis: { ...input.diagnosis, causes: [suspect] } }).drafts)
+        .flatMap(draftsOn)
         .map((draft) => verifiedBy(slo, draft)),
     );
+}
+
+/** A plan that only does what another one prepares with is the fallback for a policy that does not allow the whole. */
+function wholeFirst(drafts: readonly PlanDraft[]): readonly PlanDraft[] {
+  const preparations = drafts.flatMap(({ steps }) =>
+    steps.filter(isPreparation).map(({ action }) => canonicalJson(action)),
+  );
+  const isPart = ({ steps }: PlanDraft) => steps.every(({ action }) => preparations.includes(canonicalJson(action)));
+  return drafts.toSorted((a, b) => Number(isPart(a)) - Number(isPart(b)));
 }
 
 /** When a plan for the incident last changed what serves: only samples since then show whether more is needed. */

@@ -1,7 +1,8 @@
+import { isReady } from '../../../model/inventory.ts';
 import { stated } from '../../../model/statement.ts';
 import { median } from '../../analyze/live/statistics.ts';
 import { consumersOf, queuesReadBy, queuesWrittenBy } from '../../monitor/topology.ts';
-import { type ConditionFacts, type ConditionFunction, isReady, NoData, topologyIn } from '../condition-facts.ts';
+import { type ConditionFacts, type ConditionFunction, NoData, topologyIn } from '../condition-facts.ts';
 import { members } from '../workload-functions.ts';
 import { isRecovering, sloTrend } from './slo-trend.ts';
 import { costSinceRollout, cpuRatios, saturatedRatio } from './workload-load.ts';

@@ -1,5 +1,5 @@
 import type { Slo } from '../../../model/slo.ts';
-import { median } from '../../analyze/live/statistics.ts';
+import { theilSen } from '../../analyze/live/statistics.ts';
 import { findSeries } from '../../monitor/series-store.ts';
 import { freshnessMs, readWindow } from '../../monitor/series-window.ts';
 import type { ConditionFacts } from '../condition-facts.ts';
@@ -30,14 +30,11 @@ export function sloTrend({ monitor: { series }, nowMs }: ConditionFacts, slo: Sl
   const windowMs = Math.max(windowMsMin, samplesMin * series.cadenceMs[id]!);
   if (freshnessMs(series, id, nowMs) > windowMs / 2) return null;
   const { atMs, values } = readWindow(series, id, nowMs - windowMs, nowMs);
-  if (values.length < samplesMin) return null;
   const stride = Math.ceil(values.length / samplesMax);
-  const points = [...values]
-    .map((value, i) => ({ atMs: atMs[i]!, level: levelOf(slo, value) }))
-    .filter((_, i) => (values.length - 1 - i) % stride === 0);
-  const slopes = points.flatMap((a, i) => points.slice(i + 1).map((b) => (b.level - a.level) / (b.atMs - a.atMs)));
-  const slopePerMs = median(slopes.filter(Number.isFinite));
-  return { level: points.at(-1)!.level, slopePerMs, fromMs: atMs[0]! };
+  const isKept = (_: number, i: number) => (values.length - 1 - i) % stride === 0;
+  const levels = [...values].filter(isKept).map((value) => levelOf(slo, value));
+  const line = theilSen([...atMs].filter(isKept), levels, samplesMin);
+  return line === null ? null : { level: levels.at(-1)!, slopePerMs: line.slope, fromMs: atMs[0]! };
 }
 
 function levelOf({ direction, bound }: Slo, value: number): number {

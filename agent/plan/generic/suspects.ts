@@ -1,11 +1,12 @@
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { CauseKind, RankedCause } from '../../../model/incident.ts';
-import type { Instance } from '../../../model/inventory.ts';
+import { type Instance, isReady } from '../../../model/inventory.ts';
 import type { Signal } from '../../../model/signal.ts';
 import type { Slo } from '../../../model/slo.ts';
+import { lostFailureDomain } from '../../monitor/lost-domain.ts';
 import { groupsNeededBy, lackOf, workloadsNeededBy } from '../../monitor/needs.ts';
 import { producersOf } from '../../monitor/topology.ts';
-import { type ConditionFacts, EntityValue, isReady, topologyIn } from '../condition-facts.ts';
+import { type ConditionFacts, EntityValue, topologyIn } from '../condition-facts.ts';
 import { members } from '../workload-functions.ts';
 import { costSinceRollout } from './workload-load.ts';
 
@@ -33,8 +34,10 @@ export function suspectsFor(facts: ConditionFacts, slo: Slo, sinceMs: number): R
   const workload = (id: string): EntityRef => ({ kind: 'workload', id });
   const nodes = nodesOf([...instances, ...leaders]);
   const isUp = ({ id }: EntityRef): boolean => topology.nodes.get(id)?.state === 'ready';
+  const lost = lostFailureDomain(topology.inventory);
   return [
     ...suspects('suspected-change', path.filter((id) => mayHaveRegressed(facts, id, sinceMs)).map(workload)),
+    ...suspects('suspected-node', nodes.filter(({ id }) => lost.has(id)).slice(0, 1)),
     ...suspects('suspected-capacity', path.filter((id) => hasNoReadyReplica(facts, id)).map(workload)),
     ...suspects(
       'suspected-node',
@@ -43,9 +46,16 @@ export function suspectsFor(facts: ConditionFacts, slo: Slo, sinceMs: number): R
     ...suspects('suspected-instance', outliersAmong(facts, instances)),
     // More consumers do not help while what they depend on is down.
     ...suspects('suspected-capacity', lackOf(topology, serving) === null ? [workload(serving)] : []),
+    // Where a node carries only one busy instance, nothing but that instance shows that the node is slow.
     ...suspects(
       'suspected-node',
-      nodes.filter((node) => !isUp(node)),
+      nodesOf(instances.filter((one) => isSlowAlone(facts, one))).filter(
+        (node) => isUp(node) && !isOutlierNode(facts, node),
+      ),
+    ),
+    ...suspects(
+      'suspected-node',
+      nodes.filter((node) => !isUp(node) && !lost.has(node.id)),
     ),
     ...suspects('suspected-overload', slo.entity.kind === 'queue' ? [slo.entity] : []),
   ];
@@ -84,6 +94,16 @@ function isSlowerThanPeers(facts: ConditionFacts, { id }: Instance): boolean {
   return signalsOn(facts, { kind: 'instance', id }).some(
     ({ kind, metric }) => kind === 'peer-outlier' && (metric === 'work.duration' || metric === 'work.errors'),
   );
+}
+
+/** Slower than it was or than its peers, which are not slow themselves. */
+function isSlowAlone(facts: ConditionFacts, { id, workloadId }: Instance): boolean {
+  const isSlow = (one: Instance): boolean =>
+    signalsOn(facts, { kind: 'instance', id: one.id }).some(
+      ({ kind, metric }) => metric === 'work.duration' && kind !== 'level-low',
+    );
+  const replicas = members(facts, workloadId);
+  return replicas.length > 1 && replicas.every((one) => isSlow(one) === (one.id === id));
 }
 
 /** It has anomalies of its own, or several of its instances do. */

@@ -1,8 +1,8 @@
-import type { Instance } from '../../../model/inventory.ts';
+import { type Instance, isReady } from '../../../model/inventory.ts';
 import { median } from '../../analyze/live/statistics.ts';
 import { findSeries } from '../../monitor/series-store.ts';
 import { counterIncrease, readWindow } from '../../monitor/series-window.ts';
-import { type ConditionFacts, isReady } from '../condition-facts.ts';
+import type { ConditionFacts } from '../condition-facts.ts';
 import { members } from '../workload-functions.ts';
 
 /** Long enough for two samples at a scrape interval of 30 s. */
@@ -19,9 +19,12 @@ export function cpuRatios(facts: ConditionFacts, workloadId: string): number[] {
 }
 
 /** Time per item that succeeds, retries included, at the median of the replicas; null where none reports it. */
-function costAt(facts: ConditionFacts, workloadId: string, atMs: number): number | null {
-  const costs = members(facts, workloadId).flatMap((instance) => {
-    const duration = valuesOf(facts, instance, 'work.duration', atMs).at(-1);
+function costAt(facts: ConditionFacts, replicas: readonly Instance[], atMs: number): number | null {
+  const costs = replicas.flatMap((instance) => {
+    // A replica may have the id, and so the series, of the one that it replaced.
+    const { startedAtMs } = instance;
+    const sinceMs = startedAtMs !== null && startedAtMs <= atMs ? startedAtMs : 0;
+    const duration = valuesOf(facts, instance, 'work.duration', atMs, sinceMs).findLast((value) => value > 0);
     if (duration === undefined) return [];
     const [done, failed] = ['work.completed', 'work.errors'].map((name) => increaseOf(facts, instance, name, atMs));
     return duration * (failed! > 0 ? (done! + failed!) / Math.max(1, done!) : 1);
@@ -32,15 +35,24 @@ function costAt(facts: ConditionFacts, workloadId: string, atMs: number): number
 /** The cost of an item now, divided by its cost just before the current version started; null where either is unknown. */
 export function costSinceRollout(facts: ConditionFacts, workloadId: string): number | null {
   const version = facts.topology?.workloads.get(workloadId)?.version;
-  const starts = members(facts, workloadId).flatMap((one) => (one.version === version ? (one.startedAtMs ?? []) : []));
+  const all = members(facts, workloadId);
+  // During a rollout, the replicas that are not replaced yet say nothing about the new version.
+  const replaced = all.filter((one) => one.version === version);
+  const starts = replaced.flatMap(({ startedAtMs }) => startedAtMs ?? []);
   if (starts.length === 0) return null;
-  const [before, now] = [costAt(facts, workloadId, Math.min(...starts) - 1), costAt(facts, workloadId, facts.nowMs)];
+  const [before, now] = [costAt(facts, all, Math.min(...starts) - 1), costAt(facts, replaced, facts.nowMs)];
   return before === null || now === null || before === 0 ? null : now / before;
 }
 
-function valuesOf({ monitor: { series } }: ConditionFacts, { id }: Instance, metric: string, toMs: number): number[] {
+function valuesOf(
+  { monitor: { series } }: ConditionFacts,
+  { id }: Instance,
+  metric: string,
+  toMs: number,
+  sinceMs = 0,
+): number[] {
   const found = findSeries(series, { kind: 'instance', id }, metric);
-  return found === null ? [] : [...readWindow(series, found, toMs - overMs, toMs).values];
+  return found === null ? [] : [...readWindow(series, found, Math.max(sinceMs, toMs - overMs), toMs).values];
 }
 
 function increaseOf({ monitor: { series } }: ConditionFacts, { id }: Instance, metric: string, toMs: number): number {

@@ -9,11 +9,15 @@
 {{- end -}}
 {{- if .Values.revertChanges }}{{ $rules = concat $rules $known.revertChanges }}{{ end -}}
 {{- $policy := merge (dict "version" 1 "mode" .Values.mode) (deepCopy .Values.policy) (dict "name" .Release.Name) -}}
-{{- if not (hasKey $policy "rules") }}{{ $_ := set $policy "rules" $rules }}{{ end -}}
+{{- if not (hasKey $policy "rules") -}}
+{{- $_ := set $policy "rules" $rules -}}
+{{- if and (eq .Values.mode "autonomous") (not (hasKey $policy "genericMitigations")) }}{{ $_ := set $policy "genericMitigations" true }}{{ end -}}
+{{- end -}}
 {{- /* Not in values.yaml: Helm would merge the list into limits that the operator wrote, and set those aside. */ -}}
 {{- $limits := $policy.limits | default dict -}}
 {{- if not (hasKey $limits "targetsAtOnce") -}}
 {{- $_ := set $limits "targetsAtOnce" 3 -}}
+{{- if not (or (hasKey $limits "scope") (hasKey $limits "oneFailureDomainAtATime")) }}{{ $_ := set $limits "scope" "namespace" }}{{ end -}}
 {{- if not (hasKey $limits "recovery") }}{{ $_ := set $limits "recovery" (dict "setAside" (list "targetsAtOnce")) }}{{ end -}}
 {{- end -}}
 {{- $_ := set $policy "limits" $limits -}}

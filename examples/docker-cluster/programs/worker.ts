@@ -8,8 +8,8 @@ import { connectToBrokers, consumer, endOnSignal, instanceName, serveStatus, sle
  * SIGUSR2 starts a memory leak that only a restart ends.
  */
 
-/** How long one order takes, mostly waiting: a worker manages about 35 a second. */
-const serviceMs = 25;
+/** How long one order takes, mostly waiting: a worker manages about 35 a second. SERVICE_MS makes a slower release. */
+const serviceMs = Number(process.env.SERVICE_MS ?? 25);
 /** Rounds of SHA-256 per order, about 0.3 ms of CPU: enough for a tight CPU limit to slow the worker down. */
 const hashRounds = 200;
 /** A disk that all workers share; what the customers see of their work. */

@@ -21,6 +21,8 @@ const brakes = {
     t`data is ${spokenMs(ageMs)} old; the limit is ${spokenMs(maxMs)}`,
   'instances-seen': ({ seen, most }: { seen: number; most: number }) =>
     t`${seen} instances listed; the peak of the last hour is ${most}`,
+  'storm-of-one-domain': ({ why }: { why: string }) =>
+    t`${why}; limits.storm.allowReschedule allows draining the one node or zone that is down`,
   'storm-measured': (it: {
     unhealthy: number;
     ratio: number;

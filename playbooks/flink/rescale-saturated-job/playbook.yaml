@@ -17,6 +17,7 @@ trigger:
   causes: [job-overloaded]
   engine: flink
   cooldown: 30m
+  backOff: 10m
 
 checks:
   - job.state(target) == "running"

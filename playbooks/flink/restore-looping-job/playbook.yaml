@@ -9,6 +9,7 @@ trigger:
   causes: [restart-loop]
   engine: flink
   cooldown: 6h
+  backOff: 1h
 
 checks:
   - signal.raised(target, "job-looping")

@@ -12,6 +12,7 @@ trigger:
   backOff: 1m
 
 checks:
+  - "!node.lostAlone(target)"     # mitigate-reschedule does that
   - cluster.openNodes() >= 2.0
   - node.carries(target) >= 1.0
   - "!entity.held(target)"

@@ -24,7 +24,7 @@ steps:
 
 verify:
   after: 10s
-  within: 100s
+  within: 45s
   expect:
     - group.ledBy(target) != ""
     - slo.recovering("$slo")

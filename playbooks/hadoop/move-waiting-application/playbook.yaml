@@ -9,6 +9,7 @@ trigger:
   causes: [job-starved]
   engine: hadoop
   cooldown: 30m
+  backOff: 5m
 
 checks:
   - job.state(target) == "pending"

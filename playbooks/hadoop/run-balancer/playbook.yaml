@@ -9,6 +9,7 @@ trigger:
   causes: [imbalance]
   engine: hadoop
   cooldown: 1d
+  backOff: 3h
 
 checks:
   - signal.raised(target, "unbalanced")

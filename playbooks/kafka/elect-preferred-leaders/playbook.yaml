@@ -9,6 +9,7 @@ trigger:
   causes: [imbalance]
   engine: kafka
   cooldown: 10m
+  backOff: 2m
 
 checks:
   - signal.raised(target, "unbalanced")

@@ -9,6 +9,7 @@ trigger:
   causes: [runaway-client]
   engine: kafka
   cooldown: 5m
+  backOff: 1m
 
 checks:
   - signal.raised(target, "client-floods")

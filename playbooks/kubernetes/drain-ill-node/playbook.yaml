@@ -9,6 +9,7 @@ trigger:
   causes: [node-crash, node-pressure]
   engine: kubernetes
   cooldown: 30m
+  backOff: 2m
 
 checks:
   - "!node.ready(target) || signal.raised(target, \"node-pressure\")"

@@ -10,6 +10,7 @@ trigger:
   causes: [disk-fill]
   engine: kubernetes
   cooldown: 6h                                # as long as some clouds make a disk wait
+  backOff: 1h
 
 checks:
   - volume.asOrdered(target)

@@ -10,6 +10,7 @@ trigger:
   roles: [worker, gateway]
   engine: kubernetes
   cooldown: 1h
+  backOff: 1m
 
 checks:
   - workload.rollout(target.workload) == "rolling" || workload.rollout(target.workload) == "stuck"

@@ -11,6 +11,7 @@ trigger:
   causes: [ceiling-reached]
   engine: kubernetes
   cooldown: 1h
+  backOff: 15m
 
 checks:
   - signal.raised(target, "at-ceiling")

@@ -10,6 +10,7 @@ trigger:
   causes: [job-failed]
   engine: spark
   cooldown: 5m
+  backOff: 1m
 
 checks:
   - job.state(target) == "failed"

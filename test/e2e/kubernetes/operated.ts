@@ -30,6 +30,7 @@ interface More {
   /** The text of another policy than the one that allows everything. */
   readonly policy?: string;
   readonly capacity?: object;
+  readonly slos?: readonly object[];
   /** What its model store holds at the start. */
   readonly learned?: Readonly<Record<string, object>>;
 }
@@ -52,7 +53,14 @@ export async function operate(settings: object = {}, beside: readonly object[] =
   const integrations = [{ kind: 'kubernetes', kubeconfig, ...settings }, ...beside];
   writeFileSync(
     config,
-    stringify({ version: 1, cluster: { id: 'example' }, integrations, notify, api: { port: await freePort() } }),
+    stringify({
+      version: 1,
+      cluster: { id: 'example' },
+      integrations,
+      slos: more.slos,
+      notify,
+      api: { port: await freePort() },
+    }),
   );
   const agent = await startAgent(siteOf(config, stateDir, policyFile));
   const end = () => agent.stop().finally(pager.close);

@@ -51,7 +51,14 @@ export const shipped = {
   'Start a worker again that was killed at its memory limit': '메모리 한도 초과로 종료된 워커 재시작',
   'Restart a worker whose memory will reach its limit, before it is killed': '메모리가 한도에 닿기 전에 워커 재시작',
   'Roll a workload back to the version before the one that broke it': '워크로드를 문제 이전 버전으로 롤백',
-  'Add up to four workers while the load exceeds their capacity': '유입량이 처리량을 넘는 동안 워커를 최대 4개 추가',
+  'Add as many workers as the load needs and the policy allows': '부하에 필요하고 정책이 허용하는 만큼 워커 추가',
+  'Start replacements elsewhere, wait until they are ready, then drain an outlier node':
+    '다른 곳에 대체 인스턴스를 시작하고 준비되면 이상 노드를 드레인',
+  'Start replacements elsewhere, wait until they are ready, then drain a failing node':
+    '다른 곳에 대체 인스턴스를 시작하고 준비되면 고장 징후가 있는 노드를 드레인',
+  'Reschedule what ran on a node or in a zone that is down': '다운된 노드나 존의 인스턴스 재배치',
+  'Reschedule what ran on a node or in a zone that is down, while an SLO is at risk':
+    'SLO가 위험한 동안 다운된 노드나 존의 인스턴스 재배치',
   'Shed part of the load while a hot key overloads its consumer': '특정 키에 메시지가 쏠리는 동안 부하 일부 차단',
   'Shed part of the load until a queue in a retry storm has drained': '재시도로 불어난 큐가 빌 때까지 부하 일부 차단',
   'Decommission a worker on which tasks fail that succeed elsewhere': '태스크가 유독 실패하는 워커 제외',

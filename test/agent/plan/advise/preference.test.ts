@@ -1,11 +1,13 @@
 import { expect, test } from 'vitest';
 import { adviceWindowMs, plansToOffer } from '../../../../agent/plan/advise/preference.ts';
 import { advisedRun, endOf, type Setting } from '../../../campaign/advice-round.ts';
-import { builtInScenario } from '../../../investigations/simulated.ts';
+import { agentFiles, builtInScenario } from '../../../investigations/simulated.ts';
+
+const singleSteps = agentFiles.playbooks.filter(({ steps }) => steps.length === 1);
 
 /** A slow node: the rules cordon it, and the model prefers to add an instance. */
 function preferring(setting: Setting, afterMs = 1_000) {
-  const run = advisedRun(builtInScenario('slow-node'), 1, setting, { plan: 'P2', afterMs });
+  const run = advisedRun(builtInScenario('slow-node'), 1, setting, { plan: 'P2', afterMs }, singleSteps);
   run.world.runUntilMs(run.startMs + 15 * 60_000);
   const decisions = [...run.decisions.values()];
   return { run, decisions, preferred: decisions.filter(({ plan }) => plan.origin === 'model') };
