@@ -8,7 +8,6 @@ import { comparedMetric, outlierScore } from '../analyze/live/peers.ts';
 import { silentSinceMs } from '../analyze/live/silent-readers.ts';
 import { theilSen, thin } from '../analyze/live/statistics.ts';
 import { isKnown } from '../monitor/inventory-index.ts';
-import { lostFailureDomain } from '../monitor/lost-domain.ts';
 import { inSyncOf } from '../monitor/needs.ts';
 import type { SeriesId } from '../monitor/series-store.ts';
 import { findSeries, lastValue } from '../monitor/series-store.ts';
@@ -19,6 +18,7 @@ import { mitigationFunctions } from './generic/functions.ts';
 import { expectReporting, groupsOf, inEveryGroup, isWhole } from './group-facts.ts';
 import { jobFunctions } from './job-functions.ts';
 import { metricOf } from './metric-words.ts';
+import { lostNodeFunctions } from './node-functions.ts';
 import { revertFunctions } from './reverts.ts';
 import { volumeFunctions } from './volume-functions.ts';
 import { members, workloadFunctions } from './workload-functions.ts';
@@ -266,11 +266,7 @@ const entities: ConditionFunction[] = [
     means: 'the engine calls the node ready',
     call: (facts, entity) => nodeIn(facts, entity.node).state === 'ready',
   },
-  {
-    signature: 'node.lostAlone(Entity): bool',
-    means: 'it is down and not cordoned, alone or with its whole zone, while all other schedulable nodes are ready',
-    call: (facts, entity) => lostFailureDomain(topologyIn(facts).inventory).has(nodeIn(facts, entity.node).id),
-  },
+  ...lostNodeFunctions,
   {
     signature: 'node.shows(Entity, string): bool',
     means: 'a signal of that kind is raised now about the node, a node of the zone, or an instance that it carries',

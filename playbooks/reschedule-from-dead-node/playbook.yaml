@@ -11,6 +11,8 @@ trigger:
   backOff: 1m
 
 checks:
+  # A short partition looks the same, and until it is over added workers cost less than a drain.
+  - node.downMs(target) >= 300000.0 || node.strandsWorkload(target)
   - node.lostAlone(target)
   - node.carries(target) >= 1.0
   - "!entity.held(target)"

@@ -129,7 +129,7 @@ test('a second, different rollout that fails is rolled back by its diagnosis', (
 test('what ran in a lost zone is rescheduled, but not against a storm limit that does not allow it', () => {
   const faults = [{ at: '4m', kind: 'zone-loss', target: 'zone-1' }];
   const run = play(faults, { zones: 2, duration: '8m' });
-  expect(run.actions).toEqual(expect.arrayContaining(['node.drain node-1', 'node.drain node-3']));
+  expect(run.actions).toContain('node.drain node-1');
   expect(run.lostMs).toBeLessThan(60_000);
   const policy = policyWith(', allowReschedule: true', '');
   expect(play(faults, { zones: 2, duration: '8m', policy }).actions).toEqual([]);

@@ -1,0 +1,28 @@
+import { isReady } from '../../model/inventory.ts';
+import { lostFailureDomain } from '../monitor/lost-domain.ts';
+import { type ConditionFunction, nodeIn, topologyIn } from './condition-facts.ts';
+
+/** The condition functions about nodes that are down. */
+export const lostNodeFunctions: ConditionFunction[] = [
+  {
+    signature: 'node.lostAlone(Entity): bool',
+    means: 'it is down and not cordoned, alone or with its whole zone, while all other schedulable nodes are ready',
+    call: (facts, entity) => lostFailureDomain(topologyIn(facts).inventory).has(nodeIn(facts, entity.node).id),
+  },
+  {
+    signature: 'node.downMs(Entity): double',
+    means: 'for how long it has been down, in ms; 0 where it is not',
+    call: ({ signals, nowMs }, { node }) =>
+      nowMs - (signals.find(({ kind, entity }) => kind === 'node-down' && entity.id === node)?.sinceMs ?? nowMs),
+  },
+  {
+    signature: 'node.strandsWorkload(Entity): bool',
+    means: 'it carries an instance of a workload that has no ready replica',
+    call: (facts, { node }) => {
+      const { instancesOfNode, instancesOfWorkload } = topologyIn(facts);
+      return (instancesOfNode.get(node) ?? []).some(
+        ({ workloadId }) => !instancesOfWorkload.get(workloadId)?.some(isReady),
+      );
+    },
+  },
+];
