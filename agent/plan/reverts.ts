@@ -2,12 +2,13 @@ import type { ActionSpec } from '../../model/actions.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { RankedCause } from '../../model/incident.ts';
 import type { Inventory } from '../../model/inventory.ts';
+import { isReady } from '../../model/inventory.ts';
 import type { Plan } from '../../model/plan.ts';
 import { changesOf, type RevertibleChange } from '../../model/revertible-change.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import { revertedBy } from '../guard/limits/reverts.ts';
 import type { Policy } from '../guard/policy.ts';
-import { type ConditionFacts, type ConditionFunction, isReady, NoData, topologyIn } from './condition-facts.ts';
+import { type ConditionFacts, type ConditionFunction, NoData, topologyIn } from './condition-facts.ts';
 
 /** Under a policy that has not opted in, a revert is not even planned: its denial would stand in the way of the page. */
 export function mayPlan({ steps }: Pick<Plan, 'steps'>, { rules }: Policy): boolean {
