@@ -22,8 +22,8 @@ import { inlineTwin } from '../twin/inline-twin.ts';
 
 const tickMs = 1_000;
 const leaseTtlMs = 30_000;
-/** How long the world may run on after a scenario's end, so that work in flight gets its outcome. */
-const graceMs = 15 * 60_000;
+/** How long the world may run on after a scenario's end, so that the longest verification (30 min) gets its outcome. */
+const graceMs = 35 * 60_000;
 
 export interface AttachOptions {
   readonly policy: Policy;
