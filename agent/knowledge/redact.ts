@@ -11,7 +11,11 @@ import { type Pattern, secretPatterns } from '../../model/secret-patterns.ts';
 const patterns: readonly Pattern[] = [
   ...secretPatterns,
   { label: 'email', find: /(?<![\w.%+-])[\w.%+-]+@[\w-]+(?:\.[\w-]+)*\.[a-z]{2,}\b/gi },
-  { label: 'ip', find: /(?<![\w.])(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)\.){3}(?:25[0-5]|2[0-4]\d|1?\d?\d)(?![\w.]*\d)/g },
+  // Loopback and the unspecified address identify nobody, and are often the mistake that a diagnosis has to show.
+  {
+    label: 'ip',
+    find: /(?<![\w.])(?!127\.|0\.0\.0\.0)(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)\.){3}(?:25[0-5]|2[0-4]\d|1?\d?\d)(?![\w.]*\d)/g,
+  },
   {
     label: 'ip',
     find: /(?<![\w:.])(?:(?:[0-9a-f]{1,4}:){7}[0-9a-f]{1,4}|(?=[0-9a-f:]*::)(?=[0-9a-f:]*[0-9a-f])[0-9a-f:]{3,39})(?![\w:])/gi,

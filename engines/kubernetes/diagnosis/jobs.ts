@@ -59,7 +59,7 @@ export function runCause(graph: Graph, workload: Workload): Cause | null {
   const pod = reason === 'DeadlineExceeded' ? undefined : failedPodOf(workload, job);
   if (pod !== undefined) {
     const cause = podCause(graph, workload, pod);
-    const isOwn = cause.type === 'container-crashing';
+    const isOwn = cause.type === 'container-crashing' || cause.type === 'pod-evicted';
     return { ...cause, ...(isOwn && { type: 'run-failed', reason }), evidence: [...cause.evidence, failed] };
   }
   const subject = new Subject(graph, workload);

@@ -2,7 +2,7 @@ import type { ObjectRef } from '../../../model/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Objects } from '../cluster.ts';
 import { collections } from '../collections.ts';
-import { controllerOf, idOf, isTrue, type KubernetesObject, type Pod } from '../objects.ts';
+import { controllerOf, idOf, isTrue, type KubernetesObject, markOf, type Pod } from '../objects.ts';
 import { type Located, locate, valueAt } from './paths.ts';
 import type { AnyObject, Declared, Labels } from './shapes.ts';
 
@@ -115,6 +115,10 @@ export function entitiesOf(workload: Workload): EntityRef[] {
     const isListed = /^(Deployment|StatefulSet|DaemonSet)$/.test(ref.kind) || pods.some(isLive);
     return [isListed ? { kind: 'workload', id } : resourceOf(ref)];
   }
-  const runs = children.flatMap((job) => (['job', 'workload'] as const).map((kind) => ({ kind, id: idOf(job) })));
+  // What explains a run also stops its playbook, so a run that may be repeated stays on its own.
+  const isRepeatable = (job: AnyObject) => markOf(job, 'idempotent') === 'true' && !markOf(job, 'repeated-by');
+  const runs = children
+    .filter((job) => ref.kind === 'Job' || !isRepeatable(job))
+    .flatMap((job) => (['job', 'workload'] as const).map((kind) => ({ kind, id: idOf(job) })));
   return ref.kind === 'CronJob' ? [resourceOf(ref), ...runs] : runs;
 }
