@@ -131,6 +131,27 @@ rules:
   - { apiGroups: ["coordination.k8s.io"], resources: [leases], verbs: [get, list, watch] }
   - { apiGroups: ["cert-manager.io"], resources: [certificates], verbs: [get, list, watch] }
   - { apiGroups: [""], resources: [events], verbs: [get, list, watch] }
+  - { apiGroups: [""], resources: [configmaps], verbs: [get, list, watch] }
+  - { apiGroups: [""], resources: [serviceaccounts], verbs: [get, list, watch] }
+  - { apiGroups: [""], resources: [limitranges], verbs: [get, list, watch] }
+  - { apiGroups: ["apps"], resources: [controllerrevisions], verbs: [get, list, watch] }
+  - { apiGroups: ["discovery.k8s.io"], resources: [endpointslices], verbs: [get, list, watch] }
+  - { apiGroups: ["networking.k8s.io"], resources: [ingresses], verbs: [get, list, watch] }
+  - { apiGroups: ["networking.k8s.io"], resources: [ingressclasses], verbs: [get, list, watch] }
+  - { apiGroups: ["networking.k8s.io"], resources: [networkpolicies], verbs: [get, list, watch] }
+  - { apiGroups: ["gateway.networking.k8s.io"], resources: [httproutes], verbs: [get, list, watch] }
+  - { apiGroups: ["gateway.networking.k8s.io"], resources: [grpcroutes], verbs: [get, list, watch] }
+  - { apiGroups: ["gateway.networking.k8s.io"], resources: [gateways], verbs: [get, list, watch] }
+  - { apiGroups: ["gateway.networking.k8s.io"], resources: [gatewayclasses], verbs: [get, list, watch] }
+  - { apiGroups: ["rbac.authorization.k8s.io"], resources: [roles], verbs: [get, list, watch] }
+  - { apiGroups: ["rbac.authorization.k8s.io"], resources: [rolebindings], verbs: [get, list, watch] }
+  - { apiGroups: ["rbac.authorization.k8s.io"], resources: [clusterroles], verbs: [get, list, watch] }
+  - { apiGroups: ["rbac.authorization.k8s.io"], resources: [clusterrolebindings], verbs: [get, list, watch] }
+  - { apiGroups: ["scheduling.k8s.io"], resources: [priorityclasses], verbs: [get, list, watch] }
+  - { apiGroups: ["node.k8s.io"], resources: [runtimeclasses], verbs: [get, list, watch] }
+  - { apiGroups: ["admissionregistration.k8s.io"], resources: [validatingwebhookconfigurations], verbs: [get, list, watch] }
+  - { apiGroups: ["admissionregistration.k8s.io"], resources: [mutatingwebhookconfigurations], verbs: [get, list, watch] }
+  - { apiGroups: ["apiregistration.k8s.io"], resources: [apiservices], verbs: [get, list, watch] }
   - { apiGroups: [""], resources: [pods/log], verbs: [get] }
   - { apiGroups: ["metrics.k8s.io"], resources: [pods], verbs: [list] }
   - { apiGroups: ["metrics.k8s.io"], resources: [nodes], verbs: [list] }

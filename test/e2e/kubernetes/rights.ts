@@ -91,7 +91,7 @@ export function rights(): void {
       );
       for (const never of [
         'get secrets',
-        'get configmaps',
+        'delete configmap any',
         'delete pod any',
         'get --raw /api/v1/nodes/node-1/proxy/pods',
       ])
