@@ -10,8 +10,8 @@ import { isNightly } from './test/e2e/fixture/nightly.ts';
 /** Real servers on a busy machine may be late once; what fails again after they have settled is broken. Tests that needed it say so. */
 const sequential = { fileParallelism: false, hookTimeout: 180_000, retry: { count: 1, delay: 10_000 } };
 
-/** By default Vitest leaves one core idle, which is half of a small machine. */
-const parallel = { maxWorkers: availableParallelism(), testTimeout: 60_000 };
+/** By default Vitest leaves one core idle, which is half of a small machine. CI runs other stages beside these tests. */
+const parallel = { maxWorkers: availableParallelism(), testTimeout: 180_000 };
 
 /** The core keeps no state in modules, so these files share a process: it is imported and optimized once. No `vi.mock` here. */
 const core = ['test/{agent,campaign,scenario,sim}/**/*.test.ts'];

@@ -4,6 +4,7 @@ import { parseDocument } from 'yaml';
 import { type Playbook, parsePlaybook } from '../../agent/plan/playbook.ts';
 import { nearestWord } from '../../config/nearest-word.ts';
 import { builtInPlaybooks } from '../../daemon/files.ts';
+import { isBuiltIn } from '../../model/incident.ts';
 import { t, translated } from '../../model/words/language.ts';
 import { exitCodes, type Io, type Options, print, textOption, usageError } from '../io.ts';
 import { causesKnownTo, readNamedPlaybooks } from '../playbook-files.ts';
@@ -107,7 +108,9 @@ function causeQuestion(known: readonly Playbook[], declared: readonly string[]):
 /** Calling a person fits every cause, and comes last. */
 function remediesFor(cause: string, known: readonly Playbook[]): Playbook[] {
   const isPage = ({ name }: Playbook) => name === 'page-a-person';
-  const fits = (one: Playbook) => !isPage(one) && one.trigger.causes.some((kind) => kind === cause);
+  const isFor = ({ trigger }: Playbook) =>
+    trigger.causes.some((kind) => kind === cause) || (trigger.anyCondition === true && !isBuiltIn(cause));
+  const fits = (one: Playbook) => !isPage(one) && isFor(one);
   return [...known.filter(fits), ...known.filter(isPage)];
 }
 
@@ -143,6 +146,7 @@ function draft(remedy: Playbook, cause: string, when: string, name: string): str
     else document.addIn(['checks'], when);
   }
   document.deleteIn(['trigger', 'fallback']);
+  document.deleteIn(['trigger', 'anyCondition']);
   document.delete('drill');
   document.delete('tests');
   return document.toString({ lineWidth: 0 });

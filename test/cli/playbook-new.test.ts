@@ -36,7 +36,9 @@ test('it asks four questions, each until the answer will do', async () => {
 test('whichever remedy it begins with, what it writes passes lint', { timeout: 180_000 }, async () => {
   const all = shippedPlaybooks();
   for (const { name, trigger } of all)
-    await bench.run(`playbook new all --cause ${trigger.causes[0]} --like ${name} --when true --name my-${name}`);
+    await bench.run(
+      `playbook new all --cause ${trigger.causes[0] ?? 'reference-missing'} --like ${name} --when true --name my-${name}`,
+    );
   expect(JSON.parse((await bench.run('playbook lint all -o json')).stdout).playbooks).toHaveLength(all.length);
 });
 

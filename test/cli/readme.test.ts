@@ -13,8 +13,8 @@ const root = join(import.meta.dirname, '../..');
 const readme = readFileSync(join(root, 'README.md'), 'utf8');
 const commands = new Set([...readme.matchAll(/\.\/bin\/homeostat ([^`\n]+)`/g)].map(([, line]) => line!));
 
-/** They last until a person ends them, or need a terminal. */
-const endless = /^(run|tui|demo --ask)\b/;
+/** They last until a person ends them, or need a terminal or a real cluster. */
+const endless = /^(run|scan|tui|demo --ask)\b/;
 
 let bench: Bench;
 beforeEach(async () => {

@@ -7,7 +7,6 @@ export const revert = {
   'change {0} may have been made by hand {1} ago; limits.personQuiet is {2}':
     '변경 {0}은(는) {1} 전에 수동으로 이루어졌을 수 있습니다. limits.personQuiet는 {2}입니다',
   'sets {0} from {1} back to {2}': '{0}을(를) {1}에서 {2}(으)로 되돌립니다',
-  '(unset)': '(설정 없음)',
   'replaces the instances of {0} one by one': '{0}의 인스턴스를 하나씩 교체합니다',
   'no revert of a change of {0} is on record': '{0}의 변경을 되돌린 기록이 없습니다',
   'the change to revert may have been made by hand a short time ago':
