@@ -19,7 +19,8 @@ const nothing: Taken = {
 /** The footing of every capacity limit: a function from cluster facts to what an action takes, for the whole catalogue. */
 export function takenBy({ name, target, params }: ActionSpec, inventory: Inventory): Taken {
   // The guard also measures plans that it will refuse for naming an unknown action.
-  return { ...nothing, ...actionCatalogue[name]?.takes(target.id, topologyOf(inventory), params) };
+  if (!Object.hasOwn(actionCatalogue, name)) return nothing;
+  return { ...nothing, ...actionCatalogue[name].takes(target.id, topologyOf(inventory), params) };
 }
 
 /** Whether an action gives capacity back or takes some. A scaling takes where fewer would be left than there are or should be. */

@@ -123,6 +123,7 @@ test('every kind of target has its generation, its role and its class; what is n
   const there = entityKinds.map((kind) => [kind, generationOf({ kind, id: targets[kind] }, cluster())]);
   expect(Object.fromEntries(there)).toEqual({
     cluster: 'there',
+    resource: 'there',
     site: 'there',
     zone: 'there',
     node: 'zone-a',

@@ -1,7 +1,7 @@
 # 14:10: version: "1" is quoted
 # 15:7: name: 5 is not a text
 # 16:11: duration: "1 h" is not a duration
-# 17:10: cluster: is no cluster
+# 17:10: cluster: is not a cluster
 # 18:15: load.peak: "2" is not a number
 # 20:11: faults[0].at: -2m must not be negative
 # 20:59: faults[0].rate: 9GiB/min is out of range

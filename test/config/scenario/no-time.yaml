@@ -1,6 +1,6 @@
-# 6:11: duration: 0s must be longer than nothing
-# 12:63: cluster.jobs[0].every: 0s must be longer than nothing
-# 14:62: faults[0].lasts: 0s must be longer than nothing
+# 6:11: duration: 0s must be greater than zero
+# 12:63: cluster.jobs[0].every: 0s must be greater than zero
+# 14:62: faults[0].lasts: 0s must be greater than zero
 version: 1
 name: no-time
 duration: 0s

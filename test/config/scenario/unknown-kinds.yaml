@@ -1,5 +1,5 @@
 # 7:10: version: 2 is not known here
-# 8:7: name: "Unknown Kinds" is no name
+# 8:7: name: "Unknown Kinds" is not a name
 # 10:20: cluster.preset: stream-tiny is not known here
 # 11:18: load.pattern: lunar is not known here
 # 13:21: faults[0].kind: gremlin is not known here
