@@ -45,7 +45,7 @@ export function firstDay(): void {
       () => said.includes(`A deploy of ${space.name}/app went wrong`),
       () => said,
     );
-    expect(said).toContain('exit code 3');
+    expect(said).toMatch(/exit(s with|ed with)? code 3/);
   });
 
   test('the image is the same twice, its signature holds, and from the chart it says the same', async () => {

@@ -136,7 +136,7 @@ export const leftAlone: Readonly<Record<string, LeftAlone>> = {
   'a stateful set whose template is still broken': {
     fault: release({ runs: 'exit 3' }, { kind: 'StatefulSet' }),
     cause: 'bad-deploy',
-    told: /exit code 3/,
+    told: /exit(s with|ed with)? code 3/,
     nightly: true,
   },
   'an autoscaler at its ceiling before a database in trouble': {
