@@ -18,7 +18,7 @@ const size = { width: 944, height: 600 };
 const fixed = ':root{font-size:16px}h1{font-size:2.125rem}main{padding:1.5rem 2rem}body{height:100%}';
 
 /** The page down to the end of its timeline, as a picture. */
-export function readmePicture(page: string): string {
+function readmePicture(page: string): string {
   const style = between(page, '<style>', '</style>').replace(/@media \(max-width[^@]*/, '');
   const title = between(page, '<title>', '</title>');
   const day = between(page, '<main>', '</tbody></table>')
@@ -40,7 +40,13 @@ function between(text: string, from: string, to: string): string {
   return text.slice(start + from.length, end);
 }
 
-if (import.meta.main) {
+// `--check REPORT` compares the picture with the report of a demo that has just run.
+if (process.argv[2] === '--check') {
+  if (readFileSync(pictureFile, 'utf8') !== readmePicture(readFileSync(process.argv[3]!, 'utf8'))) {
+    console.error(`${pictureFile} is stale; run node tools/readme-picture.ts`);
+    process.exitCode = 1;
+  }
+} else {
   const folder = mkdtempSync(join(tmpdir(), 'readme-picture-'));
   try {
     spawnSync(join(root, 'bin', 'homeostat'), ['demo'], { cwd: folder, stdio: ['ignore', 'inherit', 'inherit'] });

@@ -8,6 +8,7 @@ import { fleet } from './ko/fleet/all.ts';
 import { helpGroups } from './ko/help-groups/all.ts';
 import { members } from './ko/members/all.ts';
 import { mitigation } from './ko/mitigation/all.ts';
+import { steps } from './ko/mitigation/steps.ts';
 import { twinChecks } from './ko/mitigation/twin-checks.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
@@ -31,6 +32,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...policy,
   ...paging,
   ...mitigation,
+  ...steps,
   ...twinChecks,
   ...fleet,
   ...helpGroups,

@@ -1,12 +1,11 @@
 import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { readmePicture } from '../../tools/readme-picture.ts';
 import { type Bench, createBench } from './fixture.ts';
 
 /*
  * The README says nothing that is not so. Commands run in a folder that looks like a checkout, beside an agent that has
- * asked something.
+ * asked something. CI runs `npm start` itself, and compares its report with the README's picture.
  */
 
 const root = join(import.meta.dirname, '../..');
@@ -30,15 +29,6 @@ test.each([...commands].filter((line) => !endless.test(line)))('`./bin/homeostat
   const { exitCode, stderr } = await bench.run(line);
   // Done, waits for a second person, or has findings.
   expect([0, 6, 8], stderr).toContain(exitCode);
-});
-
-test('`npm start` ends well, and with the page that the picture shows', { timeout: 600_000 }, async () => {
-  const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { scripts: { start: string } };
-  const { exitCode, stdout } = await bench.run(scripts.start.replace('./bin/homeostat ', ''));
-  expect(exitCode).toBe(0);
-  const page = readFileSync(/^report +(.+)$/m.exec(stdout)![1]!, 'utf8');
-  const picture = readFileSync(join(root, 'docs/img/day.svg'), 'utf8');
-  expect(picture === readmePicture(page), 'run node tools/readme-picture.ts').toBe(true);
 });
 
 test.each([...readme.matchAll(/\]\(([^)#]+)\)/g)].map(([, path]) => path!))('%s is there', (path) => {

@@ -136,7 +136,7 @@ test.each([301, 302, 303, 307, 308])('follows no redirect %i, and names where it
   const answer = await apply(pageActuator(outboxOver([webhookNotifier(url)]).page));
   expect(answer).toMatchObject({
     status: 'refused',
-    detail: expect.stringContaining(`to http://[ip]:${new URL(elsewhere.url).port},`),
+    detail: expect.stringContaining(`to ${new URL(elsewhere.url).origin},`),
   });
   expect(elsewhere.got).toEqual([]);
 });

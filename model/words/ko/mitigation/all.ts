@@ -1,7 +1,4 @@
-import { steps } from './steps.ts';
-
 export const mitigation = {
-  ...steps,
   'Write one scenario file per seed: a random cluster with random faults':
     '시드마다 시나리오 파일 하나를 생성합니다: 무작위 클러스터와 무작위 장애',
   'folder for the scenario files': '시나리오 파일을 저장할 폴더',
