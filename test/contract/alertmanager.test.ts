@@ -78,7 +78,7 @@ describe.runIf(canRun('prometheus', 'alertmanager'))('a real Alertmanager', () =
       { rule: 'NodeDown', summary: 'node-1 is gone', runbookUrl: 'https://wiki.example/node-down', state: 'fires' },
     ]);
     expect([...told.agent.knowledge.alerts.values()].map(({ query }) => query)).toEqual(Array(2).fill('vector(1) > 0'));
-    expect(told.view(ghost).diagnosis!.abstained).toMatch(/^no integration knows ghost/);
+    expect(told.view(ghost).diagnosis!.abstained).toMatch(/about ghost, which no integration knows/);
 
     const matchers = [{ name: 'node', value: 'node-1|node-2', isRegex: true, isEqual: true }];
     const [startsAt, endsAt] = [0, 7_200_000].map((inMs) => new Date(Date.now() + inMs).toISOString());
