@@ -116,6 +116,7 @@ export function rights(): void {
 
   test('the plain manifests are what the chart makes', async () => {
     const [, command, ...lines] = readFileSync(join(root, 'charts/homeostat.yaml'), 'utf8').trim().split('\n');
-    expect(await sh(command!.slice(2))).toBe(lines.join('\n'));
+    // Helm's versions differ in the blank lines between documents.
+    expect((await sh(command!.slice(2))).split('\n').filter(Boolean)).toEqual(lines.filter(Boolean));
   });
 }
