@@ -14,6 +14,7 @@ checks:
   - instance.keepsLosingLead(target)
   - instance.ready(target)
   - group.spare(target) >= 1.0
+  - "!instance.leads(target)"     # under load its followers may lack its last entries, so stopping it breaks the quorum
   - "!entity.held(target)"
 
 steps:
