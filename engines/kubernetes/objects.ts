@@ -1,3 +1,4 @@
+import type { ObjectRef } from '../../model/condition.ts';
 import type { InstanceProfile } from '../../model/membership.ts';
 
 /*
@@ -336,3 +337,9 @@ export const markOf = ({ metadata }: KubernetesObject, name: string): string | u
 /** The same where it is a list with commas. */
 export const marksOf = (object: KubernetesObject, name: string): string[] =>
   markOf(object, name)?.match(/[^,\s]+/g) ?? [];
+
+export const refOf = (kind: string, { metadata }: KubernetesObject): ObjectRef => ({
+  kind,
+  namespace: metadata.namespace ?? null,
+  name: metadata.name,
+});

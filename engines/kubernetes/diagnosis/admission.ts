@@ -2,7 +2,7 @@ import type { ObjectRef } from '../../../model/condition.ts';
 import { templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
 import { collections } from '../collections.ts';
-import { conditionOf } from '../objects.ts';
+import { conditionOf, refOf } from '../objects.ts';
 import { type Cause, confidence, editFix, fieldLines, message, named } from './cause.ts';
 import { type Graph, lastSeenAtMs } from './graph.ts';
 import { flat, valueAt } from './paths.ts';
@@ -10,7 +10,7 @@ import { dangling } from './references.ts';
 import { routeCause, webhookCollections } from './routes.ts';
 import type { AnyObject } from './shapes.ts';
 import type { Subject } from './subject.ts';
-import { createdAtMs, isBatch, isLive, refOf, type Workload, wantedOf } from './workloads.ts';
+import { createdAtMs, isBatch, isLive, type Workload, wantedOf } from './workloads.ts';
 
 /** The longest back-off of a controller that cannot create a pod. */
 const retryMaxMs = 17 * 60_000;

@@ -1,13 +1,13 @@
 import { templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
-import type { Autoscaler } from '../objects.ts';
+import { type Autoscaler, refOf } from '../objects.ts';
 import { type Cause, confidence, describeFix, eventLines, fieldLines, named } from './cause.ts';
 import type { Graph } from './graph.ts';
 import { locate } from './paths.ts';
 import { dangling, referencesOf } from './references.ts';
 import { conditionLine } from './statuses.ts';
 import { Subject } from './subject.ts';
-import { idOfRef, refOf, resourceOf, wantedOf } from './workloads.ts';
+import { idOfRef, resourceOf, wantedOf } from './workloads.ts';
 
 /** Metrics are missing for a while after every start of a pod or of the metrics server. */
 const metricsPatienceMs = 5 * 60_000;

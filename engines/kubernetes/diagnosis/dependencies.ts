@@ -2,6 +2,7 @@ import { nearestWord } from '../../../config/nearest-word.ts';
 import type { ObjectRef } from '../../../model/condition.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
+import { refOf } from '../objects.ts';
 import { addressesInLog, serviceNameOf } from './addresses.ts';
 import { type Cause, confidence, editFix, fieldLine, fieldLines, listed, named } from './cause.ts';
 import type { Graph } from './graph.ts';
@@ -14,7 +15,7 @@ import { backendsOf, listeningOf, serviceCause } from './services.ts';
 import type { Address, Service } from './shapes.ts';
 import { signatureOf } from './signatures.ts';
 import type { Subject } from './subject.ts';
-import { declaredOf, isReady, refOf, specPathOf, type Workload } from './workloads.ts';
+import { declaredOf, isReady, specPathOf, type Workload } from './workloads.ts';
 
 /** An address that a failing workload calls. */
 interface Call extends Address {

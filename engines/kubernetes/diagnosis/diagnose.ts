@@ -2,7 +2,7 @@ import type { Condition } from '../../../model/condition.ts';
 import { templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
 import { collectionNames, collections } from '../collections.ts';
-import type { Autoscaler } from '../objects.ts';
+import { type Autoscaler, refOf } from '../objects.ts';
 import { autoscalerCause } from './autoscalers.ts';
 import { severityOf } from './availability.ts';
 import { type Cause, confidence, describeFix, eventLines, fieldLine, listed, named } from './cause.ts';
@@ -14,7 +14,7 @@ import type { AnyObject, Service } from './shapes.ts';
 import { conditionLine, conditionsOf, deletionCause, repeatedWarnings, statusCause } from './statuses.ts';
 import { userLogConditions } from './user-log-causes.ts';
 import { workloadCauses } from './workload-causes.ts';
-import { entitiesOf, idOfRef, refOf, resourceOf, rolloutHolds, type Workload } from './workloads.ts';
+import { entitiesOf, idOfRef, resourceOf, rolloutHolds, type Workload } from './workloads.ts';
 
 interface Found {
   readonly cause: Cause;

@@ -1,10 +1,10 @@
 import { byNearness } from '../../../config/nearest-word.ts';
 import type { ObjectRef } from '../../../model/condition.ts';
 import { type CollectionName, type Collections, collectionNames, collections } from '../collections.ts';
-import type { EngineEvent, KubernetesObject, Pod } from '../objects.ts';
+import { type EngineEvent, type KubernetesObject, type Pod, refOf } from '../objects.ts';
 import type { AnyObject, Labels } from './shapes.ts';
 import type { Snapshot } from './snapshot.ts';
-import { declaredOf, idOfRef, isLive, refOf, type Workload, workloadsOf } from './workloads.ts';
+import { declaredOf, idOfRef, isLive, type Workload, workloadsOf } from './workloads.ts';
 
 const collectionOfKind = new Map(collectionNames.map((name) => [collections[name].kind, name]));
 

@@ -1,7 +1,7 @@
 import { Cron } from 'croner';
 import { templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
-import { type Condition, type CronJob, controllerOf, isTrue } from '../objects.ts';
+import { type Condition, type CronJob, controllerOf, isTrue, refOf } from '../objects.ts';
 import { type Cause, confidence, eventLines, fieldLine, fieldLines, kubectl, message, named, target } from './cause.ts';
 import { lastWords, logLine, readingOf } from './containers.ts';
 import { causeBehind } from './dependencies.ts';
@@ -10,7 +10,7 @@ import { valueAt } from './paths.ts';
 import { podCause } from './pods.ts';
 import type { AnyObject } from './shapes.ts';
 import { Subject } from './subject.ts';
-import { createdAtMs, isLive, newestFirst, refOf, type Workload } from './workloads.ts';
+import { createdAtMs, isLive, newestFirst, type Workload } from './workloads.ts';
 
 /** A one-off Job or bare pod that failed longer ago is history. */
 export const failureKeptMs = 24 * 3_600_000;

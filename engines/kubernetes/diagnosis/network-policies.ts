@@ -2,11 +2,12 @@ import { BlockList, isIPv6 } from 'node:net';
 import { templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
 import { selects } from '../objections.ts';
+import { refOf } from '../objects.ts';
 import { type Cause, confidence, editFix, fieldLine, named } from './cause.ts';
 import type { Graph } from './graph.ts';
 import { flat } from './paths.ts';
 import type { NetworkPolicy, PolicyPeer, PolicyRule } from './shapes.ts';
-import { declaredOf, isLive, labelsOf, refOf, resourceOf, type Workload } from './workloads.ts';
+import { declaredOf, isLive, labelsOf, resourceOf, type Workload } from './workloads.ts';
 
 /* https://kubernetes.io/docs/concepts/services-networking/network-policies/ */
 

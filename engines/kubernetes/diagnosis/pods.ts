@@ -1,6 +1,6 @@
 import { templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
-import { type ContainerStatus, conditionOf, type EngineEvent, type Node, type Pod } from '../objects.ts';
+import { type ContainerStatus, conditionOf, type EngineEvent, type Node, type Pod, refOf } from '../objects.ts';
 import { failingContainer, isCrashing, lastExitOf, statusesOf } from './availability.ts';
 import { type Cause, confidence, describeFix, eventLines, message, named } from './cause.ts';
 import { crashCause, imageCause, lastWords, logLine, memoryCause, readingOf, startCause } from './containers.ts';
@@ -11,7 +11,7 @@ import { dangling, missingObject, missingPart } from './references.ts';
 import { schedulingCause } from './scheduling.ts';
 import { claimCause, volumeLines } from './storage.ts';
 import { Subject } from './subject.ts';
-import { refOf, type Workload } from './workloads.ts';
+import type { Workload } from './workloads.ts';
 
 /** The best explanation of why a pod is unavailable or has failed, from the bottom up. */
 export function podCause(graph: Graph, workload: Workload, pod: Pod): Cause {

@@ -1,10 +1,10 @@
 import { type Statement, templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
+import { refOf } from '../objects.ts';
 import { type Cause, confidence, fieldLines, kubectl, named } from './cause.ts';
 import { dangling, referencesOf } from './references.ts';
 import type { Binding } from './shapes.ts';
 import type { Subject } from './subject.ts';
-import { refOf } from './workloads.ts';
 
 /** The API server's denial. Its parts go into a command, so each is limited to the characters of a name. */
 const denial =

@@ -1,14 +1,13 @@
 import { type Statement, templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
 import { selects } from '../objections.ts';
-import { conditionOf, type Node } from '../objects.ts';
+import { conditionOf, type Node, refOf } from '../objects.ts';
 import { quantityOf } from '../quantity.ts';
 import { type Cause, confidence, fieldLine, kubectl, listed, message } from './cause.ts';
 import { flat } from './paths.ts';
 import type { PodSpec, Taint } from './shapes.ts';
 import { claimCause, volumeLines } from './storage.ts';
 import type { Subject } from './subject.ts';
-import { refOf } from './workloads.ts';
 
 const required = 'requiredDuringSchedulingIgnoredDuringExecution';
 const nodeAffinity = `affinity.nodeAffinity.${required}.nodeSelectorTerms`;

@@ -1,7 +1,7 @@
 import { nearestWord } from '../../../config/nearest-word.ts';
 import { templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
-import { controllerOf } from '../objects.ts';
+import { controllerOf, refOf } from '../objects.ts';
 import { type Cause, confidence, editFix, kubectl, listed, named, setFix, target } from './cause.ts';
 import type { Graph } from './graph.ts';
 import { flat, locate, valueAt } from './paths.ts';
@@ -14,7 +14,6 @@ import {
   isLive,
   isReady,
   labelsOf,
-  refOf,
   resourceOf,
   type Workload,
   wantedOf,

@@ -1,12 +1,12 @@
 import { type Statement, templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
+import { refOf } from '../objects.ts';
 import { type Cause, confidence, describeFix, eventLines, fieldLine, fieldLines, named } from './cause.ts';
 import type { Graph } from './graph.ts';
 import { flat, valueAt } from './paths.ts';
 import { dangling, referencesOf } from './references.ts';
 import type { AnyObject } from './shapes.ts';
 import type { Subject } from './subject.ts';
-import { refOf } from './workloads.ts';
 
 function claimsOf(subject: Subject): AnyObject[] {
   return subject.references.flatMap(({ to }) => (to.kind === 'PersistentVolumeClaim' && subject.graph.find(to)) || []);

@@ -21,12 +21,6 @@ export interface Workload {
 export const idOfRef = ({ kind, namespace, name }: ObjectRef): string =>
   namespace === null ? `${kind}/${name}` : `${kind}/${namespace}/${name}`;
 
-export const refOf = (kind: string, { metadata }: KubernetesObject): ObjectRef => ({
-  kind,
-  namespace: metadata.namespace ?? null,
-  name: metadata.name,
-});
-
 export const createdAtMs = ({ metadata }: KubernetesObject): number => Date.parse(metadata.creationTimestamp);
 
 export function workloadsOf(objects: Objects): Map<string, Workload> {

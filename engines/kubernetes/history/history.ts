@@ -4,7 +4,7 @@ import type { FieldChange, ObjectChange, ObjectRef } from '../../../model/condit
 import { remembered } from '../../../model/remembered.ts';
 import type { RevertScope } from '../../../model/revertible-change.ts';
 import { ownName } from '../managers.ts';
-import type { KubernetesObject } from '../objects.ts';
+import { type KubernetesObject, refOf } from '../objects.ts';
 import { authorOf, declaredPart, isComplete } from './declared.ts';
 import { type Difference, diff, pathText, valueIn } from './diff.ts';
 import { holdsSecret, toFieldChange } from './redact.ts';
@@ -68,7 +68,7 @@ export class ChangeHistory {
   seen(kind: string, object: object): void {
     if (untracked.test(kind)) return;
     this.#load();
-    const [key, declared] = [keyOf(refOf(kind, object)), declaredPart(object)];
+    const [key, declared] = [keyOf(refOf(kind, object as KubernetesObject)), declaredPart(object)];
     this.#keepCopy(key, JSON.stringify(declared));
     this.#refresh(key, object as KubernetesObject, declared);
   }
@@ -221,11 +221,6 @@ const isSecret = remembered(({ differences }: Recorded) => differences.some(hold
 const withoutSecrets = (entry: Recorded): Recorded => (isSecret(entry) ? { ...entry, differences: [] } : entry);
 
 const isReplicas = ({ at }: Difference): boolean => pathText(at) === 'spec.replicas';
-
-function refOf(kind: string, object: object): ObjectRef {
-  const { namespace = null, name } = (object as KubernetesObject).metadata;
-  return { kind, namespace, name };
-}
 
 const keyOf = ({ kind, namespace, name }: ObjectRef): string => `${kind.toLowerCase()}/${namespace ?? ''}/${name}`;
 
