@@ -1,5 +1,5 @@
 import { DatabaseSync } from 'node:sqlite';
-import { ownFile } from '../config/state-files.ts';
+import { chatFormat, ownFile } from '../config/state-files.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import type { Language } from '../model/words/language.ts';
 import type { ButtonVerb } from './message.ts';
@@ -43,6 +43,7 @@ interface Known {
 const schema = `
   PRAGMA journal_mode = WAL;
   PRAGMA synchronous = NORMAL;
+  PRAGMA user_version = ${chatFormat};
   CREATE TABLE IF NOT EXISTS cursor (id INTEGER PRIMARY KEY CHECK (id = 1), seq INTEGER NOT NULL) STRICT;
   CREATE TABLE IF NOT EXISTS token (
     token TEXT PRIMARY KEY, verb TEXT NOT NULL, incidentId TEXT NOT NULL, decisionId TEXT, planHash TEXT

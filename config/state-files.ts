@@ -27,6 +27,10 @@ export function stateFiles(stateDir: string) {
   } as const;
 }
 
+/** Formats of the state files that are written outside `stores/`; `stores/format-version.ts` refuses newer ones. */
+export const chatFormat = 1;
+export const keptFormat = 1;
+
 /** What lies beside a file: that of SQLite, which gives new ones the mode of the file itself, and the lock of the lease's holder. */
 const besides = ['', '-wal', '-shm', '-holder', '-holder-journal'] as const;
 

@@ -1,5 +1,6 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import type { Kept } from '../agent/ports.ts';
+import { keptFormat } from '../config/state-files.ts';
 
 /**
  * Keeps what integrations want to know after the next start, all in one file that only its owner can read.
@@ -11,7 +12,9 @@ export function keptIn(file: string, name: string, onProblem: (problem: string) 
     write(value) {
       const fresh = `${file}.new`;
       try {
-        writeFileSync(fresh, JSON.stringify({ ...readAll(file, onProblem), [name]: value }), { mode: 0o600 });
+        writeFileSync(fresh, JSON.stringify({ $format: keptFormat, ...readAll(file, onProblem), [name]: value }), {
+          mode: 0o600,
+        });
         renameSync(fresh, file);
       } catch (error) {
         rmSync(fresh, { force: true });

@@ -2,14 +2,21 @@ import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { pathToFileURL } from 'node:url';
 import { snapshotFormat } from '../agent/knowledge/snapshot.ts';
-import { stateFiles } from '../config/state-files.ts';
+import { chatFormat, keptFormat, stateFiles } from '../config/state-files.ts';
 import { JournalError } from './journal-error.ts';
 
 /**
  * The newest format of each SQLite file that this release reads, kept in `PRAGMA user_version`; 0 is a file from before they
  * were marked. Raise a number where the previous release would misread the file, not for an added field.
  */
-const sqliteFormats = { journal: 2, lease: 1, models: 1, investigations: 1 } as const;
+const sqliteFormats = {
+  journal: 2,
+  lease: 1,
+  models: 1,
+  investigations: 1,
+  chat: chatFormat,
+  discord: chatFormat,
+} as const;
 
 type Store = keyof typeof sqliteFormats;
 
@@ -31,7 +38,8 @@ export function markFormat(store: Store, database: DatabaseSync): void {
 export function checkStateFormats(stateDir: string): void {
   const files = stateFiles(stateDir);
   for (const store of Object.keys(sqliteFormats) as Store[]) checkFormat(store, files[store]);
-  refuseNewer(files.snapshot, formatOfSnapshot(files.snapshot), snapshotFormat);
+  refuseNewer(files.snapshot, formatOfJson(files.snapshot, /"format": ?(\d+)/), snapshotFormat);
+  for (const file of [files.kept, files.fleet]) refuseNewer(file, formatOfJson(file, /"\$format": ?(\d+)/), keptFormat);
 }
 
 function formatOf(database: DatabaseSync): number {
@@ -51,13 +59,13 @@ function formatOfFile(path: string): number {
   }
 }
 
-/** 0 for a file that cannot be read: the journal is folded instead. */
-function formatOfSnapshot(path: string): number {
+/** 0 for a file that cannot be read: its content is rebuilt. */
+function formatOfJson(path: string, marker: RegExp): number {
   try {
     const [file, head] = [openSync(path, 'r'), Buffer.alloc(200)];
     readSync(file, head);
     closeSync(file);
-    return Number(/"format": ?(\d+)/.exec(head.toString())?.[1] ?? 0);
+    return Number(marker.exec(head.toString())?.[1] ?? 0);
   } catch {
     return 0;
   }

@@ -2,6 +2,8 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, onTestFinished, test } from 'vitest';
+import { ChatStore } from '../../chatops/store.ts';
+import { keptIn } from '../../daemon/kept-in.ts';
 import { InvestigationStore } from '../../stores/investigations-sqlite.ts';
 import { openSqliteJournal } from '../../stores/journal-sqlite.ts';
 import { openSqliteLease } from '../../stores/lease-sqlite.ts';
@@ -62,3 +64,25 @@ test('a newer snapshot is refused, and one that is merely torn is not', async ()
   writeFileSync(path, '{"form');
   await (await startAgent(bench, Date.now())).close();
 });
+
+test.each(['slack.db', 'discord.db'])(
+  '%s gets its format, and the agent does not start on a newer one',
+  async (name) => {
+    const { bench, path } = stateFile(name);
+    new ChatStore(path).close();
+    expect(pragma(path, 'user_version')!.user_version).toBe(1);
+    pragma(path, 'user_version = 99');
+    await expect(startAgent(bench, Date.now())).rejects.toThrow(`${path}: format 99`);
+  },
+);
+
+test.each(['kept.json', 'fleet.json'])(
+  '%s gets its format, and the agent does not start on a newer one',
+  async (name) => {
+    const { bench, path } = stateFile(name);
+    keptIn(path, 'docker', fail).write({ format: 7 });
+    await (await startAgent(bench, Date.now())).close();
+    writeFileSync(path, readFileSync(path, 'utf8').replace('"$format":1', '"$format":99'));
+    await expect(startAgent(bench, Date.now())).rejects.toThrow(`${path}: format 99`);
+  },
+);
