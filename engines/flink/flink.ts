@@ -9,7 +9,7 @@ import type { Layout } from '../../model/layout.ts';
 import type { RestartRisk } from '../../model/restart-risk.ts';
 import { isoTime } from '../../model/text.ts';
 import { type Say, t } from '../../model/words/language.ts';
-import { keptSection } from '../kept-section.ts';
+import { keptSection, withListAs } from '../kept-section.ts';
 import { Members, speakerAt } from '../members.ts';
 import type { Look, Polled } from '../polled.ts';
 import { Rest } from '../rest.ts';
@@ -52,9 +52,7 @@ class Flink implements Polled {
     const servers = settings.urls.map(
       (url) => new Rest(url, { what: 'a JobManager', access: accessOf(settings, pathOf), calls }),
     );
-    // Earlier releases kept only the list of saved states.
-    const upgraded = (value: unknown) => (Array.isArray(value) ? { saved: value } : value);
-    const sections: Kept = { read: () => upgraded(kept.read()), write: (value) => kept.write(value) };
+    const sections = withListAs(kept, 'saved');
     this.#keptRisks = keptSection(sections, 'risks');
     this.remembered = this.#keptRisks.read() as InventoryPart | null;
     this.#stateLoss = new StateLoss(keptSection(sections, 'stateful'));

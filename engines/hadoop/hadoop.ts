@@ -2,6 +2,7 @@ import type { IntegrationContext, Subject } from '../../agent/integration.ts';
 import { accessOf } from '../../collectors/access.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import { type Say, t } from '../../model/words/language.ts';
+import { keptSection, withListAs } from '../kept-section.ts';
 import type { Look } from '../polled.ts';
 import { Rest } from '../rest.ts';
 import { Hdfs, readNameNode } from './hdfs.ts';
@@ -18,7 +19,9 @@ export function openHadoop(settings: Settings, { pathOf, calls, kept, clock }: I
   const servers = settings.nameNodes.map((url) => new Rest(url, { ...options, what: 'a NameNode' }));
   const managers = settings.resourceManagers.map((url) => new Rest(url, { ...options, what: 'a ResourceManager' }));
   if (servers.length + managers.length === 0) throw new Error(t`name \`nameNodes\`, \`resourceManagers\` or both`);
-  const [hdfs, yarn] = [new Hdfs(servers, settings.userName, kept), new Yarn(managers, settings)];
+  const sections = withListAs(kept, 'dataNodes');
+  const hdfs = new Hdfs(servers, settings.userName, keptSection(sections, 'dataNodes'));
+  const yarn = new Yarn(managers, settings, keptSection(sections, 'stalled'));
 
   return {
     hands: { ...hdfsHands({ servers, command, hostsFile, replication: settings.replication }), ...yarn.hands },

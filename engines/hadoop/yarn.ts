@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Kept } from '../../agent/ports.ts';
 import type { Complaint } from '../../model/complaint.ts';
 import type { Edge, InventoryPart, Job, Objection } from '../../model/inventory.ts';
 import { Members, member, speakerAt } from '../members.ts';
@@ -37,9 +38,10 @@ export class Yarn {
   readonly #servers: readonly Rest[];
   readonly #settings: Settings;
   readonly #members = new Members();
-  readonly #standstill = new Standstill();
+  readonly #standstill: Standstill;
 
-  constructor(servers: readonly Rest[], settings: Settings) {
+  constructor(servers: readonly Rest[], settings: Settings, kept: Kept) {
+    this.#standstill = new Standstill(kept, settings.stalledAfter);
     this.#servers = servers;
     this.#settings = settings;
     this.hands = {
@@ -100,7 +102,7 @@ export class Yarn {
     const telling = open.filter(
       ({ state, applicationType }) => state === 'RUNNING' && /MAPREDUCE|TEZ/.test(applicationType),
     );
-    const stillMs = this.#standstill.see(
+    const stalled = this.#standstill.see(
       telling.map(({ id, progress }) => [id, progress]),
       nowMs,
     );
@@ -112,9 +114,7 @@ export class Yarn {
           detail: firstLine(diagnostics.replace(/^\[.*?\]/, '')),
         }),
       ),
-      ...[...stillMs]
-        .filter(([, forMs]) => forMs > this.#settings.stalledAfter)
-        .map(([id, forMs]): Complaint => ({ kind: 'job-stalled', entity: job(id), forMs })),
+      ...stalled,
     ];
   }
 

@@ -3,6 +3,7 @@ import { accessOf } from '../../collectors/access.ts';
 import type { Complaint } from '../../model/complaint.ts';
 import type { Edge, Objection, ReplicaGroup } from '../../model/inventory.ts';
 import { type Say, t } from '../../model/words/language.ts';
+import { keptSection } from '../kept-section.ts';
 import { Members, member, speakerAt } from '../members.ts';
 import type { Look, Polled } from '../polled.ts';
 import { Rest } from '../rest.ts';
@@ -49,7 +50,7 @@ class Spark implements Polled {
   readonly #context: IntegrationContext;
   readonly #read: Read;
   readonly #members = new Members();
-  readonly #standstill = new Standstill();
+  readonly #standstill: Standstill;
   /** By the id of each run, as its driver told last: that ends with it. */
   #told: Told = new Map();
   #lately: { atMs: number; told: Told }[] = [];
@@ -57,6 +58,7 @@ class Spark implements Polled {
   constructor(settings: Settings, declared: readonly Declared[], context: IntegrationContext) {
     this.#settings = settings;
     this.#context = context;
+    this.#standstill = new Standstill(keptSection(context.kept, 'stalled'), settings.stalledAfter);
     const servers = settings.urls.map((url) => this.#at(url));
     this.#read = async (signal) => {
       const master = await readMaster(servers, signal);
@@ -84,7 +86,7 @@ class Spark implements Polled {
       nowMs,
     );
     const atWork = running.filter((one) => executorsOf(one).some(({ activeTasks }) => activeTasks > 0));
-    const stillMs = this.#standstill.see(
+    const stalled = this.#standstill.see(
       atWork.map((one) => [one.name, sum(executorsOf(one), 'completedTasks')]),
       nowMs,
     );
@@ -95,9 +97,7 @@ class Spark implements Polled {
     const complaints: Complaint[] = [
       ...unheard,
       ...running.flatMap((one) => unfitFor(one, executorsOf(one), executorsOf(one, this.#lately[0]!.told))),
-      ...[...stillMs].flatMap(([id, forMs]) =>
-        forMs > this.#settings.stalledAfter ? ({ kind: 'job-stalled', entity: job(id), forMs } as const) : [],
-      ),
+      ...stalled,
       ...applications
         .filter(waits)
         .map(({ name }) => ({ kind: 'job-waiting', entity: job(name), detail: 'no worker has room' }) as const),
