@@ -5,34 +5,52 @@ import type { BenchRow } from './pair.ts';
 /** One benchmark: the goal it shows and the rows that it measures. Loaded alone, so that one can be run alone. */
 interface Bench {
   readonly name: string;
+  /** Its earlier name, which still selects it and begins the names of its rows. */
+  readonly alias: string;
   /** @param count how often, where a benchmark counts cases and not pairs; undefined: few */
   readonly load: (count?: number, dataRoot?: string) => Promise<readonly BenchRow[]>;
 }
 
 const benches: readonly Bench[] = [
-  { name: 'P1', load: async () => (await import('./detect-tier0.ts')).detectTierZeroRows() },
-  { name: 'P2', load: async () => (await import('./detect-half-space.ts')).detectHalfSpaceRows() },
-  { name: 'P3', load: async (count) => (await import('./ingest.ts')).benchIngest(count) },
-  { name: 'P4', load: async () => (await import('./otlp.ts')).benchOtlp() },
-  { name: 'P5', load: async () => (await import('./chunk-size.ts')).chunkSizeRows() },
-  { name: 'P6', load: async (count) => (await import('./store.ts')).benchStore(count) },
-  { name: 'P7', load: async () => (await import('./log-templates.ts')).logTemplateRows() },
-  { name: 'P8', load: async () => (await import('./forecast.ts')).forecastRows() },
-  { name: 'P9', load: async () => (await import('./sim-kernel.ts')).benchSimKernel() },
-  { name: 'P10', load: async () => (await import('./sim-cluster.ts')).benchSimCluster() },
-  { name: 'P11', load: async () => (await import('./guard.ts')).benchGuard() },
-  { name: 'P12', load: async () => (await import('./journal.ts')).benchJournal() },
-  { name: 'P13', load: async (count) => (await import('./detection-delay.ts')).detectionDelayRows(count) },
-  { name: 'P16', load: async (_, dataRoot) => (await import('./capacity/traces.ts')).traceRows(dataRoot) },
-  { name: 'FLEET', load: async (count) => (await import('./capacity/fleet.ts')).fleetRows(count) },
-  { name: 'P17', load: async () => (await import('./restart.ts')).benchRestart() },
-  { name: 'P18', load: async () => (await import('./overload.ts')).benchOverload() },
-  { name: 'AGENTS', load: async (count) => (await import('./agents.ts')).benchAgents(count) },
-  { name: 'COPIES', load: async () => (await import('./copies.ts')).benchCopies() },
-  { name: 'TWIN', load: async () => (await import('./twin.ts')).benchTwin() },
-  { name: 'PAGE', load: async (count) => (await import('./page.ts')).benchPage(count) },
-  { name: 'CHART', load: async () => (await import('./chart.ts')).benchChart() },
-  { name: 'TUI', load: async () => (await import('./tui.ts')).benchTui() },
+  { name: 'detector-pass', alias: 'P1', load: async () => (await import('./detect-tier0.ts')).detectTierZeroRows() },
+  {
+    name: 'half-space-trees',
+    alias: 'P2',
+    load: async () => (await import('./detect-half-space.ts')).detectHalfSpaceRows(),
+  },
+  { name: 'ingest-path', alias: 'P3', load: async (count) => (await import('./ingest.ts')).benchIngest(count) },
+  { name: 'otlp-decode', alias: 'P4', load: async () => (await import('./otlp.ts')).benchOtlp() },
+  { name: 'chunk-size', alias: 'P5', load: async () => (await import('./chunk-size.ts')).chunkSizeRows() },
+  { name: 'series-memory', alias: 'P6', load: async (count) => (await import('./store.ts')).benchStore(count) },
+  { name: 'log-templates', alias: 'P7', load: async () => (await import('./log-templates.ts')).logTemplateRows() },
+  { name: 'forecast', alias: 'P8', load: async () => (await import('./forecast.ts')).forecastRows() },
+  { name: 'sim-kernel', alias: 'P9', load: async () => (await import('./sim-kernel.ts')).benchSimKernel() },
+  { name: 'sim-cluster', alias: 'P10', load: async () => (await import('./sim-cluster.ts')).benchSimCluster() },
+  { name: 'guard', alias: 'P11', load: async () => (await import('./guard.ts')).benchGuard() },
+  { name: 'journal', alias: 'P12', load: async () => (await import('./journal.ts')).benchJournal() },
+  {
+    name: 'detection-delay',
+    alias: 'P13',
+    load: async (count) => (await import('./detection-delay.ts')).detectionDelayRows(count),
+  },
+  {
+    name: 'scaling',
+    alias: 'P16',
+    load: async (_, dataRoot) => (await import('./capacity/traces.ts')).traceRows(dataRoot),
+  },
+  {
+    name: 'node-parking',
+    alias: 'FLEET',
+    load: async (count) => (await import('./capacity/fleet.ts')).fleetRows(count),
+  },
+  { name: 'restart', alias: 'P17', load: async () => (await import('./restart.ts')).benchRestart() },
+  { name: 'overload', alias: 'P18', load: async () => (await import('./overload.ts')).benchOverload() },
+  { name: 'fleet', alias: 'AGENTS', load: async (count) => (await import('./agents.ts')).benchAgents(count) },
+  { name: 'failover', alias: 'COPIES', load: async () => (await import('./copies.ts')).benchCopies() },
+  { name: 'twin', alias: 'TWIN', load: async () => (await import('./twin.ts')).benchTwin() },
+  { name: 'web-ui', alias: 'PAGE', load: async (count) => (await import('./page.ts')).benchPage(count) },
+  { name: 'chart', alias: 'CHART', load: async () => (await import('./chart.ts')).benchChart() },
+  { name: 'tui', alias: 'TUI', load: async () => (await import('./tui.ts')).benchTui() },
 ];
 
 /**
@@ -55,17 +73,22 @@ async function main(argv: readonly string[]): Promise<number> {
     console.error(`--count takes a whole number above 0, not ${values.count}`);
     return 2;
   }
-  const unknown = positionals.filter((name) => !benches.some((bench) => bench.name === name));
+  const unknown = positionals.filter((name) => !benches.some((bench) => isNamed(bench, name)));
   if (unknown.length > 0) {
     console.error(`no benchmark ${unknown.join(', ')}; there are ${benches.map(({ name }) => name).join(', ')}`);
     return 2;
   }
-  const chosen = positionals.length === 0 ? benches : benches.filter(({ name }) => positionals.includes(name));
+  const chosen =
+    positionals.length === 0 ? benches : benches.filter((bench) => positionals.some((name) => isNamed(bench, name)));
   for (const bench of chosen) {
     for (const row of await bench.load(count, values.data))
       console.log(values.output === 'json' ? JSON.stringify(row) : rowText(row));
   }
   return 0;
+}
+
+function isNamed({ name, alias }: Bench, given: string): boolean {
+  return given === name || given === alias;
 }
 
 function rowText(row: BenchRow): string {
