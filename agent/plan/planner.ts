@@ -107,7 +107,8 @@ function isUnderWay(agent: PlannerScope, deliberation: Deliberation, nowMs: numb
 
 function isSettling({ outcome, actions }: Decision, nowMs: number): boolean {
   if (wasInterrupted(outcome)) return false;
-  const waitMs = actions.size === 0 ? replanAfterMs : settleAfterOutcomeMs;
+  const changedNothing = actions.values().every(({ state }) => state === 'refused');
+  const waitMs = changedNothing ? replanAfterMs : settleAfterOutcomeMs;
   // After a clock was set back, an outcome of the time ahead is not waited for.
   return outcome !== null && Math.abs(nowMs - outcome.atMs) < waitMs;
 }

@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { simulate } from '../../../chaos/run.ts';
+import { loadAgentFiles } from '../../../daemon/files.ts';
+import { parseScenario } from '../../../sim/scenario.ts';
+
+test('a call that changed nothing is repeated after the back-off, and a second refusal makes the pause longer', () => {
+  const policy = new URL('../../../sim/policy.yaml', import.meta.url).pathname;
+  const loaded = loadAgentFiles({ policy, playbooks: [] });
+  const faults = '[{ at: 2m, kind: instance-hang, target: worker-3 }]';
+  const parsed = parseScenario(
+    `{ version: 1, name: t, duration: 4m, cluster: { preset: stream-small }, faults: ${faults} }`,
+    't.yaml',
+  );
+  if (!loaded.ok || !parsed.ok) throw new Error('the fixture does not load');
+  const { rows } = simulate(parsed.scenario, 1, {
+    ...loaded.files,
+    // The engine refuses every call of an older epoch.
+    onWorld: (world) => {
+      world.highestEpoch = 99;
+    },
+  });
+
+  const [first, second, third] = rows.flatMap(({ record }) =>
+    record.type === 'action' && record.spec.name === 'instance.restart' && record.state === 'refused'
+      ? record.atMs
+      : [],
+  );
+  expect(second! - first!).toBeGreaterThanOrEqual(10_000);
+  expect(second! - first!).toBeLessThan(20_000);
+  expect((third ?? Number.POSITIVE_INFINITY) - second!).toBeGreaterThan(second! - first!);
+});
