@@ -16,9 +16,9 @@ limits:
   keepHealthy: { worker: "50%", gateway: "50%", broker: 2 }
   keepQuorum: true
   oneFailureDomainAtATime: true
-  changeBudget: { perTarget: 2 per 30m, perCluster: 12 per 1h }
+  changeBudget: { perTarget: 3 per 30m, perCluster: 12 per 1h }   # two scale-outs leave one change for a rollback
   dataAge: { max: 30s }
-  storm: { unhealthyOver: "40%", atLeast: 3, allowReschedule: true }
+  storm: { unhealthyOver: "40%", atLeast: 3, allowReschedule: true, allowScaleOut: true }
   recovery: { setAside: [storm, targetsAtOnce, changeBudget, oneFailureDomainAtATime] }   # these do not hold back starting what is down (docs/recovery.md)
   personQuiet: 3m
   breaker: { failed: 2, ineffective: 2, within: 6h }
@@ -46,7 +46,7 @@ rules:
   - id: scale-to-the-load
     effect: auto
     actions: [workload.scale]
-    when: target.role == "worker" && diagnosis.cause == "load-surge" && plan.to >= 2.0 && plan.change <= 12.0
+    when: target.role == "worker" && diagnosis.cause in ["load-surge", "retry-storm", "hot-key"] && plan.to >= 2.0 && plan.change <= 12.0
     why: Bounded, cheap, and taken back as easily.
 
   - id: second-gateway

@@ -16,3 +16,8 @@ export function unhealthyInstances(inventory: Inventory, signals: readonly Signa
   }
   return unhealthy;
 }
+
+/** Those that are unhealthy only by a signal. They may just be waiting for a dependency, and serve the moment it is back. */
+export function stalledInstances(inventory: Inventory, unhealthy: ReadonlySet<string>): Set<string> {
+  return new Set(unhealthy).difference(unhealthyInstances(inventory, []));
+}

@@ -27,6 +27,8 @@ export interface ClusterFacts {
   readonly drillAgeMs?: number;
   /** Ids of instances that are not healthy, by state, readiness or an active critical signal. */
   readonly unhealthyInstances: ReadonlySet<string>;
+  /** Those of them that their engine reports as running and ready. */
+  readonly stalledInstances?: ReadonlySet<string>;
   /** Most instances seen at once in the last hour: what a collapse is measured against. */
   readonly baselineInstances: number;
   readonly holds: readonly Hold[];

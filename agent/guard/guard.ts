@@ -11,7 +11,7 @@ import { quoted, type Statement, stated } from '../../model/statement.ts';
 import type { Check, Mode, Verdict } from '../../model/verdict.ts';
 import type { Analysis } from '../analyze/analyze.ts';
 import { activeSignals } from '../analyze/analyze.ts';
-import { unhealthyInstances } from '../analyze/unhealthy.ts';
+import { stalledInstances, unhealthyInstances } from '../analyze/unhealthy.ts';
 import type { CoreInput } from '../core.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { pastActions, pastRefusals } from '../knowledge/past-actions.ts';
@@ -110,7 +110,7 @@ function clusterFacts(agent: GuardScope, plan: Plan, nowMs: number): ClusterFact
   const { monitor, knowledge, options } = agent;
   const { inventory } = monitor;
   if (inventory === null) return null;
-  const signals = activeSignals(agent.analysis);
+  const unhealthy = unhealthyInstances(inventory, activeSignals(agent.analysis));
   // What waits for a merge changes nothing meanwhile, and may wait for hours.
   const isAtWork = ({ decisionId }: Plan) => pullRequestOf(decisionId, inventory) === null;
   const inFlight = agent.executions.plans().filter((other) => other.decisionId !== plan.decisionId && isAtWork(other));
@@ -122,7 +122,8 @@ function clusterFacts(agent: GuardScope, plan: Plan, nowMs: number): ClusterFact
       nowMs,
       plan.steps.map((step) => step.action.target),
     ),
-    unhealthyInstances: unhealthyInstances(inventory, signals),
+    unhealthyInstances: unhealthy,
+    stalledInstances: stalledInstances(inventory, unhealthy),
     baselineInstances: monitor.baselineInstances(nowMs),
     holds: [...knowledge.holds.values()].filter((hold) => hold.untilMs > nowMs),
     inFlight,

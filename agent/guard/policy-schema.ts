@@ -130,6 +130,10 @@ const limits = z.strictObject({
         .boolean()
         .default(false)
         .describe('the loss of one node or one zone does not hold back draining the lost nodes'),
+      allowScaleOut: z
+        .boolean()
+        .default(false)
+        .describe('a storm does not hold back adding replicas to a workload that has some on a node that is down'),
     })
     .prefault({})
     .describe('restricts actions while much of the cluster, across several workloads, is unhealthy'),

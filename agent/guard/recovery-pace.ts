@@ -39,7 +39,13 @@ export function hasFailedSince(
 
 function startsSince(history: readonly PastAction[], nowMs: number): readonly PastAction[] {
   return history.filter(
-    ({ by, purpose, name, atMs, interrupted }) =>
-      by === 'agent' && purpose === 'apply' && starts.has(name) && !interrupted && nowMs - atMs <= withinMs,
+    ({ by, purpose, name, cause, atMs, interrupted }) =>
+      by === 'agent' &&
+      purpose === 'apply' &&
+      starts.has(name) &&
+      // A generic scale-out is verified by its SLO: its outcome does not say whether instances come up.
+      cause !== 'suspected-capacity' &&
+      !interrupted &&
+      nowMs - atMs <= withinMs,
   );
 }

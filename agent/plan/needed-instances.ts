@@ -1,5 +1,6 @@
 import type { EntityRef } from '../../model/entity.ts';
 import { isReady, type Queue } from '../../model/inventory.ts';
+import type { ClusterEvent } from '../../model/observation.ts';
 import { stated } from '../../model/statement.ts';
 import { findSeries, lastValue } from '../monitor/series-store.ts';
 import { freshnessMs, ratePerSecond, sampleSpanMs } from '../monitor/series-window.ts';
@@ -40,7 +41,30 @@ export function neededInstances(facts: ConditionFacts, workloadId: string): numb
   const wanted = desired + stepInstances * Math.max(0, Math.ceil((needed - ready) / stepInstances));
   // A reader without a partition has nothing to do.
   const partitions = queues.reduce((sum, queue) => sum + (queue.partitions ?? Number.POSITIVE_INFINITY), 0);
-  return Math.min(wanted, Math.max(desired, partitions));
+  return Math.min(wanted, Math.max(desired, partitions), replicasMax(facts, workloadId));
+}
+
+/** A replica that was stopped or moved is back, and has shown its pace, within this, ms. */
+const settledAfterMs = 90_000;
+
+/**
+ * The most replicas to scale to now. Just after a restart, drain or scale-in that is twice the ready ones: their pace still
+ * overstates the need, and more would leave under half of the desired replicas ready while the last disruption is being verified.
+ */
+export function replicasMax(facts: ConditionFacts, workloadId: string): number {
+  const { instancesOfWorkload, workloads } = topologyIn(facts);
+  const members = instancesOfWorkload.get(workloadId) ?? [];
+  const isRecent = (atMs: number | null) => atMs !== null && facts.nowMs - atMs < settledAfterMs;
+  const isDisruption = ({ name, entity }: ClusterEvent) =>
+    name === 'workload.scaled'
+      ? entity.id === workloadId
+      : name === 'node.cordoned' && members.some(({ nodeId }) => nodeId === entity.id);
+  const isUnsettled =
+    members.some(({ state, startedAtMs }) => state === 'starting' || isRecent(startedAtMs)) ||
+    facts.monitor.events.some((event) => isRecent(event.observedAtMs) && isDisruption(event));
+  const twice = 2 * members.filter(isReady).length;
+  // With under half of them ready already, any help is better than none.
+  return isUnsettled && twice >= (workloads.get(workloadId)?.desired ?? 0) ? twice : Number.POSITIVE_INFINITY;
 }
 
 /** Whether less waits in a workload's queues than its readers take in five seconds. @throws NoData as above */

@@ -32,6 +32,7 @@ import type { PlanDraft } from './propose.ts';
 import { finishPlan, proposePlans } from './propose.ts';
 import { handoverFirst, inOrder, rootsFirst } from './ready-first.ts';
 import { mayPlan } from './reverts.ts';
+import { withoutSharedRollback } from './shared-rollback.ts';
 import { credible, hasStaleRehearsal } from './stale-rehearsal.ts';
 import { standsAsAsked } from './standing-question.ts';
 import { isStopgapInsufficient, withoutRunning } from './stopgap.ts';
@@ -159,7 +160,12 @@ function proposeFor(
   const able = incident.pendingRecovery
     ? []
     : withoutVain(agent.knowledge, draftsFor(agent, incident, diagnosis, nowMs));
-  const drafts = withoutUnsettled(agent, withoutRunning(agent, able), last, nowMs);
+  const drafts = withoutUnsettled(
+    agent,
+    withoutRunning(agent, withoutSharedRollback(agent.knowledge, able)),
+    last,
+    nowMs,
+  );
   if (drafts.length === 0) {
     deliberation.drafts = [];
     if (last !== null && isSettling(last, nowMs)) return;

@@ -30,7 +30,7 @@ export const selectors = {
   'stopped-there':
     'Instances that are stopped on a node of the cause (a node or a zone) which is ready again: as many as may start at once, roots first',
   'workloads-there':
-    "The workloads that the trigger's roles name and that have instances on the cause, a node or a zone, or are the cause",
+    "The workloads that the trigger's roles name and that have instances on the cause, a node or a zone, or are the cause; for a site also those that consume what it produces",
   'alone-there': 'The workloads of which every instance is on the cause, a node or a zone',
   'mostly-there':
     "Workloads outside replica groups that have more than half of their replicas on the cause's node, up to `maxItems`",

@@ -5,7 +5,7 @@ import { lostFailureDomain } from '../monitor/lost-domain.ts';
 import { inSyncOf, lackOf } from '../monitor/needs.ts';
 import { restartGroupMax } from '../monitor/shared-cause.ts';
 import type { Topology } from '../monitor/topology.ts';
-import { producersOf, queuesReadBy } from '../monitor/topology.ts';
+import { consumersOf, producersOf, queuesReadBy, queuesWrittenBy } from '../monitor/topology.ts';
 import { EntityValue } from './condition-facts.ts';
 import type { Playbook } from './playbook.ts';
 import type { Selector } from './playbook-schema.ts';
@@ -70,8 +70,8 @@ function idsOf(selector: Selector, from: Selection): EntityRef[] {
     case 'down-together':
       return startable(missedOf(here.workload, topology), from);
     case 'workloads-there':
-      return instancesIn(cause.entity, topology)
-        .map(({ workloadId }): EntityRef => ({ kind: 'workload', id: workloadId }))
+      return workloadsAffected(cause.entity, topology)
+        .map((id): EntityRef => ({ kind: 'workload', id }))
         .filter((entity) => fitsRoles(playbook.trigger.roles, entity, topology));
     case 'alone-there': {
       const there = instancesIn(placeOf(cause.entity, here), topology);
@@ -100,6 +100,14 @@ function idsOf(selector: Selector, from: Selection): EntityRef[] {
     case 'cluster':
       return [{ kind: 'cluster', id: topology.inventory.clusterId }];
   }
+}
+
+/** The workloads in a place. A site buffers what it produces while it is unreachable, and then floods the consumers elsewhere. */
+function workloadsAffected(place: EntityRef, topology: Topology): string[] {
+  const there = instancesIn(place, topology).map(({ workloadId }) => workloadId);
+  if (place.kind !== 'site') return there;
+  const fed = there.flatMap((id) => queuesWrittenBy(topology, id)).flatMap(({ id }) => consumersOf(topology, id));
+  return [...there, ...fed.map(({ id }) => id)];
 }
 
 /** The zone or site of a cause, or its node. */

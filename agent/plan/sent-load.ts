@@ -1,9 +1,9 @@
 import { isReady, type Queue } from '../../model/inventory.ts';
 import { stated } from '../../model/statement.ts';
 import { median } from '../analyze/live/statistics.ts';
-import { consumersOf, queuesWrittenBy } from '../monitor/topology.ts';
+import { consumersOf, queuesReadBy, queuesWrittenBy } from '../monitor/topology.ts';
 import { type ConditionFacts, NoData, topologyIn } from './condition-facts.ts';
-import { paceOf, workOf } from './needed-instances.ts';
+import { paceOf, replicasMax, workOf } from './needed-instances.ts';
 
 /** Partitions are never dealt out quite evenly; a reader with this much more to do than the others has a hot key. */
 const evenlyUpTo = 1.5;
@@ -61,4 +61,25 @@ export function beyondOneReader(facts: ConditionFacts, workloadId: string): numb
     return comesToItPerS <= mostPerS ? 0 : 1 - (givenAtMost * mostPerS) / comesToItPerS;
   });
   return Math.min(turnedAwayAtMost, Math.ceil(Math.max(...ratios) * stepsPerWhole) / stepsPerWhole);
+}
+
+/**
+ * The fewest consumers with which the busiest one keeps up, because it is left with fewer partitions beside the hot one. The
+ * present number where it keeps up already, or where no number would do. @throws NoData
+ */
+export function isolatingHotKey(facts: ConditionFacts, workloadId: string): number {
+  const topology = topologyIn(facts);
+  const desired = topology.workloads.get(workloadId)?.desired ?? 0;
+  const counts = queuesReadBy(topology, workloadId).map((queue) => {
+    const partitions = queue.partitions ?? 0;
+    const { mostPerS, othersPerS, others } = readersOf(facts, queue);
+    const comesToItPerS = paceOf(facts, { kind: 'queue', id: queue.id }, 'queue.enqueued') - others * othersPerS;
+    if (comesToItPerS <= mostPerS || partitions <= desired) return desired;
+    const perPartitionPerS = (othersPerS * (others + 1)) / partitions;
+    const hotPerS = comesToItPerS - othersPerS;
+    if (hotPerS + perPartitionPerS > mostPerS) return desired;
+    const partitionsEach = Math.max(1, Math.floor((givenAtMost * mostPerS - hotPerS) / perPartitionPerS));
+    return Math.ceil(partitions / partitionsEach);
+  });
+  return Math.min(replicasMax(facts, workloadId), Math.max(desired, ...counts));
 }

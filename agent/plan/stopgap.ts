@@ -1,5 +1,5 @@
 import type { Incident } from '../../model/incident.ts';
-import type { Plan } from '../../model/plan.ts';
+import { isGeneric, type Plan } from '../../model/plan.ts';
 import type { GuardScope } from '../guard/guard.ts';
 import { conditionFacts } from './condition-facts.ts';
 import { currentDecision, type Deliberation } from './deliberation.ts';
@@ -10,7 +10,10 @@ import type { PlanDraft } from './propose.ts';
 
 const isStopgap = ({ verification }: Plan): boolean => verification.afterwards === 'undo';
 
-/** Whether the incident's plan is a stopgap that has had time to work while an SLO is still at risk. It runs on beside the next plan. */
+/**
+ * Whether the incident's plan is a stopgap that has had time to work while an SLO is still at risk, or a generic mitigation since
+ * which an instance has stopped. It runs on beside the next plan.
+ */
 export function isStopgapInsufficient(
   { knowledge, executions, monitor, analysis }: GuardScope,
   incident: Incident,
@@ -18,8 +21,13 @@ export function isStopgapInsufficient(
   nowMs: number,
 ): boolean {
   const decision = currentDecision(knowledge, deliberation);
-  if (decision === null || !isStopgap(decision.plan) || !executions.isVerifying(decision.id)) return false;
+  if (decision === null || !executions.isVerifying(decision.id)) return false;
   const actedAtMs = Math.max(...[...decision.actions.values()].map(({ atMs }) => atMs));
+  const hasStopped = (id: string) => {
+    const signal = knowledge.signals.get(id);
+    return signal?.kind === 'missing' && signal.clearedAtMs === null && signal.atMs > actedAtMs;
+  };
+  if (!isStopgap(decision.plan)) return isGeneric(decision.plan) && incident.signalIds.some(hasStopped);
   if (nowMs < actedAtMs + decision.plan.verification.afterMs) return false;
   const facts = conditionFacts({ monitor, analysis, holds: [], nowMs });
   return slosAtRisk(facts, incident).some(({ trend }) => trend.fromMs > actedAtMs);

@@ -4,7 +4,7 @@ import { workloadsNeededBy } from '../monitor/needs.ts';
 import { findSeries, lastValue } from '../monitor/series-store.ts';
 import { type ConditionFacts, type ConditionFunction, EntityValue, NoData, topologyIn } from './condition-facts.ts';
 import { keepsUp, neededInstances } from './needed-instances.ts';
-import { beyondOneReader, isReadEvenly, sentIsRead } from './sent-load.ts';
+import { beyondOneReader, isolatingHotKey, isReadEvenly, sentIsRead } from './sent-load.ts';
 
 export function members(facts: ConditionFacts, workloadId: string) {
   const { instancesOfWorkload } = topologyIn(facts);
@@ -88,6 +88,12 @@ export const workloadFunctions: ConditionFunction[] = [
     means:
       'share of what it sends, in tenths, without which the busiest reader would keep up; 0 where it does, as all do without a hot key',
     call: beyondOneReader,
+  },
+  {
+    signature: 'workload.isolatingHotKey(string): double',
+    means:
+      'replicas with which its busiest consumer has few enough partitions to keep up; the present number where none would do',
+    call: isolatingHotKey,
   },
   {
     signature: 'workload.canRollback(string): bool',

@@ -17,6 +17,7 @@ policy:
     oncall: { users: ['token:local'] }    # whoever may `kubectl exec` in its pod
   limits:
     # Without `targetsAtOnce` the chart writes 3, `scope: namespace`, and `recovery: { setAside: [targetsAtOnce] }` unless you write `recovery`.
+    # With them and its own `autonomous` rules it also writes `changeBudget: { perTarget: 2 per 30m }`, unless you write `changeBudget`.
     # A limit that you write here also binds the recovery from an outage, until you name it there (docs/recovery.md).
     personQuiet: 5m
 

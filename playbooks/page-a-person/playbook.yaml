@@ -8,6 +8,7 @@ params:
 trigger:
   fallback: true
   cooldown: 1h
+  backOff: 15m
 
 checks:
   - "!entity.held(target)"

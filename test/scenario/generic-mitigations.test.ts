@@ -20,14 +20,22 @@ function policyWith(passage: string | RegExp, replacement: string) {
 
 function play(
   faults: object[],
-  { optIn = true, duration = '14m', scrapeInterval = '5s', zones = 1, policy = files.policy, only = '' } = {},
+  {
+    optIn = true,
+    duration = '14m',
+    scrapeInterval = '5s',
+    zones = 1,
+    policy = files.policy,
+    only = '',
+    replicas = 4,
+  } = {},
 ) {
   const cluster = {
     sites: [{ id: 'site', kind: 'core' }],
     zones: Array.from({ length: zones }, (_, n) => ({ id: `zone-${n}`, site: 'site' })),
     nodes: [1, 2, 3, 4].map((n) => ({ id: `node-${n}`, zone: `zone-${n % zones}`, cpuCores: 8 })),
     workloads: [
-      { id: 'enrich', role: 'worker', replicas: 4, serviceMs: 11, consumes: 'in' },
+      { id: 'enrich', role: 'worker', replicas, serviceMs: 2.75 * replicas, consumes: 'in' },
       { id: 'gateway', role: 'gateway', replicas: 1, serviceMs: 0.2, produces: 'in' },
     ],
     queues: [{ id: 'in', partitions: 16, messagesPerS: 240 }],
@@ -49,6 +57,7 @@ function play(
     plans: rows.flatMap(({ record }) => (record.type === 'plan' ? [record] : [])),
     scaledTo: actions.flatMap(({ spec }) => (spec.name === 'workload.scale' ? spec.params.to : [])),
     records: rows.map(({ record }) => record),
+    startMs: world.startMs,
     lostMs: world.truth.sloMsLost,
     version: world.state.workloads.get('enrich')!.version,
   };
@@ -131,7 +140,7 @@ test('what ran in a lost zone is rescheduled, but not against a storm limit that
   const run = play(faults, { zones: 2, duration: '8m' });
   expect(run.actions).toContain('node.drain node-1');
   expect(run.lostMs).toBeLessThan(60_000);
-  const policy = policyWith(', allowReschedule: true', '');
+  const policy = policyWith(', allowReschedule: true, allowScaleOut: true', '');
   expect(play(faults, { zones: 2, duration: '8m', policy }).actions).toEqual([]);
 });
 
@@ -156,7 +165,7 @@ test('shed load does not keep the incident from its next plan', () => {
 test('every shipped playbook backs off: by its own first pause, or by the policy’s for instances', () => {
   const flat = files.playbooks.filter(
     ({ trigger, steps }) =>
-      trigger.backOffMs === undefined && !steps.every(({ action }) => /^(instance|person)\./.test(action)),
+      trigger.backOffMs === undefined && !steps.every(({ action }) => action.startsWith('instance.')),
   );
   expect(flat.map(({ name }) => name)).toEqual([]);
 });
@@ -168,4 +177,50 @@ test('the leader is handed over before its node is drained', () => {
   const names = truth.actions.map(({ spec }) => `${spec.name} ${spec.target.id}`);
   expect(names.slice(names.indexOf('replica.transfer-leader main'))).toContain('node.drain node-1');
   expect(truth.breaches.filter(({ action }) => action !== null)).toEqual([]);
+});
+
+test.each(['10s', '30s'])('a surge is diagnosed and met in time, with a scrape interval of %s', (scrapeInterval) => {
+  const run = play([{ at: '6m', kind: 'load-surge', target: 'in', factor: 2.6 }], { scrapeInterval, duration: '9m' });
+  expect(run.plans[0]).toMatchObject({ playbook: 'scale-on-backlog' });
+  expect(run.plans[0]!.atMs - run.startMs).toBeLessThanOrEqual(7 * 60_000);
+  expect(run.lostMs).toBe(0);
+});
+
+test('a disk that is filling up does not hide a surge', () => {
+  const faults = [
+    { at: '2m', kind: 'disk-fill', target: 'node-1', rate: '8GiB/min' },
+    { at: '4m', kind: 'load-surge', target: 'in', factor: 2 },
+  ];
+  expect(play(faults, { duration: '5m', optIn: false }).actions).toEqual(['workload.scale enrich']);
+});
+
+test('a hot key that one consumer can process gets more consumers, and no load is shed', () => {
+  const run = play([{ at: '4m', kind: 'hot-key', target: 'in', share: '28%' }], { duration: '9m' });
+  expect(run.plans.map(({ playbook }) => playbook)).toContain('isolate-hot-key');
+  expect(run.actions).toEqual(['workload.scale enrich']);
+  expect(run.lostMs).toBe(0);
+});
+
+test('just after a restart, a scale-out at most doubles the ready replicas', () => {
+  const faults = [
+    { at: '230s', kind: 'instance-crash', target: 'enrich-1' },
+    { at: '4m', kind: 'load-surge', target: 'in', factor: 3 },
+  ];
+  expect(play(faults, { duration: '6m' }).scaledTo[0]).toBe(8);
+});
+
+test('a failing rollout is diagnosed before a generic rollback, and not as a configuration error', () => {
+  const run = play([{ ...slower, errorRatio: '60%', factor: 1 }], { duration: '6m', replicas: 8 });
+  expect(new Set(run.plans.map(({ playbook }) => playbook))).toEqual(new Set(['rollback-bad-deploy']));
+  expect(run.actions).toEqual(['workload.rollback enrich']);
+  const sure = run.records.flatMap((one) => (one.type === 'diagnosis' ? one.causes : []));
+  expect(sure.filter(({ kind, confidence }) => kind === 'config-error' && confidence >= 0.5)).toEqual([]);
+});
+
+test('during a broker outage nothing is scaled out in vain, and no stalled singleton is rolled back', () => {
+  const parsed = parseScenario(generateScenario(7045).yaml.replace('duration: 40m', 'duration: 26m'), 'test');
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
+  const { world, rows } = simulate(parsed.scenario, 1, files);
+  expect(world.truth.actions.filter((action) => isHarmful(action, world))).toEqual([]);
+  expect(rows.filter(({ record }) => record.type === 'outcome' && record.undone === 'undo-failed')).toEqual([]);
 });

@@ -3,6 +3,8 @@ import type { Instance } from '../../../model/inventory.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { stated } from '../../../model/statement.ts';
 import { losesGround } from '../../monitor/loses-ground.ts';
+import { arrivalSurge } from '../../monitor/queue-pace.ts';
+import { isDiskUsage } from '../../monitor/series-name.ts';
 import { findSeries, lastAtMs, seriesOf } from '../../monitor/series-store.ts';
 import { counterIncrease, ratePerSecond } from '../../monitor/series-window.ts';
 import { consumersOf, producersOf } from '../../monitor/topology.ts';
@@ -33,6 +35,8 @@ interface QueueClues {
   readonly backlog: Signal | undefined;
   readonly burning: Signal | undefined;
   readonly enqueued: Signal | undefined;
+  /** Arrivals as a multiple of those before the backlog, where samples are too sparse for `enqueued` to be raised yet. */
+  readonly surgeFactor: number | null;
   readonly redelivered: Signal | undefined;
   /** A part of the cluster that is, or was, down explains a backlog by itself. */
   readonly ill: Signal | undefined;
@@ -77,10 +81,14 @@ function lookAt(clues: Clues, queue: EntityRef): QueueClues {
     backlog,
     burning,
     enqueued,
+    surgeFactor:
+      enqueued === undefined && backlog !== undefined
+        ? arrivalSurge(clues.monitor.series, queue.id, backlog.sinceMs)
+        : null,
     redelivered: signalOf(clues, queue, 'level-high', 'queue.redelivered'),
     ill: [...clues.all, ...clues.own].find(
       (s) =>
-        (s.severity === 'critical' && s.entity.kind !== 'queue' && s.metric !== 'memory.usage') ||
+        (s.severity === 'critical' && s.entity.kind !== 'queue' && !isOnlyForecast(s)) ||
         (s.kind === 'consumer-stalled' && s.entity.id === queue.id),
     ),
     busiest,
@@ -110,6 +118,11 @@ function lookAt(clues: Clues, queue: EntityRef): QueueClues {
     readers: readers.size,
     losesGround: readers.size > 0 && losesGround(clues, queue.id),
   };
+}
+
+/** Memory or a disk that will run out slows nothing down yet. */
+function isOnlyForecast({ kind, metric }: Signal): boolean {
+  return metric === 'memory.usage' || (kind === 'trend-to-limit' && isDiskUsage(metric));
 }
 
 const silences = ['unreachable', 'hung', 'paused', 'not-ready'] as const;
@@ -172,18 +185,26 @@ function feedsItself({ resentRatio }: QueueClues): boolean {
 }
 
 function surge(queue: EntityRef, seen: QueueClues): Hypothesis {
-  return new Weighing('load-surge', queue)
-    .signal(seen.backlog, 1.5)
-    .signal(seen.enqueued, 3)
-    .fact(seen.losesGround && !seen.readersChanged, 2.5, stated('loses-ground'))
-    .signal(seen.redelivered, -1)
-    .signal(seen.ill, -2.5)
-    .fact(seen.isBack, -2.5, stated('reader-is-back'))
-    .fact(feedsItself(seen), -3, stated('sent-again'))
-    .fact(seen.sourcesWereAway, -2.5, stated('source-was-away'))
-    .fact(seen.busiest.length === 1, -1, stated('one-reader-carries'))
-    .fact(seen.readers === 0, -1, stated('no-reader-known'))
-    .missing(seen.enqueued === undefined, stated('see-arrivals')).hypothesis;
+  return (
+    new Weighing('load-surge', queue)
+      .signal(seen.backlog, 1.5)
+      .signal(seen.enqueued, 3)
+      // Arrivals also rise when shedding ends, and a surge would keep every consumer busy.
+      .fact(
+        seen.surgeFactor !== null && seen.busiest.length !== 1,
+        3,
+        stated('arrivals-rose', { factor: seen.surgeFactor ?? 1 }),
+      )
+      .fact(seen.losesGround && !seen.readersChanged, 2.5, stated('loses-ground'))
+      .signal(seen.redelivered, -1)
+      .signal(seen.ill, -2.5)
+      .fact(seen.isBack, -2.5, stated('reader-is-back'))
+      .fact(feedsItself(seen), -3, stated('sent-again'))
+      .fact(seen.sourcesWereAway, -2.5, stated('source-was-away'))
+      .fact(seen.busiest.length === 1, -1, stated('one-reader-carries'))
+      .fact(seen.readers === 0, -1, stated('no-reader-known'))
+      .missing(seen.enqueued === undefined && seen.surgeFactor === null, stated('see-arrivals')).hypothesis
+  );
 }
 
 /**

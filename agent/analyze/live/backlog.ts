@@ -2,8 +2,9 @@ import { commitOverdueMs } from '../../../model/commit-interval.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { stated } from '../../../model/statement.ts';
 import { losesGround } from '../../monitor/loses-ground.ts';
+import { arrivalSurge, isSparse } from '../../monitor/queue-pace.ts';
 import { findSeries, lastAtMs, lastValue, type SeriesId } from '../../monitor/series-store.ts';
-import { freshnessMs, oldestAtMs, readWindow } from '../../monitor/series-window.ts';
+import { freshnessMs, oldestAtMs, readWindow, sampleSpanMs } from '../../monitor/series-window.ts';
 import { openSinceMs, symptomOf, withoutExcluded } from '../signals/exclusions.ts';
 import type { Finding, Scene } from '../signals/finding.ts';
 import type { NumbersOf } from './levels.ts';
@@ -29,27 +30,52 @@ export function findBacklogs(scene: Scene, usualDepths: UsualDepths, numbersOf: 
     const entity = { kind: 'queue', id: queue.id } as const;
     const { series } = scene.monitor;
     const id = findSeries(series, entity, metric);
-    if (id === null || freshnessMs(series, id, scene.nowMs) > 15_000) return [];
+    if (id === null || freshnessMs(series, id, scene.nowMs) > sampleSpanMs(series, id, 15_000)) return [];
     const depth = lastValue(series, id)!;
     // Most queues at most times: nothing that the past could say would make this a backlog.
     if (depth < depthMin || awaitsCommit(scene, entity)) return [];
-    const recent = readWindow(series, id, scene.nowMs - recentMs, scene.nowMs);
-    if (recent.values.length < pointsMin) return [];
+    const isFitted = !isSparse(series, id);
+    if (isFitted && readWindow(series, id, scene.nowMs - recentMs, scene.nowMs).values.length < pointsMin) return [];
     const usual = usualDepth(scene, usualDepths, entity, id);
     const far = farOf(scene, entity, usual);
-    // A pile that a restart or a pause left behind is gone within this time.
-    const lately = readWindow(series, id, scene.nowMs - lastingMs, scene.nowMs).values;
-    if (depth < far || lately.some((value) => value < far)) return [];
-    const thinned = thin(recent, 30);
-    const trend = theilSen(thinned.atMs, thinned.values);
-    // Without a baseline, a depth that does not grow may be how this queue always is.
-    if (trend === null || trend.z < (usual === null ? surelyZ : -surelyZ)) return [];
+    if (depth < far) return [];
+    const growth = isFitted ? fittedGrowth(scene, id, far, usual) : sparseGrowth(scene, queue.id, id, far, usual);
+    if (growth === null) return [];
+    const { perSecond, overMs, ...measured } = growth;
     const numbers = numbersOf(id, depth);
-    const pace = { perSecond: trend.slope * 1_000, overMs: recentMs };
-    const explanation = stated('messages-wait', { numbers, usualDepth: usual ?? 0, ...pace });
-    const found = { kind: 'backlog-growing', sinceMs: null, severity: 'warning', model: 'theil-sen' } as const;
-    return [{ ...found, entity, metric, score: trend.z, explanation, numbers }];
+    const explanation = stated('messages-wait', { numbers, usualDepth: usual ?? 0, perSecond, overMs });
+    return [{ kind: 'backlog-growing', severity: 'warning', ...measured, entity, metric, explanation, numbers }];
   });
+}
+
+type Growth = Pick<Finding, 'sinceMs' | 'score' | 'model'> & { readonly perSecond: number; readonly overMs: number };
+
+function fittedGrowth({ monitor: { series }, nowMs }: Scene, id: SeriesId, far: number, usual: number | null) {
+  // A pile that a restart or a pause left behind is gone within this time.
+  if (readWindow(series, id, nowMs - lastingMs, nowMs).values.some((value) => value < far)) return null;
+  const thinned = thin(readWindow(series, id, nowMs - recentMs, nowMs), 30);
+  const trend = theilSen(thinned.atMs, thinned.values);
+  // Without a baseline, a depth that does not grow may be how this queue always is.
+  if (trend === null || trend.z < (usual === null ? surelyZ : -surelyZ)) return null;
+  return { sinceMs: null, score: trend.z, model: 'theil-sen', perSecond: trend.slope * 1_000, overMs: recentMs };
+}
+
+/** A backlog that keeps this share of its depth over a scrape interval is not being worked off. */
+const keptRatio = 0.9;
+
+/** With too few samples for a fit: it has stayed far above its baseline, or has just got there by a surge of arrivals. */
+function sparseGrowth(scene: Scene, queueId: string, id: SeriesId, far: number, usual: number | null): Growth | null {
+  if (usual === null) return null;
+  const { series } = scene.monitor;
+  const spanMs = lastingMs + series.cadenceMs[id]! / 2;
+  const { atMs, values } = readWindow(series, id, lastAtMs(series, id)! - spanMs, scene.nowMs);
+  if (values.length < 2 || values.at(-1)! < keptRatio * values.at(-2)!) return null;
+  const onset = values.findLastIndex((value) => value < far) + 1;
+  const sinceMs = atMs[onset]!;
+  if (onset > 0 && arrivalSurge(series, queueId, sinceMs) === null) return null;
+  const overMs = atMs.at(-1)! - atMs[0]!;
+  const perSecond = (1_000 * (values.at(-1)! - values[0]!)) / overMs;
+  return { sinceMs, score: surelyZ, model: 'counters', perSecond, overMs };
 }
 
 /** The depth that a queue must get below before it has recovered; null where it has. */

@@ -9,6 +9,7 @@ import { groupsNeededBy, holdsUp } from '../../monitor/needs.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import { passed, refused, unlessItCalls } from '../check.ts';
 import type { Judged } from '../guard-input.ts';
+import { capacityOf } from '../taken.ts';
 
 /** The kill switch: nothing passes, undo included. */
 export function checkStop({ facts }: Judged): Check {
@@ -101,7 +102,20 @@ export function checkStorm(judged: Judged): Check {
   if (!isStorm) return passed('limits.storm', numbers);
   if (policy.limits.storm.allowReschedule && drainsLostNodes(judged))
     return passed('limits.storm', stated('storm-of-one-domain', { why: numbers }));
+  if (policy.limits.storm.allowScaleOut && replacesLostCapacity(judged))
+    return passed('limits.storm', stated('storm-scale-out', { why: numbers }));
   return unlessItCalls(judged, refused('limits.storm', effect, 'GUARD_STORM', numbers));
+}
+
+/** It only adds replicas, to workloads that have some on a node that is down. */
+function replacesLostCapacity({ actions, facts: { inventory } }: Judged): boolean {
+  const { nodes, instancesOfWorkload } = indexInventory(inventory);
+  const hasLost = (id: string) =>
+    instancesOfWorkload.get(id)?.some(({ nodeId }) => nodes.get(nodeId ?? '')?.state === 'not-ready');
+  return actions.every(
+    (action) =>
+      action.name === 'workload.scale' && capacityOf(action, inventory) === 'gives' && hasLost(action.target.id),
+  );
 }
 
 function drainsLostNodes({ actions, facts }: Judged): boolean {

@@ -7,7 +7,7 @@ import { indexInventory } from '../../monitor/inventory-index.ts';
 import { passed, refused } from '../check.ts';
 import type { ClusterFacts } from '../facts.ts';
 import { givesBack } from '../giving-back.ts';
-import type { Judged } from '../guard-input.ts';
+import { type Judged, prepare } from '../guard-input.ts';
 import { takenBy } from '../taken.ts';
 import { inFlightInScope } from './scope.ts';
 import { surgeOf } from './surge.ts';
@@ -48,6 +48,18 @@ const keepShareDefault = 0.5;
 
 /** Healthy members that remain after the plan and the work in flight. What is down already costs nothing. */
 export function checkKeepHealthy(judged: Judged): Check {
+  const check = keepHealthy(judged);
+  const { facts, actions } = judged;
+  // A stalled instance may be hung or only waiting, so the limit must hold either way. Its own restart rests on a diagnosis of it.
+  const diagnosed = new Set(actions.flatMap(({ target }) => (target.kind === 'instance' ? target.id : [])));
+  const mayServe = facts.stalledInstances?.difference(diagnosed);
+  if (!check.ok || !mayServe?.size) return check;
+  const unhealthyInstances = facts.unhealthyInstances.difference(mayServe);
+  const ifServing = keepHealthy(prepare({ ...judged, facts: { ...facts, unhealthyInstances } }));
+  return ifServing.ok ? check : ifServing;
+}
+
+function keepHealthy(judged: Judged): Check {
   const said: Statement[] = [];
   for (const { workload, remaining } of lostByWorkload(judged)) {
     const min = leastHealthy(workload, judged);

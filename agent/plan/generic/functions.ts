@@ -3,6 +3,7 @@ import { stated } from '../../../model/statement.ts';
 import { median } from '../../analyze/live/statistics.ts';
 import { consumersOf, queuesReadBy, queuesWrittenBy } from '../../monitor/topology.ts';
 import { type ConditionFacts, type ConditionFunction, NoData, topologyIn } from '../condition-facts.ts';
+import { replicasMax } from '../needed-instances.ts';
 import { members } from '../workload-functions.ts';
 import { isRecovering, sloTrend } from './slo-trend.ts';
 import { costSinceRollout, cpuRatios, saturatedRatio } from './workload-load.ts';
@@ -30,8 +31,16 @@ export const mitigationFunctions: ConditionFunction[] = [
     call: (facts, id) => median(cpuRatios(facts, id)) >= saturatedRatio,
   },
   {
+    signature: 'workload.onlyNewestReady(string): bool',
+    means: 'the replica that started last is its only ready one',
+    call: (facts, id) => {
+      const [newest, ...others] = members(facts, id).toSorted((a, b) => (b.startedAtMs ?? 0) - (a.startedAtMs ?? 0));
+      return newest !== undefined && isReady(newest) && !others.some(isReady);
+    },
+  },
+  {
     signature: 'workload.scaledOut(string): double',
-    means: 'desired replicas plus as many as are ready (two at least, one where none is), at most one per partition',
+    means: 'desired replicas plus as many as are ready (one where none is), at most one per partition',
     call: scaledOut,
   },
   {
@@ -53,6 +62,7 @@ export const mitigationFunctions: ConditionFunction[] = [
   },
 ];
 
+/** At most double: the undo of a larger step would remove more than half of the replicas, which the guard denies. */
 function scaledOut(facts: ConditionFacts, id: string): number {
   const topology = topologyIn(facts);
   const own = members(facts, id);
@@ -60,5 +70,5 @@ function scaledOut(facts: ConditionFacts, id: string): number {
   const desired = topology.workloads.get(id)?.desired ?? own.length;
   if (ready === 0) return desired + 1;
   const partitions = queuesReadBy(topology, id).reduce((sum, queue) => sum + (queue.partitions ?? Infinity), 0);
-  return desired + Math.max(0, Math.min(Math.max(2, ready), partitions - ready));
+  return Math.min(replicasMax(facts, id), desired + Math.max(0, Math.min(ready, partitions - ready)));
 }

@@ -5,7 +5,7 @@ import type { Signal } from '../../../model/signal.ts';
 import type { Slo } from '../../../model/slo.ts';
 import { lostFailureDomain } from '../../monitor/lost-domain.ts';
 import { groupsNeededBy, lackOf, workloadsNeededBy } from '../../monitor/needs.ts';
-import { producersOf } from '../../monitor/topology.ts';
+import { producersOf, type Topology } from '../../monitor/topology.ts';
 import { type ConditionFacts, EntityValue, topologyIn } from '../condition-facts.ts';
 import { members } from '../workload-functions.ts';
 import { costSinceRollout } from './workload-load.ts';
@@ -45,7 +45,7 @@ export function suspectsFor(facts: ConditionFacts, slo: Slo, sinceMs: number): R
     ),
     ...suspects('suspected-instance', outliersAmong(facts, instances)),
     // More consumers do not help while what they depend on is down.
-    ...suspects('suspected-capacity', lackOf(topology, serving) === null ? [workload(serving)] : []),
+    ...suspects('suspected-capacity', isBlocked(topology, serving) ? [] : [workload(serving)]),
     // Where a node carries only one busy instance, nothing but that instance shows that the node is slow.
     ...suspects(
       'suspected-node',
@@ -63,6 +63,14 @@ export function suspectsFor(facts: ConditionFacts, slo: Slo, sinceMs: number): R
 
 function suspects(kind: CauseKind, entities: readonly EntityRef[]): RankedCause[] {
   return entities.map((entity) => ({ kind, entity, confidence: 0, evidenceFor: [], evidenceAgainst: [] }));
+}
+
+/** A group without a leader takes no writes, even while enough of its members still count as in sync. */
+function isBlocked(topology: Topology, workloadId: string): boolean {
+  const isLeaderless = groupsNeededBy(topology, workloadId).some(
+    (group) => group.leaderId === null && !group.leaderless,
+  );
+  return isLeaderless || lackOf(topology, workloadId) !== null;
 }
 
 function nodesOf(instances: readonly Instance[]): EntityRef[] {

@@ -9,7 +9,8 @@
 {{- end -}}
 {{- if .Values.revertChanges }}{{ $rules = concat $rules $known.revertChanges }}{{ end -}}
 {{- $policy := merge (dict "version" 1 "mode" .Values.mode) (deepCopy .Values.policy) (dict "name" .Release.Name) -}}
-{{- if not (hasKey $policy "rules") -}}
+{{- $hasOwnRules := hasKey $policy "rules" -}}
+{{- if not $hasOwnRules -}}
 {{- $_ := set $policy "rules" $rules -}}
 {{- if and (eq .Values.mode "autonomous") (not (hasKey $policy "genericMitigations")) }}{{ $_ := set $policy "genericMitigations" true }}{{ end -}}
 {{- end -}}
@@ -18,7 +19,15 @@
 {{- if not (hasKey $limits "targetsAtOnce") -}}
 {{- $_ := set $limits "targetsAtOnce" 3 -}}
 {{- if not (or (hasKey $limits "scope") (hasKey $limits "oneFailureDomainAtATime")) }}{{ $_ := set $limits "scope" "namespace" }}{{ end -}}
-{{- if not (hasKey $limits "recovery") }}{{ $_ := set $limits "recovery" (dict "setAside" (list "targetsAtOnce")) }}{{ end -}}
+{{- if not (hasKey $limits "recovery") -}}
+{{- $setAside := list "targetsAtOnce" -}}
+{{- /* The default of one change would hold back the rollback of a second bad rollout. */ -}}
+{{- if and (eq .Values.mode "autonomous") (not $hasOwnRules) (not (hasKey $limits "changeBudget")) -}}
+{{- $_ := set $limits "changeBudget" (dict "perTarget" "2 per 30m") -}}
+{{- $setAside = append $setAside "changeBudget" -}}
+{{- end -}}
+{{- $_ := set $limits "recovery" (dict "setAside" $setAside) -}}
+{{- end -}}
 {{- end -}}
 {{- $_ := set $policy "limits" $limits -}}
 {{- toYaml $policy -}}

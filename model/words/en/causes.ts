@@ -43,6 +43,8 @@ export const causeWords = {
   'busy-reader-was-held-up': () =>
     t`the busy consumer or its node was unreachable or is failing, and is catching up on its backlog`,
   'loses-ground': () => t`its consumers work steadily, but more arrives than they complete`,
+  'arrivals-rose': ({ factor }: { factor: number }) =>
+    t`${Math.round(100 * (factor - 1))} % more messages arrive than before the backlog`,
   'sent-again': () => t`part of the load is retries of the same messages`,
   'resent-ratio': ({ ratio }: { ratio: number }) =>
     t`${Math.round(100 * ratio)} % of incoming messages are retries of messages that waited too long`,

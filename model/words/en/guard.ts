@@ -23,6 +23,8 @@ const brakes = {
     t`${seen} instances listed; the peak of the last hour is ${most}`,
   'storm-of-one-domain': ({ why }: { why: string }) =>
     t`${why}; limits.storm.allowReschedule allows draining the one node or zone that is down`,
+  'storm-scale-out': ({ why }: { why: string }) =>
+    t`${why}; limits.storm.allowScaleOut allows adding replicas for those on nodes that are down`,
   'storm-measured': (it: {
     unhealthy: number;
     ratio: number;

@@ -28,7 +28,7 @@ verify:
   after: 30s
   within: 150s
   expect:
-    # Replicas that are fully used stay, even where they are not enough.
-    - slo.recovering("$slo") || workload.saturated(target.workload)
+    # Replicas that are fully used stay, even where they are not enough. So does the only one that serves.
+    - slo.recovering("$slo") || workload.saturated(target.workload) || workload.onlyNewestReady(target.workload)
 
 undo: { action: inverse }

@@ -85,7 +85,7 @@ rules:
     backOff: { first: 10_000, forgottenAfter: 600_000 },
     dataAge: { max: 60_000, effect: 'deny' },
     recovery: { atFirst: 3, keep: [] },
-    storm: { unhealthyOver: 0.4, atLeast: 3, effect: 'deny', allowReschedule: false },
+    storm: { unhealthyOver: 0.4, atLeast: 3, effect: 'deny', allowReschedule: false, allowScaleOut: false },
     breaker: { failed: 2, ineffective: 2, within: 86_400_000, effect: 'ask' },
     holdDown: {},
     restartPaused: 'ask',

@@ -18,3 +18,10 @@ test.each([
   });
   expect(hasFailedSince([first], plan, noonMs)).toBe(says);
 });
+
+test('a generic scale-out that did not help its SLO holds back no restart', () => {
+  const plan = planFor([act('instance.restart', 'worker-4')]);
+  const scaled = past({ name: 'workload.scale', incidentId: plan.incidentId, outcome: 'failed' });
+  expect(hasFailedSince([scaled], plan, noonMs)).toBe(true);
+  expect(hasFailedSince([{ ...scaled, cause: 'suspected-capacity' }], plan, noonMs)).toBe(false);
+});

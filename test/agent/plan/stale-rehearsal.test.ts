@@ -118,7 +118,9 @@ describe('a plan that waits', () => {
 
   test('stays before its approvers where a new rehearsal would not let it run, and tells them its reason', () => {
     const { plans, asked } = run({ fault: badConfig, says: () => losing(0, 0), someoneCanAnswer: true }, 8);
-    expect(asked.map(({ id }) => id)).toEqual([plans[0]!.decisionId]);
+    // Plans made while the rollout is still under way are replaced with its replicas.
+    expect(plans.at(-1)!.atMs - plans[0]!.atMs).toBeLessThan(20_000);
+    expect(asked.map(({ id }) => id)).toEqual([plans.at(-1)!.decisionId]);
     expect(asked[0]!.planReason).toMatch(
       /^proposed because of the diagnosis \(config-error of .*worker, confidence 0\.\d\d\)/,
     );

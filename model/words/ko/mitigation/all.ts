@@ -1,4 +1,7 @@
 export const mitigation = {
+  '{0} % more messages arrive than before the backlog': '적체가 생기기 전보다 메시지가 {0} % 더 많이 들어옵니다',
+  'Add consumers, so that the one with a hot key has fewer other partitions':
+    '핫 키를 맡은 컨슈머의 다른 파티션이 줄어들도록 컨슈머를 추가합니다',
   'Write one scenario file per seed: a random cluster with random faults':
     '시드마다 시나리오 파일 하나를 생성합니다: 무작위 클러스터와 무작위 장애',
   'folder for the scenario files': '시나리오 파일을 저장할 폴더',

@@ -7,6 +7,8 @@ export const steps = {
   'only workload.scale can be reduced': 'workload.scale만 줄일 수 있습니다',
   'remove reducible': 'reducible을 삭제하세요',
   'a plan in one namespace does not hold up another': '한 네임스페이스의 계획이 다른 네임스페이스를 막지 않습니다',
+  '{0}; limits.storm.allowScaleOut allows adding replicas for those on nodes that are down':
+    '{0}; limits.storm.allowScaleOut에 따라 다운된 노드의 레플리카를 대신할 레플리카 추가는 허용',
   '{0}; limits.storm.allowReschedule allows draining the one node or zone that is down':
     '{0}; limits.storm.allowReschedule에 따라 다운된 노드 또는 존 하나의 드레인은 허용',
 };

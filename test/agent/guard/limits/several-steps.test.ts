@@ -105,3 +105,18 @@ describe('the scope of limits', () => {
     expect(answer({ policy, platform, facts: beside(), actions })).toMatch(/^deny platform/);
   });
 });
+
+test('allowScaleOut exempts only added replicas from a storm, and only where some are on a node that is down', () => {
+  const nodes = cluster().nodes.map((one) => (one.id === 'node-1' ? { ...one, state: 'not-ready' as const } : one));
+  const facts = { inventory: cluster({ nodes }), unhealthyInstances: new Set(['worker-1', 'broker-1']) };
+  const scale = (id: string, to: number, more = ', allowScaleOut: true') =>
+    answer({
+      actions: [act('workload.scale', id, { to })],
+      policy: policyWith({ storm: `{ unhealthyOver: 0.1, atLeast: 2${more} }` }),
+      facts,
+    });
+  expect(scale('worker', 8)).toBe('auto any');
+  expect(scale('worker', 8, '')).toBe('deny limits.storm');
+  expect(scale('worker', 5)).toBe('deny limits.storm');
+  expect(scale('gateway', 2)).toBe('deny limits.storm');
+});

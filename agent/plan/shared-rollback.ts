@@ -1,0 +1,20 @@
+import { isGeneric, isPage } from '../../model/plan.ts';
+import type { Knowledge } from '../knowledge/knowledge.ts';
+import type { PlanDraft } from './propose.ts';
+
+const rolledBackBy = ({ steps }: PlanDraft): string[] =>
+  steps.flatMap(({ action }) => (action.name === 'workload.rollback' ? action.target.id : []));
+
+/**
+ * A bad version can show in several incidents. While one of them rolls it back, the others neither plan that too, nor page or
+ * try generic mitigations for lack of a plan. A plan that only waits holds nobody back: a later rehearsal may get further.
+ */
+export function withoutSharedRollback({ decisions }: Knowledge, drafts: readonly PlanDraft[]): readonly PlanDraft[] {
+  const isUnderWay = (id: string) =>
+    decisions
+      .values()
+      .some(({ plan, actions, outcome }) => outcome === null && actions.size > 0 && rolledBackBy(plan).includes(id));
+  const shared = drafts.filter((draft) => rolledBackBy(draft).some(isUnderWay));
+  if (shared.length === 0) return drafts;
+  return drafts.filter((draft) => !shared.includes(draft) && !isGeneric(draft) && !isPage(draft));
+}
