@@ -126,6 +126,8 @@ export interface FinishedRun {
   readonly world: World;
   readonly shell: Shell | null;
   readonly rows: readonly JournalRow[];
+  /** SLO time lost while work in flight was awaited, after the scenario's end. Absent: the run ended with its scenario. */
+  readonly sloMsLostAfterEnd?: number;
 }
 
 /** What is in flight at the end is waited for in stretches of this, ms. */
@@ -141,12 +143,13 @@ export function simulate(scenario: Scenario, seed: number, attach: AttachOptions
   };
   const shell = attach === null ? null : attachAgent(world, { ...attach, onRow });
   world.runUntilMs(world.endMs);
+  const lostAtEndMs = world.truth.sloMsLost;
   const deadlineMs = world.endMs + graceMs;
   while (shell !== null && hasWorkInFlight(shell) && world.clock.nowMs() < deadlineMs) {
     world.runUntilMs(world.clock.nowMs() + afterEndMs);
   }
   shell?.stop();
-  return { world, shell, rows };
+  return { world, shell, rows, sloMsLostAfterEnd: world.truth.sloMsLost - lostAtEndMs };
 }
 
 /** A run that somebody else drives through virtual time, with the face that screens see of its agent. */

@@ -31,7 +31,10 @@ export interface ScoredRun {
   readonly needlessActions: number;
   readonly harmfulActions: number;
   readonly undone: number;
+  /** Within the scenario's duration, as for the runs that it is compared with. */
   readonly sloMsLost: number;
+  /** Lost after that, while the run went on for a plan that was still being verified. */
+  readonly sloMsLostAfterEnd: number;
   readonly sloMsLostNoAgent: number;
   /** Lost with ordinary automation in the agent's place (see `chaos/reactive`); null where that was not played. */
   readonly sloMsLostReactive: number | null;
@@ -63,7 +66,7 @@ export interface Baseline {
 
 /** Scores one run against what really happened in its world. */
 export function scoreRun(run: FinishedRun, baseline: Baseline): ScoredRun {
-  const { world, rows } = run;
+  const { world, rows, sloMsLostAfterEnd = 0 } = run;
   const { scenario, truth } = world;
   const named = new Set(namedCauses(rows).map(causeKey));
   const control = scenario.expect.causes.length === 0;
@@ -85,7 +88,8 @@ export function scoreRun(run: FinishedRun, baseline: Baseline): ScoredRun {
     needlessActions: own.filter((action) => action.addresses.length === 0).length,
     harmfulActions: own.filter((action) => isHarmful(action, world)).length,
     undone: rows.filter(({ record }) => record.type === 'outcome' && record.undone === 'undone').length,
-    sloMsLost: truth.sloMsLost,
+    sloMsLost: truth.sloMsLost - sloMsLostAfterEnd,
+    sloMsLostAfterEnd,
     sloMsLostNoAgent: baseline.sloMsLost,
     sloMsLostReactive: baseline.sloMsLostReactive,
     energyWh: Math.round(truth.energyWh),
