@@ -23,6 +23,7 @@ const ofRun: Readonly<Record<keyof ScoredRun, string>> = {
   undone: 'plans that were taken back',
   sloMsLost:
     'time during which the bound of an SLO was broken, summed over SLOs; where load was turned away, that share of the time',
+  sloMsLostAfterEnd: 'SLO time lost after the duration, while a plan was still being verified; in no comparison',
   sloMsLostNoAgent: 'column NO AGENT: the same without the agent',
   sloMsLostReactive:
     'column REACTIVE: the same with ordinary automation (restarts and thresholds); null where not played',
