@@ -115,7 +115,6 @@ function carryOut(agent: CommandScope, log: StepLog, request: CommandRequest, no
     case 'roll-back-model':
       return order(agent, log, command, person, nowMs);
     default:
-      command satisfies never;
       return { ok: false, code: 'COMMAND_UNKNOWN', message: stated('no-such-command'), hint: null };
   }
 }

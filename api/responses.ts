@@ -35,7 +35,7 @@ export interface Responses {
   readonly incident: IncidentView;
   readonly decision: DecisionView;
   readonly approvals: { readonly approvals: readonly ApprovalView[] };
-  readonly override: Required<Extract<CommandResult, { ok: true }>>;
+  readonly override: Required<Omit<Extract<CommandResult, { ok: true }>, 'moves' | 'proposed'>>;
   readonly feedback: ReturnType<typeof feedbackView>;
   readonly calibration: ReturnType<typeof calibrationView>;
   readonly models: ModelsView;

@@ -1,6 +1,7 @@
 import type { Person } from './approval.ts';
 import type { DecisionId, EntityRef, IncidentId } from './entity.ts';
 import type { CauseKind } from './incident.ts';
+import type { Move, Proposal, ProposalResult } from './proposal.ts';
 import type { Saying } from './saying.ts';
 
 /** What a person wants of the models of one series. */
@@ -8,6 +9,19 @@ export type ModelOrder =
   | { readonly type: 'pin-model'; readonly series: string; readonly model: string; readonly why: string }
   | { readonly type: 'unpin-model'; readonly series: string; readonly why: string }
   | { readonly type: 'roll-back-model'; readonly series: string; readonly why: string };
+
+/** `list-moves` and a dry run change nothing. `propose` and `draft-plan` are answered after the rehearsal. */
+export type ProposalCommand =
+  | { readonly type: 'list-moves'; readonly incidentId: IncidentId }
+  | {
+      readonly type: 'propose';
+      readonly incidentId: IncidentId;
+      readonly proposal: Proposal;
+      /** `mcp`: a program proposes, so somebody else must approve, whatever the policy says. */
+      readonly origin: 'person' | 'mcp';
+      readonly dryRun: boolean;
+    }
+  | { readonly type: 'draft-plan'; readonly incidentId: IncidentId };
 
 /** Members of Slack user groups now, by group id, as the chat face read them; of OpenID Connect by `oidc:GROUP`. */
 export type LiveGroups = ReadonlyMap<string, ReadonlySet<string>>;
@@ -55,6 +69,7 @@ export type Command =
   | { readonly type: 'stop-after-step'; readonly decisionId: DecisionId; readonly why: string }
   | { readonly type: 'reset-breaker'; readonly entity: EntityRef; readonly why: string }
   | { readonly type: 'reset-record'; readonly rule: string; readonly why: string }
+  | ProposalCommand
   | ModelOrder;
 
 export interface CommandRequest {
@@ -77,5 +92,11 @@ export interface Brake<Text = string> {
 
 /** What a face hears; inside the core it is a statement still. */
 export type CommandResult<Text = string> =
-  | { readonly ok: true; readonly message: Text; readonly brakes?: readonly Brake<Text>[] }
+  | {
+      readonly ok: true;
+      readonly message: Text;
+      readonly brakes?: readonly Brake<Text>[];
+      readonly moves?: readonly Move<Text>[];
+      readonly proposed?: ProposalResult<Text>;
+    }
   | { readonly ok: false; readonly code: string; readonly message: Text; readonly hint: Text | null };
