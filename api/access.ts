@@ -5,9 +5,10 @@ import { getConnInfo } from '@hono/node-server/conninfo';
 import type { Context, MiddlewareHandler } from 'hono';
 import type { Config } from '../config/config.ts';
 import type { LiveGroups } from '../model/command.ts';
+import type { Problem } from '../model/problem.ts';
 import { phrase, t } from '../model/words/language.ts';
 import { HttpProblem } from './problems.ts';
-import { allows, findToken, type ReadTokens, type Scope } from './tokens.ts';
+import { allows, canApprove, findToken, type ReadTokens, type Scope } from './tokens.ts';
 
 /** Who calls, as a token, a certificate or a sign-in proved it. */
 export interface Caller {
@@ -70,6 +71,10 @@ export function checkAccess(
         hint: () => t`add "${needed}" to its scopes in the token file, or in api.tls.clients for a certificate`,
       });
     }
+    if (caller !== null && isFromMcp(context) && canApprove(caller)) {
+      const refusal = () => approverRefused(caller.personId);
+      throw new HttpProblem(403, refusal().code, () => refusal().message, { hint: () => refusal().hint });
+    }
     context.set('caller', caller);
     context.set('isStillAllowed', () => {
       const holder = identify();
@@ -77,6 +82,23 @@ export function checkAccess(
     });
     await next();
   };
+}
+
+export const mcpPath = '/mcp';
+
+/** Any caller may send the header: it only ever takes rights away. */
+function isFromMcp({ req }: Context): boolean {
+  return req.path === mcpPath || req.header('homeostat-face') === 'mcp';
+}
+
+/** An agent that held such a token could approve its own proposal through the HTTP API. */
+export function approverRefused(personId: string) {
+  return {
+    code: 'TOKEN_CAN_APPROVE',
+    message: t`${personId} can approve plans, so it is refused for MCP`,
+    where: personId,
+    hint: t`use a token with only the scopes logs and propose, such as that of homeostat mcp --print-token`,
+  } satisfies Problem;
 }
 
 /** A token file that cannot be read has no holders: whoever was taken out of it must not come in because it is broken. */

@@ -1,6 +1,6 @@
 import { type Context, Hono } from 'hono';
 import { phrase, t } from '../model/words/language.ts';
-import { type AccessEnv, type AccessRules, checkAccess } from './access.ts';
+import { type AccessEnv, type AccessRules, checkAccess, mcpPath } from './access.ts';
 import { checkedBody, readBytes, readJson } from './body.ts';
 import type { EndpointName } from './endpoints.ts';
 import { commandBytesMax, type Endpoint, endpoints } from './endpoints.ts';
@@ -9,6 +9,7 @@ import { askHandlers } from './handlers/ask.ts';
 import { commandHandlers } from './handlers/commands.ts';
 import { eventHandlers } from './handlers/events.ts';
 import { ingestHandlers } from './handlers/ingest.ts';
+import { mcpHandlers, onlyPost } from './handlers/mcp.ts';
 import { readHandlers } from './handlers/reads.ts';
 import { encodingOf, problemInProtobuf } from './ingest/otlp-answer.ts';
 import { asAsked } from './language.ts';
@@ -43,6 +44,7 @@ export function createApp(parts: ApiParts, tokens: () => ReadTokens, webUi: WebU
     ...commandHandlers(parts),
     ...eventHandlers(parts),
     ...ingestHandlers(parts),
+    ...mcpHandlers((request, env) => app.fetch(request, env)),
     ticket: ({ context }) => ({ ticket: sessions.ticketFor(context) }),
   };
   const { tls, oidc } = parts.config.api;
@@ -69,6 +71,7 @@ export function createApp(parts: ApiParts, tokens: () => ReadTokens, webUi: WebU
     );
   }
   app.route('/', webUi(parts, pageRules, sessions));
+  app.all(mcpPath, onlyPost);
   app.all('*', checkAccess(rules, 'read'), (context) => {
     throw new HttpProblem(404, 'NO_SUCH_PATH', () => t`nothing is served under ${context.req.path}`, {
       hint: phrase('see /openapi.json'),

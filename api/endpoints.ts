@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { durationMs } from '../config/units.ts';
 import { type EntityKind, type EntityRef, entityKinds } from '../model/entity.ts';
+import { mcpPath } from './access.ts';
 import { askEndpoints } from './ask-endpoints.ts';
 import { feedbackEndpoints } from './feedback-endpoints.ts';
 import { otlpMedia } from './ingest/otlp-answer.ts';
@@ -328,7 +329,7 @@ export const endpoints = {
     method: 'get',
     path: '/v1/describe',
     // What processes wrote is not for everybody on this machine.
-    scope: 'answer',
+    scope: 'logs',
     summary: 'What its engines say of an entity when they are asked: logs, events, consumers',
     query: z.object({ entity: z.string().min(1) }),
   },
@@ -366,6 +367,15 @@ export const endpoints = {
     summary: 'Makes a ticket by which `/#ticket=TICKET` signs a browser in as this token: once, within two minutes',
     body: z.strictObject({}),
     answers: z.object({ ticket: z.string() }),
+  },
+  mcp: {
+    method: 'post',
+    path: mcpPath,
+    scope: 'read',
+    summary: 'Model Context Protocol over Streamable HTTP; refuses a token that can approve',
+    body: z.custom<Uint8Array>(),
+    takes: ['application/json'],
+    answers: anyObject.describe('a JSON-RPC message; for protocol revisions before 2026 inside a text/event-stream'),
   },
   alertmanager: {
     method: 'post',

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Finding } from '../agent/integration.ts';
-import { readTokens } from '../api/tokens.ts';
+import { readAllTokens } from '../api/tokens.ts';
 import type { Config } from '../config/config.ts';
 import { filesOpenToOthers, stateFiles } from '../config/state-files.ts';
 import { shellQuote } from '../model/shell-quote.ts';
@@ -48,7 +48,7 @@ function checkOwner(config: Config): Finding {
 
 function checkTokens({ stateDir }: Config): Finding {
   const what = phrase('tokens');
-  const known = readTokens(stateDir);
+  const known = readAllTokens(stateDir);
   if (known.ok) return { result: 'ok', what, says: known.tokens.map((token) => token.id).join(', '), fix: null };
   const { code, message, hint } = known.problem;
   if (code !== 'TOKENS_MISSING') return { result: 'FAIL', what, says: message, fix: hint };

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { apiAddress } from '../api/address.ts';
-import { readTokens } from '../api/tokens.ts';
+import { operatorToken, readTokens } from '../api/tokens.ts';
 import type { Config } from '../config/config.ts';
 import type { Problem } from '../model/problem.ts';
 import { shellQuote } from '../model/shell-quote.ts';
@@ -92,17 +92,17 @@ function strange(config: Config): CliError {
 }
 
 /** Refused at once means that nobody listens; anything slower may be a daemon in trouble and is told. */
-function isRefused(error: unknown): boolean {
+export function isRefused(error: unknown): boolean {
   const cause = (error as { readonly cause?: { readonly code?: string; readonly errors?: { code?: string }[] } }).cause;
   return cause?.code === 'ECONNREFUSED' || (cause?.errors?.every(({ code }) => code === 'ECONNREFUSED') ?? false);
 }
 
-/** The first token of the file; without one, reads from this machine still work. */
+/** The operator's token; without one, reads from this machine still work. */
 function authorization(config: Config): Record<string, string> {
   const known = readTokens(config.stateDir);
-  if (known.ok) return { authorization: `Bearer ${known.tokens[0]!.secret}` };
-  if (known.problem.code === 'TOKENS_MISSING') return {};
-  throw new CliError(exitCodes.notAuthorised, known.problem);
+  if (!known.ok && known.problem.code !== 'TOKENS_MISSING') throw new CliError(exitCodes.notAuthorised, known.problem);
+  const token = known.ok ? operatorToken(known.tokens) : undefined;
+  return token === undefined ? {} : { authorization: `Bearer ${token.secret}` };
 }
 
 /** The body of an answer that is good. @throws CliError with the exit code that the refusal means */

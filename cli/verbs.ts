@@ -96,6 +96,19 @@ export const verbs: readonly VerbEntry[] = [
     load: async () => (await import('./verbs/page.ts')).page,
   },
   {
+    name: 'agent mcp',
+    alias: 'mcp',
+    args: '',
+    summary: phrase('Serve MCP on stdio: other agents can investigate and propose plans, but not approve them'),
+    options: [
+      ['--url <url>', phrase('address of a remote daemon; needs --token-file or HOMEOSTAT_MCP_TOKEN')],
+      ['--token-file <file>', phrase('file that holds the secret of a token; default: its own, created on first use')],
+      ['--print-token', phrase('print the secret of its own token, for a client of POST /mcp, and exit')],
+    ],
+    example: 'homeostat mcp --config homeostat.yaml',
+    load: async () => (await import('./verbs/mcp.ts')).mcp,
+  },
+  {
     name: 'source ls',
     alias: 'sources',
     args: '',

@@ -10,6 +10,7 @@ import { compileIntegration, type IntegrationConfig, type IntegrationKind } from
 import { compileNotify, type NotifyConfig } from './notify.ts';
 import { type ConfigSurroundings, readConfig } from './read-config.ts';
 import { configSchema, type RawConfig } from './schema.ts';
+import type { Scope } from './scopes.ts';
 import { compileSlo } from './slo.ts';
 import { compilePostgres, type StoreConfig } from './store.ts';
 
@@ -58,7 +59,7 @@ export interface TlsConfig {
   /** Who may name themselves by a certificate: what each may do, by the certificate's common name. */
   readonly clients: {
     readonly caFile: string;
-    readonly subjects: Readonly<Record<string, readonly ('read' | 'answer' | 'admin' | 'ingest')[]>>;
+    readonly subjects: Readonly<Record<string, readonly Scope[]>>;
   } | null;
 }
 

@@ -3,6 +3,7 @@ import { phrase } from '../model/words/language.ts';
 import { causesSchema } from './causes.ts';
 import { type IntegrationKind, integrationsSchema } from './integrations.ts';
 import { notifySchema } from './notify.ts';
+import { scopes } from './scopes.ts';
 import { isMap, sloSchema } from './slo.ts';
 import { storeSchema } from './store.ts';
 import { bytes, durationMs, webUrl } from './units.ts';
@@ -43,7 +44,7 @@ const api = z.strictObject({
         .strictObject({
           caFile: path.describe('PEM file of the authority that signs the certificates of callers'),
           subjects: z
-            .record(name, z.array(z.enum(['read', 'answer', 'admin', 'ingest'])).min(1))
+            .record(name, z.array(z.enum(scopes)).min(1))
             .describe('what the holder of a certificate may do, by its common name; in the policy it is mtls:NAME'),
         })
         .optional(),

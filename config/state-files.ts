@@ -17,6 +17,7 @@ export function stateFiles(stateDir: string) {
     /** What an edge last heard from the core. */
     fleet: join(stateDir, 'fleet.json'),
     tokens: join(stateDir, 'tokens.json'),
+    mcpToken: join(stateDir, 'mcp-token'),
     address: join(stateDir, 'api-address'),
     /** With it the same secret in a name has the same stand-in for as long as the journal lasts. */
     nameKey: join(stateDir, 'name-key'),
@@ -45,8 +46,9 @@ export function filesOpenToOthers({ stateDir, audit: { anchorPath } }: Pick<Conf
  */
 export function openStateDir(config: Pick<Config, 'stateDir' | 'audit'>): void {
   mkdirSync(config.stateDir, { recursive: true, mode: 0o700 });
+  const { tokens, mcpToken } = stateFiles(config.stateDir);
   for (const file of filesOpenToOthers(config)) {
-    if (file !== stateFiles(config.stateDir).tokens) attempt(() => chmodSync(file, 0o600), 'EPERM');
+    if (file !== tokens && file !== mcpToken) attempt(() => chmodSync(file, 0o600), 'EPERM');
   }
 }
 

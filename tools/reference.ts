@@ -146,7 +146,7 @@ function apiPage(): string {
   ]);
   return page(
     'HTTP API',
-    'Errors are problem documents (RFC 9457) with a stable `code` and a `hint`. Without a token only reads by programs on the same machine are served, and none through a proxy on it; tokens are in `tokens.json` of the state directory, and one that is taken out there stops working at once. Scope `answer` includes `read`, `admin` includes all.',
+    'Errors are problem documents (RFC 9457) with a stable `code` and a `hint`. Without a token only reads by programs on the same machine are served, and none through a proxy on it; tokens are in `tokens.json` of the state directory, and one that is taken out there stops working at once. The scopes `logs` and `propose` each include `read`, `answer` includes these three, and `admin` includes all.',
     table(['Request', 'Scope', 'Does'], rows),
   );
 }

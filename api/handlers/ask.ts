@@ -43,5 +43,5 @@ export function askHandlers({ agent, config }: ApiParts): Handlers<'ask' | 'look
 
 /** The same scope as for asking an engine directly. */
 function readerOf(caller: Caller | null): Reader {
-  return { id: caller?.personId ?? 'loopback', mayRead: () => caller !== null && allows(caller, 'answer') };
+  return { id: caller?.personId ?? 'loopback', mayRead: () => caller !== null && allows(caller, 'logs') };
 }

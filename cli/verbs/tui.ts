@@ -1,5 +1,5 @@
 import { apiAddress } from '../../api/address.ts';
-import { readTokens } from '../../api/tokens.ts';
+import { operatorToken, readTokens } from '../../api/tokens.ts';
 import { t } from '../../model/words/language.ts';
 import { loadConfig } from '../config-file.ts';
 import { CliError, exitCodes, type Io, type Options } from '../io.ts';
@@ -26,7 +26,7 @@ export async function tui(io: Io, _args: readonly string[], options: Options): P
     address: () => apiAddress(config),
     token: () => {
       const known = readTokens(config.stateDir);
-      return known.ok ? known.tokens[0]!.secret : null;
+      return known.ok ? (operatorToken(known.tokens)?.secret ?? null) : null;
     },
   });
   await runTerminalUi(source, { ...look, isProduction: config.cluster.production === true });

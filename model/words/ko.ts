@@ -6,6 +6,7 @@ import { faults } from './ko/faults/all.ts';
 import { feedback } from './ko/feedback/all.ts';
 import { fleet } from './ko/fleet/all.ts';
 import { helpGroups } from './ko/help-groups/all.ts';
+import { mcp } from './ko/mcp/all.ts';
 import { members } from './ko/members/all.ts';
 import { mitigation } from './ko/mitigation/all.ts';
 import { steps } from './ko/mitigation/steps.ts';
@@ -36,6 +37,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...twinChecks,
   ...fleet,
   ...helpGroups,
+  ...mcp,
   ...members,
   ...faults,
   ...feedback,

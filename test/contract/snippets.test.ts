@@ -36,7 +36,7 @@ const ownFormats = [
 ];
 /** Parts of Homeostat's own files, which have no top-level key to know them by. */
 const ownFragments =
-  /^(\s+- kind: \w+\n|- \{ at: |\s+(scope|repositories):|\{ "id": "\w+", "scopes"|version: 1\nkeys:|# format 1\nengine:)/;
+  /^(\s+- kind: \w+\n|- \{ at: |\s+(scope|repositories):|\{ "id": "\w+", "scopes"|\{ "mcpServers"|version: 1\nkeys:|# format 1\nengine:)/;
 
 /** Foreign snippets that are not given to their program here, by file and first line, with the reason. */
 const exceptions: Readonly<Record<string, string>> = {

@@ -122,7 +122,7 @@ const layers: readonly Layer[] = [
     name: 'command line',
     files: /^cli\//,
     mayImport:
-      /^((model|config|stores|daemon|kernel|sim|chaos|cli|api|tui)\/|collectors\/stack-traces\.ts|agent\/(views|integration\.ts|analyze\/backtest|guard\/(policy|explain)|plan\/(playbook|advise\/replay)|knowledge\/knowledge\.ts))/,
+      /^((model|config|stores|daemon|kernel|sim|chaos|cli|api|mcp|tui)\/|collectors\/stack-traces\.ts|agent\/(views|integration\.ts|analyze\/backtest|guard\/(policy|explain)|plan\/(playbook|advise\/replay)|knowledge\/knowledge\.ts))/,
     why: 'a verb shows a view or hands over a command; it does not decide',
     instead: 'add a view under agent/views or a command to model/command.ts and agent/commands.ts',
   },
@@ -134,9 +134,16 @@ const layers: readonly Layer[] = [
     instead: 'read the format in its folder under collectors/, and hand over observations',
   },
   {
+    name: 'MCP server',
+    files: /^mcp\//,
+    mayImport: /^((model|mcp)\/|agent\/views)/,
+    why: 'a tool reaches the agent only through the HTTP API, so that it can do no more than the scopes of its token allow',
+    instead: 'add a route to api/endpoints.ts, and call it',
+  },
+  {
     name: 'faces',
     files: /^(api|page|tui|chatops)\//,
-    mayImport: /^((model|config|api|page|tui|chatops)\/|agent\/(views|ports\.ts|knowledge\/knowledge\.ts))/,
+    mayImport: /^((model|config|api|mcp|page|tui|chatops)\/|agent\/(views|ports\.ts|knowledge\/knowledge\.ts))/,
     why: 'faces differ only in how they show things; whatever one of them knew alone, the others would lack',
     instead: 'add a view under agent/views or a command to model/command.ts and agent/commands.ts',
   },

@@ -33,7 +33,7 @@ export const answerTexts = {
     t`The journal has ${tools.map((tool) => (tool === 'changes' ? t`no change before it` : t`no earlier incident like it`)).join(t` and `)}`,
   found: (heading: string, count: number) => t`${heading}: ${count} found.`,
   withheld: () =>
-    t`Logs, runbooks and engine details need the operator role; a team's data needs membership of that team.`,
+    t`Logs, runbooks and engine details need the operator role in chat, or a token with the scope logs; a team's data needs membership of that team.`,
   forYouAlone: () => t`Only visible to you: others here may lack access`,
 
   incident: (cause: string, severity: number, sinceMs: number, endMs: number | null) =>

@@ -18,8 +18,8 @@ export const answers = {
   'no change before it': '직전 변경 없음',
   'no earlier incident like it': '지난 사례 없음',
   '{0}: {1} found.': '{0}: {1}건을 찾았습니다.',
-  "Logs, runbooks and engine details need the operator role; a team's data needs membership of that team.":
-    '로그, 런북, 엔진 응답은 운영자만, 팀의 것은 그 팀만 볼 수 있습니다.',
+  "Logs, runbooks and engine details need the operator role in chat, or a token with the scope logs; a team's data needs membership of that team.":
+    '로그, 런북, 엔진 상세 정보를 보려면 채팅에서는 operator 역할이, 토큰에는 logs 범위가 필요합니다. 팀의 데이터는 그 팀의 구성원만 볼 수 있습니다.',
   'Only visible to you: others here may lack access': '열람 권한이 필요한 내용이라 질문하신 분께만 보입니다',
   '{0}: severity {1}, {2} UTC': '{0}: 심각도 {1}, {2} (UTC)',
   'since {0}': '{0}부터',
