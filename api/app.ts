@@ -9,6 +9,7 @@ import { askHandlers } from './handlers/ask.ts';
 import { commandHandlers } from './handlers/commands.ts';
 import { eventHandlers } from './handlers/events.ts';
 import { ingestHandlers } from './handlers/ingest.ts';
+import { proposalHandlers } from './handlers/proposals.ts';
 import { readHandlers } from './handlers/reads.ts';
 import { encodingOf, problemInProtobuf } from './ingest/otlp-answer.ts';
 import { asAsked } from './language.ts';
@@ -25,6 +26,12 @@ const commandsOfPage: readonly EndpointName[] = [
   'answer',
   'own',
   'override',
+  'silence',
+  'mute',
+  'unmute',
+  'checkProposal',
+  'propose',
+  'draft',
   'giveFeedback',
   'stopAfterStep',
   'pause',
@@ -41,6 +48,7 @@ export function createApp(parts: ApiParts, tokens: () => ReadTokens, webUi: WebU
     ...readHandlers(parts),
     ...askHandlers(parts),
     ...commandHandlers(parts),
+    ...proposalHandlers(parts),
     ...eventHandlers(parts),
     ...ingestHandlers(parts),
     ticket: ({ context }) => ({ ticket: sessions.ticketFor(context) }),

@@ -4,6 +4,7 @@ import { type EntityKind, type EntityRef, entityKinds } from '../model/entity.ts
 import { askEndpoints } from './ask-endpoints.ts';
 import { feedbackEndpoints } from './feedback-endpoints.ts';
 import { otlpMedia } from './ingest/otlp-answer.ts';
+import { proposalEndpoints } from './proposal-endpoints.ts';
 import type { Scope } from './tokens.ts';
 
 /** The table of everything that the API serves. Routes, checks and the OpenAPI document are all made from it. */
@@ -16,6 +17,8 @@ export interface Endpoint {
   readonly query?: z.ZodObject;
   readonly body?: z.ZodType;
   readonly needsIdempotencyKey?: true;
+  /** What a 202 means, where the work may outlast a request. */
+  readonly pending?: string;
   /** Largest body in bytes; commands are small, telemetry is not. */
   readonly bodyBytesMax?: number;
   /** Absent: the response has its type in responses.ts. */
@@ -215,6 +218,7 @@ export const endpoints = {
     body: z.strictObject({ why }),
     answers: command,
   },
+  ...proposalEndpoints,
   ...feedbackEndpoints,
   stopAfterStep: {
     method: 'post',

@@ -43,6 +43,8 @@ const problem = z.object({
     .describe('every mistake of the body'),
 });
 
+const pending = z.object({ message: z.string() });
+
 const jsonSchema = (schema: z.ZodType) => z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
 
 function operation(name: string, endpoint: Endpoint, derived: Derived): Record<string, unknown> {
@@ -59,6 +61,9 @@ function operation(name: string, endpoint: Endpoint, derived: Derived): Record<s
         description: 'Done',
         content: { [endpoint.mediaType ?? 'application/json']: { schema } },
       },
+      ...(endpoint.pending && {
+        202: { description: endpoint.pending, content: { 'application/json': { schema: jsonSchema(pending) } } },
+      }),
       default: {
         description: 'Not done, with the reason and a hint',
         content: { 'application/problem+json': { schema: { $ref: '#/components/schemas/Problem' } } },

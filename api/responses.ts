@@ -16,6 +16,7 @@ import type { SourceRow } from '../agent/views/sources.ts';
 import type { Look } from '../model/answer.ts';
 import type { CommandResult } from '../model/command.ts';
 import type { EntityRef } from '../model/entity.ts';
+import type { Move, ProposalResult } from '../model/proposal.ts';
 
 interface OtlpResponse<Count extends string> {
   readonly partialSuccess?: Readonly<Record<Count | 'errorMessage', string>>;
@@ -36,6 +37,10 @@ export interface Responses {
   readonly decision: DecisionView;
   readonly approvals: { readonly approvals: readonly ApprovalView[] };
   readonly override: Required<Omit<Extract<CommandResult, { ok: true }>, 'moves' | 'proposed'>>;
+  readonly moves: { readonly moves: readonly Move[] };
+  readonly checkProposal: ProposalResult;
+  readonly propose: ProposalResult;
+  readonly draft: ProposalResult;
   readonly feedback: ReturnType<typeof feedbackView>;
   readonly calibration: ReturnType<typeof calibrationView>;
   readonly models: ModelsView;

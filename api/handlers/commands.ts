@@ -82,13 +82,14 @@ function questionOf(agent: AgentFace, id: string): DecisionId {
   return agent.knowledge().decisions.get(id as DecisionId)?.id ?? notFound('approval', id);
 }
 
-function incidentOf(agent: AgentFace, id: string): IncidentId {
+export function incidentOf(agent: AgentFace, id: string): IncidentId {
   return agent.knowledge().incidents.get(id as IncidentId)?.id ?? notFound('incident', id);
 }
 
-type Submit = (context: Context<AccessEnv>, command: Command) => Promise<Extract<CommandResult, { ok: true }>>;
+type Accepted = Extract<CommandResult, { ok: true }>;
+type Submit = (context: Context<AccessEnv>, command: Command) => Promise<Accepted>;
 
-function createSubmit(agent: AgentFace): Submit {
+export function createSubmit(agent: AgentFace): Submit {
   /** Digest of the command by key: a key is used for one command only (IETF draft, Idempotency-Key header). */
   const commandOf = new Map<string, string>();
   return async (context, command) => {
@@ -109,14 +110,18 @@ function createSubmit(agent: AgentFace): Submit {
     commandOf.set(idempotencyKey, digest);
     if (commandOf.size > keysMax) commandOf.delete(commandOf.keys().next().value!);
     const { liveGroups } = context.get('caller')!;
-    const result = await agent.submit({ idempotencyKey, person, command, ...(liveGroups && { liveGroups }) });
-    if (result.ok) return result;
-    throw new HttpProblem(statusOf(result.code), result.code, result.message, { hint: result.hint ?? 'homeostat why' });
+    return accepted(await agent.submit({ idempotencyKey, person, command, ...(liveGroups && { liveGroups }) }));
   };
 }
 
+/** @throws HttpProblem if the agent refused the command */
+export function accepted(result: CommandResult): Accepted {
+  if (result.ok) return result;
+  throw new HttpProblem(statusOf(result.code), result.code, result.message, { hint: result.hint ?? 'homeostat why' });
+}
+
 /** The person is the token or the certificate. Which face carried it is what the client says, and decides nothing. */
-function personOf(context: Context<AccessEnv>): Person {
+export function personOf(context: Context<AccessEnv>): Person {
   const caller = context.get('caller');
   if (caller === null) throw new HttpProblem(401, 'TOKEN_MISSING', phrase('this request needs a token'));
   const face = context.req.header('homeostat-face');
@@ -129,5 +134,6 @@ const forbidden: ReadonlySet<string> = new Set(['APPROVAL_NOT_ALLOWED', 'APPROVA
 function statusOf(code: string): ProblemStatus {
   if (forbidden.has(code)) return 403;
   if (['AGENT_STANDBY', 'STORE_UNREACHABLE', 'STOP_NOT_SHARED'].includes(code)) return 503;
+  if (code.endsWith('_INVALID')) return 422;
   return code.endsWith('_UNKNOWN') ? 404 : 409;
 }

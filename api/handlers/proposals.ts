@@ -1,0 +1,60 @@
+import { randomUUID } from 'node:crypto';
+import type { Context } from 'hono';
+import type { Proposal, ProposalResult } from '../../model/proposal.ts';
+import { lasting } from '../../model/words/language.ts';
+import type { AccessEnv } from '../access.ts';
+import type { ApiParts, Handlers } from '../handler.ts';
+import { accepted, createSubmit, incidentOf, personOf } from './commands.ts';
+
+/** How long one request waits for a draft: less than the time-out of any client or proxy. */
+const draftWaitMs = 5_000;
+/** Drafts whose result can still be fetched, the oldest forgotten first. */
+const draftsMax = 256;
+
+export function proposalHandlers({ agent }: ApiParts): Handlers<'moves' | 'checkProposal' | 'propose' | 'draft'> {
+  const submit = createSubmit(agent);
+  const drafts = new Map<string, Promise<ProposalResult>>();
+  const propose = async (context: Context<AccessEnv>, id: string, proposal: Proposal, dryRun: boolean) => {
+    const incidentId = incidentOf(agent, id);
+    const result = await submit(context, { type: 'propose', incidentId, proposal, origin: originOf(context), dryRun });
+    return result.proposed!;
+  };
+  return {
+    async moves({ context, id }) {
+      const caller = context.get('caller');
+      const result = await agent.submit({
+        idempotencyKey: randomUUID(),
+        person: caller === null ? { id: 'loopback', via: 'api' } : personOf(context),
+        command: { type: 'list-moves', incidentId: incidentOf(agent, id) },
+        ...(caller?.liveGroups && { liveGroups: caller.liveGroups }),
+      });
+      return { moves: accepted(result).moves ?? [] };
+    },
+    checkProposal: ({ context, id, body }) => propose(context, id, body, true),
+    propose: ({ context, id, body }) => propose(context, id, body, false),
+    async draft({ context, id }) {
+      const t = lasting();
+      const incidentId = incidentOf(agent, id);
+      const key = `${personOf(context).id} ${incidentId} ${context.req.header('idempotency-key')}`;
+      const draft =
+        drafts.get(key) ?? submit(context, { type: 'draft-plan', incidentId }).then(({ proposed }) => proposed!);
+      drafts.set(key, draft);
+      if (drafts.size > draftsMax) drafts.delete(drafts.keys().next().value!);
+      const result = await within(draftWaitMs, draft);
+      return result ?? context.json({ message: t`the model is drafting a plan for ${incidentId}` }, 202);
+    },
+  };
+}
+
+/** Who proposes, as far as the approval is concerned. */
+function originOf(_context: Context<AccessEnv>): 'person' | 'mcp' {
+  return 'person';
+}
+
+/** Null if the work takes longer; it goes on. */
+function within<Result>(ms: number, work: Promise<Result>): Promise<Result | null> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(resolve, ms, null);
+    work.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}

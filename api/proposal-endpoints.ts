@@ -1,0 +1,58 @@
+import { z } from 'zod';
+import { proposalStepsMax } from '../model/proposal.ts';
+
+const orNull = <Value>(value: Value | null | undefined): Value | null => value ?? null;
+
+const step = z.strictObject({
+  action: z.string().min(1).max(100).describe('such as workload.scale'),
+  target: z
+    .string()
+    .min(1)
+    .max(300)
+    .describe('an entity key such as workload/worker, or a name that matches one entity'),
+  value: z.string().min(1).max(300).nullish().transform(orNull).describe('one of the values of the move, such as +2'),
+});
+
+const proposal = z.strictObject({
+  steps: z.array(step).min(1).max(proposalStepsMax),
+  clears: z
+    .array(z.string().min(1).max(300))
+    .max(100)
+    .nullish()
+    .transform(orNull)
+    .describe('ids of the raised signals that must end for the plan to succeed; default: all of them'),
+  reason: z.string().max(500).nullish().transform(orNull).describe('shown to approvers and kept in the journal'),
+});
+
+/** The rows of the table of endpoints through which a plan is proposed. */
+export const proposalEndpoints = {
+  moves: {
+    method: 'get',
+    path: '/v1/incidents/:id/moves',
+    scope: 'read',
+    summary: 'The actions that can be proposed for an incident, each with the verdict that it would get',
+  },
+  checkProposal: {
+    method: 'post',
+    path: '/v1/incidents/:id/proposals/check',
+    scope: 'answer',
+    summary: 'Dry run of a proposal: returns its rehearsal and verdict, and records nothing',
+    body: proposal,
+  },
+  propose: {
+    method: 'post',
+    path: '/v1/incidents/:id/proposals',
+    scope: 'answer',
+    summary: 'Proposes a plan for an incident; it is rehearsed and guarded like any other plan',
+    body: proposal,
+  },
+  draft: {
+    method: 'post',
+    path: '/v1/incidents/:id/drafts',
+    scope: 'answer',
+    summary: 'Asks the language model to draft a plan, which always needs an approval',
+    needsIdempotencyKey: true,
+    pending: 'The model is still drafting: send the same request again, with the same Idempotency-Key',
+    body: z.strictObject({}),
+  },
+} as const;
