@@ -10,6 +10,7 @@ import { commandHandlers } from './handlers/commands.ts';
 import { eventHandlers } from './handlers/events.ts';
 import { ingestHandlers } from './handlers/ingest.ts';
 import { mcpHandlers, onlyPost } from './handlers/mcp.ts';
+import { proposalHandlers } from './handlers/proposals.ts';
 import { readHandlers } from './handlers/reads.ts';
 import { encodingOf, problemInProtobuf } from './ingest/otlp-answer.ts';
 import { asAsked } from './language.ts';
@@ -26,6 +27,12 @@ const commandsOfPage: readonly EndpointName[] = [
   'answer',
   'own',
   'override',
+  'silence',
+  'mute',
+  'unmute',
+  'checkProposal',
+  'propose',
+  'draft',
   'giveFeedback',
   'stopAfterStep',
   'pause',
@@ -42,6 +49,7 @@ export function createApp(parts: ApiParts, tokens: () => ReadTokens, webUi: WebU
     ...readHandlers(parts),
     ...askHandlers(parts),
     ...commandHandlers(parts),
+    ...proposalHandlers(parts),
     ...eventHandlers(parts),
     ...ingestHandlers(parts),
     ...mcpHandlers((request, env) => app.fetch(request, env)),
