@@ -35,14 +35,14 @@ export const proposalEndpoints = {
   checkProposal: {
     method: 'post',
     path: '/v1/incidents/:id/proposals/check',
-    scope: 'answer',
+    scope: 'read',
     summary: 'Dry run of a proposal: returns its rehearsal and verdict, and records nothing',
     body: proposal,
   },
   propose: {
     method: 'post',
     path: '/v1/incidents/:id/proposals',
-    scope: 'answer',
+    scope: 'propose',
     summary: 'Proposes a plan for an incident; it is rehearsed and guarded like any other plan',
     body: proposal,
   },

@@ -64,7 +64,7 @@ const proposal = {
   clears: z
     .array(z.string())
     .nullish()
-    .describe('ids of the signals that must end for the plan to succeed, from `why` on the incident; default: all'),
+    .describe('ids of the signals that must end for the plan to succeed, from `why` on the incident; optional'),
   reason: z.string().max(500).nullish().describe('your evidence, in a sentence or two; the approver reads it'),
 };
 

@@ -4,6 +4,7 @@ import type { Proposal, ProposalResult } from '../../model/proposal.ts';
 import { lasting } from '../../model/words/language.ts';
 import type { AccessEnv } from '../access.ts';
 import type { ApiParts, Handlers } from '../handler.ts';
+import { canApprove } from '../tokens.ts';
 import { accepted, createSubmit, incidentOf, personOf } from './commands.ts';
 
 /** How long one request waits for a draft: less than the time-out of any client or proxy. */
@@ -46,9 +47,9 @@ export function proposalHandlers({ agent }: ApiParts): Handlers<'moves' | 'check
   };
 }
 
-/** Who proposes, as far as the approval is concerned. */
-function originOf(_context: Context<AccessEnv>): 'person' | 'mcp' {
-  return 'person';
+/** A caller that cannot approve counts as a program. That covers MCP, where `checkAccess` admits no other. */
+function originOf(context: Context<AccessEnv>): 'person' | 'mcp' {
+  return canApprove(context.get('caller')!) ? 'person' : 'mcp';
 }
 
 /** Null if the work takes longer; it goes on. */
