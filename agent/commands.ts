@@ -6,37 +6,57 @@ import { quoted, type Statement, stated } from '../model/statement.ts';
 import { acceptIncident } from './accept.ts';
 import { orderModel } from './analyze/models/order-model.ts';
 import { type Executions, stopAfterStep } from './execute/executor.ts';
-import { type FeedbackScope, takeFeedback } from './feedback.ts';
+import { takeFeedback } from './feedback.ts';
 import { answerApproval, revokeApproval } from './guard/approvals.ts';
-import type { GuardScope } from './guard/guard.ts';
 import { mayCommand, roleOfPerson } from './guard/people.ts';
 import { decisionBlockedBy } from './knowledge/blocked-by.ts';
 import type { Decision } from './knowledge/knowledge.ts';
 import { findEntities } from './monitor/find-entities.ts';
 import { nowHolds, type Order } from './now-holds.ts';
 import { override } from './override.ts';
+import { proposalCommand } from './plan/proposals/commands.ts';
+import type { ProposalScope } from './plan/proposals/scope.ts';
+import { type Caller, waitingCallers } from './plan/proposals/state.ts';
 import type { StepLog } from './step-log.ts';
 
 /** What becomes of a command, before it is put into words. */
 type Result = CommandResult<Statement>;
 
 /** The phases that commands reach. */
-interface CommandScope extends GuardScope {
-  readonly hearsay: FeedbackScope['hearsay'];
+type CommandScope = ProposalScope & {
   readonly executions: Executions;
   /** Results of commands by idempotency key, so that a repeated click has one effect. */
   readonly answered: Map<string, Result>;
-}
+};
 
 /**
  * Carries out what a person said: the one door for every face. The same idempotency key again gets the first answer
  * and has no second effect.
  */
 export function handleCommand(agent: CommandScope, log: StepLog, request: CommandRequest, nowMs: number): void {
-  const key = `${request.person.id} ${request.idempotencyKey}`;
+  const { person, idempotencyKey, command } = request;
+  const caller = { personId: person.id, idempotencyKey };
+  const key = commandKey(caller);
+  // The answer to the first attempt is still to come, and reaches this one too.
+  if (waitingCallers(agent.proposals).some((one) => commandKey(one) === key)) return;
   const result = agent.answered.get(key) ?? refuseByRole(agent, request) ?? carryOut(agent, log, request, nowMs);
-  remember(agent.answered, key, result);
-  log.requests.push({ type: 'answer-command', idempotencyKey: request.idempotencyKey, result });
+  if (result === null) return;
+  // A listing or an early refusal has had no effect, and a retry should be judged again.
+  if (!['list-moves', 'propose', 'draft-plan'].includes(command.type)) remember(agent.answered, key, result);
+  log.requests.push({ type: 'answer-command', ...caller, result });
+}
+
+/** Answers the commands that had to wait for the twin or the model. */
+export function answerDeferred(agent: CommandScope, log: StepLog): void {
+  for (const { caller, result, keep } of agent.proposals.answers.splice(0)) {
+    if (keep) remember(agent.answered, commandKey(caller), result);
+    log.requests.push({ type: 'answer-command', ...caller, result });
+  }
+}
+
+/** An idempotency key counts per caller. */
+export function commandKey({ personId, idempotencyKey }: Caller): string {
+  return `${personId} ${idempotencyKey}`;
 }
 
 /** A face that repeats a command does so within minutes; older answers than these many are forgotten, oldest first. */
@@ -56,7 +76,8 @@ function refuseByRole(agent: CommandScope, { command, person, liveGroups }: Comm
   return { ok: false, code: 'COMMAND_NOT_ALLOWED', message, hint: stated('see-people') };
 }
 
-function carryOut(agent: CommandScope, log: StepLog, request: CommandRequest, nowMs: number): Result {
+/** Null where the answer comes later. */
+function carryOut(agent: CommandScope, log: StepLog, request: CommandRequest, nowMs: number): Result | null {
   const { command, person } = request;
   const carry = (event: ControlRecord['event'], order: Order, about: Partial<ControlRecord> = {}): Result => {
     log.note({ ...controlRecord(event, nowMs, quoted(order.why)), person, ...about });
@@ -114,7 +135,12 @@ function carryOut(agent: CommandScope, log: StepLog, request: CommandRequest, no
     case 'unpin-model':
     case 'roll-back-model':
       return order(agent, log, command, person, nowMs);
+    case 'list-moves':
+    case 'propose':
+    case 'draft-plan':
+      return proposalCommand(agent, log, { ...request, command }, nowMs);
     default:
+      command satisfies never;
       return { ok: false, code: 'COMMAND_UNKNOWN', message: stated('no-such-command'), hint: null };
   }
 }

@@ -42,6 +42,7 @@ export type CoreInput =
   | { readonly type: 'intent-kept'; readonly action: Action; readonly timeoutMs: number }
   | { readonly type: 'rehearsed'; readonly requestId: string; readonly rehearsals: readonly Rehearsal[] }
   | { readonly type: 'advised'; readonly decisionId: DecisionId; readonly answer: ModelAnswer }
+  | { readonly type: 'drafted'; readonly requestId: string; readonly answer: ModelAnswer }
   | {
       readonly type: 'inferred';
       readonly id: number;
@@ -78,6 +79,7 @@ export type CoreRequest =
       readonly picture: ClusterPicture;
     }
   | { readonly type: 'advise'; readonly request: ModelRequest }
+  | { readonly type: 'draft'; readonly requestId: string; readonly request: ModelRequest }
   | { readonly type: 'infer'; readonly id: number; readonly model: string; readonly input: readonly number[] }
   | { readonly type: 'notify'; readonly note: Notice }
   | { readonly type: 'renew-alerts'; readonly alerts: readonly StandingNotice[] }
@@ -85,7 +87,12 @@ export type CoreRequest =
   | { readonly type: 'keep-model'; readonly key: string; readonly text: string }
   | { readonly type: 'engage-stop'; readonly why: string }
   | { readonly type: 'release-stop' }
-  | { readonly type: 'answer-command'; readonly idempotencyKey: string; readonly result: CommandResult<Statement> };
+  | {
+      readonly type: 'answer-command';
+      readonly personId: string;
+      readonly idempotencyKey: string;
+      readonly result: CommandResult<Statement>;
+    };
 
 export interface StepResult {
   /** In the order in which they came about; the shell journals them in one commit. */

@@ -1,20 +1,18 @@
 import type { Action } from '../model/action.ts';
 import type { CommandResult } from '../model/command.ts';
 import type { ActionId, ClusterId, DecisionId, EntityRef } from '../model/entity.ts';
-import type { Incident, IncidentState } from '../model/incident.ts';
 import type { Hearsay } from '../model/observation.ts';
 import type { Outcome } from '../model/outcome.ts';
 import type { OwnModel } from '../model/own-model.ts';
-import { isPage, type PredictedEffect } from '../model/plan.ts';
+import type { PredictedEffect } from '../model/plan.ts';
 import type { Statement } from '../model/statement.ts';
 import type { UserCause } from '../model/user-cause.ts';
 import { type Analysis, createAnalysis, restoreAnalysis, restoreForecasts } from './analyze/analyze.ts';
 import type { FailureModel } from './analyze/failure/failure-model.ts';
 import { findIncidents } from './analyze/find-incidents.ts';
-import { setIncidentState } from './analyze/incidents/incidents.ts';
 import { createReports, type Reports } from './analyze/told/take-reports.ts';
 import { type Capacity, createCapacity, planCapacity } from './capacity/plan-capacity.ts';
-import { handleCommand } from './commands.ts';
+import { answerDeferred, handleCommand } from './commands.ts';
 import type { CoreInput, StepResult } from './core.ts';
 import { type Calls, callAfterAct, callPeople, createCalls, recordCall } from './execute/call-people.ts';
 import type { ExecutionContext } from './execute/executor.ts';
@@ -26,12 +24,11 @@ import {
   onActionAnswer,
   onFacts,
   onTick,
-  phaseOf,
   resumeExecutions,
   stopAfterStep,
 } from './execute/executor.ts';
+import { hasCleared, healthOf } from './execute/health.ts';
 import { onIntentKept } from './execute/kept-intent.ts';
-import { waitsFor } from './execute/waits-for.ts';
 import { requestApproval, withdrawApproval } from './guard/approvals.ts';
 import {
   createGuard,
@@ -47,6 +44,7 @@ import {
 } from './guard/guard.ts';
 import { peoplesChanges } from './guard/peoples-changes.ts';
 import type { Policy } from './guard/policy.ts';
+import { tellIncidentStates } from './incident-states.ts';
 import type { IntegrationRole } from './integration.ts';
 import { killedSince } from './knowledge/exits.ts';
 import { createKnowledge, type Decision, type Knowledge, openIncidents } from './knowledge/knowledge.ts';
@@ -58,6 +56,11 @@ import { sharePushed } from './monitor/pushed-shares.ts';
 import { conditionFacts, evaluateCondition, measureEffect } from './plan/conditions.ts';
 import { createPlanner, currentDecision, deliberationOf, type Planner } from './plan/deliberation.ts';
 import { makePlans, type PlannerScope, sloLostSince, takeRehearsal } from './plan/planner.ts';
+import { admitProposals } from './plan/proposals/admit.ts';
+import { draftWhereIdle } from './plan/proposals/auto-draft.ts';
+import { takeDrafts } from './plan/proposals/draft.ts';
+import { followProposals } from './plan/proposals/follow.ts';
+import { createProposalState, type ProposalState } from './plan/proposals/state.ts';
 import { StepLog } from './step-log.ts';
 
 /** What the agent is told once, when it starts. */
@@ -83,6 +86,7 @@ export interface AgentState {
   /** Alerts, silences and changes that others tell of. */
   readonly reports: Reports;
   readonly planner: Planner;
+  readonly proposals: ProposalState;
   readonly capacity: Capacity;
   readonly guard: Guard;
   readonly executions: Executions;
@@ -112,6 +116,7 @@ export function createAgentState(
     hearsay: { queried: restoreForecasts(knowledge, learned, analysis.own), pushed: createAnalysis() },
     reports: createReports(),
     planner: createPlanner(knowledge),
+    proposals: createProposalState(knowledge),
     capacity: createCapacity(knowledge, learned),
     guard: createGuard(policy),
     executions: createExecutions(),
@@ -136,6 +141,7 @@ export function step(agent: AgentState, nowMs: number, inputs: readonly CoreInpu
   giveWay(agent, log, nowMs);
   makePlans(agent, log, nowMs, inputs);
   guard(agent, log, nowMs);
+  guardProposals(agent, log, nowMs, inputs);
   planAhead(agent, log, nowMs);
   execute(agent, log, nowMs, inputs);
   tellIncidentStates(agent, log, nowMs);
@@ -177,6 +183,7 @@ function monitor(agent: AgentState, log: StepLog, nowMs: number, inputs: readonl
         agent.planner.priors = input.priors;
         break;
       case 'advised':
+      case 'drafted':
       case 'command':
       case 'action-answer':
       case 'intent-kept':
@@ -211,6 +218,18 @@ function guard(agent: AgentState, log: StepLog, nowMs: number): void {
     if (decision === null || decision.outcome !== null || agent.executions.has(decision.id)) continue;
     judgeDecision(agent, log, decision, nowMs);
   }
+}
+
+/** Proposals come after the rules' plans, which get the twin and the targets first. */
+function guardProposals(agent: AgentState, log: StepLog, nowMs: number, inputs: readonly CoreInput[]): void {
+  takeDrafts(agent, log, nowMs, inputs);
+  admitProposals(agent, log, nowMs, inputs);
+  followProposals(agent, log, nowMs, (decision, verdict) => {
+    const context = executionContext(agent, decision, nowMs);
+    add(agent, log, beginExecution(agent.executions, decision.plan, verdict, context), nowMs);
+  });
+  draftWhereIdle(agent, log, nowMs);
+  answerDeferred(agent, log);
 }
 
 /** Planned capacity comes after the remedies, which have the right of way. */
@@ -292,6 +311,8 @@ function executionContext(agent: AgentState, decision: Decision | null, nowMs: n
     measure: (effect: PredictedEffect) => measureEffect(effect, monitor, nowMs),
     isCatchingUp: ({ kind, id }) => kind === 'instance' && isCatchingUp(monitor, id, nowMs),
     killedSince: (plan) => (monitor.inventory ? killedSince(plan, indexInventory(monitor.inventory).instances) : []),
+    health: () => healthOf(facts()),
+    hasCleared: (plan, signalId) => hasCleared(agent.knowledge, plan, signalId),
     addressOf: (action) => addressOf(monitor, action),
     sloLost: decision === null ? null : sloLostSince(agent, decision.plan, nowMs),
     pullRequest: decision && pullRequestOf(decision.id, monitor.inventory),
@@ -329,37 +350,4 @@ function withdrawUnused(agent: AgentState, log: StepLog, { decisionId, atMs, why
 
 function decisionOfAction(agent: AgentState, actionId: ActionId): Decision | undefined {
   return agent.knowledge.decisions.get(actionId.slice(0, actionId.lastIndexOf('.')) as DecisionId);
-}
-
-/** Records where each open incident stands, whenever that changed. */
-function tellIncidentStates(agent: AgentState, log: StepLog, nowMs: number): void {
-  for (const incident of openIncidents(agent.knowledge)) {
-    const deliberation = deliberationOf(agent.planner, incident.id);
-    const decision = currentDecision(agent.knowledge, deliberation);
-    const decisionIds =
-      decision === null || incident.decisionIds.includes(decision.id)
-        ? incident.decisionIds
-        : [...incident.decisionIds, decision.id];
-    const now = { state: stateOf(agent, incident, decision), decisionIds, waitsFor: waitsFor(agent, incident) };
-    const isSame = now.state === incident.state && now.waitsFor === (incident.waitsFor ?? null);
-    if (isSame && decisionIds === incident.decisionIds) continue;
-    const next = setIncidentState(agent.analysis.incidents, incident.id, now, nowMs);
-    log.note(next ?? { ...incident, atMs: nowMs, ...now });
-  }
-}
-
-function stateOf(agent: AgentState, incident: Incident, decision: Decision | null): IncidentState {
-  if (decision === null) {
-    const diagnosis = agent.knowledge.diagnoses.get(incident.id);
-    return diagnosis?.abstained == null ? 'open' : 'abstained';
-  }
-  if (decision.outcome !== null) return endedWell(decision) ? 'open' : 'escalated';
-  const phase = phaseOf(agent.executions, decision.id);
-  if (phase !== null) return phase === 'verifying' ? 'verifying' : 'acting';
-  return decision.approval?.state === 'requested' ? 'waiting-approval' : 'planned';
-}
-
-/** A call that was taken ends well and leaves the incident with people. */
-function endedWell({ outcome, plan }: Decision): boolean {
-  return outcome?.result === 'succeeded' && !isPage(plan);
 }

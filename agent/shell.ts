@@ -2,9 +2,10 @@ import type { CommandRequest, CommandResult } from '../model/command.ts';
 import type { ActionId } from '../model/entity.ts';
 import type { Observation } from '../model/observation.ts';
 import type { AgentRecord, JournalRow } from '../model/record.ts';
-import type { Statement } from '../model/statement.ts';
+import { type Statement, stated } from '../model/statement.ts';
 import { inLanguage, type Language, language } from '../model/words/language.ts';
 import { told } from '../model/words/told.ts';
+import { commandKey } from './commands.ts';
 import type { CoreInput, CoreRequest, Notice, StandingNotice } from './core.ts';
 import { performAct, readBackAct, sendAct } from './execute/act.ts';
 import { trustOf } from './integration.ts';
@@ -15,6 +16,8 @@ import { namesAt, outward } from './monitor/aliases.ts';
 import { joinFacts } from './monitor/join-facts.ts';
 import { renameRef } from './monitor/rename.ts';
 import { Outbox } from './paging/outbox.ts';
+import { refusal } from './plan/proposals/refusal.ts';
+import { type Caller, waitingCallers } from './plan/proposals/state.ts';
 import type {
   Actuator,
   Clock,
@@ -148,6 +151,8 @@ class PortShell implements Shell {
     this.#cancelTick();
     this.#soon?.();
     for (const collector of this.#ports.collectors) collector.stop();
+    const stopped = refusal('AGENT_STANDBY', stated('agent-stopped-first'), stated('try-again-shortly'));
+    for (const caller of waitingCallers(this.agent.proposals)) this.#answer(caller, stopped);
   }
 
   drain(): boolean {
@@ -160,11 +165,12 @@ class PortShell implements Shell {
 
   submit(request: CommandRequest, done: (result: CommandResult) => void): void {
     // The same request may come twice before the first is answered: each asker hears the one answer.
-    const waiting = this.#commandCallbacks.get(request.idempotencyKey) ?? [];
+    const key = commandKey({ personId: request.person.id, idempotencyKey: request.idempotencyKey });
+    const waiting = this.#commandCallbacks.get(key) ?? [];
     // In the language in which they asked.
     const spoken = language();
     const hear = (result: CommandResult<Statement>) => done(inLanguage(spoken, () => told(result)));
-    this.#commandCallbacks.set(request.idempotencyKey, [...waiting, hear]);
+    this.#commandCallbacks.set(key, [...waiting, hear]);
     this.push({ type: 'command', request });
   }
 
@@ -263,11 +269,10 @@ class PortShell implements Shell {
         ports.twin?.rehearse(plans, picture, (rehearsals) => this.push({ type: 'rehearsed', requestId, rehearsals }));
         return;
       }
-      case 'advise': {
-        const { decisionId } = request.request;
-        ports.model?.ask(request.request, (answer) => this.push({ type: 'advised', decisionId, answer }));
+      case 'advise':
+      case 'draft':
+        this.#askModel(request);
         return;
-      }
       case 'infer': {
         const { id, model, input } = request;
         ports.inference?.infer(model, input, (output) => this.push({ type: 'inferred', id, model, output }));
@@ -289,12 +294,27 @@ class PortShell implements Shell {
         ports.killSwitch.release();
         return;
       case 'answer-command':
-        for (const done of this.#commandCallbacks.get(request.idempotencyKey) ?? []) done(request.result);
-        this.#commandCallbacks.delete(request.idempotencyKey);
+        this.#answer(request, request.result);
         return;
       default:
         request satisfies never;
     }
+  }
+
+  #askModel(asked: Extract<CoreRequest, { type: 'advise' | 'draft' }>): void {
+    this.#ports.model?.ask(asked.request, (answer) =>
+      this.push(
+        asked.type === 'draft'
+          ? { type: 'drafted', requestId: asked.requestId, answer }
+          : { type: 'advised', decisionId: asked.request.decisionId, answer },
+      ),
+    );
+  }
+
+  #answer(caller: Caller, result: CommandResult<Statement>): void {
+    const waiting = this.#commandCallbacks.get(commandKey(caller)) ?? [];
+    this.#commandCallbacks.delete(commandKey(caller));
+    for (const done of waiting) done(result);
   }
 
   /** The intent is known from the moment at which it is journalled, as it would be after a restart. */

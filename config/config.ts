@@ -22,6 +22,7 @@ export interface LlmConfig {
   readonly timeoutMs: number;
   readonly tokensPerIncident: number;
   readonly tokensPerDay: number;
+  readonly draft: 'auto' | 'manual' | 'off';
   readonly ask: {
     readonly perQuestion: Spent;
     readonly perDay: Spent;

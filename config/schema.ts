@@ -81,6 +81,10 @@ const llm = z.strictObject({
   timeout: durationMs.default(20_000).describe('how long one answer may take'),
   tokensPerIncident: z.int().min(0).default(8_000).describe('prompt and reply together'),
   tokensPerDay: z.int().min(0).default(200_000).describe('prompt and reply together, over the last 24 h'),
+  draft: z
+    .enum(['auto', 'manual', 'off'])
+    .default('auto')
+    .describe('when it drafts a plan: also where the playbooks have none left, only on `plan draft`, or never'),
   ask: ask.prefault({}).describe('investigations, which have budgets of their own'),
 });
 

@@ -99,7 +99,8 @@ export function loadDiskModel(): FailureModel | undefined {
 
 /** The adviser's prompts, which are files that come with the product. */
 export function loadPrompts(): PromptTexts {
-  return { system: readFileSync(join(packageRoot(), 'adviser', 'prompts', 'system.md'), 'utf8') };
+  const read = (name: string) => readFileSync(join(packageRoot(), 'adviser', 'prompts', name), 'utf8');
+  return { system: read('system.md'), draft: read('draft.md') };
 }
 
 /** When a file was last changed, Unix ms; 0 where there is none. */

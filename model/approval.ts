@@ -46,6 +46,8 @@ export interface Approval {
   readonly answers: readonly ApprovalAnswer[];
   /** Who asked for the plan, where a person did; they may not approve it. */
   readonly requestedBy?: Person | null;
+  /** The requester is a program, and may not approve even where the policy has `ownRequest`. */
+  readonly excludesRequester?: true;
   /** Why it ended, in words, for the states that end it. */
   readonly why: Statement | null;
 }

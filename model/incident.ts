@@ -69,6 +69,8 @@ const table = {
   'job-hang': { told: phrase('* hung'), simulated: false },
   'checkpoint-failure': { told: phrase('Checkpoints of * failed'), simulated: false },
   'state-lost': { told: phrase('* started without its state'), simulated: false },
+  // Never diagnosed: what a proposal answers where the diagnosis names no cause.
+  undiagnosed: { told: phrase('* had a fault without a diagnosis'), simulated: false, pages: false },
   'planned-restart': { told: phrase('* was due for a rolling restart'), simulated: false, pages: false },
   'planned-capacity': { told: phrase('* was due for a planned capacity change'), simulated: false, pages: false },
   'job-failed': { told: phrase('* failed'), symptomOn: 'job' },

@@ -1,8 +1,10 @@
 import { type ActionSpec, onlyCall, type RiskClass } from './actions.ts';
+import type { Person } from './approval.ts';
 import type { Cost } from './cost.ts';
 import type { ClusterId, DecisionId, EntityRef, IncidentId } from './entity.ts';
 import { type CauseKind, causeTraits } from './incident.ts';
 import type { Hearsay } from './observation.ts';
+import type { Signal } from './signal.ts';
 import type { Statement } from './statement.ts';
 
 /** What the instances and capacity that a plan touches amount to, counted on facts and never on text. */
@@ -49,6 +51,11 @@ export interface PlanStep {
   readonly undoReason: Statement | null;
   /** CEL conditions on its target that must hold, within `timeoutMs`, before the next step begins. */
   readonly until?: readonly string[];
+  /** In a proposal each step has its own conditions: what must hold of its target before the plan, and after it (CEL). */
+  readonly checks?: readonly string[];
+  readonly expect?: readonly string[];
+  /** It is kept when `afterwards: undo` takes the other steps back. */
+  readonly stays?: true;
 }
 
 export interface Verification {
@@ -57,6 +64,8 @@ export interface Verification {
   readonly withinMs: number;
   /** CEL expressions over fresh facts, with `target` bound per step target; all must hold. */
   readonly expect: readonly string[];
+  /** Ids of signals that must end; only in a proposal. */
+  readonly clears?: readonly string[];
   /** Where nobody can say whether it helped, the agent keeps off the targets until a person releases them. Absent: it only calls. */
   readonly inconclusive?: 'hold';
   /** What was done is meant for a while: once everything holds it is taken back. Absent: it stays. */
@@ -99,7 +108,6 @@ export type Rehearsal =
       };
     };
 
-/** One proposal for one incident. The hash covers everything that an approver agrees to. */
 /** How a stopped instance had exited when a plan was made. */
 export interface LastExit {
   readonly atMs: number;
@@ -109,6 +117,31 @@ export interface LastExit {
   readonly kind: 'killed' | 'exited' | 'recurring';
 }
 
+/** Who proposed a plan, and why. */
+export interface Proposer {
+  readonly source: 'person' | 'mcp' | 'model';
+  /** The operator or the MCP client; for a draft, who asked for it, or null where it was automatic. */
+  readonly by: Person | null;
+  /** In the proposer's own words, which nothing has checked: show it as a quotation. */
+  readonly reason: Statement | null;
+  /** Of a draft: the model's name, and which draft of the incident it is. */
+  readonly model?: string;
+  readonly draft?: number;
+}
+
+export interface PlanProposal extends Proposer {
+  /** One per step of the plan, with the playbook whose checks it has. */
+  readonly steps: readonly {
+    readonly action: string;
+    readonly target: string;
+    readonly value: string | null;
+    readonly playbook: string | null;
+  }[];
+  /** The signals of `verification.clears`. */
+  readonly clears: readonly Pick<Signal, 'id' | 'kind' | 'entity' | 'metric'>[];
+}
+
+/** One plan for one incident. The hash covers everything that an approver agrees to. */
 export interface Plan {
   readonly type: 'plan';
   readonly decisionId: DecisionId;
@@ -142,7 +175,10 @@ export interface Plan {
   readonly prior?: Statement;
   /** What each hour costs more with it, or less; only of planned changes of capacity. */
   readonly costPerHour?: Cost;
+  /** `model`: a playbook that the adviser preferred or, with `proposal`, what a model or an MCP client proposed. */
   readonly origin: 'rules' | 'model' | 'person';
+  /** Present where it was proposed; `playbook` is then `proposal`. */
+  readonly proposal?: PlanProposal;
   /** That of the incident which it answers; absent: an engine's own word. */
   readonly trust?: Hearsay;
   /** Hex SHA-256 over playbook, steps, checks, verification and footprint. */

@@ -21,6 +21,8 @@ export interface Move<Text = string> {
   readonly reversible: boolean;
   /** Why the guard denies it; null where it does not. */
   readonly deniedBecause: Text | null;
+  /** The playbook whose checks, timing and undo it has. */
+  readonly playbook?: string;
 }
 
 /** A step as it was written, `ACTION:TARGET[:VALUE]`. The core checks all three. */
@@ -34,7 +36,7 @@ export interface ProposedStep {
 /** What a person, the model and an MCP client all submit. None of them writes a condition, an undo or a risk class. */
 export interface Proposal {
   readonly steps: readonly ProposedStep[];
-  /** Ids of the incident's raised signals that must end for the plan to succeed; null: all of them. */
+  /** Ids of the incident's raised signals that must end for the plan to succeed; null: those about the service and the targets, or else all. */
   readonly clears: readonly string[] | null;
   readonly reason: string | null;
 }

@@ -41,6 +41,11 @@ export const reasonCodes = {
   GUARD_EARNED: phrase('the track record is not yet good enough for automatic action'),
   GUARD_EVIDENCE: phrase('the evidence comes only from sources not trusted enough for this action'),
   GUARD_REHEARSAL: phrase('the twin expects it to be worse than doing nothing'),
+  GUARD_PROPOSAL: phrase('every proposal needs an approval'),
+  GUARD_PROPOSAL_RISK: phrase('a model or an MCP client may not propose a severe action'),
+  GUARD_UNREHEARSED: phrase(
+    'without a rehearsal, a model or an MCP client may propose only low-risk, reversible steps',
+  ),
   GUARD_HELD: phrase('an operator has put the target on hold'),
   GUARD_TERMINATING: phrase('the target is shutting down within its grace period'),
   GUARD_INSTANCE_PAUSED: phrase('the target is paused, perhaps on purpose'),
@@ -69,6 +74,7 @@ export const reasonCodes = {
   STEP_REFUSED: phrase('the engine refused the step'),
   STEP_PARTIAL: phrase('the step took effect in part'),
   STEP_UNKNOWN: phrase('the effect of the step could not be established'),
+  STEP_REGRESSED: phrase('the cluster became worse after the step'),
   VERIFY_NO_DATA: phrase('no fresh measurement is available'),
   VERIFY_NOT_MET: phrase('the expected effect did not appear'),
 } as const;

@@ -104,6 +104,15 @@ export interface Advice {
   /** Handles of the causes in the adviser's order; it changes what people read, never what is planned. */
   readonly causeOrder?: readonly string[];
   readonly explanation?: string;
+  /** Present where the request was for a draft. It comes before any decision, so `decisionId` is `D-0`. */
+  readonly draft?: {
+    /** Counts the drafts of the incident, and the requests of one draft, from 1. */
+    readonly number: number;
+    readonly attempt: number;
+    readonly requestedBy: Person | null;
+    /** The code with which the compiler or the guard refused a well-formed reply. */
+    readonly refusedBy?: string;
+  };
   /** Redacted request and raw reply, as sent and received. */
   readonly transcript: { readonly request: string; readonly reply: string | null };
 }

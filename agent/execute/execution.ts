@@ -9,6 +9,7 @@ import { quoted, type Statement, stated } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import type { CallAnswer, CoreRequest } from '../core.ts';
 import type { Address } from '../monitor/address.ts';
+import type { Health } from './health.ts';
 
 /** What the executor may ask the loop about the cluster, as the facts stand now. */
 export interface ExecutionContext {
@@ -25,6 +26,9 @@ export interface ExecutionContext {
   isCatchingUp(target: EntityRef): boolean;
   /** Instances that a plan has started, and that were killed from outside since. */
   killedSince?(plan: Plan): readonly string[];
+  /** For proposals: what they must not make worse, and whether a signal that they name has ended; null where unknown. */
+  health?(): Health | null;
+  hasCleared?(plan: Plan, signalId: string): boolean | null;
   /** To whom an action goes, with what that integration said of the target. */
   addressOf(action: ActionSpec): Address;
   /** SLO-milliseconds lost since the plan was made, and how long ago that was; null where it was not watched. */
@@ -93,6 +97,9 @@ export interface Execution {
   /** It went through a pull request: what people merged is theirs to take back. */
   wasProposed: boolean;
   remindAtMs: number;
+  /** Of a proposal: the cluster before its first step, and since when it has been worse than that. */
+  healthBefore: Health | null;
+  regressedAtMs: number | null;
 }
 
 /** Every plan that is under way. */
@@ -154,6 +161,8 @@ export function createExecution(plan: Plan, nowMs: number): Execution {
     refusal: null,
     wasProposed: false,
     remindAtMs: 0,
+    healthBefore: null,
+    regressedAtMs: null,
   };
 }
 
@@ -192,6 +201,15 @@ export function targetsOf(plan: Plan): readonly EntityRef[] {
   const steps = plan.steps.filter((step) => !isPreparation(step));
   const byKey = new Map(steps.map(({ action }) => [`${action.target.kind}/${action.target.id}`, action.target]));
   return [...byKey.values()];
+}
+
+/** The checks or the expectations of a plan, each with the target that it is about: the plan's own, then those of its steps. */
+export function conditionsOf(plan: Plan, which: 'checks' | 'expect'): (readonly [string, EntityRef])[] {
+  const shared = which === 'checks' ? plan.checks : plan.verification.expect;
+  return [
+    ...shared.flatMap((condition) => targetsOf(plan).map((target) => [condition, target] as const)),
+    ...plan.steps.flatMap((step) => (step[which] ?? []).map((condition) => [condition, step.action.target] as const)),
+  ];
 }
 
 /** A stable code, what it means, and the numbers. */

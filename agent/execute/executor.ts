@@ -7,6 +7,7 @@ import { ask } from './ask.ts';
 import type { Execution, ExecutionContext, Executions, Phase, Turn } from './execution.ts';
 import { createExecution, detailOf, explain } from './execution.ts';
 import { takeLateAnswer } from './late-answers.ts';
+import { undoRegression } from './regression.ts';
 import {
   beginReadBack,
   finishStep,
@@ -134,7 +135,7 @@ export function onTick(executions: Executions, decisionId: DecisionId, context: 
   if (pullRequest != null && phase === 'verifying')
     return turn(executions, execution, context, (t) => awaitMerge(t, pullRequest));
   if (execution.waitsUntilMs === null || context.nowMs < execution.waitsUntilMs) {
-    return turn(executions, execution, context, () => {});
+    return turn(executions, execution, context, undoRegression);
   }
   return happen(executions, execution, context, silenceMeans[execution.phase], stated('no-answer-in-time'));
 }

@@ -6,10 +6,10 @@ import { type Statement, stated } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { answerDueAtMs, callTimeoutMs } from './ask.ts';
 import { awaitPreparation } from './await-preparation.ts';
-import { type Execution, enter, explain, specOf, stepOf, type Turn, targetsOf } from './execution.ts';
+import { conditionsOf, type Execution, enter, explain, specOf, stepOf, type Turn } from './execution.ts';
 import { endStopped, endUndone, finish } from './finish.ts';
 import { awaitLateAnswer } from './late-answers.ts';
-
+import { awaitWatch } from './regression.ts';
 import { beginRest, beginStep, canFinish, fail, undoNext } from './undo.ts';
 import { beginVerification, noteBaseline } from './verify.ts';
 
@@ -40,7 +40,7 @@ export const judgeAndAct: Transition = (turn) => {
   }
   const step = stepOf(execution);
   const { plan, purpose } = execution;
-  if (awaitPreparation(turn)) return;
+  if (awaitWatch(turn) || awaitPreparation(turn)) return;
   if (isNoLongerNeeded(turn)) {
     nextStep(turn);
     return;
@@ -60,14 +60,11 @@ export const judgeAndAct: Transition = (turn) => {
 
 /** The playbook's own conditions, before the first effect; later our own changes would fail them. */
 function unmetCheck({ execution, context }: Turn): Statement | null {
-  const { plan } = execution;
-  for (const check of plan.checks) {
-    for (const target of targetsOf(plan)) {
-      const { value, why } = context.evaluate(check, target);
-      if (value === true) continue;
-      const code = value === null ? 'PLAN_CHECK_UNKNOWN' : 'PLAN_CHECK_FAILED';
-      return explain(code, stated('about', { what: check, why }));
-    }
+  for (const [check, target] of conditionsOf(execution.plan, 'checks')) {
+    const { value, why } = context.evaluate(check, target);
+    if (value === true) continue;
+    const code = value === null ? 'PLAN_CHECK_UNKNOWN' : 'PLAN_CHECK_FAILED';
+    return explain(code, stated('about', { what: check, why }));
   }
   return null;
 }
@@ -144,7 +141,7 @@ function isStartedWithNext({ plan, purpose, stepIndex }: Execution): boolean {
   const next = plan.steps[stepIndex + 1];
   if (purpose !== 'apply' || next === undefined || plan.blastRadius.healthyInstances.length > 0) return false;
   const isSent = plan.steps.slice(0, stepIndex + 1).some(({ action }) => isSame(action.target, next.action.target));
-  if (isSent || isPreparation(plan.steps[stepIndex]!)) return false;
+  if (isSent || plan.proposal !== undefined || isPreparation(plan.steps[stepIndex]!)) return false;
   return [plan.steps[stepIndex]!, next].every(({ action, undo }) => startsOne.has(action.name) && undo === null);
 }
 

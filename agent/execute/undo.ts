@@ -36,7 +36,8 @@ export function undoNext(turn: Turn): void {
     return;
   }
   execution.stepIndex = last;
-  if (stepOf(execution).undo === null) {
+  const { undo, stays } = stepOf(execution);
+  if (undo === null || (stays && execution.achieved !== null)) {
     execution.applied.pop();
     undoNext(turn);
     return;

@@ -1,8 +1,17 @@
 import type { PullRequest } from '../../model/inventory.ts';
 import { isPage } from '../../model/plan.ts';
 import { type Statement, stated } from '../../model/statement.ts';
+import { isRecovering } from '../plan/generic/slo-trend.ts';
 import { effectMet } from './claims.ts';
-import { type Execution, type ExecutionContext, enter, explain, type Turn, targetsOf } from './execution.ts';
+import {
+  conditionsOf,
+  type Execution,
+  type ExecutionContext,
+  enter,
+  explain,
+  type Turn,
+  targetsOf,
+} from './execution.ts';
 import { finish } from './finish.ts';
 import { fail, takeBack } from './undo.ts';
 
@@ -91,15 +100,19 @@ export function awaitMerge(turn: Turn, { url, state }: PullRequest): void {
 /** Whether every condition for success was measured in this reading and holds. */
 function readConditions({ plan, readings }: Execution, context: ExecutionContext): boolean {
   let holds = true;
-  for (const expression of plan.verification.expect) {
-    for (const target of targetsOf(plan)) {
-      const { value, why } = context.evaluate(expression, target);
-      if (value !== null) {
-        const found = { value, why: stated('about', { what: target.id, why }) };
-        readings.set(`${expression} ${target.kind}/${target.id}`, found);
-      }
-      holds &&= value === true;
+  for (const [expression, target] of conditionsOf(plan, 'expect')) {
+    const { value, why } = context.evaluate(expression, target);
+    if (value !== null) {
+      const found = { value, why: stated('about', { what: target.id, why }) };
+      readings.set(`${expression} ${target.kind}/${target.id}`, found);
     }
+    holds &&= value === true;
+  }
+  for (const id of plan.verification.clears ?? []) {
+    const value = context.hasCleared?.(plan, id) ?? null;
+    if (value === null) readings.delete(id);
+    else readings.set(id, { value, why: stated(value ? 'signal-cleared' : 'signal-still-raised', { id }) });
+    holds &&= value === true;
   }
   return holds;
 }
@@ -122,7 +135,7 @@ function measureEffects({ plan, measured, lastEffectAtMs }: Execution, context: 
 function goOnOrConclude(turn: Turn): void {
   const { execution, context } = turn;
   const hasPatience = context.nowMs - execution.lastEffectAtMs < patienceMs;
-  if (hasPatience && targetsOf(execution.plan).some(context.isCatchingUp))
+  if (hasPatience && (targetsOf(execution.plan).some(context.isCatchingUp) || isWorkingOff(turn)))
     execution.verifyUntilMs = Math.max(execution.verifyUntilMs, context.nowMs + catchUpMs);
   if (context.nowMs < execution.verifyUntilMs) {
     execution.nextAtMs = Math.min(context.nowMs + pollMs, execution.verifyUntilMs);
@@ -144,8 +157,19 @@ function goOnOrConclude(turn: Turn): void {
   finish(turn, 'inconclusive', 'not-needed', explain('VERIFY_NO_DATA', describeReadings(execution)));
 }
 
+/** A backlog keeps its signals raised long after a good proposal: undoing it would end the recovery. */
+function isWorkingOff({ execution, context }: Turn): boolean {
+  if (execution.plan.proposal === undefined) return false;
+  return (
+    context
+      .health?.()
+      ?.slos.values()
+      .some((trend) => trend.level > 1 && isRecovering(trend)) ?? false
+  );
+}
+
 function describeReadings({ plan, readings }: Execution): Statement {
-  const wanted = plan.verification.expect.length * targetsOf(plan).length;
+  const wanted = conditionsOf(plan, 'expect').length + (plan.verification.clears?.length ?? 0);
   const found = [...readings].filter(([, { value }]) => value).map(([, { why }]) => why);
   return stated('conditions-met', { met: found.length, wanted, found });
 }

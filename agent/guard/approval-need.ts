@@ -82,7 +82,12 @@ export function coversNeed(
   return isTimely && !isOwnRequest(approval, policy) && isSatisfied(approval.answers, need, policy);
 }
 
-function isOwnRequest({ requestedBy, answers }: Approval, policy: Policy): boolean {
-  if (policy.ownRequest || requestedBy == null) return false;
+export function mayApproveOwn({ excludesRequester }: Approval, { ownRequest }: Policy): boolean {
+  return ownRequest && excludesRequester !== true;
+}
+
+function isOwnRequest(approval: Approval, policy: Policy): boolean {
+  const { requestedBy, answers } = approval;
+  if (mayApproveOwn(approval, policy) || requestedBy == null) return false;
   return answers.some(({ person, answer }) => answer === 'approve' && person.id === requestedBy.id);
 }

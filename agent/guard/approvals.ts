@@ -4,7 +4,7 @@ import type { Plan } from '../../model/plan.ts';
 import type { ReasonCode } from '../../model/reason-codes.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
-import { isSatisfied } from './approval-need.ts';
+import { isSatisfied, mayApproveOwn } from './approval-need.ts';
 import { groupsOf, isPlausible } from './people.ts';
 import type { Policy } from './policy.ts';
 
@@ -118,7 +118,7 @@ function refusalOf(
   if (!(nowMs < approval.expiresAtMs)) return 'APPROVAL_EXPIRED';
   if (nowMs < approval.requestedAtMs) return 'APPROVAL_CLOSED';
   const isOwn = approval.requestedBy != null && approval.requestedBy.id === person.id;
-  return answer === 'approve' && isOwn && !policy.ownRequest ? 'APPROVAL_OWN_REQUEST' : null;
+  return answer === 'approve' && isOwn && !mayApproveOwn(approval, policy) ? 'APPROVAL_OWN_REQUEST' : null;
 }
 
 /** Ends a question that nobody answered in time; silence means no. */

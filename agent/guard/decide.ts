@@ -25,6 +25,7 @@ import { checkObjections } from './limits/objections.ts';
 import { checkBudgetPerCluster, checkBudgetPerTarget, checkCooldown, checkHoldDown } from './limits/pace.ts';
 import { checkHolds, checkPersonChange } from './limits/people.ts';
 import { checkPlanned } from './limits/planned.ts';
+import { checkMachineProposal, passesSoon } from './limits/proposals.ts';
 import { checkQuorum } from './limits/quorum.ts';
 import { checkCapacityAtOnce, checkFailureDomain, checkKeepHealthy, checkTargetsAtOnce } from './limits/reach.ts';
 import { checkNeeds, checkOrderlyStop, checkRecoveryPace } from './limits/recovery.ts';
@@ -143,6 +144,7 @@ function decide(input: Supposed): Verdict {
     ...checkInterruptions(judged),
     ...checkSharedCause(judged),
     ...checkReverts(judged),
+    ...checkMachineProposal(judged),
     ...more.map((check) => setAside(judged, check)),
   ];
   const ofTeams = domainsOf(judged).flatMap((domain) => narrowedBy(domain, judged, [...limits, ...rest]));
@@ -285,7 +287,9 @@ function verdictOf(judged: Judged, checks: readonly Check[], need: ApprovalNeed 
   const { plan, policy, nowMs } = judged;
   const mode = lowerMode(judged.mode, policy.mode);
   const isApproved = checks.some((check) => check.name === 'approval' && check.ok);
-  const counted = isApproved ? checks.filter((check) => check.effect !== 'ask') : checks;
+  // A proposal is judged once before it is approved: a denial that ends by then must not be its last word.
+  const asksFirst = plan.proposal !== undefined && checks.some(({ code }) => code === 'GUARD_PROPOSAL');
+  const counted = checks.filter((check) => (isApproved ? check.effect !== 'ask' : !(asksFirst && passesSoon(check))));
   const effect = strictest(counted);
   const { name, why } = isApproved && effect === 'auto' ? consentOf(checks) : decidingCheck(counted, effect);
   const observed = mode === 'observe' && judged.purpose === 'apply';

@@ -31,6 +31,7 @@ export function proposalDoneBy(
   if (entity === null || typeof why === 'string' || why.code !== 'changed-by-person') return null;
   const { did } = why.values;
   const isIt = ({ plan, actions }: Decision) =>
+    plan.proposal === undefined &&
     actions.size === 0 &&
     plan.atMs <= atMs &&
     (incidents.get(plan.incidentId)?.resolvedAtMs ?? Number.POSITIVE_INFINITY) >= atMs &&

@@ -59,6 +59,8 @@ export interface Knowledge extends Reported, Lessons, Predictions, Notified, Rec
   readonly incidents: Map<IncidentId, Incident>;
   readonly diagnoses: Map<IncidentId, Diagnosis>;
   readonly decisions: Map<DecisionId, Decision>;
+  /** The requests for drafts of an incident, with their replies, oldest first. */
+  readonly drafts: Map<IncidentId, readonly Advice[]>;
   /** Who was called about an incident, oldest first. */
   readonly calls: Map<IncidentId, readonly Call[]>;
   /** What others than detectors know about an incident. */
@@ -87,6 +89,7 @@ export function createKnowledge(): Knowledge {
     incidents: new Map(),
     diagnoses: new Map(),
     decisions: new Map(),
+    drafts: new Map(),
     calls: new Map(),
     notifications: new Map(),
     contexts: new Map(),
@@ -180,6 +183,10 @@ function applyToDecision(knowledge: Knowledge, record: DecisionRecord): void {
     addDecision(knowledge, record);
     return;
   }
+  if (record.type === 'advice' && record.draft !== undefined) {
+    knowledge.drafts.set(record.incidentId, [...(knowledge.drafts.get(record.incidentId) ?? []), record]);
+    return;
+  }
   const decision = knowledge.decisions.get(record.type === 'approval' ? record.id : record.decisionId);
   if (decision === undefined) return;
   switch (record.type) {
@@ -261,6 +268,7 @@ function forgetIncidents(knowledge: Knowledge, beforeMs: number): void {
     if (resolvedAtMs === null || resolvedAtMs >= beforeMs || decisionIds.some((one) => decisions.has(one))) continue;
     incidents.delete(id);
     diagnoses.delete(id);
+    knowledge.drafts.delete(id);
     calls.delete(id);
     knowledge.notifications.delete(id);
     contexts.delete(id);

@@ -42,6 +42,8 @@ export function showsRelapse(earlier: Pick<Ended, 'outcome' | 'plan'>, plan: Pla
 function relapsedTargets({ outcome, plan: earlier }: Pick<Ended, 'outcome' | 'plan'>, plan: Plan): string[] {
   // A call mends nothing, so that nothing can come back; and that it did come back is not for anybody to say.
   if (outcome?.result !== 'succeeded' || isPage(earlier) || plan.trust === 'pushed') return [];
+  // Anybody may propose a plan; that is no evidence against an earlier one.
+  if (plan.proposal !== undefined) return [];
   // Load that goes on rising needs one change after the other.
   if (isPlanned(plan) || earlier.cause.kind !== plan.cause.kind) return [];
   if (rollsBackAnotherVersion(earlier, plan)) return [];

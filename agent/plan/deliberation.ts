@@ -59,7 +59,8 @@ export interface Planner {
 export function createPlanner(knowledge: Knowledge): Planner {
   const planner: Planner = { deliberations: new Map(), questions: new Map(), sloLostAtPlanMs: new Map(), priors: [] };
   for (const { id, decisionIds } of openIncidents(knowledge)) {
-    deliberationOf(planner, id).current = decisionIds.at(-1) ?? null;
+    deliberationOf(planner, id).current =
+      decisionIds.findLast((one) => !knowledge.decisions.get(one)?.plan.proposal) ?? null;
   }
   return planner;
 }

@@ -28,6 +28,7 @@ import { withoutVain } from './in-vain.ts';
 import { mayCall } from './may-call.ts';
 import type { Playbook } from './playbook.ts';
 import { byPriors } from './priors.ts';
+import type { ProposalState } from './proposals/state.ts';
 import type { PlanDraft } from './propose.ts';
 import { finishPlan, proposePlans } from './propose.ts';
 import { handoverFirst, inOrder, rootsFirst } from './ready-first.ts';
@@ -48,6 +49,7 @@ const replanAfterMs = 10_000;
 /** What the planner is given of the agent: the guard tells it what may be done. */
 export interface PlannerScope extends GuardScope {
   readonly planner: Planner;
+  readonly proposals: ProposalState;
   readonly hearsay: Readonly<Record<Hearsay, Analysis>>;
   readonly options: GuardScope['options'] & {
     readonly playbooks: readonly Playbook[];
@@ -284,7 +286,7 @@ function refusedByPeople(
   const refused = new Map<string, 'rejected' | 'expired'>();
   let lastExpiredAtMs = Number.NEGATIVE_INFINITY;
   for (const { plan, approval } of decisions.values()) {
-    if (plan.incidentId !== incidentId || approval === null) continue;
+    if (plan.incidentId !== incidentId || approval === null || plan.proposal !== undefined) continue;
     if (approval.state === 'rejected') refused.set(plan.planHash, 'rejected');
     if (plan.origin === 'model') continue;
     if (approval.state !== 'expired' || approval.atMs <= deliberation.askedAnewAtMs) continue;

@@ -162,7 +162,7 @@ function draftPlan(
 }
 
 /** Whether somebody can do it, and is the engine for which the playbook was written. */
-function hasHands(monitor: Monitor, { trigger: { engine } }: Playbook, action: ActionSpec): boolean {
+export function hasHands(monitor: Monitor, { trigger: { engine } }: Playbook, action: ActionSpec): boolean {
   const doer = doerOf(monitor, action);
   return monitor.integrations.some(({ name, kind = name }) => name === doer && (engine ?? kind) === kind);
 }
@@ -233,7 +233,7 @@ function reduced(step: PlanStep, increaseMax: number | undefined, { workloads }:
   return { ...step, action: { ...action, params: { to } } };
 }
 
-function bindStep(
+export function bindStep(
   playbook: Playbook,
   step: PlaybookStep,
   target: EntityRef,

@@ -118,7 +118,7 @@ function shownOf(record: AgentRecord): Shown {
       };
     case 'advice':
       return {
-        id: record.decisionId,
+        id: record.draft === undefined ? record.decisionId : record.incidentId,
         what: term('advice'),
         target: null,
         who: record.model,

@@ -28,7 +28,8 @@ const soonMs = 60_000;
 /** Questions first, the one that expires soonest on top; then what else needs people, the gravest on top. */
 export function needsYou(knowledge: Knowledge, nowMs: number): Need[] {
   const questions = approvalsView(knowledge, nowMs);
-  const isAsked = (id: IncidentId) => questions.some(({ incidentId }) => incidentId === id);
+  const isAsked = (id: IncidentId) =>
+    questions.some((one) => one.incidentId === id && !knowledge.decisions.get(one.id)?.plan.proposal);
   const open = [...knowledge.incidents.values()].filter((one) => one.resolvedAtMs === null && isGrave(one));
   const stuck = open
     .filter(({ id, waitsFor }) => !isAsked(id) && waitsFor == null && silencedUntilMs(knowledge, id) <= nowMs)

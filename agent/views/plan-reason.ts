@@ -12,7 +12,7 @@ export function showsNoDifference(rehearsal: Rehearsal | Told<Rehearsal>): boole
 /** What a plan rests on where its rehearsal gives an approver no reason. Null where the twin expects a gain. */
 export function reasonWithoutTwin(plan: Plan): string | null {
   const { rehearsal, cause } = plan;
-  if (isPage(plan) || isPlanned(plan)) return null;
+  if (isPage(plan) || isPlanned(plan) || plan.proposal !== undefined) return null;
   if (rehearsal.status === 'rehearsed' && rehearsal.spared[1] >= toldFromMs) return null;
   const entity = entityName(cause.entity);
   if (isGeneric(plan))

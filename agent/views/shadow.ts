@@ -76,7 +76,7 @@ function judgedIn(rows: Iterable<JournalRow>): Judged[] {
   const ends = new Map<string, number | null>();
   const waits = ({ retryAfterMs }: Verdict) => retryAfterMs !== null;
   for (const { record } of rows) {
-    if (record.type === 'plan') plans.push(record);
+    if (record.type === 'plan' && record.proposal === undefined) plans.push(record);
     if (record.type === 'incident') ends.set(record.id, record.resolvedAtMs);
     if (record.type !== 'verdict') continue;
     const known = verdicts.get(record.decisionId);

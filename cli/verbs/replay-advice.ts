@@ -1,4 +1,5 @@
 import { replayAdvice } from '../../agent/plan/advise/replay.ts';
+import { draftBehind, replayDraft } from '../../agent/plan/proposals/draft-replay.ts';
 import { t, term } from '../../model/words/language.ts';
 import { told } from '../../model/words/told.ts';
 import { loadConfig } from '../config-file.ts';
@@ -10,9 +11,11 @@ import { fromJournal } from '../journal.ts';
 export async function replayAdviceOf(io: Io, args: readonly string[]): Promise<number> {
   const id = decisionId(args[0]!);
   const { knowledgeFromFile } = await import('../../stores/journal-file.ts');
-  const recorded = fromJournal(loadConfig(io), knowledgeFromFile).decisions.get(id)?.advice ?? null;
+  const knowledge = fromJournal(loadConfig(io), knowledgeFromFile);
+  const recorded = draftBehind(knowledge, id) ?? knowledge.decisions.get(id)?.advice ?? null;
   if (recorded === null) throw notFoundError('journal', t`${id} has no advice`, `homeostat why ${id}`);
-  const { advice, replayed } = told({ advice: recorded, replayed: replayAdvice(recorded) });
+  const replay = recorded.draft === undefined ? replayAdvice : replayDraft;
+  const { advice, replayed } = told({ advice: recorded, replayed: replay(recorded) });
   print(io, { advice, replayed }, () =>
     replayed === null
       ? t`${id}: ${term(advice.result)}, there is no reply to weigh: ${advice.why}`

@@ -16,6 +16,7 @@ import { journalWords } from './en/journal.ts';
 import { memberWords } from './en/members.ts';
 import { modelWords } from './en/models.ts';
 import { planWords } from './en/plan.ts';
+import { proposalWords } from './en/proposals.ts';
 import { recoveryWords } from './en/recovery.ts';
 import { reportWords } from './en/reports.ts';
 import { restartWords } from './en/restarts.ts';
@@ -51,6 +52,7 @@ export const en = {
   ...sharedCauseWords,
   ...revertWords,
   ...planWords,
+  ...proposalWords,
   ...twinWords,
   ...conditionWords,
   ...executionWords,

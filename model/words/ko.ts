@@ -13,6 +13,7 @@ import { twinChecks } from './ko/mitigation/twin-checks.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
+import { proposals } from './ko/proposals/all.ts';
 import { recovery } from './ko/recovery/all.ts';
 import { revert } from './ko/revert/all.ts';
 import { statements } from './ko/statements/all.ts';
@@ -41,6 +42,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...feedback,
   ...recovery,
   ...revert,
+  ...proposals,
   ...terminal,
   ...commandLine,
   ...stream,

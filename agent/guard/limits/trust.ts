@@ -39,16 +39,17 @@ export function checkMode({ plan, actions, facts, policy, mode }: Judged): Check
   }
 }
 
-function isReversible(name: keyof typeof actionCatalogue, hasNoUndo: boolean): boolean {
+export function isReversible(name: keyof typeof actionCatalogue, hasNoUndo: boolean): boolean {
   if (!Object.hasOwn(actionCatalogue, name)) return false;
   const { inverse, reversible } = actionCatalogue[name];
   // An action that has an inverse is reversible only with that inverse stored.
   return reversible && !(inverse !== null && hasNoUndo);
 }
 
-/** A plan that a language model preferred asks a person, unless the policy lets a model choose that playbook. */
+/** A proposal always asks. So does a plan that a language model preferred, unless the policy lets a model choose that playbook. */
 export function checkOrigin({ plan, policy }: Judged): Check {
   const { origin, playbook } = plan;
+  if (plan.proposal !== undefined) return refused('origin', 'ask', 'GUARD_PROPOSAL', stated('proposal-asks'));
   if (origin !== 'model') return passed('origin', stated('plan-origin', { origin }));
   if (policy.modelMayChoose.has(playbook)) return passed('origin', stated('model-may-choose', { playbook }));
   return refused('origin', 'ask', 'GUARD_RULE_ASK', stated('model-may-not-choose', { playbook }));

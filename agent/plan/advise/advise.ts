@@ -1,4 +1,4 @@
-import type { DecisionId } from '../../../model/entity.ts';
+import type { DecisionId, IncidentId } from '../../../model/entity.ts';
 import type { Advice } from '../../../model/record.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
 import type { CoreInput } from '../../core.ts';
@@ -21,6 +21,8 @@ export interface AdviceOptions {
   readonly sureConfidence: number;
   readonly tokensPerIncident: number;
   readonly tokensPerDay: number;
+  /** When it drafts plans; absent: `manual`. */
+  readonly draft?: 'auto' | 'manual' | 'off';
 }
 
 /** Confidence of the leading cause from which on the rules call themselves sure, and the adviser is not asked. */
@@ -34,6 +36,7 @@ const charactersPerToken = 3;
 /** What advice is given of the agent. */
 interface AdviceScope {
   readonly planner: Planner;
+  readonly proposals: { readonly drafting: ReadonlyMap<IncidentId, { readonly request: ModelRequest }> };
   readonly knowledge: Knowledge;
   readonly executions: { has(id: DecisionId): boolean };
   readonly options: { readonly advice: AdviceOptions | null };
@@ -85,9 +88,9 @@ function ask(
     timeoutMs: options.timeoutMs,
     maxCompletionTokens: completionTokensMax,
   };
-  const over = overBudget(agent, decision, request, options, nowMs);
+  const over = overBudget(agent, decision.plan.incidentId, request, options, nowMs);
   if (over !== null) {
-    log.note(adviceRecord(decision, request, nowMs, 'over-budget', over));
+    log.note(adviceRecord(decision.plan.incidentId, request, nowMs, 'over-budget', over));
     return;
   }
   agent.planner.questions.set(decision.id, { asked, request });
@@ -95,9 +98,9 @@ function ask(
 }
 
 /** What the question would overspend, or null. Questions on their way count with the most that they may cost. */
-function overBudget(
+export function overBudget(
   agent: AdviceScope,
-  decision: Decision,
+  incidentId: IncidentId,
   request: ModelRequest,
   options: AdviceOptions,
   nowMs: number,
@@ -106,11 +109,12 @@ function overBudget(
     Math.ceil((one.system.length + one.user.length) / charactersPerToken) + one.maxCompletionTokens;
   let ofIncident = costMax(request);
   let ofDay = ofIncident;
-  for (const open of agent.planner.questions.values()) ofDay += costMax(open.request);
-  for (const { advice } of agent.knowledge.decisions.values()) {
-    if (advice === null) continue;
+  for (const open of [...agent.planner.questions.values(), ...agent.proposals.drafting.values()])
+    ofDay += costMax(open.request);
+  const { decisions, drafts } = agent.knowledge;
+  for (const advice of [...[...decisions.values()].map((one) => one.advice ?? []), ...drafts.values()].flat()) {
     const tokens = advice.promptTokens + advice.completionTokens;
-    if (advice.incidentId === decision.plan.incidentId) ofIncident += tokens;
+    if (advice.incidentId === incidentId) ofIncident += tokens;
     if (nowMs - advice.atMs < dayMs) ofDay += tokens;
   }
   const { tokensPerIncident, tokensPerDay } = options;
@@ -137,7 +141,7 @@ function takeAnswer(agent: AdviceScope, log: StepLog, nowMs: number, id: Decisio
   const begun = agent.executions.has(id) || isOver || isLate;
   const { result, why, prefers, ...more } = weigh(open.asked, answer, begun);
   if (prefers !== undefined) deliberation.preferred = { playbook: prefers.playbook, target: prefers.cause.entity };
-  log.note({ ...adviceRecord(decision, open.request, nowMs, result, why, answer), ...more });
+  log.note({ ...adviceRecord(decision.plan.incidentId, open.request, nowMs, result, why, answer), ...more });
 }
 
 interface Weighed<Choice> {
@@ -169,8 +173,8 @@ export function weigh<Choice extends { readonly playbook: string }>(
   return { result: 'used', why: stated('adviser-prefers', { playbook }), prefers: plan, ...said };
 }
 
-function adviceRecord(
-  decision: Decision,
+export function adviceRecord(
+  incidentId: IncidentId,
   request: ModelRequest,
   atMs: number,
   result: Advice['result'],
@@ -180,8 +184,8 @@ function adviceRecord(
   const { system, user, replySchema: reply } = request;
   return {
     type: 'advice',
-    decisionId: decision.id,
-    incidentId: decision.plan.incidentId,
+    decisionId: request.decisionId,
+    incidentId,
     atMs,
     result,
     why,

@@ -3,6 +3,8 @@ import type { AskedQuestion } from './question.ts';
 /** The system prompt; its text lies beside the adapter, in a file of its own. */
 export interface PromptTexts {
   readonly system: string;
+  /** The same for drafts. */
+  readonly draft?: string;
 }
 
 export type AdviceLanguage = 'en' | 'ko';

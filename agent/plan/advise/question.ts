@@ -98,7 +98,7 @@ export function buildQuestion(
   };
 }
 
-function entityHandles(): (entity: EntityRef) => string {
+export function entityHandles(): (entity: EntityRef) => string {
   const handles = new Map<EntityKey, string>();
   return (entity) => {
     const key = entityKey(entity);
@@ -110,7 +110,7 @@ function entityHandles(): (entity: EntityRef) => string {
   };
 }
 
-function metricHandles(): (metric: string) => string {
+export function metricHandles(): (metric: string) => string {
   const handles = new Map<string, string>();
   return (metric) => {
     if (wellKnown(metric) !== undefined) return metric;

@@ -71,7 +71,7 @@ export function parseJson(text: string): unknown {
 }
 
 /** Prose of a model is shown to people: no control or direction marks, no link that could be followed. */
-function plainText(text: string): string {
+export function plainText(text: string): string {
   return text
     .replace(/[\p{Cc}\p{Cf}]/gu, ' ')
     .replace(/\b[a-z][a-z0-9+.-]*:\/\/\S+/gi, '[link]')

@@ -50,6 +50,7 @@ const causes: Readonly<Record<string, string>> = {
   'suspected-node': '노드 이상 의심',
   'suspected-instance': '인스턴스 이상 의심',
   'suspected-overload': '과부하 의심',
+  undiagnosed: '진단되지 않은 장애',
   'job-hang': '작업 멈춤',
   'checkpoint-failure': '체크포인트 실패',
   'state-lost': '상태 유실',

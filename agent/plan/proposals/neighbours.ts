@@ -1,0 +1,108 @@
+import { type EntityKey, type EntityKind, type EntityRef, entityKey } from '../../../model/entity.ts';
+import type { Instance } from '../../../model/inventory.ts';
+import { unhealthyInstances } from '../../analyze/unhealthy.ts';
+import { workloadsNeededBy } from '../../monitor/needs.ts';
+import { consumersOf, groupsOfQueue, producersOf, queuesReadBy, type Topology } from '../../monitor/topology.ts';
+import { changedObject } from '../reverts.ts';
+import { type MoveContext, showsFault } from './context.ts';
+
+export interface Relevant {
+  readonly entity: EntityRef;
+  /** Larger is nearer to the fault; only the order matters. */
+  readonly weight: number;
+}
+
+/** Bounds the work of a listing on a large cluster. */
+const entitiesMax = 60;
+const hops = 2;
+
+/** The entities of an incident and their neighbours, the most relevant first. */
+export function relevantEntities(context: MoveContext): Relevant[] {
+  const unhealthy = unhealthyInstances(context.topology.inventory, context.facts.signals);
+  const found = new Map<EntityKey, Relevant>();
+  const add = ({ entity, weight }: Relevant) => {
+    if (weight > (found.get(entityKey(entity))?.weight ?? 0)) found.set(entityKey(entity), { entity, weight });
+  };
+  const best = () => [...found.values()].toSorted((a, b) => b.weight - a.weight).slice(0, entitiesMax);
+  seedsOf(context).forEach(add);
+  for (let hop = 0; hop < hops; hop += 1) {
+    for (const from of best()) {
+      for (const { entity, weight } of neighboursOf(from.entity, context.topology, unhealthy))
+        add({ entity, weight: weight * from.weight });
+    }
+  }
+  return best();
+}
+
+function seedsOf({ incident, diagnosis, signals, topology }: MoveContext): Relevant[] {
+  const causes = [...(diagnosis?.causes ?? []), ...(diagnosis?.suspects ?? [])];
+  return [
+    ...causes.flatMap((cause) =>
+      [cause.entity, ...changedObject(cause, topology.inventory)].map((entity) => ({
+        entity,
+        weight: 1 + cause.confidence,
+      })),
+    ),
+    { entity: incident.entity, weight: 1 },
+    ...signals.map((signal) => ({ entity: signal.entity, weight: showsFault(signal) ? 1 : 0.6 })),
+  ];
+}
+
+/** With the share of an entity's relevance that passes to each. */
+function neighboursOf({ kind, id }: EntityRef, topology: Topology, unhealthy: ReadonlySet<string>): Relevant[] {
+  const near = (of: EntityKind, items: readonly { readonly id: string }[] | undefined, weight: number) =>
+    (items ?? []).map((item) => ({ entity: { kind: of, id: item.id }, weight }));
+  const members = (instances: readonly Instance[] | undefined, weight: number) =>
+    (instances ?? []).flatMap((one) => near('instance', [one], unhealthy.has(one.id) ? 0.9 : weight));
+  switch (kind) {
+    case 'instance': {
+      const instance = topology.instances.get(id);
+      return [
+        ...near('workload', instance && [{ id: instance.workloadId }], 0.8),
+        ...near('node', instance?.nodeId ? [{ id: instance.nodeId }] : [], 0.6),
+        ...near('replica-group', topology.groupsOfInstance.get(id), 0.7),
+      ];
+    }
+    case 'workload':
+      return [
+        ...members(topology.instancesOfWorkload.get(id), 0.3),
+        ...near('queue', queuesReadBy(topology, id), 0.7),
+        ...near('workload', workloadsNeededBy(topology, id), 0.6),
+        ...near(
+          'job',
+          topology.inventory.jobs.filter(({ workloadId }) => workloadId === id),
+          0.5,
+        ),
+      ];
+    case 'queue':
+      return [
+        ...near('workload', consumersOf(topology, id), 0.9),
+        ...near('workload', producersOf(topology, id), 0.7),
+        ...near('replica-group', groupsOfQueue(topology, id), 0.5),
+      ];
+    case 'node':
+      return members(topology.instancesOfNode.get(id), 0.7);
+    case 'zone':
+      return near('node', topology.nodesOfZone.get(id), 0.95);
+    case 'site':
+      return [
+        ...near(
+          'zone',
+          topology.inventory.zones.filter(({ siteId }) => siteId === id),
+          0.95,
+        ),
+      ];
+    case 'replica-group':
+      return members(
+        topology.groups.get(id)?.members.flatMap(({ instanceId }) => topology.instances.get(instanceId) ?? []),
+        0.7,
+      );
+    case 'job':
+      return near('workload', [{ id: topology.jobs.get(id)?.workloadId ?? '' }], 0.7);
+    case 'cluster':
+    case 'resource':
+      return [];
+    default:
+      return kind satisfies never;
+  }
+}

@@ -1,0 +1,125 @@
+import { expect, test } from 'vitest';
+import type { AdviceOptions } from '../../../../agent/plan/advise/advise.ts';
+import type { DraftQuestion } from '../../../../agent/plan/proposals/draft-question.ts';
+import { draftBehind, replayDraft } from '../../../../agent/plan/proposals/draft-replay.ts';
+import type { LanguageModel, ModelRequest } from '../../../../agent/ports.ts';
+import type { AttachOptions } from '../../../../chaos/run.ts';
+import { sentence } from '../../../../model/words/sentence.ts';
+import { parseScenario } from '../../../../sim/scenario.ts';
+import { approver, draftOptions, Proposing, simulatedDraftRequest, untriggered } from '../../../campaign/proposing.ts';
+import { agentFiles } from '../../../investigations/simulated.ts';
+
+type Script = (question: DraftQuestion) => string;
+
+const replyOf = (steps: readonly string[]) => JSON.stringify({ steps, clears: [], reason: 'E1 shows it.' });
+const choose =
+  (action: string): Script =>
+  ({ moves }) =>
+    replyOf([moves.find((move) => move.action === action)!.choices[0]!]);
+
+/** A crashed worker, and a model that gives these replies in turn, the last for ever. */
+function drafting(
+  scripts: readonly Script[],
+  options: Partial<AdviceOptions> = {},
+  files: Partial<AttachOptions> = untriggered,
+) {
+  const faults = '[{ at: 2m, kind: instance-crash, target: worker-3 }]';
+  const read = parseScenario(
+    `{ version: 1, name: t, duration: 30m, cluster: { preset: stream-small }, faults: ${faults} }`,
+    't.yaml',
+  );
+  if (!read.ok) throw new Error(JSON.stringify(read.errors));
+  const requests: ModelRequest[] = [];
+  const model: LanguageModel = {
+    ask(request, done) {
+      const reply = (scripts[requests.length] ?? scripts.at(-1)!)(JSON.parse(request.user));
+      requests.push(request);
+      const answer = { ok: true, reply, model: 'scripted', promptTokens: 1_000, completionTokens: 50 } as const;
+      run.world.timer.setAt(run.nowMs + 2_000, () => done(answer));
+    },
+  };
+  const run = new Proposing(read.scenario, 1, {
+    ...files,
+    adviser: { model, options: { ...draftOptions, ...options } },
+  });
+  const incidentId = run.incident();
+  return { run, requests, incidentId, draft: () => run.command(approver, { type: 'draft-plan', incidentId }) };
+}
+
+test('a draft is corrected after its errors, is labelled, waits for an approval and replays exactly', () => {
+  const { run, requests, incidentId, draft } = drafting([
+    () => 'restart it',
+    () => replyOf(['A99']),
+    choose('instance.restart'),
+  ]);
+  expect(draft()).toMatchObject({ proposed: { decisionId: 'D-1', effect: 'ask' } });
+  expect(JSON.parse(requests[2]!.user).errors).toEqual([{ code: 'REPLY_NOT_JSON' }, { code: 'STEP_NOT_OFFERED' }]);
+  const { plan } = run.knowledge.decisions.get('D-1')!;
+  expect(plan).toMatchObject({ origin: 'model', proposal: { source: 'model', model: 'scripted' } });
+  expect(sentence(plan.summary)).toMatch(/^Drafted by the model: instance.restart worker-3/);
+  const records = run.restart().knowledge.drafts.get(incidentId)!;
+  expect(records.map(replayDraft)).toMatchObject([{ now: 'invalid' }, { now: 'invalid' }, { now: 'used', same: true }]);
+  expect(draftBehind(run.knowledge, 'D-1')).toBe(records[2]);
+  expect(run.run(20_000).world.truth.actions).toEqual([]);
+  run.answer('D-1');
+  expect(run.until(() => run.knowledge.decisions.get('D-1')!.outcome?.result === 'succeeded')).toBe(true);
+});
+
+test('errors go back twice at most, a denial by the guard among them', () => {
+  const threeTargets: Script = ({ moves }) =>
+    replyOf([...new Map(moves.map(({ target, choices }) => [target, choices[0]!])).values()].slice(0, 3));
+  const { run, requests, draft } = drafting([threeTargets]);
+  expect(draft()).toMatchObject({ ok: false, code: 'DRAFT_INVALID' });
+  expect(requests).toHaveLength(3);
+  expect(JSON.parse(requests[1]!.user).errors).toMatchObject([{ code: expect.stringMatching(/^GUARD_/) }]);
+  expect(run.knowledge.decisions.size).toBe(0);
+});
+
+test('modelMayChoose does not let a draft run alone', () => {
+  const policy = { ...untriggered.policy, modelMayChoose: new Set(['proposal', 'restart-dead-instance']) };
+  const { run, draft } = drafting([choose('instance.restart')], {}, { ...untriggered, policy });
+  expect(draft()).toMatchObject({ proposed: { effect: 'ask' } });
+  expect(run.run(20_000).world.truth.actions).toEqual([]);
+});
+
+test('an empty draft makes no plan, and the token budget holds across a restart', () => {
+  const { run, requests, draft } = drafting([() => replyOf([])], { tokensPerIncident: 2_000 });
+  expect(draft()).toMatchObject({ code: 'DRAFT_EMPTY' });
+  run.restart().run(15_000);
+  expect(draft()).toMatchObject({ code: 'DRAFT_OVER_BUDGET' });
+  expect(requests).toHaveLength(1);
+});
+
+test('without a playbook the model drafts by itself after two minutes, once more after a failure, and no more', () => {
+  const { run, requests } = drafting([choose('node.cordon')], { draft: 'auto' });
+  expect(run.run(90_000) && requests).toHaveLength(0);
+  expect(run.run(20_000) && requests).toHaveLength(1);
+  for (const id of ['D-1', 'D-2'] as const) {
+    run.until(() => run.knowledge.decisions.has(id));
+    run.answer(id);
+    run.until(() => run.knowledge.decisions.get(id)!.outcome !== null);
+  }
+  expect(JSON.parse(requests[1]!.user).tried).toMatchObject([{ result: 'failed' }]);
+  expect(run.run(150_000) && requests).toHaveLength(2);
+});
+
+test('no draft is requested where a playbook acts, or with llm.draft manual or off', () => {
+  const cases = [
+    drafting([() => ''], { draft: 'auto' }, agentFiles),
+    drafting([() => '']),
+    drafting([() => ''], { draft: 'off' }),
+  ];
+  expect(cases[2]!.draft()).toMatchObject({ code: 'DRAFT_OFF' });
+  for (const { run, requests } of cases) expect(run.run(150_000) && requests).toEqual([]);
+});
+
+test('the request names nothing of the cluster, offers nothing severe, and fits 4,096 tokens at 2.5 characters each', () => {
+  const { request, question } = simulatedDraftRequest('zone-loss');
+  expect(request.user).not.toMatch(/worker-\d|node-\d|orders|severe/);
+  expect((request.system.length + request.user.length) / 2.5 + request.maxCompletionTokens).toBeLessThan(4_096);
+  const choices = question.moves.flatMap((move) => move.choices);
+  expect(request.replySchema).toMatchObject({
+    additionalProperties: false,
+    properties: { steps: { items: { enum: choices }, maxItems: 3 } },
+  });
+});

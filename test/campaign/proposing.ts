@@ -1,0 +1,160 @@
+import { openIncidents } from '../../agent/knowledge/knowledge.ts';
+import { type AdviceOptions, sureConfidence } from '../../agent/plan/advise/advise.ts';
+import type { Playbook } from '../../agent/plan/playbook.ts';
+import { type MoveContext, moveContext } from '../../agent/plan/proposals/context.ts';
+import { draftQuestion } from '../../agent/plan/proposals/draft-question.ts';
+import { draftRequest } from '../../agent/plan/proposals/draft-reply.ts';
+import { isRefusal } from '../../agent/plan/proposals/refusal.ts';
+import { type AttachOptions, attachAgent, type FinishedRun } from '../../chaos/run.ts';
+import { pager } from '../../chaos/suite/attention.ts';
+import { loadPrompts } from '../../daemon/files.ts';
+import type { Command, CommandResult } from '../../model/command.ts';
+import type { DecisionId, IncidentId } from '../../model/entity.ts';
+import type { Proposal, ProposedStep } from '../../model/proposal.ts';
+import type { JournalRow } from '../../model/record.ts';
+import type { Scenario } from '../../sim/scenario.ts';
+import { createWorld } from '../../sim/world.ts';
+import { memoryJournal } from '../../stores/journal-memory.ts';
+import { agentFiles, builtInScenario } from '../investigations/simulated.ts';
+
+/** In the simulator's policy: `platform` proposes, and `oncall` approves. */
+export const proposer = 'unix:platform';
+export const approver = 'unix:oncall';
+
+/** The built-in playbooks with nothing that could trigger them, and no generic mitigations: the rules can only page. */
+export const untriggered = {
+  playbooks: agentFiles.playbooks.map((playbook): Playbook => {
+    const { engine, minConfidence, cooldownMs, backOffMs = cooldownMs } = playbook.trigger;
+    return { ...playbook, trigger: { causes: [], roles: null, engine, minConfidence, cooldownMs, backOffMs } };
+  }),
+  policy: { ...agentFiles.policy, genericMitigations: false },
+};
+
+export const draftOptions: AdviceOptions = {
+  prompts: loadPrompts(),
+  language: 'en',
+  timeoutMs: 20_000,
+  sureConfidence,
+  tokensPerIncident: 8_000,
+  tokensPerDay: 200_000,
+  draft: 'manual',
+};
+
+/** `workload.scale:worker:+2`. */
+export function stepOf(text: string): ProposedStep {
+  const [action = '', target = '', value = null] = text.split(':');
+  return { action, target, value };
+}
+
+/** The real agent on a simulated cluster, with operators who act only when they are told to. */
+export class Proposing {
+  readonly world;
+  readonly rows: JournalRow[] = [];
+  readonly #options: AttachOptions;
+  shell;
+  #commands = 0;
+
+  constructor(scenario: Scenario, seed: number, options: Partial<AttachOptions> = untriggered) {
+    this.world = createWorld({ scenario: { ...scenario, people: [] }, seed });
+    const onRow = (row: JournalRow) => this.rows.push(row);
+    const own = { journal: memoryJournal(), someoneCanAnswer: true, notifiers: [pager], onRow };
+    this.#options = { ...agentFiles, ...own, ...options };
+    this.shell = attachAgent(this.world, this.#options);
+  }
+
+  get knowledge() {
+    return this.shell.agent.knowledge;
+  }
+
+  get nowMs(): number {
+    return this.world.clock.nowMs();
+  }
+
+  run(ms: number): this {
+    this.world.runUntilMs(this.nowMs + ms);
+    return this;
+  }
+
+  /** @returns whether it came true in time */
+  until(isTrue: () => boolean, withinMs = this.world.endMs - this.nowMs, everyMs = 1_000): boolean {
+    const endMs = this.nowMs + withinMs;
+    while (!isTrue() && this.nowMs < endMs) this.run(everyMs);
+    return isTrue();
+  }
+
+  /** Runs until an incident is open, and on for a while. @returns the gravest */
+  incident(afterMs = 20_000): IncidentId {
+    if (!this.until(() => openIncidents(this.knowledge).length > 0)) throw new Error('no incident was opened');
+    const [first] = openIncidents(this.knowledge);
+    return (openIncidents(this.run(afterMs).knowledge)[0] ?? first!).id;
+  }
+
+  /** Submits a command without waiting for its answer. */
+  send(personId: string, command: Command, done: (result: CommandResult) => void, key?: string): void {
+    this.#commands += 1;
+    const idempotencyKey = key ?? `${this.#commands}`;
+    this.shell.submit({ idempotencyKey, person: { id: personId, via: 'cli' }, command }, done);
+  }
+
+  command(personId: string, command: Command, key?: string): CommandResult {
+    const results: CommandResult[] = [];
+    this.send(personId, command, (result) => results.push(result), key);
+    if (!this.until(() => results.length > 0, 5 * 60_000, 100)) throw new Error(`${command.type} was not answered`);
+    return results[0]!;
+  }
+
+  moves(incidentId: IncidentId) {
+    const result = this.command(proposer, { type: 'list-moves', incidentId });
+    return (result.ok && result.moves) || [];
+  }
+
+  propose(
+    incidentId: IncidentId,
+    steps: readonly string[],
+    more: Partial<Omit<Proposal, 'steps'>> & {
+      by?: string;
+      origin?: 'person' | 'mcp';
+      dryRun?: boolean;
+      key?: string;
+    } = {},
+  ): CommandResult {
+    const { by = proposer, origin = 'person', dryRun = false, clears = null, reason = null, key } = more;
+    const proposal = { steps: steps.map(stepOf), clears, reason };
+    return this.command(by, { type: 'propose', incidentId, proposal, origin, dryRun }, key);
+  }
+
+  answer(decisionId: DecisionId, by = approver, answer: 'approve' | 'deny' = 'approve'): CommandResult {
+    const { planHash } = this.knowledge.decisions.get(decisionId)!.plan;
+    return this.command(by, { type: 'answer', decisionId, planHash, answer, reason: null });
+  }
+
+  /** A new process that knows only the journal. */
+  restart(): this {
+    this.shell.stop();
+    this.shell = attachAgent(this.world, this.#options);
+    return this;
+  }
+
+  /** Runs to the end of the scenario, and on until no plan is running. */
+  finish(): FinishedRun {
+    this.world.runUntilMs(Math.max(this.nowMs, this.world.endMs));
+    this.until(() => this.shell.agent.executions.plans().length === 0, 40 * 60_000, 10_000);
+    this.shell.stop();
+    return { world: this.world, shell: this.shell, rows: this.rows };
+  }
+
+  context(incidentId: IncidentId): MoveContext | null {
+    const context = moveContext(this.shell.agent, incidentId, this.nowMs);
+    return isRefusal(context) ? null : context;
+  }
+}
+
+/** The request for a draft that the agent would send a minute into an incident, and its question for `checkDraftReply`. */
+export function simulatedDraftRequest(scenario = 'worker-crash', seed = 1, options = draftOptions) {
+  const run = new Proposing(builtInScenario(scenario), seed);
+  const context = run.context(run.incident(60_000));
+  run.shell.stop();
+  const asked = context && draftQuestion(context);
+  if (asked === null) throw new Error(`${scenario} offers the model no move`);
+  return { request: draftRequest(asked.question, options), question: asked.question };
+}
