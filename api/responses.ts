@@ -18,6 +18,11 @@ import type { CommandResult } from '../model/command.ts';
 import type { EntityRef } from '../model/entity.ts';
 import type { Move, ProposalResult } from '../model/proposal.ts';
 
+/** A proposal's rehearsal and verdict, with a sentence on what became of it. */
+export interface Proposed extends ProposalResult {
+  readonly message: string;
+}
+
 interface OtlpResponse<Count extends string> {
   readonly partialSuccess?: Readonly<Record<Count | 'errorMessage', string>>;
 }
@@ -38,9 +43,9 @@ export interface Responses {
   readonly approvals: { readonly approvals: readonly ApprovalView[] };
   readonly override: Required<Omit<Extract<CommandResult, { ok: true }>, 'moves' | 'proposed'>>;
   readonly moves: { readonly moves: readonly Move[] };
-  readonly checkProposal: ProposalResult;
-  readonly propose: ProposalResult;
-  readonly draft: ProposalResult;
+  readonly checkProposal: Proposed;
+  readonly propose: Proposed;
+  readonly draft: Proposed;
   readonly feedback: ReturnType<typeof feedbackView>;
   readonly calibration: ReturnType<typeof calibrationView>;
   readonly models: ModelsView;

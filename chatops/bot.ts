@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Clock, Timer } from '../agent/ports.ts';
+import { currentDecisions } from '../agent/views/current-decisions.ts';
 import { type AgentFace, muteOf, silencedUntilMs } from '../agent/views/face.ts';
 import type { Config } from '../config/config.ts';
 import type { Command, CommandResult, LiveGroups } from '../model/command.ts';
@@ -8,14 +9,16 @@ import type { JournalRow } from '../model/record.ts';
 import { escapeText } from '../model/text.ts';
 import type { Spoken } from '../model/words/language.ts';
 import { inLanguage, t, term } from '../model/words/language.ts';
-import { handoverMessage, incidentCard, incidentNumber, latestDecision, planFacts } from './incident-card.ts';
+import { answerForm, handoverMessage, incidentCard, incidentNumber } from './incident-card.ts';
 import { investigate } from './investigate.ts';
-import { type Form, linesMessage } from './message.ts';
+import { linesMessage } from './message.ts';
 import { withNames } from './names.ts';
 import { incidentOf, noteOf } from './notes.ts';
 import { type Drawn, Outbox } from './outbox.ts';
 import type { ChatPort, Place } from './port.ts';
+import { answerProposal, type Exchange, type ProposalVerb } from './proposals.ts';
 import type { ChatStore, Meaning } from './store.ts';
+import { typedAnswer } from './typed-answer.ts';
 import {
   answerTo,
   feedbackIn,
@@ -174,6 +177,7 @@ export class Bot {
     const said = parseSaid(text);
     if (said === null) return port.reply(came.place, this.#in(came, helpMessage));
     const { verb } = said;
+    if (verb === 'moves') return this.#typed(came, said, key);
     if (!isWrite(verb))
       return port.reply(
         came.place,
@@ -206,24 +210,28 @@ export class Bot {
       const why = rest === '' ? `${this.#personId(came)} asked` : rest;
       return this.#act(came, verb === 'pause' ? { type: 'pause', why, now: false } : { type: 'resume', why }, key);
     }
+    const note = rest.slice(about.length).trim();
+    if (verb === 'approve' || verb === 'deny') {
+      const { face, store } = this.#options;
+      const meaning = this.#in(came, () => typedAnswer(face.knowledge(), store, verb, about));
+      return typeof meaning === 'string'
+        ? this.#tell(came, () => meaning)
+        : this.#answer(came, meaning, note || null, key);
+    }
     const incidentId = incidentIdOf(about);
     if (incidentId === null) return this.#tell(came, () => t`Which incident? Such as: ${verb} 0042. Nothing ran.`);
-    const note = rest.slice(about.length).trim();
     if (verb === 'own') return this.#act(came, { type: 'own', incidentId }, key);
     if (verb === 'handover') return this.#handOver(came, incidentId, note, key);
     if (verb === 'override') return this.#override(came, incidentId, note, key);
     if (verb === 'mute' || verb === 'unmute') return this.#mute(came, verb, incidentId, note, key);
     if (verb === 'accept') return this.#act(came, { type: 'accept', incidentId, why: note || '-' }, key);
     if (verb === 'feedback') return this.#feedback(came, feedbackIn(note, incidentId), key);
-    // A typed answer is about what people saw last, not about what has come in its place since.
-    const card = this.#options.store.card(incidentId);
-    const meaning: Meaning = {
-      verb: verb === 'approve' ? 'approve' : 'deny',
-      incidentId,
-      decisionId: card?.shownDecisionId ?? null,
-      planHash: card?.shownPlanHash ?? null,
+    const exchange: Exchange = {
+      submit: (command) => this.#ask(came, command, `${key} ${command.type}`),
+      reply: (say) => this.#options.port.reply(came.place, this.#in(came, say)),
+      tell: (say) => this.#tell(came, say),
     };
-    await this.#answer(came, meaning, note === '' ? null : note, key);
+    await answerProposal(exchange, verb as ProposalVerb, incidentId, note);
   }
 
   /** Calls the other with all that the incident's message knows, in their language. It is theirs once they say so. */
@@ -328,27 +336,13 @@ export class Bot {
     if (decision === undefined || state !== 'requested' || decision.plan.planHash !== meaning.planHash) {
       return this.#tell(click, () => t`${meaning.decisionId} is ${term(state)}; nothing ran.`);
     }
-    const approves = meaning.verb === 'approve';
-    const form = this.#in(
-      click,
-      (): Form => ({
-        token: click.token,
-        title: approves ? t`Approve ${meaning.incidentId}` : t`Reject ${meaning.incidentId}`,
-        closeLabel: t`Not now`,
-        submitLabel: approves ? t`Approve` : t`Reject`,
-        facts: [...planFacts(decision.plan), { label: t`Checks`, value: [t`run again before anything happens`] }],
-        inputs: [
-          { id: 'number', label: t`Type ${incidentNumber(meaning.incidentId)}`, optional: false },
-          { id: 'note', label: t`Note`, optional: true },
-        ],
-      }),
-    );
+    const form = this.#in(click, () => answerForm(click.token, meaning, decision.plan));
     await port.openForm(click.triggerId, form);
   }
 
   async #details(click: Click, incidentId: IncidentId): Promise<void> {
     const { face, port, clock } = this.#options;
-    const why = latestDecision(face.knowledge(), incidentId) === null ? 'incident' : 'why';
+    const why = currentDecisions(face.knowledge(), incidentId).length === 0 ? 'incident' : 'why';
     await port.tell(
       click.place,
       click.userId,

@@ -1,11 +1,13 @@
 import { claimText, heldText } from '../agent/views/amounts.ts';
 import { calledView } from '../agent/views/calls.ts';
+import { currentDecisions } from '../agent/views/current-decisions.ts';
 import { decisionState } from '../agent/views/decision.ts';
 import { type Decision, type Knowledge, silencedUntilMs } from '../agent/views/face.ts';
 import { chanceLines, chancesOf } from '../agent/views/feedback.ts';
 import { diagnosisText, labelled } from '../agent/views/incident.ts';
 import { rehearsalText } from '../agent/views/line.ts';
 import { reasonWithoutTwin } from '../agent/views/plan-reason.ts';
+import { approvalCautions, isProposal, proposalLines, proposalView, reasonLines } from '../agent/views/proposal.ts';
 import type { Approval } from '../model/approval.ts';
 import type { ReportedCondition } from '../model/condition.ts';
 import { conditionLines, conditionsOf } from '../model/condition-lines.ts';
@@ -17,7 +19,7 @@ import { actionName, clockTime, entityName, escapeText, ofText } from '../model/
 import { t, term } from '../model/words/language.ts';
 import { sentence } from '../model/words/sentence.ts';
 import { told } from '../model/words/told.ts';
-import type { Button, ButtonVerb, Fact, Message, Words } from './message.ts';
+import type { Button, ButtonVerb, Fact, Form, Message, Words } from './message.ts';
 import type { Drawn } from './outbox.ts';
 import type { Meaning } from './store.ts';
 
@@ -40,7 +42,8 @@ export function incidentCard(
 ): Drawn | null {
   const incident = knowledge.incidents.get(incidentId);
   if (incident === undefined) return null;
-  const decision = latestDecision(knowledge, incidentId);
+  const [decision = null, ...open] = currentDecisions(knowledge, incidentId);
+  const others = open.filter(isWaiting);
   const stands = stateOf(incident, decision);
   const diagnosis = knowledge.diagnoses.get(incidentId);
   const facts: Fact[] = [
@@ -51,7 +54,7 @@ export function incidentCard(
     ...(diagnosis === undefined ? [] : [{ label: t`Cause`, value: [escapeText(causeWords(diagnosis))] }]),
     ...evidenceFacts(diagnosis?.causes[0], diagnosis?.notSeen ?? []),
     ...chanceFacts(knowledge, incidentId),
-    ...(decision === null ? [] : decisionFacts(decision, incidentId)),
+    ...(decision === null ? [] : decisionFacts(decision, others.length > 0)),
     ...handoverFacts(knowledge, incident),
     ...calledFacts(knowledge, incidentId),
     ...silenceFacts(knowledge, incident),
@@ -68,8 +71,9 @@ export function incidentCard(
         told(incident.title),
       ].join('  '),
       facts,
+      ...listsOf(decision, others),
       lines: conditionsOf(diagnosis).slice(0, 1).flatMap(briefLines),
-      buttons: buttonsOf(incident, decision, tokenOf),
+      buttons: buttonsOf(incident, decision, others, tokenOf),
     },
     decisionId: decision?.id ?? null,
     planHash: decision?.plan.planHash ?? null,
@@ -130,21 +134,56 @@ function evidenceFacts(cause: RankedCause | undefined, notSeen: Diagnosis['notSe
   ];
 }
 
-/** The decision with the highest number: earlier ones have ended or were superseded. */
-export function latestDecision(knowledge: Knowledge, incidentId: IncidentId): Decision | null {
-  return [...knowledge.decisions.values()].findLast(({ plan }) => plan.incidentId === incidentId) ?? null;
+const isWaiting = (decision: Decision) => decisionState(decision) === 'waiting-approval';
+
+/** Further waiting decisions that get buttons; the rest is answered by its id. */
+const othersWithButtons = 3;
+
+/** The reason of a proposal, and every other decision that waits. */
+function listsOf(decision: Decision | null, others: readonly Decision[]): Pick<Message, 'lists'> {
+  const reason = reasonLines(decision ? proposalView(decision.plan) : undefined);
+  const lists = [
+    ...(reason.length === 0 ? [] : [{ heading: decision!.id, items: reason }]),
+    ...others.map(({ id, plan }) => ({
+      heading: t`Also waiting: ${id}`,
+      items: [
+        plan.steps.map((step) => actionName(step.action)).join(t`, then `),
+        ...(isProposal(plan) ? proposalLines(proposalView(plan)) : [t`from the playbook ${plan.playbook}`]),
+        t`or type: approve ${id}`,
+      ].map((text) => escapeText(text)),
+    })),
+  ];
+  return lists.length === 0 ? {} : { lists };
+}
+
+/** The form that confirms an answer. */
+export function answerForm(token: string, { verb, incidentId }: Meaning, plan: Plan): Form {
+  const approves = verb === 'approve';
+  return {
+    token,
+    title: approves ? t`Approve ${incidentId}` : t`Reject ${incidentId}`,
+    closeLabel: t`Not now`,
+    submitLabel: approves ? t`Approve` : t`Reject`,
+    facts: [...planFacts(plan), { label: t`Checks`, value: [t`run again before anything happens`] }],
+    inputs: [
+      { id: 'number', label: t`Type ${incidentNumber(incidentId)}`, optional: false },
+      { id: 'note', label: t`Note`, optional: true },
+    ],
+  };
 }
 
 /** Facts of a plan that an approver agrees to. */
-export function planFacts(plan: Plan): Fact[] {
+function planFacts(plan: Plan): Fact[] {
   const undone = plan.steps.filter((step) => step.undo !== null).length;
   const reasons = plan.steps.flatMap(({ undoReason }) => (undoReason === null ? [] : [sentence(undoReason)]));
   const claims = plan.steps.flatMap((step) => step.predict ?? []);
   const steps = plan.steps.map((step) => actionName(step.action)).join(t`, then `);
   const reason = reasonWithoutTwin(plan);
   const notNeeded = [...new Set(reasons)].join('; ');
-  const undo = undone > 0 ? t`${undone} of ${plan.steps.length} steps` : t`not needed: ${notNeeded}`;
+  const proposal = proposalView(plan);
+  const undo = undone > 0 || proposal ? t`${undone} of ${plan.steps.length} steps` : t`not needed: ${notNeeded}`;
   return [
+    ...(proposal ? [{ label: plan.decisionId, value: [approvalCautions(proposal).join('; ')] }] : []),
     { label: t`Plan`, value: [escapeText(`${plan.planHash.slice(0, hashShown)}  ${steps}`)] },
     { label: t`Undo`, value: [escapeText(undo)] },
     ...(plan.gain === undefined ? [] : [{ label: t`Gains`, value: [told(plan.gain)] }]),
@@ -202,8 +241,9 @@ function handoverFacts({ controls }: Knowledge, { id, resolvedAtMs }: Incident):
     : [];
 }
 
-function decisionFacts(decision: Decision, incidentId: IncidentId): Fact[] {
-  const { plan, verdict, approval, outcome } = decision;
+function decisionFacts(decision: Decision, hasOthers: boolean): Fact[] {
+  const { id, plan, verdict, approval, outcome } = decision;
+  const typedAs = hasOthers || isProposal(plan) ? id : incidentNumber(plan.incidentId);
   // Once people approved, the answers below say who, and what had asked stands in their question.
   const isConsented = verdict?.effect === 'auto' && approval !== null;
   return [
@@ -211,7 +251,7 @@ function decisionFacts(decision: Decision, incidentId: IncidentId): Fact[] {
     ...(verdict === null || isConsented
       ? []
       : [{ label: t`Rule`, value: [escapeText(`${verdict.rule}: ${sentence(verdict.why)}`)] }]),
-    ...(approval === null ? [] : approvalFacts(approval, incidentId)),
+    ...(approval === null ? [] : approvalFacts(approval, typedAs)),
     ...(outcome === null
       ? []
       : [
@@ -227,7 +267,7 @@ function decisionFacts(decision: Decision, incidentId: IncidentId): Fact[] {
   ];
 }
 
-function approvalFacts(approval: Approval, incidentId: IncidentId): Fact[] {
+function approvalFacts(approval: Approval, typedAs: string): Fact[] {
   const { need, answers, state } = approval;
   const given = answers.filter(({ answer }) => answer === 'approve').length;
   const words = answers.flatMap(({ person, answer, atMs, reason }, index): Words => {
@@ -242,7 +282,7 @@ function approvalFacts(approval: Approval, incidentId: IncidentId): Fact[] {
     answers.length === 0 ? [] : [{ label: t`Answers`, value: [t`${given} of ${need.need}: `, ...words] }];
   if (state === 'requested') {
     const asks = t`${need.need} of ${need.from.join(', ')}, by ${clockTime(approval.expiresAtMs)} UTC`;
-    const typed = t`or type: approve ${incidentNumber(incidentId)}`;
+    const typed = t`or type: approve ${typedAs}`;
     return [...facts, { label: t`Needs`, value: [`${asks}; ${typed}`] }];
   }
   const ended =
@@ -250,17 +290,28 @@ function approvalFacts(approval: Approval, incidentId: IncidentId): Fact[] {
   return [...facts, ...ended];
 }
 
-function buttonsOf(incident: Incident, decision: Decision | null, tokenOf: TokenOf): Button[] {
+function buttonsOf(
+  incident: Incident,
+  decision: Decision | null,
+  others: readonly Decision[],
+  tokenOf: TokenOf,
+): Button[] {
   if (incident.resolvedAtMs !== null) return [];
-  const button = (verb: ButtonVerb, label: string, style: Button['style'] = 'plain'): Button => {
-    const about = { decisionId: decision?.id ?? null, planHash: decision?.plan.planHash ?? null };
+  const button = (verb: ButtonVerb, label: string, style: Button['style'] = 'plain', of = decision): Button => {
+    const about = { decisionId: of?.id ?? null, planHash: of?.plan.planHash ?? null };
     return { verb, label, style, token: tokenOf({ verb, incidentId: incident.id, ...about }) };
   };
   const state = decision === null ? null : decisionState(decision);
   return [
-    ...(state === 'waiting-approval'
-      ? [button('approve', `${t`Approve`}...`, 'primary'), button('deny', `${t`Reject`}...`, 'danger')]
-      : []),
+    ...[...(decision && isWaiting(decision) ? [decision] : []), ...others.slice(0, othersWithButtons)].flatMap(
+      (one) => {
+        const which = others.length > 0 || isProposal(one.plan) ? ` ${one.id}` : '';
+        return [
+          button('approve', `${t`Approve`}${which}...`, 'primary', one),
+          button('deny', `${t`Reject`}${which}...`, 'danger', one),
+        ];
+      },
+    ),
     ...(state === 'acting' ? [button('stop-after-step', t`Stop after step`, 'danger')] : []),
     button('details', t`Details`),
     button('own', t`I own this`),

@@ -1,4 +1,5 @@
 import { heldText } from '../agent/views/amounts.ts';
+import { currentDecisions } from '../agent/views/current-decisions.ts';
 import { decisionView } from '../agent/views/decision.ts';
 import type { AgentFace } from '../agent/views/face.ts';
 import { chanceLines } from '../agent/views/feedback.ts';
@@ -9,6 +10,7 @@ import { incidentView } from '../agent/views/incident.ts';
 import { benefitText } from '../agent/views/line.ts';
 import { pagingWarnings } from '../agent/views/notifications.ts';
 import { overview } from '../agent/views/overview.ts';
+import { proposalLines } from '../agent/views/proposal.ts';
 import { handoverSheet, shiftMs } from '../agent/views/sheets/handover.ts';
 import { incidentSheet } from '../agent/views/sheets/incident-sheet.ts';
 import type { Sheet } from '../agent/views/sheets/sheet.ts';
@@ -21,7 +23,6 @@ import { feedbackSayings } from '../model/saying.ts';
 import { clockTime, durationText, entityName, escapeText } from '../model/text.ts';
 import { isApproved } from '../model/verdict.ts';
 import { type Language, t, term } from '../model/words/language.ts';
-import { latestDecision } from './incident-card.ts';
 import { partsMessage } from './investigate.ts';
 import { clip, linesMessage, type Message } from './message.ts';
 
@@ -48,6 +49,9 @@ export const writeVerbs = [
   'unmute',
   'feedback',
   'accept',
+  'rehearse',
+  'propose',
+  'draft',
   'pause',
   'resume',
 ] as const;
@@ -56,7 +60,7 @@ export type ReadVerb = (typeof readVerbs)[number];
 export type WriteVerb = (typeof writeVerbs)[number];
 
 export interface Said {
-  readonly verb: ReadVerb | WriteVerb;
+  readonly verb: ReadVerb | WriteVerb | 'moves';
   /** First word after the verb, or the empty text. */
   readonly about: string;
   /** Everything after the verb. */
@@ -75,7 +79,7 @@ const mention = /^\s*<@[A-Z0-9]+>/;
 export function parseSaid(text: string): Said | null {
   const [word = '', ...others] = text.replace(mention, '').trim().split(/\s+/);
   const lower = word.toLowerCase();
-  const verb = [...readVerbs, ...writeVerbs].find((known) => known === (synonyms[lower] ?? lower));
+  const verb = [...readVerbs, ...writeVerbs, 'moves' as const].find((known) => known === (synonyms[lower] ?? lower));
   return verb === undefined ? null : { verb, about: others[0] ?? '', rest: others.join(' ') };
 }
 
@@ -92,6 +96,11 @@ export function questionIn(text: string): string | null {
 export function incidentIdOf(text: string): IncidentId | null {
   const digits = /^(?:INC-)?(\d{1,9})$/i.exec(text)?.[1];
   return digits === undefined ? null : `INC-${String(Number(digits)).padStart(4, '0')}`;
+}
+
+/** `D-12` or `d-12`; null for all else. */
+export function decisionIdOf(text: string): DecisionId | null {
+  return /^D-\d{1,12}$/i.test(text) ? `D-${Number(text.slice(2))}` : null;
 }
 
 /** What stands after `override 0042`: nothing, for a look, or `30m why`. Undefined for anything else. */
@@ -157,6 +166,7 @@ export function helpMessage(): Message {
     t`status | inc 0042 | why 0042 | forecast [entity] | impact ENTITY | policy | report [0042|handover|week] | help`,
     t`approve 0042 [note] | reject 0042 [note] | own 0042 | override 0042 [30m WHY] | pause WHY | resume WHY`,
     t`mute 0042 2h WHY (pages only; remediation continues) | unmute 0042`,
+    t`moves 0042 | rehearse 0042 STEP... | propose 0042 STEP... [WHY] | draft 0042 | approve D-12 | reject D-12`,
     t`handover 0042 @PERSON [note] | fleet | lang en|ko`,
     t`accept 0042 WHY`,
     t`feedback 0042 right|wrong-cause [CAUSE]|not-an-incident|undo [note]`,
@@ -198,13 +208,15 @@ function incidentMessage(face: AgentFace, about: string, nowMs: number): Message
 
 function whyMessage(face: AgentFace, about: string): Message {
   const incidentId = incidentIdOf(about);
-  const latest = incidentId === null ? null : latestDecision(face.knowledge(), incidentId);
-  const id: DecisionId | null = /^D-\d+$/.test(about) ? (about as DecisionId) : (latest?.id ?? null);
+  const [latest, ...others] = incidentId === null ? [] : currentDecisions(face.knowledge(), incidentId);
+  const id = decisionIdOf(about) ?? latest?.id ?? null;
   const view = id === null ? null : decisionView(face.knowledge(), id);
   if (view === null) return linesMessage(t`nothing was decided about ${escapeText(about, 40)}`);
   const { verdict } = view;
   const checks = verdict?.checks.filter((check) => !check.ok || check.effect !== 'auto') ?? [];
   return linesMessage(`${view.id} ${term(view.state)}: ${view.plan.summary}`, [
+    ...proposalLines(view.proposal),
+    ...(others.length === 0 ? [] : [t`also open: ${others.map((one) => `why ${one.id}`).join(' | ')}`]),
     ...(verdict === null
       ? []
       : [isApproved(verdict) ? verdict.why : t`${term(verdict.effect)} by ${verdict.rule}: ${verdict.why}`]),

@@ -1,5 +1,7 @@
+import { stepOf, stepText } from '../agent/views/moves.ts';
 import type { Overview } from '../agent/views/overview.ts';
 import type { Inventory } from '../model/inventory.ts';
+import type { Move } from '../model/proposal.ts';
 import { toolNames } from '../model/reading-tools.ts';
 import { escapeText } from '../model/text.ts';
 import { translated } from '../model/words/language.ts';
@@ -28,7 +30,7 @@ export async function completions(words: readonly string[], ioWith: (config?: st
   return (
     offers
       // Names come from the cluster, and bash puts them into the line unquoted.
-      .filter(([word]) => word.startsWith(begun) && /^[\w./-]+$/.test(word))
+      .filter(([word]) => word.startsWith(begun) && /^[\w./:+-]+$/.test(word))
       .map(([word, means = '']) => `${flag}${word}\t${escapeText(means, 120)}\n`)
       .join('')
   );
@@ -42,6 +44,7 @@ async function offersAfter(before: readonly string[], begun: string, read: Read)
   const takingValue = (word = '') =>
     options.find(([flags]) => flags.includes('<') && flags.split(/,? /).includes(word));
   const [flags, , values] = takingValue(before.at(-1)) ?? [];
+  if (flags?.includes('<step')) return stepsOf(before, begun, read);
   if (flags !== undefined) return values?.map((value) => [value]) ?? valuesOf(flags.split(' ').at(-1)!, read);
   if (begun.startsWith('-')) return [...options.map(flagOffer), ['--help']];
   const commands = commandsAfter(before).filter(([word]) => word.startsWith(begun));
@@ -65,6 +68,16 @@ function commandsAfter(before: readonly string[]): Offer[] {
   return [...new Map([...all, ...Object.entries(nouns)])]
     .filter(([name]) => name.split(' ').slice(0, -1).join() === before.join())
     .map(([name, means]) => [name.split(' ').at(-1)!, translated(means)]);
+}
+
+/** The ids of the incident's moves, or its whole steps once an action's name is begun. */
+async function stepsOf(before: readonly string[], begun: string, read: Read): Promise<Offer[]> {
+  const { incidentId } = await import('./ids.ts');
+  const id = incidentId(before.find((word) => /^(inc-)?\d+$/i.test(word)) ?? '');
+  const { moves } = await read<{ moves: Move[] }>(`/v1/incidents/${id}/moves`);
+  const allowed = moves.filter(({ effect }) => effect !== 'deny');
+  if (/^(A\d*)?$/.test(begun)) return allowed.map((move) => [move.id, stepText(stepOf(move))]);
+  return allowed.map((move) => [stepText(stepOf(move)), move.id]);
 }
 
 /** @param place as the help names it: `<entity>` */

@@ -9,6 +9,7 @@ import { CliError, exitCodes } from './io.ts';
 
 /** Longest wait for an answer of the daemon on this machine, ms. */
 const answerTimeoutMs = 10_000;
+const rehearsalTimeoutMs = 60_000;
 
 /** `null` means that no daemon answers there. */
 export type DaemonAnswer = { readonly status: number; readonly body: unknown } | null;
@@ -20,7 +21,25 @@ export function readDaemon(config: Config, path: string, timeoutMs?: number): Pr
 
 /** A command to the daemon. The key makes a repeated send harmless. */
 export async function commandDaemon(config: Config, path: string, body: object): Promise<DaemonAnswer> {
-  return call(config, path, {
+  return call(config, path, commandRequest(config, body));
+}
+
+/**
+ * A command that takes a rehearsal or a model. While the daemon answers 202, the same request is sent again.
+ * @param onPending called once, at the first 202
+ */
+export async function awaitDaemon(config: Config, path: string, body: object, onPending = () => {}): Promise<unknown> {
+  const request = commandRequest(config, body);
+  for (let isFirst = true; ; isFirst = false) {
+    const answer = await call(config, path, request, rehearsalTimeoutMs);
+    if (answer === null) throw noDaemon(config);
+    if (answer.status !== 202) return goodBody(answer);
+    if (isFirst) onPending();
+  }
+}
+
+function commandRequest(config: Config, body: object): RequestInit {
+  return {
     method: 'POST',
     body: JSON.stringify(body),
     headers: {
@@ -29,7 +48,7 @@ export async function commandDaemon(config: Config, path: string, body: object):
       'idempotency-key': randomUUID(),
       'homeostat-face': 'cli',
     },
-  });
+  };
 }
 
 /** A request whose answer takes its time and comes piece by piece; null without a daemon. */

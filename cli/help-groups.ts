@@ -20,6 +20,7 @@ type Group = keyof typeof helpGroups;
 const groupOfNoun: Readonly<Partial<Record<Noun, Group>>> = {
   incident: 'respond',
   decision: 'respond',
+  plan: 'respond',
   hold: 'respond',
   workload: 'respond',
   breaker: 'respond',

@@ -63,6 +63,7 @@ export const nouns = {
   cluster: phrase('Cluster status, history and forecasts'),
   incident: phrase('Incidents'),
   decision: phrase('Decisions and approval requests'),
+  plan: phrase('Propose a remediation, or have the model draft one'),
   hold: phrase('Holds: entities that the agent must not act on'),
   entity: phrase('Instances, nodes, queues and the like'),
   workload: phrase('Workloads: groups of identical instances'),

@@ -4,6 +4,7 @@ import { controlVerbs } from './control-verbs.ts';
 import { feedbackVerbs } from './feedback-verbs.ts';
 import { fleetVerbs } from './fleet-verbs.ts';
 import { modelVerbs } from './model-verbs.ts';
+import { planVerbs } from './plan-verbs.ts';
 import { ruleVerbs } from './rule-verbs.ts';
 import { storeVerbs } from './store-verbs.ts';
 import { columns, since, type VerbEntry, watching, why } from './verb-entry.ts';
@@ -154,6 +155,7 @@ export const verbs: readonly VerbEntry[] = [
     load: async () => (await import('./verbs/replay.ts')).replay,
   },
   ...controlVerbs,
+  ...planVerbs,
   ...feedbackVerbs,
   {
     name: 'cluster forecast',

@@ -15,17 +15,28 @@ interface Dialog {
 }
 
 /** A button and the dialog behind it. As in the terminal that opens on "Not now": no habit of the fingers changes a cluster. */
-export function dialogButton({ id, verb, key = '', isMain = false, asks, body, path, sends = {} }: Dialog): Html {
+export function dialogButton(dialog: Dialog): Html {
+  const { id, verb, key = '', isMain = false } = dialog;
+  return html`<button type="button" id="open-${id}" class="${isMain ? 'go' : ''}" data-opens="${id}" aria-haspopup="dialog" aria-keyshortcuts="${key}">${verb}${keyCap(key)}</button>
+<template id="${id}">${dialogForm(dialog)}</template>`;
+}
+
+export function dialogForm({ verb, asks, body, path, sends = {} }: Omit<Dialog, 'id'>): Html {
   const fields = Object.entries(sends).map(
     ([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`,
   );
-  return html`<button type="button" id="open-${id}" class="${isMain ? 'go' : ''}" data-opens="${id}" aria-haspopup="dialog" aria-keyshortcuts="${key}">${verb}${keyCap(key)}</button>
-<template id="${id}"><form method="post" action="${path}"><h2 id="asks">${asks}</h2>${body}${fields}<p role="alert"></p>
-<div class="buttons"><button type="button" data-closes autofocus>${t`Not now`}</button><button class="go">${verb}</button></div></form></template>`;
+  return html`<form method="post" action="${path}"><h2 id="asks">${asks}</h2>${body}${fields}<p role="alert"></p>
+<div class="buttons"><button type="button" data-closes autofocus>${t`Not now`}</button><button class="go">${verb}</button></div></form>`;
 }
 
 export function keyCap(key: string): Html | null {
   return key === '' ? null : html`<kbd aria-hidden="true">${key}</kbd>`;
+}
+
+/** Asks for the number of the incident before anything changes in a cluster. */
+export function confirmField(incidentId: string): Html {
+  const number = /\d+$/.exec(incidentId)?.[0] ?? incidentId;
+  return html`<label>${t`Type ${number} to approve`}<input required pattern="${number}" inputmode="numeric" autocomplete="off"></label>`;
 }
 
 export function reasonField(name = 'why'): Html {

@@ -1,9 +1,20 @@
 import { randomUUID } from 'node:crypto';
 import type { Command, CommandResult } from '../model/command.ts';
+import type { Move, ProposalResult } from '../model/proposal.ts';
 import { language, t } from '../model/words/language.ts';
 
 /** Longest wait for an answer of the daemon, ms. */
 const answerTimeoutMs = 10_000;
+const rehearsalTimeoutMs = 60_000;
+
+/** Without a body it is a GET. */
+interface Sent {
+  readonly path: string;
+  readonly body?: object;
+  readonly timeoutMs?: number;
+}
+
+type Answer = Partial<ProposalResult & { moves: Move[] } & Record<'message' | 'code' | 'detail' | 'hint', string>>;
 
 export interface ApiPlace {
   /** Base address of the daemon; read anew on every attempt. */
@@ -63,24 +74,16 @@ function refusal({ status }: Response, path: string): Error {
 }
 
 /** Hands one command over, once; the key makes a repeated send harmless. */
-export async function sendCommand(place: ApiPlace, command: Command): Promise<CommandResult> {
+export async function sendCommand(place: ApiPlace, command: Command, closing?: AbortSignal): Promise<CommandResult> {
   const sent = requestOf(command);
   if (sent === null) return refused('COMMAND_UNKNOWN', t`this screen does not send ${command.type}`, null);
   try {
-    const response = await fetch(place.address() + sent.path, {
-      method: 'POST',
-      headers: {
-        ...headersOf(place),
-        'content-type': 'application/json',
-        'idempotency-key': randomUUID(),
-        'homeostat-face': 'tui',
-      },
-      body: JSON.stringify(sent.body),
-      redirect: 'error',
-      signal: AbortSignal.timeout(answerTimeoutMs),
-    });
-    const body = (await response.json()) as { message?: string; code?: string; detail?: string; hint?: string };
-    if (response.ok) return { ok: true, message: body.message ?? t`done` };
+    const response = await send(place, sent, closing);
+    const body = (await response.json()) as Answer;
+    if (response.ok) {
+      const { message = t`done`, moves, steps } = body;
+      return { ok: true, message, ...(moves && { moves }), ...(steps && { proposed: body as ProposalResult }) };
+    }
     return refused(body.code ?? 'FAILED', body.detail ?? t`the daemon answered ${response.status}`, body.hint ?? null);
   } catch (error) {
     return refused(
@@ -91,11 +94,37 @@ export async function sendCommand(place: ApiPlace, command: Command): Promise<Co
   }
 }
 
+/** While the daemon answers 202, the same request is sent again. */
+async function send(
+  place: ApiPlace,
+  { path, body, timeoutMs = answerTimeoutMs }: Sent,
+  closing?: AbortSignal,
+): Promise<Response> {
+  const headers = {
+    ...headersOf(place),
+    'content-type': 'application/json',
+    'idempotency-key': randomUUID(),
+    'homeostat-face': 'tui',
+  };
+  for (;;) {
+    // Quitting ends the wait for a slow command; a quick one is seen through.
+    const signals = [AbortSignal.timeout(timeoutMs), ...(closing && timeoutMs > answerTimeoutMs ? [closing] : [])];
+    const response = await fetch(place.address() + path, {
+      ...(body && { method: 'POST', body: JSON.stringify(body) }),
+      headers,
+      redirect: 'error',
+      signal: AbortSignal.any(signals),
+    });
+    if (response.status !== 202) return response;
+    await response.body?.cancel();
+  }
+}
+
 function refused(code: string, message: string, hint: string | null): CommandResult {
   return { ok: false, code, message, hint };
 }
 
-function requestOf(command: Command): { readonly path: string; readonly body: object } | null {
+function requestOf(command: Command): Sent | null {
   switch (command.type) {
     case 'answer': {
       const { answer, planHash, reason } = command;
@@ -114,6 +143,22 @@ function requestOf(command: Command): { readonly path: string; readonly body: ob
       const body = lift === null ? {} : { for: `${lift.forMs}ms`, why: lift.why };
       return { path: `/v1/incidents/${incidentId}/override`, body };
     }
+    case 'mute':
+    case 'silence':
+      return {
+        path: `/v1/incidents/${command.incidentId}/${command.type}`,
+        body: { for: `${command.forMs}ms`, why: command.why },
+      };
+    case 'unmute':
+      return { path: `/v1/incidents/${command.incidentId}/unmute`, body: { why: command.why } };
+    case 'list-moves':
+      return { path: `/v1/incidents/${command.incidentId}/moves` };
+    case 'propose': {
+      const path = `/v1/incidents/${command.incidentId}/proposals${command.dryRun ? '/check' : ''}`;
+      return { path, body: command.proposal, timeoutMs: rehearsalTimeoutMs };
+    }
+    case 'draft-plan':
+      return { path: `/v1/incidents/${command.incidentId}/drafts`, body: {}, timeoutMs: rehearsalTimeoutMs };
     default:
       return null;
   }

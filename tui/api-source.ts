@@ -71,7 +71,7 @@ class ApiSource implements UiSource {
   }
 
   submit(command: Command) {
-    return sendCommand(this.#place, command);
+    return sendCommand(this.#place, command, this.#closing.signal);
   }
 
   async ask(text: string, follows: boolean, tell: (progress: Progress) => void) {

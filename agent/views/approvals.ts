@@ -4,6 +4,7 @@ import { actionName } from '../../model/text.ts';
 import { told } from '../../model/words/told.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { reasonWithoutTwin } from './plan-reason.ts';
+import { type ProposalView, proposalField } from './proposal.ts';
 
 /** One question that waits for people. */
 export interface ApprovalView {
@@ -15,6 +16,8 @@ export interface ApprovalView {
   readonly summary: string;
   /** What the plan rests on where its rehearsal shows no gain; null otherwise. */
   readonly planReason: string | null;
+  /** Absent for a plan of a playbook. */
+  readonly proposal?: ProposalView;
   readonly risk: string;
   /** The rule that asks and its reason. */
   readonly rule: string | null;
@@ -47,6 +50,7 @@ function approvalView(decision: Decision, approval: Approval, nowMs: number): Ap
     does: decision.plan.steps.map((step) => actionName(step.action)),
     summary: decision.plan.summary,
     planReason: reasonWithoutTwin(decision.plan),
+    ...proposalField(decision.plan),
     risk: decision.plan.risk,
     rule: decision.verdict?.rule ?? null,
     why: decision.verdict?.why ?? null,

@@ -1,11 +1,13 @@
 import { reasonCodes } from '../../model/reason-codes.ts';
 import type { AgentRecord, JournalRow } from '../../model/record.ts';
 import { actionName, countedText, entityName } from '../../model/text.ts';
+import { isApproved } from '../../model/verdict.ts';
 import { t, term, translated } from '../../model/words/language.ts';
 import { sentence } from '../../model/words/sentence.ts';
 import { told } from '../../model/words/told.ts';
 import { alertState, benefitText } from './line.ts';
 import { deliveriesText, kindName } from './notifications.ts';
+import { proposalView } from './proposal.ts';
 
 /** One journal row as people read it. */
 export interface AuditRow {
@@ -18,6 +20,8 @@ export interface AuditRow {
   readonly what: string;
   readonly target: string | null;
   readonly effect: string | null;
+  /** The verdict is `auto` only because a person approved the plan. */
+  readonly approved?: true;
   readonly result: string | null;
   readonly hash: string;
 }
@@ -27,7 +31,8 @@ type DecisionRecord = Extract<
   { type: 'plan' | 'verdict' | 'approval' | 'action' | 'outcome' | 'call' | 'notification' | 'control' | 'advice' }
 >;
 
-type Shown = Pick<AuditRow, 'id' | 'what' | 'target'> & Partial<Pick<AuditRow, 'who' | 'effect' | 'result'>>;
+type Shown = Pick<AuditRow, 'id' | 'what' | 'target'> &
+  Partial<Pick<AuditRow, 'who' | 'effect' | 'approved' | 'result'>>;
 
 /** Record types that say what was decided and done, without the telemetry that led there. */
 const decisionTypes: ReadonlySet<AgentRecord['type']> = new Set([
@@ -59,6 +64,11 @@ export function auditRows(rows: Iterable<JournalRow>, filter: AuditFilter): Audi
   return shown;
 }
 
+/** The effect that people are shown. */
+export function shownEffect({ effect, approved }: AuditRow): string | null {
+  return approved ? 'approved' : effect;
+}
+
 function auditRow(row: JournalRow): AuditRow {
   const { seq, atMs, hash, record } = row;
   const base = { who: 'agent', effect: null, result: null };
@@ -72,6 +82,7 @@ function shownOf(record: AgentRecord): Shown {
         id: record.decisionId,
         what: t`plan ${record.playbook}`,
         target: targetsOf(record.footprint.targets),
+        who: proposalView(record)?.by ?? 'agent',
         result: benefitText(record),
       };
     case 'verdict':
@@ -80,6 +91,7 @@ function shownOf(record: AgentRecord): Shown {
         what: term('verdict'),
         target: null,
         effect: record.effect,
+        ...(isApproved(record) && { approved: true }),
         result: `${record.rule}: ${sentence(record.why)}`,
       };
     case 'approval':

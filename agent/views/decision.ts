@@ -11,6 +11,7 @@ import { t } from '../../model/words/language.ts';
 import { type Told, told } from '../../model/words/told.ts';
 import { type BlockedBy, decisionBlockedBy } from '../knowledge/blocked-by.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
+import { type ProposalView, proposalField } from './proposal.ts';
 
 /** Where a decision stands, in one word. The ends are those of verdict, approval and outcome. */
 export type DecisionState =
@@ -34,6 +35,8 @@ export interface DecisionView {
   readonly state: DecisionState;
   readonly incident: Pick<Told<Incident>, 'id' | 'title' | 'severity' | 'state'> | null;
   readonly plan: Told<Plan>;
+  /** Absent for a plan of a playbook. */
+  readonly proposal?: ProposalView;
   readonly verdict: Told<Verdict> | null;
   readonly approval: Told<Approval> | null;
   /** What keeps it from running, and what would free it. */
@@ -52,6 +55,8 @@ export interface DecisionSummary {
   readonly state: DecisionState;
   readonly playbook: string;
   readonly does: string;
+  /** Absent for a plan of a playbook. */
+  readonly proposal?: ProposalView;
   readonly effect: Verdict['effect'] | null;
   readonly rule: string | null;
   readonly why: string | null;
@@ -67,6 +72,7 @@ export function decisionView(knowledge: Knowledge, id: DecisionId): DecisionView
     state: decisionState(decision),
     incident: incident === undefined ? null : shortIncident(incident),
     plan: decision.plan,
+    ...proposalField(decision.plan),
     verdict: decision.verdict,
     approval: decision.approval,
     blockedBy: decisionBlockedBy(decision),
@@ -84,6 +90,7 @@ export function decisionSummary(decision: Decision): DecisionSummary {
     state: decisionState(decision),
     playbook: decision.plan.playbook,
     does: decision.plan.steps.map((step) => actionName(step.action)).join(t`, then `),
+    ...proposalField(decision.plan),
     effect: decision.verdict?.effect ?? null,
     rule: decision.verdict?.rule ?? null,
     why: decision.verdict?.why ?? null,

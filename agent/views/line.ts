@@ -15,6 +15,7 @@ import { t, term } from '../../model/words/language.ts';
 import { sentence } from '../../model/words/sentence.ts';
 import type { Told } from '../../model/words/told.ts';
 import { showsNoDifference } from './plan-reason.ts';
+import { proposalView } from './proposal.ts';
 
 /** Longest progress line; a terminal wraps the rest away. */
 const lineLengthMax = 300;
@@ -108,7 +109,7 @@ function incidentText(incident: Incident): string {
 
 function planText(plan: Plan): string {
   if (isPlanned(plan)) return `${plan.decisionId} ${plan.playbook}, ${sentence(plan.summary)}`;
-  return t`${plan.decisionId} for ${plan.incidentId}: ${plan.playbook}, ${plan.steps.map((step) => actionName(step.action)).join(t`, then `)}; ${benefitText(plan)}`;
+  return t`${plan.decisionId} for ${plan.incidentId}: ${proposalView(plan)?.label ?? plan.playbook}, ${plan.steps.map((step) => actionName(step.action)).join(t`, then `)}; ${benefitText(plan)}`;
 }
 
 /** What there is to gain: what comes back, and what the twin said of SLO time. */

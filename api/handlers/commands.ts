@@ -86,7 +86,7 @@ export function incidentOf(agent: AgentFace, id: string): IncidentId {
   return agent.knowledge().incidents.get(id as IncidentId)?.id ?? notFound('incident', id);
 }
 
-type Accepted = Extract<CommandResult, { ok: true }>;
+export type Accepted = Extract<CommandResult, { ok: true }>;
 type Submit = (context: Context<AccessEnv>, command: Command) => Promise<Accepted>;
 
 export function createSubmit(agent: AgentFace): Submit {

@@ -1,10 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import type { Context } from 'hono';
-import type { Proposal, ProposalResult } from '../../model/proposal.ts';
+import type { AgentFace } from '../../agent/views/face.ts';
+import type { CommandResult } from '../../model/command.ts';
+import type { IncidentId } from '../../model/entity.ts';
+import type { Proposal } from '../../model/proposal.ts';
 import { lasting } from '../../model/words/language.ts';
 import type { AccessEnv } from '../access.ts';
 import type { ApiParts, Handlers } from '../handler.ts';
-import { accepted, createSubmit, incidentOf, personOf } from './commands.ts';
+import type { Proposed } from '../responses.ts';
+import { type Accepted, accepted, createSubmit, incidentOf, personOf } from './commands.ts';
 
 /** How long one request waits for a draft: less than the time-out of any client or proxy. */
 const draftWaitMs = 5_000;
@@ -13,22 +17,16 @@ const draftsMax = 256;
 
 export function proposalHandlers({ agent }: ApiParts): Handlers<'moves' | 'checkProposal' | 'propose' | 'draft'> {
   const submit = createSubmit(agent);
-  const drafts = new Map<string, Promise<ProposalResult>>();
+  const drafts = new Map<string, Promise<Proposed>>();
   const propose = async (context: Context<AccessEnv>, id: string, proposal: Proposal, dryRun: boolean) => {
     const incidentId = incidentOf(agent, id);
-    const result = await submit(context, { type: 'propose', incidentId, proposal, origin: originOf(context), dryRun });
-    return result.proposed!;
+    return submit(context, { type: 'propose', incidentId, proposal, origin: originOf(context), dryRun }).then(
+      proposedOf,
+    );
   };
   return {
     async moves({ context, id }) {
-      const caller = context.get('caller');
-      const result = await agent.submit({
-        idempotencyKey: randomUUID(),
-        person: caller === null ? { id: 'loopback', via: 'api' } : personOf(context),
-        command: { type: 'list-moves', incidentId: incidentOf(agent, id) },
-        ...(caller?.liveGroups && { liveGroups: caller.liveGroups }),
-      });
-      return { moves: accepted(result).moves ?? [] };
+      return { moves: accepted(await listMoves(agent, context, incidentOf(agent, id))).moves ?? [] };
     },
     checkProposal: ({ context, id, body }) => propose(context, id, body, true),
     propose: ({ context, id, body }) => propose(context, id, body, false),
@@ -36,8 +34,7 @@ export function proposalHandlers({ agent }: ApiParts): Handlers<'moves' | 'check
       const t = lasting();
       const incidentId = incidentOf(agent, id);
       const key = `${personOf(context).id} ${incidentId} ${context.req.header('idempotency-key')}`;
-      const draft =
-        drafts.get(key) ?? submit(context, { type: 'draft-plan', incidentId }).then(({ proposed }) => proposed!);
+      const draft = drafts.get(key) ?? submit(context, { type: 'draft-plan', incidentId }).then(proposedOf);
       drafts.set(key, draft);
       if (drafts.size > draftsMax) drafts.delete(drafts.keys().next().value!);
       const result = await within(draftWaitMs, draft);
@@ -45,6 +42,23 @@ export function proposalHandlers({ agent }: ApiParts): Handlers<'moves' | 'check
     },
   };
 }
+
+/** A read, so on the agent's own machine it needs no token. */
+export function listMoves(
+  agent: AgentFace,
+  context: Context<AccessEnv>,
+  incidentId: IncidentId,
+): Promise<CommandResult> {
+  const caller = context.get('caller');
+  return agent.submit({
+    idempotencyKey: randomUUID(),
+    person: caller === null ? { id: 'loopback', via: 'api' } : personOf(context),
+    command: { type: 'list-moves', incidentId },
+    ...(caller?.liveGroups && { liveGroups: caller.liveGroups }),
+  });
+}
+
+const proposedOf = ({ proposed, message }: Accepted): Proposed => ({ ...proposed!, message });
 
 /** Who proposes, as far as the approval is concerned. */
 function originOf(_context: Context<AccessEnv>): 'person' | 'mcp' {

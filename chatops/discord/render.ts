@@ -7,8 +7,9 @@ const styles = { primary: 1, plain: 2, danger: 4 } as const;
 const titleMax = 256;
 const bodyMax = 4_000;
 const formTitleMax = 45;
+const rowButtonsMax = 5;
 
-/** One embed with a row of buttons. Nobody is notified but whom the message calls. */
+/** One embed with its buttons. Nobody is notified but whom the message calls. */
 export function renderMessage({ title, facts, lists = [], lines, buttons, calls }: Message) {
   const users = [calls].flatMap((person) => userOf(person) ?? []);
   const description = fitted([
@@ -25,7 +26,10 @@ export function renderMessage({ title, facts, lists = [], lines, buttons, calls 
   return {
     content: users.map((id) => `<@${id}>`).join(' '),
     embeds: [{ title: clip(literal(title), titleMax), ...(description !== '' && { description }) }],
-    components: row.length === 0 ? [] : [{ type: component.row, components: row }],
+    components: Array.from({ length: Math.ceil(row.length / rowButtonsMax) }, (_, index) => ({
+      type: component.row,
+      components: row.slice(index * rowButtonsMax, (index + 1) * rowButtonsMax),
+    })),
     allowed_mentions: { parse: [], users },
   };
 }

@@ -10,7 +10,7 @@ import { clip, type Fact, type Form, type Message, plainText, type Words } from 
 const titleMax = 150;
 /** Ours, so that a message of the most facts stays under 6,000 characters. */
 const valueMax = 300;
-const factsMax = 16;
+const factsMax = 17;
 const linesMax = 12;
 const listsMax = 4_000;
 const fallbackMax = 3_000;
@@ -117,9 +117,10 @@ function wordElements(words: Words): Element[] {
 function buttonsBlock({ buttons }: Message): types.ActionsBlock {
   return {
     type: 'actions',
-    elements: buttons.map(({ verb, label, style, token }) => ({
+    elements: buttons.map(({ verb, label, style, token }, index) => ({
       type: 'button',
-      action_id: `${actionPrefix}${verb}`,
+      // Unique within the block, as Slack requires.
+      action_id: `${actionPrefix}${verb}${buttons.findIndex((one) => one.verb === verb) < index ? `.${index}` : ''}`,
       text: plain(label, 75),
       value: token,
       ...(style === 'plain' ? {} : { style }),

@@ -1,12 +1,13 @@
 import type { ApprovalView } from '../../agent/views/approvals.ts';
 import type { DecisionView } from '../../agent/views/decision.ts';
+import { approvalCautions } from '../../agent/views/proposal.ts';
 import type { Config } from '../../config/config.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import { durationText } from '../../model/text.ts';
 import { t, term } from '../../model/words/language.ts';
 import { loadConfig } from '../config-file.ts';
 import { goodBody, noDaemon, readDaemon, tellDaemon } from '../daemon.ts';
-import { decisionId } from '../ids.ts';
+import { decisionId, incidentId } from '../ids.ts';
 import { CliError, exitCodes, type Io, notFoundError, type Options, print, textOption, usageError } from '../io.ts';
 
 /** Fewest characters of a plan hash that name it. */
@@ -15,8 +16,8 @@ const planPrefixMin = 6;
 /** `homeostat approve`. Exit code 6 while more people are needed. */
 export async function approve(io: Io, args: readonly string[], options: Options): Promise<number> {
   const config = loadConfig(io);
-  const id = decisionId(args[0]!);
-  const question = await openQuestion(config, id);
+  await refuseIncident(config, args[0]!, 'approve');
+  const question = await openQuestion(config, decisionId(args[0]!));
   checkPlan(question, textOption(options, 'plan'));
   await confirm(io, question, options);
   return answer(io, config, question, { answer: 'approve', reason: textOption(options, 'reason') });
@@ -25,15 +26,33 @@ export async function approve(io: Io, args: readonly string[], options: Options)
 /** `homeostat deny`. */
 export async function deny(io: Io, args: readonly string[], options: Options): Promise<number> {
   const config = loadConfig(io);
+  await refuseIncident(config, args[0]!, 'deny');
   const question = await openQuestion(config, decisionId(args[0]!));
   checkPlan(question, textOption(options, 'plan'));
   return answer(io, config, question, { answer: 'deny', reason: textOption(options, 'reason') });
 }
 
-async function openQuestion(config: Config, id: DecisionId): Promise<ApprovalView> {
+/** Several plans can wait for one incident, and another can arrive at any time: an answer names its decision. */
+async function refuseIncident(config: Config, text: string, verb: 'approve' | 'deny'): Promise<void> {
+  if (!/^inc-\d+$/i.test(text)) return;
+  const id = incidentId(text);
+  const waiting = (await readApprovals(config)).filter((one) => one.incidentId === id);
+  const choices = waiting.map(
+    (one) =>
+      `  homeostat ${verb} ${one.id}  # ${one.does.join(t`, then `)}; ${one.proposal?.label ?? t`from a playbook`}`,
+  );
+  const hint = [waiting.length === 0 ? t`no plan of ${id} is waiting for approval` : t`name the decision:`, ...choices];
+  throw usageError('<id>', t`${id} is an incident, not a decision`, hint.join('\n'));
+}
+
+async function readApprovals(config: Config): Promise<readonly ApprovalView[]> {
   const listed = await readDaemon(config, '/v1/approvals');
   if (listed === null) throw noDaemon(config);
-  const { approvals } = goodBody(listed) as { readonly approvals: readonly ApprovalView[] };
+  return (goodBody(listed) as { readonly approvals: readonly ApprovalView[] }).approvals;
+}
+
+async function openQuestion(config: Config, id: DecisionId): Promise<ApprovalView> {
+  const approvals = await readApprovals(config);
   const question = approvals.find((approval) => approval.id === id);
   if (question !== undefined) return question;
   const open = approvals.map((approval) => approval.id).join(', ');
@@ -102,6 +121,7 @@ function questionText(question: ApprovalView): string {
   return [
     t`${question.id} for ${question.incidentId}: ${question.summary}`,
     ...question.does.map((step) => t`  does     ${step}`),
+    ...approvalCautions(question.proposal).map((text) => t`  note     ${text}`),
     ...(question.planReason ? [t`  reason   ${question.planReason}`] : []),
     t`  risk     ${term(question.risk)}`,
     t`  asks     ${question.rule ?? '-'}: ${question.why ?? '-'}`,

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createWriteStream, existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type AuditRow, auditRows } from '../../agent/views/audit.ts';
+import { type AuditRow, auditRows, shownEffect } from '../../agent/views/audit.ts';
 import type { Config } from '../../config/config.ts';
 import type { JournalRow } from '../../model/record.ts';
 import { isoTime } from '../../model/text.ts';
@@ -43,7 +43,7 @@ function auditTable(io: Io, rows: readonly AuditRow[]): string {
       row.who,
       row.what,
       row.target,
-      row.effect && term(row.effect),
+      row.effect && term(shownEffect(row)!),
       row.result && term(row.result),
     ]),
   );

@@ -9,6 +9,7 @@ import {
   labelled,
 } from '../../agent/views/incident.ts';
 import { pagingWarnings } from '../../agent/views/notifications.ts';
+import { proposalLines } from '../../agent/views/proposal.ts';
 import { conditionLines, conditionsOf } from '../../model/condition-lines.ts';
 import { clockTime, dateTimeText, durationText } from '../../model/text.ts';
 import { phrase, t, term } from '../../model/words/language.ts';
@@ -72,6 +73,7 @@ export function incidentText(view: IncidentView): string {
     ...chanceLines(view.chances),
     ...pagingWarnings(view),
     ...blockedLines(view),
+    ...waitingLines(view),
     ...backgroundLines(view),
     '',
     t`TIMELINE (UTC)`,
@@ -84,6 +86,19 @@ function blockedLines({ blockedBy }: IncidentView): string[] {
   if (blockedBy.length === 0) return [];
   const lines = blockedBy.flatMap(({ rule, why, freedBy }) => [`  ${rule}: ${why}`, t`      to unblock: ${freedBy}`]);
   return ['', t`REMEDIATION IS BLOCKED BY`, ...lines];
+}
+
+/** The rules' own plan is shown with what blocks it; it is listed here only beside a proposal. */
+function waitingLines({ decisions }: IncidentView): string[] {
+  const waiting = decisions.filter(({ state }) => state === 'waiting-approval');
+  if (!waiting.some(({ proposal }) => proposal)) return [];
+  const lines = waiting.flatMap(({ id, does, playbook, proposal }) => [
+    `  ${id}  ${does}`,
+    ...[...(proposal ? proposalLines(proposal) : [t`from the playbook ${playbook}`]), `homeostat approve ${id}`].map(
+      (text) => `      ${text}`,
+    ),
+  ]);
+  return ['', t`WAITING FOR APPROVAL`, ...lines];
 }
 
 function backgroundLines({ incident, changedBefore, alerts, quiet }: IncidentView): string[] {

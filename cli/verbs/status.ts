@@ -1,6 +1,7 @@
 import type { OwnStatus } from '../../agent/views/face.ts';
 import { pagingWarnings } from '../../agent/views/notifications.ts';
 import type { Overview } from '../../agent/views/overview.ts';
+import { approvalCautions } from '../../agent/views/proposal.ts';
 import { clockTime, countedText, durationText } from '../../model/text.ts';
 import { phrase, t, term } from '../../model/words/language.ts';
 import { loadConfig } from '../config-file.ts';
@@ -32,7 +33,9 @@ async function readOverview(io: Io): Promise<Overview> {
 function overviewText(io: Io, view: Overview): string {
   const sections = [
     [headLine(view), ...refusalLines(view)].join('\n'),
-    ...(view.needsYou.length === 0 ? [] : [`${t`NEEDS YOU (${view.needsYou.length})`}\n${needsTable(view)}`]),
+    ...(view.needsYou.length === 0
+      ? []
+      : [[t`NEEDS YOU (${view.needsYou.length})`, needsTable(view), ...proposedLines(view)].join('\n')]),
     [
       t`OPEN INCIDENTS (${view.openIncidents.length})`,
       incidentTable(io, view.openIncidents),
@@ -101,6 +104,12 @@ function needsTable({ needsYou }: Overview): string {
       blockedBy.rule,
       blockedBy.freedBy,
     ]),
+  );
+}
+
+function proposedLines({ needsYou }: Overview): string[] {
+  return needsYou.flatMap(({ id, incidentId, question }) =>
+    question?.proposal ? t`${id} for ${incidentId}: ${approvalCautions(question.proposal).join('; ')}` : [],
   );
 }
 

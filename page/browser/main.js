@@ -24,37 +24,65 @@ function tell(text = '') {
 function openDialog(id = '') {
   const template = document.getElementById('sign-in') ?? document.getElementById(id);
   if (!(template instanceof HTMLTemplateElement)) return;
+  showDialog(template.id, template);
+}
+
+/** @param {string} of id of the element without which it closes @param {HTMLTemplateElement} template */
+function showDialog(of, template) {
   attempt = newAttempt();
-  dialog.dataset.of = template.id;
+  dialog.dataset.of = of;
   dialog.replaceChildren(template.content.cloneNode(true));
   const caution = document.getElementById('caution');
   if (caution instanceof HTMLTemplateElement) dialog.prepend(caution.content.cloneNode(true));
   dialog.showModal();
 }
 
-/** @param {string} path @param {object} fields @returns {Promise<string>} why not; empty where it is done */
-async function send(path, fields) {
+/** @param {string} path @param {object} fields @param {string} key */
+async function post(path, fields, key) {
   const headers = {
     'content-type': 'application/json',
     'accept-language': document.documentElement.lang,
-    'idempotency-key': attempt,
+    'idempotency-key': key,
     'homeostat-face': 'page',
     'homeostat-proof': localStorage.proof ?? '',
   };
+  const signal = AbortSignal.timeout(20_000);
+  const response = await fetch(path, {
+    method: 'POST',
+    headers,
+    body: JSON.stringify(fields),
+    redirect: 'error',
+    signal,
+  });
+  const { detail = response.status, hint, ...answer } = await response.json();
+  const whyNot = response.ok ? '' : [detail, hint].filter(Boolean).join(' · ');
+  return { ...answer, whyNot, isPending: response.status === 202 };
+}
+
+/** A draft takes minutes, so it is waited for in the background. @param {string} path @param {object} fields */
+async function awaitDraft(path, fields, key = '') {
+  const answer = await post(path, fields, key).catch(() => ({ whyNot: notice.dataset.unsure }));
+  // It stays until the next notice, because the person may be looking elsewhere by now.
+  clearTimeout(noticeTimer);
+  if (answer.isPending) return awaitDraft(path, fields, key);
+  notice.textContent = answer.whyNot || answer.message;
+}
+
+/** @param {string} path @param {object} fields @returns {Promise<string>} why not; empty where it is done */
+async function send(path, fields) {
   try {
-    const response = await fetch(path, {
-      method: 'POST',
-      headers,
-      body: JSON.stringify(fields),
-      redirect: 'error',
-      signal: AbortSignal.timeout(20_000),
-    });
-    const { message, proof, detail = response.status, hint } = await response.json();
+    const key = attempt;
+    const { message, proof, dialog: markup, whyNot, isPending } = await post(path, fields, key);
     attempt = newAttempt();
-    if (!response.ok) return [detail, hint].filter(Boolean).join(' · ');
+    if (whyNot !== '') return whyNot;
+    if (markup !== undefined) {
+      showDialog('propose', Object.assign(document.createElement('template'), { innerHTML: markup }));
+      return '';
+    }
     if (proof !== undefined) localStorage.proof = proof;
     dialog.close();
     tell(message);
+    if (isPending) awaitDraft(path, fields, key);
   } catch {
     return notice.dataset.unsure ?? '';
   }
@@ -118,15 +146,25 @@ document.addEventListener('submit', async (event) => {
   if (form.method !== 'post') return;
   event.preventDefault();
   if (isSending) return;
+  const isRehearsal = form.id === 'propose';
+  if (isRehearsal && document.getElementById('sign-in')) return openDialog();
   isSending = true;
-  const whyNot = await send(form.action, Object.fromEntries(new FormData(form)));
+  const whyNot = await send(form.action, fieldsOf(form));
   isSending = false;
-  if (whyNot === '') form.reset();
-  else (form.querySelector('[role=alert]') ?? notice).textContent = whyNot;
+  const alert = form.querySelector('[role=alert]');
+  if (alert || whyNot !== '') (alert ?? notice).textContent = whyNot;
+  if (whyNot === '' && !isRehearsal) form.reset();
 });
 
+/** Each field named `steps` holds one step of a proposal, or nothing. @param {HTMLFormElement} form */
+function fieldsOf(form) {
+  const data = new FormData(form);
+  const steps = data.getAll('steps').flatMap((step) => (step ? JSON.parse(decodeURIComponent(String(step))) : []));
+  return { ...Object.fromEntries(data), ...(data.has('steps') && { steps }) };
+}
+
 document.addEventListener('keydown', (event) => {
-  const isTyping = dialog.open || event.target instanceof HTMLInputElement;
+  const isTyping = dialog.open || event.target instanceof HTMLInputElement || event.target instanceof HTMLSelectElement;
   if (isTyping || event.ctrlKey || event.metaKey || event.altKey || localStorage.keys === 'off') return;
   // With Hangul switched on, A arrives as ㅁ.
   const key = /^[ -~]$/.test(event.key) ? event.key.toUpperCase() : event.code.replace('Key', '');

@@ -1,17 +1,19 @@
 import { claimText } from '../../agent/views/amounts.ts';
 import type { ApprovalView } from '../../agent/views/approvals.ts';
 import { calledView } from '../../agent/views/calls.ts';
-import { decisionView } from '../../agent/views/decision.ts';
+import { currentDecisions } from '../../agent/views/current-decisions.ts';
+import { decisionState, decisionView } from '../../agent/views/decision.ts';
 import { forecastsView } from '../../agent/views/forecasts.ts';
 import type { Need } from '../../agent/views/needs-you.ts';
 import { muteView, notificationsView, pagingWarnings } from '../../agent/views/notifications.ts';
 import { type Html, html } from '../../agent/views/page/html.ts';
 import { showsNoDifference } from '../../agent/views/plan-reason.ts';
+import { approvalCautions, reasonLines } from '../../agent/views/proposal.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { actionName, clockTime } from '../../model/text.ts';
 import { phrase, t, term, translated } from '../../model/words/language.ts';
-import { dialogButton, keyCap, reasonField } from '../dialog.ts';
+import { confirmField, dialogButton, keyCap, reasonField } from '../dialog.ts';
 import { comingUp } from './forecast.ts';
 import { calmDuration, list, type Scene, storyLink } from './screen.ts';
 
@@ -31,20 +33,22 @@ export function needCard(scene: Scene, need: Need, isFirst: boolean): Html {
   const { id, incidentId, severity, question } = need;
   const incident = scene.knowledge.incidents.get(incidentId);
   const key = (letter: string) => (isFirst ? letter : '');
+  // Of several cards for one incident, only the first has what concerns the whole incident.
+  const isLeading = scene.needs.find((one) => one.incidentId === incidentId) === need;
   const evidence =
-    incident === undefined || scene.about === incidentId
+    incident === undefined || !isLeading || scene.about === incidentId
       ? null
       : html`<a href="/stories/${incidentId}" aria-keyshortcuts="${key('E')}">${t`Show me the evidence`}${keyCap(key('E'))}</a>`;
   return html`<article class="ask" id="need-${id}">
 <header>${severityMark(severity, isFirst)}<div><h2>${incident ? storyLink(scene.knowledge, incident) : (question?.summary ?? id)}</h2><p>${incident ? standing(scene, incident) : id}</p></div>
 ${question && html`<small>${t`answer within ${calmDuration(question.leftMs)}`}</small>`}</header>
 <div class="choice">${question ? bothRoads(scene, question) : inTheWay(need)}</div>
-<div class="buttons">${question ? answerButtons(question, key) : liftButton(need)}${incident ? ownButton(incident, key('O')) : null}${evidence}</div></article>`;
+<div class="buttons">${question ? answerButtons(question, key) : liftButton(need)}${incident && isLeading ? ownButton(incident, key('O')) : null}${evidence}</div></article>`;
 }
 
 /** An open incident that needs nobody. */
 export function incidentRow(scene: Scene, incident: Incident): Html {
-  const running = incident.state === 'acting' ? incident.decisionIds.at(-1) : undefined;
+  const running = currentDecisions(scene.knowledge, incident.id).find((one) => decisionState(one) === 'acting')?.id;
   const stop =
     running === undefined
       ? null
@@ -105,17 +109,21 @@ function bothRoads({ agent, knowledge, nowMs }: Scene, question: ApprovalView): 
     ...steps.flatMap(({ predict }) => (predict === null ? [] : t`expected: ${claimText(predict)}`)),
     ...(blastRadius.healthyInstances.length === 0 ? [] : [t`interrupts ${blastRadius.healthyInstances.join(', ')}`]),
     ...new Set(
-      steps.map(({ undo, undoReason }) =>
-        undo === null ? t`no undo: ${undoReason}` : t`can be undone by ${actionName(undo)}`,
+      steps.map(({ action, undo, undoReason }) =>
+        undo !== null
+          ? t`can be undone by ${actionName(undo)}`
+          : question.proposal
+            ? t`${actionName(action)} cannot be undone`
+            : t`no undo: ${undoReason}`,
       ),
     ),
   ];
-  const { summary, does, expiresAtMs, approvedBy, need, from } = question;
+  const { id, summary, does, expiresAtMs, approvedBy, need, from, proposal } = question;
   const answers = [
     t`${approvedBy.length} of ${need} approvals from ${from.join(', ')}`,
     ...approvedBy.map((person) => t`${person} has approved`),
   ];
-  return html`<div><h3>${t`Proposed`}</h3><p>${summary}</p>${stepList(does)}${list(price)}</div>
+  return html`<div><h3>${proposal ? `${id}: ${proposal.label}` : t`Proposed`}</h3><p>${summary}</p>${stepList(does)}${list([...price, ...reasonLines(proposal)])}</div>
 <div><h3>${t`If nobody answers`}</h3><p>${t`The approval request expires at ${clockTime(expiresAtMs)}, and this plan does not run.`}</p>${list([...coming, ...loss('doNothing'), ...answers])}</div>`;
 }
 
@@ -132,14 +140,12 @@ function stepList(does: readonly string[]): Html | null {
 }
 
 function answerButtons(
-  { id, incidentId, planHash, does, risk, rule, why }: ApprovalView,
+  { id, incidentId, planHash, does, risk, rule, why, proposal }: ApprovalView,
   key: (letter: string) => string,
 ): Html[] {
-  const number = /\d+$/.exec(incidentId)?.[0] ?? incidentId;
   const path = `/v1/approvals/${id}/answer`;
-  const plan = html`${stepList(does)}<p>${t`Risk: ${term(risk)}.`} ${t`The rule ${rule} requires approval: ${why}`}</p>
+  const plan = html`${stepList(does)}${list(approvalCautions(proposal))}<p>${t`Risk: ${term(risk)}.`} ${t`The rule ${rule} requires approval: ${why}`}</p>
 <p><small>${t`Your answer holds for plan ${planHash.slice(0, 6)} of ${id} alone. If the plan or a check changes, it is withdrawn.`}</small></p>`;
-  const typed = html`<label>${t`Type ${number} to approve`}<input required pattern="${number}" inputmode="numeric" autocomplete="off"></label>`;
   return [
     dialogButton({
       id: `approve-${id}-${planHash}`,
@@ -147,7 +153,7 @@ function answerButtons(
       key: key('A'),
       isMain: true,
       asks: t`${incidentId}: may the agent do this?`,
-      body: html`${plan}${typed}`,
+      body: html`${plan}${confirmField(incidentId)}`,
       path,
       sends: { answer: 'approve', planHash },
     }),

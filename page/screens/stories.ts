@@ -12,6 +12,7 @@ import { t, term, translated } from '../../model/words/language.ts';
 import { type Told, told } from '../../model/words/told.ts';
 import { dialogButton, reasonField } from '../dialog.ts';
 import { incidentRow, needCard } from './cards.ts';
+import { muteButtons } from './paging.ts';
 import {
   calmDuration,
   headline,
@@ -55,13 +56,18 @@ export function storyScreen(scene: Scene): Html | null {
     clusterId: status.clusterId,
     ...agent.investigator.annex(incident.id),
   });
-  const need = needs.find(({ incidentId }) => incidentId === incident.id);
+  const cards = needs
+    .filter(({ incidentId }) => incidentId === incident.id)
+    .map((need, index) => needCard(scene, need, index === 0));
+  const isOpen = incident.resolvedAtMs === null;
+  const propose = html`<a class="go" href="/stories/${incident.id}/propose">${t`Propose a plan`}</a>`;
   const cause = told(knowledge.diagnoses.get(incident.id)?.causes[0]);
   const suspects = told(knowledge.diagnoses.get(incident.id)?.suspects ?? []);
   const evidence = (all: readonly { text: string }[] = []) => list(all.map(({ text }) => text));
   return html`<div class="report">${contentOf(report)}
 ${section(t`Evidence for this cause`, evidence(cause?.evidenceFor))}${section(t`Evidence against it`, evidence(cause?.evidenceAgainst))}${section(t`Suspects, none of them confirmed`, list(suspects.map(suspectText)))}
-${need ? needCard(scene, need, true) : incident.resolvedAtMs === null ? incidentRow(scene, incident) : null}
+${cards.length > 0 ? cards : isOpen ? incidentRow(scene, incident) : null}
+${isOpen ? section(t`Step in`, html`<div class="buttons"><span>${propose}</span>${muteButtons(scene, incident)}</div>`) : null}
 ${section(t`How sure`, list(chanceLines(chancesOf(knowledge, incident.id))))}${feedbackButtons(scene, incident)}</div>`;
 }
 

@@ -63,7 +63,7 @@ export function App({ source, theme, look }: AppProps) {
         source.ask(question, number > 1, tell).catch(tell);
       }
       if (effect?.type === 'submit') {
-        void source.submit(effect.command).then((result) => show(reduceAnswer(ui.current, result)));
+        void source.submit(effect.command).then((result) => show(reduceAnswer(ui.current, result, effect.command)));
       }
     }
   });

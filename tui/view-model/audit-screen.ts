@@ -1,4 +1,4 @@
-import { type AuditRow, auditRows } from '../../agent/views/audit.ts';
+import { type AuditRow, auditRows, shownEffect } from '../../agent/views/audit.ts';
 import { decisionView } from '../../agent/views/decision.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import { clockTime } from '../../model/text.ts';
@@ -51,7 +51,7 @@ function auditPanelRow(shown: AuditRow): Row {
       cell(shown.who === 'agent' ? t`agent` : shown.who),
       cell(shown.what),
       cell(shown.target ?? ''),
-      termCell(shown.effect ?? '', effectStyle(shown.effect)),
+      termCell(shownEffect(shown) ?? '', effectStyle(shown.effect)),
       termCell(shown.result ?? '', resultStyle(shown.result)),
     ],
   };

@@ -115,7 +115,8 @@ export function keysLine(ui: UiState, picture: Picture, view: View): Line {
     .filter((entry) => entry.hintOn?.includes(screen))
     .map(({ action, hint }): Line => {
       const key = action === 'down' ? moveKeys(view.keymap) : keyFor(action, view.keymap);
-      return [span(` ${key} `, 'accent'), span(translated(hint!), 'dim')];
+      const word = screen === 'moves' && action === 'open' ? t`pick ` : translated(hint!);
+      return [span(` ${key} `, 'accent'), span(word, 'dim')];
     });
   return wholeOnes(hints, view.columns).flat();
 }

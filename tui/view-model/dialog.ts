@@ -1,8 +1,10 @@
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { approvalsView } from '../../agent/views/approvals.ts';
-import type { Command } from '../../agent/views/face.ts';
+import { type Command, muteOf } from '../../agent/views/face.ts';
 import { incidentView } from '../../agent/views/incident.ts';
+import { approvalCautions } from '../../agent/views/proposal.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
+import type { ProposalResult } from '../../model/proposal.ts';
 import { feedbackQuestion, feedbackSayings, sayingWords } from '../../model/saying.ts';
 import { escapeText } from '../../model/text.ts';
 import { phrase, t, term, translated } from '../../model/words/language.ts';
@@ -24,9 +26,9 @@ import { incidentNumber } from './words.ts';
 const notNow = phrase('Not now');
 const reasonMax = 500;
 
-/** The question of the incident on the screen, or null where it asks nothing. */
-export function answerDialog(picture: Picture, incidentId: string | null): Dialog | null {
-  const question = approvalsView(picture.knowledge, picture.nowMs).find((asked) => asked.incidentId === incidentId);
+/** The approval request of the decision on the screen, or null where it has none. */
+export function answerDialog(picture: Picture, decisionId: DecisionId | undefined): Dialog | null {
+  const question = approvalsView(picture.knowledge, picture.nowMs).find(({ id }) => id === decisionId);
   if (question === undefined) return null;
   return {
     ...blank('answer', [phrase('Approve'), phrase('Reject')]),
@@ -58,6 +60,37 @@ export function feedbackDialog(id: string, { knowledge }: Picture): Dialog {
   return { ...blank('feedback', buttons), incidentId };
 }
 
+/** How long a mute or a silence from here lasts, ms; the command line takes any time. */
+const mutedMs = 3_600_000;
+const muteButtons = {
+  mute: phrase('Mute for 1 h'),
+  unmute: phrase('Unmute pages'),
+  silence: phrase('Silence for 1 h'),
+};
+
+export function muteDialog(id: string, { knowledge, nowMs }: Picture): Dialog {
+  const incidentId = id as IncidentId;
+  const isMuted = muteOf(knowledge, incidentId, nowMs) !== null;
+  return { ...blank('mute', [isMuted ? muteButtons.unmute : muteButtons.mute, muteButtons.silence]), incidentId };
+}
+
+export function draftDialog(incidentId: string): Dialog {
+  return { ...blank('draft', [phrase('Ask the model for a draft')]), incidentId: incidentId as IncidentId };
+}
+
+/** Shows a dry run. A plan that the guard denies can only be closed. */
+export function proposeDialog(
+  incidentId: IncidentId,
+  { steps, effect }: ProposalResult,
+  lines: readonly string[],
+): Dialog {
+  return {
+    ...blank('propose', effect === 'deny' ? [] : [phrase('Propose')]),
+    incidentId,
+    rehearsed: { steps, effect, lines },
+  };
+}
+
 function blank(kind: Dialog['kind'], buttons: readonly string[]): Dialog {
   const about = { question: null, incidentId: null };
   return { kind, ...about, buttons: [notNow, ...buttons], focus: 0, typing: null, isSending: false, error: null };
@@ -83,8 +116,9 @@ function chooseKey(dialog: Dialog, key: string): DialogStep {
   if (turn !== 0) return { dialog: { ...dialog, focus: (dialog.focus + turn) % count }, command: null };
   if (key !== 'enter') return { dialog, command: null };
   if (dialog.focus === 0) return { dialog: null, command: null };
-  if (dialog.kind === 'own') return send(dialog, '');
-  const wants = dialog.buttons[dialog.focus] === 'Approve' ? 'number' : 'reason';
+  if (dialog.kind === 'own' || dialog.kind === 'draft') return send(dialog, '');
+  const runs = dialog.buttons[dialog.focus] === 'Approve' || dialog.rehearsed?.effect === 'auto';
+  const wants = runs ? 'number' : 'reason';
   return { dialog: { ...dialog, typing: { wants, text: '' }, error: null }, command: null };
 }
 
@@ -106,10 +140,12 @@ function finishTyping(dialog: Dialog, { wants, text }: NonNullable<Dialog['typin
 }
 
 function send(dialog: Dialog, text: string): DialogStep {
-  return { dialog: { ...dialog, isSending: true, error: null }, command: commandOf(dialog, text) };
+  // A rehearsal or a model can take long, and a dialog that is sending takes no key.
+  const closes = dialog.kind === 'propose' || dialog.kind === 'draft';
+  return { dialog: closes ? null : { ...dialog, isSending: true, error: null }, command: commandOf(dialog, text) };
 }
 
-function commandOf({ kind, question, incidentId, buttons, focus }: Dialog, text: string): Command | null {
+function commandOf({ kind, question, incidentId, buttons, focus, rehearsed }: Dialog, text: string): Command | null {
   switch (kind) {
     case 'answer': {
       if (question === null) return null;
@@ -128,6 +164,17 @@ function commandOf({ kind, question, incidentId, buttons, focus }: Dialog, text:
     }
     case 'override':
       return incidentId === null ? null : { type: 'override', incidentId, lift: { forMs: liftedMs, why: text } };
+    case 'mute': {
+      const about = { incidentId: incidentId!, why: text };
+      if (buttons[focus] === muteButtons.unmute) return { type: 'unmute', ...about };
+      return { type: buttons[focus] === muteButtons.mute ? 'mute' : 'silence', ...about, forMs: mutedMs };
+    }
+    case 'propose': {
+      const proposal = { steps: rehearsed!.steps, clears: null, reason: rehearsed!.effect === 'auto' ? null : text };
+      return { type: 'propose', incidentId: incidentId!, proposal, origin: 'person', dryRun: false };
+    }
+    case 'draft':
+      return { type: 'draft-plan', incidentId: incidentId! };
     default:
       return kind satisfies never;
   }
@@ -181,7 +228,10 @@ export function dialogLines(dialog: Dialog, picture: Picture, view: View): Line[
   return [edge, ...boxed, edge];
 }
 
-function questionText({ kind, question, incidentId }: Dialog, { knowledge, nowMs, status }: Picture): string[] {
+function questionText(
+  { kind, question, incidentId, rehearsed }: Dialog,
+  { knowledge, nowMs, status }: Picture,
+): string[] {
   switch (kind) {
     case 'answer': {
       const asked = approvalsView(knowledge, nowMs).find(({ id }) => id === question?.decisionId);
@@ -189,6 +239,7 @@ function questionText({ kind, question, incidentId }: Dialog, { knowledge, nowMs
       return [
         t`${asked.incidentId}: may the agent do this? Risk ${term(asked.risk)}.`,
         ...asked.does.map((does, index) => `  ${index + 1}. ${does}`),
+        ...approvalCautions(asked.proposal),
         t`Plan ${asked.planHash.slice(0, 6)} of ${asked.id}. ${asked.rule ?? ''} asks: ${asked.why ?? ''}`,
       ];
     }
@@ -198,6 +249,18 @@ function questionText({ kind, question, incidentId }: Dialog, { knowledge, nowMs
       return [t`The agent is paused: ${escapeText(status?.paused ?? status?.stop ?? '')}. Resume it?`];
     case 'own':
       return [t`Take ownership of ${incidentId}? Others see the owner; the agent continues as before.`];
+    case 'mute':
+      return [t`${incidentId}: a mute stops pages only. A silence stops both pages and remediation.`];
+    case 'propose': {
+      const asks =
+        rehearsed!.effect === 'deny' ? t`The guard would deny this plan` : t`${incidentId}: propose this plan?`;
+      return [asks, ...rehearsed!.lines];
+    }
+    case 'draft':
+      return [
+        t`Ask the model to draft a plan for ${incidentId}?`,
+        t`That can take minutes. A draft always needs an approval.`,
+      ];
     case 'feedback':
       return feedbackQuestion(incidentId!);
     case 'override': {

@@ -14,6 +14,7 @@ import { incidentLines } from './incident-screen.ts';
 import { keyFor } from './keymap.ts';
 import { logLines, logPanels } from './log-screen.ts';
 import { mapLines, mapPanels } from './map-screen.ts';
+import { movesLines, movesPanels } from './moves-screen.ts';
 import { overviewPanels } from './overview.ts';
 import { type ArrangedPanel, arrangePanels, panelLines } from './panel-lines.ts';
 import type { Picture } from './picture.ts';
@@ -46,6 +47,8 @@ function rawPanels(picture: Picture, ui: UiState, view: View): Panel[] {
       return logPanels(ui);
     case 'fleet':
       return fleetPanels(picture);
+    case 'moves':
+      return movesPanels(ui);
     case 'incident':
     case 'ask':
     case 'help':
@@ -129,6 +132,8 @@ function bodyLines(
       return logLines(panels, ui, height, view);
     case 'fleet':
       return fleetLines(panels, picture, ui, height, view);
+    case 'moves':
+      return movesLines(panels, ui, height, view);
     case 'ask':
       return askLines(ui.inquiry!, ui.scroll, height, view);
     case 'help':

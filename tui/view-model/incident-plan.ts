@@ -1,6 +1,7 @@
 import { claimText, heldText } from '../../agent/views/amounts.ts';
 import type { DecisionView } from '../../agent/views/decision.ts';
 import { rehearsalText } from '../../agent/views/line.ts';
+import { proposalLines } from '../../agent/views/proposal.ts';
 import { actionName, durationText, escapeText, ofText } from '../../model/text.ts';
 import { type Check, isApproved } from '../../model/verdict.ts';
 import { t, term } from '../../model/words/language.ts';
@@ -27,7 +28,9 @@ export function planBlock(decision: DecisionView | null, view: View): Block {
   return {
     title: t`PLAN ${decision.id}  hash ${plan.planHash.slice(0, hashShown)}  risk ${term(plan.risk)}`,
     rows: [
-      row(0, t`${plan.playbook} for ${ofText(term(plan.cause.kind), plan.cause.entity.id)}`),
+      ...(decision.proposal
+        ? proposalLines(decision.proposal).map((text, index) => row(2, span(text, index === 0 ? 'accent' : 'plain')))
+        : [row(0, t`${plan.playbook} for ${ofText(term(plan.cause.kind), plan.cause.entity.id)}`)]),
       ...steps,
       labelled(
         span(t`touches `, 'dim'),

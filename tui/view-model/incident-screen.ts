@@ -1,6 +1,6 @@
-import { approvalsView } from '../../agent/views/approvals.ts';
 import { alertText, changeText } from '../../agent/views/background.ts';
-import { type DecisionView, decisionView } from '../../agent/views/decision.ts';
+import { currentDecisions } from '../../agent/views/current-decisions.ts';
+import { decisionView } from '../../agent/views/decision.ts';
 import { type IncidentView, incidentView, labelled } from '../../agent/views/incident.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { clockTime } from '../../model/text.ts';
@@ -25,7 +25,8 @@ export function incidentLines(id: string, picture: Picture, ui: UiState, height:
   const incident = incidentView(picture.knowledge, id as IncidentId, picture.nowMs);
   if (incident === null)
     return [line('   ', t`there is no incident ${id}; ${keyFor('history-back', view.keymap)} goes back`)];
-  const decision = shownDecision(incident, picture);
+  const decisionId = shownDecisionId(incident.id, picture, ui);
+  const decision = decisionId === undefined ? null : decisionView(picture.knowledge, decisionId);
   const left = [
     diagnosisBlock(incident.diagnosis, incident.chances),
     planBlock(decision, view),
@@ -35,7 +36,7 @@ export function incidentLines(id: string, picture: Picture, ui: UiState, height:
     ...backgroundBlocks(incident),
   ].filter((block) => block !== null);
   const right = [approvalBlock(decision, picture, view), timelineBlock(incident)];
-  const head = titleLines(incident, picture, view);
+  const head = [...titleLines(incident, picture, view), ...otherPlanLines(incident, decisionId, picture, view)];
   const body = Math.max(0, height - head.length);
   if (view.isPlain || view.columns < twoColumnsMin) {
     return [...head, ...pages([...left.slice(0, 1), right[0]!, ...left.slice(1), right[1]!], ui, body, view)];
@@ -54,11 +55,28 @@ export function incidentLines(id: string, picture: Picture, ui: UiState, height:
   ];
 }
 
-/** The decision that matters now: the one that asks, else the newest. */
-function shownDecision({ decisions }: IncidentView, { knowledge, nowMs }: Picture): DecisionView | null {
-  const asking = approvalsView(knowledge, nowMs).find(({ id }) => decisions.some((decision) => decision.id === id));
-  const id = asking?.id ?? decisions.at(-1)?.id;
-  return id === undefined ? null : decisionView(knowledge, id as DecisionId);
+/** The one that the person chose while it is open, else the one that matters most now. */
+export function shownDecisionId(id: IncidentId, { knowledge }: Picture, { selected }: UiState): DecisionId | undefined {
+  const current = currentDecisions(knowledge, id);
+  return (current.find((one) => one.id === selected.decision) ?? current[0])?.id;
+}
+
+/** Above both columns, so that no open plan is ever scrolled out of view. */
+function otherPlanLines(
+  { id, decisions }: IncidentView,
+  shown: DecisionId | undefined,
+  { knowledge }: Picture,
+  view: View,
+): Line[] {
+  const others = currentDecisions(knowledge, id).filter((one) => one.id !== shown);
+  return decisions
+    .filter((one) => others.some((other) => other.id === one.id))
+    .map(({ id, state, does, playbook, proposal }) =>
+      line(
+        span(` ${t`also open (${keyFor('decision', view.keymap)}):`} `, 'accent'),
+        `${id} ${term(state)}, ${proposal?.label ?? playbook}: ${does}`,
+      ),
+    );
 }
 
 function titleLines({ incident }: IncidentView, { nowMs }: Picture, view: View): Line[] {

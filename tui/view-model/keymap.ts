@@ -27,6 +27,11 @@ export type KeyAction =
   | 'own'
   | 'override'
   | 'feedback'
+  | 'mute'
+  | 'propose'
+  | 'value'
+  | 'draft'
+  | 'decision'
   | 'command'
   | 'pause'
   | 'faster'
@@ -59,6 +64,7 @@ export const screenNames: Readonly<Record<Screen, string>> = {
   logs: phrase('logs'),
   fleet: phrase('fleet'),
   ask: 'ask',
+  moves: phrase('moves'),
 };
 
 /** Every key of the terminal UI. Help and the bottom row are made from it, so they cannot drift from what works. */
@@ -68,7 +74,7 @@ export const keymap: Keymap = [
     keys: ['j', 'down'],
     group: 'move',
     means: phrase('a row down'),
-    hintOn: lists,
+    hintOn: [...lists, 'moves'],
     hint: phrase('move '),
   },
   { action: 'up', keys: ['k', 'up'], group: 'move', means: phrase('a row up') },
@@ -81,7 +87,7 @@ export const keymap: Keymap = [
     keys: ['enter'],
     group: 'move',
     means: phrase('open the row'),
-    hintOn: ['overview', 'audit', 'map'],
+    hintOn: ['overview', 'audit', 'map', 'moves'],
     hint: phrase('open '),
   },
   {
@@ -89,7 +95,7 @@ export const keymap: Keymap = [
     keys: ['esc'],
     group: 'move',
     means: phrase('back'),
-    hintOn: ['incident', 'forecast', 'map', 'audit', 'help', 'ask', 'logs', 'fleet'],
+    hintOn: ['incident', 'forecast', 'map', 'audit', 'help', 'ask', 'logs', 'fleet', 'moves'],
     hint: phrase('back '),
   },
   { action: 'history-back', keys: ['['], group: 'move', means: phrase('history back') },
@@ -127,6 +133,7 @@ export const keymap: Keymap = [
     hintOn: ['incident', 'map'],
     hint: phrase('logs '),
   },
+  { action: 'decision', keys: ['n'], group: 'look', means: phrase('next open plan') },
   { action: 'go-fleet', keys: ['8'], group: 'look', means: screenNames.fleet },
   { action: 'copy', keys: ['y'], group: 'look', means: phrase('copy its id'), hintOn: ['logs'], hint: phrase('copy ') },
   { action: 'copy-text', keys: ['Y'], group: 'look', means: phrase('copy all as text') },
@@ -179,6 +186,31 @@ export const keymap: Keymap = [
     hintOn: ['incident'],
     hint: phrase('own '),
   },
+  {
+    action: 'propose',
+    keys: ['p'],
+    group: 'act',
+    means: phrase('propose a plan'),
+    hintOn: ['incident', 'moves'],
+    hint: phrase('propose '),
+  },
+  {
+    action: 'value',
+    keys: ['v'],
+    group: 'act',
+    means: phrase('next value of a move'),
+    hintOn: ['moves'],
+    hint: phrase('value '),
+  },
+  {
+    action: 'draft',
+    keys: ['D'],
+    group: 'act',
+    means: phrase('ask for a draft'),
+    hintOn: ['moves'],
+    hint: phrase('model draft '),
+  },
+  { action: 'mute', keys: ['M'], group: 'act', means: phrase('mute or silence') },
   { action: 'override', keys: ['O'], group: 'act', means: phrase('override its limits') },
   { action: 'feedback', keys: ['F'], group: 'act', means: phrase('say if it was right') },
   {
@@ -230,7 +262,9 @@ export function keysFor(action: KeyAction, bound: Keymap): string[] {
 export const keyFor = (action: KeyAction, bound: Keymap): string => keysFor(action, bound)[0]!;
 export const moveKeys = (bound: Keymap): string => `${keyFor('down', bound)}/${keyFor('up', bound)}`;
 
-const acting: ReadonlySet<KeyAction> = new Set(['approve', 'reject', 'own', 'override', 'feedback', 'pause']);
+const acting: ReadonlySet<KeyAction> = new Set(
+  keymap.filter(({ group }) => group === 'act').map(({ action }) => action),
+);
 
 /** Entries that this screen has: read-only hides what acts, and only a simulated day can be held. */
 export function keysShown(bound: Keymap, isReadOnly: boolean, isDay: boolean): Keymap {

@@ -1,6 +1,7 @@
 import { type IncidentSummary, incidentsView } from '../../agent/views/incident.ts';
 import { textOf } from '../../agent/views/line.ts';
 import { type Overview, overview } from '../../agent/views/overview.ts';
+import type { ProposalView } from '../../agent/views/proposal.ts';
 import { noIncident } from '../../model/entity.ts';
 import type { JournalRow } from '../../model/record.ts';
 import { clockTime, entityName, escapeText } from '../../model/text.ts';
@@ -62,7 +63,7 @@ function needsYouPanel({ needsYou }: Overview): Panel {
       cells: [
         cell(incidentNumber(incidentId), 'accent'),
         severityCell(severity),
-        cell(does.join(t`, then `) || t`none that is safe`),
+        cell(`${proposalTag(question?.proposal)}${does.join(t`, then `) || t`none that is safe`}`),
         cell(
           question === null ? t`refused` : `${question.approvedBy.length}/${question.need} ${question.from.join(' ')}`,
         ),
@@ -73,6 +74,11 @@ function needsYouPanel({ needsYou }: Overview): Panel {
     empty: t`nothing waits for you`,
     share: 4,
   };
+}
+
+function proposalTag(proposal: ProposalView | undefined): string {
+  if (proposal === undefined) return '';
+  return proposal.origin === 'model' ? `[${t`model draft`}] ` : `[${proposal.by}] `;
 }
 
 function incidentsPanel(incidents: readonly IncidentSummary[], picture: Picture, glyphs: Glyphs): Panel {

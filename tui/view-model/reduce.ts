@@ -1,38 +1,33 @@
+import { currentDecisions } from '../../agent/views/current-decisions.ts';
 import type { Command, CommandResult } from '../../model/command.ts';
+import type { IncidentId } from '../../model/entity.ts';
 import { t } from '../../model/words/language.ts';
 import { commandKey, completions } from './command-line.ts';
 import {
   answerDialog,
   closeAnswered,
   dialogKey,
+  draftDialog,
   feedbackDialog,
+  muteDialog,
   overrideDialog,
   ownDialog,
   pauseDialog,
 } from './dialog.ts';
+import type { Reduced } from './effect.ts';
 import { columnNamed } from './find.ts';
 import { allLines, panelsOf } from './frame.ts';
 import type { View } from './glyphs.ts';
+import { shownDecisionId } from './incident-screen.ts';
 import { actionOf, isActing, type KeyAction } from './keymap.ts';
+import { pickerOf } from './moves-screen.ts';
 import type { ArrangedPanel } from './panel-lines.ts';
 import type { Picture } from './picture.ts';
+import { nextValue, openMoves, reduceProposal, rehearse, togglePick } from './proposing.ts';
 import { entityNamed, subjectOf } from './subjects.ts';
 import type { Row } from './table.ts';
 import { edited, lineText } from './text.ts';
-import { goTo, type Inquiry, placeOf, type Screen, screens, type UiState } from './ui-state.ts';
-
-/** What a key asks of the world outside of the screen. */
-export type Effect =
-  | { readonly type: 'submit'; readonly command: Command }
-  | { readonly type: 'time'; readonly change: 'faster' | 'slower' | 'hold' }
-  | { readonly type: 'ask'; readonly inquiry: Inquiry }
-  | { readonly type: 'copy'; readonly text: string }
-  | { readonly type: 'quit' };
-
-export interface Reduced {
-  readonly ui: UiState;
-  readonly effect: Effect | null;
-}
+import { goTo, placeOf, type Screen, screens, type UiState } from './ui-state.ts';
 
 const halfPageRows = 8;
 
@@ -40,7 +35,8 @@ const halfPageRows = 8;
 export function reduceKey(ui: UiState, key: string, picture: Picture, view: View): Reduced {
   if (ui.dialog !== null) {
     const { dialog, command } = dialogKey(ui.dialog, key);
-    return { ui: { ...ui, dialog }, effect: command === null ? null : { type: 'submit', command } };
+    const notice = dialog === null && command !== null ? t`waiting for the agent ...` : ui.notice;
+    return { ui: { ...ui, dialog, notice }, effect: command === null ? null : { type: 'submit', command } };
   }
   if (ui.isFiltering) return only(filterKey(ui, key));
   if (ui.typed !== null) {
@@ -126,6 +122,22 @@ function only(ui: UiState): Reduced {
   return { ui, effect: null };
 }
 
+const incidentDialogs = {
+  own: ownDialog,
+  feedback: feedbackDialog,
+  override: overrideDialog,
+  mute: muteDialog,
+  draft: draftDialog,
+};
+
+/** Lists the moves of the incident in focus; among them, rehearses what was picked. */
+function propose(ui: UiState, picture: Picture, view: View): Reduced {
+  const picker = pickerOf(ui);
+  if (picker?.moves?.length) return rehearse(ui, picker, rowInFocus(ui, picture, view)?.id);
+  const id = incidentInFocus(ui, picture, view);
+  return id === null ? only({ ...ui, notice: t`choose an incident first` }) : openMoves(ui, id as IncidentId);
+}
+
 function reduceAction(ui: UiState, action: KeyAction, picture: Picture, view: View): Reduced {
   switch (action) {
     case 'quit':
@@ -140,11 +152,14 @@ function reduceAction(ui: UiState, action: KeyAction, picture: Picture, view: Vi
       return only(openAnswer(ui, picture, view));
     case 'own':
     case 'feedback':
+    case 'mute':
+    case 'draft':
     case 'override': {
-      const open = { own: ownDialog, feedback: feedbackDialog, override: overrideDialog }[action];
       const id = incidentInFocus(ui, picture, view);
-      return only(id === null ? ui : { ...ui, dialog: open(id, picture) });
+      return only(id === null ? ui : { ...ui, dialog: incidentDialogs[action](id, picture) });
     }
+    case 'propose':
+      return propose(ui, picture, view);
     case 'copy': {
       const row = rowInFocus(ui, picture, view);
       return copy(ui, row?.copies ?? row?.about ?? placeOf(ui).id);
@@ -171,6 +186,9 @@ type LookAction = Exclude<
   | 'own'
   | 'override'
   | 'feedback'
+  | 'mute'
+  | 'draft'
+  | 'propose'
   | 'command'
   | 'pause'
   | 'copy'
@@ -192,7 +210,10 @@ function look(ui: UiState, action: LookAction, picture: Picture, view: View): Ui
     case 'last':
       return move(ui, Number.POSITIVE_INFINITY, picture, view);
     case 'open':
-      return open(ui, picture, view);
+    case 'value':
+      return onRow(ui, action, picture, view);
+    case 'decision':
+      return nextDecision(ui, picture);
     case 'back':
       return back(ui);
     case 'history-back':
@@ -246,16 +267,39 @@ function rowInFocus(ui: UiState, picture: Picture, view: View): Row | undefined 
 
 function incidentInFocus(ui: UiState, picture: Picture, view: View): string | null {
   const place = placeOf(ui);
-  if (place.screen === 'incident') return place.id;
+  if (place.screen === 'incident' || place.screen === 'moves') return place.id;
   const opens = rowInFocus(ui, picture, view)?.opens;
   return opens?.screen === 'incident' ? opens.id : null;
 }
 
 function openAnswer(ui: UiState, picture: Picture, view: View): UiState {
   const incidentId = incidentInFocus(ui, picture, view);
-  const dialog = answerDialog(picture, incidentId);
+  const chosen = withDecisionInFocus(ui, picture, view);
+  const dialog = answerDialog(picture, shownDecisionId(incidentId as IncidentId, picture, chosen));
   if (dialog === null) return { ...ui, notice: t`nothing to answer here` };
-  return { ...goTo(ui, { screen: 'incident', id: incidentId }), dialog };
+  return { ...goTo(chosen, { screen: 'incident', id: incidentId }), dialog };
+}
+
+/** A row of "needs you" is one of the decisions of its incident: the incident screen then shows that one. */
+function withDecisionInFocus(ui: UiState, picture: Picture, view: View): UiState {
+  const panel = focused(ui, picture, view);
+  if (panel === undefined) return ui;
+  return { ...ui, selected: { ...ui.selected, decision: (panel.panel.key === 'needs-you' && panel.selected) || '' } };
+}
+
+function nextDecision(ui: UiState, picture: Picture): UiState {
+  const { screen, id } = placeOf(ui);
+  const ids = screen === 'incident' ? currentDecisions(picture.knowledge, id as IncidentId).map((one) => one.id) : [];
+  const at = ids.indexOf(shownDecisionId(id as IncidentId, picture, ui)!);
+  const decision = ids[(at + 1) % ids.length];
+  if (decision === undefined || decision === ids[at]) return { ...ui, notice: t`no other plan is open here` };
+  return { ...ui, scroll: 0, selected: { ...ui.selected, decision } };
+}
+
+function onRow(ui: UiState, action: 'open' | 'value', picture: Picture, view: View): UiState {
+  const [picker, row] = [pickerOf(ui), rowInFocus(ui, picture, view)];
+  if (picker === null || row === undefined) return action === 'open' ? open(ui, picture, view) : ui;
+  return (action === 'open' ? togglePick : nextValue)(ui, picker, row.id);
 }
 
 function focused(ui: UiState, picture: Picture, view: View): ArrangedPanel | undefined {
@@ -279,7 +323,10 @@ const barRows = 5;
 function open(ui: UiState, picture: Picture, view: View): UiState {
   const opens = rowInFocus(ui, picture, view)?.opens ?? null;
   if (opens === null) return ui;
-  const next = goTo(ui, { screen: opens.screen, id: opens.screen === 'incident' ? opens.id : null });
+  const next = goTo(withDecisionInFocus(ui, picture, view), {
+    screen: opens.screen,
+    id: opens.screen === 'incident' ? opens.id : null,
+  });
   return opens.screen === 'incident' ? next : { ...next, selected: { ...next.selected, [opens.screen]: opens.id } };
 }
 
@@ -330,7 +377,9 @@ function filterKey(ui: UiState, key: string): UiState {
 }
 
 /** What the daemon answered to a command that this screen sent. */
-export function reduceAnswer(ui: UiState, result: CommandResult): UiState {
+export function reduceAnswer(ui: UiState, result: CommandResult, command?: Command): UiState {
+  if (command?.type === 'list-moves' || command?.type === 'propose' || command?.type === 'draft-plan')
+    return reduceProposal(ui, command, result);
   if (result.ok) return { ...ui, dialog: null, notice: result.message };
   const error = result.hint === null ? result.message : `${result.message}; ${result.hint}`;
   if (ui.dialog === null) return { ...ui, notice: error };

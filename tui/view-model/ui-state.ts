@@ -1,10 +1,22 @@
 import type { Logs } from '../../agent/views/logs.ts';
 import type { Answer, Progress } from '../../model/answer.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
+import type { Move, ProposalResult } from '../../model/proposal.ts';
 
 export const screens = ['overview', 'incident', 'forecast', 'map', 'audit', 'help', 'logs', 'fleet'] as const;
-/** That of an answer has no key: a question leads there. */
-export type Screen = (typeof screens)[number] | 'ask';
+/** The last two have no number: a question leads to one, and proposing a plan to the other. */
+export type Screen = (typeof screens)[number] | 'ask' | 'moves';
+
+/** The moves of an incident, and the plan that is being put together from them. */
+export interface MovePicker {
+  readonly incidentId: IncidentId;
+  /** As they were listed when the screen opened, so that no row changes under the cursor; null until then. */
+  readonly moves: readonly Move[] | null;
+  /** Ids of moves, in the order of the steps. */
+  readonly picked: readonly string[];
+  /** By move id, where it is not the default. */
+  readonly values: Readonly<Record<string, string>>;
+}
 
 /** The last question after `:ask`, and what has come of it so far. */
 export interface Inquiry {
@@ -31,7 +43,7 @@ export interface Place {
   readonly id: string | null;
 }
 
-export type DialogKind = 'answer' | 'pause' | 'resume' | 'own' | 'override' | 'feedback';
+export type DialogKind = 'answer' | 'pause' | 'resume' | 'own' | 'override' | 'feedback' | 'mute' | 'propose' | 'draft';
 
 /** A question of the screen to the person. It opens on the button that changes nothing. */
 export interface Dialog {
@@ -39,6 +51,8 @@ export interface Dialog {
   /** The plan that was on the screen when it opened; the answer is bound to it. */
   readonly question: { readonly decisionId: DecisionId; readonly planHash: string } | null;
   readonly incidentId: IncidentId | null;
+  /** The dry run that it shows. */
+  readonly rehearsed?: Pick<ProposalResult, 'steps' | 'effect'> & { readonly lines: readonly string[] };
   /** In English; they are translated where they are drawn. */
   readonly buttons: readonly string[];
   /** Place of the focused button; 0 is "Not now". */
@@ -55,7 +69,7 @@ export interface UiState {
   readonly placeAt: number;
   /** Focused panel per screen. */
   readonly panel: Readonly<Partial<Record<Screen, number>>>;
-  /** Selected row id per panel key. */
+  /** Selected row id per panel key; under `decision`, the one that the incident screen shows. */
   readonly selected: Readonly<Record<string, string>>;
   /** First text row of screens that are longer than the terminal. */
   readonly scroll: number;
@@ -72,6 +86,7 @@ export interface UiState {
   readonly isFrozen: boolean;
   readonly dialog: Dialog | null;
   readonly inquiry: Inquiry | null;
+  readonly picker: MovePicker | null;
   readonly notice: string | null;
 }
 
@@ -92,6 +107,7 @@ export function initialUi(): UiState {
     isFrozen: false,
     dialog: null,
     inquiry: null,
+    picker: null,
     notice: null,
   };
 }

@@ -11,6 +11,7 @@ import { type IncidentView, incidentView } from '../incident.ts';
 import { notificationLines } from '../notifications.ts';
 import { deedsOfPeople } from '../people-did.ts';
 import { causeText, doneText } from '../plain-words.ts';
+import { proposalLines } from '../proposal.ts';
 import { type Html, html } from './html.ts';
 import type { Tone } from './line-picture.ts';
 import type { TimelineRow } from './timeline.ts';
@@ -95,9 +96,11 @@ function noticedMoments({ incident: { openedAtMs, title }, diagnosis }: Incident
 function momentsOf(decision: DecisionView): Moment[] {
   const { id, plan, actions, outcome, state, verdict } = decision;
   const rule = verdict === null ? null : html`${t`by the rule`} <code>${verdict.rule}</code>: ${verdict.why}`;
+  const proposal = proposalLines(decision.proposal).join('; ');
+  const source = html`<small>${id}${proposal && `, ${proposal}`}</small>`;
   const done = actions.filter(({ purpose }) => purpose === 'apply');
   if (done.length === 0) {
-    const text = html`${plan.summary}${rule === null ? null : html`, ${rule}`} <small>${id}</small>`;
+    const text = html`${plan.summary}${rule === null ? null : html`, ${rule}`} ${source}`;
     return [
       { atMs: verdict?.atMs ?? plan.atMs, tone: 'other', what: t`Not done (${term(state)})`, text, isNotDone: true },
     ];
@@ -106,7 +109,7 @@ function momentsOf(decision: DecisionView): Moment[] {
     atMs: done.at(-1)!.atMs,
     tone: 'acted',
     what: done.map(({ spec }) => doneText(spec)).join(t`, then `),
-    text: html`${rule} ${rehearsedText(plan.rehearsal)} <small>${id}</small>`,
+    text: html`${rule} ${rehearsedText(plan.rehearsal)} ${source}`,
   };
   if (outcome === null) return [acted];
   const held: Moment = {

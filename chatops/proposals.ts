@@ -1,0 +1,121 @@
+import {
+  effectText,
+  isStepLike,
+  parseSteps,
+  resultLines,
+  runsUnreviewed,
+  stepOf,
+  stepText,
+  undoText,
+} from '../agent/views/moves.ts';
+import type { CommandResult, ProposalCommand } from '../model/command.ts';
+import type { IncidentId } from '../model/entity.ts';
+import type { Move, ProposalResult } from '../model/proposal.ts';
+import { escapeText } from '../model/text.ts';
+import { t, term } from '../model/words/language.ts';
+import { incidentNumber } from './incident-card.ts';
+import { clip, linesMessage, type Message } from './message.ts';
+
+export type ProposalVerb = 'moves' | 'rehearse' | 'propose' | 'draft';
+
+/** One person's exchange with the agent. Texts are made when they are sent, in that person's language. */
+export interface Exchange {
+  submit(command: ProposalCommand): Promise<CommandResult>;
+  /** For all to see. */
+  reply(say: () => Message): Promise<void>;
+  /** To that person alone. */
+  tell(say: () => string): Promise<void>;
+}
+
+/** Slack shows 12 items of a list. */
+const itemsMax = 10;
+
+/** `moves 0042`, `rehearse 0042 STEP...`, `propose 0042 STEP... [WHY]` and `draft 0042`. */
+export async function answerProposal(
+  exchange: Exchange,
+  verb: ProposalVerb,
+  incidentId: IncidentId,
+  text: string,
+): Promise<void> {
+  const listed = await exchange.submit({ type: 'list-moves', incidentId });
+  if (!listed.ok) return tellRefusal(exchange, listed);
+  const moves = listed.moves ?? [];
+  if (verb === 'moves') return exchange.reply(() => movesMessage(incidentId, moves));
+  if (verb === 'draft') {
+    await exchange.tell(() => t`Asking the model for a draft; that can take minutes.`);
+    return submit(exchange, { type: 'draft-plan', incidentId }, moves);
+  }
+  const { words, reason } = splitSteps(text);
+  const number = incidentNumber(incidentId);
+  const parsed = parseSteps(words, moves);
+  if (!parsed.ok) {
+    // Parsed again, so that the message is in the person's language.
+    const why = () => (parseSteps(words, moves) as typeof parsed).message;
+    return exchange.tell(() => t`${why()}. Such as: ${verb} ${number} A1. To list the moves: moves ${number}`);
+  }
+  if (verb === 'propose' && runsUnreviewed(words, moves)) {
+    const command = proposeText(incidentId, parsed.steps);
+    return exchange.tell(
+      () => t`This may run without approval, and ids can change. Name the steps in full: ${command}`,
+    );
+  }
+  const proposal = { steps: parsed.steps, clears: null, reason };
+  const dryRun = verb === 'rehearse';
+  return submit(exchange, { type: 'propose', incidentId, proposal, origin: 'person', dryRun }, moves);
+}
+
+/** The steps come first, and the rest is the reason. Slack turns what looks like a host name into `<url|text>`. */
+function splitSteps(text: string): { words: string[]; reason: string | null } {
+  const all = text.replace(/<https?:[^|>]*\|([^>]*)>/g, '$1').split(' ');
+  const found = all.findIndex((word) => !isStepLike(word.replaceAll('`', '')));
+  const count = found < 0 ? all.length : found;
+  const words = all.slice(0, count).map((word) => word.replaceAll('`', ''));
+  return { words, reason: clip(all.slice(count).join(' '), 500) || null };
+}
+
+async function submit(exchange: Exchange, command: ProposalCommand, moves: readonly Move[]): Promise<void> {
+  const result = await exchange.submit(command);
+  if (!result.ok) return tellRefusal(exchange, result);
+  const { message, proposed } = result;
+  await exchange.reply(() => {
+    const lines = [...resultLines(proposed!, moves), t`next: ${nextText(command.incidentId, proposed!)}`];
+    return linesMessage(
+      escapeText(message),
+      lines.map((line) => escapeText(line)),
+    );
+  });
+}
+
+function tellRefusal(exchange: Exchange, { message, hint }: CommandResult & { ok: false }): Promise<void> {
+  return exchange.tell(() => t`${message}. Nothing happened${hint === null ? '' : ` (${hint})`}.`);
+}
+
+function nextText(incidentId: IncidentId, { decisionId, effect, steps }: ProposalResult): string {
+  if (effect === 'deny') return `moves ${incidentNumber(incidentId)}`;
+  if (decisionId === null) return proposeText(incidentId, steps);
+  return `${effect === 'ask' ? 'approve' : 'why'} ${decisionId}`;
+}
+
+function proposeText(incidentId: IncidentId, steps: ProposalResult['steps']): string {
+  return `propose ${incidentNumber(incidentId)} ${steps.map(stepText).join(' ')}`;
+}
+
+function movesMessage(incidentId: IncidentId, moves: readonly Move[]): Message {
+  if (moves.length === 0) return linesMessage(t`no action can be proposed for ${incidentId}`);
+  const lists = Array.from({ length: Math.ceil(moves.length / itemsMax) }, (_, index) => {
+    const part = moves.slice(index * itemsMax, (index + 1) * itemsMax);
+    return { heading: `${part[0]!.id} – ${part.at(-1)!.id}`, items: part.map(moveText) };
+  });
+  const first = moves.find(({ effect }) => effect !== 'deny');
+  const next = first ? [t`next: ${`rehearse ${incidentNumber(incidentId)} ${first.id}`}`] : [];
+  return { ...linesMessage(t`Moves for ${incidentId}`, next), lists };
+}
+
+function moveText(move: Move): string {
+  const others = move.values.length < 2 ? '' : ` (${t`values: ${move.values.join(' ')}`})`;
+  const about =
+    move.deniedBecause === null
+      ? `, ${t`risk ${term(move.risk)}`}, ${undoText(move)}`
+      : `: ${clip(move.deniedBecause, 80)}`;
+  return escapeText(`${move.id} ${stepText(stepOf(move))}${others} – ${effectText(move.effect)}${about}`);
+}

@@ -1,0 +1,34 @@
+import { phrase } from '../model/words/language.ts';
+import { columns, type VerbEntry } from './verb-entry.ts';
+
+/** Subcommands that propose a remediation. */
+export const planVerbs: readonly VerbEntry[] = [
+  {
+    name: 'plan moves',
+    args: '<incident>',
+    summary: phrase('List the actions that can be proposed for an incident, each with the verdict that it would get'),
+    options: [columns],
+    example: 'homeostat plan moves INC-0042',
+    load: async () => (await import('./verbs/plan.ts')).listMoves,
+  },
+  {
+    name: 'plan propose',
+    args: '<incident>',
+    summary: phrase('Propose a plan of up to three steps; it is rehearsed, guarded and verified like any other'),
+    options: [
+      ['--step <step...>', phrase('ACTION:TARGET[:VALUE], or the id of a move, such as A3 or A3:+2')],
+      ['--dry-run', phrase('show the rehearsal and the verdict, and record nothing')],
+      ['--why <text>', phrase('the reason, shown to approvers and kept in the journal')],
+    ],
+    example: 'homeostat plan propose INC-0042 --step workload.scale:worker:+2 --why "the backlog is growing"',
+    load: async () => (await import('./verbs/plan.ts')).propose,
+  },
+  {
+    name: 'plan draft',
+    args: '<incident>',
+    summary: phrase('Ask the language model to draft a plan; a draft always needs an approval'),
+    options: [],
+    example: 'homeostat plan draft INC-0042',
+    load: async () => (await import('./verbs/plan.ts')).draft,
+  },
+];

@@ -1,0 +1,119 @@
+import {
+  effectText,
+  parseSteps,
+  resultLines,
+  runsUnreviewed,
+  stepOf,
+  stepText,
+  undoText,
+} from '../../agent/views/moves.ts';
+import type { Proposed } from '../../api/responses.ts';
+import type { Config } from '../../config/config.ts';
+import type { IncidentId } from '../../model/entity.ts';
+import type { Move, ProposedStep } from '../../model/proposal.ts';
+import { shellQuote } from '../../model/shell-quote.ts';
+import { phrase, t, term } from '../../model/words/language.ts';
+import { loadConfig } from '../config-file.ts';
+import { awaitDaemon, goodBody, noDaemon, readDaemon } from '../daemon.ts';
+import { incidentId } from '../ids.ts';
+import { exitCodes, type Io, type Options, print, textOption, usageError } from '../io.ts';
+import { listText } from '../table.ts';
+
+/** `homeostat plan moves`. */
+export async function listMoves(io: Io, args: readonly string[]): Promise<number> {
+  const id = incidentId(args[0]!);
+  const moves = await readMoves(loadConfig(io), id);
+  print(io, { moves }, () => movesText(io, id, moves));
+  return exitCodes.done;
+}
+
+/** `homeostat plan propose`. Exit code 5 if the guard denies the plan, 6 while it waits for approval. */
+export async function propose(io: Io, args: readonly string[], options: Options): Promise<number> {
+  const [id, config] = [incidentId(args[0]!), loadConfig(io)];
+  const words = (options.step ?? []) as readonly string[];
+  const isDryRun = options.dryRun === true;
+  const listing = t`list the moves: homeostat plan moves ${id}`;
+  if (words.length === 0) throw usageError('--step', t`--${'step'} is missing`, listing);
+  const moves = await readMoves(config, id);
+  const parsed = parseSteps(words, moves);
+  if (!parsed.ok) throw usageError('--step', parsed.message, listing);
+  const body = { steps: parsed.steps, reason: textOption(options, 'why') };
+  const command = proposeCommand(id, body.steps, body.reason);
+  if (!isDryRun && runsUnreviewed(words, moves)) await confirm(io, body.steps, command);
+  const path = `/v1/incidents/${id}/proposals${isDryRun ? '/check' : ''}`;
+  return report(io, id, (await awaitDaemon(config, path, body)) as Proposed, moves, command);
+}
+
+/** `homeostat plan draft`, with the exit codes of `plan propose`. */
+export async function draft(io: Io, args: readonly string[]): Promise<number> {
+  const [id, config] = [incidentId(args[0]!), loadConfig(io)];
+  const moves = await readMoves(config, id);
+  const onPending = () => io.log(t`the model is drafting a plan for ${id}; Ctrl-C stops waiting, not the draft`);
+  const result = (await awaitDaemon(config, `/v1/incidents/${id}/drafts`, {}, onPending)) as Proposed;
+  return report(io, id, result, moves, `homeostat plan moves ${id}`);
+}
+
+async function readMoves(config: Config, id: IncidentId): Promise<readonly Move[]> {
+  const answer = await readDaemon(config, `/v1/incidents/${id}/moves`);
+  if (answer === null) throw noDaemon(config);
+  return (goodBody(answer) as { readonly moves: readonly Move[] }).moves;
+}
+
+function movesText(io: Io, id: IncidentId, moves: readonly Move[]): string {
+  if (moves.length === 0) return t`no action can be proposed for ${id}\nnext: homeostat incident show ${id}`;
+  const table = listText(
+    io,
+    [
+      phrase('ID'),
+      phrase('ACTION'),
+      phrase('TARGET'),
+      phrase('VALUES'),
+      phrase('RISK'),
+      phrase('UNDO'),
+      phrase('VERDICT'),
+    ],
+    moves.map((move) => [
+      move.id,
+      move.action,
+      move.target,
+      move.values.join(' ') || null,
+      term(move.risk),
+      undoText(move),
+      effectText(move.effect),
+    ]),
+  );
+  if (io.columns !== undefined) return table;
+  const denials = moves.flatMap((move) =>
+    move.deniedBecause === null ? [] : t`${move.id} is denied: ${move.deniedBecause}`,
+  );
+  const first = moves.find(({ effect }) => effect !== 'deny');
+  const next = first ? `${proposeCommand(id, [stepOf(first)], null)} --dry-run` : `homeostat incident show ${id}`;
+  return [table, '', ...denials, t`next: ${next}`].join('\n');
+}
+
+function proposeCommand(id: IncidentId, steps: readonly ProposedStep[], reason: string | null): string {
+  const flags = [...steps.flatMap((step) => ['--step', stepText(step)]), ...(reason === null ? [] : ['--why', reason])];
+  return `homeostat plan propose ${id} ${shellQuote(flags)}`;
+}
+
+async function confirm(io: Io, steps: readonly ProposedStep[], command: string): Promise<void> {
+  const message = t`${steps.map(stepText).join(t`, then `)} may run without approval, and the ids of moves can change`;
+  if (io.ask === null) throw usageError('--step', message, t`name the steps in full: ${command}`);
+  io.log(message);
+  if ((await io.ask(t`Type ${'yes'} to propose it: `)) !== 'yes')
+    throw usageError('answer', t`not proposed`, t`nothing was sent`);
+}
+
+/** @param afterDryRun the command that proposes the same plan */
+function report(io: Io, id: IncidentId, result: Proposed, moves: readonly Move[], afterDryRun: string): number {
+  const { decisionId, effect, message } = result;
+  const next = {
+    deny: `homeostat plan moves ${id}`,
+    ask: decisionId === null ? afterDryRun : `homeostat approve ${decisionId}`,
+    auto: decisionId === null ? afterDryRun : `homeostat why ${decisionId}`,
+  }[effect];
+  const lines = resultLines(result, moves).map((line) => `  ${line}`);
+  print(io, result, () => [message, ...lines, t`next: ${next}`].join('\n'));
+  if (effect === 'deny') return exitCodes.denied;
+  return effect === 'ask' && decisionId !== null ? exitCodes.waiting : exitCodes.done;
+}
