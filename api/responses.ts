@@ -1,5 +1,6 @@
 import type { AlertHygiene } from '../agent/views/alert-hygiene.ts';
 import type { ApprovalView } from '../agent/views/approvals.ts';
+import type { Approver } from '../agent/views/approver.ts';
 import type { Recording } from '../agent/views/ask/recording.ts';
 import type { DecisionView } from '../agent/views/decision.ts';
 import type { EngineAnswer } from '../agent/views/face.ts';
@@ -21,6 +22,8 @@ import type { Move, ProposalResult } from '../model/proposal.ts';
 /** A proposal's rehearsal and verdict, with a sentence on what became of it. */
 export interface Proposed extends ProposalResult {
   readonly message: string;
+  /** Null unless it waits for approval. */
+  readonly approver: Approver | null;
 }
 
 interface OtlpResponse<Count extends string> {

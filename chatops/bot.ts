@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Clock, Timer } from '../agent/ports.ts';
+import { approverOf } from '../agent/views/approver.ts';
 import { currentDecisions } from '../agent/views/current-decisions.ts';
 import { type AgentFace, muteOf, silencedUntilMs } from '../agent/views/face.ts';
 import type { Config } from '../config/config.ts';
@@ -226,7 +227,10 @@ export class Bot {
     if (verb === 'mute' || verb === 'unmute') return this.#mute(came, verb, incidentId, note, key);
     if (verb === 'accept') return this.#act(came, { type: 'accept', incidentId, why: note || '-' }, key);
     if (verb === 'feedback') return this.#feedback(came, feedbackIn(note, incidentId), key);
+    const { face, platform } = this.#options;
+    const caller = { person: { id: this.#personId(came), via: platform }, liveGroups: await this.#liveGroups() };
     const exchange: Exchange = {
+      approverOf: (proposed) => approverOf(face, proposed, caller),
       submit: (command) => this.#ask(came, command, `${key} ${command.type}`),
       reply: (say) => this.#options.port.reply(came.place, this.#in(came, say)),
       tell: (say) => this.#tell(came, say),

@@ -3,11 +3,11 @@ import {
   isStepLike,
   parseSteps,
   resultLines,
-  runsUnreviewed,
   stepOf,
   stepText,
   undoText,
 } from '../agent/views/moves.ts';
+import type { Approver } from '../agent/views/approver.ts';
 import type { CommandResult, ProposalCommand } from '../model/command.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Move, ProposalResult } from '../model/proposal.ts';
@@ -21,14 +21,15 @@ export type ProposalVerb = 'moves' | 'rehearse' | 'propose' | 'draft';
 /** One person's exchange with the agent. Texts are made when they are sent, in that person's language. */
 export interface Exchange {
   submit(command: ProposalCommand): Promise<CommandResult>;
+  approverOf(proposed: ProposalResult): Approver | null;
   /** For all to see. */
   reply(say: () => Message): Promise<void>;
   /** To that person alone. */
   tell(say: () => string): Promise<void>;
 }
 
-/** Slack shows 12 items of a list. */
-const itemsMax = 10;
+/** Slack shows 12 lines of a message, and 12 items of a list. */
+const linesMax = 10;
 
 /** `moves 0042`, `rehearse 0042 STEP...`, `propose 0042 STEP... [WHY]` and `draft 0042`. */
 export async function answerProposal(
@@ -53,12 +54,6 @@ export async function answerProposal(
     const why = () => (parseSteps(words, moves) as typeof parsed).message;
     return exchange.tell(() => t`${why()}. Such as: ${verb} ${number} A1. To list the moves: moves ${number}`);
   }
-  if (verb === 'propose' && runsUnreviewed(words, moves)) {
-    const command = proposeText(incidentId, parsed.steps);
-    return exchange.tell(
-      () => t`This may run without approval, and ids can change. Name the steps in full: ${command}`,
-    );
-  }
   const proposal = { steps: parsed.steps, clears: null, reason };
   const dryRun = verb === 'rehearse';
   return submit(exchange, { type: 'propose', incidentId, proposal, origin: 'person', dryRun }, moves);
@@ -78,7 +73,9 @@ async function submit(exchange: Exchange, command: ProposalCommand, moves: reado
   if (!result.ok) return tellRefusal(exchange, result);
   const { message, proposed } = result;
   await exchange.reply(() => {
-    const lines = [...resultLines(proposed!, moves), t`next: ${nextText(command.incidentId, proposed!)}`];
+    const approver = exchange.approverOf(proposed!);
+    const next = nextText(command.incidentId, proposed!, approver);
+    const lines = [...resultLines(proposed!, moves).slice(0, linesMax), ...(approver ? [approver.text] : []), t`next: ${next}`];
     return linesMessage(
       escapeText(message),
       lines.map((line) => escapeText(line)),
@@ -90,20 +87,17 @@ function tellRefusal(exchange: Exchange, { message, hint }: CommandResult & { ok
   return exchange.tell(() => t`${message}. Nothing happened${hint === null ? '' : ` (${hint})`}.`);
 }
 
-function nextText(incidentId: IncidentId, { decisionId, effect, steps }: ProposalResult): string {
+function nextText(incidentId: IncidentId, { decisionId, effect, steps }: ProposalResult, approver: Approver | null): string {
   if (effect === 'deny') return `moves ${incidentNumber(incidentId)}`;
-  if (decisionId === null) return proposeText(incidentId, steps);
-  return `${effect === 'ask' ? 'approve' : 'why'} ${decisionId}`;
-}
-
-function proposeText(incidentId: IncidentId, steps: ProposalResult['steps']): string {
-  return `propose ${incidentNumber(incidentId)} ${steps.map(stepText).join(' ')}`;
+  if (decisionId === null) return `propose ${incidentNumber(incidentId)} ${steps.map(stepText).join(' ')}`;
+  if (approver === null) return `why ${decisionId}`;
+  return approver.callerMayApprove ? `approve ${decisionId}` : t`ask an approver to run ${`approve ${decisionId}`}`;
 }
 
 function movesMessage(incidentId: IncidentId, moves: readonly Move[]): Message {
   if (moves.length === 0) return linesMessage(t`no action can be proposed for ${incidentId}`);
-  const lists = Array.from({ length: Math.ceil(moves.length / itemsMax) }, (_, index) => {
-    const part = moves.slice(index * itemsMax, (index + 1) * itemsMax);
+  const lists = Array.from({ length: Math.ceil(moves.length / linesMax) }, (_, index) => {
+    const part = moves.slice(index * linesMax, (index + 1) * linesMax);
     return { heading: `${part[0]!.id} – ${part.at(-1)!.id}`, items: part.map(moveText) };
   });
   const first = moves.find(({ effect }) => effect !== 'deny');

@@ -10,7 +10,7 @@ import { incidentView } from '../agent/views/incident.ts';
 import { benefitText } from '../agent/views/line.ts';
 import { pagingWarnings } from '../agent/views/notifications.ts';
 import { overview } from '../agent/views/overview.ts';
-import { proposalLines } from '../agent/views/proposal.ts';
+import { besideSummary } from '../agent/views/proposal.ts';
 import { handoverSheet, shiftMs } from '../agent/views/sheets/handover.ts';
 import { incidentSheet } from '../agent/views/sheets/incident-sheet.ts';
 import type { Sheet } from '../agent/views/sheets/sheet.ts';
@@ -215,7 +215,7 @@ function whyMessage(face: AgentFace, about: string): Message {
   const { verdict } = view;
   const checks = verdict?.checks.filter((check) => !check.ok || check.effect !== 'auto') ?? [];
   return linesMessage(`${view.id} ${term(view.state)}: ${view.plan.summary}`, [
-    ...proposalLines(view.proposal),
+    ...besideSummary(view.proposal),
     ...(others.length === 0 ? [] : [t`also open: ${others.map((one) => `why ${one.id}`).join(' | ')}`]),
     ...(verdict === null
       ? []

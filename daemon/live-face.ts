@@ -179,6 +179,7 @@ function statusOf(
     mode: modeInForce(guard),
     policyName: guard.policy.name,
     policyHash: guard.policy.hash,
+    ...(guard.policy.ownRequest && { selfApproval: true }),
     policyProblem: guard.policyProblem && ((language() === 'ko' && refusalInKorean) || guard.policyProblem),
     holdsLease,
     dataAgeMs: Object.fromEntries([

@@ -33,12 +33,6 @@ export function keyCap(key: string): Html | null {
   return key === '' ? null : html`<kbd aria-hidden="true">${key}</kbd>`;
 }
 
-/** Asks for the number of the incident before anything changes in a cluster. */
-export function confirmField(incidentId: string): Html {
-  const number = /\d+$/.exec(incidentId)?.[0] ?? incidentId;
-  return html`<label>${t`Type ${number} to approve`}<input required pattern="${number}" inputmode="numeric" autocomplete="off"></label>`;
-}
-
 export function reasonField(name = 'why'): Html {
   return html`<label>${t`Why? It is kept in the journal.`}<input name="${name}" required pattern=".*\S.*" maxlength="500" autocomplete="off"></label>`;
 }

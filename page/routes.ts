@@ -6,8 +6,6 @@ import { type AccessEnv, type AccessRules, checkAccess, refuseForeignPages, refu
 import { checkedBody, readJson } from '../api/body.ts';
 import { commandBytesMax, endpoints } from '../api/endpoints.ts';
 import type { ApiParts } from '../api/handler.ts';
-import { incidentOf } from '../api/handlers/commands.ts';
-import { listMoves } from '../api/handlers/proposals.ts';
 import { HttpProblem } from '../api/problems.ts';
 import type { Sessions } from '../api/sessions.ts';
 import { entityKinds } from '../model/entity.ts';
@@ -17,7 +15,7 @@ import { chartData } from './chart-data.ts';
 import { drawnOnce } from './drawn-once.ts';
 import { fileHandler, files } from './files.ts';
 import { arrivalPage, doorPage, type Shown, screenPage, type Visit } from './frame.ts';
-import { rehearsalHandler } from './rehearsal.ts';
+import { Proposing } from './proposing.ts';
 import { fleetScreen } from './screens/fleet.ts';
 import { forecastScreen } from './screens/forecast.ts';
 import { mapScreen } from './screens/map.ts';
@@ -80,10 +78,9 @@ export function pageRoutes(parts: ApiParts, rules: AccessRules, sessions: Sessio
         drawn.main === null ? 404 : 200,
       );
     });
-  app.get('/stories/:id/propose', guarded, mayRead, (context) => proposePage(parts, sessions, context));
-  const rehearse = rehearsalHandler(parts);
-  const mayRehearse = checkAccess(rules, endpoints.checkProposal.scope);
-  app.post('/stories/:id/rehearsal', guarded, mayRehearse, (context) => rehearse(context, spokenTo(context)));
+  const [proposing, mayRehearse] = [new Proposing(parts), checkAccess(rules, endpoints.checkProposal.scope)];
+  app.get('/stories/:id/propose', guarded, mayRead, (context) => proposePage(parts, sessions, proposing, context));
+  app.post('/stories/:id/rehearsal', guarded, mayRehearse, (context) => proposing.rehearse(context, spokenTo(context)));
   app.get('/page/series', guarded, mayRead, async (context) => {
     const { metric, ...entity } = checkedBody(seriesQuery, context.req.query());
     const spoken = spokenTo(context);
@@ -118,9 +115,9 @@ export function pageRoutes(parts: ApiParts, rules: AccessRules, sessions: Sessio
 }
 
 /** Drawn for each request, because only the agent can list the moves. */
-async function proposePage(parts: ApiParts, sessions: Sessions, context: Context<AccessEnv>): Promise<Response> {
-  const [spoken, id] = [spokenTo(context), incidentOf(parts.agent, context.req.param('id')!)];
-  const listed = await inLanguage(spoken, () => listMoves(parts.agent, context, id));
+async function proposePage(parts: ApiParts, sessions: Sessions, proposing: Proposing, context: Context<AccessEnv>): Promise<Response> {
+  const [spoken, id] = [spokenTo(context), context.req.param('id')!];
+  const listed = await proposing.moves(context, spoken);
   const screen: Screen = (scene) => proposeScreen(scene, listed);
   const page = () => screenPage(visitOf(parts, context), draw(parts, sessions, screen, id));
   return context.html(inLanguage(spoken, () => inTimeZone(zoneOf(context), page)));

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import type { Proposed } from '../api/responses.ts';
 import type { Command, CommandResult } from '../model/command.ts';
 import type { Move, ProposalResult } from '../model/proposal.ts';
 import { language, t } from '../model/words/language.ts';
@@ -14,7 +15,7 @@ interface Sent {
   readonly timeoutMs?: number;
 }
 
-type Answer = Partial<ProposalResult & { moves: Move[] } & Record<'message' | 'code' | 'detail' | 'hint', string>>;
+type Answer = Partial<Proposed & { moves: Move[] } & Record<'message' | 'code' | 'detail' | 'hint', string>>;
 
 export interface ApiPlace {
   /** Base address of the daemon; read anew on every attempt. */
@@ -81,7 +82,8 @@ export async function sendCommand(place: ApiPlace, command: Command, closing?: A
     const response = await send(place, sent, closing);
     const body = (await response.json()) as Answer;
     if (response.ok) {
-      const { message = t`done`, moves, steps } = body;
+      const { moves, steps, approver } = body;
+      const message = [body.message ?? t`done`, approver?.text ?? []].flat().join('; ');
       return { ok: true, message, ...(moves && { moves }), ...(steps && { proposed: body as ProposalResult }) };
     }
     return refused(body.code ?? 'FAILED', body.detail ?? t`the daemon answered ${response.status}`, body.hint ?? null);

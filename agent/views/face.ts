@@ -60,6 +60,8 @@ export interface AgentStatus {
   readonly slos: readonly SloStatus[];
   /** What hurts nobody today and will, a sentence each; absent where there is nothing. */
   readonly warnings?: readonly string[];
+  /** The policy has `approval.ownRequest`. */
+  readonly selfApproval?: true;
   readonly inFleet?: true;
   /** Null where the process is not limited, as in the simulator. */
   readonly own: OwnStatus | null;

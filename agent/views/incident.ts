@@ -15,7 +15,6 @@ import { type DecisionSummary, decisionSummary } from './decision.ts';
 import { type Chances, chancesOf } from './feedback.ts';
 import { type Mute, muteView, type NotificationView, notificationLines, notificationsView } from './notifications.ts';
 import { deedsOfPeople } from './people-did.ts';
-import { proposalView } from './proposal.ts';
 
 /** An incident in one row of a list. */
 export interface IncidentSummary {
@@ -164,8 +163,7 @@ export function diagnosisText(diagnosis: Diagnosis | Told<Diagnosis>): string {
 
 function decisionEntries(decision: Decision): TimelineEntry[] {
   const { id, plan, verdict, outcome } = decision;
-  const [label, summary] = [proposalView(plan)?.label, sentence(plan.summary)];
-  const entries = [{ atMs: plan.atMs, text: label ? `${id} ${label}: ${summary}` : t`${id} planned: ${summary}` }];
+  const entries = [{ atMs: plan.atMs, text: t`${id} planned: ${sentence(plan.summary)}` }];
   if (verdict !== null) {
     entries.push({
       atMs: verdict.atMs,

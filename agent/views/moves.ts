@@ -17,9 +17,9 @@ export function undoText({ reversible }: Move): string {
   return reversible ? t`can be undone` : t`cannot be undone`;
 }
 
-/** What the guard would answer, in words. */
+/** What the guard would answer, in words. It lets no proposal run without an approval. */
 export function effectText(effect: Move['effect']): string {
-  return { auto: t`runs without approval`, ask: t`needs approval`, deny: t`denied` }[effect];
+  return effect === 'deny' ? t`denied` : t`needs approval`;
 }
 
 const moveId = /^(A\d{1,3})(?::(.+))?$/is;
@@ -49,22 +49,11 @@ export function parseSteps(words: readonly string[], moves: readonly Move[]): Pa
   return { ok: true, steps };
 }
 
-/** Ids are places in a listing that changes with the cluster, so none may start an action that nobody reviews. */
-export function runsUnreviewed(words: readonly string[], moves: readonly Move[]): boolean {
-  const named = words.flatMap((word) => moveNamed(word, moves) ?? []);
-  return named.length > 0 && named.every(({ effect }) => effect === 'auto');
-}
-
-function moveNamed(word: string, moves: readonly Move[]): Move | undefined {
-  const id = moveId.exec(word)?.[1]?.toUpperCase();
-  return moves.find((move) => move.id === id);
-}
-
 /** A string says what is wrong. */
 function parseStep(word: string, moves: readonly Move[]): ProposedStep | string {
   const [, id, value] = moveId.exec(word) ?? [];
   if (id !== undefined) {
-    const move = moveNamed(word, moves);
+    const move = moves.find((one) => one.id === id.toUpperCase());
     return move === undefined ? t`there is no move ${id} among the ${moves.length} listed` : stepOf(move, value);
   }
   const [, action, rest] = /^([^:]+):(.*[^:])$/s.exec(word) ?? [];
@@ -93,7 +82,7 @@ export function resultLines({ steps, effect, reasons, rehearsal }: ProposalResul
   return [
     ...steps.map((step, index) => `${index + 1}. ${stepText(step)}${isFinal(step) ? ` (${t`cannot be undone`})` : ''}`),
     rehearsal.status === 'rehearsed' ? rehearsalText(rehearsal) : t`not rehearsed: ${rehearsal.why}`,
-    t`verdict: ${term(effect).toUpperCase()} (${effectText(effect)})`,
+    t`verdict: ${term(effect).toUpperCase()}`,
     ...reasons.map((reason) => `- ${reason}`),
   ];
 }

@@ -3,7 +3,6 @@ import { entityName, ofText } from '../../model/text.ts';
 import { t, term } from '../../model/words/language.ts';
 import type { Told } from '../../model/words/told.ts';
 import { toldFromMs } from '../guard/rehearsed.ts';
-import { isProposal } from './proposal.ts';
 
 /** Whether the twin expects the same loss with the plan as without it, to within its time step. */
 export function showsNoDifference(rehearsal: Rehearsal | Told<Rehearsal>): boolean {
@@ -13,7 +12,7 @@ export function showsNoDifference(rehearsal: Rehearsal | Told<Rehearsal>): boole
 /** What a plan rests on where its rehearsal gives an approver no reason. Null where the twin expects a gain. */
 export function reasonWithoutTwin(plan: Plan): string | null {
   const { rehearsal, cause } = plan;
-  if (isPage(plan) || isPlanned(plan) || isProposal(plan)) return null;
+  if (isPage(plan) || isPlanned(plan)) return null;
   if (rehearsal.status === 'rehearsed' && rehearsal.spared[1] >= toldFromMs) return null;
   const entity = entityName(cause.entity);
   if (isGeneric(plan))

@@ -5,37 +5,43 @@ import { type Told, told } from '../../model/words/told.ts';
 
 /** What an approver must know about a plan that no playbook made. */
 export interface ProposalView {
-  readonly origin: 'person' | 'mcp' | 'model';
+  readonly source: 'person' | 'mcp' | 'model';
   /** The id of the person or token, or the name of the model. */
   readonly by: string;
   /** Who proposed it, as a sentence. */
   readonly label: string;
   /** The proposer's own words. They are not checked, so no approval prompt or dialog shows them. */
   readonly reason: string | null;
-  /** That it was not rehearsed, and which steps cannot be undone. */
+  /** That it was not rehearsed, and which steps cannot be undone or have no checks. The plan's summary says the same. */
   readonly cautions: readonly string[];
 }
 
 type AnyPlan = Plan | Told<Plan>;
 
-export function isProposal(plan: AnyPlan): boolean {
-  return plan.origin === 'person';
+export function isProposal({ proposal }: AnyPlan): boolean {
+  return proposal !== undefined;
 }
 
 /** Undefined for a plan of a playbook. */
-export function proposalView(plan: AnyPlan): ProposalView | undefined {
-  if (!isProposal(plan)) return undefined;
-  const { origin, by, reason } = { origin: 'person' as ProposalView['origin'], by: '', reason: null };
+export function proposalView({ proposal, steps, rehearsal }: AnyPlan): ProposalView | undefined {
+  if (proposal === undefined) return undefined;
+  const { source, reason } = proposal;
+  const by = (source === 'model' ? proposal.model : proposal.by?.id) ?? '-';
   const label = {
     person: t`proposed by ${by}`,
     mcp: t`proposed by ${by}, an MCP client`,
     model: t`drafted by the language model ${by}`,
-  }[origin];
+  }[source];
+  const those = (which: (index: number) => boolean, say: (names: string) => string) => {
+    const names = steps.filter((_, index) => which(index)).map(({ action }) => actionName(action));
+    return names.length === 0 ? [] : [say(names.join(', '))];
+  };
   const cautions = [
-    ...(plan.rehearsal.status === 'rehearsed' ? [] : [t`not rehearsed`]),
-    ...plan.steps.flatMap(({ action, undo }) => (undo === null ? t`${actionName(action)} cannot be undone` : [])),
+    ...(rehearsal.status === 'rehearsed' ? [] : [t`not rehearsed`]),
+    ...those((index) => steps[index]!.undo === null, (names) => t`${names} cannot be undone`),
+    ...those((index) => proposal.steps[index]?.playbook === null, (names) => t`no playbook's checks cover ${names}`),
   ];
-  return told({ origin, by, label, reason, cautions });
+  return told({ source, by, label, reason, cautions });
 }
 
 /** For a view that has the field only where there is a proposal. */
@@ -46,9 +52,14 @@ export function proposalField(plan: AnyPlan): { readonly proposal?: ProposalView
 
 /** The reason in quotes, marked as the proposer's. */
 export function reasonLines(proposal: ProposalView | undefined): string[] {
-  const { origin, reason } = proposal ?? {};
+  const { source, reason } = proposal ?? {};
   if (!reason) return [];
-  return [origin === 'model' ? t`the model wrote, unverified: "${reason}"` : t`reason given, unverified: "${reason}"`];
+  return [source === 'model' ? t`the model wrote, unverified: "${reason}"` : t`reason given, unverified: "${reason}"`];
+}
+
+/** What the plan's summary leaves out: the name of the model, and the reason. */
+export function besideSummary(proposal: ProposalView | undefined): string[] {
+  return [...(proposal?.source === 'model' ? [proposal.label] : []), ...reasonLines(proposal)];
 }
 
 /** All of it, a line each; nothing for a plan of a playbook. */

@@ -130,10 +130,13 @@ export function personOf(context: Context<AccessEnv>): Person {
 
 const forbidden: ReadonlySet<string> = new Set(['APPROVAL_NOT_ALLOWED', 'APPROVAL_OWN_REQUEST', 'COMMAND_NOT_ALLOWED']);
 
+const invalidProposal = /^PROPOSAL_(STEP|ACTION|TARGET|VALUE|SIGNAL|REASON|NOT_APPLICABLE)/;
+
 /** Most refusals are conflicts with how things stand: another plan, a closed question, an earlier answer. */
 function statusOf(code: string): ProblemStatus {
   if (forbidden.has(code)) return 403;
-  if (['AGENT_STANDBY', 'STORE_UNREACHABLE', 'STOP_NOT_SHARED'].includes(code)) return 503;
-  if (code.endsWith('_INVALID')) return 422;
+  if (['AGENT_STANDBY', 'STORE_UNREACHABLE', 'STOP_NOT_SHARED', 'PROPOSAL_NO_INVENTORY'].includes(code)) return 503;
+  if (invalidProposal.test(code)) return 422;
+  if (code === 'PROPOSAL_RATE_LIMITED' || code === 'PROPOSAL_BUSY') return 429;
   return code.endsWith('_UNKNOWN') ? 404 : 409;
 }

@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Context } from 'hono';
+import { approverOf } from '../../agent/views/approver.ts';
+import { asAsked } from '../language.ts';
 import type { AgentFace } from '../../agent/views/face.ts';
 import type { CommandResult } from '../../model/command.ts';
 import type { IncidentId } from '../../model/entity.ts';
@@ -20,9 +22,7 @@ export function proposalHandlers({ agent }: ApiParts): Handlers<'moves' | 'check
   const drafts = new Map<string, Promise<Proposed>>();
   const propose = async (context: Context<AccessEnv>, id: string, proposal: Proposal, dryRun: boolean) => {
     const incidentId = incidentOf(agent, id);
-    return submit(context, { type: 'propose', incidentId, proposal, origin: originOf(context), dryRun }).then(
-      proposedOf,
-    );
+    return submit(context, { type: 'propose', incidentId, proposal, origin: originOf(context), dryRun }).then((result) => proposedOf(agent, context, result));
   };
   return {
     async moves({ context, id }) {
@@ -34,7 +34,7 @@ export function proposalHandlers({ agent }: ApiParts): Handlers<'moves' | 'check
       const t = lasting();
       const incidentId = incidentOf(agent, id);
       const key = `${personOf(context).id} ${incidentId} ${context.req.header('idempotency-key')}`;
-      const draft = drafts.get(key) ?? submit(context, { type: 'draft-plan', incidentId }).then(proposedOf);
+      const draft = drafts.get(key) ?? submit(context, { type: 'draft-plan', incidentId }).then((result) => proposedOf(agent, context, result));
       drafts.set(key, draft);
       if (drafts.size > draftsMax) drafts.delete(drafts.keys().next().value!);
       const result = await within(draftWaitMs, draft);
@@ -58,7 +58,11 @@ export function listMoves(
   });
 }
 
-const proposedOf = ({ proposed, message }: Accepted): Proposed => ({ ...proposed!, message });
+function proposedOf(agent: AgentFace, context: Context<AccessEnv>, { proposed, message }: Accepted): Proposed {
+  const { liveGroups } = context.get('caller')!;
+  const caller = { person: personOf(context), ...(liveGroups && { liveGroups }) };
+  return { ...proposed!, message, approver: asAsked(context, () => approverOf(agent, proposed!, caller)) };
+}
 
 /** Who proposes, as far as the approval is concerned. */
 function originOf(_context: Context<AccessEnv>): 'person' | 'mcp' {

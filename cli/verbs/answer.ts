@@ -1,6 +1,5 @@
 import type { ApprovalView } from '../../agent/views/approvals.ts';
 import type { DecisionView } from '../../agent/views/decision.ts';
-import { approvalCautions } from '../../agent/views/proposal.ts';
 import type { Config } from '../../config/config.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import { durationText } from '../../model/text.ts';
@@ -121,7 +120,6 @@ function questionText(question: ApprovalView): string {
   return [
     t`${question.id} for ${question.incidentId}: ${question.summary}`,
     ...question.does.map((step) => t`  does     ${step}`),
-    ...approvalCautions(question.proposal).map((text) => t`  note     ${text}`),
     ...(question.planReason ? [t`  reason   ${question.planReason}`] : []),
     t`  risk     ${term(question.risk)}`,
     t`  asks     ${question.rule ?? '-'}: ${question.why ?? '-'}`,

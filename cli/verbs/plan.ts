@@ -2,7 +2,6 @@ import {
   effectText,
   parseSteps,
   resultLines,
-  runsUnreviewed,
   stepOf,
   stepText,
   undoText,
@@ -39,7 +38,6 @@ export async function propose(io: Io, args: readonly string[], options: Options)
   if (!parsed.ok) throw usageError('--step', parsed.message, listing);
   const body = { steps: parsed.steps, reason: textOption(options, 'why') };
   const command = proposeCommand(id, body.steps, body.reason);
-  if (!isDryRun && runsUnreviewed(words, moves)) await confirm(io, body.steps, command);
   const path = `/v1/incidents/${id}/proposals${isDryRun ? '/check' : ''}`;
   return report(io, id, (await awaitDaemon(config, path, body)) as Proposed, moves, command);
 }
@@ -96,24 +94,19 @@ function proposeCommand(id: IncidentId, steps: readonly ProposedStep[], reason: 
   return `homeostat plan propose ${id} ${shellQuote(flags)}`;
 }
 
-async function confirm(io: Io, steps: readonly ProposedStep[], command: string): Promise<void> {
-  const message = t`${steps.map(stepText).join(t`, then `)} may run without approval, and the ids of moves can change`;
-  if (io.ask === null) throw usageError('--step', message, t`name the steps in full: ${command}`);
-  io.log(message);
-  if ((await io.ask(t`Type ${'yes'} to propose it: `)) !== 'yes')
-    throw usageError('answer', t`not proposed`, t`nothing was sent`);
-}
-
 /** @param afterDryRun the command that proposes the same plan */
 function report(io: Io, id: IncidentId, result: Proposed, moves: readonly Move[], afterDryRun: string): number {
-  const { decisionId, effect, message } = result;
-  const next = {
-    deny: `homeostat plan moves ${id}`,
-    ask: decisionId === null ? afterDryRun : `homeostat approve ${decisionId}`,
-    auto: decisionId === null ? afterDryRun : `homeostat why ${decisionId}`,
-  }[effect];
-  const lines = resultLines(result, moves).map((line) => `  ${line}`);
+  const { decisionId, effect, message, approver } = result;
+  const lines = [...resultLines(result, moves), ...(approver ? [approver.text] : [])].map((line) => `  ${line}`);
+  const next = effect === 'deny' ? `homeostat plan moves ${id}` : nextCommand(result, afterDryRun);
   print(io, result, () => [message, ...lines, t`next: ${next}`].join('\n'));
   if (effect === 'deny') return exitCodes.denied;
   return effect === 'ask' && decisionId !== null ? exitCodes.waiting : exitCodes.done;
+}
+
+function nextCommand({ decisionId, approver }: Proposed, afterDryRun: string): string {
+  if (decisionId === null) return afterDryRun;
+  if (approver === null) return `homeostat why ${decisionId}`;
+  const approve = `homeostat approve ${decisionId}`;
+  return approver.callerMayApprove ? approve : t`ask an approver to run ${approve}`;
 }

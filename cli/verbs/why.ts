@@ -1,7 +1,7 @@
 import { heldText } from '../../agent/views/amounts.ts';
 import { type DecisionView, decisionView } from '../../agent/views/decision.ts';
 import { outcomeText, rehearsalText } from '../../agent/views/line.ts';
-import { proposalLines } from '../../agent/views/proposal.ts';
+import { besideSummary } from '../../agent/views/proposal.ts';
 import { noIncident } from '../../model/entity.ts';
 import type { Rehearsal } from '../../model/plan.ts';
 import { actionName, clockTime, countedText, dateTimeText, percentText } from '../../model/text.ts';
@@ -38,7 +38,7 @@ export function decisionText(view: DecisionView): string {
       t`${term(plan.cause.kind)} of ${plan.cause.entity.kind}/${plan.cause.entity.id}, confidence ${plan.cause.confidence.toFixed(2)}, ${countedText(plan.cause.signals, 'signal')}`,
     ],
     [t`plan`, t`${plan.playbook}, revision ${plan.revision}, hash ${plan.planHash.slice(0, 12)}: ${plan.summary}`],
-    ...proposalLines(view.proposal).map((text, index): [string, string] => [index === 0 ? t`proposal` : '', text]),
+    ...besideSummary(view.proposal).map((text, index): [string, string] => [index === 0 ? t`proposal` : '', text]),
     ...plan.steps.map((step): [string, string] => [t`does`, actionName(step.action)]),
     [t`touches`, touchesText(view)],
     [

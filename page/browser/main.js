@@ -56,7 +56,8 @@ async function post(path, fields, key) {
   });
   const { detail = response.status, hint, ...answer } = await response.json();
   const whyNot = response.ok ? '' : [detail, hint].filter(Boolean).join(' · ');
-  return { ...answer, whyNot, isPending: response.status === 202 };
+  const message = [answer.message, answer.approver?.text].filter(Boolean).join(' · ');
+  return { ...answer, message, whyNot, isPending: response.status === 202 };
 }
 
 /** A draft takes minutes, so it is waited for in the background. @param {string} path @param {object} fields */

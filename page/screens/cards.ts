@@ -13,7 +13,7 @@ import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { actionName, clockTime } from '../../model/text.ts';
 import { phrase, t, term, translated } from '../../model/words/language.ts';
-import { confirmField, dialogButton, keyCap, reasonField } from '../dialog.ts';
+import { dialogButton, keyCap, reasonField } from '../dialog.ts';
 import { comingUp } from './forecast.ts';
 import { calmDuration, list, type Scene, storyLink } from './screen.ts';
 
@@ -143,9 +143,11 @@ function answerButtons(
   { id, incidentId, planHash, does, risk, rule, why, proposal }: ApprovalView,
   key: (letter: string) => string,
 ): Html[] {
+  const number = /\d+$/.exec(incidentId)?.[0] ?? incidentId;
   const path = `/v1/approvals/${id}/answer`;
   const plan = html`${stepList(does)}${list(approvalCautions(proposal))}<p>${t`Risk: ${term(risk)}.`} ${t`The rule ${rule} requires approval: ${why}`}</p>
 <p><small>${t`Your answer holds for plan ${planHash.slice(0, 6)} of ${id} alone. If the plan or a check changes, it is withdrawn.`}</small></p>`;
+  const typed = html`<label>${t`Type ${number} to approve`}<input required pattern="${number}" inputmode="numeric" autocomplete="off"></label>`;
   return [
     dialogButton({
       id: `approve-${id}-${planHash}`,
@@ -153,7 +155,7 @@ function answerButtons(
       key: key('A'),
       isMain: true,
       asks: t`${incidentId}: may the agent do this?`,
-      body: html`${plan}${confirmField(incidentId)}`,
+      body: html`${plan}${typed}`,
       path,
       sends: { answer: 'approve', planHash },
     }),

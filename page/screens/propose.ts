@@ -4,7 +4,7 @@ import type { CommandResult } from '../../model/command.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { type Move, type ProposalResult, proposalStepsMax } from '../../model/proposal.ts';
 import { t, term } from '../../model/words/language.ts';
-import { confirmField, dialogButton, dialogForm, reasonField } from '../dialog.ts';
+import { dialogButton, dialogForm, reasonField } from '../dialog.ts';
 import { needCard } from './cards.ts';
 import { headline, list, type Scene, section, storyLink } from './screen.ts';
 
@@ -67,7 +67,7 @@ export function rehearsalDialog(id: IncidentId, result: ProposalResult, moves: r
   return dialogForm({
     verb: t`Propose`,
     asks: t`${id}: propose this plan?`,
-    body: html`${body}${steps}${reasonField('reason')}${result.effect === 'auto' ? confirmField(id) : null}`,
+    body: html`${body}${steps}${reasonField('reason')}`,
     path: `/v1/incidents/${id}/proposals`,
   });
 }

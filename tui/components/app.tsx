@@ -62,7 +62,7 @@ export function App({ source, theme, look }: AppProps) {
         const tell = (progress: Progress | Error) => show(reduceProgress(ui.current, number, progress));
         source.ask(question, number > 1, tell).catch(tell);
       }
-      if (effect?.type === 'submit') {
+      if (effect?.type === 'submit' || effect?.type === 'query') {
         void source.submit(effect.command).then((result) => show(reduceAnswer(ui.current, result, effect.command)));
       }
     }

@@ -117,8 +117,7 @@ function chooseKey(dialog: Dialog, key: string): DialogStep {
   if (key !== 'enter') return { dialog, command: null };
   if (dialog.focus === 0) return { dialog: null, command: null };
   if (dialog.kind === 'own' || dialog.kind === 'draft') return send(dialog, '');
-  const runs = dialog.buttons[dialog.focus] === 'Approve' || dialog.rehearsed?.effect === 'auto';
-  const wants = runs ? 'number' : 'reason';
+  const wants = dialog.buttons[dialog.focus] === 'Approve' ? 'number' : 'reason';
   return { dialog: { ...dialog, typing: { wants, text: '' }, error: null }, command: null };
 }
 
@@ -170,7 +169,7 @@ function commandOf({ kind, question, incidentId, buttons, focus, rehearsed }: Di
       return { type: buttons[focus] === muteButtons.mute ? 'mute' : 'silence', ...about, forMs: mutedMs };
     }
     case 'propose': {
-      const proposal = { steps: rehearsed!.steps, clears: null, reason: rehearsed!.effect === 'auto' ? null : text };
+      const proposal = { steps: rehearsed!.steps, clears: null, reason: text };
       return { type: 'propose', incidentId: incidentId!, proposal, origin: 'person', dryRun: false };
     }
     case 'draft':

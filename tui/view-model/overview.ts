@@ -78,7 +78,7 @@ function needsYouPanel({ needsYou }: Overview): Panel {
 
 function proposalTag(proposal: ProposalView | undefined): string {
   if (proposal === undefined) return '';
-  return proposal.origin === 'model' ? `[${t`model draft`}] ` : `[${proposal.by}] `;
+  return proposal.source === 'model' ? `[${t`model draft`}] ` : `[${proposal.by}] `;
 }
 
 function incidentsPanel(incidents: readonly IncidentSummary[], picture: Picture, glyphs: Glyphs): Panel {

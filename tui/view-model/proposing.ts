@@ -17,7 +17,7 @@ import { goTo, type MovePicker, type UiState } from './ui-state.ts';
 export function openMoves(ui: UiState, incidentId: IncidentId): Reduced {
   const picker = { incidentId, moves: null, picked: [], values: {} };
   const next = { ...goTo(ui, { screen: 'moves', id: incidentId }), picker, selected: { ...ui.selected, moves: '' } };
-  return { ui: next, effect: { type: 'submit', command: { type: 'list-moves', incidentId } } };
+  return { ui: next, effect: { type: 'query', command: { type: 'list-moves', incidentId } } };
 }
 
 /** Adds the move to the plan, or takes it out. */
@@ -40,7 +40,7 @@ export function rehearse(ui: UiState, picker: MovePicker, focusedId: string | un
   if (steps.length === 0) return { ui, effect: null };
   const proposal = { steps, clears: null, reason: null };
   const command = { type: 'propose', incidentId: picker.incidentId, proposal, origin: 'person', dryRun: true } as const;
-  return { ui: { ...ui, notice: t`rehearsing ...` }, effect: { type: 'submit', command } };
+  return { ui: { ...ui, notice: t`rehearsing ...` }, effect: { type: 'query', command } };
 }
 
 /** The answer can come late: it never replaces an open dialog, and never changes a screen that the person has moved on to. */

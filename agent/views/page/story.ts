@@ -11,7 +11,7 @@ import { type IncidentView, incidentView } from '../incident.ts';
 import { notificationLines } from '../notifications.ts';
 import { deedsOfPeople } from '../people-did.ts';
 import { causeText, doneText } from '../plain-words.ts';
-import { proposalLines } from '../proposal.ts';
+import { besideSummary, proposalLines } from '../proposal.ts';
 import { type Html, html } from './html.ts';
 import type { Tone } from './line-picture.ts';
 import type { TimelineRow } from './timeline.ts';
@@ -96,9 +96,9 @@ function noticedMoments({ incident: { openedAtMs, title }, diagnosis }: Incident
 function momentsOf(decision: DecisionView): Moment[] {
   const { id, plan, actions, outcome, state, verdict } = decision;
   const rule = verdict === null ? null : html`${t`by the rule`} <code>${verdict.rule}</code>: ${verdict.why}`;
-  const proposal = proposalLines(decision.proposal).join('; ');
-  const source = html`<small>${id}${proposal && `, ${proposal}`}</small>`;
   const done = actions.filter(({ purpose }) => purpose === 'apply');
+  const proposal = (done.length === 0 ? besideSummary : proposalLines)(decision.proposal).join('; ');
+  const source = html`<small>${id}${proposal && `, ${proposal}`}</small>`;
   if (done.length === 0) {
     const text = html`${plan.summary}${rule === null ? null : html`, ${rule}`} ${source}`;
     return [
