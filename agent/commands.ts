@@ -72,6 +72,9 @@ function remember(answered: Map<string, Result>, key: string, result: Result): v
 function refuseByRole(agent: CommandScope, { command, person, liveGroups }: CommandRequest): Result | null {
   const role = roleOfPerson(person, agent.guard.policy, liveGroups);
   if (command.type === 'answer' || mayCommand(role, command.type)) return null;
+  // Neither runs anything: a program's proposal always waits for an approver. The token's scope is its only grant, because
+  // the role `operator` would also let it pause and silence.
+  if (command.type === 'propose' && (command.dryRun || command.origin === 'mcp')) return null;
   const message = stated('may-not-command', { person: person.id, role, command: command.type });
   return { ok: false, code: 'COMMAND_NOT_ALLOWED', message, hint: stated('see-people') };
 }

@@ -59,7 +59,7 @@ export function decisionBrief({ plan, verdict, approval, actions, ...view }: Dec
 }
 
 export function proposalBrief(result: ProposalResult): object {
-  return { message: proposalMessage(result), ...result };
+  return { message: proposalMessage(result), ...pick(result, 'decisionId', 'effect', 'steps', 'reasons', 'rehearsal') };
 }
 
 function proposalMessage({ decisionId, effect }: ProposalResult): string {
