@@ -37,7 +37,7 @@ export function proposalHandlers({ agent }: ApiParts): Handlers<'moves' | 'check
       const draft = drafts.get(key) ?? submit(context, { type: 'draft-plan', incidentId }).then((result) => proposedOf(agent, context, result));
       drafts.set(key, draft);
       if (drafts.size > draftsMax) drafts.delete(drafts.keys().next().value!);
-      const result = await within(draftWaitMs, draft);
+      const result = await within(waitMsOf(context), draft);
       return result ?? context.json({ message: t`the model is drafting a plan for ${incidentId}` }, 202);
     },
   };
@@ -67,6 +67,12 @@ function proposedOf(agent: AgentFace, context: Context<AccessEnv>, { proposed, m
 /** Who proposes, as far as the approval is concerned. */
 function originOf(_context: Context<AccessEnv>): 'person' | 'mcp' {
   return 'person';
+}
+
+/** A client may ask for less with `Prefer: wait=SECONDS` (RFC 7240, 4.3). */
+function waitMsOf(context: Context): number {
+  const seconds = /\bwait=(\d+)/.exec(context.req.header('prefer') ?? '')?.[1];
+  return seconds === undefined ? draftWaitMs : Math.min(draftWaitMs, Number(seconds) * 1_000);
 }
 
 /** Null if the work takes longer; it goes on. */

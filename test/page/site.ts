@@ -30,8 +30,17 @@ export async function startSite({ scenario = 'leak', amend = (policy: string) =>
   const pass = (ms: number) => run.advanceTo(run.nowMs() + ms);
   pass(20_000);
   const submit: AgentFace['submit'] = (request) => {
-    setImmediate(pass, 1);
-    return run.face.submit(request);
+    let isAnswered = false;
+    // A proposal is answered only after its rehearsal.
+    const step = () => {
+      if (isAnswered) return;
+      pass(1);
+      setImmediate(step);
+    };
+    setImmediate(step);
+    return run.face.submit(request).finally(() => {
+      isAnswered = true;
+    });
   };
   const provider = await startProvider();
   const oidc = {

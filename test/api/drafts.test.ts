@@ -1,0 +1,63 @@
+import { afterEach, expect, test } from 'vitest';
+import { awaitDaemon } from '../../cli/daemon.ts';
+import type { CommandResult } from '../../model/command.ts';
+import { sendCommand } from '../../tui/api-client.ts';
+import { fakeAgent, type ServedApi, serveApi } from './fixture.ts';
+
+let api: ServedApi;
+afterEach(() => api.close());
+
+const rehearsal = { status: 'none', why: 'no twin' } as const;
+const drafted: CommandResult = {
+  ok: true,
+  message: 'D-1 is waiting for approval',
+  proposed: { decisionId: 'D-1', effect: 'ask', steps: [], rehearsal, reasons: [] },
+};
+
+/** An agent whose model answers when the test says so. */
+async function serveSlowModel() {
+  const [agent, reply] = [fakeAgent(), Promise.withResolvers<CommandResult>()];
+  const submit: typeof agent.submit = (request) => agent.submit(request).then(() => reply.promise);
+  api = await serveApi({ agent: { ...agent, submit } });
+  return reply.resolve;
+}
+
+const ask = (key: string) => api.post('/v1/incidents/INC-0001/drafts', {}, { 'idempotency-key': key, prefer: 'wait=0' });
+
+test('a slow draft is answered with 202 until it is there, and the model is asked once', async () => {
+  const finish = await serveSlowModel();
+  expect([(await ask('a')).status, (await ask('a')).status]).toEqual([202, 202]);
+  finish(drafted);
+  expect(await (await ask('a')).json()).toMatchObject({ decisionId: 'D-1', effect: 'ask' });
+  expect(api.agent.submitted.map(({ command }) => command)).toEqual([{ type: 'draft-plan', incidentId: 'INC-0001' }]);
+});
+
+test('a draft that fails after a 202 is reported with its code', async () => {
+  const finish = await serveSlowModel();
+  await ask('a');
+  finish({ ok: false, code: 'DRAFT_INVALID', message: 'no valid draft after 3 attempts', hint: null });
+  const answer = await ask('a');
+  expect([answer.status, await answer.json()]).toMatchObject([409, { code: 'DRAFT_INVALID' }]);
+});
+
+test.each(['cli', 'tui'])('the %s repeats its request until the draft is there', async (client) => {
+  const finish = await serveSlowModel();
+  const [real, statuses] = [globalThis.fetch, [] as number[]];
+  // The real request, without the daemon's wait.
+  globalThis.fetch = async (url, sent) => {
+    const answer = await real(url, { ...sent, headers: { ...sent?.headers, prefer: 'wait=0' } });
+    if (statuses.push(answer.status) === 2) finish(drafted);
+    return answer;
+  };
+  const config = { ...api.config, api: { ...api.config.api, port: Number(new URL(api.url).port) } };
+  const place = { address: () => api.url, token: () => api.token.secret };
+  const result = await (client === 'cli'
+    ? awaitDaemon(config, '/v1/incidents/INC-0001/drafts', {})
+    : sendCommand(place, { type: 'draft-plan', incidentId: 'INC-0001' })
+  ).finally(() => {
+    globalThis.fetch = real;
+  });
+  expect(statuses).toEqual([202, 202, 200]);
+  expect(result).toMatchObject({ message: expect.stringContaining('D-1 is waiting') });
+  expect(api.agent.submitted).toHaveLength(1);
+});

@@ -1,0 +1,121 @@
+import { copyFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { readTokens, tokenFile } from '../../api/tokens.ts';
+import { sendCommand } from '../../tui/api-client.ts';
+import type { Picture } from '../../tui/view-model/picture.ts';
+import { reduceAnswer, reduceKey } from '../../tui/view-model/reduce.ts';
+import { initialUi } from '../../tui/view-model/ui-state.ts';
+import { type Bench, createBench } from '../cli/fixture.ts';
+import { recordedPicture, screenText, viewOf } from '../tui/pictures.ts';
+import { ownConnection, type Site, startSite } from './site.ts';
+
+/* The CLI, the web UI and the TUI on one real agent, in order. The rules' D-1 waits from the start. */
+
+let site: Site;
+let bench: Bench;
+beforeAll(async () => {
+  site = await startSite({ scenario: 'crash' });
+  site.question();
+  bench = createBench();
+  copyFileSync(tokenFile(site.folder), tokenFile(bench.folder));
+  const api = `api: { port: ${new URL(site.url).port} }`;
+  bench.write('homeostat.yaml', `{ version: 1, cluster: { id: lab }, stateDir: ., integrations: [{ kind: sim }], ${api} }`);
+}, 120_000);
+afterAll(async () => {
+  await bench.remove();
+  await site[Symbol.asyncDispose]();
+});
+
+const read = async (path: string) => (await fetch(site.url + path, { headers: ownConnection })).text();
+const scale = { action: 'workload.scale', target: 'workload/worker', value: '+1' };
+
+test('the CLI lists and completes moves, and a dry run records nothing', async () => {
+  const { moves } = JSON.parse((await bench.run('plan moves 1 -o json')).stdout);
+  expect(moves[0]).toMatchObject({ id: 'A1', target: 'instance/worker-3', effect: 'ask' });
+  expect((await bench.run('__complete bash plan propose 1 --step A')).stdout).toMatch(/^A1\tinstance\./);
+  const dry = await bench.run('plan propose 1 --step A1 --dry-run');
+  expect(dry.exitCode).toBe(0);
+  expect(dry.stdout).toContain(`next: homeostat plan propose INC-0001 --step ${moves[0].action}:instance/worker-3`);
+  expect(site.knowledge.decisions.size).toBe(1);
+});
+
+test.each([
+  ['plan propose 1', 2, '--step is missing'],
+  ['plan propose 1 --step A99', 2, 'no move A99'],
+  ['plan propose 1 --step workload.scale:wroker:+1', 2, 'worker'],
+  ['plan propose 1 --step workload.scale:worker:lots', 2, 'valid values'],
+  ['plan propose 9 --step A1', 3, 'INC-0009'],
+  ['plan propose 1 --step instance.stop:broker-1 --dry-run', 5, 'DENY'],
+  ['plan draft 1', 1, 'llm'],
+])('%s exits with %i', async (line, code, words) => {
+  const { exitCode, stdout, stderr } = await bench.run(line);
+  expect([exitCode, stdout + stderr]).toEqual([code, expect.stringContaining(words)]);
+});
+
+test('a proposal exits with 6, and approving its incident lists both decisions', async () => {
+  const { exitCode, stdout } = await bench.run('plan propose 1 --step workload.scale:worker:+1 --why "<b>trust me" -o json');
+  expect([exitCode, JSON.parse(stdout)]).toMatchObject([
+    6,
+    { decisionId: 'D-2', effect: 'ask', rehearsal: { status: expect.any(String) }, approver: { callerMayApprove: false } },
+  ]);
+  const ambiguous = await bench.run('approve INC-1');
+  expect([ambiguous.exitCode, ambiguous.stderr]).toEqual([2, expect.stringMatching(/approve D-1.*approve D-2.*token:local/s)]);
+  expect((await bench.run('why D-2')).stdout).toMatch(/Proposed by token:local.*unverified: "<b>trust me"/s);
+  expect((await bench.run('incident show 1')).stdout).toMatch(/WAITING FOR APPROVAL.*D-1.*D-2.*proposed by token:local/s);
+});
+
+test('the web UI has a card for each decision, with the reason escaped and outside the dialogs', async () => {
+  const page = await read('/stories/INC-0001');
+  expect(page.match(/id="need-D-\d"/g)).toEqual(['id="need-D-1"', 'id="need-D-2"']);
+  expect(page).toContain('&lt;b&gt;trust me');
+  const dialogs = page.match(/<template.*?<\/template>/gs)!.join('');
+  expect(dialogs).toContain('proposed by token:local');
+  expect(dialogs).not.toContain('trust me');
+});
+
+test('the web UI rehearses only for a caller of its own origin', async () => {
+  const [path, body] = ['/stories/INC-0001/rehearsal', { steps: [scale] }];
+  expect(await (await site.asToken(path, body)).text()).toContain('/v1/incidents/INC-0001/proposals');
+  expect((await site.asToken(path, body, { origin: 'http://elsewhere.example' })).status).toBe(403);
+  expect((await site.asToken(path, body, { authorization: '' })).status).toBe(401);
+});
+
+/** The reducer and the TUI's client against the site. Returns a function that presses keys and returns the screen. */
+function openTui() {
+  const known = readTokens(site.folder);
+  const place = { address: () => site.url, token: () => (known.ok ? known.tokens[0]!.secret : null) };
+  const [recorded, view] = [recordedPicture(), viewOf()];
+  const nowMs = [...site.knowledge.decisions.values()].at(-1)!.plan.atMs + 1_000;
+  const picture: Picture = { ...recorded, knowledge: site.knowledge, rows: [], nowMs };
+  let ui = initialUi();
+  return async (...keys: string[]) => {
+    for (const key of keys) {
+      const { ui: next, effect } = reduceKey(ui, key, picture, view);
+      const command = effect?.type === 'submit' || effect?.type === 'query' ? effect.command : null;
+      ui = command === null ? next : reduceAnswer(next, await sendCommand(place, command), command);
+    }
+    return screenText(picture, ui, view);
+  };
+}
+
+test('the TUI answers the decision of the selected row, and shows the other one', async () => {
+  const press = openTui();
+  const dialog = await press('j', 'a');
+  expect(dialog).toMatch(/also open \(n\): D-1.*proposed by token:local.*of D-2/s);
+  expect(await press('esc', 'n', 'a')).toMatch(/also open \(n\): D-2.*of D-1/s);
+});
+
+test('the TUI proposes the picked move with its chosen value, after showing the verdict', async () => {
+  const press = openTui();
+  expect(await press('p', '/', ...'workload.scale', 'enter', 'v', 'enter', 'p')).toMatch(/verdict: ASK.*\[> Not now <\]/s);
+  expect(site.knowledge.decisions.size).toBe(2);
+  expect(await press('tab', 'enter', ...'more', 'enter')).toContain('D-3 is waiting for approval');
+  const [step] = site.knowledge.decisions.get('D-3')!.plan.proposal!.steps;
+  expect(step).toMatchObject({ action: 'workload.scale', value: '+2' });
+});
+
+test('the TUI mutes an incident, and the web UI then offers to unmute it', async () => {
+  await openTui()('M', 'tab', 'enter', ...'known', 'enter');
+  expect(site.knowledge.controls.at(-1)).toMatchObject({ event: 'muted', person: { via: 'tui' } });
+  expect(await read('/stories/INC-0001')).toContain('/v1/incidents/INC-0001/unmute');
+});
