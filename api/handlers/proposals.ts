@@ -38,7 +38,7 @@ export function proposalHandlers({ agent }: ApiParts): Handlers<'moves' | 'check
       const draft = drafts.get(key) ?? submit(context, { type: 'draft-plan', incidentId }).then((result) => proposedOf(agent, context, result));
       drafts.set(key, draft);
       if (drafts.size > draftsMax) drafts.delete(drafts.keys().next().value!);
-      const result = await within(draftWaitMs, draft);
+      const result = await within(waitMsOf(context), draft);
       return result ?? context.json({ message: t`the model is drafting a plan for ${incidentId}` }, 202);
     },
   };
@@ -68,6 +68,12 @@ function proposedOf(agent: AgentFace, context: Context<AccessEnv>, { proposed, m
 /** A caller that cannot approve counts as a program. That covers MCP, where `checkAccess` admits no other. */
 function originOf(context: Context<AccessEnv>): 'person' | 'mcp' {
   return canApprove(context.get('caller')!) ? 'person' : 'mcp';
+}
+
+/** A client may ask for less with `Prefer: wait=SECONDS` (RFC 7240, 4.3). */
+function waitMsOf(context: Context): number {
+  const seconds = /\bwait=(\d+)/.exec(context.req.header('prefer') ?? '')?.[1];
+  return seconds === undefined ? draftWaitMs : Math.min(draftWaitMs, Number(seconds) * 1_000);
 }
 
 /** Null if the work takes longer; it goes on. */
