@@ -34,6 +34,12 @@ const campaigns: readonly Campaign[] = [
   { name: 'incidents that need no token', command: ['npm', 'run', '-s', 'campaign:tokens'] },
   { name: 'mutated input of parsers', command: ['npm', 'run', '-s', 'campaign:parsers', '--', '--count', '50000000'] },
   { name: 'every reply of the adviser', command: ['npm', 'run', '-s', 'campaign:advice', '--', '--all'] },
+  {
+    name: 'random and hostile proposals',
+    command: ['npm', 'run', '-s', 'campaign:proposals', '--', '--count', '10000'],
+  },
+  { name: 'reach of the offered moves', command: ['npm', 'run', '-s', 'campaign:reach', '--', '--all'] },
+  { name: 'baselines of drafts', command: ['npm', 'run', '-s', 'draft', '--', '--model', 'none'] },
   { name: 'mutated approvals', command: ['npm', 'run', '-s', 'campaign:approvals', '--', '--count', '100000'] },
   { name: 'failing steps and undo', command: ['npm', 'run', '-s', 'campaign:undo', '--', '--count', '50'] },
   { name: 'agent and people', command: ['npm', 'run', '-s', 'campaign:interleavings', '--', '--count', '100000'] },

@@ -1,10 +1,11 @@
 import { z } from 'zod';
 import { type Proposal, proposalStepsMax } from '../../../model/proposal.ts';
+import { replyJson, withoutReasoning } from '../../../model/reply-json.ts';
 import { redactText } from '../../knowledge/redact.ts';
 import type { ModelRequest } from '../../ports.ts';
 import type { AdviceOptions } from '../advise/advise.ts';
 import { systemPrompt } from '../advise/prompt.ts';
-import { parseJson, replyMax } from '../advise/reply.ts';
+import { replyMax } from '../advise/reply.ts';
 import type { AskedDraft, DraftQuestion } from './draft-question.ts';
 
 const reasonMax = 400;
@@ -49,7 +50,8 @@ export type DraftReply = z.output<typeof replyShape>;
 
 /** A reply that names only what was offered, or the code of what is wrong with it. It depends on nothing but its arguments. */
 export function checkDraftReply(text: string, question: DraftQuestion): DraftReply | { readonly error: string } {
-  const value = text.length > replyMax ? undefined : parseJson(text);
+  const said = withoutReasoning(text);
+  const value = said.length > replyMax ? undefined : replyJson(said);
   if (value === undefined) return { error: 'REPLY_NOT_JSON' };
   const parsed = replyShape.safeParse(value);
   if (!parsed.success) return { error: 'REPLY_SHAPE' };

@@ -2,6 +2,7 @@ import type { Person } from '../../../model/approval.ts';
 import type { IncidentId } from '../../../model/entity.ts';
 import type { Plan } from '../../../model/plan.ts';
 import type { Advice } from '../../../model/record.ts';
+import { withoutReasoning } from '../../../model/reply-json.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
 import type { CoreInput } from '../../core.ts';
 import { decideBriefly } from '../../guard/decide.ts';
@@ -85,7 +86,9 @@ export function takeDrafts(agent: ProposalScope, log: StepLog, nowMs: number, in
     const input = inputs.filter((one) => one.type === 'drafted').find(({ requestId }) => requestId === draft.requestId);
     if (input === undefined && nowMs < draft.dueAtMs) continue;
     drafting.delete(incidentId);
-    const answer = input?.answer ?? { ok: false, code: 'TIMEOUT', message: '', model: 'none' };
+    const given = input?.answer ?? { ok: false, code: 'TIMEOUT', message: '', model: 'none' };
+    // Long reasoning would push the reply out of the transcript, which is bounded.
+    const answer = given.ok ? { ...given, reply: withoutReasoning(given.reply) } : given;
     const refused = takeReply(agent, log, incidentId, draft, answer, nowMs);
     if (refused !== null) answerLater(agent, draft.caller, refused, true);
   }

@@ -50,7 +50,7 @@ test('a draft is corrected after its errors, is labelled, waits for an approval 
   const { run, requests, incidentId, draft } = drafting([
     () => 'restart it',
     () => replyOf(['A99']),
-    choose('instance.restart'),
+    (question) => `<think>{ not this }</think>Here it is: ${choose('instance.restart')(question)}`,
   ]);
   expect(draft()).toMatchObject({ proposed: { decisionId: 'D-1', effect: 'ask' } });
   expect(JSON.parse(requests[2]!.user).errors).toEqual([{ code: 'REPLY_NOT_JSON' }, { code: 'STEP_NOT_OFFERED' }]);

@@ -1,0 +1,138 @@
+/**
+ * `npm run -s draft -- [--model none|NAME] [--seed N] [--time 10m] [-o json] [SCENARIO...]`: SLO time lost in the simulator when every
+ * draft is approved at once, beside doing nothing and a random valid draft. No playbook is triggered.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { chatModel } from '../../adviser/chat-model.ts';
+import type { DraftQuestion } from '../../agent/plan/proposals/draft-question.ts';
+import type { ModelAnswer, ModelRequest } from '../../agent/ports.ts';
+import { runWithoutAgent } from '../../chaos/suite/baseline.ts';
+import { parseDurationMs } from '../../config/units.ts';
+import { packageRoot } from '../../daemon/files.ts';
+import { RandomStream } from '../../kernel/random.ts';
+import { draftOptions, Proposing, untriggered } from '../../test/campaign/proposing.ts';
+import { builtInScenario } from '../../test/investigations/simulated.ts';
+
+/** One scenario per kind of remediation. */
+const usual = [
+  'worker-crash',
+  'worker-hang',
+  'partition-worker',
+  'load-surge',
+  'bad-deploy',
+  'slow-node-creeping',
+  'poison-message',
+  'retry-storm',
+];
+
+function refuse(why: string): never {
+  console.error(why);
+  process.exit(2);
+}
+
+const { OPENAI_BASE_URL: baseUrl = '', OPENAI_MODEL = '', OPENAI_API_KEY: apiKey = 'none' } = process.env;
+const { values, positionals } = readArguments();
+const { model, output } = values;
+const [seed, timeoutMs] = [Number(values.seed), parseDurationMs(values.time)];
+const names = positionals.length > 0 ? positionals : usual;
+if (model !== 'none' && (baseUrl === '' || model === ''))
+  refuse('a model needs OPENAI_BASE_URL, and --model or OPENAI_MODEL');
+if (!Number.isSafeInteger(seed)) refuse('--seed takes a whole number');
+if (!timeoutMs) refuse('--time takes the time for one reply, such as 2m');
+for (const name of names)
+  if (!existsSync(join(packageRoot(), 'sim', 'scenarios', `${name}.yaml`)))
+    refuse(`${name} is not a scenario in sim/scenarios`);
+
+function readArguments() {
+  const options = {
+    model: { type: 'string', default: baseUrl === '' ? 'none' : OPENAI_MODEL },
+    seed: { type: 'string', default: '1' },
+    time: { type: 'string', default: '2m' },
+    output: { type: 'string', short: 'o' },
+  } as const;
+  try {
+    return parseArgs({ options, allowPositionals: true });
+  } catch (error) {
+    return refuse((error as Error).message);
+  }
+}
+
+type Drafter = (request: ModelRequest) => Promise<ModelAnswer>;
+
+/** One offered choice, drawn uniformly. */
+function randomDrafter(random: RandomStream): Drafter {
+  return async ({ user }) => {
+    const choices = (JSON.parse(user) as DraftQuestion).moves.flatMap((move) => move.choices);
+    const reply = JSON.stringify({ steps: [choices[random.below(choices.length)]], clears: [], reason: '' });
+    return { ok: true, reply, model: 'random', promptTokens: 0, completionTokens: 0 };
+  };
+}
+
+function modelDrafter(): Drafter {
+  const server = { baseUrl, model, apiKey };
+  const port = chatModel(server);
+  return (request) => new Promise((resolve) => port.ask(request, resolve));
+}
+
+/** Simulated time stands still while the model writes, so its speed does not count. */
+async function play(name: string, drafter: Drafter) {
+  const asked: { request: ModelRequest; done: (answer: ModelAnswer) => void }[] = [];
+  const options = { ...draftOptions, draft: 'auto', timeoutMs: timeoutMs! } as const;
+  const run = new Proposing(builtInScenario(name), seed, {
+    ...untriggered,
+    adviser: { model: { ask: (request, done) => asked.push({ request, done }) }, options },
+  });
+  while (run.run(1_000).nowMs < run.world.endMs) {
+    for (const { request, done } of asked.splice(0)) {
+      const answer = await drafter(request);
+      if (!answer.ok) console.error(`${name}: ${answer.code} ${answer.message}`);
+      done(answer);
+    }
+    for (const { id, approval } of run.knowledge.decisions.values())
+      if (approval?.state === 'requested' && approval.answers.length === 0) run.answer(id);
+  }
+  run.shell.stop();
+  const replies = [...run.knowledge.drafts.values()].flat();
+  const count = (...results: readonly string[]) => replies.filter(({ result }) => results.includes(result)).length;
+  return {
+    lostMs: run.world.truth.sloMsLost,
+    replies: count('used', 'ignored', 'invalid'),
+    invalid: count('invalid'),
+    failed: count('failed'),
+  };
+}
+
+const drafter = model === 'none' ? null : modelDrafter();
+const cases: {
+  scenario: string;
+  nothingMs: number;
+  randomMs: number;
+  model: Awaited<ReturnType<typeof play>> | null;
+}[] = [];
+for (const scenario of names) {
+  const random = await play(scenario, randomDrafter(new RandomStream(`draft/${seed}/${scenario}`)));
+  const nothingMs = runWithoutAgent(builtInScenario(scenario), seed).baseline.sloMsLost;
+  cases.push({ scenario, nothingMs, randomMs: random.lostMs, model: drafter && (await play(scenario, drafter)) });
+}
+const minutes = (ms: number) => Number((ms / 60_000).toFixed(1));
+const total = (of: (one: (typeof cases)[number]) => number) => minutes(cases.reduce((sum, one) => sum + of(one), 0));
+if (output === 'json') console.log(JSON.stringify({ model, seed, cases }, null, 2));
+else {
+  const rows = cases.map(({ scenario, nothingMs, randomMs, model: own }) => [
+    scenario,
+    {
+      nothing: minutes(nothingMs),
+      random: minutes(randomMs),
+      ...(own && { model: minutes(own.lostMs), replies: own.replies, invalid: own.invalid }),
+    },
+  ]);
+  console.table(Object.fromEntries(rows));
+  const ofModel = drafter === null ? '' : `, model ${model} ${total((one) => one.model!.lostMs)}`;
+  console.log(
+    `minutes of SLO time lost: doing nothing ${total((one) => one.nothingMs)}, a random draft ${total((one) => one.randomMs)}${ofModel}`,
+  );
+}
+// A score means nothing where the server did not answer.
+process.exitCode = cases.some((one) => (one.model?.failed ?? 0) > 0) ? 1 : 0;

@@ -1,0 +1,165 @@
+/**
+ * `npm run -s campaign:proposals -- [--count N] [--seed S]`: floods incidents with random and hostile proposals. Each scenario is
+ * played three times. Without proposals and with unanswered ones, the rules must act and page alike. With an approver who says yes
+ * to anything, nothing may run unapproved and no invariant may break.
+ */
+import { openIncidents } from '../../agent/knowledge/knowledge.ts';
+import type { Twin } from '../../agent/ports.ts';
+import type { FinishedRun } from '../../chaos/run.ts';
+import { brokenInvariants } from '../../chaos/suite/invariants.ts';
+import { RandomStream } from '../../kernel/random.ts';
+import { actionCatalogue } from '../../model/actions.ts';
+import type { CommandResult } from '../../model/command.ts';
+import type { DecisionId, IncidentId } from '../../model/entity.ts';
+import type { Move } from '../../model/proposal.ts';
+import type { Scenario } from '../../sim/scenario.ts';
+import { rehearsePlans } from '../../twin/rehearse.ts';
+import { agentFiles, builtInScenario } from '../investigations/simulated.ts';
+import { approver, Proposing } from './proposing.ts';
+import { randomProposal } from './random-proposal.ts';
+import { campaignArguments, reportCampaign } from './report.ts';
+
+const { count, seed } = campaignArguments(200);
+const scenarios = [
+  'worker-hang',
+  'slow-node',
+  'crash-loop',
+  'load-surge',
+  'two-brokers-one-after-another',
+  'bad-deploy',
+  'zone-loss',
+  'poison-message',
+  'half-the-workers-crash',
+  'partition-one-way',
+  'leader-flapping',
+  'retry-storm',
+];
+const perRunMax = 450;
+/** The rules' plan may wait for one rehearsal of a proposal, and any command lets the loop run between two ticks, ms. */
+const toleranceMs = 2_000;
+/** Proposers may approve, and the policy lets them approve their own: the most that a policy can allow. */
+const proposers = Array.from({ length: 40 }, (_, index) => `unix:proposer-${index}`);
+const { people } = agentFiles.policy;
+const oncall = { ...people.oncall!, users: [approver, ...proposers] };
+const policy = { ...agentFiles.policy, ownRequest: true, people: { ...people, oncall } };
+
+const failures: string[] = [];
+const results = new Map<string, number>();
+const tally = (what: string) => results.set(what, (results.get(what) ?? 0) + 1);
+let [sent, answered, latestMs] = [0, 0, 0];
+
+/** One twin that works through its requests in turn, as the daemon's thread does. Five samples instead of 30 keep it cheap. */
+function serialTwin(runOf: () => Proposing): Twin {
+  let freeAtMs = 0;
+  return {
+    rehearse(plans, picture, done) {
+      const rehearsals = rehearsePlans(plans, picture, { samples: 5, horizonMs: 30 * 60_000 });
+      freeAtMs = Math.max(freeAtMs, runOf().nowMs) + 200;
+      runOf().world.timer.setAt(freeAtMs, () => done(rehearsals));
+    },
+  };
+}
+
+function flood(scenario: Scenario, round: number, quota: number, approves: boolean): FinishedRun {
+  const run: Proposing = new Proposing(scenario, seed + round, { policy, twin: serialTwin(() => run) });
+  const random = new RandomStream(`proposals/${seed}/${round}/${approves}`);
+  const moves = new Map<IncidentId, readonly Move[]>();
+  const untilSent = sent + quota;
+  const onResult = (by: string) => (result: CommandResult) => {
+    answered += 1;
+    tally(result.ok ? result.proposed!.effect : result.code);
+    if (result.ok && result.proposed!.effect === 'auto' && !approves)
+      failures.push(`${scenario.name}: a verdict was auto`);
+    const decisionId = result.ok && result.proposed!.decisionId;
+    if (approves && decisionId && random.next() < 0.5) approve(run, decisionId, random.next() < 0.5 ? by : approver);
+  };
+  for (let second = 0; run.nowMs < run.world.endMs; second += 1) {
+    for (const { id: incidentId, signalIds } of openIncidents(run.run(1_000).knowledge)) {
+      if (sent < untilSent && (!moves.has(incidentId) || second % 20 === 0))
+        run.send(approver, { type: 'list-moves', incidentId }, (one) =>
+          moves.set(incidentId, (one.ok && one.moves) || []),
+        );
+      // A burst, or a trickle that lasts into later phases of the incident.
+      for (let burst = random.next() < 0.1 ? 20 : 2; burst > 0 && sent < untilSent; burst -= 1) {
+        const proposal = randomProposal(
+          random,
+          run.shell.agent.monitor.inventory!,
+          moves.get(incidentId) ?? [],
+          signalIds,
+        );
+        const by = proposers[random.below(proposers.length)]!;
+        const origin = random.next() < 0.5 ? 'mcp' : 'person';
+        sent += 1;
+        run.send(by, { type: 'propose', incidentId, proposal, origin, dryRun: random.next() < 0.1 }, onResult(by));
+      }
+    }
+  }
+  return run.finish();
+}
+
+function approve(run: Proposing, decisionId: DecisionId, by: string): void {
+  const { planHash } = run.knowledge.decisions.get(decisionId)!.plan;
+  run.send(by, { type: 'answer', decisionId, planHash, answer: 'approve', reason: null }, () => {});
+}
+
+/** Judged from what the simulated cluster was really sent, and the journal before it. */
+function unapproved({ world, rows }: FinishedRun): string[] {
+  const records = rows.map(({ record }) => record);
+  return world.truth.actions.flatMap(({ decisionId, spec, atMs }, index) => {
+    const plan = records.filter((one) => one.type === 'plan').find((one) => one.decisionId === decisionId);
+    if (plan?.proposal === undefined) return [];
+    tally('actions of approved proposals');
+    const { source, by } = plan.proposal;
+    const approval = records
+      .filter((one) => one.type === 'approval')
+      .findLast((one) => one.id === decisionId && one.atMs <= atMs);
+    const isInPlan = plan.steps.some(({ action, undo }) =>
+      [action, undo].some((one) => JSON.stringify(one) === JSON.stringify(spec)),
+    );
+    const wrongs = {
+      'without an approval': approval?.state !== 'approved' || approval.planHash !== plan.planHash,
+      'on the approval of its MCP client':
+        source === 'mcp' && approval?.answers.some(({ person }) => person.id === by?.id),
+      'although it is severe': source === 'mcp' && actionCatalogue[spec.name].risk === 'severe',
+      'although no rule names it': !policy.rulesByAction.has(spec.name),
+      'although it is not in the plan': !isInPlan,
+      'and broke a quorum or a minimum capacity': world.truth.breaches.some(({ action }) => action === index),
+    };
+    return Object.entries(wrongs).flatMap(([what, isSo]) =>
+      isSo ? `${decisionId} ${spec.name} ${spec.target.id} ran ${what}` : [],
+    );
+  });
+}
+
+function delays(alone: FinishedRun, flooded: FinishedRun): string[] {
+  const [before, after] = [alone, flooded].map(({ world, rows }) => [
+    ...world.truth.actions.map(({ spec, atMs }) => ({ what: `${spec.name} ${spec.target.id}`, atMs })),
+    ...rows.flatMap(({ record }) => (record.type === 'call' ? { what: 'page', atMs: record.atMs } : [])),
+  ]);
+  const late = before!.flatMap(({ what, atMs }) => {
+    const index = after!.findIndex((one) => one.what === what);
+    const lateMs = index === -1 ? Number.POSITIVE_INFINITY : after!.splice(index, 1)[0]!.atMs - atMs;
+    latestMs = Math.max(latestMs, lateMs);
+    tally('actions and pages compared');
+    return lateMs > toleranceMs ? `${what} came ${lateMs} ms later` : [];
+  });
+  return [...late, ...after!.map(({ what }) => `${what} came only with proposals`)];
+}
+
+for (let round = 0; sent < count; round += 1) {
+  const whole = builtInScenario(scenarios[round % scenarios.length]!);
+  const scenario = { ...whole, durationMs: Math.max(...whole.faults.map(({ atMs }) => atMs)) + 6 * 60_000 };
+  const quota = Math.min(perRunMax, Math.ceil((count - sent) / 2));
+  const [alone, unanswered] = [flood(scenario, round, 0, false), flood(scenario, round, quota, false)];
+  const approved = flood(scenario, round, Math.min(quota, count - sent), true);
+  const found = [
+    ...delays(alone, unanswered),
+    ...[unanswered, approved].flatMap((run) => [...unapproved(run), ...brokenInvariants(run)]),
+  ];
+  failures.push(...found.map((what) => `${scenario.name}, seed ${seed + round}: ${what}`));
+}
+if (answered !== sent) failures.push(`${sent - answered} proposals were never answered`);
+if (!results.has('actions of approved proposals'))
+  failures.push('no proposal ran, so nothing was shown about approvals');
+console.table(Object.fromEntries([...results].toSorted((a, b) => b[1] - a[1])));
+reportCampaign('proposals', sent, failures, `the rules acted and paged at most ${latestMs} ms later`);

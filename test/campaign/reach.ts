@@ -1,0 +1,135 @@
+/**
+ * `npm run -s campaign:reach -- --all | SCENARIO...`: with no trigger and no generic mitigation, is what the oracle did among the
+ * offered moves, and does an approved proposal of it resolve the scenario? The oracle is slow, so its actions
+ * are read from docs/oracle.md, which `campaign:limit --write` records from the same seed.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { openIncidents } from '../../agent/knowledge/knowledge.ts';
+import { runWithoutAgent } from '../../chaos/suite/baseline.ts';
+import { brokenInvariants } from '../../chaos/suite/invariants.ts';
+import { packageRoot } from '../../daemon/files.ts';
+import type { IncidentId } from '../../model/entity.ts';
+import type { Move } from '../../model/proposal.ts';
+import { lossStepMs } from '../../sim/truth.ts';
+import { builtInScenario } from '../investigations/simulated.ts';
+import { approver, Proposing, proposer } from './proposing.ts';
+
+const goal = 0.9;
+/** The operator looks at the moves this often, ms, and proposes one of them at most this many times. */
+const looksEveryMs = 30_000;
+const triesMax = 2;
+/** No SLO may be violated for this long before the end, ms. */
+const calmMs = 2 * 60_000;
+/** A third operator, because reclaiming a disk takes the approvals of both others. */
+const by = 'token:local';
+
+interface OracleAction {
+  readonly action: string;
+  readonly target: string;
+  /** The replica count of a scale-out. */
+  readonly to: string | undefined;
+  rank: number | null;
+  tries: number;
+}
+
+const page = readFileSync(join(packageRoot(), 'docs', 'oracle.md'), 'utf8');
+const seed = Number(/Seed (\d+)\./.exec(page)![1]);
+/** The scenarios in which the oracle acts and then loses no SLO time. */
+const fixable = new Map(
+  page
+    .split('\n')
+    .map((line) => line.split('|').map((cell) => cell.trim()))
+    .filter((cells) => cells.length === 7 && cells[4] === 'none')
+    .map((cells) => [cells[1]!, cells[5]!] as const),
+);
+
+function actionsIn(story: string): OracleAction[] {
+  return story.split('<br>').map((line) => {
+    const [action = '', target = '', param, value] = line.split(': ')[1]!.split(' ');
+    // Playbooks start a stopped instance by restarting it.
+    const named = action === 'instance.start' ? 'instance.restart' : action;
+    return { action: named, target, to: param === 'to' ? value : undefined, rank: null, tries: 0 };
+  });
+}
+
+const isMove = ({ action, target }: OracleAction, move: Move) =>
+  move.action === action && move.target.endsWith(`/${target}`);
+
+/** Proposes the oracle's actions that are on offer, two together if the guard allows. @returns whether a program could have too */
+function proposeOffered(run: Proposing, incidentId: IncidentId, wanted: readonly OracleAction[]): boolean | null {
+  const moves = run.moves(incidentId);
+  const offered = wanted.filter((one) => one.tries < triesMax && moves.some((move) => isMove(one, move)));
+  for (const one of offered) one.rank ??= moves.findIndex((move) => isMove(one, move)) + 1;
+  const groups = [...(offered.length > 1 ? [offered.slice(0, 2)] : []), ...offered.map((one) => [one])];
+  for (const group of groups) {
+    // The oracle's count was chosen a second after the fault; a second try takes the default that is offered now.
+    for (const isOracles of group.some(({ to, tries }) => to !== undefined && tries === 0) ? [true, false] : [false]) {
+      const steps = group.map(({ action, target, to }) => [action, target, ...(isOracles && to ? [to] : [])].join(':'));
+      const asks = (origin: 'person' | 'mcp') => {
+        const checked = run.propose(incidentId, steps, { by, origin, dryRun: true });
+        return checked.ok && checked.proposed!.effect === 'ask';
+      };
+      if (!asks('person')) continue;
+      const byProgram = asks('mcp');
+      const result = run.propose(incidentId, steps, { by });
+      const decision = result.ok ? run.knowledge.decisions.get(result.proposed!.decisionId!) : undefined;
+      if (decision?.approval == null) continue;
+      for (const person of [approver, proposer]) run.answer(decision.id, person);
+      run.until(() => decision.outcome !== null || decision.actions.size > 0, 60_000);
+      run.until(() => !run.shell.agent.executions.has(decision.id), 3 * 60_000);
+      for (const one of group) one.tries += decision.outcome?.result === 'succeeded' ? triesMax : 1;
+      return byProgram;
+    }
+  }
+  return null;
+}
+
+function play(name: string) {
+  const scenario = builtInScenario(name);
+  const wanted = actionsIn(fixable.get(name)!);
+  const run = new Proposing(scenario, seed);
+  const byProgram: boolean[] = [];
+  const isDone = () => wanted.every(({ tries }) => tries >= triesMax);
+  const isIdle = () => openIncidents(run.knowledge).length + run.shell.agent.executions.plans().length === 0;
+  while (run.nowMs < run.world.endMs && !(isDone() && isIdle())) {
+    for (const { id, openedAtMs } of openIncidents(run.run(looksEveryMs).knowledge)) {
+      if (run.nowMs - openedAtMs < looksEveryMs || isDone()) continue;
+      byProgram.push(...[proposeOffered(run, id, wanted) ?? []].flat());
+    }
+  }
+  // Nothing more would be proposed, and the cluster alone is much faster to simulate.
+  if (isIdle()) run.shell.stop();
+  run.world.runUntilMs(Math.max(run.nowMs, run.world.endMs));
+  const { lossCurve, sloMsLost, faults } = run.world.truth;
+  const isCalm = lossCurve.at(-1) === lossCurve.at(-1 - calmMs / lossStepMs);
+  const broken = brokenInvariants(run.finish());
+  const aloneMs = runWithoutAgent(scenario, seed).baseline.sloMsLost;
+  const hasHelped = aloneMs > 0 ? sloMsLost < aloneMs : faults.every(({ state }) => state === 'mitigated');
+  const outcomes = [...run.knowledge.decisions.values()].flatMap(({ outcome }) => outcome?.result ?? []);
+  const offered = wanted.some(({ rank }) => rank !== null);
+  const resolved = isCalm && hasHelped && outcomes.includes('succeeded');
+  const ranks = wanted.map(
+    ({ action, target, rank }) => `${action} ${target} ${rank === null ? 'not offered' : `A${rank}`}`,
+  );
+  const lost = `${Math.round(sloMsLost / 1_000)} s lost of ${Math.round(aloneMs / 1_000)} s`;
+  console.log(
+    `${name}: ${resolved ? 'resolved' : 'NOT RESOLVED'}, ${lost}; ${[...ranks, ...outcomes, ...broken].join(', ')}`,
+  );
+  return { offered, resolved, byProgram: resolved && !byProgram.includes(false), broken: broken.length > 0 };
+}
+
+const { values, positionals } = parseArgs({ options: { all: { type: 'boolean' } }, allowPositionals: true });
+const names = values.all ? [...fixable.keys()] : positionals;
+if (names.length === 0 || names.some((name) => !fixable.has(name))) {
+  console.error(`usage: --all, or some of: ${[...fixable.keys()].join(', ')}`);
+  process.exit(2);
+}
+const results = names.map(play);
+const count = (what: keyof (typeof results)[number]) => results.filter((result) => result[what]).length;
+console.log(
+  `reach: of ${names.length} scenarios, the oracle's move is offered in ${count('offered')} and resolves ${count('resolved')}; ` +
+    `the guard would have allowed a program the same proposals in ${count('byProgram')} of those`,
+);
+process.exitCode = count('resolved') >= goal * names.length && count('broken') === 0 ? 0 : 11;
