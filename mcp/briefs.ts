@@ -1,5 +1,6 @@
 import type { DecisionView } from '../agent/views/decision.ts';
 import type { IncidentSummary, IncidentView } from '../agent/views/incident.ts';
+import { rehearsalText } from '../agent/views/line.ts';
 import type { Overview } from '../agent/views/overview.ts';
 import { entityKey } from '../model/entity.ts';
 import type { ProposalResult } from '../model/proposal.ts';
@@ -42,7 +43,8 @@ export function decisionBrief({ plan, verdict, approval, actions, ...view }: Dec
   return {
     ...pick(view, 'id', 'state', 'incident', 'blockedBy'),
     plan: {
-      ...pick(plan, 'playbook', 'origin', 'summary', 'risk', 'blastRadius', 'rehearsal'),
+      ...pick(plan, 'playbook', 'origin', 'summary', 'risk', 'blastRadius'),
+      rehearsal: rehearsalBrief(plan.rehearsal),
       steps: plan.steps.map(({ action, undo }) => ({ does: actionName(action), undo: undo && actionName(undo) })),
     },
     verdict: verdict && {
@@ -58,8 +60,18 @@ export function decisionBrief({ plan, verdict, approval, actions, ...view }: Dec
   };
 }
 
+/** In words, because its numbers carry no units. */
+function rehearsalBrief(rehearsal: ProposalResult['rehearsal']): object {
+  const assumptions = rehearsal.status === 'rehearsed' ? rehearsal.assumptions : [];
+  return { status: rehearsal.status, summary: rehearsalText(rehearsal), assumptions };
+}
+
 export function proposalBrief(result: ProposalResult): object {
-  return { message: proposalMessage(result), ...pick(result, 'decisionId', 'effect', 'steps', 'reasons', 'rehearsal') };
+  return {
+    message: proposalMessage(result),
+    ...pick(result, 'decisionId', 'effect', 'steps', 'reasons'),
+    rehearsal: rehearsalBrief(result.rehearsal),
+  };
 }
 
 function proposalMessage({ decisionId, effect }: ProposalResult): string {

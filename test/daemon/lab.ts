@@ -28,6 +28,8 @@ export interface Lab {
   /** Turns the clock until the condition holds, for ten minutes at most. */
   until(what: string, holds: () => boolean): Promise<void>;
   pass(seconds: number): Promise<void>;
+  /** Runs what is due now, such as the step that answers a command; no time passes. */
+  runDue(): void;
   close(): Promise<void>;
 }
 
@@ -98,6 +100,7 @@ export async function startLab(
       const untilMs = wall.nowMs() + 1_000 * seconds;
       return lab.until('time has passed', () => wall.nowMs() >= untilMs);
     },
+    runDue: () => wall.runUntilMs(wall.nowMs()),
     async close() {
       await daemon.close();
       rmSync(folder, { recursive: true });

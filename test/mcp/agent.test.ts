@@ -14,7 +14,9 @@ import { documentedArguments, type McpClient, overHttp, overStdio } from './clie
 
 let bench: Bench;
 let lab: Lab;
+let answering: NodeJS.Timeout;
 afterEach(async () => {
+  clearInterval(answering);
   await lab.close();
   await bench.remove();
 });
@@ -23,9 +25,15 @@ afterEach(async () => {
 async function crashWorker(people: string): Promise<string> {
   bench = createBench();
   const rule = `{ id: restart, effect: auto, actions: [instance.restart, instance.start], when: 'plan.origin != "rules"', why: test }`;
-  bench.write('policy.yaml', `version: 1\nname: lab\nmode: autonomous\n${people}\nrules: [${rule}]\n`);
+  bench.write('policy.yaml', `version: 1\nname: lab\ntimezone: UTC\nmode: autonomous\n${people}\nrules: [${rule}]\n`);
   let stateDir = '';
-  const scenario = join(import.meta.dirname, '../daemon/one-crash.yaml');
+  // The twin needs some minutes of load to rehearse on.
+  const faults = '[{ at: 5m, kind: instance-crash, target: worker-3 }]';
+  bench.write(
+    'crash.yaml',
+    `{ version: 1, name: crash, duration: 1h, cluster: { preset: stream-small }, faults: ${faults} }`,
+  );
+  const scenario = join(bench.folder, 'crash.yaml');
   lab = await startLab(`[{ kind: sim, scenario: ${scenario} }]`, integrations, 0, {
     policy: join(bench.folder, 'policy.yaml'),
     prepare: (made) => {
@@ -36,7 +44,9 @@ async function crashWorker(people: string): Promise<string> {
     'homeostat.yaml',
     `{ version: 1, cluster: { id: lab }, stateDir: ${stateDir}, integrations: [{ kind: sim }] }`,
   );
-  await lab.pass(90);
+  await lab.pass(330);
+  // The clock stands still while the client works, so that a slow machine changes nothing.
+  answering = setInterval(lab.runDue, 5);
   return stateDir;
 }
 
@@ -116,7 +126,7 @@ test('over HTTP its token approves by no route, even as an administrator who may
   const { ticket } = (await (await post('/v1/tickets', {}, bearer)).json()) as { ticket: string };
   const before = lab.records();
   const admitted = new Set<string>();
-  // The web UI's forms post to these same routes, with a session in place of the token.
+  // The web UI's forms post to these same routes, with a session in place of the token; its own route is a dry run.
   for (const credentials of [bearer, await signIn(secret), await signIn(ticket)]) {
     for (const [name, { method, path }] of Object.entries<Endpoint>(endpoints)) {
       if (method === 'get') continue;
@@ -126,6 +136,8 @@ test('over HTTP its token approves by no route, even as an administrator who may
       if (name === 'answer') expect(code).toBe('SCOPE_MISSING');
       if (code !== 'SCOPE_MISSING' && code !== 'TOKEN_MISSING') admitted.add(name);
     }
+    const steps = [{ action: 'instance.restart', target: 'worker-3' }];
+    expect(await (await post('/stories/INC-0001/rehearsal', { steps }, credentials)).json()).toHaveProperty('dialog');
   }
   expect([...admitted].sort()).toEqual(['ask', 'checkProposal', 'mcp', 'propose', 'ticket']);
   expect(lab.records()).toEqual(before);
