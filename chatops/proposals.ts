@@ -1,13 +1,5 @@
-import {
-  effectText,
-  isStepLike,
-  parseSteps,
-  resultLines,
-  stepOf,
-  stepText,
-  undoText,
-} from '../agent/views/moves.ts';
 import type { Approver } from '../agent/views/approver.ts';
+import { effectText, isStepLike, parseSteps, resultLines, stepOf, stepText, undoText } from '../agent/views/moves.ts';
 import type { CommandResult, ProposalCommand } from '../model/command.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Move, ProposalResult } from '../model/proposal.ts';
@@ -75,7 +67,11 @@ async function submit(exchange: Exchange, command: ProposalCommand, moves: reado
   await exchange.reply(() => {
     const approver = exchange.approverOf(proposed!);
     const next = nextText(command.incidentId, proposed!, approver);
-    const lines = [...resultLines(proposed!, moves).slice(0, linesMax), ...(approver ? [approver.text] : []), t`next: ${next}`];
+    const lines = [
+      ...resultLines(proposed!, moves).slice(0, linesMax),
+      ...(approver ? [approver.text] : []),
+      t`next: ${next}`,
+    ];
     return linesMessage(
       escapeText(message),
       lines.map((line) => escapeText(line)),
@@ -87,7 +83,11 @@ function tellRefusal(exchange: Exchange, { message, hint }: CommandResult & { ok
   return exchange.tell(() => t`${message}. Nothing happened${hint === null ? '' : ` (${hint})`}.`);
 }
 
-function nextText(incidentId: IncidentId, { decisionId, effect, steps }: ProposalResult, approver: Approver | null): string {
+function nextText(
+  incidentId: IncidentId,
+  { decisionId, effect, steps }: ProposalResult,
+  approver: Approver | null,
+): string {
   if (effect === 'deny') return `moves ${incidentNumber(incidentId)}`;
   if (decisionId === null) return `propose ${incidentNumber(incidentId)} ${steps.map(stepText).join(' ')}`;
   if (approver === null) return `why ${decisionId}`;

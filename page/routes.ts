@@ -115,7 +115,12 @@ export function pageRoutes(parts: ApiParts, rules: AccessRules, sessions: Sessio
 }
 
 /** Drawn for each request, because only the agent can list the moves. */
-async function proposePage(parts: ApiParts, sessions: Sessions, proposing: Proposing, context: Context<AccessEnv>): Promise<Response> {
+async function proposePage(
+  parts: ApiParts,
+  sessions: Sessions,
+  proposing: Proposing,
+  context: Context<AccessEnv>,
+): Promise<Response> {
   const [spoken, id] = [spokenTo(context), context.req.param('id')!];
   const listed = await proposing.moves(context, spoken);
   const screen: Screen = (scene) => proposeScreen(scene, listed);

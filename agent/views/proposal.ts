@@ -38,8 +38,14 @@ export function proposalView({ proposal, steps, rehearsal }: AnyPlan): ProposalV
   };
   const cautions = [
     ...(rehearsal.status === 'rehearsed' ? [] : [t`not rehearsed`]),
-    ...those((index) => steps[index]!.undo === null, (names) => t`${names} cannot be undone`),
-    ...those((index) => proposal.steps[index]?.playbook === null, (names) => t`no playbook's checks cover ${names}`),
+    ...those(
+      (index) => steps[index]!.undo === null,
+      (names) => t`${names} cannot be undone`,
+    ),
+    ...those(
+      (index) => proposal.steps[index]?.playbook === null,
+      (names) => t`no playbook's checks cover ${names}`,
+    ),
   ];
   return told({ source, by, label, reason, cautions });
 }

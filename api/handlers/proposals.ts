@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { Context } from 'hono';
 import { approverOf } from '../../agent/views/approver.ts';
-import { asAsked } from '../language.ts';
 import type { AgentFace } from '../../agent/views/face.ts';
 import type { CommandResult } from '../../model/command.ts';
 import type { IncidentId } from '../../model/entity.ts';
@@ -9,6 +8,7 @@ import type { Proposal } from '../../model/proposal.ts';
 import { lasting } from '../../model/words/language.ts';
 import type { AccessEnv } from '../access.ts';
 import type { ApiParts, Handlers } from '../handler.ts';
+import { asAsked } from '../language.ts';
 import type { Proposed } from '../responses.ts';
 import { type Accepted, accepted, createSubmit, incidentOf, personOf } from './commands.ts';
 
@@ -22,7 +22,9 @@ export function proposalHandlers({ agent }: ApiParts): Handlers<'moves' | 'check
   const drafts = new Map<string, Promise<Proposed>>();
   const propose = async (context: Context<AccessEnv>, id: string, proposal: Proposal, dryRun: boolean) => {
     const incidentId = incidentOf(agent, id);
-    return submit(context, { type: 'propose', incidentId, proposal, origin: originOf(context), dryRun }).then((result) => proposedOf(agent, context, result));
+    return submit(context, { type: 'propose', incidentId, proposal, origin: originOf(context), dryRun }).then(
+      (result) => proposedOf(agent, context, result),
+    );
   };
   return {
     async moves({ context, id }) {
@@ -34,7 +36,9 @@ export function proposalHandlers({ agent }: ApiParts): Handlers<'moves' | 'check
       const t = lasting();
       const incidentId = incidentOf(agent, id);
       const key = `${personOf(context).id} ${incidentId} ${context.req.header('idempotency-key')}`;
-      const draft = drafts.get(key) ?? submit(context, { type: 'draft-plan', incidentId }).then((result) => proposedOf(agent, context, result));
+      const draft =
+        drafts.get(key) ??
+        submit(context, { type: 'draft-plan', incidentId }).then((result) => proposedOf(agent, context, result));
       drafts.set(key, draft);
       if (drafts.size > draftsMax) drafts.delete(drafts.keys().next().value!);
       const result = await within(waitMsOf(context), draft);

@@ -1,11 +1,4 @@
-import {
-  effectText,
-  parseSteps,
-  resultLines,
-  stepOf,
-  stepText,
-  undoText,
-} from '../../agent/views/moves.ts';
+import { effectText, parseSteps, resultLines, stepOf, stepText, undoText } from '../../agent/views/moves.ts';
 import type { Proposed } from '../../api/responses.ts';
 import type { Config } from '../../config/config.ts';
 import type { IncidentId } from '../../model/entity.ts';

@@ -22,7 +22,8 @@ async function serveSlowModel() {
   return reply.resolve;
 }
 
-const ask = (key: string) => api.post('/v1/incidents/INC-0001/drafts', {}, { 'idempotency-key': key, prefer: 'wait=0' });
+const ask = (key: string) =>
+  api.post('/v1/incidents/INC-0001/drafts', {}, { 'idempotency-key': key, prefer: 'wait=0' });
 
 test('a slow draft is answered with 202 until it is there, and the model is asked once', async () => {
   const finish = await serveSlowModel();

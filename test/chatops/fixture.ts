@@ -30,6 +30,7 @@ export interface Setup {
   readonly effect?: 'ask' | 'auto';
 }
 
+const rehearsalMs = 500;
 const crash = '[{ at: 2m, kind: instance-crash, target: worker-3 }]';
 
 function policyText({ need = 1, effect = 'ask' }: Setup): string {
@@ -69,12 +70,12 @@ export async function startChat(setup: Setup = {}) {
   };
   const shell = attachAgent(world, { policy: policy.policy, playbooks, someoneCanAnswer: true, onRow });
   face.become(shell, { read: (from) => rows.filter(({ seq }) => seq >= from), head: () => ({ seq: rows.length }) });
-  /** What is said is taken in at once: no virtual time passes while the bot waits for its answer. */
+  /** What is said is taken in at once: no virtual time passes while the bot waits for its answer, except for a rehearsal. */
   const prompt: typeof face = {
     ...face,
     submit: (request) => {
       const answered = face.submit(request);
-      world.runUntilMs(world.clock.nowMs());
+      world.runUntilMs(world.clock.nowMs() + (request.command.type === 'propose' ? rehearsalMs : 0));
       return answered;
     },
   };

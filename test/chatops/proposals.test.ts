@@ -28,7 +28,9 @@ const decisions = () => chat.parts.face.knowledge().decisions;
 
 test('moves and a rehearsal name the next command, and record nothing', async () => {
   expect(await say(maria, 'moves 1')).toMatch(/A1 instance\.\w+:instance\/worker-3.*next: rehearse 0001 A1/s);
-  expect(await say(maria, 'rehearse 1 A1')).toMatch(/verdict: ASK.*next: propose 0001 instance\.\w+:instance\/worker-3/s);
+  expect(await say(maria, 'rehearse 1 A1')).toMatch(
+    /verdict: ASK.*next: propose 0001 instance\.\w+:instance\/worker-3/s,
+  );
   expect(await say(maria, 'propose 1 please')).toContain('1 to 3 steps');
   expect(await say(maria, 'draft 1')).toContain('no language model is configured');
   expect(decisions().size).toBe(1);

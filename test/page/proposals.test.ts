@@ -19,7 +19,10 @@ beforeAll(async () => {
   bench = createBench();
   copyFileSync(tokenFile(site.folder), tokenFile(bench.folder));
   const api = `api: { port: ${new URL(site.url).port} }`;
-  bench.write('homeostat.yaml', `{ version: 1, cluster: { id: lab }, stateDir: ., integrations: [{ kind: sim }], ${api} }`);
+  bench.write(
+    'homeostat.yaml',
+    `{ version: 1, cluster: { id: lab }, stateDir: ., integrations: [{ kind: sim }], ${api} }`,
+  );
 }, 120_000);
 afterAll(async () => {
   await bench.remove();
@@ -53,15 +56,27 @@ test.each([
 });
 
 test('a proposal exits with 6, and approving its incident lists both decisions', async () => {
-  const { exitCode, stdout } = await bench.run('plan propose 1 --step workload.scale:worker:+1 --why "<b>trust me" -o json');
+  const { exitCode, stdout } = await bench.run(
+    'plan propose 1 --step workload.scale:worker:+1 --why "<b>trust me" -o json',
+  );
   expect([exitCode, JSON.parse(stdout)]).toMatchObject([
     6,
-    { decisionId: 'D-2', effect: 'ask', rehearsal: { status: expect.any(String) }, approver: { callerMayApprove: false } },
+    {
+      decisionId: 'D-2',
+      effect: 'ask',
+      rehearsal: { status: expect.any(String) },
+      approver: { callerMayApprove: false },
+    },
   ]);
   const ambiguous = await bench.run('approve INC-1');
-  expect([ambiguous.exitCode, ambiguous.stderr]).toEqual([2, expect.stringMatching(/approve D-1.*approve D-2.*token:local/s)]);
+  expect([ambiguous.exitCode, ambiguous.stderr]).toEqual([
+    2,
+    expect.stringMatching(/approve D-1.*approve D-2.*token:local/s),
+  ]);
   expect((await bench.run('why D-2')).stdout).toMatch(/Proposed by token:local.*unverified: "<b>trust me"/s);
-  expect((await bench.run('incident show 1')).stdout).toMatch(/WAITING FOR APPROVAL.*D-1.*D-2.*proposed by token:local/s);
+  expect((await bench.run('incident show 1')).stdout).toMatch(
+    /WAITING FOR APPROVAL.*D-1.*D-2.*proposed by token:local/s,
+  );
 });
 
 test('the web UI has a card for each decision, with the reason escaped and outside the dialogs', async () => {
@@ -107,7 +122,9 @@ test('the TUI answers the decision of the selected row, and shows the other one'
 
 test('the TUI proposes the picked move with its chosen value, after showing the verdict', async () => {
   const press = openTui();
-  expect(await press('p', '/', ...'workload.scale', 'enter', 'v', 'enter', 'p')).toMatch(/verdict: ASK.*\[> Not now <\]/s);
+  expect(await press('p', '/', ...'workload.scale', 'enter', 'v', 'enter', 'p')).toMatch(
+    /verdict: ASK.*\[> Not now <\]/s,
+  );
   expect(site.knowledge.decisions.size).toBe(2);
   expect(await press('tab', 'enter', ...'more', 'enter')).toContain('D-3 is waiting for approval');
   const [step] = site.knowledge.decisions.get('D-3')!.plan.proposal!.steps;

@@ -32,12 +32,12 @@ export async function startSite({ scenario = 'leak', amend = (policy: string) =>
   const submit: AgentFace['submit'] = (request) => {
     let isAnswered = false;
     // A proposal is answered only after its rehearsal.
-    const step = () => {
+    const step = (ms: number) => {
       if (isAnswered) return;
-      pass(1);
-      setImmediate(step);
+      pass(ms);
+      setImmediate(step, 100);
     };
-    setImmediate(step);
+    setImmediate(step, 1);
     return run.face.submit(request).finally(() => {
       isAnswered = true;
     });

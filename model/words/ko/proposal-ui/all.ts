@@ -45,13 +45,7 @@ export const proposalUi = {
   '{0} is an incident, not a decision': '{0}은(는) 결정이 아니라 장애입니다',
   'WAITING FOR APPROVAL': '승인 대기',
   'list the moves: homeostat plan moves {0}': '조치 후보 보기: homeostat plan moves {0}',
-  'the model is drafting a plan for {0  'verdict: {0}': '판정: {0}',
-  'it needs approval from {0} of {1}': '{1} 중 {0}명의 승인이 필요합니다',
-  'a person must approve it': '사람이 승인해야 합니다',
-  'you are not one of them': '본인은 그 그룹에 속하지 않습니다',
-  'you cannot approve your own proposal, because approval.ownRequest is false': 'approval.ownRequest가 false이므로 본인의 제안은 승인할 수 없습니다',
-  'ask an approver to run {0}': '승인자에게 {0} 실행을 요청하세요',
-}; Ctrl-C stops waiting, not the draft':
+  'the model is drafting a plan for {0}; Ctrl-C stops waiting, not the draft':
     '모델이 {0}의 계획 초안을 작성하고 있습니다. Ctrl-C를 눌러도 대기만 끝나고 작성은 계속됩니다',
   'no action can be proposed for {0}\nnext: homeostat incident show {1}':
     '{0}에 제안할 수 있는 조치가 없습니다\n다음: homeostat incident show {1}',
@@ -119,6 +113,7 @@ export const proposalUi = {
   'it needs approval from {0} of {1}': '{1} 중 {0}명의 승인이 필요합니다',
   'a person must approve it': '사람이 승인해야 합니다',
   'you are not one of them': '본인은 그 그룹에 속하지 않습니다',
-  'you cannot approve your own proposal, because approval.ownRequest is false': 'approval.ownRequest가 false이므로 본인의 제안은 승인할 수 없습니다',
+  'you cannot approve your own proposal, because approval.ownRequest is false':
+    'approval.ownRequest가 false이므로 본인의 제안은 승인할 수 없습니다',
   'ask an approver to run {0}': '승인자에게 {0} 실행을 요청하세요',
 };
