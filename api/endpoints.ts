@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { durationMs } from '../config/units.ts';
 import { type EntityKind, type EntityRef, entityKinds } from '../model/entity.ts';
-import { mcpPath } from './access.ts';
 import { askEndpoints } from './ask-endpoints.ts';
 import { feedbackEndpoints } from './feedback-endpoints.ts';
 import { otlpMedia } from './ingest/otlp-answer.ts';
+import { mcpEndpoint } from './mcp-endpoint.ts';
 import { proposalEndpoints } from './proposal-endpoints.ts';
 import type { Scope } from './tokens.ts';
 
@@ -372,15 +372,7 @@ export const endpoints = {
     body: z.strictObject({}),
     answers: z.object({ ticket: z.string() }),
   },
-  mcp: {
-    method: 'post',
-    path: mcpPath,
-    scope: 'read',
-    summary: 'Model Context Protocol over Streamable HTTP; refuses a token that can approve',
-    body: z.custom<Uint8Array>(),
-    takes: ['application/json'],
-    answers: anyObject.describe('a JSON-RPC message; for protocol revisions before 2026 inside a text/event-stream'),
-  },
+  mcp: mcpEndpoint,
   alertmanager: {
     method: 'post',
     path: '/v1/hooks/alertmanager',

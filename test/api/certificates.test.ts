@@ -31,9 +31,10 @@ describe.runIf(canRun('openssl'))('over a connection that asks for a certificate
     certificate('server', '/CN=localhost', 'ca');
     certificate('maria', '/CN=maria', 'ca');
     certificate('ivo', '/CN=ivo', 'ca');
+    certificate('agent', '/CN=agent', 'ca');
     certificate('stranger', '/CN=stranger', 'ca');
     certificate('forged', '/CN=maria', 'other-ca');
-    const clients = `{ caFile: ${file('ca.pem')}, subjects: { maria: [admin], ivo: [answer] } }`;
+    const clients = `{ caFile: ${file('ca.pem')}, subjects: { maria: [admin], ivo: [answer], agent: [propose] } }`;
     const tls = `{ certFile: ${file('server.pem')}, keyFile: ${file('server.key')}, clients: ${clients} }`;
     api = await serveApi({ api: `{ port: 0, tls: ${tls} }` });
   });
@@ -42,11 +43,13 @@ describe.runIf(canRun('openssl'))('over a connection that asks for a certificate
     rmSync(folder, { recursive: true });
   });
 
-  /** Asks for a pause with the certificate of that name, or with none. */
-  function pauseAs(name: string | null, headers: Record<string, string> = {}): Promise<number> {
+  const pauseAs = (name: string | null, headers = {}) => postAs(name, '/v1/pause', { why: 'database move' }, headers);
+
+  /** Sends a request with the certificate of that name, or with none. */
+  function postAs(name: string | null, path: string, body: object, headers: Record<string, string>): Promise<number> {
     const own =
       name === null ? {} : { cert: readFileSync(file(`${name}.pem`)), key: readFileSync(file(`${name}.key`)) };
-    const url = `${api.url.replace('http:', 'https:')}/v1/pause`;
+    const url = `${api.url.replace('http:', 'https:')}${path}`;
     const json = { 'content-type': 'application/json', 'idempotency-key': `key-${name}-${Math.random()}` };
     return new Promise((resolve, reject) => {
       const sent = request(
@@ -59,12 +62,11 @@ describe.runIf(canRun('openssl'))('over a connection that asks for a certificate
           ...own,
         },
         (response) => {
-          response.resume();
-          resolve(response.statusCode!);
+          response.resume().on('end', () => resolve(response.statusCode!));
         },
       );
       sent.on('error', reject);
-      sent.end(JSON.stringify({ why: 'database move' }));
+      sent.end(JSON.stringify(body));
     });
   }
 
@@ -80,6 +82,15 @@ describe.runIf(canRun('openssl'))('over a connection that asks for a certificate
     const before = api.agent.submitted.length;
     for (const name of ['forged', 'stranger', null]) expect(await pauseAs(name), String(name)).toBe(401);
     expect(api.agent.submitted).toHaveLength(before);
+  });
+
+  test('an MCP tool runs as the holder of the certificate, unless that can approve', async () => {
+    const params = { name: 'moves', arguments: { incident: 'INC-1' } };
+    const call = { jsonrpc: '2.0', id: 1, method: 'tools/call', params };
+    const accept = 'application/json, text/event-stream';
+    expect(await postAs('ivo', '/mcp', call, { accept })).toBe(403);
+    expect(await postAs('agent', '/mcp', call, { accept })).toBe(200);
+    expect(api.agent.submitted.at(-1)).toMatchObject({ person: { id: 'mtls:agent' }, command: { type: 'list-moves' } });
   });
 
   test('a page of another origin cannot borrow the certificate of a browser', async () => {

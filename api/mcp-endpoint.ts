@@ -1,0 +1,13 @@
+import { z } from 'zod';
+import { mcpPath } from './access.ts';
+
+/** Its row of the table of endpoints. Each tool also needs the scope of the route that it calls. */
+export const mcpEndpoint = {
+  method: 'post',
+  path: mcpPath,
+  scope: 'read',
+  summary: 'Model Context Protocol over Streamable HTTP; refuses a token that can approve',
+  body: z.custom<Uint8Array>(),
+  takes: ['application/json'],
+  answers: z.looseObject({}).describe('a JSON-RPC message; for protocol revisions before 2026 inside an event stream'),
+} as const;
