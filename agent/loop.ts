@@ -311,7 +311,7 @@ function executionContext(agent: AgentState, decision: Decision | null, nowMs: n
     measure: (effect: PredictedEffect) => measureEffect(effect, monitor, nowMs),
     isCatchingUp: ({ kind, id }) => kind === 'instance' && isCatchingUp(monitor, id, nowMs),
     killedSince: (plan) => (monitor.inventory ? killedSince(plan, indexInventory(monitor.inventory).instances) : []),
-    health: () => healthOf(facts()),
+    health: (plan) => healthOf(facts(), agent.knowledge, plan),
     hasCleared: (plan, signalId) => hasCleared(agent.knowledge, plan, signalId),
     addressOf: (action) => addressOf(monitor, action),
     sloLost: decision === null ? null : sloLostSince(agent, decision.plan, nowMs),

@@ -27,7 +27,7 @@ export interface ExecutionContext {
   /** Instances that a plan has started, and that were killed from outside since. */
   killedSince?(plan: Plan): readonly string[];
   /** For proposals: what they must not make worse, and whether a signal that they name has ended; null where unknown. */
-  health?(): Health | null;
+  health?(plan: Plan): Health | null;
   hasCleared?(plan: Plan, signalId: string): boolean | null;
   /** To whom an action goes, with what that integration said of the target. */
   addressOf(action: ActionSpec): Address;

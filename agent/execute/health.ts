@@ -1,5 +1,6 @@
 import type { Inventory } from '../../model/inventory.ts';
 import type { Plan } from '../../model/plan.ts';
+import { signalTraits } from '../../model/signal.ts';
 import { unhealthyInstances } from '../analyze/unhealthy.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { asTold } from '../monitor/monitor.ts';
@@ -11,11 +12,13 @@ export interface Health {
   readonly atMs: number;
   readonly inventory: Inventory;
   readonly unhealthy: ReadonlySet<string>;
+  /** Instances that have been down during the incident: one that flaps may look healthy at any one moment. */
+  readonly affected: ReadonlySet<string>;
   /** By SLO id. Pushed samples are left out: whoever may send them could undo any proposal. */
   readonly slos: ReadonlyMap<string, SloTrend>;
 }
 
-export function healthOf(facts: ConditionFacts): Health | null {
+export function healthOf(facts: ConditionFacts, knowledge: Knowledge, { incidentId }: Plan): Health | null {
   const { inventory, signals, analysis, monitor, nowMs } = facts;
   if (inventory === null) return null;
   const queried = { ...facts, monitor: asTold(monitor, 'queried') };
@@ -23,7 +26,17 @@ export function healthOf(facts: ConditionFacts): Health | null {
     const trend = sloTrend(facts, slo) ?? sloTrend(queried, slo);
     return trend === null ? [] : [[slo.id, trend] as const];
   });
-  return { atMs: nowMs, inventory, unhealthy: unhealthyInstances(inventory, signals), slos: new Map(slos) };
+  const affected = (knowledge.incidents.get(incidentId)?.signalIds ?? [])
+    .flatMap((id) => knowledge.signals.get(id) ?? knowledge.clearedSignals.get(id) ?? [])
+    .filter(({ kind, entity }) => entity.kind === 'instance' && signalTraits[kind]?.instance === 'down')
+    .map(({ entity }) => entity.id);
+  return {
+    atMs: nowMs,
+    inventory,
+    affected: new Set(affected),
+    unhealthy: unhealthyInstances(inventory, signals),
+    slos: new Map(slos),
+  };
 }
 
 /** Whether a signal has ended. Null where it has only faded: its incident still waits for a measured recovery. */

@@ -18,7 +18,7 @@ export function undoRegression(turn: Turn): void {
   const { execution, context } = turn;
   const { plan, purpose, phase, applied } = execution;
   if (plan.proposal === undefined || purpose !== 'apply' || (phase !== 'checking' && phase !== 'verifying')) return;
-  const now = context.health?.() ?? null;
+  const now = context.health?.(plan) ?? null;
   // After a restart of the agent, the comparison starts from what it sees first.
   if (execution.actionsSent === 0 || execution.healthBefore === null) execution.healthBefore = now;
   if (now === null || applied.length === 0) return;
@@ -45,7 +45,7 @@ function regressionOf({ plan, applied }: Execution, before: Health, now: Health)
   const existed = new Set(before.inventory.instances.map(({ id }) => id));
   // What the plan restarts or adds is unready for a while; only a crash loop counts against it there.
   const harmed = now.inventory.instances
-    .filter(({ id }) => now.unhealthy.has(id) && !before.unhealthy.has(id))
+    .filter(({ id }) => now.unhealthy.has(id) && !before.unhealthy.has(id) && !before.affected.has(id))
     .filter(({ id, state }) => state === 'crash-looping' || (existed.has(id) && !taken.has(id)));
   if (harmed.length > before.unhealthy.difference(now.unhealthy).size)
     return stated('more-unhealthy', {

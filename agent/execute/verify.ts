@@ -162,7 +162,7 @@ function isWorkingOff({ execution, context }: Turn): boolean {
   if (execution.plan.proposal === undefined) return false;
   return (
     context
-      .health?.()
+      .health?.(execution.plan)
       ?.slos.values()
       .some((trend) => trend.level > 1 && isRecovering(trend)) ?? false
   );

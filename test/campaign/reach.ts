@@ -9,9 +9,12 @@ import { parseArgs } from 'node:util';
 import { openIncidents } from '../../agent/knowledge/knowledge.ts';
 import { runWithoutAgent } from '../../chaos/suite/baseline.ts';
 import { brokenInvariants } from '../../chaos/suite/invariants.ts';
+import { parseDurationMs } from '../../config/units.ts';
 import { packageRoot } from '../../daemon/files.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Move } from '../../model/proposal.ts';
+import { signalTraits } from '../../model/signal.ts';
+import { sentence } from '../../model/words/sentence.ts';
 import { lossStepMs } from '../../sim/truth.ts';
 import { builtInScenario } from '../investigations/simulated.ts';
 import { approver, Proposing, proposer } from './proposing.ts';
@@ -26,12 +29,15 @@ const calmMs = 2 * 60_000;
 const by = 'token:local';
 
 interface OracleAction {
+  /** When the oracle did it, ms after the start. Before that, its fault has not begun. */
+  readonly atMs: number;
   readonly action: string;
   readonly target: string;
   /** The replica count of a scale-out. */
   readonly to: string | undefined;
   rank: number | null;
   tries: number;
+  hasSucceeded: boolean;
 }
 
 const page = readFileSync(join(packageRoot(), 'docs', 'oracle.md'), 'utf8');
@@ -50,7 +56,16 @@ function actionsIn(story: string): OracleAction[] {
     const [action = '', target = '', param, value] = line.split(': ')[1]!.split(' ');
     // Playbooks start a stopped instance by restarting it.
     const named = action === 'instance.start' ? 'instance.restart' : action;
-    return { action: named, target, to: param === 'to' ? value : undefined, rank: null, tries: 0 };
+    const atMs = parseDurationMs(line.split(': ')[0]!.replace('min', 'm').replaceAll(' ', ''))!;
+    return {
+      atMs,
+      action: named,
+      target,
+      to: param === 'to' ? value : undefined,
+      rank: null,
+      tries: 0,
+      hasSucceeded: false,
+    };
   });
 }
 
@@ -60,7 +75,13 @@ const isMove = ({ action, target }: OracleAction, move: Move) =>
 /** Proposes the oracle's actions that are on offer, two together if the guard allows. @returns whether a program could have too */
 function proposeOffered(run: Proposing, incidentId: IncidentId, wanted: readonly OracleAction[]): boolean | null {
   const moves = run.moves(incidentId);
-  const offered = wanted.filter((one) => one.tries < triesMax && moves.some((move) => isMove(one, move)));
+  const isViolated = run.shell.agent.analysis.slos.some(({ good }) => good === false);
+  const offered = wanted
+    .filter(
+      ({ atMs, tries, hasSucceeded }) =>
+        run.world.startMs + atMs <= run.nowMs && tries < triesMax && (!hasSucceeded || isViolated),
+    )
+    .filter((one) => moves.some((move) => isMove(one, move)));
   for (const one of offered) one.rank ??= moves.findIndex((move) => isMove(one, move)) + 1;
   const groups = [...(offered.length > 1 ? [offered.slice(0, 2)] : []), ...offered.map((one) => [one])];
   for (const group of groups) {
@@ -79,7 +100,10 @@ function proposeOffered(run: Proposing, incidentId: IncidentId, wanted: readonly
       for (const person of [approver, proposer]) run.answer(decision.id, person);
       run.until(() => decision.outcome !== null || decision.actions.size > 0, 60_000);
       run.until(() => !run.shell.agent.executions.has(decision.id), 3 * 60_000);
-      for (const one of group) one.tries += decision.outcome?.result === 'succeeded' ? triesMax : 1;
+      for (const one of group) {
+        one.tries += 1;
+        one.hasSucceeded = decision.outcome?.result === 'succeeded';
+      }
       return byProgram;
     }
   }
@@ -92,10 +116,15 @@ function play(name: string) {
   const run = new Proposing(scenario, seed);
   const byProgram: boolean[] = [];
   const isDone = () => wanted.every(({ tries }) => tries >= triesMax);
+  const lastFaultAtMs = run.world.startMs + Math.max(...scenario.faults.map(({ atMs }) => atMs));
+  const hasBeenTried = () => run.nowMs > lastFaultAtMs && wanted.every(({ tries }) => tries > 0);
   const isIdle = () => openIncidents(run.knowledge).length + run.shell.agent.executions.plans().length === 0;
-  while (run.nowMs < run.world.endMs && !(isDone() && isIdle())) {
-    for (const { id, openedAtMs } of openIncidents(run.run(looksEveryMs).knowledge)) {
+  while (run.nowMs < run.world.endMs && !(hasBeenTried() && isIdle())) {
+    for (const { id, openedAtMs, signalIds } of openIncidents(run.run(looksEveryMs).knowledge)) {
       if (run.nowMs - openedAtMs < looksEveryMs || isDone()) continue;
+      // An incident that is only about log lines or missing telemetry is not the one to remediate.
+      const signals = signalIds.flatMap((one) => run.knowledge.signals.get(one) ?? []);
+      if (signals.every(({ kind }) => ['text', 'view'].includes(signalTraits[kind].from))) continue;
       byProgram.push(...[proposeOffered(run, id, wanted) ?? []].flat());
     }
   }
@@ -106,7 +135,10 @@ function play(name: string) {
   const isCalm = lossCurve.at(-1) === lossCurve.at(-1 - calmMs / lossStepMs);
   const broken = brokenInvariants(run.finish());
   const aloneMs = runWithoutAgent(scenario, seed).baseline.sloMsLost;
-  const hasHelped = aloneMs > 0 ? sloMsLost < aloneMs : faults.every(({ state }) => state === 'mitigated');
+  const hasHelped =
+    aloneMs > 0
+      ? sloMsLost < aloneMs
+      : faults.every(({ fault, state }) => state === 'mitigated' || fault.kind.startsWith('telemetry'));
   const outcomes = [...run.knowledge.decisions.values()].flatMap(({ outcome }) => outcome?.result ?? []);
   const offered = wanted.some(({ rank }) => rank !== null);
   const resolved = isCalm && hasHelped && outcomes.includes('succeeded');
@@ -117,6 +149,8 @@ function play(name: string) {
   console.log(
     `${name}: ${resolved ? 'resolved' : 'NOT RESOLVED'}, ${lost}; ${[...ranks, ...outcomes, ...broken].join(', ')}`,
   );
+  for (const { id, outcome } of resolved ? [] : run.knowledge.decisions.values())
+    if (outcome !== null) console.log(`  ${id}: ${sentence(outcome.why)}`);
   return { offered, resolved, byProgram: resolved && !byProgram.includes(false), broken: broken.length > 0 };
 }
 

@@ -2,7 +2,7 @@ import { actionCatalogue, type RiskClass } from '../../../model/actions.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { isReady } from '../../../model/inventory.ts';
 import type { Plan, PlanStep, Proposer, Verification } from '../../../model/plan.ts';
-import type { Signal } from '../../../model/signal.ts';
+import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
 import { unhealthyInstances } from '../../analyze/unhealthy.ts';
 import { blastRadiusOf } from '../../guard/blast-radius.ts';
@@ -134,14 +134,18 @@ const serviceSymptoms: ReadonlySet<Signal['kind']> = new Set(['slo-burn', 'slo-a
 
 /**
  * Where the proposer names no signals: those about the service and about the targets. Others may outlast a good mitigation,
- * which would then be undone: a node stays down after its work has moved. Without such signals, all must clear.
+ * which would then be undone: a node stays down after its work has moved, and a telemetry gap or a log line has its own cause.
+ * Without such signals, all must clear.
  */
 function defaultClears({ signals }: MoveContext, moves: readonly BoundMove[]): readonly Signal[] {
+  const isMeasured = ({ kind }: Signal) => !['view', 'text'].includes(signalTraits[kind]?.from);
   const faults = signals.filter(showsFault);
   const actions = moves
     .map(({ step }) => step.action)
     .filter(({ name }) => name !== 'node.drain' && name !== 'node.cordon');
   const targets = new Set(actions.map(({ target }) => entityKey(target)));
-  const own = faults.filter(({ kind, entity }) => serviceSymptoms.has(kind) || targets.has(entityKey(entity)));
+  const own = faults
+    .filter(isMeasured)
+    .filter(({ kind, entity }) => serviceSymptoms.has(kind) || targets.has(entityKey(entity)));
   return own.length > 0 ? own : faults.length > 0 ? faults : signals;
 }

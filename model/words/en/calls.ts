@@ -19,6 +19,8 @@ const remedies: Readonly<Partial<Record<ReasonCode, string>>> = {
   GUARD_CHANGE_BUDGET: phrase('a higher limits.changeBudget in the policy'),
   GUARD_PLATFORM: phrase('a change to the platform limits'),
   GUARD_DOMAIN: phrase("a change to the owning team's policy"),
+  GUARD_PROPOSAL_RISK: phrase('the same proposal from an operator'),
+  GUARD_UNREHEARSED: phrase('the same proposal from an operator'),
   GUARD_HELD: 'homeostat release',
   GUARD_BREAKER: 'homeostat breaker reset',
   GUARD_IN_FLIGHT: phrase('the end of the plan that is in flight'),

@@ -46,6 +46,7 @@ export const proposals = {
   'Proposed by {0}: {1}': '{0}의 제안: {1}',
   "no playbook's checks cover {0}": '{0}에 적용되는 플레이북 검사가 없습니다',
   'no undo for {0}': '{0}은(는) 되돌릴 수 없습니다',
+  'the same proposal from an operator': '운영자가 같은 내용을 제안',
   'not rehearsed': '리허설하지 않음',
   '{0} has risk severe; only an operator may propose it': '{0}의 위험도는 severe입니다. 운영자만 제안할 수 있습니다',
   '{0} is high-risk or irreversible and was not rehearsed ({1}); only an operator may propose it':
