@@ -30,14 +30,14 @@ export async function answerProposal(
   incidentId: IncidentId,
   text: string,
 ): Promise<void> {
+  if (verb === 'draft') {
+    await exchange.tell(() => t`Asking the model for a draft; that can take minutes.`);
+    return submit(exchange, { type: 'draft-plan', incidentId });
+  }
   const listed = await exchange.submit({ type: 'list-moves', incidentId });
   if (!listed.ok) return tellRefusal(exchange, listed);
   const moves = listed.moves ?? [];
   if (verb === 'moves') return exchange.reply(() => movesMessage(incidentId, moves));
-  if (verb === 'draft') {
-    await exchange.tell(() => t`Asking the model for a draft; that can take minutes.`);
-    return submit(exchange, { type: 'draft-plan', incidentId }, moves);
-  }
   const { words, reason } = splitSteps(text);
   const number = incidentNumber(incidentId);
   const parsed = parseSteps(words, moves);
@@ -48,7 +48,7 @@ export async function answerProposal(
   }
   const proposal = { steps: parsed.steps, clears: null, reason };
   const dryRun = verb === 'rehearse';
-  return submit(exchange, { type: 'propose', incidentId, proposal, origin: 'person', dryRun }, moves);
+  return submit(exchange, { type: 'propose', incidentId, proposal, origin: 'person', dryRun });
 }
 
 /** The steps come first, and the rest is the reason. Slack turns what looks like a host name into `<url|text>`. */
@@ -60,7 +60,7 @@ function splitSteps(text: string): { words: string[]; reason: string | null } {
   return { words, reason: clip(all.slice(count).join(' '), 500) || null };
 }
 
-async function submit(exchange: Exchange, command: ProposalCommand, moves: readonly Move[]): Promise<void> {
+async function submit(exchange: Exchange, command: ProposalCommand): Promise<void> {
   const result = await exchange.submit(command);
   if (!result.ok) return tellRefusal(exchange, result);
   const { message, proposed } = result;
@@ -68,7 +68,7 @@ async function submit(exchange: Exchange, command: ProposalCommand, moves: reado
     const approver = exchange.approverOf(proposed!);
     const next = nextText(command.incidentId, proposed!, approver);
     const lines = [
-      ...resultLines(proposed!, moves).slice(0, linesMax),
+      ...resultLines(proposed!).slice(0, linesMax),
       ...(approver ? [approver.text] : []),
       t`next: ${next}`,
     ];

@@ -42,8 +42,6 @@ export class Proposing {
     const body = checkedBody(endpoints.checkProposal.body, await readJson(context.req.raw, commandBytesMax));
     const request = { context, id, body, query: undefined };
     const result = (await inLanguage(spoken, () => this.#handlers.checkProposal(request))) as Proposed;
-    const listed = await this.moves(context, spoken);
-    const moves = (listed.ok && listed.moves) || [];
-    return context.json({ dialog: inLanguage(spoken, () => rehearsalDialog(id, result, moves)).markup });
+    return context.json({ dialog: inLanguage(spoken, () => rehearsalDialog(id, result)).markup });
   }
 }

@@ -83,7 +83,8 @@ export async function sendCommand(place: ApiPlace, command: Command, closing?: A
     const body = (await response.json()) as Answer;
     if (response.ok) {
       const { moves, steps, approver } = body;
-      const message = [body.message ?? t`done`, approver?.text ?? []].flat().join('; ');
+      const isForOthers = approver?.callerMayApprove === false;
+      const message = isForOthers ? t`${body.decisionId} is waiting for another approver` : (body.message ?? t`done`);
       return { ok: true, message, ...(moves && { moves }), ...(steps && { proposed: body as ProposalResult }) };
     }
     return refused(body.code ?? 'FAILED', body.detail ?? t`the daemon answered ${response.status}`, body.hint ?? null);

@@ -1,3 +1,4 @@
+import { type ActionName, actionCatalogue } from '../../model/actions.ts';
 import { type Move, type ProposalResult, type ProposedStep, proposalStepsMax } from '../../model/proposal.ts';
 import { escapeText } from '../../model/text.ts';
 import { t, term } from '../../model/words/language.ts';
@@ -76,9 +77,8 @@ function targetEnd(text: string, moves: readonly Move[]): number {
 }
 
 /** The steps, verdict and rehearsal of a proposal, a line each. */
-export function resultLines({ steps, effect, reasons, rehearsal }: ProposalResult, moves: readonly Move[]): string[] {
-  const isFinal = ({ action, target }: ProposedStep) =>
-    moves.some((move) => move.action === action && move.target === target && !move.reversible);
+export function resultLines({ steps, effect, reasons, rehearsal }: ProposalResult): string[] {
+  const isFinal = ({ action }: ProposedStep) => actionCatalogue[action as ActionName]?.inverse === null;
   return [
     ...steps.map((step, index) => `${index + 1}. ${stepText(step)}${isFinal(step) ? ` (${t`cannot be undone`})` : ''}`),
     rehearsal.status === 'rehearsed' ? rehearsalText(rehearsal) : t`not rehearsed: ${rehearsal.why}`,

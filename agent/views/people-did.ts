@@ -20,9 +20,11 @@ export function deedsOfPeople(
   { controls, decisions }: Knowledge,
   incident: Incident,
 ): { atMs: number; text: string }[] {
-  const { id, entity, openedAtMs, resolvedAtMs, decisionIds } = incident;
-  const answers = decisionIds.flatMap((decision) =>
-    (decisions.get(decision)?.approval?.answers ?? []).map(({ atMs, person, answer }) => ({
+  const { id, entity, openedAtMs, resolvedAtMs } = incident;
+  // Not `decisionIds`, which lacks the proposals that never ran.
+  const own = [...decisions.values()].filter(({ plan }) => plan.incidentId === id);
+  const answers = own.flatMap(({ id: decision, approval }) =>
+    (approval?.answers ?? []).map(({ atMs, person, answer }) => ({
       atMs,
       text: answer === 'approve' ? t`${person.id} approved ${decision}` : t`${person.id} denied ${decision}`,
     })),

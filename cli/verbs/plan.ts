@@ -32,16 +32,15 @@ export async function propose(io: Io, args: readonly string[], options: Options)
   const body = { steps: parsed.steps, reason: textOption(options, 'why') };
   const command = proposeCommand(id, body.steps, body.reason);
   const path = `/v1/incidents/${id}/proposals${isDryRun ? '/check' : ''}`;
-  return report(io, id, (await awaitDaemon(config, path, body)) as Proposed, moves, command);
+  return report(io, id, (await awaitDaemon(config, path, body)) as Proposed, command);
 }
 
 /** `homeostat plan draft`, with the exit codes of `plan propose`. */
 export async function draft(io: Io, args: readonly string[]): Promise<number> {
   const [id, config] = [incidentId(args[0]!), loadConfig(io)];
-  const moves = await readMoves(config, id);
   const onPending = () => io.log(t`the model is drafting a plan for ${id}; Ctrl-C stops waiting, not the draft`);
   const result = (await awaitDaemon(config, `/v1/incidents/${id}/drafts`, {}, onPending)) as Proposed;
-  return report(io, id, result, moves, `homeostat plan moves ${id}`);
+  return report(io, id, result, `homeostat plan moves ${id}`);
 }
 
 async function readMoves(config: Config, id: IncidentId): Promise<readonly Move[]> {
@@ -88,9 +87,9 @@ function proposeCommand(id: IncidentId, steps: readonly ProposedStep[], reason: 
 }
 
 /** @param afterDryRun the command that proposes the same plan */
-function report(io: Io, id: IncidentId, result: Proposed, moves: readonly Move[], afterDryRun: string): number {
+function report(io: Io, id: IncidentId, result: Proposed, afterDryRun: string): number {
   const { decisionId, effect, message, approver } = result;
-  const lines = [...resultLines(result, moves), ...(approver ? [approver.text] : [])].map((line) => `  ${line}`);
+  const lines = [...resultLines(result), ...(approver ? [approver.text] : [])].map((line) => `  ${line}`);
   const next = effect === 'deny' ? `homeostat plan moves ${id}` : nextCommand(result, afterDryRun);
   print(io, result, () => [message, ...lines, t`next: ${next}`].join('\n'));
   if (effect === 'deny') return exitCodes.denied;

@@ -81,7 +81,7 @@ function standing({ knowledge, nowMs, names }: Scene, incident: Incident): strin
   return `${t`${id}, for ${calmDuration(nowMs - openedAtMs)}.`} ${translated(doing[state])} ${[who, ...pagingWarnings(paging)].join(' ')}`;
 }
 
-function bothRoads({ agent, knowledge, nowMs }: Scene, question: ApprovalView): Html {
+function bothRoads({ agent, knowledge, nowMs, needs }: Scene, question: ApprovalView): Html {
   const { steps, rehearsal, blastRadius, gain, cause } = decisionView(knowledge, question.id)!.plan;
   const coming = comingUp(
     forecastsView(knowledge, { nowMs, inventory: agent.inventory(), about: entityKey(cause.entity) }),
@@ -118,13 +118,20 @@ function bothRoads({ agent, knowledge, nowMs }: Scene, question: ApprovalView): 
       ),
     ),
   ];
-  const { id, summary, does, expiresAtMs, approvedBy, need, from, proposal } = question;
+  const { summary, does, expiresAtMs, approvedBy, need, from, proposal } = question;
   const answers = [
     t`${approvedBy.length} of ${need} approvals from ${from.join(', ')}`,
     ...approvedBy.map((person) => t`${person} has approved`),
   ];
-  return html`<div><h3>${proposal ? `${id}: ${proposal.label}` : t`Proposed`}</h3><p>${summary}</p>${stepList(does)}${list([...price, ...reasonLines(proposal)])}</div>
+  return html`<div><h3>${planHeading(question, needs)}</h3><p>${summary}</p>${stepList(does)}${list([...price, ...reasonLines(proposal)])}</div>
 <div><h3>${t`If nobody answers`}</h3><p>${t`The approval request expires at ${clockTime(expiresAtMs)}, and this plan does not run.`}</p>${list([...coming, ...loss('doNothing'), ...answers])}</div>`;
+}
+
+/** Where an incident has several plans, each is named by its decision and its author. */
+function planHeading({ id, incidentId, proposal }: ApprovalView, needs: readonly Need[]): string {
+  if (proposal) return `${id}: ${proposal.label}`;
+  const hasOthers = needs.some((need) => need.incidentId === incidentId && need.question?.proposal);
+  return hasOthers ? `${id}: ${t`from a playbook`}` : t`Proposed`;
 }
 
 function inTheWay({ does, blockedBy: { rule, why, freedBy } }: Need): Html {

@@ -56,8 +56,8 @@ function moveRow(move: Move): Html {
 }
 
 /** The verdict and rehearsal of a dry run, with the button that proposes exactly these steps. */
-export function rehearsalDialog(id: IncidentId, result: ProposalResult, moves: readonly Move[]): Html {
-  const body = html`${resultLines(result, moves).map((line) => html`<p>${line}</p>`)}`;
+export function rehearsalDialog(id: IncidentId, result: ProposalResult): Html {
+  const body = html`${resultLines(result).map((line) => html`<p>${line}</p>`)}`;
   if (result.effect === 'deny')
     return html`<form><h2 id="asks">${t`The guard would deny this plan`}</h2>${body}
 <div class="buttons"><button type="button" data-closes autofocus>${t`Close`}</button></div></form>`;

@@ -84,6 +84,24 @@ describe.runIf(canRun('chromium'))('the page in Chromium', { timeout: 300_000 },
   });
   afterAll(() => browser.close());
 
+  test('a plan is rehearsed and proposed from the form, and then waits beside the rules’ plan', async () => {
+    await using site = await startSite({ scenario: 'crash' });
+    await using tab = await openTab();
+    const { page } = tab;
+    site.question();
+    await page.goto(`${site.url}/stories/INC-0001/propose#ticket=${await site.ticket()}`);
+    await see(page, '#top', 'Sign out');
+    await page.getByLabel('Step 1').selectOption({ label: 'workload.scale:workload/worker:+2' });
+    await page.getByRole('button', { name: 'Rehearse' }).press('Enter');
+    await see(page, 'dialog', 'verdict: ASK');
+    await examine(page, 'propose');
+    expect(site.knowledge.decisions.size).toBe(1);
+    await press(page, 'Shift+Tab', ...'more', 'Enter');
+    await see(page, '#need-D-2', 'proposed by token:local');
+    expect(site.knowledge.decisions.get('D-2')!.plan.proposal).toMatchObject({ steps: [{ value: '+2' }] });
+    expect(tab.faults).toEqual([]);
+  });
+
   test.each(looks)(
     'from an alarm to a verified act by keyboard alone: %i px, %s, %s',
     async (width, colorScheme, locale) => {

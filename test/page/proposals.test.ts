@@ -126,7 +126,7 @@ test('the TUI proposes the picked move with its chosen value, after showing the 
     /verdict: ASK.*\[> Not now <\]/s,
   );
   expect(site.knowledge.decisions.size).toBe(2);
-  expect(await press('tab', 'enter', ...'more', 'enter')).toContain('D-3 is waiting for approval');
+  expect(await press('tab', 'enter', ...'more', 'enter')).toContain('D-3 is waiting for another approver');
   const [step] = site.knowledge.decisions.get('D-3')!.plan.proposal!.steps;
   expect(step).toMatchObject({ action: 'workload.scale', value: '+2' });
 });

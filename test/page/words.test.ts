@@ -16,7 +16,7 @@ const hangul = /[가-힣]/;
 
 /** Ids, the names in this cluster, a metric, units, and the simulated date, which `Intl` says. */
 const names =
-  /^((INC|D|A|worker|broker|gateway|node|zone|orders|stream)(-[\w.-]+)?|sim|memory\.usage|MiB|ms|UTC|Mon|Jan)$/;
+  /^((INC|D|A|worker|broker|gateway|node|zone|orders|stream)(-[\w.-]+)?|sim|memory\.usage|MiB|Mi|Gi|m|ms|UTC|Mon|Jan)$/;
 
 test.each([
   '/',
@@ -25,6 +25,7 @@ test.each([
   '/forecast',
   '/stories',
   '/stories/INC-0001',
+  '/stories/INC-0001/propose',
   '/stories/INC-9',
   '/sources',
   '/week',
@@ -34,7 +35,10 @@ test.each([
   const labels = [...markup.matchAll(/ (?:aria-label|placeholder|data-ended|data-unsure)="(.*?)"/g)].map(
     ([, label]) => label,
   );
-  const text = [markup.replace(/<code>.*?<\/code>|<[^>]*>|&\w+;/g, ' '), ...labels].join(' ');
+  const text = [
+    markup.replace(/<code>.*?<\/code>|<option value="%7B.*?<\/option>|<[^>]*>|&\w+;/g, ' '),
+    ...labels,
+  ].join(' ');
   expect(unmarked(text).filter((word) => !names.test(word))).toEqual([]);
 });
 

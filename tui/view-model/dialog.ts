@@ -2,6 +2,7 @@ import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { approvalsView } from '../../agent/views/approvals.ts';
 import { type Command, muteOf } from '../../agent/views/face.ts';
 import { incidentView } from '../../agent/views/incident.ts';
+import { resultLines } from '../../agent/views/moves.ts';
 import { approvalCautions } from '../../agent/views/proposal.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import type { ProposalResult } from '../../model/proposal.ts';
@@ -79,16 +80,8 @@ export function draftDialog(incidentId: string): Dialog {
 }
 
 /** Shows a dry run. A plan that the guard denies can only be closed. */
-export function proposeDialog(
-  incidentId: IncidentId,
-  { steps, effect }: ProposalResult,
-  lines: readonly string[],
-): Dialog {
-  return {
-    ...blank('propose', effect === 'deny' ? [] : [phrase('Propose')]),
-    incidentId,
-    rehearsed: { steps, effect, lines },
-  };
+export function proposeDialog(incidentId: IncidentId, rehearsed: ProposalResult): Dialog {
+  return { ...blank('propose', rehearsed.effect === 'deny' ? [] : [phrase('Propose')]), incidentId, rehearsed };
 }
 
 function blank(kind: Dialog['kind'], buttons: readonly string[]): Dialog {
@@ -253,7 +246,7 @@ function questionText(
     case 'propose': {
       const asks =
         rehearsed!.effect === 'deny' ? t`The guard would deny this plan` : t`${incidentId}: propose this plan?`;
-      return [asks, ...rehearsed!.lines];
+      return [asks, ...resultLines(rehearsed!)];
     }
     case 'draft':
       return [

@@ -19,6 +19,7 @@ import { shortDuration } from './words.ts';
 /** From this width two columns stand side by side; below it they are pages. */
 const twoColumnsMin = 96;
 const rightWidth = 38;
+const otherPlansMax = 3;
 
 /** One incident: diagnosis with its evidence, the plan, why the guard said so, time line, approval. */
 export function incidentLines(id: string, picture: Picture, ui: UiState, height: number, view: View): Line[] {
@@ -69,7 +70,7 @@ function otherPlanLines(
   view: View,
 ): Line[] {
   const others = currentDecisions(knowledge, id).filter((one) => one.id !== shown);
-  return decisions
+  const lines = decisions
     .filter((one) => others.some((other) => other.id === one.id))
     .map(({ id, state, does, playbook, proposal }) =>
       line(
@@ -77,6 +78,8 @@ function otherPlanLines(
         `${id} ${term(state)}, ${proposal?.label ?? playbook}: ${does}`,
       ),
     );
+  if (lines.length <= otherPlansMax) return lines;
+  return [...lines.slice(0, otherPlansMax - 1), line(' ', t`${lines.length - otherPlansMax + 1} more are not shown.`)];
 }
 
 function titleLines({ incident }: IncidentView, { nowMs }: Picture, view: View): Line[] {

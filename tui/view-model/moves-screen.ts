@@ -8,7 +8,7 @@ import { type ArrangedPanel, panelLines } from './panel-lines.ts';
 import { cell, type Panel } from './table.ts';
 import { type Line, line, span } from './text.ts';
 import { type MovePicker, placeOf, type UiState } from './ui-state.ts';
-import { effectStyle } from './words.ts';
+import { effectStyle, termCell } from './words.ts';
 
 /** A move as a step, with the value that was chosen for it. */
 export function chosenStep({ values }: MovePicker, move: Move): ProposedStep {
@@ -39,7 +39,7 @@ export function movesPanels(ui: UiState): Panel[] {
         { title: phrase('ACTION'), width: 16, grow: true, priority: 0 },
         { title: phrase('TARGET'), width: 14, grow: true, priority: 0, cutAt: 'middle' },
         { title: phrase('VALUE'), width: 5, grow: true, priority: 0 },
-        { title: phrase('VERDICT'), width: 8, grow: true, priority: 1 },
+        { title: phrase('VERDICT'), width: 9, priority: 1 },
         { title: phrase('RISK'), width: 6, priority: 2 },
         { title: phrase('UNDO'), width: 16, priority: 3 },
       ],
@@ -54,8 +54,8 @@ export function movesPanels(ui: UiState): Panel[] {
           cell(move.action),
           cell(move.target),
           cell(chosenStep(picker, move).value ?? '-'),
-          cell(effectText(move.effect), effectStyle(move.effect), move.effect),
-          cell(term(move.risk), 'plain', move.risk),
+          termCell(move.effect, effectStyle(move.effect)),
+          termCell(move.risk),
           cell(undoText(move), move.reversible ? 'dim' : 'warn'),
         ],
       })),
@@ -76,7 +76,7 @@ export function movesLines(panels: readonly ArrangedPanel[], ui: UiState, height
     title: `${move.id} ${stepText(chosenStep(picker, move))}`,
     rows: [
       row(0, `${effectText(move.effect)}${move.deniedBecause === null ? '' : `: ${move.deniedBecause}`}`),
-      row(0, `${t`Risk: ${term(move.risk)}.`} ${undoText(move)}`),
+      row(0, `${t`risk ${term(move.risk)}`}, ${undoText(move)}`),
       ...(move.values.length < 2 ? [] : [row(0, t`values: ${move.values.join('  ')}`)]),
     ],
   };

@@ -1,4 +1,3 @@
-import { resultLines } from '../../agent/views/moves.ts';
 import type { CommandResult, ProposalCommand } from '../../model/command.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { proposalStepsMax } from '../../model/proposal.ts';
@@ -60,7 +59,7 @@ export function reduceProposal(ui: UiState, command: ProposalCommand, result: Co
     return {
       ...ui,
       notice: null,
-      dialog: proposeDialog(incidentId, proposed, resultLines(proposed, picker.moves ?? [])),
+      dialog: proposeDialog(incidentId, proposed),
     };
   const selected = { ...ui.selected, decision: proposed.decisionId ?? '' };
   return { ...goTo(ui, { screen: 'incident', id: incidentId }), selected, notice };

@@ -52,7 +52,7 @@ export interface Dialog {
   readonly question: { readonly decisionId: DecisionId; readonly planHash: string } | null;
   readonly incidentId: IncidentId | null;
   /** The dry run that it shows. */
-  readonly rehearsed?: Pick<ProposalResult, 'steps' | 'effect'> & { readonly lines: readonly string[] };
+  readonly rehearsed?: ProposalResult;
   /** In English; they are translated where they are drawn. */
   readonly buttons: readonly string[];
   /** Place of the focused button; 0 is "Not now". */

@@ -97,7 +97,7 @@ function figuresOf({ knowledge, incident, nowMs }: IncidentTelling, ran: readonl
       value: ran.length === 0 ? term('none') : t`${helped.length} of ${ran.length} helped`,
       beside:
         claims.length === 0
-          ? t`${incident.decisionIds.length} considered`
+          ? t`${[...knowledge.decisions.values()].filter(({ plan }) => plan.incidentId === id).length} considered`
           : t`${claims.filter(({ hit }) => hit).length} of ${claims.length} expectations held`,
     },
     {

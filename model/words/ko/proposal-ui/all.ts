@@ -109,6 +109,7 @@ export const proposalUi = {
   'waiting for the agent ...': '에이전트 응답 대기 중 ...',
   'choose an incident first': '먼저 장애를 선택하세요',
   'no other plan is open here': '진행 중인 다른 계획이 없습니다',
+  '{0} is waiting for another approver': '{0}은(는) 다른 승인자를 기다리고 있습니다',
   'verdict: {0}': '판정: {0}',
   'it needs approval from {0} of {1}': '{1} 중 {0}명의 승인이 필요합니다',
   'a person must approve it': '사람이 승인해야 합니다',
