@@ -9,5 +9,12 @@ export const mcpEndpoint = {
   summary: 'Model Context Protocol over Streamable HTTP; refuses a token that can approve',
   body: z.custom<Uint8Array>(),
   takes: ['application/json'],
-  answers: z.looseObject({}).describe('a JSON-RPC message; for protocol revisions before 2026 inside an event stream'),
+  answers: z
+    .object({
+      jsonrpc: z.literal('2.0'),
+      id: z.union([z.string(), z.number()]).nullish(),
+      result: z.unknown().optional(),
+      error: z.object({ code: z.int(), message: z.string() }).optional(),
+    })
+    .describe('a JSON-RPC message; for protocol revisions before 2026 inside an event stream'),
 } as const;
