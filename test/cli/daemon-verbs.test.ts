@@ -247,6 +247,15 @@ test('a plan that was approved is shown as approved, and one that ran by itself 
   }
 });
 
+test('audit ls shows the verdict after an approval as approved, and keeps its effect in JSON', async () => {
+  const why = quoted('approved by unix:maria');
+  const consent = { name: 'approval', ok: true, effect: 'auto', why, code: null, retryAfterMs: null } as const;
+  bench.journal([...askedRecords, approved, { ...verdict, effect: 'auto', why, checks: [consent] }]);
+  expect((await bench.run('audit ls --columns what,effect')).stdout).toMatch(/verdict +ask.*verdict +approved/s);
+  const { rows } = JSON.parse((await bench.run('audit ls -o json')).stdout);
+  expect(rows.at(-1)).toMatchObject({ effect: 'auto', approved: true });
+});
+
 test('status says why a refused policy lowered the mode, with file and line', async () => {
   const agent = await bench.serve();
   expect((await bench.run('status')).stdout).not.toContain('REFUSED');

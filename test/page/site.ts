@@ -29,19 +29,7 @@ export async function startSite({ scenario = 'leak', amend = (policy: string) =>
   const run = runOf(folder, scenario, amend);
   const pass = (ms: number) => run.advanceTo(run.nowMs() + ms);
   pass(20_000);
-  const submit: AgentFace['submit'] = (request) => {
-    let isAnswered = false;
-    // A proposal is answered only after its rehearsal.
-    const step = (ms: number) => {
-      if (isAnswered) return;
-      pass(ms);
-      setImmediate(step, 100);
-    };
-    setImmediate(step, 1);
-    return run.face.submit(request).finally(() => {
-      isAnswered = true;
-    });
-  };
+  const submit = promptSubmit(run.face, pass);
   const provider = await startProvider();
   const oidc = {
     issuer: provider.issuer,
@@ -98,6 +86,22 @@ export async function startSite({ scenario = 'leak', amend = (policy: string) =>
       await api.close();
       rmSync(folder, { recursive: true });
     },
+  };
+}
+
+/** Lets time pass until a command is answered: a proposal waits for its rehearsal. */
+function promptSubmit(face: AgentFace, pass: (ms: number) => void): AgentFace['submit'] {
+  return (request) => {
+    let isAnswered = false;
+    const step = (ms: number) => {
+      if (isAnswered) return;
+      pass(ms);
+      setImmediate(step, 100);
+    };
+    setImmediate(step, 1);
+    return face.submit(request).finally(() => {
+      isAnswered = true;
+    });
   };
 }
 
