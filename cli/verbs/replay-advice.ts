@@ -1,5 +1,4 @@
-import { replayAdvice } from '../../agent/plan/advise/replay.ts';
-import { draftBehind, replayDraft } from '../../agent/plan/proposals/draft-replay.ts';
+import { draftBehind, replayAdvice } from '../../agent/plan/advise/replay.ts';
 import { t, term } from '../../model/words/language.ts';
 import { told } from '../../model/words/told.ts';
 import { loadConfig } from '../config-file.ts';
@@ -14,8 +13,7 @@ export async function replayAdviceOf(io: Io, args: readonly string[]): Promise<n
   const knowledge = fromJournal(loadConfig(io), knowledgeFromFile);
   const recorded = draftBehind(knowledge, id) ?? knowledge.decisions.get(id)?.advice ?? null;
   if (recorded === null) throw notFoundError('journal', t`${id} has no advice`, `homeostat why ${id}`);
-  const replay = recorded.draft === undefined ? replayAdvice : replayDraft;
-  const { advice, replayed } = told({ advice: recorded, replayed: replay(recorded) });
+  const { advice, replayed } = told({ advice: recorded, replayed: replayAdvice(recorded) });
   print(io, { advice, replayed }, () =>
     replayed === null
       ? t`${id}: ${term(advice.result)}, there is no reply to weigh: ${advice.why}`

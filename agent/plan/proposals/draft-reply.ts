@@ -1,11 +1,13 @@
 import { z } from 'zod';
 import { type Proposal, proposalStepsMax } from '../../../model/proposal.ts';
+import type { Advice } from '../../../model/record.ts';
 import { replyJson, withoutReasoning } from '../../../model/reply-json.ts';
+import { stated } from '../../../model/statement.ts';
 import { redactText } from '../../knowledge/redact.ts';
 import type { ModelRequest } from '../../ports.ts';
 import type { AdviceOptions } from '../advise/advise.ts';
 import { systemPrompt } from '../advise/prompt.ts';
-import { replyMax } from '../advise/reply.ts';
+import { plainText, replyMax } from '../advise/reply.ts';
 import type { AskedDraft, DraftQuestion } from './draft-question.ts';
 
 const reasonMax = 400;
@@ -71,4 +73,12 @@ export function proposalOf(
 ): Proposal {
   const ids = clears.map((id) => asked.signalIds.get(id)!).filter((id) => raised.includes(id));
   return { steps: steps.map((step) => asked.steps.get(step)!), clears: ids.length === 0 ? null : ids, reason };
+}
+
+/** What a reply amounts to by itself, before it meets the cluster. */
+export function weighDraft(reply: ReturnType<typeof checkDraftReply>): Pick<Advice, 'result' | 'why'> {
+  if ('error' in reply) return { result: 'invalid', why: stated('draft-reply-invalid', { error: reply.error }) };
+  return reply.steps.length === 0
+    ? { result: 'ignored', why: stated('draft-empty', { reason: plainText(reply.reason) }) }
+    : { result: 'used', why: stated('draft-submitted', { steps: reply.steps }) };
 }

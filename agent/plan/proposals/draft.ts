@@ -11,12 +11,11 @@ import { passesSoon } from '../../guard/limits/proposals.ts';
 import type { ModelAnswer } from '../../ports.ts';
 import type { StepLog } from '../../step-log.ts';
 import { adviceRecord, overBudget } from '../advise/advise.ts';
-import { plainText } from '../advise/reply.ts';
 import { answerLater, closedToProposals, submit } from './admit.ts';
 import { compileProposal } from './compile.ts';
 import { type MoveContext, moveContext } from './context.ts';
 import { type DraftQuestion, draftQuestion } from './draft-question.ts';
-import { checkDraftReply, type DraftReply, draftRequest, proposalOf } from './draft-reply.ts';
+import { checkDraftReply, type DraftReply, draftRequest, proposalOf, weighDraft } from './draft-reply.ts';
 import { isRefusal, type Refusal, refusal } from './refusal.ts';
 import type { ProposalScope } from './scope.ts';
 import type { Caller, OpenDraft } from './state.ts';
@@ -133,14 +132,6 @@ function takeReply(
     );
   note(weighDraft(reply));
   return submit(agent, { plan, dryRun: false, caller: draft.caller }, nowMs);
-}
-
-/** What a reply amounts to by itself, before it meets the cluster. */
-export function weighDraft(reply: ReturnType<typeof checkDraftReply>): Weighed {
-  if ('error' in reply) return { result: 'invalid', why: stated('draft-reply-invalid', { error: reply.error }) };
-  return reply.steps.length === 0
-    ? { result: 'ignored', why: stated('draft-empty', { reason: plainText(reply.reason) }) }
-    : { result: 'used', why: stated('draft-submitted', { steps: reply.steps }) };
 }
 
 /** A denial that no rehearsal could lift is an error that the model may correct. */

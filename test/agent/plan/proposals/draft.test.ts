@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { AdviceOptions } from '../../../../agent/plan/advise/advise.ts';
+import { draftBehind, replayAdvice } from '../../../../agent/plan/advise/replay.ts';
 import type { DraftQuestion } from '../../../../agent/plan/proposals/draft-question.ts';
-import { draftBehind, replayDraft } from '../../../../agent/plan/proposals/draft-replay.ts';
 import type { LanguageModel, ModelRequest } from '../../../../agent/ports.ts';
 import type { AttachOptions } from '../../../../chaos/run.ts';
 import { sentence } from '../../../../model/words/sentence.ts';
@@ -58,7 +58,11 @@ test('a draft is corrected after its errors, is labelled, waits for an approval 
   expect(plan).toMatchObject({ origin: 'model', proposal: { source: 'model', model: 'scripted' } });
   expect(sentence(plan.summary)).toMatch(/^Drafted by the model: instance.restart worker-3/);
   const records = run.restart().knowledge.drafts.get(incidentId)!;
-  expect(records.map(replayDraft)).toMatchObject([{ now: 'invalid' }, { now: 'invalid' }, { now: 'used', same: true }]);
+  expect(records.map(replayAdvice)).toMatchObject([
+    { now: 'invalid' },
+    { now: 'invalid' },
+    { now: 'used', same: true },
+  ]);
   expect(draftBehind(run.knowledge, 'D-1')).toBe(records[2]);
   expect(run.run(20_000).world.truth.actions).toEqual([]);
   run.answer('D-1');
