@@ -4,6 +4,8 @@ import { type EntityKind, type EntityRef, entityKinds } from '../model/entity.ts
 import { askEndpoints } from './ask-endpoints.ts';
 import { feedbackEndpoints } from './feedback-endpoints.ts';
 import { otlpMedia } from './ingest/otlp-answer.ts';
+import { mcpEndpoint } from './mcp-endpoint.ts';
+import { proposalEndpoints } from './proposal-endpoints.ts';
 import type { Scope } from './tokens.ts';
 
 /** The table of everything that the API serves. Routes, checks and the OpenAPI document are all made from it. */
@@ -16,6 +18,8 @@ export interface Endpoint {
   readonly query?: z.ZodObject;
   readonly body?: z.ZodType;
   readonly needsIdempotencyKey?: true;
+  /** What a 202 means, where the work may outlast a request. */
+  readonly pending?: string;
   /** Largest body in bytes; commands are small, telemetry is not. */
   readonly bodyBytesMax?: number;
   /** Absent: the response has its type in responses.ts. */
@@ -215,6 +219,7 @@ export const endpoints = {
     body: z.strictObject({ why }),
     answers: command,
   },
+  ...proposalEndpoints,
   ...feedbackEndpoints,
   stopAfterStep: {
     method: 'post',
@@ -328,7 +333,7 @@ export const endpoints = {
     method: 'get',
     path: '/v1/describe',
     // What processes wrote is not for everybody on this machine.
-    scope: 'answer',
+    scope: 'logs',
     summary: 'What its engines say of an entity when they are asked: logs, events, consumers',
     query: z.object({ entity: z.string().min(1) }),
   },
@@ -367,6 +372,7 @@ export const endpoints = {
     body: z.strictObject({}),
     answers: z.object({ ticket: z.string() }),
   },
+  mcp: mcpEndpoint,
   alertmanager: {
     method: 'post',
     path: '/v1/hooks/alertmanager',

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { apiAddress } from '../api/address.ts';
-import { readTokens } from '../api/tokens.ts';
+import { operatorToken, readTokens } from '../api/tokens.ts';
 import type { Config } from '../config/config.ts';
 import type { Problem } from '../model/problem.ts';
 import { shellQuote } from '../model/shell-quote.ts';
@@ -9,6 +9,7 @@ import { CliError, exitCodes } from './io.ts';
 
 /** Longest wait for an answer of the daemon on this machine, ms. */
 const answerTimeoutMs = 10_000;
+const rehearsalTimeoutMs = 60_000;
 
 /** `null` means that no daemon answers there. */
 export type DaemonAnswer = { readonly status: number; readonly body: unknown } | null;
@@ -20,7 +21,25 @@ export function readDaemon(config: Config, path: string, timeoutMs?: number): Pr
 
 /** A command to the daemon. The key makes a repeated send harmless. */
 export async function commandDaemon(config: Config, path: string, body: object): Promise<DaemonAnswer> {
-  return call(config, path, {
+  return call(config, path, commandRequest(config, body));
+}
+
+/**
+ * A command that takes a rehearsal or a model. While the daemon answers 202, the same request is sent again.
+ * @param onPending called once, at the first 202
+ */
+export async function awaitDaemon(config: Config, path: string, body: object, onPending = () => {}): Promise<unknown> {
+  const request = commandRequest(config, body);
+  for (let isFirst = true; ; isFirst = false) {
+    const answer = await call(config, path, request, rehearsalTimeoutMs);
+    if (answer === null) throw noDaemon(config);
+    if (answer.status !== 202) return goodBody(answer);
+    if (isFirst) onPending();
+  }
+}
+
+function commandRequest(config: Config, body: object): RequestInit {
+  return {
     method: 'POST',
     body: JSON.stringify(body),
     headers: {
@@ -29,7 +48,7 @@ export async function commandDaemon(config: Config, path: string, body: object):
       'idempotency-key': randomUUID(),
       'homeostat-face': 'cli',
     },
-  });
+  };
 }
 
 /** A request whose answer takes its time and comes piece by piece; null without a daemon. */
@@ -92,17 +111,17 @@ function strange(config: Config): CliError {
 }
 
 /** Refused at once means that nobody listens; anything slower may be a daemon in trouble and is told. */
-function isRefused(error: unknown): boolean {
+export function isRefused(error: unknown): boolean {
   const cause = (error as { readonly cause?: { readonly code?: string; readonly errors?: { code?: string }[] } }).cause;
   return cause?.code === 'ECONNREFUSED' || (cause?.errors?.every(({ code }) => code === 'ECONNREFUSED') ?? false);
 }
 
-/** The first token of the file; without one, reads from this machine still work. */
+/** The operator's token; without one, reads from this machine still work. */
 function authorization(config: Config): Record<string, string> {
   const known = readTokens(config.stateDir);
-  if (known.ok) return { authorization: `Bearer ${known.tokens[0]!.secret}` };
-  if (known.problem.code === 'TOKENS_MISSING') return {};
-  throw new CliError(exitCodes.notAuthorised, known.problem);
+  if (!known.ok && known.problem.code !== 'TOKENS_MISSING') throw new CliError(exitCodes.notAuthorised, known.problem);
+  const token = known.ok ? operatorToken(known.tokens) : undefined;
+  return token === undefined ? {} : { authorization: `Bearer ${token.secret}` };
 }
 
 /** The body of an answer that is good. @throws CliError with the exit code that the refusal means */

@@ -4,6 +4,7 @@ import { controlVerbs } from './control-verbs.ts';
 import { feedbackVerbs } from './feedback-verbs.ts';
 import { fleetVerbs } from './fleet-verbs.ts';
 import { modelVerbs } from './model-verbs.ts';
+import { planVerbs } from './plan-verbs.ts';
 import { ruleVerbs } from './rule-verbs.ts';
 import { storeVerbs } from './store-verbs.ts';
 import { columns, since, type VerbEntry, watching, why } from './verb-entry.ts';
@@ -96,6 +97,19 @@ export const verbs: readonly VerbEntry[] = [
     load: async () => (await import('./verbs/page.ts')).page,
   },
   {
+    name: 'agent mcp',
+    alias: 'mcp',
+    args: '',
+    summary: phrase('Serve MCP on stdio: other agents can investigate and propose plans, but not approve them'),
+    options: [
+      ['--url <url>', phrase('address of a remote daemon; needs --token-file or HOMEOSTAT_MCP_TOKEN')],
+      ['--token-file <file>', phrase('file that holds the secret of a token; default: its own, created on first use')],
+      ['--print-token', phrase('print the secret of its own token, for a client of POST /mcp, and exit')],
+    ],
+    example: 'homeostat mcp --config homeostat.yaml',
+    load: async () => (await import('./verbs/mcp.ts')).mcp,
+  },
+  {
     name: 'source ls',
     alias: 'sources',
     args: '',
@@ -154,6 +168,7 @@ export const verbs: readonly VerbEntry[] = [
     load: async () => (await import('./verbs/replay.ts')).replay,
   },
   ...controlVerbs,
+  ...planVerbs,
   ...feedbackVerbs,
   {
     name: 'cluster forecast',

@@ -1,4 +1,4 @@
-import { replayAdvice } from '../../agent/plan/advise/replay.ts';
+import { draftBehind, replayAdvice } from '../../agent/plan/advise/replay.ts';
 import { t, term } from '../../model/words/language.ts';
 import { told } from '../../model/words/told.ts';
 import { loadConfig } from '../config-file.ts';
@@ -10,7 +10,8 @@ import { fromJournal } from '../journal.ts';
 export async function replayAdviceOf(io: Io, args: readonly string[]): Promise<number> {
   const id = decisionId(args[0]!);
   const { knowledgeFromFile } = await import('../../stores/journal-file.ts');
-  const recorded = fromJournal(loadConfig(io), knowledgeFromFile).decisions.get(id)?.advice ?? null;
+  const knowledge = fromJournal(loadConfig(io), knowledgeFromFile);
+  const recorded = draftBehind(knowledge, id) ?? knowledge.decisions.get(id)?.advice ?? null;
   if (recorded === null) throw notFoundError('journal', t`${id} has no advice`, `homeostat why ${id}`);
   const { advice, replayed } = told({ advice: recorded, replayed: replayAdvice(recorded) });
   print(io, { advice, replayed }, () =>

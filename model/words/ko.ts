@@ -6,6 +6,7 @@ import { faults } from './ko/faults/all.ts';
 import { feedback } from './ko/feedback/all.ts';
 import { fleet } from './ko/fleet/all.ts';
 import { helpGroups } from './ko/help-groups/all.ts';
+import { mcp } from './ko/mcp/all.ts';
 import { members } from './ko/members/all.ts';
 import { mitigation } from './ko/mitigation/all.ts';
 import { steps } from './ko/mitigation/steps.ts';
@@ -13,6 +14,8 @@ import { twinChecks } from './ko/mitigation/twin-checks.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
+import { proposalUi } from './ko/proposal-ui/all.ts';
+import { proposals } from './ko/proposals/all.ts';
 import { recovery } from './ko/recovery/all.ts';
 import { revert } from './ko/revert/all.ts';
 import { statements } from './ko/statements/all.ts';
@@ -36,11 +39,14 @@ export const ko: Readonly<Record<string, string>> = {
   ...twinChecks,
   ...fleet,
   ...helpGroups,
+  ...mcp,
   ...members,
   ...faults,
   ...feedback,
+  ...proposalUi,
   ...recovery,
   ...revert,
+  ...proposals,
   ...terminal,
   ...commandLine,
   ...stream,
