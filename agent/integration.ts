@@ -7,6 +7,7 @@ import type { Trust } from '../model/observation.ts';
 import type { EngineShape } from '../model/picture.ts';
 import type { Point } from '../model/point.ts';
 import type { Problem } from '../model/problem.ts';
+import type { CommandTranslator } from '../model/runbook-command.ts';
 import type { Scope } from '../model/scope.ts';
 import type { Slo } from '../model/slo.ts';
 import type { LogCause } from '../model/user-cause.ts';
@@ -67,6 +68,8 @@ export interface Integration<Settings extends z.ZodObject = z.ZodObject>
   open(settings: z.output<Settings>, context: IntegrationContext): Promise<Opened>;
   /** Reads the cluster once and returns its faults. Changes nothing. @throws why it cannot be read */
   scan?(settings: z.output<Settings>, context: ScanContext): Promise<Scan>;
+  /** Loads what translates its command-line tools in a runbook. */
+  runbookCommands?(): Promise<CommandTranslator>;
   /** The other agent that acts on this cluster by these settings, while this one only watches. */
   yieldsTo?(settings: z.output<Settings>): string | null;
   /** What it can be asked about one thing, by the name that people type: `logs`. */

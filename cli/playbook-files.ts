@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type Playbook, parsePlaybook } from '../agent/plan/playbook.ts';
 import { declaredCauses } from '../config/causes.ts';
-import { playbooksIn } from '../config/playbook-files.ts';
+import { playbooksAndDraftsIn, playbooksIn } from '../config/playbook-files.ts';
 import type { Problem } from '../model/problem.ts';
 import { t } from '../model/words/language.ts';
 import { findConfigFile, loadConfig } from './config-file.ts';
@@ -18,7 +18,7 @@ export async function readNamedPlaybooks(io: Io, names: readonly string[]): Prom
   const isPath = (name: string) => isThere(resolve(io.workDir, name));
   if (names.length > 0 && names.every(isPath)) return readPlaybooks(io, names);
   const folders = await configuredFolders(io);
-  if (names.length === 0) return readPlaybooks(io, folders);
+  if (names.length === 0) return readPlaybooks(io, folders, playbooksIn);
   const pathOf = (name: string) =>
     folders.flatMap(playbooksIn).find((file) => basename(dirname(file)) === name) ?? name;
   return readPlaybooks(
@@ -28,11 +28,11 @@ export async function readNamedPlaybooks(io: Io, names: readonly string[]): Prom
 }
 
 /** Playbooks of files, of one playbook's folder, or of a folder of such folders. @throws CliError with all mistakes */
-function readPlaybooks(io: Io, paths: readonly string[]): Playbook[] {
+function readPlaybooks(io: Io, paths: readonly string[], filesIn = playbooksAndDraftsIn): Playbook[] {
   const playbooks: Playbook[] = [];
   const problems: Problem[] = [];
   const declared = causesKnownTo(io);
-  for (const file of paths.flatMap((path) => playbookFiles(resolve(io.workDir, path)))) {
+  for (const file of paths.flatMap((path) => playbookFiles(resolve(io.workDir, path), filesIn))) {
     const parsed = parsePlaybook(readFileSync(file, 'utf8'), file, declared);
     if (parsed.ok) playbooks.push(parsed.playbook);
     else problems.push(...parsed.problems);
@@ -52,17 +52,16 @@ export function causesKnownTo(io: Io): string[] {
   }
 }
 
-function playbookFiles(path: string): string[] {
+function playbookFiles(path: string, filesIn: typeof playbooksIn): string[] {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined)
     throw usageError('<path>', t`${path} does not exist`, t`name a file, a folder, or one of homeostat playbook ls`);
   if (stats.isFile()) return [path];
   const own = join(path, 'playbook.yaml');
   if (isThere(own)) return [own];
-  const files = playbooksIn(path);
-  if (files.length === 0)
+  if (playbooksAndDraftsIn(path).length === 0)
     throw usageError('<path>', t`${path} holds no playbook`, t`a playbook is a folder with a playbook.yaml`);
-  return files;
+  return filesIn(path);
 }
 
 function isThere(path: string): boolean {
@@ -77,7 +76,7 @@ async function configuredFolders(io: Io): Promise<readonly string[]> {
   return [builtInPlaybooks()];
 }
 
-function hasConfig(io: Io): boolean {
+export function hasConfig(io: Io): boolean {
   try {
     findConfigFile(io);
     return true;

@@ -68,8 +68,10 @@ export const ruleVerbs: readonly VerbEntry[] = [
   {
     name: 'playbook new',
     args: '[folder]',
-    summary: phrase('Ask four questions and write a playbook that passes lint'),
+    summary: phrase('Write a playbook: from four questions, from a decision that helped, or from a runbook'),
     options: [
+      ['--from <source>', phrase('a decision such as D-12, or a runbook in Markdown; writes a draft')],
+      ['--model <name>', phrase('none: convert a runbook without the language model')],
       ['--cause <kind>', phrase('the cause that it is for')],
       ['--like <playbook>', phrase('the built-in playbook to begin with')],
       ['--when <condition>', phrase('a further condition')],

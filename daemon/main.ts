@@ -177,7 +177,7 @@ function agentOptionsOf(
 }
 
 /** The adviser's model; with none configured there is nothing to connect to, or to load. */
-async function modelOf({ llm }: Config): Promise<LanguageModel | null> {
+export async function modelOf({ llm }: Config): Promise<LanguageModel | null> {
   if (llm === null) return null;
   const { chatModel } = await import('../adviser/chat-model.ts');
   return chatModel({ baseUrl: llm.baseUrl, model: llm.model, apiKey: apiKeyOf(llm) });

@@ -69,6 +69,13 @@ const table = {
   'job-hang': { told: phrase('* hung'), simulated: false },
   'checkpoint-failure': { told: phrase('Checkpoints of * failed'), simulated: false },
   'state-lost': { told: phrase('* started without its state'), simulated: false },
+  // Never diagnosed: what a plan answers whose playbook was triggered by `trigger.signals`.
+  'signal-match': {
+    told: phrase('* showed the signals of a playbook'),
+    holdDownMs: 30_000,
+    simulated: false,
+    pages: false,
+  },
   'planned-restart': { told: phrase('* was due for a rolling restart'), simulated: false, pages: false },
   'planned-capacity': { told: phrase('* was due for a planned capacity change'), simulated: false, pages: false },
   'job-failed': { told: phrase('* failed'), symptomOn: 'job' },

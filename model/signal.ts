@@ -148,6 +148,11 @@ export type SignalKind = keyof typeof table;
 export const signalTraits: Readonly<Record<SignalKind, SignalTraits>> = table;
 export const signalKinds = Object.keys(table) as readonly SignalKind[];
 
+/** Whether a playbook may act on this signal alone: not on text, on missing telemetry, or on what is only shown. */
+export function mayTriggerAction(kind: SignalKind): boolean {
+  return !['text', 'view'].includes(signalTraits[kind].from) && kind !== 'unusual' && kind !== 'condition';
+}
+
 /** One detector's finding about one entity. It stays one signal (same id) from its onset until it clears. */
 export interface Signal {
   readonly type: 'signal';

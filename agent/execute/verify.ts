@@ -1,5 +1,5 @@
 import type { PullRequest } from '../../model/inventory.ts';
-import { isPage } from '../../model/plan.ts';
+import { isPage, isPreparation } from '../../model/plan.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import { effectMet } from './claims.ts';
 import { type Execution, type ExecutionContext, enter, explain, type Turn, targetsOf } from './execution.ts';
@@ -137,7 +137,7 @@ function goOnOrConclude(turn: Turn): void {
     return;
   }
   // A call that was taken has done all that it can; nothing in the cluster was to change.
-  if (isPage(execution.plan)) {
+  if (isPage({ steps: execution.plan.steps.filter((step) => !isPreparation(step)) })) {
     finish(turn, 'succeeded', 'not-needed', stated('call-taken'));
     return;
   }

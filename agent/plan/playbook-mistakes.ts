@@ -2,6 +2,7 @@ import type { Mistake } from '../../config/document.ts';
 import { nearestWord } from '../../config/nearest-word.ts';
 import type { Readable } from '../../config/readable.ts';
 import { actionCatalogue } from '../../model/actions.ts';
+import { mayTriggerAction } from '../../model/signal.ts';
 import { t, translated } from '../../model/words/language.ts';
 import { invalidParameter, parametersOf } from '../guard/parameters.ts';
 import { invalidExpression } from './conditions.ts';
@@ -26,7 +27,32 @@ export function playbookMistakes(text: Text): Mistake[] {
     ]),
     ...requireMistakes(text),
     ...triggerMistakes(text),
+    ...signalMistakes(text),
+    ...nameMistakes(text),
   ];
+}
+
+function signalMistakes({ trigger, steps = [] }: Text): Mistake[] {
+  const acts = steps.some((step) => step?.action !== undefined && step.action !== 'person.page');
+  return (trigger?.signals ?? []).flatMap((signal, i): Mistake[] => {
+    const path = ['trigger', 'signals', i];
+    const { kind, metric } = typeof signal === 'string' ? { kind: signal, metric: undefined } : (signal ?? {});
+    if (i === 0 && acts && kind !== undefined && !mayTriggerAction(kind)) {
+      const hint = t`list a measured or engine-reported signal first, or declare a cause under causes: in homeostat.yaml`;
+      return [{ code: 'PLAYBOOK_VALUE', message: t`the signal ${kind} cannot trigger an action`, hint, path }];
+    }
+    if (metric === undefined || metricOf(metric) !== null) return [];
+    const hint = meant(metric, metricWords, 'metrics');
+    return [{ code: 'PLAYBOOK_METRIC', message: t`${metric} is not a metric`, hint, path: [...path, 'metric'] }];
+  });
+}
+
+function nameMistakes({ params = {} }: Text): Mistake[] {
+  return Object.entries(params).flatMap(([key, param]): Mistake[] => {
+    if (param === undefined || !('from' in param) || (param.from === 'named') === 'name' in param) return [];
+    const [message, hint] = [t`name and from: named go together`, t`set both, or neither`];
+    return [{ code: 'PLAYBOOK_PARAMETER', message, hint, path: ['params', key] }];
+  });
 }
 
 function triggerMistakes({ trigger, steps = [] }: Text): Mistake[] {
@@ -35,7 +61,7 @@ function triggerMistakes({ trigger, steps = [] }: Text): Mistake[] {
     const [message, hint] = [t`a fallback playbook may only page`, t`list its causes in trigger.causes instead`];
     return [{ code: 'PLAYBOOK_VALUE', path: ['trigger', 'fallback'], message, hint }];
   }
-  if (trigger.fallback || trigger.anyCondition || 'causes' in trigger) return [];
+  if (trigger.fallback || trigger.anyCondition || 'causes' in trigger || 'signals' in trigger) return [];
   const [message, hint] = [t`the trigger names no cause`, t`set trigger.causes, or trigger.fallback: true`];
   return [{ code: 'PLAYBOOK_VALUE', path: ['trigger'], message, hint }];
 }

@@ -1,8 +1,10 @@
 import { z } from 'zod';
 import { durationMs, ratio } from '../../config/units.ts';
 import { type ActionName, actionCatalogue } from '../../model/actions.ts';
+import { entityKinds } from '../../model/entity.ts';
 import { type CauseKind, causeKinds } from '../../model/incident.ts';
 import { workloadRoles } from '../../model/inventory.ts';
+import { type SignalKind, signalKinds } from '../../model/signal.ts';
 import { phrase } from '../../model/words/language.ts';
 
 /*
@@ -12,6 +14,8 @@ import { phrase } from '../../model/words/language.ts';
 
 const name = z.string().regex(/^[a-z][a-z0-9-]*$/, phrase('is not a lower-case name with dashes'));
 const condition = z.string().min(1).max(500);
+const entityName = z.string().min(1).max(300);
+const signalKind = z.enum(signalKinds as [SignalKind, ...SignalKind[]]);
 
 /** How a parameter finds its entities, from the cause that was diagnosed. */
 export const selectors = {
@@ -42,6 +46,10 @@ export const selectors = {
   oldest: "Of the instances of the cause's workload the one that has run longest",
   members: 'The members of the replica group that is the cause',
   changed: "The object whose revertible change the cause's condition is blamed on; a `resource` here may be a workload",
+  failing:
+    'The cause if it is an instance; otherwise the instances of its node or workload that are not ready, up to `maxItems`',
+  named:
+    'The entity called `name`, with or without its namespace; for `type: instance`, a workload stands for its instances',
   cluster: 'The cluster as a whole',
 } as const;
 export type Selector = keyof typeof selectors;
@@ -49,6 +57,7 @@ export type Selector = keyof typeof selectors;
 const entityParam = z.strictObject({
   type: z.enum(['instance', 'node', 'workload', 'queue', 'replica-group', 'job', 'cluster', 'resource']),
   from: z.enum(Object.keys(selectors) as [Selector, ...Selector[]]),
+  name: entityName.optional(),
   maxItems: z.int().min(1).max(10).default(1),
 });
 
@@ -96,9 +105,35 @@ const step = z.strictObject({
   predict: predict.optional().describe('what is expected of it, to stand beside what was measured'),
 });
 
+const entity = z.strictObject({
+  kind: z.enum(entityKinds).describe('its kind'),
+  id: entityName.describe('its id in the fixture'),
+});
+
+const givenWith = (causes: z.ZodType<CauseKind>) =>
+  z
+    .strictObject({
+      cause: causes.optional().describe('the diagnosed cause; without it the diagnosis abstains'),
+      entity: entity.describe('what the incident and its cause are about'),
+      confidence: ratio.default(1).describe('of the cause'),
+      signals: z
+        .array(
+          z.strictObject({
+            kind: signalKind.describe('of the signal'),
+            entity: entity.describe('what it is about'),
+            metric: z.string().optional().describe('where it has one'),
+          }),
+        )
+        .default([])
+        .describe('raised signals'),
+    })
+    .optional()
+    .describe('an incident to plan for, in place of detecting one in the fixture');
+
 const test = z.strictObject({
   name: z.string().describe('what the test shows'),
   fixture: z.string().describe('a file of observations beside the playbook, one on each line'),
+  given: givenWith(z.enum(causeKinds)),
   expect: z
     .union([
       z.literal('abstain'),
@@ -117,6 +152,19 @@ const playbookSchema = z.strictObject({
   trigger: z
     .strictObject({
       causes: z.array(z.enum(causeKinds)).min(1).optional().describe('the diagnosed causes that it is for'),
+      signals: z
+        .array(z.union([signalKind, z.strictObject({ kind: signalKind, metric: z.string() })]))
+        .min(1)
+        .max(6)
+        .optional()
+        .describe(
+          'also for an incident in which all these signals are raised, each a kind or `{ kind, metric }`; the entity of the first is the cause',
+        ),
+      names: z
+        .array(entityName)
+        .min(1)
+        .optional()
+        .describe('only where the entity of the cause, or its workload, has one of these names'),
       fallback: z.boolean().optional().describe('page for every cause that needs an operator, declared ones included'),
       anyCondition: z.boolean().optional().describe('also for every cause that an engine-reported condition explains'),
       roles: z.array(z.enum(workloadRoles)).min(1).optional().describe('only for workloads of these roles'),
@@ -175,10 +223,16 @@ const playbookSchema = z.strictObject({
 
 /** The same where triggers may also name these declared causes. */
 export function playbookSchemaWith(declared: readonly string[]) {
-  const { trigger } = playbookSchema.shape;
+  const { trigger, tests } = playbookSchema.shape;
   const known = z.enum([...causeKinds, ...declared] as CauseKind[]);
   const causes = z.array(known).min(1).optional().describe(trigger.shape.causes.description!);
-  return playbookSchema.extend({ trigger: trigger.extend({ causes }).describe(trigger.description!) });
+  return playbookSchema.extend({
+    trigger: trigger.extend({ causes }).describe(trigger.description!),
+    tests: z
+      .array(test.extend({ given: givenWith(known) }))
+      .default([])
+      .describe(tests.description!),
+  });
 }
 
 export type PlaybookText = z.output<ReturnType<typeof playbookSchemaWith>>;

@@ -6,6 +6,7 @@ import { t } from '../../model/words/language.ts';
 import { activeSignals, analyze, createAnalysis } from '../analyze/analyze.ts';
 import { createIncidents, openIncidents, updateIncidents } from '../analyze/incidents/incidents.ts';
 import { createMonitor, observe } from '../monitor/monitor.ts';
+import { givenIncident } from './given-incident.ts';
 import type { Playbook, PlaybookTest } from './playbook.ts';
 import { type PlanDraft, proposePlans } from './propose.ts';
 
@@ -35,7 +36,7 @@ function runTest(playbook: Playbook, test: PlaybookTest, fixture: string): Playb
   const parsed = parseFixture(fixture, test.fixture);
   if (!parsed.ok)
     return { name: test.name, ok: false, why: `${parsed.problems[0]!.where}: ${parsed.problems[0]!.message}` };
-  const drafts = replay(playbook, parsed.observations);
+  const drafts = replay(playbook, parsed.observations, test.given);
   const planned = drafts.map((draft) =>
     draft.steps.map(({ action }) => `${action.name} ${action.target.id}`).join(', '),
   );
@@ -46,7 +47,7 @@ function runTest(playbook: Playbook, test: PlaybookTest, fixture: string): Playb
 }
 
 /** Every plan that the playbook had at the end of the recording. */
-function replay(playbook: Playbook, observations: readonly Observation[]): PlanDraft[] {
+function replay(playbook: Playbook, observations: readonly Observation[], given: PlaybookTest['given']): PlanDraft[] {
   const sorted = observations.toSorted((a, b) => a.observedAtMs - b.observedAtMs);
   const [first] = sorted;
   if (first === undefined) return [];
@@ -71,7 +72,8 @@ function replay(playbook: Playbook, observations: readonly Observation[]): PlanD
     const { incidents } = updateIncidents(book, { signals, monitor, nowMs, nextIncidentNumber: number });
     number += incidents.length;
   }
-  return openIncidents(book).flatMap(({ incident, diagnosis }) =>
+  const incidents = given === undefined ? openIncidents(book) : [givenIncident(given, analysis, endMs)];
+  return incidents.flatMap(({ incident, diagnosis }) =>
     diagnosis === null
       ? []
       : proposePlans({

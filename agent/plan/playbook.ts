@@ -6,6 +6,7 @@ import { type CauseKind, pagedCauses } from '../../model/incident.ts';
 import type { WorkloadRole } from '../../model/inventory.ts';
 import type { Problem } from '../../model/problem.ts';
 import { remembered } from '../../model/remembered.ts';
+import type { SignalKind } from '../../model/signal.ts';
 import { t } from '../../model/words/language.ts';
 import { metricOf } from './metric-words.ts';
 import { playbookMistakes } from './playbook-mistakes.ts';
@@ -13,7 +14,13 @@ import type { PlaybookText, Selector } from './playbook-schema.ts';
 import { playbookSchemaWith } from './playbook-schema.ts';
 
 export type PlaybookParam =
-  | { readonly type: 'entities'; readonly kind: EntityKind; readonly from: Selector; readonly maxItems: number }
+  | {
+      readonly type: 'entities';
+      readonly kind: EntityKind;
+      readonly from: Selector;
+      readonly maxItems: number;
+      readonly name?: string;
+    }
   | { readonly type: 'number'; readonly value: string; readonly min: number; readonly max: number };
 
 export interface PlaybookStep {
@@ -42,6 +49,7 @@ export interface PlaybookStep {
 export interface PlaybookTest {
   readonly name: string;
   readonly fixture: string;
+  readonly given?: PlaybookText['tests'][number]['given'];
   /** null: no plan. */
   readonly expect: readonly { readonly action: ActionName; readonly target: string }[] | null;
 }
@@ -54,6 +62,10 @@ export interface Playbook {
   readonly params: ReadonlyMap<string, PlaybookParam>;
   readonly trigger: {
     readonly causes: readonly CauseKind[];
+    /** It is also for an incident in which all of these are raised. A null metric is any. */
+    readonly signals?: readonly { readonly kind: SignalKind; readonly metric: string | null }[];
+    /** Names of the entities or workloads that it is for; absent: any. */
+    readonly names?: readonly string[];
     /** It also pages for every declared cause. */
     readonly fallback?: true;
     /** It is also for every cause that has a condition. */
@@ -116,23 +128,20 @@ function compile(text: PlaybookText, file: string): Playbook {
     name,
     param.type === 'number'
       ? param
-      : { type: 'entities', kind: param.type, from: param.from, maxItems: param.maxItems },
+      : {
+          type: 'entities',
+          kind: param.type,
+          from: param.from,
+          maxItems: param.maxItems,
+          ...(param.name && { name: param.name }),
+        },
   ]);
   return {
     name: text.playbook,
     file,
     summary: text.summary,
     params: new Map(params),
-    trigger: {
-      causes: [...new Set([...(text.trigger.causes ?? []), ...(text.trigger.fallback ? pagedCauses : [])])],
-      ...(isFallback(text) && { fallback: true }),
-      ...(text.trigger.anyCondition && { anyCondition: true }),
-      roles: text.trigger.roles ?? null,
-      engine: text.trigger.engine ?? null,
-      minConfidence: text.trigger.minConfidence,
-      cooldownMs: text.trigger.cooldown,
-      ...(text.trigger.backOff !== undefined && { backOffMs: text.trigger.backOff }),
-    },
+    trigger: compileTrigger(text),
     diagnose: text.diagnose,
     checks: text.checks,
     steps: text.steps.map((step) => compileStep(step, text.undo)),
@@ -147,6 +156,27 @@ function compile(text: PlaybookText, file: string): Playbook {
     tests: text.tests.map((test) => ({ ...test, expect: test.expect === 'abstain' ? null : test.expect.plan })),
     risk: risks[Math.max(...text.steps.map((step) => risks.indexOf(actionCatalogue[step.action].risk)))]!,
   };
+}
+
+function compileTrigger(text: PlaybookText): Playbook['trigger'] {
+  const { trigger } = text;
+  return {
+    causes: [...new Set([...(trigger.causes ?? []), ...(trigger.fallback ? pagedCauses : [])])],
+    ...(isFallback(text) && { fallback: true }),
+    ...(trigger.anyCondition && { anyCondition: true }),
+    ...(trigger.signals && { signals: trigger.signals.map(compileSignal) }),
+    ...(trigger.names && { names: trigger.names }),
+    roles: trigger.roles ?? null,
+    engine: trigger.engine ?? null,
+    minConfidence: trigger.minConfidence,
+    cooldownMs: trigger.cooldown,
+    ...(trigger.backOff !== undefined && { backOffMs: trigger.backOff }),
+  };
+}
+
+function compileSignal(signal: SignalKind | { readonly kind: SignalKind; readonly metric: string }) {
+  if (typeof signal === 'string') return { kind: signal, metric: null };
+  return { kind: signal.kind, metric: metricOf(signal.metric) ?? signal.metric };
 }
 
 /** A copy of `page-a-person` that lists its causes cannot know the declared ones, which must page all the same. */

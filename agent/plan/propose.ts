@@ -19,10 +19,12 @@ import { bindAction, inverseOf } from './bind-action.ts';
 import { EntityValue } from './condition-facts.ts';
 import { type ConditionFacts, conditionFacts, evaluateCondition, evaluateNumber } from './conditions.ts';
 import { gainOf } from './gain.ts';
+import { hasName } from './named.ts';
 import type { Playbook, PlaybookStep } from './playbook.ts';
 import { withRestoreFacts } from './restore-facts.ts';
 import { withRevertedFields } from './reverts.ts';
 import { fitsRoles, selectEntities } from './select.ts';
+import { signalMatches } from './signal-trigger.ts';
 import { withStopTimeout } from './stop-timeout.ts';
 import { causesFor, isFallbackFor, isTriggeredBy } from './triggers.ts';
 import { tightestVolume } from './volume-functions.ts';
@@ -67,6 +69,10 @@ export function proposePlans(input: ProposeInput): Proposals {
       const draft = draftPlan(input, playbook, cause, topology, facts);
       if (draft !== null) drafts.push(draft);
     }
+  }
+  for (const { diagnosis, playbook, cause } of signalMatches(input, facts.signals)) {
+    const draft = draftPlan({ ...input, diagnosis }, playbook, cause, topology, facts);
+    if (draft !== null) drafts.push(draft);
   }
   return { drafts: withoutDoubles(rank(withoutShadowed(drafts, input.playbooks))) };
 }
@@ -181,6 +187,7 @@ function isFor(
   const exists = cause.entity.kind === 'resource' || isKnown(cause.entity, topology.inventory);
   if (cause.confidence < trigger.minConfidence || !exists) return false;
   if (!fitsRoles(trigger.roles, cause.entity, topology)) return false;
+  if (trigger.names?.some((name) => hasName(cause.entity, name, topology)) === false) return false;
   const held = diagnose.of.filter((one) => evaluateCondition(one, cause.entity, facts).value === true);
   return held.length >= diagnose.require;
 }
@@ -206,6 +213,7 @@ function bindSteps(
       topology,
       atOnce: most,
       maxItems: param.maxItems,
+      name: param.name,
       without,
     });
     if (targets.length > param.maxItems) return null;

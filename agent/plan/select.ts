@@ -7,6 +7,7 @@ import { restartGroupMax } from '../monitor/shared-cause.ts';
 import type { Topology } from '../monitor/topology.ts';
 import { producersOf, queuesReadBy } from '../monitor/topology.ts';
 import { EntityValue } from './condition-facts.ts';
+import { entitiesNamed } from './named.ts';
 import type { Playbook } from './playbook.ts';
 import type { Selector } from './playbook-schema.ts';
 import { changedObject } from './reverts.ts';
@@ -19,6 +20,8 @@ export interface Selection {
   /** How many instances may be started at once now. */
   readonly atOnce: number;
   readonly maxItems: number;
+  /** For the selector `named`. */
+  readonly name?: string | undefined;
   /** Instances that are blocked, and take no place in a group. */
   readonly without?: ReadonlySet<EntityKey> | undefined;
 }
@@ -26,6 +29,7 @@ export interface Selection {
 /** The entities of a kind that a selector finds, in the order of their ids unless it ranks them. */
 export function selectEntities(selector: Selector, kind: EntityKind, from: Selection): EntityRef[] {
   if (selector === 'changed' && kind === 'resource') return idsOf(selector, from);
+  if (selector === 'named') return entitiesNamed(from.name ?? '', kind, from.cause.entity, from.topology);
   const found = new Set(
     idsOf(selector, from)
       .filter((ref) => ref.kind === kind && ref.id !== '')
@@ -34,7 +38,7 @@ export function selectEntities(selector: Selector, kind: EntityKind, from: Selec
   return (selector === 'nodes-down' ? [...found] : [...found].sort()).map((id) => ({ kind, id }));
 }
 
-function idsOf(selector: Selector, from: Selection): EntityRef[] {
+function idsOf(selector: Exclude<Selector, 'named'>, from: Selection): EntityRef[] {
   const { cause, causes, playbook, topology } = from;
   const here = new EntityValue(cause.entity, topology);
   switch (selector) {
@@ -84,6 +88,8 @@ function idsOf(selector: Selector, from: Selection): EntityRef[] {
       return mostlyOn(here.node, topology).slice(0, from.maxItems);
     case 'nodes-down':
       return nodesDown(placeOf(cause.entity, here), topology).slice(0, from.maxItems);
+    case 'failing':
+      return failingIn(cause.entity, here, topology).slice(0, from.maxItems);
     case 'oldest':
       return oldestOf(here.workload, topology);
     case 'outdated':
@@ -127,6 +133,13 @@ function nodesDown(place: EntityRef, topology: Topology): EntityRef[] {
     .filter((instance) => isLost(instance) && !instance.pinned)
     .toSorted((a, b) => urgency(b) - urgency(a));
   return [...new Set(stranded.map(({ nodeId }) => nodeId ?? ''))].map((id) => ({ kind: 'node', id }));
+}
+
+function failingIn(entity: EntityRef, { workload }: EntityValue, topology: Topology): EntityRef[] {
+  if (entity.kind === 'instance') return [entity];
+  return instancesIn(workload === '' ? entity : { kind: 'workload', id: workload }, topology)
+    .filter((instance) => !isReady(instance))
+    .map(({ id }) => ({ kind: 'instance', id }));
 }
 
 function stoppedIn(place: EntityRef, topology: Topology): Instance[] {

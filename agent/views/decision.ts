@@ -43,6 +43,8 @@ export interface DecisionView {
   readonly actions: readonly Told<Action>[];
   readonly outcome: Told<Outcome> | null;
   readonly said: readonly Told<Claim>[];
+  /** It succeeded, and soon afterwards the same cause needed another plan. */
+  readonly relapsed?: true;
 }
 
 /** A decision in one row of a list. */
@@ -74,6 +76,7 @@ export function decisionView(knowledge: Knowledge, id: DecisionId): DecisionView
     actions: [...decision.actions.values()],
     outcome: decision.outcome,
     said: decision.outcome?.saidWas ?? [],
+    ...(decision.relapsed && { relapsed: true as const }),
   });
 }
 

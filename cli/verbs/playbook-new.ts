@@ -24,6 +24,7 @@ interface Question {
  * before an action and measured after it.
  */
 export async function newPlaybook(io: Io, [given = 'playbooks']: readonly string[], options: Options): Promise<number> {
+  if (options.from !== undefined) return (await import('./playbook-from.ts')).playbookFrom(io, given, options);
   const known = await readNamedPlaybooks(io, [builtInPlaybooks()]);
   const folder = resolve(io.workDir, given);
   const ask = (question: Question) => answerOf(io, options, question);

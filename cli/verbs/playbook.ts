@@ -14,7 +14,7 @@ export async function listPlaybooks(io: Io): Promise<number> {
       [phrase('PLAYBOOK'), phrase('FOR'), phrase('DOES'), phrase('COOLDOWN'), phrase('SUMMARY')],
       rows.map((row) => [
         row.name,
-        row.causes.join(', '),
+        [...row.causes, ...(row.signals === undefined ? [] : [row.signals.join(' + ')])].join(', '),
         row.actions.join(', '),
         durationText(row.cooldownMs),
         translated(row.summary),
@@ -36,6 +36,7 @@ function summaryOf(playbook: Playbook) {
     name: playbook.name,
     summary: playbook.summary,
     causes: playbook.trigger.causes,
+    signals: playbook.trigger.signals?.map(({ kind, metric }) => (metric === null ? kind : `${kind}:${metric}`)),
     actions: [...new Set(playbook.steps.map((step) => step.action))],
     cooldownMs: playbook.trigger.cooldownMs,
     file: playbook.file,

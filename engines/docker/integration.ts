@@ -34,6 +34,7 @@ export const dockerIntegration: Integration<typeof settings> = {
   example: {},
   trust: 'engine',
   owns: ['site', 'zone', 'node', 'workload', 'instance'],
+  runbookCommands: async () => (await import('./runbook-commands.ts')).translateDocker,
   actions: dockerActions,
   questions: {
     health: {

@@ -15,6 +15,7 @@ export const flinkIntegration: Integration<typeof settings> = {
   trust: 'engine',
   owns: ['job'],
   server: { names: 'flink|(job|task)managers?(\\.sh)?|org\\.apache\\.flink\\.runtime\\..+', ports: [6123] },
+  runbookCommands: async () => (await import('./runbook-commands.ts')).translateFlink,
   actions: ['job.rescale', 'job.stop', 'job.restart', 'job.restore'],
   questions: {
     checkpoints: {

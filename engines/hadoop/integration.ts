@@ -21,6 +21,7 @@ export const hadoopIntegration: Integration<typeof settings> = {
       'hadoop|hdfs|(hadoop-)?((name|data)node|(resource|node)manager)s?|org\\.apache\\.hadoop\\.(hdfs|yarn)\\.server\\..+',
     ports: [8020, 8042, 8088, 9864, 9866, 9870],
   },
+  runbookCommands: async () => (await import('./runbook-commands.ts')).translateHadoop,
   actions: ['instance.drain', 'instance.undrain', 'instance.decommission', 'replica.rebalance', 'job.move', 'job.kill'],
   questions: {
     report: {

@@ -18,6 +18,7 @@ export const kafkaIntegration: Integration<typeof settings> = {
     names: '(cp-)?kafka|cp-server|brokers?|kafka\\.Kafka|kafka[-_](server-start|run|native)(\\.sh)?',
     ports: [9092, 9093],
   },
+  runbookCommands: async () => (await import('./runbook-commands.ts')).translateKafka,
   actions: [
     'replica.elect-preferred',
     'instance.drain',

@@ -54,6 +54,7 @@ export const kubernetesIntegration: Integration<typeof settings> = {
   example: { kubeconfig: '~/.kube/config', context: 'prod' },
   trust: 'engine',
   owns: ['site', 'zone', 'node', 'workload', 'instance', 'job'],
+  runbookCommands: async () => (await import('./runbook-commands.ts')).translateKubectl,
   actions: kubernetesActions,
   conditions: conditionTypes,
   // A pod is scheduled, may have to fetch its image, and must pass a probe; a kubelet's first back-off is ten seconds.

@@ -1,6 +1,5 @@
 /** `homeostat playbook new`. */
 export const newPlaybook = {
-  'Ask four questions and write a playbook that passes lint': '네 가지 질문으로 린트를 통과하는 플레이북 작성',
   'the cause that it is for': '대응할 원인',
   'the built-in playbook to begin with': '바탕으로 삼을 내장 플레이북',
   'a further condition': '추가 조건',

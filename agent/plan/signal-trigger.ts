@@ -1,0 +1,56 @@
+import { entityKey } from '../../model/entity.ts';
+import { type CauseKind, causeTraits, type Diagnosis, type Incident, type RankedCause } from '../../model/incident.ts';
+import type { Signal } from '../../model/signal.ts';
+import type { Playbook } from './playbook.ts';
+
+interface SignalMatch {
+  readonly playbook: Playbook;
+  readonly cause: RankedCause;
+  /** With every match of the playbook as a cause, for the selectors that look at several. */
+  readonly diagnosis: Diagnosis;
+}
+
+interface Input {
+  readonly incident: Incident;
+  readonly diagnosis: Diagnosis;
+  readonly playbooks: readonly Playbook[];
+}
+
+/** Under these diagnoses the signals are intended, or not to be believed. */
+const discounting: ReadonlySet<CauseKind> = new Set([
+  'human-action',
+  'planned-restart',
+  'telemetry-lost',
+  'telemetry-frozen',
+  'telemetry-lying',
+]);
+
+/** As many as a diagnosis names. */
+const matchesMax = 6;
+
+/** Where `trigger.signals` holds. A match has confidence 0, so it ranks after every plan for a diagnosed cause. */
+export function signalMatches({ incident, diagnosis, playbooks }: Input, raised: readonly Signal[]): SignalMatch[] {
+  const [lead] = diagnosis.causes;
+  // Generic mitigations are drafted in a pass of their own, with a suspect as the only cause.
+  if (lead !== undefined && (discounting.has(lead.kind) || causeTraits[lead.kind]?.generic)) return [];
+  return playbooks.flatMap((playbook) => {
+    const { trigger } = playbook;
+    if (trigger.signals === undefined) return [];
+    const own = raised.filter(({ id }) => incident.signalIds.includes(id));
+    const found = trigger.signals.map(({ kind, metric }) =>
+      own.filter((signal) => signal.kind === kind && (metric === null || signal.metric === metric)),
+    );
+    if (found.some((signals) => signals.length === 0)) return [];
+    const [firsts = [], ...others] = found;
+    const causes = [...Map.groupBy(firsts, ({ entity }) => entityKey(entity)).values()]
+      .slice(0, matchesMax)
+      .map(([first]) => causeOf([first!, ...others.map(([signal]) => signal!)]));
+    const matched: Playbook = { ...playbook, trigger: { ...trigger, causes: ['signal-match'], minConfidence: 0 } };
+    return causes.map((cause) => ({ playbook: matched, cause, diagnosis: { ...diagnosis, causes } }));
+  });
+}
+
+function causeOf(signals: readonly Signal[]): RankedCause {
+  const evidenceFor = signals.map(({ id, explanation }, i) => ({ id: `E${i + 1}`, signalId: id, text: explanation }));
+  return { kind: 'signal-match', entity: signals[0]!.entity, confidence: 0, evidenceFor, evidenceAgainst: [] };
+}

@@ -1,0 +1,174 @@
+import { parsePlaybook } from '../../../agent/plan/playbook.ts';
+import { runPlaybookTests } from '../../../agent/plan/playbook-tests.ts';
+import type { DecisionView } from '../../../agent/views/decision.ts';
+import type { IncidentView } from '../../../agent/views/incident.ts';
+import { type EntityRef, entityKey } from '../../../model/entity.ts';
+import { type CauseKind, causeTraits, surelyRatio } from '../../../model/incident.ts';
+import { mayTriggerAction, signalTraits } from '../../../model/signal.ts';
+import { actionName } from '../../../model/text.ts';
+import { t, term } from '../../../model/words/language.ts';
+import { type Draft, playbookText } from '../playbook-text.ts';
+import { type Evidence, isSame, type PastSignal, signalsOf, workloadOf } from './evidence.ts';
+import { fixtureOf } from './fixture.ts';
+import { type GeneralStep, generalSteps } from './generalize.ts';
+
+export interface Learned {
+  readonly name: string;
+  /** `playbook.yaml`, and the fixture of its tests. */
+  readonly files: Readonly<Record<string, string>>;
+  /** What a reviewer should know. */
+  readonly notes: readonly string[];
+}
+
+/** What the playbook is triggered by: a diagnosed cause, or else signals. */
+interface Anchor {
+  readonly entity: EntityRef;
+  readonly cause?: CauseKind;
+  readonly signals: readonly PastSignal[];
+}
+
+const fixtureName = 'fault.jsonl';
+
+/** Why nothing can be learned from a decision, as far as it shows that by itself; null where it ran and helped. */
+export function whyNotLearnable({ id, state, plan, actions, outcome, relapsed }: DecisionView): string | null {
+  if (actions.length === 0) return t`${id} did not run: its state is ${term(state)}`;
+  if (outcome === null) return t`${id} has no outcome yet: its state is ${term(state)}`;
+  if (outcome.result !== 'succeeded')
+    return t`${id} did not help: its outcome is ${term(outcome.result)}: ${outcome.why}`;
+  if (relapsed) return t`${id} did not help: the fault came back soon after it`;
+  if (plan.steps.every(({ action }) => action.name === 'person.page'))
+    return t`${id} only paged, and remediated nothing`;
+  return plan.cause.kind.startsWith('planned-') ? t`${id} was a planned change, and remediated no fault` : null;
+}
+
+/** A plan can pass its own verification while the fault goes on. */
+function whyNotEnded({ id, plan, outcome }: DecisionView, incident: IncidentView): string | null {
+  const { resolution = 'recovered', resolvedAtMs, signals } = incident;
+  const ran = ['acting', 'verifying', 'succeeded', 'failed', 'inconclusive'];
+  const isElsewhere = (does: string) =>
+    plan.cause.entity.kind === 'instance' && /^instance\./.test(does) && !does.includes(plan.cause.entity.id);
+  const later = incident.decisions.find(
+    ({ atMs, state, does }) =>
+      atMs >= outcome!.atMs && ran.includes(state) && !does.startsWith('person.page') && !isElsewhere(does),
+  );
+  if (later !== undefined) return t`${id} did not end ${incident.id}: ${later.id} had to follow it`;
+  if (resolvedAtMs !== null)
+    return ['recovered', 'merged'].includes(resolution)
+      ? null
+      : t`${id} did not end ${incident.id}: it was closed as ${term(resolution)}`;
+  const raised = signals.find(({ kind, severity }) => severity !== 'info' && signalTraits[kind]?.alone !== 'hint');
+  return raised === undefined
+    ? null
+    : t`${id} has not ended ${incident.id} yet: the signal ${raised.id} is still raised`;
+}
+
+/**
+ * The playbook that would have made a decision, or why there is none. Its test has passed.
+ * @param declared the causes that integrations and the configuration declare
+ */
+export function learnFrom(evidence: Evidence, name: string | null, declared: readonly string[]): Learned | string {
+  const { decision, incident } = evidence;
+  const refusal = whyNotLearnable(decision) ?? whyNotEnded(decision, incident);
+  if (refusal !== null) return refusal;
+  const anchors = anchorsOf(evidence);
+  if (anchors.length === 0) return t`${incident.id} had no diagnosed cause, and no signal that may trigger an action`;
+  for (const anchor of anchors) {
+    const steps = generalSteps(anchor.entity, evidence);
+    if (steps !== null)
+      return tested(
+        draftOf(anchor, steps, evidence, name),
+        fixtureOf(anchor.entity, steps, evidence),
+        decision,
+        declared,
+      );
+  }
+  return t`no selector finds the targets of ${decision.id} from the cause or the signals of ${incident.id}`;
+}
+
+/** The diagnosed cause first; then the signals, those about a target and those that say most before the others. */
+function anchorsOf(evidence: Evidence): Anchor[] {
+  const { cause, steps } = evidence.decision.plan;
+  const all = signalsOf(evidence);
+  const isDiagnosed = cause.confidence > 0 && !causeTraits[cause.kind]?.generic;
+  const diagnosed = {
+    entity: cause.entity,
+    cause: cause.kind,
+    signals: all.filter(({ entity }) => isSame(entity, cause.entity)).slice(0, 5),
+  };
+  const isWeak = ({ kind }: PastSignal) =>
+    signalTraits[kind].from === 'level' || signalTraits[kind].alone !== undefined;
+  const rank = (signal: PastSignal) =>
+    4 * Number(signalTraits[signal.kind].alone === 'hint') +
+    2 * Number(!steps.some(({ action }) => isSame(action.target, signal.entity))) +
+    Number(isWeak(signal));
+  const burn = all.filter(({ kind }) => kind === 'slo-burn').slice(0, 1);
+  const signalled = all
+    .filter(({ kind }) => mayTriggerAction(kind))
+    .toSorted((a, b) => rank(a) - rank(b))
+    // An anomaly alone is a poor reason to act: where an SLO burned too, that is required.
+    .map((signal) => ({ entity: signal.entity, signals: [signal, ...(isWeak(signal) ? burn : [])] }));
+  return [...(isDiagnosed ? [diagnosed] : []), ...signalled];
+}
+
+function triggerOf({ entity, cause, signals }: Anchor, steps: readonly GeneralStep[], evidence: Evidence): object {
+  const { confidence } = evidence.decision.plan.cause;
+  const workload = workloadOf(entity, evidence);
+  const role = evidence.inventory?.workloads.find(({ id }) => id === workload)?.role;
+  const name = ['queue', 'replica-group'].includes(entity.kind) ? entity.id : workload;
+  // A named target is right only for the workload that it helped; so is a remediation for which no role is known.
+  const isNamed = role === undefined || steps.some(({ targets }) => targets?.from === 'named');
+  return {
+    ...(cause === undefined
+      ? { signals: signals.map(({ kind, metric }) => (metric === undefined ? kind : { kind, metric })) }
+      : { causes: [cause] }),
+    ...(isNamed ? name !== null && { names: [name] } : { roles: [role] }),
+    ...(cause !== undefined && confidence < surelyRatio && { minConfidence: Math.floor(confidence * 10) / 10 }),
+  };
+}
+
+function draftOf(anchor: Anchor, steps: readonly GeneralStep[], evidence: Evidence, name: string | null): Draft {
+  const { id, plan } = evidence.decision;
+  const { entity, cause, signals } = anchor;
+  const fault = cause ?? signals[0]!.kind;
+  const given = { ...(cause && { cause, confidence: plan.cause.confidence }), entity, signals };
+  const planned = steps.flatMap(({ actions }) =>
+    actions.map(({ name: action, target }) => ({ action, target: target.id })),
+  );
+  const isOnTrigger = cause === undefined && steps.at(-1)!.targets?.from === 'cause';
+  return {
+    name: name ?? `on-${fault}-${steps.map(({ action }) => action.split('.')[1]).join('-')}`,
+    summary: `On ${fault}: ${steps.map(({ action }) => action).join(', then ')}`.slice(0, 200),
+    trigger: triggerOf(anchor, steps, evidence),
+    triggerComment: t`${evidence.incident.id}: ${fault} of ${entityKey(entity)}`,
+    steps: steps.map((step) => ({ ...step, comments: [`${id}: ${step.actions.map(actionName).join(', ')}`] })),
+    expect: isOnTrigger ? [`!signal.raised(target, "${fault}")`] : [],
+    tests: [
+      { name: `plans what ${id} did`, fixture: fixtureName, given, expect: { plan: planned } },
+      { name: 'abstains without the fault', fixture: fixtureName, given: { entity }, expect: 'abstain' },
+    ],
+    header: [t`Learned from ${id} (${plan.playbook}, origin ${plan.origin}). Review every step before you load it.`],
+    footer: [],
+  };
+}
+
+/** Takes over the checks of the decision's own playbook, as far as they hold in a fixture without telemetry. */
+function tested(draft: Draft, fixture: string, { id, plan }: DecisionView, declared: readonly string[]): Learned {
+  const passes = (one: Draft) => {
+    const parsed = parsePlaybook(playbookText(one), 'playbook.yaml', declared);
+    return parsed.ok && runPlaybookTests(parsed.playbook, () => fixture).every(({ ok }) => ok);
+  };
+  const { name } = draft;
+  if (!passes(draft)) {
+    const notes = [t`It has no test: the journal does not hold what is needed to plan ${id} again.`];
+    return { name, files: { 'playbook.yaml': playbookText({ ...draft, tests: [], footer: notes }) }, notes };
+  }
+  const checks = plan.checks.filter((check) => passes({ ...draft, checks: [check] }));
+  const notes = plan.checks
+    .filter((check) => !checks.includes(check))
+    .map((check) => t`${id} also checked this, which the fixture cannot show: ${check}`);
+  return {
+    name,
+    files: { 'playbook.yaml': playbookText({ ...draft, checks, footer: notes }), [fixtureName]: fixture },
+    notes,
+  };
+}

@@ -1,0 +1,226 @@
+import { invalidParameter } from '../../../agent/guard/parameters.ts';
+import type { Integration } from '../../../agent/integration.ts';
+import type { LanguageModel } from '../../../agent/ports.ts';
+import { type ActionName, actionCatalogue } from '../../../model/actions.ts';
+import { causeKinds } from '../../../model/incident.ts';
+import type { CommandAction } from '../../../model/runbook-command.ts';
+import { escapeText } from '../../../model/text.ts';
+import { phrase, t, translated } from '../../../model/words/language.ts';
+import { integrations } from '../../integrations.ts';
+import { type DraftStep, playbookStepsMax, playbookText } from '../playbook-text.ts';
+import { type Asking, chooseCause, chooseMove } from './ask-model.ts';
+import { type Instruction, instructionsOf } from './instructions.ts';
+import { type Outline, outlineOf } from './markdown.ts';
+import { inContext, prohibitionOf } from './order.ts';
+import { withoutPrivateKeys, withoutSecrets } from './redact.ts';
+import { causeGuessedFrom, causeNamedIn } from './triggers.ts';
+import { sectionOf } from './wording.ts';
+
+export interface ConvertOptions {
+  /** Null: rules alone. */
+  readonly model: LanguageModel | null;
+  /** Of the playbook. */
+  readonly name?: string;
+  /** Of the runbook, as comments and the page cite it. */
+  readonly fileName?: string;
+  /** The trigger, where the operator names it. */
+  readonly cause?: string | null;
+  /** Of one request to the model. */
+  readonly timeoutMs?: number;
+  readonly maxCompletionTokens?: number;
+  readonly integrations?: readonly Integration[];
+}
+
+export interface ConvertedStep {
+  readonly line: number;
+  readonly source: string;
+  readonly action: ActionName;
+  /** `manual`: the page that ends the automatic part. */
+  readonly by: 'rule' | 'model' | 'manual';
+  readonly note: string | null;
+}
+
+export interface Untranslated {
+  readonly line: number;
+  readonly source: string;
+  readonly reason: keyof typeof reasons | 'manual' | 'conditional';
+  readonly why: string;
+}
+
+export interface Conversion {
+  /** The text of `playbook.yaml`; null where the runbook has nothing to do or to page about. */
+  readonly playbook: string | null;
+  readonly trigger: { readonly cause: string; readonly by: keyof typeof triggerOrigins } | null;
+  readonly steps: readonly ConvertedStep[];
+  readonly untranslated: readonly Untranslated[];
+  /** Requests to the model that failed, and replies that were invalid. */
+  readonly modelErrors: readonly string[];
+}
+
+const reasons = {
+  diagnostic: phrase('a diagnostic; it changes nothing'),
+  negated: phrase('the runbook says not to do this'),
+  rollback: phrase('in a rollback section'),
+  escalation: phrase('in an escalation section'),
+  background: phrase('outside the procedure'),
+  'after-manual': phrase('it comes after a manual step'),
+} as const;
+
+export const triggerOrigins = {
+  option: phrase('given with --cause'),
+  model: phrase('chosen by the model; review it'),
+  rule: phrase('taken from the words of the runbook; review it'),
+  guess: phrase('a guess, since the runbook names no known fault; review it'),
+} as const;
+
+type Step = ConvertedStep & Pick<DraftStep, 'targets' | 'params'> & { readonly scope?: string | undefined };
+
+interface Run {
+  readonly fileName: string;
+  readonly asking: Asking | null;
+  readonly all: readonly Instruction[];
+  readonly modelErrors: string[];
+}
+
+/** Converts a runbook in Markdown to a draft playbook. It reads and writes no file. */
+export async function convertRunbook(text: string, options: ConvertOptions): Promise<Conversion> {
+  const { model, name = 'from-runbook', timeoutMs = 60_000, maxCompletionTokens = 1_000 } = options;
+  const loading = (options.integrations ?? integrations).flatMap((one) => one.runbookCommands?.() ?? []);
+  const outline = outlineOf(withoutPrivateKeys(text), isSection);
+  const all = inContext(instructionsOf(outline.blocks, await Promise.all(loading)));
+  const fileName = escapeText(options.fileName ?? 'runbook', 80);
+  const run: Run = { fileName, asking: model && { model, timeoutMs, maxCompletionTokens }, all, modelErrors: [] };
+  const { steps, untranslated } = await translate(run);
+  const { modelErrors } = run;
+  if (steps.length === 0) return { playbook: null, trigger: null, steps, untranslated, modelErrors };
+  const trigger = options.cause
+    ? { cause: options.cause, by: 'option' as const }
+    : await triggerOf(outline, steps, run);
+  const names = [...new Set(steps.flatMap(({ scope }) => scope ?? []))];
+  const playbook = playbookText({
+    name,
+    summary: `From the runbook ${shown(outline.title ?? fileName, 150)}`.slice(0, 200),
+    trigger: { causes: [trigger.cause], ...(names.length > 0 && { names }) },
+    triggerComment: translated(triggerOrigins[trigger.by]),
+    steps: steps.map((step) => ({ ...step, comments: commentsOf(step, fileName) })),
+    header: [t`Converted from ${fileName}. Review every step before you load it.`],
+    footer:
+      untranslated.length === 0
+        ? []
+        : [
+            t`Not translated:`,
+            ...untranslated.map(({ line, source, why }) => `${fileName}:${line}: ${source} (${why})`),
+          ],
+  });
+  const listed = steps.map(({ line, source, action, by, note }) => ({ line, source, action, by, note }));
+  return { playbook, trigger, steps: listed, untranslated, modelErrors };
+}
+
+/** A numbered heading of a word or two, such as "3. Rollback", is a section; a longer one is a step. */
+function isSection(heading: string): boolean {
+  const section = sectionOf(heading);
+  return (
+    section !== null &&
+    (heading.split(' ').length === 1 ||
+      /^(roll.?back|escalation|post.?\w+|mitigation|immediate|common|root) \w+$/i.test(heading))
+  );
+}
+
+const shown = (text: string, lengthMax = 240) => escapeText(withoutSecrets(text, lengthMax), lengthMax);
+
+function commentsOf({ line, source, by, note }: Step, fileName: string): string[] {
+  return [`${fileName}:${line}: ${source}`, ...(note === null ? [] : [by === 'manual' ? t`manual: ${note}` : note])];
+}
+
+async function translate(run: Run): Promise<{ steps: Step[]; untranslated: Untranslated[] }> {
+  const steps: Step[] = [];
+  const untranslated: Untranslated[] = [];
+  for (const [index, instruction] of run.all.entries()) {
+    const { line, kind } = instruction;
+    const source = shown(instruction.source);
+    const isSkipped = Object.hasOwn(reasons, kind);
+    if (isSkipped || steps.at(-1)?.by === 'manual') {
+      const reason = isSkipped ? (kind as keyof typeof reasons) : 'after-manual';
+      untranslated.push({ line, source, reason, why: translated(reasons[reason]) });
+      continue;
+    }
+    const needsRoom =
+      steps.length === playbookStepsMax - 1 &&
+      run.all.slice(index + 1).some((one) => !Object.hasOwn(reasons, one.kind));
+    const found = needsRoom ? t`a playbook has at most ${playbookStepsMax} steps` : await stepOf(instruction, run);
+    if (typeof found !== 'string') {
+      // "Restart the pod" and the command under it, or a command and its example, are one step.
+      if (!isRepeat(found, steps.at(-1))) steps.push({ ...found, line, source });
+      else untranslated.push({ line, source, reason: 'background', why: t`it repeats the step before it` });
+      continue;
+    }
+    const why = shown(found);
+    const summary = shown(t`Manual step, ${run.fileName}:${line}: ${instruction.context}`, 499);
+    steps.push({ line, source, action: 'person.page', by: 'manual', note: why, params: { severity: 2, summary } });
+    untranslated.push({ line, source, reason: kind === 'conditional' ? kind : 'manual', why });
+  }
+  return { steps, untranslated };
+}
+
+type Found = Omit<Step, 'line' | 'source'>;
+
+function isRepeat(step: Found, last: Found | undefined): boolean {
+  const essence = ({ action, targets, params }: Found) => JSON.stringify([action, targets, params]);
+  return last !== undefined && essence(step) === essence(last);
+}
+
+/** The step, or why a person must do it. */
+async function stepOf(instruction: Instruction, run: Run): Promise<Found | string> {
+  if ('why' in instruction) return instruction.why;
+  const step = instruction.kind === 'action' ? byRule(instruction.action) : await byModel(instruction, run);
+  if (typeof step === 'string') return step;
+  const forbidden = prohibitionOf({ action: step.action, name: step.scope ?? null }, run.all);
+  if (forbidden !== undefined) return t`line ${forbidden.line} may forbid it`;
+  const literals = Object.entries(step.params).filter(([, value]) => typeof value === 'number');
+  const wrong = literals.find(([key, value]) => invalidParameter(step.action, key, value) !== null);
+  return wrong === undefined ? step : t`${wrong[0]} is out of range for ${step.action}`;
+}
+
+function byRule({ action, name, workload, params = {}, note }: CommandAction): Found {
+  const isInstance = actionCatalogue[action].targetKind === 'instance';
+  const targets = name === null ? undefined : { from: 'named' as const, name, ...(isInstance && { maxItems: 10 }) };
+  const asItIs = (bound: string) => ({ value: `workload.${bound}(target.workload)`, min: 0, max: 10_000 });
+  const values = Object.entries(params).map(([key, value]) => [
+    key,
+    value === null && action === 'workload.set-autoscaler' ? asItIs(key) : value,
+  ]);
+  return {
+    action,
+    targets,
+    params: Object.fromEntries(values),
+    by: 'rule',
+    note: note === undefined ? null : shown(note),
+    scope: name ?? workload,
+  };
+}
+
+async function byModel({ context }: Instruction, { asking, modelErrors }: Run): Promise<Found | string> {
+  if (asking === null) return t`no rule translates it, and no model is configured`;
+  const chosen = await chooseMove(withoutSecrets(context, 1_000), asking);
+  if (!chosen.ok) {
+    modelErrors.push(shown(chosen.why));
+    return chosen.why;
+  }
+  if (chosen.value === null) return t`the model found no action for it`;
+  return { ...chosen.value, by: 'model', note: t`chosen by the model ${shown(chosen.model, 80)}; review it` };
+}
+
+async function triggerOf(
+  { title, blocks }: Outline,
+  steps: readonly Step[],
+  { asking, modelErrors, fileName }: Run,
+): Promise<NonNullable<Conversion['trigger']>> {
+  const opening = blocks.filter(({ line, text }) => text !== '' && line < steps[0]!.line).slice(0, 8);
+  const texts = [title ?? '', fileName.replace(/[-_]/g, ' '), ...opening.map(({ text }) => text.slice(0, 1_000))];
+  const about = [...texts, ...steps.map(({ source }) => source)].map((text) => withoutSecrets(text, 300));
+  const chosen = asking && (await chooseCause(about.join('\n').slice(0, 1_500), asking));
+  if (chosen?.ok === false) modelErrors.push(shown(chosen.why));
+  if (chosen?.ok && chosen.value !== null) return { cause: chosen.value, by: 'model' };
+  const named = causeNamedIn(texts, causeKinds);
+  return named === null ? { cause: causeGuessedFrom(steps[0]!.action), by: 'guess' } : { cause: named, by: 'rule' };
+}

@@ -1,0 +1,193 @@
+import type { CommandAction, CommandTranslator } from '../../../model/runbook-command.ts';
+import { t } from '../../../model/words/language.ts';
+import { changesSomething, commandsOf, type ReadCommand } from './commands.ts';
+import type { Block } from './markdown.ts';
+import { Shell } from './shell.ts';
+import { isCase, labelOf, listsCases, type Section, sectionOf, type Wording, wordingOf } from './wording.ts';
+
+type Reading =
+  | { readonly kind: 'action'; readonly action: CommandAction }
+  /** `open`: no rule knows it, and a model may. `gate`: manual if an action follows. */
+  | { readonly kind: 'diagnostic' | 'negated' | 'rollback' | 'escalation' | 'background' | 'open' | 'gate' }
+  | { readonly kind: 'manual' | 'conditional'; readonly why: string };
+
+/** One thing that a runbook says to do, or not to do. */
+export type Instruction = Reading & {
+  readonly line: number;
+  readonly source: string;
+  /** With the text that leads up to it and the commands under it. */
+  readonly context: string;
+  /** The headings above it. */
+  readonly headings: readonly string[];
+};
+
+interface Parsed {
+  readonly block: Block;
+  readonly wording: Wording;
+  readonly commands: readonly ReadCommand[];
+  /** Outermost first. */
+  readonly ancestors: readonly Parsed[];
+  readonly descendants: Parsed[];
+  readonly section: Section | null;
+  next?: Parsed;
+}
+
+const isChange = ({ translation }: ReadCommand) => translation?.kind !== 'read-only';
+const conditional = (): Reading => ({
+  kind: 'conditional',
+  why: t`it depends on a condition that a person must judge`,
+});
+
+/** Reads the blocks of a runbook by rules alone. */
+export function instructionsOf(blocks: readonly Block[], translators: readonly CommandTranslator[]): Instruction[] {
+  const shell = new Shell();
+  const all = new Map<Block, Parsed>();
+  let last: Parsed | undefined;
+  let hasChanged = false;
+  for (const block of blocks) {
+    const parent = block.parent === null ? undefined : all.get(block.parent);
+    const ancestors = parent === undefined ? [] : [...parent.ancestors, parent];
+    const commands = commandsOf(block, shell, translators);
+    const prose = commands.reduce((text, { source }) => text.replace(source, ''), block.text);
+    const parsed = {
+      block,
+      wording: wordingOf(prose),
+      commands,
+      ancestors,
+      descendants: [],
+      section: sectionAt(block, parent, hasChanged),
+    };
+    hasChanged ||= commands.some(({ translation }) => translation?.kind === 'actions');
+    for (const ancestor of ancestors) ancestor.descendants.push(parsed);
+    if (last !== undefined) last.next = parsed;
+    all.set(block, parsed);
+    last = parsed;
+  }
+  return [...all.values()].flatMap(instructionsIn);
+}
+
+/** A rollback, escalation or follow-up section holds for all that is under it; otherwise the nearest heading decides. */
+function sectionAt({ headings, text, form }: Block, parent: Parsed | undefined, hasChanged: boolean): Section | null {
+  const label = labelOf(text);
+  // "2. Rollback" is the remediation itself while there is nothing yet that it could take back.
+  const isRemedy = label === 'rollback' && !hasChanged && form !== 'paragraph';
+  const found = [...headings.map(sectionOf), parent?.section ?? null, isRemedy ? null : label].filter(
+    (one) => one !== null,
+  );
+  return found.find((one) => ['rollback', 'escalation', 'afterwards'].includes(one)) ?? found.at(-1) ?? null;
+}
+
+function instructionsIn(parsed: Parsed): Instruction[] {
+  const { block, ancestors, descendants, commands } = parsed;
+  const { headings } = block;
+  const cases = headings.filter((heading) => isCase(heading) || wordingOf(heading).isConditional);
+  const lead = [...cases, ...ancestors.map((one) => one.block.text), block.text];
+  const textOf = (one: Block) => [one.text, ...one.code.map(({ text }) => text)];
+  const joined = (parts: readonly string[]) => parts.filter((part) => part !== '').join(' ');
+  const prose = block.text === '' ? null : readProse(parsed);
+  const below = [...textOf(block).slice(1), ...descendants.slice(0, 20).flatMap((one) => textOf(one.block))];
+  const own =
+    prose === null
+      ? []
+      : [{ ...prose, line: block.line, source: block.text, context: joined([...lead, ...below]), headings }];
+  // The commands in its text are listed with it.
+  if (prose !== null && block.form !== 'code') return own;
+  const lines = Map.groupBy(commands, ({ line, source }) => `${line} ${source}`).values();
+  const found = lines.flatMap((inLine) => {
+    const changes = inLine.filter(isChange);
+    return (changes.length === 0 ? inLine.slice(0, 1) : changes).flatMap((command) => {
+      const { line, source } = command;
+      const context = joined([...lead, block.form === 'code' ? source : '']);
+      return readCommand(command, inLine, parsed).map((reading) => ({ ...reading, line, source, context, headings }));
+    });
+  });
+  return [...own, ...found];
+}
+
+function outsideProcedure({ section, ancestors, wording, block }: Parsed): Reading | null {
+  if (section === 'rollback' || section === 'escalation') return { kind: section };
+  if (section === 'afterwards') return { kind: 'background' };
+  const isNegated = [...ancestors.map((one) => one.wording), wording, ...block.headings.map(wordingOf)].some(
+    ({ forbids }) => forbids,
+  );
+  return isNegated ? { kind: 'negated' } : null;
+}
+
+function isLooking({ section, ancestors, wording }: Parsed): boolean {
+  return (
+    section === 'diagnosis' || wording.looks || ancestors.some((one) => one.wording.looks && one.wording.changes === 0)
+  );
+}
+
+function isConditional({ block, ancestors, wording, section, descendants, next }: Parsed): boolean {
+  const own = [...ancestors.map((one) => one.wording), wording];
+  const item =
+    ancestors.at(-1)?.block.form === 'step' || block.form !== 'code'
+      ? descendants
+      : (ancestors.at(-1)?.descendants ?? []);
+  const note =
+    next?.block.form === 'paragraph' && next.commands.length === 0 && next.descendants.length === 0 ? [next] : [];
+  return (
+    block.form === 'row' ||
+    section === 'diagnosis' ||
+    block.headings.some(listsCases) ||
+    own.some((one) => one.isConditional || one.isGate) ||
+    block.headings.some((heading) => isCase(heading) || wordingOf(heading).isConditional) ||
+    [...item, ...note].some((one) => one.wording.restricts && one.block.form !== 'code')
+  );
+}
+
+function readCommand(command: ReadCommand, inLine: readonly ReadCommand[], parsed: Parsed): Reading[] {
+  const { translation, after, isScripted, source, comment } = command;
+  if (translation?.kind === 'read-only') return [{ kind: 'diagnostic' }];
+  const outside = outsideProcedure(parsed);
+  if (outside !== null) return [outside];
+  if (parsed.section === 'background' || (parsed.block.form === 'row' && translation === null))
+    return [{ kind: 'background' }];
+  if (translation === null && isLooking(parsed) && !changesSomething(source)) return [{ kind: 'diagnostic' }];
+  const followsCheck =
+    after === '&&' &&
+    inLine.slice(0, inLine.indexOf(command)).some((one) => !isChange(one) && !/^(cd|sleep)$/.test(one.words[0]!));
+  const dependsOnShell = isScripted || followsCheck || after === '||' || after === '|';
+  if (dependsOnShell || isConditional(parsed) || wordingOf(comment).isConditional) return [conditional()];
+  if (translation === null) return [{ kind: 'open' }];
+  if (translation.kind === 'unsupported') return [{ kind: 'manual', why: translation.why }];
+  return translation.actions.map((action) => ({ kind: 'action', action }));
+}
+
+/** What the text of a block asks for beyond its commands; null where that is nothing. */
+function readProse(parsed: Parsed): Reading | null {
+  const { block, wording, section, descendants } = parsed;
+  const commands = [parsed, ...descendants].flatMap((one) => one.commands);
+  const outside = outsideProcedure(parsed);
+  const isLeaf = commands.length === 0 && descendants.length === 0;
+  if (block.form === 'row' || outside?.kind === 'background') return null;
+  if (outside !== null) return isLeaf ? outside : null;
+  const isUnderCommand =
+    block.form !== 'code' && parsed.commands.length === 0 && parsed.ancestors.some((one) => one.commands.length > 0);
+  if (wording.restricts && commands.length === 0 && !isUnderCommand) return conditional();
+  if (wording.needsPerson) return wording.isConditional ? conditional() : { kind: 'manual', why: t`it needs a person` };
+  if (section === 'background') return null;
+  const changes =
+    commands.filter(isChange).length +
+    descendants.filter((one) => one.commands.length === 0 && one.wording.changes > 0).length;
+  if (changes > 0)
+    return wording.changes > changes ? { kind: 'manual', why: t`its text asks for more than its commands do` } : null;
+  if (wording.changes > 0 || wording.branches)
+    return isConditional(parsed) || wording.branches ? conditional() : { kind: 'open' };
+  if (/^(make sure|ensure)/i.test(block.text) && section !== 'diagnosis') return { kind: 'gate' };
+  if (commands.length > 0) return null;
+  if (wording.isGate && section !== 'diagnosis') return { kind: 'gate' };
+  return isLeaf ? readPlainText(parsed) : null;
+}
+
+/** Text without a command, and without a verb that the rules know as a change. */
+function readPlainText(parsed: Parsed): Reading | null {
+  const { block, wording } = parsed;
+  if (wording.isRemark || block.form === 'code') return null;
+  if (isLooking(parsed)) return wording.looks || block.form !== 'paragraph' ? { kind: 'diagnostic' } : null;
+  const isMetadata = /^[\p{L} ]{1,24}: \S|^\[[^\]]*\]\([^)]*\)$|^<[^>]*>$|^\w+$/u.test(block.text);
+  const isIntroduction = block.headings.length === 0 && block.parent === null && block.form === 'paragraph';
+  if ((isMetadata && block.form !== 'numbered') || isIntroduction) return null;
+  return isConditional(parsed) ? conditional() : { kind: 'open' };
+}

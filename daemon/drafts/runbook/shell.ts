@@ -1,0 +1,114 @@
+import type { CodeLine } from './markdown.ts';
+
+/** One simple command of a runbook. */
+export interface Command {
+  readonly line: number;
+  /** The whole line as it was written, without its prompt. */
+  readonly source: string;
+  /** With the variables that the runbook sets filled in, and without `sudo` and the like. */
+  readonly words: readonly string[];
+  /** The operator before it: `&&`, `||`, `|`, `;`, or none. */
+  readonly after: string;
+  /** The comment at the end of its line. */
+  readonly comment: string;
+  /** It is part of a loop or of an `if`, or its line cannot be read. */
+  readonly isScripted: boolean;
+}
+
+const prompt = /^(?:[$%❯➜#]|\[?[\w.-]+@[\w.-]+[^$#]{0,80}[$#]|PS [^>]{0,80}>)\s+/;
+const token =
+  /\s*(?:(#.*)|(&&|\|\||[|;])|((?:"(?:\\.|[^"\\])*"|'[^']*'|\$\((?:[^()]|\([^()]*\))*\)|\{\{[^{}]*\}\}|<[\p{L}][\p{L}\p{N} _./-]*>|\\.|&(?!&)|[^\s|;&"'\\])+))/uy;
+const opens = /^(if|for|while|until|case|function)$|\(\)$/;
+const closes = /^(fi|done|esac|\})$/;
+const lineLengthMax = 2_000;
+
+/** Reads the commands of a runbook in order, remembering the variables that it sets. */
+export class Shell {
+  readonly #variables = new Map<string, string>();
+  #depth = 0;
+
+  /** Where some lines have a prompt, the others are output. */
+  commandsIn(code: readonly CodeLine[]): Command[] {
+    const lines = joined(code);
+    const hasPrompts = lines.some(({ text }) => prompt.test(text) && !text.startsWith('#'));
+    const header = lines.findIndex(({ text }) => /^[A-Z][A-Z -]+ {2,}[A-Z]/.test(text));
+    const typed = hasPrompts
+      ? lines.filter(({ text }) => prompt.test(text))
+      : lines.slice(0, header < 0 ? undefined : header);
+    return typed.flatMap(({ line, text }) => this.#commandsOf(line, text));
+  }
+
+  #commandsOf(line: number, text: string): Command[] {
+    const source = text.replace(prompt, '');
+    const split = source.length > lineLengthMax ? null : splitLine(source.replace(/[“”]/g, '"').replace(/[‘’]/g, "'"));
+    const { comment = '', parts = [{ after: '', words: source.split(' ', 8) }] } = split ?? {};
+    return parts.flatMap(({ after, words: raw }) => {
+      const first = raw[0] ?? '';
+      if (opens.test(first)) this.#depth += 1;
+      if (closes.test(first)) this.#depth = Math.max(0, this.#depth - 1);
+      const words = this.#withoutPrefix(raw.map((word) => this.#expanded(word)));
+      // `# command` is a root prompt or a command that is commented out.
+      const isScripted = split === null || this.#depth > 0 || text.startsWith('#');
+      const inner = raw.flatMap((word) => [...word.matchAll(/\$\((.*)\)/g)]);
+      const nested = inner.flatMap(([, command]) => this.#commandsOf(line, command!));
+      const own = words.length === 0 ? [] : [{ line, source, words, after, comment, isScripted }];
+      return [...nested.map((one) => ({ ...one, source, after: '$(', isScripted: true })), ...own];
+    });
+  }
+
+  #expanded(word: string): string {
+    const filled = (text: string) =>
+      text.replace(/\$(?:\{(\w+)\}|(\w+))/g, (whole, braced, bare) => this.#variables.get(braced ?? bare) ?? whole);
+    return word
+      .replace(
+        /"((?:\\.|[^"\\])*)"|'([^']*)'|([^"']+)/g,
+        (_, double, single, bare) => single ?? filled(double ?? bare).replace(/\\(.)/g, '$1'),
+      )
+      .slice(0, lineLengthMax);
+  }
+
+  #withoutPrefix(all: readonly string[]): string[] {
+    const start = all.findIndex(
+      (word) => !/^(sudo|export|env|time|then|else|do|if|fi|done|esac|[!{}]|\w+=.*)$/s.test(word),
+    );
+    if (start >= 0) return [all[start]!.replace(/^(\/usr(\/local)?\/|\/|\.\/)?s?bin\//, ''), ...all.slice(start + 1)];
+    for (const [, name, value] of all.map((word) => /^(\w+)=(.*)$/s.exec(word) ?? []))
+      if (name !== undefined) this.#variables.set(name, this.#depth > 0 ? `$${name}` : value!);
+    return [];
+  }
+}
+
+/** Continuation lines are joined, and the body of a here-document is left out. */
+function joined(code: readonly CodeLine[]): CodeLine[] {
+  const lines: CodeLine[] = [];
+  let end: string | undefined;
+  for (const { line, text } of code) {
+    const last = lines.at(-1);
+    if (end !== undefined) end = text === end ? undefined : end;
+    else {
+      if (last !== undefined && /(\\|&&|\|)$/.test(last.text.slice(-2)))
+        lines[lines.length - 1] = {
+          line: last.line,
+          text: `${last.text.replace(/\\$/, '').trimEnd()} ${text.replace(/^> /, '')}`,
+        };
+      else lines.push({ line, text });
+      end = /<<-?\s?['"]?(\w+)/.exec(text)?.[1];
+    }
+  }
+  return lines;
+}
+
+/** Null where a quote is not closed. */
+function splitLine(text: string): { parts: { after: string; words: string[] }[]; comment: string } | null {
+  const parts = [{ after: '', words: [] as string[] }];
+  for (let at = 0; at < text.length; ) {
+    token.lastIndex = at;
+    const [whole, comment, operator, word] = token.exec(text) ?? [];
+    if (whole === undefined) return null;
+    if (comment !== undefined) return { parts, comment: comment.replace(/^#+\s*/, '') };
+    if (operator !== undefined) parts.push({ after: operator, words: [] });
+    else if (!/^(\d?>&\d|[\d&]?>\/dev\/null)$/.test(word!)) parts.at(-1)!.words.push(word!);
+    at += whole.length;
+  }
+  return { parts, comment: '' };
+}

@@ -1,0 +1,77 @@
+import type { Selector } from '../../agent/plan/playbook-schema.ts';
+import type { ActionName } from '../../model/actions.ts';
+
+/** What a draft writes around an action. Conditions ask only the inventory, which is all that a draft's fixture holds. */
+interface StepDefaults {
+  /** Where neither the runbook nor the decision says how to find the target; absent: by the kind of the target. */
+  readonly from?: Selector;
+  readonly params?: Readonly<Record<string, number>>;
+  readonly timeout?: string;
+  readonly checks?: readonly string[];
+  /** Shows that it worked. */
+  readonly expect: readonly string[];
+  /** Shows that it took effect, while the fault may last until a later step; absent: `expect`. */
+  readonly until?: string;
+}
+
+export const notHeld = '!entity.held(target)';
+const graceful = { graceMs: 10_000 };
+const starts = { expect: ['instance.ready(target)'], until: 'instance.state(target) == "running"' };
+const rolledOut = 'workload.rollout(target.workload) == "done"';
+const available = 'workload.healthyShare(target.workload) >= 0.9';
+const rollsOut = { timeout: '10m', expect: [available, rolledOut], until: rolledOut };
+const resizes = {
+  expect: [available],
+  until: 'workload.members(target.workload) >= workload.desired(target.workload)',
+};
+const jobRuns = { expect: ['job.state(target) == "running" || job.state(target) == "succeeded"'] };
+const jobStops = { expect: ['job.state(target) == "stopped"'] };
+const groupServes = { expect: ['group.writable(target)'] };
+const nodeReady = { timeout: '10m', expect: ['node.ready(target)'] };
+
+export const stepDefaults: Readonly<Record<ActionName, StepDefaults>> = {
+  'instance.restart': { ...starts, params: graceful, checks: ['node.ready(target)'] },
+  'instance.start': { ...starts, checks: ['instance.state(target) == "stopped"'] },
+  'instance.stop': { params: graceful, expect: ['instance.state(target) == "stopped"'] },
+  'instance.reconnect-network': { checks: ['!instance.attached(target)'], expect: ['instance.attached(target)'] },
+  'instance.drain': { expect: ['instance.drained(target)'] },
+  'instance.undrain': { expect: ['!instance.drained(target)'] },
+  'instance.decommission': { expect: ['instance.drained(target)'] },
+  'workload.scale': { ...resizes, expect: ['workload.ready(target.workload) >= workload.desired(target.workload)'] },
+  'workload.set-autoscaler': resizes,
+  'workload.set-resources': rollsOut,
+  'workload.rollback': { ...rollsOut, checks: ['workload.canRollback(target.workload)'] },
+  'workload.restart': rollsOut,
+  'workload.pause-rollout': { expect: ['workload.rollout(target.workload) == "paused"'] },
+  'workload.resume-rollout': rollsOut,
+  'node.cordon': { checks: ['!node.cordoned(target)'], expect: ['node.cordoned(target)'] },
+  'node.uncordon': { checks: ['node.cordoned(target)'], expect: ['!node.cordoned(target)'] },
+  'node.drain': {
+    params: graceful,
+    timeout: '5m',
+    checks: ['cluster.openNodes() >= 2.0'],
+    expect: ['node.carries(target) == 0.0'],
+  },
+  'node.reboot': { ...nodeReady, params: graceful },
+  'node.park': { expect: ['!node.ready(target)'] },
+  'node.unpark': nodeReady,
+  'replica.transfer-leader': { expect: ['group.ledBy(target) != ""'] },
+  'replica.rebalance': groupServes,
+  'replica.elect-preferred': groupServes,
+  'traffic.limit-client': groupServes,
+  'traffic.shed': { from: 'producer', expect: ['workload.sentIsRead(target.workload)'], until: notHeld },
+  'queue.pause-consumer': { checks: ['!queue.paused(target)'], expect: ['queue.paused(target)'] },
+  'queue.resume-consumer': { checks: ['queue.paused(target)'], expect: ['!queue.paused(target)'] },
+  'queue.quarantine-message': { expect: ['!queue.stuck(target)'] },
+  'job.restart': jobRuns,
+  'job.rescale': jobRuns,
+  'job.restore': jobRuns,
+  'job.enlarge': jobRuns,
+  'job.move': jobRuns,
+  'job.stop': jobStops,
+  'job.kill': jobStops,
+  'storage.reclaim': { expect: ['series.last(target, "disk") < 0.8 * series.limit(target, "disk")'] },
+  'storage.enlarge': { timeout: '10m', expect: ['volume.asOrdered(target)'] },
+  'change.revert': { from: 'changed', timeout: '10m', expect: ['!change.faultLasts(target)'] },
+  'person.page': { timeout: '30s', expect: [] },
+};

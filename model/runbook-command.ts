@@ -1,0 +1,73 @@
+import type { ActionName } from './actions.ts';
+import { t } from './words/language.ts';
+
+/** One catalogue action that a command in a runbook stands for. */
+export interface CommandAction {
+  readonly action: ActionName;
+  /** Its target; null for a placeholder or a short-lived name, where the cause decides. */
+  readonly name: string | null;
+  /** The workload that an unnamed target belongs to, where the command shows that. */
+  readonly workload?: string;
+  /** A null bound of an autoscaler stays as it is. */
+  readonly params?: Readonly<Record<string, number | null>>;
+  /** How the action differs from the command. */
+  readonly note?: string;
+}
+
+export type Translation =
+  | { readonly kind: 'read-only' }
+  | { readonly kind: 'actions'; readonly actions: readonly CommandAction[] }
+  | { readonly kind: 'unsupported'; readonly why: string };
+
+/** Translates the words of one command; null for a program that it does not know. */
+export type CommandTranslator = (words: readonly string[]) => Translation | null;
+
+export const readOnly: Translation = { kind: 'read-only' };
+export const unsupported = (why: string): Translation => ({ kind: 'unsupported', why });
+export const noSuchAction = (): Translation => unsupported(t`no action of the catalogue does this`);
+export const unknownAmount = (flag: string): Translation => unsupported(t`${flag} has no literal value`);
+export const untranslatedFlag = (flag: string): Translation => unsupported(t`the flag ${flag} has no equivalent`);
+
+export function actions(list: readonly CommandAction[]): Translation {
+  return list.length === 0 ? unsupported(t`the command names no target`) : { kind: 'actions', actions: list };
+}
+
+export interface Arguments {
+  readonly positional: readonly string[];
+  /** A flag without a value has `true`. */
+  readonly flags: ReadonlyMap<string, string>;
+}
+
+/** Separates flags, in any position, from the other words. @param withValue the flags that take the next word */
+export function parseArguments(words: readonly string[], withValue: readonly string[]): Arguments {
+  const positional: string[] = [];
+  const flags = new Map<string, string>();
+  for (let i = 0; i < words.length; i += 1) {
+    const word = words[i]!;
+    if (word === '--') return { positional: [...positional, ...words.slice(i)], flags };
+    const [, flag, value] = /^(--?[\w-]+)(?:=(.*))?$/s.exec(word) ?? [];
+    if (flag === undefined) positional.push(word);
+    else if (value !== undefined) flags.set(flag, value);
+    else if (withValue.includes(flag)) flags.set(flag, words[++i] ?? '');
+    else if (withValue.includes(flag.slice(0, 2))) flags.set(flag.slice(0, 2), flag.slice(2));
+    else flags.set(flag, 'true');
+  }
+  return { positional, flags };
+}
+
+/** A flag that is not known may change what the command does, so it is never dropped silently. */
+export function flagBeyond({ flags }: Arguments, known: readonly string[]): string | undefined {
+  return [...flags.keys()].find((flag) => !known.includes(flag));
+}
+
+const placeholder =
+  /^(your[-_].*|x{3,}|name|(pod|node|deployment|deploy|container|service|namespace|app)([-_]?(name|id))?)$/;
+
+/** A name as engines allow it; null for a variable or a placeholder such as `<pod>`, `$POD` or `POD_NAME`. */
+export function literalName(word: string | undefined): string | null {
+  return word !== undefined && /^[a-z0-9][a-z0-9_.-]{0,200}$/.test(word) && !placeholder.test(word) ? word : null;
+}
+
+export function literalCount(word: string | undefined): number | null {
+  return word !== undefined && /^\d{1,5}$/.test(word) ? Number(word) : null;
+}
