@@ -3,6 +3,7 @@ import type { Selector } from '../../agent/plan/playbook-schema.ts';
 import { type ActionName, actionCatalogue } from '../../model/actions.ts';
 import type { EntityKind } from '../../model/entity.ts';
 import { escapeText } from '../../model/text.ts';
+import { t } from '../../model/words/language.ts';
 import { notHeld, stepDefaults } from './step-defaults.ts';
 
 /** An amount that is worked out when the plan is made. */
@@ -23,6 +24,8 @@ export interface DraftStep {
   /** Absent: found from the cause, in the way that is usual for the action. */
   readonly targets?: Targets | undefined;
   readonly params: Readonly<Record<string, number | string | null | Formula>>;
+  /** The next step waits until it has worked, and not only until it has taken effect. */
+  readonly waits?: boolean;
   readonly comments: readonly string[];
 }
 
@@ -76,7 +79,10 @@ export function playbookText(draft: Draft): string {
     const node = document.getIn(path, true) as Node;
     if (isNode(node)) node.commentBefore = commentOf(lines);
   };
-  for (const [index, { comments }] of draft.steps.entries()) comment(['steps', index], comments);
+  for (const [index, { action, comments }] of draft.steps.entries()) {
+    const staysShed = action === 'traffic.shed' && index < steps.length - 1;
+    comment(['steps', index], [...comments, ...(staysShed ? [t`the load stays shed until a person ends that`] : [])]);
+  }
   comment(['trigger'], [draft.triggerComment]);
   document.commentBefore = commentOf(draft.header);
   document.comment = commentOf(draft.footer);
@@ -100,7 +106,7 @@ class Params {
   }
 }
 
-function stepOf({ action, targets, params }: DraftStep, index: number, isLast: boolean, declared: Params): object {
+function stepOf({ action, targets, params, waits }: DraftStep, index: number, isLast: boolean, declared: Params): object {
   const defaults = stepDefaults[action];
   const type = actionCatalogue[action].targetKind;
   const found = targets ?? { from: defaults.from ?? usualSelectors[type] ?? 'cause' };
@@ -109,7 +115,7 @@ function stepOf({ action, targets, params }: DraftStep, index: number, isLast: b
     key,
     typeof value === 'object' && value !== null ? `$${declared.add(key, { type: 'number', ...value })}` : value,
   ]);
-  const until = defaults.until ?? defaults.expect[0] ?? notHeld;
+  const until = (waits ? undefined : defaults.until) ?? defaults.expect[0] ?? notHeld;
   return {
     id: `${action.split('.')[1]}-${index + 1}`,
     each,

@@ -1,6 +1,7 @@
 import { chat } from './ko/chat/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
 import { diagnosis } from './ko/diagnosis/all.ts';
+import { playbookDrafts } from './ko/drafts/all.ts';
 import { earlierQuotes } from './ko/earlier-quotes.ts';
 import { faults } from './ko/faults/all.ts';
 import { feedback } from './ko/feedback/all.ts';
@@ -26,6 +27,7 @@ import { views } from './ko/views/all.ts';
 export const ko: Readonly<Record<string, string>> = {
   ...earlierQuotes,
   ...diagnosis,
+  ...playbookDrafts,
   ...store,
   ...upgrade,
   ...page,

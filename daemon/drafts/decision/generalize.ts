@@ -35,7 +35,7 @@ export function generalSteps(anchor: EntityRef, evidence: Evidence): GeneralStep
       anchor,
       evidence,
     );
-    return targets && { action: run[0]!.action.name, targets, params: paramsOf(run[0]!), actions };
+    return targets && { action: run[0]!.action.name, targets, params: paramsOf(run[0]!), waits: run[0]!.until !== undefined, actions };
   });
   return steps.every((step) => step !== null) ? steps : null;
 }

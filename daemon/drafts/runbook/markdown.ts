@@ -44,7 +44,7 @@ export function outlineOf(text: string, isSection: (heading: string) => boolean)
     .replace(/^---\n[\s\S]*?\n---\n/, blank)
     .replace(/<!--[\s\S]*?(-->|$)/g, blank)
     .split('\n')
-    .map((line) => line.replace(/[\t\u00a0\u3000]/g, '    ').trimEnd());
+    .map((line) => line.replace(/[\t\u0085\u00a0\u2028\u2029\u3000]/g, '    ').trimEnd());
   const reader = new Reader(isSection);
   for (let index = 0; index < lines.length; ) index += reader.read(lines, index);
   return { title: reader.title, blocks: reader.blocks };

@@ -3,7 +3,7 @@
 const oneOf = (words: string) =>
   words
     .trim()
-    .split(/\s*,\s*/)
+    .split(/,\s+/)
     .join('|');
 const startsWith = (words: string) => new RegExp(`^(${oneOf(words)})\\b`);
 
@@ -114,7 +114,7 @@ function changesIn(prose: string, clauses: readonly string[]): number {
   const isNoun = /^(?!\S*[고며후서]\s)\S* (?!후|뒤)(\S+ ){0,2}(확인|조회|점검)|^\S*는지/;
   for (const found of prose.matchAll(korean.change)) if (!isNoun.test(prose.slice(found.index))) verbs.add(found[0]);
   // "Warm the cache, then restart": a sequence is several changes, whatever its verbs.
-  const parts = prose.split(/then/).flatMap((part) => clausesOf(part)[0] ?? []);
+  const parts = prose.split(/\bthen\b/).flatMap((part) => clausesOf(part)[0] ?? []);
   const sequence = parts.length < 2 ? [] : parts.filter((part) => !lookVerbs.test(part) && !leadsUp.test(part));
   return Math.max(verbs.size, sequence.length);
 }

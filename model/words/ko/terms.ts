@@ -55,6 +55,7 @@ const causes: Readonly<Record<string, string>> = {
   'state-lost': '상태 유실',
   'planned-capacity': '계획된 용량 변경',
   'planned-restart': '계획된 재시작',
+  'signal-match': '트리거 신호 일치',
 };
 
 const signals: Readonly<Record<string, string>> = {
