@@ -73,5 +73,6 @@ export const stepDefaults: Readonly<Record<ActionName, StepDefaults>> = {
   'storage.reclaim': { expect: ['series.last(target, "disk") < 0.8 * series.limit(target, "disk")'] },
   'storage.enlarge': { timeout: '10m', expect: ['volume.asOrdered(target)'] },
   'change.revert': { from: 'changed', timeout: '10m', expect: ['!change.faultLasts(target)'] },
-  'person.page': { timeout: '30s', expect: [] },
+  // The guard holds a page back until the fault is a minute old, and a step waits for that only within its timeout.
+  'person.page': { timeout: '5m', expect: [] },
 };

@@ -132,7 +132,8 @@ class Snapshot {
       id,
       zoneId: isInAnchor ? this.#anchor.id : 'zone',
       state: this.#params('node.reboot', id) !== undefined && this.#shows(id, 'node-down') ? 'not-ready' : 'ready',
-      cordoned: this.#evidence.decision.plan.footprint.targets[`node/${id}`]?.endsWith(' cordoned') ?? false,
+      // Not as it was: a cordon by an earlier plan must not become a check of this one.
+      cordoned: this.#params('node.uncordon', id) !== undefined && this.#params('node.cordon', id) === undefined,
       cpuCores: 4,
       memoryBytes: 2 ** 33,
       diskBytes: null,

@@ -35,7 +35,7 @@ export function generalSteps(anchor: EntityRef, evidence: Evidence): GeneralStep
       anchor,
       evidence,
     );
-    return targets && { action: run[0]!.action.name, targets, params: paramsOf(run[0]!), waits: run[0]!.until !== undefined, actions };
+    return targets && { action: run[0]!.action.name, targets, params: paramsOf(run[0]!, evidence), waits: run[0]!.until !== undefined, actions };
   });
   return steps.every((step) => step !== null) ? steps : null;
 }
@@ -104,9 +104,10 @@ function instancesOf(all: readonly EntityRef[], anchor: EntityRef, evidence: Evi
 }
 
 /** An amount relative to what there is, as the undo recorded that. It may reach four times what the decision set. */
-function paramsOf({ action, undo }: Step): DraftStep['params'] {
+function paramsOf({ action, undo }: Step, { decision }: Evidence): DraftStep['params'] {
   const params = action.params as Readonly<Record<string, number | string | null>>;
-  const before = (undo?.params ?? {}) as Readonly<Record<string, unknown>>;
+  // Recreating removed instances sets the count that there is, and has no undo.
+  const before = (undo?.params ?? (decision.plan.cause.kind === 'instance-removed' ? params : {})) as Readonly<Record<string, unknown>>;
   // Such as the version to go back to: the planner looks it up.
   if (actionCatalogue[action.name].fromCluster !== undefined) return {};
   const entries = Object.entries(params).flatMap(([key, to]) => {

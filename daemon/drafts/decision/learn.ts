@@ -87,9 +87,9 @@ export function learnFrom(evidence: Evidence, name: string | null, declared: rea
 
 /** The diagnosed cause first; then the signals, those about a target and those that say most before the others. */
 function anchorsOf(evidence: Evidence): Anchor[] {
-  const { cause, steps } = evidence.decision.plan;
+  const { cause, steps, proposal } = evidence.decision.plan;
   const all = signalsOf(evidence);
-  const isDiagnosed = cause.confidence > 0 && !causeTraits[cause.kind]?.generic;
+  const isDiagnosed = cause.kind !== 'undiagnosed' && cause.kind !== 'signal-match';
   const diagnosed = {
     entity: cause.entity,
     cause: cause.kind,
@@ -97,7 +97,10 @@ function anchorsOf(evidence: Evidence): Anchor[] {
   };
   const isWeak = ({ kind }: PastSignal) =>
     signalTraits[kind].from === 'level' || signalTraits[kind].alone !== undefined;
+  // The incident lists every signal that it ever had; these were raised when the plan was made, and ended with it.
+  const wasCleared = ({ kind, entity }: PastSignal) => proposal?.clears.some((one) => one.kind === kind && isSame(one.entity, entity));
   const rank = (signal: PastSignal) =>
+    Number(!wasCleared(signal)) / 2 +
     4 * Number(signalTraits[signal.kind].alone === 'hint') +
     2 * Number(!steps.some(({ action }) => isSame(action.target, signal.entity))) +
     Number(isWeak(signal));
@@ -134,21 +137,35 @@ function draftOf(anchor: Anchor, steps: readonly GeneralStep[], evidence: Eviden
   const planned = steps.flatMap(({ actions }) =>
     actions.map(({ name: action, target }) => ({ action, target: target.id })),
   );
-  const isOnTrigger = cause === undefined && steps.at(-1)!.targets?.from === 'cause';
+  // A node may stay unhealthy after its work has moved.
+  const isOnTrigger = cause === undefined && entity.kind !== 'node' && steps.at(-1)!.targets?.from === 'cause';
   return {
     name: name ?? `on-${fault}-${steps.map(({ action }) => action.split('.')[1]).join('-')}`,
     summary: `On ${fault}: ${steps.map(({ action }) => action).join(', then ')}`.slice(0, 200),
     trigger: triggerOf(anchor, steps, evidence),
     triggerComment: t`${evidence.incident.id}: ${fault} of ${entityKey(entity)}`,
     steps: steps.map((step) => ({ ...step, comments: [`${id}: ${step.actions.map(actionName).join(', ')}`] })),
-    expect: isOnTrigger ? [`!signal.raised(target, "${fault}")`] : [],
+    expect: [
+      ...(isOnTrigger ? [`!signal.raised(target, "${fault}")`] : []),
+      ...(cause !== undefined && causeTraits[cause]?.generic ? ['slo.recovering("$slo")'] : []),
+    ],
     tests: [
       { name: `plans what ${id} did`, fixture: fixtureName, given, expect: { plan: planned } },
       { name: 'abstains without the fault', fixture: fixtureName, given: { entity }, expect: 'abstain' },
     ],
-    header: [t`Learned from ${id} (${plan.playbook}, origin ${plan.origin}). Review every step before you load it.`],
-    footer: [],
+    header: [t`Learned from ${id} (${plan.playbook}, origin ${plan.proposal?.source ?? plan.origin}). Review every step before you load it.`],
+    footer: notesOn(anchor, evidence),
   };
+}
+
+function notesOn({ cause }: Anchor, { decision: { id, plan }, incident }: Evidence): string[] {
+  const earlier = incident.decisions.filter(
+    ({ atMs, state, does }) => atMs < plan.atMs && state === 'succeeded' && !does.startsWith('person.page'),
+  );
+  return [
+    ...(cause === undefined ? [t`Other faults may raise the same signals: narrow the trigger, or let the policy ask.`] : []),
+    ...earlier.map((one) => t`${one.id} ran before ${id} and may have helped too: ${one.does}`),
+  ];
 }
 
 /** Takes over the checks of the decision's own playbook, as far as they hold in a fixture without telemetry. */
@@ -159,13 +176,13 @@ function tested(draft: Draft, fixture: string, { id, plan }: DecisionView, decla
   };
   const { name } = draft;
   if (!passes(draft)) {
-    const notes = [t`It has no test: the journal does not hold what is needed to plan ${id} again.`];
+    const notes = [...draft.footer, t`It has no test: the journal does not hold what is needed to plan ${id} again.`];
     return { name, files: { 'playbook.yaml': playbookText({ ...draft, tests: [], footer: notes }) }, notes };
   }
-  const checks = plan.checks.filter((check) => passes({ ...draft, checks: [check] }));
-  const notes = plan.checks
-    .filter((check) => !checks.includes(check))
-    .map((check) => t`${id} also checked this, which the fixture cannot show: ${check}`);
+  const all = plan.steps.at(-1)!.checks ?? plan.checks;
+  const checks = all.filter((check) => passes({ ...draft, checks: [check] }));
+  const dropped = all.filter((check) => !checks.includes(check));
+  const notes = [...draft.footer, ...dropped.map((check) => t`${id} also checked this, which the fixture cannot show: ${check}`)];
   return {
     name,
     files: { 'playbook.yaml': playbookText({ ...draft, checks, footer: notes }), [fixtureName]: fixture },

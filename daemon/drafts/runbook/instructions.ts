@@ -96,7 +96,9 @@ function instructionsIn(parsed: Parsed): Instruction[] {
   const found = lines.flatMap((inLine) => {
     const changes = inLine.filter(isChange);
     return (changes.length === 0 ? inLine.slice(0, 1) : changes).flatMap((command) => {
-      const { line, source } = command;
+      const { line } = command;
+      // A command in a sentence is cited with it.
+      const source = block.form === 'code' || block.text.length > 200 ? command.source : block.text;
       const context = joined([...lead, block.form === 'code' ? source : '']);
       return readCommand(command, inLine, parsed).map((reading) => ({ ...reading, line, source, context, headings }));
     });

@@ -88,4 +88,6 @@ export const playbookDrafts = {
   "the flag {0} has no equivalent": "{0} 플래그에 대응하는 기능이 없습니다",
   "the command names no target": "명령에 대상이 없습니다",
   "the load stays shed until a person ends that": "사람이 해제할 때까지 부하 차단이 유지됩니다",
+  'Other faults may raise the same signals: narrow the trigger, or let the policy ask.': '다른 장애도 같은 신호를 낼 수 있습니다. 트리거를 좁히거나 정책에서 승인을 받게 하세요.',
+  '{0} ran before {1} and may have helped too: {2}': '{1} 결정보다 먼저 실행된 {0} 결정도 효과가 있었을 수 있습니다: {2}',
 };
