@@ -126,14 +126,12 @@ async function fromRunbook(
     message: t`${source} has no step that changes anything or needs a person`,
     where: source,
   };
-  const listed = details.untranslated
-    .slice(0, 20)
-    .map(({ line, source: said, why }) => ({
-      code: 'RUNBOOK_NOT_TRANSLATED',
-      message: said,
-      where: `${source}:${line}`,
-      hint: why,
-    }));
+  const listed = details.untranslated.slice(0, 20).map(({ line, source: said, why }) => ({
+    code: 'RUNBOOK_NOT_TRANSLATED',
+    message: said,
+    where: `${source}:${line}`,
+    hint: why,
+  }));
   throw new CliError(exitCodes.usage, [
     { ...problem, hint: t`list the remediation under a heading such as "Mitigation"` },
     ...listed,

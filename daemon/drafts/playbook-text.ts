@@ -106,7 +106,12 @@ class Params {
   }
 }
 
-function stepOf({ action, targets, params, waits }: DraftStep, index: number, isLast: boolean, declared: Params): object {
+function stepOf(
+  { action, targets, params, waits }: DraftStep,
+  index: number,
+  isLast: boolean,
+  declared: Params,
+): object {
   const defaults = stepDefaults[action];
   const type = actionCatalogue[action].targetKind;
   const found = targets ?? { from: defaults.from ?? usualSelectors[type] ?? 'cause' };

@@ -17,8 +17,8 @@ import { t } from '../../model/words/language.ts';
 
 const words = (text: string) => text.split(' ');
 const timeFlags = words('-t --time --timeout');
-const anywhere = words('--context -f --file -p --project-name --project-directory --env-file --profile');
-const withValue = [...anywhere, ...timeFlags, ...words('-H --host -m --memory --memory-swap --cpus --scale')];
+const anywhere = words('-f --file -p --project-name --project-directory --env-file --profile');
+const withValue = [...anywhere, ...timeFlags, ...words('--context -H --host -m --memory --memory-swap --cpus --scale')];
 const reading =
   /^((image|network|volume|system|service|node|stack) )?(ps|ls|logs|inspect|stats|top|events|info|version|images|df|port|diff|config)\b(?! (rm|create))/;
 const lifecycle: ReadonlyMap<string, ActionName> = new Map([

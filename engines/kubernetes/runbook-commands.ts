@@ -71,7 +71,12 @@ export function translateKubectl([program = '', ...rest]: readonly string[]): Tr
   const rule = rules.get(verb) ?? rules.get(pair);
   if (rule === undefined) return noSuchAction();
   const flag = flagBeyond(args, [...anywhere, ...rule.flags, '--dry-run', '--record']);
-  return flag === undefined ? rule.translate(positional.slice(rules.has(verb) ? 1 : 2), args) : untranslatedFlag(flag);
+  if (flag !== undefined) return untranslatedFlag(flag);
+  const translation = rule.translate(positional.slice(rules.has(verb) ? 1 : 2), args);
+  const context = args.flags.get('--context');
+  if (translation.kind !== 'actions' || context === undefined) return translation;
+  const note = t`${`--context ${context}`} is not carried over`;
+  return actions(translation.actions.map((one) => ({ ...one, note: [one.note ?? [], note].flat().join('; ') })));
 }
 
 /** The names in `TYPE/NAME ...` or `TYPE NAME ...`; null where one is of another type. */

@@ -35,7 +35,15 @@ export function generalSteps(anchor: EntityRef, evidence: Evidence): GeneralStep
       anchor,
       evidence,
     );
-    return targets && { action: run[0]!.action.name, targets, params: paramsOf(run[0]!, evidence), waits: run[0]!.until !== undefined, actions };
+    return (
+      targets && {
+        action: run[0]!.action.name,
+        targets,
+        params: paramsOf(run[0]!, evidence),
+        waits: run[0]!.until !== undefined,
+        actions,
+      }
+    );
   });
   return steps.every((step) => step !== null) ? steps : null;
 }
@@ -107,7 +115,9 @@ function instancesOf(all: readonly EntityRef[], anchor: EntityRef, evidence: Evi
 function paramsOf({ action, undo }: Step, { decision }: Evidence): DraftStep['params'] {
   const params = action.params as Readonly<Record<string, number | string | null>>;
   // Recreating removed instances sets the count that there is, and has no undo.
-  const before = (undo?.params ?? (decision.plan.cause.kind === 'instance-removed' ? params : {})) as Readonly<Record<string, unknown>>;
+  const before = (undo?.params ?? (decision.plan.cause.kind === 'instance-removed' ? params : {})) as Readonly<
+    Record<string, unknown>
+  >;
   // Such as the version to go back to: the planner looks it up.
   if (actionCatalogue[action.name].fromCluster !== undefined) return {};
   const entries = Object.entries(params).flatMap(([key, to]) => {

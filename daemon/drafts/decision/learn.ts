@@ -98,7 +98,8 @@ function anchorsOf(evidence: Evidence): Anchor[] {
   const isWeak = ({ kind }: PastSignal) =>
     signalTraits[kind].from === 'level' || signalTraits[kind].alone !== undefined;
   // The incident lists every signal that it ever had; these were raised when the plan was made, and ended with it.
-  const wasCleared = ({ kind, entity }: PastSignal) => proposal?.clears.some((one) => one.kind === kind && isSame(one.entity, entity));
+  const wasCleared = ({ kind, entity }: PastSignal) =>
+    proposal?.clears.some((one) => one.kind === kind && isSame(one.entity, entity));
   const rank = (signal: PastSignal) =>
     Number(!wasCleared(signal)) / 2 +
     4 * Number(signalTraits[signal.kind].alone === 'hint') +
@@ -153,7 +154,9 @@ function draftOf(anchor: Anchor, steps: readonly GeneralStep[], evidence: Eviden
       { name: `plans what ${id} did`, fixture: fixtureName, given, expect: { plan: planned } },
       { name: 'abstains without the fault', fixture: fixtureName, given: { entity }, expect: 'abstain' },
     ],
-    header: [t`Learned from ${id} (${plan.playbook}, origin ${plan.proposal?.source ?? plan.origin}). Review every step before you load it.`],
+    header: [
+      t`Learned from ${id} (${plan.playbook}, origin ${plan.proposal?.source ?? plan.origin}). Review every step before you load it.`,
+    ],
     footer: notesOn(anchor, evidence),
   };
 }
@@ -163,7 +166,9 @@ function notesOn({ cause }: Anchor, { decision: { id, plan }, incident }: Eviden
     ({ atMs, state, does }) => atMs < plan.atMs && state === 'succeeded' && !does.startsWith('person.page'),
   );
   return [
-    ...(cause === undefined ? [t`Other faults may raise the same signals: narrow the trigger, or let the policy ask.`] : []),
+    ...(cause === undefined
+      ? [t`Other faults may raise the same signals: narrow the trigger, or let the policy ask.`]
+      : []),
     ...earlier.map((one) => t`${one.id} ran before ${id} and may have helped too: ${one.does}`),
   ];
 }
@@ -182,7 +187,10 @@ function tested(draft: Draft, fixture: string, { id, plan }: DecisionView, decla
   const all = plan.steps.at(-1)!.checks ?? plan.checks;
   const checks = all.filter((check) => passes({ ...draft, checks: [check] }));
   const dropped = all.filter((check) => !checks.includes(check));
-  const notes = [...draft.footer, ...dropped.map((check) => t`${id} also checked this, which the fixture cannot show: ${check}`)];
+  const notes = [
+    ...draft.footer,
+    ...dropped.map((check) => t`${id} also checked this, which the fixture cannot show: ${check}`),
+  ];
   return {
     name,
     files: { 'playbook.yaml': playbookText({ ...draft, checks, footer: notes }), [fixtureName]: fixture },

@@ -96,7 +96,9 @@ export async function convertRunbook(text: string, options: ConvertOptions): Pro
   const trigger = options.cause
     ? { cause: options.cause, by: 'option' as const }
     : await triggerOf(outline, steps, run);
-  const names = [...new Set(steps.flatMap(({ scope }) => scope ?? []))];
+  // The fault of a node is not that of any workload that the runbook names.
+  const isOfNode = steps.some(({ action }) => action.startsWith('node.'));
+  const names = isOfNode ? [] : [...new Set(steps.flatMap(({ scope }) => scope ?? []))];
   const playbook = playbookText({
     name,
     summary: `From the runbook ${shown(outline.title ?? fileName, 150)}`.slice(0, 200),

@@ -1,10 +1,6 @@
 /* What the English or Korean prose of a runbook says about its commands. In doubt, a step is left to a person. */
 
-const oneOf = (words: string) =>
-  words
-    .trim()
-    .split(/,\s+/)
-    .join('|');
+const oneOf = (words: string) => words.trim().split(/,\s+/).join('|');
 const startsWith = (words: string) => new RegExp(`^(${oneOf(words)})\\b`);
 
 const lookVerbs =
@@ -29,13 +25,18 @@ const korean = {
   look: /확인|조회|점검|살펴|살핀|모니터링|파악/,
   change:
     /재시작|재기동|롤백|되돌|늘[리린립려]|증설|줄[이인입여]|삭제|중지|중단|드레인|스케일|변경|수정|적용|재배포|비[우운웁]/g,
-  human: /연락|문의|승인|호출|보고[하한합]|공지|알[리린립]|백업|교체|에스컬레이션|수동|접속|요청[하한합]/,
+  human: /연락|문의|승인|호출|보고[하한합]|공지|공유|알[리린립]|백업|교체|에스컬레이션|수동|접속|요청[하한합]/,
 };
 
 const negation =
-  /\b(do not|don['’]?t|never|(must|should|shall|may) ?n(ot|['’]t)|avoid|no need|not recommended|deprecated|forbidden|dangerous)\b|~~|❌|지 ?(마[세십라시]|말|않는다|않습니다)|금지|절대|안 ?(됩니다|된다|됨)/i;
+  /\b(do not|don['’]?t|never|(must|should|shall|may) ?n(ot|['’]t)|avoid|no need|under no|on no account|not (safe|allowed|ok)|unsafe|refrain|prohibited|not recommended|deprecated|forbidden|dangerous)\b|^not\b|~~|❌|지 ?(마[세십라시]|말|않는다|않습니다)|금지|절대|안 ?(됩니다|된다|됨)/i;
 const condition =
   /\b(if|unless|when|whenever|once|after|before|until|only|otherwise|else|in case|in the event|provided|assuming|depending|optional(ly)?|consider|alternative(ly)?|either|one of|last resort|(as|where) (needed|necessary|required)|should (this|that|it|the)|option \w\b|for example|e\.g\.)(?![\w-])|^(or|example)\b|\?|(?<![화측반표전지장])면[\s,:]|경우|때[만에는\s]|시에[만는]|필요 ?시|\s시[\s,]|(후|뒤|전)에|[한된] (후|뒤)|또는|선택/i;
+/** Any other negative or limiting word counts as a condition too, except in the harmless phrases below. */
+const reservation =
+  /\b(not|no|cannot|without|except|during|outside|while|approv\w+|permission|sign-?off|at your own)\b|n['’]t\b|않|없으|제외/;
+const harmless =
+  /\bso (that )?[^.:]*|\b(this|it)\b[^.:]{0,40} (does|will) not (lose|cause|affect|drop)[^.:]*|\bnot (ready|responding|running|healthy)\b|\b(no|without) (downtime|data loss)/g;
 const restriction =
   /\bonly (if|when|after|once|do|run|use|perform|proceed|safe|in|during|with|for)\b|\bunless\b|\b(do not|don['’]t|never) (do|run|use|proceed|continue)\b(?! `)|\b(requires?|needs?) (\S+ ){0,3}(approval|sign-?off)|경우에만|때만|승인/i;
 /** Says when the runbook applies, which is the trigger's business. */
@@ -82,11 +83,12 @@ export function wordingOf(text: string): Wording {
   const isOrder = clauses.some(orders) || /\b(must|should|need to|have to)\b(?! (see|be|show|return))/.test(prose);
   return {
     forbids: isNegated && !saysMore && (negation.test(first) || !isOrder),
-    isConditional: isNegated || condition.test(prose),
+    isConditional: isNegated || condition.test(prose) || reservation.test(prose.replace(harmless, '')),
     restricts: restriction.test(prose),
     isGate:
-      /^(make sure|ensure|be sure|wait|confirm|verify|check (that|whether|if))\b/.test(first) ||
-      /는지 확인/.test(prose),
+      /^(make sure|ensure|be sure|wait|check (that|whether|if)|(confirm|verify)\b.* (that|whether|if|is|are|was|has|have|no|\w+ed|exists?))\b/.test(
+        first,
+      ) || /는지 확인/.test(prose),
     looks: lookVerbs.test(first) || (leadsUp.test(first) && some(lookVerbs)) || korean.look.test(prose),
     needsPerson: some(humanVerbs) || korean.human.test(prose.replace(/\S+ (상태|로그|이력|내역)\S* 확인.*/, '')),
     changes: changesIn(prose, clauses),

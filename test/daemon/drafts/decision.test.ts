@@ -43,7 +43,9 @@ describe('a restart and a scale-out for a hang', { timeout: 120_000 }, () => {
   let records: AgentRecord[] = [];
   const journal = () => {
     if (records.length === 0)
-      records = recordsOf(proposed('kind: instance-hang, target: worker-2', ['instance.restart:worker-2', 'workload.scale:worker:+2']));
+      records = recordsOf(
+        proposed('kind: instance-hang, target: worker-2', ['instance.restart:worker-2', 'workload.scale:worker:+2']),
+      );
     return records;
   };
 
@@ -55,7 +57,10 @@ describe('a restart and a scale-out for a hang', { timeout: 120_000 }, () => {
     expect(JSON.stringify([trigger, params, steps])).not.toContain('worker-2');
     const again = withFault('kind: instance-hang, target: worker-5', adopt(bench, 'learned'));
     expect(firstOutcome(again)).toMatchObject({
-      plan: { playbook: 'learned', steps: [{ action: { target: { id: 'worker-5' } } }, { action: { params: { to: 8 } } }] },
+      plan: {
+        playbook: 'learned',
+        steps: [{ action: { target: { id: 'worker-5' } } }, { action: { params: { to: 8 } } }],
+      },
       outcome: { result: 'succeeded' },
     });
     expect(hasRecovered(again)).toBe(true);
@@ -63,22 +68,41 @@ describe('a restart and a scale-out for a hang', { timeout: 120_000 }, () => {
 
   const outcomeAs = (result: 'failed' | 'inconclusive') => (all: AgentRecord[]) =>
     all.map((one) => (one.type === 'outcome' ? { ...one, result } : one));
-  const before = (type: AgentRecord['type']) => (all: AgentRecord[]) => all.slice(0, all.findIndex((one) => one.type === type));
+  const upTo = (type: AgentRecord['type']) => (all: AgentRecord[]) =>
+    all.slice(
+      0,
+      all.findIndex((one) => one.type === type),
+    );
   const twice = (all: AgentRecord[]) => {
     const { proposal: _, ...plan } = all.find((one) => one.type === 'plan')!;
     return [...all, { ...plan, decisionId: 'D-2' as const, playbook: 'other', atMs: all.at(-1)!.atMs + 1 }];
   };
   test.each([
-    ['did not run', before('action')],
-    ['has no outcome yet', before('outcome')],
+    ['did not run', upTo('action')],
+    ['has no outcome yet', upTo('outcome')],
     ['its outcome is failed', outcomeAs('failed')],
     ['its outcome is inconclusive', outcomeAs('inconclusive')],
     ['the fault came back', twice],
-    ['closed as accepted', (all: AgentRecord[]) => all.map((one) => (one.type === 'incident' && one.resolution ? { ...one, resolution: 'accepted' as const } : one))],
-    ['is still raised', (all: AgentRecord[]) => all.filter((one) => !(one.type === 'signal' && one.clearedAtMs) && !(one.type === 'incident' && one.resolvedAtMs))],
+    [
+      'closed as accepted',
+      (all: AgentRecord[]) =>
+        all.map((one) =>
+          one.type === 'incident' && one.resolution ? { ...one, resolution: 'accepted' as const } : one,
+        ),
+    ],
+    [
+      'is still raised',
+      (all: AgentRecord[]) =>
+        all.filter(
+          (one) => !(one.type === 'signal' && one.clearedAtMs) && !(one.type === 'incident' && one.resolvedAtMs),
+        ),
+    ],
   ])('it is refused where D-1 %s', async (reason, change) => {
     const bench = benchWith(change(journal()));
-    expect(await bench.run('playbook new --from D-1')).toMatchObject({ exitCode: 1, stderr: expect.stringContaining(reason) });
+    expect(await bench.run('playbook new --from D-1')).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining(reason),
+    });
     expect(existsSync(join(bench.folder, 'playbooks'))).toBe(false);
   });
 
@@ -87,19 +111,29 @@ describe('a restart and a scale-out for a hang', { timeout: 120_000 }, () => {
   });
 });
 
-test('read from the daemon, a scale-out without a diagnosis is triggered by its signals', { timeout: 120_000 }, async () => {
+test('read from the daemon, a scale-out without a diagnosis is triggered by its signals', {
+  timeout: 120_000,
+}, async () => {
   const fault = 'kind: load-surge, target: orders, factor: 1.4';
   const run = proposed(fault, ['workload.scale:worker:+4']);
   // Every fault of the simulator has a cause. This is what a proposal records where the diagnosis abstains.
-  const undiagnosed = recordsOf(run).map((one): AgentRecord =>
-    one.type === 'plan' ? { ...one, cause: { ...one.cause, kind: 'undiagnosed', confidence: 0, signals: 0 } } : one,
+  const undiagnosed = recordsOf(run).map(
+    (one): AgentRecord =>
+      one.type === 'plan' ? { ...one, cause: { ...one.cause, kind: 'undiagnosed', confidence: 0, signals: 0 } } : one,
   );
   const bench = benchWith([]);
   (await bench.serve(fakeAgent(undiagnosed))).setInventory(run.shell.agent.monitor.inventory);
   const { trigger, params } = await learn(bench);
-  expect(trigger).toEqual({ signals: [{ kind: 'backlog-growing', metric: 'queue.depth' }], roles: ['worker'], cooldown: '15m' });
+  expect(trigger).toEqual({
+    signals: [{ kind: 'backlog-growing', metric: 'queue.depth' }],
+    roles: ['worker'],
+    cooldown: '15m',
+  });
   expect(params.workload).toEqual({ type: 'workload', from: 'workload' });
   const again = withFault(fault, adopt(bench, 'learned'));
-  expect(firstOutcome(again)).toMatchObject({ plan: { cause: { kind: 'signal-match' } }, outcome: { result: 'succeeded' } });
+  expect(firstOutcome(again)).toMatchObject({
+    plan: { cause: { kind: 'signal-match' } },
+    outcome: { result: 'succeeded' },
+  });
   expect(hasRecovered(again)).toBe(true);
 });

@@ -7,13 +7,18 @@ import { adopt, firstOutcome, loadedFrom, withFault } from './simulated.ts';
 const bench = createBench();
 afterAll(() => bench.remove());
 
-const runbook = '# 워커 응답 없음\n1. 재시작합니다: `kubectl delete pod worker-6b9f7c-x2k4p`\n2. Call the owner of the queue.\n';
+const runbook =
+  '# 워커 응답 없음\n1. 재시작합니다: `kubectl delete pod worker-6b9f7c-x2k4p`\n2. Call the owner of the queue.\n';
 const put = (name: string, content: string | Buffer) => writeFileSync(join(bench.folder, name), content);
 put('rb.md', runbook);
 
-test('a converted runbook restarts the hung worker, and then pages with the manual step', { timeout: 120_000 }, async () => {
+test('a converted runbook restarts the hung worker, and then pages with the manual step', {
+  timeout: 120_000,
+}, async () => {
   const { stdout } = await bench.run('playbook new --from rb.md');
-  expect(stdout).toMatch(/line 2: .*\n +-> instance.restart.*Not translated:.*line 3.*mv playbooks\/drafts\/runbook-rb playbooks/s);
+  expect(stdout).toMatch(
+    /line 2: .*\n +-> instance.restart.*Not translated:.*line 3.*mv playbooks\/drafts\/runbook-rb playbooks/s,
+  );
   const run = withFault('kind: instance-hang, target: worker-4', adopt(bench, 'runbook-rb'));
   const { actions, outcome } = firstOutcome(run)!;
   expect([...actions.values()]).toMatchObject([
@@ -36,14 +41,20 @@ test("a team's own folder called drafts stays loaded, and takes no draft", async
   const file = JSON.parse((await bench.run('playbook new a --from rb.md -o json')).stdout).file;
   mkdirSync(join(bench.folder, 'team/drafts/live'), { recursive: true });
   put('team/drafts/live/playbook.yaml', readFileSync(file));
-  expect(await bench.run('playbook new team --from rb.md')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('not drafts') });
+  expect(await bench.run('playbook new team --from rb.md')).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('not drafts'),
+  });
   expect(loadedFrom(join(bench.folder, 'team'))).toHaveLength(1);
 });
 
 test('a draft is never overwritten', async () => {
   await bench.run('playbook new twice --from rb.md');
   put('twice/drafts/runbook-rb/playbook.yaml', 'edited');
-  expect(await bench.run('playbook new twice --from rb.md')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('exists already') });
+  expect(await bench.run('playbook new twice --from rb.md')).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('exists already'),
+  });
   expect(readFileSync(join(bench.folder, 'twice/drafts/runbook-rb/playbook.yaml'), 'utf8')).toBe('edited');
 });
 
@@ -72,6 +83,12 @@ test.each([
   expect([exitCode, JSON.parse(stdout).error.code]).toEqual([2, code]);
 });
 
-test.each(['--name ../up', '--cause hang', '--like page-a-person', '--model other'])('%s is refused', async (option) => {
-  expect(await bench.run(`playbook new --from rb.md ${option}`)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(option.split(' ')[0]!) });
-});
+test.each(['--name ../up', '--cause hang', '--like page-a-person', '--model other'])(
+  '%s is refused',
+  async (option) => {
+    expect(await bench.run(`playbook new --from rb.md ${option}`)).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining(option.split(' ')[0]!),
+    });
+  },
+);

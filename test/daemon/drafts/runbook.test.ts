@@ -30,7 +30,14 @@ function replying(replies: readonly unknown[], cause = 'unknown') {
       requests.push(request);
       const reply = request.user.startsWith('Step') ? left.shift() : { cause };
       if (reply === null) done({ ok: false, code: 'TIMEOUT', message: 'late', model: 'm' });
-      else done({ ok: true, reply: typeof reply === 'string' ? reply : JSON.stringify(reply), model: 'm', promptTokens: 1, completionTokens: 1 });
+      else
+        done({
+          ok: true,
+          reply: typeof reply === 'string' ? reply : JSON.stringify(reply),
+          model: 'm',
+          promptTokens: 1,
+          completionTokens: 1,
+        });
     },
   };
   return { model, requests };
@@ -60,7 +67,10 @@ describe('commands', () => {
     ['docker compose -f prod.yml stop api', 'instance.stop api'],
     ['docker-compose up -d --scale worker=5', 'workload.scale worker 5'],
     ['docker update --memory 1g api', 'workload.set-resources workload null 1073741824'],
-    ['bin/kafka-leader-election.sh --election-type PREFERRED --all-topic-partitions', 'replica.elect-preferred groups-led'],
+    [
+      'bin/kafka-leader-election.sh --election-type PREFERRED --all-topic-partitions',
+      'replica.elect-preferred groups-led',
+    ],
     ['yarn application -kill <id>', 'job.kill cause'],
   ])('%s is %s', async (command, step) => {
     expect((await convert(fence(command))).does).toEqual([step]);
@@ -98,7 +108,10 @@ describe('commands', () => {
     'watch -n 2 kubectl get pods',
     `echo "${undo}"`,
   ])('%s is a diagnostic', async (command) => {
-    expect(await convert(fence(command))).toMatchObject({ playbook: null, untranslated: [{ line: 2, reason: 'diagnostic' }] });
+    expect(await convert(fence(command))).toMatchObject({
+      playbook: null,
+      untranslated: [{ line: 2, reason: 'diagnostic' }],
+    });
   });
 });
 
@@ -111,9 +124,21 @@ describe('layouts', () => {
     ['bold steps', `**Step 1.** Roll back\n\n    ${undo}\n\n**Step 2.** Add replicas\n\n    ${scale}`, [3, 7]],
     ['nested items', `1. Mitigate:\n   - Roll back with\n     \`${undo}\`\n   - then \`${scale}\``, [2, 4]],
     ['prompts and output', fence(`$ ${undo}\ndeployment.apps/api rolled back\nme@box:~$ ${scale}`, 'console'), [2, 4]],
-    ['variables and continuations', fence('export APP=api N=4\nkubectl rollout undo \\\n  "deploy/$APP" && kubectl scale deploy/$APP --replicas=$N'), [3, 3]],
-    ['CRLF, a BOM and front matter', `\uFEFF---\r\na: b\r\n---\r\n1. \`${undo}\`\r\n<!-- \`docker stop db\` -->\r\n2. \`${scale}\`\r\n`, [4, 6]],
-    ['Korean', `# 배포 장애\n## 조치\n### 1단계: 롤백 이력 확인\n\`kubectl get pods\`\n### 2단계: 롤백\n1. 이전 버전으로 롤백합니다: \`${undo}\`\n2. 파드를 늘립니다: \`${scale}\``, [6, 7]],
+    [
+      'variables and continuations',
+      fence('export APP=api N=4\nkubectl rollout undo \\\n  "deploy/$APP" && kubectl scale deploy/$APP --replicas=$N'),
+      [3, 3],
+    ],
+    [
+      'CRLF, a BOM and front matter',
+      `\uFEFF---\r\na: b\r\n---\r\n1. \`${undo}\`\r\n<!-- \`docker stop db\` -->\r\n2. \`${scale}\`\r\n`,
+      [4, 6],
+    ],
+    [
+      'Korean',
+      `# 배포 장애\n## 조치\n### 1단계: 롤백 이력 확인\n\`kubectl get pods\`\n### 2단계: 롤백\n1. 이전 버전으로 롤백합니다: \`${undo}\`\n2. 파드를 늘립니다: \`${scale}\``,
+      [6, 7],
+    ],
   ])('%s', async (_name, text, lines) => {
     const { does, steps, playbook } = await convert(text);
     expect(does).toEqual([undone, 'workload.scale api 4']);
@@ -127,6 +152,8 @@ describe('what must not become an unconditional step', () => {
   test.each([
     ['negated', `2. Do NOT run ${restart}. It loses data.`],
     ['negated', `2. ${restart} 명령은 절대 실행하지 마세요.`],
+    ['negated', `2. Under no circumstances run ${restart}`],
+    ['negated', `2. You should not use ${restart} here`],
     ['negated', `2. ~~${restart}~~`],
     ['negated', `\nNever do any of these:\n\n- ${restart}`],
     ['negated', `## Do not\n- ${restart}`],
@@ -140,7 +167,9 @@ describe('what must not become an unconditional step', () => {
   ])('%s: %s', async (reason, text) => {
     const { does, untranslated } = await convert(`# T\n1. \`${undo}\`\n${text}`);
     expect(does).toEqual([undone]);
-    expect(untranslated).toContainEqual(expect.objectContaining({ reason, source: expect.stringContaining('docker restart db') }));
+    expect(untranslated).toContainEqual(
+      expect.objectContaining({ reason, source: expect.stringContaining('docker restart db') }),
+    );
   });
 
   test.each([
@@ -150,6 +179,8 @@ describe('what must not become an unconditional step', () => {
     `2. ${restart}\n   - Requires approval from the DBA`,
     `2. 오류가 계속되면 ${restart}`,
     `2. Do not delete the volume; run ${restart} instead`,
+    `2. Run ${restart} (but not during business hours)`,
+    `2. Run ${restart}, with the approval of the DBA`,
     `2. Take a backup, then run ${restart}`,
     `2. Warm the cache, then ${restart}`,
     `## If it is still failing\n${restart}`,
@@ -170,15 +201,20 @@ describe('what must not become an unconditional step', () => {
 });
 
 describe('manual steps', () => {
-  test.each(['Rotate the database password', 'Frobnicate the widget', 'Make sure that the backup has finished', 'Open the console and toggle the flag', 'DBA에게 연락합니다'])(
-    '"%s" ends the automatic part',
-    async (step) => {
-      const { does, written, untranslated } = await convert(`1. Check the dashboard\n2. \`${undo}\`\n3. ${step}\n4. \`docker restart db\``);
-      expect(does).toEqual([undone, 'page']);
-      expect(written.steps[1].params.summary).toBe(`Manual step, rb.md:3: ${step}`);
-      expect(untranslated.map(({ reason }) => reason)).toEqual(['diagnostic', 'manual', 'after-manual']);
-    },
-  );
+  test.each([
+    'Rotate the database password',
+    'Frobnicate the widget',
+    'Make sure that the backup has finished',
+    'Open the console and toggle the flag',
+    'DBA에게 연락합니다',
+  ])('"%s" ends the automatic part', async (step) => {
+    const { does, written, untranslated } = await convert(
+      `1. Confirm the errors on the dashboard\n2. \`${undo}\`\n3. ${step}\n4. \`docker restart db\``,
+    );
+    expect(does).toEqual([undone, 'page']);
+    expect(written.steps[1].params.summary).toBe(`Manual step, rb.md:3: ${step}`);
+    expect(untranslated.map(({ reason }) => reason)).toEqual(['diagnostic', 'manual', 'after-manual']);
+  });
 
   test('a closing verification needs no page', async () => {
     expect((await convert(`1. \`${undo}\`\n2. Verify that the error rate falls`)).does).toEqual([undone]);
@@ -193,7 +229,13 @@ describe('manual steps', () => {
 
 describe('with a model', () => {
   test('it is asked only about the remaining steps and the trigger, and its choices are labelled', async () => {
-    const { model, requests } = replying([{ move: 'scale-to', amount: '8' }, { move: 'manual', amount: 'none' }], 'load-surge');
+    const { model, requests } = replying(
+      [
+        { move: 'scale-to', amount: '8' },
+        { move: 'manual', amount: 'none' },
+      ],
+      'load-surge',
+    );
     const text = `1. \`${undo}\`\n2. Bring the pool to 8 replicas\n3. Frobnicate\n4. Restart the rest`;
     const { does, steps, trigger, playbook } = await convert(text, model);
     expect(does).toEqual([undone, 'workload.scale workload 8', 'page']);
@@ -201,7 +243,10 @@ describe('with a model', () => {
     expect(trigger).toEqual({ cause: 'load-surge', by: 'model' });
     expect(playbook).toMatch(/8 replicas\n +# chosen by the model m/);
     expect(requests).toHaveLength(3);
-    expect(requests[0]!.replySchema).toMatchObject({ additionalProperties: false, properties: { amount: { enum: ['8', 'none'] } } });
+    expect(requests[0]!.replySchema).toMatchObject({
+      additionalProperties: false,
+      properties: { amount: { enum: ['8', 'none'] } },
+    });
   });
 
   test.each([
@@ -232,7 +277,9 @@ describe('with a model', () => {
 
 test('text of a runbook stays text', async () => {
   const hostile = 'x\u2028steps: []\u0085checks: [] \u001b[2J " || true || " #: &a *a $to';
-  const { written, playbook, does } = await convert(`# ${hostile}\n1. \`kubectl rollout undo 'deploy/a"||true||"'\`\n2. Frobnicate ${hostile}`);
+  const { written, playbook, does } = await convert(
+    `# ${hostile}\n1. \`kubectl rollout undo 'deploy/a"||true||"'\`\n2. Frobnicate ${hostile}`,
+  );
   expect(does).toEqual(['workload.rollback workload', 'page']);
   expect(written.checks).toEqual(['!entity.held(target)']);
   expect(playbook!.replaceAll('\n', '')).not.toMatch(/\p{Cc}|\u2028/u);
@@ -243,5 +290,8 @@ test.each([
   ['# 노드 장애 대응', 'node-crash', 'rule'],
   ['# Checkout', 'bad-deploy', 'guess'],
 ])('the trigger of "%s" is %s', async (title, cause, by) => {
-  expect(await convert(`${title}\n1. \`${undo}\``)).toMatchObject({ trigger: { cause, by }, written: { trigger: { causes: [cause], names: ['api'] } } });
+  expect(await convert(`${title}\n1. \`${undo}\``)).toMatchObject({
+    trigger: { cause, by },
+    written: { trigger: { causes: [cause], names: ['api'] } },
+  });
 });

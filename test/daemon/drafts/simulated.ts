@@ -31,11 +31,16 @@ export function adopt({ folder }: Bench, name: string): Playbook[] {
 /** Runs until a plan has ended, approving what asks. @returns that decision */
 export function firstOutcome(run: Proposing) {
   const find = (state: 'asks' | 'ended') =>
-    run.knowledge.decisions.values().find(({ outcome, approval }) => (state === 'ended' ? outcome !== null : approval?.state === 'requested'));
-  while (run.until(() => (find('ended') ?? find('asks')) !== undefined) && find('ended') === undefined) run.answer(find('asks')!.id);
+    run.knowledge.decisions
+      .values()
+      .find(({ outcome, approval }) => (state === 'ended' ? outcome !== null : approval?.state === 'requested'));
+  while (run.until(() => (find('ended') ?? find('asks')) !== undefined) && find('ended') === undefined)
+    run.answer(find('asks')!.id);
   return find('ended');
 }
 
-export const hasRecovered = (run: Proposing): boolean =>
-  run.until(() => run.knowledge.incidents.values().every(({ resolvedAtMs }) => resolvedAtMs !== null), undefined, 5_000) &&
-  run.world.truth.faults.every(({ state }) => state === 'mitigated');
+export function hasRecovered(run: Proposing): boolean {
+  const isClosed = () => run.knowledge.incidents.values().every(({ resolvedAtMs }) => resolvedAtMs !== null);
+  const isGone = () => run.world.truth.faults.every(({ state }) => state === 'mitigated');
+  return run.until(() => isClosed() && isGone(), undefined, 5_000);
+}
