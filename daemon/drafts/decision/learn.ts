@@ -169,6 +169,9 @@ function notesOn({ cause }: Anchor, { decision: { id, plan }, incident }: Eviden
     ...(cause === undefined
       ? [t`Other faults may raise the same signals: narrow the trigger, or let the policy ask.`]
       : []),
+    ...(cause !== undefined && causeTraits[cause]?.generic
+      ? [t`It runs only under a policy with genericMitigations: true.`]
+      : []),
     ...earlier.map((one) => t`${one.id} ran before ${id} and may have helped too: ${one.does}`),
   ];
 }

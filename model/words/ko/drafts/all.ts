@@ -107,4 +107,5 @@ export const playbookDrafts = {
     '다른 장애도 같은 신호를 낼 수 있습니다. 트리거를 좁히거나 정책에서 승인을 받게 하세요.',
   '{0} ran before {1} and may have helped too: {2}':
     '{1} 결정보다 먼저 실행된 {0} 결정도 효과가 있었을 수 있습니다: {2}',
+  'It runs only under a policy with genericMitigations: true.': '정책에 genericMitigations: true가 있어야 실행됩니다.',
 };
