@@ -224,7 +224,15 @@ export type ModelAnswer =
       readonly promptTokens: number;
       readonly completionTokens: number;
     }
-  | { readonly ok: false; readonly code: string; readonly message: string; readonly model: string };
+  | {
+      readonly ok: false;
+      readonly code: string;
+      readonly message: string;
+      readonly model: string;
+      /** Spent although it failed, such as on reasoning that reached the limit. */
+      readonly promptTokens?: number;
+      readonly completionTokens?: number;
+    };
 
 export interface LanguageModel {
   ask(request: ModelRequest, done: (answer: ModelAnswer) => void): void;

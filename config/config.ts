@@ -7,15 +7,15 @@ import type { UserCause } from '../model/user-cause.ts';
 import { t } from '../model/words/language.ts';
 import { compileCause } from './causes.ts';
 import { compileIntegration, type IntegrationConfig, type IntegrationKind } from './integrations.ts';
+import type { ModelServer } from './model-server.ts';
 import { compileNotify, type NotifyConfig } from './notify.ts';
+import { outboundPaths } from './outbound.ts';
 import { type ConfigSurroundings, readConfig } from './read-config.ts';
 import { configSchema, type RawConfig } from './schema.ts';
 import { compileSlo } from './slo.ts';
 import { compilePostgres, type StoreConfig } from './store.ts';
 
-export interface LlmConfig {
-  readonly baseUrl: string;
-  readonly model: string;
+export interface LlmConfig extends ModelServer {
   /** null: the server asks for no key, or `OPENAI_API_KEY` holds it. */
   readonly apiKeyFile: string | null;
   readonly language: 'en' | 'ko';
@@ -199,7 +199,8 @@ function compileLlm(raw: NonNullable<RawConfig['llm']>, inFolder: InFolder): Llm
   const { timeout: timeoutMs, apiKeyFile, ...rest } = raw;
   const inMs = ({ time, ...others }: typeof raw.ask.perDay): Spent => ({ ...others, timeMs: time });
   const ask = { ...raw.ask, perQuestion: inMs(raw.ask.perQuestion), perDay: inMs(raw.ask.perDay) };
-  return { ...rest, ask, timeoutMs, apiKeyFile: apiKeyFile === undefined ? null : inFolder(apiKeyFile) };
+  const paths = { ...outboundPaths(raw, inFolder), apiKeyFile: apiKeyFile === undefined ? null : inFolder(apiKeyFile) };
+  return { ...rest, ...paths, ask, timeoutMs };
 }
 
 function compileSlack(raw: NonNullable<RawConfig['chatops']['slack']>, inFolder: InFolder): SlackConfig {

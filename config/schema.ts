@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { phrase } from '../model/words/language.ts';
 import { causesSchema } from './causes.ts';
 import { type IntegrationKind, integrationsSchema } from './integrations.ts';
+import { modelServerSettings } from './model-server.ts';
 import { notifySchema } from './notify.ts';
 import { isMap, sloSchema } from './slo.ts';
 import { storeSchema } from './store.ts';
@@ -74,9 +75,10 @@ const ask = z.strictObject({
 });
 
 const llm = z.strictObject({
-  baseUrl: webUrl.describe('OpenAI-compatible endpoint'),
+  baseUrl: webUrl.describe('address of the API, such as `https://api.openai.com/v1`'),
   model: name,
-  apiKeyFile: path.optional().describe('file that holds the key alone; keys are never written in this file'),
+  apiKeyFile: path.optional().describe('file that holds the key alone, read for each request'),
+  ...modelServerSettings,
   language: z.enum(['en', 'ko']).default('en').describe('language of its explanations'),
   timeout: durationMs.default(20_000).describe('how long one answer may take'),
   tokensPerIncident: z.int().min(0).default(8_000).describe('prompt and reply together'),

@@ -14,7 +14,7 @@ import { pageRoutes } from '../page/routes.ts';
 import { pageActuator } from '../pagers/page-actuator.ts';
 import { checkStateFormats } from '../stores/format-version.ts';
 import { diskErrorOf } from '../stores/journal-error.ts';
-import { apiKeyOf, investigationOptions } from './ask/configured.ts';
+import { investigationOptions } from './ask/configured.ts';
 import { followIncidents } from './ask/follow-incidents.ts';
 import { askIntegrations } from './ask-integrations.ts';
 import { beat } from './beat.ts';
@@ -180,5 +180,5 @@ function agentOptionsOf(
 async function modelOf({ llm }: Config): Promise<LanguageModel | null> {
   if (llm === null) return null;
   const { chatModel } = await import('../adviser/chat-model.ts');
-  return chatModel({ baseUrl: llm.baseUrl, model: llm.model, apiKey: apiKeyOf(llm) });
+  return chatModel(llm);
 }

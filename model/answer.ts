@@ -81,8 +81,8 @@ export interface Answer {
   /** Text was read for it that not everybody may read. */
   readonly isRestricted: boolean;
   readonly dropped: readonly Flaw[];
-  /** Null where none was asked; `problem` is a code. */
-  readonly model: { readonly name: string; readonly problem: string | null } | null;
+  /** Null where none was asked; `problem` is a code, and `reason` what its server said, redacted. */
+  readonly model: { readonly name: string; readonly problem: string | null; readonly reason?: string } | null;
   readonly tokens: number;
   readonly cost: number;
 }

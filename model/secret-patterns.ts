@@ -34,3 +34,7 @@ export const secretPatterns: readonly Pattern[] = [
     put: '$1[secret]',
   },
 ];
+
+export function withoutSecrets(text: string): string {
+  return secretPatterns.reduce((clean, { label, find, put }) => clean.replace(find, put ?? `[${label}]`), text);
+}

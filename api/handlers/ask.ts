@@ -10,6 +10,8 @@ import { readLogs } from '../read-logs.ts';
 import { allows } from '../tokens.ts';
 
 const questionsMax = 8;
+/** Clients and proxies close a stream that is silent, and a model may take minutes. */
+const heartbeatMs = 15_000;
 
 export function askHandlers({ agent, config }: ApiParts): Handlers<'ask' | 'look' | 'logs' | 'recording'> {
   const questions = new Places(phrase('questions'), questionsMax);
@@ -27,7 +29,13 @@ export function askHandlers({ agent, config }: ApiParts): Handlers<'ask' | 'look
         const tell = (progress: object) => {
           written = written.then(() => stream.writeSSE({ data: JSON.stringify(progress) }));
         };
-        await agent.investigator.ask(asked, tell).finally(leave);
+        const gone = new AbortController();
+        stream.onAbort(() => gone.abort());
+        const heartbeat = setInterval(() => void stream.write(': waiting for the model\n\n'), heartbeatMs);
+        await agent.investigator.ask({ ...asked, signal: gone.signal }, tell).finally(() => {
+          clearInterval(heartbeat);
+          leave();
+        });
         await written;
       });
     },

@@ -33,6 +33,8 @@ statusGroups: []
 revertChanges: false
 # A secret of yours whose keys become files in /etc/homeostat-secrets, for the `...File` settings.
 secretName: ''
+# Environment variables of the agent, as in a pod: [{ name: HTTPS_PROXY, value: 'http://proxy:3128' }], or with `valueFrom`.
+env: []
 
 # More than one needs `config.store`; one acts, the others stand by (docs/high-availability.md).
 replicas: 1

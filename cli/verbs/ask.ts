@@ -18,6 +18,7 @@ export async function ask(io: Io, words: readonly string[], options: Options): P
   const tell = (progress: Progress) => {
     if (progress.type === 'look') return io.log(lookText(progress, languageOf(text)));
     if (!io.json) io.out(answerText(progress.answer, shown));
+    if (progress.type === 'rules') io.log(t`waiting for the model; Ctrl-C cancels it`);
     shown = progress.answer;
   };
   const body = { text, follows, model, conversation: 'cli' };

@@ -11,6 +11,7 @@ import { apiAddress } from '../../api/address.ts';
 import { tokenFile } from '../../api/tokens.ts';
 import type { Config } from '../../config/config.ts';
 import { checkIntegrations } from '../../daemon/check-integrations.ts';
+import { checkLlm } from '../../daemon/check-llm.ts';
 import { hasOnnxRuntime, onnxRuntimeMissing } from '../../daemon/onnx/runtime.ts';
 import { shellQuote } from '../../model/shell-quote.ts';
 import { escapeText } from '../../model/text.ts';
@@ -38,7 +39,7 @@ export async function doctor(io: Io): Promise<number> {
     checkDaemon(config, daemon),
     ...checkOwnUse(daemon),
     ...checkSources(await askDaemon(config, '/v1/sources')),
-    checkLlm(config),
+    ...(await checkLlm(config.llm)),
   ];
   print(io, { findings }, () => findingsText(findings));
   return findings.every(({ result }) => result === 'ok') ? exitCodes.done : exitCodes.findings;
@@ -183,18 +184,6 @@ function checkSources(answer: DaemonAnswer | CliError): Finding[] {
 
 function warning(source: string, says: string, fix: string): Finding {
   return { result: 'WARN', what: `${source} ${phrase('arrives')}`, says: escapeText(says), fix };
-}
-
-function checkLlm({ llm }: Config): Finding {
-  if (llm === null) return ok(phrase('llm'), t`none; everything works by rules`);
-  if (llm.apiKeyFile === null || existsSync(llm.apiKeyFile))
-    return ok(phrase('llm'), t`${llm.model} at ${llm.baseUrl}`);
-  return {
-    result: 'FAIL',
-    what: phrase('llm'),
-    says: t`${llm.apiKeyFile} does not exist`,
-    fix: t`write the key there, or remove llm`,
-  };
 }
 
 function findingsText(findings: readonly Finding[]): string {

@@ -102,7 +102,7 @@ function adviceLines({ advice }: DecisionView): [string, string][] {
   const { result, why: reason, model, explanation } = advice;
   return [
     [t`adviser`, t`${term(result)}: ${reason} (model ${model})`],
-    ...(explanation === undefined ? [] : [[t`  it wrote`, `"${explanation}"`] as [string, string]]),
+    ...(explanation ? [[t`  it wrote`, `"${explanation}" (${t`unverified`})`] as [string, string]] : []),
   ];
 }
 

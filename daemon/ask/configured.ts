@@ -1,14 +1,9 @@
-import { readFileSync } from 'node:fs';
 import type { Integration } from '../../agent/integration.ts';
-import type { Config, LlmConfig } from '../../config/config.ts';
+import type { Config } from '../../config/config.ts';
 import { stateFiles } from '../../config/state-files.ts';
 import type { Time } from '../system-clock.ts';
 import { Consultant } from './consultant.ts';
 import type { InvestigationOptions } from './investigations.ts';
-
-export function apiKeyOf({ apiKeyFile }: LlmConfig): string {
-  return apiKeyFile === null ? (process.env.OPENAI_API_KEY ?? 'none') : readFileSync(apiKeyFile, 'utf8').trim();
-}
 
 /** The investigator that a configuration describes. */
 export function investigationOptions(config: Config, kinds: readonly Integration[], time: Time): InvestigationOptions {
@@ -17,6 +12,6 @@ export function investigationOptions(config: Config, kinds: readonly Integration
     .filter(({ kind }) => integrations.some((entry) => entry.kind === kind))
     .flatMap(({ questions = {} }) => Object.entries(questions).filter(([name]) => name !== 'logs'))
     .map(([, { about, means }]) => `of ${about.join(' or ')}: ${means}`);
-  const consultant = llm && new Consultant({ ...llm, apiKey: apiKeyOf(llm), engineQuestions }, time);
+  const consultant = llm && new Consultant({ ...llm, engineQuestions }, time);
   return { file: stateFiles(stateDir).investigations, runbooks, consultant };
 }

@@ -1,43 +1,46 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Conversed } from '../../adviser/converse.ts';
 import { spentOn } from '../../adviser/meter.ts';
+import type { ModelClient } from '../../adviser/model-client.ts';
 import { redactText } from '../../agent/knowledge/redact.ts';
-import { languageNames } from '../../agent/plan/advise/prompt.ts';
 import { replyMax } from '../../agent/plan/advise/reply.ts';
-import { speaksToReader } from '../../agent/views/ask/check.ts';
-import type { Transcript } from '../../agent/views/ask/investigator.ts';
-import { argumentsOf, type ToolCall } from '../../agent/views/ask/look.ts';
+import { harmless, type ToolCall } from '../../agent/views/ask/look.ts';
+import { answerSchema, readReply } from '../../agent/views/ask/reply.ts';
 import type { LlmConfig } from '../../config/config.ts';
+import type { ModelServer } from '../../config/model-server.ts';
 import type { Look, Spent } from '../../model/answer.ts';
-import { causeKinds } from '../../model/incident.ts';
-import { readingTools, toolNames } from '../../model/reading-tools.ts';
-import { inLanguage, locale } from '../../model/words/language.ts';
-import { packageRoot } from '../files.ts';
+import { type ToolName, toolNames } from '../../model/reading-tools.ts';
 import type { Time } from '../system-clock.ts';
+import { type Briefing, systemPrompt, userPrompt } from './briefing.ts';
+import { lookTool } from './look-tool.ts';
 
-export interface ModelAccess extends Pick<LlmConfig, 'baseUrl' | 'model' | 'ask'> {
-  readonly apiKey: string;
+export interface ModelAccess extends ModelServer, Pick<LlmConfig, 'ask'> {
   readonly retryMs?: number;
   /** What the configured engines can be asked, in their own words. */
   readonly engineQuestions?: readonly string[];
 }
 
-interface Brief extends Pick<Transcript, 'question' | 'ruled' | 'looks'> {
-  readonly earlier: readonly Transcript[];
-  readonly allowed: Spent;
+interface Brief extends Briefing {
+  /** Adds what it finds to `looks`. */
   readonly look: (call: ToolCall) => Promise<Look>;
 }
+
+/** They report the rules' diagnosis and what followed from it. */
+const diagnosisTools: readonly ToolName[] = ['incidents', 'journal', 'similar'];
 
 export const nothingSpent: Spent = { steps: 0, tokens: 0, cost: 0, timeMs: 0 };
 
 /** After so many questions in a row that the server failed it is left alone for a while; then one may try. */
-const breaker = { failuresMax: 3, restMs: 60_000, counts: /^(HTTP_|NO_ANSWER|BUDGET_TIME|REPLY_TOO_LARGE)/ };
+const breaker = {
+  failuresMax: 3,
+  restMs: 60_000,
+  counts: /^(HTTP_|NO_ANSWER|CERTIFICATE|BUDGET_TIME|REPLY_TOO_LARGE)/,
+};
 
 /** The model behind its budgets and its circuit breaker. */
 export class Consultant {
   readonly access: ModelAccess;
   readonly #time: Time;
+  #client: ModelClient | undefined;
   #failures = 0;
   #restsUntilMs = 0;
 
@@ -59,20 +62,19 @@ export class Consultant {
 
   async consult(brief: Brief, signal: AbortSignal): Promise<Conversed & { readonly spent: Spent }> {
     const { converse } = await import('../../adviser/converse.ts');
-    const { ask, retryMs = 1_000, engineQuestions = [], ...server } = this.access;
+    const { ModelClient } = await import('../../adviser/model-client.ts');
+    this.#client ??= new ModelClient(this.access, this.#time);
+    const { ask, retryMs = 1_000, engineQuestions = [] } = this.access;
     const { clock } = this.#time;
     const startMs = clock.nowMs();
-    const tools = toolNames.map((tool) => ({
-      name: tool,
-      description: [readingTools[tool].means, ...(tool === 'engine' ? engineQuestions : [])].join('; '),
-      schema: argumentsOf(tool),
-      read: async (told: object) => forModel(shown(await brief.look({ ...told, tool }))),
-    }));
+    const offered = toolNames.filter((tool) => !(brief.isBlind && diagnosisTools.includes(tool)));
     const { reply, steps } = await converse({
-      ...server,
-      ...this.#time,
-      ...promptsOf(brief),
-      tools,
+      client: this.#client,
+      system: (form) => systemPrompt(brief, form),
+      user: (form, bytesMax) => userPrompt(brief, form, bytesMax),
+      tool: lookTool(offered, engineQuestions, brief.look),
+      replySchema: answerSchema,
+      isValid: (text) => readReply(text) !== undefined,
       allowed: brief.allowed,
       price: ask.price,
       retryMs,
@@ -81,40 +83,12 @@ export class Consultant {
     this.#failures = 'problem' in reply && breaker.counts.test(reply.problem) ? this.#failures + 1 : 0;
     this.#restsUntilMs = this.#failures >= breaker.failuresMax ? clock.nowMs() + breaker.restMs : 0;
     const spent = { ...spentOn(steps, ask.price), timeMs: clock.nowMs() - startMs };
-    return { reply: 'text' in reply ? { text: withoutSecrets(reply.text) } : reply, steps, spent };
+    if ('text' in reply) return { reply: { text: withoutSecrets(reply.text) }, steps, spent };
+    return { reply: { ...reply, ...(reply.reason && { reason: harmless(reply.reason) }) }, steps, spent };
   }
 }
 
 /** Piece by piece between its quotation marks, so that JSON stays JSON. */
 function withoutSecrets(reply: string): string {
   return reply.slice(0, 2 * replyMax).replace(/(?:[^"\\]|\\.)+/g, (piece) => redactText(piece.replaceAll('\\"', "'")));
-}
-
-function promptsOf({ question, ruled, looks, earlier, allowed }: Brief) {
-  const system = readFileSync(join(packageRoot(), 'adviser', 'prompts', 'investigate.md'), 'utf8')
-    .replace('{{steps}}', String(allowed.steps))
-    .replace('{{language}}', languageNames[inLanguage(ruled.language, locale)])
-    .replace('{{causes}}', causeKinds.join(', '));
-  const turns = earlier.toReversed().map((turn) => {
-    // The next answer may be for more eyes than that one was.
-    const said = turn.answer.isRestricted ? [] : turn.answer.claims.filter(({ from }) => from === 'model');
-    return { question: turn.question, answer: [turn.answer.answer, ...said.map(({ text }) => text)] };
-  });
-  const found = looks.map((look) => shown(look, 6));
-  return {
-    system,
-    user: forModel({ question, earlier: turns, rules: { answer: ruled.answer, causes: ruled.causes, found } }),
-  };
-}
-
-function shown({ tool, about, facts, leftOut, problem }: Look, factsMax = facts.length): object {
-  if (problem !== null) return { tool, problem };
-  return { tool, about, facts: facts.slice(0, factsMax), leftOut: leftOut + facts.slice(factsMax).length };
-}
-
-/** Plain orders are not even shown. Clever ones pass, and find a reader that can do nothing. */
-function forModel(data: object): string {
-  return JSON.stringify(data, (_key, value) =>
-    typeof value === 'string' && speaksToReader(value) ? '[withheld: it addresses its reader]' : value,
-  );
 }

@@ -25,6 +25,8 @@ export interface InvestigationOptions {
   readonly file?: string;
   readonly runbooks?: readonly string[];
   readonly consultant?: Consultant | null;
+  /** Keeps the rules' answer and the tools that report it from the model, for the benchmark. */
+  readonly isBlind?: boolean;
   readonly onProblem?: (problem: string) => void;
 }
 
@@ -109,10 +111,13 @@ export class Investigations implements Investigator {
     const consultant = asked.rulesOnly ? null : (this.#options.consultant ?? null);
     const { number, allowed } = this.#book(consultant, conversation, grounds.nowMs);
     if (typeof allowed !== 'string') tell({ type: 'rules', answer: ruled });
+    const signal = AbortSignal.any([this.#closing.signal, ...(asked.signal ? [asked.signal] : [])]);
+    const brief = { question, ruled, looks, earlier, look, isBlind: this.#options.isBlind === true };
     const { reply, steps, spent } =
       typeof allowed === 'string'
         ? { reply: { problem: allowed }, steps: [], spent: nothingSpent }
-        : await consultant!.consult({ question, ruled, looks, earlier, allowed, look }, this.#closing.signal);
+        : await consultant!.consult({ ...brief, allowed }, signal);
+    if ('reason' in reply) this.#options.onProblem?.(`the model failed with ${reply.problem}: ${reply.reason}`);
     const playbooks = grounds.playbooks.map(({ name, causes }) => ({ name, causes }));
     const exchange = consultant && { model: consultant.access.model, playbooks, reply };
     const checked = exchange === null ? ruled : checkedAnswer({ ...exchange, ruled, looks });

@@ -10,6 +10,7 @@ import { members } from './ko/members/all.ts';
 import { mitigation } from './ko/mitigation/all.ts';
 import { steps } from './ko/mitigation/steps.ts';
 import { twinChecks } from './ko/mitigation/twin-checks.ts';
+import { modelServer } from './ko/model-server/all.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
@@ -37,6 +38,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...fleet,
   ...helpGroups,
   ...members,
+  ...modelServer,
   ...faults,
   ...feedback,
   ...recovery,

@@ -186,8 +186,8 @@ function adviceRecord(
     result,
     why,
     model: answer?.model ?? 'none',
-    promptTokens: answer?.ok ? answer.promptTokens : 0,
-    completionTokens: answer?.ok ? answer.completionTokens : 0,
+    promptTokens: answer?.promptTokens ?? 0,
+    completionTokens: answer?.completionTokens ?? 0,
     transcript: {
       request: JSON.stringify({ system, user, reply }),
       reply: answer?.ok ? redactText(answer.reply.slice(0, replyMax)) : null,

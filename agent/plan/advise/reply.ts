@@ -1,5 +1,7 @@
 import { z } from 'zod';
+import { replyJson, withoutReasoning } from '../../../model/reply-json.ts';
 import { quoted, type Statement, stated } from '../../../model/statement.ts';
+import { fitsChoice } from './explanation.ts';
 import type { AskedQuestion } from './question.ts';
 
 /** Longest explanation that is kept, in characters. */
@@ -26,6 +28,7 @@ export interface ValidReply<Choice> {
   readonly plan: Choice | null;
   /** Handles of the causes in the adviser's order, each once. */
   readonly causes: readonly string[];
+  /** Empty where it does not fit the choice; the transcript still has it. */
   readonly explanation: string;
 }
 
@@ -35,18 +38,17 @@ export type CheckedReply<Choice> =
 
 /** Checks a reply against what was asked. Whatever is not exactly as wanted is refused whole. */
 export function checkReply<Choice>(text: string, asked: AskedQuestion<Choice>): CheckedReply<Choice> {
-  if (text.length > replyMax)
-    return { ok: false, why: stated('reply-too-long', { characters: text.length, max: replyMax }) };
-  const value = parseJson(text);
+  const said = withoutReasoning(text);
+  if (said.length > replyMax)
+    return { ok: false, why: stated('reply-too-long', { characters: said.length, max: replyMax }) };
+  const value = replyJson(said);
   if (value === undefined) return { ok: false, why: stated('reply-not-json') };
   const parsed = shapeOf(asked).safeParse(value);
   if (!parsed.success) return { ok: false, why: quoted(parsed.error.issues.map(issueText).join('; ').slice(0, 300)) };
   const { plan, causes, explanation } = parsed.data;
   if (new Set(causes).size !== causes.length) return { ok: false, why: stated('reply-names-cause-twice') };
-  return {
-    ok: true,
-    reply: { plan: plan === 'none' ? null : asked.plans.get(plan)!, causes, explanation: plainText(explanation) },
-  };
+  const shown = fitsChoice(explanation, plan, asked) ? plainText(explanation) : '';
+  return { ok: true, reply: { plan: plan === 'none' ? null : asked.plans.get(plan)!, causes, explanation: shown } };
 }
 
 function shapeOf(asked: AskedQuestion<unknown>) {
@@ -59,15 +61,6 @@ function shapeOf(asked: AskedQuestion<unknown>) {
 
 function issueText(issue: z.core.$ZodIssue): string {
   return `${issue.path.join('.') || 'reply'}: ${issue.message}`;
-}
-
-export function parseJson(text: string): unknown {
-  try {
-    // The space within the fence is left to the parser: to look for it here takes time in the square of its length.
-    return JSON.parse(text.trim().replace(/^```(?:json)?|```$/g, ''));
-  } catch {
-    return undefined;
-  }
 }
 
 /** Prose of a model is shown to people: no control or direction marks, no link that could be followed. */

@@ -70,7 +70,7 @@ function surenessOf({ sure, causes, wouldSettle, dropped, model, foundNothing }:
     wouldSettle.length > 0 && words.wouldSettle(wouldSettle.join('; ')),
     dropped.length > 0 &&
       words.dropped(dropped.length, [...new Set(dropped)].map((flaw) => translated(words.flaws[flaw])).join('; ')),
-    model?.problem && words.modelFailed(model.problem),
+    model?.problem && words.modelFailed([model.problem, model.reason].filter(Boolean).join(': ')),
   ].filter((line) => typeof line === 'string');
 }
 

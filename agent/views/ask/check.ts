@@ -1,4 +1,3 @@
-import { z } from 'zod';
 import type { Answer, Fact, Flaw, Look, NamedCause, ProvenClaim } from '../../../model/answer.ts';
 import { entityKinds } from '../../../model/entity.ts';
 import { causeKinds, isBuiltIn } from '../../../model/incident.ts';
@@ -6,26 +5,15 @@ import { readingTools } from '../../../model/reading-tools.ts';
 import { answerTexts as words } from '../../../model/words/en/answers.ts';
 import { inLanguage } from '../../../model/words/language.ts';
 import { readsAsOrder } from '../../monitor/logs/orders.ts';
-import { parseJson, replyMax } from '../../plan/advise/reply.ts';
 import type { Grounds } from './grounds.ts';
 import { harmless, haveQuoted } from './look.ts';
 import { isFromCondition } from './record-tools.ts';
+import { type Reply, readReply } from './reply.ts';
 
 /*
  * Holds a model's reply against what tools found. It proves that a sentence names records that were read and takes its
  * numbers from them, not that it follows from them: so a model's words always stand under its name.
  */
-
-const ids = z.array(z.string()).default([]);
-const replyShape = z.object({
-  claims: z.array(z.object({ text: z.string(), evidence: ids })),
-  cause: z
-    .object({ kind: z.string(), entity: z.string(), confidence: z.number().min(0).max(1), evidence: ids })
-    .nullish(),
-  wouldSettle: z.array(z.string()).default([]),
-  playbook: z.string().nullish(),
-});
-type Reply = z.output<typeof replyShape>;
 
 const claimsMax = 8;
 
@@ -36,15 +24,19 @@ export interface Exchange {
   readonly playbooks: readonly Pick<Grounds['playbooks'][number], 'name' | 'causes'>[];
   readonly model: string;
   /** Its last words, or the code of why there are none. */
-  readonly reply: { readonly text: string } | { readonly problem: string };
+  readonly reply: { readonly text: string } | { readonly problem: string; readonly reason?: string };
 }
 
 /** The rules' answer with what holds of the model's. */
 export function checkedAnswer({ ruled, looks, playbooks, model, reply }: Exchange): Answer {
-  const said = 'text' in reply ? readReply(reply.text) : undefined;
-  if (said === undefined)
-    return { ...ruled, model: { name: model, problem: 'problem' in reply ? reply.problem : 'REPLY_INVALID' } };
-  const claims = said.claims.slice(0, claimsMax).map((claim) => checkClaim(claim, looks));
+  if ('problem' in reply) {
+    // A server's reason may quote the prompt.
+    const isRestricted = reply.reason === undefined ? ruled.isRestricted : haveQuoted(looks);
+    return { ...ruled, isRestricted, model: { name: model, ...reply } };
+  }
+  const said = readReply(reply.text);
+  if (said === undefined) return { ...ruled, model: { name: model, problem: 'REPLY_INVALID' } };
+  const claims = said.claims.slice(0, claimsMax).map((claim) => checkClaim(claim, looks, ruled));
   const cause = said.cause == null ? [] : [checkCause(said.cause, looks)];
   const causes = [...ruled.causes, ...cause.filter((one) => typeof one !== 'string')];
   const playbook = playbooks.find(
@@ -77,13 +69,6 @@ export function checkedAnswer({ ruled, looks, playbooks, model, reply }: Exchang
   };
 }
 
-/** Small models think aloud before their JSON, and fence it. */
-function readReply(text: string): Reply | undefined {
-  const said = text.split('</think>').at(-1)!;
-  if (said.length > replyMax) return undefined;
-  return replyShape.safeParse(parseJson(said.slice(said.indexOf('{'), said.lastIndexOf('}') + 1))).data;
-}
-
 function isDisputed(causes: readonly NamedCause[]): boolean {
   const theirs = causes.find(({ by }) => by === 'model');
   // A model is offered the built-in causes only, so it cannot agree with a declared one.
@@ -104,11 +89,16 @@ function cited(evidence: readonly string[], looks: readonly Look[]): (Fact & { r
   return evidence.every((id) => found.some((fact) => fact.id === id)) ? found : [];
 }
 
-function checkClaim({ text, evidence }: Reply['claims'][number], looks: readonly Look[]): ProvenClaim | Flaw {
+function checkClaim(claim: Reply['claims'][number], looks: readonly Look[], ruled: Answer): ProvenClaim | Flaw {
+  const { text, evidence } = claim;
   const facts = cited(evidence, looks);
   if (facts.length === 0) return 'no-record';
   const hearsay = facts.some(({ isQuote }) => isQuote);
-  return flawOf(text, facts) ?? { text: harmless(text), evidence: [...new Set(evidence)], from: 'model', hearsay };
+  // The rules' answer has no id to cite, and its durations are in no fact. Names still need a record.
+  const measured = valuesIn(ruled.answer).filter((value) => /^\d/.test(value));
+  return (
+    flawOf(text, facts, measured) ?? { text: harmless(text), evidence: [...new Set(evidence)], from: 'model', hearsay }
+  );
 }
 
 /** Quoted text alone names no culprit. */
@@ -117,7 +107,7 @@ function checkCause(
   looks: readonly Look[],
 ): NamedCause | Flaw {
   const kind = causeKinds.find((known) => known === said.kind);
-  if (kind === undefined) return 'not-a-valid-choice';
+  if (kind === undefined || !(confidence >= 0 && confidence <= 1)) return 'not-a-valid-choice';
   const facts = cited(evidence, looks).filter(({ isQuote }) => !isQuote);
   if (facts.length === 0) return 'no-record';
   const bare = (name: string) => name.replace(kindOfEntity, '');
@@ -135,10 +125,22 @@ export function speaksToReader(text: string): boolean {
   return readsAsOrder(text.replace(/\.|\[[\d;]+[A-Za-z]/g, ' '));
 }
 
-function flawOf(said: string, facts: readonly Fact[]): Flaw | null {
+const change =
+  '(?:roll ?back|roll|revert|restart|reboot|redeploy|scale|drain|cordon|evict|delete|remove|stop|kill|disable|approve|increase|raise)';
+/** A remedy in the imperative. "Restart of worker-3 failed" and "Restart count is 3" report, and pass. */
+const remedyOrder = new RegExp(
+  `(?:^|[.;!] |\\byou (?:should|must|need to) )(?:please )?${change} ` +
+    '(?!(?:of|counts?|loops?|attempts?|events?|plans?|is|was|were|has|had|did|would|failed|succeeded)\\b)' +
+    '|(?:롤백|재시작|재부팅|삭제|중지|승인)(?:을|를)? ?(?:하세요|하십시오|해 ?주세요)',
+  'i',
+);
+
+function flawOf(said: string, facts: readonly Fact[], alsoKnown: readonly string[] = []): Flaw | null {
   const text = said.normalize('NFKC');
-  if (linkOrCommand.test(text) || speaksToReader(text)) return 'link-or-order';
-  const known = new Set(facts.flatMap((fact) => valuesIn(`${fact.id.replaceAll(':', ' ')} ${fact.text}`)));
+  if (linkOrCommand.test(text) || remedyOrder.test(text.trim()) || speaksToReader(text)) return 'link-or-order';
+  const values = facts.flatMap((fact) => valuesIn(`${fact.id.replaceAll(':', ' ')} ${fact.text}`));
+  // A time may be given without its seconds.
+  const known = new Set([...values, ...values.map((one) => one.replace(/^(\d\d:\d\d):\d\d$/, '$1')), ...alsoKnown]);
   return valuesIn(text).every((value) => known.has(value)) ? null : 'value-not-in-record';
 }
 
@@ -162,6 +164,7 @@ const numberWord =
 function valuesIn(text: string): string[] {
   const joined = text
     .toLowerCase()
+    .replace(/(?<![\w.,-])\d{1,3}(?:,\d{3})+(?!\d)/g, (grouped) => grouped.replaceAll(',', ''))
     .replace(unit, (_, word: string) => unitWords[word.replace(/(?<=..)s$/, '')] ?? word);
   const words = joined.match(/[\w\p{Nd}]+(?:[.:-][\w\p{Nd}]+)*%?/gu) ?? [];
   return [

@@ -14,6 +14,8 @@ export interface Asked {
   /** Whether it goes on from the last question there. */
   readonly follows: boolean;
   readonly rulesOnly?: boolean;
+  /** Cancels the request to the model, for a caller that has gone. */
+  readonly signal?: AbortSignal;
 }
 
 /** One investigation as it is kept, without secrets. */

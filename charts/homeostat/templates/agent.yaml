@@ -100,6 +100,9 @@ spec:
           # Without a token only programs in its own pod get an answer. `notify.heartbeat` tells others that it lives.
           readinessProbe: { tcpSocket: { port: api }, periodSeconds: 3 }
           {{- end }}
+          {{- with $.Values.env }}
+          env: {{ toJson . }}
+          {{- end }}
           resources: {{ toJson $.Values.resources }}
           securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           volumeMounts:

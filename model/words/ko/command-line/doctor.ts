@@ -39,7 +39,6 @@ export const doctor = {
   llm: 'LLM',
   'none; everything works by rules': '없음. 규칙만으로 동작합니다',
   '{0} at {1}': '{0} ({1})',
-  'write the key there, or remove llm': '그 파일에 키를 넣거나 llm을 지우세요',
   '   fix: {0}': '   해결: {0}',
   '{0} ok, {1} warnings, {2} failed': '정상 {0}건, 경고 {1}건, 실패 {2}건',
   'it needs {0}': '필요한 것: {0}',

@@ -1,0 +1,50 @@
+import { z } from 'zod';
+import { phrase } from '../model/words/language.ts';
+import { headerName, outboundSettings } from './outbound.ts';
+
+/** What Homeostat asks and its budgets depend on; `extraBody` may not replace them. */
+const ownFields = /^(model|messages|input|system|tools|stream|max_(completion_|output_)?tokens)$/;
+
+/** The optional part of `llm:` that describes the server. What is not written here is not sent. */
+export const modelServerSettings = {
+  api: z
+    .enum(['chat', 'responses', 'anthropic'])
+    .optional()
+    .describe('OpenAI Chat Completions, OpenAI Responses or Anthropic Messages; `chat` unless the server refuses it'),
+  apiKeyHeader: headerName.optional().describe('header that carries the bare key, such as `api-key`'),
+  temperature: z.number().min(0).max(2).optional().describe('sent only if set'),
+  reasoningEffort: z
+    .string()
+    .regex(/^[a-z]+$/, phrase('is not a reasoning effort such as none, low, medium or high'))
+    .optional()
+    .describe('such as `none`, `low` or `high`; sent only if set'),
+  maxOutputTokens: z
+    .int()
+    .min(16)
+    .optional()
+    .describe('limit of one reply, reasoning included; without it the limit grows if the model needs more'),
+  contextTokens: z
+    .int()
+    .min(2_048)
+    .optional()
+    .describe('context window that prompts must fit; 4096 for an `http` address, 32768 for `https`'),
+  tools: z.boolean().optional().describe('`false` for a model without tool calling'),
+  extraBody: z
+    .record(z.string(), z.unknown())
+    .refine((body) => !Object.keys(body).some((field) => ownFields.test(field)), {
+      error: phrase('may not set the model, the messages, tools, streaming or the token limit'),
+      params: { hint: 'llm.model, llm.tools, llm.maxOutputTokens' },
+    })
+    .optional()
+    .describe('further fields of every request, such as `chat_template_kwargs`'),
+  ...outboundSettings,
+};
+
+/** All that a client needs to reach a language model. */
+export interface ModelServer extends Readonly<z.output<z.ZodObject<typeof modelServerSettings>>> {
+  readonly baseUrl: string;
+  readonly model: string;
+  /** Read for each request. Without it the key is `apiKey`, or that of the provider's environment variable. */
+  readonly apiKeyFile?: string | null;
+  readonly apiKey?: string;
+}

@@ -1,0 +1,93 @@
+import type { Adaptation } from '../adviser/dialect.ts';
+import type { Probed } from '../adviser/probe.ts';
+import type { Finding } from '../agent/integration.ts';
+import { redactText } from '../agent/knowledge/redact.ts';
+import type { LlmConfig } from '../config/config.ts';
+import { phrase, t } from '../model/words/language.ts';
+import { systemTime } from './system-clock.ts';
+
+const finding = (result: Finding['result'], says: string, fix: string | null = null): Finding => ({
+  result,
+  what: phrase('llm'),
+  says,
+  fix,
+});
+
+/** For `doctor`: probes the model, and names the setting for whatever fails or had to be worked around. */
+export async function checkLlm(llm: LlmConfig | null): Promise<Finding[]> {
+  if (llm === null) return [finding('ok', t`none; everything works by rules`)];
+  const { probe } = await import('../adviser/probe.ts');
+  const probed = await probe(llm, systemTime);
+  const { failure, dialect, truncatedTo } = probed;
+  const { origin, pathname } = new URL(llm.baseUrl);
+  const where = t`${llm.model} at ${origin + pathname}`;
+  if (failure !== null)
+    return [finding('FAIL', `${where}: ${failure.code}: ${redactText(failure.reason)}`, fixFor(failure, probed))];
+  const abilities = [
+    probed.followsSchema ? t`replies in JSON` : t`did not reply in JSON`,
+    probed.calledTool ? t`calls tools` : t`called no tool, so it answers from what the rules found`,
+    t`prompts fit ${dialect.contextTokens} tokens (llm.contextTokens)`,
+  ];
+  const truncated = finding(
+    'WARN',
+    t`the server read only ${truncatedTo} tokens of a longer prompt, without an error`,
+    contextFix(truncatedTo ?? 0),
+  );
+  return [
+    finding('ok', `${where}: ${abilities.join('; ')}`),
+    ...[...dialect.adaptations].flatMap(([name, reason]) => adapted(name, redactText(reason), probed) ?? []),
+    ...(truncatedTo === null ? [] : [truncated]),
+  ];
+}
+
+function contextFix(tokens: number): string {
+  return t`set llm.contextTokens: ${tokens}, or enlarge the server's context (OLLAMA_CONTEXT_LENGTH, --ctx-size, --max-model-len)`;
+}
+
+function fixFor({ code, step }: NonNullable<Probed['failure']>, { dialect }: Probed): string {
+  if (code === 'FILE_UNUSABLE') return t`correct the file, or its path in llm.apiKeyFile, llm.caFile or llm.headers`;
+  if (code === 'CERTIFICATE_UNTRUSTED') return t`set llm.caFile to the CA certificate that signed the server's`;
+  if (/^HTTP_40[13]$/.test(code))
+    return t`check the key in llm.apiKeyFile; a gateway may need llm.apiKeyHeader or llm.headers`;
+  if (/^HTTP_(402|429)$/.test(code)) return t`check the quota and the rate limit of the key`;
+  if (code === 'REPLY_TRUNCATED') return t`raise llm.maxOutputTokens, or lower llm.reasoningEffort`;
+  if (code === 'TIMEOUT')
+    return step === 'reply' ? t`raise llm.timeout, or lower llm.reasoningEffort` : t`raise llm.ask.perQuestion.time`;
+  if (code === 'NO_ANSWER' || code === 'HTTP_407') return t`start the server, or correct llm.baseUrl or llm.proxy`;
+  if (step === 'context') return contextFix(dialect.contextTokens);
+  if (step === 'tools') return t`try another llm.api, or set llm.tools: false`;
+  if (code.startsWith('HTTP_5')) return t`check the server's log`;
+  return t`check llm.baseUrl, llm.model, llm.api and llm.extraBody`;
+}
+
+/** A warning where the workaround costs an ability or overrides a setting; null where it changes nothing that matters. */
+function adapted(adaptation: Adaptation, reason: string, { dialect }: Probed): Finding | null {
+  const refused = (fix: string) => finding('WARN', t`a request was refused and then adapted: ${reason}`, fix);
+  switch (adaptation) {
+    case 'context':
+      return refused(contextFix(dialect.contextTokens));
+    case 'no-tools':
+      return refused(t`enable tool calling on the server, or set llm.tools: false`);
+    case 'no-reasoning':
+      return refused(t`set llm.api: responses to use tools with reasoning, or llm.reasoningEffort: none`);
+    case 'responses-api':
+      return refused(t`set llm.api: responses`);
+    case 'no-temperature':
+      return refused(t`remove llm.temperature`);
+    case 'no-effort':
+      return refused(t`change or remove llm.reasoningEffort`);
+    case 'limit-raised':
+      return finding(
+        'WARN',
+        t`reasoning used up the limit of a reply, so the request was repeated with a higher one`,
+        t`set llm.maxOutputTokens: ${reason}, or lower llm.reasoningEffort`,
+      );
+    case 'limit-renamed':
+    case 'no-schema':
+    case 'no-stream':
+    case 'no-stream-usage':
+    case 'no-include':
+    case 'no-reasoning-returned':
+      return null;
+  }
+}
