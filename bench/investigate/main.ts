@@ -1,40 +1,84 @@
-/** `npm run -s investigate -- [--model none|NAME] [--cases FOLDER] [--price INPUT,OUTPUT] [-o json]`; exits 1 below the goals. */
-import { join } from 'node:path';
+/**
+ * `npm run -s investigate -- [--model none|NAME] [--blind] [--config FILE] [--time 10m] [--cases FOLDER]
+ * [--price INPUT,OUTPUT] [-o json]`; exits 1 below the goals.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Consultant } from '../../daemon/ask/consultant.ts';
+import { type LlmConfig, parseConfig } from '../../config/config.ts';
+import { parseDurationMs } from '../../config/units.ts';
+import { Consultant, type ModelAccess } from '../../daemon/ask/consultant.ts';
+import { integrations } from '../../daemon/integrations.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { goals, scoreCases } from './score.ts';
 import { askSettings } from './settings.ts';
-
-const { OPENAI_BASE_URL: baseUrl = '', OPENAI_MODEL = '', OPENAI_API_KEY: apiKey = 'none' } = process.env;
-const { model, cases, price, output } = parseArgs({
-  options: {
-    model: { type: 'string', default: baseUrl === '' ? 'none' : OPENAI_MODEL },
-    cases: { type: 'string', default: join(import.meta.dirname, '../../test/investigations') },
-    price: { type: 'string', default: '0,0' },
-    output: { type: 'string', short: 'o' },
-  },
-}).values;
 
 function refuse(why: string): never {
   console.error(why);
   process.exit(2);
 }
 
-if (model !== 'none' && (baseUrl === '' || model === ''))
-  refuse('a model needs OPENAI_BASE_URL, and --model or OPENAI_MODEL');
-if (!/^[\d.]+,[\d.]+$/.test(price)) refuse('--price takes those of a million tokens in and out, such as 0.15,0.6');
-const ask = askSettings(`{ price: { input: ${price.replace(',', ', output: ')} } }`);
-const score = await scoreCases(cases, () =>
-  model === 'none' ? null : new Consultant({ baseUrl, model, apiKey, ask }, systemTime),
-);
-const { all, heldOut } = score;
-if (all.of === 0) refuse(`${cases} holds no *.json.gz; homeostat case record writes them`);
-if (output === 'json') console.log(JSON.stringify({ model, ...score }, null, 2));
+function readOptions() {
+  try {
+    return parseArgs({
+      options: {
+        model: { type: 'string' },
+        blind: { type: 'boolean', default: false },
+        config: { type: 'string' },
+        time: { type: 'string' },
+        cases: { type: 'string', default: join(import.meta.dirname, '../../test/investigations') },
+        price: { type: 'string' },
+        output: { type: 'string', short: 'o' },
+      },
+    }).values;
+  } catch (error) {
+    return refuse((error as Error).message);
+  }
+}
+
+function configuredIn(file: string): LlmConfig {
+  if (!existsSync(file)) refuse(`--config: ${file} does not exist`);
+  const parsed = parseConfig(readFileSync(file, 'utf8'), resolve(file), { kinds: integrations });
+  if (!parsed.ok) refuse(`--config: ${parsed.problems.map(({ where, message }) => `${where}: ${message}`).join('\n')}`);
+  return parsed.config.llm ?? refuse(`--config: ${file} has no llm`);
+}
+
+/** Null for the rules alone. */
+function accessOf({ model, config, time, price }: typeof options): ModelAccess | null {
+  const { OPENAI_BASE_URL: baseUrl = '', OPENAI_MODEL = '' } = process.env;
+  const given = config === undefined ? { baseUrl, model: OPENAI_MODEL, ask: askSettings() } : configuredIn(config);
+  const name = model ?? (given.baseUrl === '' ? 'none' : given.model);
+  const timeMs = time === undefined ? given.ask.perQuestion.timeMs : parseDurationMs(time);
+  if (!timeMs) refuse('--time takes the time for one case, such as 10m');
+  const [input, output, ...more] = price?.split(',').map(Number) ?? [given.ask.price.input, given.ask.price.output];
+  if (!(input! >= 0 && output! >= 0) || more.length > 0)
+    refuse('--price takes those of a million tokens in and out, such as 0.15,0.6');
+  if (name === 'none') return null;
+  if (!URL.canParse(given.baseUrl) || name === '')
+    refuse('a model needs --config, or OPENAI_BASE_URL with --model or OPENAI_MODEL');
+  const perQuestion = { ...given.ask.perQuestion, timeMs };
+  const ask = { ...given.ask, perQuestion, perDay: perQuestion, price: { input: input!, output: output! } };
+  return { ...given, model: name, ask };
+}
+
+const options = readOptions();
+const access = accessOf(options);
+const [model, blind] = [access?.model ?? 'none', options.blind && access !== null];
+const score = await scoreCases(options.cases, () => access && new Consultant(access, systemTime), blind);
+const { all, heldOut, echo, corrected, spoiled } = score;
+const share = ({ right, of }: typeof all) => `${right} of ${of}`;
+if (all.of === 0) refuse(`${options.cases} holds no *.json.gz; homeostat case record writes them`);
+if (options.output === 'json') console.log(JSON.stringify({ model, blind, ...score }, null, 2));
 else {
   console.table(Object.fromEntries(score.cases.map(({ name, ...row }) => [name, row])));
+  if (access !== null) {
+    console.log(`baseline: an echo of the rules' cause is right in ${share(echo)}, unless it is run --blind`);
+    console.log(`compared with the rules: ${corrected} corrected, ${spoiled} spoiled`);
+  }
   console.log(
-    `model ${model}: the cause is right in ${all.right} of ${all.of}; held out: ${heldOut.right} of ${heldOut.of}`,
+    blind
+      ? `held out: ${share(heldOut)}\nmodel ${model}, blind: the cause is right in ${share(all)}`
+      : `model ${model}: the cause is right in ${share(all)}; held out: ${share(heldOut)}`,
   );
 }
 process.exitCode = all.right >= goals.all * all.of && heldOut.right >= goals.heldOut * heldOut.of ? 0 : 1;
