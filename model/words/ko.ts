@@ -14,6 +14,7 @@ import { modelServer } from './ko/model-server/all.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
+import { proposals } from './ko/proposals/all.ts';
 import { recovery } from './ko/recovery/all.ts';
 import { revert } from './ko/revert/all.ts';
 import { statements } from './ko/statements/all.ts';
@@ -43,6 +44,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...feedback,
   ...recovery,
   ...revert,
+  ...proposals,
   ...terminal,
   ...commandLine,
   ...stream,
