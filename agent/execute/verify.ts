@@ -1,5 +1,5 @@
 import type { PullRequest } from '../../model/inventory.ts';
-import { isPage } from '../../model/plan.ts';
+import { isPage, isPreparation } from '../../model/plan.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import { isRecovering } from '../plan/generic/slo-trend.ts';
 import { effectMet } from './claims.ts';
@@ -150,7 +150,7 @@ function goOnOrConclude(turn: Turn): void {
     return;
   }
   // A call that was taken has done all that it can; nothing in the cluster was to change.
-  if (isPage(execution.plan)) {
+  if (isPage({ steps: execution.plan.steps.filter((step) => !isPreparation(step)) })) {
     finish(turn, 'succeeded', 'not-needed', stated('call-taken'));
     return;
   }
