@@ -1,0 +1,121 @@
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { z } from 'zod';
+import { chatModel } from '../../adviser/chat-model.ts';
+import { parsePlaybook } from '../../agent/plan/playbook.ts';
+import { checkDraftReply } from '../../agent/plan/proposals/draft-reply.ts';
+import type { ModelAnswer, ModelRequest } from '../../agent/ports.ts';
+import { answerSchema } from '../../agent/views/ask/reply.ts';
+import { type LlmConfig, parseConfig } from '../../config/config.ts';
+import { Consultant } from '../../daemon/ask/consultant.ts';
+import { Investigations } from '../../daemon/ask/investigations.ts';
+import { checkLlm } from '../../daemon/check-llm.ts';
+import { convertRunbook } from '../../daemon/drafts/runbook/convert.ts';
+import { loadPrompts } from '../../daemon/files.ts';
+import { integrations } from '../../daemon/integrations.ts';
+import { systemTime } from '../../daemon/system-clock.ts';
+import { startAgent } from '../agent/fixture.ts';
+import { simulatedDraftRequest } from '../campaign/proposing.ts';
+import { question, recorded } from '../investigations/fixture.ts';
+import { freeAddress } from '../servers/prometheus.ts';
+import { until } from '../servers/until.ts';
+
+/*
+ * Every use of a model against a real llama.cpp server with a 4k context. A model of 135M parameters cannot answer well,
+ * so only the form is checked: the server accepts each request and schema, and each reply is valid.
+ */
+
+const timeoutMs = 15 * 60_000;
+const slow = { timeout: 2 * timeoutMs, retry: 0 };
+let server: ChildProcess | undefined;
+let llm: LlmConfig;
+
+beforeAll(async () => {
+  const setUp = join(import.meta.dirname, 'llama-cpp', 'set-up.sh');
+  const folder = execFileSync(setUp, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] }).trim();
+  const address = await freeAddress();
+  const flags = `--host 127.0.0.1 --port ${address.split(':')[1]} --ctx-size 4096 --parallel 1 --threads 1 --offline --no-webui`;
+  const env = { ...process.env, MKL_NUM_THREADS: '1', OMP_NUM_THREADS: '1' };
+  const args = ['--model', join(folder, 'model.gguf'), ...flags.split(' ')];
+  server = spawn(join(folder, 'bin', 'llama-server'), args, { env, stdio: 'ignore' });
+  await until('llama-server is healthy', async () => (await fetch(`http://${address}/health`).catch(() => null))?.ok);
+  // The penalty keeps so small a model from repeating itself, and the seed makes a run repeatable.
+  const settings = `{ baseUrl: "http://${address}/v1", model: smol, timeout: 15m, temperature: 0,
+    extraBody: { seed: 1, repeat_penalty: 1.1 }, ask: { perQuestion: { time: 15m } } }`;
+  const text = `{ version: 1, cluster: { id: c }, integrations: [{ kind: sim }], llm: ${settings} }`;
+  const parsed = parseConfig(text, 'homeostat.yaml', { kinds: integrations });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+  llm = parsed.config.llm!;
+}, 2 * timeoutMs);
+
+afterAll(() => void server?.kill());
+
+function answerTo(request: ModelRequest): Promise<ModelAnswer> {
+  return new Promise((resolve) => chatModel(llm).ask({ ...request, timeoutMs }, resolve));
+}
+
+function expectToFit(text: string, schema: object): void {
+  console.log(text);
+  z.fromJSONSchema(schema as Parameters<typeof z.fromJSONSchema>[0]).parse(JSON.parse(text));
+}
+
+test('a question is answered under the schema', slow, async () => {
+  const consultant = new Consultant({ ...llm, tools: false }, systemTime);
+  const investigations = new Investigations(recorded('sim-worker-hang'), { consultant });
+  expect((await investigations.ask(question('Why is orders late?'))).model).toEqual({ name: 'smol', problem: null });
+  const { exchange } = investigations.store.transcript(1)!;
+  expectToFit((exchange!.reply as { text: string }).text, answerSchema);
+});
+
+test('advice is valid', slow, async () => {
+  const asked: Parameters<ReturnType<typeof chatModel>['ask']>[] = [];
+  const agent = startAgent({ restart: 'ask', secondPlaybook: true }, () => ({
+    model: { ask: (...call) => void asked.push(call) },
+    options: { ...llm, prompts: loadPrompts(), sureConfidence: 1 },
+  }));
+  agent.runForMs(123_000);
+  const [request, done] = asked[0]!;
+  done(await answerTo(request));
+  agent.runForMs(5_000);
+  const [advice] = agent.ofType('advice');
+  expectToFit(advice!.transcript.reply!, request.replySchema);
+  expect(['agreed', 'used', 'ignored']).toContain(advice!.result);
+});
+
+test('a draft names only moves that were offered', slow, async () => {
+  const { request, question: offered } = simulatedDraftRequest();
+  const answer = await answerTo(request);
+  if (!answer.ok) throw new Error(`${answer.code}: ${answer.message}`);
+  expectToFit(answer.reply, request.replySchema);
+  expect(checkDraftReply(answer.reply, offered)).toHaveProperty('steps');
+});
+
+test('a runbook becomes a playbook that loads', slow, async () => {
+  const runbook = '# Orders are late\n\n1. Give the workers a fresh start.\n2. Tell the customers.\n';
+  const model = chatModel(llm);
+  const answers: ModelAnswer[] = [];
+  const { playbook } = await convertRunbook(runbook, {
+    timeoutMs,
+    model: {
+      ask: (request, done) =>
+        model.ask(request, (answer) => {
+          answers.push(answer);
+          if (answer.ok) expectToFit(answer.reply, request.replySchema);
+          done(answer);
+        }),
+    },
+  });
+  expect(answers.length).toBeGreaterThan(1);
+  expect(answers.filter(({ ok }) => !ok)).toEqual([]);
+  expect(parsePlaybook(playbook!, 'playbook.yaml')).toMatchObject({ ok: true });
+});
+
+test('doctor passes tools to the server, and names the size of its context', slow, async () => {
+  const [connected, finding] = await checkLlm({ ...llm, contextTokens: 32_768, maxOutputTokens: 100 });
+  expect(connected).toMatchObject({ result: 'ok', says: expect.stringContaining('replies in JSON') });
+  expect(finding).toMatchObject({
+    says: expect.stringContaining('exceeds the available context size'),
+    fix: expect.stringContaining('llm.contextTokens: 4096'),
+  });
+});
