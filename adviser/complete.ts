@@ -26,9 +26,10 @@ export async function complete(client: ModelClient, completion: Completion): Pro
   const usage = { inputTokens: 0, outputTokens: 0 };
   const promptBytes = bytesOf(call.messages);
   const affordable = () => tokensMax - usage.inputTokens - usage.outputTokens - Math.ceil(promptBytes / 3);
+  const limit = () => Math.min(dialect.outputTokens(wanted, promptBytes), Math.max(wanted, affordable()));
   try {
     for (let tries = 1; ; tries++) {
-      const outputTokens = Math.min(dialect.outputTokens(wanted, promptBytes), Math.max(wanted, affordable()));
+      const outputTokens = limit();
       const paused = await client.waitUntilReady(deadlineMs, 0, signal);
       if (paused !== null) return { ...paused, usage };
       const attempt = await client.send({ ...call, outputTokens, signal }, dialect, invoke);
@@ -37,8 +38,12 @@ export async function complete(client: ModelClient, completion: Completion): Pro
       if (attempt.ok) return { ...attempt, usage };
       if (signal.aborted)
         return { ok: false, code: 'TIMEOUT', reason: `no reply within ${timeoutMs / 1_000} s`, retry: null, usage };
-      const isSpent = attempt.code === 'REPLY_TRUNCATED' && affordable() <= outputTokens;
-      if (attempt.retry === null || attempt.retry === 'transient' || isSpent || tries === triesMax)
+      // This prompt cannot be shortened, so only a different limit helps against a cut reply or an overflow.
+      const isFutile =
+        attempt.code === 'REPLY_TRUNCATED'
+          ? limit() <= outputTokens
+          : attempt.reason === dialect.adaptations.get('context') && limit() >= outputTokens;
+      if (attempt.retry === null || attempt.retry === 'transient' || isFutile || tries === triesMax)
         return { ...attempt, usage };
     }
   } finally {

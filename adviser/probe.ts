@@ -63,9 +63,10 @@ export async function probe(llm: LlmConfig, time: Time): Promise<Probed> {
   }
 
   // Every tokenizer takes one token for this word.
-  const words = Math.min(promptTokensMax, Math.floor(0.7 * dialect.contextTokens));
+  const words = Math.min(promptTokensMax, Math.floor(0.6 * dialect.contextTokens));
   const long = await ask([new HumanMessage(`${' the'.repeat(words)}\n${wantsJson}`)], { ...asQuestion, schema });
-  if (!long.ok) return { ...found, failure: { ...long, step: 'context' } };
+  // Questions adapt to an overflow that the server reports.
+  if (!long.ok) return dialect.has('context') ? found : { ...found, failure: { ...long, step: 'context' } };
   const read = long.usage?.inputTokens ?? 0;
   // A count that hardly grew with the prompt is no count.
   const isCounted = read > 1_000 && read > 2 * (reply.usage?.inputTokens ?? 0);

@@ -36,7 +36,7 @@ export class OutboundHttp {
     this.#settings = settings;
   }
 
-  /** Adds the configured headers to those of the request, so that the caller can keep their values out of its messages. */
+  /** The configured headers are set on `request.headers` itself, so that the caller can redact their values in errors. */
   async fetch(url: URL, request: OutboundRequest): Promise<Response> {
     const undici = await import('undici');
     const { caFile, headers = {} } = this.#settings;

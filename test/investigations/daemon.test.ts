@@ -4,8 +4,9 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pino } from 'pino';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { scoreCases } from '../../bench/investigate/score.ts';
+import { streamDaemon } from '../../cli/daemon.ts';
 import { parseConfig } from '../../config/config.ts';
 import { packageRoot } from '../../daemon/files.ts';
 import { integrations } from '../../daemon/integrations.ts';
@@ -71,7 +72,7 @@ test('ask shows what it looks at, then both answers; tokens are counted, and the
     ),
   );
   const { stdout, stderr } = await bench.run('ask why is orders late?');
-  expect(stderr).toMatch(/looking at incidents queue\/orders.*looking at inventory/s);
+  expect(stderr).toMatch(/looking at incidents queue\/orders.*waiting for the model.*looking at inventory/s);
   expect(stdout).toMatch(/worker-3 crashed.*THE MODEL ADDS\n {2}The brokers are well.*Q-1: fake, \d+ tokens/s);
   expect(await read('/metrics')).toContain('homeostat_question_tokens_total{type="output"} 100');
   expect(await bench.run('transcript replay Q-1')).toMatchObject({
@@ -80,6 +81,22 @@ test('ask shows what it looks at, then both answers; tokens are counted, and the
   });
   expect((await bench.run('transcript replay Q-99')).exitCode).toBe(3);
   expect(server.requests).toHaveLength(2);
+});
+
+test('the stream has a heartbeat while the model is silent, and a caller that leaves ends the request', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { promise: ended, resolve } = Promise.withResolvers();
+  server.play(inTurn({ raw: (to) => to.on('close', resolve).write(':\n\n', () => vi.advanceTimersByTime(15_000)) }));
+  let heard = '';
+  await streamDaemon(parsed.config, '/v1/ask', { text: 'what is wrong?' }, async ({ body }) => {
+    for await (const piece of body!.pipeThrough(new TextDecoderStream())) {
+      heard += piece;
+      if (heard.includes(': waiting for the model')) break;
+    }
+  });
+  expect(heard).toMatch(/"type":"rules".*: waiting for the model/s);
+  await ended;
 });
 
 test('--model none is one document from the rules, and --follow goes on from it', async () => {
