@@ -134,5 +134,6 @@ test('the TUI proposes the picked move with its chosen value, after showing the 
 test('the TUI mutes an incident, and the web UI then offers to unmute it', async () => {
   await openTui()('M', 'tab', 'enter', ...'known', 'enter');
   expect(site.knowledge.controls.at(-1)).toMatchObject({ event: 'muted', person: { via: 'tui' } });
-  expect(await read('/stories/INC-0001')).toContain('/v1/incidents/INC-0001/unmute');
+  // In another language, because the daemon keeps a screen that was slow to draw for a while.
+  expect(await read('/stories/INC-0001?lang=ko')).toContain('/v1/incidents/INC-0001/unmute');
 });

@@ -11,7 +11,6 @@ export const proposalUi = {
   'proposed by {0}': '{0} 님의 제안',
   'proposed by {0}, an MCP client': 'MCP 클라이언트 {0}의 제안',
   'drafted by the language model {0}': '언어 모델 {0}의 초안',
-  'not rehearsed': '리허설 안 함',
   '{0} cannot be undone': '되돌릴 수 없음: {0}',
   'the model wrote, unverified: "{0}"': '모델이 쓴 사유(검증 안 됨): "{0}"',
   'reason given, unverified: "{0}"': '제안 사유(검증 안 됨): "{0}"',
