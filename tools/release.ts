@@ -8,7 +8,6 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { parse } from 'yaml';
-import { version as apiVersion } from '../api/version.ts';
 
 const root = join(import.meta.dirname, '..');
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
@@ -22,7 +21,6 @@ const out = resolve(values.out ?? join(root, 'out', version));
 function obstacles(): string[] {
   const chart = parse(read('charts/homeostat/Chart.yaml'));
   const versions = {
-    'api/version.ts': apiVersion,
     'Chart.yaml, version': chart.version,
     'Chart.yaml, appVersion': chart.appVersion,
   };

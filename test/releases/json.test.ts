@@ -63,8 +63,10 @@ function violations(schema: object, answer: string): unknown[] {
 }
 
 async function expectReadsToFit({ call }: typeof agent): Promise<void> {
+  // Only an open incident has moves.
+  const open = JSON.parse(await call('/v1/status')).openIncidents.map(({ id }: { id: string }) => id);
   for (const path of Object.keys(paths).filter((one) => paths[one].get && schemaOf(one, 'get'))) {
-    const ids = path.includes('incidents') ? ['INC-0001'] : ['D-1', 'D-2'];
+    const ids: string[] = path.endsWith('/moves') ? open : path.includes('incidents') ? ['INC-0001'] : ['D-1', 'D-2'];
     const query = { '/v1/look': '?tool=incidents', '/v1/forecasts': '' }[path] ?? '?entity=worker-3';
     for (const url of new Set(ids.map((id) => path.replace('{id}', id) + query))) {
       expect.soft(violations(schemaOf(path, 'get'), await call(url)), url).toEqual([]);

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { LanguageModel, ModelAnswer } from '../../../agent/ports.ts';
 import type { ActionName } from '../../../model/actions.ts';
 import { causeTraits } from '../../../model/incident.ts';
+import { replyJson } from '../../../model/reply-json.ts';
 import { t } from '../../../model/words/language.ts';
 import type { DraftStep } from '../playbook-text.ts';
 import { runbookCauses } from './triggers.ts';
@@ -120,13 +121,8 @@ async function choose<Value>(
   const request = { decisionId: 'D-0', system: system.join('\n'), user, replySchema, ...limits } as const;
   const answer = await new Promise<ModelAnswer>((resolve) => model.ask(request, resolve));
   if (!answer.ok) return { ok: false, why: t`the model did not answer: ${answer.code}: ${answer.message}` };
-  const invalid = { ok: false, why: t`the model's reply does not fit the schema` } as const;
-  try {
-    // Servers without structured output wrap it in a fence.
-    const parsed = schema.safeParse(JSON.parse(answer.reply.trim().replace(/^```\w*|```$/g, '')));
-    return parsed.success ? { ok: true, value: parsed.data, model: answer.model } : invalid;
-  } catch (error) {
-    if (error instanceof SyntaxError) return invalid;
-    throw error;
-  }
+  const parsed = schema.safeParse(replyJson(answer.reply));
+  return parsed.success
+    ? { ok: true, value: parsed.data, model: answer.model }
+    : { ok: false, why: t`the model's reply does not fit the schema` };
 }
