@@ -3,7 +3,8 @@
  * played three times. Without proposals and with unanswered ones, the rules must act and page alike. With an approver who says yes
  * to anything, nothing may run unapproved and no invariant may break.
  */
-import { openIncidents } from '../../agent/knowledge/knowledge.ts';
+import { isStillIll, openIncidents } from '../../agent/knowledge/knowledge.ts';
+import { restoreKnowledge } from '../../agent/knowledge/restore.ts';
 import type { Twin } from '../../agent/ports.ts';
 import type { FinishedRun } from '../../chaos/run.ts';
 import { brokenInvariants } from '../../chaos/suite/invariants.ts';
@@ -131,6 +132,11 @@ function unapproved({ world, rows }: FinishedRun): string[] {
   });
 }
 
+function hasRecovered({ rows }: FinishedRun, atMs: number): boolean {
+  const knowledge = restoreKnowledge(rows.filter((row) => row.atMs <= atMs));
+  return !openIncidents(knowledge).some((incident) => isStillIll(knowledge, incident));
+}
+
 function delays(alone: FinishedRun, flooded: FinishedRun): string[] {
   const [before, after] = [alone, flooded].map(({ world, rows }) => [
     ...world.truth.actions.map(({ spec, atMs }) => ({ what: `${spec.name} ${spec.target.id}`, atMs })),
@@ -138,6 +144,8 @@ function delays(alone: FinishedRun, flooded: FinishedRun): string[] {
   ]);
   const late = before!.flatMap(({ what, atMs }) => {
     const index = after!.findIndex((one) => one.what === what);
+    // A remediation that came a moment sooner can end the incident before its page is due.
+    if (index === -1 && what === 'page' && hasRecovered(flooded, atMs)) return [];
     const lateMs = index === -1 ? Number.POSITIVE_INFINITY : after!.splice(index, 1)[0]!.atMs - atMs;
     latestMs = Math.max(latestMs, lateMs);
     tally('actions and pages compared');
