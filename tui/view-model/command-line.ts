@@ -28,11 +28,15 @@ const actions = new Map<string, KeyAction | 'ask'>([
     .map(({ action }) => [wordOf(action), action] as const),
 ]);
 
+/** Added after people had learned `:m` and `:d`, which keep their meaning. */
+const laterWords = new Set(['mute', 'propose', 'value', 'draft', 'decision']);
+
 /** A word may be cut short as long as it means one thing: `:q`, `:inc 3`. */
 function parsed(text: string) {
   const [word = '', ...rest] = text.trimStart().split(' ');
   const begun = [...actions.keys()].filter((name) => name.startsWith(word));
-  const action = actions.get(begun.length === 1 ? begun[0]! : word) ?? null;
+  const meant = begun.length > 1 ? begun.filter((name) => !laterWords.has(name)) : begun;
+  const action = actions.get(meant.length === 1 ? meant[0]! : word) ?? null;
   return { word, begun, action, given: rest.length === 0 ? null : rest.join(' ').trim() };
 }
 
