@@ -30,7 +30,7 @@ export interface AlertAbout {
 
 /** What others than detectors know about an incident. */
 export interface Background {
-  /** The most telling first. */
+  /** Changes of the entity or near it, the most relevant first. */
   readonly changedBefore: readonly ChangedBefore[];
   readonly alerts: readonly AlertAbout[];
   /** Why people are not called about it; null where they are. */
@@ -43,7 +43,7 @@ export function backgroundOf(knowledge: Knowledge, { id }: Pick<Incident, 'id'>,
   return {
     changedBefore: changes.flatMap(({ id: changeId, nearness }) => {
       const change = knowledge.changesMade.get(changeId);
-      return change === undefined ? [] : [changedBefore(change, nearness)];
+      return change === undefined || nearness === 'elsewhere' ? [] : [changedBefore(change, nearness)];
     }),
     alerts: alertIds.flatMap((alertId) => {
       const alert = knowledge.alerts.get(alertId);

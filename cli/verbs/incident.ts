@@ -87,8 +87,7 @@ function blockedLines({ blockedBy }: IncidentView): string[] {
 }
 
 function backgroundLines({ incident, changedBefore, alerts, quiet }: IncidentView): string[] {
-  const related = changedBefore.filter(({ nearness }) => nearness !== 'elsewhere');
-  const changes = related.map((change) => `  ${changeText(change, incident.openedAtMs)}`);
+  const changes = changedBefore.map((change) => `  ${changeText(change, incident.openedAtMs)}`);
   return [
     ...(quiet === null ? [] : ['', quiet]),
     ...(changes.length === 0 ? [] : ['', t`CHANGED BEFORE`, ...changes]),

@@ -103,7 +103,6 @@ test('an incident tells what was changed before it, the nearest in place and tim
   told.lose('node-1').watch(60);
   expect(told.view().changedBefore.map(({ what, nearness }) => [what, nearness])).toEqual([
     ['kernel of node-1', 'here'],
-    ['kernel of node-5', 'elsewhere'],
     ['a flag for all', 'near'],
   ]);
   expect(told.view().changedBefore[0]).toMatchObject({ by: 'ann', commit: '3f2c1ab', reported: true });
@@ -132,8 +131,12 @@ test('a release that an engine saw stands once on the incident that follows, and
     name: 'workload.deployed',
     attributes,
   });
-  told.watch(60).lose('node-1').watch(60);
-  expect(told.view().changedBefore).toMatchObject([
+  told.watch(60);
+  const instances = told.inventory.instances.map((one) =>
+    one.id === 'worker-1' ? { ...one, state: 'crash-looping' as const, ready: false } : one,
+  );
+  told.inventory = { ...told.inventory, instances };
+  expect(told.watch(60).view().changedBefore).toMatchObject([
     { kind: 'release', by: 'helm', from: 'app:1', to: 'app:2', commit: '3f2c1ab', reported: false },
   ]);
   expect(told.records.filter(({ type }) => type === 'change')).toHaveLength(1);

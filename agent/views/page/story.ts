@@ -73,7 +73,7 @@ export function storyOf(knowledge: Knowledge, view: IncidentView): Story {
 
 /** The changes that may have to do with it, and what others' alerts said of it. */
 function backgroundMoments({ incident: { openedAtMs }, changedBefore, alerts, quiet }: IncidentView): Moment[] {
-  const changes = changedBefore.filter(({ nearness }) => nearness !== 'elsewhere').slice(0, changesToldMax);
+  const changes = changedBefore.slice(0, changesToldMax);
   const said = [
     ...changes.map((change) => ({ atMs: change.atMs, what: t`Changed before`, text: changeText(change, openedAtMs) })),
     ...alerts.map((alert) => ({ atMs: alert.startedAtMs, what: t`Alert`, text: alertText(alert) })),
