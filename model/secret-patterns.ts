@@ -4,24 +4,36 @@ export interface Pattern {
   readonly put?: string;
 }
 
+const tokenPrefixes = 'gh[pousr]_|github_pat_|glpat-|xox[abeoprs]-|xapp-|sk-|[sr]k_live_|npm_|hvs\\.';
+
+const privateKey: Pattern = {
+  label: 'key',
+  find: /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g,
+};
+
+/** Of Go's MySQL driver: `user:password@tcp(host)`. */
+const dsnPassword: Pattern = {
+  label: 'secret',
+  find: /((?:^|[\s="'])[\w.-]{1,64}:)[^\s@]{1,200}(?=@(?:tcp|unix)\()/g,
+  put: '$1[secret]',
+};
+
 /**
  * In this order: the more specific first. Formats after the vendors' own pages and RFC 7519 (tokens), RFC 3986 (userinfo).
  * What may be long is looked for only from the beginning of a word, or a word of 100,000 letters is read 100,000 times.
  */
 export const secretPatterns: readonly Pattern[] = [
-  { label: 'key', find: /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g },
+  privateKey,
   {
     label: 'token',
     find: /(?<![\w-])(?=[\w-]+\.[\w-]{4,}\.)([\w-]*?)\beyJ[\w-]{8,}\.[\w-]{4,}\.[\w-]*/g,
     put: '$1[token]',
   },
-  {
-    label: 'token',
-    find: /\b(?:gh[pousr]_|github_pat_|glpat-|xox[abeoprs]-|xapp-|sk-|sk_live_|rk_live_|npm_|hvs\.)[\w-]{10,}/g,
-  },
+  { label: 'token', find: new RegExp(`\\b(?:${tokenPrefixes})[\\w-]{10,}`, 'g') },
   { label: 'key', find: /\b(?:AKIA|ASIA)[0-9A-Z]{16}\b/g },
   { label: 'key', find: /\bAIza[\w-]{30,}/g },
-  { label: 'secret', find: /(:\/\/)[^\s/:@]+:[^\s/@]+(?=@)/g, put: '$1[secret]' },
+  { label: 'secret', find: /(:\/\/)[^\s/:@]*:[^\s/@]+(?=@)/g, put: '$1[secret]' },
+  dsnPassword,
   {
     label: 'secret',
     find: /\b((?:proxy-)?authorization["']?\s*[:=]\s*["']?)(?:(?:bearer|basic|token)\s+)?[^\s"',;]+/gi,
@@ -34,3 +46,34 @@ export const secretPatterns: readonly Pattern[] = [
     put: '$1[secret]',
   },
 ];
+
+const secretWord =
+  'passw(?:or)?d|passphrase|(?<![a-z])(?:pass|pwd?|auth|salt|dsn|key|sig)(?![a-z])|requirepass|masterauth|secret|token|credential|authorization|cookie|(?:api|access|private|account|signing|license|encryption|master)[_-]?key';
+
+/** A key, variable or flag whose whole value is a secret. */
+export const secretName = new RegExp(secretWord, 'i');
+
+const keepingLead = (find: RegExp): Pattern => ({ label: 'secret', find, put: '$1[secret]' });
+
+/**
+ * For values of configuration, which may be whole files. These hide more than a log line or a name could afford to lose: the rest
+ * of a line after a secret's name, and every long random word.
+ */
+export const configSecretPatterns: readonly Pattern[] = [
+  { ...privateKey, label: 'secret' },
+  keepingLead(/(:\/\/[^\s/:@]{0,200}:)[^\s]{1,200}(?=@)/g),
+  dsnPassword,
+  ...[
+    /(hooks\.slack\.com\/services\/|\/api\/webhooks\/)[\w/-]+/g,
+    /(\b(?:bearer|basic)\s+)[\w.~+/-]{8,}=*/gi,
+    new RegExp(`((?:${secretWord})[\\w.-]{0,40}["']?[ \\t]*[:=][ \\t]*)[|>][+-]?(?:\\n[ \\t]+.*)+`, 'gi'),
+    new RegExp(`((?:${secretWord})[\\w.-]{0,40}["']?[ \\t]*[:=>][ \\t]*)(?:"[^"\\n]*"|'[^'\\n]*'|[^\\n]+)`, 'gi'),
+    new RegExp(`((?:^[ \\t]{0,40}|--)[\\w.-]{0,40}(?:${secretWord})[\\w.-]{0,40}[ \\t]+)(?![:=])\\S+`, 'gim'),
+    new RegExp(`()\\b(?:${tokenPrefixes}|eyJ|AKIA|ASIA|AIza)[\\w.-]{14,}`, 'g'),
+    // The digest of an image is not a secret.
+    /()(?<![\w+/-]|sha256:)(?:[0-9a-f]{32,}(?![\w-])|(?=[\w+/-]*[a-z])(?=[\w+/-]*[A-Z])(?=[\w+/-]*\d)[\w+/-]{24,}={0,2})/g,
+  ].map(keepingLead),
+];
+
+export const withoutSecrets = (text: string, patterns = secretPatterns): string =>
+  patterns.reduce((clean, { label, find, put }) => clean.replace(find, put ?? `[${label}]`), text);

@@ -3,16 +3,17 @@ import type { ActionAnswer } from '../../agent/ports.ts';
 import { type Call, dryRun, hasStatus, ok, Refusal, read, refused, send, tell } from './call.ts';
 import { groupOf, pathIn } from './collections.ts';
 import type { Edit } from './edits.ts';
-import { toPatch, unmet, valueAt } from './fields.ts';
+import { toPatch, unmet } from './fields.ts';
 import { controllerOf, idOf } from './objects.ts';
 import { type Owner, operators, ownerOf, ownerWords, placeIn } from './owners.ts';
+import { valueIn } from './paths.ts';
 import type { PullRequests } from './pull-requests.ts';
 
 /** Makes an edit where it lasts: in the object, in that of its operator, or in the repository that owns either. */
 export async function carryOut(call: Call, wanted: Edit, pullRequests: PullRequests): Promise<ActionAnswer> {
   const { edit, owner } = await whereItLasts(call, wanted);
   const what = `${edit.object.kind} ${idOf(edit.object)}`;
-  if (edit.fields.length === 0) return ok(`${what} is as wanted already`);
+  if (edit.fields.length === 0) return ok(`${what} is already in the desired state`);
   if (owner === null) {
     await patch(call, edit);
     await tell(call, edit.object, edit.words);
@@ -24,7 +25,7 @@ export async function carryOut(call: Call, wanted: Edit, pullRequests: PullReque
     return ok(`${what}: proposed in ${url}`);
   } catch (error) {
     if (call.sent.isOpen) throw error;
-    const whose = `${ownerWords[owner.kind]} ${owner.name} would take it back, and ${(error as Error).message}`;
+    const whose = `${ownerWords[owner.kind]} ${owner.name} would revert a direct change, and ${(error as Error).message}`;
     return refused(`${whose}. The patch for ${what}: ${JSON.stringify(toPatch(edit.object, edit.fields))}`);
   }
 }
@@ -32,9 +33,9 @@ export async function carryOut(call: Call, wanted: Edit, pullRequests: PullReque
 /** Whether an edit was made, or proposed. */
 export async function lookBack(call: Call, wanted: Edit, pullRequests: PullRequests): Promise<ActionAnswer> {
   const { edit, owner } = await whereItLasts(call, wanted);
-  if (edit.fields.length === 0) return ok('it is as wanted');
+  if (edit.fields.length === 0) return ok('the object is in the desired state');
   const url = owner && (await pullRequests.find(call, edit, owner));
-  return url === null ? refused('it is not as wanted') : ok(`proposed in ${url}`);
+  return url === null ? refused('the object is not in the desired state') : ok(`proposed in ${url}`);
 }
 
 /** What is left to do, on the topmost object of which it is known how; and who keeps that one from being changed. */
@@ -56,7 +57,7 @@ async function whereItLasts(call: Call, wanted: Edit): Promise<{ edit: Edit; own
     pathIn(above.apiVersion, operator.plural, object.metadata.namespace ?? null, above.name),
   );
   if (found.object.metadata.uid !== above.uid)
-    throw new Refusal(`${above.kind} ${above.name} is not the one that made it`);
+    throw new Refusal(`${above.kind} ${above.name} was recreated, and no longer owns ${idOf(object)}`);
   return whereItLasts(call, { ...found, fields, words });
 }
 
@@ -70,7 +71,7 @@ async function patch(call: Call, { path, object, fields, subresource }: Edit): P
     one.metadata.uid,
     one.metadata.generation,
     ownerOf(one),
-    fields.map(({ at }) => valueAt(one, at)),
+    fields.map(({ at }) => valueIn(one, at)),
   ];
   const request = { method: 'PATCH', path: path + (subresource ?? '') } as const;
   await dryRun(call, { ...request, body: toPatch(object, fields) });

@@ -1,6 +1,8 @@
 import { type Call, type CallOf, type Found, hasStatus, list, namesOf, Refusal, read } from './call.ts';
 import { pathOf } from './collections.ts';
-import { differences, type Field } from './fields.ts';
+import type { Field } from './fields.ts';
+import { diff } from './history/diff.ts';
+import { fieldsToRestore } from './history/restore.ts';
 import { versionOf } from './members.ts';
 import {
   type Autoscaler,
@@ -49,10 +51,10 @@ async function readWorkload(call: Call): Promise<Kept> {
       ({ spec: { scaleTargetRef: to } }) => to.kind === found.object.kind && to.name === name,
     );
     if (call.generation !== null && call.generation !== generationOf(found.object, autoscaler))
-      throw new Refusal(`somebody else changed ${idOf(found.object)} first`);
+      throw new Refusal(`${idOf(found.object)} was changed after the plan was made`);
     return { ...found, autoscaler };
   }
-  throw new Refusal(`there is no deployment or stateful set ${call.spec.target.id}`);
+  throw new Refusal(`no Deployment or StatefulSet ${call.spec.target.id} exists`);
 }
 
 async function readRolling(call: Call): Promise<Kept> {
@@ -64,7 +66,7 @@ async function readRolling(call: Call): Promise<Kept> {
 /** The guard counts on members being replaced in turn (docs/adr/0008). */
 export function expectRolling(keeper: Keeper): void {
   if (keeper.spec.strategy?.type === 'Recreate' && (keeper.status.readyReplicas ?? 0) > 1)
-    throw new Refusal(`${idOf(keeper)} would end all of its pods at once: its strategy is Recreate`);
+    throw new Refusal(`${idOf(keeper)} would terminate all of its pods at once: its strategy is Recreate`);
 }
 
 function asFound(autoscaler: Autoscaler): Found<Autoscaler> {
@@ -85,7 +87,10 @@ export async function scale(call: CallOf<'workload.scale'>): Promise<Edit> {
 /** What the floor was before the agent first raised it is noted on the autoscaler, and put back when fewer will do. */
 function floorFor(autoscaler: Autoscaler, count: number): Edit {
   const { minReplicas: floor = 1, maxReplicas } = autoscaler.spec;
-  if (count > maxReplicas) throw new Refusal(`the ceiling of autoscaler ${autoscaler.metadata.name} is ${maxReplicas}`);
+  if (count > maxReplicas)
+    throw new Refusal(
+      `${count} replicas exceed maxReplicas ${maxReplicas} of HorizontalPodAutoscaler ${idOf(autoscaler)}`,
+    );
   const isOwned = ownerOf(autoscaler) !== null;
   const before = Number(markOf(autoscaler, 'floor-before') ?? floor);
   const to = count >= floor || isOwned ? count : before;
@@ -94,12 +99,12 @@ function floorFor(autoscaler: Autoscaler, count: number): Edit {
     to: to === before ? undefined : String(before),
   };
   const fields = [{ at: ['spec', 'minReplicas'], to }, ...(isOwned ? [] : [note])];
-  return { ...asFound(autoscaler), fields, words: `Move the floor from ${floor} to ${to}` };
+  return { ...asFound(autoscaler), fields, words: `Change minReplicas from ${floor} to ${to}` };
 }
 
 export async function setAutoscaler(call: CallOf<'workload.set-autoscaler'>): Promise<Edit> {
   const { autoscaler } = await readWorkload(call);
-  if (autoscaler === undefined) throw new Refusal(`${call.spec.target.id} has no autoscaler`);
+  if (autoscaler === undefined) throw new Refusal(`${call.spec.target.id} has no HorizontalPodAutoscaler`);
   const { floor, ceiling } = call.spec.params;
   const fields = [
     { at: ['spec', 'minReplicas'], to: floor },
@@ -109,7 +114,7 @@ export async function setAutoscaler(call: CallOf<'workload.set-autoscaler'>): Pr
   return {
     ...asFound(autoscaler),
     fields,
-    words: `Move the bounds from ${minReplicas}..${maxReplicas} to ${floor}..${ceiling}`,
+    words: `Change minReplicas..maxReplicas from ${minReplicas}..${maxReplicas} to ${floor}..${ceiling}`,
   };
 }
 
@@ -129,7 +134,9 @@ function limits(containers: readonly Container[], resource: 'cpu' | 'memory', su
   );
   const rest = limitOf(others, resource);
   if (rest === null || rest >= sum)
-    throw new Refusal(`it is not known which of ${containers.length} containers is meant`);
+    throw new Refusal(
+      `cannot divide the ${resource} limit among ${containers.length} containers: one has no limit, or the smaller ones use all of it`,
+    );
   const at = ['spec', 'template', 'spec', 'containers', { name: largest!.name }, 'resources', 'limits', resource];
   const isSame = limitOf(containers, resource) === sum;
   const to = isSame ? largest!.resources?.limits?.[resource] : writtenAs(resource, sum - rest);
@@ -144,8 +151,10 @@ export async function rollBack(call: CallOf<'workload.rollback'>): Promise<Edit>
   const { toVersion } = call.spec.params;
   const sets = await list<ReplicaSet>(call, pathOf('replicasets', namesOf(call)[0]));
   const set = sets.find((one) => controllerOf(one)?.uid === found.object.metadata.uid && versionOf(one) === toVersion);
-  if (set === undefined) throw new Refusal(`${call.spec.target.id} has no version ${toVersion} any more`);
-  const all = differences(found.object.spec.template, set.spec.template, ['spec', 'template']);
+  if (set === undefined)
+    throw new Refusal(`${call.spec.target.id} no longer has a ReplicaSet for version ${toVersion}`);
+  const differences = diff(set.spec.template, found.object.spec.template, ['spec', 'template']);
+  const all = fieldsToRestore(found.object, differences, 'before');
   return {
     ...found,
     fields: all.filter(({ at }) => at.at(-1) !== 'pod-template-hash'),
@@ -159,12 +168,12 @@ export async function rollOutAnew(call: Call): Promise<Edit> {
 
 export function restartOf(call: Call, workload: Found): Edit {
   const at = ['spec', 'template', 'metadata', 'annotations', 'homeostat.dev/restarted-by'];
-  return { ...workload, fields: [{ at, to: call.actionId }], words: 'Roll out anew', isPassing: true };
+  return { ...workload, fields: [{ at, to: call.actionId }], words: 'Rolling restart', isPassing: true };
 }
 
 export async function setPaused(call: Call, isPaused: boolean): Promise<Edit> {
   const found = await readWorkload(call);
-  if (found.object.kind !== 'Deployment') throw new Refusal('only the rollout of a deployment can be paused');
+  if (found.object.kind !== 'Deployment') throw new Refusal('only the rollout of a Deployment can be paused');
   const fields = [{ at: ['spec', 'paused'], to: isPaused || undefined }];
   return { ...found, fields, words: isPaused ? 'Pause the rollout' : 'Resume the rollout', isPassing: true };
 }
@@ -184,6 +193,6 @@ export async function enlarge(call: CallOf<'storage.enlarge'>): Promise<Edit> {
   return {
     ...found,
     fields: [{ at: ['spec', 'resources', 'requests', 'storage'], to }],
-    words: `Enlarge from ${from} to ${to}`,
+    words: `Expand from ${from} to ${to}`,
   };
 }

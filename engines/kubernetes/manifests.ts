@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, isScalar, parseAllDocuments, parseDocument, stringify } from 'yaml';
 import type { Edit } from './edits.ts';
-import { type Field, keysOf, valueAt } from './fields.ts';
+import type { Field } from './fields.ts';
+import { keysOf, valueIn } from './paths.ts';
 import { quantityOf } from './quantity.ts';
 
 /**
@@ -17,7 +18,7 @@ export function withEdit(text: string, { object, fields }: Pick<Edit, 'object' |
   const document = parseAllDocuments(text).find(isIt);
   if (document?.contents == null) return null;
   const declared = document.toJS();
-  const agrees = ({ at }: Field) => keysOf(declared, at) !== null && isSame(valueAt(declared, at), valueAt(object, at));
+  const agrees = ({ at }: Field) => keysOf(declared, at) !== null && isSame(valueIn(declared, at), valueIn(object, at));
   if (!fields.every(agrees)) return null;
   const [from, to] = document.contents.range;
   return text.slice(0, from) + fields.reduce(withField, text.slice(from, to)) + text.slice(to);

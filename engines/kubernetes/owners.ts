@@ -1,5 +1,5 @@
-import type { Step } from './fields.ts';
 import { controllerOf, type KubernetesObject } from './objects.ts';
+import type { PathStep } from './paths.ts';
 
 /** Who keeps an object as it is, beside Kubernetes itself: what we change in it directly would be taken back. */
 export interface Owner {
@@ -34,7 +34,7 @@ export function ownerOf(object: KubernetesObject): Owner | null {
 export const ownerWords: Readonly<Record<Owner['kind'], string>> = {
   'argo-cd': 'Argo CD application',
   flux: 'Flux object',
-  operator: 'The operator of',
+  operator: 'the operator of',
 };
 
 /** An operator of which it is known where its own object says what it writes into those that it keeps. */
@@ -70,7 +70,7 @@ export const operators: readonly Operator[] = [
 ];
 
 /** Where the operator's own object says what a field of the kept one is; null where it does not. */
-export function placeIn({ fields: names, container }: Operator, at: readonly Step[]): Step[] | null {
+export function placeIn({ fields: names, container }: Operator, at: readonly PathStep[]): PathStep[] | null {
   const [, name, , , item, ...rest] = at;
   if (at.length === 2 && typeof name === 'string' && Object.hasOwn(names, name)) return ['spec', names[name]!];
   return typeof item === 'object' && item.name === container && rest[0] === 'resources' ? ['spec', ...rest] : null;

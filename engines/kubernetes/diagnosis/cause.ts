@@ -1,10 +1,10 @@
 import { type Condition, type Fix, type ObjectRef, objectName } from '../../../model/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
+import { withoutSecrets } from '../../../model/secret-patterns.ts';
 import { quoted, type Statement, templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
 import type { EngineEvent } from '../objects.ts';
 import type { ConditionId } from './condition-types.ts';
-import { withoutSecrets } from './log-lines.ts';
 import { flat, locate, shortened } from './paths.ts';
 
 /** A fault as a rule explains it, before it is tied to the workloads that suffer. */

@@ -1,12 +1,8 @@
-import { secretPatterns } from '../../../model/secret-patterns.ts';
+import { withoutSecrets } from '../../../model/secret-patterns.ts';
 import type { LogCause } from '../../../model/user-cause.ts';
 import { shortened } from './paths.ts';
 import { signatureOf } from './signatures.ts';
 import type { LogExcerpt, LogLine, LogRequest } from './snapshot.ts';
-
-export function withoutSecrets(text: string): string {
-  return secretPatterns.reduce((clean, { label, find, put }) => clean.replace(find, put ?? `[${label}]`), text);
-}
 
 const levelField = /\b(?:level|severity|lvl|levelname)\\?"?\s*[=:]\s*\\?"?(\w+)/i;
 const levelWord =

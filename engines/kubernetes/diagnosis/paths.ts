@@ -1,3 +1,5 @@
+import { isMap } from '../paths.ts';
+
 /** A field that a pattern has found. */
 export interface Located {
   /** For people: `containers[name=app].image`. */
@@ -8,15 +10,13 @@ export interface Located {
   readonly parent: Readonly<Record<string, unknown>>;
 }
 
-const isTree = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;
-
 /** The fields at a dotted pattern. A list on the way stands for each of its items, and `a|b` for either key. */
 export function locate(root: unknown, pattern: string): Located[] {
   let found: Located[] = [{ path: '', pointer: '', value: root, parent: {} }];
   for (const step of pattern.split('.')) {
     const keys = step.split('|');
     found = found.flatMap(itemsOf).flatMap(({ path, pointer, value: parent }) => {
-      if (!isTree(parent)) return [];
+      if (!isMap(parent)) return [];
       return keys
         .filter((key) => parent[key] !== undefined && parent[key] !== null)
         .map((key) => ({
@@ -54,8 +54,10 @@ export function flat(value: unknown): string {
 function leaves(value: unknown, path: string): string[] {
   const here = (text: string) => [path ? `${path}=${text}` : text];
   if (Array.isArray(value))
-    return here(`[${value.map((item) => (isTree(item) ? `{${leaves(item, '').join(', ')}}` : item)).join(', ')}]`);
-  if (!isTree(value)) return here(value === '' ? '""' : String(value));
+    return here(
+      `[${value.map((item) => (isMap(item) || Array.isArray(item) ? `{${leaves(item, '').join(', ')}}` : item)).join(', ')}]`,
+    );
+  if (!isMap(value)) return here(value === '' ? '""' : String(value));
   const entries = Object.entries(value).filter(([, inner]) => inner !== undefined);
   if (entries.length === 0) return here('{}');
   return entries.flatMap(([key, inner]) => leaves(inner, path ? `${path}.${key}` : key));

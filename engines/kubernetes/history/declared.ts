@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import type { KubernetesObject, ManagedFields } from '../objects.ts';
-import { type Difference, isItem, isMap, type PathStep } from './diff.ts';
+import { isItem, isMap, type PathStep } from '../paths.ts';
+import type { Difference } from './diff.ts';
 
 /** Labels and annotations that controllers and deployment tools write for their own bookkeeping. */
 const noise =

@@ -1,28 +1,12 @@
 import type { FieldChange } from '../../../model/condition.ts';
-import { type Difference, isMap, type PathStep, pathText } from './diff.ts';
+import { configSecretPatterns, secretName, withoutSecrets } from '../../../model/secret-patterns.ts';
+import { isMap, type PathStep, pathText } from '../paths.ts';
+import type { Difference } from './diff.ts';
 
 const hidden = '[secret]';
 
-const secretWord =
-  'passw(?:or)?d|passphrase|(?<![a-z])(?:pass|pwd?|auth|salt|dsn|key|sig)(?![a-z])|requirepass|masterauth|secret|token|credential|authorization|cookie|(?:api|access|private|account|signing|license|encryption|master)[_-]?key';
-const secretName = new RegExp(secretWord, 'i');
 /** Fields of the API that name a Secret or a key, and hold neither. */
 const referenceFields: ReadonlySet<string> = new Set(['key', 'secretName', 'topologyKey']);
-
-/** Each keeps its first group. Repetitions are bounded or anchored, because a value may be a whole file. */
-const secretShapes: readonly RegExp[] = [
-  /()-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g,
-  /(:\/\/[^\s/:@]{0,200}:)[^\s]{1,200}(?=@)/g,
-  /((?:^|[\s="'])[\w.-]{1,64}:)[^\s@]{1,200}(?=@(?:tcp|unix)\()/g,
-  /(hooks\.slack\.com\/services\/|\/api\/webhooks\/)[\w/-]+/g,
-  /(\b(?:bearer|basic)\s+)[\w.~+/-]{8,}=*/gi,
-  new RegExp(`((?:${secretWord})[\\w.-]{0,40}["']?[ \\t]*[:=][ \\t]*)[|>][+-]?(?:\\n[ \\t]+.*)+`, 'gi'),
-  new RegExp(`((?:${secretWord})[\\w.-]{0,40}["']?[ \\t]*[:=>][ \\t]*)(?:"[^"\\n]*"|'[^'\\n]*'|[^\\n]+)`, 'gi'),
-  new RegExp(`((?:^[ \\t]{0,40}|--)[\\w.-]{0,40}(?:${secretWord})[\\w.-]{0,40}[ \\t]+)(?![:=])\\S+`, 'gim'),
-  /()\b(?:eyJ|gh[pousr]_|github_pat_|glpat-|xox[abeoprs]-|sk-|[sr]k_live_|hvs\.|AKIA|ASIA|AIza)[\w.-]{14,}/g,
-  // Long random words. The digest of an image is not a secret.
-  /()(?<![\w+/-]|sha256:)(?:[0-9a-f]{32,}(?![\w-])|(?=[\w+/-]*[a-z])(?=[\w+/-]*[A-Z])(?=[\w+/-]*\d)[\w+/-]{24,}={0,2})/g,
-];
 
 /** The value with every secret in it replaced. `name` is the key or variable that holds it. */
 export function redact(value: unknown, name: string): unknown {
@@ -33,7 +17,7 @@ export function redact(value: unknown, name: string): unknown {
   }
   if (typeof value !== 'string' || value === '' || name === 'image') return value;
   if (secretName.test(name) && !referenceFields.has(name)) return hidden;
-  return secretShapes.reduce((text, shape) => text.replace(shape, `$1${hidden}`), value);
+  return withoutSecrets(value, configSecretPatterns);
 }
 
 /** `--password` names the argument after it. */

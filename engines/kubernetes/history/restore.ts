@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Field } from '../fields.ts';
-import { type Difference, isItem, type PathStep, valueIn } from './diff.ts';
+import { isItem, type PathStep, valueIn } from '../paths.ts';
+import type { Difference } from './diff.ts';
 
 export type Side = 'before' | 'after';
 

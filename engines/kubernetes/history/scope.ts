@@ -2,7 +2,7 @@ import type { Condition, ObjectRef } from '../../../model/condition.ts';
 import type { RevertScope } from '../../../model/revertible-change.ts';
 import type { KubernetesObject } from '../objects.ts';
 import { ownerOf } from '../owners.ts';
-import { isMap, pathText, valueIn } from './diff.ts';
+import { isMap, pathText, valueIn } from '../paths.ts';
 import type { Blame, ChangeHistory, Recorded } from './history.ts';
 
 export const workloadKinds: readonly string[] = ['Deployment', 'StatefulSet', 'DaemonSet'];
