@@ -1,3 +1,5 @@
+import type { ObjectRef } from '../../../model/condition.ts';
+import { shellQuote } from '../../../model/shell-quote.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
 import { refOf } from '../objects.ts';
@@ -39,7 +41,6 @@ export function rbacCause(subject: Subject, lines: readonly string[]): Cause | n
     ...fieldLines(reference.to, graph.find(reference.to), 'rules'),
   ]);
   const isUnbound = own.length === 0 && graph.snapshot.objects.knows('rolebindings', within ?? namespace);
-  const role = `${name}-${verb}-${resource.replace('/', '-')}`;
   const [plural, subresource] = resource.split('/');
   const qualified = `${plural}${group && `.${group}`}${subresource ? `/${subresource}` : ''}`;
   return {
@@ -62,16 +63,20 @@ export function rbacCause(subject: Subject, lines: readonly string[]): Cause | n
     ],
     fix: {
       text: templated(phrase('If it should have this permission, create the role and bind it to {0}'), named(object)),
-      command: kubectl(
-        { namespace: within ?? null },
-        'create',
-        within ? 'role' : 'clusterrole',
-        role,
-        `--verb=${verb}`,
-        `--resource=${qualified}`,
-      ),
+      command: grantCommand(object, verb, qualified, within ?? null),
     },
     confidence: confidence.reported,
     suspected: true,
   };
+}
+
+/** One command that creates the role and its binding: either alone grants nothing. */
+function grantCommand(account: ObjectRef, verb: string, resource: string, namespace: string | null): string[] {
+  const name = `${account.name}-${verb}-${resource.replace('/', '-')}`;
+  const kind = namespace === null ? 'clusterrole' : 'role';
+  const steps = [
+    [kind, name, `--verb=${verb}`, `--resource=${resource}`],
+    [`${kind}binding`, name, `--${kind}=${name}`, `--serviceaccount=${account.namespace}:${account.name}`],
+  ];
+  return ['sh', '-c', steps.map((words) => shellQuote(kubectl({ namespace }, 'create', ...words))).join(' && ')];
 }

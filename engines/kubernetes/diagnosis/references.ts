@@ -2,7 +2,7 @@ import { nearestWord } from '../../../config/nearest-word.ts';
 import type { ObjectRef } from '../../../model/condition.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
-import { collectionNames, collections } from '../collections.ts';
+import { collectionNames, collections, groupOf } from '../collections.ts';
 import { type Cause, confidence, listed, named, setFix } from './cause.ts';
 import type { Graph } from './graph.ts';
 import { type Located, locate } from './paths.ts';
@@ -14,7 +14,7 @@ const containers = 'containers|initContainers';
 
 /**
  * Which field names which kind of object. `PodSpec` stands for every pod template. Beside the name there may be a `kind`,
- * a `namespace`, a `port`, a `key`, `items` and `optional`, which mean the same in every row.
+ * a `group`, a `namespace`, a `port`, a `key`, `items` and `optional`, which mean the same in every row.
  */
 const table: readonly Row[] = [
   ['PodSpec', `${containers}.envFrom.configMapRef.name`, 'ConfigMap'],
@@ -51,6 +51,7 @@ const table: readonly Row[] = [
 ];
 
 const rowsByKind = Map.groupBy(table, ([from]) => from);
+const groupOfKind = new Map(Object.values(collections).map(({ kind, apiVersion }) => [kind, groupOf(apiVersion)]));
 const clusterKinds = new Set(
   collectionNames.flatMap((name) => (collections[name].ofCluster ? collections[name].kind : [])),
 );
@@ -64,6 +65,7 @@ export interface Reference extends Pick<Located, 'path' | 'pointer'> {
 }
 
 interface Beside {
+  readonly group?: string;
   readonly kind?: string;
   readonly namespace?: string;
   readonly key?: string;
@@ -81,6 +83,7 @@ export function referencesOf(from: ObjectRef, root: unknown, specPath: string | 
       if (value === '' || path.includes('[name=kube-api-access]')) return [];
       const {
         kind = usualKind,
+        group,
         namespace = from.namespace,
         key,
         items = [],
@@ -88,6 +91,8 @@ export function referencesOf(from: ObjectRef, root: unknown, specPath: string | 
         weight,
         port,
       } = parent as Beside;
+      // Knative has its own kind Service, and Istio its own Gateway.
+      if (group !== undefined && group !== groupOfKind.get(kind)) return [];
       return {
         from,
         to: { kind, namespace: clusterKinds.has(kind) ? null : namespace, name: String(value) },

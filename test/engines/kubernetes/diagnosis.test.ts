@@ -29,7 +29,7 @@ const faults: readonly (readonly [object: string, type: string, ...facts: string
   ['baseline-b', 'network-policy-blocks', 'picker', 'stockroom', 'tier=inner'],
   ['transcoder', 'pod-unschedulable', 'accelerator=vega-nine'],
   ['team-share', 'quota-exceeded', 'requests.cpu', 'thumbnails'],
-  ['toggle-reader', 'rbac-denied', 'list configmaps', 'Role viewer'],
+  ['toggle-reader', 'rbac-denied', 'list configmaps', 'Role viewer', 'create role ', 'create rolebinding '],
   ['wishlist', 'probe-failing', '9137', '"port":8080'],
   ['ranker', 'pod-unschedulable', 'memory=640Gi'],
   ['payouts', 'reference-missing', 'Secret', 'bank-link'],
