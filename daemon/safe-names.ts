@@ -87,7 +87,31 @@ function changeTexts<Value>(value: Value, change: (text: string) => string): Val
   return (changed ?? value) as Value;
 }
 
-const partsHiddenBy = remembered((names: SafeNames) => remembered((part: InventoryPart) => names.hide(part)));
+/** The items of a large inventory mostly stay the same objects from one update to the next, and are searched only once. */
+const partsHiddenBy = remembered((names: SafeNames) => {
+  // One with a secret is searched each time, which keeps its stand-in among those that can be revealed.
+  const harmless = new WeakSet<object>();
+  const hideItem = (item: unknown) => {
+    if (typeof item !== 'object' || item === null) return names.hide(item);
+    if (harmless.has(item)) return item;
+    const hidden = names.hide(item);
+    if (hidden === item) harmless.add(item);
+    return hidden;
+  };
+  const hideList = (list: readonly unknown[]) => {
+    const hidden = list.map(hideItem);
+    return hidden.every((item, index) => item === list[index]) ? list : hidden;
+  };
+  return remembered((part: InventoryPart) => {
+    const fields = Object.entries(part).map(([key, value]) => [
+      key,
+      Array.isArray(value) ? hideList(value) : names.hide(value),
+    ]);
+    return fields.every(([key, value]) => value === part[key as keyof InventoryPart])
+      ? part
+      : (Object.fromEntries(fields) as InventoryPart);
+  });
+});
 
 /** What is measured and logged comes by the thousand, and names its entity in one place; lines lose secrets later. */
 function hideIn(names: SafeNames, observations: readonly Observation[]): readonly Observation[] {

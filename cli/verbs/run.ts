@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { readTokens, TokenFileError } from '../../api/tokens.ts';
 import { declaredCauses } from '../../config/causes.ts';
 import type { Config } from '../../config/config.ts';
@@ -47,6 +48,8 @@ export async function run(io: Io, _args: readonly string[], options: Options): P
 
 async function start(options: Omit<DaemonOptions, 'logger'>, level: 'info' | 'fatal'): Promise<Daemon> {
   const [{ startDaemon }, { pino }] = await Promise.all([import('../../daemon/main.ts'), import('pino')]);
+  // On a host with much memory, V8 would let the heap grow to four times its live size between two full collections.
+  setFlagsFromString('--heap-growing-percent=100');
   // Where the log cannot be written, as on a full disk, the agent goes on without it.
   process.stderr.on('error', () => {});
   // Journal and log do not depend on who started it.

@@ -1,4 +1,5 @@
 import type { Edge, Identity, InventoryPart, Job, Node, Volume } from '../../model/inventory.ts';
+import { remembered } from '../../model/remembered.ts';
 import type { Objects } from './cluster.ts';
 import { serviceEdges } from './dependencies.ts';
 import type { Member } from './members.ts';
@@ -17,7 +18,7 @@ import {
   type Pod,
 } from './objects.ts';
 import { toInstance } from './pods.ts';
-import { toProfile } from './profile.ts';
+import { toProfile, usesNodeAddress } from './profile.ts';
 import { protections } from './protection.ts';
 import { quantityOf } from './quantity.ts';
 import { startAllowances } from './startup.ts';
@@ -39,15 +40,14 @@ export function toInventory(
   const said = lastWords(cluster.all('events'));
   const keepers = keeperNames.flatMap((name) => cluster.all(name));
   const allowances = startAllowances(members, keepers.filter((one) => rolloutOf(one, false) === 'rolling').map(idOf));
-  const instances = members.map((member) =>
-    toInstance(member.pod, {
-      ...member,
-      said: said.get(member.pod.metadata.uid) ?? null,
-      volumes: volumesOf(cluster, member.pod, measured),
-      startAllowedMs: allowances.get(member.workloadId)!,
-      nowMs,
-    }),
-  );
+  const instances = members.map((member) => {
+    const { pod, workloadId } = member;
+    const lastSaid = said.get(pod.metadata.uid) ?? null;
+    const volumes = volumesOf(cluster, pod, measured);
+    if (lastSaid === null && volumes.length === 0 && isTrue(pod.status.conditions, 'Ready'))
+      return readyInstance(member);
+    return toInstance(pod, { ...member, said: lastSaid, volumes, startAllowedMs: allowances.get(workloadId)!, nowMs });
+  });
   const { domains, mistakes } = domainsOf(cluster.all('namespaces'));
   const zones = new Map(nodes.map((node) => [zoneOf(node), siteOf(node)]));
   return {
@@ -58,19 +58,24 @@ export function toInventory(
     instances,
     jobs: lastRuns(cluster.all('jobs')).map(toJob),
     edges: [
-      ...instances.flatMap(({ id, nodeId }) => (nodeId === null ? [] : [runsOn(id, nodeId)])),
+      ...members.filter(({ pod }) => pod.spec.nodeName !== undefined).map(runsOn),
       ...keepers.flatMap(declaredEdges),
       ...serviceEdges(cluster, keepers),
     ],
     identities: [
       ...nodes.map(({ metadata: { name } }) => hostIdentity(name)),
-      ...members.map((one) => podIdentity(one, cluster)),
+      ...members.map((one) => identityOf(one, cluster)),
     ],
     objections: [...members.flatMap((one) => protections(cluster, one, nowMs)), ...objectionsOf(cluster, members)],
     domains,
     warnings: [...warningsOf(cluster, measured, nowMs), ...mistakes],
   };
 }
+
+/** The state of a ready pod does not depend on the time. Most pods are ready and unchanged, and are converted only once. */
+const readyInstance = remembered((member: Member) =>
+  toInstance(member.pod, { ...member, said: null, volumes: [], startAllowedMs: 0, nowMs: 0 }),
+);
 
 /** Its claims, as far as a kubelet has measured them. Where classes cannot be read, the server will say whether one grows. */
 function volumesOf(cluster: Objects, { metadata, spec }: Pod, { volumes }: Measured): Volume[] {
@@ -158,11 +163,13 @@ function jobState({ spec, status }: JobObject): Job['state'] {
   return (status.active ?? 0) > 0 ? 'running' : 'pending';
 }
 
-const runsOn = (instanceId: string, nodeId: string): Edge => ({
-  kind: 'runs-on',
-  from: { kind: 'instance', id: instanceId },
-  to: { kind: 'node', id: nodeId },
-});
+const runsOn = remembered(
+  ({ id, pod }: Member): Edge => ({
+    kind: 'runs-on',
+    from: { kind: 'instance', id },
+    to: { kind: 'node', id: pod.spec.nodeName! },
+  }),
+);
 
 /** The queues that a workload says it takes from and puts into, and the workloads that it needs. */
 function declaredEdges(keeper: Keeper): Edge[] {
@@ -181,8 +188,14 @@ const hostIdentity = (name: string): Identity => ({
   attributes: { 'host.name': name },
 });
 
-function podIdentity({ id, pod }: Member, cluster: Objects): Identity {
-  const { metadata, spec, status } = pod;
+function identityOf(member: Member, cluster: Objects): Identity {
+  const identity = podIdentity(member);
+  if (!usesNodeAddress(identity.profile!)) return identity;
+  return { ...identity, profile: toProfile(member.pod, cluster.get('nodes', member.pod.spec.nodeName ?? '')) };
+}
+
+const podIdentity = remembered(({ id, pod }: Member): Identity => {
+  const { metadata, status } = pod;
   const container = status.containerStatuses?.[0]?.containerID?.replace(/^.*:\/\//, '');
   return {
     entity: { kind: 'instance', id },
@@ -191,6 +204,6 @@ function podIdentity({ id, pod }: Member, cluster: Objects): Identity {
       ...(container === undefined ? {} : { 'container.id': container }),
       ...(status.podIP === undefined ? {} : { 'server.address': status.podIP }),
     },
-    profile: toProfile(pod, cluster.get('nodes', spec.nodeName ?? '')),
+    profile: toProfile(pod, undefined),
   };
-}
+});

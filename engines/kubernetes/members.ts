@@ -1,3 +1,4 @@
+import { remembered } from '../../model/remembered.ts';
 import { type Filler, fillPlaces } from '../places.ts';
 import type { Objects } from './cluster.ts';
 import { controllerOf, idOf, type KubernetesObject, type Pod, type ReplicaSet } from './objects.ts';
@@ -48,12 +49,20 @@ const byAge = (a: KubernetesObject, b: KubernetesObject): number =>
 const placeByName = (kind: string, workloadId: string, pod: Pod): string =>
   kind === 'DaemonSet' ? `${workloadId}-${pod.spec.nodeName ?? pod.metadata.name}` : idOf(pod);
 
+/** A member that has not changed stays the same object, so that what is derived from it can be remembered. */
+const lastMembers = new WeakMap<Pod, Member>();
+
 function toMember(cluster: Objects, workloadId: string, id: string, pod: Pod): Member {
   const set = controllerOf(pod);
   const made =
     set?.kind === 'ReplicaSet' ? cluster.get('replicasets', `${pod.metadata.namespace}/${set.name}`) : undefined;
   const revision = set?.kind === 'StatefulSet' ? (pod.metadata.labels?.['controller-revision-hash'] ?? null) : null;
-  return { pod, workloadId, id, version: made === undefined ? revision : versionOf(made) };
+  const version = made === undefined ? revision : versionOf(made);
+  const last = lastMembers.get(pod);
+  if (last?.id === id && last.workloadId === workloadId && last.version === version) return last;
+  const member = { pod, workloadId, id, version };
+  lastMembers.set(pod, member);
+  return member;
 }
 
 /** The topmost thing that keeps it, as far as this knows; the pod itself where nobody does. */
@@ -67,9 +76,10 @@ function keeperOf(cluster: Objects, pod: Pod): { readonly kind: string; readonly
 }
 
 /** `basket:2.1 (5d9c7b6f4)`: what runs in it, and the hash of its template, which it keeps when it is rolled back to. */
-export function versionOf({ metadata, spec }: ReplicaSet): string {
-  return `${imagesOf(spec.template.spec.containers).slice(0, 200)} (${metadata.labels?.['pod-template-hash'] ?? '?'})`;
-}
+export const versionOf = remembered(
+  ({ metadata, spec }: ReplicaSet): string =>
+    `${imagesOf(spec.template.spec.containers).slice(0, 200)} (${metadata.labels?.['pod-template-hash'] ?? '?'})`,
+);
 
 export const imagesOf = (containers: readonly { readonly image?: string }[]): string =>
   containers.map(({ image = '' }) => image.replace(/^.*\//, '')).join(', ');

@@ -1,6 +1,7 @@
 import type { InstanceProfile } from '../../model/membership.ts';
 import { remembered } from '../../model/remembered.ts';
 import { boundTo, imageName, localAddresses, programsIn } from '../instance-profile.ts';
+import { shared } from './interned.ts';
 import { markOf, marksOf, type Node, type Pod } from './objects.ts';
 
 /** Fields that only the API server's own object has. */
@@ -29,12 +30,14 @@ export function podProfile(pod: Pod): Omit<InstanceProfile, 'machine'> {
     hostNames: [hostname, ...(subdomain === undefined ? [] : inService)],
     usesHostNetwork: hostNetwork,
     published: ports.flatMap(({ hostPort, hostIP }) => (hostPort ? { address: boundTo(hostIP), port: hostPort } : [])),
-    ports: ports.map(({ containerPort }) => containerPort),
-    programs: containers.flatMap(({ image = '', command = [], args = [] }) => [
-      imageName(image),
-      // Without a command the first argument is not the program.
-      ...programsIn([command[0] ?? '', ...command.slice(1), ...args]).filter(Boolean),
-    ]),
+    ports: shared(ports.map(({ containerPort }) => containerPort)),
+    programs: shared(
+      containers.flatMap(({ image = '', command = [], args = [] }) => [
+        imageName(image),
+        // Without a command the first argument is not the program.
+        ...programsIn([command[0] ?? '', ...command.slice(1), ...args]).filter(Boolean),
+      ]),
+    ),
     mayKeepData: markOf(pod, 'role') === undefined && (pod.spec.volumes ?? []).some((one) => one.persistentVolumeClaim),
   };
 }
@@ -46,9 +49,13 @@ const machineOf = remembered(({ metadata, status }: Node): string[] => {
   return own.some((one) => local.includes(one)) ? [...own, ...local] : own;
 });
 
+/** Whether its profile depends on its node. */
+export const usesNodeAddress = ({ usesHostNetwork, published }: Omit<InstanceProfile, 'machine'>): boolean =>
+  usesHostNetwork || published.length > 0;
+
 export function toProfile(pod: Pod, node: Node | undefined): InstanceProfile {
   const profile = pod.profile ?? podProfile(pod);
   const { hostIP } = pod.status;
-  if (!profile.usesHostNetwork && profile.published.length === 0) return { ...profile, machine: [] };
+  if (!usesNodeAddress(profile)) return { ...profile, machine: [] };
   return { ...profile, machine: [hostIP ?? [], node === undefined ? [] : machineOf(node)].flat() };
 }

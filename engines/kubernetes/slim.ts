@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import type { CollectionName } from './collections.ts';
+import { shared } from './interned.ts';
 import type {
   Condition,
   Container,
@@ -22,7 +23,13 @@ const podAnnotations = [...Object.keys(podMarks), 'homeostat.dev/idempotent'];
 export function slim(name: CollectionName, object: KubernetesObject): KubernetesObject {
   const { managedFields = [], annotations: all = {}, ...rest } = object.metadata;
   if (name === 'pods') {
-    const metadata = { ...rest, annotations: pick(all, ...podAnnotations) };
+    const { labels, ownerReferences } = rest;
+    const metadata = {
+      ...rest,
+      ...(labels && { labels: shared(labels) }),
+      ...(ownerReferences && { ownerReferences: shared(ownerReferences) }),
+      annotations: shared(pick(all, ...podAnnotations)),
+    };
     return { ...slimPod({ ...(object as Pod), metadata }), profile: podProfile(object as Pod) } as Pod;
   }
   const { 'kubectl.kubernetes.io/last-applied-configuration': _, ...annotations } = all;
@@ -66,8 +73,8 @@ function slimPod({ metadata, spec, status }: Pod): Pod {
     spec: {
       ...pick(spec, 'nodeName', 'restartPolicy', 'priority'),
       probesAllowMs: probesAllowMs(spec.containers),
-      containers: slimContainers(spec.containers),
-      volumes: spec.volumes?.filter((one) => one.persistentVolumeClaim !== undefined) ?? [],
+      containers: shared(slimContainers(spec.containers)),
+      volumes: shared(spec.volumes?.filter((one) => one.persistentVolumeClaim !== undefined) ?? []),
     },
     status: {
       ...pick(status, 'phase', 'reason', 'message', 'podIP', 'hostIP'),

@@ -75,6 +75,7 @@ export class Usage {
       told === null ? nodes : nodes.filter((one) => withClaims.has(idOf(one))),
       nowMs,
     );
+    if (told === null && summaries.length === 0) return [];
     const known = new Map<string, readonly [EntityRef, cores: number | null]>();
     for (const { id, pod } of members)
       known.set(idOf(pod), [{ kind: 'instance', id }, limitOf(pod.spec.containers, 'cpu')]);
@@ -148,7 +149,7 @@ export class Usage {
       })) as Summary;
     const host = status.addresses?.find(({ type }) => type === 'InternalIP')?.address;
     const port = status.daemonEndpoints?.kubeletEndpoint?.Port;
-    if (!host || !port) throw new Error(`${metadata.name} tells no address`);
+    if (!host || !port) throw new Error(`node ${metadata.name} reports no InternalIP or kubelet port`);
     return (await api.at(addressOf(host, port)).ask(request)) as Summary;
   }
 }

@@ -128,7 +128,9 @@ export class Watch {
       logBudget,
       AbortSignal.any([this.#ending.signal, AbortSignal.timeout(logsWithinMs)]),
     );
-    if (this.#rediagnose()) this.#drawn = { ...this.#drawn, part: { ...this.#drawn.part, ...this.#diagnosed() } };
+    // A redraw is due after a change, and diagnoses the cluster itself.
+    if (!this.#hasChanged && this.#rediagnose())
+      this.#drawn = { ...this.#drawn, part: { ...this.#drawn.part, ...this.#diagnosed() } };
     if (this.#diagnosisError !== null) throw new Error(`the diagnosis failed: ${this.#diagnosisError}`);
   }
 
@@ -165,7 +167,7 @@ export class Watch {
     }
     if (nowMs - this.#awayAtMs > settleMs) this.#wellAtMs = nowMs;
     else if (this.#hasLostSince(this.#wellAtMs))
-      throw new Error('the control plane is back, and has yet to hear its nodes');
+      throw new Error('the API server is back; waiting for the kubelets to report before node status is trusted');
   }
 
   #hasLostSince(atMs: number): boolean {
@@ -200,8 +202,7 @@ export class Watch {
     ({ members: this.#members, places: this.#places } = membersOf(this.#cluster, this.#places));
     this.#placeByUid = new Map(this.#members.map(({ id, pod }) => [pod.metadata.uid, id]));
     const seen = toInventory(this.#cluster, this.#members, { volumes, certificates: this.#certificates.ends }, atMs);
-    const unheard =
-      trouble === null ? [] : [{ kind: 'unusable', about: 'what kubelets measure', detail: trouble } as const];
+    const unheard = trouble === null ? [] : [{ kind: 'unusable', about: 'kubelet metrics', detail: trouble } as const];
     const warnings = [
       ...seen.warnings!,
       ...unheard,

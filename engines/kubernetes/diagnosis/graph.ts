@@ -100,7 +100,10 @@ export class Graph {
 function labelIndex(workloads: readonly Workload[]): Map<string, Map<string, Workload[]>> {
   const index = new Map<string, Map<string, Workload[]>>();
   for (const workload of workloads)
-    for (const labels of [declaredOf(workload).metadata?.labels, ...workload.pods.map((pod) => pod.metadata.labels)])
+    for (const labels of new Set([
+      declaredOf(workload).metadata?.labels,
+      ...workload.pods.map((pod) => pod.metadata.labels),
+    ]))
       for (const [key, value] of Object.entries(labels ?? {})) {
         const values = index.get(key) ?? index.set(key, new Map()).get(key)!;
         const having = values.get(value) ?? values.set(value, []).get(value)!;

@@ -1,6 +1,6 @@
-import { hash } from 'node:crypto';
 import type { CollectionName } from '../collections.ts';
 import { redact } from '../history/redact.ts';
+import { interned } from '../interned.ts';
 import type { KubernetesObject } from '../objects.ts';
 import { slim } from '../slim.ts';
 import { addressesInValue } from './addresses.ts';
@@ -25,18 +25,14 @@ function sharedPart(pod: KubernetesObject): object {
   return { spec };
 }
 
-const copies = new Map<string, WeakRef<Declared>>();
-const forgetting = new FinalizationRegistry<string>((digest) => {
-  if (copies.get(digest)?.deref() === undefined) copies.delete(digest);
-});
-
 const limits = { addresses: 50, textLength: 4_000, keys: 200, valueLength: 1_000, dataLength: 4_000 } as const;
 
 function declaredOf(template: object): Declared {
   const json = JSON.stringify(template).replace(/kube-api-access-\w{5}/g, 'kube-api-access');
-  const digest = hash('sha1', json);
-  const known = copies.get(digest)?.deref();
-  if (known !== undefined) return known;
+  return interned(`declared ${json}`, () => parseDeclared(json));
+}
+
+function parseDeclared(json: string): Declared {
   const { metadata, spec } = JSON.parse(json, (_, value) =>
     typeof value === 'string' && value.length > limits.textLength ? value.slice(0, limits.textLength) : value,
   );
@@ -44,8 +40,6 @@ function declaredOf(template: object): Declared {
   // A label is not a secret, whatever it is called, and selectors must match it.
   if (metadata?.labels) Object.assign(declared.metadata!, { labels: metadata.labels });
   if (spec?.nodeSelector) Object.assign(declared.spec, { nodeSelector: spec.nodeSelector });
-  copies.set(digest, new WeakRef(declared));
-  forgetting.register(declared, digest);
   return declared;
 }
 

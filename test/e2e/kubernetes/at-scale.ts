@@ -1,18 +1,28 @@
 /**
- * What watching a large cluster costs: the agent beside the example's cluster as it is, with 1,000 pods more, and with 10,000.
- * Ends with 1 where it needs more than 256 MiB for the second, or for the third 300 MB more than at first or a tenth of a core.
+ * What watching a large cluster costs: the agent beside the example's cluster as it is, with 1,000 more pods, and with 10,000.
+ * Exits with 1 above 256 MiB for the second, or above 450 MB or 0.1 cores for the third. `--largest` measures only the third.
  */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { pathOf } from '../../../engines/kubernetes/collections.ts';
+import { connect } from '../../../engines/kubernetes/connect.ts';
 import { until } from '../fixture/until.ts';
-import { app, example, Space, sh } from './cluster.ts';
+import { app, example, kubeconfig, Space, sh } from './cluster.ts';
 import { operate } from './operated.ts';
 
 // As in the image.
 Object.assign(process.env, { NODE_OPTIONS: '--max-semi-space-size=4', MALLOC_ARENA_MAX: '2' });
-const [warmS, measuredS, ticksPerS] = [20, 60, 100];
+const [warmS, measuredS, ticksPerS] = [20, 120, 100];
+const podsPer = { deployment: 10, node: 100, namespace: 1_000 };
 
-async function measure(): Promise<{ peakMB: number; cores: number }> {
+interface Usage {
+  readonly peakMB: number;
+  readonly cores: number;
+}
+
+/** Meanwhile one pod changes every 2 s, so that the agent keeps rebuilding its inventory. */
+async function measure(changing?: Space): Promise<Usage> {
+  const pods = (await changing?.get('pods', '.items[*].metadata.name'))?.split(' ') ?? [];
   await using agent = await operate({ kubelets: 'none' });
   const proc = (name: string) => readFileSync(`/proc/${agent.pid}/${name}`, 'utf8');
   const usedTicks = () =>
@@ -21,17 +31,39 @@ async function measure(): Promise<{ peakMB: number; cores: number }> {
       .slice(13, 15)
       .reduce((sum, ticks) => sum + Number(ticks), 0);
   await sleep(1_000 * warmS);
-  const before = usedTicks();
-  await sleep(1_000 * measuredS);
+  const [before, startMs] = [usedTicks(), Date.now()];
+  for (let step = 1; Date.now() - startMs < 1_000 * measuredS; step += 1) {
+    const path = pathOf('pods', changing?.name ?? '', pods[step]);
+    const body = [{ op: 'add', path: '/metadata/labels/changed', value: String(startMs) }];
+    await Promise.all([sleep(2_000), changing && api.ask({ method: 'PATCH', path, body })]);
+  }
+  const cores = (usedTicks() - before) / ticksPerS / ((Date.now() - startMs) / 1_000);
   const peakKiB = Number(/VmHWM:\s+(\d+)/.exec(proc('status'))![1]);
-  return { peakMB: Math.round(peakKiB / 976.6), cores: (usedTicks() - before) / ticksPerS / measuredS };
+  return { peakMB: Math.round(peakKiB / 976.6), cores: Number(cores.toFixed(3)) };
 }
 
-/** A node and two deployments for each hundred. */
-async function addPods(count: number): Promise<void> {
+/** A Deployment that calls the one before it, and its Service, for which the control plane writes EndpointSlices. */
+function serviceAt(index: number, nodeName: string): object[] {
+  const name = `app-${index}`;
+  const container = {
+    ports: [{ name: 'http', containerPort: 8080 }],
+    env: [{ name: 'UPSTREAM_URL', value: `http://app-${Math.max(0, index - 1)}:80` }],
+    resources: { requests: { cpu: '100m', memory: '128Mi' }, limits: { memory: '256Mi' } },
+  };
+  // With this label kube-proxy writes no rules for the Service: nothing listens behind it.
+  const metadata = { name, labels: { 'service.kubernetes.io/service-proxy-name': 'none' } };
+  const spec = { selector: { app: name }, ports: [{ port: 80, targetPort: 'http' }] };
+  return [
+    app({ name, replicas: podsPer.deployment, pod: { nodeName }, container }),
+    { apiVersion: 'v1', kind: 'Service', metadata, spec },
+  ];
+}
+
+/** A namespace with its nodes, workloads and Services. */
+async function addNamespace(): Promise<Space> {
   const space = await Space.create();
   const room = { cpu: 32, memory: '128Gi', pods: 110 };
-  const names = Array.from({ length: count / 100 }, (_, i) => `${space.name}-${i}`);
+  const names = Array.from({ length: podsPer.namespace / podsPer.node }, (_, i) => `${space.name}-${i}`);
   const annotations = { 'kwok.x-k8s.io/node': 'fake' };
   await space.apply(
     ...names.map((name) => ({
@@ -41,27 +73,36 @@ async function addPods(count: number): Promise<void> {
       status: { allocatable: room, capacity: room },
     })),
   );
-  await space.apply(
-    ...names.flatMap((nodeName) =>
-      ['a', 'b'].map((one) => app({ name: `${nodeName}-${one}`, replicas: 50, pod: { nodeName } })),
-    ),
-  );
+  const length = podsPer.namespace / podsPer.deployment;
+  await space.apply(...Array.from({ length }, (_, i) => serviceAt(i, names[i % names.length]!)).flat());
   const ready = async () =>
     (await space.get('deployments', '.items[*].status.readyReplicas'))
       .split(' ')
       .reduce((sum, one) => sum + Number(one), 0);
-  await until(`${count} pods`, 1_800_000, async () => (await ready()) === count, undefined, 5_000);
+  await until('its pods', 900_000, async () => (await ready()) === podsPer.namespace, undefined, 5_000);
+  return space;
 }
 
+const isLargestOnly = process.argv.includes('--largest');
 // A control plane that makes so many pods on a small machine hears its nodes late.
 await sh(`${example}/down; NODE_GRACE_S=300 ${example}/up`);
+const api = await connect({ kubeconfig });
 try {
-  const alone = await measure();
-  const thousand = await addPods(1_000).then(measure);
-  const tenThousand = await addPods(9_000).then(measure);
+  const alone = isLargestOnly ? undefined : await measure();
+  const first = await addNamespace();
+  const thousand = isLargestOnly ? undefined : await measure(first);
+  // The example's own range has 254 addresses.
+  const cidrs = ['10.97.0.0/20'];
+  await first.apply({
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'ServiceCIDR',
+    metadata: { name: 'more' },
+    spec: { cidrs },
+  });
+  for (let pods = podsPer.namespace; pods < 10_000; pods += podsPer.namespace) await addNamespace();
+  const tenThousand = await measure(first);
   console.table({ alone, thousand, tenThousand });
-  process.exitCode =
-    thousand.peakMB <= 268 && tenThousand.peakMB - alone.peakMB <= 300 && tenThousand.cores <= 0.1 ? 0 : 1;
+  process.exitCode = (thousand?.peakMB ?? 0) <= 268 && tenThousand.peakMB <= 450 && tenThousand.cores <= 0.1 ? 0 : 1;
 } finally {
   await sh(`${example}/down`);
 }
