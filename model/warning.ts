@@ -1,4 +1,4 @@
-/** What hurts nobody today, and will. `about` names it as its engine does: `quota orders/compute`. */
+/** What hurts nobody today, and will. `about` names it as its engine does: `ResourceQuota orders/compute`. */
 export type Warning = { readonly about: string } & (
   | { readonly kind: 'expires'; readonly atMs: number }
   | { readonly kind: 'nearly-used'; readonly what: string; readonly ratio: number }

@@ -80,7 +80,7 @@ export function kubernetesApi(server: string, sign: Sign, namespace: string | nu
     return new Promise<IncomingMessage>((resolve, reject) => {
       const sent = request(url, options, resolve);
       sent.setTimeout(idleMs, () =>
-        sent.destroy(new ApiError(0, 'Timeout', t`${url.host} was silent for ${idleMs} ms`)),
+        sent.destroy(new ApiError(0, 'Timeout', t`${url.host} did not respond for ${idleMs} ms`)),
       );
       sent.on('error', reject);
       sent.end(body);
@@ -117,7 +117,7 @@ export function kubernetesApi(server: string, sign: Sign, namespace: string | nu
       response.destroy();
       const own: RequestOptions = { headers: {} };
       await sign(own);
-      return endsOf({ 'the API server': served, 'the authority': own.ca, 'this user': own.cert });
+      return endsOf({ 'the API server': served, 'the cluster CA': own.ca, 'the kubeconfig user': own.cert });
     },
     at: (other) => kubernetesApi(other, sign),
   };
@@ -138,7 +138,8 @@ async function readAll(response: AsyncIterable<Buffer>): Promise<string> {
   let bytes = 0;
   for await (const part of response) {
     bytes += part.length;
-    if (bytes > answerBytesMax) throw new ApiError(0, 'TooLarge', `the answer is longer than ${answerBytesMax} bytes`);
+    if (bytes > answerBytesMax)
+      throw new ApiError(0, 'TooLarge', `the response is longer than ${answerBytesMax} bytes`);
     parts.push(part);
   }
   return Buffer.concat(parts).toString('utf8');
@@ -157,7 +158,8 @@ async function eachLine(response: AsyncIterable<Buffer>, onLine: (line: string) 
     }
     rest.push(part.subarray(from));
     bytes += part.length - from;
-    if (bytes > answerBytesMax) throw new ApiError(0, 'TooLarge', `a line is longer than ${answerBytesMax} bytes`);
+    if (bytes > answerBytesMax)
+      throw new ApiError(0, 'TooLarge', `a watch event is longer than ${answerBytesMax} bytes`);
   }
 }
 

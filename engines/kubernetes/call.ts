@@ -33,9 +33,9 @@ export function answerOfError(error: unknown, { sent }: Call): ActionAnswer {
 }
 
 const meanings: Readonly<Record<number, string>> = {
-  403: 'not allowed (homeostat doctor lists missing rights): ',
-  409: 'somebody else changed it first: ',
-  429: 'not now: ',
+  403: 'forbidden (`homeostat doctor` lists the missing RBAC permissions): ',
+  409: 'conflict, the object was changed concurrently: ',
+  429: 'temporarily refused (HTTP 429): ',
 };
 
 /** Sends one change: first as the server's own dry run, then for good. */
@@ -54,7 +54,7 @@ export async function dryRun({ api, signal }: Call, request: Request): Promise<v
 /** The body carries the `resourceVersion` or `uid` that was read: what somebody else has changed meanwhile is refused with 409. */
 export async function send({ api, signal, notAfterMs, sent }: Call, request: Request): Promise<unknown> {
   signal.throwIfAborted();
-  if (Date.now() > notAfterMs) throw new Refusal('the time of the call was over before this was sent');
+  if (Date.now() > notAfterMs) throw new Refusal('the action timed out before the request was sent');
   sent.isOpen = true;
   const answer = await api
     .ask({ ...request, signal, path: `${request.path}?fieldManager=${ownName}` })

@@ -41,8 +41,8 @@ export async function checkKubernetes(
 }
 
 const purposes = {
-  see: phrase('rights to see'),
-  act: phrase('rights to act'),
+  see: phrase('RBAC permissions to read'),
+  act: phrase('RBAC permissions to remediate'),
   revert: phrase('permissions to revert changes'),
 };
 
@@ -87,7 +87,7 @@ async function rightsFindings(
     const had = await Promise.all(placed.map(has));
     const missing = placed.filter((_, index) => !had[index]);
     const what = purposes[purpose];
-    if (missing.length === 0) return { result: 'ok', what, says: t`all there`, fix: null };
+    if (missing.length === 0) return { result: 'ok', what, says: t`all granted`, fix: null };
     const isBlind = purpose === 'see' && missing.some(isNeeded);
     const [names, fix] = [
       [...new Set(missing.map(wordsOf))].join(', '),

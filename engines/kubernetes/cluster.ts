@@ -122,7 +122,7 @@ export class Cluster implements KnownObjects {
       if (!collections[name].needed) continue;
       if (followed.trouble !== null) return `${name}: ${followed.trouble}`;
       const quietMs = nowMs - (followed.heardAtMs ?? nowMs);
-      if (quietMs > quietMaxMs) return `${name}: last heard ${durationText(quietMs)} ago`;
+      if (quietMs > quietMaxMs) return `${name}: no update from the watch for ${durationText(quietMs)}`;
     }
     return null;
   }

@@ -39,7 +39,7 @@ interface Collection {
   readonly decides?: true;
 }
 
-const keepers = { apiVersion: 'apps/v1', needed: true, why: 'how many pods there should be' } as const;
+const keepers = { apiVersion: 'apps/v1', needed: true, why: 'desired replicas and rollout status' } as const;
 
 const network = { apiVersion: 'networking.k8s.io/v1', why: 'whether traffic can reach a Service' } as const;
 const gateway = { ...network, apiVersion: 'gateway.networking.k8s.io/v1' } as const;
@@ -89,20 +89,20 @@ export const collections: Readonly<Record<CollectionName, Collection>> = {
     apiVersion: 'v1',
     ofCluster: true,
     decides: true,
-    why: 'which nodes are ready, and how large they are',
+    why: 'node conditions and capacity',
   },
   namespaces: {
     kind: 'Namespace',
     apiVersion: 'v1',
     ofCluster: true,
     decides: true,
-    why: 'which team owns what, and what it allows',
+    why: 'the team, pager and policy of each namespace',
   },
-  pods: { kind: 'Pod', apiVersion: 'v1', needed: true, why: 'what runs, what does not, and why' },
+  pods: { kind: 'Pod', apiVersion: 'v1', needed: true, why: 'pod phases, container states and restarts' },
   deployments: { kind: 'Deployment', ...keepers },
   statefulsets: { kind: 'StatefulSet', ...keepers },
   daemonsets: { kind: 'DaemonSet', ...keepers },
-  replicasets: { kind: 'ReplicaSet', ...keepers, why: 'which version a pod is of, and which one came before' },
+  replicasets: { kind: 'ReplicaSet', ...keepers, why: 'the revision of each pod, and the rollback target' },
   services: { kind: 'Service', apiVersion: 'v1', why: 'which workloads another one depends on' },
   jobs: { kind: 'Job', apiVersion: 'batch/v1', decides: true, why: 'which jobs failed' },
   cronjobs: { kind: 'CronJob', apiVersion: 'batch/v1', why: 'which jobs should have run' },
@@ -110,26 +110,26 @@ export const collections: Readonly<Record<CollectionName, Collection>> = {
     kind: 'HorizontalPodAutoscaler',
     apiVersion: 'autoscaling/v2',
     decides: true,
-    why: 'what an autoscaler decides is left to it',
+    why: 'which replica counts an autoscaler controls',
   },
   poddisruptionbudgets: {
     kind: 'PodDisruptionBudget',
     apiVersion: 'policy/v1',
     decides: true,
-    why: 'how many pods may be missing',
+    why: 'how many pods may be evicted',
   },
   persistentvolumeclaims: {
     kind: 'PersistentVolumeClaim',
     apiVersion: 'v1',
     decides: true,
-    why: 'how large a volume was ordered',
+    why: 'the requested size and the binding of each PVC',
   },
   persistentvolumes: { kind: 'PersistentVolume', apiVersion: 'v1', ofCluster: true, why: 'which volumes have failed' },
   storageclasses: {
     kind: 'StorageClass',
     apiVersion: 'storage.k8s.io/v1',
     ofCluster: true,
-    why: 'which volumes can grow',
+    why: 'which volumes can be expanded',
   },
   resourcequotas: { kind: 'ResourceQuota', apiVersion: 'v1', why: 'which quotas are nearly used' },
   // Those of nodes are renewed by the hundred each second, and say no more than the nodes do.
@@ -142,14 +142,14 @@ export const collections: Readonly<Record<CollectionName, Collection>> = {
   certificates: {
     kind: 'Certificate',
     apiVersion: 'cert-manager.io/v1',
-    why: 'when certificates end, without their secrets',
+    why: 'when certificates expire; their Secrets are not read',
   },
   // What is as it should be is said a hundred times as often.
   events: {
     kind: 'Event',
     apiVersion: 'v1',
     fieldSelector: 'type=Warning',
-    why: 'what the engine itself says is wrong',
+    why: 'warning events, as evidence',
   },
   ...referenced,
 };

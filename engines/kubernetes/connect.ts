@@ -22,7 +22,7 @@ export async function connect({ kubeconfig, context }: ClusterAccess): Promise<K
   if (context !== undefined) {
     if (config.getContextObject(context) === null) {
       const known = config.getContexts().map(({ name }) => name);
-      throw new Error(`no context ${context}; there are ${known.join(', ')}`);
+      throw new Error(`context ${context} is not in the kubeconfig, which has ${known.join(', ')}`);
     }
     config.setCurrentContext(context);
   }

@@ -27,15 +27,16 @@ import { protectionOf } from './protection.ts';
  */
 export async function replacePod(call: CallOf<'instance.restart'>, known: Pod | null): Promise<ActionAnswer> {
   const { spec, generation } = call;
-  if (known === null) throw new Refusal(`nobody fills the place ${spec.target.id}`);
+  if (known === null) throw new Refusal(`no pod currently runs as replica ${spec.target.id}`);
   const { object: pod } = await read<Pod>(call, pathOf('pods', namesOf(call)[0], known.metadata.name));
   const { name, uid, deletionTimestamp } = pod.metadata;
-  if (generation !== null && uid !== generation) throw new Refusal(`${spec.target.id} is filled by another pod by now`);
-  if (deletionTimestamp !== undefined) throw new Refusal(`somebody else has told ${name} to end`);
-  if (controllerOf(pod) === undefined) throw new Refusal(`nobody would make ${name} again: no workload keeps it`);
+  if (generation !== null && uid !== generation)
+    throw new Refusal(`the pod of replica ${spec.target.id} has already been replaced`);
+  if (deletionTimestamp !== undefined) throw new Refusal(`pod ${name} is already terminating`);
+  if (controllerOf(pod) === undefined) throw new Refusal(`pod ${name} has no controller, so it would not be recreated`);
   await refuseProtected(call, pod);
   await evict(call, pod, spec.params.graceMs);
-  return ok(`${name} was told to end; another takes its place`);
+  return ok(`pod ${name} was evicted; its controller replaces it`);
 }
 
 /** The guard has checked this, but a drain also meets pods that are new or in namespaces that are not watched. */
@@ -56,19 +57,19 @@ async function evict(call: Call, { metadata, spec }: Pod, graceMs: number): Prom
   const deleteOptions = { gracePeriodSeconds, preconditions: { uid } };
   const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace }, deleteOptions };
   await change(call, { method: 'POST', path: `${pathOf('pods', namespace, name)}/eviction`, body });
-  await tell(call, { kind: 'Pod', apiVersion: 'v1', metadata }, 'Evict, so that another takes its place');
+  await tell(call, { kind: 'Pod', apiVersion: 'v1', metadata }, 'Evict, so that the controller replaces the pod');
 }
 
 /** A pod of that uid that is gone, or on its way out, was evicted. */
 export async function readBackReplaced(call: Call): Promise<ActionAnswer> {
   const { id } = call.spec.target;
-  if (call.generation === null) return unknown(`it is not known which pod filled ${id}`);
+  if (call.generation === null) return unknown(`the UID of the pod of replica ${id} was not recorded`);
   const pods = await list<Pod>(call, pathOf('pods', namesOf(call)[0]));
   const { metadata } = pods.find((one) => one.metadata.uid === call.generation) ?? {};
-  if (metadata === undefined) return ok(`the pod that filled ${id} is gone`);
+  if (metadata === undefined) return ok(`the previous pod of replica ${id} is gone`);
   return metadata.deletionTimestamp === undefined
-    ? refused(`${metadata.name} runs on`)
-    : ok(`${metadata.name} is ending`);
+    ? refused(`pod ${metadata.name} is still running`)
+    : ok(`pod ${metadata.name} is terminating`);
 }
 
 const askAgainMs = 2_000;
@@ -86,8 +87,9 @@ export async function empty(call: CallOf<'node.drain'>): Promise<ActionAnswer> {
         else if (!hasStatus(error, 404)) throw error;
       });
     }
-    if (held.length === 0) return ok(`${call.spec.target.id} is cordoned, and its pods were told to end`);
-    if (Date.now() + 2 * askAgainMs > call.notAfterMs) return partial(`disruption budgets hold ${held.join(', ')}`);
+    if (held.length === 0) return ok(`${call.spec.target.id} is cordoned, and its pods were evicted`);
+    if (Date.now() + 2 * askAgainMs > call.notAfterMs)
+      return partial(`PodDisruptionBudgets block the eviction of ${held.join(', ')}`);
     await sleep(askAgainMs);
   }
 }
@@ -103,5 +105,5 @@ export async function readBackDrain(call: Call): Promise<ActionAnswer> {
   const { object: node } = await read<Node>(call, pathOf('nodes', null, call.spec.target.id));
   if (!node.spec.unschedulable) return refused(`${call.spec.target.id} is not cordoned`);
   const left = await podsToMove(call);
-  return left.length === 0 ? ok('no pod is left to move') : partial(`${left.length} pods are left`);
+  return left.length === 0 ? ok('no pod is left to evict') : partial(`${left.length} pods are not evicted yet`);
 }

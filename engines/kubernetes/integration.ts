@@ -7,14 +7,17 @@ import { keptPart } from './kept-parts.ts';
 import { kubernetesActions } from './rights.ts';
 
 const repository = z.strictObject({
-  owns: z.array(z.string().min(1)).min(1).describe('names of the Argo CD applications or Flux objects that it feeds'),
-  host: z.enum(['github', 'gitlab']).describe('whose API it has'),
-  apiUrl: webUrl.optional().describe('of a server of your own'),
+  owns: z
+    .array(z.string().min(1))
+    .min(1)
+    .describe('names of the Argo CD applications or Flux objects that sync from this repository'),
+  host: z.enum(['github', 'gitlab']).describe('the Git hosting service'),
+  apiUrl: webUrl.optional().describe('API URL of a self-hosted server'),
   project: z
     .string()
     .regex(/^[\w.-]+(\/[\w.-]+)+$/, phrase('is not OWNER/NAME'))
     .describe('`OWNER/NAME`'),
-  branch: z.string().min(1).default('main').describe('the one that is synced'),
+  branch: z.string().min(1).default('main').describe('the branch that is synced to the cluster'),
   path: z
     .string()
     .regex(/^([^./].*[^/])?$/, phrase('is not a folder such as apps/prod'))
@@ -31,24 +34,27 @@ const settings = z.object({
     .describe(
       'file that kubectl would use; default `KUBECONFIG`, `~/.kube/config`, or the service account of the agent’s pod',
     ),
-  context: z.string().min(1).optional().describe('context in it; default its current one'),
+  context: z.string().min(1).optional().describe('kubeconfig context; default the current context'),
   namespaces: z
     .array(z.string().min(1))
     .default([])
-    .describe('namespaces that are watched; default all of them, for which rights of the whole cluster are needed'),
+    .describe('namespaces to watch; default all, which needs cluster-wide RBAC permissions'),
   kubelets: z
     .enum(['proxy', 'direct', 'none'])
     .default('proxy')
-    .describe(
-      'how kubelets are asked how full volumes are: through the API server, at their own addresses, or not at all',
-    ),
-  repositories: z.array(repository).default([]).describe('where pull requests go for what Argo CD or Flux keeps'),
+    .describe('how volume usage is read from kubelets: through the API server proxy, directly, or not at all'),
+  repositories: z
+    .array(repository)
+    .default([])
+    .describe('Git repositories that receive pull requests for objects managed by Argo CD or Flux'),
 });
 
 export const kubernetesIntegration: Integration<typeof settings> = {
   kind: 'kubernetes',
   means: phrase('nodes, pods, workloads and jobs of one Kubernetes cluster'),
-  needs: phrase('a kubeconfig, or a service account, that may read the cluster; `homeostat doctor` lists every right'),
+  needs: phrase(
+    'a kubeconfig or service account that may read the cluster; `homeostat doctor` checks each RBAC permission',
+  ),
   settings,
   alone: 'kubeconfig',
   example: { kubeconfig: '~/.kube/config', context: 'prod' },
@@ -60,13 +66,13 @@ export const kubernetesIntegration: Integration<typeof settings> = {
   shape: { startMs: [3_000, 30_000], restartsAfterMs: 10_000 },
   questions: {
     events: {
-      means: phrase('what the cluster has noted on it'),
+      means: phrase('its Kubernetes events'),
       about: ['instance', 'workload', 'node', 'job', 'resource'],
       ask: async (given, subject, { pathOf, signal }) =>
         (await import('./questions.ts')).eventsOf(accessOf(given, pathOf), subject, signal),
     },
     logs: {
-      means: phrase('what its containers wrote last'),
+      means: phrase('the last log lines of its containers'),
       about: ['instance'],
       ask: async (given, subject, { pathOf, signal }) =>
         (await import('./questions.ts')).lastLinesOf(accessOf(given, pathOf), subject, signal),

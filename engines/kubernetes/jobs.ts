@@ -15,14 +15,14 @@ export async function restartJob(call: Call): Promise<ActionAnswer> {
       { at: ['metadata', 'annotations', 'homeostat.dev/started-by'], to: call.actionId },
     ]);
     await change(call, { method: 'PATCH', path, body: [{ op: 'test', path: '/metadata/uid', value: uid }, ...start] });
-    await tell(call, job, 'Start');
-    return ok(`${name} is suspended no more`);
+    await tell(call, job, 'Resume the suspended Job');
+    return ok(`Job ${name} was resumed`);
   }
   const annotations = { ...job.metadata.annotations, 'homeostat.dev/repeated-by': call.actionId };
   if (markOf(job, 'idempotent') !== 'true')
-    return refused(`${name} does not say that it may run twice: annotation homeostat.dev/idempotent`);
-  if (markOf(job, 'repeated-by') !== undefined) return refused(`${name} has been made anew once already`);
-  if (!isTrue(job.status.conditions, 'Failed')) return refused(`${name} has not failed`);
+    return refused(`Job ${name} is not marked safe to run twice: it lacks homeostat.dev/idempotent: "true"`);
+  if (markOf(job, 'repeated-by') !== undefined) return refused(`Job ${name} has already been recreated once`);
+  if (!isTrue(job.status.conditions, 'Failed')) return refused(`Job ${name} has not failed`);
   const {
     selector: _,
     template,
@@ -58,8 +58,8 @@ export async function restartJob(call: Call): Promise<ActionAnswer> {
   };
   await change(call, { method: 'DELETE', path, body: options });
   const made = await change(call, { method: 'POST', path: all, body });
-  await tell(call, made as typeof job, 'Make anew after its failure');
-  return ok(`${name} runs again`);
+  await tell(call, made as typeof job, 'Recreate the failed Job');
+  return ok(`Job ${name} was recreated`);
 }
 
 /** The job controller gives each job labels of its own. */
@@ -68,6 +68,8 @@ const withoutControllers = (labels: object): object =>
 
 export async function readBackJob(call: Call): Promise<ActionAnswer> {
   const { object: job } = await read<Job>(call, pathOf('jobs', ...namesOf(call)));
-  if (markOf(job, 'started-by') === call.actionId) return ok('it was started');
-  return markOf(job, 'repeated-by') === call.actionId ? ok('it was made anew') : refused('it is the old one');
+  if (markOf(job, 'started-by') === call.actionId) return ok('the Job was resumed');
+  return markOf(job, 'repeated-by') === call.actionId
+    ? ok('the Job was recreated')
+    : refused('the Job was not recreated');
 }

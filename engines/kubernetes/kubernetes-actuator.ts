@@ -35,7 +35,7 @@ export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator
   });
 
   const apply = async (given: ActionCall): Promise<ActionAnswer> => {
-    if (!isDoable(given.spec)) return refused(`kubernetes cannot do ${given.spec.name}`);
+    if (!isDoable(given.spec)) return refused(`the Kubernetes integration does not support ${given.spec.name}`);
     try {
       const call = await begin(given);
       return await perform(call as Call<Doable>, options).catch((error) => answerOfError(error, call));
@@ -45,8 +45,8 @@ export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator
   };
 
   const readBack = async (given: ActionCall): Promise<ActionAnswer> => {
-    if (!isDoable(given.spec)) return refused(`kubernetes cannot do ${given.spec.name}`);
-    if (once.isUnderWay(given.actionId)) return unknown('it is still being carried out');
+    if (!isDoable(given.spec)) return refused(`the Kubernetes integration does not support ${given.spec.name}`);
+    if (once.isUnderWay(given.actionId)) return unknown('the action is still in progress');
     try {
       return await inspectEffect((await begin(given)) as Call<Doable>, options);
     } catch (error) {

@@ -46,7 +46,7 @@ export class PullRequests {
    * @throws Error with why it cannot be proposed
    */
   async open(call: Call, edit: Edit, owner: Owner): Promise<string> {
-    if (owner.kind === 'operator') throw new Error('it is not known where its own object says this');
+    if (owner.kind === 'operator') throw new Error('the matching field of its custom resource is unknown');
     const forge = this.#forgeOf(owner.name, call.signal);
     if (forge === null) throw new Error('no repository is configured for it');
     const known = await this.find(call, edit, owner);
@@ -135,7 +135,10 @@ async function editedFile(forge: Forge, edit: Edit): Promise<File> {
       if (text !== null) edited.push({ ...file, text });
     }
   }
-  if (edited.length === 0) throw new Error('no plain manifest of its repository says what the cluster has');
+  if (edited.length === 0)
+    throw new Error(
+      'no plain manifest in its repository matches the live object (a Helm template or an overlay may set the value)',
+    );
   if (edited.length > 1)
     throw new Error(`${edited.map(({ path }) => path).join(' and ')} both declare it: narrow \`path\``);
   return edited[0]!;
@@ -144,8 +147,8 @@ async function editedFile(forge: Forge, edit: Edit): Promise<File> {
 function describe({ spec, actionId, incidentId }: Call, { path }: File, commit = 'an unknown commit'): string {
   const origin =
     spec.name === 'workload.rollback' || spec.name === 'change.revert'
-      ? `The trouble came with the last change of ${path}: ${commit}.`
+      ? `The failure began after the last change of ${path}: ${commit}.`
       : `${path} was last changed by ${commit}.`;
   const why = `\`homeostat why ${actionId.split('.')[0]}\` shows the evidence`;
-  return `Homeostat proposes this for ${incidentId}; ${why}.\n\n${origin}\n\nOnce the change has arrived in the cluster it verifies that it helped.`;
+  return `Homeostat proposes this for ${incidentId}; ${why}.\n\n${origin}\n\nAfter the merge is synced to the cluster, Homeostat verifies the recovery.`;
 }

@@ -24,8 +24,8 @@ export const rightsToSee: readonly Right[] = [
     ...(ofCluster && resource !== 'namespaces' && { ofCluster }),
   })),
   { group: '', resource: 'pods/log', verbs: ['get'], why: 'why a container fails, and which errors a ready one logs' },
-  { group: 'metrics.k8s.io', resource: 'pods', verbs: ['list'], why: 'use of processor and memory' },
-  { group: 'metrics.k8s.io', resource: 'nodes', verbs: ['list'], why: 'use of processor and memory', ofCluster: true },
+  { group: 'metrics.k8s.io', resource: 'pods', verbs: ['list'], why: 'CPU and memory usage' },
+  { group: 'metrics.k8s.io', resource: 'nodes', verbs: ['list'], why: 'CPU and memory usage', ofCluster: true },
 ];
 
 /** `nodes/proxy` lets its holder run commands in any container, so it is never asked for: the chart has kubelets asked directly. */
@@ -33,7 +33,7 @@ export const rightToMeasure: Right = {
   group: '',
   resource: 'nodes/stats',
   verbs: ['get'],
-  why: 'how full volumes are; use of processor and memory where there is no metrics API',
+  why: 'volume usage; CPU and memory usage where there is no metrics API',
   ofCluster: true,
 };
 
@@ -42,42 +42,46 @@ export const rightsOverOperators: readonly Right[] = operators.map(({ group, plu
   group,
   resource,
   verbs: ['get', 'patch'],
-  why: `counts and limits are changed in the ${kind}, not in what it keeps`,
+  why: `change replicas and limits in the ${kind}, not in the workloads that it manages`,
 }));
 
 const evict: Right = {
   group: '',
   resource: 'pods/eviction',
   verbs: ['create'],
-  why: 'a pod is replaced within its budget',
+  why: 'evict a pod, within its PodDisruptionBudget',
 };
 const patch = (group: string, resource: string, why: string): Right => ({ group, resource, verbs: ['patch'], why });
 const keepers = (why: string): Right[] => ['deployments', 'statefulsets'].map((name) => patch('apps', name, why));
-const cordon: Right = { ...patch('', 'nodes', 'a node takes no new pods, or takes them again'), ofCluster: true };
-const pause = patch('apps', 'deployments', 'a rollout is paused, or goes on');
+const cordon: Right = { ...patch('', 'nodes', 'cordon or uncordon a node'), ofCluster: true };
+const pause = patch('apps', 'deployments', 'pause or resume a rollout');
 
 /** What every action asks beside its own rights: whoever looks at the object finds who changed it, and why. */
 export const rightToTell: Right = {
   group: '',
   resource: 'events',
   verbs: ['create'],
-  why: 'each act is noted on its object',
+  why: 'record each action as an Event on its object',
 };
 
 /** What each action asks of the API server, beside seeing. */
 export const rightsToAct = {
   'instance.restart': [evict],
   'workload.scale': [
-    ...['deployments/scale', 'statefulsets/scale'].map((name) => patch('apps', name, 'the number of pods')),
-    patch('autoscaling', 'horizontalpodautoscalers', 'the floor of an autoscaler, where one decides the number'),
+    ...['deployments/scale', 'statefulsets/scale'].map((name) => patch('apps', name, 'change the replica count')),
+    patch(
+      'autoscaling',
+      'horizontalpodautoscalers',
+      'change minReplicas where an autoscaler controls the replica count',
+    ),
   ],
-  'workload.set-resources': keepers('limits of processor and memory'),
-  'workload.rollback': [patch('apps', 'deployments', 'back to the version before')],
-  'workload.restart': keepers('all pods are replaced in turn'),
+  'workload.set-resources': keepers('change CPU and memory limits'),
+  'workload.rollback': [patch('apps', 'deployments', 'roll back to an earlier revision')],
+  'workload.restart': keepers('rolling restart'),
   'workload.pause-rollout': [pause],
   'workload.resume-rollout': [pause],
-  'workload.set-autoscaler': [patch('autoscaling', 'horizontalpodautoscalers', 'its floor and ceiling')],
-  'storage.enlarge': [patch('', 'persistentvolumeclaims', 'a larger size')],
+  'workload.set-autoscaler': [patch('autoscaling', 'horizontalpodautoscalers', 'change minReplicas and maxReplicas')],
+  'storage.enlarge': [patch('', 'persistentvolumeclaims', 'expand a PVC')],
   'node.cordon': [cordon],
   'node.uncordon': [cordon],
   'node.drain': [cordon, evict],
@@ -86,11 +90,11 @@ export const rightsToAct = {
       group: 'batch',
       resource: 'jobs',
       verbs: ['create', 'delete', 'patch'],
-      why: 'a failed job is made anew, a suspended one started',
+      why: 'recreate a failed Job, or resume a suspended one',
     },
   ],
   'change.revert': [...revertibleKinds.values()].map(({ apiVersion, plural }) =>
-    patch(groupOf(apiVersion), plural, 'the fields that one recorded change altered are restored'),
+    patch(groupOf(apiVersion), plural, 'restore the fields that one recorded change altered'),
   ),
 } as const satisfies Readonly<Partial<Record<ActionName, readonly Right[]>>>;
 

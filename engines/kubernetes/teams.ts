@@ -8,7 +8,7 @@ import { type KubernetesObject, markOf, marksOf } from './objects.ts';
 
 const isOwn = ({ entity }: z.output<typeof sloSchema>) => entity.kind === 'workload' || entity.kind === 'instance';
 const schema = z.strictObject({
-  slos: z.array(sloSchema.refine(isOwn, 'is about neither a workload nor an instance')).max(20),
+  slos: z.array(sloSchema.refine(isOwn, 'must be about a workload or an instance')).max(20),
 });
 
 /** Namespaces that say whose they are. */

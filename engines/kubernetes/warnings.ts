@@ -37,13 +37,17 @@ export function warningsOf(cluster: Objects, { volumes, certificates }: Measured
       .all('resourcequotas')
       .filter((one) => ofQuota(one).length > 0 && !isFixedInSize(cluster, one.metadata.namespace))
       .flatMap(ofQuota),
-    ...[...volumes].flatMap(([id, one]) => nearlyUsed(`claim ${id}`, 'bytes', one.usedBytes / one.capacityBytes)),
+    ...[...volumes].flatMap(([id, one]) => nearlyUsed(`PVC ${id}`, 'bytes', one.usedBytes / one.capacityBytes)),
     ...cluster.all('poddisruptionbudgets').flatMap(ofBudget),
     ...cluster.all('leases').flatMap((one) => ofLease(one, nowMs)),
     ...cluster.all('cronjobs').flatMap((one) => ofCronJob(one, nowMs)),
-    ...lost.map((one): Warning => ({ kind: 'unusable', about: `claim ${idOf(one)}`, detail: 'Lost' })),
+    ...lost.map((one): Warning => ({ kind: 'unusable', about: `PVC ${idOf(one)}`, detail: 'Lost' })),
     ...failed.map(
-      (one): Warning => ({ kind: 'unusable', about: `volume ${idOf(one)}`, detail: one.status.message ?? 'Failed' }),
+      (one): Warning => ({
+        kind: 'unusable',
+        about: `PersistentVolume ${idOf(one)}`,
+        detail: one.status.message ?? 'Failed',
+      }),
     ),
   ];
 }
@@ -76,7 +80,7 @@ function isFixedInSize(cluster: Objects, namespace: string | undefined): boolean
 function ofQuota(quota: Quota): Warning[] {
   const { hard = {}, used = {} } = quota.status;
   return Object.keys(hard).flatMap((what) =>
-    nearlyUsed(`quota ${idOf(quota)}`, what, (quantityOf(used[what]) ?? 0) / (quantityOf(hard[what]) ?? 0)),
+    nearlyUsed(`ResourceQuota ${idOf(quota)}`, what, (quantityOf(used[what]) ?? 0) / (quantityOf(hard[what]) ?? 0)),
   );
 }
 
@@ -86,7 +90,9 @@ function ofBudget(budget: DisruptionBudget): Warning[] {
   const letsNoneGo = healthy > 0 && desiredHealthy >= expectedPods && controllerOf(budget) === undefined;
   const { minAvailable, maxUnavailable } = budget.spec;
   const field = minAvailable === undefined ? `maxUnavailable: ${maxUnavailable}` : `minAvailable: ${minAvailable}`;
-  return letsNoneGo ? [{ kind: 'blocks-drains', about: `disruption budget ${idOf(budget)} (${field})`, healthy }] : [];
+  return letsNoneGo
+    ? [{ kind: 'blocks-drains', about: `PodDisruptionBudget ${idOf(budget)} (${field})`, healthy }]
+    : [];
 }
 
 /** What was uninstalled leaves its lease behind, and so does every API server: after a day nobody misses the holder. */
@@ -96,13 +102,13 @@ function ofLease(lease: Lease, nowMs: number): Warning[] {
   const overdueMs = nowMs - atMs - 1_000 * leaseDurationSeconds;
   const isMissed =
     holderIdentity && !holderIdentity.startsWith('apiserver-') && overdueMs > 2 * minuteMs && overdueMs < dayMs;
-  return isMissed ? [{ kind: 'not-renewed', about: `lease ${idOf(lease)}`, atMs }] : [];
+  return isMissed ? [{ kind: 'not-renewed', about: `Lease ${idOf(lease)}`, atMs }] : [];
 }
 
 function ofCronJob(job: CronJob, nowMs: number): Warning[] {
   const atMs = job.spec.suspend ? undefined : dueAtMs(job);
   return atMs !== undefined && nowMs - atMs > 10 * minuteMs
-    ? [{ kind: 'not-run', about: `cron job ${idOf(job)}`, atMs }]
+    ? [{ kind: 'not-run', about: `CronJob ${idOf(job)}`, atMs }]
     : [];
 }
 

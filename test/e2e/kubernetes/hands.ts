@@ -70,9 +70,9 @@ export function owners(): void {
     await space.start(app({ replicas: 3 }), autoscaler('app', 2, 9));
     using hands = await handsOn(space);
     const scale = (to: number) => hands.act({ name: 'workload.scale', target: hands.workload(), params: { to } });
-    expect(await scale(5)).toMatch(/^ok ok: .*floor from 2 to 5/);
-    expect(await scale(50)).toMatch(/^refused .*the ceiling of autoscaler app is 9/);
-    expect(await scale(3)).toMatch(/^ok .*floor from 5 to 2/);
+    expect(await scale(5)).toMatch(/^ok ok: .*minReplicas from 2 to 5/);
+    expect(await scale(50)).toMatch(/^refused .*50 replicas exceed maxReplicas 9 /);
+    expect(await scale(3)).toMatch(/^ok .*minReplicas from 5 to 2/);
   });
 
   /** The test plays the operator, as far as its objects go. */
@@ -111,7 +111,7 @@ export function owners(): void {
       await hands.act({ name: 'workload.set-resources', target, params: { cpuCores: null, memoryBytes: 2 ** 30 } }),
     ).toMatch(/^ok ok/);
     expect(await hands.act({ name: 'workload.restart', target, params: {} })).toMatch(
-      /^refused refused: The operator of .*"op":"add"/,
+      /^refused refused: the operator of .*"op":"add"/,
     );
     await space.kubectl(`label ${plural}/mq kustomize.toolkit.fluxcd.io/name=infra`);
     expect(await hands.act({ name: 'workload.scale', target, params: { to: 5 } })).toMatch(
@@ -140,7 +140,7 @@ export function owners(): void {
       { name: 'instance.restart', target: { kind: 'instance', id }, params: { graceMs: 0 } },
       generation,
     );
-    expect(answer).toMatch(/^refused refused: not now: .*disruption budget/);
+    expect(answer).toMatch(/^refused refused: temporarily refused .*disruption budget/);
   });
 }
 

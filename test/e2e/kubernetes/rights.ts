@@ -85,7 +85,7 @@ export function rights(): void {
       const kubeconfig = kubeconfigWith({ token: await space.kubectl('create token homeostat') });
 
       const answerTo = (name: KubernetesAction) =>
-        refused.includes(name) ? /^refused \w+: not allowed .* is forbidden: User/ : /^ok ok: (?!.*already)/;
+        refused.includes(name) ? /^refused \w+: forbidden .* is forbidden: User/ : /^ok ok: (?!.*already)/;
       expect(await everyAction(space, kubeconfig)).toEqual(
         Object.fromEntries(grantedByMode.map((name) => [name, expect.stringMatching(answerTo(name))])),
       );

@@ -60,9 +60,9 @@ export const doctor = {
   'try `kubectl get --raw /readyz` with the same kubeconfig':
     '같은 kubeconfig로 `kubectl get --raw /readyz`를 실행해 보세요',
   'API server': 'API 서버',
-  'rights to see': '조회 권한',
-  'rights to act': '조치 권한',
-  'all there': '모두 있음',
+  'RBAC permissions to read': '조회 권한',
+  'RBAC permissions to remediate': '조치 권한',
+  'all granted': '모두 있음',
   'missing: {0}': '없음: {0}',
   'metrics of ': '지표: ',
   ' in {0}': ' ({0})',
@@ -98,10 +98,10 @@ export const doctor = {
   'is not OWNER/NAME': '형식이 OWNER/NAME이어야 합니다',
   'is not a folder such as apps/prod': 'apps/prod 같은 폴더가 아닙니다',
   'nodes, pods, workloads and jobs of one Kubernetes cluster': 'Kubernetes 클러스터 하나의 노드, 파드, 워크로드, 작업',
-  'a kubeconfig, or a service account, that may read the cluster; `homeostat doctor` lists every right':
+  'a kubeconfig or service account that may read the cluster; `homeostat doctor` checks each RBAC permission':
     '조회 권한이 있는 kubeconfig나 서비스 계정(권한 목록은 `homeostat doctor`)',
-  'what the cluster has noted on it': '클러스터 이벤트',
-  'what its containers wrote last': '컨테이너의 최근 로그',
+  'its Kubernetes events': '클러스터 이벤트',
+  'the last log lines of its containers': '컨테이너의 최근 로그',
   'streams of a NATS JetStream cluster': 'NATS JetStream 클러스터의 스트림',
   'the monitoring port of every server, and the port for clients to move a leader':
     '모든 서버의 모니터링 포트, 리더 이전용 클라이언트 포트',
@@ -247,7 +247,7 @@ export const doctor = {
   'two `applications` have the same mainClass, so the master cannot distinguish their drivers':
     '두 `applications`의 mainClass가 같아 마스터가 드라이버를 구분할 수 없습니다',
   '{0} workers, {1} applications at {2}': '{2}: 워커 {0}개, 애플리케이션 {1}개',
-  '{0} was silent for {1} ms': '{0}에서 {1} ms 동안 응답 없음',
+  '{0} did not respond for {1} ms': '{0}에서 {1} ms 동안 응답 없음',
   'the response of {0}{1} is not what {2} returns ({3}: {4}); check the address and the version':
     '{0}{1}의 응답이 예상({2})과 다릅니다({3}: {4}). 주소와 버전을 확인하세요',
   'all of it': '전체',
