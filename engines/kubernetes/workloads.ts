@@ -31,7 +31,7 @@ export function workloadsOf(cluster: Objects, members: readonly Member[], instan
         autoscaler,
       );
       // Of a namespace that is being deleted the pods go first, and nobody misses them.
-      const { pending: _, ...unwanted } = { ...workload, desired: 0 };
+      const { pending: _, rollout: _rollout, ...unwanted } = { ...workload, desired: 0 };
       return ending.has(keeper.metadata.namespace!) ? unwanted : workload;
     }),
   );

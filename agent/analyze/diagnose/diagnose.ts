@@ -56,12 +56,14 @@ export function diagnose(told: Clues): Diagnosis {
   const causes = withConditions(ruled, told, number);
   // What the rules would have liked to see is beside the point where a condition leads.
   const isDeclared = causes[0]?.condition?.type === causes[0]?.kind && causes.length > 0;
+  // A condition that explains the cause has read the log already.
+  const unseen = notSeen.filter(({ code }) => code !== 'see-last-lines' || causes[0]?.condition === undefined);
   return {
     type: 'diagnosis',
     incidentId: clues.incident.id,
     atMs: clues.nowMs,
     causes,
-    notSeen: isDeclared ? [] : [...new Map(notSeen.map((one) => [JSON.stringify(one), one])).values()],
+    notSeen: isDeclared ? [] : [...new Map(unseen.map((one) => [JSON.stringify(one), one])).values()],
     abstained: causes.length > 0 ? null : (alertQuestion(clues) ?? whyNot(best?.hypothesis, best?.confidence)),
     ...(causes.length === 0 && {
       suspects: rankedSuspects(weighed, clues).map(({ hypothesis, confidence }) =>

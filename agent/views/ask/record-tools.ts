@@ -4,6 +4,7 @@ import { conditionsOf, conditionTitle, explanationLines } from '../../../model/c
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import { causeTraits, type Evidence, type Incident, isGrave } from '../../../model/incident.ts';
 import { isPage } from '../../../model/plan.ts';
+import type { Signal } from '../../../model/signal.ts';
 import { actionName, clockTime } from '../../../model/text.ts';
 import { answerTexts as words } from '../../../model/words/en/answers.ts';
 import { inWords } from '../../../model/words/en/numbers.ts';
@@ -133,7 +134,9 @@ export function anomalies(scope: Scope): Fact[] {
     return lines.map((text) => ({ id: `condition:${entityKey(one.entity)}`, text }));
   });
   const raised = around(scope, scope.knowledge.signals.values());
-  return [...early, ...raised.map((one) => ({ id: `signal:${one.id}`, text: words.signal(one) }))];
+  // The id of a condition's signal is a long path, which the redaction would take for a secret.
+  const idOf = (one: Signal) => (one.kind === 'condition' ? `condition:${entityKey(one.entity)}` : `signal:${one.id}`);
+  return [...early, ...raised.map((one) => ({ id: idOf(one), text: words.signal(one) }))];
 }
 
 export function stepsText({ plan }: Decision): string {

@@ -230,7 +230,10 @@ function unknownHostCause(
         ),
       ),
   ];
-  return { ...addressCause(subject, call, summary, evidence), related: [ref] };
+  const cause = { ...addressCause(subject, call, summary, evidence), related: [ref] };
+  // A Service that has a history and does not exist was deleted, and the address was right.
+  if (graph.snapshot.changesOf(ref).length === 0) return cause;
+  return { ...cause, fix: { text: templated(phrase('Recreate {0}, which was deleted'), named(ref)) } };
 }
 
 /** It calls its own pod, in which no other container could answer. */

@@ -19,6 +19,7 @@ const reasons: readonly (readonly [RegExp, ...string[]])[] = [
   [/anti-affinity/, `affinity.podAntiAffinity.${required}`],
   [/pod affinity/, `affinity.podAffinity.${required}`],
   [/topology spread/, 'topologySpreadConstraints'],
+  [/volume('s)? node affinity/i, 'nodeSelector', nodeAffinity],
   [/volume|PersistentVolume/i, 'volumes.persistentVolumeClaim.claimName'],
   [/resourceclaim/i, 'resourceClaims'],
   [/node affinity|selector/, 'nodeSelector', nodeAffinity],

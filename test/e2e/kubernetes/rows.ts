@@ -1,3 +1,4 @@
+import type { ConditionId } from '../../../engines/kubernetes/diagnosis/condition-types.ts';
 import type { ActionName } from '../../../model/actions.ts';
 import type { CauseKind } from '../../../model/incident.ts';
 import { type App, app, autoscaler, claim, example, job, quota, type Space, serves, sh } from './cluster.ts';
@@ -14,7 +15,7 @@ interface Helped {
 /** A fault that looks like one of those, and in which its remedy would be wrong. */
 interface LeftAlone {
   readonly fault: Helped['fault'];
-  readonly cause: CauseKind;
+  readonly cause: CauseKind | ConditionId;
   /** What people are told when they are called. */
   readonly told: RegExp;
   readonly nightly?: true;
@@ -129,7 +130,7 @@ export const leftAlone: Readonly<Record<string, LeftAlone>> = {
       await space.kubectl("wait quota/small --timeout=120s --for=jsonpath='{.status.used.pods}'");
       await release({ runs: `true; ${serves}`, ...impatient })(space);
     },
-    cause: 'cannot-start',
+    cause: 'quota-exceeded',
     told: /exceeded quota/,
     nightly: true,
   },

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { kept } from '../../../engines/kubernetes/diagnosis/kept.ts';
 import { excerptOf, isPersistent } from '../../../engines/kubernetes/diagnosis/log-lines.ts';
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition, ObjectRef } from '../../../model/condition.ts';
 import { conditionLines } from '../../../model/condition-lines.ts';
 import { inventoryOf, named } from './objects.ts';
 import { conditionsIn, recording } from './recorded.ts';
@@ -141,6 +141,18 @@ describe('the recorded fault cases of the end-to-end suite', () => {
   const names = globSync('*/case.json', { cwd: folder })
     .map(dirname)
     .filter((name) => name !== 'custom-resource-failing');
+
+  test('a volume in another zone is blamed on the node selector, not on the name of the PVC', () => {
+    expect(about('warehouse-db', found)?.field?.path).toBe('spec.template.spec.nodeSelector');
+  });
+
+  test('a Service that was seen being deleted is to be recreated; otherwise the address is to be corrected', () => {
+    const fields = [{ path: 'metadata.name', before: '"shipping-rates"', after: null }];
+    const changesOf = (object: ObjectRef) =>
+      object.name === 'shipping-rates' ? [{ id: 'C-1', object, atMs: 0, by: null, fields, revertible: false }] : [];
+    expect(textOf(about('basket', found))).toContain('Fix: Correct');
+    expect(textOf(about('basket', conditionsIn(recording('fault-cases'), { changesOf })))).toContain('Fix: Recreate');
+  });
 
   test.each(names)('%s', (name) => {
     const { control, mustName } = JSON.parse(readFileSync(join(folder, name, 'case.json'), 'utf8'));

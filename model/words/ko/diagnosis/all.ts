@@ -113,6 +113,7 @@ export const diagnosis = {
   '{0} may not {1} {2} at the cluster scope, which needs a ClusterRoleBinding':
     '{0}에 클러스터 범위의 {2}에 대한 {1} 권한이 없습니다. ClusterRoleBinding이 필요합니다',
   'No RoleBinding names this service account': '이 서비스 어카운트를 지정한 RoleBinding이 없습니다',
+  'Recreate {0}, which was deleted': '삭제된 {0}을(를) 다시 만드세요',
   'If it should have this permission, create the role and bind it to {0}':
     '이 권한이 필요하다면 롤을 만들어 {0}에 바인딩하세요',
   'port {0}': '포트 {0}',
