@@ -101,7 +101,7 @@ try {
   });
   for (let pods = podsPer.namespace; pods < 10_000; pods += podsPer.namespace) await addNamespace();
   const tenThousand = await measure(first);
-  console.table({ alone, thousand, tenThousand });
+  console.table(isLargestOnly ? { tenThousand } : { alone, thousand, tenThousand });
   process.exitCode = (thousand?.peakMB ?? 0) <= 268 && tenThousand.peakMB <= 450 && tenThousand.cores <= 0.1 ? 0 : 1;
 } finally {
   await sh(`${example}/down`);
