@@ -5,6 +5,7 @@ import { isNightly } from './test/e2e/fixture/nightly.ts';
 /*
  * `npm test` runs `unit*` and `contract`. Suites that need real servers ask `test/servers/availability.ts` what this
  * machine has: they skip with a printed reason where one is missing, and fail instead where HOMEOSTAT_CI=1.
+ * `npm run test:simulation` runs the simulator's tests and whole scenarios, which take minutes of CPU.
  * `npm run test:e2e` injects faults into a real Docker cluster, one file at a time.
  */
 /** Real servers on a busy machine may be late once; what fails again after they have settled is broken. Tests that needed it say so. */
@@ -14,7 +15,8 @@ const sequential = { fileParallelism: false, hookTimeout: 180_000, retry: { coun
 const parallel = { maxWorkers: availableParallelism(), testTimeout: 180_000 };
 
 /** The core keeps no state in modules, so these files share a process: it is imported and optimized once. No `vi.mock` here. */
-const core = ['test/{agent,campaign,scenario,sim}/**/*.test.ts'];
+const core = ['test/agent/**/*.test.ts'];
+const simulation = ['test/{campaign,scenario,sim}/**/*.test.ts'];
 
 // Tests, and the programs that they start, speak English whatever the developer's shell does.
 for (const name of ['HOMEOSTAT_LANG', 'LC_ALL', 'LC_MESSAGES']) delete process.env[name];
@@ -24,11 +26,12 @@ export default defineConfig({
   test: {
     projects: [
       { test: { name: 'unit-core', include: core, isolate: false, ...parallel } },
+      { test: { name: 'simulation', include: simulation, isolate: false, ...parallel } },
       {
         test: {
           name: 'unit',
           include: ['test/**/*.test.{ts,tsx}'],
-          exclude: ['test/contract/**', 'test/e2e/**', 'test/bugs/**', ...core],
+          exclude: ['test/contract/**', 'test/e2e/**', 'test/bugs/**', ...core, ...simulation],
           ...parallel,
         },
       },

@@ -243,7 +243,7 @@ test('a follow-up carries what was said and asks for its own language; the model
   const [one, reader] = [investigator(), anybody('viewer')];
   await one.ask({ ...why, reader });
   await one.ask(question('언제부터요?', { reader }));
-  expect(JSON.stringify(server.requests[3])).toMatch(/Korean.*why is worker-3 ill.*grew from 188 MiB.*운영자만/);
+  expect(JSON.stringify(server.requests[3])).toMatch(/Korean.*why is worker-3 ill.*grew from 188 MiB.*operator 역할/);
   expect(JSON.stringify(server.requests)).not.toContain('processed batch');
 });
 
