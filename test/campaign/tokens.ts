@@ -22,11 +22,12 @@ const options = {
   sureConfidence,
   tokensPerIncident: 1e9,
   tokensPerDay: 1e9,
+  draft: 'auto',
 } as const;
 let [all, asked] = [0, 0];
 for (const name of names.filter((_, index) => index % Math.ceil(names.length / count) === 0)) {
   const run = runOf(builtInScenario(name.replace('.yaml', '')), seed, { adviser: { model, options } });
-  const { incidents, decisions } = run.face.knowledge();
+  const { incidents, decisions, drafts } = run.face.knowledge();
   const drafted = new Set<string>();
   while (!run.isOver()) {
     run.advanceTo(run.nowMs() + 10_000);
@@ -37,7 +38,7 @@ for (const name of names.filter((_, index) => index % Math.ceil(names.length / c
     `${name}: ${incidents.size} incidents, ${drafted.size} investigated, ${advised.size} with a choice of plans`,
   );
   all += incidents.size;
-  asked += drafted.union(advised).size;
+  asked += drafted.union(advised).union(new Set(drafts.keys())).size;
 }
 console.log(`${all - asked} of ${all} incidents need no token`);
 process.exitCode = all - asked >= freeRatioMin * all ? 0 : 1;
