@@ -21,16 +21,18 @@ export function byNearness(word: string, known: readonly string[]): string[] {
   return known.toSorted((a, b) => distances.get(a)! - distances.get(b)!);
 }
 
-/** Levenshtein distance by the two-row dynamic programme of Wagner and Fischer (1974). */
+/** Edit distance after Wagner and Fischer (1974), in which two swapped neighbours count as one slip. */
 function editDistance(a: string, b: string): number {
+  let before: number[] = [];
   let row = Array.from({ length: b.length + 1 }, (_, index) => index);
   for (let i = 1; i <= a.length; i++) {
     const next = [i];
     for (let j = 1; j <= b.length; j++) {
       const replaced = row[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min(replaced, row[j]! + 1, next[j - 1]! + 1));
+      const isSwap = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
+      next.push(Math.min(replaced, row[j]! + 1, next[j - 1]! + 1, isSwap ? before[j - 2]! + 1 : replaced));
     }
-    row = next;
+    [before, row] = [row, next];
   }
   return row[b.length]!;
 }
