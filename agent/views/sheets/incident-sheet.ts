@@ -20,7 +20,7 @@ import { deedsOfPeople } from '../people-did.ts';
 import { doneText } from '../plain-words.ts';
 import { lastingAdvice } from './advice.ts';
 import type { Annex, Chart } from './annex.ts';
-import { dayText, partsOf, type Sheet, sheetPage } from './sheet.ts';
+import { dayText, partHtml, partsOf, type Sheet, sheetPage } from './sheet.ts';
 
 export interface IncidentTelling extends Annex {
   readonly knowledge: Knowledge;
@@ -114,9 +114,11 @@ export function incidentPage(telling: IncidentTelling): string {
   const story = storyOf(knowledge, view);
   const entries = view.timeline.map(({ atMs, text }) => `${clockTime(atMs)}  ${text}`);
   const sheet = incidentSheet(telling);
+  const explanation = sheet.parts.filter(({ heading }) => heading === t`Explanation`);
   return sheetPage(
-    { ...sheet, parts: sheet.parts.filter(({ heading }) => heading !== draftHeading()) },
+    { ...sheet, parts: sheet.parts.filter((part) => part.heading !== draftHeading() && !explanation.includes(part)) },
     [
+      ...explanation.map(partHtml),
       chart === null ? html`<h2>${t`How it came about`}</h2>` : chartFigure(chart, story),
       momentList(story),
       ...(draft === null ? [] : [draftSection(draft)]),

@@ -36,12 +36,15 @@ export function dayText(atMs: number): string {
   return new Date(atMs).toLocaleString(regionalLocale(), { ...dayAndTime, timeZone: timeZone() });
 }
 
-/** @param first stands between the figures and the lists, `last` after them */
-export function sheetPage({ parts, ...head }: Sheet, first: readonly Html[] = [], last: readonly Html[] = []): string {
+export function partHtml({ heading, rows }: Part): Html {
   const item = ({ lead, text, evidence, command }: Row) =>
     html`<li><p>${lead ? html`<b>${lead}</b> ` : null}${text} ${evidence ? html`<small>${evidence.join(', ')}</small>` : null}</p>${command ? html`<code>${command}</code>` : null}</li>`;
-  const lists = parts.map(({ heading, rows }) => html`<h2>${heading}</h2><ol class="next">${rows.map(item)}</ol>`);
-  return pageText({ ...head, body: [...first, ...lists, ...last] });
+  return html`<h2>${heading}</h2><ol class="next">${rows.map(item)}</ol>`;
+}
+
+/** @param first stands between the figures and the lists, `last` after them */
+export function sheetPage({ parts, ...head }: Sheet, first: readonly Html[] = [], last: readonly Html[] = []): string {
+  return pageText({ ...head, body: [...first, ...parts.map(partHtml), ...last] });
 }
 
 /** Plain words stay prose. Any other could become markup or a link, and in a code span it becomes nothing. */
