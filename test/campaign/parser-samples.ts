@@ -145,7 +145,22 @@ export const reply = {
   explanation: 'The worker hangs; see https://example.org for more.',
 };
 export const asked: AskedQuestion<string> = {
-  question: {} as AskedQuestion['question'],
+  question: {
+    severity: 3,
+    causes: [],
+    evidence: [],
+    plans: [
+      {
+        id: 'P1',
+        playbook: 'restart-hung-instance',
+        actions: ['instance.restart'],
+        target: 'N1',
+        risk: 'low',
+        healthyInstancesTaken: 0,
+        capacityRatio: 0,
+      },
+    ],
+  },
   plans: new Map([['P1', 'restart']]),
   causeIds: ['C1', 'C2'],
   evidenceIds: ['E1'],
