@@ -159,6 +159,19 @@ export function memoryCause(subject: Subject): Cause {
   };
 }
 
+/** The runtime reports `Error` instead of `OOMKilled` where a child process was killed, or it missed the kernel's event. */
+export function withMemoryHint(subject: Subject, crash: Cause): Cause {
+  const { field, fix } = memoryCause(subject);
+  if (fix === undefined) return crash;
+  const hint = templated(
+    phrase(
+      'Exit code 137 is SIGKILL, and no failing probe explains it: it has probably reached its memory limit of {0}',
+    ),
+    String(subject.container?.resources?.limits?.memory),
+  );
+  return { ...crash, field, fix, evidence: [hint, ...crash.evidence] };
+}
+
 export function crashCause(subject: Subject, status: ContainerStatus, events: readonly EngineEvent[]): Cause {
   const exit = lastExitOf(status);
   const code = exit?.exitCode ?? 0;

@@ -3,7 +3,16 @@ import { phrase } from '../../../model/words/language.ts';
 import { type ContainerStatus, conditionOf, type EngineEvent, type Node, type Pod, refOf } from '../objects.ts';
 import { failingContainer, isCrashing, lastExitOf, statusesOf } from './availability.ts';
 import { type Cause, confidence, describeFix, eventLines, message, named } from './cause.ts';
-import { crashCause, imageCause, lastWords, logLine, memoryCause, readingOf, startCause } from './containers.ts';
+import {
+  crashCause,
+  imageCause,
+  lastWords,
+  logLine,
+  memoryCause,
+  readingOf,
+  startCause,
+  withMemoryHint,
+} from './containers.ts';
 import { causeBehind } from './dependencies.ts';
 import { type Graph, lastSeenAtMs } from './graph.ts';
 import { probeCause, probeFailure } from './probes.ts';
@@ -157,7 +166,9 @@ function exitCause(subject: Subject, status: ContainerStatus, events: readonly E
     // The kubelet sends at most one event of a pod every 5 min once it has sent 25.
     return failure !== undefined && lastSeenAtMs(failure) > Date.parse(exit.startedAt ?? '') - 15 * 60_000;
   });
-  return wasKilled && killer ? probeCause(subject, killer, events) : crashCause(subject, status, events);
+  if (wasKilled && killer) return probeCause(subject, killer, events);
+  const crash = crashCause(subject, status, events);
+  return exit.exitCode === 137 ? withMemoryHint(subject, crash) : crash;
 }
 
 function runningCause(subject: Subject, events: readonly EngineEvent[]): Cause {

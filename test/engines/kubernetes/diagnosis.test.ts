@@ -62,6 +62,13 @@ describe('the diagnosis of a recorded cluster', () => {
     expect([about('seatmap', quiet), about('baseline-b', quiet)]).toEqual([undefined, undefined]);
   });
 
+  test('names the memory limit where the runtime reports a SIGKILL without OOMKilled', () => {
+    const objects = JSON.parse(JSON.stringify(recorded.objects).replaceAll('"OOMKilled"', '"Error"'));
+    const found = about('indexer', conditionsIn({ ...recorded, objects }));
+    expect(found?.type).toBe('container-crashing');
+    expect(textOf(found)).toMatch(/limits\.memory = 37Mi.*probably reached its memory limit.*"memory":"74Mi"/s);
+  });
+
   test('only suspects what rests on log text', () => {
     expect(conditions.filter(({ suspected }) => suspected).map(({ type }) => type)).toEqual(['rbac-denied']);
   });

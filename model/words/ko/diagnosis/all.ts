@@ -65,6 +65,8 @@ export const diagnosis = {
   '{0} has no memory limit and is killed when its node runs out of memory':
     '{0}에 메모리 한도가 없어 노드 메모리가 부족할 때 종료됩니다',
   '{0} is killed at its memory limit of {1}': '{0}이(가) 메모리 한도 {1}에서 종료됩니다',
+  'Exit code 137 is SIGKILL, and no failing probe explains it: it has probably reached its memory limit of {0}':
+    '종료 코드 137은 SIGKILL이며 실패한 프로브가 없습니다. 메모리 한도 {0}에 도달했을 가능성이 높습니다',
   'Raise the memory limit, for example to {0}, or reduce what the program uses':
     '메모리 한도를 늘리거나(예: {0}) 프로그램의 사용량을 줄이세요',
   '{0} exits with code 0 and is restarted, because restartPolicy is Always':
