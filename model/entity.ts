@@ -40,3 +40,7 @@ export type ActionId = `D-${number}.${number}`;
 export function entityKey(entity: EntityRef): EntityKey {
   return `${entity.kind}/${entity.id}`;
 }
+
+export function isSameEntity(a: EntityRef, b: EntityRef): boolean {
+  return a.kind === b.kind && a.id === b.id;
+}

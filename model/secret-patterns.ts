@@ -6,7 +6,7 @@ export interface Pattern {
 
 const tokenPrefixes = 'gh[pousr]_|github_pat_|glpat-|xox[abeoprs]-|xapp-|sk-|[sr]k_live_|npm_|hvs\\.';
 
-const privateKey: Pattern = {
+export const privateKey: Pattern = {
   label: 'key',
   find: /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g,
 };

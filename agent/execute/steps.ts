@@ -1,6 +1,6 @@
 import type { Action, ActionState } from '../../model/action.ts';
 import { type ActionName, halfOf } from '../../model/actions.ts';
-import { type ActionId, type EntityRef, entityKey } from '../../model/entity.ts';
+import { type ActionId, isSameEntity } from '../../model/entity.ts';
 import { isPreparation } from '../../model/plan.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
@@ -73,7 +73,7 @@ function unmetCheck({ execution, context }: Turn): Statement | null {
 function isNoLongerNeeded({ execution, context }: Turn): boolean {
   const { plan, purpose, stepIndex, actionsSent } = execution;
   const { target } = stepOf(execution).action;
-  const isTouched = plan.steps.slice(0, stepIndex).some(({ action }) => isSame(action.target, target));
+  const isTouched = plan.steps.slice(0, stepIndex).some(({ action }) => isSameEntity(action.target, target));
   if (purpose !== 'apply' || actionsSent === 0 || isTouched || isPreparation(stepOf(execution))) return false;
   return plan.checks.some((check) => context.evaluate(check, target).value === false);
 }
@@ -140,13 +140,11 @@ function act(turn: Turn, epoch: number): void {
 function isStartedWithNext({ plan, purpose, stepIndex }: Execution): boolean {
   const next = plan.steps[stepIndex + 1];
   if (purpose !== 'apply' || next === undefined || plan.blastRadius.healthyInstances.length > 0) return false;
-  const isSent = plan.steps.slice(0, stepIndex + 1).some(({ action }) => isSame(action.target, next.action.target));
+  const isSent = plan.steps
+    .slice(0, stepIndex + 1)
+    .some(({ action }) => isSameEntity(action.target, next.action.target));
   if (isSent || plan.proposal !== undefined || isPreparation(plan.steps[stepIndex]!)) return false;
   return [plan.steps[stepIndex]!, next].every(({ action, undo }) => startsOne.has(action.name) && undo === null);
-}
-
-function isSame(a: EntityRef, b: EntityRef): boolean {
-  return entityKey(a) === entityKey(b);
 }
 
 const startsOne: ReadonlySet<ActionName> = new Set([

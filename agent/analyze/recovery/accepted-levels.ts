@@ -1,4 +1,5 @@
 import type { AcceptedLevel } from '../../../model/accepted-level.ts';
+import { isSameEntity } from '../../../model/entity.ts';
 import { type ControlRecord, controlRecord } from '../../../model/record.ts';
 import { leadSignal, type Signal } from '../../../model/signal.ts';
 import { stated } from '../../../model/statement.ts';
@@ -6,7 +7,7 @@ import type { RecoveryFacts } from '../../knowledge/recovery-facts.ts';
 import { readWindow } from '../../monitor/series-window.ts';
 import type { Case } from '../incidents/book.ts';
 import { raisedSignals } from '../signals/lifecycle.ts';
-import { type AllMeasures, isSame, measuresFor, readingOf, replicasOf, sceneFor } from './measures.ts';
+import { type AllMeasures, measuresFor, readingOf, replicasOf, sceneFor } from './measures.ts';
 import { recoveryOf } from './recovery.ts';
 import { signOf } from './telemetry.ts';
 
@@ -52,7 +53,7 @@ function extentOf(all: AllMeasures, signal: Signal): number | null {
     const { ready, desired } = replicasOf(scene.topology, entity.id);
     return desired - ready;
   }
-  const complaint = scene.inventory.complaints?.find((one) => one.kind === kind && isSame(one.entity, entity));
+  const complaint = scene.inventory.complaints?.find((one) => one.kind === kind && isSameEntity(one.entity, entity));
   if (complaint?.kind !== 'consumer-stalled') return null;
   // The partitions of a group without members all stall in the end.
   return complaint.hasMembers ? complaint.stalled : complaint.partitions;
@@ -64,7 +65,7 @@ export function coveredSignals(all: AllMeasures, { accepted }: RecoveryFacts): (
   const covers = ({ signal: known, ceiling }: AcceptedLevel, signal: Signal): boolean => {
     // The lag of a stalled group grows without end, and that is what was accepted.
     const isItsLag =
-      known.kind === 'consumer-stalled' && signal.numbers !== undefined && isSame(known.entity, signal.entity);
+      known.kind === 'consumer-stalled' && signal.numbers !== undefined && isSameEntity(known.entity, signal.entity);
     if (isItsLag) return true;
     if (known.id !== signal.id) return false;
     if (ceiling === null) return leadSignal([known, { ...signal, sinceMs: known.sinceMs }]) === known;
@@ -88,7 +89,7 @@ function isOver(all: AllMeasures, { signal, workloadIds }: AcceptedLevel): boole
   if (recovery === 'recovered' && signal.kind === 'consumer-stalled') {
     // Signals of its lag clear a little later than the stall.
     const raised = raisedSignals(measuresFor(all, signal)[0].tracks);
-    return !raised.some(({ entity, severity }) => severity !== 'info' && isSame(entity, signal.entity));
+    return !raised.some(({ entity, severity }) => severity !== 'info' && isSameEntity(entity, signal.entity));
   }
   if (recovery !== 'recovered' || signal.kind !== 'backlog-growing') return typeof recovery === 'string';
   // While it is accepted a backlog is measured against its ceiling, so it is over only well below what raised it.

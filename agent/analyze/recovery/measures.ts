@@ -1,4 +1,3 @@
-import type { EntityRef } from '../../../model/entity.ts';
 import { isReady } from '../../../model/inventory.ts';
 import { type Hearsay, hearsay } from '../../../model/observation.ts';
 import type { Signal } from '../../../model/signal.ts';
@@ -70,8 +69,4 @@ export function isFresh({ monitor: { series }, nowMs }: Scene, id: SeriesId): bo
 export function replicasOf({ workloads, instancesOfWorkload }: Topology, id: string) {
   const ready = (instancesOfWorkload.get(id) ?? []).filter(isReady).length;
   return { workload: id, ready, desired: workloads.get(id)?.desired ?? 0 };
-}
-
-export function isSame(a: EntityRef, b: EntityRef): boolean {
-  return a.kind === b.kind && a.id === b.id;
 }

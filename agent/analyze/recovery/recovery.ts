@@ -1,4 +1,4 @@
-import type { EntityRef } from '../../../model/entity.ts';
+import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { type InventoryPart, isReady } from '../../../model/inventory.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
@@ -8,7 +8,7 @@ import { isSilent } from '../../monitor/monitor.ts';
 import { tellsOf } from '../../monitor/owners.ts';
 import { collapseInstancesMin } from '../live/data-quality.ts';
 import type { Scene } from '../signals/finding.ts';
-import { type AllMeasures, isSame, measuresFor, type Recovery, replicasOf, sceneFor } from './measures.ts';
+import { type AllMeasures, measuresFor, type Recovery, replicasOf, sceneFor } from './measures.ts';
 import { telemetryRecovery } from './telemetry.ts';
 
 /** Detectors and engines that judge by history need this long after a start to find a fault again, ms. */
@@ -38,7 +38,7 @@ export function recoveryOf(all: AllMeasures, signal: Signal, workloadIds: readon
   // Some findings must last for minutes before they are raised again.
   const isFound = measuresFor(all, signal)[0].tracks.has(signal.id);
   const isReported = scene.inventory.complaints?.some(
-    (one) => one.kind === signal.kind && isSame(one.entity, signal.entity),
+    (one) => one.kind === signal.kind && isSameEntity(one.entity, signal.entity),
   );
   if (isFound || isReported || isStillReported(scene, signal))
     return stated('awaits-condition', { entity: signal.entity.id, kind: signal.kind });
@@ -67,7 +67,7 @@ function isStillReported({ monitor }: Scene, { condition }: Signal): boolean {
 function mentions(part: InventoryPart, entity: EntityRef): boolean {
   return (
     tellsOf(part, entity) ||
-    [...(part.identities ?? []), ...(part.complaints ?? [])].some((one) => isSame(one.entity, entity))
+    [...(part.identities ?? []), ...(part.complaints ?? [])].some((one) => isSameEntity(one.entity, entity))
   );
 }
 

@@ -1,3 +1,4 @@
+import { isSameEntity } from '../../../model/entity.ts';
 import { wellKnown } from '../../../model/metrics.ts';
 import type { Signal } from '../../../model/signal.ts';
 import type { Slo } from '../../../model/slo.ts';
@@ -9,7 +10,7 @@ import { depthToRecover } from '../live/backlog.ts';
 import { limitOf } from '../live/limits.ts';
 import { ordersModel } from '../live/log-lines.ts';
 import type { Scene } from '../signals/finding.ts';
-import { type AllMeasures, isFresh, isSame, measuresFor, type Reading, type Recovery, readingOf } from './measures.ts';
+import { type AllMeasures, isFresh, measuresFor, type Reading, type Recovery, readingOf } from './measures.ts';
 
 /** Growth also ends at the limit: a full disk has no trend. */
 const fullRatio = 0.98;
@@ -45,7 +46,7 @@ export function telemetryRecovery(all: AllMeasures, scene: Scene, signal: Signal
 }
 
 function sloOf({ slos }: Scene, { entity, metric }: Signal): Slo | undefined {
-  return slos.find((slo) => slo.metric === metric && isSame(slo.entity, entity));
+  return slos.find((slo) => slo.metric === metric && isSameEntity(slo.entity, entity));
 }
 
 /** 1 where a larger value is worse, else -1. */
@@ -82,7 +83,9 @@ function ordersRecovery(all: AllMeasures, signal: Signal): Recovery {
       // Without a baseline, as after a restart of the agent, the detector cannot judge them.
       const lines =
         stream.ordersBefore.overMs > 0 ? [] : stream.slices.flatMap(({ byEntity }) => [...byEntity.values()]);
-      return lines.some((one) => one.orders > 0 && (isSame(one.entity, entity) || isSame(stream.entity, entity)));
+      return lines.some(
+        (one) => one.orders > 0 && (isSameEntity(one.entity, entity) || isSameEntity(stream.entity, entity)),
+      );
     });
   return goesOn ? stated('awaits-condition', { entity: entity.id, kind }) : 'recovered';
 }

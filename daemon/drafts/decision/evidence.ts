@@ -1,7 +1,7 @@
 import type { DecisionView } from '../../../agent/views/decision.ts';
 import type { IncidentView } from '../../../agent/views/incident.ts';
 import type { InventoryView } from '../../../agent/views/inventory.ts';
-import { type EntityKind, type EntityRef, entityKey } from '../../../model/entity.ts';
+import type { EntityKind, EntityRef } from '../../../model/entity.ts';
 import { wellKnown } from '../../../model/metrics.ts';
 import { type SignalKind, signalTraits } from '../../../model/signal.ts';
 
@@ -17,8 +17,6 @@ export interface PastSignal {
   readonly entity: EntityRef;
   readonly metric?: string;
 }
-
-export const isSame = (a: EntityRef, b: EntityRef): boolean => entityKey(a) === entityKey(b);
 
 /** The signals of the incident, read from their ids: `KIND:ENTITY[:METRIC]`. */
 export function signalsOf({ incident }: Evidence): PastSignal[] {

@@ -1,9 +1,9 @@
 import type { Selector } from '../../../agent/plan/playbook-schema.ts';
 import { type ActionSpec, actionCatalogue } from '../../../model/actions.ts';
-import type { EntityRef } from '../../../model/entity.ts';
+import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
 import { signalTraits } from '../../../model/signal.ts';
 import type { DraftStep, Formula, Targets } from '../playbook-text.ts';
-import { type Evidence, isSame, nodeOf, relatedTo, signalsOf, workloadOf } from './evidence.ts';
+import { type Evidence, nodeOf, relatedTo, signalsOf, workloadOf } from './evidence.ts';
 
 /** One step of the playbook, with the actions of the decision that it must plan again. */
 export interface GeneralStep extends Omit<DraftStep, 'comments'> {
@@ -22,13 +22,13 @@ export function generalSteps(anchor: EntityRef, evidence: Evidence): GeneralStep
     const isPeer =
       last?.action.name === step.action.name &&
       placeOf(last) === placeOf(step) &&
-      !isSame(last.action.target, step.action.target);
+      !isSameEntity(last.action.target, step.action.target);
     if (isPeer) runs.at(-1)!.push(step);
     else runs.push([step]);
   }
   const steps = runs.map((run) => {
     // Peers with the same fault each get a plan of their own.
-    const own = run.filter(({ action }) => isSame(action.target, anchor));
+    const own = run.filter(({ action }) => isSameEntity(action.target, anchor));
     const actions = (own.length > 0 ? own : run).map(({ action }) => action);
     const targets = targetsOf(
       actions.map(({ target }) => target),
@@ -54,7 +54,7 @@ function targetsOf(all: readonly EntityRef[], anchor: EntityRef, evidence: Evide
   const found = (from: Selector, holds: boolean): Targets | null => (holds ? { from } : null);
   const named: Targets = { from: 'named', name: target.id };
   if (target.kind === 'cluster') return { from: 'cluster' };
-  if (isSame(target, anchor)) return { from: 'cause' };
+  if (isSameEntity(target, anchor)) return { from: 'cause' };
   switch (target.kind) {
     case 'workload': {
       const producers = anchor.kind === 'queue' ? relatedTo(anchor.id, 'produces-to', evidence) : [];
@@ -95,7 +95,7 @@ function instancesOf(all: readonly EntityRef[], anchor: EntityRef, evidence: Evi
   const { instances, healthyInstances } = evidence.decision.plan.blastRadius;
   const workload = workloadOf(all[0]!, evidence);
   const isFailing = (one: EntityRef) =>
-    down.some(({ entity }) => isSame(entity, one)) ||
+    down.some(({ entity }) => isSameEntity(entity, one)) ||
     (instances.includes(one.id) && !healthyInstances.includes(one.id));
   const isWithin = ({ id }: EntityRef) =>
     anchor.kind === 'node' || anchor.kind === 'zone'

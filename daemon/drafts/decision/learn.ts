@@ -2,13 +2,13 @@ import { parsePlaybook } from '../../../agent/plan/playbook.ts';
 import { runPlaybookTests } from '../../../agent/plan/playbook-tests.ts';
 import type { DecisionView } from '../../../agent/views/decision.ts';
 import type { IncidentView } from '../../../agent/views/incident.ts';
-import { type EntityRef, entityKey } from '../../../model/entity.ts';
+import { type EntityRef, entityKey, isSameEntity } from '../../../model/entity.ts';
 import { type CauseKind, causeTraits, surelyRatio } from '../../../model/incident.ts';
 import { mayTriggerAction, signalTraits } from '../../../model/signal.ts';
 import { actionName } from '../../../model/text.ts';
 import { t, term } from '../../../model/words/language.ts';
 import { type Draft, playbookText } from '../playbook-text.ts';
-import { type Evidence, isSame, type PastSignal, signalsOf, workloadOf } from './evidence.ts';
+import { type Evidence, type PastSignal, signalsOf, workloadOf } from './evidence.ts';
 import { fixtureOf } from './fixture.ts';
 import { type GeneralStep, generalSteps } from './generalize.ts';
 
@@ -93,17 +93,17 @@ function anchorsOf(evidence: Evidence): Anchor[] {
   const diagnosed = {
     entity: cause.entity,
     cause: cause.kind,
-    signals: all.filter(({ entity }) => isSame(entity, cause.entity)).slice(0, 5),
+    signals: all.filter(({ entity }) => isSameEntity(entity, cause.entity)).slice(0, 5),
   };
   const isWeak = ({ kind }: PastSignal) =>
     signalTraits[kind].from === 'level' || signalTraits[kind].alone !== undefined;
   // The incident lists every signal that it ever had; these were raised when the plan was made, and ended with it.
   const wasCleared = ({ kind, entity }: PastSignal) =>
-    proposal?.clears.some((one) => one.kind === kind && isSame(one.entity, entity));
+    proposal?.clears.some((one) => one.kind === kind && isSameEntity(one.entity, entity));
   const rank = (signal: PastSignal) =>
     Number(!wasCleared(signal)) / 2 +
     4 * Number(signalTraits[signal.kind].alone === 'hint') +
-    2 * Number(!steps.some(({ action }) => isSame(action.target, signal.entity))) +
+    2 * Number(!steps.some(({ action }) => isSameEntity(action.target, signal.entity))) +
     Number(isWeak(signal));
   const burn = all.filter(({ kind }) => kind === 'slo-burn').slice(0, 1);
   const signalled = all

@@ -1,4 +1,5 @@
 import { redactText } from '../../../agent/knowledge/redact.ts';
+import { privateKey } from '../../../model/secret-patterns.ts';
 
 /** Forms that commands and prose have, and logs do not. */
 const forms = [
@@ -20,6 +21,5 @@ export function withoutSecrets(text: string, lengthMax: number): string {
 
 /** A private key spans lines, which are judged one by one. */
 export function withoutPrivateKeys(text: string): string {
-  const key = /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g;
-  return text.replace(key, (found) => `[key]${found.replace(/[^\r\n]/g, '')}`);
+  return text.replace(privateKey.find, (found) => `[key]${found.replace(/[^\r\n]/g, '')}`);
 }
