@@ -21,6 +21,8 @@ const simulation = ['test/{campaign,scenario,sim}/**/*.test.ts'];
 // Tests, and the programs that they start, speak English whatever the developer's shell does.
 for (const name of ['HOMEOSTAT_LANG', 'LC_ALL', 'LC_MESSAGES']) delete process.env[name];
 process.env.LANG = 'C.UTF-8';
+// No test may ask a cloud's instance metadata service for credentials.
+process.env.AWS_EC2_METADATA_DISABLED = 'true';
 
 export default defineConfig({
   test: {

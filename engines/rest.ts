@@ -15,6 +15,8 @@ export interface RestOptions {
 
 const bytesMax = 64 * 2 ** 20;
 
+export const callBudgetUsedUp = (): string => t`the API call budget is used up; raise ownLimits.callsPerMinute`;
+
 /** One server of an engine. Whatever it answers is checked before it is believed. */
 export class Rest {
   readonly url: string;
@@ -35,8 +37,7 @@ export class Rest {
   }
 
   async text(path: string, signal: AbortSignal): Promise<string> {
-    if (!this.#options.calls.take(1))
-      throw new Error('the own limit of calls is reached; raise ownLimits.callsPerMinute');
+    if (!this.#options.calls.take(1)) throw new Error(callBudgetUsedUp());
     return this.#ask(path, signal, {}, 'application/json');
   }
 

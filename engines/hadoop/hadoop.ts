@@ -5,9 +5,9 @@ import { type Say, t } from '../../model/words/language.ts';
 import { keptSection, withListAs } from '../kept-section.ts';
 import type { Look } from '../polled.ts';
 import { Rest } from '../rest.ts';
+import { negotiating } from '../spnego.ts';
 import { Hdfs, readNameNode } from './hdfs.ts';
 import { hdfsHands } from './hdfs-hands.ts';
-import { negotiating } from './kerberos.ts';
 import type { Settings } from './settings.ts';
 import { Yarn } from './yarn.ts';
 

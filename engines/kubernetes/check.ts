@@ -1,8 +1,8 @@
 import type { Finding } from '../../agent/integration.ts';
 import { phrase, t } from '../../model/words/language.ts';
-import type { KubernetesApi } from './api.ts';
+import type { KubernetesApi } from '../kube-api.ts';
+import { type ClusterAccess, connect } from '../kube-connect.ts';
 import { collections, groupOf } from './collections.ts';
-import { type ClusterAccess, connect } from './connect.ts';
 import { type Right, rightsOverOperators, rightsToAct, rightsToSee, rightToMeasure, rightToTell } from './rights.ts';
 import type { UsageOptions } from './usage.ts';
 

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../agent/ports.ts';
 import { durationText } from '../../model/text.ts';
-import type { KubernetesApi } from './api.ts';
+import type { KubernetesApi } from '../kube-api.ts';
 import {
   type CollectionName,
   type Collections,

@@ -93,7 +93,7 @@ export const kubernetesIntegration: Integration<typeof settings> = {
       await Promise.all([
         import('./kubernetes-collector.ts'),
         import('./kubernetes-actuator.ts'),
-        import('./connect.ts'),
+        import('../kube-connect.ts'),
         import('./pull-requests.ts'),
         import('./history/reverts.ts'),
       ]);

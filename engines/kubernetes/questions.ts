@@ -1,8 +1,8 @@
 import type { Subject } from '../../agent/integration.ts';
 import { withoutSecrets } from '../../model/secret-patterns.ts';
-import type { KubernetesApi } from './api.ts';
+import type { KubernetesApi } from '../kube-api.ts';
+import { type ClusterAccess, connect } from '../kube-connect.ts';
 import { pathOf, selecting } from './collections.ts';
-import { type ClusterAccess, connect } from './connect.ts';
 import { statusesOf } from './diagnosis/availability.ts';
 import { rolloutHolds } from './diagnosis/workloads.ts';
 import { type EngineEvent, isTrue, type Pod } from './objects.ts';

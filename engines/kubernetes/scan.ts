@@ -1,7 +1,7 @@
 import type { Scan, ScanContext } from '../../agent/integration.ts';
 import { t } from '../../model/words/language.ts';
+import { type ClusterAccess, connect } from '../kube-connect.ts';
 import { Cluster } from './cluster.ts';
-import { type ClusterAccess, connect } from './connect.ts';
 import { Diagnostician } from './diagnosis/diagnostician.ts';
 import { namespacesToWatch } from './scope.ts';
 

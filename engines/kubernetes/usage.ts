@@ -1,8 +1,8 @@
 import type { EntityRef } from '../../model/entity.ts';
 import type { MetricSample } from '../../model/observation.ts';
-import { ApiError, type KubernetesApi } from './api.ts';
+import { ApiError, type KubernetesApi } from '../kube-api.ts';
+import { addressOf } from '../kube-connect.ts';
 import { pathIn, pathOf } from './collections.ts';
-import { addressOf } from './connect.ts';
 import type { Member } from './members.ts';
 import { idOf, isTrue, type KubernetesObject, type Node } from './objects.ts';
 import { limitOf } from './pods.ts';

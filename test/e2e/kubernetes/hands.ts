@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { ActionAnswer, FactsAnswer } from '../../../agent/ports.ts';
 import { systemTime } from '../../../daemon/system-clock.ts';
-import type { KubernetesApi } from '../../../engines/kubernetes/api.ts';
-import { connect } from '../../../engines/kubernetes/connect.ts';
+import type { KubernetesApi } from '../../../engines/kube-api.ts';
+import { connect } from '../../../engines/kube-connect.ts';
 import { ChangeHistory } from '../../../engines/kubernetes/history/history.ts';
 import { Reverts } from '../../../engines/kubernetes/history/reverts.ts';
 import { kubernetesActuator } from '../../../engines/kubernetes/kubernetes-actuator.ts';

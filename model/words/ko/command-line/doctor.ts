@@ -191,6 +191,8 @@ export const doctor = {
   'start it, or correct `url`': '서버를 시작하거나 `url`을 고치세요',
   "the agent's own call rate limit is reached": '자체 호출 한도에 도달했습니다',
   'raise `callsPerMinute`': '`callsPerMinute`를 높이세요',
+  'the API call budget is used up; raise ownLimits.callsPerMinute':
+    'API 호출 한도를 모두 사용했습니다. ownLimits.callsPerMinute를 높이세요',
   'its metrics endpoint returns {0}': '페이지 응답 코드 {0}',
   'correct its address in `scrape`': '`scrape`의 주소를 고치세요',
   'a simulated cluster, at the pace of the clock': '실시간으로 도는 모의 클러스터',

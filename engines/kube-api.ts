@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { Agent, type RequestOptions, request } from 'node:https';
 import type { TLSSocket } from 'node:tls';
-import { t } from '../../model/words/language.ts';
+import { t } from '../model/words/language.ts';
 
 /** What the API server answered instead of doing it: `Status` of the Kubernetes API. */
 export class ApiError extends Error {

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import type { KubeConfig } from '@kubernetes/client-node';
-import { type KubernetesApi, kubernetesApi, type Sign } from './api.ts';
+import { type KubernetesApi, kubernetesApi, type Sign } from './kube-api.ts';
 
 export interface ClusterAccess {
   /** Absolute path of a kubeconfig; absent: `KUBECONFIG`, `~/.kube/config`, or the rights of the pod that this runs in. */

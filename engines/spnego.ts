@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import type { fetchPage } from '../../collectors/prometheus/client.ts';
-import { t } from '../../model/words/language.ts';
+import type { fetchPage } from '../collectors/prometheus/client.ts';
+import { t } from '../model/words/language.ts';
 
 /** With these the Kerberos library gets its tickets from the keytab, and keeps them in no file. */
 const variablesFor = (keytab: string) => ({
