@@ -27,6 +27,8 @@ export interface Look {
   readonly samples?: readonly Omit<MetricSample, 'kind' | 'source' | 'observedAtMs'>[];
   /** For `doctor`: `version 2.3.0, 2 TaskManagers, 1 job`. */
   readonly summary: string;
+  /** For `doctor`, printed after the summary: an unsupported deployment form, a missing permission. */
+  readonly findings?: readonly Finding[];
 }
 
 export interface Order<Name extends ActionName = ActionName> extends Omit<ActionCall, 'spec'> {
@@ -154,7 +156,10 @@ export function polled<Settings>(kind: string, open: Open<Settings>) {
       openPolled(kind, await open(settings, context), context),
     check: (settings: Settings, context: CheckContext): Promise<Finding[]> =>
       withEngine(open, settings, context, (engine) => engine.look(context.signal, true)).then(
-        ({ summary }) => [{ result: 'ok', what: phrase('cluster'), says: summary, fix: null }],
+        ({ summary, findings = [] }): Finding[] => [
+          { result: 'ok', what: phrase('cluster'), says: summary, fix: null },
+          ...findings,
+        ],
         ({ message }) => [
           {
             result: 'FAIL',
