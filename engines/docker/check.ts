@@ -3,6 +3,7 @@ import type { Finding } from '../../agent/integration.ts';
 import { phrase, t } from '../../model/words/language.ts';
 import { composeServiceOf, label as ownLabels, swarmTaskLabel } from './container.ts';
 import { engineStatus, engineWords, lazyDocker } from './engine.ts';
+import { swarmFindings } from './swarm.ts';
 
 /** No container has this name, so a call on it tells who may act and changes nothing. */
 const nobody = 'homeostat-doctor-asks-who-may-act';
@@ -14,6 +15,8 @@ export async function checkDocker(socketPath: string, label: string, signal: Abo
     const { Version, ApiVersion } = await versionOf(docker, signal);
     const listed = await docker.listContainers({ all: true, filters: { label: [label] }, abortSignal: signal });
     const mayAct = await docker.getContainer(nobody).start({ abortSignal: signal }).catch(engineStatus);
+    const tasks = listed.filter(({ Labels }) => swarmTaskLabel in Labels).length;
+    const swarm = await swarmFindings(docker, label, tasks, signal);
     return [
       {
         result: 'ok',
@@ -21,9 +24,11 @@ export async function checkDocker(socketPath: string, label: string, signal: Abo
         says: t`version ${Version}, API ${ApiVersion}, at ${socketPath}`,
         fix: null,
       },
-      containersFinding(listed.length, label),
+      // A manager need not run any task itself.
+      ...(listed.length === 0 && swarm.length > 0 ? [] : [containersFinding(listed.length, label)]),
       ...undeclaredFindings(listed.filter(({ Labels }) => !(swarmTaskLabel in Labels))),
       ...lifecycleFindings(listed),
+      ...swarm,
       mayAct === 404
         ? { result: 'ok', what: phrase('rights'), says: t`may read and act`, fix: null }
         : {
@@ -64,15 +69,11 @@ function undeclaredFindings(listed: readonly Docker.ContainerInfo[]): Finding[] 
 
 function lifecycleFindings(listed: readonly Docker.ContainerInfo[]): Finding[] {
   const about = { result: 'WARN', what: phrase('containers') } as const;
-  const tasks = listed.filter(({ Labels }) => swarmTaskLabel in Labels).length;
-  const findings = listed.flatMap(({ Names, Labels: { [ownLabels.lifecycle]: value = 'service' } }): Finding[] => {
+  return listed.flatMap(({ Names, Labels: { [ownLabels.lifecycle]: value = 'service' } }): Finding[] => {
     if (value === 'service' || value === 'one-shot') return [];
     const says = t`${Names[0]?.slice(1)} has the unknown value ${value} in ${ownLabels.lifecycle}`;
     return [{ ...about, says, fix: t`set the label to service or one-shot` }];
   });
-  if (tasks === 0) return findings;
-  const says = t`${tasks} containers are Swarm tasks, which are neither watched nor restarted`;
-  return [...findings, { ...about, says, fix: t`monitor Swarm services through Prometheus` }];
 }
 
 function remedyOf(error: unknown): string {

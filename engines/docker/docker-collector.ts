@@ -2,7 +2,7 @@ import type { ContainerInspectInfo } from 'dockerode';
 import type { CallBudget, Clock, Collector, FactsAnswer, FactsRequest, Kept, Timer } from '../../agent/ports.ts';
 import { repeat } from '../../collectors/repeat.ts';
 import type { Observation } from '../../model/observation.ts';
-import { carries, cpuLimitOf, instanceIdOf } from './container.ts';
+import { carries, cpuLimitOf, instanceIdOf, swarmTaskLabel } from './container.ts';
 import { type DockerAddress, lazyDocker } from './engine.ts';
 import { followEvents } from './event-stream.ts';
 import { containerOf, type EngineEvent, toClusterEvent } from './events.ts';
@@ -155,6 +155,8 @@ async function lookOnce({ reader, stats, logs, emit, report, signal }: Watch): P
 
 /** @returns whether the event is about this cluster, so that the inventory may have changed */
 function hear({ options, reader, emit }: Watch, event: EngineEvent): boolean {
+  // A task can start and exit between two snapshots, before it is known as one to ignore.
+  if (swarmTaskLabel in (event.Actor.Attributes ?? {})) return false;
   reader.removed.hear(event);
   reader.lifecycles.hear(event);
   const known = reader.containers().find(({ Id }) => Id === containerOf(event));

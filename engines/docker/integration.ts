@@ -3,6 +3,7 @@ import type { Integration } from '../../agent/integration.ts';
 import { durationMs } from '../../config/units.ts';
 import { phrase } from '../../model/words/language.ts';
 import { dockerActions } from './actions.ts';
+import { swarmConditionTypes } from './swarm-conditions.ts';
 
 const settings = z.object({
   socketPath: z.string().min(1).default('/var/run/docker.sock').describe('socket of the Docker Engine'),
@@ -36,6 +37,7 @@ export const dockerIntegration: Integration<typeof settings> = {
   owns: ['site', 'zone', 'node', 'workload', 'instance'],
   runbookCommands: async () => (await import('./runbook-commands.ts')).translateDocker,
   actions: dockerActions,
+  conditions: swarmConditionTypes,
   questions: {
     health: {
       means: phrase('its last health check results'),

@@ -15,6 +15,7 @@ import {
 import { engineStatus } from './engine.ts';
 import type { ContainerHistory } from './history.ts';
 import { machineOf, toProfile } from './profile.ts';
+import { type SwarmRole, swarmRoleOf } from './swarm.ts';
 
 /** What `docker info` tells that matters here. */
 export interface EngineInfo {
@@ -24,6 +25,7 @@ export interface EngineInfo {
   readonly labels: Readonly<Record<string, string>>;
   /** When the engine was started; null where it does not tell. */
   readonly upSinceMs: number | null;
+  readonly swarmRole?: SwarmRole;
 }
 
 export interface EnginePicture {
@@ -39,7 +41,7 @@ export async function readPicture(docker: Docker, clusterLabel: string, signal: 
     readContainers(docker, clusterLabel, signal),
     readStart(docker),
   ]);
-  return { info: { ...toEngineInfo(info), upSinceMs }, containers };
+  return { info: { ...toEngineInfo(info), upSinceMs, swarmRole: swarmRoleOf(info) }, containers };
 }
 
 /** An engine does not say when it was started, but makes its default network anew each time; some are told to have none. */

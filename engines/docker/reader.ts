@@ -4,13 +4,14 @@ import type { Clock, Kept } from '../../agent/ports.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import type { ClusterEvent, InventoryObservation } from '../../model/observation.ts';
 import { keptSection } from '../kept-section.ts';
-import { addressOf, instanceIdOf } from './container.ts';
+import { addressOf, instanceIdOf, swarmTaskLabel } from './container.ts';
 import { engineWords, type OpenDocker } from './engine.ts';
 import { type ContainerHistory, containerHistory } from './history.ts';
 import { type Endpoint, type EnginePicture, readPicture, toEndpoint, toInventory } from './inventory.ts';
 import { Lifecycles } from './lifecycles.ts';
 import { pastEvents } from './past-events.ts';
 import { RemovedContainers } from './removed.ts';
+import { SwarmWatch } from './swarm.ts';
 import type { VersionHistory } from './versions.ts';
 import { workloadChanges } from './workload-changes.ts';
 
@@ -64,6 +65,7 @@ export function clusterReader(
     ignored: new Set(),
   };
   const { history, removed, lifecycles, addresses } = memory;
+  const swarm = new SwarmWatch(label);
   return {
     history,
     removed,
@@ -77,7 +79,9 @@ export function clusterReader(
           await Promise.race([recall(memory, client, observedAtMs, signal), aborted(signal)]);
         const seen = await Promise.race([readPicture(client, label, signal), aborted(signal)]);
         const changes = take(memory, seen, observedAtMs);
-        const part = partOf(memory, seen, observedAtMs);
+        const own = partOf(memory, seen, observedAtMs);
+        const tasks = seen.containers.filter(({ Config }) => swarmTaskLabel in Config.Labels).length;
+        const part = { ...own, ...(await swarm.see(client, seen.info.swarmRole ?? null, tasks, observedAtMs)) };
         return { ok: true, inventory: { kind: 'inventory', source: 'docker', observedAtMs, part }, changes };
       } catch (error) {
         return { ok: false, why: engineWords(error) };

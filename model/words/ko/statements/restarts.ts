@@ -1,9 +1,6 @@
 export const restarts = {
   '{0} has the unknown value {1} in {2}': '{0}의 {2}에 알 수 없는 값 {1}',
   'set the label to service or one-shot': '레이블을 service 또는 one-shot으로 설정하세요',
-  '{0} containers are Swarm tasks, which are neither watched nor restarted':
-    '컨테이너 {0}개는 Swarm 태스크이므로 감시하거나 재시작하지 않음',
-  'monitor Swarm services through Prometheus': 'Swarm 서비스는 Prometheus로 모니터링하세요',
   '* started without its state': '* 상태 없이 시작됨',
   'the target is shutting down within its grace period': '대상이 유예 시간 안에서 종료 중임',
   'the target is paused, perhaps on purpose': '대상이 일시 정지됨(의도한 것일 수 있음)',

@@ -1,0 +1,152 @@
+import { z } from 'zod';
+import type { Condition } from '../../model/condition.ts';
+import { withoutSecrets } from '../../model/secret-patterns.ts';
+import { type Statement, templated } from '../../model/statement.ts';
+import { phrase } from '../../model/words/language.ts';
+
+const labels = z.record(z.string(), z.string()).nullish();
+const iteration = z.object({ Index: z.number().default(0) }).nullish();
+
+export const serviceShape = z.object({
+  ID: z.string(),
+  Spec: z.object({
+    Name: z.string(),
+    Labels: labels,
+    TaskTemplate: z.object({ ContainerSpec: z.object({ Labels: labels }).nullish() }),
+    Mode: z.object({
+      Replicated: z.object({ Replicas: z.number().default(1) }).optional(),
+      ReplicatedJob: z
+        .object({ MaxConcurrent: z.number().default(1), TotalCompletions: z.number().optional() })
+        .optional(),
+      GlobalJob: z.object({}).optional(),
+    }),
+  }),
+  PreviousSpec: z.object({}).nullish(),
+  JobStatus: z.object({ JobIteration: iteration }).nullish(),
+  UpdateStatus: z
+    .object({ State: z.string().default(''), Message: z.string().default(''), CompletedAt: z.string().optional() })
+    .nullish(),
+});
+
+export const taskShape = z.object({
+  ServiceID: z.string(),
+  Slot: z.number().default(0),
+  NodeID: z.string().default(''),
+  CreatedAt: z.string().transform(Date.parse),
+  DesiredState: z.string(),
+  JobIteration: iteration,
+  Status: z.object({ State: z.string(), Timestamp: z.string().transform(Date.parse), Err: z.string().default('') }),
+});
+
+export type Service = z.output<typeof serviceShape>;
+export type Task = z.output<typeof taskShape>;
+
+export interface ServiceState {
+  readonly name: string;
+  readonly mode: 'replicated' | 'global' | 'replicated-job' | 'global-job';
+  readonly desired: number;
+  readonly running: number;
+  /** Tasks that exited with 0 and that Swarm does not replace. */
+  readonly completed: number;
+  readonly condition: Condition | null;
+}
+
+/** An image pull and a health check's start period fit in this. */
+const startWithinMs = 10 * 60_000;
+const loop = { failures: 3, withinMs: 10 * 60_000, overAfterMs: 60_000 } as const;
+const rollbackShownMs = 3_600_000;
+
+const hasFailed = ({ Status }: Task) => Status.State === 'failed' || Status.State === 'rejected';
+const isWanted = ({ DesiredState }: Task) => ['ready', 'running', 'complete'].includes(DesiredState);
+
+/** @param tasks the history of one slot, or of one node in a global mode; the newest first */
+function slotState(tasks: readonly Task[], nowMs: number) {
+  const [last, before] = tasks as [Task, ...Task[]];
+  const { State, Err, Timestamp } = last.Status;
+  if (last.DesiredState === 'remove') return 'retired';
+  if (State === 'complete') return 'completed';
+  if (hasFailed(last)) return 'failing';
+  if (!isWanted(last)) return 'retired';
+  const failures = tasks.filter((one) => hasFailed(one) && nowMs - one.Status.Timestamp < loop.withinMs).length;
+  if (State === 'running')
+    return failures >= loop.failures && nowMs - Timestamp < loop.overAfterMs ? 'looping' : 'running';
+  const isStuck = Err !== '' || nowMs - last.CreatedAt > startWithinMs || (before !== undefined && hasFailed(before));
+  return isStuck ? 'failing' : 'starting';
+}
+
+function modeOf({ Spec: { Mode } }: Service): ServiceState['mode'] {
+  if (Mode.Replicated) return 'replicated';
+  return Mode.ReplicatedJob ? 'replicated-job' : Mode.GlobalJob ? 'global-job' : 'global';
+}
+
+/** Swarm keeps the last tasks of each slot as history. Only the newest says how the slot is. */
+export function serviceState(service: Service, all: readonly Task[], nowMs: number): ServiceState {
+  const { Name: name, Mode } = service.Spec;
+  const mode = modeOf(service);
+  const run = service.JobStatus?.JobIteration?.Index ?? 0;
+  const tasks = all.filter((one) => (one.JobIteration?.Index ?? 0) === run).sort((a, b) => b.CreatedAt - a.CreatedAt);
+  const slots = [...Map.groupBy(tasks, (one) => (mode.startsWith('global') ? one.NodeID : one.Slot)).values()]
+    .map((own) => ({ own, state: slotState(own, nowMs) }))
+    .filter(({ state }) => state !== 'retired');
+  const count = (...states: string[]) => slots.filter(({ state }) => states.includes(state)).length;
+  const job = Mode.ReplicatedJob;
+  const desired = Mode.Replicated?.Replicas ?? job?.TotalCompletions ?? job?.MaxConcurrent ?? slots.length;
+  const counts = { name, mode, desired, running: count('running', 'looping'), completed: count('completed') };
+  const failing = slots.filter(({ state }) => state === 'failing' || state === 'looping');
+  const isShort = count('running', 'starting', 'completed') < desired && (failing.length > 0 || mode === 'replicated');
+  const errorsOf = (some: readonly Task[]) => [...new Set(some.map(({ Status }) => clean(Status.Err)))].filter(Boolean);
+  const errors = errorsOf(isShort ? failing.flatMap(({ own }) => own) : tasks).slice(0, 3);
+  const fault = updateFault(service, nowMs) ?? (isShort ? shortFault(counts, errors[0]) : null);
+  // Where nothing serves it is an outage. A crash loop runs for moments, which must not change its severity.
+  const isDown = isShort && !mode.endsWith('job') && count('running', 'completed') === 0;
+  return { ...counts, condition: fault && toCondition(counts, fault, errors, isDown ? 2 : isShort ? 3 : 4) };
+}
+
+type Counts = Omit<ServiceState, 'condition'>;
+type Fault = Pick<Condition, 'type' | 'reason' | 'summary'>;
+
+export const clean = (text: string): string =>
+  withoutSecrets(text.slice(0, 4_000))
+    .replace(/[\p{Cc}\p{Cf}\s]+/gu, ' ')
+    .slice(0, 400);
+
+function shortFault({ name, mode, desired, running, completed }: Counts, error: string | undefined): Fault {
+  const why: string | Statement = error ?? templated(phrase('Swarm reports no task error'));
+  if (mode.endsWith('job')) {
+    const summary = templated(phrase('Job {0} has completed {1} of {2} tasks: {3}'), name, completed, desired, why);
+    return { type: 'swarm-job-failed', reason: null, summary };
+  }
+  const summary = templated(phrase('Service {0} runs {1} of {2} tasks: {3}'), name, running, desired, why);
+  return { type: 'swarm-tasks-missing', reason: null, summary };
+}
+
+function updateFault({ Spec, PreviousSpec, UpdateStatus }: Service, nowMs: number): Fault | null {
+  const { State = '', Message = '', CompletedAt = '' } = UpdateStatus ?? {};
+  // A rollback that Swarm starts by itself drops the previous spec; `docker service rollback` swaps the two.
+  const wasUndone =
+    State === 'rollback_completed' && !PreviousSpec && nowMs - Date.parse(CompletedAt) < rollbackShownMs;
+  if (!wasUndone && State !== 'paused' && State !== 'rollback_paused') return null;
+  const summary = templated(phrase('The update of service {0} has failed: {1}'), Spec.Name, clean(Message));
+  return { type: 'swarm-update-failed', reason: State, summary };
+}
+
+function toCondition(counts: Counts, fault: Fault, errors: readonly string[], severity: 2 | 3 | 4): Condition {
+  const { name, mode, desired, running } = counts;
+  return {
+    ...fault,
+    key: `swarm/${name}`,
+    entity: { kind: 'resource', id: `Service/${name}` },
+    explains: [],
+    object: { kind: 'Service', namespace: null, name },
+    evidence: [
+      ...errors.map((error) => templated(phrase('Task error: {0}'), error)),
+      templated(phrase('Mode {0}, {1} of {2} tasks running'), mode, running, desired),
+    ],
+    fix: {
+      text: templated(phrase('Resolve the task error, then update or roll back service {0}'), name),
+      command: ['docker', 'service', 'ps', '--no-trunc', name],
+    },
+    confidence: 0.9,
+    severity,
+  };
+}

@@ -1,0 +1,117 @@
+import type Docker from 'dockerode';
+import type { Finding } from '../../agent/integration.ts';
+import type { Condition } from '../../model/condition.ts';
+import type { InventoryPart } from '../../model/inventory.ts';
+import { quoted, templated } from '../../model/statement.ts';
+import { phrase, t } from '../../model/words/language.ts';
+import { carries } from './container.ts';
+import { engineStatus, engineWords } from './engine.ts';
+import { clean, type ServiceState, serviceShape, serviceState, taskShape } from './swarm-services.ts';
+
+/** null: the engine is in no swarm. */
+export type SwarmRole = 'manager' | 'worker' | 'locked' | null;
+
+export function swarmRoleOf(info: { Swarm?: { LocalNodeState?: string; ControlAvailable?: boolean } }): SwarmRole {
+  const { LocalNodeState: state = '', ControlAvailable } = info.Swarm ?? {};
+  if (state === '' || state === 'inactive') return null;
+  return state === 'locked' ? 'locked' : ControlAvailable ? 'manager' : 'worker';
+}
+
+/** The services that have the cluster's label, or give it to their containers. Only a manager answers. */
+async function readServices(docker: Docker, label: string, nowMs: number, abortSignal: AbortSignal) {
+  const services = serviceShape
+    .array()
+    .parse(await docker.listServices({ abortSignal }))
+    .filter(({ Spec }) =>
+      [Spec.Labels, Spec.TaskTemplate.ContainerSpec?.Labels].some((one) => carries(one ?? {}, label)),
+    );
+  if (services.length === 0) return [];
+  // A filter by service fails as a whole if one of them has just been removed.
+  const tasks = Map.groupBy(taskShape.array().parse(await docker.listTasks({ abortSignal })), (one) => one.ServiceID);
+  return services.map((one) => serviceState(one, tasks.get(one.ID) ?? [], nowMs));
+}
+
+const pollEveryMs = 10_000;
+const answerWithinMs = 8_000;
+/** Containers are reported in time even if the managers have no quorum and never answer. */
+const firstAwaitedMs = 2_000;
+
+/** Polls the services of a swarm in the background. The agent only reports them: Swarm runs their tasks. */
+export class SwarmWatch {
+  readonly #label: string;
+  #conditions: readonly Condition[] | null = null;
+  #error: string | null = null;
+  #polledAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(label: string) {
+    this.#label = label;
+  }
+
+  /** @param taskCount how many containers with the cluster's label are tasks */
+  async see(docker: Docker, role: SwarmRole, taskCount: number, nowMs: number): Promise<InventoryPart> {
+    if (role === null || role === 'worker') {
+      this.#conditions = null;
+      const detail = 'this node is not a manager: desired replicas, task errors and updates cannot be seen from it';
+      return role && taskCount > 0 ? { warnings: [{ kind: 'unusable', about: 'Swarm services', detail }] } : {};
+    }
+    if (Math.abs(nowMs - this.#polledAtMs) >= pollEveryMs) {
+      const polling = this.#poll(docker, nowMs);
+      if (this.#conditions === null && this.#error === null)
+        await Promise.race([polling, new Promise((resolve) => setTimeout(resolve, firstAwaitedMs).unref())]);
+    }
+    return { conditions: [...(this.#conditions ?? []), ...(this.#error === null ? [] : [unreadable(this.#error)])] };
+  }
+
+  async #poll(docker: Docker, nowMs: number): Promise<void> {
+    this.#polledAtMs = nowMs;
+    try {
+      const services = await readServices(docker, this.#label, nowMs, AbortSignal.timeout(answerWithinMs));
+      this.#conditions = services.flatMap(({ condition }) => condition ?? []);
+      this.#error = null;
+    } catch (error) {
+      // A socket proxy that forbids these calls is a choice, which `doctor` reports.
+      if (engineStatus(error) === 403) this.#conditions = [];
+      else this.#error = engineWords(error);
+    }
+  }
+}
+
+const unreadable = (error: string): Condition => ({
+  type: 'swarm-unreadable',
+  key: 'swarm',
+  entity: { kind: 'resource', id: 'Swarm/swarm' },
+  explains: [],
+  object: { kind: 'Swarm', namespace: null, name: 'swarm' },
+  reason: null,
+  summary: templated(phrase('This Swarm manager does not list its services')),
+  evidence: [quoted(clean(error))],
+  fix: {
+    text: templated(phrase('Check that the swarm is unlocked and that most of its managers are reachable')),
+    command: ['docker', 'node', 'ls'],
+  },
+  confidence: 0.85,
+});
+
+/** For `doctor`: each service with its task counts, or why this node cannot tell. */
+export async function swarmFindings(docker: Docker, label: string, tasks: number, signal: AbortSignal) {
+  // A socket proxy may forbid this call, and the findings about containers still hold then.
+  const role = await docker.info().then(swarmRoleOf, () => null);
+  const warn = (says: string, fix: string): Finding[] => [{ result: 'WARN', what: 'Swarm', says, fix }];
+  if (role === 'manager' || role === 'locked')
+    return readServices(docker, label, Date.now(), signal).then(
+      (services) => services.map(serviceFinding),
+      (error) => warn(engineWords(error), t`check that \`docker service ls\` works on this socket`),
+    );
+  if (tasks === 0) return [];
+  return warn(
+    t`${tasks} containers are Swarm tasks, and this node is not a manager: desired replicas, task errors and updates cannot be seen`,
+    t`add a docker integration for the socket of a manager`,
+  );
+}
+
+function serviceFinding({ name, mode, desired, running, completed, condition }: ServiceState): Finding {
+  const says = t`${name} (${mode}): ${running} of ${desired} tasks running, ${completed} completed`;
+  return condition === null
+    ? { result: 'ok', what: 'Swarm', says, fix: null }
+    : { result: 'WARN', what: 'Swarm', says, fix: `docker service ps --no-trunc ${name}` };
+}

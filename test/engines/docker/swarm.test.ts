@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { SwarmWatch } from '../../../engines/docker/swarm.ts';
+import { serviceShape, serviceState, taskShape } from '../../../engines/docker/swarm-services.ts';
+
+const nowMs = Date.parse('2026-03-07T12:00:00Z');
+const service = { ID: 's', Spec: { Name: 'web', Labels: { ours: '' }, TaskTemplate: {}, Mode: { Replicated: {} } } };
+
+/** `DESIRED STATE AGE-IN-SECONDS`. */
+function task(words: string) {
+  const [DesiredState, State, ageS] = words.split(' ');
+  const at = new Date(nowMs - 1_000 * Number(ageS)).toISOString();
+  return taskShape.parse({ ServiceID: 's', Slot: 1, CreatedAt: at, DesiredState, Status: { State, Timestamp: at } });
+}
+const crashes = [100, 200, 300].map((ageS) => `shutdown failed ${ageS}`);
+
+test.each([
+  ['pulls its image', ['running preparing 300'], false],
+  ['has not started within 10 min', ['running preparing 601'], true],
+  ['is being updated', ['ready ready 5', 'shutdown running 900'], false],
+  ['runs for a moment of a crash loop', ['running running 3', ...crashes], true],
+  ['has come out of a crash loop', ['running running 61', ...crashes], false],
+  ['still counts as running on a lost node', ['shutdown running 900'], true],
+])('a service whose task %s', (_, tasks, isFault) => {
+  expect(serviceState(serviceShape.parse(service), tasks.map(task), nowMs).condition !== null).toBe(isFault);
+});
+
+test('a manager without a quorum keeps the last faults, and a proxy that forbids the call raises none', async () => {
+  const typesAfter = async (statusCode: number) => {
+    const watch = new SwarmWatch('ours');
+    await watch.see({ listServices: async () => [service], listTasks: async () => [] } as never, 'manager', 0, 0);
+    const failing = { listServices: () => Promise.reject(Object.assign(new Error('no'), { statusCode })) } as never;
+    await watch.see(failing, 'manager', 0, 10_000);
+    await new Promise(setImmediate);
+    return (await watch.see(failing, 'manager', 0, 10_001)).conditions!.map(({ type }) => type);
+  };
+  expect(await typesAfter(500)).toEqual(['swarm-tasks-missing', 'swarm-unreadable']);
+  expect(await typesAfter(403)).toEqual([]);
+});
