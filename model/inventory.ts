@@ -124,6 +124,8 @@ export interface Instance {
   readonly graceEndsAtMs?: number;
   /** How long its owner allows it for a shutdown, where the engine does not apply that by itself. */
   readonly stopTimeoutMs?: number;
+  /** How long its operator may take to begin a restart or a move, where that can only be requested. */
+  readonly restartDelayMs?: number;
   /** Nobody would make it again elsewhere: a drain leaves it on its node. */
   readonly pinned?: true;
   /** Those that go wherever it goes; their samples carry the attribute `volume`. */

@@ -25,7 +25,7 @@ import { withRestoreFacts } from './restore-facts.ts';
 import { withRevertedFields } from './reverts.ts';
 import { fitsRoles, selectEntities } from './select.ts';
 import { signalMatches } from './signal-trigger.ts';
-import { withStopTimeout } from './stop-timeout.ts';
+import { withRestartDelay, withStopTimeout } from './stop-timeout.ts';
 import { causesFor, isFallbackFor, isTriggeredBy } from './triggers.ts';
 import { tightestVolume } from './volume-functions.ts';
 
@@ -225,7 +225,7 @@ function bindSteps(
       .filter((one) => one !== null)
       .map((one) => (step.reducible ? reduced(one, increaseMax, topology) : one));
     if (bound.length === 0) return null;
-    steps.push(...bound.map((one) => withStopTimeout(one, topology, facts.signals)));
+    steps.push(...bound.map((one) => withRestartDelay(withStopTimeout(one, topology, facts.signals), topology)));
   }
   return steps;
 }

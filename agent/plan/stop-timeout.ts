@@ -4,6 +4,15 @@ import type { Signal } from '../../model/signal.ts';
 import { unhealthyInstances } from '../analyze/unhealthy.ts';
 import type { Topology } from '../monitor/topology.ts';
 
+/** A step waits for an operator that restarts its instances at its own pace. */
+export function withRestartDelay(step: PlanStep, { instances, instancesOfNode }: Topology): PlanStep {
+  const { name, target } = step.action;
+  if (name !== 'instance.restart' && name !== 'node.drain') return step;
+  const restarted = name === 'node.drain' ? (instancesOfNode.get(target.id) ?? []) : [instances.get(target.id)];
+  const delayMs = Math.max(0, ...restarted.map((one) => one?.restartDelayMs ?? 0));
+  return delayMs === 0 ? step : { ...step, timeoutMs: step.timeoutMs + delayMs };
+}
+
 /** An instance that still works gets the stop time-out that its owner declared. One that hangs would only let it pass. */
 export function withStopTimeout(step: PlanStep, topology: Topology, signals: readonly Signal[]): PlanStep {
   const { action } = step;

@@ -9,6 +9,7 @@
       { group: apps, resource: statefulsets, verbs: [ get, list, watch ] },
       { group: apps, resource: daemonsets, verbs: [ get, list, watch ] },
       { group: apps, resource: replicasets, verbs: [ get, list, watch ] },
+      { group: core.strimzi.io, resource: strimzipodsets, verbs: [ get, list, watch ] },
       { group: "", resource: services, verbs: [ get, list, watch ] },
       { group: batch, resource: jobs, verbs: [ get, list, watch ] },
       { group: batch, resource: cronjobs, verbs: [ get, list, watch ] },
@@ -105,5 +106,12 @@
       alertmanagers: { group: monitoring.coreos.com, resource: alertmanagers, verbs: [ get, patch ] },
       opentelemetrycollectors: { group: opentelemetry.io, resource: opentelemetrycollectors, verbs: [ get, patch ] },
       rabbitmqclusters: { group: rabbitmq.com, resource: rabbitmqclusters, verbs: [ get, patch ] }
-    }
+    },
+  strimzi:
+    [
+      { group: "", resource: pods, verbs: [ patch ] },
+      { group: kafka.strimzi.io, resource: kafkas, verbs: [ get ] },
+      { group: kafka.strimzi.io, resource: kafkaconnects, verbs: [ get ] },
+      { group: kafka.strimzi.io, resource: kafkamirrormaker2s, verbs: [ get ] }
+    ]
 }

@@ -27,6 +27,8 @@ config: {}
 kubernetes: {}
 # Objects of operators that it may change instead of what they keep, such as scaledobjects.
 operators: []
+# Whether it may patch pods, to ask Strimzi to roll them: true, false, or auto (where Strimzi's CRDs are installed).
+strimzi: auto
 # API groups of custom resources whose status conditions it may read, such as kafka.strimzi.io.
 statusGroups: []
 # Lets it ask to revert the change behind a fault: adds an `ask` rule for `change.revert`, and permission to patch workloads,

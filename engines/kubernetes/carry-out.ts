@@ -5,7 +5,7 @@ import { groupOf, pathIn } from './collections.ts';
 import type { Edit } from './edits.ts';
 import { toPatch, unmet } from './fields.ts';
 import { controllerOf, idOf } from './objects.ts';
-import { type Owner, operators, ownerOf, ownerWords, placeIn } from './owners.ts';
+import { type Owner, operatorOf, operators, ownerOf, ownerWords, placeIn } from './owners.ts';
 import { valueIn } from './paths.ts';
 import type { PullRequests } from './pull-requests.ts';
 
@@ -45,7 +45,7 @@ async function whereItLasts(call: Call, wanted: Edit): Promise<{ edit: Edit; own
   const above = controllerOf(object);
   // Whoever makes nodes leaves their cordon alone, and a stateful set the size of its claims.
   if (object.kind === 'Node' || above?.kind === 'StatefulSet') return { edit, owner: null };
-  if (above === undefined) return { edit, owner: isPassing ? null : ownerOf(object) };
+  if (above === undefined) return { edit, owner: isPassing && operatorOf(object) === null ? null : ownerOf(object) };
   const operator = operators.find(({ group, kind }) => group === groupOf(above.apiVersion) && kind === above.kind);
   const fields = edit.fields.flatMap(({ at, to }) => {
     const place = operator && placeIn(operator, at);

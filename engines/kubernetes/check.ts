@@ -3,7 +3,15 @@ import { phrase, t } from '../../model/words/language.ts';
 import type { KubernetesApi } from '../kube-api.ts';
 import { type ClusterAccess, connect } from '../kube-connect.ts';
 import { collections, groupOf } from './collections.ts';
-import { type Right, rightsOverOperators, rightsToAct, rightsToSee, rightToMeasure, rightToTell } from './rights.ts';
+import {
+  type Right,
+  rightsOverOperators,
+  rightsOverStrimzi,
+  rightsToAct,
+  rightsToSee,
+  rightToMeasure,
+  rightToTell,
+} from './rights.ts';
 import type { UsageOptions } from './usage.ts';
 
 type Watched = Pick<UsageOptions, 'namespaces' | 'kubelets'>;
@@ -97,12 +105,24 @@ async function rightsFindings(
     return { result: isBlind ? 'FAIL' : 'WARN', what, says: t`missing: ${names}`, fix };
   };
   const { groups } = (await api.ask({ path: '/apis', signal })) as { readonly groups: readonly { name: string }[] };
-  const overOperators = rightsOverOperators.filter(({ group }) => groups.some(({ name }) => name === group));
+  const { toSee, overOperators } = rightsWhere(new Set(groups.map(({ name }) => name)));
   return Promise.all([
-    finding('see', [...rightsToSee, ...(kubelets === 'direct' ? [rightToMeasure] : [])]),
+    finding('see', [...toSee, ...(kubelets === 'direct' ? [rightToMeasure] : [])]),
     finding('act', [...new Set(Object.values(toAct).flat()), rightToTell, ...overOperators]),
     finding('revert', toRevert),
   ]);
+}
+
+/** Permissions on an operator's resources are asked for only where its API group is served. */
+function rightsWhere(served: ReadonlySet<string>) {
+  const hasStrimzi = served.has('core.strimzi.io');
+  return {
+    toSee: rightsToSee.filter(({ group }) => hasStrimzi || group !== 'core.strimzi.io'),
+    overOperators: [
+      ...rightsOverOperators.filter(({ group }) => served.has(group)),
+      ...(hasStrimzi ? rightsOverStrimzi : []),
+    ],
+  };
 }
 
 const isNeeded = ({ group, resource }: Right): boolean =>

@@ -12,6 +12,7 @@ import {
 import { kept } from './diagnosis/kept.ts';
 import { type Change, Followed } from './follow.ts';
 import type { KubernetesObject, Pod } from './objects.ts';
+import { inServedVersion } from './strimzi/versions.ts';
 
 /** The objects of a cluster, as they were last told. */
 export interface Objects {
@@ -68,6 +69,7 @@ export class Cluster implements KnownObjects {
           : selecting(pathOf(name, namespace), fieldSelector ?? labelSelector, fieldSelector ? 'field' : 'label');
         const followed = new Followed<KubernetesObject>({
           ...ports,
+          ...(name === 'strimzipodsets' && { api: inServedVersion(ports.api) }),
           path,
           isOne,
           keep: (object) => kept(name, object),

@@ -9,6 +9,7 @@ export interface Collections extends Readonly<Record<keyof typeof referenced, ob
   readonly statefulsets: objects.Keeper;
   readonly daemonsets: objects.Keeper;
   readonly replicasets: objects.ReplicaSet;
+  readonly strimzipodsets: objects.PodSet;
   readonly services: objects.Service;
   readonly jobs: objects.Job;
   readonly cronjobs: objects.CronJob;
@@ -103,6 +104,12 @@ export const collections: Readonly<Record<CollectionName, Collection>> = {
   statefulsets: { kind: 'StatefulSet', ...keepers },
   daemonsets: { kind: 'DaemonSet', ...keepers },
   replicasets: { kind: 'ReplicaSet', ...keepers, why: 'the revision of each pod, and the rollback target' },
+  strimzipodsets: {
+    kind: 'StrimziPodSet',
+    apiVersion: 'core.strimzi.io/v1',
+    decides: true,
+    why: 'how many pods a Strimzi cluster should have',
+  },
   services: { kind: 'Service', apiVersion: 'v1', why: 'which workloads another one depends on' },
   jobs: { kind: 'Job', apiVersion: 'batch/v1', decides: true, why: 'which jobs failed' },
   cronjobs: { kind: 'CronJob', apiVersion: 'batch/v1', why: 'which jobs should have run' },

@@ -17,6 +17,7 @@ import {
 import { ownerOf } from './owners.ts';
 import { limitOf } from './pods.ts';
 import { quantityOf, writtenAs } from './quantity.ts';
+import { inServedVersion } from './strimzi/versions.ts';
 import { generationOf } from './workloads.ts';
 
 /*
@@ -54,6 +55,11 @@ async function readWorkload(call: Call): Promise<Kept> {
       throw new Refusal(`${idOf(found.object)} was changed after the plan was made`);
     return { ...found, autoscaler };
   }
+  const podSet = { api: inServedVersion(call.api), signal: call.signal };
+  if (await read(podSet, pathOf('strimzipodsets', namespace, name)).catch(() => null))
+    throw new Refusal(
+      `${call.spec.target.id} is a StrimziPodSet, which only Strimzi changes: edit its Kafka, KafkaNodePool or KafkaConnect, and check that the Cluster Operator runs`,
+    );
   throw new Refusal(`no Deployment or StatefulSet ${call.spec.target.id} exists`);
 }
 

@@ -20,6 +20,8 @@ import { pathOf, selecting } from './collections.ts';
 import { controllerOf, idOf, type Job, type Node, type Pod } from './objects.ts';
 import { isPinned } from './pods.ts';
 import { protectionOf } from './protection.ts';
+import { isStrimziPod } from './strimzi/pod-sets.ts';
+import { expectReconciled, readBackRoll, requestRoll, rollPod } from './strimzi/roll.ts';
 
 /**
  * A pod cannot be restarted, only replaced: it is evicted, which its disruption budget may forbid for now, and whoever keeps
@@ -35,6 +37,7 @@ export async function replacePod(call: CallOf<'instance.restart'>, known: Pod | 
   if (deletionTimestamp !== undefined) throw new Refusal(`pod ${name} is already terminating`);
   if (controllerOf(pod) === undefined) throw new Refusal(`pod ${name} has no controller, so it would not be recreated`);
   await refuseProtected(call, pod);
+  if (isStrimziPod(pod)) return rollPod(call, pod);
   await evict(call, pod, spec.params.graceMs);
   return ok(`pod ${name} was evicted; its controller replaces it`);
 }
@@ -61,12 +64,14 @@ async function evict(call: Call, { metadata, spec }: Pod, graceMs: number): Prom
 }
 
 /** A pod of that uid that is gone, or on its way out, was evicted. */
-export async function readBackReplaced(call: Call): Promise<ActionAnswer> {
+export async function readBackReplaced(call: Call, intendedAtMs: number): Promise<ActionAnswer> {
   const { id } = call.spec.target;
   if (call.generation === null) return unknown(`the UID of the pod of replica ${id} was not recorded`);
   const pods = await list<Pod>(call, pathOf('pods', namesOf(call)[0]));
-  const { metadata } = pods.find((one) => one.metadata.uid === call.generation) ?? {};
-  if (metadata === undefined) return ok(`the previous pod of replica ${id} is gone`);
+  const pod = pods.find((one) => one.metadata.uid === call.generation);
+  if (pod === undefined) return ok(`the previous pod of replica ${id} is gone`);
+  const { metadata } = pod;
+  if (isStrimziPod(pod) && metadata.deletionTimestamp === undefined) return readBackRoll(call, pod, intendedAtMs);
   return metadata.deletionTimestamp === undefined
     ? refused(`pod ${metadata.name} is still running`)
     : ok(`pod ${metadata.name} is terminating`);
@@ -74,25 +79,34 @@ export async function readBackReplaced(call: Call): Promise<ActionAnswer> {
 
 const askAgainMs = 2_000;
 
-/** Evicts the pods of a cordoned node. Those that a budget holds for now are asked again while the call's time lasts. */
+/**
+ * Evicts the pods of a cordoned node, and asks Strimzi to roll its own. Those that a budget holds for now are asked again
+ * while the call's time lasts.
+ */
 export async function empty(call: CallOf<'node.drain'>): Promise<ActionAnswer> {
   for (;;) {
     const held: string[] = [];
     const pods = await podsToMove(call);
     for (const pod of pods) await refuseProtected(call, pod);
-    for (const pod of pods) {
+    const rolled = pods.filter(isStrimziPod);
+    for (const pod of rolled) await expectReconciled(call, pod);
+    for (const pod of rolled) await requestRoll(call, pod);
+    for (const pod of pods.filter((one) => !isStrimziPod(one))) {
       await evict(call, pod, call.spec.params.graceMs).catch((error) => {
         if (hasStatus(error, 429)) held.push(pod.metadata.name);
         // Else its workload has replaced it meanwhile.
         else if (!hasStatus(error, 404)) throw error;
       });
     }
+    if (held.length === 0 && rolled.length > 0) return awaitsStrimzi(rolled);
     if (held.length === 0) return ok(`${call.spec.target.id} is cordoned, and its pods were evicted`);
     if (Date.now() + 2 * askAgainMs > call.notAfterMs)
       return partial(`PodDisruptionBudgets block the eviction of ${held.join(', ')}`);
     await sleep(askAgainMs);
   }
 }
+
+const awaitsStrimzi = (pods: readonly Pod[]) => unknown(`waiting for Strimzi to roll ${pods.map(idOf).join(', ')}`);
 
 async function podsToMove(call: Call): Promise<Pod[]> {
   const pods = await list<Pod>(call, selecting(pathOf('pods', null), `spec.nodeName=${call.spec.target.id}`));
@@ -101,9 +115,13 @@ async function podsToMove(call: Call): Promise<Pod[]> {
   return pods.filter((pod) => !isPinned(pod) && !isOver(pod));
 }
 
-export async function readBackDrain(call: Call): Promise<ActionAnswer> {
+export async function readBackDrain(call: Call, intendedAtMs: number): Promise<ActionAnswer> {
   const { object: node } = await read<Node>(call, pathOf('nodes', null, call.spec.target.id));
   if (!node.spec.unschedulable) return refused(`${call.spec.target.id} is not cordoned`);
   const left = await podsToMove(call);
+  if (left.length > 0 && left.every(isStrimziPod)) {
+    const { status, detail } = await readBackRoll(call, left[0]!, intendedAtMs);
+    return status === 'unknown' ? awaitsStrimzi(left) : partial(detail);
+  }
   return left.length === 0 ? ok('no pod is left to evict') : partial(`${left.length} pods are not evicted yet`);
 }

@@ -44,11 +44,11 @@ export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator
     }
   };
 
-  const readBack = async (given: ActionCall): Promise<ActionAnswer> => {
+  const readBack = async (given: ActionCall, intendedAtMs: number): Promise<ActionAnswer> => {
     if (!isDoable(given.spec)) return refused(`the Kubernetes integration does not support ${given.spec.name}`);
     if (once.isUnderWay(given.actionId)) return unknown('the action is still in progress');
     try {
-      return await inspectEffect((await begin(given)) as Call<Doable>, options);
+      return await inspectEffect((await begin(given)) as Call<Doable>, intendedAtMs, options);
     } catch (error) {
       return unknown((error as Error).message);
     }
@@ -58,7 +58,7 @@ export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator
     name: 'kubernetes',
     actions: new Set(kubernetesActions),
     apply: (call, done) => void once.run(call.actionId, () => apply(call)).then(done),
-    readBack: (call, _intendedAtMs, done) => void readBack(call).then(done),
+    readBack: (call, intendedAtMs, done) => void readBack(call, intendedAtMs).then(done),
   };
 }
 
@@ -73,12 +73,16 @@ async function perform(call: Call<Doable>, options: KubernetesActuatorOptions): 
   return spec.name === 'node.drain' ? empty({ ...call, spec }) : answer;
 }
 
-async function inspectEffect(call: Call<Doable>, options: KubernetesActuatorOptions): Promise<ActionAnswer> {
+async function inspectEffect(
+  call: Call<Doable>,
+  intendedAtMs: number,
+  options: KubernetesActuatorOptions,
+): Promise<ActionAnswer> {
   const [{ spec }, { pullRequests }] = [call, options];
   if (spec.name === 'change.revert') return readBackRevert({ ...call, spec }, options);
-  if (spec.name === 'instance.restart') return readBackReplaced(call);
+  if (spec.name === 'instance.restart') return readBackReplaced(call, intendedAtMs);
   if (spec.name === 'job.restart') return readBackJob(call);
-  if (spec.name === 'node.drain') return readBackDrain(call);
+  if (spec.name === 'node.drain') return readBackDrain(call, intendedAtMs);
   // Where it was done, the generation has moved on.
   return lookBack(call, await editOf({ ...call, spec, generation: null }), pullRequests);
 }

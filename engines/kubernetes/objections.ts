@@ -1,7 +1,8 @@
 import type { Objection } from '../../model/inventory.ts';
 import type { Objects } from './cluster.ts';
 import type { Member } from './members.ts';
-import { type DisruptionBudget, isTrue, type Pod, type Selector } from './objects.ts';
+import { type DisruptionBudget, isTrue, type KubernetesObject, type Pod, type Selector } from './objects.ts';
+import { isStrimziPod, zeroBudgetHolds } from './strimzi/pod-sets.ts';
 
 /** Pods that must not go now. The plan waits, and runs once nothing speaks against it. */
 export function objectionsOf(cluster: Objects, members: readonly Member[]): Objection[] {
@@ -13,7 +14,7 @@ export function objectionsOf(cluster: Objects, members: readonly Member[]): Obje
     const about = { instanceId, of: { kind: 'workload', id: workloadId } } as const;
     const images = pod.spec.containers.map(({ image = '' }) => down.get(registryOf(image))).find(Boolean);
     if (images !== undefined) return [{ ...about, code: 'NO_IMAGES', values: { images } }];
-    const budget = budgets.get(pod.metadata.namespace)?.find((one) => holds(one, pod));
+    const budget = budgets.get(pod.metadata.namespace)?.find((one) => holds(cluster, one, pod));
     if (budget === undefined) return [];
     const { currentHealthy: healthy = 0, desiredHealthy: wanted = 0 } = budget.status ?? {};
     return [{ ...about, code: 'DISRUPTION_BUDGET', values: { healthy, wanted }, exceptRollouts: true }];
@@ -21,10 +22,13 @@ export function objectionsOf(cluster: Objects, members: readonly Member[]): Obje
 }
 
 /** https://kubernetes.io/docs/tasks/run-application/configure-pdb/#unhealthy-pod-eviction-policy */
-function holds({ spec, status = {} }: DisruptionBudget, pod: Pod): boolean {
-  const { labels = {}, deletionTimestamp } = pod.metadata;
-  if (pod.status.phase !== 'Running' || deletionTimestamp !== undefined) return false;
-  if (spec.selector === undefined || !selects(spec.selector, labels)) return false;
+function holds(cluster: Objects, budget: DisruptionBudget, pod: Pod): boolean {
+  const { spec, status = {} } = budget;
+  const isSelected = ({ metadata }: KubernetesObject) =>
+    spec.selector !== undefined && selects(spec.selector, metadata.labels ?? {});
+  if (pod.status.phase !== 'Running' || pod.metadata.deletionTimestamp !== undefined || !isSelected(pod)) return false;
+  const holdsRoll = isStrimziPod(pod) ? zeroBudgetHolds(cluster, budget, pod, isSelected) : null;
+  if (holdsRoll !== null) return holdsRoll;
   if (isTrue(pod.status.conditions, 'Ready')) return true;
   return (
     spec.unhealthyPodEvictionPolicy !== 'AlwaysAllow' && (status.currentHealthy ?? 0) < (status.desiredHealthy ?? 0)

@@ -185,6 +185,11 @@ export interface Keeper extends KubernetesObject {
   };
 }
 
+/** `replicas` is ours: how many pods it defines. */
+export interface PodSet extends KubernetesObject {
+  readonly spec: { readonly replicas: number };
+}
+
 export interface ReplicaSet extends KubernetesObject {
   readonly spec: {
     readonly replicas?: number;
@@ -316,8 +321,9 @@ export const idOf = ({ metadata: { name, namespace } }: KubernetesObject): strin
 export const isTrue = (conditions: readonly Condition[] | undefined, type: string): boolean =>
   conditions?.some((one) => one.type === type && one.status === 'True') ?? false;
 
+/** Early StrimziPodSets do not mark themselves as the controller of their pods. */
 export const controllerOf = ({ metadata }: KubernetesObject): OwnerReference | undefined =>
-  metadata.ownerReferences?.find(({ controller }) => controller);
+  metadata.ownerReferences?.find(({ controller, kind }) => controller || kind === 'StrimziPodSet');
 
 export const conditionOf = (conditions: readonly Condition[] | undefined, type: string): Condition | undefined =>
   conditions?.find((one) => one.type === type);

@@ -15,11 +15,25 @@ const marks: readonly [key: string, kind: Owner['kind']][] = [
   ['helm.toolkit.fluxcd.io/name', 'flux'],
 ];
 
+/** These operators name their resource as an owner, often without marking it as the controller. */
+const dataOperators = /^(kafka\.strimzi\.io|flink\.apache\.org|sparkoperator\.k8s\.io|spark\.apache\.org)\//;
+
+/** The operator's resource that an object is made from, as `Kind name`; null if there is none. */
+export function operatorOf(object: KubernetesObject): string | null {
+  const { name, ownerReferences, labels = {}, annotations = {} } = object.metadata;
+  const owner = controllerOf(object) ?? ownerReferences?.find(({ apiVersion }) => dataOperators.test(apiVersion));
+  if (owner !== undefined) return `${owner.kind} ${owner.name}`;
+  // Strimzi's claims that outlive their cluster have no owner, nor do the Deployments of early Flink operators.
+  if (labels['app.kubernetes.io/managed-by'] === 'strimzi-cluster-operator')
+    return `${labels['strimzi.io/kind'] ?? 'Kafka'} ${labels['strimzi.io/cluster'] ?? '?'}`;
+  return 'flinkdeployment.flink.apache.org/generation' in annotations ? `FlinkDeployment ${name}` : null;
+}
+
 /** Null where a change lasts. */
 export function ownerOf(object: KubernetesObject): Owner | null {
   // Operators hand the labels of their own objects down, so they come first.
-  const operator = controllerOf(object);
-  if (operator !== undefined) return { kind: 'operator', name: `${operator.kind} ${operator.name}` };
+  const operator = operatorOf(object);
+  if (operator !== null) return { kind: 'operator', name: operator };
   const { metadata } = object;
   const said = { ...metadata.labels, ...metadata.annotations };
   for (const [key, kind] of marks) {

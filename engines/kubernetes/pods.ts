@@ -10,6 +10,7 @@ import {
   type Pod,
 } from './objects.ts';
 import { quantityOf } from './quantity.ts';
+import { isStrimziPod, rollWithinMs } from './strimzi/pod-sets.ts';
 
 /** Reasons for which a container waits and will not start by itself, as kubelets write them. */
 const waitingReasons: Readonly<Record<string, PendingReason>> = {
@@ -48,6 +49,7 @@ export function toInstance(pod: Pod, context: PodContext): Instance {
     // The API server sets it to the end of the grace period.
     ...(metadata.deletionTimestamp !== undefined && { graceEndsAtMs: Date.parse(metadata.deletionTimestamp) }),
     ...(isPinned(pod) && { pinned: true }),
+    ...(isStrimziPod(pod) && { restartDelayMs: rollWithinMs }),
     ...(volumes.length > 0 && { volumes }),
     ready: isTrue(status.conditions, 'Ready'),
     generation: metadata.uid,

@@ -56,6 +56,17 @@ const keepers = (why: string): Right[] => ['deployments', 'statefulsets'].map((n
 const cordon: Right = { ...patch('', 'nodes', 'cordon or uncordon a node'), ofCluster: true };
 const pause = patch('apps', 'deployments', 'pause or resume a rollout');
 
+/** Needed by `instance.restart` and `node.drain`, and only where Strimzi is installed. */
+export const rightsOverStrimzi: readonly Right[] = [
+  patch('', 'pods', 'ask Strimzi to roll a pod, by an annotation'),
+  ...['kafkas', 'kafkaconnects', 'kafkamirrormaker2s'].map((resource) => ({
+    group: 'kafka.strimzi.io',
+    resource,
+    verbs: ['get'],
+    why: 'whether its reconciliation is paused',
+  })),
+];
+
 /** What every action asks beside its own rights: whoever looks at the object finds who changed it, and why. */
 export const rightToTell: Right = {
   group: '',

@@ -15,6 +15,7 @@ import type {
 import { podMarks } from './objects.ts';
 import { podProfile } from './profile.ts';
 import { probesAllowMs } from './startup.ts';
+import { slimPodSet } from './strimzi/pod-sets.ts';
 import { hostsIn, templateFacts } from './templates.ts';
 
 const podAnnotations = [...Object.keys(podMarks), 'homeostat.dev/idempotent'];
@@ -35,6 +36,7 @@ export function slim(name: CollectionName, object: KubernetesObject): Kubernetes
   const { 'kubectl.kubernetes.io/last-applied-configuration': _, ...annotations } = all;
   const metadata = { ...rest, annotations, managedFields: managers(managedFields) };
   if (name === 'events') return { ...object, metadata: rest };
+  if (name === 'strimzipodsets') return slimPodSet({ ...object, metadata });
   if (name === 'nodes') return slimNode({ ...(object as Node), metadata });
   const { spec } = object as { readonly spec?: Partial<Keeper['spec']> };
   const template = spec?.template && slimTemplate(name, spec.template);

@@ -5,13 +5,13 @@ import type { CollectionName } from './collections.ts';
 import {
   type Certificate,
   type CronJob,
-  controllerOf,
   type DisruptionBudget,
   idOf,
   type Keeper,
   type Lease,
   type Quota,
 } from './objects.ts';
+import { operatorOf } from './owners.ts';
 import { quantityOf } from './quantity.ts';
 
 /** What no object of the API server tells. */
@@ -87,7 +87,7 @@ function ofQuota(quota: Quota): Warning[] {
 function ofBudget(budget: DisruptionBudget): Warning[] {
   const { currentHealthy: healthy = 0, desiredHealthy = 0, expectedPods = 0 } = budget.status ?? {};
   // An operator that guards its primary with a budget moves it by itself when the node is drained.
-  const letsNoneGo = healthy > 0 && desiredHealthy >= expectedPods && controllerOf(budget) === undefined;
+  const letsNoneGo = healthy > 0 && desiredHealthy >= expectedPods && operatorOf(budget) === null;
   const { minAvailable, maxUnavailable } = budget.spec;
   const field = minAvailable === undefined ? `maxUnavailable: ${maxUnavailable}` : `minAvailable: ${minAvailable}`;
   return letsNoneGo

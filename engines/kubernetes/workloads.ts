@@ -3,6 +3,7 @@ import type { Objects } from './cluster.ts';
 import { imagesOf, type Member, versionOf } from './members.ts';
 import { type Autoscaler, conditionOf, controllerOf, idOf, type Keeper, markOf, type ReplicaSet } from './objects.ts';
 import { rollbackTarget, sameDefectOf } from './rollback.ts';
+import { podSetWorkloads } from './strimzi/pod-sets.ts';
 
 const keeperKinds = { deployments: 'Deployment', statefulsets: 'StatefulSet', daemonsets: 'DaemonSet' } as const;
 type KeeperName = keyof typeof keeperKinds;
@@ -35,12 +36,13 @@ export function workloadsOf(cluster: Objects, members: readonly Member[], instan
       return ending.has(keeper.metadata.namespace!) ? unwanted : workload;
     }),
   );
-  const known = new Set(kept.map(({ id }) => id));
+  const podSets = podSetWorkloads(cluster).filter(({ id }) => !kept.some((one) => one.id === id));
+  const known = new Set([...kept, ...podSets].map(({ id }) => id));
   const others = Map.groupBy(
     members.filter(({ workloadId }) => !known.has(workloadId)),
     ({ workloadId }) => workloadId,
   );
-  return [...kept, ...[...others].map(([id, own]) => unkept(id, own))];
+  return [...kept, ...podSets, ...[...others].map(([id, own]) => unkept(id, own))];
 }
 
 /** Nobody that is watched says how many there should be: those that stay are wanted. An operator's own pods may hold data. */

@@ -3,6 +3,7 @@ import {
   kubernetesActions,
   type Right,
   rightsOverOperators,
+  rightsOverStrimzi,
   rightsToAct,
   rightsToSee,
   rightToMeasure,
@@ -32,6 +33,9 @@ export function rightsPage(): string {
     '## Over operators',
     'Only those that the value `operators` of the chart names.',
     table(head, rightsOverOperators.map(row)),
+    '## Under Strimzi',
+    'For `instance.restart` and `node.drain`. The chart grants them where Strimzi is installed, or as its value `strimzi` says. Whoever may patch a pod can change its image: the agent only sets one annotation.',
+    table(head, rightsOverStrimzi.map(row)),
   );
 }
 
@@ -43,6 +47,11 @@ export function rightsOfChart(): string {
     return [name, [...new Set(both.flatMap((one): readonly Right[] => rightsToAct[one])), rightToTell].map(bare)];
   });
   const operators = Object.fromEntries(rightsOverOperators.map((right) => [right.resource, bare(right)]));
-  const all = { see: toSee.map(bare), actions: Object.fromEntries(actions), operators };
+  const all = {
+    see: toSee.map(bare),
+    actions: Object.fromEntries(actions),
+    operators,
+    strimzi: rightsOverStrimzi.map(bare),
+  };
   return `# Written by tools/reference.ts.\n${stringify(all, { collectionStyle: 'flow', lineWidth: 140, aliasDuplicateObjects: false })}`;
 }

@@ -46,11 +46,16 @@
 {{- define "homeostat.rights" -}}
 {{- $known := .Files.Get "rights.yaml" | fromYaml -}}
 {{- $toAct := list -}}
+{{- $hasStrimzi := or (.Capabilities.APIVersions.Has "core.strimzi.io/v1") (.Capabilities.APIVersions.Has "core.strimzi.io/v1beta2") -}}
+{{- $strimzi := toString (ternary .Values.strimzi "auto" (hasKey .Values "strimzi")) -}}
+{{- if not (has $strimzi (list "auto" "true" "false")) }}{{ fail (printf "strimzi: %q is not auto, true or false" $strimzi) }}{{ end -}}
+{{- $rolls := or (eq $strimzi "true") (and (eq $strimzi "auto") $hasStrimzi) -}}
 {{- range $rule := (include "homeostat.policy" . | fromYaml).rules -}}
 {{- range $action, $rights := $known.actions -}}
 {{- $isOptedIn := or (ne $action "change.revert") $.Values.revertChanges -}}
 {{- if and $isOptedIn (ne $.Values.mode "observe") (ne $rule.effect "deny") (or (has $action $rule.actions) (has "*" $rule.actions)) -}}
 {{- $toAct = concat $toAct $rights -}}
+{{- if and $rolls (has $action (list "instance.restart" "node.drain")) }}{{ $toAct = concat $toAct $known.strimzi }}{{ end -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

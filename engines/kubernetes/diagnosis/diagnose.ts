@@ -79,7 +79,10 @@ function objectCauses(graph: Graph): Cause[] {
       .filter(isSettled)
       .map((one) => autoscalerCause(graph, one)),
     ...each(collectionNames, deletionCause, ({ metadata }) => metadata.deletionTimestamp),
-    ...each(['nodes', 'apiservices', 'certificates', 'gateways', 'httproutes', 'grpcroutes'], statusCause),
+    ...each(
+      ['nodes', 'apiservices', 'certificates', 'gateways', 'httproutes', 'grpcroutes', 'strimzipodsets'],
+      statusCause,
+    ),
     ...custom,
     ...repeatedWarnings(graph).filter(({ object }) => !isLeaving(object.namespace)),
   ].filter((one) => one !== null);

@@ -30,7 +30,7 @@ export function workloadsOf(objects: Objects): Map<string, Workload> {
     if (!all.has(id)) all.set(id, { id, ref: { kind, namespace, name }, object, children: [], pods: [] });
     return all.get(id)!;
   };
-  for (const name of ['deployments', 'statefulsets', 'daemonsets', 'cronjobs'] as const)
+  for (const name of ['deployments', 'statefulsets', 'daemonsets', 'cronjobs', 'strimzipodsets'] as const)
     for (const one of objects.all(name)) place(collections[name].kind, one.metadata.namespace!, one.metadata.name, one);
   const above = new Map<string, Workload>();
   for (const name of ['replicasets', 'jobs'] as const)
@@ -90,7 +90,7 @@ export const labelsOf = (workload: Workload): Labels =>
 /** Where the pod spec is within the object. */
 export function specPathOf({ ref, object }: Workload): string {
   if (ref.kind === 'CronJob') return 'spec.jobTemplate.spec.template.spec';
-  return ref.kind === 'Pod' || object === null ? 'spec' : 'spec.template.spec';
+  return ref.kind === 'Pod' || ref.kind === 'StrimziPodSet' || object === null ? 'spec' : 'spec.template.spec';
 }
 
 /** The fields by which its owner holds back a rollout, so that a corrected template does not reach its pods. */
@@ -106,7 +106,7 @@ export function entitiesOf(workload: Workload): EntityRef[] {
   const { ref, children, pods } = workload;
   const id = `${ref.namespace}/${ref.name}`;
   if (!isBatch(workload)) {
-    const isListed = /^(Deployment|StatefulSet|DaemonSet)$/.test(ref.kind) || pods.some(isLive);
+    const isListed = /^(Deployment|StatefulSet|DaemonSet|StrimziPodSet)$/.test(ref.kind) || pods.some(isLive);
     return [isListed ? { kind: 'workload', id } : resourceOf(ref)];
   }
   // What explains a run also stops its playbook, so a run that may be repeated stays on its own.

@@ -13,7 +13,7 @@ import { holds } from './restore.ts';
 import { isRevertible } from './revertible.ts';
 
 /** Secrets are never read. The others are written by controllers, all the time. */
-const untracked = /^(Secret|Pod|Event|Lease|Endpoints|EndpointSlice|ReplicaSet|ControllerRevision|Job)$/;
+const untracked = /^(Secret|Pod|Event|Lease|Endpoints|EndpointSlice|ReplicaSet|ControllerRevision|Job|StrimziPodSet)$/;
 
 const limits = {
   changesPerObject: 10,

@@ -1,4 +1,5 @@
-import { controllerOf, type KubernetesObject, markOf, podMarks } from '../objects.ts';
+import { type KubernetesObject, markOf, podMarks } from '../objects.ts';
+import { operatorOf } from '../owners.ts';
 import type { Difference } from './diff.ts';
 
 /** The kinds whose changes can be reverted. Secrets, RBAC, admission control and cluster-wide objects are never among them. */
@@ -18,7 +19,7 @@ export const revertibleKinds: ReadonlyMap<string, { readonly apiVersion: string;
 /** Whether this change may be taken back on the object as it is now. */
 export function isRevertible(kind: string, object: KubernetesObject, differences: readonly Difference[]): boolean {
   // An operator would write the change again.
-  if (!revertibleKinds.has(kind) || differences.length === 0 || controllerOf(object) !== undefined) return false;
+  if (!revertibleKinds.has(kind) || differences.length === 0 || operatorOf(object) !== null) return false;
   // On EKS this ConfigMap maps IAM identities to RBAC groups.
   if (object.metadata.namespace === 'kube-system' && object.metadata.name === 'aws-auth') return false;
   // A release that has migrated a database says so.

@@ -1,0 +1,27 @@
+import { ApiError, type KubernetesApi, type Request } from '../../kube-api.ts';
+
+const versions = ['v1', 'v1beta2'] as const;
+
+/** Older Strimzi releases serve only `v1beta2`, and 1.0 only `v1`. Sends requests for `v1` to whichever is served. */
+export function inServedVersion(api: KubernetesApi): KubernetesApi {
+  let served: string = versions[0];
+  const to = (version: string, request: Request): Request => ({
+    ...request,
+    path: request.path.replace(/^(\/apis\/\w+\.strimzi\.io)\/v1\//, `$1/${version}/`),
+  });
+  return {
+    ...api,
+    async ask(request) {
+      const other = versions.find((one) => one !== served)!;
+      try {
+        return await api.ask(to(served, request));
+      } catch (error) {
+        if (!(error instanceof ApiError && error.status === 404)) throw error;
+        const answer = await api.ask(to(other, request));
+        served = other;
+        return answer;
+      }
+    },
+    follow: (request, ...rest) => api.follow(to(served, request), ...rest),
+  };
+}

@@ -1,0 +1,143 @@
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { ActionAnswer } from '../../agent/ports.ts';
+import { checkKubernetes } from '../../engines/kubernetes/check.ts';
+import type { ActionSpec } from '../../model/actions.ts';
+import { canRun } from '../servers/availability.ts';
+import { type Strimzi, startStrimzi } from './kubernetes/strimzi.ts';
+
+const rollKey = 'strimzi.io/manual-rolling-update';
+const said = ({ status, detail }: ActionAnswer) => `${status}: ${detail}`;
+const restart = (n: number): ActionSpec => ({
+  name: 'instance.restart',
+  target: { kind: 'instance', id: `kafka/main-pool-${n}` },
+  params: { graceMs: 0 },
+});
+
+describe.runIf(canRun('kubernetes'))('a real API server with an imitation of Strimzi', () => {
+  let strimzi: Strimzi;
+  beforeAll(async () => {
+    strimzi = await startStrimzi();
+  }, 300_000);
+  afterAll(() => strimzi?.stop());
+  const objected = async () => (await strimzi.see()).objections!.map(({ instanceId, code }) => `${instanceId} ${code}`);
+
+  test('a missing pod is missed, and a budget of 0 objects only while it is', async () => {
+    expect(await objected()).toEqual([]);
+    await strimzi.remove('main-pool-2');
+    const { workloads, instances } = await strimzi.see();
+    expect(workloads).toMatchObject([{ id: 'kafka/main-pool', desired: 3, role: 'storage' }]);
+    expect(instances).toHaveLength(2);
+    expect(await objected()).toEqual([0, 1].map((n) => `kafka/main-pool-${n} DISRUPTION_BUDGET`));
+    await strimzi.reconcile();
+    expect(await objected()).toEqual([]);
+  });
+
+  test('a restart is a request, made once, and done only when the operator has rolled the pod', async () => {
+    const before = await strimzi.pod('main-pool-0');
+    const first = await strimzi.act(restart(0), before.metadata.uid);
+    expect(said(first.answer)).toMatch(/^unknown: .*waiting for Strimzi/);
+    const asked = await strimzi.pod('main-pool-0');
+    expect(asked.metadata).toMatchObject({ uid: before.metadata.uid, annotations: { [rollKey]: 'true' } });
+    await strimzi.act(restart(0), before.metadata.uid);
+    expect(await strimzi.pod('main-pool-0')).toEqual(asked);
+    expect(said(await first.readBack())).toMatch(/^unknown/);
+    expect(said(await first.readBack(301_000))).toMatch(/^partial: Strimzi has not rolled .*5 min.*annotate pod/);
+
+    await strimzi.reconcile();
+    expect(said(await first.readBack())).toMatch(/^ok/);
+    expect(said((await strimzi.act(restart(0), before.metadata.uid)).answer)).toMatch(
+      /^refused: .*already been replaced/,
+    );
+    expect((await strimzi.pod('main-pool-0')).metadata.annotations).toBeUndefined();
+  });
+
+  test('nothing is requested while reconciliation is paused', async () => {
+    const { metadata } = await strimzi.pod('main-pool-1');
+    strimzi.kubectl('annotate kafka main strimzi.io/pause-reconciliation=true');
+    const { answer, readBack } = await strimzi.act(restart(1), metadata.uid);
+    strimzi.kubectl('annotate kafka main strimzi.io/pause-reconciliation-');
+    expect(said(answer)).toMatch(/^refused: .*reconciliation of Kafka kafka\/main is paused/);
+    expect(said(await readBack())).toMatch(/^refused/);
+    expect((await strimzi.pod('main-pool-1')).metadata).toEqual(metadata);
+  });
+
+  test('a drain asks the operator too', async () => {
+    await strimzi.post('/api/v1/nodes', { metadata: { name: 'node-2' } });
+    const target = { kind: 'node', id: 'node-2' } as const;
+    const { answer, readBack } = await strimzi.act({ name: 'node.drain', target, params: { graceMs: 0 } });
+    expect(said(answer)).toBe('unknown: waiting for Strimzi to roll kafka/main-pool-2');
+    expect((await strimzi.pod('main-pool-2')).metadata.deletionTimestamp).toBeUndefined();
+    expect(said(await readBack())).toMatch(/^unknown/);
+    await strimzi.reconcile();
+    expect(said(await readBack())).toMatch(/^ok/);
+  });
+
+  test('what an operator owns is not changed, whether or not it calls itself the controller', async () => {
+    const ownedBy = (apiVersion: string, kind: string, controller = false) => ({
+      ownerReferences: [{ apiVersion, kind, name: 'main', uid: 'a', controller }],
+    });
+    const owners = {
+      exporter: ownedBy('kafka.strimzi.io/v1beta2', 'Kafka'),
+      flink: ownedBy('flink.apache.org/v1beta1', 'FlinkDeployment'),
+      'old-flink': { annotations: { 'flinkdeployment.flink.apache.org/generation': '2' } },
+      spark: ownedBy('sparkoperator.k8s.io/v1beta2', 'SparkApplication', true),
+      'spark-cluster': ownedBy('spark.apache.org/v1', 'SparkCluster'),
+      free: {},
+    };
+    const answersOf = async (name: string, toVersion: string) => {
+      const target = { kind: 'workload', id: `kafka/${name}` } as const;
+      const specs: ActionSpec[] = [
+        { name: 'workload.rollback', target, params: { toVersion } },
+        { name: 'workload.scale', target, params: { to: 5 } },
+        { name: 'workload.set-resources', target, params: { cpuCores: null, memoryBytes: 2 ** 30 } },
+        { name: 'workload.restart', target, params: {} },
+        { name: 'workload.pause-rollout', target, params: {} },
+      ];
+      const answers: string[] = [];
+      for (const spec of specs) answers.push(said((await strimzi.act(spec)).answer));
+      return answers;
+    };
+    for (const [name, metadata] of Object.entries(owners)) {
+      const expected = expect.stringMatching(name === 'free' ? /^ok/ : /^refused: the operator of /);
+      expect(await answersOf(name, await strimzi.deploy(name, metadata)), name).toEqual(Array(5).fill(expected));
+    }
+    expect(await answersOf('main-pool', 'any')).toEqual(
+      Array(5).fill(expect.stringMatching(/^refused: .*StrimziPodSet/)),
+    );
+  });
+
+  test('doctor names the missing permissions, and the chart grants them where Strimzi is installed', async () => {
+    const kubeconfig = strimzi.kubeconfigOf('homeostat');
+    const doctor = async () =>
+      (await checkKubernetes({ kubeconfig }, { namespaces: ['kafka'], kubelets: 'none' }, AbortSignal.timeout(60_000)))
+        .map(({ says }) => says)
+        .join('\n');
+    const grant = (...more: string[]) => {
+      const chart = ['homeostat', join(import.meta.dirname, '../../charts/homeostat'), '-n', 'kafka'];
+      const args = ['template', ...chart, '-s', 'templates/rights.yaml', '--set', 'mode=guarded', ...more];
+      strimzi.kubectl(
+        'auth reconcile -f -',
+        execFileSync(strimzi.helm, args, { encoding: 'utf8' }).split(/^---$/m).slice(2).join('---'),
+      );
+    };
+    expect(await doctor()).toContain('strimzipodsets');
+    grant();
+    await expect.poll(doctor, { timeout: 30_000 }).not.toContain('strimzipodsets');
+    expect(await doctor()).toContain('patch pods in kafka, get kafkas in kafka');
+    grant('--api-versions', 'core.strimzi.io/v1beta2');
+    await expect.poll(doctor, { timeout: 30_000 }).not.toMatch(/patch pods|get kafka/);
+  });
+
+  test('Strimzi 1.0 serves only v1, which is used after an upgrade', async () => {
+    await strimzi.upgrade();
+    await expect
+      .poll(async () => (await strimzi.see()).workloads!.find(({ id }) => id === 'kafka/main-pool')?.generation, {
+        timeout: 30_000,
+      })
+      .toBeDefined();
+    const { metadata } = await strimzi.pod('main-pool-1');
+    expect(said((await strimzi.act(restart(1), metadata.uid)).answer)).toMatch(/^unknown: .*waiting for Strimzi/);
+  });
+});
