@@ -68,6 +68,7 @@ export const stepDefaults: Readonly<Record<ActionName, StepDefaults>> = {
   'job.restore': jobRuns,
   'job.enlarge': jobRuns,
   'job.move': jobRuns,
+  'job.restart-tasks': jobRuns,
   'job.stop': jobStops,
   'job.kill': jobStops,
   'storage.reclaim': { expect: ['series.last(target, "disk") < 0.8 * series.limit(target, "disk")'] },

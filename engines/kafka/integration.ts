@@ -1,10 +1,16 @@
 import type { Integration, IntegrationContext } from '../../agent/integration.ts';
 import { phrase } from '../../model/words/language.ts';
 import { asking, polled } from '../polled.ts';
+import { connectConditions } from './connect/condition-types.ts';
 import { type Settings, settings } from './settings.ts';
 
-const open = async (given: Settings, context: IntegrationContext) =>
-  (await import('./kafka.ts')).openKafka(given, context);
+async function open(given: Settings, context: IntegrationContext) {
+  const [{ openKafka }, { withConnect }] = await Promise.all([
+    import('./kafka.ts'),
+    import('./connect/with-connect.ts'),
+  ]);
+  return withConnect(given.connect ?? [], context, (own) => openKafka(given, own));
+}
 
 export const kafkaIntegration: Integration<typeof settings> = {
   kind: 'kafka',
@@ -13,7 +19,8 @@ export const kafkaIntegration: Integration<typeof settings> = {
   settings,
   example: { brokers: ['kafka-1:9092', 'kafka-2:9092'] },
   trust: 'engine',
-  owns: ['replica-group', 'queue'],
+  owns: ['replica-group', 'queue', 'job'],
+  conditions: connectConditions,
   server: {
     names: '(cp-)?kafka|cp-server|brokers?|kafka\\.Kafka|kafka[-_](server-start|run|native)(\\.sh)?',
     ports: [9092, 9093],
@@ -25,6 +32,7 @@ export const kafkaIntegration: Integration<typeof settings> = {
     'instance.undrain',
     'instance.decommission',
     'traffic.limit-client',
+    'job.restart-tasks',
   ],
   questions: {
     partitions: {

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { accessSettings } from '../../collectors/access.ts';
 import { bytes } from '../../config/units.ts';
 import { memberSettings } from '../member-settings.ts';
+import { connectSettings } from './connect/settings.ts';
 
 const { caFile, certFile, keyFile } = accessSettings;
 
@@ -44,6 +45,7 @@ export const settings = z.object({
   moveBytesPerS: bytes
     .default(50 * 2 ** 20)
     .describe('throttle while replicas are moved, for each broker that has none'),
+  connect: connectSettings,
   ...memberSettings,
 });
 export type Settings = z.output<typeof settings>;

@@ -27,7 +27,7 @@ rules:
 
   - id: jobs
     effect: auto
-    actions: [job.restart, job.enlarge, job.rescale, job.restore, job.move, job.kill]
+    actions: [job.restart, job.restart-tasks, job.enlarge, job.rescale, job.restore, job.move, job.kill]
     why: They go on from their state, or may run twice.
 
   - id: consumers

@@ -137,6 +137,18 @@ export const dataEngineActions = {
       return queue === undefined ? null : { queue };
     },
   }),
+  'job.restart-tasks': action({
+    since: 3,
+    targetKind: 'job',
+    risk: 'low',
+    capacity: 'gives',
+    done: phrase('Restarted the failed tasks of *'),
+    ...none(phrase('failed tasks resume from their committed offsets; running tasks are left alone'), true),
+    idempotency: 'refused once no task has failed',
+    simulated: false,
+    ...noParams,
+    takes: itsWorkers,
+  }),
   'job.kill': action({
     since: 2,
     targetKind: 'job',

@@ -1,5 +1,6 @@
 import { chat } from './ko/chat/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
+import { connectAndSwarm } from './ko/connect/all.ts';
 import { diagnosis } from './ko/diagnosis/all.ts';
 import { playbookDrafts } from './ko/drafts/all.ts';
 import { earlierQuotes } from './ko/earlier-quotes.ts';
@@ -37,6 +38,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...page,
   ...policy,
   ...paging,
+  ...connectAndSwarm,
   ...mitigation,
   ...steps,
   ...twinChecks,

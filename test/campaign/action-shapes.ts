@@ -32,6 +32,7 @@ const shapes: Readonly<Record<string, readonly [kind: string, valid: (params: Re
   'job.restore': ['job', isEmpty],
   'job.enlarge': ['job', (p) => hasOnly(p, ['memoryBytes']) && Number(p.memoryBytes) > 0],
   'job.move': ['job', (p) => hasOnly(p, ['queue']) && isName(p.queue)],
+  'job.restart-tasks': ['job', isEmpty],
   'job.kill': ['job', isEmpty],
   'node.cordon': ['node', isEmpty],
   'node.uncordon': ['node', isEmpty],

@@ -38,6 +38,7 @@ const expected: Readonly<Record<ActionName, readonly [healthy: number, workloads
   'job.rescale': [0, 'worker'],
   'job.restore': [0, 'worker'],
   'job.enlarge': [0, 'worker'],
+  'job.restart-tasks': [0, 'worker'],
   'job.move': [0, 'worker'],
   'job.kill': [0, 'worker'],
   'node.cordon': [0, ''],

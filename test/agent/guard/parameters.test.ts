@@ -32,6 +32,7 @@ const accepted: readonly (readonly [ActionName, object])[] = [
   ['job.rescale', { parallelism: 1 }],
   ['job.enlarge', { memoryBytes: 4 * 1024 ** 2 }],
   ['job.move', { queue: 'q' }],
+  ['job.restart-tasks', {}],
   ['change.revert', { changeId: 'C-1', restore: 'after', rollouts: 0 }],
   ...(['workload.restart', 'workload.pause-rollout', 'workload.resume-rollout'] as const).map(
     (name) => [name, {}] as const,

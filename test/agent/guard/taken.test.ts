@@ -73,6 +73,7 @@ const taken: Readonly<Partial<Record<ActionName, object>>> = {
   'job.restore': { workloadIds: ['worker'] },
   'job.enlarge': { workloadIds: ['worker'] },
   'job.move': { workloadIds: ['worker'] },
+  'job.restart-tasks': { workloadIds: ['worker'] },
   'job.kill': { workloadIds: ['worker'] },
   'change.revert': { workloadIds: ['Service/web'], oneByOne: true },
 };

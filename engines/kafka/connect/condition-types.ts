@@ -1,0 +1,17 @@
+import type { ConditionType } from '../../../model/condition.ts';
+import { phrase } from '../../../model/words/language.ts';
+
+/** A failed connector or task stays failed until it is restarted, so the hold-down only spans a stale status. */
+const failure = { layer: 'workload', severity: 3, holdDownMs: 15_000 } as const;
+
+export const connectConditions: readonly ConditionType[] = [
+  { id: 'connector-failed', title: phrase('The connector * has failed'), ...failure },
+  { id: 'connector-task-failed', title: phrase('Tasks of the connector * have failed'), ...failure },
+  {
+    id: 'connect-unreachable',
+    title: phrase('No worker of the Connect cluster * answers'),
+    layer: 'network',
+    severity: 3,
+    holdDownMs: 120_000,
+  },
+];

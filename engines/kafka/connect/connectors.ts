@@ -1,0 +1,100 @@
+import type { Condition, Fix } from '../../../model/condition.ts';
+import type { Job } from '../../../model/inventory.ts';
+import { withoutSecrets } from '../../../model/secret-patterns.ts';
+import { quoted, templated } from '../../../model/statement.ts';
+import { phrase } from '../../../model/words/language.ts';
+import type { Connector, Part } from './workers.ts';
+
+const isSuspended = ({ instance }: Connector) => instance.state === 'PAUSED' || instance.state === 'STOPPED';
+
+/** A task stays FAILED when its connector is paused, and is then no longer expected to work. */
+export const failedParts = (connector: Connector): Part[] =>
+  isSuspended(connector) ? [] : [connector.instance, ...connector.tasks].filter(({ failure }) => failure !== null);
+
+/** The failed parts that a restart may cure. */
+export const curableParts = (connector: Connector): Part[] =>
+  failedParts(connector).filter(({ failure }) => failure!.permanent === null);
+
+/** UNASSIGNED and RESTARTING are steps of a rebalance or a restart, and so `pending`. */
+function stateOf(connector: Connector): Job['state'] {
+  if (isSuspended(connector)) return 'stopped';
+  if (failedParts(connector).length > 0) return 'failed';
+  return [connector.instance, ...connector.tasks].every(({ state }) => state === 'RUNNING') ? 'running' : 'pending';
+}
+
+export function toJob(id: string, connector: Connector): Job {
+  const [failed] = failedParts(connector);
+  return {
+    id,
+    workloadId: '',
+    state: stateOf(connector),
+    attempts: 1,
+    repeatable: failed === undefined || curableParts(connector).length > 0,
+    ...(failed && { reason: failed.failure!.root }),
+  };
+}
+
+const partsShownMax = 6;
+
+export function toCondition(cluster: string, connector: Connector, restarts: number): Condition | null {
+  const failed = failedParts(connector);
+  const [first] = failed;
+  if (first === undefined) return null;
+  const { name, tasks } = connector;
+  const { root, outer, exception } = first.failure!;
+  const cause = root || templated(phrase('Connect reports no exception'));
+  const id = `${cluster}/${name}`;
+  const lineOf = ({ taskId, worker, failure }: Part) =>
+    taskId === null
+      ? templated(phrase('The connector failed on worker {0}: {1}'), worker, failure!.root)
+      : templated(phrase('Task {0} failed on worker {1}: {2}'), taskId, worker, failure!.root);
+  return {
+    type: first.taskId === null ? 'connector-failed' : 'connector-task-failed',
+    key: `connector/${id}`,
+    entity: { kind: 'job', id },
+    explains: [],
+    object: { kind: 'Connector', namespace: cluster, name },
+    reason: exception ?? 'FAILED',
+    summary:
+      first.taskId === null
+        ? templated(phrase('Connector {0} has failed: {1}'), name, cause)
+        : templated(
+            phrase('{0} of {1} tasks of connector {2} have failed: {3}'),
+            failed.length,
+            tasks.length,
+            name,
+            cause,
+          ),
+    evidence: [...failed.slice(0, partsShownMax).map(lineOf), ...(outer === root ? [] : [quoted(outer)])],
+    fix: fixOf(connector, restarts),
+    confidence: 0.95,
+  };
+}
+
+function fixOf(connector: Connector, restarts: number): Fix {
+  const request = `POST /connectors/${encodeURIComponent(connector.name.toWellFormed())}/restart?includeTasks=true&onlyFailed=true`;
+  if (curableParts(connector).length === 0) {
+    const text = phrase(
+      'A restart cannot cure {0}. Correct the data, configuration or access that it names, then send {1}',
+    );
+    return { text: templated(text, failedParts(connector)[0]!.failure!.permanent!, request) };
+  }
+  const text =
+    restarts > 0
+      ? phrase('It has failed again after a restart. Resolve the error, then send {0}')
+      : phrase('Restart what has failed with {0}');
+  return { text: templated(text, request) };
+}
+
+export const unreachableCondition = (cluster: string, error: string): Condition => ({
+  type: 'connect-unreachable',
+  key: `connect/${cluster}`,
+  entity: { kind: 'resource', id: `ConnectCluster/${cluster}` },
+  explains: [],
+  object: { kind: 'ConnectCluster', namespace: null, name: cluster },
+  reason: null,
+  summary: templated(phrase('No worker of Connect cluster {0} returns the status of its connectors'), cluster),
+  evidence: [quoted(withoutSecrets(error).slice(0, 480))],
+  fix: { text: templated(phrase('Check that the workers run, and the addresses and credentials under `connect`')) },
+  confidence: 0.85,
+});

@@ -1,0 +1,26 @@
+import { z } from 'zod';
+import { accessSettings, address, isCertWhole } from '../../../collectors/access.ts';
+import { phrase } from '../../../model/words/language.ts';
+
+const cluster = z
+  .strictObject({
+    name: z
+      .string()
+      .regex(/^[\w.-]{1,63}$/, phrase('may hold only letters, digits, dots, dashes and underscores'))
+      .default('connect')
+      .describe('of the Connect cluster; its connectors are the jobs `NAME/CONNECTOR`'),
+    urls: z.array(address).min(1).describe('REST listeners of its workers, or one load balancer'),
+    ...accessSettings,
+  })
+  .refine(...isCertWhole);
+
+export const connectSettings = z
+  .array(cluster)
+  .refine(
+    (all) => new Set(all.map(({ name }) => name)).size === all.length,
+    phrase('gives two Connect clusters the same name'),
+  )
+  .optional()
+  .describe('Kafka Connect clusters whose connectors and tasks are monitored');
+
+export type ConnectCluster = z.output<typeof cluster>;

@@ -1,0 +1,57 @@
+import { type Pattern, secretPatterns, withoutSecrets } from '../../../model/secret-patterns.ts';
+
+export interface Failure {
+  /** Simple class name of the root exception; null if the trace names none. */
+  readonly exception: string | null;
+  /** The first line of the root exception and of the outermost one, without secrets. */
+  readonly root: string;
+  readonly outer: string;
+  /** The exception that shows that a restart would fail the same way; null if there is none. */
+  readonly permanent: string | null;
+}
+
+/** The same record, configuration, credentials or class path meet the task again after a restart. */
+const permanentNames = [
+  'Data|Serialization|Deserialization|JsonParse|SchemaBuilder|SchemaProjector|RecordTooLarge|InvalidRecord',
+  'Config|InvalidConfiguration|InvalidTopic|UnsupportedVersion|TooManyTasks|NoSuchFile|FileNotFound',
+  '\\w*Authentication|\\w*Authorization|AccessDenied|SSLHandshake|SunCertPathBuilder',
+  'SQLSyntaxError|SQLIntegrityConstraintViolation|SQLData|SQLInvalidAuthorizationSpec|TableAlterOrCreate',
+  'ClassNotFound|NoClassDefFound|NoSuchMethod|NoSuchField|UnsupportedClassVersion|ClassCast|NullPointer|NumberFormat',
+];
+const permanentClass = new RegExp(`^(?:${permanentNames.join('|')})(?:Exception|Error)$`);
+/** Connect and JDBC drivers report these with a general exception. */
+const permanentText =
+  /Tolerance exceeded in error handler|authentication failed|Access denied for user|permission denied|violates [\w -]{1,20} constraint/i;
+
+const hide = (find: RegExp): Pattern => ({ label: 'secret', find, put: '$1[secret]' });
+const patterns = [
+  hide(/(Invalid value ).*(?= for configuration \S{0,200}(?:password|secret|token|key|jaas|credential|user\.info))/gi),
+  hide(/(jdbc:oracle:\w{1,10}:[^\s/]{1,128}\/)[^\s@]{1,200}(?=@)/g),
+  ...secretPatterns,
+  hide(/((?:accountkey|sharedaccesskey|secret\.key|user\.info|passphrase)["']?\s*[:=]\s*)[^\s,;]+/gi),
+];
+
+const header = /^(?:Caused by: )?(?:[\w$]{1,100}\.){1,20}([A-Z][\w$]{0,100})(?::|$)/;
+const lineLength = { read: 4_000, shown: 400 };
+
+function shown(line: string): string {
+  const clean = withoutSecrets(line.replace(/^Caused by: /, ''), patterns).replace(/[\p{Cc}\p{Cf}\s]+/gu, ' ');
+  return clean.length > lineLength.shown ? `${clean.slice(0, lineLength.shown)}…` : clean.trim();
+}
+
+/**
+ * Reads a Java stack trace. A message can quote a record, and so forge lines of the trace. Forged lines can change what
+ * is shown and forbid a restart, but cannot allow one: any permanent exception in the chain decides.
+ */
+export function failureOf(trace: string): Failure {
+  const lines = trace.split(/\r?\n/).map((line) => line.slice(0, lineLength.read));
+  const chain = lines.filter((line, index) => index === 0 || line.startsWith('Caused by: '));
+  const names = chain.map((line) => header.exec(line)?.[1] ?? null);
+  const byText = names.find((_, index) => permanentText.test(chain[index]!));
+  return {
+    exception: names.at(-1) ?? null,
+    root: shown(chain.at(-1)!),
+    outer: shown(chain[0]!),
+    permanent: names.findLast((name) => permanentClass.test(name ?? '')) ?? byText ?? null,
+  };
+}

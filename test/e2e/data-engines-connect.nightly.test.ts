@@ -1,0 +1,139 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, openSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { stringify } from 'yaml';
+import { canRun } from '../servers/availability.ts';
+import { examined } from '../servers/examined.ts';
+import { startSingleBroker } from './data-engines/single-broker.ts';
+import { freePort, siteOf, startAgent } from './fixture/agent.ts';
+import { until } from './fixture/until.ts';
+
+const withinMs = 300_000;
+const jvm = join(import.meta.dirname, '../../examples/jvm');
+
+/** One distributed worker with the file connectors, and its broker. */
+async function startConnect(folder: string) {
+  const artifacts = ['runtime', 'file', 'json'].map((one) => `org.apache.kafka:connect-${one}:4.3.1`).join(' ');
+  const get = `. ${jvm}/common.sh; jars kafka-connect-4.3.1 ${artifacts} org.apache.logging.log4j:log4j-slf4j-impl:2.26.1; echo $cache`;
+  const cache = execFileSync('bash', ['-c', get], { encoding: 'utf8' }).trim();
+  const broker = await startSingleBroker();
+  onTestFinished(broker.stop, 30_000);
+  const url = `http://127.0.0.1:${await freePort()}`;
+  const lines = [
+    `bootstrap.servers=${broker.address}\nlisteners=${url}\ngroup.id=connect\nplugin.discovery=service_load`,
+    ...['key', 'value'].map((one) => `${one}.converter=org.apache.kafka.connect.storage.StringConverter`),
+    ...['config', 'offset', 'status'].map(
+      (one) => `${one}.storage.topic=connect-${one}\n${one}.storage.replication.factor=1`,
+    ),
+    'offset.storage.partitions=1\nstatus.storage.partitions=1',
+  ];
+  writeFileSync(join(folder, 'worker.properties'), lines.join('\n'));
+  const log = openSync(join(folder, 'worker.log'), 'a');
+  const java = [
+    '-Xmx256m',
+    '-XX:+UseSerialGC',
+    '-XX:TieredStopAtLevel=1',
+    '-cp',
+    `${cache}/kafka-connect-4.3.1/jars/*`,
+  ];
+  const main = ['org.apache.kafka.connect.cli.ConnectDistributed', 'worker.properties'];
+  const worker = spawn('java', [...java, ...main], { cwd: folder, stdio: ['ignore', log, log] });
+  onTestFinished(async () => void (worker.kill('SIGKILL') && (await once(worker, 'exit'))), 30_000);
+  const story = () => readFileSync(join(folder, 'worker.log'), 'utf8').slice(-3_000);
+  const send = async (method: string, path: string, body?: object) => {
+    const init = { method, headers: { 'content-type': 'application/json' }, body: body ? JSON.stringify(body) : null };
+    await until(
+      `${method} ${path}`,
+      withinMs,
+      () =>
+        fetch(url + path, init).then(
+          ({ ok }) => ok,
+          () => false,
+        ),
+      story,
+      1_000,
+    );
+  };
+  await send('GET', '/health');
+  const create = (name: string, kind: 'Source' | 'Sink', more: object = {}) =>
+    send('PUT', `/connectors/${name}/config`, {
+      'connector.class': `org.apache.kafka.connect.file.FileStream${kind}Connector`,
+      file: join(folder, name),
+      [kind === 'Source' ? 'topic' : 'topics']: 'lines',
+      ...more,
+    });
+  const taskState = async (name: string) => {
+    const status = (await (await fetch(`${url}/connectors/${name}/status`)).json()) as { tasks?: { state: string }[] };
+    return status.tasks?.[0]?.state;
+  };
+  return { url, broker: broker.address, send, create, taskState };
+}
+
+test.runIf(canRun('docker', 'java'))(
+  'on a real Connect a failed task is restarted once, bad data is paged, and healthy or suspended connectors raise nothing',
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'e2e-connect-'));
+    const connect = await startConnect(folder);
+    writeFileSync(join(folder, 'source'), 'not json\n');
+    await connect.create('source', 'Source');
+    // A sink cannot open a directory as its file.
+    for (const name of ['cured', 'relapses']) mkdirSync(join(folder, name));
+    for (const name of ['healthy', 'paused', 'stopped', 'cured', 'relapses']) await connect.create(name, 'Sink');
+    await connect.create('poisoned', 'Sink', { 'value.converter': 'org.apache.kafka.connect.json.JsonConverter' });
+    await connect.send('PUT', '/connectors/paused/pause');
+    await connect.send('PUT', '/connectors/stopped/stop');
+    for (const name of ['cured', 'relapses', 'poisoned'])
+      await until(
+        `${name} fails`,
+        withinMs,
+        async () => (await connect.taskState(name)) === 'FAILED',
+        undefined,
+        1_000,
+      );
+    rmdirSync(join(folder, 'cured'));
+
+    const settings = {
+      brokers: [connect.broker],
+      connect: [{ urls: [`http://127.0.0.1:${await freePort()}`, connect.url] }],
+    };
+    await expect
+      .poll(() => examined('kafka', settings), { timeout: 60_000 })
+      .toContain('WARN 7 connectors, 3 with failures');
+    const [config, stateDir, policy] = [
+      join(folder, 'homeostat.yaml'),
+      join(folder, 'state'),
+      join(jvm, 'policy.yaml'),
+    ];
+    mkdirSync(stateDir, { mode: 0o700 });
+    const [integrations, api] = [[{ kind: 'kafka', ...settings }], { port: await freePort() }];
+    writeFileSync(config, stringify({ version: 1, cluster: { id: 'kafka' }, stateDir, policy, integrations, api }));
+    const site = siteOf(config, stateDir, policy);
+    const agent = await startAgent(site);
+    onTestFinished(agent.stop, 30_000);
+    await agent.untilReady();
+
+    const incidents = () => [...new Map(site.records('incident').map((one) => [one.id, one])).values()];
+    const ends = () =>
+      incidents()
+        .map(({ entity, resolution }) => `${entity.id} ${resolution ?? 'open'}`)
+        .sort();
+    await site.untilRecord('outcome', withinMs, ({ result }) => result === 'failed');
+    await until('one has recovered', withinMs, () => ends().includes('connect/cured recovered'), site.story);
+    expect(ends(), site.story()).toEqual(['connect/cured recovered', 'connect/poisoned open', 'connect/relapses open']);
+    const restarts = site
+      .records('action')
+      .filter(({ state, spec }) => state === 'intended' && spec.name !== 'person.page');
+    expect(restarts.map(({ spec }) => `${spec.name} ${spec.target.id}`).sort()).toEqual([
+      'job.restart-tasks connect/cured',
+      'job.restart-tasks connect/relapses',
+    ]);
+    for (const name of ['healthy', 'cured']) expect(readFileSync(join(folder, name), 'utf8')).toBe('not json\n');
+    const poisoned = incidents().find(({ entity }) => entity.id === 'connect/poisoned')!;
+    const shown = JSON.parse((await site.cli('incident', 'show', poisoned.id)).stdout);
+    expect(shown.causes[0]).toMatchObject({ kind: 'connector-task-failed', reason: 'JsonParseException' });
+  },
+  1_200_000,
+);
