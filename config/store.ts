@@ -1,13 +1,20 @@
 import { z } from 'zod';
 import { phrase } from '../model/words/language.ts';
-
-const hasPassword = (url: URL | null) => url !== null && (url.password !== '' || url.searchParams.has('password'));
+import { parsePostgresUrl, sslModes } from './postgres-url.ts';
 
 export const postgresSchema = z.strictObject({
   url: z
-    .url({ protocol: /^postgres(ql)?$/, error: phrase('is not an address such as postgres://user@host/database') })
-    .refine((url) => !hasPassword(URL.parse(url)), phrase('contains a password; put that in passwordFile'))
-    .describe('leads to whichever server is the primary; TLS with ?sslmode=verify-full&sslrootcert=FILE'),
+    .string()
+    .refine((url) => parsePostgresUrl(url) !== null, phrase('is not an address such as postgres://user@host/database'))
+    .refine(
+      (url) => !parsePostgresUrl(url)?.parameters.has('password'),
+      phrase('contains a password; put that in passwordFile'),
+    )
+    .refine(
+      (url) => sslModes.includes(parsePostgresUrl(url)?.parameters.get('sslmode') ?? 'prefer'),
+      phrase('has an unknown sslmode; use disable, allow, prefer, require, verify-ca or verify-full'),
+    )
+    .describe('a libpq URL, as for `psql`; verified TLS with ?sslmode=verify-full&sslrootcert=FILE'),
   passwordFile: z.string().min(1).optional().describe('file that holds the password alone; read for each connection'),
 });
 

@@ -54,8 +54,12 @@ export async function migrate(database: Database, to?: number): Promise<number> 
   if (found === (to ?? newestVersion)) return found;
   return database.transaction(async (query) => {
     await query(`SELECT pg_advisory_xact_lock(hashtext('homeostat.migrations'))`);
-    await query(`CREATE SCHEMA IF NOT EXISTS homeostat;
-      CREATE TABLE IF NOT EXISTS homeostat.migrations (version int PRIMARY KEY, at timestamptz NOT NULL DEFAULT now())`);
+    // Even with IF NOT EXISTS, creating a schema needs the CREATE privilege on the database.
+    const schemas = await query(`SELECT FROM pg_namespace WHERE nspname = 'homeostat'`);
+    if (schemas.length === 0) await query('CREATE SCHEMA homeostat');
+    await query(
+      `CREATE TABLE IF NOT EXISTS homeostat.migrations (version int PRIMARY KEY, at timestamptz NOT NULL DEFAULT now())`,
+    );
     const from = await schemaVersion(query);
     for (let version = from + 1; version <= (to ?? newestVersion); version++)
       await query(`${migrations[version - 1]!.up}; INSERT INTO homeostat.migrations VALUES (${version})`);

@@ -31,6 +31,7 @@ const probes = {
     install: 'Debian: default-jdk-headless maven python3-pip, and the rights of root',
   },
   postgres: { command: ['sh', '-c', 'ls /usr/lib/postgresql/*/bin/initdb'], install: 'Debian: postgresql' },
+  pgbouncer: { command: ['pgbouncer', '--version'], install: 'Debian: pgbouncer' },
   shells: { command: ['sh', '-c', 'zsh --version && fish --version'], install: 'Debian: zsh fish' },
   chromium: { command: ['/usr/bin/chromium', '--version'], install: 'Debian: chromium' },
   openssl: { command: ['openssl', 'version'], install: 'Debian: openssl' },

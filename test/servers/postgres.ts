@@ -72,6 +72,14 @@ export class Postgres {
     }
   }
 
+  /** Writes a file that the server may read. @returns its path */
+  write(name: string, text: string): string {
+    const path = join(this.#folder, name);
+    writeFileSync(path, text, { mode: 0o600 });
+    if (this.#user) chownSync(path, this.#user.uid, this.#user.gid);
+    return path;
+  }
+
   /** Its first process, then those that this one started. */
   pids(): number[] {
     const { pid } = this.#child!;

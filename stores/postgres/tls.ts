@@ -1,0 +1,50 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import type { ConnectionOptions } from 'node:tls';
+import type { PostgresUrl } from '../../config/postgres-url.ts';
+
+/* https://www.postgresql.org/docs/current/libpq-ssl.html */
+
+type Parameters = PostgresUrl['parameters'];
+
+const settingOf = (parameters: Parameters, name: string): string | undefined =>
+  parameters.get(name) ?? (process.env[`PG${name.toUpperCase()}`] || undefined);
+
+function modeOf(parameters: Parameters): string {
+  if (!parameters.has('sslmode') && /^(true|1)$/.test(parameters.get('ssl') ?? '')) return 'require';
+  return (
+    settingOf(parameters, 'sslmode') ?? (settingOf(parameters, 'sslrootcert') === 'system' ? 'verify-full' : 'prefer')
+  );
+}
+
+/** Whether to use TLS, for each attempt in turn. */
+export function tlsAttempts(parameters: Parameters, host: string): boolean[] {
+  const mode = modeOf(parameters);
+  if (mode === 'disable' || host.startsWith('/')) return [false];
+  if (mode === 'allow') return [false, true];
+  return mode === 'prefer' ? [true, false] : [true];
+}
+
+/** Read for each connection, because certificates are renewed. */
+export function tlsOptions(parameters: Parameters, host: string): ConnectionOptions {
+  const read = (name: string, usual: string) => {
+    const path = join(homedir(), '.postgresql', usual);
+    const file = settingOf(parameters, name) ?? (existsSync(path) ? path : undefined);
+    return file === undefined || file === 'system' ? undefined : readFileSync(file);
+  };
+  const mode = modeOf(parameters);
+  const ca = read('sslrootcert', 'root.crt');
+  const isEncryptedOnly = mode === 'no-verify' || (ca === undefined && /^(allow|prefer|require)$/.test(mode));
+  // Without a CA of the user's own, any public certificate would pass, so the name is checked too.
+  const isNameChecked = mode === 'verify-full' || ca === undefined;
+  return {
+    ...(host && { host }),
+    ca,
+    cert: read('sslcert', 'postgresql.crt'),
+    key: read('sslkey', 'postgresql.key'),
+    passphrase: parameters.get('sslpassword'),
+    rejectUnauthorized: !isEncryptedOnly,
+    ...(!isNameChecked && { checkServerIdentity: () => undefined }),
+  };
+}
