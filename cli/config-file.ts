@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type Config, parseConfig } from '../config/config.ts';
@@ -6,6 +6,7 @@ import { environmentOverrides, type Override } from '../config/overrides.ts';
 import { t } from '../model/words/language.ts';
 import { CliError, exitCodes, type Io } from './io.ts';
 import { tellWarnings } from './problems.ts';
+import { userText } from './user-file.ts';
 
 /** A configuration file that was found, with its text. */
 export interface ConfigFile {
@@ -20,7 +21,7 @@ export function findConfigFile(io: Io, flags: readonly Override[] = []): ConfigF
   const places = named === null ? usualPlaces(io) : [resolve(io.workDir, named)];
   const path = places.find(isFile);
   if (path !== undefined) {
-    return { path, text: readFileSync(path, 'utf8'), overrides: [...environmentOverrides(io.env), ...flags] };
+    return { path, text: userText(path), overrides: [...environmentOverrides(io.env), ...flags] };
   }
   throw new CliError(exitCodes.usage, {
     code: 'CONFIG_NOT_FOUND',
@@ -60,8 +61,9 @@ export function loadConfig(io: Io, flags: readonly Override[] = []): Config {
 export function readNamedFile(io: Io, name: string): { readonly path: string; readonly text: string } {
   const path = resolve(io.workDir, name);
   try {
-    return { path, text: readFileSync(path, 'utf8') };
+    return { path, text: userText(path) };
   } catch (error) {
+    if (error instanceof CliError) throw error;
     const message = t`${name} cannot be read: ${(error as NodeJS.ErrnoException).code ?? String(error)}`;
     throw new CliError(exitCodes.usage, {
       code: 'FILE_NOT_READABLE',

@@ -2,6 +2,14 @@ import { phrase } from '../model/words/language.ts';
 import { columns, type VerbEntry, watching, why } from './verb-entry.ts';
 
 const column = ['--column <name>', phrase('column with the values; default: the last one that holds numbers')] as const;
+const encoding = ['--encoding <name>', phrase('encoding of the file, if it is not detected')] as const;
+const tableOptions = [
+  encoding,
+  ['--decimal <mark>', phrase('point or comma, if numbers such as 1.234 are ambiguous')],
+  ['--date-order <order>', phrase('dmy, mdy or ymd, if dates such as 04/12/2026 are ambiguous')],
+  ['--where <column=value...>', phrase('read only the rows with this value')],
+  ['--skip-invalid', phrase('treat unreadable numbers and times as missing')],
+] as const;
 const report = ['--report <file>', phrase('also write an HTML page')] as const;
 
 /** Verbs about models: the registry of the running agent, and back-tests on recorded data. */
@@ -34,7 +42,7 @@ export const modelVerbs: readonly VerbEntry[] = [
     name: 'backtest detect',
     args: '<file...>',
     summary: phrase('Detect anomalies in your own recorded series'),
-    options: [column, report],
+    options: [column, ...tableOptions, report],
     example: 'homeostat backtest detect latency.csv --column p95 --report out.html',
     load: async () => (await import('./verbs/backtest.ts')).detect,
   },
@@ -42,7 +50,7 @@ export const modelVerbs: readonly VerbEntry[] = [
     name: 'backtest forecast',
     args: '<file...>',
     summary: phrase('Forecast your own recorded series from their history, and measure the error'),
-    options: [column, ['--season <rows>', phrase('rows in one season; a day by default')], report],
+    options: [column, ['--season <rows>', phrase('rows in one season; a day by default')], ...tableOptions, report],
     example: 'homeostat backtest forecast requests.csv --season 288',
     load: async () => (await import('./verbs/backtest.ts')).forecast,
   },
@@ -50,7 +58,7 @@ export const modelVerbs: readonly VerbEntry[] = [
     name: 'backtest failure',
     args: '<file...>',
     summary: phrase('Run the shipped disk failure model on your own SMART history'),
-    options: [report],
+    options: [...tableOptions, report],
     example: 'homeostat backtest failure drives.csv --report out.html',
     load: async () => (await import('./verbs/backtest-failure.ts')).failure,
   },
@@ -64,6 +72,7 @@ export const modelVerbs: readonly VerbEntry[] = [
       ['--graph <file>', phrase('who calls whom: caller,callee')],
       ['--at <time>', phrase("the incident's start: a time, or a row from 1; default: the last 10 % of rows")],
       ['--alert <service>', phrase('the service that raised the alert; needs --graph')],
+      ...tableOptions,
       report,
     ],
     example: 'homeostat backtest diagnose services.csv --graph calls.csv --at 2026-03-01T10:00:00Z --alert checkout',
@@ -73,7 +82,7 @@ export const modelVerbs: readonly VerbEntry[] = [
     name: 'backtest logs',
     args: '<file...>',
     summary: phrase('Extract log templates from your own log file'),
-    options: [report],
+    options: [encoding, report],
     example: 'homeostat backtest logs worker.log',
     load: async () => (await import('./verbs/backtest.ts')).logs,
   },

@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type Playbook, parsePlaybook } from '../agent/plan/playbook.ts';
 import { declaredCauses } from '../config/causes.ts';
@@ -8,6 +8,7 @@ import { t } from '../model/words/language.ts';
 import { findConfigFile, loadConfig } from './config-file.ts';
 import { CliError, exitCodes, type Io, usageError } from './io.ts';
 import { tellWarnings } from './problems.ts';
+import { userText } from './user-file.ts';
 
 /**
  * Playbooks of files, of one playbook's folder, or of a folder of such folders; a name that is no path means the playbook
@@ -33,7 +34,7 @@ function readPlaybooks(io: Io, paths: readonly string[], filesIn = playbooksAndD
   const problems: Problem[] = [];
   const declared = causesKnownTo(io);
   for (const file of paths.flatMap((path) => playbookFiles(resolve(io.workDir, path), filesIn))) {
-    const parsed = parsePlaybook(readFileSync(file, 'utf8'), file, declared);
+    const parsed = parsePlaybook(userText(file), file, declared);
     if (parsed.ok) playbooks.push(parsed.playbook);
     else problems.push(...parsed.problems);
   }

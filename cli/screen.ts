@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { t } from '../model/words/language.ts';
 import { parseKeys } from '../tui/keys-file.ts';
@@ -6,6 +6,7 @@ import type { TerminalUiOptions } from '../tui/main.ts';
 import { type ThemeName, themeNames } from '../tui/theme.ts';
 import { type Keymap, keymap } from '../tui/view-model/keymap.ts';
 import { CliError, exitCodes, type Io, type Options, textOption, usageError } from './io.ts';
+import { userText } from './user-file.ts';
 
 /** Whether there is a terminal to draw on and a keyboard to answer with. */
 export function hasTerminal(io: Io): boolean {
@@ -32,7 +33,7 @@ function ownKeys({ env, workDir }: Io, named: string | null): Keymap {
   const settings = env.XDG_CONFIG_HOME || join(env.HOME ?? '', '.config');
   const file = resolve(workDir, named ?? join(settings, 'homeostat', 'keys.yaml'));
   if (named === null && !existsSync(file)) return keymap;
-  const read = parseKeys(readFileSync(file, 'utf8'), file);
+  const read = parseKeys(userText(file), file);
   if (!read.ok) throw new CliError(exitCodes.usage, read.problems);
   return read.keymap;
 }

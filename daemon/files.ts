@@ -8,6 +8,8 @@ import { parsePolicy } from '../agent/guard/policy-reader.ts';
 import type { PromptTexts } from '../agent/plan/advise/prompt.ts';
 import { type Playbook, parsePlaybook } from '../agent/plan/playbook.ts';
 import { declaredCauses } from '../config/causes.ts';
+import { readTextFile } from '../config/files/text-file.ts';
+import { UnreadableFile } from '../config/files/unreadable-file.ts';
 import { playbooksIn } from '../config/playbook-files.ts';
 import type { Problem } from '../model/problem.ts';
 import type { UserCause } from '../model/user-cause.ts';
@@ -78,8 +80,9 @@ export function packageRoot(): string {
 
 function readText(file: string): { ok: true; text: string } | { ok: false; problems: Problem[] } {
   try {
-    return { ok: true, text: readFileSync(file, 'utf8') };
+    return { ok: true, text: readTextFile(file).text };
   } catch (error) {
+    if (error instanceof UnreadableFile) return { ok: false, problems: [error.problem] };
     const message = t`cannot be read: ${(error as Error).message}`;
     return { ok: false, problems: [{ code: 'FILE_UNREADABLE', message, where: file, hint: t`check the path` }] };
   }

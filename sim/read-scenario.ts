@@ -1,20 +1,23 @@
-import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { readTextFile } from '../config/files/text-file.ts';
+import { type Source, UnreadableFile } from '../config/files/unreadable-file.ts';
 import { t } from '../model/words/language.ts';
 import { type ParsedScenario, parseScenario } from './scenario.ts';
 
 /** Reads a scenario with the load files that stand beside it; a file that cannot be read is a mistake like any other. */
 export function readScenario(file: string): ParsedScenario {
-  const readBeside = (name: string) => {
+  const readBeside = (name: string, source: Source) => {
     try {
-      return readFileSync(join(dirname(file), name), 'utf8');
-    } catch {
+      return readTextFile(join(dirname(file), name), source).text;
+    } catch (error) {
+      if (error instanceof UnreadableFile) throw error;
       return null;
     }
   };
   try {
-    return parseScenario(readFileSync(file, 'utf8'), file, { readBeside });
+    return parseScenario(readTextFile(file).text, file, { readBeside });
   } catch (error) {
+    if (error instanceof UnreadableFile) return { ok: false, errors: [error.problem] };
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;
     const hint = t`check the path and its permissions`;

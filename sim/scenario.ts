@@ -1,8 +1,9 @@
 import { problemsOf, readDocument } from '../config/document.ts';
 import type { Problem } from '../model/problem.ts';
-import { compileScenario, type Scenario, type ScenarioSurroundings } from './scenario/compile.ts';
+import { compileScenario, type Scenario } from './scenario/compile.ts';
 import { formOf, scenarioFile } from './scenario/file.ts';
 import { scenarioMistakes } from './scenario/mistakes.ts';
+import type { ScenarioSurroundings } from './scenario/recording.ts';
 
 export type { Scenario } from './scenario/compile.ts';
 

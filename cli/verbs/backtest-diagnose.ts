@@ -1,10 +1,11 @@
 import { backtestDiagnose, type Diagnosis, type Suspect } from '../../agent/analyze/backtest-diagnose.ts';
 import { type Html, html } from '../../agent/views/page/html.ts';
 import { tableOf } from '../../agent/views/page/page.ts';
+import { instantOf } from '../../config/files/time-column.ts';
 import { escapeText } from '../../model/text.ts';
 import { phrase, t, translated } from '../../model/words/language.ts';
 import { type ChartNotes, pictureOf, terminalChart, timeText, writeReport } from '../backtest-page.ts';
-import { instantOf } from '../csv.ts';
+import { sourceOf } from '../data-file.ts';
 import { exitCodes, type Io, type Options, print, textOption, usageError } from '../io.ts';
 import { readCallsFile, readServicesFile, type ServicesFile } from '../services-file.ts';
 import { tableText } from '../table.ts';
@@ -19,16 +20,16 @@ interface Result {
 /** `homeostat backtest diagnose`. Exit code 8 where somebody is suspected, 0 where it abstains. */
 export async function diagnose(io: Io, files: readonly string[], options: Options): Promise<number> {
   const graphFile = textOption(options, 'graph');
-  const calls = graphFile === null ? null : readCallsFile(io, graphFile);
+  const calls = graphFile === null ? null : readCallsFile(io, graphFile, options);
   const alerting = textOption(options, 'alert');
   if (alerting !== null && calls === null) {
     const hint = t`add --graph with who calls whom: from the alert on only what that service calls is suspected`;
     throw usageError('--alert', t`needs --graph`, hint);
   }
   const results = files.map((file): Result => {
-    const read = readServicesFile(io, file);
+    const read = readServicesFile(io, file, options);
     if (alerting !== null && !read.services.has(alerting)) throw unknownAlert(alerting, file, read);
-    const startRow = startRowOf(read, file, textOption(options, 'at'));
+    const startRow = startRowOf(read, file, options);
     const { services, atMs } = read;
     return {
       file,
@@ -38,7 +39,13 @@ export async function diagnose(io: Io, files: readonly string[], options: Option
     };
   });
   const data = results.map(({ file, read, startRow, diagnosis }) => {
-    return { file, incidentAt: timeText(read.atMs[startRow]!), skippedRows: read.skippedRows, ...diagnosis };
+    return {
+      file,
+      incidentAt: timeText(read.atMs[startRow]!),
+      skippedRows: read.skippedRows,
+      notes: read.notes,
+      ...diagnosis,
+    };
   });
   print(io, { results: data }, () => results.map(diagnosisText).join('\n\n'));
   writeReport(io, options, t`Back-test of diagnosis`, () => results.map(sectionOf));
@@ -51,11 +58,12 @@ function unknownAlert(alerting: string, file: string, { services }: ServicesFile
 }
 
 /** A row from 1, or the first row at or after a time; without either the last tenth of the file. */
-function startRowOf({ atMs }: ServicesFile, file: string, told: string | null): number {
+function startRowOf({ atMs }: ServicesFile, file: string, options: Options): number {
+  const told = textOption(options, 'at');
   if (told === null) return atMs.length - Math.ceil(atMs.length / 10);
   const row = Number(told);
   if (Number.isInteger(row) && row >= 1 && row <= atMs.length) return row - 1;
-  const startMs = instantOf(told);
+  const startMs = instantOf(told, sourceOf(file, options).dateOrder);
   const found = atMs.findIndex((instantMs) => instantMs >= startMs);
   if (found >= 0) return found;
   const hint = t`a row from 1 to ${atMs.length}, or a time up to ${timeText(atMs.at(-1)!)}`;
@@ -90,7 +98,8 @@ function rowsOf(suspects: readonly Suspect[]): string[][] {
 function diagnosisText({ file, read, startRow, diagnosis }: Result): string {
   const unread = read.skippedRows === 0 ? '' : t`; ${read.skippedRows} unreadable rows are left out`;
   const settle = diagnosis.wouldSettle.map((what) => t`to narrow it down, add: ${what}`);
-  const title = t`${file}: ${read.services.size} services, incident from row ${startRow + 1} (${timeText(read.atMs[startRow]!)})${unread}`;
+  const heading = t`${file}: ${read.services.size} services, incident from row ${startRow + 1} (${timeText(read.atMs[startRow]!)})${unread}`;
+  const title = [heading, ...read.notes.map((note) => t`note: ${escapeText(note)}`)].join('\n');
   if (diagnosis.abstained !== null) {
     const rows = rowsOf(diagnosis.weakSuspects);
     const weak = rows.length === 0 ? [] : [t`suspects, none of them confirmed:`, tableText(head, rows)];

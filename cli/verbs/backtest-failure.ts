@@ -22,12 +22,12 @@ export async function failure(io: Io, files: readonly string[], options: Options
     throw new CliError(exitCodes.failed, told);
   }
   const results = files.map((file) => {
-    const read = readDrivesFile(io, file, attributes);
+    const read = readDrivesFile(io, file, attributes, options);
     const { drives, horizonHours } = backtestFailure(modelText, read.histories, read.failedHours);
     return { file, read, horizonHours, drives };
   });
   const data = results.map(({ file, read, horizonHours, drives }) => {
-    return { file, horizonHours, skippedRows: read.skipped, summary: summaryOf(drives), drives };
+    return { file, horizonHours, skippedRows: read.skipped, notes: read.notes, summary: summaryOf(drives), drives };
   });
   print(io, { results: data }, () => results.map((one) => failureText(one.file, one.read, one.drives)).join('\n\n'));
   const sectionOf = ({ file, drives }: (typeof results)[number]) => {
@@ -92,9 +92,15 @@ function shown(drives: readonly DriveBacktest[]): string[][] {
     ]);
 }
 
-function failureText(file: string, { skipped }: DrivesFile, drives: readonly DriveBacktest[]): string {
+function failureText(file: string, { skipped, notes }: DrivesFile, drives: readonly DriveBacktest[]): string {
   const unread = skipped === 0 ? '' : t`; ${skipped} rows without a disk or an hour are left out`;
   const rest = drives.length <= drivesShown ? [] : [t`... and ${drives.length - drivesShown} less likely ones`];
   const chart = terminalChart(drives[0]!.scores);
-  return [`${file}: ${summaryText(drives)}${unread}`, chart, tableText(head, shown(drives)), ...rest].join('\n');
+  return [
+    `${file}: ${summaryText(drives)}${unread}`,
+    ...notes.map((note) => t`note: ${escapeText(note)}`),
+    chart,
+    tableText(head, shown(drives)),
+    ...rest,
+  ].join('\n');
 }

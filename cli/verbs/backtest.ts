@@ -8,22 +8,23 @@ import {
 import { type Html, html } from '../../agent/views/page/html.ts';
 import { tableOf } from '../../agent/views/page/page.ts';
 import { eventStarts } from '../../collectors/stack-traces.ts';
+import type { Series } from '../../config/files/series.ts';
 import { escapeText, percentText } from '../../model/text.ts';
 import { phrase, t, translated } from '../../model/words/language.ts';
 import { pictureOf, terminalChart, timeText, writeReport } from '../backtest-page.ts';
-import { readLines } from '../csv.ts';
+import { readLines } from '../data-file.ts';
 import { CliError, exitCodes, type Io, type Options, print, textOption } from '../io.ts';
-import { onGrid, readSeriesFile, type SeriesFile, stepMsOf } from '../series-file.ts';
+import { onGrid, readSeriesFile, stepMsOf } from '../series-file.ts';
 import { tableText } from '../table.ts';
 
 interface Detected extends DetectBacktest {
-  readonly series: SeriesFile;
+  readonly series: Series;
 }
 
 /** `homeostat backtest detect`. Exit code 8 where something odd was found, 0 where not or where it abstains. */
 export async function detect(io: Io, files: readonly string[], options: Options): Promise<number> {
   const results = files.map((file): Detected => {
-    const series = readSeriesFile(io, file, textOption(options, 'column'));
+    const series = readSeriesFile(io, file, options);
     return { series, ...backtestDetect(series.values, series.atMs) };
   });
   const data = results.map(({ series, episodes, abstained, limits }) => {
@@ -35,7 +36,7 @@ export async function detect(io: Io, files: readonly string[], options: Options)
   return results.some(({ episodes }) => episodes.length > 0) ? exitCodes.findings : exitCodes.done;
 }
 
-function described({ file, column, values }: SeriesFile) {
+function described({ file, column, values }: Series) {
   return { file, column, rows: values.length };
 }
 
@@ -48,7 +49,7 @@ function episodeRows({ series, episodes }: Detected): string[][] {
   });
 }
 
-function titleOf({ file, column, values }: SeriesFile): string {
+function titleOf({ file, column, values }: Series): string {
   return t`${file}${column === null ? '' : `, ${escapeText(column, 60)}`}: ${values.length} rows`;
 }
 
@@ -80,7 +81,7 @@ function paragraphs(texts: readonly string[]): Html[] {
 }
 
 interface Forecasted {
-  readonly series: SeriesFile;
+  readonly series: Series;
   readonly season: number;
   readonly result: ForecastBacktest | null;
 }
@@ -88,7 +89,7 @@ interface Forecasted {
 /** `homeostat backtest forecast`. Exit code 8 where a series is too short or too regular to say anything about. */
 export async function forecast(io: Io, files: readonly string[], options: Options): Promise<number> {
   const results = files.map((file): Forecasted => {
-    const series = onGrid(readSeriesFile(io, file, textOption(options, 'column')));
+    const series = onGrid(readSeriesFile(io, file, options));
     const season = seasonOf(series, options);
     return { series, season, result: backtestForecast(series.values, season) };
   });
@@ -138,7 +139,7 @@ function kindsOf(families: ForecastBacktest['families']): [string, number][] {
 
 const shown = (value: number) => String(Number(value.toPrecision(3)));
 
-function nextAtMs(series: SeriesFile, step: number): number {
+function nextAtMs(series: Series, step: number): number {
   return series.atMs.at(-1)! + (step + 1) * stepMsOf(series);
 }
 
@@ -157,7 +158,7 @@ function forecastSection(forecasted: Forecasted): Html {
 }
 
 /** Rows in a season: as told, or a day by the usual step between rows. */
-function seasonOf(series: SeriesFile, options: Options): number {
+function seasonOf(series: Series, options: Options): number {
   const told = textOption(options, 'season');
   const season = told === null ? Math.round(86_400_000 / stepMsOf(series)) : Number(told);
   if (Number.isInteger(season) && season >= 2) return season;
@@ -178,7 +179,7 @@ function eventsOf(lines: readonly string[]): string[] {
 
 /** `homeostat backtest logs`. */
 export async function logs(io: Io, files: readonly string[], options: Options): Promise<number> {
-  const results = files.map((file) => ({ file, templates: backtestLogs(eventsOf(readLines(io, file))) }));
+  const results = files.map((file) => ({ file, templates: backtestLogs(eventsOf(readLines(io, file, options))) }));
   const rowsOf = (templates: (typeof results)[number]['templates']) =>
     templates.map(({ lines, template }): [number, string] => [lines, escapeText(template, 400)]);
   print(io, { results }, () =>

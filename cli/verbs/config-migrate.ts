@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { parsePlaybook } from '../../agent/plan/playbook.ts';
 import { declaredCauses } from '../../config/causes.ts';
@@ -10,6 +9,7 @@ import { t } from '../../model/words/language.ts';
 import { findConfigFile } from '../config-file.ts';
 import { CliError, exitCodes, type Io, type Options, print } from '../io.ts';
 import { replaceFile } from '../replace-file.ts';
+import { userText } from '../user-file.ts';
 
 interface Rewrite {
   readonly file: string;
@@ -47,7 +47,7 @@ export function migrateConfig(io: Io, [named]: readonly string[], options: Optio
 }
 
 function playbookRewrite(file: string, declared: readonly string[]): Rewrite[] {
-  const text = readFileSync(file, 'utf8');
+  const text = userText(file);
   const before = parsePlaybook(text, file, declared);
   if (!before.ok) throw new CliError(exitCodes.usage, before.problems);
   return checked(file, withoutDrillEvery(text), (source) => {

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { parseDocument } from 'yaml';
 import { type Playbook, parsePlaybook } from '../../agent/plan/playbook.ts';
@@ -8,6 +8,7 @@ import { isBuiltIn } from '../../model/incident.ts';
 import { t, translated } from '../../model/words/language.ts';
 import { exitCodes, type Io, type Options, print, textOption, usageError } from '../io.ts';
 import { causesKnownTo, readNamedPlaybooks } from '../playbook-files.ts';
+import { userText } from '../user-file.ts';
 
 interface Question {
   /** The option that answers it beforehand. */
@@ -137,7 +138,7 @@ function actionsOf({ steps }: Playbook): string {
 
 /** The remedy's own text with its comments, but without drill and tests, which are about other causes and conditions. */
 function draft(remedy: Playbook, cause: string, when: string, name: string): string {
-  const document = parseDocument(readFileSync(remedy.file, 'utf8'));
+  const document = parseDocument(userText(remedy.file));
   document.commentBefore = ` Begun from ${remedy.name}. Every key is told in docs/reference/playbooks.md.`;
   document.set('playbook', name);
   document.setIn(['trigger', 'causes'], document.createNode([cause], { flow: true }));

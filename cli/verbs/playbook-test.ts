@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { runPlaybookTests } from '../../agent/plan/playbook-tests.ts';
 import { parseFixture } from '../../config/fixture.ts';
@@ -8,6 +7,7 @@ import { CliError, exitCodes, type Io, notFoundError, print, usageError } from '
 import { readNamedPlaybooks } from '../playbook-files.ts';
 import { tellWarnings } from '../problems.ts';
 import { listText } from '../table.ts';
+import { userText } from '../user-file.ts';
 
 /** `homeostat playbook test`. Exit code 1 where one of a playbook's own tests fails. */
 export async function testPlaybooks(io: Io, args: readonly string[]): Promise<number> {
@@ -59,7 +59,7 @@ export async function dryRunPlaybook(
   if (playbook.drill === null) throw usageError('<name>', t`${name} has no drill`, t`add drill: to its playbook.yaml`);
   const { runDrill } = await import('../../chaos/drill.ts');
   const file = join(dirname(playbook.file), playbook.drill.scenario);
-  const result = runDrill(playbook, { text: readFileSync(file, 'utf8'), file }, io.json ? () => {} : io.out);
+  const result = runDrill(playbook, { text: userText(file), file }, io.json ? () => {} : io.out);
   print(
     io,
     result,

@@ -1,6 +1,8 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import type { Fetched } from '../../agent/views/ask/scope.ts';
+import { decodeText } from '../../config/files/encoding.ts';
+import { UnreadableFile } from '../../config/files/unreadable-file.ts';
 
 const filesMax = 200;
 const fileBytesMax = 64 * 1024;
@@ -13,7 +15,17 @@ export async function readRunbooks(folder: string): Promise<Fetched['runbooks']>
   const found = [];
   for (const path of paths.toSorted().slice(0, filesMax)) {
     if ((await stat(path)).size <= fileBytesMax)
-      found.push({ file: relative(folder, path), text: await readFile(path, 'utf8') });
+      found.push({ file: relative(folder, path), text: textOf(await readFile(path), path) });
   }
   return found;
+}
+
+/** One file in an unknown encoding must not hide the others, and its ASCII is still worth reading. */
+function textOf(bytes: Buffer, file: string): string {
+  try {
+    return decodeText(bytes, { file }).text;
+  } catch (error) {
+    if (error instanceof UnreadableFile) return bytes.toString();
+    throw error;
+  }
 }

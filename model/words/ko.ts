@@ -5,6 +5,7 @@ import { playbookDrafts } from './ko/drafts/all.ts';
 import { earlierQuotes } from './ko/earlier-quotes.ts';
 import { faults } from './ko/faults/all.ts';
 import { feedback } from './ko/feedback/all.ts';
+import { files } from './ko/files/all.ts';
 import { fleet } from './ko/fleet/all.ts';
 import { helpGroups } from './ko/help-groups/all.ts';
 import { mcp } from './ko/mcp/all.ts';
@@ -40,6 +41,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...mitigation,
   ...steps,
   ...twinChecks,
+  ...files,
   ...fleet,
   ...helpGroups,
   ...mcp,

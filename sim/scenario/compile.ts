@@ -11,6 +11,7 @@ import { compileCluster } from './cluster-file.ts';
 import { findEntity, idsOf } from './entities.ts';
 import type { ScenarioFile } from './file.ts';
 import { readParams } from './read-params.ts';
+import { readRecording, type ScenarioSurroundings } from './recording.ts';
 
 /** A scenario in base units; times are ms since the start of the run. */
 export interface Scenario {
@@ -33,11 +34,6 @@ export interface Scenario {
   /** Absent: the collector's defaults. */
   readonly scrapeIntervalMs?: number;
   readonly people: readonly { readonly afterMs: number; readonly answer: 'approve' | 'deny' }[];
-}
-
-/** What reading a scenario may ask of its surroundings: the text of a file that stands beside it. */
-export interface ScenarioSurroundings {
-  readonly readBeside: (name: string) => string | null;
 }
 
 function clusterOf(file: ScenarioFile['cluster']): ClusterSpec {
@@ -76,19 +72,10 @@ export function compileScenario(file: ScenarioFile, surroundings: ScenarioSurrou
   };
 }
 
-/** Rates of a recorded series, one per row; none where it cannot be read. */
-export function readRecording(csv: string | undefined, { readBeside }: ScenarioSurroundings): number[] {
-  const text = csv === undefined ? null : readBeside(csv);
-  return (text ?? '')
-    .split('\n')
-    .map((row) => Number(row.split(',').at(-1)))
-    .filter((value) => Number.isFinite(value) && value > 0);
-}
-
 function compileLoad({ load }: ScenarioFile, surroundings: ScenarioSurroundings): LoadSpec {
-  const { pattern, peak, file, step } = load;
+  const { pattern, peak, step } = load;
   if (pattern !== 'replay') return { pattern, peak, recorded: null };
-  const values = readRecording(file, surroundings);
+  const values = readRecording(load, surroundings);
   const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
   const stepMs = parseDurationMs(step ?? '1m')!;
   return { pattern, peak, recorded: { factors: values.map((value) => value / mean), stepMs } };

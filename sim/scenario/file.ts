@@ -18,8 +18,14 @@ const load = z.strictObject({
     .string()
     .optional()
     .describe(
-      'for `replay`: a CSV file beside the scenario, one row per step, whose last column is a rate above 0; other rows are skipped, and the mean of all is the base load',
+      'for `replay`: a CSV file beside the scenario, one row per step; rows without a rate above 0 are skipped, and the mean of the others is the base load',
     ),
+  column: z.coerce.string().optional().describe('column of `file` with the rate; default the last one with numbers'),
+  where: z.array(z.string()).optional().describe('`COLUMN=VALUE`: read only these rows of `file`'),
+  encoding: z.string().optional().describe('encoding of `file`, if it is not detected'),
+  decimal: z.enum(['point', 'comma']).optional().describe('decimal mark of `file`, if its numbers are ambiguous'),
+  dateOrder: z.enum(['dmy', 'mdy', 'ymd']).optional().describe('order of the dates in `file`, if they are ambiguous'),
+  skipInvalid: z.boolean().optional().describe('skip the rows of `file` with an unreadable number or time'),
   step: lasting
     .optional()
     .describe('for `replay`: time that each row lasts, otherwise 1m; after the last row it begins again'),

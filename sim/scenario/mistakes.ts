@@ -1,15 +1,16 @@
 import type { Mistake } from '../../config/document.ts';
+import { UnreadableFile } from '../../config/files/unreadable-file.ts';
 import type { Readable } from '../../config/readable.ts';
 import { actionCatalogue } from '../../model/actions.ts';
 import { t } from '../../model/words/language.ts';
 import { faultKindOf } from '../faults/catalogue.ts';
 import type { ClusterFile } from './cluster-file.ts';
 import { clusterMistakes } from './cluster-mistakes.ts';
-import { readRecording, type ScenarioSurroundings } from './compile.ts';
 import { findEntity } from './entities.ts';
 import { faultMistakes } from './fault-mistakes.ts';
 import type { ScenarioFile } from './file.ts';
 import { dangling, invalid, unknownEntity } from './mistake.ts';
+import { readRecording, type ScenarioSurroundings } from './recording.ts';
 import { type Sketch, sketchOf } from './sketch.ts';
 
 type File = Readable<ScenarioFile>;
@@ -32,7 +33,14 @@ export function scenarioMistakes(file: File, surroundings: ScenarioSurroundings)
 }
 
 function recordingMistakes({ load }: File, surroundings: ScenarioSurroundings): Mistake[] {
-  if (load?.pattern !== 'replay' || readRecording(load.file, surroundings).length > 0) return [];
+  if (load?.pattern !== 'replay') return [];
+  try {
+    if (readRecording({ ...load, where: load.where?.flatMap((one) => one ?? []) }, surroundings).length > 0) return [];
+  } catch (error) {
+    if (!(error instanceof UnreadableFile)) throw error;
+    const { where, message, hint } = error.problem;
+    return [invalid(['load', 'file'], `${where}: ${message}`, hint ?? '')];
+  }
   const hint = t`a CSV file beside the scenario whose last column is the rate`;
   return [dangling(['load', 'file'], t`the recorded series cannot be read`, hint)];
 }

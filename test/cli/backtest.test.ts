@@ -68,10 +68,10 @@ test('takes the column that is asked for, and says which others there are', () =
     values: [1024, 1025],
     notes: ['column mem, MiB; --column takes another: cpu'],
   });
-  expect(readSeriesFile(io, 's.csv', 'cpu').values).toEqual([1, 2]);
-  expect(readSeriesFile(io, 's.csv', '2').values).toEqual([1, 2]);
-  expect(() => readSeriesFile(io, 's.csv', 'disk')).toThrow('has no column disk');
-  expect(() => readSeriesFile(io, 's.csv', 'host')).toThrow('holds no number in column host');
+  expect(readSeriesFile(io, 's.csv', { column: 'cpu' }).values).toEqual([1, 2]);
+  expect(readSeriesFile(io, 's.csv', { column: '2' }).values).toEqual([1, 2]);
+  expect(() => readSeriesFile(io, 's.csv', { column: 'disk' })).toThrow('has no column disk');
+  expect(() => readSeriesFile(io, 's.csv', { column: 'host' })).toThrow('holds no number in column host');
 });
 
 test('says what it did to the rows', () => {
@@ -79,10 +79,10 @@ test('says what it did to the rows', () => {
   const { values, notes } = readSeriesFile(ioIn(folder, []), 's.csv');
   expect(values).toEqual([1, 3, Number.NaN]);
   expect(notes).toEqual([
-    '1 cells are not numeric',
     'rows were not in order of time: sorted',
     '1 rows without a readable time are left out',
     '1 rows have a duplicate timestamp; the last one is used',
+    '1 cells are not numeric',
   ]);
 });
 

@@ -1,0 +1,60 @@
+import { isKnownUnit, secondsIn } from './units.ts';
+
+/** A number as it is written, before its decimal mark is settled. */
+export interface NumberCell {
+  /** With sign and exponent; `.` and `,` are still in it. */
+  readonly digits: string;
+  readonly unit: string;
+}
+
+const plain = /^[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?$/i;
+const written =
+  /^([-+]?)[$€£¥₩]? ?([-+]?)(\d{1,3}(?:[ '’]\d{3})+(?:[.,]\d+)?|\d[\d.,]*|[.,]\d+)(e[-+]?\d+)?( ?)([^\d\s.,:-][^\d,:]{0,15})?$/i;
+const grouped = /^(\d*[.,]?\d*|\d{1,3}(,\d{2,3})*,\d{3}(\.\d+)?|\d{1,3}(\.\d{3})+(,\d+)?)$/;
+
+/** Null if the cell is not a number. */
+export function numberCell(cell: string): NumberCell | null {
+  if (plain.test(cell)) return { digits: cell, unit: '' };
+  if (cell.length > 60) return null;
+  const text = cell
+    .normalize('NFKC')
+    .replace(/^'|^="(.*)"$/, '$1')
+    .replace(/^\((.*)\)$/, '-$1')
+    .replace(/^[−–]/, '-');
+  const [, sign, innerSign, spaced, exponent = '', space, unit = ''] = written.exec(text) ?? [];
+  if (spaced === undefined) return compoundDuration(text);
+  const digits = spaced.replace(/[ '’]/g, '');
+  // `5xx` and `1a` are names.
+  if (!grouped.test(digits) || (space === '' && !isKnownUnit(unit))) return null;
+  return { digits: `${sign || innerSign}${digits}${exponent}`, unit };
+}
+
+/** `1m30s`, `1 hour, 5 minutes`. */
+function compoundDuration(text: string): NumberCell | null {
+  const part = /(\d+(?:\.\d+)?) ?(\p{L}+),? ?/gu;
+  if (text === '' || text.replace(part, '') !== '') return null;
+  const total = [...text.matchAll(part)].reduce(
+    (sum, [, amount, unit]) => sum + Number(amount) * (secondsIn(unit!) ?? Number.NaN),
+    0,
+  );
+  // Nine decimals cannot be taken for a thousands group.
+  return Number.isNaN(total) ? null : { digits: total.toFixed(9), unit: 's' };
+}
+
+export type DecimalMark = '.' | ',';
+
+/** The decimal mark that the digits prove; null for `788`, and for `1.234` and `1,234`. */
+export function decimalMarkIn(digits: string): DecimalMark | null {
+  const at = Math.max(digits.lastIndexOf('.'), digits.lastIndexOf(','));
+  if (at < 0 || /^[-+]?[1-9]\d{0,2}[.,]\d{3}$/.test(digits)) return null;
+  const last = digits[at] as DecimalMark;
+  const isRepeated = digits.indexOf(last) < at;
+  return isRepeated ? (last === '.' ? ',' : '.') : last;
+}
+
+export const valueOfDigits = (digits: string, mark: DecimalMark): number =>
+  Number(mark === '.' ? digits.replaceAll(',', '') : digits.replaceAll('.', '').replace(',', '.'));
+
+/** Empty, or a placeholder such as `n/a`, `NaN` or a spreadsheet's error. */
+export const isMissing = (cell: string): boolean =>
+  /^(|[-–—?.]+|n\/?a|nan|null|nil|none|undefined|no data|\\N|[-+]?(inf(inity)?|∞)|#[A-Z/0!?]+)$/i.test(cell);

@@ -1,0 +1,94 @@
+import { t } from '../../model/words/language.ts';
+import {
+  type DecimalMark,
+  decimalMarkIn,
+  isMissing,
+  type NumberCell,
+  numberCell,
+  valueOfDigits,
+} from './number-cell.ts';
+import type { Row } from './rows.ts';
+import { cellError, plainName, type Table } from './table.ts';
+import { type Conversion, conversionOf, isKnownUnit } from './units.ts';
+
+/** One value for each of `rows`, all in one unit; NaN where it is missing. @throws UnreadableFile */
+export function numberColumn(table: Table, column: number, rows: readonly Row[] = table.rows): number[] {
+  const cells = rows.map((row) => {
+    const text = row.cells[column] ?? '';
+    const cell = numberCell(text);
+    // Text with digits may be the very value that matters, so it is not dropped unasked.
+    if (cell !== null || table.source.skipInvalid || isMissing(text) || !/\d/.test(text)) return cell;
+    const hint = t`correct it, or treat such cells as missing with ${table.source.spell('skipInvalid')}`;
+    throw cellError(table, row, column, ['NUMBER_INVALID', t`is not a number`, hint]);
+  });
+  const read = { table, column, rows, cells };
+  const mark = decimalMarkOf(read);
+  const { factorOf } = unitsOf(read);
+  return cells.map((cell) => {
+    if (cell === null) return Number.NaN;
+    const value = valueOfDigits(cell.digits, decimalMarkIn(cell.digits) ?? mark);
+    const factor = factorOf(cell.unit);
+    // 3.71 × 1000 is 3710, not 3709.9999999999995.
+    return factor === 1 ? value : Number((value * factor).toPrecision(15));
+  });
+}
+
+interface Column {
+  readonly table: Table;
+  readonly column: number;
+  readonly rows: readonly Row[];
+  readonly cells: readonly (NumberCell | null)[];
+}
+
+const marksIn = (cells: Column['cells']) =>
+  new Set(cells.flatMap((cell) => (cell && decimalMarkIn(cell.digits)) ?? []));
+
+/** For cells such as `1.234` and `1,234`: by the other cells of the column, then of the table, then by the separator. */
+function decimalMarkOf({ table, column, rows, cells }: Column): DecimalMark {
+  const { source, separator } = table;
+  if (source.decimal !== undefined) return source.decimal === 'comma' ? ',' : '.';
+  const unclear = cells.findIndex((cell) => cell && /[.,]/.test(cell.digits) && decimalMarkIn(cell.digits) === null);
+  if (unclear < 0) return '.';
+  let marks = marksIn(cells);
+  if (marks.size === 0) {
+    if (separator === ',') return '.';
+    const numeric = ({ cells }: Row) => cells.filter((_, i) => table.kinds[i] === 'number').map(numberCell);
+    marks = marksIn(table.rows.slice(0, 200).flatMap(numeric));
+  }
+  if (marks.size === 1) return [...marks][0]!;
+  // Three fixed decimals leave no bare integers; thousands groups do.
+  const hasIntegers = cells.some((cell) => cell && /^[-+]?[1-9]\d*$/.test(cell.digits));
+  const written = cells[unclear]!.digits.includes(',') ? ',' : '.';
+  if (marks.size === 0 && !hasIntegers && (written === '.' || separator === ';')) return written;
+  const hint = t`state the decimal mark with ${source.spell('decimal', 'point')} or ${source.spell('decimal', 'comma')}`;
+  const problem = t`is ambiguous: its separator may mark decimals or thousands`;
+  throw cellError(table, rows[unclear]!, column, ['NUMBER_AMBIGUOUS', problem, hint]);
+}
+
+function unitsOf({ table, column, rows, cells }: Column): Conversion {
+  const counts = new Map<string, number>();
+  // Zero is the same in every unit.
+  const isZero = (cell: NumberCell) => !/[1-9]/.test(cell.digits);
+  for (const cell of cells) if (cell && !isZero(cell)) counts.set(cell.unit, (counts.get(cell.unit) ?? 0) + 1);
+  const units = [...counts].sort(([, a], [, b]) => b - a).map(([unit]) => unit);
+  const name = table.header?.[column] ?? String(column + 1);
+  const conversion = conversionOf(units) ?? withHeaderUnit(units, name);
+  if (conversion === null) {
+    const other = units.find((unit) => conversionOf([units[0]!, unit]) === null) ?? units.at(-1)!;
+    const row = rows[cells.findIndex((cell) => cell?.unit === other && !isZero(cell))]!;
+    const problem = t`cannot be converted to the unit of the other rows (${units[0] || t`no unit`})`;
+    const hint = t`export the values without formatting (in Grafana, switch off "Formatted data")`;
+    throw cellError(table, row, column, ['UNITS_MIXED', problem, hint]);
+  }
+  if (units.length > 1 && conversion.unit !== '')
+    table.notes.push(t`column ${name} is converted to ${conversion.unit}`);
+  return conversion;
+}
+
+/** Under `latency_ms`, a bare `788` beside `3.71 s` is in ms. */
+function withHeaderUnit(units: readonly string[], name: string): Conversion | null {
+  const stated = /[([]([^()[\]]+)[)\]]$/.exec(name)?.[1] ?? plainName(name).split('_').at(-1)!;
+  if (!units.includes('') || !isKnownUnit(stated)) return null;
+  const conversion = conversionOf([stated, ...units.filter((unit) => unit !== '')]);
+  return conversion && { unit: conversion.unit, factorOf: (unit) => conversion.factorOf(unit || stated) };
+}

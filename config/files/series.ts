@@ -1,0 +1,104 @@
+import { t } from '../../model/words/language.ts';
+import { numberCell } from './number-cell.ts';
+import { numberColumn } from './number-column.ts';
+import { requiredColumn, type Table } from './table.ts';
+import { type Times, timesOf } from './time-column.ts';
+import { isKnownUnit } from './units.ts';
+import { UnreadableFile } from './unreadable-file.ts';
+
+/** One column of a user's table, in order of time. */
+export interface Series {
+  readonly file: string;
+  /** Null if the file has no header. */
+  readonly column: string | null;
+  /** Unix ms; the row number in seconds if the file has no times. */
+  readonly atMs: readonly number[];
+  /** NaN where a value is missing. */
+  readonly values: readonly number[];
+  /** How the file was read, as sentences. */
+  readonly notes: readonly string[];
+}
+
+/** The column that the user asks for, or else the last one with numbers. @throws UnreadableFile */
+export function seriesIn(table: Table): Series {
+  const { source, header, notes } = table;
+  const times = timesOf(table);
+  const column = valueColumn(table, times?.columns ?? []);
+  const kept = times === null ? [...table.rows.keys()] : timedRows(table, times, column);
+  const values = numberColumn(
+    table,
+    column,
+    kept.map((row) => table.rows[row]!),
+  );
+  const name = header?.[column] ?? null;
+  const missing = values.filter((value) => !Number.isFinite(value)).length;
+  if (missing === values.length) throw noNumber(source.file, name);
+  if (missing > 0) notes.push(t`${missing} cells are not numeric`);
+  if (times === null) notes.push(t`no timestamp column: rows are assumed to be 1 s apart`);
+  return { file: source.file, column: name, atMs: kept.map((row) => times?.atMs[row] ?? row * 1_000), values, notes };
+}
+
+function valueColumn(table: Table, timeColumns: readonly number[]): number {
+  const { source, header, kinds, rows, notes } = table;
+  const others = [...kinds.keys()].filter((column) => !timeColumns.includes(column));
+  const numeric = others.filter((column) => kinds[column] === 'number');
+  // `200 OK` reads as a number with a unit, but is rarely what is meant.
+  const isMeasure = (column: number) =>
+    rows.some(({ cells }) => isKnownUnit(numberCell(cells[column] ?? '')?.unit ?? 'unknown'));
+  const column =
+    source.column === undefined
+      ? (numeric.findLast(isMeasure) ?? numeric.at(-1) ?? others.findLast(isMeasure))
+      : requiredColumn(table, source.column, 'column');
+  if (column === undefined) throw noNumber(source.file, null);
+  const names = header === null ? [] : numeric.filter((one) => one !== column).map((one) => header[one] ?? '');
+  const more = names.length > 5 ? t` and ${names.length - 5} more` : '';
+  if (names.length > 0)
+    notes.push(t`column ${header![column]}; --column takes another: ${names.slice(0, 5).join(', ')}${more}`);
+  return column;
+}
+
+/** Row numbers by time. Of rows with the same time the later one counts, as in the agent's own store. */
+function timedRows(table: Table, times: Times, column: number): number[] {
+  const { atMs } = times;
+  const timed = [...atMs.keys()].filter((row) => Number.isFinite(atMs[row]));
+  const isSorted = timed.every((row, i) => i === 0 || atMs[timed[i - 1]!]! <= atMs[row]!);
+  const sorted = isSorted ? timed : timed.toSorted((a, b) => atMs[a]! - atMs[b]!);
+  const kept = sorted.filter((row, i) => atMs[row] !== atMs[sorted[i + 1] ?? -1]);
+  const pairs = sorted.flatMap((row, i) =>
+    atMs[row] === atMs[sorted[i + 1] ?? -1] ? [[row, sorted[i + 1]!] as const] : [],
+  );
+  refuseSeveralSeries(table, pairs, [column, ...times.columns]);
+  if (!isSorted) table.notes.push(t`rows were not in order of time: sorted`);
+  if (timed.length < atMs.length)
+    table.notes.push(t`${atMs.length - timed.length} rows without a readable time are left out`);
+  if (pairs.length > 0) table.notes.push(t`${pairs.length} rows have a duplicate timestamp; the last one is used`);
+  return kept;
+}
+
+/** @param pairs rows with the same time. A few are a clock change or an overlap; many with other values are other series. */
+function refuseSeveralSeries(
+  { rows, kinds, header, source }: Table,
+  pairs: readonly (readonly [number, number])[],
+  used: readonly number[],
+): void {
+  const differing = (column: number) => pairs.filter(([a, b]) => rows[a]!.cells[column] !== rows[b]!.cells[column]);
+  const conflicts = differing(used[0]!);
+  if (conflicts.length < 10 || 4 * conflicts.length < rows.length) return;
+  const row = rows[conflicts[0]![1]]!;
+  const distinct = (column: number) => new Set(rows.map(({ cells }) => cells[column])).size;
+  const label = [...kinds.keys()]
+    .filter((column) => !used.includes(column) && differing(column).length > 0)
+    .sort((a, b) => distinct(a) - distinct(b))[0];
+  const hint =
+    label === undefined
+      ? t`export one series, with the full time of each row`
+      : t`choose one series, such as ${source.spell('where', `${header?.[label] ?? label + 1}=${row.cells[label]}`)}`;
+  const message = t`${conflicts.length} of ${rows.length} rows repeat a timestamp with another value`;
+  throw new UnreadableFile({ code: 'SERIES_MIXED', message, where: `${source.file}:${row.line}`, hint });
+}
+
+function noNumber(file: string, column: string | null): UnreadableFile {
+  const message = column === null ? t`holds no number` : t`holds no number in column ${column}`;
+  const hint = t`a CSV file with a header such as timestamp,value and one row per sample; --column NAME picks a column`;
+  return new UnreadableFile({ code: 'SERIES_EMPTY', message, where: file, hint });
+}

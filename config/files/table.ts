@@ -1,0 +1,175 @@
+import { t } from '../../model/words/language.ts';
+import { clockIn, dateCell } from './date-cell.ts';
+import type { Decoded } from './encoding.ts';
+import { isMissing, numberCell } from './number-cell.ts';
+import { isJson, prometheusRows } from './prometheus-json.ts';
+import { csvRows, type Row } from './rows.ts';
+import { isKnownUnit } from './units.ts';
+import { type TableSource, UnreadableFile } from './unreadable-file.ts';
+
+export type ColumnKind = 'date' | 'clock' | 'number' | 'text';
+
+export interface Table {
+  readonly source: TableSource;
+  readonly separator: string;
+  readonly header: readonly string[] | null;
+  /** By what most cells of each column hold. */
+  readonly kinds: readonly ColumnKind[];
+  readonly rows: readonly Row[];
+  /** What the user should know about how the file was read. Readers of columns add to it. */
+  readonly notes: string[];
+}
+
+/** Finds the header and the data in an export, between its title rows, units and totals. @throws UnreadableFile */
+export function tableIn({ text: written, inferred }: Decoded, source: TableSource): Table {
+  const notes = inferred === null ? [] : [t`read as ${inferred}; ${source.spell('encoding', 'NAME')} overrides that`];
+  // Text that was copied from a chat may still have its code fence.
+  const text = written.replace(/^```\w*$/gm, '');
+  if (isJson(text)) {
+    const { header, rows } = prometheusRows(text, source);
+    return filtered({ source, separator: ',', header, kinds: header.map(() => 'number'), rows, notes });
+  }
+  const { separator, rows: all } = csvRows(text, source);
+  const kinds = kindsOf(all);
+  const start = dataStart(all, kinds);
+  const at = headerRow(all.slice(0, start), kinds);
+  const header = all[at]?.cells.map((name) => name.replace(/^#\s*/, '')) ?? null;
+  const rows = all.filter((row, i) => i >= start || (at >= 0 && i > at && !isUnitRow(row)));
+  const last = rows.at(-1);
+  if (rows.length > 1 && last?.cells.some((cell) => totalLabel.test(cell))) {
+    rows.pop();
+    notes.push(t`line ${last.line} holds totals and is left out`);
+  }
+  const table = { source, separator, header, kinds, rows, notes };
+  refuseWideRows(table);
+  return filtered(table);
+}
+
+/** `Latency (ms)` and `latency_ms` are the same name. */
+export const plainName = (name: string): string =>
+  name
+    .normalize('NFKC')
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}]+/gu, '_')
+    .replace(/^_|_$/g, '');
+
+export const isTimeName = (name: string): boolean =>
+  /^(time_?stamp|date_?time|time|date|ts|when|at|epoch|시간|시각|일시|날짜|일자)(_(utc|[a-z]{1,2}[se]t|s|ms))?$/.test(
+    plainName(name),
+  );
+
+/** By exact name, by name in any spelling, or by number from 1; -1 if there is none. */
+export function columnNamed({ header, kinds }: Table, name: string): number {
+  const names = header ?? [];
+  const found = [names.indexOf(name), names.map(plainName).indexOf(plainName(name)), Number(name) - 1];
+  return found.find((column) => kinds[column] !== undefined) ?? -1;
+}
+
+/** @throws UnreadableFile */
+export function requiredColumn(table: Table, name: string, option: 'column' | 'where'): number {
+  const column = columnNamed(table, name);
+  if (column >= 0) return column;
+  const { header, kinds, source } = table;
+  const hint = header === null ? t`a number from 1 to ${kinds.length}` : t`one of ${header.slice(0, 20).join(', ')}`;
+  const message = t`${source.file} has no column ${name}`;
+  throw new UnreadableFile({ code: 'USAGE', message, where: source.spell(option), hint });
+}
+
+const totalLabel = /^((grand )?totals?|sum|average|합계|총계|평균):?$/i;
+
+function kindOf(cell: string): ColumnKind {
+  if (numberCell(cell)) return 'number';
+  if (dateCell(cell)) return 'date';
+  return clockIn(cell)?.before === '' ? 'clock' : 'text';
+}
+
+function kindsOf(rows: readonly Row[]): ColumnKind[] {
+  const stride = Math.ceil(rows.length / 200);
+  const sample = rows.filter((_, i) => i % stride === 0);
+  const width = Math.max(0, ...sample.map(({ cells }) => cells.length));
+  return Array.from({ length: width }, (_, column) => {
+    const found = sample.flatMap(({ cells: { [column]: cell = '' } }) => (isMissing(cell) ? [] : kindOf(cell)));
+    // A third is enough: in a short file the title rows and the header are a large share.
+    const isUsual = (kind: ColumnKind) =>
+      found.length > 0 && 3 * found.filter((one) => one === kind).length >= found.length;
+    return (['date', 'clock', 'number'] as const).find(isUsual) ?? 'text';
+  });
+}
+
+/** The column that tells data from headings. Times are best: a series may be named `500`. */
+function keyColumn(kinds: readonly ColumnKind[]): number {
+  return kinds.includes('date') ? kinds.indexOf('date') : kinds.indexOf('number');
+}
+
+function dataStart(rows: readonly Row[], kinds: readonly ColumnKind[]): number {
+  const key = keyColumn(kinds);
+  if (key < 0) return Math.min(1, rows.length);
+  const fitting = ({ cells }: Row) =>
+    kinds.filter((kind, i) => kind !== 'text' && kindOf(cells[i] ?? '') === kind).length;
+  const hasHeading = ({ cells }: Row) =>
+    kinds.some((kind, i) => kind !== 'text' && !isMissing(cells[i] ?? '') && kindOf(cells[i]!) !== kind);
+  const needed = Math.min(2, kinds.filter((kind) => kind !== 'text').length);
+  const hasKey = ({ cells }: Row) => kindOf(cells[key] ?? '') === kinds[key] && !cells.some(isTimeName);
+  let start = rows.findIndex((row) => fitting(row) >= needed && !hasHeading(row));
+  if (start < 0) start = Math.max(0, rows.findIndex(hasKey));
+  const isData = (row: Row) => hasKey(row) || (!hasHeading(row) && row.cells.length >= kinds.length);
+  while (start > 0 && isData(rows[start - 1]!)) start -= 1;
+  return start;
+}
+
+/** Also the rule below the header of a Markdown table. */
+const isUnitRow = ({ cells }: Row): boolean =>
+  cells.every((cell) => /^([[(].*[\])]|[-:]*|UTC|units?|단위)$/i.test(cell) || isKnownUnit(cell));
+
+/** Of the rows above the data, the last one that is as wide as the table and reads like names; -1 if none does. */
+function headerRow(above: readonly Row[], kinds: readonly ColumnKind[]): number {
+  const scores = above.map((row) => {
+    const { cells } = row;
+    if (cells.length === 1 && kinds.length > 1) return 0;
+    if (isUnitRow(row)) return 1;
+    const isNames = cells.some(isTimeName) || cells.every((cell) => kindOf(cell) === 'text');
+    const isFull = kinds.every((kind, i) => kind === 'text' || (cells[i] ?? '') !== '');
+    return 2 + 2 * Number(isFull) + Number(isNames);
+  });
+  const best = scores.reduce((a, b) => Math.max(a, b), 0);
+  return best === 0 ? -1 : scores.lastIndexOf(best);
+}
+
+/** An unquoted `3,712.4` would be read as 3. */
+function refuseWideRows({ header, rows, source }: Table): void {
+  if (header === null) return;
+  const wide = rows.find(({ cells }) => cells.length > header.length && cells.slice(header.length).some(numberCell));
+  if (wide === undefined) return;
+  throw new UnreadableFile({
+    code: 'CSV_RAGGED',
+    message: t`has ${wide.cells.length} fields, but the header has ${header.length}`,
+    where: `${source.file}:${wide.line}`,
+    hint: t`name every column, and put quotes around numbers with a decimal comma or a thousands separator`,
+  });
+}
+
+function filtered(table: Table): Table {
+  let { rows } = table;
+  for (const filter of table.source.where ?? []) {
+    const [name = '', value = ''] = filter.split(/=(.*)/s);
+    const column = requiredColumn(table, name, 'where');
+    const present = [...new Set(rows.map(({ cells }) => cells[column]))].slice(0, 20);
+    rows = rows.filter(({ cells }) => cells[column] === value);
+    if (rows.length > 0) continue;
+    const [message, hint] = [t`${table.source.file} has no row with ${filter}`, t`one of ${present.join(', ')}`];
+    throw new UnreadableFile({ code: 'USAGE', message, where: table.source.spell('where'), hint });
+  }
+  return { ...table, rows };
+}
+
+/** A refusal that points at one cell. */
+export function cellError(
+  table: Table,
+  row: Row,
+  column: number,
+  [code, problem, hint]: readonly [string, string, string],
+): UnreadableFile {
+  const name = table.header?.[column] || String(column + 1);
+  const message = t`"${(row.cells[column] ?? '').slice(0, 60)}" in column ${name.slice(0, 60)} ${problem}`;
+  return new UnreadableFile({ code, message, where: `${table.source.file}:${row.line}`, hint });
+}

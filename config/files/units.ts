@@ -1,0 +1,65 @@
+/** Factors to the base unit, by dimension. A unit may fit several: `m` is a minute or a thousandth. */
+type Readings = ReadonlyMap<string, number>;
+
+const seconds: readonly (readonly [RegExp, number])[] = [
+  [/^(ns|nanoseconds?)$/, 1e-9],
+  [/^([uμ]s|microseconds?)$/, 1e-6],
+  [/^(ms|msecs?|milliseconds?|밀리초)$/, 1e-3],
+  [/^(s|secs?|seconds?|초)$/, 1],
+  [/^(m|mins?|minutes?|분)$/, 60],
+  [/^(h|hrs?|hours?|시간)$/, 3_600],
+  [/^(d|days?|일)$/, 86_400],
+  [/^(w|weeks?)$/, 604_800],
+  [/^(y|years?)$/, 31_557_600],
+];
+
+export const secondsIn = (unit: string): number | undefined => seconds.find(([name]) => name.test(unit))?.[1];
+
+/** SI and binary prefixes, Grafana's short scale, and Korean numerals. */
+const prefixes = Object.entries({
+  ...{ n: 1e-9, u: 1e-6, μ: 1e-6, m: 1e-3, k: 1e3, K: 1e3, M: 1e6, G: 1e9, T: 1e12, P: 1e15 },
+  ...{ Ki: 2 ** 10, Mi: 2 ** 20, Gi: 2 ** 30, Ti: 2 ** 40, Pi: 2 ** 50 },
+  ...{ Mil: 1e6, Bil: 1e9, B: 1e9, Tri: 1e12, Quadr: 1e15, 천: 1e3, 만: 1e4, 억: 1e8 },
+});
+
+const time = 'time';
+/** The dimension of plain numbers. */
+const count = '';
+
+function readingsOf(unit: string): Readings {
+  const readings = new Map<string, number>();
+  const add = (base: string, factor: number) => readings.set(base.trim().replace(/^bytes?\b/i, 'B'), factor);
+  const inSeconds = secondsIn(unit);
+  if (inSeconds !== undefined) readings.set(time, inSeconds);
+  for (const [prefix, factor] of prefixes)
+    if (unit.startsWith(prefix) && !unit.startsWith(`${prefix}i`)) add(unit.slice(prefix.length), factor);
+  return add(unit, 1);
+}
+
+const bases = /^(time|%|°[CF]|(B|b|bit|[Bb]ps|Hz|W|Wh|J|V|A|ops|req|rps|qps|iops|p|c|msg|건|회)?(\/(s|m|min|h))?)$/;
+
+export const isKnownUnit = (unit: string): boolean => [...readingsOf(unit).keys()].some((base) => bases.test(base));
+
+export interface Conversion {
+  /** Of the converted values; empty for plain numbers. */
+  readonly unit: string;
+  readonly factorOf: (unit: string) => number;
+}
+
+/**
+ * Converts a column to its most frequent unit, and `3.71 K` to a plain number.
+ * @param units the most frequent first; empty for numbers without one
+ * @returns null if they measure different things
+ */
+export function conversionOf(units: readonly string[]): Conversion | null {
+  const [usual = count] = units;
+  // On their own, these are bytes and minutes, not billions and thousandths.
+  if (units.length === 1 && /^[Bm]$/.test(usual)) return { unit: usual, factorOf: () => 1 };
+  const readings = new Map(units.map((unit) => [unit, readingsOf(unit)]));
+  const fitsAll = (dimension: string) => [...readings.values()].every((one) => one.has(dimension));
+  const dimension = [time, count, ...readingsOf(usual).keys()].find(fitsAll);
+  if (dimension === undefined) return null;
+  const unit = dimension === count ? count : usual;
+  const target = readingsOf(unit).get(dimension)!;
+  return { unit, factorOf: (from) => (readings.get(from)?.get(dimension) ?? target) / target };
+}

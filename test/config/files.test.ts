@@ -1,0 +1,267 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import iconv from 'iconv-lite';
+import { afterAll, describe, expect, test } from 'vitest';
+import { readLines } from '../../cli/data-file.ts';
+import type { CliError, Options } from '../../cli/io.ts';
+import { readSeriesFile } from '../../cli/series-file.ts';
+import { readCallsFile, readServicesFile } from '../../cli/services-file.ts';
+import { loadPolicy } from '../../daemon/files.ts';
+import { readScenario } from '../../sim/read-scenario.ts';
+import { ioIn } from '../cli/io-fixture.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'files-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const io = ioIn(folder, []);
+
+function write(content: string | Buffer, name = 'f.csv') {
+  writeFileSync(join(folder, name), content);
+  return join(folder, name);
+}
+function read(content: string | Buffer, options: Options = {}) {
+  write(content);
+  return readSeriesFile(io, 'f.csv', options);
+}
+function refusal(content: string | Buffer, options: Options = {}) {
+  try {
+    return JSON.stringify(read(content, options));
+  } catch (error) {
+    const { where, message, hint } = (error as CliError).problems[0]!;
+    return `${(error as CliError).exitCode} ${where}: ${message}; ${hint}`;
+  }
+}
+const withValues = (cells: string[], separator = ',', name = 'value') =>
+  [`time${separator}${name}`, ...cells.map((cell, i) => `2026-12-04 15:0${i}${separator}"${cell}"`)].join('\n');
+const atMs = Date.UTC(2026, 11, 24, 15);
+
+describe('numbers', () => {
+  test.each([
+    [
+      ['788', '3.71 K', '1.2 Mil'],
+      [788, 3_710, 1_200_000],
+    ],
+    [
+      ['788 ms', '790 ms', '3.71 s', '500 µs', '1.5 min', '0 s', '1m30s'],
+      [788, 790, 3_710, 0.5, 90_000, 0, 90_000],
+    ],
+    [
+      ['512 MiB', '600 MiB', '1.5 GiB'],
+      [512, 600, 1_536],
+    ],
+    [
+      ['900 kB/s', '950 kB/s', '1.2 MB/s'],
+      [900, 950, 1_200],
+    ],
+    [
+      ['900 req/s', '950 req/s', '1.2K req/s'],
+      [900, 950, 1_200],
+    ],
+    [
+      ['250m', '2'],
+      [0.25, 2],
+    ],
+    [
+      ['9,000', '1.2만'],
+      [9_000, 12_000],
+    ],
+    [
+      ['$1,234.50', '($5)', '−7', '７８８'],
+      [1_234.5, -5, -7, 788],
+    ],
+    [
+      ['788,2', '3.712,4', '1.200', '1 234,5', "1'000"],
+      [788.2, 3_712.4, 1_200, 1_234.5, 1_000],
+    ],
+    [
+      ['5', '#DIV/0!', 'n/a', '1.5E+03'],
+      [5, Number.NaN, Number.NaN, 1_500],
+    ],
+  ])('%j', (cells, values) => expect(read(withValues(cells)).values).toEqual(values));
+
+  test('a bare number has the unit of its header', () => {
+    expect(read(withValues(['788', '3.7 s'], ',', 'Latency (ms)')).values).toEqual([788, 3_700]);
+    expect(refusal(withValues(['788', '3.7 s']))).toMatch(/^2 f.csv:3: "3.7 s" .* cannot be converted/);
+  });
+
+  test('a mark that may be decimal or thousands is refused until a flag settles it', () => {
+    const text = withValues(['788', '3.712'], ';');
+    expect(refusal(text)).toMatch(/^2 f.csv:3: "3.712" .*ambiguous.*--decimal comma/);
+    expect(read(text, { decimal: 'comma' }).values).toEqual([788, 3_712]);
+    expect(read(text, { decimal: 'point' }).values).toEqual([788, 3.712]);
+  });
+
+  test('a value that cannot be read is not dropped unasked', () => {
+    const text = withValues(['1', '2', '>3712']);
+    expect(refusal(text)).toMatch(/^2 f.csv:4: ">3712" .*--skip-invalid/);
+    expect(read(text, { skipInvalid: true }).values).toEqual([1, 2, Number.NaN]);
+  });
+
+  test('an unquoted comma in a number is refused, unless the file has one column', () => {
+    expect(refusal('time,v\n2026-12-04,788\n2026-12-05,3,712\n')).toMatch(/^2 f.csv:3: has 3 fields/);
+    expect(read('latency\n788,2\n700,5\n').values).toEqual([788.2, 700.5]);
+  });
+});
+
+describe('times', () => {
+  test.each([
+    '2026/12/24 15:00:00',
+    '2026-12-25T00:00:00+09:00',
+    '2026-12-24 10:00:00 -0500 EST',
+    '2026-12-25 00:00 KST',
+    '2026. 12. 24. 오후 3:00',
+    '2026년 12월 24일 (목) 15시 00분',
+    '2026年12月24日 15:00',
+    '24.12.2026 15.00',
+    '12/24/2026 3:00:00 PM',
+    '24-Dec-26 15:00',
+    'Dec 24, 2026 @ 15:00:00.000',
+    'Thu Dec 24 15:00:00 UTC 2026',
+    'Fri Dec 25 2026 00:00:00 GMT+0900 (Korean Standard Time)',
+    '24/Dec/2026:15:00:00 +0000',
+    '20261224T150000Z',
+    '202612241500',
+    '46380.625',
+    `${atMs}000000`,
+  ])('%s', (time) => expect(read(`time,v\n"${time}",1\n`).atMs).toEqual([atMs]));
+
+  test.each([
+    'Date,Time,v\n2026-12-24,15:00:00,1',
+    '날짜,시간,v\n2026.12.24,오후 3:00,1',
+    'date,hour,v\n2026-12-24,15,1',
+    'Time (KST),v\n2026-12-25 00:00,1',
+    '_start,_value,_time\n2026-12-01T00:00:00Z,1,2026-12-24T15:00:00Z',
+  ])('%j', (text) => expect(read(text)).toMatchObject({ atMs: [atMs], values: [1] }));
+
+  test('the order of day and month follows from even steps, or is asked for', () => {
+    const rows = (days: string[]) => `t,v\n${days.flatMap((day) => [`${day} 00:00,1`, `${day} 12:00,2`]).join('\n')}`;
+    expect(read(rows(['03/12/2026', '04/12/2026'])).atMs[2]).toBe(Date.UTC(2026, 11, 4));
+    expect(read(rows(['12/03/2026', '12/04/2026'])).atMs[2]).toBe(Date.UTC(2026, 11, 4));
+    expect(refusal(rows(['04/12/2026']))).toMatch(/^2 f.csv:2: .*ambiguous.*--date-order dmy, --date-order mdy/);
+    expect(read(rows(['04/12/2026']), { dateOrder: 'mdy' }).atMs[0]).toBe(Date.UTC(2026, 3, 12));
+  });
+
+  test.each(['12/04 15:0', '2026-12-04 CST 15:0'])('times like %s0 are refused', (start) => {
+    expect(refusal(`time,v\n${[0, 1, 2].map((i) => `${start}${i},1`).join('\n')}`)).toMatch(/^2 f.csv:2: .*not a date/);
+  });
+
+  test('a first column of measurements is not taken for times', () => {
+    expect(read('cpu,mem\n5,1\n3,2\n9,3\n4,4\n').values).toEqual([1, 2, 3, 4]);
+  });
+});
+
+describe('layouts', () => {
+  const body = '2026-12-24 15:00,1\n2026-12-24 16:00,2\n2026-12-24 17:00,3\n';
+  test.each([
+    ['a separator line', `\uFEFFsep=,\nTime,p95\n${body}`],
+    ['titles', `Latency, last week\n\nExported,2026-12-26\nTime,p95\n${body}`],
+    ['CloudWatch headings', `Id,m1\nStatusCode,Complete\nMessages,\nLabel,p95\n${body}`],
+    ['units and totals', `Time,p95\nUTC,ms\n${body}Total,6\n,\n`],
+    ['a Markdown table', `| Time | p95 |\n|---|---|\n${body.replaceAll(',', ' | ').replace(/.+/g, '| $& |')}`],
+    ['a quoted line break', `Time,p95,note\n${body.replaceAll('\n', ',"a\nb; c"\n')}`],
+    ['gzip', gzipSync(`Time,p95\n${body}`)],
+    ['UTF-16 and tabs', iconv.encode(`Time,p95\n${body}`.replaceAll(',', '\t'), 'utf-16be')],
+    [
+      'Prometheus JSON',
+      JSON.stringify({
+        data: {
+          result: [
+            { metric: { __name__: 'p95' }, values: [1, 2, 3].map((n) => [atMs / 1e3 + 3_600 * (n - 1), `${n}`]) },
+          ],
+        },
+      }),
+    ],
+  ])('%s', (_, content) => {
+    expect(read(content)).toMatchObject({ column: 'p95', values: [1, 2, 3], atMs: [atMs, atMs + 3.6e6, atMs + 7.2e6] });
+  });
+
+  test.each(['2026-12-04', '1796396400'])('series may have numbers as names, beside times like %s', (time) => {
+    expect(read(`Time,500,200\n${time},1,2\n`, { column: '500' })).toMatchObject({ column: '500', values: [1] });
+  });
+
+  test('several series in one column are refused until one is chosen', () => {
+    const rows = Array.from({ length: 12 }, (_, i) => `${1.7e9 + i},a,1\n${1.7e9 + i},b,2\n`);
+    expect(refusal(`time,host,v\n${rows.join('')}`)).toMatch(/^2 f.csv:3: .*--where host=b/);
+    expect(read(`time,host,v\n${rows.join('')}`, { where: ['host=a'] }).values).toEqual(Array(12).fill(1));
+  });
+
+  test.each([
+    ['an unclosed quote', 'time,v\n1,"2\n3,4\n', /^2 f.csv:2: .*quote/],
+    ['a workbook', Buffer.from('504b030414000600', 'hex'), /xlsx/],
+    ['cut-off gzip', gzipSync(body).subarray(0, 20), /gzip compression is damaged/],
+    ['other JSON', '{"status":"error"}', /is JSON/],
+  ])('%s is refused', (_, content, said) => expect(refusal(content)).toMatch(said));
+
+  test('metrics of services keep their own units, and may be Prometheus series', () => {
+    write('Service,Metric,Value,Timestamp\na,p95,900 ms,1\na,rss,1 GiB,1\na,p95,1.1 s,2\na,rss,512 MiB,2\n');
+    expect([...readServicesFile(io, 'f.csv', {}).services.get('a')!.values()]).toEqual([
+      [900, 1_100],
+      [1, 0.5],
+    ]);
+    write('Time,"p95{job=""cart""}"\n2026-12-04,5\n');
+    expect(readServicesFile(io, 'f.csv', {}).services).toEqual(new Map([['cart', new Map([['p95', [5]]])]]));
+    write('Calls\nCallee;Caller\ndb;cart\n');
+    expect(readCallsFile(io, 'f.csv', {})).toEqual(new Map([['cart', ['db']]]));
+  });
+});
+
+describe('encodings', () => {
+  test.each([
+    ['cp949', '응답시간 똠방 요청 처리'],
+    ['windows-1252', 'Größe in µs'],
+    ['utf-16', '응답시간'],
+    ['utf-32', '응답시간'],
+  ])('%s is detected', (encoding, name) => {
+    expect(read(iconv.encode(`time,${name}\n1,2\n`, encoding)).column).toBe(name);
+  });
+
+  test.each([
+    ['shift_jis', '応答時間の平均'],
+    ['gbk', '响应时间'],
+    ['windows-1251', 'Задержка'],
+  ])('%s is refused until it is named', (encoding, name) => {
+    const bytes = iconv.encode(`time,${name}\n1,2\n`, encoding);
+    expect(refusal(bytes)).toMatch(/^2 f.csv:1: .*encoding.*--encoding/);
+    expect(read(bytes, { encoding }).column).toBe(name);
+  });
+
+  test('a comment in an unknown encoding does not stop a policy', () => {
+    expect(
+      loadPolicy(
+        write(
+          iconv.encode('version: 1\nname: a\ntimezone: UTC\nrules: []\nmode: guarded # Задержка\n', 'windows-1251'),
+          'policy.yaml',
+        ),
+      ).ok,
+    ).toBe(true);
+  });
+
+  test('a log with a cut character and the zeros of a crash is read', () => {
+    write(Buffer.concat([Buffer.from('결제 서버\n\0\0\0\0started\n'), Buffer.from('결').subarray(0, 1)]));
+    expect(readLines(io, 'f.csv', {}).slice(0, 2)).toEqual(['결제 서버', 'started']);
+  });
+
+  test.each(['cp949', 'utf-16'])('a policy in %s means the same', (encoding) => {
+    const text =
+      'version: 1\nname: a\nmode: guarded\ntimezone: UTC\nrules:\n  - { id: a, effect: deny, actions: [instance.restart], why: 사람이 먼저 봅니다. }\n';
+    const expected = loadPolicy(write(text, 'policy.yaml'));
+    expect(expected.ok).toBe(true);
+    expect(JSON.stringify(loadPolicy(write(iconv.encode(text, encoding), 'policy.yaml')))).toBe(
+      JSON.stringify(expected),
+    );
+  });
+});
+
+test('a scenario reads its load the same way, and names the key that settles an ambiguity', () => {
+  const scenario = (more: string) =>
+    readScenario(
+      write(
+        `version: 1\nname: a\nduration: 5m\ncluster: { preset: stream-small }\nload: { pattern: replay, file: f.csv${more} }`,
+        's.yaml',
+      ),
+    );
+  write(withValues(['500', '1.500'], ';'));
+  expect(scenario('')).toMatchObject({ errors: [{ hint: expect.stringContaining('load.decimal: comma') }] });
+  expect(scenario(', decimal: comma')).toMatchObject({ scenario: { load: { recorded: { factors: [0.5, 1.5] } } } });
+});
