@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { causeId, layers } from '../model/condition.ts';
 import { isBuiltIn } from '../model/incident.ts';
+import { memberDown } from '../model/member-down.ts';
 import type { UserCause } from '../model/user-cause.ts';
 import { phrase } from '../model/words/language.ts';
 import type { IntegrationKind } from './integrations.ts';
@@ -27,7 +28,9 @@ export function declaredCauses(
   kinds: readonly Pick<IntegrationKind, 'conditions'>[],
   causes: readonly UserCause[] = [],
 ): string[] {
-  return [...new Set([...kinds.flatMap(({ conditions = [] }) => conditions), ...causes].map(({ id }) => id))];
+  return [
+    ...new Set([...kinds.flatMap(({ conditions = [] }) => conditions), memberDown, ...causes].map(({ id }) => id)),
+  ];
 }
 
 export function causesSchema(kinds: readonly IntegrationKind[]) {

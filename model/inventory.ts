@@ -5,7 +5,7 @@ import type { Domain } from './domain.ts';
 import type { ActionId, ClusterId, EntityRef } from './entity.ts';
 import type { Exit, objectionCodes, PartitionCounts, PendingReason, SameDefect, Stages } from './inventory-terms.ts';
 import type { Layout } from './layout.ts';
-import type { InstanceProfile, MemberEndpoint } from './membership.ts';
+import type { InstanceProfile, MemberEndpoint, WorkloadRole } from './membership.ts';
 import type { RestartRisk } from './restart-risk.ts';
 import type { RevertibleChange } from './revertible-change.ts';
 import type { Warning } from './warning.ts';
@@ -19,8 +19,7 @@ export {
   type SameDefect,
 } from './inventory-terms.ts';
 
-export const workloadRoles = ['broker', 'worker', 'coordinator', 'storage', 'gateway'] as const;
-export type WorkloadRole = (typeof workloadRoles)[number];
+export { type WorkloadRole, workloadRoles } from './membership.ts';
 
 export interface Site {
   readonly id: string;
@@ -62,6 +61,8 @@ export interface Volume {
 export interface Workload {
   readonly id: string;
   readonly role: WorkloadRole;
+  /** Members of an engine that no configured runtime runs. */
+  readonly engineOwned?: true;
   /** Instances that should run, as their owner declared it: never a count of those that do. */
   readonly desired: number;
   /** Version or image that should run, and the one before it where it is known. */
@@ -126,6 +127,8 @@ export interface Instance {
   readonly stopTimeoutMs?: number;
   /** Nobody would make it again elsewhere: a drain leaves it on its node. */
   readonly pinned?: true;
+  /** No configured runtime runs it: only its engine knows it, and `stopped` means that the engine does not hear it. */
+  readonly engineOwned?: true;
   /** Those that go wherever it goes; their samples carry the attribute `volume`. */
   readonly volumes?: readonly Volume[];
   /** The engine's own health check; null where the engine has none. */
@@ -344,3 +347,7 @@ export interface Inventory extends Entities, Pick<InventoryPart, PlainList> {
 export function isReady({ state, ready, networkAttached }: Instance): boolean {
   return state === 'running' && ready !== false && networkAttached;
 }
+
+/** The instances or workloads that a runtime lists. */
+export const ofRuntimes = <Item extends { readonly engineOwned?: true }>(items: readonly Item[]): readonly Item[] =>
+  items.some(({ engineOwned }) => engineOwned) ? items.filter(({ engineOwned }) => !engineOwned) : items;

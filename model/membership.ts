@@ -1,3 +1,6 @@
+export const workloadRoles = ['broker', 'worker', 'coordinator', 'storage', 'gateway'] as const;
+export type WorkloadRole = (typeof workloadRoles)[number];
+
 /** Where an engine says that one of its members (a broker, a DataNode) can be reached. */
 export interface MemberEndpoint {
   /** As advertised: a name or an IP address. */
@@ -9,6 +12,13 @@ export interface MemberEndpoint {
   readonly nativeId?: string;
   /** False while the engine reports it as down or gone. */
   readonly isUp: boolean;
+  /** The engine's term for it, such as `DataNode`. */
+  readonly kind?: string;
+  readonly role?: WorkloadRole;
+  /** Its manager adds and removes it at will. */
+  readonly isElastic?: true;
+  /** It is down because it was decommissioned or scaled down. */
+  readonly isRetired?: true;
 }
 
 /** What a runtime (Docker, Kubernetes) knows of an instance that helps to find the member in it. */

@@ -31,6 +31,8 @@ export interface ClusterFacts {
   readonly stalledInstances?: ReadonlySet<string>;
   /** Most instances seen at once in the last hour: what a collapse is measured against. */
   readonly baselineInstances: number;
+  /** No runtime is configured, so there may be no instances at all. */
+  readonly enginesStandAlone?: boolean;
   readonly holds: readonly Hold[];
   /** Plans that are approved, acting or verifying now, other than this one. */
   readonly inFlight: readonly Plan[];

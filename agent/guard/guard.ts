@@ -17,6 +17,7 @@ import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { pastActions, pastRefusals } from '../knowledge/past-actions.ts';
 import { slosOfDomains } from '../monitor/domains.ts';
 import { pullRequestOf } from '../monitor/inventory-index.ts';
+import { enginesStandAlone } from '../monitor/match-members.ts';
 import { isPictured, isSilent, type Monitor } from '../monitor/monitor.ts';
 import { doerOf } from '../monitor/owners.ts';
 import { silencesOf } from '../monitor/silences.ts';
@@ -125,6 +126,7 @@ function clusterFacts(agent: GuardScope, plan: Plan, nowMs: number): ClusterFact
     unhealthyInstances: unhealthy,
     stalledInstances: stalledInstances(inventory, unhealthy),
     baselineInstances: monitor.baselineInstances(nowMs),
+    enginesStandAlone: enginesStandAlone(monitor.integrations),
     holds: [...knowledge.holds.values()].filter((hold) => hold.untilMs > nowMs),
     inFlight,
     verifying: new Set(inFlight.map(({ decisionId }) => decisionId).filter((id) => agent.executions.isVerifying(id))),

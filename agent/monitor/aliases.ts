@@ -62,7 +62,10 @@ const isOwnId = (key: EntityKey, id: string): boolean => key === `instance/${id}
 function withMembers(engine: IntegrationRole, byAttributes: Aliases, sources: Sources) {
   const instances = profiledInstances(sources);
   const ids = new Set(instances.map(({ instance }) => instance.id));
-  const found = new Map([...byAttributes].filter(([, id]) => !ids.has(id)));
+  // Members of two engines on one host are two processes.
+  const identities = [...sources.parts.values()].flatMap(({ part }) => part.identities ?? []);
+  const members = new Set(identities.flatMap(({ entity, endpoint }) => (endpoint ? entity.id : [])));
+  const found = new Map([...byAttributes].filter(([, id]) => !ids.has(id) && !members.has(id)));
   for (const { id, instanceId } of matchMembers(engine, sources))
     if (instanceId !== null) found.set(`instance/${id}`, instanceId);
   const excluded = instances.filter(({ profile }) => isDeclaredNoMember(profile)).map(({ instance }) => instance.id);

@@ -1,4 +1,4 @@
-import type { Inventory } from '../../model/inventory.ts';
+import { type Inventory, ofRuntimes } from '../../model/inventory.ts';
 import type { SourcedPart } from './merge-inventory.ts';
 
 const minuteMs = 60_000;
@@ -21,7 +21,8 @@ export class Baseline {
   }
 
   /** @param parts the pictures that the inventory was joined from: one that is older than a removal still lists who is gone */
-  see({ instances, workloads }: Inventory, parts: Iterable<SourcedPart>, nowMs: number): void {
+  see({ instances: all, workloads }: Inventory, parts: Iterable<SourcedPart>, nowMs: number): void {
+    const instances = ofRuntimes(all);
     this.#welcomeBack(parts);
     const count = instances.filter(({ id }) => !this.#removedAtMs.has(id)).length;
     // Nobody misses them any more: their workloads are smaller now, or have others.
@@ -51,5 +52,5 @@ export class Baseline {
 
 /** What the engine says that it cannot make is missing from the cluster, not from our view. */
 function wantedBy(workloads: Inventory['workloads']): number {
-  return workloads.reduce((sum, { desired, pending }) => sum + (pending === undefined ? desired : 0), 0);
+  return ofRuntimes(workloads).reduce((sum, { desired, pending }) => sum + (pending === undefined ? desired : 0), 0);
 }

@@ -23,6 +23,10 @@ export interface MemberMatch {
 export const isRuntime = ({ trust, owns }: Pick<IntegrationRole, 'trust' | 'owns'>): boolean =>
   trust === 'engine' && owns.includes('instance');
 
+/** Data engines are configured, and no runtime: an inventory without instances is then no sign of a broken view. */
+export const enginesStandAlone = (integrations: readonly IntegrationRole[]): boolean =>
+  integrations.some(({ server }) => server !== undefined) && !integrations.some(isRuntime);
+
 export function profiledInstances({ integrations, parts }: Sources): Profiled[] {
   return integrations.filter(isRuntime).flatMap(({ name }) => {
     const part = parts.get(name)?.part;

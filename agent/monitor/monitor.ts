@@ -13,18 +13,20 @@ import type {
 } from '../../model/observation.ts';
 import type { UserCause } from '../../model/user-cause.ts';
 import { type IntegrationRole, trustOf } from '../integration.ts';
-import { type Aliases, findAliases, inward } from './aliases.ts';
+import { type Aliases, inward } from './aliases.ts';
 import { Baseline } from './baseline.ts';
 import { CallMap } from './calls/call-map.ts';
 import { callSamples } from './calls/told-calls.ts';
 import { forgetEvents } from './forget-events.ts';
 import { isKnown } from './inventory-index.ts';
 import { LogWindow } from './log-window.ts';
+import { enginesStandAlone } from './match-members.ts';
 import type { SourcedPart } from './merge-inventory.ts';
 import { isSameVersion, mergeInventory } from './merge-inventory.ts';
 import { ownerOf, tellsOf } from './owners.ts';
 import { type Pushed, pusherOf, type Shares } from './pushed-shares.ts';
-import { renameObservation, renamePart } from './rename.ts';
+import { renameObservation } from './rename.ts';
+import { renameParts } from './rename-parts.ts';
 import { seriesName } from './series-name.ts';
 import type { AppendResult, SeriesStore } from './series-store.ts';
 import { aheadMsMax, createSeriesStore, findSeries } from './series-store.ts';
@@ -96,6 +98,8 @@ export interface Monitor extends Told {
   readonly told: Map<string, SourcedPart>;
   /** What sources call otherwise than the agent; without those that do not. */
   aliases: ReadonlyMap<string, Aliases>;
+  /** Those of the aliases that name an entity of another source. */
+  matches: ReadonlyMap<string, Aliases>;
   /** Usual interval between full pictures per source, ms. */
   readonly cadenceMs: Map<string, number>;
   readonly eventsKeptMs: number;
@@ -134,6 +138,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
     parts: new Map(),
     told: new Map(),
     aliases: new Map(),
+    matches: new Map(),
     cadenceMs: new Map(),
     eventsKeptMs: options.eventsKeptMs ?? 30 * minuteMs,
     calls: new CallMap(),
@@ -319,12 +324,8 @@ export function isSilent(monitor: Monitor, source: string, nowMs: number): boole
 }
 
 function rebuildInventory(monitor: Monitor, nowMs: number): void {
-  const { clusterId, integrations, told, parts } = monitor;
-  monitor.aliases = findAliases({ integrations, parts: told }, monitor.aliases);
-  for (const [source, one] of told) {
-    const own = monitor.aliases.get(source);
-    parts.set(source, own === undefined ? one : { ...one, part: renamePart(one.part, inward(own)) });
-  }
+  const { clusterId, integrations, parts } = monitor;
+  renameParts(monitor, nowMs);
   const silent = new Set([...parts.keys()].filter((source) => isSilent(monitor, source, nowMs)));
   const merge = (some: readonly SourcedPart[], before: Inventory | null) =>
     mergeInventory(clusterId, { integrations, parts: some, silent }, before, nowMs);
@@ -366,8 +367,8 @@ function tellersOf(monitor: Monitor, entity: EntityRef): readonly SourcedPart[] 
  * Whether the engine has been seen at all. Before it has, as after a start, and while its list is empty, that something
  * is not there is no reason to change what was planned or asked.
  */
-export function isPictured({ inventory }: Monitor): boolean {
-  return inventory !== null && inventory.instances.length > 0;
+export function isPictured({ inventory, integrations }: Monitor): boolean {
+  return inventory !== null && (inventory.instances.length > 0 || enginesStandAlone(integrations));
 }
 
 /** Takes the answers of several collectors at once, each for what its source is worth. */

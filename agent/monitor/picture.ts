@@ -1,3 +1,4 @@
+import { type Inventory, ofRuntimes } from '../../model/inventory.ts';
 import type { ClusterPicture, EngineShape, PicturedSeries } from '../../model/picture.ts';
 import type { Slo } from '../../model/slo.ts';
 import type { Monitor } from './monitor.ts';
@@ -35,12 +36,19 @@ export function pictureOf(monitor: Monitor, slos: readonly Slo[], nowMs: number)
     atMs: nowMs,
     stepMs,
     steps,
-    inventory: monitor.inventory,
+    inventory: withoutOwnedMembers(monitor.inventory),
     shapes: shapesOf(monitor),
     slos,
     series,
     leftOut: told.length - series.length,
   };
+}
+
+/** Nothing is measured of them, so a flow model cannot hold them. Layouts name them all the same. */
+function withoutOwnedMembers(inventory: Inventory): Inventory {
+  const instances = ofRuntimes(inventory.instances);
+  if (instances === inventory.instances) return inventory;
+  return { ...inventory, instances, workloads: ofRuntimes(inventory.workloads) };
 }
 
 function shapesOf({ integrations, parts }: Monitor): Map<string, EngineShape> {

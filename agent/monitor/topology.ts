@@ -38,7 +38,7 @@ function workloadsByEdge(topology: Topology, kind: EdgeKind, queueId: string): W
 export function consumersOf(topology: Topology, queueId: string): readonly Workload[] {
   const told = workloadsByEdge(topology, 'consumes-from', queueId);
   if (told.length > 0 || topology.queues.get(queueId)?.kind === 'consumer-group') return told;
-  return topology.inventory.workloads.filter((workload) => workload.role === 'worker');
+  return topology.inventory.workloads.filter((workload) => workload.role === 'worker' && !workload.engineOwned);
 }
 
 /** Workloads that write to a queue; where no source tells of edges, every gateway may. */

@@ -1,6 +1,7 @@
 import type { Inventory } from '../../model/inventory.ts';
 import type { MemberClue, ServerSignature } from '../../model/membership.ts';
 import type { IntegrationRole } from '../integration.ts';
+import type { Aliases } from './aliases.ts';
 import { indexInventory } from './inventory-index.ts';
 import {
   isDeclaredNoMember,
@@ -11,7 +12,7 @@ import {
   runsServer,
   serverNames,
 } from './match-members.ts';
-import type { Monitor } from './monitor.ts';
+import type { Sources } from './owners.ts';
 
 /** Members of one engine that match no instance: its objections and replica groups protect none of `suspects`. */
 export interface Unmatched {
@@ -22,13 +23,20 @@ export interface Unmatched {
   readonly suspects: ReadonlyMap<string, MemberClue>;
 }
 
-type Known = Pick<Monitor, 'integrations' | 'inventory' | 'told' | 'aliases'>;
+/** The part of the monitor that says which member is which instance. */
+export interface Membership {
+  readonly integrations: Sources['integrations'];
+  readonly inventory: Inventory | null;
+  readonly told: Sources['parts'];
+  readonly matches: ReadonlyMap<string, Aliases>;
+  readonly beganAtMs: number | null;
+}
 
 // The parts change with the inventory that is made of them.
 const cache = new WeakMap<Inventory, readonly Unmatched[]>();
 
 /** Of every engine that is not declared `external`. */
-export function unmatchedMembers(monitor: Known): readonly Unmatched[] {
+export function unmatchedMembers(monitor: Membership): readonly Unmatched[] {
   const { inventory } = monitor;
   if (inventory === null) return [];
   if (!cache.has(inventory)) cache.set(inventory, findUnmatched(monitor, inventory));
@@ -39,7 +47,7 @@ export function unmatchedMembers(monitor: Known): readonly Unmatched[] {
 export const describeMember = ({ id, endpoint: { host, port } }: MemberMatch): string =>
   id.includes(host) ? id : `${id} (${port === null ? host : `${host}:${port}`})`;
 
-function findUnmatched(monitor: Known, inventory: Inventory): Unmatched[] {
+function findUnmatched(monitor: Membership, inventory: Inventory): Unmatched[] {
   const sources = { integrations: monitor.integrations, parts: monitor.told };
   const engines = monitor.integrations
     .filter(({ server }) => server !== undefined)
@@ -60,15 +68,23 @@ function findUnmatched(monitor: Known, inventory: Inventory): Unmatched[] {
 }
 
 /** An earlier match stands while the member or its instance is down, when there is no address to compare. */
-function currentMatches({ integrations, told, aliases }: Known, engine: IntegrationRole, inventory: Inventory) {
+function currentMatches({ integrations, told, matches }: Membership, engine: IntegrationRole, inventory: Inventory) {
   return matchMembers(engine, { integrations, parts: told }).map((match): MemberMatch => {
-    const earlierId = aliases.get(engine.name)?.get(`instance/${match.id}`) ?? '';
+    const earlierId = matches.get(engine.name)?.get(`instance/${match.id}`) ?? '';
     const earlier = indexInventory(inventory).instances.get(earlierId);
-    if (match.instanceId !== null || earlier === undefined) return match;
+    if (match.instanceId !== null || earlier === undefined || earlier.engineOwned) return match;
     return match.endpoint.isUp && earlier.state === 'running' && earlier.networkAttached
       ? { ...match, candidates: [...match.candidates, earlierId] }
       : { ...match, instanceId: earlierId };
   });
+}
+
+/** Instances that are probably servers of an engine, though they match none of its members. */
+export function likelyServers(engine: IntegrationRole, sources: Sources, known: Matched): ReadonlySet<string> {
+  const members = matchMembers(engine, sources).filter(({ instanceId }) => instanceId === null);
+  const clueOf = cluesTo(engine.server!, members, known);
+  const isLikely = (one: Profiled) => !isDeclaredNoMember(one.profile) && (clueOf(one) ?? 'volume') !== 'volume';
+  return new Set(profiledInstances(sources).flatMap((one) => (isLikely(one) ? one.instance.id : [])));
 }
 
 interface Matched {

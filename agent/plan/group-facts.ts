@@ -83,10 +83,11 @@ function reportedGroups(facts: ConditionFacts, entity: EntityRef): readonly Repl
 
 function groupsOfUnmatched(facts: ConditionFacts, instanceId: string): ReplicaGroup[] {
   const { groupsOfInstance } = topologyIn(facts);
+  const { aliases } = facts.monitor;
   return unmatchedMembers(facts.monitor)
     .filter(({ suspects }) => suspects.has(instanceId))
-    .flatMap(({ members }) => members ?? [])
-    .flatMap(({ id }) => groupsOfInstance.get(id) ?? []);
+    .flatMap(({ by, members }) => (members ?? []).map(({ id }) => aliases.get(by)?.get(`instance/${id}`) ?? id))
+    .flatMap((id) => groupsOfInstance.get(id) ?? []);
 }
 
 function current(facts: ConditionFacts, groups: readonly ReplicaGroup[]): readonly ReplicaGroup[] {

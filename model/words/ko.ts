@@ -9,6 +9,7 @@ import { fleet } from './ko/fleet/all.ts';
 import { helpGroups } from './ko/help-groups/all.ts';
 import { mcp } from './ko/mcp/all.ts';
 import { members } from './ko/members/all.ts';
+import { ownedMembers } from './ko/members/owned.ts';
 import { mitigation } from './ko/mitigation/all.ts';
 import { steps } from './ko/mitigation/steps.ts';
 import { twinChecks } from './ko/mitigation/twin-checks.ts';
@@ -44,6 +45,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...helpGroups,
   ...mcp,
   ...members,
+  ...ownedMembers,
   ...modelServer,
   ...faults,
   ...feedback,

@@ -1,11 +1,12 @@
 import type { Integration } from '../../agent/integration.ts';
+import { memberDown } from '../../model/member-down.ts';
 import { durationText } from '../../model/text.ts';
 import { table } from './markdown.ts';
 
 /** One table for each integration that declares condition types. */
 export function declaredConditions(integrations: readonly Integration[]): string[] {
-  return integrations.flatMap(({ kind, conditions = [] }) => {
-    const rows = conditions.map(({ id, title, layer, severity, holdDownMs }) => [
+  return integrations.flatMap(({ kind, conditions = [], server }) => {
+    const rows = [...conditions, ...(server ? [memberDown] : [])].map(({ id, title, layer, severity, holdDownMs }) => [
       `\`${id}\``,
       title.replace('*', 'NAME'),
       layer,

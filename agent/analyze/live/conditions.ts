@@ -1,4 +1,5 @@
 import type { Condition, ConditionType, ReportedCondition } from '../../../model/condition.ts';
+import { memberDown } from '../../../model/member-down.ts';
 import type { Trust } from '../../../model/observation.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { trustOf } from '../../integration.ts';
@@ -46,7 +47,7 @@ export function reportedConditions({ parts, integrations, causes }: Monitor, tru
   return [...parts.values()].flatMap(({ source, part: { conditions = [] } }) => {
     if (conditions.length === 0 || trustOf(integrations, source) !== trust) return [];
     const own = integrations.find(({ name }) => name === source)?.conditions ?? [];
-    const types = new Map([...causes.all, ...own].map((one) => [one.id, one]));
+    const types = new Map([...causes.all, ...own, memberDown].map((one) => [one.id, one]));
     return conditions.map((one) => currentCondition(one, types.get(one.type) ?? undeclared(one.type), source));
   });
 }

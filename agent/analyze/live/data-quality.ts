@@ -1,4 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
+import { ofRuntimes } from '../../../model/inventory.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
 import { trustOf } from '../../integration.ts';
 import { lateAfterMs } from '../../monitor/monitor.ts';
@@ -210,7 +211,7 @@ function newestSample(scene: Scene, entity: EntityRef): { atMs: number; cadenceM
 /** Far fewer instances listed than in the last hour: our view broke, or everything did. Never a reason to act. */
 export function findCollapse(scene: Scene): Finding[] {
   const most = scene.monitor.baselineInstances(scene.nowMs);
-  const now = scene.inventory.instances.length;
+  const now = ofRuntimes(scene.inventory.instances).length;
   if (most < collapseInstancesMin || now > collapseRatio * most) return [];
   const entity: EntityRef = { kind: 'cluster', id: scene.monitor.clusterId };
   const explanation = stated('instances-unlisted', { listed: now, before: most });

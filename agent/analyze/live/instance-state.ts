@@ -1,5 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
-import type { Exit, Instance, InstanceState } from '../../../model/inventory.ts';
+import { type Exit, type Instance, type InstanceState, ofRuntimes } from '../../../model/inventory.ts';
 import type { EventName } from '../../../model/observation.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
@@ -25,7 +25,8 @@ const forgetAfterMs = 3_600_000;
 
 /** What the engine states about instances: stopped, killed, paused, cut off, not ready, vanished. */
 export function findInstanceStates(scene: Scene, known: KnownInstances): Finding[] {
-  const findings = scene.inventory.instances.flatMap((instance) => {
+  // A dead member that its engine owns has the condition `member-down`.
+  const findings = ofRuntimes(scene.inventory.instances).flatMap((instance) => {
     const unknownAtMs = instance.state === 'unknown' ? scene.nowMs : (known.get(instance.id)?.unknownAtMs ?? 0);
     known.set(instance.id, { workloadId: instance.workloadId, lastSeenMs: scene.nowMs, unknownAtMs });
     return statesOf(scene, instance);

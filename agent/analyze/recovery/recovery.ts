@@ -1,6 +1,8 @@
+import type { ReportedCondition } from '../../../model/condition.ts';
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
-import { type InventoryPart, isReady } from '../../../model/inventory.ts';
+import { type InventoryPart, isReady, ofRuntimes } from '../../../model/inventory.ts';
+import { memberDown } from '../../../model/member-down.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { stated } from '../../../model/statement.ts';
 import { isKnown } from '../../monitor/inventory-index.ts';
@@ -33,6 +35,7 @@ export function recoveryOf(all: AllMeasures, signal: Signal, workloadIds: readon
   if (scene === null) return stated('awaits-inventory');
   const source = silentSourceOf(scene, signal);
   if (source !== undefined) return stated('awaits-source', { source, entity: signal.entity.id });
+  if (signal.condition?.type === memberDown.id) return memberRecovery(scene, signal.condition);
   const subject = subjectRecovery(scene, signal, workloadIds);
   if (subject !== null && typeof subject !== 'string') return subject;
   // Some findings must last for minutes before they are raised again.
@@ -56,6 +59,16 @@ export function recoveryIn(all: AllMeasures, signal: Signal, { entity, workloadI
   const own = recoveryOf(all, signal, workloadIds);
   if (own !== 'recovered' || entity.kind !== 'workload' || signal.entity.kind !== 'instance') return own;
   return workloadsRecovery(sceneFor(all, signal)!, [entity.id]);
+}
+
+/** An engine forgets a dead member in the end, which is no recovery. */
+function memberRecovery({ monitor }: Scene, { source, object }: ReportedCondition): Recovery {
+  if (!monitor.integrations.some(({ name }) => name === source)) return 'removed';
+  const identities = monitor.told.get(source)?.part.identities;
+  const endpoint = identities?.find(({ entity }) => entity.id === object.name)?.endpoint;
+  if (endpoint?.isUp) return 'recovered';
+  if (endpoint?.isRetired || endpoint?.isElastic) return 'removed';
+  return stated('awaits-state', { entity: object.name, state: 'stopped' });
 }
 
 /** After a restart a condition waits out its hold-down again before it is raised. */
@@ -92,8 +105,9 @@ function subjectRecovery(scene: Scene, signal: Signal, workloadIds: readonly str
   const { inventory, topology, monitor } = scene;
   const { entity, explanation, trust } = signal;
   if (explanation.code === 'instances-unlisted') {
-    if (inventory.instances.length + inventory.workloads.length === 0) return stated('awaits-instances');
-    return 2 * inventory.instances.length > explanation.values.before ? null : 'removed';
+    const [instances, workloads] = [ofRuntimes(inventory.instances), ofRuntimes(inventory.workloads)];
+    if (instances.length + workloads.length === 0) return stated('awaits-instances');
+    return 2 * instances.length > explanation.values.before ? null : 'removed';
   }
   // No inventory lists it: its condition is all that is known of it.
   if (entity.kind === 'resource') return null;
@@ -120,7 +134,8 @@ function workloadsRecovery({ topology, monitor, nowMs }: Scene, ids: readonly st
   if (short !== undefined) return stated('awaits-replicas', short);
   if (all.some(({ desired }) => desired > 0)) return 'recovered';
   // A list that has lost everything at once is more likely broken than true.
-  const isBlind = topology.workloads.size === 0 && monitor.baselineInstances(nowMs) >= collapseInstancesMin;
+  const isBlind =
+    ofRuntimes(topology.inventory.workloads).length === 0 && monitor.baselineInstances(nowMs) >= collapseInstancesMin;
   return isBlind ? stated('awaits-instances') : 'removed';
 }
 

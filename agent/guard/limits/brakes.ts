@@ -1,5 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
-import type { ReplicaGroup } from '../../../model/inventory.ts';
+import { ofRuntimes, type ReplicaGroup } from '../../../model/inventory.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { stated } from '../../../model/statement.ts';
 import type { Check } from '../../../model/verdict.ts';
@@ -77,10 +77,11 @@ const believableShare = 0.5;
 /** An empty or collapsed inventory is never acted on. */
 export function checkInventory(judged: Judged): Check {
   const { facts } = judged;
-  const seen = facts.inventory.instances.length;
+  const seen = ofRuntimes(facts.inventory.instances).length;
   const least = Math.ceil(facts.baselineInstances * believableShare);
   const numbers = stated('instances-seen', { seen, most: facts.baselineInstances });
-  if (seen > 0 && seen >= least) return passed('inventory', numbers);
+  const isEmpty = facts.inventory.instances.length === 0 && !facts.enginesStandAlone;
+  if (!isEmpty && seen >= least) return passed('inventory', numbers);
   return unlessItCalls(judged, refused('inventory', 'deny', 'GUARD_INVENTORY_COLLAPSED', numbers));
 }
 
@@ -93,9 +94,12 @@ export function checkStorm(judged: Judged): Check {
   const { unhealthyOver, atLeast, effect } = policy.limits.storm;
   const index = indexInventory(facts.inventory);
   const waiting = waitingForTarget(judged);
-  const unhealthy = [...facts.unhealthyInstances].filter((id) => index.instances.has(id) && !waiting.has(id));
+  // A member that matches no instance may be one of them, and counted twice it would dilute the ratio.
+  const listed = ofRuntimes(facts.inventory.instances);
+  const counted = listed.length > 0 ? listed : facts.inventory.instances;
+  const unhealthy = counted.map(({ id }) => id).filter((id) => facts.unhealthyInstances.has(id) && !waiting.has(id));
   const workloads = new Set(unhealthy.map((id) => index.instances.get(id)!.workloadId)).size;
-  const ratio = unhealthy.length / Math.max(1, facts.inventory.instances.length);
+  const ratio = unhealthy.length / Math.max(1, counted.length);
   const limits = { overRatio: unhealthyOver, atLeast, workloadsMin: stormWorkloadsMin };
   const numbers = stated('storm-measured', { unhealthy: unhealthy.length, ratio, workloads, ...limits });
   const isStorm = ratio > unhealthyOver && unhealthy.length >= atLeast && workloads >= stormWorkloadsMin;

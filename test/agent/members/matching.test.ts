@@ -24,7 +24,7 @@ function watching(engine: IntegrationRole = role('kafka'), ...others: Integratio
     const members = replicas.map((instanceId) => ({ instanceId, online: true, inSync: true }));
     see('docker', runtime);
     see(engine.name, { identities, replicaGroups: [{ id: 'g', members, leaderId: null, quorum: 1, minInSync: 1 }] });
-    const aliases = monitor.aliases.get(engine.name);
+    const aliases = monitor.matches.get(engine.name);
     return {
       aliases,
       matched: identities.map(({ entity }) => aliases?.get(`instance/${entity.id}`) ?? null),

@@ -1,0 +1,44 @@
+import type { Condition, ConditionType } from './condition.ts';
+import type { EntityRef } from './entity.ts';
+import type { MemberEndpoint } from './membership.ts';
+import { templated } from './statement.ts';
+import { phrase } from './words/language.ts';
+
+/** Any engine can have it: the monitor reports it on the engine's behalf (docs/adr/0060). */
+export const memberDown: ConditionType = {
+  id: 'member-down',
+  title: phrase('* is down'),
+  layer: 'instance',
+  severity: 3,
+  holdDownMs: 30_000,
+  runbook: phrase('Check the host of the member, and the service and logs of its process.'),
+};
+
+interface DownMember {
+  /** The engine's id for it. */
+  readonly id: string;
+  readonly entity: EntityRef;
+  readonly endpoint: MemberEndpoint;
+}
+
+export function memberDownCondition(
+  engine: string,
+  { id, entity, endpoint: { kind = 'member', host, port } }: DownMember,
+  peers: { readonly down: number; readonly all: number },
+  explains: readonly EntityRef[],
+): Condition {
+  const address = port === null ? host : `${host}:${port}`;
+  const name = id.includes(host) ? id : `${id} (${address})`;
+  return {
+    type: memberDown.id,
+    key: `${memberDown.id}/${id}`,
+    entity,
+    explains,
+    object: { kind, namespace: null, name: id },
+    reason: null,
+    summary: templated(phrase('{0} {1} of {2} is down, and no configured runtime can restart it'), kind, name, engine),
+    evidence: [templated(phrase('{0} of {1} members of its kind are down'), peers.down, peers.all)],
+    fix: { text: templated(phrase('Start its process. If it was removed for good, accept this incident.')) },
+    confidence: 0.95,
+  };
+}
