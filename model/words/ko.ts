@@ -6,10 +6,12 @@ import { playbookDrafts } from './ko/drafts/all.ts';
 import { earlierQuotes } from './ko/earlier-quotes.ts';
 import { faults } from './ko/faults/all.ts';
 import { feedback } from './ko/feedback/all.ts';
+import { files } from './ko/files/all.ts';
 import { fleet } from './ko/fleet/all.ts';
 import { helpGroups } from './ko/help-groups/all.ts';
 import { mcp } from './ko/mcp/all.ts';
 import { members } from './ko/members/all.ts';
+import { ownedMembers } from './ko/members/owned.ts';
 import { mitigation } from './ko/mitigation/all.ts';
 import { steps } from './ko/mitigation/steps.ts';
 import { twinChecks } from './ko/mitigation/twin-checks.ts';
@@ -42,10 +44,12 @@ export const ko: Readonly<Record<string, string>> = {
   ...mitigation,
   ...steps,
   ...twinChecks,
+  ...files,
   ...fleet,
   ...helpGroups,
   ...mcp,
   ...members,
+  ...ownedMembers,
   ...modelServer,
   ...faults,
   ...feedback,
