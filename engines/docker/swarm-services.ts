@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Condition } from '../../model/condition.ts';
 import { withoutSecrets } from '../../model/secret-patterns.ts';
@@ -34,6 +35,7 @@ export const taskShape = z.object({
   NodeID: z.string().default(''),
   CreatedAt: z.string().transform(Date.parse),
   DesiredState: z.string(),
+  Spec: z.unknown().optional(),
   JobIteration: iteration,
   Status: z.object({ State: z.string(), Timestamp: z.string().transform(Date.parse), Err: z.string().default('') }),
 });
@@ -59,8 +61,10 @@ const rollbackShownMs = 3_600_000;
 const hasFailed = ({ Status }: Task) => Status.State === 'failed' || Status.State === 'rejected';
 const isWanted = ({ DesiredState }: Task) => ['ready', 'running', 'complete'].includes(DesiredState);
 
-/** @param tasks the history of one slot, or of one node in a global mode; the newest first */
-function slotState(tasks: readonly Task[], nowMs: number) {
+/** @param history the tasks of one slot, or of one node in a global mode; the newest first */
+function slotState(history: readonly Task[], nowMs: number) {
+  // The failures of an earlier version say nothing about this one.
+  const tasks = history.filter(({ Spec }) => isDeepStrictEqual(Spec, history[0]!.Spec));
   const [last, before] = tasks as [Task, ...Task[]];
   const { State, Err, Timestamp } = last.Status;
   if (last.DesiredState === 'remove') return 'retired';

@@ -4,11 +4,11 @@ import { mkdirSync, mkdtempSync, openSync, readFileSync, rmdirSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { stringify } from 'yaml';
 import { canRun } from '../servers/availability.ts';
 import { examined } from '../servers/examined.ts';
 import { startSingleBroker } from './data-engines/single-broker.ts';
-import { freePort, siteOf, startAgent } from './fixture/agent.ts';
+import { freePort, startAgent } from './fixture/agent.ts';
+import { siteWith } from './fixture/site-with.ts';
 import { until } from './fixture/until.ts';
 
 const withinMs = 300_000;
@@ -73,7 +73,7 @@ async function startConnect(folder: string) {
 }
 
 test.runIf(canRun('docker', 'java'))(
-  'on a real Connect a failed task is restarted once, bad data is paged, and healthy or suspended connectors raise nothing',
+  'on a real Connect a failed task is restarted once, never for bad data, and healthy or suspended connectors raise nothing',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'e2e-connect-'));
     const connect = await startConnect(folder);
@@ -102,15 +102,7 @@ test.runIf(canRun('docker', 'java'))(
     await expect
       .poll(() => examined('kafka', settings), { timeout: 60_000 })
       .toContain('WARN 7 connectors, 3 with failures');
-    const [config, stateDir, policy] = [
-      join(folder, 'homeostat.yaml'),
-      join(folder, 'state'),
-      join(jvm, 'policy.yaml'),
-    ];
-    mkdirSync(stateDir, { mode: 0o700 });
-    const [integrations, api] = [[{ kind: 'kafka', ...settings }], { port: await freePort() }];
-    writeFileSync(config, stringify({ version: 1, cluster: { id: 'kafka' }, stateDir, policy, integrations, api }));
-    const site = siteOf(config, stateDir, policy);
+    const site = await siteWith({ kind: 'kafka', ...settings });
     const agent = await startAgent(site);
     onTestFinished(agent.stop, 30_000);
     await agent.untilReady();

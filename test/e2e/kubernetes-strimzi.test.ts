@@ -1,10 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { ActionAnswer } from '../../agent/ports.ts';
 import { checkKubernetes } from '../../engines/kubernetes/check.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import { canRun } from '../servers/availability.ts';
+import { startAgent } from './fixture/agent.ts';
+import { isNightly } from './fixture/nightly.ts';
+import { siteWith } from './fixture/site-with.ts';
 import { type Strimzi, startStrimzi } from './kubernetes/strimzi.ts';
 
 const rollKey = 'strimzi.io/manual-rolling-update';
@@ -64,7 +67,6 @@ describe.runIf(canRun('kubernetes'))('a real API server with an imitation of Str
   });
 
   test('a drain asks the operator too', async () => {
-    await strimzi.post('/api/v1/nodes', { metadata: { name: 'node-2' } });
     const target = { kind: 'node', id: 'node-2' } as const;
     const { answer, readBack } = await strimzi.act({ name: 'node.drain', target, params: { graceMs: 0 } });
     expect(said(answer)).toBe('unknown: waiting for Strimzi to roll kafka/main-pool-2');
@@ -73,6 +75,23 @@ describe.runIf(canRun('kubernetes'))('a real API server with an imitation of Str
     await strimzi.reconcile();
     expect(said(await readBack())).toMatch(/^ok/);
   });
+
+  if (isNightly)
+    test('a rolling restart by the agent waits for the operator', async () => {
+      const agent = await startAgent(
+        await siteWith({ kind: 'kubernetes', kubeconfig: strimzi.kubeconfig, kubelets: 'none' }),
+      );
+      onTestFinished(agent.stop, 30_000);
+      await agent.untilReady();
+      expect(await agent.cli('restart', 'kafka/main-pool', '--why', 'an upgrade')).toMatchObject({ code: 0 });
+      const { decisionId } = await agent.untilRecord('action', 90_000, ({ state }) => state === 'unknown');
+      expect(agent.records('outcome').filter((one) => one.decisionId === decisionId)).toEqual([]);
+      await strimzi.reconcile();
+      const outcome = await agent.untilRecord('outcome', 90_000, (one) => one.decisionId === decisionId);
+      expect(outcome, agent.story()).toMatchObject({ result: 'succeeded' });
+      await agent.stop();
+      await strimzi.reconcile();
+    }, 300_000);
 
   test('what an operator owns is not changed, whether or not it calls itself the controller', async () => {
     const ownedBy = (apiVersion: string, kind: string, controller = false) => ({

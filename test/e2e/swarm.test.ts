@@ -1,12 +1,15 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { ActionSpec } from '../../model/actions.ts';
 import { sentence } from '../../model/words/sentence.ts';
 import { canRun } from '../servers/availability.ts';
 import { examined, opened } from '../servers/examined.ts';
+import { startAgent } from './fixture/agent.ts';
 import { type Engine, startEngine } from './fixture/engine.ts';
+import { isNightly } from './fixture/nightly.ts';
+import { siteWith } from './fixture/site-with.ts';
 
 const label = 'homeostat.cluster=swarm';
 const soon = { timeout: 90_000, interval: 1_000 };
@@ -130,4 +133,16 @@ describe.runIf(canRun('dockerd', 'example-image'))('a real swarm of a manager an
     await expect.poll(state, soon).toContain('rollback_completed');
     await expect.poll(faults, soon).toEqual({});
   }, 240_000);
+
+  if (isNightly)
+    test('the agent opens one incident for a service that crashes, and changes nothing', async () => {
+      const agent = await startAgent(await siteWith({ kind: 'docker', ...settingsOf(manager) }));
+      onTestFinished(agent.stop, 30_000);
+      await agent.untilReady();
+      create('loops', '--restart-delay 3s', 'exit 3');
+      await agent.untilRecord('diagnosis', 120_000, ({ causes }) => causes[0]?.kind === 'swarm-tasks-missing');
+      const subjects = new Set(agent.records('incident').map(({ entity }) => entity.id));
+      expect([...subjects], agent.story()).toEqual(['Service/loops']);
+      expect(agent.records('action').filter(({ spec }) => spec.name !== 'person.page')).toEqual([]);
+    }, 240_000);
 });

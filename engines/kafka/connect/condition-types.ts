@@ -1,7 +1,7 @@
 import type { ConditionType } from '../../../model/condition.ts';
 import { phrase } from '../../../model/words/language.ts';
 
-/** A failed connector or task stays failed until it is restarted, so the hold-down only spans a stale status. */
+/** On a layer below `job`, so that it explains the failed job. */
 const failure = { layer: 'workload', severity: 3, holdDownMs: 15_000 } as const;
 
 export const connectConditions: readonly ConditionType[] = [

@@ -16,6 +16,7 @@ const pods = '/api/v1/namespaces/kafka/pods';
 const labels = { 'strimzi.io/kind': 'Kafka', 'strimzi.io/cluster': 'main', 'strimzi.io/name': 'main-kafka' };
 const names = [0, 1, 2].map((n) => `main-pool-${n}`);
 const containers = [{ name: 'kafka', image: 'kafka:1' }];
+const conditions = [{ type: 'Ready', status: 'True' }];
 
 /** After Strimzi's published CRDs, with only the fields that the agent reads. */
 function definitions(served: 'v1beta2' | 'v1'): string {
@@ -55,6 +56,8 @@ async function imitateOperator(api: KubernetesApi) {
       spec,
     });
   await post('/api/v1/namespaces', { metadata: { name: 'kafka' } });
+  for (const name of ['node-0', 'node-1', 'node-2', 'spare'])
+    await post('/api/v1/nodes', { metadata: { name }, status: { conditions } });
   await until('Kafka is served', () => make('kafka.strimzi.io/v1beta2', 'Kafka', 'main', {}));
   const [apiVersion, kind, selector] = ['core.strimzi.io/v1beta2', 'StrimziPodSet', { matchLabels: labels }];
   const declared = names.map((name) => ({ metadata: { name, labels }, spec: { containers } }));
@@ -71,7 +74,9 @@ async function imitateOperator(api: KubernetesApi) {
       if (old !== null) await remove(name);
       const spec = { containers, nodeName: old === null ? `node-${n}` : 'spare' };
       await post(pods, { metadata: { name, labels, ownerReferences }, spec });
-      const value = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
+      const state = { running: { startedAt: new Date().toISOString() } };
+      const containerStatuses = [{ ...containers[0], imageID: '', ready: true, restartCount: 0, state }];
+      const value = { phase: 'Running', conditions, containerStatuses };
       const body = Object.entries(value).map(([key, one]) => ({ op: 'add', path: `/status/${key}`, value: one }));
       await api.ask({ method: 'PATCH', path: `${pods}/${name}/status`, body });
     }
@@ -145,6 +150,7 @@ export async function startStrimzi() {
       ...operator,
       ...agent,
       kubectl,
+      kubeconfig: server.kubeconfig,
       helm: execFileSync('bash', findHelm, {
         cwd: join(import.meta.dirname, '../../../examples/kubernetes'),
         encoding: 'utf8',

@@ -5,11 +5,18 @@ import { serviceShape, serviceState, taskShape } from '../../../engines/docker/s
 const nowMs = Date.parse('2026-03-07T12:00:00Z');
 const service = { ID: 's', Spec: { Name: 'web', Labels: { ours: '' }, TaskTemplate: {}, Mode: { Replicated: {} } } };
 
-/** `DESIRED STATE AGE-IN-SECONDS`. */
+/** `DESIRED STATE AGE-IN-SECONDS [SPEC]`. */
 function task(words: string) {
-  const [DesiredState, State, ageS] = words.split(' ');
+  const [DesiredState, State, ageS, Spec] = words.split(' ');
   const at = new Date(nowMs - 1_000 * Number(ageS)).toISOString();
-  return taskShape.parse({ ServiceID: 's', Slot: 1, CreatedAt: at, DesiredState, Status: { State, Timestamp: at } });
+  return taskShape.parse({
+    ServiceID: 's',
+    Slot: 1,
+    Spec,
+    CreatedAt: at,
+    DesiredState,
+    Status: { State, Timestamp: at },
+  });
 }
 const crashes = [100, 200, 300].map((ageS) => `shutdown failed ${ageS}`);
 
@@ -19,6 +26,7 @@ test.each([
   ['is being updated', ['ready ready 5', 'shutdown running 900'], false],
   ['runs for a moment of a crash loop', ['running running 3', ...crashes], true],
   ['has come out of a crash loop', ['running running 61', ...crashes], false],
+  ['was just rolled back from one', ['running running 3 older', ...crashes], false],
   ['still counts as running on a lost node', ['shutdown running 900'], true],
 ])('a service whose task %s', (_, tasks, isFault) => {
   expect(serviceState(serviceShape.parse(service), tasks.map(task), nowMs).condition !== null).toBe(isFault);
