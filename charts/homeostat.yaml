@@ -119,6 +119,7 @@ rules:
   - { apiGroups: ["apps"], resources: [statefulsets], verbs: [get, list, watch] }
   - { apiGroups: ["apps"], resources: [daemonsets], verbs: [get, list, watch] }
   - { apiGroups: ["apps"], resources: [replicasets], verbs: [get, list, watch] }
+  - { apiGroups: ["core.strimzi.io"], resources: [strimzipodsets], verbs: [get, list, watch] }
   - { apiGroups: [""], resources: [services], verbs: [get, list, watch] }
   - { apiGroups: ["batch"], resources: [jobs], verbs: [get, list, watch] }
   - { apiGroups: ["batch"], resources: [cronjobs], verbs: [get, list, watch] }

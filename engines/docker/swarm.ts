@@ -100,12 +100,12 @@ export async function swarmFindings(docker: Docker, label: string, tasks: number
   if (role === 'manager' || role === 'locked')
     return readServices(docker, label, Date.now(), signal).then(
       (services) => services.map(serviceFinding),
-      (error) => warn(engineWords(error), t`check that \`docker service ls\` works on this socket`),
+      (error) => warn(engineWords(error), t`check that \`${'docker service ls'}\` works on this socket`),
     );
   if (tasks === 0) return [];
   return warn(
     t`${tasks} containers are Swarm tasks, and this node is not a manager: desired replicas, task errors and updates cannot be seen`,
-    t`add a docker integration for the socket of a manager`,
+    t`add an integration for the socket of a manager`,
   );
 }
 

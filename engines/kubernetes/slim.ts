@@ -15,7 +15,6 @@ import type {
 import { podMarks } from './objects.ts';
 import { podProfile } from './profile.ts';
 import { probesAllowMs } from './startup.ts';
-import { slimPodSet } from './strimzi/pod-sets.ts';
 import { hostsIn, templateFacts } from './templates.ts';
 
 const podAnnotations = [...Object.keys(podMarks), 'homeostat.dev/idempotent'];
@@ -85,6 +84,12 @@ function slimPod({ metadata, spec, status }: Pod): Pod {
       initContainerStatuses: slimStatuses(status.initContainerStatuses),
     },
   };
+}
+
+/** A StrimziPodSet holds the whole definition of each pod, of which only their number is kept. */
+function slimPodSet(object: KubernetesObject): KubernetesObject {
+  const { spec } = object as { readonly spec?: { readonly pods?: readonly unknown[] } };
+  return { ...object, spec: { replicas: spec?.pods?.length ?? 0 } } as KubernetesObject;
 }
 
 function slimNode({ metadata, spec, status }: Node): Node {

@@ -118,7 +118,7 @@ export class ConnectMonitor {
     if (status === 'unread') return { result: 'WARN', what, says: t`no answer within ${awaitedMs / 1_000} s`, fix };
     if (typeof status === 'object') return { result: 'FAIL', what, says: withoutSecrets(status.error), fix };
     if (status === 'unsupported')
-      return { result: 'WARN', what, says: t`unsupported: older than Kafka 2.3`, fix: t`upgrade the workers` };
+      return { result: 'WARN', what, says: t`unsupported: older than version 2.3`, fix: t`upgrade the workers` };
     const failed = this.#failures.length;
     const says = t`${this.#jobs.length} connectors, ${failed} with failures`;
     return failed === 0

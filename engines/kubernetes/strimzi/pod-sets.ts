@@ -15,12 +15,6 @@ export const rollWithinMs = 5 * 60_000;
 
 export const isStrimziPod = (pod: Pod): boolean => controllerOf(pod)?.kind === 'StrimziPodSet';
 
-/** A StrimziPodSet holds the whole definition of each pod, of which only their number is kept. */
-export function slimPodSet(object: KubernetesObject): KubernetesObject {
-  const { spec } = object as { readonly spec?: { readonly pods?: readonly unknown[] } };
-  return { ...object, spec: { replicas: spec?.pods?.length ?? 0 } } as KubernetesObject;
-}
-
 /** Their pods may hold data, so their role is `storage` unless a mark says otherwise. */
 export function podSetWorkloads(cluster: Objects): Workload[] {
   const sets = cluster.all('strimzipodsets');

@@ -1,6 +1,6 @@
 version: 1
 playbook: restart-failed-tasks
-summary: Restart the failed tasks of a Kafka Connect connector, once
+summary: Restart the failed tasks of a connector, once
 
 params:
   connector: { type: job, from: cause }

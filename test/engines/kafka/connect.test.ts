@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { connectSettings } from '../../../engines/kafka/connect/settings.ts';
 import { failureOf } from '../../../engines/kafka/connect/trace.ts';
 import { withConnect } from '../../../engines/kafka/connect/with-connect.ts';
-import { type Order, TurnedDown } from '../../../engines/polled.ts';
+import { TurnedDown } from '../../../engines/polled.ts';
 
 const trace = (...chain: string[]) => chain.join('\n\tat a.B.c(B.java:1)\nCaused by: ');
 const outer = 'org.apache.kafka.connect.errors.ConnectException: Exiting WorkerSinkTask';
@@ -74,7 +74,7 @@ async function start(connectors: object) {
     const signal = AbortSignal.timeout(60_000);
     const hand = engine.hands['job.restart-tasks']!;
     const restart = async (id: string) => {
-      const order = { actionId: 'D-1.1', spec: { target: { kind: 'job', id } }, signal } as Order<'job.restart-tasks'>;
+      const order = { actionId: 'D-1.1', spec: { target: { kind: 'job', id } }, signal } as never;
       await (await hand.prepare(order))();
       return hand.isDone(order);
     };

@@ -1,4 +1,4 @@
-/** Kafka Connect and Docker Swarm. */
+/** Connectors and Swarm services. */
 export const connectAndSwarm = {
   '* runs fewer tasks than it should': '*의 실행 중인 태스크가 목표보다 적음',
   'Tasks of the Swarm job * fail': 'Swarm 잡 *의 태스크가 실패함',
@@ -15,10 +15,10 @@ export const connectAndSwarm = {
   'This Swarm manager does not list its services': '이 Swarm 매니저가 서비스 목록을 반환하지 않음',
   'Check that the swarm is unlocked and that most of its managers are reachable':
     'Swarm의 잠금이 풀려 있고 과반수의 매니저에 연결되는지 확인하세요',
-  'check that `docker service ls` works on this socket': '이 소켓에서 `docker service ls`가 동작하는지 확인하세요',
+  'check that `{0}` works on this socket': '이 소켓에서 `{0}`가 동작하는지 확인하세요',
   '{0} containers are Swarm tasks, and this node is not a manager: desired replicas, task errors and updates cannot be seen':
     '컨테이너 {0}개는 Swarm 태스크이지만 이 노드는 매니저가 아니므로 목표 레플리카 수, 태스크 오류, 업데이트를 볼 수 없음',
-  'add a docker integration for the socket of a manager': '매니저의 소켓에 대한 docker 연동을 추가하세요',
+  'add an integration for the socket of a manager': '매니저의 소켓에 대한 연동을 추가하세요',
   '{0} ({1}): {2} of {3} tasks running, {4} completed': '{0} ({1}): 태스크 {3}개 중 {2}개 실행 중, {4}개 완료',
   'The connector * has failed': '커넥터 *이(가) 실패함',
   'Tasks of the connector * have failed': '커넥터 *의 태스크가 실패함',
@@ -39,7 +39,7 @@ export const connectAndSwarm = {
     '워커가 실행 중인지, `connect`의 주소와 자격 증명이 맞는지 확인하세요',
   'check `urls` and the access settings under `connect`': '`connect`의 `urls`와 접근 설정을 확인하세요',
   'no answer within {0} s': '{0}초 안에 응답 없음',
-  'unsupported: older than Kafka 2.3': '지원하지 않음: Kafka 2.3보다 오래된 버전',
+  'unsupported: older than version 2.3': '지원하지 않음: 2.3보다 오래된 버전',
   'upgrade the workers': '워커를 업그레이드하세요',
   '{0} connectors, {1} with failures': '커넥터 {0}개, 그중 실패 {1}개',
   'see the exceptions in GET /connectors?expand=status': 'GET /connectors?expand=status에서 예외를 확인하세요',
@@ -48,7 +48,7 @@ export const connectAndSwarm = {
   'Restarted the failed tasks of *': '*의 실패한 태스크를 재시작함',
   'failed tasks resume from their committed offsets; running tasks are left alone':
     '실패한 태스크는 커밋된 오프셋부터 재개하며, 실행 중인 태스크는 건드리지 않음',
-  'Restart the failed tasks of a Kafka Connect connector, once': 'Kafka Connect 커넥터의 실패한 태스크를 한 번 재시작',
+  'Restart the failed tasks of a connector, once': '커넥터의 실패한 태스크를 한 번 재시작',
   'a failed task does no work, and a restarted one resumes from its committed offsets':
     '실패한 태스크는 아무 일도 하지 않으며, 재시작한 태스크는 커밋된 오프셋부터 재개함',
 };
