@@ -43,6 +43,8 @@ export const objectionCodes = {
   SHUFFLE_UNKNOWN: phrase('the driver does not answer, so it is unknown which members hold shuffle data'),
   SHUFFLE_DATA: phrase('it holds shuffle data'),
   ONLY_REPLICA: phrase('it holds the only replica of blocks'),
+  NO_SPARE_PARITY: phrase('no internal block could be spared by erasure-coded block groups'),
+  JOURNAL_QUORUM: phrase('too few JournalNodes would remain for the quorum'),
   BLOCKS_UNKNOWN: phrase('block locations are unknown'),
   DISRUPTION_BUDGET: phrase('the disruption budget (PDB) allows no more disruptions'),
   NO_IMAGES: phrase('many image pulls from the registry are failing'),

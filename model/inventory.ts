@@ -163,6 +163,8 @@ export interface ReplicaGroup {
   /** Its kind has no leader, or one for every partition: that `leaderId` is null says nothing then. */
   readonly leaderless?: boolean;
   readonly partitions?: PartitionCounts;
+  /** Its engine is restoring replicas that are not at risk. That is no fault, but the group is not whole yet. */
+  readonly isRecovering?: true;
   /** Why what its engine shows of it says nothing: frozen without a quorum, or hidden in safe mode. */
   readonly hiddenBy?: string;
   readonly quorum: number;

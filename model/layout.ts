@@ -48,6 +48,8 @@ export interface BlockSet {
   readonly count: number;
   readonly holders: readonly Member[];
   readonly wanted: number;
+  /** Of erasure-coded block groups: so many holders are needed to read one. Absent: 1. */
+  readonly needed?: number;
 }
 
 interface LaidJob extends Laid {

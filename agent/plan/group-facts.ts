@@ -44,6 +44,7 @@ export const isWhole = (facts: ConditionFacts, entity: EntityRef): boolean =>
     entity,
     (group) =>
       group.hiddenBy === undefined &&
+      !group.isRecovering &&
       inSyncOf(group, topologyIn(facts)) === group.members.length &&
       !group.partitions?.underReplicated,
   );

@@ -1,242 +1,144 @@
-import { z } from 'zod';
+import type { Finding } from '../../agent/integration.ts';
 import type { Kept } from '../../agent/ports.ts';
 import type { Complaint } from '../../model/complaint.ts';
-import type { InventoryPart, Objection, ReplicaGroup } from '../../model/inventory.ts';
-import { nearlyRatio } from '../../model/warning.ts';
-import { Members, member, speakerAt } from '../members.ts';
-import { activeOf, jsonIn, type Rest } from '../rest.ts';
-import { type Blocks, blocksIn, layoutOf } from './layout.ts';
+import type { InventoryPart } from '../../model/inventory.ts';
+import { phrase, t } from '../../model/words/language.ts';
+import { keptSection } from '../kept-section.ts';
+import { type Listed, Members, member } from '../members.ts';
+import type { Look } from '../polled.ts';
+import type { Rest } from '../rest.ts';
+import { blockObjections } from './block-map.ts';
+import { widest, widthOf } from './erasure-coding.ts';
+import { Federation, isActive, nameNodeMember, type Server, type ServiceServers } from './federation.ts';
+import { joinParts } from './join-parts.ts';
+import { journalMember } from './journal.ts';
+import { type DataNode, readDataNodes, serves } from './name-node.ts';
+import { isRetired, NameService } from './name-service.ts';
 
-const [text, number] = [z.string(), z.number()];
-/** JSON within a string. */
-const inText = <Shape extends z.ZodType>(shape: Shape) => text.transform(jsonIn).pipe(shape);
-const node = z.object({
-  xferaddr: text,
-  adminState: text.default(''),
-  lastContact: number,
-  volfails: number.default(0),
-  used: number.default(0),
-  capacity: number.default(0),
-});
-const nodes = inText(z.record(text, node));
-const info = z.object({
-  LiveNodes: nodes,
-  DeadNodes: nodes,
-  Safemode: text,
-  TotalBlocks: number,
-  PercentRemaining: number,
-  CorruptFiles: inText(z.array(text)),
-});
-/** Not `FSNamesystem`, which is ten seconds old. */
-const blocks = z.object({
-  LowRedundancyReplicatedBlocks: number,
-  MissingReplicatedBlocks: number,
-});
-const lastCopies = z.object({ HighestPriorityLowRedundancyReplicatedBlocks: number });
+const kind = 'DataNode';
 
-const hdfs = { kind: 'replica-group', id: 'hdfs' } as const;
-/** As `dfs.namenode.stale.datanode.interval`: the NameNode itself waits ten minutes more. */
-const staleS = 30;
-/** Twice the balancer's own threshold: as far as it leaves the fullest and the emptiest apart. */
-const apartRatioMax = 0.2;
-/** To walk more would be felt by a NameNode, and would not end before an effect has to be decided. */
-const walkedBlocksMax = 20_000;
-const walkEveryMs = 300_000;
-const standbyWithinMs = 1_500;
-
-async function bean<Shape extends z.ZodType>(
-  rest: Rest,
-  name: string,
-  shape: Shape,
-  signal: AbortSignal,
-): Promise<z.output<Shape>> {
-  const { beans } = await rest.get(
-    `/jmx?qry=Hadoop:service=NameNode,name=${name}`,
-    z.object({ beans: z.array(shape).min(1, 'it is still starting') }),
-    signal,
-  );
-  return beans[0]!;
+export interface ServiceRead {
+  readonly service: ServiceServers;
+  readonly state: NameService;
 }
 
-export async function readNameNode(servers: readonly Rest[], signal: AbortSignal) {
-  const [rest] = await activeOf(servers, (one) =>
-    bean(one, 'NameNodeStatus', z.object({ State: z.literal('active', { error: 'it is a standby' }) }), signal),
-  );
-  const [told, counts, endangered] = await Promise.all([
-    bean(rest, 'NameNodeInfo', info, signal),
-    bean(rest, 'ReplicatedBlocksState', blocks, signal),
-    bean(rest, 'FSNamesystem', lastCopies, signal),
-  ]);
-  const each = (listed: typeof told.LiveNodes, isLive: boolean) =>
-    Object.entries(listed).map(([name, one]) => ({
-      ...one,
-      name: withoutPort(name),
-      id: withoutPort(one.xferaddr),
-      isHeard: isLive && one.lastContact < staleS,
-    }));
-  const dataNodes = [
-    ...new Map([...each(told.DeadNodes, false), ...each(told.LiveNodes, true)].map((one) => [one.id, one])).values(),
-  ];
-  return { rest, ...told, ...counts, ...endangered, dataNodes };
-}
-type NameNode = Awaited<ReturnType<typeof readNameNode>>;
-
-/** One that is configured and does not answer is none. */
-function hasStandby(others: readonly Rest[]): Promise<boolean> {
-  const signal = AbortSignal.timeout(standbyWithinMs);
-  const asked = others.map((one) => bean(one, 'NameNodeStatus', z.object({ State: z.literal('standby') }), signal));
-  return Promise.any(asked).then(
-    () => true,
-    () => false,
-  );
-}
-
-const withoutPort = (address: string): string => address.replace(/:\d+$/, '');
-export const serves = ({ isHeard, adminState }: NameNode['dataNodes'][number]): boolean =>
-  isHeard && adminState === 'In Service';
-const isDrained = (adminState: string): boolean => adminState === 'In Maintenance' || adminState === 'Decommissioned';
-
+/** All name services of one cluster, and the DataNodes that they share. */
 export class Hdfs {
-  readonly #servers: readonly Rest[];
   readonly #userName: string;
-  readonly #kept: Kept;
-  readonly #members = new Members();
-  #known: readonly string[] | null = null;
-  #walked = { of: '', atMs: 0, blocks: [] as Blocks, alone: null as ReadonlyMap<string, number> | null };
+  readonly #federation: Federation;
+  readonly #members: Members;
+  readonly #services = new Map<string, NameService>();
 
   constructor(servers: readonly Rest[], userName: string, kept: Kept) {
-    this.#servers = servers;
     this.#userName = userName;
-    this.#kept = kept;
+    this.#federation = new Federation(servers, keptSection(kept, 'blockPools'));
+    this.#members = new Members(rosterIn(keptSection(kept, 'dataNodes')));
   }
 
-  async look(signal: AbortSignal, isForEffect: boolean, nowMs: number): Promise<InventoryPart> {
-    const nameNode = await readNameNode(this.#servers, signal);
-    const group = toGroup(nameNode, this.#forgottenBy(nameNode));
-    const listed = group.members.map(({ instanceId: id, online, drained = false }) => ({
-      id,
-      host: id,
-      port: Number(/\d+$/.exec(nameNode.dataNodes.find((one) => one.id === id)?.xferaddr ?? '')?.[0]) || undefined,
-      isHeard: online || drained,
-    }));
-    const { identities, complaints } = await this.#members.see(
-      [...this.#servers.map(({ url }) => speakerAt(url)), ...listed],
-      nowMs,
-    );
-    const alone = await this.#onlyReplicas(nameNode, signal, isForEffect, nowMs);
-    const objections = nameNode.dataNodes.flatMap(({ id: instanceId, isHeard }): Objection[] => {
-      if (!isHeard || alone?.has(instanceId) === false) return [];
-      return [
-        {
-          instanceId,
-          of: hdfs,
-          ...(alone === null
-            ? { code: 'BLOCKS_UNKNOWN', values: {} }
-            : { code: 'ONLY_REPLICA', values: { blocks: alone.get(instanceId)! }, exceptHandovers: true }),
-        },
-      ];
+  /** @param isFresh blocks are walked again */
+  async read(signal: AbortSignal, isFresh: boolean, nowMs: number): Promise<{ servers: Server[]; all: ServiceRead[] }> {
+    const { servers, services } = await this.#federation.read(signal);
+    const all = services.map((service) => {
+      if (!this.#services.has(service.id)) this.#services.set(service.id, new NameService(this.#userName));
+      return { service, state: this.#services.get(service.id)! };
     });
-    if (!(await hasStandby(this.#servers.filter((one) => one !== nameNode.rest))))
-      objections.push({ instanceId: speakerAt(nameNode.rest.url).id, code: 'NO_STANDBY', of: hdfs, values: {} });
-    const ratio = 1 - nameNode.PercentRemaining / 100;
-    const warnings =
-      ratio >= nearlyRatio && nameNode.dataNodes.some(serves)
-        ? [{ kind: 'nearly-used', about: 'HDFS', what: 'bytes', ratio } as const]
-        : [];
-    const isWalked = alone !== null && alone === this.#walked.alone;
-    const nameNodes = this.#servers.map(({ url }) => speakerAt(url).id);
+    await Promise.all(
+      all.map(async ({ service, state }) => {
+        await state.read(service, signal, isFresh, nowMs);
+        this.#members.retire(state.removed);
+      }),
+    );
+    return { servers, all };
+  }
+
+  async look(signal: AbortSignal, isForEffect: boolean, nowMs: number): Promise<Look> {
+    const { servers, all } = await this.read(signal, isForEffect, nowMs);
+    // Where blocks cannot be read, the DataNodes are still protected.
+    const blind = all.length === 0 ? await readDataNodes(servers.find(isActive)!.rest, signal) : [];
+    const dataNodes = [...all.flatMap(({ state }) => state.dataNodes), ...blind];
+    const journalNodes = all.flatMap(({ state }) => state.journalNodes);
+    const listed = [
+      ...servers.map(nameNodeMember),
+      ...dataNodes.map(dataNodeMember),
+      ...journalNodes.map(journalMember),
+    ];
+    const seen = await this.#members.see(listed, nowMs);
+    const ids = new Set(dataNodes.map(({ id }) => id));
+    const forgotten = seen.identities.flatMap(({ entity: { id }, endpoint }) =>
+      endpoint?.kind === kind && !endpoint.isRetired && !ids.has(id) ? id : [],
+    );
+    const unknown = all.filter(({ state }) => state.dataNodes.length === 0 && state.nameNode === null);
+    const objections = [
+      ...blockObjections({ kind: 'replica-group', id: 'hdfs' }, blind, null),
+      ...unknown.flatMap(({ service: { id } }) => blockObjections({ kind: 'replica-group', id }, dataNodes, null)),
+    ];
+    const reports = all.map(({ service, state }) => state.report(service, forgotten, nowMs));
     return {
-      replicaGroups: [group],
-      layouts: isWalked ? [layoutOf(group, nameNodes, this.#walked.blocks)] : [],
-      identities,
-      objections,
-      warnings,
-      complaints: [...complaints, ...complaintsOf(nameNode)],
+      part: joinParts([seen, { objections, complaints: failedDisks(dataNodes) }, ...reports.map(onceForAll)]),
+      summary: summaryOf(ids.size + forgotten.length, all),
+      findings: [...servers.flatMap(unsupportedForm), ...all.flatMap(serviceFindings)],
     };
-  }
-
-  /** A NameNode that was restarted knows nothing of who was dead then. One that left in good order is not missed. */
-  #forgottenBy({ dataNodes }: NameNode): string[] {
-    this.#known ??= (this.#kept.read() as string[] | null) ?? [];
-    const forgotten = this.#known.filter((id) => !dataNodes.some((one) => one.id === id));
-    const known = [
-      ...forgotten,
-      ...dataNodes.flatMap(({ id, adminState }) => (adminState === 'Decommissioned' ? [] : id)),
-    ].sort();
-    if (known.join() !== this.#known.join()) this.#kept.write(known);
-    this.#known = known;
-    return forgotten;
-  }
-
-  /** How many blocks each DataNode alone has; null where that cannot be told. */
-  async #onlyReplicas(
-    nameNode: NameNode,
-    signal: AbortSignal,
-    isForEffect: boolean,
-    nowMs: number,
-  ): Promise<ReadonlyMap<string, number> | null> {
-    const {
-      rest,
-      dataNodes,
-      Safemode,
-      TotalBlocks,
-      HighestPriorityLowRedundancyReplicatedBlocks: endangered,
-    } = nameNode;
-    if (Safemode !== '') return null;
-    const heard = new Set(dataNodes.filter(serves).map(({ id }) => id));
-    const isAnyStale = Object.values(nameNode.LiveNodes).some(({ lastContact }) => lastContact >= staleS);
-    if (TotalBlocks > walkedBlocksMax) return endangered > 0 || isAnyStale ? null : new Map();
-    const of = `${[...heard]} ${endangered > 0}`;
-    if (!isForEffect && of === this.#walked.of && nowMs - this.#walked.atMs < walkEveryMs) return this.#walked.alone;
-    // The same page would delete what is damaged, given one more word. Nothing from outside gets into this address.
-    const report = await rest
-      .text(`/fsck?ugi=${this.#userName}&path=/&files=1&blocks=1&locations=1`, signal)
-      .catch(() => '');
-    const holders = report
-      .split('\n')
-      .map((line) => [...line.matchAll(/WithStorage\[([^,]+):\d+,/g)].flatMap(([, id]) => (heard.has(id!) ? id! : [])));
-    const alone = [
-      ...Map.groupBy(
-        holders.filter(({ length }) => length === 1),
-        ([id]) => id!,
-      ),
-    ].map(([id, { length }]) => [id, length] as const);
-    this.#walked = {
-      of,
-      atMs: nowMs,
-      blocks: blocksIn(report),
-      alone: /is (HEALTHY|CORRUPT)\s*$/.test(report) ? new Map(alone) : null,
-    };
-    return this.#walked.alone;
   }
 }
 
-/** Its partitions are the blocks. In safe mode the NameNode counts none as missing. */
-function toGroup(told: NameNode, forgotten: readonly string[]): ReplicaGroup {
-  const members = [
-    ...told.dataNodes.map((one) => ({
-      instanceId: one.id,
-      online: one.isHeard,
-      inSync: serves(one),
-      ...(isDrained(one.adminState) && { drained: true as const }),
-    })),
-    ...forgotten.map((instanceId) => ({ instanceId, online: false, inSync: false })),
-  ].sort((a, b) => (a.instanceId < b.instanceId ? -1 : 1));
-  const partitions = {
-    all: told.TotalBlocks,
-    underReplicated: told.LowRedundancyReplicatedBlocks,
-    readOnly: 0,
-    offline: told.MissingReplicatedBlocks,
-  };
-  const standing = told.Safemode === '' ? { partitions } : { hiddenBy: 'the NameNode is in safe mode' };
-  return { id: hdfs.id, members, leaderId: null, leaderless: true, quorum: 1, minInSync: 1, ...standing };
+/** Earlier releases kept the ids of the DataNodes alone. */
+function rosterIn(kept: Kept): Kept {
+  const entryOf = (one: unknown) => (typeof one === 'string' ? { id: one, host: one, kind } : one);
+  return { read: () => [kept.read() ?? []].flat().map(entryOf), write: kept.write };
 }
 
-function complaintsOf({ dataNodes }: NameNode): Complaint[] {
-  const fullness = dataNodes.filter(serves).map(({ used, capacity }) => used / capacity);
-  const ratio = Math.max(...fullness) - Math.min(...fullness);
-  const disks = dataNodes.flatMap(({ id, volfails }): Complaint[] =>
-    volfails === 0 ? [] : [{ kind: 'disk-offline', entity: member(id), detail: `${volfails} of its volumes` }],
-  );
-  return ratio > apartRatioMax ? [...disks, { kind: 'unbalanced', entity: hdfs, what: 'data', ratio }] : disks;
+function dataNodeMember(one: DataNode): Listed {
+  const { id, xferaddr, isHeard, adminState } = one;
+  const port = Number(/\d+$/.exec(xferaddr)?.[0]) || undefined;
+  return { id, host: id, port, kind, isHeard: isHeard || adminState === 'In Maintenance', isRetired: isRetired(one) };
+}
+
+/** Disk usage is that of all block pools together, and one balancer serves them all. */
+function onceForAll(part: InventoryPart, index: number): InventoryPart {
+  return index === 0 ? part : { ...part, warnings: [], complaints: [] };
+}
+
+function failedDisks(dataNodes: readonly DataNode[]): Complaint[] {
+  const failed = new Map(dataNodes.flatMap(({ id, volfails }) => (volfails === 0 ? [] : [[id, volfails]])));
+  return [...failed].map(([id, count]) => ({
+    kind: 'disk-offline',
+    entity: member(id),
+    detail: `${count} of its volumes`,
+  }));
+}
+
+function summaryOf(dataNodes: number, all: readonly ServiceRead[]): string {
+  const journalNodes = new Set(all.flatMap(({ state }) => state.journalNodes.map(({ id }) => id))).size;
+  const policies = new Set(all.flatMap(({ state }) => state.placement.policies?.map(({ name }) => name) ?? []));
+  return [
+    t`${dataNodes} DataNodes`,
+    ...(all.length > 1 ? [t`${all.length} name services`] : []),
+    ...(journalNodes > 0 ? [t`${journalNodes} JournalNodes`] : []),
+    ...(policies.size > 0 ? [t`erasure coding ${[...policies].join(' ')}`] : []),
+  ].join(', ');
+}
+
+function unsupportedForm({ rest: { url }, unsupported, error }: Server): Finding[] {
+  const what = phrase('deployment');
+  if (unsupported === 'router') {
+    const says = t`${url} is a Router, which is not supported: it does not report the state of blocks`;
+    return [{ result: 'FAIL', what, says, fix: t`list the NameNodes of every name service in nameNodes instead` }];
+  }
+  if (unsupported === 'hadoop-2') {
+    const says = t`${url} runs Hadoop 2, which is not supported: its DataNodes are monitored, its blocks are not`;
+    return [{ result: 'FAIL', what, says, fix: t`upgrade to Hadoop 3` }];
+  }
+  const fix = t`start it, or remove it from nameNodes`;
+  return error === undefined ? [] : [{ result: 'WARN', what: 'NameNode', says: error.message, fix }];
+}
+
+function serviceFindings({ service: { id, active }, state }: ServiceRead): Finding[] {
+  if (active === undefined)
+    return [
+      { result: 'FAIL', what: id, says: t`no NameNode is active`, fix: t`list all of its NameNodes in nameNodes` },
+    ];
+  const [policy, serving] = [widest(state.placement.policies ?? []), state.dataNodes.filter(serves).length];
+  if (policy === undefined || serving >= widthOf(policy)) return [];
+  const says = t`${policy.name} needs ${widthOf(policy)} DataNodes, and ${serving} are in service`;
+  return [{ result: 'WARN', what: id, says, fix: t`add DataNodes, or rewrite the files with a narrower policy` }];
 }

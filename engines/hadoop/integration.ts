@@ -1,6 +1,7 @@
 import type { Integration, IntegrationContext } from '../../agent/integration.ts';
 import { phrase } from '../../model/words/language.ts';
 import { asking, polled } from '../polled.ts';
+import { conditionTypes } from './condition-types.ts';
 import { type Settings, settings } from './settings.ts';
 
 const open = async (given: Settings, context: IntegrationContext) =>
@@ -16,10 +17,11 @@ export const hadoopIntegration: Integration<typeof settings> = {
   example: { nameNodes: ['http://namenode:9870'], resourceManagers: ['http://resourcemanager:8088'] },
   trust: 'engine',
   owns: ['replica-group', 'job'],
+  conditions: conditionTypes,
   server: {
     names:
-      'hadoop|hdfs|(hadoop-)?((name|data)node|(resource|node)manager)s?|org\\.apache\\.hadoop\\.(hdfs|yarn)\\.server\\..+',
-    ports: [8020, 8042, 8088, 9864, 9866, 9870],
+      'hadoop|hdfs|(hadoop-)?((name|data|journal)node|(resource|node)manager)s?|org\\.apache\\.hadoop\\.(hdfs|yarn)\\.server\\..+',
+    ports: [8020, 8042, 8088, 8485, 9864, 9866, 9870],
   },
   runbookCommands: async () => (await import('./runbook-commands.ts')).translateHadoop,
   actions: ['instance.drain', 'instance.undrain', 'instance.decommission', 'replica.rebalance', 'job.move', 'job.kill'],

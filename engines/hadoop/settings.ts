@@ -2,11 +2,15 @@ import { z } from 'zod';
 import { accessSettings, address } from '../../collectors/access.ts';
 import { durationMs } from '../../config/units.ts';
 import { memberSettings } from '../member-settings.ts';
+import { yarnFilterSettings } from '../yarn-applications.ts';
 
 const file = z.string().min(1);
 
 export const settings = z.object({
-  nameNodes: z.array(address).default([]).describe('web address of each; the active one is found'),
+  nameNodes: z
+    .array(address)
+    .default([])
+    .describe('web address of each, of all name services; the active ones are found'),
   resourceManagers: z.array(address).default([]).describe('web address of each; the active one is found'),
   keytabFile: file
     .optional()
@@ -23,6 +27,7 @@ export const settings = z.object({
   stalledAfter: durationMs
     .default(3_600_000)
     .describe('a MapReduce or Tez application hangs where its progress has stood still for so long'),
+  ...yarnFilterSettings,
   ...accessSettings,
   ...memberSettings,
 });

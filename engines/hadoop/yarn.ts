@@ -2,32 +2,23 @@ import { z } from 'zod';
 import type { Kept } from '../../agent/ports.ts';
 import type { Complaint } from '../../model/complaint.ts';
 import type { Edge, InventoryPart, Job, Objection } from '../../model/inventory.ts';
-import { Members, member, speakerAt } from '../members.ts';
+import { keptSection } from '../kept-section.ts';
+import { Members, member, probed } from '../members.ts';
 import type { Hand, Order, Polled } from '../polled.ts';
 import { activeOf, firstLine, type Rest } from '../rest.ts';
 import { Standstill } from '../standstill.ts';
+import {
+  type YarnApplication as App,
+  activeClusterInfo,
+  passesYarnFilter,
+  yarnApplication,
+  yarnApplications,
+} from '../yarn-applications.ts';
 import type { Settings } from './settings.ts';
 
 /* https://hadoop.apache.org/docs/stable/hadoop-yarn/hadoop-yarn-site/ResourceManagerRest.html, as far as it is used. */
 
-const [text, number] = [z.string(), z.number()];
-const node = z.object({ id: text, state: text, healthReport: text.default('') });
-const app = z.object({
-  id: text,
-  name: text,
-  queue: text.transform((name) => name.replace(/^root\./, '')),
-  state: text,
-  finalStatus: text,
-  applicationType: text,
-  progress: number,
-  runningContainers: number.default(0),
-  diagnostics: text.default(''),
-  masterNodeId: text.optional(),
-  unmanagedApplication: z.boolean().default(false),
-});
-type App = z.output<typeof app>;
-const active = z.object({ clusterInfo: z.object({ haState: z.literal('ACTIVE', { error: 'it is a standby' }) }) });
-const apps = z.object({ apps: z.object({ app: z.array(app).default([]) }).nullable() });
+const node = z.object({ id: z.string(), state: z.string(), healthReport: z.string().default('') });
 const nodes = z.object({ nodes: z.object({ node: z.array(node).default([]) }).nullable() });
 
 /** So long one that has ended is still told of. */
@@ -37,11 +28,12 @@ export class Yarn {
   readonly hands: Polled['hands'];
   readonly #servers: readonly Rest[];
   readonly #settings: Settings;
-  readonly #members = new Members();
+  readonly #members: Members;
   readonly #standstill: Standstill;
 
   constructor(servers: readonly Rest[], settings: Settings, kept: Kept) {
-    this.#standstill = new Standstill(kept, settings.stalledAfter);
+    this.#standstill = new Standstill(keptSection(kept, 'stalled'), settings.stalledAfter);
+    this.#members = new Members(keptSection(kept, 'nodeManagers'));
     this.#servers = servers;
     this.#settings = settings;
     this.hands = {
@@ -53,24 +45,20 @@ export class Yarn {
   async look(signal: AbortSignal, nowMs: number): Promise<InventoryPart> {
     const rest = await this.#active(signal);
     const list = async (query: string) =>
-      (await rest.get(this.#path('/apps', `${query}&deSelects=resourceRequests`), apps, signal)).apps?.app ?? [];
-    const [open, ended, told] = await Promise.all([
+      (await rest.get(this.#path('/apps', `${query}&deSelects=resourceRequests`), yarnApplications, signal)).apps
+        ?.app ?? [];
+    const [everyOpen, everyEnded, told, managers] = await Promise.all([
       list('states=ACCEPTED,RUNNING'),
       list(`finishedTimeBegin=${nowMs - toldForMs}`),
       rest.get(this.#path('/nodes'), nodes, signal),
+      probed(this.#servers, 'ResourceManager', this.#path('/info'), rest),
     ]);
-    const all = (told.nodes?.node ?? []).map((one) => ({
-      ...one,
-      id: idOf(one.id),
-      host: hostOf(one.id),
-      isHeard: one.state !== 'LOST' && one.state !== 'SHUTDOWN',
-    }));
-    const { identities, complaints } = await this.#members.see(
-      [...this.#servers.map(({ url }) => speakerAt(url)), ...all],
-      nowMs,
-    );
+    const isWatched = (one: App) => passesYarnFilter(one, this.#settings);
+    const [open, ended] = [everyOpen.filter(isWatched), everyEnded.filter(isWatched)];
+    const all = (told.nodes?.node ?? []).map(nodeManager);
+    const { identities, complaints } = await this.#members.see([...managers, ...all], nowMs);
     const { spareQueue } = this.#settings;
-    const spare = spareQueue === undefined || open.some(({ queue }) => queue === spareQueue) ? {} : { spareQueue };
+    const spare = spareQueue === undefined || everyOpen.some(({ queue }) => queue === spareQueue) ? {} : { spareQueue };
     const mastered = open.filter(({ masterNodeId = '' }) =>
       all.some(({ id, isHeard }) => isHeard && id === idOf(masterNodeId)),
     );
@@ -80,7 +68,8 @@ export class Yarn {
       edges: mastered.map(
         ({ id, masterNodeId }): Edge => ({ kind: 'runs-on', from: job(id), to: member(idOf(masterNodeId!)) }),
       ),
-      objections: open.flatMap((one) => objectionsOf(one, all)),
+      // An application that is not watched still loses its master with a NodeManager.
+      objections: everyOpen.flatMap((one) => objectionsOf(one, all)),
       complaints: [
         ...complaints,
         ...all
@@ -98,12 +87,8 @@ export class Yarn {
   }
 
   #complaintsOf(open: readonly App[], nowMs: number): Complaint[] {
-    // Spark and Flink say 10 % or 100 % for as long as they run.
-    const telling = open.filter(
-      ({ state, applicationType }) => state === 'RUNNING' && /MAPREDUCE|TEZ/.test(applicationType),
-    );
     const stalled = this.#standstill.see(
-      telling.map(({ id, progress }) => [id, progress]),
+      open.filter(shouldProgress).map(({ id, progress }) => [id, progress]),
       nowMs,
     );
     return [
@@ -120,7 +105,9 @@ export class Yarn {
 
   async application(id: string, signal: AbortSignal): Promise<App> {
     return (
-      await (await this.#active(signal)).get(this.#path(`/apps/${encodeURIComponent(id)}`), z.object({ app }), signal)
+      await (
+        await this.#active(signal)
+      ).get(this.#path(`/apps/${encodeURIComponent(id)}`), z.object({ app: yarnApplication }), signal)
     ).app;
   }
 
@@ -144,7 +131,7 @@ export class Yarn {
   }
 
   async #active(signal: AbortSignal): Promise<Rest> {
-    return (await activeOf(this.#servers, (one) => one.get(this.#path('/info'), active, signal)))[0];
+    return (await activeOf(this.#servers, (one) => one.get(this.#path('/info'), activeClusterInfo, signal)))[0];
   }
 
   #path(below: string, query = ''): string {
@@ -157,6 +144,20 @@ const hostOf = (nodeId: string): string => nodeId.replace(/:-?\d+$/, '');
 /** Its port is another after every start, unless it was fixed. */
 const idOf = (nodeId: string): string => `nodemanager@${hostOf(nodeId)}`;
 const waits = ({ state, runningContainers }: App): boolean => state === 'ACCEPTED' && runningContainers < 1;
+
+function nodeManager({ id, state, healthReport }: z.output<typeof node>) {
+  const isRetired = state === 'DECOMMISSIONED';
+  const isHeard = !isRetired && state !== 'LOST' && state !== 'SHUTDOWN';
+  const about = { kind: 'NodeManager', role: 'worker' } as const;
+  return { ...about, id: idOf(id), host: hostOf(id), state, healthReport, isHeard, isRetired };
+}
+
+/** Spark and Flink say 10 % or 100 % for as long as they run. A Tez session between two queries says 0 % or 100 %, or has only its master. */
+function shouldProgress({ state, applicationType, progress, runningContainers }: App): boolean {
+  if (state !== 'RUNNING') return false;
+  if (/TEZ/.test(applicationType)) return progress > 0 && progress < 100 && runningContainers > 1;
+  return /MAPREDUCE/.test(applicationType);
+}
 
 /** An application whose master runs on a NodeManager that is not named may have it on any. */
 function objectionsOf(one: App, nodeManagers: readonly { id: string; isHeard: boolean }[]): Objection[] {

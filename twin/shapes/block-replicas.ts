@@ -2,7 +2,10 @@ import type { RandomStream } from '../../kernel/random.ts';
 import { type BlockLayout, type BlockSet, countOf, type Member } from '../../model/layout.ts';
 import { type Hands, type Process, type Shape, type Standing, standingOf } from './shape.ts';
 
-/** Blocks, which any holder serves. What lacks copies is copied anew, as long as one is left to copy from. */
+const isReadable = ({ holders, needed = 1 }: BlockSet, works: Standing['works']): boolean =>
+  holders.filter(works).length >= needed;
+
+/** Blocks, which any holder serves, and erasure-coded groups, which need several. What is readable gets its lost copies back. */
 export class BlockReplicas implements Shape {
   unserved = 0;
   readonly #first: BlockLayout;
@@ -30,7 +33,7 @@ export class BlockReplicas implements Shape {
     const { works, gist } = standing;
     if (this.#settledFor === gist()) return;
     const isFound = this.#first.coordinators.some(works);
-    this.unserved = countOf(this.#sets.filter(({ holders }) => !isFound || !holders.some(works)));
+    this.unserved = countOf(this.#sets.filter((set) => !isFound || !isReadable(set, works)));
     const isCopying = isFound && this.#copy(standing, dtMs);
     this.#settledFor = isCopying ? '' : gist();
   }
@@ -50,10 +53,11 @@ export class BlockReplicas implements Shape {
     const takers = [...members.keys()].filter(
       (one) => works(one) && !coordinators.includes(one) && !this.#leaving.has(one),
     );
+    const spareOf = ({ holders, needed = 1 }: BlockSet) => holders.filter(works).length - needed;
     const lacking = this.#sets
       .filter((set) => this.#lacksCopy(set, isGivenUp))
-      .filter(({ holders }) => holders.some(works) && takers.some((one) => !holders.includes(one)))
-      .sort((a, b) => a.holders.filter(works).length - b.holders.filter(works).length);
+      .filter((set) => isReadable(set, works) && takers.some((one) => !set.holders.includes(one)))
+      .sort((a, b) => spareOf(a) - spareOf(b));
     this.#copiesDue = (this.#copiesDue % 1) + (takers.length * copiesPerMemberPerS * dtMs) / 1000;
     for (const set of lacking) {
       const count = Math.min(set.count, Math.floor(this.#copiesDue));
@@ -67,11 +71,11 @@ export class BlockReplicas implements Shape {
     return lacking.length > 0;
   }
 
-  /** A copy in maintenance counts, dead or alive, if there is one beside it. */
-  #lacksCopy({ holders, wanted }: BlockSet, isGivenUp: Standing['isGivenUp']): boolean {
+  /** A copy in maintenance counts, dead or alive, if the block is readable without it. */
+  #lacksCopy({ holders, wanted, needed = 1 }: BlockSet, isGivenUp: Standing['isGivenUp']): boolean {
     const staying = holders.filter((one) => !isGivenUp(one) && !this.#leaving.has(one)).length;
     if (staying >= wanted) return false;
-    return staying === 0 || staying + holders.filter((one) => this.#leaving.get(one) === 'for-now').length < wanted;
+    return staying < needed || staying + holders.filter((one) => this.#leaving.get(one) === 'for-now').length < wanted;
   }
 
   #setLeaving(member: Member, how: 'for-now' | 'for-good' | null): boolean {

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { isWorseThanNothing } from '../../../agent/guard/rehearsed.ts';
 import { renamePart } from '../../../agent/monitor/rename.ts';
 import * as flink from '../../../engines/flink/layout.ts';
+import { parseFsck } from '../../../engines/hadoop/fsck.ts';
 import * as hdfs from '../../../engines/hadoop/layout.ts';
 import * as kafka from '../../../engines/kafka/layout.ts';
 import * as spark from '../../../engines/spark/layout.ts';
@@ -80,7 +81,7 @@ function blocks(holders: string, dead = ''): Layout {
   return hdfs.layoutOf(
     { id: 'hdfs', members, leaderId: null, quorum: 1, minInSync: 1 },
     ['namenode'],
-    hdfs.blocksIn(report),
+    hdfs.setsOf(parseFsck(report)),
   );
 }
 

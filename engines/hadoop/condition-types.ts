@@ -1,0 +1,28 @@
+import type { ConditionType } from '../../model/condition.ts';
+import { phrase } from '../../model/words/language.ts';
+
+export const blocksMissing: ConditionType = {
+  id: 'blocks-missing',
+  title: phrase('Files of * are unreadable'),
+  layer: 'storage',
+  severity: 1,
+  holdDownMs: 0,
+};
+
+export const replicationStalled: ConditionType = {
+  id: 'replication-stalled',
+  title: phrase('Blocks of * stay under-replicated'),
+  layer: 'configuration',
+  severity: 4,
+  holdDownMs: 900_000,
+};
+
+export const journalLagging: ConditionType = {
+  id: 'journal-lagging',
+  title: phrase('* lags behind the edit log'),
+  layer: 'instance',
+  severity: 3,
+  holdDownMs: 30_000,
+};
+
+export const conditionTypes = [blocksMissing, replicationStalled, journalLagging];

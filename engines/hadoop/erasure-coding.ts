@@ -1,0 +1,23 @@
+/** An erasure coding policy. A block group is readable from any `data` of its `data + parity` internal blocks. */
+export interface EcPolicy {
+  readonly name: string;
+  readonly data: number;
+  readonly parity: number;
+  readonly cellBytes: number;
+}
+
+/** HDFS composes every name, a user-defined one too, as `CODEC-DATA-PARITY-CELLk`. */
+export function ecPolicy(name: string): EcPolicy | null {
+  const [, data, parity, cellKiB] = (/-(\d+)-(\d+)-(\d+)k$/.exec(name) ?? []).map(Number);
+  return data && parity && cellKiB ? { name, data, parity, cellBytes: cellKiB * 1024 } : null;
+}
+
+/** DataNodes that a full block group occupies. */
+export const widthOf = ({ data, parity }: EcPolicy): number => data + parity;
+
+/** A group that is shorter than one stripe has fewer data blocks, and needs only as many. */
+export const unitsNeeded = ({ data, cellBytes }: EcPolicy, bytes: number): number =>
+  Math.max(1, Math.min(data, Math.ceil(bytes / cellBytes)));
+
+export const widest = (policies: readonly EcPolicy[]): EcPolicy | undefined =>
+  policies.toSorted((a, b) => widthOf(b) - widthOf(a))[0];

@@ -1,0 +1,49 @@
+import { type EcPolicy, ecPolicy, unitsNeeded } from './erasure-coding.ts';
+
+/** A replicated block or an erasure-coded block group, as `fsck -files -blocks -locations` prints it. */
+export interface Block {
+  /** The DataNodes of each unit: of each internal block of a group, or one for each replica. */
+  readonly units: readonly (readonly string[])[];
+  /** With fewer units it cannot be read. */
+  readonly needed: number;
+  readonly wanted: number;
+  readonly policy: EcPolicy | null;
+}
+
+/** The greedy start skips the path, which users choose. */
+const fileLine = /^.* (?:replication=(\d+)|policy=(\S+)), \d+ block/;
+const location = /(?:(blk_-\d+):)?DatanodeInfoWithStorage\[([^,]+):\d+,/g;
+
+export function parseFsck(report: string): Block[] {
+  let file = { replication: 1, policy: null as EcPolicy | null };
+  return report.split('\n').flatMap((line) => {
+    if (!/^\d+\. /.test(line)) {
+      const [isFile, replication = 1, policy = ''] = fileLine.exec(line) ?? [];
+      if (isFile) file = { replication: Number(replication), policy: ecPolicy(policy) };
+      return [];
+    }
+    const byUnit = Map.groupBy(line.matchAll(location), ([, internalBlock, host]) => internalBlock ?? host);
+    const units = [...byUnit.values()].map((copies) => copies.map(([, , host]) => host!));
+    const { replication, policy } = file;
+    if (policy === null) return { units, needed: 1, wanted: replication, policy };
+    const needed = unitsNeeded(policy, Number(/ len=(\d+)/.exec(line)?.[1] ?? Number.POSITIVE_INFINITY));
+    return { units, needed, wanted: needed + policy.parity, policy };
+  });
+}
+
+export const isComplete = (report: string): boolean => /is (HEALTHY|CORRUPT)\s*$/.test(report);
+
+/** By DataNode, how many of these blocks cannot do without it. What is short of units already needs all that it has left. */
+export function indispensable(blocks: readonly Block[], serving: ReadonlySet<string>): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const { units, needed } of blocks) {
+    const live = units.map((hosts) => hosts.filter((host) => serving.has(host))).filter(({ length }) => length > 0);
+    const alone = Map.groupBy(
+      live.filter((hosts) => new Set(hosts).size === 1),
+      ([host]) => host!,
+    );
+    for (const [host, lost] of alone)
+      if (live.length - lost.length < needed) counts.set(host, (counts.get(host) ?? 0) + 1);
+  }
+  return counts;
+}
