@@ -119,14 +119,14 @@ function summaryOf(dataNodes: number, all: readonly ServiceRead[]): string {
 }
 
 function unsupportedForm({ rest: { url }, unsupported, error }: Server): Finding[] {
-  const what = phrase('deployment');
+  const what = phrase('HDFS deployment');
   if (unsupported === 'router') {
     const says = t`${url} is a Router, which is not supported: it does not report the state of blocks`;
     return [{ result: 'FAIL', what, says, fix: t`list the NameNodes of every name service in nameNodes instead` }];
   }
   if (unsupported === 'hadoop-2') {
-    const says = t`${url} runs Hadoop 2, which is not supported: its DataNodes are monitored, its blocks are not`;
-    return [{ result: 'FAIL', what, says, fix: t`upgrade to Hadoop 3` }];
+    const says = t`${url} runs version 2, which is not supported: its DataNodes are monitored, its blocks are not`;
+    return [{ result: 'FAIL', what, says, fix: t`upgrade the cluster to version 3` }];
   }
   const fix = t`start it, or remove it from nameNodes`;
   return error === undefined ? [] : [{ result: 'WARN', what: 'NameNode', says: error.message, fix }];

@@ -1,3 +1,4 @@
+import { blocks } from './ko/blocks/all.ts';
 import { chat } from './ko/chat/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
 import { diagnosis } from './ko/diagnosis/all.ts';
@@ -32,6 +33,7 @@ import { views } from './ko/views/all.ts';
 /** Every text for people in Korean, by its English. `node tools/words.ts` tells which are missing. */
 export const ko: Readonly<Record<string, string>> = {
   ...earlierQuotes,
+  ...blocks,
   ...diagnosis,
   ...playbookDrafts,
   ...store,

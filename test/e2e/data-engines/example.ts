@@ -19,10 +19,10 @@ export class Example {
   #wasUp = false;
 
   /** @param more settings of its engine, over those of the example */
-  constructor(name: string, more: object = {}) {
+  constructor(name: string, more: object = {}, folder = join(examples, name)) {
     this.#more = more;
     this.name = name;
-    this.folder = join(examples, name);
+    this.folder = folder;
   }
 
   async up(env: Readonly<Record<string, string>> = {}): Promise<void> {

@@ -85,6 +85,9 @@ function blocks(holders: string, dead = ''): Layout {
   );
 }
 
+const blockGroup = (holders: number[]) =>
+  ({ ...blocks('a'), sets: [{ count: 1_000, holders, wanted: 3, needed: 2 }] }) as Layout;
+
 function stream(progress: Partial<flink.Progress> = {}): Layout {
   const saved = { sinceCheckpointMs: 0, sinceSavepointMs: 600_000, checkpointEveryMs: 10_000 };
   const pace = {
@@ -133,6 +136,8 @@ describe('data', () => {
     ['one of two holders is stopped', false, blocks('ab'), ['instance.stop a']],
     ['the node of both holders is rebooted', true, blocks('ab'), ['node.reboot shared']],
     ['one of them was decommissioned before', false, blocks('ab'), ['instance.decommission a', 'node.reboot shared']],
+    ['one of three parts of a 2+1 block group is stopped', false, blockGroup([0, 1, 2]), ['instance.stop a']],
+    ['one of its last two parts is stopped', true, blockGroup([0, 1]), ['instance.stop a']],
     [
       'the only holder is stopped',
       true,

@@ -237,7 +237,6 @@ export const doctor = {
   'the Docker Engine did not answer in time': 'Docker Engine 응답 시간 초과',
   '{0} TaskManagers, {1} jobs at {2}': '{2}: TaskManager {0}개, 작업 {1}개',
   'name `nameNodes`, `resourceManagers` or both': '`nameNodes`와 `resourceManagers` 중 하나 이상을 지정하세요',
-  '{0} DataNodes, {1} applications': 'DataNode {0}개, 애플리케이션 {1}개',
   'Kerberos authentication failed': 'Kerberos 인증에 실패했습니다',
   'try `kinit -kt {0}`, and name the server as its principal does':
     '`kinit -kt {0}` 명령으로 확인하고 서버 이름을 프린시펄과 맞추세요',

@@ -1,0 +1,67 @@
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import type { IntegrationContext } from '../../../agent/integration.ts';
+import { openHadoop } from '../../../engines/hadoop/hadoop.ts';
+import { settings } from '../../../engines/hadoop/settings.ts';
+import { keptInMemory } from '../kept.ts';
+
+/** @param answer undefined: the server is down */
+export async function serving(answer: (url: string) => unknown): Promise<string> {
+  const server = createServer(({ url = '' }, reply) => {
+    const body = answer(url);
+    if (body === undefined) reply.writeHead(503);
+    reply.end(typeof body === 'string' ? body : JSON.stringify(body));
+  }).listen(0, '127.0.0.1');
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server, 'listening');
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+type Beans = Record<string, Record<string, unknown>>;
+
+/** A NameNode that answers as one of `recorded/` did; test/e2e/data-engines-hadoop-alone.nightly.test.ts records them. */
+export async function nameNode(recording: string, changes: Beans = {}) {
+  const recorded: { beans: Beans; fsck: string } = JSON.parse(
+    readFileSync(join(import.meta.dirname, `recorded/${recording}.json`), 'utf8'),
+  );
+  const state = {
+    ...recorded,
+    isDown: false,
+    change(more: Beans) {
+      for (const [name, values] of Object.entries(more)) state.beans[name] = { ...state.beans[name], ...values };
+    },
+  };
+  state.change(changes);
+  const url = await serving((path) => {
+    if (state.isDown) return undefined;
+    return path.startsWith('/fsck') ? state.fsck : { beans: [state.beans[path.split('name=')[1]!] ?? []].flat() };
+  });
+  return Object.assign(state, { url, id: new URL(url).host });
+}
+
+export function watching(given: object, kept = keptInMemory()) {
+  const clock = { atMs: 1_000_000, nowMs: () => clock.atMs };
+  const context = { clock, kept, calls: { take: () => true }, pathOf: (path: string) => path };
+  const hadoop = openHadoop(settings.parse(given), context as unknown as IntegrationContext);
+  const signal = new AbortController().signal;
+  return {
+    async look(afterMs = 3_000) {
+      clock.atMs += afterMs;
+      const { part, findings = [] } = await hadoop.look(signal, true);
+      return {
+        ...part,
+        findings: findings.map(({ result, says }) => `${result} ${says}`),
+        objected: part.objections!.map(({ instanceId, code }) => `${instanceId} ${code}`).sort(),
+        down: part.identities!.flatMap(({ entity, endpoint }) =>
+          endpoint!.isUp || endpoint!.isRetired ? [] : entity.id,
+        ),
+      };
+    },
+    drain: (id: string) =>
+      hadoop.hands['instance.drain']!.prepare({ spec: { target: { kind: 'instance', id } }, signal } as never),
+  };
+}
