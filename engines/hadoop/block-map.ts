@@ -8,6 +8,8 @@ import { type DataNode, type NameNode, serves } from './name-node.ts';
 /** To walk more would be felt by a NameNode, and would not end before an effect has to be decided. */
 const walkedBlocksMax = 20_000;
 const walkEveryMs = 300_000;
+/** While a block group lacks parts: the NameNode's counts may not change when it loses the last that it could spare. */
+const walkDegradedEveryMs = 30_000;
 
 /** What is known of where the blocks of one name service lie. */
 export interface Placement {
@@ -17,6 +19,8 @@ export interface Placement {
   readonly sets: BlockSets | null;
   /** In use; null where block groups exist and their policy is unknown. */
   readonly policies: readonly EcPolicy[] | null;
+  /** The file of each block group that has too few parts to be read. */
+  readonly unreadable?: readonly string[];
 }
 
 export class BlockMap {
@@ -38,7 +42,8 @@ export class BlockMap {
     }
     const serving = new Set(dataNodes.filter(serves).map(({ id }) => id));
     const of = [...serving, endangered > 0, missing > 0, TotalECBlockGroups > 0].join();
-    if (!isFresh && of === this.#walked?.of && nowMs - this.#walked.atMs < walkEveryMs) return this.#walked.placement;
+    const everyMs = nameNode.LowRedundancyECBlockGroups > 0 ? walkDegradedEveryMs : walkEveryMs;
+    if (!isFresh && of === this.#walked?.of && nowMs - this.#walked.atMs < everyMs) return this.#walked.placement;
     // The same page would delete what is damaged, given one more word. Nothing from outside gets into this address.
     const report = await rest
       .text(`/fsck?ugi=${this.#userName}&path=/&files=1&blocks=1&locations=1`, signal)
@@ -49,11 +54,24 @@ export class BlockMap {
   }
 }
 
+/** Hadoop 3.5 may count an unreadable block group as only short of parts, while `fsck` calls it missing. */
+export function withUnreadable(nameNode: NameNode, { unreadable = [] }: Placement): NameNode {
+  const uncounted = Math.min(unreadable.length - nameNode.MissingECBlockGroups, nameNode.LowRedundancyECBlockGroups);
+  if (uncounted <= 0) return nameNode;
+  return {
+    ...nameNode,
+    missing: nameNode.missing + uncounted,
+    MissingECBlockGroups: nameNode.MissingECBlockGroups + uncounted,
+    CorruptFiles: [...nameNode.CorruptFiles, ...unreadable],
+  };
+}
+
 function placementOf(all: readonly Block[], serving: ReadonlySet<string>): Placement {
   const [blocks, groups] = [all.filter(({ policy }) => policy === null), all.filter(({ policy }) => policy !== null)];
   return {
     needs: { blocks: indispensable(blocks, serving), groups: indispensable(groups, serving) },
     sets: setsOf(all),
+    unreadable: groups.flatMap(({ units, needed, path }) => (units.length < needed ? path : [])),
     policies: [...new Map(groups.map(({ policy }) => [policy!.name, policy!])).values()],
   };
 }

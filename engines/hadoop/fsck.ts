@@ -8,6 +8,7 @@ export interface Block {
   readonly needed: number;
   readonly wanted: number;
   readonly policy: EcPolicy | null;
+  readonly path: string;
 }
 
 /** The greedy start skips the path, which users choose. */
@@ -15,19 +16,24 @@ const fileLine = /^.* (?:replication=(\d+)|policy=(\S+)), \d+ block/;
 const location = /(?:(blk_-\d+):)?DatanodeInfoWithStorage\[([^,]+):\d+,/g;
 
 export function parseFsck(report: string): Block[] {
-  let file = { replication: 1, policy: null as EcPolicy | null };
+  let file = { replication: 1, policy: null as EcPolicy | null, path: '' };
   return report.split('\n').flatMap((line) => {
     if (!/^\d+\. /.test(line)) {
       const [isFile, replication = 1, policy = ''] = fileLine.exec(line) ?? [];
-      if (isFile) file = { replication: Number(replication), policy: ecPolicy(policy) };
+      if (isFile)
+        file = {
+          replication: Number(replication),
+          policy: ecPolicy(policy),
+          path: /^(.*) \d+ bytes, /.exec(line)?.[1] ?? '',
+        };
       return [];
     }
     const byUnit = Map.groupBy(line.matchAll(location), ([, internalBlock, host]) => internalBlock ?? host);
     const units = [...byUnit.values()].map((copies) => copies.map(([, , host]) => host!));
-    const { replication, policy } = file;
-    if (policy === null) return { units, needed: 1, wanted: replication, policy };
+    const { replication, policy, path } = file;
+    if (policy === null) return { units, needed: 1, wanted: replication, policy, path };
     const needed = unitsNeeded(policy, Number(/ len=(\d+)/.exec(line)?.[1] ?? Number.POSITIVE_INFINITY));
-    return { units, needed, wanted: needed + policy.parity, policy };
+    return { units, needed, wanted: needed + policy.parity, policy, path };
   });
 }
 

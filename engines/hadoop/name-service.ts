@@ -3,7 +3,7 @@ import type { Condition } from '../../model/condition.ts';
 import type { InventoryPart, Objection, ReplicaGroup, ReplicaMember } from '../../model/inventory.ts';
 import { nearlyRatio } from '../../model/warning.ts';
 import { speakerAt } from '../members.ts';
-import { BlockMap, blockObjections, type Placement } from './block-map.ts';
+import { BlockMap, blockObjections, type Placement, withUnreadable } from './block-map.ts';
 import { laggingJournal, missingBlocks, stalledReplication } from './conditions.ts';
 import type { ServiceServers } from './federation.ts';
 import { type JournalNode, journalGroup, journalNodesOf, journalObjections } from './journal.ts';
@@ -50,7 +50,13 @@ export class NameService {
     const removed = isSameProcess ? this.dataNodes.flatMap(({ id }) => (listed.has(id) ? [] : id)) : [];
     if (now.lowRedundancy < (before?.lowRedundancy ?? 0)) this.#fellAtMs = nowMs;
     const journalNodes = journalNodesOf(now, this.journalNodes);
-    Object.assign(this, { nameNode: now, placement, dataNodes: now.dataNodes, journalNodes, removed });
+    Object.assign(this, {
+      nameNode: withUnreadable(now, placement),
+      placement,
+      dataNodes: now.dataNodes,
+      journalNodes,
+      removed,
+    });
   }
 
   /** @param forgotten dead DataNodes that no NameNode lists any more */

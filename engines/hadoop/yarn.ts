@@ -55,7 +55,7 @@ export class Yarn {
     ]);
     const isWatched = (one: App) => passesYarnFilter(one, this.#settings);
     const [open, ended] = [everyOpen.filter(isWatched), everyEnded.filter(isWatched)];
-    const all = (told.nodes?.node ?? []).map(nodeManager);
+    const all = (told.nodes?.node ?? []).map(nodeMember);
     const { identities, complaints } = await this.#members.see([...managers, ...all], nowMs);
     const { spareQueue } = this.#settings;
     const spare = spareQueue === undefined || everyOpen.some(({ queue }) => queue === spareQueue) ? {} : { spareQueue };
@@ -145,7 +145,7 @@ const hostOf = (nodeId: string): string => nodeId.replace(/:-?\d+$/, '');
 const idOf = (nodeId: string): string => `nodemanager@${hostOf(nodeId)}`;
 const waits = ({ state, runningContainers }: App): boolean => state === 'ACCEPTED' && runningContainers < 1;
 
-function nodeManager({ id, state, healthReport }: z.output<typeof node>) {
+function nodeMember({ id, state, healthReport }: z.output<typeof node>) {
   const isRetired = state === 'DECOMMISSIONED';
   const isHeard = !isRetired && state !== 'LOST' && state !== 'SHUTDOWN';
   const about = { kind: 'NodeManager', role: 'worker' } as const;

@@ -36,8 +36,12 @@ describe('erasure coding', () => {
     expect(seen.replicaGroups![0]!.partitions).toMatchObject({ underReplicated: 1, offline: 0 });
   });
 
-  test('a missing block group is offline, and its condition names the file', async () => {
-    const { replicaGroups, conditions } = await lookAt(await nameNode('group-missing'));
+  test.each([
+    ['only by fsck', {}],
+    ['by the NameNode too', { ECBlockGroupsState: { MissingECBlockGroups: 1, LowRedundancyECBlockGroups: 0 } }],
+  ])('a block group that is missed %s is offline, and its condition names the file', async (_, beans) => {
+    const corrupt = 'ECBlockGroupsState' in beans ? { NameNodeInfo: { CorruptFiles: '["blk_-9\\t/ec/file"]' } } : {};
+    const { replicaGroups, conditions } = await lookAt(await nameNode('group-missing', { ...beans, ...corrupt }));
     expect(replicaGroups![0]!.partitions!.offline).toBe(1);
     expect(JSON.stringify(conditions)).toMatch(/blocks-missing.*\/ec\/file/);
   });

@@ -4,7 +4,7 @@ import { serving, watching } from './stand-in.ts';
 const running = { queue: 'q', user: 'u', state: 'RUNNING', finalStatus: '', applicationType: 'TEZ', progress: 50 };
 const app = (id: string, more: object) => ({ id, name: id, ...running, masterNodeId: '192.0.2.1:1', ...more });
 
-const resourceManager = (open: object[], ended: object[] = [], states = ['RUNNING']) =>
+const yarnServer = (open: object[], ended: object[] = [], states = ['RUNNING']) =>
   serving((url) => {
     if (url.includes('/info')) return { clusterInfo: { haState: 'ACTIVE' } };
     if (url.includes('/apps')) return { apps: { app: url.includes('states=') ? open : ended } };
@@ -18,7 +18,7 @@ test('only applications of the listed queues and users are reported, but every m
     failed('b', 'root.prod', 'kim'),
     failed('c', 'production', 'etl'),
   ];
-  const url = await resourceManager([app('d', {})], ended);
+  const url = await yarnServer([app('d', {})], ended);
   const { jobs, objected } = await watching({ resourceManagers: [url], queues: ['prod'], users: ['etl'] }).look();
   expect([jobs!.map(({ id }) => id), objected]).toEqual([['a'], ['nodemanager@192.0.2.1 RUNS_DRIVER']]);
 });
@@ -29,13 +29,13 @@ test('an idle Tez session is not stalled, and a query that stands still is', asy
     app('prewarmed', { runningContainers: 4, progress: 100 }),
     app('stuck', { runningContainers: 4 }),
   ];
-  const hadoop = watching({ resourceManagers: [await resourceManager(open)] });
+  const hadoop = watching({ resourceManagers: [await yarnServer(open)] });
   await hadoop.look();
   expect((await hadoop.look(3_600_001)).complaints).toMatchObject([{ kind: 'job-stalled', entity: { id: 'stuck' } }]);
 });
 
 test('a lost NodeManager and a dead standby are down, and a decommissioned one is not', async () => {
-  const [active, dead] = [await resourceManager([], [], ['LOST', 'DECOMMISSIONED']), await serving(() => undefined)];
+  const [active, dead] = [await yarnServer([], [], ['LOST', 'DECOMMISSIONED']), await serving(() => undefined)];
   const alive = await serving(() => ({ clusterInfo: { haState: 'STANDBY' } }));
   const { down } = await watching({ resourceManagers: [active, alive, dead] }).look();
   expect(down).toEqual([new URL(dead).host, 'nodemanager@192.0.2.1']);
