@@ -43,7 +43,7 @@ describe('erasure coding', () => {
     const corrupt = 'ECBlockGroupsState' in beans ? { NameNodeInfo: { CorruptFiles: '["blk_-9\\t/ec/file"]' } } : {};
     const { replicaGroups, conditions } = await lookAt(await nameNode('group-missing', { ...beans, ...corrupt }));
     expect(replicaGroups![0]!.partitions!.offline).toBe(1);
-    expect(JSON.stringify(conditions)).toMatch(/blocks-missing.*\/ec\/file/);
+    expect(conditions).toMatchObject([{ type: 'blocks-missing', evidence: [{ values: { detail: ['/ec/file'] } }] }]);
   });
 
   test.each<[string, number, number[], number]>([
