@@ -1,6 +1,7 @@
 import { z } from 'zod';
-import { activeOf, firstLine, type Rest } from '../rest.ts';
-import { type Listed, listedRun, runsByJob } from './runs.ts';
+import { activeOf, callBudgetUsedUp, type Rest } from '../rest.ts';
+import { classifyFailure, safeLine } from './exception.ts';
+import { type Listed, listedRun } from './runs.ts';
 
 /* https://nightlies.apache.org/flink/flink-docs-stable/docs/ops/rest_api/, as far as it is used. */
 
@@ -42,11 +43,24 @@ const exceptions = z.object({
   exceptionHistory: z.object({ entries: z.array(z.object({ stacktrace: text, timestamp: number })) }),
 });
 
-/** A standby answers for the leader, or not at all. */
-export async function readCluster(servers: readonly Rest[], signal: AbortSignal) {
-  const [rest, { jobs }] = await activeOf(servers, (one) =>
-    one.get('/jobs/overview', z.object({ jobs: z.array(listedRun) }), signal),
-  );
+/**
+ * A standby answers for the leader, or with an error.
+ * @param onAnswer learns of each server whether it answered at all, perhaps after this has returned
+ */
+export async function readCluster(
+  servers: readonly Rest[],
+  signal: AbortSignal,
+  onAnswer: (server: Rest, hasAnswered: boolean) => void = () => {},
+) {
+  const [rest, { jobs }] = await activeOf(servers, (one) => {
+    const asked = one.get('/jobs/overview', z.object({ jobs: z.array(listedRun) }), signal);
+    asked.then(
+      () => onAnswer(one, true),
+      // 502 and 504 come from a proxy whose JobManager is gone.
+      ({ message }) => onAnswer(one, message === callBudgetUsedUp() || /answers (?!50[24])\d{3}/.test(message)),
+    );
+    return asked;
+  });
   const [{ taskmanagers }, config] = await Promise.all([
     rest.get('/taskmanagers', z.object({ taskmanagers: z.array(worker) }), signal),
     rest.get('/jobmanager/config', z.array(z.object({ key: text, value: text })), signal),
@@ -54,7 +68,6 @@ export async function readCluster(servers: readonly Rest[], signal: AbortSignal)
   return {
     rest,
     listed: jobs,
-    runs: runsByJob(jobs),
     config: new Map(config.map(({ key, value }) => [key, value])),
     // Whatever its name says, it is a moment.
     taskManagers: taskmanagers.map(({ path, timeSinceLastHeartbeat: heardAtMs, ...slots }) => ({
@@ -64,13 +77,13 @@ export async function readCluster(servers: readonly Rest[], signal: AbortSignal)
     })),
   };
 }
-export type Cluster = Awaited<ReturnType<typeof readCluster>>;
+export type Cluster = Awaited<ReturnType<typeof readCluster>> & {
+  /** Of each job, oldest first, by the job's id. */
+  readonly runs: ReadonlyMap<string, readonly Listed[]>;
+  readonly isBehindYarnProxy: boolean;
+};
 
 const nullWhereAbsent = (error: Error) => (/answers 404/.test(error.message) ? null : Promise.reject(error));
-
-/** Failures of files, networks and other services, by the classes and messages of an exception and its causes. */
-const ioFailure =
-  /\bjava\.(io|nio|net|sql)\.\w|IOException|SQLException|Timeout|timed out|ConnectException|Connection (refused|reset)|Unavailable|kafka\.common\.|KafkaException|amazon|No space left/i;
 
 export async function readRun(rest: Rest, { jid }: Listed, signal: AbortSignal) {
   const [told, states, thrown] = await Promise.all([
@@ -79,19 +92,10 @@ export async function readRun(rest: Rest, { jid }: Listed, signal: AbortSignal) 
     rest.get(`/jobs/${jid}/checkpoints`, checkpoints, signal).catch(nullWhereAbsent),
     rest.get(`/jobs/${jid}/exceptions?maxExceptions=8`, exceptions, signal),
   ]);
-  const failures = thrown.exceptionHistory.entries.map(({ stacktrace, timestamp: atMs }) => {
-    const messages = stacktrace.replace(/^\s+at .*/gm, '');
-    return {
-      atMs,
-      root: firstLine(stacktrace.split('Caused by: ').at(-1)!),
-      /** Not for want of a TaskManager, or of time for a checkpoint. */
-      isOwn:
-        !/NoResourceAvailable|TaskManager|TaskExecutor|RemoteTransport|PartitionConnection|RecipientUnreachable|checkpoint tolerable/i.test(
-          messages,
-        ),
-      isIo: ioFailure.test(messages),
-    };
-  });
+  const failures = thrown.exceptionHistory.entries.map(({ stacktrace, timestamp: atMs }) => ({
+    atMs,
+    ...classifyFailure(stacktrace),
+  }));
   return {
     ...told,
     latest: states?.latest ?? {},
@@ -145,6 +149,6 @@ export const readBounds = (rest: Rest, jid: string, signal: AbortSignal) =>
 export function checkpointFailure({ latest: { completed, savepoint, restored, failed } }: Run): string | null {
   const goodId = Math.max(0, ...[completed, savepoint, restored].map((one) => one?.id ?? 0));
   return failed != null && failed.id > goodId + 1
-    ? (failed.failure_message?.slice(0, 200) ?? 'it does not say why')
+    ? safeLine(failed.failure_message ?? 'it does not say why')
     : null;
 }

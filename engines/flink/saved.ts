@@ -18,7 +18,7 @@ export interface Saved {
 
 const noteEveryMs = 60_000;
 
-/** Where the state of each job lies, by its name. A job that has failed, or whose JobManager has, no longer tells. */
+/** Where the state of each job lies, by its id. A job that has failed, or whose JobManager has, no longer tells. */
 export class SavedStates {
   readonly #kept: Kept;
   #all: Map<string, Saved> | null = null;
@@ -32,9 +32,9 @@ export class SavedStates {
     return this.#all;
   }
 
-  note(listed: Listed, { latest, parallelism }: Run, nowMs: number, isShared: boolean): void {
-    const { name, jid } = listed;
-    const before = this.all.get(name);
+  note(id: string, listed: Listed, { latest, parallelism }: Run, nowMs: number, isShared: boolean): void {
+    const { jid } = listed;
+    const before = this.all.get(id);
     const usable = [latest.restored, latest.savepoint, latest.completed].flatMap((one) =>
       one?.external_path?.includes('/') ? one : [],
     );
@@ -57,6 +57,6 @@ export class SavedStates {
       ),
       ranAtMs: hasEnded(listed) ? null : nowMs - (nowMs % noteEveryMs),
     };
-    if (JSON.stringify(now) !== JSON.stringify(before)) this.#kept.write([...this.#all!.set(name, now)]);
+    if (JSON.stringify(now) !== JSON.stringify(before)) this.#kept.write([...this.#all!.set(id, now)]);
   }
 }

@@ -11,6 +11,8 @@ interface Stateful {
   readonly checkpoint: { readonly id: number; readonly path: string } | null;
   /** The last checkpoint of an earlier run that this one did not resume from. */
   readonly lost?: string;
+  /** Of its spec when the run was first seen, where an upgrade drops the state on purpose. */
+  readonly revision?: string | undefined;
 }
 
 /** Flink lists what has ended for an hour: one that is gone sooner was not ended by anybody. */
@@ -35,16 +37,18 @@ export class StateLoss {
   }
 
   /** The condition lasts until the job is resumed from saved state, is stopped, or an operator takes a savepoint of it. */
-  see(id: string, listed: Listed, run: Run, cluster: Cluster): Complaint[] {
+  see(id: string, listed: Listed, run: Run, cluster: Cluster, statelessRevision?: string): Complaint[] {
     const before = this.#jobs.get(id);
     const isSettled = listed.state === 'RUNNING' && run.now - (listed['last-modification'] ?? 0) >= settledMs;
     const isSameRun = before?.run === keyOf(listed);
     if (hasEnded(listed) && !(listed.state === 'FAILED' && isApplicationMode(cluster))) this.#jobs.delete(id);
     else if (isSettled) {
-      const lost = isSameRun ? before.lost : before && lostBy(before, listed, run, cluster);
+      const isUpgrade = statelessRevision !== undefined && statelessRevision !== before?.revision;
+      const lost = isSameRun ? before.lost : before && !isUpgrade ? lostBy(before, listed, run, cluster) : undefined;
+      const revision = isSameRun ? before.revision : statelessRevision;
       const checkpoint = checkpointOf(run) ?? (isSameRun ? before.checkpoint : null);
       const isLost = lost !== undefined && run.latest.savepoint == null;
-      this.#jobs.set(id, { run: keyOf(listed), seenAtMs: run.now, checkpoint, ...(isLost && { lost }) });
+      this.#jobs.set(id, { run: keyOf(listed), seenAtMs: run.now, checkpoint, revision, ...(isLost && { lost }) });
     }
     const detail = this.#jobs.get(id)?.lost;
     return detail === undefined ? [] : [{ kind: 'job-state-lost', entity: { kind: 'job', id }, detail }];

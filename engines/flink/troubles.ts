@@ -1,6 +1,7 @@
 import type { Complaint } from '../../model/complaint.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { checkpointFailure, isBatch, type Run } from './api.ts';
+import { safeLine } from './exception.ts';
 import type { Listed } from './runs.ts';
 
 const loopRestarts = 5;
@@ -12,6 +13,24 @@ const catchesUpRatio = 0.25;
 /** Metrics are fetched every ten seconds unless told otherwise. */
 const busyOverMs = 20_000;
 
+/** Beside a saturated subtask, others that are less busy than this on average have time for its work. */
+const skewedBelowRatio = 0.5;
+
+export interface Skew {
+  readonly vertex: string;
+  readonly subtask: number;
+  readonly busyRatio: number;
+  readonly othersRatio: number;
+}
+
+function skewIn(vertex: string, ratios: readonly number[]): Skew | null {
+  const busyRatio = Math.max(...ratios);
+  const othersRatio = (ratios.reduce((sum, ratio) => sum + ratio, 0) - busyRatio) / (ratios.length - 1);
+  // A total that fell has begun again with a restart.
+  const isSkewed = busyRatio > busyRatioMax && othersRatio < skewedBelowRatio && ratios.every((ratio) => ratio >= 0);
+  return isSkewed ? { vertex: safeLine(vertex.slice(0, 100)), subtask: ratios.indexOf(busyRatio), busyRatio, othersRatio } : null;
+}
+
 /** What takes more than one look at a run of a job to see. */
 export class Troubles {
   #checkpoint: { id: number | undefined; atMs: number; gotOnAtMs: number } | null = null;
@@ -21,6 +40,7 @@ export class Troubles {
     /** By vertex: of its busiest subtask, and the mean of all. */
     ratios: number[];
     means: number[];
+    skews: (Skew | null)[];
     behindMs: number;
     catchesUp: boolean;
   } | null = null;
@@ -43,7 +63,8 @@ export class Troubles {
       this.#busy = null;
       return state === 'CREATED' ? [{ kind: 'job-waiting', entity, detail: 'no slots' }] : [];
     }
-    const ratios = isBatch(run) ? [] : this.#busyRatios(run, behindMs, subtaskBusyMs);
+    const all = isBatch(run) ? [] : this.#busyRatios(run, behindMs, subtaskBusyMs);
+    const ratios = all.map((ratio, i) => (this.#busy?.skews[i] ? 0 : ratio));
     const busyRatio = Math.min(1, Math.max(...ratios));
     const detail = run.vertices[ratios.indexOf(Math.max(...ratios))]?.name.slice(0, 100) ?? '';
     return [
@@ -52,6 +73,11 @@ export class Troubles {
         : []),
       ...(failing === null ? [] : [{ kind: 'checkpoints-fail', entity, detail: failing } as const]),
     ];
+  }
+
+  /** A vertex that is saturated in few of its subtasks only, which more of them would not change. */
+  get skew(): Skew | null {
+    return this.#busy?.catchesUp ? null : (this.#busy?.skews.find(Boolean) ?? null);
   }
 
   /** Of its busiest subtask; null until it has run for long enough. */
@@ -85,13 +111,17 @@ export class Troubles {
       vertices.map(({ metrics, parallelism }) => [Number(metrics['accumulated-busy-time']) / parallelism || 0]);
     const before = this.#busy ?? { atMs: now, totalsMs: [], behindMs };
     const overMs = now - before.atMs;
+    // Before the first metrics arrive all totals are 0; one that is 0 beside others is an idle subtask.
+    const isComparable = (earlier: readonly number[] | undefined, all: readonly number[]) =>
+      earlier?.length === all.length && earlier.some((ms) => ms > 0);
     const bySubtask = totalsMs.map((all, i) =>
-      all.map((ms, j) => (before.totalsMs[i]?.[j] ? (ms - before.totalsMs[i][j]) / overMs : 0)),
+      all.map((ms, j) => (isComparable(before.totalsMs[i], all) ? (ms - before.totalsMs[i]![j]!) / overMs : 0)),
     );
     const ratios = bySubtask.map((all) => Math.max(0, ...all));
     const means = bySubtask.map((all) => all.reduce((sum, ratio) => sum + ratio / all.length, 0));
     const catchesUp = before.behindMs - behindMs > catchesUpRatio * overMs;
-    this.#busy = { atMs: now, totalsMs, ratios, means, behindMs, catchesUp };
+    const skews = bySubtask.map((all, i) => skewIn(vertices[i]?.name ?? '', all));
+    this.#busy = { atMs: now, totalsMs, ratios, means, skews, behindMs, catchesUp };
     return ratios;
   }
 }

@@ -1,0 +1,68 @@
+import type { Condition, ObjectRef } from '../../model/condition.ts';
+import type { EntityRef } from '../../model/entity.ts';
+import { type Statement, templated } from '../../model/statement.ts';
+import { phrase } from '../../model/words/language.ts';
+import type { ConditionId } from './condition-types.ts';
+import { safeLine } from './exception.ts';
+import type { Skew } from './troubles.ts';
+
+/** What a condition is about: its entity, and the name that Flink, Kubernetes or YARN has for it. */
+export interface Affected {
+  readonly entity: EntityRef;
+  readonly object: ObjectRef;
+}
+
+export const affectedJob = (id: string, jid: string): Affected => ({
+  entity: { kind: 'job', id },
+  object: { kind: 'Job', namespace: null, name: jid },
+});
+
+export const affectedResource = (id: string, object: ObjectRef): Affected => ({
+  entity: { kind: 'resource', id: `${object.kind}/${id}` },
+  object,
+});
+
+function condition(type: ConditionId, { entity, object }: Affected, summary: Statement): Condition {
+  const key = `${type}/${entity.id}`;
+  return { type, key, entity, object, summary, explains: [], reason: null, evidence: [], confidence: 0.9 };
+}
+
+export const jobException = (affected: Affected, root: string, whyNotRestarted: Statement | null): Condition => ({
+  ...condition('flink-job-exception', affected, templated(phrase('The root exception is {0}'), root)),
+  reason: 'FAILED',
+  evidence: whyNotRestarted === null ? [] : [templated(phrase('It is not restarted: {0}'), whyNotRestarted)],
+});
+
+export const ioFailure = (affected: Affected, root: string): Condition => ({
+  ...condition('flink-io-failure', affected, templated(phrase('The job keeps failing on I/O: {0}'), root)),
+  fix: { text: templated(phrase('Repair the system that the exception names; the job then recovers by itself')) },
+});
+
+const percent = (ratio: number): number => Math.round(100 * Math.min(1, ratio));
+
+export const dataSkew = (affected: Affected, { vertex, subtask, busyRatio, othersRatio }: Skew): Condition => ({
+  ...condition(
+    'flink-data-skew',
+    affected,
+    templated(
+      phrase('Subtask {0} of {1} is busy {2} % of the time, and the others {3} % on average'),
+      subtask,
+      vertex,
+      percent(busyRatio),
+      percent(othersRatio),
+    ),
+  ),
+  fix: {
+    text: templated(
+      phrase('More parallelism does not split a hot key: salt or pre-aggregate it, or check that subtask’s TaskManager'),
+    ),
+  },
+});
+
+export const deploymentFailed = (affected: Affected, reason: string, summary: Statement): Condition => ({
+  ...condition('flink-deployment-failed', affected, summary),
+  reason,
+});
+
+export const unreachable = (affected: Affected, problem: string): Condition =>
+  condition('flink-unreachable', affected, templated(phrase('Its jobs are not monitored: {0}'), safeLine(problem)));
