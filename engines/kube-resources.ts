@@ -96,13 +96,16 @@ export class KubeResources {
   /** A JSON patch that the server refuses if the object changed since it was read. */
   patch(type: ResourceType, meta: Meta, operations: readonly object[], signal: AbortSignal): Promise<unknown> {
     const body = [{ op: 'replace', path: '/metadata/resourceVersion', value: meta.resourceVersion }, ...operations];
-    return this.send({ method: 'PATCH', path: resourcePath(type, meta.namespace, meta.name), body, signal });
+    // Without it the server silently drops a field that an older CRD does not have.
+    const path = `${resourcePath(type, meta.namespace, meta.name)}?fieldValidation=Strict`;
+    return this.send({ method: 'PATCH', path, body, signal });
   }
 
   /** @throws TurnedDown if the server answers that it changed nothing */
   async send(request: Request): Promise<unknown> {
     const api = await this.api();
-    return api.ask({ ...request, path: `${request.path}?fieldManager=homeostat` }).catch((error) => {
+    const path = `${request.path}${request.path.includes('?') ? '&' : '?'}fieldManager=homeostat`;
+    return api.ask({ ...request, path }).catch((error) => {
       const isRefused = error instanceof ApiError && error.status >= 400 && error.status < 500;
       throw isRefused ? new TurnedDown(error.message) : error;
     });

@@ -87,7 +87,11 @@ export class ClusterJobs {
     const owned = Map.groupBy(cluster.listed, (run) => this.managed.find(({ owns }) => owns(run))?.id);
     const runs = new Map<string, Listed[]>();
     for (const [id, all] of owned)
-      if (id !== undefined) runs.set(id, all.toSorted((a, b) => a['start-time'] - b['start-time']));
+      if (id !== undefined)
+        runs.set(
+          id,
+          all.toSorted((a, b) => a['start-time'] - b['start-time']),
+        );
     for (const [name, all] of this.#ids.assign(owned.get(undefined) ?? [])) {
       const isTaken = this.managed.some(({ id }) => id === prefix + name);
       runs.set(isTaken ? `${prefix}${name}#${all[0]!.jid.slice(0, 8)}` : prefix + name, all);

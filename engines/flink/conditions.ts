@@ -54,7 +54,9 @@ export const dataSkew = (affected: Affected, { vertex, subtask, busyRatio, other
   ),
   fix: {
     text: templated(
-      phrase('More parallelism does not split a hot key: salt or pre-aggregate it, or check that subtask’s TaskManager'),
+      phrase(
+        'More parallelism does not split a hot key: salt or pre-aggregate it, or check that subtask’s TaskManager',
+      ),
     ),
   },
 });

@@ -56,7 +56,8 @@ export class DiscoveredCluster {
   }
 
   findings(what: string, fix: string): Finding[] {
-    const says = this.problem && t`its REST API does not answer, so its jobs are not monitored: ${safeLine(this.problem)}`;
+    const says =
+      this.problem && t`its REST API does not answer, so its jobs are not monitored: ${safeLine(this.problem)}`;
     return says ? [{ result: 'WARN', what, says, fix }] : [];
   }
 }

@@ -82,7 +82,9 @@ class Flink implements Polled {
         conditions: [...(last.conditions ?? []), unreachable(affected, problem)],
       },
       summary: t`no answer through \`${setting}\``,
-      findings: [{ result: 'FAIL', what: setting, says: problem, fix: t`docs/engines/${'flink'}.md lists what it needs` }],
+      findings: [
+        { result: 'FAIL', what: setting, says: problem, fix: t`docs/engines/${'flink'}.md lists what it needs` },
+      ],
     };
   }
 

@@ -1,10 +1,13 @@
 import type { Integration, IntegrationContext } from '../../agent/integration.ts';
 import { phrase } from '../../model/words/language.ts';
 import { asking, polled } from '../polled.ts';
+import { conditionTypes } from './condition-types.ts';
 import { type Settings, settings } from './settings.ts';
 
 const open = async (given: Settings, context: IntegrationContext) =>
   (await import('./flink.ts')).openFlink(given, context);
+
+const { check, open: openPolled } = polled('flink', open);
 
 export const flinkIntegration: Integration<typeof settings> = {
   kind: 'flink',
@@ -14,6 +17,7 @@ export const flinkIntegration: Integration<typeof settings> = {
   example: { urls: ['http://jobmanager:8081'] },
   trust: 'engine',
   owns: ['job'],
+  conditions: conditionTypes,
   server: { names: 'flink|(job|task)managers?(\\.sh)?|org\\.apache\\.flink\\.runtime\\..+', ports: [6123] },
   runbookCommands: async () => (await import('./runbook-commands.ts')).translateFlink,
   actions: ['job.rescale', 'job.stop', 'job.restart', 'job.restore'],
@@ -24,5 +28,11 @@ export const flinkIntegration: Integration<typeof settings> = {
       ask: asking(open),
     },
   },
-  ...polled('flink', open),
+  open: openPolled,
+  async check(given, context) {
+    const findings = await check(given, context);
+    if (given.kubernetes === undefined) return findings;
+    const { checkPermissions } = await import('./operator/permissions.ts');
+    return [...findings, ...(await checkPermissions(given.kubernetes, context))];
+  },
 };

@@ -1,16 +1,30 @@
 import type { Complaint } from '../../model/complaint.ts';
+import { type Statement, templated } from '../../model/statement.ts';
+import { phrase } from '../../model/words/language.ts';
+import { sentence } from '../../model/words/sentence.ts';
 import { type Cluster, checkpointFailure, type Run } from './api.ts';
-import { isApplicationMode, isAutoscaled } from './deployment.ts';
+import { autoscalerSetting, isApplicationMode, isAutoscaled } from './deployment.ts';
 import { sharesName } from './runs.ts';
 import type { Saved } from './saved.ts';
 import { defaultSavepointMaxAgeMs, type JobSettings } from './settings.ts';
 
 /* Why an action on a job would do harm; null where it would not. The inventory and the actions both ask here. */
 
-export function whyNotRescaled(run: Run, cluster: Cluster, settings: JobSettings | undefined): string | null {
+export function refuse(why: Statement | null): void {
+  if (why !== null) throw new Error(sentence(why));
+}
+
+export function whyNotRescaled(
+  run: Run,
+  cluster: Pick<Cluster, 'config'>,
+  settings: Pick<JobSettings, 'autoscaled'> | undefined,
+): Statement | null {
+  if (autoscalerSetting(cluster)) return templated(phrase('the autoscaler sets its parallelism'));
   if (settings?.autoscaled ?? isAutoscaled(cluster))
-    return 'an autoscaler sets its parallelism; set `autoscaled: false` for the job if none does';
-  return isUnsaved(run) ? 'a rescale restarts it, and it has no working checkpoint to resume from' : null;
+    return templated(phrase('an autoscaler may set its parallelism; set `autoscaled: false` for the job if none does'));
+  return isUnsaved(run)
+    ? templated(phrase('a rescale restarts it, and it has no working checkpoint to resume from'))
+    : null;
 }
 
 export function isUnsaved(run: Run): boolean {
@@ -18,10 +32,28 @@ export function isUnsaved(run: Run): boolean {
   return checkpointFailure(run) !== null || (completed ?? savepoint ?? restored) == null;
 }
 
-export function whyNotSubmitted(id: string, cluster: Cluster, settings: JobSettings | undefined): string | null {
-  if (isApplicationMode(cluster)) return 'a JobManager in application mode takes no jar';
-  if (sharesName(cluster.runs, id)) return `several jobs are called ${id}`;
-  return settings?.jar === undefined ? `no \`jar\` is configured for ${id}` : null;
+export const yarnProxy = templated(phrase('YARN’s web proxy forwards no POST request'));
+
+export function whyNotStopped(cluster: Cluster): Statement | null {
+  if (cluster.isBehindYarnProxy) return yarnProxy;
+  return isApplicationMode(cluster)
+    ? templated(
+        phrase('in application mode the JobManager exits with its job, and would start it again without the savepoint'),
+      )
+    : null;
+}
+
+export function whyTakesNoJar(cluster: Cluster): Statement | null {
+  if (isApplicationMode(cluster)) return templated(phrase('a JobManager in application mode takes no jar'));
+  if (cluster.isBehindYarnProxy) return yarnProxy;
+  return cluster.config.get('web.submit.enable') === 'false' ? templated(phrase('`web.submit.enable` is false')) : null;
+}
+
+export function whyNotSubmitted(id: string, cluster: Cluster, settings: JobSettings | undefined): Statement | null {
+  const noJar = whyTakesNoJar(cluster);
+  if (noJar !== null) return noJar;
+  if (sharesName(cluster.runs, id)) return templated(phrase('another job has the same name as {0}'), id);
+  return settings?.jar === undefined ? templated(phrase('no `jar` is configured for {0}'), id) : null;
 }
 
 /** Older failures belong to an earlier problem, ms. */
@@ -31,7 +63,7 @@ type RestoreFacts = Pick<Extract<Complaint, { kind: 'job-looping' }>, 'savepoint
 
 export function restoreFacts(
   run: Pick<Run, 'now' | 'failures'>,
-  saved: Saved | undefined,
+  saved: Pick<Saved, 'savepoint' | 'savepointAtMs'> | undefined,
   settings: JobSettings | undefined,
 ): RestoreFacts {
   const atMs = saved?.savepoint == null ? undefined : saved.savepointAtMs;
@@ -42,8 +74,10 @@ export function restoreFacts(
   };
 }
 
-export function whyNotRestored({ savepoint, isIoError }: RestoreFacts): string | null {
-  if (isIoError) return 'it fails on I/O, which an older state does not fix';
-  if (savepoint === undefined) return 'no savepoint of known age exists';
-  return savepoint.ageMs > savepoint.maxAgeMs ? 'its last savepoint is older than `savepointMaxAge`' : null;
+export function whyNotRestored({ savepoint, isIoError }: RestoreFacts): Statement | null {
+  if (isIoError) return templated(phrase('it fails on I/O, which an older state does not fix'));
+  if (savepoint === undefined) return templated(phrase('no savepoint of known age exists'));
+  return savepoint.ageMs > savepoint.maxAgeMs
+    ? templated(phrase('its last savepoint is older than `savepointMaxAge`'))
+    : null;
 }

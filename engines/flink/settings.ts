@@ -1,7 +1,10 @@
 import { z } from 'zod';
 import { accessSettings, address } from '../../collectors/access.ts';
 import { durationMs } from '../../config/units.ts';
+import { phrase } from '../../model/words/language.ts';
+import { kubeSettings } from '../kube-resources.ts';
 import { memberSettings } from '../member-settings.ts';
+import { yarnSettings } from '../yarn-applications.ts';
 
 const job = z.strictObject({
   jar: z
@@ -20,15 +23,41 @@ export type JobSettings = z.output<typeof job>;
 
 export const defaultSavepointMaxAgeMs = 24 * 3_600_000;
 
-export const settings = z.object({
-  urls: z.array(address).min(1).describe('of each JobManager, or of the proxy before them'),
-  jobs: z
-    .record(z.string().min(1), job)
-    .default({})
-    .describe(
-      'by name, what Flink does not tell of a job: `jar`, `entryClass`, `args`, `reads`, `lateAfter`, `savepointMaxAge`, `autoscaled`',
-    ),
-  ...accessSettings,
-  ...memberSettings,
+const isAddressTemplate = (url: string): boolean =>
+  address.safeParse(url.replace(/\{(name|namespace)\}/g, 'a').replaceAll('{port}', '1')).success;
+
+const operatorSettings = kubeSettings.extend({
+  restUrl: z
+    .string()
+    .refine(isAddressTemplate, { message: phrase('is not an http or https address') })
+    .optional()
+    .describe('REST API of each FlinkDeployment; default `http://{name}-rest.{namespace}.svc:{port}`'),
 });
+export type OperatorSettings = z.output<typeof operatorSettings>;
+
+export const settings = z
+  .object({
+    urls: z.array(address).default([]).describe('of each JobManager of one cluster, or of the proxy before them'),
+    kubernetes: operatorSettings.optional().describe('discovers the resources of the Flink Kubernetes Operator'),
+    yarn: yarnSettings.optional().describe('discovers Flink applications on YARN'),
+    jobs: z
+      .record(z.string().min(1), job)
+      .default({})
+      .describe(
+        'by id or name, what Flink does not tell of a job: `jar`, `entryClass`, `args`, `reads`, `lateAfter`, `savepointMaxAge`, `autoscaled`',
+      ),
+    ...accessSettings,
+    ...memberSettings,
+  })
+  .refine(({ urls, kubernetes, yarn }) => urls.length > 0 || kubernetes !== undefined || yarn !== undefined, {
+    path: ['urls'],
+    message: phrase('is needed unless `kubernetes` or `yarn` is set'),
+    params: { hint: 'urls: [http://jobmanager:8081]' },
+  });
 export type Settings = z.output<typeof settings>;
+
+/** Settings under a name apply to every job of that name, except the `jar`: that may be another job's program. */
+export function jobSettingsOf(jobs: Settings['jobs'], id: string, name = id): JobSettings | undefined {
+  if (Object.hasOwn(jobs, id)) return jobs[id];
+  return Object.hasOwn(jobs, name) ? { ...jobs[name]!, jar: undefined } : undefined;
+}

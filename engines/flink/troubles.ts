@@ -28,7 +28,9 @@ function skewIn(vertex: string, ratios: readonly number[]): Skew | null {
   const othersRatio = (ratios.reduce((sum, ratio) => sum + ratio, 0) - busyRatio) / (ratios.length - 1);
   // A total that fell has begun again with a restart.
   const isSkewed = busyRatio > busyRatioMax && othersRatio < skewedBelowRatio && ratios.every((ratio) => ratio >= 0);
-  return isSkewed ? { vertex: safeLine(vertex.slice(0, 100)), subtask: ratios.indexOf(busyRatio), busyRatio, othersRatio } : null;
+  return isSkewed
+    ? { vertex: safeLine(vertex.slice(0, 100)), subtask: ratios.indexOf(busyRatio), busyRatio, othersRatio }
+    : null;
 }
 
 /** What takes more than one look at a run of a job to see. */

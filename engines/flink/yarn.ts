@@ -2,6 +2,7 @@ import type { IntegrationContext, Subject } from '../../agent/integration.ts';
 import type { Condition } from '../../model/condition.ts';
 import { templated } from '../../model/statement.ts';
 import { phrase, type Say, t } from '../../model/words/language.ts';
+import { sentence } from '../../model/words/sentence.ts';
 import { keptSection } from '../kept-section.ts';
 import type { Look } from '../polled.ts';
 import type { Rest } from '../rest.ts';
@@ -10,6 +11,7 @@ import { partOf } from './cluster-jobs.ts';
 import { affectedResource, deploymentFailed, unreachable } from './conditions.ts';
 import { DiscoveredClusters } from './discovered.ts';
 import { rootException } from './exception.ts';
+import { yarnProxy } from './refusals.ts';
 import { restActions } from './rest-actions.ts';
 import { hasEnded, JobIds, type Listed } from './runs.ts';
 import type { Settings } from './settings.ts';
@@ -49,7 +51,7 @@ export class YarnClusters implements Source {
     const looks = await Promise.all(live.map(([id, one]) => this.#pollOne(id, one, pace, signal)));
     this.#clusters.retain(live.map(([, { jid }]) => jid));
     const conditions = lasts.flatMap(([id, one]) => (one.state === 'FAILED' ? failureOf(id, one.application) : []));
-    const says = t`not offered: ${t`YARN’s web proxy forwards no POST request`}`;
+    const says = t`not offered: ${sentence(yarnProxy)}`;
     return {
       part: mergeParts([{ jobs: [], conditions }, ...looks.map(({ part }) => part)]),
       summary: t`${live.length} Flink applications on YARN`,

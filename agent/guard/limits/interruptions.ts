@@ -45,9 +45,11 @@ function checkPaused(targets: readonly Instance[], { policy }: Judged): Check[] 
   return [refused('limits.restartPaused', effect, 'GUARD_INSTANCE_PAUSED', why)];
 }
 
-function checkRisks(targets: readonly Instance[], { facts }: Judged): Check[] {
+function checkRisks(targets: readonly Instance[], { facts, actions }: Judged): Check[] {
   const risk = facts.inventory.restartRisks?.find(({ entity, kind }) =>
-    targets.some(({ id, state }) => id === entity.id && !(kind === 'job-is-lost' && state === 'stopped')),
+    entity.kind === 'job'
+      ? actions.some(({ name, target }) => name === 'job.restart' && target.id === entity.id)
+      : targets.some(({ id, state }) => id === entity.id && !(kind === 'job-is-lost' && state === 'stopped')),
   );
   return risk === undefined
     ? []

@@ -7,7 +7,14 @@ import type { ClusterJobs } from '../cluster-jobs.ts';
 import { refuse, restoreFacts } from '../refusals.ts';
 import { idOf } from '../rest-actions.ts';
 import { whyNotRedeployed, whyNotResized, whyNotRestarted, whyNotUpgraded } from './refusals.ts';
-import { type FlinkResource, flinkResource, isSuspended, resourceIdOf, resourceTypes, savepointOf } from './resources.ts';
+import {
+  type FlinkResource,
+  flinkResource,
+  isSuspended,
+  resourceIdOf,
+  resourceTypes,
+  savepointOf,
+} from './resources.ts';
 
 /** Written together with each change, so that a read-back can tell whether it arrived. */
 const changedBy = 'homeostat.dev/changed-by';
@@ -23,7 +30,8 @@ export interface ManagedTarget {
 /** New values by their path below `spec`. */
 type SpecChange = Readonly<Record<string, string | number>>;
 
-const next = (nonce: number | null | undefined): number => (Number.isSafeInteger((nonce ?? 0) + 1) ? (nonce ?? 0) + 1 : 1);
+const next = (nonce: number | null | undefined): number =>
+  Number.isSafeInteger((nonce ?? 0) + 1) ? (nonce ?? 0) + 1 : 1;
 
 /** The actions on a job of the operator: each changes the spec of its resource, and the operator does the rest. */
 export const specActions = (target: ManagedTarget): Polled['hands'] => ({

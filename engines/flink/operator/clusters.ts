@@ -132,7 +132,9 @@ export class OperatorClusters implements Source {
     const history = this.#histories.of(deployment);
     const isResting = isSuspended(deployment) || history.change === 'under-way';
     cluster.jobs.managed = managed.map(managedJobOf);
-    const version = JSON.stringify(resources.map(({ metadata, status }) => [metadata.generation, status.jobStatus?.state]));
+    const version = JSON.stringify(
+      resources.map(({ metadata, status }) => [metadata.generation, status.jobStatus?.state]),
+    );
     if (!isSuspended(deployment)) await cluster.poll(version, pace, signal);
     const ids = new Set(managed.map(resourceIdOf));
     const seen = [
@@ -193,7 +195,9 @@ function limitsOf(resource: FlinkResource): Finding[] {
   const [owner] = resource.metadata.ownerReferences;
   const what = objectName(objectOf(resource));
   if (owner !== undefined)
-    return [{ result: 'WARN', what, says: t`only monitored: ${t`${owner.kind} ${owner.name} owns its spec`}`, fix: null }];
+    return [
+      { result: 'WARN', what, says: t`only monitored: ${t`${owner.kind} ${owner.name} owns its spec`}`, fix: null },
+    ];
   const says = t`\`upgradeMode\` is stateless: a restart needs an approval, and the job is not rescaled or stopped`;
   const fix = t`set \`spec.job.upgradeMode\` to savepoint or last-state if the job has state`;
   return isStatelessMode(resource) ? [{ result: 'WARN', what, says, fix }] : [];

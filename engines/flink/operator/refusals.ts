@@ -26,11 +26,14 @@ function whyNotEdited(resource: FlinkResource): Statement | null {
   const isSynced =
     Object.keys({ ...labels, ...annotations }).some((key) => gitOpsMark.test(key)) ||
     managedFields.some(({ manager }) => manager?.startsWith('argocd-'));
-  return isSynced ? templated(phrase('Argo CD or Flux would revert the change; make it in Git')) : whyNotChanged(resource);
+  return isSynced
+    ? templated(phrase('Argo CD or Flux would revert the change; make it in Git'))
+    : whyNotChanged(resource);
 }
 
 export function whyNotUpgraded(resource: FlinkResource): Statement | null {
-  if (isStatelessMode(resource)) return templated(phrase('with `upgradeMode: stateless` the change would drop its state'));
+  if (isStatelessMode(resource))
+    return templated(phrase('with `upgradeMode: stateless` the change would drop its state'));
   return isSuspended(resource) || resource.status.jobStatus?.state !== 'RUNNING'
     ? templated(phrase('it is not running'))
     : whyNotEdited(resource);
@@ -39,14 +42,17 @@ export function whyNotUpgraded(resource: FlinkResource): Statement | null {
 /** With `upgradeMode: stateless` the guard asks for an approval instead. */
 export function whyNotRestarted(resource: FlinkResource): Statement | null {
   if (isSuspended(resource)) return whyNotEdited(resource);
-  if (resource.status.jobStatus?.state !== 'FAILED') return templated(phrase('the operator does not report it as failed'));
+  if (resource.status.jobStatus?.state !== 'FAILED')
+    return templated(phrase('the operator does not report it as failed'));
   return resource.spec.flinkConfiguration.get('kubernetes.operator.job.restart.failed') === 'true'
     ? templated(phrase('the operator restarts it by itself'))
     : whyNotChanged(resource);
 }
 
 export function whyNotRedeployed(resource: FlinkResource, facts: ReturnType<typeof restoreFacts>): Statement | null {
-  return isSuspended(resource) ? templated(phrase('it is not running')) : (whyNotRestored(facts) ?? whyNotEdited(resource));
+  return isSuspended(resource)
+    ? templated(phrase('it is not running'))
+    : (whyNotRestored(facts) ?? whyNotEdited(resource));
 }
 
 /** @param inherited the configuration of its cluster, which a session job's own overrides */
@@ -66,6 +72,8 @@ export function whyNotResized(
     (job?.parallelism || 1) !== run.parallelism;
   return (
     whyNotRescaled(run, { config }, { autoscaled }) ??
-    (isOverridden ? templated(phrase('`spec.job.parallelism` does not decide its parallelism')) : whyNotUpgraded(resource))
+    (isOverridden
+      ? templated(phrase('`spec.job.parallelism` does not decide its parallelism'))
+      : whyNotUpgraded(resource))
   );
 }

@@ -22,7 +22,10 @@ function flatten(value: unknown, key = ''): [string, string][] {
 const spec = z.object({
   deploymentName: text,
   restartNonce: number,
-  flinkConfiguration: z.unknown().optional().transform((written) => new Map(flatten(written))),
+  flinkConfiguration: z
+    .unknown()
+    .optional()
+    .transform((written) => new Map(flatten(written))),
   taskManager: z.object({ replicas: number }).nullish(),
   job: z.object({ state: text, parallelism: number, upgradeMode: text, savepointRedeployNonce: number }).nullish(),
 });
@@ -100,12 +103,19 @@ export const isStatelessMode = ({ spec }: FlinkResource): boolean =>
 export function restUrlOf({ metadata, spec }: FlinkResource, template = 'http://{name}-rest.{namespace}.svc:{port}') {
   const written = spec.flinkConfiguration.get('rest.port') ?? '';
   // The resource's author chooses the port, and must not choose the host through it.
-  const values = { name: metadata.name, namespace: metadata.namespace, port: /^\d{1,5}$/.test(written) ? written : '8081' };
+  const values = {
+    name: metadata.name,
+    namespace: metadata.namespace,
+    port: /^\d{1,5}$/.test(written) ? written : '8081',
+  };
   return template.replace(/\{(name|namespace|port)\}/g, (_, key: keyof typeof values) => values[key]);
 }
 
 /** The newest savepoint whose age is known: one that this run took, or that the operator recorded. */
-export function savepointOf({ status }: FlinkResource, run: Run | undefined): Pick<Saved, 'savepoint' | 'savepointAtMs'> {
+export function savepointOf(
+  { status }: FlinkResource,
+  run: Run | undefined,
+): Pick<Saved, 'savepoint' | 'savepointAtMs'> {
   const recorded = status.jobStatus?.savepointInfo?.lastSavepoint;
   const taken = run?.latest.savepoint;
   const all = [

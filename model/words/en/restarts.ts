@@ -19,6 +19,8 @@ function riskInWords(risk: RestartRisk): string {
       return t`${id} exited by itself with code ${risk.exitCode} after ${durationInWords(risk.ranMs)} and may be a one-shot task; approve to run it again, or label it homeostat.lifecycle=service or one-shot`;
     case 'job-starts-empty':
       return t`${id} has no high availability, so starting it runs job ${risk.job} without its latest state; start it from the last checkpoint yourself, or approve the loss`;
+    case 'restart-drops-state':
+      return t`job ${id} has ${risk.setting}, so a restart runs it without its state; approve only if its state may be lost`;
     case 'job-is-lost':
       return t`${id} has no high availability, and job ${risk.job} cannot be resumed after a restart (no retained checkpoint or no \`jar\`); approve only if its state may be lost`;
   }
