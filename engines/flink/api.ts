@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { activeOf, callBudgetUsedUp, type Rest } from '../rest.ts';
+import { activeOf, type Rest } from '../rest.ts';
 import { classifyFailure, safeLine } from './exception.ts';
 import { type Listed, listedRun } from './runs.ts';
 
@@ -43,24 +43,11 @@ const exceptions = z.object({
   exceptionHistory: z.object({ entries: z.array(z.object({ stacktrace: text, timestamp: number })) }),
 });
 
-/**
- * A standby answers for the leader, or with an error.
- * @param onAnswer learns of each server whether it answered at all, perhaps after this has returned
- */
-export async function readCluster(
-  servers: readonly Rest[],
-  signal: AbortSignal,
-  onAnswer: (server: Rest, hasAnswered: boolean) => void = () => {},
-) {
-  const [rest, { jobs }] = await activeOf(servers, (one) => {
-    const asked = one.get('/jobs/overview', z.object({ jobs: z.array(listedRun) }), signal);
-    asked.then(
-      () => onAnswer(one, true),
-      // 502 and 504 come from a proxy whose JobManager is gone.
-      ({ message }) => onAnswer(one, message === callBudgetUsedUp() || /answers (?!50[24])\d{3}/.test(message)),
-    );
-    return asked;
-  });
+/** A standby answers for the leader, or not at all. */
+export async function readCluster(servers: readonly Rest[], signal: AbortSignal) {
+  const [rest, { jobs }] = await activeOf(servers, (one) =>
+    one.get('/jobs/overview', z.object({ jobs: z.array(listedRun) }), signal),
+  );
   const [{ taskmanagers }, config] = await Promise.all([
     rest.get('/taskmanagers', z.object({ taskmanagers: z.array(worker) }), signal),
     rest.get('/jobmanager/config', z.array(z.object({ key: text, value: text })), signal),

@@ -81,9 +81,9 @@ export class ClusterJobs {
     return jobSettingsOf(this.options.jobs, id, name);
   }
 
-  async read(signal: AbortSignal, onAnswer?: Parameters<typeof readCluster>[2]): Promise<Cluster> {
+  async read(signal: AbortSignal): Promise<Cluster> {
     const { servers, prefix = '', isBehindYarnProxy = false } = this.options;
-    const cluster = await readCluster(servers, signal, onAnswer);
+    const cluster = await readCluster(servers, signal);
     const owned = Map.groupBy(cluster.listed, (run) => this.managed.find(({ owns }) => owns(run))?.id);
     const runs = new Map<string, Listed[]>();
     for (const [id, all] of owned)
@@ -113,6 +113,7 @@ export class ClusterJobs {
       }),
     );
     this.#stateLoss.keep(pace.nowMs);
+    this.saved.noteUnreported(cluster);
     return [...seen, ...this.#forgotten(cluster, pace.nowMs)];
   }
 

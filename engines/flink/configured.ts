@@ -8,7 +8,7 @@ import type { Layout } from '../../model/layout.ts';
 import { type Say, t } from '../../model/words/language.ts';
 import { sentence } from '../../model/words/sentence.ts';
 import { keptSection } from '../kept-section.ts';
-import { Members, speakerAt } from '../members.ts';
+import { Members, probed, speakerAt } from '../members.ts';
 import type { Look } from '../polled.ts';
 import { Rest } from '../rest.ts';
 import type { Cluster } from './api.ts';
@@ -27,11 +27,9 @@ export class ConfiguredCluster implements Source {
   remembered: InventoryPart | null;
   readonly #jobs: ClusterJobs;
   readonly #keptRisks: Kept;
-  readonly #members = new Members();
+  readonly #members: Members;
   /** The last of each TaskManager, by host. */
   #heartbeats = new Map<string, number>();
-  /** By JobManager, of the newest request that has ended. */
-  readonly #answers = new Map<Rest, { readonly askedAtMs: number; readonly hasAnswered: boolean }>();
   /** By job, as each was last seen alive: Flink tells no checkpoint of one that has failed. */
   readonly #progress = new Map<string, NonNullable<SeenJob['progress']>>();
 
@@ -40,6 +38,7 @@ export class ConfiguredCluster implements Source {
       (url) => new Rest(url, { what: 'a JobManager', access: accessOf(settings, pathOf), calls }),
     );
     this.#jobs = new ClusterJobs({ servers, jobs: settings.jobs, kept, pathOf });
+    this.#members = new Members(keptSection(kept, 'members'));
     this.#keptRisks = keptSection(kept, 'risks');
     this.remembered = this.#keptRisks.read() as InventoryPart | null;
   }
@@ -49,10 +48,7 @@ export class ConfiguredCluster implements Source {
   }
 
   async poll(pace: Pace, signal: AbortSignal): Promise<Look> {
-    const cluster = await this.#jobs.read(signal, (server, hasAnswered) => {
-      if (pace.nowMs >= (this.#answers.get(server)?.askedAtMs ?? 0))
-        this.#answers.set(server, { askedAtMs: pace.nowMs, hasAnswered });
-    });
+    const cluster = await this.#jobs.read(signal);
     const seen = await this.#jobs.see(cluster, pace, signal);
     const { identities, complaints } = await this.#seeMembers(cluster, pace.nowMs);
     const leader = speakerAt(cluster.rest.url).id;
@@ -79,15 +75,10 @@ export class ConfiguredCluster implements Source {
   }
 
   async #seeMembers(cluster: Cluster, nowMs: number) {
-    const managers = this.#jobs.options.servers.map((server) => ({
-      ...speakerAt(server.url),
-      isHeard: this.#answers.get(server)?.hasAnswered ?? true,
-    }));
-    const listed = [...managers, ...cluster.taskManagers.map(({ host }) => ({ id: host, host, isHeard: true }))];
-    const { identities, complaints } = await this.#members.see(listed, nowMs);
-    const counts = ({ entity }: Identity | Complaint) =>
-      !ownsTaskManagers(cluster) || listed.some(({ id }) => id === entity.id);
-    return { identities: identities.filter(counts), complaints: complaints.filter(counts) };
+    const managers = await probed(this.#jobs.options.servers, 'JobManager', '/overview', cluster.rest);
+    const about = { kind: 'TaskManager', role: 'worker', isHeard: true, isElastic: ownsTaskManagers(cluster) } as const;
+    const workers = cluster.taskManagers.map(({ host }) => ({ id: host, host, ...about }));
+    return this.#members.see([...managers, ...workers], nowMs);
   }
 
   /** Flink lists a dead TaskManager until its heartbeat times out, by when its successor may have started: that is not hung. */

@@ -7,8 +7,8 @@ import { ClusterJobs, type ClusterOptions, type SeenJob } from './cluster-jobs.t
 import { safeLine } from './exception.ts';
 import { isDue, type Pace, unobserved } from './source.ts';
 
-/** Facts before an action are due within 5 s, also where one of the clusters hangs. */
-const answerWithinMs = 3_000;
+/** A poll is due within 10 s and the facts before an action within 5 s, also where one of the clusters hangs. */
+const answerWithinMs = ({ isForEffect }: Pace): number => (isForEffect ? 3_000 : 6_000);
 const retryEveryMs = 15_000;
 /** Jobs, TaskManagers and configuration. */
 const clusterCost = 3;
@@ -45,7 +45,7 @@ export class DiscoveredCluster {
     if (!isChanged && !isDue(this.#read.atMs, { ...pace, everyMs })) return;
     this.#read = { atMs: pace.nowMs, version };
     try {
-      const cluster = await this.jobs.read(AbortSignal.any([signal, AbortSignal.timeout(answerWithinMs)]));
+      const cluster = await this.jobs.read(AbortSignal.any([signal, AbortSignal.timeout(answerWithinMs(pace))]));
       this.seen = await this.jobs.see(cluster, isChanged ? { ...pace, everyMs: 0 } : pace, signal);
       [this.cluster, this.problem] = [cluster, null];
       if (!this.#hasAnswered) this.#kept.write({ ...(this.#kept.read() as object), hasAnswered: true });

@@ -1,5 +1,5 @@
 import type { Kept } from '../../agent/ports.ts';
-import type { Run } from './api.ts';
+import type { Cluster, Run } from './api.ts';
 import { hasEnded, type Listed } from './runs.ts';
 
 export interface Saved {
@@ -30,6 +30,13 @@ export class SavedStates {
   get all(): ReadonlyMap<string, Saved> {
     this.#all ??= new Map(this.#kept.read() as [string, Saved][] | null);
     return this.#all;
+  }
+
+  /** A job that was cancelled beside a namesake is no longer reported, and must not be taken for one that Flink has lost. */
+  noteUnreported({ runs, listed }: Pick<Cluster, 'runs' | 'listed'>): void {
+    for (const [id, saved] of this.all)
+      if (saved.ranAtMs !== null && !runs.has(id) && listed.some(({ jid }) => jid === saved.jid))
+        this.#kept.write([...this.#all!.set(id, { ...saved, ranAtMs: null })]);
   }
 
   note(id: string, listed: Listed, { latest, parallelism }: Run, nowMs: number, isShared: boolean): void {

@@ -48,6 +48,6 @@ function identityOf(pod: FlinkPod): Identity {
   return {
     entity: member(idOf(pod)),
     attributes: { 'k8s.pod.uid': pod.metadata.uid, 'server.address': host },
-    endpoint: { host, addresses: [host], port: null, isUp: true },
+    endpoint: { host, addresses: [host], port: null, isUp: true, isElastic: true },
   };
 }

@@ -1,111 +1,30 @@
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { json } from 'node:stream/consumers';
-import { expect, onTestFinished, test } from 'vitest';
-import type { IntegrationContext } from '../../../agent/integration.ts';
-import { openFlink } from '../../../engines/flink/flink.ts';
+import { expect, test } from 'vitest';
 import { settings } from '../../../engines/flink/settings.ts';
-import { keptInMemory } from '../kept.ts';
+import {
+  checkpoint,
+  type FlinkState,
+  hourMs,
+  runOf,
+  savepoint,
+  startFlinkStandIn,
+} from '../../servers/flink-stand-in.ts';
+import { shown, watchFlink } from './watch.ts';
 
-/* A stand-in with the answers of Flink 2.3, for what takes hours or an operator. test/e2e/data-engines/flink-state.ts uses a real one. */
-
-const hourMs = 3_600_000;
-const runOf = (jid: string, state: string, start: number, end = -1) => ({
-  jid,
-  name: 'counts',
-  state,
-  'start-time': start,
-  'end-time': end,
-});
-const checkpoint = (id: number) => ({ id, is_savepoint: false, external_path: `file:/a/chk-${id}`, state_size: 9 });
-const savepoint = (atMs: number) => ({
-  id: 2,
-  is_savepoint: true,
-  external_path: 'file:/sp-1',
-  trigger_timestamp: atMs,
-});
-
-const calmCluster = () => ({
-  now: 100 * hourMs,
-  runs: [runOf('a', 'RUNNING', 1)],
-  latest: { completed: checkpoint(40) } as object,
-  type: 'STREAMING',
-  busyRatios: [0.1, 0.1],
-  exception: null as string | null,
-  heartbeatAtMs: null as number | null,
-  hasTaskManager: true,
-  sent: null as unknown,
-});
-
-function answersOf(is: ReturnType<typeof calmCluster>, config: Record<string, string>): Record<string, object> {
-  const busy = (ratio: number) => ({ metrics: { 'accumulated-busy-time': ratio * is.now } });
-  return {
-    '/jobs/overview': { jobs: is.runs },
-    '/jobmanager/config': Object.entries(config).map(([key, value]) => ({ key, value })),
-    '/taskmanagers': {
-      taskmanagers: is.hasTaskManager
-        ? [
-            {
-              path: 'pekko://flink@127.0.0.2:1/',
-              freeSlots: 2,
-              slotsNumber: 4,
-              timeSinceLastHeartbeat: is.heartbeatAtMs ?? is.now,
-            },
-          ]
-        : [],
-    },
-    '/jobs/J': {
-      now: is.now,
-      'job-type': is.type,
-      schedulerType: 'Adaptive',
-      vertices: [
-        { id: 'v', name: 'count', parallelism: 2, maxParallelism: 8, ...busy(is.busyRatios[0]! + is.busyRatios[1]!) },
-      ],
-    },
-    '/jobs/J/vertices/v': { subtasks: is.busyRatios.map(busy) },
-    '/jobs/J/checkpoints': { latest: is.latest },
-    '/jobs/J/resource-requirements': { v: { parallelism: { lowerBound: 2, upperBound: 2 } } },
-    '/jobs/J/exceptions': {
-      exceptionHistory: { entries: Array(is.exception ? 6 : 0).fill({ stacktrace: is.exception, timestamp: is.now }) },
-    },
-  };
-}
+/* For what takes hours or many jobs. test/e2e/data-engines/flink-state.ts and flink-forms.nightly.test.ts use a real Flink. */
 
 async function startFlink(config: Record<string, string> = {}, job: object = { jar: import.meta.filename }) {
-  const is = calmCluster();
-  const server = createServer(async (request, response) => {
-    if (request.method === 'PUT') is.sent = await json(request);
-    response.end(
-      JSON.stringify(answersOf(is, config)[request.url!.replace(/^\/jobs\/\w\b/, '/jobs/J').split('?')[0]!]),
-    );
-  }).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  onTestFinished(() => void server.close().closeAllConnections());
-  const context = {
-    clock: { nowMs: () => is.now },
-    calls: { take: () => true },
-    kept: keptInMemory(),
-    pathOf: (path: string) => path,
-  } as unknown as IntegrationContext;
-  const urls = [`http://127.0.0.1:${(server.address() as AddressInfo).port}`];
-  const open = () => openFlink(settings.parse({ urls, jobs: { counts: job } }), context);
-  let flink = open();
-  const signal = AbortSignal.timeout(50_000);
+  const server = await startFlinkStandIn();
+  const is = server.add('session', { config });
+  const flink = watchFlink({ urls: [`${server.url}/session`], jobs: { counts: job } }, server.clock);
   return {
+    ...flink,
     is,
-    context,
-    restartAgent: () => (flink = open()),
-    async poll(change: Partial<typeof is> = {}) {
-      Object.assign(is, { now: is.now + 30_000 }, change);
-      const { part } = await flink.look(signal);
-      return { ...part, kinds: part.complaints?.map(({ kind }) => kind) };
+    clock: server.clock,
+    poll(change: Partial<FlinkState> = {}) {
+      Object.assign(is, change);
+      return flink.poll();
     },
-    prepare: (name: 'job.rescale' | 'job.restore' | 'job.restart', params = {}) =>
-      flink.hands[name]!.prepare({
-        spec: { name, target: { kind: 'job', id: 'counts' }, params },
-        signal,
-      } as never),
+    prepare: (name: Parameters<typeof flink.prepare>[0], params = {}) => flink.prepare(name, 'counts', params),
   };
 }
 
@@ -122,10 +41,15 @@ test.each([
   expect(flink.restartAgent().remembered?.restartRisks?.map(({ kind }) => kind) ?? []).toEqual(kinds);
 });
 
-test('a job in application mode is never submitted again', async () => {
+test('a job in application mode is rescaled, and never stopped or submitted again', async () => {
   const flink = await startFlink(application);
   expect((await flink.poll()).jobs).toMatchObject([{ repeatable: false, restorable: false }]);
-  await expect(flink.prepare('job.restart')).rejects.toThrow('application mode');
+  for (const action of ['job.restart', 'job.restore', 'job.stop'] as const)
+    await expect(flink.prepare(action)).rejects.toThrow('application mode');
+  expect((await flink.poll()).doctor).toMatch(
+    /job.restore: not offered: .*takes no jar.*\n.*WARN .*without high availability/,
+  );
+  await flink.prepare('job.rescale', { parallelism: 4 });
 });
 
 test('a job that began without its state is reported until a savepoint accepts that', async () => {
@@ -133,25 +57,28 @@ test('a job that began without its state is reported until a savepoint accepts t
   await flink.poll();
   flink.restartAgent();
   const lost = [{ kind: 'job-state-lost', detail: 'file:/a/chk-40' }];
-  const runs = [runOf('b', 'RUNNING', flink.is.now + 1)];
+  const runs = [runOf('b', 'RUNNING', flink.clock.now + 1)];
   expect((await flink.poll({ runs, latest: {} })).complaints).toMatchObject(lost);
   flink.restartAgent();
   expect((await flink.poll({ latest: { restored: checkpoint(1) } })).complaints).toMatchObject(lost);
-  expect((await flink.poll({ latest: { savepoint: savepoint(flink.is.now) } })).complaints).toEqual([]);
+  expect((await flink.poll({ latest: { savepoint: savepoint(flink.clock.now) } })).complaints).toEqual([]);
 });
 
 test('no state is lost by a job that resumes, or that was cancelled and submitted again', async () => {
   const flink = await startFlink();
   await flink.poll();
-  const resumed = runOf('b', 'RUNNING', flink.is.now + 1);
+  const resumed = runOf('b', 'RUNNING', flink.clock.now + 1);
   expect((await flink.poll({ runs: [resumed], latest: { restored: checkpoint(40) } })).kinds).toEqual([]);
-  const runs = [{ ...resumed, state: 'CANCELED', 'end-time': flink.is.now }, runOf('c', 'RUNNING', flink.is.now + 1)];
+  const runs = [
+    { ...resumed, state: 'CANCELED', 'end-time': flink.clock.now },
+    runOf('c', 'RUNNING', flink.clock.now + 1),
+  ];
   expect((await flink.poll({ runs, latest: {} })).kinds).toEqual([]);
 });
 
 test('reads the saved states that an earlier release kept', async () => {
   const flink = await startFlink();
-  const saved = { jid: 'a', checkpoint: 'file:/a/chk-1', savepoint: null, parallelism: 2, ranAtMs: flink.is.now };
+  const saved = { jid: 'a', checkpoint: 'file:/a/chk-1', savepoint: null, parallelism: 2, ranAtMs: flink.clock.now };
   flink.context.kept.write([['counts', saved]]);
   flink.restartAgent();
   expect((await flink.poll({ runs: [] })).jobs).toMatchObject([{ state: 'failed', repeatable: true }]);
@@ -161,11 +88,13 @@ test.each([
   ['java.lang.IllegalStateException: spoiled\n\tat java.io.Reader.read', 23, null],
   ['java.lang.IllegalStateException: spoiled', 25, 'savepointMaxAge'],
   ['java.lang.Exception: a\nCaused by: java.nio.file.FileAlreadyExistsException: /data/counts', 1, 'I/O'],
+  ['redis.clients.jedis.exceptions.JedisException: Could not get a resource', 1, 'I/O'],
   ['org.apache.kafka.common.errors.TimeoutException: Expiring 1 record(s)', 1, 'I/O'],
 ])('whether a job that loops on %j goes back %d h', async (exception, hours, refusal) => {
   const flink = await startFlink();
-  await flink.poll({ latest: { savepoint: savepoint(flink.is.now + 60_000 - hours * hourMs) } });
-  const { jobs, complaints } = await flink.poll({ exception });
+  await flink.poll({ latest: { savepoint: savepoint(flink.clock.now + 60_000 - hours * hourMs) } });
+  const { jobs, complaints, types } = await flink.poll({ exception });
+  expect(types).toEqual(refusal === 'I/O' ? ['flink-io-failure'] : []);
   expect(complaints).toMatchObject([{ kind: 'job-looping', savepoint: { ageMs: hours * hourMs } }]);
   expect(jobs).toMatchObject([{ restorable: refusal === null }]);
   if (refusal === null) await flink.prepare('job.restore');
@@ -188,13 +117,17 @@ test.each([
 });
 
 test.each([
-  ['STREAMING', [0.99, 0.1], ['job-saturated']],
+  ['STREAMING', [0.99, 0.8], ['job-saturated']],
+  ['STREAMING', [0.99, 0.1], ['flink-data-skew']],
+  ['STREAMING', [0, 0.99], ['flink-data-skew']],
+  ['BATCH', [0.99, 0.1], []],
   ['STREAMING', [0.6, 0.6], []],
   ['BATCH', [0.99, 0.99], []],
 ])('a %s job whose subtasks are busy for %j', async (type, busyRatios, kinds) => {
   const flink = await startFlink();
   await flink.poll({ type, busyRatios });
-  expect((await flink.poll()).kinds).toEqual(kinds);
+  const found = await flink.poll();
+  expect([...found.kinds, ...found.types]).toEqual(kinds);
 });
 
 const operator = { 'kubernetes.jobmanager.annotations': 'flinkdeployment.flink.apache.org/generation:2' };
@@ -218,7 +151,82 @@ test('a rescale keeps the lower bound', async () => {
 
 test('a TaskManager was last heard at its last heartbeat, however long Flink lists it', async () => {
   const flink = await startFlink();
-  const heardAtMs = flink.is.now;
+  const heardAtMs = flink.clock.now;
   await flink.poll({ heartbeatAtMs: heardAtMs });
   expect((await flink.poll({ hasTaskManager: false })).complaints).toMatchObject([{ kind: 'unheard', heardAtMs }]);
+});
+
+test('a TaskManager that Flink itself has released is not missed', async () => {
+  const flink = await startFlink({ 'high-availability.cluster-id': 'application_1700000000000_0001' });
+  await flink.poll();
+  expect((await flink.poll({ hasTaskManager: false })).kinds).toEqual([]);
+});
+
+test('a dead standby JobManager is down', async () => {
+  const server = await startFlinkStandIn();
+  const standby = await startFlinkStandIn();
+  server.add('a');
+  standby.add('a');
+  const flink = watchFlink({ urls: [`${server.url}/a`, `${standby.url}/a`] }, server.clock);
+  expect((await flink.poll()).kinds).toEqual([]);
+  standby.clusters.clear();
+  expect((await flink.poll()).identities?.filter(({ endpoint }) => !endpoint?.isUp)).toMatchObject([
+    { entity: { id: new URL(standby.url).host }, endpoint: { kind: 'JobManager' } },
+  ]);
+});
+
+test('a failed job shows its deepest cause, without secrets or control characters, and why it stays down', async () => {
+  const exception = [
+    'org.apache.flink.runtime.JobException: Recovery is suppressed',
+    `Caused by: java.sql.SQLException: \u001b[2J${'x '.repeat(120)}postgres://app:hunter2hunter2hunter2@db/a`,
+    '\tSuppressed: java.lang.Exception: on close',
+    '\tCaused by: java.lang.Exception: not this',
+  ].join('\n');
+  const flink = await startFlink({}, {});
+  const text = shown(await flink.poll({ runs: [runOf('a', 'FAILED', 1, 2)], exception }));
+  expect(text).toMatch(/root exception is java.sql.SQLException.*\n.*not restarted: no `jar`/);
+  for (const hidden of ['hunter', '\u001b', 'not this']) expect(text).not.toContain(hidden);
+});
+
+test('jobs of one name keep their ids when the other ends, when they are resubmitted, and for the next agent', async () => {
+  const flink = await startFlink();
+  const idsOf = async (...runs: FlinkState['runs']) =>
+    (await flink.poll({ runs })).jobs?.map(({ id, state }) => `${id} ${state}`);
+  expect(await idsOf(runOf('a', 'RUNNING', 1), runOf('b', 'RUNNING', 2))).toEqual([
+    'counts running',
+    'counts#b running',
+  ]);
+  expect(await idsOf(runOf('a', 'CANCELED', 1, 9), runOf('b', 'RUNNING', 2))).toEqual(['counts#b running']);
+  flink.restartAgent();
+  expect(await idsOf(runOf('b', 'FAILED', 2, 20))).toEqual(['counts#b failed']);
+  expect(await idsOf(runOf('b', 'FAILED', 2, 20), runOf('c', 'RUNNING', 21))).toEqual(['counts#b running']);
+  expect(await idsOf(runOf('c', 'RUNNING', 21))).toEqual(['counts#b running']);
+});
+
+test('the new version of a blue-green deployment takes over the id', async () => {
+  const flink = await startFlink();
+  await flink.poll({ runs: [runOf('a', 'RUNNING', 1), runOf('b', 'RUNNING', 100)] });
+  const { jobs } = await flink.poll({ runs: [runOf('a', 'FINISHED', 1, 110), runOf('b', 'RUNNING', 100)] });
+  expect(jobs).toMatchObject([{ id: 'counts', state: 'running', repeatable: true }]);
+});
+
+test('120 jobs take less than half of the call budget, and a failure still shows at the next poll', async () => {
+  const server = await startFlinkStandIn();
+  const runs = Array.from({ length: 120 }, (_, i) => ({ ...runOf(`j${i}`, 'RUNNING', 1), name: `job-${i}` }));
+  server.add('a', { runs });
+  const flink = watchFlink({ urls: [`${server.url}/a`] }, server.clock);
+  for (let i = 0; i < 20; i += 1) await flink.poll(3_000);
+  console.log('CALLS',flink.calls());
+  expect(flink.calls()).toBeLessThan(3_000);
+  await flink.poll(3_000);
+  runs[7]!.state = 'FAILED';
+  expect((await flink.poll(3_000)).jobs?.filter(({ state }) => state === 'failed')).toMatchObject([{ id: 'job-7' }]);
+}, 60_000);
+
+test.each([
+  [{}, 'urls'],
+  [{ kubernetes: { restUrl: '{name}:8081' } }, 'kubernetes.restUrl'],
+  [{ yarn: {} }, 'yarn.resourceManagers'],
+])('the settings %j are refused at %s', (given, path) => {
+  expect(settings.safeParse(given).error?.issues.map((one) => one.path.join('.'))).toEqual([path]);
 });

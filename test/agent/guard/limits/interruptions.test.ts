@@ -52,3 +52,15 @@ test.each([
   expect(answer({ actions: [restart], facts, approval: approval() })).toBe('auto any');
   expect(answer({ actions: [act('instance.restart', 'worker-2')], facts })).toBe('auto any');
 });
+
+test('a restart of a job that drops its state needs an approval', () => {
+  const again = act('job.restart', 'job-1');
+  const riskOf = (id: string) =>
+    factsWith(
+      {},
+      { restartRisks: [{ kind: 'restart-drops-state', entity: { kind: 'job', id }, setting: 'stateless' }] },
+    );
+  expect(answer({ actions: [again], facts: riskOf('job-1') })).toBe('ask restartRisk');
+  expect(answer({ actions: [again], facts: riskOf('job-1'), approval: approval() })).toBe('auto any');
+  expect(answer({ actions: [again], facts: riskOf('job-2') })).toBe('auto any');
+});

@@ -1,0 +1,283 @@
+import { randomUUID } from 'node:crypto';
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { connect } from '../../engines/kube-connect.ts';
+import { KubeResources, resourcePath } from '../../engines/kube-resources.ts';
+import { shown, watchFlink } from '../engines/flink/watch.ts';
+import { examined } from '../servers/examined.ts';
+import { hourMs, runOf, startFlinkStandIn } from '../servers/flink-stand-in.ts';
+import { startKubeApiServer } from '../servers/kube-apiserver.ts';
+import { freePort, siteOf, startAgent } from './fixture/agent.ts';
+import { deployedStatus, installCrds } from './fixture/flink-operator.ts';
+
+/* A real API server. The operator is an imitation, and Flink's REST API a stand-in. */
+
+let kube: Awaited<ReturnType<typeof startKubeApiServer>>;
+let withoutCrds = '';
+const deployments = { apiVersion: 'flink.apache.org/v1beta1', plural: 'flinkdeployments' };
+
+beforeAll(async () => {
+  kube = await startKubeApiServer();
+  withoutCrds = await examined('flink', { kubernetes: { kubeconfig: kube.kubeconfig } });
+  installCrds(kube);
+}, 900_000);
+afterAll(() => kube?.stop());
+
+const stateful = { parallelism: 2, upgradeMode: 'savepoint' };
+const noAutoscaler = { job: { autoscaler: { enabled: false } } };
+const error = JSON.stringify({
+  type: 'org.apache.flink.kubernetes.operator.exception.ReconciliationException',
+  message: 'Could not deploy',
+  throwableList: [{ type: 'java.io.FileNotFoundException', message: 'job.jar' }],
+});
+const failed = { lifecycleState: 'FAILED', jobStatus: { jobId: 'a', state: 'FAILED' }, error };
+
+/** A namespace of its own. Jobs are named without it in what is returned. */
+async function startOperator() {
+  const namespace = `n${randomUUID().slice(0, 8)}`;
+  const api = await connect({ kubeconfig: kube.kubeconfig });
+  await api.ask({ method: 'POST', path: '/api/v1/namespaces', body: { metadata: { name: namespace } } });
+  const server = await startFlinkStandIn();
+  const kubernetes = { kubeconfig: kube.kubeconfig, namespaces: [namespace], restUrl: `${server.url}/{name}` };
+  const paths = new Map<string, string>();
+  const read = async (name: string) =>
+    (await api.ask({ path: paths.get(name)! })) as Parameters<typeof deployedStatus>[0];
+  const writeStatus = (path: string, value: object) =>
+    api.ask({ method: 'PATCH', path: `${path}/status`, body: [{ op: 'add', path: '/status', value }] });
+  /** What the operator does with a spec, and then what has become of it. */
+  const reconcile = async (name: string, status: object = {}, jobId = 'a') =>
+    writeStatus(paths.get(name)!, { ...deployedStatus(await read(name), jobId), ...status });
+  return {
+    namespace,
+    server,
+    kubernetes,
+    read,
+    reconcile,
+    flink: watchFlink({ kubernetes }, server.clock),
+    id: (name: string) => `${namespace}/${name}`,
+    async create(name: string, spec: object, status: object = {}, metadata: object = {}) {
+      const kind = 'deploymentName' in spec ? 'FlinkSessionJob' : 'FlinkDeployment';
+      const type = { ...deployments, plural: `${kind.toLowerCase()}s` };
+      const body = { apiVersion: type.apiVersion, kind, metadata: { name, ...metadata }, spec };
+      await api.ask({ method: 'POST', path: resourcePath(type, namespace), body });
+      paths.set(name, resourcePath(type, namespace, name));
+      await reconcile(name, status);
+    },
+    async startPod(app: string, component: string, podIP: string) {
+      const [name, path] = [`${app}-${component}`, `/api/v1/namespaces/${namespace}/pods`];
+      const metadata = { name, labels: { app, component, type: 'flink-native-kubernetes' } };
+      await api.ask({
+        method: 'POST',
+        path,
+        body: { metadata, spec: { containers: [{ name: 'a', image: 'flink' }] } },
+      });
+      await writeStatus(`${path}/${name}`, { phase: 'Running', podIP, podIPs: [{ ip: podIP }] });
+    },
+  };
+}
+
+test('doctor says that the operator is not installed, and which permission an action would lack', async () => {
+  expect(withoutCrds).toMatch(/FAIL the Flink Kubernetes Operator is not installed/);
+  const { kubernetes, namespace } = await startOperator();
+  expect(await examined('flink', { kubernetes })).toBe('ok 0 FlinkDeployments, 0 FlinkSessionJobs');
+  const create = (...args: string[]) => kube.kubectl(['-n', namespace, 'create', ...args]).trim();
+  create('serviceaccount', 'reader');
+  create('role', 'reader', '--verb=get,list', '--resource=pods,flinkdeployments,flinksessionjobs');
+  create('rolebinding', 'reader', '--role=reader', `--serviceaccount=${namespace}:reader`);
+  const config = JSON.parse(readFileSync(kube.kubeconfig, 'utf8'));
+  config.users[0].user.token = create('token', 'reader');
+  const kubeconfig = join(kube.folder, 'reader');
+  writeFileSync(kubeconfig, JSON.stringify(config));
+  await expect
+    .poll(() => examined('flink', { kubernetes: { ...kubernetes, kubeconfig } }), { timeout: 30_000 })
+    .toMatch(/^ok .*\nWARN actions on Flink jobs lack: patch flinkdeployments/);
+});
+
+test('healthy, suspended and upgrading resources are no fault; an error is one without any JobManager', async () => {
+  const { create, server, flink, id, reconcile } = await startOperator();
+  await create('healthy', { job: stateful });
+  await create('suspended', { job: { ...stateful, state: 'suspended' } }, { error });
+  await create('upgrading', { job: stateful });
+  await create('hidden', { job: stateful });
+  await create('session', {});
+  await create('sums', { deploymentName: 'session', job: stateful });
+  for (const name of ['healthy', 'upgrading']) server.add(name);
+  const before = runOf('old', 'FAILED', 0, 1);
+  server.add('session', { runs: [before, runOf('a', 'RUNNING', 2), { ...runOf('b', 'RUNNING', 3), name: 'by-hand' }] });
+  await flink.poll();
+  server.clusters.delete('upgrading');
+  await reconcile('upgrading', { lifecycleState: 'UPGRADING', jobManagerDeploymentStatus: 'MISSING' });
+  const calm = await flink.poll();
+  expect(calm).toMatchObject({ kinds: [], types: [] });
+  expect(calm.states).toEqual({
+    [id('healthy')]: 'running',
+    [id('suspended')]: 'stopped',
+    [id('upgrading')]: 'pending',
+    [id('hidden')]: 'running',
+    [id('session/sums')]: 'running',
+    [id('session/by-hand')]: 'running',
+  });
+  expect(calm.doctor).toMatch(/^WARN FlinkDeployment \S+hidden: its REST API does not answer[^\n]*$/);
+
+  await create('broken', { job: stateful }, { lifecycleState: 'FAILED', jobStatus: {}, error });
+  server.clusters.delete('healthy');
+  const found = await flink.poll();
+  expect(found.conditions?.map(({ key }) => key)).toEqual([
+    `flink-deployment-failed/${id('broken')}`,
+    `flink-unreachable/${id('healthy')}`,
+  ]);
+  expect(shown(found)).toContain('The operator reports: java.io.FileNotFoundException: job.jar');
+  expect(found.states).toMatchObject({ [id('healthy')]: 'unknown', [id('session/sums')]: 'running' });
+  expect(shown(await flink.poll(hourMs))).toContain('The upgrade has not finished');
+});
+
+test('pods are members, and stay protected while the JobManager does not answer', async () => {
+  const { create, startPod, server, flink, id } = await startOperator();
+  await create('orders', { job: stateful });
+  await startPod('orders', 'jobmanager', '127.0.0.3');
+  await startPod('orders', 'taskmanager', '127.0.0.2');
+  const is = server.add('orders', { config: { 'execution.target': 'embedded' } });
+  const protectedNow = async () => {
+    const { objections = [], restartRisks = [] } = await flink.poll();
+    return [
+      ...objections.map(({ code, instanceId }) => `${code} ${instanceId}`),
+      ...restartRisks.map(({ kind, entity }) => `${kind} ${entity.id}`),
+    ];
+  };
+  const [manager, worker] = [id('orders-jobmanager'), id('orders-taskmanager')];
+  expect((await flink.poll()).identities?.map(({ endpoint }) => endpoint?.host)).toEqual(['127.0.0.3', '127.0.0.2']);
+  expect(await protectedNow()).toEqual([`NO_STANDBY ${manager}`, `job-starts-empty ${manager}`]);
+  is.latest = {};
+  expect(await protectedNow()).toContain(`NO_SAVEPOINT ${worker}`);
+  server.clusters.clear();
+  flink.restartAgent();
+  expect(await protectedNow()).toEqual([`NO_SAVEPOINT ${worker}`, `job-starts-empty ${manager}`]);
+});
+
+test('rescale, stop, resume and restore go through the spec', async () => {
+  const { create, read, reconcile, server, flink, id } = await startOperator();
+  await create('orders', { job: stateful, flinkConfiguration: noAutoscaler });
+  const is = server.add('orders');
+  expect((await flink.poll()).jobs).toMatchObject([{ parallelism: 2, parallelismMax: 4 }]);
+  for (const [action, params, job] of [
+    ['job.rescale', { parallelism: 4 }, { parallelism: 4 }],
+    ['job.stop', {}, { state: 'suspended' }],
+    ['job.restart', {}, { state: 'running' }],
+  ] as const) {
+    expect(await flink.act(action, id('orders'), params)).toEqual([false, true]);
+    expect((await read('orders')).spec).toMatchObject({ job });
+    await expect(flink.prepare(action, id('orders'), params)).rejects.toThrow('has changed');
+    expect((await flink.poll()).types).toEqual([]);
+    await reconcile('orders');
+    await flink.poll();
+  }
+  const restoreWith = async (exception: string, ageMs: number) => {
+    const lastSavepoint = {
+      location: 's3://a/savepoint-1',
+      timeStamp: server.clock.now - ageMs,
+      triggerType: 'PERIODIC',
+    };
+    await reconcile('orders', { jobStatus: { jobId: 'a', state: 'RESTARTING', savepointInfo: { lastSavepoint } } });
+    is.exception = exception;
+    await flink.poll();
+    return flink.act('job.restore', id('orders'));
+  };
+  await expect(restoreWith('java.net.ConnectException', hourMs)).rejects.toThrow('I/O');
+  await expect(restoreWith('java.lang.IllegalStateException', 25 * hourMs)).rejects.toThrow('savepointMaxAge');
+  await restoreWith('java.lang.IllegalStateException', hourMs);
+  expect((await read('orders')).spec.job).toMatchObject({
+    initialSavepointPath: 's3://a/savepoint-1',
+    savepointRedeployNonce: 1,
+  });
+  expect(is.sent).toBeNull();
+});
+
+const calm = { job: stateful, flinkConfiguration: noAutoscaler };
+const owner = { apiVersion: deployments.apiVersion, kind: 'FlinkBlueGreenDeployment', name: 'a', uid: '1' };
+
+test.each([
+  ['the autoscaler sets', { ...calm, flinkConfiguration: { 'job.autoscaler.enabled': 'true' } }, {}, {}],
+  ['an autoscaler may', { job: stateful }, {}, {}],
+  ['stateless', { ...calm, job: { parallelism: 2 } }, {}, {}],
+  ['does not decide', { ...calm, taskManager: { replicas: 1 } }, {}, {}],
+  ['ROLLED_BACK', calm, { lifecycleState: 'ROLLED_BACK' }, {}],
+  ['in Git', calm, {}, { labels: { 'kustomize.toolkit.fluxcd.io/name': 'a' } }],
+  ['owns its spec', calm, {}, { ownerReferences: [owner] }],
+])('a rescale is neither offered nor made: %s', async (why, spec, status, metadata) => {
+  const { create, server, flink, id } = await startOperator();
+  await create('orders', spec, status, metadata);
+  server.add('orders');
+  expect((await flink.poll()).jobs).toMatchObject([{ parallelism: 2, parallelismMax: 2 }]);
+  await expect(flink.prepare('job.rescale', id('orders'), { parallelism: 4 })).rejects.toThrow(why);
+});
+
+test('a stateless upgrade loses no state, and a crash without high availability does', async () => {
+  const { create, reconcile, server, flink, namespace } = await startOperator();
+  await create('orders', { job: { parallelism: 2 } });
+  const is = server.add('orders', { config: { 'execution.target': 'embedded' } });
+  await flink.poll();
+  kube.kubectl(['-n', namespace, 'patch', 'flinkdeployment/orders', '--type=merge', '-p={"spec":{"restartNonce":1}}']);
+  await reconcile('orders', {}, 'b');
+  is.runs = [runOf('b', 'RUNNING', server.clock.now + 1)];
+  expect((await flink.poll()).kinds).toEqual([]);
+  is.runs = [runOf('b', 'RUNNING', server.clock.now + 1)];
+  expect((await flink.poll()).kinds).toEqual(['job-state-lost']);
+});
+
+test('a field that an older CRD lacks is refused, not dropped', async () => {
+  const { create, read, flink, kubernetes } = await startOperator();
+  await create('orders', calm);
+  const { metadata } = await read('orders');
+  const operations = [{ op: 'add', path: '/spec/job/unknown', value: 1 }];
+  await expect(
+    new KubeResources(kubernetes, flink.context).patch(
+      deployments,
+      metadata as never,
+      operations,
+      AbortSignal.timeout(30_000),
+    ),
+  ).rejects.toThrow('unknown field');
+});
+
+test('the agent restarts a failed job through its spec, and asks first where that drops its state', async () => {
+  const { create, read, startPod, kubernetes, id, namespace } = await startOperator();
+  await create('stateful', { job: stateful }, failed);
+  await create('stateless', { job: { parallelism: 2 } }, failed);
+  await startPod('stateful', 'jobmanager', '127.0.0.3');
+  const folder = mkdtempSync(join(kube.folder, 'agent-'));
+  const [config, stateDir, policy] = ['homeostat.yaml', 'state', 'policy.yaml'].map((name) => join(folder, name)) as [
+    string,
+    string,
+    string,
+  ];
+  mkdirSync(stateDir, { mode: 0o700 });
+  const example = parse(readFileSync(join(import.meta.dirname, '../../examples/jvm/policy.yaml'), 'utf8'));
+  writeFileSync(policy, stringify({ ...example, mode: 'autonomous', tests: [] }));
+  const integrations = [{ kind: 'flink', kubernetes }];
+  const site = {
+    version: 1,
+    cluster: { id: namespace },
+    stateDir,
+    policy,
+    integrations,
+    api: { port: await freePort() },
+  };
+  writeFileSync(config, stringify(site));
+  const agent = await startAgent(siteOf(config, stateDir, policy));
+  onTestFinished(agent.stop);
+
+  await agent.untilRecord(
+    'action',
+    120_000,
+    ({ spec, state }) => spec.target.id === id('stateful') && state === 'answered',
+  );
+  expect((await read('stateful')).spec).toMatchObject({ restartNonce: 1 });
+  const asked = await agent.untilRecord('approval', 120_000, ({ state }) => state === 'requested');
+  expect(agent.records('verdict').findLast(({ effect }) => effect === 'ask')?.rule).toBe('restartRisk');
+  expect((await read('stateless')).spec).not.toHaveProperty('restartNonce');
+  expect((await agent.cli('incident', 'show', asked.incidentId!)).stdout).toContain('FileNotFoundException: job.jar');
+  await agent.cli('approve', asked.id, '--confirm', asked.id, '--plan', asked.planHash);
+  await expect.poll(async () => (await read('stateless')).spec, { timeout: 60_000 }).toMatchObject({ restartNonce: 1 });
+}, 300_000);
