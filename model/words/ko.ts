@@ -6,6 +6,7 @@ import { earlierQuotes } from './ko/earlier-quotes.ts';
 import { faults } from './ko/faults/all.ts';
 import { feedback } from './ko/feedback/all.ts';
 import { fleet } from './ko/fleet/all.ts';
+import { flink } from './ko/flink/all.ts';
 import { helpGroups } from './ko/help-groups/all.ts';
 import { mcp } from './ko/mcp/all.ts';
 import { members } from './ko/members/all.ts';
@@ -42,6 +43,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...steps,
   ...twinChecks,
   ...fleet,
+  ...flink,
   ...helpGroups,
   ...mcp,
   ...members,

@@ -267,6 +267,7 @@ test('the agent restarts a failed job through its spec, and asks first where tha
   writeFileSync(config, stringify(site));
   const agent = await startAgent(siteOf(config, stateDir, policy));
   onTestFinished(agent.stop);
+  await agent.untilReady();
 
   await agent.untilRecord(
     'action',

@@ -216,7 +216,7 @@ test('120 jobs take less than half of the call budget, and a failure still shows
   server.add('a', { runs });
   const flink = watchFlink({ urls: [`${server.url}/a`] }, server.clock);
   for (let i = 0; i < 20; i += 1) await flink.poll(3_000);
-  console.log('CALLS',flink.calls());
+  console.log('CALLS', flink.calls());
   expect(flink.calls()).toBeLessThan(3_000);
   await flink.poll(3_000);
   runs[7]!.state = 'FAILED';

@@ -77,6 +77,6 @@ test('120 applications take less than half of the call budget', async () => {
   const { flink, submit } = await startYarn();
   for (let i = 0; i < 120; i += 1) submit(i, `app-${i}`);
   for (let i = 0; i < 20; i += 1) await flink.poll(3_000);
-  console.log('CALLS',flink.calls());
+  console.log('CALLS', flink.calls());
   expect(flink.calls()).toBeLessThan(3_000);
 }, 60_000);
