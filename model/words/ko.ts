@@ -7,7 +7,6 @@ import { faults } from './ko/faults/all.ts';
 import { feedback } from './ko/feedback/all.ts';
 import { files } from './ko/files/all.ts';
 import { fleet } from './ko/fleet/all.ts';
-import { flink } from './ko/flink/all.ts';
 import { helpGroups } from './ko/help-groups/all.ts';
 import { mcp } from './ko/mcp/all.ts';
 import { members } from './ko/members/all.ts';
@@ -26,6 +25,7 @@ import { revert } from './ko/revert/all.ts';
 import { statements } from './ko/statements/all.ts';
 import { store } from './ko/store/all.ts';
 import { stream } from './ko/stream/all.ts';
+import { streamJobs } from './ko/stream-jobs/all.ts';
 import { terminal } from './ko/terminal/all.ts';
 import { upgrade } from './ko/upgrade/all.ts';
 import { views } from './ko/views/all.ts';
@@ -45,7 +45,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...twinChecks,
   ...files,
   ...fleet,
-  ...flink,
+  ...streamJobs,
   ...helpGroups,
   ...mcp,
   ...members,

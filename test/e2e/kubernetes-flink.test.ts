@@ -11,6 +11,7 @@ import { hourMs, runOf, startFlinkStandIn } from '../servers/flink-stand-in.ts';
 import { startKubeApiServer } from '../servers/kube-apiserver.ts';
 import { freePort, siteOf, startAgent } from './fixture/agent.ts';
 import { deployedStatus, installCrds } from './fixture/flink-operator.ts';
+import { isNightly } from './fixture/nightly.ts';
 
 /* A real API server. The operator is an imitation, and Flink's REST API a stand-in. */
 
@@ -241,7 +242,23 @@ test('a field that an older CRD lacks is refused, not dropped', async () => {
   ).rejects.toThrow('unknown field');
 });
 
-test('the agent restarts a failed job through its spec, and asks first where that drops its state', async () => {
+test('a failed job shows the root exception, and is restarted by its nonce unless the operator does that', async () => {
+  const { create, read, flink, id } = await startOperator();
+  await create('orders', { job: { parallelism: 2 } }, failed);
+  await create(
+    'own',
+    { job: stateful, flinkConfiguration: { 'kubernetes.operator.job.restart.failed': 'true' } },
+    failed,
+  );
+  const found = await flink.poll();
+  expect(shown(found)).toContain('The root exception is java.io.FileNotFoundException: job.jar');
+  expect(found.restartRisks).toMatchObject([{ kind: 'restart-drops-state', entity: { id: id('orders') } }]);
+  await expect(flink.prepare('job.restart', id('own'))).rejects.toThrow('by itself');
+  await flink.act('job.restart', id('orders'));
+  expect((await read('orders')).spec).toMatchObject({ restartNonce: 1 });
+});
+
+async function restartsThroughSpec(): Promise<void> {
   const { create, read, startPod, kubernetes, id, namespace } = await startOperator();
   await create('stateful', { job: stateful }, failed);
   await create('stateless', { job: { parallelism: 2 } }, failed);
@@ -281,4 +298,11 @@ test('the agent restarts a failed job through its spec, and asks first where tha
   expect((await agent.cli('incident', 'show', asked.incidentId!)).stdout).toContain('FileNotFoundException: job.jar');
   await agent.cli('approve', asked.id, '--confirm', asked.id, '--plan', asked.planHash);
   await expect.poll(async () => (await read('stateless')).spec, { timeout: 60_000 }).toMatchObject({ restartNonce: 1 });
-}, 300_000);
+}
+
+if (isNightly)
+  test(
+    'the agent restarts a failed job through its spec, and asks first where that drops its state',
+    restartsThroughSpec,
+    300_000,
+  );

@@ -10,7 +10,7 @@ import {
 } from '../../servers/flink-stand-in.ts';
 import { shown, watchFlink } from './watch.ts';
 
-/* For what takes hours or many jobs. test/e2e/data-engines/flink-state.ts and flink-forms.nightly.test.ts use a real Flink. */
+/* For what takes hours or many jobs. test/e2e/data-engines/flink-state.ts and data-engines-flink.nightly.test.ts use a real Flink. */
 
 async function startFlink(config: Record<string, string> = {}, job: object = { jar: import.meta.filename }) {
   const server = await startFlinkStandIn();

@@ -80,6 +80,21 @@ export const doctor = {
   'a Docker Engine on this machine whose socket the agent may use': '소켓에 접근할 수 있는 이 서버의 Docker Engine',
   'its last health check results': '최근 상태 검사 결과',
   'its most recent log lines': '최근 로그',
+  'The Flink deployment * has failed': 'Flink 배포 * 실패',
+  'The Flink cluster * is unreachable': 'Flink 클러스터 *에 연결할 수 없음',
+  'set `high-availability.type` in Flink': 'Flink에 `high-availability.type`을 설정하세요',
+  'the Flink Kubernetes Operator runs this cluster, and may undo changes that do not go through its resource':
+    'Flink Kubernetes Operator가 관리하는 클러스터이므로, 리소스를 거치지 않은 변경은 되돌려질 수 있습니다',
+  'replace `urls` by `kubernetes: {}`': '`urls`를 `kubernetes: {}`로 바꾸세요',
+  'no Flink cluster has the job {0}': '작업 {0}이(가) 있는 Flink 클러스터가 없습니다',
+  '{0} FlinkDeployments, {1} FlinkSessionJobs': 'FlinkDeployment {0}개, FlinkSessionJob {1}개',
+  'set `kubernetes.restUrl` if the agent runs outside the cluster or Flink uses TLS':
+    '에이전트가 클러스터 밖에서 실행되거나 Flink가 TLS를 쓰면 `kubernetes.restUrl`을 설정하세요',
+  'the Flink Kubernetes Operator is not installed: the API server does not serve flink.apache.org/v1beta1':
+    'Flink Kubernetes Operator가 설치되어 있지 않습니다. API 서버가 flink.apache.org/v1beta1을 제공하지 않습니다',
+  'actions on Flink jobs lack: {0}': 'Flink 작업 조치에 부족한 권한: {0}',
+  'is needed unless `kubernetes` or `yarn` is set': '`kubernetes`나 `yarn`을 설정하지 않았다면 필요합니다',
+  '{0} Flink applications on YARN': 'YARN의 Flink 애플리케이션 {0}개',
   'jobs and TaskManagers of a Flink cluster': 'Flink 클러스터의 작업과 TaskManager',
   'the REST API of its JobManagers; the jar of each job that it may run again':
     'JobManager의 REST API, 재실행할 작업의 jar',

@@ -1,10 +1,8 @@
-/** Flink: its conditions, why an action is refused, and findings of `doctor`. */
-export const flink = {
+/** Stream processing jobs: their conditions, why an action is refused, and findings of `doctor`. */
+export const streamJobs = {
   '* failed with an exception': '* 예외로 실패',
   'A source or sink of * is failing': '*의 소스 또는 싱크 장애',
   'One subtask of * does most of the work': '*의 서브태스크 하나에 부하 집중',
-  'The Flink deployment * has failed': 'Flink 배포 * 실패',
-  'The Flink cluster * is unreachable': 'Flink 클러스터 *에 연결할 수 없음',
   'The root exception is {0}': '근본 예외: {0}',
   'It is not restarted: {0}': '재시작하지 않는 이유: {0}',
   'The job keeps failing on I/O: {0}': '작업이 I/O 오류로 계속 실패합니다: {0}',
@@ -18,21 +16,11 @@ export const flink = {
   'not offered: {0}': '제공하지 않음: {0}',
   "application mode without high availability: a restart of the JobManager drops the job's state":
     '고가용성이 없는 애플리케이션 모드입니다. JobManager를 재시작하면 작업의 상태가 사라집니다',
-  'set `high-availability.type` in Flink': 'Flink에 `high-availability.type`을 설정하세요',
-  'the Flink Kubernetes Operator runs this cluster, and may undo changes that do not go through its resource':
-    'Flink Kubernetes Operator가 관리하는 클러스터이므로, 리소스를 거치지 않은 변경은 되돌려질 수 있습니다',
-  'replace `urls` by `kubernetes: {}`': '`urls`를 `kubernetes: {}`로 바꾸세요',
   'its REST API does not answer, so its jobs are not monitored: {0}':
     'REST API가 응답하지 않아 작업을 모니터링하지 못합니다: {0}',
   'no answer through `{0}`': '`{0}` 응답 없음',
-  'no Flink cluster has the job {0}': '작업 {0}이(가) 있는 Flink 클러스터가 없습니다',
   'its state allows a parallelism of {0} at most': '상태가 허용하는 최대 병렬도는 {0}입니다',
   '{0} {1}/{2} has changed since it was last read': '{0} {1}/{2}이(가) 마지막으로 읽은 뒤 변경되었습니다',
-  '{0} FlinkDeployments, {1} FlinkSessionJobs': 'FlinkDeployment {0}개, FlinkSessionJob {1}개',
-  'set `kubernetes.restUrl` if the agent runs outside the cluster or Flink uses TLS':
-    '에이전트가 클러스터 밖에서 실행되거나 Flink가 TLS를 쓰면 `kubernetes.restUrl`을 설정하세요',
-  'the Flink Kubernetes Operator is not installed: the API server does not serve flink.apache.org/v1beta1':
-    'Flink Kubernetes Operator가 설치되어 있지 않습니다. API 서버가 flink.apache.org/v1beta1을 제공하지 않습니다',
   'name the JobManager of a cluster without the operator in `urls`':
     '오퍼레이터가 없는 클러스터는 JobManager를 `urls`에 지정하세요',
   'only monitored: {0}': '모니터링만 함: {0}',
@@ -44,7 +32,6 @@ export const flink = {
   'The operator reports: {0}': '오퍼레이터가 보고한 오류: {0}',
   'The upgrade has not finished within 30 min': '업그레이드가 30분 안에 끝나지 않았습니다',
   'The operator reports its JobManager as {0}': '오퍼레이터가 보고한 JobManager 상태: {0}',
-  'actions on Flink jobs lack: {0}': 'Flink 작업 조치에 부족한 권한: {0}',
   'permissions were not checked: {0}': '권한을 확인하지 못했습니다: {0}',
   'it is being deleted': '삭제 중입니다',
   'the operator has not deployed its current spec ({0})': '오퍼레이터가 현재 spec을 배포하지 않았습니다({0})',
@@ -71,8 +58,6 @@ export const flink = {
   'it fails on I/O, which an older state does not fix': 'I/O 오류로 실패하므로 이전 상태로 되돌려도 해결되지 않습니다',
   'no savepoint of known age exists': '생성 시각을 아는 세이브포인트가 없습니다',
   'its last savepoint is older than `savepointMaxAge`': '마지막 세이브포인트가 `savepointMaxAge`보다 오래되었습니다',
-  'is needed unless `kubernetes` or `yarn` is set': '`kubernetes`나 `yarn`을 설정하지 않았다면 필요합니다',
-  '{0} Flink applications on YARN': 'YARN의 Flink 애플리케이션 {0}개',
   'check that the agent may use YARN’s web proxy for this application':
     '에이전트가 이 애플리케이션에 대해 YARN 웹 프록시를 쓸 수 있는지 확인하세요',
   'YARN reports: {0}': 'YARN이 보고한 오류: {0}',
