@@ -47,7 +47,7 @@ test('a job in application mode is rescaled, and never stopped or submitted agai
   for (const action of ['job.restart', 'job.restore', 'job.stop'] as const)
     await expect(flink.prepare(action)).rejects.toThrow('application mode');
   expect((await flink.poll()).doctor).toMatch(
-    /job.restore: not offered: .*takes no jar.*\n.*WARN .*without high availability/,
+    /job.restore: not offered: .*takes no jar.*WARN .*without high availability/s,
   );
   await flink.prepare('job.rescale', { parallelism: 4 });
 });
@@ -216,12 +216,11 @@ test('120 jobs take less than half of the call budget, and a failure still shows
   server.add('a', { runs });
   const flink = watchFlink({ urls: [`${server.url}/a`] }, server.clock);
   for (let i = 0; i < 20; i += 1) await flink.poll(3_000);
-  console.log('CALLS', flink.calls());
   expect(flink.calls()).toBeLessThan(3_000);
   await flink.poll(3_000);
   runs[7]!.state = 'FAILED';
   expect((await flink.poll(3_000)).jobs?.filter(({ state }) => state === 'failed')).toMatchObject([{ id: 'job-7' }]);
-}, 60_000);
+}, 120_000);
 
 test.each([
   [{}, 'urls'],

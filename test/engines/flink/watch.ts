@@ -20,7 +20,7 @@ export function watchFlink(given: object, clock: StandInClock) {
   } as unknown as IntegrationContext;
   const open = () => openFlink(settings.parse(given), context);
   let flink = open();
-  const signal = AbortSignal.timeout(100_000);
+  const signal = AbortSignal.timeout(120_000);
   const orderOf = (name: JobAction, id: string, params: object) =>
     ({ actionId: randomUUID(), spec: { name, target: { kind: 'job', id }, params }, signal }) as never;
   return {

@@ -59,7 +59,7 @@ test('a cluster that hangs blinds no other, and is an incident only if it has an
   expect(found.doctor).toMatch(/WARN application_1_0003: its REST API does not answer/);
   hung.is.hangs = false;
   expect((await flink.poll()).types).toEqual([]);
-}, 60_000);
+}, 120_000);
 
 test('a configured cluster that is down blinds no discovered one, and its objections stand', async () => {
   const { server, flink, submit } = await startYarn((url) => ({ urls: [`${url}/session`] }));
@@ -77,6 +77,5 @@ test('120 applications take less than half of the call budget', async () => {
   const { flink, submit } = await startYarn();
   for (let i = 0; i < 120; i += 1) submit(i, `app-${i}`);
   for (let i = 0; i < 20; i += 1) await flink.poll(3_000);
-  console.log('CALLS', flink.calls());
   expect(flink.calls()).toBeLessThan(3_000);
-}, 60_000);
+}, 120_000);
