@@ -27,6 +27,7 @@ import { revert } from './ko/revert/all.ts';
 import { statements } from './ko/statements/all.ts';
 import { store } from './ko/store/all.ts';
 import { stream } from './ko/stream/all.ts';
+import { streamJobs } from './ko/stream-jobs/all.ts';
 import { terminal } from './ko/terminal/all.ts';
 import { upgrade } from './ko/upgrade/all.ts';
 import { views } from './ko/views/all.ts';
@@ -48,6 +49,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...twinChecks,
   ...files,
   ...fleet,
+  ...streamJobs,
   ...helpGroups,
   ...mcp,
   ...members,
