@@ -64,6 +64,8 @@ export interface Integration<Settings extends z.ZodObject = z.ZodObject>
   readonly example: z.input<Settings>;
   /** Looks whether it would work: reachable, version, rights, each with its remedy. Changes nothing. */
   check(settings: z.output<Settings>, context: CheckContext): Promise<readonly Finding[]>;
+  /** How long `check` may take, where five seconds are too few. */
+  readonly checkTimeoutMs?: number;
   /** Prepares eyes and hands. It does not connect: what cannot be reached yet is the collector's to report. */
   open(settings: z.output<Settings>, context: IntegrationContext): Promise<Opened>;
   /** Reads the cluster once and returns its faults. Changes nothing. @throws why it cannot be read */

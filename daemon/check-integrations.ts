@@ -19,7 +19,7 @@ export async function checkIntegrations(
   const context = contextOf(config, { clock, timer, calls: callBudget(config.ownLimits.callsPerMinute, clock) });
   const check = async ({ entry, integration }: Configured): Promise<Finding[]> => {
     try {
-      const found = await inTime(context, checkTimeoutMs, (signal) =>
+      const found = await inTime(context, integration.checkTimeoutMs ?? checkTimeoutMs, (signal) =>
         integration.check(entry.settings, { ...context, signal }),
       );
       return found.map((finding) => ({ ...finding, what: `${entry.name} ${finding.what}` }));

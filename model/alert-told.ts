@@ -12,6 +12,8 @@ export interface AlertTold {
   readonly endedAtMs: number | null;
   /** Ids of the silences that cover it. */
   readonly silencedBy: readonly string[];
+  /** Another alert inhibits it, or a time interval mutes it. */
+  readonly isSuppressed?: true;
 }
 
 /** Somebody wants no calls about something for a while, and said so where their alerts are kept. */

@@ -23,6 +23,8 @@ export interface FiredAlert {
   readonly startedAtMs: number;
   readonly endedAtMs: number | null;
   readonly silence: Silence | null;
+  /** Another alert inhibits it, or a time interval mutes it: it is kept as evidence and opens no incident. */
+  readonly isSuppressed?: true;
 }
 
 /** Why people are not called. */

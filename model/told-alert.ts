@@ -33,6 +33,11 @@ export function toldAlert(
   };
 }
 
+/** Whether the agent sent it itself, as a page or a notice. Taken in, it would open an incident about an incident. */
+export function isOwnAlert({ labels }: Pick<WrittenAlert, 'labels'>): boolean {
+  return ['Homeostat', 'HomeostatNotice'].includes(labels.alertname ?? '') && labels.incident !== undefined;
+}
+
 /** Prometheus links to a graph of the rule's query, which stands in the address. */
 function queryIn(generatorUrl: string): string | null {
   const query = URL.canParse(generatorUrl) ? new URL(generatorUrl).searchParams.get('g0.expr') : null;

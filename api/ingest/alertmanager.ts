@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import type { AlertsObservation } from '../../model/observation.ts';
-import { toldAlert } from '../../model/told-alert.ts';
+import { isOwnAlert, toldAlert } from '../../model/told-alert.ts';
 
 /** Webhook payload version 4: https://prometheus.io/docs/alerting/latest/configuration/#webhook_config */
 const texts = z.record(z.string().max(200), z.string());
@@ -16,11 +16,15 @@ const alert = z.object({
   fingerprint: z.string().min(1).max(200),
 });
 
+/** Of a larger notification the first are taken: Alertmanager would not send a refused one again. */
+const alertsPerNotification = 1_000;
+const firstAlerts = (all: unknown) => (Array.isArray(all) ? all.slice(0, alertsPerNotification) : all);
+
 export const webhookSchema = z.object({
   version: z.literal('4'),
   groupKey: z.string().min(1),
   status: z.enum(['firing', 'resolved']),
-  alerts: z.array(alert).max(1_000),
+  alerts: z.preprocess(firstAlerts, z.array(alert)),
 });
 
 type Webhook = z.output<typeof webhookSchema>;
@@ -61,6 +65,8 @@ function digest(text: string): string {
 
 /** What the notification tells, repeated or not: that an alert still fires is news, too. Its texts are data and decide nothing. */
 export function alertsTold({ alerts }: Webhook, nowMs: number): AlertsObservation {
-  const told = alerts.map((one) => toldAlert(one, one.status === 'firing' ? null : Date.parse(one.endsAt)));
+  const told = alerts
+    .filter((one) => !isOwnAlert(one))
+    .map((one) => toldAlert(one, one.status === 'firing' ? null : Date.parse(one.endsAt)));
   return { kind: 'alerts', source: 'alertmanager', observedAtMs: nowMs, alerts: told, silences: null };
 }

@@ -38,7 +38,7 @@ const rules: readonly Rule[] = [
     holds: (values) => {
       const sizes = new Map(values.get('node_filesystem_size_bytes')?.map((one) => [one.labels.instance, one.value]));
       const isFull = ({ labels, value }: Exposed) => value < 0.1 * (sizes.get(labels.instance) ?? 0);
-      return where(values, 'node_filesystem_free_bytes', isFull);
+      return where(values, 'node_filesystem_avail_bytes', isFull);
     },
   },
   {

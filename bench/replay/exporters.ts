@@ -71,7 +71,7 @@ export class Exporters {
         value: idle,
       })),
       { name: 'node_filesystem_size_bytes', labels: disk, value: size },
-      { name: 'node_filesystem_free_bytes', labels: disk, value: size - read('disk.usage') },
+      { name: 'node_filesystem_avail_bytes', labels: disk, value: size - read('disk.usage') },
       ...networkTotals.map((what, index) => ({
         name: `node_network_${what}_total`,
         labels: { ...labels, device: 'eth0' },

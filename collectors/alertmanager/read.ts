@@ -1,12 +1,14 @@
 import { z } from 'zod';
 import type { AlertTold, SilenceTold } from '../../model/alert-told.ts';
-import { toldAlert } from '../../model/told-alert.ts';
+import { isOwnAlert, toldAlert } from '../../model/told-alert.ts';
 import { t } from '../../model/words/language.ts';
 import { type Failure, fetchPage, type Server } from '../prometheus/client.ts';
 
 /** API v2: https://github.com/prometheus/alertmanager/blob/main/api/v2/openapi.yaml */
 const texts = z.record(z.string(), z.string());
 const instant = z.iso.datetime({ offset: true });
+
+const ids = z.array(z.string()).nullish();
 
 const alerts = z.array(
   z.object({
@@ -15,7 +17,7 @@ const alerts = z.array(
     startsAt: instant,
     fingerprint: z.string().min(1),
     generatorURL: z.string().default(''),
-    status: z.object({ silencedBy: z.array(z.string()).nullable() }),
+    status: z.object({ silencedBy: ids, inhibitedBy: ids, mutedBy: ids }),
   }),
 );
 
@@ -60,12 +62,21 @@ export async function readKnown(server: Server, signal: AbortSignal): Promise<Kn
   ]);
   if (!fired.ok) return fired;
   if (!quiet.ok) return quiet;
-  const oldest = fired.data.toSorted((a, b) => Date.parse(a.startsAt) - Date.parse(b.startsAt)).slice(0, alertsMax);
+  const oldest = fired.data
+    .filter((one) => !isOwnAlert(one))
+    .toSorted((a, b) => Date.parse(a.startsAt) - Date.parse(b.startsAt))
+    .slice(0, alertsMax);
   return {
     ok: true,
-    alerts: oldest.map((one) => toldAlert(one, null, one.status.silencedBy ?? [])),
+    alerts: oldest.map(firingAlert),
     silences: quiet.data.filter((one) => one.status.state === 'active').map(toldSilence),
   };
+}
+
+function firingAlert(alert: z.output<typeof alerts>[number]): AlertTold {
+  const { silencedBy, inhibitedBy, mutedBy } = alert.status;
+  const told = toldAlert(alert, null, silencedBy ?? []);
+  return inhibitedBy?.length || mutedBy?.length ? { ...told, isSuppressed: true } : told;
 }
 
 export function readStatus(server: Server, signal: AbortSignal) {

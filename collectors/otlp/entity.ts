@@ -31,8 +31,8 @@ const identifying: readonly IdentifyingAttribute[] = [
 const names: readonly (readonly [attribute: string, kind: EntityRef['kind']])[] = [
   ['messaging.destination.name', 'queue'],
   ['service.instance.id', 'instance'],
-  ['container.name', 'instance'],
   ['k8s.pod.name', 'instance'],
+  ['container.name', 'instance'],
   ['service.name', 'workload'],
   ['host.name', 'node'],
   ['k8s.node.name', 'node'],
@@ -64,7 +64,10 @@ export function namedIn(attributes: Attributes): EntityRef | null {
   if (attributes.length === 0) return null;
   for (const [attribute, kind] of names) {
     const id = attributeOf(attributes, attribute);
-    if (id) return { kind, id };
+    if (!id) continue;
+    // A pod's name is unique only in its namespace.
+    const namespace = attribute === 'k8s.pod.name' ? attributeOf(attributes, 'k8s.namespace.name') : undefined;
+    return { kind, id: namespace ? `${namespace}/${id}` : id };
   }
   return null;
 }

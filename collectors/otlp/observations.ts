@@ -7,6 +7,7 @@ import { type Identify, idLengthMax, namedIn, type Teller, tellerOf } from './en
 import type { LogRecord } from './logs.ts';
 import type { MetricColumns, MetricHead } from './metric-columns.ts';
 import { type PastPoints, quantileOf } from './past-points.ts';
+import { type Combine, PointSums } from './point-sums.ts';
 import type { From } from './records-json.ts';
 import type { Span } from './spans.ts';
 
@@ -53,33 +54,73 @@ type Measured = Point['of'];
 /** Samples of every point of a request: one of a number, some of a distribution. */
 export function metricSamples(columns: MetricColumns, listener: Listener): Push<MetricSample> {
   const samples: MetricSample[] = [];
-  let rejected = columns.count;
-  for (const point of metricPoints(columns, listener).taken) {
-    if (samples.length >= itemsMax) break;
-    samples.push(...samplesOf(point, listener.past));
-    rejected -= 1;
+  const points = metricPoints(columns, listener);
+  let rejected = points.rejected;
+  for (const point of points.taken) {
+    if (samples.length >= itemsMax) rejected += 1;
+    else samples.push(...samplesOf(point, listener.past));
   }
   return { taken: samples, rejected };
 }
 
-/** The points of a request that can be used, in the words of the model. Nothing is remembered of them. */
+/** The points of a request that can be used, in the words of the model. */
 export function metricPoints(columns: MetricColumns, listener: Listener): Push<Point> {
   const tellerOfRow = tellers(listener);
   const points: Point[] = [];
-  for (let row = 0; row < columns.count && points.length < itemsMax; row += 1) {
+  const sums = new PointSums(points);
+  let used = 0;
+  for (let row = 0; row < columns.count && used < itemsMax; row += 1) {
     const head = columns.metrics[columns.metric[row]!]!;
     const attributes = columns.attributes[row]!;
     const entity = namedIn(attributes) ?? tellerOfRow(head.from)?.entity;
     const told = columns.distributions.get(row) ?? columns.values[row]!;
     if (entity === undefined || entity.id.length > idLengthMax || !isName(head.name) || !isUsable(told)) continue;
-    points.push({
+    used += 1;
+    const point = {
       of: measuredOf(head, attributes, entity, columns.atMs[row]!),
       told,
       isDelta: head.kind !== 'gauge' && head.isDelta,
       isCounter: head.kind === 'sum' && head.isMonotonic,
-    });
+    };
+    if (typeof told !== 'number' || wellKnown(point.of.name) === undefined) points.push(point);
+    else if (attributes.length === 0 && containerIn(head) === undefined) points.push(point);
+    else addPart(sums, head, attributes, { ...point, told }, listener.past);
   }
-  return { taken: points, rejected: columns.count - points.length };
+  return { taken: points, rejected: columns.count - used };
+}
+
+/** Which container of a pod measured; several share the pod's entity. */
+function containerIn({ from: { attributes } }: MetricHead): string | undefined {
+  const name = attributeOf(attributes, 'k8s.container.name');
+  return name ?? (attributeOf(attributes, 'k8s.pod.name') && attributeOf(attributes, 'container.name'));
+}
+
+const hostCpu = 'system.cpu.utilization';
+const combines = new Map<string, Combine>([
+  [hostCpu, 'mean'],
+  ['hw.temperature', 'max'],
+]);
+
+/** A point of a metric that the model knows, which may be one of several parts of its series. */
+function addPart(
+  sums: PointSums,
+  head: MetricHead,
+  attributes: Attributes,
+  point: Point & { readonly told: number },
+  past: PastPoints,
+): void {
+  const container = containerIn(head);
+  const part = `${container} ${attributes.join(' ')}`;
+  const series = `${head.name} ${keyOf(point.of)}`;
+  const combine = combines.get(head.name) ?? 'sum';
+  // The containers of a pod may each send a request of their own.
+  if (container !== undefined && !point.isDelta && combine === 'sum' && point.of.entity.kind === 'instance')
+    sums.replace(series, { ...point, told: past.sumOfParts(series, part, point.told, point.of.observedAtMs) });
+  else sums.add(series, part, point, combine);
+  // Hosts report the share of each CPU state, and none of them is `used`.
+  if (head.name !== hostCpu || point.of.attributes?.state !== 'idle') return;
+  const { attributes: _, ...of } = point.of;
+  sums.add(`${series} used`, part, { ...point, of, told: Math.max(0, 1 - point.told) }, 'mean');
 }
 
 /** Twice what an exponential histogram has unless told otherwise. */
@@ -102,6 +143,9 @@ function measuredOf(head: MetricHead, attributes: Attributes, entity: EntityRef,
   const name = metricNames.get(head.name) ?? head.name;
   const known = wellKnown(name);
   const parts = partsOf(attributes, known !== undefined);
+  // What an unknown metric means is not known, so those of a pod's containers are not added up.
+  const container = known === undefined && parts.length < partsMax ? containerIn(head) : undefined;
+  if (container) parts.push(['container', container.slice(0, partLengthMax)]);
   return {
     kind: 'metric',
     source,

@@ -4,7 +4,13 @@ interface Past {
   /** Of what comes as increases. */
   total: number;
   buckets: Buckets | null;
+  /** The newest value of each container, where several make up a series. */
+  parts?: Map<string, { readonly value: number; readonly atMs: number }>;
 }
+
+/** SDKs export once a minute; a container that missed two exports is gone. */
+const partLastsMs = 150_000;
+const partsMax = 64;
 
 /**
  * What one sender told last of each series, where a point means nothing alone: increases add up to a sum, and of a
@@ -24,6 +30,17 @@ export class PastPoints {
     const past = this.#of(key);
     past.total += increase;
     return past.total;
+  }
+
+  /** The sum of the newest value of each part, with this one. */
+  sumOfParts(key: string, part: string, value: number, atMs: number): number {
+    const past = this.#of(key);
+    past.parts ??= new Map();
+    const { parts } = past;
+    for (const [name, one] of parts) if (name === part || Math.abs(atMs - one.atMs) > partLastsMs) parts.delete(name);
+    const others = parts.values().reduce((sum, one) => sum + one.value, 0);
+    if (parts.size < partsMax) parts.set(part.slice(0, 512), { value, atMs });
+    return others + value;
   }
 
   /** What was measured since the point before; null where there is none, or its process was another one. */

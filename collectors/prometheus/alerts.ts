@@ -1,8 +1,10 @@
 import type { PastAlert } from '../../agent/ports.ts';
+import { subjectOf } from '../../model/alert-subject.ts';
 import type { EntityRef } from '../../model/entity.ts';
+import { type EntityNames, entityNamesOf } from '../../model/entity-names.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import type { Labels, Point, Series } from './series.ts';
-import { containerOf, hostOf, type Names, podOf, servedBy } from './things.ts';
+import { containerOf, type Names, servedBy } from './things.ts';
 
 interface Sight {
   readonly names: Names;
@@ -13,9 +15,10 @@ interface Sight {
 
 /** Alerts that fired, from the series `ALERTS` (https://prometheus.io/docs/prometheus/latest/configuration/alerting_rules/). */
 export function alertsIn(series: readonly Series[], sight: Sight): PastAlert[] {
+  const known = entityNamesOf(sight.part, sight.part.identities ?? []);
   return series.flatMap(({ labels, points }) => {
     const { __name__: _, alertname: name = 'unnamed', alertstate: __, severity = null, ...about } = labels;
-    const entity = aboutWhat(about, sight);
+    const entity = aboutWhat(about, sight.names, known);
     const key = JSON.stringify([name, severity, ...Object.entries(about).toSorted()]);
     return unbroken(points, sight.stepMs).map(([fromMs, toMs]) => ({ name, severity, entity, key, fromMs, toMs }));
   });
@@ -31,26 +34,13 @@ function unbroken(points: readonly Point[], stepMs: number): [fromMs: number, to
   return spans;
 }
 
-/** The nearest thing first: who measured it, which `instance` names, is often somebody else. */
-function aboutWhat(labels: Labels, { names, part }: Sight): EntityRef | null {
-  const namespace = labels.exported_namespace ?? labels.namespace;
-  const keeper = labels.deployment ?? labels.statefulset ?? labels.daemonset;
-  const guesses: (EntityRef | undefined)[] = [
-    ofKind('instance', podOf(labels)),
-    containerOf(labels, names)?.entity,
-    ofKind('workload', keeper === undefined ? null : `${namespace}/${keeper}`),
-    ofKind('node', labels.node ?? labels.nodename ?? null),
-    hostOf(labels, names)?.entity,
-    servedBy(labels, names)?.entity,
-    ofKind('workload', labels.job ?? null),
-  ];
-  return guesses.find((guess) => guess !== undefined && isIn(part, guess)) ?? null;
-}
-
-const ofKind = (kind: EntityRef['kind'], id: string | null): EntityRef | undefined =>
-  id === null ? undefined : { kind, id };
-
-function isIn({ nodes = [], workloads = [], instances = [] }: InventoryPart, { kind, id }: EntityRef): boolean {
-  const list = kind === 'node' ? nodes : kind === 'workload' ? workloads : instances;
-  return list.some((one) => one.id === id);
+function aboutWhat(labels: Labels, names: Names, known: EntityNames): EntityRef | null {
+  const listed = (entity: EntityRef | undefined) => (entity ? known.find(entity.kind, entity.id) : null);
+  const container = listed(containerOf(labels, names)?.entity);
+  if (container !== null) return container;
+  const subject = subjectOf(labels, known);
+  // A target may be listed under its pod's name, or with its job's before its address.
+  const isOfTarget = subject !== null && ['name', 'instance', 'service', 'job'].includes(subject.label);
+  const served = isOfTarget && subject.entity.kind !== 'node' ? listed(servedBy(labels, names)?.entity) : null;
+  return served ?? (subject?.isKnown ? subject.entity : null);
 }

@@ -1,44 +1,57 @@
 import type { Finding } from '../../agent/integration.ts';
 import { phrase, t } from '../../model/words/language.ts';
 import { ask } from './client.ts';
-import { presentMs, type Source } from './look.ts';
-import { matchersOf, rules, select, seriesOf } from './rules.ts';
+import { lookAround, presentMs, type Source } from './look.ts';
+import { queryAll, queryNow } from './query.ts';
 import { readPage, type Scraped } from './scraped.ts';
-import { readSeries, type Series } from './series.ts';
+import { queriesFor } from './selectors.ts';
+import type { Series } from './series.ts';
 
 const answerBytesMax = 2 ** 20;
+const pageTimeoutMs = 5_000;
 const containerMemory = 'container_memory_working_set_bytes';
 const hostInfo = 'node_uname_info';
 
 /** Looks whether a server answers, lets us ask, and has what we need, fresh. */
-export async function checkPrometheus({ server, only }: Source, signal: AbortSignal): Promise<Finding[]> {
-  const labels = `{${matchersOf(only).join(',')}}`;
-  const queries = [
-    `count(up${labels})`,
-    `count by (job) (up${labels} == 0)`,
-    `count by (__name__) (${select([hostInfo, ...rules.flatMap(seriesOf)], only)})`,
-    `time() - max(timestamp(${containerMemory}${labels} or ${hostInfo}${labels}))`,
-  ];
-  const [build, ...answers] = await Promise.all([
-    ask(server, { path: 'status/buildinfo', signal, bytesMax: answerBytesMax }),
-    ...queries.map((query) => ask(server, { path: 'query', parameters: { query }, signal, bytesMax: answerBytesMax })),
+export async function checkPrometheus(source: Source, signal: AbortSignal): Promise<Finding[]> {
+  const query = (expression: string, ...names: string[]) =>
+    queryAll(
+      (one) => queryNow(source, one, signal),
+      names.flatMap((name) => queriesFor(name, [], expression)),
+    );
+  const [build, inventory, ...answers] = await Promise.all([
+    ask(source.server, { path: 'status/buildinfo', signal, bytesMax: answerBytesMax }),
+    lookAround(source, signal),
+    query('count($)', 'up'),
+    query('count by (job) ($ == 0)', 'up'),
+    query('count(group by (id, instance) ($))', containerMemory, hostInfo),
+    // Only of a bare selector does `timestamp` give the time of the sample.
+    query('time() - max(timestamp($))', containerMemory, hostInfo),
   ]);
   const failed = answers.find((answer) => !answer.ok);
   if (failed !== undefined) return [{ result: 'FAIL', what: phrase('server'), says: failed.why, fix: failed.fix }];
-  const [targets, silent, measured, age] = answers.map((answer) => (answer.ok && readSeries(answer.data)) || []);
+  const [targets = [], silent = [], measured = [], ages = []] = answers.map((answer) =>
+    answer.ok ? answer.found : [],
+  );
   // Not every server with this API tells its version.
-  const { version } = (build?.ok ? build.data : {}) as { readonly version?: string };
-  const countOf = (name: string) => numberIn(measured!.filter((one) => one.labels.__name__ === name)) ?? 0;
+  const { version } = ((build.ok && build.data) || {}) as { readonly version?: string };
+  const named = (series: readonly Series[], name: string) => series.filter((one) => one.labels.__name__ === name);
+  const countOf = (name: string) => sumOf(named(measured, name));
+  const newest = [containerMemory, hostInfo].map((name) => Math.min(...valuesOf(named(ages, name))));
+  const findings: Finding[] = inventory.ok
+    ? []
+    : [{ result: 'FAIL', what: phrase('inventory'), says: inventory.why, fix: inventory.fix }];
   return [
     { result: 'ok', what: phrase('server'), says: t`version ${version ?? 'unknown'}, queries allowed`, fix: null },
-    targetsFinding(numberIn(targets!) ?? 0, silent!),
+    ...findings,
+    targetsFinding(sumOf(targets), silent),
     exporterFinding(
       phrase('containers'),
       countOf(containerMemory),
       t`have it scrape cAdvisor, which is built into the kubelet`,
     ),
     exporterFinding(phrase('hosts'), countOf(hostInfo), t`have it scrape a node-exporter on every host`),
-    ...ageFindings(numberIn(age!)),
+    ...ageFindings(newest.filter(Number.isFinite)),
   ];
 }
 
@@ -48,7 +61,7 @@ export async function checkPages(source: Pick<Scraped, 'scrape' | 'access'>, sig
   return Promise.all(
     pages.map(async ({ job, url }): Promise<Finding> => {
       const what = `${job} ${new URL(url).host}`;
-      const page = await readPage(source.access, url, signal);
+      const page = await readPage(source.access, url, AbortSignal.any([signal, AbortSignal.timeout(pageTimeoutMs)]));
       if (!page.ok) return { result: 'FAIL', what, says: page.why, fix: page.fix };
       const { length } = page.found;
       if (length > 0) return { result: 'ok', what, says: t`${length} recognised series`, fix: null };
@@ -58,15 +71,14 @@ export async function checkPages(source: Pick<Scraped, 'scrape' | 'access'>, sig
   );
 }
 
-function numberIn([first]: readonly Series[]): number | null {
-  return first?.points[0]?.value ?? null;
-}
+const valuesOf = (series: readonly Series[]): number[] => series.flatMap(({ points }) => points[0]?.value ?? []);
+const sumOf = (series: readonly Series[]): number => valuesOf(series).reduce((sum, value) => sum + value, 0);
 
 function targetsFinding(count: number, silent: readonly Series[]): Finding {
   const what = phrase('targets');
   if (silent.length === 0) return { result: 'ok', what, says: t`all ${count} are up`, fix: null };
-  const down = silent.reduce((sum, one) => sum + (numberIn([one]) ?? 0), 0);
-  const jobs = silent.map(({ labels }) => labels.job).join(', ');
+  const down = sumOf(silent);
+  const jobs = [...new Set(silent.map(({ labels }) => labels.job))].join(', ');
   const fix = t`its \`/targets\` page shows why`;
   return { result: 'WARN', what, says: t`${down} of ${count} are down, in ${jobs}`, fix };
 }
@@ -76,8 +88,10 @@ function exporterFinding(what: string, count: number, fix: string): Finding {
   return { result: 'WARN', what, says: t`none measured`, fix };
 }
 
-function ageFindings(ageS: number | null): Finding[] {
-  if (ageS === null) return [];
+/** The exporter that is furthest behind counts. */
+function ageFindings(agesS: readonly number[]): Finding[] {
+  if (agesS.length === 0) return [];
+  const ageS = Math.max(0, ...agesS);
   const says = t`the newest is ${Math.round(ageS)} s old`;
   if (ageS * 1_000 <= presentMs) return [{ result: 'ok', what: phrase('samples'), says, fix: null }];
   return [{ result: 'WARN', what: phrase('samples'), says, fix: t`set its scrape interval to 1 min or less` }];

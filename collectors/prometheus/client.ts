@@ -37,6 +37,10 @@ export interface Failure {
   readonly fix: string;
   /** It was longer than the caller would read: a shorter stretch would have been answered. */
   readonly isTooLong?: true;
+  /** The server answered, but without the data of some of its stores. */
+  readonly isPartial?: true;
+  /** This one request took too long, as opposed to the caller's whole work. */
+  readonly isTimeout?: true;
 }
 
 /** As it is told in one line. */
@@ -50,7 +54,7 @@ const mebibyte = 2 ** 20;
 export async function ask(server: Server, call: Call): Promise<Answer> {
   const url = `${server.url.replace(/\/+$/, '')}/api/v1/${call.path}?${new URLSearchParams(call.parameters)}`;
   const page = await fetchPage(url, server, call);
-  return page.ok ? understand(page) : page;
+  return page.ok ? understand(page, call.path) : page;
 }
 
 export interface Page {
@@ -123,20 +127,38 @@ async function textOf(response: IncomingMessage, bytesMax: number): Promise<stri
 const accessFix = phrase('set `tokenFile`, or `user` and `passwordFile`, for an account that may query');
 const urlFix = phrase('write the address of its API in `url`, which for Mimir ends in `/prometheus`');
 
-function understand({ statusCode, text }: Page): Answer {
+/** How Prometheus, Thanos, Mimir, VictoriaMetrics and the managed services say that a smaller query would pass. */
+const sizeLimit = /too (many|large|long|big|much)|exceed|limit|timed out|more than|not enough memory/i;
+/** More and smaller queries would make these worse. */
+const rateLimit = /too many (queries|requests|outstanding|concurrent)|rate.?limit|rate exceeded|throttl|concurren/i;
+
+function understand({ statusCode, text }: Page, path: string): Answer {
   const said = parse(text);
-  if (said?.status === 'success') return { ok: true, data: said.data };
-  if (typeof said?.error === 'string') {
-    const told = failure(
-      t`it says: ${said.error.slice(0, 200)}`,
-      t`check its log, or query fewer series with \`only\``,
-    );
-    return /too many samples|timed out/.test(said.error) ? { ...told, isTooLong: true } : told;
-  }
-  return failure(t`the response is not from a Prometheus API (${statusCode})`, urlFix);
+  if (said?.status === 'success') return partialIn(said, path) ?? { ok: true, data: said.data };
+  const isRefusal = [400, 413, 422].includes(statusCode) || statusCode >= 500;
+  // Gateways put their reason in other fields, or in plain text.
+  const other = isRefusal && sizeLimit.test(text.slice(0, 1_000)) && !text.startsWith('<') ? text.trim() : null;
+  const error = typeof said?.error === 'string' ? said.error : statusCode === 413 ? '413' : other;
+  if (error === null) return failure(t`the response is not from a Prometheus API (${statusCode})`, urlFix);
+  const told = failure(t`it says: ${error.slice(0, 200)}`, t`check its log, or query fewer series with \`only\``);
+  const isTooLong = statusCode === 413 || (statusCode !== 429 && sizeLimit.test(error) && !rateLimit.test(error));
+  return isTooLong ? { ...told, isTooLong } : told;
 }
 
-function parse(text: string): { readonly status?: unknown; readonly data?: unknown; readonly error?: unknown } | null {
+/** Thanos reports a missing store as a warning, and VictoriaMetrics as `isPartial`. PromQL's annotations lose no data. */
+function partialIn({ warnings, isPartial }: Envelope, path: string): Failure | null {
+  // For a time before its oldest data, Thanos has no store to ask.
+  const harmless = path === 'query_range' ? /^PromQL (info|warning)|^No StoreAPIs matched/ : /^PromQL (info|warning)/;
+  const texts = (Array.isArray(warnings) ? warnings : []).filter((one) => typeof one === 'string');
+  const warning = isPartial === true ? 'isPartial' : texts.find((one) => !harmless.test(one));
+  if (warning === undefined) return null;
+  const why = t`its response is partial: ${warning.slice(0, 200)}`;
+  return { ...failure(why, t`check the stores behind it`), isPartial: true };
+}
+
+type Envelope = Readonly<Partial<Record<'status' | 'data' | 'error' | 'warnings' | 'isPartial', unknown>>>;
+
+function parse(text: string): Envelope | null {
   try {
     return JSON.parse(text);
   } catch {

@@ -1,6 +1,6 @@
 import type { DiskReading } from '../../model/observation.ts';
 import { type Picture, placesBy } from './picture.ts';
-import { type Only, select } from './rules.ts';
+import type { Query } from './selectors.ts';
 import type { Labels, Series } from './series.ts';
 import { podOf } from './things.ts';
 
@@ -31,9 +31,8 @@ const smartmon = {
 export const diskFacts = [...Object.values(smartctl), ...Object.values(smartmon).flat()];
 
 /** A disk has some hundred series, of which the failure model needs nine. */
-export function disksQuery(only: Only): string {
-  return select(diskFacts, only, ['attribute_value_type=~"|raw"', 'attribute_id=~"|5|10|12|18[789]|19[678]"']);
-}
+const neededAttributes = ['attribute_value_type=~"|raw"', 'attribute_id=~"|5|10|12|18[789]|19[678]"'];
+export const diskQueries: readonly Query[] = diskFacts.map((metric) => ({ metric, matchers: neededAttributes }));
 
 /** One reading of each disk whose host is known. Where both exporters tell of one, the fuller is believed. */
 export function disksIn(series: readonly Series[], { part, names }: Picture): DiskReading[] {

@@ -58,6 +58,8 @@ export const prometheusIntegration: Integration<typeof settings> = {
   trust: 'queried',
   owns: [],
   actions: [],
+  // It reads the whole inventory, which for thousands of pods is many requests.
+  checkTimeoutMs: 60_000,
   async check(given, { signal, pathOf }) {
     const { checkPages, checkPrometheus } = await import('./check.ts');
     const access = accessOf(given, pathOf);

@@ -1,7 +1,7 @@
 import { type MetricName, wellKnownMetrics } from '../../model/metrics.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import type { Picture } from './picture.ts';
-import { matchersOf, type Only } from './rules.ts';
+import type { Query } from './selectors.ts';
 import type { Labels, Series } from './series.ts';
 import { servedBy } from './things.ts';
 
@@ -12,7 +12,7 @@ import { servedBy } from './things.ts';
 const timings =
   '(?:.+_)?(?:http_(?:server_)?requests?(?:_duration)?|http_server_duration|grpc_server_handling|rpc_server(?:_call)?_duration)_(?:seconds|milliseconds)';
 /** Kinds of histogram that one server is asked for; more than a few would be a load. */
-const timingsMax = 6;
+export const timingsMax = 6;
 
 const timing = new RegExp(`^${timings}(?:_bucket|_sum|_count)$`);
 
@@ -21,24 +21,24 @@ export function isTiming(name: string): boolean {
   return timing.test(name);
 }
 
-/** Finds them by what each has once: the count of a classic histogram, or a native one itself. */
-export function timingsQuery(only: Only): string {
-  const labels = [`__name__=~"${timings}(?:_count)?"`, 'quantile=""', ...matchersOf(only)].join(',');
-  return `topk(${timingsMax}, count by (__name__) ({${labels}}))`;
+const timingName = new RegExp(`^${timings}(?:_count)?$`);
+
+/** Whether a name is what each has once: the count of a classic histogram, or a native one itself. */
+export function isTimingName(name: string): boolean {
+  return timingName.test(name);
 }
 
 const ofWhom = 'job, instance, namespace, pod';
 
 /**
  * What each process answered a second over the last `overMs`, by how long it took, and the time that all of it took.
- * @param found name of a series that `timingsQuery` found
+ * @param found a name that passes `isTimingName`
  */
-export function timingQuery(found: string, only: Only, overMs: number): string {
-  const over = `{${matchersOf(only).join(',')}}[${overMs / 1_000}s]`;
-  if (!found.endsWith('_count')) return `sum by (${ofWhom}) (rate(${found}${over}))`;
+export function timingQueries(found: string, overMs: number): Query[] {
+  const rate = (metric: string, by: string) => ({ metric, expression: `sum by (${by}) (rate($[${overMs / 1_000}s]))` });
+  if (!found.endsWith('_count')) return [rate(found, ofWhom)];
   const name = found.slice(0, -'_count'.length);
-  const buckets = `sum by (${ofWhom}, le) (rate(${name}_bucket${over}))`;
-  return `${buckets} or sum by (${ofWhom}) (rate(${name}_sum${over}))`;
+  return [rate(`${name}_bucket`, `${ofWhom}, le`), rate(`${name}_sum`, ofWhom)];
 }
 
 /** Requests a second that took between two times, ms. */
@@ -62,7 +62,7 @@ const quantiles = [0.5, 0.95, 0.99] as const;
 
 /**
  * How long requests took: quantiles of each workload, and the mean of each of its processes.
- * @param told answers to `timingQuery`, by the name that was asked for
+ * @param told answers to `timingQueries`, by the name that was asked for
  */
 export function latenciesOf(
   told: ReadonlyMap<string, readonly Series[]>,

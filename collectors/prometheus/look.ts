@@ -1,15 +1,19 @@
-import type { CallBudget } from '../../agent/ports.ts';
+import type { CallBudget, Stretch } from '../../agent/ports.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { MetricSample } from '../../model/observation.ts';
-import { ask, type Call, type Failure, type Server } from './client.ts';
-import { disksQuery } from './disks.ts';
-import { latenciesOf, timingQuery, timingsQuery } from './latencies.ts';
+import { remembered } from '../../model/remembered.ts';
+import { catalogOf, refreshCatalog } from './catalog.ts';
+import type { Failure, Server } from './client.ts';
+import { diskQueries } from './disks.ts';
+import { isTimingName, latenciesOf, timingQueries, timingsMax } from './latencies.ts';
 import { momentOf } from './moment.ts';
 import { type Picture, pictureOf } from './picture.ts';
-import { questionsOf } from './questions.ts';
-import { type Only, plainName, type Rule, select, seriesOf } from './rules.ts';
+import { evaluate, queryAll, queryNow, queryRange, type Run } from './query.ts';
+import { checkKubeExporters, inventorySeries, withDownTargets } from './questions.ts';
+import { type Only, type Rule, seriesOf } from './rules.ts';
 import { toSamples } from './samples.ts';
-import { readSeries, type Series } from './series.ts';
+import { queriesFor } from './selectors.ts';
+import type { Series } from './series.ts';
 import type { Names } from './things.ts';
 
 /** What is asked of a server. */
@@ -28,26 +32,40 @@ export type Look<Found> = { readonly ok: true; readonly found: Found } | Failure
  * the values of one moment, they come with the time at which they were measured, and stale ones do not come at all.
  */
 export const presentMs = 150_000;
-/** Some 10,000 series. */
-const presentBytesMax = 8 * 2 ** 20;
+
+const runNow =
+  (source: Source, signal: AbortSignal): Run =>
+  (query) =>
+    queryNow(source, query, signal);
 
 /** What there is now. A server that has asked nobody yet knows of nothing, which is not that there is nothing. */
 export async function lookAround(source: Source, signal: AbortSignal): Promise<Look<Picture | null>> {
-  const all: Series[] = [];
-  const questions = questionsOf(source.only);
-  const answers = await Promise.all(
-    questions.map(({ query }) =>
-      look(source, { path: 'query', parameters: { query }, signal, bytesMax: presentBytesMax }),
-    ),
-  );
-  for (const [index, answer] of answers.entries()) {
-    const { name } = questions[index]!;
-    // A picture with a part missing would say that this part is gone.
+  const run = runNow(source, signal);
+  // Beside the queries, so that a hanging server is not waited for twice.
+  const before = catalogOf(source);
+  const [, first] = await Promise.all([refreshCatalog(source, signal), inventorySeries(run, before)]);
+  const hasNewBeans = catalogOf(source).some((name) => name.startsWith('kafka_') && !before.includes(name));
+  const series = first.ok && hasNewBeans ? await inventorySeries(run, catalogOf(source)) : first;
+  if (!series.ok) return series;
+  if (series.found.length === 0) return { ok: true, found: null };
+  const moment = momentOf(series.found, null);
+  const whole = await checkKubeExporters(run, moment);
+  return whole.ok ? { ok: true, found: pictureOf(withDownTargets(moment)) } : whole;
+}
+
+/** The series of a rule, name by name. After a name without series the others are of no use. */
+async function ruleSeries(source: Source, rule: Rule, run: Run, expression: string): Promise<Look<Series[]>> {
+  const read = (name: string) => queryAll(run, queriesFor(name, catalogOf(source), expression));
+  const fallbacks = rule.fallbacks ?? {};
+  let found: Series[] = [];
+  for (const name of seriesOf(rule).filter((one) => !Object.values(fallbacks).includes(one))) {
+    let answer = await read(name);
+    if (answer.ok && answer.found.length === 0 && fallbacks[name]) answer = await read(fallbacks[name]);
     if (!answer.ok) return answer;
-    for (const one of answer.found)
-      all.push(name === undefined ? one : { ...one, labels: { ...one.labels, __name__: name } });
+    if (answer.found.length === 0) break;
+    found = found.concat(answer.found);
   }
-  return { ok: true, found: all.length === 0 ? null : pictureOf(momentOf(all, null)) };
+  return { ok: true, found };
 }
 
 /** One metric as all targets together measured it last. */
@@ -57,8 +75,7 @@ export async function lookNow(
   names: Names,
   signal: AbortSignal,
 ): Promise<Look<MetricSample[]>> {
-  const query = `${select(seriesOf(rule), source.only)}[${presentMs / 1_000}s]`;
-  const answer = await look(source, { path: 'query', parameters: { query }, signal, bytesMax: presentBytesMax });
+  const answer = await ruleSeries(source, rule, runNow(source, signal), `$[${presentMs / 1_000}s]`);
   if (!answer.ok) return answer;
   // The last sample, and the one before it for what is a share of the time between them.
   const newest = answer.found.map((one) => ({ ...one, points: one.points.slice(-2) }));
@@ -77,7 +94,7 @@ async function lookAtOwn(
   { name, of: entity, query }: OwnSeries,
   signal: AbortSignal,
 ): Promise<Look<MetricSample[]>> {
-  const answer = await look(source, { path: 'query', parameters: { query }, signal, bytesMax: presentBytesMax });
+  const answer = await evaluate(source, query, signal);
   if (!answer.ok) return answer;
   if (answer.found.length > 1)
     return {
@@ -90,22 +107,35 @@ async function lookAtOwn(
   return { ok: true, found: points.map(({ atMs, value }) => ({ ...about, observedAtMs: atMs, value })) };
 }
 
+/** Names that are counted to find the most used histograms. */
+const timingCandidatesMax = 50;
+/** By catalog, so they are counted again whenever that is listed again. */
+const timingsOf = remembered((_: Source) => new WeakMap<readonly string[], readonly string[]>());
+
+async function commonTimings(source: Source, run: Run): Promise<Look<readonly string[]>> {
+  const catalog = catalogOf(source);
+  const known = timingsOf(source).get(catalog) ?? [];
+  if (known.length > 0) return { ok: true, found: known };
+  const names = catalog.filter(isTimingName).slice(0, timingCandidatesMax);
+  const counts = await queryAll(
+    run,
+    names.map((metric) => ({ metric, matchers: ['quantile=""'], expression: 'count($)' })),
+  );
+  if (!counts.ok) return counts;
+  const sorted = counts.found.toSorted((a, b) => (b.points[0]?.value ?? 0) - (a.points[0]?.value ?? 0));
+  const found = [...new Set(sorted.map(({ labels }) => labels.__name__!))].slice(0, timingsMax);
+  timingsOf(source).set(catalog, found);
+  return { ok: true, found };
+}
+
 /** How long requests took of late. */
-export async function lookAtLatencies(
-  source: Source,
-  seen: Picture,
-  signal: AbortSignal,
-): Promise<Look<MetricSample[]>> {
-  const { only } = source;
-  const query = (text: string): Call => {
-    return { path: 'query', parameters: { query: text }, signal, bytesMax: presentBytesMax };
-  };
-  const found = await look(source, query(timingsQuery(only)));
-  if (!found.ok) return found;
+async function lookAtLatencies(source: Source, seen: Picture, signal: AbortSignal): Promise<Look<MetricSample[]>> {
+  const run = runNow(source, signal);
+  const timings = await commonTimings(source, run);
+  if (!timings.ok) return timings;
   const told = new Map<string, readonly Series[]>();
-  for (const { labels } of found.found) {
-    const name = labels.__name__ ?? '';
-    const answer = await look(source, query(timingQuery(name, only, presentMs)));
+  for (const name of timings.found) {
+    const answer = await queryAll(run, timingQueries(name, presentMs));
     if (!answer.ok) return answer;
     told.set(name, answer.found);
   }
@@ -116,8 +146,6 @@ const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 const daysBack = 28;
 const minutesFor = 3 * hourMs;
-/** Some 800 series: their 140,000 samples are about a second of work on a busy machine, once for each metric and part. */
-const pastBytesMax = 4 * 2 ** 20;
 /** So many are 3 MiB over four weeks. */
 const seriesPerPart = 200;
 
@@ -130,7 +158,6 @@ export interface Past {
 
 interface PastCall {
   readonly past: Past;
-  readonly nowMs: number;
   readonly signal: AbortSignal;
 }
 
@@ -141,7 +168,7 @@ interface PastCall {
 export function pastBefore(nowMs: number, series: number): Past[] {
   const recently = Math.floor((nowMs - minutesFor) / hourMs) * hourMs;
   const parts = Math.min(daysBack, Math.ceil(series / seriesPerPart));
-  const partMs = Math.ceil(daysBack / parts) * 24 * hourMs;
+  const partMs = Math.ceil((24 * daysBack) / parts) * hourMs;
   return [
     ...Array.from({ length: parts }, (_, part) => {
       const fromMs = recently - (parts - part) * partMs;
@@ -151,39 +178,26 @@ export function pastBefore(nowMs: number, series: number): Past[] {
   ];
 }
 
-/** One metric over a part of the past: counters stay counters, and times are those of the steps. */
-export async function lookBack(
+/** Drops the labels that would make up most of a response, and merges replicas on the way. */
+function historyExpression({ by, seconds }: Rule): string {
+  // Processors of a host are alike: the mean of them says as much as each.
+  if (seconds === 'idle') return 'avg without (cpu, mode) ($)';
+  const labels = 'id,name,namespace,pod,exported_namespace,exported_pod,job,instance,cpu,interface';
+  return by === 'container' ? `max by (${labels}) ($)` : '$';
+}
+
+/** One metric over a range, without its end: counters stay counters, and times are those of the steps. */
+export async function samplesBetween(
   source: Source,
   rule: Rule,
   names: Names,
-  { past, nowMs, signal }: PastCall,
+  { stretch, signal }: { readonly stretch: Stretch; readonly signal: AbortSignal },
 ): Promise<Look<MetricSample[]>> {
-  const series = select(seriesOf(rule), source.only);
-  const parameters = {
-    // Of what is gone by now nobody needs to know.
-    query: `${series} and ${series} @ ${nowMs / 1_000}`,
-    start: String(past.fromMs / 1_000),
-    end: String(past.toMs / 1_000),
-    step: String(past.stepMs / 1_000),
-  };
-  const answer = await look(source, { path: 'query_range', parameters, signal, bytesMax: pastBytesMax });
+  // A share of processor time needs the sample before.
+  const range = rule.seconds === undefined ? stretch : { ...stretch, fromMs: stretch.fromMs - stretch.stepMs };
+  const run: Run = (query) => queryRange(source, query, range, signal);
+  const answer = await ruleSeries(source, rule, run, historyExpression(rule));
   return answer.ok ? { ok: true, found: toSamples(answer.found, names) } : answer;
-}
-
-/** Asks one question, and takes series for an answer. */
-export async function look({ server, calls }: Source, call: Call): Promise<Look<Series[]>> {
-  if (calls?.take(1) === false)
-    return { ok: false, why: 'the own limit of calls is reached', fix: 'raise `callsPerMinute`' };
-  const answer = await ask(server, call);
-  if (!answer.ok) return answer;
-  const found = readSeries(answer.data);
-  if (found !== null) return { ok: true, found: found.map(plainly) };
-  return { ok: false, why: 'its answer holds no series', fix: 'look at what answers under `url`' };
-}
-
-function plainly(one: Series): Series {
-  const name = plainName(one.labels);
-  return name === (one.labels.__name__ ?? '') ? one : { ...one, labels: { ...one.labels, __name__: name } };
 }
 
 /** Whoever tells what there is and what was measured: a server that remembers, or the measured themselves. */
@@ -204,14 +218,9 @@ export function eyesOn(source: Source): Eyes {
     around: (signal) => lookAround(source, signal),
     now: (rule, names, signal) => lookNow(source, rule, names, signal),
     latencies: (seen, signal) => lookAtLatencies(source, seen, signal),
-    disks: (signal) =>
-      look(source, {
-        path: 'query',
-        parameters: { query: disksQuery(source.only) },
-        signal,
-        bytesMax: presentBytesMax,
-      }),
+    disks: (signal) => queryAll(runNow(source, signal), diskQueries),
     own: (source.series ?? []).map((series) => (signal) => lookAtOwn(source, series, signal)),
-    back: (rule, names, call) => lookBack(source, rule, names, call),
+    back: (rule, names, { past, signal }) =>
+      samplesBetween(source, rule, names, { stretch: { ...past, toMs: past.toMs + past.stepMs }, signal }),
   };
 }

@@ -1,7 +1,7 @@
 import { entityKey } from '../../model/entity.ts';
 import type { Identity, Instance, InventoryPart, Node, Workload, WorkloadRole } from '../../model/inventory.ts';
 import { workloadRoles } from '../../model/inventory.ts';
-import { hostsByInstance, nodesIn, noZone } from './hosts.ts';
+import { hostsByInstance, nodesIn, noZone, otherNodeNames } from './hosts.ts';
 import { type Moment, remembered, type Said } from './moment.ts';
 import { declaredIn, podsIn } from './pods.ts';
 import { jobsIn, queuesIn, replicaGroupsIn } from './replicated.ts';
@@ -30,7 +30,8 @@ export function pictureOf(moment: Moment): Picture {
   const targets = targetsIn(moment);
   const hosts = hostsByInstance(moment, targets);
   const pods = podsIn(moment);
-  const names: Names = { hosts, shared: sharedNames(moment, targets), pods: podAddresses(moment) };
+  const cpuLimits = new Map(pods.flatMap(({ id, cpuLimitCores: cores }) => (cores === null ? [] : [[id, cores]])));
+  const names: Names = { hosts, shared: sharedNames(moment, targets), pods: podAddresses(moment), cpuLimits };
   const nodes = nodesIn(moment, hosts, targets);
   const placeOf = placesBy(hosts, nodes);
   const found = [
@@ -48,7 +49,7 @@ export function pictureOf(moment: Moment): Picture {
       nodes,
       workloads: workloadsOf([...instances.values()], declaredIn(moment)),
       instances: [...instances.values()],
-      identities: oncePerThing(identities),
+      identities: [...oncePerThing(identities), ...otherNodeNames(moment, hosts)],
       replicaGroups: replicaGroupsIn(moment, names, instances),
       queues: queuesIn(moment),
       jobs: jobsIn(moment, names, instances),

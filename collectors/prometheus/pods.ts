@@ -57,8 +57,8 @@ export function podsIn(moment: Moment): Instance[] {
     [...kubeNumbers, ...kubeStates].flatMap((name) => (name.startsWith('kube_pod_') ? (moment.get(name) ?? []) : [])),
     ({ labels }) => podOf(labels) ?? '',
   );
-  return (moment.get('kube_pod_info') ?? []).flatMap(({ labels }): Instance | [] => {
-    const id = podOf(labels);
+  const infos = new Map(moment.get('kube_pod_info')?.map(({ labels }) => [podOf(labels), labels]));
+  return [...infos].flatMap(([id, labels]): Instance | [] => {
     const pod = new PodFacts(facts.get(id ?? '') ?? []);
     return id === null || pod.is('kube_pod_status_phase', 'phase', 'Succeeded', 'Failed')
       ? []
@@ -66,12 +66,21 @@ export function podsIn(moment: Moment): Instance[] {
   });
 }
 
+const containerIn = (labels: Labels): string | undefined => labels.exported_container ?? labels.container;
+
 /** What is told of one pod. */
 class PodFacts {
   readonly #facts: readonly Said[];
 
   constructor(facts: readonly Said[]) {
-    this.#facts = facts;
+    // Replicas of kube-state-metrics or of Prometheus repeat each fact; the highest restart count is the newest.
+    const once = new Map<string, Said>();
+    for (const fact of facts) {
+      const { __name__, resource, reason, phase, condition } = fact.labels;
+      const key = `${__name__} ${containerIn(fact.labels)} ${resource ?? reason ?? phase ?? condition}`;
+      if (fact.value >= (once.get(key)?.value ?? fact.value)) once.set(key, fact);
+    }
+    this.#facts = [...once.values()];
   }
 
   all(name: string): Said[] {
@@ -135,13 +144,14 @@ function stateOf(pod: PodFacts): Pick<Instance, 'state' | 'pending'> {
 /** How the last process of each container ended, and when: the next one was started at once. */
 function exitsOf(pod: PodFacts): Exit[] {
   const of = (name: string, container: string | undefined) =>
-    pod.all(name).find(({ labels }) => labels.container === container)?.value;
-  return pod.all('kube_pod_container_status_last_terminated_reason').map(({ labels: { container, reason }, atMs }) => {
+    pod.all(name).find(({ labels }) => containerIn(labels) === container)?.value;
+  return pod.all('kube_pod_container_status_last_terminated_reason').map(({ labels, atMs }) => {
+    const container = containerIn(labels);
     const startedS = of('kube_pod_container_state_started', container);
     return {
       atMs: startedS === undefined ? atMs : 1_000 * startedS,
       code: of('kube_pod_container_status_last_terminated_exitcode', container) ?? null,
-      reason: reason === 'OOMKilled' ? 'out-of-memory' : 'exited',
+      reason: labels.reason === 'OOMKilled' ? 'out-of-memory' : 'exited',
     };
   });
 }

@@ -2,10 +2,11 @@ import type { Clock, Collector, Timer } from '../../agent/ports.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { MetricSample, Observation } from '../../model/observation.ts';
 import { repeat } from '../repeat.ts';
+import { type Backfill, startBackfill } from './backfill.ts';
 import { problemOf } from './client.ts';
 import { disksIn } from './disks.ts';
-import { type Eyes, pastBefore } from './look.ts';
-import { type Measured, measure, seriesKey } from './measure.ts';
+import type { Eyes } from './look.ts';
+import { type Measured, measure } from './measure.ts';
 import { watchMemory } from './memory.ts';
 import type { Picture } from './picture.ts';
 
@@ -18,9 +19,8 @@ export interface PrometheusCollectorOptions {
 }
 
 const lookTimeoutMs = 10_000;
-/** For all of the past, and for one part of it. */
-const pastTimeoutMs = 40_000;
-const partTimeoutMs = 10_000;
+/** A poll of a server is many requests, each with a shorter limit of its own. */
+const serverPollTimeoutMs = 120_000;
 /** An act waits for the facts, and nothing here speaks for or against it. */
 const factsTimeoutMs = 1_000;
 /** SMART values count by the day. */
@@ -38,14 +38,18 @@ export function prometheusCollector({
   return {
     name: 'prometheus',
     start(emit, report) {
-      let isStopped = false;
+      const stopping = new AbortController();
+      const { signal } = stopping;
+      let backfill: Backfill | null = null;
       let looks = 0;
       let disksDueAtMs = 0;
       let before: ReadonlyMap<string, MetricSample> = new Map();
       const whatIsForgotten = watchMemory();
       const rounds = repeat({ clock, timer, intervalMs }, async () => {
-        const { seen, newest, rules, problems } = await observe(lookTimeoutMs);
-        if (isStopped) return;
+        const { seen, newest, rules, problems } = await observe(
+          eyes.back === null ? lookTimeoutMs : serverPollTimeoutMs,
+        );
+        if (signal.aborted) return;
         for (const problem of problems) report(problem);
         if (seen === null) return;
         const forgotten = whatIsForgotten(seen);
@@ -58,21 +62,24 @@ export function prometheusCollector({
         if (clock.nowMs() >= disksDueAtMs) {
           disksDueAtMs = clock.nowMs() + disksEveryMs;
           const disks = await eyes.disks(AbortSignal.timeout(lookTimeoutMs));
-          if (isStopped) return;
+          if (signal.aborted) return;
           if (!disks.ok) report(`disks are not known: ${problemOf(disks)}`);
           else if (disks.found.length > 0) emit(disksIn(disks.found, seen));
         }
         // The past comes first, so that all that is kept of a series is in order.
-        if (looks === 2) {
-          const gaps = await lookAtPast({ eyes, seen, newest, rules, clock }, (samples) => isStopped || emit(samples));
-          if (isStopped) return;
-          for (const gap of gaps) report(`some of the past is not known: ${gap}`);
+        if (looks === 2 && eyes.back !== null) {
+          const take = (samples: readonly MetricSample[]) => signal.aborted || emit(samples);
+          backfill = startBackfill({ back: eyes.back, names: seen.names, newest, rules, clock, signal, emit: take });
+          void backfill.done.then((gaps) => {
+            for (const gap of signal.aborted ? [] : gaps) report(`some of the past is not known: ${gap}`);
+          });
         }
-        emit([...newest].flatMap(([key, one]) => (one.observedAtMs > (before.get(key)?.observedAtMs ?? 0) ? one : [])));
-        before = newest;
+        const ready = new Map([...newest].filter(([, one]) => !backfill?.isPending(one)));
+        emit([...ready].flatMap(([key, one]) => (one.observedAtMs > (before.get(key)?.observedAtMs ?? 0) ? one : [])));
+        before = ready;
       });
       stop = () => {
-        isStopped = true;
+        stopping.abort();
         rounds.end();
       };
     },
@@ -110,41 +117,4 @@ function observer(eyes: Eyes, clock: Clock): (timeoutMs: number, about?: Readonl
     const { found: seen } = around;
     return seen === null ? nothing : { seen, ...(await measureNow(seen, signal, about)) };
   };
-}
-
-interface Looked extends Pick<Measured, 'newest' | 'rules'> {
-  readonly eyes: Eyes;
-  readonly seen: Picture;
-  readonly clock: Clock;
-}
-
-/**
- * With the past known, what is usual is known at once. Each metric is told as soon as its past is.
- * @returns what went wrong, each once
- */
-async function lookAtPast(
-  { eyes: { back }, seen, newest, rules, clock }: Looked,
-  take: (samples: readonly MetricSample[]) => void,
-): Promise<string[]> {
-  const problems = new Set<string>();
-  const told = new Set<string>();
-  const untilMs = clock.nowMs() + pastTimeoutMs;
-  for (const [rule, series] of back === null ? [] : rules) {
-    const own = new Set<string>();
-    for (const past of pastBefore(clock.nowMs(), series)) {
-      const nowMs = clock.nowMs();
-      const signal = AbortSignal.timeout(Math.max(0, Math.min(partTimeoutMs, untilMs - nowMs)));
-      const answer = await back!(rule, seen.names, { past, nowMs, signal });
-      if (!answer.ok) {
-        problems.add(problemOf(answer));
-        continue;
-      }
-      const news = answer.found.filter((sample) => !told.has(seriesKey(sample)));
-      for (const sample of news) own.add(seriesKey(sample));
-      take(news);
-    }
-    take([...own].flatMap((key) => newest.get(key) ?? []));
-    for (const key of own) told.add(key);
-  }
-  return [...problems];
 }

@@ -53,11 +53,11 @@ interface Telling {
 }
 
 function toGroup(id: string, members: readonly Instance[], { kind, moment, names }: Telling): ReplicaGroup {
-  const own = (name: string): Said[] =>
-    (moment.get(name) ?? []).filter(({ labels }) => {
-      const told = servedBy(labels, names)?.entity.id;
-      return members.some((member) => member.id === told);
-    });
+  // One value for each member, however many servers scrape it.
+  const own = (name: string): Said[] => {
+    const byMember = new Map(moment.get(name)?.map((said) => [servedBy(said.labels, names)?.entity.id, said]));
+    return members.flatMap((member) => byMember.get(member.id) ?? []);
+  };
   const { all, underReplicated, readOnly, offline } = countedBy[kind];
   const most = (name: string) => Math.max(0, ...own(name).map(({ value }) => value));
   // A broker counts what it leads. What a name node, or a controller, knows it knows of all.
@@ -113,10 +113,11 @@ export function jobsIn(moment: Moment, names: Names, instances: Instances): Job[
     return workloadId === undefined || !id ? [] : { id, workloadId, state: 'running', attempts };
   };
   const drivers = (moment.get(sparkSlots) ?? []).filter(({ labels }) => labels.executor_id === 'driver');
-  return [
+  const jobs = [
     ...(moment.get(flinkRestarts) ?? []).flatMap(({ labels, value }) =>
       running(labels, labels.job_name ?? labels.job_id, value + 1),
     ),
     ...drivers.flatMap(({ labels }) => running(labels, labels.application_name, 1)),
   ];
+  return [...new Map(jobs.map((job) => [job.id, job])).values()];
 }

@@ -12,6 +12,8 @@ export interface Rule {
   readonly by: 'container' | 'process' | 'host' | 'consumergroup' | 'topic';
   /** Series that are added up over the labels that split them, each times the factor that brings it into our unit. */
   readonly sum: Readonly<Record<string, number>>;
+  /** Series that stand in for one of `sum` where a server does not keep that. */
+  readonly fallbacks?: Readonly<Record<string, string>>;
   /** The sum is processor time in seconds, in use or idle; the metric is the share in use. */
   readonly seconds?: 'used' | 'idle';
   /** Label that tells volumes apart. */
@@ -70,7 +72,9 @@ export const rules: readonly Rule[] = [
     metric: 'disk.usage',
     of: 'node',
     by: 'host',
-    sum: { node_filesystem_size_bytes: 1, node_filesystem_free_bytes: -1 },
+    // Blocks reserved for root are free but not available: for every other user the disk is full without them.
+    sum: { node_filesystem_size_bytes: 1, node_filesystem_avail_bytes: -1 },
+    fallbacks: { node_filesystem_avail_bytes: 'node_filesystem_free_bytes' },
     volume: 'mountpoint',
   },
   {
@@ -121,8 +125,9 @@ export function ruleOf(name: string | undefined): Rule | undefined {
 }
 
 /** Names of all series that a rule needs. */
-export function seriesOf({ by, sum, seconds }: Rule): string[] {
-  return [...Object.keys(sum), ...(by === 'container' && seconds === 'used' ? [cpuQuota, cpuPeriod] : [])];
+export function seriesOf({ by, sum, seconds, fallbacks = {} }: Rule): string[] {
+  const limits = by === 'container' && seconds === 'used' ? [cpuQuota, cpuPeriod] : [];
+  return [...Object.keys(sum), ...Object.values(fallbacks), ...limits];
 }
 
 /**
@@ -140,7 +145,7 @@ const sieve = sifted.map(([label, operator, pattern]) => {
   return { label, wanted: operator === '=~', pattern: new RegExp(`^(?:${pattern})$`) };
 });
 
-/** Whether a series would be among those that `select` finds. */
+/** Whether a series would be of any use. */
 export function isSelected(labels: Labels): boolean {
   return sieve.every(({ label, wanted, pattern }) => pattern.test(labels[label] ?? '') === wanted);
 }
@@ -148,10 +153,15 @@ export function isSelected(labels: Labels): boolean {
 /** Labels that every series must carry. */
 export type Only = Labels;
 
-/** Selects series by their names in PromQL. @param matchers of further labels */
-export function select(names: readonly string[], only: Only, matchers: readonly string[] = []): string {
-  const sifting = sifted.map(([label, operator, pattern]) => `${label}${operator}"${pattern}"`);
-  return `{${[`__name__=~"${names.map(spellings).join('|')}"`, ...sifting, ...matchers, ...matchersOf(only)].join(',')}}`;
+/** By which labels the server sifts a metric. Each pattern costs it a pass over all values of the label, in every metric. */
+const siftedBy = { mode: /^node_cpu_/, fstype: /^node_filesystem_/, device: /^node_network_/ };
+
+/** The same as PromQL matchers. */
+export function sieveOf(metric: string): string[] {
+  const labels = Object.entries(siftedBy).flatMap(([label, metrics]) => (metrics.test(metric) ? label : []));
+  return sifted.flatMap(([label, operator, pattern]) =>
+    labels.includes(label) ? `${label}${operator}"${pattern}"` : [],
+  );
 }
 
 export function matchersOf(only: Only): string[] {
@@ -164,8 +174,8 @@ export function matchersOf(only: Only): string[] {
  */
 const kafkaBean = /^(kafka_(?:server|controller)_[a-z]+)_([a-z]+)$/;
 
-function spellings(name: string): string {
-  return name.replace(kafkaBean, '(?i:$1_(?:$2(?:_value)?|value))');
+export function isKafkaBean(name: string): boolean {
+  return kafkaBean.test(name);
 }
 
 /** The one name under which a series is known here. */

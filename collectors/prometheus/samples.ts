@@ -26,7 +26,7 @@ interface Told {
 
 /** Maps series of the exporters to our metrics. Samples of one metric of one thing come in order of time. */
 export function toSamples(series: readonly Series[], names: Names): MetricSample[] {
-  return [...collect(series, names).values()].flatMap(samplesOf);
+  return [...collect(series, names).values()].flatMap((told) => samplesOf(told, names));
 }
 
 function collect(series: readonly Series[], names: Names): Map<string, Told> {
@@ -43,12 +43,25 @@ function collect(series: readonly Series[], names: Names): Map<string, Told> {
     const key = `${entityKey(thing.entity)} ${rule.metric} ${mount}`;
     const one = all.get(key) ?? { rule, thing, volume: mount === '/' ? null : mount, tellings: new Map() };
     all.set(key, one);
-    const teller = `${labels.id} ${labels.job} ${labels.instance}`;
+    const teller = tellerOf(labels);
     const telling = one.tellings.get(teller) ?? new Map();
     one.tellings.set(teller, telling);
     add(telling, labels.__name__!, points);
   }
   return all;
+}
+
+/** Labels by which exporters divide a metric into parts that add up. */
+const partLabels = new Set([
+  ...['__name__', 'cpu', 'mode', 'interface', 'device', 'topic', 'partition'],
+  ...['executor_id', 'application_id', 'application_name', 'clientId', 'clientid', 'client_id'],
+]);
+
+/** Any other label that differs marks a second copy of the same measurement, whatever an HA pair calls its replica label. */
+function tellerOf(labels: Labels): string {
+  let teller = '';
+  for (const label of Object.keys(labels).sort()) if (!partLabels.has(label)) teller += `${label}=${labels[label]} `;
+  return teller;
 }
 
 function thingOf({ by }: Rule, labels: Labels, names: Names): Thing | null {
@@ -78,11 +91,25 @@ function add(telling: Telling, name: string, points: readonly Point[]): void {
   }
 }
 
-/** Two targets may tell of the same thing: one of them is believed. */
-function samplesOf({ rule, thing: { entity }, volume, tellings }: Told): MetricSample[] {
-  const [first] = [...tellings.keys()].sort();
-  const telling = tellings.get(first!)!;
-  const points = rule.seconds === undefined ? sums(rule, telling) : sharesInUse(rule, telling);
+/** Copies are never added up: the first is believed, and the others fill its gaps. */
+function merged(copies: readonly (readonly Point[])[]): readonly Point[] {
+  if (copies.length === 1) return copies[0]!;
+  const minuteOf = ({ atMs }: Point) => Math.floor(atMs / 60_000);
+  let points: Point[] = [];
+  for (const copy of copies) {
+    const covered = new Set(points.map(minuteOf));
+    points = points.concat(copy.filter((point) => [-1, 0, 1].every((near) => !covered.has(minuteOf(point) + near))));
+  }
+  return points.sort((a, b) => a.atMs - b.atMs);
+}
+
+function samplesOf({ rule, thing: { entity }, volume, tellings }: Told, { cpuLimits }: Names): MetricSample[] {
+  const limit = rule.by === 'container' ? cpuLimits?.get(entity.id) : undefined;
+  const copies = [...tellings.keys()].sort().map((teller) => {
+    const telling = tellings.get(teller)!;
+    return rule.seconds === undefined ? sums(rule, telling) : sharesInUse(rule, telling, limit);
+  });
+  const points = merged(copies);
   const { unit, type } = wellKnownMetrics[rule.metric];
   return points.map(({ atMs: observedAtMs, value }) => ({
     kind: 'metric',
@@ -98,8 +125,11 @@ function samplesOf({ rule, thing: { entity }, volume, tellings }: Told): MetricS
 }
 
 /** Moments at which every part of the sum was measured. */
-function sums({ sum }: Rule, telling: Telling): (Point & { readonly count: number })[] {
-  const parts = Object.entries(sum).map(([name, factor]) => ({ factor, totals: telling.get(name) }));
+function sums({ sum, fallbacks }: Rule, telling: Telling): (Point & { readonly count: number })[] {
+  const parts = Object.entries(sum).map(([name, factor]) => ({
+    factor,
+    totals: telling.get(name) ?? telling.get(fallbacks?.[name] ?? name),
+  }));
   const moments = [...(parts[0]?.totals ?? [])].sort(([a], [b]) => a - b);
   return moments.flatMap(([atMs, { count }]) => {
     let value = 0;
@@ -113,9 +143,10 @@ function sums({ sum }: Rule, telling: Telling): (Point & { readonly count: numbe
 }
 
 /** Share of the processor time between each two moments: of a host's own, or of what a container may use. */
-function sharesInUse(rule: Rule, telling: Telling): Point[] {
+function sharesInUse(rule: Rule, telling: Telling, limitCores: number | undefined): Point[] {
   const points = sums(rule, telling);
-  const cores = coresAllowed(telling);
+  // One core where there is no limit, as engines tell it too.
+  const cores = quotaCores(telling) || limitCores || 1;
   return points.slice(1).map(({ atMs, value, count }, index) => {
     const before = points[index]!;
     // A smaller value is a counter that began anew.
@@ -125,10 +156,10 @@ function sharesInUse(rule: Rule, telling: Telling): Point[] {
   });
 }
 
-/** One core where there is no limit, as engines tell it too. */
-function coresAllowed(telling: Telling): number {
+/** 0 where there is no quota, or the server drops it, as kube-prometheus-stack does. */
+function quotaCores(telling: Telling): number {
   const quota = [...(telling.get(cpuQuota)?.values() ?? [])].at(-1);
   const period = [...(telling.get(cpuPeriod)?.values() ?? [])].at(-1);
   const cores = quota === undefined || period === undefined ? 0 : quota.sum / (period.sum / period.count);
-  return cores > 0 ? cores : 1;
+  return cores > 0 ? cores : 0;
 }

@@ -14,11 +14,11 @@ const refusedWithinS = 1;
 /** Each once, though a server may ask one at several of its pages. */
 export function targetsIn(moment: Moment): Target[] {
   const seconds = new Map(
-    moment.get('scrape_duration_seconds')?.map(({ labels, value }) => [keyOf(labels), value] as const),
+    moment.get('scrape_duration_seconds')?.map(({ labels, value }) => [targetKey(labels), value] as const),
   );
   const targets = new Map<string, Target>();
   for (const { labels, value } of moment.get('up') ?? []) {
-    const key = keyOf(labels);
+    const key = targetKey(labels);
     const isQuick = (seconds.get(key) ?? refusedWithinS) < refusedWithinS;
     const state = value > 0 ? 'answers' : isQuick ? 'refuses' : 'hangs';
     if (state === 'answers' || !targets.has(key)) targets.set(key, { labels, state });
@@ -26,4 +26,4 @@ export function targetsIn(moment: Moment): Target[] {
   return [...targets.values()];
 }
 
-const keyOf = ({ job, instance }: Labels): string => `${job} ${instance}`;
+export const targetKey = ({ job, instance }: Labels): string => `${job} ${instance}`;

@@ -15,6 +15,8 @@ export interface Names {
   readonly shared: ReadonlySet<string>;
   /** Pods by their address. */
   readonly pods: ReadonlyMap<string, string>;
+  /** CPU limits of pods in cores, from kube-state-metrics. */
+  readonly cpuLimits?: ReadonlyMap<string, number>;
 }
 
 // Control groups as the kubelet and container engines name them, with either driver:

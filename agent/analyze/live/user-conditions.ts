@@ -43,7 +43,7 @@ export function alertConditions({ causes }: Monitor, alerts: Iterable<FiredAlert
   const named = causes.all.filter(({ alert }) => alert !== undefined);
   if (named.length === 0) return [];
   return [...alerts]
-    .filter(({ endedAtMs, silence }) => endedAtMs === null && silence === null)
+    .filter(({ endedAtMs, silence, isSuppressed }) => endedAtMs === null && silence === null && !isSuppressed)
     .flatMap(({ rule, entity, summary: text }) => {
       const found = { summary: stated('alert-fires', { rule, text }), evidence: [], confidence: confidence.alert };
       return named.filter(({ alert }) => alert === rule).map((cause) => declared(cause, entity, found));

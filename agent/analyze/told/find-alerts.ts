@@ -7,7 +7,7 @@ const score = { info: 1, warning: 5, critical: 10 } as const;
 /** Alerts that fire and that nobody has silenced: a reason to look, whoever told of them. */
 export function findAlerts({ alerts }: Knowledge): Finding[] {
   return [...alerts.values()]
-    .filter(({ endedAtMs, silence }) => endedAtMs === null && silence === null)
+    .filter(({ endedAtMs, silence, isSuppressed }) => endedAtMs === null && silence === null && !isSuppressed)
     .map(({ rule, entity, severity, summary, startedAtMs }) => ({
       kind: 'alert',
       entity,

@@ -111,8 +111,8 @@ function takeAlerts(agent: ReportScope, log: StepLog, told: AlertsObservation, t
 }
 
 function isNews(known: FiredAlert | undefined, now: FiredAlert): boolean {
-  const gist = ({ endedAtMs, silence, severity, isKnown, trust }: FiredAlert) =>
-    JSON.stringify([endedAtMs, silence, severity, isKnown, trust]);
+  const gist = ({ endedAtMs, silence, severity, isKnown, trust, isSuppressed }: FiredAlert) =>
+    JSON.stringify([endedAtMs, silence, severity, isKnown, trust, isSuppressed]);
   return known === undefined || gist(known) !== gist(now);
 }
 
@@ -130,6 +130,7 @@ function alertOf({ monitor, reports }: ReportScope, told: AlertTold, nowMs: numb
     startedAtMs: Math.min(startedAtMs, nowMs),
     endedAtMs,
     silence: silenceBy(reports, silencedBy),
+    ...(told.isSuppressed && { isSuppressed: told.isSuppressed }),
   };
 }
 

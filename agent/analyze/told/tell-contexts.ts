@@ -1,9 +1,10 @@
 import type { FiredAlert, Silence } from '../../../model/alert.ts';
+import { areNames } from '../../../model/alert-subject.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import type { IncidentContext, Nearness } from '../../../model/incident-context.ts';
 import { type Knowledge, openIncidents } from '../../knowledge/knowledge.ts';
-import { areNames, entityOfLabels } from '../../monitor/labelled-entity.ts';
+import { entityOfLabels } from '../../monitor/labelled-entity.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
 import type { StepLog } from '../../step-log.ts';
 import { nearnessTo, placesOf } from './nearness.ts';

@@ -1,0 +1,170 @@
+import type { EntityKind, EntityRef } from './entity.ts';
+import type { EntityNames } from './entity-names.ts';
+
+export type Labels = Readonly<Record<string, string>>;
+
+type Naming = readonly (readonly [label: string, kind: EntityKind])[];
+
+/** Labels by which Prometheus rules name their subject, the narrowest first, after the exporters' own documentation. */
+const direct: Naming = [
+  ['queue', 'queue'],
+  ['topic', 'queue'],
+  ['consumergroup', 'queue'],
+  ['stream_name', 'queue'],
+  ['pod', 'instance'],
+  ['container', 'instance'],
+  ['instance_id', 'instance'],
+  ['deployment', 'workload'],
+  ['statefulset', 'workload'],
+  ['daemonset', 'workload'],
+  ['replicaset', 'workload'],
+  ['job_name', 'job'],
+  ['node', 'node'],
+  ['nodename', 'node'],
+  ['host', 'node'],
+  ['workload', 'workload'],
+];
+/** Labels of the scrape target: a process, or the node on which an exporter runs. They count where no other names anything. */
+const target: Naming = [
+  ['name', 'instance'],
+  ['instance', 'instance'],
+  ['instance', 'node'],
+  ['service', 'workload'],
+  ['job', 'workload'],
+];
+/** Kubernetes objects that no inventory lists, by the label that kube-state-metrics and the kubelet give them. */
+const resourceKinds: Labels = {
+  persistentvolumeclaim: 'PersistentVolumeClaim',
+  persistentvolume: 'PersistentVolume',
+  horizontalpodautoscaler: 'HorizontalPodAutoscaler',
+  hpa: 'HorizontalPodAutoscaler',
+  poddisruptionbudget: 'PodDisruptionBudget',
+  cronjob: 'CronJob',
+  resourcequota: 'ResourceQuota',
+};
+/** They say where something is and not what it is. */
+const placeLabels = ['namespace', 'cluster', 'region', 'zone'];
+const allNames = new Set([...[...direct, ...target].map(([label]) => label), ...Object.keys(resourceKinds)]);
+/** Their values are unique only within a namespace. */
+const namespaced = new Set(
+  'pod container deployment statefulset daemonset replicaset job_name workload service job'.split(' '),
+);
+
+/** Names of hosts, containers and pods have at most 253 characters; what is longer names nothing. */
+const idLengthMax = 255;
+
+export interface Subject {
+  readonly entity: EntityRef;
+  /** The label that names it. */
+  readonly label: string;
+  /** Whether any integration reports it. */
+  readonly isKnown: boolean;
+}
+
+/** Whether labels say which things are meant and nothing about what happens to them. */
+export function areNames(labels: Labels): boolean {
+  const names = Object.keys(labels).filter((name) => !placeLabels.includes(name));
+  return names.length > 0 && names.every((name) => allNames.has(name));
+}
+
+/** What an alert is about: the narrowest known thing that its labels name, else the narrowest named; null for the whole cluster. */
+export function subjectOf(given: Labels, names: EntityNames): Subject | null {
+  const labels = asExported(given);
+  const host = hostOfExporter(labels, names);
+  if (host !== null) return host;
+  const named = subjectsBy(direct, labels, names);
+  const pod = named.find(({ label }) => label === 'pod');
+  // A container's name means something only in its pod.
+  const others = named.filter(({ label }) => label !== 'pod' && (label !== 'container' || pod === undefined));
+  const resource = resourceOf(labels, names);
+  if (resource !== null) return resource;
+  // The node of an unknown Deployment or Job is only where the exporter runs.
+  const hasObject = others.some(
+    ({ label, entity }) => label !== 'workload' && ['workload', 'job'].includes(entity.kind),
+  );
+  const objects = others.filter(({ entity }) => !hasObject || entity.kind !== 'node');
+  if (pod === undefined) return best(objects.length > 0 ? objects : subjectsBy(target, labels, names));
+  if (isExportersPod(labels)) {
+    if (objects.length > 0) return best(objects);
+    // The pod is in another namespace than the one that the series is about.
+    if (!pod.isKnown && labels.instance !== undefined && isKubeState(labels)) return null;
+  }
+  const foreign = objects.find((one) => one.isKnown && pod.isKnown && isOutside(pod.entity, one.entity, names));
+  return foreign ?? best(named.filter((one) => one === pod || objects.includes(one)));
+}
+
+const best = (subjects: readonly Subject[]): Subject | null =>
+  subjects.find((one) => one.isKnown) ?? subjects[0] ?? null;
+
+/** Without `honor_labels`, Prometheus renames an exporter's label to `exported_*` where the target has one of that name. */
+function asExported(given: Labels): Labels {
+  const usable = Object.entries(given).filter(([, value]) => value !== '' && value.length <= idLengthMax);
+  const exported = usable.flatMap(([name, value]) => (name.startsWith('exported_') ? [[name.slice(9), value]] : []));
+  const isRelayed = ['namespace', 'job', 'instance'].some((name) => given[`exported_${name}`]);
+  const ofTarget = ['pod', 'container', 'node', 'instance', 'service'];
+  return Object.fromEntries([...usable.filter(([name]) => !isRelayed || !ofTarget.includes(name)), ...exported]);
+}
+
+function subjectsBy(naming: Naming, labels: Labels, names: EntityNames): Subject[] {
+  return naming.flatMap(([label, kind]): Subject | [] => {
+    const value = label === 'replicaset' ? labels[label]?.replace(/-[a-z0-9]+$/, '') : labels[label];
+    if (value === undefined) return [];
+    const namespace = namespaced.has(label) ? labels.namespace : undefined;
+    // Without the Kubernetes engine a Job is known only as the workload of its pods.
+    const entity =
+      names.find(kind, value, namespace) ?? (kind === 'job' ? names.find('workload', value, namespace) : null);
+    if (entity !== null) return { entity, label, isKnown: true };
+    return { entity: { kind, id: namespace === undefined ? value : `${namespace}/${value}` }, label, isKnown: false };
+  });
+}
+
+/** The pod that mounts a claim, or the workload that an autoscaler or budget is named after; else the object itself. */
+function resourceOf(labels: Labels, names: EntityNames): Subject | null {
+  const label = Object.keys(resourceKinds).find((one) => labels[one] !== undefined);
+  if (label === undefined) return null;
+  const name = labels[label]!;
+  const { namespace, scaletargetref_name: scaled, job_name: job, pod } = labels;
+  const found = (kind: EntityKind, one: string | undefined) => (one ? names.find(kind, one, namespace) : null);
+  let owner: EntityRef | null = null;
+  if (label === 'persistentvolumeclaim')
+    owner = names.mounting(name, namespace) ?? (isExportersPod(labels) ? null : found('instance', pod));
+  else if (label === 'cronjob') owner = found('job', job);
+  else if (label !== 'persistentvolume' && label !== 'resourcequota')
+    owner = found('workload', scaled ?? name) ?? found('workload', name.replace(/^keda-hpa-|-(hpa|pdb)$/, ''));
+  if (owner !== null) return { entity: owner, label, isKnown: true };
+  const path = [resourceKinds[label], label === 'persistentvolume' ? undefined : namespace, name];
+  return { entity: { kind: 'resource', id: path.filter(Boolean).join('/') }, label, isKnown: false };
+}
+
+/** A series of node-exporter is about its host. Alerts about its pod come from other jobs. */
+function hostOfExporter(labels: Labels, names: EntityNames): Subject | null {
+  const { job = '', service = '', instance, pod, namespace } = labels;
+  const isHostSeries = /node[-_]?exporter/.test(`${job} ${service}`) || (labels.mountpoint && labels.fstype);
+  const label = ['node', 'nodename', 'instance', 'pod'].find((one) => labels[one] !== undefined);
+  if (!isHostSeries || label === undefined || (instance === undefined && pod === undefined)) return null;
+  for (const one of ['node', 'nodename', 'instance']) {
+    const entity = labels[one] === undefined ? null : names.find('node', labels[one]);
+    if (entity !== null) return { entity, label: one, isKnown: true };
+  }
+  const exporter = pod === undefined ? names.find('instance', instance!) : names.find('instance', pod, namespace);
+  const nodeId = exporter === null ? null : names.instance(exporter.id)?.nodeId;
+  if (nodeId) return { entity: { kind: 'node', id: nodeId }, label, isKnown: true };
+  return label === 'pod' ? null : { entity: { kind: 'node', id: labels[label]! }, label, isKnown: false };
+}
+
+const kubeState = /kube-state-metrics|\bksm\b/;
+const isKubeState = ({ job = '', service = '' }: Labels) => kubeState.test(`${job} ${service}`);
+
+/** Whether `pod` is the exporter that was scraped. Where kube-state-metrics reports on a pod, its own too, it adds `uid`. */
+function isExportersPod(labels: Labels): boolean {
+  const { job, pod = '', container = '', uid } = labels;
+  if (uid !== undefined) return false;
+  if (kubeState.test(`${pod} ${container}`)) return true;
+  return job !== undefined && !isKubeState(labels) && /exporter/.test(job) && /exporter/.test(pod);
+}
+
+/** Whether a pod is neither in that workload nor on that node, so that it only reports on them. */
+function isOutside(pod: EntityRef, { kind, id }: EntityRef, names: EntityNames): boolean {
+  const { workloadId, nodeId } = names.instance(pod.id) ?? {};
+  return kind === 'workload' ? workloadId !== id : kind === 'node' && Boolean(nodeId) && nodeId !== id;
+}

@@ -1,0 +1,57 @@
+import type { EntityKind, EntityRef } from './entity.ts';
+import type { Identity, Instance, InventoryPart } from './inventory.ts';
+
+/** Finds the entities of an inventory by what people and labels call them. */
+export interface EntityNames {
+  /**
+   * The one thing of a kind that is called so, in full, in short or by its address; null where none or several are.
+   * @param namespace rules out what is in another one
+   */
+  find(kind: EntityKind, name: string, namespace?: string): EntityRef | null;
+  instance(id: string): Instance | undefined;
+  /** The one instance that has this volume. */
+  mounting(volume: string, namespace: string | undefined): EntityRef | null;
+}
+
+const namespaceOf = (id: string): string | undefined => id.split('/').at(-2);
+
+export function entityNamesOf(part: InventoryPart, identities: readonly Identity[]): EntityNames {
+  const { nodes = [], workloads = [], instances = [], queues = [], jobs = [] } = part;
+  const exact = new Set<string>();
+  /** Ids by kind and other name; null where several are called so. */
+  const others = new Map<string, string | null>();
+  const add = (kind: string, id: string, name: string) => {
+    const namespace = namespaceOf(id);
+    for (const key of [`${kind}/${name}`, ...(namespace === undefined ? [] : [`${kind}/${namespace}/${name}`])])
+      others.set(key, others.has(key) && others.get(key) !== id ? null : id);
+  };
+  const lists = { node: nodes, workload: workloads, instance: instances, queue: queues, job: jobs };
+  for (const [kind, list] of Object.entries(lists)) {
+    for (const { id } of list) {
+      exact.add(`${kind}/${id}`);
+      if (id.includes('/')) add(kind, id, id.slice(id.lastIndexOf('/') + 1));
+    }
+  }
+  for (const { id, name, volumes = [] } of instances) {
+    add('instance', id, name);
+    for (const volume of volumes) add('volume', id, volume.id);
+  }
+  for (const { entity, attributes } of identities)
+    for (const value of Object.values(attributes)) add(entity.kind, entity.id, value);
+  const idOf = (kind: string, name: string): string | null => {
+    if (exact.has(`${kind}/${name}`)) return name;
+    return others.get(`${kind}/${name}`) ?? others.get(`${kind}/${name.replace(/^\[?(.+?)\]?:\d+$/, '$1')}`) ?? null;
+  };
+  const within = (kind: string, name: string, namespace: string | undefined): string | null => {
+    if (namespace === undefined) return idOf(kind, name);
+    const id = idOf(kind, `${namespace}/${name}`) ?? idOf(kind, name);
+    return id !== null && (namespaceOf(id) ?? namespace) === namespace ? id : null;
+  };
+  const refOf = (kind: EntityKind, id: string | null) => (id === null ? null : { kind, id });
+  const byId = new Map(instances.map((one) => [one.id, one]));
+  return {
+    find: (kind, name, namespace) => refOf(kind, within(kind, name, namespace)),
+    instance: (id) => byId.get(id),
+    mounting: (volume, namespace) => refOf('instance', within('volume', volume, namespace)),
+  };
+}
