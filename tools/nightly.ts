@@ -67,6 +67,7 @@ const campaigns: readonly Campaign[] = [
   { name: 'outages beside ordinary automation', command: ['npm', 'run', '-s', 'bench', '--', 'outages'] },
   { name: 'kubernetes: all rows, interleavings', command: ['npm', 'run', '-s', 'test:e2e', '--', 'kubernetes'] },
   { name: 'kubernetes: 10,000 pods', command: ['node', 'test/e2e/kubernetes/at-scale.ts'] },
+  { name: 'kube-prometheus-stack: 5,000 pods', command: ['node', 'test/e2e/kube-stack/run.ts'] },
   { name: 'kubernetes-cases', command: ['node', 'test/e2e/kubernetes-cases/run.ts'] },
   { name: 'data engines', command: ['npm', 'run', '-s', 'test:e2e', '--', 'data-engines'] },
   { name: 'data engines: what watching costs', command: ['node', 'test/e2e/data-engines/cost.ts'] },

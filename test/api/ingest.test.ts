@@ -60,6 +60,21 @@ test('takes a repeated notification once, and its end as news', async () => {
   expect(observations().at(-1)).toMatchObject({ alerts: [{ endedAtMs: Date.UTC(2026, 2, 3, 10, 5) }] });
 });
 
+test('takes the first 1,000 alerts of a larger notification', async () => {
+  const alerts = Array.from({ length: 1_200 }, (_, i) => ({ ...alert, fingerprint: `f${i}` }));
+  const response = await api.post('/v1/hooks/alertmanager', { ...webhook, alerts });
+  expect(await response.json()).toEqual({ accepted: 1_000, repeated: 0 });
+});
+
+test('leaves out its own pages and notices', async () => {
+  const own = ['Homeostat', 'HomeostatNotice'].map((alertname) => ({
+    ...alert,
+    labels: { alertname, incident: 'INC-1' },
+  }));
+  await api.post('/v1/hooks/alertmanager', { ...webhook, alerts: [...own, alert] });
+  expect(observations()).toMatchObject([{ alerts: [{ labels: alert.labels }] }]);
+});
+
 test('tells the same alert of two groups apart', async () => {
   await api.post('/v1/hooks/alertmanager', webhook);
   const other = await api.post('/v1/hooks/alertmanager', { ...webhook, groupKey: 'other' });

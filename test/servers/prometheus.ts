@@ -72,6 +72,8 @@ interface PrometheusMore {
   readonly interval?: string;
   readonly address?: string;
   readonly webConfig?: string;
+  /** Jobs beside those of `targets`, as Prometheus takes them. */
+  readonly scrapeConfigs?: readonly object[];
   /** Rules by which alerts fire, and where the Alertmanager is that hears of them. */
   readonly alerts?: { readonly alertmanager: string; readonly rules: readonly object[] };
 }
@@ -84,10 +86,15 @@ function alertingTo(folder: string, { alertmanager, rules }: NonNullable<Prometh
 }
 
 /** An Alertmanager that tells one receiver of everything, at once. */
-export async function startAlertmanager(folder: string, webhook: object): Promise<Served> {
+export async function startAlertmanager(
+  folder: string,
+  webhook: object | null,
+  inhibitRules: readonly object[] = [],
+): Promise<Served> {
   const config = join(folder, 'alertmanager.yml');
   const route = { receiver: 'homeostat', group_wait: '0s', group_interval: '1s', group_by: ['...'] };
-  writeFileSync(config, JSON.stringify({ route, receivers: [{ name: 'homeostat', webhook_configs: [webhook] }] }));
+  const receivers = [{ name: 'homeostat', webhook_configs: webhook === null ? [] : [webhook] }];
+  writeFileSync(config, JSON.stringify({ route, receivers, inhibit_rules: inhibitRules }));
   const address = await freeAddress();
   const args = [
     `--config.file=${config}`,
@@ -106,17 +113,17 @@ export async function startAlertmanager(folder: string, webhook: object): Promis
 export async function startPrometheus(
   folder: string,
   targets: Readonly<Record<string, string>>,
-  { address, webConfig, alerts, flags = [], interval = '1s' }: PrometheusMore = {},
+  { address, webConfig, alerts, flags = [], scrapeConfigs = [], interval = '1s' }: PrometheusMore = {},
 ): Promise<Served> {
   const jobs = Object.entries(targets).map(([job, target]) => {
     const [address, path = 'metrics'] = target.split('/');
     return { job_name: job, metrics_path: `/${path}`, static_configs: [{ targets: [address] }] };
   });
   const config = join(folder, 'prometheus.yml');
-  const global = { scrape_interval: interval, evaluation_interval: '1s' };
+  const global = { scrape_interval: interval, evaluation_interval: alerts === undefined ? '1s' : interval };
   const more = alerts === undefined ? {} : alertingTo(folder, alerts);
   // Every JSON file is a YAML file.
-  writeFileSync(config, JSON.stringify({ global, scrape_configs: jobs, ...more }));
+  writeFileSync(config, JSON.stringify({ global, scrape_configs: [...jobs, ...scrapeConfigs], ...more }));
   const listensAt = address ?? (await freeAddress());
   const args = [
     `--config.file=${config}`,

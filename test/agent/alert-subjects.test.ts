@@ -1,0 +1,75 @@
+import { expect, test } from 'vitest';
+import { type Labels, subjectOf } from '../../model/alert-subject.ts';
+import { entityKey } from '../../model/entity.ts';
+import { entityNamesOf } from '../../model/entity-names.ts';
+import { cluster } from './guard/fixture.ts';
+import { ToldAgent } from './told-agent.ts';
+
+const { instances, nodes, workloads } = cluster();
+/** As the Kubernetes engine lists a pod: its id is its place in the workload, and it has no address for a node. */
+const pod = (workloadId: string, name: string, nodeId: string, claim?: string) => {
+  const volumes = claim === undefined ? [] : [{ id: claim, bytes: 1 }];
+  return { ...instances[0]!, id: `${workloadId}-1`, workloadId, name, nodeId, volumes };
+};
+const pods = [
+  pod('shop/db', 'db-0', 'n1', 'data'),
+  pod('staging/db', 'db-0', 'n2', 'data'),
+  pod('shop/cart', 'cart-x', 'n1'),
+  pod('mon/kube-state-metrics', 'kube-state-metrics-x', 'n1'),
+  pod('mon/node-exporter', 'node-exporter-x', 'n2'),
+  pod('mon/cluster-stats', 'cluster-stats-x', 'n1'),
+];
+const names = entityNamesOf(
+  {
+    instances: pods,
+    nodes: ['n1', 'n2'].map((id) => ({ ...nodes[0]!, id })),
+    workloads: pods.map(({ workloadId: id }) => ({ ...workloads[0]!, id })),
+    jobs: [{ id: 'shop/report-1', workloadId: 'shop/report-1', state: 'failed', attempts: 1 }],
+  },
+  [],
+);
+
+const ksm = { job: 'kube-state-metrics', namespace: 'mon', pod: 'kube-state-metrics-x', instance: '10.1.0.1:8080' };
+const nodeExporter = { job: 'node-exporter', namespace: 'mon', pod: 'node-exporter-x', instance: '10.0.0.2:9100' };
+const kubelet = { job: 'kubelet', node: 'n2', instance: '10.0.0.2:10250' };
+const renamed = { job: 'stats', namespace: 'mon', pod: 'cluster-stats-x' };
+
+test.each<[string, Labels, string | null]>([
+  ['a pod whose name is in two namespaces', { namespace: 'staging', pod: 'db-0' }, 'instance/staging/db-1'],
+  ['a pod that only another namespace has', { namespace: 'staging', pod: 'cart-x' }, 'instance/staging/cart-x'],
+  [
+    'a pod with its workload and node',
+    { namespace: 'shop', pod: 'cart-x', deployment: 'cart', node: 'n1' },
+    'instance/shop/cart-1',
+  ],
+  ['an exported pod', { ...ksm, exported_namespace: 'shop', exported_pod: 'db-0' }, 'instance/shop/db-1'],
+  ['an exported namespace', { ...ksm, exported_namespace: 'shop', deployment: 'cart' }, 'workload/shop/cart'],
+  ['an exported node', { ...ksm, node: 'n1', exported_node: 'n2' }, 'node/n2'],
+  ['the node on which the exporter runs', { ...ksm, node: 'n1' }, 'node/n1'],
+  ["the exporter's own pod", { ...ksm, uid: 'u', node: 'n1' }, 'instance/mon/kube-state-metrics-1'],
+  ["the exporter's target", ksm, 'instance/mon/kube-state-metrics-1'],
+  ['a namespace', { ...ksm, namespace: 'shop' }, null],
+  ['an unknown Deployment', { ...ksm, namespace: 'shop', deployment: 'new', node: 'n1' }, 'workload/shop/new'],
+  ['a Job', { ...ksm, namespace: 'shop', job_name: 'report-1' }, 'job/shop/report-1'],
+  ['a node, from an exporter of any name', { ...renamed, node: 'n2' }, 'node/n2'],
+  ['a claim', { ...kubelet, namespace: 'shop', persistentvolumeclaim: 'data' }, 'instance/shop/db-1'],
+  ["a host, by its exporter's pod", nodeExporter, 'node/n2'],
+  [
+    "node-exporter's own pod",
+    { ...ksm, pod: 'node-exporter-x', container: 'node-exporter', uid: 'u' },
+    'instance/mon/node-exporter-1',
+  ],
+  ['a topic', { job: 'kafka-exporter', namespace: 'mon', pod: 'node-exporter-x', topic: 'orders' }, 'queue/orders'],
+])('an alert about %s', (_, labels, subject) => {
+  const found = subjectOf(labels, names);
+  expect(found && entityKey(found.entity)).toBe(subject);
+});
+
+test('an inhibited alert is recorded, and opens an incident only once it is no longer inhibited', () => {
+  const told = new ToldAgent().watch(5);
+  const alert = told.alert({ alertname: 'Filling', namespace: 'shop', persistentvolumeclaim: 'data' });
+  told.tell('queried', told.alerts([{ ...alert, isSuppressed: true }], [])).watch(60);
+  expect([told.agent.knowledge.alerts.size, told.incidents()]).toEqual([1, []]);
+  told.tell('queried', told.alerts([alert], [])).watch(60);
+  expect(told.incidents().map(({ entity }) => entity.id)).toEqual(['PersistentVolumeClaim/shop/data']);
+});
