@@ -44,7 +44,8 @@ const resourceKinds: Labels = {
 };
 /** They say where something is and not what it is. */
 const placeLabels = ['namespace', 'cluster', 'region', 'zone'];
-const allNames = new Set([...[...direct, ...target].map(([label]) => label), ...Object.keys(resourceKinds)]);
+/** Without resources and ReplicaSets: a silence of an autoscaler must not silence its whole workload. */
+const allNames = new Set([...direct, ...target].flatMap(([label]) => (label === 'replicaset' ? [] : label)));
 /** Their values are unique only within a namespace. */
 const namespaced = new Set(
   'pod container deployment statefulset daemonset replicaset job_name workload service job'.split(' '),

@@ -34,10 +34,12 @@ export function startBackfill(options: BackfillOptions): Backfill {
   const { rules, newest, emit } = options;
   const waiting = new Set(rules.keys());
   const signal = AbortSignal.any([options.signal, AbortSignal.timeout(backfillTimeoutMs)]);
+  const filled = new Set<string>();
+  // Nodes and queues are few, and should not wait for thousands of instances.
+  const ordered = [...rules].sort(([a], [b]) => Number(a.of === 'instance') - Number(b.of === 'instance'));
   const run = async () => {
     const problems = new Set<string>();
-    const filled = new Set<string>();
-    for (const [rule, series] of rules) {
+    for (const [rule, series] of ordered) {
       const own = new Set<string>();
       // Of several rules for one series the first counts, and the history of what is gone is of no use.
       const isWanted = (sample: MetricSample) => {
@@ -50,10 +52,13 @@ export function startBackfill(options: BackfillOptions): Backfill {
       for (const key of own) filled.add(key);
       waiting.delete(rule);
     }
+    filled.clear();
     return [...problems];
   };
   return {
-    isPending: ({ entity, name }) => waiting.values().some(({ of, metric }) => of === entity.kind && metric === name),
+    isPending: (sample) =>
+      waiting.values().some(({ of, metric }) => of === sample.entity.kind && metric === sample.name) &&
+      !filled.has(seriesKey(sample)),
     done: run(),
   };
 }

@@ -1,7 +1,8 @@
 import { remembered } from '../../model/remembered.ts';
 import { isTimingName } from './latencies.ts';
-import type { Source } from './look.ts';
 import { request } from './query.ts';
+import { isBeanMetric } from './rules.ts';
+import type { Source } from './source.ts';
 
 const bytesMax = 8 * 2 ** 20;
 /** Polls between two listings: five minutes by default. A server that has just started is asked more often. */
@@ -31,5 +32,5 @@ export async function refreshCatalog(source: Source, signal: AbortSignal): Promi
   if (!answer.ok || !Array.isArray(answer.data)) return;
   // They go into queries, so only plain names pass.
   const plain = answer.data.filter((name): name is string => typeof name === 'string' && /^[a-z_]\w*$/i.test(name));
-  state.names = plain.filter((name) => name.startsWith('kafka_') || isTimingName(name));
+  state.names = plain.filter((name) => isBeanMetric(name) || isTimingName(name));
 }

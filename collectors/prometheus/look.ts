@@ -1,31 +1,21 @@
-import type { CallBudget, Stretch } from '../../agent/ports.ts';
-import type { EntityRef } from '../../model/entity.ts';
+import type { Stretch } from '../../agent/ports.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { remembered } from '../../model/remembered.ts';
 import { catalogOf, refreshCatalog } from './catalog.ts';
-import type { Failure, Server } from './client.ts';
 import { diskQueries } from './disks.ts';
 import { isTimingName, latenciesOf, timingQueries, timingsMax } from './latencies.ts';
 import { momentOf } from './moment.ts';
 import { type Picture, pictureOf } from './picture.ts';
 import { evaluate, queryAll, queryNow, queryRange, type Run } from './query.ts';
 import { checkKubeExporters, inventorySeries, withDownTargets } from './questions.ts';
-import { type Only, type Rule, seriesOf } from './rules.ts';
+import { isBeanMetric, type Rule, seriesOf } from './rules.ts';
 import { toSamples } from './samples.ts';
 import { queriesFor } from './selectors.ts';
 import type { Series } from './series.ts';
+import type { Look, OwnSeries, Source } from './source.ts';
 import type { Names } from './things.ts';
 
-/** What is asked of a server. */
-export interface Source {
-  readonly server: Server;
-  readonly only: Only;
-  readonly series?: readonly OwnSeries[] | undefined;
-  /** What may be called; without one there is no limit. */
-  readonly calls?: CallBudget | undefined;
-}
-
-export type Look<Found> = { readonly ok: true; readonly found: Found } | Failure;
+export type { Look, Source } from './source.ts';
 
 /**
  * How far a look goes back: two samples of a target that is asked every minute are in it. Asked for as samples, and not as
@@ -44,7 +34,7 @@ export async function lookAround(source: Source, signal: AbortSignal): Promise<L
   // Beside the queries, so that a hanging server is not waited for twice.
   const before = catalogOf(source);
   const [, first] = await Promise.all([refreshCatalog(source, signal), inventorySeries(run, before)]);
-  const hasNewBeans = catalogOf(source).some((name) => name.startsWith('kafka_') && !before.includes(name));
+  const hasNewBeans = catalogOf(source).some((name) => isBeanMetric(name) && !before.includes(name));
   const series = first.ok && hasNewBeans ? await inventorySeries(run, catalogOf(source)) : first;
   if (!series.ok) return series;
   if (series.found.length === 0) return { ok: true, found: null };
@@ -80,13 +70,6 @@ export async function lookNow(
   // The last sample, and the one before it for what is a share of the time between them.
   const newest = answer.found.map((one) => ({ ...one, points: one.points.slice(-2) }));
   return { ok: true, found: toSamples(newest, names) };
-}
-
-/** A series that people have named and written the query for. */
-interface OwnSeries {
-  readonly name: string;
-  readonly of: EntityRef;
-  readonly query: string;
 }
 
 async function lookAtOwn(

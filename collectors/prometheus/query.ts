@@ -1,16 +1,18 @@
 import type { Stretch } from '../../agent/ports.ts';
 import { remembered } from '../../model/remembered.ts';
 import { ask, type Call, type Failure } from './client.ts';
-import type { Look, Source } from './look.ts';
 import { promqlOf, type Query, shardLabelsOf } from './selectors.ts';
 import { readSeries, type Series } from './series.ts';
 import { runSharded, type Split } from './shards.ts';
+import type { Look, Source } from './source.ts';
 
 /** Some 10,000 series with all their labels. */
 const instantBytesMax = 8 * 2 ** 20;
 /** Some 600,000 samples. */
 const rangeBytesMax = 16 * 2 ** 20;
-const instantTimeoutMs = 10_000;
+/** A hanging server is reported soon; one that was merely slow gets more time from then on. */
+const firstTimeoutMs = 10_000;
+const slowTimeoutMs = 40_000;
 const rangeTimeoutMs = 120_000;
 /** A server answers with at most 11,000 points of a series. */
 const stepsMax = 10_000;
@@ -39,13 +41,19 @@ function planOf(source: Source, { metric, matchers, expression }: Query, stepMs:
   return plan;
 }
 
+const patienceOf = remembered((_: Source) => ({ timeoutMs: firstTimeoutMs }));
+
 /** One request, counted against the call limit. */
-export async function request({ server, calls }: Source, call: Call): ReturnType<typeof ask> {
+export async function request(source: Source, call: Call): ReturnType<typeof ask> {
+  const { server, calls } = source;
   if (calls?.take(1) === false)
     return { ok: false, why: 'the own limit of calls is reached', fix: 'raise `callsPerMinute`' };
-  const timeout = AbortSignal.timeout(call.path === 'query_range' ? rangeTimeoutMs : instantTimeoutMs);
+  const timeoutMs = call.path === 'query_range' ? rangeTimeoutMs : patienceOf(source).timeoutMs;
+  const timeout = AbortSignal.timeout(timeoutMs);
   const answer = await ask(server, { ...call, signal: AbortSignal.any([call.signal, timeout]) });
-  return !answer.ok && timeout.aborted ? { ...answer, isTimeout: true } : answer;
+  if (answer.ok || !timeout.aborted) return answer;
+  patienceOf(source).timeoutMs = slowTimeoutMs;
+  return timeoutMs === firstTimeoutMs ? answer : { ...answer, isTimeout: true };
 }
 
 /** PromQL as it is, in one request. @param range its `start`, `end` and `step` */

@@ -1,6 +1,5 @@
 import { t } from '../../model/words/language.ts';
 import { hostCores, hostFacts } from './hosts.ts';
-import type { Look } from './look.ts';
 import { type Moment, remembered } from './moment.ts';
 import { kubeNumbers, kubeStates } from './pods.ts';
 import { queryAll, type Run } from './query.ts';
@@ -8,6 +7,7 @@ import { activeController, jobFacts, replicatedFacts } from './replicated.ts';
 import { recordedNames } from './rules.ts';
 import { oneOf, type Query, queriesFor } from './selectors.ts';
 import type { Series } from './series.ts';
+import type { Look } from './source.ts';
 import { targetKey } from './targets.ts';
 import { podOf } from './things.ts';
 

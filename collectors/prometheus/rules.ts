@@ -172,15 +172,13 @@ export function matchersOf(only: Only): string[] {
  * Kafka tells its beans through an agent whose rules name them: `kafka_server_ReplicaManager_Value{name="LeaderCount"}`
  * without any, `kafka_server_replicamanager_leadercount` or that with `_value` behind it with the common ones.
  */
-const kafkaBean = /^(kafka_(?:server|controller)_[a-z]+)_([a-z]+)$/;
-
-export function isKafkaBean(name: string): boolean {
-  return kafkaBean.test(name);
+export function isBeanMetric(name: string): boolean {
+  return /^kafka_(server|controller)_/.test(name);
 }
 
 /** The one name under which a series is known here. */
 export function plainName({ __name__: name = '', name: attribute = '' }: Labels): string {
-  if (!/^kafka_(server|controller)_/.test(name)) return name;
+  if (!isBeanMetric(name)) return name;
   const plain = name.toLowerCase();
   const [, bean] = /^(kafka_[a-z]+_[a-z]+)_value$/.exec(plain) ?? [];
   return bean === undefined ? plain.replace(/_value$/, '') : `${bean}_${attribute.toLowerCase()}`;

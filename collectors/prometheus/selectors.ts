@@ -1,4 +1,4 @@
-import { isKafkaBean, matchersOf, type Only, plainName, sieveOf } from './rules.ts';
+import { isBeanMetric, matchersOf, type Only, plainName, sieveOf } from './rules.ts';
 
 /**
  * A PromQL query over one metric, named exactly and once: managed services refuse a regular expression on `__name__`
@@ -26,7 +26,7 @@ const shardLabels: readonly (readonly [metric: RegExp, labels: readonly string[]
   [/^kube_statefulset_/, ['statefulset', 'namespace', 'exported_namespace']],
   [/^kube_daemonset_/, ['daemonset', 'namespace', 'exported_namespace']],
   [/^container_/, ['pod', 'id']],
-  [/^kafka_(consumergroup|topic)_/, ['topic', 'consumergroup', 'partition']],
+  [/_(consumergroup|topic)_/, ['topic', 'consumergroup', 'partition']],
   [/^ALERTS$/, ['pod', 'alertname', 'namespace', 'instance']],
 ];
 
@@ -46,7 +46,7 @@ const wholeContainers = [
 
 /** The queries that together return the series of a name. @param catalog the metric names that the server has */
 export function queriesFor(name: string, catalog: readonly string[], expression?: string): Query[] {
-  if (isKafkaBean(name)) return spellingsOf(name, catalog).map((query) => ({ ...query, expression, name }));
+  if (isBeanMetric(name)) return spellingsOf(name, catalog).map((query) => ({ ...query, expression, name }));
   if (name.startsWith('container_network_')) return [{ metric: name, matchers: ['id!="/"'], expression }];
   if (name.startsWith('container_')) return wholeContainers.map((matchers) => ({ metric: name, matchers, expression }));
   return [{ metric: name, expression }];

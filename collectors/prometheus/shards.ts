@@ -1,5 +1,5 @@
-import type { Look } from './look.ts';
 import type { Series } from './series.ts';
+import type { Look } from './source.ts';
 
 /**
  * How a query is divided: by a hash of one label. Every series is in exactly one half, including those of pods and

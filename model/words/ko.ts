@@ -16,6 +16,7 @@ import { modelServer } from './ko/model-server/all.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
+import { prometheus } from './ko/prometheus/all.ts';
 import { proposalUi } from './ko/proposal-ui/all.ts';
 import { proposals } from './ko/proposals/all.ts';
 import { recovery } from './ko/recovery/all.ts';
@@ -47,6 +48,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...modelServer,
   ...faults,
   ...feedback,
+  ...prometheus,
   ...proposalUi,
   ...recovery,
   ...revert,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Labels, subjectOf } from '../../model/alert-subject.ts';
+import { areNames, type Labels, subjectOf } from '../../model/alert-subject.ts';
 import { entityKey } from '../../model/entity.ts';
 import { entityNamesOf } from '../../model/entity-names.ts';
 import { cluster } from './guard/fixture.ts';
@@ -63,6 +63,11 @@ test.each<[string, Labels, string | null]>([
 ])('an alert about %s', (_, labels, subject) => {
   const found = subjectOf(labels, names);
   expect(found && entityKey(found.entity)).toBe(subject);
+});
+
+test('a silence covers a workload by its name, and not by that of its autoscaler', () => {
+  expect(areNames({ namespace: 'shop', deployment: 'cart' })).toBe(true);
+  expect(areNames({ namespace: 'shop', horizontalpodautoscaler: 'cart' })).toBe(false);
 });
 
 test('an inhibited alert is recorded, and opens an incident only once it is no longer inhibited', () => {

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { PbfReader, PbfWriter } from 'pbf';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -53,6 +54,11 @@ test('answers protocol buffers in kind, with nothing where all was taken', async
   const answer = await send(gauges([1, 2]));
   expect([answer.status, answer.headers.get('content-type')]).toEqual([200, protobuf]);
   expect((await answer.arrayBuffer()).byteLength).toBe(0);
+});
+
+test('the documented SDK variables choose a protocol that the API speaks', () => {
+  const page = readFileSync(new URL('../../docs/opentelemetry.md', import.meta.url), 'utf8');
+  expect(page).toContain('export OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf\n');
 });
 
 test('says in protocol buffers how many points it did not take, and why', async () => {

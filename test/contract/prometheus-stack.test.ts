@@ -75,7 +75,7 @@ describe.runIf(canRun('prometheus', 'alertmanager'))('kube-prometheus-stack as a
     onTestFinished(() => collector.stop());
     const { observations, problems, until: untilSeen } = watch(collector, null);
     await untilSeen(
-      () => problems.length > 0 || observations.some((one) => one.kind === 'metric' && one.name === 'disk.usage'),
+      () => problems.length > 0 || observations.some((one) => one.kind === 'metric' && one.name === 'network.errors'),
     );
     expect(problems).toEqual([]);
     for (const one of observations) observe(monitor, Date.now(), [one], 'queried');

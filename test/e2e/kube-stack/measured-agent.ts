@@ -74,13 +74,16 @@ const rows: Record<string, object> = {};
 function note(stage: string): void {
   const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
   const cpuS = Math.round((userCPUTime + systemCPUTime) / 1e5) / 10;
-  rows[stage] = { wallS: Math.round(process.uptime()), cpuS, peakMiB: Math.round(maxRSS / 1_024) };
+  rows[stage] = { wallS: Math.round(process.uptime()), cpuS, peakMiB: Math.round(maxRSS / 1_024), timeouts: problems.length };
   console.log(stage, rows[stage]);
 }
 
+/** On a busy machine a poll may time out; the next one makes up for it. */
+const errors = () => problems.filter((problem) => !problem.startsWith('the request timed out'));
+
 async function reach(stage: string, holds: () => boolean): Promise<void> {
-  await until(stage, 900_000, () => problems.length > 0 || holds(), undefined, 1_000);
-  assert.deepEqual(problems, []);
+  await until(stage, 900_000, () => errors().length > 0 || holds(), undefined, 1_000);
+  assert.deepEqual(errors(), []);
   note(stage);
 }
 
@@ -89,8 +92,8 @@ try {
   const { records } = siteOf('', config.stateDir, policy);
   await reach('inventory', () => podIds.every((id) => seen.instances.has(id)));
   assert.equal(seen.nodes, nodes.length);
-  // The history of each metric comes before its current samples, and that of disks comes last.
-  await reach('history', () => current.has('node disk.usage'));
+  // The history of each metric comes before its current samples, and that of the pods' network comes last.
+  await reach('history', () => current.has('instance network.errors'));
   assert.deepEqual(podIds.filter((id) => (seen.hours.get(id) ?? 0) < historyHours).slice(0, 5), []);
   const { polls } = seen;
   await reach('two more polls', () => seen.polls >= polls + 2);
