@@ -19,7 +19,7 @@ export async function checkPrometheus(source: Source, signal: AbortSignal): Prom
       (one) => queryNow(source, one, signal),
       names.flatMap((name) => queriesFor(name, [], expression)),
     );
-  const [build, inventory, ...answers] = await Promise.all([
+  const [build, firstTry, ...answers] = await Promise.all([
     ask(source.server, { path: 'status/buildinfo', signal, bytesMax: answerBytesMax }),
     lookAround(source, signal),
     query('count($)', 'up'),
@@ -38,6 +38,8 @@ export async function checkPrometheus(source: Source, signal: AbortSignal): Prom
   const named = (series: readonly Series[], name: string) => series.filter((one) => one.labels.__name__ === name);
   const countOf = (name: string) => sumOf(named(measured, name));
   const newest = [containerMemory, hostInfo].map((name) => Math.min(...valuesOf(named(ages, name))));
+  // Like the next poll of a running agent, a second try gives a slow server more time.
+  const inventory = firstTry.ok ? firstTry : await lookAround(source, signal);
   const findings: Finding[] = inventory.ok
     ? []
     : [{ result: 'FAIL', what: phrase('inventory'), says: inventory.why, fix: inventory.fix }];
