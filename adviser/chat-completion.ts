@@ -1,6 +1,6 @@
 import { createParser } from 'eventsource-parser';
 import { z } from 'zod';
-import { jsonIn } from '../engines/rest.ts';
+import { jsonIn } from '../collectors/outbound/answers.ts';
 import { errorIn, ModelFailure } from './failure.ts';
 
 /*

@@ -54,9 +54,9 @@ export class Exchange {
     this.#headers = headers;
     await authorize(headers, this.#server, api);
     this.sent = JSON.stringify(requestBody(written, this.#call, this.#server, this.#dialect));
-    const request = { method: 'POST', headers, body: this.sent, signal };
+    const request = { method: 'POST', headers, body: this.sent, signal, bytesMax: bodyBytesMax(outputTokens) };
     const response = await this.#http.fetch(endpointOf(this.#server, api), request);
-    const body = await readBounded(response, bodyBytesMax(outputTokens));
+    const body = await response.text();
     if (!response.ok) throw new ServerRefusal(response, body);
     if (api !== 'chat') return new Response(body, { headers: { 'content-type': 'application/json' } });
     const calls = messages.flatMap((one) => (AIMessage.isInstance(one) ? (one.tool_calls ?? []) : []));
@@ -64,16 +64,4 @@ export class Exchange {
     this.received = completion.choices[0]!.message;
     return Response.json(completion);
   }
-}
-
-/** To throw leaves the loop, which ends the connection: nothing more is taken from it. */
-async function readBounded({ body }: Response, bytesMax: number): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of body ?? []) {
-    bytes += chunk.byteLength;
-    if (bytes > bytesMax) throw new ModelFailure('REPLY_TOO_LARGE', `the reply is larger than ${bytesMax} bytes`, true);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
 }

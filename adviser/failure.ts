@@ -1,8 +1,7 @@
 import { z } from 'zod';
-import { UnusableFile } from '../collectors/outbound-http.ts';
-import { jsonIn } from '../engines/rest.ts';
+import { jsonIn, retryAfterMsOf } from '../collectors/outbound/answers.ts';
+import { OutboundError } from '../collectors/outbound/error.ts';
 import { withoutSecrets } from '../model/secret-patterns.ts';
-import { retryAfterMsOf } from '../pagers/failure.ts';
 
 /** Why a request to a model gave no usable reply. */
 export class ModelFailure extends Error {
@@ -50,17 +49,16 @@ export function errorIn(body: string): { readonly reason: string; readonly param
   return { reason: (message ?? body.replace(/<[^<>]*>/g, ' ')).trim(), parameter: param ?? '' };
 }
 
-/** The connection broke after the request may have arrived. */
-const brokenOff = /^(UND_ERR_SOCKET|ECONNRESET|EPIPE)$/;
+const codes: Partial<Record<OutboundError['kind'], string>> = {
+  file: 'FILE_UNUSABLE',
+  certificate: 'CERTIFICATE_UNTRUSTED',
+  'too-large': 'REPLY_TOO_LARGE',
+};
 
-/** `fetch` keeps the system's reason at the end of a chain of causes. */
 export function connectionFailure(error: unknown, wasAborted: boolean): ModelFailure {
-  if (error instanceof UnusableFile) return new ModelFailure('FILE_UNUSABLE', error.message, false);
-  let root = error as NodeJS.ErrnoException & { errors?: unknown[] };
-  while ((root.cause ?? root.errors?.[0]) instanceof Error) root = (root.cause ?? root.errors?.[0]) as Error;
-  const code = String(root.code ?? '');
-  if (/CERT|SIGNATURE/.test(code)) return new ModelFailure('CERTIFICATE_UNTRUSTED', root.message, false);
-  return new ModelFailure('NO_ANSWER', root.message || code, wasAborted || brokenOff.test(code));
+  if (!(error instanceof OutboundError)) return new ModelFailure('NO_ANSWER', (error as Error).message, wasAborted);
+  const failure = new ModelFailure(codes[error.kind] ?? 'NO_ANSWER', error.message, error.mayHaveArrived);
+  return Object.assign(failure, { cause: error });
 }
 
 const reasonMax = 200;

@@ -1,5 +1,5 @@
 import type { BaseChatModel } from '@langchain/core/language_models/chat_models';
-import { readSecret } from '../collectors/outbound-http.ts';
+import { readSecret } from '../collectors/outbound/files.ts';
 import type { ModelServer } from '../config/model-server.ts';
 import type { Api } from './dialect.ts';
 
@@ -49,7 +49,9 @@ export function endpointOf({ baseUrl }: ModelServer, api: Api): URL {
 /** Replaces the SDK's placeholder by the key of this moment. */
 export async function authorize(headers: Headers, server: ModelServer, api: Api): Promise<void> {
   const variable = api === 'anthropic' ? 'ANTHROPIC_API_KEY' : 'OPENAI_API_KEY';
-  const given = server.apiKeyFile ? await readSecret(server.apiKeyFile) : (server.apiKey ?? process.env[variable]);
+  const given = server.apiKeyFile
+    ? await readSecret(server.apiKeyFile, 'apiKeyFile')
+    : (server.apiKey ?? process.env[variable]);
   const key = given?.trim() || noKey;
   const { apiKeyHeader = api === 'anthropic' ? 'x-api-key' : null } = server;
   headers.delete('authorization');

@@ -39,7 +39,7 @@ export async function startApi({ config, agent, clock, webUi }: ApiOptions): Pro
   const metrics = createMetrics(agent);
   const closing = new AbortController();
   const stopCounting = agent.onRow(metrics.count);
-  const traces = config.otel === null ? null : await traceTo(config.otel.endpoint, config, agent);
+  const traces = config.otel === null ? null : await traceTo(config.otel, config, agent);
   const stopTracing = agent.onRow((row) => traces?.see(row));
   const stopFollowing = agent.investigator.onTranscript((transcript) => {
     metrics.countQuestion(transcript);
@@ -74,9 +74,9 @@ export async function startApi({ config, agent, clock, webUi }: ApiOptions): Pro
 }
 
 /** Loaded only where a receiver is named: OpenTelemetry's SDK is large. */
-async function traceTo(endpoint: string, config: Config, agent: AgentFace): Promise<TraceExport> {
+async function traceTo(otel: NonNullable<Config['otel']>, config: Config, agent: AgentFace): Promise<TraceExport> {
   const { exportTraces } = await import('./traces.ts');
-  return exportTraces(endpoint, config.cluster.id, agent);
+  return exportTraces(otel, config.cluster.id, agent);
 }
 
 function createServer(config: Config): Server {

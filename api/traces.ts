@@ -7,8 +7,12 @@ import type { Transcript } from '../agent/views/ask/investigator.ts';
 import { investigationTrace } from '../agent/views/ask/spans.ts';
 import type { AgentFace } from '../agent/views/face.ts';
 import { decisionTrace, type Trace } from '../agent/views/trace.ts';
+import { outboundAgent } from '../collectors/outbound/connection.ts';
+import { OutboundHttp } from '../collectors/outbound-http.ts';
+import type { Config } from '../config/config.ts';
 import type { DecisionId } from '../model/entity.ts';
 import type { AgentRecord, JournalRow } from '../model/record.ts';
+import { otelSettings } from './otel-settings.ts';
 import { version } from './version.ts';
 
 export interface TraceExport {
@@ -24,12 +28,19 @@ const exportTimeoutMs = 3_000;
 
 /** Sends one trace per ended decision to an OTLP/HTTP receiver, which is told as `http://host:4318`. */
 export function exportTraces(
-  endpoint: string,
+  otel: NonNullable<Config['otel']>,
   clusterId: string,
   agent: AgentFace,
-  timeoutMillis = exportTimeoutMs,
+  timeoutMillis = otel.timeout ?? exportTimeoutMs,
 ): TraceExport {
   const ids = createIds();
+  const { url, ...settings } = otelSettings(otel);
+  const exporter = new OTLPTraceExporter({
+    url: url.origin + url.pathname,
+    timeoutMillis,
+    headers: () => new OutboundHttp(settings).headers(url),
+    httpAgentOptions: (protocol) => outboundAgent(protocol, settings),
+  });
   const provider = new TracerProvider({
     idGenerator: ids,
     resource: resourceFromAttributes({
@@ -37,11 +48,7 @@ export function exportTraces(
       'service.version': version,
       'homeostat.cluster.id': clusterId,
     }),
-    spanProcessors: [
-      new BatchSpanProcessor({
-        exporter: new OTLPTraceExporter({ url: `${endpoint.replace(/\/$/, '')}/v1/traces`, timeoutMillis }),
-      }),
-    ],
+    spanProcessors: [new BatchSpanProcessor({ exporter })],
   });
   const tracer = provider.getTracer('homeostat', version);
   const sent = new Set<DecisionId>();

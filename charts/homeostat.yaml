@@ -5,7 +5,6 @@
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: homeostat, namespace: homeostat }
-
 ---
 # Source: homeostat/templates/agent.yaml
 apiVersion: v1
@@ -15,6 +14,11 @@ data:
   homeostat.yaml: |
     api:
       host: 0.0.0.0
+      hosts:
+      - homeostat
+      - homeostat.homeostat
+      - homeostat.homeostat.svc
+      - homeostat.homeostat.svc.cluster.local
       port: 7070
     cluster:
       id: homeostat
@@ -96,7 +100,6 @@ data:
       why: Up to 500 GiB. It cannot be taken back.
     timezone: UTC
     version: 1
-
 ---
 # Source: homeostat/templates/agent.yaml
 apiVersion: v1
@@ -105,7 +108,6 @@ metadata: { name: homeostat, namespace: homeostat, annotations: { helm.sh/resour
 spec:
   accessModes: [ReadWriteOnce]
   resources: { requests: { storage: 2Gi } }
-
 ---
 # Source: homeostat/templates/rights.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -156,7 +158,6 @@ rules:
   - { apiGroups: ["metrics.k8s.io"], resources: [pods], verbs: [list] }
   - { apiGroups: ["metrics.k8s.io"], resources: [nodes], verbs: [list] }
   - { apiGroups: [""], resources: [nodes/stats], verbs: [get] }
-
 ---
 # Source: homeostat/templates/rights.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -169,11 +170,10 @@ subjects: [{ kind: ServiceAccount, name: homeostat, namespace: homeostat }]
 # Source: homeostat/templates/agent.yaml
 apiVersion: v1
 kind: Service
-metadata: { name: homeostat, namespace: homeostat }
+metadata: { name: homeostat, namespace: homeostat, labels: { app.kubernetes.io/name: homeostat, app.kubernetes.io/instance: homeostat } }
 spec:
   selector: { app.kubernetes.io/name: homeostat, app.kubernetes.io/instance: homeostat }
   ports: [{ name: api, port: 7070 }]
-
 ---
 # Source: homeostat/templates/agent.yaml
 apiVersion: apps/v1
@@ -189,7 +189,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: agent
         # A new policy is taken up while it runs; new rights to see, and a new configuration, are not.
-        checksum/config: "250f46ebf53b060512db3f39bb9286ce896479d74259e45664ec6fa2a735c767"
+        checksum/config: "b24500b13f9d806a4901a204b6a6eac1986124fc32ac2586195e2d74a754a094"
     spec:
       serviceAccountName: homeostat
       enableServiceLinks: false

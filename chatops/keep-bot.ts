@@ -1,4 +1,5 @@
 import type { Config } from '../config/config.ts';
+import { withoutSecrets } from '../model/secret-patterns.ts';
 import type { PlatformOptions, RunningBot } from './platform.ts';
 
 /**
@@ -49,7 +50,7 @@ export function keepBot<Options extends PlatformOptions<unknown>>(
     try {
       return await startBot(options);
     } catch (error) {
-      onProblem(`the bot did not start: ${error instanceof Error ? error.name : 'unknown'}`);
+      onProblem(`the bot did not start: ${error instanceof Error ? withoutSecrets(error.message) : 'unknown'}`);
       if (!stopped) cancel = timer.setAt(clock.nowMs() + retryMs, again);
       return null;
     }

@@ -334,7 +334,10 @@ export const verbs: readonly VerbEntry[] = [
     alias: 'doctor',
     args: '',
     summary: phrase('Check everything that the agent needs, with a fix for what fails'),
-    options: [],
+    options: [
+      ['--test-page', phrase('also send a real SEV2 page to the receivers under notify, and to Slack')],
+      ['--pager <name>', phrase('with --test-page: send it to this one of notify.pagers instead')],
+    ],
     example: 'homeostat doctor',
     load: async () => (await import('./verbs/doctor.ts')).doctor,
   },

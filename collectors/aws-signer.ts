@@ -1,4 +1,5 @@
 import { createHash, createHmac } from 'node:crypto';
+import type { Agent } from 'node:http';
 import type { SignatureV4 } from '@smithy/signature-v4';
 import { z } from 'zod';
 
@@ -40,11 +41,15 @@ class Sha256 {
 export async function awsSigner(
   service: string,
   { region, profile }: z.output<typeof awsSettings>,
+  httpsAgent?: Agent,
 ): Promise<SignatureV4> {
   const [{ defaultProvider }, { SignatureV4 }] = await Promise.all([
     import('@aws-sdk/credential-provider-node'),
     import('@smithy/signature-v4'),
   ]);
-  const credentials = defaultProvider({ ...(profile && { profile }), clientConfig: { region } });
+  const credentials = defaultProvider({
+    ...(profile && { profile }),
+    clientConfig: { region, ...(httpsAgent && { requestHandler: { httpsAgent } }) },
+  });
   return new SignatureV4({ service, region, credentials, sha256: Sha256 });
 }

@@ -9,7 +9,7 @@ import { compileCause } from './causes.ts';
 import { compileIntegration, type IntegrationConfig, type IntegrationKind } from './integrations.ts';
 import type { ModelServer } from './model-server.ts';
 import { compileNotify, type NotifyConfig } from './notify.ts';
-import { outboundPaths } from './outbound.ts';
+import { type Outbound, withPaths } from './outbound.ts';
 import { type ConfigSurroundings, readConfig } from './read-config.ts';
 import { configSchema, type RawConfig } from './schema.ts';
 import type { Scope } from './scopes.ts';
@@ -33,7 +33,7 @@ export interface LlmConfig extends ModelServer {
   };
 }
 
-export interface SlackConfig {
+export interface SlackConfig extends Outbound {
   readonly slackApiUrl: string;
   readonly botTokenFile: string;
   /** Exactly one of these is set: Socket Mode or HTTP. */
@@ -102,7 +102,7 @@ export interface Config {
     /** Age from which on the journal's rows lose their content, ms; null: never. */
     readonly keepMs: number | null;
   };
-  readonly otel: { readonly endpoint: string } | null;
+  readonly otel: NonNullable<RawConfig['otel']> | null;
 }
 
 export type ParsedConfig =
@@ -164,10 +164,7 @@ function compileConfig(raw: RawConfig, file: string): Config {
     },
     llm: raw.llm === undefined ? null : compileLlm(raw.llm, inFolder),
     slack: raw.chatops.slack === undefined ? null : compileSlack(raw.chatops.slack, inFolder),
-    discord: raw.chatops.discord && {
-      ...raw.chatops.discord,
-      botTokenFile: inFolder(raw.chatops.discord.botTokenFile),
-    },
+    discord: raw.chatops.discord && withPaths(raw.chatops.discord, inFolder),
     names: raw.chatops.names,
     language: raw.language,
     notify: compileNotify(raw.notify, inFolder),
@@ -176,7 +173,7 @@ function compileConfig(raw: RawConfig, file: string): Config {
       anchorPath: inFolder(raw.audit.anchorPath ?? join(raw.stateDir, 'journal.anchor')),
       keepMs: raw.audit.keep ?? null,
     },
-    otel: raw.otel ?? null,
+    otel: raw.otel ? withPaths(raw.otel, inFolder) : null,
   };
 }
 
@@ -194,22 +191,29 @@ export interface OidcConfig extends Readonly<Omit<RawOidc, 'session' | 'clientSe
 }
 
 function compileOidc({ session: sessionMs, clientSecretFile, ...rest }: RawOidc, inFolder: InFolder): OidcConfig {
-  return { ...rest, sessionMs, clientSecretFile: clientSecretFile === undefined ? null : inFolder(clientSecretFile) };
+  return {
+    ...withPaths(rest, inFolder),
+    sessionMs,
+    clientSecretFile: clientSecretFile === undefined ? null : inFolder(clientSecretFile),
+  };
 }
 
 function compileLlm(raw: NonNullable<RawConfig['llm']>, inFolder: InFolder): LlmConfig {
   const { timeout: timeoutMs, apiKeyFile, ...rest } = raw;
   const inMs = ({ time, ...others }: typeof raw.ask.perDay): Spent => ({ ...others, timeMs: time });
   const ask = { ...raw.ask, perQuestion: inMs(raw.ask.perQuestion), perDay: inMs(raw.ask.perDay) };
-  const paths = { ...outboundPaths(raw, inFolder), apiKeyFile: apiKeyFile === undefined ? null : inFolder(apiKeyFile) };
-  return { ...rest, ...paths, ask, timeoutMs };
+  return {
+    ...withPaths(rest, inFolder),
+    apiKeyFile: apiKeyFile === undefined ? null : inFolder(apiKeyFile),
+    ask,
+    timeoutMs,
+  };
 }
 
 function compileSlack(raw: NonNullable<RawConfig['chatops']['slack']>, inFolder: InFolder): SlackConfig {
   const { appTokenFile, http } = raw;
   return {
-    ...raw,
-    botTokenFile: inFolder(raw.botTokenFile),
+    ...withPaths(raw, inFolder),
     appTokenFile: appTokenFile === undefined ? null : inFolder(appTokenFile),
     http: http === undefined ? null : { ...http, signingSecretFile: inFolder(http.signingSecretFile) },
   };

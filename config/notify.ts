@@ -1,81 +1,135 @@
 import { z } from 'zod';
-import { phrase } from '../model/words/language.ts';
+import { phrase, t } from '../model/words/language.ts';
+import {
+  type Credentials,
+  credentialSettings,
+  isCertWhole,
+  type Outbound,
+  serviceSettings,
+  withPaths,
+} from './outbound.ts';
 import { durationMs, webUrl } from './units.ts';
 
 /** Who is told outside, as `homeostat.yaml` has it under `notify`. */
 
 const path = z.string().min(1);
 
-const pagerduty = z.strictObject({
-  routingKeyFile: path.describe('file that holds the integration key of a service (Events API v2)'),
-  apiTokenFile: path
-    .optional()
-    .describe('file that holds a read-only API token: without it nobody hears here who acknowledged there'),
-  eventsUrl: webUrl.default('https://events.pagerduty.com').describe('of the service region'),
-  apiUrl: webUrl.default('https://api.pagerduty.com').describe('of the service region'),
-});
+const pagerduty = z
+  .strictObject({
+    routingKeyFile: path.describe('file that holds the integration key of a service (Events API v2)'),
+    apiTokenFile: path
+      .optional()
+      .describe('file that holds a read-only API token: without it nobody hears here who acknowledged there'),
+    eventsUrl: webUrl.default('https://events.pagerduty.com').describe('of the service region'),
+    apiUrl: webUrl.default('https://api.pagerduty.com').describe('of the service region'),
+    ...serviceSettings,
+  })
+  .refine(...isCertWhole);
 
-const jsm = z.strictObject({
-  apiKeyFile: path.describe('file that holds the key of an API integration of a team'),
-  account: z
-    .strictObject({
-      cloudId: z
-        .string()
-        .regex(/^[\w-]+$/, phrase('is not a cloud id'))
-        .describe('of the site, as https://SITE.atlassian.net/_edge/tenant_info tells it'),
-      email: z.string().min(1),
-      apiTokenFile: path,
-    })
-    .optional()
-    .describe('who reads alerts: without it nobody hears here who acknowledged there'),
-  baseUrl: webUrl.default('https://api.atlassian.com'),
-});
+const jsm = z
+  .strictObject({
+    apiKeyFile: path.describe('file that holds the key of an API integration of a team'),
+    account: z
+      .strictObject({
+        cloudId: z
+          .string()
+          .regex(/^[\w-]+$/, phrase('is not a cloud id'))
+          .describe('of the site, as https://SITE.atlassian.net/_edge/tenant_info tells it'),
+        email: z.string().min(1),
+        apiTokenFile: path,
+      })
+      .optional()
+      .describe('who reads alerts: without it nobody hears here who acknowledged there'),
+    baseUrl: webUrl.default('https://api.atlassian.com'),
+    ...serviceSettings,
+  })
+  .refine(...isCertWhole);
 
-const heartbeat = z.strictObject({
-  url: webUrl.describe('gets one POST per beat; what listens there alarms when it stays away'),
-  every: durationMs.default(30_000),
-});
+const heartbeat = z
+  .strictObject({
+    url: webUrl.describe('gets one POST per beat; what listens there alarms when it stays away'),
+    every: durationMs.default(30_000),
+    ...serviceSettings,
+    ...credentialSettings,
+  })
+  .refine(...isCertWhole);
+
+const webhook = z
+  .strictObject({ url: webUrl.describe('gets every page as JSON'), ...serviceSettings, ...credentialSettings })
+  .refine(...isCertWhole);
+
+const members = z.union([webUrl, z.array(webUrl).min(1).max(20)]);
+
+const alertmanager = z
+  .strictObject({
+    url: members.describe('its address, or a list with every member of its cluster'),
+    ...serviceSettings,
+    ...credentialSettings,
+  })
+  .refine(...isCertWhole);
 
 const receivers = z.strictObject({
   pagerduty: pagerduty.optional().describe('PagerDuty, which escalates by itself'),
   jsm: jsm.optional().describe('alerts of Jira Service Management, once Opsgenie, which escalates by itself'),
-  webhookUrl: webUrl.optional().describe('gets every page as JSON'),
-  alertmanagerUrl: webUrl
+  webhook: webhook.optional().describe('a URL that gets every page'),
+  webhookUrl: webUrl.optional().describe('short for `webhook` with nothing but `url`'),
+  alertmanager: alertmanager
     .optional()
     .describe('gets one alert for each incident that people were called about, until it ends'),
+  alertmanagerUrl: members.optional().describe('short for `alertmanager` with nothing but `url`'),
 });
 
-export const notifySchema = receivers.extend({
-  pagers: z
-    .record(z.string().min(1), receivers)
-    .default({})
-    .describe('those of teams, by the names that their domains give; each takes the four keys above'),
-  heartbeat: heartbeat.optional().describe('tells others that the agent lives'),
-});
+function refuseBothForms(given: z.output<typeof receivers>, context: z.RefinementCtx): void {
+  for (const key of ['webhook', 'alertmanager'] as const) {
+    if (given[key] === undefined || given[`${key}Url`] === undefined) continue;
+    context.addIssue({
+      code: 'custom',
+      path: [`${key}Url`],
+      message: t`is short for \`${key}\`; write only one of them`,
+    });
+  }
+}
 
-export interface PagerDutyConfig {
+export const notifySchema = receivers
+  .extend({
+    pagers: z
+      .record(z.string().min(1), receivers.superRefine(refuseBothForms))
+      .default({})
+      .describe('those of teams, by the names that their domains give; each takes the receivers above'),
+    heartbeat: heartbeat.optional().describe('tells others that the agent lives'),
+  })
+  .superRefine(refuseBothForms);
+
+export interface PagerDutyConfig extends Outbound {
   readonly routingKeyFile: string;
   readonly apiTokenFile: string | null;
   readonly eventsUrl: string;
   readonly apiUrl: string;
 }
 
-export interface JsmConfig {
+export interface JsmConfig extends Outbound {
   readonly apiKeyFile: string;
   readonly account: { readonly cloudId: string; readonly email: string; readonly apiTokenFile: string } | null;
   readonly baseUrl: string;
 }
 
+/** A receiver that is no more than addresses. */
+export interface HttpReceiver extends Outbound, Credentials {
+  readonly urls: readonly string[];
+  /** Whether it was written as `webhookUrl` or `alertmanagerUrl`, by which `doctor` names it. */
+  readonly isShortForm: boolean;
+}
+
 export interface Receivers {
   readonly pagerduty: PagerDutyConfig | null;
   readonly jsm: JsmConfig | null;
-  readonly webhookUrl: string | null;
-  readonly alertmanagerUrl: string | null;
+  readonly webhook: HttpReceiver | null;
+  readonly alertmanager: HttpReceiver | null;
 }
 
 export interface NotifyConfig extends Receivers {
   readonly pagers: Readonly<Record<string, Receivers>>;
-  readonly heartbeat: { readonly url: string; readonly everyMs: number } | null;
+  readonly heartbeat: (Outbound & Credentials & { readonly url: string; readonly everyMs: number }) | null;
 }
 
 type InFolder = (path: string) => string;
@@ -87,7 +141,7 @@ export function compileNotify(raw: z.output<typeof notifySchema>, inFolder: InFo
     pagers: Object.fromEntries(
       Object.entries(raw.pagers).map(([name, own]) => [name, compileReceivers(own, inFolder)]),
     ),
-    heartbeat: beat === undefined ? null : { url: beat.url, everyMs: beat.every },
+    heartbeat: beat === undefined ? null : compileHeartbeat(beat, inFolder),
   };
 }
 
@@ -95,21 +149,30 @@ function compileReceivers(raw: z.output<typeof receivers>, inFolder: InFolder): 
   return {
     pagerduty: raw.pagerduty === undefined ? null : compilePagerduty(raw.pagerduty, inFolder),
     jsm: raw.jsm === undefined ? null : compileJsm(raw.jsm, inFolder),
-    webhookUrl: raw.webhookUrl ?? null,
-    alertmanagerUrl: raw.alertmanagerUrl ?? null,
+    webhook: compileHttp(raw.webhook, raw.webhookUrl, inFolder),
+    alertmanager: compileHttp(raw.alertmanager, raw.alertmanagerUrl, inFolder),
   };
+}
+
+function compileHttp(
+  block: z.output<typeof alertmanager> | undefined,
+  short: z.output<typeof members> | undefined,
+  inFolder: InFolder,
+): HttpReceiver | null {
+  if (block === undefined) return short === undefined ? null : { urls: [short].flat(), isShortForm: true };
+  const { url, ...settings } = block;
+  return { ...withPaths(settings, inFolder), urls: [url].flat(), isShortForm: false };
+}
+
+function compileHeartbeat({ every: everyMs, ...settings }: z.output<typeof heartbeat>, inFolder: InFolder) {
+  return { ...withPaths(settings, inFolder), everyMs };
 }
 
 function compilePagerduty(raw: z.output<typeof pagerduty>, inFolder: InFolder): PagerDutyConfig {
-  const { routingKeyFile, apiTokenFile } = raw;
-  return {
-    ...raw,
-    routingKeyFile: inFolder(routingKeyFile),
-    apiTokenFile: apiTokenFile === undefined ? null : inFolder(apiTokenFile),
-  };
+  const placed = withPaths(raw, inFolder);
+  return { ...placed, apiTokenFile: placed.apiTokenFile ?? null };
 }
 
-function compileJsm({ apiKeyFile, account, baseUrl }: z.output<typeof jsm>, inFolder: InFolder): JsmConfig {
-  const reader = account === undefined ? null : { ...account, apiTokenFile: inFolder(account.apiTokenFile) };
-  return { apiKeyFile: inFolder(apiKeyFile), account: reader, baseUrl };
+function compileJsm(raw: z.output<typeof jsm>, inFolder: InFolder): JsmConfig {
+  return { ...withPaths(raw, inFolder), account: raw.account ? withPaths(raw.account, inFolder) : null };
 }

@@ -1,11 +1,15 @@
 import { z } from 'zod';
 import { phrase } from '../model/words/language.ts';
+import { durationMs, webUrl } from './units.ts';
+
+/* One vocabulary for every outbound connection (docs/network.md); `collectors/outbound-http.ts` applies it. */
 
 const file = z.string().min(1);
+const isMap = ({ value }: { value: unknown }) => typeof value === 'object' && value !== null;
 
 export const headerName = z.string().regex(/^[\w!#$%&'*+.^`|~-]+$/, phrase('is not the name of an HTTP header'));
 
-/** How requests reach a server outside the cluster; `collectors/outbound-http.ts` applies them. */
+/** How requests reach a server. */
 export const outboundSettings = {
   proxy: z
     .string()
@@ -15,6 +19,8 @@ export const outboundSettings = {
     .optional()
     .describe('HTTP proxy, or `none`; without it `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY` apply'),
   caFile: file.optional().describe('PEM file of a private CA, trusted in addition to the default ones'),
+  certFile: file.optional().describe('PEM file of a client certificate'),
+  keyFile: file.optional().describe('PEM file of the key to `certFile`'),
   headers: z
     .record(
       headerName,
@@ -24,13 +30,77 @@ export const outboundSettings = {
     .describe('sent with every request; write a secret as `{ file: PATH }`, which is read for each request'),
 };
 
-export type Outbound = Readonly<z.output<z.ZodObject<typeof outboundSettings>>>;
+/** For a service whose requests have no deadline but this one. */
+export const serviceSettings = {
+  ...outboundSettings,
+  timeout: durationMs
+    .refine((ms) => ms >= 100 && ms <= 30_000, phrase('is not between 100ms and 30s'))
+    .optional()
+    .describe('how long one request may take; the defaults are in docs/network.md'),
+};
 
-/** The settings that name files, with their paths resolved. */
-export function outboundPaths({ caFile, headers }: Outbound, inFolder: (path: string) => string): Outbound {
-  const resolved = Object.entries(headers ?? {}).map(([name, value]) => [
+const oauth2 = z
+  .strictObject({
+    tokenUrl: webUrl.optional().describe('token endpoint; a service account key names its own'),
+    clientId: z.string().min(1).optional().describe('id of the client'),
+    clientSecretFile: file.optional().describe('file that holds the client secret alone'),
+    clientAssertionFile: file.optional().describe('file that holds a federated token, in place of a secret'),
+    serviceAccountFile: file.optional().describe('JSON key of a Google service account, in place of a client'),
+    scopes: z.array(z.string().min(1)).optional().describe('scopes to ask for'),
+    params: z.record(z.string(), z.string()).optional().describe('further fields of the request, such as `audience`'),
+  })
+  .refine(
+    ({ tokenUrl, clientId, clientSecretFile, clientAssertionFile, serviceAccountFile }) =>
+      [clientSecretFile, clientAssertionFile, serviceAccountFile].filter(Boolean).length === 1 &&
+      Boolean(serviceAccountFile ?? (tokenUrl && clientId)),
+    phrase(
+      'needs `tokenUrl`, `clientId` and either `clientSecretFile` or `clientAssertionFile`; or `serviceAccountFile`',
+    ),
+  );
+
+export type OAuth2 = z.output<typeof oauth2>;
+
+/** For a server that has no key of its own kind. */
+export const credentialSettings = {
+  user: z.string().min(1).optional().describe('for basic authentication'),
+  passwordFile: file.optional().describe('file that holds the password of `user` alone'),
+  tokenFile: file.optional().describe('file that holds a bearer token alone; goes before `user`'),
+  oauth2: oauth2.optional().describe('fetches and refreshes a bearer token; goes before `tokenFile`'),
+};
+
+/** For `refine`. */
+export const isCertWhole = [
+  ({ certFile, keyFile }: Pick<Outbound, 'certFile' | 'keyFile'>) =>
+    (certFile === undefined) === (keyFile === undefined),
+  {
+    message: phrase('a certificate and its key go together'),
+    params: { hint: 'certFile: client.pem, keyFile: client.key' },
+    when: isMap,
+  },
+] as const;
+
+export type Outbound = Readonly<z.output<z.ZodObject<typeof serviceSettings>>>;
+export type Credentials = Readonly<z.output<z.ZodObject<typeof credentialSettings>>>;
+
+/** Only the connection's settings: a forge's `tokenFile`, for one, is not the client's to apply. */
+export function outboundOf({ proxy, caFile, certFile, keyFile, headers, timeout }: Outbound): Outbound {
+  return { proxy, caFile, certFile, keyFile, headers, timeout };
+}
+
+/** A block of settings with the paths of its `...File` keys, its headers and its `oauth2` resolved. */
+export function withPaths<Settings extends object>(settings: Settings, pathOf: (path: string) => string): Settings {
+  const resolved = Object.entries(settings).map(([key, value]) => {
+    if (typeof value === 'string') return [key, key.endsWith('File') ? pathOf(value) : value];
+    if (key === 'headers' && value) return [key, headersWithPaths(value, pathOf)];
+    return [key, key === 'oauth2' && value ? withPaths(value, pathOf) : value];
+  });
+  return Object.fromEntries(resolved);
+}
+
+function headersWithPaths(headers: NonNullable<Outbound['headers']>, pathOf: (path: string) => string) {
+  const resolved = Object.entries(headers).map(([name, value]) => [
     name,
-    typeof value === 'string' ? value : { file: inFolder(value.file) },
+    typeof value === 'string' ? value : { file: pathOf(value.file) },
   ]);
-  return { ...(caFile && { caFile: inFolder(caFile) }), ...(headers && { headers: Object.fromEntries(resolved) }) };
+  return Object.fromEntries(resolved);
 }

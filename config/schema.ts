@@ -4,6 +4,7 @@ import { causesSchema } from './causes.ts';
 import { type IntegrationKind, integrationsSchema } from './integrations.ts';
 import { modelServerSettings } from './model-server.ts';
 import { notifySchema } from './notify.ts';
+import { credentialSettings, isCertWhole, serviceSettings } from './outbound.ts';
 import { scopes } from './scopes.ts';
 import { isMap, sloSchema } from './slo.ts';
 import { storeSchema } from './store.ts';
@@ -18,17 +19,29 @@ const unheardUrl = webUrl.regex(/^(https:|http:\/\/(localhost|127\.0\.0\.1|\[::1
   error: phrase('must be https, unless it is on this machine'),
 });
 
-const oidc = z.strictObject({
-  issuer: unheardUrl.describe('the provider, as its tokens name it'),
-  clientId: name,
-  clientSecretFile: path.optional().describe('file that holds the secret alone; without it a public client'),
-  pageUrl: unheardUrl.describe(
-    'where people open the page; the provider sends them back to /page/callback of that host',
-  ),
-  scopes: z.array(name).default(['profile', 'groups']).describe('asked for beside openid'),
-  groupsClaim: name.default('groups').describe('the claim whose values the policy names as `oidcGroup`'),
-  session: durationMs.default(3_600_000).describe('after this the provider is asked again who somebody is'),
-});
+const oidc = z
+  .strictObject({
+    issuer: unheardUrl.describe('the provider, as its tokens name it'),
+    clientId: name,
+    clientSecretFile: path.optional().describe('file that holds the secret alone; without it a public client'),
+    clientAuth: z
+      .enum(['post', 'basic'])
+      .optional()
+      .describe('how the secret is sent; default by discovery, `post` first'),
+    pageUrl: unheardUrl.describe(
+      'where people open the page; the provider sends them back to /page/callback of that host',
+    ),
+    scopes: z
+      .array(name)
+      .optional()
+      .describe('asked for beside openid; default `profile`, and `groups` if the provider lists it'),
+    groupsClaim: name
+      .default('groups')
+      .describe('the claim whose values the policy names as `oidcGroup`; dots reach a nested one'),
+    session: durationMs.default(3_600_000).describe('after this the provider is asked again who somebody is'),
+    ...serviceSettings,
+  })
+  .refine(...isCertWhole);
 
 const api = z.strictObject({
   host: name.default('127.0.0.1').describe('address to listen on; loopback unless changed'),
@@ -75,36 +88,41 @@ const ask = z.strictObject({
   traceContent: z.boolean().default(false).describe('whether spans hold the question, what tools found and the reply'),
 });
 
-const llm = z.strictObject({
-  baseUrl: webUrl.describe('address of the API, such as `https://api.openai.com/v1`'),
-  model: name,
-  apiKeyFile: path.optional().describe('file that holds the key alone, read for each request'),
-  ...modelServerSettings,
-  language: z.enum(['en', 'ko']).default('en').describe('language of its explanations'),
-  timeout: durationMs.default(20_000).describe('how long one answer may take'),
-  tokensPerIncident: z.int().min(0).default(8_000).describe('prompt and reply together'),
-  tokensPerDay: z.int().min(0).default(200_000).describe('prompt and reply together, over the last 24 h'),
-  draft: z
-    .enum(['auto', 'manual', 'off'])
-    .default('auto')
-    .describe('when it drafts a plan: also where the playbooks have none left, only on `plan draft`, or never'),
-  ask: ask.prefault({}).describe('investigations, which have budgets of their own'),
-});
+const llm = z
+  .strictObject({
+    baseUrl: webUrl.describe('address of the API, such as `https://api.openai.com/v1`'),
+    model: name,
+    apiKeyFile: path.optional().describe('file that holds the key alone, read for each request'),
+    ...modelServerSettings,
+    language: z.enum(['en', 'ko']).default('en').describe('language of its explanations'),
+    timeout: durationMs.default(20_000).describe('how long one answer may take'),
+    tokensPerIncident: z.int().min(0).default(8_000).describe('prompt and reply together'),
+    tokensPerDay: z.int().min(0).default(200_000).describe('prompt and reply together, over the last 24 h'),
+    draft: z
+      .enum(['auto', 'manual', 'off'])
+      .default('auto')
+      .describe('when it drafts a plan: also where the playbooks have none left, only on `plan draft`, or never'),
+    ask: ask.prefault({}).describe('investigations, which have budgets of their own'),
+  })
+  .refine(...isCertWhole);
 
 const language = z.enum(['en', 'ko']).optional();
 const channelLanguage = language.describe('of its channel; else `language` at the top');
 
 const snowflake = z.string().regex(/^\d{1,20}$/);
 
-const discord = z.strictObject({
-  apiUrl: webUrl.default('https://discord.com/api/v10/'),
-  botTokenFile: path,
-  port: z.int().min(1).max(65_535).describe('takes signed requests from Discord at /discord/interactions'),
-  server: snowflake.describe('id of the only server that is answered, in quotes'),
-  channel: snowflake.describe('id of the channel for incidents, in quotes'),
-  writeChannels: z.array(snowflake).default([]).describe('ids of further channels that take commands'),
-  language: channelLanguage,
-});
+const discord = z
+  .strictObject({
+    apiUrl: webUrl.default('https://discord.com/api/v10/'),
+    botTokenFile: path,
+    port: z.int().min(1).max(65_535).describe('takes signed requests from Discord at /discord/interactions'),
+    server: snowflake.describe('id of the only server that is answered, in quotes'),
+    channel: snowflake.describe('id of the channel for incidents, in quotes'),
+    writeChannels: z.array(snowflake).default([]).describe('ids of further channels that take commands'),
+    language: channelLanguage,
+    ...serviceSettings,
+  })
+  .refine(...isCertWhole);
 
 const slack = z
   .strictObject({
@@ -118,12 +136,22 @@ const slack = z
     channel: name.describe('id of the channel for incidents'),
     writeChannels: z.array(name).default([]).describe('ids of further channels that take commands'),
     language: channelLanguage,
+    ...serviceSettings,
   })
+  .refine(...isCertWhole)
   .refine(({ appTokenFile, http }) => (appTokenFile === undefined) !== (http === undefined), {
     message: phrase('takes either Socket Mode or HTTP'),
     params: { hint: phrase('appTokenFile: FILE, or http: { port, signingSecretFile }') },
     when: isMap,
   });
+
+const otel = z
+  .strictObject({
+    endpoint: webUrl.describe('OTLP/HTTP receiver of traces'),
+    ...serviceSettings,
+    ...credentialSettings,
+  })
+  .refine(...isCertWhole);
 
 const ownLimits = z.strictObject({
   memory: bytes.default(2 ** 30).describe('resident memory; above it for a minute the agent ends, to be started anew'),
@@ -213,7 +241,7 @@ export function configSchema(kinds: readonly IntegrationKind[]) {
     notify: notifySchema.prefault({}),
     ownLimits: ownLimits.prefault({}).describe('what the agent itself may use'),
     audit: audit.prefault({}).describe('the journal'),
-    otel: z.strictObject({ endpoint: webUrl.describe('OTLP/HTTP receiver of traces') }).optional(),
+    otel: otel.optional(),
   });
 }
 

@@ -45,7 +45,8 @@ function contextFix(tokens: number): string {
 }
 
 function fixFor({ code, step }: NonNullable<Probed['failure']>, { dialect }: Probed): string {
-  if (code === 'FILE_UNUSABLE') return t`correct the file, or its path in llm.apiKeyFile, llm.caFile or llm.headers`;
+  if (code === 'FILE_UNUSABLE')
+    return t`correct the file, or its path in ${'llm.apiKeyFile, llm.caFile, llm.certFile, llm.keyFile, llm.headers'}`;
   if (code === 'CERTIFICATE_UNTRUSTED') return t`set llm.caFile to the CA certificate that signed the server's`;
   if (/^HTTP_40[13]$/.test(code))
     return t`check the key in llm.apiKeyFile; a gateway may need llm.apiKeyHeader or llm.headers`;
@@ -53,7 +54,8 @@ function fixFor({ code, step }: NonNullable<Probed['failure']>, { dialect }: Pro
   if (code === 'REPLY_TRUNCATED') return t`raise llm.maxOutputTokens, or lower llm.reasoningEffort`;
   if (code === 'TIMEOUT')
     return step === 'reply' ? t`raise llm.timeout, or lower llm.reasoningEffort` : t`raise llm.ask.perQuestion.time`;
-  if (code === 'NO_ANSWER' || code === 'HTTP_407') return t`start the server, or correct llm.baseUrl or llm.proxy`;
+  if (code === 'NO_ANSWER' || code === 'HTTP_407')
+    return t`start the server, or correct llm.baseUrl, llm.proxy or llm.certFile`;
   if (step === 'context') return contextFix(dialect.contextTokens);
   if (step === 'tools') return t`try another llm.api, or set llm.tools: false`;
   if (code.startsWith('HTTP_5')) return t`check the server's log`;

@@ -43,15 +43,15 @@ export function ownersIn(face: () => Pick<AgentFace, 'knowledge' | 'inventory'>)
   };
 }
 
-function receiversOf(
-  { pagerduty, jsm, webhookUrl, alertmanagerUrl }: Receivers,
+export function receiversOf(
+  { pagerduty, jsm, webhook, alertmanager }: Receivers,
   clusterId: string,
   clock: Clock,
 ): Notifier[] {
   return [
     ...(pagerduty === null ? [] : [pagerdutyNotifier(pagerduty, clusterId)]),
     ...(jsm === null ? [] : [jsmNotifier(jsm, clusterId)]),
-    ...(webhookUrl === null ? [] : [webhookNotifier(webhookUrl)]),
-    ...(alertmanagerUrl === null ? [] : [alertmanagerNotifier(alertmanagerUrl, clock)]),
+    ...(webhook === null ? [] : [webhookNotifier(webhook.urls[0]!, webhook)]),
+    ...(alertmanager === null ? [] : [alertmanagerNotifier(alertmanager.urls, clock, alertmanager)]),
   ];
 }

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import type { KubeConfig } from '@kubernetes/client-node';
+import { proxyAsInGo } from '../collectors/outbound/proxy.ts';
 import { type KubernetesApi, kubernetesApi, type Sign } from './kube-api.ts';
 
 export interface ClusterAccess {
@@ -28,6 +29,10 @@ export async function connect({ kubeconfig, context }: ClusterAccess): Promise<K
   }
   const cluster = config.getCurrentCluster();
   if (!cluster) throw new Error('no cluster in the kubeconfig; set `context`');
+  // As kubectl: `proxy-url`, else the proxy variables. A pod's own API server, above, is always reached directly.
+  const server = cluster.proxyUrl ? null : URL.parse(cluster.server);
+  const proxy = server && proxyAsInGo(server);
+  if (proxy) Object.assign(cluster, { proxyUrl: proxy.url.href });
   const namespace = config.getContextObject(config.getCurrentContext())?.namespace ?? null;
   const user = config.getCurrentUser();
   if (!user?.exec) return kubernetesApi(cluster.server, (options) => config.applyToHTTPSOptions(options), namespace);

@@ -1,8 +1,11 @@
 import type { z } from 'zod';
 import type { CallBudget } from '../agent/ports.ts';
+import { jsonIn } from '../collectors/outbound/answers.ts';
 import { type Access, fetchPage, problemOf, type Sent } from '../collectors/prometheus/client.ts';
 import { t } from '../model/words/language.ts';
 import { TurnedDown } from './polled.ts';
+
+export { jsonIn };
 
 export interface RestOptions {
   /** `a JobManager`. */
@@ -62,14 +65,6 @@ export class Rest {
 
 /** Of a stack trace, or of a page. */
 export const firstLine = (text: string): string => text.trim().split('\n', 1)[0]!.slice(0, 200);
-
-export function jsonIn(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
 
 /** Asks all at once, and takes the first that answers as the active one: a standby, or one that hangs, holds nobody up. */
 export function activeOf<Found>(

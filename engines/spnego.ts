@@ -1,5 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { proxyFor } from '../collectors/outbound/proxy.ts';
+import { OutboundHttp } from '../collectors/outbound-http.ts';
 import type { fetchPage } from '../collectors/prometheus/client.ts';
 import { t } from '../model/words/language.ts';
 
@@ -14,14 +16,25 @@ const variablesFor = (keytab: string) => ({
 export function negotiating(keytab: string): typeof fetchPage {
   // Hadoop signs a cookie that is good for hours: the KDC is asked once, not for every page.
   const cookies = new Map<string, string>();
-  return async (url, { caFile, headers }, { signal, bytesMax, method = 'GET', body }) => {
+  return async (
+    url,
+    { caFile, certFile, keyFile, proxy = null, headers: configured },
+    { signal, bytesMax, method = 'GET', body },
+  ) => {
     const { origin } = new URL(url);
+    const headers = await new OutboundHttp({ headers: configured }).headers(new URL(url));
+    const via = proxyFor(new URL(url), { proxy, isIntegration: true });
     const options = [
       ...Object.entries(headers).map(([name, value]) => ['header', `${name}: ${value}`]),
       ...Object.entries({
         url,
         request: method,
         cacert: caFile,
+        cert: certFile,
+        key: keyFile,
+        // Without one of the two, curl would read the proxy variables by its own rules.
+        proxy: via?.url.href,
+        noproxy: via === null ? '*' : 'invalid',
         cookie: cookies.get(origin),
         'data-raw': body && Buffer.from(body).toString(),
       }),

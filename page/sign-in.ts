@@ -8,6 +8,7 @@ import type { Sessions } from '../api/sessions.ts';
 import type { OidcConfig } from '../config/config.ts';
 import { phrase, t } from '../model/words/language.ts';
 import type { Checks, Provider } from './provider.ts';
+import { providerReason } from './provider-reason.ts';
 
 /** A sign-in under way. The browser carries it, signed, so that strangers who begin one cost no memory. */
 interface Attempt {
@@ -30,7 +31,7 @@ export function signIn({ agent, clock }: ApiParts, oidc: OidcConfig, sessions: S
         throw new HttpProblem(
           503,
           'PROVIDER_NOT_REACHED',
-          () => t`The identity provider is unreachable: ${error.message}`,
+          () => t`The identity provider is unreachable: ${providerReason(error)}`,
         );
       });
     return found;
@@ -53,7 +54,7 @@ export function signIn({ agent, clock }: ApiParts, oidc: OidcConfig, sessions: S
           'SIGN_IN_UNKNOWN',
           phrase('This sign-in did not begin in this browser, or too long ago.'),
         );
-      const { subject, name, groups } = await (await provider())
+      const { subject, name, groups, hasOverage } = await (await provider())
         .finish(new URL(context.req.url).search, attempt.checks)
         .catch(refuse);
       const personId = `oidc:${subject}`;
@@ -62,16 +63,23 @@ export function signIn({ agent, clock }: ApiParts, oidc: OidcConfig, sessions: S
       const caller: Caller = { personId, name, liveGroups, scopes: ['admin'] };
       // A provider may know the whole world.
       const holder = () => (agent.groupsOf(personId, liveGroups).length > 0 ? caller : null);
-      if (holder() === null)
-        throw new HttpProblem(403, 'SIGN_IN_NO_GROUP', () => t`${personId} is in no group of the policy.`);
+      if (holder() === null) throw noGroup(personId, hasOverage);
       sessions.names.set(personId, name);
       return { proof: sessions.open(context, holder, oidc.sessionMs), next: attempt.next };
     },
   };
 }
 
-function refuse({ error, cause, message }: Error & { error?: string }): never {
-  const why = error ?? (cause instanceof Error ? cause.message : message);
+function noGroup(personId: string, hasOverage: boolean): HttpProblem {
+  return new HttpProblem(403, 'SIGN_IN_NO_GROUP', () =>
+    hasOverage
+      ? t`${personId} is in too many groups for the provider to list (group overage). Have it send only the groups assigned to the application, or use app roles with groupsClaim: roles.`
+      : t`${personId} is in no group of the policy.`,
+  );
+}
+
+function refuse(error: Error): never {
+  const why = providerReason(error);
   throw new HttpProblem(403, 'SIGN_IN_REFUSED', () => t`The provider’s answer was not accepted: ${why}`);
 }
 

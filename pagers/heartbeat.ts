@@ -1,7 +1,8 @@
 import type { Clock, Timer } from '../agent/ports.ts';
+import type { ClientSettings } from '../collectors/outbound/settings.ts';
 import { post } from './http-notifiers.ts';
 
-export interface HeartbeatOptions {
+export interface HeartbeatOptions extends ClientSettings {
   readonly url: string;
   readonly everyMs: number;
   readonly clock: Clock;
@@ -20,7 +21,8 @@ export function startHeartbeat(options: HeartbeatOptions): () => void {
   let cancel = () => {};
   const next = () => {
     const words = beat();
-    if (words !== null) post(url, words, (delivered, detail) => delivered || onProblem(`heartbeat: ${detail}`));
+    if (words !== null)
+      post(options, [url], words, (delivered, detail) => delivered || onProblem(`heartbeat: ${detail}`));
     cancel = timer.setAt(clock.nowMs() + everyMs, next);
   };
   next();

@@ -1,5 +1,6 @@
 import type { Alert, Clock, Note, Notifier } from '../agent/ports.ts';
-import { failureOf, reasonOf, refusalOf } from './failure.ts';
+import type { ClientSettings } from '../collectors/outbound/settings.ts';
+import { failureOf, Refusal, refusalOf } from './failure.ts';
 import { below, send } from './send.ts';
 
 /** An alert that is not sent again ends by itself in Alertmanager after this, ms. */
@@ -8,11 +9,17 @@ const alertLastsMs = 15 * 60_000;
 const noticeLastsMs = 2 * 60_000;
 
 /** Sends each note as one JSON object to a URL. */
-export function webhookNotifier(url: string): Notifier {
+export function webhookNotifier(url: string, settings: ClientSettings = {}): Notifier {
   return {
     name: 'webhook',
     notify: ({ id, key: _, kind, ...note }, done) =>
-      post(url, kind === 'notice' ? { kind, ...note } : note, done, id === undefined ? {} : { 'idempotency-key': id }),
+      post(
+        settings,
+        [url],
+        kind === 'notice' ? { kind, ...note } : note,
+        done,
+        id === undefined ? {} : { 'idempotency-key': id },
+      ),
   };
 }
 
@@ -20,8 +27,13 @@ export function webhookNotifier(url: string): Notifier {
  * Keeps one alert per incident (Alertmanager API v2, `POST /api/v2/alerts`): its labels are its identity, so an alert
  * that is sent again is renewed, and one with another severity is another one. Routing and grouping are its business.
  */
-export function alertmanagerNotifier(baseUrl: string, clock: Clock): Notifier {
-  const url = String(below(baseUrl, '/api/v2/alerts'));
+export function alertmanagerNotifier(
+  members: string | readonly string[],
+  clock: Clock,
+  settings: ClientSettings = {},
+): Notifier {
+  // Members share silences and what they have sent, but no alerts: each must get them all.
+  const urls = [members].flat().map(alertsUrl);
   /** Incidents of which only a warning stands: it ends when the alert becomes critical. */
   const warned = new Set<Note['incidentId']>();
   const send = (alerts: readonly Alert[], done: Parameters<Notifier['notify']>[1]) => {
@@ -35,17 +47,19 @@ export function alertmanagerNotifier(baseUrl: string, clock: Clock): Notifier {
       else warned.delete(alert.note.incidentId);
     }
     const all = [...replaced, ...alerts].flatMap((alert) => alertsOf(alert, nowMs));
-    post(url, all, done);
+    post(settings, urls, all, done);
   };
   return {
     name: 'alertmanager',
     notify(note, done) {
-      if (note.kind === 'notice') post(url, [noticeOf(note, clock.nowMs())], done);
+      if (note.kind === 'notice') post(settings, urls, [noticeOf(note, clock.nowMs())], done);
       else send([{ note, sinceMs: clock.nowMs(), endedAtMs: null }], done);
     },
     renew: (alerts, done) => send(alerts, (delivered, detail, failure) => done(delivered, detail, [], failure)),
   };
 }
+
+export const alertsUrl = (baseUrl: string): string => String(below(baseUrl, '/api/v2/alerts'));
 
 /** It is never renewed, so it ends by itself. An alert that arrives already ended would reach no receiver. */
 function noticeOf(note: Note, nowMs: number) {
@@ -72,16 +86,32 @@ function alertOf({ note, sinceMs, endedAtMs }: Alert, nowMs: number, route: { re
   };
 }
 
-/** Sends JSON once; a receiver that hangs is given up. */
+/** Sends JSON once to each address. It is delivered as soon as one accepts it, and has failed for good only if all say so. */
 export function post(
-  url: string,
+  settings: ClientSettings,
+  urls: readonly string[],
   body: unknown,
   done: Parameters<Notifier['notify']>[1],
   headers: Record<string, string> = {},
 ): void {
-  const host = URL.parse(url)?.host ?? 'the receiver';
-  send(url, { headers: { 'content-type': 'application/json', ...headers }, body: JSON.stringify(body) }).then(
-    (response) => done(response.ok, `${host} answered ${response.status}`, refusalOf(response, host).failure),
-    (error: Error) => done(false, `${host}: ${reasonOf(error)}`, failureOf(error)),
+  const request = {
+    headers: { 'content-type': 'application/json', ...headers },
+    body: JSON.stringify(body),
+    bytesMax: 0,
+  };
+  const attempts = urls.map(async (url) => {
+    const host = URL.parse(url)?.host ?? 'the receiver';
+    const response = await send(settings, url, request).catch((error: Error) => {
+      throw new Refusal(`${host}: ${error.message}`, failureOf(error));
+    });
+    if (!response.ok) throw refusalOf(response, host);
+    return `${host} answered ${response.status}`;
+  });
+  Promise.any(attempts).then(
+    (detail) => done(true, detail),
+    ({ errors }: { errors: Refusal[] }) => {
+      const { failure } = errors.find((one) => !one.failure.permanent) ?? errors[0]!;
+      done(false, errors.map(({ message }) => message).join('; '), failure);
+    },
   );
 }

@@ -1,6 +1,8 @@
 import type { Note, Notifier } from '../agent/ports.ts';
+import { basic } from '../collectors/outbound/connection.ts';
+import { readSecret } from '../collectors/outbound/files.ts';
 import type { JsmConfig } from '../config/notify.ts';
-import { below, secretIn, send } from './send.ts';
+import { below, send } from './send.ts';
 import { accepted, type Desk, toldOnce } from './told-once.ts';
 
 /** Longer ones are cut or refused (https://developer.atlassian.com/cloud/jira/service-desk-ops/rest/v2/api-group-integration-events). */
@@ -13,22 +15,17 @@ const descriptionLengthMax = 15_000;
  */
 export function jsmNotifier(config: JsmConfig, clusterId: string): Notifier {
   const { account } = config;
-  const event = (path: string, body: object) =>
-    send(below(config.baseUrl, `/jsm/ops/integration/v2/alerts${path}`), {
-      headers: { 'content-type': 'application/json', authorization: `GenieKey ${secretIn(config.apiKeyFile)}` },
-      body: JSON.stringify({ source: 'Homeostat', ...body }),
-    });
   const desk: Desk = {
     name: 'jsm',
     open: (key: string, { kind, severity, title, text }: Note) =>
-      event('', {
+      sendEvent(config, '', {
         message: title.slice(0, messageLengthMax),
         alias: key,
         description: `${title}\n${text}`.slice(0, descriptionLengthMax),
         entity: clusterId,
         priority: kind === 'notice' ? 'P5' : `P${severity}`,
       }),
-    close: (key: string) => event(`/${encodeURIComponent(key)}/close?identifierType=alias`, {}),
+    close: (key: string) => closeAlert(config, key),
     // It has nothing but alerts: this one has the lowest priority and is closed at once.
     async notice(key, note) {
       accepted(await desk.open(key, note));
@@ -36,23 +33,38 @@ export function jsmNotifier(config: JsmConfig, clusterId: string): Notifier {
     },
   };
   if (account === null) return toldOnce(desk, clusterId);
-  return toldOnce({ ...desk, takenBy: (key, isOurs) => takenBy(config.baseUrl, account, key, isOurs) }, clusterId);
+  return toldOnce({ ...desk, takenBy: (key, isOurs) => takenBy(config, account, key, isOurs) }, clusterId);
+}
+
+async function sendEvent(config: JsmConfig, path: string, body: object): Promise<Response> {
+  const authorization = `GenieKey ${await readSecret(config.apiKeyFile, 'apiKeyFile')}`;
+  return send(config, below(config.baseUrl, `/jsm/ops/integration/v2/alerts${path}`), {
+    headers: { 'content-type': 'application/json', authorization },
+    body: JSON.stringify({ source: 'Homeostat', ...body }),
+  });
+}
+
+export function closeAlert(config: JsmConfig, key: string): Promise<Response> {
+  return sendEvent(config, `/${encodeURIComponent(key)}/close?identifierType=alias`, {});
+}
+
+/** @param path below the site's alerts, with its query */
+export async function readAlerts(config: JsmConfig, account: NonNullable<JsmConfig['account']>, path: string) {
+  const authorization = basic(account.email, await readSecret(account.apiTokenFile, 'account.apiTokenFile'));
+  return send(config, below(config.baseUrl, `/jsm/ops/api/${account.cloudId}/v1/alerts${path}`), {
+    method: 'GET',
+    headers: { accept: 'application/json', authorization },
+  });
 }
 
 /** Only an open alert is found by its alias. It counts as acknowledged where a person owns it, not an integration or a rule. */
 async function takenBy(
-  baseUrl: string,
+  config: JsmConfig,
   account: NonNullable<JsmConfig['account']>,
   key: string,
   isOurs: (createdAt: string | undefined) => boolean,
 ): Promise<string | null> {
-  const url = below(baseUrl, `/jsm/ops/api/${account.cloudId}/v1/alerts/alias`);
-  url.searchParams.set('alias', key);
-  const credentials = Buffer.from(`${account.email}:${secretIn(account.apiTokenFile)}`).toString('base64');
-  const response = await send(url, {
-    method: 'GET',
-    headers: { accept: 'application/json', authorization: `Basic ${credentials}` },
-  });
+  const response = await readAlerts(config, account, `/alias?${new URLSearchParams({ alias: key })}`);
   if (response.status === 404) return null;
   accepted(response);
   const { acknowledged, owner, createdAt, integrationName } = (await response.json()) as {

@@ -1,6 +1,7 @@
 import type { Note, Notifier } from '../agent/ports.ts';
+import { readSecret } from '../collectors/outbound/files.ts';
 import type { PagerDutyConfig } from '../config/notify.ts';
-import { below, secretIn, send } from './send.ts';
+import { below, send } from './send.ts';
 import { accepted, type Desk, toldOnce } from './told-once.ts';
 
 const severities = { 1: 'critical', 2: 'error', 3: 'warning', 4: 'info' } as const satisfies Record<
@@ -13,11 +14,7 @@ const summaryLengthMax = 1_024;
 /** One incident of PagerDuty for each of ours: Events API v2 opens and resolves it, the REST API tells who acknowledged it. */
 export function pagerdutyNotifier(config: PagerDutyConfig, clusterId: string): Notifier {
   const { apiTokenFile } = config;
-  const event = (body: object, path = '/v2/enqueue') =>
-    send(below(config.eventsUrl, path), {
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify({ routing_key: secretIn(config.routingKeyFile), ...body }),
-    });
+  const event = (body: object, path?: string) => sendEvent(config, body, path);
   const desk: Desk = {
     name: 'pagerduty',
     open: (key: string, { severity, title, text }: Note) =>
@@ -41,7 +38,26 @@ export function pagerdutyNotifier(config: PagerDutyConfig, clusterId: string): N
       ),
   };
   if (apiTokenFile === null) return toldOnce(desk, clusterId);
-  return toldOnce({ ...desk, takenBy: (key, isOurs) => takenBy(config.apiUrl, apiTokenFile, key, isOurs) }, clusterId);
+  return toldOnce({ ...desk, takenBy: (key, isOurs) => takenBy(config, apiTokenFile, key, isOurs) }, clusterId);
+}
+
+export async function sendEvent(config: PagerDutyConfig, body: object, path = '/v2/enqueue'): Promise<Response> {
+  return send(config, below(config.eventsUrl, path), {
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ routing_key: await readSecret(config.routingKeyFile, 'routingKeyFile'), ...body }),
+  });
+}
+
+export async function listIncidents(config: PagerDutyConfig, tokenFile: string, key: string): Promise<Response> {
+  const url = below(config.apiUrl, '/incidents');
+  url.searchParams.set('incident_key', key);
+  return send(config, url, {
+    method: 'GET',
+    headers: {
+      accept: 'application/vnd.pagerduty+json;version=2',
+      authorization: `Token token=${await readSecret(tokenFile, 'apiTokenFile')}`,
+    },
+  });
 }
 
 /** A user, a service or an integration. */
@@ -59,20 +75,12 @@ interface Incident {
 
 /** A user who resolved it by hand has seen to it, too. A change by a service or an integration is no acknowledgement. */
 async function takenBy(
-  apiUrl: string,
+  config: PagerDutyConfig,
   tokenFile: string,
   key: string,
   isOurs: (createdAt: string | undefined) => boolean,
 ): Promise<string | null> {
-  const url = below(apiUrl, '/incidents');
-  url.searchParams.set('incident_key', key);
-  const response = await send(url, {
-    method: 'GET',
-    headers: {
-      accept: 'application/vnd.pagerduty+json;version=2',
-      authorization: `Token token=${secretIn(tokenFile)}`,
-    },
-  });
+  const response = await listIncidents(config, tokenFile, key);
   accepted(response);
   const { incidents = [] } = (await response.json()) as { readonly incidents?: readonly Incident[] };
   const user = incidents

@@ -1,8 +1,11 @@
 import type { Note, Notifier } from '../agent/ports.ts';
-import { failureOf, Refusal, reasonOf, refusalOf, retryAfterMsOf } from './failure.ts';
-import { secretIn, send } from './send.ts';
+import { retryAfterMsOf } from '../collectors/outbound/answers.ts';
+import { readSecret } from '../collectors/outbound/files.ts';
+import type { Outbound } from '../config/outbound.ts';
+import { failureOf, Refusal, refusalOf } from './failure.ts';
+import { send } from './send.ts';
 
-export interface SlackNotifierOptions {
+export interface SlackNotifierOptions extends Outbound {
   /** Base of the Web API, with its slash. */
   readonly slackApiUrl: string;
   /** File that holds the bot's token; read for each page, so that a rotated token is taken up. */
@@ -25,7 +28,7 @@ export function slackNotifier(options: SlackNotifierOptions): Notifier {
       void postToOwner(options, note).then(
         () => done(true, 'slack took it'),
         (error: Error) =>
-          done(false, error instanceof Refusal ? error.message : `slack: ${reasonOf(error)}`, failureOf(error)),
+          done(false, error instanceof Refusal ? error.message : `slack: ${error.message}`, failureOf(error)),
       ),
   };
 }
@@ -40,13 +43,14 @@ async function postToOwner(options: SlackNotifierOptions, note: Note): Promise<v
 }
 
 /** Only who is called is mentioned: text from outside is escaped, no link unfurled. */
-async function post({ slackApiUrl, botTokenFile, channel }: SlackNotifierOptions, note: Note): Promise<void> {
+async function post(options: SlackNotifierOptions, note: Note): Promise<void> {
+  const { slackApiUrl, botTokenFile, channel } = options;
   const { severity, title, text, incidentId, decisionId, to = [] } = note;
   const about = [incidentId, decisionId].filter((id) => id !== null).join(' ');
   const mentions = to.flatMap(({ slackGroup }) => (slackGroup === undefined ? [] : [`<!subteam^${slackGroup}> `]));
   const words = `${note.kind === 'notice' ? '' : `SEV${severity} `}${title}\n${text}${about === '' ? '' : `\n${about}`}`;
-  const response = await send(new URL('chat.postMessage', slackApiUrl), {
-    headers: { authorization: `Bearer ${secretIn(botTokenFile)}` },
+  const response = await send(options, new URL('chat.postMessage', slackApiUrl), {
+    headers: { authorization: `Bearer ${await readSecret(botTokenFile, 'botTokenFile')}` },
     body: new URLSearchParams({
       channel,
       text: mentions.join('') + escaped(words),

@@ -1,5 +1,5 @@
 import type { Alert, Note, Notifier, Taken } from '../agent/ports.ts';
-import { failureOf, reasonOf, refusalOf } from './failure.ts';
+import { failureOf, refusalOf } from './failure.ts';
 
 /** A tool that calls people by itself, by the requests that it takes. `key` names one incident and stays the same. */
 export interface Desk {
@@ -51,13 +51,14 @@ export function toldOnce(desk: Desk, clusterId: string): Notifier {
     notify: (note, done) =>
       void notify(note).then(
         () => done(true, `${desk.name} took it`),
-        (error: Error) => done(false, `${desk.name}: ${reasonOf(error)}`, failureOf(error)),
+        (error: Error) => done(false, `${desk.name}: ${error.message}`, failureOf(error)),
       ),
     renew: (alerts, done) =>
       void Promise.allSettled(alerts.map(renew)).then((ends) => {
         const errors = ends.flatMap((end) => (end.status === 'rejected' ? [end.reason as Error] : []));
         const taken = ends.flatMap((end) => (end.status === 'fulfilled' ? end.value : []));
-        const detail = errors.length === 0 ? 'up to date' : [...new Set(errors.map(reasonOf))].join('; ');
+        const detail =
+          errors.length === 0 ? 'up to date' : [...new Set(errors.map(({ message }) => message))].join('; ');
         done(errors.length === 0, `${desk.name}: ${detail}`, taken, errors.map(failureOf)[0]);
       }),
   };

@@ -36,6 +36,28 @@ revertChanges: false
 secretName: ''
 # Environment variables of the agent, as in a pod: [{ name: HTTPS_PROXY, value: 'http://proxy:3128' }], or with `valueFrom`.
 env: []
+envFrom: []
+# More volumes, such as a ConfigMap with a private CA, and where the agent mounts them (docs/network.md).
+extraVolumes: []
+extraVolumeMounts: []
+# More containers in the agent's pod. Over loopback they can read the API without a token.
+sidecars: []
+# For a cloud's workload identity, a service mesh or a secret injector.
+podLabels: {}
+podAnnotations: {}
+serviceAccountAnnotations: {}
+# Pushes are accepted under the Service's names in this domain, and under `config.api.hosts`.
+clusterDomain: cluster.local
+
+# For the Prometheus Operator (docs/monitoring.md).
+serviceMonitor:
+  enabled: false
+  # A Secret in this namespace that holds a token with the scope read.
+  tokenSecret: { name: '', key: token }
+  # What your Prometheus selects by, such as { release: kube-prometheus-stack }.
+  labels: {}
+  # More fields of the endpoint, such as interval, scheme or tlsConfig.
+  endpoint: {}
 
 # More than one needs `config.store`; one acts, the others stand by (docs/high-availability.md).
 replicas: 1

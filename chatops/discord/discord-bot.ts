@@ -13,7 +13,7 @@ import { Bot } from '../bot.ts';
 import { linesMessage } from '../message.ts';
 import { type PlatformOptions, type RunningBot, Works } from '../platform.ts';
 import { ChatStore } from '../store.ts';
-import { type DiscordPort, discordCall, discordPort, isOk } from './discord-port.ts';
+import { type DiscordPort, detailOf, discordCall, discordPort, isOk } from './discord-port.ts';
 
 /* After https://discord.com/developers/docs/interactions/receiving-and-responding */
 
@@ -56,8 +56,9 @@ type Interaction = z.output<typeof interaction> & { readonly atMs: number };
 export async function startDiscordBot(options: PlatformOptions<DiscordConfig>): Promise<RunningBot> {
   const { config, stateDir, clock, onProblem } = options;
   const call = discordCall(config);
-  const { id, verify_key: key } = await call('GET', 'applications/@me');
-  if (id === undefined || key === undefined) throw new Error('Discord does not take the token');
+  const application = await call('GET', 'applications/@me');
+  const { id, verify_key: key } = application;
+  if (id === undefined || key === undefined) throw new Error(`applications/@me: ${detailOf(application)}`);
   const description = inLanguage(options.language, () => t`A command or a question; help lists the commands`);
   const command = { name: 'homeostat', description, options: [{ type: 3, name: 'text', description, required: true }] };
   if (!isOk(await call('POST', `applications/${id}/guilds/${config.server}/commands`, command)))

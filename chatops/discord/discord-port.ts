@@ -1,4 +1,6 @@
-import { readFileSync } from 'node:fs';
+import { jsonIn } from '../../collectors/outbound/answers.ts';
+import { readSecret } from '../../collectors/outbound/files.ts';
+import { OutboundHttp } from '../../collectors/outbound-http.ts';
 import type { DiscordConfig } from '../../config/config.ts';
 import { clip, type Message } from '../message.ts';
 import type { ChatPort, Delivery, Place } from '../port.ts';
@@ -9,6 +11,9 @@ interface Answer {
   readonly status: number;
   readonly id?: string;
   readonly verify_key?: string;
+  readonly guild_id?: string;
+  /** Why there is no answer. */
+  readonly error?: Error | undefined;
   readonly code?: number;
   readonly retry_after?: number;
 }
@@ -22,17 +27,21 @@ const onlyForAsker = 64;
 export const isOk = ({ status }: Answer): boolean => status >= 200 && status < 300;
 
 /** One call of the REST API, never repeated: the outbox does that, and knows what is newer. */
-export function discordCall({ apiUrl, botTokenFile }: DiscordConfig): Call {
-  const headers = {
-    authorization: `Bot ${readFileSync(botTokenFile, 'utf8').trim()}`,
-    'content-type': 'application/json',
-    'user-agent': 'DiscordBot (homeostat, 1)',
-  };
+export function discordCall(config: DiscordConfig): Call {
+  const http = new OutboundHttp({ ...config, timeout: config.timeout ?? 10_000 });
   return async (method, path, body) => {
-    const url = `${apiUrl.replace(/\/$/, '')}/${path}`;
-    const request = { method, headers, body: body ? JSON.stringify(body) : null, signal: AbortSignal.timeout(10_000) };
-    const response = await fetch(url, { ...request, redirect: 'error' }).catch(() => null);
-    return { ...((await response?.json().catch(() => ({}))) as object), status: response?.status ?? 0 };
+    try {
+      const headers = {
+        authorization: `Bot ${await readSecret(config.botTokenFile, 'botTokenFile')}`,
+        'content-type': 'application/json',
+        'user-agent': 'DiscordBot (homeostat, 1)',
+      };
+      const url = `${config.apiUrl.replace(/\/$/, '')}/${path}`;
+      const response = await http.fetch(url, { method, headers, body: body && JSON.stringify(body) });
+      return { ...(jsonIn(await response.text()) as object), status: response.status, error: undefined };
+    } catch (error) {
+      return { status: 0, error: error as Error };
+    }
   };
 }
 
@@ -96,6 +105,8 @@ function deliveryOf(answer: Answer, threadId: string | null): Delivery {
 }
 
 /** Without the address, which may hold a token. */
-function detailOf({ status, code }: Answer): string {
-  return status === 0 ? 'discord did not answer' : `discord answered ${status}, code ${code ?? 'none'}`;
+export function detailOf({ status, code, error }: Answer): string {
+  return status === 0
+    ? `discord did not answer: ${error?.message}`
+    : `discord answered ${status}, code ${code ?? 'none'}`;
 }

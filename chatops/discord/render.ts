@@ -13,6 +13,7 @@ const rowButtonsMax = 5;
 export function renderMessage({ title, facts, lists = [], lines, buttons, calls }: Message) {
   const users = [calls].flatMap((person) => userOf(person) ?? []);
   const description = fitted([
+    ...(literal(title).length > titleMax ? [literal(title)] : []),
     ...facts.map(factLine),
     ...lists.flatMap(({ heading, items }) => [`**${literal(heading)}**`, ...items.map((item) => `• ${literal(item)}`)]),
     ...lines.map(literal),

@@ -10,6 +10,7 @@ import { clip, type Fact, type Form, type Message, plainText, type Words } from 
 const titleMax = 150;
 /** Ours, so that a message of the most facts stays under 6,000 characters. */
 const valueMax = 300;
+const longTitleMax = 2_000;
 const factsMax = 17;
 const linesMax = 12;
 const listsMax = 4_000;
@@ -26,13 +27,18 @@ export interface SlackMessage {
   readonly blocks: types.KnownBlock[];
 }
 
-/** A message as at most five blocks, with its plain text for notifications and screen readers. */
+/** A message as at most six blocks, with its plain text for notifications and screen readers. */
 export function renderMessage(message: Message): SlackMessage {
-  const header: types.HeaderBlock = { type: 'header', text: plain(message.title, titleMax) };
-  const blocks: types.KnownBlock[] = [header];
+  const { title, facts, lists = [] } = message;
+  const isCard = facts.length > 0 || lists.length > 0;
+  const fits = title.length <= titleMax;
+  // A title that a header would cut is given whole below it, or in its place where the message is only text.
+  const blocks: types.KnownBlock[] = fits || isCard ? [{ type: 'header', text: plain(title, titleMax) }] : [];
+  if (!fits) blocks.push(linesBlock([title], isCard ? 2 * valueMax : longTitleMax));
   if (message.facts.length > 0) blocks.push(factsBlock(message.facts));
   if (message.lists?.length) blocks.push(listsBlock(message.lists));
-  if (message.lines.length > 0) blocks.push(linesBlock(message.lines.slice(0, linesMax)));
+  const lines = message.lines.slice(0, linesMax);
+  if (lines.length > 0) blocks.push(linesBlock(lines, isCard ? valueMax : lineMaxOf(lines)));
   if (message.buttons.length > 0) blocks.push(buttonsBlock(message));
   return { text: escapeMarkup(clip(plainText(message), fallbackMax)), blocks };
 }
@@ -90,12 +96,18 @@ function listsBlock(lists: NonNullable<Message['lists']>, itemsMax = linesMax): 
   };
 }
 
-function linesBlock(lines: readonly string[]): types.RichTextBlock {
+/** The longest lines give way, and only where all of them together are too long. */
+function lineMaxOf(lines: readonly string[], lineMax = linesMax * valueMax): number {
+  const length = lines.reduce((sum, line) => sum + Math.min(line.length, lineMax), 0);
+  return length > linesMax * valueMax ? lineMaxOf(lines, lineMax - 50) : lineMax;
+}
+
+function linesBlock(lines: readonly string[], lineMax: number): types.RichTextBlock {
   return {
     type: 'rich_text',
     elements: lines.map((line) => ({
       type: 'rich_text_section',
-      elements: [{ type: 'text', text: `${clip(line, valueMax)}\n` }],
+      elements: [{ type: 'text', text: `${clip(line, lineMax)}\n` }],
     })),
   };
 }

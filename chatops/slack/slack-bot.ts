@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import {
   App,
   type BlockAction,
@@ -7,17 +6,19 @@ import {
   LogLevel,
   type Receiver,
   SocketModeReceiver,
-  webApi,
 } from '@slack/bolt';
 import type { Clock } from '../../agent/ports.ts';
+import { readSecret } from '../../collectors/outbound/files.ts';
 import type { SlackConfig } from '../../config/config.ts';
 import { stateFiles } from '../../config/state-files.ts';
 import { Bot } from '../bot.ts';
 import { type PlatformOptions, type RunningBot, Works } from '../platform.ts';
 import type { Place } from '../port.ts';
 import { ChatStore } from '../store.ts';
+import { slackClient, slackFetch, slackReason, socketDispatcher } from './client.ts';
 import { actionPrefix, formCallback } from './render.ts';
 import { slackPort } from './slack-port.ts';
+import { typedText } from './typed-text.ts';
 
 /**
  * Connects the bot to Slack through Bolt, in Socket Mode or over HTTP. Every request is acknowledged before anything
@@ -26,11 +27,11 @@ import { slackPort } from './slack-port.ts';
  */
 export async function startSlackBot(options: PlatformOptions<SlackConfig>): Promise<RunningBot> {
   const { config, stateDir, clock, onProblem } = options;
-  const { slackApiUrl, channel } = config;
-  const botToken = readSecret(config.botTokenFile);
-  const client = new webApi.WebClient(botToken, { ...once, slackApiUrl });
-  const { bot_id: botId = '', user_id: botUserId = '' } = await client.auth.test();
-  const { receiver, stop } = receiverOf(config);
+  const { channel } = config;
+  const botToken = await readSecret(config.botTokenFile, 'botTokenFile');
+  const client = slackClient(config, botToken);
+  const { bot_id: botId = '', user_id: botUserId = '' } = await client.auth.test().catch(failed('auth.test'));
+  const { receiver, stop, broken } = await receiverOf(config, onProblem);
   // Were Bolt to look the token up, a refusal would be a rejection that nobody handles, and end the whole process.
   const app = new App({ authorize: async () => ({ botToken, botId, botUserId }), receiver, logLevel });
   const store = new ChatStore(stateFiles(stateDir).chat);
@@ -51,8 +52,13 @@ export async function startSlackBot(options: PlatformOptions<SlackConfig>): Prom
     store.close();
   };
   try {
-    await app.start();
+    await Promise.race([
+      app.start().catch(failed(config.http ? 'http.port' : 'appTokenFile')),
+      ...(broken ? [broken] : []),
+    ]);
   } catch (error) {
+    // The SDK would go on reconnecting beside the next start.
+    if (broken) void stop();
     store.close();
     throw error;
   }
@@ -66,20 +72,26 @@ export async function startSlackBot(options: PlatformOptions<SlackConfig>): Prom
   };
 }
 
-const once = { retryConfig: { retries: 0 }, rejectRateLimitedCalls: true };
 const logLevel = LogLevel.ERROR;
 
-function readSecret(file: string): string {
-  return readFileSync(file, 'utf8').trim();
+const failed =
+  (step: string) =>
+  (error: unknown): never => {
+    throw new Error(`${step}: ${slackReason(error)}`);
+  };
+
+interface Inbound {
+  readonly receiver: Receiver;
+  stop(): Promise<unknown>;
+  /** Rejects when a WebSocket cannot be connected, which the SDK retries for ever without a reason. */
+  readonly broken?: Promise<never>;
 }
 
 /** How Slack reaches the bot: over a socket that the bot opens, or at a port where every request is signed. */
-function receiverOf({ appTokenFile, http, slackApiUrl }: SlackConfig): {
-  receiver: Receiver;
-  stop(): Promise<unknown>;
-} {
+async function receiverOf(config: SlackConfig, onProblem: (problem: string) => void): Promise<Inbound> {
+  const { appTokenFile, http, slackApiUrl } = config;
   if (http !== null) {
-    const signingSecret = readSecret(http.signingSecretFile);
+    const signingSecret = await readSecret(http.signingSecretFile, 'http.signingSecretFile');
     const receiver = new HTTPReceiver({
       signingSecret,
       port: http.port,
@@ -89,10 +101,16 @@ function receiverOf({ appTokenFile, http, slackApiUrl }: SlackConfig): {
     });
     return { receiver, stop: () => receiver.stop() };
   }
-  const appToken = readSecret(appTokenFile ?? '');
-  const receiver = new SocketModeReceiver({ appToken, logLevel, installerOptions: { clientOptions: { slackApiUrl } } });
+  const appToken = await readSecret(appTokenFile ?? '', 'appTokenFile');
+  const { promise: broken, reject } = Promise.withResolvers<never>();
+  const dispatcher = socketDispatcher(config, ({ message }) => {
+    onProblem(`Socket Mode: ${message}`);
+    reject(new Error(`Socket Mode: ${message}`));
+  });
+  const installerOptions = { clientOptions: { slackApiUrl, fetch: slackFetch(config) } };
+  const receiver = new SocketModeReceiver({ appToken, dispatcher, logLevel, installerOptions });
   // The receiver's own stop does not wait for the connection to end.
-  return { receiver, stop: () => receiver.client.disconnect() };
+  return { receiver, broken, stop: () => receiver.client.disconnect() };
 }
 
 /** Where the context of a request carries its signature; a socket has none, it is proven as a whole. */
@@ -121,12 +139,8 @@ type Meet = (userId: string) => Promise<void>;
 const profileKeptMs = 3_600_000;
 
 /** Learns a person's name and language. It waits a second at most, for a form must open within three. */
-function meeting(
-  botToken: string,
-  store: ChatStore,
-  { config: { slackApiUrl }, clock }: PlatformOptions<SlackConfig>,
-): Meet {
-  const client = new webApi.WebClient(botToken, { ...once, slackApiUrl, timeout: 1_000, logLevel });
+function meeting(botToken: string, store: ChatStore, { config, clock }: PlatformOptions<SlackConfig>): Meet {
+  const client = slackClient(config, botToken, 1_000);
   const metAtMs = new Map<string, number>();
   return async (userId) => {
     if (clock.nowMs() - (metAtMs.get(userId) ?? 0) < profileKeptMs) return;
@@ -169,7 +183,7 @@ function listen(app: App, bot: Bot, works: Works, home: Place, clock: Clock, mee
     // The first mention is the bot's, the second that of whom an incident is handed to.
     const [, other] = event.text.match(/(?<=<@)\w+/g) ?? [];
     const met = Promise.all([meet(came.userId), other && meet(other)]);
-    works.add(met.then(() => bot.said(came, event.text, event.event_ts)));
+    works.add(met.then(() => bot.said(came, typedText(event.text), event.event_ts)));
   });
 }
 

@@ -1,5 +1,6 @@
 import { webApi } from '@slack/bolt';
 import type { ChatPort, Delivery, Place } from '../port.ts';
+import { slackReason } from './client.ts';
 import { renderForm, renderMessage } from './render.ts';
 
 /** How long to wait after a refusal that only people can end, such as a bot that was taken out of its channel, ms. */
@@ -16,7 +17,7 @@ export function slackPort(client: webApi.WebClient, channel: string, onProblem: 
     try {
       await call;
     } catch (error) {
-      onProblem(`${what}: ${reasonOf(error)}`);
+      onProblem(`${what}: ${slackReason(error)}`);
     }
   };
   const here = ({ channel: id, threadId }: Place) => ({
@@ -42,7 +43,7 @@ export function slackPort(client: webApi.WebClient, channel: string, onProblem: 
         const { users = [] } = await client.usergroups.users.list({ usergroup });
         return new Set(users);
       } catch (error) {
-        onProblem(`usergroups.users.list ${usergroup}: ${reasonOf(error)}`);
+        onProblem(`usergroups.users.list ${usergroup}: ${slackReason(error)}`);
         return null;
       }
     },
@@ -71,14 +72,8 @@ function failureOf(error: unknown): Delivery {
     return { ok: false, code: 'busy', retryAfterMs: error.retryAfter * 1_000, detail: 'rate limited' };
   }
   if (!(error instanceof webApi.WebAPIPlatformError)) {
-    return { ok: false, code: 'refused', retryAfterMs: failedRetryMs, detail: reasonOf(error) };
+    return { ok: false, code: 'refused', retryAfterMs: failedRetryMs, detail: slackReason(error) };
   }
   const code = goneErrors.has(error.data.error) ? 'gone' : 'refused';
-  return { ok: false, code, retryAfterMs: refusedRetryMs, detail: reasonOf(error) };
-}
-
-/** Slack's error code; its message may carry the request, and with it a token. */
-function reasonOf(error: unknown): string {
-  if (error instanceof webApi.WebAPIPlatformError) return error.data.error;
-  return error instanceof Error ? error.name : 'unknown';
+  return { ok: false, code, retryAfterMs: refusedRetryMs, detail: slackReason(error) };
 }

@@ -13,15 +13,22 @@ export function showConfig(io: Io, _args: readonly string[], options: Options): 
   if (!known.ok) throw new CliError(exitCodes.usage, known.problems);
   tellWarnings(io, known.warnings);
   const origin = options.origin === true;
-  const values = known.values.map(({ key, value, origin: from }) =>
-    origin ? { key, value, origin: from } : { key, value },
-  );
+  const rows = known.values.map((row) => ({ ...row, value: withoutPasswords(row.value) }));
+  const values = rows.map(({ key, value, origin: from }) => (origin ? { key, value, origin: from } : { key, value }));
   print(io, { file: path, values }, () =>
     listText(
       io,
       [phrase('KEY'), phrase('VALUE'), ...(origin ? [phrase('ORIGIN')] : [])],
-      known.values.map((row) => [row.key, escapeText(JSON.stringify(row.value)), ...(origin ? [row.origin] : [])]),
+      rows.map((row) => [row.key, escapeText(JSON.stringify(row.value)), ...(origin ? [row.origin] : [])]),
     ),
   );
   return exitCodes.done;
+}
+
+/** The address of a proxy or a receiver may carry one. */
+function withoutPasswords(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutPasswords);
+  if (typeof value === 'string') return value.replace(/^(https?:\/\/[^/:@]*):[^/]*@/i, '$1:[secret]@');
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withoutPasswords(inner)]));
 }

@@ -12,6 +12,8 @@ import { tokenFile } from '../../api/tokens.ts';
 import type { Config } from '../../config/config.ts';
 import { checkIntegrations } from '../../daemon/check-integrations.ts';
 import { checkLlm } from '../../daemon/check-llm.ts';
+import { checkServices } from '../../daemon/check-services/all.ts';
+import { sendTestPage } from '../../daemon/check-services/test-page.ts';
 import { hasOnnxRuntime, onnxRuntimeMissing } from '../../daemon/onnx/runtime.ts';
 import { shellQuote } from '../../model/shell-quote.ts';
 import { escapeText } from '../../model/text.ts';
@@ -20,16 +22,19 @@ import { checkState } from '../check-state.ts';
 import { loadConfig, readNamedFile } from '../config-file.ts';
 import { type DaemonAnswer, otherPort, readDaemon } from '../daemon.ts';
 import { checkDatabase } from '../database.ts';
-import { CliError, exitCodes, type Io, print } from '../io.ts';
+import { CliError, exitCodes, type Io, type Options, print, textOption, usageError } from '../io.ts';
 import { padded } from '../table.ts';
 
-/** `homeostat doctor`. Exit code 8 where anything is not ok. Changes nothing but the state directory that it makes. */
-export async function doctor(io: Io): Promise<number> {
+/** `homeostat doctor`. Exit code 8 where anything is not ok. It makes the state directory, and pages only if asked to. */
+export async function doctor(io: Io, _args: readonly string[], options: Options): Promise<number> {
   const config = loadConfig(io);
+  const team = teamOf(config, options);
   const daemon = await askDaemon(config, '/v1/status');
+  const policy = checkPolicy(io, config);
+  const isDaemonReady = checkDaemon(config, daemon).result === 'ok';
   const findings = [
     { result: 'ok' as const, what: phrase('config'), says: config.file, fix: null },
-    checkPolicy(io, config),
+    policy.finding,
     ...checkOnnx(config),
     checkStateDir(config),
     ...checkState(config),
@@ -39,7 +44,9 @@ export async function doctor(io: Io): Promise<number> {
     checkDaemon(config, daemon),
     ...checkOwnUse(daemon),
     ...checkSources(await askDaemon(config, '/v1/sources')),
+    ...(await checkServices(config, { userGroups: policy.userGroups, isDaemonReady })),
     ...(await checkLlm(config.llm)),
+    ...(options.testPage === true ? await sendTestPage(config, team) : []),
   ];
   print(io, { findings }, () => findingsText(findings));
   return findings.every(({ result }) => result === 'ok') ? exitCodes.done : exitCodes.findings;
@@ -49,24 +56,37 @@ function ok(what: string, says: string): Finding {
   return { result: 'ok', what, says, fix: null };
 }
 
-function checkPolicy(io: Io, config: Config): Finding {
+/** Whose pager gets the test page; null for the platform's. */
+function teamOf({ notify }: Config, options: Options): string | null {
+  const team = textOption(options, 'pager');
+  if (team === null || (options.testPage === true && Object.hasOwn(notify.pagers, team))) return team;
+  throw usageError(
+    '--pager',
+    t`needs --test-page, and a name from notify.pagers`,
+    Object.keys(notify.pagers).join(', ') || null,
+  );
+}
+
+/** With the Slack user groups that it names, which the bot must be able to read. */
+function checkPolicy(io: Io, config: Config): { readonly finding: Finding; readonly userGroups: readonly string[] } {
+  const what = phrase('policy');
+  const failed = (says: string, fix: string) => ({
+    finding: { result: 'FAIL' as const, what, says, fix },
+    userGroups: [],
+  });
   try {
     const { path, text } = readNamedFile(io, config.policy);
     const parsed = parsePolicy(text, path);
-    if (parsed.ok)
-      return ok(
-        phrase('policy'),
-        t`${parsed.policy.name}, mode ${term(parsed.policy.mode)}, ${parsed.policy.rules.length} rules`,
-      );
+    if (!parsed.ok) return failed(t`${parsed.problems.length} errors`, `homeostat policy lint ${shellQuote(path)}`);
+    const { policy } = parsed;
+    const says = t`${policy.name}, mode ${term(policy.mode)}, ${policy.rules.length} rules`;
     return {
-      result: 'FAIL',
-      what: phrase('policy'),
-      says: t`${parsed.problems.length} errors`,
-      fix: `homeostat policy lint ${shellQuote(path)}`,
+      finding: ok(what, says),
+      userGroups: Object.values(policy.people).flatMap(({ slackGroup }) => slackGroup ?? []),
     };
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
-    return { result: 'FAIL', what: phrase('policy'), says: error.message, fix: 'homeostat init' };
+    return failed(error.message, 'homeostat init');
   }
 }
 

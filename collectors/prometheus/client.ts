@@ -1,11 +1,12 @@
-import { readFile } from 'node:fs/promises';
-import { type IncomingMessage, request as plainRequest, type RequestOptions } from 'node:http';
-import { request as secureRequest } from 'node:https';
 import { phrase, t, translated } from '../../model/words/language.ts';
+import { bytesOf } from '../outbound/answers.ts';
+import { fixOf, type OutboundError, outboundError } from '../outbound/error.ts';
+import type { ClientSettings } from '../outbound/settings.ts';
+import { OutboundHttp } from '../outbound-http.ts';
 
 /** How a server lets us in. Files are read anew for each call: what they hold is renewed. */
-export interface Access {
-  readonly headers: Readonly<Record<string, string>>;
+export interface Access extends Pick<ClientSettings, 'proxy' | 'oauth2' | 'sigv4'> {
+  readonly headers: NonNullable<ClientSettings['headers']>;
   readonly user: string | null;
   readonly passwordFile: string | null;
   readonly tokenFile: string | null;
@@ -14,6 +15,8 @@ export interface Access {
   /** PEM files of our own certificate and its key, where the server asks for one. */
   readonly certFile?: string | null;
   readonly keyFile?: string | null;
+  /** How often a request is repeated where that is safe; twice by default. */
+  readonly retries?: number;
 }
 
 /** Where a server is, and how it lets us in. */
@@ -73,51 +76,23 @@ export async function fetchPage(
   { signal, bytesMax, method, body }: Pick<Call, 'signal' | 'bytesMax'> & Sent,
 ): Promise<Page | Failure> {
   try {
-    const response = await send(url, { ...(await accessTo(access)), signal, method }, body);
+    const http = new OutboundHttp({ ...access, isIntegration: true });
+    const response = await http.stream(url, { method, body, signal, retries: access.retries ?? 2 });
     const { statusCode = 0, headers } = response;
-    if (statusCode >= 300 && statusCode < 400) {
-      response.destroy();
-      return failure(t`it redirects to ${headers.location?.slice(0, 200)}, and redirects are not followed`, urlFix);
-    }
-    const text = await textOf(response, bytesMax);
-    if (text === null) {
+    const bytes = await bytesOf(response, bytesMax);
+    if (bytes === null) {
       const why = t`its response is larger than ${bytesMax / mebibyte} MiB`;
       return { ...failure(why, t`ask for fewer series with \`only\``), isTooLong: true };
     }
-    if (statusCode === 401 || statusCode === 403) return failure(t`access denied (${statusCode})`, accessFix);
-    return { ok: true, statusCode, mediaType: headers['content-type'] ?? '', text };
+    if (statusCode === 401 || statusCode === 403) return failure(t`access denied (${statusCode})`, deniedFix(access));
+    return { ok: true, statusCode, mediaType: headers['content-type'] ?? '', text: bytes.toString('utf8') };
   } catch (error) {
-    return toFailure(error as NodeJS.ErrnoException, signal);
+    return toFailure(outboundError(error, URL.parse(url) ?? new URL('about:blank'), signal));
   }
 }
 
-async function accessTo(access: Access): Promise<RequestOptions> {
-  const { user, passwordFile, tokenFile } = access;
-  const read = async (file: string | null | undefined) => (file ? (await readFile(file, 'utf8')).trim() : undefined);
-  const [ca, cert, key] = await Promise.all([access.caFile, access.certFile, access.keyFile].map(read));
-  const { headers } = access;
-  const options = { headers, ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) };
-  if (tokenFile !== null)
-    return { ...options, headers: { ...headers, authorization: `Bearer ${await read(tokenFile)}` } };
-  return user === null ? options : { ...options, auth: `${user}:${(await read(passwordFile)) ?? ''}` };
-}
-
-function send(url: string, options: RequestOptions, body: Sent['body']): Promise<IncomingMessage> {
-  const request = url.startsWith('https:') ? secureRequest : plainRequest;
-  return new Promise((resolve, reject) => {
-    request(url, options, resolve).on('error', reject).end(body);
-  });
-}
-
-async function textOf(response: IncomingMessage, bytesMax: number): Promise<string | null> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > bytesMax) return null;
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString('utf8');
+function deniedFix({ sigv4, oauth2 }: Access): string {
+  return sigv4 || oauth2 ? t`check ${sigv4 ? '`sigv4`' : '`oauth2`'}, and that its identity may query` : accessFix;
 }
 
 const accessFix = phrase('set `tokenFile`, or `user` and `passwordFile`, for an account that may query');
@@ -144,18 +119,14 @@ function parse(text: string): { readonly status?: unknown; readonly data?: unkno
   }
 }
 
-function toFailure({ code = '', message }: NodeJS.ErrnoException, signal: AbortSignal): Failure {
-  if (signal.aborted) return failure(t`the request timed out`, t`check the load on the server`);
-  if (code === 'ENOENT' || code === 'EACCES')
-    return failure(message, t`correct the path, or let this user read the file`);
-  if (/ALERT_(CERTIFICATE|BAD_CERTIFICATE|UNKNOWN_CA)|CERTIFICATE_REQUIRED/.test(code))
-    return failure(t`access denied: ${message}`, t`give \`certFile\` and \`keyFile\` of a certificate that it trusts`);
-  if (/CERT|SIGNATURE|ALTNAME/.test(code))
-    return failure(
-      t`its certificate is not trusted: ${message}`,
-      t`set \`caFile\` to the CA certificate that signed it`,
-    );
-  return failure(t`it cannot be reached: ${message || code}`, t`start it, or correct \`url\``);
+function toFailure(error: OutboundError): Failure {
+  const { kind, message, details } = error;
+  if (kind === 'timeout') return failure(message, t`check the load on the server`);
+  if (kind === 'redirect')
+    return failure(t`it redirects to ${details.location?.slice(0, 200)}, and redirects are not followed`, urlFix);
+  const isUnreachable = ['dns', 'refused', 'unreachable', 'broken', 'proxy'].includes(kind);
+  const fix = fixOf(error, (key) => `\`${key}\``, '`url`');
+  return failure(isUnreachable ? t`it cannot be reached: ${message}` : message, fix);
 }
 
 function failure(why: string, fix: string): Failure {

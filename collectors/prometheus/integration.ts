@@ -49,6 +49,11 @@ const settings = z
   )
   .refine(...isCertWhole);
 
+/** As in Prometheus, a scrape ignores the proxy variables and is not retried: the next one follows. */
+function accessFor(given: z.output<typeof settings>, pathOf: (written: string) => string) {
+  return { ...(given.scrape && { proxy: 'none', retries: 0 }), ...accessOf(given, pathOf) };
+}
+
 export const prometheusIntegration: Integration<typeof settings> = {
   kind: 'prometheus',
   means: phrase('current and past metrics of hosts, containers and processes, from Prometheus or a compatible server'),
@@ -60,7 +65,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
   actions: [],
   async check(given, { signal, pathOf }) {
     const { checkPages, checkPrometheus } = await import('./check.ts');
-    const access = accessOf(given, pathOf);
+    const access = accessFor(given, pathOf);
     const { url, scrape = {}, only = {} } = given;
     return url === undefined
       ? checkPages({ scrape, access }, signal)
@@ -68,7 +73,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
   },
   async open(given, { clock, timer, calls, pathOf }) {
     const { prometheusCollector } = await import('./prometheus-collector.ts');
-    const access = accessOf(given, pathOf);
+    const access = accessFor(given, pathOf);
     const { url, scrape = {}, only = {} } = given;
     const { eyesOnPages } = await import('./scraped.ts');
     const { eyesOn } = await import('./look.ts');

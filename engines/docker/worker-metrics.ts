@@ -1,3 +1,4 @@
+import { OutboundHttp } from '../../collectors/outbound-http.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import type { Endpoint } from './inventory.ts';
 import { textToSamples } from './worker-text.ts';
@@ -19,7 +20,7 @@ export async function readWorkerMetrics(
   const url = `http://${endpoint.address}:${endpoint.metricsPort}/metrics`;
   try {
     const enough = AbortSignal.any([signal, AbortSignal.timeout(answerTimeoutMs)]);
-    const answer = await fetch(url, { redirect: 'error', signal: enough });
+    const answer = await new OutboundHttp({ proxy: 'none' }).fetch(url, { signal: enough });
     if (!answer.ok) return [];
     return textToSamples(endpoint.instanceId, (await answer.text()).slice(0, textBytesMax), nowMs);
   } catch {

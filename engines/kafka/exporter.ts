@@ -13,7 +13,15 @@ const isFlushTime = (key: string): boolean => /logflush.*(75thpercentile|quantil
 /** A broker reads its disk while it sends. Slow answers are few beside the quick ones before, so only the tail shows them soon. */
 const isReadTime = (key: string): boolean =>
   [/responsesendtime/i, /request="Fetch"/, /99thpercentile|quantile="0.99"/i].every((part) => part.test(key));
-const anonymous = { headers: {}, user: null, passwordFile: null, tokenFile: null, caFile: null };
+const anonymous = {
+  headers: {},
+  user: null,
+  passwordFile: null,
+  tokenFile: null,
+  caFile: null,
+  proxy: 'none',
+  retries: 0,
+};
 
 /** What the protocol does not tell: how long flushes and reads take, and how much each client writes. */
 export async function readExporters(

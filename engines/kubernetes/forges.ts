@@ -1,7 +1,9 @@
-import { readFile } from 'node:fs/promises';
+import { readSecret } from '../../collectors/outbound/files.ts';
+import { OutboundHttp } from '../../collectors/outbound-http.ts';
+import { type Outbound, outboundOf } from '../../config/outbound.ts';
 
 /** A repository, as the configuration names it. */
-export interface Repository {
+export interface Repository extends Outbound {
   /** Names of the Argo CD applications and Flux objects that it feeds. */
   readonly owns: readonly string[];
   readonly host: 'github' | 'gitlab';
@@ -27,17 +29,29 @@ export interface File {
 
 /** What is needed of GitHub and of GitLab. Nothing here writes to the main branch. */
 export interface Forge {
+  /** Undefined where the forge does not say. */
+  mayPush(): Promise<boolean | undefined>;
   paths(): Promise<string[]>;
   read(path: string): Promise<File>;
   lastCommit(path: string): Promise<string | undefined>;
-  /** Makes a branch with this file changed. Refused where somebody has changed it since it was read. */
+  /**
+   * Makes a branch with this file changed. Refused where somebody has changed it since it was read.
+   * A branch that an earlier attempt left is reused, and keeps its commits.
+   */
   commit(branch: string, file: File, message: string): Promise<void>;
   request(branch: string, title: string, text: string): Promise<Request>;
   requestOf(branch: string): Promise<Request | undefined>;
 }
 
 /** The forge has answered, and did not do it. */
-export class TurnedDown extends Error {}
+export class TurnedDown extends Error {
+  readonly status: number;
+
+  constructor(message: string, status: number) {
+    super(message);
+    this.status = status;
+  }
+}
 
 type Ask = <Answer>(method: string, path: string, body?: object) => Promise<Answer>;
 
@@ -47,19 +61,21 @@ export function forgeOf(repository: Repository, signal: AbortSignal): Forge {
     host === 'github'
       ? `${apiUrl ?? 'https://api.github.com'}/repos/${project}`
       : `${apiUrl ?? 'https://gitlab.com/api/v4'}/projects/${encodeURIComponent(project)}`;
+  const http = new OutboundHttp(outboundOf(repository));
   const ask: Ask = async (method, path, body) => {
-    const authorization = `Bearer ${(await readFile(tokenFile, 'utf8')).trim()}`;
-    const headers = { authorization, 'content-type': 'application/json', 'user-agent': 'homeostat' };
-    const answer = await fetch(root + path, {
+    const token = await readSecret(tokenFile, 'tokenFile');
+    const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
+    const answer = await http.fetch(root + path, {
       method,
       headers,
-      body: body ? JSON.stringify(body) : null,
-      redirect: 'error',
+      body: body && JSON.stringify(body),
       signal,
+      retries: 2,
     });
     if (answer.ok) return answer.json() as never;
-    const words = `${project} answered ${answer.status}: ${(await answer.text()).slice(0, 200)}`;
-    throw answer.status < 500 ? new TurnedDown(words) : new Error(words);
+    const text = (await answer.text()).replaceAll(token, '[secret]').replace(/[\s\p{Cc}]+/gu, ' ');
+    const words = `${project} answered ${answer.status}: ${text.slice(0, 200)}`;
+    throw answer.status < 500 ? new TurnedDown(words, answer.status) : new Error(words);
   };
   return (host === 'github' ? github : gitlab)(repository, ask);
 }
@@ -70,34 +86,56 @@ type Entry = { readonly path: string; readonly type: string };
 const filesAmong = (entries: readonly Entry[]): string[] =>
   entries.flatMap(({ path, type }) => (type === 'blob' ? path : []));
 
+/** The file on a branch that could not be made because it exists; null where it was made. */
+function leftOver(made: Promise<unknown>, read: () => Promise<File>): Promise<File | null> {
+  return made.then(
+    () => null,
+    (error) => {
+      if (!(error instanceof TurnedDown && /exists/i.test(error.message))) throw error;
+      return read();
+    },
+  );
+}
+
+/** GitHub cuts a listing off at 100,000 entries or 7 MB; the folder's own tree is then found level by level. */
+async function githubPaths(ask: Ask, branch: string, folder: string): Promise<string[]> {
+  type Tree = { tree: (Entry & { sha: string })[]; truncated?: boolean };
+  const treeOf = (id: string, more = '') => ask<Tree>('GET', `/git/trees/${encodeURIComponent(id)}${more}`);
+  const whole = await treeOf(branch, '?recursive=1');
+  if (!whole.truncated) return filesAmong(whole.tree).filter((path) => folder === '' || path.startsWith(`${folder}/`));
+  let id = branch;
+  for (const name of folder.split('/').filter(Boolean)) {
+    const entry = (await treeOf(id)).tree.find(({ path, type }) => path === name && type === 'tree');
+    if (entry === undefined) return [];
+    id = entry.sha;
+  }
+  const own = folder === '' ? whole : await treeOf(id, '?recursive=1');
+  if (own.truncated) throw new TurnedDown('its repository has more files than GitHub lists: narrow `path`', 422);
+  return filesAmong(own.tree).map((path) => `${folder}/${path}`);
+}
+
 /** https://docs.github.com/en/rest */
 function github({ project, branch: base, path: folder }: Repository, ask: Ask): Forge {
   type Pull = { html_url: string; state: 'open' | 'closed'; merged_at: string | null };
   const toRequest = (pull: Pull): Request => ({ url: pull.html_url, state: pull.merged_at ? 'merged' : pull.state });
   const contents = (path: string) => `/contents/${path.split('/').map(encodeURIComponent).join('/')}`;
+  const read = async (path: string, ref: string) => {
+    const { content, sha } = await ask<{ content: string; sha: string }>('GET', contents(path) + query({ ref }));
+    return { path, text: decoded(content), version: sha };
+  };
   return {
-    async paths() {
-      const { tree } = await ask<{ tree: Entry[] }>('GET', `/git/trees/${encodeURIComponent(base)}?recursive=1`);
-      return filesAmong(tree).filter((path) => folder === '' || path.startsWith(`${folder}/`));
-    },
-    async read(path) {
-      const { content, sha } = await ask<{ content: string; sha: string }>(
-        'GET',
-        contents(path) + query({ ref: base }),
-      );
-      return { path, text: decoded(content), version: sha };
-    },
+    mayPush: async () => (await ask<{ permissions?: { push?: boolean } }>('GET', '')).permissions?.push,
+    paths: () => githubPaths(ask, base, folder),
+    read: (path) => read(path, base),
     lastCommit: async (path) =>
       (await ask<{ sha: string }[]>('GET', `/commits${query({ path, sha: base, per_page: '1' })}`))[0]?.sha,
     async commit(branch, { path, text, version }, message) {
       const { object } = await ask<{ object: { sha: string } }>('GET', `/git/ref/heads/${base}`);
-      await ask('POST', '/git/refs', { ref: `refs/heads/${branch}`, sha: object.sha });
-      await ask('PUT', contents(path), {
-        message,
-        branch,
-        sha: version,
-        content: Buffer.from(text).toString('base64'),
-      });
+      const made = ask('POST', '/git/refs', { ref: `refs/heads/${branch}`, sha: object.sha });
+      const left = await leftOver(made, () => read(path, branch));
+      if (left?.text === text) return;
+      const content = Buffer.from(text).toString('base64');
+      await ask('PUT', contents(path), { message, branch, sha: left?.version ?? version, content });
     },
     request: async (head, title, body) => toRequest(await ask('POST', '/pulls', { head, base, title, body })),
     async requestOf(branch) {
@@ -114,7 +152,13 @@ function gitlab({ branch: ref, path: folder }: Repository, ask: Ask): Forge {
     url,
     state: state === 'merged' || state === 'closed' ? state : 'open',
   });
+  const read = async (path: string, branch: string) => {
+    const address = `/repository/files/${encodeURIComponent(path)}${query({ ref: branch })}`;
+    const file = await ask<{ content: string; last_commit_id: string }>('GET', address);
+    return { path, text: decoded(file.content), version: file.last_commit_id };
+  };
   return {
+    mayPush: () => gitlabMayPush(ask),
     async paths() {
       const paths: string[] = [];
       for (let page = 1; ; page += 1) {
@@ -124,19 +168,17 @@ function gitlab({ branch: ref, path: folder }: Repository, ask: Ask): Forge {
         if (entries.length < 100) return paths;
       }
     },
-    async read(path) {
-      const file = await ask<{ content: string; last_commit_id: string }>(
-        'GET',
-        `/repository/files/${encodeURIComponent(path)}${query({ ref })}`,
-      );
-      return { path, text: decoded(file.content), version: file.last_commit_id };
-    },
+    read: (path) => read(path, ref),
     lastCommit: async (path) =>
       (await ask<{ id: string }[]>('GET', `/repository/commits${query({ path, ref_name: ref, per_page: '1' })}`))[0]
         ?.id,
     async commit(branch, { path, text, version }, message) {
-      const actions = [{ action: 'update', file_path: path, content: text, last_commit_id: version }];
-      await ask('POST', '/repository/commits', { branch, start_branch: ref, commit_message: message, actions });
+      const write = (last_commit_id: string, from = {}) => {
+        const actions = [{ action: 'update', file_path: path, content: text, last_commit_id }];
+        return ask('POST', '/repository/commits', { branch, ...from, commit_message: message, actions });
+      };
+      const left = await leftOver(write(version, { start_branch: ref }), () => read(path, branch));
+      if (left !== null && left.text !== text) await write(left.version);
     },
     request: async (branch, title, description) =>
       toRequest(
@@ -145,4 +187,11 @@ function gitlab({ branch: ref, path: folder }: Repository, ask: Ask): Forge {
     requestOf: async (branch) =>
       (await ask<Merge[]>('GET', `/merge_requests${query({ source_branch: branch })}`)).map(toRequest)[0],
   };
+}
+
+/** Developer, level 30, is the lowest role that may. A role inherited through a shared group is not listed. */
+async function gitlabMayPush(ask: Ask): Promise<boolean | undefined> {
+  const { permissions = {} } = await ask<{ permissions?: Record<string, { access_level: number } | null> }>('GET', '');
+  const levels = Object.values(permissions).flatMap((one) => one?.access_level ?? []);
+  return levels.length === 0 ? undefined : Math.max(...levels) >= 30;
 }

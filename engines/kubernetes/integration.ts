@@ -1,30 +1,34 @@
 import { z } from 'zod';
 import type { Integration } from '../../agent/integration.ts';
+import { isCertWhole, serviceSettings, withPaths } from '../../config/outbound.ts';
 import { webUrl } from '../../config/units.ts';
 import { phrase } from '../../model/words/language.ts';
 import { conditionTypes } from './diagnosis/condition-types.ts';
 import { keptPart } from './kept-parts.ts';
 import { kubernetesActions } from './rights.ts';
 
-const repository = z.strictObject({
-  owns: z
-    .array(z.string().min(1))
-    .min(1)
-    .describe('names of the Argo CD applications or Flux objects that sync from this repository'),
-  host: z.enum(['github', 'gitlab']).describe('the Git hosting service'),
-  apiUrl: webUrl.optional().describe('API URL of a self-hosted server'),
-  project: z
-    .string()
-    .regex(/^[\w.-]+(\/[\w.-]+)+$/, phrase('is not OWNER/NAME'))
-    .describe('`OWNER/NAME`'),
-  branch: z.string().min(1).default('main').describe('the branch that is synced to the cluster'),
-  path: z
-    .string()
-    .regex(/^([^./].*[^/])?$/, phrase('is not a folder such as apps/prod'))
-    .default('')
-    .describe('folder of the manifests of this cluster'),
-  tokenFile: z.string().min(1).describe('file with a token that may push branches and open pull requests'),
-});
+const repository = z
+  .strictObject({
+    owns: z
+      .array(z.string().min(1))
+      .min(1)
+      .describe('names of the Argo CD applications or Flux objects that sync from this repository'),
+    host: z.enum(['github', 'gitlab']).describe('the Git hosting service'),
+    apiUrl: webUrl.optional().describe('API URL of a self-hosted server'),
+    project: z
+      .string()
+      .regex(/^[\w.-]+(\/[\w.-]+)+$/, phrase('is not OWNER/NAME'))
+      .describe('`OWNER/NAME`'),
+    branch: z.string().min(1).default('main').describe('the branch that is synced to the cluster'),
+    path: z
+      .string()
+      .regex(/^([^./].*[^/])?$/, phrase('is not a folder such as apps/prod'))
+      .default('')
+      .describe('folder of the manifests of this cluster'),
+    tokenFile: z.string().min(1).describe('file with a token that may push branches and open pull requests'),
+    ...serviceSettings,
+  })
+  .refine(...isCertWhole);
 
 const settings = z.object({
   kubeconfig: z
@@ -81,7 +85,9 @@ export const kubernetesIntegration: Integration<typeof settings> = {
   },
   async check(given, { pathOf, signal }) {
     const { checkKubernetes } = await import('./check.ts');
-    return checkKubernetes(accessOf(given, pathOf), given, signal);
+    const { checkRepositories } = await import('./check-repositories.ts');
+    const repositories = checkRepositories(given.repositories.map((one) => withPaths(one, pathOf)));
+    return [...(await checkKubernetes(accessOf(given, pathOf), given, signal)), ...(await repositories)];
   },
   async scan(given, context) {
     const { scanKubernetes } = await import('./scan.ts');
@@ -98,7 +104,7 @@ export const kubernetesIntegration: Integration<typeof settings> = {
         import('./history/reverts.ts'),
       ]);
     const open = () => connect(accessOf(given, pathOf));
-    const placed = repositories.map((one) => ({ ...one, tokenFile: pathOf(one.tokenFile) }));
+    const placed = repositories.map((one) => withPaths(one, pathOf));
     const pullRequests = new PullRequests(placed, { kept: keptPart(kept, 'pullRequests'), clock });
     const { ChangeHistory } = await import('./history/history.ts');
     const reverts = new Reverts(new ChangeHistory(keptPart(kept, 'changes')), clock);

@@ -1,3 +1,6 @@
+import { OutboundError } from '../../collectors/outbound/error.ts';
+import { OutboundHttp } from '../../collectors/outbound-http.ts';
+
 /** One NATS server as it is reached for monitoring. */
 export interface BrokerAddress {
   readonly instanceId: string;
@@ -67,15 +70,14 @@ export async function readBroker(broker: BrokerAddress, signal: AbortSignal): Pr
     ]);
     return { ok: true, view: toView(instanceId, varz, jsz, health) };
   } catch (error) {
-    const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-    const code = cause instanceof Error && 'code' in cause ? String(cause.code) : '';
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const code = error instanceof OutboundError ? error.details.code : '';
+    const why = (error as Error).message;
     return { ok: false, instanceId, certain: code === 'ECONNREFUSED' || code === 'EHOSTUNREACH', why };
   }
 }
 
 async function fetchJson<Raw>(url: string, signal: AbortSignal): Promise<Raw> {
-  const answer = await fetch(url, { redirect: 'error', signal });
+  const answer = await new OutboundHttp({ isIntegration: true }).fetch(url, { signal });
   return (await answer.json()) as Raw;
 }
 

@@ -37,7 +37,7 @@ afterEach(() => receiver.close());
 
 test('sends one trace for a decision that ended, each phase with its own times', async () => {
   const agent = fakeAgent();
-  const traces = exportTraces(endpoint, 'lab', agent);
+  const traces = exportTraces({ endpoint }, 'lab', agent);
   agent.onRow(traces.see);
   agent.append(...doneRecords);
   await traces.close();
@@ -65,7 +65,7 @@ test('sends one trace for a decision that ended, each phase with its own times',
 
 test('sends a decision that a person denied, once, and one that still waits not at all', async () => {
   const agent = fakeAgent(askedRecords);
-  const traces = exportTraces(endpoint, 'lab', agent);
+  const traces = exportTraces({ endpoint }, 'lab', agent);
   agent.onRow(traces.see);
   agent.append(approval);
   agent.append({ ...approval, state: 'rejected' });
@@ -77,7 +77,7 @@ test('sends a decision that a person denied, once, and one that still waits not 
 
 test('a receiver that is away costs traces and nothing else', async () => {
   const agent = fakeAgent();
-  const traces = exportTraces('http://127.0.0.1:9', 'lab', agent, 50);
+  const traces = exportTraces({ endpoint: 'http://127.0.0.1:9' }, 'lab', agent, 50);
   agent.onRow(traces.see);
   agent.append(...doneRecords);
   await traces.close();

@@ -73,6 +73,6 @@ test('a signature of more than five minutes ago, or with another secret, is refu
 test('a token that Slack refuses is a problem that is told, and the start is tried again', async () => {
   chat = await startChat();
   const { problems, tries } = await chat.startWithWrongToken((options) => keepBot(options, startSlackBot));
-  expect(problems[0]).toContain('the bot did not start');
+  expect(problems[0]).toBe('the bot did not start: auth.test: invalid_auth');
   expect(tries).toBe(2);
 });

@@ -34,7 +34,7 @@ test('fills in what a short file leaves out, with loopback and paths beside the 
     api: { host: '127.0.0.1', port: 7070, hosts: [], tls: null },
     llm: null,
     slack: null,
-    notify: { pagerduty: null, pagers: {}, jsm: null, webhookUrl: null, alertmanagerUrl: null, heartbeat: null },
+    notify: { pagerduty: null, pagers: {}, jsm: null, webhook: null, alertmanager: null, heartbeat: null },
     ownLimits: { memoryBytes: 2 ** 30, cpuRatio: 0.5, callsPerMinute: 6_000 },
     audit: { anchorPath: '/etc/homeostat/state/journal.anchor', keepMs: null },
     otel: null,

@@ -27,14 +27,18 @@ class Project {
   readonly main = new Map<string, string>();
   readonly branches = new Map([['main', this.main]]);
   readonly pulls: Pull[] = [];
+  mayPush = true;
+  mayRequest = true;
+  /** GitHub cuts a longer listing off. */
+  entriesMax = 100_000;
 
   read(branch: string | undefined, path: string | undefined): string {
     return must(this.branches.get(branch ?? '')?.get(path ?? ''), 'no such file');
   }
 
   /** Stands for the blob, and for the commit that made it. */
-  versionOf(path: string | undefined): string {
-    return hash('sha1', this.read('main', path));
+  versionOf(path: string | undefined, branch = 'main'): string {
+    return hash('sha1', this.read(branch, path));
   }
 
   branch(name: string): void {
@@ -43,11 +47,12 @@ class Project {
   }
 
   write(branch: string, path: string, version: string, text: string): void {
-    must(branch !== 'main' && version === this.versionOf(path), 'protected, or changed meanwhile');
+    must(branch !== 'main' && version === this.versionOf(path, branch), 'protected, or changed meanwhile');
     must(this.branches.get(branch), 'no such branch').set(path, text);
   }
 
   request(branch: string, title: string, text: string): Pull {
+    must(this.mayRequest, 'the token may not open requests');
     must(
       this.branches.has(branch) && !this.pulls.some((one) => one.branch === branch),
       'no such branch, or requested already',
@@ -81,13 +86,23 @@ function github(project: Project): Hono {
     merged_at: pull.state === 'merged' ? '2026-01-01T00:00:00Z' : null,
   });
   return new Hono()
-    .get('/git/trees/main', (c) => c.json({ tree: c.req.query('recursive') ? project.tree() : [] }))
+    .get('/', (c) => c.json({ permissions: { push: project.mayPush } }))
+    .get('/git/trees/:id{main|tree-.+}', (c) => {
+      const folder = c.req.param('id') === 'main' ? '' : atob(c.req.param('id').slice('tree-'.length));
+      const below = project
+        .tree()
+        .flatMap((one) => (one.path.startsWith(folder) ? { ...one, path: one.path.slice(folder.length) } : []));
+      const folders = new Set(below.flatMap(({ path }) => (path.includes('/') ? path.split('/')[0]! : [])));
+      const trees = [...folders].map((path) => ({ path, type: 'tree', sha: `tree-${btoa(`${folder}${path}/`)}` }));
+      const all = c.req.query('recursive') ? below : trees;
+      return c.json({ tree: all.slice(0, project.entriesMax), truncated: all.length > project.entriesMax });
+    })
     .get('/git/ref/heads/main', (c) => c.json({ object: { sha: 'head' } }))
     .get('/commits', (c) => c.json([{ sha: project.versionOf(c.req.query('path')) }]))
     .get('/contents/:path{.+}', ({ req, json }) =>
       json({
         content: base64(project.read(req.query('ref'), req.param('path'))),
-        sha: project.versionOf(req.param('path')),
+        sha: project.versionOf(req.param('path'), req.query('ref')),
       }),
     )
     .post('/git/refs', async (c) => {
@@ -125,6 +140,7 @@ function gitlab(project: Project): Hono {
   });
   const action = z.strictObject({ action: z.literal('update'), file_path: word, content: word, last_commit_id: word });
   return new Hono()
+    .get('/', (c) => c.json({ permissions: { project_access: { access_level: project.mayPush ? 30 : 20 } } }))
     .get('/repository/tree', (c) => {
       const { path = '', page = 1, per_page: size = 20 } = c.req.query();
       const all = project.tree().filter((one) => one.path.startsWith(path));
@@ -134,14 +150,14 @@ function gitlab(project: Project): Hono {
     .get('/repository/files/:path', ({ req, json }) =>
       json({
         content: base64(project.read(req.query('ref'), req.param('path'))),
-        last_commit_id: project.versionOf(req.param('path')),
+        last_commit_id: project.versionOf(req.param('path'), req.query('ref')),
       }),
     )
     .post('/repository/commits', async (c) => {
       const it = z
-        .strictObject({ branch: word, start_branch: main, commit_message: word, actions: z.array(action) })
+        .strictObject({ branch: word, start_branch: main.optional(), commit_message: word, actions: z.array(action) })
         .parse(await c.req.json());
-      project.branch(it.branch);
+      if (it.start_branch) project.branch(it.branch);
       for (const one of it.actions) project.write(it.branch, one.file_path, one.last_commit_id, one.content);
       return c.json({}, 201);
     })

@@ -143,7 +143,8 @@ const layers: readonly Layer[] = [
   {
     name: 'faces',
     files: /^(api|page|tui|chatops)\//,
-    mayImport: /^((model|config|api|mcp|page|tui|chatops)\/|agent\/(views|ports\.ts|knowledge\/knowledge\.ts))/,
+    mayImport:
+      /^((model|config|api|mcp|page|tui|chatops)\/|collectors\/outbound|agent\/(views|ports\.ts|knowledge\/knowledge\.ts))/,
     why: 'faces differ only in how they show things; whatever one of them knew alone, the others would lack',
     instead: 'add a view under agent/views or a command to model/command.ts and agent/commands.ts',
   },

@@ -38,7 +38,10 @@
 {{- $kubelets := ternary "direct" "none" (empty .Values.namespaces) -}}
 {{- $own := merge (dict "kind" "kubernetes" "namespaces" .Values.namespaces) (deepCopy .Values.kubernetes) (dict "kubelets" $kubelets) -}}
 {{- $integrations := prepend (.Values.config.integrations | default list) $own -}}
-{{- $fixed := dict "version" 1 "stateDir" "/var/lib/homeostat/state" "integrations" $integrations "api" (dict "host" "0.0.0.0" "port" 7070) -}}
+{{- $service := printf "%s.%s" .Release.Name .Release.Namespace -}}
+{{- $hosts := list .Release.Name $service (printf "%s.svc" $service) (printf "%s.svc.%s" $service (.Values.clusterDomain | default "cluster.local")) -}}
+{{- $hosts = concat $hosts ((.Values.config.api | default dict).hosts | default list) | uniq -}}
+{{- $fixed := dict "version" 1 "stateDir" "/var/lib/homeostat/state" "integrations" $integrations "api" (dict "host" "0.0.0.0" "port" 7070 "hosts" $hosts) -}}
 {{- merge $fixed (deepCopy .Values.config) (dict "cluster" (dict "id" .Release.Name)) | toYaml -}}
 {{- end -}}
 

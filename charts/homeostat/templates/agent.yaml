@@ -16,7 +16,7 @@ data:
 ---
 apiVersion: v1
 kind: Service
-metadata: {{ $metadata }}
+metadata: { name: {{ $name }}, namespace: {{ .Release.Namespace }}, labels: {{ $labels }} }
 spec:
   selector: {{ $labels }}
   ports: [{ name: api, port: 7070 }]
@@ -48,8 +48,9 @@ spec:
   selector: { matchLabels: {{ $labels }} }
   template:
     metadata:
-      labels: {{ $labels }}
+      labels: {{ if .Values.podLabels }}{{ merge (printf "own: %s" $labels | fromYaml).own .Values.podLabels | toJson }}{{ else }}{{ $labels }}{{ end }}
       annotations:
+        {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
         kubectl.kubernetes.io/default-container: agent
         # A new policy is taken up while it runs; new rights to see, and a new configuration, are not.
         checksum/config: {{ include "homeostat.config" . | sha256sum | quote }}
@@ -103,6 +104,9 @@ spec:
           {{- with $.Values.env }}
           env: {{ toJson . }}
           {{- end }}
+          {{- with $.Values.envFrom }}
+          envFrom: {{ toJson . }}
+          {{- end }}
           resources: {{ toJson $.Values.resources }}
           securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           volumeMounts:
@@ -111,7 +115,13 @@ spec:
             {{- if $.Values.secretName }}
             - { name: secrets, mountPath: /etc/homeostat-secrets, readOnly: true }
             {{- end }}
+            {{- range $.Values.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
         {{- end }}
+        {{- end }}
+        {{- range .Values.sidecars }}
+        - {{ toJson . }}
         {{- end }}
       volumes:
         - { name: config, configMap: { name: {{ $name }} } }
@@ -122,4 +132,7 @@ spec:
         {{- end }}
         {{- with .Values.secretName }}
         - { name: secrets, secret: { secretName: {{ . }} } }
+        {{- end }}
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
         {{- end }}

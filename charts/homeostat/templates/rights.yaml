@@ -1,6 +1,6 @@
 apiVersion: v1
 kind: ServiceAccount
-metadata: { name: {{ .Release.Name }}, namespace: {{ .Release.Namespace }} }
+metadata: { name: {{ .Release.Name }}, namespace: {{ .Release.Namespace }}{{ with .Values.serviceAccountAnnotations }}, annotations: {{ toJson . }}{{ end }} }
 {{- $name := printf "%s:%s" .Release.Namespace .Release.Name | quote }}
 {{- range .Values.namespaces | default (list "") }}
 {{- $kind := ternary "ClusterRole" "Role" (empty .) }}

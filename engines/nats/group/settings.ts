@@ -5,7 +5,7 @@ import { phrase } from '../../../model/words/language.ts';
 /** It becomes a part of subjects and of the names of streams. */
 export const word = z.string().regex(/^[\w-]{1,63}$/, phrase('is not a name; write letters, digits and dashes'));
 const server = z.string().regex(/^(nats|tls):\/\/[^@/\s]+$/, phrase('is not an address like nats://10.0.0.11:4222'));
-const { headers: _, ...access } = accessSettings;
+const { user, passwordFile, tokenFile, caFile, certFile, keyFile } = accessSettings;
 
 export const settings = z
   .object({
@@ -14,7 +14,7 @@ export const settings = z
     member: word.describe('this agent among them; its standbys have the same name'),
     acts: word.describe('the one member that plans, acts and calls people; the same for all'),
     replicas: z.int().min(1).max(5).default(1).describe('servers that keep each stream, where it has to be made'),
-    ...access,
+    ...{ user, passwordFile, tokenFile, caFile, certFile, keyFile },
   })
   .refine(...isCertWhole);
 

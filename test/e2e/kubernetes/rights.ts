@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { parse, parseAllDocuments } from 'yaml';
 import { parse } from 'yaml';
 import { parsePolicy } from '../../../agent/guard/policy-reader.ts';
 import { checkKubernetes } from '../../../engines/kubernetes/check.ts';
@@ -112,6 +113,27 @@ export function rights(): void {
     for (const { fix } of await check()) await sh(fix ?? '');
     await expect.poll(results, { timeout: 60_000 }).toEqual(['ok', 'ok', 'ok', 'ok']);
     expect((await check()).map(({ fix }) => fix)).toEqual([null, null, null, null]);
+  });
+
+  test('the chart takes volumes, sidecars and a ServiceMonitor, and accepts its Service’s names', async () => {
+    const values = {
+      config: { api: { hosts: ['ops.example.com'] } },
+      extraVolumes: [{ name: 'ca', configMap: { name: 'ca' } }],
+      extraVolumeMounts: [{ name: 'ca', mountPath: '/etc/ca' }],
+      sidecars: [{ name: 'signer', image: 'signer:1' }],
+      serviceMonitor: { enabled: true, tokenSecret: { name: 'metrics' } },
+    };
+    const flags = Object.entries(values).map(([key, value]) => `--set-json '${key}=${JSON.stringify(value)}'`);
+    const made = parseAllDocuments(await sh(`helm template ops charts/homeostat -n watch ${flags.join(' ')}`));
+    const of = (kind: string) => made.map((one) => one.toJS()).find((one) => one.kind === kind);
+    const names = ['ops', 'ops.watch', 'ops.watch.svc', 'ops.watch.svc.cluster.local', 'ops.example.com'];
+    expect(parse(of('ConfigMap').data['homeostat.yaml']).api.hosts).toEqual(names);
+    const { containers, volumes } = of('Deployment').spec.template.spec;
+    expect([containers[0].volumeMounts.at(-1), containers[1], volumes.at(-1)]).toEqual([...values.extraVolumeMounts, ...values.sidecars, ...values.extraVolumes]);
+    expect(of('ServiceMonitor').spec).toMatchObject({
+      selector: { matchLabels: of('Service').metadata.labels },
+      endpoints: [{ authorization: { credentials: { name: 'metrics', key: 'token' } }, relabelings: [{ replacement: 'homeostat-ops' }] }],
+    });
   });
 
   test('the plain manifests are what the chart makes', async () => {

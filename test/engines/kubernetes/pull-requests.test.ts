@@ -67,6 +67,33 @@ describe.each(['github', 'gitlab'] as const)('on %s', (host) => {
     expect([await stateWith('basket:2'), project.pulls.length]).toEqual(['closed', 1]);
   });
 
+  test.each(['has the edit', 'has no commit', 'is behind'])(
+    'a branch that an earlier attempt left, and that %s, is reused',
+    async (state) => {
+      const { project, open } = await begin();
+      project.mayRequest = false;
+      await expect(open()).rejects.toThrow('may not open requests');
+      const [, left] = [...project.branches].find(([name]) => name !== 'main')!;
+      if (state === 'has no commit') left.set('apps/basket.yaml', file('basket:2'));
+      const since = state === 'is behind' ? '# reviewed\n' : '';
+      project.main.set('apps/basket.yaml', since + file('basket:2'));
+      project.mayRequest = true;
+      await open();
+      expect(project.pulls).toHaveLength(1);
+      expect(left.get('apps/basket.yaml')).toBe(since + file('basket:1'));
+    },
+  );
+
+  test('the folder is found in a repository that is too large to list', async () => {
+    const { project, repository, open } = await begin();
+    project.entriesMax = 100;
+    project.main.set('apps/prod/basket.yaml', file('basket:2'));
+    if (host === 'github') await expect(open()).rejects.toThrow('more files than GitHub lists');
+    Object.assign(repository, { path: 'apps/prod' });
+    await open();
+    expect(project.read(project.pulls[0]!.branch, 'apps/prod/basket.yaml')).toBe(file('basket:1'));
+  });
+
   test('nothing is awaited for ever', async () => {
     const { state, open, stateWith } = await begin();
     await open();

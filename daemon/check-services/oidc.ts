@@ -1,0 +1,27 @@
+import type { Finding } from '../../agent/integration.ts';
+import { CheckedService, correct } from '../../collectors/outbound/checked.ts';
+import type { OidcConfig } from '../../config/config.ts';
+import { t } from '../../model/words/language.ts';
+import { discoverProvider } from '../../page/provider.ts';
+import { providerReason } from '../../page/provider-reason.ts';
+
+const service = new CheckedService('api.oidc');
+const { key } = service;
+
+/** Discovery, the client's credentials and the scopes. The redirect URI and the groups show only in a real sign-in. */
+export function checkOidc(config: OidcConfig): Promise<Finding[]> {
+  const check = async () => {
+    const { scopes, metadata, clientRefusal } = await discoverProvider(config);
+    const refusal = await clientRefusal();
+    if (refusal !== null)
+      return service.fail(
+        providerReason(refusal),
+        correct(key('clientId'), key('clientSecretFile'), key('clientAuth')),
+      );
+    const unlisted = (config.scopes ?? []).filter((scope) => metadata.scopes_supported?.includes(scope) === false);
+    if (unlisted.length > 0)
+      return service.warn(t`the provider does not list the scopes ${unlisted.join(', ')}`, correct(key('scopes')));
+    return service.ok(t`${metadata.issuer} does not refuse the client; scopes: ${['openid', ...scopes].join(', ')}`);
+  };
+  return service.run(key('issuer'), check, providerReason);
+}

@@ -1,0 +1,44 @@
+import type { Finding } from '../../agent/integration.ts';
+import type { Note, Notifier } from '../../agent/ports.ts';
+import type { Config } from '../../config/config.ts';
+import { inLanguage, phrase, t } from '../../model/words/language.ts';
+import { slackNotifier } from '../../pagers/slack-notifier.ts';
+import { receiversOf } from '../notifiers.ts';
+import { systemTime } from '../system-clock.ts';
+
+/**
+ * Sends one SEV2 page by the path of a real one, outside the journal. It is left open: a resolve right after it could cancel the
+ * notification that is being tested.
+ * @param team one of `notify.pagers`; null for the platform's receivers and Slack
+ */
+export async function sendTestPage(config: Config, team: string | null): Promise<Finding[]> {
+  const { notify, slack, cluster, language = 'en' } = config;
+  const { clock } = systemTime;
+  const block = team === null ? 'notify' : `notify.pagers.${team}`;
+  const notifiers = [
+    ...receiversOf(team === null ? notify : notify.pagers[team]!, cluster.id, clock),
+    ...(team === null && slack !== null ? [slackNotifier(slack)] : []),
+  ];
+  const what = phrase('test page');
+  if (notifiers.length === 0)
+    return [{ result: 'FAIL', what, says: t`no receiver is configured`, fix: t`correct ${block}` }];
+  const id = `test-${clock.nowMs()}`;
+  const note: Note = inLanguage(language, () => ({
+    id,
+    key: id,
+    severity: 2,
+    title: t`Test page from Homeostat on ${cluster.id}`,
+    text: t`Sent by homeostat doctor --test-page. Nothing is wrong; you can resolve it.`,
+    incidentId: null,
+    decisionId: null,
+    reason: null,
+  }));
+  const send = ({ name, notify: deliver }: Notifier) =>
+    new Promise<Finding>((resolve) =>
+      deliver(note, (delivered, says) => {
+        const fix = delivered ? null : t`correct ${name === 'slack' ? 'chatops.slack' : `${block}.${name}`}`;
+        resolve({ result: delivered ? 'ok' : 'FAIL', what: `${name} ${what}`, says, fix });
+      }),
+    );
+  return Promise.all(notifiers.map(send));
+}
