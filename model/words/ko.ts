@@ -15,6 +15,7 @@ import { mitigation } from './ko/mitigation/all.ts';
 import { steps } from './ko/mitigation/steps.ts';
 import { twinChecks } from './ko/mitigation/twin-checks.ts';
 import { modelServer } from './ko/model-server/all.ts';
+import { network } from './ko/network/all.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
@@ -49,6 +50,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...members,
   ...ownedMembers,
   ...modelServer,
+  ...network,
   ...faults,
   ...feedback,
   ...proposalUi,

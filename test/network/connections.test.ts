@@ -79,11 +79,15 @@ describe.runIf(canRun('openssl'))('behind a proxy and with a private CA', () => 
     }
   });
 
-  test('the Kubernetes API is reached by the variables, and by proxy-url before them', { timeout: 120_000 }, async () => {
+  test('the Kubernetes API is reached by the variables, and by proxy-url before them', {
+    timeout: 120_000,
+  }, async () => {
     const { company } = services;
     const versionWith = async (more: object) => {
       const kubeconfig = {
-        clusters: [{ name: 'c', cluster: { server: 'https://kube.corp.test', 'certificate-authority': own.caFile, ...more } }],
+        clusters: [
+          { name: 'c', cluster: { server: 'https://kube.corp.test', 'certificate-authority': own.caFile, ...more } },
+        ],
         users: [{ name: 'u', user: { token: 'right' } }],
         contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
       };

@@ -127,7 +127,7 @@ describe.runIf(canRun('openssl'))('doctor, behind a proxy and with a private CA'
     const { company, settings } = services;
     const path = key.split('.');
     const copy = structuredClone(settings) as never;
-    const holder: Record<string, unknown> = path.slice(0, -1).reduce((inner, name) => inner[name], copy);
+    const holder = path.slice(0, -1).reduce<Record<string, unknown>>((inner, name) => inner[name] as never, copy);
     holder[path.at(-1)!] = value;
     const [top = '', second = ''] = path;
     const inner = ['notify', 'chatops'].includes(top) ? { [second]: copy[top]![second] } : copy[top];
