@@ -128,10 +128,19 @@ export function rights(): void {
     const names = ['ops', 'ops.watch', 'ops.watch.svc', 'ops.watch.svc.cluster.local', 'ops.example.com'];
     expect(parse(of('ConfigMap').data['homeostat.yaml']).api.hosts).toEqual(names);
     const { containers, volumes } = of('Deployment').spec.template.spec;
-    expect([containers[0].volumeMounts.at(-1), containers[1], volumes.at(-1)]).toEqual([...values.extraVolumeMounts, ...values.sidecars, ...values.extraVolumes]);
+    expect([containers[0].volumeMounts.at(-1), containers[1], volumes.at(-1)]).toEqual([
+      ...values.extraVolumeMounts,
+      ...values.sidecars,
+      ...values.extraVolumes,
+    ]);
     expect(of('ServiceMonitor').spec).toMatchObject({
       selector: { matchLabels: of('Service').metadata.labels },
-      endpoints: [{ authorization: { credentials: { name: 'metrics', key: 'token' } }, relabelings: [{ replacement: 'homeostat-ops' }] }],
+      endpoints: [
+        {
+          authorization: { credentials: { name: 'metrics', key: 'token' } },
+          relabelings: [{ replacement: 'homeostat-ops' }],
+        },
+      ],
     });
   });
 
