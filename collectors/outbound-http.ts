@@ -8,7 +8,7 @@ import { OutboundError, outboundError } from './outbound/error.ts';
 import { readSecret, readText } from './outbound/files.ts';
 import { TokenSource } from './outbound/oauth2.ts';
 import { proxyFor } from './outbound/proxy.ts';
-import { waitAfterAnswer, waitAfterError } from './outbound/retry.ts';
+import { isSafe, waitAfterAnswer, waitAfterError } from './outbound/retry.ts';
 import type { ClientSettings } from './outbound/settings.ts';
 
 export interface OutboundRequest {
@@ -157,9 +157,16 @@ export class OutboundHttp {
     const path = url.pathname + (this.#settings.sigv4 ? url.search.replaceAll('+', '%20') : url.search);
     const options = { agent, method, path, headers, signal, dialSignal: signal };
     const request = url.protocol === 'https:' ? secureRequest : plainRequest;
-    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-      request(url.origin, options, resolve).on('error', reject).end(body);
-    });
+    let answer: IncomingMessage | null = null;
+    while (answer === null) {
+      answer = await new Promise<IncomingMessage | null>((resolve, reject) => {
+        const sent = request(url.origin, options, resolve);
+        // The server has closed an idle connection, which says nothing about it: a read takes another.
+        const isStale = ({ code }: NodeJS.ErrnoException) =>
+          sent.reusedSocket && isSafe(method) && (code === 'ECONNRESET' || code === 'EPIPE');
+        sent.on('error', (error) => (isStale(error) ? resolve(null) : reject(error))).end(body);
+      });
+    }
     const { statusCode = 0 } = answer;
     const isProxyRefusal = statusCode === 407 && proxy !== null;
     if (!isProxyRefusal && (statusCode < 300 || statusCode > 399)) return answer;

@@ -6,7 +6,7 @@ import type { OutboundError } from './error.ts';
 const waitMsMax = 5_000;
 
 /** PUT and DELETE are left out: an engine's or a forge's may start work each time. */
-const isSafe = (method: string): boolean => method === 'GET' || method === 'HEAD' || method === 'OPTIONS';
+export const isSafe = (method: string): boolean => method === 'GET' || method === 'HEAD' || method === 'OPTIONS';
 
 /** 100 to 200 ms, doubled for each attempt. */
 const backoffMs = (attempt: number) => 100 * 2 ** attempt * (1 + Math.random());
