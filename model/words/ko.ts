@@ -1,5 +1,7 @@
+import { blocks } from './ko/blocks/all.ts';
 import { chat } from './ko/chat/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
+import { connectAndSwarm } from './ko/connect/all.ts';
 import { diagnosis } from './ko/diagnosis/all.ts';
 import { playbookDrafts } from './ko/drafts/all.ts';
 import { earlierQuotes } from './ko/earlier-quotes.ts';
@@ -33,6 +35,7 @@ import { views } from './ko/views/all.ts';
 /** Every text for people in Korean, by its English. `node tools/words.ts` tells which are missing. */
 export const ko: Readonly<Record<string, string>> = {
   ...earlierQuotes,
+  ...blocks,
   ...diagnosis,
   ...playbookDrafts,
   ...store,
@@ -40,6 +43,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...page,
   ...policy,
   ...paging,
+  ...connectAndSwarm,
   ...mitigation,
   ...steps,
   ...twinChecks,
