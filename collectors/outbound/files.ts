@@ -1,12 +1,18 @@
 import { readFile } from 'node:fs/promises';
+import { decodeText } from '../../config/files/encoding.ts';
 import { t } from '../../model/words/language.ts';
 import { OutboundError } from './error.ts';
 
 /** @param setting the key that names the file */
-export function readText(path: string, setting: string): Promise<string> {
-  return readFile(path, 'utf8').catch(({ code }: NodeJS.ErrnoException) => {
-    throw new OutboundError('file', t`${path} cannot be read (${code})`, { setting });
-  });
+export async function readText(path: string, setting: string): Promise<string> {
+  try {
+    const bytes = await readFile(path);
+    // Windows PowerShell's `>` writes UTF-16.
+    return bytes.includes(0) ? decodeText(bytes, { file: path }).text : bytes.toString();
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new OutboundError('file', t`${path} cannot be read (${code ?? message})`, { setting });
+  }
 }
 
 /** One line that goes into a header, read again each time because secrets are rotated. */
