@@ -35,6 +35,7 @@ export const objectionCodes = {
   LAST_IN_SYNC: phrase('it holds the last in-sync replica'),
   BELOW_MIN_IN_SYNC: phrase('too few in-sync replicas (ISR) would remain for writes to partitions'),
   QUORUM_LOST: phrase('the state is unknown without the controllers'),
+  QUORUM_UNKNOWN: phrase('the controllers cannot be queried, so nothing confirms the state'),
   PARTITIONS_UNKNOWN: phrase('the agent lacks the Describe permission on the topics'),
   NO_SAVEPOINT: phrase('no usable checkpoint or savepoint preserves the state'),
   NO_STANDBY: phrase('no standby would take over the state'),

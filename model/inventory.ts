@@ -260,6 +260,10 @@ export interface Objection {
   /** What would suffer. */
   readonly of: EntityRef;
   readonly values: Readonly<Record<string, number>>;
+  /** Its parts that would suffer, by the engine's names: topics, for one. */
+  readonly detail?: string;
+  /** Waiting does not lift it; this setting of the integration does. */
+  readonly waivedBy?: string;
   /** It says nothing against a rollout, which the engine paces by itself. */
   readonly exceptRollouts?: true;
   /** Nor against the engine's own drain or decommission, by which the member hands over what it has. */

@@ -3,15 +3,16 @@ import type { IntegrationContext } from '../../agent/integration.ts';
 import type { Clock, Kept } from '../../agent/ports.ts';
 import { Brokers } from './brokers.ts';
 import type { KeptGroup } from './group-progress.ts';
+import { StateReader } from './read-state.ts';
 import { listMoves, readThrottles, writeThrottles } from './requests.ts';
 import type { Settings } from './settings.ts';
-import { type Quorum, readState, type State } from './state.ts';
+import type { State, Voter } from './state.ts';
 import { type Addition, missing, type Resource, throttleKeys, withAdded, withoutAdded } from './throttles.ts';
 
 /** What Kafka no longer tells when it is needed. It outlasts a restart of the agent. */
 interface Memory {
   readonly addresses: Readonly<Record<number, string>>;
-  readonly voters: Quorum['voters'];
+  readonly voters: readonly Voter[];
   /** Consumer groups, by id. */
   readonly groups?: readonly [string, KeptGroup][];
   /** By broker: the partitions whose first replica it was. */
@@ -30,7 +31,7 @@ const throttledAtLeastMs = 30_000;
 
 export class Cluster {
   readonly brokers: Brokers;
-  readonly #bootstrap: readonly string[];
+  readonly #reader: StateReader;
   readonly #kept: Kept;
   readonly #clock: Clock;
   readonly #moveBytesPerS: number;
@@ -39,7 +40,7 @@ export class Cluster {
 
   constructor(settings: Settings, context: IntegrationContext) {
     this.brokers = new Brokers(settings, context);
-    this.#bootstrap = settings.brokers;
+    this.#reader = new StateReader(this.brokers, settings, context.clock);
     this.#kept = context.kept;
     this.#clock = context.clock;
     this.#moveBytesPerS = settings.moveBytesPerS;
@@ -61,17 +62,14 @@ export class Cluster {
     this.#memory = next;
   }
 
-  async read(): Promise<State> {
-    const state = await readState(this.brokers, this.#bootstrap, this.memory.addresses);
+  /** @param isFresh false allows topic configurations from a recent poll */
+  async read(isFresh = true): Promise<State> {
+    const { state, voters } = await this.#reader.read(this.memory, isFresh);
     const addresses = Object.fromEntries(
       state.brokers.flatMap(({ id, address }) => (address === '' ? [] : [[id, address]])),
     );
     // A broker that has just started without a quorum knows of no other.
-    this.remember(
-      state.quorum === null
-        ? { addresses: { ...this.memory.addresses, ...addresses } }
-        : { addresses, voters: state.quorum.voters },
-    );
+    this.remember({ addresses: { ...(state.quorum === null && this.memory.addresses), ...addresses }, voters });
     return state;
   }
 
@@ -94,7 +92,7 @@ export class Cluster {
    * stayed would hold back the next broker that has to catch up. What fails is tried again in a later call.
    */
   async restoreThrottles(state: State): Promise<void> {
-    if (this.memory.throttled === null || state.quorum === null) return;
+    if (this.memory.throttled === null || state.quorum === null || state.gaps?.quorum?.why === 'failed') return;
     await this.#exclusively(async () => {
       const { throttled } = this.memory;
       if (throttled === null || this.#clock.nowMs() - throttled.atMs < throttledAtLeastMs) return;

@@ -106,6 +106,6 @@ export class Lags {
   }
 }
 
-function patternOf(names: readonly string[]): RegExp {
+export function patternOf(names: readonly string[]): RegExp {
   return new RegExp(`^(?:${names.map((name) => name.split('*').map(RegExp.escape).join('.*')).join('|')})$`, 's');
 }

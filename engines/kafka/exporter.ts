@@ -13,14 +13,21 @@ const isFlushTime = (key: string): boolean => /logflush.*(75thpercentile|quantil
 /** A broker reads its disk while it sends. Slow answers are few beside the quick ones before, so only the tail shows them soon. */
 const isReadTime = (key: string): boolean =>
   [/responsesendtime/i, /request="Fetch"/, /99thpercentile|quantile="0.99"/i].every((part) => part.test(key));
+const clientIdIn = (labels: Readonly<Record<string, string>>): string => labels.client_id ?? labels.clientId ?? '';
 const anonymous = { headers: {}, user: null, passwordFile: null, tokenFile: null, caFile: null };
+
+export interface Exported {
+  readonly complaints: readonly Complaint[];
+  /** By client id: the user whose quota it is charged to; empty for none. */
+  readonly users: ReadonlyMap<string, string>;
+}
 
 /** What the protocol does not tell: how long flushes and reads take, and how much each client writes. */
 export async function readExporters(
   brokers: readonly Broker[],
   { exporterPort, clientBytesPerS: allowedPerS }: Settings,
-): Promise<Complaint[]> {
-  if (exporterPort === undefined) return [];
+): Promise<Exported> {
+  if (exporterPort === undefined) return { complaints: [], users: new Map() };
   const pages = brokers
     .filter(({ isListed }) => isListed)
     .map(async ({ id, address }) => {
@@ -38,10 +45,15 @@ export async function readExporters(
     new Map(all.flatMap(({ key, id, value }) => (is(key) ? [[id, value]] : [])));
   const late = [...lateAmong(timesOf(isFlushTime), 'flushes'), ...lateAmong(timesOf(isReadTime), 'reads')];
   const clients = all.map(({ labels, value }) => ({
-    clientId: labels.client_id ?? labels.clientId ?? '',
+    clientId: clientIdIn(labels),
     bytesPerS: value,
   }));
   const [most] = clients.filter(({ clientId }) => clientId !== '').sort((a, b) => b.bytesPerS - a.bytesPerS);
   const floods = most !== undefined && allowedPerS !== undefined && most.bytesPerS > 2 * allowedPerS;
-  return floods ? [...late, { kind: 'client-floods', entity: allBrokers, allowedPerS, ...most }] : late;
+  // Of several users with one client id, the last entry wins: the one that writes most.
+  const rising = all.toSorted((a, b) => a.value - b.value);
+  return {
+    complaints: floods ? [...late, { kind: 'client-floods', entity: allBrokers, allowedPerS, ...most }] : late,
+    users: new Map(rising.map(({ labels }) => [clientIdIn(labels), labels.user ?? ''])),
+  };
 }

@@ -44,7 +44,7 @@ export class GroupProgress {
     this.#isStandalone = kept.isStandalone;
     this.#fallbackMs = kept.intervalMs;
     for (const [partition, committed, stalledSinceMs] of kept.stalled)
-      this.#partitions.set(partition, Object.assign(new PartitionProgress(committed), { stalledSinceMs }));
+      this.#partitions.set(partition, new PartitionProgress(committed, stalledSinceMs));
   }
 
   get partitionCount(): number {

@@ -2,15 +2,19 @@ import type { Hand, Order, Polled } from '../polled.ts';
 import type { Cluster } from './cluster.ts';
 import { idOf } from './picture.ts';
 import { partitionsToMove, planMoves } from './placement.ts';
-import { electPreferred, listMoves, quotaOf, reassign, setQuota } from './requests.ts';
-import { isMisled, keyOf, type Partition, type State } from './state.ts';
+import { listQuotas, ownQuotas, setQuotas, subjectToLimit } from './quotas.ts';
+import { electPreferred, listMoves, reassign } from './requests.ts';
+import { type Capability, isMisled, keyOf, type Partition, type State } from './state.ts';
 import { wantedThrottles } from './throttles.ts';
 
-export function handsOn(cluster: Cluster, moveBytesPerS: number): Polled['hands'] {
+/** The user whose quota the brokers charge a client id to: empty for none, undefined where that is not known. */
+type UserOf = (clientId: string) => string | undefined;
+
+export function handsOn(cluster: Cluster, moveBytesPerS: number, userOf: UserOf): Polled['hands'] {
   return {
     'replica.elect-preferred': {
       async prepare() {
-        const { through, partitions } = await withQuorum(cluster);
+        const { through, partitions } = await withQuorum(cluster, ['elections']);
         return () => cluster.brokers.change(through, electPreferred(partitions.filter(isMisled)));
       },
       isDone: async () => !(await withQuorum(cluster)).partitions.some(isMisled),
@@ -18,28 +22,39 @@ export function handsOn(cluster: Cluster, moveBytesPerS: number): Polled['hands'
     'instance.drain': demote(cluster),
     'instance.undrain': promote(cluster),
     'instance.decommission': moveOff(cluster, moveBytesPerS),
-    'traffic.limit-client': limitClient(cluster),
+    'traffic.limit-client': limitClient(cluster, userOf),
   };
 }
 
-/** What is sent without a quorum is not refused: it runs whenever the quorum is back. */
-async function withQuorum(cluster: Cluster): Promise<State> {
+/**
+ * What is sent without a quorum is not refused: it runs whenever the quorum is back.
+ * @param needs checked first, so that an action of several requests does not stop half way
+ */
+async function withQuorum(cluster: Cluster, needs: readonly Capability[] = []): Promise<State> {
   const state = await cluster.read();
-  if (state.quorum === null) throw new Error('the controllers have no quorum');
-  return state;
+  const { quorum, gaps = {} } = state;
+  if (quorum === null) throw new Error('the controllers have no quorum');
+  const [gap] = gaps.quorum?.why === 'failed' ? [gaps.quorum] : needs.flatMap((one) => gaps[one] ?? []);
+  if (gap === undefined) return state;
+  const why = {
+    unsupported: 'is not supported by this cluster',
+    denied: 'is not authorized',
+    failed: 'did not answer',
+  };
+  throw new Error(`${gap.api} ${why[gap.why]}`);
 }
 
 /** The state with the broker that is meant, and whether replicas are being moved. */
-async function about(cluster: Cluster, { spec }: Order) {
-  const state = await withQuorum(cluster);
+async function about(cluster: Cluster, { spec }: Order, needs: readonly Capability[] = []) {
+  const state = await withQuorum(cluster, needs);
   const broker = state.brokers.find(({ id }) => idOf(id) === spec.target.id);
   if (broker === undefined) throw new Error(`${spec.target.id} is no broker`);
   return { ...state, id: broker.id, moves: await cluster.brokers.change(state.through, listMoves) };
 }
 
 /** Another order of replicas would end a move that is under way. */
-async function atRest(cluster: Cluster, order: Order) {
-  const state = await about(cluster, order);
+async function atRest(cluster: Cluster, order: Order, needs: readonly Capability[]) {
+  const state = await about(cluster, order, ['reassignments', ...needs]);
   if (state.moves.length > 0) throw new Error(`${state.moves.length} partitions are being moved`);
   return state;
 }
@@ -54,7 +69,7 @@ const without = (replicas: readonly number[], id: number): number[] => replicas.
 function demote(cluster: Cluster): Hand<'instance.drain'> {
   return {
     async prepare(order) {
-      const { id, through, partitions } = await atRest(cluster, order);
+      const { id, through, partitions } = await atRest(cluster, order, ['quorum', 'elections']);
       const own = partitions.filter(({ replicas, leader }) => replicas[0] === id || leader === id);
       const alone = own.find(({ replicas, inSync }) => !inSync.includes(without(replicas, id)[0]!));
       if (alone !== undefined) throw new Error(`the next replica of ${keyOf(alone)} is not in sync`);
@@ -83,7 +98,7 @@ function promote(cluster: Cluster): Hand<'instance.undrain'> {
     partitions.filter((one) => one.replicas.indexOf(id) > 0 && cluster.memory.drained[id]?.includes(keyOf(one)));
   return {
     async prepare(order) {
-      const state = await atRest(cluster, order);
+      const state = await atRest(cluster, order, ['elections']);
       const { [state.id]: _, ...drained } = cluster.memory.drained;
       const first = toPromote(state).map((one) => ({
         ...one,
@@ -98,7 +113,7 @@ function promote(cluster: Cluster): Hand<'instance.undrain'> {
 function moveOff(cluster: Cluster, bytesPerS: number): Hand<'instance.decommission'> {
   return {
     async prepare(order) {
-      const state = await atRest(cluster, order);
+      const state = await atRest(cluster, order, ['quorum']);
       const moves = planMoves(state, state.id);
       const moved = moves.map(({ partition, to }) => ({
         ...partition,
@@ -121,17 +136,20 @@ function moveOff(cluster: Cluster, bytesPerS: number): Hand<'instance.decommissi
   };
 }
 
-function limitClient(cluster: Cluster): Hand<'traffic.limit-client'> {
+function limitClient(cluster: Cluster, userOf: UserOf): Hand<'traffic.limit-client'> {
+  const read = async () => {
+    const { through } = await withQuorum(cluster, ['quotas']);
+    return { through, quotas: await cluster.brokers.change(through, listQuotas) };
+  };
   return {
     async prepare({ spec: { params } }) {
-      const { through } = await withQuorum(cluster);
-      const own = await cluster.brokers.change(through, quotaOf(params.clientId));
-      if (own !== null && params.bytesPerS !== null)
-        throw new Error(`somebody has given ${params.clientId} ${own} bytes a second`);
-      return () => cluster.brokers.change(through, setQuota(params.clientId, params.bytesPerS));
+      const { clientId, bytesPerS } = params;
+      const { through, quotas } = await read();
+      const subjects =
+        bytesPerS === null ? ownQuotas(quotas, clientId) : [subjectToLimit(quotas, clientId, userOf(clientId))];
+      return () => cluster.brokers.change(through, setQuotas(subjects, bytesPerS));
     },
     isDone: async ({ spec: { params } }) =>
-      (await cluster.brokers.change((await withQuorum(cluster)).through, quotaOf(params.clientId))) ===
-      params.bytesPerS,
+      (ownQuotas((await read()).quotas, params.clientId)[0]?.bytesPerS ?? null) === params.bytesPerS,
   };
 }

@@ -9,7 +9,9 @@ const open = async (given: Settings, context: IntegrationContext) =>
 export const kafkaIntegration: Integration<typeof settings> = {
   kind: 'kafka',
   means: phrase('brokers, partitions and consumer groups of a Kafka cluster'),
-  needs: phrase('Kafka 3.9 or newer with KRaft, and a user who may describe the cluster, its topics and its groups'),
+  needs: phrase(
+    'Kafka with KRaft or ZooKeeper, or a compatible service, and a user who may describe the cluster, its topics and its groups',
+  ),
   settings,
   example: { brokers: ['kafka-1:9092', 'kafka-2:9092'] },
   trust: 'engine',

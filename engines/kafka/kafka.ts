@@ -1,19 +1,31 @@
 import type { IntegrationContext, Subject } from '../../agent/integration.ts';
 import type { Complaint } from '../../model/complaint.ts';
 import type { Edge } from '../../model/inventory.ts';
-import { type Say, t } from '../../model/words/language.ts';
+import type { Say } from '../../model/words/language.ts';
 import { Members } from '../members.ts';
 import type { Look, Polled } from '../polled.ts';
-import { hostOf } from './brokers.ts';
+import { hostOf, portOf } from './brokers.ts';
 import { Cluster } from './cluster.ts';
-import { Lags } from './consumers.ts';
-import { readExporters } from './exporter.ts';
+import { Lags, patternOf } from './consumers.ts';
+import { describeLag } from './describe-lag.ts';
+import { type Exported, readExporters } from './exporter.ts';
+import { findingsOf, summaryOf } from './findings.ts';
 import { handsOn } from './hands.ts';
 import { layoutOf } from './layout.ts';
-import { allBrokers, complaintsOf, groupsOf, idOf, lateAmong, median, objectionsOf, warningsOf } from './picture.ts';
+import {
+  allBrokers,
+  cannotSpare,
+  complaintsOf,
+  groupsOf,
+  idOf,
+  lateAmong,
+  median,
+  objectionsOf,
+  warningsOf,
+} from './picture.ts';
 import { readGroups } from './read-groups.ts';
 import type { Settings } from './settings.ts';
-import { keyOf, type State } from './state.ts';
+import { keyOf, outOfSync, type State } from './state.ts';
 
 /** A page of all beans costs a broker half a second. */
 const exportersEveryMs = 15_000;
@@ -30,30 +42,35 @@ class Kafka implements Polled {
   readonly #members = new Members();
   #lags: Lags | undefined;
   #answersMs = new Map<number, number[]>();
-  #exported: { atMs: number; complaints: readonly Complaint[] } = { atMs: 0, complaints: [] };
+  #exported: Exported & { atMs: number } = { atMs: 0, complaints: [], users: new Map() };
+  readonly #acceptsDowntime: (topic: string) => boolean;
 
   constructor(settings: Settings, context: IntegrationContext) {
     this.#settings = settings;
     this.#context = context;
     this.#cluster = new Cluster(settings, context);
-    this.hands = handsOn(this.#cluster, settings.moveBytesPerS);
+    this.hands = handsOn(this.#cluster, settings.moveBytesPerS, (clientId) => this.#exported.users.get(clientId));
+    const accepted = patternOf(settings.acceptDowntime ?? []);
+    this.#acceptsDowntime = (topic) => accepted.test(topic);
   }
 
   async look(_signal: AbortSignal, isForEffect: boolean): Promise<Look> {
     const nowMs = this.#context.clock.nowMs();
-    const state = await this.#cluster.read();
+    const state = await this.#cluster.read(isForEffect);
     const { voters, drained } = this.#cluster.memory;
     const { identities, complaints: unheard } = await this.#members.see(this.#nodesOf(state), nowMs);
     // Lags decide no effect, and a slow broker would make its facts late.
     const { queues, samples, complaints: stalled } = await this.#seeGroups(isForEffect ? null : state, nowMs);
     if (!isForEffect) this.#besides(state, nowMs);
+    // The twin would hold back a restart for the downtime that the operator has accepted.
+    const partitions = state.partitions.filter((one) => !cannotSpare(one) || !this.#acceptsDowntime(one.topic));
     const part = {
       replicaGroups: groupsOf(state, voters, Object.keys(drained).map(Number)),
       queues,
       edges: queues.map(({ id }): Edge => ({ kind: 'depends-on', from: { kind: 'queue', id }, to: allBrokers })),
       identities,
-      objections: objectionsOf(state),
-      layouts: [layoutOf(state, voters)],
+      objections: objectionsOf(state, voters, this.#acceptsDowntime),
+      layouts: [layoutOf({ ...state, partitions }, voters)],
       complaints: [
         ...unheard,
         ...complaintsOf(state),
@@ -63,33 +80,24 @@ class Kafka implements Polled {
       ],
       warnings: warningsOf(state),
     };
-    const controllers = state.quorum === null ? t`NO QUORUM` : t`${voters.length} controllers`;
-    return {
-      part,
-      samples,
-      summary: t`${state.brokers.length} brokers, ${controllers}, ${state.partitions.length} partitions`,
-    };
+    const findings = isForEffect ? findingsOf(state, voters, this.#settings, this.#acceptsDowntime) : [];
+    return { part, samples, summary: summaryOf(state), findings };
   }
 
   async describe({ kind, id }: Subject, _signal: AbortSignal, t: Say): Promise<string[]> {
     const state = await this.#cluster.read();
-    if (kind === 'queue') {
-      const { state: doing = t`not known`, offsets = [] } =
-        (await readGroups(this.#cluster.brokers, state)).groups.find((one) => one.id === id) ?? {};
-      return [
-        ...offsets.map(
-          ({ partition, committed, end }) =>
-            t`${partition}: consumer lag ${end === undefined ? '?' : Math.max(0, end - committed)}`,
-        ),
-        t`the group is ${doing}`,
-      ];
-    }
+    if (kind === 'queue') return describeLag(this.#cluster.brokers, state, id, this.#context.clock.nowMs(), t);
     if (state.quorum === null) return [t`the controllers have no quorum: partition metadata from the brokers is stale`];
-    const ill = state.partitions.filter(({ replicas, inSync }) => inSync.length < replicas.length);
+    const ill = state.partitions.filter((one) => outOfSync(one).length > 0);
     const lines = ill.map(
       (one) =>
         t`${keyOf(one)}: leader ${one.leader}, in-sync replicas (ISR) ${one.inSync} of ${one.replicas}, minimum ${one.minInSync}`,
     );
+    if (state.gaps?.quorum !== undefined)
+      return [
+        ...lines,
+        t`${ill.length} of ${state.partitions.length} partitions are under-replicated; the controllers are not visible`,
+      ];
     return [
       ...lines,
       t`${ill.length} of ${state.partitions.length} partitions are under-replicated; controller ${state.quorum.leader} is active`,
@@ -99,7 +107,7 @@ class Kafka implements Polled {
   /** @param state null: the groups as they were last read */
   async #seeGroups(state: State | null, nowMs: number) {
     this.#lags ??= new Lags(this.#settings.groups, this.#cluster.memory.groups);
-    if (state === null) return this.#lags.see([], nowMs);
+    if (state === null || state.gaps?.groups !== undefined) return this.#lags.see([], nowMs);
     const { groups, isComplete } = await readGroups(this.#cluster.brokers, state, this.#lags.query(nowMs));
     const seen = this.#lags.see(groups, nowMs, isComplete);
     this.#cluster.remember({ groups: this.#lags.kept() });
@@ -111,14 +119,14 @@ class Kafka implements Polled {
   }
 
   /** Who is heard the controllers say, while there are any: that we do not reach a broker may be our own fault. */
-  #nodesOf({ brokers, quorum }: State) {
+  #nodesOf({ brokers, quorum, gaps }: State) {
     const { voters } = this.#cluster.memory;
-    const ofBrokers = brokers.map(({ id, address, isListed, tookMs }) => ({
+    const ofBrokers = brokers.map(({ id, address, isListed, tookMs, hasGoneSilent }) => ({
       id: idOf(id),
       host: hostOf(address) || (voters.find((one) => one.id === id)?.host ?? ''),
-      port: Number(address.slice(address.lastIndexOf(':') + 1)) || undefined,
+      port: portOf(address) || undefined,
       nativeId: String(id),
-      isHeard: quorum === null ? tookMs !== null : isListed,
+      isHeard: quorum === null ? tookMs !== null : isListed && !(gaps?.quorum && hasGoneSilent),
     }));
     const apart = voters.filter(({ id }) => !brokers.some((one) => one.id === id));
     return [
@@ -153,7 +161,7 @@ class Kafka implements Polled {
     if (nowMs - this.#exported.atMs < exportersEveryMs) return;
     this.#exported.atMs = nowMs;
     void Promise.allSettled([
-      readExporters(state.brokers, this.#settings).then((complaints) => Object.assign(this.#exported, { complaints })),
+      readExporters(state.brokers, this.#settings).then((exported) => Object.assign(this.#exported, exported)),
       this.#cluster.restoreThrottles(state),
     ]);
   }

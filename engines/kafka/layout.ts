@@ -1,12 +1,12 @@
 import { counted, type PartitionLayout } from '../../model/layout.ts';
 import { allBrokers, idOf, isUp } from './picture.ts';
-import type { Quorum, State } from './state.ts';
+import type { State, Voter } from './state.ts';
 
 /** As measured on 4.4 with little data: from a start until it is in sync, and from a crash until it is fenced. */
 const timing = { startMs: [10_000, 15_000], givesUpAfterMs: 8_500 } as const;
 
 /** Without a quorum it is frozen, and that is what the controllers go on from. */
-export function layoutOf({ brokers, partitions }: State, voters: Quorum['voters']): PartitionLayout {
+export function layoutOf({ brokers, partitions }: State, voters: readonly Voter[]): PartitionLayout {
   const nodes = [...new Set([...brokers, ...voters].map(({ id }) => id))];
   const memberOf = (node: number) => nodes.indexOf(node);
   const down = brokers.filter((one) => !isUp(one)).map(({ id }) => id);

@@ -15,7 +15,7 @@ export class PartitionProgress {
   /** Undefined until its leader has answered. */
   end: number | undefined;
   /** Set once commits are overdue, until the next one. */
-  stalledSinceMs: number | null = null;
+  stalledSinceMs: number | null;
   /** Log ends that have not been committed yet, with when each was first seen. */
   #marks: { end: number; atMs: number }[] = [];
   #hasEndMoved = false;
@@ -24,8 +24,11 @@ export class PartitionProgress {
   #gapsMs: number[] = [];
   #wasLastGapStalled = false;
 
-  constructor(committed: number) {
+  /** @param stalledSinceMs from before a restart of the agent: its lag is that old */
+  constructor(committed: number, stalledSinceMs: number | null = null) {
     this.committed = committed;
+    this.stalledSinceMs = stalledSinceMs;
+    if (stalledSinceMs !== null) this.#marks.push({ end: committed + 2, atMs: stalledSinceMs });
   }
 
   /** The marker that ends a transaction takes an offset which many clients never commit. */
@@ -45,7 +48,8 @@ export class PartitionProgress {
     this.#hasEndMoved ||= end !== undefined && end > (this.end ?? end);
     this.committed = committed;
     this.end = end ?? this.end;
-    const marks = [...this.#marks, { end: this.end ?? 0, atMs: nowMs }].filter((mark) => mark.end > committed + 1);
+    const marks = hasCommitted ? this.#marks.filter((mark) => mark.end > committed + 1) : this.#marks;
+    if ((this.end ?? 0) > (marks.at(-1)?.end ?? committed + 1)) marks.push({ end: this.end!, atMs: nowMs });
     this.#marks = marks.length > marksMax ? marks.filter((_, i) => i % 2 === 0) : marks;
     if (hasCommitted) this.#noteCommit(waitedMs, nowMs);
     if (end !== undefined && this.lag === 0) this.stalledSinceMs = null;

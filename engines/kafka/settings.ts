@@ -2,10 +2,11 @@ import { z } from 'zod';
 import { accessSettings } from '../../collectors/access.ts';
 import { bytes } from '../../config/units.ts';
 import { memberSettings } from '../member-settings.ts';
+import { authSettings, hasOneMechanism } from './auth-settings.ts';
 
 const { caFile, certFile, keyFile } = accessSettings;
 
-export const settings = z.object({
+const keys = z.object({
   brokers: z
     .array(z.string().regex(/^[^/@]+:\d+$/, 'is not HOST:PORT'))
     .min(1)
@@ -14,14 +15,15 @@ export const settings = z.object({
     .strictObject({ caFile, certFile, keyFile })
     .optional()
     .describe('`{}` where the system trusts their certificates'),
-  scram: z
-    .strictObject({
-      user: z.string().min(1).describe('its name'),
-      passwordFile: z.string().min(1).describe('file that holds its password alone'),
-      mechanism: z.enum(['SCRAM-SHA-256', 'SCRAM-SHA-512']).default('SCRAM-SHA-512').describe('as the listener has it'),
-    })
+  ...authSettings,
+  controllers: z
+    .array(z.string().regex(/^\d+@[^/@]+:\d+$/, 'is not ID@HOST:PORT'))
     .optional()
-    .describe('who the agent is, unless its certificate says so'),
+    .describe('KRaft controllers as in `controller.quorum.voters`, where the brokers do not reveal them'),
+  acceptDowntime: z
+    .array(z.string().min(1))
+    .optional()
+    .describe('topics that can never spare a replica and may be down while a broker restarts, with `*` for any text'),
   groups: z
     .strictObject({
       include: z
@@ -46,4 +48,5 @@ export const settings = z.object({
     .describe('throttle while replicas are moved, for each broker that has none'),
   ...memberSettings,
 });
+export const settings = keys.refine(...hasOneMechanism);
 export type Settings = z.output<typeof settings>;

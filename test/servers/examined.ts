@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
 import { expect } from 'vitest';
-import type { CheckContext, IntegrationContext } from '../../agent/integration.ts';
+import type { CheckContext, IntegrationContext, Subject } from '../../agent/integration.ts';
 import type { ActionAnswer, ActionCall, FactsAnswer } from '../../agent/ports.ts';
 import { integrations } from '../../daemon/integrations.ts';
 import type { ActionSpec } from '../../model/actions.ts';
+import { t } from '../../model/words/language.ts';
 import { lastPart } from '../contract/observed.ts';
 
 const contextIn = (folder: string) =>
@@ -35,6 +36,12 @@ export async function opened(kind: string, settings: object, folder: string) {
       );
       if (!answer.ok) throw new Error(answer.message);
       return lastPart(answer.observations)!;
+    },
+    /** The answer to its first question. */
+    async ask(subject: Subject): Promise<string> {
+      const [question] = Object.values(named(kind).questions ?? {});
+      const context = { ...contextIn(folder), signal: AbortSignal.timeout(20_000) };
+      return (await question!.ask(named(kind).settings.parse(settings), subject, context, t)).join('\n');
     },
     /** `STATUS detail`, read back for as long as it is unknown. */
     async act(spec: ActionSpec): Promise<string> {

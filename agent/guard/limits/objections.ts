@@ -64,7 +64,21 @@ function mayKnow({ about }: Silence, instanceIds: readonly string[]): boolean {
   return instanceIds.some((id) => about === null || about.has(id));
 }
 
-function objected({ by, instanceId, code, of, values }: Objection & { readonly by: string }): Statement {
+function objected({
+  by,
+  instanceId,
+  code,
+  of,
+  values,
+  detail,
+  waivedBy,
+}: Objection & { readonly by: string }): Statement {
   const about = { source: by, instance: instanceId, of: entityKey(of) };
-  return stated('objection', { ...about, objection: code, numbers: values });
+  return stated('objection', {
+    ...about,
+    objection: code,
+    numbers: values,
+    ...(detail && { detail }),
+    ...(waivedBy && { waivedBy }),
+  });
 }

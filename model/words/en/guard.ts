@@ -61,9 +61,14 @@ const voices = {
     objection: keyof typeof objectionCodes;
     of: string;
     numbers: Readonly<Record<string, number>>;
+    detail?: string;
+    waivedBy?: string;
   }) => {
     const numbers = Object.entries(it.numbers).map(([name, value]) => `, ${name} ${value}`);
-    return t`${it.source} on ${it.instance}: ${translated(objectionCodes[it.objection])} of ${it.of}${numbers.join('')}`;
+    const parts = numbers.join('') + (it.detail === undefined ? '' : `: ${it.detail}`);
+    const said = t`${it.source} on ${it.instance}: ${translated(objectionCodes[it.objection])} of ${it.of}${parts}`;
+    if (it.waivedBy === undefined) return said;
+    return t`${said}; waiting will not help: add replicas, or list them in \`${it.waivedBy}\``;
   },
   'source-unheard': ({ source, silentMs }: { source: string; silentMs: number }) =>
     t`${source} has not reported for ${spokenMs(silentMs)}, so it is unknown whether the target is safe to disrupt`,

@@ -47,3 +47,22 @@ test('a broker is late beside its peers, not with them', () => {
   const late = (...times: number[]) => lateAmong(new Map(times.entries()), 'flushes').map(({ entity }) => entity.id);
   expect([late(5, 900, 8), late(700, 900, 800), late(1, 50, 1), late(900)]).toEqual([['kafka-node-1'], [], [], []]);
 });
+
+test('a topic that can never spare a replica is named, and blocks a restart unless its downtime is accepted', () => {
+  const state = stateWith([1, 2, 3]);
+  const scratch = { topic: 'scratch', index: 0, leader: 1, replicas: [1], inSync: [1], minInSync: 1 };
+  const pair = { topic: 'pair', index: 0, leader: 2, replicas: [2, 3], inSync: [2, 3], minInSync: 2 };
+  const said = (partitions: State['partitions'], isAccepted: boolean) =>
+    objectionsOf({ ...state, partitions }, [], () => isAccepted).map(
+      ({ instanceId, code, detail, waivedBy }) => `${instanceId.at(-1)} ${code} ${detail} ${waivedBy}`,
+    );
+  expect(said([...state.partitions, scratch, pair], false)).toEqual([
+    '1 LAST_IN_SYNC scratch acceptDowntime',
+    '2 BELOW_MIN_IN_SYNC pair acceptDowntime',
+    '3 BELOW_MIN_IN_SYNC pair acceptDowntime',
+  ]);
+  expect(said([...state.partitions, scratch, pair], true)).toEqual([]);
+  // What waiting can lift is never waived.
+  expect(said([{ ...pair, inSync: [2] }], true)).toEqual(['2 LAST_IN_SYNC pair undefined']);
+  expect(said(stateWith([1, 2]).partitions, true)).toHaveLength(2);
+});

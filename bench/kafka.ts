@@ -1,0 +1,66 @@
+/**
+ * What monitoring 10,000 partitions and 500 consumer groups costs `homeostat run`, by the kernel's account of its process.
+ * The six brokers are a protocol stand-in in this process. Linux only.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { packageRoot } from '../daemon/files.ts';
+import { StandIn } from '../test/servers/kafka/stand-in.ts';
+import { type BenchRow, goalRow } from './pair.ts';
+
+const [groups, partitionsEach, brokers] = [500, 20, 6];
+const warmUpPolls = 10;
+const pollEveryS = 3;
+
+export async function benchKafka(seconds = 300): Promise<BenchRow[]> {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'homeostat-bench-'));
+  using kafka = await StandIn.start(brokers);
+  for (let i = 0; i < groups; i++) {
+    kafka.addTopic(`events-${i}`, partitionsEach);
+    // Each commits every 5 s, at a moment of its own.
+    const committed = () => kafka.offsetAt(Date.now() - ((Date.now() + 10 * i) % 5_000));
+    kafka.groups.set(`service-${i}`, { topic: `events-${i}`, committed });
+  }
+  const config = join(folder.path, 'homeostat.yaml');
+  const policy = join(packageRoot(), 'examples/jvm/policy.yaml');
+  const integrations = [{ kind: 'kafka', brokers: kafka.brokers.slice(0, 3) }];
+  writeFileSync(
+    config,
+    JSON.stringify({ version: 1, cluster: { id: 'bench' }, policy, integrations, api: { port: 0 } }),
+  );
+  const agent = spawn(process.execPath, [join(packageRoot(), 'bin/homeostat'), 'run', '--config', config], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
+  const exited = once(agent, 'exit');
+  const polls = () => kafka.received.filter((one) => one.startsWith('ListOffsets')).length / brokers;
+  try {
+    while (polls() < warmUpPolls) {
+      if (agent.exitCode !== null) throw new Error(`the agent exited with ${agent.exitCode}`);
+      await sleep(500);
+    }
+    const [cpuBeforeS, pollsBefore] = [cpuSecondsOf(agent.pid!), polls()];
+    await sleep(1_000 * seconds);
+    const [cpuS, counted] = [cpuSecondsOf(agent.pid!) - cpuBeforeS, polls() - pollsBefore];
+    // An agent that is starved of CPU polls less often, and must not seem cheaper for it.
+    const cores = cpuS / Math.min(seconds, counted * pollEveryS);
+    const peakKiB = Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${agent.pid}/status`, 'utf8'))![1]);
+    const name = `KAFKA ${groups * partitionsEach} partitions and ${groups} groups`;
+    return [
+      goalRow(`${name}, CPU`, 'cores', cores, 0.15, Math.round(counted)),
+      goalRow(`${name}, peak RSS`, 'MB', (peakKiB * 1_024) / 1e6, 400, 1),
+    ];
+  } finally {
+    agent.kill();
+    await exited;
+  }
+}
+
+/** `utime` and `stime` of proc(5), in hundredths of a second. */
+function cpuSecondsOf(pid: number): number {
+  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').replace(/.*\) /, '').split(' ');
+  return (Number(fields[11]) + Number(fields[12])) / 100;
+}

@@ -1,0 +1,59 @@
+import { z } from 'zod';
+import { accessSettings, address } from '../../collectors/access.ts';
+import { awsSettings } from '../../collectors/aws-signer.ts';
+import { phrase } from '../../model/words/language.ts';
+
+const text = z.string().min(1);
+const login = {
+  user: text.describe('its name'),
+  passwordFile: text.describe('file that holds its password alone'),
+};
+
+const oauth = z
+  .strictObject({
+    tokenFile: text.optional().describe('file that holds a token, which another program keeps fresh'),
+    tokenUrl: address.optional().describe('token endpoint, for the client credentials grant'),
+    clientId: text.optional().describe('of the agent at the identity provider'),
+    clientSecretFile: text.optional().describe('file that holds the client secret alone'),
+    scope: text.optional().describe('scopes to request, separated by spaces'),
+    audience: text.optional().describe('audience to request, where the provider needs one'),
+    caFile: accessSettings.caFile,
+    extensions: z
+      .record(z.string().regex(/^[A-Za-z]+$/), z.string().regex(/^[ -~]+$/))
+      .optional()
+      .describe('SASL extensions, such as `logicalCluster` and `identityPoolId` for Confluent Cloud'),
+  })
+  .refine(
+    ({ tokenFile, tokenUrl, clientId, clientSecretFile }) =>
+      [tokenUrl, clientId, clientSecretFile].every((one) => (one === undefined) !== (tokenFile === undefined)),
+    phrase('needs either `tokenFile`, or `tokenUrl` with `clientId` and `clientSecretFile`'),
+  );
+
+/** One key for each SASL mechanism. */
+export const authSettings = {
+  scram: z
+    .strictObject({
+      ...login,
+      mechanism: z.enum(['SCRAM-SHA-256', 'SCRAM-SHA-512']).default('SCRAM-SHA-512').describe('as the listener has it'),
+    })
+    .optional()
+    .describe('SASL/SCRAM'),
+  plain: z.strictObject(login).optional().describe('SASL/PLAIN, as with an API key of Confluent Cloud'),
+  oauth: oauth.optional().describe('SASL/OAUTHBEARER'),
+  kerberos: z
+    .strictObject({
+      keytabFile: text.optional().describe('keytab of the agent; default the ticket cache that `kinit` has filled'),
+      principal: text.optional().describe('default the first in the keytab'),
+      serviceName: text.default('kafka').describe('`sasl.kerberos.service.name` of the brokers'),
+    })
+    .optional()
+    .describe('SASL/GSSAPI; needs the npm package `kerberos`'),
+  mskIam: awsSettings.optional().describe('IAM access control of Amazon MSK; implies `tls`'),
+};
+
+/** For `refine`. */
+export const hasOneMechanism = [
+  (given: Readonly<Record<string, unknown>>) =>
+    Object.keys(authSettings).filter((key) => given[key] !== undefined).length <= 1,
+  phrase('takes only one of `scram`, `plain`, `oauth`, `kerberos` and `mskIam`'),
+] as const;

@@ -1,0 +1,38 @@
+import { readFile } from 'node:fs/promises';
+import type { SASLOptions } from '@platformatic/kafka';
+import type { IntegrationContext } from '../../agent/integration.ts';
+import { gssapi } from './gssapi.ts';
+import type { Settings } from './settings.ts';
+import { clientCredentialsTokens, mskTokens } from './tokens.ts';
+
+/** The SASL options for a new connection to a host. Files are read each time, so a rotated secret needs no restart. */
+export function saslFor(
+  { scram, plain, oauth, mskIam, kerberos }: Settings,
+  context: Pick<IntegrationContext, 'pathOf' | 'clock'>,
+): (host: string) => Promise<SASLOptions | null> {
+  const secretIn = (file: string) => async () => (await readFile(context.pathOf(file), 'utf8')).trim();
+  const login = scram ?? (plain && ({ ...plain, mechanism: 'PLAIN' } as const));
+  if (login !== undefined) {
+    const { mechanism, user: username, passwordFile } = login;
+    return async () => ({ mechanism, username, password: await secretIn(passwordFile)() });
+  }
+  if (kerberos !== undefined) return async (host) => gssapi(kerberos, host, context.pathOf);
+  if (mskIam !== undefined) return bearer(mskTokens(mskIam, context.clock));
+  if (oauth === undefined) return async () => null;
+  const token = oauth.tokenFile === undefined ? clientCredentialsTokens(oauth, context) : secretIn(oauth.tokenFile);
+  return bearer(token, oauth.extensions);
+}
+
+function bearer(token: () => Promise<string>, oauthBearerExtensions: Record<string, string> = {}) {
+  return async (): Promise<SASLOptions> => {
+    // Fetched before connecting: a slow identity provider must not look like a broker that times out.
+    if ((await token()) === '') throw new Error('the OAuth token is empty');
+    return { mechanism: 'OAUTHBEARER', token, oauthBearerExtensions, authBytesValidator: expectAccepted };
+  };
+}
+
+/** A broker rejects a token with a JSON challenge and no error code (RFC 7628, section 3.2.2). */
+const expectAccepted: NonNullable<SASLOptions['authBytesValidator']> = (bytes, done) => {
+  const status = /"status"\s*:\s*"(\w{1,40})/.exec(bytes.toString())?.[1];
+  done(status === undefined ? null : new Error(`authentication failed: the token was rejected (${status})`), bytes);
+};

@@ -1,0 +1,85 @@
+import { z } from 'zod';
+import type { IntegrationContext } from '../../agent/integration.ts';
+import type { Clock } from '../../agent/ports.ts';
+import { accessOf } from '../../collectors/access.ts';
+import { awsSigner } from '../../collectors/aws-signer.ts';
+import { fetchPage } from '../../collectors/prometheus/client.ts';
+import type { Settings } from './settings.ts';
+
+/* Sources of tokens for SASL/OAUTHBEARER. */
+
+type Issue = () => Promise<{ token: string; lifetimeMs: number }>;
+
+const retryAfterMs = 5_000;
+
+/**
+ * Renews a token after half its lifetime, before the client re-authenticates at 80 % of it. While renewal fails the old
+ * token serves until it expires. All connections share one request.
+ */
+function renewing(issue: Issue, clock: Clock): () => Promise<string> {
+  let last = { token: '', expiresAtMs: 0 };
+  let next = { token: Promise.resolve(''), renewAtMs: Number.NEGATIVE_INFINITY };
+  const renew = async (beganAtMs: number) => {
+    try {
+      const { token, lifetimeMs } = await issue();
+      last = { token, expiresAtMs: beganAtMs + lifetimeMs };
+      next.renewAtMs = beganAtMs + lifetimeMs / 2;
+    } catch (error) {
+      next.renewAtMs = clock.nowMs() + retryAfterMs;
+      if (clock.nowMs() >= last.expiresAtMs) throw error;
+    }
+    return last.token;
+  };
+  return () => {
+    if (clock.nowMs() >= next.renewAtMs) next = { token: renew(clock.nowMs()), renewAtMs: Number.POSITIVE_INFINITY };
+    return next.token;
+  };
+}
+
+/** `expires_in` is optional (RFC 6749, section 5.1), and some providers send it as a string. */
+const granted = z.object({ access_token: z.string().min(1), expires_in: z.coerce.number().positive().catch(60) });
+
+/** The client credentials grant (RFC 6749, section 4.4), with the client's secret in basic authentication. */
+export function clientCredentialsTokens(
+  { tokenUrl = '', clientId, clientSecretFile, scope, audience, caFile }: NonNullable<Settings['oauth']>,
+  { pathOf, clock }: Pick<IntegrationContext, 'pathOf' | 'clock'>,
+): () => Promise<string> {
+  const form = { grant_type: 'client_credentials', ...(scope && { scope }), ...(audience && { audience }) };
+  const headers = { 'content-type': 'application/x-www-form-urlencoded' };
+  const hint = 'check it, `clientId` and `clientSecretFile`';
+  return renewing(async () => {
+    const access = accessOf({ user: clientId, passwordFile: clientSecretFile, caFile, headers }, pathOf);
+    const page = await fetchPage(tokenUrl, access, {
+      method: 'POST',
+      body: String(new URLSearchParams(form)),
+      signal: AbortSignal.timeout(5_000),
+      bytesMax: 2 ** 20,
+    });
+    if (!page.ok) throw new Error(`oauth.tokenUrl: ${page.why}; ${hint}`);
+    const grant = granted.safeParse(await Promise.try(() => JSON.parse(page.text)).catch(() => null));
+    if (page.statusCode === 200 && grant.success)
+      return { token: grant.data.access_token, lifetimeMs: grant.data.expires_in * 1_000 };
+    // Only the error code is quoted: the rest of the response may hold secrets.
+    const code = /"error"\s*:\s*"([a-z_]{1,40})"/.exec(page.text)?.[1] ?? 'no access_token';
+    throw new Error(`oauth.tokenUrl answered ${page.statusCode} (${code}); ${hint}`);
+  }, clock);
+}
+
+const mskLifetimeS = 900;
+
+/** MSK takes as a token a presigned URL for `kafka-cluster:Connect`, in base64url. Nothing is sent to that URL. */
+export function mskTokens(aws: NonNullable<Settings['mskIam']>, clock: Clock): () => Promise<string> {
+  const hostname = `kafka.${aws.region}.amazonaws.com`;
+  const request = { method: 'GET', protocol: 'https:', hostname, path: '/', headers: { host: hostname } };
+  let signer: ReturnType<typeof awsSigner> | undefined;
+  return renewing(async () => {
+    signer ??= awsSigner('kafka-cluster', aws);
+    const { query } = await (await signer).presign(
+      { ...request, query: { Action: 'kafka-cluster:Connect' } },
+      { expiresIn: mskLifetimeS, signingDate: new Date(clock.nowMs()) },
+    );
+    const parameters = new URLSearchParams({ ...(query as Record<string, string>), 'User-Agent': 'homeostat' });
+    // The SDK renews temporary credentials only 5 min before they expire, and the token ends with them.
+    return { token: Buffer.from(`https://${hostname}/?${parameters}`).toString('base64url'), lifetimeMs: 240_000 };
+  }, clock);
+}
