@@ -13,6 +13,8 @@ import { type Addition, missing, type Resource, throttleKeys, withAdded, without
 interface Memory {
   readonly addresses: Readonly<Record<number, string>>;
   readonly voters: readonly Voter[];
+  /** What `Members` keeps. */
+  readonly members?: unknown;
   /** Consumer groups, by id. */
   readonly groups?: readonly [string, KeptGroup][];
   /** By broker: the partitions whose first replica it was. */

@@ -2,7 +2,7 @@ import type { IntegrationContext, Subject } from '../../agent/integration.ts';
 import type { Complaint } from '../../model/complaint.ts';
 import type { Edge } from '../../model/inventory.ts';
 import type { Say } from '../../model/words/language.ts';
-import { Members } from '../members.ts';
+import { type Listed, Members } from '../members.ts';
 import type { Look, Polled } from '../polled.ts';
 import { hostOf, portOf } from './brokers.ts';
 import { Cluster } from './cluster.ts';
@@ -39,7 +39,8 @@ class Kafka implements Polled {
   readonly #settings: Settings;
   readonly #context: IntegrationContext;
   readonly #cluster: Cluster;
-  readonly #members = new Members();
+  readonly #members: Members;
+  #nodes: readonly Listed[] = [];
   #lags: Lags | undefined;
   #answersMs = new Map<number, number[]>();
   #exported: Exported & { atMs: number } = { atMs: 0, complaints: [], users: new Map() };
@@ -49,6 +50,10 @@ class Kafka implements Polled {
     this.#settings = settings;
     this.#context = context;
     this.#cluster = new Cluster(settings, context);
+    this.#members = new Members({
+      read: () => this.#cluster.memory.members,
+      write: (members) => this.#cluster.remember({ members }),
+    });
     this.hands = handsOn(this.#cluster, settings.moveBytesPerS, (clientId) => this.#exported.users.get(clientId));
     const accepted = patternOf(settings.acceptDowntime ?? []);
     this.#acceptsDowntime = (topic) => accepted.test(topic);
@@ -58,7 +63,7 @@ class Kafka implements Polled {
     const nowMs = this.#context.clock.nowMs();
     const state = await this.#cluster.read(isForEffect);
     const { voters, drained } = this.#cluster.memory;
-    const { identities, complaints: unheard } = await this.#members.see(this.#nodesOf(state), nowMs);
+    const { identities, complaints: unheard } = await this.#seeMembers(state, nowMs);
     // Lags decide no effect, and a slow broker would make its facts late.
     const { queues, samples, complaints: stalled } = await this.#seeGroups(isForEffect ? null : state, nowMs);
     if (!isForEffect) this.#besides(state, nowMs);
@@ -118,14 +123,28 @@ class Kafka implements Polled {
     this.#cluster.brokers.close();
   }
 
+  /** A broker without replicas is listed nowhere once it stops: it was retired if the agent emptied it, or a service manages it. */
+  #seeMembers(state: State, nowMs: number) {
+    const { drained } = this.#cluster.memory;
+    const mayLeave = ({ kind, nativeId }: Listed) =>
+      kind === 'controller' || this.#settings.external || nativeId! in drained;
+    const nodes = this.#nodesOf(state);
+    const gone = this.#nodes.filter(({ id }) => !nodes.some((one) => one.id === id));
+    if (state.quorum !== null) this.#members.retire(gone.filter(mayLeave).map(({ id }) => id));
+    this.#nodes = nodes;
+    return this.#members.see(nodes, nowMs);
+  }
+
   /** Who is heard the controllers say, while there are any: that we do not reach a broker may be our own fault. */
-  #nodesOf({ brokers, quorum, gaps }: State) {
+  #nodesOf({ brokers, quorum, gaps }: State): Listed[] {
     const { voters } = this.#cluster.memory;
     const ofBrokers = brokers.map(({ id, address, isListed, tookMs, hasGoneSilent }) => ({
       id: idOf(id),
       host: hostOf(address) || (voters.find((one) => one.id === id)?.host ?? ''),
       port: portOf(address) || undefined,
       nativeId: String(id),
+      kind: 'broker',
+      role: 'broker' as const,
       isHeard: quorum === null ? tookMs !== null : isListed && !(gaps?.quorum && hasGoneSilent),
     }));
     const apart = voters.filter(({ id }) => !brokers.some((one) => one.id === id));
@@ -136,6 +155,8 @@ class Kafka implements Polled {
         host,
         port,
         nativeId: String(id),
+        kind: 'controller',
+        role: 'coordinator' as const,
         isHeard: isCaughtUp,
       })),
     ];

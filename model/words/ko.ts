@@ -8,6 +8,7 @@ import { feedback } from './ko/feedback/all.ts';
 import { files } from './ko/files/all.ts';
 import { fleet } from './ko/fleet/all.ts';
 import { helpGroups } from './ko/help-groups/all.ts';
+import { kafkaForms } from './ko/kafka/forms.ts';
 import { mcp } from './ko/mcp/all.ts';
 import { members } from './ko/members/all.ts';
 import { ownedMembers } from './ko/members/owned.ts';
@@ -45,6 +46,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...files,
   ...fleet,
   ...helpGroups,
+  ...kafkaForms,
   ...mcp,
   ...members,
   ...ownedMembers,

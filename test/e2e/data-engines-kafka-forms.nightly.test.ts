@@ -130,7 +130,9 @@ describe.runIf(canRun('docker', 'java'))('Kafka 4.4 with SASL, and with no conta
       await expect
         .poll(() => examined('kafka', { brokers: at('PROXY') }), patiently)
         .toBe('ok 2 brokers, 1 controllers, 6 partitions');
-      expect(await kafka.ask({ kind: 'queue', id: 'billing' })).toBe('orders-0: consumer lag 0\nthe group is Empty');
+      expect(await kafka.ask({ kind: 'queue', id: 'billing', name: 'billing' })).toBe(
+        'orders-0: consumer lag 0\nthe group is Empty',
+      );
       if (max > 3) continue;
       expect(await kafka.act({ name: 'instance.drain', target, params: {} })).toMatch(/^ok/);
       expect(await kafka.act({ name: 'instance.undrain', target, params: {} })).toMatch(/^ok/);
@@ -187,17 +189,7 @@ describe.runIf(canRun('docker', 'java'))('Kafka 4.4 with SASL, and with no conta
     for (const agent of agents) expect(agent.records('incident'), agent.story()).toEqual([]);
 
     processes.signal('broker-2', 'SIGKILL');
-    for (const agent of agents)
-      await expect
-        .poll(
-          () =>
-            agent
-              .open()
-              .flatMap(({ signalIds }) => signalIds)
-              .join(),
-          patiently,
-        )
-        .toContain('instance/kafka-node-2');
+    for (const agent of agents) await agent.untilSignal('condition:kafka/member-down/kafka-node-2');
     await Promise.all([byPlain.stop(), byTicket.stop()]);
     processes.start('broker-2');
     const elected = await byToken.untilRecord(

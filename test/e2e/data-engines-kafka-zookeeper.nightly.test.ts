@@ -73,16 +73,7 @@ describe.runIf(canRun('docker', 'java'))('Kafka in ZooKeeper mode, with no conta
 
     processes.signal(`broker-${controller}`, 'SIGKILL');
     await agent.untilSignal('quorum-at-risk:replica-group/kafka');
-    await expect
-      .poll(
-        () =>
-          agent
-            .open()
-            .flatMap(({ signalIds }) => signalIds)
-            .join(),
-        patiently,
-      )
-      .toContain(`instance/kafka-node-${controller}`);
+    await agent.untilSignal(`condition:kafka/member-down/kafka-node-${controller}`);
     await expect.poll(() => examined('kafka', { brokers }), patiently).toContain(`controller ${3 - controller}`);
     processes.start(`broker-${controller}`);
     const elected = await agent.untilRecord('action', withinMs, ({ spec }) => spec.name === 'replica.elect-preferred');
@@ -111,7 +102,7 @@ describe.runIf(canRun('docker', 'java'))('Kafka in ZooKeeper mode, with no conta
     await consumer.commit({ offsets: [{ topic: 'orders', partition: 0, offset: 2n, leaderEpoch: -1 }] });
     await using kafka = await opened('kafka', { brokers }, '.');
     await expect
-      .poll(() => kafka.ask({ kind: 'queue', id: 'billing' }), patiently)
+      .poll(() => kafka.ask({ kind: 'queue', id: 'billing', name: 'billing' }), patiently)
       .toMatch(/^orders-0: consumer lag 3.*\nthe group is Stable$/);
     await Promise.all([producer.close(), consumer.close(true)]);
     expect(await examined('kafka', { brokers })).toMatch(

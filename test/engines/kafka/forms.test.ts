@@ -247,6 +247,17 @@ test.each<[string, Partial<StandIn>]>([
 
 test('the question about a group gives its lag in seconds', async () => {
   const { engine, signal } = await watch();
-  const lines = await engine.describe({ kind: 'queue', id: 'billing' } as never, signal, t);
+  const lines = await engine.describe({ kind: 'queue', id: 'billing', name: 'billing' }, signal, t);
   expect(lines[0]).toMatch(/^orders-0: consumer lag \d+, at least 60 s$/);
+});
+
+test.each([
+  [{}, ['unheard kafka-node-3']],
+  [{ external: true }, []],
+])('a broker without replicas that leaves is missed, unless a service manages it: %j', async (more, complaints) => {
+  const { kafka, orders, poll } = await watch(zooKeeper, more);
+  orders.fill({ replicas: [1, 2], inSync: [1, 2] });
+  await poll();
+  kafka.listed = [1, 2];
+  expect((await poll()).complaints).toEqual(complaints);
 });

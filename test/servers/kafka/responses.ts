@@ -1,10 +1,22 @@
 import { Writer } from '@platformatic/kafka';
-import type { StandIn } from './stand-in.ts';
 import type { Api, Exchange } from './wire.ts';
 
 /* After https://kafka.apache.org/protocol. `error` is the code that the stand-in was told to answer this API with. */
 
-type Respond = (x: Exchange, kafka: StandIn, asked: { readonly broker: number; readonly error: number }) => unknown;
+/** The first of `inSync` leads. */
+export type Partition = { replicas: number[]; inSync: number[]; adding?: number[] };
+
+interface Served {
+  readonly controller: number;
+  readonly listed: readonly number[];
+  readonly voters: readonly { id: number; port: number }[];
+  readonly topics: ReadonlyMap<string, Partition[]>;
+  readonly groups: ReadonlyMap<string, { topic: string; committed: () => number }>;
+  portOf(broker: number): number;
+  offsetAt(atMs: number): number;
+}
+
+type Respond = (x: Exchange, kafka: Served, asked: { readonly broker: number; readonly error: number }) => unknown;
 
 const metadata: Respond = (x, kafka) => {
   const topics = x.readStructs(() => {}) === null ? [...kafka.topics] : [];

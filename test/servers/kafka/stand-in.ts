@@ -1,11 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TlsOptions } from 'node:tls';
-import { responses } from './responses.ts';
+import { type Partition, responses } from './responses.ts';
 import { type Api, apis, Exchange, type Limits, onFrames } from './wire.ts';
-
-/** The first of `inSync` leads. */
-type Partition = { replicas: number[]; inSync: number[]; adding?: number[] };
 
 const leaderAndIsr = [4, 0, 7] as const;
 

@@ -90,8 +90,6 @@ export const doctor = {
   'the DataNodes and the files that lack blocks; what YARN says of an application':
     'DataNode, 블록이 빠진 파일, YARN 애플리케이션 진단',
   'brokers, partitions and consumer groups of a Kafka cluster': 'Kafka 클러스터의 브로커, 파티션, 컨슈머 그룹',
-  'Kafka 3.9 or newer with KRaft, and a user who may describe the cluster, its topics and its groups':
-    'KRaft 모드의 Kafka 3.9 이상, 클러스터·토픽·그룹 조회 권한',
   'under-replicated partitions, and the consumer lag of a group in each partition':
     '복제본이 부족한 파티션과 파티션별 그룹 지연',
   'is not OWNER/NAME': '형식이 OWNER/NAME이어야 합니다',
