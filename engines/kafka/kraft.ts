@@ -45,6 +45,14 @@ export class Kraft {
   async ask(probes: readonly Promise<Probe>[], remembered: readonly Voter[]): Promise<QuorumAnswer> {
     // Both take until their timeout while the quorum is lost, and an action is waiting for this poll.
     this.#probing = this.#wasLost && remembered.length > 0 ? Promise.all(remembered.map(probeController)) : null;
+    let answer = await this.#askBrokers(probes);
+    // One timeout may be an election, or a pause of this process.
+    if (answer.is === 'lost' && !this.#wasLost) answer = await this.#askBrokers(probes);
+    this.#wasLost = answer.is === 'lost';
+    return answer;
+  }
+
+  #askBrokers(probes: readonly Promise<Probe>[]): Promise<QuorumAnswer> {
     let asked = 0;
     const answers = probes.map(async (probe) => {
       const { address, versions } = await probe.catch(() => Promise.reject(new Error('no answer')));
@@ -52,9 +60,7 @@ export class Kraft {
       if (++asked > brokersAsked) throw new Error('not asked');
       return { ...(await this.#describe(address)), through: address };
     });
-    const answer = await Promise.any(answers).catch(({ errors }: AggregateError) => this.#without(errors));
-    this.#wasLost = answer.is === 'lost';
-    return answer;
+    return Promise.any(answers).catch(({ errors }: AggregateError) => this.#without(errors));
   }
 
   /** The voters with their addresses and health. Where the leader does not report on them, their listeners are probed. */
