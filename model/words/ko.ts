@@ -1,3 +1,4 @@
+import { brokerForms } from './ko/brokers/forms.ts';
 import { chat } from './ko/chat/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
 import { diagnosis } from './ko/diagnosis/all.ts';
@@ -8,7 +9,6 @@ import { feedback } from './ko/feedback/all.ts';
 import { files } from './ko/files/all.ts';
 import { fleet } from './ko/fleet/all.ts';
 import { helpGroups } from './ko/help-groups/all.ts';
-import { kafkaForms } from './ko/kafka/forms.ts';
 import { mcp } from './ko/mcp/all.ts';
 import { members } from './ko/members/all.ts';
 import { ownedMembers } from './ko/members/owned.ts';
@@ -46,7 +46,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...files,
   ...fleet,
   ...helpGroups,
-  ...kafkaForms,
+  ...brokerForms,
   ...mcp,
   ...members,
   ...ownedMembers,

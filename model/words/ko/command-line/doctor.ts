@@ -90,6 +90,10 @@ export const doctor = {
   'the DataNodes and the files that lack blocks; what YARN says of an application':
     'DataNode, 블록이 빠진 파일, YARN 애플리케이션 진단',
   'brokers, partitions and consumer groups of a Kafka cluster': 'Kafka 클러스터의 브로커, 파티션, 컨슈머 그룹',
+  'Kafka with KRaft or ZooKeeper, or a compatible service, and a user who may describe the cluster, its topics and its groups':
+    'KRaft 또는 ZooKeeper 모드의 Kafka나 호환 서비스, 클러스터·토픽·그룹 조회 권한',
+  'grant the ACLs in docs/engines/kafka.md, unless a managed service withholds them':
+    '관리형 서비스가 막은 경우가 아니라면 docs/engines/kafka.md의 ACL을 부여하세요',
   'under-replicated partitions, and the consumer lag of a group in each partition':
     '복제본이 부족한 파티션과 파티션별 그룹 지연',
   'is not OWNER/NAME': '형식이 OWNER/NAME이어야 합니다',

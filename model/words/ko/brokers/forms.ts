@@ -1,7 +1,5 @@
 /** Kafka's deployment forms: authentication, unavailable APIs, controllers. */
-export const kafkaForms = {
-  'Kafka with KRaft or ZooKeeper, or a compatible service, and a user who may describe the cluster, its topics and its groups':
-    'KRaft 또는 ZooKeeper 모드의 Kafka나 호환 서비스, 클러스터·토픽·그룹 조회 권한',
+export const brokerForms = {
   'needs either `tokenFile`, or `tokenUrl` with `clientId` and `clientSecretFile`':
     '`tokenFile`만 지정하거나, `tokenUrl`을 `clientId`, `clientSecretFile`과 함께 지정해야 합니다',
   'takes only one of `scram`, `plain`, `oauth`, `kerberos` and `mskIam`':
@@ -22,8 +20,6 @@ export const kafkaForms = {
   '{0} did not answer: {1}': '{0} 응답 없음: {1}',
   'run `homeostat doctor` again': '`homeostat doctor`를 다시 실행하세요',
   '{0} is not supported by this cluster: {1}': '이 클러스터는 {0}을(를) 지원하지 않습니다: {1}',
-  'grant the ACLs in docs/engines/kafka.md, unless a managed service withholds them':
-    '관리형 서비스가 막은 경우가 아니라면 docs/engines/kafka.md의 ACL을 부여하세요',
   '{0} is denied to this user: {1}': '이 사용자에게 {0} 권한이 없습니다: {1}',
   'controllers not visible': '컨트롤러 조회 불가',
   'ZooKeeper mode with controller {0}': 'ZooKeeper 모드(컨트롤러 {0})',
