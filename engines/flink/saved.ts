@@ -1,5 +1,5 @@
 import type { Kept } from '../../agent/ports.ts';
-import type { Run } from './api.ts';
+import type { Cluster, Run } from './api.ts';
 import { hasEnded, type Listed } from './runs.ts';
 
 export interface Saved {
@@ -18,7 +18,7 @@ export interface Saved {
 
 const noteEveryMs = 60_000;
 
-/** Where the state of each job lies, by its name. A job that has failed, or whose JobManager has, no longer tells. */
+/** Where the state of each job lies, by its id. A job that has failed, or whose JobManager has, no longer tells. */
 export class SavedStates {
   readonly #kept: Kept;
   #all: Map<string, Saved> | null = null;
@@ -32,9 +32,16 @@ export class SavedStates {
     return this.#all;
   }
 
-  note(listed: Listed, { latest, parallelism }: Run, nowMs: number, isShared: boolean): void {
-    const { name, jid } = listed;
-    const before = this.all.get(name);
+  /** A job that was cancelled beside a namesake is no longer reported, and must not be taken for one that Flink has lost. */
+  noteUnreported({ runs, listed }: Pick<Cluster, 'runs' | 'listed'>): void {
+    for (const [id, saved] of this.all)
+      if (saved.ranAtMs !== null && !runs.has(id) && listed.some(({ jid }) => jid === saved.jid))
+        this.#kept.write([...this.#all!.set(id, { ...saved, ranAtMs: null })]);
+  }
+
+  note(id: string, listed: Listed, { latest, parallelism }: Run, nowMs: number, isShared: boolean): void {
+    const { jid } = listed;
+    const before = this.all.get(id);
     const usable = [latest.restored, latest.savepoint, latest.completed].flatMap((one) =>
       one?.external_path?.includes('/') ? one : [],
     );
@@ -57,6 +64,6 @@ export class SavedStates {
       ),
       ranAtMs: hasEnded(listed) ? null : nowMs - (nowMs % noteEveryMs),
     };
-    if (JSON.stringify(now) !== JSON.stringify(before)) this.#kept.write([...this.#all!.set(name, now)]);
+    if (JSON.stringify(now) !== JSON.stringify(before)) this.#kept.write([...this.#all!.set(id, now)]);
   }
 }

@@ -14,7 +14,15 @@ const isFlushTime = (key: string): boolean => /logflush.*(75thpercentile|quantil
 const isReadTime = (key: string): boolean =>
   [/responsesendtime/i, /request="Fetch"/, /99thpercentile|quantile="0.99"/i].every((part) => part.test(key));
 const clientIdIn = (labels: Readonly<Record<string, string>>): string => labels.client_id ?? labels.clientId ?? '';
-const anonymous = { headers: {}, user: null, passwordFile: null, tokenFile: null, caFile: null };
+const anonymous = {
+  headers: {},
+  user: null,
+  passwordFile: null,
+  tokenFile: null,
+  caFile: null,
+  proxy: 'none',
+  retries: 0,
+};
 
 export interface Exported {
   readonly complaints: readonly Complaint[];

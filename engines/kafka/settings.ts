@@ -3,6 +3,7 @@ import { accessSettings } from '../../collectors/access.ts';
 import { bytes } from '../../config/units.ts';
 import { memberSettings } from '../member-settings.ts';
 import { authSettings, hasOneMechanism } from './auth-settings.ts';
+import { connectSettings } from './connect/settings.ts';
 
 const { caFile, certFile, keyFile } = accessSettings;
 
@@ -46,6 +47,7 @@ const keys = z.object({
   moveBytesPerS: bytes
     .default(50 * 2 ** 20)
     .describe('throttle while replicas are moved, for each broker that has none'),
+  connect: connectSettings,
   ...memberSettings,
 });
 export const settings = keys.refine(...hasOneMechanism);

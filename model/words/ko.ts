@@ -1,6 +1,8 @@
+import { blocks } from './ko/blocks/all.ts';
 import { brokerForms } from './ko/brokers/forms.ts';
 import { chat } from './ko/chat/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
+import { connectAndSwarm } from './ko/connect/all.ts';
 import { diagnosis } from './ko/diagnosis/all.ts';
 import { playbookDrafts } from './ko/drafts/all.ts';
 import { earlierQuotes } from './ko/earlier-quotes.ts';
@@ -16,9 +18,11 @@ import { mitigation } from './ko/mitigation/all.ts';
 import { steps } from './ko/mitigation/steps.ts';
 import { twinChecks } from './ko/mitigation/twin-checks.ts';
 import { modelServer } from './ko/model-server/all.ts';
+import { network } from './ko/network/all.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
+import { prometheus } from './ko/prometheus/all.ts';
 import { proposalUi } from './ko/proposal-ui/all.ts';
 import { proposals } from './ko/proposals/all.ts';
 import { recovery } from './ko/recovery/all.ts';
@@ -26,6 +30,7 @@ import { revert } from './ko/revert/all.ts';
 import { statements } from './ko/statements/all.ts';
 import { store } from './ko/store/all.ts';
 import { stream } from './ko/stream/all.ts';
+import { streamJobs } from './ko/stream-jobs/all.ts';
 import { terminal } from './ko/terminal/all.ts';
 import { upgrade } from './ko/upgrade/all.ts';
 import { views } from './ko/views/all.ts';
@@ -33,6 +38,7 @@ import { views } from './ko/views/all.ts';
 /** Every text for people in Korean, by its English. `node tools/words.ts` tells which are missing. */
 export const ko: Readonly<Record<string, string>> = {
   ...earlierQuotes,
+  ...blocks,
   ...diagnosis,
   ...playbookDrafts,
   ...store,
@@ -40,19 +46,23 @@ export const ko: Readonly<Record<string, string>> = {
   ...page,
   ...policy,
   ...paging,
+  ...connectAndSwarm,
   ...mitigation,
   ...steps,
   ...twinChecks,
   ...files,
   ...fleet,
+  ...streamJobs,
   ...helpGroups,
   ...brokerForms,
   ...mcp,
   ...members,
   ...ownedMembers,
   ...modelServer,
+  ...network,
   ...faults,
   ...feedback,
+  ...prometheus,
   ...proposalUi,
   ...recovery,
   ...revert,
