@@ -1,4 +1,5 @@
 import { blocks } from './ko/blocks/all.ts';
+import { brokerForms } from './ko/brokers/forms.ts';
 import { chat } from './ko/chat/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
 import { connectAndSwarm } from './ko/connect/all.ts';
@@ -53,6 +54,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...fleet,
   ...streamJobs,
   ...helpGroups,
+  ...brokerForms,
   ...mcp,
   ...members,
   ...ownedMembers,
