@@ -74,6 +74,7 @@ export const isCondition = has({
   confidence: isNumber,
   severity: optional(oneOf([1, 2, 3, 4])),
   suspected: optional(isBoolean),
+  advisory: optional(isBoolean),
 });
 
 /** What the agent counts on in each list of a picture. */

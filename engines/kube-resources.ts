@@ -69,14 +69,14 @@ export class KubeResources {
   async list<Shape extends z.ZodType>(
     type: ResourceType,
     shape: Shape,
-    { signal, labelSelector = '' }: { readonly signal: AbortSignal; readonly labelSelector?: string },
+    { signal, ...selectors }: { signal: AbortSignal; labelSelector?: string; fieldSelector?: string },
   ): Promise<z.output<Shape>[] | null> {
     const { namespaces } = this.#settings;
     const found: z.output<Shape>[] = [];
     for (const namespace of namespaces.length === 0 ? [''] : namespaces) {
       let next = '';
       do {
-        const query = new URLSearchParams({ limit: '500', labelSelector, continue: next });
+        const query = new URLSearchParams({ limit: '500', ...selectors, continue: next });
         const answer = await this.#read(`${resourcePath(type, namespace)}?${query}`, signal);
         if (answer === null) return null;
         const { metadata, items } = page.parse(answer);

@@ -16,6 +16,7 @@ export const yarnFilterSettings = {
 /** Where an engine finds its applications on YARN. */
 export const yarnSettings = z.strictObject({
   resourceManagers: z.array(address).min(1).describe('web address of each; the active one is found'),
+  proxyUrl: address.optional().describe('of the web proxy, if `yarn.web-proxy.address` runs it apart from them'),
   keytabFile: z.string().min(1).optional().describe('keytab of the agent’s principal, if the cluster uses Kerberos'),
   ...yarnFilterSettings,
   ...accessSettings,
@@ -61,16 +62,22 @@ export function passesYarnFilter(
 /** Finds the applications of one engine on YARN, and reaches their REST APIs through the ResourceManager's web proxy. */
 export class YarnDiscovery {
   readonly #settings: z.output<typeof yarnSettings>;
-  readonly #restAt: (url: string, what: string) => Rest;
+  readonly #restAt: (url: string, what: string, cookie?: string) => Rest;
 
   constructor(
     settings: z.output<typeof yarnSettings>,
     { pathOf, calls }: Pick<IntegrationContext, 'pathOf' | 'calls'>,
   ) {
     const keytab = settings.keytabFile && pathOf(settings.keytabFile);
-    const options = { access: accessOf(settings, pathOf), calls, ...(keytab && { load: negotiating(keytab) }) };
+    const access = accessOf(settings, pathOf);
+    const options = { calls, ...(keytab && { load: negotiating(keytab) }) };
     this.#settings = settings;
-    this.#restAt = (url, what) => new Rest(url, { ...options, what });
+    this.#restAt = (url, what, cookie) =>
+      new Rest(url, {
+        ...options,
+        what,
+        access: { ...access, headers: { ...(cookie && { cookie }), ...access.headers } },
+      });
   }
 
   /**
@@ -90,12 +97,14 @@ export class YarnDiscovery {
     for (const query of ['states=ACCEPTED,RUNNING', `finishedTimeBegin=${endedSinceMs}`])
       for (const one of (await active.get(`${path}&${query}`, yarnApplications, signal)).apps?.app ?? [])
         found.set(one.id, one);
-    // An application chooses its own tracking URL, so credentials go to the configured ResourceManager only.
+    // An application chooses its own tracking URL, so credentials go to the configured addresses only.
     return [...found.values()]
       .filter((application) => passesYarnFilter(application, this.#settings))
-      .map((application) => ({
-        application,
-        proxy: this.#restAt(`${active.url}/proxy/${encodeURIComponent(application.id)}`, applicationType),
-      }));
+      .map((application) => {
+        const id = encodeURIComponent(application.id);
+        const url = `${this.#settings.proxyUrl?.replace(/\/+$/, '') ?? active.url}/proxy/${id}`;
+        // Without this cookie, a secure cluster answers with a warning page for another user's application.
+        return { application, proxy: this.#restAt(url, applicationType, `checked_${id}=true`) };
+      });
   }
 }

@@ -85,6 +85,8 @@ export interface Condition {
   readonly severity?: 1 | 2 | 3 | 4;
   /** It rests on log text alone, so it is shown and paged and never justifies an action. */
   readonly suspected?: true;
+  /** It only costs time or resources: its incident is shown, and not paged. */
+  readonly advisory?: true;
 }
 
 /** A condition together with what its type declares, as signals and diagnoses record it. */

@@ -7,6 +7,7 @@ function onlyPages({ steps }: Pick<Playbook, 'steps'>): boolean {
 
 /** A declared cause is paged where it leads the diagnosis, however sure it is; beside another it only explains. */
 export function isFallbackFor({ trigger }: Playbook, cause: RankedCause, { causes }: Diagnosis): boolean {
+  if (cause.condition?.advisory) return false;
   return trigger.fallback === true && cause === causes[0] && (!isBuiltIn(cause.kind) || cause.suspected === true);
 }
 

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { z } from 'zod';
 import type { Say } from '../../model/words/language.ts';
 import { activeOf, jsonIn, type Rest } from '../rest.ts';
+import { time } from './status-api.ts';
 
 /* The master's `/json`, and https://spark.apache.org/docs/latest/monitoring.html#rest-api of drivers, as far as they are used. */
 
@@ -12,6 +13,7 @@ const app = z.object({
   name: text,
   state: text,
   starttime: number,
+  duration: number.default(0),
   cores: number,
   memoryperexecutor: number,
 });
@@ -34,6 +36,7 @@ const executor = z.object({
   totalShuffleWrite: number,
   totalDuration: number.default(0),
   maxTasks: number.default(1),
+  removeTime: time.optional(),
   removeReason: text.optional(),
 });
 const submission = z.looseObject({
@@ -59,6 +62,13 @@ export async function readMaster(servers: readonly Rest[], signal: AbortSignal) 
   };
 }
 export type Master = Awaited<ReturnType<typeof readMaster>>;
+
+/** The master's JSON has no address of a driver; its page of the application links to it. */
+export async function readDriverUrl(master: Rest, { id }: App, signal: AbortSignal): Promise<string | undefined> {
+  const page = await master.text(`/app/?appId=${encodeURIComponent(id)}`, signal);
+  const link = /href="(https?:[^"]{1,300})"[^<>]{0,100}>\s{0,100}Application Detail UI/.exec(page)?.[1];
+  return URL.parse(link ?? '')?.origin;
+}
 
 export async function readExecutors(rest: Rest, { id }: App, signal: AbortSignal): Promise<Executor[]> {
   const all = await rest.get(`/api/v1/applications/${id}/allexecutors`, z.array(executor), signal);

@@ -1,6 +1,7 @@
 import type { Integration, IntegrationContext } from '../../agent/integration.ts';
 import { phrase } from '../../model/words/language.ts';
 import { asking, polled } from '../polled.ts';
+import { conditionTypes } from './condition-types.ts';
 import { type Settings, settings } from './settings.ts';
 
 const open = async (given: Settings, context: IntegrationContext) =>
@@ -8,8 +9,10 @@ const open = async (given: Settings, context: IntegrationContext) =>
 
 export const sparkIntegration: Integration<typeof settings> = {
   kind: 'spark',
-  means: phrase('workers and applications of a standalone Spark cluster'),
-  needs: phrase('the web port of its masters and drivers; the REST port to submit and to kill'),
+  means: phrase('Spark applications on Kubernetes, on YARN or standalone, and standalone workers'),
+  needs: phrase(
+    'read access to the cluster manager and the drivers’ web UIs; to resubmit, the master’s REST port or the Spark operator',
+  ),
   settings,
   example: { urls: ['http://spark-master:8080'] },
   trust: 'engine',
@@ -19,6 +22,7 @@ export const sparkIntegration: Integration<typeof settings> = {
     ports: [7077],
   },
   actions: ['instance.drain', 'job.restart', 'job.enlarge', 'job.kill'],
+  conditions: conditionTypes,
   questions: {
     stages: {
       means: phrase('its executors, and its stages with their slowest tasks'),

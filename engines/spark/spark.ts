@@ -1,245 +1,200 @@
-import type { IntegrationContext, Subject } from '../../agent/integration.ts';
+import type { Finding, IntegrationContext, Subject } from '../../agent/integration.ts';
 import { accessOf } from '../../collectors/access.ts';
-import type { Complaint } from '../../model/complaint.ts';
-import type { Edge, Objection, ReplicaGroup } from '../../model/inventory.ts';
-import { type Say, t } from '../../model/words/language.ts';
-import { keptSection } from '../kept-section.ts';
-import { Members, member, speakerAt } from '../members.ts';
-import type { Look, Polled } from '../polled.ts';
+import { conditionLines } from '../../model/condition-lines.ts';
+import { phrase, type Say, t } from '../../model/words/language.ts';
+import type { Hand, Look, Order, Polled } from '../polled.ts';
 import { Rest } from '../rest.ts';
-import { Standstill } from '../standstill.ts';
-import {
-  describeStages,
-  type Executor,
-  type Master,
-  readExecutors,
-  readMaster,
-  readSubmission,
-  readWork,
-  type Work,
-} from './api.ts';
-import { type Application, applicationsOf, type Declared, toJob } from './applications.ts';
-import { handsOn, type Read } from './hands.ts';
-import { layoutsOf, sum } from './layout.ts';
+import { YarnDiscovery } from '../yarn-applications.ts';
+import { diagnose, excerpt } from './diagnose.ts';
+import { EventLogs } from './event-logs.ts';
+import { historyServer } from './history-server.ts';
+import { type Inspected, Inspector } from './inspector.ts';
+import { OnKubernetes } from './on-kubernetes.ts';
+import { discoverOnYarn } from './on-yarn.ts';
+import { resubmit } from './operator.ts';
+import { currentQueries } from './queries.ts';
+import type { Archive, Archived, Discovered, Run } from './run.ts';
 import type { Settings } from './settings.ts';
+import { openStandalone, type Standalone } from './standalone.ts';
 
-/** For half a minute after its start a driver answers 404, or nothing. */
-const driverWithinMs = 2_500;
-/** Exit code of an executor whose heap is full. */
-const outOfHeap = /code 52\b/;
-const failedTasksMin = 4;
-const latelyMs = 300_000;
+/** A list of hundreds of pods or applications is too large for every poll. */
+const listEveryMs = 9_000;
+const archiveWithinMs = 3_000;
 
-export async function openSpark(settings: Settings, context: IntegrationContext) {
-  const declared = await Promise.all(
-    settings.applications.map(async (one) => ({
-      ...one,
-      submission: await readSubmission(context.pathOf(one.submission)),
-    })),
-  );
-  if (new Set(declared.map(({ submission }) => submission.mainClass)).size < declared.length)
-    throw new Error(t`two \`applications\` have the same mainClass, so the master cannot distinguish their drivers`);
-  return new Spark(settings, declared, context);
+export async function openSpark(settings: Settings, context: IntegrationContext): Promise<Polled> {
+  return new Spark(settings, context, settings.urls.length === 0 ? null : await openStandalone(settings, context));
 }
 
-type Told = ReadonlyMap<string, { readonly executors: readonly Executor[]; readonly work: Work | undefined }>;
+interface Listing extends Discovered {
+  readonly atMs: number;
+  readonly archived: ReadonlyMap<string, Archived>;
+}
 
+/** Joins the cluster managers and the archives of finished applications, and diagnoses what they find. */
 class Spark implements Polled {
   readonly hands: Polled['hands'];
   readonly #settings: Settings;
   readonly #context: IntegrationContext;
-  readonly #read: Read;
-  readonly #members = new Members();
-  readonly #standstill: Standstill;
-  /** By the id of each run, as its driver told last: that ends with it. */
-  #told: Told = new Map();
-  #lately: { atMs: number; told: Told }[] = [];
+  readonly #standalone: Standalone | null;
+  readonly #kubernetes: OnKubernetes | undefined;
+  readonly #yarn: YarnDiscovery | undefined;
+  /** Of two that have an application, the later is used. */
+  readonly #archives = new Map<string, { readonly archive: Archive; listed: readonly Archived[] }>();
+  readonly #inspector: Inspector;
+  #listing: Listing | null = null;
 
-  constructor(settings: Settings, declared: readonly Declared[], context: IntegrationContext) {
+  constructor(settings: Settings, context: IntegrationContext, standalone: Standalone | null) {
+    const { kubernetes, yarn, eventLogDir, historyServer: history, skewedAfter } = settings;
+    const { pathOf, calls } = context;
     this.#settings = settings;
     this.#context = context;
-    this.#standstill = new Standstill(keptSection(context.kept, 'stalled'), settings.stalledAfter);
-    const servers = settings.urls.map((url) => this.#at(url));
-    this.#read = async (signal) => {
-      const master = await readMaster(servers, signal);
-      const { protocol, hostname } = new URL(master.rest.url);
-      return {
-        master,
-        applications: applicationsOf(master, declared),
-        submissions: this.#at(settings.submitUrl ?? `${protocol}//${hostname}:6066`),
-      };
+    this.#standalone = standalone;
+    this.#kubernetes = kubernetes && new OnKubernetes(kubernetes, context);
+    this.#yarn = yarn && new YarnDiscovery(yarn, context);
+    this.#inspector = new Inspector(skewedAfter);
+    if (eventLogDir) this.#archives.set('eventLogDir', { archive: new EventLogs(pathOf(eventLogDir)), listed: [] });
+    if (history) {
+      const ui = new Rest(history.url, { what: 'a History Server', access: accessOf(history, pathOf), calls });
+      this.#archives.set('historyServer', { archive: historyServer(ui, skewedAfter), listed: [] });
+    }
+    this.hands = {
+      'instance.drain': routed((order) => this.#standaloneHand(order)),
+      'job.kill': routed((order) => this.#standaloneHand(order)),
+      'job.restart': routed((order) => this.#resubmitter(order)),
+      'job.enlarge': routed((order) => this.#resubmitter(order)),
     };
-    this.hands = handsOn(this.#read);
   }
 
-  async look(signal: AbortSignal): Promise<Look> {
+  async look(signal: AbortSignal, isForEffect: boolean): Promise<Look> {
     const nowMs = this.#context.clock.nowMs();
-    const { master, applications } = await this.#read(signal);
-    await this.#askDrivers(applications, master);
-    this.#lately = [...this.#lately.filter(({ atMs }) => nowMs - atMs < latelyMs), { atMs: nowMs, told: this.#told }];
-    const executorsOf = ({ app }: Application, told = this.#told) => told.get(app?.id ?? '')?.executors ?? [];
-    const running = applications.filter(({ app }) => app?.state === 'RUNNING');
-    const group = workersOf(master);
-    const workers = group.members.map(({ instanceId: id, online }) => ({ id, host: id, isHeard: online }));
-    const { identities, complaints: unheard } = await this.#members.see(
-      [...this.#settings.urls.map(speakerAt), ...workers],
-      nowMs,
-    );
-    const atWork = running.filter((one) => executorsOf(one).some(({ activeTasks }) => activeTasks > 0));
-    const stalled = this.#standstill.see(
-      atWork.map((one) => [one.name, sum(executorsOf(one), 'completedTasks')]),
-      nowMs,
-    );
-    const jobs = applications.map((one) => {
-      const hasRunOut = executorsOf(one).some(({ removeReason = '' }) => outOfHeap.test(removeReason));
-      return { ...toJob(one), ...(hasRunOut && { outOfMemoryAtBytes: one.app!.memoryperexecutor * 2 ** 20 }) };
-    });
-    const complaints: Complaint[] = [
-      ...unheard,
-      ...running.flatMap((one) => unfitFor(one, executorsOf(one), executorsOf(one, this.#lately[0]!.told))),
-      ...stalled,
-      ...applications
-        .filter(waits)
-        .map(({ name }) => ({ kind: 'job-waiting', entity: job(name), detail: 'no worker has room' }) as const),
-    ];
-    const edges = jobs
-      .filter(({ state }) => state === 'running' || state === 'failed')
-      .flatMap(({ id }) => identities.map(({ entity: to }): Edge => ({ kind: 'runs-on', from: job(id), to })));
-    const objections = [
-      ...running.flatMap((one) => objectionsOf(one, executorsOf(one), master)),
-      ...undeclaredDrivers(master, applications),
-    ];
-    const hosts = workers.map(({ host }) => host);
-    const layouts = applications.flatMap((one, i) => {
-      const told = this.#told.get(one.app?.id ?? '');
-      return told === undefined ? [] : layoutsOf(jobs[i]!, { ...told, hosts, driverHost: driverHostOf(one, master) });
-    });
+    const { own, runs, listing } = await this.#discover(signal, isForEffect);
+    const inspected = await this.#inspector.inspect(runs, listing.archived, nowMs);
+    const diagnosed = inspected.map((one) => diagnose(one, this.#settings, nowMs));
+    // The agent takes a limited number of conditions, the first ones.
+    const conditions = diagnosed.flatMap((one) => one.conditions).sort((a, b) => (a.severity ?? 3) - (b.severity ?? 3));
+    const failed = diagnosed.filter(({ job }) => job.state === 'failed').length;
     return {
-      part: { jobs, replicaGroups: [group], edges, identities, complaints, objections, layouts },
-      summary: t`${workers.length} workers, ${jobs.length} applications at ${master.rest.url}`,
+      ...own,
+      part: { ...own?.part, jobs: diagnosed.map(({ job }) => job), conditions },
+      summary: own?.summary ?? t`${runs.length} applications, ${failed} failed`,
+      findings: [...(own?.findings ?? []), ...listing.findings, ...unreadable(inspected)],
     };
   }
 
-  async describe({ id }: Subject, signal: AbortSignal, t: Say): Promise<string[]> {
-    const { master, applications } = await this.#read(signal);
-    const application = applications.find(({ name }) => name === id);
-    const driver = application && this.#driverOf(application, master);
-    if (!driver) return application?.drivers.map((one) => `${one.id} ${one.state}`) ?? [];
-    const [executors, stages] = await Promise.all([
-      readExecutors(driver, application.app!, signal),
-      describeStages(driver, application.app!, signal, t),
-    ]);
+  async describe(subject: Subject, signal: AbortSignal, t: Say): Promise<string[]> {
+    const nowMs = this.#context.clock.nowMs();
+    const { runs, listing } = await this.#discover(signal, true);
+    const asked = runs.filter(({ job }) => job.id === subject.id);
+    const [one] = await this.#inspector.inspect(asked, listing.archived, nowMs);
+    if (one === undefined) return [];
     return [
-      ...executors.map(
-        (one) =>
-          t`executor ${one.id} on ${one.host}: ${one.completedTasks} tasks, ${one.failedTasks} failed ${one.removeReason ?? ''}`,
-      ),
-      ...stages,
+      ...(one.run.isStandalone ? await this.#standalone!.describe(subject, signal, t) : telemetryLines(one, t)),
+      ...diagnose(one, this.#settings, nowMs).conditions.flatMap(conditionLines),
     ];
   }
 
-  async #askDrivers(applications: readonly Application[], master: Master): Promise<void> {
-    const asked = applications.flatMap(({ app }, i) =>
-      app === undefined ? [] : { app, driver: this.#driverOf(applications[i]!, master) },
+  async #discover(signal: AbortSignal, isForEffect: boolean) {
+    const [standalone, listing] = await Promise.all([
+      this.#standalone?.poll(signal, isForEffect),
+      this.#list(signal, isForEffect),
+    ]);
+    const { urls, kubernetes, yarn } = this.#settings;
+    // What a configured manager does not list was filtered out or deleted, and must not come back through its log.
+    const managed = [urls.length > 0 && 'app-', kubernetes && 'spark-', yarn && 'application_'];
+    const runs = [...(standalone?.runs ?? []), ...listing.runs];
+    const known = new Set(runs.map(({ appId }) => appId));
+    const logged = [...listing.archived.values()].filter(
+      ({ appId }) => !known.has(appId) && !managed.some((prefix) => prefix && appId.startsWith(prefix)),
     );
-    const told = asked.map(async ({ app, driver }) => {
-      const signal = AbortSignal.timeout(driverWithinMs);
-      const before = this.#told.get(app.id);
-      const [executors, work] = await Promise.all([
-        driver && readExecutors(driver, app, signal).catch(() => null),
-        driver && readWork(driver, app, signal).catch(() => null),
-      ]);
-      return [app.id, { executors: executors ?? before?.executors ?? [], work: work ?? before?.work }] as const;
-    });
-    this.#told = new Map(await Promise.all(told));
+    return { own: standalone?.look, listing, runs: [...runs, ...logged.map(ofArchived)] };
   }
 
-  /** A driver is anybody's program: what lets us in at the master is not shown to it. */
-  #driverOf(application: Application, master: Master): Rest | null {
-    const { app, declared } = application;
-    if (app?.state !== 'RUNNING') return null;
-    if (this.#settings.reverseProxy) return this.#at(`${master.rest.url}/proxy/${app.id}`);
-    const host = driverHostOf(application, master);
-    return host === undefined
-      ? null
-      : this.#at(`http://${host}:${declared?.submission.sparkProperties['spark.ui.port'] ?? 4040}`, {});
-  }
-
-  #at(url: string, given: Parameters<typeof accessOf>[0] = this.#settings): Rest {
-    return new Rest(url, { what: 'Spark', access: accessOf(given, this.#context.pathOf), calls: this.#context.calls });
-  }
-}
-
-const job = (id: string) => ({ kind: 'job', id }) as const;
-const waits = ({ app, drivers }: Application): boolean =>
-  app?.state === 'WAITING' || drivers.at(-1)?.state === 'SUBMITTED';
-const driverHostOf = ({ drivers }: Application, { workers }: Master) =>
-  workers.find(({ id }) => id === drivers.at(-1)?.worker)?.host;
-
-/** By host: those that are dead stay listed beside their successors. */
-function workersOf({ workers }: Master): ReplicaGroup {
-  const members = [...Map.groupBy(workers, ({ host }) => host)].map(([instanceId, own]) => {
-    const [isAlive, isDrained] = ['ALIVE', 'DECOMMISSIONED'].map((state) => own.some((one) => one.state === state));
-    return {
-      instanceId,
-      online: isAlive! || isDrained!,
-      inSync: isAlive!,
-      ...(isDrained && !isAlive && { drained: true as const }),
+  async #list(signal: AbortSignal, isForEffect: boolean): Promise<Listing> {
+    const atMs = this.#context.clock.nowMs();
+    if (!isForEffect && this.#listing && Math.abs(atMs - this.#listing.atMs) < listEveryMs) return this.#listing;
+    const sinceMs = Math.max(0, atMs - this.#settings.reportEndedFor);
+    const found = await Promise.all([
+      this.#kubernetes?.discover(sinceMs, isForEffect, signal),
+      this.#yarn && discoverOnYarn(this.#yarn, sinceMs, signal),
+      this.#listArchives(sinceMs, signal),
+    ]);
+    this.#listing = {
+      atMs,
+      runs: found.flatMap((one) => one?.runs ?? []),
+      findings: found.flatMap((one) => one?.findings ?? []),
+      archived: new Map([...this.#archives.values()].flatMap(({ listed }) => listed.map((one) => [one.appId, one]))),
     };
-  });
-  return { id: 'spark-workers', members, leaderId: null, leaderless: true, quorum: 1, minInSync: 1 };
+    return this.#listing;
+  }
+
+  /** Beside a cluster manager, an archive that is down costs detail and must not hide the applications. */
+  async #listArchives(sinceMs: number, signal: AbortSignal): Promise<Discovered> {
+    const isOptional = Boolean(this.#standalone ?? this.#kubernetes ?? this.#yarn);
+    const findings: Finding[] = [];
+    const within = isOptional ? AbortSignal.timeout(archiveWithinMs) : signal;
+    for (const [what, one] of this.#archives)
+      one.listed = await one.archive.list(sinceMs, within).catch((error) => {
+        if (!isOptional) throw new Error(`${what}: ${error.message}`);
+        findings.push({
+          result: 'FAIL',
+          what,
+          says: error.message,
+          fix: t`docs/engines/${'spark'}.md lists what it needs`,
+        });
+        return one.listed;
+      });
+    return { runs: [], findings };
+  }
+
+  #standaloneHand({ spec }: Order): Hand<never> {
+    const hand = this.#standalone?.hands[spec.name];
+    if (hand === undefined) throw new Error(t`${spec.name} needs a standalone Spark master in \`urls\``);
+    return hand as Hand<never>;
+  }
+
+  #resubmitter(order: Order): Hand<never> {
+    if (this.#standalone?.declares(order.spec.target.id)) return this.#standaloneHand(order);
+    return this.#kubernetes ? (resubmit(this.#kubernetes.kube) as Hand<never>) : this.#standaloneHand(order);
+  }
 }
 
-/** Hosts on which most tasks have failed lately, and elsewhere none. A month of good work would hide that in the totals. */
-function unfitFor({ name }: Application, executors: readonly Executor[], before: readonly Executor[]): Complaint[] {
-  const living = executors
-    .filter(({ isActive }) => isActive)
-    .map((one) => {
-      const { failedTasks = 0, completedTasks = 0 } = before.find(({ id }) => id === one.id) ?? {};
-      return {
-        ...one,
-        failedTasks: one.failedTasks - failedTasks,
-        completedTasks: one.completedTasks - completedTasks,
-      };
-    });
-  return [...Map.groupBy(living, ({ host }) => host)].flatMap(([host, own]): Complaint[] => {
-    const [failed, completed] = [sum(own, 'failedTasks'), sum(own, 'completedTasks')];
-    const isAlone = sum(living, 'failedTasks') === failed && sum(living, 'completedTasks') > completed;
-    const detail = `${failed} tasks of ${name} have failed there and none elsewhere`;
-    return isAlone && failed >= Math.max(failedTasksMin, completed)
-      ? [{ kind: 'unfit', entity: member(host), detail }]
-      : [];
-  });
+function routed(handFor: (order: Order) => Hand<never>) {
+  return {
+    prepare: async (order: Order) => handFor(order).prepare(order as Order<never>),
+    isDone: async (order: Order) => handFor(order).isDone(order as Order<never>),
+  };
 }
 
-/** The master says where each driver runs, also one that belongs to no declared application. */
-function undeclaredDrivers({ drivers, workers }: Master, applications: readonly Application[]): Objection[] {
-  const declared = new Set(applications.flatMap((one) => one.drivers));
-  return drivers
-    .filter((driver) => driver.state === 'RUNNING' && !declared.has(driver))
-    .flatMap((driver) =>
-      workers
-        .filter(({ id, state }) => id === driver.worker && state !== 'DEAD')
-        .map(({ host }): Objection => ({ instanceId: host, code: 'RUNS_DRIVER', of: job(driver.id), values: {} })),
-    );
+function ofArchived({ appId, endedAtMs }: Archived): Run {
+  return {
+    job: { id: appId, workloadId: '', state: 'unknown', attempts: 1, repeatable: false },
+    appId,
+    object: { kind: 'Application', namespace: null, name: appId },
+    endedAtMs,
+    ui: null,
+  };
 }
 
-/** What a worker that is dead or drained had is lost, or has been moved. */
-function objectionsOf(application: Application, executors: readonly Executor[], master: Master): Objection[] {
-  const isAtWork = executors.some(({ activeTasks }) => activeTasks > 0);
-  return master.workers.flatMap(({ host: instanceId, state, coresused }): Objection[] => {
-    const about = { instanceId, of: job(application.name) };
-    if (state !== 'DEAD' && driverHostOf(application, master) === instanceId)
-      return [{ ...about, code: 'RUNS_DRIVER', values: {} }];
-    // A driver that has answered lists at least itself.
-    if (executors.length === 0 && state === 'ALIVE' && coresused !== 0)
-      return [{ ...about, code: 'SHUFFLE_UNKNOWN', values: {}, exceptHandovers: true }];
-    const bytes = executors.reduce(
-      (total, one) => total + (one.isActive && one.host === instanceId ? one.totalShuffleWrite : 0),
-      0,
-    );
-    return state === 'ALIVE' && isAtWork && bytes > 0
-      ? [{ ...about, code: 'SHUFFLE_DATA', values: { bytes }, exceptHandovers: true }]
-      : [];
-  });
+function unreadable(inspected: readonly Inspected[]): Finding[] {
+  return inspected.flatMap(({ run, problem }): Finding | [] =>
+    problem === null
+      ? []
+      : {
+          result: 'WARN',
+          what: phrase('applications'),
+          says: t`${run.job.id} is not diagnosed in full: ${excerpt(problem)}`,
+          fix: t`docs/engines/${'spark'}.md lists what it needs`,
+        },
+  );
+}
+
+function telemetryLines({ run, telemetry: { exits, stages, queries }, problem }: Inspected, t: Say): string[] {
+  const newest = stages.toSorted((a, b) => a.id - b.id).slice(-3);
+  return [
+    `${run.object.name} ${run.appId} ${run.job.state}`,
+    ...(problem === null ? [] : [t`${run.job.id} is not diagnosed in full: ${excerpt(problem)}`]),
+    ...exits.slice(-5).map(({ id, reason }) => t`Executor ${id}: ${excerpt(reason)}`),
+    ...newest.map(({ id, name, failure }) => t`Stage ${id}: ${excerpt(failure ?? name)}`),
+    ...currentQueries(queries).map(({ name, id, state }) => t`Query ${name || id}: ${state}`),
+  ];
 }

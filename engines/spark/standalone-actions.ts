@@ -7,7 +7,7 @@ import { type Application, toJob } from './applications.ts';
 /** The cluster as it is now, and where submissions go. */
 export type Read = (signal: AbortSignal) => Promise<{ master: Master; applications: Application[]; submissions: Rest }>;
 
-export function handsOn(read: Read): Polled['hands'] {
+export function standaloneActions(read: Read): Polled['hands'] {
   return {
     'instance.drain': drain(read),
     'job.restart': submitAgain(read),

@@ -1,0 +1,92 @@
+import type { Condition } from '../../model/condition.ts';
+import { templated } from '../../model/statement.ts';
+import { phrase } from '../../model/words/language.ts';
+import type { ConditionId } from './condition-types.ts';
+import type { Fault } from './failures.ts';
+import { type Conf, mebibytesOf, type Run } from './run.ts';
+
+interface Advice {
+  readonly type: ConditionId;
+  readonly reason: string;
+  readonly summary: string;
+  readonly setting?: string;
+  /** `{0}` is the setting. */
+  readonly fix: string;
+}
+
+const advice: Readonly<Record<Fault, Advice>> = {
+  heap: {
+    type: 'spark-heap-exhausted',
+    reason: 'OutOfMemoryError',
+    summary: phrase('An executor of {0} ran out of JVM heap'),
+    setting: 'spark.executor.memory',
+    fix: phrase('Raise {0}, or make tasks smaller with more partitions (spark.sql.shuffle.partitions)'),
+  },
+  overhead: {
+    type: 'spark-overhead-exceeded',
+    reason: 'MemoryLimitExceeded',
+    summary: phrase('An executor of {0} used too much memory outside the heap'),
+    setting: 'spark.executor.memoryOverhead',
+    fix: phrase('Raise {0}, which covers native buffers and Python workers; a larger heap does not help'),
+  },
+  'driver-heap': {
+    type: 'spark-driver-out-of-memory',
+    reason: 'OutOfMemoryError',
+    summary: phrase('The driver of {0} ran out of JVM heap'),
+    setting: 'spark.driver.memory',
+    fix: phrase('Raise {0}, or collect and broadcast less data (spark.sql.autoBroadcastJoinThreshold)'),
+  },
+  'driver-overhead': {
+    type: 'spark-driver-out-of-memory',
+    reason: 'MemoryLimitExceeded',
+    summary: phrase('The driver of {0} used too much memory outside the heap'),
+    setting: 'spark.driver.memoryOverhead',
+    fix: phrase('Raise {0}, which covers native buffers and Python workers; a larger heap does not help'),
+  },
+  'driver-results': {
+    type: 'spark-driver-out-of-memory',
+    reason: 'MaxResultSizeExceeded',
+    summary: phrase('Tasks of {0} returned more data than the driver accepts'),
+    setting: 'spark.driver.maxResultSize',
+    fix: phrase('Write the result to storage instead of collecting it, or raise {0} and spark.driver.memory'),
+  },
+  fetch: {
+    type: 'spark-fetch-failures',
+    reason: 'FetchFailed',
+    summary: phrase('Stages of {0} failed because shuffle data could not be fetched'),
+    fix: phrase(
+      'If executors were lost, keep their shuffle data with spark.shuffle.service.enabled or spark.storage.decommission.enabled; otherwise raise spark.shuffle.io.maxRetries and spark.network.timeout',
+    ),
+  },
+  lost: {
+    type: 'spark-executors-lost',
+    reason: 'ExecutorLostFailure',
+    summary: phrase('{0} lost executors that it did not release'),
+    fix: phrase(
+      'Check their nodes. After preemption or eviction set spark.decommission.enabled; after heartbeat timeouts raise spark.network.timeout',
+    ),
+  },
+};
+
+/** What the setting is where the application leaves it alone. */
+function defaultOf(setting: string, conf: Conf): string {
+  if (!setting.endsWith('Overhead')) return '1g';
+  const heap = mebibytesOf(conf[setting.replace('Overhead', '')]) ?? 1024;
+  return `${Math.max(384, Math.floor(heap / 10))}m`;
+}
+
+/** The setting at fault, with its value if the application's settings are known. */
+export function explain(fault: Fault, { job, object }: Run, conf: Conf) {
+  const { type, reason, summary, setting = '', fix } = advice[fault];
+  // The operator's own fields take precedence over `sparkConf`.
+  const isInSpec = object.kind === 'SparkApplication' && /\.memory/.test(setting);
+  const path = isInSpec ? setting.replace('spark', 'spec') : setting;
+  const isKnown = setting !== '' && Object.keys(conf).length > 0;
+  return {
+    type,
+    reason,
+    summary: templated(summary, job.id),
+    fix: { text: templated(fix, path) },
+    ...(isKnown && { field: { path, value: conf[setting] ?? `${defaultOf(setting, conf)} (default)` } }),
+  } satisfies Partial<Condition>;
+}

@@ -1,0 +1,27 @@
+import type { ConditionType, Layer } from '../../model/condition.ts';
+import { phrase } from '../../model/words/language.ts';
+
+/** A cause below the layer `job` explains `job-failed` away, so no playbook resubmits what would fail the same way. */
+const types = {
+  'spark-driver-out-of-memory': ['instance', phrase('The driver of * runs out of memory')],
+  'spark-overhead-exceeded': ['instance', phrase('Executors of * exceed their container’s memory limit')],
+  'spark-heap-exhausted': ['job', phrase('Executors of * run out of heap')],
+  'spark-fetch-failures': ['job', phrase('* cannot fetch shuffle data')],
+  'spark-executors-lost': ['job', phrase('* loses executors')],
+  'spark-application-failed': ['job', phrase('The Spark application * failed')],
+  'spark-skew': ['job', phrase('A stage of * is skewed')],
+  'spark-spill': ['job', phrase('A stage of * spills to disk')],
+  'spark-query-stopped': ['job', phrase('A streaming query of * has stopped')],
+  'spark-query-behind': ['job', phrase('A streaming query of * falls behind')],
+} as const satisfies Readonly<Record<string, readonly [Layer, string]>>;
+
+export type ConditionId = keyof typeof types;
+
+/** The hold-down lets an application restart a failed query by itself. */
+export const conditionTypes: readonly ConditionType[] = Object.entries(types).map(([id, [layer, title]]) => ({
+  id,
+  title,
+  layer,
+  severity: 3,
+  holdDownMs: 30_000,
+}));

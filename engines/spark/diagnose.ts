@@ -1,0 +1,226 @@
+import type { Condition } from '../../model/condition.ts';
+import type { Job } from '../../model/inventory.ts';
+import { withoutSecrets } from '../../model/secret-patterns.ts';
+import { type Statement, templated } from '../../model/statement.ts';
+import { phrase } from '../../model/words/language.ts';
+import { explain } from './advice.ts';
+import type { ConditionId } from './condition-types.ts';
+import { type Failure, failureOf, fatalStage, isFetchFailure, type Loss, lossesOf } from './failures.ts';
+import type { Inspected } from './inspector.ts';
+import { currentQueries, type Query } from './queries.ts';
+import { hasEnded, mebibytesOf, type Run, type Stage, type Telemetry } from './run.ts';
+import type { Settings } from './settings.ts';
+
+type Limits = Pick<Settings, 'stalledAfter' | 'behindAfter' | 'skewedAfter' | 'spillAbove'>;
+type Cause = Omit<Condition, 'type' | 'entity' | 'explains' | 'object'> & { readonly type: ConditionId };
+
+/** How far back the losses and stages of a running application count. */
+const recentMs = 30 * 60_000;
+/** Spark recovers from fewer lost executors or stages without anybody noticing. */
+const repeatsMin = 3;
+const skewFactor = 5;
+const behindBatchesMin = 3;
+const queriesMax = 5;
+
+const advisory = { severity: 4, advisory: true } as const;
+const seconds = (ms: number): number => Math.round(ms / 100) / 10;
+const mebibytes = (bytes: number): number => Math.ceil(bytes / 2 ** 20);
+
+/** Without stack frames, on one line. */
+export const excerpt = (text: string): string =>
+  withoutSecrets(
+    text
+      .replace(/\n[ \t]*at .*/g, '')
+      .replace(/\s+/g, ' ')
+      .trim(),
+  ).slice(0, 440);
+
+/** The job as the inventory lists it, and its conditions. */
+export function diagnose(inspected: Inspected, limits: Limits, nowMs: number): { job: Job; conditions: Condition[] } {
+  const { telemetry, exception } = inspected;
+  const run = { ...inspected.run, job: withOutcome(inspected) };
+  const { job, object, aliases = [] } = run;
+  const atMs = run.endedAtMs ?? nowMs;
+  const failure = job.state === 'failed' ? failureOf(run, telemetry, exception, atMs) : null;
+  const isOver = hasEnded(job) || run.endedAtMs !== null;
+  const stages = telemetry.stages.filter(({ endedAtMs }) => isOver || nowMs - (endedAtMs ?? nowMs) < recentMs);
+  const queries = isOver ? [] : currentQueries(telemetry.queries);
+  const faults = failure
+    ? [failureCause(run, telemetry, failure)].filter((one) => one !== null)
+    : queries.flatMap((one) => queryCause(one, limits, nowMs) ?? []).slice(0, queriesMax);
+  const survived = failure ? null : recurringCause(run, telemetry, atMs);
+  const hints = [survived, skewCause(stages, limits), spillCause(stages, telemetry, limits)].filter(
+    (one) => one !== null,
+  );
+  // Beside a fault, a hint is evidence: as a condition it could lead the incident and keep it from being paged.
+  const causes =
+    failure || faults.length > 0
+      ? faults.map((one) => ({ ...one, evidence: [...one.evidence, ...hints.map(({ summary }) => summary)] }))
+      : hints;
+  const conditions = (job.state === 'stopped' ? [] : causes).map((cause): Condition => {
+    const explains = failure ? aliases : [];
+    return { ...cause, key: `${job.id}/${cause.key}`, entity: { kind: 'job', id: job.id }, explains, object };
+  });
+  return { job: failure ? withFailure(job, failure, inspected) : job, conditions };
+}
+
+/** Without a cluster manager that knows, the log decides. Spark records exit code 0 for many failures too. */
+function withOutcome({ run: { job, endedAtMs }, telemetry, archived }: Inspected): Job {
+  if (job.state !== 'unknown' || archived === null || endedAtMs === null) return job;
+  const hasFailed = Boolean(archived.exitCode) || fatalStage(telemetry, endedAtMs) !== undefined;
+  return { ...job, state: hasFailed ? 'failed' : 'succeeded' };
+}
+
+/** With the same memory it would fail again. Log text alone never justifies more (docs/adr/0027). */
+function withFailure(job: Job, { fault, isFromLog }: Failure, { telemetry, isPending, run }: Inspected): Job {
+  if (run.isStandalone && job.outOfMemoryAtBytes !== undefined) return job;
+  // Its turn comes within a few polls; until then nobody knows whether a plain resubmission could help.
+  if (isPending && job.repeatable && !run.isStandalone) return { ...job, state: 'unknown' };
+  if (fault === undefined || fault === 'lost' || fault === 'fetch') return job;
+  const heap = mebibytesOf(telemetry.conf['spark.executor.memory'] ?? '1g');
+  return fault === 'heap' && !isFromLog && heap && job.repeatable
+    ? { ...job, outOfMemoryAtBytes: heap * 2 ** 20 }
+    : { ...job, repeatable: false };
+}
+
+const lossLines = (losses: readonly Loss[]): Statement[] =>
+  losses.slice(-3).map(({ id, reason }) => templated(phrase('Executor {0}: {1}'), id, excerpt(reason)));
+
+function failureCause(run: Run, { conf }: Telemetry, { fault, text, losses, isFromLog }: Failure): Cause | null {
+  const { diagnostics = '', job, isStandalone } = run;
+  const lines = [...new Set([text, diagnostics].map(excerpt))].filter((line) => line !== '');
+  const evidence = [...lines.map((line) => templated('{0}', line)), ...lossLines(losses)];
+  if (fault !== undefined && !(isStandalone && fault === 'lost'))
+    return { ...explain(fault, run, conf), key: 'failure', evidence, confidence: isFromLog ? 0.8 : 0.9 };
+  if (isStandalone) return null;
+  return {
+    type: 'spark-application-failed',
+    key: 'failure',
+    reason: null,
+    summary: templated(phrase('{0} failed: {1}'), job.id, lines[0] ?? templated(phrase('no cause was recorded'))),
+    evidence: evidence.slice(Math.min(1, lines.length)),
+    confidence: 0.8,
+  };
+}
+
+/** Faults that the application has survived so far. */
+function recurringCause(run: Run, { conf, exits, stages }: Telemetry, atMs: number): Cause | null {
+  const losses = lossesOf(exits).filter((one) => atMs - one.atMs < recentMs);
+  const refetched = stages.filter((one) => isFetchFailure(one) && atMs - (one.endedAtMs ?? atMs) < recentMs);
+  const forMemory = losses.filter(({ fault }) => fault !== 'lost');
+  const base = { ...advisory, key: 'failure', confidence: 0.75 };
+  if (forMemory.length > 1)
+    return { ...base, ...explain(forMemory.at(-1)!.fault, run, conf), evidence: lossLines(forMemory) };
+  if (refetched.length >= repeatsMin) {
+    const lines = refetched
+      .slice(0, 2)
+      .map((one) => templated(phrase('Stage {0}: {1}'), one.id, excerpt(one.failure!)));
+    return { ...base, ...explain('fetch', run, conf), evidence: [...lines, ...lossLines(losses)] };
+  }
+  return losses.length < repeatsMin ? null : { ...base, ...explain('lost', run, conf), evidence: lossLines(losses) };
+}
+
+/** A task that is slow without more data is a cold executor or a slow node, not skew. */
+function skewCause(stages: readonly Stage[], { skewedAfter }: Limits): Cause | null {
+  const [worst] = stages
+    .flatMap(({ tasks, ...stage }) => (tasks ? { ...stage, ...tasks } : []))
+    .filter(({ median, slowest }) => slowest.durationMs >= Math.max(skewedAfter, skewFactor * median.durationMs))
+    .filter(({ median, slowest }) => slowest.records > skewFactor * median.records)
+    .sort((a, b) => b.slowest.durationMs - a.slowest.durationMs);
+  if (worst === undefined) return null;
+  const { id, name, median, slowest } = worst;
+  const fix = phrase(
+    'For a join set spark.sql.adaptive.enabled and spark.sql.adaptive.skewJoin.enabled, or lower spark.sql.adaptive.skewJoin.skewedPartitionFactor; otherwise salt the hot key',
+  );
+  return {
+    ...advisory,
+    type: 'spark-skew',
+    key: 'skew',
+    reason: null,
+    summary: templated(
+      phrase('One task of stage {0} read {1} records; the median is {2}'),
+      id,
+      slowest.records,
+      median.records,
+    ),
+    evidence: [
+      templated(
+        phrase('In {0} the slowest task took {1} s; the median is {2} s'),
+        excerpt(name),
+        seconds(slowest.durationMs),
+        seconds(median.durationMs),
+      ),
+    ],
+    fix: { text: templated(fix) },
+    confidence: 0.72,
+  };
+}
+
+function spillCause(stages: readonly Stage[], { conf }: Telemetry, { spillAbove }: Limits): Cause | null {
+  const spilling = stages
+    .filter((one) => one.spilledBytes > spillAbove)
+    .sort((a, b) => b.spilledBytes - a.spilledBytes);
+  if (spilling.length === 0) return null;
+  const [summary, ...evidence] = spilling
+    .slice(0, 4)
+    .map(({ id, name, spilledBytes }) =>
+      templated(phrase('Stage {0} ({1}) spilled {2} MiB to disk'), id, excerpt(name), mebibytes(spilledBytes)),
+    );
+  const path = 'spark.sql.shuffle.partitions';
+  const fix = phrase('Raise {0} (for RDDs spark.default.parallelism) so that a partition fits in memory, or raise {1}');
+  return {
+    ...advisory,
+    type: 'spark-spill',
+    key: 'spill',
+    reason: null,
+    summary: summary!,
+    field: { path, value: conf[path] ?? '200 (default)' },
+    evidence: [...evidence, templated(phrase('`spillAbove` is {0} MiB'), mebibytes(spillAbove))],
+    fix: { text: templated(fix, path, 'spark.executor.memory') },
+    confidence: 0.7,
+  };
+}
+
+/** A query that was stopped on purpose, or has no input, is healthy. */
+function queryCause(query: Query, { stalledAfter, behindAfter }: Limits, nowMs: number): Cause | null {
+  const { id, state, error = '', batch, behind, busySinceMs = nowMs } = query;
+  const name = excerpt(query.name || id);
+  const base = { key: `query/${name}`, reason: null, evidence: [templated(phrase('Query id {0}'), excerpt(id))] };
+  const stopped = { ...base, type: 'spark-query-stopped', confidence: 0.9 } as const;
+  if (state === 'failed')
+    return {
+      ...stopped,
+      reason: 'FAILED',
+      summary: templated(phrase('Query {0} failed while its application runs on: {1}'), name, excerpt(error)),
+      fix: { text: templated(phrase('Fix the error, then restart the query with the same checkpointLocation')) },
+    };
+  if (state !== 'running') return null;
+  if (nowMs - busySinceMs > stalledAfter)
+    return {
+      ...stopped,
+      summary: templated(phrase('One micro-batch of query {0} has run for {1} s'), name, seconds(nowMs - busySinceMs)),
+      fix: { text: templated(phrase('Check the sink and the executors’ thread dumps, or raise `stalledAfter`')) },
+    };
+  if (!batch || !behind || behind.batches < behindBatchesMin || batch.atMs - behind.sinceMs < behindAfter) return null;
+  const [input, processing] = [batch.inputRate, batch.processingRate].map((rate) => rate.toFixed(1));
+  const rates = phrase('Batch {0}: {1} rows/s arrived, {2} rows/s were processed');
+  const fix = phrase(
+    'Raise spark.executor.instances and the source’s partitions, or its limit per trigger (maxOffsetsPerTrigger)',
+  );
+  return {
+    ...base,
+    type: 'spark-query-behind',
+    summary: templated(
+      phrase('Query {0} has fallen further behind in each of its last {1} observed batches'),
+      name,
+      behind.batches,
+    ),
+    evidence: [
+      templated(rates, batch.id, input!, processing!),
+      ...(batch.lag ? [templated(phrase('The source is {0} offsets behind'), batch.lag)] : []),
+      ...base.evidence,
+    ],
+    fix: { text: templated(fix) },
+    confidence: 0.85,
+  };
+}

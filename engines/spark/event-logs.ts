@@ -1,0 +1,163 @@
+import { open, readdir, stat } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
+import { promisify } from 'node:util';
+import { zstdDecompress } from 'node:zlib';
+import { t } from '../../model/words/language.ts';
+import { EventReplay } from './event-replay.ts';
+import type { Archive, Archived } from './run.ts';
+
+/** `ID[_ATTEMPT][.CODEC][.inprogress]`, or a directory `eventlog_v2_ID[_ATTEMPT]` of rolled files. */
+const logName =
+  /^(eventlog_v2_)?(application_\d+_\d+|[a-z]+-[\w-]+?)(?:_(\d+))?(?:\.(?:zstd|lz4|lzf|snappy))?(\.inprogress)?$/;
+
+const mebibyte = 2 ** 20;
+/** Of a file, held in memory at once. A zstd frame must fit, and so must a line. */
+const chunkBytes = 16 * mebibyte;
+const frameBytesMax = 256 * mebibyte;
+/** Of text per read, so that a long log does not hold up the agent: the next poll goes on. */
+const replayedBytesMax = 8 * mebibyte;
+
+interface Log {
+  readonly files: readonly string[];
+  readonly isComplete: boolean;
+  readonly modifiedAtMs: number;
+}
+
+/** The event logs in one directory, each read once from start to end, however often it is asked for. */
+export class EventLogs implements Archive {
+  readonly #directory: string;
+  #readers = new Map<string, LogReader>();
+  /** Complete logs that are too old, so that a directory with years of them costs one listing. */
+  #expired = new Set<string>();
+
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  async list(endedSinceMs: number, signal: AbortSignal): Promise<Archived[]> {
+    const names = (await readdir(this.#directory)).sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+    this.#expired = this.#expired.intersection(new Set(names));
+    const readers = new Map<string, LogReader>();
+    const found = new Map<string, Archived>();
+    for (const name of names) {
+      const [, rolling, appId, attempt] = logName.exec(name) ?? [];
+      if (appId === undefined || this.#expired.has(name)) continue;
+      signal.throwIfAborted();
+      const log = await logAt(join(this.#directory, name), rolling !== undefined).catch(unlessRenamed);
+      if (log === null) continue;
+      if (log.modifiedAtMs < endedSinceMs) {
+        if (log.isComplete) this.#expired.add(name);
+        continue;
+      }
+      const key = `${appId}/${attempt}`;
+      const reader = this.#readers.get(key) ?? new LogReader();
+      readers.set(key, reader);
+      found.set(appId, { appId, endedAtMs: log.isComplete ? log.modifiedAtMs : null, read: () => reader.read(log) });
+    }
+    this.#readers = readers;
+    return [...found.values()];
+  }
+}
+
+/** Spark renames a log when the application ends, and the History Server deletes old ones. */
+function unlessRenamed(error: NodeJS.ErrnoException): null {
+  if (error.code === 'ENOENT') return null;
+  throw error;
+}
+
+const indexOf = (file: string): number => Number(/^events_(\d+)_/.exec(basename(file))?.[1] ?? 0);
+
+async function logAt(path: string, isRolling: boolean): Promise<Log | null> {
+  const names = isRolling ? await readdir(path) : [];
+  const rolled = names
+    .filter((name) => indexOf(name) > 0)
+    .sort((a, b) => indexOf(a) - indexOf(b) || a.length - b.length);
+  // A compacted file replaces all before it.
+  const kept = rolled.slice(
+    Math.max(
+      0,
+      rolled.findLastIndex((name) => name.endsWith('.compact')),
+    ),
+  );
+  const files = isRolling ? kept.map((name) => join(path, name)) : [path];
+  const last = files.length === 0 ? null : await stat(files.at(-1)!);
+  const isComplete = ![path, ...names].some((name) => name.endsWith('.inprogress'));
+  return last?.isFile() ? { files, isComplete, modifiedAtMs: last.mtimeMs } : null;
+}
+
+class LogReader {
+  readonly #replay = new EventReplay();
+  readonly #decoder = new StringDecoder();
+  #index = 0;
+  #offset = 0;
+  #partialLine = '';
+  #reading: ReturnType<Archived['read']> | null = null;
+
+  /** A poll and a check before an action may overlap. */
+  read(log: Log): ReturnType<Archived['read']> {
+    this.#reading ??= this.#advance(log).finally(() => {
+      this.#reading = null;
+    });
+    return this.#reading;
+  }
+
+  async #advance({ files }: Log): ReturnType<Archived['read']> {
+    let replayedBytes = 0;
+    for (const file of files.filter((one) => indexOf(one) >= this.#index)) {
+      if (indexOf(file) > this.#index) [this.#index, this.#offset, this.#partialLine] = [indexOf(file), 0, ''];
+      for await (const { data, consumed } of piecesOf(file, this.#offset)) {
+        const lines = (this.#partialLine + this.#decoder.write(data)).split('\n');
+        this.#partialLine = lines.pop()!.slice(0, chunkBytes);
+        for (const line of lines) this.#replay.add(line);
+        this.#offset += consumed;
+        replayedBytes += data.length;
+        if (replayedBytes > replayedBytesMax) return null;
+      }
+    }
+    return this.#replay.telemetry;
+  }
+}
+
+/** The text from `offset` on, in pieces that each end where reading can be resumed. */
+async function* piecesOf(file: string, offset: number): AsyncGenerator<{ data: Buffer; consumed: number }> {
+  const codec = /\.(zstd|lz4|lzf|snappy)(\.compact|\.inprogress)?$/.exec(file)?.[1];
+  if (codec !== undefined && codec !== 'zstd')
+    throw new Error(
+      t`${basename(file)} is compressed with ${codec}, which the agent cannot read; set spark.eventLog.compression.codec=zstd, or use \`historyServer\``,
+    );
+  await using handle = await open(file);
+  const { size } = await handle.stat();
+  for (let position = offset; position < size; ) {
+    const buffer = Buffer.alloc(Math.min(codec ? chunkBytes : mebibyte, size - position));
+    let rest = buffer.subarray(0, (await handle.read({ buffer, position })).bytesRead);
+    const start = position;
+    while (rest.length > 0) {
+      const piece = codec ? await firstFrame(rest, file) : { data: rest, consumed: rest.length };
+      if (piece === null) break;
+      yield piece;
+      rest = rest.subarray(piece.consumed);
+      position += piece.consumed;
+    }
+    if (position > start) continue;
+    // The last frame is still being written, or its driver was killed.
+    if (buffer.length < chunkBytes) return;
+    throw unreadable(file, 'ERR_BUFFER_TOO_LARGE');
+  }
+}
+
+const unreadable = (file: string, code = '') =>
+  new Error(t`${basename(file)} is damaged or too large to decompress (${code}); use \`historyServer\``);
+
+/** Spark closes a frame at each flush, and Node.js stops after one. @returns null if the frame is incomplete */
+async function firstFrame(bytes: Buffer, file: string) {
+  try {
+    const inflated: unknown = await promisify(zstdDecompress)(bytes, { info: true, maxOutputLength: frameBytesMax });
+    const { buffer, engine } = inflated as { buffer: Buffer; engine: { bytesWritten: number } };
+    return engine.bytesWritten > 0 ? { data: buffer, consumed: engine.bytesWritten } : null;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'Z_BUF_ERROR') return null;
+    throw unreadable(file, code);
+  }
+}

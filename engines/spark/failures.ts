@@ -1,0 +1,94 @@
+import type { ExecutorExit, Run, Stage, Telemetry } from './run.ts';
+
+export type ExecutorFault = 'overhead' | 'heap' | 'fetch' | 'lost';
+export type Fault = ExecutorFault | 'driver-heap' | 'driver-overhead' | 'driver-results';
+
+/** The first that matches counts: a container that YARN kills for its memory also exits with 143. */
+const signatures: readonly (readonly [ExecutorFault, RegExp])[] = [
+  [
+    'overhead',
+    /OOMKilled|exceeding (physical |virtual )?memory limits|beyond (the '\w+'|\w+) memory limit|status: -10[34]\b/,
+  ],
+  ['overhead', /OutOfDirectMemoryError|OutOfMemoryError: (Direct buffer|Cannot reserve)/],
+  ['fetch', /FetchFailed/],
+  ['heap', /OutOfMemoryError(?!: (unable to create|Metaspace))|(code|status):? 52\b/],
+  // On YARN, Spark starts executors with -XX:OnOutOfMemoryError='kill %p'.
+  ['heap', /Exit status: 143\b[\s\S]{0,600}Killed by external signal/],
+  ['lost', /ExecutorLostFailure|Max number of executor failures/],
+];
+
+const faultIn = (text: string): ExecutorFault | undefined => signatures.find(([, pattern]) => pattern.test(text))?.[0];
+
+/** Dynamic allocation, decommissioning and an orderly end. */
+const intended =
+  /killed by driver|decommission|explicit termination request|(code|status):? 0\b|Driver commanded a shutdown/i;
+const cancelled = /^(\[\w+\] )?(Job \d+|Stage( \d+)?) cancelled/;
+
+export interface Loss extends ExecutorExit {
+  readonly fault: ExecutorFault;
+}
+
+/** One for each executor, from all that is reported of it: its driver knows the intent, its pod the exit code. */
+export function lossesOf(exits: readonly ExecutorExit[]): Loss[] {
+  return [...Map.groupBy(exits, ({ id }) => id).values()].flatMap((reports): Loss | [] => {
+    const all = reports.map((one): Loss => ({ ...one, fault: faultIn(one.reason) ?? 'lost' }));
+    const forMemory = all.find(({ fault }) => fault === 'heap' || fault === 'overhead');
+    if (forMemory !== undefined) return forMemory;
+    return all.some(({ reason }) => intended.test(reason)) ? [] : { ...all[0]!, fault: 'lost' };
+  });
+}
+
+export const isFetchFailure = ({ failure }: Stage): boolean => /FetchFailed/.test(failure ?? '');
+
+/** An application that lives on for longer after a failure has handled it. */
+const fatalWithinMs = 60_000;
+
+/** The failure of its last stage, if the application ended with it. */
+export function fatalStage({ stages }: Telemetry, endedAtMs: number): Stage | undefined {
+  const last = stages
+    .filter((one) => one.endedAtMs !== null && !cancelled.test(one.failure ?? ''))
+    .sort((a, b) => a.endedAtMs! - b.endedAtMs!)
+    .at(-1);
+  return last?.failure && endedAtMs - last.endedAtMs! < fatalWithinMs ? last : undefined;
+}
+
+/** The exception that ended a driver, from the tail of its log. */
+export function fatalException(log: string): string {
+  const starts = [...log.matchAll(/Exception in thread "main"|^[\w.]{0,200}(Error|Exception): /gm)];
+  const start = starts.findLast(([words]) => words.includes('"main"')) ?? starts.at(-1);
+  return start === undefined ? '' : log.slice(start.index);
+}
+
+export interface Failure {
+  readonly fault: Fault | undefined;
+  /** The exception or diagnostics that it ended with; empty if unknown. */
+  readonly text: string;
+  readonly losses: readonly Loss[];
+  /** Only the driver's log names the fault. */
+  readonly isFromLog: boolean;
+}
+
+function driverFaultIn(text: string): Fault | undefined {
+  if (/bigger than spark\.driver\.maxResultSize/.test(text)) return 'driver-results';
+  // A task's exception is rethrown in the driver.
+  if (/Job aborted|Lost task/.test(text)) return undefined;
+  if (/Not enough memory to build and broadcast/.test(text)) return 'driver-heap';
+  const fault = /Max number of executor failures/.test(text) ? undefined : faultIn(text);
+  return fault === 'heap' || fault === 'overhead' ? `driver-${fault}` : undefined;
+}
+
+/** Why a run failed. Executors lost for memory explain lost tasks and shuffle data, but no exception of its own. */
+export function failureOf(run: Run, telemetry: Telemetry, exception: string, endedAtMs: number): Failure {
+  const losses = lossesOf(telemetry.exits).filter(({ atMs }) => endedAtMs - atMs < 5 * fatalWithinMs);
+  const { diagnostics = '' } = run;
+  if (run.isDriverOomKilled) return { fault: 'driver-overhead', text: diagnostics, losses: [], isFromLog: false };
+  const stage = fatalStage(telemetry, endedAtMs)?.failure ?? '';
+  const classified = [diagnostics, stage, exception].map((text) => ({
+    text,
+    fault: driverFaultIn(text) ?? faultIn(text),
+  }));
+  const { text = stage || exception || diagnostics, fault } = classified.find((one) => one.fault) ?? {};
+  const isSymptom = fault === 'lost' || fault === 'fetch' || text === '';
+  const root = losses.findLast((one) => (isSymptom ? one.fault !== 'lost' : one.fault === fault));
+  return { fault: root?.fault ?? fault, text, losses, isFromLog: root === undefined && text === exception };
+}

@@ -1,0 +1,35 @@
+import { z } from 'zod';
+import type { Archive, Archived, Ui } from './run.ts';
+import { readStatus } from './status-api.ts';
+
+const attempt = z.object({
+  attemptId: z.string().optional(),
+  completed: z.boolean(),
+  endTimeEpoch: z.number(),
+  exitCode: z.number().nullish(),
+});
+/** The latest attempt comes first. */
+const applications = z.array(z.object({ id: z.string(), attempts: z.tuple([attempt], attempt) }));
+
+/** Only finished applications: for one in progress, the server replays the whole log on each request. */
+export function historyServer(ui: Ui, skewedAfterMs: number): Archive {
+  return {
+    async list(endedSinceMs, signal) {
+      const since = new Date(endedSinceMs).toISOString().replace('Z', 'GMT');
+      const path = `/api/v1/applications?status=completed&minEndDate=${since}&limit=2000`;
+      return (await ui.get(path, applications, signal)).flatMap(({ id, attempts: [last] }): Archived | [] => {
+        if (!last.completed || last.endTimeEpoch < endedSinceMs) return [];
+        const root = `/api/v1/applications/${[id, last.attemptId ?? []].flat().map(encodeURIComponent).join('/')}`;
+        const reading = { before: null, nowMs: last.endTimeEpoch, skewedAfterMs, measuredMax: 2 };
+        return {
+          appId: id,
+          endedAtMs: last.endTimeEpoch,
+          read: async (signal) => ({
+            ...(await readStatus({ ui, root, signal }, reading)),
+            exitCode: last.exitCode ?? null,
+          }),
+        };
+      });
+    },
+  };
+}

@@ -1,0 +1,33 @@
+import type { Job } from '../../model/inventory.ts';
+import type { YarnDiscovery } from '../yarn-applications.ts';
+import { clipped, type Discovered, type Run } from './run.ts';
+
+/** By final status, else by state: `FINISHED` only says that the driver has unregistered. */
+const states: Readonly<Record<string, Job['state']>> = {
+  SUCCEEDED: 'succeeded',
+  FAILED: 'failed',
+  KILLED: 'stopped',
+  RUNNING: 'running',
+  ACCEPTED: 'pending',
+};
+
+/** A job's id is YARN's, as in the `hadoop` integration, so that both report one entity. */
+export async function discoverOnYarn(
+  yarn: YarnDiscovery,
+  endedSinceMs: number,
+  signal: AbortSignal,
+): Promise<Discovered> {
+  const runs = (await yarn.list('SPARK', endedSinceMs, signal)).map(({ application, proxy }): Run => {
+    const { id, name, queue, diagnostics, finishedTime } = application;
+    const state = states[application.finalStatus] ?? states[application.state] ?? 'unknown';
+    return {
+      job: { id, workloadId: '', state, attempts: 1, repeatable: false, queue },
+      appId: id,
+      object: { kind: 'Application', namespace: null, name: name.slice(0, 200) || id },
+      endedAtMs: finishedTime || null,
+      ui: state === 'running' ? proxy : null,
+      diagnostics: clipped(diagnostics),
+    };
+  });
+  return { runs, findings: [] };
+}

@@ -1,0 +1,236 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { KubeResources } from '../../engines/kube-resources.ts';
+import type { Order } from '../../engines/polled.ts';
+import { applicationType, resubmit } from '../../engines/spark/operator.ts';
+import type { ActionSpec } from '../../model/actions.ts';
+import { recorded } from '../engines/spark/recorded.ts';
+import { examined, opened } from '../servers/examined.ts';
+import { startKubeApiServer } from '../servers/kube-apiserver.ts';
+
+/*
+ * A real API server without the operator or a kubelet: the tests write the statuses. The CRD is written from the
+ * Kubeflow operator's published v1beta2 types, and has only the fields that matter here.
+ */
+
+const [string, integer] = [{ type: 'string' }, { type: 'integer' }];
+const object = (properties: object, required: string[] = []) => ({ type: 'object', properties, required });
+const role = object({ memory: string, memoryOverhead: string, podName: string, instances: integer });
+const spec = object(
+  {
+    type: { ...string, enum: ['Java', 'Python', 'Scala', 'R'] },
+    sparkVersion: string,
+    mainApplicationFile: string,
+    driver: role,
+    executor: role,
+    sparkConf: { type: 'object', additionalProperties: string },
+    restartPolicy: object({ type: { ...string, enum: ['Never', 'Always', 'OnFailure'] }, onFailureRetries: integer }),
+  },
+  ['type', 'sparkVersion', 'mainApplicationFile', 'driver', 'executor'],
+);
+const status = object({
+  sparkApplicationId: string,
+  applicationState: object({ state: string, errorMessage: string }),
+  driverInfo: object({ podName: string }),
+  submissionAttempts: integer,
+  terminationTime: { ...string, format: 'date-time', nullable: true },
+});
+const crd = {
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: {
+    name: 'sparkapplications.sparkoperator.k8s.io',
+    annotations: { 'api-approved.kubernetes.io': 'unapproved, for tests' },
+  },
+  spec: {
+    group: 'sparkoperator.k8s.io',
+    scope: 'Namespaced',
+    names: { kind: 'SparkApplication', plural: 'sparkapplications' },
+    versions: [
+      {
+        name: 'v1beta2',
+        served: true,
+        storage: true,
+        subresources: { status: {} },
+        schema: { openAPIV3Schema: object({ spec, status }) },
+      },
+    ],
+  },
+};
+
+let server: Awaited<ReturnType<typeof startKubeApiServer>>;
+let kube: KubeResources;
+let withoutCrd: string;
+const settings = (kubeconfig = server.kubeconfig) => ({ kubernetes: { kubeconfig } });
+const signal = () => AbortSignal.timeout(60_000);
+const applications = `/apis/${applicationType.apiVersion}/namespaces/default/sparkapplications`;
+const pods = '/api/v1/namespaces/default/pods';
+const ask = async (path: string, method: 'GET' | 'POST' | 'PATCH' | 'DELETE' = 'GET', body?: object) =>
+  (await kube.api()).ask({ path, method, ...(body && { body }) });
+const setStatus = (path: string, value: object) =>
+  ask(`${path}/status`, 'PATCH', [{ op: 'add', path: '/status', value }]);
+
+beforeAll(async () => {
+  server = await startKubeApiServer();
+  kube = new KubeResources({ kubeconfig: server.kubeconfig, namespaces: [] }, {
+    pathOf: String,
+    calls: { take: () => true },
+  } as never);
+  withoutCrd = await examined('spark', settings());
+  server.kubectl(['apply', '-f', '-'], JSON.stringify(crd));
+  await expect.poll(() => ask(applications).catch(() => null), { timeout: 60_000 }).not.toBeNull();
+}, 900_000);
+afterAll(() => server?.stop());
+
+const marked = { 'homeostat.dev/idempotent': 'true' };
+const setState = (name: string, state: string) =>
+  setStatus(`${applications}/${name}`, {
+    applicationState: { state, errorMessage: 'driver container failed with ExitCode: 1, Reason: Error' },
+    sparkApplicationId: `spark-${name}`,
+    driverInfo: { podName: `${name}-driver` },
+    terminationTime: new Date().toISOString(),
+  });
+
+async function submit(name: string, state: string, metadata: object = {}, more: object = {}) {
+  const declared = { type: 'Java', sparkVersion: '4.3.0', mainApplicationFile: 'local:///job.jar' };
+  await ask(applications, 'POST', {
+    apiVersion: applicationType.apiVersion,
+    kind: 'SparkApplication',
+    metadata: { name, annotations: marked, ...metadata },
+    spec: { ...declared, driver: { podName: `${name}-driver` }, executor: { memory: '1g', instances: 2 }, ...more },
+  });
+  await setState(name, state);
+}
+
+async function addPod(name: string, labels: object, phase: string, terminated?: { exitCode: number; reason: string }) {
+  await ask(pods, 'POST', {
+    metadata: { name, labels: { ...recorded.pod.metadata.labels, ...labels } },
+    spec: recorded.pod.spec,
+  });
+  const state = terminated && { terminated: { ...terminated, finishedAt: new Date().toISOString() } };
+  const container = { name: 'spark', image: 'spark', imageID: '', ready: false, restartCount: 0, state };
+  await setStatus(`${pods}/${name}`, { phase, containerStatuses: [container] });
+}
+
+async function seen(name: string) {
+  await using spark = await opened('spark', settings(), '.');
+  const id = `default/${name}`;
+  const { jobs = [], conditions = [] } = await spark.look();
+  return {
+    job: jobs.find((one) => one.id === id),
+    conditions: conditions.filter(({ entity }) => entity.id === id),
+    jobs,
+  };
+}
+
+/** By a new instance each time, as after a restart of the agent. */
+async function act(name: string, action = 'job.restart', params = {}, kubeconfig = server.kubeconfig) {
+  await using spark = await opened('spark', settings(kubeconfig), '.');
+  return await spark.act({ name: action, target: { kind: 'job', id: `default/${name}` }, params } as ActionSpec);
+}
+
+async function copiesOf(name: string) {
+  const { items } = (await ask(applications)) as {
+    items: { metadata: { name: string; labels?: object }; spec: object }[];
+  };
+  return items.filter(({ metadata }) => metadata.name.startsWith(`${name}-retry-`));
+}
+
+test('a cluster without the operator is fine', () => {
+  expect(withoutCrd).toBe('ok 0 applications, 0 failed');
+});
+
+test('a failed driver pod is a failed job, also beside a running sidecar, and explains its pod', async () => {
+  await addPod('bare', { 'spark-app-selector': 'spark-bare' }, 'Running', { exitCode: 137, reason: 'OOMKilled' });
+  expect(await seen('bare')).toMatchObject({
+    job: { state: 'failed', repeatable: false },
+    conditions: [
+      { type: 'spark-driver-out-of-memory', explains: [{ id: 'Pod/default/bare' }, { id: 'default/bare' }] },
+    ],
+  });
+  expect(await act('bare')).toMatch(/^refused .*no SparkApplication/);
+});
+
+test('an application whose executor ran out of heap is one job, and is resubmitted once with more', async () => {
+  await submit('heap', 'FAILED', { labels: { team: 'data', 'app.kubernetes.io/instance': 'gitops' } });
+  const labels = { 'spark-app-selector': 'spark-heap', 'sparkoperator.k8s.io/app-name': 'heap' };
+  await addPod('heap-driver', labels, 'Failed', { exitCode: 1, reason: 'Error' });
+  await addPod('heap-exec-1', { ...labels, 'spark-role': 'executor', 'spark-exec-id': '1' }, 'Failed', {
+    exitCode: 52,
+    reason: 'Error',
+  });
+  const { job, jobs, conditions } = await seen('heap');
+  expect(jobs.filter(({ id }) => id.includes('heap'))).toEqual([job]);
+  expect(job).toMatchObject({ state: 'failed', repeatable: true, outOfMemoryAtBytes: 2 ** 30 });
+  expect(conditions).toMatchObject([
+    { type: 'spark-heap-exhausted', field: { path: 'spec.executor.memory', value: '1g' } },
+  ]);
+
+  expect(await act('heap', 'job.enlarge', { memoryBytes: 2 ** 31 })).toMatch(/^ok/);
+  expect(await act('heap', 'job.enlarge', { memoryBytes: 2 ** 31 })).toMatch(/^refused/);
+  const [copy, ...others] = await copiesOf('heap');
+  expect([copy!.metadata.labels, others]).toEqual([{ team: 'data' }, []]);
+  expect(copy!.spec).toMatchObject({
+    mainApplicationFile: 'local:///job.jar',
+    executor: { memory: '2048m', instances: 2 },
+  });
+  expect(copy!.spec).not.toHaveProperty('driver.podName');
+  await setState(copy!.metadata.name, 'RUNNING');
+  expect(await seen('heap')).toMatchObject({ job: { state: 'running', attempts: 2 }, conditions: [] });
+
+  await setState(copy!.metadata.name, 'FAILED');
+  expect(await act('heap')).toMatch(/^ok/);
+  expect((await seen('heap')).job).toMatchObject({ state: 'pending', attempts: 3 });
+});
+
+test.each<[string, string, object, object, RegExp]>([
+  ['unmarked', 'FAILED', { annotations: {} }, {}, /idempotent/],
+  ['retrying', 'FAILED', {}, { restartPolicy: { type: 'OnFailure', onFailureRetries: 1 } }, /restartPolicy OnFailure/],
+  [
+    'scheduled',
+    'FAILED',
+    { ownerReferences: [{ apiVersion: 'v1', kind: 'Schedule', name: 'n', uid: 'u' }] },
+    {},
+    /belongs to/,
+  ],
+  ['failing', 'FAILING', {}, {}, /has not failed/],
+  ['completed', 'COMPLETED', {}, {}, /has not failed/],
+])('an application that is %s is not resubmitted', async (name, state, metadata, more, why) => {
+  await submit(name, state, metadata, more);
+  expect(await act(name)).toMatch(why);
+  expect(await copiesOf(name)).toEqual([]);
+});
+
+test('two plans for one failure submit once, a lost answer is read back, and a deleted copy is not made again', async () => {
+  await submit('once', 'FAILED');
+  const spec = { name: 'job.restart', target: { kind: 'job', id: 'default/once' }, params: {} };
+  const order = (actionId: string, generation = '1') =>
+    ({ spec, actionId, generation, signal: signal() }) as Order<'job.restart'>;
+  await expect(resubmit(kube).prepare(order('stale', '2'))).rejects.toThrow(/run again/);
+  const [first, second] = [await resubmit(kube).prepare(order('a')), await resubmit(kube).prepare(order('b'))];
+  await first();
+  await expect(second()).rejects.toThrow();
+  expect([await resubmit(kube).isDone(order('a')), await resubmit(kube).isDone(order('b'))]).toEqual([true, false]);
+  const copies = await copiesOf('once');
+  expect(copies).toHaveLength(1);
+  await ask(`${applications}/${copies[0]!.metadata.name}`, 'DELETE');
+  expect(await act('once')).toMatch(/^refused .*already been resubmitted/);
+});
+
+test('doctor names a missing permission and client mode; a refused resubmission can be repeated', async () => {
+  await submit('denied', 'FAILED');
+  await addPod('client-exec-1', { 'spark-role': 'executor', 'spark-app-selector': 'spark-client' }, 'Running');
+  server.kubectl(['create', 'serviceaccount', 'agent']);
+  server.kubectl(['create', 'clusterrole', 'agent', '--verb=list,patch', '--resource=pods,sparkapplications']);
+  server.kubectl(['create', 'clusterrolebinding', 'agent', '--clusterrole=agent', '--serviceaccount=default:agent']);
+  const config = JSON.parse(readFileSync(server.kubeconfig, 'utf8'));
+  config.users[0].user.token = server.kubectl(['create', 'token', 'agent']).trim();
+  const limited = join(server.folder, 'limited');
+  writeFileSync(limited, JSON.stringify(config));
+  await expect
+    .poll(() => examined('spark', settings(limited)), { timeout: 60_000 })
+    .toMatch(/client mode.*may not resubmit/s);
+  expect(await act('denied', 'job.restart', {}, limited)).toMatch(/^refused .*forbidden/);
+  expect(await act('denied')).toMatch(/^ok/);
+});

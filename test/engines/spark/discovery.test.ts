@@ -1,0 +1,145 @@
+import { expect, test } from 'vitest';
+import { conditionTypes } from '../../../engines/spark/condition-types.ts';
+import { settings } from '../../../engines/spark/settings.ts';
+import { conditionLines } from '../../../model/condition-lines.ts';
+import type { InventoryPart } from '../../../model/inventory.ts';
+import { t } from '../../../model/words/language.ts';
+import { FaultyCluster } from '../../agent/faulty-cluster.ts';
+import { idOf, recorded, replaying, typesIn, watching } from './recorded.ts';
+
+const small = { skewedAfter: '3s', spillAbove: '5KiB', behindAfter: '15s' };
+const onYarn = (url: string) => ({ ...small, yarn: { resourceManagers: [url] }, historyServer: { url } });
+const statesIn = ({ jobs = [] }: InventoryPart) => Object.fromEntries(jobs.map(({ id, state }) => [id, state]));
+
+test('applications on YARN are diagnosed from their drivers and the History Server', async () => {
+  const { url, requests } = await replaying();
+  const { poll } = await watching(onYarn(url));
+  const { part, findings } = await poll();
+  expect(findings).toEqual([]);
+  expect(typesIn(part)).toEqual([
+    'spark-driver-out-of-memory',
+    'spark-heap-exhausted',
+    'spark-query-stopped',
+    'spark-skew',
+    'spark-spill',
+  ]);
+  const text = part.conditions!.flatMap(conditionLines).join('\n');
+  for (const line of [
+    'spark.executor.memory = 480m',
+    'spark.driver.memory = 480m',
+    'read 917 records; the median is 17',
+    '/ by zero',
+  ])
+    expect(text).toContain(line);
+  const cookies = requests.filter(({ path }) => path.startsWith('/proxy/')).map(({ cookie }) => cookie);
+  expect([...new Set(cookies)]).toEqual([`checked_${idOf('streams')}=true`]);
+  requests.length = 0;
+  await poll();
+  expect(requests.filter(({ path }) => path.startsWith('/api/v1/applications/'))).toEqual([]);
+});
+
+test.each([true, false])('only the slow query falls behind (metrics enabled: %s)', async (hasMetrics) => {
+  const { url, responses } = await replaying();
+  const page = `/proxy/${idOf('streams')}/StreamingQuery/`;
+  if (!hasMetrics) responses[`/proxy/${idOf('streams')}/metrics/json/`] = { gauges: {} };
+  const { poll } = await watching(onYarn(url));
+  const behind = [];
+  for (const batch of [5, 5, 6, 7]) {
+    responses[page] = recorded.responses[page]
+      .replace('<td>4</td>', `<td>${batch}</td>`)
+      .replace('<td>10</td>', `<td>1${batch}</td>`);
+    behind.push(
+      (await poll()).part.conditions!.filter(({ type }) => type === 'spark-query-behind').map(({ key }) => key),
+    );
+  }
+  expect(behind).toEqual([[], [], [], [`${idOf('streams')}/query/slow`]]);
+});
+
+test('the History Server alone shows which applications ended with a failed stage', async () => {
+  const { poll } = await watching({ historyServer: { url: (await replaying()).url } });
+  const { part } = await poll();
+  expect(statesIn(part)).toMatchObject({ [idOf('heap')]: 'failed', [idOf('skew')]: 'succeeded' });
+  expect(typesIn(part)).toEqual(['spark-heap-exhausted']);
+  expect((await poll(3_600_000)).part.jobs).toEqual([]);
+});
+
+test('an application that the filter leaves out does not come back through the History Server', async () => {
+  const { url } = await replaying();
+  const { poll } = await watching({ yarn: { resourceManagers: [url], queues: ['other'] }, historyServer: { url } });
+  expect((await poll()).part.jobs).toEqual([]);
+});
+
+test('a History Server or driver that does not answer is a finding for doctor, not a fault', async () => {
+  const { url, responses } = await replaying();
+  for (const path of Object.keys(responses)) if (!path.startsWith('/ws/')) responses[path] = '<html>';
+  const { part, findings } = await (await watching(onYarn(url))).poll();
+  expect(findings!.map(({ result, what }) => `${result} ${what}`)).toEqual(['FAIL historyServer', 'WARN applications']);
+  expect(typesIn(part)).toEqual(['spark-driver-out-of-memory', 'spark-heap-exhausted']);
+});
+
+test('300 running applications cost at most 44 calls a poll, and each has its turn', async () => {
+  const { url, responses, requests } = await replaying();
+  const running = recorded.apps.find(({ name }: { name: string }) => name === 'streams');
+  const app = Array.from({ length: 300 }, (_, i) => ({ ...running, id: `application_1_${i}` }));
+  responses['/ws/v1/cluster/apps'] = { apps: { app } };
+  const { poll } = await watching(onYarn(url));
+  for (let i = 0; i < 60; i++) await poll(3_000);
+  expect(requests.length).toBeLessThanOrEqual(60 * 44);
+  expect(new Set(requests.flatMap(({ path }) => /^\/proxy\/(\w+)/.exec(path)?.[1] ?? [])).size).toBe(300);
+});
+
+test('a standalone driver in client mode is found through the link on the master’s page', async () => {
+  const [master, driver] = [await replaying(), await replaying()];
+  const worker = { id: 'w', host: '127.0.0.1', state: 'ALIVE', memory: 1, coresused: 1 };
+  const app = (id: string) => ({ id, name: id, state: 'RUNNING', starttime: 1, cores: 1, memoryperexecutor: 1 });
+  const none = { completedapps: [], activedrivers: [], completeddrivers: [] };
+  const listing = (ids: string[]) => ({ ...none, status: 'ALIVE', workers: [worker], activeapps: ids.map(app) });
+  master.responses['/json/'] = listing(['a']);
+  master.responses['/app/'] = `<li><strong><a href="${driver.url}">Application Detail UI</a></strong></li>`;
+  const tasks = { activeTasks: 1, completedTasks: 1, failedTasks: 0, totalShuffleWrite: 7 };
+  driver.responses['/api/v1/applications/a/allexecutors'] = [
+    { ...tasks, id: '0', hostPort: '127.0.0.1:1', isActive: true },
+  ];
+  const { poll } = await watching({ urls: [master.url], headers: { cookie: 'for-the-master' } });
+  expect((await poll()).part.objections).toMatchObject([{ code: 'SHUFFLE_DATA', values: { bytes: 7 } }]);
+  expect(driver.requests.filter(({ cookie }) => cookie)).toEqual([]);
+  master.responses['/json/'] = listing(Array.from({ length: 200 }, (_, i) => `app-${i}`));
+  await poll();
+  expect(master.requests.length + driver.requests.length).toBeLessThan(120);
+});
+
+test('the question `stages` explains a finished application', async () => {
+  const { spark } = await watching(onYarn((await replaying()).url));
+  const id = idOf('skew');
+  const lines = await spark.describe({ kind: 'job', id, name: id }, AbortSignal.timeout(20_000), t);
+  expect(lines.join('\n')).toMatch(/^skew \S+ succeeded\nStage 0.*spark.sql.adaptive.skewJoin.enabled/s);
+});
+
+test('skew and spill are one incident that pages nobody; each failure is one incident and is paged', async () => {
+  const { part } = await (await watching(onYarn((await replaying()).url))).poll();
+  const played = (name: Parameters<typeof idOf>[0]) => {
+    const owns = ['cluster', 'instance', 'workload', 'node', 'job'] as const;
+    const cluster = new FaultyCluster({
+      integrations: [
+        { name: 'engine', trust: 'engine', owns, actions: ['person.page', 'job.restart'], conditions: conditionTypes },
+      ],
+    }).run(10);
+    cluster.more = { jobs: part.jobs!.filter(({ id }) => id === idOf(name)) };
+    cluster.report(...part.conditions!.filter(({ entity }) => entity.id === idOf(name))).run(300);
+    expect(cluster.actions).toEqual([]);
+    return [cluster.incidents().map(({ severity }) => severity), cluster.pages];
+  };
+  expect(played('skew')).toEqual([[4], []]);
+  expect(played('heap')).toEqual([[3], [expect.stringContaining('Fix: Raise spark.executor.memory')]]);
+  expect(played('driver')).toEqual([[3], [expect.stringContaining('Fix: Raise spark.driver.memory')]]);
+  expect(played('streams')).toEqual([[3], [expect.stringContaining('Query broken failed')]]);
+});
+
+test.each([
+  [{}, 'urls'],
+  [{ eventLogDir: 'hdfs:///spark-logs' }, 'eventLogDir'],
+])('the settings %j are refused at %s', (given, field) => {
+  expect(settings.safeParse(given).error?.issues).toMatchObject([
+    { path: [field], message: expect.stringContaining('historyServer') },
+  ]);
+});

@@ -1,0 +1,98 @@
+import {
+  appendFileSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { fixtures, idOf, recordedAtMs, typesIn, watching } from './recorded.ts';
+
+const events = join(fixtures, 'events');
+const rolled = (id: string) => `eventlog_v2_${id}_1/events_1_${id}_1.zstd`;
+const skewLog = readFileSync(join(events, `${idOf('skew')}_1`));
+
+async function watchingLogs() {
+  const folder = mkdtempSync(join(tmpdir(), 'spark-events-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const given = { eventLogDir: folder, skewedAfter: '3s', spillAbove: '5KiB', behindAfter: '15s' };
+  const { poll } = await watching(given);
+  /** A finished log's modification time is when its application ended. */
+  const touch = (name: string, atMs = recordedAtMs) => utimesSync(join(folder, name), atMs / 1_000, atMs / 1_000);
+  const append = (name: string, bytes: Buffer | string) => {
+    appendFileSync(join(folder, name), bytes);
+    touch(name);
+  };
+  return { folder, poll, touch, append };
+}
+
+test('plain and rolling zstd logs are diagnosed, finished or in progress', async () => {
+  const { folder, poll, touch } = await watchingLogs();
+  cpSync(events, folder, { recursive: true });
+  touch(rolled(idOf('heap')), Date.parse('2026-12-26T11:54:38Z'));
+  for (const name of [rolled(idOf('streams')), `${idOf('skew')}_1`]) touch(name);
+  const { part, findings } = await poll();
+  expect(findings).toEqual([]);
+  expect(part.conditions!.map(({ key, type }) => `${key.replace(/^.*?\//, '')} ${type}`).sort()).toEqual([
+    'failure spark-heap-exhausted',
+    'query/broken spark-query-stopped',
+    'query/slow spark-query-behind',
+    'skew spark-skew',
+    'spill spark-spill',
+  ]);
+});
+
+test('a frame that is half written is read once it is whole', async () => {
+  const { poll, append } = await watchingLogs();
+  const bytes = readFileSync(join(events, rolled(idOf('streams'))));
+  append('local-1.zstd.inprogress', bytes.subarray(0, 500));
+  expect(await poll()).toMatchObject({ findings: [], part: { jobs: [{ state: 'unknown' }], conditions: [] } });
+  append('local-1.zstd.inprogress', bytes.subarray(500));
+  expect(typesIn((await poll()).part)).toEqual(['spark-query-behind', 'spark-query-stopped']);
+});
+
+test('a log that is renamed at its end is continued, not counted twice', async () => {
+  const { folder, poll, append } = await watchingLogs();
+  append('local-1.inprogress', skewLog.subarray(0, 4_000));
+  await poll();
+  append('local-1.inprogress', skewLog.subarray(4_000));
+  renameSync(join(folder, 'local-1.inprogress'), join(folder, 'local-1'));
+  const { part } = await poll();
+  expect(part.jobs).toMatchObject([{ id: 'local-1', state: 'succeeded' }]);
+  expect(JSON.stringify(part.conditions)).toContain('["1","917","17"]');
+});
+
+test('rolled files are read in numeric order, and a long log over several polls', async () => {
+  const { folder, poll, append } = await watchingLogs();
+  mkdirSync(join(folder, 'eventlog_v2_local-1'));
+  const lines = skewLog.toString().split(/(?<=\n)/);
+  append('eventlog_v2_local-1/events_2_local-1', `${'x'.repeat(2 ** 20)}\n`.repeat(10) + lines.slice(0, -3).join(''));
+  append('eventlog_v2_local-1/events_10_local-1', lines.slice(-3).join(''));
+  expect((await poll()).part).toMatchObject({ jobs: [{ state: 'unknown' }], conditions: [] });
+  expect(typesIn((await poll(3_000)).part)).toEqual(['spark-skew', 'spark-spill']);
+});
+
+test.each([
+  ['local-1.lz4', 'compressed with lz4'],
+  ['local-1.snappy.inprogress', 'compressed with snappy'],
+  ['local-1.zstd', 'damaged'],
+])('%s is reported to doctor and is no fault', async (name, words) => {
+  const { folder, poll, append } = await watchingLogs();
+  append(name, 'not what its name says');
+  writeFileSync(join(folder, 'README.txt'), '');
+  expect(await poll()).toMatchObject({
+    part: { jobs: [{ state: 'unknown' }], conditions: [] },
+    findings: [{ result: 'WARN', says: expect.stringContaining(words) }],
+  });
+});
+
+test('a missing directory is an error that names the setting', async () => {
+  const { poll } = await watching({ eventLogDir: join(fixtures, 'missing') });
+  await expect(poll()).rejects.toThrow(/^eventLogDir: ENOENT/);
+});
