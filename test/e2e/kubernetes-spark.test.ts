@@ -8,6 +8,7 @@ import type { ActionSpec } from '../../model/actions.ts';
 import { recorded } from '../engines/spark/recorded.ts';
 import { examined, opened } from '../servers/examined.ts';
 import { startKubeApiServer } from '../servers/kube-apiserver.ts';
+import { until } from './fixture/until.ts';
 
 /*
  * A real API server without the operator or a kubelet: the tests write the statuses. The CRD is written from the
@@ -79,7 +80,7 @@ beforeAll(async () => {
   } as never);
   withoutCrd = await examined('spark', settings());
   server.kubectl(['apply', '-f', '-'], JSON.stringify(crd));
-  await expect.poll(() => ask(applications).catch(() => null), { timeout: 60_000 }).not.toBeNull();
+  await until('the CRD is served', 60_000, () => ask(applications).catch(() => null));
 }, 900_000);
 afterAll(() => server?.stop());
 

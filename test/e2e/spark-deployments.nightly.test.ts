@@ -51,7 +51,7 @@ function watched(name: string) {
     async expectHealthy(id: () => Promise<string>) {
       await example.sh('./submit healthy');
       const job = await id();
-      const stages = async () => /running.*Stage 1/s.test((await agent.cli('inspect', job, 'stages')).stdout);
+      const stages = async () => /running.*Stage 1/s.test((await agent.cli('describe', `job/${job}`)).stdout);
       await until('its stages are read', withinMs, stages, agent.story, 5_000);
       expect(await examined('spark', settings)).toBe('ok 1 applications, 0 failed');
       expect(incidents()).toBe(0);
