@@ -70,6 +70,7 @@ const campaigns: readonly Campaign[] = [
   { name: 'kubernetes-cases', command: ['node', 'test/e2e/kubernetes-cases/run.ts'] },
   { name: 'data engines', command: ['npm', 'run', '-s', 'test:e2e', '--', 'data-engines'] },
   { name: 'data engines: what watching costs', command: ['node', 'test/e2e/data-engines/cost.ts'] },
+  { name: 'Spark on YARN and Kubernetes', command: ['npm', 'run', '-s', 'test:e2e', '--', 'spark-deployments'] },
   { name: 'llama.cpp', command: ['npm', 'run', '-s', 'test:e2e', '--', 'llama-cpp'] },
   { name: 'global install', command: ['npm', 'run', '-s', 'test:e2e', '--', 'install'] },
   { name: 'outages in sequence', command: ['npm', 'run', '-s', 'test:e2e', '--', 'outage-sequence'] },

@@ -7,8 +7,8 @@ import { explain } from './advice.ts';
 import type { ConditionId } from './condition-types.ts';
 import { type Failure, failureOf, fatalStage, isFetchFailure, type Loss, lossesOf } from './failures.ts';
 import type { Inspected } from './inspector.ts';
-import { currentQueries, type Query } from './queries.ts';
-import { hasEnded, mebibytesOf, type Run, type Stage, type Telemetry } from './run.ts';
+import { currentQueries } from './queries.ts';
+import { hasEnded, mebibytesOf, type Run, type Query, type Stage, type Telemetry } from './run.ts';
 import type { Settings } from './settings.ts';
 
 type Limits = Pick<Settings, 'stalledAfter' | 'behindAfter' | 'skewedAfter' | 'spillAbove'>;

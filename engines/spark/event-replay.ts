@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { jsonIn } from '../rest.ts';
-import { type Query, withBatch } from './queries.ts';
-import { type Conf, clipped, confOf, type ExecutorExit, type Stage, type TaskLoad, type Telemetry } from './run.ts';
+import { withBatch } from './queries.ts';
+import { type Conf, clipped, confOf, type ExecutorExit, type Query, type Stage, type TaskLoad, type Telemetry } from './run.ts';
 
 const [text, number] = [z.string(), z.number()];
 const count = number.default(0);

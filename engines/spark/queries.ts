@@ -1,29 +1,4 @@
-import { clipped } from './run.ts';
-
-export interface Batch {
-  readonly id: number;
-  readonly atMs: number;
-  /** Rows per second. */
-  readonly inputRate: number;
-  readonly processingRate: number;
-  /** Offsets that a Kafka source has yet to read; only event logs have it. */
-  readonly lag?: number;
-}
-
-/** One run of a Structured Streaming query. */
-export interface Query {
-  readonly id: string;
-  readonly runId: string;
-  /** Empty if it has none. */
-  readonly name: string;
-  readonly state: 'running' | 'failed' | 'finished';
-  readonly error?: string;
-  readonly batch?: Batch | undefined;
-  /** The unbroken series of batches, up to the last, that lost ground. */
-  readonly behind?: { readonly sinceMs: number; readonly batches: number } | undefined;
-  /** When the Spark job of the batch in progress was submitted. */
-  readonly busySinceMs?: number | undefined;
-}
+import { type Batch, clipped, type Query } from './run.ts';
 
 /** Batches that run back to back have equal rates, give or take. */
 const rateTolerance = 1.05;

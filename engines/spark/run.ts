@@ -3,7 +3,6 @@ import type { ObjectRef } from '../../model/condition.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Job } from '../../model/inventory.ts';
 import type { Rest } from '../rest.ts';
-import type { Query } from './queries.ts';
 
 /** The web UI of a driver, or the History Server. */
 export type Ui = Pick<Rest, 'get' | 'text'>;
@@ -56,6 +55,31 @@ export interface Stage {
   readonly failure: string | null;
   readonly spilledBytes: number;
   readonly tasks?: { readonly median: TaskLoad; readonly slowest: TaskLoad };
+}
+
+export interface Batch {
+  readonly id: number;
+  readonly atMs: number;
+  /** Rows per second. */
+  readonly inputRate: number;
+  readonly processingRate: number;
+  /** Offsets that a Kafka source has yet to read; only event logs have it. */
+  readonly lag?: number;
+}
+
+/** One run of a Structured Streaming query. */
+export interface Query {
+  readonly id: string;
+  readonly runId: string;
+  /** Empty if it has none. */
+  readonly name: string;
+  readonly state: 'running' | 'failed' | 'finished';
+  readonly error?: string;
+  readonly batch?: Batch | undefined;
+  /** The unbroken series of batches, up to the last, that lost ground. */
+  readonly behind?: { readonly sinceMs: number; readonly batches: number } | undefined;
+  /** When the Spark job of the batch in progress was submitted. */
+  readonly busySinceMs?: number | undefined;
 }
 
 /** What Spark itself has recorded of a run: from its driver, the History Server or its event log. */

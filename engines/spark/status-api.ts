@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { type Query, queriesOnPage, withBatch } from './queries.ts';
-import { clipped, confOf, type Stage, type Telemetry, type Ui } from './run.ts';
+import { queriesOnPage, withBatch } from './queries.ts';
+import { clipped, confOf, type Query, type Stage, type Telemetry, type Ui } from './run.ts';
 
 /* https://spark.apache.org/docs/latest/monitoring.html#rest-api, which drivers and the History Server both serve. */
 

@@ -22,6 +22,7 @@ import { proposalUi } from './ko/proposal-ui/all.ts';
 import { proposals } from './ko/proposals/all.ts';
 import { recovery } from './ko/recovery/all.ts';
 import { revert } from './ko/revert/all.ts';
+import { spark } from './ko/spark/all.ts';
 import { statements } from './ko/statements/all.ts';
 import { store } from './ko/store/all.ts';
 import { stream } from './ko/stream/all.ts';
@@ -59,6 +60,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...commandLine,
   ...stream,
   ...views,
+  ...spark,
   ...statements,
   ...chat,
 };

@@ -30,7 +30,7 @@ function watched(name: string) {
   beforeAll(async () => {
     await example.up();
     ({ agent, settings } = await operate(example));
-    await agent.untilReady();
+    await until('the agent is ready', withinMs, agent.ready);
   }, 1_800_000);
   afterAll(async () => {
     await agent?.stop();

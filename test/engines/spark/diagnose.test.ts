@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../engines/spark/diagnose.ts';
 import { fatalException } from '../../../engines/spark/failures.ts';
-import { type Query, withBatch } from '../../../engines/spark/queries.ts';
-import type { Run, Stage, Telemetry } from '../../../engines/spark/run.ts';
+import { withBatch } from '../../../engines/spark/queries.ts';
+import type { Query, Run, Stage, Telemetry } from '../../../engines/spark/run.ts';
 import { settings } from '../../../engines/spark/settings.ts';
 import { conditionLines } from '../../../model/condition-lines.ts';
 import type { Job } from '../../../model/inventory.ts';
