@@ -8,7 +8,7 @@ import type { ConditionId } from './condition-types.ts';
 import { type Failure, failureOf, fatalStage, isFetchFailure, type Loss, lossesOf } from './failures.ts';
 import type { Inspected } from './inspector.ts';
 import { currentQueries } from './queries.ts';
-import { hasEnded, mebibytesOf, type Run, type Query, type Stage, type Telemetry } from './run.ts';
+import { hasEnded, mebibytesOf, type Query, type Run, type Stage, type Telemetry } from './run.ts';
 import type { Settings } from './settings.ts';
 
 type Limits = Pick<Settings, 'stalledAfter' | 'behindAfter' | 'skewedAfter' | 'spillAbove'>;
@@ -40,7 +40,7 @@ export function diagnose(inspected: Inspected, limits: Limits, nowMs: number): {
   const { telemetry, exception } = inspected;
   const run = { ...inspected.run, job: withOutcome(inspected) };
   const { job, object, aliases = [] } = run;
-  const atMs = run.endedAtMs ?? nowMs;
+  const atMs = inspected.archived?.endedAtMs ?? run.endedAtMs ?? nowMs;
   const failure = job.state === 'failed' ? failureOf(run, telemetry, exception, atMs) : null;
   const isOver = hasEnded(job) || run.endedAtMs !== null;
   const stages = telemetry.stages.filter(({ endedAtMs }) => isOver || nowMs - (endedAtMs ?? nowMs) < recentMs);
@@ -67,7 +67,7 @@ export function diagnose(inspected: Inspected, limits: Limits, nowMs: number): {
 /** Without a cluster manager that knows, the log decides. Spark records exit code 0 for many failures too. */
 function withOutcome({ run: { job, endedAtMs }, telemetry, archived }: Inspected): Job {
   if (job.state !== 'unknown' || archived === null || endedAtMs === null) return job;
-  const hasFailed = Boolean(archived.exitCode) || fatalStage(telemetry, endedAtMs) !== undefined;
+  const hasFailed = Boolean(archived.exitCode) || fatalStage(telemetry, archived.endedAtMs ?? endedAtMs) !== undefined;
   return { ...job, state: hasFailed ? 'failed' : 'succeeded' };
 }
 

@@ -1,7 +1,17 @@
 import { z } from 'zod';
 import { jsonIn } from '../rest.ts';
 import { withBatch } from './queries.ts';
-import { type Conf, clipped, confOf, type ExecutorExit, type Query, type Stage, type TaskLoad, type Telemetry } from './run.ts';
+import {
+  type Conf,
+  clipped,
+  confOf,
+  type Ending,
+  type ExecutorExit,
+  type Query,
+  type Stage,
+  type TaskLoad,
+  type Telemetry,
+} from './run.ts';
 
 const [text, number] = [z.string(), z.number()];
 const count = number.default(0);
@@ -12,7 +22,7 @@ const query = z.object({ id: text, runId: text, name: text.nullish() });
 
 const events = {
   SparkListenerEnvironmentUpdate: z.object({ 'Spark Properties': z.record(text, text) }),
-  SparkListenerApplicationEnd: z.object({ ExitCode: number.nullish() }),
+  SparkListenerApplicationEnd: z.object({ Timestamp: number, ExitCode: number.nullish() }),
   SparkListenerExecutorRemoved: z.object({ Timestamp: number, 'Executor ID': text, 'Removed Reason': text }),
   SparkListenerTaskEnd: z.object({
     ...attempt,
@@ -68,7 +78,7 @@ function retain<Value>(map: Map<string, Value>, key: string, value: Value): Valu
 /** Folds the lines of an event log into telemetry, in bounded memory. Lines that it does not know are skipped. */
 export class EventReplay {
   #conf: Conf = {};
-  #exitCode: number | null = null;
+  #ending: Ending = { exitCode: null, endedAtMs: null };
   readonly #exits = new Map<string, ExecutorExit>();
   readonly #stages = new Map<string, Stage>();
   readonly #queries = new Map<string, Query>();
@@ -79,7 +89,7 @@ export class EventReplay {
       this.#conf = confOf(Object.entries(event['Spark Properties']));
     },
     SparkListenerApplicationEnd: (event) => {
-      this.#exitCode = event.ExitCode ?? null;
+      this.#ending = { exitCode: event.ExitCode ?? null, endedAtMs: event.Timestamp };
     },
     SparkListenerExecutorRemoved: ({ 'Executor ID': id, Timestamp: atMs, 'Removed Reason': reason }) =>
       retain(this.#exits, id, { id, atMs, reason: clipped(reason) }),
@@ -113,10 +123,10 @@ export class EventReplay {
     if (data !== undefined) this.#handlers[name as keyof Events](data as never);
   }
 
-  get telemetry(): Telemetry & { readonly exitCode: number | null } {
+  get telemetry(): Telemetry & Ending {
     return {
       conf: this.#conf,
-      exitCode: this.#exitCode,
+      ...this.#ending,
       exits: [...this.#exits.values()],
       stages: [...this.#stages.values()],
       queries: [...this.#queries.values()].reverse(),

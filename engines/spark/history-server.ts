@@ -27,6 +27,7 @@ export function historyServer(ui: Ui, skewedAfterMs: number): Archive {
           read: async (signal) => ({
             ...(await readStatus({ ui, root, signal }, reading)),
             exitCode: last.exitCode ?? null,
+            endedAtMs: last.endTimeEpoch,
           }),
         };
       });

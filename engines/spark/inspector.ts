@@ -1,5 +1,5 @@
 import { fatalException } from './failures.ts';
-import { type Archived, clipped, type ExecutorExit, hasEnded, type Run, type Telemetry } from './run.ts';
+import { type Archived, clipped, type Ending, type ExecutorExit, hasEnded, type Run, type Telemetry } from './run.ts';
 import { readQueries, readStatus } from './status-api.ts';
 
 /** A run with all that has been read of it. */
@@ -9,7 +9,7 @@ export interface Inspected {
   /** From the log of a failed driver; empty if unknown. */
   readonly exception: string;
   /** Null until its complete event log has been read. */
-  readonly archived: { readonly exitCode: number | null } | null;
+  readonly archived: Ending | null;
   /** It has changed state, and waits for its turn to be read. */
   readonly isPending: boolean;
   /** Why the last read failed. */
@@ -31,7 +31,7 @@ interface Entry {
 /** At 8 calls each at most, this bounds a poll whatever the number of applications. */
 const runsPerPoll = 5;
 const rereadAfterMs = 10_000;
-const readWithinMs = 5_000;
+const readWithinMs = 4_000;
 const exitsMax = 200;
 
 const nothing: Telemetry = { conf: {}, exits: [], stages: [], queries: [] };
@@ -100,7 +100,7 @@ export class Inspector {
     const logged = live || entry.archived ? undefined : await log?.read(signal).catch((error) => void noted(error));
     entry.telemetry = live ?? logged ?? entry.telemetry;
     if (logged && log!.endedAtMs !== null && (hasEnded(run.job) || run.endedAtMs !== null))
-      entry.archived = { exitCode: logged.exitCode };
+      entry.archived = { exitCode: logged.exitCode, endedAtMs: logged.endedAtMs };
     const text = await tail;
     if (typeof text === 'string') entry.exception = clipped(fatalException(text));
     // A long event log is continued at the next poll.

@@ -91,13 +91,19 @@ export interface Telemetry {
   readonly queries: readonly Query[];
 }
 
+/** As the application's log records it. */
+export interface Ending {
+  readonly exitCode: number | null;
+  readonly endedAtMs: number | null;
+}
+
 /** An application in the History Server or in the event log directory. */
 export interface Archived {
   readonly appId: string;
   /** Null while its log is in progress. */
   readonly endedAtMs: number | null;
   /** @returns null while it has not caught up with a long log */
-  read(signal: AbortSignal): Promise<(Telemetry & { readonly exitCode: number | null }) | null>;
+  read(signal: AbortSignal): Promise<(Telemetry & Ending) | null>;
 }
 
 export interface Archive {

@@ -83,7 +83,7 @@ class Spark implements Polled {
 
   async describe(subject: Subject, signal: AbortSignal, t: Say): Promise<string[]> {
     const nowMs = this.#context.clock.nowMs();
-    const { runs, listing } = await this.#discover(signal, true);
+    const { runs, listing } = await this.#discover(signal, false);
     const asked = runs.filter(({ job }) => job.id === subject.id);
     const [one] = await this.#inspector.inspect(asked, listing.archived, nowMs);
     if (one === undefined) return [];

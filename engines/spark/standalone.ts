@@ -93,7 +93,9 @@ export class Standalone {
     const { master, applications } = await this.#read(signal);
     await this.#askDrivers(applications, master, isForEffect);
     const look = await this.#assess(applications, master);
-    return { look, runs: applications.map((one, i) => this.#runOf(one, look.part.jobs![i]!, master)) };
+    const runs = applications.map((one, i) => this.#runOf(one, look.part.jobs![i]!, master));
+    // A driver that hangs must not delay the action against it a second time.
+    return { look, runs: isForEffect ? runs.map((run) => ({ ...run, ui: null })) : runs };
   }
 
   #runOf(application: Application, job: Job, master: Master): Run {
@@ -169,6 +171,8 @@ export class Standalone {
   async describe({ id }: Subject, signal: AbortSignal, t: Say): Promise<string[]> {
     const { master, applications } = await this.#read(signal);
     const application = applications.find(({ name }) => name === id);
+    const app = application?.app;
+    if (app && this.#drivers.has(app.id)) await this.#askDriver({ ...application, app }, master);
     const driver = application && this.#driverOf(application, master);
     if (!driver) return application?.drivers.map((one) => `${one.id} ${one.state}`) ?? [];
     const [executors, stages] = await Promise.all([

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { conditionTypes } from '../../../engines/spark/condition-types.ts';
+import { sparkIntegration } from '../../../engines/spark/integration.ts';
 import { settings } from '../../../engines/spark/settings.ts';
 import { conditionLines } from '../../../model/condition-lines.ts';
 import type { InventoryPart } from '../../../model/inventory.ts';
@@ -83,8 +84,13 @@ test('300 running applications cost at most 44 calls a poll, and each has its tu
   const app = Array.from({ length: 300 }, (_, i) => ({ ...running, id: `application_1_${i}` }));
   responses['/ws/v1/cluster/apps'] = { apps: { app } };
   const { poll } = await watching(onYarn(url));
-  for (let i = 0; i < 60; i++) await poll(3_000);
-  expect(requests.length).toBeLessThanOrEqual(60 * 44);
+  for (const { id } of app.slice(0, 10))
+    for (const [path, body] of Object.entries(recorded.responses)) responses[path.replaceAll(running.id, id)] = body;
+  for (let i = 0; i < 60; i++) {
+    const before = requests.length;
+    await poll(3_000);
+    expect(requests.length - before).toBeLessThanOrEqual(44);
+  }
   expect(new Set(requests.flatMap(({ path }) => /^\/proxy\/(\w+)/.exec(path)?.[1] ?? [])).size).toBe(300);
 });
 
@@ -133,6 +139,19 @@ test('skew and spill are one incident that pages nobody; each failure is one inc
   expect(played('heap')).toEqual([[3], [expect.stringContaining('Fix: Raise spark.executor.memory')]]);
   expect(played('driver')).toEqual([[3], [expect.stringContaining('Fix: Raise spark.driver.memory')]]);
   expect(played('streams')).toEqual([[3], [expect.stringContaining('Query broken failed')]]);
+});
+
+test('a repeatable application that ran out of heap is planned to run with more memory', async () => {
+  const { part } = await (await watching(onYarn((await replaying()).url))).poll();
+  const cluster = new FaultyCluster({
+    integrations: [{ ...sparkIntegration, name: 'engine', owns: ['job', 'instance'] }],
+  });
+  const job = part.jobs!.find(({ id }) => id === idOf('heap'))!;
+  cluster.run(10).more = { jobs: [{ ...job, repeatable: true, outOfMemoryAtBytes: 2 ** 29 }] };
+  cluster.report(...part.conditions!.filter(({ entity }) => entity.id === job.id)).run(40);
+  const decisions = JSON.stringify(cluster.records.filter(({ type }) => type === 'decision'));
+  expect(decisions).toContain('repeat-with-more-memory');
+  expect(decisions).not.toContain('job.restart');
 });
 
 test.each([

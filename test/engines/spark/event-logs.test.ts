@@ -23,8 +23,8 @@ async function watchingLogs() {
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const given = { eventLogDir: folder, skewedAfter: '3s', spillAbove: '5KiB', behindAfter: '15s' };
   const { poll } = await watching(given);
-  /** A finished log's modification time is when its application ended. */
-  const touch = (name: string, atMs = recordedAtMs) => utimesSync(join(folder, name), atMs / 1_000, atMs / 1_000);
+  /** A log is reported for an hour after it was last written. */
+  const touch = (name: string) => utimesSync(join(folder, name), recordedAtMs / 1_000, recordedAtMs / 1_000);
   const append = (name: string, bytes: Buffer | string) => {
     appendFileSync(join(folder, name), bytes);
     touch(name);
@@ -35,8 +35,7 @@ async function watchingLogs() {
 test('plain and rolling zstd logs are diagnosed, finished or in progress', async () => {
   const { folder, poll, touch } = await watchingLogs();
   cpSync(events, folder, { recursive: true });
-  touch(rolled(idOf('heap')), Date.parse('2026-12-26T11:54:38Z'));
-  for (const name of [rolled(idOf('streams')), `${idOf('skew')}_1`]) touch(name);
+  for (const name of [rolled(idOf('heap')), rolled(idOf('streams')), `${idOf('skew')}_1`]) touch(name);
   const { part, findings } = await poll();
   expect(findings).toEqual([]);
   expect(part.conditions!.map(({ key, type }) => `${key.replace(/^.*?\//, '')} ${type}`).sort()).toEqual([
