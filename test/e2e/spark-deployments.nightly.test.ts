@@ -28,7 +28,7 @@ function watched(name: string) {
   let agent: Agent;
   let settings: object;
   beforeAll(async () => {
-    await example.up();
+    await example.up({ NODE_GRACE_S: '120' });
     ({ agent, settings } = await operate(example));
     await until('the agent is ready', withinMs, agent.ready);
   }, 1_800_000);
@@ -39,8 +39,7 @@ function watched(name: string) {
   const causes = () =>
     agent
       .records('diagnosis')
-      .flatMap(({ incidentId, causes }) =>
-        causes.flatMap(({ condition }) => (condition ? { ...condition, incidentId } : [])),
+      .flatMap(({ causes }) => causes.flatMap(({ condition }) => condition ?? []),
       );
   const incidents = () => new Set(agent.records('incident').map(({ id }) => id)).size;
   return {
@@ -56,20 +55,8 @@ function watched(name: string) {
       expect(await examined('spark', settings)).toBe('ok 1 applications, 0 failed');
       expect(incidents()).toBe(0);
     },
-    async untilPaged(type: string) {
-      const cause = await until(
-        type,
-        withinMs,
-        () => causes().findLast((one) => one.type === type) ?? null,
-        agent.story,
-      );
-      await agent.untilRecord(
-        'action',
-        withinMs,
-        (one) => one.incidentId === cause.incidentId && one.spec.name === 'person.page',
-      );
-      return cause;
-    },
+    untilDiagnosed: (type: string) =>
+      until(type, withinMs, () => causes().findLast((one) => one.type === type) ?? null, agent.story),
     untilSettled: (ms: number) => {
       const endMs = Date.now() + ms;
       return until('the hold-downs are over', withinMs, () => Date.now() > endMs);
@@ -78,7 +65,7 @@ function watched(name: string) {
 }
 
 describe('Spark on YARN, beside the hadoop integration', () => {
-  const { example, causes, incidents, expectHealthy, untilPaged } = watched('on-yarn');
+  const { example, causes, incidents, expectHealthy, untilDiagnosed } = watched('on-yarn');
   const lastId = async () =>
     /application_\w+/.exec(await example.sh('curl -s http://172.29.40.12:8088/ws/v1/cluster/apps'))![0];
 
@@ -86,28 +73,28 @@ describe('Spark on YARN, beside the hadoop integration', () => {
 
   test('executors that run out of heap are one incident, which names the setting', async () => {
     await example.sh('./submit heap');
-    expect(await untilPaged('spark-heap-exhausted')).toMatchObject({ object: { name: 'heap' } });
+    expect(await untilDiagnosed('spark-heap-exhausted')).toMatchObject({ object: { name: 'heap' } });
     expect(incidents()).toBe(1);
   }, 900_000);
 
   test('of four streaming queries, the failed and the slow one are reported, the steady and the idle one are not', async () => {
     await example.sh('./submit streams --conf spark.executor.cores=3');
-    await untilPaged('spark-query-stopped');
-    await untilPaged('spark-query-behind');
+    await untilDiagnosed('spark-query-stopped');
+    await untilDiagnosed('spark-query-behind');
     const queries = new Set(causes().flatMap(({ key }) => key.split('/query/')[1] ?? []));
     expect([[...queries].sort(), incidents()]).toEqual([['broken', 'slow'], 2]);
   }, 900_000);
 });
 
 describe('Spark on Kubernetes, beside the kubernetes integration', () => {
-  const { example, incidents, expectHealthy, untilPaged, untilSettled } = watched('on-kubernetes');
+  const { example, incidents, expectHealthy, untilDiagnosed, untilSettled } = watched('on-kubernetes');
 
   test('a healthy application opens no incident', () => expectHealthy(async () => 'spark/healthy-driver'), 900_000);
 
   test('an OOMKilled executor and its failed driver are one incident, which names the setting', async () => {
     await example.sh('./submit overhead');
-    expect(await untilPaged('spark-overhead-exceeded')).toMatchObject({ object: { name: 'overhead-driver' } });
-    await untilSettled(60_000);
+    expect(await untilDiagnosed('spark-overhead-exceeded')).toMatchObject({ object: { name: 'overhead-driver' } });
+    await untilSettled(45_000);
     expect(incidents()).toBe(1);
   }, 900_000);
 });

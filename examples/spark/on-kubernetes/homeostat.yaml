@@ -7,6 +7,7 @@ policy: ../../jvm/policy.yaml
 integrations:
   - kind: kubernetes
     kubeconfig: ../../kubernetes/.run/kubeconfig
+    namespaces: [spark]
   - kind: spark
     kubernetes: { kubeconfig: ../../kubernetes/.run/kubeconfig, namespaces: [spark] }
     eventLogDir: ./.run/events
