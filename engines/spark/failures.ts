@@ -59,6 +59,9 @@ export function fatalException(log: string): string {
   return start === undefined ? '' : log.slice(start.index);
 }
 
+/** Other diagnostics only give the driver's exit code. */
+const namesCause = /exception|evicted|preempt|submit/i;
+
 export interface Failure {
   readonly fault: Fault | undefined;
   /** The exception or diagnostics that it ended with; empty if unknown. */
@@ -88,7 +91,7 @@ export function failureOf(run: Run, telemetry: Telemetry, exception: string, end
     fault: driverFaultIn(text) ?? faultIn(text),
   }));
   const { text = stage || exception || diagnostics, fault } = classified.find((one) => one.fault) ?? {};
-  const isSymptom = fault === 'lost' || fault === 'fetch' || text === '';
+  const isSymptom = fault === 'lost' || fault === 'fetch' || (text === diagnostics && !fault && !namesCause.test(text));
   const root = losses.findLast((one) => (isSymptom ? one.fault !== 'lost' : one.fault === fault));
   return { fault: root?.fault ?? fault, text, losses, isFromLog: root === undefined && text === exception };
 }

@@ -146,6 +146,13 @@ describe('a failed application', () => {
     expect(diagnosed('failed', { diagnostics: 'Evicted' }).job).toMatchObject({ state: 'failed', repeatable: true });
   });
 
+  test('whose driver only shows an exit code is explained by its executors, an evicted one is not', () => {
+    const lost = exits('Pod a: exit code 52 (Error)');
+    const typesFor = (diagnostics: string) => diagnosed('failed', { diagnostics, exits: lost }).types;
+    expect(typesFor('Pod etl: exit code 1 (Error)')).toEqual(['spark-heap-exhausted']);
+    expect(typesFor('Pod etl: Evicted')).toEqual(['spark-application-failed']);
+  });
+
   test('is not offered for resubmission before its cause has been read', () => {
     expect(diagnosed('failed', { isPending: true }).job.state).toBe('unknown');
   });
