@@ -125,6 +125,8 @@ export interface Instance {
   readonly graceEndsAtMs?: number;
   /** How long its owner allows it for a shutdown, where the engine does not apply that by itself. */
   readonly stopTimeoutMs?: number;
+  /** How long its operator may take to begin a restart or a move, where that can only be requested. */
+  readonly restartDelayMs?: number;
   /** Nobody would make it again elsewhere: a drain leaves it on its node. */
   readonly pinned?: true;
   /** No configured runtime runs it: only its engine knows it, and `stopped` means that the engine does not hear it. */
@@ -163,6 +165,8 @@ export interface ReplicaGroup {
   /** Its kind has no leader, or one for every partition: that `leaderId` is null says nothing then. */
   readonly leaderless?: boolean;
   readonly partitions?: PartitionCounts;
+  /** Its engine is restoring replicas that are not at risk. That is no fault, but the group is not whole yet. */
+  readonly isRecovering?: true;
   /** Why what its engine shows of it says nothing: frozen without a quorum, or hidden in safe mode. */
   readonly hiddenBy?: string;
   readonly quorum: number;

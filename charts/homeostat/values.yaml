@@ -27,6 +27,8 @@ config: {}
 kubernetes: {}
 # Objects of operators that it may change instead of what they keep, such as scaledobjects.
 operators: []
+# Whether it may patch pods, to ask Strimzi to roll them: true, false, or auto (where Strimzi's CRDs are installed).
+strimzi: auto
 # API groups of custom resources whose status conditions it may read, such as kafka.strimzi.io.
 statusGroups: []
 # Lets it ask to revert the change behind a fault: adds an `ask` rule for `change.revert`, and permission to patch workloads,
@@ -36,6 +38,28 @@ revertChanges: false
 secretName: ''
 # Environment variables of the agent, as in a pod: [{ name: HTTPS_PROXY, value: 'http://proxy:3128' }], or with `valueFrom`.
 env: []
+envFrom: []
+# More volumes, such as a ConfigMap with a private CA, and where the agent mounts them (docs/network.md).
+extraVolumes: []
+extraVolumeMounts: []
+# More containers in the agent's pod. Over loopback they can read the API without a token.
+sidecars: []
+# For a cloud's workload identity, a service mesh or a secret injector.
+podLabels: {}
+podAnnotations: {}
+serviceAccountAnnotations: {}
+# Pushes are accepted under the Service's names in this domain, and under `config.api.hosts`.
+clusterDomain: cluster.local
+
+# For the Prometheus Operator (docs/monitoring.md).
+serviceMonitor:
+  enabled: false
+  # A Secret in this namespace that holds a token with the scope read.
+  tokenSecret: { name: '', key: token }
+  # What your Prometheus selects by, such as { release: kube-prometheus-stack }.
+  labels: {}
+  # More fields of the endpoint, such as interval, scheme or tlsConfig.
+  endpoint: {}
 
 # More than one needs `config.store`; one acts, the others stand by (docs/high-availability.md).
 replicas: 1

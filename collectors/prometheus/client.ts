@@ -1,11 +1,12 @@
-import { readFile } from 'node:fs/promises';
-import { type IncomingMessage, request as plainRequest, type RequestOptions } from 'node:http';
-import { request as secureRequest } from 'node:https';
 import { phrase, t, translated } from '../../model/words/language.ts';
+import { bytesOf } from '../outbound/answers.ts';
+import { fixOf, type OutboundError, outboundError } from '../outbound/error.ts';
+import type { ClientSettings } from '../outbound/settings.ts';
+import { OutboundHttp } from '../outbound-http.ts';
 
 /** How a server lets us in. Files are read anew for each call: what they hold is renewed. */
-export interface Access {
-  readonly headers: Readonly<Record<string, string>>;
+export interface Access extends Pick<ClientSettings, 'proxy' | 'oauth2' | 'sigv4'> {
+  readonly headers: NonNullable<ClientSettings['headers']>;
   readonly user: string | null;
   readonly passwordFile: string | null;
   readonly tokenFile: string | null;
@@ -14,6 +15,8 @@ export interface Access {
   /** PEM files of our own certificate and its key, where the server asks for one. */
   readonly certFile?: string | null;
   readonly keyFile?: string | null;
+  /** How often a request is repeated where that is safe; twice by default. */
+  readonly retries?: number;
 }
 
 /** Where a server is, and how it lets us in. */
@@ -37,6 +40,10 @@ export interface Failure {
   readonly fix: string;
   /** It was longer than the caller would read: a shorter stretch would have been answered. */
   readonly isTooLong?: true;
+  /** The server answered, but without the data of some of its stores. */
+  readonly isPartial?: true;
+  /** This one request took too long, as opposed to the caller's whole work. */
+  readonly isTimeout?: true;
 }
 
 /** As it is told in one line. */
@@ -50,7 +57,7 @@ const mebibyte = 2 ** 20;
 export async function ask(server: Server, call: Call): Promise<Answer> {
   const url = `${server.url.replace(/\/+$/, '')}/api/v1/${call.path}?${new URLSearchParams(call.parameters)}`;
   const page = await fetchPage(url, server, call);
-  return page.ok ? understand(page) : page;
+  return page.ok ? understand(page, call.path) : page;
 }
 
 export interface Page {
@@ -73,70 +80,60 @@ export async function fetchPage(
   { signal, bytesMax, method, body }: Pick<Call, 'signal' | 'bytesMax'> & Sent,
 ): Promise<Page | Failure> {
   try {
-    const response = await send(url, { ...(await accessTo(access)), signal, method }, body);
+    const http = new OutboundHttp({ ...access, isIntegration: true });
+    const response = await http.stream(url, { method, body, signal, retries: access.retries ?? 2 });
     const { statusCode = 0, headers } = response;
-    if (statusCode >= 300 && statusCode < 400) {
-      response.destroy();
-      return failure(t`it redirects to ${headers.location?.slice(0, 200)}, and redirects are not followed`, urlFix);
-    }
-    const text = await textOf(response, bytesMax);
-    if (text === null) {
+    const bytes = await bytesOf(response, bytesMax);
+    if (bytes === null) {
       const why = t`its response is larger than ${bytesMax / mebibyte} MiB`;
       return { ...failure(why, t`ask for fewer series with \`only\``), isTooLong: true };
     }
-    if (statusCode === 401 || statusCode === 403) return failure(t`access denied (${statusCode})`, accessFix);
-    return { ok: true, statusCode, mediaType: headers['content-type'] ?? '', text };
+    if (statusCode === 401 || statusCode === 403) return failure(t`access denied (${statusCode})`, deniedFix(access));
+    return { ok: true, statusCode, mediaType: headers['content-type'] ?? '', text: bytes.toString('utf8') };
   } catch (error) {
-    return toFailure(error as NodeJS.ErrnoException, signal);
+    return toFailure(outboundError(error, URL.parse(url) ?? new URL('about:blank'), signal));
   }
 }
 
-async function accessTo(access: Access): Promise<RequestOptions> {
-  const { user, passwordFile, tokenFile } = access;
-  const read = async (file: string | null | undefined) => (file ? (await readFile(file, 'utf8')).trim() : undefined);
-  const [ca, cert, key] = await Promise.all([access.caFile, access.certFile, access.keyFile].map(read));
-  const { headers } = access;
-  const options = { headers, ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) };
-  if (tokenFile !== null)
-    return { ...options, headers: { ...headers, authorization: `Bearer ${await read(tokenFile)}` } };
-  return user === null ? options : { ...options, auth: `${user}:${(await read(passwordFile)) ?? ''}` };
-}
-
-function send(url: string, options: RequestOptions, body: Sent['body']): Promise<IncomingMessage> {
-  const request = url.startsWith('https:') ? secureRequest : plainRequest;
-  return new Promise((resolve, reject) => {
-    request(url, options, resolve).on('error', reject).end(body);
-  });
-}
-
-async function textOf(response: IncomingMessage, bytesMax: number): Promise<string | null> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > bytesMax) return null;
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString('utf8');
+function deniedFix({ sigv4, oauth2 }: Access): string {
+  return sigv4 || oauth2 ? t`check ${sigv4 ? '`sigv4`' : '`oauth2`'}, and that its identity may query` : accessFix;
 }
 
 const accessFix = phrase('set `tokenFile`, or `user` and `passwordFile`, for an account that may query');
 const urlFix = phrase('write the address of its API in `url`, which for Mimir ends in `/prometheus`');
 
-function understand({ statusCode, text }: Page): Answer {
+/** How Prometheus, Thanos, Mimir, VictoriaMetrics and the managed services say that a smaller query would pass. */
+const sizeLimit = /too (many|large|long|big|much)|exceed|limit|timed out|more than|not enough memory/i;
+/** More and smaller queries would make these worse. */
+const rateLimit = /too many (queries|requests|outstanding|concurrent)|rate.?limit|rate exceeded|throttl|concurren/i;
+
+function understand({ statusCode, text }: Page, path: string): Answer {
   const said = parse(text);
-  if (said?.status === 'success') return { ok: true, data: said.data };
-  if (typeof said?.error === 'string') {
-    const told = failure(
-      t`it says: ${said.error.slice(0, 200)}`,
-      t`check its log, or query fewer series with \`only\``,
-    );
-    return /too many samples|timed out/.test(said.error) ? { ...told, isTooLong: true } : told;
-  }
-  return failure(t`the response is not from a Prometheus API (${statusCode})`, urlFix);
+  if (said?.status === 'success') return partialIn(said, path) ?? { ok: true, data: said.data };
+  const isRefusal = [400, 413, 422].includes(statusCode) || statusCode >= 500;
+  // Gateways put their reason in other fields, or in plain text.
+  const other = isRefusal && sizeLimit.test(text.slice(0, 1_000)) && !text.startsWith('<') ? text.trim() : null;
+  const error = typeof said?.error === 'string' ? said.error : statusCode === 413 ? '413' : other;
+  if (error === null) return failure(t`the response is not from a Prometheus API (${statusCode})`, urlFix);
+  const told = failure(t`it says: ${error.slice(0, 200)}`, t`check its log, or query fewer series with \`only\``);
+  const isTooLong = statusCode === 413 || (statusCode !== 429 && sizeLimit.test(error) && !rateLimit.test(error));
+  return isTooLong ? { ...told, isTooLong } : told;
 }
 
-function parse(text: string): { readonly status?: unknown; readonly data?: unknown; readonly error?: unknown } | null {
+/** Thanos reports a missing store as a warning, and VictoriaMetrics as `isPartial`. PromQL's annotations lose no data. */
+function partialIn({ warnings, isPartial }: Envelope, path: string): Failure | null {
+  // For a time before its oldest data, Thanos has no store to ask.
+  const harmless = path === 'query_range' ? /^PromQL (info|warning)|^No StoreAPIs matched/ : /^PromQL (info|warning)/;
+  const texts = (Array.isArray(warnings) ? warnings : []).filter((one) => typeof one === 'string');
+  const warning = isPartial === true ? 'isPartial' : texts.find((one) => !harmless.test(one));
+  if (warning === undefined) return null;
+  const why = t`its response is partial: ${warning.slice(0, 200)}`;
+  return { ...failure(why, t`check the stores behind it`), isPartial: true };
+}
+
+type Envelope = Readonly<Partial<Record<'status' | 'data' | 'error' | 'warnings' | 'isPartial', unknown>>>;
+
+function parse(text: string): Envelope | null {
   try {
     return JSON.parse(text);
   } catch {
@@ -144,18 +141,14 @@ function parse(text: string): { readonly status?: unknown; readonly data?: unkno
   }
 }
 
-function toFailure({ code = '', message }: NodeJS.ErrnoException, signal: AbortSignal): Failure {
-  if (signal.aborted) return failure(t`the request timed out`, t`check the load on the server`);
-  if (code === 'ENOENT' || code === 'EACCES')
-    return failure(message, t`correct the path, or let this user read the file`);
-  if (/ALERT_(CERTIFICATE|BAD_CERTIFICATE|UNKNOWN_CA)|CERTIFICATE_REQUIRED/.test(code))
-    return failure(t`access denied: ${message}`, t`give \`certFile\` and \`keyFile\` of a certificate that it trusts`);
-  if (/CERT|SIGNATURE|ALTNAME/.test(code))
-    return failure(
-      t`its certificate is not trusted: ${message}`,
-      t`set \`caFile\` to the CA certificate that signed it`,
-    );
-  return failure(t`it cannot be reached: ${message || code}`, t`start it, or correct \`url\``);
+function toFailure(error: OutboundError): Failure {
+  const { kind, message, details } = error;
+  if (kind === 'timeout') return failure(message, t`check the load on the server`);
+  if (kind === 'redirect')
+    return failure(t`it redirects to ${details.location?.slice(0, 200)}, and redirects are not followed`, urlFix);
+  const isUnreachable = ['dns', 'refused', 'unreachable', 'broken', 'proxy'].includes(kind);
+  const fix = fixOf(error, (key) => `\`${key}\``, '`url`');
+  return failure(isUnreachable ? t`it cannot be reached: ${message}` : message, fix);
 }
 
 function failure(why: string, fix: string): Failure {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
-import { activeOf, firstLine, type Rest } from '../rest.ts';
-import { type Listed, listedRun, runsByJob } from './runs.ts';
+import { activeOf, type Rest } from '../rest.ts';
+import { classifyFailure, safeLine } from './exception.ts';
+import { type Listed, listedRun } from './runs.ts';
 
 /* https://nightlies.apache.org/flink/flink-docs-stable/docs/ops/rest_api/, as far as it is used. */
 
@@ -54,7 +55,6 @@ export async function readCluster(servers: readonly Rest[], signal: AbortSignal)
   return {
     rest,
     listed: jobs,
-    runs: runsByJob(jobs),
     config: new Map(config.map(({ key, value }) => [key, value])),
     // Whatever its name says, it is a moment.
     taskManagers: taskmanagers.map(({ path, timeSinceLastHeartbeat: heardAtMs, ...slots }) => ({
@@ -64,13 +64,13 @@ export async function readCluster(servers: readonly Rest[], signal: AbortSignal)
     })),
   };
 }
-export type Cluster = Awaited<ReturnType<typeof readCluster>>;
+export type Cluster = Awaited<ReturnType<typeof readCluster>> & {
+  /** Of each job, oldest first, by the job's id. */
+  readonly runs: ReadonlyMap<string, readonly Listed[]>;
+  readonly isBehindYarnProxy: boolean;
+};
 
 const nullWhereAbsent = (error: Error) => (/answers 404/.test(error.message) ? null : Promise.reject(error));
-
-/** Failures of files, networks and other services, by the classes and messages of an exception and its causes. */
-const ioFailure =
-  /\bjava\.(io|nio|net|sql)\.\w|IOException|SQLException|Timeout|timed out|ConnectException|Connection (refused|reset)|Unavailable|kafka\.common\.|KafkaException|amazon|No space left/i;
 
 export async function readRun(rest: Rest, { jid }: Listed, signal: AbortSignal) {
   const [told, states, thrown] = await Promise.all([
@@ -79,19 +79,10 @@ export async function readRun(rest: Rest, { jid }: Listed, signal: AbortSignal) 
     rest.get(`/jobs/${jid}/checkpoints`, checkpoints, signal).catch(nullWhereAbsent),
     rest.get(`/jobs/${jid}/exceptions?maxExceptions=8`, exceptions, signal),
   ]);
-  const failures = thrown.exceptionHistory.entries.map(({ stacktrace, timestamp: atMs }) => {
-    const messages = stacktrace.replace(/^\s+at .*/gm, '');
-    return {
-      atMs,
-      root: firstLine(stacktrace.split('Caused by: ').at(-1)!),
-      /** Not for want of a TaskManager, or of time for a checkpoint. */
-      isOwn:
-        !/NoResourceAvailable|TaskManager|TaskExecutor|RemoteTransport|PartitionConnection|RecipientUnreachable|checkpoint tolerable/i.test(
-          messages,
-        ),
-      isIo: ioFailure.test(messages),
-    };
-  });
+  const failures = thrown.exceptionHistory.entries.map(({ stacktrace, timestamp: atMs }) => ({
+    atMs,
+    ...classifyFailure(stacktrace),
+  }));
   return {
     ...told,
     latest: states?.latest ?? {},
@@ -144,7 +135,5 @@ export const readBounds = (rest: Rest, jid: string, signal: AbortSignal) =>
 /** Why its last two checkpoints have failed; null where they have not. */
 export function checkpointFailure({ latest: { completed, savepoint, restored, failed } }: Run): string | null {
   const goodId = Math.max(0, ...[completed, savepoint, restored].map((one) => one?.id ?? 0));
-  return failed != null && failed.id > goodId + 1
-    ? (failed.failure_message?.slice(0, 200) ?? 'it does not say why')
-    : null;
+  return failed != null && failed.id > goodId + 1 ? safeLine(failed.failure_message ?? 'it does not say why') : null;
 }

@@ -37,10 +37,7 @@ function watched(name: string) {
     await example.down();
   }, withinMs);
   const causes = () =>
-    agent
-      .records('diagnosis')
-      .flatMap(({ causes }) => causes.flatMap(({ condition }) => condition ?? []),
-      );
+    agent.records('diagnosis').flatMap(({ causes }) => causes.flatMap(({ condition }) => condition ?? []));
   const incidents = () => new Set(agent.records('incident').map(({ id }) => id)).size;
   return {
     example,

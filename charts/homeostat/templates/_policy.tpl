@@ -38,7 +38,10 @@
 {{- $kubelets := ternary "direct" "none" (empty .Values.namespaces) -}}
 {{- $own := merge (dict "kind" "kubernetes" "namespaces" .Values.namespaces) (deepCopy .Values.kubernetes) (dict "kubelets" $kubelets) -}}
 {{- $integrations := prepend (.Values.config.integrations | default list) $own -}}
-{{- $fixed := dict "version" 1 "stateDir" "/var/lib/homeostat/state" "integrations" $integrations "api" (dict "host" "0.0.0.0" "port" 7070) -}}
+{{- $service := printf "%s.%s" .Release.Name .Release.Namespace -}}
+{{- $hosts := list .Release.Name $service (printf "%s.svc" $service) (printf "%s.svc.%s" $service (.Values.clusterDomain | default "cluster.local")) -}}
+{{- $hosts = concat $hosts ((.Values.config.api | default dict).hosts | default list) | uniq -}}
+{{- $fixed := dict "version" 1 "stateDir" "/var/lib/homeostat/state" "integrations" $integrations "api" (dict "host" "0.0.0.0" "port" 7070 "hosts" $hosts) -}}
 {{- merge $fixed (deepCopy .Values.config) (dict "cluster" (dict "id" .Release.Name)) | toYaml -}}
 {{- end -}}
 
@@ -46,11 +49,16 @@
 {{- define "homeostat.rights" -}}
 {{- $known := .Files.Get "rights.yaml" | fromYaml -}}
 {{- $toAct := list -}}
+{{- $hasStrimzi := or (.Capabilities.APIVersions.Has "core.strimzi.io/v1") (.Capabilities.APIVersions.Has "core.strimzi.io/v1beta2") -}}
+{{- $strimzi := toString (ternary .Values.strimzi "auto" (hasKey .Values "strimzi")) -}}
+{{- if not (has $strimzi (list "auto" "true" "false")) }}{{ fail (printf "strimzi: %q is not auto, true or false" $strimzi) }}{{ end -}}
+{{- $rolls := or (eq $strimzi "true") (and (eq $strimzi "auto") $hasStrimzi) -}}
 {{- range $rule := (include "homeostat.policy" . | fromYaml).rules -}}
 {{- range $action, $rights := $known.actions -}}
 {{- $isOptedIn := or (ne $action "change.revert") $.Values.revertChanges -}}
 {{- if and $isOptedIn (ne $.Values.mode "observe") (ne $rule.effect "deny") (or (has $action $rule.actions) (has "*" $rule.actions)) -}}
 {{- $toAct = concat $toAct $rights -}}
+{{- if and $rolls (has $action (list "instance.restart" "node.drain")) }}{{ $toAct = concat $toAct $known.strimzi }}{{ end -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

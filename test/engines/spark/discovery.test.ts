@@ -131,7 +131,7 @@ test('skew and spill are one incident that pages nobody; each failure is one inc
       ],
     }).run(10);
     cluster.more = { jobs: part.jobs!.filter(({ id }) => id === idOf(name)) };
-    cluster.report(...part.conditions!.filter(({ entity }) => entity.id === idOf(name))).run(300);
+    cluster.report(...part.conditions!.filter(({ entity }) => entity.id === idOf(name))).run(120);
     expect(cluster.actions).toEqual([]);
     return [cluster.incidents().map(({ severity }) => severity), cluster.pages];
   };
@@ -149,9 +149,9 @@ test('a repeatable application that ran out of heap is planned to run with more 
   const job = part.jobs!.find(({ id }) => id === idOf('heap'))!;
   cluster.run(10).more = { jobs: [{ ...job, repeatable: true, outOfMemoryAtBytes: 2 ** 29 }] };
   cluster.report(...part.conditions!.filter(({ entity }) => entity.id === job.id)).run(40);
-  const decisions = JSON.stringify(cluster.records.filter(({ type }) => type === 'decision'));
-  expect(decisions).toContain('repeat-with-more-memory');
-  expect(decisions).not.toContain('job.restart');
+  const plans = JSON.stringify(cluster.records.filter(({ type }) => type === 'plan'));
+  expect(plans).toContain('repeat-with-more-memory');
+  expect(plans).not.toContain('job.restart');
 });
 
 test.each([

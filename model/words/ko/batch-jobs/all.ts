@@ -1,5 +1,5 @@
 /** The Spark integration's diagnoses, findings and refusals. */
-export const spark = {
+export const batchJobs = {
   'An executor of {0} ran out of JVM heap': '{0}의 executor에서 JVM 힙이 부족했습니다',
   'Raise {0}, or make tasks smaller with more partitions (spark.sql.shuffle.partitions)':
     '{0} 값을 높이거나 파티션을 늘려(spark.sql.shuffle.partitions) 태스크를 작게 만드세요',
