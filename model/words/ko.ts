@@ -1,3 +1,4 @@
+import { batchJobs } from './ko/batch-jobs/all.ts';
 import { blocks } from './ko/blocks/all.ts';
 import { brokerForms } from './ko/brokers/forms.ts';
 import { chat } from './ko/chat/all.ts';
@@ -71,6 +72,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...commandLine,
   ...stream,
   ...views,
+  ...batchJobs,
   ...statements,
   ...chat,
 };
