@@ -7,6 +7,7 @@ import { prometheusIntegration } from '../collectors/prometheus/integration.ts';
 import { dockerIntegration } from '../engines/docker/integration.ts';
 import { flinkIntegration } from '../engines/flink/integration.ts';
 import { hadoopIntegration } from '../engines/hadoop/integration.ts';
+import { hostsIntegration } from '../engines/hosts/integration.ts';
 import { kafkaIntegration } from '../engines/kafka/integration.ts';
 import { kubernetesIntegration } from '../engines/kubernetes/integration.ts';
 import { jetstreamIntegration } from '../engines/nats/group/integration.ts';
@@ -22,6 +23,7 @@ export const integrations: readonly Integration[] = [
   flinkIntegration,
   sparkIntegration,
   hadoopIntegration,
+  hostsIntegration,
   natsIntegration,
   prometheusIntegration,
   otlpIntegration,

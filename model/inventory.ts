@@ -46,6 +46,8 @@ export interface Node {
   readonly shortOf?: readonly ('memory' | 'disk' | 'processes')[];
   /** Since when the engine there has run, as far as it tells: what ended just before went down with it. */
   readonly upSinceMs?: number;
+  /** The kernel's id of this boot: a reboot is over when it has changed and the node is ready. */
+  readonly bootId?: string;
   readonly labels: Readonly<Record<string, string>>;
 }
 

@@ -1,0 +1,50 @@
+import { z } from 'zod';
+import { durationMs } from '../../config/units.ts';
+import { phrase } from '../../model/words/language.ts';
+
+/** None can be taken for an option of `ssh`, or holds shell syntax for a ProxyCommand. */
+export const hostName = /^[A-Za-z0-9_][\w.-]{0,252}$/;
+export const hostAddress = /^[A-Za-z0-9_:][\w.:-]{0,252}$/;
+export const userName = /^[A-Za-z0-9_][\w.@-]{0,63}$/;
+
+const file = z.string().min(1);
+const name = z.string().regex(hostName, phrase('is not a host name'));
+const user = z.string().regex(userName, phrase('is not a user name'));
+const port = z.int().min(1).max(65_535);
+
+/** Names of hosts or groups, with `*` for any text. */
+export const hostSelector = z.array(z.string().min(1)).min(1);
+
+const host = z.strictObject({
+  name: name.describe('id of its node'),
+  address: z
+    .string()
+    .regex(hostAddress, phrase('is not a host name'))
+    .optional()
+    .describe('what `ssh` connects to; default: `name`'),
+  port: port.optional().describe('its SSH port'),
+  user: user.optional().describe('the account on this host'),
+  identityFile: file.optional().describe('the private key for this host'),
+  groups: z.array(name).optional().describe('groups that it belongs to'),
+  zone: name.optional().describe('its failure domain'),
+  labels: z.record(z.string(), z.string()).optional().describe('labels of its node'),
+});
+
+export const coreSettings = z.object({
+  hosts: z
+    .array(z.union([name, host]))
+    .default([])
+    .describe('names as `ssh` accepts them, or objects with `name`'),
+  inventory: file.optional().describe('a static Ansible inventory, INI or YAML'),
+  limit: hostSelector.optional().describe('only these hosts and groups'),
+  user: user.optional().describe('the account on every host; it overrides `ansible_user`'),
+  port: port.optional().describe('the SSH port of hosts that name none'),
+  identityFile: file.optional().describe('the private key for every host; it overrides that of the inventory'),
+  sshConfig: file.optional().describe('read instead of `~/.ssh/config`'),
+  knownHostsFile: file.optional().describe('read instead of `~/.ssh/known_hosts`; an unknown key is never accepted'),
+  interval: durationMs
+    .refine((ms) => ms >= 1_000, phrase('is shorter than 1s'))
+    .optional()
+    .describe('between two polls of a host; default: 5s, or 75ms per host if that is longer'),
+});
+export type CoreSettings = z.output<typeof coreSettings>;

@@ -1,0 +1,74 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { IntegrationContext } from '../../agent/integration.ts';
+import type { InventoryPart } from '../../model/inventory.ts';
+import type { Observation } from '../../model/observation.ts';
+import { keptSection } from '../kept-section.ts';
+import { Connection } from './connection.ts';
+import type { OpenFeature, Section } from './feature.ts';
+import { journalSection } from './journal.ts';
+import { loadFeatures, scriptFor } from './load-features.ts';
+import type { Settings } from './settings.ts';
+import { systemFactsOf } from './system.ts';
+import { targetsOf } from './targets.ts';
+
+/** The hosts of one integration with all features open. Nothing connects before the first poll. */
+export interface Engine {
+  readonly connections: readonly Connection[];
+  readonly features: readonly OpenFeature[];
+  /** Where the features' observations and problems go; the collector sets it. */
+  readonly sink: { emit(observations: readonly Observation[]): void; report(problem: string): void };
+  inventory(): InventoryPart;
+  close(): void;
+}
+
+/** The path of a socket has at most 104 bytes, of which `ssh` needs 17. */
+const socketFolder = () => mkdtempSync(join(tmpdir().length > 50 ? '/tmp' : tmpdir(), 'homeostat-ssh-'));
+
+export async function openEngine(settings: Settings, context: IntegrationContext): Promise<Engine> {
+  const { pathOf, clock } = context;
+  const targets = targetsOf(settings, pathOf);
+  const loaded = await loadFeatures();
+  const sink: Engine['sink'] = { emit: () => {}, report: () => {} };
+  const emit = (observations: readonly Observation[]) => sink.emit(observations);
+  const report = (problem: string) => sink.report(problem);
+  const [configFile, knownHostsFile] = [settings.sshConfig, settings.knownHostsFile].map((one) => one && pathOf(one));
+  const sections: Section[] = [];
+  const folder = socketFolder();
+  const connections = targets.map((target, i): Connection => {
+    const ssh = { configFile, knownHostsFile, controlPath: join(folder, `${i}`) };
+    const script = scriptFor(loaded, settings, target);
+    return new Connection(target, { script, ssh, clock, sections, report, systemOf: systemFactsOf });
+  });
+  const features: OpenFeature[] = [];
+  const close = () => {
+    for (const one of [...connections, ...features]) one.close?.();
+    rmSync(folder, { recursive: true, force: true });
+  };
+  const hosts = connections.map(({ host }) => host);
+  try {
+    for (const [name, module] of loaded) {
+      const kept = keptSection(context.kept, name);
+      const feature = await module.open(settings, { ...context, kept, hosts, emit, report });
+      features.push(feature);
+      sections.push(...(feature.sections ?? []), journalSection(name, feature, clock.nowMs()));
+    }
+  } catch (error) {
+    close();
+    throw error;
+  }
+  return {
+    connections,
+    features,
+    sink,
+    close,
+    inventory: () => joined(features.map((one) => one.inventory?.() ?? {})),
+  };
+}
+
+function joined(parts: readonly InventoryPart[]): InventoryPart {
+  const all: Record<string, readonly unknown[]> = {};
+  for (const [key, list] of parts.flatMap((part) => Object.entries(part))) all[key] = [...(all[key] ?? []), ...list];
+  return all;
+}

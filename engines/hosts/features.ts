@@ -1,0 +1,6 @@
+import { systemFeature } from './system-feature.ts';
+
+/** Every feature of the engine; feature.ts says how to add one. `system` is first, because the others use what it reads. */
+export const features = [
+  systemFeature, //
+] as const;

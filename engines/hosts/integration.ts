@@ -1,0 +1,19 @@
+import type { Integration } from '../../agent/integration.ts';
+import { phrase } from '../../model/words/language.ts';
+import { features } from './features.ts';
+import { settings } from './settings.ts';
+
+export const hostsIntegration: Integration<typeof settings> = {
+  kind: 'hosts',
+  means: phrase('Linux hosts and their systemd units, over SSH'),
+  needs: phrase('the program `ssh`, known host keys, and on each host what `homeostat hosts setup` prints'),
+  settings,
+  example: { hosts: ['web-1', 'web-2'], user: 'homeostat' },
+  trust: 'engine',
+  owns: ['site', 'zone', 'node', 'workload', 'instance'],
+  conditions: features.flatMap(({ conditions }) => conditions),
+  actions: features.flatMap(({ actions }) => actions),
+  checkTimeoutMs: 120_000,
+  check: async (given, context) => (await import('./hosts.ts')).checkHosts(given, context),
+  open: async (given, context) => (await import('./hosts.ts')).openHosts(given, context),
+};

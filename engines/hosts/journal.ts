@@ -1,0 +1,108 @@
+import { keptText } from '../../collectors/log-text.ts';
+import type { Host, OpenFeature, Section, SectionScript } from './feature.ts';
+
+/** One entry of a host's journal; systemd.journal-fields(7) describes the fields. */
+export interface JournalEntry {
+  readonly cursor: string;
+  /** When journald received it, by the agent's clock. */
+  readonly atMs: number;
+  /** Chosen by whoever logged, as are `identifier` and `priority`. */
+  readonly message: string;
+  readonly identifier: string | null;
+  readonly priority: number;
+  /** Set by journald from what the kernel says of the sender; null where absent, as for a sender that had already exited. */
+  readonly trusted: {
+    readonly uid: number | null;
+    readonly pid: number | null;
+    /** A process can rename itself: this proves something only together with `uid`. */
+    readonly comm: string | null;
+    readonly exe: string | null;
+    readonly unit: string | null;
+    readonly transport: string | null;
+    readonly loginUid: number | null;
+    readonly bootId: string | null;
+  };
+}
+
+/** Per poll. The rest follows with the next ones. */
+const entriesMax = 1_000;
+/** A reader that is further behind skips to the present. */
+const lagMsMax = 600_000;
+const cursorPattern = '[a-z]=[0-9a-f]{1,32}(;[a-z]=[0-9a-f]{1,32}){0,9}';
+const isCursor = new RegExp(`^${cursorPattern}$`);
+const fields = 'MESSAGE,PRIORITY,SYSLOG_IDENTIFIER,_UID,_PID,_COMM,_EXE,_SYSTEMD_UNIT,_TRANSPORT,_AUDIT_LOGINUID';
+
+const sectionName = (feature: string) => `${feature}-journal`;
+
+export function journalScript(feature: string, matches: string): SectionScript {
+  return {
+    name: sectionName(feature),
+    argument: { pattern: `@[0-9]{1,12}|${cursorPattern}` },
+    script: `case $1 in @*) from=--since=$1 ;; ?*) from=--after-cursor=$1 ;; *) from=--since=now ;; esac
+set -- ${matches}
+[ $# -eq 0 ] || journalctl -q -o json --output-fields=${fields} "$from" "$@" | head -n ${entriesMax}`,
+  };
+}
+
+/** Reads the journal for one feature, from where it last stopped on each host. */
+export function journalSection(name: string, feature: OpenFeature, startedAtMs: number): Section {
+  const positions = new Map<string, string>();
+  const since = (host: Host, atMs: number) => `@${Math.floor((atMs - (host.system?.clockOffsetMs ?? 0)) / 1_000)}`;
+  return {
+    name: sectionName(name),
+    everyMs: 0,
+    // The first poll only learns the host's clock.
+    argument: (host) => positions.get(host.name) ?? null,
+    read(host, { lines }, atMs) {
+      if (!positions.has(host.name)) {
+        positions.set(host.name, since(host, startedAtMs - (feature.journalLookBackMs ?? 0)));
+        return feature.journal?.(host, []);
+      }
+      const entries = lines.flatMap((line) => parseJournalEntry(line, host.system?.clockOffsetMs ?? 0) ?? []);
+      const last = entries.at(-1);
+      const isBehind =
+        lines.length >= entriesMax && atMs - (last?.atMs ?? 0) > lagMsMax + (feature.journalLookBackMs ?? 0);
+      if (isBehind) positions.set(host.name, since(host, atMs));
+      else if (last !== undefined) positions.set(host.name, last.cursor);
+      feature.journal?.(host, entries);
+    },
+  };
+}
+
+/** One line of `journalctl -o json`; null if it is no entry. */
+export function parseJournalEntry(line: string, clockOffsetMs = 0): JournalEntry | null {
+  const entry = jsonObject(line);
+  // A field that occurs twice comes as a list, and is not trusted.
+  const text = (name: string) => (typeof entry?.[name] === 'string' ? (entry[name] as string) : null);
+  const number = (name: string) => (/^\d{1,18}$/.test(text(name) ?? '') ? Number(text(name)) : null);
+  const [cursor, atUs] = [text('__CURSOR'), number('__REALTIME_TIMESTAMP')];
+  if (entry === null || cursor === null || !isCursor.test(cursor) || atUs === null) return null;
+  const bytes = Array.isArray(entry.MESSAGE) ? entry.MESSAGE.filter(Number.isInteger) : [];
+  return {
+    cursor,
+    atMs: Math.floor(atUs / 1_000) + clockOffsetMs,
+    message: keptText(text('MESSAGE') ?? Buffer.from(bytes).toString('utf8')),
+    identifier: text('SYSLOG_IDENTIFIER'),
+    priority: number('PRIORITY') ?? 6,
+    trusted: {
+      uid: number('_UID'),
+      pid: number('_PID'),
+      comm: text('_COMM'),
+      exe: text('_EXE'),
+      unit: text('_SYSTEMD_UNIT'),
+      transport: text('_TRANSPORT'),
+      loginUid: number('_AUDIT_LOGINUID'),
+      bootId: text('_BOOT_ID'),
+    },
+  };
+}
+
+function jsonObject(line: string): Readonly<Record<string, unknown>> | null {
+  if (!line.startsWith('{')) return null;
+  try {
+    return JSON.parse(line);
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
+}

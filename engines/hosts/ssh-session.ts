@@ -1,0 +1,172 @@
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { t } from '../../model/words/language.ts';
+import { sessionRequest } from './command-script.ts';
+import { HostFailure, type Reply } from './feature.ts';
+import type { Target } from './targets.ts';
+
+export interface SshOptions {
+  readonly configFile: string | undefined;
+  readonly knownHostsFile: string | undefined;
+  /** The socket through which other sessions share the connection. */
+  readonly controlPath: string;
+}
+
+/** The reply to one request. */
+export interface Response {
+  readonly code: number;
+  /** Of the installed script; only a poll returns it. */
+  readonly version: string | null;
+  /** By section or verb. */
+  readonly replies: ReadonlyMap<string, Reply>;
+  /** Output outside of them, such as a refusal. */
+  readonly other: readonly string[];
+}
+
+const responseCharsMax = 8 * 1024 ** 2;
+const stderrCharsMax = 4_000;
+
+/** `ssh` expands `%` in paths, and splits at spaces. */
+const pathValue = (path: string) => `"${path.replaceAll('%', '%%').replace(/["\\]/g, '\\$&')}"`;
+
+/** Of an option that is given twice `ssh` takes the first, so neither the inventory nor a configuration file can relax these. */
+export function sshArguments(target: Target, options: SshOptions, isMaster: boolean): string[] {
+  const fixed = {
+    BatchMode: 'yes',
+    StrictHostKeyChecking: 'yes',
+    UpdateHostKeys: 'no',
+    ForwardAgent: 'no',
+    ForwardX11: 'no',
+    ClearAllForwardings: 'yes',
+    PermitLocalCommand: 'no',
+    RemoteCommand: 'none',
+    LogLevel: 'ERROR',
+    ControlMaster: isMaster ? 'auto' : 'no',
+    ControlPersist: 'no',
+    ControlPath: pathValue(options.controlPath),
+    ServerAliveInterval: '15',
+    ...(options.knownHostsFile && { UserKnownHostsFile: pathValue(options.knownHostsFile) }),
+    // Another key of the same account may not be bound to the forced command.
+    ...(target.identityFile && { IdentityFile: pathValue(target.identityFile), IdentitiesOnly: 'yes' }),
+  };
+  return [
+    '-T',
+    ...(options.configFile ? ['-F', options.configFile] : []),
+    ...Object.entries(fixed).flatMap(([key, value]) => ['-o', `${key}=${value}`]),
+    ...(target.port ? ['-p', `${target.port}`] : []),
+    ...(target.user ? ['-l', target.user] : []),
+    ...target.sshArgs,
+    '--',
+    target.address,
+    sessionRequest,
+  ];
+}
+
+/** One `ssh` process that answers one request at a time. Requests go through stdin, so no shell ever sees them. */
+export class SshSession {
+  readonly #child: ChildProcessWithoutNullStreams;
+  #stdout = '';
+  #stderr = '';
+  #failure: HostFailure | null = null;
+  #waiting: { resolve(response: Response): void; reject(failure: HostFailure): void } | null = null;
+
+  constructor(args: readonly string[]) {
+    // Without a terminal a jump host cannot prompt either. If the agent dies, the end of stdin ends the session.
+    this.#child = spawn('ssh', args, { detached: true, env: { ...process.env, SSH_ASKPASS_REQUIRE: 'never' } });
+    const { stdin, stdout, stderr } = this.#child;
+    this.#child.on('error', (error: NodeJS.ErrnoException) =>
+      this.#fail(
+        error.code === 'ENOENT'
+          ? new HostFailure('no-ssh', t`the program \`ssh\` is not on the PATH`)
+          : new HostFailure('unreachable', error.message),
+      ),
+    );
+    this.#child.on('close', (code) => this.#fail(failureOf(code, this.#stderr, this.#stdout)));
+    // A broken pipe is followed by `close`, which has the reason.
+    stdin?.on('error', () => {});
+    stdout?.setEncoding('utf8').on('data', (chunk: string) => this.#receive(chunk));
+    stderr?.setEncoding('utf8').on('data', (chunk: string) => {
+      this.#stderr = (this.#stderr + chunk).slice(-stderrCharsMax);
+    });
+  }
+
+  get isOpen(): boolean {
+    return this.#failure === null;
+  }
+
+  get isBusy(): boolean {
+    return this.#waiting !== null;
+  }
+
+  /** @throws HostFailure, after which the session is closed */
+  request(line: string, signal: AbortSignal): Promise<Response> {
+    const giveUp = () => this.#fail(new HostFailure('unreachable', t`no reply before the timeout`));
+    if (signal.aborted) giveUp();
+    if (this.#failure !== null) return Promise.reject(this.#failure);
+    signal.addEventListener('abort', giveUp);
+    return new Promise<Response>((resolve, reject) => {
+      this.#waiting = { resolve, reject };
+      this.#child.stdin?.write(`${line}\n`);
+    }).finally(() => signal.removeEventListener('abort', giveUp));
+  }
+
+  close(): void {
+    this.#fail(new HostFailure('unreachable', t`the connection was closed`));
+  }
+
+  #receive(chunk: string): void {
+    if (this.#failure !== null) return;
+    this.#stdout += chunk;
+    if (this.#waiting === null || this.#stdout.length > responseCharsMax) {
+      this.#fail(new HostFailure('malformed', t`the host sends more output than was asked for`));
+      return;
+    }
+    if (!chunk.endsWith('\n') || !/\nend \d{1,3}\n$/.test(`\n${this.#stdout}`.slice(-10))) return;
+    const [waiting, text] = [this.#waiting, this.#stdout];
+    [this.#waiting, this.#stdout] = [null, ''];
+    waiting.resolve(parseResponse(text));
+  }
+
+  #fail(failure: HostFailure): void {
+    if (this.#failure !== null) return;
+    this.#failure = failure;
+    this.#waiting?.reject(failure);
+    this.#waiting = null;
+    const { pid, exitCode, signalCode } = this.#child;
+    // The whole group, so that the `ssh` to a jump host ends too.
+    if (pid !== undefined && exitCode === null && signalCode === null) process.kill(-pid, 'SIGTERM');
+  }
+}
+
+const printable = (text: string) => text.replace(/[^\P{Cc}\t\n]/gu, '');
+
+export function parseResponse(text: string): Response {
+  const replies = new Map<string, Reply>();
+  const other: string[] = [];
+  let [lines, code, version] = [[] as string[], 255, null as string | null];
+  for (const line of printable(text).split('\n')) {
+    if (line.startsWith('|')) {
+      lines.push(line.slice(1));
+      continue;
+    }
+    const [word, first = '', second] = line.split(' ', 3);
+    if (word === 'done') {
+      replies.set(first, { code: Number(second), lines });
+      lines = [];
+    } else if (word === 'version') version = first;
+    else if (word === 'end') code = Number(first);
+    else if (line !== '') other.push(line.slice(0, 300));
+  }
+  return { code, version, replies, other };
+}
+
+function failureOf(code: number | null, stderr: string, stdout: string): HostFailure {
+  const lines = printable(stderr.trim() === '' ? stdout.slice(-stderrCharsMax) : stderr)
+    .trim()
+    .split('\n');
+  const last = lines.slice(-2).join(' ').slice(-300) || t`the connection was closed`;
+  if (code !== 255 && code !== null) return new HostFailure('no-command', t`the forced command did not run: ${last}`);
+  if (/IDENTIFICATION HAS CHANGED|REVOKED HOST KEY/.test(stderr))
+    return new HostFailure('host-key', t`its host key has changed`);
+  if (/Host key verification failed/.test(stderr)) return new HostFailure('host-key', t`its host key is not known`);
+  return new HostFailure(/Permission denied \(|Too many authentication/.test(stderr) ? 'denied' : 'unreachable', last);
+}
