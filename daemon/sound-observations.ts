@@ -3,6 +3,7 @@ import { causeId } from '../model/condition.ts';
 import { entityKinds } from '../model/entity.ts';
 import { edgeKinds, type InventoryPart, instanceStates } from '../model/inventory.ts';
 import { eventNames, type Observation } from '../model/observation.ts';
+import { urgencies } from '../model/patch.ts';
 import { remembered } from '../model/remembered.ts';
 import { signalKinds } from '../model/signal.ts';
 
@@ -77,6 +78,18 @@ export const isCondition = has({
   advisory: optional(isBoolean),
 });
 
+const isPackageVersion = has({ package: isId, version: isId });
+const isPendingUpdate = has({
+  package: isId,
+  installed: isId,
+  candidate: isId,
+  units: listOf(isId),
+  firstSeenAtMs: isNumber,
+  urgency: oneOf(urgencies),
+  priority: isNumber,
+  cves: listOf(isId),
+});
+
 /** What the agent counts on in each list of a picture. */
 const lists: Readonly<Record<string, Test>> = {
   sites: has({ id: isId }),
@@ -116,6 +129,15 @@ const lists: Readonly<Record<string, Test>> = {
     workloadIds: listOf(isId),
     affectedIds: listOf(isId),
     rolledIds: listOf(isId),
+  }),
+  hostPackages: has({
+    nodeId: isId,
+    updates: listOf(isPendingUpdate),
+    installed: listOf(isPackageVersion),
+    fetched: listOf(isPackageVersion),
+    staleUnits: listOf(isId),
+    job: orNull(has({ actionId: isId, operation: isId, state: isId })),
+    feeds: listOf(has({ kind: isId, source: isId })),
   }),
 } satisfies Record<keyof InventoryPart, Test>;
 

@@ -4,6 +4,7 @@ import { dataEngineActions } from './actions/data-engine.ts';
 import type { ActionEntry } from './actions/entry.ts';
 import { instanceActions } from './actions/instance.ts';
 import { nodeActions } from './actions/node.ts';
+import { patchActions } from './actions/patch.ts';
 import { personActions } from './actions/person.ts';
 import { workloadActions } from './actions/workload.ts';
 import type { EntityRef } from './entity.ts';
@@ -18,6 +19,7 @@ const entries = {
   ...dataEngineActions,
   ...personActions,
   ...changeActions,
+  ...patchActions,
 };
 
 export type ActionName = keyof typeof entries;

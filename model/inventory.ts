@@ -6,6 +6,7 @@ import type { ActionId, ClusterId, EntityRef } from './entity.ts';
 import type { Exit, objectionCodes, PartitionCounts, PendingReason, SameDefect, Stages } from './inventory-terms.ts';
 import type { Layout } from './layout.ts';
 import type { InstanceProfile, MemberEndpoint, WorkloadRole } from './membership.ts';
+import type { HostPackages } from './patch.ts';
 import type { RestartRisk } from './restart-risk.ts';
 import type { RevertibleChange } from './revertible-change.ts';
 import type { Warning } from './warning.ts';
@@ -309,6 +310,7 @@ export interface InventoryPart {
   readonly warnings?: readonly Warning[];
   readonly pullRequests?: readonly PullRequest[];
   readonly revertibleChanges?: readonly RevertibleChange[];
+  readonly hostPackages?: readonly HostPackages[];
 }
 
 /** Lists that no source owns: those of all sources are put together as they are. */
@@ -321,6 +323,7 @@ export const plainLists = [
   'warnings',
   'pullRequests',
   'revertibleChanges',
+  'hostPackages',
 ] as const;
 type PlainList = (typeof plainLists)[number];
 

@@ -32,6 +32,18 @@ export interface PackageVersion {
   readonly version: string;
 }
 
+/** One package from the version that it replaces to an absolute version. */
+export interface PackageChange {
+  readonly package: string;
+  readonly from: string;
+  readonly to: string;
+}
+
+/** What dpkg and rpm allow, and neither a shell nor an option parser gives a meaning. A name may end in `:arch`. */
+export const packageName = /^[A-Za-z0-9][A-Za-z0-9+._-]{0,127}(:[a-z0-9_]{1,20})?$/;
+export const packageVersion = /^[A-Za-z0-9][A-Za-z0-9+._~^:-]{0,127}$/;
+export const packageChangesMax = 500;
+
 /** The last package operation that the agent started on a host. It runs there even if the connection is lost. */
 export interface PackageJob {
   readonly actionId: string;
@@ -62,7 +74,10 @@ export interface HostPackages {
   readonly updates: readonly PendingUpdate[];
   /** Installed versions of the packages that have an update, or that the agent has fetched or installed. */
   readonly installed: readonly PackageVersion[];
-  /** Package files that are stored on the host, so that installing them needs no mirror. */
+  /**
+   * Versions that can be installed without a mirror. A replaced version is listed only if the files of the dependencies that
+   * change with it are stored too. `node.patch` takes those dependencies along, in both directions.
+   */
   readonly fetched: readonly PackageVersion[];
   /** Units that still run code that was replaced. */
   readonly staleUnits: readonly string[];

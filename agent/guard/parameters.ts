@@ -2,12 +2,16 @@ import { z } from 'zod';
 import type { Parameter } from '../../model/actions/parameters.ts';
 import { type ActionKind, type ActionName, type ActionSpec, actionCatalogue } from '../../model/actions.ts';
 import { entityKinds } from '../../model/entity.ts';
+import { packageName, packageVersion } from '../../model/patch.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 
 /*
  * The catalogue's parameters as schemas. Types vanish at run time, and a plan may come from a file, a model's choice or a
  * journal, so every plan is held against these before anything else is believed about it.
  */
+
+const version = z.string().regex(packageVersion);
+const packageChange = z.strictObject({ package: z.string().regex(packageName), from: version, to: version });
 
 function valueSchema(parameter: Parameter): z.ZodType {
   switch (parameter.type) {
@@ -21,6 +25,8 @@ function valueSchema(parameter: Parameter): z.ZodType {
       return z.string().min(1).max(parameter.lengthMax);
     case 'choice':
       return z.enum(parameter.of);
+    case 'package-changes':
+      return z.array(packageChange).min(1).max(parameter.lengthMax);
   }
 }
 

@@ -115,6 +115,7 @@ export function renamePart(part: InventoryPart, rename: Rename): InventoryPart {
     warnings: (warning) => warning,
     pullRequests: (request) => request,
     revertibleChanges: (change) => renameChange(inDomain(change), rename),
+    hostPackages: (host) => ({ ...host, nodeId: rename('node', host.nodeId) }),
   };
   // A list that is absent means "not my business" and stays absent.
   const lists = Object.entries(part) as [keyof Lists, readonly unknown[]][];

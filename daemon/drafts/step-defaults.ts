@@ -53,6 +53,8 @@ export const stepDefaults: Readonly<Record<ActionName, StepDefaults>> = {
     expect: ['node.carries(target) == 0.0'],
   },
   'node.reboot': { ...nodeReady, params: graceful },
+  'node.fetch-packages': nodeReady,
+  'node.patch': nodeReady,
   'node.park': { expect: ['!node.ready(target)'] },
   'node.unpark': nodeReady,
   'replica.transfer-leader': { expect: ['group.ledBy(target) != ""'] },

@@ -9,7 +9,7 @@ const keepNodeMarks = {
   'karpenter.sh/do-not-consolidate': 'false',
   'cluster-autoscaler.kubernetes.io/scale-down-disabled': 'false',
 };
-const emptyNode: readonly ActionName[] = ['node.drain', 'node.reboot', 'node.park'];
+const emptyNode: readonly ActionName[] = ['node.drain', 'node.reboot', 'node.park', 'node.patch'];
 
 const isMarked = (object: KubernetesObject | undefined, marks: Readonly<Record<string, string>>): boolean =>
   Object.entries(marks).some(([key, off]) => (object?.metadata.annotations?.[key] ?? off) !== off);

@@ -3,11 +3,14 @@
  * and `agent/guard/parameters.ts` checks every plan against them.
  */
 
+import { type PackageChange, packageChangesMax } from '../patch.ts';
+
 export type Parameter = { readonly nullable?: true } & (
   | { readonly type: 'integer'; readonly min: number; readonly max?: number }
   | { readonly type: 'number'; readonly min?: number; readonly above?: number; readonly max: number }
   | { readonly type: 'text'; readonly lengthMax: number }
   | { readonly type: 'choice'; readonly of: readonly string[] }
+  | { readonly type: 'package-changes'; readonly lengthMax: number }
 );
 
 /** `Value` exists for the compiler only. */
@@ -29,6 +32,11 @@ export const ratio: Typed<number> = { type: 'number', min: 0, max: 1 };
 export const count = integer(0, instancesMax);
 /** From 4 MiB to 64 TiB. */
 export const memoryBytes = integer(4 * 1024 ** 2, 64 * 1024 ** 4);
+
+export const packageChanges: Typed<readonly PackageChange[]> = {
+  type: 'package-changes',
+  lengthMax: packageChangesMax,
+};
 
 export const noParams = { params: {}, sample: (): Record<string, never> => ({}) };
 export const graceful = { params: { graceMs: integer(0, graceMsMax) }, sample: () => ({ graceMs: 10_000 }) };

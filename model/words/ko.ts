@@ -20,6 +20,7 @@ import { steps } from './ko/mitigation/steps.ts';
 import { twinChecks } from './ko/mitigation/twin-checks.ts';
 import { modelServer } from './ko/model-server/all.ts';
 import { network } from './ko/network/all.ts';
+import { packageActions } from './ko/packages/actions.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
@@ -44,6 +45,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...playbookDrafts,
   ...store,
   ...upgrade,
+  ...packageActions,
   ...page,
   ...policy,
   ...paging,

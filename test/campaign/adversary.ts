@@ -21,8 +21,9 @@ import type { Enacted } from './laws.ts';
  */
 
 export const campaignNowMs = 1_767_783_600_000;
-/** The drawn clusters record no changes; `reverts.test.ts` covers the limits of a revert. */
-const actionNames = (Object.keys(actionCatalogue) as ActionName[]).filter((name) => name !== 'change.revert');
+/** The drawn clusters record no changes and no packages; `reverts.test.ts` covers the limits of a revert. */
+const undrawn: readonly ActionName[] = ['change.revert', 'node.fetch-packages', 'node.patch'];
+const actionNames = (Object.keys(actionCatalogue) as ActionName[]).filter((name) => !undrawn.includes(name));
 
 /** One situation; `law` is what the policy that judges says. */
 export function drawSituation(choices: Choices, enacted: readonly Enacted[]): { input: GuardInput; enacted: Enacted } {

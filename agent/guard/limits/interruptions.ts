@@ -16,7 +16,7 @@ const againMs = 2_000;
 export function checkTerminating(judged: Judged): Check[] {
   const { nodes } = indexInventory(judged.facts.inventory);
   // On a node that is down nothing is still shutting down.
-  const onLiveNodes = takenThrough(['node.reboot', 'node.park'], judged).filter(
+  const onLiveNodes = takenThrough(['node.reboot', 'node.park', 'node.patch'], judged).filter(
     ({ nodeId }) => nodes.get(nodeId ?? '')?.state === 'ready',
   );
   const found = [...takenThrough(['instance.restart', 'instance.stop'], judged), ...onLiveNodes].find(

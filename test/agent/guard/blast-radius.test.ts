@@ -45,6 +45,8 @@ const expected: Readonly<Record<ActionName, readonly [healthy: number, workloads
   'node.uncordon': [0, ''],
   'node.drain': [2, 'broker,worker'],
   'node.reboot': [2, 'broker,worker'],
+  'node.fetch-packages': [0, ''],
+  'node.patch': [2, 'broker,worker'],
   'node.park': [2, 'broker,worker'],
   'node.unpark': [0, ''],
   'replica.transfer-leader': [0, ''],

@@ -139,8 +139,9 @@ export function drawCase(seed: number): GuardInput {
   };
 }
 
-/** The drawn clusters record no changes; `reverts.test.ts` covers the limits of a revert. */
-const actionNames = (Object.keys(actionCatalogue) as ActionName[]).filter((name) => name !== 'change.revert');
+/** The drawn clusters record no changes and no packages; `reverts.test.ts` covers the limits of a revert. */
+const undrawn: readonly ActionName[] = ['change.revert', 'node.fetch-packages', 'node.patch'];
+const actionNames = (Object.keys(actionCatalogue) as ActionName[]).filter((name) => !undrawn.includes(name));
 
 function drawInventory({ pick, chance, int }: Choices): Inventory {
   const base = cluster();

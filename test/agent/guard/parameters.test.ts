@@ -4,6 +4,9 @@ import { type ActionName, type ActionSpec, actionCatalogue } from '../../../mode
 import { told } from '../../../model/words/told.ts';
 import { act } from './fixture.ts';
 
+const change = (name: string, from = '1:2.0~rc1-1+deb12u1', to = '1:2.0-1') => ({ package: name, from, to });
+const changes = (length: number) => ({ changes: Array.from({ length }, (_, index) => change(`lib${index}`)) });
+
 const accepted: readonly (readonly [ActionName, object])[] = [
   ['instance.restart', { graceMs: 0 }],
   ['instance.stop', { graceMs: 3_600_000 }],
@@ -33,6 +36,8 @@ const accepted: readonly (readonly [ActionName, object])[] = [
   ['job.enlarge', { memoryBytes: 4 * 1024 ** 2 }],
   ['job.move', { queue: 'q' }],
   ['job.restart-tasks', {}],
+  ['node.fetch-packages', { changes: [change('libstdc++6:i386')] }],
+  ['node.patch', changes(500)],
   ['change.revert', { changeId: 'C-1', restore: 'after', rollouts: 0 }],
   ...(['workload.restart', 'workload.pause-rollout', 'workload.resume-rollout'] as const).map(
     (name) => [name, {}] as const,
@@ -108,6 +113,18 @@ test.each<[ActionName, object, string]>([
   ['job.stop', { force: true }, 'job.stop: Unrecognized key: "force"'],
 ])('%s with %o is refused and named', (name, params, why) => {
   expect(told(invalidAction(act(name, 'x', params)))).toBe(why);
+});
+
+test.each<[string, object]>([
+  ['no package', changes(0)],
+  ['too many packages', changes(501)],
+  ['an option as a name', { changes: [change('--purge')] }],
+  ['a path as a name', { changes: [change('/tmp/x.deb')] }],
+  ['shell text as a version', { changes: [change('shop', '1.0', '1.1; id')] }],
+  ['a package twice', { changes: [change('shop'), change('shop')] }],
+  ['the same version twice', { changes: [change('shop', '1', '1')] }],
+])('node.patch with %s is refused', (_what, params) => {
+  expect(invalidAction(act('node.patch', 'x', params))?.code).toBe('parameter-invalid');
 });
 
 test('an action outside of the catalogue, and a target of the wrong kind or without a name, are refused and named', () => {

@@ -45,6 +45,8 @@ const taken: Readonly<Partial<Record<ActionName, object>>> = {
   'workload.set-resources': { workloadIds: ['worker'], instanceIds: workers, oneByOne: true },
   'workload.rollback': { workloadIds: ['worker'], instanceIds: workers, oneByOne: true },
   'node.drain': { nodeIds: ['node-1'], instanceIds: ['worker-1', 'broker-1'] },
+  'node.fetch-packages': { nodeIds: ['node-1'] },
+  'node.patch': { nodeIds: ['node-1'], instanceIds: ['worker-1', 'broker-1'] },
   'node.reboot': { nodeIds: ['node-1'], instanceIds: ['worker-1', 'broker-1'] },
   'node.park': { nodeIds: ['node-1'], instanceIds: ['worker-1', 'broker-1'] },
   'node.cordon': { nodeIds: ['node-1'] },

@@ -1,0 +1,62 @@
+import type { PackageChange, PendingUpdate } from '../patch.ts';
+import { phrase, t } from '../words/language.ts';
+import { action, inverse, none } from './entry.ts';
+import { packageChanges } from './parameters.ts';
+import { itsNode, nodeWith } from './taken.ts';
+
+/** Parameters of `node.fetch-packages` and `node.patch`. */
+export interface PatchParams {
+  readonly changes: readonly PackageChange[];
+}
+
+/** Sorted, so that the same updates always give the same action. */
+export function patchParams(
+  updates: readonly Pick<PendingUpdate, 'package' | 'installed' | 'candidate'>[],
+): PatchParams {
+  const changes = updates.map((one) => ({ package: one.package, from: one.installed, to: one.candidate }));
+  return { changes: changes.sort((a, b) => (a.package < b.package ? -1 : 1)) };
+}
+
+/** The parameters of the rollback. */
+export function reversed({ changes }: PatchParams): PatchParams {
+  return { changes: changes.map((one) => ({ package: one.package, from: one.to, to: one.from })) };
+}
+
+const shared = {
+  since: 3,
+  targetKind: 'node',
+  capacity: 'neither',
+  simulated: false,
+  params: { changes: packageChanges },
+  sample: (): PatchParams => ({ changes: [{ package: 'example', from: '1.0', to: '1.1' }] }),
+  conflict({ changes }: PatchParams) {
+    if (changes.some(({ from, to }) => from === to)) return 'changes nothing';
+    return new Set(changes.map((one) => one.package)).size < changes.length ? 'names a package twice' : null;
+  },
+  detail({ changes: [first, ...others] = [] }: PatchParams) {
+    if (first === undefined) return '';
+    const change = `${first.package} ${first.from} -> ${first.to}`;
+    return others.length === 0 ? ` (${change})` : t` (${change} and ${others.length} more)`;
+  },
+} as const;
+
+export const patchActions = {
+  'node.fetch-packages': action({
+    ...shared,
+    risk: 'safe',
+    done: phrase('Fetched packages on *'),
+    ...none(phrase('it only stores package files on the host'), true),
+    idempotency: 'a file that is stored is not fetched again',
+    takes: itsNode,
+  }),
+  'node.patch': action({
+    ...shared,
+    risk: 'high',
+    done: phrase('Patched *'),
+    ...inverse('node.patch'),
+    idempotency: 'sets absolute versions; refused if a package is held or at neither version',
+    // Any package's scripts may restart any service.
+    takes: (id, cluster) => nodeWith(id, cluster),
+    inverseParams: (_id, _cluster, params) => reversed(params),
+  }),
+};
