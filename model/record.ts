@@ -14,6 +14,7 @@ import type { ModelCard, ModelChange } from './model-card.ts';
 import type { Outcome } from './outcome.ts';
 import type { Notification } from './paging.ts';
 import type { Plan } from './plan.ts';
+import type { Rollout } from './rollout.ts';
 import type { Signal } from './signal.ts';
 import type { Statement } from './statement.ts';
 import type { Mode, Verdict } from './verdict.ts';
@@ -137,7 +138,8 @@ export type AgentRecord =
   | Advice
   | ModelChange
   | ModelCard
-  | CapacityRecord;
+  | CapacityRecord
+  | Rollout;
 
 /** One row of the journal: append-only, hash-chained. */
 export interface JournalRow {

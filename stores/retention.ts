@@ -1,5 +1,6 @@
 import { type Decision, type Knowledge, rememberedMs } from '../agent/knowledge/knowledge.ts';
 import { showsRelapse } from '../agent/knowledge/relapse.ts';
+import { lastRollout } from '../agent/knowledge/rollouts.ts';
 import { isBad } from '../agent/knowledge/track-record.ts';
 import { type DecisionId, entityKey, type IncidentId } from '../model/entity.ts';
 import { retriedMsMax } from '../model/paging.ts';
@@ -65,6 +66,8 @@ function stillCounts(record: AgentRecord, { knowledge, nowMs, decisions }: Stand
     case 'failure-prediction':
     case 'model-change':
       return false;
+    case 'rollout':
+      return lastRollout(knowledge)?.id === record.id || knowledge.badVersions.values().some((id) => id === record.id);
     case 'model-card':
       return knowledge.models.get(`${record.task} ${record.series}`)?.atMs === record.atMs;
     case 'incident':

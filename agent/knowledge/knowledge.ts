@@ -22,6 +22,7 @@ import { type Predictions, rememberPrediction } from './predictions.ts';
 import { forgetCleared, type RecoveryFacts, rememberAccepted, rememberCleared } from './recovery-facts.ts';
 import { markRelapses } from './relapse.ts';
 import { changeSeen, type Reported, rememberAlert, rememberChange } from './reported.ts';
+import { type Rollouts, rememberRollout } from './rollouts.ts';
 import { isBad } from './track-record.ts';
 
 /** Everything that carries one decision id. */
@@ -53,7 +54,7 @@ export interface Hold {
  * What the journal's records amount to. The live agent and a reader of the file fold the same records with the same
  * function, so a restart and a screen cannot disagree.
  */
-export interface Knowledge extends Reported, Lessons, Predictions, Notified, RecoveryFacts {
+export interface Knowledge extends Reported, Lessons, Predictions, Notified, RecoveryFacts, Rollouts {
   readonly signals: Map<string, Signal>;
   readonly forecasts: Map<string, Forecast>;
   readonly incidents: Map<IncidentId, Incident>;
@@ -104,6 +105,8 @@ export function createKnowledge(): Knowledge {
     modelChanges: [],
     models: new Map(),
     capacity: new Map(),
+    rollouts: new Map(),
+    badVersions: new Map(),
     paused: null,
     lastDecisionNumber: 0,
     lastIncidentNumber: 0,
@@ -166,6 +169,9 @@ export function applyRecord(knowledge: Knowledge, record: AgentRecord): void {
       return;
     case 'capacity':
       rememberCapacity(knowledge.capacity, record);
+      return;
+    case 'rollout':
+      rememberRollout(knowledge, record);
       return;
     case 'model-card':
       knowledge.models.set(`${record.task} ${record.series}`, record);

@@ -5,7 +5,7 @@ import { isApproved } from '../../model/verdict.ts';
 import { t, term, translated } from '../../model/words/language.ts';
 import { sentence } from '../../model/words/sentence.ts';
 import { told } from '../../model/words/told.ts';
-import { alertState, benefitText } from './line.ts';
+import { alertState, benefitText, rolloutText } from './line.ts';
 import { deliveriesText, kindName } from './notifications.ts';
 import { proposalView } from './proposal.ts';
 
@@ -45,6 +45,7 @@ const decisionTypes: ReadonlySet<AgentRecord['type']> = new Set([
   'notification',
   'control',
   'advice',
+  'rollout',
 ]);
 
 export interface AuditFilter {
@@ -195,8 +196,12 @@ function shownAnalysis(record: Exclude<AgentRecord, DecisionRecord>): Shown {
   }
 }
 
-function shownReport(record: Extract<AgentRecord, { type: 'alert' | 'change' | 'context' | 'capacity' }>): Shown {
+function shownReport(
+  record: Extract<AgentRecord, { type: 'alert' | 'change' | 'context' | 'capacity' | 'rollout' }>,
+): Shown {
   switch (record.type) {
+    case 'rollout':
+      return { id: record.id, what: term('rollout'), target: null, result: rolloutText(record) };
     case 'capacity':
       return {
         id: null,

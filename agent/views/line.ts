@@ -7,6 +7,7 @@ import type { Outcome } from '../../model/outcome.ts';
 import type { Plan, Rehearsal } from '../../model/plan.ts';
 import { isPlanned } from '../../model/plan.ts';
 import type { AgentRecord } from '../../model/record.ts';
+import type { Rollout } from '../../model/rollout.ts';
 import type { Signal } from '../../model/signal.ts';
 import { stated } from '../../model/statement.ts';
 import { actionName, clockTime, durationText, entityName, escapeText, ofText } from '../../model/text.ts';
@@ -54,6 +55,8 @@ export function textOf(record: AgentRecord): string | null {
       return `${ofText(term(record.kind), entityName(record.entity))}: ${sentence(record.what)}`;
     case 'context':
       return record.silence === null ? null : `${record.incidentId} ${sentence(stated('quiet-asked', record.silence))}`;
+    case 'rollout':
+      return `${record.id} ${rolloutText(record)}`;
     case 'failure-prediction':
     case 'diagnosis':
     case 'approval':
@@ -68,6 +71,12 @@ export function textOf(record: AgentRecord): string | null {
     default:
       return record satisfies never;
   }
+}
+
+/** The one host that changed, or else the rollout as a whole. */
+export function rolloutText({ hosts: [host, ...others], why, plannedAtMs, atMs, endedAtMs }: Rollout): string {
+  const isAboutHost = host?.why != null && others.length === 0 && atMs !== plannedAtMs && endedAtMs === null;
+  return isAboutHost ? `${host.nodeId}: ${sentence(host.why)}` : sentence(why);
 }
 
 /** `fires`, `is over` or `is silenced`. */

@@ -6,6 +6,7 @@ import type { ApprovalView } from './approvals.ts';
 import type { AgentStatus } from './face.ts';
 import { type IncidentSummary, incidentsView } from './incident.ts';
 import { type Need, needsYou } from './needs-you.ts';
+import { currentRolloutView, type RolloutView } from './rollout.ts';
 
 /** How far back "last actions" looks, in ms. */
 const lastActionsMs = 24 * 3_600_000;
@@ -26,17 +27,21 @@ export interface Overview {
   readonly holds: readonly { readonly entity: string; readonly untilMs: number; readonly why: string }[];
   /** Of the last 24 hours, the newest first. */
   readonly lastActions: readonly LastAction[];
+  /** The patch rollout that is active or has just ended; absent where there is none. */
+  readonly rollout?: RolloutView;
 }
 
 export function overview(knowledge: Knowledge, status: AgentStatus | Told<AgentStatus>, nowMs: number): Overview {
   const holds = [...knowledge.holds].filter(([, hold]) => hold.untilMs > nowMs);
-  return told({
+  const rollout = currentRolloutView(knowledge, nowMs);
+  const shown = told({
     status,
     needsYou: needsYou(knowledge, nowMs).map((need) => ({ ...need.question, ...need })),
     openIncidents: incidentsView(knowledge, nowMs).filter((incident) => incident.resolvedAtMs === null),
     holds: holds.map(([entity, { untilMs, why }]) => ({ entity, untilMs, why })),
     lastActions: lastActions(knowledge, nowMs - lastActionsMs),
   });
+  return rollout === null ? shown : { ...shown, rollout };
 }
 
 function lastActions(knowledge: Knowledge, sinceMs: number): LastAction[] {
