@@ -8,15 +8,14 @@ interface Bench {
   /** Its earlier name, which still selects it and begins the names of its rows. */
   readonly alias: string;
   /** @param count how often, where a benchmark counts cases and not pairs; undefined: few */
-  readonly load: (count?: number, dataRoot?: string) => Promise<readonly BenchRow[]>;
+  readonly load: (count?: number, dataRoot?: string, rounds?: number) => Promise<readonly BenchRow[]>;
 }
 
 const benches: readonly Bench[] = [
-  { name: 'detector-pass', alias: 'P1', load: async () => (await import('./detect-tier0.ts')).detectTierZeroRows() },
   {
-    name: 'half-space-trees',
-    alias: 'P2',
-    load: async () => (await import('./detect-half-space.ts')).detectHalfSpaceRows(),
+    name: 'scrape',
+    alias: 'INGEST',
+    load: async (count, _, rounds) => (await import('./scrape/main.ts')).benchScrape(count, rounds),
   },
   { name: 'ingest-path', alias: 'P3', load: async (count) => (await import('./ingest.ts')).benchIngest(count) },
   { name: 'otlp-decode', alias: 'P4', load: async () => (await import('./otlp.ts')).benchOtlp() },
@@ -53,8 +52,10 @@ const benches: readonly Bench[] = [
   { name: 'tui', alias: 'TUI', load: async () => (await import('./tui.ts')).benchTui() },
 ];
 
+const removed = ['P1', 'detector-pass', 'P2', 'half-space-trees'];
+
 /**
- * `npm run -s bench -- [-o json] [--count N] [--data ROOT] [NAME...]`: prints what it measured, also when it is bad. Returns the exit code.
+ * `npm run -s bench -- [-o json] [--count N] [--rounds N] [--data ROOT] [NAME...]`: prints what it measured, also when it is bad. Returns the exit code.
  * `npm run -s bench -- outages [--only NAME...] [--ci] [--keep FOLDER] [-o json]` takes an hour, and runs only by its name.
  */
 async function main(argv: readonly string[]): Promise<number> {
@@ -64,13 +65,20 @@ async function main(argv: readonly string[]): Promise<number> {
     options: {
       output: { type: 'string', short: 'o', default: 'table' },
       count: { type: 'string' },
+      rounds: { type: 'string' },
       data: { type: 'string' },
     },
     allowPositionals: true,
   });
-  const count = values.count === undefined ? undefined : Number(values.count);
-  if (count !== undefined && !(Number.isInteger(count) && count > 0)) {
-    console.error(`--count takes a whole number above 0, not ${values.count}`);
+  const bad = (['count', 'rounds'] as const).find((option) => !/^[1-9]\d*$/.test(String(Number(values[option] ?? 1))));
+  if (bad !== undefined) {
+    console.error(`--${bad} takes a whole number above 0, not ${values[bad]}`);
+    return 2;
+  }
+  const [count, rounds] = [values.count, values.rounds].map((text) => (text === undefined ? undefined : Number(text)));
+  const gone = positionals.find((name) => removed.includes(name));
+  if (gone !== undefined) {
+    console.error(`the benchmark ${gone} was removed: it measured code that the agent never ran; use INGEST or P3`);
     return 2;
   }
   const unknown = positionals.filter((name) => !benches.some((bench) => isNamed(bench, name)));
@@ -81,10 +89,10 @@ async function main(argv: readonly string[]): Promise<number> {
   const chosen =
     positionals.length === 0 ? benches : benches.filter((bench) => positionals.some((name) => isNamed(bench, name)));
   for (const bench of chosen) {
-    for (const row of await bench.load(count, values.data))
+    for (const row of await bench.load(count, values.data, rounds))
       console.log(values.output === 'json' ? JSON.stringify(row) : rowText(row));
   }
-  return 0;
+  return Number(process.exitCode ?? 0);
 }
 
 function isNamed({ name, alias }: Bench, given: string): boolean {

@@ -39,17 +39,27 @@ export function runPairs(options: PairOptions): BenchRow {
     references.push(options.reference());
     if (i % 2 === 1) candidates.push(options.candidate());
   }
+  return rowOfPairs(options.name, options.unit, candidates, references);
+}
+
+/** Compares measurements that were taken pair by pair. */
+export function rowOfPairs(
+  name: string,
+  unit: string,
+  candidates: readonly number[],
+  references: readonly number[],
+): BenchRow {
   const ratios = candidates.map((value, i) => value / references[i]!);
   return {
-    name: options.name,
+    name,
     candidate: median(candidates),
     reference: median(references),
-    unit: options.unit,
+    unit,
     ratioMedian: median(ratios),
     ratioMin: Math.min(...ratios),
     ratioMax: Math.max(...ratios),
     referenceSpread: (Math.max(...references) - Math.min(...references)) / median(references),
-    pairs,
+    pairs: ratios.length,
   };
 }
 

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 export interface Served {
   /** `host:port` on the loopback device. */
   readonly address: string;
+  readonly pid: number;
   signal(name: 'SIGSTOP' | 'SIGCONT'): void;
   kill(): Promise<void>;
 }
@@ -37,6 +38,7 @@ async function serve(program: string, args: readonly string[], address: string, 
   });
   return {
     address,
+    pid: child.pid!,
     signal: (name) => child.kill(name),
     async kill() {
       if (child.exitCode !== null || child.signalCode !== null) return;

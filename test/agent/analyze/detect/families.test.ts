@@ -10,9 +10,7 @@ import { RecordBreak } from '../../../../agent/analyze/detect/record.ts';
 import { Seasonal } from '../../../../agent/analyze/detect/seasonal.ts';
 import { explainJudgement, SeriesDetector } from '../../../../agent/analyze/detect/series-detector.ts';
 import { machineMetrics, serviceSeries } from '../../../../agent/analyze/detect/settings.ts';
-import { TierZero } from '../../../../agent/analyze/detect/tier-zero.ts';
 import { ValueHistory } from '../../../../agent/analyze/detect/value-history.ts';
-import { HalfSpaceTrees } from '../../../../bench/half-space-trees.ts';
 import { dailyWave, fiveMinutesMs, seededNoise } from './synthetic.ts';
 
 test('a departure is many usual steps for a jump and about one for noise', () => {
@@ -125,42 +123,4 @@ test('a metric that leaves its relation to the others is strange at a usual valu
   const detector = new MultivariateDetector(fitMultivariate(columns, channels)!, 1);
   expect(detector.update([20, 40, 60, 80]).score).toBe(0);
   expect(detector.update([20, 40, 60, 50]).score).toBeGreaterThan(0.3);
-});
-
-test('half-space trees find a lone row far from the crowd, and repeat themselves from a seed', () => {
-  const scores = [1, 2].map(() => {
-    const trees = new HalfSpaceTrees(3, seededNoise(11));
-    const noise = seededNoise(12);
-    const crowd = Array.from({ length: 600 }, () => trees.update([0.5, 0.5, 0.5].map((x) => x + 0.05 * noise())));
-    return { crowd: crowd.at(-1)!, lone: trees.update([0.02, 0.97, 0.03]) };
-  });
-  expect(scores[0]).toEqual(scores[1]);
-  expect(scores[0]!.lone).toBeGreaterThan(scores[0]!.crowd);
-});
-
-test('tier 0 alarms for the series that jumps or drifts, and for no other', () => {
-  const series = 70;
-  const tier = new TierZero(series, 50);
-  const noise = seededNoise(13);
-  const raised = new Set<number>();
-  for (let tick = 0; tick < 450; tick++) {
-    const values = Float64Array.from({ length: series }, () => 50 + noise());
-    if (tick === 350) values[33] = 80;
-    if (tick > 350) values[69] = values[69]! + 1;
-    if (tick % 3 === 0) values[5] = Number.NaN;
-    tier.tick(values, tick % 50);
-    for (let i = 0; i < series; i++) if ((tier.alarms[i >> 5]! >>> (i & 31)) & 1) raised.add(i);
-  }
-  expect([...raised].sort((a, b) => a - b)).toEqual([33, 69]);
-});
-
-test('tier 0 stays silent while it learns a series that begins late', () => {
-  const tier = new TierZero(2, 1);
-  const noise = seededNoise(14);
-  let alarms = 0;
-  for (let tick = 0; tick < 400; tick++) {
-    tier.tick(Float64Array.of(5 + noise(), tick < 200 ? Number.NaN : 1000 + noise()), 0);
-    alarms |= tier.alarms[0]!;
-  }
-  expect(alarms).toBe(0);
 });
