@@ -103,6 +103,8 @@ export interface IntegrationContext {
   readonly timer: Timer;
   /** For reads; all integrations share it. */
   readonly calls: CallBudget;
+  /** `ownLimits.memory`, for an integration that bounds what it keeps by it. */
+  readonly memoryBytes?: number;
   /** The absolute path of a file that the settings name: relative ones start beside the configuration, `~/` at home. */
   readonly pathOf: (written: string) => string;
   readonly kept: Kept;

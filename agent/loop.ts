@@ -69,6 +69,7 @@ export type AgentOptions = PlannerScope['options'] & {
   /** What watches the cluster, and who can do what to it. */
   readonly integrations: readonly IntegrationRole[];
   readonly causes?: readonly UserCause[] | undefined;
+  readonly queriedSeriesMax?: number;
   /** It comes with the product. */
   readonly diskModel?: FailureModel | undefined;
   readonly ownModels?: readonly OwnModel[];

@@ -30,7 +30,8 @@ function intake({ name, ids, scope }: JoinedAs, onInvalidCondition: () => void) 
     batch
       .map(clean)
       .filter(isSound)
-      .map((observation) => ({ ...inScope(ids?.observed(observation) ?? observation), source: name }));
+      .map((observation) => inScope(ids?.observed(observation) ?? observation))
+      .map((observation) => (observation.source === name ? observation : { ...observation, source: name }));
 }
 
 export function joinCollector(inner: Collector, joinedAs: JoinedAs): Collector {

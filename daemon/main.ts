@@ -168,6 +168,8 @@ function agentOptionsOf(
     playbooks,
     integrations: roles,
     causes: config.causes,
+    // A series takes 2 to 4 KiB once it has its weeks of history.
+    queriedSeriesMax: Math.floor(config.ownLimits.memoryBytes / 4_096),
     someoneCanAnswer: true,
     rehearses: true,
     shadows,

@@ -22,18 +22,16 @@ import { findBacklogs, type UsualDepths } from './live/backlog.ts';
 import type { LeaderHistory } from './live/cluster-state.ts';
 import { findChanges, findLeaderFlapping, findNodesDown, findQuorumAtRisk } from './live/cluster-state.ts';
 import { type ConditionOnsets, type CurrentCondition, findConditions, reportedConditions } from './live/conditions.ts';
-import { findCrashLoops, type StartHistory } from './live/crash-loops.ts';
+import { findCrashLoops, StartHistory } from './live/crash-loops.ts';
 import { type CurrentLevels, createCurrentLevels, updateLevels } from './live/current-level.ts';
 import { findCollapse, findFrozenData, findImplausible, findStaleData, findUnitChanges } from './live/data-quality.ts';
 import { findDeclaredTrouble } from './live/declared-trouble.ts';
 import { type Disks, restoreDisks } from './live/disks.ts';
 import { createHazards, type Hazards, takeHazards, updateHazards } from './live/hazards.ts';
-import type { KnownInstances } from './live/instance-state.ts';
-import { findInstanceStates } from './live/instance-state.ts';
+import { findInstanceStates, KnownInstances } from './live/instance-state.ts';
 import { findJobTrouble } from './live/jobs.ts';
 import { createJointState, findJoint, type JointState } from './live/joint.ts';
-import type { LevelState } from './live/levels.ts';
-import { findLevels, numbersBy } from './live/levels.ts';
+import { findLevels, LevelState, numbersBy } from './live/levels.ts';
 import { findLogLines } from './live/log-lines.ts';
 import { createLogStreams, type LogStreams } from './live/log-streams.ts';
 import { createLongView, findSlosAtRisk, type LongView, takeLongView } from './live/long-view.ts';
@@ -107,12 +105,12 @@ export function createAnalysis(own = new OwnModels()): Analysis {
   return {
     tracks: new Map(),
     episodes: new Map(),
-    known: new Map(),
-    starts: new Map(),
+    known: new KnownInstances(),
+    starts: new StartHistory(),
     leaders: new Map(),
     onsets: new Map(),
     current: createCurrentLevels(),
-    levels: new Map(),
+    levels: new LevelState(),
     usualDepths: new Map(),
     joint: createJointState(),
     longView: createLongView(),

@@ -37,6 +37,8 @@ export interface MonitorOptions {
   readonly integrations?: readonly IntegrationRole[];
   readonly causes?: readonly UserCause[] | undefined;
   readonly maxSeries?: number;
+  /** A higher bound for series that are queried or scraped. */
+  readonly queriedSeriesMax?: number;
   readonly samplesPerSeries?: number;
   /** How long events are kept. */
   readonly eventsKeptMs?: number;
@@ -99,6 +101,7 @@ export interface Monitor extends Told {
   /** Usual interval between full pictures per source, ms. */
   readonly cadenceMs: Map<string, number>;
   readonly eventsKeptMs: number;
+  readonly queriedSeriesMax: number;
   readonly baseline: Baseline;
   /** What a collapse of the list of instances is measured against. */
   baselineInstances(nowMs: number): number;
@@ -136,6 +139,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
     aliases: new Map(),
     cadenceMs: new Map(),
     eventsKeptMs: options.eventsKeptMs ?? 30 * minuteMs,
+    queriedSeriesMax: Math.max(maxSeries, options.queriedSeriesMax ?? 0),
     calls: new CallMap(),
     baseline: new Baseline(),
     baselineInstances: (nowMs) => monitor.baseline.most(monitor.inventory?.workloads ?? [], nowMs),
@@ -155,7 +159,8 @@ function toldBy(monitor: Monitor, trust: Trust): Told {
   if (known !== undefined) return known;
   const { options } = monitor.series;
   const hasShare = monitor.integrations.some(({ isShare }) => isShare);
-  const bounds = trust === 'pushed' && (hasShare ? { silentMs: shareSilentMs } : { maxSeries: pushedSeriesMax });
+  const pushed = hasShare ? { silentMs: shareSilentMs } : { maxSeries: pushedSeriesMax };
+  const bounds = trust === 'pushed' ? pushed : { maxSeries: monitor.queriedSeriesMax, forgetsFrom: options.maxSeries };
   const told: Told = { series: createSeriesStore({ ...options, ...bounds }), logs: new LogWindow() };
   monitor.hearsay.set(trust, told);
   return told;

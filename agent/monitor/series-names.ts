@@ -37,6 +37,8 @@ export class SeriesNames {
   /** Hash table with open addressing: the number of a series and 1. */
   #table = new Uint32Array(16);
   #count = 0;
+  /** Moves whenever a series is added or removed. */
+  version = 0;
 
   grow(series: number): void {
     this.#ownerOf = widened(this.#ownerOf, series);
@@ -61,6 +63,7 @@ export class SeriesNames {
     this.#metricOf[id] = this.#metrics.take(metric, () => metric);
     this.#kindOf[id] = this.#kinds.take(`${type} ${unit}`, () => ({ unit, type }));
     this.#count += 1;
+    this.version += 1;
     // At least a third of the places stay free.
     if (3 * this.#count > 2 * this.#table.length) this.#rebuild(2 * this.#table.length);
     else this.#enter(id);
@@ -70,6 +73,18 @@ export class SeriesNames {
     const { unit, type } = this.#kinds.at(this.#kindOf[id]!);
     const { entity } = this.#owners.at(this.#ownerOf[id]!);
     return { entity, metric: this.#metrics.at(this.#metricOf[id]!), unit, type };
+  }
+
+  hasMetric(metric: string): boolean {
+    return this.#metrics.find(metric) !== undefined;
+  }
+
+  entityOf(id: SeriesId): EntityRef {
+    return this.#owners.at(this.#ownerOf[id]!).entity;
+  }
+
+  metricOf(id: SeriesId): string {
+    return this.#metrics.at(this.#metricOf[id]!);
   }
 
   isCounter(id: SeriesId): boolean {
@@ -109,6 +124,7 @@ export class SeriesNames {
       this.#ownersByKind[entity.kind]!.delete(entity.id);
     }
     this.#count -= gone.size;
+    this.version += 1;
     const ids = this.ids();
     this.#metrics.keep(new Set(ids.map((id) => this.#metricOf[id]!)));
     this.#kinds.keep(new Set(ids.map((id) => this.#kindOf[id]!)));

@@ -2,6 +2,7 @@ import type { EntityRef } from '../../model/entity.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { atMsMax } from './chunks/chunk-header.ts';
 import { Chunks, type Columns, makeRoom, noSamples } from './chunks/chunks.ts';
+import { largeFrom } from './chunks/unpacked-chunks.ts';
 import { widened } from './chunks/widened.ts';
 import { PastHours } from './past-hours.ts';
 import { seriesName } from './series-name.ts';
@@ -38,6 +39,8 @@ export interface SeriesStoreOptions {
   readonly samplesPerSeries: number;
   /** After so long without a sample a series makes room where there is none, ms; an hour unless given. */
   readonly silentMs?: number;
+  /** Silent series make room from this many on, where that is below `maxSeries`. */
+  readonly forgetsFrom?: number;
 }
 
 /** So many of the newest samples of a series are at hand: most looks need no more. */
@@ -72,6 +75,9 @@ export interface SeriesStore {
   readonly free: SeriesId[];
   lookedForSilentAtMs: number;
 }
+
+/** From this many series on, detectors look closely only at those that move (docs/adr/0062). */
+export const isLarge = ({ count }: SeriesStore): boolean => count > largeFrom;
 
 /** By how much a clock may be ahead of ours, ms. Hosts that ask a time server are right within a second. */
 export const aheadMsMax = 60_000;
@@ -267,7 +273,7 @@ function noteArrival(store: SeriesStore, id: SeriesId, gapMs: number): void {
 
 function addSeries(store: SeriesStore, sample: MetricSample, nowMs: number): SeriesId | null {
   const { names, options } = store;
-  if (store.count >= options.maxSeries) forgetSilent(store, nowMs);
+  if (store.count >= (options.forgetsFrom ?? options.maxSeries)) forgetSilent(store, nowMs);
   const id = store.free.pop() ?? (store.end < options.maxSeries ? store.end++ : null);
   if (id === null) return null;
   if (id >= store.length.length) grow(store);
@@ -292,12 +298,16 @@ function grow(store: SeriesStore): void {
 
 // What is gone makes room for what is new: instances come and go, and each brings its series.
 const silentMsMin = 3_600_000;
+/** In a large store that is nearly full: churn must not keep new series out. */
+const crowdedSilentMs = 300_000;
 const lookForSilentEveryMs = 60_000;
 
 function forgetSilent(store: SeriesStore, nowMs: number): void {
   if (nowMs - store.lookedForSilentAtMs < lookForSilentEveryMs) return;
   store.lookedForSilentAtMs = nowMs;
-  const { silentMs = silentMsMin } = store.options;
+  const { maxSeries, forgetsFrom = maxSeries } = store.options;
+  const isCrowded = forgetsFrom < maxSeries && store.count > 0.75 * maxSeries;
+  const silentMs = isCrowded ? crowdedSilentMs : (store.options.silentMs ?? silentMsMin);
   const gone = new Set<SeriesId>();
   for (let id = 0; id < store.end; id += 1) {
     if (store.length[id]! > 0 && nowMs - lastAtMs(store, id)! > silentMs) gone.add(id);
@@ -311,7 +321,7 @@ function forgetSilent(store: SeriesStore, nowMs: number): void {
     for (const column of [store.length, store.newestLength, store.cadenceMs]) column[id] = 0;
   }
   store.count -= gone.size;
-  store.forgotten.push(...gone);
+  for (const id of gone) store.forgotten.push(id);
 }
 
 /** Hands over the series that were forgotten since the last call. Whoever remembers anything of them forgets it now. */

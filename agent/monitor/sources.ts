@@ -19,8 +19,11 @@ export type Sources = Map<string, SourceBook>;
 
 /** Notes that a source speaks. */
 export function noteHeard(sources: Sources, { source, observedAtMs }: Observation, nowMs: number): SourceBook {
-  if (!sources.has(source)) sources.set(source, { store: null, series: new Set(), newest: null });
-  const book = sources.get(source)!;
+  let book = sources.get(source);
+  if (book === undefined) {
+    book = { store: null, series: new Set(), newest: null };
+    sources.set(source, book);
+  }
   if (observedAtMs > (book.newest?.observedAtMs ?? 0)) book.newest = { observedAtMs, heardAtMs: nowMs };
   return book;
 }

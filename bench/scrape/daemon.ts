@@ -28,7 +28,8 @@ export async function startScrapingDaemon(
 ): Promise<ScrapingDaemon> {
   const [file, stateDir, api] = [join(folder, 'homeostat.yaml'), join(folder, 'state'), await freeAddress()];
   const scrape = Object.fromEntries(addresses.map((address, i) => [`page-${i}`, [`http://${address}/metrics`]]));
-  const config = { version: 1, cluster: { id: 'bench' }, stateDir, api: { port: Number(api.split(':')[1]) } };
+  const policy = join(packageRoot(), 'sim/policy.yaml');
+  const config = { version: 1, cluster: { id: 'bench' }, stateDir, policy, api: { port: Number(api.split(':')[1]) } };
   writeFileSync(file, JSON.stringify({ ...config, integrations: [{ kind: 'prometheus', scrape }], ...more }));
   const args = [join(packageRoot(), 'bin/homeostat'), 'run', '--config', file];
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] });

@@ -50,6 +50,8 @@ async function start(options: Omit<DaemonOptions, 'logger'>, level: 'info' | 'fa
   const [{ startDaemon }, { pino }] = await Promise.all([import('../../daemon/main.ts'), import('pino')]);
   // On a host with much memory, V8 would let the heap grow to four times its live size between two full collections.
   setFlagsFromString('--heap-growing-percent=100');
+  // It would also let the young generation grow to almost 200 MiB.
+  setFlagsFromString('--semi-space-growth-factor=1');
   // Where the log cannot be written, as on a full disk, the agent goes on without it.
   process.stderr.on('error', () => {});
   // Journal and log do not depend on who started it.

@@ -3,7 +3,7 @@ import { phrase, t } from '../../model/words/language.ts';
 import { ask } from './client.ts';
 import { presentMs, type Source } from './look.ts';
 import { matchersOf, rules, select, seriesOf } from './rules.ts';
-import { readPage, type Scraped } from './scraped.ts';
+import { countSeries, type Scraped } from './scraped.ts';
 import { readSeries, type Series } from './series.ts';
 
 const answerBytesMax = 2 ** 20;
@@ -48,9 +48,9 @@ export async function checkPages(source: Pick<Scraped, 'scrape' | 'access'>, sig
   return Promise.all(
     pages.map(async ({ job, url }): Promise<Finding> => {
       const what = `${job} ${new URL(url).host}`;
-      const page = await readPage(source.access, url, signal);
+      const page = await countSeries(source.access, url, signal);
       if (!page.ok) return { result: 'FAIL', what, says: page.why, fix: page.fix };
-      const { length } = page.found;
+      const length = page.found;
       if (length > 0) return { result: 'ok', what, says: t`${length} recognised series`, fix: null };
       const fix = t`docs/prometheus.md lists the exporters that are known`;
       return { result: 'WARN', what, says: t`no recognised series`, fix };

@@ -66,11 +66,16 @@ export interface Sent {
   readonly body?: string | Uint8Array | undefined;
 }
 
+/** Takes the body as it arrives, instead of `text`. */
+interface Streamed {
+  readonly onChunk?: (chunk: Buffer) => void;
+}
+
 /** Reads one page. It never throws, and goes nowhere else: what lets us in is for this server alone. */
 export async function fetchPage(
   url: string,
   access: Access,
-  { signal, bytesMax, method, body }: Pick<Call, 'signal' | 'bytesMax'> & Sent,
+  { signal, bytesMax, method, body, onChunk }: Pick<Call, 'signal' | 'bytesMax'> & Sent & Streamed,
 ): Promise<Page | Failure> {
   try {
     const response = await send(url, { ...(await accessTo(access)), signal, method }, body);
@@ -79,7 +84,7 @@ export async function fetchPage(
       response.destroy();
       return failure(t`it redirects to ${headers.location?.slice(0, 200)}, and redirects are not followed`, urlFix);
     }
-    const text = await textOf(response, bytesMax);
+    const text = await textOf(response, bytesMax, onChunk);
     if (text === null) {
       const why = t`its response is larger than ${bytesMax / mebibyte} MiB`;
       return { ...failure(why, t`ask for fewer series with \`only\``), isTooLong: true };
@@ -109,13 +114,14 @@ function send(url: string, options: RequestOptions, body: Sent['body']): Promise
   });
 }
 
-async function textOf(response: IncomingMessage, bytesMax: number): Promise<string | null> {
+async function textOf(response: IncomingMessage, bytesMax: number, onChunk: Streamed['onChunk']): Promise<string | null> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     bytes += chunk.length;
     if (bytes > bytesMax) return null;
-    chunks.push(chunk);
+    if (onChunk === undefined) chunks.push(chunk);
+    else onChunk(chunk);
   }
   return Buffer.concat(chunks).toString('utf8');
 }

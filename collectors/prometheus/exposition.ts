@@ -11,7 +11,7 @@ export interface Exposed {
 }
 
 /** Lines that are longer hold no series that anybody would want. */
-const lineCharsMax = 16_384;
+export const lineCharsMax = 16_384;
 
 // A name, labels in braces, a value and perhaps a time. What may stand in a label is told apart by its first character, so
 // that no line takes more than one pass.
@@ -47,9 +47,20 @@ function readLine(text: string, toMs: number, wanted: (name: string) => boolean)
   const value = Number(number);
   const atMs = time === undefined ? null : Math.round(toMs * Number(time));
   if (!Number.isFinite(value) || Number.isNaN(atMs)) return null;
+  return { key: `${name}{${inside}}`, labels: labelsOf(name, inside, (text) => text), value, atMs };
+}
+
+/** The labels of `name{labels}`; null where that is no name. @param shared may return an equal text that is kept already */
+export function labelsOfKey(key: string, shared: (text: string) => string): Record<string, string> | null {
+  const name = /^[A-Za-z_:][\w:]*/.exec(key)?.[0];
+  return name === undefined ? null : labelsOf(name, key.slice(name.length), shared);
+}
+
+function labelsOf(name: string, inside: string, shared: (text: string) => string): Record<string, string> {
   const labels: Record<string, string> = { __name__: name };
-  for (let one = label.exec(inside); one !== null; one = label.exec(inside)) labels[one[1]!] = unescaped(one[2]!);
-  return { key: `${name}{${inside}}`, labels, value, atMs };
+  for (let one = label.exec(inside); one !== null; one = label.exec(inside))
+    labels[one[1]!] = shared(unescaped(one[2]!));
+  return labels;
 }
 
 function unescaped(text: string): string {

@@ -66,7 +66,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
       ? checkPages({ scrape, access }, signal)
       : checkPrometheus({ server: { url, ...access }, only }, signal);
   },
-  async open(given, { clock, timer, calls, pathOf }) {
+  async open(given, { clock, timer, calls, pathOf, memoryBytes }) {
     const { prometheusCollector } = await import('./prometheus-collector.ts');
     const access = accessOf(given, pathOf);
     const { url, scrape = {}, only = {} } = given;
@@ -74,7 +74,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
     const { eyesOn } = await import('./look.ts');
     const eyes =
       url === undefined
-        ? eyesOnPages({ scrape, access, clock, calls })
+        ? eyesOnPages({ scrape, access, clock, calls, memoryBytes })
         : eyesOn({ server: { url, ...access }, only, calls, series: given.series });
     return {
       ok: true,

@@ -193,6 +193,8 @@ export interface Eyes {
   latencies(seen: Picture, signal: AbortSignal): Promise<Look<MetricSample[]>>;
   /** The series that tell of SMART. */
   disks(signal: AbortSignal): Promise<Look<Series[]>>;
+  /** What the last `around` had to leave out, though it succeeded. */
+  leftOut?(): readonly Failure[];
   /** One for each series of people's own. */
   readonly own?: readonly ((signal: AbortSignal) => Promise<Look<MetricSample[]>>)[];
   /** null where nothing is remembered. */

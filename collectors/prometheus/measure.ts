@@ -1,5 +1,4 @@
 import type { Clock } from '../../agent/ports.ts';
-import { entityKey } from '../../model/entity.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { problemOf } from './client.ts';
 import type { Eyes } from './look.ts';
@@ -36,7 +35,7 @@ export function measure(
   const nothing = new Map<unknown, Nothing>();
   return async (seen, signal, about) => {
     const newest = new Map<string, MetricSample>();
-    const problems = new Set<string>();
+    const problems = new Set(eyes.leftOut?.().map(problemOf));
     const unsure = new Set<string>();
     const telling = new Map<Rule, number>();
     const questions = [
@@ -57,9 +56,12 @@ export function measure(
       if (answer.found.length > 0) nothing.delete(key);
       else nothing.set(key, stillNothing(clock.nowMs(), nothing.get(key)));
       // In order of time: the last of each series stays.
-      const told = new Map(answer.found.map((sample) => [seriesKey(sample), sample]));
+      const told = new Map<string, MetricSample>();
+      for (const sample of answer.found) told.set(seriesKey(sample), sample);
       if (rule !== null && told.size > 0) telling.set(rule, told.size * seriesOf(rule).length);
-      for (const [series, sample] of told) if (!newest.has(series)) newest.set(series, sample);
+      told.forEach((sample, series) => {
+        if (!newest.has(series)) newest.set(series, sample);
+      });
     }
     return { newest, rules: telling, problems: [...problems] };
   };
@@ -69,6 +71,7 @@ function stillNothing(nowMs: number, { sinceMs }: Pick<Nothing, 'sinceMs'> = { s
   return { sinceMs, askAgainAtMs: nowMs + Math.min(askAgainMsMax, nowMs - sinceMs) };
 }
 
-export function seriesKey({ entity, name, attributes = {} }: MetricSample): string {
-  return `${entityKey(entity)} ${name} ${Object.values(attributes).join(' ')}`;
+export function seriesKey({ entity, name, attributes }: MetricSample): string {
+  // Joined, it is one string from the start, and not a chain of pieces that a map has to flatten.
+  return [entity.kind, entity.id, name, attributes === undefined ? '' : Object.values(attributes).join(' ')].join(' ');
 }

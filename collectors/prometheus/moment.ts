@@ -21,7 +21,7 @@ const standsMs = 300_000;
 export function momentOf(series: readonly Series[], atMs: number | null): Moment {
   const said = series.flatMap(({ labels, points }): Said | [] => {
     const last = atMs === null ? points.at(-1) : lastBefore(points, atMs);
-    return last === undefined ? [] : { labels, ...last };
+    return last === undefined ? [] : { labels, atMs: last.atMs, value: last.value };
   });
   return Map.groupBy(said, ({ labels }) => labels.__name__ ?? '');
 }

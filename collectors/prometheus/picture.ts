@@ -8,7 +8,7 @@ import { jobsIn, queuesIn, replicaGroupsIn } from './replicated.ts';
 import { type Rule, recordedNames, rulesWith } from './rules.ts';
 import type { Labels } from './series.ts';
 import { type Target, targetsIn } from './targets.ts';
-import { containerOf, hostPart, type Names, podOf, servedBy, type Thing } from './things.ts';
+import { containerOf, hostPart, type Names, podOf, servedBy } from './things.ts';
 
 /** What there is, as a server tells it, and the names under which its series speak of that. */
 export interface Picture {
@@ -67,7 +67,7 @@ function isOfAll(recorded: readonly Said[] = [], hosts: Names['hosts']): boolean
 }
 
 interface Found {
-  readonly thing: Thing;
+  readonly thing: Identity;
   readonly instance: Instance;
 }
 
@@ -107,9 +107,11 @@ function podIdentities(moment: Moment): Identity[] {
 
 function oncePerThing(identities: readonly Identity[]): Identity[] {
   const known = new Map<string, Identity>();
-  for (const { entity, attributes } of identities) {
+  for (const identity of identities) {
+    const { entity, attributes } = identity;
     const key = entityKey(entity);
-    known.set(key, { entity, attributes: { ...attributes, ...known.get(key)?.attributes } });
+    const before = known.get(key);
+    known.set(key, before === undefined ? identity : { entity, attributes: { ...attributes, ...before.attributes } });
   }
   return [...known.values()];
 }
@@ -134,27 +136,36 @@ function containersIn(moment: Moment, names: Names, placeOf: PlaceOf): Found[] {
   );
   const started = moment.get('container_start_time_seconds') ?? [];
   return started.flatMap(({ labels, value }): Found | [] => {
+    const limit = limits.get(labels.id) ?? 0;
+    const nodeId = placeOf(labels)?.id ?? null;
+    const isShared = names.shared.has(labels.name ?? '');
+    const last = lastFound.get(labels);
+    if (last?.startedS === value && last.limit === limit && last.isShared === isShared && last.instance.nodeId === nodeId)
+      return last;
     const thing = containerOf(labels, names);
     if (thing === null || !thing.isWhole) return [];
-    const { id } = thing.entity;
-    const limit = limits.get(labels.id) ?? 0;
-    return {
-      thing,
-      instance: {
-        ...plain,
-        id,
-        name: labels.name || id,
-        workloadId: workloadOfContainer(labels, id),
-        nodeId: placeOf(labels)?.id ?? null,
-        generation: labels.id ?? id,
-        startedAtMs: 1_000 * value,
-        // Without a limit it is 0, or the largest number of pages that there is.
-        memoryLimitBytes: limit > 0 && limit < 2 ** 60 ? limit : null,
-        labels: ownLabels(labels),
-      },
+    const { entity, attributes } = thing;
+    const { id } = entity;
+    const instance = {
+      ...plain,
+      id,
+      name: labels.name || id,
+      workloadId: workloadOfContainer(labels, id),
+      nodeId,
+      generation: labels.id ?? id,
+      startedAtMs: 1_000 * value,
+      // Without a limit it is 0, or the largest number of pages that there is.
+      memoryLimitBytes: limit > 0 && limit < 2 ** 60 ? limit : null,
+      labels: ownLabels(labels),
     };
+    const found = { thing: { entity, attributes }, instance, startedS: value, limit, isShared };
+    lastFound.set(labels, found);
+    return found;
   });
 }
+
+/** A scraped series keeps its labels object. Its container stays the same object too, which spares all that is derived from it. */
+const lastFound = new WeakMap<Labels, Found & { startedS: number; limit: number; isShared: boolean }>();
 
 /** A process that the server asks for metrics: all that is known of it is whether it answers. */
 function served({ labels, state }: Target, names: Names, placeOf: PlaceOf): Found | [] {
@@ -173,7 +184,7 @@ function served({ labels, state }: Target, names: Names, placeOf: PlaceOf): Foun
     state: isUnseen ? 'unknown' : state === 'refuses' ? 'stopped' : 'running',
     ready: state === 'answers',
   };
-  return { thing, instance };
+  return { thing: { entity: thing.entity, attributes: thing.attributes }, instance };
 }
 
 /** Where a series was measured. */
@@ -183,7 +194,7 @@ type PlaceOf = (labels: Labels) => Node | undefined;
 export function placesBy(hosts: Names['hosts'], nodes: readonly Node[]): PlaceOf {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const byAddress = new Map([...hosts].map(([instance, { entity }]) => [hostPart(instance), entity.id]));
-  return ({ node, instance = '' }) => byId.get(node ?? byAddress.get(hostPart(instance)) ?? '');
+  return ({ node, instance = '' }) => (byId.size === 0 ? undefined : byId.get(node ?? byAddress.get(hostPart(instance)) ?? ''));
 }
 
 // cAdvisor gives the labels of containers with this before their names, and `_` for what a name may not hold.
@@ -213,9 +224,10 @@ function workloadsOf(instances: readonly Instance[], declared: ReadonlyMap<strin
   const members = Map.groupBy(instances, ({ workloadId }) => workloadId);
   return [...new Set([...declared.keys(), ...members.keys()])].map((id) => {
     const own = members.get(id) ?? [];
-    const said = (label: string) => own.map(({ labels }) => labels[`homeostat.${label}`]).find((text) => text);
-    const role = workloadRoles.find((one): one is WorkloadRole => one === said('role')) ?? 'worker';
-    const wanted = Number(said('desired'));
+    const said = (label: string) => own.find(({ labels }) => labels[label])?.labels[label];
+    const saidRole = said('homeostat.role');
+    const role = workloadRoles.find((one): one is WorkloadRole => one === saidRole) ?? 'worker';
+    const wanted = Number(said('homeostat.desired'));
     const desired = declared.get(id) ?? (Number.isInteger(wanted) ? wanted : own.length);
     return { id, role, desired, version: null, previousVersion: null, labels: {} };
   });

@@ -29,7 +29,7 @@ export function toSamples(series: readonly Series[], names: Names): MetricSample
   return [...collect(series, names).values()].flatMap(samplesOf);
 }
 
-function collect(series: readonly Series[], names: Names): Map<string, Told> {
+export function collect(series: readonly Series[], names: Names): Map<string, Told> {
   const all = new Map<string, Told>();
   for (const { labels, points } of series) {
     const rule = ruleOf(labels.__name__);

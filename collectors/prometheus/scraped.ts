@@ -2,7 +2,6 @@ import type { CallBudget, Clock } from '../../agent/ports.ts';
 import { t } from '../../model/words/language.ts';
 import { type Access, type Failure, fetchPage } from './client.ts';
 import { diskFacts } from './disks.ts';
-import { type Exposed, readExposition } from './exposition.ts';
 import { hostCores, hostFacts } from './hosts.ts';
 import { isTiming, latenciesOf } from './latencies.ts';
 import type { Eyes, Look } from './look.ts';
@@ -11,9 +10,11 @@ import { type Picture, pictureOf } from './picture.ts';
 import { kubeNumbers, kubeStates } from './pods.ts';
 import { containerFacts, furtherFacts, queueFacts } from './questions.ts';
 import { activeController } from './replicated.ts';
-import { isSelected, plainName, rules, seriesOf } from './rules.ts';
-import { toSamples } from './samples.ts';
-import type { Labels, Point, Series } from './series.ts';
+import { rules, seriesOf } from './rules.ts';
+import { PageReader, type SeriesBudget } from './scrape/page-reader.ts';
+import { ScrapedPages } from './scrape/scraped-pages.ts';
+import { TimingRates } from './scrape/timing-rates.ts';
+import type { Labels, Series } from './series.ts';
 
 /** Pages that are read where no server does it. */
 export interface Scraped {
@@ -22,6 +23,8 @@ export interface Scraped {
   readonly access: Access;
   readonly clock: Clock;
   readonly calls?: CallBudget | undefined;
+  /** What the whole process may use. */
+  readonly memoryBytes?: number | undefined;
 }
 
 const facts = new Set([
@@ -37,8 +40,11 @@ const facts = new Set([
 const states = new Set(kubeStates);
 const measured = new Set([...rules.flatMap(seriesOf), ...diskFacts]);
 
-const pageBytesMax = 16 * 2 ** 20;
-const seriesPerPageMax = 20_000;
+const wanted = (name: string) => /^kafka_/.test(name) || facts.has(name) || measured.has(name) || isTiming(name);
+
+/** A page is read as it arrives, so this bounds time and not memory. */
+const pageBytesMax = 512 * 2 ** 20;
+const budgetOf = (memoryBytes = 2 ** 30): SeriesBudget => ({ leftBytes: memoryBytes / 4 });
 /** A page that fails for less than this says nothing of who serves it. */
 const failsForMs = 120_000;
 
@@ -46,7 +52,10 @@ const failsForMs = 120_000;
 interface Target {
   readonly url: string;
   readonly labels: Labels;
-  series: Map<string, Series>;
+  readonly reader: PageReader;
+  isReading: boolean;
+  /** Of the last scrape. */
+  failure: Failure | null;
   /** null until it has answered. */
   answeredAtMs: number | null;
   tookS: number;
@@ -54,92 +63,84 @@ interface Target {
 
 /** Reads the pages of all targets, as a server would, and remembers nothing but the page before. */
 export function eyesOnPages(source: Scraped): Eyes {
+  const budget = budgetOf(source.memoryBytes);
   const targets = Object.entries(source.scrape).flatMap(([job, urls]) =>
     urls.map((url): Target => {
       const labels = { job, instance: new URL(url).host };
-      return { url, labels, series: new Map(), answeredAtMs: null, tookS: 0 };
+      const reader = new PageReader({ wanted, own: labels, budget });
+      return { url, labels, reader, isReading: false, failure: null, answeredAtMs: null, tookS: 0 };
     }),
   );
-  const all = () => targets.flatMap(({ series }) => [...series.values()]);
+  const pages = new ScrapedPages(targets.map(({ reader }) => reader));
+  const timings = new TimingRates();
   return {
     async around(signal) {
-      const problems = (await Promise.all(targets.map((target) => scrape(source, target, signal)))).flatMap(
-        (problem) => problem ?? [],
-      );
+      // Facts for an action may be asked for during a scrape, and then rest on the scrape before.
+      await Promise.all(targets.map((target) => (target.isReading ? null : scrape(source, target, signal))));
+      const problems = targets.flatMap(({ failure }) => failure ?? []);
       // Where nobody answers any more it is rather we who are cut off.
       if (problems.length === targets.length && (targets.length > 1 || targets[0]?.answeredAtMs === null))
         return problems[0]!;
-      return { ok: true, found: pictureIn(targets, all(), source.clock.nowMs()) };
+      return { ok: true, found: pictureIn(targets, pages, source.clock.nowMs()) };
     },
-    async now(rule, names) {
-      const own = new Set(seriesOf(rule));
-      return {
-        ok: true,
-        found: toSamples(
-          all().filter(({ labels }) => own.has(labels.__name__!)),
-          names,
-        ),
-      };
+    leftOut: () => targets.flatMap(leftOutOf),
+    now: async (rule, names) => ({ ok: true, found: pages.newest(rule, names) }),
+    async latencies(seen) {
+      const { rates, overMs } = timings.of(pages.named(isTiming));
+      return { ok: true, found: overMs === 0 ? [] : latenciesOf(rates, seen, overMs) };
     },
-    async latencies(seen): Promise<Look<ReturnType<typeof latenciesOf>>> {
-      const timings = all().flatMap((one) => (isTiming(one.labels.__name__!) && one.points.length > 1 ? one : []));
-      const [first] = timings;
-      if (first === undefined) return { ok: true, found: [] };
-      const overMs = first.points[1]!.atMs - first.points[0]!.atMs;
-      return { ok: true, found: latenciesOf(ratesOf(timings), seen, overMs) };
-    },
-    disks: async () => ({ ok: true, found: all().filter(({ labels }) => diskFacts.includes(labels.__name__!)) }),
+    disks: async () => ({ ok: true, found: pages.named((name) => diskFacts.includes(name)).flat() }),
     back: null,
   };
 }
 
-async function scrape(
-  { access, calls, clock }: Scraped,
-  target: Target,
-  signal: AbortSignal,
-): Promise<Failure | undefined> {
-  if (calls?.take(1) === false)
-    return { ok: false, why: t`the agent's own call rate limit is reached`, fix: t`raise \`callsPerMinute\`` };
-  const beganAtMs = clock.nowMs();
-  const page = await readPage(access, target.url, signal);
-  target.tookS = (clock.nowMs() - beganAtMs) / 1_000;
-  if (!page.ok) return { ...page, why: `${target.labels.instance}: ${page.why}` };
-  target.series = nextOf(target, page.found, beganAtMs);
-  target.answeredAtMs = beganAtMs;
-  return undefined;
-}
-
-/** What one page says that is of any use here. */
-export async function readPage(access: Access, url: string, signal: AbortSignal): Promise<Look<Exposed[]>> {
-  const page = await fetchPage(url, access, { signal, bytesMax: pageBytesMax });
-  if (!page.ok) return page;
-  if (page.statusCode !== 200)
-    return {
-      ok: false,
-      why: t`its metrics endpoint returns ${page.statusCode}`,
-      fix: t`correct its address in \`scrape\``,
-    };
-  const isOpenMetrics = page.mediaType.startsWith('application/openmetrics-text');
-  const wanted = (name: string) => /^kafka_/.test(name) || facts.has(name) || measured.has(name) || isTiming(name);
-  return { ok: true, found: readExposition(page.text, { isOpenMetrics, wanted, most: seriesPerPageMax }) };
-}
-
-/** What is on no page any more is gone. */
-function nextOf({ series: before, labels: own }: Target, found: readonly Exposed[], nowMs: number) {
-  const next = new Map<string, Series>();
-  for (const { key, labels: said, value, atMs } of found) {
-    const last = before.get(key);
-    const labels = last?.labels ?? { ...said, __name__: plainName(said), ...own };
-    if (last === undefined && !isSelected(labels)) continue;
-    const point: Point = { atMs: atMs ?? nowMs, value };
-    const points = (last?.points ?? []).filter((one) => one.atMs < point.atMs).slice(-1);
-    next.set(key, { labels, points: [...points, point] });
+async function scrape({ access, calls, clock }: Scraped, target: Target, signal: AbortSignal): Promise<void> {
+  if (calls?.take(1) === false) {
+    target.failure = { ok: false, why: t`the agent's own call rate limit is reached`, fix: t`raise \`callsPerMinute\`` };
+    return;
   }
-  return next;
+  const beganAtMs = clock.nowMs();
+  target.isReading = true;
+  const failure = await readInto(target.reader, access, target.url, { signal, nowMs: beganAtMs });
+  target.isReading = false;
+  target.tookS = (clock.nowMs() - beganAtMs) / 1_000;
+  target.failure = failure && { ...failure, why: `${target.labels.instance}: ${failure.why}` };
+  if (failure === null) target.answeredAtMs = beganAtMs;
+}
+
+async function readInto(
+  reader: PageReader,
+  access: Access,
+  url: string,
+  { signal, nowMs }: { readonly signal: AbortSignal; readonly nowMs: number },
+): Promise<Failure | null> {
+  reader.begin();
+  const page = await fetchPage(url, access, { signal, bytesMax: pageBytesMax, onChunk: (chunk) => reader.write(chunk) });
+  if (page.ok && page.statusCode === 200) {
+    reader.commit(nowMs, page.mediaType.startsWith('application/openmetrics-text') ? 1_000 : 1);
+    return null;
+  }
+  reader.abandon();
+  if (!page.ok) return page;
+  return { ok: false, why: t`its metrics endpoint returns ${page.statusCode}`, fix: t`correct its address in \`scrape\`` };
+}
+
+/** How many series of any use one page has. */
+export async function countSeries(access: Access, url: string, signal: AbortSignal): Promise<Look<number>> {
+  const reader = new PageReader({ wanted, own: {}, budget: budgetOf() });
+  const failure = await readInto(reader, access, url, { signal, nowMs: 0 });
+  return failure ?? { ok: true, found: [...reader.byName.values()].flat().length + reader.overBudget };
+}
+
+function leftOutOf({ labels: { instance }, reader: { overBudget }, failure }: Target): Failure | [] {
+  if (failure?.isTooLong) return failure;
+  if (overBudget === 0) return [];
+  const why = t`${instance}: ${overBudget} series are left out, because scraped series may take a quarter of \`ownLimits.memory\``;
+  return { ok: false, why, fix: t`raise \`ownLimits.memory\`, or scrape fewer endpoints` };
 }
 
 /** What a server would make of the pages itself is made here. */
-function pictureIn(targets: readonly Target[], series: readonly Series[], nowMs: number): Picture {
+function pictureIn(targets: readonly Target[], pages: ScrapedPages, nowMs: number): Picture {
   const said = (name: string, labels: Labels, value: number): Series => {
     return { labels: { ...labels, __name__: name }, points: [{ atMs: nowMs, value }] };
   };
@@ -148,33 +149,13 @@ function pictureIn(targets: readonly Target[], series: readonly Series[], nowMs:
     const isUp = nowMs - answeredAtMs < failsForMs;
     return [said('up', labels, isUp ? 1 : 0), said('scrape_duration_seconds', labels, tookS)];
   });
-  const known = series.filter(({ labels: { __name__: name = '' }, points }) => {
-    return facts.has(name) && (!states.has(name) || points.at(-1)?.value === 1);
-  });
-  const processors = known.filter(({ labels }) => labels.__name__ === 'node_cpu_seconds_total');
+  const known = pages
+    .named((name) => facts.has(name))
+    .flatMap((list) => (states.has(list[0]!.name) ? list.filter((one) => one.value() === 1) : list));
+  const processors = pages.named((name) => name === 'node_cpu_seconds_total').flat();
   const cores = [...Map.groupBy(processors, ({ labels }) => labels.instance)].map(([, own]) => {
     const { job = '', instance = '' } = own[0]!.labels;
     return said(hostCores, { job, instance }, own.length);
   });
   return pictureOf(momentOf([...ups, ...known, ...cores], null));
-}
-
-/** Growth a second of each timing, added up over all that its process answered. */
-function ratesOf(timings: readonly Series[]): Map<string, Series[]> {
-  const sums = new Map<string, Map<string, Series>>();
-  for (const { labels, points } of timings) {
-    const [, base = '', part = ''] = /^(.+)_(bucket|sum|count)$/.exec(labels.__name__!) ?? [];
-    if (part === '' || part === 'count') continue;
-    const [before, now] = points as readonly [Point, Point];
-    // A smaller value is a counter that began anew.
-    const grown = now.value >= before.value ? now.value - before.value : now.value;
-    const { job = '', instance = '', le } = labels;
-    const ofName = sums.get(base) ?? new Map<string, Series>();
-    sums.set(base, ofName);
-    const key = `${job} ${instance} ${le}`;
-    const value = (ofName.get(key)?.points[0]?.value ?? 0) + (1_000 * grown) / (now.atMs - before.atMs);
-    const whose: Labels = { job, instance, ...(le === undefined ? {} : { le }) };
-    ofName.set(key, { labels: whose, points: [{ atMs: now.atMs, value }] });
-  }
-  return new Map([...sums].map(([name, ofName]) => [name, [...ofName.values()]]));
 }

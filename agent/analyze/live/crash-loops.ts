@@ -12,7 +12,12 @@ interface Starts {
   livedMs: number;
   looping: boolean;
 }
-export type StartHistory = Map<string, Starts>;
+
+export class StartHistory extends Map<string, Starts> {
+  /** The list of the last tick, and those on it for which time alone can change something. */
+  listed: readonly Instance[] = [];
+  unsettled: readonly Instance[] = [];
+}
 
 // An engine that starts a process again is doing its duty; three times in ten minutes help nobody.
 const loopRestarts = 3;
@@ -26,9 +31,16 @@ const settledTimes = 2;
  * finding lasts until one has lived for clearly longer than those before it.
  */
 export function findCrashLoops(scene: Scene, history: StartHistory): Finding[] {
-  for (const id of history.keys()) if (!scene.topology.instances.has(id)) history.delete(id);
-  return scene.inventory.instances.flatMap((instance): Finding[] => {
-    const starts = noteStarts(scene, history, instance);
+  const { instances } = scene.inventory;
+  const isNew = instances !== history.listed;
+  if (isNew) for (const id of history.keys()) if (!scene.topology.instances.has(id)) history.delete(id);
+  history.unsettled = (isNew ? instances : history.unsettled).filter((instance) => {
+    const { looping, atMs, livedMs } = noteStarts(scene, history, instance);
+    return looping || atMs.length > 0 || livedMs > 0;
+  });
+  history.listed = instances;
+  return history.unsettled.flatMap((instance): Finding[] => {
+    const starts = history.get(instance.id)!;
     if (!starts.looping) return [];
     const entity = { kind: 'instance', id: instance.id } as const;
     const [sinceMs = null] = starts.atMs;
@@ -41,8 +53,8 @@ export function findCrashLoops(scene: Scene, history: StartHistory): Finding[] {
 
 function noteStarts(scene: Scene, history: StartHistory, instance: Instance): Starts {
   const { id, restarts, startedAtMs, exits, state } = instance;
-  const known = history.get(id) ?? { restarts, startedAtMs, atMs: [], livedMs: 0, looping: false };
-  history.set(id, known);
+  if (!history.has(id)) history.set(id, { restarts, startedAtMs, atMs: [], livedMs: 0, looping: false });
+  const known = history.get(id)!;
   const added = restarts - known.restarts;
   // Somebody else started it, and the engine counts anew.
   if (added < 0) known.atMs.length = 0;

@@ -14,8 +14,8 @@ export function createCurrentLevels(): CurrentLevels {
 const rateOverMs = 10_000;
 
 export function updateLevels(levels: CurrentLevels, store: SeriesStore, touched: readonly SeriesId[]): void {
-  if (levels.values.length < store.count) {
-    const wider = new Float64Array(Math.max(64, 2 * store.count)).fill(Number.NaN);
+  if (levels.values.length < store.end) {
+    const wider = new Float64Array(Math.max(64, 2 * store.end)).fill(Number.NaN);
     wider.set(levels.values);
     levels.values = wider;
   }

@@ -1,49 +1,88 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Exit, Instance, InstanceState } from '../../../model/inventory.ts';
 import type { EventName } from '../../../model/observation.ts';
+import { remembered } from '../../../model/remembered.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
 import { isCatchingUp } from '../../monitor/catching-up.ts';
+import type { Topology } from '../../monitor/topology.ts';
 import type { Finding, Scene } from '../signals/finding.ts';
 import { notStarted } from './declared-trouble.ts';
 
 /** Instances that were seen, so that one which vanishes from the engine's list can be named. */
-export type KnownInstances = Map<
-  string,
-  {
-    readonly workloadId: string;
-    lastSeenMs: number;
-    /** When its state was last unknown, as behind a cut link; 0: never. */
-    unknownAtMs: number;
-  }
->;
+export class KnownInstances extends Map<string, Known> {
+  /** The list of the last tick, and its time. While the list stays the same, no entry needs to change. */
+  listed: readonly Instance[] = [];
+  listedAtMs = 0;
+}
+
+interface Known {
+  workloadId: string;
+  /** When it was last listed; infinite while it is. */
+  lastSeenMs: number;
+  /** When its state was last unknown, as behind a cut link; 0: never. */
+  unknownAtMs: number;
+}
 
 // A fresh instance may take this long before its health counts.
 const startGraceMs = 10_000;
 // Who has been gone for longer is not named any more.
 const forgetAfterMs = 3_600_000;
+const stillListed = Number.POSITIVE_INFINITY;
 
 /** What the engine states about instances: stopped, killed, paused, cut off, not ready, vanished. */
 export function findInstanceStates(scene: Scene, known: KnownInstances): Finding[] {
-  const findings = scene.inventory.instances.flatMap((instance) => {
-    const unknownAtMs = instance.state === 'unknown' ? scene.nowMs : (known.get(instance.id)?.unknownAtMs ?? 0);
-    known.set(instance.id, { workloadId: instance.workloadId, lastSeenMs: scene.nowMs, unknownAtMs });
+  const { instances } = scene.inventory;
+  if (instances !== known.listed) relist(known, scene);
+  known.listedAtMs = scene.nowMs;
+  const findings = notWell(instances).flatMap((instance) => {
+    if (instance.state === 'unknown') known.get(instance.id)!.unknownAtMs = scene.nowMs;
     return statesOf(scene, instance);
   });
-  for (const [id, last] of known) if (scene.nowMs - last.lastSeenMs > forgetAfterMs) known.delete(id);
   return [...findings, ...findMissingMembers(scene, known)];
 }
 
+const notWell = remembered((instances: readonly Instance[]) =>
+  instances.filter(({ state, networkAttached, ready }) => state !== 'running' || !networkAttached || ready === false),
+);
+
+function relist(known: KnownInstances, { inventory, topology }: Scene): void {
+  known.forEach((last, id) => {
+    if (known.listedAtMs - last.lastSeenMs > forgetAfterMs) known.delete(id);
+    else if (last.lastSeenMs === stillListed && !topology.instances.has(id)) last.lastSeenMs = known.listedAtMs;
+  });
+  for (const { id, workloadId } of inventory.instances) {
+    const last = known.get(id);
+    if (last === undefined) known.set(id, { workloadId, lastSeenMs: stillListed, unknownAtMs: 0 });
+    else {
+      last.workloadId = workloadId;
+      last.lastSeenMs = stillListed;
+    }
+  }
+  known.listed = inventory.instances;
+}
+
+/** Workloads that are short of members, or will be when a grace period ends. */
+const mayBeShort = remembered(({ inventory, instancesOfWorkload }: Topology) =>
+  inventory.workloads.filter(({ id, desired }) => {
+    const members = instancesOfWorkload.get(id) ?? [];
+    return members.length < desired || members.some(({ state }) => isLeaving.has(state));
+  }),
+);
+
 /** Workloads of which fewer instances exist than should, whatever those do; who is gone is named where it was seen. */
-function findMissingMembers({ inventory, topology, nowMs }: Scene, known: KnownInstances): Finding[] {
+function findMissingMembers({ topology, nowMs }: Scene, known: KnownInstances): Finding[] {
   // Within its grace period a member keeps its place: not every engine starts a successor before it has exited.
   const isThere = ({ state, graceEndsAtMs = 0 }: Instance) => !isLeaving.has(state) || nowMs < graceEndsAtMs;
-  return inventory.workloads.flatMap(({ id, desired, pending, rollout }): Finding[] => {
+  return mayBeShort(topology).flatMap(({ id, desired, pending, rollout }): Finding[] => {
     const there = (topology.instancesOfWorkload.get(id) ?? []).filter(isThere).length;
     // Those that cannot be made, or are being replaced, were not removed.
     if (there >= desired || pending !== undefined || rollout === 'rolling') return [];
-    const unlisted = [...known].filter(([name, { workloadId }]) => workloadId === id && !topology.instances.has(name));
-    const gone = unlisted.slice(-(desired - there)).map(([name]) => name);
+    const unlisted: string[] = [];
+    known.forEach(({ workloadId, lastSeenMs }, name) => {
+      if (lastSeenMs !== stillListed && workloadId === id && nowMs - lastSeenMs <= forgetAfterMs) unlisted.push(name);
+    });
+    const gone = unlisted.slice(-(desired - there));
     const explanation = stated('members-exist', { there, desired, gone });
     const entity = { kind: 'workload', id } as const;
     const finding = { kind: 'members-missing', entity, metric: null, sinceMs: null, score: 10, explanation } as const;

@@ -54,7 +54,7 @@ export function findJoint(
 function note({ monitor }: Scene, state: JointState, levels: LevelState, id: SeriesId): void {
   const usual = levels.get(id);
   if (usual === undefined) return;
-  const past = pastOf(state, labelsOf(monitor.series, id).metric);
+  const past = pastOf(state, monitor.series.names.metricOf(id));
   past.samples += 1;
   const known = state.odd.get(id);
   if (usual.odd !== null && known === undefined) state.odd.set(id, { joined: false });
@@ -64,9 +64,8 @@ function note({ monitor }: Scene, state: JointState, levels: LevelState, id: Ser
 }
 
 function pastOf({ past }: JointState, metric: string): { samples: number; lone: number } {
-  const known = past.get(metric) ?? { samples: 0, lone: 0 };
-  past.set(metric, known);
-  return known;
+  if (!past.has(metric)) past.set(metric, { samples: 0, lone: 0 });
+  return past.get(metric)!;
 }
 
 /** What is restless by habit, old, or told already is no witness. */

@@ -4,7 +4,7 @@ import type { Signal } from '../../../model/signal.ts';
 import type { SignalNumbers } from '../../../model/signal-numbers.ts';
 import { stated } from '../../../model/statement.ts';
 import type { SeriesId } from '../../monitor/series-store.ts';
-import { labelsOf, lastAtMs } from '../../monitor/series-store.ts';
+import { isLarge, labelsOf, lastAtMs } from '../../monitor/series-store.ts';
 import { type Cusum, createCusum, cusumLimit, pushCusum } from '../detect/cusum.ts';
 import type { Band } from '../models/season.ts';
 import { openSinceMs, symptomOf } from '../signals/exclusions.ts';
@@ -15,6 +15,8 @@ import { type ModelsOfSeries, newestLevel, recentUsual, type UsualLevel, usualNo
 
 /** What is usual for one series, and how long it has been unusual. */
 interface Usual {
+  /** Findings are listed in the order in which their series got a baseline. */
+  readonly order: number;
   refreshedAtMs: number;
   readonly recent: Band;
   /** Far samples in a row that it takes: more where the series was far off before and came back by itself. */
@@ -36,9 +38,16 @@ export interface LevelSight {
   readonly models: ModelsOfSeries;
 }
 
-export type LevelState = Map<SeriesId, Usual>;
+export class LevelState extends Map<SeriesId, Usual> {
+  /** Those that may have a finding, so that a tick need not look at all. */
+  readonly found = new Set<SeriesId>();
+  added = 0;
+}
 
 const refreshEveryMs = 15_000;
+// In a large store, a baseline stands for longer while its series stays this close to it.
+const calmRefreshEveryMs = 240_000;
+const zCalm = 1.5;
 const pastMs = 1_200_000;
 const dayMs = 86_400_000;
 const recentMs = 60_000;
@@ -66,20 +75,21 @@ export const levelFalseAlarmsPerDay = 0.001;
 export function findLevels(sight: LevelSight, state: LevelState, touched: readonly SeriesId[]): Finding[] {
   const { scene } = sight;
   for (const id of touched) judge(sight, state, id);
-  const findings: Finding[] = [];
-  for (const [id, usual] of state) {
-    if (usual.finding === null) continue;
-    const lastMs = lastAtMs(scene.monitor.series, id) ?? 0;
-    if (scene.nowMs - lastMs > recentMs) usual.finding = null;
-    else findings.push(usual.finding);
+  const found: Usual[] = [];
+  for (const id of state.found) {
+    const usual = state.get(id);
+    if (usual !== undefined && scene.nowMs - (lastAtMs(scene.monitor.series, id) ?? 0) > recentMs) usual.finding = null;
+    if (usual?.finding) found.push(usual);
+    else state.found.delete(id);
   }
-  return findings;
+  return found.sort((a, b) => a.order - b.order).map(({ finding }) => finding!);
 }
 
 function judge(sight: LevelSight, state: LevelState, id: SeriesId): void {
   const { scene } = sight;
-  const usual = usualOf(scene, state, id);
   const level = currentLevel(sight.levels, id);
+  if (level !== null && isLarge(scene.monitor.series) && isCalm(sight, state.get(id), id, level)) return;
+  const usual = usualOf(scene, state, id);
   if (usual === null || level === null) return;
   const band = usualNow(scene, level, { recent: usual.recent, id, models: sight.models.get(id) ?? null });
   const judged: Judged = { id, level, band, z: (level - band.center) / band.spread };
@@ -100,6 +110,17 @@ function judge(sight: LevelSight, state: LevelState, id: SeriesId): void {
   }
   const isFar = usual.finding !== null && usual.finding.kind !== 'change-point';
   if (!isFar) usual.finding = hasDrifted(usual.drift, limit) ? drifted(sight, usual, judged) : null;
+  if (usual.finding !== null) state.found.add(id);
+}
+
+/** The first tier: nothing is under way, and neither the level nor the newest sample is near anything that would count. */
+function isCalm({ scene, models }: LevelSight, usual: Usual | undefined, id: SeriesId, level: number): boolean {
+  if (usual === undefined || isOdd(usual) || usual.odd !== null || usual.drift.sinceMs !== null) return false;
+  // Series that began together are not all due in the same tick.
+  if (scene.nowMs - usual.refreshedAtMs >= calmRefreshEveryMs + (id % 8) * refreshEveryMs || models.has(id)) return false;
+  const { center, spread } = usual.recent;
+  const newest = newestLevel(scene, id) ?? level;
+  return Math.abs(level - center) < zCalm * spread && Math.abs(newest - center) < allowance * spread;
 }
 
 function oddSample(sight: LevelSight, judged: Judged): Usual['odd'] {
@@ -207,6 +228,7 @@ function usualOf(scene: Scene, state: LevelState, id: SeriesId): Usual | null {
   if (recent === null) return known !== undefined && scene.exclusions?.spans.has(entityKey(entity)) ? known : null;
   const { values, center, spread } = recent;
   const fresh: Usual = {
+    order: known?.order ?? state.added++,
     refreshedAtMs: scene.nowMs,
     recent: { center, spread },
     strikesToRaise: strikesFor(values, center, spread),

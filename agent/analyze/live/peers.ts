@@ -41,9 +41,11 @@ const zAtOnce = 8;
 export function findPeerOutliers(scene: Scene, state: PeerState, levels: CurrentLevels): Finding[] {
   const findings: Finding[] = [];
   const seen = new Set<string>();
+  const measured = ofInstances.filter(({ metric }) => scene.monitor.series.names.hasMetric(metric));
   for (const workload of scene.inventory.workloads) {
     const ids = settledMembers(scene, workload.id);
-    for (const compared of ofInstances)
+    if (ids.length <= peersMin) continue;
+    for (const compared of measured)
       findings.push(...compare({ scene, state, levels, seen }, 'instance', ids, compared));
   }
   const nodes = scene.inventory.nodes.filter((node) => node.state === 'ready').map((node) => node.id);
@@ -68,7 +70,7 @@ function compare(
 ): Finding[] {
   const levels = ids.flatMap((id) => {
     const known = freshLevel(scene, current, { kind, id }, compared.metric);
-    return known === null ? [] : [{ id, ...known }];
+    return known === null ? [] : { id, level: known.level, unit: known.unit };
   });
   if (levels.length < peersMin + 1) return [];
   const all = levels.map(({ level }) => level);

@@ -79,18 +79,15 @@ export function theilSen(atMs: ArrayLike<number>, values: ArrayLike<number>, poi
   if (n < pointsMin) return null;
   const slopes = new Float64Array((n * (n - 1)) / 2);
   let count = 0;
-  let kendall = 0;
   for (let i = 0; i < n; i += 1) {
     for (let j = i + 1; j < n; j += 1) {
       const rise = values[j]! - values[i]!;
       slopes[count] = rise / (atMs[j]! - atMs[i]!);
       count += 1;
-      kendall += Math.sign(rise);
     }
   }
   slopes.sort();
-  const sigma = Math.sqrt((n * (n - 1) * (2 * n + 5)) / 18);
-  const reach = (z80 * sigma) / 2;
+  const reach = (z80 * kendallSigma(n)) / 2;
   const rank = (position: number) => slopes[Math.min(count - 1, Math.max(0, Math.round(position)))]!;
   const slope = rank((count - 1) / 2);
   const end = atMs[n - 1]!;
@@ -101,11 +98,21 @@ export function theilSen(atMs: ArrayLike<number>, values: ArrayLike<number>, poi
     slope,
     slopeLow: rank((count - 1) / 2 - reach),
     slopeHigh: rank((count - 1) / 2 + reach),
-    z: kendall / sigma,
+    z: kendallZ(values),
     atEnd,
     residualMad: medianDeviation(levels, atEnd),
   };
 }
+
+/** Mann-Kendall z of values in time order. */
+export function kendallZ(values: ArrayLike<number>): number {
+  let kendall = 0;
+  for (let i = 0; i < values.length; i += 1)
+    for (let j = i + 1; j < values.length; j += 1) kendall += Math.sign(values[j]! - values[i]!);
+  return kendall / kendallSigma(values.length);
+}
+
+const kendallSigma = (n: number): number => Math.sqrt((n * (n - 1) * (2 * n + 5)) / 18);
 
 export interface Points {
   readonly atMs: ArrayLike<number>;

@@ -3,15 +3,16 @@ import { entityKey } from '../../../model/entity.ts';
 import type { FailurePrediction, Forecast } from '../../../model/forecast.ts';
 import type { SignalNumbers } from '../../../model/signal-numbers.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
-import { isDiskUsage, volumeUsage, withVolumes } from '../../monitor/series-name.ts';
-import type { SeriesId } from '../../monitor/series-store.ts';
-import { findSeries, labelsOf } from '../../monitor/series-store.ts';
-import { completenessRatio, freshnessMs, peekWindow, readWindow } from '../../monitor/series-window.ts';
+import { isDiskUsage } from '../../monitor/series-name.ts';
+import type { SeriesId, SeriesStore } from '../../monitor/series-store.ts';
+import { findSeries, isLarge, labelsOf, lastAtMs, lastValue } from '../../monitor/series-store.ts';
+import { completenessRatio, freshnessMs, readWindow, type SeriesWindow } from '../../monitor/series-window.ts';
 import type { Finding, Scene } from '../signals/finding.ts';
 import type { NumbersOf } from './levels.ts';
-import { limitedMetrics, limitOf } from './limits.ts';
-import { median, type Points, type Trend, theilSen, thin } from './statistics.ts';
+import { limitOf } from './limits.ts';
+import { kendallZ, median, type Points, type Trend, theilSen, thin } from './statistics.ts';
 import { forgetTrends, pastOfTrend, rememberTrend, type ToldTrends } from './told-trends.ts';
+import { createTrendFits, type Fit, refit, type TrendFits } from './trend-fits.ts';
 
 /** One series on its way to its limit. Times are ms from `atMs`; null: not within the horizon, or too far to tell. */
 export interface LimitTrend {
@@ -29,21 +30,19 @@ export interface LimitTrend {
 }
 
 /** Fitted trends by `entity metric`, kept from tick to tick because each is fitted only now and then. */
-export interface TrendState {
-  readonly fits: Map<string, { fittedAtMs: number; trend: LimitTrend | null }>;
+export interface TrendState extends TrendFits<LimitTrend> {
   readonly written: Map<string, number>;
   readonly told: ToldTrends;
 }
 
 export function createTrendState(): TrendState {
-  return { fits: new Map(), written: new Map(), told: new Map() };
+  return { ...createTrendFits(), written: new Map(), told: new Map() };
 }
 
 // A fast leak is seen in a short window, where it has nearly filled its room; a slow one needs a long look back.
 const windowsMs = [60_000, 120_000, 240_000, 600_000] as const;
 // For what is measured this often. What comes more seldom is looked at for longer, so that a window holds as many samples.
 const cadenceMsUsual = 5_000;
-const fitEveryMs = 5_000;
 const points = 40;
 const pointsMin = 12;
 // One-sided normal quantile for about one false trend in 30,000 fits of pure noise.
@@ -60,37 +59,31 @@ const growthMads = 6;
 const growthOfLimit = 0.03;
 const raiseWithinMs = 1_800_000;
 
-const limited = { instance: limitedMetrics('instance'), node: limitedMetrics('node') };
+/** In a large store, a series that showed no sign of rising waits this many samples for its next fit. */
+const calmSamples = 8;
+/** A sign of rising, far from being sure. */
+const hintZ = 2;
 
 /** Fits every series that has a limit, each at most every five seconds. */
 export function fitTrends(scene: Scene, state: TrendState): void {
-  for (const [key, id] of limitedSeries(scene)) {
-    const known = state.fits.get(key);
-    if (known !== undefined && scene.nowMs - known.fittedAtMs < fitEveryMs) continue;
-    state.fits.set(key, { fittedAtMs: scene.nowMs, trend: fitSeries(scene, id) });
-  }
-  for (const [key, fit] of state.fits) if (scene.nowMs - fit.fittedAtMs > 3 * fitEveryMs) state.fits.delete(key);
-}
-
-function* limitedSeries(scene: Scene): Generator<[string, SeriesId]> {
   const { series } = scene.monitor;
-  const one = function* (entity: EntityRef, metric: string): Generator<[string, SeriesId]> {
-    const id = findSeries(series, entity, metric);
-    if (id !== null) yield [`${entityKey(entity)} ${metric}`, id];
-  };
-  for (const { id, state, volumes = [] } of scene.inventory.instances) {
-    if (state !== 'running') continue;
-    for (const metric of limited.instance) yield* one({ kind: 'instance', id }, metric);
-    for (const volume of volumes) yield* one({ kind: 'instance', id }, volumeUsage(volume.id));
-  }
-  for (const node of scene.inventory.nodes) {
-    for (const name of limited.node.flatMap((metric) => withVolumes(node, metric)))
-      yield* one({ kind: 'node', id: node.id }, name);
-  }
-  for (const slo of scene.slos) if (slo.direction === 'below') yield* one(slo.entity, slo.metric);
+  const isSparing = isLarge(series);
+  refit(scene, state, (id, fit) => {
+    if (isSparing && fit.trend === null && canWait(series, id, fit)) return;
+    // Series that began together are not all due in the same tick.
+    fit.sampleAtMs = (lastAtMs(series, id) ?? 0) - (fit.sampleAtMs === 0 ? (id % calmSamples) * series.cadenceMs[id]! : 0);
+    fit.calmBelow = Number.NEGATIVE_INFINITY;
+    fit.trend = fitSeries(scene, id, fit);
+  });
 }
 
-function fitSeries(scene: Scene, id: SeriesId): LimitTrend | null {
+/** The first tier: there is no new sample, or the series has not risen since a fit that found it calm. */
+function canWait(series: SeriesStore, id: SeriesId, { sampleAtMs, calmBelow }: Fit<LimitTrend>): boolean {
+  const sinceMs = (lastAtMs(series, id) ?? 0) - sampleAtMs;
+  return sinceMs === 0 || (sinceMs < calmSamples * series.cadenceMs[id]! && lastValue(series, id)! <= calmBelow);
+}
+
+function fitSeries(scene: Scene, id: SeriesId, fit: Fit<LimitTrend>): LimitTrend | null {
   const { entity, metric } = labelsOf(scene.monitor.series, id);
   const limit = limitOf(scene.topology, scene.slos, entity, metric);
   const cadenceMs = scene.monitor.series.cadenceMs[id]!;
@@ -99,15 +92,22 @@ function fitSeries(scene: Scene, id: SeriesId): LimitTrend | null {
   const startedAtMs = entity.kind === 'instance' ? (scene.topology.instances.get(entity.id)?.startedAtMs ?? 0) : 0;
   let sure: LimitTrend | null = null;
   const stretch = Math.max(1, Math.floor(cadenceMs / cadenceMsUsual));
-  for (const windowMs of windowsMs.map((usualMs) => stretch * usualMs)) {
-    // Warming up is not leaking: the first half minute of a process does not count.
-    const fromMs = Math.max(scene.nowMs - windowMs, startedAtMs + 30_000);
-    if (!hasGrown(peekWindow(scene.monitor.series, id, fromMs, scene.nowMs).values, limit)) continue;
-    const window = readWindow(scene.monitor.series, id, fromMs, scene.nowMs);
-    if (window.values.length < pointsMin || window.atMs.at(-1)! - window.atMs[0]! < windowMs / 3) continue;
+  // Warming up is not leaking: the first half minute of a process does not count.
+  const fromMsOf = (windowMs: number) => Math.max(scene.nowMs - windowMs, startedAtMs + 30_000);
+  const longest = readWindow(scene.monitor.series, id, fromMsOf(stretch * windowsMs.at(-1)!), scene.nowMs);
+  fit.calmBelow = Math.max(...longest.values.subarray(-calmSamples)) + (growthOfLimit / 3) * limit;
+  for (const usualMs of windowsMs) {
+    const windowMs = stretch * usualMs;
+    const window = since(longest, fromMsOf(windowMs));
+    if (window.values.length < pointsMin || !hasGrown(window.values, limit)) continue;
+    if (window.atMs.at(-1)! - window.atMs[0]! < windowMs / 3) continue;
     // With half of the samples missing a line is a guess.
     if ((completenessRatio(scene.monitor.series, id, scene.nowMs, windowMs) ?? 0) < 0.5) continue;
     const thinned = thin(window, points);
+    // Costs a twentieth of the fit, and rules out most of what only looks like growth.
+    const z = kendallZ(thinned.values);
+    if (z > hintZ) fit.calmBelow = Number.NEGATIVE_INFINITY;
+    if (z <= surelyZ) continue;
     const trend = theilSen(thinned.atMs, thinned.values);
     if (trend === null || !isSure(trend, limit, thinned.atMs)) continue;
     const found = describe(scene, id, limit, trend, windowMs, thinned);
@@ -116,6 +116,12 @@ function fitSeries(scene: Scene, id: SeriesId): LimitTrend | null {
     sure ??= found;
   }
   return sure;
+}
+
+function since({ atMs, values }: SeriesWindow, fromMs: number): SeriesWindow {
+  let from = 0;
+  while (from < atMs.length && atMs[from]! < fromMs) from += 1;
+  return { atMs: atMs.subarray(from), values: values.subarray(from) };
 }
 
 /** A look at both ends spares the fit where nothing has grown, which is nearly always. */
@@ -180,7 +186,7 @@ function reachOf({ atMs, values }: Points, sinceMs: number, slope: number): numb
 /** Memory and disks that will reach their limit, where their peers do not move alike. */
 export function findTrends(scene: Scene, state: TrendState, numbersOf: NumbersOf): Finding[] {
   const findings: Finding[] = [];
-  for (const { trend } of state.fits.values()) {
+  for (const { trend } of state.rising) {
     if (trend === null || trend.crossMsP50 === null || trend.crossMsP50 > raiseWithinMs) continue;
     const shared = peersShare(scene, state, trend);
     const soon = trend.crossMsP50 < raiseWithinMs / 3;
@@ -240,7 +246,7 @@ export function writeForecasts(
 ): { forecasts: Forecast[]; predictions: FailurePrediction[] } {
   const forecasts: Forecast[] = [];
   const predictions: FailurePrediction[] = [];
-  for (const [key, { trend }] of state.fits) {
+  for (const { key, trend } of state.rising) {
     if (
       trend === null ||
       trend.crossMsP50 === 0 ||

@@ -46,6 +46,7 @@ const floors: Readonly<Record<string, number>> = {
  * no copy: they hold until the store is read again.
  */
 export function recentUsual(scene: Scene, id: SeriesId): (Band & { readonly values: ArrayLike<number> }) | null {
+  if (scene.monitor.series.length[id]! < samplesMin) return null;
   const values = pastLevels(scene, id);
   if (values.length < samplesMin) return null;
   const { center, deviation } = centerOf(values);

@@ -26,14 +26,16 @@ const inOrder = Object.entries(wellKnownMetrics)
 /** Series that are worth a forecast, in order of weight: indicators first, then as the table of metrics ranks them. */
 export function servedSeries(scene: Scene): Map<string, SeriesId> {
   const served = new Map<string, SeriesId>();
+  if (scene.monitor.series.count === 0) return served;
   const add = (entity: EntityRef, metric: string): void => {
-    const id = findSeries(scene.monitor.series, entity, metric);
-    if (id !== null && served.size < servedMax) served.set(seriesKey(entity, metric), id);
+    const id = served.size < servedMax ? findSeries(scene.monitor.series, entity, metric) : null;
+    if (id !== null) served.set(seriesKey(entity, metric), id);
   };
   for (const { entity, metric } of scene.slos) add(entity, metric);
   const { queues, nodes, instances } = scene.inventory;
   const running = instances.filter(({ state }) => state === 'running');
   for (const { metric, kind } of inOrder) {
+    if (served.size === servedMax) break;
     if (kind === 'node')
       for (const node of nodes) for (const name of withVolumes(node, metric)) add({ kind, id: node.id }, name);
     else for (const { id } of kind === 'queue' ? queues : running) add({ kind, id }, metric);

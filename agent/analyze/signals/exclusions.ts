@@ -24,7 +24,8 @@ export function symptomOf(
   entity: EntityRef,
   metric: string,
 ): Signal | undefined {
-  return exclusions?.symptoms.get(`${kind}:${entityKey(entity)}:${metric}`);
+  if (!exclusions?.symptoms.size) return undefined;
+  return exclusions.symptoms.get(`${kind}:${entityKey(entity)}:${metric}`);
 }
 
 /** The values that were measured outside the entity's incidents. */
@@ -33,7 +34,7 @@ export function withoutExcluded(
   entity: EntityRef,
   { atMs, values }: { readonly atMs: ArrayLike<number>; readonly values: ArrayLike<number> },
 ): ArrayLike<number> {
-  const spans = exclusions?.spans.get(entityKey(entity));
+  const spans = exclusions?.spans.size ? exclusions.spans.get(entityKey(entity)) : undefined;
   if (spans === undefined) return values;
   return Array.from(values).filter((_, i) => spans.every(({ fromMs, toMs }) => atMs[i]! < fromMs || atMs[i]! > toMs));
 }

@@ -14,7 +14,7 @@ import { foresightFor } from './foresight-for.ts';
 import { type Foresight, foresights, joinHalves, rawBits } from './sequence.ts';
 import { SequenceReader } from './sequence-reader.ts';
 import { SequenceWriter } from './sequence-writer.ts';
-import { UnpackedChunks } from './unpacked-chunks.ts';
+import { largeFrom, UnpackedChunks } from './unpacked-chunks.ts';
 import { widened } from './widened.ts';
 import { WriterStates } from './writer-states.ts';
 
@@ -285,6 +285,7 @@ export class Chunks {
     const known = this.#unpacked.get(block, count);
     if (known === undefined) {
       this.#unpack(block, out);
+      if (this.room > 2 * largeFrom) return;
       this.#unpacked.keep(block, out.atMs.subarray(from, out.length), out.values.subarray(from, out.length));
       return;
     }
@@ -310,9 +311,9 @@ export class Chunks {
     values.region.first = start + wordsOf(size) - 1;
     values.region.direction = -1;
     values.region.at = 0;
-    times.begin({ foresight: foresights.slope, scale: unscaled, ...header.times });
+    times.begin({ foresight: foresights.slope, scale: unscaled, runRate: header.times.runRate, sizeRate: header.times.sizeRate });
     times.goOnAfter(header.atMs);
-    values.begin({ foresight, scale, ...header.values });
+    values.begin({ foresight, scale, runRate: header.values.runRate, sizeRate: header.values.sizeRate });
     const from = out.length;
     out.length += count;
     out.atMs[from] = header.atMs;

@@ -5,6 +5,8 @@ type Unpacked = number[];
 
 /** About 12 MB. A cluster of some hundred instances is looked at from these alone. */
 const samplesMax = 500_000;
+/** With more series than this, a chunk would be forgotten before it is read again. */
+export const largeFrom = 5_000;
 
 /**
  * The chunks that were read lately, as they are unpacked. Every tick looks at the same minutes of the same series, of which only

@@ -1,0 +1,111 @@
+import { type EntityRef, entityKey } from '../../../model/entity.ts';
+import type { Inventory } from '../../../model/inventory.ts';
+import { volumeUsage, withVolumes } from '../../monitor/series-name.ts';
+import { findSeries, type SeriesId } from '../../monitor/series-store.ts';
+import type { Scene } from '../signals/finding.ts';
+import { limitedMetrics } from './limits.ts';
+
+/** The last fit of one series. */
+export interface Fit<Trend> {
+  /** `entity metric` */
+  readonly key: string;
+  readonly entity: EntityRef;
+  readonly metric: string;
+  fittedAtMs: number;
+  trend: Trend | null;
+  /** For the first tier: the time of the newest sample that the fit saw, and the value up to which nothing has risen. */
+  sampleAtMs: number;
+  calmBelow: number;
+}
+
+/** Which series have a limit, and when each is fitted. */
+export interface TrendFits<Trend> {
+  readonly fits: Map<string, Fit<Trend>>;
+  /** The same by series, which spares making the key. A number may have passed to another series. */
+  readonly bySeries: Map<SeriesId, Fit<Trend>>;
+  /** Those of `fits` that have a trend, in their order. */
+  rising: Fit<Trend>[];
+  /** The series that have a limit in an inventory, for as long as that and the store's names stay the same. */
+  limited: { readonly inventory: Inventory; readonly version: number; readonly ids: SeriesId[] } | null;
+  /** The oldest `fittedAtMs` of those, and of all. */
+  limitedSinceMs: number;
+  allSinceMs: number;
+}
+
+export function createTrendFits<Trend>(): TrendFits<Trend> {
+  return { fits: new Map(), bySeries: new Map(), rising: [], limited: null, limitedSinceMs: 0, allSinceMs: 0 };
+}
+
+const fitEveryMs = 5_000;
+const keptMs = 3 * fitEveryMs;
+const limited = { instance: limitedMetrics('instance'), node: limitedMetrics('node') };
+
+/** Has each series that has a limit fitted when its last fit is five seconds old. A tick in which none is due costs nothing. */
+export function refit<Trend>(scene: Scene, state: TrendFits<Trend>, fit: (id: SeriesId, last: Fit<Trend>) => void): void {
+  const { inventory, monitor, nowMs } = scene;
+  const { version } = monitor.series.names;
+  let hasChanged = false;
+  const visit = (id: SeriesId): number => {
+    const last = fitOf(scene, state, id);
+    if (nowMs - last.fittedAtMs < fitEveryMs) return last.fittedAtMs;
+    last.fittedAtMs = nowMs;
+    fit(id, last);
+    hasChanged = true;
+    return nowMs;
+  };
+  const isKnown = state.limited?.inventory === inventory && state.limited.version === version;
+  if (!isKnown) state.limited = { inventory, version, ids: limitedSeries(scene) };
+  if (!isKnown || nowMs - state.limitedSinceMs >= fitEveryMs)
+    state.limitedSinceMs = state.limited!.ids.reduce((oldest, id) => Math.min(oldest, visit(id)), nowMs);
+  for (const { direction, entity, metric } of scene.slos) {
+    const id = direction === 'below' ? findSeries(monitor.series, entity, metric) : null;
+    if (id !== null) visit(id);
+  }
+  if (hasChanged || nowMs - state.allSinceMs > keptMs) sweep(state, nowMs);
+}
+
+function fitOf<Trend>({ monitor }: Scene, { fits, bySeries }: TrendFits<Trend>, id: SeriesId): Fit<Trend> {
+  const { names } = monitor.series;
+  const [entity, metric] = [names.entityOf(id), names.metricOf(id)];
+  const known = bySeries.get(id);
+  if (known?.entity === entity && known.metric === metric) return known;
+  const key = `${entityKey(entity)} ${metric}`;
+  const never = Number.NEGATIVE_INFINITY;
+  const fit = { key, entity, metric, fittedAtMs: never, trend: null, sampleAtMs: 0, calmBelow: never };
+  fits.set(key, fit);
+  bySeries.set(id, fit);
+  return fit;
+}
+
+/** Forgets the fits of series that have lost their limit, and lists those that have a trend. */
+function sweep<Trend>(state: TrendFits<Trend>, nowMs: number): void {
+  const { fits, bySeries } = state;
+  const before = fits.size;
+  state.rising = [];
+  state.allSinceMs = nowMs;
+  for (const fit of fits.values()) {
+    if (nowMs - fit.fittedAtMs > keptMs) fits.delete(fit.key);
+    else {
+      state.allSinceMs = Math.min(state.allSinceMs, fit.fittedAtMs);
+      if (fit.trend !== null) state.rising.push(fit);
+    }
+  }
+  if (fits.size < before) bySeries.forEach((fit, id) => void (nowMs - fit.fittedAtMs > keptMs && bySeries.delete(id)));
+}
+
+function limitedSeries({ inventory, monitor: { series } }: Scene): SeriesId[] {
+  const ids: SeriesId[] = [];
+  if (series.count === 0) return ids;
+  const add = (entity: EntityRef, metric: string) => {
+    const id = findSeries(series, entity, metric);
+    if (id !== null) ids.push(id);
+  };
+  for (const { id, state, volumes = [] } of inventory.instances) {
+    if (state !== 'running') continue;
+    for (const metric of limited.instance) add({ kind: 'instance', id }, metric);
+    for (const volume of volumes) add({ kind: 'instance', id }, volumeUsage(volume.id));
+  }
+  for (const node of inventory.nodes)
+    for (const name of limited.node.flatMap((metric) => withVolumes(node, metric))) add({ kind: 'node', id: node.id }, name);
+  return ids;
+}

@@ -1,0 +1,76 @@
+/** The parts of a line of the text format, read from its bytes. Every line ends in a line feed, at which all scans stop. */
+
+export const lineFeed = 10;
+const [tab, space, quote, hash, plus, minus, dot, zero] = [9, 32, 34, 35, 43, 45, 46, 48];
+const [backslash, smallE, openingBrace, closingBrace] = [92, 101, 123, 125];
+
+const isInName = Uint8Array.from({ length: 256 }, (_, byte) => Number(/[\w:]/.test(String.fromCharCode(byte))));
+
+export function nameEnd(bytes: Buffer, from: number): number {
+  let at = from;
+  while (isInName[bytes[at]!] === 1) at += 1;
+  return at;
+}
+
+export function afterBlanks(bytes: Buffer, from: number): number {
+  let at = from;
+  while (bytes[at] === space || bytes[at] === tab) at += 1;
+  return at;
+}
+
+/** The end of the labels that follow a name, or of the name where there are none; -1 where they never end. */
+export function keyEnd(bytes: Buffer, afterName: number): number {
+  let at = afterBlanks(bytes, afterName);
+  if (bytes[at] !== openingBrace) return afterName;
+  for (let isQuoted = false; bytes[at] !== lineFeed; at += 1) {
+    const byte = bytes[at]!;
+    if (byte === quote) isQuoted = !isQuoted;
+    else if (!isQuoted && byte === closingBrace) return at + 1;
+    else if (isQuoted && byte === backslash && bytes[at + 1] !== lineFeed) at += 1;
+  }
+  return -1;
+}
+
+/** Whether a key can end before `at`: a name without labels may be the beginning of another key. */
+export function endsKey(bytes: Buffer, at: number): boolean {
+  return bytes[at - 1] === closingBrace || (bytes[at] === space && bytes[afterBlanks(bytes, at)] !== openingBrace);
+}
+
+export const endsNumber = (byte: number): boolean => byte <= space || byte === hash;
+
+/** A double holds these exactly. */
+const powersOfTen = Float64Array.from({ length: 23 }, (_, power) => Number(`1e${power}`));
+
+/**
+ * Writes the number at `from` into `out`, NaN if there is none, and returns its end. With exact digits and an exact power of
+ * ten, one operation rounds as `Number` does (W. D. Clinger, "How to read floating point numbers accurately", 1990).
+ */
+export function readNumber(bytes: Buffer, from: number, out: Float64Array, index: number): number {
+  const first = bytes[from] === minus ? from + 1 : from;
+  let at = first;
+  let digits = 0;
+  let power = 0;
+  for (; isDigit(bytes[at]!); at += 1) digits = 10 * digits + (bytes[at]! - zero);
+  const hasDigits = at > first;
+  if (bytes[at] === dot)
+    for (at += 1; isDigit(bytes[at]!); at += 1, power -= 1) digits = 10 * digits + (bytes[at]! - zero);
+  const sign = bytes[at] === smallE ? bytes[at + 1]! : 0;
+  if ((sign === plus || sign === minus) && isDigit(bytes[at + 2]!)) {
+    let exponent = 0;
+    for (at += 2; isDigit(bytes[at]!); at += 1) exponent = 10 * exponent + (bytes[at]! - zero);
+    power += sign === plus ? exponent : -exponent;
+  }
+  if (hasDigits && endsNumber(bytes[at]!) && digits < 2 ** 53 && Math.abs(power) < powersOfTen.length) {
+    const size = power < 0 ? digits / powersOfTen[-power]! : digits * powersOfTen[power]!;
+    out[index] = first > from ? -size : size;
+    return at;
+  }
+  while (!endsNumber(bytes[at]!)) at += 1;
+  out[index] = at === from ? Number.NaN : Number(bytes.toString('latin1', from, at));
+  return at;
+}
+
+const isDigit = (byte: number): boolean => byte >= zero && byte <= zero + 9;
+
+/** Whether a timestamp begins here; anything else after a value is ignored. */
+export const beginsTime = (byte: number): boolean => isDigit(byte) || byte === minus || byte === plus || byte === dot;

@@ -1,0 +1,120 @@
+import { randomInt } from 'node:crypto';
+
+export const noSlot = -1;
+
+/** Unknown to exporters, so that none can choose keys that share a hash. */
+const seed = randomInt(2 ** 31);
+
+/**
+ * Numbers the series of one page by their raw bytes, `name{labels}`. A hash only finds candidates: a key is always compared
+ * in full, so two series are never mixed up.
+ */
+export class SeriesKeys {
+  #bytes = new Uint8Array(0);
+  #view = new DataView(this.#bytes.buffer);
+  #end = 0;
+  #usedBytes = 0;
+  /** Per slot. A free slot has the length 0. */
+  readonly #starts: number[] = [];
+  readonly #lengths: number[] = [];
+  readonly #hashes: number[] = [];
+  readonly #sameBucket: number[] = [];
+  readonly #free: number[] = [];
+  #buckets = new Int32Array(16).fill(noSlot);
+
+  lengthOf(slot: number): number {
+    return this.#lengths[slot]!;
+  }
+
+  keyOf(slot: number): Buffer {
+    return Buffer.from(this.#bytes.buffer, this.#starts[slot]!, this.#lengths[slot]!);
+  }
+
+  /** Whether the key of a slot is at `from`. The caller has checked that the view is long enough. */
+  isAt(slot: number, view: DataView, from: number): boolean {
+    const own = this.#view;
+    const start = this.#starts[slot]!;
+    const length = this.#lengths[slot]!;
+    let i = 0;
+    for (; i + 4 <= length; i += 4) if (own.getInt32(start + i, true) !== view.getInt32(from + i, true)) return false;
+    for (; i < length; i += 1) if (own.getUint8(start + i) !== view.getUint8(from + i)) return false;
+    return true;
+  }
+
+  find(view: DataView, from: number, to: number): number {
+    let slot = this.#buckets[hashOf(view, from, to) & (this.#buckets.length - 1)]!;
+    while (slot !== noSlot && !(this.#lengths[slot] === to - from && this.isAt(slot, view, from)))
+      slot = this.#sameBucket[slot]!;
+    return slot;
+  }
+
+  add(key: Uint8Array): number {
+    const [needed, size] = [this.#usedBytes + key.length, this.#bytes.length];
+    if (this.#end + key.length > size) this.#compact(1.1 * needed < size ? size : 2 * needed);
+    const slot = this.#free.pop() ?? this.#starts.length;
+    this.#bytes.set(key, this.#end);
+    this.#starts[slot] = this.#end;
+    this.#lengths[slot] = key.length;
+    this.#hashes[slot] = hashOf(this.#view, this.#end, this.#end + key.length);
+    this.#end += key.length;
+    this.#usedBytes += key.length;
+    this.#enter(slot);
+    if (this.#starts.length > this.#buckets.length) this.#rehash();
+    return slot;
+  }
+
+  remove(slot: number): void {
+    const bucket = this.#hashes[slot]! & (this.#buckets.length - 1);
+    let before = this.#buckets[bucket]!;
+    if (before === slot) this.#buckets[bucket] = this.#sameBucket[slot]!;
+    else {
+      while (this.#sameBucket[before] !== slot) before = this.#sameBucket[before]!;
+      this.#sameBucket[before] = this.#sameBucket[slot]!;
+    }
+    this.#usedBytes -= this.#lengths[slot]!;
+    this.#lengths[slot] = 0;
+    this.#free.push(slot);
+  }
+
+  /** Gives memory back after a page has grown or shrunk. */
+  trim(): void {
+    if (this.#bytes.length > 1.5 * this.#usedBytes) this.#compact(Math.ceil(1.25 * this.#usedBytes));
+  }
+
+  #enter(slot: number): void {
+    const bucket = this.#hashes[slot]! & (this.#buckets.length - 1);
+    this.#sameBucket[slot] = this.#buckets[bucket]!;
+    this.#buckets[bucket] = slot;
+  }
+
+  #rehash(): void {
+    this.#buckets = new Int32Array(4 * this.#buckets.length).fill(noSlot);
+    for (let slot = 0; slot < this.#starts.length; slot += 1) if (this.#lengths[slot]! > 0) this.#enter(slot);
+  }
+
+  /** Closes the gaps that removed keys have left, in a buffer of this size. */
+  #compact(size: number): void {
+    const starts = this.#starts;
+    const slots = [...starts.keys()].filter((slot) => this.#lengths[slot]! > 0).sort((a, b) => starts[a]! - starts[b]!);
+    this.#end = 0;
+    for (const slot of slots) {
+      const start = starts[slot]!;
+      if (start > this.#end) this.#bytes.copyWithin(this.#end, start, start + this.#lengths[slot]!);
+      starts[slot] = this.#end;
+      this.#end += this.#lengths[slot]!;
+    }
+    if (size === this.#bytes.length) return;
+    this.#bytes = new Uint8Array(this.#bytes.buffer.transferToFixedLength(size));
+    this.#view = new DataView(this.#bytes.buffer);
+  }
+}
+
+/** 30 bits, which V8 keeps without a box. */
+function hashOf(view: DataView, from: number, to: number): number {
+  let hash = seed;
+  for (let at = from; at < to; at += 2) {
+    hash = Math.imul(hash ^ (at + 1 < to ? view.getUint16(at, true) : view.getUint8(at)), 0x9e3779b1);
+    hash ^= hash >>> 15;
+  }
+  return hash & 0x3fffffff;
+}
