@@ -53,7 +53,7 @@ function scraper(): (page: Buffer) => MetricSample[] {
     reader.begin();
     for (let at = 0; at < page.length; at += chunkBytes) reader.write(page.subarray(at, at + chunkBytes));
     reader.commit(0, 1);
-    return pages.newest(rule, { hosts: new Map(), shared: new Set(), pods: new Map() });
+    return pages.unreported([rule], { hosts: new Map(), shared: new Set(), pods: new Map() });
   };
 }
 

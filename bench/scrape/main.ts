@@ -70,8 +70,8 @@ function costRows(series: number, readings: readonly Reading[]): BenchRow[] {
 
 /** A daemon that drops samples is cheap for the wrong reason: the rows are printed, and the command fails. */
 async function check(daemon: ScrapingDaemon, exporters: Exporters, planted: readonly Page[], hasBaseline: boolean) {
-  const { series, completeRatio, leftOut, problem } = await daemon.source();
   const expected = exporters.expectedSeries();
+  const { series, completeRatio, leftOut, problem } = await daemon.source();
   const kind = hasBaseline ? 'level-high' : 'peer-outlier';
   const raised = daemon.signals().filter((signal) => signal.kind === kind && signal.metric === 'memory.usage');
   const found = planted.filter((page) => raised.some(({ entity }) => entity.id === page.planted));

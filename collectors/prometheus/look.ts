@@ -193,6 +193,8 @@ export interface Eyes {
   latencies(seen: Picture, signal: AbortSignal): Promise<Look<MetricSample[]>>;
   /** The series that tell of SMART. */
   disks(signal: AbortSignal): Promise<Look<Series[]>>;
+  /** The samples that are new since its last call, where that is much cheaper than asking for every metric. */
+  unreported?(seen: Picture): MetricSample[];
   /** What the last `around` had to leave out, though it succeeded. */
   leftOut?(): readonly Failure[];
   /** One for each series of people's own. */

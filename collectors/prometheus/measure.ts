@@ -1,4 +1,5 @@
 import type { Clock } from '../../agent/ports.ts';
+import { entityKey } from '../../model/entity.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { problemOf } from './client.ts';
 import type { Eyes } from './look.ts';
@@ -36,6 +37,8 @@ export function measure(
   return async (seen, signal, about) => {
     const newest = new Map<string, MetricSample>();
     const problems = new Set(eyes.leftOut?.().map(problemOf));
+    // A regular poll takes its samples from there.
+    if (eyes.unreported !== undefined && about === undefined) return { newest, rules: new Map(), problems: [...problems] };
     const unsure = new Set<string>();
     const telling = new Map<Rule, number>();
     const questions = [
@@ -56,12 +59,9 @@ export function measure(
       if (answer.found.length > 0) nothing.delete(key);
       else nothing.set(key, stillNothing(clock.nowMs(), nothing.get(key)));
       // In order of time: the last of each series stays.
-      const told = new Map<string, MetricSample>();
-      for (const sample of answer.found) told.set(seriesKey(sample), sample);
+      const told = new Map(answer.found.map((sample) => [seriesKey(sample), sample]));
       if (rule !== null && told.size > 0) telling.set(rule, told.size * seriesOf(rule).length);
-      told.forEach((sample, series) => {
-        if (!newest.has(series)) newest.set(series, sample);
-      });
+      for (const [series, sample] of told) if (!newest.has(series)) newest.set(series, sample);
     }
     return { newest, rules: telling, problems: [...problems] };
   };
@@ -71,7 +71,6 @@ function stillNothing(nowMs: number, { sinceMs }: Pick<Nothing, 'sinceMs'> = { s
   return { sinceMs, askAgainAtMs: nowMs + Math.min(askAgainMsMax, nowMs - sinceMs) };
 }
 
-export function seriesKey({ entity, name, attributes }: MetricSample): string {
-  // Joined, it is one string from the start, and not a chain of pieces that a map has to flatten.
-  return [entity.kind, entity.id, name, attributes === undefined ? '' : Object.values(attributes).join(' ')].join(' ');
+export function seriesKey({ entity, name, attributes = {} }: MetricSample): string {
+  return `${entityKey(entity)} ${name} ${Object.values(attributes).join(' ')}`;
 }

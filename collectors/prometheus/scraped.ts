@@ -1,10 +1,12 @@
 import type { CallBudget, Clock } from '../../agent/ports.ts';
+import type { MetricSample } from '../../model/observation.ts';
 import { t } from '../../model/words/language.ts';
 import { type Access, type Failure, fetchPage } from './client.ts';
 import { diskFacts } from './disks.ts';
 import { hostCores, hostFacts } from './hosts.ts';
 import { isTiming, latenciesOf } from './latencies.ts';
 import type { Eyes, Look } from './look.ts';
+import { seriesKey } from './measure.ts';
 import { momentOf } from './moment.ts';
 import { type Picture, pictureOf } from './picture.ts';
 import { kubeNumbers, kubeStates } from './pods.ts';
@@ -73,6 +75,11 @@ export function eyesOnPages(source: Scraped): Eyes {
   );
   const pages = new ScrapedPages(targets.map(({ reader }) => reader));
   const timings = new TimingRates();
+  const latenciesIn = (seen: Picture) => {
+    const { rates, overMs } = timings.of(pages.named(isTiming));
+    return overMs === 0 ? [] : latenciesOf(rates, seen, overMs);
+  };
+  let reportedAtMs = new Map<string, number>();
   return {
     async around(signal) {
       // Facts for an action may be asked for during a scrape, and then rest on the scrape before.
@@ -85,9 +92,13 @@ export function eyesOnPages(source: Scraped): Eyes {
     },
     leftOut: () => targets.flatMap(leftOutOf),
     now: async (rule, names) => ({ ok: true, found: pages.newest(rule, names) }),
-    async latencies(seen) {
-      const { rates, overMs } = timings.of(pages.named(isTiming));
-      return { ok: true, found: overMs === 0 ? [] : latenciesOf(rates, seen, overMs) };
+    latencies: async (seen) => ({ ok: true, found: latenciesIn(seen) }),
+    unreported(seen) {
+      const latencies = latenciesIn(seen);
+      const isNew = (one: MetricSample) => one.observedAtMs > (reportedAtMs.get(seriesKey(one)) ?? 0);
+      const samples = pages.unreported(seen.rules, seen.names).concat(latencies.filter(isNew));
+      reportedAtMs = new Map(latencies.map((one) => [seriesKey(one), one.observedAtMs]));
+      return samples;
     },
     disks: async () => ({ ok: true, found: pages.named((name) => diskFacts.includes(name)).flat() }),
     back: null,

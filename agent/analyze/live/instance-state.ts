@@ -1,5 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
-import type { Exit, Instance, InstanceState } from '../../../model/inventory.ts';
+import { type Exit, type Instance, type InstanceState, ofRuntimes } from '../../../model/inventory.ts';
 import type { EventName } from '../../../model/observation.ts';
 import { remembered } from '../../../model/remembered.ts';
 import type { Signal } from '../../../model/signal.ts';
@@ -42,8 +42,9 @@ export function findInstanceStates(scene: Scene, known: KnownInstances): Finding
   return [...findings, ...findMissingMembers(scene, known)];
 }
 
+/** A dead member that its engine owns has the condition `member-down` instead. */
 const notWell = remembered((instances: readonly Instance[]) =>
-  instances.filter(({ state, networkAttached, ready }) => state !== 'running' || !networkAttached || ready === false),
+  ofRuntimes(instances).filter(({ state, networkAttached, ready }) => state !== 'running' || !networkAttached || ready === false),
 );
 
 function relist(known: KnownInstances, { inventory, topology }: Scene): void {
@@ -51,7 +52,7 @@ function relist(known: KnownInstances, { inventory, topology }: Scene): void {
     if (known.listedAtMs - last.lastSeenMs > forgetAfterMs) known.delete(id);
     else if (last.lastSeenMs === stillListed && !topology.instances.has(id)) last.lastSeenMs = known.listedAtMs;
   });
-  for (const { id, workloadId } of inventory.instances) {
+  for (const { id, workloadId } of ofRuntimes(inventory.instances)) {
     const last = known.get(id);
     if (last === undefined) known.set(id, { workloadId, lastSeenMs: stillListed, unknownAtMs: 0 });
     else {

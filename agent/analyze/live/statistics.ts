@@ -21,6 +21,13 @@ export function centerOf(values: ArrayLike<number>): { readonly center: number; 
   return { center, deviation: medianDeviation(values, center) };
 }
 
+/** Median of sorted numbers with one of them left out. */
+export function medianWithout(sorted: Float64Array, left: number): number {
+  const at = (rank: number) => (sorted[rank]! < left ? sorted[rank]! : sorted[rank + 1]!);
+  const low = at((sorted.length - 2) >> 1);
+  return low + (at((sorted.length - 1) >> 1) - low) / 2;
+}
+
 function middleOf(values: Float64Array, count: number): number {
   if (count === 0) return Number.NaN;
   const rank = (count - 1) >> 1;

@@ -3,10 +3,11 @@ import { entityKey } from '../../../model/entity.ts';
 import type { FailurePrediction, Forecast } from '../../../model/forecast.ts';
 import type { SignalNumbers } from '../../../model/signal-numbers.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
+import { makeRoom, noSamples } from '../../monitor/chunks/chunks.ts';
 import { isDiskUsage } from '../../monitor/series-name.ts';
 import type { SeriesId, SeriesStore } from '../../monitor/series-store.ts';
 import { findSeries, isLarge, labelsOf, lastAtMs, lastValue } from '../../monitor/series-store.ts';
-import { completenessRatio, freshnessMs, readWindow, type SeriesWindow } from '../../monitor/series-window.ts';
+import { completenessRatio, freshnessMs, peekWindow, type SeriesWindow } from '../../monitor/series-window.ts';
 import type { Finding, Scene } from '../signals/finding.ts';
 import type { NumbersOf } from './levels.ts';
 import { limitOf } from './limits.ts';
@@ -94,10 +95,11 @@ function fitSeries(scene: Scene, id: SeriesId, fit: Fit<LimitTrend>): LimitTrend
   const stretch = Math.max(1, Math.floor(cadenceMs / cadenceMsUsual));
   // Warming up is not leaking: the first half minute of a process does not count.
   const fromMsOf = (windowMs: number) => Math.max(scene.nowMs - windowMs, startedAtMs + 30_000);
-  const longest = readWindow(scene.monitor.series, id, fromMsOf(stretch * windowsMs.at(-1)!), scene.nowMs);
+  const longest = kept(peekWindow(scene.monitor.series, id, fromMsOf(stretch * windowsMs.at(-1)!), scene.nowMs));
   fit.calmBelow = Math.max(...longest.values.subarray(-calmSamples)) + (growthOfLimit / 3) * limit;
   for (const usualMs of windowsMs) {
     const windowMs = stretch * usualMs;
+    if (longest.values.length < pointsMin) break;
     const window = since(longest, fromMsOf(windowMs));
     if (window.values.length < pointsMin || !hasGrown(window.values, limit)) continue;
     if (window.atMs.at(-1)! - window.atMs[0]! < windowMs / 3) continue;
@@ -116,6 +118,16 @@ function fitSeries(scene: Scene, id: SeriesId, fit: Fit<LimitTrend>): LimitTrend
     sure ??= found;
   }
   return sure;
+}
+
+const scratch = noSamples();
+
+/** A copy that lasts while the store is read again, until the next call. New arrays would cost more than the fit. */
+function kept({ atMs, values }: SeriesWindow): SeriesWindow {
+  makeRoom(scratch, atMs.length);
+  scratch.atMs.set(atMs);
+  scratch.values.set(values);
+  return { atMs: scratch.atMs.subarray(0, atMs.length), values: scratch.values.subarray(0, atMs.length) };
 }
 
 function since({ atMs, values }: SeriesWindow, fromMs: number): SeriesWindow {

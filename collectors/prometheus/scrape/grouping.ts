@@ -15,6 +15,10 @@ export class Grouping<State> {
   #groups: Group<State>[] = [];
   #pass = 0;
 
+  find(key: string): Group<State> | undefined {
+    return this.#byKey.get(key);
+  }
+
   /** The group of a key, for `place` to return. */
   groupOf(key: string, member: ScrapedSeries, create: () => State): Group<State> {
     const group = this.#byKey.get(key) ?? { key, state: create(), first: member, last: member, pass: 0 };

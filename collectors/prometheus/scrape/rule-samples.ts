@@ -1,4 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { EntityRef } from '../../../model/entity.ts';
+import { wellKnownMetrics } from '../../../model/metrics.ts';
 import type { MetricSample } from '../../../model/observation.ts';
 import { cpuPeriod, cpuQuota, type Rule } from '../rules.ts';
 import { collect, toSamples } from '../samples.ts';
@@ -6,15 +8,19 @@ import type { Names } from '../things.ts';
 import { type Group, Grouping, membersOf } from './grouping.ts';
 import type { ScrapedSeries } from './scraped-series.ts';
 
+type Lists = readonly (readonly ScrapedSeries[])[];
+
+/** One metric of one entity. */
 interface Metric {
+  readonly entity: EntityRef;
+  readonly attributes: MetricSample['attributes'];
   /** The exporter of all members; null where several report it. */
   teller: string | null;
-  /** An earlier sample, for all but its time and value. */
-  like: MetricSample | undefined;
   /** The label `name` of all members; null where they differ. */
   container: string | null;
-  /** Whether the members have dropped their labels. */
-  isLean: boolean;
+  /** Time of its last sample that `unreported` returned, and whether it had one the last time. */
+  reportedAtMs: number;
+  hasSample: boolean;
 }
 
 /**
@@ -34,73 +40,81 @@ export class RuleSamples {
     this.#factors = Object.values(rule.sum);
   }
 
-  newest(lists: readonly (readonly ScrapedSeries[])[], names: Names): MetricSample[] {
-    const isRenamed = this.#names === null ? null : renamed(this.#rule, this.#names, names);
-    if (isRenamed !== null)
-      for (const list of lists) for (const one of list) if (isRenamed(one.group?.state as Metric | undefined)) one.group = undefined;
-    this.#names = names;
-    const samples: MetricSample[] = [];
-    for (const group of this.#grouping.regroup(lists, (series) => this.#place(series, names))) {
-      const added = this.#added(group);
-      if (added !== undefined && !group.state.isLean) this.#dropLabels(group);
-      const sample = added ?? this.#inFull(group, names);
-      if (sample !== undefined) samples.push(sample);
+  newest(lists: Lists, names: Names): MetricSample[] {
+    return this.#groups(lists, names).flatMap((group) => this.#sampleOf(group, names) ?? []);
+  }
+
+  /** Adds those that are newer than the last time to `out`. @param preferred rules that are believed before this one */
+  unreported(lists: Lists, names: Names, preferred: readonly RuleSamples[], out: MetricSample[]): void {
+    for (const group of this.#groups(lists, names)) {
+      const { state, key } = group;
+      const sample = this.#sampleOf(group, names);
+      state.hasSample = sample !== null;
+      if (sample === null || preferred.some((other) => other.#grouping.find(key)?.state.hasSample)) continue;
+      if (sample.observedAtMs > state.reportedAtMs) out.push(sample);
+      state.reportedAtMs = sample.observedAtMs;
     }
-    return samples;
+  }
+
+  #groups(lists: Lists, names: Names): readonly Group<Metric>[] {
+    const isRenamed = this.#names === null ? null : renamed(this.#rule, this.#names, names);
+    this.#names = names;
+    for (const list of isRenamed === null ? [] : lists)
+      for (const one of list) if (isRenamed!(one.group?.state as Metric | undefined)) one.group = undefined;
+    return this.#grouping.regroup(lists, (series) => this.#place(series, names));
   }
 
   #place(series: ScrapedSeries, names: Names): Group<Metric> | null {
-    for (const [key, { tellings }] of collect([{ labels: series.labels, points: [] }], names)) {
+    const { labels } = series;
+    // Those of hosts, processes and queues are read for the inventory too, or placed again on every scrape.
+    if (this.#rule.by === 'container') series.dropLabels();
+    for (const [key, { thing, volume, tellings }] of collect([{ labels, points: [] }], names)) {
       const teller = tellings.keys().next().value!;
-      const container = series.labels.name ?? '';
-      const group = this.#grouping.groupOf(key, series, () => ({ teller, like: undefined, container, isLean: false }));
+      const container = labels.name ?? '';
+      const group = this.#grouping.groupOf(key, series, () => {
+        const attributes = volume === null ? undefined : { volume };
+        return { entity: thing.entity, attributes, teller, container, reportedAtMs: 0, hasSample: false };
+      });
       if (group.state.teller !== teller) group.state.teller = null;
       if (group.state.container !== container) group.state.container = null;
-      group.state.isLean = false;
       return group;
     }
-    if (this.#rule.by === 'container') series.dropLabels();
     return null;
   }
 
-  /** The series of hosts, processes and queues are read for the inventory too. */
-  #dropLabels(group: Group<Metric>): void {
-    group.state.isLean = true;
-    if (this.#rule.by === 'container') for (const member of membersOf(group)) member.dropLabels();
+  #sampleOf(group: Group<Metric>, names: Names): MetricSample | null {
+    const { first, state } = group;
+    const lead = memberNamed(first, this.#parts[0]!);
+    if (lead === null) return null;
+    const isShare = this.#rule.seconds !== undefined;
+    // A share takes two points.
+    if (isShare && Number.isNaN(lead.atMs(1)) && countNamed(first, lead.name) === 1) return null;
+    const value = state.teller === null ? Number.NaN : isShare ? this.#share(group, lead) : this.#sum(first, lead, 0);
+    if (Number.isNaN(value)) return this.#inFull(group, names);
+    const { metric: name } = this.#rule;
+    const { unit, type } = wellKnownMetrics[name];
+    const { entity, attributes } = state;
+    const sample = { kind: 'metric', source: 'prometheus', observedAtMs: lead.atMs(), entity, name, unit, type, value } as const;
+    return attributes === undefined ? sample : { ...sample, attributes };
   }
 
-  #inFull(group: Group<Metric>, names: Names): MetricSample | undefined {
-    const [members, { state }] = [membersOf(group), group];
-    if (state.teller === null) {
+  #inFull(group: Group<Metric>, names: Names): MetricSample | null {
+    const members = membersOf(group);
+    if (group.state.teller === null) {
       // A container that was restarted under its name has one exporter again once the old one is gone.
       const tellers = [...collect(members, names).get(group.key)!.tellings.keys()];
-      state.teller = tellers.length === 1 ? tellers[0]! : null;
+      group.state.teller = tellers.length === 1 ? tellers[0]! : null;
     }
-    const sample = toSamples(members, names).at(-1);
-    state.like ??= sample;
-    state.isLean = false;
-    return sample;
+    return toSamples(members, names).at(-1) ?? null;
   }
 
-  /** Undefined in any but the usual case. */
-  #added({ first, state: { teller, like } }: Group<Metric>): MetricSample | undefined {
-    if (teller === null || like === undefined) return undefined;
-    const { seconds } = this.#rule;
-    const lead = memberNamed(first, this.#parts[0]!);
-    if (lead === null) return undefined;
-    let value = this.#sum(first, lead, 0);
-    if (seconds !== undefined) {
-      const before = this.#sum(first, lead, 1);
-      const busy = (value >= before ? value - before : value) / ((lead.atMs() - lead.atMs(1)) / 1_000);
-      value = seconds === 'idle' ? Math.max(0, 1 - busy / countNamed(first, lead.name)) : busy / coresOf(first);
-      if (Number.isNaN(before)) return undefined;
-    }
-    if (Number.isNaN(value)) return undefined;
-    const { kind, source, entity, name, unit, type, attributes } = like;
-    const observedAtMs = lead.atMs();
-    return attributes === undefined
-      ? { kind, source, observedAtMs, entity, name, unit, type, value }
-      : { kind, source, observedAtMs, entity, name, unit, type, attributes, value };
+  #share({ first }: Group<Metric>, lead: ScrapedSeries): number {
+    const now = this.#sum(first, lead, 0);
+    const before = this.#sum(first, lead, 1);
+    if (Number.isNaN(before)) return before;
+    // A smaller value is a counter that was reset.
+    const busy = (now >= before ? now - before : now) / ((lead.atMs() - lead.atMs(1)) / 1_000);
+    return this.#rule.seconds === 'idle' ? Math.max(0, 1 - busy / countNamed(first, lead.name)) : busy / coresOf(first);
   }
 
   /** NaN unless every part is there, and was measured when `lead` was. */

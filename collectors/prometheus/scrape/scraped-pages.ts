@@ -20,12 +20,27 @@ export class ScrapedPages {
   }
 
   newest(rule: Rule, names: Names): MetricSample[] {
-    const samples = this.#byRule.get(rule) ?? new RuleSamples(rule);
-    this.#byRule.set(rule, samples);
-    const own = seriesOf(rule);
-    return samples.newest(
-      this.named((name) => own.includes(name)),
-      names,
-    );
+    return this.#samplesOf(rule).newest(this.#listsOf(rule), names);
+  }
+
+  /** Samples that are newer than at the last call. Of several rules that give one metric of one entity, the first is believed. */
+  unreported(rules: readonly Rule[], names: Names): MetricSample[] {
+    const samples: MetricSample[] = [];
+    for (const [index, rule] of rules.entries()) {
+      const rivals = rules.slice(0, index).filter(({ of, metric }) => of === rule.of && metric === rule.metric);
+      const preferred = rivals.map((rival) => this.#samplesOf(rival));
+      this.#samplesOf(rule).unreported(this.#listsOf(rule), names, preferred, samples);
+    }
+    return samples;
+  }
+
+  #samplesOf(rule: Rule): RuleSamples {
+    if (!this.#byRule.has(rule)) this.#byRule.set(rule, new RuleSamples(rule));
+    return this.#byRule.get(rule)!;
+  }
+
+  #listsOf(rule: Rule): (readonly ScrapedSeries[])[] {
+    const names = seriesOf(rule);
+    return this.#readers.flatMap(({ byName }) => names.map((name) => byName.get(name) ?? []));
   }
 }
