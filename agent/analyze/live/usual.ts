@@ -46,12 +46,19 @@ const floors: Readonly<Record<string, number>> = {
  * no copy: they hold until the store is read again.
  */
 export function recentUsual(scene: Scene, id: SeriesId): (Band & { readonly values: ArrayLike<number> }) | null {
-  if (scene.monitor.series.length[id]! < samplesMin) return null;
+  if (isTooYoung(scene, id)) return null;
   const values = pastLevels(scene, id);
   if (values.length < samplesMin) return null;
   const { center, deviation } = centerOf(values);
   const spread = Math.max(madToSigma * deviation, floorOf(scene, id, center));
   return { values, center, spread };
+}
+
+/** Known without unpacking anything: it has too few samples but for those of the newest minute. */
+function isTooYoung({ monitor: { series }, nowMs }: Scene, id: SeriesId): boolean {
+  let recent = 0;
+  while ((lastAtMs(series, id, recent) ?? Number.NEGATIVE_INFINITY) > nowMs - recentMs) recent += 1;
+  return series.length[id]! - recent < samplesMin + (series.names.isCounter(id) ? 1 : 0);
 }
 
 function floorOf({ monitor, topology, slos }: Scene, id: SeriesId, center: number): number {
