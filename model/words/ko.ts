@@ -19,6 +19,7 @@ import { network } from './ko/network/all.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
+import { prometheus } from './ko/prometheus/all.ts';
 import { proposalUi } from './ko/proposal-ui/all.ts';
 import { proposals } from './ko/proposals/all.ts';
 import { recovery } from './ko/recovery/all.ts';
@@ -53,6 +54,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...network,
   ...faults,
   ...feedback,
+  ...prometheus,
   ...proposalUi,
   ...recovery,
   ...revert,

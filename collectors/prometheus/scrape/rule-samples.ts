@@ -14,8 +14,8 @@ type Lists = readonly (readonly ScrapedSeries[])[];
 interface Metric {
   readonly entity: EntityRef;
   readonly attributes: MetricSample['attributes'];
-  /** The exporter of all members; null where several report it. */
-  teller: string | null;
+  /** Whether all members are known to be parts of one measurement, and not copies from several exporters. */
+  isSingle: boolean;
   /** The label `name` of all members; null where they differ. */
   container: string | null;
   /** Time of its last sample that `unreported` returned, and whether it had one the last time. */
@@ -61,10 +61,12 @@ export class RuleSamples {
     this.#names = names;
     for (const list of isRenamed === null ? [] : lists)
       for (const one of list) if (isRenamed!(one.group?.state as Metric | undefined)) one.group = undefined;
-    return this.#grouping.regroup(lists, (series) => this.#place(series, names));
+    const tellers = new Map<string, string>();
+    return this.#grouping.regroup(lists, (series) => this.#place(series, names, tellers));
   }
 
-  #place(series: ScrapedSeries, names: Names): Group<Metric> | null {
+  /** @param tellers of the groups that this scrape has begun, by key; they are too long to keep */
+  #place(series: ScrapedSeries, names: Names, tellers: Map<string, string>): Group<Metric> | null {
     const { labels } = series;
     // Those of hosts, processes and queues are read for the inventory too, or placed again on every scrape.
     if (this.#rule.by === 'container') series.dropLabels();
@@ -72,10 +74,11 @@ export class RuleSamples {
       const teller = tellings.keys().next().value!;
       const container = labels.name ?? '';
       const group = this.#grouping.groupOf(key, series, () => {
+        tellers.set(key, teller);
         const attributes = volume === null ? undefined : { volume };
-        return { entity: thing.entity, attributes, teller, container, reportedAtMs: 0, hasSample: false };
+        return { entity: thing.entity, attributes, isSingle: true, container, reportedAtMs: 0, hasSample: false };
       });
-      if (group.state.teller !== teller) group.state.teller = null;
+      if (tellers.get(key) !== teller) group.state.isSingle = false;
       if (group.state.container !== container) group.state.container = null;
       return group;
     }
@@ -89,7 +92,7 @@ export class RuleSamples {
     const isShare = this.#rule.seconds !== undefined;
     // A share takes two points.
     if (isShare && Number.isNaN(lead.atMs(1)) && countNamed(first, lead.name) === 1) return null;
-    const value = state.teller === null ? Number.NaN : isShare ? this.#share(group, lead) : this.#sum(first, lead, 0);
+    const value = !state.isSingle ? Number.NaN : isShare ? this.#share(group, lead, names) : this.#sum(first, lead, 0);
     if (Number.isNaN(value)) return this.#inFull(group, names);
     const { metric: name } = this.#rule;
     const { unit, type } = wellKnownMetrics[name];
@@ -100,30 +103,35 @@ export class RuleSamples {
 
   #inFull(group: Group<Metric>, names: Names): MetricSample | null {
     const members = membersOf(group);
-    if (group.state.teller === null) {
-      // A container that was restarted under its name has one exporter again once the old one is gone.
-      const tellers = [...collect(members, names).get(group.key)!.tellings.keys()];
-      group.state.teller = tellers.length === 1 ? tellers[0]! : null;
-    }
+    // A container that was restarted under its name has one exporter again once the old one is gone.
+    group.state.isSingle ||= collect(members, names).get(group.key)!.tellings.size === 1;
     return toSamples(members, names).at(-1) ?? null;
   }
 
-  #share({ first }: Group<Metric>, lead: ScrapedSeries): number {
+  #share({ first, state }: Group<Metric>, lead: ScrapedSeries, { cpuLimits }: Names): number {
     const now = this.#sum(first, lead, 0);
     const before = this.#sum(first, lead, 1);
     if (Number.isNaN(before)) return before;
     // A smaller value is a counter that was reset.
     const busy = (now >= before ? now - before : now) / ((lead.atMs() - lead.atMs(1)) / 1_000);
-    return this.#rule.seconds === 'idle' ? Math.max(0, 1 - busy / countNamed(first, lead.name)) : busy / coresOf(first);
+    if (this.#rule.seconds === 'idle') return Math.max(0, 1 - busy / countNamed(first, lead.name));
+    const cores = quotaCores(first);
+    return busy / (cores === 0 ? (this.#rule.by === 'container' && cpuLimits?.get(state.entity.id)) || 1 : cores);
+  }
+
+  #nameOf(first: ScrapedSeries, part: string): string {
+    const fallback = this.#rule.fallbacks?.[part];
+    return fallback === undefined || memberNamed(first, part) !== null ? part : fallback;
   }
 
   /** NaN unless every part is there, and was measured when `lead` was. */
   #sum(first: ScrapedSeries, lead: ScrapedSeries, back: number): number {
     let value = 0;
     for (let part = 0; part < this.#parts.length; part += 1) {
+      const name = this.#nameOf(first, this.#parts[part]!);
       let sum = Number.NaN;
       for (let one: ScrapedSeries | null = first; one !== null; one = one.next) {
-        if (one.name !== this.#parts[part]) continue;
+        if (one.name !== name) continue;
         if (one.atMs(back) !== lead.atMs(back)) return Number.NaN;
         sum = Number.isNaN(sum) ? one.value(back) : sum + one.value(back);
       }
@@ -145,12 +153,12 @@ function countNamed(first: ScrapedSeries, name: string): number {
   return count;
 }
 
-/** NaN where there are several quotas. */
-function coresOf(first: ScrapedSeries): number {
+/** 0 where there is no quota, NaN where there are several. */
+function quotaCores(first: ScrapedSeries): number {
   if (countNamed(first, cpuQuota) > 1 || countNamed(first, cpuPeriod) > 1) return Number.NaN;
   const [quota, period] = [memberNamed(first, cpuQuota), memberNamed(first, cpuPeriod)];
   const cores = quota === null || period === null ? 0 : quota.value() / period.value();
-  return cores > 0 ? cores : 1;
+  return cores > 0 ? cores : 0;
 }
 
 /** Which metrics may belong to another entity now; null where none does. */
