@@ -3,13 +3,14 @@
  * guard's p99 is within 1.5 times that of the same process at rest.
  */
 import { quantileOfSorted } from '../agent/analyze/detect/statistics.ts';
+import { median } from '../agent/analyze/live/statistics.ts';
 import { decideVerdict } from '../agent/guard/decide.ts';
 import { step } from '../agent/loop.ts';
 import { pushedMax } from '../agent/monitor/pushed-shares.ts';
 import type { MetricSample } from '../model/observation.ts';
 import { inputFor } from '../test/agent/guard/fixture.ts';
 import { ToldAgent } from '../test/agent/told-agent.ts';
-import { type BenchRow, goalRow, runPairs } from './pair.ts';
+import { type BenchRow, goalRow, rowOfPairs, runPairs } from './pair.ts';
 
 /** Over eleven pairs and their warm-up, ten minutes of flood. */
 const secondsPerRun = 50;
@@ -33,6 +34,9 @@ export function benchOverload(): BenchRow[] {
   const told = new ToldAgent();
   const input = inputFor();
   const stepsMs: number[] = [];
+  // The daemon refuses what is over the limit before it decodes it. Making that anew each second would time the sender.
+  const excess = samplesAt(0, 'otlp', 9 * pushedMax);
+  const firstUs = { flooded: [] as number[], resting: [] as number[] };
   const residentMiB: number[] = [];
   const msOf = (work: () => unknown) => {
     const startedMs = performance.now();
@@ -40,31 +44,45 @@ export function benchOverload(): BenchRow[] {
     return performance.now() - startedMs;
   };
   const p99Of = (values: readonly number[]) => quantileOfSorted(Float64Array.from(values).sort(), 0.99);
-  const verdictUsP99 = (pushed: number) => {
+  const verdictUsP99 = (isFlooded: boolean) => {
     const verdictsMs = Array.from({ length: secondsPerRun }, () => {
       const { agent, nowMs } = told.watch(1);
       const inputs = [
-        { type: 'observed', source: 'otlp', trust: 'pushed', observations: samplesAt(nowMs, 'otlp', pushed) },
+        {
+          type: 'observed',
+          source: 'otlp',
+          trust: 'pushed',
+          observations: samplesAt(nowMs, 'otlp', isFlooded ? pushedMax : 0),
+        },
+        { type: 'observed', source: 'otlp', trust: 'pushed', observations: isFlooded ? excess : [] },
         { type: 'observed', source: 'engine', trust: 'engine', observations: samplesAt(nowMs, 'engine', 100) },
       ] as const;
       const stepMs = msOf(() => step(agent, nowMs, inputs));
-      if (pushed > 0) stepsMs.push(stepMs);
+      if (isFlooded) stepsMs.push(stepMs);
       return Array.from({ length: verdictsPerSecond }, () => msOf(() => decideVerdict(input)));
     });
+    firstUs[isFlooded ? 'flooded' : 'resting'].push(1_000 * median(verdictsMs.map(([first]) => first!)));
     residentMiB.push(process.memoryUsage.rss() / 2 ** 20);
     return 1_000 * p99Of(verdictsMs.flat());
   };
   const guard = runPairs({
     name: 'P18 p99 of a verdict at ten times the input, beside rest',
     unit: 'us',
-    candidate: () => verdictUsP99(10 * pushedMax),
-    reference: () => verdictUsP99(0),
+    candidate: () => verdictUsP99(true),
+    reference: () => verdictUsP99(false),
   });
   if (told.agent.monitor.refused.has('engine')) throw new Error('samples of the engine were left out');
   const half = residentMiB.length / 2;
   const [early, late] = [residentMiB.slice(0, half), residentMiB.slice(half)];
   return [
     guard,
+    // One verdict in a hundred follows a step and finds the caches cold, so the p99 lies just at the edge of these.
+    rowOfPairs(
+      'P18 median of the first verdict after a step, the same',
+      'us',
+      firstUs.flooded.slice(1),
+      firstUs.resting.slice(1),
+    ),
     goalRow('P18 p99 of a flooded step, beside its tick', 'ms', p99Of(stepsMs), 1_000, stepsMs.length),
     goalRow('P18 most memory in the second half, beside the first', 'MiB', Math.max(...late), Math.max(...early), half),
   ];

@@ -67,7 +67,12 @@ export function configuredOf(config: Config, integrations: readonly Integration[
 }
 
 export function contextOf(config: Config, ports: IntegrationPorts): Omit<CheckContext, 'signal'> {
-  return { ...ports, clusterId: config.cluster.id, memoryBytes: config.ownLimits.memoryBytes, ...surroundingsOf(config) };
+  return {
+    ...ports,
+    clusterId: config.cluster.id,
+    memoryBytes: config.ownLimits.memoryBytes,
+    ...surroundingsOf(config),
+  };
 }
 
 export function surroundingsOf({

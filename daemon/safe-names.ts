@@ -118,7 +118,8 @@ function hideIn(names: SafeNames, observations: readonly Observation[]): readonl
   return observations.map((observation) => {
     if (observation.kind === 'inventory') return { ...observation, part: partsHiddenBy(names)(observation.part) };
     if (!('entity' in observation)) return names.hide(observation);
-    if (observation.kind === 'metric' && names.hide(observation.entity.id) === observation.entity.id) return observation;
+    if (observation.kind === 'metric' && names.hide(observation.entity.id) === observation.entity.id)
+      return observation;
     const entity = names.hide(observation.entity);
     if (observation.kind === 'span') return { ...observation, entity, calls: names.hide(observation.calls) };
     return entity === observation.entity ? observation : { ...observation, entity };

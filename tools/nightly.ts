@@ -50,6 +50,7 @@ const campaigns: readonly Campaign[] = [
   },
   { name: 'killed databases', command: ['npm', 'run', '-s', 'campaign:crash', '--', '--postgres', '--count', '1000'] },
   { name: '50 agents in one database', command: ['npm', 'run', '-s', 'bench', '--', 'fleet'] },
+  { name: 'ingest beside Prometheus', command: ['npm', 'run', '-s', 'bench', '--', 'INGEST', 'P3', 'P18'] },
   { name: 'lost leaders', command: ['npm', 'run', '-s', 'campaign:failover', '--', '--count', '200'] },
   { name: 'killed agents', command: ['npm', 'run', '-s', 'campaign:crash', '--', '--count', '10000'] },
   { name: 'killed writers', command: ['npm', 'run', '-s', 'campaign:restart', '--', '--count', '200'] },

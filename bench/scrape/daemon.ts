@@ -69,7 +69,7 @@ export interface Use {
 }
 
 /** Of all threads of a process, from proc_pid_stat(5) and proc_pid_status(5). */
-export function useOf(pid: number): Use {
+export function usageOf(pid: number): Use {
   const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]!.split(' ').slice(11, 13);
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   const mebibytes = (field: string) => Number(new RegExp(`${field}:\\s*(\\d+)`).exec(status)![1]) / 1_024;

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startPrometheus } from '../../test/servers/prometheus.ts';
 import { type BenchRow, goalRow, rowOfPairs } from '../pair.ts';
-import { type ScrapingDaemon, startScrapingDaemon, type Use, useOf } from './daemon.ts';
+import { type ScrapingDaemon, startScrapingDaemon, type Use, usageOf } from './daemon.ts';
 import { type Exporters, serveExporters } from './exporters.ts';
 import { intervalMs, type Page, pagesOf } from './pages.ts';
 
@@ -39,8 +39,8 @@ export async function benchScrape(series = 100_000, rounds = 48): Promise<BenchR
   for (let round = 0; round <= rounds; round += 1) {
     await exporters.nextRound(daemon.exited).catch(() => daemon.exited.throwIfAborted());
     readings.push({
-      daemon: { ...useOf(daemon.pid), samples: exporters.served.daemon },
-      prometheus: { ...useOf(prometheus.pid), samples: exporters.served.prometheus },
+      daemon: { ...usageOf(daemon.pid), samples: exporters.served.daemon },
+      prometheus: { ...usageOf(prometheus.pid), samples: exporters.served.prometheus },
     });
     if (round === rounds - plantedRounds) for (const page of planted) page.plantedAtMs = Date.now();
   }

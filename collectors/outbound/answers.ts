@@ -16,7 +16,11 @@ export function retryAfterMsOf(headers: { get(name: string): string | null }): n
 }
 
 /** Null where the body is longer than `bytesMax`; the connection is then closed. With `onChunk`, nothing is kept. */
-export async function bytesOf(body: AsyncIterable<Buffer>, bytesMax: number, onChunk?: (chunk: Buffer) => void): Promise<Buffer<ArrayBuffer> | null> {
+export async function bytesOf(
+  body: AsyncIterable<Buffer>,
+  bytesMax: number,
+  onChunk?: (chunk: Buffer) => void,
+): Promise<Buffer<ArrayBuffer> | null> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of body) {

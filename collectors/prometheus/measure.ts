@@ -38,7 +38,8 @@ export function measure(
     const newest = new Map<string, MetricSample>();
     const problems = new Set(eyes.leftOut?.().map(problemOf));
     // A regular poll takes its samples from there.
-    if (eyes.unreported !== undefined && about === undefined) return { newest, rules: new Map(), problems: [...problems] };
+    if (eyes.unreported !== undefined && about === undefined)
+      return { newest, rules: new Map(), problems: [...problems] };
     const unsure = new Set<string>();
     const telling = new Map<Rule, number>();
     const questions = [

@@ -141,7 +141,12 @@ function containersIn(moment: Moment, names: Names, placeOf: PlaceOf): Found[] {
     const nodeId = placeOf(labels)?.id ?? null;
     const isShared = names.shared.has(labels.name ?? '');
     const last = lastFound.get(labels);
-    if (last?.startedS === value && last.limit === limit && last.isShared === isShared && last.instance.nodeId === nodeId)
+    if (
+      last?.startedS === value &&
+      last.limit === limit &&
+      last.isShared === isShared &&
+      last.instance.nodeId === nodeId
+    )
       return last;
     const thing = containerOf(labels, names);
     if (thing === null || !thing.isWhole) return [];
@@ -195,7 +200,8 @@ type PlaceOf = (labels: Labels) => Node | undefined;
 export function placesBy(hosts: Names['hosts'], nodes: readonly Node[]): PlaceOf {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const byAddress = new Map([...hosts].map(([instance, { entity }]) => [hostPart(instance), entity.id]));
-  return ({ node, instance = '' }) => (byId.size === 0 ? undefined : byId.get(node ?? byAddress.get(hostPart(instance)) ?? ''));
+  return ({ node, instance = '' }) =>
+    byId.size === 0 ? undefined : byId.get(node ?? byAddress.get(hostPart(instance)) ?? '');
 }
 
 // cAdvisor gives the labels of containers with this before their names, and `_` for what a name may not hold.

@@ -13,8 +13,10 @@ import { kubeNumbers, kubeStates } from './pods.ts';
 import { containerFacts, furtherFacts, queueFacts } from './questions.ts';
 import { activeController } from './replicated.ts';
 import { rules, seriesOf } from './rules.ts';
+import { FactWatch } from './scrape/fact-watch.ts';
 import { PageReader, type SeriesBudget } from './scrape/page-reader.ts';
 import { ScrapedPages } from './scrape/scraped-pages.ts';
+import type { ScrapedSeries } from './scrape/scraped-series.ts';
 import { TimingRates } from './scrape/timing-rates.ts';
 import type { Labels, Series } from './series.ts';
 
@@ -39,6 +41,8 @@ const facts = new Set([
   ...queueFacts,
   activeController,
 ]);
+/** Facts of which only the labels are read. */
+const counted = new Set(['node_cpu_seconds_total', ...queueFacts]);
 const states = new Set(kubeStates);
 const measured = new Set([...rules.flatMap(seriesOf), ...diskFacts]);
 
@@ -74,6 +78,7 @@ export function eyesOnPages(source: Scraped): Eyes {
     }),
   );
   const pages = new ScrapedPages(targets.map(({ reader }) => reader));
+  const picture = pictures(targets, pages);
   const timings = new TimingRates();
   const latenciesIn = (seen: Picture) => {
     const { rates, overMs } = timings.of(pages.named(isTiming));
@@ -88,7 +93,7 @@ export function eyesOnPages(source: Scraped): Eyes {
       // Where nobody answers any more it is rather we who are cut off.
       if (problems.length === targets.length && (targets.length > 1 || targets[0]?.answeredAtMs === null))
         return problems[0]!;
-      return { ok: true, found: pictureIn(targets, pages, source.clock.nowMs()) };
+      return { ok: true, found: picture(source.clock.nowMs()) };
     },
     leftOut: () => targets.flatMap(leftOutOf),
     now: async (rule, names) => ({ ok: true, found: pages.newest(rule, names) }),
@@ -107,7 +112,11 @@ export function eyesOnPages(source: Scraped): Eyes {
 
 async function scrape({ access, calls, clock }: Scraped, target: Target, signal: AbortSignal): Promise<void> {
   if (calls?.take(1) === false) {
-    target.failure = { ok: false, why: t`the agent's own call rate limit is reached`, fix: t`raise \`callsPerMinute\`` };
+    target.failure = {
+      ok: false,
+      why: t`the agent's own call rate limit is reached`,
+      fix: t`raise \`callsPerMinute\``,
+    };
     return;
   }
   const beganAtMs = clock.nowMs();
@@ -126,14 +135,22 @@ async function readInto(
   { signal, nowMs }: { readonly signal: AbortSignal; readonly nowMs: number },
 ): Promise<Failure | null> {
   reader.begin();
-  const page = await fetchPage(url, access, { signal, bytesMax: pageBytesMax, onChunk: (chunk) => reader.write(chunk) });
+  const page = await fetchPage(url, access, {
+    signal,
+    bytesMax: pageBytesMax,
+    onChunk: (chunk) => reader.write(chunk),
+  });
   if (page.ok && page.statusCode === 200) {
     reader.commit(nowMs, page.mediaType.startsWith('application/openmetrics-text') ? 1_000 : 1);
     return null;
   }
   reader.abandon();
   if (!page.ok) return page;
-  return { ok: false, why: t`its metrics endpoint returns ${page.statusCode}`, fix: t`correct its address in \`scrape\`` };
+  return {
+    ok: false,
+    why: t`its metrics endpoint returns ${page.statusCode}`,
+    fix: t`correct its address in \`scrape\``,
+  };
 }
 
 /** How many series of any use one page has. */
@@ -150,8 +167,23 @@ function leftOutOf({ labels: { instance }, reader: { overBudget }, failure }: Ta
   return { ok: false, why, fix: t`raise \`ownLimits.memory\`, or scrape fewer endpoints` };
 }
 
+/** While no fact changes the inventory stays the same object, which spares the agent all that it derives from it. */
+function pictures(targets: readonly Target[], pages: ScrapedPages): (nowMs: number) => Picture {
+  const watch = new FactWatch((name) => counted.has(name));
+  let last: Picture | null = null;
+  return (nowMs) => {
+    const known = pages
+      .named((name) => facts.has(name))
+      .flatMap((list) => (states.has(list[0]!.name) ? list.filter((one) => one.value() === 1) : list));
+    const areUp = targets.every(({ answeredAtMs }) => answeredAtMs !== null && nowMs - answeredAtMs < failsForMs);
+    const picture = watch.hasChanged(known) || !areUp || last === null ? pictureIn(targets, known, nowMs) : last;
+    last = areUp ? picture : null;
+    return picture;
+  };
+}
+
 /** What a server would make of the pages itself is made here. */
-function pictureIn(targets: readonly Target[], pages: ScrapedPages, nowMs: number): Picture {
+function pictureIn(targets: readonly Target[], known: readonly ScrapedSeries[], nowMs: number): Picture {
   const said = (name: string, labels: Labels, value: number): Series => {
     return { labels: { ...labels, __name__: name }, points: [{ atMs: nowMs, value }] };
   };
@@ -160,10 +192,7 @@ function pictureIn(targets: readonly Target[], pages: ScrapedPages, nowMs: numbe
     const isUp = nowMs - answeredAtMs < failsForMs;
     return [said('up', labels, isUp ? 1 : 0), said('scrape_duration_seconds', labels, tookS)];
   });
-  const known = pages
-    .named((name) => facts.has(name))
-    .flatMap((list) => (states.has(list[0]!.name) ? list.filter((one) => one.value() === 1) : list));
-  const processors = pages.named((name) => name === 'node_cpu_seconds_total').flat();
+  const processors = known.filter(({ name }) => name === 'node_cpu_seconds_total');
   const cores = [...Map.groupBy(processors, ({ labels }) => labels.instance)].map(([, own]) => {
     const { job = '', instance = '' } = own[0]!.labels;
     return said(hostCores, { job, instance }, own.length);

@@ -24,6 +24,7 @@ import { proposalUi } from './ko/proposal-ui/all.ts';
 import { proposals } from './ko/proposals/all.ts';
 import { recovery } from './ko/recovery/all.ts';
 import { revert } from './ko/revert/all.ts';
+import { scrape } from './ko/scrape/all.ts';
 import { statements } from './ko/statements/all.ts';
 import { store } from './ko/store/all.ts';
 import { stream } from './ko/stream/all.ts';
@@ -55,6 +56,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...faults,
   ...feedback,
   ...prometheus,
+  ...scrape,
   ...proposalUi,
   ...recovery,
   ...revert,

@@ -44,7 +44,9 @@ export function findInstanceStates(scene: Scene, known: KnownInstances): Finding
 
 /** A dead member that its engine owns has the condition `member-down` instead. */
 const notWell = remembered((instances: readonly Instance[]) =>
-  ofRuntimes(instances).filter(({ state, networkAttached, ready }) => state !== 'running' || !networkAttached || ready === false),
+  ofRuntimes(instances).filter(
+    ({ state, networkAttached, ready }) => state !== 'running' || !networkAttached || ready === false,
+  ),
 );
 
 function relist(known: KnownInstances, { inventory, topology }: Scene): void {

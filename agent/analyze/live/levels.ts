@@ -117,7 +117,8 @@ function judge(sight: LevelSight, state: LevelState, id: SeriesId): void {
 function isCalm({ scene, models }: LevelSight, usual: Usual | undefined, id: SeriesId, level: number): boolean {
   if (usual === undefined || isOdd(usual) || usual.odd !== null || usual.drift.sinceMs !== null) return false;
   // Series that began together are not all due in the same tick.
-  if (scene.nowMs - usual.refreshedAtMs >= calmRefreshEveryMs + (id % 8) * refreshEveryMs || models.has(id)) return false;
+  if (scene.nowMs - usual.refreshedAtMs >= calmRefreshEveryMs + (id % 8) * refreshEveryMs || models.has(id))
+    return false;
   const { center, spread } = usual.recent;
   const newest = newestLevel(scene, id) ?? level;
   return Math.abs(level - center) < zCalm * spread && Math.abs(newest - center) < allowance * spread;

@@ -83,7 +83,10 @@ function compare(
   if (all.length < peersMin + 1) return [];
   const mayStandApart = sieveOf(all, compared);
   if (!all.some(mayStandApart)) return [];
-  const scoreAmong = all.length > manyPeers ? scoresAmongMany(all, compared) : (index: number) => outlierScore(all[index]!, all.toSpliced(index, 1), compared);
+  const scoreAmong =
+    all.length > manyPeers
+      ? scoresAmongMany(all, compared)
+      : (index: number) => outlierScore(all[index]!, all.toSpliced(index, 1), compared);
   return all.flatMap((level, index): Finding[] => {
     if (!mayStandApart(level)) return [];
     const labels = labelsOf(series, members[index]!);
@@ -96,7 +99,12 @@ function compare(
     const sinceMs = state.since.get(key) ?? scene.nowMs;
     state.since.set(key, sinceMs);
     if (scene.nowMs - sinceMs < persistMs && odd < zAtOnce) return [];
-    const numbers = { value: level, unit: unitOf(labels), usual: null, peers: { count: all.length - 1, median: usual } };
+    const numbers = {
+      value: level,
+      unit: unitOf(labels),
+      usual: null,
+      peers: { count: all.length - 1, median: usual },
+    };
     return [
       {
         kind: 'peer-outlier',

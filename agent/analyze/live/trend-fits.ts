@@ -41,7 +41,11 @@ const keptMs = 3 * fitEveryMs;
 const limited = { instance: limitedMetrics('instance'), node: limitedMetrics('node') };
 
 /** Has each series that has a limit fitted when its last fit is five seconds old. A tick in which none is due costs nothing. */
-export function refit<Trend>(scene: Scene, state: TrendFits<Trend>, fit: (id: SeriesId, last: Fit<Trend>) => void): void {
+export function refit<Trend>(
+  scene: Scene,
+  state: TrendFits<Trend>,
+  update: (id: SeriesId, last: Fit<Trend>) => void,
+): void {
   const { inventory, monitor, nowMs } = scene;
   const { version } = monitor.series.names;
   let hasChanged = false;
@@ -49,7 +53,7 @@ export function refit<Trend>(scene: Scene, state: TrendFits<Trend>, fit: (id: Se
     const last = fitOf(scene, state, id);
     if (nowMs - last.fittedAtMs < fitEveryMs) return last.fittedAtMs;
     last.fittedAtMs = nowMs;
-    fit(id, last);
+    update(id, last);
     hasChanged = true;
     return nowMs;
   };
@@ -106,6 +110,7 @@ function limitedSeries({ inventory, monitor: { series } }: Scene): SeriesId[] {
     for (const volume of volumes) add({ kind: 'instance', id }, volumeUsage(volume.id));
   }
   for (const node of inventory.nodes)
-    for (const name of limited.node.flatMap((metric) => withVolumes(node, metric))) add({ kind: 'node', id: node.id }, name);
+    for (const name of limited.node.flatMap((metric) => withVolumes(node, metric)))
+      add({ kind: 'node', id: node.id }, name);
   return ids;
 }

@@ -72,7 +72,8 @@ export function fitTrends(scene: Scene, state: TrendState): void {
   refit(scene, state, (id, fit) => {
     if (isSparing && fit.trend === null && canWait(series, id, fit)) return;
     // Series that began together are not all due in the same tick.
-    fit.sampleAtMs = (lastAtMs(series, id) ?? 0) - (fit.sampleAtMs === 0 ? (id % calmSamples) * series.cadenceMs[id]! : 0);
+    fit.sampleAtMs =
+      (lastAtMs(series, id) ?? 0) - (fit.sampleAtMs === 0 ? (id % calmSamples) * series.cadenceMs[id]! : 0);
     fit.calmBelow = Number.NEGATIVE_INFINITY;
     fit.trend = fitSeries(scene, id, fit);
   });

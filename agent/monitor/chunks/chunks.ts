@@ -311,7 +311,12 @@ export class Chunks {
     values.region.first = start + wordsOf(size) - 1;
     values.region.direction = -1;
     values.region.at = 0;
-    times.begin({ foresight: foresights.slope, scale: unscaled, runRate: header.times.runRate, sizeRate: header.times.sizeRate });
+    times.begin({
+      foresight: foresights.slope,
+      scale: unscaled,
+      runRate: header.times.runRate,
+      sizeRate: header.times.sizeRate,
+    });
     times.goOnAfter(header.atMs);
     values.begin({ foresight, scale, runRate: header.values.runRate, sizeRate: header.values.sizeRate });
     const from = out.length;

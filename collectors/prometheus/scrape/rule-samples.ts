@@ -97,7 +97,16 @@ export class RuleSamples {
     const { metric: name } = this.#rule;
     const { unit, type } = wellKnownMetrics[name];
     const { entity, attributes } = state;
-    const sample = { kind: 'metric', source: 'prometheus', observedAtMs: lead.atMs(), entity, name, unit, type, value } as const;
+    const sample = {
+      kind: 'metric',
+      source: 'prometheus',
+      observedAtMs: lead.atMs(),
+      entity,
+      name,
+      unit,
+      type,
+      value,
+    } as const;
     return attributes === undefined ? sample : { ...sample, attributes };
   }
 
@@ -167,5 +176,7 @@ function renamed({ by }: Rule, before: Names, now: Names): ((metric?: Metric) =>
   if (by === 'host') return isDeepStrictEqual(before.hosts, now.hosts) ? null : () => true;
   if (by === 'process') return () => true;
   const changed = new Set(before.shared).symmetricDifference(now.shared);
-  return changed.size === 0 ? null : (metric) => metric !== undefined && (metric.container === null || changed.has(metric.container));
+  return changed.size === 0
+    ? null
+    : (metric) => metric !== undefined && (metric.container === null || changed.has(metric.container));
 }
