@@ -35,6 +35,7 @@ export function slim(name: CollectionName, object: KubernetesObject): Kubernetes
   const { 'kubectl.kubernetes.io/last-applied-configuration': _, ...annotations } = all;
   const metadata = { ...rest, annotations, managedFields: managers(managedFields) };
   if (name === 'events') return { ...object, metadata: rest };
+  if (name === 'strimzipodsets') return slimPodSet({ ...object, metadata });
   if (name === 'nodes') return slimNode({ ...(object as Node), metadata });
   const { spec } = object as { readonly spec?: Partial<Keeper['spec']> };
   const template = spec?.template && slimTemplate(name, spec.template);
@@ -83,6 +84,12 @@ function slimPod({ metadata, spec, status }: Pod): Pod {
       initContainerStatuses: slimStatuses(status.initContainerStatuses),
     },
   };
+}
+
+/** A StrimziPodSet holds the whole definition of each pod, of which only their number is kept. */
+function slimPodSet(object: KubernetesObject): KubernetesObject {
+  const { spec } = object as { readonly spec?: { readonly pods?: readonly unknown[] } };
+  return { ...object, spec: { replicas: spec?.pods?.length ?? 0 } } as KubernetesObject;
 }
 
 function slimNode({ metadata, spec, status }: Node): Node {

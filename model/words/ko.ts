@@ -1,5 +1,7 @@
+import { blocks } from './ko/blocks/all.ts';
 import { chat } from './ko/chat/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
+import { connectAndSwarm } from './ko/connect/all.ts';
 import { diagnosis } from './ko/diagnosis/all.ts';
 import { playbookDrafts } from './ko/drafts/all.ts';
 import { earlierQuotes } from './ko/earlier-quotes.ts';
@@ -28,6 +30,7 @@ import { scrape } from './ko/scrape/all.ts';
 import { statements } from './ko/statements/all.ts';
 import { store } from './ko/store/all.ts';
 import { stream } from './ko/stream/all.ts';
+import { streamJobs } from './ko/stream-jobs/all.ts';
 import { terminal } from './ko/terminal/all.ts';
 import { upgrade } from './ko/upgrade/all.ts';
 import { views } from './ko/views/all.ts';
@@ -35,6 +38,7 @@ import { views } from './ko/views/all.ts';
 /** Every text for people in Korean, by its English. `node tools/words.ts` tells which are missing. */
 export const ko: Readonly<Record<string, string>> = {
   ...earlierQuotes,
+  ...blocks,
   ...diagnosis,
   ...playbookDrafts,
   ...store,
@@ -42,11 +46,13 @@ export const ko: Readonly<Record<string, string>> = {
   ...page,
   ...policy,
   ...paging,
+  ...connectAndSwarm,
   ...mitigation,
   ...steps,
   ...twinChecks,
   ...files,
   ...fleet,
+  ...streamJobs,
   ...helpGroups,
   ...mcp,
   ...members,
