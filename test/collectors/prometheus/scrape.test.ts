@@ -125,7 +125,14 @@ test('a sample is reported once, and of two rules for one metric the first is be
 test('facts have changed when a series comes, goes or takes another value that is read', () => {
   const [reader, watch] = [readerOf(), new FactWatch((name) => name === 'counted')];
   const texts = ['a 1\ncounted 1', 'a 1\ncounted 2', 'a 2\ncounted 2', 'a 2\ncounted 3', 'b 2\ncounted 3', 'b 2'];
-  expect(texts.map((text, i) => watch.hasChanged(read(reader, text, i)))).toEqual([true, false, true, false, true, true]);
+  expect(texts.map((text, i) => watch.hasChanged(read(reader, text, i)))).toEqual([
+    true,
+    false,
+    true,
+    false,
+    true,
+    true,
+  ]);
 });
 
 test('a read that breaks off leaves the series of the one before', () => {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { findStaleData } from '../../../../agent/analyze/live/data-quality.ts';
+import { KnownInstances } from '../../../../agent/analyze/live/instance-state.ts';
 import { createMonitor, observe } from '../../../../agent/monitor/monitor.ts';
 import { topologyOf } from '../../../../agent/monitor/topology.ts';
 
@@ -16,5 +17,7 @@ test('an engine that falls silent is a finding; a server that only measures is n
   observe(monitor, 1_000, [tell('metrics', { identities: [] })], 'queried');
   const inventory = monitor.inventory!;
   const scene = { monitor, inventory, topology: topologyOf(inventory), slos: [], nowMs: 300_000 };
-  expect(findStaleData(scene, new Map()).map(({ kind, metric }) => [kind, metric])).toEqual([['data-stale', 'engine']]);
+  expect(findStaleData(scene, new KnownInstances()).map(({ kind, metric }) => [kind, metric])).toEqual([
+    ['data-stale', 'engine'],
+  ]);
 });

@@ -33,7 +33,9 @@ function raisedAmong(otherSeries: number): Map<string, number> {
     ...worker(`w${100 + i}`),
     memoryLimitBytes: 1_024 * mib,
   }));
-  const workloads = [{ id: 'worker', role: 'worker', desired: 280, version: null, previousVersion: null, labels: {} }] as const;
+  const workloads = [
+    { id: 'worker', role: 'worker', desired: 280, version: null, previousVersion: null, labels: {} },
+  ] as const;
   const part = { instances, workloads };
   const raised = new Map<string, number>();
   observe(
@@ -48,10 +50,7 @@ function raisedAmong(otherSeries: number): Map<string, number> {
       const fault = i < 200 || since < 0 ? 0 : faults[i % faults.length]!(since);
       return memory(id, nowMs, Math.round(200 + 10 * noise() + fault) * mib);
     });
-    observe(monitor, nowMs, [
-      { kind: 'inventory', source: 'engine', observedAtMs: nowMs, part },
-      ...samples,
-    ]);
+    observe(monitor, nowMs, [{ kind: 'inventory', source: 'engine', observedAtMs: nowMs, part }, ...samples]);
     for (const { id } of analyze(analysis, monitor, [], nowMs).changed) if (!raised.has(id)) raised.set(id, step);
   }
   expect(isLarge(monitor.series)).toBe(otherSeries > 0);
