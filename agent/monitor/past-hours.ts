@@ -1,5 +1,5 @@
+import { widened } from '../../model/widened.ts';
 import { Chunks, noSamples } from './chunks/chunks.ts';
-import { widened } from './chunks/widened.ts';
 import type { SeriesId } from './series-names.ts';
 
 const hourMs = 3_600_000;

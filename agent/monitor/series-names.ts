@@ -1,6 +1,6 @@
 import type { EntityKind, EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
-import { widened } from './chunks/widened.ts';
+import { widened } from '../../model/widened.ts';
 
 /** Number of a series in a store, from 0; it may stand for another series once this one was forgotten. */
 export type SeriesId = number;
@@ -34,6 +34,8 @@ export class SeriesNames {
   #ownerOf = new Uint32Array(0);
   #metricOf = new Uint32Array(0);
   #kindOf = new Uint32Array(0);
+  #isUsed = new Uint8Array(0);
+  #foundLast = 0;
   /** Hash table with open addressing: the number of a series and 1. */
   #table = new Uint32Array(16);
   #count = 0;
@@ -44,14 +46,23 @@ export class SeriesNames {
     this.#ownerOf = widened(this.#ownerOf, series);
     this.#metricOf = widened(this.#metricOf, series);
     this.#kindOf = widened(this.#kindOf, series);
+    this.#isUsed = widened(this.#isUsed, series);
   }
 
   find(entity: EntityRef, metric: string): SeriesId | null {
+    // Samples mostly come in the order in which their series began, and a look-up in a large table misses every cache.
+    const next = this.#foundLast + 1;
+    if (this.#isUsed[next] === 1 && this.metricOf(next) === metric) {
+      const { kind, id } = this.entityOf(next);
+      if (id === entity.id && kind === entity.kind) return ++this.#foundLast;
+    }
     const owner = this.#ownersByKind[entity.kind]?.get(entity.id);
     const name = this.#metrics.find(metric);
     if (owner === undefined || name === undefined) return null;
     const entry = this.#table[this.#placeOf(owner, name)]!;
-    return entry === empty ? null : entry - 1;
+    if (entry === empty) return null;
+    this.#foundLast = entry - 1;
+    return entry - 1;
   }
 
   add(id: SeriesId, { entity, metric, unit, type }: SeriesLabels): void {
@@ -59,6 +70,7 @@ export class SeriesNames {
     this.#ownersByKind[entity.kind] ??= new Map();
     this.#ownersByKind[entity.kind]!.set(entity.id, owner);
     this.#ownerOf[id] = owner;
+    this.#isUsed[id] = 1;
     this.#owners.at(owner).ids.push(id);
     this.#metricOf[id] = this.#metrics.take(metric, () => metric);
     this.#kindOf[id] = this.#kinds.take(`${type} ${unit}`, () => ({ unit, type }));
@@ -116,6 +128,7 @@ export class SeriesNames {
   /** Forgets these series, and entities of which none is left. */
   remove(gone: ReadonlySet<SeriesId>): void {
     for (const id of gone) {
+      this.#isUsed[id] = 0;
       const owner = this.#ownerOf[id]!;
       const { ids, entity } = this.#owners.at(owner);
       ids.splice(ids.indexOf(id), 1);

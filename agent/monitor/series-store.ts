@@ -1,9 +1,9 @@
 import type { EntityRef } from '../../model/entity.ts';
 import type { MetricSample } from '../../model/observation.ts';
+import { widened } from '../../model/widened.ts';
 import { atMsMax } from './chunks/chunk-header.ts';
 import { Chunks, type Columns, makeRoom, noSamples } from './chunks/chunks.ts';
 import { largeFrom } from './chunks/unpacked-chunks.ts';
-import { widened } from './chunks/widened.ts';
 import { PastHours } from './past-hours.ts';
 import { seriesName } from './series-name.ts';
 import { type SeriesId, type SeriesLabels, SeriesNames } from './series-names.ts';

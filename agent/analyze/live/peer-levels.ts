@@ -25,7 +25,7 @@ export function freshSeries({ monitor: { series }, nowMs }: Scene, entity: Entit
 }
 
 /** The present level of a metric, with its unit; null where it is unknown or old. */
-export function freshLevel(
+function freshLevel(
   scene: Scene,
   levels: CurrentLevels,
   entity: EntityRef,

@@ -1,3 +1,4 @@
+import { widened } from '../../../model/widened.ts';
 import { type Block, BlockPool, sizesMax, startOf, wordsOf } from './block-pool.ts';
 import {
   type ChunkHeader,
@@ -15,7 +16,6 @@ import { type Foresight, foresights, joinHalves, rawBits } from './sequence.ts';
 import { SequenceReader } from './sequence-reader.ts';
 import { SequenceWriter } from './sequence-writer.ts';
 import { largeFrom, UnpackedChunks } from './unpacked-chunks.ts';
-import { widened } from './widened.ts';
 import { WriterStates } from './writer-states.ts';
 
 /** A shorter chunk takes a value that its scale cannot tell bit by bit; a longer one ends there. */

@@ -1,6 +1,6 @@
+import { widened } from '../../../model/widened.ts';
 import type { Foresight } from './sequence.ts';
 import type { SequenceWriter } from './sequence-writer.ts';
-import { widened } from './widened.ts';
 
 const full = 0xffff;
 

@@ -1,13 +1,4 @@
-import type { ScrapedSeries } from './scraped-series.ts';
-
-/** Series that are added up. The members are linked by `next`, in the order in which they were given. */
-export interface Group<State> {
-  readonly key: string;
-  readonly state: State;
-  first: ScrapedSeries;
-  last: ScrapedSeries;
-  pass: number;
-}
+import type { Group, ScrapedSeries } from './scraped-series.ts';
 
 /** Groups series on every scrape, but works out the key of each only once. A series may be in one grouping at most. */
 export class Grouping<State> {

@@ -36,7 +36,7 @@ export function endsKey(bytes: Buffer, at: number): boolean {
   return bytes[at - 1] === closingBrace || (bytes[at] === space && bytes[afterBlanks(bytes, at)] !== openingBrace);
 }
 
-export const endsNumber = (byte: number): boolean => byte <= space || byte === hash;
+const endsNumber = (byte: number): boolean => byte <= space || byte === hash;
 
 /** A double holds these exactly. */
 const powersOfTen = Float64Array.from({ length: 23 }, (_, power) => Number(`1e${power}`));

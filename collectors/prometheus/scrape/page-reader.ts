@@ -1,4 +1,4 @@
-import { widened } from '../../../agent/monitor/chunks/widened.ts';
+import { widened } from '../../../model/widened.ts';
 import { labelsOfKey, lineCharsMax } from '../exposition.ts';
 import { isSelected, plainName } from '../rules.ts';
 import type { Labels } from '../series.ts';

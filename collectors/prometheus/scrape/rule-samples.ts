@@ -5,8 +5,8 @@ import type { MetricSample } from '../../../model/observation.ts';
 import { cpuPeriod, cpuQuota, type Rule } from '../rules.ts';
 import { collect, toSamples } from '../samples.ts';
 import type { Names } from '../things.ts';
-import { type Group, Grouping, membersOf } from './grouping.ts';
-import type { ScrapedSeries } from './scraped-series.ts';
+import { Grouping, membersOf } from './grouping.ts';
+import type { Group, ScrapedSeries } from './scraped-series.ts';
 
 type Lists = readonly (readonly ScrapedSeries[])[];
 

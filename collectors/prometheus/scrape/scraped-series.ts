@@ -1,6 +1,5 @@
-import { widened } from '../../../agent/monitor/chunks/widened.ts';
+import { widened } from '../../../model/widened.ts';
 import type { Labels, Point, Series } from '../series.ts';
-import type { Group } from './grouping.ts';
 
 /** The last two points of every series of a page, in one array. The time of a point that is missing is NaN. */
 export class PagePoints {
@@ -34,6 +33,15 @@ export class PagePoints {
   value(slot: number, back = 0): number {
     return this.#numbers[4 * slot + 2 * back + 1]!;
   }
+}
+
+/** Series that are added up. The members are linked by `next`, in the order in which they were given. */
+export interface Group<State> {
+  readonly key: string;
+  readonly state: State;
+  first: ScrapedSeries;
+  last: ScrapedSeries;
+  pass: number;
 }
 
 /** What a series needs of its page. */
