@@ -3,6 +3,7 @@ import { causeId } from '../model/condition.ts';
 import { entityKinds } from '../model/entity.ts';
 import { edgeKinds, type InventoryPart, instanceStates } from '../model/inventory.ts';
 import { eventNames, type Observation } from '../model/observation.ts';
+import { urgencies } from '../model/patch.ts';
 import { remembered } from '../model/remembered.ts';
 import { signalKinds } from '../model/signal.ts';
 
@@ -80,6 +81,19 @@ export const isCondition = has({
   confidence: isNumber,
   severity: optional(oneOf([1, 2, 3, 4])),
   suspected: optional(isBoolean),
+  advisory: optional(isBoolean),
+});
+
+const isPackageVersion = has({ package: isId, version: isId });
+const isPendingUpdate = has({
+  package: isId,
+  installed: isId,
+  candidate: isId,
+  units: listOf(isId),
+  firstSeenAtMs: isNumber,
+  urgency: oneOf(urgencies),
+  priority: isNumber,
+  cves: listOf(isId),
 });
 
 /** What the agent counts on in each list of a picture. */
@@ -121,6 +135,15 @@ const lists: Readonly<Record<string, Test>> = {
     workloadIds: listOf(isId),
     affectedIds: listOf(isId),
     rolledIds: listOf(isId),
+  }),
+  hostPackages: has({
+    nodeId: isId,
+    updates: listOf(isPendingUpdate),
+    installed: listOf(isPackageVersion),
+    fetched: listOf(isPackageVersion),
+    staleUnits: listOf(isId),
+    job: orNull(has({ actionId: isId, operation: isId, state: isId })),
+    feeds: listOf(has({ kind: isId, source: isId })),
   }),
 } satisfies Record<keyof InventoryPart, Test>;
 

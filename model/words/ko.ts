@@ -1,3 +1,4 @@
+import { batchJobs } from './ko/batch-jobs/all.ts';
 import { blocks } from './ko/blocks/all.ts';
 import { brokerForms } from './ko/brokers/forms.ts';
 import { chat } from './ko/chat/all.ts';
@@ -19,6 +20,7 @@ import { steps } from './ko/mitigation/steps.ts';
 import { twinChecks } from './ko/mitigation/twin-checks.ts';
 import { modelServer } from './ko/model-server/all.ts';
 import { network } from './ko/network/all.ts';
+import { packageActions } from './ko/packages/actions.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
@@ -44,6 +46,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...playbookDrafts,
   ...store,
   ...upgrade,
+  ...packageActions,
   ...page,
   ...policy,
   ...paging,
@@ -73,6 +76,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...commandLine,
   ...stream,
   ...views,
+  ...batchJobs,
   ...statements,
   ...chat,
 };
