@@ -40,7 +40,13 @@ function has(fields: Readonly<Record<string, Test>>): Test {
 
 const isTexts: Test = (value) => isObject(value) && Object.values(value).every(isText);
 
-const isEntity = has({ kind: oneOf(entityKinds), id: isId });
+// The tests of what comes by the hundred thousand are written out: `has` reads fields several times as slowly.
+const isEntityKind = oneOf(entityKinds);
+const isEntity: Test = (value) => isObject(value) && isEntityKind(value.kind) && isId(value.id);
+const isSample: Test = (value) => {
+  const { entity, name, unit, type, value: number } = value as Fields;
+  return isEntity(entity) && isId(name) && isText(unit) && (type === 'gauge' || type === 'counter') && isNumber(number);
+};
 
 const optional =
   (test: Test): Test =>
@@ -148,7 +154,7 @@ const hasSoundLists = remembered((part: Fields) =>
 const isPart: Test = (value) => isObject(value) && hasSoundLists(value);
 
 const kinds: Readonly<Record<Observation['kind'], Test>> = {
-  metric: has({ entity: isEntity, name: isId, unit: isText, type: oneOf(['gauge', 'counter']), value: isNumber }),
+  metric: isSample,
   log: has({ entity: isEntity, text: isText }),
   event: has({ entity: isEntity, name: oneOf(eventNames), attributes: isObject }),
   span: has({ entity: isEntity, durationMs: isNumber, calls: orNull(isEntity) }),
@@ -164,5 +170,6 @@ const kinds: Readonly<Record<Observation['kind'], Test>> = {
 /** Whether the agent can take this in without harm. */
 export function isSound(told: unknown): told is Observation {
   if (!isObject(told) || !isNumber(told.observedAtMs)) return false;
+  if (told.kind === 'metric') return isSample(told);
   return Object.hasOwn(kinds, String(told.kind)) && kinds[told.kind as Observation['kind']](told);
 }

@@ -46,7 +46,9 @@ export const indexInventory = remembered(
 );
 
 function byId<Item extends { readonly id: string }>(items: readonly Item[]): Map<string, Item> {
-  return new Map(items.map((item) => [item.id, item]));
+  const found = new Map<string, Item>();
+  for (const item of items) found.set(item.id, item);
+  return found;
 }
 
 /** Whether an entity is in the inventory, by kind and exact id. */

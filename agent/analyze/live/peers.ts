@@ -1,10 +1,11 @@
 import type { EntityKind } from '../../../model/entity.ts';
 import { type Metric, wellKnownMetrics } from '../../../model/metrics.ts';
 import { stated } from '../../../model/statement.ts';
+import { labelsOf, type SeriesId } from '../../monitor/series-store.ts';
 import type { Finding, Scene } from '../signals/finding.ts';
-import type { CurrentLevels } from './current-level.ts';
-import { freshLevel, settledMembers } from './peer-levels.ts';
-import { madToSigma, median, medianDeviation } from './statistics.ts';
+import { type CurrentLevels, currentLevel } from './current-level.ts';
+import { freshSeries, settledMembers, unitOf } from './peer-levels.ts';
+import { madToSigma, median, medianDeviation, medianWithout } from './statistics.ts';
 
 export interface PeerState {
   /** First tick of an unbroken row in which a member stood apart, by `entity metric`. */
@@ -32,6 +33,7 @@ function comparedBy(kind: 'instance' | 'node'): Compared[] {
 }
 
 const peersMin = 2;
+const manyPeers = 64;
 const zToRaise = 4;
 const persistMs = 10_000;
 // So far apart that it need not last.
@@ -41,9 +43,11 @@ const zAtOnce = 8;
 export function findPeerOutliers(scene: Scene, state: PeerState, levels: CurrentLevels): Finding[] {
   const findings: Finding[] = [];
   const seen = new Set<string>();
+  const measured = ofInstances.filter(({ metric }) => scene.monitor.series.names.hasMetric(metric));
   for (const workload of scene.inventory.workloads) {
     const ids = settledMembers(scene, workload.id);
-    for (const compared of ofInstances)
+    if (ids.length <= peersMin) continue;
+    for (const compared of measured)
       findings.push(...compare({ scene, state, levels, seen }, 'instance', ids, compared));
   }
   const nodes = scene.inventory.nodes.filter((node) => node.state === 'ready').map((node) => node.id);
@@ -66,17 +70,28 @@ function compare(
   ids: readonly string[],
   compared: Compared,
 ): Finding[] {
-  const levels = ids.flatMap((id) => {
-    const known = freshLevel(scene, current, { kind, id }, compared.metric);
-    return known === null ? [] : [{ id, ...known }];
-  });
-  if (levels.length < peersMin + 1) return [];
-  const all = levels.map(({ level }) => level);
+  const { series } = scene.monitor;
+  const members: SeriesId[] = [];
+  const all: number[] = [];
+  for (const id of ids) {
+    const member = freshSeries(scene, { kind, id }, compared.metric);
+    const level = member === null ? null : currentLevel(current, member);
+    if (level === null) continue;
+    members.push(member!);
+    all.push(level);
+  }
+  if (all.length < peersMin + 1) return [];
   const mayStandApart = sieveOf(all, compared);
-  return levels.flatMap(({ id, level, unit }, index): Finding[] => {
+  if (!all.some(mayStandApart)) return [];
+  const scoreAmong =
+    all.length > manyPeers
+      ? scoresAmongMany(all, compared)
+      : (index: number) => outlierScore(all[index]!, all.toSpliced(index, 1), compared);
+  return all.flatMap((level, index): Finding[] => {
     if (!mayStandApart(level)) return [];
-    const others = all.toSpliced(index, 1);
-    const { z, usual } = outlierScore(level, others, compared);
+    const labels = labelsOf(series, members[index]!);
+    const { id } = labels.entity;
+    const { z, usual } = scoreAmong(index);
     const odd = compared.bad === null ? Math.abs(z) : compared.bad === 'rises' ? z : -z;
     if (odd < zToRaise) return [];
     const key = `${kind}/${id} ${compared.metric}`;
@@ -84,7 +99,12 @@ function compare(
     const sinceMs = state.since.get(key) ?? scene.nowMs;
     state.since.set(key, sinceMs);
     if (scene.nowMs - sinceMs < persistMs && odd < zAtOnce) return [];
-    const numbers = { value: level, unit, usual: null, peers: { count: others.length, median: usual } };
+    const numbers = {
+      value: level,
+      unit: unitOf(labels),
+      usual: null,
+      peers: { count: all.length - 1, median: usual },
+    };
     return [
       {
         kind: 'peer-outlier',
@@ -106,11 +126,27 @@ function compare(
  * others lies between the neighbours of the middle one; a level within the least spread of both is not odd.
  */
 function sieveOf(levels: readonly number[], { floor, floorRatio }: Compared): (level: number) => boolean {
-  const sorted = levels.toSorted((a, b) => a - b);
+  const sorted = levels.length > 16 ? Float64Array.from(levels).sort() : levels.toSorted((a, b) => a - b);
   const low = sorted[(sorted.length >> 1) - 1]!;
   const high = sorted[(sorted.length + 1) >> 1]!;
   const reach = zToRaise * Math.max(floor, floorRatio * Math.max(0, low, -high));
   return (level) => level - low >= reach || high - level >= reach;
+}
+
+/**
+ * The same as `outlierScore` of each member against all others, without the square of their number. Leaving one out shifts the
+ * ranks above it by one, so the median of the others takes at most three values, and so does their deviation from each.
+ */
+function scoresAmongMany(levels: readonly number[], { floor, floorRatio }: Compared) {
+  const sorted = Float64Array.from(levels).sort();
+  const deviations = new Map<number, Float64Array>();
+  return (index: number): ReturnType<typeof outlierScore> => {
+    const level = levels[index]!;
+    const usual = medianWithout(sorted, level);
+    if (!deviations.has(usual)) deviations.set(usual, sorted.map((one) => Math.abs(one - usual)).sort());
+    const deviation = medianWithout(deviations.get(usual)!, Math.abs(level - usual));
+    return { z: (level - usual) / Math.max(madToSigma * deviation, floor, floorRatio * Math.abs(usual)), usual };
+  };
 }
 
 /** How many robust deviations a level stands from its peers. */
