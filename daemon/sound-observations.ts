@@ -3,6 +3,7 @@ import { causeId } from '../model/condition.ts';
 import { entityKinds } from '../model/entity.ts';
 import { edgeKinds, type InventoryPart, instanceStates } from '../model/inventory.ts';
 import { eventNames, type Observation } from '../model/observation.ts';
+import { urgencies } from '../model/patch.ts';
 import { remembered } from '../model/remembered.ts';
 import { signalKinds } from '../model/signal.ts';
 
@@ -39,7 +40,13 @@ function has(fields: Readonly<Record<string, Test>>): Test {
 
 const isTexts: Test = (value) => isObject(value) && Object.values(value).every(isText);
 
-const isEntity = has({ kind: oneOf(entityKinds), id: isId });
+// The tests of what comes by the hundred thousand are written out: `has` reads fields several times as slowly.
+const isEntityKind = oneOf(entityKinds);
+const isEntity: Test = (value) => isObject(value) && isEntityKind(value.kind) && isId(value.id);
+const isSample: Test = (value) => {
+  const { entity, name, unit, type, value: number } = value as Fields;
+  return isEntity(entity) && isId(name) && isText(unit) && (type === 'gauge' || type === 'counter') && isNumber(number);
+};
 
 const optional =
   (test: Test): Test =>
@@ -75,6 +82,18 @@ export const isCondition = has({
   severity: optional(oneOf([1, 2, 3, 4])),
   suspected: optional(isBoolean),
   advisory: optional(isBoolean),
+});
+
+const isPackageVersion = has({ package: isId, version: isId });
+const isPendingUpdate = has({
+  package: isId,
+  installed: isId,
+  candidate: isId,
+  units: listOf(isId),
+  firstSeenAtMs: isNumber,
+  urgency: oneOf(urgencies),
+  priority: isNumber,
+  cves: listOf(isId),
 });
 
 /** What the agent counts on in each list of a picture. */
@@ -117,6 +136,15 @@ const lists: Readonly<Record<string, Test>> = {
     affectedIds: listOf(isId),
     rolledIds: listOf(isId),
   }),
+  hostPackages: has({
+    nodeId: isId,
+    updates: listOf(isPendingUpdate),
+    installed: listOf(isPackageVersion),
+    fetched: listOf(isPackageVersion),
+    staleUnits: listOf(isId),
+    job: orNull(has({ actionId: isId, operation: isId, state: isId })),
+    feeds: listOf(has({ kind: isId, source: isId })),
+  }),
 } satisfies Record<keyof InventoryPart, Test>;
 
 /** Who has seen no change may tell the same picture again. */
@@ -126,7 +154,7 @@ const hasSoundLists = remembered((part: Fields) =>
 const isPart: Test = (value) => isObject(value) && hasSoundLists(value);
 
 const kinds: Readonly<Record<Observation['kind'], Test>> = {
-  metric: has({ entity: isEntity, name: isId, unit: isText, type: oneOf(['gauge', 'counter']), value: isNumber }),
+  metric: isSample,
   log: has({ entity: isEntity, text: isText }),
   event: has({ entity: isEntity, name: oneOf(eventNames), attributes: isObject }),
   span: has({ entity: isEntity, durationMs: isNumber, calls: orNull(isEntity) }),
@@ -142,5 +170,6 @@ const kinds: Readonly<Record<Observation['kind'], Test>> = {
 /** Whether the agent can take this in without harm. */
 export function isSound(told: unknown): told is Observation {
   if (!isObject(told) || !isNumber(told.observedAtMs)) return false;
+  if (told.kind === 'metric') return isSample(told);
   return Object.hasOwn(kinds, String(told.kind)) && kinds[told.kind as Observation['kind']](told);
 }

@@ -15,14 +15,19 @@ export function retryAfterMsOf(headers: { get(name: string): string | null }): n
   return waitMs > 0 ? waitMs : undefined;
 }
 
-/** Null where the body is longer than `bytesMax`; the connection is then closed. */
-export async function bytesOf(body: AsyncIterable<Buffer>, bytesMax: number): Promise<Buffer<ArrayBuffer> | null> {
+/** Null where the body is longer than `bytesMax`; the connection is then closed. With `onChunk`, nothing is kept. */
+export async function bytesOf(
+  body: AsyncIterable<Buffer>,
+  bytesMax: number,
+  onChunk?: (chunk: Buffer) => void,
+): Promise<Buffer<ArrayBuffer> | null> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of body) {
     bytes += chunk.length;
     if (bytes > bytesMax) return null;
-    chunks.push(chunk);
+    if (onChunk === undefined) chunks.push(chunk);
+    else onChunk(chunk);
   }
-  return Buffer.concat(chunks, bytes);
+  return Buffer.concat(chunks);
 }

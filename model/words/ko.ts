@@ -20,6 +20,7 @@ import { steps } from './ko/mitigation/steps.ts';
 import { twinChecks } from './ko/mitigation/twin-checks.ts';
 import { modelServer } from './ko/model-server/all.ts';
 import { network } from './ko/network/all.ts';
+import { packageActions } from './ko/packages/actions.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
@@ -28,6 +29,7 @@ import { proposalUi } from './ko/proposal-ui/all.ts';
 import { proposals } from './ko/proposals/all.ts';
 import { recovery } from './ko/recovery/all.ts';
 import { revert } from './ko/revert/all.ts';
+import { scrape } from './ko/scrape/all.ts';
 import { statements } from './ko/statements/all.ts';
 import { store } from './ko/store/all.ts';
 import { stream } from './ko/stream/all.ts';
@@ -44,6 +46,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...playbookDrafts,
   ...store,
   ...upgrade,
+  ...packageActions,
   ...page,
   ...policy,
   ...paging,
@@ -64,6 +67,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...faults,
   ...feedback,
   ...prometheus,
+  ...scrape,
   ...proposalUi,
   ...recovery,
   ...revert,

@@ -1,6 +1,6 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import type { SignalNumbers } from '../../../model/signal-numbers.ts';
-import { findSeries, labelsOf } from '../../monitor/series-store.ts';
+import { findSeries, labelsOf, type SeriesId } from '../../monitor/series-store.ts';
 import { freshnessMs } from '../../monitor/series-window.ts';
 import type { Scene } from '../signals/finding.ts';
 import { type CurrentLevels, currentLevel } from './current-level.ts';
@@ -18,16 +18,22 @@ export function settledMembers({ topology, nowMs }: Scene, workloadId: string): 
     .map((m) => m.id);
 }
 
+/** The series of a metric; null where there is none, or its newest sample is old. */
+export function freshSeries({ monitor: { series }, nowMs }: Scene, entity: EntityRef, metric: string): SeriesId | null {
+  const id = findSeries(series, entity, metric);
+  return id === null || freshnessMs(series, id, nowMs) > freshWithinMs ? null : id;
+}
+
 /** The present level of a metric, with its unit; null where it is unknown or old. */
-export function freshLevel(
+function freshLevel(
   scene: Scene,
   levels: CurrentLevels,
   entity: EntityRef,
   metric: string,
 ): { readonly level: number; readonly unit: string } | null {
   const { series } = scene.monitor;
-  const at = findSeries(series, entity, metric);
-  if (at === null || freshnessMs(series, at, scene.nowMs) > freshWithinMs) return null;
+  const at = freshSeries(scene, entity, metric);
+  if (at === null) return null;
   const level = currentLevel(levels, at);
   return level === null ? null : { level, unit: unitOf(labelsOf(series, at)) };
 }

@@ -21,6 +21,9 @@ export interface SequenceStart {
   readonly scale: Scale;
 }
 
+/** `**` with a variable exponent costs more than all the rest of reading a number. */
+const powersOfTwo = Float64Array.from({ length: 33 }, (_, power) => 2 ** power);
+
 /** Reads what a `SequenceWriter` wrote, and learns on the way what that learned. One object serves all sequences in turn. */
 export class SequenceReader {
   readonly region = new BitRegion();
@@ -114,7 +117,7 @@ export class SequenceReader {
     const ones = this.region.takeOnes(escapeOnes);
     if (ones === escapeOnes) return -1;
     const size = this.#sizeRate >>> rateShift;
-    const code = ones * 2 ** size + (size > 0 ? this.region.take(size) : 0);
+    const code = ones * powersOfTwo[size]! + (size > 0 ? this.region.take(size) : 0);
     if (ones === 0) this.#sizeRate = Math.max(0, this.#sizeRate - 2);
     else if (ones > 1) this.#sizeRate = Math.min(sizeRateMax, this.#sizeRate + ones + 1);
     return code;
