@@ -3,11 +3,11 @@ import { t } from '../../model/words/language.ts';
 import { hostName as hostNamePattern } from './core-settings.ts';
 import { HostFailure, type SystemFacts } from './feature.ts';
 
-export const systemScript = String.raw`
+export const systemScript = `
 read -r value </proc/sys/kernel/random/boot_id; echo "boot $value"
 read -r value </proc/sys/kernel/hostname; echo "name $value"
 echo "now $(date +%s)"
-echo "client ${'$'}{SSH_CONNECTION:-}"
+echo "client \${SSH_CONNECTION:-}"
 systemctl show -p SystemState -p UserspaceTimestamp | sed 's/=/ /'
 awk '/^cpu[0-9]/ { cores++ } /^(cpu|MemTotal:|MemAvailable:) / { print } END { print "cores", cores }' /proc/stat /proc/meminfo`;
 
