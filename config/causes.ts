@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { causeId, layers } from '../model/condition.ts';
 import { isBuiltIn } from '../model/incident.ts';
 import { memberDown } from '../model/member-down.ts';
+import { securityCauses } from '../model/security/causes.ts';
 import type { UserCause } from '../model/user-cause.ts';
 import { phrase } from '../model/words/language.ts';
 import type { IntegrationKind } from './integrations.ts';
@@ -29,7 +30,11 @@ export function declaredCauses(
   causes: readonly UserCause[] = [],
 ): string[] {
   return [
-    ...new Set([...kinds.flatMap(({ conditions = [] }) => conditions), memberDown, ...causes].map(({ id }) => id)),
+    ...new Set(
+      [...kinds.flatMap(({ conditions = [] }) => conditions), memberDown, ...securityCauses, ...causes].map(
+        ({ id }) => id,
+      ),
+    ),
   ];
 }
 

@@ -5,6 +5,7 @@ import { edgeKinds, type InventoryPart, instanceStates } from '../model/inventor
 import { eventNames, type Observation } from '../model/observation.ts';
 import { urgencies } from '../model/patch.ts';
 import { remembered } from '../model/remembered.ts';
+import { proofs, type SecurityEvent } from '../model/security/event.ts';
 import { signalKinds } from '../model/signal.ts';
 
 /*
@@ -153,12 +154,29 @@ const hasSoundLists = remembered((part: Fields) =>
 );
 const isPart: Test = (value) => isObject(value) && hasSoundLists(value);
 
+const securityEvents: Readonly<Record<SecurityEvent['type'], Test>> = {
+  'login-failure': has({ address: isId, account: orNull(isText), line: isId, count: isNumber }),
+  'login-success': has({ address: isId, account: isId, method: isText }),
+  'account-change': has({ change: isId, account: isId }),
+  sudo: has({ account: isId, command: isText }),
+  'api-request': has({ action: isId, id: isText, user: isText, object: isObjectRef, details: listOf(isText) }),
+  'runtime-alert': has({ rule: isId, priority: isNumber, output: isText }),
+  'cpu-use': has({ unit: isId, cores: isNumber }),
+  egress: has({ destination: isId, bytes: isNumber, unit: orNull(isText) }),
+  heartbeat: isObject,
+};
+const isSecurityEvent: Test = (value) =>
+  isObject(value) &&
+  Object.hasOwn(securityEvents, String(value.type)) &&
+  securityEvents[value.type as SecurityEvent['type']](value);
+
 const kinds: Readonly<Record<Observation['kind'], Test>> = {
   metric: isSample,
   log: has({ entity: isEntity, text: isText }),
   event: has({ entity: isEntity, name: oneOf(eventNames), attributes: isObject }),
   span: has({ entity: isEntity, durationMs: isNumber, calls: orNull(isEntity) }),
   disk: has({ entity: isEntity, device: isText, serial: isId, hour: isNumber, raw: isObject }),
+  security: has({ entity: isEntity, proof: oneOf(proofs), event: isSecurityEvent }),
   inventory: has({ part: isPart }),
   alerts: has({
     alerts: listOf(has({ fingerprint: isId, labels: isTexts, summary: isText, startedAtMs: isNumber })),

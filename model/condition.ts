@@ -1,4 +1,5 @@
 import type { EntityRef } from './entity.ts';
+import type { SecurityDetails } from './security/causes.ts';
 import type { Statement } from './statement.ts';
 
 /** From the bottom up. A cause on a lower layer of a dependency path explains the symptoms above it. */
@@ -87,6 +88,8 @@ export interface Condition {
   readonly suspected?: true;
   /** It only costs time or resources: its incident is shown, and not paged. */
   readonly advisory?: true;
+  /** Of a security cause: its intrusion, and what could be contained. */
+  readonly security?: SecurityDetails;
 }
 
 /** A condition together with what its type declares, as signals and diagnoses record it. */

@@ -2,6 +2,7 @@ import type { AlertTold, SilenceTold } from './alert-told.ts';
 import type { ChangeTold } from './change-told.ts';
 import type { EntityRef } from './entity.ts';
 import type { InventoryPart } from './inventory.ts';
+import type { Proof, SecurityEvent } from './security/event.ts';
 
 export { type Hearsay, hearsay, type Trust } from './trust.ts';
 
@@ -110,6 +111,15 @@ export interface DiskReading extends ObservationBase {
   readonly raw: Readonly<Record<number, number>>;
 }
 
+/** A login, a privilege change or another input of security detection. */
+export interface SecurityObservation extends ObservationBase {
+  readonly kind: 'security';
+  /** The host; for a unit that the inventory lists, its instance; the cluster for an audit event or an alert. */
+  readonly entity: EntityRef;
+  readonly proof: Proof;
+  readonly event: SecurityEvent;
+}
+
 /** A full picture of the entity kinds that one source knows; it replaces that source's earlier picture. */
 export interface InventoryObservation extends ObservationBase {
   readonly kind: 'inventory';
@@ -139,5 +149,6 @@ export type Observation =
   | ClusterEvent
   | SpanRecord
   | DiskReading
+  | SecurityObservation
   | InventoryObservation
   | Report;

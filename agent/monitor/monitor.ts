@@ -8,6 +8,7 @@ import type {
   LogLine,
   Observation,
   Report,
+  SecurityObservation,
   SpanRecord,
   Trust,
 } from '../../model/observation.ts';
@@ -94,6 +95,8 @@ export interface Monitor extends Told {
   readonly reports: { readonly trust: Trust; readonly report: Report }[];
   /** The newest reading of each disk by its serial number, until it is taken from here. */
   readonly disks: Map<string, DiskReading>;
+  /** Security events, until the detector takes them from here. */
+  readonly security: SecurityObservation[];
   /** The last picture of each source, by the agent's ids. */
   readonly parts: Map<string, SourcedPart>;
   /** The same under the sources' own ids. */
@@ -138,6 +141,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
     events: [],
     reports: [],
     disks: new Map(),
+    security: [],
     parts: new Map(),
     told: new Map(),
     aliases: new Map(),
@@ -230,6 +234,9 @@ export function observe(
       case 'disk':
         monitor.disks.set(observation.serial, observation);
         break;
+      case 'security':
+        takeSecurityEvent(monitor, observation, trust);
+        break;
       case 'span':
         takeSpan(monitor, observation, trust, nowMs);
         break;
@@ -245,6 +252,14 @@ function takeLine(monitor: Monitor, line: LogLine, trust: Trust, nowMs: number):
   monitor.calls.traced.hear(line, nowMs);
   monitor.causes.observe(line, trust, monitor.sight, nowMs);
   if (!linesOf(monitor, trust).observe(line, nowMs)) refuse(monitor, line.source, 'too-much-at-once');
+}
+
+const securityEventsMax = 50_000;
+
+/** A sender cannot vouch for what it pushes. */
+function takeSecurityEvent(monitor: Monitor, event: SecurityObservation, trust: Trust): void {
+  if (monitor.security.length >= securityEventsMax) refuse(monitor, event.source, 'too-much-at-once');
+  else monitor.security.push(trust === 'pushed' ? { ...event, proof: 'text' } : event);
 }
 
 /** Single spans say too little of how services hang together. */

@@ -25,6 +25,7 @@ export function renameObservation(observation: Observation, rename: Rename): Obs
     case 'log':
     case 'event':
     case 'disk':
+    case 'security':
       return { ...observation, entity: renameRef(observation.entity, rename) };
     // They name things as people do; the agent finds out what is meant.
     case 'alerts':

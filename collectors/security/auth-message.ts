@@ -1,0 +1,109 @@
+import { canonicalAddress } from '../../model/security/address.ts';
+import type { AccountChange, LoginFailure, SecurityEvent } from '../../model/security/event.ts';
+
+/*
+ * The client chooses the user name, which may itself read `x from 192.0.2.9 port 1`. So every pattern matches the whole
+ * message, and takes the address from the part that the client cannot write.
+ */
+
+export const sshPrograms = ['sshd', 'sshd-session', 'sshd-auth'];
+export const accountPrograms = ['useradd', 'usermod', 'gpasswd', 'passwd', 'chpasswd'];
+
+/** sshd cuts its messages at 1,024 characters, and a cut one may end in the client's text. */
+const messageCharsMax = 1_000;
+const nameCharsMax = 64;
+
+const user = '(?<invalid>(?:invalid|illegal) user )?(?<account>.*)';
+const peer = String.raw`(?<address>\S+) port (?<port>\d{1,5})`;
+const preauthUser = '(?:authenticating|(?<invalid>invalid)) user (?<account>.*)';
+const pamFields = String.raw`logname=\S* uid=\d+ euid=\d+ tty=\S* ruser=\S* rhost=(?<address>\S+)(?: +user=(?<account>.*))?`;
+
+const failures = (
+  [
+    ['attempt', `Failed (?:password|keyboard-interactive(?:/pam)?) for ${user} from ${peer}(?: ssh2)?`],
+    ['pam', String.raw`(?:pam_\w+\(sshd:auth\): )?authentication failure; ${pamFields}`],
+    ['pam-more', String.raw`(?:PAM )?(?<count>\d{1,3}) more authentication failures?; ${pamFields}`],
+    ['pam', String.raw`error: PAM: (?:Authentication failure|User not known[a-z ]*?) for ${user} from (?<address>\S+)`],
+    [
+      'connection',
+      String.raw`(?<invalid>Invalid|Illegal) user (?<account>.*) from (?<address>\S+)(?: port (?<port>\d{1,5}))?`,
+    ],
+    ['connection', String.raw`(?:Connection (?:closed|reset) by|Disconnected from) ${preauthUser} ${peer} \[preauth\]`],
+    [
+      'connection',
+      String.raw`error: maximum authentication attempts exceeded for ${user} from ${peer} ssh2 \[preauth\]`,
+    ],
+    // A certificate's id follows the address and is the client's text too, so only plain keys and names match.
+    [
+      'connection',
+      String.raw`Failed publickey for (?<invalid>invalid user )?(?<account>\S*) from ${peer} ssh2(?:: [\w-]+ [\w:+/=]+)?`,
+    ],
+  ] as const
+).map(([line, pattern]) => ({ line, pattern: new RegExp(`^${pattern}$`) }));
+
+/** The account exists, so its name is no free text; what follows the port may be. */
+const accepted = new RegExp(String.raw`^Accepted (?<method>\S+) for (?<account>\S+) from ${peer}(?: |$)`);
+
+function peerOf(written: string): string | null {
+  return canonicalAddress(written) ?? (/^(?=.*[a-z])[\w.-]{1,253}$/i.test(written) ? written.toLowerCase() : null);
+}
+
+function loginEvent(message: string, pid: string | null): SecurityEvent | null {
+  const success = accepted.exec(message)?.groups;
+  if (success !== undefined) {
+    const address = peerOf(success.address!);
+    const [account, method, port] = [success.account!.slice(0, nameCharsMax), success.method!, Number(success.port)];
+    return address === null ? null : { type: 'login-success', address, port, pid, account, method };
+  }
+  if (message.length > messageCharsMax) return null;
+  for (const { line, pattern } of failures) {
+    const found = pattern.exec(message)?.groups;
+    if (found !== undefined) return failureOf(line, found, pid);
+  }
+  return null;
+}
+
+function failureOf(line: LoginFailure['line'], found: Record<string, string>, pid: string | null): LoginFailure | null {
+  const address = peerOf(found.address!);
+  if (address === null) return null;
+  const account = found.account?.slice(0, nameCharsMax) ?? null;
+  const port = found.port === undefined ? null : Number(found.port);
+  // PAM names the account only if it exists.
+  const accountExists = account !== null && found.invalid === undefined;
+  return { type: 'login-failure', address, port, pid, account, accountExists, line, count: Number(found.count ?? 1) };
+}
+
+const accountChanges: readonly (readonly [AccountChange['change'], RegExp])[] = [
+  ['created', /^new user: name=(?<account>[^\s,]+), UID=(?<uid>\d+)(?:.*?, shell=(?<shell>[^\s,]*))?/i],
+  ['added-to-group', /^add [`'](?<account>[^\s']+)' to group [`'](?<group>[^\s']+)'$/],
+  ['added-to-group', /^user (?<account>\S+) added by \S+ to group (?<group>\S+)$/],
+  ['password-changed', /^(?:pam_unix\(\w+:chauthtok\): )?password changed for (?<account>\S+)$/],
+];
+
+function accountEvent(message: string): AccountChange | null {
+  const root = /^change user '(?<account>[^\s']+)' UID from '\d+' to '0'$/.exec(message)?.groups;
+  const type = 'account-change';
+  if (root) return { type, change: 'added-to-group', account: root.account!, group: 'root', uid: 0, shell: null };
+  for (const [change, pattern] of accountChanges) {
+    const found = pattern.exec(message)?.groups;
+    if (found === undefined) continue;
+    const { account, group = null, uid, shell = null } = found;
+    return { type, change, account: account!.slice(0, nameCharsMax), group, uid: uid ? Number(uid) : null, shell };
+  }
+  return null;
+}
+
+function sudoEvent(message: string): SecurityEvent | null {
+  const [, account, fields, command] = /^(\S+) : (.*?)COMMAND=(.*)$/.exec(message) ?? [];
+  if (account === undefined) return null;
+  // A refusal gives its reason before the first field.
+  const isRefused = !/^[A-Z]+=/.test(fields!);
+  return { type: 'sudo', account: account.slice(0, nameCharsMax), command: command!.slice(0, 200), isRefused };
+}
+
+/** The event in one message of sshd, sudo or an account tool; null for every other message. */
+export function authEvent(program: string, message: string, pid: string | null): SecurityEvent | null {
+  if (sshPrograms.includes(program)) return loginEvent(message.trim(), pid);
+  if (accountPrograms.includes(program)) return accountEvent(message.trim().slice(0, messageCharsMax));
+  return program === 'sudo' ? sudoEvent(message.trim().slice(0, messageCharsMax)) : null;
+}
