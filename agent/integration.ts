@@ -70,6 +70,8 @@ export interface Integration<Settings extends z.ZodObject = z.ZodObject>
   open(settings: z.output<Settings>, context: IntegrationContext): Promise<Opened>;
   /** Reads the cluster once and returns its faults. Changes nothing. @throws why it cannot be read */
   scan?(settings: z.output<Settings>, context: ScanContext): Promise<Scan>;
+  /** A shell script that grants the agent what these settings need on a host. @throws why there is none */
+  setup?(settings: z.output<Settings>, request: SetupRequest): Promise<string>;
   /** Loads what translates its command-line tools in a runbook. */
   runbookCommands?(): Promise<CommandTranslator>;
   /** The other agent that acts on this cluster by these settings, while this one only watches. */
@@ -123,6 +125,13 @@ export interface CheckContext extends Omit<IntegrationContext, 'kept'> {
 }
 
 export type ScanContext = Pick<CheckContext, 'clock' | 'timer' | 'pathOf' | 'statusCauses' | 'logCauses' | 'signal'>;
+
+export interface SetupRequest extends Pick<IntegrationContext, 'pathOf'> {
+  /** Undefined: for all hosts. */
+  readonly host: string | undefined;
+  /** The agent's public key, where the settings do not lead to it. */
+  readonly keyFile: string | undefined;
+}
 
 export interface Scan {
   /** The most severe first. */

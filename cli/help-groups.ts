@@ -36,6 +36,7 @@ const groupOfNoun: Readonly<Partial<Record<Noun, Group>>> = {
   alert: 'evaluate',
   agent: 'administer',
   config: 'administer',
+  hosts: 'administer',
   source: 'administer',
   audit: 'administer',
   store: 'administer',

@@ -83,6 +83,7 @@ export const nouns = {
   models: phrase('Models of the analysis'),
   backtest: phrase('Back-tests on your own files'),
   chaos: phrase('Faults on the simulator'),
+  hosts: phrase('Linux hosts that are reached over SSH'),
   config: phrase('Configuration'),
   shell: phrase('Completion in your shell'),
 };

@@ -3,6 +3,7 @@ import { askVerbs } from './ask-verbs.ts';
 import { controlVerbs } from './control-verbs.ts';
 import { feedbackVerbs } from './feedback-verbs.ts';
 import { fleetVerbs } from './fleet-verbs.ts';
+import { hostsVerbs } from './hosts-verbs.ts';
 import { modelVerbs } from './model-verbs.ts';
 import { planVerbs } from './plan-verbs.ts';
 import { ruleVerbs } from './rule-verbs.ts';
@@ -269,6 +270,7 @@ export const verbs: readonly VerbEntry[] = [
   },
   ...modelVerbs,
   ...fleetVerbs,
+  ...hostsVerbs,
   {
     name: 'chaos run',
     args: '<path...>',

@@ -124,6 +124,8 @@ export interface Instance {
   readonly state: InstanceState;
   /** Why it is pending; absent in every other state. */
   readonly pending?: Pending;
+  /** While it is stopped, where the engine knows why: an operator wants it so, or it failed and the engine will not retry. */
+  readonly stoppedBy?: 'operator' | 'failure';
   /** While it is terminating: when its grace period ends. Absent where the engine does not say. */
   readonly graceEndsAtMs?: number;
   /** How long its owner allows it for a shutdown, where the engine does not apply that by itself. */

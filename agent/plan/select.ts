@@ -152,7 +152,8 @@ function failingIn(entity: EntityRef, { workload }: EntityValue, topology: Topol
 
 function stoppedIn(place: EntityRef, topology: Topology): Instance[] {
   return instancesIn(place, topology).filter(
-    ({ nodeId, state }) => state === 'stopped' && topology.nodes.get(nodeId ?? '')?.state === 'ready',
+    ({ nodeId, state, stoppedBy }) =>
+      state === 'stopped' && stoppedBy !== 'operator' && topology.nodes.get(nodeId ?? '')?.state === 'ready',
   );
 }
 
@@ -191,7 +192,7 @@ function missedOf(workloadId: string, { instancesOfWorkload, workloads }: Topolo
   const members = instancesOfWorkload.get(workloadId) ?? [];
   const stopped = members.filter(({ state }) => state === 'stopped');
   const missed = (workloads.get(workloadId)?.desired ?? 0) - (members.length - stopped.length);
-  return missed > 0 ? stopped : [];
+  return missed > 0 ? stopped.filter(({ stoppedBy }) => stoppedBy !== 'operator') : [];
 }
 
 /** Those to start now: what lacks nothing that it needs, and of replica groups without a quorum all, for only together they help. */

@@ -42,7 +42,7 @@ export const namesOf = (hosts: readonly Host[]): string =>
 
 /** Hosts that fail in the same way are one finding. */
 export function hostFindings(hosts: readonly Host[]): Finding[] {
-  const what = phrase('hosts');
+  const what = 'SSH';
   const failed = hosts.filter(({ failure }) => failure !== null);
   const failures = [...Map.groupBy(failed, ({ failure }) => failure!.message)].map(
     ([message, same]): Finding => ({

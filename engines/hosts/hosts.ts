@@ -1,5 +1,5 @@
 import type { CheckContext, Finding, IntegrationContext, Opened } from '../../agent/integration.ts';
-import { phrase, t } from '../../model/words/language.ts';
+import { t } from '../../model/words/language.ts';
 import { hostsActuator } from './actuator.ts';
 import { defaultIntervalMs, hostsCollector } from './collector.ts';
 import type { Connection } from './connection.ts';
@@ -34,7 +34,7 @@ const loginsAtOnce = 8;
 export function checkHosts(settings: Settings, context: CheckContext): Promise<Finding[]> {
   const check = async ({ connections, features, sink }: Engine): Promise<Finding[]> => {
     const problems: Finding[] = [];
-    sink.report = (says) => problems.push({ result: 'WARN', what: phrase('hosts'), says, fix: null });
+    sink.report = (says) => problems.push({ result: 'WARN', what: 'SSH', says, fix: null });
     const queue: Connection[] = [...connections];
     const work = async () => {
       for (let next = queue.shift(); next !== undefined; next = queue.shift()) await next.poll();
@@ -43,6 +43,6 @@ export function checkHosts(settings: Settings, context: CheckContext): Promise<F
     return [...features.flatMap((one) => one.findings?.() ?? []), ...problems];
   };
   return withEngine(settings, context, check).catch(({ message }) => [
-    { result: 'FAIL', what: phrase('hosts'), says: message, fix: t`docs/engines/${'hosts'}.md lists what it needs` },
+    { result: 'FAIL', what: 'SSH', says: message, fix: t`docs/engines/${'hosts'}.md lists what it needs` },
   ]);
 }

@@ -72,5 +72,7 @@ function noteStarts(scene: Scene, history: StartHistory, instance: Instance): St
     scene.nowMs - startedAtMs > Math.min(withinMs, Math.max(settledMs, settledTimes * known.livedMs));
   known.looping = !isSettled && (known.looping || known.atMs.length >= loopRestarts || state === 'crash-looping');
   if (isSettled) known.livedMs = 0;
+  // The engine no longer restarts it, so it is down and not in a loop.
+  if (instance.stoppedBy !== undefined) Object.assign(known, { looping: false, atMs: [] });
   return known;
 }

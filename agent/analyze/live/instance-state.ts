@@ -99,7 +99,9 @@ function statesOf(scene: Scene, instance: Instance): Finding[] {
   const { id } = instance;
   switch (instance.state) {
     case 'stopped':
-      return isShort(scene, instance.workloadId) ? stoppedFindings(scene, instance) : [];
+      return instance.stoppedBy !== 'operator' && isShort(scene, instance.workloadId)
+        ? stoppedFindings(scene, instance)
+        : [];
     case 'paused':
       return [fact(scene, 'paused', id, 'critical', stated('frozen'), 'instance.paused')];
     case 'unknown':

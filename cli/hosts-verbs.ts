@@ -1,0 +1,16 @@
+import { phrase } from '../model/words/language.ts';
+import type { VerbEntry } from './verb-entry.ts';
+
+export const hostsVerbs: readonly VerbEntry[] = [
+  {
+    name: 'hosts setup',
+    args: '[host]',
+    summary: phrase('Print the script that installs the forced command, sudoers and authorized_keys lines'),
+    options: [
+      ['--key <file>', phrase('the public key of the agent; default: that of identityFile')],
+      ['--integration <name>', phrase('which integration, if several have hosts')],
+    ],
+    example: 'homeostat hosts setup web-1',
+    load: async () => (await import('./verbs/hosts-setup.ts')).hostsSetup,
+  },
+];

@@ -1,0 +1,111 @@
+import type { Exit, Instance } from '../../../model/inventory.ts';
+import type { UnitSettings } from './feature.ts';
+import type { UnitReading } from './reading.ts';
+
+/** A unit on a host, with what only several polls can tell. */
+export interface Unit {
+  readonly name: string;
+  readonly settings: UnitSettings;
+  readonly reading: UnitReading;
+  readonly readAtMs: number;
+  readonly exits: readonly Exit[];
+  /** When restarts by systemd were noticed, within `loopWindowMs`. */
+  readonly restartsAtMs: readonly number[];
+  /** Of this run. */
+  readonly probeFailures: number;
+  readonly hasPassedProbe: boolean;
+  readonly wasEnabled: boolean;
+  readonly wasActive: boolean;
+}
+
+const loopWindowMs = 600_000;
+const loopRestarts = 3;
+/** A process that lives this long has left the loop. */
+const settledMs = 30_000;
+/** One failure may be a garbage collection. */
+const probeFailuresMax = 2;
+/** `timeout` and the shell exit with these if the probe's program cannot be run. */
+export const cannotProbe = (code: number | null): boolean => code === 126 || code === 127;
+
+export function nextUnit(
+  before: Unit | undefined,
+  { name, settings }: Pick<Unit, 'name' | 'settings'>,
+  reading: UnitReading,
+  readAtMs: number,
+): Unit {
+  const sameRun = before?.reading.invocationId === reading.invocationId ? before : undefined;
+  const added = reading.restarts - (before?.reading.restarts ?? reading.restarts);
+  const recent = added < 0 ? [] : (before?.restartsAtMs ?? []).filter((atMs) => readAtMs - atMs < loopWindowMs);
+  const exit = exitOf(reading);
+  const exits = before?.exits ?? [];
+  const fails = reading.probe !== null && reading.probe !== 0 && !cannotProbe(reading.probe);
+  return {
+    name,
+    settings,
+    reading,
+    readAtMs,
+    exits: exit === null || exit.atMs === exits.at(-1)?.atMs ? exits : [...exits, exit].slice(-3),
+    restartsAtMs: [...recent, ...Array<number>(Math.max(0, Math.min(added, loopRestarts))).fill(readAtMs)].slice(
+      -loopRestarts,
+    ),
+    probeFailures: fails ? (sameRun?.probeFailures ?? 0) + 1 : 0,
+    hasPassedProbe: reading.probe === 0 || sameRun?.hasPassedProbe === true,
+    wasEnabled: reading.fileState.startsWith('enabled') || before?.wasEnabled === true,
+    wasActive: reading.activeState === 'active' || before?.wasActive === true,
+  };
+}
+
+function exitOf({ exitedAtMs, exitCode, result }: UnitReading): Exit | null {
+  if (exitedAtMs === null) return null;
+  return { atMs: exitedAtMs, code: exitCode, reason: result === 'oom-kill' ? 'out-of-memory' : 'exited' };
+}
+
+export const isDown = ({ activeState }: UnitReading): boolean => activeState === 'inactive' || activeState === 'failed';
+
+/** Whether an administrator wants a unit that is down to stay down. */
+export function isStoppedOnPurpose({ reading, wasEnabled, wasActive }: Unit): boolean {
+  const { fileState, lastJob, activeState, exitCode, isOneShot, isFound } = reading;
+  if (!isFound || fileState.startsWith('masked') || isOneShot) return true;
+  // One that was never enabled and has been started by hand is wanted.
+  if (fileState === 'disabled' && (wasEnabled || !wasActive)) return true;
+  // A JVM exits with 143 on `systemctl stop`, which leaves its unit `failed`.
+  return lastJob === null ? activeState === 'inactive' || exitCode === 143 : lastJob === 'stop';
+}
+
+export function isLooping({ reading, restartsAtMs, readAtMs }: Unit): boolean {
+  const { subState, restarts, startedAtMs, exitedAtMs } = reading;
+  if (isDown(reading)) return false;
+  const isWaiting = subState.startsWith('auto-restart');
+  const isYoung = (isWaiting ? (exitedAtMs ?? 0) : readAtMs) - (startedAtMs ?? 0) < settledMs;
+  return isYoung && (restartsAtMs.length >= loopRestarts || (isWaiting && restarts >= loopRestarts));
+}
+
+type State = Pick<Instance, 'state' | 'ready' | 'stoppedBy' | 'graceEndsAtMs'>;
+
+export function stateOf(unit: Unit): State {
+  const { activeState, subState, hasJob, changedAtMs, stopTimeoutMs } = unit.reading;
+  if (isDown(unit.reading)) {
+    if (hasJob) return { state: 'starting', ready: false };
+    return { state: 'stopped', ready: false, stoppedBy: isStoppedOnPurpose(unit) ? 'operator' : 'failure' };
+  }
+  if (activeState === 'activating')
+    return {
+      state: subState.startsWith('auto-restart') && isLooping(unit) ? 'crash-looping' : 'starting',
+      ready: false,
+    };
+  if (activeState === 'deactivating') {
+    const grace = changedAtMs !== null && stopTimeoutMs !== null && { graceEndsAtMs: changedAtMs + stopTimeoutMs };
+    return { state: 'terminating', ready: false, ...grace };
+  }
+  return ['active', 'reloading', 'refreshing'].includes(activeState)
+    ? healthOf(unit)
+    : { state: 'unknown', ready: null };
+}
+
+function healthOf({ reading, settings, probeFailures, hasPassedProbe, readAtMs }: Unit): State {
+  if (reading.isFrozen) return { state: 'running', ready: false };
+  if (reading.probe === null || cannotProbe(reading.probe)) return { state: 'running', ready: null };
+  const isStarting = !hasPassedProbe && readAtMs - (reading.startedAtMs ?? 0) < (settings.startTimeout ?? 60_000);
+  if (isStarting) return { state: 'starting', ready: false };
+  return { state: 'running', ready: hasPassedProbe && probeFailures < probeFailuresMax };
+}

@@ -1,0 +1,36 @@
+import { renameSync, writeFileSync } from 'node:fs';
+import { get } from 'node:http';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+
+/*
+ * The customers of the example: twice a second, one request to each host. Like clients behind a load balancer, they retry a
+ * failed request elsewhere, so it is `lost` only if no host answers. Time is bad while more than one host is down.
+ */
+
+const [folder, ...addresses] = process.argv.slice(2) as [string, ...string[]];
+const roundMs = 500;
+const timeoutMs = 2_000;
+
+const hosts = addresses.map(() => ({ served: 0, failed: 0 }));
+const account = { goodMs: 0, badMs: 0, lost: 0, duplicated: 0, mostDown: 0 };
+
+const answers = (host: string) =>
+  new Promise<boolean>((resolve) => {
+    const options = { host, port: 8080, agent: false, signal: AbortSignal.timeout(timeoutMs) };
+    get(options, (response) => resolve(response.resume().statusCode === 200)).on('error', () => resolve(false));
+  });
+
+for (;;) {
+  const beganAtMs = Date.now();
+  const [results] = await Promise.all([Promise.all(addresses.map(answers)), setTimeout(roundMs)]);
+  for (const [i, isServed] of results.entries()) hosts[i]![isServed ? 'served' : 'failed'] += 1;
+  const down = results.filter((isServed) => !isServed).length;
+  account[down > 1 || down === hosts.length ? 'badMs' : 'goodMs'] += Date.now() - beganAtMs;
+  account.lost += down === hosts.length ? down : 0;
+  account.mostDown = Math.max(account.mostDown, down);
+  const byHost = Object.fromEntries(hosts.map((one, i) => [`host-${i + 1}`, one]));
+  const file = join(folder, 'account.json');
+  writeFileSync(`${file}.new`, `${JSON.stringify({ ...account, hosts: byHost })}\n`);
+  renameSync(`${file}.new`, file);
+}
