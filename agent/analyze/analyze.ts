@@ -52,6 +52,7 @@ import {
   writeServed,
 } from './models/live-forecasts.ts';
 import { OwnModels } from './models/own-models.ts';
+import { LiveSecurity } from './security/live.ts';
 import type { Exclusions } from './signals/exclusions.ts';
 import { type Finding, type Scene, signalIdOf, withoutTrust } from './signals/finding.ts';
 import { accumulateFlaps, type Episodes } from './signals/flapping.ts';
@@ -75,6 +76,7 @@ export interface Analysis {
   readonly trends: TrendState;
   readonly slo: SloState;
   readonly logs: LogStreams;
+  readonly security: LiveSecurity;
   readonly own: OwnModels;
   readonly hazards: Hazards;
   disks: Disks;
@@ -118,6 +120,7 @@ export function createAnalysis(own = new OwnModels()): Analysis {
     trends: createTrendState(),
     slo: createSloState(),
     logs: createLogStreams(),
+    security: new LiveSecurity(),
     own,
     hazards: createHazards(own),
     disks: new Map(),
@@ -144,6 +147,7 @@ export function restoreAnalysis(
   for (const incident of openIncidents(knowledge)) {
     const diagnosis = knowledge.diagnoses.get(incident.id) ?? null;
     restoreIncident(analysis.incidents, incident, diagnosis, signals);
+    for (const signal of analysis.incidents.cases.get(incident.id)!.signals.values()) analysis.security.restore(signal);
   }
   for (const card of knowledge.models.values()) if (card.task !== 'forecast') takeHazards(analysis.hazards, card);
   analysis.disks = restoreDisks(learned);
@@ -238,12 +242,13 @@ export function analyze(
   if (look === null) return nothingSeen;
   const { scene, statuses } = look;
   const unusual = takeLongView(scene, analysis.longView, analysis.forecasts.bySeries);
+  const intrusions = analysis.security.update(scene);
   const findings: Finding[] = [
     ...findInstanceStates(scene, analysis.known),
     ...findCrashLoops(scene, analysis.starts),
     ...findJobTrouble(scene),
     ...findDeclaredTrouble(scene),
-    ...conditionsIn(analysis, scene, 'engine'),
+    ...conditionsIn(analysis, scene, 'engine', intrusions),
     ...asked,
     ...findHung(scene),
     ...findSilentReaders(scene),
@@ -262,7 +267,7 @@ export function analyze(
   const changed = accumulateFlaps(analysis.episodes, trackFindings(analysis.tracks, findings, nowMs), nowMs);
   // The condition that explains a signal is raised with it, before each of its symptoms opens an incident.
   if (changed.length > 0)
-    changed.push(...trackFindings(analysis.tracks, conditionsIn(analysis, scene, 'engine'), nowMs));
+    changed.push(...trackFindings(analysis.tracks, conditionsIn(analysis, scene, 'engine', intrusions), nowMs));
   const { forecasts, predictions, models, keep } = lookAhead(analysis, scene);
   changed.push(...trackFindings(analysis.longView.tracks, unusual, nowMs));
   const hazards = updateHazards(scene, analysis.hazards);

@@ -54,6 +54,7 @@ export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number)
   const { incidents: book } = agent.analysis;
   agent.analysis.exclusions = exclusionsOf(book, agent.knowledge, undefined, nowMs);
   for (const trust of hearsay) agent.hearsay[trust].exclusions = exclusionsOf(book, agent.knowledge, trust, nowMs);
+  agent.analysis.security.endAccepted(agent.knowledge);
   const found = analyze(agent.analysis, agent.monitor, slos, nowMs, asked);
   // An alert is a report, whoever tells of it: what its rule means no program can know.
   const alerted = alertConditions(agent.monitor, agent.knowledge.alerts.values());

@@ -6,7 +6,7 @@ import { phrase } from '../words/language.ts';
 const table = {
   'login-after-guessing': { title: phrase('A login to * succeeded after password guessing'), severity: 1 },
   'privilege-change': { title: phrase('Privileged access to * was granted or used'), severity: 2 },
-  'unusual-egress': { title: phrase('* sent an unusual volume to a new destination'), severity: 2 },
+  'unusual-egress': { title: phrase('* sent an unusual volume to a new destination'), severity: 3 },
   'unexplained-cpu': { title: phrase('* uses CPU that no load, deploy or job explains'), severity: 3 },
   'runtime-alert': { title: phrase('A runtime security rule fired on *'), severity: 3 },
   'password-guessing': { title: phrase('Password guessing against *'), severity: 4 },

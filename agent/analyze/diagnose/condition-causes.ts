@@ -13,6 +13,8 @@ const explainedRatio = 0.2;
 /** Log text alone never makes a cause sure. */
 const suspectedRatioMax = 0.7;
 const conditionsMax = 4;
+/** Each step of an intrusion may need a containment of its own. */
+const intrusionStepsMax = 12;
 
 type Numbering = (text: Statement, signalId: string | null) => Evidence;
 
@@ -34,10 +36,12 @@ export function withConditions(ruled: readonly RankedCause[], clues: Clues, numb
     confidence: Math.min(cause.confidence, explainedRatio),
     evidenceAgainst: [number(stated('explained-by', { why: conditionTitle(by) }), null), ...cause.evidenceAgainst],
   });
-  const declared = ordered.slice(0, conditionsMax).map((signal) => {
-    const root = roots.get(signal.condition)!;
-    return root === signal.condition ? causeOf(signal, number) : demoted(causeOf(signal, number), root);
-  });
+  const declared = ordered
+    .slice(0, ordered[0]!.condition.security ? intrusionStepsMax : conditionsMax)
+    .map((signal) => {
+      const root = roots.get(signal.condition)!;
+      return root === signal.condition ? causeOf(signal, number) : demoted(causeOf(signal, number), root);
+    });
   const judged = ruled.map((cause) => {
     const layer = causeTraits[cause.kind]?.symptomOn;
     const by =

@@ -8,6 +8,7 @@ import { isOfCalls } from '../diagnose/call-causes.ts';
 import { blameCalls } from '../live/blame-calls.ts';
 import { groupSignals, type SignalGroup } from './anchor.ts';
 import { groupByCondition } from './by-condition.ts';
+import { groupByIntrusion, intrusionOf } from './by-intrusion.ts';
 
 /*
  * Each level of trust makes incidents of its own, so that hearsay never touches those of an engine's word. Those of what is
@@ -29,7 +30,8 @@ export function groupsByTrust(signals: readonly Signal[], topologyFor: TopologyF
     const own = told.filter(({ trust }) => trust === level);
     const detected = own.filter((signal) => !isCondition(signal));
     const groups = groupSignals(detected, topologyFor(level), (signal) => whoIsCalled(signal, alerts, calls));
-    return groupByCondition(groups, own.filter(isCondition), topologyFor(level));
+    const faults = own.filter(isCondition).filter((signal) => intrusionOf(signal) === undefined);
+    return [...groupByCondition(groups, faults, topologyFor(level)), ...groupByIntrusion(own)];
   });
 }
 

@@ -24,7 +24,7 @@ export function admitSuspected(book: IncidentBook, { signals, lead }: SignalGrou
  * hands the shared signals over and goes on without them, or every fault on a busy node would become one incident.
  */
 export function casesContinued(held: readonly Case[], group: SignalGroup, topology: Topology): readonly Case[] {
-  if (group.lead === undefined) return held;
+  if (group.lead === undefined || group.lead.security !== undefined) return held;
   const conditions = group.signals.filter(isCondition);
   const reach = new Set(conditions.flatMap(({ condition }) => reachOf(condition)));
   const ids = new Set(group.signals.map(({ id }) => id));

@@ -16,12 +16,12 @@ export function exclusionsOf(
   nowMs: number,
 ): Exclusions {
   book.recovered = book.recovered.filter(({ atMs }) => Math.abs(nowMs - atMs) < recoveredKeptMs);
-  const open = [...book.cases.values()]
-    .flatMap(({ signals }) => [...signals.values()])
-    .filter((one) => one.trust === trust);
+  // A public host is scanned all day, and its baselines must go on learning.
+  const isExcluded = (one: Signal) => one.trust === trust && one.condition?.security === undefined;
+  const open = [...book.cases.values()].flatMap(({ signals }) => [...signals.values()]).filter(isExcluded);
   const spans = [
     ...open.map((signal) => ({ signal, atMs: Number.POSITIVE_INFINITY })),
-    ...book.recovered.filter(({ signal }) => signal.trust === trust),
+    ...book.recovered.filter(({ signal }) => isExcluded(signal)),
   ].map(({ signal, atMs }) => ({ key: entityKey(signal.entity), fromMs: signal.sinceMs, toMs: atMs }));
   const levels = [...accepted.values()].flat().filter(({ signal }) => signal.trust === trust);
   return {

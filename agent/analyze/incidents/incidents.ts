@@ -15,6 +15,7 @@ import type { SignalGroup } from './anchor.ts';
 import { isSilence } from './anchor.ts';
 import type { Case, IncidentBook } from './book.ts';
 import { isOutage } from './by-condition.ts';
+import { intrusionOf } from './by-intrusion.ts';
 import { gravestOf, groupsByTrust, hasRoom, heardIn, type TopologyFor, trustOf } from './by-trust.ts';
 import { admitSuspected, casesContinued } from './condition-cases.ts';
 import { isTrouble, severityOf } from './gravity.ts';
@@ -88,7 +89,12 @@ function casesOf(book: IncidentBook, group: SignalGroup): Case[] {
   // One that only waits for a level to return must not tie a later fault to its diagnosis and its spent remediations.
   const awaitsLevel = ({ incident, signals }: Case) =>
     incident.pendingRecovery !== undefined && signals.values().every(isOpinion);
-  return [...book.cases.values()].filter(
+  const intrusion = group.lead?.security?.intrusion;
+  const alike = [...book.cases.values()].filter(
+    ({ signals }) => signals.values().map(intrusionOf).next().value === intrusion,
+  );
+  if (intrusion !== undefined) return alike;
+  return alike.filter(
     (one) =>
       one.incident.trust === trustOf(group) &&
       (group.signals.some((signal) => one.signals.has(signal.id)) ||

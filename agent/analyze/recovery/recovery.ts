@@ -33,6 +33,11 @@ const judgedByHistory: ReadonlySet<Signal['kind']> = new Set([
 export function recoveryOf(all: AllMeasures, signal: Signal, workloadIds: readonly string[]): Recovery {
   const scene = sceneFor(all, signal);
   if (scene === null) return stated('awaits-inventory');
+  // The detector alone knows when an intrusion is over, whatever became of its host.
+  if (signal.condition?.security !== undefined)
+    return measuresFor(all, signal)[0].tracks.has(signal.id)
+      ? stated('awaits-condition', { entity: signal.entity.id, kind: signal.kind })
+      : 'recovered';
   const source = silentSourceOf(scene, signal);
   if (source !== undefined) return stated('awaits-source', { source, entity: signal.entity.id });
   if (signal.condition?.type === memberDown.id) return memberRecovery(scene, signal.condition);

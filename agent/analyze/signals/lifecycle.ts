@@ -106,10 +106,20 @@ function reviseCondition(track: Track, old: ConditionSignal, finding: Finding, n
   const { revisions = 0 } = track;
   const sinceMs = Math.abs(nowMs - old.atMs);
   const isGraver = condition.severity < old.condition.severity && revisions === 0;
-  if (sinceMs < Math.min(revisionPauseMs.first * 2 ** revisions, revisionPauseMs.most) && !isGraver) return null;
-  if (essenceOf(condition) === essenceOf(old.condition)) return null;
+  // An address can be blocked only once it is recorded.
+  const hasOtherSubjects = subjectsOf(condition) !== subjectsOf(old.condition);
+  const pauseMs = Math.min(revisionPauseMs.first * 2 ** (hasOtherSubjects ? 0 : revisions), revisionPauseMs.most);
+  if (sinceMs < pauseMs && !isGraver) return null;
+  if (!hasOtherSubjects && essenceOf(condition) === essenceOf(old.condition)) return null;
   track.revisions = revisions + 1;
   return { ...old, atMs: nowMs, entity, severity, explanation, condition };
+}
+
+function subjectsOf({ security }: ReportedCondition): string | undefined {
+  return security?.subjects
+    .flatMap(({ name, vouched }) => (vouched ? name : []))
+    .sort()
+    .join();
 }
 
 /** Counts, ages and the names of replaced pods change all the time, and explain nothing new. */

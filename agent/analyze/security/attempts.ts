@@ -1,0 +1,54 @@
+import { canonicalAddress } from '../../../model/security/address.ts';
+import type { LoginFailure, LoginSuccess } from '../../../model/security/event.ts';
+import { RecentMap } from './recent-map.ts';
+import { minuteMs } from './step.ts';
+
+interface Connection {
+  readonly address: string;
+  port: number | null;
+  lastAtMs: number;
+  /** Each kind of line counts the same attempts. */
+  readonly counts: { attempt: number; pam: number; connection: number };
+}
+
+/** sshd ends an unauthenticated connection after 2 min by default. */
+const connectionMs = 5 * minuteMs;
+
+/** Turns lines into attempts: sshd and PAM write up to five lines for one wrong password. */
+export class AttemptCounter {
+  readonly #connections = new RecentMap<Connection>(20_000);
+  /** Hosts whose log has sshd's own lines, which give the address where PAM gives a host name. */
+  readonly #withAddresses = new RecentMap<true>(20_000);
+
+  /** @returns how many attempts the line adds to those that were counted already */
+  count(host: string, failure: LoginFailure, atMs: number): number {
+    const { address, port, pid, line, count } = failure;
+    if (line === 'attempt') this.#withAddresses.set(host, true);
+    const isPam = line === 'pam' || line === 'pam-more';
+    if (isPam && this.#withAddresses.get(host) && canonicalAddress(address) === null) return 0;
+    const key = `${host} ${pid} ${address}`;
+    const known = this.#connections.get(key);
+    const connection =
+      known !== undefined && continues(known, failure, atMs)
+        ? known
+        : this.#connections.set(key, { address, port, lastAtMs: atMs, counts: { attempt: 0, pam: 0, connection: 0 } });
+    const { counts } = connection;
+    const before = Math.max(counts.attempt, counts.pam, counts.connection);
+    if (line === 'connection') counts.connection = 1;
+    else counts[isPam ? 'pam' : 'attempt'] += count;
+    connection.port ??= port;
+    connection.lastAtMs = atMs;
+    return Math.max(counts.attempt, counts.pam, counts.connection) - before;
+  }
+
+  succeed(host: string, { address }: LoginSuccess): void {
+    if (canonicalAddress(address) !== null) this.#withAddresses.set(host, true);
+  }
+}
+
+function continues({ port, lastAtMs, counts }: Connection, next: LoginFailure, atMs: number): boolean {
+  if (Math.abs(atMs - lastAtMs) > connectionMs) return false;
+  // Without a port, only its repetition shows that a line is about another connection.
+  if (next.port === null) return next.line !== 'connection' || counts.connection === 0;
+  return port === null || port === next.port;
+}

@@ -1,0 +1,77 @@
+import { entityKey } from '../../../model/entity.ts';
+import { whyNeverBlocked } from '../../../model/security/address.ts';
+import type { Egress } from '../../../model/security/event.ts';
+import { templated } from '../../../model/statement.ts';
+import { phrase } from '../../../model/words/language.ts';
+import { RecentMap } from './recent-map.ts';
+import { dayMs, minuteMs, type Origin, type Step, safeText, subjectAt } from './step.ts';
+import { WeeklyPeak } from './weekly-peak.ts';
+
+interface Destination {
+  readonly firstAtMs: number;
+  lastAtMs: number;
+  /** What was sent, fading over `windowMs`. */
+  bytes: number;
+  /** The host's peak when it first appeared: its own growth must not raise its limit. */
+  readonly peakBytes: number;
+  isKnown: boolean;
+}
+
+const windowMs = 10 * minuteMs;
+const mebibyte = 2 ** 20;
+const bytesMin = 16 * mebibyte;
+/** A small probe today must not make a destination known. */
+const newMs = dayMs;
+
+/** A volume to a new destination that is more than twice what the host has sent to any destination. */
+export class UnusualEgress {
+  readonly #hosts = new RecentMap<{ readonly sinceMs: number; readonly peak: WeeklyPeak }>(20_000);
+  readonly #destinations = new RecentMap<Destination>(100_000);
+
+  /** The host reports, so a destination that appears later is new. */
+  watch({ place, atMs }: Origin) {
+    return this.#hosts.use(entityKey(place), () => ({ sinceMs: atMs, peak: new WeeklyPeak() }));
+  }
+
+  take({ destination, bytes, unit }: Egress, origin: Origin): Step[] {
+    const { atMs, place } = origin;
+    if (whyNeverBlocked(destination) === 'loopback') return [];
+    const host = this.watch(origin);
+    const key = `egress ${entityKey(place)} ${destination}`;
+    const sent = this.#destinations.use(key, () => {
+      return { firstAtMs: atMs, lastAtMs: atMs, bytes: 0, peakBytes: host.peak.value, isKnown: atMs <= host.sinceMs };
+    });
+    sent.bytes = sent.bytes * Math.exp(-Math.max(0, atMs - sent.lastAtMs) / windowMs) + Math.max(0, bytes);
+    sent.lastAtMs = atMs;
+    sent.isKnown ||= atMs - sent.firstAtMs > newMs;
+    if (sent.isKnown || sent.bytes < Math.max(bytesMin, 2 * sent.peakBytes)) {
+      host.peak.add(sent.bytes, atMs);
+      return [];
+    }
+    const template = phrase('{0} sent {1} MiB to the new destination {2}, against a peak of {3} MiB to any other');
+    const [volume, peak] = [Math.round(sent.bytes / mebibyte), Math.round(sent.peakBytes / mebibyte)];
+    const step: Step = {
+      ...origin,
+      key,
+      cause: 'unusual-egress',
+      severity: 3,
+      sinceMs: atMs,
+      untilMs: atMs + windowMs,
+      text: templated(template, safeText(unit ?? place.id), volume, safeText(destination), peak),
+      addresses: [destination],
+      accounts: [],
+      subjects: [
+        subjectAt(origin, 'destination', destination),
+        ...(unit === null ? [] : [subjectAt(origin, 'unit', unit)]),
+      ],
+      links: [entityKey(place)],
+    };
+    return [step];
+  }
+
+  /** An operator has accepted the step with this key. */
+  accept(key: string): void {
+    const sent = this.#destinations.get(key);
+    if (sent !== undefined) sent.isKnown = true;
+  }
+}

@@ -1,0 +1,138 @@
+import { objectName } from '../../../model/condition.ts';
+import { entityKey } from '../../../model/entity.ts';
+import type { AccountChange, ApiRequest, RuntimeAlert, SudoUse } from '../../../model/security/event.ts';
+import { templated } from '../../../model/statement.ts';
+import { phrase } from '../../../model/words/language.ts';
+import { RecentMap } from './recent-map.ts';
+import { hourMs, type Origin, type Step, safeText, subjectAt } from './step.ts';
+
+/** A change happens at one moment. Its condition lasts long enough to be paged and answered. */
+const lastsMs = hourMs;
+
+/** Their members can become root. */
+const adminGroups = ['root', 'sudo', 'wheel', 'admin', 'docker', 'lxd', 'disk', 'shadow'];
+
+function stepAt(origin: Origin, key: string, links: readonly string[] = [entityKey(origin.place)]) {
+  const times = { sinceMs: origin.atMs, untilMs: origin.atMs + lastsMs };
+  return {
+    ...origin,
+    ...times,
+    key,
+    links,
+    cause: null,
+    severity: 4,
+    addresses: [],
+    accounts: [],
+    subjects: [],
+  } as const;
+}
+
+export function accountStep({ change, account, group, uid, shell }: AccountChange, origin: Origin): Step {
+  const name = safeText(account);
+  const context = {
+    ...stepAt(origin, `${change} ${entityKey(origin.place)} ${account} ${group}`),
+    accounts: [account],
+  };
+  const found = { ...context, cause: 'privilege-change', subjects: [subjectAt(origin, 'account', account)] } as const;
+  if (change === 'password-changed')
+    return { ...context, text: templated(phrase('the password of {0} was changed'), name) };
+  if (change === 'added-to-group') {
+    const text = templated(phrase('{0} was added to the group {1}'), name, safeText(group ?? ''));
+    return adminGroups.includes(group ?? '') ? { ...found, severity: 2, text } : { ...context, text };
+  }
+  const text = templated(phrase('the account {0} was created with UID {1}'), name, uid ?? '?');
+  // Packages create accounts that cannot log in.
+  const isService = uid !== 0 && /\/(nologin|false)$/.test(shell ?? '');
+  return isService ? { ...context, text } : { ...found, severity: uid === 0 ? 2 : 3, text };
+}
+
+export function sudoStep({ account, command, isRefused }: SudoUse, origin: Origin): Step {
+  const template = isRefused ? phrase('sudo refused {0}: {1}') : phrase('{0} ran with sudo: {1}');
+  const text = templated(template, safeText(account), safeText(command));
+  return { ...stepAt(origin, `sudo ${account} ${command}`), text };
+}
+
+/** By syslog priority: critical and above, error and warning, notice. Anything lower is context. */
+const alertSeverities = [2, 2, 2, 3, 3, 4] as const;
+
+export function alertStep({ rule, priority, output, pod, account }: RuntimeAlert, origin: Origin): Step {
+  const podName = pod && `${pod.namespace}/${pod.name}`;
+  const link = podName === null ? entityKey(origin.place) : `pod ${podName}`;
+  const severity = alertSeverities[priority];
+  return {
+    ...stepAt(origin, `alert ${rule} ${link}`, [link]),
+    ...(severity !== undefined && { cause: 'runtime-alert', severity }),
+    text: templated(phrase('the rule {0} fired: {1}'), safeText(rule), safeText(output, 300)),
+    accounts: account === null ? [] : [account],
+    subjects: podName === null ? [] : [subjectAt(origin, 'pod', safeText(podName, 320))],
+  };
+}
+
+/** They create pods from templates. Whoever wrote the template is reported instead. */
+const controllers = /^system:(node:.+|kube-controller-manager|serviceaccount:kube-system:[\w-]+-controller)$/;
+/** The control plane and the managed offerings install their own bindings and agents. */
+const installers = /^(system:(apiserver|addon-manager)|eks:[\w-]+|aksService)$/;
+const shells = /^(\S*\/)?(ba|da|a|z|k)?sh$/;
+/** Until then every user is new. */
+const learningMs = hourMs;
+
+/** Privilege changes in the audit log of the API server. */
+export class ApiRequests {
+  /** What was done before, and is routine from then on. */
+  readonly seen = new RecentMap<true>(10_000);
+  readonly #ids = new RecentMap<true>(10_000);
+  /** When the first audit event came. */
+  sinceMs: number | null = null;
+
+  /** @param isSuspect whether an open intrusion has one of these links */
+  take(request: ApiRequest, origin: Origin, isSuspect: (links: readonly string[]) => boolean): Step[] {
+    const { action, id, user, address, object, details } = request;
+    this.sinceMs ??= origin.atMs;
+    if (id !== '' && this.#ids.get(id)) return [];
+    this.#ids.set(id, true);
+    if (installers.test(user) || (action === 'privileged-pod' && controllers.test(user))) return [];
+    const pod = object.kind === 'Pod' ? [`${object.namespace}/${object.name}`] : [];
+    const bound = action === 'admin-binding' ? details : [];
+    const links = [...[user, ...bound].map((one) => `user ${one}`), ...pod.map((one) => `pod ${one}`)];
+    if (!isSuspect(links) && this.#isRoutine(request, origin.atMs)) return [];
+    const [who, what, how] = [
+      safeText(user),
+      safeText(objectName(object)),
+      safeText(details.join(action === 'exec' ? ' ' : ', ')),
+    ];
+    return [
+      {
+        ...stepAt(origin, `${action} ${user} ${objectName(object)}`, links),
+        cause: 'privilege-change',
+        severity: action === 'exec' ? 3 : 2,
+        text: templated(requestTexts[action], who, what, how || '?'),
+        addresses: address === null ? [] : [address],
+        accounts: [user, ...bound],
+        subjects: [
+          subjectAt(origin, 'api-user', who),
+          ...pod.map((name) => subjectAt(origin, 'pod', name.slice(0, 320))),
+        ],
+      },
+    ];
+  }
+
+  #isRoutine({ action, user, object, details }: ApiRequest, atMs: number): boolean {
+    const key =
+      action === 'exec' ? `exec ${user} ${object.namespace}` : `${action} ${user} ${objectName(object)} ${details}`;
+    const wasSeen = this.seen.get(key) === true;
+    this.seen.set(key, true);
+    if (wasSeen || action !== 'exec') return wasSeen;
+    const isProgram = user.startsWith('system:') && user !== 'system:admin';
+    const isOdd =
+      object.namespace === 'kube-system' ||
+      user === 'system:anonymous' ||
+      (isProgram && shells.test(details[0] ?? 'sh'));
+    return !isOdd && atMs - this.sinceMs! < learningMs;
+  }
+}
+
+const requestTexts: Readonly<Record<ApiRequest['action'], string>> = {
+  'admin-binding': phrase('{0} granted cluster-admin with {1} to {2}'),
+  'privileged-pod': phrase('{0} made {1} privileged: {2}'),
+  exec: phrase('{0} ran a command in {1}: {2}'),
+};

@@ -1,0 +1,88 @@
+import type { EntityRef } from '../../../model/entity.ts';
+import type { Instance } from '../../../model/inventory.ts';
+import type { EventName, SecurityObservation } from '../../../model/observation.ts';
+import { findSeries, lastAtMs, lastValue } from '../../monitor/series-store.ts';
+import { ratePerSecond } from '../../monitor/series-window.ts';
+import { queuesReadBy } from '../../monitor/topology.ts';
+import type { Scene } from '../signals/finding.ts';
+import type { Surroundings } from './detector.ts';
+import { minuteMs } from './step.ts';
+
+const changes: readonly EventName[] = [
+  'workload.deployed',
+  'workload.scaled',
+  'config.changed',
+  'instance.started',
+  'instance.restarted',
+];
+/** A change explains a rise that begins within this time after it. */
+const changeMs = 15 * minuteMs;
+
+export function surroundingsOf(scene: Scene): Surroundings {
+  const instanceOf = ({ kind, id }: EntityRef) => (kind === 'instance' ? scene.topology.instances.get(id) : undefined);
+  return {
+    placeOf(entity) {
+      const nodeId = instanceOf(entity)?.nodeId;
+      return nodeId ? { kind: 'node', id: nodeId } : entity;
+    },
+    cpuContext(entity) {
+      const instance = instanceOf(entity);
+      if (instance === undefined) return { load: null, isExplained: () => isBeingPatched(scene, entity.id) };
+      const load = loadOf(scene, instance);
+      return { load, isExplained: (sinceMs) => isChanged(scene, instance, sinceMs) || hasWork(scene, instance, load) };
+    },
+  };
+}
+
+function isBeingPatched({ inventory }: Scene, nodeId: string | null): boolean {
+  return inventory.hostPackages?.some((host) => host.nodeId === nodeId && host.job?.state === 'running') ?? false;
+}
+
+function loadOf({ monitor: { series }, nowMs }: Scene, { id }: Instance): number | null {
+  const completed = findSeries(series, { kind: 'instance', id }, 'work.completed');
+  return completed === null ? null : ratePerSecond(series, completed, nowMs, minuteMs);
+}
+
+function isChanged(scene: Scene, { id, workloadId, nodeId, startedAtMs }: Instance, sinceMs: number): boolean {
+  const isRecent = (atMs: number) => atMs >= sinceMs - changeMs;
+  const isOwn = (entity: EntityRef) => entity.id === (entity.kind === 'workload' ? workloadId : id);
+  return (
+    scene.topology.workloads.get(workloadId)?.rollout !== undefined ||
+    (startedAtMs !== null && isRecent(startedAtMs)) ||
+    isBeingPatched(scene, nodeId) ||
+    scene.monitor.events.some(
+      ({ name, entity, observedAtMs }) => changes.includes(name) && isOwn(entity) && isRecent(observedAtMs),
+    )
+  );
+}
+
+/** A running job, a backlog, or, where its load is not measured, peers that are as busy. */
+function hasWork(scene: Scene, { id, workloadId }: Instance, load: number | null): boolean {
+  const { inventory, topology } = scene;
+  if (inventory.jobs.some((job) => job.state === 'running' && job.workloadId === workloadId)) return true;
+  const hasBacklog = queuesReadBy(topology, workloadId).some(
+    (queue) => (gauge(scene, { kind: 'queue', id: queue.id }, 'queue.oldest_age')?.value ?? 0) > 5_000,
+  );
+  if (hasBacklog || load !== null) return hasBacklog;
+  const cpuOf = (one: string) => gauge(scene, { kind: 'instance', id: one }, 'cpu.utilization')?.value ?? 0;
+  const peers = (topology.instancesOfWorkload.get(workloadId) ?? []).filter((one) => one.id !== id);
+  const busy = peers.filter((one) => cpuOf(one.id) > cpuOf(id) / 2);
+  return busy.length > 0 && 2 * busy.length >= peers.length;
+}
+
+function gauge({ monitor: { series } }: Scene, entity: EntityRef, metric: string) {
+  const id = findSeries(series, entity, metric);
+  const [value, atMs] = id === null ? [null, null] : [lastValue(series, id), lastAtMs(series, id)];
+  return value === null || atMs === null ? null : { value, atMs };
+}
+
+/** The CPU use of containers and pods, whose engines report it as a metric. */
+export function instanceCpu(scene: Scene, isReported: (id: string) => boolean): SecurityObservation[] {
+  return scene.inventory.instances.flatMap(({ id, name, state, cpuLimitCores }): SecurityObservation[] => {
+    const entity: EntityRef = { kind: 'instance', id };
+    const used = state === 'running' && !isReported(id) ? gauge(scene, entity, 'cpu.utilization') : null;
+    if (used === null || Math.abs(scene.nowMs - used.atMs) > 2 * minuteMs) return [];
+    const event = { type: 'cpu-use', unit: name, cores: used.value * (cpuLimitCores ?? 1) } as const;
+    return [{ kind: 'security', source: 'security', observedAtMs: scene.nowMs, entity, proof: 'kernel', event }];
+  });
+}
