@@ -10,18 +10,8 @@ export interface ChatModelOptions extends ModelServer {
 /** A reply longer than this is cut off before anything looks at it, characters. */
 const replyMax = 64 * 1024;
 
-const wallTime: Time = {
-  clock: { nowMs: () => Date.now() },
-  timer: {
-    setAt(atMs, fire) {
-      const timeout = setTimeout(fire, atMs - Date.now());
-      return () => clearTimeout(timeout);
-    },
-  },
-};
-
-/** The port for one reply under a JSON Schema: `chatModel(config.llm)`. Every failure ends as an answer with a code. */
-export function chatModel(options: ChatModelOptions, time: Time = wallTime): LanguageModel {
+/** The port for one reply under a JSON Schema: `chatModel(config.llm, systemTime)`. Every failure ends as an answer with a code. */
+export function chatModel(options: ChatModelOptions, time: Time): LanguageModel {
   const { model, tokensPerIncident: tokensMax } = options;
   let client: ModelClient | undefined;
   async function answer({ system, user, replySchema, timeoutMs, maxCompletionTokens }: ModelRequest) {

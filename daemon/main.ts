@@ -180,5 +180,5 @@ function agentOptionsOf(
 export async function modelOf({ llm }: Config): Promise<LanguageModel | null> {
   if (llm === null) return null;
   const { chatModel } = await import('../adviser/chat-model.ts');
-  return chatModel(llm);
+  return chatModel(llm, systemTime);
 }

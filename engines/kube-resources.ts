@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { IntegrationContext } from '../agent/integration.ts';
+import type { ActionName } from '../model/actions.ts';
 import { ApiError, type KubernetesApi, type Request } from './kube-api.ts';
 import { connect } from './kube-connect.ts';
 import { TurnedDown } from './polled.ts';
@@ -35,9 +36,20 @@ export interface ResourceType {
   readonly plural: string;
 }
 
+/** What an engine needs on its operator's resources: `list` to watch them, and `verbs` for `actions`. */
+export interface OperatorRights {
+  readonly types: readonly ResourceType[];
+  readonly verbs: readonly string[];
+  readonly actions: readonly ActionName[];
+}
+
 type Meta = Pick<z.output<typeof objectMeta>, 'name' | 'namespace' | 'resourceVersion'>;
 
 const page = z.object({ metadata: z.object({ continue: z.string().optional() }), items: z.array(z.unknown()) });
+
+const review = z.object({ status: z.object({ allowed: z.boolean() }) });
+
+export const apiGroupOf = ({ apiVersion }: ResourceType): string => apiVersion.split('/').at(-2) ?? '';
 
 export function resourcePath({ apiVersion, plural }: ResourceType, namespace = '', name = ''): string {
   const scope = namespace && `/namespaces/${encodeURIComponent(namespace)}`;
@@ -109,6 +121,13 @@ export class KubeResources {
       const isRefused = error instanceof ApiError && error.status >= 400 && error.status < 500;
       throw isRefused ? new TurnedDown(error.message) : error;
     });
+  }
+
+  /** Whether the agent may use `verb` on the type; in all namespaces where `namespace` is empty. */
+  async may(verb: string, type: ResourceType, namespace: string, signal: AbortSignal): Promise<boolean> {
+    const path = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
+    const body = { spec: { resourceAttributes: { group: apiGroupOf(type), resource: type.plural, verb, namespace } } };
+    return review.parse(await this.send({ method: 'POST', path, body, signal })).status.allowed;
   }
 
   async #read(path: string, signal: AbortSignal): Promise<unknown> {

@@ -5,8 +5,6 @@ import { type Access, fetchPage, problemOf, type Sent } from '../collectors/prom
 import { t } from '../model/words/language.ts';
 import { TurnedDown } from './polled.ts';
 
-export { jsonIn };
-
 export interface RestOptions {
   /** `a JobManager`. */
   readonly what: string;

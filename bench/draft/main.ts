@@ -11,6 +11,7 @@ import type { ModelAnswer, ModelRequest } from '../../agent/ports.ts';
 import { runWithoutAgent } from '../../chaos/suite/baseline.ts';
 import { parseDurationMs } from '../../config/units.ts';
 import { packageRoot } from '../../daemon/files.ts';
+import { systemTime } from '../../daemon/system-clock.ts';
 import { RandomStream } from '../../kernel/random.ts';
 import { draftOptions, Proposing, untriggered } from '../../test/campaign/proposing.ts';
 import { builtInScenario } from '../../test/investigations/simulated.ts';
@@ -72,7 +73,7 @@ function randomDrafter(random: RandomStream): Drafter {
 
 function modelDrafter(): Drafter {
   const server = { baseUrl, model, apiKey };
-  const port = chatModel(server);
+  const port = chatModel(server, systemTime);
   return (request) => new Promise((resolve) => port.ask(request, resolve));
 }
 

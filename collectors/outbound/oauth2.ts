@@ -70,9 +70,15 @@ export class TokenSource {
 const granted = z.object({
   access_token: z.string().regex(/^[\x21-\x7e]+$/),
   // Entra ID's first version sends it as a string; it is optional (RFC 6749, 5.1).
-  expires_in: z.coerce.number().positive().catch(300),
+  expires_in: z.coerce.number().positive().optional().catch(undefined),
 });
 const refused = z.object({ error: z.string(), error_description: z.string().catch('') });
+
+/** The token in a token endpoint's answer, if it has one. */
+export function tokenIn(answer: unknown, defaultLifetimeS: number): { token: string; lifetimeMs: number } | undefined {
+  const { data } = granted.safeParse(answer);
+  return data && { token: data.access_token, lifetimeMs: 1_000 * (data.expires_in ?? defaultLifetimeS) };
+}
 
 async function fetchToken(settings: OAuth2, post: PostForm): Promise<Token> {
   const { serviceAccountFile } = settings;
@@ -86,8 +92,8 @@ async function fetchToken(settings: OAuth2, post: PostForm): Promise<Token> {
     throw failure(error.message, 'oauth2.tokenUrl');
   });
   const answer = jsonIn(await response.text());
-  const token = granted.safeParse(answer).data;
-  if (token === undefined) {
+  const grant = tokenIn(answer, 300);
+  if (grant === undefined) {
     const { error = '', error_description: description = '' } = refused.safeParse(answer).data ?? {};
     const words = `${response.status} ${error} ${description}`.replaceAll(secret, '[secret]');
     throw failure(
@@ -98,8 +104,8 @@ async function fetchToken(settings: OAuth2, post: PostForm): Promise<Token> {
       'oauth2',
     );
   }
-  const lastsMs = 1_000 * token.expires_in;
-  return { value: token.access_token, refreshAtMs: askedAtMs + 0.8 * lastsMs, expiresAtMs: askedAtMs + lastsMs };
+  const { token: value, lifetimeMs } = grant;
+  return { value, refreshAtMs: askedAtMs + 0.8 * lifetimeMs, expiresAtMs: askedAtMs + lifetimeMs };
 }
 
 interface Grant {

@@ -1,5 +1,6 @@
 import type { Stretch } from '../../agent/ports.ts';
 import { remembered } from '../../model/remembered.ts';
+import { t } from '../../model/words/language.ts';
 import { ask, type Call, type Failure } from './client.ts';
 import { promqlOf, type Query, shardLabelsOf } from './selectors.ts';
 import { readSeries, type Series } from './series.ts';
@@ -47,7 +48,7 @@ const patienceOf = remembered((_: Source) => ({ timeoutMs: firstTimeoutMs }));
 export async function request(source: Source, call: Call): ReturnType<typeof ask> {
   const { server, calls } = source;
   if (calls?.take(1) === false)
-    return { ok: false, why: 'the own limit of calls is reached', fix: 'raise `callsPerMinute`' };
+    return { ok: false, why: t`the agent's own call rate limit is reached`, fix: t`raise \`callsPerMinute\`` };
   const timeoutMs = call.path === 'query_range' ? rangeTimeoutMs : patienceOf(source).timeoutMs;
   const timeout = AbortSignal.timeout(timeoutMs);
   const answer = await ask(server, { ...call, signal: AbortSignal.any([call.signal, timeout]) });

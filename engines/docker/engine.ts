@@ -2,6 +2,7 @@ import type Docker from 'dockerode';
 import type { DockerOptions } from 'dockerode';
 import type { CallBudget } from '../../agent/ports.ts';
 import { t } from '../../model/words/language.ts';
+import { callBudgetUsedUp } from '../rest.ts';
 
 /** Where the Docker Engine listens; without one, `DOCKER_HOST` or `/var/run/docker.sock` as the client library reads them. */
 export type DockerAddress = { readonly socketPath: string } | { readonly host: string; readonly port: number };
@@ -34,7 +35,7 @@ function withBudget(docker: Docker, calls: CallBudget | null): Docker {
   const dial = modem.dial.bind(modem);
   modem.dial = (options, done) => {
     if (calls.take(1)) dial(options, done);
-    else queueMicrotask(() => done(new Error(`the own limit of ${calls.perMinute} calls a minute is reached`)));
+    else queueMicrotask(() => done(new Error(callBudgetUsedUp())));
   };
   return docker;
 }

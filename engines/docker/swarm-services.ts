@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Condition } from '../../model/condition.ts';
-import { withoutSecrets } from '../../model/secret-patterns.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import { phrase } from '../../model/words/language.ts';
+import { safeLine } from '../error-text.ts';
 
 const labels = z.record(z.string(), z.string()).nullish();
 const iteration = z.object({ Index: z.number().default(0) }).nullish();
@@ -98,7 +98,8 @@ export function serviceState(service: Service, all: readonly Task[], nowMs: numb
   const counts = { name, mode, desired, running: count('running', 'looping'), completed: count('completed') };
   const failing = slots.filter(({ state }) => state === 'failing' || state === 'looping');
   const isShort = count('running', 'starting', 'completed') < desired && (failing.length > 0 || mode === 'replicated');
-  const errorsOf = (some: readonly Task[]) => [...new Set(some.map(({ Status }) => clean(Status.Err)))].filter(Boolean);
+  const errorsOf = (some: readonly Task[]) =>
+    [...new Set(some.map(({ Status }) => safeLine(Status.Err)))].filter(Boolean);
   const errors = errorsOf(isShort ? failing.flatMap(({ own }) => own) : tasks).slice(0, 3);
   const fault = updateFault(service, nowMs) ?? (isShort ? shortFault(counts, errors[0]) : null);
   // Where nothing serves it is an outage. A crash loop runs for moments, which must not change its severity.
@@ -108,11 +109,6 @@ export function serviceState(service: Service, all: readonly Task[], nowMs: numb
 
 type Counts = Omit<ServiceState, 'condition'>;
 type Fault = Pick<Condition, 'type' | 'reason' | 'summary'>;
-
-export const clean = (text: string): string =>
-  withoutSecrets(text.slice(0, 4_000))
-    .replace(/[\p{Cc}\p{Cf}\s]+/gu, ' ')
-    .slice(0, 400);
 
 function shortFault({ name, mode, desired, running, completed }: Counts, error: string | undefined): Fault {
   const why: string | Statement = error ?? templated(phrase('Swarm reports no task error'));
@@ -130,7 +126,7 @@ function updateFault({ Spec, PreviousSpec, UpdateStatus }: Service, nowMs: numbe
   const wasUndone =
     State === 'rollback_completed' && !PreviousSpec && nowMs - Date.parse(CompletedAt) < rollbackShownMs;
   if (!wasUndone && State !== 'paused' && State !== 'rollback_paused') return null;
-  const summary = templated(phrase('The update of service {0} has failed: {1}'), Spec.Name, clean(Message));
+  const summary = templated(phrase('The update of service {0} has failed: {1}'), Spec.Name, safeLine(Message));
   return { type: 'swarm-update-failed', reason: State, summary };
 }
 

@@ -4,9 +4,10 @@ import type { Condition } from '../../model/condition.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import { quoted, templated } from '../../model/statement.ts';
 import { phrase, t } from '../../model/words/language.ts';
+import { safeLine } from '../error-text.ts';
 import { carries } from './container.ts';
 import { engineStatus, engineWords } from './engine.ts';
-import { clean, type ServiceState, serviceShape, serviceState, taskShape } from './swarm-services.ts';
+import { type ServiceState, serviceShape, serviceState, taskShape } from './swarm-services.ts';
 
 /** null: the engine is in no swarm. */
 export type SwarmRole = 'manager' | 'worker' | 'locked' | null;
@@ -84,7 +85,7 @@ const unreadable = (error: string): Condition => ({
   object: { kind: 'Swarm', namespace: null, name: 'swarm' },
   reason: null,
   summary: templated(phrase('This Swarm manager does not list its services')),
-  evidence: [quoted(clean(error))],
+  evidence: [quoted(safeLine(error))],
   fix: {
     text: templated(phrase('Check that the swarm is unlocked and that most of its managers are reachable')),
     command: ['docker', 'node', 'ls'],

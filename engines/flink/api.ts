@@ -1,6 +1,7 @@
 import { z } from 'zod';
+import { safeLine } from '../error-text.ts';
 import { activeOf, type Rest } from '../rest.ts';
-import { classifyFailure, safeLine } from './exception.ts';
+import { classifyFailure } from './exception.ts';
 import { type Listed, listedRun } from './runs.ts';
 
 /* https://nightlies.apache.org/flink/flink-docs-stable/docs/ops/rest_api/, as far as it is used. */

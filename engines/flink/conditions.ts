@@ -2,8 +2,8 @@ import type { Condition, ObjectRef } from '../../model/condition.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import { phrase } from '../../model/words/language.ts';
+import { safeLine } from '../error-text.ts';
 import type { ConditionId } from './condition-types.ts';
-import { safeLine } from './exception.ts';
 import type { Skew } from './troubles.ts';
 
 /** What a condition is about: its entity, and the name that Flink, Kubernetes or YARN has for it. */

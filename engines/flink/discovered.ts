@@ -1,10 +1,10 @@
 import type { Finding } from '../../agent/integration.ts';
 import type { Kept } from '../../agent/ports.ts';
 import { t } from '../../model/words/language.ts';
+import { safeLine } from '../error-text.ts';
 import { callBudgetUsedUp } from '../rest.ts';
 import type { Cluster } from './api.ts';
 import { ClusterJobs, type ClusterOptions, type SeenJob } from './cluster-jobs.ts';
-import { safeLine } from './exception.ts';
 import { isDue, type Pace, unobserved } from './source.ts';
 
 /** A poll is due within 10 s and the facts before an action within 5 s, also where one of the clusters hangs. */

@@ -1,17 +1,10 @@
 import { z } from 'zod';
-import { withoutSecrets } from '../../model/secret-patterns.ts';
-import { escapeText } from '../../model/text.ts';
-import { jsonIn } from '../rest.ts';
+import { jsonIn } from '../../collectors/outbound/answers.ts';
+import { causeChain, safeLine } from '../error-text.ts';
 
-/* A job's own code writes its exceptions, and they may quote its records and credentials. */
-
-/** The first line, safe to show. Secrets go before it is shortened, because half of one matches no pattern. */
-export const safeLine = (text: string): string =>
-  escapeText(withoutSecrets(text.trim().slice(0, 4_000).split(/\r?\n/, 1)[0]!), 300);
-
-/** The deepest cause in a stack trace. The causes of suppressed exceptions are indented, and do not count. */
+/** The deepest cause in a stack trace, safe to show. */
 export function rootException(stacktrace: string): string {
-  const deepest = stacktrace.split(/^Caused by: /m).at(-1)!;
+  const deepest = causeChain(stacktrace).at(-1)!;
   return safeLine(deepest.replace(/^org\.apache\.flink\.util\.SerializedThrowable: /, ''));
 }
 

@@ -3,13 +3,14 @@ import type { Clock } from '../../agent/ports.ts';
 import type { ActionName } from '../../model/actions.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import { type Say, t } from '../../model/words/language.ts';
+import { joinParts } from '../join-parts.ts';
 import { keptSection, withListAs } from '../kept-section.ts';
 import type { Hand, Look, Order, Polled } from '../polled.ts';
 import { affectedResource, unreachable } from './conditions.ts';
 import { ConfiguredCluster } from './configured.ts';
 import { OperatorClusters } from './operator/clusters.ts';
 import type { Settings } from './settings.ts';
-import { mergeParts, type Pace, paceFor, type Source, unobserved } from './source.ts';
+import { type Pace, paceFor, type Source, unobserved } from './source.ts';
 import { YarnClusters } from './yarn.ts';
 
 export const openFlink = (settings: Settings, context: IntegrationContext) => new Flink(settings, context);
@@ -53,7 +54,7 @@ class Flink implements Polled {
       one.status === 'fulfilled' ? one.value : this.#lastKnown(this.#sources[i]!, one.reason.message),
     );
     return {
-      part: mergeParts(looks.map(({ part }) => part)),
+      part: joinParts(looks.map(({ part }) => part)),
       summary: looks.map(({ summary }) => summary).join('; '),
       findings: looks.flatMap(({ findings = [] }) => findings),
     };

@@ -34,12 +34,6 @@ export function paceFor(cost: number, nowMs: number, isForEffect: boolean): Pace
 
 export const isDue = (readAtMs: number, { nowMs, everyMs }: Pace): boolean => Math.abs(nowMs - readAtMs) >= everyMs;
 
-export function mergeParts(parts: readonly InventoryPart[]): InventoryPart {
-  const merged: Record<string, unknown[]> = {};
-  for (const [key, list] of parts.flatMap(Object.entries)) merged[key] = (merged[key] ?? []).concat(list);
-  return merged;
-}
-
 /** A job whose cluster cannot be read: nothing may be done to it, and one that had ended stays so. */
 export function unobserved({ id, workloadId, attempts, state }: Job): Job {
   const isKnown = state !== 'running' && state !== 'pending';

@@ -1,7 +1,7 @@
 import type { Complaint } from '../../model/complaint.ts';
 import type { EntityRef } from '../../model/entity.ts';
+import { safeLine } from '../error-text.ts';
 import { checkpointFailure, isBatch, type Run } from './api.ts';
-import { safeLine } from './exception.ts';
 import type { Listed } from './runs.ts';
 
 const loopRestarts = 5;

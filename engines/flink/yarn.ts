@@ -3,6 +3,7 @@ import type { Condition } from '../../model/condition.ts';
 import { templated } from '../../model/statement.ts';
 import { phrase, type Say, t } from '../../model/words/language.ts';
 import { sentence } from '../../model/words/sentence.ts';
+import { joinParts } from '../join-parts.ts';
 import { keptSection } from '../kept-section.ts';
 import type { Look } from '../polled.ts';
 import type { Rest } from '../rest.ts';
@@ -15,7 +16,7 @@ import { yarnProxy } from './refusals.ts';
 import { restActions } from './rest-actions.ts';
 import { hasEnded, JobIds, type Listed } from './runs.ts';
 import type { Settings } from './settings.ts';
-import { mergeParts, type Pace, type Source } from './source.ts';
+import type { Pace, Source } from './source.ts';
 
 /** As long as Flink itself lists a job that has ended, ms. */
 const endedForMs = 3_600_000;
@@ -53,7 +54,7 @@ export class YarnClusters implements Source {
     const conditions = lasts.flatMap(([id, one]) => (one.state === 'FAILED' ? failureOf(id, one.application) : []));
     const says = t`not offered: ${sentence(yarnProxy)}`;
     return {
-      part: mergeParts([{ jobs: [], conditions }, ...looks.map(({ part }) => part)]),
+      part: joinParts([{ jobs: [], conditions }, ...looks.map(({ part }) => part)]),
       summary: t`${live.length} Flink applications on YARN`,
       findings: [
         { result: 'ok', what: 'job.restart, job.restore, job.stop', says, fix: null },
@@ -79,7 +80,7 @@ export class YarnClusters implements Source {
     await cluster.poll('', pace, signal);
     const lost = cluster.isLost ? [unreachable(affected(id, application), cluster.problem!)] : [];
     return {
-      part: mergeParts([partOf(cluster.seen, [], this.#shared.jobs), { conditions: lost }]),
+      part: joinParts([partOf(cluster.seen, [], this.#shared.jobs), { conditions: lost }]),
       findings: cluster.findings(application.id, t`check that the agent may use YARN’s web proxy for this application`),
     };
   }

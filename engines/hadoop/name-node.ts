@@ -1,6 +1,7 @@
 import { z } from 'zod';
+import { jsonIn } from '../../collectors/outbound/answers.ts';
 import { TurnedDown } from '../polled.ts';
-import { jsonIn, type Rest } from '../rest.ts';
+import type { Rest } from '../rest.ts';
 
 /* The JMX beans of a NameNode, as far as they are used. */
 

@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { Connection, TimeoutError } from '@platformatic/kafka';
 import type { IntegrationContext } from '../../agent/integration.ts';
 import { TurnedDown } from '../polled.ts';
+import { callBudgetUsedUp } from '../rest.ts';
 import { negotiate, Unavailable, withErrors } from './apis.ts';
 import { saslFor } from './sasl.ts';
 import type { Settings } from './settings.ts';
@@ -42,8 +43,7 @@ export class Brokers {
 
   /** The answer, also where some of its parts are errors: each has its `errorCode`. */
   read<Answer>(address: string, request: Request<Answer>, lane: Exclude<Lane, 'change'> = 'own'): Promise<Answer> {
-    if (!this.#context.calls.take(1))
-      return Promise.reject(new Error('the own limit of calls is reached; raise ownLimits.callsPerMinute'));
+    if (!this.#context.calls.take(1)) return Promise.reject(new Error(callBudgetUsedUp()));
     return this.#ask(address, lane, (connection) => withErrors(request(connection)));
   }
 

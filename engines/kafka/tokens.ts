@@ -1,8 +1,9 @@
-import { z } from 'zod';
 import type { IntegrationContext } from '../../agent/integration.ts';
 import type { Clock } from '../../agent/ports.ts';
 import { accessOf } from '../../collectors/access.ts';
 import { awsSigner } from '../../collectors/aws-signer.ts';
+import { jsonIn } from '../../collectors/outbound/answers.ts';
+import { tokenIn } from '../../collectors/outbound/oauth2.ts';
 import { fetchPage } from '../../collectors/prometheus/client.ts';
 import type { Settings } from './settings.ts';
 
@@ -36,9 +37,6 @@ function renewing(issue: Issue, clock: Clock): () => Promise<string> {
   };
 }
 
-/** `expires_in` is optional (RFC 6749, section 5.1), and some providers send it as a string. */
-const granted = z.object({ access_token: z.string().min(1), expires_in: z.coerce.number().positive().catch(60) });
-
 /** The client credentials grant (RFC 6749, section 4.4), with the client's secret in basic authentication. */
 export function clientCredentialsTokens(
   { tokenUrl = '', clientId, clientSecretFile, scope, audience, caFile }: NonNullable<Settings['oauth']>,
@@ -56,9 +54,8 @@ export function clientCredentialsTokens(
       bytesMax: 2 ** 20,
     });
     if (!page.ok) throw new Error(`oauth.tokenUrl: ${page.why}; ${hint}`);
-    const grant = granted.safeParse(await Promise.try(() => JSON.parse(page.text)).catch(() => null));
-    if (page.statusCode === 200 && grant.success)
-      return { token: grant.data.access_token, lifetimeMs: grant.data.expires_in * 1_000 };
+    const grant = tokenIn(jsonIn(page.text), 60);
+    if (page.statusCode === 200 && grant !== undefined) return grant;
     // Only the error code is quoted: the rest of the response may hold secrets.
     const code = /"error"\s*:\s*"([a-z_]{1,40})"/.exec(page.text)?.[1] ?? 'no access_token';
     throw new Error(`oauth.tokenUrl answered ${page.statusCode} (${code}); ${hint}`);

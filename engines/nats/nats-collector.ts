@@ -3,6 +3,7 @@ import { repeat } from '../../collectors/repeat.ts';
 import type { Edge, InventoryPart } from '../../model/inventory.ts';
 import type { ClusterEvent, Observation } from '../../model/observation.ts';
 import { Members, speakerAt } from '../members.ts';
+import { callBudgetUsedUp } from '../rest.ts';
 import { brokerRounds, type Round } from './brokers.ts';
 import { type StreamPicture, streamPictures, toObjections } from './groups.ts';
 import type { BrokerAddress } from './monitoring.ts';
@@ -33,7 +34,7 @@ export function natsCollector(options: NatsCollectorOptions): Collector {
   const ask = (signal: AbortSignal): Promise<Round> =>
     (options.calls?.take(options.brokers.length * pagesPerBroker) ?? true)
       ? round(signal)
-      : Promise.resolve({ brokers: [], silences: ['the own limit of calls is reached'] });
+      : Promise.resolve({ brokers: [], silences: [callBudgetUsedUp()] });
   const pace = { clock: options.clock, timer: options.timer, intervalMs: options.intervalMs ?? 2_000 };
   const leaders = new Map<string, string>();
   const disagreements = new Map<string, number>();

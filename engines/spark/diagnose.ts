@@ -1,8 +1,8 @@
 import type { Condition } from '../../model/condition.ts';
 import type { Job } from '../../model/inventory.ts';
-import { withoutSecrets } from '../../model/secret-patterns.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import { phrase } from '../../model/words/language.ts';
+import { safeLine } from '../error-text.ts';
 import { explain } from './advice.ts';
 import type { ConditionId } from './condition-types.ts';
 import { type Failure, failureOf, fatalStage, isFetchFailure, type Loss, lossesOf } from './failures.ts';
@@ -26,14 +26,7 @@ const advisory = { severity: 4, advisory: true } as const;
 const seconds = (ms: number): number => Math.round(ms / 100) / 10;
 const mebibytes = (bytes: number): number => Math.ceil(bytes / 2 ** 20);
 
-/** Without stack frames, on one line. */
-export const excerpt = (text: string): string =>
-  withoutSecrets(
-    text
-      .replace(/\n[ \t]*at .*/g, '')
-      .replace(/\s+/g, ' ')
-      .trim(),
-  ).slice(0, 440);
+export const excerpt = (text: string): string => safeLine(text, 440);
 
 /** The job as the inventory lists it, and its conditions. */
 export function diagnose(inspected: Inspected, limits: Limits, nowMs: number): { job: Job; conditions: Condition[] } {

@@ -1,13 +1,21 @@
 import { isIP } from 'node:net';
-import { z } from 'zod';
 import type { Finding, IntegrationContext } from '../../agent/integration.ts';
 import { accessOf } from '../../collectors/access.ts';
+import { jsonIn } from '../../collectors/outbound/answers.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { phrase, t } from '../../model/words/language.ts';
 import { ApiError } from '../kube-api.ts';
 import { KubeResources, resourcePath } from '../kube-resources.ts';
-import { callBudgetUsedUp, jsonIn, Rest } from '../rest.ts';
-import { applicationType, byJob, confOfSpec, jobOf, type SparkApplication, sparkApplication } from './operator.ts';
+import { callBudgetUsedUp, Rest } from '../rest.ts';
+import {
+  applicationType,
+  byJob,
+  confOfSpec,
+  jobOf,
+  type SparkApplication,
+  sparkApplication,
+  sparkOperatorRights,
+} from './operator.ts';
 import {
   appIdOf,
   endedAtMsOf,
@@ -130,11 +138,8 @@ export class OnKubernetes {
   async #missingRights(runs: readonly Run[], signal: AbortSignal): Promise<Finding[]> {
     const namespace = runs.find(({ job }) => job.repeatable)?.object.namespace;
     if (namespace == null) return [];
-    const missing = ['create', 'patch'].map(async (verb) => {
-      const resourceAttributes = { namespace, verb, group: 'sparkoperator.k8s.io', resource: applicationType.plural };
-      const path = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
-      const answer = await this.kube.send({ method: 'POST', path, body: { spec: { resourceAttributes } }, signal });
-      if (z.object({ status: z.object({ allowed: z.boolean() }) }).parse(answer).status.allowed) return [];
+    const missing = sparkOperatorRights.verbs.map(async (verb) => {
+      if (await this.kube.may(verb, applicationType, namespace, signal)) return [];
       const fix = t`grant ${verb} on sparkapplications.sparkoperator.k8s.io`;
       return warning(t`the agent may not resubmit SparkApplications in ${namespace}`, fix);
     });

@@ -4,6 +4,7 @@ import { awaitAllCallbacks } from '@langchain/core/callbacks/promises';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { chatModel } from '../../adviser/chat-model.ts';
 import type { ModelAnswer, ModelRequest } from '../../agent/ports.ts';
+import { systemTime } from '../../daemon/system-clock.ts';
 import { type Behaviour, type FakeOpenAi, startFakeOpenAi } from '../fixtures/openai/fake-openai.ts';
 
 let server: FakeOpenAi;
@@ -24,7 +25,7 @@ const request: ModelRequest = {
 
 function ask(behaviour: Behaviour, timeoutMs = request.timeoutMs): Promise<ModelAnswer> {
   server.behave(behaviour);
-  const model = chatModel({ baseUrl: server.baseUrl, model: 'fake', apiKey: 'key-1' });
+  const model = chatModel({ baseUrl: server.baseUrl, model: 'fake', apiKey: 'key-1' }, systemTime);
   return new Promise((resolve) => model.ask({ ...request, timeoutMs }, resolve));
 }
 

@@ -3,6 +3,7 @@ import { chatModel } from '../../adviser/chat-model.ts';
 import { replayAdvice } from '../../agent/plan/advise/replay.ts';
 import type { ModelAnswer, ModelRequest } from '../../agent/ports.ts';
 import { loadPrompts } from '../../daemon/files.ts';
+import { systemTime } from '../../daemon/system-clock.ts';
 import { startAgent } from '../agent/fixture.ts';
 import { type Behaviour, type FakeOpenAi, startFakeOpenAi } from '../fixtures/openai/fake-openai.ts';
 
@@ -20,7 +21,7 @@ afterAll(() => server.close());
 /** A worker dies, the policy says `restart` of it, two plans fit; time stands still while the server is asked. */
 async function advised(behaviour: Behaviour, restart: 'ask' | 'auto', language: 'en' | 'ko' = 'en') {
   server.behave(behaviour);
-  const model = chatModel({ baseUrl: server.baseUrl, model: 'fake', apiKey: 'key-1' });
+  const model = chatModel({ baseUrl: server.baseUrl, model: 'fake', apiKey: 'key-1' }, systemTime);
   const asked: { request: ModelRequest; done: (answer: ModelAnswer) => void }[] = [];
   const agent = startAgent({ restart, secondPlaybook: true }, () => ({
     model: { ask: (request, done) => void asked.push({ request, done }) },

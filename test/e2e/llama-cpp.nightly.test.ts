@@ -52,7 +52,7 @@ beforeAll(async () => {
 afterAll(() => void server?.kill());
 
 function answerTo(request: ModelRequest): Promise<ModelAnswer> {
-  return new Promise((resolve) => chatModel(llm).ask({ ...request, timeoutMs }, resolve));
+  return new Promise((resolve) => chatModel(llm, systemTime).ask({ ...request, timeoutMs }, resolve));
 }
 
 function expectToFit(text: string, schema: object): void {
@@ -93,7 +93,7 @@ test('a draft names only moves that were offered', slow, async () => {
 
 test('a runbook becomes a playbook that loads', slow, async () => {
   const runbook = '# Orders are late\n\n1. Give the workers a fresh start.\n2. Tell the customers.\n';
-  const model = chatModel(llm);
+  const model = chatModel(llm, systemTime);
   const answers: ModelAnswer[] = [];
   const { playbook } = await convertRunbook(runbook, {
     timeoutMs,

@@ -4,6 +4,7 @@ import { objectName } from '../../../model/condition.ts';
 import type { InventoryPart } from '../../../model/inventory.ts';
 import type { RestartRisk } from '../../../model/restart-risk.ts';
 import { type Say, t } from '../../../model/words/language.ts';
+import { joinParts } from '../../join-parts.ts';
 import { KubeResources } from '../../kube-resources.ts';
 import type { Look } from '../../polled.ts';
 import { Rest } from '../../rest.ts';
@@ -13,7 +14,7 @@ import { type DiscoveredCluster, DiscoveredClusters } from '../discovered.ts';
 import { rootOfOperatorError } from '../exception.ts';
 import { restActions } from '../rest-actions.ts';
 import type { OperatorSettings, Settings } from '../settings.ts';
-import { mergeParts, type Pace, type Source } from '../source.ts';
+import type { Pace, Source } from '../source.ts';
 import { specActions } from './actions.ts';
 import { Histories } from './histories.ts';
 import { affectedBy, errorsOf, managedJobOf, seeManagedJob } from './managed-job.ts';
@@ -77,7 +78,7 @@ export class OperatorClusters implements Source {
     this.#clusters.retain(deployments.map(({ metadata }) => metadata.uid));
     const restartRisks = all.filter((one) => one.spec.job && isStatelessMode(one)).map(statelessRisk);
     return {
-      part: mergeParts([{ jobs: [], conditions: [], restartRisks }, ...looks.map(({ part }) => part)]),
+      part: joinParts([{ jobs: [], conditions: [], restartRisks }, ...looks.map(({ part }) => part)]),
       summary: t`${deployments.length} FlinkDeployments, ${all.length - deployments.length} FlinkSessionJobs`,
       findings: resources === null ? [noOperator()] : looks.flatMap(({ findings }) => findings),
     };
@@ -148,7 +149,7 @@ export class OperatorClusters implements Source {
       ...(deployment.spec.job ? [] : errors),
       ...(isExpected && cluster.isLost ? [unreachable(affectedBy(deployment), cluster.problem!)] : []),
     ];
-    const part: InventoryPart = mergeParts([partOf(seen, identities, settings), { ...protection, conditions }]);
+    const part: InventoryPart = joinParts([partOf(seen, identities, settings), { ...protection, conditions }]);
     const fix = t`set \`kubernetes.restUrl\` if the agent runs outside the cluster or Flink uses TLS`;
     const findings = isExpected ? cluster.findings(objectName(objectOf(deployment)), fix) : [];
     return { part, findings: [...findings, ...managed.flatMap(limitsOf)] };

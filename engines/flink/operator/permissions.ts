@@ -1,27 +1,26 @@
-import { z } from 'zod';
 import type { CheckContext, Finding } from '../../../agent/integration.ts';
 import { t } from '../../../model/words/language.ts';
-import { KubeResources } from '../../kube-resources.ts';
+import { KubeResources, type OperatorRights } from '../../kube-resources.ts';
 import type { OperatorSettings } from '../settings.ts';
 import { resourceTypes } from './resources.ts';
 
-const review = z.object({ status: z.object({ allowed: z.boolean() }) });
+export const flinkOperatorRights: OperatorRights = {
+  types: Object.values(resourceTypes),
+  verbs: ['get', 'patch'],
+  actions: ['job.restart', 'job.stop', 'job.rescale', 'job.restore'],
+};
 
 /** For `doctor`. What a poll needs fails the poll; this finds what only an action would miss. */
 export async function checkPermissions(settings: OperatorSettings, context: CheckContext): Promise<Finding[]> {
   const kube = new KubeResources(settings, context);
+  const { types, verbs } = flinkOperatorRights;
   const wanted = (settings.namespaces.length === 0 ? [''] : settings.namespaces).flatMap((namespace) =>
-    Object.values(resourceTypes).flatMap(({ plural: resource }) =>
-      ['get', 'patch'].map((verb) => ({ group: 'flink.apache.org', resource, verb, namespace })),
-    ),
+    types.flatMap((type) => verbs.map((verb) => ({ type, verb, namespace }))),
   );
-  const ask = async (resourceAttributes: (typeof wanted)[number]) => {
-    const path = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
-    const body = { spec: { resourceAttributes } };
-    const answer = await kube.send({ method: 'POST', path, body, signal: context.signal });
-    const { verb, resource, namespace } = resourceAttributes;
-    return review.parse(answer).status.allowed ? [] : [`${verb} ${resource}${namespace && ` (${namespace})`}`];
-  };
+  const ask = async ({ type, verb, namespace }: (typeof wanted)[number]) =>
+    (await kube.may(verb, type, namespace, context.signal))
+      ? []
+      : [`${verb} ${type.plural}${namespace && ` (${namespace})`}`];
   const warning = (says: string): Finding[] => [
     { result: 'WARN', what: 'RBAC', says, fix: t`docs/engines/${'flink'}.md lists what it needs` },
   ];

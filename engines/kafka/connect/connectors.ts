@@ -1,8 +1,8 @@
 import type { Condition, Fix } from '../../../model/condition.ts';
 import type { Job } from '../../../model/inventory.ts';
-import { withoutSecrets } from '../../../model/secret-patterns.ts';
 import { quoted, templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
+import { safeLine } from '../../error-text.ts';
 import type { Connector, Part } from './workers.ts';
 
 const isSuspended = ({ instance }: Connector) => instance.state === 'PAUSED' || instance.state === 'STOPPED';
@@ -94,7 +94,7 @@ export const unreachableCondition = (cluster: string, error: string): Condition 
   object: { kind: 'ConnectCluster', namespace: null, name: cluster },
   reason: null,
   summary: templated(phrase('No worker of Connect cluster {0} returns the status of its connectors'), cluster),
-  evidence: [quoted(withoutSecrets(error).slice(0, 480))],
+  evidence: [quoted(safeLine(error))],
   fix: { text: templated(phrase('Check that the workers run, and the addresses and credentials under `connect`')) },
   confidence: 0.85,
 });

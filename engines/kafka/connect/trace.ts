@@ -1,4 +1,5 @@
-import { type Pattern, secretPatterns, withoutSecrets } from '../../../model/secret-patterns.ts';
+import { type Pattern, secretPatterns } from '../../../model/secret-patterns.ts';
+import { causeChain, safeLine } from '../../error-text.ts';
 
 export interface Failure {
   /** Simple class name of the root exception; null if the trace names none. */
@@ -31,21 +32,15 @@ const patterns = [
   hide(/((?:accountkey|sharedaccesskey|secret\.key|user\.info|passphrase)["']?\s*[:=]\s*)[^\s,;]+/gi),
 ];
 
-const header = /^(?:Caused by: )?(?:[\w$]{1,100}\.){1,20}([A-Z][\w$]{0,100})(?::|$)/;
-const lineLength = { read: 4_000, shown: 400 };
-
-function shown(line: string): string {
-  const clean = withoutSecrets(line.replace(/^Caused by: /, ''), patterns).replace(/[\p{Cc}\p{Cf}\s]+/gu, ' ');
-  return clean.length > lineLength.shown ? `${clean.slice(0, lineLength.shown)}…` : clean.trim();
-}
+const header = /^(?:[\w$]{1,100}\.){1,20}([A-Z][\w$]{0,100})(?::|$)/;
+const shown = (line: string): string => safeLine(line, 400, patterns);
 
 /**
  * Reads a Java stack trace. A message can quote a record, and so forge lines of the trace. Forged lines can change what
  * is shown and forbid a restart, but cannot allow one: any permanent exception in the chain decides.
  */
 export function failureOf(trace: string): Failure {
-  const lines = trace.split(/\r?\n/).map((line) => line.slice(0, lineLength.read));
-  const chain = lines.filter((line, index) => index === 0 || line.startsWith('Caused by: '));
+  const chain = causeChain(trace);
   const names = chain.map((line) => header.exec(line)?.[1] ?? null);
   const byText = names.find((_, index) => permanentText.test(chain[index]!));
   return {

@@ -1,4 +1,4 @@
-import type { InventoryPart } from '../../model/inventory.ts';
+import type { InventoryPart } from '../model/inventory.ts';
 
 /** Concatenates the lists of several parts of one integration. A list that none has stays absent. */
 export function joinParts(parts: readonly InventoryPart[]): InventoryPart {
