@@ -113,5 +113,28 @@
       { group: kafka.strimzi.io, resource: kafkas, verbs: [ get ] },
       { group: kafka.strimzi.io, resource: kafkaconnects, verbs: [ get ] },
       { group: kafka.strimzi.io, resource: kafkamirrormaker2s, verbs: [ get ] }
-    ]
+    ],
+  engineOperators:
+    {
+      flink:
+        {
+          see:
+            [
+              { group: flink.apache.org, resource: flinkdeployments, verbs: [ list ] },
+              { group: flink.apache.org, resource: flinksessionjobs, verbs: [ list ] }
+            ],
+          act:
+            [
+              { group: flink.apache.org, resource: flinkdeployments, verbs: [ get, patch ] },
+              { group: flink.apache.org, resource: flinksessionjobs, verbs: [ get, patch ] }
+            ],
+          actions: [ job.restart, job.stop, job.rescale, job.restore ]
+        },
+      spark:
+        {
+          see: [ { group: sparkoperator.k8s.io, resource: sparkapplications, verbs: [ list ] } ],
+          act: [ { group: sparkoperator.k8s.io, resource: sparkapplications, verbs: [ create, patch ] } ],
+          actions: [ job.restart, job.enlarge ]
+        }
+    }
 }

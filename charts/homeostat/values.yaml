@@ -27,6 +27,9 @@ config: {}
 kubernetes: {}
 # Objects of operators that it may change instead of what they keep, such as scaledobjects.
 operators: []
+# Operators whose resources the `flink` or `spark` integration under `config.integrations` uses: [flink, spark]. It may list them, and
+# change them where a rule lets a job action pass (docs/reference/kubernetes-rights.md).
+engineOperators: []
 # Whether it may patch pods, to ask Strimzi to roll them: true, false, or auto (where Strimzi's CRDs are installed).
 strimzi: auto
 # API groups of custom resources whose status conditions it may read, such as kafka.strimzi.io.

@@ -150,6 +150,8 @@ export class ClusterJobs {
     const { complaints, progress } = await measure(id, listed, run, { cluster, troubles, settings, signal });
     const loop = complaints.find((one) => one.kind === 'job-looping');
     const affected = affectedJob(id, listed.jid);
+    // Beside a fault, skew can lead the incident, and as an advisory would keep it from being paged.
+    const isOtherwiseHealthy = lost.length + complaints.length === 0;
     return {
       ...seen,
       // Capacity is planned by this number.
@@ -157,7 +159,7 @@ export class ClusterJobs {
       complaints: [...lost, ...complaints.map((one) => (one === loop ? { ...loop, ...restore } : one))],
       conditions: [
         ...(loop && restore.isIoError ? [ioFailure(affected, loop.detail)] : []),
-        ...(troubles.skew && !loop ? [dataSkew(affected, troubles.skew)] : []),
+        ...(troubles.skew && !loop ? [dataSkew(affected, troubles.skew, isOtherwiseHealthy)] : []),
       ],
       progress: { ...progress, atMs: nowMs },
     };

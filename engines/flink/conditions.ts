@@ -40,7 +40,11 @@ export const ioFailure = (affected: Affected, root: string): Condition => ({
 
 const percent = (ratio: number): number => Math.round(100 * Math.min(1, ratio));
 
-export const dataSkew = (affected: Affected, { vertex, subtask, busyRatio, othersRatio }: Skew): Condition => ({
+export const dataSkew = (
+  affected: Affected,
+  { vertex, subtask, busyRatio, othersRatio }: Skew,
+  isAdvisory: boolean,
+): Condition => ({
   ...condition(
     'flink-data-skew',
     affected,
@@ -52,6 +56,7 @@ export const dataSkew = (affected: Affected, { vertex, subtask, busyRatio, other
       percent(othersRatio),
     ),
   ),
+  ...(isAdvisory && { advisory: true }),
   fix: {
     text: templated(
       phrase(

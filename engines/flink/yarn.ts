@@ -112,6 +112,8 @@ function failureOf(id: string, application: YarnApplication): Condition {
     : templated(phrase('YARN reports that it failed, without a reason'));
   return {
     ...deploymentFailed(affected(id, application), 'FAILED', summary),
+    // The `hadoop` integration reports the application as a failed job.
+    explains: [{ kind: 'job', id: application.id }],
     fix: {
       text: templated(phrase('Read its logs, then submit it again from its last checkpoint')),
       command: ['yarn', 'logs', '-applicationId', application.id],

@@ -127,6 +127,24 @@ describe.runIf(canRun('kubernetes'))('a real API server with an imitation of Str
     );
   });
 
+  test('the chart grants rights on the Flink and Spark operators only where asked, and to act only beside a rule', () => {
+    const granted = (...values: string[]) => {
+      const chart = join(import.meta.dirname, '../../charts/homeostat');
+      const args = ['template', chart, '-s', 'templates/rights.yaml', ...values.flatMap((one) => ['--set', one])];
+      const roles = execFileSync(strimzi.helm, args, { encoding: 'utf8', stdio: 'pipe' });
+      return [...roles.matchAll(/\[((?:flink|spark)\w+)\], verbs: \[(.*)\]/g)].map(([, of, verbs]) => `${of} ${verbs}`);
+    };
+    const rule = (action: string) => ['mode=guarded', `policy.rules[0].actions={${action}},policy.rules[0].effect=ask`];
+    const [both, toSee] = [
+      'engineOperators={flink,spark}',
+      ['flinkdeployments list', 'flinksessionjobs list', 'sparkapplications list'],
+    ];
+    expect(granted('mode=autonomous')).toEqual([]);
+    expect([granted(both), granted(both, ...rule('workload.scale'))]).toEqual([toSee, toSee]);
+    expect(granted(both, ...rule('job.enlarge'))).toEqual([...toSee, 'sparkapplications create, patch']);
+    expect(() => granted('engineOperators={storm}')).toThrow('storm is not flink or spark');
+  });
+
   test('doctor names the missing permissions, and the chart grants them where Strimzi is installed', async () => {
     const kubeconfig = strimzi.kubeconfigOf('homeostat');
     const doctor = async () =>

@@ -1,4 +1,6 @@
 import { stringify } from 'yaml';
+import { flinkOperatorRights } from '../../engines/flink/operator/permissions.ts';
+import { apiGroupOf } from '../../engines/kube-resources.ts';
 import {
   kubernetesActions,
   type Right,
@@ -9,10 +11,19 @@ import {
   rightToMeasure,
   rightToTell,
 } from '../../engines/kubernetes/rights.ts';
+import { sparkOperatorRights } from '../../engines/spark/operator.ts';
 import { actionCatalogue } from '../../model/actions.ts';
 import { page, table } from './markdown.ts';
 
 const toSee = [...rightsToSee, rightToMeasure];
+
+const engineOperators = Object.entries({ flink: flinkOperatorRights, spark: sparkOperatorRights }).map(
+  ([name, { types, verbs, actions }]) => {
+    const on = (verbs: readonly string[]) =>
+      types.map((type) => ({ group: apiGroupOf(type), resource: type.plural, verbs }));
+    return [name, { see: on(['list']), act: on(verbs), actions }] as const;
+  },
+);
 
 export function rightsPage(): string {
   const head = ['Resource', 'Verbs', 'Why'];
@@ -36,6 +47,17 @@ export function rightsPage(): string {
     '## Under Strimzi',
     'For `instance.restart` and `node.drain`. The chart grants them where Strimzi is installed, or as its value `strimzi` says. Whoever may patch a pod can change its image: the agent only sets one annotation.',
     table(head, rightsOverStrimzi.map(row)),
+    '## For the Flink and Spark operators',
+    'Only for those that the value `engineOperators` of the chart names. The rights to act are granted only where a rule of the policy could let one of their actions pass. They let their holder run any image in the namespace.',
+    table(
+      ['Operator', ...head],
+      engineOperators.flatMap(([name, { see, act, actions }]) =>
+        [
+          ...see.map((right) => ({ ...right, why: 'find its jobs' })),
+          ...act.map((right) => ({ ...right, why: actions.map((one) => `\`${one}\``).join(', ') })),
+        ].map((right) => [`\`${name}\``, ...row(right)]),
+      ),
+    ),
   );
 }
 
@@ -52,6 +74,7 @@ export function rightsOfChart(): string {
     actions: Object.fromEntries(actions),
     operators,
     strimzi: rightsOverStrimzi.map(bare),
+    engineOperators: Object.fromEntries(engineOperators),
   };
   return `# Written by tools/reference.ts.\n${stringify(all, { collectionStyle: 'flow', lineWidth: 140, aliasDuplicateObjects: false })}`;
 }

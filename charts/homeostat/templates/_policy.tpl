@@ -65,11 +65,23 @@
 {{- range ternary list .Values.operators (empty $toAct) -}}
 {{- $toAct = append $toAct (get $known.operators . | required (printf "operators: %s is not known" .)) -}}
 {{- end -}}
+{{- $ofEngines := list -}}
+{{- range .Values.engineOperators -}}
+{{- $engine := get $known.engineOperators . | required (printf "engineOperators: %s is not flink or spark" .) -}}
+{{- $ofEngines = concat $ofEngines $engine.see -}}
+{{- range $rule := (include "homeostat.policy" $ | fromYaml).rules -}}
+{{- range $action := $engine.actions -}}
+{{- if and (ne $.Values.mode "observe") (ne $rule.effect "deny") (or (has $action $rule.actions) (has "*" $rule.actions)) -}}
+{{- $ofEngines = concat $ofEngines $engine.act -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
 {{- range .Values.statusGroups }}
 {{- if not (regexMatch "^[a-z0-9-]+([.][a-z0-9-]+)+$" .) }}{{ fail (printf "statusGroups: %q is not the API group of a custom resource" .) }}{{ end }}
   - { apiGroups: [{{ quote . }}], resources: ["*"], verbs: [list] }
 {{- end }}
-{{- range concat $known.see $toAct | uniq }}
+{{- range concat $known.see $toAct $ofEngines | uniq }}
 {{- if not (and .ofCluster $.Values.namespaces) }}
   - { apiGroups: [{{ quote .group }}], resources: [{{ .resource }}], verbs: [{{ join ", " .verbs }}] }
 {{- end }}

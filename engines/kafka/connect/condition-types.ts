@@ -7,6 +7,7 @@ const failure = { layer: 'workload', severity: 3, holdDownMs: 15_000 } as const;
 export const connectConditions: readonly ConditionType[] = [
   { id: 'connector-failed', title: phrase('The connector * has failed'), ...failure },
   { id: 'connector-task-failed', title: phrase('Tasks of the connector * have failed'), ...failure },
+  { id: 'connector-unassigned', title: phrase('The connector * is not assigned to a worker'), ...failure },
   {
     id: 'connect-unreachable',
     title: phrase('No worker of the Connect cluster * answers'),

@@ -86,6 +86,43 @@ function fixOf(connector: Connector, restarts: number): Fix {
   return { text: templated(text, request) };
 }
 
+export const unassignedParts = (connector: Connector): Part[] =>
+  isSuspended(connector) ? [] : [connector.instance, ...connector.tasks].filter(({ state }) => state === 'UNASSIGNED');
+
+/** Twice the default of `scheduled.rebalance.max.delay.ms`, for which Connect waits for a worker that has left. */
+export const unassignedAfterMs = 10 * 60_000;
+
+export function unassignedCondition(cluster: string, connector: Connector): Condition {
+  const { name } = connector;
+  const id = `${cluster}/${name}`;
+  const lineOf = ({ taskId, worker }: Part) =>
+    taskId === null
+      ? templated(phrase('The connector last ran on worker {0}'), worker)
+      : templated(phrase('Task {0} last ran on worker {1}'), taskId, worker);
+  return {
+    type: 'connector-unassigned',
+    key: `connector/${id}`,
+    entity: { kind: 'job', id },
+    explains: [],
+    object: { kind: 'Connector', namespace: cluster, name },
+    reason: 'UNASSIGNED',
+    summary: templated(
+      phrase('Connector {0} or one of its tasks has been UNASSIGNED for over {1} min'),
+      name,
+      unassignedAfterMs / 60_000,
+    ),
+    evidence: unassignedParts(connector).slice(0, partsShownMax).map(lineOf),
+    fix: {
+      text: templated(
+        phrase(
+          'Check that all workers run, and their logs for a rebalance that does not end; then restart the connector',
+        ),
+      ),
+    },
+    confidence: 0.85,
+  };
+}
+
 export const unreachableCondition = (cluster: string, error: string): Condition => ({
   type: 'connect-unreachable',
   key: `connect/${cluster}`,

@@ -6,7 +6,14 @@ import type { Job } from '../../../model/inventory.ts';
 import { withoutSecrets } from '../../../model/secret-patterns.ts';
 import { t } from '../../../model/words/language.ts';
 import { callBudgetUsedUp } from '../../rest.ts';
-import { toCondition, toJob, unreachableCondition } from './connectors.ts';
+import {
+  toCondition,
+  toJob,
+  unassignedAfterMs,
+  unassignedCondition,
+  unassignedParts,
+  unreachableCondition,
+} from './connectors.ts';
 import type { ConnectCluster } from './settings.ts';
 import { type Connector, Workers } from './workers.ts';
 
@@ -31,6 +38,7 @@ export class ConnectMonitor {
   readonly #context: Pick<IntegrationContext, 'clock'>;
   readonly #restarts: Map<string, number>;
   readonly #runningSinceMs = new Map<string, number>();
+  #unassignedSinceMs: ReadonlyMap<string, number>;
   #failures: readonly Condition[];
   #jobs: readonly Job[];
   #status: 'unread' | 'read' | 'unsupported' | { readonly error: string } = 'unread';
@@ -47,6 +55,8 @@ export class ConnectMonitor {
     this.#written = JSON.stringify({ restarts, failures });
     this.#restarts = new Map(restarts);
     this.#failures = failures;
+    const unassigned = failures.filter(({ type }) => type === 'connector-unassigned');
+    this.#unassignedSinceMs = new Map(unassigned.map(({ entity }) => [entity.id, Number.NEGATIVE_INFINITY]));
     this.#jobs = failures.map(({ entity: { id } }) => ({ id, workloadId: '', state: 'unknown', attempts: 1 }));
   }
 
@@ -101,7 +111,14 @@ export class ConnectMonitor {
       if (isRunning && this.#restarts.has(id)) this.#runningSinceMs.set(id, sinceMs);
       else this.#runningSinceMs.delete(id);
     }
-    this.#failures = connectors.flatMap((one) => toCondition(this.name, one, this.#restarts.get(idOf(one)) ?? 0) ?? []);
+    const unassigned = connectors.filter((one) => unassignedParts(one).length > 0).map(idOf);
+    this.#unassignedSinceMs = new Map(unassigned.map((id) => [id, this.#unassignedSinceMs.get(id) ?? nowMs]));
+    const isStuck = (id: string) => nowMs - (this.#unassignedSinceMs.get(id) ?? nowMs) >= unassignedAfterMs;
+    this.#failures = connectors.flatMap(
+      (one) =>
+        toCondition(this.name, one, this.#restarts.get(idOf(one)) ?? 0) ??
+        (isStuck(idOf(one)) ? unassignedCondition(this.name, one) : []),
+    );
     this.#keep();
   }
 

@@ -130,6 +130,17 @@ test.each([
   expect([...found.kinds, ...found.types]).toEqual(kinds);
 });
 
+test('skew is advisory, unless the job has another fault', async () => {
+  const flink = await startFlink();
+  await flink.poll({ busyRatios: [0.99, 0.1] });
+  expect((await flink.poll()).conditions).toMatchObject([{ type: 'flink-data-skew', advisory: true }]);
+  const failing = await flink.poll({
+    latest: { completed: { id: 1, external_path: 'file:/chk-1' }, failed: { id: 9 } },
+  });
+  expect([failing.kinds, failing.types]).toEqual([['checkpoints-fail'], ['flink-data-skew']]);
+  expect(failing.conditions![0]).not.toHaveProperty('advisory');
+});
+
 const operator = { 'kubernetes.jobmanager.annotations': 'flinkdeployment.flink.apache.org/generation:2' };
 
 test.each([

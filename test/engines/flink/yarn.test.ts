@@ -40,7 +40,9 @@ test('a failed application shows its root exception until it is submitted again,
   await flink.poll();
   const diagnostics = 'JobExecutionException: failed\n\tat a.B\nCaused by: java.lang.ArithmeticException: / by zero';
   Object.assign(application, { state: 'FINISHED', finalStatus: 'FAILED', finishedTime: server.clock.now, diagnostics });
-  expect(shown(await flink.poll())).toBe('YARN reports: java.lang.ArithmeticException: / by zero');
+  const failed = await flink.poll();
+  expect(shown(failed)).toBe('YARN reports: java.lang.ArithmeticException: / by zero');
+  expect(failed.conditions).toMatchObject([{ explains: [{ kind: 'job', id: application.id }] }]);
   submit(2, 'orders');
   expect(await flink.poll()).toMatchObject({ types: [], states: { 'etl/orders/counts': 'running' } });
 });

@@ -102,6 +102,23 @@ test('only what has failed is a condition', async () => {
   ]);
 });
 
+test('what stays unassigned for 10 min is a condition, also for the next agent', async () => {
+  const waiting = status('RUNNING', 'RUNNING', 'UNASSIGNED');
+  const { world, look, open } = await start({ stuck: waiting, moved: waiting, paused: status('PAUSED', 'UNASSIGNED') });
+  const at = async (minute: number, connectors: object = {}, agent = { look }) => {
+    Object.assign(world, { nowMs: minute * 60_000, connectors: { ...world.connectors, ...connectors } });
+    return (await agent.look()).part.conditions!.map(({ type, entity }) => `${type} ${entity.id}`);
+  };
+  expect([await at(0), await at(5, { moved: status('RUNNING') }), await at(9, { moved: waiting })]).toEqual([
+    [],
+    [],
+    [],
+  ]);
+  expect(await at(10)).toEqual(['connector-unassigned etl/stuck']);
+  expect(await at(11, {}, open())).toEqual(['connector-unassigned etl/stuck']);
+  expect(await at(12, { stuck: status('RUNNING', 'RUNNING') })).toEqual([]);
+});
+
 test('a restart reaches only the failed tasks that it may cure', async () => {
   const { world, restart } = await start({
     'a/b': status('RUNNING', 'RUNNING', refusedConnection, badRecord),

@@ -23,6 +23,13 @@ export const connectAndSwarm = {
   'The connector * has failed': '커넥터 *이(가) 실패함',
   'Tasks of the connector * have failed': '커넥터 *의 태스크가 실패함',
   'No worker of the Connect cluster * answers': 'Connect 클러스터 *의 워커가 모두 응답하지 않음',
+  'The connector * is not assigned to a worker': '커넥터 *이(가) 워커에 할당되지 않음',
+  'The connector last ran on worker {0}': '커넥터가 마지막으로 실행된 워커: {0}',
+  'Task {0} last ran on worker {1}': '태스크 {0}이(가) 마지막으로 실행된 워커: {1}',
+  'Connector {0} or one of its tasks has been UNASSIGNED for over {1} min':
+    '커넥터 {0} 또는 그 태스크가 {1}분 넘게 UNASSIGNED 상태임',
+  'Check that all workers run, and their logs for a rebalance that does not end; then restart the connector':
+    '모든 워커가 실행 중인지, 로그에 끝나지 않는 리밸런스가 있는지 확인한 뒤 커넥터를 재시작하세요',
   'Connect reports no exception': 'Connect가 보고한 예외 없음',
   'The connector failed on worker {0}: {1}': '워커 {0}에서 커넥터 실패: {1}',
   'Task {0} failed on worker {1}: {2}': '워커 {1}에서 태스크 {0} 실패: {2}',
