@@ -40,7 +40,7 @@ ${sasl('oauthbearer', 'server.callback.handler.class')}=${security}.oauthbearer.
 ${sasl('gssapi', 'jaas.config')}=com.sun.security.auth.module.Krb5LoginModule required isInitiator=false useKeyTab=true storeKey=true keyTab="${folder}/kafka.keytab" principal="kafka/localhost@EXAMPLE";`;
 }
 
-describe.runIf(canRun('docker', 'java'))('Kafka 4.4 with SASL, and with no container integration', () => {
+describe.runIf(canRun('docker', 'java', 'kerberos'))('Kafka 4.4 with SASL, and with no container integration', () => {
   let processes: Processes;
   let provider: Awaited<ReturnType<typeof startIdentityProvider>>;
   let admin: Admin;

@@ -30,6 +30,10 @@ const probes = {
     command: ['sh', '-c', 'test "$(id -u)" = 0 && javac -version && mvn -version && pip --version'],
     install: 'Debian: default-jdk-headless maven python3-pip, and the rights of root',
   },
+  kerberos: {
+    command: ['sh', '-c', 'command -v krb5kdc && command -v kadmin.local && krb5-config --version && g++ --version'],
+    install: 'Debian: krb5-kdc krb5-admin-server libkrb5-dev g++',
+  },
   postgres: { command: ['sh', '-c', 'ls /usr/lib/postgresql/*/bin/initdb'], install: 'Debian: postgresql' },
   pgbouncer: { command: ['pgbouncer', '--version'], install: 'Debian: pgbouncer' },
   shells: { command: ['sh', '-c', 'zsh --version && fish --version'], install: 'Debian: zsh fish' },
