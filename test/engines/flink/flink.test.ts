@@ -135,7 +135,7 @@ test('skew is advisory, unless the job has another fault', async () => {
   await flink.poll({ busyRatios: [0.99, 0.1] });
   expect((await flink.poll()).conditions).toMatchObject([{ type: 'flink-data-skew', advisory: true }]);
   const failing = await flink.poll({
-    latest: { completed: { id: 1, external_path: 'file:/chk-1' }, failed: { id: 9 } },
+    latest: { completed: checkpoint(1), failed: { id: 9 } },
   });
   expect([failing.kinds, failing.types]).toEqual([['checkpoints-fail'], ['flink-data-skew']]);
   expect(failing.conditions![0]).not.toHaveProperty('advisory');
