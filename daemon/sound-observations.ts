@@ -5,6 +5,7 @@ import { edgeKinds, type InventoryPart, instanceStates } from '../model/inventor
 import { eventNames, type Observation } from '../model/observation.ts';
 import { urgencies } from '../model/patch.ts';
 import { remembered } from '../model/remembered.ts';
+import { proofs, type SecurityEvent } from '../model/security/event.ts';
 import { signalKinds } from '../model/signal.ts';
 
 /*
@@ -40,7 +41,13 @@ function has(fields: Readonly<Record<string, Test>>): Test {
 
 const isTexts: Test = (value) => isObject(value) && Object.values(value).every(isText);
 
-const isEntity = has({ kind: oneOf(entityKinds), id: isId });
+// The tests of what comes by the hundred thousand are written out: `has` reads fields several times as slowly.
+const isEntityKind = oneOf(entityKinds);
+const isEntity: Test = (value) => isObject(value) && isEntityKind(value.kind) && isId(value.id);
+const isSample: Test = (value) => {
+  const { entity, name, unit, type, value: number } = value as Fields;
+  return isEntity(entity) && isId(name) && isText(unit) && (type === 'gauge' || type === 'counter') && isNumber(number);
+};
 
 const optional =
   (test: Test): Test =>
@@ -147,12 +154,29 @@ const hasSoundLists = remembered((part: Fields) =>
 );
 const isPart: Test = (value) => isObject(value) && hasSoundLists(value);
 
+const securityEvents: Readonly<Record<SecurityEvent['type'], Test>> = {
+  'login-failure': has({ address: isId, account: orNull(isText), line: isId, count: isNumber }),
+  'login-success': has({ address: isId, account: isId, method: isText }),
+  'account-change': has({ change: isId, account: isId }),
+  sudo: has({ account: isId, command: isText }),
+  'api-request': has({ action: isId, id: isText, user: isText, object: isObjectRef, details: listOf(isText) }),
+  'runtime-alert': has({ rule: isId, priority: isNumber, output: isText }),
+  'cpu-use': has({ unit: isId, cores: isNumber }),
+  egress: has({ destination: isId, bytes: isNumber, unit: orNull(isText) }),
+  heartbeat: isObject,
+};
+const isSecurityEvent: Test = (value) =>
+  isObject(value) &&
+  Object.hasOwn(securityEvents, String(value.type)) &&
+  securityEvents[value.type as SecurityEvent['type']](value);
+
 const kinds: Readonly<Record<Observation['kind'], Test>> = {
-  metric: has({ entity: isEntity, name: isId, unit: isText, type: oneOf(['gauge', 'counter']), value: isNumber }),
+  metric: isSample,
   log: has({ entity: isEntity, text: isText }),
   event: has({ entity: isEntity, name: oneOf(eventNames), attributes: isObject }),
   span: has({ entity: isEntity, durationMs: isNumber, calls: orNull(isEntity) }),
   disk: has({ entity: isEntity, device: isText, serial: isId, hour: isNumber, raw: isObject }),
+  security: has({ entity: isEntity, proof: oneOf(proofs), event: isSecurityEvent }),
   inventory: has({ part: isPart }),
   alerts: has({
     alerts: listOf(has({ fingerprint: isId, labels: isTexts, summary: isText, startedAtMs: isNumber })),
@@ -164,5 +188,6 @@ const kinds: Readonly<Record<Observation['kind'], Test>> = {
 /** Whether the agent can take this in without harm. */
 export function isSound(told: unknown): told is Observation {
   if (!isObject(told) || !isNumber(told.observedAtMs)) return false;
+  if (told.kind === 'metric') return isSample(told);
   return Object.hasOwn(kinds, String(told.kind)) && kinds[told.kind as Observation['kind']](told);
 }

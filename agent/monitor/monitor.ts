@@ -8,6 +8,7 @@ import type {
   LogLine,
   Observation,
   Report,
+  SecurityObservation,
   SpanRecord,
   Trust,
 } from '../../model/observation.ts';
@@ -39,6 +40,8 @@ export interface MonitorOptions {
   readonly integrations?: readonly IntegrationRole[];
   readonly causes?: readonly UserCause[] | undefined;
   readonly maxSeries?: number;
+  /** A higher bound for series that are queried or scraped. */
+  readonly queriedSeriesMax?: number;
   readonly samplesPerSeries?: number;
   /** How long events are kept. */
   readonly eventsKeptMs?: number;
@@ -92,6 +95,8 @@ export interface Monitor extends Told {
   readonly reports: { readonly trust: Trust; readonly report: Report }[];
   /** The newest reading of each disk by its serial number, until it is taken from here. */
   readonly disks: Map<string, DiskReading>;
+  /** Security events, until the detector takes them from here. */
+  readonly security: SecurityObservation[];
   /** The last picture of each source, by the agent's ids. */
   readonly parts: Map<string, SourcedPart>;
   /** The same under the sources' own ids. */
@@ -103,6 +108,7 @@ export interface Monitor extends Told {
   /** Usual interval between full pictures per source, ms. */
   readonly cadenceMs: Map<string, number>;
   readonly eventsKeptMs: number;
+  readonly queriedSeriesMax: number;
   readonly baseline: Baseline;
   /** What a collapse of the list of instances is measured against. */
   baselineInstances(nowMs: number): number;
@@ -135,12 +141,14 @@ export function createMonitor(options: MonitorOptions): Monitor {
     events: [],
     reports: [],
     disks: new Map(),
+    security: [],
     parts: new Map(),
     told: new Map(),
     aliases: new Map(),
     matches: new Map(),
     cadenceMs: new Map(),
     eventsKeptMs: options.eventsKeptMs ?? 30 * minuteMs,
+    queriedSeriesMax: Math.max(maxSeries, options.queriedSeriesMax ?? 0),
     calls: new CallMap(),
     baseline: new Baseline(),
     baselineInstances: (nowMs) => monitor.baseline.most(monitor.inventory?.workloads ?? [], nowMs),
@@ -160,7 +168,8 @@ function toldBy(monitor: Monitor, trust: Trust): Told {
   if (known !== undefined) return known;
   const { options } = monitor.series;
   const hasShare = monitor.integrations.some(({ isShare }) => isShare);
-  const bounds = trust === 'pushed' && (hasShare ? { silentMs: shareSilentMs } : { maxSeries: pushedSeriesMax });
+  const pushed = hasShare ? { silentMs: shareSilentMs } : { maxSeries: pushedSeriesMax };
+  const bounds = trust === 'pushed' ? pushed : { maxSeries: monitor.queriedSeriesMax, forgetsFrom: options.maxSeries };
   const told: Told = { series: createSeriesStore({ ...options, ...bounds }), logs: new LogWindow() };
   monitor.hearsay.set(trust, told);
   return told;
@@ -225,6 +234,9 @@ export function observe(
       case 'disk':
         monitor.disks.set(observation.serial, observation);
         break;
+      case 'security':
+        takeSecurityEvent(monitor, observation, trust);
+        break;
       case 'span':
         takeSpan(monitor, observation, trust, nowMs);
         break;
@@ -240,6 +252,14 @@ function takeLine(monitor: Monitor, line: LogLine, trust: Trust, nowMs: number):
   monitor.calls.traced.hear(line, nowMs);
   monitor.causes.observe(line, trust, monitor.sight, nowMs);
   if (!linesOf(monitor, trust).observe(line, nowMs)) refuse(monitor, line.source, 'too-much-at-once');
+}
+
+const securityEventsMax = 50_000;
+
+/** A sender cannot vouch for what it pushes. */
+function takeSecurityEvent(monitor: Monitor, event: SecurityObservation, trust: Trust): void {
+  if (monitor.security.length >= securityEventsMax) refuse(monitor, event.source, 'too-much-at-once');
+  else monitor.security.push(trust === 'pushed' ? { ...event, proof: 'text' } : event);
 }
 
 /** Single spans say too little of how services hang together. */

@@ -3,7 +3,7 @@ import { phrase, t } from '../../model/words/language.ts';
 import { ask } from './client.ts';
 import { lookAround, presentMs, type Source } from './look.ts';
 import { queryAll, queryNow } from './query.ts';
-import { readPage, type Scraped } from './scraped.ts';
+import { countSeries, type Scraped } from './scraped.ts';
 import { queriesFor } from './selectors.ts';
 import type { Series } from './series.ts';
 
@@ -63,9 +63,9 @@ export async function checkPages(source: Pick<Scraped, 'scrape' | 'access'>, sig
   return Promise.all(
     pages.map(async ({ job, url }): Promise<Finding> => {
       const what = `${job} ${new URL(url).host}`;
-      const page = await readPage(source.access, url, AbortSignal.any([signal, AbortSignal.timeout(pageTimeoutMs)]));
+      const page = await countSeries(source.access, url, AbortSignal.any([signal, AbortSignal.timeout(pageTimeoutMs)]));
       if (!page.ok) return { result: 'FAIL', what, says: page.why, fix: page.fix };
-      const { length } = page.found;
+      const length = page.found;
       if (length > 0) return { result: 'ok', what, says: t`${length} recognised series`, fix: null };
       const fix = t`docs/prometheus.md lists the exporters that are known`;
       return { result: 'WARN', what, says: t`no recognised series`, fix };

@@ -73,17 +73,22 @@ export interface Sent {
   readonly body?: string | Uint8Array | undefined;
 }
 
+/** Takes the body as it arrives, instead of `text`. */
+interface Streamed {
+  readonly onChunk?: (chunk: Buffer) => void;
+}
+
 /** Reads one page. It never throws, and goes nowhere else: what lets us in is for this server alone. */
 export async function fetchPage(
   url: string,
   access: Access,
-  { signal, bytesMax, method, body }: Pick<Call, 'signal' | 'bytesMax'> & Sent,
+  { signal, bytesMax, method, body, onChunk }: Pick<Call, 'signal' | 'bytesMax'> & Sent & Streamed,
 ): Promise<Page | Failure> {
   try {
     const http = new OutboundHttp({ ...access, isIntegration: true });
     const response = await http.stream(url, { method, body, signal, retries: access.retries ?? 2 });
     const { statusCode = 0, headers } = response;
-    const bytes = await bytesOf(response, bytesMax);
+    const bytes = await bytesOf(response, bytesMax, onChunk);
     if (bytes === null) {
       const why = t`its response is larger than ${bytesMax / mebibyte} MiB`;
       return { ...failure(why, t`ask for fewer series with \`only\``), isTooLong: true };
