@@ -49,7 +49,7 @@ const page = z.object({ metadata: z.object({ continue: z.string().optional() }),
 
 const review = z.object({ status: z.object({ allowed: z.boolean() }) });
 
-export const apiGroupOf = ({ apiVersion }: ResourceType): string => apiVersion.split('/').at(-2) ?? '';
+const apiGroupOf = ({ apiVersion }: ResourceType): string => apiVersion.split('/').at(-2) ?? '';
 
 export function resourcePath({ apiVersion, plural }: ResourceType, namespace = '', name = ''): string {
   const scope = namespace && `/namespaces/${encodeURIComponent(namespace)}`;

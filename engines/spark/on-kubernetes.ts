@@ -7,15 +7,7 @@ import { phrase, t } from '../../model/words/language.ts';
 import { ApiError } from '../kube-api.ts';
 import { KubeResources, resourcePath } from '../kube-resources.ts';
 import { callBudgetUsedUp, Rest } from '../rest.ts';
-import {
-  applicationType,
-  byJob,
-  confOfSpec,
-  jobOf,
-  type SparkApplication,
-  sparkApplication,
-  sparkOperatorRights,
-} from './operator.ts';
+import { applicationType, byJob, confOfSpec, jobOf, type SparkApplication, sparkApplication } from './operator.ts';
 import {
   appIdOf,
   endedAtMsOf,
@@ -28,6 +20,7 @@ import {
   stateOf,
   terminationOf,
 } from './pods.ts';
+import { sparkOperatorRights } from './rights.ts';
 import { clipped, type Discovered, hasEnded, type Run, type Ui } from './run.ts';
 import type { Settings } from './settings.ts';
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Job } from '../../model/inventory.ts';
 import { t } from '../../model/words/language.ts';
-import { type KubeResources, type OperatorRights, objectMeta, resourcePath } from '../kube-resources.ts';
+import { type KubeResources, objectMeta, resourcePath } from '../kube-resources.ts';
 import { type Hand, TurnedDown } from '../polled.ts';
 import { type Conf, confOf, hasEnded } from './run.ts';
 
@@ -11,11 +11,6 @@ const text = z.string().default('');
 const role = z.looseObject({ memory: z.string().optional(), memoryOverhead: z.string().optional() });
 
 export const applicationType = { apiVersion: 'sparkoperator.k8s.io/v1beta2', plural: 'sparkapplications' };
-export const sparkOperatorRights: OperatorRights = {
-  types: [applicationType],
-  verbs: ['create', 'patch'],
-  actions: ['job.restart', 'job.enlarge'],
-};
 
 export const sparkApplication = z.object({
   metadata: objectMeta,

@@ -1,6 +1,5 @@
 import { stringify } from 'yaml';
-import { flinkOperatorRights } from '../../engines/flink/operator/permissions.ts';
-import { apiGroupOf } from '../../engines/kube-resources.ts';
+import { flinkOperatorRights } from '../../engines/flink/rights.ts';
 import {
   kubernetesActions,
   type Right,
@@ -11,7 +10,7 @@ import {
   rightToMeasure,
   rightToTell,
 } from '../../engines/kubernetes/rights.ts';
-import { sparkOperatorRights } from '../../engines/spark/operator.ts';
+import { sparkOperatorRights } from '../../engines/spark/rights.ts';
 import { actionCatalogue } from '../../model/actions.ts';
 import { page, table } from './markdown.ts';
 
@@ -20,7 +19,7 @@ const toSee = [...rightsToSee, rightToMeasure];
 const engineOperators = Object.entries({ flink: flinkOperatorRights, spark: sparkOperatorRights }).map(
   ([name, { types, verbs, actions }]) => {
     const on = (verbs: readonly string[]) =>
-      types.map((type) => ({ group: apiGroupOf(type), resource: type.plural, verbs }));
+      types.map((type) => ({ group: type.apiVersion.split('/')[0]!, resource: type.plural, verbs }));
     return [name, { see: on(['list']), act: on(verbs), actions }] as const;
   },
 );

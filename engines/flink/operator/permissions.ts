@@ -1,14 +1,8 @@
 import type { CheckContext, Finding } from '../../../agent/integration.ts';
 import { t } from '../../../model/words/language.ts';
-import { KubeResources, type OperatorRights } from '../../kube-resources.ts';
+import { KubeResources } from '../../kube-resources.ts';
+import { flinkOperatorRights } from '../rights.ts';
 import type { OperatorSettings } from '../settings.ts';
-import { resourceTypes } from './resources.ts';
-
-export const flinkOperatorRights: OperatorRights = {
-  types: Object.values(resourceTypes),
-  verbs: ['get', 'patch'],
-  actions: ['job.restart', 'job.stop', 'job.rescale', 'job.restore'],
-};
 
 /** For `doctor`. What a poll needs fails the poll; this finds what only an action would miss. */
 export async function checkPermissions(settings: OperatorSettings, context: CheckContext): Promise<Finding[]> {

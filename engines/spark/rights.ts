@@ -1,0 +1,8 @@
+import type { OperatorRights } from '../kube-resources.ts';
+import { applicationType } from './operator.ts';
+
+export const sparkOperatorRights: OperatorRights = {
+  types: [applicationType],
+  verbs: ['create', 'patch'],
+  actions: ['job.restart', 'job.enlarge'],
+};
