@@ -19,8 +19,8 @@ export interface PrometheusCollectorOptions {
 }
 
 const lookTimeoutMs = 10_000;
-/** A poll of a server is many requests, each with a shorter limit of its own. */
-const serverPollTimeoutMs = 120_000;
+/** A poll is many requests, each with a shorter limit of its own. */
+const pollTimeoutMs = 120_000;
 /** An act waits for the facts, and nothing here speaks for or against it. */
 const factsTimeoutMs = 1_000;
 /** SMART values count by the day. */
@@ -46,9 +46,7 @@ export function prometheusCollector({
       let before: ReadonlyMap<string, MetricSample> = new Map();
       const whatIsForgotten = watchMemory();
       const rounds = repeat({ clock, timer, intervalMs }, async () => {
-        const { seen, newest, rules, problems } = await observe(
-          eyes.back === null ? lookTimeoutMs : serverPollTimeoutMs,
-        );
+        const { seen, newest, rules, problems } = await observe(pollTimeoutMs);
         if (signal.aborted) return;
         for (const problem of problems) report(problem);
         if (seen === null) return;

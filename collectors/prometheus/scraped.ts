@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import type { CallBudget, Clock } from '../../agent/ports.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { t } from '../../model/words/language.ts';
@@ -51,6 +52,9 @@ const wanted = (name: string) => /^kafka_/.test(name) || facts.has(name) || meas
 /** A page is read as it arrives, so this bounds time and not memory. */
 const pageBytesMax = 512 * 2 ** 20;
 const budgetOf = (memoryBytes = 2 ** 30): SeriesBudget => ({ leftBytes: memoryBytes / 4 });
+const scrapeTimeoutMs = 10_000;
+const scrapesAtOnce = 16;
+const turnMs = 1_000;
 /** A page that fails for less than this says nothing of who serves it. */
 const failsForMs = 120_000;
 
@@ -88,7 +92,7 @@ export function eyesOnPages(source: Scraped): Eyes {
   return {
     async around(signal) {
       // Facts for an action may be asked for during a scrape, and then rest on the scrape before.
-      await Promise.all(targets.map((target) => (target.isReading ? null : scrape(source, target, signal))));
+      await scrapeAll(source, targets, signal);
       const problems = targets.flatMap(({ failure }) => failure ?? []);
       // Where nobody answers any more it is rather we who are cut off.
       if (problems.length === targets.length && (targets.length > 1 || targets[0]?.answeredAtMs === null))
@@ -108,6 +112,25 @@ export function eyesOnPages(source: Scraped): Eyes {
     disks: async () => ({ ok: true, found: pages.named((name) => diskFacts.includes(name)).flat() }),
     back: null,
   };
+}
+
+/**
+ * A few at a time: pages that are all read at once all finish late, and under load they would all time out. A target that is
+ * slow to answer gives up its turn, so that dead ones do not hold up the others.
+ */
+async function scrapeAll(source: Scraped, targets: readonly Target[], signal: AbortSignal): Promise<void> {
+  const waiting = targets.values();
+  const started: Promise<void>[] = [];
+  const work = async () => {
+    for (const target of waiting) {
+      if (target.isReading || (signal.aborted && started.length > 0)) continue;
+      const done = scrape(source, target, AbortSignal.any([signal, AbortSignal.timeout(scrapeTimeoutMs)]));
+      started.push(done);
+      await Promise.race([done, setTimeout(turnMs, null, { ref: false })]);
+    }
+  };
+  await Promise.all(Array.from({ length: scrapesAtOnce }, work));
+  await Promise.all(started);
 }
 
 async function scrape({ access, calls, clock }: Scraped, target: Target, signal: AbortSignal): Promise<void> {
