@@ -21,7 +21,7 @@ const fixes: Readonly<Record<SecurityCause, string>> = {
     'Inspect the process before you restart it: a restart destroys the evidence. Accept the incident if it is expected.',
   ),
   'runtime-alert': phrase('Inspect the process that the alert names before you restart it.'),
-  'password-guessing': phrase('No login has succeeded. Consider turning off password authentication.'),
+  'password-guessing': phrase('Consider turning off password authentication.'),
 };
 
 /** When a step belongs in the timeline: guessing where it began, a login where it succeeded. */
