@@ -14,6 +14,8 @@ import type { Decision } from './knowledge/knowledge.ts';
 import { findEntities } from './monitor/find-entities.ts';
 import { nowHolds, type Order } from './now-holds.ts';
 import { override } from './override.ts';
+import { patchCommand } from './patching/commands.ts';
+import type { PatchScope } from './patching/state.ts';
 import { proposalCommand } from './plan/proposals/commands.ts';
 import type { ProposalScope } from './plan/proposals/scope.ts';
 import { type Caller, waitingCallers } from './plan/proposals/state.ts';
@@ -23,11 +25,12 @@ import type { StepLog } from './step-log.ts';
 type Result = CommandResult<Statement>;
 
 /** The phases that commands reach. */
-type CommandScope = ProposalScope & {
-  readonly executions: Executions;
-  /** Results of commands by idempotency key, so that a repeated click has one effect. */
-  readonly answered: Map<string, Result>;
-};
+type CommandScope = ProposalScope &
+  PatchScope & {
+    readonly executions: Executions;
+    /** Results of commands by idempotency key, so that a repeated click has one effect. */
+    readonly answered: Map<string, Result>;
+  };
 
 /**
  * Carries out what a person said: the one door for every face. The same idempotency key again gets the first answer
@@ -42,7 +45,8 @@ export function handleCommand(agent: CommandScope, log: StepLog, request: Comman
   const result = agent.answered.get(key) ?? refuseByRole(agent, request) ?? carryOut(agent, log, request, nowMs);
   if (result === null) return;
   // A listing or an early refusal has had no effect, and a retry should be judged again.
-  if (!['list-moves', 'propose', 'draft-plan'].includes(command.type)) remember(agent.answered, key, result);
+  if (!['list-moves', 'plan-rollout', 'propose', 'draft-plan'].includes(command.type))
+    remember(agent.answered, key, result);
   log.requests.push({ type: 'answer-command', ...caller, result });
 }
 
@@ -142,6 +146,10 @@ function carryOut(agent: CommandScope, log: StepLog, request: CommandRequest, no
     case 'propose':
     case 'draft-plan':
       return proposalCommand(agent, log, { ...request, command }, nowMs);
+    case 'plan-rollout':
+    case 'start-rollout':
+    case 'abort-rollout':
+      return patchCommand(agent, log, { ...request, command }, nowMs);
     default:
       command satisfies never;
       return { ok: false, code: 'COMMAND_UNKNOWN', message: stated('no-such-command'), hint: null };

@@ -4,7 +4,7 @@ import type { ActionId, ClusterId, DecisionId, EntityRef } from '../model/entity
 import type { Hearsay } from '../model/observation.ts';
 import type { Outcome } from '../model/outcome.ts';
 import type { OwnModel } from '../model/own-model.ts';
-import type { PredictedEffect } from '../model/plan.ts';
+import { isPatching, type PredictedEffect } from '../model/plan.ts';
 import type { Statement } from '../model/statement.ts';
 import type { UserCause } from '../model/user-cause.ts';
 import { type Analysis, createAnalysis, restoreAnalysis, restoreForecasts } from './analyze/analyze.ts';
@@ -53,6 +53,8 @@ import { isCatchingUp } from './monitor/catching-up.ts';
 import { indexInventory, pullRequestOf } from './monitor/inventory-index.ts';
 import { countCalls, createMonitor, type Monitor, observe, takeFacts, takePushed } from './monitor/monitor.ts';
 import { sharePushed } from './monitor/pushed-shares.ts';
+import { runRollout } from './patching/run-rollout.ts';
+import { createPatching, type Patching } from './patching/state.ts';
 import { conditionFacts, evaluateCondition, measureEffect } from './plan/conditions.ts';
 import { createPlanner, currentDecision, deliberationOf, type Planner } from './plan/deliberation.ts';
 import { makePlans, type PlannerScope, sloLostSince, takeRehearsal } from './plan/planner.ts';
@@ -89,6 +91,7 @@ export interface AgentState {
   readonly planner: Planner;
   readonly proposals: ProposalState;
   readonly capacity: Capacity;
+  readonly patching: Patching;
   readonly guard: Guard;
   readonly executions: Executions;
   readonly calls: Calls;
@@ -119,6 +122,7 @@ export function createAgentState(
     planner: createPlanner(knowledge),
     proposals: createProposalState(knowledge),
     capacity: createCapacity(knowledge, learned),
+    patching: createPatching(learned),
     guard: createGuard(policy),
     executions: createExecutions(),
     calls: createCalls(),
@@ -217,7 +221,8 @@ function guard(agent: AgentState, log: StepLog, nowMs: number): void {
   for (const incident of openIncidents(agent.knowledge)) {
     const decision = currentDecision(agent.knowledge, deliberationOf(agent.planner, incident.id));
     if (decision === null || decision.outcome !== null || agent.executions.has(decision.id)) continue;
-    judgeDecision(agent, log, decision, nowMs);
+    // The approval request of a rollout is never executed itself.
+    if (!isPatching(decision.plan)) judgeDecision(agent, log, decision, nowMs);
   }
 }
 
@@ -233,9 +238,12 @@ function guardProposals(agent: AgentState, log: StepLog, nowMs: number, inputs: 
   answerDeferred(agent, log);
 }
 
-/** Planned capacity comes after the remedies, which have the right of way. */
+/** Planned capacity and patches come after the remedies, which have the right of way. */
 function planAhead(agent: AgentState, log: StepLog, nowMs: number): void {
   for (const decision of planCapacity(agent, log, nowMs)) judgeDecision(agent, log, decision, nowMs);
+  if (agent.options.shadows) return;
+  for (const { decisionId } of runRollout(agent, log, nowMs))
+    judgeDecision(agent, log, agent.knowledge.decisions.get(decisionId)!, nowMs);
 }
 
 function judgeDecision(agent: AgentState, log: StepLog, decision: Decision, nowMs: number): void {

@@ -12,6 +12,7 @@ import { ingestHandlers } from './handlers/ingest.ts';
 import { mcpHandlers, onlyPost } from './handlers/mcp.ts';
 import { proposalHandlers } from './handlers/proposals.ts';
 import { readHandlers } from './handlers/reads.ts';
+import { rolloutHandlers } from './handlers/rollout.ts';
 import { encodingOf, problemInProtobuf } from './ingest/otlp-answer.ts';
 import { asAsked } from './language.ts';
 import { Places } from './places.ts';
@@ -50,6 +51,7 @@ export function createApp(parts: ApiParts, tokens: () => ReadTokens, webUi: WebU
     ...askHandlers(parts),
     ...commandHandlers(parts),
     ...proposalHandlers(parts),
+    ...rolloutHandlers(parts),
     ...eventHandlers(parts),
     ...ingestHandlers(parts),
     ...mcpHandlers((request, env) => app.fetch(request, env)),

@@ -6,6 +6,7 @@ import { feedbackEndpoints } from './feedback-endpoints.ts';
 import { otlpMedia } from './ingest/otlp-answer.ts';
 import { mcpEndpoint } from './mcp-endpoint.ts';
 import { proposalEndpoints } from './proposal-endpoints.ts';
+import { rolloutEndpoints } from './rollout-endpoints.ts';
 import type { Scope } from './tokens.ts';
 
 /** The table of everything that the API serves. Routes, checks and the OpenAPI document are all made from it. */
@@ -220,6 +221,7 @@ export const endpoints = {
     answers: command,
   },
   ...proposalEndpoints,
+  ...rolloutEndpoints,
   ...feedbackEndpoints,
   stopAfterStep: {
     method: 'post',

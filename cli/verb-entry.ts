@@ -67,6 +67,7 @@ export const nouns = {
   hold: phrase('Holds: entities that the agent must not act on'),
   entity: phrase('Instances, nodes, queues and the like'),
   workload: phrase('Workloads: groups of identical instances'),
+  patch: phrase('Pending updates of hosts, and their rollout'),
   source: phrase('Where telemetry comes from'),
   alert: phrase('Your own alert rules'),
   investigator: phrase('Questions about the cluster'),

@@ -5,6 +5,7 @@ import { feedbackVerbs } from './feedback-verbs.ts';
 import { fleetVerbs } from './fleet-verbs.ts';
 import { modelVerbs } from './model-verbs.ts';
 import { planVerbs } from './plan-verbs.ts';
+import { rolloutVerbs } from './rollout-verbs.ts';
 import { ruleVerbs } from './rule-verbs.ts';
 import { storeVerbs } from './store-verbs.ts';
 import { columns, since, type VerbEntry, watching, why } from './verb-entry.ts';
@@ -169,6 +170,7 @@ export const verbs: readonly VerbEntry[] = [
   },
   ...controlVerbs,
   ...planVerbs,
+  ...rolloutVerbs,
   ...feedbackVerbs,
   {
     name: 'cluster forecast',

@@ -1,7 +1,9 @@
+import type { Told } from './words/told.ts';
 import type { Person } from './approval.ts';
 import type { DecisionId, EntityRef, IncidentId } from './entity.ts';
 import type { CauseKind } from './incident.ts';
 import type { Move, Proposal, ProposalResult } from './proposal.ts';
+import type { PatchAnswer } from './rollout.ts';
 import type { Saying } from './saying.ts';
 
 /** What a person wants of the models of one series. */
@@ -22,6 +24,12 @@ export type ProposalCommand =
       readonly dryRun: boolean;
     }
   | { readonly type: 'draft-plan'; readonly incidentId: IncidentId };
+
+/** `plan-rollout` changes nothing. `retry` includes versions that did harm before. */
+export type PatchCommand =
+  | { readonly type: 'plan-rollout' }
+  | { readonly type: 'start-rollout'; readonly retry: boolean }
+  | { readonly type: 'abort-rollout'; readonly why: string; readonly rollBack: boolean };
 
 /** Members of Slack user groups now, by group id, as the chat face read them; of OpenID Connect by `oidc:GROUP`. */
 export type LiveGroups = ReadonlyMap<string, ReadonlySet<string>>;
@@ -70,6 +78,7 @@ export type Command =
   | { readonly type: 'reset-breaker'; readonly entity: EntityRef; readonly why: string }
   | { readonly type: 'reset-record'; readonly rule: string; readonly why: string }
   | ProposalCommand
+  | PatchCommand
   | ModelOrder;
 
 export interface CommandRequest {
@@ -98,5 +107,6 @@ export type CommandResult<Text = string> =
       readonly brakes?: readonly Brake<Text>[];
       readonly moves?: readonly Move<Text>[];
       readonly proposed?: ProposalResult<Text>;
+      readonly patch?: Text extends string ? Told<PatchAnswer> : PatchAnswer;
     }
   | { readonly ok: false; readonly code: string; readonly message: Text; readonly hint: Text | null };

@@ -80,6 +80,7 @@ const table = {
   undiagnosed: { told: phrase('* had a fault without a diagnosis'), simulated: false, pages: false },
   'planned-restart': { told: phrase('* was due for a rolling restart'), simulated: false, pages: false },
   'planned-capacity': { told: phrase('* was due for a planned capacity change'), simulated: false, pages: false },
+  'planned-patch': { told: phrase('* was due for a patch'), simulated: false, pages: false },
   'job-failed': { told: phrase('* failed'), symptomOn: 'job' },
   'job-late': { told: phrase('* missed its deadline'), symptomOn: 'job' },
   'suspected-change': { told: phrase('A recent change of * was suspected'), simulated: false, generic: true },

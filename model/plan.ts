@@ -56,6 +56,10 @@ export interface PlanStep {
   readonly expect?: readonly string[];
   /** It is kept when `afterwards: undo` takes the other steps back. */
   readonly stays?: true;
+  /** A CEL condition on its target; the step is skipped where it is false. */
+  readonly onlyIf?: string;
+  /** Once it has taken effect the executor undoes nothing: going back takes a plan of its own. */
+  readonly commits?: true;
 }
 
 export interface Verification {
@@ -203,4 +207,14 @@ export function isGeneric({ cause }: Pick<Plan, 'cause'>): boolean {
 /** Whether it is a planned change of capacity, and no remedy. */
 export function isPlanned({ cause }: Pick<Plan, 'cause'>): boolean {
   return cause.kind === 'planned-capacity';
+}
+
+/** Whether it belongs to a patch rollout. */
+export function isPatching({ cause }: Pick<Plan, 'cause'>): boolean {
+  return cause.kind === 'planned-patch';
+}
+
+/** Whether it takes back what a rollout did to one host. */
+export function isPatchRollback(plan: Pick<Plan, 'cause' | 'playbook'>): boolean {
+  return isPatching(plan) && plan.playbook === 'patch-rollback';
 }

@@ -2,6 +2,7 @@ import type { Person } from './approval.ts';
 import type { DecisionId } from './entity.ts';
 import type { PendingUpdate } from './patch.ts';
 import type { Statement } from './statement.ts';
+import type { Effect } from './verdict.ts';
 
 export type RolloutId = `R-${number}`;
 
@@ -96,3 +97,12 @@ export interface Rollout {
 
 export const versionKey = ({ package: name, candidate }: Pick<PlannedUpdate, 'package' | 'candidate'>): string =>
   `${name}=${candidate}`;
+
+/** What `patch plan`, `start` and `abort` answer. */
+export interface PatchAnswer {
+  readonly effect: Effect;
+  /** Null where nothing is due. That of `plan`, or of a denied `start`, may be a draft that is not recorded. */
+  readonly rollout: Rollout | null;
+  /** Pending updates that are not due, as `package=version`, with the number of hosts that have each. */
+  readonly leftOut: readonly { readonly version: string; readonly hosts: number; readonly why: Statement }[];
+}

@@ -12,6 +12,7 @@ import { diskModelCard } from './failure/shipped.ts';
 import { exclusionsOf } from './incidents/exclusions.ts';
 import { excusedSignals } from './incidents/heed-feedback.ts';
 import { updateIncidents } from './incidents/incidents.ts';
+import { outsideMaintenance } from './incidents/maintenance.ts';
 import { findRestartsAsked } from './live/declared-trouble.ts';
 import { judgeDisks } from './live/disks.ts';
 import { alertConditions } from './live/user-conditions.ts';
@@ -83,7 +84,7 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
   const covered = coveredSignals(agent, agent.knowledge);
   const feedback = standingFeedback(agent.knowledge, nowMs);
   const { incidents, diagnoses } = updateIncidents(agent.analysis.incidents, {
-    signals: analyses.flatMap(activeSignals),
+    signals: outsideMaintenance(analyses.flatMap(activeSignals), agent.knowledge, agent.monitor.inventory, nowMs),
     isAccepted: covered,
     recoveryOf: (signal, incident) => recoveryIn(agent, signal, incident),
     feedback,

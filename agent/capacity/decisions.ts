@@ -112,7 +112,8 @@ function waitsItsTurn({ effect, checks }: Verdict): boolean {
   return effect === 'deny' && checks.every((check) => check.effect !== 'deny' || passing.includes(check.code ?? ''));
 }
 
-function openQuestion(
+/** The incident under which an approval request is shown. */
+export function openQuestion(
   knowledge: Knowledge,
   planner: Planner,
   log: StepLog,

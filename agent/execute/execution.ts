@@ -94,6 +94,8 @@ export interface Execution {
   stopWhy: Statement | null;
   /** A call that had left together with others and changed nothing: what it was for cannot be waited for. */
   refusal: Statement | null;
+  /** Why whoever made the plan has given it up. It fails as soon as no call is under way. */
+  abandoned: Failure | null;
   /** It went through a pull request: what people merged is theirs to take back. */
   wasProposed: boolean;
   remindAtMs: number;
@@ -159,6 +161,7 @@ export function createExecution(plan: Plan, nowMs: number): Execution {
     achieved: null,
     stopWhy: null,
     refusal: null,
+    abandoned: null,
     wasProposed: false,
     remindAtMs: 0,
     healthBefore: null,

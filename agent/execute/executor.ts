@@ -4,7 +4,7 @@ import { type Statement, stated } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import type { CallAnswer, StepResult } from '../core.ts';
 import { ask } from './ask.ts';
-import type { Execution, ExecutionContext, Executions, Phase, Turn } from './execution.ts';
+import type { Execution, ExecutionContext, Executions, Failure, Phase, Turn } from './execution.ts';
 import { createExecution, detailOf, explain } from './execution.ts';
 import { takeLateAnswer } from './late-answers.ts';
 import { undoRegression } from './regression.ts';
@@ -127,7 +127,9 @@ export function onActionAnswer(
 export function onTick(executions: Executions, decisionId: DecisionId, context: ExecutionContext): StepResult {
   const execution = executions.running.get(decisionId);
   if (execution === undefined) return nothing;
-  const { refusal, phase } = execution;
+  const { refusal, phase, abandoned } = execution;
+  if (abandoned !== null && execution.purpose === 'apply' && (phase === 'checking' || phase === 'verifying'))
+    return turn(executions, execution, context, (t) => fail(t, abandoned));
   // The next plan does it again, for whom it did not reach.
   if (refusal !== null && phase === 'verifying')
     return turn(executions, execution, context, (t) => fail(t, { result: 'error', why: refusal }));
@@ -148,6 +150,12 @@ export function stopAfterStep(
 ): void {
   const execution = executions.running.get(decisionId);
   if (execution !== undefined) execution.stopWhy ??= why;
+}
+
+/** Fails a plan without waiting for its time limits. A call that is under way is seen to its end first. */
+export function abandon(executions: Executions, decisionId: DecisionId, failure: Failure): void {
+  const execution = executions.running.get(decisionId);
+  if (execution !== undefined) execution.abandoned ??= failure;
 }
 
 /** Where a plan stands; null when it is not under way. */

@@ -1,4 +1,5 @@
 import type { Outcome, OutcomeResult } from '../../model/outcome.ts';
+import { isPatching } from '../../model/plan.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import { wasInterrupted } from '../knowledge/exits.ts';
 import { measuredClaims } from './claims.ts';
@@ -48,6 +49,8 @@ export function finish(turn: Turn, result: OutcomeResult, undone: Outcome['undon
     why,
   });
   if (result === 'succeeded' || execution.actionsSent === 0 || wasInterrupted({ why })) return;
+  // A rollout retries, rolls back and pages by itself.
+  if (isPatching(execution.plan)) return;
   // Where people took over, they are on it: their quiet time is enough.
   const isUnsure = result === 'inconclusive' && execution.stopWhy === null;
   const isLeftAlone = isUnsure && execution.plan.verification.inconclusive === 'hold';

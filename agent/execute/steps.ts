@@ -72,7 +72,11 @@ function unmetCheck({ execution, context }: Turn): Statement | null {
 /** What the checks ask of a target that nothing was done to yet holds no more: it came back by itself, and is left alone. */
 function isNoLongerNeeded({ execution, context }: Turn): boolean {
   const { plan, purpose, stepIndex, actionsSent } = execution;
-  const { target } = stepOf(execution).action;
+  const {
+    onlyIf,
+    action: { target },
+  } = stepOf(execution);
+  if (purpose === 'apply' && onlyIf !== undefined) return context.evaluate(onlyIf, target).value === false;
   const isTouched = plan.steps.slice(0, stepIndex).some(({ action }) => isSameEntity(action.target, target));
   if (purpose !== 'apply' || actionsSent === 0 || isTouched || isPreparation(stepOf(execution))) return false;
   return plan.checks.some((check) => context.evaluate(check, target).value === false);
@@ -143,7 +147,8 @@ function isStartedWithNext({ plan, purpose, stepIndex }: Execution): boolean {
   const isSent = plan.steps
     .slice(0, stepIndex + 1)
     .some(({ action }) => isSameEntity(action.target, next.action.target));
-  if (isSent || plan.proposal !== undefined || isPreparation(plan.steps[stepIndex]!)) return false;
+  if (isSent || next.onlyIf !== undefined || plan.proposal !== undefined || isPreparation(plan.steps[stepIndex]!))
+    return false;
   return [plan.steps[stepIndex]!, next].every(({ action, undo }) => startsOne.has(action.name) && undo === null);
 }
 

@@ -15,6 +15,10 @@ export function fail(turn: Turn, failure: Failure): void {
     endStopped(turn);
     return;
   }
+  if (execution.applied.some((index) => execution.plan.steps[index]!.commits)) {
+    endUndone(turn, 'not-needed', null);
+    return;
+  }
   execution.purpose = 'undo';
   undoNext(turn);
 }

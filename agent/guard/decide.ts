@@ -1,5 +1,6 @@
 import type { Approval } from '../../model/approval.ts';
 import type { Domain } from '../../model/domain.ts';
+import { isPatchRollback } from '../../model/plan.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import { type ApprovalNeed, type Check, type Effect, effects, type Verdict } from '../../model/verdict.ts';
 import { domainOf } from '../monitor/domains.ts';
@@ -23,6 +24,7 @@ import {
 import { checkInterruptions, checkTerminating } from './limits/interruptions.ts';
 import { checkObjections } from './limits/objections.ts';
 import { checkBudgetPerCluster, checkBudgetPerTarget, checkCooldown, checkHoldDown } from './limits/pace.ts';
+import { checkPatching, rolloutApproval } from './limits/patching.ts';
 import { checkHolds, checkPersonChange } from './limits/people.ts';
 import { checkPlanned } from './limits/planned.ts';
 import { checkMachineProposal, passesSoon } from './limits/proposals.ts';
@@ -135,9 +137,17 @@ function decide(input: Supposed): Verdict {
   const shape = checkParameters(judged);
   // The other checks read the catalogue by the action's name; they have nothing to say about what is not in it.
   if (!shape.ok) return verdictOf(judged, [checkStop(judged), shape], null);
-  const limits = [...checkTerminating(judged), ...always.map((limit) => setAside(judged, limit(judged)))];
-  if (judged.purpose === 'undo')
-    return verdictOf(judged, [...limits, ...denialsByRules(judged), ...boundByPlatform(judged, limits)], null);
+  const limits = [
+    ...checkTerminating(judged),
+    ...always.map((limit) => setAside(judged, limit(judged))),
+    ...checkPatching(judged),
+  ];
+  if (goesBack(judged))
+    return verdictOf(
+      judged,
+      [...limits, ...ofRollback(judged), ...denialsByRules(judged), ...boundByPlatform(judged, limits)],
+      null,
+    );
   const said = judgeByRules(judged);
   const more = [...applyOnly.map((limit) => limit(judged)), ...checkWindows(judged), ...checkPlanned(judged)];
   const rest = [
@@ -151,6 +161,17 @@ function decide(input: Supposed): Verdict {
   const ofPlatform = boundByPlatform(judged, [...limits, ...rest]);
   const settled = settleAsk(judged, [...limits, ...rest, ...said.checks, ...ofTeams, ...ofPlatform], said);
   return verdictOf(judged, settled, needOf(judged, said));
+}
+
+/** The rollback of a patch is a decision of its own, and is judged as the undo that it is. */
+function goesBack({ purpose, plan }: Judged): boolean {
+  return purpose === 'undo' || isPatchRollback(plan);
+}
+
+/** It may come long after the patch, so it does not begin while the agent is paused, only observes, or has work there. */
+function ofRollback(judged: Judged): Check[] {
+  if (judged.purpose === 'undo') return [];
+  return [checkPaused(judged), checkApart(judged), ...[checkMode(judged)].filter(({ effect }) => effect === 'deny')];
 }
 
 /** Whose things a plan touches. */
@@ -177,10 +198,10 @@ function narrowedBy(domain: Domain, judged: Judged, platform: readonly Check[]):
 
 /** The same from above. Who may lift a limit is the cluster's to say, so nobody lifts one that the platform has written. */
 function boundByPlatform(judged: Judged, said: readonly Check[]): Check[] {
-  const { platform: policy, facts, purpose } = judged;
+  const { platform: policy, facts } = judged;
   if (policy === undefined) return [];
   if ('code' in policy)
-    return purpose === 'undo' ? [] : [unlessItCalls(judged, refused('platform', 'ask', 'GUARD_PLATFORM', policy))];
+    return goesBack(judged) ? [] : [unlessItCalls(judged, refused('platform', 'ask', 'GUARD_PLATFORM', policy))];
   const lifted = new Map(
     [...(facts.lifted ?? [])].filter(([limit]) => limit !== 'windows' && !policy.named.includes(limit)),
   );
@@ -202,10 +223,7 @@ function refusalsBy(own: Judged, said: readonly Check[], name: string, code: Che
     ...checkReverts(own),
     checkMode(own),
   ];
-  return [
-    ...always.map((limit) => setAside(own, limit(own))),
-    ...(own.purpose === 'undo' ? denialsByRules(own) : ofChanges()),
-  ]
+  return [...always.map((limit) => setAside(own, limit(own))), ...(goesBack(own) ? denialsByRules(own) : ofChanges())]
     .filter((check) => !check.ok && !isSaid(check))
     .map((check) => ({ ...check, name: `${name}.${check.name}`, code }));
 }
@@ -229,6 +247,8 @@ function settleAsk(judged: Judged, checks: readonly Check[], said: RulesSay): Ch
   if (!isRefused && !all.some((check) => check.effect === 'ask')) return all;
   if (suppose?.approved) return [...all, passed('approval', stated('approval-supposed'))];
   const need = needOf(judged, said);
+  const ofRollout = rolloutApproval(judged, all, need);
+  if (ofRollout !== null) return [...all, passed('approval', approvedBy(ofRollout))];
   const answer = approval === null ? null : checkApproval(approval, need, judged);
   if (answer !== null) return [...all, answer];
   if (facts.someoneCanAnswer && need.from.length > 0) return all;

@@ -61,6 +61,7 @@ function read(platform: Policy, text: string): Narrowing | Statement {
     limits,
     named: Object.keys(own.value.limits),
     capacity: isStricter ? undefined : platform.capacity,
+    patching: 'changeBudget' in own.value.limits ? undefined : platform.patching,
     modelMayChoose: platform.modelMayChoose,
     genericMitigations: platform.genericMitigations,
   };

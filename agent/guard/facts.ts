@@ -1,7 +1,9 @@
 import type { ActionSpec } from '../../model/actions.ts';
+import type { Approval } from '../../model/approval.ts';
 import type { DecisionId, EntityKey, EntityRef, IncidentId } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Plan } from '../../model/plan.ts';
+import type { RolloutHost } from '../../model/rollout.ts';
 import type { SloStatus } from '../../model/slo-status.ts';
 import type { Statement } from '../../model/statement.ts';
 import type { Hold } from '../knowledge/knowledge.ts';
@@ -14,6 +16,16 @@ import type { Liftable } from './policy-schema.ts';
 export interface Lifted {
   readonly by: string;
   readonly untilMs: number;
+}
+
+/** The active rollout's part for the host that a plan patches. */
+export interface RolloutFacts {
+  readonly host: RolloutHost;
+  /** Granted for the rollout's plan as it is now, with the names of the checks that had asked. */
+  readonly approval: Approval | null;
+  readonly asked: readonly string[];
+  /** Whether the rollout itself has cordoned or drained this. */
+  readonly tookOut: (entity: EntityRef) => boolean;
 }
 
 /** Everything that the guard may look at, besides the plan and the policy. Plain data, read by the agent itself. */
@@ -42,6 +54,7 @@ export interface ClusterFacts {
   readonly history: readonly PastAction[];
   /** Calls of that time that the engine refused, oldest first: nothing changed, and asking again at once would change nothing. */
   readonly refusals?: readonly PastAction[];
+  readonly rollout?: RolloutFacts;
   readonly slos: readonly SloStatus[];
   readonly paused: Statement | null;
   readonly stop: string | null;

@@ -6,6 +6,7 @@ import { indexInventory } from '../monitor/inventory-index.ts';
 import { passed } from './check.ts';
 import type { ClusterFacts } from './facts.ts';
 import type { Judged } from './guard-input.ts';
+import { isLeftToPatching } from './limits/patching.ts';
 import { isLeftToCapacity } from './limits/planned.ts';
 import { liftableLimit } from './overrides.ts';
 import { type AgainstTaking, againstTaking, type Liftable } from './policy-schema.ts';
@@ -71,6 +72,7 @@ export function setAside(judged: Judged, check: Check): Check {
   if (lifted !== undefined)
     return passed(check.name, stated('lifted-by', { why: check.why, person: lifted.by, untilMs: lifted.untilMs }));
   if (isLeftToCapacity(limit, judged)) return passed(check.name, stated('left-to-capacity', { why: check.why }));
+  if (isLeftToPatching(check, judged)) return passed(check.name, stated('left-to-patching', { why: check.why }));
   if (!isAgainstTaking(limit) || bindsRecovery(judged.policy, check.name) || !givesBack(judged)) return check;
   if (againstMending.has(limit) && mendsWhatRuns(judged)) return check;
   return passed(check.name, stated('set-aside', { why: check.why }));

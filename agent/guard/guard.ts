@@ -30,6 +30,7 @@ import { policyOfDomain } from './domain-policy.ts';
 import type { ClusterFacts } from './facts.ts';
 import { footprintChanged } from './footprint.ts';
 import { givesBack } from './giving-back.ts';
+import { rolloutFacts } from './limits/patching.ts';
 import { openSev1s } from './limits/rolling-restart.ts';
 import { lowerMode } from './limits/trust.ts';
 import { liftedLimits } from './overrides.ts';
@@ -144,6 +145,7 @@ function clusterFacts(agent: GuardScope, plan: Plan, nowMs: number): ClusterFact
     openSev1s: openSev1s(knowledge),
     canBeDone: (action) => doerOf(monitor, action) !== null,
     ...breakers(agent),
+    ...rolloutFacts(knowledge, plan),
     recordResetsAtMs: recordResets(agent),
     lifted: liftedLimits(knowledge, plan.incidentId, nowMs),
   };

@@ -68,6 +68,9 @@ export function roleOfPerson(person: Person, policy: People, live?: LiveGroups):
 /** The least role that may give a command. To stop the agent takes less than to let it go on. */
 const roleNeeded: Readonly<Record<Command['type'], Role>> = {
   'list-moves': 'viewer',
+  'plan-rollout': 'viewer',
+  'abort-rollout': 'operator',
+  'start-rollout': 'approver',
   propose: 'operator',
   'draft-plan': 'operator',
   pause: 'operator',

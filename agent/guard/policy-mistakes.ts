@@ -25,6 +25,10 @@ export function policyMistakes(file: File): Mistake[] {
       (one?.by ?? []).flatMap((group, j) => strangerMistakes(group, ['overrides', i, 'by', j], file)),
     ),
     ...Object.entries(file.windows ?? {}).flatMap(([id, window]) => windowMistakes(window ?? {}, ['windows', id])),
+    ...(file.patching?.windows ?? []).flatMap((window, i) => windowMistakes(window ?? {}, ['patching', 'windows', i])),
+    ...(file.patching?.startOutsideWindow ?? []).flatMap((group, i) =>
+      strangerMistakes(group, ['patching', 'startOutsideWindow', i], file),
+    ),
     ...setAsideMistakes(file),
     ...duplicateMistakes(file),
     ...(file.rules ?? []).flatMap((rule, i) => ruleMistakes(rule ?? {}, ['rules', i], file)),

@@ -13,7 +13,7 @@ import { type PolicyFile, policySchema } from './policy-schema.ts';
 import { runPolicyTests } from './policy-tests.ts';
 import { policyWarnings } from './policy-warnings.ts';
 import { limitsBindingRecovery, writtenLimitsOf } from './recovery-limits.ts';
-import { compileWindow, type PolicyWindow } from './windows.ts';
+import { compileWindow, type PolicyWindow, type Recurring } from './windows.ts';
 
 export type ParsedPolicy =
   | { readonly ok: true; readonly policy: Policy }
@@ -86,6 +86,8 @@ function compile(file: PolicyFile, text: string, writtenLimits: ReadonlySet<stri
     ],
     overrides: file.overrides,
     capacity: file.capacity,
+    patching: file.patching,
+    patchWindows: compilePatchWindows(file),
     windows: compileWindows(file),
     rules,
     rulesByAction: new Map(actionNames.map((name) => [name, rules.filter((rule) => rule.actions.has(name))])),
@@ -137,6 +139,14 @@ function stricter(written: NonNullable<PolicyFile['rules'][number]['approval']>,
     oneFromEach: (written.oneFromEach ?? false) || base.oneFromEach,
     expiresMs: written.expires ?? base.expiresMs,
   };
+}
+
+function compilePatchWindows({ patching, timezone }: PolicyFile): Recurring[] {
+  return (patching?.windows ?? []).map(({ cron, lasts }) => {
+    const compiled = compileWindow(cron, lasts, timezone);
+    if (!compiled.ok) throw new Error(`a patch window was not checked: ${compiled.message}`);
+    return compiled;
+  });
 }
 
 function compileWindows({ windows, timezone }: PolicyFile): PolicyWindow[] {

@@ -7,6 +7,7 @@ import { workloadRoles } from '../../model/inventory.ts';
 import { effects, modes } from '../../model/verdict.ts';
 import { phrase, t } from '../../model/words/language.ts';
 import { capacitySchema } from './capacity-schema.ts';
+import { patchingSchema } from './patching-schema.ts';
 
 /*
  * What a policy file may say. Defaults are the careful choice, and every value leaves this schema in base units:
@@ -315,6 +316,7 @@ export const policySchema = z.strictObject({
   capacity: capacitySchema
     .optional()
     .describe('plans capacity ahead of the load (docs/capacity.md); nothing is planned without it'),
+  patching: patchingSchema.optional().describe('patches hosts (docs/patching.md); nothing is patched without it'),
   actionCatalogue: count
     .max(newestCatalogue)
     .optional()

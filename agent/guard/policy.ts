@@ -2,7 +2,7 @@ import type { ActionName } from '../../model/actions.ts';
 import type { ApprovalNeed, Effect, Mode } from '../../model/verdict.ts';
 import type { Clause } from './conditions.ts';
 import type { Limits, PeopleGroup, PolicyFile, PolicyTest } from './policy-schema.ts';
-import type { PolicyWindow } from './windows.ts';
+import type { PolicyWindow, Recurring } from './windows.ts';
 
 /** What one rule says. All its clauses must hold for it to match. */
 export interface Rule {
@@ -47,6 +47,8 @@ export interface Policy {
   readonly escalation: readonly Rung[];
   readonly overrides: PolicyFile['overrides'];
   readonly capacity?: PolicyFile['capacity'];
+  readonly patching?: PolicyFile['patching'];
+  readonly patchWindows?: readonly Recurring[];
   readonly windows: readonly PolicyWindow[];
   /** Sorted by id, so that nothing can depend on their order in the file. */
   readonly rules: readonly Rule[];

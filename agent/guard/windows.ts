@@ -10,9 +10,12 @@ export interface PolicyWindow {
   readonly spanAt: (nowMs: number) => { readonly fromMs: number; readonly toMs: number } | null;
 }
 
-export type CompiledWindow =
-  | { readonly ok: true; readonly spanAt: PolicyWindow['spanAt'] }
-  | { readonly ok: false; readonly message: string };
+export interface Recurring extends Pick<PolicyWindow, 'spanAt'> {
+  /** The first span that begins after an instant. */
+  readonly nextSpan: (afterMs: number) => { readonly fromMs: number; readonly toMs: number };
+}
+
+export type CompiledWindow = ({ readonly ok: true } & Recurring) | { readonly ok: false; readonly message: string };
 
 /**
  * Compiles a cron expression that begins a span of `lastsMs`. The zone's clock changes shift the beginning, never the
@@ -22,7 +25,11 @@ export function compileWindow(cron: string, lastsMs: number, zone: string): Comp
   try {
     const begins = new Cron(cron, { timezone: zone, mode: '5-part', paused: true });
     if (begins.nextRun(isoUtc(0)) === null) return { ok: false, message: t`never begins` };
-    return { ok: true, spanAt: remembered(begins, lastsMs) };
+    const nextSpan = (afterMs: number) => {
+      const fromMs = begins.nextRun(isoUtc(afterMs))?.getTime() ?? Number.POSITIVE_INFINITY;
+      return { fromMs, toMs: fromMs + lastsMs };
+    };
+    return { ok: true, spanAt: remembered(begins, lastsMs), nextSpan };
   } catch (error) {
     if (error instanceof Error) return { ok: false, message: error.message.split('. ')[0]! };
     throw error;

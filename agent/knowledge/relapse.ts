@@ -1,7 +1,7 @@
 import { entityKey } from '../../model/entity.ts';
 import type { CauseKind } from '../../model/incident.ts';
 import type { Outcome } from '../../model/outcome.ts';
-import { isPage, isPlanned, type LastExit, type Plan } from '../../model/plan.ts';
+import { isPage, isPatching, isPlanned, type LastExit, type Plan } from '../../model/plan.ts';
 
 /** A plan for the same cause and target that is made this soon after a success shows that the fix did not help, ms. */
 const relapseMs = 30 * 60_000;
@@ -45,7 +45,7 @@ function relapsedTargets({ outcome, plan: earlier }: Pick<Ended, 'outcome' | 'pl
   // Anybody may propose a plan; that is no evidence against an earlier one.
   if (plan.proposal !== undefined) return [];
   // Load that goes on rising needs one change after the other.
-  if (isPlanned(plan) || earlier.cause.kind !== plan.cause.kind) return [];
+  if (isPlanned(plan) || isPatching(plan) || earlier.cause.kind !== plan.cause.kind) return [];
   if (rollsBackAnotherVersion(earlier, plan)) return [];
   const sinceMs = plan.atMs - outcome.atMs;
   if (sinceMs <= 0 || sinceMs > (external.has(plan.cause.kind) ? stableMs : relapseMs)) return [];

@@ -16,6 +16,7 @@ import type { ConditionFacts, ConditionFunction, EntityValue } from './condition
 import { instanceIn, NoData, nodeIn, topologyIn } from './condition-facts.ts';
 import { mitigationFunctions } from './generic/functions.ts';
 import { expectReporting, groupsOf, inEveryGroup, isWhole } from './group-facts.ts';
+import { hostFunctions } from './host-functions.ts';
 import { jobFunctions } from './job-functions.ts';
 import { metricOf } from './metric-words.ts';
 import { lostNodeFunctions } from './node-functions.ts';
@@ -365,6 +366,7 @@ export const conditionFunctions: readonly ConditionFunction[] = [
   ...workloadFunctions,
   ...volumeFunctions,
   ...jobFunctions,
+  ...hostFunctions,
   ...mitigationFunctions,
   ...entities,
   ...revertFunctions,

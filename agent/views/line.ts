@@ -5,7 +5,7 @@ import type { Forecast } from '../../model/forecast.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Outcome } from '../../model/outcome.ts';
 import type { Plan, Rehearsal } from '../../model/plan.ts';
-import { isPlanned } from '../../model/plan.ts';
+import { isPatching, isPlanned } from '../../model/plan.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import type { Rollout } from '../../model/rollout.ts';
 import type { Signal } from '../../model/signal.ts';
@@ -117,7 +117,7 @@ function incidentText(incident: Incident): string {
 }
 
 function planText(plan: Plan): string {
-  if (isPlanned(plan)) return `${plan.decisionId} ${plan.playbook}, ${sentence(plan.summary)}`;
+  if (isPlanned(plan) || isPatching(plan)) return `${plan.decisionId} ${plan.playbook}, ${sentence(plan.summary)}`;
   return t`${plan.decisionId} for ${plan.incidentId}: ${proposalView(plan)?.label ?? plan.playbook}, ${plan.steps.map((step) => actionName(step.action)).join(t`, then `)}; ${benefitText(plan)}`;
 }
 

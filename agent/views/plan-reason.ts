@@ -1,4 +1,4 @@
-import { isGeneric, isPage, isPlanned, type Plan, type Rehearsal } from '../../model/plan.ts';
+import { isGeneric, isPage, isPatching, isPlanned, type Plan, type Rehearsal } from '../../model/plan.ts';
 import { entityName, ofText } from '../../model/text.ts';
 import { t, term } from '../../model/words/language.ts';
 import type { Told } from '../../model/words/told.ts';
@@ -12,7 +12,7 @@ export function showsNoDifference(rehearsal: Rehearsal | Told<Rehearsal>): boole
 /** What a plan rests on where its rehearsal gives an approver no reason. Null where the twin expects a gain. */
 export function reasonWithoutTwin(plan: Plan): string | null {
   const { rehearsal, cause } = plan;
-  if (isPage(plan) || isPlanned(plan) || plan.proposal !== undefined) return null;
+  if (isPage(plan) || isPlanned(plan) || isPatching(plan) || plan.proposal !== undefined) return null;
   if (rehearsal.status === 'rehearsed' && rehearsal.spared[1] >= toldFromMs) return null;
   const entity = entityName(cause.entity);
   if (isGeneric(plan))

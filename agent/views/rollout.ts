@@ -1,5 +1,5 @@
 import type { DecisionId } from '../../model/entity.ts';
-import type { HostState, Rollout, RolloutHost, RolloutId, RolloutState } from '../../model/rollout.ts';
+import type { HostState, PatchAnswer, Rollout, RolloutHost, RolloutId, RolloutState } from '../../model/rollout.ts';
 import { type Told, told } from '../../model/words/told.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { lastRollout } from '../knowledge/rollouts.ts';
@@ -36,9 +36,9 @@ export interface RolloutView {
   readonly hosts: readonly RolloutHostView[];
 }
 
-export function rolloutView(rollout: Rollout): RolloutView {
+export function rolloutView(rollout: Rollout | Told<Rollout>): RolloutView {
   const { type, atMs, ignoresWindow, soakMs, startedBy, hosts, ...head } = rollout;
-  const byState = Map.groupBy(hosts, ({ state }) => state);
+  const byState = Map.groupBy(hosts.map(({ state }) => state), (state) => state);
   return told({
     ...head,
     startedBy: startedBy?.id ?? null,
@@ -62,4 +62,22 @@ export function currentRolloutView(knowledge: Knowledge, nowMs: number): Rollout
   if (last === null || last.state === 'superseded') return null;
   const isShown = last.state === 'stopped' || nowMs - (last.endedAtMs ?? nowMs) < shownAfterEndMs;
   return isShown ? rolloutView(last) : null;
+}
+
+/** However long ago it ended. */
+export function lastRolloutView(knowledge: Knowledge): RolloutView | null {
+  const last = lastRollout(knowledge);
+  return last && rolloutView(last);
+}
+
+export interface PatchAnswerView extends Told<Omit<PatchAnswer, 'rollout'>> {
+  readonly message: string;
+  /** The decision to approve, while the rollout waits for that. */
+  readonly decisionId: DecisionId | null;
+  readonly rollout: RolloutView | null;
+}
+
+export function patchAnswerView({ effect, rollout, leftOut }: Told<PatchAnswer>, message: string): PatchAnswerView {
+  const decisionId = rollout?.state === 'waiting-approval' ? rollout.approvalId : null;
+  return { effect, message, decisionId, rollout: rollout && rolloutView(rollout), leftOut };
 }

@@ -136,6 +136,7 @@ const invalidProposal = /^PROPOSAL_(STEP|ACTION|TARGET|VALUE|SIGNAL|REASON|NOT_A
 function statusOf(code: string): ProblemStatus {
   if (forbidden.has(code)) return 403;
   if (['AGENT_STANDBY', 'STORE_UNREACHABLE', 'STOP_NOT_SHARED', 'PROPOSAL_NO_INVENTORY'].includes(code)) return 503;
+  if (code === 'PATCH_NO_INVENTORY') return 503;
   if (invalidProposal.test(code)) return 422;
   if (code === 'PROPOSAL_RATE_LIMITED' || code === 'PROPOSAL_BUSY') return 429;
   return code.endsWith('_UNKNOWN') ? 404 : 409;

@@ -15,6 +15,7 @@ import { guardWords } from './en/guard.ts';
 import { journalWords } from './en/journal.ts';
 import { memberWords } from './en/members.ts';
 import { modelWords } from './en/models.ts';
+import { patchingWords } from './en/patching.ts';
 import { planWords } from './en/plan.ts';
 import { proposalWords } from './en/proposals.ts';
 import { recoveryWords } from './en/recovery.ts';
@@ -70,4 +71,5 @@ export const en = {
   ...restartWords,
   ...warningWords,
   ...capacityWords,
+  ...patchingWords,
 };

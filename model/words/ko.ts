@@ -23,6 +23,7 @@ import { network } from './ko/network/all.ts';
 import { packageActions } from './ko/packages/actions.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
+import { patchRollout } from './ko/patching/rollout.ts';
 import { policy } from './ko/policy/all.ts';
 import { prometheus } from './ko/prometheus/all.ts';
 import { proposalUi } from './ko/proposal-ui/all.ts';
@@ -47,6 +48,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...store,
   ...upgrade,
   ...packageActions,
+  ...patchRollout,
   ...page,
   ...policy,
   ...paging,

@@ -199,6 +199,7 @@ const rooms: readonly { readonly name: string; readonly files: RegExp }[] = [
   { name: 'plan', files: /^agent\/plan\// },
   { name: 'capacity', files: /^agent\/capacity\// },
   { name: 'execute', files: /^agent\/execute\// },
+  { name: 'patching', files: /^agent\/patching\// },
   { name: 'commands', files: /^agent\/(commands|feedback|now-holds|override)\.ts$/ },
   { name: 'loop', files: /^agent\/loop\.ts$/ },
   { name: 'shell', files: /^agent\/shell\.ts$/ },
@@ -207,8 +208,8 @@ const rooms: readonly { readonly name: string; readonly files: RegExp }[] = [
 
 /** Names of the ports that would let a layer act, or ask a model, by itself. */
 const guardedPorts: Readonly<Record<string, RegExp>> = {
-  Actuator: /^agent\/(guard|analyze|monitor|plan|capacity|views|knowledge)\//,
-  LanguageModel: /^agent\/(guard|analyze|monitor|capacity|execute|views)\//,
+  Actuator: /^agent\/(guard|analyze|monitor|plan|capacity|patching|views|knowledge)\//,
+  LanguageModel: /^agent\/(guard|analyze|monitor|capacity|patching|execute|views)\//,
 };
 
 export function checkImports(file: SourceFile): Failure[] {

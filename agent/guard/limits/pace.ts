@@ -3,7 +3,7 @@ import { entityKey } from '../../../model/entity.ts';
 import { type CauseKind, causeTraits } from '../../../model/incident.ts';
 import type { WorkloadRole } from '../../../model/inventory.ts';
 import type { Plan } from '../../../model/plan.ts';
-import { isPlanned } from '../../../model/plan.ts';
+import { isPatching, isPlanned } from '../../../model/plan.ts';
 import { stated } from '../../../model/statement.ts';
 import type { Check } from '../../../model/verdict.ts';
 import type { PastAction } from '../../knowledge/track-record.ts';
@@ -72,6 +72,7 @@ function changesBefore({ facts, plan, policy, nowMs }: Judged, name: string, rat
       past.purpose === 'apply' &&
       past.name !== 'person.page' &&
       (past.cause !== 'planned-capacity' || isPlanned(plan)) &&
+      past.cause !== 'planned-patch' &&
       (chargesStarts || !past.wasStopped) &&
       past.atMs > nowMs - rate.windowMs &&
       past.decisionId !== plan.decisionId,
@@ -80,7 +81,9 @@ function changesBefore({ facts, plan, policy, nowMs }: Judged, name: string, rat
 
 /** Steps of plans in flight that have not become an action yet. */
 function inFlightSteps({ facts }: Judged): { readonly action: ActionSpec; readonly plan: Plan }[] {
-  const steps = facts.inFlight.flatMap((plan) => plan.steps.map(({ action }) => ({ action, plan })));
+  const steps = facts.inFlight
+    .filter((plan) => !isPatching(plan))
+    .flatMap((plan) => plan.steps.map(({ action }) => ({ action, plan })));
   return steps
     .filter(isChange)
     .filter(

@@ -1,6 +1,7 @@
+import type { ActionSpec } from '../../../model/actions.ts';
 import { entityKey } from '../../../model/entity.ts';
 import type { Instance, Workload } from '../../../model/inventory.ts';
-import { isPage } from '../../../model/plan.ts';
+import { isPage, isPatching, type Plan } from '../../../model/plan.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
 import type { Check } from '../../../model/verdict.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
@@ -19,8 +20,16 @@ export function checkTargetsAtOnce(judged: Judged): Check {
   const isRecovery = givesBack(judged);
   // A page about an outage must not take the place of a start.
   const others = inFlightInScope(judged).filter((other) => !isRecovery || !isPage(other));
-  const inFlight = others.flatMap((other) => other.steps.map((step) => step.action));
-  const targets = new Set([...own, ...inFlight].map(({ target }) => entityKey(target))).size;
+  // A host that is patched is one target, together with its units and groups.
+  const targetsOf = (one: Plan, its: readonly ActionSpec[]) =>
+    isPatching(one) ? [one.cause.entity] : its.map(({ target }) => target);
+  const inFlight = others.flatMap((other) =>
+    targetsOf(
+      other,
+      other.steps.map((step) => step.action),
+    ),
+  );
+  const targets = new Set([...targetsOf(plan, own), ...inFlight].map(entityKey)).size;
   const max = policy.limits.targetsAtOnce;
   const numbers = stated('targets-at-once', { targets, max });
   if (targets <= max) return passed('limits.targetsAtOnce', numbers);

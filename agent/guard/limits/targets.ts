@@ -1,6 +1,6 @@
 import { actionCatalogue } from '../../../model/actions.ts';
 import { entityKey } from '../../../model/entity.ts';
-import type { PlanStep } from '../../../model/plan.ts';
+import { isPatching, type PlanStep } from '../../../model/plan.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
 import type { Check } from '../../../model/verdict.ts';
 import { isKnown } from '../../monitor/inventory-index.ts';
@@ -71,6 +71,8 @@ function invalidStep(step: PlanStep): Statement | null {
 /** The cluster is still the one that the plan was made for, apart from what the plan itself has changed. */
 export function checkFootprint({ plan, facts }: Judged): Check {
   const own = facts.history.filter((past) => past.decisionId === plan.decisionId);
+  // A package's scripts restart units, and a drain moves pods and leaders: the limits judge each step on fresh facts instead.
+  if (isPatching(plan) && own.length > 0) return passed('footprint', stated('footprint-holds'));
   const actedOn = new Set<string>(own.map((past) => entityKey(past.target)));
   const bound = plan.steps.find(({ action }) => !Object.hasOwn(plan.footprint.targets, entityKey(action.target)));
   const changed =

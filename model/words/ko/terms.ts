@@ -54,6 +54,7 @@ const causes: Readonly<Record<string, string>> = {
   'job-hang': '작업 멈춤',
   'checkpoint-failure': '체크포인트 실패',
   'state-lost': '상태 유실',
+  'planned-patch': '계획된 패치',
   'planned-capacity': '계획된 용량 변경',
   'planned-restart': '계획된 재시작',
   'signal-match': '트리거 신호 일치',

@@ -1,0 +1,70 @@
+import { z } from 'zod';
+import { durationMs } from '../../config/units.ts';
+import { urgencies } from '../../model/patch.ts';
+import { phrase } from '../../model/words/language.ts';
+import { isMeant } from './capacity-schema.ts';
+
+const [minuteMs, hourMs] = [60_000, 3_600_000];
+const names = z.array(z.string().min(1).max(253));
+// An exclusion that silently matched nothing would patch what was meant to be left alone.
+const patterns = z.array(z.string().max(253).regex(/^(?:[^*]+\*?|\*)$/, phrase('is not a name, or the beginning of one followed by *')));
+const timeout = durationMs.refine((ms) => ms >= 1_000 && ms <= 24 * hourMs, phrase('is not between 1s and 1d'));
+
+const selection = (what: string) =>
+  z
+    .strictObject({
+      include: patterns.default(['*']).describe(`${what} to patch; a name may end in \`*\``),
+      exclude: patterns.default([]).describe(`${what} never to patch`),
+    })
+    .prefault({});
+
+const window = z.strictObject({
+  cron: z.string().describe('when it begins, as a five-field cron expression in the policy’s time zone'),
+  lasts: durationMs
+    .refine((ms) => ms >= minuteMs, phrase('is shorter than 1m'))
+    .describe('its duration; a host that is being patched at its end is finished'),
+});
+
+/** `patching:` of the policy file. */
+export const patchingSchema = z.strictObject({
+  updates: z.enum(['security', 'all']).default('security').describe('which pending updates to install'),
+  urgency: z.enum(urgencies).default('none').describe('the lowest urgency to install'),
+  packages: selection('packages'),
+  hosts: selection('hosts'),
+  windows: z.array(window).default([]).describe('when rollouts run; without one, only `patch start` starts a rollout'),
+  startOutsideWindow: names.default([]).describe('groups of `people` who may start a rollout outside the windows'),
+  minAge: durationMs.default(72 * hourMs).describe('time since an update was first seen before it is installed'),
+  minAgeExploited: durationMs
+    .optional()
+    .describe('a shorter `minAge` for updates that fix an exploited vulnerability; `minAge` by default'),
+  soak: durationMs.default(10 * minuteMs).describe('how long each wave is watched before the next one begins'),
+  slos: names.optional().describe('SLOs that judge a patch; by default all that are not measured by pushed telemetry'),
+  sloTolerance: timeout.default(2 * minuteMs).describe('time outside an SLO during a soak that counts as harm'),
+  failureBudget: z
+    .int()
+    .min(0)
+    .default(1)
+    .describe('hosts on which the patch may fail to install before the rollout stops; harm always stops it'),
+  retries: z.int().min(0).max(10).default(2).describe('further attempts on a host after a held lock or a dead mirror'),
+  retryAfter: timeout.default(minuteMs).describe('wait before such an attempt'),
+  installWithin: timeout.default(30 * minuteMs).describe('time limit of a download, a drain or an installation'),
+  returnWithin: timeout.default(10 * minuteMs).describe('time for a host and its services to return'),
+  pauseAtSeverity: z
+    .int()
+    .min(1)
+    .max(4)
+    .default(3)
+    .describe('an open incident of this severity or a graver one pauses the rollout'),
+  approval: z
+    .enum(['when-needed', 'always'])
+    .default('when-needed')
+    .describe('`when-needed`: for a kernel, a patch without a rollback package, or where a rule or the mode asks'),
+  approvalExpires: durationMs.default(24 * hourMs).describe('how long the approval request of a rollout stays open'),
+});
+
+export type PatchingPolicy = z.output<typeof patchingSchema>;
+
+/** Whether `include` names it and `exclude` does not. */
+export function isSelected(id: string, { include, exclude }: PatchingPolicy['hosts']): boolean {
+  return include.some((name) => isMeant(id, name)) && !exclude.some((name) => isMeant(id, name));
+}

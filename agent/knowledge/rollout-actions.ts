@@ -1,0 +1,28 @@
+import type { Action } from '../../model/action.ts';
+import type { ActionName } from '../../model/actions.ts';
+import { type EntityRef, isSameEntity } from '../../model/entity.ts';
+import type { RolloutHost } from '../../model/rollout.ts';
+import type { Knowledge } from './knowledge.ts';
+
+/** What a rollout has or may have done to a host, oldest first. */
+export function actionsOn({ decisions }: Knowledge, { decisionIds }: RolloutHost): Action[] {
+  return decisionIds
+    .flatMap((id) => [...(decisions.get(id)?.actions.values() ?? [])])
+    .filter(({ state }) => state !== 'refused');
+}
+
+const takesOut: readonly ActionName[] = ['node.cordon', 'instance.drain'];
+const returns: readonly ActionName[] = ['node.uncordon', 'instance.undrain'];
+
+/** Whether the rollout cordoned or drained an entity, and no operator has changed it since. */
+export function isTakenOutByRollout(knowledge: Knowledge, host: RolloutHost, entity: EntityRef): boolean {
+  const last = actionsOn(knowledge, host).findLast(
+    ({ spec: { name, target }, ok }) =>
+      isSameEntity(target, entity) && (takesOut.includes(name) || (returns.includes(name) && ok === true)),
+  );
+  if (last === undefined || !takesOut.includes(last.spec.name)) return false;
+  return !knowledge.controls.some(
+    (control) =>
+      control.event === 'person-change-seen' && control.atMs >= last.atMs && isSameEntity(control.entity!, entity),
+  );
+}

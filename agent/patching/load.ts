@@ -1,0 +1,37 @@
+import { z } from 'zod';
+import { LoadForecast, noHistory } from '../capacity/load-forecast.ts';
+import type { Monitor } from '../monitor/monitor.ts';
+import { findSeries, lastValue } from '../monitor/series-store.ts';
+import { freshnessMs } from '../monitor/series-window.ts';
+
+/** In the model store. */
+export const loadKey = 'patching load';
+
+const column = z.array(z.number().nullable());
+const historySchema = z.object({ firstSlot: z.int(), loads: column, usual: column });
+
+/** A history that cannot be read is learned again. */
+export function restoreLoad(learned: ReadonlyMap<string, string>): LoadForecast {
+  try {
+    return new LoadForecast(historySchema.parse(JSON.parse(learned.get(loadKey) ?? '')));
+  } catch (error) {
+    if (error instanceof SyntaxError || error instanceof z.ZodError) return new LoadForecast(noHistory());
+    throw error;
+  }
+}
+
+const freshMs = 5 * 60_000;
+
+/** Mean CPU use of the hosts that report packages, or else of what runs on them; null where nothing is measured. */
+export function measureLoad({ series, inventory }: Monitor, nowMs: number): number | null {
+  const hosts = new Set(inventory?.hostPackages?.map(({ nodeId }) => nodeId));
+  const usesOf = (kind: 'node' | 'instance', ids: Iterable<string>) =>
+    [...ids].flatMap((id) => {
+      const found = findSeries(series, { kind, id }, 'cpu.utilization');
+      return found === null || freshnessMs(series, found, nowMs) > freshMs ? [] : (lastValue(series, found) ?? []);
+    });
+  const instances = inventory?.instances.filter(({ nodeId }) => hosts.has(nodeId ?? '')).map(({ id }) => id) ?? [];
+  const ofHosts = usesOf('node', hosts);
+  const uses = ofHosts.length > 0 ? ofHosts : usesOf('instance', instances);
+  return uses.length === 0 ? null : uses.reduce((sum, use) => sum + use, 0) / uses.length;
+}

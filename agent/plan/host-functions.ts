@@ -1,0 +1,55 @@
+import { stated } from '../../model/statement.ts';
+import { brokenGroupOn, hasVersion, isAmongUnits, packagesOf, problemOf } from '../monitor/hosts.ts';
+import { type ConditionFacts, type ConditionFunction, instanceIn, NoData, topologyIn } from './condition-facts.ts';
+
+function packagesIn(facts: ConditionFacts, host: string) {
+  const packages = packagesOf(topologyIn(facts).inventory, host);
+  if (packages === null) throw new NoData(stated('host-not-reporting', { host }));
+  return packages;
+}
+
+const wordsOf = (list: string) => list.split(' ').filter((word) => word !== '');
+
+const hasAll =
+  (list: 'installed' | 'fetched'): ConditionFunction['call'] =>
+  (facts, { node }, versions) =>
+    wordsOf(versions).every((word) =>
+      hasVersion(packagesIn(facts, node)[list], ...(word.split('=') as [string, string])),
+    );
+
+/** The condition functions about a host that is being patched. An instance stands for its host. */
+export const hostFunctions: ConditionFunction[] = [
+  {
+    signature: 'host.installed(Entity, string): bool',
+    means: 'these versions are installed, as `name=version` separated by spaces',
+    call: hasAll('installed'),
+  },
+  {
+    signature: 'host.fetched(Entity, string): bool',
+    means: 'the package files of these versions are stored on the host',
+    call: hasAll('fetched'),
+  },
+  {
+    signature: 'host.rebooted(Entity, string): bool',
+    means: 'its boot id is no longer this one',
+    call: (facts, { node }, bootId) => packagesIn(facts, node).bootId !== bootId,
+  },
+  {
+    signature: 'host.serves(Entity, string): bool',
+    means: 'it is ready, so are these instances (ids separated by spaces), and its replica groups are whole',
+    call(facts, { node }, units) {
+      const { inventory } = topologyIn(facts);
+      const problem = problemOf(inventory, node, wordsOf(units));
+      if (problem?.kind === 'unknown') throw new NoData(problem.why);
+      return problem === null && brokenGroupOn(inventory, node) === undefined;
+    },
+  },
+  {
+    signature: 'instance.runsOldCode(Entity, string): bool',
+    means: 'its host reports that it runs replaced code, or it still has this generation',
+    call(facts, { id, node }, generation) {
+      const instance = instanceIn(facts, id);
+      return instance.generation === generation || isAmongUnits(instance, packagesIn(facts, node).staleUnits);
+    },
+  },
+];

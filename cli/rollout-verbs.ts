@@ -1,0 +1,38 @@
+import { phrase } from '../model/words/language.ts';
+import { type VerbEntry, watching, why } from './verb-entry.ts';
+
+/** Subcommands of a patch rollout. */
+export const rolloutVerbs: readonly VerbEntry[] = [
+  {
+    name: 'patch plan',
+    args: '',
+    summary: phrase('Show which hosts would be patched with what, in which order and when'),
+    options: [],
+    example: 'homeostat patch plan',
+    load: async () => (await import('./verbs/rollout.ts')).plan,
+  },
+  {
+    name: 'patch start',
+    args: '',
+    summary: phrase('Start or resume a patch rollout now'),
+    options: [['--retry', phrase('include versions that did harm before')]],
+    example: 'homeostat patch start',
+    load: async () => (await import('./verbs/rollout.ts')).start,
+  },
+  {
+    name: 'patch status',
+    args: '',
+    summary: phrase('Show the progress of the last patch rollout'),
+    options: [...watching],
+    example: 'homeostat patch status --watch',
+    load: async () => (await import('./verbs/rollout.ts')).status,
+  },
+  {
+    name: 'patch abort',
+    args: '',
+    summary: phrase('End the patch rollout without leaving a host half patched'),
+    options: [why, ['--roll-back', phrase('also roll back the hosts that it has patched')]],
+    example: 'homeostat patch abort --why "release tonight"',
+    load: async () => (await import('./verbs/rollout.ts')).abort,
+  },
+];
