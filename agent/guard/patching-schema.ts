@@ -7,7 +7,12 @@ import { isMeant } from './capacity-schema.ts';
 const [minuteMs, hourMs] = [60_000, 3_600_000];
 const names = z.array(z.string().min(1).max(253));
 // An exclusion that silently matched nothing would patch what was meant to be left alone.
-const patterns = z.array(z.string().max(253).regex(/^(?:[^*]+\*?|\*)$/, phrase('is not a name, or the beginning of one followed by *')));
+const patterns = z.array(
+  z
+    .string()
+    .max(253)
+    .regex(/^(?:[^*]+\*?|\*)$/, phrase('is not a name, or the beginning of one followed by *')),
+);
 const timeout = durationMs.refine((ms) => ms >= 1_000 && ms <= 24 * hourMs, phrase('is not between 1s and 1d'));
 
 const selection = (what: string) =>

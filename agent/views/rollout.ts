@@ -38,7 +38,10 @@ export interface RolloutView {
 
 export function rolloutView(rollout: Rollout | Told<Rollout>): RolloutView {
   const { type, atMs, ignoresWindow, soakMs, startedBy, hosts, ...head } = rollout;
-  const byState = Map.groupBy(hosts.map(({ state }) => state), (state) => state);
+  const byState = Map.groupBy(
+    hosts.map(({ state }) => state),
+    (state) => state,
+  );
   return told({
     ...head,
     startedBy: startedBy?.id ?? null,

@@ -15,9 +15,7 @@ export function rolloutHandlers({
       const request = { idempotencyKey: randomUUID(), person: { id: 'loopback', via: 'api' } } as const;
       return viewOf(accepted(await agent.submit({ ...request, command: { type: 'plan-rollout' } })));
     },
-    startRollout: async ({ context, body }) =>
-      viewOf(await submit(context, { type: 'start-rollout', ...body })),
-    abortRollout: async ({ context, body }) =>
-      viewOf(await submit(context, { type: 'abort-rollout', ...body })),
+    startRollout: async ({ context, body }) => viewOf(await submit(context, { type: 'start-rollout', ...body })),
+    abortRollout: async ({ context, body }) => viewOf(await submit(context, { type: 'abort-rollout', ...body })),
   };
 }
