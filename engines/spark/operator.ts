@@ -11,6 +11,7 @@ const text = z.string().default('');
 const role = z.looseObject({ memory: z.string().optional(), memoryOverhead: z.string().optional() });
 
 export const applicationType = { apiVersion: 'sparkoperator.k8s.io/v1beta2', plural: 'sparkapplications' };
+
 export const sparkApplication = z.object({
   metadata: objectMeta,
   spec: z.looseObject({

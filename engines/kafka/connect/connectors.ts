@@ -1,8 +1,8 @@
 import type { Condition, Fix } from '../../../model/condition.ts';
 import type { Job } from '../../../model/inventory.ts';
-import { withoutSecrets } from '../../../model/secret-patterns.ts';
 import { quoted, templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
+import { safeLine } from '../../error-text.ts';
 import type { Connector, Part } from './workers.ts';
 
 const isSuspended = ({ instance }: Connector) => instance.state === 'PAUSED' || instance.state === 'STOPPED';
@@ -86,6 +86,43 @@ function fixOf(connector: Connector, restarts: number): Fix {
   return { text: templated(text, request) };
 }
 
+export const unassignedParts = (connector: Connector): Part[] =>
+  isSuspended(connector) ? [] : [connector.instance, ...connector.tasks].filter(({ state }) => state === 'UNASSIGNED');
+
+/** Twice the default of `scheduled.rebalance.max.delay.ms`, for which Connect waits for a worker that has left. */
+export const unassignedAfterMs = 10 * 60_000;
+
+export function unassignedCondition(cluster: string, connector: Connector): Condition {
+  const { name } = connector;
+  const id = `${cluster}/${name}`;
+  const lineOf = ({ taskId, worker }: Part) =>
+    taskId === null
+      ? templated(phrase('The connector last ran on worker {0}'), worker)
+      : templated(phrase('Task {0} last ran on worker {1}'), taskId, worker);
+  return {
+    type: 'connector-unassigned',
+    key: `connector/${id}`,
+    entity: { kind: 'job', id },
+    explains: [],
+    object: { kind: 'Connector', namespace: cluster, name },
+    reason: 'UNASSIGNED',
+    summary: templated(
+      phrase('Connector {0} or one of its tasks has been UNASSIGNED for over {1} min'),
+      name,
+      unassignedAfterMs / 60_000,
+    ),
+    evidence: unassignedParts(connector).slice(0, partsShownMax).map(lineOf),
+    fix: {
+      text: templated(
+        phrase(
+          'Check that all workers run, and their logs for a rebalance that does not end; then restart the connector',
+        ),
+      ),
+    },
+    confidence: 0.85,
+  };
+}
+
 export const unreachableCondition = (cluster: string, error: string): Condition => ({
   type: 'connect-unreachable',
   key: `connect/${cluster}`,
@@ -94,7 +131,7 @@ export const unreachableCondition = (cluster: string, error: string): Condition 
   object: { kind: 'ConnectCluster', namespace: null, name: cluster },
   reason: null,
   summary: templated(phrase('No worker of Connect cluster {0} returns the status of its connectors'), cluster),
-  evidence: [quoted(withoutSecrets(error).slice(0, 480))],
+  evidence: [quoted(safeLine(error))],
   fix: { text: templated(phrase('Check that the workers run, and the addresses and credentials under `connect`')) },
   confidence: 0.85,
 });
