@@ -82,14 +82,13 @@ export function followQuestion(step: PatchStep): void {
 }
 
 /** An open request ends unanswered; the decision of a granted one gets the outcome of the rollout. */
-export function endQuestion(step: PatchStep, why: Statement, hasSucceeded = false): void {
+export function endQuestion(step: PatchStep, why: Statement, result: 'succeeded' | 'failed' | null = null): void {
   const { log, nowMs: atMs } = step;
   const question = questionOf(step);
   if (!question?.approval || question.outcome !== null) return;
   const { id: decisionId, plan, approval } = question;
-  const isUsed = approval.state === 'approved' && hasSucceeded;
-  if (isUsed) {
-    const ended = { result: 'succeeded', undone: 'not-needed', saidWas: [] } as const;
+  if (approval.state === 'approved' && result !== null) {
+    const ended = { result, undone: 'not-needed', saidWas: [] } as const;
     log.note({ type: 'outcome', decisionId, incidentId: plan.incidentId, atMs, ...ended, why });
   } else {
     const next = supersedeApproval(approval, atMs, why);

@@ -73,7 +73,7 @@ function start(step: PatchStep, { person, liveGroups }: Request, retry: boolean)
   const isPrivileged = groupsOf(person.id, agent.guard.policy, liveGroups).some((group) =>
     settings.startOutsideWindow.includes(group),
   );
-  const ignoresWindow = settings.windows.length === 0 || isPrivileged || rollout.ignoresWindow;
+  const ignoresWindow = settings.windows.length === 0 || (isPrivileged && !isInWindow(step)) || rollout.ignoresWindow;
   if (!ignoresWindow && !isInWindow(step))
     return answer(step, 'deny', stated('outside-patch-window', { person: person.id }), rollout);
   const [effect, why] = verdictOf(step, rollout);

@@ -75,9 +75,10 @@ export function endRollout(step: PatchStep, state: Rollout['state'], cause: Stat
     failed: count('failed', 'lost'),
     untouched: count('pending', 'skipped'),
   });
-  endQuestion(step, why, state === 'succeeded');
+  endQuestion(step, why, state === 'succeeded' ? state : ['stopped', 'rolled-back'].includes(state) ? 'failed' : null);
   updateRollout(step, { state, why, endedAtMs: step.nowMs });
   step.agent.patching.watches.clear();
+  step.agent.patching.lateFaults = 0;
   if (state !== 'stopped' && state !== 'rolled-back') return;
   const notable = hosts.filter((host) => ['failed', 'lost', 'unverified', 'rolled-back'].includes(host.state));
   const text = [

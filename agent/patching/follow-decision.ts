@@ -1,4 +1,3 @@
-import type { HostPackages } from '../../model/patch.ts';
 import type { RolloutHost } from '../../model/rollout.ts';
 import { quoted, type Statement, stated } from '../../model/statement.ts';
 import { abandon } from '../execute/executor.ts';
@@ -23,7 +22,16 @@ export function followPatch(step: PatchStep, host: RolloutHost): void {
   // The agent was restarted before the first action.
   else if (decision.outcome === null) moveHost(step, host, 'pending', stated('host-interrupted'));
   else if (decision.outcome.result === 'succeeded') beginSoak(step, host);
-  else settle(step, host, decision);
+  else if (!heedStop(step, host, decision)) settle(step, host, decision);
+}
+
+/** After `stop-after-step` the host is the operator's to judge. */
+function heedStop(step: PatchStep, host: RolloutHost, { id, outcome }: Decision): boolean {
+  const { controls } = step.agent.knowledge;
+  if (!controls.some(({ event, decisionId }) => event === 'stop-after-step' && decisionId === id)) return false;
+  moveHost(step, host, isHalfDone(step, host) ? 'unverified' : 'skipped', outcome!.why);
+  beginAbort(step, outcome!.why);
+  return true;
 }
 
 export function beginSoak(step: PatchStep, host: RolloutHost): void {
@@ -70,7 +78,8 @@ function settle(step: PatchStep, host: RolloutHost, decision: Decision): void {
   const problem = problemOf(inventory, host.nodeId, Object.keys(host.watched));
   const hasFailed = result === 'failed' || (failed !== undefined && problem?.kind === 'down');
   if (isBroken || (isChanged && hasFailed)) reportHarm(step, [host], isBroken ? detail : (problem?.why ?? why));
-  else if (lacksRollback(host, decision, packages)) forgoRollback(step, host);
+  else if (ownJob?.operation === 'fetch' && ownJob.failure === 'not-available' && missingOn(step, host).size > 0)
+    forgoRollback(step, host);
   else if (failed !== undefined || result === 'failed') retry(step, host, detail);
   // The guard or an operator interrupted it, which costs no attempt.
   else moveHost(step, host, 'pending', why);
@@ -89,20 +98,17 @@ export function loseHost(step: PatchStep, host: RolloutHost): void {
   beginAbort(step, why);
 }
 
-function lacksRollback({ canRollBack }: RolloutHost, { actions }: Decision, { job }: HostPackages): boolean {
-  return (
-    canRollBack && job?.operation === 'fetch' && job.failure === 'not-available' && actions.has(job.actionId as never)
-  );
+/** The installed versions that are not stored on a host. */
+function missingOn({ inventory }: PatchStep, { nodeId, updates }: RolloutHost): Set<string> {
+  const fetched = packagesOf(inventory, nodeId)?.fetched ?? [];
+  const missing = updates.filter((one) => !hasVersion(fetched, one.package, one.installed));
+  return new Set(missing.map((one) => `${one.package}=${one.installed}`));
 }
 
 /** Other hosts with the same old versions will not get them either: one approval covers them all. */
 function forgoRollback(step: PatchStep, host: RolloutHost): void {
-  const missingOn = ({ nodeId, updates }: RolloutHost) =>
-    updates
-      .filter((one) => !hasVersion(packagesOf(step.inventory, nodeId)?.fetched ?? [], one.package, one.installed))
-      .map((one) => `${one.package}=${one.installed}`);
-  const missing = new Set(missingOn(host));
-  const isAlike = (one: RolloutHost) => missing.size > 0 && missing.isSubsetOf(new Set(missingOn(one)));
+  const missing = missingOn(step, host);
+  const isAlike = (one: RolloutHost) => missing.isSubsetOf(missingOn(step, one));
   moveHost(step, host, 'pending', stated('no-rollback-asks', { host: host.nodeId }), { canRollBack: false });
   const alike = rolloutOf(step).hosts.filter((one) => one.state === 'pending' && one.canRollBack && isAlike(one));
   if (alike.length > 0) updateRollout(step, { hosts: alike.map((one) => ({ ...one, canRollBack: false })) });

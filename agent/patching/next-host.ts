@@ -40,12 +40,13 @@ export function beginNextHost(step: PatchStep): Plan | null {
   // A host that was interrupted is finished first, whatever the time.
   const halfDone = wave.filter((host) => isHalfDone(step, host));
   const pause = halfDone.length > 0 ? null : (awaitWindow(step, rollout, wave.length > 0) ?? pauseOf(step));
-  if (pause !== null) return pauseRollout(step, pause);
+  // What a host's own downtime does to an SLO holds the next one back, and is no pause.
+  if (pause !== null) return left.some(({ state }) => state === 'patching') ? null : pauseRollout(step, pause);
   for (const host of halfDone.length > 0 ? halfDone : wave) {
     const result = mustWait(step, rollout, host) ? 'next' : tryHost(step, host);
     if (result !== 'next') return result;
   }
-  if (left.some(isAtWork)) markRunning(step, left[0]!);
+  markRunning(step, left[0]!);
   return null;
 }
 

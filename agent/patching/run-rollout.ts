@@ -82,12 +82,10 @@ function followApproval(step: PatchStep): void {
 function planAhead(step: PatchStep): void {
   const active = activeRollout(step);
   if (active !== null) {
-    if (isWindingDown(active) || active.startedBy !== null) return;
-    if (hasBegun(active) || !isOutdated(step, active)) {
-      retime(step, active);
-      return;
-    }
-    endRollout(step, 'superseded', stated('rollout-plan-changed'));
+    if (isWindingDown(active)) return;
+    if (hasBegun(active) || !isOutdated(step, active)) retime(step, active);
+    else replace(step, active);
+    return;
   }
   const last = lastRollout(step.agent.knowledge);
   if (step.settings.windows.length === 0 || last?.state === 'stopped') return;
@@ -95,6 +93,16 @@ function planAhead(step: PatchStep): void {
   if (draft === null || (last !== null && wasRefused(step, last, draft))) return;
   const earliestMs = last === null ? step.nowMs : Math.max(step.nowMs, restsUntilMs(step, last, draft));
   step.log.note({ ...draft, ...timingOf(step, draft.hosts, earliestMs) });
+  askForRollout(step);
+}
+
+/** The new plan keeps the place of the old one, and asks again. */
+function replace(step: PatchStep, old: Rollout): void {
+  const { startedBy, ignoresWindow, startAtMs, timing } = old;
+  endRollout(step, 'superseded', stated('rollout-plan-changed'));
+  const draft = draftRollout(step, step.nowMs);
+  if (draft === null) return;
+  step.log.note({ ...draft, startedBy, ignoresWindow, startAtMs, timing });
   askForRollout(step);
 }
 

@@ -36,6 +36,7 @@ export function judgeUpdates(step: PatchStep, { nodeId, updates }: HostPackages,
 
 /** The most pressing first, as many as one action can take. */
 export function dueUpdates(step: PatchStep, packages: HostPackages, retry: boolean): PendingUpdate[] {
+  if (!indexInventory(step.inventory).nodes.has(packages.nodeId)) return [];
   return judgeUpdates(step, packages, retry)
     .flatMap(({ update, why }) => (why === null ? update : []))
     .sort((a, b) => b.priority - a.priority || compare(a.package, b.package))

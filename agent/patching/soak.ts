@@ -62,15 +62,24 @@ function isWell(step: PatchStep, host: RolloutHost, sloUnknown: Statement | null
   const problem = problemOf(step.inventory, host.nodeId, Object.keys(host.watched)) ?? crashingPod(step, host);
   // A unit in a crash loop is down and unready by turns.
   const kind = problem === null ? sloUnknown && 'slo' : problem.kind === 'unknown' ? 'unknown' : 'ill';
+  const isNewFault = !isSoaking && problem?.kind === 'down' && watchOf(step, host).trouble?.kind !== 'ill';
   const forMs = lastedMs(step, host, kind);
   const harmMs = isSoaking ? (problem?.kind === 'down' ? downMs : unreadyMs) : lateHarmMs;
-  if (restarted !== null || (kind === 'ill' && forMs >= harmMs)) reportHarm(step, [host], restarted ?? problem!.why);
+  if (restarted !== null || (kind === 'ill' && forMs >= harmMs) || (isNewFault && isOneTooMany(step)))
+    reportHarm(step, [host], restarted ?? problem!.why);
   else if (isSoaking && kind === 'unknown' && forMs >= step.settings.returnWithin) loseHost(step, host);
   else if (kind === 'slo' && forMs >= step.settings.returnWithin) {
     moveHost(step, host, 'unverified', sloUnknown!);
     beginAbort(step, sloUnknown!);
   }
   return restarted === null && kind === null;
+}
+
+/** Counts a fault after a soak. A playbook restarts the unit each time, so only their number shows the harm. */
+function isOneTooMany(step: PatchStep): boolean {
+  const patched = rolloutOf(step).hosts.filter(({ state }) => state === 'patched').length;
+  step.agent.patching.lateFaults += 1;
+  return step.agent.patching.lateFaults >= Math.max(2, patched / 10);
 }
 
 /** What happens on a host that an operator holds says nothing about the patch. */

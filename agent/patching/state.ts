@@ -24,12 +24,14 @@ export interface Patching {
   readonly load: LoadForecast;
   readonly watches: Map<string, HostWatch>;
   sloMissedMs: number;
+  /** How often a unit went down on a host after its soak, in this rollout. */
+  lateFaults: number;
   /** When each periodic task last ran. */
   readonly ranAtMs: Map<string, number>;
 }
 
 export function createPatching(learned: ReadonlyMap<string, string>): Patching {
-  return { load: restoreLoad(learned), watches: new Map(), sloMissedMs: 0, ranAtMs: new Map() };
+  return { load: restoreLoad(learned), watches: new Map(), sloMissedMs: 0, lateFaults: 0, ranAtMs: new Map() };
 }
 
 export interface PatchScope extends GuardScope {

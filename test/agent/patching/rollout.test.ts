@@ -93,7 +93,8 @@ describe('a bad update', () => {
     const agent = new PatchingAgent(patchPolicy({ soak: '3m' }), { zones: ['a', 'a', 'a', 'a', 'a'] });
     agent.engine.lateMs = 240_000;
     started(agent, '1.1', 'crashes-later').untilEnd();
-    expect(agent.rollout()).toMatchObject({ state: 'rolled-back' });
+    expect(agent.rollout()).toMatchObject({ state: 'rolled-back', badVersions: ['shop=1.1'] });
+    expect(agent.states()).toMatchObject({ h1: 'rolled-back', h2: 'rolled-back', h3: 'rolled-back' });
     expect(new Set(agent.versions())).toEqual(new Set(['1.0']));
   });
 
@@ -163,10 +164,15 @@ describe('a crash of the agent', () => {
     'after any step changes nothing about the result (defect: %s)',
     (defect, expected, state) => {
       const calm = started(fresh(), '1.1', defect);
-      const fromMs = calm.nowMs;
-      const seconds = (calm.untilEnd().nowMs - fromMs) / 1_000;
-      expect(seconds).toBeGreaterThan(60);
-      for (let second = 0; second < seconds; second += 2) {
+      const [fromMs, seconds] = [calm.nowMs, [0]];
+      // A step that writes and changes nothing leaves the same state behind as the one before.
+      for (let written = 0; calm.rollout()!.endedAtMs === null; calm.tick()) {
+        const now = calm.records.length + calm.engine.effects.length;
+        if (now > written) seconds.push((calm.nowMs - fromMs) / 1_000);
+        written = now;
+      }
+      expect(seconds.length).toBeGreaterThan(20);
+      for (const second of seconds) {
         const agent = started(fresh(), '1.1', defect).run(second).crash().untilEnd();
         const cordoned = agent.engine.hosts.some((host) => host.cordoned);
         expect([installs(agent), agent.rollout()!.state, cordoned], `at ${second} s`).toEqual([expected, state, false]);

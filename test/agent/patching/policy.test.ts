@@ -1,0 +1,233 @@
+import { describe, expect, test } from 'vitest';
+import { LoadForecast, noHistory, slotMs } from '../../../agent/capacity/load-forecast.ts';
+import { decideBriefly } from '../../../agent/guard/decide.ts';
+import { judge } from '../../../agent/guard/guard.ts';
+import { loadKey } from '../../../agent/patching/load.ts';
+import { approvalsView } from '../../../agent/views/approvals.ts';
+import type { Command } from '../../../model/command.ts';
+import type { Plan } from '../../../model/plan.ts';
+import { beginMs, PatchingAgent, patchPolicy } from '../../fixtures/fake-hosts/agent.ts';
+
+const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
+const atNight = { windows: [{ cron: '0 2 * * *', lasts: '4h' }] };
+const allPatched = ['1.1', '1.1', '1.1'];
+const isSoaking = (agent: PatchingAgent, host: string) => () => agent.states()[host] === 'soaking';
+
+describe('what is patched', () => {
+  test('nothing without patching:, whatever the rules allow', () => {
+    const agent = new PatchingAgent(patchPolicy(null)).publish('1.1');
+    expect(agent.start()).toMatchObject({ effect: 'deny', message: expect.stringContaining('no patching: section') });
+    expect([agent.run(30).engine.effects, agent.rollout()]).toEqual([[], null]);
+  });
+
+  test.each([
+    [{}, { security: false }, 'not a security update'],
+    [{ updates: 'all' }, { security: false }, null],
+    [{ urgency: 'critical' }, {}, 'urgency is below critical'],
+    [{ urgency: 'high' }, {}, null],
+    [{}, { held: true }, 'held'],
+    [{ packages: { exclude: ['sh*'] } }, {}, 'shop is excluded'],
+    [{ hosts: { include: ['db*'] } }, {}, 'h1 is excluded'],
+    [{ minAge: '1d', minAgeExploited: '0s' }, {}, 'younger than patching.minAge'],
+    [{ minAge: '1d', minAgeExploited: '0s' }, { urgency: 'critical' }, null],
+  ] as const)('under %j, an update with %j is left out for: %s', (patching, update, why) => {
+    const agent = new PatchingAgent(patchPolicy(patching)).publish('1.1', undefined, update);
+    const planned =
+      why === null ? { rollout: { id: 'R-1' } } : { rollout: null, leftOut: [{ why: expect.stringContaining(why) }] };
+    expect(agent.command({ type: 'plan-rollout' }, 'unix:nobody')).toMatchObject({ patch: planned });
+    expect(agent.rollout()).toBeNull();
+  });
+
+  test.each([
+    [{ windows: [{ cron: 'at night', lasts: '1h' }] }, 'cron "at night"'],
+    [{ startOutsideWindow: ['oncal'] }, 'oncal is not a group'],
+    [{ packages: { exclude: ['*-dev'] } }, 'is not a name'],
+  ])('a policy with %j is refused', (patching, message) => {
+    expect(() => patchPolicy(patching)).toThrow(message);
+  });
+});
+
+describe('when', () => {
+  test('at the start of the window in the time zone of the policy, where there is no forecast', () => {
+    const agent = new PatchingAgent(patchPolicy(atNight, { timezone: 'Asia/Seoul' })).publish('1.1').run(30);
+    const timing = expect.stringContaining('no load forecast');
+    expect(agent.rollout()).toMatchObject({ state: 'planned', startAtMs: beginMs + 5 * hourMs, timing });
+    expect(agent.engine.effects).toEqual([]);
+  });
+
+  test('at the quietest time of the forecast', () => {
+    const load = new LoadForecast(noHistory());
+    for (let atMs = beginMs - 5 * dayMs; atMs <= beginMs; atMs += slotMs) {
+      // Lowest at 04:00.
+      load.take(atMs, 0.5 - 0.4 * Math.cos(((atMs - 4 * hourMs) / dayMs) * 2 * Math.PI) + 0.002 * Math.sin(atMs));
+      load.renew();
+    }
+    const learned = new Map([[loadKey, JSON.stringify(load.history)]]);
+    const { startAtMs, timing } = new PatchingAgent(patchPolicy(atNight), {}, learned)
+      .publish('1.1')
+      .run(12)
+      .rollout()!;
+    expect(timing).toContain('the quietest time in the window');
+    expect(Math.abs(startAtMs! - beginMs - 16 * hourMs)).toBeLessThanOrEqual(40 * minuteMs);
+  });
+
+  test('outside the window only for those whom the policy names', () => {
+    const agent = new PatchingAgent(patchPolicy({ ...atNight, startOutsideWindow: ['oncall'] })).publish('1.1').run(12);
+    expect(agent.start({ by: 'unix:otto' })).toMatchObject({ effect: 'deny' });
+    expect(agent.command({ type: 'start-rollout', retry: false }, 'unix:nobody')).toMatchObject({
+      code: 'COMMAND_NOT_ALLOWED',
+    });
+    expect(agent.start()).toMatchObject({ effect: 'auto', rollout: { id: 'R-1' } });
+    expect(agent.untilEnd().versions()).toEqual(allPatched);
+  });
+
+  test('a rollout finishes its host when the window closes, and resumes in the next', () => {
+    const agent = new PatchingAgent(patchPolicy({ windows: [{ cron: '*/5 * * * *', lasts: '1m' }] }))
+      .publish('1.1')
+      .run(200);
+    expect(agent.rollout()).toMatchObject({
+      state: 'paused',
+      startAtMs: beginMs + 5 * minuteMs,
+      counts: { patched: 1 },
+    });
+    expect(agent.untilEnd().rollout()).toMatchObject({ id: 'R-1', state: 'succeeded' });
+  });
+
+  test('an incident on another host pauses it until that is resolved', () => {
+    const agent = new PatchingAgent().publish('1.1');
+    agent.start();
+    agent.until(isSoaking(agent, 'h1')).engine.host('h3').isStopped = true;
+    agent.until(() => agent.rollout()!.state === 'paused', 60);
+    expect([agent.rollout()!.why, agent.states().h2]).toEqual(['waiting for INC-0001 to be resolved', 'pending']);
+    agent.engine.host('h3').isStopped = false;
+    expect(agent.untilEnd().versions()).toEqual(allPatched);
+  });
+});
+
+describe('the approval', () => {
+  const questions = (agent: PatchingAgent) => approvalsView(agent.state.knowledge, agent.nowMs);
+  const kernel = { isKernel: true, needsReboot: true };
+
+  test('of a kernel update is asked once, survives a crash, and covers every host', () => {
+    const agent = new PatchingAgent(patchPolicy({}, { mode: 'guarded' })).publish('1.1', undefined, kernel);
+    expect(agent.start().effect).toBe('ask');
+    expect(questions(agent.crash().run(60))).toMatchObject([
+      { planHash: agent.rollout()!.planHash, does: { length: 3 } },
+    ]);
+    expect([agent.engine.effects, agent.answer('approve').ok]).toEqual([[], true]);
+    expect(agent.run(4).crash().untilEnd().versions()).toEqual(allPatched);
+    expect(agent.records.filter((one) => one.type === 'approval' && one.state === 'requested')).toHaveLength(1);
+    expect([...agent.state.knowledge.incidents.values()].map(({ state }) => state)).toEqual(['resolved']);
+  });
+
+  test('is asked again when the plan changes, and a refused plan is not', () => {
+    const agent = new PatchingAgent(patchPolicy({ ...atNight, approval: 'always' })).publish('1.1').run(12);
+    const first = agent.rollout()!.planHash;
+    agent.answer('approve');
+    expect(agent.publish('1.2').run(12).rollout()).toMatchObject({ id: 'R-2', state: 'waiting-approval' });
+    expect(questions(agent).map(({ planHash }) => planHash === first)).toEqual([false]);
+    agent.answer('deny');
+    expect([agent.run(60).rollout()!.state, questions(agent)]).toEqual(['aborted', []]);
+  });
+
+  test('is needed where the rollback package cannot be fetched, once for all hosts', () => {
+    const agent = new PatchingAgent().publish('1.1');
+    agent.engine.gone.add('1.0');
+    const { planHash } = agent.start().rollout!;
+    expect(agent.run(60).rollout()).toMatchObject({
+      state: 'waiting-approval',
+      why: expect.stringContaining('cannot be fetched'),
+    });
+    expect([agent.rollout()!.planHash === planHash, agent.engine.effects]).toEqual([false, []]);
+    agent.answer('approve');
+    expect(agent.untilEnd().versions()).toEqual(allPatched);
+  });
+
+  test('that is revoked ends the rollout', () => {
+    const agent = new PatchingAgent(patchPolicy({ approval: 'always' })).publish('1.1');
+    const decisionId = agent.start().rollout!.approvalId!;
+    agent.answer('approve');
+    agent.until(isSoaking(agent, 'h1')).command({ type: 'revoke', decisionId, reason: null });
+    expect([agent.untilEnd().rollout()!.state, agent.versions()]).toEqual(['aborted', ['1.1', '1.0', '1.0']]);
+  });
+});
+
+describe('the guard', () => {
+  const entity = { kind: 'cluster', id: 'c' } as const;
+  const by = (command: Command) => (agent: PatchingAgent) => agent.command(command);
+  const load = (more: object) => (agent: PatchingAgent) =>
+    agent.push({ type: 'policy', policy: patchPolicy({}, more), mode: 'autonomous', problem: null });
+  const freeze = load({ windows: { freeze: { cron: '0 0 * * *', lasts: '1d', effect: 'deny', why: 'a sale' } } });
+  const resume = by({ type: 'resume', why: '' });
+
+  test.each([
+    ['a pause', by({ type: 'pause', why: '', now: false }), resume],
+    [
+      'STOP',
+      (one: PatchingAgent) => one.push({ type: 'stop', why: 'test' }),
+      (one: PatchingAgent) => resume(one.push({ type: 'stop', why: null })),
+    ],
+    ['a hold', by({ type: 'hold', entity, forMs: hourMs, why: '' }), by({ type: 'release', entity, why: '' })],
+    ['a freeze', freeze, load({})],
+    ['keepHealthy', load({ limits: { keepHealthy: { worker: 3 } } }), load({ limits: { keepHealthy: { worker: 2 } } })],
+  ])('holds the next host back during %s', (_, begin, end) => {
+    const agent = new PatchingAgent().publish('1.1');
+    agent.start();
+    begin(agent.until(isSoaking(agent, 'h1')));
+    expect(agent.run(70).versions()).toEqual(['1.1', '1.0', '1.0']);
+    end(agent);
+    expect(agent.untilEnd().versions()).toEqual(allPatched);
+  });
+
+  test('lets a drained host finish in a freeze, and one that STOP interrupted after the resume', () => {
+    const agent = new PatchingAgent(patchPolicy(), { drains: true }).publish('1.1');
+    agent.start();
+    freeze(agent.until(() => agent.engine.host('h1').cordoned));
+    expect(agent.run(70).states()).toEqual({ h1: 'patched', h2: 'pending', h3: 'pending' });
+    load({})(agent).until(() => agent.engine.host('h2').job?.operation === 'install');
+    expect(agent.push({ type: 'stop', why: 'test' }).run(40).versions()[1]).toBe('1.0/1.1');
+    resume(agent.push({ type: 'stop', why: null }));
+    expect(agent.untilEnd().engine.effects.filter((one) => /(patch|cordon) h2/.test(one))).toEqual([
+      'node.cordon h2',
+      'node.patch h2 1.1',
+      'node.uncordon h2',
+    ]);
+  });
+
+  test.each([
+    ['a quorum would be lost', patchPolicy(), { zones: ['a', 'a'], leader: 'h1' }, 'raft'],
+    ['no rule allows it', patchPolicy({}, { rules: [] }), {}, 'node.fetch-packages'],
+    ['an old wildcard is all that allows it', patchPolicy({}, { actionCatalogue: 2 }), {}, 'node.fetch-packages'],
+  ])('denies the start where %s', (_, policy, hosts, message) => {
+    const agent = new PatchingAgent(policy, hosts).publish('1.1');
+    expect(agent.start()).toMatchObject({ effect: 'deny', message: expect.stringContaining(message) });
+  });
+
+  test('lets a wave take as many hosts at once as its limits allow', () => {
+    const policy = patchPolicy({}, { limits: { targetsAtOnce: 4, keepHealthy: { worker: 5 } } });
+    const agent = new PatchingAgent(policy, { zones: new Array(7).fill('a') });
+    agent.engine.startMs = 40_000;
+    agent.publish('1.1').start();
+    expect([agent.untilEnd().rollout()!.state, agent.mostDown]).toEqual(['succeeded', 2]);
+  });
+
+  test('denies a version that is not in the plan, and an installation before its rollback package is stored', () => {
+    const agent = new PatchingAgent().publish('1.1');
+    agent.start();
+    const { plan } = agent.until(() => agent.states().h1 === 'patching').state.knowledge.decisions.get('D-1')!;
+    const effectOf = (one: Plan, stepIds?: string[]) =>
+      judge(agent.state, one, 'apply', agent.nowMs, stepIds, decideBriefly)!.checks.find(
+        ({ name }) => name === 'patching',
+      )!.effect;
+    const other = JSON.parse(JSON.stringify(plan).replaceAll('"1.1"', '"6.6"'));
+    expect([effectOf(plan), effectOf(other), effectOf(plan, ['patch'])]).toEqual(['auto', 'deny', 'deny']);
+  });
+
+  test('stop-after-step on a host stops the rollout, and leaves that host as it is', () => {
+    const agent = new PatchingAgent().publish('1.1');
+    agent.start();
+    agent.until(() => agent.engine.host('h1').job?.operation === 'install');
+    agent.command({ type: 'stop-after-step', decisionId: 'D-1', why: '' });
+    expect([agent.untilEnd().rollout()!.state, agent.versions()]).toEqual(['stopped', ['1.0/1.1', '1.0', '1.0']]);
+  });
+});
