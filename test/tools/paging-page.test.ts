@@ -11,11 +11,15 @@ import { keymap } from '../../tui/view-model/keymap.ts';
 /* What docs/paging.md shows works. */
 
 const page = readFileSync(join(import.meta.dirname, '../../docs/paging.md'), 'utf8');
-const [config, policy, overrides] = [...page.matchAll(/```yaml\n# (\S+)\n([^`]+)```/g)].map(([, , text]) => text!);
+const [config, secured, policy, overrides] = [...page.matchAll(/```yaml\n# (\S+)\n([^`]+)```/g)].map(
+  ([, , text]) => text!,
+);
 
 test('its configuration and its policy are sound', () => {
-  const whole = `version: 1\ncluster: { id: lab }\nintegrations: [{ kind: docker }]\n${config}`;
-  expect(parseConfig(whole, '/etc/homeostat/homeostat.yaml', { kinds })).toMatchObject({ ok: true });
+  for (const text of [config, secured]) {
+    const whole = `version: 1\ncluster: { id: lab }\nintegrations: [{ kind: docker }]\n${text}`;
+    expect(parseConfig(whole, '/etc/homeostat/homeostat.yaml', { kinds })).toMatchObject({ ok: true });
+  }
   const read = (text?: string) =>
     parsePolicy(`version: 1\nname: lab\nmode: observe\ntimezone: UTC\nrules: []\n${text}`, 'policy.yaml');
   const escalation = [{ to: ['oncall'] }, { afterMs: 600_000 }];

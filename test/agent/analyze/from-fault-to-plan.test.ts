@@ -6,7 +6,9 @@ import { createIncidents, openIncidents, updateIncidents } from '../../../agent/
 import { createMonitor, observe } from '../../../agent/monitor/monitor.ts';
 import { parsePlaybook } from '../../../agent/plan/playbook.ts';
 import { proposePlans } from '../../../agent/plan/propose.ts';
+import { declaredCauses } from '../../../config/causes.ts';
 import { playbooksIn } from '../../../config/playbook-files.ts';
+import { integrations } from '../../../daemon/integrations.ts';
 import type { Incident } from '../../../model/incident.ts';
 import type { Observation } from '../../../model/observation.ts';
 import type { Signal } from '../../../model/signal.ts';
@@ -18,7 +20,7 @@ import { createWorld } from '../../../sim/world.ts';
 
 const playbookRoot = join(import.meta.dirname, '../../../playbooks');
 const playbooks = playbooksIn(playbookRoot).map((file) => {
-  const parsed = parsePlaybook(readFileSync(file, 'utf8'), file);
+  const parsed = parsePlaybook(readFileSync(file, 'utf8'), file, declaredCauses(integrations));
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   return parsed.playbook;
 });

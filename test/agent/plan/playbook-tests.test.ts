@@ -3,14 +3,16 @@ import { basename, dirname, join, relative } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parsePlaybook } from '../../../agent/plan/playbook.ts';
 import { runPlaybookTests } from '../../../agent/plan/playbook-tests.ts';
+import { declaredCauses } from '../../../config/causes.ts';
 import { playbooksIn } from '../../../config/playbook-files.ts';
+import { integrations } from '../../../daemon/integrations.ts';
 import { parseScenario } from '../../../sim/scenario.ts';
 
 const root = join(import.meta.dirname, '../../../playbooks');
 
 describe.each(playbooksIn(root).map((file) => relative(root, dirname(file))))('playbook %s', (name) => {
   const file = join(root, name, 'playbook.yaml');
-  const parsed = parsePlaybook(readFileSync(file, 'utf8'), file);
+  const parsed = parsePlaybook(readFileSync(file, 'utf8'), file, declaredCauses(integrations));
 
   test('loads, and is named like its folder', () => {
     expect(parsed.ok ? parsed.playbook.name : parsed.problems).toBe(basename(name));

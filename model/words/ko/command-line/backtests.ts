@@ -4,7 +4,6 @@ export const backtests = {
   'by row': '행 순서',
   'report: {0}': '보고서: {0}',
   '{0} is not a regular file': '파일이 아닙니다: {0}',
-  'has {0} MB, more than can be read at once': '{0} MB라서 한 번에 읽을 수 없습니다',
   'cut it into files of at most 500 MB, for instance with split -l': 'split -l 등으로 500 MB 이하로 나누세요',
   'has no disk with a readable hour and an attribute that the model knows':
     '시각과 모델이 아는 속성을 갖춘 디스크가 없습니다',

@@ -122,9 +122,6 @@ export const doctor = {
   'the monitoring port of every server, and the port for clients to move a leader':
     '모든 서버의 모니터링 포트, 리더 이전용 클라이언트 포트',
   'its replica on each server, and the lag of its consumers': '서버별 보유량과 컨슈머 진행 상황',
-  'workers and applications of a standalone Spark cluster': '독립형 Spark 클러스터의 워커와 애플리케이션',
-  'the web port of its masters and drivers; the REST port to submit and to kill':
-    '마스터와 드라이버의 웹 포트, 제출·종료용 REST 포트',
   'its executors, and its stages with their slowest tasks': '익스큐터, 스테이지별 가장 느린 태스크',
   server: '서버',
   '{0} and {1} in force': '현재 {0}, {1}',
@@ -198,14 +195,8 @@ export const doctor = {
   'the response is not from a Prometheus API ({0})': 'Prometheus의 응답이 아닙니다({0})',
   'the request timed out': '응답 시간 초과',
   'check the load on the server': '서버 부하를 확인하세요',
-  'correct the path, or let this user read the file': '경로를 고치거나 읽기 권한을 주세요',
-  'access denied: {0}': '접근 거부: {0}',
-  'give `certFile` and `keyFile` of a certificate that it trusts':
-    '서버가 신뢰하는 인증서의 `certFile`과 `keyFile`을 지정하세요',
   'its certificate is not trusted: {0}': '신뢰할 수 없는 인증서: {0}',
-  'set `caFile` to the CA certificate that signed it': '`caFile`에 발급 기관을 지정하세요',
   'it cannot be reached: {0}': '연결할 수 없습니다: {0}',
-  'start it, or correct `url`': '서버를 시작하거나 `url`을 고치세요',
   "the agent's own call rate limit is reached": '자체 호출 한도에 도달했습니다',
   'raise `callsPerMinute`': '`callsPerMinute`를 높이세요',
   'the API call budget is used up; raise ownLimits.callsPerMinute':

@@ -18,7 +18,6 @@ export const playbookDrafts = {
   'give a runbook in Markdown, or a decision such as D-12': 'Markdown 런북이나 D-12 같은 결정을 지정하세요',
   '{0} has {1} bytes; a runbook may have {2}': '{0} 파일은 {1}바이트입니다. 런북은 최대 {2}바이트입니다',
   'split it into one file for each alert': '알림마다 파일 하나로 나누세요',
-  '{0} is not a text file in UTF-8 or UTF-16': '{0} 파일은 UTF-8 또는 UTF-16 텍스트 파일이 아닙니다',
   '{0} is empty': '{0} 파일이 비어 있습니다',
   '--{0} does not go with --from {1}': '--{0} 옵션은 --from {1} 옵션과 함께 쓸 수 없습니다',
   'edit the draft instead': '대신 초안을 수정하세요',

@@ -15,8 +15,6 @@ export const modelServer = {
     '서버가 오류 없이 긴 프롬프트 중 {0} 토큰만 읽었습니다',
   "set llm.contextTokens: {0}, or enlarge the server's context (OLLAMA_CONTEXT_LENGTH, --ctx-size, --max-model-len)":
     'llm.contextTokens: {0}(으)로 설정하거나 서버의 컨텍스트를 늘리세요 (OLLAMA_CONTEXT_LENGTH, --ctx-size, --max-model-len)',
-  'correct the file, or its path in llm.apiKeyFile, llm.caFile or llm.headers':
-    '파일을 고치거나 llm.apiKeyFile, llm.caFile, llm.headers의 경로를 고치세요',
   "set llm.caFile to the CA certificate that signed the server's":
     'llm.caFile에 서버 인증서를 서명한 CA 인증서를 지정하세요',
   'check the key in llm.apiKeyFile; a gateway may need llm.apiKeyHeader or llm.headers':
@@ -26,7 +24,6 @@ export const modelServer = {
     'llm.maxOutputTokens를 늘리거나 llm.reasoningEffort를 낮추세요',
   'raise llm.timeout, or lower llm.reasoningEffort': 'llm.timeout을 늘리거나 llm.reasoningEffort를 낮추세요',
   'raise llm.ask.perQuestion.time': 'llm.ask.perQuestion.time을 늘리세요',
-  'start the server, or correct llm.baseUrl or llm.proxy': '서버를 시작하거나 llm.baseUrl 또는 llm.proxy를 고치세요',
   'try another llm.api, or set llm.tools: false': '다른 llm.api를 써 보거나 llm.tools: false로 설정하세요',
   "check the server's log": '서버 로그를 확인하세요',
   'check llm.baseUrl, llm.model, llm.api and llm.extraBody':
