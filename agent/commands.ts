@@ -14,7 +14,7 @@ import type { Decision } from './knowledge/knowledge.ts';
 import { findEntities } from './monitor/find-entities.ts';
 import { nowHolds, type Order } from './now-holds.ts';
 import { override } from './override.ts';
-import { patchCommand } from './patching/commands.ts';
+import { isPatchCommand, patchCommand } from './patching/commands.ts';
 import type { PatchScope } from './patching/state.ts';
 import { proposalCommand } from './plan/proposals/commands.ts';
 import type { ProposalScope } from './plan/proposals/scope.ts';
@@ -86,6 +86,7 @@ function refuseByRole(agent: CommandScope, { command, person, liveGroups }: Comm
 /** Null where the answer comes later. */
 function carryOut(agent: CommandScope, log: StepLog, request: CommandRequest, nowMs: number): Result | null {
   const { command, person } = request;
+  if (isPatchCommand(command)) return patchCommand(agent, log, { ...request, command }, nowMs);
   const carry = (event: ControlRecord['event'], order: Order, about: Partial<ControlRecord> = {}): Result => {
     log.note({ ...controlRecord(event, nowMs, quoted(order.why)), person, ...about });
     return { ok: true, message: nowHolds(order, agent, nowMs) };
@@ -146,10 +147,6 @@ function carryOut(agent: CommandScope, log: StepLog, request: CommandRequest, no
     case 'propose':
     case 'draft-plan':
       return proposalCommand(agent, log, { ...request, command }, nowMs);
-    case 'plan-rollout':
-    case 'start-rollout':
-    case 'abort-rollout':
-      return patchCommand(agent, log, { ...request, command }, nowMs);
     default:
       command satisfies never;
       return { ok: false, code: 'COMMAND_UNKNOWN', message: stated('no-such-command'), hint: null };

@@ -9,6 +9,7 @@ import type { SloStatus } from '../../model/slo-status.ts';
 import { stated } from '../../model/statement.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { openIncidents } from '../knowledge/knowledge.ts';
+import { asksForRollout } from '../knowledge/rollout-actions.ts';
 import { placeSlos } from '../monitor/find-entities.ts';
 import { isKnown } from '../monitor/inventory-index.ts';
 import { asTold, type Monitor } from '../monitor/monitor.ts';
@@ -144,7 +145,8 @@ export function restoreAnalysis(
 ): Analysis {
   const analysis = restoreForecasts(knowledge, learned, new OwnModels(own));
   const signals = new Map([...knowledge.clearedSignals, ...knowledge.signals]);
-  for (const incident of openIncidents(knowledge)) {
+  // That of a rollout's approval request has no signal: it would be resolved at once.
+  for (const incident of openIncidents(knowledge).filter((one) => !asksForRollout(knowledge, one))) {
     const diagnosis = knowledge.diagnoses.get(incident.id) ?? null;
     restoreIncident(analysis.incidents, incident, diagnosis, signals);
     for (const signal of analysis.incidents.cases.get(incident.id)!.signals.values()) analysis.security.restore(signal);

@@ -1,6 +1,7 @@
 import type { Action } from '../../model/action.ts';
 import type { ActionName } from '../../model/actions.ts';
 import { type EntityRef, isSameEntity } from '../../model/entity.ts';
+import type { Incident } from '../../model/incident.ts';
 import type { RolloutHost } from '../../model/rollout.ts';
 import type { Knowledge } from './knowledge.ts';
 
@@ -25,4 +26,9 @@ export function isTakenOutByRollout(knowledge: Knowledge, host: RolloutHost, ent
     (control) =>
       control.event === 'person-change-seen' && control.atMs >= last.atMs && isSameEntity(control.entity!, entity),
   );
+}
+
+/** Whether an incident only carries the approval request of a rollout. */
+export function asksForRollout({ rollouts }: Knowledge, { decisionIds }: Incident): boolean {
+  return rollouts.values().some(({ approvalId }) => approvalId !== null && decisionIds.includes(approvalId));
 }

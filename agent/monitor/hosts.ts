@@ -17,6 +17,9 @@ export function hasVersion(versions: readonly PackageVersion[], name: string, ve
   return versions.some((one) => one.package === name && one.version === version);
 }
 
+/** Another one after every start of its process. */
+export const runOf = ({ generation, startedAtMs }: Instance): string => `${generation}@${startedAtMs}`;
+
 /** Whether an instance is one of these units of its host. */
 export function isAmongUnits({ id, name, labels }: Instance, units: readonly string[]): boolean {
   const bare = (unit: string) => unit.replace(/\.service$/, '');

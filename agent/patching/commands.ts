@@ -1,4 +1,4 @@
-import type { CommandRequest, CommandResult, PatchCommand } from '../../model/command.ts';
+import type { Command, CommandRequest, CommandResult, PatchCommand } from '../../model/command.ts';
 import { type PatchAnswer, type Rollout, versionKey } from '../../model/rollout.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import { groupsOf } from '../guard/people.ts';
@@ -22,6 +22,8 @@ import { isInWindow } from './timing.ts';
 
 type Result = CommandResult<Statement>;
 type Request = CommandRequest & { readonly command: PatchCommand };
+
+export const isPatchCommand = (command: Command): command is PatchCommand => command.type.endsWith('-rollout');
 
 /** `patch plan`, `patch start` and `patch abort`. */
 export function patchCommand(agent: PatchScope, log: StepLog, request: Request, nowMs: number): Result {

@@ -7,7 +7,7 @@ import type { PlanStep } from '../../model/plan.ts';
 import type { RolloutHost } from '../../model/rollout.ts';
 import { stated } from '../../model/statement.ts';
 import { actionsOn, isTakenOutByRollout } from '../knowledge/rollout-actions.ts';
-import { groupsOn, hasVersion, isAmongUnits, problemOf } from '../monitor/hosts.ts';
+import { groupsOn, hasVersion, isAmongUnits, problemOf, runOf } from '../monitor/hosts.ts';
 import { doerOf } from '../monitor/owners.ts';
 import { topologyOf } from '../monitor/topology.ts';
 import { inverseOf } from '../plan/bind-action.ts';
@@ -27,7 +27,7 @@ export const nodeOf = ({ nodeId }: RolloutHost): EntityRef => ({ kind: 'node', i
 const refOf = (id: string): EntityRef => ({ kind: 'instance', id });
 
 /** The instances that the host's own engine runs, as opposed to pods on it. */
-export function unitsOf({ agent: { monitor }, inventory }: PatchStep, host: RolloutHost): Instance[] {
+function unitsOf({ agent: { monitor }, inventory }: PatchStep, host: RolloutHost): Instance[] {
   const engine = doerOf(monitor, { name: 'node.patch', target: nodeOf(host), params: { changes: [] } });
   return (topologyOf(inventory).instancesOfNode.get(host.nodeId) ?? []).filter(
     ({ id }) => doerOf(monitor, { name: 'instance.restart', target: refOf(id), params: { graceMs } }) === engine,
@@ -135,7 +135,7 @@ function restartsOf(move: HostMove, installs: boolean): PlanStep[] {
     .map((unit, i) => {
       const isRestarted = isRebooted || since.some(({ spec }) => spec.target.id === unit.id);
       const isDue = !isRestarted && isAmongUnits(unit, affected);
-      const runsOldCode = `instance.runsOldCode(target, ${quote(isDue ? [unit.generation] : [])})`;
+      const runsOldCode = `instance.runsOldCode(target, ${quote(isDue ? [runOf(unit)] : [])})`;
       return {
         ...stepOf(move, `restart-${i + 1}`, { name: 'instance.restart', target: refOf(unit.id), params: { graceMs } }),
         onlyIf: goesBack ? `${runsOldCode} || !instance.ready(target)` : runsOldCode,

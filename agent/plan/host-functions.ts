@@ -1,5 +1,5 @@
 import { stated } from '../../model/statement.ts';
-import { brokenGroupOn, hasVersion, isAmongUnits, packagesOf, problemOf } from '../monitor/hosts.ts';
+import { brokenGroupOn, hasVersion, isAmongUnits, packagesOf, problemOf, runOf } from '../monitor/hosts.ts';
 import { type ConditionFacts, type ConditionFunction, instanceIn, NoData, topologyIn } from './condition-facts.ts';
 
 function packagesIn(facts: ConditionFacts, host: string) {
@@ -46,10 +46,10 @@ export const hostFunctions: ConditionFunction[] = [
   },
   {
     signature: 'instance.runsOldCode(Entity, string): bool',
-    means: 'its host reports that it runs replaced code, or it still has this generation',
-    call(facts, { id, node }, generation) {
+    means: 'its host reports that it runs replaced code, or it is still in this run, written `GENERATION@START_MS`',
+    call(facts, { id, node }, run) {
       const instance = instanceIn(facts, id);
-      return instance.generation === generation || isAmongUnits(instance, packagesIn(facts, node).staleUnits);
+      return runOf(instance) === run || isAmongUnits(instance, packagesIn(facts, node).staleUnits);
     },
   },
 ];

@@ -57,6 +57,7 @@ const sections: Readonly<Record<string, readonly [string, string]>> = {
   escalation: ['Escalation', 'Receivers of [pages](../paging.md) are set in the configuration.'],
   overrides: ['Overrides', 'Without an entry here, `homeostat override` cannot lift any limit.'],
   capacity: ['Capacity planning', '[Capacity planning](../capacity.md) explains how these keys work together.'],
+  patching: ['Patching', '[Patch rollouts](../patching.md) explains how these keys work together.'],
   tests: ['Policy tests', 'Tests run whenever the file is loaded. A policy with a failing test is rejected.'],
 };
 
@@ -135,6 +136,7 @@ const minimal = policySchema.parse({
   escalation: [{ to: 'oncall' }],
   overrides: [{ limits: ['storm'], by: ['oncall'] }],
   capacity: {},
+  patching: { windows: [{ cron: '0 2 * * *', lasts: '4h' }] },
 });
 
 /** The JSON Schema has no defaults for values that are converted on reading, so they are taken from a parsed policy. */
