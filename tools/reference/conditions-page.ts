@@ -13,6 +13,11 @@ const moreExamples = [
   'instance.upMs(target) > duration("10m")',
   '!instance.leads(target)',
   'queue.draining(target)',
+  'host.installed(target, "openssl=3.0.15-1")',
+  'host.fetched(target, "openssl=3.0.14-1")',
+  'host.rebooted(target, "5f0c2d1e")',
+  'host.serves(target, "web-1/nginx.service")',
+  'instance.runsOldCode(target, "")',
 ];
 
 type Variables = typeof ruleVariables;
