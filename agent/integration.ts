@@ -34,6 +34,8 @@ export interface IntegrationRole {
   readonly server?: ServerSignature;
   /** The operator declares that no configured runtime runs its members. */
   readonly isExternal?: true;
+  /** It sees the machine under a node: where another integration owns that node too, the other's id and state hold. */
+  readonly sharesNodes?: true;
   /** It tells a share of what is pushed to a group of agents: many series, which come and go with the share. */
   readonly isShare?: true;
 }

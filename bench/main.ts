@@ -47,6 +47,7 @@ const benches: readonly Bench[] = [
   { name: 'fleet', alias: 'AGENTS', load: async (count) => (await import('./agents.ts')).benchAgents(count) },
   { name: 'failover', alias: 'COPIES', load: async () => (await import('./copies.ts')).benchCopies() },
   { name: 'kafka', alias: 'KAFKA', load: async (count) => (await import('./kafka.ts')).benchKafka(count) },
+  { name: 'hosts', alias: 'HOSTS', load: async (count) => (await import('./hosts.ts')).benchHosts(count) },
   { name: 'twin', alias: 'TWIN', load: async () => (await import('./twin.ts')).benchTwin() },
   { name: 'web-ui', alias: 'PAGE', load: async (count) => (await import('./page.ts')).benchPage(count) },
   { name: 'chart', alias: 'CHART', load: async () => (await import('./chart.ts')).benchChart() },

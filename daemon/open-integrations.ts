@@ -161,7 +161,7 @@ function openOne({ entry, integration }: Configured, context: IntegrationContext
 
 /** Its role until it is opened: without actions. */
 export function roleOf({ entry: { name, scope, settings }, integration }: Configured): IntegrationRole {
-  const { kind, trust, owns, shape, isShare, server, conditions } = integration;
+  const { kind, trust, owns, shape, isShare, sharesNodes, server, conditions } = integration;
   return {
     name,
     kind,
@@ -171,6 +171,7 @@ export function roleOf({ entry: { name, scope, settings }, integration }: Config
     ...(shape && { shape }),
     ...(conditions && { conditions }),
     ...(isShare && { isShare }),
+    ...(sharesNodes && { sharesNodes }),
     ...(server && { server }),
     ...(server && settings.external === true && { isExternal: true }),
     actions: [],

@@ -1,7 +1,8 @@
 /**
- * `npm run image [-- --out FOLDER --key FILE --onnx]`: the container image as an archive, with its bill of materials and, given a private
+ * `npm run image [-- --out FOLDER --key FILE --onnx --ssh]`: the container image as an archive, with its bill of materials and, given a private
  * key, a signature of each. It asks no registry and no engine: it packs the built program, the Node.js that npm brought and the few
- * libraries of this machine that this needs. The same of all three give the same bytes.
+ * libraries of this machine that this needs. The same of all three give the same bytes. `--ssh` builds the variant for the
+ * integration `hosts`: it adds this machine's `ssh`, and the `sh` through which that runs a ProxyJump or ProxyCommand.
  */
 import { execFileSync } from 'node:child_process';
 import { hash, sign } from 'node:crypto';
@@ -16,12 +17,20 @@ const { version, files } = readJson('package.json') as { version: string; files:
 const node = join(root, `node_modules/node-linux-${process.arch}/bin/node`);
 const run = (program: string, ...args: string[]) =>
   execFileSync(program, args, { cwd: root, encoding: 'utf8', maxBuffer: 2 ** 28 });
-const libraries = run('ldd', node).match(/\/\S+/g)!.sort();
 const digestOf = (file: string): string => hash('sha256', readFileSync(file));
 
-const { out, key, onnx } = parseArgs({
-  options: { out: { type: 'string', default: 'out' }, key: { type: 'string' }, onnx: { type: 'boolean' } },
+const { out, key, onnx, ssh } = parseArgs({
+  options: {
+    out: { type: 'string', default: 'out' },
+    key: { type: 'string' },
+    onnx: { type: 'boolean' },
+    ssh: { type: 'boolean' },
+  },
 }).values;
+
+const tools = ssh ? ['/usr/bin/ssh', '/bin/sh'] : [];
+const libraries = [...new Set([node, ...tools].flatMap((program) => run('ldd', program).match(/\/\S+/g)!))].sort();
+const variant = ssh ? '-ssh' : '';
 
 type Locked = { version: string; integrity: string; license?: string; dev?: true; optional?: true; devOptional?: true };
 const locked: Record<string, Locked & { dependencies?: object }> = readJson('package-lock.json').packages;
@@ -50,7 +59,7 @@ function pack(folder: string, archive: string, ...what: string[]): string {
   return `sha256:${digestOf(archive)}`;
 }
 
-/** No shell and no package manager. */
+/** No package manager, and no shell except with `ssh`. */
 function packBase(folder: string, archive: string): string {
   const write = (path: string, text: string, mode = 0o644) => {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
@@ -59,6 +68,7 @@ function packBase(folder: string, archive: string): string {
   write('etc/passwd', 'homeostat:x:65532:65532::/var/lib/homeostat:\n');
   write('bin/homeostat', "#!/bin/node\nimport('/app/dist/cli/main.js');\n", 0o755);
   cpSync(node, join(folder, 'bin/node'));
+  for (const tool of tools) cpSync(realpathSync(tool), join(folder, 'bin', basename(tool)));
   for (const library of libraries) cpSync(realpathSync(library), join(folder, library));
   return pack(folder, archive, '.');
 }
@@ -86,7 +96,11 @@ function packImage(archive: string): void {
     },
     rootfs: { type: 'layers', diff_ids: [packBase(at('base'), at('base.tar')), packProgram(at('program.tar'))] },
   };
-  const manifest = { Config: 'config.json', RepoTags: [`homeostat:${version}`], Layers: ['base.tar', 'program.tar'] };
+  const manifest = {
+    Config: 'config.json',
+    RepoTags: [`homeostat:${version}${variant}`],
+    Layers: ['base.tar', 'program.tar'],
+  };
   writeFileSync(at('config.json'), JSON.stringify(config));
   writeFileSync(at('manifest.json'), JSON.stringify([manifest]));
   pack(work.path, archive, 'manifest.json', 'config.json', ...manifest.Layers);
@@ -116,7 +130,11 @@ function billOfMaterials(archive: string): string {
       version: run(node, '-p', 'process.versions.node').trim(),
       hashes: hashesOf(node),
     },
-    ...libraries.map((file) => ({ type: 'file', name: basename(realpathSync(file)), hashes: hashesOf(file) })),
+    ...[...tools, ...libraries].map((file) => ({
+      type: 'file',
+      name: basename(realpathSync(file)),
+      hashes: hashesOf(file),
+    })),
     ...packages.map(toComponent),
   ];
   const metadata = { component: { type: 'container', name: 'homeostat', version, hashes: hashesOf(archive) } };
@@ -124,10 +142,9 @@ function billOfMaterials(archive: string): string {
 }
 
 mkdirSync(out, { recursive: true });
-const [image, bill] = ['homeostat.tar', 'homeostat.cdx.json'].map((name) => join(realpathSync(out), name)) as [
-  string,
-  string,
-];
+const [image, bill] = [`homeostat${variant}.tar`, `homeostat${variant}.cdx.json`].map((name) =>
+  join(realpathSync(out), name),
+) as [string, string];
 packImage(image);
 writeFileSync(bill, billOfMaterials(image));
 for (const file of [image, bill]) {

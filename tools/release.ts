@@ -46,7 +46,15 @@ if (problems.length > 0) {
 mkdirSync(out, { recursive: true });
 // Packing builds dist/, which the image needs too.
 run('npm', 'pack', '--loglevel=error', '--pack-destination', out);
-run(process.execPath, 'tools/image.ts', '--out', out, ...(values.key ? ['--key', resolve(values.key)] : []));
+for (const variant of [[], ['--ssh']])
+  run(
+    process.execPath,
+    'tools/image.ts',
+    ...variant,
+    '--out',
+    out,
+    ...(values.key ? ['--key', resolve(values.key)] : []),
+  );
 // Helm and npm both name their archive homeostat-VERSION.tgz.
 run('helm', 'package', 'charts/homeostat', '--destination', join(out, 'chart'));
 const files = readdirSync(out, { recursive: true, encoding: 'utf8' }).filter((name) => name !== 'chart');

@@ -28,11 +28,13 @@ export function findAliases(
   });
   const aliases = new Map<string, Aliases>();
   const known = new Map<string, string | null>();
-  for (const isOwner of named.length < 2 ? [] : [true, false]) {
+  for (const turn of named.length < 2 ? [] : turns) {
+    // Two lists of machines may both have a `web-1`.
+    const earlier = turn === 'sharer' ? new Map(known) : known;
     for (const { role, identities } of named) {
-      const { name, owns } = role;
-      const own = identities.filter(({ entity }) => owns.includes(entity.kind) === isOwner);
-      const byAttributes = sameThings(own, known, isOwner);
+      const { name } = role;
+      const own = identities.filter(({ entity }) => turnOf(role, entity.kind) === turn);
+      const byAttributes = sameThings(own, earlier, turn === 'owner');
       const { found, taken } = own.some(({ endpoint }) => endpoint)
         ? withMembers(role, byAttributes, { integrations, parts: told })
         : { found: byAttributes, taken: new Set(byAttributes.values()) };
@@ -52,6 +54,12 @@ export function findAliases(
   }
   return aliases;
 }
+
+/** Whose id an entity gets, the first first. */
+const turns = ['owner', 'sharer', 'other'] as const;
+
+const turnOf = ({ owns, sharesNodes }: IntegrationRole, kind: EntityKind): (typeof turns)[number] =>
+  !owns.includes(kind) ? 'other' : sharesNodes && kind === 'node' ? 'sharer' : 'owner';
 
 const isOwnId = (key: EntityKey, id: string): boolean => key === `instance/${id}`;
 
@@ -96,7 +104,7 @@ function sameThings(own: readonly Identity[], known: ReadonlyMap<string, string 
     return [];
   });
   const claims = Map.groupBy(matches, ({ entity: { kind }, id, by }) => `${kind}/${id} ${by}`);
-  const sure = [...claims.values()].filter((claim) => claim.length === 1).flat();
+  const sure = [...claims.values()].filter((claim) => new Set(claim.map(({ entity }) => entity.id)).size === 1).flat();
   return new Map(sure.filter(({ entity, id }) => entity.id !== id).map(({ entity, id }) => [entityKey(entity), id]));
 }
 

@@ -60,6 +60,8 @@ const openFields: ReadonlySet<string> = new Set([
   'cpuLimitCores',
   'memoryLimitBytes',
   'diskBytes',
+  'bootId',
+  'upSinceMs',
   'partitions',
 ]);
 

@@ -101,7 +101,10 @@ function mergeList<T extends Item>(telling: Telling, key: ListKey, found: Differ
       else if (!telling.silent.has(source) && known.owner !== source) {
         const said = (field: string, own: string, other: string) =>
           found.push({ entity: { kind, id: item.id }, field, said: { [known.owner]: own, [source]: other } });
-        for (const { field, own, other } of differences(kind, known.item, item)) said(field, own, other);
+        // A machine may be up while the node on it is not ready.
+        const isMachine = kind === 'node' && telling.integrations.some((one) => one.name === source && one.sharesNodes);
+        for (const { field, own, other } of isMachine ? [] : differences(kind, known.item, item))
+          said(field, own, other);
         merged.set(item.id, { owner: known.owner, item: fillIn(known.item, item) });
       }
     }
@@ -122,6 +125,7 @@ function ranked({ integrations, parts }: Telling, kind: EntityKind): readonly So
   const rankOf = ({ source }: SourcedPart): number => {
     const index = integrations.findIndex(({ name }) => name === source);
     if (index < 0) return 2 * integrations.length;
+    if (kind === 'node' && integrations[index]!.sharesNodes) return integrations.length - 0.5;
     return integrations[index]!.owns.includes(kind) ? index : integrations.length + index;
   };
   return parts.toSorted((a, b) => rankOf(a) - rankOf(b) || (a.source < b.source ? -1 : 1));

@@ -11,9 +11,17 @@ export const hostsIntegration: Integration<typeof settings> = {
   example: { hosts: ['web-1', 'web-2'], user: 'homeostat', units: ['nginx'] },
   trust: 'engine',
   owns: ['site', 'zone', 'node', 'workload', 'instance'],
+  sharesNodes: true,
   conditions: features.flatMap(({ conditions }) => conditions),
   actions: features.flatMap(({ actions }) => actions),
   setup: async (given, request) => (await import('./setup.ts')).setupScript(given, request),
+  questions: {
+    logs: {
+      means: phrase('the last journal entries of the unit'),
+      about: ['instance'],
+      ask: async (given, subject, context) => (await import('./units/logs.ts')).lastLinesOf(given, subject, context),
+    },
+  },
   checkTimeoutMs: 120_000,
   check: async (given, context) => (await import('./hosts.ts')).checkHosts(given, context),
   open: async (given, context) => (await import('./hosts.ts')).openHosts(given, context),

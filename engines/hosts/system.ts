@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import type { Identity, InventoryPart, Node } from '../../model/inventory.ts';
 import type { FeatureContext, FeatureModule, Host, Section, SystemFacts } from './feature.ts';
 import { hostConditions, hostFindings } from './host-problems.ts';
@@ -95,7 +96,7 @@ function inventoryOf(hosts: readonly Host[], disks: ReadonlyMap<Host, readonly D
     sites: [{ id: 'default', kind: 'core' }],
     zones: [...new Set(nodes.map(({ zoneId }) => zoneId))].map((id) => ({ id, siteId: 'default' })),
     nodes,
-    identities: hosts.map(identityOf),
+    identities: hosts.flatMap(identitiesOf),
     conditions: hosts.flatMap(hostConditions),
   };
 }
@@ -117,9 +118,16 @@ function nodeOf({ name, zone, labels, isReachable, system }: Host, disks: readon
   };
 }
 
-function identityOf({ name, address, system }: Host): Identity {
-  return {
-    entity: { kind: 'node', id: name },
-    attributes: { 'host.name': system?.hostName || name, 'server.address': address },
-  };
+/** Every name and address by which Kubernetes, Docker or a node-exporter may know the host. */
+function identitiesOf({ name, address, port = 22, system }: Host): Identity[] {
+  const entity = { kind: 'node', id: name } as const;
+  // Another port may be forwarded from a different machine.
+  const names = [name, system?.hostName ?? name, port === 22 ? address : name];
+  const known = [...new Set([...names, ...(system?.addresses ?? [])])].filter(
+    (one) => !/^(localhost$|127\.|::1$|$)/.test(one),
+  );
+  return known.map((one) => ({
+    entity,
+    attributes: { ...(!isIP(one) && { 'host.name': one }), 'server.address': one },
+  }));
 }

@@ -1,4 +1,5 @@
 import { t } from '../../model/words/language.ts';
+import { ansibleTargets } from './ansible/targets.ts';
 import type { CoreSettings } from './core-settings.ts';
 
 /** A host as it is configured. What is undefined is left to the user's SSH configuration. */
@@ -22,8 +23,10 @@ export const matchesGlob = (pattern: string, text: string): boolean =>
     : pattern === text;
 
 /** Whether a `hostSelector` names the host or one of its groups; an absent one names all. */
-export const isSelected = ({ name, groups }: Target, selector: readonly string[] | undefined): boolean =>
-  selector?.some((pattern) => [name, 'all', ...groups].some((one) => matchesGlob(pattern, one))) ?? true;
+export const isSelected = (
+  { name, groups }: Pick<Target, 'name' | 'groups'>,
+  selector: readonly string[] | undefined,
+): boolean => selector?.some((pattern) => [name, 'all', ...groups].some((one) => matchesGlob(pattern, one))) ?? true;
 
 /** @throws Error with the setting or the line at fault */
 export function targetsOf(settings: CoreSettings, pathOf: (written: string) => string): Target[] {
@@ -40,11 +43,18 @@ export function targetsOf(settings: CoreSettings, pathOf: (written: string) => s
       labels: one.labels ?? {},
     };
   });
-  const all = listed.map((one) => ({ ...one, port: one.port ?? settings.port }));
+  const isWanted = (host: Pick<Target, 'name' | 'groups'>) => isSelected(host, settings.limit);
+  // An inventory names the administrator's account and key.
+  const inherited = (settings.inventory ? ansibleTargets(pathOf(settings.inventory), isWanted) : []).map((one) => ({
+    ...one,
+    user: settings.user ?? one.user,
+    identityFile: identityFile ?? one.identityFile,
+  }));
+  const all = [...listed, ...inherited].map((one) => ({ ...one, port: one.port ?? settings.port }));
   const twice = [...Map.groupBy(all, ({ name }) => name)].find(([, same]) => same.length > 1);
   if (twice !== undefined) throw new Error(t`host ${twice[0]} is listed twice; remove one entry from \`hosts\``);
   const unmatched = settings.limit?.find((pattern) => !all.some((one) => isSelected(one, [pattern])));
   if (unmatched !== undefined) throw new Error(t`\`limit\` names ${unmatched}, which is no host or group`);
   if (all.length === 0) throw new Error(t`no hosts are configured; set \`hosts\` or \`inventory\``);
-  return all.filter((one) => isSelected(one, settings.limit));
+  return all.filter(isWanted);
 }

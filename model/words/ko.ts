@@ -12,6 +12,7 @@ import { feedback } from './ko/feedback/all.ts';
 import { files } from './ko/files/all.ts';
 import { fleet } from './ko/fleet/all.ts';
 import { helpGroups } from './ko/help-groups/all.ts';
+import { hostsEngine } from './ko/hosts/engine.ts';
 import { mcp } from './ko/mcp/all.ts';
 import { members } from './ko/members/all.ts';
 import { ownedMembers } from './ko/members/owned.ts';
@@ -58,6 +59,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...fleet,
   ...streamJobs,
   ...helpGroups,
+  ...hostsEngine,
   ...brokerForms,
   ...mcp,
   ...members,

@@ -9,6 +9,10 @@ const probes = {
     command: ['examples/docker-cluster/build-image'],
     install: 'Debian: nats-server busybox-static iproute2',
   },
+  hosts: {
+    command: ['sh', '-c', 'ssh -V && mmdebstrap --version && dpkg-deb --version'],
+    install: 'Debian: openssh-client mmdebstrap',
+  },
   'small-disk': {
     command: ['unshare', '--mount', 'mount', '-t', 'tmpfs', '-o', 'size=64k', 'tmpfs', '/mnt'],
     install: 'the right to mount, which root has',

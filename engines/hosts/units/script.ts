@@ -107,7 +107,14 @@ export function unitsScript(units: readonly UnitSettings[]): FeatureScript {
   const names = units.map(({ name }) => quote(name)).join(' ');
   return {
     shared: `units_show() { systemctl show --all -p ${properties} -- ${names}; }\n${probeFunction(units)}${shared}`,
-    verbs: unitVerbs.flatMap((name) => verbOf(name, units)),
+    verbs: [
+      ...unitVerbs.flatMap((name) => verbOf(name, units)),
+      {
+        name: 'logs',
+        args: [{ oneOf: units.map(({ name }) => name) }],
+        script: 'journalctl -q -n 50 -o short-iso --unit="$1"',
+      },
+    ],
     sections: [
       { name: 'units', script: `units_each units_details && printf '%s\\n' "$units_shown"` },
       { name: 'processes', script: 'listening=$(ss -Hltnp 2>/dev/null)\nunits_each units_processes' },

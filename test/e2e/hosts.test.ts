@@ -1,0 +1,142 @@
+import { execFile } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFailed, onTestFinished, test } from 'vitest';
+import { canRun } from '../servers/availability.ts';
+import { type Agent, startAgent } from './fixture/agent.ts';
+import { docker } from './fixture/docker.ts';
+import { type ExampleHosts, startHosts } from './fixture/hosts.ts';
+import { until } from './fixture/until.ts';
+
+/** Runs while /run/broken-INSTANCE is absent, and exits with 143 on SIGTERM, as a JVM does. Instance `loop` never gives up. */
+const addTemplate = `cat >/etc/systemd/system/job@.service <<'END'
+[Service]
+ExecStart=/bin/sh -c 'test ! -e /run/broken-%i || exit 3; trap "exit 143" TERM; sleep 1d & wait'
+Restart=on-failure
+END
+mkdir /etc/systemd/system/job@loop.service.d
+printf '[Unit]\\nStartLimitIntervalSec=0\\n[Service]\\nRestartSec=3\\n' >/etc/systemd/system/job@loop.service.d/loop.conf
+systemctl daemon-reload; systemctl start job@limited job@stopped job@loop`;
+
+describe.runIf(canRun('docker', 'hosts'))('systemd hosts over SSH', () => {
+  let hosts: ExampleHosts;
+  let agent: Agent;
+
+  beforeAll(async () => {
+    hosts = await startHosts({ name: 'e2e-hosts', subnet: process.env.HOMEOSTAT_SUBNET ?? '172.28.140' });
+    await hosts.exec(3, addTemplate);
+    hosts.configure((settings) => {
+      settings.interval = '2s';
+      (settings.units as unknown[]).push({ name: 'job@*', hosts: ['host-3'], role: 'storage', actions: ['restart'] });
+    });
+    hosts.site.changePolicy(({ limits }) => {
+      Object.assign(limits, {
+        targetsAtOnce: 5,
+        keepHealthy: { worker: 1, storage: 0 },
+        storm: { unhealthyOver: '100%', atLeast: 10 },
+      });
+    });
+  }, 600_000);
+
+  afterEach(() => onTestFailed(() => console.error(hosts.site.story())));
+
+  afterAll(async () => {
+    await agent?.stop();
+    await hosts?.down();
+  });
+
+  const actionsOn = (id: string) =>
+    agent.records('action').filter(({ spec, state }) => spec.target.id === id && state === 'intended');
+  const show = (host: number, unit: string, property: string) =>
+    hosts.exec(host, `systemctl show -P ${property} ${unit}`);
+
+  async function expectOneRestart(id: string): Promise<void> {
+    const { decisionId } = await until(`an action on ${id}`, 120_000, () => actionsOn(id)[0] ?? null);
+    const outcome = await agent.untilRecord('outcome', 120_000, (found) => found.decisionId === decisionId);
+    expect(outcome).toMatchObject({ result: 'succeeded' });
+    expect(actionsOn(id).map(({ spec }) => spec.name)).toEqual(['instance.restart']);
+  }
+
+  test('doctor reports an outdated forced command, a missing one and a changed host key', async () => {
+    const knownHosts = join(hosts.folder, 'known_hosts');
+    const known = readFileSync(knownHosts, 'utf8');
+    const otherKey = readFileSync(join(hosts.folder, 'key.pub'), 'utf8').trim();
+    writeFileSync(knownHosts, known.replace(/ .*/, ` ${otherKey}`));
+    await hosts.exec(2, 'rm /usr/local/sbin/homeostat-command');
+    const { stdout } = await hosts.site.cli('doctor');
+    writeFileSync(knownHosts, known);
+    await hosts.setUp();
+    expect(stdout).toContain('host-1: its host key has changed');
+    expect(stdout).toContain('host-2: the forced command did not run');
+    expect(stdout).toContain('host-3: its forced command is outdated');
+  });
+
+  test('the forced command refuses all that is not configured', async () => {
+    const options = [
+      '-F',
+      'none',
+      '-i',
+      join(hosts.folder, 'key'),
+      '-o',
+      `UserKnownHostsFile=${hosts.folder}/known_hosts`,
+    ];
+    const exitCodeOf = (request: string) =>
+      new Promise((resolve) => {
+        const args = [...options, '-nT', `homeostat@${hosts.address(3)}`, ...(request === '' ? [] : [request])];
+        execFile('ssh', args, (error) => resolve(error?.code ?? 0));
+      });
+    const run = await show(3, 'shop', 'InvocationID');
+    const refused = [
+      ...['', 'id', 'stop ssh.service', 'stop shop.service ssh.service', 'stop shop.service; id', 'stop $(id)'],
+      ...['stop job@limited.service', 'restart job@*.service none', `restart shop.service ${'0'.repeat(32)}`],
+      `reboot ${'0'.repeat(36)}`,
+    ];
+    for (const request of refused) expect(await exitCodeOf(request), request).toBe(77);
+    expect(await exitCodeOf('start shop.service')).toBe(0);
+    expect(await show(3, 'shop', 'InvocationID')).toBe(run);
+  });
+
+  test('a crashed, a hung and a start-limited unit each recover, and a stopped one stays stopped', async () => {
+    await hosts.exec(1, "sed -i 's/^Restart=.*/Restart=no/' /lib/systemd/system/shop.service; systemctl daemon-reload");
+    agent = await startAgent(hosts.site);
+    await agent.untilReady();
+    await hosts.exec(3, 'systemctl stop job@stopped');
+    await hosts.exec(1, 'systemctl kill -s KILL shop');
+    await hosts.exec(2, 'systemctl kill -s STOP shop');
+    await hosts.exec(
+      3,
+      `touch /run/broken-limited; kill -9 $(systemctl show -P MainPID job@limited)
+      until systemctl -q is-failed job@limited; do sleep 0.2; done; rm /run/broken-limited`,
+    );
+    await Promise.all(
+      ['host-1/shop.service', 'host-2/shop.service', 'host-3/job@limited.service'].map(expectOneRestart),
+    );
+    for (const host of [1, 2])
+      expect(await hosts.exec(host, 'busybox wget -qO- http://127.0.0.1:8080/')).toBe('shop 1.0');
+    expect(await show(3, 'job@limited', 'ActiveState')).toBe('active');
+    expect(await show(3, 'job@stopped', 'ActiveState')).toBe('failed');
+    expect(actionsOn('host-3/job@stopped.service')).toEqual([]);
+  });
+
+  test('a paused host is unknown and left alone, while a crash loop on another is ended', async () => {
+    const before = actionsOn('host-1/shop.service').length;
+    docker('pause', hosts.container(1));
+    onTestFinished(() => void docker('unpause', hosts.container(1)));
+    // After the third failure systemd waits an hour.
+    await hosts.exec(
+      3,
+      `touch /run/broken-loop; kill -9 $(systemctl show -P MainPID job@loop)
+      until [ $(systemctl show -P NRestarts job@loop) -ge 3 ]; do sleep 0.2; done
+      echo RestartSec=1h >>/etc/systemd/system/job@loop.service.d/loop.conf; systemctl daemon-reload
+      until [ $(systemctl show -P SubState job@loop) = auto-restart ]; do sleep 0.2; done; rm /run/broken-loop`,
+    );
+    await until('host-1 is reported', 120_000, () =>
+      JSON.stringify(agent.records('diagnosis')).includes('host-unreachable'),
+    );
+    await until('job@loop runs', 120_000, async () => (await show(3, 'job@loop', 'ActiveState')) === 'active');
+    expect(actionsOn('host-3/job@loop.service')).toHaveLength(1);
+    expect((await agent.cli('describe', 'host-1/shop.service')).stdout).toContain('"unknown"');
+    expect(actionsOn('host-1/shop.service')).toHaveLength(before);
+    expect(actionsOn('host-1')).toEqual([]);
+  });
+});
