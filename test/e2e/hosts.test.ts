@@ -1,7 +1,13 @@
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFailed, onTestFinished, test } from 'vitest';
+import type { IntegrationContext } from '../../agent/integration.ts';
+import type { ActionAnswer, ActionCall, Actuator } from '../../agent/ports.ts';
+import { pathFrom } from '../../daemon/open-integrations.ts';
+import { hostsActuator } from '../../engines/hosts/actuator.ts';
+import { openEngine } from '../../engines/hosts/engine.ts';
+import { hostsIntegration } from '../../engines/hosts/integration.ts';
 import { canRun } from '../servers/availability.ts';
 import { type Agent, startAgent } from './fixture/agent.ts';
 import { docker } from './fixture/docker.ts';
@@ -94,6 +100,61 @@ describe.runIf(canRun('docker', 'hosts'))('systemd hosts over SSH', () => {
     for (const request of refused) expect(await exitCodeOf(request), request).toBe(77);
     expect(await exitCodeOf('start shop.service')).toBe(0);
     expect(await show(3, 'shop', 'InvocationID')).toBe(run);
+  });
+
+  test('through an inventory and a jump host, a restart and a reboot happen once and are read back', async () => {
+    const adminKey = `${hosts.folder}/admin`;
+    execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', adminKey]);
+    await hosts.exec(
+      1,
+      `mkdir -p /root/.ssh; echo '${readFileSync(`${adminKey}.pub`, 'utf8').trim()}' >/root/.ssh/authorized_keys`,
+    );
+    const jump = `Host jump\n HostName ${hosts.address(1)}\n User root\n IdentityFile ${adminKey}`;
+    writeFileSync(`${hosts.folder}/ssh_config`, `UserKnownHostsFile ${hosts.folder}/known_hosts\n${jump}\n`);
+    const variables = `ansible_host=${hosts.address(2)} ansible_user=homeostat ansible_ssh_private_key_file=key`;
+    writeFileSync(`${hosts.folder}/inventory`, `[web]\nb ${variables} ansible_ssh_common_args='-J jump'\n`);
+    const settings = hostsIntegration.settings.parse({
+      inventory: 'inventory',
+      sshConfig: 'ssh_config',
+      reboot: true,
+      units: ['shop'],
+    });
+    const context = {
+      clock: { nowMs: Date.now },
+      pathOf: pathFrom(hosts.folder),
+      kept: { read: () => null, write: () => {} },
+    };
+    // A new engine for each call, as after a crash of the agent.
+    const ask = async (use: (actuator: Actuator, done: (answer: ActionAnswer) => void) => void) => {
+      const engine = await openEngine(settings, context as unknown as IntegrationContext);
+      return (
+        await new Promise<ActionAnswer>((done) => use(hostsActuator(engine.features), done)).finally(engine.close)
+      ).status;
+    };
+    const callOf = (name: string, kind: string, id: string, startedAtMs?: number) =>
+      ({
+        actionId: 'D-1.1',
+        spec: { name, target: { kind, id }, params: { graceMs: 0 } },
+        startedAtMs,
+        timeoutMs: 90_000,
+      }) as unknown as ActionCall;
+    const startedAtMs =
+      1_000 * Number(await hosts.exec(2, 'date -d "$(systemctl show -P ExecMainStartTimestamp shop)" +%s'));
+    const restart = callOf('instance.restart', 'instance', 'b/shop.service', startedAtMs);
+    const longAgoMs = Date.now() - 120_000;
+    expect(await ask((actuator, done) => actuator.readBack(restart, longAgoMs, done))).toBe('refused');
+    expect(await ask((actuator, done) => actuator.apply(restart, done))).toBe('ok');
+    const run = await show(2, 'shop', 'InvocationID');
+    expect(await ask((actuator, done) => actuator.readBack(restart, longAgoMs, done))).toBe('ok');
+    expect(await ask((actuator, done) => actuator.apply(restart, done))).toBe('ok');
+    expect(await show(2, 'shop', 'InvocationID')).toBe(run);
+
+    const bootId = () => hosts.exec(2, 'cat /proc/sys/kernel/random/boot_id');
+    const [reboot, before, intendedAtMs] = [callOf('node.reboot', 'node', 'b'), await bootId(), Date.now()];
+    expect(await ask((actuator, done) => actuator.readBack(reboot, intendedAtMs, done))).toBe('unknown');
+    expect(await ask((actuator, done) => actuator.apply(reboot, done))).toBe('ok');
+    expect(await bootId()).not.toBe(before);
+    expect(await ask((actuator, done) => actuator.readBack(reboot, intendedAtMs, done))).toBe('ok');
   });
 
   test('a crashed, a hung and a start-limited unit each recover, and a stopped one stays stopped', async () => {
