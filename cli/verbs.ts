@@ -6,6 +6,7 @@ import { fleetVerbs } from './fleet-verbs.ts';
 import { hostsVerbs } from './hosts-verbs.ts';
 import { modelVerbs } from './model-verbs.ts';
 import { planVerbs } from './plan-verbs.ts';
+import { rolloutVerbs } from './rollout-verbs.ts';
 import { ruleVerbs } from './rule-verbs.ts';
 import { storeVerbs } from './store-verbs.ts';
 import { columns, since, type VerbEntry, watching, why } from './verb-entry.ts';
@@ -170,6 +171,7 @@ export const verbs: readonly VerbEntry[] = [
   },
   ...controlVerbs,
   ...planVerbs,
+  ...rolloutVerbs,
   ...feedbackVerbs,
   {
     name: 'cluster forecast',

@@ -12,6 +12,7 @@ import { diskModelCard } from './failure/shipped.ts';
 import { exclusionsOf } from './incidents/exclusions.ts';
 import { excusedSignals } from './incidents/heed-feedback.ts';
 import { updateIncidents } from './incidents/incidents.ts';
+import { outsideMaintenance } from './incidents/maintenance.ts';
 import { findRestartsAsked } from './live/declared-trouble.ts';
 import { judgeDisks } from './live/disks.ts';
 import { alertConditions } from './live/user-conditions.ts';
@@ -54,6 +55,7 @@ export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number)
   const { incidents: book } = agent.analysis;
   agent.analysis.exclusions = exclusionsOf(book, agent.knowledge, undefined, nowMs);
   for (const trust of hearsay) agent.hearsay[trust].exclusions = exclusionsOf(book, agent.knowledge, trust, nowMs);
+  agent.analysis.security.endAccepted(agent.knowledge);
   const found = analyze(agent.analysis, agent.monitor, slos, nowMs, asked);
   // An alert is a report, whoever tells of it: what its rule means no program can know.
   const alerted = alertConditions(agent.monitor, agent.knowledge.alerts.values());
@@ -83,7 +85,7 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
   const covered = coveredSignals(agent, agent.knowledge);
   const feedback = standingFeedback(agent.knowledge, nowMs);
   const { incidents, diagnoses } = updateIncidents(agent.analysis.incidents, {
-    signals: analyses.flatMap(activeSignals),
+    signals: outsideMaintenance(analyses.flatMap(activeSignals), agent.knowledge, agent.monitor.inventory, nowMs),
     isAccepted: covered,
     recoveryOf: (signal, incident) => recoveryIn(agent, signal, incident),
     feedback,
