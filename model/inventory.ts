@@ -36,6 +36,8 @@ export interface Node {
   readonly id: string;
   readonly zoneId: string;
   readonly state: 'ready' | 'not-ready' | 'parked' | 'unknown';
+  /** It is `unknown` only because the agent cannot connect. Its integration reports that as a condition; it is not down. */
+  readonly isUnreachable?: true;
   readonly cordoned: boolean;
   readonly cpuCores: number;
   readonly memoryBytes: number;

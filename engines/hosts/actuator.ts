@@ -1,8 +1,8 @@
 import type { ActionAnswer, ActionCall, Actuator } from '../../agent/ports.ts';
 import type { ActionName } from '../../model/actions.ts';
 import { onceEach } from '../once-each.ts';
-import { source } from './collector.ts';
 import type { ActionHandler, OpenFeature } from './feature.ts';
+import { source } from './source.ts';
 
 const answer =
   (status: 'refused' | 'unknown') =>

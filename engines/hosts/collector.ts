@@ -3,8 +3,7 @@ import type { Collector, FactsRequest } from '../../agent/ports.ts';
 import { type Repetition, repeat } from '../../collectors/repeat.ts';
 import type { Observation } from '../../model/observation.ts';
 import type { Engine } from './engine.ts';
-
-export const source = 'hosts';
+import { source } from './source.ts';
 
 const inventoryEveryMs = 2_000;
 /** First logins are this far apart: a jump host drops connections from 10 concurrent handshakes on (MaxStartups). */

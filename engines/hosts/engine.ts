@@ -9,9 +9,9 @@ import { Connection } from './connection.ts';
 import type { OpenFeature, Section } from './feature.ts';
 import { journalSection } from './journal.ts';
 import { loadFeatures, scriptFor } from './load-features.ts';
+import { targetsOf } from './read-targets.ts';
 import type { Settings } from './settings.ts';
 import { systemFactsOf } from './system.ts';
-import { targetsOf } from './targets.ts';
 
 /** The hosts of one integration with all features open. Nothing connects before the first poll. */
 export interface Engine {

@@ -7,7 +7,7 @@ import type { InventoryPart } from '../../model/inventory.ts';
 import type { Observation } from '../../model/observation.ts';
 import type { Order } from '../polled.ts';
 import type { CoreSettings } from './core-settings.ts';
-import type { JournalEntry } from './journal.ts';
+import type { JournalEntry } from './journal-entry.ts';
 import type { Target } from './targets.ts';
 
 /*

@@ -3,7 +3,7 @@ import type { Condition } from '../../model/condition.ts';
 import { quoted, templated } from '../../model/statement.ts';
 import { phrase, t } from '../../model/words/language.ts';
 import type { Host, HostFailure } from './feature.ts';
-import { hostSetupOutdated, hostUnreachable } from './system-feature.ts';
+import { hostSetupOutdated, hostUnreachable } from './system-settings.ts';
 
 const runSetup = phrase('run the output of `homeostat hosts setup` on the host as root');
 

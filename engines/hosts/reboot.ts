@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { ActionAnswer } from '../../agent/ports.ts';
 import { type ActionHandler, type FeatureContext, type Host, HostFailure, refusedCode, type Verb } from './feature.ts';
-import type { SystemSettings } from './system-feature.ts';
+import type { SystemSettings } from './system-settings.ts';
 import { isSelected, type Target } from './targets.ts';
 
 export const mayReboot = ({ reboot }: SystemSettings, host: Target): boolean =>

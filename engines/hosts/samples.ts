@@ -1,7 +1,7 @@
 import type { EntityRef } from '../../model/entity.ts';
 import { type MetricName, wellKnownMetrics } from '../../model/metrics.ts';
 import type { MetricSample } from '../../model/observation.ts';
-import { source } from './collector.ts';
+import { source } from './source.ts';
 
 /** One sample, or none where the host gave no value. */
 export function gauge(

@@ -6,9 +6,10 @@ import { t } from '../../model/words/language.ts';
 import { quote } from './command-script.ts';
 import { userName } from './core-settings.ts';
 import { loadFeatures, scriptFor } from './load-features.ts';
+import { targetsOf } from './read-targets.ts';
 import type { Settings } from './settings.ts';
 import { sshArguments } from './ssh-session.ts';
-import { type Target, targetsOf } from './targets.ts';
+import type { Target } from './targets.ts';
 
 const commandPath = '/usr/local/sbin/homeostat-command';
 

@@ -1,32 +1,5 @@
-import { z } from 'zod';
-import type { ConditionType } from '../../model/condition.ts';
-import { phrase } from '../../model/words/language.ts';
-import { hostSelector } from './core-settings.ts';
-import { hostFeature, type SettingsWith } from './feature.ts';
-
-const settings = {
-  reboot: z
-    .union([z.boolean(), hostSelector])
-    .default(false)
-    .describe('whether the forced command allows a reboot, or the hosts and groups on which it does'),
-};
-export type SystemSettings = SettingsWith<typeof settings>;
-
-export const hostUnreachable: ConditionType = {
-  id: 'host-unreachable',
-  title: phrase('* is unreachable over SSH'),
-  layer: 'node',
-  severity: 3,
-  holdDownMs: 30_000,
-};
-
-export const hostSetupOutdated: ConditionType = {
-  id: 'host-setup-outdated',
-  title: phrase('The forced command of * is outdated'),
-  layer: 'configuration',
-  severity: 4,
-  holdDownMs: 600_000,
-};
+import { hostFeature } from './feature.ts';
+import { hostSetupOutdated, hostUnreachable, settings } from './system-settings.ts';
 
 /** The host itself: boot, size, load, disks, reboot. */
 export const systemFeature = hostFeature({

@@ -14,7 +14,7 @@ import {
   type SystemReading,
   systemScript,
 } from './system-facts.ts';
-import type { SystemSettings } from './system-feature.ts';
+import type { SystemSettings } from './system-settings.ts';
 
 const readings = new WeakMap<Host, SystemReading>();
 
@@ -108,6 +108,7 @@ function nodeOf({ name, zone, labels, isReachable, system }: Host, disks: readon
     id: name,
     zoneId: zone ?? 'default',
     state: !isReachable ? 'unknown' : isUp ? 'ready' : 'not-ready',
+    ...(!isReachable && { isUnreachable: true }),
     cordoned: false,
     cpuCores: system?.cpuCores ?? 0,
     memoryBytes: system?.memoryBytes ?? 0,

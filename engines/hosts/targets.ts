@@ -1,7 +1,3 @@
-import { t } from '../../model/words/language.ts';
-import { ansibleTargets } from './ansible/targets.ts';
-import type { CoreSettings } from './core-settings.ts';
-
 /** A host as it is configured. What is undefined is left to the user's SSH configuration. */
 export interface Target {
   readonly name: string;
@@ -27,34 +23,3 @@ export const isSelected = (
   { name, groups }: Pick<Target, 'name' | 'groups'>,
   selector: readonly string[] | undefined,
 ): boolean => selector?.some((pattern) => [name, 'all', ...groups].some((one) => matchesGlob(pattern, one))) ?? true;
-
-/** @throws Error with the setting or the line at fault */
-export function targetsOf(settings: CoreSettings, pathOf: (written: string) => string): Target[] {
-  const identityFile = settings.identityFile && pathOf(settings.identityFile);
-  const listed = settings.hosts.map((written): Target => {
-    const one = typeof written === 'string' ? { name: written } : written;
-    return {
-      ...one,
-      address: one.address ?? one.name,
-      user: one.user ?? settings.user,
-      identityFile: one.identityFile === undefined ? identityFile : pathOf(one.identityFile),
-      sshArgs: [],
-      groups: one.groups ?? [],
-      labels: one.labels ?? {},
-    };
-  });
-  const isWanted = (host: Pick<Target, 'name' | 'groups'>) => isSelected(host, settings.limit);
-  // An inventory names the administrator's account and key.
-  const inherited = (settings.inventory ? ansibleTargets(pathOf(settings.inventory), isWanted) : []).map((one) => ({
-    ...one,
-    user: settings.user ?? one.user,
-    identityFile: identityFile ?? one.identityFile,
-  }));
-  const all = [...listed, ...inherited].map((one) => ({ ...one, port: one.port ?? settings.port }));
-  const twice = [...Map.groupBy(all, ({ name }) => name)].find(([, same]) => same.length > 1);
-  if (twice !== undefined) throw new Error(t`host ${twice[0]} is listed twice; remove one entry from \`hosts\``);
-  const unmatched = settings.limit?.find((pattern) => !all.some((one) => isSelected(one, [pattern])));
-  if (unmatched !== undefined) throw new Error(t`\`limit\` names ${unmatched}, which is no host or group`);
-  if (all.length === 0) throw new Error(t`no hosts are configured; set \`hosts\` or \`inventory\``);
-  return all.filter(isWanted);
-}

@@ -180,6 +180,8 @@ describe.runIf(canRun('docker', 'hosts'))('systemd hosts over SSH', () => {
   });
 
   test('a paused host is unknown and left alone, while a crash loop on another is ended', async () => {
+    agent ??= await startAgent(hosts.site);
+    await agent.untilReady();
     const before = actionsOn('host-1/shop.service').length;
     docker('pause', hosts.container(1));
     onTestFinished(() => void docker('unpause', hosts.container(1)));
@@ -198,6 +200,6 @@ describe.runIf(canRun('docker', 'hosts'))('systemd hosts over SSH', () => {
     expect(actionsOn('host-3/job@loop.service')).toHaveLength(1);
     expect((await agent.cli('describe', 'host-1/shop.service')).stdout).toContain('"unknown"');
     expect(actionsOn('host-1/shop.service')).toHaveLength(before);
-    expect(actionsOn('host-1')).toEqual([]);
+    expect(JSON.stringify(agent.records('plan'))).not.toContain('node.reboot');
   });
 });

@@ -18,7 +18,7 @@ const flapChanges = 3;
 
 export function findNodesDown(scene: Scene): Finding[] {
   return scene.inventory.nodes.flatMap((node): Finding[] => {
-    if (node.state !== 'not-ready' && node.state !== 'unknown') return [];
+    if (node.isUnreachable || (node.state !== 'not-ready' && node.state !== 'unknown')) return [];
     const instances = scene.topology.instancesOfNode.get(node.id)?.length ?? 0;
     const explanation = stated(node.state === 'unknown' ? 'node-unseen' : 'node-not-ready', { instances });
     const entity = { kind: 'node', id: node.id } as const;

@@ -105,6 +105,7 @@ function statesOf(scene: Scene, instance: Instance): Finding[] {
     case 'paused':
       return [fact(scene, 'paused', id, 'critical', stated('frozen'), 'instance.paused')];
     case 'unknown':
+      if (scene.topology.nodes.get(instance.nodeId ?? '')?.isUnreachable) return [];
       return [fact(scene, 'not-ready', id, 'warning', stated('state-unknown'), null)];
     case 'pending':
       return [fact(scene, 'pending', id, 'critical', notStarted(instance.pending), null)];

@@ -2,7 +2,7 @@ import type { ActionAnswer, Clock } from '../../../agent/ports.ts';
 import type { Order } from '../../polled.ts';
 import type { ActionHandler, Host } from '../feature.ts';
 import { inFlightMs } from '../reboot.ts';
-import { type UnitVerb, unitVerbs } from './feature.ts';
+import { type UnitVerb, unitVerbs } from './settings.ts';
 import { isDown, isStoppedOnPurpose, type Unit } from './unit.ts';
 
 /** Reads the unit behind an instance id from its host, now. @throws why it cannot */

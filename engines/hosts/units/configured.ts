@@ -1,5 +1,5 @@
 import { isSelected, matchesGlob, type Target } from '../targets.ts';
-import type { UnitSettings, UnitsSettings } from './feature.ts';
+import type { UnitSettings, UnitsSettings } from './settings.ts';
 
 /** The units that are configured for a host. Every `name` ends in `.service`, and may hold `*`. */
 export function unitsOn({ units }: Pick<UnitsSettings, 'units'>, host: Target): UnitSettings[] {

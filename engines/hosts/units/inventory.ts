@@ -4,7 +4,7 @@ import { templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
 import type { Host } from '../feature.ts';
 import { instanceId, workloadIdOf } from './configured.ts';
-import { type UnitSettings, unitCrashLoop } from './feature.ts';
+import { type UnitSettings, unitCrashLoop } from './settings.ts';
 import { isLooping, stateOf, type Unit } from './unit.ts';
 
 /** What a unit ran when it was last active: a member of an engine must be found in it while it is down too. */

@@ -1,6 +1,6 @@
 import { casePattern, quote } from '../command-script.ts';
 import type { FeatureScript, Verb } from '../feature.ts';
-import { type UnitSettings, type UnitVerb, unitVerbs } from './feature.ts';
+import { type UnitSettings, type UnitVerb, unitVerbs } from './settings.ts';
 
 const properties = [
   'Id,Names,Type,LoadState,ActiveState,SubState,UnitFileState,Result,Job,NRestarts,InvocationID,MainPID,ControlGroup',

@@ -1,6 +1,6 @@
 import type { Exit, Instance } from '../../../model/inventory.ts';
-import type { UnitSettings } from './feature.ts';
 import type { UnitReading } from './reading.ts';
+import type { UnitSettings } from './settings.ts';
 
 /** A unit on a host, with what only several polls can tell. */
 export interface Unit {

@@ -3,7 +3,6 @@ import type { Finding } from '../../../agent/integration.ts';
 import { severityOf } from '../../../collectors/log-text.ts';
 import type { Observation } from '../../../model/observation.ts';
 import { phrase, t } from '../../../model/words/language.ts';
-import { source } from '../collector.ts';
 import {
   type FeatureContext,
   type FeatureModule,
@@ -13,14 +12,15 @@ import {
   type Reply,
   type Section,
 } from '../feature.ts';
-import type { JournalEntry } from '../journal.ts';
+import type { JournalEntry } from '../journal-entry.ts';
 import { gauge } from '../samples.ts';
+import { source } from '../source.ts';
 import { unitActions } from './actions.ts';
 import { instanceId, settingsOfUnit, unitsOn } from './configured.ts';
-import type { UnitSettings, UnitsSettings } from './feature.ts';
 import { type Placed, type Processes, unitsInventory } from './inventory.ts';
 import { detailsOf, readUnits } from './reading.ts';
 import { unitsScript } from './script.ts';
+import type { UnitSettings, UnitsSettings } from './settings.ts';
 import { cannotProbe, nextUnit, type Unit } from './unit.ts';
 
 export const units: FeatureModule<UnitsSettings> = {

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { targetsOf } from '../../../engines/hosts/read-targets.ts';
 import { settings } from '../../../engines/hosts/settings.ts';
 import { sshArguments } from '../../../engines/hosts/ssh-session.ts';
-import { targetsOf } from '../../../engines/hosts/targets.ts';
 
 function read(inventory: string, more: object = {}, files: Record<string, string> = {}) {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'inventory-'));

@@ -1,0 +1,29 @@
+import { z } from 'zod';
+import type { ConditionType } from '../../model/condition.ts';
+import { phrase } from '../../model/words/language.ts';
+import { hostSelector } from './core-settings.ts';
+import type { SettingsWith } from './feature.ts';
+
+export const settings = {
+  reboot: z
+    .union([z.boolean(), hostSelector])
+    .default(false)
+    .describe('whether the forced command allows a reboot, or the hosts and groups on which it does'),
+};
+export type SystemSettings = SettingsWith<typeof settings>;
+
+export const hostUnreachable: ConditionType = {
+  id: 'host-unreachable',
+  title: phrase('* is unreachable over SSH'),
+  layer: 'node',
+  severity: 3,
+  holdDownMs: 30_000,
+};
+
+export const hostSetupOutdated: ConditionType = {
+  id: 'host-setup-outdated',
+  title: phrase('The forced command of * is outdated'),
+  layer: 'configuration',
+  severity: 4,
+  holdDownMs: 600_000,
+};

@@ -1,0 +1,52 @@
+import { z } from 'zod';
+import { durationMs, webUrl } from '../../../config/units.ts';
+import type { ConditionType } from '../../../model/condition.ts';
+import { workloadRoles } from '../../../model/membership.ts';
+import { phrase } from '../../../model/words/language.ts';
+import { hostName, hostSelector } from '../core-settings.ts';
+import type { SettingsWith } from '../feature.ts';
+
+export const unitVerbs = ['restart', 'start', 'stop'] as const;
+export type UnitVerb = (typeof unitVerbs)[number];
+
+/** `*` only in the instance of a template, so that no pattern takes in `sshd` by accident. */
+const unitName = z
+  .string()
+  .max(200)
+  .regex(/^\w[\w:.\\-]*(@[\w:.\\*-]+)?$/, phrase('is not a service such as nginx, kafka@1.service or kafka@*'))
+  .refine((name) => !/\.(socket|target|timer|mount|path|slice|scope)$/.test(name), phrase('is not a service'));
+
+const probe = z.union([
+  z.strictObject({ http: webUrl.describe('must answer with a status below 400') }),
+  z.strictObject({ tcp: z.int().min(1).max(65_535).describe('a port that must accept connections on 127.0.0.1') }),
+  z.strictObject({ command: z.array(z.string().min(1)).min(1).describe('runs as root, and must exit with 0') }),
+]);
+
+const unit = z.strictObject({
+  name: unitName.describe('such as `nginx`, `kafka@1.service` or `kafka@*`'),
+  hosts: hostSelector.optional().describe('the hosts and groups that run it; default: all that have it'),
+  workload: z.string().regex(hostName).optional().describe('default: the name without instance and suffix'),
+  role: z.enum(workloadRoles).optional().describe('for the policy; default: `worker`'),
+  actions: z.array(z.enum(unitVerbs)).optional().describe('what the forced command allows; default: all three'),
+  probe: probe.optional().describe('a health check that runs on the host with every poll, for up to 2 s'),
+  startTimeout: durationMs.optional().describe('how long after a start the probe may fail; default: 1m'),
+  member: z.string().min(1).optional().describe('id of the engine member that it runs, or `none`'),
+  labels: z.record(z.string(), z.string()).optional().describe('labels of its instances'),
+});
+export type UnitSettings = z.output<typeof unit>;
+
+export const settings = {
+  units: z
+    .array(z.union([unitName, unit]))
+    .default([])
+    .describe('the systemd services to watch: names, or objects with `name`'),
+};
+export type UnitsSettings = SettingsWith<typeof settings>;
+
+export const unitCrashLoop: ConditionType = {
+  id: 'unit-crash-loop',
+  title: phrase('systemd keeps restarting *'),
+  layer: 'instance',
+  severity: 3,
+  holdDownMs: 15_000,
+};
