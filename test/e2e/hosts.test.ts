@@ -198,7 +198,7 @@ describe.runIf(canRun('docker', 'hosts'))('systemd hosts over SSH', () => {
     );
     await until('job@loop runs', 120_000, async () => (await show(3, 'job@loop', 'ActiveState')) === 'active');
     expect(actionsOn('host-3/job@loop.service')).toHaveLength(1);
-    expect((await agent.cli('describe', 'host-1/shop.service')).stdout).toContain('"unknown"');
+    expect(JSON.stringify(agent.records('diagnosis'))).not.toContain('node-crash');
     expect(actionsOn('host-1/shop.service')).toHaveLength(before);
     expect(JSON.stringify(agent.records('plan'))).not.toContain('node.reboot');
   });

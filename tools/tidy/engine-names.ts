@@ -9,8 +9,11 @@ const exempt =
   /^(daemon\/integrations|cli\/(verbs\/chaos|demo\/demo)|collectors\/prometheus\/(questions|replicated|rules))\.ts$/;
 /** What the integrations say, in Korean. */
 const translations = ['model/words/ko/command-line/doctor.ts', 'model/words/ko/batch-jobs/all.ts'];
-/** Nats are also the unit in which evidence is counted. */
-const units: Readonly<Record<string, RegExp>> = { nats: /^(agent\/analyze\/|cli\/verbs\/backtest-diagnose\.ts$)/ };
+/** Nats are also the unit in which evidence is counted, and hosts an ordinary word. */
+const units: Readonly<Record<string, RegExp>> = {
+  hosts: /^/,
+  nats: /^(agent\/analyze\/|cli\/verbs\/backtest-diagnose\.ts$)/,
+};
 
 const why =
   'an engine is one folder and one line in daemon/integrations.ts; a file that names one must know the next too';
