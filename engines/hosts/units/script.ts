@@ -1,6 +1,6 @@
 import { casePattern, quote } from '../command-script.ts';
 import type { FeatureScript, Verb } from '../feature.ts';
-import { type UnitSettings, type UnitVerb, unitVerbs } from './feature.ts';
+import { type UnitSettings, type UnitVerb, unitVerbs } from './settings.ts';
 
 const properties = [
   'Id,Names,Type,LoadState,ActiveState,SubState,UnitFileState,Result,Job,NRestarts,InvocationID,MainPID,ControlGroup',
@@ -107,7 +107,14 @@ export function unitsScript(units: readonly UnitSettings[]): FeatureScript {
   const names = units.map(({ name }) => quote(name)).join(' ');
   return {
     shared: `units_show() { systemctl show --all -p ${properties} -- ${names}; }\n${probeFunction(units)}${shared}`,
-    verbs: unitVerbs.flatMap((name) => verbOf(name, units)),
+    verbs: [
+      ...unitVerbs.flatMap((name) => verbOf(name, units)),
+      {
+        name: 'logs',
+        args: [{ oneOf: units.map(({ name }) => name) }],
+        script: 'journalctl -q -n 50 -o short-iso --unit="$1"',
+      },
+    ],
     sections: [
       { name: 'units', script: `units_each units_details && printf '%s\\n' "$units_shown"` },
       { name: 'processes', script: 'listening=$(ss -Hltnp 2>/dev/null)\nunits_each units_processes' },
