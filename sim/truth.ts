@@ -188,6 +188,7 @@ export function hashState(state: ClusterState, truth: Truth): string {
     );
   for (const job of state.jobs.values()) put('job', job.id, job.state, job.attempts, job.stage, job.tasksLeft);
   if (state.engine !== null) put('engine', state.engine.attempts, state.engine.shape.unserved);
+  for (const [id, { boots, installed }] of state.packages?.hosts ?? []) put('host', id, boots, ...installed.values());
   for (const entry of truth.faults) put('fault', entry.fault.id, entry.state, entry.liveAtMs, entry.mitigatedAtMs);
   for (const action of truth.actions)
     put(

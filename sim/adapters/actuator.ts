@@ -7,6 +7,7 @@ import type { SimInstance } from '../cluster/instance.ts';
 import { instancesOf } from '../cluster/instances.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import type { World } from '../world.ts';
+import { hasPackages, hostActions } from './host-packages.ts';
 
 /**
  * The hands of one agent on the simulated cluster. The engine compares epochs and generations:
@@ -16,7 +17,7 @@ export function simActuator(
   world: World,
   agent = 'sim',
   actions: ReadonlySet<ActionName> = new Set([
-    ...simulatedActions,
+    ...(world.state.packages === null ? simulatedActions : hostActions),
     ...(Object.keys(world.state.engine?.shape.hands ?? {}) as ActionName[]),
   ]),
 ): Actuator {
@@ -96,7 +97,11 @@ function apply(world: World, name: string, call: ActionCall, done: (answer: Acti
   }
   world.highestEpoch = Math.max(world.highestEpoch, call.epoch);
   const decisionId = call.actionId.slice(0, call.actionId.lastIndexOf('.')) as `D-${number}`;
+  const host = world.state.packages?.hosts.get(call.spec.target.id);
+  const jobBefore = host?.job;
   world.act({ name, isPerson: false, decisionId }, call.spec, done);
+  // A host remembers which call started its package job.
+  if (host?.job && host.job !== jobBefore) host.job = { ...host.job, actionId: call.actionId };
 }
 
 function refusalOf(world: World, call: ActionCall): string | null {
@@ -146,6 +151,14 @@ function effectIsThere(state: ClusterState, call: ActionCall, intendedAtMs: numb
       return node?.parked === false;
     case 'node.reboot':
       return node !== undefined && node.bootedAtMs >= intendedAtMs;
+    case 'node.fetch-packages':
+    case 'node.patch':
+      return hasPackages(
+        state,
+        spec.target.id,
+        spec.name === 'node.patch' ? 'installed' : 'fetched',
+        spec.params.changes,
+      );
     case 'replica.transfer-leader':
       return state.groups.get(spec.target.id)?.leaderId !== spec.params.from;
     case 'queue.pause-consumer':

@@ -7,6 +7,7 @@ import { isReplay } from '../faults/telemetry-faults.ts';
 import type { Told, World } from '../world.ts';
 import { chatter } from './chatter.ts';
 import { withEngine } from './data-engine.ts';
+import { withPackages } from './host-packages.ts';
 import { readInventory } from './inventory.ts';
 import { Sensors } from './sensors.ts';
 import { sampleSpans } from './spans.ts';
@@ -75,7 +76,8 @@ class SimCollector implements Collector {
       cancel = timer.setAt(clock.nowMs() + this.#random.below(periodMs), turn);
       this.#ends.push(() => cancel());
     };
-    every(inventoryEveryMs, () => [this.#inventory()]);
+    // Hosts have no API to watch: they are polled as often as they are scraped.
+    every((this.#world.state.packages && scrapeIntervalMs) ?? inventoryEveryMs, () => [this.#inventory()]);
     every(scrapeIntervalMs ?? queueMetricsEveryMs, () => this.#soil(this.#sampleAll(['queue']), emit));
     every(scrapeIntervalMs ?? metricsEveryMs, () => this.#soil(this.#sampleAll(['instance', 'node']), emit));
     every(chatterEveryMs, () => chatter(this.#world.state, this.#random, this.name));
@@ -105,7 +107,7 @@ class SimCollector implements Collector {
       kind: 'inventory',
       source: this.name,
       observedAtMs: this.#world.clock.nowMs(),
-      part: withEngine(readInventory(this.#world.state), this.#world.state.engine),
+      part: withPackages(withEngine(readInventory(this.#world.state), this.#world.state.engine), this.#world.state),
     };
   }
 

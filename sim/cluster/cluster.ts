@@ -11,6 +11,7 @@ import { advanceJob, createJob, startJob } from './jobs.ts';
 import { type LoadSpec, loadFactor } from './load.ts';
 import { advanceNodes, createNode } from './nodes.ts';
 import { NormalRows } from './normal-rows.ts';
+import { createPackages } from './packages.ts';
 import { partitionColumns } from './partitions.ts';
 import { addInstance } from './placement.ts';
 import { createQueue } from './queues.ts';
@@ -39,6 +40,7 @@ export function createCluster(spec: ClusterSpec, kernel: Kernel, streams: Stream
     queueBatches: [],
     jobs: new Map(),
     engine: spec.engine === undefined ? null : createEngine(spec.engine, streams, kernel.nowMs()),
+    packages: spec.packages === undefined ? null : createPackages(spec.packages, spec.nodes),
     news,
     nodeColumns: new Columns(nodeColumns),
     instanceColumns: new Columns(instanceColumns),

@@ -1,6 +1,7 @@
 import type { EntityRef } from '../../model/entity.ts';
 import type { SimWorkload } from './instance.ts';
 import { SimInstance } from './instance.ts';
+import { loadPackages } from './packages.ts';
 import type { ClusterState } from './state.ts';
 
 /** Life of an instance: placed, started, checked, hung, killed, stopped. The dead stay dead, but for those that cannot live:
@@ -82,6 +83,7 @@ export function bringUp(state: ClusterState, instance: SimInstance): void {
   instance.errors = 0;
   state.news.event(instanceRef(instance.id), 'instance.started', { version: instance.version });
   state.news.log(instanceRef(instance.id), 'info', `started version=${instance.version} pid=1`);
+  if (state.packages !== null) loadPackages(state.packages, instance, state.effects, state.kernel);
   const livesMs = livesMsOf(state, instance);
   const { starts } = instance;
   if (livesMs !== null)

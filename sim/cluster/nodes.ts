@@ -108,5 +108,7 @@ export function powerOn(state: ClusterState, node: SimNode): void {
   node.powered = true;
   node.parked = false;
   node.bootedAtMs = state.kernel.nowMs();
+  const host = state.packages?.hosts.get(node.id);
+  if (host !== undefined) Object.assign(host, { booted: host.installed, boots: host.boots + 1 });
   state.news.log({ kind: 'node', id: node.id }, 'info', 'kernel: boot complete');
 }

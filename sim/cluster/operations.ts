@@ -3,6 +3,7 @@ import { type Done, type OperationResult, ok, partial, refused } from './answers
 import { scheduleChecks } from './cluster.ts';
 import { leaveGroups } from './consumers.ts';
 import { operateEngine } from './data-engine.ts';
+import { type PackageCall, rebootHost, runPackageJob } from './host-operations.ts';
 import type { SimInstance, SimNode } from './instance.ts';
 import { forgetInstance, instanceRef, isAlive, startInstance, takeDown } from './instances.ts';
 import { restartJob, stopJob } from './jobs.ts';
@@ -59,7 +60,15 @@ const operations: Operations = {
   'node.cordon': (state, spec, done) => soon(state, () => cordon(state, spec.target.id, true), done),
   'node.uncordon': (state, spec, done) => soon(state, () => cordon(state, spec.target.id, false), done),
   'node.drain': (state, spec, done) => soon(state, () => drain(state, spec.target.id, spec.params.graceMs), done),
-  'node.reboot': (state, spec, done) => onNode(state, spec.target.id, done, (node) => reboot(state, node, done)),
+  'node.reboot': (state, spec, done) =>
+    onNode(state, spec.target.id, done, (node) =>
+      state.packages === null
+        ? reboot(state, node, done)
+        : reach(state, node, done, () => rebootHost(state, node, spec.params.graceMs, done)),
+    ),
+  'node.fetch-packages': (state, spec, done) =>
+    onHost(state, spec.target.id, { operation: 'fetch', ...spec.params }, done),
+  'node.patch': (state, spec, done) => onHost(state, spec.target.id, { operation: 'install', ...spec.params }, done),
   'node.park': (state, spec, done) => onNode(state, spec.target.id, done, (node) => park(state, node, done)),
   'node.unpark': (state, spec, done) => onNode(state, spec.target.id, done, (node) => unpark(state, node, done)),
   'replica.transfer-leader': (state, spec, done) =>
@@ -96,6 +105,10 @@ function onNode(state: ClusterState, id: string, done: Done, act: (node: SimNode
   const node = state.nodes.get(id);
   if (node === undefined) soon(state, () => refused(`there is no node ${id}`), done);
   else act(node);
+}
+
+function onHost(state: ClusterState, id: string, call: PackageCall, done: Done): void {
+  onNode(state, id, done, (node) => reach(state, node, done, () => runPackageJob(state, node, call, done)));
 }
 
 /** A call to a node that is down is refused; one to a node behind a cut gets no answer. */

@@ -1,6 +1,7 @@
 import type { WorkloadRole } from '../../model/inventory.ts';
 import type { Layout } from '../../model/layout.ts';
 import type { Slo } from '../../model/slo.ts';
+import type { PackagesSpec } from './packages.ts';
 
 /** A cluster as a scenario or a preset describes it, in base units. */
 export interface ClusterSpec {
@@ -15,6 +16,8 @@ export interface ClusterSpec {
   readonly slos: readonly Slo[];
   /** Beside it there are no `jobs`. */
   readonly engine?: EngineSpec;
+  /** Makes its nodes hosts that can be patched. */
+  readonly packages?: PackagesSpec;
 }
 
 /** A data engine whose members are instances of the cluster. */

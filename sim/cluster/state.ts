@@ -7,6 +7,7 @@ import type { AgeFifo } from './age-fifo.ts';
 import type { Effects } from './effects.ts';
 import type { InstanceColumns, NodeColumns, SimConsumer, SimInstance, SimNode, SimWorkload } from './instance.ts';
 import type { NormalRows } from './normal-rows.ts';
+import type { SimPackages } from './packages.ts';
 import type { PartitionColumns, Partitions } from './partitions.ts';
 import type { EngineSpec, JobSpec, QueueSpec } from './spec.ts';
 
@@ -27,6 +28,8 @@ export interface ClusterState {
   readonly queueBatches: SimQueue[][];
   readonly jobs: Map<string, SimJob>;
   readonly engine: SimEngine | null;
+  /** A run that skips idle time carries it over from one world to the next. */
+  packages: SimPackages | null;
   readonly news: News;
   /** Numbers of the nodes and of the instances, which are also there as properties of each. */
   readonly nodeColumns: NodeColumns;

@@ -5,10 +5,13 @@ import type { ClusterState, SimQueue } from './state.ts';
 /** What instances get done in one tick: how many items fit, which messages they take, what it costs. */
 
 /** A throttled node (see `nodes.ts`) and a contended one both stretch service time. */
-export function slowdownOf(state: ClusterState, { row, node }: SimInstance): number {
+export function slowdownOf(state: ClusterState, { id, row, node }: SimInstance): number {
   const { throttle, demandRatio } = state.nodeColumns.of;
   const nodeRow = state.instanceColumns.of.nodeRow[row]!;
-  const pressed = state.effects.inUse.slowdown ? state.effects.product('node', node.id, 'slowdown') : 1;
+  const { effects } = state;
+  const pressed = effects.inUse.slowdown
+    ? effects.product('node', node.id, 'slowdown') * effects.product('instance', id, 'slowdown')
+    : 1;
   return pressed * throttle[nodeRow]! * Math.max(1, demandRatio[nodeRow]!);
 }
 

@@ -1,0 +1,75 @@
+import type { PackageChange, PackageJob } from '../../model/patch.ts';
+import { type Done, ok, refused } from './answers.ts';
+import type { SimNode } from './instance.ts';
+import { startInstance } from './instances.ts';
+import { powerOff, powerOn } from './nodes.ts';
+import type { SimHost, SimPackages } from './packages.ts';
+import type { ClusterState } from './state.ts';
+import { stop } from './stopping.ts';
+
+/** What the package manager and the init system of a host do. */
+
+const jobMs = { fetch: [3_000, 15_000], install: [10_000, 40_000] } as const;
+
+export interface PackageCall {
+  readonly operation: PackageJob['operation'];
+  readonly changes: readonly PackageChange[];
+}
+
+/** Fetches both versions of each change, or installs the new one. No package restarts a unit by itself. */
+export function runPackageJob(state: ClusterState, node: SimNode, call: PackageCall, done: Done): void {
+  const { packages, kernel } = state;
+  const host = packages?.hosts.get(node.id);
+  const refusal = packages && host ? refusalOf(packages, host, call, kernel.nowMs()) : `${node.id} has no packages`;
+  if (host === undefined || refusal !== null) return void kernel.after(100, () => done(refused(refusal!)));
+  const { operation, changes } = call;
+  const job = { actionId: '', operation, failure: null, detail: '' };
+  const { boots } = host;
+  host.job = { ...job, state: 'running' };
+  const [leastMs, mostMs] = jobMs[operation];
+  kernel.after(Math.round(state.streams.of(`packages/${node.id}`).between(leastMs, mostMs)), () => {
+    if (!node.powered || host.boots !== boots) {
+      host.job = { ...job, ...host.job, state: 'failed', failure: 'other', detail: 'the host went down' };
+      return done(refused('the host went down'));
+    }
+    for (const { package: name, from, to } of changes) {
+      if (operation === 'install') host.installed = new Map(host.installed).set(name, Number(to));
+      else host.fetched.set(name, new Set([...(host.fetched.get(name) ?? []), Number(from), Number(to)]));
+    }
+    host.job = { ...job, ...host.job, state: 'succeeded' };
+    done(ok(operation === 'install' ? 'installed' : 'fetched'));
+  });
+}
+
+function refusalOf({ releases }: SimPackages, host: SimHost, { changes }: PackageCall, nowMs: number): string | null {
+  if (host.job?.state === 'running') return 'the package manager is locked';
+  for (const { package: name, from, to } of changes) {
+    const installed = String(host.installed.get(name));
+    if (installed !== from && installed !== to) return `${name} is at neither ${from} nor ${to}`;
+    const isPublished = releases.some(
+      (one) => one.package === name && String(one.version) === to && one.publishedAtMs <= nowMs,
+    );
+    if (!(to === '1' || isPublished || host.fetched.get(name)?.has(Number(to))))
+      return `${name} ${to} is not available`;
+  }
+  return null;
+}
+
+/** Stops every unit politely, boots, and starts them all again. */
+export function rebootHost(state: ClusterState, node: SimNode, graceMs: number, done: Done): void {
+  const boot = () => {
+    powerOff(state, node, 'reboot');
+    state.kernel.after(Math.round(state.streams.of(`reboot/${node.id}`).between(40_000, 90_000)), () => {
+      powerOn(state, node);
+      for (const instance of node.tenants) startInstance(state, instance);
+      done(ok('rebooted'));
+    });
+  };
+  let running = node.tenants.size;
+  if (running === 0) boot();
+  for (const instance of node.tenants)
+    stop(state, instance, graceMs, () => {
+      running -= 1;
+      if (running === 0) boot();
+    });
+}

@@ -1,0 +1,126 @@
+import type { Kernel } from '../../kernel/kernel.ts';
+import type { PackageJob, Urgency } from '../../model/patch.ts';
+import type { Effects } from './effects.ts';
+import type { SimInstance } from './instance.ts';
+
+/*
+ * Packages on the nodes. A cluster that has them is one of hosts: an instance is a unit that stays on its node, and it runs
+ * the code that was installed when it started.
+ */
+
+export interface PackageSpec {
+  readonly name: string;
+  /** The workloads that run its code. */
+  readonly workloads: readonly string[];
+  /** A new version of such a package runs only after the next boot. */
+  readonly needsReboot: boolean;
+  readonly isKernel: boolean;
+}
+
+/** What a bad version does to each process that runs it. */
+export type Defect =
+  | { readonly kind: 'crash'; readonly afterMs: number }
+  | { readonly kind: 'slow'; readonly factor: number }
+  | { readonly kind: 'leak'; readonly afterMs: number; readonly bytesPerMs: number };
+
+export interface Release {
+  readonly package: string;
+  /** Every package starts at version 1. */
+  readonly version: number;
+  /** Unix time. */
+  readonly publishedAtMs: number;
+  /** `none`: not a security update. */
+  readonly urgency: Urgency;
+  readonly defect: Defect | null;
+}
+
+export interface PackagesSpec {
+  readonly packages: readonly PackageSpec[];
+  readonly releases: readonly Release[];
+}
+
+/** By package; never changed in place, so that a process can hold on to what it loaded. */
+type Versions = ReadonlyMap<string, number>;
+
+export interface SimHost {
+  installed: Versions;
+  booted: Versions;
+  boots: number;
+  /** What was installed when each instance started. */
+  readonly loaded: Map<string, Versions>;
+  readonly fetched: Map<string, Set<number>>;
+  job: PackageJob | null;
+}
+
+export interface SimPackages {
+  readonly specs: readonly PackageSpec[];
+  /** What the repository has, or will have. */
+  releases: readonly Release[];
+  readonly hosts: ReadonlyMap<string, SimHost>;
+}
+
+export function createPackages({ packages, releases }: PackagesSpec, nodes: readonly { id: string }[]): SimPackages {
+  const first = new Map(packages.map(({ name }) => [name, 1]));
+  const host = (): SimHost => ({
+    installed: first,
+    booted: first,
+    boots: 1,
+    loaded: new Map(),
+    fetched: new Map(),
+    job: null,
+  });
+  return { specs: packages, releases, hosts: new Map(nodes.map(({ id }) => [id, host()])) };
+}
+
+/** The published releases of a package that are newer than what the host has, oldest first. */
+export function newerReleases({ releases }: SimPackages, host: SimHost, name: string, nowMs: number): Release[] {
+  return releases
+    .filter((one) => one.package === name && one.publishedAtMs <= nowMs && one.version > host.installed.get(name)!)
+    .sort((a, b) => a.version - b.version);
+}
+
+/** The version whose code an instance runs. */
+export function runningVersion(host: SimHost, instanceId: string, { name, needsReboot }: PackageSpec): number {
+  return (needsReboot ? host.booted : (host.loaded.get(instanceId) ?? host.booted)).get(name)!;
+}
+
+export function usersOf(tenants: Iterable<SimInstance>, { workloads }: PackageSpec): SimInstance[] {
+  return [...tenants].filter(({ workloadId }) => workloads.includes(workloadId));
+}
+
+/** Instances that a restart would give other code. */
+export function staleInstances({ specs }: SimPackages, host: SimHost, tenants: Iterable<SimInstance>): SimInstance[] {
+  return [...tenants].filter(({ id, workloadId }) =>
+    specs.some(
+      (spec) =>
+        !spec.needsReboot &&
+        spec.workloads.includes(workloadId) &&
+        runningVersion(host, id, spec) !== host.installed.get(spec.name),
+    ),
+  );
+}
+
+export function isRebootDue({ specs }: SimPackages, { booted, installed }: SimHost): boolean {
+  return specs.some(({ name, needsReboot }) => needsReboot && booted.get(name) !== installed.get(name));
+}
+
+/** A process starts: it loads what is installed, with the defects of those versions and no others. */
+export function loadPackages(packages: SimPackages, instance: SimInstance, effects: Effects, kernel: Kernel): void {
+  const { id, nodeId, workloadId, starts } = instance;
+  const host = packages.hosts.get(nodeId)!;
+  const entity = { kind: 'instance', id } as const;
+  host.loaded.set(id, host.installed);
+  for (const spec of packages.specs.filter(({ workloads }) => workloads.includes(workloadId))) {
+    const cause = `package/${spec.name}`;
+    effects.clear(entity, 'livesMs', cause);
+    effects.clear(entity, 'slowdown', cause);
+    const version = runningVersion(host, id, spec);
+    const defect = packages.releases.find((one) => one.package === spec.name && one.version === version)?.defect;
+    if (defect?.kind === 'crash') effects.set(entity, 'livesMs', cause, defect.afterMs);
+    if (defect?.kind === 'slow') effects.set(entity, 'slowdown', cause, defect.factor);
+    if (defect?.kind === 'leak')
+      kernel.after(defect.afterMs, () => {
+        if (instance.starts === starts) effects.set(entity, 'leakBytesPerMs', cause, defect.bytesPerMs);
+      });
+  }
+}
