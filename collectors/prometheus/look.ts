@@ -2,6 +2,7 @@ import type { Stretch } from '../../agent/ports.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { remembered } from '../../model/remembered.ts';
 import { catalogOf, refreshCatalog } from './catalog.ts';
+import type { Failure } from './client.ts';
 import { diskQueries } from './disks.ts';
 import { isTimingName, latenciesOf, timingQueries, timingsMax } from './latencies.ts';
 import { momentOf } from './moment.ts';
@@ -190,6 +191,10 @@ export interface Eyes {
   latencies(seen: Picture, signal: AbortSignal): Promise<Look<MetricSample[]>>;
   /** The series that tell of SMART. */
   disks(signal: AbortSignal): Promise<Look<Series[]>>;
+  /** The samples that are new since its last call, where that is much cheaper than asking for every metric. */
+  unreported?(seen: Picture): MetricSample[];
+  /** What the last `around` had to leave out, though it succeeded. */
+  leftOut?(): readonly Failure[];
   /** One for each series of people's own. */
   readonly own?: readonly ((signal: AbortSignal) => Promise<Look<MetricSample[]>>)[];
   /** null where nothing is remembered. */

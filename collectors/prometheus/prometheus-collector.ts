@@ -66,6 +66,7 @@ export function prometheusCollector({
           if (!disks.ok) report(`disks are not known: ${problemOf(disks)}`);
           else if (disks.found.length > 0) emit(disksIn(disks.found, seen));
         }
+        if (eyes.unreported !== undefined) return emit(eyes.unreported(seen));
         // The past comes first, so that all that is kept of a series is in order.
         if (looks === 2 && eyes.back !== null) {
           const take = (samples: readonly MetricSample[]) => signal.aborted || emit(samples);
