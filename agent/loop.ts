@@ -50,6 +50,7 @@ import { killedSince } from './knowledge/exits.ts';
 import { createKnowledge, type Decision, type Knowledge, openIncidents } from './knowledge/knowledge.ts';
 import { addressOf } from './monitor/address.ts';
 import { isCatchingUp } from './monitor/catching-up.ts';
+import { createExposureWatch, type ExposureWatch, exposureRecords } from './monitor/exposure.ts';
 import { indexInventory, pullRequestOf } from './monitor/inventory-index.ts';
 import { countCalls, createMonitor, type Monitor, observe, takeFacts, takePushed } from './monitor/monitor.ts';
 import { sharePushed } from './monitor/pushed-shares.ts';
@@ -81,6 +82,7 @@ export type AgentOptions = PlannerScope['options'] & {
 export interface AgentState {
   readonly options: AgentOptions;
   readonly monitor: Monitor;
+  readonly exposure: ExposureWatch;
   readonly analysis: Analysis;
   /** The same over what others than engines tell. */
   readonly hearsay: Readonly<Record<Hearsay, Analysis>>;
@@ -113,6 +115,7 @@ export function createAgentState(
   return {
     options,
     monitor: createMonitor(options),
+    exposure: createExposureWatch(),
     analysis,
     hearsay: { queried: restoreForecasts(knowledge, learned, analysis.own), pushed: createAnalysis() },
     reports: createReports(),
@@ -195,6 +198,9 @@ function monitor(agent: AgentState, log: StepLog, nowMs: number, inputs: readonl
     }
   }
   countCalls(agent.monitor, nowMs);
+  log.note(
+    ...exposureRecords(agent.exposure, agent.monitor.inventory?.hostPackages ?? [], agent.knowledge.exposure, nowMs),
+  );
 }
 
 function handleCommands(agent: AgentState, log: StepLog, nowMs: number, inputs: readonly CoreInput[]): void {

@@ -8,6 +8,7 @@ import type { Outcome } from '../model/outcome.ts';
 import type { JournalRow } from '../model/record.ts';
 import { modes, type Verdict } from '../model/verdict.ts';
 import { createClusterGauges } from './cluster-metrics.ts';
+import { createPatchGauges } from './patch-metrics.ts';
 import { version } from './version.ts';
 
 /** Bounds of the histograms in seconds: from one tick to the longest that a question may wait. */
@@ -34,6 +35,7 @@ export function createMetrics(agent: AgentFace): OwnMetrics {
   const countRow = createCounters(registry, agent);
   const setGauges = createGauges(registry, agent);
   const setClusterGauges = createClusterGauges(registry, agent);
+  const setPatchGauges = createPatchGauges(registry, agent);
   return {
     count: countRow,
     countQuestion: createQuestionCounters(registry),
@@ -41,6 +43,7 @@ export function createMetrics(agent: AgentFace): OwnMetrics {
     text() {
       setGauges();
       setClusterGauges();
+      setPatchGauges();
       return registry.metrics();
     },
   };

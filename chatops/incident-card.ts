@@ -1,4 +1,5 @@
 import { claimText, heldText } from '../agent/views/amounts.ts';
+import { rolloutAskedBy } from '../agent/views/approvals.ts';
 import { calledView } from '../agent/views/calls.ts';
 import { currentDecisions } from '../agent/views/current-decisions.ts';
 import { decisionState } from '../agent/views/decision.ts';
@@ -8,6 +9,8 @@ import { diagnosisText, labelled } from '../agent/views/incident.ts';
 import { rehearsalText } from '../agent/views/line.ts';
 import { reasonWithoutTwin } from '../agent/views/plan-reason.ts';
 import { approvalCautions, isProposal, proposalLines, proposalView, reasonLines } from '../agent/views/proposal.ts';
+import type { RolloutView } from '../agent/views/rollout.ts';
+import { rolloutAction, rolloutFacts } from '../agent/views/rollout-text.ts';
 import type { Approval } from '../model/approval.ts';
 import type { ReportedCondition } from '../model/condition.ts';
 import { conditionLines, conditionsOf } from '../model/condition-lines.ts';
@@ -54,7 +57,7 @@ export function incidentCard(
     ...(diagnosis === undefined ? [] : [{ label: t`Cause`, value: [escapeText(causeWords(diagnosis))] }]),
     ...evidenceFacts(diagnosis?.causes[0], diagnosis?.notSeen ?? []),
     ...chanceFacts(knowledge, incidentId),
-    ...(decision === null ? [] : decisionFacts(decision, others.length > 0)),
+    ...(decision === null ? [] : decisionFacts(decision, others.length > 0, rolloutAskedBy(knowledge, decision.id))),
     ...handoverFacts(knowledge, incident),
     ...calledFacts(knowledge, incidentId),
     ...silenceFacts(knowledge, incident),
@@ -157,14 +160,19 @@ function listsOf(decision: Decision | null, others: readonly Decision[]): Pick<M
 }
 
 /** The form that confirms an answer. */
-export function answerForm(token: string, { verb, incidentId }: Meaning, plan: Plan): Form {
+export function answerForm(
+  token: string,
+  { verb, incidentId }: Meaning,
+  plan: Plan,
+  rollout: RolloutView | null = null,
+): Form {
   const approves = verb === 'approve';
   return {
     token,
     title: approves ? t`Approve ${incidentId}` : t`Reject ${incidentId}`,
     closeLabel: t`Not now`,
     submitLabel: approves ? t`Approve` : t`Reject`,
-    facts: [...planFacts(plan), { label: t`Checks`, value: [t`run again before anything happens`] }],
+    facts: [...planFacts(plan, rollout), { label: t`Checks`, value: [t`run again before anything happens`] }],
     inputs: [
       { id: 'number', label: t`Type ${incidentNumber(incidentId)}`, optional: false },
       { id: 'note', label: t`Note`, optional: true },
@@ -173,7 +181,14 @@ export function answerForm(token: string, { verb, incidentId }: Meaning, plan: P
 }
 
 /** Facts of a plan that an approver agrees to. */
-function planFacts(plan: Plan): Fact[] {
+function planFacts(plan: Plan, rollout: RolloutView | null): Fact[] {
+  if (rollout !== null)
+    return [
+      { label: t`Plan`, value: [`${plan.planHash.slice(0, hashShown)}  ${rolloutAction(rollout)}`] },
+      ...rolloutFacts(rollout).map(({ label, lines }) => ({ label, value: [lines.join('; ')] })),
+      // Chat cuts long values.
+      { label: t`Details`, value: ['homeostat patch status'] },
+    ];
   const undone = plan.steps.filter((step) => step.undo !== null).length;
   const reasons = plan.steps.flatMap(({ undoReason }) => (undoReason === null ? [] : [sentence(undoReason)]));
   const claims = plan.steps.flatMap((step) => step.predict ?? []);
@@ -241,13 +256,13 @@ function handoverFacts({ controls }: Knowledge, { id, resolvedAtMs }: Incident):
     : [];
 }
 
-function decisionFacts(decision: Decision, hasOthers: boolean): Fact[] {
+function decisionFacts(decision: Decision, hasOthers: boolean, rollout: RolloutView | null): Fact[] {
   const { id, plan, verdict, approval, outcome } = decision;
   const typedAs = hasOthers || isProposal(plan) ? id : incidentNumber(plan.incidentId);
   // Once people approved, the answers below say who, and what had asked stands in their question.
   const isConsented = verdict?.effect === 'auto' && approval !== null;
   return [
-    ...planFacts(plan),
+    ...planFacts(plan, rollout),
     ...(verdict === null || isConsented
       ? []
       : [{ label: t`Rule`, value: [escapeText(`${verdict.rule}: ${sentence(verdict.why)}`)] }]),

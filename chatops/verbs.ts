@@ -11,6 +11,7 @@ import { benefitText } from '../agent/views/line.ts';
 import { pagingWarnings } from '../agent/views/notifications.ts';
 import { overview } from '../agent/views/overview.ts';
 import { besideSummary } from '../agent/views/proposal.ts';
+import { rolloutLines } from '../agent/views/rollout-text.ts';
 import { handoverSheet, shiftMs } from '../agent/views/sheets/handover.ts';
 import { incidentSheet } from '../agent/views/sheets/incident-sheet.ts';
 import type { Sheet } from '../agent/views/sheets/sheet.ts';
@@ -175,7 +176,7 @@ export function helpMessage(): Message {
 }
 
 function statusMessage(face: AgentFace, nowMs: number): Message {
-  const { status, needsYou, openIncidents } = overview(face.knowledge(), face.status(), nowMs);
+  const { status, needsYou, openIncidents, rollout } = overview(face.knowledge(), face.status(), nowMs);
   const brake = status.stop ?? status.paused;
   return linesMessage(t`${status.clusterId}: ${status.notReadyWhy ?? term('ready')}, mode ${term(status.mode)}`, [
     ...(brake === null ? [] : [t`stopped: ${brake}`]),
@@ -192,6 +193,7 @@ function statusMessage(face: AgentFace, nowMs: number): Message {
       .slice(0, linesMax)
       .map(({ id, severity, state, title }) => `${id} SEV${severity} ${term(state)}: ${title}`),
     ...openIncidents.flatMap(pagingWarnings).slice(0, linesMax),
+    ...(rollout === undefined ? [] : rolloutLines(rollout)),
   ]);
 }
 

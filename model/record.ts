@@ -6,6 +6,7 @@ import type { Call } from './call.ts';
 import type { CapacityRecord } from './capacity.ts';
 import type { Change } from './change.ts';
 import type { DecisionId, EntityRef, IncidentId } from './entity.ts';
+import type { ExposureRecord } from './exposure.ts';
 import type { Feedback } from './feedback.ts';
 import type { FailurePrediction, Forecast } from './forecast.ts';
 import type { Diagnosis, Incident } from './incident.ts';
@@ -138,6 +139,7 @@ export type AgentRecord =
   | Advice
   | ModelChange
   | ModelCard
+  | ExposureRecord
   | CapacityRecord
   | Rollout;
 

@@ -61,6 +61,7 @@ function stillCounts(record: AgentRecord, { knowledge, nowMs, decisions }: Stand
   switch (record.type) {
     case 'signal':
       return knowledge.signals.has(record.id) || knowledge.clearedSignals.get(record.id)?.atMs === record.atMs;
+    case 'exposure':
     case 'capacity':
     case 'forecast':
     case 'failure-prediction':

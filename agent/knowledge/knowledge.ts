@@ -16,6 +16,7 @@ import type { Signal } from '../../model/signal.ts';
 import type { Statement } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { type CapacityBook, capacityKeptMs, rememberCapacity } from './capacity-book.ts';
+import { type HostExposure, rememberExposure } from './exposure.ts';
 import { type Lessons, rememberCause, rememberEnd, rememberFeedback, rememberIncident } from './lessons.ts';
 import { type Notified, rememberNotification } from './notifications.ts';
 import { type Predictions, rememberPrediction } from './predictions.ts';
@@ -73,6 +74,8 @@ export interface Knowledge extends Reported, Lessons, Predictions, Notified, Rec
   /** The model registry: its newest entries by `task series`. */
   readonly models: Map<string, ModelCard>;
   readonly capacity: Map<EntityKey, CapacityBook>;
+  /** By node id. */
+  readonly exposure: Map<string, HostExposure>;
   /** Why a person paused the agent. */
   paused: Statement | null;
   lastDecisionNumber: number;
@@ -107,6 +110,7 @@ export function createKnowledge(): Knowledge {
     capacity: new Map(),
     rollouts: new Map(),
     badVersions: new Map(),
+    exposure: new Map(),
     paused: null,
     lastDecisionNumber: 0,
     lastIncidentNumber: 0,
@@ -166,6 +170,9 @@ export function applyRecord(knowledge: Knowledge, record: AgentRecord): void {
     case 'model-change':
       knowledge.modelChanges.push(record);
       if (knowledge.modelChanges.length > modelChangesMax) knowledge.modelChanges.shift();
+      return;
+    case 'exposure':
+      rememberExposure(knowledge.exposure, record);
       return;
     case 'capacity':
       rememberCapacity(knowledge.capacity, record);

@@ -5,6 +5,7 @@ import { told } from '../../model/words/told.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { reasonWithoutTwin } from './plan-reason.ts';
 import { type ProposalView, proposalField } from './proposal.ts';
+import { type RolloutView, rolloutView } from './rollout.ts';
 
 /** One question that waits for people. */
 export interface ApprovalView {
@@ -18,6 +19,8 @@ export interface ApprovalView {
   readonly planReason: string | null;
   /** Absent for a plan of a playbook. */
   readonly proposal?: ProposalView;
+  /** Present where the answer holds for a whole patch rollout. */
+  readonly rollout?: RolloutView;
   readonly risk: string;
   /** The rule that asks and its reason. */
   readonly rule: string | null;
@@ -36,9 +39,17 @@ export function approvalsView(knowledge: Knowledge, nowMs: number): ApprovalView
     .flatMap((decision) => {
       const { approval } = decision;
       const open = approval !== null && approval.state === 'requested' && approval.expiresAtMs > nowMs;
-      return open ? [approvalView(decision, approval, nowMs)] : [];
+      if (!open) return [];
+      const rollout = rolloutAskedBy(knowledge, decision.id);
+      return { ...approvalView(decision, approval, nowMs), ...(rollout && { rollout }) };
     })
     .toSorted((a, b) => a.expiresAtMs - b.expiresAtMs);
+}
+
+/** The rollout whose approval request a decision carries. */
+export function rolloutAskedBy({ rollouts }: Knowledge, id: DecisionId | undefined): RolloutView | null {
+  const rollout = rollouts.values().find(({ approvalId }) => approvalId === id);
+  return rollout === undefined ? null : rolloutView(rollout);
 }
 
 function approvalView(decision: Decision, approval: Approval, nowMs: number): ApprovalView {

@@ -197,11 +197,18 @@ function shownAnalysis(record: Exclude<AgentRecord, DecisionRecord>): Shown {
 }
 
 function shownReport(
-  record: Extract<AgentRecord, { type: 'alert' | 'change' | 'context' | 'capacity' | 'rollout' }>,
+  record: Extract<AgentRecord, { type: 'alert' | 'change' | 'context' | 'capacity' | 'rollout' | 'exposure' }>,
 ): Shown {
   switch (record.type) {
     case 'rollout':
       return { id: record.id, what: term('rollout'), target: null, result: rolloutText(record) };
+    case 'exposure':
+      return {
+        id: null,
+        what: term('exposure'),
+        target: record.nodeId,
+        result: t`open security updates: ${record.updates.length}`,
+      };
     case 'capacity':
       return {
         id: null,

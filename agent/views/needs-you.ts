@@ -7,6 +7,7 @@ import { type BlockedBy, blockedBy } from '../knowledge/blocked-by.ts';
 import { type Block, blocksOf, blocksOfDecision, lastDecision } from '../knowledge/blocks.ts';
 import { type Knowledge, silencedUntilMs, silenceElsewhere } from '../knowledge/knowledge.ts';
 import { type ApprovalView, approvalsView } from './approvals.ts';
+import { rolloutAction } from './rollout-text.ts';
 
 /** Something that waits for people: a question, or a grave incident about which the agent can do nothing. */
 export interface Need {
@@ -50,7 +51,8 @@ function passesSoon({ endsAtMs }: Block, nowMs: number): boolean {
 }
 
 function questionNeed({ incidents, decisions }: Knowledge, question: ApprovalView): Need {
-  const { id, incidentId, does, rule, why } = question;
+  const { id, incidentId, rule, why, rollout } = question;
+  const does = rollout === undefined ? question.does : [rolloutAction(rollout)];
   const severity = incidents.get(incidentId)?.severity ?? 4;
   // An answer alone does not let a plan run that something holds back for a while.
   const ends = blocksOfDecision(decisions.get(id)!).flatMap(({ asks, endsAtMs }) => (asks ? [] : (endsAtMs ?? [])));

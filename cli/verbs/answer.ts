@@ -1,5 +1,6 @@
 import type { ApprovalView } from '../../agent/views/approvals.ts';
 import type { DecisionView } from '../../agent/views/decision.ts';
+import { rolloutFactLines } from '../../agent/views/rollout-text.ts';
 import type { Config } from '../../config/config.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import { durationText } from '../../model/text.ts';
@@ -119,7 +120,9 @@ async function confirm(io: Io, question: ApprovalView, options: Options): Promis
 function questionText(question: ApprovalView): string {
   return [
     t`${question.id} for ${question.incidentId}: ${question.summary}`,
-    ...question.does.map((step) => t`  does     ${step}`),
+    ...(question.rollout
+      ? rolloutFactLines(question.rollout).map((line) => `  ${line}`)
+      : question.does.map((step) => t`  does     ${step}`)),
     ...(question.planReason ? [t`  reason   ${question.planReason}`] : []),
     t`  risk     ${term(question.risk)}`,
     t`  asks     ${question.rule ?? '-'}: ${question.why ?? '-'}`,

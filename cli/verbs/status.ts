@@ -2,11 +2,13 @@ import type { OwnStatus } from '../../agent/views/face.ts';
 import { pagingWarnings } from '../../agent/views/notifications.ts';
 import type { Overview } from '../../agent/views/overview.ts';
 import { approvalCautions } from '../../agent/views/proposal.ts';
+import { rolloutFactLines } from '../../agent/views/rollout-text.ts';
 import { clockTime, countedText, durationText } from '../../model/text.ts';
 import { phrase, t, term } from '../../model/words/language.ts';
 import { loadConfig } from '../config-file.ts';
 import { goodBody, noDaemon, readDaemon } from '../daemon.ts';
 import { exitCodes, type Io, print } from '../io.ts';
+import { rolloutProgress } from '../rollout-progress.ts';
 import { listText, tableText } from '../table.ts';
 import { incidentTable } from './incident.ts';
 
@@ -35,13 +37,18 @@ function overviewText(io: Io, view: Overview): string {
     [headLine(view), ...refusalLines(view)].join('\n'),
     ...(view.needsYou.length === 0
       ? []
-      : [[t`NEEDS YOU (${view.needsYou.length})`, needsTable(view), ...proposedLines(view)].join('\n')]),
+      : [
+          [t`NEEDS YOU (${view.needsYou.length})`, needsTable(view), ...proposedLines(view), ...rolloutAsks(view)].join(
+            '\n',
+          ),
+        ]),
     [
       t`OPEN INCIDENTS (${view.openIncidents.length})`,
       incidentTable(io, view.openIncidents),
       ...waitingLines(view),
       ...view.openIncidents.flatMap(pagingWarnings),
     ].join('\n'),
+    ...(view.rollout === undefined ? [] : [rolloutProgress(view.rollout)]),
     ...(view.status.warnings === undefined ? [] : [[t`AHEAD`, ...view.status.warnings].join('\n')]),
     ...(view.holds.length === 0 ? [] : [`${t`HELD`}\n${holdsTable(io, view.holds)}`]),
     `${t`LAST 24 H (${countedText(view.lastActions.length, 'action')})`}\n${actionsTable(view)}`,
@@ -110,6 +117,14 @@ function needsTable({ needsYou }: Overview): string {
 function proposedLines({ needsYou }: Overview): string[] {
   return needsYou.flatMap(({ id, incidentId, question }) =>
     question?.proposal ? t`${id} for ${incidentId}: ${approvalCautions(question.proposal).join('; ')}` : [],
+  );
+}
+
+function rolloutAsks({ needsYou }: Overview): string[] {
+  return needsYou.flatMap(({ id, question }) =>
+    question?.rollout
+      ? [t`${id} asks: ${question.why ?? '-'}`, ...rolloutFactLines(question.rollout).map((line) => `  ${line}`)]
+      : [],
   );
 }
 

@@ -9,12 +9,14 @@ import { muteView, notificationsView, pagingWarnings } from '../../agent/views/n
 import { type Html, html } from '../../agent/views/page/html.ts';
 import { showsNoDifference } from '../../agent/views/plan-reason.ts';
 import { approvalCautions, reasonLines } from '../../agent/views/proposal.ts';
+import { momentText } from '../../agent/views/rollout-text.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { actionName, clockTime } from '../../model/text.ts';
 import { phrase, t, term, translated } from '../../model/words/language.ts';
 import { dialogButton, keyCap, reasonField } from '../dialog.ts';
 import { comingUp } from './forecast.ts';
+import { rolloutPlan } from './rollout.ts';
 import { calmDuration, list, type Scene, storyLink } from './screen.ts';
 
 const doing: Readonly<Record<Incident['state'], string>> = {
@@ -42,7 +44,7 @@ export function needCard(scene: Scene, need: Need, isFirst: boolean): Html {
   return html`<article class="ask" id="need-${id}">
 <header>${severityMark(severity, isFirst)}<div><h2>${incident ? storyLink(scene.knowledge, incident) : (question?.summary ?? id)}</h2><p>${incident ? standing(scene, incident) : id}</p></div>
 ${question && html`<small>${t`answer within ${calmDuration(question.leftMs)}`}</small>`}</header>
-<div class="choice">${question ? bothRoads(scene, question) : inTheWay(need)}</div>
+<div class="choice">${question ? (rolloutRoads(question) ?? bothRoads(scene, question)) : inTheWay(need)}</div>
 <div class="buttons">${question ? answerButtons(question, key) : liftButton(need)}${incident && isLeading ? ownButton(incident, key('O')) : null}${evidence}</div></article>`;
 }
 
@@ -127,6 +129,17 @@ function bothRoads({ agent, knowledge, nowMs, needs }: Scene, question: Approval
 <div><h3>${t`If nobody answers`}</h3><p>${t`The approval request expires at ${clockTime(expiresAtMs)}, and this plan does not run.`}</p>${list([...coming, ...loss('doNothing'), ...answers])}</div>`;
 }
 
+/** A rollout has no rehearsal; what counts is what it installs, where, when, and why it asks. */
+function rolloutRoads({ rollout, rule, why, expiresAtMs, approvedBy, need, from }: ApprovalView): Html | null {
+  if (rollout === undefined) return null;
+  const answers = [
+    t`${approvedBy.length} of ${need} approvals from ${from.join(', ')}`,
+    ...approvedBy.map((person) => t`${person} has approved`),
+  ];
+  return html`<div><h3>${t`Patch rollout ${rollout.id}`}</h3>${rolloutPlan(rollout)}</div>
+<div><h3>${t`Why it asks`}</h3><p>${why} <code>${rule}</code></p>${list([t`The approval request expires at ${momentText(expiresAtMs)}, and this plan does not run.`, ...answers])}</div>`;
+}
+
 /** Where an incident has several plans, each is named by its decision and its author. */
 function planHeading({ id, incidentId, proposal }: ApprovalView, needs: readonly Need[]): string {
   if (proposal) return `${id}: ${proposal.label}`;
@@ -147,12 +160,12 @@ function stepList(does: readonly string[]): Html | null {
 }
 
 function answerButtons(
-  { id, incidentId, planHash, does, risk, rule, why, proposal }: ApprovalView,
+  { id, incidentId, planHash, does, risk, rule, why, proposal, rollout }: ApprovalView,
   key: (letter: string) => string,
 ): Html[] {
   const number = /\d+$/.exec(incidentId)?.[0] ?? incidentId;
   const path = `/v1/approvals/${id}/answer`;
-  const plan = html`${stepList(does)}${list(approvalCautions(proposal))}<p>${t`Risk: ${term(risk)}.`} ${t`The rule ${rule} requires approval: ${why}`}</p>
+  const plan = html`${rollout ? rolloutPlan(rollout) : stepList(does)}${list(approvalCautions(proposal))}<p>${t`Risk: ${term(risk)}.`} ${t`The rule ${rule} requires approval: ${why}`}</p>
 <p><small>${t`Your answer holds for plan ${planHash.slice(0, 6)} of ${id} alone. If the plan or a check changes, it is withdrawn.`}</small></p>`;
   const typed = html`<label>${t`Type ${number} to approve`}<input required pattern="${number}" inputmode="numeric" autocomplete="off"></label>`;
   return [

@@ -2,11 +2,13 @@ import { forecastsView } from '../../agent/views/forecasts.ts';
 import { type Html, html } from '../../agent/views/page/html.ts';
 import { type TimelineRow, timeline } from '../../agent/views/page/timeline.ts';
 import { doneText } from '../../agent/views/plain-words.ts';
+import { currentRolloutView } from '../../agent/views/rollout.ts';
 import { clockTime, percentText } from '../../model/text.ts';
 import { phrase, t, translated } from '../../model/words/language.ts';
 import { told } from '../../model/words/told.ts';
 import { incidentRow, needCard } from './cards.ts';
 import { comingUp } from './forecast.ts';
+import { rolloutSection } from './rollout.ts';
 import { calmDuration, headline, isBlind, leftOut, list, needsText, type Scene, section, storyLink } from './screen.ts';
 
 const hourMs = 3_600_000;
@@ -20,7 +22,11 @@ export function nowScreen(scene: Scene): Html {
   const others = [...knowledge.incidents.values()]
     .filter(({ id, resolvedAtMs }) => resolvedAtMs === null && !needs.some(({ incidentId }) => incidentId === id))
     .toSorted((a, b) => a.severity - b.severity);
-  const warnings = warningsOf(scene);
+  const rollout = currentRolloutView(knowledge, nowMs);
+  const warnings = [
+    ...warningsOf(scene),
+    ...(rollout?.state === 'stopped' ? [t`The patch rollout ${rollout.id} has stopped and needs an operator.`] : []),
+  ];
   const coming = [
     ...comingUp(forecastsView(knowledge, { nowMs, inventory: agent.inventory() })),
     ...(status.warnings ?? []),
@@ -31,7 +37,7 @@ export function nowScreen(scene: Scene): Html {
   return html`${answer(scene, others.length, warnings.length > 0)}
 ${warnings.map((text) => html`<p class="warning">${text}</p>`)}
 ${needs.slice(0, openMax).map((need, index) => needCard(scene, need, index === 0))}${leftOut(needs, openMax)}
-${others.slice(0, openMax).map((incident) => incidentRow(scene, incident))}${leftOut(others, openMax)}
+${others.slice(0, openMax).map((incident) => incidentRow(scene, incident))}${leftOut(others, openMax)}${rolloutSection(rollout)}
 <div class="columns" id="day"><div>${section(t`The last 24 hours`, lastDay(scene))}${section(t`What the agent did`, deeds(scene))}</div>
 <div>${section(t`Coming up`, list(coming.length === 0 ? [t`No limit is in sight.`] : coming.slice(0, rowsMax), 'rows'))}${leftOut(coming, rowsMax)}
 ${section(t`Service objectives`, objectives(scene))}${section(t`On hold`, list(holds, 'rows'))}</div></div>`;

@@ -4,6 +4,7 @@ import { type Command, muteOf } from '../../agent/views/face.ts';
 import { incidentView } from '../../agent/views/incident.ts';
 import { resultLines } from '../../agent/views/moves.ts';
 import { approvalCautions } from '../../agent/views/proposal.ts';
+import { rolloutFacts } from '../../agent/views/rollout-text.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import type { ProposalResult } from '../../model/proposal.ts';
 import { feedbackQuestion, feedbackSayings, sayingWords } from '../../model/saying.ts';
@@ -230,7 +231,9 @@ function questionText(
       if (asked === undefined) return [t`The approval request is closed.`];
       return [
         t`${asked.incidentId}: may the agent do this? Risk ${term(asked.risk)}.`,
-        ...asked.does.map((does, index) => `  ${index + 1}. ${does}`),
+        ...(asked.rollout
+          ? rolloutFacts(asked.rollout).map(({ label, lines }) => `${label}: ${lines.join('; ')}`)
+          : asked.does.map((does, index) => `  ${index + 1}. ${does}`)),
         ...approvalCautions(asked.proposal),
         t`Plan ${asked.planHash.slice(0, 6)} of ${asked.id}. ${asked.rule ?? ''} asks: ${asked.why ?? ''}`,
       ];

@@ -1,3 +1,4 @@
+import { rolloutAskedBy } from '../../agent/views/approvals.ts';
 import { alertText, changeText } from '../../agent/views/background.ts';
 import { currentDecisions } from '../../agent/views/current-decisions.ts';
 import { decisionView } from '../../agent/views/decision.ts';
@@ -12,6 +13,7 @@ import { diagnosisBlock } from './incident-diagnosis.ts';
 import { adviceBlock, outcomeBlock, planBlock, whyBlock } from './incident-plan.ts';
 import { keyFor } from './keymap.ts';
 import type { Picture } from './picture.ts';
+import { rolloutBlock } from './rollout-panel.ts';
 import { type Line, line, span, wrap } from './text.ts';
 import type { UiState } from './ui-state.ts';
 import { shortDuration } from './words.ts';
@@ -28,9 +30,11 @@ export function incidentLines(id: string, picture: Picture, ui: UiState, height:
     return [line('   ', t`there is no incident ${id}; ${keyFor('history-back', view.keymap)} goes back`)];
   const decisionId = shownDecisionId(incident.id, picture, ui);
   const decision = decisionId === undefined ? null : decisionView(picture.knowledge, decisionId);
+  const rollout = rolloutAskedBy(picture.knowledge, decisionId);
   const left = [
-    diagnosisBlock(incident.diagnosis, incident.chances),
-    planBlock(decision, view),
+    ...(rollout === null
+      ? [diagnosisBlock(incident.diagnosis, incident.chances), planBlock(decision, view)]
+      : [rolloutBlock(rollout)]),
     outcomeBlock(decision),
     whyBlock(decision, view),
     adviceBlock(decision),

@@ -11,6 +11,7 @@ import { raisedSignals } from './activity.ts';
 import { clusterPanel } from './cluster-panel.ts';
 import { type Glyphs, sparkline, type View } from './glyphs.ts';
 import type { Picture } from './picture.ts';
+import { rolloutPanel } from './rollout-panel.ts';
 import { cell, type Panel, type Row } from './table.ts';
 import {
   durationCell,
@@ -37,6 +38,7 @@ export function overviewPanels(picture: Picture, view: View): Panel[] {
   return [
     needsYouPanel(now),
     incidentsPanel(incidents, picture, glyphs),
+    ...(now.rollout === undefined ? [] : [rolloutPanel(now.rollout)]),
     clusterPanel(picture, glyphs),
     lastActionsPanel(now, picture),
     ...(view.rows < newsRowsMin ? [] : [newsPanel(picture)]),

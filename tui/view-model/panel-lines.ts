@@ -51,7 +51,8 @@ function onePanel(item: ArrangedPanel, ui: UiState, height: number, view: View):
     const why = panel.rows.length === 0 ? panel.empty : t`${panel.rows.length} hidden by the filter`;
     return [head, line(span(`   ${why}`, 'dim'))].slice(0, height);
   }
-  const visible = Math.max(1, height - 1 - headHeight(view));
+  const lead = (panel.lead ?? []).slice(0, Math.max(1, height - 2 - headHeight(view)));
+  const visible = Math.max(1, height - 1 - lead.length - headHeight(view));
   const at = Math.max(
     0,
     rows.findIndex((row) => row.id === selected),
@@ -60,7 +61,7 @@ function onePanel(item: ArrangedPanel, ui: UiState, height: number, view: View):
   const part = visible < rows.length ? t`rows ${from + 1}-${from + visible} of ${rows.length}` : '';
   const head = headingLine(panel.title, noteOf(panel, ui, part), isFocused, view);
   const shown = tableLines(panel, rows.slice(from, from + visible), isFocused ? selected : null, view);
-  return [head, ...shown].slice(0, height);
+  return [head, ...lead.map((text) => line(`   ${text}`)), ...shown].slice(0, height);
 }
 
 function noteOf(panel: Panel, ui: UiState, part: string): string {
@@ -76,8 +77,10 @@ function headHeight(view: View): number {
 
 /** Rows per panel: everyone its head and one row, the rest by share to those who want more. */
 function share(arranged: readonly ArrangedPanel[], height: number, view: View): number[] {
-  const wants = arranged.map(({ rows }) => 1 + (rows.length === 0 ? 1 : headHeight(view) + rows.length));
-  const gives = wants.map((want) => Math.min(want, 2 + headHeight(view)));
+  const wants = arranged.map(
+    ({ rows, panel }) => 1 + (rows.length === 0 ? 1 : (panel.lead?.length ?? 0) + headHeight(view) + rows.length),
+  );
+  const gives = wants.map((want, index) => Math.min(want, (arranged[index]!.panel.lead ? 3 : 2) + headHeight(view)));
   let left = height - gives.reduce((sum, given) => sum + given, 0);
   while (left > 0) {
     const hungry = arranged.flatMap((_, index) => (gives[index]! < wants[index]! ? [index] : []));

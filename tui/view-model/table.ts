@@ -41,6 +41,8 @@ export interface Panel {
   readonly key: string;
   readonly title: string;
   readonly note: string;
+  /** Lines between the heading and the list. */
+  readonly lead?: readonly string[];
   readonly columns: readonly Column[];
   readonly rows: readonly Row[];
   /** Said in place of rows. */

@@ -8,6 +8,7 @@ import { alertHygiene } from '../alert-hygiene.ts';
 import type { Row } from '../ask/answer-parts.ts';
 import { decisionsOf } from '../ask/similar.ts';
 import { type LastingAdvice, lastingAdvice } from './advice.ts';
+import { exposureOf } from './exposure.ts';
 import { savingsOf } from './savings.ts';
 import { dayText, partsOf, type Sheet } from './sheet.ts';
 
@@ -20,9 +21,10 @@ export function weekSheet(knowledge: Knowledge, clusterId: string, nowMs: number
   const alerts = alertHygiene(knowledge, nowMs - weekMs, nowMs).findings.slice(0, adviceMax);
   const mended = now.mended === 0 ? '' : t` The agent remediated ${now.mended}.`;
   const savings = savingsOf(knowledge, nowMs - weekMs, nowMs);
+  const exposure = exposureOf(knowledge, nowMs - weekMs, nowMs);
   return told({
     crumbs: [clusterId, t`The week`, `${t`${dayText(nowMs - weekMs)} to ${dayText(nowMs)}`} ${timeZone()}`],
-    answer: t`${countedText(now.count, 'incident')} this week, after ${before.count} the week before.${mended}${savings.answer}`,
+    answer: t`${countedText(now.count, 'incident')} this week, after ${before.count} the week before.${mended}${savings.answer + exposure.answer}`,
     figures: [
       { of: t`Time in incidents`, value: now.lasted, beside: t`${before.lasted} the week before` },
       {
@@ -33,6 +35,7 @@ export function weekSheet(knowledge: Knowledge, clusterId: string, nowMs: number
       { of: t`Incidents that paged`, value: String(now.called), beside: t`${before.called} the week before` },
     ],
     parts: partsOf({
+      ...exposure.parts,
       ...savings.parts,
       [phrase('What last week’s advice became')]: before.advice
         .slice(0, adviceMax)

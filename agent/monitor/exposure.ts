@@ -1,0 +1,70 @@
+import type { ExposureRecord, OpenUpdate } from '../../model/exposure.ts';
+import { type HostPackages, urgencies } from '../../model/patch.ts';
+import type { HostExposure } from '../knowledge/exposure.ts';
+
+const repeatedAfterMs = 86_400_000;
+/** Enough to look an update up; a kernel has hundreds. */
+const cvesMax = 3;
+
+/** Comparing the updates of hundreds of hosts is too much for every tick. */
+const comparedEveryMs = 30_000;
+
+export interface ExposureWatch {
+  dueAtMs: number;
+}
+
+export const createExposureWatch = (): ExposureWatch => ({ dueAtMs: 0 });
+
+/** A record for each host whose security updates have changed, whether or not the agent patches. */
+export function exposureRecords(
+  watch: ExposureWatch,
+  hosts: readonly HostPackages[],
+  known: ReadonlyMap<string, HostExposure>,
+  nowMs: number,
+): ExposureRecord[] {
+  if (hosts.length === 0 || nowMs < watch.dueAtMs) return [];
+  watch.dueAtMs = nowMs + comparedEveryMs;
+  return hosts.flatMap((host) => {
+    const last = known.get(host.nodeId)?.last;
+    const updates = openUpdates(host, last?.updates ?? []);
+    const isKnown = last !== undefined && nowMs - last.atMs < repeatedAfterMs && isSame(last.updates, updates);
+    return isKnown ? [] : { type: 'exposure', atMs: nowMs, nodeId: host.nodeId, updates };
+  });
+}
+
+function isSame(before: readonly OpenUpdate[], now: readonly OpenUpdate[]): boolean {
+  const keys = ['package', 'urgency', 'firstSeenAtMs', 'held', 'isInstalled'] as const;
+  return (
+    before.length === now.length && now.every((one, index) => keys.every((key) => one[key] === before[index]![key]))
+  );
+}
+
+function openUpdates(host: HostPackages, before: readonly OpenUpdate[]): OpenUpdate[] {
+  const earlier = new Map(before.map((one) => [one.package, one]));
+  const bySource = Map.groupBy(
+    host.updates.filter(({ security }) => security),
+    ({ sourcePackage }) => sourcePackage,
+  );
+  const pending = [...bySource].map(
+    ([name, all]): OpenUpdate => ({
+      package: name,
+      urgency: urgencies.findLast((urgency) => all.some((one) => one.urgency === urgency))!,
+      // A newer candidate does not make the first one any younger.
+      firstSeenAtMs: Math.min(
+        earlier.get(name)?.firstSeenAtMs ?? Number.POSITIVE_INFINITY,
+        ...all.map((one) => one.firstSeenAtMs),
+      ),
+      held: all.some(({ held }) => held),
+      needsReboot: all.some(({ needsReboot }) => needsReboot),
+      units: [...new Set(all.flatMap(({ units }) => units))],
+      cves: [...new Set(all.flatMap(({ cves }) => cves))].slice(0, cvesMax),
+      isInstalled: false,
+    }),
+  );
+  const runsOldCode = ({ needsReboot, units }: OpenUpdate) =>
+    (needsReboot && host.isRebootDue) || units.some((unit) => host.staleUnits.includes(unit));
+  const installed = before.filter((one) => !bySource.has(one.package) && runsOldCode(one));
+  return [...pending, ...installed.map((one) => ({ ...one, isInstalled: true }))].sort((a, b) =>
+    a.package < b.package ? -1 : 1,
+  );
+}
