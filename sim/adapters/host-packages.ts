@@ -19,13 +19,13 @@ export const hostActions: readonly ActionName[] = [
 ];
 
 /** Adds the packages of every host that answers; a cluster without packages is left as it is. */
-export function withPackages<Part extends InventoryPart>(part: Part, state: ClusterState): Part {
+export function withPackages(part: InventoryPart, state: ClusterState): InventoryPart {
   const { packages, kernel } = state;
   if (packages === null) return part;
   const answering = [...state.nodes.values()].filter((node) => controlReaches(state, node));
   return {
     ...part,
-    instances: part.instances?.map((instance) => ({ ...instance, pinned: true })),
+    instances: (part.instances ?? []).map((instance) => ({ ...instance, pinned: true })),
     hostPackages: answering.map((node) => describeHost(packages, node, kernel.nowMs())),
   };
 }

@@ -1,0 +1,97 @@
+import { expect, test } from 'vitest';
+import { install, patchAll, patchSerially } from '../../../bench/patching/scripts.ts';
+import { drawUpdates, firstDayMs, hostsScenario } from '../../../bench/patching/updates.ts';
+import type { ActionSpec } from '../../../model/actions.ts';
+import { withPackages } from '../../../sim/adapters/host-packages.ts';
+import { readInventory } from '../../../sim/adapters/inventory.ts';
+import type { OperationResult } from '../../../sim/cluster/answers.ts';
+import type { Defect } from '../../../sim/cluster/packages.ts';
+import { createWorld, type World } from '../../../sim/world.ts';
+import { runMinutes, worldOf } from '../world-of.ts';
+
+const upgrade = [{ package: 'lib', from: '1', to: '2' }];
+const rollback = [{ package: 'lib', from: '2', to: '1' }];
+const target = { kind: 'node', id: 'node-1' } as const;
+
+function hosts(defect: Defect | null = null, needsReboot = false): World {
+  const packages = [{ name: 'lib', workloads: ['worker'], needsReboot, isKernel: false }];
+  const releases = [{ package: 'lib', version: 2, publishedAtMs: firstDayMs + 60_000, urgency: 'high' as const, defect }];
+  return createWorld({ scenario: hostsScenario({ packages, releases }), seed: 1, startMs: firstDayMs });
+}
+
+function act(world: World, spec: ActionSpec, minutes = 1): OperationResult | undefined {
+  const answers: OperationResult[] = [];
+  world.act({ name: 'test', isPerson: false, decisionId: null }, spec, (answer) => answers.push(answer));
+  runMinutes(world, minutes);
+  return answers[0];
+}
+
+const reported = ({ state }: World) => withPackages(readInventory(state), state).hostPackages ?? [];
+const workerOf = ({ state }: World) => [...state.nodes.get('node-1')!.tenants].find((one) => one.workloadId === 'worker')!;
+
+test('a cluster without packages reports none and refuses a patch', () => {
+  const world = worldOf();
+  expect(reported(world)).toEqual([]);
+  expect(act(world, { name: 'node.patch', target, params: { changes: upgrade } })?.status).toBe('refused');
+});
+
+test('an update can be installed once it is published, and its units run old code until they restart', () => {
+  const world = hosts();
+  expect(reported(world)[0]!.updates).toEqual([]);
+  expect(act(world, { name: 'node.patch', target, params: { changes: upgrade } })?.detail).toBe('lib 2 is not available');
+  expect(reported(world)[0]!.updates).toMatchObject([{ candidate: '2', urgency: 'high', security: true }]);
+  act(world, { name: 'node.fetch-packages', target, params: { changes: upgrade } });
+  expect(reported(world)[0]!.fetched.map(({ version }) => version)).toEqual(['1', '2']);
+  act(world, { name: 'node.patch', target, params: { changes: upgrade } });
+  const { id } = workerOf(world);
+  expect(reported(world)[0]).toMatchObject({ updates: [], staleUnits: [id], job: { state: 'succeeded' } });
+  act(world, { name: 'instance.restart', target: { kind: 'instance', id }, params: { graceMs: 5_000 } });
+  expect(reported(world)[0]!.staleUnits).toEqual([]);
+});
+
+test('a reboot stops units politely, and brings them back on the new code', () => {
+  const world = hosts(null, true);
+  runMinutes(world, 1);
+  act(world, { name: 'node.patch', target, params: { changes: upgrade } });
+  expect(reported(world)[0]).toMatchObject({ isRebootDue: true, bootId: 'boot-1' });
+  act(world, { name: 'node.reboot', target, params: { graceMs: 5_000 } }, 0.5);
+  expect(reported(world).map(({ nodeId }) => nodeId)).not.toContain('node-1');
+  runMinutes(world, 2);
+  expect(reported(world)[0]).toMatchObject({ isRebootDue: false, bootId: 'boot-2' });
+  expect(workerOf(world)).toMatchObject({ ready: true, exits: [{ code: 143 }] });
+});
+
+test.each<[Defect, (world: World) => boolean]>([
+  [{ kind: 'crash', afterMs: 2_000 }, (world) => !workerOf(world).ready],
+  [{ kind: 'slow', factor: 2 }, (world) => workerOf(world).durationMs === 14],
+  [{ kind: 'leak', afterMs: 120_000, bytesPerMs: 1_000 }, (world) => workerOf(world).memoryBytes > 250 * 2 ** 20],
+])('a bad version (%o) does harm until it is rolled back', (defect, isHarmed) => {
+  const world = hosts(defect);
+  const node = world.state.nodes.get('node-1')!;
+  runMinutes(world, 1);
+  install(world, node, upgrade, () => {});
+  runMinutes(world, 2);
+  expect(isHarmed(world)).toBe(defect.kind !== 'leak');
+  runMinutes(world, 3);
+  expect(isHarmed(world)).toBe(true);
+  install(world, node, rollback, () => {});
+  runMinutes(world, 6);
+  expect(isHarmed(world)).toBe(false);
+});
+
+test('the serial script stops at a host that crashes, and the nightly one does not', () => {
+  const left = [patchSerially, patchAll].map((script) => {
+    const world = hosts({ kind: 'crash', afterMs: 2_000 });
+    runMinutes(world, 1);
+    script(world, () => {});
+    runMinutes(world, 10);
+    return reported(world).filter(({ updates }) => updates.length > 0).length;
+  });
+  expect(left).toEqual([5, 0]);
+});
+
+test('one in ten drawn updates is bad, in each of three ways', () => {
+  const kinds = [1, 2, 3].map((seed) => drawUpdates(seed).releases.flatMap(({ defect }) => defect?.kind ?? []));
+  expect(kinds).toEqual([['slow'], ['leak'], ['crash']]);
+  expect(drawUpdates(1).releases).toHaveLength(10);
+});
