@@ -185,7 +185,7 @@ function planFacts(plan: Plan, rollout: RolloutView | null): Fact[] {
   if (rollout !== null)
     return [
       { label: t`Plan`, value: [`${plan.planHash.slice(0, hashShown)}  ${rolloutAction(rollout)}`] },
-      ...rolloutFacts(rollout).map(({ label, lines }) => ({ label, value: [lines.join('; ')] })),
+      ...rolloutFacts(rollout, 3).map(({ label, lines }) => ({ label, value: [lines.join('; ')] })),
       // Chat cuts long values.
       { label: t`Details`, value: ['homeostat patch status'] },
     ];

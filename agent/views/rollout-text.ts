@@ -49,7 +49,7 @@ export function progressText({ counts, hosts }: RolloutView): string {
   const others = Object.entries(counts).filter(([state]) => state !== 'patched' && state !== 'pending');
   return [
     t`${counts.patched ?? 0} of ${hosts.length} hosts patched`,
-    ...others.map(([state, count]) => t`${count} now ${term(state)}`),
+    ...others.map(([state, count]) => `${count} ${term(state)}`),
   ].join(', ');
 }
 
@@ -65,9 +65,10 @@ export function standingLines({ state, why, startAtMs, timing, badVersions }: Ro
 
 export const waveText = (wave: number): string => (wave === 0 ? t`canary` : t`wave ${wave}`);
 
-/** `openssl 3.0.1 -> 3.0.2 and 2 more, reboot`. */
+/** `openssl 3.0.1 -> 3.0.2`, or of several `linux, openssl and 2 more, reboot`. */
 export function updatesText({ updates, reboots }: RolloutHostView): string {
-  const changes = shortList(mostUrgentFirst(updates).map(changeText), 1);
+  const names = mostUrgentFirst(updates).map((one) => one.package);
+  const changes = updates.length === 1 ? changeText(updates[0]!) : shortList(names, 2);
   return reboots ? t`${changes}, reboot` : changes;
 }
 
@@ -106,19 +107,19 @@ export interface RolloutFact {
   readonly lines: readonly string[];
 }
 
-/** What an approver agrees to. */
-export function rolloutFacts(rollout: RolloutView): RolloutFact[] {
+/** What an approver agrees to. @param max names in a wave, and updates */
+export function rolloutFacts(rollout: RolloutView, max = namesMax): RolloutFact[] {
   const { hosts, startAtMs, timing } = rollout;
   const named = ({ host, isLeader }: RolloutHostView) => (isLeader ? t`${host} (leader)` : host);
   const waves = [...Map.groupBy(hosts, ({ wave }) => wave)];
   const rebooted = hosts.filter(({ reboots }) => reboots).length;
   const noWayBack = hosts.filter(({ canRollBack }) => !canRollBack).map(({ host }) => host);
   return [
-    { label: t`Versions`, lines: versionLines(hosts) },
-    { label: t`Order`, lines: waves.map(([wave, all]) => `${waveText(wave)}: ${shortList(all.map(named))}`) },
+    { label: t`Versions`, lines: versionLines(hosts, max) },
+    { label: t`Order`, lines: waves.map(([wave, all]) => `${waveText(wave)}: ${shortList(all.map(named), max)}`) },
     { label: t`Reboots`, lines: [rebooted === 0 ? t`none` : countedText(rebooted, 'host')] },
     { label: t`Start`, lines: [startAtMs === null ? timing : `${momentText(startAtMs)} (${timing})`] },
-    ...(noWayBack.length === 0 ? [] : [{ label: t`No rollback`, lines: [shortList(noWayBack)] }]),
+    ...(noWayBack.length === 0 ? [] : [{ label: t`No rollback`, lines: [shortList(noWayBack, max)] }]),
   ];
 }
 
@@ -139,9 +140,9 @@ function mostUrgentFirst(updates: readonly Update[]): Update[] {
   return updates.toSorted((a, b) => rank(b) - rank(a));
 }
 
-function versionLines(hosts: readonly RolloutHostView[]): string[] {
+function versionLines(hosts: readonly RolloutHostView[], max: number): string[] {
   const changes = [...Map.groupBy(mostUrgentFirst(hosts.flatMap(({ updates }) => updates)), changeText)];
-  const lines = changes.slice(0, namesMax).map(([change, all]) => {
+  const lines = changes.slice(0, max).map(([change, all]) => {
     const { urgency, isKernel } = all[0]!;
     const marks = [
       ...(isKernel ? [t`kernel`] : []),
@@ -150,6 +151,6 @@ function versionLines(hosts: readonly RolloutHostView[]): string[] {
     ];
     return `${change} (${marks.join(', ')})`;
   });
-  const more = changes.length - namesMax;
+  const more = changes.length - max;
   return more > 0 ? [...lines, t`${more} more: homeostat patch status`] : lines;
 }

@@ -1,5 +1,8 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { approval, approved, doneRecords, forecast, verdict } from '../agent/views/records.ts';
+import { dayMs, drawUpdates, firstDayMs, hostsScenario } from '../../bench/patching/updates.ts';
+import { withPackages } from '../../sim/adapters/host-packages.ts';
+import { createWorld } from '../../sim/world.ts';
+import { approval, approved, doneRecords, forecast, inventory, verdict } from '../agent/views/records.ts';
 import { type ServedApi, serveApi } from './fixture.ts';
 
 let api: ServedApi;
@@ -50,4 +53,16 @@ test('keeps the number of labels bounded whatever telemetry is called', async ()
     'homeostat_forecast_error_ratio{metric="memory.usage"} 0.042',
     'homeostat_forecast_error_ratio{metric="other"} 0.042',
   ]);
+});
+
+test('counts pending updates by urgency, and says when the oldest was first seen', async () => {
+  const { state } = createWorld({ scenario: hostsScenario(drawUpdates(1)), seed: 1, startMs: firstDayMs + 14 * dayMs });
+  api.agent.setInventory({ ...inventory, hostPackages: withPackages({}, state).hostPackages! });
+  const lines = await scrape();
+  const { publishedAtMs } = drawUpdates(1).releases.find(({ urgency }) => urgency === 'critical')!;
+  expect(lines).toContain('homeostat_patch_pending_updates{urgency="high",security="true"} 18');
+  expect(lines).toContain(
+    `homeostat_patch_oldest_pending_timestamp_seconds{urgency="critical"} ${publishedAtMs / 1_000}`,
+  );
+  expect(lines).toContain('homeostat_patch_hosts{state="reporting"} 6');
 });

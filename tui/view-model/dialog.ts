@@ -4,7 +4,6 @@ import { type Command, muteOf } from '../../agent/views/face.ts';
 import { incidentView } from '../../agent/views/incident.ts';
 import { resultLines } from '../../agent/views/moves.ts';
 import { approvalCautions } from '../../agent/views/proposal.ts';
-import { rolloutFacts } from '../../agent/views/rollout-text.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import type { ProposalResult } from '../../model/proposal.ts';
 import { feedbackQuestion, feedbackSayings, sayingWords } from '../../model/saying.ts';
@@ -12,6 +11,7 @@ import { escapeText } from '../../model/text.ts';
 import { phrase, t, term, translated } from '../../model/words/language.ts';
 import type { View } from './glyphs.ts';
 import type { Picture } from './picture.ts';
+import { rolloutQuestion } from './rollout-panel.ts';
 import { cutStart, edited, type Line, line, lineWidth, span, widthOf, wrap } from './text.ts';
 import type { Dialog, UiState } from './ui-state.ts';
 import { incidentNumber } from './words.ts';
@@ -232,7 +232,7 @@ function questionText(
       return [
         t`${asked.incidentId}: may the agent do this? Risk ${term(asked.risk)}.`,
         ...(asked.rollout
-          ? rolloutFacts(asked.rollout).map(({ label, lines }) => `${label}: ${lines.join('; ')}`)
+          ? rolloutQuestion(asked.rollout)
           : asked.does.map((does, index) => `  ${index + 1}. ${does}`)),
         ...approvalCautions(asked.proposal),
         t`Plan ${asked.planHash.slice(0, 6)} of ${asked.id}. ${asked.rule ?? ''} asks: ${asked.why ?? ''}`,

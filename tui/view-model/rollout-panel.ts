@@ -3,6 +3,7 @@ import {
   hostDetail,
   progressText,
   rolloutFactLines,
+  rolloutFacts,
   standingLines,
   type Tone,
   toneOf,
@@ -12,7 +13,7 @@ import {
 import { phrase, t, term } from '../../model/words/language.ts';
 import { type Block, row } from './blocks.ts';
 import { cell, type Panel } from './table.ts';
-import type { Style } from './text.ts';
+import { fitTo, type Style } from './text.ts';
 import { termCell } from './words.ts';
 
 const styles: Readonly<Record<Tone, Style>> = { waiting: 'dim', acting: 'acting', good: 'good', bad: 'bad' };
@@ -54,4 +55,13 @@ export function rolloutPanel(rollout: RolloutView): Panel {
 /** In place of a diagnosis and a plan, on the screen of its approval request. */
 export function rolloutBlock(rollout: RolloutView): Block {
   return { title: t`PATCH ROLLOUT ${rollout.id}`, rows: rolloutFactLines(rollout).map((text) => row(4, text)) };
+}
+
+/** Cells of three lines of the dialog, which must fit 24 rows; the screen under it has the rest. */
+const factWidthMax = 200;
+
+export function rolloutQuestion(rollout: RolloutView): string[] {
+  return rolloutFacts(rollout, 3).map(({ label, lines }) =>
+    fitTo(`${label}: ${lines.join('; ')}`, factWidthMax).trimEnd(),
+  );
 }

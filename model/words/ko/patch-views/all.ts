@@ -2,7 +2,6 @@ export const patchViews = {
   'open security updates: {0}': '미적용 보안 업데이트: {0}개',
   '{0} and {1} more': '{0} 외 {1}개',
   '{0} of {1} hosts patched': '호스트 {1}대 중 {0}대 패치 완료',
-  '{0} now {1}': '{0}대 {1}',
   'Start: {0} ({1})': '시작: {0} ({1})',
   'Not installed again: {0}': '다시 설치하지 않음: {0}',
   canary: '카나리',
@@ -48,5 +47,6 @@ export const patchViews = {
   DETAIL: '상세',
   '{0} asks: {1}': '{0} 승인이 필요한 이유: {1}',
   'Why it asks': '승인이 필요한 이유',
-  'The patch rollout {0} has stopped and needs an operator.': '패치 롤아웃 {0}이(가) 중지되어 운영자의 조치가 필요합니다.',
+  'The patch rollout {0} has stopped and needs an operator.':
+    '패치 롤아웃 {0}이(가) 중지되어 운영자의 조치가 필요합니다.',
 };
