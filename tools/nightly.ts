@@ -64,6 +64,7 @@ const campaigns: readonly Campaign[] = [
     name: 'a million active series',
     command: ['npm', 'run', '-s', 'bench', '--', 'series-memory', '--count', '1000000'],
   },
+  { name: 'patching beside scripts', command: ['npm', 'run', '-s', 'bench', '--', 'patching', '--count', '12'] },
   { name: 'mutants of guard, lease and journal', command: ['npm', 'run', '-s', 'mutation'] },
   { name: 'outages beside ordinary automation', command: ['npm', 'run', '-s', 'bench', '--', 'outages'] },
   { name: 'kubernetes: all rows, interleavings', command: ['npm', 'run', '-s', 'test:e2e', '--', 'kubernetes'] },

@@ -56,6 +56,8 @@ export interface SimPackages {
   readonly specs: readonly PackageSpec[];
   /** What the repository has, or will have. */
   releases: readonly Release[];
+  /** Those of them that it offers no more. */
+  withdrawn: readonly Release[];
   readonly hosts: ReadonlyMap<string, SimHost>;
 }
 
@@ -69,13 +71,14 @@ export function createPackages({ packages, releases }: PackagesSpec, nodes: read
     fetched: new Map(),
     job: null,
   });
-  return { specs: packages, releases, hosts: new Map(nodes.map(({ id }) => [id, host()])) };
+  return { specs: packages, releases, withdrawn: [], hosts: new Map(nodes.map(({ id }) => [id, host()])) };
 }
 
 /** The published releases of a package that are newer than what the host has, oldest first. */
-export function newerReleases({ releases }: SimPackages, host: SimHost, name: string, nowMs: number): Release[] {
+export function newerReleases({ releases, withdrawn }: SimPackages, host: SimHost, name: string, nowMs: number): Release[] {
   return releases
     .filter((one) => one.package === name && one.publishedAtMs <= nowMs && one.version > host.installed.get(name)!)
+    .filter((one) => !withdrawn.includes(one))
     .sort((a, b) => a.version - b.version);
 }
 

@@ -1,0 +1,152 @@
+import { LoadForecast, noHistory, slotMs } from '../../agent/capacity/load-forecast.ts';
+import { lastRollout } from '../../agent/knowledge/rollouts.ts';
+import { loadKey } from '../../agent/patching/load.ts';
+import type { Journal } from '../../agent/ports.ts';
+import type { Shell } from '../../agent/shell.ts';
+import { attachAgent } from '../../chaos/run.ts';
+import { Streams } from '../../kernel/random.ts';
+import { loadFactor } from '../../sim/cluster/load.ts';
+import { createPackages, type PackagesSpec, type SimPackages } from '../../sim/cluster/packages.ts';
+import type { Scenario } from '../../sim/scenario.ts';
+import { createWorld, type World } from '../../sim/world.ts';
+import { memoryJournal } from '../../stores/journal-memory.ts';
+import { playbooks } from '../capacity/fleet.ts';
+import type { Method } from './methods.ts';
+import { Operator, operatorMs, versionsOn } from './operator.ts';
+import { dayMs, firstDayMs, hostsScenario, hourMs, minuteMs } from './updates.ts';
+
+/*
+ * Weeks of patching, of which only the stretches in which something happens are simulated. Each begins with a healthy cluster
+ * and a restart of the agent from its journal; the hosts keep their packages.
+ */
+
+const endMs = firstDayMs + 24 * dayMs;
+/** Before anything is patched, so that the detectors have a baseline; and after the last change. */
+const [warmUpMs, coolDownMs] = [15 * minuteMs, 5 * minuteMs];
+/** The quietest hour of the daily load. */
+const cronMs = 2 * hourMs;
+const tickMs = 10_000;
+
+export interface Played {
+  /** While the bad release was on some host or the cluster recovered from it, and in all. */
+  readonly sloMsLostToBad: number;
+  readonly sloMsLost: number;
+  /** For each package: from the publication of its update until a host runs it, as the mean over hosts. */
+  readonly exposureMs: ReadonlyMap<string, number>;
+  /** Updates that some host lacked at the end. */
+  readonly unpatched: number;
+  readonly hostsHit: number;
+  readonly operatorRollbacks: number;
+  readonly simulatedMs: number;
+  readonly journal: Journal;
+}
+
+interface Run {
+  readonly method: Method;
+  readonly seed: number;
+  readonly spec: PackagesSpec;
+  readonly scenario: Scenario;
+  readonly packages: SimPackages;
+  readonly operator: Operator;
+  readonly score: { -readonly [Key in keyof Omit<Played, 'hostsHit' | 'operatorRollbacks'>]: Played[Key] };
+  /** Exposure is counted up to here. */
+  countedMs: number;
+}
+
+export function play(method: Method, spec: PackagesSpec, seed: number): Played {
+  const scenario = { ...hostsScenario(spec), people: [{ afterMs: operatorMs, answer: 'approve' as const }] };
+  const zero = { sloMsLostToBad: 0, sloMsLost: 0, unpatched: 0, simulatedMs: 0 };
+  const score = { ...zero, exposureMs: new Map(), journal: memoryJournal() };
+  const [packages, operator] = [createPackages(spec, scenario.cluster.nodes), new Operator(spec.releases)];
+  const run: Run = { method, seed, spec, scenario, packages, operator, score, countedMs: firstDayMs };
+  let last = { world: worldAt(run, firstDayMs), nextMs: nextEvent(run, null, firstDayMs) };
+  while (last.nextMs < endMs) last = playStretch(run, Math.max(last.world.clock.nowMs(), last.nextMs - warmUpMs));
+  countExposure(run, last.world, endMs);
+  return { ...score, hostsHit: operator.hostsHit, operatorRollbacks: operator.rollbacks };
+}
+
+/** Methods that begin at the same minute get the same noise. */
+function worldAt({ scenario, seed, packages }: Run, startMs: number): World {
+  const world = createWorld({ scenario, seed: seed * 100_000 + Math.round((startMs - firstDayMs) / minuteMs), startMs });
+  world.state.packages = packages;
+  return world;
+}
+
+function playStretch(run: Run, fromMs: number): { world: World; nextMs: number } {
+  const { method, score, operator } = run;
+  const world = worldAt(run, Math.floor(fromMs / minuteMs) * minuteMs);
+  const learned = new Map([[loadKey, pastLoad(world)]]);
+  const shell = attachAgent(world, { policy: method.policy, playbooks, journal: score.journal, learned, tickMs });
+  let [isScriptRunning, wasHit, busyAtMs] = [false, false, world.startMs];
+  let [nowMs, nextMs] = [world.startMs, world.startMs];
+  countExposure(run, world, nowMs);
+  while (nowMs < endMs && (nowMs - busyAtMs < coolDownMs || nextMs - nowMs <= warmUpMs)) {
+    const lostBeforeMs = world.truth.sloMsLost;
+    nowMs += minuteMs;
+    world.runUntilMs(nowMs);
+    if (method.script !== null && nowMs % dayMs === cronMs) {
+      isScriptRunning = true;
+      method.script(world, () => {
+        isScriptRunning = false;
+      });
+    }
+    countExposure(run, world, nowMs);
+    const isHit = operator.watch(world, shell, isScriptRunning);
+    const lostMs = world.truth.sloMsLost - lostBeforeMs;
+    wasHit = isHit || (wasHit && lostMs > 0);
+    if (wasHit) score.sloMsLostToBad += lostMs;
+    if (isHit || isScriptRunning || lostMs > 0 || isRolloutBusy(shell, nowMs)) busyAtMs = nowMs;
+    nextMs = nextEvent(run, shell, nowMs);
+  }
+  shell.stop();
+  score.sloMsLost += world.truth.sloMsLost;
+  score.simulatedMs += nowMs - world.startMs;
+  return { world, nextMs };
+}
+
+function isRolloutBusy({ agent }: Shell, nowMs: number): boolean {
+  const rollout = lastRollout(agent.knowledge);
+  if (rollout === null || rollout.endedAtMs !== null) return false;
+  const waits = ['planned', 'paused'].includes(rollout.state) && (rollout.startAtMs ?? 0) > nowMs;
+  return !waits;
+}
+
+/** The next night with something to install, or the next moment at which the agent has something to plan or to start. */
+function nextEvent({ method, packages }: Run, shell: Shell | null, nowMs: number): number {
+  const wanted = packages.releases.filter(
+    (release) =>
+      !packages.withdrawn.includes(release) &&
+      packages.hosts.values().some(({ installed }) => installed.get(release.package)! < release.version),
+  );
+  const cronAfter = (atMs: number) => (Math.floor((atMs - cronMs) / dayMs) + 1) * dayMs + cronMs;
+  if (method.script !== null) return Math.min(...wanted.map(({ publishedAtMs }) => cronAfter(Math.max(publishedAtMs, nowMs))));
+  const rollout = shell && lastRollout(shell.agent.knowledge);
+  // A minute after an update is due, the agent has made its plan.
+  const due = wanted.map(({ publishedAtMs }) => publishedAtMs + method.policy.patching!.minAge + minuteMs);
+  const start = rollout?.endedAtMs === null ? (rollout.startAtMs ?? []) : [];
+  return Math.min(...due.concat(start).filter((atMs) => atMs >= nowMs));
+}
+
+function countExposure(run: Run, world: World, untilMs: number): void {
+  const nodes = [...world.state.nodes.values()];
+  const exposureMs = new Map(run.score.exposureMs);
+  run.score.unpatched = 0;
+  for (const { package: name, version, publishedAtMs } of run.spec.releases) {
+    const exposed = nodes.filter((node) => Math.min(...versionsOn(world, node, name)) < version).length;
+    const forMs = Math.max(0, untilMs - Math.max(run.countedMs, publishedAtMs));
+    exposureMs.set(name, (exposureMs.get(name) ?? 0) + (forMs * exposed) / nodes.length);
+    if (exposed > 0) run.score.unpatched += 1;
+  }
+  run.score.exposureMs = exposureMs;
+  run.countedMs = untilMs;
+}
+
+/** What the agent would have learned of the hosts' CPU use in the four days before, which were not simulated. */
+function pastLoad({ scenario, startMs }: World): string {
+  const [forecast, noise] = [new LoadForecast(noHistory()), new Streams(1).of('past')];
+  for (let atMs = startMs - 4 * dayMs; atMs < startMs; atMs += slotMs) {
+    forecast.take(atMs, (0.02 + 0.2 * loadFactor(scenario.load, atMs, atMs)) * (1 + 0.02 * noise.normal()));
+    forecast.renew();
+  }
+  return JSON.stringify(forecast.history);
+}
