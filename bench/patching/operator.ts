@@ -74,6 +74,6 @@ export class Operator {
 }
 
 function abortRollout(shell: Shell, nowMs: number): void {
-  const command = { type: 'patch-abort', why: 'a bad version', rollBack: false } as const;
+  const command = { type: 'abort-rollout', why: 'a bad version', rollBack: false } as const;
   shell.submit({ idempotencyKey: `abort/${nowMs}`, person: { id: 'unix:oncall', via: 'scenario' }, command }, () => {});
 }
