@@ -67,6 +67,7 @@ export const nouns = {
   hold: phrase('Holds: entities that the agent must not act on'),
   entity: phrase('Instances, nodes, queues and the like'),
   workload: phrase('Workloads: groups of identical instances'),
+  patch: phrase('Pending updates of hosts, and their rollout'),
   source: phrase('Where telemetry comes from'),
   alert: phrase('Your own alert rules'),
   investigator: phrase('Questions about the cluster'),
@@ -83,6 +84,7 @@ export const nouns = {
   models: phrase('Models of the analysis'),
   backtest: phrase('Back-tests on your own files'),
   chaos: phrase('Faults on the simulator'),
+  hosts: phrase('Linux hosts that are reached over SSH'),
   config: phrase('Configuration'),
   shell: phrase('Completion in your shell'),
 };

@@ -3,8 +3,10 @@ import { askVerbs } from './ask-verbs.ts';
 import { controlVerbs } from './control-verbs.ts';
 import { feedbackVerbs } from './feedback-verbs.ts';
 import { fleetVerbs } from './fleet-verbs.ts';
+import { hostsVerbs } from './hosts-verbs.ts';
 import { modelVerbs } from './model-verbs.ts';
 import { planVerbs } from './plan-verbs.ts';
+import { rolloutVerbs } from './rollout-verbs.ts';
 import { ruleVerbs } from './rule-verbs.ts';
 import { storeVerbs } from './store-verbs.ts';
 import { columns, since, type VerbEntry, watching, why } from './verb-entry.ts';
@@ -169,6 +171,7 @@ export const verbs: readonly VerbEntry[] = [
   },
   ...controlVerbs,
   ...planVerbs,
+  ...rolloutVerbs,
   ...feedbackVerbs,
   {
     name: 'cluster forecast',
@@ -269,6 +272,7 @@ export const verbs: readonly VerbEntry[] = [
   },
   ...modelVerbs,
   ...fleetVerbs,
+  ...hostsVerbs,
   {
     name: 'chaos run',
     args: '<path...>',

@@ -47,6 +47,8 @@ export class Operator {
     const hasIncident = openIncidents(shell.agent.knowledge).some(({ signalIds }) => signalIds.length > 0);
     this.#dueAtMs = Math.min(this.#dueAtMs, nowMs + (hasIncident ? operatorMs : foundWithinMs));
     if (nowMs < this.#dueAtMs || this.#isAtWork || isScriptRunning) return true;
+    // Withdrawn first, so that nothing installs it again meanwhile.
+    world.state.packages!.withdrawn = [bad];
     if (lastRollout(shell.agent.knowledge)?.endedAtMs === null) abortRollout(shell, nowMs);
     else {
       this.rollbacks += 1;
@@ -59,8 +61,6 @@ export class Operator {
     this.#isAtWork = node !== undefined;
     if (node === undefined) return;
     const changes = [{ package: bad.package, from: String(bad.version), to: String(bad.version - 1) }];
-    // Withdrawn first, so that nothing installs it again meanwhile.
-    world.state.packages!.withdrawn = [bad];
     install(world, node, changes, () => this.#rollBack(world, bad, rest));
   }
 

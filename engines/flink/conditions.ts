@@ -2,8 +2,8 @@ import type { Condition, ObjectRef } from '../../model/condition.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import { phrase } from '../../model/words/language.ts';
+import { safeLine } from '../error-text.ts';
 import type { ConditionId } from './condition-types.ts';
-import { safeLine } from './exception.ts';
 import type { Skew } from './troubles.ts';
 
 /** What a condition is about: its entity, and the name that Flink, Kubernetes or YARN has for it. */
@@ -40,7 +40,11 @@ export const ioFailure = (affected: Affected, root: string): Condition => ({
 
 const percent = (ratio: number): number => Math.round(100 * Math.min(1, ratio));
 
-export const dataSkew = (affected: Affected, { vertex, subtask, busyRatio, othersRatio }: Skew): Condition => ({
+export const dataSkew = (
+  affected: Affected,
+  { vertex, subtask, busyRatio, othersRatio }: Skew,
+  isAdvisory: boolean,
+): Condition => ({
   ...condition(
     'flink-data-skew',
     affected,
@@ -52,6 +56,7 @@ export const dataSkew = (affected: Affected, { vertex, subtask, busyRatio, other
       percent(othersRatio),
     ),
   ),
+  ...(isAdvisory && { advisory: true }),
   fix: {
     text: templated(
       phrase(
