@@ -1,3 +1,4 @@
+import { slowerUnit } from './slower.ts';
 import { entityKey } from '../../model/entity.ts';
 import { isReady } from '../../model/inventory.ts';
 import type { RolloutHost } from '../../model/rollout.ts';
@@ -48,8 +49,12 @@ export function watchPatched(step: PatchStep, elapsedMs: number): void {
     const isSloUnknown = host.state === 'soaking' && slo?.isMissed === false;
     if (!isWell(step, host, isSloUnknown ? slo.why : null) || host.state === 'patched' || !isCalm) continue;
     const watch = watchOf(step, host);
-    watch.soakedMs += elapsedMs;
-    if (watch.soakedMs >= soakMs) moveHost(step, host, 'patched', stated('host-patched', { soakMs }));
+    const slower = slowerUnit(step, host);
+    // A cold cache is slow too, so it gets as long as a host gets to return.
+    if (slower === null) watch.soakedMs += elapsedMs;
+    else watch.slowerMs += elapsedMs;
+    if (slower !== null && watch.slowerMs >= step.settings.returnWithin) reportHarm(step, [host], slower);
+    else if (watch.soakedMs >= soakMs) moveHost(step, host, 'patched', stated('host-patched', { soakMs }));
   }
   judgeBySlo(step, slo?.isMissed ? slo.why : null, elapsedMs);
 }

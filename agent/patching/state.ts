@@ -17,6 +17,8 @@ export interface HostWatch {
   trouble: { readonly kind: string; readonly sinceMs: number } | null;
   /** Time in which it and the SLOs were seen to be well. */
   soakedMs: number;
+  /** Time of its soak in which a unit was slower than before. */
+  slowerMs: number;
 }
 
 /** What patching remembers beside the journal. */
@@ -85,7 +87,7 @@ export function moveHost(
 }
 
 export function watchOf({ agent: { patching } }: PatchStep, { nodeId }: RolloutHost): HostWatch {
-  const watch = patching.watches.get(nodeId) ?? { trouble: null, soakedMs: 0 };
+  const watch = patching.watches.get(nodeId) ?? { trouble: null, soakedMs: 0, slowerMs: 0 };
   patching.watches.set(nodeId, watch);
   return watch;
 }

@@ -68,6 +68,8 @@ export const patchingWords = {
   'unit-out-of-sync': (it: Unit) => t`${it.unit} is out of sync with its replica group`,
   'unit-restarted': (it: Unit & { restarts: number }) =>
     t`${it.unit} crashed after the patch (restarts: ${it.restarts})`,
+  'unit-slower': (it: Unit & { factor: number }) =>
+    t`${it.unit} is slower than its peers, and takes ${it.factor.toFixed(1)} times as long as before the patch`,
   'group-not-whole': (it: { group: string }) => t`replica group ${it.group} is not whole`,
   'host-patching': (it: { decision: string }) => t`being patched by ${it.decision}`,
   'host-soaking': (it: Soak) => t`back in service, and soaking for ${durationInWords(it.soakMs)}`,
