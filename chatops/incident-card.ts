@@ -18,7 +18,7 @@ import type { IncidentId } from '../model/entity.ts';
 import type { Diagnosis, Evidence, Incident, RankedCause } from '../model/incident.ts';
 import type { Plan } from '../model/plan.ts';
 import { shellQuote } from '../model/shell-quote.ts';
-import { actionName, clockTime, entityName, escapeText, ofText } from '../model/text.ts';
+import { actionName, clockTime, dateText, entityName, escapeText, ofText } from '../model/text.ts';
 import { t, term } from '../model/words/language.ts';
 import { sentence } from '../model/words/sentence.ts';
 import { told } from '../model/words/told.ts';
@@ -266,7 +266,7 @@ function decisionFacts(decision: Decision, hasOthers: boolean, rollout: RolloutV
     ...(verdict === null || isConsented
       ? []
       : [{ label: t`Rule`, value: [escapeText(`${verdict.rule}: ${sentence(verdict.why)}`)] }]),
-    ...(approval === null ? [] : approvalFacts(approval, typedAs)),
+    ...(approval === null ? [] : approvalFacts(approval, typedAs, rollout !== null)),
     ...(outcome === null
       ? []
       : [
@@ -282,7 +282,7 @@ function decisionFacts(decision: Decision, hasOthers: boolean, rollout: RolloutV
   ];
 }
 
-function approvalFacts(approval: Approval, typedAs: string): Fact[] {
+function approvalFacts(approval: Approval, typedAs: string, isDaysAhead: boolean): Fact[] {
   const { need, answers, state } = approval;
   const given = answers.filter(({ answer }) => answer === 'approve').length;
   const words = answers.flatMap(({ person, answer, atMs, reason }, index): Words => {
@@ -296,7 +296,8 @@ function approvalFacts(approval: Approval, typedAs: string): Fact[] {
   const facts: Fact[] =
     answers.length === 0 ? [] : [{ label: t`Answers`, value: [t`${given} of ${need.need}: `, ...words] }];
   if (state === 'requested') {
-    const asks = t`${need.need} of ${need.from.join(', ')}, by ${clockTime(approval.expiresAtMs)} UTC`;
+    const day = isDaysAhead ? `${dateText(approval.expiresAtMs)} ` : '';
+    const asks = t`${need.need} of ${need.from.join(', ')}, by ${day + clockTime(approval.expiresAtMs)} UTC`;
     const typed = t`or type: approve ${typedAs}`;
     return [...facts, { label: t`Needs`, value: [`${asks}; ${typed}`] }];
   }

@@ -44,12 +44,12 @@ const minuteText = (atMs: number) => clockTime(atMs).slice(0, 5);
 /** With its date: a rollout is planned days ahead. */
 export const momentText = (atMs: number) => `${dateText(atMs)} ${minuteText(atMs)} ${timeZone()}`;
 
-/** `2 of 6 hosts patched, 1 soaking`. */
+/** `2 of 6 hosts patched, soaking: 1`. */
 export function progressText({ counts, hosts }: RolloutView): string {
   const others = Object.entries(counts).filter(([state]) => state !== 'patched' && state !== 'pending');
   return [
     t`${counts.patched ?? 0} of ${hosts.length} hosts patched`,
-    ...others.map(([state, count]) => `${count} ${term(state)}`),
+    ...others.map(([state, count]) => `${term(state)}: ${count}`),
   ].join(', ');
 }
 
@@ -73,10 +73,10 @@ export function updatesText({ updates, reboots }: RolloutHostView): string {
 }
 
 /** What a host's state does not say by itself; empty where there is nothing. */
-export function hostDetail({ state, soakEndsAtMs, why, sinceMs }: RolloutHostView): string {
+export function hostDetail({ state, soakEndsAtMs, why, sinceMs, decisionIds }: RolloutHostView): string {
   if (soakEndsAtMs !== null) return t`until ${minuteText(soakEndsAtMs)}`;
-  if (state === 'patched') return t`at ${minuteText(sinceMs)}`;
-  return why ?? '';
+  if (state === 'patched') return minuteText(sinceMs);
+  return (state === 'patching' ? decisionIds.at(-1) : why) ?? '';
 }
 
 /** Where there is no room for all: those in trouble, those being worked on, and the next. In the rollout's order. */

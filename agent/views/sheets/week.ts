@@ -1,5 +1,5 @@
 import type { Incident } from '../../../model/incident.ts';
-import { isPage } from '../../../model/plan.ts';
+import { isPage, isPatching } from '../../../model/plan.ts';
 import { countedText, durationText, timeZone } from '../../../model/text.ts';
 import { phrase, t, term } from '../../../model/words/language.ts';
 import { told } from '../../../model/words/told.ts';
@@ -50,6 +50,8 @@ function weekUntil(knowledge: Knowledge, untilMs: number) {
   const fromMs = untilMs - weekMs;
   const incidents = [...knowledge.incidents.values()]
     .filter(({ openedAtMs, resolvedAtMs }) => openedAtMs <= untilMs && (resolvedAtMs ?? untilMs) > fromMs)
+    // The approval request of a rollout is carried by an incident, and is none.
+    .filter((one) => !decisionsOf(knowledge, one).some(({ plan }) => isPatching(plan)))
     .map((one) => ({ ...one, openedAtMs: Math.max(fromMs, one.openedAtMs) }));
   const isMended = (one: Incident) =>
     decisionsOf(knowledge, one).some(

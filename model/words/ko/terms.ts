@@ -1,3 +1,5 @@
+import { patchTerms } from './patch-views/terms.ts';
+
 /* Noun phrases, which need no particle after a name. */
 
 const causes: Readonly<Record<string, string>> = {
@@ -119,6 +121,7 @@ const signals: Readonly<Record<string, string>> = {
 export const terms: Readonly<Record<string, string>> = {
   ...signals,
   ...causes,
+  ...patchTerms,
   open: '진행 중',
   abstained: '판단 유보',
   escalated: '담당자 호출',
