@@ -42,7 +42,11 @@ const benches: readonly Bench[] = [
     alias: 'FLEET',
     load: async (count) => (await import('./capacity/fleet.ts')).fleetRows(count),
   },
-  { name: 'patching', alias: 'PATCHING', load: async (count) => (await import('./patching/main.ts')).patchingRows(count) },
+  {
+    name: 'patching',
+    alias: 'PATCHING',
+    load: async (count) => (await import('./patching/main.ts')).patchingRows(count),
+  },
   { name: 'restart', alias: 'P17', load: async () => (await import('./restart.ts')).benchRestart() },
   { name: 'overload', alias: 'P18', load: async () => (await import('./overload.ts')).benchOverload() },
   { name: 'fleet', alias: 'AGENTS', load: async (count) => (await import('./agents.ts')).benchAgents(count) },

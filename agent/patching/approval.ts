@@ -57,7 +57,8 @@ export function askForRollout(step: PatchStep): boolean {
   });
   const summary = stated('rollout-to-approve', { rollout: rollout.id, what: summaryOf(pending) });
   const draft = planOf(step, 'patch-rollout', { kind: 'cluster', id: inventory.clusterId }, summary, steps);
-  const incidentId = openQuestion(agent.knowledge, agent.planner, log, draft);
+  const title = stated('rollout-title', { rollout: rollout.id });
+  const incidentId = openQuestion(agent.knowledge, agent.planner, log, { ...draft, summary: title });
   const plan: Plan = { ...draft, incidentId, planHash: rollout.planHash };
   const needs = asking.map(({ approval }) => approval!);
   const approval = { ...strictestNeed(needs[0]!, needs), expiresMs: settings.approvalExpires };

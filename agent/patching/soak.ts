@@ -1,4 +1,3 @@
-import { slowerUnit } from './slower.ts';
 import { entityKey } from '../../model/entity.ts';
 import { isReady } from '../../model/inventory.ts';
 import type { RolloutHost } from '../../model/rollout.ts';
@@ -9,6 +8,7 @@ import { type HostProblem, problemOf } from '../monitor/hosts.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { beginAbort, reportHarm } from './end.ts';
 import { downMs, loseHost } from './follow-decision.ts';
+import { slowerUnit } from './slower.ts';
 import { lastedMs, moveHost, type PatchStep, rolloutOf, watchOf } from './state.ts';
 
 /** How long a host may be unready in its soak, and ill in any way after it, before that is harm, ms. */

@@ -37,7 +37,13 @@ export function patchingRows(seeds = 3): BenchRow[] {
   const scripts = [totalsOf('nightly'), totalsOf('serial')];
   return [totalsOf('agent'), totalsOf('eager')].flatMap((agent) =>
     scripts.flatMap((script) => [
-      goalRow(`PATCHING SLO time lost: ${agent.name}, beside ${script.name}`, 'minutes', agent.lost, script.lost, seeds),
+      goalRow(
+        `PATCHING SLO time lost: ${agent.name}, beside ${script.name}`,
+        'minutes',
+        agent.lost,
+        script.lost,
+        seeds,
+      ),
       goalRow(`PATCHING mean exposure: ${agent.name}, beside ${script.name}`, 'days', agent.days, script.days, seeds),
     ]),
   );

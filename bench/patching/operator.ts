@@ -38,7 +38,9 @@ export class Operator {
   watch(world: World, shell: Shell, isScriptRunning: boolean): boolean {
     const [bad, nowMs] = [this.#bad, world.clock.nowMs()];
     if (bad === undefined) return false;
-    const hit = [...world.state.nodes.values()].filter((node) => versionsOn(world, node, bad.package).includes(bad.version));
+    const hit = [...world.state.nodes.values()].filter((node) =>
+      versionsOn(world, node, bad.package).includes(bad.version),
+    );
     this.hostsHit = Math.max(this.hostsHit, hit.length);
     if (hit.length === 0 && !this.#isAtWork) {
       if (this.hostsHit > 0) this.#withdraw(world, bad);

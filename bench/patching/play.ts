@@ -67,7 +67,11 @@ export function play(method: Method, spec: PackagesSpec, seed: number): Played {
 
 /** Methods that begin at the same minute get the same noise. */
 function worldAt({ scenario, seed, packages }: Run, startMs: number): World {
-  const world = createWorld({ scenario, seed: seed * 100_000 + Math.round((startMs - firstDayMs) / minuteMs), startMs });
+  const world = createWorld({
+    scenario,
+    seed: seed * 100_000 + Math.round((startMs - firstDayMs) / minuteMs),
+    startMs,
+  });
   world.state.packages = packages;
   return world;
 }
@@ -119,7 +123,8 @@ function nextEvent({ method, packages }: Run, shell: Shell | null, nowMs: number
       packages.hosts.values().some(({ installed }) => installed.get(release.package)! < release.version),
   );
   const cronAfter = (atMs: number) => (Math.floor((atMs - cronMs) / dayMs) + 1) * dayMs + cronMs;
-  if (method.script !== null) return Math.min(...wanted.map(({ publishedAtMs }) => cronAfter(Math.max(publishedAtMs, nowMs))));
+  if (method.script !== null)
+    return Math.min(...wanted.map(({ publishedAtMs }) => cronAfter(Math.max(publishedAtMs, nowMs))));
   const rollout = shell && lastRollout(shell.agent.knowledge);
   // A minute after an update is due, the agent has made its plan.
   const due = wanted.map(({ publishedAtMs }) => publishedAtMs + method.policy.patching!.minAge + minuteMs);

@@ -75,7 +75,12 @@ export function createPackages({ packages, releases }: PackagesSpec, nodes: read
 }
 
 /** The published releases of a package that are newer than what the host has, oldest first. */
-export function newerReleases({ releases, withdrawn }: SimPackages, host: SimHost, name: string, nowMs: number): Release[] {
+export function newerReleases(
+  { releases, withdrawn }: SimPackages,
+  host: SimHost,
+  name: string,
+  nowMs: number,
+): Release[] {
   return releases
     .filter((one) => one.package === name && one.publishedAtMs <= nowMs && one.version > host.installed.get(name)!)
     .filter((one) => !withdrawn.includes(one))

@@ -12,7 +12,13 @@ import type { PackagesSpec } from '../../sim/cluster/packages.ts';
 const slowUpdate: PackagesSpec = {
   packages: [{ name: 'libc', workloads: ['worker'], needsReboot: true, isKernel: false }],
   releases: [
-    { package: 'libc', version: 2, publishedAtMs: firstDayMs + hourMs, urgency: 'critical', defect: { kind: 'slow', factor: 2 } },
+    {
+      package: 'libc',
+      version: 2,
+      publishedAtMs: firstDayMs + hourMs,
+      urgency: 'critical',
+      defect: { kind: 'slow', factor: 2 },
+    },
   ],
 };
 

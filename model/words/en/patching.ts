@@ -44,6 +44,7 @@ export const patchingWords = {
   'outside-patch-window': (it: Person) =>
     t`no patch window is open, and ${it.person} is in no group of patching.startOutsideWindow`,
   'rollout-started': (it: Id & Why) => t`${it.rollout} is started: ${it.why}`,
+  'rollout-title': (it: Id) => t`Patch rollout ${it.rollout}`,
   'rollout-to-approve': (it: Id & { what: string }) =>
     t`patch rollout ${it.rollout}: ${it.what}; homeostat patch status lists all hosts`,
   'rollout-awaits-approval': (it: Why & { decision: string }) =>

@@ -90,5 +90,10 @@ test('a silent host stays exposed for a week, and then counts as retired', () =>
 
 test('an unchanged host is recorded once a day', () => {
   const same = host('a', [update('curl')]);
-  expect(reportAfter([0, 0.1, 0.9, 1, 1.1].map((day) => [day, same]), 2).records).toBe(2);
+  expect(
+    reportAfter(
+      [0, 0.1, 0.9, 1, 1.1].map((day) => [day, same]),
+      2,
+    ).records,
+  ).toBe(2);
 });

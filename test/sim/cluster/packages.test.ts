@@ -15,7 +15,9 @@ const target = { kind: 'node', id: 'node-1' } as const;
 
 function hosts(defect: Defect | null = null, needsReboot = false): World {
   const packages = [{ name: 'lib', workloads: ['worker'], needsReboot, isKernel: false }];
-  const releases = [{ package: 'lib', version: 2, publishedAtMs: firstDayMs + 60_000, urgency: 'high' as const, defect }];
+  const releases = [
+    { package: 'lib', version: 2, publishedAtMs: firstDayMs + 60_000, urgency: 'high' as const, defect },
+  ];
   return createWorld({ scenario: hostsScenario({ packages, releases }), seed: 1, startMs: firstDayMs });
 }
 
@@ -27,7 +29,8 @@ function act(world: World, spec: ActionSpec, minutes = 1): OperationResult | und
 }
 
 const reported = ({ state }: World) => withPackages(readInventory(state), state).hostPackages ?? [];
-const workerOf = ({ state }: World) => [...state.nodes.get('node-1')!.tenants].find((one) => one.workloadId === 'worker')!;
+const workerOf = ({ state }: World) =>
+  [...state.nodes.get('node-1')!.tenants].find((one) => one.workloadId === 'worker')!;
 
 test('a cluster without packages reports none and refuses a patch', () => {
   const world = worldOf();
@@ -38,7 +41,9 @@ test('a cluster without packages reports none and refuses a patch', () => {
 test('an update can be installed once it is published, and its units run old code until they restart', () => {
   const world = hosts();
   expect(reported(world)[0]!.updates).toEqual([]);
-  expect(act(world, { name: 'node.patch', target, params: { changes: upgrade } })?.detail).toBe('lib 2 is not available');
+  expect(act(world, { name: 'node.patch', target, params: { changes: upgrade } })?.detail).toBe(
+    'lib 2 is not available',
+  );
   expect(reported(world)[0]!.updates).toMatchObject([{ candidate: '2', urgency: 'high', security: true }]);
   act(world, { name: 'node.fetch-packages', target, params: { changes: upgrade } });
   expect(reported(world)[0]!.fetched.map(({ version }) => version)).toEqual(['1', '2']);

@@ -4,7 +4,8 @@ export const patchViews = {
   '{0} of {1} hosts patched': '호스트 {1}대 중 {0}대 패치 완료',
   'Start: {0} ({1})': '시작: {0} ({1})',
   'Not installed again: {0}': '다시 설치하지 않음: {0}',
-  '{0} is slower than its peers, and takes {1} times as long as before the patch': '{0}이(가) 다른 인스턴스보다 느리고, 패치 전보다 {1}배 오래 걸립니다',
+  '{0} is slower than its peers, and takes {1} times as long as before the patch':
+    '{0}이(가) 다른 인스턴스보다 느리고, 패치 전보다 {1}배 오래 걸립니다',
   canary: '카나리',
   '{0}, reboot': '{0}, 재부팅',
   'until {0}': '{0}까지',
