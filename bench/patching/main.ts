@@ -34,17 +34,16 @@ export function patchingRows(seeds = 3): BenchRow[] {
     const lost = sum(lines.map(({ sloMinutesLost }) => sloMinutesLost));
     return { name: methods[name].name, lost, days: sum(lines.map(({ exposureDays }) => exposureDays)) / seeds };
   };
+  const row = (...given: Parameters<typeof goalRow>): BenchRow => {
+    // Neither lost anything: they are equal.
+    const equal = given[2] === given[3] ? { ratioMedian: 1, ratioMin: 1, ratioMax: 1 } : {};
+    return { ...goalRow(...given), ...equal };
+  };
   const scripts = [totalsOf('nightly'), totalsOf('serial')];
   return [totalsOf('agent'), totalsOf('eager')].flatMap((agent) =>
     scripts.flatMap((script) => [
-      goalRow(
-        `PATCHING SLO time lost: ${agent.name}, beside ${script.name}`,
-        'minutes',
-        agent.lost,
-        script.lost,
-        seeds,
-      ),
-      goalRow(`PATCHING mean exposure: ${agent.name}, beside ${script.name}`, 'days', agent.days, script.days, seeds),
+      row(`PATCHING SLO time lost: ${agent.name}, beside ${script.name}`, 'minutes', agent.lost, script.lost, seeds),
+      row(`PATCHING mean exposure: ${agent.name}, beside ${script.name}`, 'days', agent.days, script.days, seeds),
     ]),
   );
 }
