@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
 import type { Clock, Timer } from '../agent/ports.ts';
-import { rolloutAskedBy } from '../agent/views/approvals.ts';
 import { approverOf } from '../agent/views/approver.ts';
 import { currentDecisions } from '../agent/views/current-decisions.ts';
 import { type AgentFace, muteOf, silencedUntilMs } from '../agent/views/face.ts';
@@ -341,9 +340,7 @@ export class Bot {
     if (decision === undefined || state !== 'requested' || decision.plan.planHash !== meaning.planHash) {
       return this.#tell(click, () => t`${meaning.decisionId} is ${term(state)}; nothing ran.`);
     }
-    const form = this.#in(click, () =>
-      answerForm(click.token, meaning, decision.plan, rolloutAskedBy(face.knowledge(), decision.id)),
-    );
+    const form = this.#in(click, () => answerForm(click.token, meaning, decision.plan, face.knowledge()));
     await port.openForm(click.triggerId, form);
   }
 

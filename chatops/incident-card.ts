@@ -160,19 +160,17 @@ function listsOf(decision: Decision | null, others: readonly Decision[]): Pick<M
 }
 
 /** The form that confirms an answer. */
-export function answerForm(
-  token: string,
-  { verb, incidentId }: Meaning,
-  plan: Plan,
-  rollout: RolloutView | null = null,
-): Form {
+export function answerForm(token: string, { verb, incidentId }: Meaning, plan: Plan, knowledge?: Knowledge): Form {
   const approves = verb === 'approve';
   return {
     token,
     title: approves ? t`Approve ${incidentId}` : t`Reject ${incidentId}`,
     closeLabel: t`Not now`,
     submitLabel: approves ? t`Approve` : t`Reject`,
-    facts: [...planFacts(plan, rollout), { label: t`Checks`, value: [t`run again before anything happens`] }],
+    facts: [
+      ...planFacts(plan, knowledge ? rolloutAskedBy(knowledge, plan.decisionId) : null),
+      { label: t`Checks`, value: [t`run again before anything happens`] },
+    ],
     inputs: [
       { id: 'number', label: t`Type ${incidentNumber(incidentId)}`, optional: false },
       { id: 'note', label: t`Note`, optional: true },

@@ -1,6 +1,6 @@
 import { type RandomStream, Streams } from '../../kernel/random.ts';
 import type { Urgency } from '../../model/patch.ts';
-import type { Defect, PackageSpec, PackagesSpec, Release } from '../../sim/cluster/packages.ts';
+import type { Defect, PackageSpec, PackagesSpec, Release } from '../../sim/cluster/package-spec.ts';
 import { calmDay } from '../../sim/live.ts';
 import { gatewaySpec } from '../../sim/presets/stream.ts';
 import type { Scenario } from '../../sim/scenario.ts';

@@ -1,43 +1,13 @@
 import type { Kernel } from '../../kernel/kernel.ts';
-import type { PackageJob, Urgency } from '../../model/patch.ts';
+import type { PackageJob } from '../../model/patch.ts';
 import type { Effects } from './effects.ts';
 import type { SimInstance } from './instance.ts';
+import type { PackageSpec, PackagesSpec, Release } from './package-spec.ts';
 
 /*
  * Packages on the nodes. A cluster that has them is one of hosts: an instance is a unit that stays on its node, and it runs
  * the code that was installed when it started.
  */
-
-export interface PackageSpec {
-  readonly name: string;
-  /** The workloads that run its code. */
-  readonly workloads: readonly string[];
-  /** A new version of such a package runs only after the next boot. */
-  readonly needsReboot: boolean;
-  readonly isKernel: boolean;
-}
-
-/** What a bad version does to each process that runs it. */
-export type Defect =
-  | { readonly kind: 'crash'; readonly afterMs: number }
-  | { readonly kind: 'slow'; readonly factor: number }
-  | { readonly kind: 'leak'; readonly afterMs: number; readonly bytesPerMs: number };
-
-export interface Release {
-  readonly package: string;
-  /** Every package starts at version 1. */
-  readonly version: number;
-  /** Unix time. */
-  readonly publishedAtMs: number;
-  /** `none`: not a security update. */
-  readonly urgency: Urgency;
-  readonly defect: Defect | null;
-}
-
-export interface PackagesSpec {
-  readonly packages: readonly PackageSpec[];
-  readonly releases: readonly Release[];
-}
 
 /** By package; never changed in place, so that a process can hold on to what it loaded. */
 type Versions = ReadonlyMap<string, number>;

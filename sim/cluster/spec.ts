@@ -1,7 +1,7 @@
 import type { WorkloadRole } from '../../model/inventory.ts';
 import type { Layout } from '../../model/layout.ts';
 import type { Slo } from '../../model/slo.ts';
-import type { PackagesSpec } from './packages.ts';
+import type { PackagesSpec } from './package-spec.ts';
 
 /** A cluster as a scenario or a preset describes it, in base units. */
 export interface ClusterSpec {

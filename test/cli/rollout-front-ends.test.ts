@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { rolloutAskedBy } from '../../agent/views/approvals.ts';
 import { answerForm, incidentCard } from '../../chatops/incident-card.ts';
 import { plainText } from '../../chatops/message.ts';
 import { answerTo } from '../../chatops/verbs.ts';
@@ -77,6 +76,6 @@ test('an approval request gives versions, order, time and reason in every front 
     decisionId: plan.decisionId,
     planHash: plan.planHash,
   } as const;
-  const form = answerForm('token', meaning, plan, rolloutAskedBy(knowledge, plan.decisionId));
+  const form = answerForm('token', meaning, plan, knowledge);
   expect(form.facts.map(({ label }) => label)).toEqual(expect.arrayContaining(['Versions', 'Order', 'Start']));
 });

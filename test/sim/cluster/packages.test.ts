@@ -5,7 +5,7 @@ import type { ActionSpec } from '../../../model/actions.ts';
 import { withPackages } from '../../../sim/adapters/host-packages.ts';
 import { readInventory } from '../../../sim/adapters/inventory.ts';
 import type { OperationResult } from '../../../sim/cluster/answers.ts';
-import type { Defect } from '../../../sim/cluster/packages.ts';
+import type { Defect } from '../../../sim/cluster/package-spec.ts';
 import { createWorld, type World } from '../../../sim/world.ts';
 import { runMinutes, worldOf } from '../world-of.ts';
 
