@@ -8,6 +8,7 @@ import { type HostProblem, problemOf } from '../monitor/hosts.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { beginAbort, reportHarm } from './end.ts';
 import { downMs, loseHost } from './follow-decision.ts';
+import { slowerUnit } from './slower.ts';
 import { lastedMs, moveHost, type PatchStep, rolloutOf, watchOf } from './state.ts';
 
 /** How long a host may be unready in its soak, and ill in any way after it, before that is harm, ms. */
@@ -48,8 +49,12 @@ export function watchPatched(step: PatchStep, elapsedMs: number): void {
     const isSloUnknown = host.state === 'soaking' && slo?.isMissed === false;
     if (!isWell(step, host, isSloUnknown ? slo.why : null) || host.state === 'patched' || !isCalm) continue;
     const watch = watchOf(step, host);
-    watch.soakedMs += elapsedMs;
-    if (watch.soakedMs >= soakMs) moveHost(step, host, 'patched', stated('host-patched', { soakMs }));
+    const slower = slowerUnit(step, host);
+    // A cold cache is slow too, so it gets as long as a host gets to return.
+    if (slower === null) watch.soakedMs += elapsedMs;
+    else watch.slowerMs += elapsedMs;
+    if (slower !== null && watch.slowerMs >= step.settings.returnWithin) reportHarm(step, [host], slower);
+    else if (watch.soakedMs >= soakMs) moveHost(step, host, 'patched', stated('host-patched', { soakMs }));
   }
   judgeBySlo(step, slo?.isMissed ? slo.why : null, elapsedMs);
 }

@@ -44,6 +44,7 @@ export const patchingWords = {
   'outside-patch-window': (it: Person) =>
     t`no patch window is open, and ${it.person} is in no group of patching.startOutsideWindow`,
   'rollout-started': (it: Id & Why) => t`${it.rollout} is started: ${it.why}`,
+  'rollout-title': (it: Id) => t`Patch rollout ${it.rollout}`,
   'rollout-to-approve': (it: Id & { what: string }) =>
     t`patch rollout ${it.rollout}: ${it.what}; homeostat patch status lists all hosts`,
   'rollout-awaits-approval': (it: Why & { decision: string }) =>
@@ -68,6 +69,8 @@ export const patchingWords = {
   'unit-out-of-sync': (it: Unit) => t`${it.unit} is out of sync with its replica group`,
   'unit-restarted': (it: Unit & { restarts: number }) =>
     t`${it.unit} crashed after the patch (restarts: ${it.restarts})`,
+  'unit-slower': (it: Unit & { factor: number }) =>
+    t`${it.unit} is slower than its peers, and takes ${it.factor.toFixed(1)} times as long as before the patch`,
   'group-not-whole': (it: { group: string }) => t`replica group ${it.group} is not whole`,
   'host-patching': (it: { decision: string }) => t`being patched by ${it.decision}`,
   'host-soaking': (it: Soak) => t`back in service, and soaking for ${durationInWords(it.soakMs)}`,
