@@ -1,6 +1,7 @@
 import type { ActionName, ActionSpec } from '../model/actions.ts';
 import type { ActionId, DecisionId, EntityRef, IncidentId } from '../model/entity.ts';
 import type { FleetNews } from '../model/fleet.ts';
+import type { LaunchCause } from '../model/node-group.ts';
 import type { Observation } from '../model/observation.ts';
 import type { Callee, Note, Notification } from '../model/paging.ts';
 import type { ClusterPicture } from '../model/picture.ts';
@@ -130,10 +131,10 @@ export interface ActionCall {
 /** An engine answers in its own words. */
 export type ActionAnswer<Detail = string> =
   | { readonly status: 'ok'; readonly detail: Detail }
-  /** Nothing was changed. */
-  | { readonly status: 'refused'; readonly detail: Detail }
+  /** Nothing was changed. With a `cause`, a provider could not deliver a node: the core opens an incident and backs off. */
+  | { readonly status: 'refused'; readonly detail: Detail; readonly cause?: LaunchCause }
   /** Some of it took effect, and the rest will not; if it is `resumable`, the same call again goes on with the rest. */
-  | { readonly status: 'partial'; readonly detail: Detail; readonly resumable?: true }
+  | { readonly status: 'partial'; readonly detail: Detail; readonly resumable?: true; readonly cause?: LaunchCause }
   /** It may or may not have happened. */
   | { readonly status: 'unknown'; readonly detail: Detail };
 

@@ -2,6 +2,7 @@ import { changeKinds } from '../model/change-told.ts';
 import { causeId } from '../model/condition.ts';
 import { entityKinds } from '../model/entity.ts';
 import { edgeKinds, type InventoryPart, instanceStates } from '../model/inventory.ts';
+import { launchCauses, memberStates } from '../model/node-group.ts';
 import { eventNames, type Observation } from '../model/observation.ts';
 import { urgencies } from '../model/patch.ts';
 import { remembered } from '../model/remembered.ts';
@@ -97,6 +98,39 @@ const isPendingUpdate = has({
   cves: listOf(isId),
 });
 
+const isLaunchFailure = has({ cause: oneOf(launchCauses), detail: isText });
+const isCount: Test = (value) => Number.isInteger(value) && (value as number) >= 0;
+const groupControls = [
+  has({ by: oneOf(['agent']) }),
+  has({ by: oneOf(['floor']), ownerFloor: isCount }),
+  has({ by: oneOf(['headroom']), reserved: isCount }),
+];
+const isNodeGroup = has({
+  id: isId,
+  control: (value) => groupControls.some((test) => test(value)),
+  desired: isCount,
+  min: isCount,
+  max: orNull(isCount),
+  nodeSize: orNull(has({ cpuCores: isNumber, memoryBytes: isNumber })),
+  zones: listOf(isText),
+  quotaLeft: orNull(isNumber),
+  pricePerHour: orNull(isNumber),
+  startMs: orNull(isNumber),
+  failure: optional((value) => isLaunchFailure(value) && has({ atMs: isNumber })(value)),
+  members: listOf(
+    has({
+      id: isId,
+      names: listOf(isText),
+      providerId: optional(isText),
+      zone: orNull(isText),
+      state: oneOf(memberStates),
+      createdAtMs: orNull(isNumber),
+      interruptionAtMs: optional(isNumber),
+      failure: optional(isLaunchFailure),
+    }),
+  ),
+});
+
 /** What the agent counts on in each list of a picture. */
 const lists: Readonly<Record<string, Test>> = {
   sites: has({ id: isId }),
@@ -146,6 +180,7 @@ const lists: Readonly<Record<string, Test>> = {
     job: orNull(has({ actionId: isId, operation: isId, state: isId })),
     feeds: listOf(has({ kind: isId, source: isId })),
   }),
+  nodeGroups: isNodeGroup,
 } satisfies Record<keyof InventoryPart, Test>;
 
 /** Who has seen no change may tell the same picture again. */

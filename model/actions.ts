@@ -4,6 +4,7 @@ import { dataEngineActions } from './actions/data-engine.ts';
 import type { ActionEntry } from './actions/entry.ts';
 import { instanceActions } from './actions/instance.ts';
 import { nodeActions } from './actions/node.ts';
+import { nodeGroupActions } from './actions/node-group.ts';
 import { patchActions } from './actions/patch.ts';
 import { personActions } from './actions/person.ts';
 import { workloadActions } from './actions/workload.ts';
@@ -20,6 +21,7 @@ const entries = {
   ...personActions,
   ...changeActions,
   ...patchActions,
+  ...nodeGroupActions,
 };
 
 export type ActionName = keyof typeof entries;

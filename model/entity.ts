@@ -9,6 +9,7 @@ export const entityKinds = [
   'replica-group',
   'queue',
   'job',
+  'node-group',
   // Any other object of an engine, known only from a condition: `Ingress/shop/web`.
   'resource',
 ] as const;

@@ -6,6 +6,7 @@ import type { ActionId, ClusterId, EntityRef } from './entity.ts';
 import type { Exit, objectionCodes, PartitionCounts, PendingReason, SameDefect, Stages } from './inventory-terms.ts';
 import type { Layout } from './layout.ts';
 import type { InstanceProfile, MemberEndpoint, WorkloadRole } from './membership.ts';
+import type { NodeGroup } from './node-group.ts';
 import type { HostPackages } from './patch.ts';
 import type { RestartRisk } from './restart-risk.ts';
 import type { RevertibleChange } from './revertible-change.ts';
@@ -51,6 +52,8 @@ export interface Node {
   readonly upSinceMs?: number;
   /** The kernel's id of this boot: a reboot is over when it has changed and the node is ready. */
   readonly bootId?: string;
+  /** The cloud's id of its machine, as in a Kubernetes Node's `spec.providerID`. */
+  readonly providerId?: string;
   readonly labels: Readonly<Record<string, string>>;
 }
 
@@ -317,6 +320,7 @@ export interface InventoryPart {
   readonly pullRequests?: readonly PullRequest[];
   readonly revertibleChanges?: readonly RevertibleChange[];
   readonly hostPackages?: readonly HostPackages[];
+  readonly nodeGroups?: readonly NodeGroup[];
 }
 
 /** Lists that no source owns: those of all sources are put together as they are. */
@@ -330,6 +334,7 @@ export const plainLists = [
   'pullRequests',
   'revertibleChanges',
   'hostPackages',
+  'nodeGroups',
 ] as const;
 type PlainList = (typeof plainLists)[number];
 

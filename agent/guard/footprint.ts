@@ -68,6 +68,7 @@ function instancesBehind(target: EntityRef, inventory: Inventory): string[] {
     case 'cluster':
     case 'site':
     case 'zone':
+    case 'node-group':
       return [];
     case 'resource':
       return changesOf(inventory, target)

@@ -20,6 +20,7 @@ export function roleOf(target: EntityRef, inventory: Inventory): WorkloadRole | 
     case 'zone':
     case 'node':
     case 'queue':
+    case 'node-group':
     case 'resource':
       return null;
     default:

@@ -250,6 +250,7 @@ function readByKind(target: EntityRef, facts: ClusterFacts): Partial<TargetFacts
     case 'site':
     case 'zone':
     case 'queue':
+    case 'node-group':
       return {};
     case 'resource': {
       const workloadId = changesOf(facts.inventory, target)[0]?.workloadIds[0];

@@ -18,6 +18,11 @@ export function generationOf(target: EntityRef, inventory: Inventory): string {
       return text(index.queues.get(target.id), (queue) => (queue.consumerPaused ? 'paused' : 'open'));
     case 'job':
       return text(index.jobs.get(target.id), (job) => `${job.attempts}`);
+    case 'node-group':
+      return text(
+        inventory.nodeGroups?.find(({ id }) => id === target.id),
+        (group) => group.control.by,
+      );
     case 'cluster':
     case 'site':
     case 'zone':

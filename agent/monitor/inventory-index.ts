@@ -73,6 +73,8 @@ export function isKnown(entity: EntityRef, inventory: Inventory): boolean {
       return index.queues.has(entity.id);
     case 'job':
       return index.jobs.has(entity.id);
+    case 'node-group':
+      return inventory.nodeGroups?.some(({ id }) => id === entity.id) ?? false;
     case 'resource':
       return changesOf(inventory, entity).length > 0;
     default:

@@ -57,6 +57,8 @@ export function tellsOf(part: InventoryPart, entity: EntityRef): boolean {
       return has(part.queues);
     case 'job':
       return has(part.jobs);
+    case 'node-group':
+      return has(part.nodeGroups);
     case 'resource':
       if (changesOf(part, entity).length > 0) return true;
       return part.conditions?.some((one) => one.entity.kind === 'resource' && one.entity.id === entity.id) ?? false;

@@ -117,6 +117,7 @@ export function renamePart(part: InventoryPart, rename: Rename): InventoryPart {
     pullRequests: (request) => request,
     revertibleChanges: (change) => renameChange(inDomain(change), rename),
     hostPackages: (host) => ({ ...host, nodeId: rename('node', host.nodeId) }),
+    nodeGroups: (group) => ({ ...group, id: rename('node-group', group.id) }),
   };
   // A list that is absent means "not my business" and stays absent.
   const lists = Object.entries(part) as [keyof Lists, readonly unknown[]][];

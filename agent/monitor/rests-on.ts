@@ -46,6 +46,7 @@ function rootsOf(topology: Topology, { kind, id }: EntityRef): EntityRef[] {
     case 'zone':
     case 'site':
     case 'cluster':
+    case 'node-group':
     case 'resource':
       return [];
     default:

@@ -90,6 +90,7 @@ function instancesOf(inventory: Inventory, entity: EntityRef): Instance[] {
         return members.has(instance.id);
       case 'queue':
       case 'job':
+      case 'node-group':
       case 'resource':
         return false;
       default:

@@ -1,5 +1,6 @@
 import type { Complaint } from '../complaint.ts';
 import type { EntityRef } from '../entity.ts';
+import type { NodeGroup } from '../node-group.ts';
 import type { RevertibleChange } from '../revertible-change.ts';
 
 /*
@@ -33,6 +34,7 @@ export interface InventoryView {
   readonly edges: readonly { readonly kind: string; readonly from: EntityRef; readonly to: EntityRef }[];
   readonly complaints?: readonly Complaint[];
   readonly revertibleChanges?: readonly RevertibleChange[];
+  readonly nodeGroups?: readonly NodeGroup[];
 }
 
 export interface ClusterView {

@@ -51,6 +51,7 @@ function sketchOfFile(file: Readable<ClusterFile>): Sketch {
       queue: ids('queue', file.queues),
       job: ids('job', file.jobs),
       resource: [],
+      'node-group': [],
     },
     mayBe: (kind, id) =>
       unsure.has(kind) || (kind === 'instance' && countless.some((workload) => id.startsWith(`${workload}-`))),

@@ -105,6 +105,7 @@ function targetsFor({ kind, maxItems }: EntitiesParam, { int }: Choices): Entity
     node: inventory.nodes,
     workload: inventory.workloads,
     'replica-group': inventory.replicaGroups,
+    'node-group': inventory.nodeGroups ?? [],
     queue: inventory.queues,
     job: inventory.jobs,
     zone: inventory.zones,

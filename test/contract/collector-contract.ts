@@ -172,6 +172,7 @@ function knownIds(part: InventoryPart): Map<EntityRef['kind'], ReadonlySet<strin
     'replica-group': part.replicaGroups,
     queue: part.queues,
     job: part.jobs,
+    'node-group': part.nodeGroups,
   } as const;
   const known = new Map<EntityRef['kind'], ReadonlySet<string>>();
   for (const [kind, items] of Object.entries(lists) as [EntityRef['kind'], readonly { id: string }[] | undefined][])

@@ -188,6 +188,7 @@ const width: Readonly<Record<EntityKind, number>> = {
   'replica-group': 0,
   job: 0,
   resource: 0,
+  'node-group': 0,
   instance: 1,
   node: 2,
   workload: 2,

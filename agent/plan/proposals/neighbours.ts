@@ -100,6 +100,7 @@ function neighboursOf({ kind, id }: EntityRef, topology: Topology, unhealthy: Re
     case 'job':
       return near('workload', [{ id: topology.jobs.get(id)?.workloadId ?? '' }], 0.7);
     case 'cluster':
+    case 'node-group':
     case 'resource':
       return [];
     default:

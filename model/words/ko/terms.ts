@@ -163,6 +163,7 @@ export const terms: Readonly<Record<string, string>> = {
   instance: '인스턴스',
   'replica-group': '복제 그룹',
   resource: '리소스',
+  'node-group': '노드 그룹',
   condition: '보고된 장애 상태',
   queue: '큐',
   job: '작업',

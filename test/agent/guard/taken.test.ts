@@ -19,6 +19,7 @@ const targets: Readonly<Record<EntityKind, string>> = {
   instance: 'worker-1',
   workload: 'worker',
   'replica-group': 'orders',
+  'node-group': 'pool',
   queue: 'orders',
   job: 'job-1',
   resource: 'Service/web',

@@ -1,0 +1,105 @@
+import { phrase, t } from '../words/language.ts';
+import type { ClusterView } from './cluster-view.ts';
+import { action, inverse, none } from './entry.ts';
+import { count, name } from './parameters.ts';
+import { nodeWith } from './taken.ts';
+
+const shared = { since: 3, targetKind: 'node-group', simulated: false } as const;
+
+/** `member` is the provider's id of a machine. */
+const ofMember = {
+  params: { member: name },
+  sample: () => ({ member: 'example' }),
+  detail: ({ member }: { readonly member: string }) => ` (${member})`,
+};
+
+const groupOf = (id: string, { inventory }: ClusterView) => inventory.nodeGroups?.find((group) => group.id === id);
+
+function takesNode(id: string, cluster: ClusterView, { member }: { readonly member: string }) {
+  const nodeId = groupOf(id, cluster)?.members.find((one) => one.id === member)?.nodeId;
+  return nodeId === undefined ? {} : nodeWith(nodeId, cluster);
+}
+
+/**
+ * A call returns once the provider has accepted it, and does not wait for a machine. `readBack` compares the present state
+ * with the parameters. A provider refuses an action that does not fit the group's `control`.
+ */
+export const nodeGroupActions = {
+  'node-group.grow': action({
+    ...shared,
+    risk: 'low',
+    capacity: 'gives',
+    done: phrase('Grew *'),
+    ...none(phrase('a node that is not needed is drained and removed by name'), true),
+    idempotency: 'sets an absolute count, and never lowers it',
+    params: { to: count },
+    sample: (input) => ({ to: input.count }),
+    detail: ({ to }) => t` to ${to}`,
+    takes: () => ({}),
+  }),
+  'node-group.remove-node': action({
+    ...shared,
+    risk: 'severe',
+    capacity: 'takes',
+    done: phrase('Removed a node from *'),
+    ...none(phrase('a terminated machine cannot be brought back'), false),
+    idempotency: 'names the machine; the count is lowered once, and one that is gone or terminating changes nothing',
+    ...ofMember,
+    takes: takesNode,
+  }),
+  'node-group.park-node': action({
+    ...shared,
+    risk: 'high',
+    capacity: 'takes',
+    done: phrase('Parked a node of *'),
+    ...inverse('node-group.unpark-node'),
+    idempotency: 'parking a parked machine changes nothing',
+    ...ofMember,
+    takes: takesNode,
+    inverseParams: (_id, _cluster, params) => params,
+  }),
+  'node-group.unpark-node': action({
+    ...shared,
+    risk: 'safe',
+    capacity: 'gives',
+    done: phrase('Unparked a node of *'),
+    ...inverse('node-group.park-node'),
+    idempotency: 'unparking a running machine changes nothing',
+    ...ofMember,
+    takes: () => ({}),
+    inverseParams: (_id, _cluster, params) => params,
+  }),
+  'node-group.set-floor': action({
+    ...shared,
+    risk: 'low',
+    // The autoscaler decides what a lower floor removes.
+    capacity: 'neither',
+    done: phrase('Set the autoscaler minimum of *'),
+    ...inverse('node-group.set-floor'),
+    idempotency: 'sets an absolute minimum',
+    params: { to: count },
+    sample: (input) => ({ to: input.count }),
+    detail: ({ to }) => t` to ${to}`,
+    takes: () => ({}),
+    inverseParams(id, cluster) {
+      const to = groupOf(id, cluster)?.min;
+      return to === undefined ? null : { to };
+    },
+  }),
+  'node-group.reserve': action({
+    ...shared,
+    risk: 'low',
+    capacity: 'neither',
+    done: phrase('Set the reserved headroom of *'),
+    ...inverse('node-group.reserve'),
+    idempotency: 'sets an absolute count of spare nodes; 0 releases them',
+    params: { nodes: count },
+    sample: (input) => ({ nodes: input.count }),
+    detail: ({ nodes }) => t` to ${nodes}`,
+    takes: () => ({}),
+    inverseParams(id, cluster) {
+      const control = groupOf(id, cluster)?.control;
+      return control?.by === 'headroom' ? { nodes: control.reserved } : null;
+    },
+  }),
+};
