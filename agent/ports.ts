@@ -129,7 +129,7 @@ export interface ActionCall {
 
 /** An engine answers in its own words. */
 export type ActionAnswer<Detail = string> =
-  | { readonly status: 'ok'; readonly detail: Detail }
+  | { readonly status: 'ok'; readonly detail: Detail; readonly evidence?: readonly string[] }
   /** Nothing was changed. */
   | { readonly status: 'refused'; readonly detail: Detail }
   /** Some of it took effect, and the rest will not; if it is `resumable`, the same call again goes on with the rest. */

@@ -47,6 +47,7 @@ const cleaned = remembered((condition: Condition): Condition | null => {
       confidence: Math.round(100 * Math.min(1, Math.max(0, condition.confidence))) / 100,
       ...(severity && { severity }),
       ...(condition.suspected && { suspected: true }),
+      ...(condition.advisory && { advisory: true }),
     };
   } catch {
     // The caller counts it as invalid, and that is reported.

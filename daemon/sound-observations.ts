@@ -137,6 +137,15 @@ const lists: Readonly<Record<string, Test>> = {
     affectedIds: listOf(isId),
     rolledIds: listOf(isId),
   }),
+  containments: has({ kind: isId, entity: isEntity, name: isId, isInForce: isBoolean }),
+  containmentHosts: has({
+    nodeId: isId,
+    enabled: listOf(isId),
+    addresses: listOf(isId),
+    infrastructure: listOf(isId),
+    agentAddress: orNull(isId),
+    agentAccount: orNull(isId),
+  }),
   hostPackages: has({
     nodeId: isId,
     updates: listOf(isPendingUpdate),

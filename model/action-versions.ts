@@ -13,7 +13,7 @@ export const newestCatalogue = Math.max(...Object.values(actionSince));
 /** What `"*"` grants in a policy without `actionCatalogue`. Raising it would widen policies that nobody has changed. */
 export const defaultCatalogue = 2;
 
-/** Actions that a later version than this one introduced. */
+/** Actions that a later version than this one introduced, and that its wildcard would grant. */
 export function actionsAfter(version: number): ActionName[] {
-  return (Object.keys(actionSince) as ActionName[]).filter((name) => actionSince[name] > version);
+  return (Object.keys(actionSince) as ActionName[]).filter((name) => actionSince[name] > version && !actionCatalogue[name].namedOnly);
 }

@@ -39,4 +39,6 @@ export interface Action {
   readonly ok: boolean | null;
   /** The engine's answer or the reason for refusing, in one line. */
   readonly detail: Statement | null;
+  /** What an `evidence.*` action has read, line by line; bounded, and redacted like all free text. */
+  readonly evidence?: { readonly text: readonly string[] };
 }

@@ -1,3 +1,4 @@
+import { containmentActions } from './actions/containment.ts';
 import { changeActions } from './actions/change.ts';
 import { dataActions } from './actions/data.ts';
 import { dataEngineActions } from './actions/data-engine.ts';
@@ -20,6 +21,7 @@ const entries = {
   ...personActions,
   ...changeActions,
   ...patchActions,
+  ...containmentActions,
 };
 
 export type ActionName = keyof typeof entries;

@@ -1,3 +1,4 @@
+import type { Containment, ContainmentHost } from './security/containment.ts';
 import type { ActionName } from './actions.ts';
 import type { Complaint } from './complaint.ts';
 import type { Condition } from './condition.ts';
@@ -313,6 +314,8 @@ export interface InventoryPart {
   readonly pullRequests?: readonly PullRequest[];
   readonly revertibleChanges?: readonly RevertibleChange[];
   readonly hostPackages?: readonly HostPackages[];
+  readonly containments?: readonly Containment[];
+  readonly containmentHosts?: readonly ContainmentHost[];
 }
 
 /** Lists that no source owns: those of all sources are put together as they are. */
@@ -326,6 +329,8 @@ export const plainLists = [
   'pullRequests',
   'revertibleChanges',
   'hostPackages',
+  'containments',
+  'containmentHosts',
 ] as const;
 type PlainList = (typeof plainLists)[number];
 

@@ -110,19 +110,30 @@ function asCall(agent: CallScope, told: Notice, incident: Incident, nowMs: numbe
 function attend(agent: CallScope, log: StepLog, incident: Incident, nowMs: number): void {
   const { knowledge, calls } = agent;
   const attention = attentionTo(agent, incident);
+  const isUrgent = isBreakIn(knowledge, incident) && !isQuiet(knowledge, incident.id, nowMs);
   const isAlone =
     (isGrave(incident) || needsOperator(knowledge, incident, nowMs)) && !isBeingSeenTo(knowledge, incident, nowMs);
   attention.aloneSinceMs = isAlone ? Math.min(attention.aloneSinceMs ?? nowMs, nowMs) : null;
   calls.attention.set(incident.id, attention);
-  if (attention.aloneSinceMs === null || nowMs - attention.aloneSinceMs < aloneMsMax) return;
+  if (!isUrgent && (attention.aloneSinceMs === null || nowMs - attention.aloneSinceMs < aloneMsMax)) return;
   // What somebody has just said needs a moment to take effect.
   const heardAtMs = acknowledgementsOf(knowledge, incident.id).at(-1)?.atMs ?? Number.NEGATIVE_INFINITY;
   if (Math.abs(nowMs - heardAtMs) < aloneMsMax) return;
   if (!isStillIll(knowledge, incident)) return;
-  const [block = noPlan] = blocksOf(knowledge, incident, nowMs);
-  const call = asCall(agent, noteAbout(agent, incident, block), incident, nowMs);
+  const [block = isUrgent ? null : noPlan] = blocksOf(knowledge, incident, nowMs);
+  const note = noteAbout(agent, incident, block);
+  const reason = note.reason ?? { rule: 'security', code: 'INTRUSION_SUSPECTED' };
+  const call = asCall(agent, { ...note, reason }, incident, nowMs);
   if (call === null) return;
   log.requests.push({ type: 'notify', note: call });
+}
+
+/** No containment settles a login after guessing, so it is paged at once, whatever is under way. */
+function isBreakIn({ signals }: Knowledge, { signalIds }: Incident): boolean {
+  return signalIds.some((id) => {
+    const condition = signals.get(id)?.condition;
+    return condition?.type === 'login-after-guessing' && !condition.suspected;
+  });
 }
 
 /** Whether something is being done about an incident or about its root, or a person wants no noise about it. */

@@ -1,3 +1,4 @@
+import { boundedEvidence } from './evidence.ts';
 import type { ActionId, DecisionId } from '../../model/entity.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type Statement, stated } from '../../model/statement.ts';
@@ -118,6 +119,8 @@ export function onActionAnswer(
     }
     return takeLateAnswer(executions, actionId, answer, context);
   }
+  if (answer.status === 'ok' && answer.evidence !== undefined)
+    execution.call = { ...execution.call!, evidence: { text: boundedEvidence(answer.evidence) } };
   if (answer.status === 'partial' && answer.resumable && execution.purpose !== 'finish')
     return turn(executions, execution, context, (t) => resumeStep(t, detailOf(answer)));
   return happen(executions, execution, context, answer.status, detailOf(answer));

@@ -1,3 +1,4 @@
+import { checkContainment, checkEvidenceKept } from './limits/containment.ts';
 import type { Approval } from '../../model/approval.ts';
 import type { Domain } from '../../model/domain.ts';
 import { type Statement, stated } from '../../model/statement.ts';
@@ -144,6 +145,8 @@ function decide(input: Supposed): Verdict {
     ...checkInterruptions(judged),
     ...checkSharedCause(judged),
     ...checkReverts(judged),
+    ...checkContainment(judged),
+    ...checkEvidenceKept(judged),
     ...checkMachineProposal(judged),
     ...more.map((check) => setAside(judged, check)),
   ];

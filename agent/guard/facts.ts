@@ -1,3 +1,4 @@
+import type { ContainmentFacts } from './security-facts.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { DecisionId, EntityKey, EntityRef, IncidentId } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
@@ -56,6 +57,10 @@ export interface ClusterFacts {
   readonly silences?: readonly Silence[];
   /** Engines with members that match no instance; absent where there are none. */
   readonly unmatched?: readonly Unmatched[];
+  /** Only for a plan that contains something. */
+  readonly containment?: ContainmentFacts;
+  /** Instances and nodes whose processes are the evidence of a suspected intrusion. */
+  readonly underInvestigation?: ReadonlySet<EntityKey>;
   readonly openSev1s?: readonly { readonly id: IncidentId; readonly entities: readonly EntityRef[] }[];
   /** Breakers that opened and were not reset by a person, by target, with the reason. They stay open past their window. */
   readonly openBreakers?: ReadonlyMap<EntityKey, Statement>;

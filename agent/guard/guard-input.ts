@@ -1,3 +1,4 @@
+import { containedInstances } from './security-facts.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { Approval } from '../../model/approval.ts';
 import type { Domain } from '../../model/domain.ts';
@@ -47,7 +48,7 @@ export interface Judged extends Supposed {
   readonly blast: BlastRadius;
   /** Instances that the actions take one after the other; the rest of `blast` goes at once. */
   readonly oneByOne: ReadonlySet<string>;
-  /** Instances that plans in flight take, or may still take. */
+  /** Instances that plans in flight take, or may still take, and those that are throttled or isolated. */
   readonly takenInFlight: ReadonlySet<string>;
 }
 
@@ -70,7 +71,9 @@ export function prepare(input: Supposed): Judged {
   const { facts } = input;
   const given = withActions(input);
   const inFlight = facts.inFlight.flatMap((other) => other.steps.map((step) => step.action));
-  const takenInFlight = new Set(inFlight.flatMap((action) => takenBy(action, facts.inventory).instanceIds));
+  const takenInFlight = new Set([
+...inFlight.flatMap((action) => takenBy(action, facts.inventory).instanceIds),
+...containedInstances(facts.inventory)]);
   const seen = { ...facts, takenInFlight, removedFirst: failedAdditions(input) };
   const { actions } = given;
   return {

@@ -1,3 +1,5 @@
+import { containmentFacts, underInvestigation } from './security-facts.ts';
+import { isContainment } from '../../model/security/containment-kinds.ts';
 import type { Domain } from '../../model/domain.ts';
 import type { DecisionId, EntityKey, EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
@@ -111,7 +113,8 @@ function clusterFacts(agent: GuardScope, plan: Plan, nowMs: number): ClusterFact
   const { monitor, knowledge, options } = agent;
   const { inventory } = monitor;
   if (inventory === null) return null;
-  const unhealthy = unhealthyInstances(inventory, activeSignals(agent.analysis));
+  const raised = activeSignals(agent.analysis);
+  const unhealthy = unhealthyInstances(inventory, raised);
   // What waits for a merge changes nothing meanwhile, and may wait for hours.
   const isAtWork = ({ decisionId }: Plan) => pullRequestOf(decisionId, inventory) === null;
   const inFlight = agent.executions.plans().filter((other) => other.decisionId !== plan.decisionId && isAtWork(other));
@@ -142,6 +145,8 @@ function clusterFacts(agent: GuardScope, plan: Plan, nowMs: number): ClusterFact
     silences: silencesOf(monitor, unheard(agent, plan, nowMs)),
     unmatched: unmatchedMembers(monitor),
     openSev1s: openSev1s(knowledge),
+    ...(isContainment(plan) && { containment: containmentFacts(agent, raised, plan.incidentId) }),
+    underInvestigation: underInvestigation(raised, inventory),
     canBeDone: (action) => doerOf(monitor, action) !== null,
     ...breakers(agent),
     recordResetsAtMs: recordResets(agent),

@@ -1,3 +1,4 @@
+import { canonicalAddress } from '../../model/security/address.ts';
 import { z } from 'zod';
 import type { Parameter } from '../../model/actions/parameters.ts';
 import { type ActionKind, type ActionName, type ActionSpec, actionCatalogue } from '../../model/actions.ts';
@@ -13,6 +14,8 @@ import { type Statement, stated } from '../../model/statement.ts';
 const version = z.string().regex(packageVersion);
 const packageChange = z.strictObject({ package: z.string().regex(packageName), from: version, to: version });
 
+const address = z.string().refine((text) => canonicalAddress(text) === text, 'is not a canonical IP address');
+
 function valueSchema(parameter: Parameter): z.ZodType {
   switch (parameter.type) {
     case 'integer':
@@ -25,6 +28,8 @@ function valueSchema(parameter: Parameter): z.ZodType {
       return z.string().min(1).max(parameter.lengthMax);
     case 'choice':
       return z.enum(parameter.of);
+    case 'addresses':
+      return z.array(address).min(1).max(parameter.lengthMax);
     case 'package-changes':
       return z.array(packageChange).min(1).max(parameter.lengthMax);
   }

@@ -86,6 +86,7 @@ function compile(file: PolicyFile, text: string, writtenLimits: ReadonlySet<stri
     ],
     overrides: file.overrides,
     capacity: file.capacity,
+    containment: file.containment,
     windows: compileWindows(file),
     rules,
     rulesByAction: new Map(actionNames.map((name) => [name, rules.filter((rule) => rule.actions.has(name))])),
@@ -107,7 +108,7 @@ function compileApproval({ approval: written, people }: PolicyFile): ApprovalNee
 function compileRule(written: PolicyFile['rules'][number], approval: ApprovalNeed, catalogue: number): Rule {
   const isWildcard = written.actions.includes('*');
   const granted = actionNames.filter(
-    (name) => written.actions.includes(name) || (isWildcard && actionSince[name] <= catalogue),
+    (name) => written.actions.includes(name) || (isWildcard && actionSince[name] <= catalogue && !actionCatalogue[name].namedOnly),
   );
   const restricts = written.effect !== 'auto' || written.earned !== undefined || written.approval !== undefined;
   return {

@@ -1,3 +1,4 @@
+import { containmentSchema } from './containment-schema.ts';
 import { z } from 'zod';
 import { durationMs, parseDurationMs, ratio } from '../../config/units.ts';
 import { defaultCatalogue, newestCatalogue } from '../../model/action-versions.ts';
@@ -315,6 +316,9 @@ export const policySchema = z.strictObject({
   capacity: capacitySchema
     .optional()
     .describe('plans capacity ahead of the load (docs/capacity.md); nothing is planned without it'),
+  containment: containmentSchema
+    .prefault({})
+    .describe('limits on containment (docs/containment.md); nothing is contained until a rule names the action'),
   actionCatalogue: count
     .max(newestCatalogue)
     .optional()

@@ -47,6 +47,7 @@ export interface Policy {
   readonly escalation: readonly Rung[];
   readonly overrides: PolicyFile['overrides'];
   readonly capacity?: PolicyFile['capacity'];
+  readonly containment: PolicyFile['containment'];
   readonly windows: readonly PolicyWindow[];
   /** Sorted by id, so that nothing can depend on their order in the file. */
   readonly rules: readonly Rule[];

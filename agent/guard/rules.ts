@@ -1,3 +1,4 @@
+import { isContainment, savesEvidence } from '../../model/security/containment-kinds.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import { quoted, stated } from '../../model/statement.ts';
 import type { Check } from '../../model/verdict.ts';
@@ -21,7 +22,10 @@ export function judgeByRules(judged: RuleInput): RulesSay {
   const matched: Rule[] = [];
   for (const action of judged.actions) {
     const rules = matchRules(action, judged);
-    if (!rules.some(({ effect, grants }) => effect === 'deny' || grants.has(action.name))) checks.push(noRule(action));
+    // Saving the evidence only reads, and comes with the rule that grants the containment.
+    const isImplied = savesEvidence(action.name) && isContainment(judged.plan);
+    if (!isImplied && !rules.some(({ effect, grants }) => effect === 'deny' || grants.has(action.name)))
+      checks.push(noRule(action));
     for (const rule of rules) {
       if (!matched.includes(rule)) {
         matched.push(rule);

@@ -1,3 +1,4 @@
+import { sceneContainment } from './scene-containment.ts';
 import { type ActionName, type ActionSpec, actionCatalogue } from '../../model/actions.ts';
 import type { EntityKind } from '../../model/entity.ts';
 import type { Instance, Inventory, Node, WorkloadRole } from '../../model/inventory.ts';
@@ -34,9 +35,8 @@ export function inputOf(scene: Scene, name: ActionName, targetId: string, policy
   const rules = ['*', ...policy.rules.map((rule) => rule.id)];
   const effectiveRecord = new Map(rules.map((rule) => [recordKey(rule, scene.playbook, targetClass), record]));
   return {
-    plan,
+    ...sceneContainment(plan, facts),
     purpose: 'apply',
-    facts,
     policy: asIf,
     mode: scene.mode,
     nowMs: scene.atMs,

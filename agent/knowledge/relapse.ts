@@ -1,3 +1,4 @@
+import { isContainment } from '../../model/security/containment-kinds.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { CauseKind } from '../../model/incident.ts';
 import type { Outcome } from '../../model/outcome.ts';
@@ -42,6 +43,8 @@ export function showsRelapse(earlier: Pick<Ended, 'outcome' | 'plan'>, plan: Pla
 function relapsedTargets({ outcome, plan: earlier }: Pick<Ended, 'outcome' | 'plan'>, plan: Plan): string[] {
   // A call mends nothing, so that nothing can come back; and that it did come back is not for anybody to say.
   if (outcome?.result !== 'succeeded' || isPage(earlier) || plan.trust === 'pushed') return [];
+  // Another attacker says nothing against the containment of the first.
+  if (isContainment(earlier)) return [];
   // Anybody may propose a plan; that is no evidence against an earlier one.
   if (plan.proposal !== undefined) return [];
   // Load that goes on rising needs one change after the other.

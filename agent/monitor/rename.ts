@@ -116,6 +116,8 @@ export function renamePart(part: InventoryPart, rename: Rename): InventoryPart {
     warnings: (warning) => warning,
     pullRequests: (request) => request,
     revertibleChanges: (change) => renameChange(inDomain(change), rename),
+    containments: (one) => ({ ...one, entity: renameRef(one.entity, rename) }),
+    containmentHosts: (host) => ({ ...host, nodeId: rename('node', host.nodeId) }),
     hostPackages: (host) => ({ ...host, nodeId: rename('node', host.nodeId) }),
   };
   // A list that is absent means "not my business" and stays absent.

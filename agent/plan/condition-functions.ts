@@ -1,3 +1,4 @@
+import { containmentFunctions } from './containment.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { instanceStates, isReady } from '../../model/inventory.ts';
 import { type Statement, stated } from '../../model/statement.ts';
@@ -368,4 +369,5 @@ export const conditionFunctions: readonly ConditionFunction[] = [
   ...mitigationFunctions,
   ...entities,
   ...revertFunctions,
+  ...containmentFunctions,
 ];

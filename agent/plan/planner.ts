@@ -1,3 +1,4 @@
+import { isContainment } from '../../model/security/containment-kinds.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import { type Diagnosis, type Incident, isGrave } from '../../model/incident.ts';
@@ -146,7 +147,7 @@ function withoutUnsettled(
     );
   // A generic mitigation would otherwise get ahead of the better plans that have to wait.
   const mayFollow = (draft: PlanDraft) => !isGeneric(draft) || draft.playbook === last.plan.playbook;
-  return drafts.filter((draft) => (isNextInLine(draft) && mayFollow(draft)) || startsTheDead(draft));
+  return drafts.filter((draft) => (isNextInLine(draft) && mayFollow(draft)) || startsTheDead(draft) || isContainment(draft));
 }
 
 function proposeFor(
@@ -192,7 +193,8 @@ function draftsFor(agent: PlannerScope, incident: Incident, diagnosis: Diagnosis
   const holds = [...knowledge.holds.values()].filter((hold) => hold.untilMs > nowMs);
   const { atFirst } = agent.guard.policy.limits.recovery;
   const atOnce = atOnceNow(pastActions(knowledge, nowMs), atFirst, nowMs);
-  const about = { incident, diagnosis, monitor, analysis, holds, nowMs, atOnce };
+  const containment = { policy: agent.guard.policy, knowledge };
+  const about = { incident, diagnosis, monitor, analysis, holds, nowMs, atOnce, containment };
   const diagnosed = proposePlans({ ...about, playbooks }).drafts.map((draft) => {
     const own = playbooks.filter(({ name }) => name === draft.playbook);
     const isOwn = ({ cause }: PlanDraft) => entityKey(cause.entity) === entityKey(draft.cause.entity);

@@ -106,7 +106,7 @@ function eachMistakes({ params }: Text, { each, action }: StepText, path: Path):
     return [{ code: 'PLAYBOOK_PARAMETER', message: t`${each} is not an entity parameter`, hint, path }];
   }
   const wanted = action === undefined ? type : actionCatalogue[action].targetKind;
-  if (type === wanted) return [];
+  if (type === wanted || (action !== undefined && type === actionCatalogue[action].otherTargetKind)) return [];
   const message = t`${action} is for a ${wanted}, ${each} is a ${type}`;
   return [{ code: 'PLAYBOOK_TARGET', message, hint: t`declare ${each} as type: ${wanted}`, path }];
 }

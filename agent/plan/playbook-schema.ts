@@ -46,6 +46,8 @@ export const selectors = {
   oldest: "Of the instances of the cause's workload the one that has run longest",
   members: 'The members of the replica group that is the cause',
   changed: "The object whose revertible change the cause's condition is blamed on; a `resource` here may be a workload",
+  suspect:
+    'The host, unit or pod where a security cause has a subject that the playbook’s containment step has yet to contain',
   failing:
     'The cause if it is an instance; otherwise the instances of its node or workload that are not ready, up to `maxItems`',
   named:

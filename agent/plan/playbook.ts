@@ -29,7 +29,7 @@ export interface PlaybookStep {
   readonly each: string;
   readonly action: ActionName;
   /** Literals, or `$name` for a number parameter. */
-  readonly params: Readonly<Record<string, string | number | null>>;
+  readonly params: Readonly<Record<string, unknown>>;
   readonly timeoutMs: number;
   readonly when?: readonly string[] | undefined;
   readonly until?: readonly string[] | undefined;

@@ -1,3 +1,5 @@
+import { type Aim, aimOf, type ContainmentScope } from './containment.ts';
+import { isContainment } from '../../model/security/containment-kinds.ts';
 import { createHash } from 'node:crypto';
 import type { ActionSpec, RiskClass } from '../../model/actions.ts';
 import { type DecisionId, type EntityKey, type EntityRef, entityKey } from '../../model/entity.ts';
@@ -48,6 +50,7 @@ export interface ProposeInput {
   readonly only?: ReadonlySet<EntityKey>;
   /** Replicas that a reducible step adds at most. */
   readonly increaseMax?: number;
+  readonly containment?: ContainmentScope;
 }
 
 export interface Proposals {
@@ -97,6 +100,8 @@ function withoutDoubles(drafts: readonly PlanDraft[]): PlanDraft[] {
 
 export const risks: readonly RiskClass[] = ['safe', 'low', 'high', 'severe'];
 
+const containsLater = (draft: PlanDraft): number => (isContainment(draft) ? risks.indexOf(draft.risk) : risks.length);
+
 /** Surest cause first; then what changes something before what only tells a person; then least risk and least cost. */
 function rank(drafts: readonly PlanDraft[]): PlanDraft[] {
   const pages = (draft: PlanDraft) => (isPage(draft) ? 1 : 0);
@@ -105,6 +110,8 @@ function rank(drafts: readonly PlanDraft[]): PlanDraft[] {
   return drafts.toSorted(
     (a, b) =>
       pages(a) - pages(b) ||
+      // A restart would destroy the evidence, and a block need not wait for the approval of a lock.
+      containsLater(a) - containsLater(b) ||
       reverts(a) - reverts(b) ||
       b.cause.confidence - a.cause.confidence ||
       risks.indexOf(a.risk) - risks.indexOf(b.risk) ||
@@ -194,7 +201,7 @@ function isFor(
 
 /** Every step for every target that may have it: what stands in the way of one target is no reason to leave the others. */
 function bindSteps(
-  { diagnosis, without, only, atOnce, increaseMax }: ProposeInput,
+  { diagnosis, without, only, atOnce, increaseMax, containment }: ProposeInput,
   playbook: Playbook,
   cause: RankedCause,
   topology: Topology,
@@ -202,6 +209,7 @@ function bindSteps(
 ): PlanStep[] | null {
   const steps: PlanStep[] = [];
   const causes = causesFor(playbook, diagnosis);
+  const aim = aimOf(playbook, cause, facts, containment);
   for (const step of playbook.steps) {
     const param = playbook.params.get(step.each);
     if (param?.type !== 'entities') return null;
@@ -214,6 +222,7 @@ function bindSteps(
       atOnce: most,
       maxItems: param.maxItems,
       name: param.name,
+      suspect: aim?.target,
       without,
     });
     if (targets.length > param.maxItems) return null;
@@ -221,13 +230,18 @@ function bindSteps(
     if (step.when !== undefined && due.length === 0) continue;
     const bound = due
       .filter((target) => !without?.has(entityKey(target)) && (only?.has(entityKey(target)) ?? true))
-      .map((target) => bindStep(playbook, step, target, targets.length > 1, topology, facts))
+      .map((target) => bindStep(playbook, aimed(step, aim), target, targets.length > 1, topology, facts))
       .filter((one) => one !== null)
       .map((one) => (step.reducible ? reduced(one, increaseMax, topology) : one));
     if (bound.length === 0) return null;
     steps.push(...bound.map((one) => withRestartDelay(withStopTimeout(one, topology, facts.signals), topology)));
   }
   return steps;
+}
+
+/** The subjects come from the cause, and the rest from the playbook where it says so. */
+function aimed(step: PlaybookStep, aim: Aim | null): PlaybookStep {
+  return step.action === aim?.action ? { ...step, params: { ...aim.params, ...step.params } } : step;
 }
 
 function allHold(conditions: readonly string[], target: EntityRef, facts: ConditionFacts): boolean {

@@ -1,3 +1,4 @@
+import { kindAppliedBy } from '../../model/security/containment-kinds.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { RankedCause } from '../../model/incident.ts';
@@ -10,10 +11,11 @@ import { revertedBy } from '../guard/limits/reverts.ts';
 import type { Policy } from '../guard/policy.ts';
 import { type ConditionFacts, type ConditionFunction, NoData, topologyIn } from './condition-facts.ts';
 
-/** Under a policy that has not opted in, a revert is not even planned: its denial would stand in the way of the page. */
+/** Under a policy that has not opted in, a revert or containment is not planned: its denial would stand in the way of the page. */
 export function mayPlan({ steps }: Pick<Plan, 'steps'>, { rules }: Policy): boolean {
-  if (!steps.some(({ action }) => action.name === 'change.revert')) return true;
-  return rules.some(({ effect, grants }) => effect !== 'deny' && grants.has('change.revert'));
+  return steps
+    .filter(({ action: { name } }) => name === 'change.revert' || kindAppliedBy(name) !== undefined)
+    .every(({ action }) => rules.some(({ effect, grants }) => effect !== 'deny' && grants.has(action.name)));
 }
 
 /** The object whose revertible change the condition behind a cause is blamed on, as the inventory has it now. */

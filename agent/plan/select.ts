@@ -20,6 +20,8 @@ export interface Selection {
   /** How many instances may be started at once now. */
   readonly atOnce: number;
   readonly maxItems: number;
+  /** For the selector `suspect`. */
+  readonly suspect?: EntityRef | undefined;
   /** For the selector `named`. */
   readonly name?: string | undefined;
   /** Instances that are blocked, and take no place in a group. */
@@ -29,6 +31,7 @@ export interface Selection {
 /** The entities of a kind that a selector finds, in the order of their ids unless it ranks them. */
 export function selectEntities(selector: Selector, kind: EntityKind, from: Selection): EntityRef[] {
   if (selector === 'changed' && kind === 'resource') return idsOf(selector, from);
+  if (selector === 'suspect') return from.suspect === undefined ? [] : [from.suspect];
   if (selector === 'named') return entitiesNamed(from.name ?? '', kind, from.cause.entity, from.topology);
   const found = new Set(
     idsOf(selector, from)
@@ -38,7 +41,7 @@ export function selectEntities(selector: Selector, kind: EntityKind, from: Selec
   return (selector === 'nodes-down' ? [...found] : [...found].sort()).map((id) => ({ kind, id }));
 }
 
-function idsOf(selector: Exclude<Selector, 'named'>, from: Selection): EntityRef[] {
+function idsOf(selector: Exclude<Selector, 'named' | 'suspect'>, from: Selection): EntityRef[] {
   const { cause, causes, playbook, topology } = from;
   const here = new EntityValue(cause.entity, topology);
   switch (selector) {

@@ -69,6 +69,15 @@ export interface IncidentView extends IncidentSummary, Background {
   readonly signals: readonly Told<Signal>[];
   readonly decisions: readonly DecisionSummary[];
   readonly timeline: readonly TimelineEntry[];
+  /** What was saved before each containment; absent where nothing was. */
+  readonly savedEvidence?: readonly SavedEvidence[];
+}
+
+export interface SavedEvidence {
+  readonly actionId: string;
+  readonly entity: string;
+  readonly atMs: number;
+  readonly lines: readonly string[];
 }
 
 /** Open incidents first, the worst on top; then the ended ones, the latest on top. */
@@ -129,8 +138,18 @@ export function incidentView(knowledge: Knowledge, id: IncidentId, nowMs: number
     chances: chancesOf(knowledge, id),
     signals: incident.signalIds.flatMap((signalId) => knowledge.signals.get(signalId) ?? []),
     decisions: decisions.map(decisionSummary),
+    ...savedEvidenceOf(decisions),
     timeline: timelineOf(summary, diagnosis, decisions, deedsOfPeople(knowledge, incident)),
   });
+}
+
+function savedEvidenceOf(decisions: readonly Decision[]): Pick<IncidentView, 'savedEvidence'> {
+  const savedEvidence = decisions
+    .flatMap(({ actions }) => [...actions.values()])
+    .flatMap(({ id, spec, atMs, evidence }) =>
+      evidence === undefined ? [] : { actionId: id, entity: entityName(spec.target), atMs, lines: evidence.text },
+    );
+  return savedEvidence.length === 0 ? {} : { savedEvidence };
 }
 
 function timelineOf(

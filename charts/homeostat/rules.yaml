@@ -45,3 +45,9 @@ revertChanges:
     effect: ask
     actions: [change.revert]
     why: The change may have been intended.
+# In every mode, with `isolatePods: true`.
+isolatePods:
+  - id: isolate-pod
+    effect: ask
+    actions: [instance.isolate, instance.unisolate]
+    why: An isolated pod stays ready and serves nobody.

@@ -34,6 +34,9 @@ statusGroups: []
 # Lets it ask to revert the change behind a fault: adds an `ask` rule for `change.revert`, and permission to patch workloads,
 # Services, ConfigMaps, Ingresses, HTTPRoutes, NetworkPolicies and autoscalers (docs/kubernetes.md).
 revertChanges: false
+# Lets it ask to isolate a suspect pod: adds an `ask` rule for `instance.isolate`, and permission to patch pods and to create and
+# delete NetworkPolicies (docs/containment.md).
+isolatePods: false
 # A secret of yours whose keys become files in /etc/homeostat-secrets, for the `...File` settings.
 secretName: ''
 # Environment variables of the agent, as in a pod: [{ name: HTTPS_PROXY, value: 'http://proxy:3128' }], or with `valueFrom`.

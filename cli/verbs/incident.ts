@@ -75,6 +75,7 @@ export function incidentText(view: IncidentView): string {
     ...blockedLines(view),
     ...waitingLines(view),
     ...backgroundLines(view),
+    ...evidenceLines(view),
     '',
     t`TIMELINE (UTC)`,
     ...view.timeline.map((entry) => `  ${clockTime(entry.atMs)}  ${entry.text}`),
@@ -108,6 +109,15 @@ function backgroundLines({ incident, changedBefore, alerts, quiet }: IncidentVie
     ...(changes.length === 0 ? [] : ['', t`CHANGED BEFORE`, ...changes]),
     ...(alerts.length === 0 ? [] : ['', t`ALERTS ABOUT IT`, ...alerts.map((alert) => `  ${alertText(alert)}`)]),
   ];
+}
+
+/** Guessing from many addresses saves much the same again and again. `--json` has all of it. */
+function evidenceLines({ savedEvidence = [] }: IncidentView): string[] {
+  return savedEvidence.flatMap(({ actionId, entity, atMs, lines }, index) => [
+    '',
+    t`EVIDENCE SAVED FROM ${entity} AT ${clockTime(atMs)} (${actionId})`,
+    ...(index === 0 || index >= savedEvidence.length - 2 ? lines : [t`shown with --json`]).map((line) => `  ${line}`),
+  ]);
 }
 
 function causeLines({ diagnosis }: IncidentView): string[] {

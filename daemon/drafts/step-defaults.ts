@@ -28,6 +28,7 @@ const jobRuns = { expect: ['job.state(target) == "running" || job.state(target) 
 const jobStops = { expect: ['job.state(target) == "stopped"'] };
 const groupServes = { expect: ['group.writable(target)'] };
 const nodeReady = { timeout: '10m', expect: ['node.ready(target)'] };
+const inForce = (kind: string) => `containment.inForce(target, "${kind}")`;
 
 export const stepDefaults: Readonly<Record<ActionName, StepDefaults>> = {
   'instance.restart': { ...starts, params: graceful, checks: ['node.ready(target)'] },
@@ -76,6 +77,16 @@ export const stepDefaults: Readonly<Record<ActionName, StepDefaults>> = {
   'storage.reclaim': { expect: ['series.last(target, "disk") < 0.8 * series.limit(target, "disk")'] },
   'storage.enlarge': { timeout: '10m', expect: ['volume.asOrdered(target)'] },
   'change.revert': { from: 'changed', timeout: '10m', expect: ['!change.faultLasts(target)'] },
+  'evidence.save-host': { from: 'suspect', expect: [notHeld] },
+  'evidence.save-pod': { from: 'suspect', expect: [notHeld] },
+  'traffic.block-address': { from: 'suspect', expect: [inForce('block')] },
+  'traffic.unblock-address': { expect: [notHeld] },
+  'instance.throttle': { from: 'suspect', params: { cpuCores: 0.05 }, expect: [inForce('throttle')] },
+  'instance.unthrottle': { expect: [`!${inForce('throttle')}`] },
+  'instance.isolate': { from: 'suspect', expect: [inForce('isolation')] },
+  'instance.unisolate': { expect: [`!${inForce('isolation')}`] },
+  'account.lock': { from: 'suspect', expect: [inForce('lock')] },
+  'account.unlock': { expect: [notHeld] },
   // The guard holds a page back until the fault is a minute old, and a step waits for that only within its timeout.
   'person.page': { timeout: '5m', expect: [] },
 };

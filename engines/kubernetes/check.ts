@@ -52,10 +52,11 @@ const purposes = {
   see: phrase('RBAC permissions to read'),
   act: phrase('RBAC permissions to remediate'),
   revert: phrase('permissions to revert changes'),
+  isolate: phrase('permissions to isolate pods'),
 };
 
 /** Writing to Services, ConfigMaps and NetworkPolicies is opt-in. */
-const { 'change.revert': toRevert, ...toAct } = rightsToAct;
+const { 'change.revert': toRevert, 'instance.isolate': toIsolate, 'instance.unisolate': _, ...toAct } = rightsToAct;
 
 /** A right in one namespace; `''` stands for the whole cluster. */
 type Placed = Right & { readonly namespace: string };
@@ -101,7 +102,7 @@ async function rightsFindings(
       [...new Set(missing.map(wordsOf))].join(', '),
       grantOf(`homeostat-${purpose}`, user, missing),
     ];
-    if (purpose === 'revert') return { result: 'ok', what, says: t`optional, not granted: ${names}`, fix };
+    if (purpose === 'revert' || purpose === 'isolate') return { result: 'ok', what, says: t`optional, not granted: ${names}`, fix };
     return { result: isBlind ? 'FAIL' : 'WARN', what, says: t`missing: ${names}`, fix };
   };
   const { groups } = (await api.ask({ path: '/apis', signal })) as { readonly groups: readonly { name: string }[] };
@@ -110,6 +111,7 @@ async function rightsFindings(
     finding('see', [...toSee, ...(kubelets === 'direct' ? [rightToMeasure] : [])]),
     finding('act', [...new Set(Object.values(toAct).flat()), rightToTell, ...overOperators]),
     finding('revert', toRevert),
+    finding('isolate', toIsolate),
   ]);
 }
 

@@ -1,3 +1,4 @@
+import { containmentConditionTypes } from '../../model/security/containment.ts';
 import { z } from 'zod';
 import type { Integration } from '../../agent/integration.ts';
 import { isCertWhole, serviceSettings, withPaths } from '../../config/outbound.ts';
@@ -66,7 +67,7 @@ export const kubernetesIntegration: Integration<typeof settings> = {
   owns: ['site', 'zone', 'node', 'workload', 'instance', 'job'],
   runbookCommands: async () => (await import('./runbook-commands.ts')).translateKubectl,
   actions: kubernetesActions,
-  conditions: conditionTypes,
+  conditions: [...conditionTypes, ...containmentConditionTypes],
   // A pod is scheduled, may have to fetch its image, and must pass a probe; a kubelet's first back-off is ten seconds.
   shape: { startMs: [3_000, 30_000], restartsAfterMs: 10_000 },
   questions: {

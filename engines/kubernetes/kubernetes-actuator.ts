@@ -1,3 +1,4 @@
+import { isolate, podEvidence, readBackIsolation, unisolate } from './isolation.ts';
 import type { ActionAnswer, ActionCall, Actuator } from '../../agent/ports.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { KubernetesApi } from '../kube-api.ts';
@@ -69,6 +70,9 @@ async function perform(call: Call<Doable>, options: KubernetesActuatorOptions): 
   if (spec.name === 'change.revert') return revertChange({ ...call, spec }, options);
   if (spec.name === 'instance.restart') return replacePod({ ...call, spec }, podIn(spec.target.id));
   if (spec.name === 'job.restart') return restartJob(call);
+  if (spec.name === 'evidence.save-pod') return podEvidence(call, podIn(spec.target.id));
+  if (spec.name === 'instance.isolate') return isolate(call, podIn(spec.target.id));
+  if (spec.name === 'instance.unisolate') return unisolate(call, podIn(spec.target.id));
   const answer = await carryOut(call, await editOf({ ...call, spec }), pullRequests);
   return spec.name === 'node.drain' ? empty({ ...call, spec }) : answer;
 }
@@ -78,17 +82,20 @@ async function inspectEffect(
   intendedAtMs: number,
   options: KubernetesActuatorOptions,
 ): Promise<ActionAnswer> {
-  const [{ spec }, { pullRequests }] = [call, options];
+  const [{ spec }, { podIn, pullRequests }] = [call, options];
   if (spec.name === 'change.revert') return readBackRevert({ ...call, spec }, options);
   if (spec.name === 'instance.restart') return readBackReplaced(call, intendedAtMs);
   if (spec.name === 'job.restart') return readBackJob(call);
+  if (spec.name === 'evidence.save-pod') return podEvidence(call, podIn(spec.target.id));
+  if (spec.name === 'instance.isolate' || spec.name === 'instance.unisolate')
+    return readBackIsolation(call, podIn(spec.target.id));
   if (spec.name === 'node.drain') return readBackDrain(call, intendedAtMs);
   // Where it was done, the generation has moved on.
   return lookBack(call, await editOf({ ...call, spec, generation: null }), pullRequests);
 }
 
 function editOf(
-  call: Call<Exclude<Doable, { name: 'instance.restart' | 'job.restart' | 'change.revert' }>>,
+  call: Call<Exclude<Doable, { name: `${'instance' | 'evidence'}.${string}` | 'job.restart' | 'change.revert' }>>,
 ): Promise<edits.Edit> {
   const { spec } = call;
   switch (spec.name) {

@@ -75,6 +75,16 @@ export const rightToTell: Right = {
   why: 'record each action as an Event on its object',
 };
 
+const toIsolate: readonly Right[] = [
+  patch('', 'pods', 'label the pod that is isolated'),
+  {
+    group: 'networking.k8s.io',
+    resource: 'networkpolicies',
+    verbs: ['create', 'delete'],
+    why: 'deny all traffic of that pod, and allow it again',
+  },
+];
+
 /** What each action asks of the API server, beside seeing. */
 export const rightsToAct = {
   'instance.restart': [evict],
@@ -107,6 +117,9 @@ export const rightsToAct = {
   'change.revert': [...revertibleKinds.values()].map(({ apiVersion, plural }) =>
     patch(groupOf(apiVersion), plural, 'restore the fields that one recorded change altered'),
   ),
+  'evidence.save-pod': [],
+  'instance.isolate': toIsolate,
+  'instance.unisolate': toIsolate,
 } as const satisfies Readonly<Partial<Record<ActionName, readonly Right[]>>>;
 
 export type KubernetesAction = keyof typeof rightsToAct;

@@ -1,3 +1,5 @@
+import { containmentConditions } from '../../model/security/containment.ts';
+import { isolations } from './isolation.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock, FactsRequest, Timer } from '../../agent/ports.ts';
 import type { Condition } from '../../model/condition.ts';
@@ -73,7 +75,7 @@ export class Watch {
       onChange: (name, change) => {
         if (
           name === 'leases' ||
-          isOnlyDiagnosed(name) ||
+          (isOnlyDiagnosed(name) && name !== 'networkpolicies') ||
           isDeepStrictEqual(content(change.before), content(change.after))
         )
           return;
@@ -191,8 +193,13 @@ export class Watch {
     }
   }
 
-  #diagnosed(): Pick<InventoryPart, 'conditions' | 'revertibleChanges'> {
-    return { conditions: this.#conditions, revertibleChanges: this.#options.reverts.offer(this.#conditions) };
+  #diagnosed(): Pick<InventoryPart, 'conditions' | 'revertibleChanges' | 'containments'> {
+    const containments = isolations(this.#cluster, this.#members);
+    return {
+      conditions: [...this.#conditions, ...containmentConditions(containments)],
+      revertibleChanges: this.#options.reverts.offer(this.#conditions),
+      containments,
+    };
   }
 
   #draw(atMs: number): InventoryPart {

@@ -37,6 +37,7 @@ export interface InventoryView {
 
 export interface ClusterView {
   readonly inventory: InventoryView;
+  readonly instances: ReadonlyMap<string, MemberView>;
   readonly workloads: ReadonlyMap<string, WorkloadView>;
   readonly jobs: ReadonlyMap<string, JobView>;
   readonly groups: ReadonlyMap<string, { readonly leaderId: string | null }>;

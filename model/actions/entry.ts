@@ -41,6 +41,8 @@ export interface ActionEntry<Params, Inverse extends string | null> {
   readonly idempotency: string;
   /** A person approves it, whatever the mode and the rules. */
   readonly alwaysAsks?: true;
+  /** No wildcard grants it, whatever `actionCatalogue` says. */
+  readonly namedOnly?: true;
   /** False: neither the simulator nor the twin knows what it does. `on-layouts`: they do where an engine tells its layout. */
   readonly simulated?: false | 'on-layouts';
   readonly params: Readonly<Record<string, Parameter>>;

@@ -3,6 +3,7 @@
  * and `agent/guard/parameters.ts` checks every plan against them.
  */
 
+import { addressesPerActionMax } from '../security/containment-kinds.ts';
 import { type PackageChange, packageChangesMax } from '../patch.ts';
 
 export type Parameter = { readonly nullable?: true } & (
@@ -10,6 +11,7 @@ export type Parameter = { readonly nullable?: true } & (
   | { readonly type: 'number'; readonly min?: number; readonly above?: number; readonly max: number }
   | { readonly type: 'text'; readonly lengthMax: number }
   | { readonly type: 'choice'; readonly of: readonly string[] }
+  | { readonly type: 'addresses'; readonly lengthMax: number }
   | { readonly type: 'package-changes'; readonly lengthMax: number }
 );
 
@@ -37,6 +39,9 @@ export const packageChanges: Typed<readonly PackageChange[]> = {
   type: 'package-changes',
   lengthMax: packageChangesMax,
 };
+
+/** IP addresses in their canonical spelling; no ranges. */
+export const addresses: Typed<readonly string[]> = { type: 'addresses', lengthMax: addressesPerActionMax };
 
 export const noParams = { params: {}, sample: (): Record<string, never> => ({}) };
 export const graceful = { params: { graceMs: integer(0, graceMsMax) }, sample: () => ({ graceMs: 10_000 }) };

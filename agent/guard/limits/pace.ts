@@ -1,4 +1,4 @@
-import { type ActionSpec, onlyCall } from '../../../model/actions.ts';
+import { type ActionName, type ActionSpec, actionCatalogue, onlyCall } from '../../../model/actions.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { type CauseKind, causeTraits } from '../../../model/incident.ts';
 import type { WorkloadRole } from '../../../model/inventory.ts';
@@ -56,7 +56,16 @@ export function checkBudgetPerCluster(judged: Judged): Check {
 }
 
 function isChange(step: { readonly action: ActionSpec }): boolean {
-  return step.action.name !== 'person.page';
+  return isCharged(step.action.name);
+}
+
+/**
+ * Of containment only what takes capacity is charged. Blocks have their own cap: anybody can provoke one, and could otherwise
+ * spend the budget of all remediation.
+ */
+function isCharged(name: ActionName | null): boolean {
+  const entry = name === null ? undefined : actionCatalogue[name];
+  return name !== 'person.page' && (!entry?.namedOnly || entry.capacity === 'takes');
 }
 
 /**
@@ -70,7 +79,7 @@ function changesBefore({ facts, plan, policy, nowMs }: Judged, name: string, rat
     (past) =>
       past.by === 'agent' &&
       past.purpose === 'apply' &&
-      past.name !== 'person.page' &&
+      isCharged(past.name) &&
       (past.cause !== 'planned-capacity' || isPlanned(plan)) &&
       (chargesStarts || !past.wasStopped) &&
       past.atMs > nowMs - rate.windowMs &&

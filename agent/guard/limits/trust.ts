@@ -26,17 +26,20 @@ export function checkMode({ plan, actions, facts, policy, mode }: Judged): Check
     case 'guarded': {
       const final = plan.steps.find(({ action, undo }) => !isReversible(action.name, undo === null));
       // What brings back no more than was declared needs no undo: to take it away again would be the fault once more.
-      if (final === undefined || givesBack({ plan, actions, facts })) return passed('mode', stated('mode-guarded'));
+      if (final === undefined || givesBack({ plan, actions, facts })) return unlessAlwaysAsked(actions, stated('mode-guarded'));
       return refused('mode', 'ask', 'GUARD_MODE', stated('mode-guarded-final', { action: final.action.name }));
     }
-    case 'autonomous': {
-      const grave = actions.find(({ name }) => actionCatalogue[name].alwaysAsks);
-      if (grave === undefined) return passed('mode', stated('mode-autonomous'));
-      return refused('mode', 'ask', 'GUARD_MODE', stated('always-asks', { action: grave.name }));
-    }
+    case 'autonomous':
+      return unlessAlwaysAsked(actions, stated('mode-autonomous'));
     default:
       return ceiling satisfies never;
   }
+}
+
+function unlessAlwaysAsked(actions: Judged['actions'], why: Statement): Check {
+  const grave = actions.find(({ name }) => actionCatalogue[name].alwaysAsks);
+  if (grave === undefined) return passed('mode', why);
+  return refused('mode', 'ask', 'GUARD_MODE', stated('always-asks', { action: grave.name }));
 }
 
 export function isReversible(name: keyof typeof actionCatalogue, hasNoUndo: boolean): boolean {

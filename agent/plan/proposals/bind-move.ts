@@ -101,7 +101,7 @@ export function plainMove(
   context: MoveContext,
   action: ActionName,
   target: EntityRef,
-  params: Readonly<Record<string, number | null>>,
+  params: Readonly<Record<string, unknown>>,
   space: ValueSpace | null,
 ): BoundMove | null {
   const step = stepOf(context, action, target, { ...defaultsOf(context, action, target), ...params });

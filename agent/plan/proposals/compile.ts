@@ -1,3 +1,5 @@
+import { liftMove } from './lift.ts';
+import { kindLiftedBy } from '../../../model/security/containment-kinds.ts';
 import { byNearness } from '../../../config/nearest-word.ts';
 import { type ActionName, actionCatalogue } from '../../../model/actions.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
@@ -74,7 +76,7 @@ function resolveStep(context: MoveContext, step: ProposedStep, earlier: readonly
     one.action.name === action && entityKey(one.action.target) === entityKey(target);
   if (earlier.some(isSame))
     return refusal('PROPOSAL_STEP_REPEATED', stated('named-twice', { action, target: target.id }));
-  return resolveValue(context, action, target, step.value);
+  return (kindLiftedBy(action) === undefined ? resolveValue : liftMove)(context, action, target, step.value);
 }
 
 function resolveTarget(context: MoveContext, action: ActionName, name: string): EntityRef | Refusal {

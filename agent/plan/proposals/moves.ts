@@ -33,7 +33,7 @@ const anyone: Proposer = { source: 'person', by: null, reason: null };
 /** The moves of an incident, the most promising first. */
 export function offersFor(context: MoveContext): Offer[] {
   const steps = context.agent.options.playbooks.flatMap((playbook) => playbook.steps);
-  const actions = [...new Set(steps.map(({ action }) => action))].filter((action) => action !== 'person.page');
+  const actions = [...new Set(steps.map(({ action }) => action))].filter((action) => action !== 'person.page' && !actionCatalogue[action].namedOnly);
   const relevant = relevantEntities(context);
   const candidates = actions.flatMap((action) =>
     relevant

@@ -8,6 +8,7 @@
 {{- $rules = concat $rules (get $known .) -}}
 {{- end -}}
 {{- if .Values.revertChanges }}{{ $rules = concat $rules $known.revertChanges }}{{ end -}}
+{{- if .Values.isolatePods }}{{ $rules = concat $rules $known.isolatePods }}{{ end -}}
 {{- $policy := merge (dict "version" 1 "mode" .Values.mode) (deepCopy .Values.policy) (dict "name" .Release.Name) -}}
 {{- $hasOwnRules := hasKey $policy "rules" -}}
 {{- if not $hasOwnRules -}}
@@ -56,6 +57,8 @@
 {{- range $rule := (include "homeostat.policy" . | fromYaml).rules -}}
 {{- range $action, $rights := $known.actions -}}
 {{- $isOptedIn := or (ne $action "change.revert") $.Values.revertChanges -}}
+{{- /* No wildcard grants containment. */ -}}
+{{- if has $action (list "instance.isolate" "instance.unisolate" "evidence.save-pod") }}{{ $isOptedIn = has $action $rule.actions }}{{ end -}}
 {{- if and $isOptedIn (ne $.Values.mode "observe") (ne $rule.effect "deny") (or (has $action $rule.actions) (has "*" $rule.actions)) -}}
 {{- $toAct = concat $toAct $rights -}}
 {{- if and $rolls (has $action (list "instance.restart" "node.drain")) }}{{ $toAct = concat $toAct $known.strimzi }}{{ end -}}

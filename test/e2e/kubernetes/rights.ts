@@ -9,8 +9,8 @@ import type { ActionSpec } from '../../../model/actions.ts';
 import { app, autoscaler, claim, job, kubeconfigWith, root, Space, sh } from './cluster.ts';
 import { handsOn } from './hands.ts';
 
-/** The permissions of `change.revert` are opt-in. */
-const grantedByMode = kubernetesActions.filter((name) => name !== 'change.revert');
+/** The permissions of `change.revert` and of isolation are opt-in. */
+const grantedByMode = kubernetesActions.filter((name) => !/^change\.|isolate$|^evidence\./.test(name));
 const onNodes = ['node.cordon', 'node.drain', 'node.uncordon'] as const;
 const cases: readonly [mode: string, inOneNamespace: boolean, refused: readonly KubernetesAction[]][] = [
   ['observe', false, kubernetesActions],

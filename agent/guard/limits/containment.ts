@@ -1,0 +1,141 @@
+import { subjectsOf } from '../../../model/actions/containment-subjects.ts';
+import type { ActionSpec } from '../../../model/actions.ts';
+import { entityKey, isSameEntity } from '../../../model/entity.ts';
+import type { Inventory } from '../../../model/inventory.ts';
+import type { ReasonCode } from '../../../model/reason-codes.ts';
+import { whyNeverBlocked } from '../../../model/security/address.ts';
+import {
+  containmentKinds,
+  kindAppliedBy,
+  kindLiftedBy,
+  savesEvidence,
+} from '../../../model/security/containment-kinds.ts';
+import { type Statement, templated } from '../../../model/statement.ts';
+import type { Check } from '../../../model/verdict.ts';
+import { phrase } from '../../../model/words/language.ts';
+import { indexInventory } from '../../monitor/inventory-index.ts';
+import { refused } from '../check.ts';
+import type { ContainmentPolicy } from '../containment-schema.ts';
+import type { Judged } from '../guard-input.ts';
+import type { MemberAddresses } from '../security-facts.ts';
+import { takenBy } from '../taken.ts';
+
+/* Limits on containment (docs/adr/0065). They appear in a verdict only where they refuse, and nobody can lift or approve a denial. */
+
+const deny = (name: string, code: ReasonCode, why: Statement | null): Check[] =>
+  why === null ? [] : [refused(`containment.${name}`, 'deny', code, why)];
+
+export function checkContainment(judged: Judged): Check[] {
+  const { plan, facts, policy } = judged;
+  return judged.actions.flatMap((action) => {
+    const byProgram = plan.proposal !== undefined && plan.proposal.source !== 'person';
+    if (kindLiftedBy(action.name) !== undefined && byProgram)
+      return deny('proposal', 'GUARD_UNVOUCHED', templated(phrase('only an operator may propose {0}'), action.name));
+    if (kindAppliedBy(action.name) === undefined) return [];
+    const members = facts.containment?.members ?? null;
+    return [
+      ...deny('evidence', 'GUARD_UNVOUCHED', whyUnfounded(action, judged)),
+      ...deny('protected', 'GUARD_PROTECTED', whyProtected(action, facts.inventory, members, policy.containment)),
+      ...deny('blocksMax', 'GUARD_BLOCKS_MAX', whyTooMany(action, facts.inventory, policy.containment)),
+    ];
+  });
+}
+
+const lastPart = (name = '') => name.split('/').at(-1);
+
+function whyUnfounded(action: ActionSpec, { plan, facts }: Judged): Statement | null {
+  const { name, target } = action;
+  if (plan.proposal !== undefined) return templated(phrase('{0} cannot be proposed; only a playbook plans it'), name);
+  const kinds: readonly string[] = containmentKinds[kindAppliedBy(name)!].subjects;
+  const vouched = (plan.trust === undefined ? (facts.containment?.subjects ?? []) : []).filter(
+    (one) => one.vouched && kinds.includes(one.kind) && isSameEntity(one.entity, target),
+  );
+  // The pod that was accused may have been replaced in its place.
+  const pod = indexInventory(facts.inventory).instances.get(target.id)?.name;
+  const isAccused = (subject: string) =>
+    vouched.some((one) => (name === 'instance.isolate' ? lastPart(one.name) === lastPart(pod) : one.name === subject));
+  const innocent = subjectsOf(action).find((subject) => !isAccused(subject));
+  if (innocent !== undefined)
+    return templated(phrase('neither the kernel nor the API server vouches for evidence against {0}'), innocent);
+  const index = plan.steps.findIndex((step) => step.action === action);
+  const isSaved = plan.steps
+    .slice(0, Math.max(0, index))
+    .some(({ action: one }) => savesEvidence(one.name) && isSameEntity(one.target, target));
+  return isSaved ? null : templated(phrase('no step before {0} saves the evidence from {1}'), name, target.id);
+}
+
+/** Why an action would hit what must never be contained, or why that is unknown. */
+export function whyProtected(
+  action: ActionSpec,
+  inventory: Inventory,
+  members: MemberAddresses | null,
+  policy: ContainmentPolicy,
+): Statement | null {
+  const hosts = inventory.containmentHosts ?? [];
+  const host = hosts.find(({ nodeId }) => nodeId === action.target.id);
+  if (action.name === 'account.lock') {
+    const { account } = action.params;
+    if (host?.agentAccount == null)
+      return templated(phrase('the agent’s own account on {0} is unknown'), action.target.id);
+    const isKept = ['root', host.agentAccount, ...policy.neverLock].includes(account);
+    return isKept ? templated(phrase('{0} is root, the agent’s account or in containment.neverLock'), account) : null;
+  }
+  if (action.name !== 'traffic.block-address') return null;
+  if (host?.agentAddress == null)
+    return templated(phrase('the agent’s address as {0} sees it is unknown; run homeostat doctor'), action.target.id);
+  const [unknown] = members?.unknownNodeIds ?? [action.target.id];
+  if (members === null || (unknown !== undefined && policy.clusterNetworks.length === 0))
+    return templated(phrase('the address of node {0} is unknown; set containment.clusterNetworks'), unknown!);
+  const lists = [
+    [phrase('{0} is a loopback, link-local or multicast address'), []],
+    [phrase('{0} is the agent’s own address'), hosts.flatMap(({ agentAddress }) => agentAddress ?? [])],
+    [phrase('{0} belongs to a cluster member'), [...members.known, ...policy.clusterNetworks]],
+    [phrase('{0} is a gateway or name server of the host'), host.infrastructure],
+    [phrase('{0} is in containment.neverBlock'), policy.neverBlock],
+  ] as const;
+  for (const [why, networks] of lists) {
+    const found = action.params.addresses.find((address) => whyNeverBlocked(address, networks) !== null);
+    if (found !== undefined) return templated(why, found);
+  }
+  return null;
+}
+
+export function blockedOn(nodeId: string, { containments = [] }: Inventory): string[] {
+  return containments.flatMap(({ kind, entity, name, isInForce }) =>
+    kind === 'block' && isInForce && entity.id === nodeId ? name : [],
+  );
+}
+
+function whyTooMany(action: ActionSpec, inventory: Inventory, policy: ContainmentPolicy): Statement | null {
+  if (action.name !== 'traffic.block-address') return null;
+  const { target, params } = action;
+  if (params.forMs > policy.blockFor)
+    return templated(
+      phrase('the block would last {0} s; containment.blockFor is {1} s'),
+      params.forMs / 1_000,
+      policy.blockFor / 1_000,
+    );
+  const count = new Set([...blockedOn(target.id, inventory), ...params.addresses]).size;
+  if (count <= policy.blocksMax) return null;
+  const why = phrase('{0} addresses would be blocked on {1}; containment.blocksMax is {2}');
+  return templated(why, count, target.id, policy.blocksMax);
+}
+
+/** A restart destroys the processes and connections of a suspect, so an approver decides. Of what is stopped none are left. */
+export function checkEvidenceKept({ actions, facts: { inventory, underInvestigation } }: Judged): Check[] {
+  if (!underInvestigation?.size) return [];
+  const { instances, instancesOfWorkload } = indexInventory(inventory);
+  const destroyed = actions
+    .filter(({ name }) => kindAppliedBy(name) === undefined && name !== 'instance.reconnect-network')
+    .flatMap((action) => {
+      const { instanceIds, anyOf } = takenBy(action, inventory);
+      const exposed = (anyOf && instancesOfWorkload.get(anyOf.workloadId)?.map(({ id }) => id)) ?? [];
+      const running = [...instanceIds, ...exposed].filter((id) => instances.get(id)?.state !== 'stopped');
+      const endsHost = action.name === 'node.reboot' || action.name === 'node.park';
+      return [...running.map((id) => `instance/${id}` as const), ...(endsHost ? [entityKey(action.target)] : [])];
+    })
+    .find((key) => underInvestigation.has(key));
+  if (destroyed === undefined) return [];
+  const why = templated(phrase('{0} is suspected of an intrusion, and this would destroy the evidence'), destroyed);
+  return [refused('containment.keepEvidence', 'ask', 'GUARD_DESTROYS_EVIDENCE', why)];
+}

@@ -1,0 +1,101 @@
+import { subjectParams, subjectsOf } from '../../model/actions/containment-subjects.ts';
+import type { ActionName, ActionSpec } from '../../model/actions.ts';
+import { type EntityRef, isSameEntity } from '../../model/entity.ts';
+import type { RankedCause } from '../../model/incident.ts';
+import type { SecuritySubject } from '../../model/security/causes.ts';
+import {
+  addressesPerActionMax,
+  type ContainmentKind,
+  containmentKinds,
+  kindAppliedBy,
+} from '../../model/security/containment-kinds.ts';
+import { containmentSchema } from '../guard/containment-schema.ts';
+import { blockedOn, whyProtected } from '../guard/limits/containment.ts';
+import type { Policy } from '../guard/policy.ts';
+import { memberAddresses, vouchedSubjects } from '../guard/security-facts.ts';
+import type { Knowledge } from '../knowledge/knowledge.ts';
+import { type ConditionFacts, type ConditionFunction, EntityValue, topologyIn } from './condition-facts.ts';
+import type { Playbook } from './playbook.ts';
+
+/** What planning a containment needs beside the cluster. Without it, as in a playbook's tests, the defaults apply. */
+export interface ContainmentScope {
+  readonly policy: Pick<Policy, 'containment'>;
+  readonly knowledge: Pick<Knowledge, 'decisions'>;
+}
+
+/** Where a playbook's containment step would act, and its parameters. */
+export interface Aim {
+  readonly action: ActionName;
+  readonly target: EntityRef;
+  readonly params: Readonly<Record<string, unknown>>;
+}
+
+/** The subjects of a cause that are still to be contained, on one target; null where there are none. */
+export function aimOf(
+  { steps }: Playbook,
+  cause: RankedCause,
+  facts: ConditionFacts,
+  scope: ContainmentScope | undefined,
+): Aim | null {
+  const [kind] = steps.flatMap(({ action }) => kindAppliedBy(action) ?? []);
+  if (kind === undefined) return null;
+  const { apply: action, subjects: kinds } = containmentKinds[kind];
+  const policy = scope?.policy.containment ?? containmentSchema.parse({});
+  const { inventory } = topologyIn(facts);
+  // The diagnosis holds the condition as it was when the cause was found.
+  const open = facts.signals
+    .filter(({ condition }) => condition?.type === cause.kind && condition.key === cause.condition?.key)
+    .flatMap(vouchedSubjects)
+    .filter((one) => kinds.some((known) => known === one.kind) && isOpen(kind, one, facts, scope));
+  if (open.length === 0) return null;
+  const members = memberAddresses(facts.monitor);
+  const mayBeHit = ({ entity: target, name }: SecuritySubject) => {
+    const alone = { name: action, target, params: subjectParams(action, [name]) } as ActionSpec;
+    return whyProtected(alone, inventory, members, policy) === null;
+  };
+  const room = ({ id }: EntityRef) => policy.blocksMax - blockedOn(id, inventory).length;
+  const allowed = open.filter((one) => mayBeHit(one) && (kind !== 'block' || room(one.entity) > 0));
+  // A protected subject must not shield the others. Where none is left, the guard's denial shows why nothing is done.
+  const chosen = allowed.length > 0 ? allowed : open.slice(0, 1);
+  const target = chosen[0]!.entity;
+  const names = [...new Set(chosen.filter(({ entity }) => isSameEntity(entity, target)).map(({ name }) => name))];
+  const params = subjectParams(action, names.slice(0, Math.max(1, Math.min(room(target), addressesPerActionMax))));
+  return { action, target, params: { ...params, ...(kind === 'block' && { forMs: policy.blockFor }) } };
+}
+
+function isOpen(kind: ContainmentKind, subject: SecuritySubject, facts: ConditionFacts, scope?: ContainmentScope) {
+  const { containments = [], containmentHosts = [] } = topologyIn(facts).inventory;
+  const { entity, name } = subject;
+  const { node } = new EntityValue(entity, facts.topology);
+  const isEnabled =
+    kind === 'isolation'
+      ? entity.kind === 'instance'
+      : containmentHosts.some(({ nodeId, enabled }) => nodeId === node && enabled.includes(kind));
+  const known = containments.find((one) => one.kind === kind && one.name === name && isSameEntity(one.entity, entity));
+  if (!isEnabled || known?.isInForce) return false;
+  return known !== undefined || !wasContained(kind, subject, scope);
+}
+
+/** What has expired or was lifted is contained again only for what it has done since. */
+function wasContained(kind: ContainmentKind, subject: SecuritySubject, scope?: ContainmentScope): boolean {
+  const { apply, lift } = containmentKinds[kind];
+  const { entity, name, lastAtMs = 0 } = subject;
+  for (const { actions, outcome } of scope?.knowledge.decisions.values() ?? []) {
+    if (outcome?.result !== 'succeeded') continue;
+    for (const { spec, atMs } of actions.values()) {
+      const isAbout = (spec.name === apply || spec.name === lift) && isSameEntity(spec.target, entity);
+      if (isAbout && atMs >= lastAtMs && (kind === 'isolation' || subjectsOf(spec).includes(name))) return true;
+    }
+  }
+  return false;
+}
+
+export const containmentFunctions: ConditionFunction[] = [
+  {
+    signature: 'containment.inForce(Entity, string): bool',
+    means: 'its newest `block`, `throttle`, `isolation` or `lock` is read back from the kernel or the API server',
+    call: (facts, target, kind) =>
+      topologyIn(facts).inventory.containments?.find((one) => one.kind === kind && isSameEntity(one.entity, target))
+        ?.isInForce ?? false,
+  },
+];

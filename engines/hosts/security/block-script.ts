@@ -1,0 +1,68 @@
+import { addressesPerActionMax, blockMsMax } from '../../../model/security/containment-kinds.ts';
+import type { Argument, Verb } from '../feature.ts';
+
+const octet = '(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])';
+/** No names, ranges or other spellings of IPv4. IPv6 is global unicast or unique local, which leaves out loopback and mapped IPv4. */
+const address: Argument = { pattern: `${octet}([.]${octet}){3}|([23][0-9a-f]{3}|f[cd][0-9a-f]{2}):[0-9a-f:]{1,34}` };
+
+/** One file per address, holding when its block ends. It outlasts a flush and a reboot, so that both are noticed. */
+const folder = '/var/lib/homeostat/blocks';
+
+const drops = (field: string) => `ip ${field} @blocked4 drop; ip6 ${field} @blocked6 drop;`;
+
+/** `prerouting` also sees what the host forwards, such as traffic to a container's published port. */
+const table = `table inet homeostat {
+  set blocked4 { type ipv4_addr; flags timeout; size 4096; }
+  set blocked6 { type ipv6_addr; flags timeout; size 4096; }
+  chain inbound { type filter hook prerouting priority -300; }
+  chain outbound { type filter hook output priority -300; }
+}
+flush chain inet homeostat inbound
+flush chain inet homeostat outbound
+table inet homeostat {
+  chain inbound { ${drops('saddr')} }
+  chain outbound { ${drops('daddr')} }
+}`;
+
+/** `add` does not prolong and `delete` fails on what has expired, so each element is first added and deleted in the same batch. */
+export const blockShared = String.raw`
+block_element() { case $2 in *:*) block_set=blocked6 ;; *) block_set=blocked4 ;; esac; echo "$1 element inet homeostat $block_set { $2 $3 }"; }
+block_without() { echo '${table}'; for one; do block_element add "$one" 'timeout 1s'; block_element delete "$one" ''; done; }
+block_spelling() { case $1 in *:*) getent ahosts "$1" | awk '{ print $1; exit }' | grep . || echo "$1" ;; *) echo "$1" ;; esac; }`;
+
+export const blockVerbs: readonly Verb[] = [
+  {
+    name: 'block',
+    args: [{ pattern: '[1-9][0-9]{0,5}' }, address],
+    rest: address,
+    script: String.raw`seconds=$1; shift
+[ "$seconds" -le ${blockMsMax / 1_000} ] || refuse 'a block lasts a week at most'
+[ $# -le ${addressesPerActionMax} ] || refuse 'too many addresses'
+agent=$(printenv SSH_CONNECTION | sed 's/ .*//; s/^::ffff://')
+[ -n "$agent" ] || refuse 'the address of the agent is unknown'
+own=$(ip -o address | awk '{ sub("/.*", "", $4); print $4 }')
+for one; do
+  case $one in 127.* | 0.* | 169.254.* | 22[4-9].* | 2[3-5][0-9].*) refuse "$one is a loopback or reserved address" ;; esac
+  [ "$(block_spelling "$one")" = "$one" ] || refuse "$one is not in its canonical form"
+  [ "$one" != "$agent" ] || refuse "$one is the address of the agent"
+  if echo "$own" | grep -qxF "$one"; then refuse "$one is an address of this host"; fi
+done
+{ block_without "$@"; for one; do block_element add "$one" "timeout $seconds"s; done; } | nft -f - || refuse 'nft failed'
+mkdir -p ${folder}
+find ${folder} -type f -mtime +7 -delete
+for one; do echo $(($(date +%s) + seconds)) >"${folder}/$one"; done`,
+  },
+  {
+    name: 'unblock',
+    args: [address],
+    rest: address,
+    script: `block_without "$@" | nft -f - || refuse 'nft failed'
+for one; do rm -f "${folder}/$one"; done`,
+  },
+];
+
+/** What should be blocked, newest first, and then what the kernel has. A block in its last second is left to expire. */
+export const blockState = String.raw`
+[ ! -d ${folder} ] || (cd ${folder} && ls -t | head -n 5000 | xargs -r awk -v now="$(date +%s)" '$1 > now + 1 { print "block", FILENAME }')
+command -v nft >/dev/null || echo 'missing nft'
+echo "nft $(nft -j list table inet homeostat 2>/dev/null)"`;

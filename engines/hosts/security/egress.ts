@@ -1,0 +1,56 @@
+import type { SecurityObservation } from '../../../model/observation.ts';
+import { source } from '../collector.ts';
+import type { FeatureContext, Host, Section, SectionScript, Verb } from '../feature.ts';
+import { parseTable } from './containment-state.ts';
+
+/** Only connections that the host opened count: a large reply to a new client is ordinary. */
+const count = (family: string, set: string) =>
+  `oifname != "lo" ct direction original update @${set} { ${family} daddr counter };`;
+
+/** Sockets would miss a connection that opens and closes between two polls. The table drops nothing. */
+export const egressVerb: Verb = {
+  name: 'count-egress',
+  args: [],
+  script: `echo 'table inet homeostat_egress {}
+delete table inet homeostat_egress
+table inet homeostat_egress {
+  set sent4 { type ipv4_addr; flags dynamic,timeout; timeout 10m; size 4096; }
+  set sent6 { type ipv6_addr; flags dynamic,timeout; timeout 10m; size 4096; }
+  chain outbound { type filter hook output priority 300; ${count('ip', 'sent4')} ${count('ip6', 'sent6')} }
+}' | nft -f -`,
+};
+
+export const egressScript: SectionScript = {
+  name: 'security-egress',
+  script: 'nft -j list table inet homeostat_egress 2>/dev/null || :',
+};
+
+export function egressSection({ emit, report }: Pick<FeatureContext, 'emit' | 'report'>): Section {
+  const totals = new Map<Host, ReadonlyMap<string, number>>();
+  const install = async (host: Host) => {
+    const { code, lines } = await host.call(egressVerb.name, [], AbortSignal.timeout(10_000));
+    if (code !== 0) throw new Error(lines[0]?.slice(0, 300));
+  };
+  return {
+    name: egressScript.name,
+    everyMs: 10_000,
+    read(host, { lines }, observedAtMs) {
+      const { elements = [], rules = [] } = parseTable(lines[0] ?? '') ?? {};
+      const before = totals.get(host);
+      const now = new Map(elements.map(({ address, counter }) => [address, counter?.bytes ?? 0]));
+      totals.set(host, now);
+      // At first, and after a reboot or a flush.
+      if (rules.length === 0)
+        install(host).catch(({ message }) => report(`${host.name}: egress cannot be counted: ${message}`));
+      if (before === undefined) return;
+      const entity = { kind: 'node', id: host.name } as const;
+      emit(
+        [...now].flatMap(([destination, total]): SecurityObservation[] => {
+          const earlier = before.get(destination) ?? 0;
+          const event = { type: 'egress', destination, bytes: total < earlier ? total : total - earlier, unit: null } as const;
+          return event.bytes > 0 ? [{ kind: 'security', source, entity, observedAtMs, proof: 'kernel', event }] : [];
+        }),
+      );
+    },
+  };
+}

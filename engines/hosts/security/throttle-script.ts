@@ -1,0 +1,59 @@
+import { unitPattern } from '../../../model/security/containment-kinds.ts';
+import type { Verb } from '../feature.ts';
+
+/** One file per unit, with its earlier quota and the one that was set. Like a runtime property, it ends with a reboot. */
+const folder = '/run/homeostat/throttled';
+const unit = { pattern: unitPattern };
+
+/** The way into the host, and containers, whose quorum and capacity only their own engine knows. */
+const neverThrottled = [
+  ...['ssh.service', 'sshd.service', 'ssh@*', 'sshd@*', 'init.scope', 'systemd-*', 'dbus*', 'homeostat*'],
+  ...['docker*', 'containerd*', 'cri-*', 'crio*', 'libpod-*', 'kubelet*', 'k3s*'],
+];
+
+/** systemd prints a quota as the time per second, such as `1.500000s` or `50ms`, and accepts only a percentage. */
+export const throttleShared = String.raw`
+throttle_quota() {
+  systemctl show --value -p CPUQuotaPerSecUSec "$1" | awk '{
+    for (i = 1; i <= NF; i++) s += $i * ($i ~ /us$/ ? 1e-6 : $i ~ /ms$/ ? 1e-3 : $i ~ /min$/ ? 60 : 1)
+    if ($1 == "infinity") print "none"; else printf "%g\n", s * 100 }'
+}`;
+
+export const throttleVerbs: readonly Verb[] = [
+  {
+    name: 'throttle',
+    args: [unit, { pattern: '[1-9][0-9]?|100' }],
+    script: `case $1 in ${neverThrottled.join(' | ')}) refuse "$1 is never throttled" ;; esac
+if grep -qF "/$1" /proc/self/cgroup; then refuse "$1 runs the session of the agent"; fi
+systemctl -q is-active "$1" || refuse "$1 is not running"
+[ "$(systemctl show --value -p Id "$1")" = "$1" ] || refuse "$1 is an alias"
+now=$(throttle_quota "$1")
+[ "$now" = none ] || awk "BEGIN { exit !($now >= $2) }" || refuse "$1 already has a lower quota"
+before=$now
+[ ! -e "${folder}/$1" ] || read -r before _ <"${folder}/$1"
+mkdir -p ${folder} && echo "$before $2" >"${folder}/$1" || refuse 'its quota cannot be saved'
+systemctl set-property --runtime "$1" "CPUQuota=$2%"`,
+  },
+  {
+    name: 'unthrottle',
+    args: [unit],
+    script: `[ -e "${folder}/$1" ] || exit 0
+read -r before set <"${folder}/$1"
+[ "$before" = none ] && quota= || quota=$before%
+# A quota that somebody else has set since stays.
+if [ "$(throttle_quota "$1")" = "$set" ]; then systemctl set-property --runtime "$1" "CPUQuota=$quota" || exit; fi
+rm "${folder}/$1"`,
+  },
+];
+
+/** `throttle UNIT PERCENT QUOTA PERIOD`, the last two from cgroup v2 or v1. A transient unit takes its quota with it when it ends. */
+export const throttleState = `
+[ ! -d ${folder} ] || for unit in $(ls -t ${folder}); do
+  [ "$(systemctl show --value -p LoadState "$unit")" = loaded ] || continue
+  read -r _ set <"${folder}/$unit"
+  group=$(systemctl show --value -p ControlGroup "$unit")
+  if [ -z "$group" ]; then kernel="$(throttle_quota "$unit") 100"
+  else kernel=$(cat "/sys/fs/cgroup$group/cpu.max" "/sys/fs/cgroup/cpu$group/cpu.cfs_quota_us" "/sys/fs/cgroup/cpu$group/cpu.cfs_period_us" 2>/dev/null)
+  fi
+  echo throttle "$unit" "$set" $kernel
+done`;

@@ -1,0 +1,144 @@
+import { accountPattern, blockMsMax, unitPattern } from '../security/containment-kinds.ts';
+import { phrase, t } from '../words/language.ts';
+import { action, inverse, none } from './entry.ts';
+import { addresses, integer, noParams, type Typed, text } from './parameters.ts';
+import { itsInstance } from './taken.ts';
+
+/* Containment and its evidence (docs/adr/0065). */
+
+const shared = { since: 3, simulated: false, namedOnly: true } as const;
+
+/** An inverse that contained again would do so without evidence. */
+const lifts = { ...shared, risk: 'low', ...none(phrase('containing again needs new evidence'), true) } as const;
+
+const saves = {
+  ...shared,
+  risk: 'safe',
+  capacity: 'neither',
+  done: phrase('Saved evidence from *'),
+  ...none(phrase('it only reads'), true),
+  idempotency: 'reads again',
+  ...noParams,
+  takes: () => ({}),
+} as const;
+
+const matching = (key: string, pattern: string) => {
+  const whole = new RegExp(`^${pattern}$`);
+  return (params: object) =>
+    whole.test(`${(params as Record<string, unknown>)[key]}`) ? null : `${key} is not a valid name`;
+};
+
+function listed({ addresses: [first, ...others] = [] }: { readonly addresses?: readonly string[] }): string {
+  return others.length === 0 ? ` (${first})` : t` (${first} and ${others.length} more)`;
+}
+
+/** The target is the unit's instance, or its node where the unit is not watched. */
+const onUnit = {
+  targetKind: 'instance',
+  otherTargetKind: 'node',
+  conflict: matching('unit', unitPattern),
+  detail: ({ unit }: { readonly unit: string }) => ` (${unit})`,
+} as const;
+
+const onAccount = {
+  targetKind: 'node',
+  capacity: 'neither',
+  params: { account: text(32) },
+  conflict: matching('account', accountPattern),
+  sample: () => ({ account: 'example' }),
+  detail: ({ account }: { readonly account: string }) => ` (${account})`,
+  takes: () => ({}),
+} as const;
+
+/** From 1 % of a core, the least that systemd takes as a whole percentage. */
+const quota: Typed<number> = { type: 'number', min: 0.01, max: 1 };
+
+export const containmentActions = {
+  'evidence.save-host': action({ ...saves, targetKind: 'node', otherTargetKind: 'instance' }),
+  'evidence.save-pod': action({ ...saves, targetKind: 'instance' }),
+  'traffic.block-address': action({
+    ...shared,
+    targetKind: 'node',
+    risk: 'low',
+    capacity: 'neither',
+    done: phrase('Blocked addresses on *'),
+    ...inverse('traffic.unblock-address'),
+    idempotency: 'sets the expiry again',
+    params: { addresses, forMs: integer(1_000, blockMsMax) },
+    sample: () => ({ addresses: ['203.0.113.9'] as readonly string[], forMs: 1_000 }),
+    detail: listed,
+    takes: () => ({}),
+    inverseParams: (_id, _cluster, params) => ({ addresses: params.addresses }),
+  }),
+  'traffic.unblock-address': action({
+    ...lifts,
+    targetKind: 'node',
+    capacity: 'neither',
+    done: phrase('Unblocked addresses on *'),
+    idempotency: 'unblocking an address that is not blocked changes nothing',
+    params: { addresses },
+    sample: () => ({ addresses: ['203.0.113.9'] as readonly string[] }),
+    detail: listed,
+    takes: () => ({}),
+  }),
+  'instance.throttle': action({
+    ...shared,
+    ...onUnit,
+    risk: 'low',
+    capacity: 'takes',
+    done: phrase('Throttled *'),
+    ...inverse('instance.unthrottle'),
+    idempotency: 'sets an absolute quota; the one from before the first call is kept for the undo',
+    params: { unit: text(255), cpuCores: quota },
+    sample: () => ({ unit: 'example.service', cpuCores: 0.05 }),
+    takes: (id, { instances }) => ({ instanceIds: instances.has(id) ? [id] : [] }),
+    inverseParams: (_id, _cluster, { unit }) => ({ unit }),
+  }),
+  'instance.unthrottle': action({
+    ...lifts,
+    ...onUnit,
+    capacity: 'gives',
+    done: phrase('Restored the CPU quota of *'),
+    idempotency: 'a unit that is not throttled keeps its quota',
+    params: { unit: text(255) },
+    sample: () => ({ unit: 'example.service' }),
+    takes: () => ({}),
+  }),
+  'instance.isolate': action({
+    ...shared,
+    targetKind: 'instance',
+    risk: 'high',
+    capacity: 'takes',
+    done: phrase('Isolated *'),
+    ...inverse('instance.unisolate'),
+    idempotency: 'one NetworkPolicy and one label per pod UID',
+    ...noParams,
+    takes: itsInstance,
+  }),
+  'instance.unisolate': action({
+    ...lifts,
+    targetKind: 'instance',
+    capacity: 'gives',
+    done: phrase('Ended the isolation of *'),
+    idempotency: 'a pod that is not isolated stays as it is',
+    ...noParams,
+    takes: () => ({}),
+  }),
+  'account.lock': action({
+    ...shared,
+    ...onAccount,
+    risk: 'high',
+    alwaysAsks: true,
+    done: phrase('Locked an account on *'),
+    ...inverse('account.unlock'),
+    idempotency: 'the state from before the first call is kept for the undo',
+    inverseParams: (_id, _cluster, params) => params,
+  }),
+  'account.unlock': action({
+    ...lifts,
+    ...onAccount,
+    alwaysAsks: true,
+    done: phrase('Unlocked an account on *'),
+    idempotency: 'an account that the agent has not locked stays as it is',
+  }),
+};

@@ -1,0 +1,28 @@
+/** Each kind of containment: its action, its inverse, and the kinds of subject that it is aimed at. */
+export const containmentKinds = {
+  block: { apply: 'traffic.block-address', lift: 'traffic.unblock-address', subjects: ['address', 'destination'] },
+  throttle: { apply: 'instance.throttle', lift: 'instance.unthrottle', subjects: ['unit'] },
+  isolation: { apply: 'instance.isolate', lift: 'instance.unisolate', subjects: ['pod'] },
+  lock: { apply: 'account.lock', lift: 'account.unlock', subjects: ['account'] },
+} as const;
+
+export type ContainmentKind = keyof typeof containmentKinds;
+
+const kinds = Object.keys(containmentKinds) as readonly ContainmentKind[];
+
+export const kindAppliedBy = (action: string) => kinds.find((kind) => containmentKinds[kind].apply === action);
+export const kindLiftedBy = (action: string) => kinds.find((kind) => containmentKinds[kind].lift === action);
+
+export const savesEvidence = (action: string): boolean => action.startsWith('evidence.');
+
+/** Whether a plan contains something. */
+export const isContainment = ({ steps }: { readonly steps: readonly { readonly action: { readonly name: string } }[] }) =>
+  steps.some(({ action }) => kindAppliedBy(action.name) !== undefined);
+
+/** POSIX extended expressions too: the forced command checks the same. */
+export const unitPattern = String.raw`[A-Za-z0-9_][A-Za-z0-9@:._\\-]{0,240}[.](service|scope)`;
+export const accountPattern = '[A-Za-z_][A-Za-z0-9._-]{0,31}';
+
+export const addressesPerActionMax = 50;
+/** A week. */
+export const blockMsMax = 7 * 86_400_000;

@@ -1,0 +1,83 @@
+import type { Condition, ConditionType } from '../condition.ts';
+import type { EntityRef } from '../entity.ts';
+import { templated } from '../statement.ts';
+import { phrase } from '../words/language.ts';
+import { type ContainmentKind, containmentKinds } from './containment-kinds.ts';
+
+/** One containment that was applied and has neither expired nor been lifted. Listed newest first. */
+export interface Containment {
+  readonly kind: ContainmentKind;
+  /** The target of its action. */
+  readonly entity: EntityRef;
+  /** The address, unit, pod or account. */
+  readonly name: string;
+  /** False where the kernel or the API server no longer shows it, as after `nft flush ruleset`. */
+  readonly isInForce: boolean;
+}
+
+/** What the guard must know of a host before anything is contained. */
+export interface ContainmentHost {
+  readonly nodeId: string;
+  /** What its configuration allows; nothing while its state is unknown. */
+  readonly enabled: readonly ContainmentKind[];
+  /** Its own addresses; empty while they are unknown. */
+  readonly addresses: readonly string[];
+  /** Its gateways and name servers. */
+  readonly infrastructure: readonly string[];
+  /** Where the agent connects from, as this host sees it. */
+  readonly agentAddress: string | null;
+  readonly agentAccount: string | null;
+}
+
+const active: ConditionType = {
+  id: 'containment-active',
+  title: phrase('* is in force until an operator lifts it'),
+  layer: 'configuration',
+  severity: 3,
+  holdDownMs: 0,
+};
+
+const lost: ConditionType = {
+  id: 'containment-lost',
+  title: phrase('* is no longer in force'),
+  layer: 'configuration',
+  severity: 3,
+  holdDownMs: 10_000,
+};
+
+export const containmentConditionTypes = [active, lost];
+
+/**
+ * What does not expire stays an open incident, so that it is not forgotten and can be lifted there. Its entity is a resource of
+ * its own: the intrusion's incident can end meanwhile.
+ */
+export function containmentConditions(all: readonly Containment[]): Condition[] {
+  const shown = all.filter(({ kind, isInForce }) => kind !== 'block' || !isInForce);
+  // A flush ends all blocks of a host at once, and is one fault.
+  const byId = Map.groupBy(shown, ({ kind, entity, name }) =>
+    [kind, entity.id, ...(kind === 'block' || entity.kind === 'instance' ? [] : [name])].join('/'),
+  );
+  return [...byId].map(([id, same]) => conditionOf(id, same[0]!, same.length));
+}
+
+function conditionOf(id: string, { kind, entity, name, isInForce }: Containment, count: number): Condition {
+  const { apply, lift } = containmentKinds[kind];
+  const step = [lift, entity.id, ...(kind === 'block' || kind === 'isolation' ? [] : [name])].join(':');
+  const what = kind === 'block' ? templated(phrase('{0} address(es)'), count) : name;
+  return {
+    type: isInForce ? active.id : lost.id,
+    key: id,
+    entity: { kind: 'resource', id },
+    explains: [],
+    object: { kind, namespace: null, name: entity.id },
+    reason: null,
+    summary: isInForce
+      ? templated(phrase('{0} applies to {1} on {2}, and does not expire'), apply, what, entity.id)
+      : templated(phrase('{0} of {1} on {2} was removed or overridden outside the agent'), apply, what, entity.id),
+    evidence: [],
+    fix: { text: templated(phrase('Investigate, then propose the step {0} for this incident to lift it'), step) },
+    confidence: 1,
+    // An approver knows of every lock.
+    ...(isInForce && kind === 'lock' && { advisory: true, severity: 4 }),
+  };
+}
