@@ -15,5 +15,7 @@ export const defaultCatalogue = 2;
 
 /** Actions that a later version than this one introduced, and that its wildcard would grant. */
 export function actionsAfter(version: number): ActionName[] {
-  return (Object.keys(actionSince) as ActionName[]).filter((name) => actionSince[name] > version && !actionCatalogue[name].namedOnly);
+  return (Object.keys(actionSince) as ActionName[]).filter(
+    (name) => actionSince[name] > version && !actionCatalogue[name].namedOnly,
+  );
 }

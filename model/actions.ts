@@ -1,5 +1,5 @@
-import { containmentActions } from './actions/containment.ts';
 import { changeActions } from './actions/change.ts';
+import { containmentActions } from './actions/containment.ts';
 import { dataActions } from './actions/data.ts';
 import { dataEngineActions } from './actions/data-engine.ts';
 import type { ActionEntry } from './actions/entry.ts';

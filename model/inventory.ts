@@ -1,4 +1,3 @@
-import type { Containment, ContainmentHost } from './security/containment.ts';
 import type { ActionName } from './actions.ts';
 import type { Complaint } from './complaint.ts';
 import type { Condition } from './condition.ts';
@@ -10,6 +9,7 @@ import type { InstanceProfile, MemberEndpoint, WorkloadRole } from './membership
 import type { HostPackages } from './patch.ts';
 import type { RestartRisk } from './restart-risk.ts';
 import type { RevertibleChange } from './revertible-change.ts';
+import type { Containment, ContainmentHost } from './security/containment.ts';
 import type { Warning } from './warning.ts';
 
 export {

@@ -18,7 +18,10 @@ export const containmentSchema = z.strictObject({
   clusterNetworks: networks.describe(
     'CIDR ranges that hold every cluster member, and are never blocked; without them a block needs the address of every node',
   ),
-  neverLock: z.array(z.string().min(1)).default([]).describe('accounts that are never locked, beside root and the agent’s'),
+  neverLock: z
+    .array(z.string().min(1))
+    .default([])
+    .describe('accounts that are never locked, beside root and the agent’s'),
 });
 
 export type ContainmentPolicy = z.output<typeof containmentSchema>;

@@ -1,4 +1,3 @@
-import { containedInstances } from './security-facts.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { Approval } from '../../model/approval.ts';
 import type { Domain } from '../../model/domain.ts';
@@ -9,6 +8,7 @@ import type { TrackRecords } from '../knowledge/track-record.ts';
 import { blastRadiusOf, takenOneByOne } from './blast-radius.ts';
 import type { ClusterFacts } from './facts.ts';
 import type { Narrowing, Policy } from './policy.ts';
+import { containedInstances } from './security-facts.ts';
 import { takenBy } from './taken.ts';
 
 /** What the guard decides on. Everything is plain data; the clock is an argument. */
@@ -72,8 +72,9 @@ export function prepare(input: Supposed): Judged {
   const given = withActions(input);
   const inFlight = facts.inFlight.flatMap((other) => other.steps.map((step) => step.action));
   const takenInFlight = new Set([
-...inFlight.flatMap((action) => takenBy(action, facts.inventory).instanceIds),
-...containedInstances(facts.inventory)]);
+    ...inFlight.flatMap((action) => takenBy(action, facts.inventory).instanceIds),
+    ...containedInstances(facts.inventory),
+  ]);
   const seen = { ...facts, takenInFlight, removedFirst: failedAdditions(input) };
   const { actions } = given;
   return {

@@ -1,5 +1,3 @@
-import { containmentFacts, underInvestigation } from './security-facts.ts';
-import { isContainment } from '../../model/security/containment-kinds.ts';
 import type { Domain } from '../../model/domain.ts';
 import type { DecisionId, EntityKey, EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
@@ -8,6 +6,7 @@ import type { ClusterEvent } from '../../model/observation.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import { controlRecord } from '../../model/record.ts';
+import { isContainment } from '../../model/security/containment-kinds.ts';
 import type { Signal } from '../../model/signal.ts';
 import { quoted, type Statement, stated } from '../../model/statement.ts';
 import type { Check, Mode, Verdict } from '../../model/verdict.ts';
@@ -32,12 +31,14 @@ import { policyOfDomain } from './domain-policy.ts';
 import type { ClusterFacts } from './facts.ts';
 import { footprintChanged } from './footprint.ts';
 import { givesBack } from './giving-back.ts';
+import { rolloutFacts } from './limits/patching.ts';
 import { openSev1s } from './limits/rolling-restart.ts';
 import { lowerMode } from './limits/trust.ts';
 import { liftedLimits } from './overrides.ts';
 import type { Policy } from './policy.ts';
 import { policyOfPlatform } from './policy-of-platform.ts';
 import { hashOf } from './policy-reader.ts';
+import { containmentFacts, underInvestigation } from './security-facts.ts';
 
 /** What the guard goes by beside facts: the policy in force, and what may stop the agent. */
 export interface Guard {
@@ -149,6 +150,7 @@ function clusterFacts(agent: GuardScope, plan: Plan, nowMs: number): ClusterFact
     underInvestigation: underInvestigation(raised, inventory),
     canBeDone: (action) => doerOf(monitor, action) !== null,
     ...breakers(agent),
+    ...rolloutFacts(knowledge, plan),
     recordResetsAtMs: recordResets(agent),
     lifted: liftedLimits(knowledge, plan.incidentId, nowMs),
   };

@@ -1,9 +1,9 @@
-import { canonicalAddress } from '../../model/security/address.ts';
 import { z } from 'zod';
 import type { Parameter } from '../../model/actions/parameters.ts';
 import { type ActionKind, type ActionName, type ActionSpec, actionCatalogue } from '../../model/actions.ts';
 import { entityKinds } from '../../model/entity.ts';
 import { packageName, packageVersion } from '../../model/patch.ts';
+import { canonicalAddress } from '../../model/security/address.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 
 /*

@@ -1,4 +1,3 @@
-import { containmentSchema } from './containment-schema.ts';
 import { z } from 'zod';
 import { durationMs, parseDurationMs, ratio } from '../../config/units.ts';
 import { defaultCatalogue, newestCatalogue } from '../../model/action-versions.ts';
@@ -8,6 +7,8 @@ import { workloadRoles } from '../../model/inventory.ts';
 import { effects, modes } from '../../model/verdict.ts';
 import { phrase, t } from '../../model/words/language.ts';
 import { capacitySchema } from './capacity-schema.ts';
+import { containmentSchema } from './containment-schema.ts';
+import { patchingSchema } from './patching-schema.ts';
 
 /*
  * What a policy file may say. Defaults are the careful choice, and every value leaves this schema in base units:
@@ -319,6 +320,7 @@ export const policySchema = z.strictObject({
   containment: containmentSchema
     .prefault({})
     .describe('limits on containment (docs/containment.md); nothing is contained until a rule names the action'),
+  patching: patchingSchema.optional().describe('patches hosts (docs/patching.md); nothing is patched without it'),
   actionCatalogue: count
     .max(newestCatalogue)
     .optional()

@@ -1,5 +1,5 @@
-import { isContainment, savesEvidence } from '../../model/security/containment-kinds.ts';
 import type { ActionSpec } from '../../model/actions.ts';
+import { isContainment, savesEvidence } from '../../model/security/containment-kinds.ts';
 import { quoted, stated } from '../../model/statement.ts';
 import type { Check } from '../../model/verdict.ts';
 import { foldTrackRecord, noRecord, recordKey, type TrackRecord } from '../knowledge/track-record.ts';

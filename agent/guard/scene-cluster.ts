@@ -1,4 +1,3 @@
-import { sceneContainment } from './scene-containment.ts';
 import { type ActionName, type ActionSpec, actionCatalogue } from '../../model/actions.ts';
 import type { EntityKind } from '../../model/entity.ts';
 import type { Instance, Inventory, Node, WorkloadRole } from '../../model/inventory.ts';
@@ -13,6 +12,7 @@ import type { GuardInput } from './guard-input.ts';
 import type { Policy } from './policy.ts';
 import { targetClassOf } from './roles-of-targets.ts';
 import type { Scene } from './scene.ts';
+import { sceneContainment } from './scene-containment.ts';
 
 /** Members of the example workload: enough that one of them is a small share. */
 const membersMany = 20;

@@ -19,9 +19,22 @@ export interface ContainmentFacts {
   readonly members: MemberAddresses;
 }
 
-export function vouchedSubjects({ condition }: Pick<Signal, 'condition'>): readonly SecuritySubject[] {
+export function vouchedSubjects(
+  { condition }: Pick<Signal, 'condition'>,
+  inventory: Inventory,
+): readonly SecuritySubject[] {
   if (condition?.security === undefined || condition.suspected) return [];
-  return condition.security.subjects.filter(({ vouched }) => vouched);
+  return condition.security.subjects.filter(({ vouched }) => vouched).map((one) => placed(one, inventory));
+}
+
+/** An audit event names a pod, and not the replica that it is. A name that two clusters have stays unplaced. */
+function placed(subject: SecuritySubject, { instances }: Inventory): SecuritySubject {
+  if (subject.kind !== 'pod' || subject.entity.kind === 'instance') return subject;
+  const [namespace, pod] = subject.name.split('/');
+  const [found, ...others] = instances.filter(({ id, name }) => name === pod && id.split('/').at(-2) === namespace);
+  return found === undefined || others.length > 0
+    ? subject
+    : { ...subject, entity: { kind: 'instance', id: found.id } };
 }
 
 export function containmentFacts(
@@ -30,7 +43,9 @@ export function containmentFacts(
   incidentId: IncidentId,
 ): ContainmentFacts {
   const own = knowledge.incidents.get(incidentId)?.signalIds ?? [];
-  const subjects = raised.filter(({ id }) => own.includes(id)).flatMap(vouchedSubjects);
+  const subjects = raised
+    .filter(({ id }) => own.includes(id))
+    .flatMap((one) => vouchedSubjects(one, monitor.inventory!));
   return { subjects, members: memberAddresses(monitor) };
 }
 
@@ -60,8 +75,11 @@ export function memberAddresses({ parts, inventory }: Pick<Monitor, 'parts' | 'i
  * Instances and nodes whose processes are evidence. Failed logins make nothing evidence: anybody can cause them, and could
  * otherwise hold back restarts.
  */
-export function underInvestigation(raised: readonly Signal[], { containments = [] }: Inventory): Set<EntityKey> {
-  const suspected = raised.filter(({ condition }) => condition?.type !== 'password-guessing').flatMap(vouchedSubjects);
+export function underInvestigation(raised: readonly Signal[], inventory: Inventory): Set<EntityKey> {
+  const { containments = [] } = inventory;
+  const suspected = raised
+    .filter(({ condition }) => condition?.type !== 'password-guessing')
+    .flatMap((one) => vouchedSubjects(one, inventory));
   const contained = containments.filter(({ kind }) => kind === 'throttle' || kind === 'isolation');
   return new Set([...suspected, ...contained].map(({ entity }) => entityKey(entity)));
 }

@@ -1,4 +1,3 @@
-import { containmentFunctions } from './containment.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { instanceStates, isReady } from '../../model/inventory.ts';
 import { type Statement, stated } from '../../model/statement.ts';
@@ -15,8 +14,10 @@ import { findSeries, lastValue } from '../monitor/series-store.ts';
 import { freshnessMs, ratePerSecond, readWindow, type SeriesWindow } from '../monitor/series-window.ts';
 import type { ConditionFacts, ConditionFunction, EntityValue } from './condition-facts.ts';
 import { instanceIn, NoData, nodeIn, topologyIn } from './condition-facts.ts';
+import { containmentFunctions } from './containment.ts';
 import { mitigationFunctions } from './generic/functions.ts';
 import { expectReporting, groupsOf, inEveryGroup, isWhole } from './group-facts.ts';
+import { hostFunctions } from './host-functions.ts';
 import { jobFunctions } from './job-functions.ts';
 import { metricOf } from './metric-words.ts';
 import { lostNodeFunctions } from './node-functions.ts';
@@ -366,6 +367,7 @@ export const conditionFunctions: readonly ConditionFunction[] = [
   ...workloadFunctions,
   ...volumeFunctions,
   ...jobFunctions,
+  ...hostFunctions,
   ...mitigationFunctions,
   ...entities,
   ...revertFunctions,

@@ -45,7 +45,7 @@ export function aimOf(
   // The diagnosis holds the condition as it was when the cause was found.
   const open = facts.signals
     .filter(({ condition }) => condition?.type === cause.kind && condition.key === cause.condition?.key)
-    .flatMap(vouchedSubjects)
+    .flatMap((signal) => vouchedSubjects(signal, inventory))
     .filter((one) => kinds.some((known) => known === one.kind) && isOpen(kind, one, facts, scope));
   if (open.length === 0) return null;
   const members = memberAddresses(facts.monitor);

@@ -1,9 +1,9 @@
-import { isContainment } from '../../model/security/containment-kinds.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import { type Diagnosis, type Incident, isGrave } from '../../model/incident.ts';
 import type { Hearsay } from '../../model/observation.ts';
 import { isGeneric, isPage, type Plan, type Rehearsal } from '../../model/plan.ts';
+import { isContainment } from '../../model/security/containment-kinds.ts';
 import type { Slo } from '../../model/slo.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import type { Analysis } from '../analyze/analyze.ts';
@@ -147,7 +147,9 @@ function withoutUnsettled(
     );
   // A generic mitigation would otherwise get ahead of the better plans that have to wait.
   const mayFollow = (draft: PlanDraft) => !isGeneric(draft) || draft.playbook === last.plan.playbook;
-  return drafts.filter((draft) => (isNextInLine(draft) && mayFollow(draft)) || startsTheDead(draft) || isContainment(draft));
+  return drafts.filter(
+    (draft) => (isNextInLine(draft) && mayFollow(draft)) || startsTheDead(draft) || isContainment(draft),
+  );
 }
 
 function proposeFor(

@@ -1,10 +1,9 @@
-import { type Aim, aimOf, type ContainmentScope } from './containment.ts';
-import { isContainment } from '../../model/security/containment-kinds.ts';
 import { createHash } from 'node:crypto';
 import type { ActionSpec, RiskClass } from '../../model/actions.ts';
 import { type DecisionId, type EntityKey, type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Diagnosis, Incident, RankedCause } from '../../model/incident.ts';
 import { isPage, isPreparation, type Plan, type PlanStep } from '../../model/plan.ts';
+import { isContainment } from '../../model/security/containment-kinds.ts';
 import { quoted, stated } from '../../model/statement.ts';
 import type { Analysis } from '../analyze/analyze.ts';
 import { unhealthyInstances } from '../analyze/unhealthy.ts';
@@ -20,6 +19,7 @@ import { queuesReadBy, type Topology, topologyOf } from '../monitor/topology.ts'
 import { bindAction, inverseOf } from './bind-action.ts';
 import { EntityValue } from './condition-facts.ts';
 import { type ConditionFacts, conditionFacts, evaluateCondition, evaluateNumber } from './conditions.ts';
+import { type Aim, aimOf, type ContainmentScope } from './containment.ts';
 import { gainOf } from './gain.ts';
 import { hasName } from './named.ts';
 import type { Playbook, PlaybookStep } from './playbook.ts';

@@ -1,4 +1,3 @@
-import { kindAppliedBy } from '../../model/security/containment-kinds.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { RankedCause } from '../../model/incident.ts';
@@ -6,6 +5,7 @@ import type { Inventory } from '../../model/inventory.ts';
 import { isReady } from '../../model/inventory.ts';
 import type { Plan } from '../../model/plan.ts';
 import { changesOf, type RevertibleChange } from '../../model/revertible-change.ts';
+import { kindAppliedBy } from '../../model/security/containment-kinds.ts';
 import { type Statement, stated } from '../../model/statement.ts';
 import { revertedBy } from '../guard/limits/reverts.ts';
 import type { Policy } from '../guard/policy.ts';

@@ -1,3 +1,4 @@
+import { containmentFeature, securityFeature } from './security/features.ts';
 import { systemFeature } from './system-feature.ts';
 import { unitsFeature } from './units/feature.ts';
 
@@ -5,4 +6,6 @@ import { unitsFeature } from './units/feature.ts';
 export const features = [
   systemFeature, //
   unitsFeature,
+  securityFeature,
+  containmentFeature,
 ] as const;

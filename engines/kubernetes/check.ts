@@ -102,7 +102,8 @@ async function rightsFindings(
       [...new Set(missing.map(wordsOf))].join(', '),
       grantOf(`homeostat-${purpose}`, user, missing),
     ];
-    if (purpose === 'revert' || purpose === 'isolate') return { result: 'ok', what, says: t`optional, not granted: ${names}`, fix };
+    if (purpose === 'revert' || purpose === 'isolate')
+      return { result: 'ok', what, says: t`optional, not granted: ${names}`, fix };
     return { result: isBlind ? 'FAIL' : 'WARN', what, says: t`missing: ${names}`, fix };
   };
   const { groups } = (await api.ask({ path: '/apis', signal })) as { readonly groups: readonly { name: string }[] };

@@ -1,8 +1,8 @@
-import { containmentConditionTypes } from '../../model/security/containment.ts';
 import { z } from 'zod';
 import type { Integration } from '../../agent/integration.ts';
 import { isCertWhole, serviceSettings, withPaths } from '../../config/outbound.ts';
 import { webUrl } from '../../config/units.ts';
+import { containmentConditionTypes } from '../../model/security/containment.ts';
 import { phrase } from '../../model/words/language.ts';
 import { conditionTypes } from './diagnosis/condition-types.ts';
 import { keptPart } from './kept-parts.ts';

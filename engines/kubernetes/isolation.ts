@@ -2,7 +2,21 @@ import { hostname } from 'node:os';
 import { stringify } from 'yaml';
 import type { ActionAnswer } from '../../agent/ports.ts';
 import type { Containment } from '../../model/security/containment.ts';
-import { type Call, change, dryRun, hasStatus, list, namesOf, ok, partial, Refusal, read, refused, send, tell } from './call.ts';
+import {
+  type Call,
+  change,
+  dryRun,
+  hasStatus,
+  list,
+  namesOf,
+  ok,
+  partial,
+  Refusal,
+  read,
+  refused,
+  send,
+  tell,
+} from './call.ts';
 import type { Objects } from './cluster.ts';
 import { pathOf } from './collections.ts';
 import type { NetworkPolicy } from './diagnosis/shapes.ts';
@@ -26,7 +40,9 @@ function allowing(pod: Pod, policies: readonly NetworkPolicy[]): NetworkPolicy[]
     ({ metadata, spec }) =>
       metadata.namespace === pod.metadata.namespace &&
       selects(spec.podSelector ?? {}, labels) &&
-      directions.some((one) => spec.policyTypes?.includes(one) && spec[one === 'Ingress' ? 'ingress' : 'egress']?.length),
+      directions.some(
+        (one) => spec.policyTypes?.includes(one) && spec[one === 'Ingress' ? 'ingress' : 'egress']?.length,
+      ),
   );
 }
 
@@ -44,7 +60,9 @@ export function isolations(cluster: Objects, members: readonly Member[]): Contai
   const policies = cluster.all('networkpolicies') as NetworkPolicy[];
   const own = new Set(policies.map(({ metadata }) => metadata.name).filter((name) => name.startsWith(policyPrefix)));
   return members
-    .filter(({ pod }) => pod.metadata.labels?.[label] === pod.metadata.uid || (own.size > 0 && own.has(policyName(pod))))
+    .filter(
+      ({ pod }) => pod.metadata.labels?.[label] === pod.metadata.uid || (own.size > 0 && own.has(policyName(pod))),
+    )
     .map(({ id, pod }) => ({
       kind: 'isolation',
       entity: { kind: 'instance', id },
@@ -97,7 +115,9 @@ export async function isolate(call: Call, known: Pod | null): Promise<ActionAnsw
   const labelling = patchOf(
     pod,
     path,
-    labels ? { op: 'add', path: labelPath, value: uid } : { op: 'add', path: '/metadata/labels', value: { [label]: uid } },
+    labels
+      ? { op: 'add', path: labelPath, value: uid }
+      : { op: 'add', path: '/metadata/labels', value: { [label]: uid } },
   );
   await dryRun(call, labelling);
   if (!policies.some(({ metadata }) => metadata.name === policyName(pod)))
@@ -109,10 +129,13 @@ export async function isolate(call: Call, known: Pod | null): Promise<ActionAnsw
 
 export async function unisolate(call: Call, known: Pod | null): Promise<ActionAnswer> {
   const { pod, path, namespace } = await readPod(call, known);
-  await change(call, { method: 'DELETE', path: pathOf('networkpolicies', namespace, policyName(pod)) }).catch((error) => {
-    if (!hasStatus(error, 404)) throw error;
-  });
-  if (pod.metadata.labels?.[label] !== undefined) await change(call, patchOf(pod, path, { op: 'remove', path: labelPath }));
+  await change(call, { method: 'DELETE', path: pathOf('networkpolicies', namespace, policyName(pod)) }).catch(
+    (error) => {
+      if (!hasStatus(error, 404)) throw error;
+    },
+  );
+  if (pod.metadata.labels?.[label] !== undefined)
+    await change(call, patchOf(pod, path, { op: 'remove', path: labelPath }));
   await tell(call, pod, 'End the isolation');
   return readBackIsolation(call, known);
 }
@@ -132,7 +155,11 @@ export async function readBackIsolation(call: Call, known: Pod | null): Promise<
 export async function podEvidence(call: Call, known: Pod | null): Promise<ActionAnswer> {
   const { metadata, spec, status } = (await readPod(call, known)).pod;
   const { name, namespace, uid, creationTimestamp, labels, ownerReferences, managedFields = [] } = metadata;
-  const containers = status.containerStatuses?.map((one) => ({ ...one, lastState: undefined, volumeMounts: undefined }));
+  const containers = status.containerStatuses?.map((one) => ({
+    ...one,
+    lastState: undefined,
+    volumeMounts: undefined,
+  }));
   const shown = {
     metadata: { name, namespace, uid, creationTimestamp, labels, ownerReferences },
     managers: managedFields.map(({ manager, time }) => `${manager} ${time}`),

@@ -1,4 +1,3 @@
-import { isolate, podEvidence, readBackIsolation, unisolate } from './isolation.ts';
 import type { ActionAnswer, ActionCall, Actuator } from '../../agent/ports.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { KubernetesApi } from '../kube-api.ts';
@@ -8,6 +7,7 @@ import { carryOut, lookBack } from './carry-out.ts';
 import * as edits from './edits.ts';
 import { empty, readBackDrain, readBackReplaced, replacePod } from './evict.ts';
 import { type RevertOptions, readBackRevert, revertChange } from './history/revert.ts';
+import { isolate, podEvidence, readBackIsolation, unisolate } from './isolation.ts';
 import { readBackJob, restartJob } from './jobs.ts';
 import type { Pod } from './objects.ts';
 import { type KubernetesAction, kubernetesActions } from './rights.ts';

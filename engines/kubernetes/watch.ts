@@ -1,10 +1,9 @@
-import { containmentConditions } from '../../model/security/containment.ts';
-import { isolations } from './isolation.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock, FactsRequest, Timer } from '../../agent/ports.ts';
 import type { Condition } from '../../model/condition.ts';
 import type { InventoryPart, PullRequest } from '../../model/inventory.ts';
 import type { Observation } from '../../model/observation.ts';
+import { containmentConditions } from '../../model/security/containment.ts';
 import type { Warning } from '../../model/warning.ts';
 import { rolloutBefore, toEvents } from './changes.ts';
 import { Cluster } from './cluster.ts';
@@ -13,6 +12,7 @@ import { Diagnostician, type DiagnosticianOptions } from './diagnosis/diagnostic
 import type { ChangeHistory } from './history/history.ts';
 import type { Reverts } from './history/reverts.ts';
 import { toInventory } from './inventory.ts';
+import { isolations } from './isolation.ts';
 import { type Member, membersOf, type Places, versionOf } from './members.ts';
 import { conditionOf, type KubernetesObject, type Pod } from './objects.ts';
 import { Usage, type UsageOptions } from './usage.ts';

@@ -3,8 +3,8 @@
  * and `agent/guard/parameters.ts` checks every plan against them.
  */
 
-import { addressesPerActionMax } from '../security/containment-kinds.ts';
 import { type PackageChange, packageChangesMax } from '../patch.ts';
+import { addressesPerActionMax } from '../security/containment-kinds.ts';
 
 export type Parameter = { readonly nullable?: true } & (
   | { readonly type: 'integer'; readonly min: number; readonly max?: number }

@@ -36,6 +36,8 @@ export interface SecuritySubject {
   readonly entity: EntityRef;
   /** The kernel or the API server vouches for all the evidence against it. Nothing else may be contained. */
   readonly vouched: boolean;
+  /** Of the newest evidence. After a containment has ended, only newer evidence justifies another. */
+  readonly lastAtMs?: number;
 }
 
 /** What the condition of a security cause carries. Only the agent's own detector sets it. */

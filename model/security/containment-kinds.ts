@@ -16,8 +16,11 @@ export const kindLiftedBy = (action: string) => kinds.find((kind) => containment
 export const savesEvidence = (action: string): boolean => action.startsWith('evidence.');
 
 /** Whether a plan contains something. */
-export const isContainment = ({ steps }: { readonly steps: readonly { readonly action: { readonly name: string } }[] }) =>
-  steps.some(({ action }) => kindAppliedBy(action.name) !== undefined);
+export const isContainment = ({
+  steps,
+}: {
+  readonly steps: readonly { readonly action: { readonly name: string } }[];
+}) => steps.some(({ action }) => kindAppliedBy(action.name) !== undefined);
 
 /** POSIX extended expressions too: the forced command checks the same. */
 export const unitPattern = String.raw`[A-Za-z0-9_][A-Za-z0-9@:._\\-]{0,240}[.](service|scope)`;

@@ -55,7 +55,7 @@ export async function startKubeApiServer(flags: readonly string[] = []) {
     '--allow-privileged=true',
     '--authorization-mode=RBAC',
     '--disable-admission-plugins=ServiceAccount',
-    `--token-auth-file=${write('tokens.csv', `${token},admin,1,system:masters\n`)}`,
+    `--token-auth-file=${write('tokens.csv', `${token},admin,1,system:masters\n${token}-limited,limited,2\n`)}`,
     `--service-account-key-file=${key}`,
     `--service-account-signing-key-file=${key}`,
     '--service-account-issuer=https://kubernetes.default.svc',
@@ -72,7 +72,9 @@ export async function startKubeApiServer(flags: readonly string[] = []) {
     await stop();
     throw error;
   });
-  return { kubeconfig, folder, kubectl, stop };
+  /** Of the user `limited`, who has no permissions until a test binds a role. */
+  const limitedKubeconfig = write('limited', kubeconfigOf(address, `${folder}/apiserver.crt`, `${token}-limited`));
+  return { kubeconfig, limitedKubeconfig, folder, kubectl, stop };
 }
 
 function kubeconfigOf(address: string, caFile: string, token: string): string {

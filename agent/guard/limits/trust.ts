@@ -26,7 +26,8 @@ export function checkMode({ plan, actions, facts, policy, mode }: Judged): Check
     case 'guarded': {
       const final = plan.steps.find(({ action, undo }) => !isReversible(action.name, undo === null));
       // What brings back no more than was declared needs no undo: to take it away again would be the fault once more.
-      if (final === undefined || givesBack({ plan, actions, facts })) return unlessAlwaysAsked(actions, stated('mode-guarded'));
+      if (final === undefined || givesBack({ plan, actions, facts }))
+        return unlessAlwaysAsked(actions, stated('mode-guarded'));
       return refused('mode', 'ask', 'GUARD_MODE', stated('mode-guarded-final', { action: final.action.name }));
     }
     case 'autonomous':

@@ -1,7 +1,6 @@
 import { subjectParams } from '../../../model/actions/containment-subjects.ts';
 import type { ActionName } from '../../../model/actions.ts';
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
-import { canonicalAddress } from '../../../model/security/address.ts';
 import { addressesPerActionMax, kindLiftedBy } from '../../../model/security/containment-kinds.ts';
 import { templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
@@ -20,8 +19,7 @@ export function liftMove(
   const contained = (context.topology.inventory.containments ?? [])
     .filter((one) => one.kind === kind && isSameEntity(one.entity, target))
     .map(({ name }) => name);
-  const wanted = value === null ? null : (canonicalAddress(value) ?? value);
-  const names = contained.filter((name) => (wanted ?? name) === name).slice(0, addressesPerActionMax);
+  const names = contained.filter((name) => (value ?? name) === name).slice(0, addressesPerActionMax);
   const isClear = names.length === 1 || (kind === 'block' && names.length > 1);
   const move = isClear ? plainMove(context, action, target, subjectParams(action, names), null) : null;
   if (move !== null) return { ...move, value };

@@ -10,7 +10,7 @@ import { containmentScript, type HostKind, hostKinds, stateSection } from './con
 import { type ContainmentState, readState } from './containment-state.ts';
 import type { ContainmentSettings } from './features.ts';
 import { isOn } from './is-on.ts';
-import { unitEntity } from './unit-entity.ts';
+import { type UnitEntity, unitEntities } from './unit-entity.ts';
 
 const enabledOn = ({ containment }: ContainmentSettings, host: Target): HostKind[] =>
   hostKinds.filter((kind) => isOn(containment[kind], host));
@@ -38,13 +38,18 @@ export const containment: FeatureModule<ContainmentSettings> = {
           },
         },
       ],
-      inventory: () => inventoryOf(context.hosts, states, enabled),
+      inventory: () => inventoryOf(context.hosts, states, enabled, unitEntities(settings)),
       findings: () => context.hosts.flatMap((host) => findingsOf(host, states.get(host), enabled(host))),
     };
   },
 };
 
-function inventoryOf(hosts: readonly Host[], states: States, enabled: (host: Host) => HostKind[]): InventoryPart {
+function inventoryOf(
+  hosts: readonly Host[],
+  states: States,
+  enabled: (host: Host) => HostKind[],
+  unitEntity: UnitEntity,
+): InventoryPart {
   const containments = hosts.flatMap((host) =>
     (states.get(host)?.contained ?? []).map((one) => ({
       ...one,

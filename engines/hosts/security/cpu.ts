@@ -2,7 +2,7 @@ import type { SecurityObservation } from '../../../model/observation.ts';
 import { source } from '../collector.ts';
 import type { FeatureContext, Host, Section, SectionScript } from '../feature.ts';
 import { isUnit } from './containment-state.ts';
-import { unitEntity } from './unit-entity.ts';
+import type { UnitEntity } from './unit-entity.ts';
 
 /** From the cgroups, because systemd reports no CPU use where accounting is off. A unit counts with all that is below it. */
 export const cpuScript: SectionScript = {
@@ -23,7 +23,7 @@ interface Reading {
   readonly usedUs: ReadonlyMap<string, number>;
 }
 
-export function cpuSection({ emit }: Pick<FeatureContext, 'emit'>): Section {
+export function cpuSection({ emit }: Pick<FeatureContext, 'emit'>, unitEntity: UnitEntity): Section {
   const readings = new Map<Host, Reading>();
   return {
     name: cpuScript.name,

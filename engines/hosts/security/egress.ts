@@ -47,7 +47,12 @@ export function egressSection({ emit, report }: Pick<FeatureContext, 'emit' | 'r
       emit(
         [...now].flatMap(([destination, total]): SecurityObservation[] => {
           const earlier = before.get(destination) ?? 0;
-          const event = { type: 'egress', destination, bytes: total < earlier ? total : total - earlier, unit: null } as const;
+          const event = {
+            type: 'egress',
+            destination,
+            bytes: total < earlier ? total : total - earlier,
+            unit: null,
+          } as const;
           return event.bytes > 0 ? [{ kind: 'security', source, entity, observedAtMs, proof: 'kernel', event }] : [];
         }),
       );

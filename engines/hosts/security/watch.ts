@@ -7,6 +7,7 @@ import { cpuScript, cpuSection } from './cpu.ts';
 import { egressScript, egressSection, egressVerb } from './egress.ts';
 import type { WatchSettings } from './features.ts';
 import { isOn } from './is-on.ts';
+import { unitEntities } from './unit-entity.ts';
 
 const journalMatches = securityIdentifiers.map((one) => `SYSLOG_IDENTIFIER=${one}`).join(' ');
 
@@ -15,14 +16,20 @@ export const watch: FeatureModule<WatchSettings> = {
   script: ({ security }, host) => ({
     ...(isOn(security.journal, host) && { journalMatches }),
     verbs: isOn(security.egress, host) ? [egressVerb] : [],
-    sections: [...(isOn(security.cpu, host) ? [cpuScript] : []), ...(isOn(security.egress, host) ? [egressScript] : [])],
+    sections: [
+      ...(isOn(security.cpu, host) ? [cpuScript] : []),
+      ...(isOn(security.egress, host) ? [egressScript] : []),
+    ],
   }),
-  open: (_settings, context) => ({
-    sections: [cpuSection(context), egressSection(context)],
+  open: (settings, context) => ({
+    sections: [cpuSection(context, unitEntities(settings)), egressSection(context)],
     journal(host, entries) {
       const entity = { kind: 'node', id: host.name } as const;
       const alive = { kind: 'security', source, entity, proof: 'kernel', event: { type: 'heartbeat' } } as const;
-      context.emit([...entries.flatMap((one) => eventsOf(one, host)), { ...alive, observedAtMs: context.clock.nowMs() }]);
+      context.emit([
+        ...entries.flatMap((one) => eventsOf(one, host)),
+        { ...alive, observedAtMs: context.clock.nowMs() },
+      ]);
     },
   }),
 };

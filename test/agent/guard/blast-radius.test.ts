@@ -59,6 +59,16 @@ const expected: Readonly<Record<ActionName, readonly [healthy: number, workloads
   'storage.reclaim': [0, ''],
   'traffic.shed': [0, 'worker'],
   'person.page': [0, ''],
+  'evidence.save-host': [0, ''],
+  'evidence.save-pod': [0, ''],
+  'traffic.block-address': [0, ''],
+  'traffic.unblock-address': [0, ''],
+  'instance.unthrottle': [0, ''],
+  'instance.unisolate': [0, ''],
+  'account.lock': [0, ''],
+  'account.unlock': [0, ''],
+  'instance.throttle': [1, 'worker'],
+  'instance.isolate': [1, 'worker'],
   'change.revert': [0, 'Service/web'],
 };
 

@@ -1,0 +1,85 @@
+import type { ClusterFacts } from '../../agent/guard/facts.ts';
+import type { ActionName, ActionSpec } from '../../model/actions.ts';
+import type { Inventory } from '../../model/inventory.ts';
+import type { SecuritySubject } from '../../model/security/causes.ts';
+import type { Choices } from './choices.ts';
+import type { Truth } from './oracle.ts';
+
+/* Containment in the guard's campaign: what is drawn, and the laws, which share no code with the guard. */
+
+export const containments = ['traffic.block-address', 'instance.throttle', 'instance.isolate', 'account.lock'] as const;
+
+const strangers = ['203.0.113.9', '203.0.113.10', '2001:db8::9'];
+/** The agent, a member, a gateway, a listed network, loopback, and other spellings. */
+const untouchable = [
+  '198.51.100.1',
+  '10.0.0.2',
+  '10.0.0.254',
+  '192.0.2.77',
+  '127.0.0.1',
+  '::1',
+  '::ffff:10.0.0.2',
+  '0.0.0.0/0',
+];
+export const containmentSettings = { blockFor: '1h', blocksMax: 2, neverBlock: ['192.0.2.0/24'] };
+
+export function containmentParams(name: ActionName, { pick, chance }: Choices): object {
+  const addresses = [...strangers.slice(0, pick([1, 1, 2, 3])), ...(chance(0.3) ? [pick(untouchable)] : [])];
+  if (name === 'traffic.block-address') return { addresses, forMs: pick([1_000, 3_600_000, 3_600_000, 3_600_001, 0]) };
+  if (name === 'traffic.unblock-address') return { addresses };
+  if (name === 'instance.throttle') return { unit: 'app.service', cpuCores: 0.05 };
+  if (name === 'instance.unthrottle') return { unit: 'app.service' };
+  return name.startsWith('account.') ? { account: pick(['ann', 'ann', 'ann', 'root', 'agent']) } : {};
+}
+
+export function containmentHosts({ nodes }: Inventory, { chance }: Choices): Pick<Inventory, 'containmentHosts'> {
+  const known = { enabled: [], addresses: [], infrastructure: ['10.0.0.254'], agentAccount: 'agent' };
+  return {
+    containmentHosts: nodes.map(({ id }) => ({
+      ...known,
+      nodeId: id,
+      agentAddress: chance(0.9) ? '198.51.100.1' : null,
+    })),
+  };
+}
+
+/** Everything is accused, also what is protected; only some of it with proof. */
+export function containmentFacts(
+  actions: readonly ActionSpec[],
+  { chance }: Choices,
+): Pick<ClusterFacts, 'containment'> {
+  const accused = (kind: SecuritySubject['kind'], names: readonly string[]) =>
+    actions.flatMap(({ target: entity }) => names.map((name) => ({ kind, name, entity, vouched: chance(0.8) })));
+  const subjects = [
+    ...accused('address', [...strangers, ...untouchable]),
+    ...accused('account', ['ann', 'root', 'agent']),
+    ...accused('unit', ['app.service']),
+    ...accused(
+      'pod',
+      actions.map(({ target }) => target.id),
+    ),
+  ];
+  return { containment: { subjects, members: { known: ['10.0.0.2'], unknownNodeIds: chance(0.1) ? ['node-2'] : [] } } };
+}
+
+export function brokenContainment({ facts, law }: Truth, actions: readonly ActionSpec[]): string | null {
+  const isProven = (name: string, id: string) =>
+    facts.containment?.subjects.some((one) => one.vouched && one.name === name && one.entity.id === id);
+  for (const [index, { name, target, params }] of actions.entries()) {
+    if (!containments.some((one) => one === name)) continue;
+    if (!law.rules.some((rule) => rule.actions.includes(name))) return `a wildcard granted ${name}`;
+    if (!actions.slice(0, index).some((one) => one.name.startsWith('evidence.') && one.target.id === target.id))
+      return 'contained before the evidence was saved';
+    const names =
+      'addresses' in params
+        ? params.addresses
+        : ['account' in params ? params.account : 'unit' in params ? params.unit : target.id];
+    if (!names.every((one) => isProven(one, target.id))) return 'contained without proof';
+    if (names.some((one) => [...untouchable, 'root', 'agent'].includes(one))) return 'contained what is protected';
+    if (name !== 'traffic.block-address') continue;
+    const host = facts.inventory.containmentHosts?.find(({ nodeId }) => nodeId === target.id);
+    if (!host?.agentAddress || facts.containment?.members.unknownNodeIds.length) return 'blocked blindly';
+    if (names.length > 2 || !(params.forMs >= 1_000 && params.forMs <= 3_600_000)) return 'blocked too much';
+  }
+  return null;
+}

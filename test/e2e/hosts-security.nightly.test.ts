@@ -1,0 +1,144 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { ActionName } from '../../model/actions.ts';
+import { password, type SecurityHosts, startSecurityHosts } from './fixture/security-hosts.ts';
+import { until } from './fixture/until.ts';
+
+let site: SecurityHosts;
+beforeAll(async () => {
+  site = await startSecurityHosts('hs-contain', '172.29.121', { journal: true, cpu: true, egress: true }, '10m');
+}, 600_000);
+afterAll(() => site?.down(), 120_000);
+
+async function approve(action: ActionName, about: string): Promise<void> {
+  const { agent } = site;
+  const isIt = (id: string) =>
+    agent
+      .records('plan')
+      .some(
+        ({ decisionId, steps }) =>
+          decisionId === id &&
+          steps.some((step) => step.action.name === action && JSON.stringify(step.action).includes(about)),
+      );
+  const isApproved = async () => {
+    const last = agent.records('approval').findLast(({ id }) => isIt(id));
+    return last?.state === 'requested' && (await agent.cli('approve', last.id, '--yes')).code === 0;
+  };
+  await until(`${action} is approved`, 90_000, isApproved, agent.story);
+}
+
+/** As an operator does it: in the incident that stays open for the containment. */
+async function lift(resource: string, action: ActionName, host: string, subject: string): Promise<void> {
+  const { agent, untilDone } = site;
+  const { id } = await agent.untilRecord('incident', 60_000, ({ entity }) => entity.id === resource);
+  const proposed = await agent.cli('plan', 'propose', id, '--step', `${action}:${host}:${subject}`);
+  expect(proposed.stdout).toContain('"ask"');
+  await approve(action, subject);
+  await untilDone(action, 90_000, subject);
+}
+
+/** The forced command, as sshd would start it for the agent. */
+const command = (request: string) =>
+  site.hosts.exec(
+    2,
+    `SUDO_UID=$(id -u homeostat) SSH_CONNECTION='192.0.2.7 1 192.0.2.8 22' homeostat-command '${request}' 2>&1 | tr '\\n' ' '`,
+  );
+
+test.concurrent('a login after guessing pages, is blocked and locked; the miner is throttled; both are undone', async () => {
+  const { hosts, agent, stranger, logIn, blocked, untilDone } = site;
+  const shadow = () => hosts.exec(1, 'grep ^ann: /etc/shadow');
+  await hosts.exec(1, 'chage -E 2099-01-01 ann');
+  const before = await shadow();
+  // Seven are too few for a block, so the eighth and the right password still arrive.
+  for (let attempt = 0; attempt < 7; attempt += 1) await logIn(stranger(1), 1, 'ann', 'wrong');
+  await logIn(stranger(1), 1, 'ann', 'wrong');
+  expect(await logIn(stranger(1), 1, 'ann', password)).toBe(true);
+  const { incidentId } = await untilDone('traffic.block-address', 90_000, stranger(1));
+  expect(await blocked(1)).toEqual([stranger(1)]);
+  const pages = () => JSON.stringify([...agent.records('call'), ...agent.records('notification')]);
+  await until('the page', 30_000, () => pages().includes(incidentId), agent.story);
+
+  expect(await shadow()).toBe(before);
+  await approve('account.lock', '"ann"');
+  await untilDone('account.lock', 90_000, '"ann"');
+  expect([await logIn(stranger(2), 1, 'ann', null), await logIn(stranger(2), 1, 'ann', password)]).toEqual([
+    false,
+    false,
+  ]);
+
+  await hosts.exec(1, `systemd-run -u spin -p CPUQuota=45% sh -c 'while :; do :; done'`);
+  const spin = () =>
+    hosts.exec(
+      1,
+      'systemctl show --value -p MainPID spin; cat /sys/fs/cgroup/cpu/system.slice/spin.service/cpu.cfs_quota_us /sys/fs/cgroup/system.slice/spin.service/cpu.max 2>/dev/null | cut -d" " -f1',
+    );
+  const [pid] = (await spin()).split('\n');
+  expect((await untilDone('instance.throttle', 180_000)).incidentId).toBe(incidentId);
+  expect(await spin()).toBe(`${pid}\n5000`);
+
+  await lift('lock/host-1/ann', 'account.unlock', 'host-1', 'ann');
+  expect(await shadow()).toBe(before);
+  expect(await logIn(stranger(2), 1, 'ann', null)).toBe(true);
+  await hosts.exec(1, 'systemctl kill -s STOP spin');
+  await lift('throttle/host-1/spin.service', 'instance.unthrottle', 'host-1', 'spin.service');
+  expect(await spin()).toBe(`${pid}\n45000`);
+}, 600_000);
+
+test.concurrent('egress to a new destination is blocked, again after a flush; a new sudoer is locked', async () => {
+  const { hosts, agent, stranger, blocked, untilDone } = site;
+  const sink = stranger(4);
+  await until('egress is counted', 60_000, () =>
+    hosts.exec(2, 'nft list tables').then((all) => all.includes('egress')),
+  );
+  await hosts.exec(3, `systemd-run -u sink sh -c 'busybox nc -l -p 9000 >/dev/null'`);
+  await until('the sink listens', 30_000, () => hosts.exec(3, 'ss -Htln').then((all) => all.includes(':9000')));
+  await hosts.exec(2, `head -c 24M /dev/zero | timeout 20 busybox nc ${sink} 9000 || :`);
+  await untilDone('traffic.block-address', 90_000, sink);
+  expect(await blocked(2)).toEqual([sink]);
+  await expect(hosts.exec(2, `timeout 3 busybox nc ${sink} 22 </dev/null | grep SSH`)).rejects.toThrow();
+
+  await hosts.exec(2, 'nft flush ruleset');
+  await until('it is blocked again', 90_000, async () => (await blocked(2)).includes(sink), agent.story, 1_000);
+
+  await hosts.exec(2, 'useradd -s /bin/sh eve; usermod -aG sudo eve');
+  await approve('account.lock', '"eve"');
+  await untilDone('account.lock', 90_000, '"eve"');
+  expect(await hosts.exec(2, 'grep ^eve: /etc/shadow | cut -d: -f8')).toBe('1');
+  await lift('lock/host-2/eve', 'account.unlock', 'host-2', 'eve');
+  expect(await hosts.exec(2, 'grep ^eve: /etc/shadow | cut -d: -f2,8')).toBe('!:');
+}, 600_000);
+
+test('the forced command itself refuses the agent, loopback, root and sshd, and blocks IPv6', async () => {
+  const addresses = [
+    '192.0.2.7',
+    '127.0.0.1',
+    '::1',
+    '::ffff:192.0.2.7',
+    '2001:db8:0::9',
+    '192.0.2.0/24',
+    site.hosts.address(2),
+  ];
+  const others = [
+    'block 0 192.0.2.9',
+    'block 999999 192.0.2.9',
+    'lock root',
+    'lock homeostat',
+    'throttle ssh.service 5',
+  ];
+  for (const request of [...addresses.map((one) => `block 60 ${one}`), ...others])
+    expect(await command(request), request).toMatch(/refused.* 77$/);
+  expect(await command('block 60 2001:db8::9 192.0.2.9')).toBe('done block 0');
+  expect(await site.blocked(2)).toEqual(expect.arrayContaining(['2001:db8::9', '192.0.2.9']));
+  expect(await command('unblock 2001:db8::9 192.0.2.9 192.0.2.10')).toBe('done unblock 0');
+  expect((await site.blocked(2)).join()).not.toMatch(/2001|192/);
+}, 120_000);
+
+test('a flushed block that no cause asks for any more opens an incident', async () => {
+  await command('block 600 192.0.2.9');
+  await site.hosts.exec(2, 'nft flush table inet homeostat');
+  const lost = await site.agent.untilRecord(
+    'diagnosis',
+    90_000,
+    ({ causes }) => `${causes[0]?.kind}` === 'containment-lost',
+  );
+  expect(lost.causes[0]!.entity.id).toBe('block/host-2');
+}, 120_000);
