@@ -110,7 +110,9 @@ function compileApproval({ approval: written, people }: PolicyFile): ApprovalNee
 function compileRule(written: PolicyFile['rules'][number], approval: ApprovalNeed, catalogue: number): Rule {
   const isWildcard = written.actions.includes('*');
   const granted = actionNames.filter(
-    (name) => written.actions.includes(name) || (isWildcard && actionSince[name] <= catalogue && !actionCatalogue[name].namedOnly),
+    (name) =>
+      written.actions.includes(name) ||
+      (isWildcard && actionSince[name] <= catalogue && !actionCatalogue[name].namedOnly),
   );
   const restricts = written.effect !== 'auto' || written.earned !== undefined || written.approval !== undefined;
   return {

@@ -57,7 +57,9 @@ export function conditionsOf(
   return [...groups].map(([key, steps]) => {
     const [lead] = steps.toSorted((a, b) => Number(b.vouched) - Number(a.vouched) || a.severity - b.severity) as [Step];
     const [cause, entity] = [lead.cause!, lead.entity ?? lead.place];
-    const subjects = steps.flatMap((step) => step.subjects).filter((one) => !isShared(one));
+    const subjects = steps
+      .flatMap((step) => step.subjects.map((one) => ({ ...one, lastAtMs: step.atMs })))
+      .filter((one) => !isShared(one));
     const unique = Map.groupBy(subjects, ({ kind, name, vouched }) => `${kind} ${name} ${vouched}`);
     const first = [...unique.values()].map(([one]) => one!).sort((a, b) => Number(b.vouched) - Number(a.vouched));
     return {

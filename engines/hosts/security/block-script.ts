@@ -25,7 +25,7 @@ table inet homeostat {
 }`;
 
 /** `add` does not prolong and `delete` fails on what has expired, so each element is first added and deleted in the same batch. */
-export const blockShared = String.raw`
+export const blockShared = `
 block_element() { case $2 in *:*) block_set=blocked6 ;; *) block_set=blocked4 ;; esac; echo "$1 element inet homeostat $block_set { $2 $3 }"; }
 block_without() { echo '${table}'; for one; do block_element add "$one" 'timeout 1s'; block_element delete "$one" ''; done; }
 block_spelling() { case $1 in *:*) getent ahosts "$1" | awk '{ print $1; exit }' | grep . || echo "$1" ;; *) echo "$1" ;; esac; }`;
@@ -35,7 +35,7 @@ export const blockVerbs: readonly Verb[] = [
     name: 'block',
     args: [{ pattern: '[1-9][0-9]{0,5}' }, address],
     rest: address,
-    script: String.raw`seconds=$1; shift
+    script: `seconds=$1; shift
 [ "$seconds" -le ${blockMsMax / 1_000} ] || refuse 'a block lasts a week at most'
 [ $# -le ${addressesPerActionMax} ] || refuse 'too many addresses'
 agent=$(printenv SSH_CONNECTION | sed 's/ .*//; s/^::ffff://')
@@ -62,7 +62,7 @@ for one; do rm -f "${folder}/$one"; done`,
 ];
 
 /** What should be blocked, newest first, and then what the kernel has. A block in its last second is left to expire. */
-export const blockState = String.raw`
+export const blockState = `
 [ ! -d ${folder} ] || (cd ${folder} && ls -t | head -n 5000 | xargs -r awk -v now="$(date +%s)" '$1 > now + 1 { print "block", FILENAME }')
 command -v nft >/dev/null || echo 'missing nft'
 echo "nft $(nft -j list table inet homeostat 2>/dev/null)"`;
