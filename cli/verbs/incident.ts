@@ -111,12 +111,12 @@ function backgroundLines({ incident, changedBefore, alerts, quiet }: IncidentVie
   ];
 }
 
-/** Guessing from many addresses saves much the same again and again. `--json` has all of it. */
+/** Guessing from many addresses saves much the same again and again. `-o json` has all of it. */
 function evidenceLines({ savedEvidence = [] }: IncidentView): string[] {
   return savedEvidence.flatMap(({ actionId, entity, atMs, lines }, index) => [
     '',
     t`EVIDENCE SAVED FROM ${entity} AT ${clockTime(atMs)} (${actionId})`,
-    ...(index === 0 || index >= savedEvidence.length - 2 ? lines : [t`shown with --json`]).map((line) => `  ${line}`),
+    ...(index === 0 || index >= savedEvidence.length - 2 ? lines : [t`shown with -o json`]).map((line) => `  ${line}`),
   ]);
 }
 

@@ -1,3 +1,4 @@
+import { containment } from './ko/containment/all.ts';
 import { batchJobs } from './ko/batch-jobs/all.ts';
 import { blocks } from './ko/blocks/all.ts';
 import { brokerForms } from './ko/brokers/forms.ts';
@@ -48,6 +49,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...store,
   ...upgrade,
   ...packageActions,
+  ...containment,
   ...patchRollout,
   ...page,
   ...policy,

@@ -135,7 +135,7 @@ function bound(playbook: Playbook, step: PlaybookStep, target: EntityRef, where:
 }
 
 /** The most that a number parameter may be; anything else as it stands. */
-function numberFor({ params }: Playbook, value: string | number | null): unknown {
+function numberFor({ params }: Playbook, value: unknown): unknown {
   const param = typeof value === 'string' && value.startsWith('$') ? params.get(value.slice(1)) : undefined;
   return param?.type === 'number' ? param.max : value;
 }
