@@ -21,7 +21,7 @@ async function approve(action: ActionName, about: string): Promise<void> {
       );
   const isApproved = async () => {
     const last = agent.records('approval').findLast(({ id }) => isIt(id));
-    return last?.state === 'requested' && (await agent.cli('approve', last.id, '--yes')).code === 0;
+    return last?.state === 'requested' && (await agent.cli('approve', last.id, '--confirm', last.id, '--plan', last.planHash)).code === 0;
   };
   await until(`${action} is approved`, 90_000, isApproved, agent.story);
 }
@@ -37,10 +37,10 @@ async function lift(resource: string, action: ActionName, host: string, subject:
 }
 
 /** The forced command, as sshd would start it for the agent. */
-const command = (request: string) =>
+const command = (request: string, from = '192.0.2.7') =>
   site.hosts.exec(
     2,
-    `SUDO_UID=$(id -u homeostat) SSH_CONNECTION='192.0.2.7 1 192.0.2.8 22' homeostat-command '${request}' 2>&1 | tr '\\n' ' '`,
+    `SUDO_UID=$(id -u homeostat) SSH_CONNECTION='${from} 1 192.0.2.8 22' homeostat-command '${request}' 2>&1 | tr '\\n' ' '`,
   );
 
 test.concurrent('a login after guessing pages, is blocked and locked; the miner is throttled; both are undone', async () => {
@@ -48,10 +48,10 @@ test.concurrent('a login after guessing pages, is blocked and locked; the miner 
   const shadow = () => hosts.exec(1, 'grep ^ann: /etc/shadow');
   await hosts.exec(1, 'chage -E 2099-01-01 ann');
   const before = await shadow();
-  // Seven are too few for a block, so the eighth and the right password still arrive.
-  for (let attempt = 0; attempt < 7; attempt += 1) await logIn(stranger(1), 1, 'ann', 'wrong');
-  await logIn(stranger(1), 1, 'ann', 'wrong');
-  expect(await logIn(stranger(1), 1, 'ann', password)).toBe(true);
+  // The agent is stopped meanwhile, or its block could come before the right password.
+  agent.signal('SIGSTOP');
+  for (let attempt = 0; attempt < 8; attempt += 1) await logIn(stranger(1), 1, 'ann', 'wrong');
+  expect(await logIn(stranger(1), 1, 'ann', password).finally(() => agent.signal('SIGCONT'))).toBe(true);
   const { incidentId } = await untilDone('traffic.block-address', 90_000, stranger(1));
   expect(await blocked(1)).toEqual([stranger(1)]);
   const pages = () => JSON.stringify([...agent.records('call'), ...agent.records('notification')]);
@@ -83,8 +83,16 @@ test.concurrent('a login after guessing pages, is blocked and locked; the miner 
   expect(await spin()).toBe(`${pid}\n45000`);
 }, 600_000);
 
-test.concurrent('egress to a new destination is blocked, again after a flush; a new sudoer is locked', async () => {
+test.concurrent('a new sudoer is locked; egress to a new destination is blocked, and again after a flush', async () => {
   const { hosts, agent, stranger, blocked, untilDone } = site;
+  await hosts.exec(2, 'useradd -s /bin/sh eve; usermod -aG sudo eve');
+  await approve('account.lock', '"eve"');
+  await untilDone('account.lock', 90_000, '"eve"');
+  expect(await hosts.exec(2, 'grep ^eve: /etc/shadow | cut -d: -f8')).toBe('1');
+  await lift('lock/host-2/eve', 'account.unlock', 'host-2', 'eve');
+  expect(await hosts.exec(2, 'grep ^eve: /etc/shadow | cut -d: -f2,8')).toBe('!:');
+
+  // By now the detector has seen the host, so a destination is new.
   const sink = stranger(4);
   await until('egress is counted', 60_000, () =>
     hosts.exec(2, 'nft list tables').then((all) => all.includes('egress')),
@@ -98,13 +106,6 @@ test.concurrent('egress to a new destination is blocked, again after a flush; a 
 
   await hosts.exec(2, 'nft flush ruleset');
   await until('it is blocked again', 90_000, async () => (await blocked(2)).includes(sink), agent.story, 1_000);
-
-  await hosts.exec(2, 'useradd -s /bin/sh eve; usermod -aG sudo eve');
-  await approve('account.lock', '"eve"');
-  await untilDone('account.lock', 90_000, '"eve"');
-  expect(await hosts.exec(2, 'grep ^eve: /etc/shadow | cut -d: -f8')).toBe('1');
-  await lift('lock/host-2/eve', 'account.unlock', 'host-2', 'eve');
-  expect(await hosts.exec(2, 'grep ^eve: /etc/shadow | cut -d: -f2,8')).toBe('!:');
 }, 600_000);
 
 test('the forced command itself refuses the agent, loopback, root and sshd, and blocks IPv6', async () => {
@@ -113,7 +114,6 @@ test('the forced command itself refuses the agent, loopback, root and sshd, and 
     '127.0.0.1',
     '::1',
     '::ffff:192.0.2.7',
-    '2001:db8:0::9',
     '192.0.2.0/24',
     site.hosts.address(2),
   ];
@@ -126,6 +126,8 @@ test('the forced command itself refuses the agent, loopback, root and sshd, and 
   ];
   for (const request of [...addresses.map((one) => `block 60 ${one}`), ...others])
     expect(await command(request), request).toMatch(/refused.* 77$/);
+  for (const spelling of ['2001:db8::7', '2001:0db8:0:0:0:0:0:07', '2001:db8:0::7'])
+    expect(await command(`block 60 ${spelling}`, '2001:db8::7')).toContain('is the address of the agent');
   expect(await command('block 60 2001:db8::9 192.0.2.9')).toBe('done block 0');
   expect(await site.blocked(2)).toEqual(expect.arrayContaining(['2001:db8::9', '192.0.2.9']));
   expect(await command('unblock 2001:db8::9 192.0.2.9 192.0.2.10')).toBe('done unblock 0');

@@ -28,7 +28,14 @@ table inet homeostat {
 export const blockShared = `
 block_element() { case $2 in *:*) block_set=blocked6 ;; *) block_set=blocked4 ;; esac; echo "$1 element inet homeostat $block_set { $2 $3 }"; }
 block_without() { echo '${table}'; for one; do block_element add "$one" 'timeout 1s'; block_element delete "$one" ''; done; }
-block_spelling() { case $1 in *:*) getent ahosts "$1" | awk '{ print $1; exit }' | grep . || echo "$1" ;; *) echo "$1" ;; esac; }`;
+# Writes out every IPv6 address of its input, so that two spellings of one compare as equal.
+block_spelled() {
+  awk '/:/ {
+    zeros = ":"; for (i = split($0, parts, /:+/) - ($0 ~ /^:/) - ($0 ~ /:$/); i < 8; i++) zeros = zeros "0:"
+    sub(/::/, zeros); gsub(/^:|:$/, ""); n = split($0, parts, ":"); $0 = ""
+    for (i = 1; i <= n; i++) { sub(/^0+/, "", parts[i]); $0 = $0 ":" parts[i] }
+  } { print }'
+}`;
 
 export const blockVerbs: readonly Verb[] = [
   {
@@ -38,14 +45,14 @@ export const blockVerbs: readonly Verb[] = [
     script: `seconds=$1; shift
 [ "$seconds" -le ${blockMsMax / 1_000} ] || refuse 'a block lasts a week at most'
 [ $# -le ${addressesPerActionMax} ] || refuse 'too many addresses'
-agent=$(printenv SSH_CONNECTION | sed 's/ .*//; s/^::ffff://')
+agent=$(printenv SSH_CONNECTION | sed 's/ .*//; s/^::ffff://' | block_spelled)
 [ -n "$agent" ] || refuse 'the address of the agent is unknown'
-own=$(ip -o address | awk '{ sub("/.*", "", $4); print $4 }')
+own=$(ip -o address | awk '{ sub("/.*", "", $4); print $4 }' | block_spelled)
 for one; do
   case $one in 127.* | 0.* | 169.254.* | 22[4-9].* | 2[3-5][0-9].*) refuse "$one is a loopback or reserved address" ;; esac
-  [ "$(block_spelling "$one")" = "$one" ] || refuse "$one is not in its canonical form"
-  [ "$one" != "$agent" ] || refuse "$one is the address of the agent"
-  if echo "$own" | grep -qxF "$one"; then refuse "$one is an address of this host"; fi
+  spelled=$(echo "$one" | block_spelled)
+  [ "$spelled" != "$agent" ] || refuse "$one is the address of the agent"
+  if echo "$own" | grep -qxF "$spelled"; then refuse "$one is an address of this host"; fi
 done
 { block_without "$@"; for one; do block_element add "$one" "timeout $seconds"s; done; } | nft -f - || refuse 'nft failed'
 mkdir -p ${folder}
