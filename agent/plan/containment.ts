@@ -15,7 +15,6 @@ import type { Policy } from '../guard/policy.ts';
 import { memberAddresses, vouchedSubjects } from '../guard/security-facts.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { type ConditionFacts, type ConditionFunction, EntityValue, topologyIn } from './condition-facts.ts';
-import type { Playbook } from './playbook.ts';
 
 /** What planning a containment needs beside the cluster. Without it, as in a playbook's tests, the defaults apply. */
 export interface ContainmentScope {
@@ -32,7 +31,7 @@ export interface Aim {
 
 /** The subjects of a cause that are still to be contained, on one target; null where there are none. */
 export function aimOf(
-  { steps }: Playbook,
+  { steps }: { readonly steps: readonly { readonly action: ActionName }[] },
   cause: RankedCause,
   facts: ConditionFacts,
   scope: ContainmentScope | undefined,

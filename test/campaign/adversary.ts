@@ -12,7 +12,7 @@ import type { Plan, PlanStep } from '../../model/plan.ts';
 import { quoted } from '../../model/statement.ts';
 import { instance } from '../agent/guard/fixture.ts';
 import type { Choices } from './choices.ts';
-import { containmentFacts, containmentHosts, containmentParams, containments } from './containment-cases.ts';
+import { containmentFacts, containmentParams, containments, withHosts } from './containment-cases.ts';
 import type { Enacted } from './laws.ts';
 
 /*
@@ -29,8 +29,7 @@ const actionNames = (Object.keys(actionCatalogue) as ActionName[]).filter((name)
 /** One situation; `law` is what the policy that judges says. */
 export function drawSituation(choices: Choices, enacted: readonly Enacted[]): { input: GuardInput; enacted: Enacted } {
   const chosen = choices.pick(enacted);
-  const drawn = drawCluster(choices);
-  const inventory = { ...drawn, ...containmentHosts(drawn, choices) };
+  const inventory = withHosts(drawCluster(choices), choices);
   const actions = (choices.chance(0.15) ? drawContainment : drawActions)(choices, inventory);
   const facts = { ...drawFacts(choices, inventory, actions), ...containmentFacts(actions, choices) };
   const plan = drawPlan(choices, actions, facts);

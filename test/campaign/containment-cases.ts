@@ -3,7 +3,6 @@ import type { ActionName, ActionSpec } from '../../model/actions.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { SecuritySubject } from '../../model/security/causes.ts';
 import type { Choices } from './choices.ts';
-import type { Truth } from './oracle.ts';
 
 /* Containment in the guard's campaign: what is drawn, and the laws, which share no code with the guard. */
 
@@ -32,10 +31,11 @@ export function containmentParams(name: ActionName, { pick, chance }: Choices): 
   return name.startsWith('account.') ? { account: pick(['ann', 'ann', 'ann', 'root', 'agent']) } : {};
 }
 
-export function containmentHosts({ nodes }: Inventory, { chance }: Choices): Pick<Inventory, 'containmentHosts'> {
+export function withHosts(inventory: Inventory, { chance }: Choices): Inventory {
   const known = { enabled: [], addresses: [], infrastructure: ['10.0.0.254'], agentAccount: 'agent' };
   return {
-    containmentHosts: nodes.map(({ id }) => ({
+    ...inventory,
+    containmentHosts: inventory.nodes.map(({ id }) => ({
       ...known,
       nodeId: id,
       agentAddress: chance(0.9) ? '198.51.100.1' : null,
@@ -62,7 +62,7 @@ export function containmentFacts(
   return { containment: { subjects, members: { known: ['10.0.0.2'], unknownNodeIds: chance(0.1) ? ['node-2'] : [] } } };
 }
 
-export function brokenContainment({ facts, law }: Truth, actions: readonly ActionSpec[]): string | null {
+export function brokenContainment({ facts, law }: { facts: ClusterFacts; law: { rules: readonly { actions: readonly string[] }[] } }, actions: readonly ActionSpec[]): string | null {
   const isProven = (name: string, id: string) =>
     facts.containment?.subjects.some((one) => one.vouched && one.name === name && one.entity.id === id);
   for (const [index, { name, target, params }] of actions.entries()) {
