@@ -80,7 +80,9 @@ class Engine implements Actuator {
 
 /** What an action sets: the same for it and for its inverse. */
 export function settingOf({ name, target }: ActionSpec): string {
-  const names: readonly ActionName[] = [name, actionCatalogue[name].inverse ?? name];
+  // What lifts a containment has no inverse of its own.
+  const undoneBy = (Object.keys(actionCatalogue) as ActionName[]).find((one) => actionCatalogue[one].inverse === name);
+  const names: readonly ActionName[] = [name, actionCatalogue[name].inverse ?? undoneBy ?? name];
   return `${names.toSorted()[0]} ${target.id}`;
 }
 
