@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import type { Identity, InventoryPart, Node } from '../../model/inventory.ts';
 import type { FeatureContext, FeatureModule, Host, Section, SystemFacts } from './feature.ts';
 import { hostConditions, hostFindings } from './host-problems.ts';
@@ -13,7 +14,7 @@ import {
   type SystemReading,
   systemScript,
 } from './system-facts.ts';
-import type { SystemSettings } from './system-feature.ts';
+import type { SystemSettings } from './system-settings.ts';
 
 const readings = new WeakMap<Host, SystemReading>();
 
@@ -95,7 +96,7 @@ function inventoryOf(hosts: readonly Host[], disks: ReadonlyMap<Host, readonly D
     sites: [{ id: 'default', kind: 'core' }],
     zones: [...new Set(nodes.map(({ zoneId }) => zoneId))].map((id) => ({ id, siteId: 'default' })),
     nodes,
-    identities: hosts.map(identityOf),
+    identities: hosts.flatMap(identitiesOf),
     conditions: hosts.flatMap(hostConditions),
   };
 }
@@ -107,6 +108,7 @@ function nodeOf({ name, zone, labels, isReachable, system }: Host, disks: readon
     id: name,
     zoneId: zone ?? 'default',
     state: !isReachable ? 'unknown' : isUp ? 'ready' : 'not-ready',
+    ...(!isReachable && { isUnreachable: true }),
     cordoned: false,
     cpuCores: system?.cpuCores ?? 0,
     memoryBytes: system?.memoryBytes ?? 0,
@@ -117,9 +119,16 @@ function nodeOf({ name, zone, labels, isReachable, system }: Host, disks: readon
   };
 }
 
-function identityOf({ name, address, system }: Host): Identity {
-  return {
-    entity: { kind: 'node', id: name },
-    attributes: { 'host.name': system?.hostName || name, 'server.address': address },
-  };
+/** Every name and address by which Kubernetes, Docker or a node-exporter may know the host. */
+function identitiesOf({ name, address, port = 22, system }: Host): Identity[] {
+  const entity = { kind: 'node', id: name } as const;
+  // Another port may be forwarded from a different machine.
+  const names = [name, system?.hostName ?? name, port === 22 ? address : name];
+  const known = [...new Set([...names, ...(system?.addresses ?? [])])].filter(
+    (one) => !/^(localhost$|127\.|::1$|$)/.test(one),
+  );
+  return known.map((one) => ({
+    entity,
+    attributes: { ...(!isIP(one) && { 'host.name': one }), 'server.address': one },
+  }));
 }
