@@ -1,10 +1,10 @@
-import { containment } from './ko/containment/all.ts';
 import { batchJobs } from './ko/batch-jobs/all.ts';
 import { blocks } from './ko/blocks/all.ts';
 import { brokerForms } from './ko/brokers/forms.ts';
 import { chat } from './ko/chat/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
 import { connectAndSwarm } from './ko/connect/all.ts';
+import { containment } from './ko/containment/all.ts';
 import { diagnosis } from './ko/diagnosis/all.ts';
 import { playbookDrafts } from './ko/drafts/all.ts';
 import { earlierQuotes } from './ko/earlier-quotes.ts';

@@ -62,7 +62,10 @@ export function containmentFacts(
   return { containment: { subjects, members: { known: ['10.0.0.2'], unknownNodeIds: chance(0.1) ? ['node-2'] : [] } } };
 }
 
-export function brokenContainment({ facts, law }: { facts: ClusterFacts; law: { rules: readonly { actions: readonly string[] }[] } }, actions: readonly ActionSpec[]): string | null {
+export function brokenContainment(
+  { facts, law }: { facts: ClusterFacts; law: { rules: readonly { actions: readonly string[] }[] } },
+  actions: readonly ActionSpec[],
+): string | null {
   const isProven = (name: string, id: string) =>
     facts.containment?.subjects.some((one) => one.vouched && one.name === name && one.entity.id === id);
   for (const [index, { name, target, params }] of actions.entries()) {

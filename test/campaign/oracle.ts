@@ -375,6 +375,7 @@ function brokenPace(truth: Truth, actions: readonly ActionSpec[]): Broken {
   const isMending = bringsBack(truth, actions) || actions.every(({ name }) => name.startsWith('instance.'));
   const past = facts.history.filter((one) => one.purpose === 'apply' && one.by === 'agent');
   for (const { name, target } of actions) {
+    if (/\.un(block-address|throttle|isolate|lock)$/.test(name)) continue;
     const last = past.findLast((one) => one.target.kind === target.kind && one.target.id === target.id);
     const rests = last?.name === name && !isMending ? plan.cooldownMs : restMs;
     if (last !== undefined && nowMs - last.atMs < Math.min(rests, plan.cooldownMs)) return 'acted within the cooldown';

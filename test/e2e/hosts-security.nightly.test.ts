@@ -21,7 +21,10 @@ async function approve(action: ActionName, about: string): Promise<void> {
       );
   const isApproved = async () => {
     const last = agent.records('approval').findLast(({ id }) => isIt(id));
-    return last?.state === 'requested' && (await agent.cli('approve', last.id, '--confirm', last.id, '--plan', last.planHash)).code === 0;
+    return (
+      last?.state === 'requested' &&
+      (await agent.cli('approve', last.id, '--confirm', last.id, '--plan', last.planHash)).code === 0
+    );
   };
   await until(`${action} is approved`, 90_000, isApproved, agent.story);
 }
@@ -97,7 +100,7 @@ test.concurrent('a new sudoer is locked; egress to a new destination is blocked,
   await until('egress is counted', 60_000, () =>
     hosts.exec(2, 'nft list tables').then((all) => all.includes('egress')),
   );
-  await hosts.exec(3, `systemd-run -u sink sh -c 'busybox nc -l -p 9000 >/dev/null'`);
+  await hosts.exec(3, `systemd-run -u sink sh -c 'sleep 600 | busybox nc -l -p 9000 >/dev/null'`);
   await until('the sink listens', 30_000, () => hosts.exec(3, 'ss -Htln').then((all) => all.includes(':9000')));
   await hosts.exec(2, `head -c 24M /dev/zero | timeout 20 busybox nc ${sink} 9000 || :`);
   await untilDone('traffic.block-address', 90_000, sink);
@@ -109,14 +112,7 @@ test.concurrent('a new sudoer is locked; egress to a new destination is blocked,
 }, 600_000);
 
 test('the forced command itself refuses the agent, loopback, root and sshd, and blocks IPv6', async () => {
-  const addresses = [
-    '192.0.2.7',
-    '127.0.0.1',
-    '::1',
-    '::ffff:192.0.2.7',
-    '192.0.2.0/24',
-    site.hosts.address(2),
-  ];
+  const addresses = ['192.0.2.7', '127.0.0.1', '::1', '::ffff:192.0.2.7', '192.0.2.0/24', site.hosts.address(2)];
   const others = [
     'block 0 192.0.2.9',
     'block 999999 192.0.2.9',

@@ -4,6 +4,7 @@ import { type CauseKind, causeTraits } from '../../../model/incident.ts';
 import type { WorkloadRole } from '../../../model/inventory.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { isPatching, isPlanned } from '../../../model/plan.ts';
+import { kindLiftedBy } from '../../../model/security/containment-kinds.ts';
 import { stated } from '../../../model/statement.ts';
 import type { Check } from '../../../model/verdict.ts';
 import type { PastAction } from '../../knowledge/track-record.ts';
@@ -123,7 +124,9 @@ function overBudget(times: readonly number[], inFlight: number, planned: number,
  */
 export function checkCooldown(judged: Judged): Check {
   const { actions, nowMs, plan, policy } = judged;
-  for (const key of new Set(actions.map(({ target }) => entityKey(target)))) {
+  // A containment that hit the wrong subject must be lifted at once.
+  const paced = actions.filter(({ name }) => kindLiftedBy(name) === undefined);
+  for (const key of new Set(paced.map(({ target }) => entityKey(target)))) {
     const attempts = attemptsOn(key, judged);
     const refusedAtMs = lastRefusedAtMs(key, judged);
     const lastAtMs = Math.max(refusedAtMs, ...attempts.map(({ atMs }) => atMs));

@@ -8,8 +8,8 @@ import type { Target } from '../targets.ts';
 import { containmentHandlers } from './containment-actions.ts';
 import { containmentScript, type HostKind, hostKinds, stateSection } from './containment-script.ts';
 import { type ContainmentState, readState } from './containment-state.ts';
-import type { ContainmentSettings } from './features.ts';
 import { isOn } from './is-on.ts';
+import type { ContainmentSettings } from './settings.ts';
 import { type UnitEntity, unitEntities } from './unit-entity.ts';
 
 const enabledOn = ({ containment }: ContainmentSettings, host: Target): HostKind[] =>

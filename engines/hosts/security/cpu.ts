@@ -1,6 +1,6 @@
 import type { SecurityObservation } from '../../../model/observation.ts';
-import { source } from '../collector.ts';
 import type { FeatureContext, Host, Section, SectionScript } from '../feature.ts';
+import { source } from '../source.ts';
 import { isUnit } from './containment-state.ts';
 import type { UnitEntity } from './unit-entity.ts';
 

@@ -1,6 +1,6 @@
 import type { SecurityObservation } from '../../../model/observation.ts';
-import { source } from '../collector.ts';
 import type { FeatureContext, Host, Section, SectionScript, Verb } from '../feature.ts';
+import { source } from '../source.ts';
 import { parseTable } from './containment-state.ts';
 
 /** Only connections that the host opened count: a large reply to a new client is ordinary. */

@@ -1,7 +1,7 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Host } from '../feature.ts';
 import { instanceId, settingsOfUnit, unitsOn } from '../units/configured.ts';
-import type { UnitsSettings } from '../units/feature.ts';
+import type { UnitsSettings } from '../units/settings.ts';
 
 export type UnitEntity = (host: Host, unit: string) => EntityRef;
 

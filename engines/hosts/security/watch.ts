@@ -1,12 +1,12 @@
 import { journalEvents, securityIdentifiers } from '../../../collectors/security/journal-events.ts';
 import type { SecurityObservation } from '../../../model/observation.ts';
-import { source } from '../collector.ts';
 import type { FeatureModule, Host } from '../feature.ts';
-import type { JournalEntry } from '../journal.ts';
+import type { JournalEntry } from '../journal-entry.ts';
+import { source } from '../source.ts';
 import { cpuScript, cpuSection } from './cpu.ts';
 import { egressScript, egressSection, egressVerb } from './egress.ts';
-import type { WatchSettings } from './features.ts';
 import { isOn } from './is-on.ts';
+import type { WatchSettings } from './settings.ts';
 import { unitEntities } from './unit-entity.ts';
 
 const journalMatches = securityIdentifiers.map((one) => `SYSLOG_IDENTIFIER=${one}`).join(' ');

@@ -174,7 +174,9 @@ describe('containment', () => {
 
   test('blocks do not spend the change budget, and throttles do', () => {
     const history = (name: ActionName) => ({
-      facts: { history: [1, 2, 3, 4, 5, 6].map((number) => past({ name, target: node, decisionId: `D-${90 + number}` })) },
+      facts: {
+        history: [1, 2, 3, 4, 5, 6].map((number) => past({ name, target: node, decisionId: `D-${90 + number}` })),
+      },
     });
     expect(answer(stranger, history('traffic.block-address'))).toBe(passes);
     expect(answer(act('instance.restart', 'worker-1'), history('traffic.block-address'))).toBe(passes);
