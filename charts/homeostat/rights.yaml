@@ -97,6 +97,19 @@
           { group: networking.k8s.io, resource: networkpolicies, verbs: [ patch ] },
           { group: gateway.networking.k8s.io, resource: httproutes, verbs: [ patch ] },
           { group: "", resource: events, verbs: [ create ] }
+        ],
+      evidence.save-pod: [ { group: "", resource: events, verbs: [ create ] } ],
+      instance.isolate:
+        [
+          { group: "", resource: pods, verbs: [ patch ] },
+          { group: networking.k8s.io, resource: networkpolicies, verbs: [ create, delete ] },
+          { group: "", resource: events, verbs: [ create ] }
+        ],
+      instance.unisolate:
+        [
+          { group: "", resource: pods, verbs: [ patch ] },
+          { group: networking.k8s.io, resource: networkpolicies, verbs: [ create, delete ] },
+          { group: "", resource: events, verbs: [ create ] }
         ]
     },
   operators:
