@@ -20,7 +20,13 @@ export const containment = {
   '{0} is in containment.neverBlock': '{0}은(는) containment.neverBlock에 있습니다',
   'the block would last {0} s; containment.blockFor is {1} s':
     '차단이 {0}초 지속됩니다. containment.blockFor는 {1}초입니다',
-  '{0} addresses would be blocked on {1}; containment.blocksMax is {2}':
+  '{0} addresses would be blocked on {1  'Block the new destination of an unusual volume, until the block expires': '비정상적인 양이 전송된 새 목적지를 차단이 만료될 때까지 차단',
+  'Block the addresses that guess passwords, until the block expires': '비밀번호를 추측하는 주소를 차단이 만료될 때까지 차단',
+  'Lock the account, for passwords and keys': '계정의 비밀번호와 키 로그인을 모두 잠금',
+  'Throttle the unit to 5 % of a core, and keep it running for study': '유닛을 코어의 5 %로 제한하고 조사를 위해 실행 상태로 유지',
+  'Deny all network traffic of the pod, and keep it running for study': '파드의 모든 네트워크 트래픽을 거부하고 조사를 위해 실행 상태로 유지',
+  'saving evidence only reads': '증거 저장은 읽기만 합니다',
+}; containment.blocksMax is {2}':
     '{1}에서 주소 {0}개가 차단됩니다. containment.blocksMax는 {2}입니다',
   '{0} is suspected of an intrusion, and this would destroy the evidence':
     '{0}에 침입이 의심되며, 이 조치는 증거를 없앱니다',
