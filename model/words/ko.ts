@@ -25,6 +25,7 @@ import { network } from './ko/network/all.ts';
 import { packageActions } from './ko/packages/actions.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
+import { patchViews } from './ko/patch-views/all.ts';
 import { patchRollout } from './ko/patching/rollout.ts';
 import { policy } from './ko/policy/all.ts';
 import { prometheus } from './ko/prometheus/all.ts';
@@ -51,6 +52,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...upgrade,
   ...packageActions,
   ...containment,
+  ...patchViews,
   ...patchRollout,
   ...page,
   ...policy,
