@@ -1,0 +1,121 @@
+import { z } from 'zod';
+import type { VersionOrder } from '../version-order.ts';
+import { type Severity, severityOf } from './severity.ts';
+
+const ratings = z.array(z.object({ type: z.string(), score: z.string() })).nullish();
+const texts = z.array(z.string()).nullish();
+const rated = z.object({ urgency: z.string(), ubuntu_priority: z.string(), severity: z.string() }).partial();
+const event = z.object({ introduced: z.string(), fixed: z.string(), last_affected: z.string() }).partial();
+
+const recordSchema = z.object({
+  id: z.string(),
+  modified: z.string().optional(),
+  withdrawn: z.string().nullish(),
+  summary: z.string().optional(),
+  aliases: texts,
+  upstream: texts,
+  related: texts,
+  severity: ratings,
+  database_specific: rated.catch({}),
+  affected: z
+    .array(
+      z.object({
+        package: z.object({ ecosystem: z.string(), name: z.string() }).optional(),
+        severity: ratings,
+        ecosystem_specific: rated.catch({}),
+        ranges: z.array(z.object({ type: z.string(), events: z.array(event) })).nullish(),
+      }),
+    )
+    .nullish(),
+});
+type OsvRecord = z.output<typeof recordSchema>;
+type Affected = NonNullable<OsvRecord['affected']>[number];
+type Event = z.output<typeof event>;
+
+/** What one record says about one package of one release. */
+export interface Vulnerability {
+  /** Its CVEs, or the record's own id if it names none. */
+  readonly ids: readonly string[];
+  readonly severity: Severity | null;
+  readonly ranges: readonly (readonly Event[])[];
+}
+
+/** By `release/package`. */
+export type OsvIndex = Map<string, Vulnerability[]>;
+
+/** OSV's names of the distributions, by `ID` in os-release. */
+const distributions: Readonly<Record<string, string>> = {
+  Debian: 'debian',
+  Ubuntu: 'ubuntu',
+  'Red Hat': 'rhel',
+  AlmaLinux: 'almalinux',
+  'Rocky Linux': 'rocky',
+  openEuler: 'openeuler',
+  Mageia: 'mageia',
+  'Azure Linux': 'azurelinux',
+};
+
+/** `debian 12`, `ubuntu 22.04`, `rhel 9`: minor releases share their advisories, except where they are dates. */
+export function releaseOf(id: string, version: string): string {
+  const name = id.toLowerCase();
+  return `${name} ${(name === 'ubuntu' || name === 'openeuler' ? /\d+\.\d+/ : /\d+/).exec(version)?.[0] ?? ''}`;
+}
+
+/** Null for other ecosystems, and for streams with versions of their own: FIPS, EUS and layered products. */
+function releaseOfEcosystem(ecosystem: string): string | null {
+  const [name = '', ...rest] = ecosystem.split(':');
+  if (!Object.hasOwn(distributions, name) || /FIPS|Realtime|Nvidia/i.test(ecosystem)) return null;
+  if (name === 'Red Hat' && rest[0] !== 'enterprise_linux') return null;
+  return releaseOf(distributions[name]!, rest.join(':'));
+}
+
+/** The distribution's own rating goes before CVSS, because it knows how the package is built. */
+function severityIn(record: OsvRecord, { ecosystem_specific: own, severity }: Affected): Severity | null {
+  const scores = [...(severity ?? []), ...(record.severity ?? [])];
+  const candidates = [
+    own.urgency,
+    own.ubuntu_priority,
+    own.severity,
+    scores.find(({ type }) => type === 'Ubuntu')?.score,
+    record.database_specific.severity,
+    /^(\w+): /.exec(record.summary ?? '')?.[1],
+    ...scores.map(({ score }) => score),
+  ];
+  return candidates.map((one) => severityOf(one ?? '')).find((one) => one !== null) ?? null;
+}
+
+/**
+ * Adds a record. Vulnerabilities without a fix are left out: no update removes them.
+ * @returns when it was modified, 0 if it does not say; null if it is no OSV record
+ */
+export function addRecord(index: OsvIndex, json: unknown): number | null {
+  const { data: record } = recordSchema.safeParse(json);
+  if (record === undefined) return null;
+  const cvesIn = (...names: string[]) => [...new Set(names.join(' ').match(/CVE-\d{4}-\d{4,}/g))];
+  const own = cvesIn(record.id, ...(record.aliases ?? []), ...(record.upstream ?? []));
+  // Older advisories list the CVEs that they fix under `related`.
+  const cves = own.length > 0 ? own : cvesIn(...(record.related ?? []));
+  for (const affected of record.withdrawn ? [] : (record.affected ?? [])) {
+    const release = releaseOfEcosystem(affected.package?.ecosystem ?? '');
+    const ranges = (affected.ranges ?? []).filter(({ type }) => type === 'ECOSYSTEM').map(({ events }) => events);
+    if (release === null || !ranges.flat().some((one) => one.fixed ?? one.last_affected)) continue;
+    const key = `${release}/${affected.package!.name}`;
+    const list = index.get(key) ?? [];
+    list.push({ ids: cves.length > 0 ? cves : [record.id], severity: severityIn(record, affected), ranges });
+    index.set(key, list);
+  }
+  return Date.parse(record.modified ?? '') || 0;
+}
+
+export function isAffected({ ranges }: Vulnerability, version: string, compare: VersionOrder): boolean {
+  // `introduced: "0"` is before every version, `0~git1` included.
+  const order = (a: string, b: string) => (a === '0' || b === '0' ? Number(b === '0') - Number(a === '0') : compare(a, b));
+  const versionOf = (one: Event) => one.introduced ?? one.fixed ?? one.last_affected ?? '0';
+  return ranges.some((events) => {
+    const passed = events
+      .filter((one) => Object.keys(one).length > 0)
+      .filter((one) => order(versionOf(one), version) < (one.last_affected === undefined ? 1 : 0) )
+      .sort((a, b) => order(versionOf(a), versionOf(b)) || Number(!a.introduced) - Number(!b.introduced));
+    return passed.at(-1)?.introduced !== undefined;
+  });
+}

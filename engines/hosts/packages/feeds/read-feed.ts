@@ -1,0 +1,130 @@
+import { readdir, readFile, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { gunzipSync } from 'node:zlib';
+import { z } from 'zod';
+import { OutboundHttp } from '../../../../collectors/outbound-http.ts';
+import type { ClientSettings } from '../../../../collectors/outbound/settings.ts';
+import { t } from '../../../../model/words/language.ts';
+import { addRecord, type OsvIndex } from './osv.ts';
+import { isZip, zipEntries } from './zip.ts';
+
+export interface FeedContent {
+  readonly publishedAtMs: number;
+  /** Set where only part of it could be read. */
+  readonly error?: string;
+  readonly osv?: OsvIndex;
+  readonly exploited?: ReadonlySet<string>;
+  readonly epss?: ReadonlyMap<string, number>;
+}
+
+export interface FeedFile {
+  readonly name: string;
+  /** Stands in for the date of a feed that has none. */
+  readonly modifiedAtMs: number;
+  read(): Promise<Buffer>;
+}
+
+const downloadBytesMax = 2 ** 30;
+const downloadWithinMs = 600_000;
+const textBytesMax = 500 * 2 ** 20;
+const redirectsMax = 5;
+
+export const isUrl = (source: string): boolean => /^https?:\/\//.test(source);
+
+/** A URL, a file, or the feed files in and under a folder. */
+export async function* filesOf(source: string, client: ClientSettings, nowMs: number): AsyncGenerator<FeedFile> {
+  if (isUrl(source)) return yield await download(source, client, nowMs);
+  const isFolder = (await stat(source)).isDirectory();
+  const names = isFolder ? await readdir(source, { recursive: true }) : [''];
+  for (const name of names.filter((one) => !isFolder || /\.(json|csv|zip|gz)$/.test(one)).sort()) {
+    const path = join(source, name);
+    yield { name: name || source, modifiedAtMs: (await stat(path)).mtimeMs, read: () => readFile(path) };
+  }
+}
+
+/** EPSS answers with a redirect to the file of the day. */
+async function download(address: string, client: ClientSettings, nowMs: number): Promise<FeedFile> {
+  const signal = AbortSignal.timeout(downloadWithinMs);
+  let url = new URL(address);
+  for (let redirects = 0; ; redirects++) {
+    const response = await new OutboundHttp(client).fetch(url, { signal, bytesMax: downloadBytesMax });
+    const location = response.headers.get('location');
+    if (response.ok) {
+      const modifiedAtMs = Date.parse(response.headers.get('last-modified') ?? '') || nowMs;
+      return { name: url.pathname, modifiedAtMs, read: async () => Buffer.from(await response.arrayBuffer()) };
+    }
+    const next = location === null ? null : new URL(location, url);
+    if (next === null || redirects === redirectsMax || ![url.protocol, 'https:'].includes(next.protocol))
+      throw new Error(`HTTP ${response.status}`);
+    url = next;
+  }
+}
+
+function textOf(bytes: Buffer): string {
+  const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b;
+  return new TextDecoder().decode(isGzip ? gunzipSync(bytes, { maxOutputLength: textBytesMax }) : bytes);
+}
+
+/** One record, a list of them, or an answer of the OSV API; null stands for what cannot be parsed. */
+function recordsIn(read: () => Buffer): unknown[] {
+  try {
+    const json = JSON.parse(textOf(read()));
+    return [json.vulns ?? json].flat();
+  } catch {
+    return [null];
+  }
+}
+
+async function readOsv(files: AsyncIterable<FeedFile>): Promise<FeedContent> {
+  const osv: OsvIndex = new Map();
+  const unreadable: string[] = [];
+  let [count, publishedAtMs] = [0, 0];
+  for await (const file of files) {
+    const bytes = await file.read();
+    const entries = isZip(bytes) ? zipEntries(bytes) : [{ name: file.name, read: () => bytes }];
+    for (const { name, read } of entries) {
+      for (const record of isZip(bytes) && !name.endsWith('.json') ? [] : recordsIn(read)) {
+        const modifiedAtMs = addRecord(osv, record);
+        if (modifiedAtMs === null) unreadable.push(name);
+        else publishedAtMs = Math.max(publishedAtMs, modifiedAtMs || file.modifiedAtMs);
+        // An archive takes many seconds, and the agent shares this thread.
+        if (++count % 50 === 0) await nextTurn();
+      }
+    }
+  }
+  if (unreadable.length === count) throw new Error(t`it holds no OSV record`);
+  if (unreadable.length === 0) return { osv, publishedAtMs };
+  const error = t`${unreadable.length} of ${count} records are unreadable, such as ${unreadable[0]!}`;
+  return { osv, publishedAtMs, error };
+}
+
+async function firstOf(files: AsyncIterable<FeedFile>): Promise<{ text: string; modifiedAtMs: number }> {
+  for await (const { read, modifiedAtMs } of files) return { text: textOf(await read()), modifiedAtMs };
+  throw new Error(t`the folder is empty`);
+}
+
+const kevSchema = z.object({
+  dateReleased: z.string().optional(),
+  vulnerabilities: z.array(z.object({ cveID: z.string() })),
+});
+
+async function readKev(files: AsyncIterable<FeedFile>): Promise<FeedContent> {
+  const { text, modifiedAtMs } = await firstOf(files);
+  const { data } = kevSchema.safeParse(JSON.parse(text));
+  if (data === undefined) throw new Error(t`it is not the KEV catalog in JSON: vulnerabilities[].cveID is missing`);
+  const exploited = new Set(data.vulnerabilities.map(({ cveID }) => cveID));
+  return { exploited, publishedAtMs: Date.parse(data.dateReleased ?? '') || modifiedAtMs };
+}
+
+async function readEpss(files: AsyncIterable<FeedFile>): Promise<FeedContent> {
+  const { text, modifiedAtMs } = await firstOf(files);
+  const epss = new Map<string, number>();
+  for (const [, cve, score] of text.matchAll(/^"?(CVE-\d+-\d+)"?,"?([\d.e-]+)/gm))
+    if (Number(score) <= 1) epss.set(cve!, Number(score));
+  if (epss.size === 0) throw new Error(t`it holds no line of the form cve,epss,percentile`);
+  return { epss, publishedAtMs: Date.parse(/score_date:([^,\s]+)/.exec(text)?.[1] ?? '') || modifiedAtMs };
+}
+
+/** Each throws why the feed cannot be used. */
+export const feedReaders = { osv: readOsv, kev: readKev, epss: readEpss };
