@@ -4,6 +4,7 @@ import type { Condition, ConditionType, StatusCause } from '../model/condition.t
 import type { ClusterId, EntityKind, EntityRef } from '../model/entity.ts';
 import type { ServerSignature } from '../model/membership.ts';
 import type { Trust } from '../model/observation.ts';
+import type { PackageReport } from '../model/patch.ts';
 import type { EngineShape } from '../model/picture.ts';
 import type { Point } from '../model/point.ts';
 import type { Problem } from '../model/problem.ts';
@@ -70,6 +71,8 @@ export interface Integration<Settings extends z.ZodObject = z.ZodObject>
   open(settings: z.output<Settings>, context: IntegrationContext): Promise<Opened>;
   /** Reads the cluster once and returns its faults. Changes nothing. @throws why it cannot be read */
   scan?(settings: z.output<Settings>, context: ScanContext): Promise<Scan>;
+  /** Reads the pending updates once; null where its settings do not ask for them. It may refresh package lists. */
+  packages?(settings: z.output<Settings>, context: CheckContext, isRefreshForced: boolean): Promise<PackageReport | null>;
   /** Loads what translates its command-line tools in a runbook. */
   runbookCommands?(): Promise<CommandTranslator>;
   /** The other agent that acts on this cluster by these settings, while this one only watches. */

@@ -4,6 +4,7 @@ import { controlVerbs } from './control-verbs.ts';
 import { feedbackVerbs } from './feedback-verbs.ts';
 import { fleetVerbs } from './fleet-verbs.ts';
 import { modelVerbs } from './model-verbs.ts';
+import { packageVerbs } from './package-verbs.ts';
 import { planVerbs } from './plan-verbs.ts';
 import { ruleVerbs } from './rule-verbs.ts';
 import { storeVerbs } from './store-verbs.ts';
@@ -169,6 +170,7 @@ export const verbs: readonly VerbEntry[] = [
   },
   ...controlVerbs,
   ...planVerbs,
+  ...packageVerbs,
   ...feedbackVerbs,
   {
     name: 'cluster forecast',

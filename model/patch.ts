@@ -10,7 +10,7 @@ export interface PendingUpdate {
   /** Updates of one source package are installed together. */
   readonly sourcePackage: string;
   readonly security: boolean;
-  /** The host's owner has pinned it, so it is listed and never installed. */
+  /** The host's owner holds it or a dependency, or it would remove a package, so it is listed and never installed. */
   readonly held: boolean;
   readonly isKernel: boolean;
   readonly needsReboot: boolean;
@@ -60,6 +60,8 @@ export interface Feed {
   readonly source: string;
   /** By its own date where it has one; null if it could not be read. */
   readonly publishedAtMs: number | null;
+  /** Older than `packages.feeds.maxAge`. It is still used. */
+  readonly isStale?: boolean;
   readonly error: string | null;
 }
 
@@ -79,9 +81,17 @@ export interface HostPackages {
    * change with it are stored too. `node.patch` takes those dependencies along, in both directions.
    */
   readonly fetched: readonly PackageVersion[];
+  /** Packages that an interrupted installation left half installed; `(journal)` stands for dpkg's own. They block every patch. */
+  readonly interrupted?: readonly string[];
   /** Units that still run code that was replaced. */
   readonly staleUnits: readonly string[];
   readonly isRebootDue: boolean;
   readonly job: PackageJob | null;
   readonly feeds: readonly Feed[];
+}
+
+/** One reading of all hosts of an integration. */
+export interface PackageReport {
+  readonly hosts: readonly HostPackages[];
+  readonly unread: readonly { readonly nodeId: string; readonly why: string }[];
 }

@@ -31,5 +31,6 @@ if (env._PACOTE_NO_PREPARE_) repairGlobalGitInstall();
 rmSync(join(root, 'dist'), { recursive: true, force: true });
 // What runs in the browser is sent as it is written.
 cpSync(join(root, 'page/browser'), join(root, 'dist/page/browser'), { recursive: true });
+cpSync(join(root, 'engines/hosts/packages/host'), join(root, 'dist/engines/hosts/packages/host'), { recursive: true });
 cpSync(join(root, 'api/response-schemas.json'), join(root, 'dist/api/response-schemas.json'));
 run(join(root, 'node_modules/typescript/bin/tsc'), '--project', 'tsconfig.build.json');

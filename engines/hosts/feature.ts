@@ -156,7 +156,7 @@ export interface OpenFeature {
   inventory?(): InventoryPart;
   readonly actions?: { readonly [Name in ActionName]?: ActionHandler<Name> };
   /** For `doctor`, after one poll of all sections. */
-  findings?(): readonly Finding[];
+  findings?(): readonly Finding[] | Promise<readonly Finding[]>;
   close?(): void;
 }
 

@@ -1,6 +1,8 @@
+import { packagesFeature } from './packages/feature.ts';
 import { systemFeature } from './system-feature.ts';
 
 /** Every feature of the engine; feature.ts says how to add one. `system` is first, because the others use what it reads. */
 export const features = [
   systemFeature, //
+  packagesFeature,
 ] as const;

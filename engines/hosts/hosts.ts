@@ -31,16 +31,20 @@ export async function withEngine<Result>(
 /** Below the 10 concurrent handshakes that a jump host accepts by default. */
 const loginsAtOnce = 8;
 
+export async function pollAll(connections: readonly Connection[]): Promise<void> {
+  const queue = [...connections];
+  const work = async () => {
+    for (let next = queue.shift(); next !== undefined; next = queue.shift()) await next.poll();
+  };
+  await Promise.all(Array.from({ length: loginsAtOnce }, work));
+}
+
 export function checkHosts(settings: Settings, context: CheckContext): Promise<Finding[]> {
   const check = async ({ connections, features, sink }: Engine): Promise<Finding[]> => {
     const problems: Finding[] = [];
     sink.report = (says) => problems.push({ result: 'WARN', what: phrase('hosts'), says, fix: null });
-    const queue: Connection[] = [...connections];
-    const work = async () => {
-      for (let next = queue.shift(); next !== undefined; next = queue.shift()) await next.poll();
-    };
-    await Promise.all(Array.from({ length: loginsAtOnce }, work));
-    return [...features.flatMap((one) => one.findings?.() ?? []), ...problems];
+    await pollAll(connections);
+    return [...(await Promise.all(features.map(async (one) => one.findings?.() ?? []))).flat(), ...problems];
   };
   return withEngine(settings, context, check).catch(({ message }) => [
     { result: 'FAIL', what: phrase('hosts'), says: message, fix: t`docs/engines/${'hosts'}.md lists what it needs` },

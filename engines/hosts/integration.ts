@@ -13,6 +13,7 @@ export const hostsIntegration: Integration<typeof settings> = {
   owns: ['site', 'zone', 'node', 'workload', 'instance'],
   conditions: features.flatMap(({ conditions }) => conditions),
   actions: features.flatMap(({ actions }) => actions),
+  packages: async (...given) => (await import('./packages/report.ts')).reportPackages(...given),
   checkTimeoutMs: 120_000,
   check: async (given, context) => (await import('./hosts.ts')).checkHosts(given, context),
   open: async (given, context) => (await import('./hosts.ts')).openHosts(given, context),

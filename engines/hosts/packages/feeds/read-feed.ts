@@ -33,19 +33,20 @@ const redirectsMax = 5;
 export const isUrl = (source: string): boolean => /^https?:\/\//.test(source);
 
 /** A URL, a file, or the feed files in and under a folder. */
-export async function* filesOf(source: string, client: ClientSettings, nowMs: number): AsyncGenerator<FeedFile> {
-  if (isUrl(source)) return yield await download(source, client, nowMs);
+export async function filesOf(source: string, client: ClientSettings, nowMs: number, signal: AbortSignal): Promise<FeedFile[]> {
+  if (isUrl(source)) return [await download(source, client, nowMs, AbortSignal.any([signal, AbortSignal.timeout(downloadWithinMs)]))];
   const isFolder = (await stat(source)).isDirectory();
   const names = isFolder ? await readdir(source, { recursive: true }) : [''];
+  const files: FeedFile[] = [];
   for (const name of names.filter((one) => !isFolder || /\.(json|csv|zip|gz)$/.test(one)).sort()) {
     const path = join(source, name);
-    yield { name: name || source, modifiedAtMs: (await stat(path)).mtimeMs, read: () => readFile(path) };
+    files.push({ name: name || source, modifiedAtMs: (await stat(path)).mtimeMs, read: () => readFile(path, { signal }) });
   }
+  return files;
 }
 
 /** EPSS answers with a redirect to the file of the day. */
-async function download(address: string, client: ClientSettings, nowMs: number): Promise<FeedFile> {
-  const signal = AbortSignal.timeout(downloadWithinMs);
+async function download(address: string, client: ClientSettings, nowMs: number, signal: AbortSignal): Promise<FeedFile> {
   let url = new URL(address);
   for (let redirects = 0; ; redirects++) {
     const response = await new OutboundHttp(client).fetch(url, { signal, bytesMax: downloadBytesMax });
@@ -76,11 +77,11 @@ function recordsIn(read: () => Buffer): unknown[] {
   }
 }
 
-async function readOsv(files: AsyncIterable<FeedFile>): Promise<FeedContent> {
+async function readOsv(files: readonly FeedFile[]): Promise<FeedContent> {
   const osv: OsvIndex = new Map();
   const unreadable: string[] = [];
   let [count, publishedAtMs] = [0, 0];
-  for await (const file of files) {
+  for (const file of files) {
     const bytes = await file.read();
     const entries = isZip(bytes) ? zipEntries(bytes) : [{ name: file.name, read: () => bytes }];
     for (const { name, read } of entries) {
@@ -99,9 +100,11 @@ async function readOsv(files: AsyncIterable<FeedFile>): Promise<FeedContent> {
   return { osv, publishedAtMs, error };
 }
 
-async function firstOf(files: AsyncIterable<FeedFile>): Promise<{ text: string; modifiedAtMs: number }> {
-  for await (const { read, modifiedAtMs } of files) return { text: textOf(await read()), modifiedAtMs };
-  throw new Error(t`the folder is empty`);
+/** Of a folder with a file for each day, the last by name. */
+async function lastOf(files: readonly FeedFile[]): Promise<{ text: string; modifiedAtMs: number }> {
+  const file = files.at(-1);
+  if (file === undefined) throw new Error(t`the folder is empty`);
+  return { text: textOf(await file.read()), modifiedAtMs: file.modifiedAtMs };
 }
 
 const kevSchema = z.object({
@@ -109,16 +112,16 @@ const kevSchema = z.object({
   vulnerabilities: z.array(z.object({ cveID: z.string() })),
 });
 
-async function readKev(files: AsyncIterable<FeedFile>): Promise<FeedContent> {
-  const { text, modifiedAtMs } = await firstOf(files);
+async function readKev(files: readonly FeedFile[]): Promise<FeedContent> {
+  const { text, modifiedAtMs } = await lastOf(files);
   const { data } = kevSchema.safeParse(JSON.parse(text));
   if (data === undefined) throw new Error(t`it is not the KEV catalog in JSON: vulnerabilities[].cveID is missing`);
   const exploited = new Set(data.vulnerabilities.map(({ cveID }) => cveID));
   return { exploited, publishedAtMs: Date.parse(data.dateReleased ?? '') || modifiedAtMs };
 }
 
-async function readEpss(files: AsyncIterable<FeedFile>): Promise<FeedContent> {
-  const { text, modifiedAtMs } = await firstOf(files);
+async function readEpss(files: readonly FeedFile[]): Promise<FeedContent> {
+  const { text, modifiedAtMs } = await lastOf(files);
   const epss = new Map<string, number>();
   for (const [, cve, score] of text.matchAll(/^"?(CVE-\d+-\d+)"?,"?([\d.e-]+)/gm))
     if (Number(score) <= 1) epss.set(cve!, Number(score));

@@ -42,8 +42,9 @@ last_job() { [ ! -e "$state/last" ] || job_line "$(<"$state/last")"; }
 status() {
   local job
   job=$(last_job)
-  printf 'stamp\t%s\n' "$({ echo "$job"; boot_id
-    [[ $job == *$'\trunning\t'* ]] || { pm stamp; stat -c %y /run/reboot-required; }; } 2>/dev/null | cksum)"
+  printf 'stamp\t%s\t%s\n' "$({ echo "$job"; boot_id
+    [[ $job == *$'\trunning\t'* ]] || { pm stamp; stat -c %y /run/reboot-required; }; } 2>/dev/null | cksum)" \
+    "$( ((${#unit_patterns[@]} == 0)) || systemctl show -p InvocationID "${unit_patterns[@]}" | cksum)"
   printf 'refresh\t%(%s)T\t%s\t%s\t%s\n' -1 "$(mtime "$state/refresh.sh")" "$(mtime "$state/refreshed")" \
     "$([ ! -e "$state/refresh-error" ] || echo "$(<"$state/refresh-error")")"
 }
@@ -82,6 +83,10 @@ is_reboot_due() {
     [ -n "$(find /boot -maxdepth 1 -name 'vmlinuz-*' ! -name "vmlinuz-$(uname -r)" -newerct "@$booted" 2>/dev/null)" ]
 }
 
+watched_units() {
+  ((${#unit_patterns[@]} == 0)) || systemctl list-units --all --plain --full --no-legend "${unit_patterns[@]}" | awk '{ print $1 }'
+}
+
 list() {
   local unit
   status
@@ -93,7 +98,7 @@ list() {
   pm installed | awk -F'\t' 'FILENAME != "-" { split($0, change, "="); known[change[1]]; next }
     $1 in known { print "installed\t" $1 "\t" $2 }' "$state"/jobs/*/changes /dev/null -
   is_locked || pm broken | sed 's/^/broken\t/'
-  for unit in "${watched_units[@]}"; do unit_lines "$unit" 2>/dev/null; done
+  for unit in $(watched_units); do unit_lines "$unit" 2>/dev/null; done
   if is_reboot_due; then echo reboot; fi
   echo end
 }
@@ -101,9 +106,14 @@ list() {
 error_in() { { grep -E '^(E|Error|error|dpkg): ' "$1" || tail -n 3 "$1"; } | head -n 3 | tr -s '\t\n ' ' ' | cut -c-400; }
 
 refresh() {
-  if pm refresh >"$state/refresh.log" 2>&1; then touch "$state/refreshed"; rm -f "$state/refresh-error"
-  else error_in "$state/refresh.log" | put "$state/refresh-error"
-  fi
+  until pm refresh >"$state/refresh.log" 2>&1; do
+    # The host's own timer may be refreshing too.
+    if [ "$(pm failure "$state/refresh.log")" = locked ] && ((SECONDS < lock_timeout)); then sleep 1; continue; fi
+    error_in "$state/refresh.log" | put "$state/refresh-error"
+    return 0
+  done
+  touch "$state/refreshed"
+  rm -f "$state/refresh-error"
 }
 
 # Waits up to SECONDS for it to end.
@@ -113,4 +123,15 @@ start_refresh() {
   is_active homeostat-refresh || [[ $(last_job) == *$'\trunning\t'* ]] || detach homeostat-refresh "$state/refresh.sh" refresh
   while ((SECONDS < until)) && is_active homeostat-refresh; do sleep 0.2; done
   status
+}
+
+main() {
+  if [ "$manager" = auto ]; then
+    if [ -s /var/lib/dpkg/status ] && command -v apt-get >/dev/null; then manager=apt
+    elif command -v dnf >/dev/null; then manager=dnf
+    else refuse 'neither apt nor dnf is installed'
+    fi
+  fi
+  pm use
+  "$@"
 }

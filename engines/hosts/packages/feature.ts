@@ -1,0 +1,69 @@
+import { z } from 'zod';
+import { outboundSettings } from '../../../config/outbound.ts';
+import { durationMs } from '../../../config/units.ts';
+import type { ConditionType } from '../../../model/condition.ts';
+import { phrase } from '../../../model/words/language.ts';
+import { hostSelector } from '../core-settings.ts';
+import { hostFeature, type SettingsWith } from '../feature.ts';
+
+const source = z.string().min(1);
+const { proxy, caFile } = outboundSettings;
+
+const feeds = z.strictObject({
+  osv: z
+    .union([source, z.array(source)])
+    .optional()
+    .describe('OSV records: JSON files, folders or zip archives, or their URLs'),
+  kev: source.optional().describe("file or URL of CISA's Known Exploited Vulnerabilities, in JSON"),
+  epss: source.optional().describe('file or URL of the EPSS scores, in CSV, plain or gzip'),
+  maxAge: durationMs.prefault('7d').describe('an older feed is still used, and reported as stale'),
+  proxy,
+  caFile,
+});
+export type FeedSettings = z.output<typeof feeds>;
+
+const packages = z.strictObject({
+  install: z
+    .union([z.boolean(), hostSelector])
+    .default(false)
+    .describe('whether the forced command allows fetching and installing, or the hosts and groups on which it does'),
+  manager: z.enum(['auto', 'apt', 'dnf']).default('auto').describe('`auto`: apt where dpkg has packages, else dnf'),
+  refreshEvery: durationMs
+    .refine((ms) => ms >= 5_000, phrase('is shorter than 5s'))
+    .prefault('6h')
+    .describe('between two refreshes of the package lists of a host'),
+  lockTimeout: durationMs
+    .refine((ms) => ms <= 3_600_000, phrase('is longer than 1h'))
+    .prefault('30s')
+    .describe('how long a job waits while another program holds the package lock'),
+  feeds: feeds.prefault({}).describe('vulnerability feeds that rank the updates (docs/vulnerabilities.md)'),
+});
+export type PackageSettings = z.output<typeof packages>;
+
+const settings = { packages: packages.optional().describe('lists pending updates; `{}` is enough for that') };
+export type PackagesFeatureSettings = SettingsWith<typeof settings>;
+
+export const updatesUnknown: ConditionType = {
+  id: 'package-lists-unavailable',
+  title: phrase('Pending updates of * are unknown'),
+  layer: 'configuration',
+  severity: 4,
+  holdDownMs: 3_600_000,
+};
+
+export const installInterrupted: ConditionType = {
+  id: 'package-install-interrupted',
+  title: phrase('A package installation was interrupted on *'),
+  layer: 'configuration',
+  severity: 4,
+  holdDownMs: 600_000,
+};
+
+/** Pending updates from apt and dnf, their ranking, and the jobs that fetch and install them. */
+export const packagesFeature = hostFeature({
+  name: 'packages',
+  settings,
+  actions: ['node.fetch-packages', 'node.patch'],
+  conditions: [updatesUnknown, installInterrupted],
+  load: async () => (await import('./packages.ts')).packages,
+});

@@ -1,0 +1,95 @@
+import type { IntegrationContext } from '../../../../agent/integration.ts';
+import { withPaths } from '../../../../config/outbound.ts';
+import type { Feed } from '../../../../model/patch.ts';
+import { t } from '../../../../model/words/language.ts';
+import type { FeedSettings } from '../feature.ts';
+import { type FeedContent, feedReaders, filesOf, isUrl } from './read-feed.ts';
+
+const fileEveryMs = 120_000;
+const urlEveryMs = 6 * 3_600_000;
+const urlRetryMs = 600_000;
+
+interface Slot {
+  readonly kind: Feed['kind'];
+  readonly source: string;
+  /** The last that could be read. */
+  content: FeedContent | null;
+  error: string | null;
+  /** Of the files behind `content`. */
+  signature: string;
+  dueAtMs: number;
+  loading: Promise<void> | null;
+}
+
+export interface FeedSnapshot {
+  readonly feeds: readonly Feed[];
+  readonly contents: readonly FeedContent[];
+}
+
+/** The configured feeds. One that breaks keeps its last content, and says so. */
+export class Feeds {
+  readonly #slots: Slot[];
+  readonly #settings: FeedSettings;
+  readonly #context: Pick<IntegrationContext, 'clock' | 'pathOf'>;
+  readonly #closing = new AbortController();
+  #snapshot: FeedSnapshot = { feeds: [], contents: [] };
+
+  constructor(settings: FeedSettings, context: Pick<IntegrationContext, 'clock' | 'pathOf'>) {
+    this.#settings = settings;
+    this.#context = context;
+    const unread = { content: null, error: t`it is still being read`, signature: '', dueAtMs: 0, loading: null };
+    this.#slots = (['osv', 'kev', 'epss'] as const).flatMap((kind) =>
+      [settings[kind] ?? []].flat().map((source) => ({ kind, source, ...unread })),
+    );
+  }
+
+  /** Reads those that are due. It never fails. */
+  async update(): Promise<void> {
+    for (const slot of this.#slots) {
+      if (slot.loading !== null || this.#context.clock.nowMs() < slot.dueAtMs) continue;
+      slot.loading = this.#load(slot).finally(() => {
+        slot.loading = null;
+      });
+    }
+    await Promise.all(this.#slots.map(({ loading }) => loading));
+  }
+
+  /** The same object for as long as nothing has changed. */
+  snapshot(): FeedSnapshot {
+    const nowMs = this.#context.clock.nowMs();
+    const feeds = this.#slots.map(({ kind, source, content, error }) => ({
+      kind,
+      // A URL may hold credentials.
+      source: isUrl(source) ? source.replace(/\/\/[^/]*@/, '//').replace(/\?.*/, '') : source,
+      publishedAtMs: content?.publishedAtMs ?? null,
+      isStale: content !== null && nowMs - content.publishedAtMs > this.#settings.maxAge,
+      error: error ?? content?.error ?? null,
+    }));
+    const contents = this.#slots.flatMap(({ content }) => content ?? []);
+    const isSame =
+      JSON.stringify(feeds) === JSON.stringify(this.#snapshot.feeds) &&
+      contents.every((one, i) => one === this.#snapshot.contents[i]);
+    if (!isSame) this.#snapshot = { feeds, contents };
+    return this.#snapshot;
+  }
+
+  close(): void {
+    this.#closing.abort();
+  }
+
+  async #load(slot: Slot): Promise<void> {
+    const { clock, pathOf } = this.#context;
+    const { proxy, caFile } = withPaths(this.#settings, pathOf);
+    const isRemote = isUrl(slot.source);
+    const source = isRemote ? slot.source : pathOf(slot.source);
+    try {
+      const files = await filesOf(source, { proxy, caFile }, clock.nowMs(), this.#closing.signal);
+      const signature = `${files.length} ${files.reduce((sum, one) => sum + one.modifiedAtMs, 0)}`;
+      if (signature !== slot.signature || isRemote) slot.content = await feedReaders[slot.kind](files);
+      Object.assign(slot, { signature, error: null, dueAtMs: clock.nowMs() + (isRemote ? urlEveryMs : fileEveryMs) });
+    } catch (error) {
+      slot.error = (error as Error).message.slice(0, 300);
+      slot.dueAtMs = clock.nowMs() + (isRemote ? urlRetryMs : fileEveryMs);
+    }
+  }
+}

@@ -1,0 +1,52 @@
+import type { Clock, Kept } from '../../../agent/ports.ts';
+import type { HostPackages } from '../../../model/patch.ts';
+import type { FeedSnapshot } from './feeds/feeds.ts';
+import type { HostState } from './host-state.ts';
+import type { ListedUpdate } from './listing.ts';
+import { rankUpdate } from './rank.ts';
+
+const forgetAfterMs = 90 * 86_400_000;
+const keyOf = (update: ListedUpdate) => `${update.package}=${update.candidate}`;
+
+/** Turns listings into the inventory's `hostPackages`. An entry stays the same object until something in it changes. */
+export function hostPackagesOf(states: readonly HostState[], kept: Kept, clock: Clock) {
+  const firstSeen = new Map(Object.entries(kept.read() ?? {}).filter(([, atMs]) => Number.isFinite(atMs)));
+  const made = new Map<HostState, { inputs: readonly unknown[]; packages: HostPackages }>();
+
+  const remember = (updates: readonly ListedUpdate[]) => {
+    const added = updates.map(keyOf).filter((key) => !firstSeen.has(key));
+    if (added.length === 0) return;
+    for (const key of added) firstSeen.set(key, clock.nowMs());
+    if (states.every(({ listing }) => listing !== null)) {
+      const pending = new Set(states.flatMap(({ listing }) => listing!.updates.map(keyOf)));
+      for (const [key, atMs] of firstSeen)
+        if (!pending.has(key) && clock.nowMs() - atMs > forgetAfterMs) firstSeen.delete(key);
+    }
+    kept.write(Object.fromEntries(firstSeen));
+  };
+
+  return (snapshot: FeedSnapshot): HostPackages[] =>
+    states.flatMap((state) => {
+      const { current: listing, status, host } = state;
+      if (listing === null || status === null) return [];
+      const refreshError = state.error ?? status.refreshError ?? listing.error;
+      const inputs = [listing, snapshot, status.refreshedAtMs, refreshError];
+      const before = made.get(state);
+      if (before?.inputs.every((one, i) => one === inputs[i])) return before.packages;
+      remember(listing.updates);
+      const { manager, bootId, installed, fetched, interrupted, staleUnits, isRebootDue } = listing;
+      const { hasChanged: _, ...job } = listing.job ?? {};
+      const packages: HostPackages = {
+        ...{ nodeId: host.name, manager, bootId, installed, fetched, interrupted, staleUnits, isRebootDue },
+        refreshedAtMs: status.refreshedAtMs && status.refreshedAtMs + (host.system?.clockOffsetMs ?? 0),
+        refreshError,
+        updates: listing.updates
+          .map((one) => ({ ...rankUpdate(one, listing, snapshot.contents), firstSeenAtMs: firstSeen.get(keyOf(one)) }))
+          .sort((a, b) => b.priority - a.priority || (a.package < b.package ? -1 : 1)),
+        job: listing.job && (job as HostPackages['job']),
+        feeds: snapshot.feeds,
+      };
+      made.set(state, { inputs, packages });
+      return packages;
+    });
+}

@@ -1,0 +1,162 @@
+import { type PackageJob, type PackageVersion, packageName, packageVersion } from '../../../model/patch.ts';
+import { t } from '../../../model/words/language.ts';
+import { releaseOf } from './feeds/osv.ts';
+import { type Severity, severityOf } from './feeds/severity.ts';
+import { compareRpm } from './version-order.ts';
+
+/* Reads what host/common.sh prints: one record per line, with tabs between its fields. */
+
+export interface Status {
+  /** Changes whenever the listing would. */
+  readonly stamp: string;
+  /** Changes when a watched unit restarts. */
+  readonly unitsStamp: string;
+  /** Since the last attempt, by the host's clock; null if there was none. */
+  readonly sinceRefreshMs: number | null;
+  /** By the host's clock. */
+  readonly refreshedAtMs: number | null;
+  readonly refreshError: string | null;
+}
+
+export interface Job extends PackageJob {
+  readonly hasChanged: boolean;
+}
+
+/** An update as the host knows it, before it is ranked. */
+export interface ListedUpdate {
+  readonly package: string;
+  readonly installed: string;
+  readonly candidate: string;
+  readonly source: { readonly package: string; readonly installed: string; readonly candidate: string };
+  readonly held: boolean;
+  /** From a security pocket, or named by a security advisory. */
+  readonly security: boolean;
+  readonly advisories: readonly { readonly id: string; readonly severity: Severity | null }[];
+  readonly units: readonly string[];
+}
+
+export interface Listing {
+  readonly status: Status;
+  readonly manager: 'apt' | 'dnf';
+  readonly bootId: string;
+  /** `debian 12` */
+  readonly release: string;
+  /** Why the package manager could not list the updates. */
+  readonly error: string | null;
+  readonly updates: readonly ListedUpdate[];
+  readonly installed: readonly PackageVersion[];
+  readonly fetched: readonly PackageVersion[];
+  readonly interrupted: readonly string[];
+  readonly staleUnits: readonly string[];
+  readonly isRebootDue: boolean;
+  readonly job: Job | null;
+}
+
+type Rows = (kind: string) => string[][];
+
+function rowsOf(lines: readonly string[]): Rows {
+  const all = Map.groupBy(
+    lines.map((line) => line.split('\t').map((field) => field.slice(0, 1_000).trim())),
+    ([kind]) => kind,
+  );
+  return (kind) => all.get(kind)?.map((row) => row.slice(1)) ?? [];
+}
+
+const unexpected = (lines: readonly string[]) =>
+  new Error(t`its packages cannot be read: ${lines.at(-1)?.slice(0, 300) ?? ''}`);
+
+/** @throws Error */
+export function readStatus(lines: readonly string[]): Status {
+  const rows = rowsOf(lines);
+  const [[stamp, unitsStamp = ''] = []] = rows('stamp');
+  const [[now, tried, refreshed, error] = []] = rows('refresh');
+  const ms = (text = '') => (/^\d{1,11}$/.test(text) ? Number(text) * 1_000 : null);
+  const [nowMs, triedAtMs] = [ms(now), ms(tried)];
+  if (stamp === undefined || nowMs === null) throw unexpected(lines);
+  // A clock that was set back must not put off the refresh.
+  const sinceRefreshMs = triedAtMs === null || triedAtMs > nowMs + 1_000 ? null : nowMs - triedAtMs;
+  return { stamp, unitsStamp, sinceRefreshMs, refreshedAtMs: ms(refreshed), refreshError: error || null };
+}
+
+const failures = ['locked', 'mirror-unreachable', 'not-available', 'broken'] as const;
+
+export function readJob(lines: readonly string[]): Job | null {
+  const [[actionId, operation, state, failure, changed, detail = ''] = []] = rowsOf(lines)('job');
+  if (!actionId || (operation !== 'fetch' && operation !== 'install')) return null;
+  if (state !== 'running' && state !== 'succeeded' && state !== 'failed') return null;
+  const known = failures.find((one) => one === failure) ?? 'other';
+  return { actionId, operation, state, failure: state === 'failed' ? known : null, detail, hasChanged: changed !== 'no' };
+}
+
+const isSound = (name = '', ...versions: (string | undefined)[]) =>
+  packageName.test(name) && versions.every((one) => packageVersion.test(one ?? ''));
+
+/** dnf names the fixed build, `shop-1.1-1.noarch`; one that is newer than the candidate is not fixed by it. */
+function advisoriesOf(rows: Rows): (name: string, candidate: string) => ListedUpdate['advisories'] {
+  const all = rows('advisory').map(([id = '', rating = '', build = '']) => {
+    const [, name, fixed = ''] = /^(.+)-([^-]+-[^-]+)\.\w+$/.exec(build) ?? [];
+    return { name, fixed, id, severity: severityOf(rating.split('/')[0]!) };
+  });
+  const byName = Map.groupBy(all, ({ name }) => name);
+  return (name, candidate) => byName.get(name)?.filter(({ fixed }) => compareRpm(fixed, candidate) <= 0) ?? [];
+}
+
+function updatesOf(rows: Rows): ListedUpdate[] {
+  const byName = (kind: string) => new Map(rows(kind).map(([name, ...rest]) => [name, rest]));
+  const [free, sources, candidateSources] = [byName('free'), byName('source'), byName('candidate-source')];
+  const users = Map.groupBy(rows('uses'), ([, name]) => name);
+  const advisoriesFor = advisoriesOf(rows);
+  return [...byName('update')].flatMap(([name = '', [installed = '', candidate = '', origins = '']]) => {
+    if (!isSound(name, installed, candidate) || installed === candidate) return [];
+    const bare = name.split(':')[0]!;
+    const [source, sourceVersion] = sources.get(name) ?? [];
+    const advisories = advisoriesFor(bare, candidate);
+    return {
+      package: name,
+      installed,
+      candidate,
+      source: {
+        package: source || bare,
+        installed: sourceVersion || installed,
+        candidate: candidateSources.get(bare)?.[0] || candidate,
+      },
+      held: !free.has(name),
+      security: /security/i.test(origins) || advisories.length > 0,
+      advisories,
+      units: users.get(name)?.map(([unit]) => unit!) ?? [],
+    };
+  });
+}
+
+function fetchedOf(rows: Rows): PackageVersion[] {
+  const incomplete = new Set(rows('incomplete').flat());
+  return rows('files').flatMap(([file = '']) => {
+    const stem = file.replace(/\.(deb|rpm)$/, '');
+    const [name = '', version = ''] = stem.split('@');
+    return isSound(name, version) && !incomplete.has(stem) ? { package: name, version } : [];
+  });
+}
+
+/** @throws Error unless it is whole: a listing that was cut off must not pass for one without updates */
+export function readListing(lines: readonly string[]): Listing {
+  const rows = rowsOf(lines);
+  const [[manager, bootId = '', id = '', version = ''] = []] = rows('host');
+  if (lines.at(-1) !== 'end' || (manager !== 'apt' && manager !== 'dnf')) throw unexpected(lines);
+  const updates = updatesOf(rows);
+  const installed = new Map(rows('installed').map(([name = '', at = '']) => [name, at]));
+  for (const update of updates) installed.set(update.package, update.installed);
+  return {
+    status: readStatus(lines),
+    manager,
+    bootId,
+    release: releaseOf(id, version),
+    error: rows('error')[0]?.[0] ?? null,
+    updates,
+    installed: [...installed].flatMap(([name, at]) => (isSound(name, at) ? { package: name, version: at } : [])),
+    fetched: fetchedOf(rows),
+    interrupted: rows('broken').flat().filter(Boolean),
+    staleUnits: rows('stale').flat().filter(Boolean),
+    isRebootDue: rows('reboot').length > 0,
+    job: readJob(lines),
+  };
+}

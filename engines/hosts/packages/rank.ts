@@ -1,0 +1,86 @@
+import { type PendingUpdate, type Urgency, urgencies } from '../../../model/patch.ts';
+import { isAffected, type Vulnerability } from './feeds/osv.ts';
+import type { FeedContent } from './feeds/read-feed.ts';
+import type { ListedUpdate, Listing } from './listing.ts';
+import { compareDpkg, compareRpm } from './version-order.ts';
+
+const kernel =
+  /^(linux-(image|modules|signed|generic|virtual|lowlatency|aws|azure|gcp|gke|kvm|oracle|oem|raspi)(-|$)|kernel(-(rt|uek|64k|lt|ml))?(-core|-modules.*)?$)/;
+/** Every process uses them, or they are loaded only at boot. */
+const loadedAtBoot = /^(libc6|glibc|systemd|dbus(-broker|-daemon)?|linux-firmware|(intel|amd64)-microcode|microcode_ctl)$/;
+
+/** From this probability of exploitation within 30 days on, an update is `high` whatever its severity. */
+const epssHigh = 0.1;
+/** Of a kernel's hundreds, the most pressing. */
+const cvesMax = 20;
+
+/** The names and versions under which advisories may list an update. */
+function aliasesOf({ package: name, installed, candidate, source }: ListedUpdate, manager: Listing['manager']) {
+  // AlmaLinux and Red Hat list binary packages, Rocky Linux source packages.
+  if (manager === 'dnf') return [source, { package: name.split(':')[0]!, installed, candidate }];
+  const [, kind, flavor = ''] = /^linux-(signed|meta)(-.+)?$/.exec(source.package) ?? [];
+  if (kind === undefined) return [source];
+  // Kernels are built from `linux`, and installed through other sources. Ubuntu's 5.15.0.91.88 installs a 5.15.0-91.
+  const built = (version: string) => version.replace(/^(\d+\.\d+\.\d+)\.(\d+)\..*/, '$1-$2.9999');
+  const sourceName = /^-(amd64|arm64|i386)$/.test(flavor) ? 'linux' : `linux${flavor}`;
+  return [{ package: sourceName, installed: built(installed), candidate: built(candidate) }];
+}
+
+/** Those that the installed version has and the candidate has not. */
+function fixedBy(update: ListedUpdate, { manager, release }: Listing, feeds: readonly FeedContent[]): Vulnerability[] {
+  const compare = manager === 'apt' ? compareDpkg : compareRpm;
+  return aliasesOf(update, manager).flatMap(({ package: name, installed, candidate }) =>
+    feeds
+      .flatMap(({ osv }) => osv?.get(`${release}/${name}`) ?? [])
+      .filter((one) => isAffected(one, installed, compare) && !isAffected(one, candidate, compare)),
+  );
+}
+
+function urgencyOf(found: readonly Pick<Vulnerability, 'ids' | 'severity'>[], isSecurity: boolean): Urgency {
+  const rated = new Set(found.flatMap(({ ids, severity }) => (severity === null ? [] : ids)));
+  // What nobody has rated counts as medium.
+  const all = found.map(({ ids, severity }) => severity ?? (ids.every((id) => rated.has(id)) ? 'low' : 'medium'));
+  return urgencies.findLast((one) => (all as Urgency[]).includes(one)) ?? (isSecurity ? 'medium' : 'none');
+}
+
+/** docs/vulnerabilities.md explains the rules. */
+export function rankUpdate(
+  update: ListedUpdate,
+  listing: Listing,
+  feeds: readonly FeedContent[],
+): Omit<PendingUpdate, 'firstSeenAtMs'> {
+  const advised = update.advisories.map(({ id, severity }) => ({ ids: [id], severity }));
+  const found = [...fixedBy(update, listing, feeds), ...advised];
+  const cves = [...new Set(found.flatMap(({ ids }) => ids))]
+    .filter((id) => /^CVE-\d+-\d+$/.test(id))
+    .map((id) => ({
+      id,
+      isExploited: feeds.some(({ exploited }) => exploited?.has(id)),
+      epss: feeds.find(({ epss }) => epss)?.epss?.get(id) ?? -1,
+    }))
+    .sort((a, b) => Number(b.isExploited) - Number(a.isExploited) || b.epss - a.epss || (a.id < b.id ? 1 : -1));
+  const epss = cves.reduce((highest, one) => Math.max(highest, one.epss), -1);
+  const urgency = cves[0]?.isExploited ? 'critical' : epss >= epssHigh ? 'high' : urgencyOf(found, update.security);
+  const bare = update.package.split(':')[0]!;
+  const isKernel = kernel.test(bare);
+  const needsReboot = isKernel || loadedAtBoot.test(bare);
+  // EPSS and cost together span less than one step of urgency, so they only order the updates within it.
+  const risk = 10 ** urgencies.indexOf(urgency) * (1 + Math.max(0, epss));
+  const cost = needsReboot ? 4 : Math.min(3, 1 + update.units.length);
+  const { package: name, installed, candidate, held, units } = update;
+  return {
+    package: name,
+    installed,
+    candidate,
+    sourcePackage: update.source.package,
+    security: update.security || found.length > 0,
+    held,
+    isKernel,
+    needsReboot,
+    units,
+    urgency,
+    priority: Math.round((100 * risk) / cost) / 100,
+    cves: cves.slice(0, cvesMax).map(({ id }) => id),
+    epss: epss < 0 ? null : epss,
+  };
+}
