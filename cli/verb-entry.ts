@@ -65,6 +65,7 @@ export const nouns = {
   decision: phrase('Decisions and approval requests'),
   plan: phrase('Propose a remediation, or have the model draft one'),
   hold: phrase('Holds: entities that the agent must not act on'),
+  patch: phrase('Pending updates of hosts, and their rollout'),
   entity: phrase('Instances, nodes, queues and the like'),
   workload: phrase('Workloads: groups of identical instances'),
   source: phrase('Where telemetry comes from'),

@@ -21,6 +21,7 @@ import { twinChecks } from './ko/mitigation/twin-checks.ts';
 import { modelServer } from './ko/model-server/all.ts';
 import { network } from './ko/network/all.ts';
 import { packageActions } from './ko/packages/actions.ts';
+import { packageUpdates } from './ko/packages/updates.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { policy } from './ko/policy/all.ts';
@@ -47,6 +48,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...store,
   ...upgrade,
   ...packageActions,
+  ...packageUpdates,
   ...page,
   ...policy,
   ...paging,

@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
 import { OutboundHttp } from '../../../../collectors/outbound-http.ts';
+import { OutboundError } from '../../../../collectors/outbound/error.ts';
 import type { ClientSettings } from '../../../../collectors/outbound/settings.ts';
 import { t } from '../../../../model/words/language.ts';
 import { addRecord, type OsvIndex } from './osv.ts';
@@ -28,13 +29,16 @@ export interface FeedFile {
 const downloadBytesMax = 2 ** 30;
 const downloadWithinMs = 600_000;
 const textBytesMax = 500 * 2 ** 20;
-const redirectsMax = 5;
 
 export const isUrl = (source: string): boolean => /^https?:\/\//.test(source);
 
 /** A URL, a file, or the feed files in and under a folder. */
 export async function filesOf(source: string, client: ClientSettings, nowMs: number, signal: AbortSignal): Promise<FeedFile[]> {
-  if (isUrl(source)) return [await download(source, client, nowMs, AbortSignal.any([signal, AbortSignal.timeout(downloadWithinMs)]))];
+  if (isUrl(source)) {
+    const response = await download(source, client, AbortSignal.any([signal, AbortSignal.timeout(downloadWithinMs)]));
+    const modifiedAtMs = Date.parse(response.headers.get('last-modified') ?? '') || nowMs;
+    return [{ name: new URL(source).pathname, modifiedAtMs, read: async () => Buffer.from(await response.arrayBuffer()) }];
+  }
   const isFolder = (await stat(source)).isDirectory();
   const names = isFolder ? await readdir(source, { recursive: true }) : [''];
   const files: FeedFile[] = [];
@@ -45,21 +49,16 @@ export async function filesOf(source: string, client: ClientSettings, nowMs: num
   return files;
 }
 
-/** EPSS answers with a redirect to the file of the day. */
-async function download(address: string, client: ClientSettings, nowMs: number, signal: AbortSignal): Promise<FeedFile> {
-  let url = new URL(address);
-  for (let redirects = 0; ; redirects++) {
-    const response = await new OutboundHttp(client).fetch(url, { signal, bytesMax: downloadBytesMax });
-    const location = response.headers.get('location');
-    if (response.ok) {
-      const modifiedAtMs = Date.parse(response.headers.get('last-modified') ?? '') || nowMs;
-      return { name: url.pathname, modifiedAtMs, read: async () => Buffer.from(await response.arrayBuffer()) };
-    }
-    const next = location === null ? null : new URL(location, url);
-    if (next === null || redirects === redirectsMax || ![url.protocol, 'https:'].includes(next.protocol))
-      throw new Error(`HTTP ${response.status}`);
-    url = next;
-  }
+/** EPSS answers with a redirect to the file of the day. One to another server is not followed, as everywhere. */
+async function download(address: string, client: ClientSettings, signal: AbortSignal): Promise<Response> {
+  const get = (url: string) => new OutboundHttp(client).fetch(url, { signal, bytesMax: downloadBytesMax });
+  const response = await get(address).catch((error) => {
+    const location = error instanceof OutboundError ? URL.parse(error.details.location ?? '') : null;
+    if (location?.origin !== new URL(address).origin) throw error;
+    return get(location.href);
+  });
+  if (!response.ok) throw new Error(`HTTP ${response.status}`);
+  return response;
 }
 
 function textOf(bytes: Buffer): string {

@@ -121,6 +121,36 @@ stored_plan() {
   for name in "${wanted[@]}"; do [[ " ${steps[*]} " == *" $name "* ]] || return 1; done
 }
 
+can_roll_back() {
+  local name from to
+  while IFS='=' read -r name from to; do
+    [ -e "$(stored "$name" "$from")" ] && [ ! -e "$state/incomplete/$name@$from" ] || return 1
+  done < <(printf '%s\n' "${wanted[@]}")
+}
+
+# The agent skips its fetch where the replaced versions are stored from an earlier patch, and then counts on a rollback.
+fetch_to_install() {
+  local was_reversible=false
+  if can_roll_back; then was_reversible=true; fi
+  fetch
+  ! $was_reversible || can_roll_back || fail not-available "$note"
+  stored_plan || fail not-available 'the package files are not stored'
+}
+
+# Going back for a part of an earlier patch has no plan of its own, and must not need the mirror either.
+adopt_plan() {
+  local undo
+  [ ! -e "$plan" ] || return 0
+  for undo in "$state"/plans/*.undo; do
+    if [ -e "${undo%.undo}" ] && ! grep -qvxFf "${undo%.undo}" "$job/changes"; then
+      # Its dependencies, and not the packages that were asked for only then.
+      { cat "$job/changes"; grep -vxFf "$undo" "${undo%.undo}"; } | sort -u | put "$plan"
+      cp "$undo" "$plan.undo"
+      return
+    fi
+  done
+}
+
 config_sums() { pm config_files "${steps[@]%%=*}" 2>/dev/null | xargs -rd '\n' sha256sum 2>/dev/null | sort; }
 listed() { local names; names=$(head -n 20 | paste -sd ' '); [ -z "$names" ] || echo "; $1: $names"; }
 
@@ -130,7 +160,7 @@ install_stored() {
   mapfile -t undo < <(reverse <"$job/changes")
   undo=$(plan_of "${undo[@]}")
   [ -s "$job/broken" ] || printf '%s\n' "${steps[@]}" | reverse | put "$undo"
-  touch "$undo.undo"
+  reverse <"$job/changes" >"$undo.undo"
   config_sums >"$job/config"
   put "$job/changing" </dev/null
   pm install "${files[@]}"
@@ -164,6 +194,7 @@ work() {
   await_lock
   read_installed
   pm broken >"$job/broken"
+  [ "$1" = fetch ] || adopt_plan
   # Only the rollback of the job that broke them may touch half-installed packages.
   if [ -s "$job/broken" ] && ! { [ -e "$plan.undo" ] && ! grep -qvxFf <(cut -d= -f1 "$plan"; echo '(journal)') "$job/broken"; }; then
     fail broken "an earlier installation was interrupted: $(<"$job/broken"); $(pm repair_hint)"
@@ -172,7 +203,7 @@ work() {
   prune
   if [ "$1" = fetch ]; then fetch
   else
-    stored_plan || { fetch; stored_plan; } || ((${#wanted[@]} == 0)) || fail not-available 'the package files are not stored'
+    stored_plan || ((${#wanted[@]} == 0)) || fetch_to_install
     ((${#files[@]} == 0)) || install_stored
   fi
   finish succeeded - "$note"
