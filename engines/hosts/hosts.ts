@@ -1,5 +1,5 @@
 import type { CheckContext, Finding, IntegrationContext, Opened } from '../../agent/integration.ts';
-import { phrase, t } from '../../model/words/language.ts';
+import { t } from '../../model/words/language.ts';
 import { hostsActuator } from './actuator.ts';
 import { defaultIntervalMs, hostsCollector } from './collector.ts';
 import type { Connection } from './connection.ts';
@@ -42,11 +42,11 @@ export async function pollAll(connections: readonly Connection[]): Promise<void>
 export function checkHosts(settings: Settings, context: CheckContext): Promise<Finding[]> {
   const check = async ({ connections, features, sink }: Engine): Promise<Finding[]> => {
     const problems: Finding[] = [];
-    sink.report = (says) => problems.push({ result: 'WARN', what: phrase('hosts'), says, fix: null });
+    sink.report = (says) => problems.push({ result: 'WARN', what: 'SSH', says, fix: null });
     await pollAll(connections);
     return [...(await Promise.all(features.map(async (one) => one.findings?.() ?? []))).flat(), ...problems];
   };
   return withEngine(settings, context, check).catch(({ message }) => [
-    { result: 'FAIL', what: phrase('hosts'), says: message, fix: t`docs/engines/${'hosts'}.md lists what it needs` },
+    { result: 'FAIL', what: 'SSH', says: message, fix: t`docs/engines/${'hosts'}.md lists what it needs` },
   ]);
 }

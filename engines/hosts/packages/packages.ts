@@ -2,6 +2,8 @@ import type { PackageReport } from '../../../model/patch.ts';
 import { t } from '../../../model/words/language.ts';
 import type { FeatureContext, FeatureModule, OpenFeature, Section } from '../feature.ts';
 import { HostFailure } from '../feature.ts';
+import { unitsOn } from '../units/configured.ts';
+import type { UnitsSettings } from '../units/feature.ts';
 import { packageHandler } from './actions.ts';
 import type { PackageSettings, PackagesFeatureSettings } from './feature.ts';
 import { Feeds } from './feeds/feeds.ts';
@@ -16,12 +18,16 @@ export interface OpenPackages extends OpenFeature {
   report(isRefreshForced: boolean): Promise<PackageReport>;
 }
 
-const statusEveryMs = 10_000;
+const statusEveryMs = 8_000;
 /** Updates wait so long for the feeds, so that no rollout is planned by a ranking that is about to change. */
 const feedsWithinMs = 60_000;
 
 export const packages: FeatureModule<PackagesFeatureSettings> = {
-  script: (settings, host) => (settings.packages ? packagesScript(settings.packages, host, []) : {}),
+  script(settings, host) {
+    // A feature's type knows only its own settings.
+    const units = unitsOn(settings as PackagesFeatureSettings & UnitsSettings, host).map(({ name }) => name);
+    return settings.packages ? packagesScript(settings.packages, host, units) : {};
+  },
   open: (settings, context) => (settings.packages ? openPackages(settings.packages, context) : {}),
 };
 
