@@ -87,7 +87,7 @@ test('a held lock changes nothing, and names its holder', async () => {
 });
 
 test('without a mirror a fetch is refused; a fetched patch and its rollback take dependencies along', async () => {
-  expect(await engine.act(callOf('node.fetch-packages', 'app=1=2'))).toEqual(answer('ok', '3 package files'));
+  expect(await engine.act(callOf('node.fetch-packages', 'app=1=2'))).toEqual(answer('ok', '3 packages fetched'));
   await exec('mount -t tmpfs none /repo');
   expect(await engine.act(callOf('node.fetch-packages', 'mirrored=1=2'))).toEqual(answer('refused', 'mirror is unreachable'));
   const { status, detail } = await engine.act(callOf('node.patch', 'app=1=2'));

@@ -1,6 +1,6 @@
 # --- apt ---
 
-apt_use() { suffix=deb lock_files='^/var/lib/dpkg/lock(-frontend)?$'; }
+apt_use() { suffix=deb lock_files='/var/lib/dpkg/lock(-frontend)?$'; }
 apt_stamp() { stat -Lc '%n %s %y' /var/lib/dpkg/{status,updates} /etc/apt/preferences{,.d/*}; stat -Lc '%n %s %Y' /var/lib/apt/lists/*Packages*; cat /var/lib/apt/lists/*Release /dev/null; }
 apt_repair_hint() { echo 'run `dpkg --configure -a` or `apt-get --fix-broken install` on the host'; }
 apt_replaced_since() { return 1; }
@@ -10,7 +10,7 @@ apt_owners() { xargs -rd '\n' dpkg-query -S 2>/dev/null | grep -v '^diversion \|
 apt_config_files() { dpkg-query -W -f '${Conffiles}\n' "$@" | awk 'NF { print $1 }'; }
 apt_kept_config() { sed -nE "s/^Configuration file '(.*)'.*/\1/p" "$1"; }
 
-# Without --error-on a dead mirror is a warning and exit code 0. apt before 2.1.16 ignores the option.
+# By default a dead mirror is a warning with exit code 0, and old versions of apt ignore the option.
 apt_refresh() {
   local out
   out=$(apt-get -q -o APT::Update::Error-Mode=any update 2>&1) && [[ $out != *'W: Failed to fetch'* ]] && return
@@ -33,8 +33,12 @@ apt_broken() {
 # `Inst shop [1.0] (1.1 Shop:stable-security [all])` as name, from, to, origins.
 apt_simulated() { sed -nE 's/^Inst ([^ ]+) (\[([^]]*)\] )?\(([^ ]+) ([^[]*).*/\1\t\3\t\4\t\5/p'; }
 
+# The list of a `file:` repository is a link into it, and apt ignores one that dangles.
+apt_lost_list() { find /var/lib/apt/lists -maxdepth 1 -xtype l -printf 'the repository of %l is missing\n' -quit; }
+
 apt_updates() {
   local all free names
+  apt_lost_list | sed 's/^/error\t/'
   if ! all=$(apt-get -s --ignore-hold dist-upgrade 2>&1); then
     printf 'error\t%s\n' "$(error_in <(echo "$all"))"
     return
@@ -53,6 +57,7 @@ apt_updates() {
 
 apt_failure() {
   if grep -qE 'Could not get lock|Unable to (acquire|lock)|is locked by' "$1"; then echo locked
+  elif [ -n "$(apt_lost_list)" ]; then echo mirror-unreachable
   elif grep -qE "was not found|Unable to locate|Can't find a source| 404 " "$1"; then echo not-available
   elif grep -qE 'Failed to fetch' "$1"; then echo mirror-unreachable
   else echo other

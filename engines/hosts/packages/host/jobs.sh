@@ -92,7 +92,7 @@ fetch() {
   printf '%s\n' "${wanted[@]}" | while IFS='=' read -r name from to; do
     if [ -n "$note" ]; then touch "$state/incomplete/$name@$from"; else rm -f "$state/incomplete/$name@$from"; fi
   done
-  note="${#closure[@]} package files stored${note:+; no rollback, since no repository has $note}"
+  note="${#closure[@]} packages fetched${note:+; no rollback, since no repository has $note}"
   put "$plan" <"$job/closure"
 }
 

@@ -1,0 +1,76 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { type ExampleHosts, startHosts } from './fixture/hosts.ts';
+import { callOf, directly } from './hosts-patches/direct.ts';
+
+/* Debian's build of dnf and rpm, with an rpm database and a repository of their own. */
+
+let hosts: ExampleHosts;
+let engine: ReturnType<typeof directly>;
+const exec = (script: string) => hosts.exec(1, script);
+const versions = (names: string) => exec(`rpm -q --qf '%{EVR} ' ${names}`);
+const answer = (status: string, detail: string) => ({ status, detail: expect.stringContaining(detail) });
+
+const prepare = String.raw`set -e
+mkdir -p /etc/rpm /etc/yum.repos.d /etc/dnf/vars /etc/dnf/plugins /srv/rpms
+echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros; echo 1 >/etc/dnf/vars/releasever
+printf '[test]\nname=test\nbaseurl=http://127.0.0.1:8081\ngpgcheck=0\nretries=1\n' >/etc/yum.repos.d/test.repo
+printf '[main]\nenabled=1\nlocklist=/etc/dnf/plugins/versionlock.list\n' >/etc/dnf/plugins/versionlock.conf
+: >/etc/dnf/plugins/versionlock.list
+build() {
+  printf '%s\n' "Name: $1" "Version: $2" 'Release: 1' 'Summary: t' 'License: MIT' 'BuildArch: noarch' "$3" %description t %install \
+    "mkdir -p %{buildroot}/etc; echo $2 >%{buildroot}/etc/$1-$4.conf" %files "%config(noreplace) /etc/$1-$4.conf" >/tmp/spec
+  rpmbuild --quiet -bb -D '_rpmdir /srv/rpms' -D '__os_install_post %{nil}' /tmp/spec
+}
+for v in 1 2; do
+  build app $v "Requires: lib = 1:$v" own; build lib $v 'Epoch: 1' own; build pinned $v '' own; build other $v '' own; build kernel $v '' $v
+done
+cat >/tmp/updateinfo.xml <<END
+<updates><update type="security" status="final"><id>T-1</id><title>t</title><severity>Important</severity>
+<references><reference id="CVE-2099-0001" type="cve" href=""/></references><pkglist><collection>
+<package name="app" epoch="0" version="2" release="1" arch="noarch"><filename>app-2-1.noarch.rpm</filename></package>
+</collection></pkglist></update></updates>
+END
+createrepo_c -q /srv/rpms; modifyrepo_c /tmp/updateinfo.xml /srv/rpms/repodata
+systemd-run -u mirror busybox httpd -f -p 8081 -h /srv/rpms
+until busybox wget -qO/dev/null http://127.0.0.1:8081/repodata/repomd.xml; do sleep 0.2; done
+dnf -qy install app-1 pinned-1 other-1 kernel-1; dnf -q versionlock add pinned; echo mine >/etc/app-own.conf`;
+
+beforeAll(async () => {
+  const packages = ['dnf', 'dnf-plugins-core', 'rpm', 'createrepo-c'];
+  hosts = await startHosts({ name: 'e2e-dnf', subnet: '172.29.112', packages });
+  await exec(prepare);
+  hosts.configure((settings) => {
+    settings.packages = { install: true, manager: 'dnf' };
+  });
+  await hosts.setUp();
+  engine = directly(hosts);
+}, 900_000);
+afterAll(() => hosts?.down());
+
+test('advisories rank the updates, and a version lock holds one', async () => {
+  const { updates, refreshError } = await engine.packages();
+  expect(refreshError).toBeNull();
+  expect(Object.fromEntries(updates.map((one) => [one.package, one]))).toMatchObject({
+    app: { installed: '1-1', candidate: '2-1', security: true, urgency: 'high', cves: ['CVE-2099-0001'], held: false },
+    lib: { installed: '1:1-1', security: false },
+    pinned: { held: true },
+    kernel: { isKernel: true, candidate: '2-1' },
+  });
+  expect(await engine.act(callOf('node.patch', 'pinned=1-1=2-1'))).toEqual(answer('refused', 'held'));
+});
+
+test('a kernel is installed beside the old one', async () => {
+  expect(await engine.act(callOf('node.patch', 'kernel=1-1=2-1'))).toMatchObject({ status: 'ok' });
+  expect(await versions('kernel')).toBe('1-1 2-1');
+});
+
+test('without a mirror a fetch is refused; a fetched patch and its rollback take a dependency along', async () => {
+  expect(await engine.act(callOf('node.fetch-packages', 'app=1-1=2-1'))).toEqual({ status: 'ok', detail: '2 packages fetched' });
+  await exec('systemctl stop mirror');
+  expect(await engine.act(callOf('node.fetch-packages', 'other=1-1=2-1'))).toEqual(answer('refused', 'mirror is unreachable'));
+  expect(await engine.act(callOf('node.patch', 'app=1-1=2-1'))).toEqual(answer('ok', 'kept: /etc/app-own.conf'));
+  expect(await versions('app lib')).toBe('2-1 1:2-1');
+  expect(await engine.act(callOf('node.patch', 'app=2-1=1-1'))).toMatchObject({ status: 'ok' });
+  expect([await versions('app lib'), await exec('cat /etc/app-own.conf')]).toEqual(['1-1 1:1-1', 'mine']);
+  expect(await engine.packages(true)).toMatchObject({ refreshError: expect.stringContaining('Failed'), interrupted: [] });
+});
