@@ -77,6 +77,8 @@ function openPackages(settings: PackageSettings, context: FeatureContext): OpenP
       ...feedFindings(feeds.snapshot().feeds, clock.nowMs()),
     ],
     async report(isRefreshForced) {
+      // A listing that ended after the refresh would bring back the status from before it.
+      await Promise.all(states.map((one) => one.settle()));
       const due = states.filter((one) => one.status !== null && (isRefreshForced || one.isRefreshDue));
       const failed = new Map<HostState, string>();
       await Promise.all(due.map((one) => one.refresh(true).catch(({ message }) => failed.set(one, message))));
