@@ -7,6 +7,7 @@ import { hostsVerbs } from './hosts-verbs.ts';
 import { modelVerbs } from './model-verbs.ts';
 import { packageVerbs } from './package-verbs.ts';
 import { planVerbs } from './plan-verbs.ts';
+import { rolloutVerbs } from './rollout-verbs.ts';
 import { ruleVerbs } from './rule-verbs.ts';
 import { storeVerbs } from './store-verbs.ts';
 import { columns, since, type VerbEntry, watching, why } from './verb-entry.ts';
@@ -172,6 +173,7 @@ export const verbs: readonly VerbEntry[] = [
   ...controlVerbs,
   ...planVerbs,
   ...packageVerbs,
+  ...rolloutVerbs,
   ...feedbackVerbs,
   {
     name: 'cluster forecast',

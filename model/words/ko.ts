@@ -24,6 +24,7 @@ import { packageActions } from './ko/packages/actions.ts';
 import { packageUpdates } from './ko/packages/updates.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
+import { patchRollout } from './ko/patching/rollout.ts';
 import { policy } from './ko/policy/all.ts';
 import { prometheus } from './ko/prometheus/all.ts';
 import { proposalUi } from './ko/proposal-ui/all.ts';
@@ -49,6 +50,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...upgrade,
   ...packageActions,
   ...packageUpdates,
+  ...patchRollout,
   ...page,
   ...policy,
   ...paging,
