@@ -74,7 +74,11 @@ export interface Integration<Settings extends z.ZodObject = z.ZodObject>
   /** A shell script that grants the agent what these settings need on a host. @throws why there is none */
   setup?(settings: z.output<Settings>, request: SetupRequest): Promise<string>;
   /** Reads the pending updates once; null where its settings do not ask for them. It may refresh package lists. */
-  packages?(settings: z.output<Settings>, context: CheckContext, isRefreshForced: boolean): Promise<PackageReport | null>;
+  packages?(
+    settings: z.output<Settings>,
+    context: CheckContext,
+    isRefreshForced: boolean,
+  ): Promise<PackageReport | null>;
   /** Loads what translates its command-line tools in a runbook. */
   runbookCommands?(): Promise<CommandTranslator>;
   /** The other agent that acts on this cluster by these settings, while this one only watches. */

@@ -68,7 +68,6 @@ export const nouns = {
   patch: phrase('Pending updates of hosts, and their rollout'),
   entity: phrase('Instances, nodes, queues and the like'),
   workload: phrase('Workloads: groups of identical instances'),
-  patch: phrase('Pending updates of hosts, and their rollout'),
   source: phrase('Where telemetry comes from'),
   alert: phrase('Your own alert rules'),
   investigator: phrase('Questions about the cluster'),

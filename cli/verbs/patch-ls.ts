@@ -30,7 +30,8 @@ export async function patchLs(io: Io, _: readonly string[], options: Options): P
     const notes = [...report.hosts.flatMap(hostNotes), ...(feeds.length > 0 ? feedLines(feeds) : [unranked]), ...gaps];
     return [rows.length === 0 ? none : listText(io, head, rows.map(cells)), '', ...notes.map(escaped)].join('\n');
   });
-  if (io.json) for (const line of [...feedLines(feeds.filter((one) => !isFeedSound(one))), ...gaps]) io.log(escaped(line));
+  if (io.json)
+    for (const line of [...feedLines(feeds.filter((one) => !isFeedSound(one))), ...gaps]) io.log(escaped(line));
   return gaps.length === 0 ? exitCodes.done : exitCodes.findings;
 }
 
@@ -39,9 +40,15 @@ const escaped = (line: string) => escapeText(line, 600);
 /** From the hosts themselves, which is never behind. A caller without the SSH key gets what the daemon knows. */
 async function reportOf(io: Io, config: Config, { cached, refresh }: Options): Promise<PackageReport> {
   if (cached && refresh) throw usageError('--cached', t`--cached and --refresh exclude each other`);
-  const direct = cached ? { hosts: [], unread: [] } : await readPackages(config, io.integrations, refresh === true).catch(failed);
+  const direct = cached
+    ? { hosts: [], unread: [] }
+    : await readPackages(config, io.integrations, refresh === true).catch(failed);
   if (direct === null)
-    throw usageError(config.file, t`no integration lists packages`, t`add \`packages: {}\` to an integration of kind hosts`);
+    throw usageError(
+      config.file,
+      t`no integration lists packages`,
+      t`add \`packages: {}\` to an integration of kind hosts`,
+    );
   if (direct.hosts.length > 0 || refresh) return direct;
   const answer = await readDaemon(config, '/v1/inventory');
   if (answer === null && cached) throw noDaemon(config);
@@ -78,7 +85,9 @@ function cells({ host, package: name, installed, candidate, urgency, needsReboot
     epss !== null && `EPSS ${percentText(epss)}`,
   ];
   const restarts = needsReboot ? t`reboot` : units.join(', ');
-  return [host, name, installed, candidate, urgency, restarts || '-', notes.filter(Boolean).join(', ') || '-'].map(escaped);
+  return [host, name, installed, candidate, urgency, restarts || '-', notes.filter(Boolean).join(', ') || '-'].map(
+    escaped,
+  );
 }
 
 function hostNotes({ nodeId, isRebootDue, staleUnits, interrupted = [] }: HostPackages): string[] {

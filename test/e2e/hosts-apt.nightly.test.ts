@@ -18,7 +18,11 @@ const app = (version: string, depends: string): Deb => ({
   name: 'app',
   version,
   control: [`Depends: ${depends}`],
-  files: { 'etc/edited.conf': version, 'etc/plain.conf': version, 'DEBIAN/conffiles': '/etc/edited.conf\n/etc/plain.conf' },
+  files: {
+    'etc/edited.conf': version,
+    'etc/plain.conf': version,
+    'DEBIAN/conffiles': '/etc/edited.conf\n/etc/plain.conf',
+  },
 });
 const tool = (version: string): Deb => ({
   name: 'tool',
@@ -41,7 +45,11 @@ beforeAll(async () => {
     Object.assign(settings, { units: ['shop', 'tool'], packages: { install: ['host-1'], lockTimeout: '1s' } });
   });
   await hosts.setUp();
-  await publishDebs(hosts, [app('1', 'lib'), { name: 'lib', version: '1:1~a' }, tool('1'), ...kernel('1'), ...plain('1')], [1]);
+  await publishDebs(
+    hosts,
+    [app('1', 'lib'), { name: 'lib', version: '1:1~a' }, tool('1'), ...kernel('1'), ...plain('1')],
+    [1],
+  );
   await exec(`apt-get -qy install app tool linux-image-amd64 pinned gone rival mirrored; apt-mark hold pinned; apt-get clean
     echo mine >/etc/edited.conf; systemctl start tool; rm /boot/vmlinuz-1 /var/lib/installs`);
   const rival = { name: 'rival', version: '2', control: ['Conflicts: shop'] };
@@ -89,7 +97,9 @@ test('a held lock changes nothing, and names its holder', async () => {
 test('without a mirror a fetch is refused; a fetched patch and its rollback take dependencies along', async () => {
   expect(await engine.act(callOf('node.fetch-packages', 'app=1=2'))).toEqual(answer('ok', '3 packages fetched'));
   await exec('mount -t tmpfs none /repo');
-  expect(await engine.act(callOf('node.fetch-packages', 'mirrored=1=2'))).toEqual(answer('refused', 'mirror is unreachable'));
+  expect(await engine.act(callOf('node.fetch-packages', 'mirrored=1=2'))).toEqual(
+    answer('refused', 'mirror is unreachable'),
+  );
   const { status, detail } = await engine.act(callOf('node.patch', 'app=1=2'));
   expect([status, detail]).toEqual(['ok', expect.stringContaining('(lib 1:1~a -> 1:2)')]);
   expect(detail).toContain('replaced: /etc/plain.conf; local configuration kept: /etc/edited.conf');

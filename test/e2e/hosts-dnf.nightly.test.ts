@@ -65,12 +65,20 @@ test('a kernel is installed beside the old one', async () => {
 });
 
 test('without a mirror a fetch is refused; a fetched patch and its rollback take a dependency along', async () => {
-  expect(await engine.act(callOf('node.fetch-packages', 'app=1-1=2-1'))).toEqual({ status: 'ok', detail: '2 packages fetched' });
+  expect(await engine.act(callOf('node.fetch-packages', 'app=1-1=2-1'))).toEqual({
+    status: 'ok',
+    detail: '2 packages fetched',
+  });
   await exec('systemctl stop mirror');
-  expect(await engine.act(callOf('node.fetch-packages', 'other=1-1=2-1'))).toEqual(answer('refused', 'mirror is unreachable'));
+  expect(await engine.act(callOf('node.fetch-packages', 'other=1-1=2-1'))).toEqual(
+    answer('refused', 'mirror is unreachable'),
+  );
   expect(await engine.act(callOf('node.patch', 'app=1-1=2-1'))).toEqual(answer('ok', 'kept: /etc/app-own.conf'));
   expect(await versions('app lib')).toBe('2-1 1:2-1');
   expect(await engine.act(callOf('node.patch', 'app=2-1=1-1'))).toMatchObject({ status: 'ok' });
   expect([await versions('app lib'), await exec('cat /etc/app-own.conf')]).toEqual(['1-1 1:1-1', 'mine']);
-  expect(await engine.packages(true)).toMatchObject({ refreshError: expect.stringContaining('Failed'), interrupted: [] });
+  expect(await engine.packages(true)).toMatchObject({
+    refreshError: expect.stringContaining('Failed'),
+    interrupted: [],
+  });
 });

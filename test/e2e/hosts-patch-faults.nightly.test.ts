@@ -43,7 +43,13 @@ async function prepare(script: string): Promise<void> {
 
 /** @returns the host on which dpkg now waits */
 const untilInstalling = () =>
-  until('dpkg runs', 120_000, async () => (await onAll('ls /run')).findIndex((one) => one.includes('installing')) + 1 || null, agent.story, 2_000);
+  until(
+    'dpkg runs',
+    120_000,
+    async () => (await onAll('ls /run')).findIndex((one) => one.includes('installing')) + 1 || null,
+    agent.story,
+    2_000,
+  );
 
 async function expectInstalledOnce(id: string): Promise<void> {
   const { state, why } = await untilEnded(agent, id);
@@ -66,10 +72,23 @@ test('an installation outlives a lost connection, and its result is read back', 
   await prepare('touch /run/slow');
   const id = await startRollout(agent);
   const host = await untilInstalling();
-  await hosts.exec(host, "nft 'add table inet cut; add chain inet cut in { type filter hook input priority 0; }; add rule inet cut in tcp dport 22 reject with tcp reset'");
+  await hosts.exec(
+    host,
+    "nft 'add table inet cut; add chain inet cut in { type filter hook input priority 0; }; add rule inet cut in tcp dport 22 reject with tcp reset'",
+  );
   await onAll('rm /run/slow');
-  await until('dpkg ends', 60_000, async () => (await hosts.exec(host, 'systemctl list-units -q "homeostat-packages-*"')) === '', agent.story, 2_000);
-  await agent.untilRecord('action', 60_000, ({ spec, state, detail }) => spec.name === 'node.patch' && state === 'unknown' && detail !== null);
+  await until(
+    'dpkg ends',
+    60_000,
+    async () => (await hosts.exec(host, 'systemctl list-units -q "homeostat-packages-*"')) === '',
+    agent.story,
+    2_000,
+  );
+  await agent.untilRecord(
+    'action',
+    60_000,
+    ({ spec, state, detail }) => spec.name === 'node.patch' && state === 'unknown' && detail !== null,
+  );
   await hosts.exec(host, 'nft delete table inet cut');
   await expectInstalledOnce(id);
 });

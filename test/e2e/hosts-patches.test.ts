@@ -20,7 +20,14 @@ afterAll(async () => {
 
 test('a bad update stops at the canary and is rolled back; the other hosts are untouched', { retry: 0 }, async () => {
   await hosts.publish('bad');
-  const update = { package: 'shop', installed: '1.0', candidate: '1.1', security: true, urgency: 'medium', needsReboot: false };
+  const update = {
+    package: 'shop',
+    installed: '1.0',
+    candidate: '1.1',
+    security: true,
+    urgency: 'medium',
+    needsReboot: false,
+  };
   expect(JSON.parse((await agent.cli('patch', 'ls')).stdout)).toEqual({
     patches: ['host-1', 'host-2', 'host-3'].map((host) => ({ host, ...update })),
   });
@@ -32,7 +39,9 @@ test('a bad update stops at the canary and is rolled back; the other hosts are u
   const [canary, ...others] = rollout.hosts.map(({ host }) => host);
   expect(rollout.hosts[0]!.state).toBe('rolled-back');
   expect(await hosts.exec(Number(canary!.at(-1)), 'busybox wget -qO- http://127.0.0.1:8080/')).toBe('shop 1.0');
-  expect(agent.records('action').filter(({ spec }) => others.some((one) => spec.target.id.startsWith(one)))).toEqual([]);
+  expect(agent.records('action').filter(({ spec }) => others.some((one) => spec.target.id.startsWith(one)))).toEqual(
+    [],
+  );
   expect(others.map((host) => hosts.account().hosts[host]!.failed)).toEqual([0, 0]);
 });
 

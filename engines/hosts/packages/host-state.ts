@@ -70,7 +70,11 @@ export class HostState {
     this.#isRefreshing = true;
     const waitS = shouldWait ? refreshWaitS : 0;
     try {
-      const { lines } = await this.host.call('packages-refresh', [`${waitS}`], AbortSignal.timeout((waitS + 20) * 1_000));
+      const { lines } = await this.host.call(
+        'packages-refresh',
+        [`${waitS}`],
+        AbortSignal.timeout((waitS + 20) * 1_000),
+      );
       this.status = readStatus(lines);
     } finally {
       this.#isRefreshing = false;

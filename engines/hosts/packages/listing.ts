@@ -85,7 +85,14 @@ export function readJob(lines: readonly string[]): Job | null {
   if (!actionId || (operation !== 'fetch' && operation !== 'install')) return null;
   if (state !== 'running' && state !== 'succeeded' && state !== 'failed') return null;
   const known = failures.find((one) => one === failure) ?? 'other';
-  return { actionId, operation, state, failure: state === 'failed' ? known : null, detail, hasChanged: changed !== 'no' };
+  return {
+    actionId,
+    operation,
+    state,
+    failure: state === 'failed' ? known : null,
+    detail,
+    hasChanged: changed !== 'no',
+  };
 }
 
 const isSound = (name = '', ...versions: (string | undefined)[]) =>

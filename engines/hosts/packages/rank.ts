@@ -7,7 +7,8 @@ import { compareDpkg, compareRpm } from './version-order.ts';
 const kernel =
   /^(linux-(image|modules|signed|generic|virtual|lowlatency|aws|azure|gcp|gke|kvm|oracle|oem|raspi)(-|$)|kernel(-(rt|uek|64k|lt|ml))?(-core|-modules.*)?$)/;
 /** Every process uses them, or they are loaded only at boot. */
-const loadedAtBoot = /^(libc6|glibc|systemd|dbus(-broker|-daemon)?|linux-firmware|(intel|amd64)-microcode|microcode_ctl)$/;
+const loadedAtBoot =
+  /^(libc6|glibc|systemd|dbus(-broker|-daemon)?|linux-firmware|(intel|amd64)-microcode|microcode_ctl)$/;
 
 /** From this probability of exploitation within 30 days on, an update is `high` whatever its severity. */
 const epssHigh = 0.1;

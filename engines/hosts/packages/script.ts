@@ -8,7 +8,10 @@ export const mayInstall = ({ install }: PackageSettings, host: Target): boolean 
   typeof install === 'boolean' ? install : isSelected(host, install);
 
 const files = new Map(
-  ['common', 'apt', 'dnf', 'jobs'].map((name) => [name, readFileSync(new URL(`host/${name}.sh`, import.meta.url), 'utf8')]),
+  ['common', 'apt', 'dnf', 'jobs'].map((name) => [
+    name,
+    readFileSync(new URL(`host/${name}.sh`, import.meta.url), 'utf8'),
+  ]),
 );
 
 const seconds = { pattern: '[0-9]{1,2}' };

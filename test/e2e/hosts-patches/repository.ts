@@ -40,4 +40,5 @@ export const holdLock = `systemd-run -q --collect -u lock perl -e 'open F, ">", 
 until lslocks | grep -q lock-frontend; do sleep 0.1; done`;
 
 /** Its installation waits for as long as /run/slow exists, and counts itself in /var/lib/installs. */
-export const slowPostinst = '#!/bin/sh\necho "$DPKG_MAINTSCRIPT_PACKAGE" >>/var/lib/installs\nwhile [ -e /run/slow ]; do touch /run/installing; sleep 0.5; done';
+export const slowPostinst =
+  '#!/bin/sh\necho "$DPKG_MAINTSCRIPT_PACKAGE" >>/var/lib/installs\nwhile [ -e /run/slow ]; do touch /run/installing; sleep 0.5; done';

@@ -12,7 +12,10 @@ export const versionsOf = (hosts: ExampleHosts, name: string): Promise<string[]>
 export async function untilPending(site: Site, name: string, version: string): Promise<void> {
   const isPending = async () => {
     const { patches = [] } = JSON.parse((await site.cli('patch', 'ls', '--cached')).stdout || '{}');
-    return patches.filter((one: HostPackages['updates'][number]) => one.package === name && one.candidate === version).length === 3;
+    return (
+      patches.filter((one: HostPackages['updates'][number]) => one.package === name && one.candidate === version)
+        .length === 3
+    );
   };
   await until(`${name} ${version} is pending`, 120_000, isPending, site.story, 4_000);
 }
@@ -34,4 +37,6 @@ export async function untilEnded(site: Site, id: string, withinMs = 240_000) {
 
 /** The results that the journal has of actions of this name. */
 export const resultsOf = (site: Site, name: string): string =>
-  JSON.stringify(site.records('action').flatMap(({ spec, state, detail }) => (spec.name === name ? [[state, detail]] : [])));
+  JSON.stringify(
+    site.records('action').flatMap(({ spec, state, detail }) => (spec.name === name ? [[state, detail]] : [])),
+  );

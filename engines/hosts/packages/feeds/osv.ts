@@ -109,12 +109,13 @@ export function addRecord(index: OsvIndex, json: unknown): number | null {
 
 export function isAffected({ ranges }: Vulnerability, version: string, compare: VersionOrder): boolean {
   // `introduced: "0"` is before every version, `0~git1` included.
-  const order = (a: string, b: string) => (a === '0' || b === '0' ? Number(b === '0') - Number(a === '0') : compare(a, b));
+  const order = (a: string, b: string) =>
+    a === '0' || b === '0' ? Number(b === '0') - Number(a === '0') : compare(a, b);
   const versionOf = (one: Event) => one.introduced ?? one.fixed ?? one.last_affected ?? '0';
   return ranges.some((events) => {
     const passed = events
       .filter((one) => Object.keys(one).length > 0)
-      .filter((one) => order(versionOf(one), version) < (one.last_affected === undefined ? 1 : 0) )
+      .filter((one) => order(versionOf(one), version) < (one.last_affected === undefined ? 1 : 0))
       .sort((a, b) => order(versionOf(a), versionOf(b)) || Number(!a.introduced) - Number(!b.introduced));
     return passed.at(-1)?.introduced !== undefined;
   });

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
-import { OutboundHttp } from '../../../../collectors/outbound-http.ts';
 import { OutboundError } from '../../../../collectors/outbound/error.ts';
 import type { ClientSettings } from '../../../../collectors/outbound/settings.ts';
+import { OutboundHttp } from '../../../../collectors/outbound-http.ts';
 import { t } from '../../../../model/words/language.ts';
 import { addRecord, type OsvIndex } from './osv.ts';
 import { isZip, zipEntries } from './zip.ts';
@@ -33,18 +33,29 @@ const textBytesMax = 500 * 2 ** 20;
 export const isUrl = (source: string): boolean => /^https?:\/\//.test(source);
 
 /** A URL, a file, or the feed files in and under a folder. */
-export async function filesOf(source: string, client: ClientSettings, nowMs: number, signal: AbortSignal): Promise<FeedFile[]> {
+export async function filesOf(
+  source: string,
+  client: ClientSettings,
+  nowMs: number,
+  signal: AbortSignal,
+): Promise<FeedFile[]> {
   if (isUrl(source)) {
     const response = await download(source, client, AbortSignal.any([signal, AbortSignal.timeout(downloadWithinMs)]));
     const modifiedAtMs = Date.parse(response.headers.get('last-modified') ?? '') || nowMs;
-    return [{ name: new URL(source).pathname, modifiedAtMs, read: async () => Buffer.from(await response.arrayBuffer()) }];
+    return [
+      { name: new URL(source).pathname, modifiedAtMs, read: async () => Buffer.from(await response.arrayBuffer()) },
+    ];
   }
   const isFolder = (await stat(source)).isDirectory();
   const names = isFolder ? await readdir(source, { recursive: true }) : [''];
   const files: FeedFile[] = [];
   for (const name of names.filter((one) => !isFolder || /\.(json|csv|zip|gz)$/.test(one)).sort()) {
     const path = join(source, name);
-    files.push({ name: name || source, modifiedAtMs: (await stat(path)).mtimeMs, read: () => readFile(path, { signal }) });
+    files.push({
+      name: name || source,
+      modifiedAtMs: (await stat(path)).mtimeMs,
+      read: () => readFile(path, { signal }),
+    });
   }
   return files;
 }

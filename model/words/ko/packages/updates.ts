@@ -1,10 +1,13 @@
 export const packageUpdates = {
-  'List the pending package updates of all hosts, the most pressing first': '모든 호스트의 대기 중인 패키지 업데이트를 긴급한 순서로 표시',
+  'List the pending package updates of all hosts, the most pressing first':
+    '모든 호스트의 대기 중인 패키지 업데이트를 긴급한 순서로 표시',
   'refresh the package lists first, even if that is not due': '주기가 되지 않았어도 패키지 목록을 먼저 갱신',
-  'show what the running agent last read; contacts no host and no feed': '실행 중인 에이전트가 마지막으로 읽은 내용을 표시; 호스트와 피드에 접속하지 않음',
+  'show what the running agent last read; contacts no host and no feed':
+    '실행 중인 에이전트가 마지막으로 읽은 내용을 표시; 호스트와 피드에 접속하지 않음',
   'No updates are pending.': '대기 중인 업데이트가 없습니다.',
   'No pending update is known.': '확인된 대기 중 업데이트가 없습니다.',
-  'No vulnerability feeds are configured: the security pocket or advisory decides the urgency.': '취약점 피드가 설정되지 않았습니다: 보안 저장소나 보안 권고로 긴급도를 정합니다.',
+  'No vulnerability feeds are configured: the security pocket or advisory decides the urgency.':
+    '취약점 피드가 설정되지 않았습니다: 보안 저장소나 보안 권고로 긴급도를 정합니다.',
   '--cached and --refresh exclude each other': '--cached와 --refresh는 함께 쓸 수 없습니다',
   'no integration lists packages': '패키지를 조회하는 통합이 없습니다',
   'add `packages: {}` to an integration of kind hosts': 'kind가 hosts인 통합에 `packages: {}`를 추가하세요',
@@ -34,16 +37,22 @@ export const packageUpdates = {
   'it holds no OSV record': 'OSV 레코드가 없습니다',
   '{0} of {1} records are unreadable, such as {2}': '레코드 {1}개 중 {0}개를 읽을 수 없습니다. 예: {2}',
   'the folder is empty': '폴더가 비어 있습니다',
-  'it is not the KEV catalog in JSON: vulnerabilities[].cveID is missing': 'JSON 형식의 KEV 카탈로그가 아닙니다: vulnerabilities[].cveID가 없습니다',
+  'it is not the KEV catalog in JSON: vulnerabilities[].cveID is missing':
+    'JSON 형식의 KEV 카탈로그가 아닙니다: vulnerabilities[].cveID가 없습니다',
   'it holds no line of the form cve,epss,percentile': 'cve,epss,percentile 형식의 줄이 없습니다',
   'the zip archive is truncated': 'zip 파일이 잘려 있습니다',
   'its packages cannot be read: {0}': '패키지를 읽을 수 없습니다: {0}',
-  'The package lists of {0} cannot be refreshed or read, so updates may be missing': '{0}의 패키지 목록을 갱신하거나 읽을 수 없어 누락된 업데이트가 있을 수 있습니다',
-  'check the mirror with `apt-get update` or `dnf makecache` on the host': '호스트에서 `apt-get update` 또는 `dnf makecache`로 미러를 점검하세요',
-  'Packages of {0} are half installed, which blocks every patch': '{0}의 패키지가 일부만 설치되어 모든 패치가 막혀 있습니다',
-  'run `dpkg --configure -a`, or `dnf check`, on the host': '호스트에서 `dpkg --configure -a` 또는 `dnf check`를 실행하세요',
+  'The package lists of {0} cannot be refreshed or read, so updates may be missing':
+    '{0}의 패키지 목록을 갱신하거나 읽을 수 없어 누락된 업데이트가 있을 수 있습니다',
+  'check the mirror with `apt-get update` or `dnf makecache` on the host':
+    '호스트에서 `apt-get update` 또는 `dnf makecache`로 미러를 점검하세요',
+  'Packages of {0} are half installed, which blocks every patch':
+    '{0}의 패키지가 일부만 설치되어 모든 패치가 막혀 있습니다',
+  'run `dpkg --configure -a`, or `dnf check`, on the host':
+    '호스트에서 `dpkg --configure -a` 또는 `dnf check`를 실행하세요',
   packages: '패키지',
-  'pending updates: {0}, for security: {1}, hosts read: {2}': '대기 중인 업데이트: {0}, 보안 업데이트: {1}, 읽은 호스트: {2}',
+  'pending updates: {0}, for security: {1}, hosts read: {2}':
+    '대기 중인 업데이트: {0}, 보안 업데이트: {1}, 읽은 호스트: {2}',
   'vulnerability feed': '취약점 피드',
   'update the feed, or correct `packages.feeds.{0}`': '피드를 갱신하거나 `packages.feeds.{0}` 설정을 고치세요',
   '{0} cannot be read, so updates are ranked without it: {1}': '{0} 피드를 읽을 수 없어 이를 빼고 순위를 매깁니다: {1}',

@@ -35,8 +35,15 @@ const zipper = `import sys, zipfile
 zipfile.ZIP_FILECOUNT_LIMIT = int(sys.argv[2])
 with zipfile.ZipFile(sys.argv[1], 'w', zipfile.ZIP_DEFLATED) as z:
   for name in ['osv', 'osv/shop.json', 'osv/deep/curl.json']: z.write(name)`;
-for (const args of [['all.zip', '65535'], ['zip64.zip', '1']]) execFileSync('python3', ['-c', zipper, ...args], { cwd: folder });
-const kev = JSON.stringify({ dateReleased: '2026-01-02T00:00:00.0000Z', vulnerabilities: [{ cveID: 'CVE-2099-0001' }] });
+for (const args of [
+  ['all.zip', '65535'],
+  ['zip64.zip', '1'],
+])
+  execFileSync('python3', ['-c', zipper, ...args], { cwd: folder });
+const kev = JSON.stringify({
+  dateReleased: '2026-01-02T00:00:00.0000Z',
+  vulnerabilities: [{ cveID: 'CVE-2099-0001' }],
+});
 const epss = '#model_version:v1,score_date:2026-01-02T00:00:00+0000\ncve,epss,percentile\nCVE-2099-0001,0.5,0.9\n';
 
 test.each(['osv', 'list.json.gz', 'all.zip', 'zip64.zip'])('OSV is read from %s', async (osv) => {
@@ -83,5 +90,7 @@ test.each<[keyof FeedSettings, string | Buffer, string]>([
   ['epss', kev, 'it holds no line of the form'],
 ])('a broken %s feed says why (%#)', async (kind, content, why) => {
   writeFileSync(pathOf('broken'), content);
-  expect((await opened({ [kind]: 'broken' })).findings()).toMatchObject([{ result: 'WARN', says: expect.stringContaining(why) }]);
+  expect((await opened({ [kind]: 'broken' })).findings()).toMatchObject([
+    { result: 'WARN', says: expect.stringContaining(why) },
+  ]);
 });

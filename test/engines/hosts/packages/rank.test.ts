@@ -10,7 +10,11 @@ function ranked(rows: string[], feeds: FeedContent[] = [], host?: string) {
   return listing.updates.map((one) => rankUpdate(one, listing, feeds));
 }
 
-const libssl = ['update|libssl3|3.0.9-1+b1|3.0.11-1|Debian:12.4/stable', 'source|libssl3|openssl|3.0.9-1', 'free|libssl3'];
+const libssl = [
+  'update|libssl3|3.0.9-1+b1|3.0.11-1|Debian:12.4/stable',
+  'source|libssl3|openssl|3.0.9-1',
+  'free|libssl3',
+];
 const cve = 'CVE-2099-0001';
 const openssl = (events: object[] | string, more?: object, ecosystem = 'Debian:12') =>
   osvOf(record(`DEBIAN-${cve}`, ecosystem, 'openssl', events, more));
@@ -29,7 +33,11 @@ test.each<[string, FeedContent, string]>([
   ['a fix in the candidate itself', openssl('3.0.11-1', cvss(remoteCode)), 'high'],
   ["the distribution's rating before CVSS", openssl('3.0.11-1', { ...cvss(remoteCode), summary: 'Low: x' }), 'low'],
   ['a last affected version', openssl([{ introduced: '0' }, { last_affected: '3.0.9-1' }]), 'medium'],
-  ['unsorted events', openssl([{ fixed: '3.0.10' }, { introduced: '3.0' }, { introduced: '0' }, { fixed: '1' }]), 'medium'],
+  [
+    'unsorted events',
+    openssl([{ fixed: '3.0.10' }, { introduced: '3.0' }, { introduced: '0' }, { fixed: '1' }]),
+    'medium',
+  ],
   ['a fix that is installed', openssl('3.0.9-1'), 'none'],
   ['a fix after the candidate', openssl('3.0.11-1+deb12u1'), 'none'],
   ['a flaw that came later', openssl([{ introduced: '3.0.10' }, { fixed: '3.0.11-1' }]), 'none'],

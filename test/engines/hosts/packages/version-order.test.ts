@@ -12,7 +12,9 @@ const version = fc
 test('drawn Debian versions are ordered as dpkg orders them', () => {
   const sorted = [...new Set(fc.sample(version, { seed: 1, numRuns: 500 }))].sort(compareDpkg);
   // The order is total, so agreeing on all neighbours is agreeing on all pairs.
-  const pairs = sorted.slice(1).map((one, i) => `${sorted[i]} ${compareDpkg(sorted[i]!, one) < 0 ? 'lt' : 'eq'} ${one}\n`);
+  const pairs = sorted
+    .slice(1)
+    .map((one, i) => `${sorted[i]} ${compareDpkg(sorted[i]!, one) < 0 ? 'lt' : 'eq'} ${one}\n`);
   const script = 'while read -r a is b; do dpkg --compare-versions "$a" "$is" "$b" || echo "$a $is $b"; done';
   expect(execFileSync('sh', ['-c', script], { input: pairs.join(''), encoding: 'utf8' })).toBe('');
   expect(pairs.length).toBeGreaterThan(300);
