@@ -121,7 +121,7 @@ test('a job is installed once, however often it is sent, and leaves a unit that 
   const call = callOf('node.patch', 'tool=1=2');
   expect(await engine.send(call, 0)).toEqual(answer('refused', 'has no package job'));
   await exec('touch /run/slow');
-  expect(await engine.send({ ...call, timeoutMs: 6_000 })).toMatchObject({ status: 'unknown' });
+  expect(await engine.send(call)).toMatchObject({ status: 'unknown' });
   expect(await engine.send(callOf('node.patch', 'gone=1=2'))).toEqual(answer('refused', 'is still running'));
   await exec('rm /run/slow');
   expect([await engine.act(call), await engine.act(call)]).toMatchObject([{ status: 'ok' }, { status: 'ok' }]);
@@ -140,7 +140,7 @@ test('a reboot during a job is read back as half installed, blocks other patches
   await publishDebs(hosts, [tool('3')], [1]);
   await exec('rm -f /run/installing; touch /run/slow');
   const call = callOf('node.patch', 'tool=2=3');
-  await engine.send({ ...call, timeoutMs: 6_000 });
+  expect(await engine.send(call)).toMatchObject({ status: 'unknown' });
   await until('dpkg runs', 60_000, async () => (await exec('ls /run')).includes('installing'));
   await promisify(execFile)('docker', ['restart', '-t', '0', hosts.container(1)]);
   expect(await engine.result(call)).toEqual(answer('partial', 'interrupted'));

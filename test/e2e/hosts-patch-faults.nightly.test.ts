@@ -94,8 +94,8 @@ test('an installation outlives a lost connection, and its result is read back', 
 });
 
 test.each([
-  ['a held dpkg lock', holdLock, 'systemctl stop lock', 'holds the package lock'],
-  ['a dead mirror', 'mount -t tmpfs none /repo', 'umount /repo', 'mirror is unreachable'],
+  ['a held dpkg lock', holdLock, 'systemctl stop lock', 'holds /var/lib/dpkg/lock-frontend'],
+  ['a dead mirror', 'mount -t tmpfs none /repo', 'umount /repo', 'Failed to fetch'],
 ])('%s ends the rollout with its reason, and nothing is changed', async (_fault, inject, repair, reason) => {
   const before = await versionsOf(hosts, 'tool');
   await prepare(inject);
