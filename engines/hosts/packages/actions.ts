@@ -5,7 +5,7 @@ import type { PackageJob } from '../../../model/patch.ts';
 import type { Order } from '../../polled.ts';
 import { type ActionHandler, type FeatureContext, refusedCode } from '../feature.ts';
 import { inFlightMs } from '../reboot.ts';
-import type { PackageSettings } from './feature.ts';
+import type { PackageSettings } from './settings.ts';
 import type { HostState } from './host-state.ts';
 import { type Job, readJob } from './listing.ts';
 import { mayInstall } from './script.ts';

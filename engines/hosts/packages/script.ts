@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { quote } from '../command-script.ts';
 import type { FeatureScript, Verb } from '../feature.ts';
 import { isSelected, type Target } from '../targets.ts';
-import type { PackageSettings } from './feature.ts';
+import type { PackageSettings } from './settings.ts';
 
 export const mayInstall = ({ install }: PackageSettings, host: Target): boolean =>
   typeof install === 'boolean' ? install : isSelected(host, install);
