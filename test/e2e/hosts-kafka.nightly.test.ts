@@ -58,14 +58,20 @@ beforeAll(async () => {
   const fetchJars = `. "$0/common.sh"; . "$jvm/kafka.sh"
     jars "$kafka" "org.apache.kafka:kafka_2.13:\${kafka#*-}" org.apache.logging.log4j:log4j-slf4j-impl:2.26.1
     echo "$cache/$kafka/jars" "$java_home" /etc/java*`;
-  const mounts = execFileSync('bash', ['-c', fetchJars, jvm], { encoding: 'utf8' }).trim().split(' ').filter(existsSync);
+  const mounts = execFileSync('bash', ['-c', fetchJars, jvm], { encoding: 'utf8' })
+    .trim()
+    .split(' ')
+    .filter(existsSync);
   java = `${mounts[1]}/bin/java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx320m -cp ${mounts[0]}/*`;
   hosts = await startHosts({ name: 'e2e-hosts-kafka', subnet, mounts });
   await publishDebs(hosts, packagesAt('1'));
   await Promise.all(all.map((host) => hosts.exec(host, startBroker(host))));
   hosts.configure((settings, config) => {
     settings.units = [{ name: 'kafka', role: 'broker' }];
-    (config.integrations as object[]).push({ kind: 'kafka', brokers: all.map((host) => `${hosts.address(host)}:9092`) });
+    (config.integrations as object[]).push({
+      kind: 'kafka',
+      brokers: all.map((host) => `${hosts.address(host)}:9092`),
+    });
   });
   await hosts.setUp();
   hosts.site.changePolicy((policy) => {
@@ -75,7 +81,9 @@ beforeAll(async () => {
     policy.rules.push({ id: 'hand-over', effect: 'auto', actions, why: 'No replica is lost.' });
   });
   mkdirSync(join(hosts.folder, 'orders/faults'), { recursive: true });
-  load = spawn(process.execPath, [join(jvm, 'load.ts'), 'kafka', subnet, join(hosts.folder, 'orders')], { stdio: 'ignore' });
+  load = spawn(process.execPath, [join(jvm, 'load.ts'), 'kafka', subnet, join(hosts.folder, 'orders')], {
+    stdio: 'ignore',
+  });
   await until('orders are written and read', 300_000, () => existsSync(accountFile()));
   agent = await startAgent(hosts.site);
   await agent.untilReady();
@@ -86,7 +94,9 @@ afterAll(async () => {
   await hosts?.down();
 });
 
-test('three brokers are patched and rebooted, and a producer with acks=all loses nothing', { timeout: 1_200_000 }, async () => {
+test('three brokers are patched and rebooted, and a producer with acks=all loses nothing', {
+  timeout: 1_200_000,
+}, async () => {
   const bootIds = () => Promise.all(all.map((host) => hosts.exec(host, 'cat /proc/sys/kernel/random/boot_id')));
   const before = await bootIds();
   await publishDebs(hosts, packagesAt('2'));

@@ -5,10 +5,10 @@ import type { PackageJob } from '../../../model/patch.ts';
 import type { Order } from '../../polled.ts';
 import { type ActionHandler, type FeatureContext, refusedCode } from '../feature.ts';
 import { inFlightMs } from '../reboot.ts';
-import type { PackageSettings } from './settings.ts';
 import type { HostState } from './host-state.ts';
 import { type Job, readJob } from './listing.ts';
 import { mayInstall } from './script.ts';
+import type { PackageSettings } from './settings.ts';
 
 type PackageAction = 'node.fetch-packages' | 'node.patch';
 type PackageOrder = Order<PackageAction>;

@@ -5,13 +5,13 @@ import { HostFailure } from '../feature.ts';
 import { unitsOn } from '../units/configured.ts';
 import type { UnitsSettings } from '../units/settings.ts';
 import { packageHandler } from './actions.ts';
-import type { PackageSettings, PackagesFeatureSettings } from './settings.ts';
 import { Feeds } from './feeds/feeds.ts';
 import { hostPackagesOf } from './host-packages.ts';
 import { HostState } from './host-state.ts';
 import { readStatus } from './listing.ts';
 import { feedFindings, packageConditions, packageFindings } from './problems.ts';
 import { packagesScript } from './script.ts';
+import type { PackageSettings, PackagesFeatureSettings } from './settings.ts';
 
 export interface OpenPackages extends OpenFeature {
   /** For `patch ls`, after one poll. */

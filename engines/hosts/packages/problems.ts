@@ -5,8 +5,8 @@ import { feedText, isFeedSound } from '../../../model/patch-text.ts';
 import { quoted, templated } from '../../../model/statement.ts';
 import { phrase, t } from '../../../model/words/language.ts';
 import { namesOf } from '../host-problems.ts';
-import { installInterrupted, updatesUnknown } from './settings.ts';
 import type { HostState } from './host-state.ts';
+import { installInterrupted, updatesUnknown } from './settings.ts';
 
 interface Problem {
   readonly type: ConditionType;

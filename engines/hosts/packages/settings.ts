@@ -58,4 +58,3 @@ export const installInterrupted: ConditionType = {
   severity: 4,
   holdDownMs: 600_000,
 };
-

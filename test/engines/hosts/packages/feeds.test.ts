@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import type { FeedSettings } from '../../../../engines/hosts/packages/settings.ts';
 import { Feeds } from '../../../../engines/hosts/packages/feeds/feeds.ts';
 import { feedFindings } from '../../../../engines/hosts/packages/problems.ts';
+import type { FeedSettings } from '../../../../engines/hosts/packages/settings.ts';
 import { record } from './fixture.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'feeds-'));
