@@ -15,7 +15,7 @@ mkdir -p /etc/rpm /etc/yum.repos.d /etc/dnf/vars /etc/dnf/plugins /srv/rpms
 echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros; echo 1 >/etc/dnf/vars/releasever
 printf '[test]\nname=test\nbaseurl=http://127.0.0.1:8081\ngpgcheck=0\nretries=1\n' >/etc/yum.repos.d/test.repo
 printf '[main]\nenabled=1\nlocklist=/etc/dnf/plugins/versionlock.list\n' >/etc/dnf/plugins/versionlock.conf
-: >/etc/dnf/plugins/versionlock.list
+: >/etc/dnf/plugins/versionlock.list; printf '[main]\nenabled=0\n' >/etc/dnf/plugins/local.conf
 build() {
   printf '%s\n' "Name: $1" "Version: $2" 'Release: 1' 'Summary: t' 'License: MIT' 'BuildArch: noarch' "$3" %description t %install \
     "mkdir -p %{buildroot}/etc; echo $2 >%{buildroot}/etc/$1-$4.conf" %files "%config(noreplace) /etc/$1-$4.conf" >/tmp/spec
