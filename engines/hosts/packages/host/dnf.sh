@@ -39,7 +39,8 @@ dnf_updates() {
   [ -n "$all" ] || return 0
   awk -F'\t' 'NR == FNR { at[$1] = $2; next } $1 in at { source = $3; sub(/-[^-]*-[^-]*$/, "", source)
     print "update\t" $1 "\t" at[$1] "\t" $2 "\t"; print "source\t" $1 "\t" source "\t" at[$1] }' <(dnf_installed) - <<<"$all"
-  dnf "${query[@]}" 2>/dev/null | dnf_native | cut -f1 | sed 's/^/free\t/'
+  # Unlike `repoquery`, it obeys version locks.
+  dnf -qC check-update 2>/dev/null | sed -nE '/^Obsoleting/q; s/^([^ ]+)\.([a-z0-9_]+)( .*)?$/free\t\1:\2/p' | dnf_native
   { dnf -qC --disableplugin=versionlock --disableexcludes=all updateinfo list --security
     dnf -qC --disableplugin=versionlock --disableexcludes=all updateinfo list --with-cve; } 2>/dev/null |
     awk '$2 ~ /Sec\.$|^security$/ { print "advisory\t" $1 "\t" $2 "\t" $3 }'
