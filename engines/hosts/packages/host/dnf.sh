@@ -20,8 +20,13 @@ dnf_replaced_since() {
 }
 
 dnf_all() { rpm -qa --qf '%{NAME}:%{ARCH}\t%{EVR}\t-\tinstalled\t%{SOURCERPM}\n' | grep -v ^gpg-pubkey: | dnf_native; }
-# Of several kernels the newest counts.
-dnf_installed() { dnf_all | sort -t$'\t' -k1,1 -k2,2Vr | awk -F'\t' '!seen[$1]++'; }
+# Of several kernels the newest counts. A version lock, `shop-0:1.0-1.*`, holds its package against stored files too.
+dnf_installed() {
+  local locked
+  locked=$(sed -nE 's/^([0-9]+:)?([^#!].*)-[^-]+-[^-]+$/\2/p' /etc/dnf/plugins/versionlock.list 2>/dev/null | paste -sd ' ')
+  dnf_all | sort -t$'\t' -k1,1 -k2,2Vr |
+    awk -F'\t' -v OFS='\t' -v locked=" $locked " '!seen[$1]++ { split($1, name, ":"); if (index(locked, " " name[1] " ")) $3 = "hold"; print }'
+}
 
 # An interrupted transaction leaves two versions of a package.
 dnf_broken() {
@@ -85,5 +90,5 @@ dnf_download_installed() {
   keep_downloads
 }
 
-# The files' signatures were checked when they were fetched. Version locks apply to files too.
+# The files' signatures were checked when they were fetched.
 dnf_install() { dnf_try --disablerepo='*' install "$@"; }
