@@ -25,6 +25,7 @@ import { packageActions } from './ko/packages/actions.ts';
 import { packageUpdates } from './ko/packages/updates.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
+import { patchViews } from './ko/patch-views/all.ts';
 import { patchRollout } from './ko/patching/rollout.ts';
 import { policy } from './ko/policy/all.ts';
 import { prometheus } from './ko/prometheus/all.ts';
@@ -51,6 +52,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...upgrade,
   ...packageActions,
   ...packageUpdates,
+  ...patchViews,
   ...patchRollout,
   ...page,
   ...policy,
