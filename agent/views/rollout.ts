@@ -36,7 +36,7 @@ export interface RolloutView {
   readonly hosts: readonly RolloutHostView[];
 }
 
-function rolloutView(rollout: Rollout | Told<Rollout>): RolloutView {
+export function rolloutView(rollout: Rollout | Told<Rollout>): RolloutView {
   const { type, atMs, ignoresWindow, soakMs, startedBy, hosts, ...head } = rollout;
   const byState = Map.groupBy(
     hosts.map(({ state }) => state),
