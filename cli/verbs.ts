@@ -5,6 +5,7 @@ import { feedbackVerbs } from './feedback-verbs.ts';
 import { fleetVerbs } from './fleet-verbs.ts';
 import { hostsVerbs } from './hosts-verbs.ts';
 import { modelVerbs } from './model-verbs.ts';
+import { packageVerbs } from './package-verbs.ts';
 import { planVerbs } from './plan-verbs.ts';
 import { rolloutVerbs } from './rollout-verbs.ts';
 import { ruleVerbs } from './rule-verbs.ts';
@@ -171,6 +172,7 @@ export const verbs: readonly VerbEntry[] = [
   },
   ...controlVerbs,
   ...planVerbs,
+  ...packageVerbs,
   ...rolloutVerbs,
   ...feedbackVerbs,
   {

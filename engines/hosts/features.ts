@@ -1,3 +1,4 @@
+import { packagesFeature } from './packages/feature.ts';
 import { containmentFeature, securityFeature } from './security/features.ts';
 import { systemFeature } from './system-feature.ts';
 import { unitsFeature } from './units/feature.ts';
@@ -8,4 +9,5 @@ export const features = [
   unitsFeature,
   securityFeature,
   containmentFeature,
+  packagesFeature,
 ] as const;

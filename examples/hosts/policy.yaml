@@ -17,11 +17,23 @@ limits:
   holdDown: { instance-crash: 5s, instance-hang: 15s }
   personQuiet: 1m                         # the agent leaves a unit alone for so long after you restarted it
 
+# Without `windows`, only `homeostat patch start` starts a rollout. The times are short so that it can be watched.
+patching:
+  minAge: 0s
+  soak: 10s
+  returnWithin: 30s
+  retryAfter: 15s
+
 rules:
   - id: restart-unit
     effect: auto
     actions: [instance.restart, instance.start]
     why: The other two hosts serve meanwhile.
+
+  - id: patch
+    effect: auto
+    actions: [node.fetch-packages, node.patch]
+    why: One host at a time, the canary first, and rolled back on harm.
 
   - id: stop-or-reboot
     effect: ask

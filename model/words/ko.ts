@@ -23,6 +23,7 @@ import { twinChecks } from './ko/mitigation/twin-checks.ts';
 import { modelServer } from './ko/model-server/all.ts';
 import { network } from './ko/network/all.ts';
 import { packageActions } from './ko/packages/actions.ts';
+import { packageUpdates } from './ko/packages/updates.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { patchViews } from './ko/patch-views/all.ts';
@@ -52,6 +53,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...upgrade,
   ...packageActions,
   ...containment,
+  ...packageUpdates,
   ...patchViews,
   ...patchRollout,
   ...page,

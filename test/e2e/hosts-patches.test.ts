@@ -1,0 +1,57 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { type Agent, startAgent } from './fixture/agent.ts';
+import { type ExampleHosts, startHosts } from './fixture/hosts.ts';
+import { startRollout, untilEnded, versionsOf } from './hosts-patches/rollout.ts';
+
+/* What a new user of examples/hosts does, with the example's own policy. The second case follows the first. */
+
+let hosts: ExampleHosts;
+let agent: Agent;
+
+beforeAll(async () => {
+  hosts = await startHosts({ name: 'e2e-patches', subnet: '172.29.110' });
+  agent = await startAgent(hosts.site);
+  await agent.untilReady();
+}, 600_000);
+afterAll(async () => {
+  await agent?.stop();
+  await hosts?.down();
+});
+
+test('a bad update stops at the canary and is rolled back; the other hosts are untouched', { retry: 0 }, async () => {
+  await hosts.publish('bad');
+  const update = {
+    package: 'shop',
+    installed: '1.0',
+    candidate: '1.1',
+    security: true,
+    urgency: 'medium',
+    needsReboot: false,
+  };
+  expect(JSON.parse((await agent.cli('patch', 'ls')).stdout)).toEqual({
+    patches: ['host-1', 'host-2', 'host-3'].map((host) => ({ host, ...update })),
+  });
+
+  const rollout = await untilEnded(agent, await startRollout(agent));
+
+  expect(rollout.state, rollout.why).toBe('rolled-back');
+  expect(await versionsOf(hosts, 'shop')).toEqual(['1.0', '1.0', '1.0']);
+  const [canary, ...others] = rollout.hosts.map(({ host }) => host);
+  expect(rollout.hosts[0]!.state).toBe('rolled-back');
+  expect(await hosts.exec(Number(canary!.at(-1)), 'busybox wget -qO- http://127.0.0.1:8080/')).toBe('shop 1.0');
+  expect(agent.records('action').filter(({ spec }) => others.some((one) => spec.target.id.startsWith(one)))).toEqual(
+    [],
+  );
+  expect(others.map((host) => hosts.account().hosts[host]!.failed)).toEqual([0, 0]);
+});
+
+test('a good update reaches all hosts, with at most one down and no request lost', { retry: 0 }, async () => {
+  await hosts.publish('good');
+
+  const rollout = await untilEnded(agent, await startRollout(agent));
+
+  expect(rollout.state, rollout.why).toBe('succeeded');
+  expect(await versionsOf(hosts, 'shop')).toEqual(['1.2', '1.2', '1.2']);
+  expect(hosts.account()).toMatchObject({ lost: 0, badMs: 0 });
+  expect(hosts.account().mostDown).toBeLessThanOrEqual(1);
+});
