@@ -1,0 +1,37 @@
+import { z } from 'zod';
+import type { Integration, IntegrationContext } from '../../agent/integration.ts';
+import { phrase, t } from '../../model/words/language.ts';
+import { filePattern, pathSyntax } from '../logs/pattern.ts';
+
+const paths = z.array(z.string().regex(pathSyntax, phrase('is not a path; only `*`, `**` and `?` are wildcards'))).default([]);
+
+const settings = z.object({
+  auditLogs: paths.describe('audit logs of the Kubernetes API server; whoever can write them can cause containment'),
+  falcoLogs: paths.describe('files that Falco writes with `json_output: true`'),
+});
+
+const patternsOf = (written: readonly string[], pathOf: IntegrationContext['pathOf']) =>
+  written.map((path) => filePattern(pathOf(path), null));
+
+/** The API takes both kinds of event by webhook without it. */
+export const securityLogsIntegration: Integration<typeof settings> = {
+  kind: 'security-logs',
+  means: phrase('Kubernetes audit events and Falco alerts from files, for security detection'),
+  needs: phrase('read permission for the files'),
+  settings,
+  example: { auditLogs: ['/var/log/kubernetes/audit.log'], falcoLogs: ['/var/log/falco/events.json'] },
+  trust: 'queried',
+  owns: [],
+  actions: [],
+  async check({ auditLogs, falcoLogs }, { pathOf }) {
+    const files = patternsOf([...auditLogs, ...falcoLogs], pathOf);
+    if (files.length === 0) return [{ result: 'FAIL', what: 'security-logs', says: t`no file is named`, fix: t`set auditLogs or falcoLogs` }];
+    const { checkFiles } = await import('../logs/check.ts');
+    return Promise.all(files.map(checkFiles));
+  },
+  async open({ auditLogs, falcoLogs }, context) {
+    const { securityLogsCollector } = await import('./security-logs-collector.ts');
+    const files = { audit: patternsOf(auditLogs, context.pathOf), falco: patternsOf(falcoLogs, context.pathOf) };
+    return { ok: true, collector: securityLogsCollector(files, context), actuator: null };
+  },
+};
