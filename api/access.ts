@@ -53,10 +53,12 @@ export function checkAccess(
   rules: AccessRules,
   needed: Scope,
   media: readonly string[] = jsonMedia,
+  takesTokenInUrl = false,
 ): MiddlewareHandler<AccessEnv> {
   return async (context, next) => {
     const writes = context.req.method !== 'GET' && context.req.method !== 'HEAD';
-    const secret = bearerOf(context);
+    const inUrl = takesTokenInUrl ? context.req.query('token') : undefined;
+    const secret = inUrl ?? bearerOf(context);
     if (writes || secret === null) refuseForeignPages(context, rules.hostNames);
     if (writes) refuseOtherMedia(context, media);
     const identify = () =>
@@ -71,6 +73,7 @@ export function checkAccess(
         hint: () => t`add "${needed}" to its scopes in the token file, or in api.tls.clients for a certificate`,
       });
     }
+    if (inUrl !== undefined) refuseWideToken(caller!, needed);
     if (caller !== null && isFromMcp(context) && canApprove(caller)) {
       const refusal = () => approverRefused(caller.personId);
       throw new HttpProblem(403, refusal().code, () => refusal().message, { hint: () => refusal().hint });
@@ -82,6 +85,19 @@ export function checkAccess(
     });
     await next();
   };
+}
+
+/** A URL ends up in configuration files and proxy logs. */
+function refuseWideToken({ personId, scopes }: Caller, needed: Scope): void {
+  if (scopes.every((scope) => scope === needed)) return;
+  throw new HttpProblem(
+    403,
+    'TOKEN_TOO_WIDE',
+    () => t`${personId} has other scopes than ${needed}, so it is refused in a URL`,
+    {
+      hint: () => t`create a token with only the scope ${needed}`,
+    },
+  );
 }
 
 export const mcpPath = '/mcp';

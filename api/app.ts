@@ -13,6 +13,7 @@ import { mcpHandlers, onlyPost } from './handlers/mcp.ts';
 import { proposalHandlers } from './handlers/proposals.ts';
 import { readHandlers } from './handlers/reads.ts';
 import { rolloutHandlers } from './handlers/rollout.ts';
+import { securityHandlers } from './handlers/security.ts';
 import { encodingOf, problemInProtobuf } from './ingest/otlp-answer.ts';
 import { asAsked } from './language.ts';
 import { Places } from './places.ts';
@@ -54,6 +55,7 @@ export function createApp(parts: ApiParts, tokens: () => ReadTokens, webUi: WebU
     ...rolloutHandlers(parts),
     ...eventHandlers(parts),
     ...ingestHandlers(parts),
+    ...securityHandlers(parts),
     ...mcpHandlers((request, env) => app.fetch(request, env)),
     ticket: ({ context }) => ({ ticket: sessions.ticketFor(context) }),
   };
@@ -73,7 +75,12 @@ export function createApp(parts: ApiParts, tokens: () => ReadTokens, webUi: WebU
     app.on(
       endpoint.method.toUpperCase(),
       endpoint.path,
-      checkAccess(commandsOfPage.includes(name) ? pageRules : rules, endpoint.scope, endpoint.takes),
+      checkAccess(
+        commandsOfPage.includes(name) ? pageRules : rules,
+        endpoint.scope,
+        endpoint.takes,
+        endpoint.takesTokenInUrl,
+      ),
       async (context) => {
         const leave = endpoint.scope === 'ingest' ? pushes.take(context.get('caller')) : () => {};
         return answer(context, endpoint, handler).finally(leave);

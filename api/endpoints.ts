@@ -7,6 +7,7 @@ import { otlpMedia } from './ingest/otlp-answer.ts';
 import { mcpEndpoint } from './mcp-endpoint.ts';
 import { proposalEndpoints } from './proposal-endpoints.ts';
 import { rolloutEndpoints } from './rollout-endpoints.ts';
+import { securityEndpoints } from './security-endpoints.ts';
 import type { Scope } from './tokens.ts';
 
 /** The table of everything that the API serves. Routes, checks and the OpenAPI document are all made from it. */
@@ -19,6 +20,7 @@ export interface Endpoint {
   readonly query?: z.ZodObject;
   readonly body?: z.ZodType;
   readonly needsIdempotencyKey?: true;
+  readonly takesTokenInUrl?: true;
   /** What a 202 means, where the work may outlast a request. */
   readonly pending?: string;
   /** Largest body in bytes; commands are small, telemetry is not. */
@@ -375,6 +377,7 @@ export const endpoints = {
     answers: z.object({ ticket: z.string() }),
   },
   mcp: mcpEndpoint,
+  ...securityEndpoints,
   alertmanager: {
     method: 'post',
     path: '/v1/hooks/alertmanager',

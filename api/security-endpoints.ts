@@ -19,7 +19,9 @@ export const securityEndpoints = {
     path: '/v1/hooks/falco',
     summary: 'One alert of Falco’s `http_output`',
     bodyBytesMax: 2 ** 20,
-    query: z.object({ token: z.string().optional().describe('Falco sends no header: a token with only the scope ingest') }),
+    query: z.object({
+      token: z.string().optional().describe('Falco sends no header: a token with only the scope ingest'),
+    }),
     takesTokenInUrl: true,
   },
 } as const;

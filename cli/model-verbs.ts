@@ -79,6 +79,14 @@ export const modelVerbs: readonly VerbEntry[] = [
     load: async () => (await import('./verbs/backtest-diagnose.ts')).diagnose,
   },
   {
+    name: 'backtest security',
+    args: '<file...>',
+    summary: phrase('Find intrusions in your own syslog, journal JSON or Kubernetes audit log'),
+    options: [encoding, report],
+    example: 'homeostat backtest security /var/log/auth.log',
+    load: async () => (await import('./verbs/backtest-security.ts')).security,
+  },
+  {
     name: 'backtest logs',
     args: '<file...>',
     summary: phrase('Extract log templates from your own log file'),

@@ -4,12 +4,15 @@ import type { Tone } from '../agent/views/page/line-picture.ts';
 import { type Figure, pageText } from '../agent/views/page/page.ts';
 import { type Story, storiesOf, storyRows, storySection } from '../agent/views/page/story.ts';
 import { timeline } from '../agent/views/page/timeline.ts';
-import type { Report } from '../agent/views/report.ts';
+import { loginsText, type Report } from '../agent/views/report.ts';
 import { dateTimeText, durationText } from '../model/text.ts';
 import { t } from '../model/words/language.ts';
 
 /** A report of incidents as one HTML page: the answer, what to do about it, then how each incident came about. */
-export function reportPage(knowledge: Knowledge, { madeAtMs, todo, incidents, alerts }: Report['data']): string {
+export function reportPage(
+  knowledge: Knowledge,
+  { madeAtMs, todo, incidents, alerts, logins }: Report['data'],
+): string {
   const ids = new Set<string>(incidents.map(({ incident }) => incident.id));
   const stories = storiesOf(knowledge, madeAtMs).filter(({ id }) => ids.has(id));
   return pageText({
@@ -21,6 +24,7 @@ export function reportPage(knowledge: Knowledge, { madeAtMs, todo, incidents, al
       ...overview(stories, madeAtMs),
       ...stories.map((story) => storySection(story, null)),
       ...alertSection(alerts),
+      ...(logins === undefined ? [] : [html`<h2>${t`Logins`}</h2><p>${loginsText(logins)}</p>`]),
     ],
   });
 }

@@ -4,6 +4,7 @@ import { hostIntegration } from '../collectors/host/integration.ts';
 import { logsIntegration } from '../collectors/logs/integration.ts';
 import { otlpIntegration } from '../collectors/otlp/integration.ts';
 import { prometheusIntegration } from '../collectors/prometheus/integration.ts';
+import { securityLogsIntegration } from '../collectors/security/integration.ts';
 import { dockerIntegration } from '../engines/docker/integration.ts';
 import { flinkIntegration } from '../engines/flink/integration.ts';
 import { hadoopIntegration } from '../engines/hadoop/integration.ts';
@@ -30,6 +31,7 @@ export const integrations: readonly Integration[] = [
   jetstreamIntegration,
   alertmanagerIntegration,
   logsIntegration,
+  securityLogsIntegration,
   hostIntegration,
   simIntegration,
 ];

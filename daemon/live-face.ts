@@ -171,6 +171,7 @@ function statusOf(
   const warnings = [
     ...warningsOf(agent).map((warning) => escapeText(redactText(sentence(stated('warning', { warning }))), 500)),
     ...diskWarnings(knowledge, nowMs),
+    ...analysis.security.silence.warnings(nowMs).map((warning) => escapeText(sentence(warning), 500)),
   ];
   return {
     clusterId: agent.options.clusterId,

@@ -51,6 +51,7 @@ export interface ControlRecord {
     | 'record-reset'
     | 'person-change-seen'
     | 'erased'
+    | 'logins-counted'
     | 'snapshot-taken';
   readonly person: Person | null;
   readonly entity: EntityRef | null;
@@ -64,6 +65,8 @@ export interface ControlRecord {
   readonly versions?: { readonly from: string | null; readonly to: string | null };
   /** What now stands of people's word on the incident; absent where it was taken back. */
   readonly feedback?: Feedback;
+  /** Login attempts since the last such record. */
+  readonly logins?: { readonly failed: number; readonly accepted: number };
   /** The levels that stay accepted for the incident from now on. */
   readonly accepted?: readonly AcceptedLevel[];
   /** The policy rule whose track record was reset. */

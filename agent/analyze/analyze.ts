@@ -151,6 +151,7 @@ export function restoreAnalysis(
   }
   for (const card of knowledge.models.values()) if (card.task !== 'forecast') takeHazards(analysis.hazards, card);
   analysis.disks = restoreDisks(learned);
+  analysis.security.restoreBaseline(learned);
   // Signals are found anew on what is observed now; those of before the restart would never be cleared.
   analysis.leftRaised = [...knowledge.signals.values()];
   knowledge.signals.clear();

@@ -74,6 +74,7 @@ export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number)
   for (const [i, trust] of levels.entries()) noteResult(agent, log, agent.hearsay[trust], heard[i]!);
   log.requests.push(...agent.analysis.own.takeRequests());
   watchDisks(agent, log, nowMs);
+  agent.analysis.security.note(log, nowMs);
   correlate(agent, log, nowMs);
   tellContexts(agent, log, nowMs);
 }

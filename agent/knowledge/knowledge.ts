@@ -68,6 +68,8 @@ export interface Knowledge extends Reported, Lessons, Predictions, Notified, Rec
   readonly contexts: Map<IncidentId, IncidentContext>;
   readonly holds: Map<EntityKey, Hold>;
   readonly controls: ControlRecord[];
+  /** The `logins-counted` records of about a month. */
+  readonly logins: ControlRecord[];
   /** The newest of them, oldest first. */
   readonly modelChanges: ModelChange[];
   /** The model registry: its newest entries by `task series`. */
@@ -102,6 +104,7 @@ export function createKnowledge(): Knowledge {
     accepted: new Map(),
     holds: new Map(),
     controls: [],
+    logins: [],
     modelChanges: [],
     models: new Map(),
     capacity: new Map(),
@@ -311,6 +314,10 @@ export function silencedUntilMs(knowledge: Knowledge, incidentId: IncidentId): n
 function applyControl(knowledge: Knowledge, record: ControlRecord): void {
   // It says something about a file and nothing about the cluster; there are many.
   if (record.event === 'snapshot-taken') return;
+  if (record.event === 'logins-counted') {
+    if (knowledge.logins.push(record) > 5_000) knowledge.logins.shift();
+    return;
+  }
   knowledge.controls.push(record);
   knowledge.changes += 1;
   const { entity } = record;

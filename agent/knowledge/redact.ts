@@ -113,6 +113,8 @@ function collectNames(value: unknown, names: Set<string>): Set<string> {
   if (typeof value !== 'object' || value === null) return names;
   const { kind, id } = value as { kind?: unknown; id?: unknown };
   if (typeof kind === 'string' && typeof id === 'string') names.add(id);
+  // A security incident is about its suspects: without the address or user it cannot be answered.
+  if ('vouched' in value && 'name' in value && typeof value.name === 'string') names.add(value.name);
   for (const item of Object.values(value)) collectNames(item, names);
   return names;
 }

@@ -25,6 +25,8 @@ export interface Report {
     readonly incidents: readonly IncidentView[];
     /** Of a week at least; null in the report of one incident. */
     readonly alerts: AlertHygiene | null;
+    /** Absent where no login was counted, and in the report of one incident. */
+    readonly logins?: LoginCounts;
   };
   readonly markdown: string;
 }
@@ -38,15 +40,35 @@ export function reportOf(knowledge: Knowledge, { only, fromMs, nowMs, story }: R
   if (only !== null && incidents.length === 0) return null;
   const todo = (quote: Quote) => incidents.flatMap((view) => todoOf(view, decisionsOf(knowledge, view), quote));
   const alerts = only === null ? alertHygiene(knowledge, Math.min(fromMs, nowMs - weekMs), nowMs) : null;
+  const logins = only === null ? loginsSince(knowledge, fromMs) : null;
   const sections = incidents.map((view) => incidentSection(view, decisionsOf(knowledge, view), nowMs));
   const markdown = [
     `# ${t`Homeostat report`}`,
     t`Made ${dateTimeText(nowMs)}; ${incidents.length} incidents.`,
     ...(story === undefined ? [todoSection(todo(inCode))] : [...headMarkdown(story), ...partsMarkdown(story.parts)]),
     ...(alerts === null || alerts.findings.length === 0 ? [] : [alertSection(alerts)]),
+    ...(logins === null ? [] : [`## ${t`Logins`}`, loginsText(logins)]),
     ...sections,
   ];
-  return { data: { madeAtMs: nowMs, todo: todo(asItIs), incidents, alerts }, markdown: markdown.join('\n\n') };
+  return {
+    data: { madeAtMs: nowMs, todo: todo(asItIs), incidents, alerts, ...(logins && { logins }) },
+    markdown: markdown.join('\n\n'),
+  };
+}
+
+interface LoginCounts {
+  readonly failed: number;
+  readonly accepted: number;
+}
+
+function loginsSince(knowledge: Knowledge, fromMs: number): LoginCounts | null {
+  const counts = knowledge.logins.flatMap(({ atMs, logins }) => (atMs >= fromMs && logins) || []);
+  const sum = (key: keyof LoginCounts) => counts.reduce((all, one) => all + one[key], 0);
+  return counts.length === 0 ? null : { failed: sum('failed'), accepted: sum('accepted') };
+}
+
+export function loginsText({ failed, accepted }: LoginCounts): string {
+  return t`${failed} failed and ${accepted} accepted logins`;
 }
 
 /** Habits of an alert show over a week, ms. */

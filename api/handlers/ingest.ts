@@ -103,7 +103,7 @@ function notSpread(): HttpProblem {
   });
 }
 
-function standby(): HttpProblem {
+export function standby(): HttpProblem {
   return new HttpProblem(503, 'AGENT_STANDBY', phrase('this process is on standby and accepts no telemetry'), {
     hint: phrase('retry after the time in Retry-After, or send to the active process'),
   });

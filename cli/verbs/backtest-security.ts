@@ -38,9 +38,11 @@ export async function security(io: Io, files: readonly string[], options: Option
   print(io, data, () => securityText(result));
   writeReport(io, options, summaryText(result), () => [
     ...tablesOf(result, rowsShown.page).map(({ head, rows }) => tableOf(head.map(translated), rows)),
-    ...paged(result).map((one) => html`<h2>${headingOf(one)}</h2><ol>${timelineOf(one).map((line) => html`<li>${line}</li>`)}</ol>`),
+    ...paged(result).map(
+      (one) => html`<h2>${headingOf(one)}</h2><ol>${timelineOf(one).map((line) => html`<li>${line}</li>`)}</ol>`,
+    ),
   ]);
-  return exitCodes.done;
+  return result.incidents.length > 0 ? exitCodes.findings : exitCodes.done;
 }
 
 function summaryText(result: SecurityBacktest): string {
@@ -61,16 +63,25 @@ function some(names: readonly string[]): string {
 function tablesOf({ incidents, wouldBlock }: SecurityBacktest, rowsMax: number) {
   const incidentRows = incidents
     .toSorted((a, b) => a.severity - b.severity)
-    .map(({ sinceMs, severity, cause, addresses, accounts }) => [timeText(sinceMs), `SEV${severity}`, cause, some(addresses), some(accounts)]);
+    .map(({ sinceMs, severity, cause, addresses, accounts }) => [
+      timeText(sinceMs),
+      `SEV${severity}`,
+      cause,
+      some(addresses),
+      some(accounts),
+    ]);
   return [
     { head: incidentHead, rows: incidentRows },
     { head: blockHead, rows: wouldBlock.map(({ address, atMs }) => [address, timeText(atMs)]) },
-  ].flatMap(({ head, rows }) => (rows.length === 0 ? [] : { head, rows: rows.slice(0, rowsMax), more: rows.length - rowsMax }));
+  ].flatMap(({ head, rows }) =>
+    rows.length === 0 ? [] : { head, rows: rows.slice(0, rowsMax), more: rows.length - rowsMax },
+  );
 }
 
 function securityText(result: SecurityBacktest): string {
   const tables = tablesOf(result, rowsShown.terminal).map(
-    ({ head, rows, more }) => `${tableText(head, rows)}${more > 0 ? `\n${t`${more} more rows; -o json lists all`}` : ''}`,
+    ({ head, rows, more }) =>
+      `${tableText(head, rows)}${more > 0 ? `\n${t`${more} more rows; -o json lists all`}` : ''}`,
   );
   const timelines = paged(result)
     .slice(0, rowsShown.terminal)

@@ -18,7 +18,7 @@ export async function checkLogs({ files, journal }: LogSources): Promise<Finding
   return journal === null ? findings : [...findings, await checkJournal(journal.folder)];
 }
 
-async function checkFiles(pattern: FilePattern): Promise<Finding> {
+export async function checkFiles(pattern: FilePattern): Promise<Finding> {
   const what = pattern.path;
   const found = await filesOf(pattern, filesMax);
   if (found.length === 0) {

@@ -31,11 +31,18 @@ export class FollowedFiles {
   readonly #patterns: readonly FilePattern[];
   readonly #here: EntityRef;
   readonly #report: (problem: string) => void;
+  readonly #lineBytesMax: number | undefined;
   #tails: Tail[] = [];
   #known: Set<string>;
   #turns = 0;
 
-  constructor(patterns: readonly FilePattern[], here: EntityRef, report: (problem: string) => void) {
+  constructor(
+    patterns: readonly FilePattern[],
+    here: EntityRef,
+    report: (problem: string) => void,
+    lineBytesMax?: number,
+  ) {
+    this.#lineBytesMax = lineBytesMax;
     this.#patterns = patterns;
     this.#here = here;
     this.#report = report;
@@ -84,7 +91,7 @@ export class FollowedFiles {
         await this.#readRestOf(tail.place);
         await tail.beginAnew();
       }
-      const turn = await tail.readOn(most);
+      const turn = await tail.readOn(most, this.#lineBytesMax);
       if (turn.leftOut > 0) {
         this.#report(`${path}: ${turn.leftOut} bytes were left out, as it is written faster than it is read`);
       }

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface, type Interface } from 'node:readline';
+import type { JournalFields } from '../security/journal-events.ts';
 import { eventStarts } from '../stack-traces.ts';
 import { entryFields, type JournalEntry, readEntry } from './journal-entry.ts';
 
@@ -14,6 +15,7 @@ export class FollowedJournal {
   readonly #child: ChildProcess;
   readonly #lines: Interface;
   #entries: JournalEntry[] = [];
+  #fields: JournalFields[] = [];
   #isPaused = false;
   /** The last entry that was heard of; the next process goes on after it. */
   cursor: string | null;
@@ -49,6 +51,11 @@ export class FollowedJournal {
     return joinTraces(entries);
   }
 
+  /** The same entries one by one, with their trusted fields. */
+  takeFields(): JournalFields[] {
+    return this.#fields.splice(0);
+  }
+
   end(): void {
     this.#child.kill();
   }
@@ -58,6 +65,7 @@ export class FollowedJournal {
     if (read === null) return;
     this.cursor = read.cursor;
     this.#entries.push(read.entry);
+    this.#fields.push(read.fields);
     if (this.#entries.length < entriesMax || this.#isPaused) return;
     this.#lines.pause();
     this.#isPaused = true;

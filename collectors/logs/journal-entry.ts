@@ -1,3 +1,5 @@
+import { type JournalFields, securityFields } from '../security/journal-events.ts';
+
 /** What is kept of one entry of the journal of systemd; its fields are those of systemd.journal-fields(7). */
 export interface JournalEntry {
   /** The unit of whoever logged; the name by which that calls itself where it belongs to none. */
@@ -11,7 +13,7 @@ export interface JournalEntry {
 }
 
 /** What is asked for beside the time and the cursor, which always come. */
-export const entryFields = ['MESSAGE', 'PRIORITY', '_SYSTEMD_UNIT', 'SYSLOG_IDENTIFIER', '_PID', 'SYSLOG_PID'];
+export const entryFields = ['PRIORITY', ...securityFields];
 
 /** What programs that only write lines get. */
 const usualPriority = 6;
@@ -20,7 +22,9 @@ const usualPriority = 6;
  * Reads one line of `journalctl --output=json`.
  * @returns null where it is no entry
  */
-export function readEntry(line: string): { readonly cursor: string; readonly entry: JournalEntry } | null {
+export function readEntry(
+  line: string,
+): { readonly cursor: string; readonly entry: JournalEntry; readonly fields: JournalFields } | null {
   const said = parse(line);
   const cursor = said?.__CURSOR;
   const field = (name: string) => textOf(said?.[name]);
@@ -34,7 +38,7 @@ export function readEntry(line: string): { readonly cursor: string; readonly ent
     pid: field('_PID') || field('SYSLOG_PID'),
     writtenAtMs,
   };
-  return { cursor, entry };
+  return { cursor, entry, fields: said! };
 }
 
 function parse(line: string): Readonly<Record<string, unknown>> | null {

@@ -1,8 +1,9 @@
 import type { Clock, Collector, Kept, Timer } from '../../agent/ports.ts';
 import type { EntityRef } from '../../model/entity.ts';
-import type { LogLine } from '../../model/observation.ts';
+import type { LogLine, SecurityObservation } from '../../model/observation.ts';
 import { keptText, severityOf } from '../log-text.ts';
 import { repeat } from '../repeat.ts';
+import { journalEvents } from '../security/journal-events.ts';
 import { FollowedFiles, type KeptFiles } from './followed-files.ts';
 import { FollowedJournal } from './followed-journal.ts';
 import type { JournalEntry } from './journal-entry.ts';
@@ -90,7 +91,7 @@ class Reader {
     this.#files = new FollowedFiles(options.files, options.here, report);
   }
 
-  async readOn(): Promise<LogLine[]> {
+  async readOn(): Promise<(LogLine | SecurityObservation)[]> {
     if (!this.#isResumed) {
       const kept = this.#options.kept.read() as KeptPlaces | null;
       this.#cursor = kept?.cursor ?? null;
@@ -100,7 +101,7 @@ class Reader {
     const nowMs = this.#options.clock.nowMs();
     const written = await this.#files.readOn();
     const lines = written.map(({ entity, text, writtenAtMs }) => lineOf(entity, text, Math.min(nowMs, writtenAtMs)));
-    return [...lines, ...this.#readJournal(nowMs)].filter(({ text }) => text !== '');
+    return [...lines, ...this.#readJournal(nowMs)].filter((one) => one.kind !== 'log' || one.text !== '');
   }
 
   /** To be called when all lines of a turn are with the agent. */
@@ -122,11 +123,12 @@ class Reader {
     void this.#files.close();
   }
 
-  #readJournal(nowMs: number): LogLine[] {
+  #readJournal(nowMs: number): (LogLine | SecurityObservation)[] {
     const { journal, here } = this.#options;
     if (journal === null || nowMs < this.#journalAgainAtMs) return [];
     this.#journal ??= new FollowedJournal(journal.folder, this.#cursor);
     const entries = this.#journal.take();
+    const events = this.#journal.takeFields().flatMap((fields) => journalEvents(fields, { source, entity: here }));
     this.#cursor = this.#journal.cursor;
     if (this.#journal.ended !== null) {
       this.#report(`the journal cannot be read on: ${this.#journal.ended}`);
@@ -135,11 +137,12 @@ class Reader {
       this.#journal = null;
       this.#journalAgainAtMs = nowMs + journalAgainMs;
     }
-    return entries.map((entry) => {
+    const lines = entries.map((entry) => {
       const { unit, text, writtenAtMs } = entry;
       const line = lineOf(journal.writers.get(unit) ?? here, text, Math.min(nowMs, writtenAtMs));
       return { ...line, severity: graveness(entry) ?? line.severity };
     });
+    return [...lines, ...events];
   }
 }
 

@@ -17,7 +17,12 @@ const newline = 0x0a;
  * end; the caller reads both again with what follows.
  * @param eventsMax no more than these are taken
  */
-export function splitEvents(bytes: Buffer, ended: Ended, eventsMax: number): WrittenEvent[] {
+export function splitEvents(
+  bytes: Buffer,
+  ended: Ended,
+  eventsMax: number,
+  lineBytesMax = usualLineBytesMax,
+): WrittenEvent[] {
   const events: { lines: string[]; bytes: number }[] = [];
   const starts = eventStarts();
   let from = 0;
@@ -37,4 +42,4 @@ export function splitEvents(bytes: Buffer, ended: Ended, eventsMax: number): Wri
 }
 
 /** More of a line is not looked at: all that is kept of it fits. */
-const lineBytesMax = 8_192;
+const usualLineBytesMax = 8_192;

@@ -56,7 +56,7 @@ export class Tail {
   }
 
   /** Takes what was written since the last turn, as far as there is room for it. */
-  async readOn(eventsMax: number): Promise<Turn> {
+  async readOn(eventsMax: number, lineBytesMax?: number): Promise<Turn> {
     const { size, mtimeMs } = await this.file.stat();
     this.quietTurns = size === this.#size ? this.quietTurns + 1 : 0;
     this.#size = size;
@@ -66,7 +66,7 @@ export class Tail {
     const { bytesRead, buffer } = await this.file.read(Buffer.alloc(this.#room()), 0, this.#room(), this.place.at);
     const chunk = buffer.subarray(0, bytesRead);
     const isAll = this.place.at + bytesRead >= size;
-    const events = splitEvents(chunk, isAll ? this.#ended() : 'no', eventsMax);
+    const events = splitEvents(chunk, isAll ? this.#ended() : 'no', eventsMax, lineBytesMax);
     // One event that is longer than all that is read at once: it is taken in pieces.
     if (events.length === 0 && bytesRead === chunkBytesMax) events.push(...splitEvents(chunk, 'abandoned', 1));
     for (const { bytes } of events) this.#moveOn(bytes);

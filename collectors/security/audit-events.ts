@@ -43,7 +43,11 @@ function requestOf(event: Fields): ApiRequest | null {
     id: stringOf(event.auditID) ?? '',
     user: stringOf(fieldsOf(event.user).username) ?? 'system:anonymous',
     address: canonicalAddress(stringOf(listOf(event.sourceIPs).at(-1)) ?? ''),
-    object: { kind, namespace: stringOf(ref.namespace), name: name ?? `${nameIn(event.requestObject, 'generateName') ?? ''}*` },
+    object: {
+      kind,
+      namespace: stringOf(ref.namespace),
+      name: name ?? `${nameIn(event.requestObject, 'generateName') ?? ''}*`,
+    },
     details: [...new Set(found.details)].slice(0, detailsMax).map((one) => one.slice(0, 300)),
   };
 }
@@ -69,7 +73,9 @@ function actionOf(event: Fields, kind: string, query: URLSearchParams): Pick<Api
 /** As the API server names them when they make a request. */
 function userOf(subject: unknown): string {
   const { kind, namespace, name } = fieldsOf(subject);
-  return kind === 'ServiceAccount' ? `system:serviceaccount:${stringOf(namespace)}:${stringOf(name)}` : `${stringOf(name)}`;
+  return kind === 'ServiceAccount'
+    ? `system:serviceaccount:${stringOf(namespace)}:${stringOf(name)}`
+    : `${stringOf(name)}`;
 }
 
 const hostPaths = /^\/(|etc|root|(var\/)?run(\/.*(docker|containerd|crio)\.sock)?)\/?$/;
@@ -78,11 +84,14 @@ const hostPaths = /^\/(|etc|root|(var\/)?run(\/.*(docker|containerd|crio)\.sock)
 function privilegesIn(value: unknown, depth: number): string[] {
   if (typeof value !== 'object' || value === null || depth > 12) return [];
   const { op, path, value: patched } = fieldsOf(value);
-  if (typeof op === 'string' && typeof path === 'string') return privilegesIn({ [path.split('/').at(-1)!]: patched }, depth + 1);
+  if (typeof op === 'string' && typeof path === 'string')
+    return privilegesIn({ [path.split('/').at(-1)!]: patched }, depth + 1);
   return Object.entries(value).flatMap(([key, inner]) => {
     if (key === 'privileged' || key === 'hostPID') return inner === true ? [key] : [];
     if (key === 'capabilities')
-      return listOf(fieldsOf(inner).add).flatMap((one) => stringOf(one)?.match(/^(?:CAP_)?(?:SYS_ADMIN|SYS_MODULE|ALL)$/) ?? []);
+      return listOf(fieldsOf(inner).add).flatMap(
+        (one) => stringOf(one)?.match(/^(?:CAP_)?(?:SYS_ADMIN|SYS_MODULE|ALL)$/) ?? [],
+      );
     const mounted = key === 'hostPath' ? stringOf(fieldsOf(inner).path) : null;
     if (mounted !== null) return hostPaths.test(mounted) ? [`hostPath ${mounted}`] : [];
     return key === 'metadata' ? [] : privilegesIn(inner, depth + 1);

@@ -12,10 +12,14 @@ const source = 'file';
  * trusted fields show that they are forged stay out.
  * @returns null where most of the file is none of these
  */
-export function fileEvents(lines: readonly string[], nowMs: number): { events: SecurityObservation[]; skipped: number } | null {
+export function fileEvents(
+  lines: readonly string[],
+  nowMs: number,
+): { events: SecurityObservation[]; skipped: number } | null {
   const syslog = syslogEvents(lines, nowMs);
   const records = syslog.lines > 0 ? [] : recordsOf(lines).map(eventsOfRecord);
-  const [known, all] = syslog.lines > 0 ? [syslog.lines, lines.length] : [records.filter((one) => one !== null).length, records.length];
+  const [known, all] =
+    syslog.lines > 0 ? [syslog.lines, lines.length] : [records.filter((one) => one !== null).length, records.length];
   if (known === 0 || 2 * known < all) return null;
   const fromSyslog = syslog.events.map(({ atMs, host, event }): SecurityObservation => {
     return { kind: 'security', source, entity: { kind: 'node', id: host }, observedAtMs: atMs, proof: 'kernel', event };

@@ -3,7 +3,9 @@ import type { Integration, IntegrationContext } from '../../agent/integration.ts
 import { phrase, t } from '../../model/words/language.ts';
 import { filePattern, pathSyntax } from '../logs/pattern.ts';
 
-const paths = z.array(z.string().regex(pathSyntax, phrase('is not a path; only `*`, `**` and `?` are wildcards'))).default([]);
+const paths = z
+  .array(z.string().regex(pathSyntax, phrase('is not a path; only `*`, `**` and `?` are wildcards')))
+  .default([]);
 
 const settings = z.object({
   auditLogs: paths.describe('audit logs of the Kubernetes API server; whoever can write them can cause containment'),
@@ -25,7 +27,8 @@ export const securityLogsIntegration: Integration<typeof settings> = {
   actions: [],
   async check({ auditLogs, falcoLogs }, { pathOf }) {
     const files = patternsOf([...auditLogs, ...falcoLogs], pathOf);
-    if (files.length === 0) return [{ result: 'FAIL', what: 'security-logs', says: t`no file is named`, fix: t`set auditLogs or falcoLogs` }];
+    if (files.length === 0)
+      return [{ result: 'FAIL', what: 'security-logs', says: t`no file is named`, fix: t`set auditLogs or falcoLogs` }];
     const { checkFiles } = await import('../logs/check.ts');
     return Promise.all(files.map(checkFiles));
   },

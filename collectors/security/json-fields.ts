@@ -2,7 +2,8 @@ export type Fields = Readonly<Record<string, unknown>>;
 
 /* Audit events quote what any client sent, so no field is assumed to have its documented type. */
 
-export const fieldsOf = (value: unknown): Fields => (typeof value === 'object' && value !== null ? (value as Fields) : {});
+export const fieldsOf = (value: unknown): Fields =>
+  typeof value === 'object' && value !== null ? (value as Fields) : {};
 export const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 export const stringOf = (value: unknown, charsMax = 300): string | null =>
   typeof value === 'string' && value !== '' ? value.slice(0, charsMax) : null;

@@ -27,7 +27,10 @@ const keptEveryMs = 10_000;
 const auditSilentMs = 10 * 60_000;
 
 /** Follows audit logs and Falco's files through rotation, and continues after a restart. */
-export function securityLogsCollector(patterns: Readonly<Record<Format, readonly FilePattern[]>>, context: Context): Collector {
+export function securityLogsCollector(
+  patterns: Readonly<Record<Format, readonly FilePattern[]>>,
+  context: Context,
+): Collector {
   const { clock, timer } = context;
   let stop = (): void => {};
   return {
@@ -64,10 +67,16 @@ class Reader {
   #keptAtMs = 0;
   #auditAtMs: number;
 
-  constructor(patterns: Readonly<Record<Format, readonly FilePattern[]>>, context: Context, report: (problem: string) => void) {
+  constructor(
+    patterns: Readonly<Record<Format, readonly FilePattern[]>>,
+    context: Context,
+    report: (problem: string) => void,
+  ) {
     const here = { kind: 'cluster', id: context.clusterId } as const;
     const used = (Object.keys(formats) as Format[]).filter((format) => patterns[format].length > 0);
-    this.#files = new Map(used.map((format) => [format, new FollowedFiles(patterns[format], here, report, lineBytesMax)]));
+    this.#files = new Map(
+      used.map((format) => [format, new FollowedFiles(patterns[format], here, report, lineBytesMax)]),
+    );
     this.#context = context;
     this.#report = report;
     this.#auditAtMs = context.clock.nowMs();
@@ -86,9 +95,11 @@ class Reader {
       const lines = await linesOf(files);
       const events = lines.flatMap((line) => parse(parseJson(line)) ?? []);
       const nowMs = clock.nowMs();
-      if (events.length < lines.length) this.#report(`${lines.length - events.length} lines are not ${format} events in JSON, or longer than 256 KiB`);
+      if (events.length < lines.length)
+        this.#report(`${lines.length - events.length} lines are not ${format} events in JSON, or longer than 256 KiB`);
       if (format === 'audit' && events.length > 0) this.#auditAtMs = nowMs;
-      else if (format === 'audit' && nowMs - this.#auditAtMs > auditSilentMs) this.#report('no audit event for 10 min; check --audit-log-path and the audit policy');
+      else if (format === 'audit' && nowMs - this.#auditAtMs > auditSilentMs)
+        this.#report('no audit event for 10 min; check --audit-log-path and the audit policy');
       for (const one of clusterObservations(events, { source, clusterId, proof, nowMs })) observations.push(one);
     }
     return observations;

@@ -38,7 +38,8 @@ export function syslogEvents(texts: readonly string[], nowMs: number): { events:
   const events = lines.flatMap(({ host, program = '', pid = null, message }, index) => {
     const [, again] = (program === '' && /^last message repeated (\d+) times?$/.exec(message!)) || [];
     const [, count, inner] = /^message repeated (\d+) times: \[ ?(.*)\]\s*$/.exec(message!) ?? [];
-    const event = again === undefined ? authEvent(program.replace(/.*\//, ''), inner ?? message!, pid) : last.get(host!);
+    const event =
+      again === undefined ? authEvent(program.replace(/.*\//, ''), inner ?? message!, pid) : last.get(host!);
     last.set(host!, event ?? null);
     if (!event || Number.isNaN(times[index])) return [];
     const repeats = Math.min(Number(again ?? count ?? 1), repeatsMax);

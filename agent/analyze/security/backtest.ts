@@ -42,10 +42,12 @@ export function backtestSecurity(events: readonly SecurityObservation[]): Securi
         steps.set(key, earlier === undefined ? current : combined(earlier, current));
         lastSeenIn.set(key, steps);
       }
-      for (const { kind, name } of step.subjects) if (kind === 'address' && !blocked.has(name)) blocked.set(name, step.atMs);
+      for (const { kind, name } of step.subjects)
+        if (kind === 'address' && !blocked.has(name)) blocked.set(name, step.atMs);
     }
   }
-  const isUser = (address: string) => !blocked.has(address) && detector.vouched.guessing.known.get(address) !== undefined;
+  const isUser = (address: string) =>
+    !blocked.has(address) && detector.vouched.guessing.known.get(address) !== undefined;
   const incidents = [...found.values()].flatMap((steps) => summaryOf([...steps.values()], isUser) ?? []);
   const wouldBlock = [...blocked].map(([address, atMs]) => ({ address, atMs }));
   return { incidents: incidents.sort((a, b) => a.sinceMs - b.sinceMs), wouldBlock, logins: detector.logins };
@@ -62,11 +64,15 @@ function combined(earlier: Step, later: Step): Step {
 
 function summaryOf(steps: readonly Step[], isUser: (address: string) => boolean): FoundIntrusion | null {
   const rank = ({ cause }: Step) => securityCauseIds.indexOf(cause!);
-  const causes = steps.filter(({ cause }) => cause !== null).sort((a, b) => a.severity - b.severity || rank(a) - rank(b));
+  const causes = steps
+    .filter(({ cause }) => cause !== null)
+    .sort((a, b) => a.severity - b.severity || rank(a) - rank(b));
   const [lead] = causes;
   if (lead === undefined) return null;
   // A user who mistyped during a distributed attack took no part in it.
-  const addresses = causes.flatMap((step) => (step.addresses.length > 1 ? step.addresses.filter((one) => !isUser(one)) : step.addresses));
+  const addresses = causes.flatMap((step) =>
+    step.addresses.length > 1 ? step.addresses.filter((one) => !isUser(one)) : step.addresses,
+  );
   return {
     cause: lead.cause!,
     severity: lead.severity,

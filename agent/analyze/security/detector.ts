@@ -57,10 +57,10 @@ export class SecurityDetector {
 
   /** An operator has closed the intrusion's incident: what it saw is explained, and a new step opens another. */
   accept(id: string): void {
-    for (const { key, vouched } of this.intrusions.open.get(id)?.steps.values() ?? []) {
+    for (const { key, vouched, cause } of this.intrusions.open.get(id)?.steps.values() ?? []) {
       const { cpu, egress } = vouched ? this.vouched : this.#text;
-      cpu.accept(key);
-      egress.accept(key);
+      if (cause === 'unexplained-cpu') cpu.accept(key);
+      if (cause === 'unusual-egress') egress.accept(key);
     }
     this.intrusions.open.delete(id);
   }
@@ -94,6 +94,7 @@ export class SecurityDetector {
         return egress.take(event, origin);
       case 'heartbeat':
         if (entity.kind === 'cluster') requests.sinceMs ??= atMs;
+        else egress.watch(origin);
         return [];
       default:
         return event satisfies never;

@@ -22,6 +22,8 @@ const mebibyte = 2 ** 20;
 const bytesMin = 16 * mebibyte;
 /** A small probe today must not make a destination known. */
 const newMs = dayMs;
+/** Where a host's first reports show traffic, it was there before. */
+const learningMs = 25_000;
 
 /** A volume to a new destination that is more than twice what the host has sent to any destination. */
 export class UnusualEgress {
@@ -39,7 +41,13 @@ export class UnusualEgress {
     const host = this.watch(origin);
     const key = `egress ${entityKey(place)} ${destination}`;
     const sent = this.#destinations.use(key, () => {
-      return { firstAtMs: atMs, lastAtMs: atMs, bytes: 0, peakBytes: host.peak.value, isKnown: atMs <= host.sinceMs };
+      return {
+        firstAtMs: atMs,
+        lastAtMs: atMs,
+        bytes: 0,
+        peakBytes: host.peak.value,
+        isKnown: atMs <= host.sinceMs + learningMs,
+      };
     });
     sent.bytes = sent.bytes * Math.exp(-Math.max(0, atMs - sent.lastAtMs) / windowMs) + Math.max(0, bytes);
     sent.lastAtMs = atMs;
@@ -69,9 +77,12 @@ export class UnusualEgress {
     return [step];
   }
 
-  /** An operator has accepted the step with this key. */
+  /** The destination of the step with this key is expected from now on. */
   accept(key: string): void {
-    const sent = this.#destinations.get(key);
-    if (sent !== undefined) sent.isKnown = true;
+    this.#destinations.set(key, { firstAtMs: 0, lastAtMs: 0, bytes: 0, peakBytes: 0, isKnown: true });
+  }
+
+  knownKeys(): string[] {
+    return this.#destinations.entries().flatMap(([key, { isKnown }]) => (isKnown ? key : []));
   }
 }

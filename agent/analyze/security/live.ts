@@ -1,25 +1,36 @@
+import type { Condition } from '../../../model/condition.ts';
 import { entityKey } from '../../../model/entity.ts';
 import type { SecurityObservation } from '../../../model/observation.ts';
+import { controlRecord } from '../../../model/record.ts';
+import type { SecuritySubject } from '../../../model/security/causes.ts';
 import { isSecurityCause, securityCauses } from '../../../model/security/causes.ts';
 import type { Signal } from '../../../model/signal.ts';
+import { templated } from '../../../model/statement.ts';
+import { phrase } from '../../../model/words/language.ts';
 import type { RecoveryFacts } from '../../knowledge/recovery-facts.ts';
+import type { StepLog } from '../../step-log.ts';
 import { type CurrentCondition, currentCondition } from '../live/conditions.ts';
 import type { Scene } from '../signals/finding.ts';
 import { SecurityDetector } from './detector.ts';
+import { memoryKey, memoryText, restoreMemory } from './memory.ts';
 import { RecentMap } from './recent-map.ts';
+import { SourceSilence } from './silence.ts';
 import { hourMs, minuteMs } from './step.ts';
 import { instanceCpu, surroundingsOf } from './surroundings.ts';
 
 /** Stands where a condition names the integration that reports it. */
 const source = 'security';
 const cpuEveryMs = 30_000;
+const noteEveryMs = 10 * minuteMs;
 
 /** Security detection in the running agent. It does nothing until a source has sent a security event. */
 export class LiveSecurity {
   readonly detector = new SecurityDetector();
   /** Instances whose CPU use comes as security events. */
   readonly #reported = new RecentMap<true>(40_000);
+  readonly silence = new SourceSilence();
   #cpuAtMs: number | null = null;
+  #noted = { atMs: Number.NEGATIVE_INFINITY, failed: 0, accepted: 0, memory: '' };
 
   /** Takes the monitor's new events, and returns the conditions of all open intrusions. */
   update(scene: Scene): CurrentCondition[] {
@@ -34,10 +45,31 @@ export class LiveSecurity {
       for (const one of instanceCpu(scene, (id) => this.#reported.get(id) === true)) events.push(one);
     }
     const around = surroundingsOf(scene);
-    for (const event of events) this.detector.take(placed(event, scene), around);
+    for (const event of events) {
+      this.silence.hear(event, nowMs);
+      this.detector.take(placed(event, scene), around);
+    }
     return this.detector
       .conditions(nowMs)
+      .map((condition) => withPods(condition, scene))
       .map((condition) => currentCondition(condition, securityCauses.find(({ id }) => id === condition.type)!, source));
+  }
+
+  /** Now and then records how many logins there were, and saves the baseline. */
+  note(log: StepLog, nowMs: number): void {
+    const before = this.#noted;
+    if (this.#cpuAtMs === null || Math.abs(nowMs - before.atMs) < noteEveryMs) return;
+    this.#noted = { atMs: nowMs, ...this.detector.logins, memory: memoryText(this.detector) };
+    if (this.#noted.memory !== before.memory)
+      log.requests.push({ type: 'keep-model', key: memoryKey, text: this.#noted.memory });
+    const logins = { failed: this.#noted.failed - before.failed, accepted: this.#noted.accepted - before.accepted };
+    const why = templated(phrase('{0} failed and {1} accepted logins'), logins.failed, logins.accepted);
+    if (logins.failed + logins.accepted > 0) log.note({ ...controlRecord('logins-counted', nowMs, why), logins });
+  }
+
+  /** @param learned the model store */
+  restoreBaseline(learned: ReadonlyMap<string, string>): void {
+    restoreMemory(this.detector, learned.get(memoryKey) ?? '{}');
   }
 
   /** Ends the intrusions whose incidents an operator has accepted. */
@@ -77,4 +109,18 @@ function placed(observation: SecurityObservation, { topology, inventory, nowMs }
     observedAtMs,
     entity: node === undefined ? { kind: 'cluster', id: inventory.clusterId } : { kind: 'node', id: node },
   };
+}
+
+/** A pod reaches the inventory after the request that created it, so it is looked up each time. */
+function withPods(condition: Condition, { inventory }: Scene): Condition {
+  const security = condition.security!;
+  const located = (subject: SecuritySubject): SecuritySubject => {
+    if (subject.kind !== 'pod') return subject;
+    const [namespace, pod] = subject.name.split('/');
+    const found = inventory.instances.find(
+      ({ id, name }) => name === subject.name || (name === pod && `/${id}`.includes(`/${namespace}/`)),
+    );
+    return found === undefined ? subject : { ...subject, entity: { kind: 'instance', id: found.id } };
+  };
+  return { ...condition, security: { ...security, subjects: security.subjects.map(located) } };
 }

@@ -15,7 +15,10 @@ const schema = z.object({
 export function memoryText({ vouched: { guessing, requests, egress } }: SecurityDetector): string {
   return JSON.stringify({
     logins: guessing.known.entries().slice(-entriesMax),
-    requests: requests.seen.entries().slice(-entriesMax).map(([key]) => key),
+    requests: requests.seen
+      .entries()
+      .slice(-entriesMax)
+      .map(([key]) => key),
     destinations: egress.knownKeys().slice(-entriesMax),
   } satisfies z.input<typeof schema>);
 }
@@ -28,7 +31,8 @@ export function restoreMemory({ vouched: { guessing, requests, egress } }: Secur
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
   }
-  for (const [address, { atMs, accounts }] of kept?.logins ?? []) for (const account of accounts) guessing.learn(address, account, atMs);
+  for (const [address, { atMs, accounts }] of kept?.logins ?? [])
+    for (const account of accounts) guessing.learn(address, account, atMs);
   for (const key of kept?.requests ?? []) requests.seen.set(key, true);
   for (const key of kept?.destinations ?? []) egress.accept(key);
 }

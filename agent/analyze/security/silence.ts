@@ -13,7 +13,12 @@ export class SourceSilence {
 
   hear({ source, entity, event }: SecurityObservation, nowMs: number): void {
     if (event.type !== 'heartbeat') return;
-    const heard = this.#heard.use(`${source} ${entity.id}`, () => ({ source, place: entity.id, lastAtMs: nowMs, gapMs: 0 }));
+    const heard = this.#heard.use(`${source} ${entity.id}`, () => ({
+      source,
+      place: entity.id,
+      lastAtMs: nowMs,
+      gapMs: 0,
+    }));
     heard.gapMs = Math.max(0.9 * heard.gapMs, nowMs - heard.lastAtMs);
     heard.lastAtMs = nowMs;
   }

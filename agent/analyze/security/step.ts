@@ -3,7 +3,7 @@ import type { EntityRef } from '../../../model/entity.ts';
 import type { SecurityCause, SecuritySubject } from '../../../model/security/causes.ts';
 import type { Statement } from '../../../model/statement.ts';
 import { escapeText } from '../../../model/text.ts';
-import { redactText } from '../../knowledge/redact.ts';
+import { redactName } from '../../knowledge/redact.ts';
 
 export const minuteMs = 60_000;
 export const hourMs = 60 * minuteMs;
@@ -47,5 +47,8 @@ export function subjectAt({ place, vouched }: Origin, kind: SecuritySubject['kin
 
 /** Names and commands come from the attacker, and are stored and paged. */
 export function safeText(text: string, charsMax = 200): string {
-  return escapeText(redactText(text.slice(0, 10 * charsMax)), charsMax);
+  return escapeText(
+    redactName(text.slice(0, 10 * charsMax), () => '[secret]'),
+    charsMax,
+  );
 }

@@ -117,7 +117,7 @@ function reviseCondition(track: Track, old: ConditionSignal, finding: Finding, n
 
 function subjectsOf({ security }: ReportedCondition): string | undefined {
   return security?.subjects
-    .flatMap(({ name, vouched }) => (vouched ? name : []))
+    .flatMap(({ name, entity, vouched }) => (vouched ? `${name} ${entity.id}` : []))
     .sort()
     .join();
 }
