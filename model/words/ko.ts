@@ -31,6 +31,7 @@ import { proposals } from './ko/proposals/all.ts';
 import { recovery } from './ko/recovery/all.ts';
 import { revert } from './ko/revert/all.ts';
 import { scrape } from './ko/scrape/all.ts';
+import { securityDetection } from './ko/security-detection/all.ts';
 import { statements } from './ko/statements/all.ts';
 import { store } from './ko/store/all.ts';
 import { stream } from './ko/stream/all.ts';
@@ -70,6 +71,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...feedback,
   ...prometheus,
   ...scrape,
+  ...securityDetection,
   ...proposalUi,
   ...recovery,
   ...revert,

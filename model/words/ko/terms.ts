@@ -125,6 +125,7 @@ export const terms: Readonly<Record<string, string>> = {
   resolved: '해결됨',
   removed: '삭제됨',
   accepted: '수용됨',
+  'logins-counted': '로그인 집계',
   'acceptance-ended': '수용 종료',
   requested: '요청됨',
   approved: '승인됨',

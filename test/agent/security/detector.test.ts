@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest';
+import { SecurityDetector } from '../../../agent/analyze/security/detector.ts';
+import { SourceSilence } from '../../../agent/analyze/security/silence.ts';
+import type { SecurityEvent } from '../../../model/security/event.ts';
+import { accepted, failed } from './events.ts';
+
+const seen = (observedAtMs: number, event: SecurityEvent) =>
+  ({
+    kind: 'security',
+    source: 'hosts',
+    entity: { kind: 'node', id: 'web' },
+    proof: 'kernel',
+    observedAtMs,
+    event,
+  }) as const;
+
+test('a flood of addresses takes bounded memory and does not evict the users', () => {
+  const detector = new SecurityDetector();
+  detector.take(seen(0, accepted('ann', '192.0.2.1')));
+  const failure = failed('root', '192.0.2.2');
+  for (let one = 0; one < 45_000; one += 1)
+    detector.take(seen(one, { ...failure, address: `2001:db8::${one.toString(16)}` } as SecurityEvent));
+  expect(detector.vouched.guessing.size).toBeLessThan(40_010);
+  expect(detector.vouched.guessing.usersAt('192.0.2.1', 45_000)).toEqual(['ann']);
+});
+
+test('a large volume is unusual only to a new destination', () => {
+  const detector = new SecurityDetector();
+  const send = (atMs: number, destination: string, mebibytes: number) =>
+    detector.take(seen(atMs, { type: 'egress', destination, bytes: mebibytes * 2 ** 20, unit: null })).length;
+  const found = [
+    send(0, '192.0.2.1', 1),
+    send(60_000, '192.0.2.1', 50),
+    send(61_000, '192.0.2.2', 60),
+    send(62_000, '192.0.2.3', 200),
+  ];
+  expect(found).toEqual([0, 0, 0, 1]);
+});
+
+test('a source that stops its heartbeats is a warning after 5 min', () => {
+  const silence = new SourceSilence();
+  silence.hear(seen(0, { type: 'heartbeat' }), 0);
+  expect([silence.warnings(300_000).length, silence.warnings(301_000).length]).toEqual([0, 1]);
+});
