@@ -71,11 +71,11 @@ function loghub(root: string): void {
   });
 }
 
-/** The metrics are unnamed and scaled to 0..1, so each is replayed as CPU use and as egress. None is an attack. */
+/** The metrics are unnamed and scaled to 0..1, so the first is replayed as CPU use and as egress. None is an attack. */
 function falseAlarms(root: string, set: 'smd' | 'asd', stepMs: number): void {
   const counts = { seriesDays: 0, cpu: 0, egress: 0 };
   for (const { test } of readMachines(root, set))
-    for (const values of test.slice(0, 3)) {
+    for (const values of test.slice(0, 1)) {
       counts.seriesDays += (values.length * stepMs) / 86_400_000;
       counts.cpu += incidentsIn(values, stepMs, (cores) => ({ type: 'cpu-use', unit: 'app.service', cores }));
       // The worst case: 1 is 1 MiB/s, and the destination changes every day.

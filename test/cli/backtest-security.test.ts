@@ -2,7 +2,7 @@ import { afterAll, expect, test } from 'vitest';
 import { createBench } from './fixture.ts';
 
 const bench = createBench();
-afterAll(() => bench.close());
+afterAll(() => bench.remove());
 
 async function run(lines: readonly unknown[]) {
   bench.write('auth.log', lines.map((line) => (typeof line === 'string' ? line : JSON.stringify(line))).join('\n'));

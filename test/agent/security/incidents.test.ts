@@ -50,7 +50,7 @@ test('guessing, a login, sudo membership and a miner are one SEV1 with a timelin
   expect(watched.incidents()).toMatchObject([{ severity: 1, cause: { kind: 'login-after-guessing' } }]);
   expect(watched.subjects()).toEqual([attacker, 'ann', 'spin.service']);
   expect(watched.show()).toMatch(/12 failed logins[^]*ann logged in from[^]*added to the group sudo[^]*spin.service uses 0.90/);
-  expect(watched.pages.join()).toContain('ann logged in from 198.51.100.7 after 12 failed attempts');
+  expect(watched.run(40).pages.join()).toContain('ann logged in from 198.51.100.7 after 12 failed attempts');
 });
 
 test('an unexplained login stays open through silence and a restart, until it is accepted', () => {
