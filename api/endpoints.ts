@@ -3,11 +3,11 @@ import { durationMs } from '../config/units.ts';
 import { type EntityKind, type EntityRef, entityKinds } from '../model/entity.ts';
 import { askEndpoints } from './ask-endpoints.ts';
 import { feedbackEndpoints } from './feedback-endpoints.ts';
+import { hookEndpoints } from './hook-endpoints.ts';
 import { otlpMedia } from './ingest/otlp-answer.ts';
 import { mcpEndpoint } from './mcp-endpoint.ts';
 import { proposalEndpoints } from './proposal-endpoints.ts';
 import { rolloutEndpoints } from './rollout-endpoints.ts';
-import { securityEndpoints } from './security-endpoints.ts';
 import type { Scope } from './tokens.ts';
 
 /** The table of everything that the API serves. Routes, checks and the OpenAPI document are all made from it. */
@@ -377,7 +377,7 @@ export const endpoints = {
     answers: z.object({ ticket: z.string() }),
   },
   mcp: mcpEndpoint,
-  ...securityEndpoints,
+  ...hookEndpoints,
   alertmanager: {
     method: 'post',
     path: '/v1/hooks/alertmanager',
@@ -389,14 +389,6 @@ export const endpoints = {
   otlpMetrics: { ...otlp, path: '/v1/otlp/v1/metrics', summary: 'Metrics by OTLP, in JSON or protocol buffers' },
   otlpLogs: { ...otlp, path: '/v1/otlp/v1/logs', summary: 'Logs by OTLP, in JSON or protocol buffers' },
   otlpTraces: { ...otlp, path: '/v1/otlp/v1/traces', summary: 'Spans by OTLP, in JSON or protocol buffers' },
-  changes: {
-    method: 'post',
-    path: '/v1/hooks/changes',
-    scope: 'ingest',
-    summary: 'Tells of a deploy, a setting, a flag or another change; a CloudEvent around it is taken, too',
-    body: anyObject,
-    answers: z.object({ id: z.string() }),
-  },
 } as const satisfies Readonly<Record<string, Endpoint>>;
 
 export type EndpointName = keyof typeof endpoints;

@@ -18,6 +18,7 @@ import { type Aliases, inward } from './aliases.ts';
 import { Baseline } from './baseline.ts';
 import { CallMap } from './calls/call-map.ts';
 import { callSamples } from './calls/told-calls.ts';
+import { addEvent, queueSecurityEvent } from './event-queues.ts';
 import { forgetEvents } from './forget-events.ts';
 import { isKnown } from './inventory-index.ts';
 import { LogWindow } from './log-window.ts';
@@ -235,7 +236,7 @@ export function observe(
         monitor.disks.set(observation.serial, observation);
         break;
       case 'security':
-        takeSecurityEvent(monitor, observation, trust);
+        if (!queueSecurityEvent(monitor.security, observation, trust)) refuse(monitor, told.source, 'too-much-at-once');
         break;
       case 'span':
         takeSpan(monitor, observation, trust, nowMs);
@@ -252,14 +253,6 @@ function takeLine(monitor: Monitor, line: LogLine, trust: Trust, nowMs: number):
   monitor.calls.traced.hear(line, nowMs);
   monitor.causes.observe(line, trust, monitor.sight, nowMs);
   if (!linesOf(monitor, trust).observe(line, nowMs)) refuse(monitor, line.source, 'too-much-at-once');
-}
-
-const securityEventsMax = 50_000;
-
-/** A sender cannot vouch for what it pushes. */
-function takeSecurityEvent(monitor: Monitor, event: SecurityObservation, trust: Trust): void {
-  if (monitor.security.length >= securityEventsMax) refuse(monitor, event.source, 'too-much-at-once');
-  else monitor.security.push(trust === 'pushed' ? { ...event, proof: 'text' } : event);
 }
 
 /** Single spans say too little of how services hang together. */
@@ -359,13 +352,6 @@ function rebuildInventory(monitor: Monitor, nowMs: number): void {
     monitor.baseline.see(merged, engines, nowMs);
   }
   monitor.sight = engines.length === all.length ? monitor.inventory : merge(all, monitor.sight);
-}
-
-function addEvent(monitor: Monitor, event: ClusterEvent): void {
-  let at = monitor.events.length;
-  while (at > 0 && monitor.events[at - 1]!.observedAtMs > event.observedAtMs) at -= 1;
-  monitor.events.splice(at, 0, event);
-  if (event.name === 'instance.removed') monitor.baseline.remove(event.entity.id, event.observedAtMs);
 }
 
 function dataAgeMs(monitor: Monitor, nowMs: number, entities?: readonly EntityRef[]): number {

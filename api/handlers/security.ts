@@ -12,7 +12,7 @@ import { standby } from './ingest.ts';
 const eventList = z.object({ kind: z.literal('EventList'), items: z.array(z.unknown()).nullable() });
 
 /** Security events that are pushed. Whoever holds the token can make them up, so they page and never justify an action. */
-export function securityHandlers({ agent, config, clock, turn }: ApiParts): Handlers<'kubernetesAudit' | 'falco'> {
+export function securityHandlers({ agent, config, clock, turn }: ApiParts): Handlers<'auditEvents' | 'falco'> {
   const observe = async (source: string, events: readonly TimedEvent[], caller: Caller | null) => {
     if (!agent.status().holdsLease) throw standby();
     await turn();
@@ -20,10 +20,10 @@ export function securityHandlers({ agent, config, clock, turn }: ApiParts): Hand
     agent.observe(source, clusterObservations(events, origin), caller?.personId);
   };
   return {
-    kubernetesAudit: async ({ body, context }) => {
+    auditEvents: async ({ body, context }) => {
       const items = checkedBody(eventList, body).items ?? [];
       const events = items.flatMap((item) => auditEvent(item) ?? []);
-      await observe('kubernetes-audit', events, context.get('caller'));
+      await observe('audit', events, context.get('caller'));
       return { accepted: events.length, rejected: items.length - events.length };
     },
     falco: async ({ body, context }) => {

@@ -35,7 +35,8 @@ test('privilege changes in a real audit log are one incident, by file and by web
   onTestFinished(() => rmSync(folder, { recursive: true }));
   // The API server sends its token only over TLS.
   const [certFile, keyFile] = [join(folder, 'api.pem'), join(folder, 'api.key')];
-  const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=api -addext subjectAltName=IP:127.0.0.1';
+  const request =
+    'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=api -addext subjectAltName=IP:127.0.0.1';
   execFileSync('openssl', [...request.split(' '), '-out', certFile, '-keyout', keyFile], { stdio: 'ignore' });
   const tls = JSON.stringify({ port: 0, tls: { certFile, keyFile } });
   const api = await serveApi({ api: tls, tokens: [{ id: 'audit', secret, scopes: ['ingest'] }] });
@@ -55,7 +56,15 @@ test('privilege changes in a real audit log are one incident, by file and by web
     `--audit-log-path=${log}`,
     '--audit-webhook-batch-max-wait=1s',
     `--audit-webhook-config-file=${write('webhook.json', {
-      clusters: [{ name: 'a', cluster: { server: `${api.url.replace('http', 'https')}/v1/hooks/kubernetes-audit`, 'certificate-authority': certFile } }],
+      clusters: [
+        {
+          name: 'a',
+          cluster: {
+            server: `${api.url.replace('http', 'https')}/v1/hooks/audit`,
+            'certificate-authority': certFile,
+          },
+        },
+      ],
       users: [{ name: 'a', user: { token: secret } }],
       contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
       'current-context': 'a',

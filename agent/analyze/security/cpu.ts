@@ -42,7 +42,7 @@ const scope = /\.scope$|^user[@-]/;
 /** CPU use that no load, deploy or job explains. */
 export class UnexplainedCpu {
   readonly #units = new RecentMap<Unit>(40_000);
-  readonly #hostsSinceMs = new RecentMap<number>(20_000);
+  readonly #placeSinceMs = new RecentMap<number>(20_000);
 
   take({ unit: name, cores, isJob }: CpuUse, origin: Origin, context: CpuContext): Step[] {
     const { atMs, place } = origin;
@@ -100,7 +100,7 @@ export class UnexplainedCpu {
   }
 
   #unit(key: string, cores: number, { atMs, place }: Origin, { entity }: CpuContext): Unit {
-    const hostSinceMs = this.#hostsSinceMs.use(entityKey(place), () => atMs);
+    const hostSinceMs = this.#placeSinceMs.use(entityKey(place), () => atMs);
     return this.#units.use(key, () => ({
       firstAtMs: atMs,
       lastAtMs: atMs,

@@ -27,12 +27,12 @@ const learningMs = 25_000;
 
 /** A volume to a new destination that is more than twice what the host has sent to any destination. */
 export class UnusualEgress {
-  readonly #hosts = new RecentMap<{ readonly sinceMs: number; readonly peak: WeeklyPeak }>(20_000);
+  readonly #senders = new RecentMap<{ readonly sinceMs: number; readonly peak: WeeklyPeak }>(20_000);
   readonly #destinations = new RecentMap<Destination>(100_000);
 
   /** The host reports, so a destination that appears later is new. */
   watch({ place, atMs }: Origin) {
-    return this.#hosts.use(entityKey(place), () => ({ sinceMs: atMs, peak: new WeeklyPeak() }));
+    return this.#senders.use(entityKey(place), () => ({ sinceMs: atMs, peak: new WeeklyPeak() }));
   }
 
   take({ destination, bytes, unit }: Egress, origin: Origin): Step[] {

@@ -12,7 +12,8 @@ export function failed(account: string, address: string): SecurityEvent {
 export const accepted = (account: string, address: string, method = 'password'): SecurityEvent =>
   authEvent('sshd', `Accepted ${method} for ${account} from ${address} port 50000 ssh2`, '1')!;
 
-export const joinsSudo = (account: string): SecurityEvent => authEvent('usermod', `add '${account}' to group 'sudo'`, '2')!;
+export const joinsSudo = (account: string): SecurityEvent =>
+  authEvent('usermod', `add '${account}' to group 'sudo'`, '2')!;
 
 export const times = (count: number, event: (index: number) => SecurityEvent): SecurityEvent[] =>
   Array.from({ length: count }, (_, index) => event(index));

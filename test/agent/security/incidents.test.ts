@@ -12,7 +12,12 @@ const cpu = (unit: string, cores: number): SecurityEvent => ({ type: 'cpu-use', 
 
 class Watched extends FaultyCluster {
   send(events: readonly SecurityEvent[], trust: Trust = 'engine'): this {
-    const origin = { kind: 'security', source: 'engine', entity: { kind: 'node', id: 'node-1' }, proof: 'kernel' } as const;
+    const origin = {
+      kind: 'security',
+      source: 'engine',
+      entity: { kind: 'node', id: 'node-1' },
+      proof: 'kernel',
+    } as const;
     for (const event of events) this.observe({ ...origin, observedAtMs: this.nowMs, event }, trust);
     return this.run(2);
   }
@@ -45,24 +50,41 @@ test('guessing names its addresses, pages nobody, and ends when it stops', () =>
 });
 
 test('guessing, a login, sudo membership and a miner are one SEV1 with a timeline', () => {
-  const watched = started().send(guesses()).run(10).send([accepted('ann', attacker)]).run(4);
+  const watched = started()
+    .send(guesses())
+    .run(10)
+    .send([accepted('ann', attacker)])
+    .run(4);
   watched.send([joinsSudo('ann')]).spin(40);
   expect(watched.incidents()).toMatchObject([{ severity: 1, cause: { kind: 'login-after-guessing' } }]);
   expect(watched.subjects()).toEqual([attacker, 'ann', 'spin.service']);
-  expect(watched.show()).toMatch(/12 failed logins[^]*ann logged in from[^]*added to the group sudo[^]*spin.service uses 0.90/);
+  expect(watched.show()).toMatch(
+    /12 failed logins.*ann logged in from.*added to the group sudo.*spin.service uses 0.90/s,
+  );
   expect(watched.run(40).pages.join()).toContain('ann logged in from 198.51.100.7 after 12 failed attempts');
 });
 
 test('an unexplained login stays open through silence and a restart, until it is accepted', () => {
-  const watched = started().send([...guesses(), accepted('ann', attacker)]).run(700).restart().run(200);
+  const watched = started()
+    .send([...guesses(), accepted('ann', attacker)])
+    .run(700)
+    .restart()
+    .run(200);
   expect(watched.open()).toEqual(['login-after-guessing']);
   expect(watched.accept().run(30).open()).toEqual([]);
   expect(watched.incidents()).toHaveLength(1);
-  expect(watched.send([...guesses(scanner), accepted('ann', scanner)]).run(4).open()).toEqual(['login-after-guessing']);
+  expect(
+    watched
+      .send([...guesses(scanner), accepted('ann', scanner)])
+      .run(4)
+      .open(),
+  ).toEqual(['login-after-guessing']);
 });
 
 test('pushed events are at most a SEV3, accuse nobody, and cannot clear an address', () => {
-  const watched = started().send([...guesses(scanner), accepted('ann', scanner), accepted('bob', attacker)], 'pushed').run(10);
+  const watched = started()
+    .send([...guesses(scanner), accepted('ann', scanner), accepted('bob', attacker)], 'pushed')
+    .run(10);
   expect(watched.incidents()).toMatchObject([{ severity: 3, cause: { kind: 'login-after-guessing' } }]);
   expect(watched.subjects()).toEqual([]);
   expect(watched.send(guesses()).run(4).subjects()).toEqual([attacker]);

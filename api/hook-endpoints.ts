@@ -7,11 +7,19 @@ const hook = {
   answers: z.object({ accepted: z.number(), rejected: z.number() }),
 } as const;
 
-export const securityEndpoints = {
-  kubernetesAudit: {
+export const hookEndpoints = {
+  changes: {
+    method: 'post',
+    path: '/v1/hooks/changes',
+    scope: 'ingest',
+    summary: 'Tells of a deploy, a setting, a flag or another change; a CloudEvent around it is taken, too',
+    body: hook.body,
+    answers: z.object({ id: z.string() }),
+  },
+  auditEvents: {
     ...hook,
-    path: '/v1/hooks/kubernetes-audit',
-    summary: 'Audit webhook of the Kubernetes API server: an `EventList`',
+    path: '/v1/hooks/audit',
+    summary: 'Audit webhook of an API server: an `EventList` of audit.k8s.io',
     bodyBytesMax: 8 * 2 ** 20,
   },
   falco: {
