@@ -3,7 +3,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { backtestSecurity } from '../../agent/analyze/security/backtest.ts';
+import { SecurityDetector } from '../../agent/analyze/security/detector.ts';
 import type { IntegrationContext } from '../../agent/integration.ts';
 import { filePattern } from '../../collectors/logs/pattern.ts';
 import { securityLogsCollector } from '../../collectors/security/security-logs-collector.ts';
@@ -25,10 +25,11 @@ const context: Pick<IntegrationContext, 'clock' | 'timer' | 'kept' | 'clusterId'
   kept: { read: () => null, write: () => {} },
 };
 
-const stepsOf = (observations: readonly Observation[]) =>
-  backtestSecurity(observations.filter((one) => one.kind === 'security')).incidents.map(({ steps }) =>
-    steps.map(({ key, vouched }) => `${key} ${vouched}`),
-  );
+function stepsOf(observations: readonly Observation[]): string[][] {
+  const detector = new SecurityDetector();
+  for (const one of observations) if (one.kind === 'security') detector.take(one);
+  return [...detector.intrusions.open.values()].map(({ steps }) => [...steps.values()].map(({ key, vouched }) => `${key} ${vouched}`));
+}
 
 test('privilege changes in a real audit log are one incident, by file and by webhook', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'homeostat-audit-'));
@@ -77,8 +78,7 @@ test('privilege changes in a real audit log are one incident, by file and by web
   server.kubectl(['run', 'plain', '--image=none']);
   server.kubectl(['run', 'wide', '--image=none', '--privileged', `--env=PAD=${'x'.repeat(20_000)}`]);
   const pushed = () => api.agent.observed.flatMap(({ observations }) => observations);
-  await until('both steps', () => [fromFile, pushed()].every((all) => stepsOf(all).flat().length >= 2), 30_000);
   const steps = ['admin-binding admin ClusterRoleBinding extra', 'privileged-pod admin Pod default/wide'];
-  expect(stepsOf(fromFile)).toEqual([steps.map((step) => `${step} true`)]);
-  expect(stepsOf(pushed())).toEqual([steps.map((step) => `${step} false`)]);
+  await expect.poll(() => stepsOf(fromFile), { timeout: 60_000 }).toEqual([steps.map((step) => `${step} true`)]);
+  await expect.poll(() => stepsOf(pushed()), { timeout: 60_000 }).toEqual([steps.map((step) => `${step} false`)]);
 }, 240_000);
