@@ -28,7 +28,9 @@ const context: Pick<IntegrationContext, 'clock' | 'timer' | 'kept' | 'clusterId'
 function stepsOf(observations: readonly Observation[]): string[][] {
   const detector = new SecurityDetector();
   for (const one of observations) if (one.kind === 'security') detector.take(one);
-  return [...detector.intrusions.open.values()].map(({ steps }) => [...steps.values()].map(({ key, vouched }) => `${key} ${vouched}`));
+  return [...detector.intrusions.open.values()].map(({ steps }) =>
+    [...steps.values()].map(({ key, vouched }) => `${key} ${vouched}`),
+  );
 }
 
 test('privilege changes in a real audit log are one incident, by file and by webhook', async () => {
