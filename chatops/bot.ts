@@ -340,7 +340,7 @@ export class Bot {
     if (decision === undefined || state !== 'requested' || decision.plan.planHash !== meaning.planHash) {
       return this.#tell(click, () => t`${meaning.decisionId} is ${term(state)}; nothing ran.`);
     }
-    const form = this.#in(click, () => answerForm(click.token, meaning, decision.plan));
+    const form = this.#in(click, () => answerForm(click.token, meaning, decision.plan, face.knowledge()));
     await port.openForm(click.triggerId, form);
   }
 

@@ -11,6 +11,7 @@ import { escapeText } from '../../model/text.ts';
 import { phrase, t, term, translated } from '../../model/words/language.ts';
 import type { View } from './glyphs.ts';
 import type { Picture } from './picture.ts';
+import { rolloutQuestion } from './rollout-panel.ts';
 import { cutStart, edited, type Line, line, lineWidth, span, widthOf, wrap } from './text.ts';
 import type { Dialog, UiState } from './ui-state.ts';
 import { incidentNumber } from './words.ts';
@@ -230,7 +231,9 @@ function questionText(
       if (asked === undefined) return [t`The approval request is closed.`];
       return [
         t`${asked.incidentId}: may the agent do this? Risk ${term(asked.risk)}.`,
-        ...asked.does.map((does, index) => `  ${index + 1}. ${does}`),
+        ...(asked.rollout
+          ? rolloutQuestion(asked.rollout)
+          : asked.does.map((does, index) => `  ${index + 1}. ${does}`)),
         ...approvalCautions(asked.proposal),
         t`Plan ${asked.planHash.slice(0, 6)} of ${asked.id}. ${asked.rule ?? ''} asks: ${asked.why ?? ''}`,
       ];
