@@ -81,7 +81,7 @@ export const modelVerbs: readonly VerbEntry[] = [
   {
     name: 'backtest security',
     args: '<file...>',
-    summary: phrase('Find intrusions in your own syslog, journal JSON or Kubernetes audit log'),
+    summary: phrase('Find intrusions in your own syslog, journal JSON or API server audit log'),
     options: [encoding, report],
     example: 'homeostat backtest security /var/log/auth.log',
     load: async () => (await import('./verbs/backtest-security.ts')).security,

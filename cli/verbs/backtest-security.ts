@@ -1,5 +1,4 @@
-import { backtestSecurity, type FoundIntrusion, type SecurityBacktest } from '../../agent/analyze/security/backtest.ts';
-import { timeOf } from '../../agent/analyze/security/intrusion-conditions.ts';
+import { backtestSecurity, type FoundIntrusion, type SecurityBacktest } from '../../agent/analyze/backtest-security.ts';
 import { html } from '../../agent/views/page/html.ts';
 import { tableOf } from '../../agent/views/page/page.ts';
 import { fileEvents } from '../../collectors/security/file-events.ts';
@@ -22,7 +21,7 @@ export async function security(io: Io, files: readonly string[], options: Option
     if (read === null)
       throw usageError(
         file,
-        t`${file} is not syslog, journal JSON, a Kubernetes audit log or Falco's JSON`,
+        t`${file} is not syslog, journal JSON, an API server audit log or Falco's JSON`,
         t`pass a file such as /var/log/auth.log, or the output of journalctl -o json`,
       );
     if (read.skipped > 0) io.log(t`${file}: skipped ${read.skipped} lines of an unknown format`);
@@ -53,7 +52,7 @@ function summaryText(result: SecurityBacktest): string {
 const paged = ({ incidents }: SecurityBacktest) => incidents.filter(({ severity }) => severity < 4);
 const headingOf = ({ severity, cause }: FoundIntrusion) => `SEV${severity} ${cause}`;
 const timelineOf = ({ steps }: FoundIntrusion) =>
-  steps.map((step) => escapeText(`${timeText(timeOf(step))} ${step.place.id}: ${sentence(step.text)}`));
+  steps.map((step) => escapeText(`${timeText(step.atMs)} ${step.place.id}: ${sentence(step.text)}`));
 
 function some(names: readonly string[]): string {
   const shown = names.slice(0, 2).map((name) => escapeText(name, 40));

@@ -8,7 +8,9 @@ const paths = z
   .default([]);
 
 const settings = z.object({
-  auditLogs: paths.describe('audit logs of the Kubernetes API server; whoever can write them can cause containment'),
+  auditLogs: paths.describe(
+    'audit logs of the API server (audit.k8s.io); whoever can write them can cause containment',
+  ),
   falcoLogs: paths.describe('files that Falco writes with `json_output: true`'),
 });
 
@@ -18,10 +20,10 @@ const patternsOf = (written: readonly string[], pathOf: IntegrationContext['path
 /** The API takes both kinds of event by webhook without it. */
 export const securityLogsIntegration: Integration<typeof settings> = {
   kind: 'security-logs',
-  means: phrase('Kubernetes audit events and Falco alerts from files, for security detection'),
+  means: phrase('API server audit events and Falco alerts from files, for security detection'),
   needs: phrase('read permission for the files'),
   settings,
-  example: { auditLogs: ['/var/log/kubernetes/audit.log'], falcoLogs: ['/var/log/falco/events.json'] },
+  example: { auditLogs: ['/var/log/kube-apiserver/audit.log'], falcoLogs: ['/var/log/falco/events.json'] },
   trust: 'queried',
   owns: [],
   actions: [],

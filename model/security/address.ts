@@ -53,7 +53,7 @@ export function isNetwork(text: string): boolean {
   return parseNetwork(text) !== null;
 }
 
-export function isInNetwork(address: string, network: string): boolean {
+function isInNetwork(address: string, network: string): boolean {
   const [bits, range] = [bitsOf(address), parseNetwork(network)];
   return bits !== null && range !== null && bits >> range.hostBits === range.bits >> range.hostBits;
 }

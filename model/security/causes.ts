@@ -1,4 +1,3 @@
-import type { ConditionType } from '../condition.ts';
 import type { EntityRef } from '../entity.ts';
 import { phrase } from '../words/language.ts';
 
@@ -15,10 +14,11 @@ const table = {
 export type SecurityCause = keyof typeof table;
 export const securityCauseIds = Object.keys(table) as readonly SecurityCause[];
 
-export const securityCauses: readonly ConditionType[] = securityCauseIds.map((id) => ({
+/** Each is a `ConditionType`. */
+export const securityCauses = securityCauseIds.map((id) => ({
   id,
   ...table[id],
-  layer: 'node',
+  layer: 'node' as const,
   holdDownMs: 0,
 }));
 

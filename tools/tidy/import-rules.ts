@@ -122,14 +122,14 @@ const layers: readonly Layer[] = [
     name: 'command line',
     files: /^cli\//,
     mayImport:
-      /^((model|config|stores|daemon|kernel|sim|chaos|cli|api|mcp|tui)\/|collectors\/stack-traces\.ts|agent\/(views|integration\.ts|analyze\/backtest|guard\/(policy|explain)|plan\/(playbook|advise\/replay)|knowledge\/knowledge\.ts))/,
+      /^((model|config|stores|daemon|kernel|sim|chaos|cli|api|mcp|tui)\/|collectors\/(stack-traces|security\/file-events)\.ts|agent\/(views|integration\.ts|analyze\/backtest|guard\/(policy|explain)|plan\/(playbook|advise\/replay)|knowledge\/knowledge\.ts))/,
     why: 'a verb shows a view or hands over a command; it does not decide',
     instead: 'add a view under agent/views or a command to model/command.ts and agent/commands.ts',
   },
   {
     name: 'door for telemetry',
-    files: /^api\/(ingest|handlers\/ingest\.ts)/,
-    mayImport: /^((model|config|api)\/|collectors\/otlp\/|agent\/views)/,
+    files: /^api\/(ingest|handlers\/(ingest|security)\.ts)/,
+    mayImport: /^((model|config|api)\/|collectors\/(otlp|security)\/|agent\/views)/,
     why: 'what is pushed comes in by the API, and is read by the collector that knows its format',
     instead: 'read the format in its folder under collectors/, and hand over observations',
   },

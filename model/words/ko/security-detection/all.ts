@@ -47,15 +47,15 @@ export const securityDetection: Readonly<Record<string, string>> = {
   'create a token with only the scope {0}': '{0} 범위만 있는 토큰을 만드세요',
   'a Falco alert needs rule, priority and time': 'Falco 알림에는 rule, priority, time이 필요합니다',
   'set json_output: true in falco.yaml': 'falco.yaml에 json_output: true를 설정하세요',
-  'Find intrusions in your own syslog, journal JSON or Kubernetes audit log':
-    '보유한 syslog, 저널 JSON, Kubernetes 감사 로그에서 침입 찾기',
+  'Find intrusions in your own syslog, journal JSON or API server audit log':
+    '보유한 syslog, 저널 JSON, API 서버 감사 로그에서 침입 찾기',
   SEVERITY: '심각도',
   ADDRESSES: '주소',
   ACCOUNTS: '계정',
   'WOULD BLOCK': '차단 대상',
   AT: '시각',
-  "{0} is not syslog, journal JSON, a Kubernetes audit log or Falco's JSON":
-    '{0}은(는) syslog, 저널 JSON, Kubernetes 감사 로그, Falco JSON이 아닙니다',
+  "{0} is not syslog, journal JSON, an API server audit log or Falco's JSON":
+    '{0}은(는) syslog, 저널 JSON, API 서버 감사 로그, Falco JSON이 아닙니다',
   'pass a file such as /var/log/auth.log, or the output of journalctl -o json':
     '/var/log/auth.log 같은 파일이나 journalctl -o json의 출력을 지정하세요',
   '{0}: skipped {1} lines of an unknown format': '{0}: 형식을 알 수 없는 {1}줄을 건너뜀',
@@ -63,8 +63,8 @@ export const securityDetection: Readonly<Record<string, string>> = {
     '로그인: 실패 {0}회, 성공 {1}회. 인시던트: {2}건, 호출: {3}건. 차단 가능한 주소: {4}개.',
   '{0} more rows; -o json lists all': '{0}행 더 있음. 전체는 -o json으로 확인하세요',
   'is not a path; only `*`, `**` and `?` are wildcards': '경로가 아닙니다. 와일드카드는 `*`, `**`, `?`뿐입니다',
-  'Kubernetes audit events and Falco alerts from files, for security detection':
-    '보안 탐지를 위해 파일에서 읽는 Kubernetes 감사 이벤트와 Falco 알림',
+  'API server audit events and Falco alerts from files, for security detection':
+    '보안 탐지를 위해 파일에서 읽는 API 서버 감사 이벤트와 Falco 알림',
   'read permission for the files': '파일 읽기 권한',
   'no file is named': '지정된 파일이 없습니다',
   'set auditLogs or falcoLogs': 'auditLogs 또는 falcoLogs를 설정하세요',

@@ -1,9 +1,9 @@
-import type { SecurityObservation } from '../../../model/observation.ts';
-import { canonicalAddress } from '../../../model/security/address.ts';
-import { type SecurityCause, securityCauseIds } from '../../../model/security/causes.ts';
-import { SecurityDetector } from './detector.ts';
-import { timeOf } from './intrusion-conditions.ts';
-import type { Step } from './step.ts';
+import type { SecurityObservation } from '../../model/observation.ts';
+import { canonicalAddress } from '../../model/security/address.ts';
+import { type SecurityCause, securityCauseIds } from '../../model/security/causes.ts';
+import { SecurityDetector } from './security/detector.ts';
+import { timeOf } from './security/intrusion-conditions.ts';
+import type { Step } from './security/step.ts';
 
 export interface FoundIntrusion {
   /** That of its most severe step. */
@@ -12,7 +12,7 @@ export interface FoundIntrusion {
   readonly sinceMs: number;
   readonly addresses: readonly string[];
   readonly accounts: readonly string[];
-  /** In order of time. */
+  /** Its timeline: `atMs` is where each belongs in it. */
   readonly steps: readonly Step[];
 }
 
@@ -79,6 +79,6 @@ function summaryOf(steps: readonly Step[], isUser: (address: string) => boolean)
     sinceMs: causes.reduce((first, { sinceMs }) => Math.min(first, sinceMs), lead.sinceMs),
     addresses: union(addresses).filter((one) => canonicalAddress(one) !== null),
     accounts: union(causes.flatMap(({ accounts }) => accounts)),
-    steps: steps.toSorted((a, b) => timeOf(a) - timeOf(b)),
+    steps: steps.map((step) => ({ ...step, atMs: timeOf(step) })).sort((a, b) => a.atMs - b.atMs),
   };
 }
