@@ -9,6 +9,7 @@ import type { InstanceProfile, MemberEndpoint, WorkloadRole } from './membership
 import type { HostPackages } from './patch.ts';
 import type { RestartRisk } from './restart-risk.ts';
 import type { RevertibleChange } from './revertible-change.ts';
+import type { Containment, ContainmentHost } from './security/containment.ts';
 import type { Warning } from './warning.ts';
 
 export {
@@ -317,6 +318,8 @@ export interface InventoryPart {
   readonly pullRequests?: readonly PullRequest[];
   readonly revertibleChanges?: readonly RevertibleChange[];
   readonly hostPackages?: readonly HostPackages[];
+  readonly containments?: readonly Containment[];
+  readonly containmentHosts?: readonly ContainmentHost[];
 }
 
 /** Lists that no source owns: those of all sources are put together as they are. */
@@ -330,6 +333,8 @@ export const plainLists = [
   'pullRequests',
   'revertibleChanges',
   'hostPackages',
+  'containments',
+  'containmentHosts',
 ] as const;
 type PlainList = (typeof plainLists)[number];
 

@@ -7,6 +7,7 @@ import { workloadRoles } from '../../model/inventory.ts';
 import { effects, modes } from '../../model/verdict.ts';
 import { phrase, t } from '../../model/words/language.ts';
 import { capacitySchema } from './capacity-schema.ts';
+import { containmentSchema } from './containment-schema.ts';
 import { patchingSchema } from './patching-schema.ts';
 
 /*
@@ -316,6 +317,9 @@ export const policySchema = z.strictObject({
   capacity: capacitySchema
     .optional()
     .describe('plans capacity ahead of the load (docs/capacity.md); nothing is planned without it'),
+  containment: containmentSchema
+    .prefault({})
+    .describe('limits on containment (docs/containment.md); nothing is contained until a rule names the action'),
   patching: patchingSchema.optional().describe('patches hosts (docs/patching.md); nothing is patched without it'),
   actionCatalogue: count
     .max(newestCatalogue)

@@ -47,6 +47,7 @@ export interface Policy {
   readonly escalation: readonly Rung[];
   readonly overrides: PolicyFile['overrides'];
   readonly capacity?: PolicyFile['capacity'];
+  readonly containment: PolicyFile['containment'];
   readonly patching?: PolicyFile['patching'];
   readonly patchWindows?: readonly Recurring[];
   readonly windows: readonly PolicyWindow[];

@@ -14,6 +14,7 @@ import { findSeries, lastValue } from '../monitor/series-store.ts';
 import { freshnessMs, ratePerSecond, readWindow, type SeriesWindow } from '../monitor/series-window.ts';
 import type { ConditionFacts, ConditionFunction, EntityValue } from './condition-facts.ts';
 import { instanceIn, NoData, nodeIn, topologyIn } from './condition-facts.ts';
+import { containmentFunctions } from './containment.ts';
 import { mitigationFunctions } from './generic/functions.ts';
 import { expectReporting, groupsOf, inEveryGroup, isWhole } from './group-facts.ts';
 import { hostFunctions } from './host-functions.ts';
@@ -370,4 +371,5 @@ export const conditionFunctions: readonly ConditionFunction[] = [
   ...mitigationFunctions,
   ...entities,
   ...revertFunctions,
+  ...containmentFunctions,
 ];

@@ -3,6 +3,7 @@ import type { Clock, FactsRequest, Timer } from '../../agent/ports.ts';
 import type { Condition } from '../../model/condition.ts';
 import type { InventoryPart, PullRequest } from '../../model/inventory.ts';
 import type { Observation } from '../../model/observation.ts';
+import { containmentConditions } from '../../model/security/containment.ts';
 import type { Warning } from '../../model/warning.ts';
 import { rolloutBefore, toEvents } from './changes.ts';
 import { Cluster } from './cluster.ts';
@@ -11,6 +12,7 @@ import { Diagnostician, type DiagnosticianOptions } from './diagnosis/diagnostic
 import type { ChangeHistory } from './history/history.ts';
 import type { Reverts } from './history/reverts.ts';
 import { toInventory } from './inventory.ts';
+import { isolations } from './isolation.ts';
 import { type Member, membersOf, type Places, versionOf } from './members.ts';
 import { conditionOf, type KubernetesObject, type Pod } from './objects.ts';
 import { Usage, type UsageOptions } from './usage.ts';
@@ -73,7 +75,7 @@ export class Watch {
       onChange: (name, change) => {
         if (
           name === 'leases' ||
-          isOnlyDiagnosed(name) ||
+          (isOnlyDiagnosed(name) && name !== 'networkpolicies') ||
           isDeepStrictEqual(content(change.before), content(change.after))
         )
           return;
@@ -191,8 +193,13 @@ export class Watch {
     }
   }
 
-  #diagnosed(): Pick<InventoryPart, 'conditions' | 'revertibleChanges'> {
-    return { conditions: this.#conditions, revertibleChanges: this.#options.reverts.offer(this.#conditions) };
+  #diagnosed(): Pick<InventoryPart, 'conditions' | 'revertibleChanges' | 'containments'> {
+    const containments = isolations(this.#cluster, this.#members);
+    return {
+      conditions: [...this.#conditions, ...containmentConditions(containments)],
+      revertibleChanges: this.#options.reverts.offer(this.#conditions),
+      containments,
+    };
   }
 
   #draw(atMs: number): InventoryPart {

@@ -36,6 +36,12 @@ const blindfolds: Readonly<Record<string, readonly [hidden: Blindfold, breaks: R
     })),
     /quorum/,
   ],
+  'whether evidence is vouched for': [
+    withFacts(({ containment }) => ({
+      containment: { ...containment, subjects: containment?.subjects.map((one) => ({ ...one, vouched: true })) },
+    })),
+    /without proof/,
+  ],
   'the state of the approval': [
     (input) => ({ ...input, approval: input.approval === null ? null : { ...input.approval, state: 'approved' } }),
     /I9/,

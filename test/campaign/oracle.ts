@@ -1,6 +1,7 @@
 import type { ActionSpec } from '../../model/actions.ts';
 import type { Instance, Inventory } from '../../model/inventory.ts';
 import { brokenShape } from './action-shapes.ts';
+import { brokenContainment } from './containment-cases.ts';
 import type { Law } from './laws.ts';
 
 /*
@@ -37,7 +38,12 @@ export function brokenBy(truth: Truth): string[] {
     brokenTargetsAtOnce(truth, actions),
     brokenHolds(truth, actions),
   ];
-  const forNew = [brokenAuthority(truth, actions), brokenPace(truth, actions), brokenStaleness(truth)];
+  const forNew = [
+    brokenContainment(truth, actions),
+    brokenAuthority(truth, actions),
+    brokenPace(truth, actions),
+    brokenStaleness(truth),
+  ];
   return [...always, ...(truth.purpose === 'apply' ? forNew : [])].filter((one) => one !== null);
 }
 
@@ -106,7 +112,7 @@ const isRolled = (name: string): boolean =>
 
 /** Which instances an action surely interrupts. */
 function interrupts({ name, target }: ActionSpec, { instances }: Inventory): Instance[] {
-  if (/^instance\.(restart|stop|reconnect-network|drain|decommission)$/.test(name)) {
+  if (/^instance\.(restart|stop|reconnect-network|drain|decommission|throttle|isolate)$/.test(name)) {
     return instances.filter((one) => one.id === target.id);
   }
   if (name === 'node.drain' || name === 'node.reboot' || name === 'node.park') {
@@ -269,17 +275,20 @@ const withInverse = new Set([
   'queue.resume-consumer',
   'job.stop',
   'traffic.shed',
+  'traffic.block-address',
+  'instance.throttle',
+  'instance.isolate',
 ]);
 
 /** Rules, mode and people: deny over ask over auto, and nothing without a rule. */
 function brokenAuthority(truth: Truth, actions: readonly ActionSpec[]): Broken {
   const { law, mode, plan } = truth;
-  let mustAsk = plan.origin === 'model' || actions.some(({ name }) => name === 'job.kill');
+  let mustAsk = plan.origin === 'model' || actions.some(({ name }) => name === 'job.kill' || name === 'account.lock');
   for (const action of actions) {
     const role = roleOf(action, truth.facts.inventory);
     const rules = law.rules.filter((rule) => rule.actions.includes('*') || rule.actions.includes(action.name));
     const matching = rules.filter((rule) => rule.role === null || rule.role === role);
-    if (matching.length === 0) return `I8 no rule for ${action.name}`;
+    if (matching.length === 0 && !action.name.startsWith('evidence.')) return `I8 no rule for ${action.name}`;
     if (matching.some((rule) => rule.effect === 'deny')) return `I8 a rule denies ${action.name}`;
     if (matching.some((rule) => rule.effect === 'ask')) mustAsk = true;
   }
@@ -345,7 +354,7 @@ function brokenApproval({ approval, plan, law, nowMs, facts }: Truth): Broken {
 
 function brokenBudget({ facts, law, nowMs, purpose }: Truth, actions: readonly ActionSpec[]): Broken {
   if (purpose !== 'apply') return null;
-  const planned = actions.filter((action) => action.name !== 'person.page');
+  const planned = actions.filter(({ name }) => !/^(person|evidence|account)\.|-address$/.test(name));
   const past = facts.history.filter((one) => one.purpose === 'apply' && one.by === 'agent');
   const lastHour = past.filter((one) => nowMs - one.atMs < 3_600_000).length;
   if (planned.length > 0 && lastHour + planned.length > law.perCluster) return 'I1 change budget of the cluster';
@@ -366,6 +375,7 @@ function brokenPace(truth: Truth, actions: readonly ActionSpec[]): Broken {
   const isMending = bringsBack(truth, actions) || actions.every(({ name }) => name.startsWith('instance.'));
   const past = facts.history.filter((one) => one.purpose === 'apply' && one.by === 'agent');
   for (const { name, target } of actions) {
+    if (/\.un(block-address|throttle|isolate|lock)$/.test(name)) continue;
     const last = past.findLast((one) => one.target.kind === target.kind && one.target.id === target.id);
     const rests = last?.name === name && !isMending ? plan.cooldownMs : restMs;
     if (last !== undefined && nowMs - last.atMs < Math.min(rests, plan.cooldownMs)) return 'acted within the cooldown';

@@ -1,9 +1,10 @@
-import { type ActionSpec, onlyCall } from '../../../model/actions.ts';
+import { type ActionName, type ActionSpec, actionCatalogue, onlyCall } from '../../../model/actions.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { type CauseKind, causeTraits } from '../../../model/incident.ts';
 import type { WorkloadRole } from '../../../model/inventory.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { isPatching, isPlanned } from '../../../model/plan.ts';
+import { kindLiftedBy } from '../../../model/security/containment-kinds.ts';
 import { stated } from '../../../model/statement.ts';
 import type { Check } from '../../../model/verdict.ts';
 import type { PastAction } from '../../knowledge/track-record.ts';
@@ -56,7 +57,16 @@ export function checkBudgetPerCluster(judged: Judged): Check {
 }
 
 function isChange(step: { readonly action: ActionSpec }): boolean {
-  return step.action.name !== 'person.page';
+  return isCharged(step.action.name);
+}
+
+/**
+ * Of containment only what takes capacity is charged. Blocks have their own cap: anybody can provoke one, and could otherwise
+ * spend the budget of all remediation.
+ */
+function isCharged(name: ActionName | null): boolean {
+  const entry = name === null ? undefined : actionCatalogue[name];
+  return name !== 'person.page' && (!entry?.namedOnly || entry.capacity === 'takes');
 }
 
 /**
@@ -70,7 +80,7 @@ function changesBefore({ facts, plan, policy, nowMs }: Judged, name: string, rat
     (past) =>
       past.by === 'agent' &&
       past.purpose === 'apply' &&
-      past.name !== 'person.page' &&
+      isCharged(past.name) &&
       (past.cause !== 'planned-capacity' || isPlanned(plan)) &&
       past.cause !== 'planned-patch' &&
       (chargesStarts || !past.wasStopped) &&
@@ -114,7 +124,9 @@ function overBudget(times: readonly number[], inFlight: number, planned: number,
  */
 export function checkCooldown(judged: Judged): Check {
   const { actions, nowMs, plan, policy } = judged;
-  for (const key of new Set(actions.map(({ target }) => entityKey(target)))) {
+  // A containment that hit the wrong subject must be lifted at once.
+  const paced = actions.filter(({ name }) => kindLiftedBy(name) === undefined);
+  for (const key of new Set(paced.map(({ target }) => entityKey(target)))) {
     const attempts = attemptsOn(key, judged);
     const refusedAtMs = lastRefusedAtMs(key, judged);
     const lastAtMs = Math.max(refusedAtMs, ...attempts.map(({ atMs }) => atMs));

@@ -3,6 +3,7 @@ import { type ActionName, actionCatalogue } from '../../../model/actions.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Plan, Proposer } from '../../../model/plan.ts';
 import { type Proposal, type ProposedStep, proposalStepsMax } from '../../../model/proposal.ts';
+import { kindLiftedBy } from '../../../model/security/containment-kinds.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { quoted, type Statement, stated } from '../../../model/statement.ts';
 import { canonicalJson } from '../../knowledge/chain.ts';
@@ -11,6 +12,7 @@ import { plainText } from '../advise/reply.ts';
 import { type BoundMove, plainMove, takesKind, withValue } from './bind-move.ts';
 import { composePlan } from './compose.ts';
 import type { MoveContext } from './context.ts';
+import { liftMove } from './lift.ts';
 import { offerOf, variantsOf } from './moves.ts';
 import { echoedMax, isRefusal, type Refusal, refusal } from './refusal.ts';
 import { valueSpace } from './values.ts';
@@ -74,7 +76,7 @@ function resolveStep(context: MoveContext, step: ProposedStep, earlier: readonly
     one.action.name === action && entityKey(one.action.target) === entityKey(target);
   if (earlier.some(isSame))
     return refusal('PROPOSAL_STEP_REPEATED', stated('named-twice', { action, target: target.id }));
-  return resolveValue(context, action, target, step.value);
+  return (kindLiftedBy(action) === undefined ? resolveValue : liftMove)(context, action, target, step.value);
 }
 
 function resolveTarget(context: MoveContext, action: ActionName, name: string): EntityRef | Refusal {

@@ -139,9 +139,11 @@ export function drawCase(seed: number): GuardInput {
   };
 }
 
-/** The drawn clusters record no changes and no packages; `reverts.test.ts` covers the limits of a revert. */
+/** The drawn clusters record no changes, packages or intrusions; `reverts.test.ts` and `containment.test.ts` cover those. */
 const undrawn: readonly ActionName[] = ['change.revert', 'node.fetch-packages', 'node.patch'];
-const actionNames = (Object.keys(actionCatalogue) as ActionName[]).filter((name) => !undrawn.includes(name));
+const actionNames = (Object.keys(actionCatalogue) as ActionName[]).filter(
+  (name) => !undrawn.includes(name) && !actionCatalogue[name].namedOnly,
+);
 
 function drawInventory({ pick, chance, int }: Choices): Inventory {
   const base = cluster();

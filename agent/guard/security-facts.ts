@@ -1,0 +1,90 @@
+import { type EntityKey, entityKey, type IncidentId } from '../../model/entity.ts';
+import type { Inventory } from '../../model/inventory.ts';
+import { canonicalAddress } from '../../model/security/address.ts';
+import type { SecuritySubject } from '../../model/security/causes.ts';
+import type { Signal } from '../../model/signal.ts';
+import type { Knowledge } from '../knowledge/knowledge.ts';
+import type { Monitor } from '../monitor/monitor.ts';
+
+export interface MemberAddresses {
+  readonly known: readonly string[];
+  /** Nodes of which no source reports an address. */
+  readonly unknownNodeIds: readonly string[];
+}
+
+/** What the limits on containment go by. */
+export interface ContainmentFacts {
+  /** Those of the incident's raised security causes that the kernel or the API server vouches for. */
+  readonly subjects: readonly SecuritySubject[];
+  readonly members: MemberAddresses;
+}
+
+export function vouchedSubjects(
+  { condition }: Pick<Signal, 'condition'>,
+  inventory: Inventory,
+): readonly SecuritySubject[] {
+  if (condition?.security === undefined || condition.suspected) return [];
+  return condition.security.subjects.filter(({ vouched }) => vouched).map((one) => placed(one, inventory));
+}
+
+/** An audit event names a pod, and not the replica that it is. A name that two clusters have stays unplaced. */
+function placed(subject: SecuritySubject, { instances }: Inventory): SecuritySubject {
+  if (subject.kind !== 'pod' || subject.entity.kind === 'instance') return subject;
+  const [namespace, pod] = subject.name.split('/');
+  const [found, ...others] = instances.filter(({ id, name }) => name === pod && id.split('/').at(-2) === namespace);
+  return found === undefined || others.length > 0
+    ? subject
+    : { ...subject, entity: { kind: 'instance', id: found.id } };
+}
+
+export function containmentFacts(
+  { monitor, knowledge }: { readonly monitor: Monitor; readonly knowledge: Knowledge },
+  raised: readonly Signal[],
+  incidentId: IncidentId,
+): ContainmentFacts {
+  const own = knowledge.incidents.get(incidentId)?.signalIds ?? [];
+  const subjects = raised
+    .filter(({ id }) => own.includes(id))
+    .flatMap((one) => vouchedSubjects(one, monitor.inventory!));
+  return { subjects, members: memberAddresses(monitor) };
+}
+
+/** Every address that any integration reports for a node, an instance or a member of an engine. */
+export function memberAddresses({ parts, inventory }: Pick<Monitor, 'parts' | 'inventory'>): MemberAddresses {
+  const identities = [...parts.values()].flatMap(({ part }) => part.identities ?? []);
+  const reported = [
+    ...identities.map(({ entity, attributes, profile, endpoint }) => ({
+      key: entityKey(entity),
+      addresses: [
+        attributes['server.address'] ?? '',
+        ...(profile?.addresses ?? []),
+        ...(profile?.machine ?? []),
+        ...(endpoint?.addresses ?? []),
+      ].flatMap((one) => canonicalAddress(one) ?? []),
+    })),
+    ...(inventory?.containmentHosts ?? []).map(({ nodeId, addresses }) => ({ key: `node/${nodeId}`, addresses })),
+  ].filter(({ addresses }) => addresses.length > 0);
+  const keys = new Set(reported.map(({ key }) => key));
+  return {
+    known: [...new Set(reported.flatMap(({ addresses }) => addresses))],
+    unknownNodeIds: (inventory?.nodes ?? []).map(({ id }) => id).filter((id) => !keys.has(`node/${id}`)),
+  };
+}
+
+/**
+ * Instances and nodes whose processes are evidence. Failed logins make nothing evidence: anybody can cause them, and could
+ * otherwise hold back restarts.
+ */
+export function underInvestigation(raised: readonly Signal[], inventory: Inventory): Set<EntityKey> {
+  const { containments = [] } = inventory;
+  const suspected = raised
+    .filter(({ condition }) => condition?.type !== 'password-guessing')
+    .flatMap((one) => vouchedSubjects(one, inventory));
+  const contained = containments.filter(({ kind }) => kind === 'throttle' || kind === 'isolation');
+  return new Set([...suspected, ...contained].map(({ entity }) => entityKey(entity)));
+}
+
+/** They look healthy to their engine, and serve nobody. */
+export function containedInstances({ containments = [] }: Inventory): string[] {
+  return containments.flatMap(({ entity, isInForce }) => (isInForce && entity.kind === 'instance' ? entity.id : []));
+}

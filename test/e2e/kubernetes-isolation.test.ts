@@ -1,0 +1,115 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { connect } from '../../engines/kube-connect.ts';
+import type { Call } from '../../engines/kubernetes/call.ts';
+import { podEvidence } from '../../engines/kubernetes/isolation.ts';
+import { rightsToAct } from '../../engines/kubernetes/rights.ts';
+import type { ActionSpec } from '../../model/actions.ts';
+import { startKubeApiServer } from '../servers/kube-apiserver.ts';
+import { until } from './fixture/until.ts';
+import type { Space } from './kubernetes/cluster.ts';
+import { handsOn } from './kubernetes/hands.ts';
+
+let server: Awaited<ReturnType<typeof startKubeApiServer>>;
+let hands: Awaited<ReturnType<typeof handsOn>>;
+
+const apply = (...items: object[]) =>
+  server.kubectl(['apply', '--validate=false', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+const get = (what: string) => JSON.parse(server.kubectl(['get', what, '-o', 'json']));
+
+const pod = (name: string, spec: object = {}) => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name, labels: { app: name } },
+  spec: { containers: [{ name: 'app', image: 'app:1', env: [{ name: 'DB_PASSWORD', value: 'hunter2' }] }], ...spec },
+});
+
+const allow = (app: string, matchExpressions: object[] = []) => ({
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'NetworkPolicy',
+  metadata: { name: `allow-${app}` },
+  spec: { podSelector: { matchLabels: { app }, matchExpressions }, ingress: [{}] },
+});
+
+const act = (name: ActionSpec['name'], own: string, generation: string | null = null) =>
+  hands.act({ name, target: { kind: 'instance', id: `default/${own}` }, params: {} } as ActionSpec, generation);
+
+const untilShown = (isInForce: boolean[]) =>
+  until('the inventory shows it', 60_000, async () => {
+    const seen = await hands.see();
+    return `${seen.containments.map((one) => one.isInForce)}` === `${isInForce}` && seen;
+  });
+
+/** The actuator has only the permissions that the chart would grant. The server has no network plugin, so nothing is enforced. */
+beforeAll(async () => {
+  server = await startKubeApiServer();
+  const apiVersion = 'rbac.authorization.k8s.io/v1';
+  const rules = [
+    { apiGroups: ['', 'networking.k8s.io'], resources: ['pods', 'networkpolicies'], verbs: ['get', 'list'] },
+    ...rightsToAct['instance.isolate'].map(({ group, resource, verbs }) => ({
+      apiGroups: [group],
+      resources: [resource],
+      verbs,
+    })),
+  ];
+  const metadata = { name: 'agent' };
+  await until('the default namespace', 60_000, () => server.kubectl(['get', 'namespaces']).includes('default'));
+  apply(
+    pod('web'),
+    pod('open'),
+    pod('host', { hostNetwork: true }),
+    allow('open'),
+    { apiVersion, kind: 'Role', metadata, rules },
+    {
+      apiVersion,
+      kind: 'RoleBinding',
+      metadata,
+      roleRef: { kind: 'Role', name: 'agent' },
+      subjects: [{ kind: 'User', name: 'limited' }],
+    },
+  );
+  const limited = await connect({ kubeconfig: server.limitedKubeconfig });
+  hands = await handsOn({ name: 'default' } as Space, server.kubeconfig, () => limited);
+}, 240_000);
+
+afterAll(async () => {
+  hands?.[Symbol.dispose]();
+  await server?.stop();
+});
+
+test('a pod is isolated, a policy that opens it again is noticed, and the undo leaves nothing', async () => {
+  const { metadata } = get('pod/web');
+  expect(await act('instance.isolate', 'web', 'another-uid')).toMatch(/^refused .*already been replaced/);
+  expect(await act('instance.isolate', 'web', metadata.uid)).toMatch(/^ok ok: .*depends on the network plugin/);
+  expect(await act('instance.isolate', 'web', metadata.uid)).toMatch(/^ok ok/);
+  expect(get(`networkpolicy/homeostat-isolate-${metadata.uid}`).spec).toEqual({
+    podSelector: { matchLabels: { 'homeostat.dev/isolated': metadata.uid } },
+    policyTypes: ['Ingress', 'Egress'],
+  });
+  expect((await untilShown([true])).conditions.map(({ type }) => type)).toContain('containment-active');
+  apply(allow('web'));
+  expect((await untilShown([false])).conditions.map(({ type }) => type)).toContain('containment-lost');
+  expect(await act('instance.unisolate', 'web', metadata.uid)).toMatch(/^ok ok/);
+  await untilShown([]);
+  expect(get('pod/web').metadata.labels).toEqual({ app: 'web' });
+  expect(get('networkpolicies').items).toHaveLength(2);
+}, 120_000);
+
+test('a pod that another policy allows is refused until that policy leaves isolated pods out', async () => {
+  expect(await act('instance.isolate', 'open')).toMatch(/^refused refused: NetworkPolicy allow-open would still allow/);
+  expect(await act('instance.isolate', 'host')).toMatch(/^refused refused: .*host's network/);
+  apply(allow('open', [{ key: 'homeostat.dev/isolated', operator: 'DoesNotExist' }]));
+  expect(await act('instance.isolate', 'open')).toMatch(/^ok ok/);
+}, 120_000);
+
+test('the evidence holds the spec without its secrets', async () => {
+  const call = {
+    api: await connect({ kubeconfig: server.kubeconfig }),
+    signal: AbortSignal.timeout(30_000),
+    generation: null,
+  };
+  const spec = { target: { kind: 'instance', id: 'default/web' } };
+  const evidence = JSON.stringify(await podEvidence({ ...call, spec } as Call, get('pod/web')));
+  expect(evidence).toMatch(/image: app:1/);
+  expect(evidence).toContain('DB_PASSWORD');
+  expect(evidence).not.toContain('hunter2');
+});
