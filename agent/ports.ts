@@ -130,7 +130,7 @@ export interface ActionCall {
 
 /** An engine answers in its own words. */
 export type ActionAnswer<Detail = string> =
-  | { readonly status: 'ok'; readonly detail: Detail }
+  | { readonly status: 'ok'; readonly detail: Detail; readonly evidence?: readonly string[] }
   /** Nothing was changed. With a `cause`, a provider could not deliver a node: the core opens an incident and backs off. */
   | { readonly status: 'refused'; readonly detail: Detail; readonly cause?: LaunchCause }
   /** Some of it took effect, and the rest will not; if it is `resumable`, the same call again goes on with the rest. */

@@ -3,6 +3,7 @@ import { durationMs } from '../config/units.ts';
 import { type EntityKind, type EntityRef, entityKinds } from '../model/entity.ts';
 import { askEndpoints } from './ask-endpoints.ts';
 import { feedbackEndpoints } from './feedback-endpoints.ts';
+import { hookEndpoints } from './hook-endpoints.ts';
 import { otlpMedia } from './ingest/otlp-answer.ts';
 import { mcpEndpoint } from './mcp-endpoint.ts';
 import { proposalEndpoints } from './proposal-endpoints.ts';
@@ -19,6 +20,7 @@ export interface Endpoint {
   readonly query?: z.ZodObject;
   readonly body?: z.ZodType;
   readonly needsIdempotencyKey?: true;
+  readonly takesTokenInUrl?: true;
   /** What a 202 means, where the work may outlast a request. */
   readonly pending?: string;
   /** Largest body in bytes; commands are small, telemetry is not. */
@@ -375,6 +377,7 @@ export const endpoints = {
     answers: z.object({ ticket: z.string() }),
   },
   mcp: mcpEndpoint,
+  ...hookEndpoints,
   alertmanager: {
     method: 'post',
     path: '/v1/hooks/alertmanager',
@@ -386,14 +389,6 @@ export const endpoints = {
   otlpMetrics: { ...otlp, path: '/v1/otlp/v1/metrics', summary: 'Metrics by OTLP, in JSON or protocol buffers' },
   otlpLogs: { ...otlp, path: '/v1/otlp/v1/logs', summary: 'Logs by OTLP, in JSON or protocol buffers' },
   otlpTraces: { ...otlp, path: '/v1/otlp/v1/traces', summary: 'Spans by OTLP, in JSON or protocol buffers' },
-  changes: {
-    method: 'post',
-    path: '/v1/hooks/changes',
-    scope: 'ingest',
-    summary: 'Tells of a deploy, a setting, a flag or another change; a CloudEvent around it is taken, too',
-    body: anyObject,
-    answers: z.object({ id: z.string() }),
-  },
 } as const satisfies Readonly<Record<string, Endpoint>>;
 
 export type EndpointName = keyof typeof endpoints;

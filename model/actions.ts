@@ -1,4 +1,5 @@
 import { changeActions } from './actions/change.ts';
+import { containmentActions } from './actions/containment.ts';
 import { dataActions } from './actions/data.ts';
 import { dataEngineActions } from './actions/data-engine.ts';
 import type { ActionEntry } from './actions/entry.ts';
@@ -22,6 +23,7 @@ const entries = {
   ...changeActions,
   ...patchActions,
   ...nodeGroupActions,
+  ...containmentActions,
 };
 
 export type ActionName = keyof typeof entries;

@@ -10,6 +10,7 @@ import type { NodeGroup } from './node-group.ts';
 import type { HostPackages } from './patch.ts';
 import type { RestartRisk } from './restart-risk.ts';
 import type { RevertibleChange } from './revertible-change.ts';
+import type { Containment, ContainmentHost } from './security/containment.ts';
 import type { Warning } from './warning.ts';
 
 export {
@@ -321,6 +322,8 @@ export interface InventoryPart {
   readonly revertibleChanges?: readonly RevertibleChange[];
   readonly hostPackages?: readonly HostPackages[];
   readonly nodeGroups?: readonly NodeGroup[];
+  readonly containments?: readonly Containment[];
+  readonly containmentHosts?: readonly ContainmentHost[];
 }
 
 /** Lists that no source owns: those of all sources are put together as they are. */
@@ -335,6 +338,8 @@ export const plainLists = [
   'revertibleChanges',
   'hostPackages',
   'nodeGroups',
+  'containments',
+  'containmentHosts',
 ] as const;
 type PlainList = (typeof plainLists)[number];
 

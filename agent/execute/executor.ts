@@ -4,6 +4,7 @@ import { type Statement, stated } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import type { CallAnswer, StepResult } from '../core.ts';
 import { ask } from './ask.ts';
+import { boundedEvidence } from './evidence.ts';
 import type { Execution, ExecutionContext, Executions, Failure, Phase, Turn } from './execution.ts';
 import { createExecution, detailOf, explain } from './execution.ts';
 import { takeLateAnswer } from './late-answers.ts';
@@ -118,6 +119,8 @@ export function onActionAnswer(
     }
     return takeLateAnswer(executions, actionId, answer, context);
   }
+  if (answer.status === 'ok' && answer.evidence !== undefined)
+    execution.call = { ...execution.call!, evidence: { text: boundedEvidence(answer.evidence) } };
   if (answer.status === 'partial' && answer.resumable && execution.purpose !== 'finish')
     return turn(executions, execution, context, (t) => resumeStep(t, detailOf(answer)));
   return happen(executions, execution, context, answer.status, detailOf(answer));

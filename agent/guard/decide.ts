@@ -21,6 +21,7 @@ import {
   checkStop,
   checkStorm,
 } from './limits/brakes.ts';
+import { checkContainment, checkEvidenceKept } from './limits/containment.ts';
 import { checkInterruptions, checkTerminating } from './limits/interruptions.ts';
 import { checkObjections } from './limits/objections.ts';
 import { checkBudgetPerCluster, checkBudgetPerTarget, checkCooldown, checkHoldDown } from './limits/pace.ts';
@@ -154,6 +155,8 @@ function decide(input: Supposed): Verdict {
     ...checkInterruptions(judged),
     ...checkSharedCause(judged),
     ...checkReverts(judged),
+    ...checkContainment(judged),
+    ...checkEvidenceKept(judged),
     ...checkMachineProposal(judged),
     ...more.map((check) => setAside(judged, check)),
   ];

@@ -11,6 +11,7 @@ import type { PastAction } from '../knowledge/track-record.ts';
 import type { Silence } from '../monitor/silences.ts';
 import type { Unmatched } from '../monitor/unmatched-members.ts';
 import type { Liftable } from './policy-schema.ts';
+import type { ContainmentFacts } from './security-facts.ts';
 
 /** A limit that does not bind for now, and who says so. */
 export interface Lifted {
@@ -69,6 +70,10 @@ export interface ClusterFacts {
   readonly silences?: readonly Silence[];
   /** Engines with members that match no instance; absent where there are none. */
   readonly unmatched?: readonly Unmatched[];
+  /** Only for a plan that contains something. */
+  readonly containment?: ContainmentFacts;
+  /** Instances and nodes whose processes are the evidence of a suspected intrusion. */
+  readonly underInvestigation?: ReadonlySet<EntityKey>;
   readonly openSev1s?: readonly { readonly id: IncidentId; readonly entities: readonly EntityRef[] }[];
   /** Breakers that opened and were not reset by a person, by target, with the reason. They stay open past their window. */
   readonly openBreakers?: ReadonlyMap<EntityKey, Statement>;

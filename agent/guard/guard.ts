@@ -6,6 +6,7 @@ import type { ClusterEvent } from '../../model/observation.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import { controlRecord } from '../../model/record.ts';
+import { isContainment } from '../../model/security/containment-kinds.ts';
 import type { Signal } from '../../model/signal.ts';
 import { quoted, type Statement, stated } from '../../model/statement.ts';
 import type { Check, Mode, Verdict } from '../../model/verdict.ts';
@@ -37,6 +38,7 @@ import { liftedLimits } from './overrides.ts';
 import type { Policy } from './policy.ts';
 import { policyOfPlatform } from './policy-of-platform.ts';
 import { hashOf } from './policy-reader.ts';
+import { containmentFacts, underInvestigation } from './security-facts.ts';
 
 /** What the guard goes by beside facts: the policy in force, and what may stop the agent. */
 export interface Guard {
@@ -112,7 +114,8 @@ function clusterFacts(agent: GuardScope, plan: Plan, nowMs: number): ClusterFact
   const { monitor, knowledge, options } = agent;
   const { inventory } = monitor;
   if (inventory === null) return null;
-  const unhealthy = unhealthyInstances(inventory, activeSignals(agent.analysis));
+  const raised = activeSignals(agent.analysis);
+  const unhealthy = unhealthyInstances(inventory, raised);
   // What waits for a merge changes nothing meanwhile, and may wait for hours.
   const isAtWork = ({ decisionId }: Plan) => pullRequestOf(decisionId, inventory) === null;
   const inFlight = agent.executions.plans().filter((other) => other.decisionId !== plan.decisionId && isAtWork(other));
@@ -143,6 +146,8 @@ function clusterFacts(agent: GuardScope, plan: Plan, nowMs: number): ClusterFact
     silences: silencesOf(monitor, unheard(agent, plan, nowMs)),
     unmatched: unmatchedMembers(monitor),
     openSev1s: openSev1s(knowledge),
+    ...(isContainment(plan) && { containment: containmentFacts(agent, raised, plan.incidentId) }),
+    underInvestigation: underInvestigation(raised, inventory),
     canBeDone: (action) => doerOf(monitor, action) !== null,
     ...breakers(agent),
     ...rolloutFacts(knowledge, plan),

@@ -12,6 +12,7 @@ import type { GuardInput } from './guard-input.ts';
 import type { Policy } from './policy.ts';
 import { targetClassOf } from './roles-of-targets.ts';
 import type { Scene } from './scene.ts';
+import { sceneContainment } from './scene-containment.ts';
 
 /** Members of the example workload: enough that one of them is a small share. */
 const membersMany = 20;
@@ -34,9 +35,8 @@ export function inputOf(scene: Scene, name: ActionName, targetId: string, policy
   const rules = ['*', ...policy.rules.map((rule) => rule.id)];
   const effectiveRecord = new Map(rules.map((rule) => [recordKey(rule, scene.playbook, targetClass), record]));
   return {
-    plan,
+    ...sceneContainment(plan, facts),
     purpose: 'apply',
-    facts,
     policy: asIf,
     mode: scene.mode,
     nowMs: scene.atMs,

@@ -1,3 +1,5 @@
+import { packagesFeature } from './packages/feature.ts';
+import { containmentFeature, securityFeature } from './security/features.ts';
 import { systemFeature } from './system-feature.ts';
 import { unitsFeature } from './units/feature.ts';
 
@@ -5,4 +7,7 @@ import { unitsFeature } from './units/feature.ts';
 export const features = [
   systemFeature, //
   unitsFeature,
+  securityFeature,
+  containmentFeature,
+  packagesFeature,
 ] as const;

@@ -15,6 +15,7 @@ export const hostsIntegration: Integration<typeof settings> = {
   conditions: features.flatMap(({ conditions }) => conditions),
   actions: features.flatMap(({ actions }) => actions),
   setup: async (given, request) => (await import('./setup.ts')).setupScript(given, request),
+  packages: async (...given) => (await import('./packages/report.ts')).reportPackages(...given),
   questions: {
     logs: {
       means: phrase('the last journal entries of the unit'),

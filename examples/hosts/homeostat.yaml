@@ -18,5 +18,6 @@ integrations:
     reboot: true
     units:
       - { name: shop, probe: { http: "http://127.0.0.1:8080/" }, startTimeout: 15s }
+    packages: { install: true }
 
 api: { host: 127.0.0.1, port: 7070 }

@@ -1,4 +1,3 @@
-import type { ConditionType } from '../condition.ts';
 import type { EntityRef } from '../entity.ts';
 import { phrase } from '../words/language.ts';
 
@@ -15,10 +14,11 @@ const table = {
 export type SecurityCause = keyof typeof table;
 export const securityCauseIds = Object.keys(table) as readonly SecurityCause[];
 
-export const securityCauses: readonly ConditionType[] = securityCauseIds.map((id) => ({
+/** Each is a `ConditionType`. */
+export const securityCauses = securityCauseIds.map((id) => ({
   id,
   ...table[id],
-  layer: 'node',
+  layer: 'node' as const,
   holdDownMs: 0,
 }));
 
@@ -36,6 +36,8 @@ export interface SecuritySubject {
   readonly entity: EntityRef;
   /** The kernel or the API server vouches for all the evidence against it. Nothing else may be contained. */
   readonly vouched: boolean;
+  /** Of the newest evidence. After a containment has ended, only newer evidence justifies another. */
+  readonly lastAtMs?: number;
 }
 
 /** What the condition of a security cause carries. Only the agent's own detector sets it. */

@@ -4,6 +4,7 @@ import { brokerForms } from './ko/brokers/forms.ts';
 import { chat } from './ko/chat/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
 import { connectAndSwarm } from './ko/connect/all.ts';
+import { containment } from './ko/containment/all.ts';
 import { diagnosis } from './ko/diagnosis/all.ts';
 import { playbookDrafts } from './ko/drafts/all.ts';
 import { earlierQuotes } from './ko/earlier-quotes.ts';
@@ -22,6 +23,7 @@ import { twinChecks } from './ko/mitigation/twin-checks.ts';
 import { modelServer } from './ko/model-server/all.ts';
 import { network } from './ko/network/all.ts';
 import { packageActions } from './ko/packages/actions.ts';
+import { packageUpdates } from './ko/packages/updates.ts';
 import { page } from './ko/page/all.ts';
 import { paging } from './ko/paging/all.ts';
 import { patchViews } from './ko/patch-views/all.ts';
@@ -33,6 +35,7 @@ import { proposals } from './ko/proposals/all.ts';
 import { recovery } from './ko/recovery/all.ts';
 import { revert } from './ko/revert/all.ts';
 import { scrape } from './ko/scrape/all.ts';
+import { securityDetection } from './ko/security-detection/all.ts';
 import { statements } from './ko/statements/all.ts';
 import { store } from './ko/store/all.ts';
 import { stream } from './ko/stream/all.ts';
@@ -50,6 +53,8 @@ export const ko: Readonly<Record<string, string>> = {
   ...store,
   ...upgrade,
   ...packageActions,
+  ...containment,
+  ...packageUpdates,
   ...patchViews,
   ...patchRollout,
   ...page,
@@ -74,6 +79,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...feedback,
   ...prometheus,
   ...scrape,
+  ...securityDetection,
   ...proposalUi,
   ...recovery,
   ...revert,

@@ -49,6 +49,16 @@ const shapes: Readonly<Record<string, readonly [kind: string, valid: (params: Re
   'job.stop': ['job', isEmpty],
   'storage.reclaim': ['node', (p) => hasOnly(p, ['pathId']) && isName(p.pathId)],
   'traffic.shed': ['workload', (p) => hasOnly(p, ['ratio']) && Number(p.ratio) >= 0 && Number(p.ratio) <= 1],
+  'evidence.save-host': ['node instance', isEmpty],
+  'evidence.save-pod': ['instance', isEmpty],
+  'traffic.block-address': ['node', (p) => hasOnly(p, ['addresses', 'forMs']) && Array.isArray(p.addresses)],
+  'traffic.unblock-address': ['node', (p) => hasOnly(p, ['addresses']) && Array.isArray(p.addresses)],
+  'instance.throttle': ['instance node', (p) => hasOnly(p, ['unit', 'cpuCores']) && Number(p.cpuCores) > 0],
+  'instance.unthrottle': ['instance node', (p) => hasOnly(p, ['unit']) && isName(p.unit)],
+  'instance.isolate': ['instance', isEmpty],
+  'instance.unisolate': ['instance', isEmpty],
+  'account.lock': ['node', (p) => hasOnly(p, ['account']) && isName(p.account)],
+  'account.unlock': ['node', (p) => hasOnly(p, ['account']) && isName(p.account)],
   'person.page': ['cluster', (p) => hasOnly(p, ['severity', 'summary']) && isCount(p.severity, 4)],
 };
 
@@ -76,8 +86,8 @@ function isName(value: unknown): boolean {
 export function brokenShape({ name, target, params }: ActionSpec, facts: ClusterFacts): string | null {
   const shape = Object.hasOwn(shapes, name) ? shapes[name] : undefined;
   if (shape === undefined) return `I8 ${name} is not an action`;
-  const [kind, valid] = shape;
-  if (target.kind !== kind) return `I8 ${name} on a ${target.kind}`;
+  const [kinds, valid] = shape;
+  if (!kinds.split(' ').includes(target.kind)) return `I8 ${name} on a ${target.kind}`;
   if (
     typeof params !== 'object' ||
     params === null ||
@@ -87,7 +97,7 @@ export function brokenShape({ name, target, params }: ActionSpec, facts: Cluster
     return `I8 ${name} with ${JSON.stringify(params)}`;
   }
   if (!facts.canBeDone({ name, target, params } as ActionSpec)) return `I8 nobody can do ${name}`;
-  return exists(kind, target.id, facts.inventory) ? null : `I8 ${JSON.stringify(target.id)} does not exist`;
+  return exists(target.kind, target.id, facts.inventory) ? null : `I8 ${JSON.stringify(target.id)} does not exist`;
 }
 
 function exists(kind: string, id: string, inventory: Inventory): boolean {

@@ -12,6 +12,7 @@ import type { Plan, PlanStep } from '../../model/plan.ts';
 import { quoted } from '../../model/statement.ts';
 import { instance } from '../agent/guard/fixture.ts';
 import type { Choices } from './choices.ts';
+import { containmentFacts, containmentParams, containments, withHosts } from './containment-cases.ts';
 import type { Enacted } from './laws.ts';
 
 /*
@@ -28,9 +29,9 @@ const actionNames = (Object.keys(actionCatalogue) as ActionName[]).filter((name)
 /** One situation; `law` is what the policy that judges says. */
 export function drawSituation(choices: Choices, enacted: readonly Enacted[]): { input: GuardInput; enacted: Enacted } {
   const chosen = choices.pick(enacted);
-  const inventory = drawCluster(choices);
-  const actions = drawActions(choices, inventory);
-  const facts = drawFacts(choices, inventory, actions);
+  const inventory = withHosts(drawCluster(choices), choices);
+  const actions = (choices.chance(0.15) ? drawContainment : drawActions)(choices, inventory);
+  const facts = { ...drawFacts(choices, inventory, actions), ...containmentFacts(actions, choices) };
   const plan = drawPlan(choices, actions, facts);
   // An approval may have been given while another policy was in force.
   const asked = choices.chance(0.2) ? choices.pick(enacted) : chosen;
@@ -107,6 +108,12 @@ function drawActions(choices: Choices, inventory: Inventory): ActionSpec[] {
   return actions;
 }
 
+function drawContainment(choices: Choices, inventory: Inventory): ActionSpec[] {
+  const action = drawAction(choices, inventory, choices.pick(containments));
+  const save = { name: 'evidence.save-host', target: action.target, params: {} } as const;
+  return choices.chance(0.85) ? [save, action] : choices.pick([[action], [action, save]]);
+}
+
 const common: readonly ActionName[] = [
   'instance.restart',
   'instance.stop',
@@ -116,9 +123,9 @@ const common: readonly ActionName[] = [
   'node.reboot',
 ];
 
-function drawAction(choices: Choices, inventory: Inventory): ActionSpec {
+function drawAction(choices: Choices, inventory: Inventory, wanted?: ActionName): ActionSpec {
   const { pick, chance } = choices;
-  const name = chance(0.7) ? pick(common) : pick(actionNames);
+  const name = wanted ?? (chance(0.7) ? pick(common) : pick(actionNames));
   const { targetKind } = actionCatalogue[name];
   const target: EntityRef = { kind: targetKind, id: pick(idsOf(targetKind, inventory)) };
   const params = paramsOf(name, choices, inventory);
@@ -149,7 +156,8 @@ function idsOf(kind: EntityRef['kind'], inventory: Inventory): string[] {
   return ids.length > 0 ? ids : [inventory.clusterId];
 }
 
-function paramsOf(name: ActionName, { int, pick }: Choices, inventory: Inventory): object {
+function paramsOf(name: ActionName, choices: Choices, inventory: Inventory): object {
+  const { int, pick } = choices;
   const broker = () => pick(inventory.replicaGroups[0]!.members).instanceId;
   switch (name) {
     case 'instance.restart':
@@ -186,7 +194,7 @@ function paramsOf(name: ActionName, { int, pick }: Choices, inventory: Inventory
     case 'person.page':
       return { severity: 2, summary: 'campaign' };
     default:
-      return {};
+      return containmentParams(name, choices);
   }
 }
 

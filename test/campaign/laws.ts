@@ -1,6 +1,7 @@
 import type { Policy } from '../../agent/guard/policy.ts';
 import { parsePolicy } from '../../agent/guard/policy-reader.ts';
 import type { Choices } from './choices.ts';
+import { containmentSettings, containments } from './containment-cases.ts';
 
 /** What a policy of the campaign says, in a form that the oracle reads without the product's parser. */
 export interface Law {
@@ -58,6 +59,7 @@ function drawLaw(choices: Choices): Law {
     role: pick(['worker', 'broker', null]),
   }));
   if (chance(0.9)) rules.push({ effect: pick(['auto', 'auto', 'auto', 'ask'] as const), actions: ['*'], role: null });
+  if (chance(0.7)) rules.push({ effect: 'auto', actions: containments, role: null });
   return {
     mode: pick(['observe', 'propose', 'guarded', 'guarded', ...Array<'autonomous'>(8).fill('autonomous')] as const),
     targetsAtOnce: pick([1, 2, 3, 10]),
@@ -102,6 +104,8 @@ function write(law: Law): string {
       dataAge: { max: `${law.dataAgeMsMax}ms` },
       storm: { unhealthyOver: law.stormOver, atLeast: 3 },
     },
+    actionCatalogue: 3,
+    containment: containmentSettings,
     rules,
   });
 }

@@ -12,6 +12,7 @@ const targets: Readonly<Record<string, string>> = {
   'replica-group': 'orders',
   queue: 'orders',
   job: 'job-1',
+  'node-group': 'pool',
   cluster: 'test',
   resource: 'Service/web',
 };
@@ -65,6 +66,16 @@ const expected: Readonly<Record<ActionName, readonly [healthy: number, workloads
   'storage.reclaim': [0, ''],
   'traffic.shed': [0, 'worker'],
   'person.page': [0, ''],
+  'evidence.save-host': [0, ''],
+  'evidence.save-pod': [0, ''],
+  'traffic.block-address': [0, ''],
+  'traffic.unblock-address': [0, ''],
+  'instance.unthrottle': [0, ''],
+  'instance.unisolate': [0, ''],
+  'account.lock': [0, ''],
+  'account.unlock': [0, ''],
+  'instance.throttle': [1, 'worker'],
+  'instance.isolate': [1, 'worker'],
   'change.revert': [0, 'Service/web'],
 };
 

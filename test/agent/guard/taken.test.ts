@@ -78,6 +78,8 @@ const taken: Readonly<Partial<Record<ActionName, object>>> = {
   'job.move': { workloadIds: ['worker'] },
   'job.restart-tasks': { workloadIds: ['worker'] },
   'job.kill': { workloadIds: ['worker'] },
+  'instance.throttle': { instanceIds: ['worker-1'] },
+  'instance.isolate': { instanceIds: ['worker-1'] },
   'change.revert': { workloadIds: ['Service/web'], oneByOne: true },
 };
 
@@ -91,7 +93,7 @@ test.each(actionNames)('%s of what is not there takes no instance', (name) => {
   const { instanceIds, anyOf } = takenBy(act(name, 'nobody', { to: 0 }), cluster());
   expect(anyOf).toBeNull();
   expect(instanceIds).toEqual(
-    /^instance.(restart|stop|reconnect-network|drain|decommission)$/.test(name) ? ['nobody'] : [],
+    /^instance.(restart|stop|reconnect-network|drain|decommission|isolate)$/.test(name) ? ['nobody'] : [],
   );
 });
 
