@@ -18,7 +18,7 @@ export const disksScript =
   'timeout 5 df -Pkl -x squashfs -x devtmpfs -x tmpfs -x iso9660 -x efivarfs -x overlay; timeout 2 df -Pk /';
 
 /** Clocks that differ by less count as equal. */
-export const clockToleranceMs = 5_000;
+const clockToleranceMs = 5_000;
 
 /** `Sat 2026-01-03 12:00:00 UTC`, as systemctl prints it; null for `n/a` and the empty text. */
 export function timestampMs(text: string | undefined): number | null {

@@ -8,7 +8,7 @@ const neutral = /^(model|agent|config|daemon|collectors|api|tui|chatops|cli)\//;
 const exempt =
   /^(daemon\/integrations|cli\/(verbs\/chaos|demo\/demo)|collectors\/prometheus\/(questions|replicated|rules))\.ts$/;
 /** What the integrations say, in Korean. */
-const translations = ['model/words/ko/command-line/doctor.ts', 'model/words/ko/batch-jobs/all.ts'];
+const translations = /^model\/words\/ko\//;
 /** Nats are also the unit in which evidence is counted, and hosts an ordinary word. */
 const units: Readonly<Record<string, RegExp>> = {
   hosts: /^/,
@@ -21,7 +21,7 @@ const instead = 'let its descriptor (agent/integration.ts) offer what is needed,
 
 /** Places in code and strings that name an engine, as a word of its own or as a part of a longer name. */
 export function checkEngineNames(file: SourceFile, engines: readonly string[]): Failure[] {
-  if (!neutral.test(file.path) || exempt.test(file.path) || translations.includes(file.path)) return [];
+  if (!neutral.test(file.path) || exempt.test(file.path) || translations.test(file.path)) return [];
   const named = engines.filter((engine) => !units[engine]?.test(file.path));
   const failures = new Map<number, Failure>();
   walk(file.program, (node) => {

@@ -33,7 +33,7 @@ export interface UnitReading {
 }
 
 const unitsMax = 500;
-export const isUnitName = (name: string): boolean => /^\w[\w:.\\@-]{0,246}\.service$/.test(name);
+const isUnitName = (name: string): boolean => /^\w[\w:.\\@-]{0,246}\.service$/.test(name);
 
 /** Lines `@ UNIT KEY VALUE`, by unit. */
 export function detailsOf(lines: readonly string[]): Map<string, (readonly [string, string])[]> {

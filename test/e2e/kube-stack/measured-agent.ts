@@ -74,7 +74,12 @@ const rows: Record<string, object> = {};
 function note(stage: string): void {
   const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
   const cpuS = Math.round((userCPUTime + systemCPUTime) / 1e5) / 10;
-  rows[stage] = { wallS: Math.round(process.uptime()), cpuS, peakMiB: Math.round(maxRSS / 1_024), timeouts: problems.length };
+  rows[stage] = {
+    wallS: Math.round(process.uptime()),
+    cpuS,
+    peakMiB: Math.round(maxRSS / 1_024),
+    timeouts: problems.length,
+  };
   console.log(stage, rows[stage]);
 }
 
