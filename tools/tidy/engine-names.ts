@@ -9,8 +9,9 @@ const exempt =
   /^(daemon\/integrations|cli\/(verbs\/chaos|demo\/demo)|collectors\/prometheus\/(questions|replicated|rules))\.ts$/;
 /** What the integrations say, in Korean. */
 const translations = /^model\/words\/ko\//;
-/** Nats are also the unit in which evidence is counted, and hosts an ordinary word. */
+/** Nats are also the unit in which evidence is counted, hosts is an ordinary word, and docker a Unix group. */
 const units: Readonly<Record<string, RegExp>> = {
+  docker: /^agent\/analyze\/security\/privileges\.ts$/,
   hosts: /^/,
   nats: /^(agent\/analyze\/|cli\/verbs\/backtest-diagnose\.ts$)/,
 };

@@ -10,7 +10,7 @@ import { hourMs, type Origin, type Step, safeText, subjectAt } from './step.ts';
 const lastsMs = hourMs;
 
 /** Their members can become root. */
-const adminGroups = ['root', 'sudo', 'wheel', 'admin', 'lxd', 'disk', 'shadow'];
+const adminGroups = ['root', 'sudo', 'wheel', 'admin', 'docker', 'lxd', 'disk', 'shadow'];
 
 function stepAt(origin: Origin, key: string, links: readonly string[] = [entityKey(origin.place)]) {
   const times = { sinceMs: origin.atMs, untilMs: origin.atMs + lastsMs };
