@@ -205,7 +205,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: agent
-          image: "homeostat:0.1.0"
+          image: "homeostat:0.2.0"
           args: [run]
           ports: [{ name: api, containerPort: 7070 }]
           # Without a token only programs in its own pod get an answer. `notify.heartbeat` tells others that it lives.

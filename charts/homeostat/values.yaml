@@ -5,7 +5,7 @@ mode: observe
 namespaces: []
 
 # Where you pushed what `npm run image` built.
-image: homeostat:0.1.0
+image: homeostat:0.2.0
 imagePullSecrets: []
 # A new version that decides beside the one above and does nothing; `homeostat shadow` lists where they differ.
 shadowImage: ''

@@ -70,7 +70,7 @@ export function firstDay(): void {
         void (await sh('helm uninstall homeostat -n homeostat; kubectl delete namespace homeostat --wait=false')),
       60_000,
     );
-    await sh(`IMAGE=homeostat:0.1.0\n${install}`);
+    await sh(`IMAGE=homeostat:0.2.0\n${install}`);
     await expect
       .poll(() => sh(ask), { timeout: 120_000, interval: 3_000 })
       .toContain(`bad-deploy workload/${space.name}/app`);
