@@ -74,7 +74,10 @@ const worse: Readonly<Record<string, Worsen>> = {
       ...group,
       members: group.members.map((one, index) => (index === 1 ? { ...one, online: false, inSync: false } : one)),
     }));
-    const takesIt = input.plan.steps.some(({ action }) => JSON.stringify(action).includes('broker-2'));
+    const itsNode = input.facts.inventory.instances.find(({ id }) => id === 'broker-2')?.nodeId;
+    const takesIt = input.plan.steps.some(
+      ({ action }) => JSON.stringify(action).includes('broker-2') || action.target.id === itsNode,
+    );
     // A member that is down already costs nothing: a plan that takes that very one may become easier.
     return takesIt
       ? input
