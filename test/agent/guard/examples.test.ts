@@ -32,7 +32,10 @@ describe.each(policies)('%s', (file) => {
     expect(parsed).toMatchObject({ ok: true });
   });
 
-  test.each([...shown, 'person.page cluster'])('lets pass or asks about what people are shown: %s', (text) => {
+  // Nothing can add a host to that example.
+  const doable = [...shown].filter((text) => !(file.includes('/hosts/') && text.startsWith('workload.scale')));
+
+  test.each([...doable, 'person.page cluster'])('lets pass or asks about what people are shown: %s', (text) => {
     if (!parsed.ok) throw new Error('it does not load');
     const [action, target, , to] = text.split(' ') as [string, string, string?, string?];
     const role = workloadRoles.find((known) => target.startsWith(known));
