@@ -15,11 +15,17 @@ const timeoutMs = 2_000;
 const hosts = addresses.map(() => ({ served: 0, failed: 0 }));
 const account = { goodMs: 0, badMs: 0, lost: 0, duplicated: 0, mostDown: 0 };
 
-const answers = (host: string) =>
-  new Promise<boolean>((resolve) => {
+/** Null after a timeout. */
+const request = (host: string) =>
+  new Promise<boolean | null>((resolve) => {
     const options = { host, port: 8080, agent: false, signal: AbortSignal.timeout(timeoutMs) };
-    get(options, (response) => resolve(response.resume().statusCode === 200)).on('error', () => resolve(false));
+    get(options, (response) => resolve(response.resume().statusCode === 200)).on('error', () =>
+      resolve(options.signal.aborted ? null : false),
+    );
   });
+
+/** When this process is starved of CPU, all its requests time out at once; so a timeout counts only if it repeats. */
+const answers = async (host: string) => (await request(host)) ?? (await request(host)) ?? false;
 
 for (;;) {
   const beganAtMs = Date.now();

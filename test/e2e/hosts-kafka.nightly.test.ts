@@ -104,8 +104,9 @@ test('three brokers are patched and rebooted, and a producer with acks=all loses
 
   // A kernel needs an approval.
   const id = await startRollout(agent, 6);
-  const { approvalId } = await agent.untilRecord('rollout', 30_000, (one) => one.approvalId !== null);
-  expect(await agent.cli('approve', approvalId!)).toMatchObject({ code: 0 });
+  const { approvalId, planHash } = await agent.untilRecord('rollout', 30_000, (one) => one.approvalId !== null);
+  const approved = await agent.cli('approve', approvalId!, '--confirm', approvalId!, '--plan', planHash);
+  expect(approved.code, approved.stdout + approved.stderr).toBe(0);
   const rollout = await untilEnded(agent, id, 900_000);
 
   expect(rollout.state, `${rollout.why}\n${agent.story()}`).toBe('succeeded');
@@ -115,5 +116,5 @@ test('three brokers are patched and rebooted, and a producer with acks=all loses
   const { goodMs } = account();
   await until('the consumer keeps up', 120_000, () => account().goodMs > goodMs + 20_000);
   expect(account().lost).toBe(0);
-  expect(hosts.account().mostDown).toBe(1);
+  expect(hosts.account().mostDown, JSON.stringify(hosts.account())).toBe(1);
 });
