@@ -72,6 +72,8 @@ export interface Workload {
   readonly role: WorkloadRole;
   /** Members of an engine that no configured runtime runs. */
   readonly engineOwned?: true;
+  /** Known to carry no service: nothing owns it, and nothing routes traffic to it. Absent where that is unknown. */
+  readonly carriesNoService?: true;
   /** Instances that should run, as their owner declared it: never a count of those that do. */
   readonly desired: number;
   /** Version or image that should run, and the one before it where it is known. */

@@ -1,6 +1,6 @@
 import type { Edge, Identity, InventoryPart, Job, Node, Volume } from '../../model/inventory.ts';
 import { remembered } from '../../model/remembered.ts';
-import type { Objects } from './cluster.ts';
+import type { KnownObjects, Objects } from './cluster.ts';
 import { serviceEdges } from './dependencies.ts';
 import type { Member } from './members.ts';
 import { objectionsOf } from './objections.ts';
@@ -31,7 +31,7 @@ const regionKey = 'topology.kubernetes.io/region';
 
 /** The cluster in the words of the model. */
 export function toInventory(
-  cluster: Objects,
+  cluster: KnownObjects,
   members: readonly Member[],
   measured: Measured,
   nowMs: number,

@@ -1,15 +1,20 @@
 import { type Instance, type Workload, type WorkloadRole, workloadRoles } from '../../model/inventory.ts';
-import type { Objects } from './cluster.ts';
+import type { KnownObjects, Objects } from './cluster.ts';
 import { imagesOf, type Member, versionOf } from './members.ts';
 import { type Autoscaler, conditionOf, controllerOf, idOf, type Keeper, markOf, type ReplicaSet } from './objects.ts';
 import { rollbackTarget, sameDefectOf } from './rollback.ts';
 import { podSetWorkloads } from './strimzi/pod-sets.ts';
+import { carriesNoService } from './unserved.ts';
 
 const keeperKinds = { deployments: 'Deployment', statefulsets: 'StatefulSet', daemonsets: 'DaemonSet' } as const;
 type KeeperName = keyof typeof keeperKinds;
 export const keeperNames = Object.keys(keeperKinds) as KeeperName[];
 
-export function workloadsOf(cluster: Objects, members: readonly Member[], instances: readonly Instance[]): Workload[] {
+export function workloadsOf(
+  cluster: KnownObjects,
+  members: readonly Member[],
+  instances: readonly Instance[],
+): Workload[] {
   const sets = revisionsOf(cluster);
   const pods = Map.groupBy(instances, ({ workloadId }) => workloadId);
   const autoscalers = new Map(
@@ -42,16 +47,17 @@ export function workloadsOf(cluster: Objects, members: readonly Member[], instan
     members.filter(({ workloadId }) => !known.has(workloadId)),
     ({ workloadId }) => workloadId,
   );
-  return [...kept, ...podSets, ...[...others].map(([id, own]) => unkept(id, own))];
+  return [...kept, ...podSets, ...[...others].map(([id, own]) => unkept(cluster, id, own))];
 }
 
 /** Nobody that is watched says how many there should be: those that stay are wanted. An operator's own pods may hold data. */
-function unkept(id: string, own: readonly Member[]): Workload {
+function unkept(cluster: KnownObjects, id: string, own: readonly Member[]): Workload {
   const { pod } = own[0]!;
   const isReplaceable = ['Job', 'ReplicaSet', undefined].includes(controllerOf(pod)?.kind);
   return {
     id,
     role: workloadRoles.find((role) => role === markOf(pod, 'role')) ?? (isReplaceable ? 'worker' : 'storage'),
+    ...(own.every((one) => carriesNoService(cluster, one.pod)) && { carriesNoService: true }),
     desired: own.filter((one) => one.pod.metadata.deletionTimestamp === undefined).length,
     version: null,
     previousVersion: null,

@@ -1,16 +1,28 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { connect } from '../../engines/kube-connect.ts';
 import type { Call } from '../../engines/kubernetes/call.ts';
 import { podEvidence } from '../../engines/kubernetes/isolation.ts';
 import { rightsToAct } from '../../engines/kubernetes/rights.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import { startKubeApiServer } from '../servers/kube-apiserver.ts';
+import { type Agent, freePort, siteOf, startAgent } from './fixture/agent.ts';
 import { until } from './fixture/until.ts';
 import type { Space } from './kubernetes/cluster.ts';
 import { handsOn } from './kubernetes/hands.ts';
 
 let server: Awaited<ReturnType<typeof startKubeApiServer>>;
 let hands: Awaited<ReturnType<typeof handsOn>>;
+
+const folder = mkdtempSync(join(tmpdir(), 'homeostat-isolation-'));
+const auditLog = join(folder, 'audit.log');
+
+function write(name: string, content: object): string {
+  writeFileSync(join(folder, name), JSON.stringify(content));
+  return join(folder, name);
+}
 
 const apply = (...items: object[]) =>
   server.kubectl(['apply', '--validate=false', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
@@ -41,7 +53,9 @@ const untilShown = (isInForce: boolean[]) =>
 
 /** The actuator has only the permissions that the chart would grant. The server has no network plugin, so nothing is enforced. */
 beforeAll(async () => {
-  server = await startKubeApiServer();
+  const audited = [{ level: 'Request', verbs: ['create'] }];
+  const policy = write('audit.json', { apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules: audited });
+  server = await startKubeApiServer([`--audit-policy-file=${policy}`, `--audit-log-path=${auditLog}`]);
   const apiVersion = 'rbac.authorization.k8s.io/v1';
   const rules = [
     { apiGroups: ['', 'networking.k8s.io'], resources: ['pods', 'networkpolicies'], verbs: ['get', 'list'] },
@@ -74,6 +88,7 @@ beforeAll(async () => {
 afterAll(async () => {
   hands?.[Symbol.dispose]();
   await server?.stop();
+  rmSync(folder, { recursive: true });
 });
 
 test('a pod is isolated, a policy that opens it again is noticed, and the undo leaves nothing', async () => {
@@ -113,3 +128,53 @@ test('the evidence holds the spec without its secrets', async () => {
   expect(evidence).toContain('DB_PASSWORD');
   expect(evidence).not.toContain('hunter2');
 });
+
+/** The whole agent, with the default limits. */
+async function startIsolatingAgent(): Promise<Agent> {
+  const stateDir = join(folder, 'state');
+  mkdirSync(stateDir, { mode: 0o700 });
+  const policy = write('policy.yaml', {
+    version: 1,
+    name: 'lab',
+    mode: 'guarded',
+    timezone: 'UTC',
+    people: { oncall: { users: ['token:local'] } },
+    approval: { from: ['oncall'], ownRequest: true },
+    rules: [{ id: 'isolate', effect: 'ask', actions: ['instance.isolate', 'instance.unisolate'], why: 'a test' }],
+  });
+  const integrations = [
+    { kind: 'kubernetes', kubeconfig: server.kubeconfig, kubelets: 'none', namespaces: ['lab'] },
+    { kind: 'security-logs', auditLogs: [auditLog] },
+  ];
+  const api = { host: '127.0.0.1', port: await freePort() };
+  const config = write('homeostat.yaml', { version: 1, cluster: { id: 'lab' }, stateDir, policy, integrations, api });
+  return startAgent(siteOf(config, stateDir, policy));
+}
+
+test('a privileged bare pod goes from the audit log through an approval to isolation, and is released', async () => {
+  server.kubectl(['create', 'namespace', 'lab']);
+  const agent = await startIsolatingAgent();
+  onTestFinished(() => agent.stop());
+  await agent.untilReady();
+  const policies = () => JSON.parse(server.kubectl(['get', 'networkpolicies', '-n', 'lab', '-o', 'json'])).items;
+  const approve = async (action: ActionSpec['name']) => {
+    const isIt = (id: string) =>
+      agent.records('plan').some((one) => one.decisionId === id && one.steps.at(-1)!.action.name === action);
+    const { id, planHash } = await agent.untilRecord('approval', 60_000, (one) => isIt(one.id));
+    const before = policies();
+    const { code, stdout } = await agent.cli('approve', id, '--confirm', id, '--plan', planHash);
+    expect(code, stdout + agent.story()).toBe(0);
+    const outcome = await agent.untilRecord('outcome', 60_000, ({ decisionId }) => decisionId === id);
+    expect(outcome.result, agent.story()).toBe('succeeded');
+    return [before.length, policies().length];
+  };
+
+  server.kubectl(['run', 'shell', '-n', 'lab', '--image=none', '--privileged']);
+  const status = JSON.stringify({ status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] } });
+  server.kubectl(['patch', 'pod', 'shell', '-n', 'lab', '--subresource=status', '-p', status]);
+  expect(await approve('instance.isolate')).toEqual([0, 1]);
+
+  const { id } = await agent.untilRecord('incident', 60_000, ({ entity }) => entity.id.startsWith('isolation/'));
+  expect(await agent.cli('plan', 'propose', id, '--step', 'instance.unisolate:lab/shell')).toMatchObject({ code: 6 });
+  expect(await approve('instance.unisolate')).toEqual([1, 0]);
+}, 240_000);

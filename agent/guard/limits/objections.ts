@@ -8,6 +8,7 @@ import { passed, refused } from '../check.ts';
 import type { Judged } from '../guard-input.ts';
 import { takenBy } from '../taken.ts';
 import { takesUnmatched } from './unmatched.ts';
+import { isolatesUnserved } from './unserved.ts';
 
 const name = 'objections';
 
@@ -27,10 +28,11 @@ export function checkObjections(judged: Judged): Check {
     ({ name }) => name === 'instance.drain' || name === 'instance.decommission',
   );
   const objection = facts.inventory.objections?.find(
-    ({ instanceId, exceptRollouts, exceptHandovers, onlyAgainst }) =>
+    ({ instanceId, code, of, exceptRollouts, exceptHandovers, onlyAgainst }) =>
       running.has(instanceId) &&
       (onlyAgainst === undefined || judged.actions.some(({ name }) => onlyAgainst.includes(name))) &&
       !(exceptRollouts && judged.oneByOne.has(instanceId)) &&
+      !(code === 'NOT_REPEATABLE' && isolatesUnserved(judged, of.id)) &&
       !(exceptHandovers && onlyHandsOver),
   );
   if (objection !== undefined) return refused(name, 'deny', 'GUARD_OBJECTION', objected(objection));

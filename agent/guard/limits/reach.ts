@@ -12,6 +12,7 @@ import { type Judged, prepare } from '../guard-input.ts';
 import { takenBy } from '../taken.ts';
 import { inFlightInScope } from './scope.ts';
 import { surgeOf } from './surge.ts';
+import { isolatesUnserved } from './unserved.ts';
 
 /** Distinct targets of this plan and of plans in flight. */
 export function checkTargetsAtOnce(judged: Judged): Check {
@@ -103,7 +104,8 @@ function lostByWorkload(judged: Judged): Lost[] {
   const taken = new Set(blast.healthyInstances);
   const atOnce = taken.difference(oneByOne);
   const workloadIds = new Set([...taken].map((id) => index.instances.get(id)!.workloadId));
-  return [...workloadIds].map((id): Lost => {
+  const counted = [...workloadIds].filter((id) => !isolatesUnserved(judged, id));
+  return counted.map((id): Lost => {
     const members = index.instancesOfWorkload.get(id) ?? [];
     const inFlight = members.filter((one) => isHealthy(one.id) && takenInFlight.has(one.id) && !atOnce.has(one.id));
     const left = members.filter((one) => isHealthy(one.id) && !atOnce.has(one.id) && !takenInFlight.has(one.id));

@@ -3,7 +3,7 @@ import { decideVerdict } from '../../../agent/guard/decide.ts';
 import type { ClusterFacts } from '../../../agent/guard/facts.ts';
 import { underInvestigation } from '../../../agent/guard/security-facts.ts';
 import type { ActionName, ActionSpec } from '../../../model/actions.ts';
-import type { Inventory } from '../../../model/inventory.ts';
+import type { Inventory, Objection } from '../../../model/inventory.ts';
 import type { Plan } from '../../../model/plan.ts';
 import type { SecuritySubject } from '../../../model/security/causes.ts';
 import type { Containment, ContainmentHost } from '../../../model/security/containment.ts';
@@ -171,6 +171,23 @@ describe('containment', () => {
       expect(answer(contain('worker-1'), { inventory: { objections: [objection] } })).toBe('deny objections');
     },
   );
+
+  test('the only member of a workload is isolated only where that is known to carry no service', () => {
+    const workloads = cluster().workloads.map((one) => ({ ...one, carriesNoService: true as const }));
+    const unserved = { inventory: { workloads } };
+    expect(answer(isolate('gateway-1'), unserved)).toBe(passes);
+    expect(answer(isolate('gateway-1'))).toBe('deny limits.keepHealthy');
+    expect(answer(act('instance.restart', 'gateway-1'), unserved)).toBe('deny limits.keepHealthy');
+    const of = { kind: 'workload', id: 'gateway' } as const;
+    const objecting = (code: Objection['code']) => ({
+      inventory: { workloads, objections: [{ ...objection, code, instanceId: 'gateway-1', of }] },
+    });
+    expect(answer(isolate('gateway-1'), objecting('NOT_REPEATABLE'))).toBe(passes);
+    expect(answer(isolate('gateway-1'), objecting('DO_NOT_DISRUPT'))).toBe('deny objections');
+    expect(answer(act('instance.restart', 'gateway-1'), objecting('NOT_REPEATABLE'))).toBe('deny objections');
+    const gone = { inventory: { workloads, containments: [contained('isolation', 'broker-2')] } };
+    expect(answer(isolate('broker-1'), gone)).toBe('deny limits.keepQuorum');
+  });
 
   test('blocks do not spend the change budget, and throttles do', () => {
     const history = (name: ActionName) => ({

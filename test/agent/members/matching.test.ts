@@ -4,7 +4,7 @@ import { namesAt } from '../../../agent/monitor/aliases.ts';
 import { createMonitor, observe } from '../../../agent/monitor/monitor.ts';
 import { unmatchedMembers } from '../../../agent/monitor/unmatched-members.ts';
 import { programsIn } from '../../../engines/instance-profile.ts';
-import type { Objects } from '../../../engines/kubernetes/cluster.ts';
+import type { KnownObjects } from '../../../engines/kubernetes/cluster.ts';
 import { toInventory } from '../../../engines/kubernetes/inventory.ts';
 import { membersOf } from '../../../engines/kubernetes/members.ts';
 import type { KubernetesObject } from '../../../engines/kubernetes/objects.ts';
@@ -119,7 +119,11 @@ describe('on Kubernetes', () => {
       const status = { phase: 'Running', podIP: `10.1.0.${n}`, hostIP: `10.2.0.${n}` };
       return slim('pods', { metadata, spec: { containers: [{}], ...spec }, status } as unknown as KubernetesObject);
     });
-    const cluster = { all: (name: string) => (name === 'pods' ? all : []), get: () => undefined } as Objects;
+    const cluster = {
+      all: (name: string) => (name === 'pods' ? all : []),
+      get: () => undefined,
+      knows: () => true,
+    } as KnownObjects;
     const measured = { volumes: new Map(), certificates: new Map() };
     return toInventory(cluster, membersOf(cluster, new Map()).members, measured, 1);
   }

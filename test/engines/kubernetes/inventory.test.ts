@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { toEvents } from '../../../engines/kubernetes/changes.ts';
-import type { Objects } from '../../../engines/kubernetes/cluster.ts';
+import type { KnownObjects } from '../../../engines/kubernetes/cluster.ts';
 import type { CollectionName } from '../../../engines/kubernetes/collections.ts';
 import { toInventory } from '../../../engines/kubernetes/inventory.ts';
 import { membersOf } from '../../../engines/kubernetes/members.ts';
@@ -16,7 +16,7 @@ const metadata = { name: 'one', namespace: 'shop', uid: 'u', creationTimestamp: 
 
 function seen(name: CollectionName, ...objects: object[]) {
   const all = (asked: CollectionName) => (asked === name ? objects.map((one) => ({ metadata, ...one })) : []);
-  const cluster = { all, get: () => undefined } as Objects;
+  const cluster = { all, get: () => undefined, knows: () => true } as KnownObjects;
   return toInventory(
     cluster,
     membersOf(cluster, new Map()).members,

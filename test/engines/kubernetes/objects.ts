@@ -1,4 +1,4 @@
-import type { Objects } from '../../../engines/kubernetes/cluster.ts';
+import type { KnownObjects } from '../../../engines/kubernetes/cluster.ts';
 import type { CollectionName } from '../../../engines/kubernetes/collections.ts';
 import { toInventory } from '../../../engines/kubernetes/inventory.ts';
 import { membersOf } from '../../../engines/kubernetes/members.ts';
@@ -33,9 +33,14 @@ export const waiting = (reason: string, message = '') => ({
 });
 
 /** The inventory of objects as the API server sends them, through `slim`. */
-export function inventoryOf(given: Partial<Record<CollectionName, readonly object[]>>) {
+export function inventoryOf(given: Partial<Record<CollectionName, readonly object[]>>, unreadable?: CollectionName) {
   const all = (name: CollectionName) => (given[name] ?? []).map((one) => slim(name, one as never));
-  const cluster = { all, get: (name, id) => all(name).find((one) => idOf(one) === id) } as Objects;
+  const knows = (name: CollectionName) => name !== unreadable;
+  const cluster = {
+    all,
+    knows,
+    get: (name: CollectionName, id: string) => all(name).find((one) => idOf(one) === id),
+  } as unknown as KnownObjects;
   const { members } = membersOf(cluster, new Map());
   return toInventory(cluster, members, { volumes: new Map(), certificates: new Map() }, nowMs);
 }
