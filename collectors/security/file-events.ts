@@ -27,11 +27,12 @@ export function fileEvents(
   return { events: [...fromSyslog, ...records.flatMap((one) => one ?? [])], skipped: all - known };
 }
 
-/** One object a line, or one document: an array, or the webhook's `EventList`. */
+/** One object a line, one document (an array, or the webhook's `EventList`), or indented objects as `json-pretty` prints. */
 function recordsOf(lines: readonly string[]): unknown[] {
   const isDocument = parseJson(lines[0] ?? '') === undefined && /^\s*[[{]/.test(lines[0] ?? '');
-  const document = isDocument ? parseJson(lines.join('\n')) : undefined;
-  const values = document === undefined ? lines.map(parseJson) : [document];
+  const texts = isDocument ? lines.join('\n').split(/(?<=\n\})\n(?=\{)/) : [];
+  const documents = texts.map(parseJson);
+  const values = documents.some((one) => one !== undefined) ? documents : lines.map(parseJson);
   return values.flatMap((value) => (fieldsOf(value).kind === 'EventList' ? listOf(fieldsOf(value).items) : value));
 }
 

@@ -69,6 +69,15 @@ test('journal entries count only where their trusted fields do not contradict th
   expect((await run(entries({ _UID: '0', _COMM: 'sshd' }))).wouldBlock).toHaveLength(1);
 });
 
+test('the journal is read as journalctl -o json-pretty prints it', async () => {
+  const entries = many(9, (i) => ({
+    __REALTIME_TIMESTAMP: `${1_772_496_000 + i}000000`,
+    SYSLOG_IDENTIFIER: 'sshd',
+    MESSAGE: `Failed password for root from 198.51.100.7 port ${i + 1} ssh2`,
+  }));
+  expect((await run(entries.map((one) => JSON.stringify(one, null, '\t')))).wouldBlock).toHaveLength(1);
+});
+
 test('a privileged pod is reported unless a controller made it or the request was refused', async () => {
   const pod = (username: string, code: number) => ({
     stageTimestamp: '2026-03-03T00:00:00Z',
