@@ -5,7 +5,8 @@ import { usageError } from './io.ts';
 /** `D-4127`, `d-4127`, `4127`, and `D-4127.2`, which is an action of that decision. */
 export function decisionId(text: string): DecisionId {
   const match = /^(?:d-)?(\d{1,12})(?:\.\d+)?$/i.exec(text);
-  if (match === null) throw usageError('<id>', t`"${text}" is not the id of a decision`, t`such as D-4127`);
+  const hint = /^r-\d/i.test(text) ? t`homeostat patch status lists the decisions of a rollout` : t`such as D-4127`;
+  if (match === null) throw usageError('<id>', t`"${text}" is not the id of a decision`, hint);
   return `D-${Number(match[1])}`;
 }
 

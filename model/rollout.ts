@@ -91,6 +91,8 @@ export interface Rollout {
   readonly approvalId: DecisionId | null;
   /** Versions that did harm, as `package=version`. */
   readonly badVersions: readonly string[];
+  /** Where it tries alone one of the updates that this earlier rollout rolled back together. */
+  readonly suspectOf?: RolloutId;
   readonly endedAtMs: number | null;
   readonly hosts: readonly RolloutHost[];
 }

@@ -16,8 +16,8 @@ export function rememberRollout({ rollouts, badVersions }: Rollouts, record: Rol
   const changed = new Map(record.hosts.map((host) => [host.nodeId, host]));
   const hosts = known?.hosts.map((host) => changed.get(host.nodeId) ?? host) ?? record.hosts;
   rollouts.set(record.id, { ...record, hosts });
-  // A bad version is planned again only on an operator's word.
-  if (known === undefined)
+  // A bad version is cleared by an operator's retry, and a suspect by succeeding alone.
+  if (record.suspectOf === undefined ? known === undefined : record.state === 'succeeded')
     for (const update of hosts.flatMap(({ updates }) => updates)) badVersions.delete(versionKey(update));
   for (const key of record.badVersions) badVersions.set(key, record.id);
   for (const { id, state, endedAtMs } of rollouts.values()) {

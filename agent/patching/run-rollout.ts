@@ -9,7 +9,7 @@ import { followPatch } from './follow-decision.ts';
 import { loadKey, measureLoad } from './load.ts';
 import { beginNextHost } from './next-host.ts';
 import { rollBack } from './roll-back.ts';
-import { changesOf, draftRollout, dueUpdates, summaryOf } from './select.ts';
+import { changesOf, draftRollout, dueByHost, summaryOf } from './select.ts';
 import { watchPatched } from './soak.ts';
 import {
   activeRollout,
@@ -109,9 +109,8 @@ function replace(step: PatchStep, old: Rollout): void {
 /** A host that cannot be reached just now changes no plan. */
 export function isOutdated(step: PatchStep, { hosts }: Rollout): boolean {
   const planned = new Map(hosts.map(({ nodeId, updates }) => [nodeId, changesOf(updates).join()]));
-  return (step.inventory.hostPackages ?? []).some(
-    (packages) => changesOf(dueUpdates(step, packages, false)).join() !== (planned.get(packages.nodeId) ?? ''),
-  );
+  const { due } = dueByHost(step, false);
+  return due.entries().some(([nodeId, updates]) => changesOf(updates).join() !== (planned.get(nodeId) ?? ''));
 }
 
 /** The forecast reaches a day ahead, and the policy's windows may have changed. */

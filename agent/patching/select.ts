@@ -7,15 +7,20 @@ import { lastRollout } from '../knowledge/rollouts.ts';
 import { groupsOn } from '../monitor/hosts.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import type { PatchStep } from './state.ts';
+import { type Suspect, suspectsOf } from './suspects.ts';
 import { timingOf } from './timing.ts';
 
+/** Which versions that did harm are taken again: all, none, or these. */
+type Retry = boolean | ReadonlySet<string>;
+
 /** Why an update is not due; null where it is. */
-function leftOutWhy({ settings, agent, nowMs }: PatchStep, update: PendingUpdate, retry: boolean): Statement | null {
+function leftOutWhy({ settings, agent, nowMs }: PatchStep, update: PendingUpdate, retry: Retry): Statement | null {
   const { updates, urgency, packages, minAge, minAgeExploited = minAge } = settings;
   if (update.held) return stated('package-held');
   if (!isSelected(update.package, packages)) return stated('excluded-from-patching', { name: update.package });
   const harmedIn = agent.knowledge.badVersions.get(versionKey(update));
-  if (harmedIn !== undefined && !retry) return stated('version-did-harm', { rollout: harmedIn });
+  const isRetried = typeof retry === 'boolean' ? retry : retry.has(versionKey(update));
+  if (harmedIn !== undefined && !isRetried) return stated('version-did-harm', { rollout: harmedIn });
   if (updates === 'security' && !update.security) return stated('not-a-security-update');
   if (urgencies.indexOf(update.urgency) < urgencies.indexOf(urgency)) return stated('below-urgency', { urgency });
   const dueAtMs = update.firstSeenAtMs + (update.urgency === 'critical' ? Math.min(minAge, minAgeExploited) : minAge);
@@ -23,7 +28,7 @@ function leftOutWhy({ settings, agent, nowMs }: PatchStep, update: PendingUpdate
 }
 
 /** Every pending update of a host, with why it is left out. Those of one source package go together or not at all. */
-export function judgeUpdates(step: PatchStep, { nodeId, updates }: HostPackages, retry: boolean) {
+export function judgeUpdates(step: PatchStep, { nodeId, updates }: HostPackages, retry: Retry) {
   const isHostSelected = isSelected(nodeId, step.settings.hosts);
   return [...Map.groupBy(updates, ({ sourcePackage }) => sourcePackage).values()].flatMap((siblings) => {
     const reasons = siblings.flatMap((update) => leftOutWhy(step, update, retry) ?? []);
@@ -35,7 +40,7 @@ export function judgeUpdates(step: PatchStep, { nodeId, updates }: HostPackages,
 }
 
 /** The most pressing first, as many as one action can take. */
-export function dueUpdates(step: PatchStep, packages: HostPackages, retry: boolean): PendingUpdate[] {
+function dueUpdates(step: PatchStep, packages: HostPackages, retry: Retry): PendingUpdate[] {
   if (!indexInventory(step.inventory).nodes.has(packages.nodeId)) return [];
   return judgeUpdates(step, packages, retry)
     .flatMap(({ update, why }) => (why === null ? update : []))
@@ -43,12 +48,27 @@ export function dueUpdates(step: PatchStep, packages: HostPackages, retry: boole
     .slice(0, packageChangesMax);
 }
 
+/** What is due on each host that reports. Where nothing else is, that is one suspect of an earlier rollout, alone. */
+export function dueByHost(step: PatchStep, retry: boolean): { due: Map<string, PendingUpdate[]>; suspect?: Suspect } {
+  const dueWith = (retried: Retry) =>
+    new Map(step.inventory.hostPackages?.map((one) => [one.nodeId, dueUpdates(step, one, retried)]));
+  const due = dueWith(retry);
+  if (due.values().some(({ length }) => length > 0)) return { due };
+  for (const suspect of suspectsOf(step)) {
+    const alone = dueWith(suspect.versions);
+    if (alone.get(suspect.canary)?.length) return { due: alone, suspect };
+  }
+  return { due };
+}
+
 const compare = (a: string, b: string) => Number(a > b) - Number(a < b);
 
 /** A rollout of all that is due, not yet recorded; null where nothing is. */
 export function draftRollout(step: PatchStep, earliestMs: number, retry = false): Rollout | null {
-  const { agent, nowMs, inventory, settings } = step;
-  const hosts = inWaves(inOrder((inventory.hostPackages ?? []).flatMap((one) => hostOf(step, one, retry) ?? [])));
+  const { agent, nowMs, settings } = step;
+  const { due, suspect } = dueByHost(step, retry);
+  const all = [...due].flatMap(([nodeId, updates]) => hostOf(step, nodeId, updates) ?? []);
+  const hosts = inWaves(inOrder(all, suspect?.canary));
   if (hosts.length === 0) return null;
   return {
     type: 'rollout',
@@ -64,16 +84,16 @@ export function draftRollout(step: PatchStep, earliestMs: number, retry = false)
     soakMs: settings.soak,
     approvalId: null,
     badVersions: [],
+    ...(suspect && { suspectOf: suspect.harmedIn }),
     endedAtMs: null,
     hosts,
   };
 }
 
-function hostOf(step: PatchStep, packages: HostPackages, retry: boolean): RolloutHost | null {
-  const { nodeId } = packages;
+function hostOf(step: PatchStep, nodeId: string, due: readonly PendingUpdate[]): RolloutHost | null {
   const { nodes, instances } = indexInventory(step.inventory);
   const node = nodes.get(nodeId);
-  const updates = dueUpdates(step, packages, retry).map(plannedOf);
+  const updates = due.map(plannedOf);
   if (node === undefined || updates.length === 0) return null;
   return {
     nodeId,
@@ -98,9 +118,10 @@ function plannedOf({ sourcePackage, held, priority, cves, epss, ...planned }: Pe
 }
 
 /** Followers before leaders, zone by zone. The host with the most updates comes first, because it proves the most. */
-function inOrder(hosts: readonly RolloutHost[]): RolloutHost[] {
+function inOrder(hosts: readonly RolloutHost[], canary: string | undefined): RolloutHost[] {
   return hosts.toSorted(
     (a, b) =>
+      Number(b.nodeId === canary) - Number(a.nodeId === canary) ||
       Number(a.isLeader) - Number(b.isLeader) ||
       compare(a.zoneId, b.zoneId) ||
       b.updates.length - a.updates.length ||

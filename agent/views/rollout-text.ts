@@ -54,12 +54,20 @@ export function progressText({ counts, hosts }: RolloutView): string {
 }
 
 /** What it is doing or how it ended, when it goes on, and what an operator can do. */
-export function standingLines({ state, why, startAtMs, timing, badVersions }: RolloutView): string[] {
+export function standingLines(rollout: RolloutView): string[] {
+  const { state, why, startAtMs, timing } = rollout;
   const isWaiting = ['planned', 'waiting-approval', 'paused'].includes(state);
   return [
     why,
     ...(isWaiting && startAtMs !== null ? [t`Start: ${momentText(startAtMs)} (${timing})`] : []),
-    ...(badVersions.length === 0 ? [] : [t`Not installed again: ${shortList(badVersions)}`]),
+    ...blameLines(rollout),
+  ];
+}
+
+export function blameLines({ suspectOf, badVersions }: RolloutView): string[] {
+  return [
+    ...(suspectOf === undefined ? [] : [t`A trial of one of the updates that ${suspectOf} rolled back together`]),
+    ...(badVersions.length === 0 ? [] : [t`Blocked: ${shortList(badVersions)}`]),
   ];
 }
 

@@ -29,6 +29,8 @@ export interface RolloutView {
   /** The decision to approve, or that was approved. */
   readonly approvalId: DecisionId | null;
   readonly badVersions: readonly string[];
+  /** Where it tries alone one of the updates that this earlier rollout rolled back together. */
+  readonly suspectOf?: RolloutId;
   readonly waves: number;
   /** The number of hosts in each state that has any. */
   readonly counts: Readonly<Partial<Record<HostState, number>>>;

@@ -1,4 +1,5 @@
 import { lastRolloutView, type PatchAnswerView, type RolloutView } from '../../agent/views/rollout.ts';
+import { blameLines } from '../../agent/views/rollout-text.ts';
 import { zonedTime } from '../../model/text.ts';
 import { phrase, t, term } from '../../model/words/language.ts';
 import { loadConfig } from '../config-file.ts';
@@ -57,7 +58,8 @@ function answerText(io: Io, { rollout, leftOut }: PatchAnswerView, heading: stri
   return [heading, ...left, ...(rollout === null ? [] : rolloutLines(io, rollout))].join('\n');
 }
 
-function rolloutLines(io: Io, { hosts, startAtMs, timing, endedAtMs, state, approvalId }: RolloutView): string[] {
+function rolloutLines(io: Io, rollout: RolloutView): string[] {
+  const { hosts, startAtMs, timing, endedAtMs, state, approvalId } = rollout;
   const table = listText(
     io,
     [phrase('WAVE'), phrase('HOST'), phrase('ZONE'), phrase('UPDATES'), phrase('STATE'), phrase('DECISION')],
@@ -75,7 +77,7 @@ function rolloutLines(io: Io, { hosts, startAtMs, timing, endedAtMs, state, appr
     why === null || state === 'patched' ? [] : `${host}: ${why}`,
   );
   const next = state === 'waiting-approval' ? [t`next: ${`homeostat approve ${approvalId}`}`] : [];
-  return [...(endedAtMs === null ? [t`start: ${when}`] : []), '', table, ...reasons, ...next];
+  return [...(endedAtMs === null ? [t`start: ${when}`] : []), ...blameLines(rollout), '', table, ...reasons, ...next];
 }
 
 function updatesText({ updates, reboots }: RolloutView['hosts'][number]): string {

@@ -139,7 +139,7 @@ function holdsTable(io: Io, holds: Overview['holds']): string {
 function actionsTable({ lastActions }: Overview): string {
   if (lastActions.length === 0) return t`none`;
   return tableText(
-    [phrase('TIME'), phrase('DECISION'), phrase('ACTION'), phrase('RESULT')],
+    [phrase('TIME'), phrase('DECISION'), phrase('ACTION'), phrase('OUTCOME')],
     lastActions.map((row) => [clockTime(row.atMs), row.decisionId, row.does, term(row.result)]),
   );
 }

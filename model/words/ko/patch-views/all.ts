@@ -3,7 +3,9 @@ export const patchViews = {
   '{0} and {1} more': '{0} 외 {1}개',
   '{0} of {1} hosts patched': '호스트 {1}대 중 {0}대 패치 완료',
   'Start: {0} ({1})': '시작: {0} ({1})',
-  'Not installed again: {0}': '다시 설치하지 않음: {0}',
+  'homeostat patch status lists the decisions of a rollout': '롤아웃의 결정은 homeostat patch status에 나옵니다',
+  'Blocked: {0}': '차단됨: {0}',
+  'A trial of one of the updates that {0} rolled back together': '{0}에서 함께 롤백된 업데이트 중 하나만 시험합니다',
   '{0} is slower than its peers, and takes {1} times as long as before the patch':
     '{0}이(가) 다른 인스턴스보다 느리고, 패치 전보다 {1}배 오래 걸립니다',
   canary: '카나리',
