@@ -11,6 +11,7 @@ import { type Analysis, createAnalysis, restoreAnalysis, restoreForecasts } from
 import type { FailureModel } from './analyze/failure/failure-model.ts';
 import { findIncidents } from './analyze/find-incidents.ts';
 import { createReports, type Reports } from './analyze/told/take-reports.ts';
+import { nodeGroupConditions } from './capacity/nodes/conditions.ts';
 import { type Capacity, createCapacity, planCapacity } from './capacity/plan-capacity.ts';
 import { answerDeferred, handleCommand } from './commands.ts';
 import type { CoreInput, StepResult } from './core.ts';
@@ -144,7 +145,7 @@ export function step(agent: AgentState, nowMs: number, inputs: readonly CoreInpu
   monitor(agent, log, nowMs, inputs);
   // A standby that takes over sees the cluster in its first step, and must not begin again what is under way.
   if (agent.monitor.inventory !== null) resumeOnce(agent, log, nowMs);
-  findIncidents(agent, log, nowMs);
+  findIncidents(agent, log, nowMs, nodeGroupConditions(agent, nowMs));
   handleCommands(agent, log, nowMs, inputs);
   giveWay(agent, log, nowMs);
   makePlans(agent, log, nowMs, inputs);

@@ -8,6 +8,7 @@ import type { Outcome } from '../model/outcome.ts';
 import type { JournalRow } from '../model/record.ts';
 import { modes, type Verdict } from '../model/verdict.ts';
 import { createClusterGauges } from './cluster-metrics.ts';
+import { createNodeGroupGauges } from './node-metrics.ts';
 import { createPatchGauges } from './patch-metrics.ts';
 import { version } from './version.ts';
 
@@ -35,6 +36,7 @@ export function createMetrics(agent: AgentFace): OwnMetrics {
   const countRow = createCounters(registry, agent);
   const setGauges = createGauges(registry, agent);
   const setClusterGauges = createClusterGauges(registry, agent);
+  const setNodeGroupGauges = createNodeGroupGauges(registry, agent);
   const setPatchGauges = createPatchGauges(registry, agent);
   return {
     count: countRow,
@@ -44,6 +46,7 @@ export function createMetrics(agent: AgentFace): OwnMetrics {
       setGauges();
       setClusterGauges();
       setPatchGauges();
+      setNodeGroupGauges();
       return registry.metrics();
     },
   };

@@ -5,7 +5,7 @@ import { t, term } from '../model/words/language.ts';
 import type { Told } from '../model/words/told.ts';
 import { padded } from './table.ts';
 
-type Line = readonly [label: string, text: string];
+export type Line = readonly [label: string, text: string];
 
 /** One workload: how many members and why, what the next day needs, and what that rests on. */
 export function capacityText(view: Told<CapacityView>): string {
@@ -19,16 +19,18 @@ export function capacityText(view: Told<CapacityView>): string {
     [t`why`, why],
     ...aheadLines(view),
     ...model.evidence.map((text, i): Line => [i === 0 ? t`model` : '', text]),
-    ...(decision === null
-      ? []
-      : [
-          [
-            t`decision`,
-            `${decision.id} ${term(decision.state)}${decision.why === null ? '' : `: ${decision.why}`}`,
-          ] as const,
-        ]),
+    ...decisionLines(decision),
   ];
   const head = t`${entityName(entity)} at ${clockTime(atMs).slice(0, 5)} UTC: ${countedText(members, 'member')}, ${plan}`;
+  return blockText(head, lines);
+}
+
+export function decisionLines(decision: Told<CapacityView>['decision']): Line[] {
+  if (decision === null) return [];
+  return [[t`decision`, `${decision.id} ${term(decision.state)}${decision.why === null ? '' : `: ${decision.why}`}`]];
+}
+
+export function blockText(head: string, lines: readonly Line[]): string {
   return [head, ...lines.map(([label, text]) => `  ${padded(label, 9)} ${text}`)].join('\n');
 }
 

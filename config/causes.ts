@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { causeId, layers } from '../model/condition.ts';
 import { isBuiltIn } from '../model/incident.ts';
 import { memberDown } from '../model/member-down.ts';
+import { nodeConditions } from '../model/node-conditions.ts';
 import { securityCauses } from '../model/security/causes.ts';
 import type { UserCause } from '../model/user-cause.ts';
 import { phrase } from '../model/words/language.ts';
@@ -31,7 +32,7 @@ export function declaredCauses(
 ): string[] {
   return [
     ...new Set(
-      [...kinds.flatMap(({ conditions = [] }) => conditions), memberDown, ...securityCauses, ...causes].map(
+      [...kinds.flatMap(({ conditions = [] }) => conditions), memberDown, ...Object.values(nodeConditions), ...securityCauses, ...causes].map(
         ({ id }) => id,
       ),
     ),

@@ -1,3 +1,4 @@
+import { nodeGroupViews } from '../agent/views/node-groups.ts';
 import { policyOfDomain } from '../agent/guard/domain-policy.ts';
 import { calleesOf } from '../agent/guard/escalation.ts';
 import { modeInForce } from '../agent/guard/guard.ts';
@@ -171,6 +172,7 @@ function statusOf(
   const warnings = [
     ...warningsOf(agent).map((warning) => escapeText(redactText(sentence(stated('warning', { warning }))), 500)),
     ...diskWarnings(knowledge, nowMs),
+    ...nodeGroupViews(knowledge, nowMs).flatMap(({ unused }) => unused.map((one) => escapeText(sentence(one), 500))),
     ...analysis.security.silence.warnings(nowMs).map((warning) => escapeText(sentence(warning), 500)),
   ];
   return {

@@ -1,5 +1,6 @@
 import type { ActionSpec } from './actions.ts';
 import type { ActionId, DecisionId, EntityKey, IncidentId } from './entity.ts';
+import type { LaunchCause } from './node-group.ts';
 import type { Statement } from './statement.ts';
 
 /**
@@ -37,6 +38,8 @@ export interface Action {
    */
   readonly startedAtMs?: number | null | undefined;
   readonly ok: boolean | null;
+  /** Why a provider could not deliver a node. */
+  readonly launchCause?: LaunchCause | undefined;
   /** The engine's answer or the reason for refusing, in one line. */
   readonly detail: Statement | null;
   /** What an `evidence.*` action has read, line by line; bounded, and redacted like all free text. */

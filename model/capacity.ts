@@ -1,5 +1,6 @@
 import { addCosts, type Cost, timesCost } from './cost.ts';
 import type { EntityRef } from './entity.ts';
+import type { GroupControl } from './node-group.ts';
 import type { Statement } from './statement.ts';
 
 /** What turns a load into a number of members. */
@@ -65,12 +66,34 @@ export interface CapacityStatus {
   readonly hours: readonly number[];
 }
 
+/** How a node group stands. */
+export interface NodeGroupStatus {
+  readonly acts: boolean;
+  readonly control: GroupControl['by'];
+  /** Those that are paid for or ordered. */
+  readonly nodes: number;
+  readonly starting: number;
+  readonly planned: number;
+  readonly why: Statement;
+  /** What keeps it below the count that it needs. */
+  readonly heldBy: 'ceiling' | 'quota' | 'back-off' | null;
+  readonly floor: number;
+  readonly ceiling: number | null;
+  readonly quotaLeft: number | null;
+  /** From ordering a node until it is ready. */
+  readonly startMs: number;
+  readonly isStartMeasured: boolean;
+  /** What the agent has created or reserved, and nothing uses. */
+  readonly unused: readonly Statement[];
+}
+
 export interface CapacityRecord {
   readonly type: 'capacity';
   readonly atMs: number;
   readonly entity: EntityRef;
-  /** Null for the nodes of a cluster. */
+  /** Null for the nodes of a cluster, and for a node group. */
   readonly status: CapacityStatus | null;
+  readonly nodeGroup?: NodeGroupStatus;
   /** Since the record before it. */
   readonly tally: Tally;
 }

@@ -140,6 +140,8 @@ export interface Instance {
   readonly restartDelayMs?: number;
   /** Nobody would make it again elsewhere: a drain leaves it on its node. */
   readonly pinned?: true;
+  /** A pinned daemon that every node has: nothing is lost when it goes with its node. */
+  readonly perNode?: true;
   /** No configured runtime runs it: only its engine knows it, and `stopped` means that the engine does not hear it. */
   readonly engineOwned?: true;
   /** Those that go wherever it goes; their samples carry the attribute `volume`. */

@@ -41,8 +41,16 @@ export interface GroupMember {
   readonly interruptionAtMs?: number;
   /** While it is `failed`. Report `failed` only for a machine that does not run: it may be removed without a drain. */
   readonly failure?: LaunchFailure;
-  /** Set by the core, never by a provider: the node that runs on it. */
+  /** This and the following are set by the core, never by a provider. The node that runs on it. */
   readonly nodeId?: string;
+  /** It has been seen as a ready node. */
+  readonly hasJoined?: true;
+  /** From its creation until then, where the agent saw it join. */
+  readonly joinMs?: number;
+  /** While its node is not ready again after it was unparked. */
+  readonly unparkedAtMs?: number;
+  /** Members of data engines at its addresses that no runtime runs. */
+  readonly engineMembers?: readonly string[];
 }
 
 /** Who decides how many nodes a group has, and so which action the agent uses. */

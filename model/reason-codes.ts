@@ -26,6 +26,8 @@ export const reasonCodes = {
   GUARD_FAILURE_DOMAIN: phrase('more than one failure domain would be touched'),
   GUARD_CHANGE_BUDGET: phrase('the change budget is spent'),
   GUARD_CAPACITY_PLAN: phrase("a planned change is outside the policy's `capacity:` limits"),
+  GUARD_SPENDING: phrase('the nodes would cost more than the spending ceiling, or their price is unknown'),
+  GUARD_NODE_REMOVAL: phrase('the node is not drained, is protected, or may hold data'),
   GUARD_PATCH_PLAN: phrase("a patch is outside the policy's `patching:` or the plan of its rollout"),
   GUARD_PATCH_ASK: phrase('this patch needs an approval'),
   GUARD_COOLDOWN: phrase('the last action on this target is too recent'),

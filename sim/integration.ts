@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Integration } from '../agent/integration.ts';
-import { simulatedActions } from '../model/actions.ts';
+import { nodeGroupActions } from '../model/actions/node-group.ts';
+import { type ActionName, simulatedActions } from '../model/actions.ts';
 import { inventoryKinds } from '../model/entity.ts';
 import { phrase, t } from '../model/words/language.ts';
 import { type PresetName, presetNames } from './presets/presets.ts';
@@ -19,7 +20,10 @@ const settings = z.object({
 });
 
 /** People are reached by notifiers alone: a simulated page that nobody gets would be told as delivered. */
-const actions = simulatedActions.filter((name) => name !== 'person.page');
+const actions = [
+  ...simulatedActions.filter((name) => name !== 'person.page'),
+  ...(Object.keys(nodeGroupActions) as ActionName[]),
+];
 
 /** The embedded simulator: to the agent it is one more engine. */
 export const simIntegration: Integration<typeof settings> = {

@@ -240,18 +240,19 @@ export function analyze(
   slos: readonly Slo[],
   nowMs: number,
   asked: readonly Finding[] = [],
+  derived: readonly CurrentCondition[] = [],
 ): AnalysisResult {
   const look = lookAt(analysis, monitor, slos, nowMs);
   if (look === null) return nothingSeen;
   const { scene, statuses } = look;
   const unusual = takeLongView(scene, analysis.longView, analysis.forecasts.bySeries);
-  const intrusions = analysis.security.update(scene);
+  const own = [...analysis.security.update(scene), ...derived];
   const findings: Finding[] = [
     ...findInstanceStates(scene, analysis.known),
     ...findCrashLoops(scene, analysis.starts),
     ...findJobTrouble(scene),
     ...findDeclaredTrouble(scene),
-    ...conditionsIn(analysis, scene, 'engine', intrusions),
+    ...conditionsIn(analysis, scene, 'engine', own),
     ...asked,
     ...findHung(scene),
     ...findSilentReaders(scene),
@@ -270,7 +271,7 @@ export function analyze(
   const changed = accumulateFlaps(analysis.episodes, trackFindings(analysis.tracks, findings, nowMs), nowMs);
   // The condition that explains a signal is raised with it, before each of its symptoms opens an incident.
   if (changed.length > 0)
-    changed.push(...trackFindings(analysis.tracks, conditionsIn(analysis, scene, 'engine', intrusions), nowMs));
+    changed.push(...trackFindings(analysis.tracks, conditionsIn(analysis, scene, 'engine', own), nowMs));
   const { forecasts, predictions, models, keep } = lookAhead(analysis, scene);
   changed.push(...trackFindings(analysis.longView.tracks, unusual, nowMs));
   const hazards = updateHazards(scene, analysis.hazards);

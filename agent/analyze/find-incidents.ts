@@ -13,6 +13,7 @@ import { exclusionsOf } from './incidents/exclusions.ts';
 import { excusedSignals } from './incidents/heed-feedback.ts';
 import { updateIncidents } from './incidents/incidents.ts';
 import { outsideMaintenance } from './incidents/maintenance.ts';
+import type { CurrentCondition } from './live/conditions.ts';
 import { findRestartsAsked } from './live/declared-trouble.ts';
 import { judgeDisks } from './live/disks.ts';
 import { alertConditions } from './live/user-conditions.ts';
@@ -46,7 +47,7 @@ function clearLeftRaised(agent: AnalysisScope, log: StepLog, nowMs: number): voi
 }
 
 /** Signals, forecasts and predictions of this step, and the incidents that they amount to, each with its causes. */
-export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number): void {
+export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number, derived: readonly CurrentCondition[] = []): void {
   clearLeftRaised(agent, log, nowMs);
   takeReports(agent, log, nowMs);
   const alerts = findAlerts(agent.knowledge);
@@ -56,7 +57,7 @@ export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number)
   agent.analysis.exclusions = exclusionsOf(book, agent.knowledge, undefined, nowMs);
   for (const trust of hearsay) agent.hearsay[trust].exclusions = exclusionsOf(book, agent.knowledge, trust, nowMs);
   agent.analysis.security.endAccepted(agent.knowledge);
-  const found = analyze(agent.analysis, agent.monitor, slos, nowMs, asked);
+  const found = analyze(agent.analysis, agent.monitor, slos, nowMs, asked, derived);
   // An alert is a report, whoever tells of it: what its rule means no program can know.
   const alerted = alertConditions(agent.monitor, agent.knowledge.alerts.values());
   const told = { queried: { told: [] }, pushed: { told: alerts, alerted } };

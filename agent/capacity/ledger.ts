@@ -4,6 +4,7 @@ import {
   type CapacityStatus,
   capacityToldEveryMs,
   coverName,
+  type NodeGroupStatus,
   type Tally,
   type Usage,
 } from '../../model/capacity.ts';
@@ -49,6 +50,7 @@ export class Trials {
 interface Entry {
   readonly entity: EntityRef;
   readonly status: CapacityStatus | null;
+  readonly nodeGroup?: NodeGroupStatus;
   readonly had: Standing;
   readonly would: Readonly<Record<string, Standing>>;
   readonly missesSlo: boolean;
@@ -61,7 +63,8 @@ export class Ledger {
   #open: Tally | null = null;
   #told: string | null = null;
 
-  enter({ nowMs, policy }: Sight, { entity, status, had, would, missesSlo, memberHour }: Entry): CapacityRecord[] {
+  enter({ nowMs, policy }: Sight, entry: Entry): CapacityRecord[] {
+    const { entity, status, nodeGroup, had, would, missesSlo, memberHour } = entry;
     // Time in which nobody looked is not counted.
     const forMs = Math.max(0, Math.min(2 * policy.period, nowMs - (this.#lookedAtMs ?? nowMs)));
     this.#lookedAtMs = nowMs;
@@ -79,11 +82,12 @@ export class Ledger {
     const gist = JSON.stringify([
       had.members,
       status && [status.acts, status.planned, status.hasAutoscaler, codesOf(status.why)],
+      nodeGroup && [nodeGroup.acts, nodeGroup.planned, nodeGroup.starting, nodeGroup.heldBy, nodeGroup.unused],
     ]);
     const isDue = gist !== this.#told || tally.forMs >= capacityToldEveryMs;
     this.#told = gist;
     this.#open = isDue ? null : tally;
-    return isDue ? [{ type: 'capacity', atMs: nowMs, entity, status, tally }] : [];
+    return isDue ? [{ type: 'capacity', atMs: nowMs, entity, status, ...(nodeGroup && { nodeGroup }), tally }] : [];
   }
 }
 

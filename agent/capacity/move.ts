@@ -15,8 +15,10 @@ import type { Sight } from './sight.ts';
 
 /** A change of one target's capacity that is wanted now. Rules of the policy know it as the playbook `capacity-NAME`. */
 export interface Move {
-  readonly name: 'up' | 'down' | 'resize' | 'start-job' | 'empty-node' | 'park-node' | 'wake-node' | 'leave-node';
+  readonly name: 'up' | 'down' | 'resize' | 'start-job' | 'empty-node' | 'park-node' | 'wake-node' | 'leave-node' | 'add-nodes' | 'reserve-nodes' | 'release-nodes' | 'drain-node' | 'remove-node' | 'replace-node' | 'discard-node' | 'reopen-node';
   readonly actions: readonly [ActionSpec, ...ActionSpec[]];
+  /** What the decision is about, where that is less than the first action's target. */
+  readonly about?: EntityRef;
   readonly why: Statement;
   /** Conditions that hold once it is done. */
   readonly expect: readonly string[];
@@ -40,7 +42,7 @@ export function planOf({ agent, topology, nowMs }: Sight, move: Move): Plan {
       incidentId: noIncident,
       atMs: nowMs,
       playbook: `capacity-${name}`,
-      cause: { kind: 'planned-capacity', entity: actions[0].target, confidence: 1, signals: 0 },
+      cause: { kind: 'planned-capacity', entity: move.about ?? actions[0].target, confidence: 1, signals: 0 },
       summary: stated('about', { what: stated('action', { spec: actions[0] }), why }),
       steps,
       checks: [],

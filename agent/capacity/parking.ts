@@ -2,6 +2,7 @@ import { timesCost } from '../../model/cost.ts';
 import { isReady, type Node } from '../../model/inventory.ts';
 import { stated } from '../../model/statement.ts';
 import { isMeant } from '../guard/capacity-schema.ts';
+import { groupOfNode } from '../monitor/node-groups.ts';
 import { doerOf } from '../monitor/owners.ts';
 import { slotMs } from './load-forecast.ts';
 import { membersFor, membersFull, withinBounds } from './members-for.ts';
@@ -27,7 +28,7 @@ export function parkingMoves(sight: Sight, outlooks: readonly Outlook[]): Move[]
   const { spare } = park;
   const parkOf = (node: Node) => ({ name: 'node.park', target: refOf(node), params: {} }) as const;
   const ours = inventory.nodes.filter(
-    (node) => park.nodes.some((name) => isMeant(node.id, name)) && doerOf(agent.monitor, parkOf(node)) !== null,
+    (node) => park.nodes.some((name) => isMeant(node.id, name)) && doerOf(agent.monitor, parkOf(node)) !== null && groupOfNode(inventory, node.id) === undefined,
   );
   const open = inventory.nodes.filter(isOpen);
   const closed = ours.filter((node) => !isOpen(node) && isClosedByUs(sight, node));

@@ -13,6 +13,7 @@ import { failingNodeMoves } from './failing-nodes.ts';
 import { learnedKey, nothingLearned, parseLearned } from './learned.ts';
 import { Ledger } from './ledger.ts';
 import type { Move } from './move.ts';
+import { GroupPlanner, startsKey } from './nodes/group-planner.ts';
 import { parkingMoves } from './parking.ts';
 import { nodeHour } from './prices.ts';
 import { busyAhead, jobMoves } from './quiet-hours.ts';
@@ -28,6 +29,7 @@ export interface Capacity {
   readonly learned: ReadonlyMap<string, string>;
   readonly subjects: Map<string, Subject>;
   readonly nodes: Ledger;
+  readonly nodeGroups: Map<string, GroupPlanner>;
   readonly decisions: Decisions;
   lookedAtMs: number;
   /** What the last look wanted and has not had its turn. Of each list one move is made. */
@@ -39,6 +41,7 @@ export function createCapacity(knowledge: Knowledge, learned: ReadonlyMap<string
     learned: new Map([...learned].filter(([key]) => key.startsWith('capacity '))),
     subjects: new Map(),
     nodes: new Ledger(),
+    nodeGroups: new Map(),
     decisions: new Decisions(knowledge),
     lookedAtMs: Number.NEGATIVE_INFINITY,
     waiting: [],
@@ -64,7 +67,8 @@ export function* planCapacity(agent: CapacityScope, log: StepLog, nowMs: number)
   capacity.subjects.values().some(({ forecast }) => forecast.renew());
   if (Math.abs(nowMs - capacity.lookedAtMs) >= policy.period) {
     capacity.lookedAtMs = nowMs;
-    const wanted = movesOf(sight, look(sight, capacity, log));
+    const outlooks = look(sight, capacity, log);
+    const wanted = movesOf(sight, outlooks, nodeGroupMoves(sight, capacity, outlooks, log));
     capacity.decisions.closeQuestions(agent, log, nowMs, wanted.flat());
     capacity.waiting = wanted.map((moves) => ({ moves, seen: monitor.inventory! }));
   }
@@ -112,8 +116,16 @@ function look(sight: Sight, capacity: Capacity, log: StepLog): Outlook[] {
   return outlooks;
 }
 
+function nodeGroupMoves(sight: Sight, capacity: Capacity, outlooks: readonly Outlook[], log: StepLog): Move[][] {
+  return (sight.topology.inventory.nodeGroups ?? []).flatMap((group) => {
+    const planner = capacity.nodeGroups.get(group.id) ?? new GroupPlanner(capacity.learned.get(startsKey(group.id)));
+    capacity.nodeGroups.set(group.id, planner);
+    return planner.look(sight, group, outlooks, log);
+  });
+}
+
 /** What gives goes before what takes. */
-function movesOf(sight: Sight, outlooks: readonly Outlook[]): Move[][] {
+function movesOf(sight: Sight, outlooks: readonly Outlook[], ofNodeGroups: readonly Move[][]): Move[][] {
   const busy = busyAhead(outlooks);
   const ofWorkloads = outlooks.map((outlook) => {
     const { entity, learned, wanted, situation } = outlook;
@@ -123,10 +135,11 @@ function movesOf(sight: Sight, outlooks: readonly Outlook[]): Move[][] {
   const all = [
     parkingMoves(sight, outlooks),
     failingNodeMoves(sight, outlooks, busy),
+    ...ofNodeGroups,
     ...ofWorkloads,
     ...jobMoves(sight, busy).map((move) => [move]),
   ];
-  const urgency = ([move]: Move[]) => ['start-job', 'leave-node', 'up', 'wake-node'].indexOf(move!.name);
+  const urgency = ([move]: Move[]) => ['start-job', 'leave-node', 'replace-node', 'up', 'reserve-nodes', 'add-nodes', 'reopen-node', 'wake-node'].indexOf(move!.name);
   return all.filter((moves) => moves.length > 0).sort((a, b) => urgency(b) - urgency(a));
 }
 

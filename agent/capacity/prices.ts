@@ -9,8 +9,8 @@ export function memberHour(sight: Sight, { cpuCores, memoryBytes }: Learned['siz
   return hourOf(sight, rent, priced(sight, 'coreWatts', cores / 1_000));
 }
 
-export function nodeHour(sight: Sight): Cost {
-  return hourOf(sight, priced(sight, 'nodeHour', 1), priced(sight, 'nodeWatts', 1 / 1_000));
+export function nodeHour(sight: Sight, rent = priced(sight, 'nodeHour', 1)): Cost {
+  return hourOf(sight, rent, priced(sight, 'nodeWatts', 1 / 1_000));
 }
 
 function hourOf(sight: Sight, rent: number | null, kWh: number | null): Cost {

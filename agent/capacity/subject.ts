@@ -87,7 +87,7 @@ export class Subject {
     const count = wanted.acts ? this.#count(reading, wanted, situation) : would[cover]!;
     const day = this.forecast
       .day(wanted.cover)
-      .map((usual, slot) => usual * (this.#eventIn(sight, slot * slotMs, slotMs)?.factor ?? 1));
+      .map((usual, slot) => usual * (eventWithin(sight, this.entity, slot * slotMs, slotMs)?.factor ?? 1));
     const { basis, why, members: planned } = count;
     const hasAutoscaler = autoscaler !== undefined;
     const records = this.#ledger.enter(sight, {
@@ -128,7 +128,7 @@ export class Subject {
     const steadyMs = Math.abs(sight.nowMs - this.#changedAtMs);
     const reading = entity.kind === 'job' && steadyMs < jobSettleMs ? { ...measured, load: null } : measured;
     // An event is not to be expected again tomorrow, nor multiplied by itself.
-    this.forecast.take(sight.nowMs, this.#eventIn(sight, 0, 0) === undefined ? reading.load : null);
+    this.forecast.take(sight.nowMs, eventWithin(sight, this.entity, 0, 0) === undefined ? reading.load : null);
     noteUse(sight, entity, learned);
     followAutoscaler(sight, entity, learned, reading.autoscaler);
     if (steadyMs >= settleMs && reading.serving === reading.members)
@@ -155,20 +155,20 @@ export class Subject {
       startUpMs,
       downAfterMs,
       hasAutoscaler,
-      event: this.#eventIn(sight, 0, startUpMs + policy.period + slotMs),
+      event: eventWithin(sight, this.entity, 0, startUpMs + policy.period + slotMs),
       distrust: isGone ? stated('autoscaler-gone') : undefined,
       unwell: whyUnwell(sight, this.entity, reading),
     };
   }
+}
 
-  /** The largest event in a stretch of the time ahead. */
-  #eventIn({ policy, nowMs }: Sight, inMs: number, forMs: number): Situation['event'] {
-    const [event] = policy.events
-      .filter(({ at, lasts }) => at <= nowMs + inMs + forMs && at + lasts > nowMs + inMs)
-      .filter(({ workloads }) => workloads?.some((name) => isMeant(this.entity.id, name)) ?? true)
-      .sort((a, b) => b.load - a.load);
-    return event && { why: event.why, factor: event.load };
-  }
+/** The largest event in a stretch of the time ahead. */
+export function eventWithin({ policy, nowMs }: Sight, { id }: EntityRef, inMs: number, forMs: number): Situation['event'] {
+  const [event] = policy.events
+    .filter(({ at, lasts }) => at <= nowMs + inMs + forMs && at + lasts > nowMs + inMs)
+    .filter(({ workloads }) => workloads?.some((name) => isMeant(id, name)) ?? true)
+    .sort((a, b) => b.load - a.load);
+  return event && { why: event.why, factor: event.load };
 }
 
 /** In an outage load falls because it does not get through, and comes back all at once. */

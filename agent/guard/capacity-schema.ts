@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { durationMs, loadFactor, ratio } from '../../config/units.ts';
 import { phrase } from '../../model/words/language.ts';
+import { nodesSchema } from './node-schema.ts';
 
 const name = z.string().min(1).max(253);
 const members = z.int().min(0).max(10_000);
@@ -114,6 +115,7 @@ export const capacitySchema = z
       .strictObject({ outage: durationMs.describe('how long a member is out when its node fails under it') })
       .optional()
       .describe('nodes that are predicted to fail are emptied, where that saves more than it costs'),
+    nodes: nodesSchema.optional(),
     prices: prices.prefault({}).describe('each a number, or `{ series: NAME }` of the cluster'),
   })
   .refine(

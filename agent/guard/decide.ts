@@ -23,6 +23,7 @@ import {
 } from './limits/brakes.ts';
 import { checkContainment, checkEvidenceKept } from './limits/containment.ts';
 import { checkInterruptions, checkTerminating } from './limits/interruptions.ts';
+import { checkNodes } from './limits/nodes.ts';
 import { checkObjections } from './limits/objections.ts';
 import { checkBudgetPerCluster, checkBudgetPerTarget, checkCooldown, checkHoldDown } from './limits/pace.ts';
 import { checkPatching, rolloutApproval } from './limits/patching.ts';
@@ -142,6 +143,7 @@ function decide(input: Supposed): Verdict {
     ...checkTerminating(judged),
     ...always.map((limit) => setAside(judged, limit(judged))),
     ...checkPatching(judged),
+    ...checkNodes(judged),
   ];
   if (goesBack(judged))
     return verdictOf(

@@ -70,6 +70,10 @@ export interface ClusterFacts {
   readonly silences?: readonly Silence[];
   /** Engines with members that match no instance; absent where there are none. */
   readonly unmatched?: readonly Unmatched[];
+  /** Where there are node groups: integrations that own nodes or what runs on them, and do not answer. */
+  readonly silentNodeSources?: readonly string[];
+  /** Providers of node groups that have not reported since the start. */
+  readonly unseenProviders?: readonly string[];
   /** Only for a plan that contains something. */
   readonly containment?: ContainmentFacts;
   /** Instances and nodes whose processes are the evidence of a suspected intrusion. */

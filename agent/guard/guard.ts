@@ -31,6 +31,7 @@ import { policyOfDomain } from './domain-policy.ts';
 import type { ClusterFacts } from './facts.ts';
 import { footprintChanged } from './footprint.ts';
 import { givesBack } from './giving-back.ts';
+import { nodeSourceFacts } from './limits/nodes.ts';
 import { rolloutFacts } from './limits/patching.ts';
 import { openSev1s } from './limits/rolling-restart.ts';
 import { lowerMode } from './limits/trust.ts';
@@ -151,6 +152,7 @@ function clusterFacts(agent: GuardScope, plan: Plan, nowMs: number): ClusterFact
     canBeDone: (action) => doerOf(monitor, action) !== null,
     ...breakers(agent),
     ...rolloutFacts(knowledge, plan),
+    ...(inventory.nodeGroups && nodeSourceFacts(monitor, unheard(agent, plan, nowMs))),
     recordResetsAtMs: recordResets(agent),
     lifted: liftedLimits(knowledge, plan.incidentId, nowMs),
   };

@@ -75,6 +75,8 @@ function pastOf(decision: Decision, action: Action): PastAction {
     ineffective: hasRelapsedOn(decision, action.spec.target.id),
     ...(Object.hasOwn(plan.exits ?? {}, action.spec.target.id) ? { wasStopped: true } : {}),
     ...(wasInterrupted(outcome) ? { interrupted: true } : {}),
+    ...('member' in action.spec.params && { member: action.spec.params.member }),
+    ...(action.launchCause && { launchFailure: { cause: action.launchCause, detail: action.detail } }),
   };
 }
 

@@ -3,6 +3,7 @@ import type { ActionName } from '../../model/actions.ts';
 import type { DecisionId, EntityRef, IncidentId } from '../../model/entity.ts';
 import type { CauseKind } from '../../model/incident.ts';
 import type { OutcomeResult } from '../../model/outcome.ts';
+import type { LaunchCause } from '../../model/node-group.ts';
 import type { Statement } from '../../model/statement.ts';
 
 /** One action of the recent past, by the agent or seen to be done by somebody else. */
@@ -31,6 +32,9 @@ export interface PastAction {
   readonly wasStopped?: true;
   /** A new kill cut its verification short. */
   readonly interrupted?: true;
+  /** The machine of a node group that it named. */
+  readonly member?: string;
+  readonly launchFailure?: { readonly cause: LaunchCause; readonly detail: Statement | null };
 }
 
 /** What one rule has to show for one playbook and class of target. */

@@ -21,7 +21,7 @@ export function generationOf(target: EntityRef, inventory: Inventory): string {
     case 'node-group':
       return text(
         inventory.nodeGroups?.find(({ id }) => id === target.id),
-        (group) => group.control.by,
+        ({ control, desired }) => (control.by === 'agent' ? `${desired}` : control.by),
       );
     case 'cluster':
     case 'site':

@@ -23,9 +23,9 @@ export interface MemberMatch {
 export const isRuntime = ({ trust, owns }: Pick<IntegrationRole, 'trust' | 'owns'>): boolean =>
   trust === 'engine' && owns.includes('instance');
 
-/** Data engines are configured, and no runtime: an inventory without instances is then no sign of a broken view. */
+/** Data engines or node providers are configured, and no runtime: an inventory without instances is then no sign of a broken view. */
 export const enginesStandAlone = (integrations: readonly IntegrationRole[]): boolean =>
-  integrations.some(({ server }) => server !== undefined) && !integrations.some(isRuntime);
+  integrations.some(({ server, owns }) => server !== undefined || owns.includes('node-group')) && !integrations.some(isRuntime);
 
 export function profiledInstances({ integrations, parts }: Sources): Profiled[] {
   return integrations.filter(isRuntime).flatMap(({ name }) => {

@@ -4,6 +4,7 @@ import type { Contradiction, Edge, Inventory, InventoryPart } from '../../model/
 import { plainLists } from '../../model/inventory.ts';
 import { remembered } from '../../model/remembered.ts';
 import type { IntegrationRole } from '../integration.ts';
+import { matchNodes } from './match-nodes.ts';
 import { differences, fillIn } from './merge-fields.ts';
 
 /** The last full picture of one source. */
@@ -66,9 +67,12 @@ export function mergeInventory(
     telling.silent.has(source) ? { ...part, complaints: [] } : part,
   );
   const plain = plainLists.map((key) => [key, heard.flatMap<object>((part) => part[key] ?? [])] as const);
+  const nodeGroups = heard.flatMap((part) => part.nodeGroups ?? []).sort(byId);
+  const identities = () => heard.flatMap((part) => part.identities ?? []);
   return {
     ...merged,
     ...Object.fromEntries(plain.filter(([, list]) => list.length > 0)),
+    ...(nodeGroups.length > 0 && matchNodes({ ...merged, nodeGroups }, identities(), before?.nodeGroups ?? [], nowMs)),
     ...(contradictions.length > 0 ? { contradictions } : {}),
     ...(objections.length > 0 ? { objections } : {}),
   };

@@ -21,6 +21,7 @@ import { hostFunctions } from './host-functions.ts';
 import { jobFunctions } from './job-functions.ts';
 import { metricOf } from './metric-words.ts';
 import { lostNodeFunctions } from './node-functions.ts';
+import { nodeGroupFunctions } from './node-group-functions.ts';
 import { revertFunctions } from './reverts.ts';
 import { volumeFunctions } from './volume-functions.ts';
 import { members, workloadFunctions } from './workload-functions.ts';
@@ -368,6 +369,7 @@ export const conditionFunctions: readonly ConditionFunction[] = [
   ...volumeFunctions,
   ...jobFunctions,
   ...hostFunctions,
+  ...nodeGroupFunctions,
   ...mitigationFunctions,
   ...entities,
   ...revertFunctions,

@@ -214,7 +214,7 @@ function shownReport(
         id: null,
         what: term('capacity'),
         target: entityName(record.entity),
-        result: record.status && sentence(record.status.why),
+        result: record.nodeGroup ? sentence(record.nodeGroup.why) : record.status && sentence(record.status.why),
       };
     case 'alert':
       return {

@@ -4,7 +4,7 @@ import { type DecisionId, type EntityRef, entityKey } from '../../model/entity.t
 import { isPlanned } from '../../model/plan.ts';
 import type { Statement } from '../../model/statement.ts';
 import { membersFor, withinBounds } from '../capacity/members-for.ts';
-import type { Knowledge } from '../knowledge/knowledge.ts';
+import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { type DecisionState, decisionState } from './decision.ts';
 
 /** How the capacity of a workload stands, and what the next day needs. */
@@ -53,15 +53,13 @@ export function capacityViews({ capacity, decisions }: Knowledge, nowMs: number,
       const last = [...decisions.values()].findLast(
         ({ plan }) => isPlanned(plan) && entityKey(plan.cause.entity) === key,
       );
-      const decision =
-        last === undefined
-          ? null
-          : {
-              id: last.id,
-              state: decisionState(last),
-              why: last.verdict?.effect === 'auto' ? null : (last.verdict?.why ?? null),
-            };
-      return [{ entity, atMs, ...standing, loadFactor, ahead, cost, decision }];
+      return [{ entity, atMs, ...standing, loadFactor, ahead, cost, decision: decisionOf(last) }];
     },
   );
+}
+
+export function decisionOf(last: Decision | undefined): CapacityView['decision'] {
+  if (last === undefined) return null;
+  const why = last.verdict?.effect === 'auto' ? null : (last.verdict?.why ?? null);
+  return { id: last.id, state: decisionState(last), why };
 }

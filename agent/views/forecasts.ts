@@ -9,6 +9,7 @@ import type { Knowledge } from '../knowledge/knowledge.ts';
 import { failureClaim } from '../knowledge/predictions.ts';
 import { indexInventory, isKnown } from '../monitor/inventory-index.ts';
 import { type CapacityView, capacityViews } from './capacity.ts';
+import { type NodeGroupView, nodeGroupViews } from './node-groups.ts';
 
 /** What is still expected to happen, the soonest limit on top. */
 export interface ForecastsView {
@@ -16,6 +17,7 @@ export interface ForecastsView {
   readonly predictions: readonly ComingFailure[];
   /** Absent where none is planned. */
   readonly capacity?: readonly Told<CapacityView>[];
+  readonly nodeGroups?: readonly Told<NodeGroupView>[];
 }
 
 export interface ComingForecast extends Forecast {
@@ -55,7 +57,9 @@ export function forecastsView(
   const chanceOf = (one: FailurePrediction) =>
     one.disk === undefined ? calibration.chanceOf(failureClaim(one)).probability : one.probability;
   const capacity = capacityViews(knowledge, nowMs, loadFactor).filter(({ entity }) => isAsked(entity));
+  const nodeGroups = nodeGroupViews(knowledge, nowMs).filter(({ entity }) => isAsked(entity));
   return told({
+    ...(nodeGroups.length > 0 && { nodeGroups }),
     ...(capacity.length > 0 && { capacity }),
     forecasts: [...knowledge.forecasts.values()]
       .filter((forecast) => isComing(forecast, forecast.stepMs * forecast.q50.length))

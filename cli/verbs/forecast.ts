@@ -13,6 +13,7 @@ import { phrase, t, term } from '../../model/words/language.ts';
 import { capacityText } from '../capacity-text.ts';
 import { loadConfig } from '../config-file.ts';
 import { exitCodes, type Io, notFoundError, type Options, print, textOption, usageError } from '../io.ts';
+import { nodeGroupText } from '../node-group-text.ts';
 import { readView } from '../source.ts';
 import { listText, tableText } from '../table.ts';
 
@@ -43,10 +44,10 @@ export async function forecast(io: Io, args: readonly string[], options: Options
 
 /** The forecasts of limits, and what may fail, as tables. */
 export function forecastsText(
-  { forecasts, predictions, capacity = [] }: ForecastsView,
+  { forecasts, predictions, capacity = [], nodeGroups = [] }: ForecastsView,
   io: Pick<Io, 'columns'> = {},
 ): string {
-  if (forecasts.length + predictions.length + capacity.length === 0) return t`nothing is forecast now`;
+  if (forecasts.length + predictions.length + capacity.length + nodeGroups.length === 0) return t`nothing is forecast now`;
   const tables = [
     ...(forecasts.length === 0
       ? []
@@ -80,7 +81,7 @@ export function forecastsText(
           ),
         ]),
   ];
-  return [...tables, ...capacity.map(capacityText)].join('\n\n');
+  return [...tables, ...capacity.map(capacityText), ...nodeGroups.map(nodeGroupText)].join('\n\n');
 }
 
 function forecastRow(forecast: ComingForecast): (string | null)[] {

@@ -28,7 +28,7 @@ const jobRuns = { expect: ['job.state(target) == "running" || job.state(target) 
 const jobStops = { expect: ['job.state(target) == "stopped"'] };
 const groupServes = { expect: ['group.writable(target)'] };
 const nodeReady = { timeout: '10m', expect: ['node.ready(target)'] };
-const groupSettled = { timeout: '15m', expect: [notHeld] };
+const groupReports = { expect: ['nodeGroup.desired(target) >= nodeGroup.floor(target)'] };
 const inForce = (kind: string) => `containment.inForce(target, "${kind}")`;
 
 export const stepDefaults: Readonly<Record<ActionName, StepDefaults>> = {
@@ -59,12 +59,12 @@ export const stepDefaults: Readonly<Record<ActionName, StepDefaults>> = {
   'node.patch': nodeReady,
   'node.park': { expect: ['!node.ready(target)'] },
   'node.unpark': nodeReady,
-  'node-group.grow': groupSettled,
-  'node-group.remove-node': groupSettled,
-  'node-group.park-node': groupSettled,
-  'node-group.unpark-node': groupSettled,
-  'node-group.set-floor': groupSettled,
-  'node-group.reserve': groupSettled,
+  'node-group.grow': groupReports,
+  'node-group.remove-node': groupReports,
+  'node-group.park-node': groupReports,
+  'node-group.unpark-node': groupReports,
+  'node-group.set-floor': groupReports,
+  'node-group.reserve': groupReports,
   'replica.transfer-leader': { expect: ['group.ledBy(target) != ""'] },
   'replica.rebalance': groupServes,
   'replica.elect-preferred': groupServes,

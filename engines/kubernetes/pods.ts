@@ -49,6 +49,7 @@ export function toInstance(pod: Pod, context: PodContext): Instance {
     // The API server sets it to the end of the grace period.
     ...(metadata.deletionTimestamp !== undefined && { graceEndsAtMs: Date.parse(metadata.deletionTimestamp) }),
     ...(isPinned(pod) && { pinned: true }),
+    ...(controllerOf(pod)?.kind === 'DaemonSet' && { perNode: true }),
     ...(isStrimziPod(pod) && { restartDelayMs: rollWithinMs }),
     ...(volumes.length > 0 && { volumes }),
     ready: isTrue(status.conditions, 'Ready'),

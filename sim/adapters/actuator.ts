@@ -8,6 +8,7 @@ import { instancesOf } from '../cluster/instances.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import type { World } from '../world.ts';
 import { hasPackages, hostActions } from './host-packages.ts';
+import { isAsWanted, nodeGroupActionNames } from './node-groups.ts';
 
 /**
  * The hands of one agent on the simulated cluster. The engine compares epochs and generations:
@@ -18,6 +19,7 @@ export function simActuator(
   agent = 'sim',
   actions: ReadonlySet<ActionName> = new Set([
     ...(world.state.packages === null ? simulatedActions : hostActions),
+    ...(world.state.nodeGroups.size > 0 ? nodeGroupActionNames : []),
     ...(Object.keys(world.state.engine?.shape.hands ?? {}) as ActionName[]),
   ]),
 ): Actuator {
@@ -127,6 +129,7 @@ function readBack(state: ClusterState, call: ActionCall, intendedAtMs: number): 
 function effectIsThere(state: ClusterState, call: ActionCall, intendedAtMs: number): boolean | null {
   const { spec } = call;
   if (spec.name in (state.engine?.shape.hands ?? {})) return null;
+  if (spec.target.kind === 'node-group') return isAsWanted(state, spec);
   const instance = state.instances.get(spec.target.id);
   const node = state.nodes.get(spec.target.id);
   const workload = state.workloads.get(spec.target.id);

@@ -9,6 +9,7 @@ import { chatter } from './chatter.ts';
 import { withEngine } from './data-engine.ts';
 import { withPackages } from './host-packages.ts';
 import { readInventory } from './inventory.ts';
+import { withNodeGroups } from './node-groups.ts';
 import { Sensors } from './sensors.ts';
 import { sampleSpans } from './spans.ts';
 
@@ -103,11 +104,12 @@ class SimCollector implements Collector {
   }
 
   #inventory(): Observation {
+    const { state } = this.#world;
     return {
       kind: 'inventory',
       source: this.name,
       observedAtMs: this.#world.clock.nowMs(),
-      part: withPackages(withEngine(readInventory(this.#world.state), this.#world.state.engine), this.#world.state),
+      part: withNodeGroups(withPackages(withEngine(readInventory(state), state.engine), state), state),
     };
   }
 

@@ -6,9 +6,10 @@ import { Effects } from './effects.ts';
 import { advanceQueues, batchesOf } from './flow.ts';
 import type { SimWorkload } from './instance.ts';
 import { instanceColumns, nodeColumns, type SimInstance } from './instance.ts';
-import { bringUp, checkHealth, finishInstances, healthCheckEveryMs } from './instances.ts';
+import { bringUp, checkHealth, finishInstances, healthCheckEveryMs, startInstance } from './instances.ts';
 import { advanceJob, createJob, startJob } from './jobs.ts';
 import { type LoadSpec, loadFactor } from './load.ts';
+import { createNodeGroup } from './node-groups.ts';
 import { advanceNodes, createNode } from './nodes.ts';
 import { NormalRows } from './normal-rows.ts';
 import { createPackages } from './packages.ts';
@@ -33,6 +34,7 @@ export function createCluster(spec: ClusterSpec, kernel: Kernel, streams: Stream
     sites: new Map(spec.sites.map((site) => [site.id, site])),
     zones: new Map(spec.zones.map((zone) => [zone.id, { id: zone.id, siteId: zone.site }])),
     nodes: new Map(),
+    nodeGroups: new Map(),
     workloads: new Map(),
     instances: new Map(),
     groups: new Map(),
@@ -55,7 +57,20 @@ export function createCluster(spec: ClusterSpec, kernel: Kernel, streams: Stream
   for (const job of spec.jobs) scheduleJob(state, job);
   for (const group of state.groups.values()) settle(state, group);
   scheduleChecks(state, [...state.instances.values()]);
+  for (const group of spec.nodeGroups ?? []) state.nodeGroups.set(group.id, createNodeGroup(state, group));
+  if (state.nodeGroups.size > 0) kernel.every(tickMs, kernel.nowMs() + tickMs, () => placePending(state));
   return state;
+}
+
+/** The scheduler of a cluster with node groups. */
+function placePending(state: ClusterState): void {
+  for (const workload of state.workloads.values())
+    while (workload.instances.length < workload.desired) {
+      const instance = addInstance(state, workload);
+      if (instance === null) break;
+      scheduleChecks(state, [instance]);
+      startInstance(state, instance);
+    }
 }
 
 function startWorkload(state: ClusterState, spec: WorkloadSpec): void {

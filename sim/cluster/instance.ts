@@ -203,6 +203,8 @@ export class SimNode {
   readonly zoneId: string;
   readonly siteId: string;
   cordoned = false;
+  /** The cloud has taken it away. It stays in the state, because rows are only added. */
+  isTerminated = false;
   bootedAtMs: number;
   #diskUsedBytes: number;
   /** Part of `diskUsedBytes` that lies in declared, reclaimable paths. */

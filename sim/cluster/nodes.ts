@@ -104,7 +104,7 @@ export function powerOff(state: ClusterState, node: SimNode, why: string): void 
 
 /** The node is back, empty: with restart policy `no` its instances stay down until somebody starts them. */
 export function powerOn(state: ClusterState, node: SimNode): void {
-  if (node.powered) return;
+  if (node.powered || node.isTerminated) return;
   node.powered = true;
   node.parked = false;
   node.bootedAtMs = state.kernel.nowMs();

@@ -2,6 +2,7 @@ import type { ActionName, ActionSpec } from '../../model/actions.ts';
 import { type Done, type OperationResult, ok, partial, refused } from './answers.ts';
 import { scheduleChecks } from './cluster.ts';
 import { leaveGroups } from './consumers.ts';
+import { operateNodeGroup } from './node-group-operations.ts';
 import { operateEngine } from './data-engine.ts';
 import { type PackageCall, rebootHost, runPackageJob } from './host-operations.ts';
 import type { SimInstance, SimNode } from './instance.ts';
@@ -91,6 +92,7 @@ export function operate(state: ClusterState, spec: ActionSpec, done: Done): void
   const run = operations[spec.name] as ((state: ClusterState, spec: ActionSpec, done: Done) => void) | undefined;
   const { engine } = state;
   if (engine !== null && spec.name in engine.shape.hands) soon(state, () => operateEngine(engine, spec), done);
+  else if (spec.target.kind === 'node-group') soon(state, () => operateNodeGroup(state, spec), done);
   else if (run === undefined) soon(state, () => refused(`the simulator cannot do ${spec.name}`), done);
   else run(state, spec, done);
 }
@@ -144,8 +146,9 @@ function scale(state: ClusterState, id: string, to: number): OperationResult {
     startInstance(state, instance);
     added++;
   }
-  if (to > had && added === 0) return refused('no node has room');
-  workload.desired = to > had ? had + added : to;
+  const mayWait = state.nodeGroups.size > 0;
+  if (to > had && added === 0 && !mayWait) return refused('no node has room');
+  workload.desired = to > had && !mayWait ? had + added : to;
   state.news.event({ kind: 'workload', id }, 'workload.scaled', { from: had, to: workload.desired });
   return ok(`scaled to ${workload.desired}`);
 }

@@ -1,6 +1,7 @@
 import type { WorkloadRole } from '../../model/inventory.ts';
 import type { Layout } from '../../model/layout.ts';
 import type { Slo } from '../../model/slo.ts';
+import type { NodeGroupSpec } from './node-group-spec.ts';
 import type { PackagesSpec } from './package-spec.ts';
 
 /** A cluster as a scenario or a preset describes it, in base units. */
@@ -18,6 +19,8 @@ export interface ClusterSpec {
   readonly engine?: EngineSpec;
   /** Makes its nodes hosts that can be patched. */
   readonly packages?: PackagesSpec;
+  /** With them, instances that find no room wait for a node. */
+  readonly nodeGroups?: readonly NodeGroupSpec[];
 }
 
 /** A data engine whose members are instances of the cluster. */

@@ -6,6 +6,7 @@ import type { Shape } from '../../twin/shapes/shape.ts';
 import type { AgeFifo } from './age-fifo.ts';
 import type { Effects } from './effects.ts';
 import type { InstanceColumns, NodeColumns, SimConsumer, SimInstance, SimNode, SimWorkload } from './instance.ts';
+import type { SimNodeGroup } from './node-groups.ts';
 import type { NormalRows } from './normal-rows.ts';
 import type { SimPackages } from './packages.ts';
 import type { PartitionColumns, Partitions } from './partitions.ts';
@@ -20,6 +21,7 @@ export interface ClusterState {
   readonly sites: Map<string, { readonly id: string; readonly kind: 'core' | 'edge' }>;
   readonly zones: Map<string, { readonly id: string; readonly siteId: string }>;
   readonly nodes: Map<string, SimNode>;
+  readonly nodeGroups: Map<string, SimNodeGroup>;
   readonly workloads: Map<string, SimWorkload>;
   readonly instances: Map<string, SimInstance>;
   readonly groups: Map<string, SimGroup>;

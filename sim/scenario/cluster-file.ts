@@ -3,6 +3,7 @@ import { parseDurationMs } from '../../config/units.ts';
 import { workloadRoles } from '../../model/inventory.ts';
 import { phrase } from '../../model/words/language.ts';
 import type { ClusterSpec } from '../cluster/spec.ts';
+import { compileNodeGroup, nodeGroupFile } from './node-groups.ts';
 import { parseBytes } from './units.ts';
 import { duration, id, lasting, size } from './values.ts';
 
@@ -116,6 +117,7 @@ export const clusterFile = z.strictObject({
   sites,
   zones,
   nodes: z.array(node).min(1).max(20_000).describe('machines'),
+  nodeGroups: z.array(nodeGroupFile).default([]).describe('nodes that a cloud can add and remove'),
   workloads: z.array(workload).min(1).describe('programs, each in as many instances as it has replicas'),
   replicaGroups: z.array(replicaGroup).default([]).describe('brokers that store queues together'),
   queues: z.array(queue).default([]).describe('streams of messages'),
@@ -138,6 +140,7 @@ export function compileCluster(file: ClusterFile): ClusterSpec {
       memoryBytes: parseBytes(entry.memory)!,
       diskBytes: parseBytes(entry.disk)!,
     })),
+    ...(file.nodeGroups.length > 0 && { nodeGroups: file.nodeGroups.map(compileNodeGroup) }),
     workloads: file.workloads.map(({ memoryLimit, memoryBase, consumes, produces, site, ...entry }) => ({
       ...entry,
       memoryLimitBytes: parseBytes(memoryLimit)!,

@@ -26,11 +26,12 @@ export function clusterMistakes(file: File, sketch: Sketch): Mistake[] {
     ),
     ...entries(file.jobs, (job, at) => jobMistakes(job.workload, [...at('jobs'), 'workload'], file, sketch)),
     ...entries(file.slos, (slo, at) => unknown('queue', slo.queue, [...at('slos'), 'queue'], sketch)),
+    ...entries(file.nodeGroups, (group, at) => nodeGroupMistakes(group as Entry<'nodeGroups'>, at('nodeGroups'), file, sketch)),
     ...roomMistakes(file),
   ];
 }
 
-const lists = ['sites', 'zones', 'nodes', 'workloads', 'replicaGroups', 'queues', 'jobs', 'slos'] as const;
+const lists = ['sites', 'zones', 'nodes', 'nodeGroups', 'workloads', 'replicaGroups', 'queues', 'jobs', 'slos'] as const;
 
 function entries<Item>(
   list: readonly (Item | undefined)[] | undefined,
@@ -55,6 +56,19 @@ function twice(list: readonly ({ readonly id?: string | undefined } | undefined)
 function unknown(kind: EntityKind, id: string | undefined, path: Path, { ids, mayBe }: Sketch): Mistake[] {
   if (id === undefined || ids[kind].includes(id) || mayBe(kind, id)) return [];
   return [dangling(path, t`there is no ${kind.replace('-', ' ')} ${id}`, knownHint(id, ids[kind]))];
+}
+
+function nodeGroupMistakes(group: Entry<'nodeGroups'>, path: Path, file: File, sketch: Sketch): Mistake[] {
+  const { id, nodes = [], zones = [], soldOut = [], interruptions = [] } = group;
+  const isLaunched = (node = '') => node.startsWith(`${id}-`) && /^\d+$/.test(node.slice(`${id}-`.length));
+  const taken = file.nodes?.find((node) => isLaunched(node?.id))?.id;
+  return [
+    ...(taken === undefined ? [] : [invalid([...path, 'id'], t`a new node would be called ${taken} too`, t`give each a name of its own`)]),
+    ...nodes.flatMap((node, i) => unknown('node', node, [...path, 'nodes', i], sketch)),
+    ...zones.flatMap((zone, i) => unknown('zone', zone, [...path, 'zones', i], sketch)),
+    ...soldOut.flatMap((out, i) => unknown('zone', out?.zone, [...path, 'soldOut', i, 'zone'], sketch)),
+    ...interruptions.flatMap((one, i) => isLaunched(one?.node) ? [] : unknown('node', one?.node, [...path, 'interruptions', i, 'node'], sketch)),
+  ];
 }
 
 function workloadMistakes(entry: Entry<'workloads'>, path: Path, sketch: Sketch): Mistake[] {

@@ -18,7 +18,7 @@ export function idsOf(cluster: ClusterSpec): Ids {
     'replica-group': ids(cluster.replicaGroups),
     queue: ids(cluster.queues),
     resource: [],
-    'node-group': [],
+    'node-group': ids(cluster.nodeGroups ?? []),
     job: ids(cluster.engine?.layout.of.kind === 'job' ? [cluster.engine.layout.of] : cluster.jobs),
   };
 }

@@ -51,7 +51,7 @@ function sketchOfFile(file: Readable<ClusterFile>): Sketch {
       queue: ids('queue', file.queues),
       job: ids('job', file.jobs),
       resource: [],
-      'node-group': [],
+      'node-group': ids('node-group', file.nodeGroups),
     },
     mayBe: (kind, id) =>
       unsure.has(kind) || (kind === 'instance' && countless.some((workload) => id.startsWith(`${workload}-`))),

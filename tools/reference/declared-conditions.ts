@@ -1,12 +1,14 @@
 import type { Integration } from '../../agent/integration.ts';
 import { memberDown } from '../../model/member-down.ts';
+import { nodeConditions } from '../../model/node-conditions.ts';
 import { durationText } from '../../model/text.ts';
 import { table } from './markdown.ts';
 
 /** One table for each integration that declares condition types. */
 export function declaredConditions(integrations: readonly Integration[]): string[] {
-  return integrations.flatMap(({ kind, conditions = [], server }) => {
-    const rows = [...conditions, ...(server ? [memberDown] : [])].map(({ id, title, layer, severity, holdDownMs }) => [
+  return integrations.flatMap(({ kind, conditions = [], server, owns }) => {
+    const ofCore = [...(server ? [memberDown] : []), ...(owns.includes('node-group') ? Object.values(nodeConditions) : [])];
+    const rows = [...conditions, ...ofCore].map(({ id, title, layer, severity, holdDownMs }) => [
       `\`${id}\``,
       title.replace('*', 'NAME'),
       layer,

@@ -7,6 +7,8 @@ import { type InventoryIndex, indexInventory } from '../../monitor/inventory-ind
 import { lostFailureDomain } from '../../monitor/lost-domain.ts';
 import { groupsNeededBy, holdsUp } from '../../monitor/needs.ts';
 import { topologyOf } from '../../monitor/topology.ts';
+import { isUnschedulable } from '../../monitor/node-groups.ts';
+import { nodesAdded } from './nodes.ts';
 import { passed, refused, unlessItCalls } from '../check.ts';
 import type { Judged } from '../guard-input.ts';
 import { capacityOf } from '../taken.ts';
@@ -116,6 +118,8 @@ function replacesLostCapacity({ actions, facts: { inventory } }: Judged): boolea
   const { nodes, instancesOfWorkload } = indexInventory(inventory);
   const hasLost = (id: string) =>
     instancesOfWorkload.get(id)?.some(({ nodeId }) => nodes.get(nodeId ?? '')?.state === 'not-ready');
+  // Instances that wait for a node are themselves what looks like a storm.
+  if (actions.every((action) => nodesAdded(action, inventory) > 0)) return inventory.instances.some(isUnschedulable);
   return actions.every(
     (action) =>
       action.name === 'workload.scale' && capacityOf(action, inventory) === 'gives' && hasLost(action.target.id),

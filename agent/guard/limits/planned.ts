@@ -1,7 +1,7 @@
 import type { ActionSpec } from '../../../model/actions.ts';
 import { entityKey } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
-import { isPlanned } from '../../../model/plan.ts';
+import { isPlanned, type Plan } from '../../../model/plan.ts';
 import { type Statement, stated } from '../../../model/statement.ts';
 import type { Check } from '../../../model/verdict.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
@@ -9,7 +9,9 @@ import { type CapacityPolicy, wantedFor } from '../capacity-schema.ts';
 import { passed, refused } from '../check.ts';
 import type { Judged } from '../guard-input.ts';
 import type { Liftable } from '../policy-schema.ts';
+import { nodeSettings } from '../node-settings.ts';
 import { capacityOf } from '../taken.ts';
+import { groupOfAction } from './nodes.ts';
 
 const hourMs = 3_600_000;
 
@@ -31,13 +33,15 @@ export function checkPlanned(judged: Judged): Check[] {
 function objection(action: ActionSpec, capacity: CapacityPolicy, { facts, plan, nowMs }: Judged): Statement | null {
   const { target } = action;
   const { acts, floor = 0, ceiling = Number.POSITIVE_INFINITY } = wantedFor(target.id, capacity);
-  if (!acts) return stated('only-recommends');
+  const group = isForNodeGroup(plan, action) ? groupOfAction(action, facts.inventory) : undefined;
+  if (!(group === undefined ? acts : nodeSettings(group, capacity).acts)) return stated('only-recommends');
   const [counts, before] = [countsOf(action), countsBefore(action, facts.inventory)];
   // What stands outside of the bounds may come closer to them.
   for (const [i, to] of counts.entries()) {
     if (to < Math.min(floor, before[i]!)) return stated('below-floor', { to, floor });
     if (to > Math.max(ceiling, before[i]!)) return stated('above-ceiling', { to, ceiling });
   }
+  if (group !== undefined && !/^capacity-(drain|remove|park)-node$/.test(plan.playbook)) return null;
   if (counts.length === 0 ? capacityOf(action, facts.inventory) === 'gives' : counts[0]! >= before[0]!) return null;
   const past = facts.history.filter(
     (one) =>
@@ -49,12 +53,18 @@ function objection(action: ActionSpec, capacity: CapacityPolicy, { facts, plan, 
   return past.length < capacity.changesPerHour ? null : stated('planned-too-often', { changes: past.length });
 }
 
+const isForNodeGroup = ({ playbook }: Plan, { target }: ActionSpec): boolean =>
+  target.kind === 'node-group' || /^capacity-(drain|replace|reopen)-node$/.test(playbook);
+
 /** The numbers of members that an action sets. */
 export function countsOf({ name, params }: ActionSpec): number[] {
   if (name === 'workload.set-autoscaler') return [params.floor, params.ceiling];
   if (name === 'job.rescale') return [params.parallelism];
   return name === 'workload.scale' ? [params.to] : [];
 }
+
+export const setsCount = (action: ActionSpec): boolean =>
+  countsOf(action).length > 0 || ['node-group.grow', 'node-group.set-floor', 'node-group.reserve'].includes(action.name);
 
 function countsBefore({ name, target }: ActionSpec, inventory: Inventory): number[] {
   const { workloads, jobs } = indexInventory(inventory);

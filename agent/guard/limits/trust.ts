@@ -8,7 +8,7 @@ import { passed, refused, unlessItCalls } from '../check.ts';
 import { givesBack } from '../giving-back.ts';
 import type { Judged } from '../guard-input.ts';
 import { isWorseThanNothing } from '../rehearsed.ts';
-import { countsOf } from './planned.ts';
+import { setsCount } from './planned.ts';
 
 /** The lower of two ceilings. */
 export function lowerMode(a: Mode, b: Mode): Mode {
@@ -68,7 +68,7 @@ export function checkEvidence(judged: Judged): Check {
       return passed('evidence', stated('engine-speaks-for-it'));
     case 'queried':
       if (
-        actions.every((action) => action.name === 'workload.scale' || (isPlanned(plan) && countsOf(action).length > 0))
+        actions.every((action) => action.name === 'workload.scale' || (isPlanned(plan) && setsCount(action)))
       )
         return passed('evidence', stated('queried-may-scale'));
       return unlessItCalls(judged, ask(stated('only-queried')));

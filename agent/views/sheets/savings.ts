@@ -7,6 +7,7 @@ import { actionName, countedText, durationText } from '../../../model/text.ts';
 import { costInWords } from '../../../model/words/en/capacity.ts';
 import { roughly } from '../../../model/words/en/numbers.ts';
 import { phrase, t } from '../../../model/words/language.ts';
+import { sentence } from '../../../model/words/sentence.ts';
 import type { CapacityBook } from '../../knowledge/capacity-book.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
 import type { Row } from '../ask/answer-parts.ts';
@@ -38,24 +39,28 @@ export function savingsOf(
   });
   const {
     nodes = [],
+    groups = [],
     scaled = [],
     watched = [],
   } = Object.groupBy(accounts, ({ last, changes }) =>
-    last.status === null ? 'nodes' : changes > 0 ? 'scaled' : 'watched',
+    last.nodeGroup !== undefined ? 'groups' : last.status === null ? 'nodes' : changes > 0 ? 'scaled' : 'watched',
   );
+  const isChanged = ({ last, changes }: Account) => changes > 0 || last.nodeGroup!.acts;
   const resized = done.filter(({ plan }) => plan.playbook === 'capacity-resize');
   const refused = new Map(decided.map((one) => [entityKey(one.plan.cause.entity), one]))
     .values()
     .filter(({ verdict }) => verdict?.effect === 'deny');
   return {
-    answer: answerOf(nodes, scaled),
+    answer: answerOf(nodes, scaled, groups.filter(isChanged)),
     parts: {
       [phrase('What capacity saved, and what it cost in SLO time')]: [
         ...scaled.map(scaledRow),
         ...nodes.map(nodesRow),
+        ...groups.filter(isChanged).map(groupRow),
         ...resized.map((one) => resizedRow(one, nowMs)),
       ],
-      [phrase('What the plan would have done, beside what happened')]: watched.map(watchedRow),
+      [phrase('What the plan would have done, beside what happened')]: [...watched.map(watchedRow), ...groups.filter((one) => !isChanged(one)).map(watchedGroupRow)],
+      [phrase('Unused nodes')]: groups.flatMap(({ last }) => last.nodeGroup!.unused.map((one) => ({ lead: last.entity.id, text: sentence(one) }))),
       [phrase('What more could be had, at which risk')]: [
         ...[...scaled, ...watched].flatMap(otherCovers),
         ...refused.map(refusedRow),
@@ -77,8 +82,8 @@ const savedBy = (account: Account) =>
   priced(account, ({ would, forMs, had }) => (would.awake?.memberMs ?? account.sum.membersMax * forMs) - had.memberMs);
 
 /** Members run on nodes, so the two are never added up. */
-function answerOf(nodes: readonly Account[], scaled: readonly Account[]): string {
-  const byNodes = nodes.map(savedBy).filter(({ ms }) => ms > 0);
+function answerOf(nodes: readonly Account[], scaled: readonly Account[], groups: readonly Account[]): string {
+  const byNodes = [...nodes, ...groups].map(savedBy).filter(({ ms }) => ms > 0);
   const [saved, unit] = byNodes.length > 0 ? [byNodes, t`node-hours`] : [scaled.map(savedBy), t`member-hours`];
   if (saved.length === 0) return '';
   const cost = saved.map((one) => one.cost).reduce(addCosts);
@@ -86,7 +91,7 @@ function answerOf(nodes: readonly Account[], scaled: readonly Account[]): string
     (cost.money ?? cost.kWh) === null
       ? `${hoursText(saved.reduce((sum, { ms }) => sum + ms, 0))} ${unit}`
       : costInWords({ ...cost, carbonGrams: null }).replace(', ', t` and `);
-  return byNodes.length > 0 ? t` Parking saved ${amount}.` : t` Scaling saved ${amount}.`;
+  return byNodes.length > 0 && groups.length === 0 ? t` Parking saved ${amount}.` : t` Scaling saved ${amount}.`;
 }
 
 function scaledRow(account: Account): Row {
@@ -103,6 +108,24 @@ function scaledRow(account: Account): Row {
 function nodesRow(account: Account): Row {
   const { ms, cost } = savedBy(account);
   return { lead: t`Nodes`, text: t`${hoursText(ms)} node-hours parked (${costInWords(cost)}).` };
+}
+
+function groupRow(account: Account): Row {
+  const { last, sum } = account;
+  const { ms, cost } = savedBy(account);
+  const saved = t`${hoursText(ms)} node-hours saved (${costInWords(cost)}) against a fixed ${sum.membersMax}, its highest count.`;
+  return { lead: last.entity.id, text: t`${saved} Instances waited for a node ${timeText(sum.had.shortMs)}.` };
+}
+
+function watchedGroupRow(account: Account): Row {
+  const { last, sum } = account;
+  const { cost } = priced(account, ({ would, had }) => (would.planned ?? had).memberMs - had.memberMs);
+  const [had, planned] = [sum.had, sum.would.planned ?? sum.had].map(({ memberMs }) => hoursText(memberMs));
+  return {
+    lead: last.entity.id,
+    text: t`${had!} node-hours; the plan would have used ${planned!} (${costInWords(cost, 'exceptZero')}).`,
+    command: `homeostat forecast ${shellQuote(last.entity.id)}`,
+  };
 }
 
 function resizedRow({ id, plan }: Decision, nowMs: number): Row {

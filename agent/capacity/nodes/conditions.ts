@@ -1,0 +1,90 @@
+import { capacityToldEveryMs } from '../../../model/capacity.ts';
+import type { Condition } from '../../../model/condition.ts';
+import type { Inventory } from '../../../model/inventory.ts';
+import { nodeConditions } from '../../../model/node-conditions.ts';
+import type { NodeGroup } from '../../../model/node-group.ts';
+import { type Statement, templated } from '../../../model/statement.ts';
+import { phrase } from '../../../model/words/language.ts';
+import { type CurrentCondition, currentCondition } from '../../analyze/live/conditions.ts';
+import type { GuardScope } from '../../guard/guard.ts';
+import { nodeSettings } from '../../guard/node-settings.ts';
+import { isUnschedulable } from '../../monitor/node-groups.ts';
+import { ownerOf } from '../../monitor/owners.ts';
+import { failedLaunches, retryAtMs } from './launch-failures.ts';
+
+type Kind = keyof typeof nodeConditions;
+type Scope = Pick<GuardScope, 'monitor' | 'knowledge' | 'guard'>;
+
+const texts: Readonly<Record<Kind, { readonly summary: string; readonly fix: string }>> = {
+  'quota-exceeded': {
+    summary: phrase('Node group {0} cannot grow: the cloud quota is used up'),
+    fix: phrase('Raise the quota, or delete unused machines of the project. Failed and parked machines use quota too.'),
+  },
+  'no-capacity': {
+    summary: phrase('Node group {0} cannot grow: the cloud has no capacity for its machine type'),
+    fix: phrase('Add zones or machine types to the group, or add hosts to the cloud.'),
+  },
+  'creation-failed': {
+    summary: phrase('A machine of node group {0} could not be created, or has failed'),
+    fix: phrase('Check the image, network and permissions in the group’s template against the provider’s error.'),
+  },
+  unjoined: {
+    summary: phrase('A new machine of node group {0} has not become a ready node within `joinWithin`'),
+    fix: phrase('Check its boot log, join token and network. If it did join, its node name or provider id does not match.'),
+  },
+  interrupted: {
+    summary: phrase('The cloud has given notice that it will reclaim a spot machine of node group {0}'),
+    fix: phrase('Drain the node. The agent does that for a group with `mode: act`.'),
+  },
+};
+
+/** A failed call stays an incident until a retry would have been made and failed too. */
+const retryTakesMs = 10 * 60_000;
+
+/** The faults of all node groups, whether the policy plans them or not. */
+export function nodeGroupConditions(agent: Scope, nowMs: number): CurrentCondition[] {
+  const { inventory } = agent.monitor;
+  return (inventory?.nodeGroups ?? []).flatMap((group) => {
+    const source = ownerOf(agent.monitor, { kind: 'node-group', id: group.id })?.name ?? 'capacity';
+    return [...Map.groupBy(faultsOf(agent, group, nowMs), ([kind]) => kind)].map(([kind, all]) => {
+      const evidence = all.flatMap(([, one]) => one ?? []).slice(-5);
+      return currentCondition(conditionOf(kind, group, evidence, inventory!), nodeConditions[kind], source);
+    });
+  });
+}
+
+function faultsOf({ monitor, knowledge, guard }: Scope, group: NodeGroup, nowMs: number): [Kind, Statement | null][] {
+  const settings = nodeSettings(group, guard.policy.capacity);
+  const failed = failedLaunches(group, settings, { knowledge, inventory: monitor.inventory!, nowMs });
+  const isRecent = nowMs < retryAtMs(failed) + retryTakesMs;
+  const faults = failed.flatMap(({ cause, detail, member }): [Kind, Statement | null][] => {
+    if (cause === null || (member === undefined && !isRecent)) return [];
+    const machine = member && templated(phrase('machine {0} is {1}'), member.id, member.state);
+    return [[cause, machine ?? null] as [Kind, Statement | null], [cause, detail]];
+  });
+  for (const { id, interruptionAtMs, state } of group.members)
+    if (interruptionAtMs !== undefined && state !== 'terminating')
+      faults.push(['interrupted', templated(phrase('machine {0} has an interruption notice'), id)]);
+  const last = knowledge.capacity.get(`node-group/${group.id}`)?.last;
+  if (last?.nodeGroup?.acts && last.nodeGroup.heldBy === 'quota' && nowMs - last.atMs < 2 * capacityToldEveryMs)
+    faults.push(['quota-exceeded', last.nodeGroup.why]);
+  return faults;
+}
+
+function conditionOf(kind: Kind, { id }: NodeGroup, evidence: readonly Statement[], inventory: Inventory): Condition {
+  const type = nodeConditions[kind].id;
+  const waiting = kind === 'interrupted' ? [] : inventory.instances.filter(isUnschedulable);
+  return {
+    type,
+    key: `${type}/${id}`,
+    entity: { kind: 'node-group', id },
+    explains: waiting.map((one) => ({ kind: 'instance', id: one.id })),
+    object: { kind: 'NodeGroup', namespace: null, name: id },
+    reason: null,
+    summary: templated(texts[kind].summary, id),
+    evidence,
+    fix: { text: templated(texts[kind].fix) },
+    confidence: 0.95,
+    ...(kind === 'interrupted' && { advisory: true }),
+  };
+}

@@ -1,0 +1,105 @@
+import type { Identity, Instance, Node } from '../../model/inventory.ts';
+import type { GroupMember, NodeGroup } from '../../model/node-group.ts';
+
+interface Listed {
+  readonly nodes: readonly Node[];
+  readonly instances: readonly Instance[];
+  readonly nodeGroups: readonly NodeGroup[];
+}
+
+/** For this long after it was unparked, a node that is not ready is not down. */
+const wakeMs = 15 * 60_000;
+
+/**
+ * Finds the node and the engine members on each machine of a node group. A node whose machine the provider has parked or is
+ * terminating counts as parked, so that it opens no incident.
+ * @param before the groups of the previous inventory
+ */
+export function matchNodes(
+  { nodes, instances, nodeGroups }: Listed,
+  identities: readonly Identity[],
+  before: readonly NodeGroup[],
+  nowMs: number,
+): Pick<Listed, 'nodes' | 'nodeGroups'> {
+  const found = nodesOfMembers(nodes, identities, nodeGroups);
+  const owned = engineMembersByAddress(instances, identities);
+  const earlier = new Map(before.flatMap(({ id, members }) => members.map((one) => [`${id} ${one.id}`, one])));
+  const off = new Set<string>();
+  const matched = nodeGroups.map((group) => ({
+    ...group,
+    members: group.members.map((reported) => {
+      const node = found.get(reported);
+      const engineMembers = [...new Set(reported.names.flatMap((name) => owned.get(name.toLowerCase()) ?? []))];
+      const member = {
+        ...withHistory(reported, node, earlier.get(`${group.id} ${reported.id}`), nowMs),
+        ...(engineMembers.length > 0 && { engineMembers }),
+      };
+      const isWaking = nowMs - (member.unparkedAtMs ?? Number.NEGATIVE_INFINITY) < wakeMs;
+      const isOff = member.state === 'parked' || (node?.state !== 'ready' && (isWaking || member.state === 'terminating'));
+      if (node !== undefined && isOff) off.add(node.id);
+      return member;
+    }),
+  }));
+  const parked = (node: Node): Node => (off.has(node.id) ? { ...node, state: 'parked' } : node);
+  return { nodeGroups: matched, nodes: off.size === 0 ? nodes : nodes.map(parked) };
+}
+
+function withHistory(reported: GroupMember, node: Node | undefined, last: GroupMember | undefined, nowMs: number) {
+  const { nodeId: _node, hasJoined: _joined, joinMs: _ms, unparkedAtMs: _at, engineMembers: _on, ...own } = reported;
+  const isReady = node?.state === 'ready';
+  const joinsNow = isReady && last !== undefined && !last.hasJoined && own.createdAtMs !== null;
+  const joinMs = joinsNow ? nowMs - own.createdAtMs! : last?.joinMs;
+  const unparkedAtMs = last?.state === 'parked' && own.state !== 'parked' ? nowMs : last?.unparkedAtMs;
+  const member: GroupMember = {
+    ...own,
+    ...(node !== undefined && { nodeId: node.id }),
+    ...((isReady || last?.hasJoined || own.state === 'parked') && { hasJoined: true }),
+    ...(joinMs !== undefined && { joinMs }),
+    ...(unparkedAtMs !== undefined && !isReady && { unparkedAtMs }),
+  };
+  return member;
+}
+
+const lastPart = (id: string): string => id.slice(id.lastIndexOf('/') + 1);
+
+/** By provider id, else by a name or address. Whatever fits two nodes, or two machines, matches nothing. */
+function nodesOfMembers(nodes: readonly Node[], identities: readonly Identity[], groups: readonly NodeGroup[]) {
+  const byId = new Map(nodes.map((node) => [node.id, node]));
+  const keyed = [
+    ...nodes.flatMap((node) => {
+      const ids = node.providerId === undefined ? [] : [`id ${node.providerId}`, `id ${lastPart(node.providerId)}`];
+      return [...ids, `name ${lastPart(node.id).toLowerCase()}`].map((key) => ({ key, node }));
+    }),
+    ...identities.flatMap(({ entity, attributes }) => {
+      const node = entity.kind === 'node' ? byId.get(entity.id) : undefined;
+      return node ? Object.values(attributes).map((name) => ({ key: `name ${name.toLowerCase()}`, node })) : [];
+    }),
+  ];
+  const byKey = Map.groupBy(keyed, ({ key }) => key);
+  const only = (keys: readonly string[]): Node | undefined => {
+    const [first, ...others] = new Set(keys.flatMap((key) => byKey.get(key) ?? []).map(({ node }) => node));
+    return others.length === 0 ? first : undefined;
+  };
+  const members = groups.flatMap((group) => group.members);
+  const sure = new Map(members.map((one) => [one, only([`id ${one.providerId ?? one.id}`]) ?? only([`id ${one.id}`])]));
+  const taken = new Set(sure.values());
+  const claims = members.flatMap((member) => {
+    const named = only(member.names.map((name) => `name ${name.toLowerCase()}`));
+    const node = sure.get(member) ?? (taken.has(named) ? undefined : named);
+    return node === undefined ? [] : [[member, node] as const];
+  });
+  const unique = [...Map.groupBy(claims, ([, node]) => node).values()].filter((all) => all.length === 1);
+  return new Map(unique.flat());
+}
+
+/** Brokers, DataNodes and the like that no runtime runs: their address alone says on which machine they are. */
+function engineMembersByAddress(instances: readonly Instance[], identities: readonly Identity[]) {
+  const placed = new Set(instances.filter(({ engineOwned }) => !engineOwned).map(({ id }) => id));
+  const byAddress = new Map<string, string[]>();
+  for (const { entity, endpoint } of identities) {
+    if (endpoint === undefined || endpoint.isRetired || placed.has(entity.id)) continue;
+    for (const name of [endpoint.host, ...endpoint.addresses].map((one) => one.toLowerCase()))
+      byAddress.set(name, [...(byAddress.get(name) ?? []), entity.id]);
+  }
+  return byAddress;
+}

@@ -1,0 +1,54 @@
+import type { Instance, Inventory } from '../../model/inventory.ts';
+import type { GroupMember, NodeGroup } from '../../model/node-group.ts';
+import { indexInventory } from './inventory-index.ts';
+
+/**
+ * `joined`: a node runs on it, whether that is ready or not. `unmatched`: it runs, and nothing is known of what it does.
+ * `unjoined`: it is new and has not become a ready node in time.
+ */
+export type MemberPhase = 'joining' | 'joined' | 'unmatched' | 'unjoined' | 'parked' | 'failed' | 'terminating';
+
+interface JoinRule {
+  readonly joinWithinMs: number;
+  readonly isStateless: boolean;
+}
+
+/** This long after its deadline, a machine may as well have joined and left while the agent was not running. */
+const newForMs = 6 * 3_600_000;
+
+export function memberPhase(member: GroupMember, inventory: Inventory, rule: JoinRule, nowMs: number): MemberPhase {
+  const { state, nodeId, hasJoined, createdAtMs, unparkedAtMs, engineMembers } = member;
+  if (state !== 'starting' && state !== 'running') return state;
+  const settled = nodeId === undefined ? 'unmatched' : 'joined';
+  const isAwaited = nodeId !== undefined || (!rule.isStateless && !engineMembers && inventory.nodes.length > 0);
+  if (state === 'running' && !isAwaited) return settled;
+  if (unparkedAtMs !== undefined && nowMs - unparkedAtMs < rule.joinWithinMs) return 'joining';
+  if (hasJoined) return settled;
+  if (createdAtMs === null) return state === 'starting' ? 'joining' : settled;
+  const lateMs = nowMs - createdAtMs - rule.joinWithinMs;
+  if (lateMs < 0) return 'joining';
+  return lateMs < newForMs || state === 'starting' ? 'unjoined' : settled;
+}
+
+export function nodeGroupOf({ nodeGroups }: Inventory, id: string): NodeGroup | undefined {
+  return nodeGroups?.find((group) => group.id === id);
+}
+
+export function groupOfNode({ nodeGroups }: Inventory, id: string): NodeGroup | undefined {
+  return nodeGroups?.find(({ members }) => members.some(({ nodeId }) => nodeId === id));
+}
+
+/** What runs on a machine, without the daemons that every node has. */
+export function residentsOf({ nodeId }: GroupMember, inventory: Inventory): Instance[] {
+  const all = nodeId === undefined ? undefined : indexInventory(inventory).instancesOfNode.get(nodeId);
+  return (all ?? []).filter((one) => one.state !== 'evicted' && !(one.perNode && !keepsData(one, inventory)));
+}
+
+/** Whether an instance may have data of its own. One whose workload is unknown may. */
+export function keepsData({ workloadId, volumes = [] }: Instance, inventory: Inventory): boolean {
+  const role = indexInventory(inventory).workloads.get(workloadId)?.role;
+  return volumes.length > 0 || (role !== 'worker' && role !== 'gateway');
+}
+
+export const isUnschedulable = ({ state, pending }: Instance): boolean =>
+  state === 'pending' && pending?.reason === 'unschedulable';

@@ -1,0 +1,31 @@
+import { Gauge, type Registry } from 'prom-client';
+import type { AgentFace } from '../agent/views/face.ts';
+import { memberStates } from '../model/node-group.ts';
+
+/** @returns what sets them for a scrape; without node groups there is no sample */
+export function createNodeGroupGauges(registry: Registry, agent: AgentFace): () => void {
+  const gauge = (name: string, help: string, ...labels: string[]) =>
+    new Gauge({ name: `homeostat_node_group_${name}`, help, labelNames: ['group', ...labels], registers: [registry] });
+  const all = {
+    machines: gauge('machines', 'Machines of a node group', 'state'),
+    planned: gauge('planned_nodes', 'Nodes that are planned or recommended'),
+    quota: gauge('quota_left_nodes', 'Nodes that still fit into the cloud quota'),
+    cost: gauge('hourly_cost', 'Price of its nodes for an hour, in the currency of the policy'),
+    start: gauge('start_seconds', 'Measured time from ordering a node until it is ready'),
+    unused: gauge('unused', 'Machines and reservations that the agent made and nothing uses'),
+  };
+  return () => {
+    for (const one of Object.values(all)) one.reset();
+    for (const { id: group, members, quotaLeft } of agent.inventory()?.nodeGroups ?? []) {
+      for (const state of memberStates)
+        all.machines.set({ group, state }, members.filter((one) => one.state === state).length);
+      if (quotaLeft !== null) all.quota.set({ group }, quotaLeft);
+      const { nodeGroup, tally } = agent.knowledge().capacity.get(`node-group/${group}`)?.last ?? {};
+      if (nodeGroup === undefined) continue;
+      all.planned.set({ group }, nodeGroup.planned);
+      all.unused.set({ group }, nodeGroup.unused.length);
+      if (nodeGroup.isStartMeasured) all.start.set({ group }, nodeGroup.startMs / 1_000);
+      if (tally?.memberHour.money != null) all.cost.set({ group }, tally.memberHour.money * nodeGroup.nodes);
+    }
+  };
+}

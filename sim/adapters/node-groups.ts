@@ -1,0 +1,87 @@
+import { type ActionName, type ActionSpec, actionCatalogue } from '../../model/actions.ts';
+import type { Instance, InventoryPart } from '../../model/inventory.ts';
+import type { GroupMember, NodeGroup } from '../../model/node-group.ts';
+import type { SimWorkload } from '../cluster/instance.ts';
+import { quotaLeft, type SimMachine, type SimNodeGroup } from '../cluster/node-groups.ts';
+import type { ClusterState } from '../cluster/state.ts';
+
+export const nodeGroupActionNames = (Object.keys(actionCatalogue) as ActionName[]).filter(
+  (name) => actionCatalogue[name].targetKind === 'node-group',
+);
+
+/** Adds the node groups, and the instances that wait for a node. A cluster without groups is left as it is. */
+export function withNodeGroups(part: InventoryPart, state: ClusterState): InventoryPart {
+  if (state.nodeGroups.size === 0) return part;
+  return {
+    ...part,
+    nodes: (part.nodes ?? []).filter(({ id }) => !state.nodes.get(id)!.isTerminated),
+    instances: [...(part.instances ?? []), ...[...state.workloads.values()].flatMap(pendingOf)],
+    nodeGroups: [...state.nodeGroups.values()].map((group) => describeGroup(state, group)),
+  };
+}
+
+function pendingOf({ id, desired, instances, nextOrdinal, cpuLimitCores, memoryLimitBytes, version }: SimWorkload) {
+  return Array.from(
+    { length: desired - instances.length },
+    (_, i): Instance => ({
+      id: `${id}-${nextOrdinal + i}`,
+      name: `${id}-${nextOrdinal + i}`,
+      workloadId: id,
+      nodeId: null,
+      state: 'pending',
+      pending: { reason: 'unschedulable', detail: 'no node has room' },
+      ready: false,
+      generation: '0',
+      startedAtMs: null,
+      restarts: 0,
+      exits: [],
+      networkAttached: true,
+      cpuLimitCores,
+      memoryLimitBytes,
+      version,
+      labels: {},
+    }),
+  );
+}
+
+function describeGroup(state: ClusterState, group: SimNodeGroup): NodeGroup {
+  const { spec, desired, min, reserved } = group;
+  const { cpuCores, memoryBytes } = state.nodes.get(spec.nodes[0]!)!.spec;
+  const controls = {
+    agent: { by: 'agent' },
+    floor: { by: 'floor', ownerFloor: spec.min },
+    headroom: { by: 'headroom', reserved },
+  } as const;
+  return {
+    id: spec.id,
+    control: controls[spec.control],
+    desired,
+    min,
+    max: null,
+    nodeSize: { cpuCores, memoryBytes },
+    zones: spec.zones,
+    quotaLeft: quotaLeft(group),
+    pricePerHour: spec.pricePerHour,
+    startMs: null,
+    ...(spec.rebalances && { zoneRebalancing: group.isRebalancing ? 'active' : 'idle' }),
+    canPark: spec.control === 'agent',
+    members: [...group.machines.values()].map(describeMachine),
+  };
+}
+
+function describeMachine({ emptySinceMs: _, ...machine }: SimMachine): GroupMember {
+  const failure = { cause: 'no-capacity', detail: 'No valid host was found' } as const;
+  return { ...machine, names: [machine.id], ...(machine.state === 'failed' && { failure }) };
+}
+
+/** Whether the group stands as an action wanted it. */
+export function isAsWanted({ nodeGroups }: ClusterState, { name, target, params }: ActionSpec): boolean {
+  const group = nodeGroups.get(target.id);
+  if (group === undefined) return false;
+  if (name === 'node-group.grow') return group.desired >= params.to;
+  if (name === 'node-group.set-floor') return group.min === params.to;
+  if (name === 'node-group.reserve') return group.reserved === params.nodes;
+  const state = 'member' in params ? group.machines.get(params.member)?.state : undefined;
+  if (name === 'node-group.remove-node') return state === undefined;
+  return state !== undefined && (state === 'parked') === (name === 'node-group.park-node');
+}

@@ -1,0 +1,20 @@
+/** A cloud's group of nodes. Times are ms since the start of the run. */
+export interface NodeGroupSpec {
+  readonly id: string;
+  /** Its members at the start; new ones are like the first. */
+  readonly nodes: readonly string[];
+  readonly zones: readonly string[];
+  /** Unless it is `agent`, an autoscaler adds a node for pending instances and removes empty ones. */
+  readonly control: 'agent' | 'floor' | 'headroom';
+  readonly min: number;
+  /** Most machines, failed and parked ones included; null: no quota. */
+  readonly quota: number | null;
+  readonly pricePerHour: number | null;
+  /** Shortest and longest time until a new node is ready. */
+  readonly startMs: readonly [number, number];
+  readonly rebalances: boolean;
+  readonly soldOut: readonly { readonly zone: string; readonly fromMs: number; readonly untilMs: number }[];
+  /** These launches, counted from 1, run and never join. */
+  readonly neverJoins: readonly number[];
+  readonly interruptions: readonly { readonly node: string; readonly atMs: number }[];
+}

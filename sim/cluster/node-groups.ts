@@ -1,0 +1,133 @@
+import type { GroupMember } from '../../model/node-group.ts';
+import { leaveGroups } from './consumers.ts';
+import { forgetInstance } from './instances.ts';
+import type { NodeGroupSpec } from './node-group-spec.ts';
+import { createNode, powerOff } from './nodes.ts';
+import type { ClusterState } from './state.ts';
+
+/** The cloud: it launches and terminates machines, gives spot notices and evens out zones. */
+
+/** A node has the id of its machine. */
+export interface SimMachine {
+  readonly id: string;
+  readonly zone: string | null;
+  readonly createdAtMs: number;
+  state: GroupMember['state'];
+  interruptionAtMs?: number;
+  emptySinceMs?: number | undefined;
+}
+
+export interface SimNodeGroup {
+  readonly spec: NodeGroupSpec;
+  readonly beganAtMs: number;
+  readonly machines: Map<string, SimMachine>;
+  desired: number;
+  min: number;
+  reserved: number;
+  launches: number;
+  isRebalancing: boolean;
+}
+
+/** As on AWS. */
+const noticeMs = 120_000;
+/** The default of Cluster Autoscaler. */
+const unneededMs = 600_000;
+
+export function createNodeGroup(state: ClusterState, spec: NodeGroupSpec): SimNodeGroup {
+  const beganAtMs = state.kernel.nowMs();
+  const machines = spec.nodes.map((id): [string, SimMachine] => [
+    id,
+    { id, zone: state.nodes.get(id)!.zoneId, createdAtMs: beganAtMs - 86_400_000, state: 'running' },
+  ]);
+  const counts = { desired: machines.length, min: spec.min, reserved: 0, launches: 0 };
+  const group: SimNodeGroup = { spec, beganAtMs, machines: new Map(machines), ...counts, isRebalancing: false };
+  for (const { node, atMs } of spec.interruptions)
+    state.kernel.setAt(beganAtMs + atMs, () => {
+      const machine = group.machines.get(node);
+      if (machine === undefined) return;
+      machine.interruptionAtMs = state.kernel.nowMs() + noticeMs;
+      state.kernel.after(noticeMs, () => terminate(state, group, node));
+    });
+  state.kernel.every(10_000, beganAtMs + 10_000, () => {
+    if (spec.control !== 'agent') autoscale(state, group);
+    if (spec.rebalances) rebalance(state, group);
+    reconcile(state, group);
+  });
+  return group;
+}
+
+export const quotaLeft = ({ spec, machines }: SimNodeGroup): number | null =>
+  spec.quota === null ? null : Math.max(0, spec.quota - machines.size);
+
+/** Launches what is missing of the desired count. */
+export function reconcile(state: ClusterState, group: SimNodeGroup): void {
+  while (group.machines.size < group.desired && quotaLeft(group) !== 0) launch(state, group);
+}
+
+const inZone = ({ machines }: SimNodeGroup, zone: string) => [...machines.values()].filter((one) => one.zone === zone);
+
+/** Those that are not sold out, the emptiest first. */
+function openZones(state: ClusterState, group: SimNodeGroup): string[] {
+  const sinceMs = state.kernel.nowMs() - group.beganAtMs;
+  return group.spec.zones
+    .filter((id) => !group.spec.soldOut.some((out) => out.zone === id && out.fromMs <= sinceMs && sinceMs < out.untilMs))
+    .sort((a, b) => inZone(group, a).length - inZone(group, b).length);
+}
+
+/** Without a zone that has capacity, a failed machine is left behind, as on OpenStack. */
+function launch(state: ClusterState, group: SimNodeGroup): void {
+  const { spec } = group;
+  const number = ++group.launches;
+  const [id, [zone = null]] = [`${spec.id}-${number}`, openZones(state, group)];
+  const machine: SimMachine = { id, zone, createdAtMs: state.kernel.nowMs(), state: zone ? 'starting' : 'failed' };
+  group.machines.set(id, machine);
+  if (zone === null) return;
+  state.kernel.after(Math.round(state.streams.of(`launch/${id}`).between(...spec.startMs)), () => {
+    if (!group.machines.has(id)) return;
+    machine.state = 'running';
+    if (spec.neverJoins.includes(number)) return;
+    const like = state.nodes.get(spec.nodes[0]!)!.spec;
+    state.nodes.set(id, createNode(state, { ...like, id, zone, rack: `${zone}-rack` }));
+  });
+}
+
+/** Its instances die with it. The scheduler makes new ones, except of replicas, whose data is gone. */
+export function terminate(state: ClusterState, group: SimNodeGroup, id: string): void {
+  const node = group.machines.delete(id) ? state.nodes.get(id) : undefined;
+  if (node === undefined) return;
+  powerOff(state, node, 'terminated');
+  Object.assign(node, { isTerminated: true, parked: false });
+  const replicas = new Set([...state.groups.values()].flatMap(({ members }) => members.map((one) => one.instance)));
+  for (const instance of node.tenants.difference(replicas)) {
+    leaveGroups(state, instance);
+    forgetInstance(state, instance);
+  }
+}
+
+/** It launches first, and then terminates the oldest machine of the fullest zone without a drain. */
+function rebalance(state: ClusterState, group: SimNodeGroup): void {
+  if (group.machines.values().some((one) => one.state === 'starting')) return;
+  const [fullest = []] = group.spec.zones.map((zone) => inZone(group, zone)).sort((a, b) => b.length - a.length);
+  const [emptiest] = openZones(state, group);
+  if (group.isRebalancing) {
+    if (group.machines.size > group.desired) terminate(state, group, fullest[0]!.id);
+    group.isRebalancing = false;
+  } else if (emptiest !== undefined && fullest.length - inZone(group, emptiest).length > 1 && quotaLeft(group) !== 0) {
+    group.isRebalancing = true;
+    launch(state, group);
+  }
+}
+
+function autoscale(state: ClusterState, group: SimNodeGroup): void {
+  const nowMs = state.kernel.nowMs();
+  const machines = [...group.machines.values()];
+  const empty = machines.filter(({ id }) => !state.nodes.get(id)?.tenants.size);
+  const isPending = state.workloads.values().some(({ desired, instances }) => desired > instances.length);
+  const needed = Math.max(group.min, machines.length - empty.length + Math.max(group.reserved, Number(isPending)));
+  group.desired = Math.max(group.desired, needed);
+  for (const one of machines) one.emptySinceMs = empty.includes(one) ? (one.emptySinceMs ?? nowMs) : undefined;
+  const unneeded = empty.find(({ emptySinceMs }) => nowMs - emptySinceMs! >= unneededMs);
+  if (unneeded === undefined || group.desired <= needed) return;
+  group.desired--;
+  terminate(state, group, unneeded.id);
+}

@@ -1,0 +1,48 @@
+import { z } from 'zod';
+import { parseDurationMs } from '../../config/units.ts';
+import type { NodeGroupSpec } from '../cluster/node-group-spec.ts';
+import { duration, id, lasting } from './values.ts';
+
+export const nodeGroupFile = z.strictObject({
+  id: id.describe('its new nodes are called `<id>-1`, `<id>-2` and so on'),
+  nodes: z.array(id).min(1).describe('ids of the nodes that it has at the start; new ones are like the first'),
+  zones: z.array(id).min(1).describe('ids of the zones in which it launches nodes'),
+  control: z
+    .enum(['agent', 'floor', 'headroom'])
+    .default('agent')
+    .describe('who sets its count: the agent, or an autoscaler with or without a minimum'),
+  min: z.number().int().min(0).default(0).describe('fewest nodes that the provider allows'),
+  quota: z.number().int().min(0).optional().describe('most machines, failed and parked ones included'),
+  pricePerHour: z.number().min(0).optional().describe('of one node, as the provider reports it'),
+  fastestStart: lasting.default('3m').describe('shortest time until a new node is ready'),
+  slowestStart: lasting.default('8m').describe('longest time until a new node is ready'),
+  rebalances: z.boolean().default(false).describe('the cloud evens out its zones by replacing nodes without a drain'),
+  soldOut: z
+    .array(
+      z.strictObject({
+        zone: id.describe('id of a zone'),
+        at: duration.describe('after the start of the scenario'),
+        lasts: lasting.describe('how long nothing can be launched there'),
+      }),
+    )
+    .default([])
+    .describe('while all its zones are sold out, a launch leaves a failed machine'),
+  neverJoins: z.array(z.number().int().min(1)).default([]).describe('launches, counted from 1, that never become a node'),
+  interruptions: z
+    .array(z.strictObject({ node: id.describe('id of one of its nodes'), at: duration.describe('time of the notice') }))
+    .default([])
+    .describe('spot notices; the machine is terminated 2 min later'),
+});
+
+export function compileNodeGroup(file: z.infer<typeof nodeGroupFile>): NodeGroupSpec {
+  const { quota = null, pricePerHour = null, fastestStart, slowestStart, soldOut, interruptions, ...same } = file;
+  const ms = (text: string) => parseDurationMs(text)!;
+  return {
+    ...same,
+    quota,
+    pricePerHour,
+    startMs: [ms(fastestStart), Math.max(ms(fastestStart), ms(slowestStart))],
+    soldOut: soldOut.map(({ zone, at, lasts }) => ({ zone, fromMs: ms(at), untilMs: ms(at) + ms(lasts) })),
+    interruptions: interruptions.map(({ node, at }) => ({ node, atMs: ms(at) })),
+  };
+}
