@@ -113,6 +113,7 @@ function toNode(node: NodeObject): Node {
     state: ready === 'True' ? 'ready' : 'not-ready',
     ...(shortOf.length > 0 && { shortOf }),
     cordoned: spec.unschedulable ?? false,
+    ...(spec.providerID && { providerId: spec.providerID }),
     cpuCores: quantityOf(status.capacity?.cpu) ?? 0,
     memoryBytes: quantityOf(status.capacity?.memory) ?? 0,
     diskBytes: quantityOf(status.capacity?.['ephemeral-storage']),

@@ -147,6 +147,7 @@ export const podMarks = {
 export interface Node extends KubernetesObject {
   readonly spec: {
     readonly unschedulable?: boolean;
+    readonly providerID?: string;
     readonly taints?: readonly { readonly key: string; readonly value?: string; readonly effect: string }[];
   };
   readonly status: {

@@ -1,0 +1,177 @@
+import { describe, expect, test } from 'vitest';
+import { stringify } from 'yaml';
+import { forecastsView } from '../../agent/views/forecasts.ts';
+import { savingsOf } from '../../agent/views/sheets/savings.ts';
+import { pastOf, policyWith } from '../../bench/capacity/fleet.ts';
+import { attachAgent } from '../../chaos/run.ts';
+import { forecastsText } from '../../cli/verbs/forecast.ts';
+import type { ActionName } from '../../model/actions.ts';
+import { parseScenario } from '../../sim/scenario.ts';
+import { createWorld } from '../../sim/world.ts';
+import { memoryJournal } from '../../stores/memory.ts';
+
+const minuteMs = 60_000;
+const zones = ['a', 'b'];
+
+function scenarioWith(group: object, count: number) {
+  const nodes = Array.from({ length: count }, (_, i) => ({ id: `n${i + 1}`, zone: zones[i % 2], cpuCores: 2 }));
+  const cluster = {
+    sites: [{ id: 'core', kind: 'core' }],
+    zones: zones.map((id) => ({ id, site: 'core' })),
+    nodes,
+    nodeGroups: [{ id: 'pool', nodes: nodes.map(({ id }) => id), zones, pricePerHour: 1, ...group }],
+    workloads: [{ id: 'worker', role: 'worker', replicas: 6, consumes: 'orders' }],
+    queues: [{ id: 'orders', messagesPerS: 600 }],
+    slos: [{ id: 'age', queue: 'orders', below: 30_000 }],
+  };
+  const file = { version: 1, name: 'nodes', duration: '1d', scrapeInterval: '5s', cluster };
+  return parseScenario(stringify(file), 'nodes.yaml', { readBeside: () => null });
+}
+
+interface Setup {
+  readonly group?: object;
+  readonly count?: number;
+  /** Load factors in steps of ten minutes, the same every day; the last one lasts half a day. */
+  readonly load?: readonly number[];
+  readonly nodes?: object;
+  readonly pool?: object;
+}
+
+function operated({ group = {}, count = 3, load = [1], nodes = {}, pool = {} }: Setup) {
+  const parsed = scenarioWith(group, count);
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
+  const factors = Array.from({ length: 144 }, (_, i) => load[i] ?? (i < 72 ? load.at(-1)! : load[0]!));
+  const recorded = { factors, stepMs: 10 * minuteMs };
+  const world = createWorld({ scenario: { ...parsed.scenario, load: { pattern: 'replay', peak: 1, recorded } }, seed: 1 });
+  const policy = policyWith({
+    workloads: { worker: { perMember: 140, floor: 6 } },
+    nodes: { mode: 'act', downAfter: '2m', joinWithin: '9m', groups: { pool: { ceiling: 12, ...pool } }, ...nodes },
+  });
+  const options = { policy, playbooks: [], journal: memoryJournal(), learned: pastOf(world), tickMs: 2_000 };
+  const t = {
+    world,
+    shell: attachAgent(world, options),
+    pool: world.state.nodeGroups.get('pool')!,
+    until: (minute: number) => world.runUntilMs(world.startMs + minute * minuteMs),
+    done: (name: ActionName) => world.truth.actions.filter(({ spec }) => spec.name === name),
+    minuteOf: (name: ActionName) => (t.done(name)[0]!.atMs - world.startMs) / minuteMs,
+    causes: () => [...t.shell.agent.knowledge.diagnoses.values()].map(({ causes }) => causes[0]?.kind),
+    text: () => forecastsText(forecastsView(t.shell.agent.knowledge, { nowMs: world.clock.nowMs(), inventory: null })),
+    restart() {
+      t.shell.stop();
+      t.shell = attachAgent(world, options);
+    },
+  };
+  return t;
+}
+
+describe('node groups on the simulator', { timeout: 120_000 }, () => {
+  test('nodes are ready before a daily rush, and their start time is measured', () => {
+    const t = operated({ load: [1, 1, 1, 2] });
+    t.until(33);
+    expect(t.minuteOf('node-group.grow')).toBeLessThan(22);
+    expect(t.world.state.workloads.get('worker')!.instances.length).toBeGreaterThanOrEqual(10);
+    expect(t.world.truth.sloMsLost).toBe(0);
+    expect(t.text()).toMatch(/start-up .* measured/);
+  });
+
+  test('by default it only recommends', () => {
+    const t = operated({ nodes: { mode: undefined }, pool: { floor: 5 } });
+    t.until(2);
+    expect(t.done('node-group.grow')).toEqual([]);
+    expect(t.text()).toContain('3 nodes (0 starting), 5 recommended');
+  });
+
+  test.each([
+    ['stops at the spending ceiling', { pricePerHour: 1 }, 4],
+    ['is denied where the price is unknown', { pricePerHour: undefined }, 3],
+  ])('growth %s', (_, group, nodes) => {
+    const t = operated({ group, nodes: { spendPerHour: 4 }, pool: { floor: 6 } });
+    t.until(2);
+    expect(t.pool.desired).toBe(nodes);
+    expect(t.text()).toMatch(/spendPerHour|price of pool is unknown/);
+  });
+
+  test('spare nodes are drained and removed so that the cloud has nothing to rebalance', () => {
+    const t = operated({ count: 6, load: [0.6], group: { rebalances: true } });
+    t.until(12);
+    expect([t.pool.desired, t.pool.launches]).toEqual([3, 0]);
+    expect(t.world.truth.sloMsLost).toBe(0);
+    const { answer } = savingsOf(t.shell.agent.knowledge, 0, t.world.clock.nowMs());
+    expect(answer).toContain('Scaling saved');
+  });
+
+  test('a parked node is woken instead of a new one being bought', () => {
+    const t = operated({ count: 4, load: [0.6, 0.6, 0.6, 0.6, 1.3], pool: { shrink: 'park' } });
+    t.until(8);
+    expect(t.done('node-group.park-node')).toHaveLength(1);
+    t.until(40);
+    expect(t.done('node-group.unpark-node')).toHaveLength(1);
+    expect(t.world.state.nodes.values().every(({ powered, cordoned }) => powered && !cordoned)).toBe(true);
+  });
+
+  test('a spot node is drained at once and replaced', () => {
+    const t = operated({ count: 4, load: [0.6], pool: { floor: 4 }, group: { interruptions: [{ node: 'n1', at: '1m' }] } });
+    t.until(10);
+    expect(t.minuteOf('node.drain')).toBeLessThan(2);
+    expect([...t.pool.machines.keys()]).toEqual(['n2', 'n3', 'n4', 'pool-1']);
+    expect(t.causes()).toContain('node-spot-interruption');
+  });
+
+  test('a node that is predicted to fail is drained only once its replacement is ready', () => {
+    const t = operated({ load: [0.6] });
+    const prediction = { entity: { kind: 'node', id: 'n2' }, probability: 0.9, atMs: t.world.startMs, horizonMs: 3_600_000 };
+    t.shell.agent.knowledge.predictions.set('n2', prediction as never);
+    t.until(11);
+    expect(t.minuteOf('node.drain') - t.minuteOf('node-group.grow')).toBeGreaterThan(3);
+    expect([...t.pool.machines.keys()]).toEqual(['n1', 'n3', 'pool-1']);
+  });
+
+  test('a used-up quota is an incident, and no call is wasted on it', () => {
+    const t = operated({ group: { quota: 4 }, pool: { floor: 6 } });
+    t.until(3);
+    expect(t.done('node-group.grow').map(({ status }) => status)).toEqual(['ok']);
+    expect(t.causes()).toContain('node-quota-exceeded');
+  });
+
+  test('sold-out zones are an incident, and retries back off', () => {
+    const soldOut = zones.map((zone) => ({ zone, at: '0s', lasts: '10m' }));
+    const t = operated({ group: { soldOut }, pool: { floor: 4 } });
+    t.until(10);
+    expect(t.causes()).toContain('node-no-capacity');
+    expect(t.pool.launches).toBeLessThanOrEqual(4);
+    t.until(20);
+    expect([...t.pool.machines.values()].map(({ state }) => state)).not.toContain('failed');
+    expect(t.pool.desired).toBe(4);
+  });
+
+  test('a machine that never joins is an incident, and is replaced', () => {
+    const t = operated({ group: { neverJoins: [1] }, pool: { floor: 4 } });
+    t.until(13);
+    expect(t.causes()).toContain('node-never-joined');
+    expect([...t.pool.machines.keys()]).toEqual(['n1', 'n2', 'n3', 'pool-2']);
+  });
+
+  test('an agent that is killed during a call does not create twice', () => {
+    const t = operated({ pool: { floor: 5 } });
+    while (t.done('node-group.grow').length === 0) t.world.runUntilMs(t.world.clock.nowMs() + 10);
+    t.restart();
+    t.until(4);
+    expect([t.pool.launches, t.done('node-group.grow').length]).toEqual([2, 1]);
+  });
+
+  test.each([
+    ['floor', 'node-group.set-floor'],
+    ['headroom', 'node-group.reserve'],
+  ] as const)('beside an autoscaler only its %s moves, and is given back', (control, action) => {
+    const t = operated({ group: { control, min: 2 }, load: [1, 1, 1, 2] });
+    t.until(45);
+    expect(t.minuteOf(action)).toBeLessThan(22);
+    expect([t.pool.min, t.pool.reserved]).toEqual([2, 0]);
+    expect(new Set(t.world.truth.actions.map(({ spec }) => spec.name))).toEqual(new Set([action, 'workload.scale']));
+  });
+
+  test('a scenario file that names an unknown zone is refused', () => {
+    expect(scenarioWith({ zones: ['c'] }, 3)).toMatchObject({ ok: false, errors: [{ message: expect.stringContaining('no zone c') }] });
+  });
+});
