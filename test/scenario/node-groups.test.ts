@@ -8,7 +8,7 @@ import { forecastsText } from '../../cli/verbs/forecast.ts';
 import type { ActionName } from '../../model/actions.ts';
 import { parseScenario } from '../../sim/scenario.ts';
 import { createWorld } from '../../sim/world.ts';
-import { memoryJournal } from '../../stores/memory.ts';
+import { memoryJournal } from '../../stores/journal-memory.ts';
 
 const minuteMs = 60_000;
 const zones = ['a', 'b'];
