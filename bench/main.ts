@@ -37,6 +37,7 @@ const benches: readonly Bench[] = [
     alias: 'P16',
     load: async (_, dataRoot) => (await import('./capacity/traces.ts')).traceRows(dataRoot),
   },
+  { name: 'nodes', alias: 'NODES', load: async (_, dataRoot) => (await import('./nodes/main.ts')).nodeRows(dataRoot) },
   {
     name: 'node-parking',
     alias: 'FLEET',

@@ -32,9 +32,13 @@ export function declaredCauses(
 ): string[] {
   return [
     ...new Set(
-      [...kinds.flatMap(({ conditions = [] }) => conditions), memberDown, ...Object.values(nodeConditions), ...securityCauses, ...causes].map(
-        ({ id }) => id,
-      ),
+      [
+        ...kinds.flatMap(({ conditions = [] }) => conditions),
+        memberDown,
+        ...Object.values(nodeConditions),
+        ...securityCauses,
+        ...causes,
+      ].map(({ id }) => id),
     ),
   ];
 }

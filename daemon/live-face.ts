@@ -1,4 +1,3 @@
-import { nodeGroupViews } from '../agent/views/node-groups.ts';
 import { policyOfDomain } from '../agent/guard/domain-policy.ts';
 import { calleesOf } from '../agent/guard/escalation.ts';
 import { modeInForce } from '../agent/guard/guard.ts';
@@ -15,6 +14,7 @@ import { liveGrounds } from '../agent/views/ask/grounds.ts';
 import { readerOf } from '../agent/views/ask/reader.ts';
 import type { AgentFace, AgentStatus, OwnStatus } from '../agent/views/face.ts';
 import { diskWarnings } from '../agent/views/forecasts.ts';
+import { nodeGroupViews } from '../agent/views/node-groups.ts';
 import { pageText } from '../agent/views/page.ts';
 import { type SourceProblem, sourcesView } from '../agent/views/sources.ts';
 import type { CommandRequest, CommandResult } from '../model/command.ts';

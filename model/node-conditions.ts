@@ -9,5 +9,10 @@ export const nodeConditions = {
   'no-capacity': { ...shared, id: 'node-no-capacity', title: phrase('the cloud has no capacity for *') },
   'creation-failed': { ...shared, id: 'node-creation-failed', title: phrase('a machine of * has failed') },
   unjoined: { ...shared, id: 'node-never-joined', title: phrase('a new node of * has not joined the cluster') },
-  interrupted: { ...shared, id: 'node-spot-interruption', title: phrase('a spot node of * is being reclaimed'), severity: 4 },
+  interrupted: {
+    ...shared,
+    id: 'node-spot-interruption',
+    title: phrase('a spot node of * is being reclaimed'),
+    severity: 4,
+  },
 } as const satisfies Record<string, ConditionType>;

@@ -47,7 +47,12 @@ function clearLeftRaised(agent: AnalysisScope, log: StepLog, nowMs: number): voi
 }
 
 /** Signals, forecasts and predictions of this step, and the incidents that they amount to, each with its causes. */
-export function findIncidents(agent: AnalysisScope, log: StepLog, nowMs: number, derived: readonly CurrentCondition[] = []): void {
+export function findIncidents(
+  agent: AnalysisScope,
+  log: StepLog,
+  nowMs: number,
+  derived: readonly CurrentCondition[] = [],
+): void {
   clearLeftRaised(agent, log, nowMs);
   takeReports(agent, log, nowMs);
   const alerts = findAlerts(agent.knowledge);

@@ -78,7 +78,12 @@ export class Decisions {
 /** More members stay welcome though the forecast has moved; what takes something has to be wanted just as it was asked. */
 function stillWants({ name, about, actions: [action] }: Move, { playbook, cause, steps }: Plan): boolean {
   if (`capacity-${name}` !== playbook || entityKey(about ?? action.target) !== entityKey(cause.entity)) return false;
-  return name === 'up' || name === 'add-nodes' || name === 'reserve-nodes' || JSON.stringify(action.params) === JSON.stringify(steps[0]?.action.params);
+  return (
+    name === 'up' ||
+    name === 'add-nodes' ||
+    name === 'reserve-nodes' ||
+    JSON.stringify(action.params) === JSON.stringify(steps[0]?.action.params)
+  );
 }
 
 function isAtWork({ agent: { executions, knowledge } }: Sight, last: Decision | undefined): boolean {

@@ -15,7 +15,23 @@ import type { Sight } from './sight.ts';
 
 /** A change of one target's capacity that is wanted now. Rules of the policy know it as the playbook `capacity-NAME`. */
 export interface Move {
-  readonly name: 'up' | 'down' | 'resize' | 'start-job' | 'empty-node' | 'park-node' | 'wake-node' | 'leave-node' | 'add-nodes' | 'reserve-nodes' | 'release-nodes' | 'drain-node' | 'remove-node' | 'replace-node' | 'discard-node' | 'reopen-node';
+  readonly name:
+    | 'up'
+    | 'down'
+    | 'resize'
+    | 'start-job'
+    | 'empty-node'
+    | 'park-node'
+    | 'wake-node'
+    | 'leave-node'
+    | 'add-nodes'
+    | 'reserve-nodes'
+    | 'release-nodes'
+    | 'drain-node'
+    | 'remove-node'
+    | 'replace-node'
+    | 'discard-node'
+    | 'reopen-node';
   readonly actions: readonly [ActionSpec, ...ActionSpec[]];
   /** What the decision is about, where that is less than the first action's target. */
   readonly about?: EntityRef;

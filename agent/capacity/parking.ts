@@ -28,7 +28,10 @@ export function parkingMoves(sight: Sight, outlooks: readonly Outlook[]): Move[]
   const { spare } = park;
   const parkOf = (node: Node) => ({ name: 'node.park', target: refOf(node), params: {} }) as const;
   const ours = inventory.nodes.filter(
-    (node) => park.nodes.some((name) => isMeant(node.id, name)) && doerOf(agent.monitor, parkOf(node)) !== null && groupOfNode(inventory, node.id) === undefined,
+    (node) =>
+      park.nodes.some((name) => isMeant(node.id, name)) &&
+      doerOf(agent.monitor, parkOf(node)) !== null &&
+      groupOfNode(inventory, node.id) === undefined,
   );
   const open = inventory.nodes.filter(isOpen);
   const closed = ours.filter((node) => !isOpen(node) && isClosedByUs(sight, node));

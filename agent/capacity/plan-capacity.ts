@@ -139,7 +139,10 @@ function movesOf(sight: Sight, outlooks: readonly Outlook[], ofNodeGroups: reado
     ...ofWorkloads,
     ...jobMoves(sight, busy).map((move) => [move]),
   ];
-  const urgency = ([move]: Move[]) => ['start-job', 'leave-node', 'replace-node', 'up', 'reserve-nodes', 'add-nodes', 'reopen-node', 'wake-node'].indexOf(move!.name);
+  const urgency = ([move]: Move[]) =>
+    ['start-job', 'leave-node', 'replace-node', 'up', 'reserve-nodes', 'add-nodes', 'reopen-node', 'wake-node'].indexOf(
+      move!.name,
+    );
   return all.filter((moves) => moves.length > 0).sort((a, b) => urgency(b) - urgency(a));
 }
 

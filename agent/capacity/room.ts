@@ -23,7 +23,11 @@ export const binOf = (sight: Sight, node: Node): Bin => ({
 });
 
 export function hasRoom(sight: Sight, nodes: readonly Node[], newcomers: readonly Tenant[], spare: number): boolean {
-  return fits(nodes.map((node) => binOf(sight, node)), newcomers, spare);
+  return fits(
+    nodes.map((node) => binOf(sight, node)),
+    newcomers,
+    spare,
+  );
 }
 
 /** Whether newcomers fit on some nodes beside what runs there, by their limits, also once the `spare` largest are lost. First fit, decreasing. */

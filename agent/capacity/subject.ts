@@ -163,7 +163,12 @@ export class Subject {
 }
 
 /** The largest event in a stretch of the time ahead. */
-export function eventWithin({ policy, nowMs }: Sight, { id }: EntityRef, inMs: number, forMs: number): Situation['event'] {
+export function eventWithin(
+  { policy, nowMs }: Sight,
+  { id }: EntityRef,
+  inMs: number,
+  forMs: number,
+): Situation['event'] {
   const [event] = policy.events
     .filter(({ at, lasts }) => at <= nowMs + inMs + forMs && at + lasts > nowMs + inMs)
     .filter(({ workloads }) => workloads?.some((name) => isMeant(id, name)) ?? true)

@@ -121,7 +121,8 @@ export function onActionAnswer(
   }
   if (answer.status === 'ok' && answer.evidence !== undefined)
     execution.call = { ...execution.call!, evidence: { text: boundedEvidence(answer.evidence) } };
-  if ('cause' in answer && answer.cause !== undefined) execution.call = { ...execution.call!, launchCause: answer.cause };
+  if ('cause' in answer && answer.cause !== undefined)
+    execution.call = { ...execution.call!, launchCause: answer.cause };
   if (answer.status === 'partial' && answer.resumable && execution.purpose !== 'finish')
     return turn(executions, execution, context, (t) => resumeStep(t, detailOf(answer)));
   return happen(executions, execution, context, answer.status, detailOf(answer));

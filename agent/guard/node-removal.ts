@@ -65,5 +65,9 @@ function dataAtRisk(id: string, inventory: Inventory): Statement | null {
   );
   return degraded === undefined
     ? null
-    : templated(phrase('replica group {0} is not fully in sync, and {1} may hold a copy that it needs'), degraded.id, id);
+    : templated(
+        phrase('replica group {0} is not fully in sync, and {1} may hold a copy that it needs'),
+        degraded.id,
+        id,
+      );
 }

@@ -44,7 +44,9 @@ export const nodesSchema = z
       .number()
       .min(0)
       .optional()
-      .describe('most that all node groups together may cost, in `prices.currency`; binds every action that adds nodes'),
+      .describe(
+        'most that all node groups together may cost, in `prices.currency`; binds every action that adds nodes',
+      ),
     groups: z.record(name, group).default({}).describe('the node groups to plan, by id, its end, or a prefix with `*`'),
   })
   .describe('node groups of a cloud or an autoscaler (docs/node-capacity.md)');

@@ -11,6 +11,7 @@ export function isCreatedByAgent(member: GroupMember, group: NodeGroup, history:
   const { createdBy, createdAtMs } = member;
   if (createdBy !== undefined || createdAtMs === null) return createdBy !== undefined;
   return actionsOnGroup(history, group).some(
-    ({ name, atMs }) => name === 'node-group.grow' && createdAtMs > atMs - skewMs && createdAtMs < atMs + createdWithinMs,
+    ({ name, atMs }) =>
+      name === 'node-group.grow' && createdAtMs > atMs - skewMs && createdAtMs < atMs + createdWithinMs,
   );
 }

@@ -2,8 +2,8 @@ import type { Action } from '../../model/action.ts';
 import type { ActionName } from '../../model/actions.ts';
 import type { DecisionId, EntityRef, IncidentId } from '../../model/entity.ts';
 import type { CauseKind } from '../../model/incident.ts';
-import type { OutcomeResult } from '../../model/outcome.ts';
 import type { LaunchCause } from '../../model/node-group.ts';
+import type { OutcomeResult } from '../../model/outcome.ts';
 import type { Statement } from '../../model/statement.ts';
 
 /** One action of the recent past, by the agent or seen to be done by somebody else. */

@@ -25,7 +25,8 @@ export const isRuntime = ({ trust, owns }: Pick<IntegrationRole, 'trust' | 'owns
 
 /** Data engines or node providers are configured, and no runtime: an inventory without instances is then no sign of a broken view. */
 export const enginesStandAlone = (integrations: readonly IntegrationRole[]): boolean =>
-  integrations.some(({ server, owns }) => server !== undefined || owns.includes('node-group')) && !integrations.some(isRuntime);
+  integrations.some(({ server, owns }) => server !== undefined || owns.includes('node-group')) &&
+  !integrations.some(isRuntime);
 
 export function profiledInstances({ integrations, parts }: Sources): Profiled[] {
   return integrations.filter(isRuntime).flatMap(({ name }) => {

@@ -35,7 +35,8 @@ export function matchNodes(
         ...(engineMembers.length > 0 && { engineMembers }),
       };
       const isWaking = nowMs - (member.unparkedAtMs ?? Number.NEGATIVE_INFINITY) < wakeMs;
-      const isOff = member.state === 'parked' || (node?.state !== 'ready' && (isWaking || member.state === 'terminating'));
+      const isOff =
+        member.state === 'parked' || (node?.state !== 'ready' && (isWaking || member.state === 'terminating'));
       if (node !== undefined && isOff) off.add(node.id);
       return member;
     }),

@@ -47,7 +47,8 @@ export function forecastsText(
   { forecasts, predictions, capacity = [], nodeGroups = [] }: ForecastsView,
   io: Pick<Io, 'columns'> = {},
 ): string {
-  if (forecasts.length + predictions.length + capacity.length + nodeGroups.length === 0) return t`nothing is forecast now`;
+  if (forecasts.length + predictions.length + capacity.length + nodeGroups.length === 0)
+    return t`nothing is forecast now`;
   const tables = [
     ...(forecasts.length === 0
       ? []

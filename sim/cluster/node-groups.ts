@@ -70,7 +70,9 @@ const inZone = ({ machines }: SimNodeGroup, zone: string) => [...machines.values
 function openZones(state: ClusterState, group: SimNodeGroup): string[] {
   const sinceMs = state.kernel.nowMs() - group.beganAtMs;
   return group.spec.zones
-    .filter((id) => !group.spec.soldOut.some((out) => out.zone === id && out.fromMs <= sinceMs && sinceMs < out.untilMs))
+    .filter(
+      (id) => !group.spec.soldOut.some((out) => out.zone === id && out.fromMs <= sinceMs && sinceMs < out.untilMs),
+    )
     .sort((a, b) => inZone(group, a).length - inZone(group, b).length);
 }
 

@@ -39,7 +39,8 @@ function outage(kind: 'node-crash' | 'zone-loss', means: string): FaultKind {
       for (const node of each(state, fault)) powerOn(state, node);
     },
     isLive: (state, fault) =>
-      each(state, fault).some((node) => !node.powered && !node.parked && !node.isTerminated) || harmsInstances(state, fault.target),
+      each(state, fault).some((node) => !node.powered && !node.parked && !node.isTerminated) ||
+      harmsInstances(state, fault.target),
   };
 }
 

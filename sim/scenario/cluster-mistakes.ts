@@ -26,12 +26,24 @@ export function clusterMistakes(file: File, sketch: Sketch): Mistake[] {
     ),
     ...entries(file.jobs, (job, at) => jobMistakes(job.workload, [...at('jobs'), 'workload'], file, sketch)),
     ...entries(file.slos, (slo, at) => unknown('queue', slo.queue, [...at('slos'), 'queue'], sketch)),
-    ...entries(file.nodeGroups, (group, at) => nodeGroupMistakes(group as Entry<'nodeGroups'>, at('nodeGroups'), file, sketch)),
+    ...entries(file.nodeGroups, (group, at) =>
+      nodeGroupMistakes(group as Entry<'nodeGroups'>, at('nodeGroups'), file, sketch),
+    ),
     ...roomMistakes(file),
   ];
 }
 
-const lists = ['sites', 'zones', 'nodes', 'nodeGroups', 'workloads', 'replicaGroups', 'queues', 'jobs', 'slos'] as const;
+const lists = [
+  'sites',
+  'zones',
+  'nodes',
+  'nodeGroups',
+  'workloads',
+  'replicaGroups',
+  'queues',
+  'jobs',
+  'slos',
+] as const;
 
 function entries<Item>(
   list: readonly (Item | undefined)[] | undefined,
@@ -63,11 +75,15 @@ function nodeGroupMistakes(group: Entry<'nodeGroups'>, path: Path, file: File, s
   const isLaunched = (node = '') => node.startsWith(`${id}-`) && /^\d+$/.test(node.slice(`${id}-`.length));
   const taken = file.nodes?.find((node) => isLaunched(node?.id))?.id;
   return [
-    ...(taken === undefined ? [] : [invalid([...path, 'id'], t`a new node would be called ${taken} too`, t`give each a name of its own`)]),
+    ...(taken === undefined
+      ? []
+      : [invalid([...path, 'id'], t`a new node would be called ${taken} too`, t`give each a name of its own`)]),
     ...nodes.flatMap((node, i) => unknown('node', node, [...path, 'nodes', i], sketch)),
     ...zones.flatMap((zone, i) => unknown('zone', zone, [...path, 'zones', i], sketch)),
     ...soldOut.flatMap((out, i) => unknown('zone', out?.zone, [...path, 'soldOut', i, 'zone'], sketch)),
-    ...interruptions.flatMap((one, i) => isLaunched(one?.node) ? [] : unknown('node', one?.node, [...path, 'interruptions', i, 'node'], sketch)),
+    ...interruptions.flatMap((one, i) =>
+      isLaunched(one?.node) ? [] : unknown('node', one?.node, [...path, 'interruptions', i, 'node'], sketch),
+    ),
   ];
 }
 

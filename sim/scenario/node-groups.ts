@@ -27,7 +27,10 @@ export const nodeGroupFile = z.strictObject({
     )
     .default([])
     .describe('while all its zones are sold out, a launch leaves a failed machine'),
-  neverJoins: z.array(z.number().int().min(1)).default([]).describe('launches, counted from 1, that never become a node'),
+  neverJoins: z
+    .array(z.number().int().min(1))
+    .default([])
+    .describe('launches, counted from 1, that never become a node'),
   interruptions: z
     .array(z.strictObject({ node: id.describe('id of one of its nodes'), at: duration.describe('time of the notice') }))
     .default([])

@@ -42,7 +42,10 @@ function operated({ group = {}, count = 3, load = [1], nodes = {}, pool = {} }: 
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
   const factors = Array.from({ length: 144 }, (_, i) => load[i] ?? (i < 72 ? load.at(-1)! : load[0]!));
   const recorded = { factors, stepMs: 10 * minuteMs };
-  const world = createWorld({ scenario: { ...parsed.scenario, load: { pattern: 'replay', peak: 1, recorded } }, seed: 1 });
+  const world = createWorld({
+    scenario: { ...parsed.scenario, load: { pattern: 'replay', peak: 1, recorded } },
+    seed: 1,
+  });
   const policy = policyWith({
     workloads: { worker: { perMember: 140, floor: 6 } },
     nodes: { mode: 'act', downAfter: '2m', joinWithin: '9m', groups: { pool: { ceiling: 12, ...pool } }, ...nodes },
@@ -111,7 +114,12 @@ describe('node groups on the simulator', { timeout: 120_000 }, () => {
   });
 
   test('a spot node is drained at once and replaced', () => {
-    const t = operated({ count: 4, load: [0.6], pool: { floor: 4 }, group: { interruptions: [{ node: 'n1', at: '1m' }] } });
+    const t = operated({
+      count: 4,
+      load: [0.6],
+      pool: { floor: 4 },
+      group: { interruptions: [{ node: 'n1', at: '1m' }] },
+    });
     t.until(10);
     expect(t.minuteOf('node.drain')).toBeLessThan(2);
     expect([...t.pool.machines.keys()]).toEqual(['n2', 'n3', 'n4', 'pool-1']);
@@ -120,7 +128,12 @@ describe('node groups on the simulator', { timeout: 120_000 }, () => {
 
   test('a node that is predicted to fail is drained only once its replacement is ready', () => {
     const t = operated({ load: [0.6] });
-    const prediction = { entity: { kind: 'node', id: 'n2' }, probability: 0.9, atMs: t.world.startMs, horizonMs: 3_600_000 };
+    const prediction = {
+      entity: { kind: 'node', id: 'n2' },
+      probability: 0.9,
+      atMs: t.world.startMs,
+      horizonMs: 3_600_000,
+    };
     t.shell.agent.knowledge.predictions.set('n2', prediction as never);
     t.until(11);
     expect(t.minuteOf('node.drain') - t.minuteOf('node-group.grow')).toBeGreaterThan(3);
@@ -172,6 +185,9 @@ describe('node groups on the simulator', { timeout: 120_000 }, () => {
   });
 
   test('a scenario file that names an unknown zone is refused', () => {
-    expect(scenarioWith({ zones: ['c'] }, 3)).toMatchObject({ ok: false, errors: [{ message: expect.stringContaining('no zone c') }] });
+    expect(scenarioWith({ zones: ['c'] }, 3)).toMatchObject({
+      ok: false,
+      errors: [{ message: expect.stringContaining('no zone c') }],
+    });
   });
 });

@@ -7,7 +7,10 @@ import { table } from './markdown.ts';
 /** One table for each integration that declares condition types. */
 export function declaredConditions(integrations: readonly Integration[]): string[] {
   return integrations.flatMap(({ kind, conditions = [], server, owns }) => {
-    const ofCore = [...(server ? [memberDown] : []), ...(owns.includes('node-group') ? Object.values(nodeConditions) : [])];
+    const ofCore = [
+      ...(server ? [memberDown] : []),
+      ...(owns.includes('node-group') ? Object.values(nodeConditions) : []),
+    ];
     const rows = [...conditions, ...ofCore].map(({ id, title, layer, severity, holdDownMs }) => [
       `\`${id}\``,
       title.replace('*', 'NAME'),

@@ -30,7 +30,9 @@ const texts: Readonly<Record<Kind, { readonly summary: string; readonly fix: str
   },
   unjoined: {
     summary: phrase('A new machine of node group {0} has not become a ready node within `joinWithin`'),
-    fix: phrase('Check its boot log, join token and network. If it did join, its node name or provider id does not match.'),
+    fix: phrase(
+      'Check its boot log, join token and network. If it did join, its node name or provider id does not match.',
+    ),
   },
   interrupted: {
     summary: phrase('The cloud has given notice that it will reclaim a spot machine of node group {0}'),

@@ -20,12 +20,19 @@ export interface GroupDemand extends Demand {
 
 /** The group that grows for a workload: the one that names it, else the one that runs most of it, else the first planned one. */
 function homeOf({ topology, policy }: Sight, groupOfNode: ReadonlyMap<string, string>, id: string): string | undefined {
-  const groups = (topology.inventory.nodeGroups ?? []).map((group) => ({ id: group.id, ...nodeSettings(group, policy) }));
+  const groups = (topology.inventory.nodeGroups ?? []).map((group) => ({
+    id: group.id,
+    ...nodeSettings(group, policy),
+  }));
   const named = groups.find(({ workloads }) => workloads?.some((name) => isMeant(id, name)));
   if (named !== undefined) return named.id;
-  const homes = (topology.instancesOfWorkload.get(id) ?? []).flatMap(({ nodeId }) => groupOfNode.get(nodeId ?? '') ?? []);
+  const homes = (topology.instancesOfWorkload.get(id) ?? []).flatMap(
+    ({ nodeId }) => groupOfNode.get(nodeId ?? '') ?? [],
+  );
   const [most] = [...Map.groupBy(homes, String).values()].sort((a, b) => b.length - a.length);
-  const home = groups.find((group) => (most === undefined ? group.isPlanned && !group.workloads : group.id === most[0]));
+  const home = groups.find((group) =>
+    most === undefined ? group.isPlanned && !group.workloads : group.id === most[0],
+  );
   return home?.workloads === undefined ? home?.id : undefined;
 }
 
@@ -37,7 +44,9 @@ export function demandOf(survey: Survey, all: readonly Outlook[], startMs: numbe
     (inventory.nodeGroups ?? []).flatMap(({ id, members }) => members.map(({ nodeId }) => [nodeId ?? '', id] as const)),
   );
   groupOfNode.delete('');
-  const own = new Set(inventory.workloads.map(({ id }) => id).filter((id) => homeOf(sight, groupOfNode, id) === group.id));
+  const own = new Set(
+    inventory.workloads.map(({ id }) => id).filter((id) => homeOf(sight, groupOfNode, id) === group.id),
+  );
   const isOwn = ({ workloadId, pinned }: Instance) => own.has(workloadId) && !pinned;
   const outlooks = all.filter(({ entity }) => entity.kind === 'workload' && own.has(entity.id));
   const open = serving.flatMap(({ node }) => node ?? []);

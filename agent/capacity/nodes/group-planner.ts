@@ -104,14 +104,21 @@ export class GroupPlanner {
     const floor = Math.max(settings.floor, group.min) - (aside - serving.length);
     const { least, most } = this.#scaler.decide(demand, working, sight.nowMs, settings.downAfterMs);
     const needed = Math.max(least, floor);
-    const why = needed > least ? templated(phrase('the floor is {0} nodes'), floor + aside - serving.length) : whyNeeded(demand, least);
+    const why =
+      needed > least
+        ? templated(phrase('the floor is {0} nodes'), floor + aside - serving.length)
+        : whyNeeded(demand, least);
     const cleaning = [discardMoves(seen), ...replaceMoves(seen)];
     if (needed > working) {
       const { moves, ...rest } = growth(seen, needed - working, why);
       return { ...rest, planned: Math.min(needed, settings.ceiling), moves: [...moves, ...cleaning] };
     }
     const kept = Math.max(floor, 0, Math.min(most, working, settings.ceiling));
-    const spare = templated(phrase('{0} of {1} nodes have room for the present and the forecast replicas'), kept, working);
+    const spare = templated(
+      phrase('{0} of {1} nodes have room for the present and the forecast replicas'),
+      kept,
+      working,
+    );
     const wait = kept < working ? whyNotNow(seen, demand) : null;
     const drains = () => (kept < working && wait === null ? spareMoves(seen, demand, spare) : []);
     const said = kept < working ? spare : why;
@@ -133,7 +140,13 @@ export class GroupPlanner {
     const [from, wanted] =
       control.by === 'headroom'
         ? [control.reserved, Math.min(beyond, control.reserved + Math.max(0, ceiling - desired))]
-        : [group.min, Math.max(control.by === 'floor' ? control.ownerFloor : 0, Math.min(ceiling, Math.max(total, settings.floor)))];
+        : [
+            group.min,
+            Math.max(
+              control.by === 'floor' ? control.ownerFloor : 0,
+              Math.min(ceiling, Math.max(total, settings.floor)),
+            ),
+          ];
     const to = Math.max(wanted, Math.min(from, this.#held.next(wanted, from, sight.nowMs, settings.downAfterMs)));
     const why = beyond > 0 ? whyNeeded(demand, total) : templated(phrase('no further node is expected to be needed'));
     const planned = Math.max(desired, Math.min(ceiling, total));
@@ -143,14 +156,17 @@ export class GroupPlanner {
 
 function whyNeeded({ pending, expected, soon }: GroupDemand, nodes: number): Statement {
   if (pending.length + soon.length === 0) return templated(phrase('the present replicas use {0} nodes'), nodes);
-  const template = phrase('{0} nodes are needed for the present replicas, {1} forecast, {2} pending and {3} that must move');
+  const template = phrase(
+    '{0} nodes are needed for the present replicas, {1} forecast, {2} pending and {3} that must move',
+  );
   return templated(template, nodes, expected, pending.length, soon.length - expected);
 }
 
 function whyNotNow({ sight, group, starting, machines }: Survey, { outlooks, pending }: GroupDemand): Statement | null {
   const grave = openIncidents(sight.agent.knowledge).find(isGrave);
   if (grave !== undefined) return stated('not-during-incident', { incident: grave.id });
-  if (group.zoneRebalancing === 'active') return templated(phrase('the cloud is rebalancing the zones of {0}'), group.id);
+  if (group.zoneRebalancing === 'active')
+    return templated(phrase('the cloud is rebalancing the zones of {0}'), group.id);
   if (starting + pending.length > 0 || machines.some(({ leaves, phase }) => leaves !== null && phase === 'joined'))
     return templated(phrase('no node is given up while others are starting or being replaced'));
   const unwell = outlooks.find(({ count, situation }) => count.basis === 'hold' || situation.unwell !== undefined);

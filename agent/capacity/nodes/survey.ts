@@ -50,7 +50,8 @@ export function survey(sight: Sight, group: NodeGroup): Survey {
   // Where peers are nodes, a machine that is none takes no work.
   const hasNodes = machines.some(({ node }) => node !== undefined);
   const serving = machines.filter(
-    ({ phase, node, leaves }) => leaves === null && (phase === 'joined' ? isOpen(node!) : phase === 'unmatched' && !hasNodes),
+    ({ phase, node, leaves }) =>
+      leaves === null && (phase === 'joined' ? isOpen(node!) : phase === 'unmatched' && !hasNodes),
   );
   const listed = machines.filter(({ phase }) => phase !== 'terminating').length;
   const joining = machines.filter(({ phase, leaves }) => phase === 'joining' && leaves === null).length;
@@ -65,7 +66,9 @@ function machineOf(sight: Sight, settings: NodeSettings, member: GroupMember, la
       entity.kind === 'node' && entity.id === node?.id && nowMs - atMs < standsForMs,
   );
   // A disk may be one of an array: it ranks a node, and does not condemn it.
-  const isFailing = predicted.some(({ disk, probability }) => disk === undefined && probability >= settings.replaceAbove);
+  const isFailing = predicted.some(
+    ({ disk, probability }) => disk === undefined && probability >= settings.replaceAbove,
+  );
   const isCordoned = node?.cordoned === true && last?.by === 'agent';
   const wasCondemned = isCordoned && /^capacity-(replace|leave)-node$/.test(last.playbook ?? '');
   const leaves = member.interruptionAtMs !== undefined ? 'spot' : isFailing || wasCondemned ? 'failure' : null;
@@ -76,6 +79,7 @@ function machineOf(sight: Sight, settings: NodeSettings, member: GroupMember, la
     risk: Math.max(0, ...predicted.map(({ probability }) => probability)),
     leaves,
     last,
-    isClosedByUs: isCordoned && (closing.test(last.playbook ?? '') || (leaves !== null && last.cause !== 'planned-patch')),
+    isClosedByUs:
+      isCordoned && (closing.test(last.playbook ?? '') || (leaves !== null && last.cause !== 'planned-patch')),
   };
 }

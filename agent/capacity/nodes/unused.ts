@@ -41,5 +41,7 @@ function leftRaised({ group: { id, control, min }, settings }: Survey): Statemen
     return [templated(template, id, min, control.ownerFloor)];
   }
   if (control.by !== 'headroom' || control.reserved === 0) return [];
-  return [templated(phrase('node group {0} still has {1} nodes reserved; delete the placeholders'), id, control.reserved)];
+  return [
+    templated(phrase('node group {0} still has {1} nodes reserved; delete the placeholders'), id, control.reserved),
+  ];
 }

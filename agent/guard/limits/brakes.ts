@@ -6,12 +6,12 @@ import type { Check } from '../../../model/verdict.ts';
 import { type InventoryIndex, indexInventory } from '../../monitor/inventory-index.ts';
 import { lostFailureDomain } from '../../monitor/lost-domain.ts';
 import { groupsNeededBy, holdsUp } from '../../monitor/needs.ts';
-import { topologyOf } from '../../monitor/topology.ts';
 import { isUnschedulable } from '../../monitor/node-groups.ts';
-import { nodesAdded } from './nodes.ts';
+import { topologyOf } from '../../monitor/topology.ts';
 import { passed, refused, unlessItCalls } from '../check.ts';
 import type { Judged } from '../guard-input.ts';
 import { capacityOf } from '../taken.ts';
+import { nodesAdded } from './nodes.ts';
 
 /** The kill switch: nothing passes, undo included. */
 export function checkStop({ facts }: Judged): Check {

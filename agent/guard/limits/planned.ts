@@ -8,8 +8,8 @@ import { indexInventory } from '../../monitor/inventory-index.ts';
 import { type CapacityPolicy, wantedFor } from '../capacity-schema.ts';
 import { passed, refused } from '../check.ts';
 import type { Judged } from '../guard-input.ts';
-import type { Liftable } from '../policy-schema.ts';
 import { nodeSettings } from '../node-settings.ts';
+import type { Liftable } from '../policy-schema.ts';
 import { capacityOf } from '../taken.ts';
 import { groupOfAction } from './nodes.ts';
 
@@ -64,7 +64,8 @@ export function countsOf({ name, params }: ActionSpec): number[] {
 }
 
 export const setsCount = (action: ActionSpec): boolean =>
-  countsOf(action).length > 0 || ['node-group.grow', 'node-group.set-floor', 'node-group.reserve'].includes(action.name);
+  countsOf(action).length > 0 ||
+  ['node-group.grow', 'node-group.set-floor', 'node-group.reserve'].includes(action.name);
 
 function countsBefore({ name, target }: ActionSpec, inventory: Inventory): number[] {
   const { workloads, jobs } = indexInventory(inventory);

@@ -67,9 +67,7 @@ export function checkEvidence(judged: Judged): Check {
     case undefined:
       return passed('evidence', stated('engine-speaks-for-it'));
     case 'queried':
-      if (
-        actions.every((action) => action.name === 'workload.scale' || (isPlanned(plan) && setsCount(action)))
-      )
+      if (actions.every((action) => action.name === 'workload.scale' || (isPlanned(plan) && setsCount(action))))
         return passed('evidence', stated('queried-may-scale'));
       return unlessItCalls(judged, ask(stated('only-queried')));
     case 'pushed':

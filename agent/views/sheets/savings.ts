@@ -59,8 +59,13 @@ export function savingsOf(
         ...groups.filter(isChanged).map(groupRow),
         ...resized.map((one) => resizedRow(one, nowMs)),
       ],
-      [phrase('What the plan would have done, beside what happened')]: [...watched.map(watchedRow), ...groups.filter((one) => !isChanged(one)).map(watchedGroupRow)],
-      [phrase('Unused nodes')]: groups.flatMap(({ last }) => last.nodeGroup!.unused.map((one) => ({ lead: last.entity.id, text: sentence(one) }))),
+      [phrase('What the plan would have done, beside what happened')]: [
+        ...watched.map(watchedRow),
+        ...groups.filter((one) => !isChanged(one)).map(watchedGroupRow),
+      ],
+      [phrase('Unused nodes')]: groups.flatMap(({ last }) =>
+        last.nodeGroup!.unused.map((one) => ({ lead: last.entity.id, text: sentence(one) })),
+      ),
       [phrase('What more could be had, at which risk')]: [
         ...[...scaled, ...watched].flatMap(otherCovers),
         ...refused.map(refusedRow),

@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest';
+import type { Instance } from '../../../../model/inventory.ts';
+import type { GroupMember, NodeGroup } from '../../../../model/node-group.ts';
+import type { Case } from '../fixture.ts';
+import { act, cluster, codeOf, instance, noonMs, policyWith } from '../fixture.ts';
+
+const base = cluster();
+const drained = { ...base.nodes[0]!, id: 'spare', cordoned: true };
+const peer: GroupMember = { id: 'i-0', names: [], zone: null, state: 'running', createdAtMs: 0, nodeId: 'node-1' };
+const { nodeId: _, ...unmatched } = { ...peer, id: 'i-1' };
+const joined = { ...unmatched, nodeId: 'spare' };
+const late = { ...unmatched, createdAtMs: noonMs - 20 * 60_000 };
+
+function withPool(member: GroupMember, more: Partial<NodeGroup> = {}, instances: Instance[] = []): Case {
+  const unknown = { max: null, nodeSize: null, quotaLeft: null, startMs: null };
+  const group = { id: 'pool', control: { by: 'agent' } as const, desired: 2, min: 0, zones: [], canPark: true };
+  const nodeGroups = [{ ...group, ...unknown, pricePerHour: 0.1, members: [peer, member], ...more }];
+  const inventory = cluster({
+    nodes: [...base.nodes, drained],
+    instances: [...base.instances, ...instances],
+    nodeGroups,
+  });
+  return { facts: { inventory }, actions: [act('node-group.remove-node', 'pool', { member: 'i-1' })] };
+}
+
+const on = (more: Partial<Instance>) => [instance('extra', 'worker', 'spare', more)];
+const homeless = on({ nodeId: null, state: 'pending', volumes: [{ id: 'data', bytes: 1 }] });
+
+test.each<[string, Case]>([
+  ['a drained node', withPool(joined)],
+  ['a node with only a daemon', withPool(joined, {}, on({ pinned: true, perNode: true }))],
+  ['a new machine that failed', withPool({ ...late, state: 'failed' })],
+  ['the agent’s machine that never joined', withPool({ ...late, createdBy: 'D-0.1' })],
+])('%s may be removed', (_what, given) => {
+  expect(codeOf(given)).toBeNull();
+});
+
+test.each<[string, Case]>([
+  ['a node that is not drained', withPool(joined, {}, on({}))],
+  ['a node with a pinned instance', withPool(joined, {}, on({ pinned: true }))],
+  ['a protected machine', withPool({ ...joined, isProtected: true })],
+  ['a machine with an engine member', withPool({ ...joined, engineMembers: ['datanode-1'] })],
+  ['a machine whose contents are unknown', withPool(unmatched)],
+  ['somebody else’s machine that never joined', withPool(late)],
+  ['an old machine that failed', withPool({ ...unmatched, state: 'failed' })],
+  ['a node that may hold the volume of a pending instance', withPool(joined, {}, homeless)],
+  ['a node whose zones are being rebalanced', withPool(joined, { zoneRebalancing: 'active' })],
+])('%s is not removed', (_what, given) => {
+  expect(codeOf(given)).toBe('GUARD_NODE_REMOVAL');
+});
+
+test.each<[number, Partial<NodeGroup>, string | null]>([
+  [3, {}, null],
+  [4, {}, 'GUARD_SPENDING'],
+  [3, { pricePerHour: null }, 'GUARD_SPENDING'],
+  [3, { max: 2 }, 'GUARD_CAPACITY_PLAN'],
+  [3, { control: { by: 'floor', ownerFloor: 1 } }, 'GUARD_CAPACITY_PLAN'],
+])('growing to %i with %j under a ceiling of three nodes’ price gives %s', (to, more, code) => {
+  const policy = policyWith({}, 'capacity: { nodes: { spendPerHour: 0.3 } }');
+  expect(codeOf({ ...withPool(joined, more), policy, actions: [act('node-group.grow', 'pool', { to })] })).toBe(code);
+});
