@@ -90,7 +90,7 @@ export function createApp(parts: ApiParts, tokens: () => ReadTokens, webUi: WebU
   app.route('/', webUi(parts, pageRules, sessions));
   app.all(mcpPath, onlyPost);
   app.all('*', checkAccess(rules, 'read'), (context) => {
-    throw new HttpProblem(404, 'NO_SUCH_PATH', () => t`nothing is served under ${context.req.path}`, {
+    throw new HttpProblem(404, 'NO_SUCH_PATH', () => t`there is no endpoint ${context.req.path}`, {
       hint: phrase('see /openapi.json'),
     });
   });
@@ -106,7 +106,7 @@ export function createApp(parts: ApiParts, tokens: () => ReadTokens, webUi: WebU
 async function answer(context: Context<AccessEnv>, endpoint: Endpoint, handler: Handler<never>): Promise<Response> {
   if (endpoint.needsIdempotencyKey && !context.req.header('idempotency-key')) {
     throw new HttpProblem(422, 'IDEMPOTENCY_KEY_MISSING', phrase('this command needs an Idempotency-Key header'), {
-      hint: phrase('send a new random key per attempt, and the same one when you repeat it'),
+      hint: phrase("send a new random key for each command, and the same key when you retry it"),
     });
   }
   context.header('vary', 'accept-language');

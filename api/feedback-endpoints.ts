@@ -8,26 +8,26 @@ export const feedbackEndpoints = {
     method: 'post',
     path: '/v1/incidents/:id/feedback',
     scope: 'answer',
-    summary: 'Says that an incident was right, had another cause, or was none; or takes that back',
+    summary: "Gives feedback on an incident (right, wrong cause or false alarm), or withdraws it",
     body: z
       .strictObject({
         says: z.enum(feedbackSayings),
-        cause: z.enum(causeKinds).optional().describe('with wrong-cause: what it was instead'),
+        cause: z.enum(causeKinds).optional().describe("with wrong-cause: the actual cause"),
         why: z.string().max(500).default(''),
       })
-      .refine(({ says, cause }) => cause === undefined || says === 'wrong-cause', '`cause` goes with wrong-cause'),
+      .refine(({ says, cause }) => cause === undefined || says === 'wrong-cause', "`cause` is allowed only with wrong-cause"),
     answers: z.object({ ok: z.literal(true), message: z.string() }),
   },
   feedback: {
     method: 'get',
     path: '/v1/feedback',
     scope: 'read',
-    summary: 'What people said of incidents that still counts, and what it changes',
+    summary: "Active feedback and its effects",
   },
   calibration: {
     method: 'get',
     path: '/v1/calibration',
     scope: 'read',
-    summary: 'How often each detector, cause and prediction was right here, and stated probabilities beside what came',
+    summary: "How often each detector, cause and prediction was right on this cluster, and predicted against observed probabilities",
   },
 } as const;

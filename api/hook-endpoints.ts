@@ -12,7 +12,7 @@ export const hookEndpoints = {
     method: 'post',
     path: '/v1/hooks/changes',
     scope: 'ingest',
-    summary: 'Tells of a deploy, a setting, a flag or another change; a CloudEvent around it is taken, too',
+    summary: "Reports a deploy, a configuration or feature flag change, or any other change; also accepted as a CloudEvent",
     body: hook.body,
     answers: z.object({ id: z.string() }),
   },

@@ -76,7 +76,7 @@ function readMcpToken(stateDir: string): ReadTokens {
   return readSecretFile(where, (text) => {
     const secret = secretSchema.regex(/^[!-~]+$/).safeParse(text.trim()).data;
     if (secret !== undefined) return { ok: true, tokens: [{ id: mcpTokenId, scopes: ['logs', 'propose'], secret }] };
-    return refusal('TOKENS_INVALID', where, t`it does not hold one secret of at least 22 characters`);
+    return refusal('TOKENS_INVALID', where, t`it must contain exactly one secret of at least 22 characters`);
   });
 }
 
@@ -88,8 +88,8 @@ function readSecretFile(where: string, parse: (text: string) => ReadTokens): Rea
     return refusal(
       'TOKENS_UNSAFE',
       where,
-      t`others may read it`,
-      t`chmod 600 ${shellQuote(where)}, or remove it to get new tokens`,
+      t`other users can read it`,
+      t`chmod 600 ${shellQuote(where)}, or delete that file to get new tokens`,
     );
   }
   try {

@@ -57,7 +57,7 @@ data:
       effect: auto
       id: mend-stateless
       when: target.role in ["worker", "gateway"]
-      why: Their pods are replaceable, and are replaced within their budgets.
+      why: Their pods are replaceable, and evictions respect PodDisruptionBudgets.
     - actions:
       - instance.restart
       - workload.rollback
@@ -79,12 +79,12 @@ data:
       effect: auto
       id: more-pods
       when: target.role in ["worker", "gateway"] && plan.to >= 1.0 && plan.to <= 50.0
-      why: Bounded, and taken back as easily.
+      why: Bounded and easy to undo.
     - actions:
       - job.restart
       effect: auto
       id: repeat-job
-      why: Only jobs that say they may run twice, and once.
+      why: Only Jobs that are marked idempotent, and only once.
     - actions:
       - node.cordon
       - node.uncordon
@@ -97,7 +97,7 @@ data:
       effect: auto
       id: larger-volume
       when: plan.bytes <= 536870912000.0
-      why: Up to 500 GiB. It cannot be taken back.
+      why: Up to 500 GiB. A volume cannot be shrunk again.
     timezone: UTC
     version: 1
 ---
@@ -182,14 +182,14 @@ kind: Deployment
 metadata: { name: homeostat, namespace: homeostat, labels: { homeostat.dev/role: coordinator } }
 spec:
   replicas: 1
-  strategy: { type: Recreate }            # one journal, one writer
+  strategy: { type: Recreate }            # the journal allows only one writer
   selector: { matchLabels: { app.kubernetes.io/name: homeostat, app.kubernetes.io/instance: homeostat } }
   template:
     metadata:
       labels: { app.kubernetes.io/name: homeostat, app.kubernetes.io/instance: homeostat }
       annotations:
         kubectl.kubernetes.io/default-container: agent
-        # A new policy is taken up while it runs; new rights to see, and a new configuration, are not.
+        # The policy is reloaded at runtime; a change of the configuration or of read permissions needs a restart.
         checksum/config: "b24500b13f9d806a4901a204b6a6eac1986124fc32ac2586195e2d74a754a094"
     spec:
       serviceAccountName: homeostat
@@ -201,14 +201,14 @@ spec:
         runAsNonRoot: true
         runAsUser: 65532
         fsGroup: 65532
-        fsGroupChangePolicy: OnRootMismatch   # else every start would open the token file to the group
+        fsGroupChangePolicy: OnRootMismatch   # otherwise every start makes the token file group-readable
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: agent
           image: "homeostat:0.1.0"
           args: [run]
           ports: [{ name: api, containerPort: 7070 }]
-          # Without a token only programs in its own pod get an answer. `notify.heartbeat` tells others that it lives.
+          # Without a token, the API answers only inside the pod. Use `notify.heartbeat` for external monitoring.
           readinessProbe: { tcpSocket: { port: api }, periodSeconds: 3 }
           resources: {"limits":{"memory":"512Mi"},"requests":{"cpu":"50m","memory":"256Mi"}}
           securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }

@@ -171,7 +171,7 @@ export class Bot {
     const chosen = languageIn(text);
     if (chosen !== null) {
       this.#options.store.choose(this.#personId(came), chosen);
-      return this.#tell(came, () => t`From now on you are answered in English.`);
+      return this.#tell(came, () => t`Replies to you are now in English.`);
     }
     const question = questionIn(text);
     if (question !== null) return this.#investigate(came, question);
@@ -220,7 +220,7 @@ export class Bot {
         : this.#answer(came, meaning, note || null, key);
     }
     const incidentId = incidentIdOf(about);
-    if (incidentId === null) return this.#tell(came, () => t`Which incident? Such as: ${verb} 0042. Nothing ran.`);
+    if (incidentId === null) return this.#tell(came, () => t`Which incident? Example: ${verb} 0042. Nothing ran.`);
     if (verb === 'own') return this.#act(came, { type: 'own', incidentId }, key);
     if (verb === 'handover') return this.#handOver(came, incidentId, note, key);
     if (verb === 'override') return this.#override(came, incidentId, note, key);
@@ -242,7 +242,7 @@ export class Bot {
   async #handOver(came: Came, incidentId: IncidentId, words: string, key: string): Promise<void> {
     const offer = offerIn(words);
     if (offer === null)
-      return this.#tell(came, () => t`To whom? Such as: handover 0042 @ivo the disk is next. Nothing ran.`);
+      return this.#tell(came, () => t`To whom? Example: handover 0042 @ivo the disk is next. Nothing ran.`);
     const to = this.#personId(offer);
     const command: Command = { type: 'own', incidentId, offer: { to, note: offer.note } };
     const result = await this.#ask(came, command, key);
@@ -254,7 +254,7 @@ export class Bot {
   }
 
   async #feedback(came: Came, command: Command | null, key: string): Promise<void> {
-    if (command === null) return this.#tell(came, () => t`Such as: feedback 0042 not-an-incident. Nothing ran.`);
+    if (command === null) return this.#tell(came, () => t`Example: feedback 0042 not-an-incident. Nothing ran.`);
     const result = await this.#ask(came, command, key);
     await this.#tell(came, () => (result.ok ? escapeText(result.message) : this.#refusalWords(result, command)));
   }
@@ -263,7 +263,7 @@ export class Bot {
     const timed = liftOf(words);
     const command: Command | null | undefined =
       type === 'unmute' ? { type, incidentId, why: words } : timed && { type, incidentId, ...timed };
-    if (!command) return this.#tell(came, () => t`Such as: mute 0042 2h the fix is on its way. Nothing ran.`);
+    if (!command) return this.#tell(came, () => t`Example: mute 0042 2h the fix is on its way. Nothing ran.`);
     const result = await this.#ask(came, command, key);
     await this.#tell(came, () => (result.ok ? escapeText(result.message) : this.#refusalWords(result, command)));
   }
@@ -277,7 +277,7 @@ export class Bot {
   async #override(came: Came, incidentId: IncidentId, words: string, key: string): Promise<void> {
     const lift = liftOf(words);
     if (lift === undefined)
-      return this.#tell(came, () => t`Such as: override 0042 30m the storm is real. Nothing ran.`);
+      return this.#tell(came, () => t`Example: override 0042 30m the storm is real. Nothing ran.`);
     const command: Command = { type: 'override', incidentId, lift };
     const result = await this.#ask(came, command, key);
     if (!result.ok) return this.#tell(came, () => this.#refusalWords(result, command));

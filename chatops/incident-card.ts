@@ -88,8 +88,8 @@ export function handoverMessage(card: Message, to: string): Message {
   return {
     ...card,
     calls: to,
-    facts: [{ label: t`Over to`, value: [{ person: to }] }, ...card.facts],
-    lines: [t`Nothing changes hands until you take it.`],
+    facts: [{ label: t`Handover to`, value: [{ person: to }] }, ...card.facts],
+    lines: [t`The owner does not change until you take ownership.`],
     buttons: card.buttons.filter(({ verb }) => verb === 'own' || verb === 'details'),
   };
 }
@@ -117,7 +117,7 @@ function causeWords(diagnosis: Diagnosis): string {
 function chanceFacts(knowledge: Knowledge, incidentId: IncidentId): Fact[] {
   const chances = chancesOf(knowledge, incidentId);
   if ((chances.real?.probability ?? chances.cause?.probability) == null) return [];
-  return [{ label: t`How sure`, value: [chanceLines(chances).join('; ')] }];
+  return [{ label: t`Confidence`, value: [chanceLines(chances).join('; ')] }];
 }
 
 /** Pieces of evidence that a message shows; the rest is under "Details". */
@@ -233,8 +233,8 @@ function calledFacts(knowledge: Knowledge, id: IncidentId): Fact[] {
   if (last === undefined) return [];
   const { person, atMs, acknowledgedAtMs, acknowledgedBy } = last;
   const when = `${person} ${clockTime(atMs)}`;
-  if (acknowledgedAtMs === null) return [{ label: t`Called`, value: [t`${when}, nobody is on it yet`] }];
-  return [{ label: t`Called`, value: [`${when}; `, { person: acknowledgedBy! }, ` ${clockTime(acknowledgedAtMs)}`] }];
+  if (acknowledgedAtMs === null) return [{ label: t`Paged`, value: [t`${when}, not acknowledged yet`] }];
+  return [{ label: t`Paged`, value: [`${when}; `, { person: acknowledgedBy! }, ` ${clockTime(acknowledgedAtMs)}`] }];
 }
 
 function ownerWords(knowledge: Knowledge, incidentId: IncidentId): Words {

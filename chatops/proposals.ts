@@ -44,7 +44,7 @@ export async function answerProposal(
   if (!parsed.ok) {
     // Parsed again, so that the message is in the person's language.
     const why = () => (parseSteps(words, moves) as typeof parsed).message;
-    return exchange.tell(() => t`${why()}. Such as: ${verb} ${number} A1. To list the moves: moves ${number}`);
+    return exchange.tell(() => t`${why()}. Example: ${verb} ${number} A1. To list the moves: moves ${number}`);
   }
   const proposal = { steps: parsed.steps, clears: null, reason };
   const dryRun = verb === 'rehearse';

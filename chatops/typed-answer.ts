@@ -24,7 +24,7 @@ export function typedAnswer(
     return { verb, incidentId: plan.incidentId, decisionId, planHash: plan.planHash };
   }
   const incidentId = incidentIdOf(about);
-  if (incidentId === null) return t`Which incident? Such as: ${verb} 0042. Nothing ran.`;
+  if (incidentId === null) return t`Which incident? Example: ${verb} 0042. Nothing ran.`;
   const waiting = waitingDecisions(knowledge, incidentId);
   if (waiting.some(({ plan }) => isProposal(plan))) {
     const choices = waiting.map(

@@ -163,7 +163,7 @@ export function answerTo(face: AgentFace, verb: ReadVerb, about: string, nowMs: 
 }
 
 export function helpMessage(): Message {
-  return linesMessage(t`Homeostat understands`, [
+  return linesMessage(t`Homeostat commands`, [
     t`status | inc 0042 | why 0042 | forecast [entity] | impact ENTITY | policy | report [0042|handover|week] | help`,
     t`approve 0042 [note] | reject 0042 [note] | own 0042 | override 0042 [30m WHY] | pause WHY | resume WHY`,
     t`mute 0042 2h WHY (pages only; remediation continues) | unmute 0042`,
@@ -180,7 +180,7 @@ function statusMessage(face: AgentFace, nowMs: number): Message {
   const brake = status.stop ?? status.paused;
   return linesMessage(t`${status.clusterId}: ${status.notReadyWhy ?? term('ready')}, mode ${term(status.mode)}`, [
     ...(brake === null ? [] : [t`stopped: ${brake}`]),
-    ...(status.policyProblem === null ? [] : [t`policy refused, the mode is lowered: ${status.policyProblem}`]),
+    ...(status.policyProblem === null ? [] : [t`the policy file was rejected, so the mode is lowered: ${status.policyProblem}`]),
     t`${needsYou.length} waiting for an operator, ${openIncidents.length} incidents open`,
     ...needsYou
       .filter(({ question }) => question === null)
@@ -255,7 +255,7 @@ function impactMessage(face: AgentFace, about: string): Message {
     return linesMessage(
       found.length === 0
         ? t`${name} is not in the inventory`
-        : t`${name} may mean ${escapeText(candidatesText(found), 400)}`,
+        : t`${name} is ambiguous: it matches ${escapeText(candidatesText(found), 400)}`,
     );
   }
   const view = impactView(inventory, found[0]!);
@@ -307,7 +307,7 @@ function namedReport(face: AgentFace, about: string, nowMs: number): Message {
   const sheet = incidentSheet({ knowledge, clusterId, nowMs, incident, ...face.investigator.annex(incident.id) });
   return sheetMessage({
     ...sheet,
-    parts: [{ heading: t`How it came about`, rows: timeline.lines.map((text) => ({ text })) }, ...sheet.parts],
+    parts: [{ heading: t`How it happened`, rows: timeline.lines.map((text) => ({ text })) }, ...sheet.parts],
   });
 }
 

@@ -42,7 +42,7 @@ function checkOwner(config: Config): Finding {
   const open = filesOpenToOthers(config);
   if (open.length === 0)
     return { result: 'ok', what: phrase('files'), says: t`accessible to the owner only`, fix: null };
-  const says = t`others may read or write ${open.map((file) => basename(file)).join(', ')}`;
+  const says = t`other users can read or write ${open.map((file) => basename(file)).join(', ')}`;
   return { result: 'WARN', what: phrase('files'), says, fix: `chmod 600 ${shellQuote(open)}` };
 }
 

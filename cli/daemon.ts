@@ -91,7 +91,7 @@ async function reach<Result>(
   } catch (error) {
     if (error instanceof CliError) throw error;
     if (isRefused(error)) return null;
-    const reason = error instanceof SyntaxError ? t`something else answers there` : (error as Error).message;
+    const reason = error instanceof SyntaxError ? t`another program is listening on that port` : (error as Error).message;
     throw new CliError(exitCodes.failed, {
       code: 'DAEMON_NOT_REACHED',
       message: `${url}: ${reason}`,
@@ -101,12 +101,12 @@ async function reach<Result>(
   }
 }
 
-export const otherPort = phrase('give each daemon an api.port of its own');
+export const otherPort = phrase("give each daemon its own api.port");
 
 /** A daemon follows the token file of its state directory: one that does not know this one's has another. */
 function strange(config: Config): CliError {
   const where = apiAddress(config);
-  const message = t`the daemon at ${where} is not that of ${config.file}: it has another state directory`;
+  const message = t`the daemon at ${where} does not belong to ${config.file}: it uses another state directory`;
   return new CliError(exitCodes.notAuthorised, { code: 'DAEMON_OTHER', message, where, hint: translated(otherPort) });
 }
 
@@ -153,7 +153,7 @@ export async function tellDaemon(config: Config, path: string, body: object): Pr
 export function noDaemon(config: Config): CliError {
   return new CliError(exitCodes.failed, {
     code: 'DAEMON_NOT_RUNNING',
-    message: t`no daemon answers`,
+    message: t`the daemon is not reachable`,
     where: apiAddress(config),
     hint: t`start it: homeostat run --config ${shellQuote(config.file)}`,
   });

@@ -29,7 +29,7 @@ export async function withDatabase<Result>(
   use: (database: Database, agent: string) => Promise<Result>,
   timeoutMs = 600_000,
 ): Promise<Result> {
-  if (!store) throw usageError(file, t`it names no database`, 'store: { postgres: { url, passwordFile } }');
+  if (!store) throw usageError(file, t`no database is configured`, 'store: { postgres: { url, passwordFile } }');
   const database = (await import('../stores/postgres/database.ts')).openDatabase(store.postgres, { timeoutMs });
   return use(database, store.agent).catch(refusedAt('store')).finally(database.close);
 }
@@ -68,9 +68,9 @@ async function checkCommits({ query }: Database): Promise<Finding> {
     return finding('FAIL', t`commits wait for a synchronous standby, and there is none`, t`start the standby`);
   if (!waits || states.some((state) => state === 'async' || state === 'potential')) {
     const says = t`a standby is asynchronous: after a failover to it an action may be repeated`;
-    return finding('WARN', says, t`set synchronous_standby_names, and fail over to no other`);
+    return finding('WARN', says, t`set synchronous_standby_names, and fail over only to those standbys`);
   }
   return states.includes(null)
     ? finding('WARN', t`this user may not see which standbys are synchronous`, 'GRANT pg_read_all_stats')
-    : finding('ok', t`on a synchronous standby too`);
+    : finding('ok', t`replicated to a synchronous standby`);
 }

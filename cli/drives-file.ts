@@ -51,7 +51,7 @@ function drivesIn(table: Table, attributes: readonly string[]): DrivesFile {
 }
 
 function unusable(file: string, attributes: readonly string[]): CliError {
-  const message = t`has no disk with a readable hour and an attribute that the model knows`;
-  const hint = t`a header drive,hour and some of ${attributes.join(', ')}; failed=1 on a disk's last row, where known`;
+  const message = t`has no row with a disk, a readable hour and a SMART attribute that the model uses`;
+  const hint = t`expected the columns drive, hour and some of ${attributes.join(', ')}; optionally failed=1 on the last row of a failed disk`;
   return new CliError(exitCodes.usage, { code: 'DRIVES_UNUSABLE', message, where: `${file}:1`, hint });
 }

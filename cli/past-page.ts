@@ -32,7 +32,7 @@ export function pastPage(view: PastView): string {
       ...section(t`Recorded without a notification`, standing('note').map(wrongRow), wrongHead),
       ...section(t`Pages without a measured fault`, needlessPages.map(pageRow), pageHead),
       ...section(t`Pages about resources that are not monitored here`, unseenPages.map(pageRow), pageHead),
-      html`<h2>${t`What it could not have known`}</h2><ul>${[...blindSpots(view), lines.at(-1)!].map((line) => html`<li>${line}</li>`)}</ul>`,
+      html`<h2>${t`Not visible in this replay`}</h2><ul>${[...blindSpots(view), lines.at(-1)!].map((line) => html`<li>${line}</li>`)}</ul>`,
       nextSteps(steps()),
     ],
   });
@@ -47,7 +47,7 @@ function figuresOf({ summary, needlessPages }: PastView): Figure[] {
       of: t`Before the first alert`,
       value: String(sooner),
       beside:
-        medianLeadMs === null ? t`no alert to compare with` : t`half of them by ${inMinutes(medianLeadMs)} or more`,
+        medianLeadMs === null ? t`no alert to compare with` : t`median lead ${inMinutes(medianLeadMs)}`,
     },
     {
       of: t`Downtime with a remediation available`,
@@ -62,7 +62,7 @@ function figuresOf({ summary, needlessPages }: PastView): Figure[] {
 function storyOf(one: PastIncident): Story {
   const { id, title, openedAtMs: fromMs, resolvedAtMs: toMs, cause, proposal, alertedAtMs, alerts } = one;
   const moments: Moment[] = [
-    { atMs: fromMs, tone: 'seen', what: t`It would have noticed`, text: html`${cause?.why ?? null}` },
+    { atMs: fromMs, tone: 'seen', what: t`It would have detected`, text: html`${cause?.why ?? null}` },
   ];
   if (proposal !== null)
     moments.push({ atMs: proposal.atMs, tone: 'acted', what: t`It would have proposed`, text: html`${proposal.does}` });
@@ -75,7 +75,7 @@ function storyOf(one: PastIncident): Story {
     });
   if (toMs !== null) {
     const down = one.downMs === 0 ? null : t`${durationText(one.downMs)} of downtime, summed over instances`;
-    moments.push({ atMs: toMs, tone: 'held', what: t`It was over`, text: html`${down}` });
+    moments.push({ atMs: toMs, tone: 'held', what: t`It was resolved`, text: html`${down}` });
   }
   return {
     id,
@@ -91,8 +91,8 @@ const minuteOf = (atMs: number): number => 60_000 * Math.round(atMs / 60_000);
 const toTheMinute = (moment: Moment): Moment => ({ ...moment, atMs: minuteOf(moment.atMs) });
 
 const incidentHead = [
-  phrase('noticed'),
-  phrase('what it was'),
+  phrase("detected at"),
+  phrase("diagnosis"),
   phrase('it would have proposed'),
   phrase('the on-call was alerted'),
   phrase('down'),
@@ -103,10 +103,10 @@ function incidentRow(one: PastIncident): (string | Html)[] {
   return [minute(one.openedAtMs), one.title, one.proposal?.does ?? t`To page the on-call`, leadText(one), down];
 }
 
-const wrongHead = [phrase('noticed'), phrase('what it would have said'), phrase('over after')];
+const wrongHead = [phrase("detected at"), phrase("it would have reported"), phrase("resolved after")];
 
 function wrongRow({ openedAtMs, resolvedAtMs, title, cause }: PastIncident): (string | Html)[] {
-  const lasted = resolvedAtMs === null ? t`not over` : durationText(resolvedAtMs - openedAtMs);
+  const lasted = resolvedAtMs === null ? t`unresolved` : durationText(resolvedAtMs - openedAtMs);
   return [minute(openedAtMs), html`${title} <small>${cause?.why ?? null}</small>`, lasted];
 }
 
@@ -130,7 +130,7 @@ const steps = () => [
   },
   {
     what: t`Look further back, or at another cluster.`,
-    why: t`Any server with the same API will do.`,
+    why: t`Any Prometheus-compatible server works.`,
     command: 'homeostat replay --since 90d --url http://10.0.0.5:9090 --report replay.html',
   },
 ];

@@ -10,7 +10,7 @@ export function pastText(view: PastView): string {
   const real = standing('borne-out');
   return [
     ...answerLines(view),
-    ...section(t`Incidents, by what they cost`, real.length === 0 ? [] : [incidentTable(real)]),
+    ...section(t`Incidents, by downtime`, real.length === 0 ? [] : [incidentTable(real)]),
     ...section(t`False alarms: no alert or outage confirms them`, standing('false-alarm').map(wrongLine)),
     ...section(
       t`Warnings of limits that were not reached: an operator may have intervened`,
@@ -18,7 +18,7 @@ export function pastText(view: PastView): string {
     ),
     ...section(t`Recorded without a notification`, standing('note').map(wrongLine)),
     ...section(t`Pages for which no fault was measured`, needlessPages.map(pageLine)),
-    ...section(t`What it could not have known`, [...unseenPages.map(pageLine), ...blindSpots(view)]),
+    ...section(t`Not visible in this replay`, [...unseenPages.map(pageLine), ...blindSpots(view)]),
   ].join('\n');
 }
 
@@ -26,11 +26,11 @@ export function pastText(view: PastView): string {
 export function answerLines({ fromMs, toMs, summary, watched, endedBecause }: PastView): string[] {
   const { incidents, falseAlarms, sooner, medianLeadMs, downMs, downAfterPlanMs, pages } = summary;
   const real = incidents - falseAlarms;
-  const lead = medianLeadMs === null ? '' : t`, half of them by ${inMinutes(medianLeadMs)} or more`;
+  const lead = medianLeadMs === null ? '' : t`, with a median lead of ${inMinutes(medianLeadMs)}`;
   const found = t`In ${durationText(toMs - fromMs)} it would have reported ${countedText(real, 'incident')}, ${sooner} before any alert fired${lead}.`;
-  const down = t`Of ${durationText(downMs)} during which instances were down, ${durationText(downAfterPlanMs)} came after it had a remediation to propose.`;
+  const down = t`Instances were down for ${durationText(downMs)} in total; for ${durationText(downAfterPlanMs)} of that, the agent had a remediation to propose.`;
   const wrong = t`${countedText(falseAlarms, 'false alarm')}, compared with ${countedText(pages, 'page')} that the on-call received.`;
-  const looked = t`It watched ${countedText(watched.nodes, 'node')} and ${countedText(watched.instances, 'instance')} through ${watched.series} series, and changed nothing.`;
+  const looked = t`It analyzed ${watched.series} series of ${countedText(watched.nodes, 'node')} and ${countedText(watched.instances, 'instance')}, and changed nothing.`;
   const partial =
     endedBecause === null ? [] : [t`Partial replay: it stopped at ${isoTime(toMs)} because ${endedBecause}.`];
   return [...partial, found, ...(downMs === 0 ? [] : [down]), wrong, looked];
@@ -41,7 +41,7 @@ export function blindSpots({ stepMs, gaps }: PastView): string[] {
   const missing = gaps.map(
     ([fromMs, toMs]) => t`${isoTime(fromMs)}: nothing was recorded for ${durationText(toMs - fromMs)}`,
   );
-  const short = t`What was over within ${durationText(stepMs)}, what logs said, and who changed what.`;
+  const short = t`Faults shorter than ${durationText(stepMs)}, log content, and who changed what.`;
   return [...missing.slice(0, 10), short];
 }
 
@@ -71,8 +71,8 @@ function incidentTable(incidents: readonly PastIncident[]): string {
   ]);
   return tableText(
     [
-      phrase('noticed'),
-      phrase('what it was'),
+      phrase("detected at"),
+      phrase("diagnosis"),
       phrase('it would have proposed'),
       phrase('the on-call was alerted'),
       phrase('down'),
@@ -82,7 +82,7 @@ function incidentTable(incidents: readonly PastIncident[]): string {
 }
 
 const wrongLine = ({ openedAtMs, title, resolvedAtMs }: PastIncident): string =>
-  `  ${isoTime(openedAtMs).slice(0, 16)} ${title}${resolvedAtMs === null ? '' : t`, over after ${durationText(resolvedAtMs - openedAtMs)}`}`;
+  `  ${isoTime(openedAtMs).slice(0, 16)} ${title}${resolvedAtMs === null ? '' : t`, resolved after ${durationText(resolvedAtMs - openedAtMs)}`}`;
 
 const pageLine = ({ name, entity, fromMs, toMs }: LonePage): string =>
   t`  ${isoTime(fromMs).slice(0, 16)} ${name}${entity === null ? '' : t` of ${entity}`}, for ${durationText(toMs - fromMs)}`;

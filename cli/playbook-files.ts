@@ -61,7 +61,7 @@ function playbookFiles(path: string, filesIn: typeof playbooksIn): string[] {
   const own = join(path, 'playbook.yaml');
   if (isThere(own)) return [own];
   if (playbooksAndDraftsIn(path).length === 0)
-    throw usageError('<path>', t`${path} holds no playbook`, t`a playbook is a folder with a playbook.yaml`);
+    throw usageError('<path>', t`${path} contains no playbook`, t`a playbook is a folder with a playbook.yaml`);
   return filesIn(path);
 }
 

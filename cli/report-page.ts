@@ -33,8 +33,8 @@ function answerOf(stories: readonly Story[]): string {
   const open = stories.filter(({ toMs }) => toMs === null).length;
   if (stories.length === 0) return t`Nothing went wrong.`;
   if (stories.length === 1)
-    return open === 0 ? t`${stories[0]!.title}, and it is over.` : t`${stories[0]!.title}, and it is not over yet.`;
-  return t`${stories.length} incidents, ${open === 0 ? t`all of them over` : t`${open} of them not over yet`}.`;
+    return open === 0 ? t`${stories[0]!.title}; it is resolved.` : t`${stories[0]!.title}; it is still open.`;
+  return t`${stories.length} incidents, ${open === 0 ? t`all resolved` : t`${open} still open`}.`;
 }
 
 function figuresOf(stories: readonly Story[], nowMs: number): Figure[] {

@@ -34,8 +34,8 @@ export function loadScenarios(paths: readonly string[]): LoadedScenario[] {
 }
 
 function sameName(name: string, where: string, earlier: string): Problem {
-  const message = t`name: ${earlier} is called ${name} too`;
-  return { code: 'SCENARIO_INVALID', message, where, hint: t`runs are told apart by the names of their scenarios` };
+  const message = t`name: ${earlier} is also named ${name}`;
+  return { code: 'SCENARIO_INVALID', message, where, hint: t`give each scenario a unique name` };
 }
 
 function scenarioFiles(path: string): string[] {

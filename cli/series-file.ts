@@ -28,11 +28,11 @@ export function onGrid(series: Series): Series {
   if (lacking <= 0 || !Number.isFinite(stepMs)) return series;
   if (rows > gridRowsMax) {
     const message = t`spans ${rows} steps of ${stepMs} ms, more than ${gridRowsMax}`;
-    const hint = t`cut the file, or average it to longer steps`;
+    const hint = t`shorten the file, or downsample it`;
     throw new CliError(exitCodes.usage, { code: 'SERIES_SPARSE', message, where: file, hint });
   }
   const grid = new Array<number>(rows).fill(Number.NaN);
   for (const [i, at] of atMs.entries()) grid[rowOf(at)] = values[i]!;
   const times = Array.from(grid, (_, row) => atMs[0]! + row * stepMs);
-  return { ...series, atMs: times, values: grid, notes: [...notes, t`${lacking} rows are missing between the others`] };
+  return { ...series, atMs: times, values: grid, notes: [...notes, t`the series has gaps: ${lacking} rows are missing`] };
 }

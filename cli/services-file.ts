@@ -54,7 +54,7 @@ export function readServicesFile(io: Io, file: string, options: Options): Servic
       hasNumber ||= read.some(Number.isFinite);
       services.set(service, (services.get(service) ?? new Map()).set(metric, values));
     }
-    if (!hasNumber) throw unusable(file, t`holds no number of a service`);
+    if (!hasNumber) throw unusable(file, t`contains no numeric value for any service`);
     return { atMs, services, skippedRows: table.rows.length - used.size, notes: [...new Set(table.notes)] };
   });
 }
@@ -110,10 +110,10 @@ export function readCallsFile(io: Io, file: string, { encoding }: Options): Map<
     if (caller !== '' && callee !== '') calls.set(caller, [...(calls.get(caller) ?? []), callee]);
   if (calls.size > 0) return calls;
   const hint = t`one call per line: caller,callee`;
-  throw new CliError(exitCodes.usage, { code: 'CALLS_UNUSABLE', message: t`names no call`, where: `${file}:1`, hint });
+  throw new CliError(exitCodes.usage, { code: 'CALLS_UNUSABLE', message: t`contains no caller,callee pair`, where: `${file}:1`, hint });
 }
 
 function unusable(file: string, message: string): CliError {
-  const hint = t`a header timestamp,checkout.latency_ms,... or timestamp,service,metric,value, and rows with numbers`;
+  const hint = t`expected the header timestamp,checkout.latency_ms,... or timestamp,service,metric,value, then numeric rows`;
   return new CliError(exitCodes.usage, { code: 'SERVICES_UNUSABLE', message, where: `${file}:1`, hint });
 }

@@ -16,7 +16,7 @@ export async function readView<View>(
 ): Promise<View> {
   const answer = await readDaemon(config, path);
   if (answer !== null) return goodBody(answer) as View;
-  io.log(t`no daemon answers; this is from the journal file`);
+  io.log(t`the daemon is not reachable; this was read from the journal file`);
   // Loaded only here: SQLite is not needed where a daemon answers.
   const { fromJournal } = await import('./journal.ts');
   const { knowledgeFromFile } = await import('../stores/journal-file.ts');

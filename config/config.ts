@@ -117,7 +117,7 @@ export function parseConfig(text: string, fileName: string, surroundings: Config
   const read = readConfig(text, fileName, surroundings);
   if (!read.ok) return read;
   if (read.value.store && read.value.edge) {
-    const message = t`an edge keeps its journal itself: write either store or edge`;
+    const message = t`\`store\` and \`edge\` exclude each other: an edge agent keeps its journal locally`;
     return { ok: false, problems: [{ code: 'CONFIG_VALUE', message, where: read.where(['edge']), hint: null }] };
   }
   return { ok: true, config: compileConfig(read.value, resolve(fileName)), warnings: read.warnings };

@@ -145,7 +145,7 @@ function aliasProblem(document: Document, prefix: string, at: (offset: number) =
 
 function syntaxText(error: YAMLParseError): Pick<Problem, 'message' | 'hint'> {
   if (error.code === 'MULTIPLE_DOCS')
-    return { message: t`the file holds more than one YAML document`, hint: t`put each into a file of its own` };
+    return { message: t`the file holds more than one YAML document`, hint: t`put each document in a separate file` };
   const message = (error.message.split('\n')[0] ?? '').replace(/ at line .*$/, '');
   return { message, hint: t`fix the YAML syntax first; other errors are reported after that` };
 }
@@ -205,7 +205,7 @@ function saidOf(issue: Issue): string | null {
     const [kind] = kindWords(issue.expected);
     return issue.input === null ? t`it is empty` : t`${shown} is not ${kind}`;
   }
-  if (issue.code === 'invalid_union' && issue.message === 'Invalid input') return t`${shown} does not fit`;
+  if (issue.code === 'invalid_union' && issue.message === 'Invalid input') return t`${shown} is not a valid value`;
   if (issue.code === 'invalid_format' && issue.message.startsWith('Invalid string: must match'))
     return t`invalid string: must match pattern ${issue.pattern}`;
   if (issue.code === 'too_small' && issue.message.startsWith('Too small')) return sizeWords(issue, true);
@@ -346,9 +346,9 @@ function printed(value: unknown): string {
 
 function kindWords(expected: string): readonly [kind: string, example?: string] {
   if (expected === 'array') return [t`a list`, '[a, b]'];
-  if (expected === 'object' || expected === 'record') return [t`keys with values`, '{ key: value }'];
+  if (expected === 'object' || expected === 'record') return [t`a mapping`, '{ key: value }'];
   return [
-    { string: t`a text`, number: t`a number`, int: t`a whole number`, boolean: t`true or false` }[expected] ??
+    { string: t`a string`, number: t`a number`, int: t`a whole number`, boolean: t`true or false` }[expected] ??
       t`a ${expected}`,
   ];
 }

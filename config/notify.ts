@@ -19,9 +19,9 @@ const pagerduty = z
     routingKeyFile: path.describe('file that holds the integration key of a service (Events API v2)'),
     apiTokenFile: path
       .optional()
-      .describe('file that holds a read-only API token: without it nobody hears here who acknowledged there'),
-    eventsUrl: webUrl.default('https://events.pagerduty.com').describe('of the service region'),
-    apiUrl: webUrl.default('https://api.pagerduty.com').describe('of the service region'),
+      .describe("file with a read-only API token; without it, acknowledgements in PagerDuty are not synced back"),
+    eventsUrl: webUrl.default('https://events.pagerduty.com').describe("URL for your service region"),
+    apiUrl: webUrl.default('https://api.pagerduty.com').describe("URL for your service region"),
     ...serviceSettings,
   })
   .refine(...isCertWhole);
@@ -34,12 +34,12 @@ const jsm = z
         cloudId: z
           .string()
           .regex(/^[\w-]+$/, phrase('is not a cloud id'))
-          .describe('of the site, as https://SITE.atlassian.net/_edge/tenant_info tells it'),
+          .describe("cloud id of the site, from https://SITE.atlassian.net/_edge/tenant_info"),
         email: z.string().min(1),
         apiTokenFile: path,
       })
       .optional()
-      .describe('who reads alerts: without it nobody hears here who acknowledged there'),
+      .describe("account for reading alerts; without it, acknowledgements in Jira Service Management are not synced back"),
     baseUrl: webUrl.default('https://api.atlassian.com'),
     ...serviceSettings,
   })
@@ -47,7 +47,7 @@ const jsm = z
 
 const heartbeat = z
   .strictObject({
-    url: webUrl.describe('gets one POST per beat; what listens there alarms when it stays away'),
+    url: webUrl.describe("receives one POST per heartbeat; the receiver should alert when they stop"),
     every: durationMs.default(30_000),
     ...serviceSettings,
     ...credentialSettings,
@@ -55,28 +55,28 @@ const heartbeat = z
   .refine(...isCertWhole);
 
 const webhook = z
-  .strictObject({ url: webUrl.describe('gets every page as JSON'), ...serviceSettings, ...credentialSettings })
+  .strictObject({ url: webUrl.describe("receives every page as JSON"), ...serviceSettings, ...credentialSettings })
   .refine(...isCertWhole);
 
 const members = z.union([webUrl, z.array(webUrl).min(1).max(20)]);
 
 const alertmanager = z
   .strictObject({
-    url: members.describe('its address, or a list with every member of its cluster'),
+    url: members.describe("URL of the Alertmanager, or a list of all members of its cluster"),
     ...serviceSettings,
     ...credentialSettings,
   })
   .refine(...isCertWhole);
 
 const receivers = z.strictObject({
-  pagerduty: pagerduty.optional().describe('PagerDuty, which escalates by itself'),
-  jsm: jsm.optional().describe('alerts of Jira Service Management, once Opsgenie, which escalates by itself'),
-  webhook: webhook.optional().describe('a URL that gets every page'),
-  webhookUrl: webUrl.optional().describe('short for `webhook` with nothing but `url`'),
+  pagerduty: pagerduty.optional().describe("page through PagerDuty, which handles escalation itself"),
+  jsm: jsm.optional().describe("page through Jira Service Management (formerly Opsgenie), which handles escalation itself"),
+  webhook: webhook.optional().describe("send every page to a webhook"),
+  webhookUrl: webUrl.optional().describe("shorthand for `webhook.url`"),
   alertmanager: alertmanager
     .optional()
-    .describe('gets one alert for each incident that people were called about, until it ends'),
-  alertmanagerUrl: members.optional().describe('short for `alertmanager` with nothing but `url`'),
+    .describe("send Alertmanager one alert per paged incident, firing until the incident is resolved"),
+  alertmanagerUrl: members.optional().describe("shorthand for `alertmanager.url`"),
 });
 
 function refuseBothForms(given: z.output<typeof receivers>, context: z.RefinementCtx): void {
@@ -95,8 +95,8 @@ export const notifySchema = receivers
     pagers: z
       .record(z.string().min(1), receivers.superRefine(refuseBothForms))
       .default({})
-      .describe('those of teams, by the names that their domains give; each takes the receivers above'),
-    heartbeat: heartbeat.optional().describe('tells others that the agent lives'),
+      .describe("per-team receivers, keyed by the pager name that a team declares; each takes the receiver keys above"),
+    heartbeat: heartbeat.optional().describe("heartbeat for an external dead man’s switch"),
   })
   .superRefine(refuseBothForms);
 

@@ -21,93 +21,93 @@ const unheardUrl = webUrl.regex(/^(https:|http:\/\/(localhost|127\.0\.0\.1|\[::1
 
 const oidc = z
   .strictObject({
-    issuer: unheardUrl.describe('the provider, as its tokens name it'),
+    issuer: unheardUrl.describe("issuer URL of the provider, as in the `iss` claim of its tokens"),
     clientId: name,
-    clientSecretFile: path.optional().describe('file that holds the secret alone; without it a public client'),
+    clientSecretFile: path.optional().describe("file that contains only the client secret; omit it for a public client"),
     clientAuth: z
       .enum(['post', 'basic'])
       .optional()
-      .describe('how the secret is sent; default by discovery, `post` first'),
+      .describe("how the client secret is sent; default: from discovery, preferring `post`"),
     pageUrl: unheardUrl.describe(
-      'where people open the page; the provider sends them back to /page/callback of that host',
+      "external URL of the web UI; the redirect URI is /page/callback on that host",
     ),
     scopes: z
       .array(name)
       .optional()
-      .describe('asked for beside openid; default `profile`, and `groups` if the provider lists it'),
+      .describe("scopes to request in addition to openid; default: `profile`, and `groups` if the provider lists it"),
     groupsClaim: name
       .default('groups')
-      .describe('the claim whose values the policy names as `oidcGroup`; dots reach a nested one'),
-    session: durationMs.default(3_600_000).describe('after this the provider is asked again who somebody is'),
+      .describe("the claim whose values match `oidcGroup` in the policy; use dots for a nested claim"),
+    session: durationMs.default(3_600_000).describe("session lifetime, after which the user is authenticated again"),
     ...serviceSettings,
   })
   .refine(...isCertWhole);
 
 const api = z.strictObject({
-  host: name.default('127.0.0.1').describe('address to listen on; loopback unless changed'),
-  port: z.int().min(0).max(65_535).default(7070).describe('0 lets the system choose'),
+  host: name.default('127.0.0.1').describe("address to listen on"),
+  port: z.int().min(0).max(65_535).default(7070).describe("port to listen on; 0 picks a free one"),
   hosts: z
     .array(name)
     .default([])
-    .describe('further names under which it is reached; addresses and localhost always work'),
+    .describe("additional host names to accept in the Host header; IP addresses and localhost are always accepted"),
   tls: z
     .strictObject({
       certFile: path,
       keyFile: path,
       clients: z
         .strictObject({
-          caFile: path.describe('PEM file of the authority that signs the certificates of callers'),
+          caFile: path.describe("PEM file of the CA that signs client certificates"),
           subjects: z
             .record(name, z.array(z.enum(scopes)).min(1))
-            .describe('what the holder of a certificate may do, by its common name; in the policy it is mtls:NAME'),
+            .describe("scopes of each client certificate, by common name; its identity in the policy is mtls:NAME"),
         })
         .optional(),
     })
     .optional()
-    .describe('PEM files; without them plain HTTP'),
-  oidc: oidc.optional().describe('sign-in to the web page through OpenID Connect'),
+    .describe("serve HTTPS with these PEM files; default: plain HTTP"),
+  oidc: oidc.optional().describe("single sign-on for the web UI through OpenID Connect"),
 });
 
 const budget = (steps: number, tokens: number, cost: number, timeMs: number) =>
   z
     .strictObject({
-      steps: z.int().min(0).default(steps).describe('requests to the model, repeated ones included'),
-      tokens: z.int().min(0).default(tokens).describe('prompts and replies together'),
-      cost: z.number().min(0).default(cost).describe('in the currency of `price`'),
-      time: durationMs.default(timeMs).describe('waiting for the model'),
+      steps: z.int().min(0).default(steps).describe("maximum number of requests to the model, including retries"),
+      tokens: z.int().min(0).default(tokens).describe("maximum number of tokens, prompts and replies combined"),
+      cost: z.number().min(0).default(cost).describe("maximum cost, in the currency of `price`"),
+      time: durationMs.default(timeMs).describe("maximum time spent waiting for the model"),
     })
     .prefault({});
 
 const ask = z.strictObject({
   perQuestion: budget(8, 60_000, 0.25, 90_000),
-  perDay: budget(400, 2_000_000, 10, 7_200_000).describe('over the last 24 h'),
+  perDay: budget(400, 2_000_000, 10, 7_200_000).describe("budget for any 24 h"),
   price: z
     .strictObject({ input: z.number().min(0).default(0), output: z.number().min(0).default(0) })
     .prefault({})
-    .describe('of a million tokens'),
-  traceContent: z.boolean().default(false).describe('whether spans hold the question, what tools found and the reply'),
+    .describe("price per million tokens"),
+  traceContent: z.boolean().default(false).describe("whether trace spans include the question, tool results and the reply"),
 });
 
 const llm = z
   .strictObject({
     baseUrl: webUrl.describe('address of the API, such as `https://api.openai.com/v1`'),
     model: name,
-    apiKeyFile: path.optional().describe('file that holds the key alone, read for each request'),
+    apiKeyFile: path.optional().describe("file that contains only the API key; read for each request"),
     ...modelServerSettings,
-    language: z.enum(['en', 'ko']).default('en').describe('language of its explanations'),
-    timeout: durationMs.default(20_000).describe('how long one answer may take'),
-    tokensPerIncident: z.int().min(0).default(8_000).describe('prompt and reply together'),
-    tokensPerDay: z.int().min(0).default(200_000).describe('prompt and reply together, over the last 24 h'),
+    language: z.enum(['en', 'ko']).default('en').describe("language of the model’s explanations"),
+    timeout: durationMs.default(20_000).describe("timeout for one reply"),
+    tokensPerIncident: z.int().min(0).default(8_000).describe("token budget per incident, prompts and replies combined"),
+    tokensPerDay: z.int().min(0).default(200_000).describe("token budget for any 24 h, prompts and replies combined"),
     draft: z
       .enum(['auto', 'manual', 'off'])
       .default('auto')
-      .describe('when it drafts a plan: also where the playbooks have none left, only on `plan draft`, or never'),
-    ask: ask.prefault({}).describe('investigations, which have budgets of their own'),
+      .describe("when the model drafts a plan: `auto` on request and when no playbook is left to try, `manual` only on `plan draft`, `off` never"),
+    ask: ask.prefault({}).describe("separate budgets for investigations (`homeostat ask`)"),
   })
   .refine(...isCertWhole);
 
 const language = z.enum(['en', 'ko']).optional();
-const channelLanguage = language.describe('of its channel; else `language` at the top');
+const channelLanguage = language.describe("language of the channel; default: the top-level `language`");
 
 const snowflake = z.string().regex(/^\d{1,20}$/);
 
@@ -115,10 +115,10 @@ const discord = z
   .strictObject({
     apiUrl: webUrl.default('https://discord.com/api/v10/'),
     botTokenFile: path,
-    port: z.int().min(1).max(65_535).describe('takes signed requests from Discord at /discord/interactions'),
-    server: snowflake.describe('id of the only server that is answered, in quotes'),
+    port: z.int().min(1).max(65_535).describe("port that receives signed requests from Discord at /discord/interactions"),
+    server: snowflake.describe("id of the only Discord server that the bot answers, in quotes"),
     channel: snowflake.describe('id of the channel for incidents, in quotes'),
-    writeChannels: z.array(snowflake).default([]).describe('ids of further channels that take commands'),
+    writeChannels: z.array(snowflake).default([]).describe("ids of additional channels that accept commands"),
     language: channelLanguage,
     ...serviceSettings,
   })
@@ -128,13 +128,13 @@ const slack = z
   .strictObject({
     slackApiUrl: webUrl.default('https://slack.com/api/'),
     botTokenFile: path,
-    appTokenFile: path.optional().describe('token of Socket Mode, which needs no inbound port'),
+    appTokenFile: path.optional().describe("file with the app-level token for Socket Mode, which needs no inbound port"),
     http: z
       .strictObject({ port: z.int().min(1).max(65_535), signingSecretFile: path })
       .optional()
-      .describe('takes requests from Slack at /slack/events instead'),
+      .describe("receive requests from Slack at /slack/events instead of using Socket Mode"),
     channel: name.describe('id of the channel for incidents'),
-    writeChannels: z.array(name).default([]).describe('ids of further channels that take commands'),
+    writeChannels: z.array(name).default([]).describe("ids of additional channels that accept commands"),
     language: channelLanguage,
     ...serviceSettings,
   })
@@ -154,9 +154,9 @@ const otel = z
   .refine(...isCertWhole);
 
 const ownLimits = z.strictObject({
-  memory: bytes.default(2 ** 30).describe('resident memory; above it for a minute the agent ends, to be started anew'),
-  cpuRatio: z.number().min(0.05).max(64).default(0.5).describe('cores; above it for a minute the loop runs less often'),
-  callsPerMinute: z.int().min(60).default(6_000).describe('reads of the APIs of what it watches; beyond it data ages'),
+  memory: bytes.default(2 ** 30).describe("resident memory limit; after a minute above it, the agent exits so that its supervisor restarts it"),
+  cpuRatio: z.number().min(0.05).max(64).default(0.5).describe("CPU limit in cores; after a minute above it, the control loop slows down"),
+  callsPerMinute: z.int().min(60).default(6_000).describe("limit on read calls to the monitored systems; above it, polls are skipped and data gets stale"),
 });
 
 const ownModel = {
@@ -184,15 +184,15 @@ const audit = z.strictObject({
   anchorPath: path
     .optional()
     .describe(
-      'file that keeps the head of the journal, best on other storage; `journal.anchor` in the state directory',
+      "anchor file that records the latest journal hash, ideally on separate storage; default: `journal.anchor` in the state directory",
     ),
   keep: durationMs
     .refine((ms) => ms >= keepMsMin, {
-      message: phrase('is shorter than what budgets and track records count'),
+      message: phrase("is shorter than the history that budgets and track records need"),
       params: { hint: phrase('at least 90d') },
     })
     .optional()
-    .describe('older rows lose their content for good, hashes stay; for ever where it is not set; at least 90d'),
+    .describe("retention period, at least 90d; the content of older rows is erased permanently, and their hashes are kept; default: forever"),
 });
 
 /** The schema of `homeostat.yaml` where these kinds of integration may be configured. */
@@ -201,20 +201,20 @@ export function configSchema(kinds: readonly IntegrationKind[]) {
     version: z.literal(1).describe('version of this format'),
     cluster: z.strictObject({
       id: name.describe('identity of the managed cluster'),
-      production: z.boolean().optional().describe('the terminal UI says so on every screen and in every dialog'),
+      production: z.boolean().optional().describe("marks the cluster as production on every screen and in every dialog"),
     }),
-    stateDir: path.default('./state').describe('journal, tokens and the STOP file'),
+    stateDir: path.default('./state').describe("directory for the journal, the tokens and the STOP file"),
     store: storeSchema
       .optional()
-      .describe('a database that copies on several machines share; without it SQLite in stateDir'),
+      .describe("a database shared by agent replicas on several machines; default: SQLite in `stateDir`"),
     edge: storeSchema
       .optional()
-      .describe('in place of store: the database of the core, for an agent that acts on when it is cut off from it'),
-    policy: path.default('./policy.yaml').describe('what the agent may do'),
-    playbooks: z.array(path).default([]).describe('folders of playbooks; the built-in ones when none is named'),
+      .describe("instead of `store`: the central database, for an edge agent that keeps acting while it is disconnected"),
+    policy: path.default('./policy.yaml').describe("path of the policy file"),
+    playbooks: z.array(path).default([]).describe("playbook folders; default: the built-in playbooks"),
     runbooks: z.array(path).default([]).describe('folders of Markdown that investigations may quote'),
     integrations: integrationsSchema(kinds).describe(
-      'what runs the cluster and what watches it; each kind has keys of its own',
+      "the engines and telemetry sources of the cluster; each kind has its own keys",
     ),
     slos: z.array(sloSchema).default([]).describe('service-level objectives'),
     causes: causesSchema(kinds)
@@ -226,8 +226,8 @@ export function configSchema(kinds: readonly IntegrationKind[]) {
       .default([])
       .describe('ONNX files as challengers; their keys are in docs/own-models.md'),
     api: api.prefault({}),
-    llm: llm.optional().describe('adviser; without it no connection is tried'),
-    language: language.describe('of calls to people and of chat; English where it is not set'),
+    llm: llm.optional().describe("optional language model; without it, no model is contacted"),
+    language: language.describe("language of pages and chat messages; default: `en`"),
     chatops: z
       .strictObject({
         slack: slack.optional(),
@@ -235,12 +235,12 @@ export function configSchema(kinds: readonly IntegrationKind[]) {
         names: z
           .record(z.string(), z.string().min(1).max(80))
           .optional()
-          .describe('what chat calls people, by identity'),
+          .describe("display names in chat, by identity"),
       })
       .prefault({}),
     notify: notifySchema.prefault({}),
-    ownLimits: ownLimits.prefault({}).describe('what the agent itself may use'),
-    audit: audit.prefault({}).describe('the journal'),
+    ownLimits: ownLimits.prefault({}).describe("resource limits of the agent itself"),
+    audit: audit.prefault({}).describe("journal retention and anchoring"),
     otel: otel.optional(),
   });
 }

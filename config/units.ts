@@ -60,7 +60,7 @@ export const ratio = z.union([z.string(), z.number()]).transform((value, context
   if (parsed !== null) return parsed;
   context.addIssue({
     code: 'custom',
-    message: t`"${value}" is not a share`,
+    message: t`"${value}" is not a percentage or ratio`,
     params: { hint: t`such as "99%" or 0.99` },
   });
   return z.NEVER;

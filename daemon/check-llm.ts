@@ -15,7 +15,7 @@ const finding = (result: Finding['result'], says: string, fix: string | null = n
 
 /** For `doctor`: probes the model, and names the setting for whatever fails or had to be worked around. */
 export async function checkLlm(llm: LlmConfig | null): Promise<Finding[]> {
-  if (llm === null) return [finding('ok', t`none; everything works by rules`)];
+  if (llm === null) return [finding('ok', t`not configured; the agent uses its rules only`)];
   const { probe } = await import('../adviser/probe.ts');
   const probed = await probe(llm, systemTime);
   const { failure, dialect, truncatedTo } = probed;
@@ -25,7 +25,7 @@ export async function checkLlm(llm: LlmConfig | null): Promise<Finding[]> {
     return [finding('FAIL', `${where}: ${failure.code}: ${redactText(failure.reason)}`, fixFor(failure, probed))];
   const abilities = [
     probed.followsSchema ? t`replies in JSON` : t`did not reply in JSON`,
-    probed.calledTool ? t`calls tools` : t`called no tool, so it answers from what the rules found`,
+    probed.calledTool ? t`calls tools` : t`did not call a tool, so it can answer only from the findings of the rules`,
     t`prompts fit ${dialect.contextTokens} tokens (llm.contextTokens)`,
   ];
   const truncated = finding(

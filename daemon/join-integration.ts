@@ -39,7 +39,7 @@ export function joinCollector(inner: Collector, joinedAs: JoinedAs): Collector {
   // After a question that was left open nobody waits for the next answer before one has come: the others must get on.
   let isSilent = false;
   let reportProblem = (_problem: string) => {};
-  const told = intake(joinedAs, () => reportProblem('it reports an invalid condition, which is left out'));
+  const told = intake(joinedAs, () => reportProblem("the integration reported an invalid condition, which was dropped"));
   let isRubbish = false;
   return {
     name,
@@ -50,12 +50,12 @@ export function joinCollector(inner: Collector, joinedAs: JoinedAs): Collector {
           const sound = told(batch);
           // Said once: what it says next is most likely no better.
           if (sound.length < batch.length && !isRubbish)
-            report('it tells what cannot be understood, which is left out');
+            report("the integration reported invalid observations, which were dropped");
           isRubbish = sound.length < batch.length;
           emit(sound);
         }, report);
       } catch (error) {
-        report(`it could not begin: ${(error as Error).message}`);
+        report(`the integration failed to start: ${(error as Error).message}`);
       }
     },
     stop: () => inner.stop(),
@@ -74,13 +74,13 @@ export function joinCollector(inner: Collector, joinedAs: JoinedAs): Collector {
           answer({ ok: false, code: 'INTEGRATION_SILENT', message: `${name}: ${why}` });
         });
       };
-      failIn(isSilent ? 0 : request.timeoutMs + factsLateMs, 'it does not answer');
+      failIn(isSilent ? 0 : request.timeoutMs + factsLateMs, "the integration is not responding");
       try {
         inner.readFacts(ids?.asked(request) ?? request, (given) => {
           isSilent = false;
           if (!given.ok) return answer(given);
           const observations = told(given.observations);
-          const message = `${name}: its answer cannot be understood`;
+          const message = `${name}: the integration returned an invalid response`;
           if (observations.length === given.observations.length) answer({ ok: true, observations });
           else answer({ ok: false, code: 'INTEGRATION_UNSOUND', message });
         });
@@ -121,7 +121,7 @@ export function containedTimer(timer: Timer, onProblem: (problem: string) => voi
         try {
           fire();
         } catch (error) {
-          onProblem(`it failed: ${(error as Error).message}`);
+          onProblem(`the integration failed: ${(error as Error).message}`);
         }
       }),
   };

@@ -18,7 +18,7 @@ export function keptIn(file: string, name: string, onProblem: (problem: string) 
         renameSync(fresh, file);
       } catch (error) {
         rmSync(fresh, { force: true });
-        onProblem(`what it should know after the next start cannot be kept: ${(error as Error).message}`);
+        onProblem(`cannot save the state of the integration for the next start: ${(error as Error).message}`);
       }
     },
   };
@@ -30,7 +30,7 @@ function readAll(file: string, onProblem: (problem: string) => void): Readonly<R
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     // What a parser says of a broken file quotes it, and secrets stand there.
-    if (code !== 'ENOENT') onProblem(`${file} cannot be read (${code ?? 'no JSON'}) and is begun anew`);
+    if (code !== 'ENOENT') onProblem(`${file} cannot be read (${code ?? "invalid JSON"}); starting with empty state`);
     return {};
   }
 }

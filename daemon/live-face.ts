@@ -144,7 +144,7 @@ function inventoryOf({ monitor: { sight, calls } }: AgentState, word?: LeadersWo
 
 function ofLeader(copies: AmongCopies | null): Partial<AgentStatus> {
   const leader = copies?.leader();
-  return { ...copies?.word()?.status, ...(leader && { leader, notReadyWhy: t`on standby: ${leader} acts` }) };
+  return { ...copies?.word()?.status, ...(leader && { leader, notReadyWhy: t`on standby: ${leader} is active` }) };
 }
 
 function submit(shell: Shell | null, trouble: string | null, request: CommandRequest): Promise<CommandResult> {
@@ -164,7 +164,7 @@ function statusOf(
   nowMs: number,
 ): Omit<AgentStatus, 'own'> {
   const { monitor, analysis, guard, knowledge } = agent;
-  const unseen = monitor.inventory === null ? t`the cluster has not been seen yet` : null;
+  const unseen = monitor.inventory === null ? t`no inventory of the cluster yet` : null;
   const notReadyWhy = trouble ?? (holdsLease ? unseen : t`on standby: another process holds the lease`);
   const pictures = Object.entries(monitor.sight?.observedAtMs ?? {});
   const pictured = agent.options.integrations.filter(({ owns }) => owns.length > 0);

@@ -59,7 +59,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   } catch (error) {
     await opened.disposeAsync();
     const found = diskErrorOf(error, config.stateDir);
-    if (found !== null) await trouble.begin(found, phrase('then start it again'));
+    if (found !== null) await trouble.begin(found, phrase("then restart the agent"));
     throw error;
   }
 }
@@ -88,7 +88,7 @@ async function serve(given: Omit<TimedOptions, 'notifiers'>, opened: AsyncDispos
   opened.defer(inference.close);
   const agentOptions = { ...rest, slos: names.hide(slos), ownModels: inference.models };
   const watch = watchOwnUse(config.ownLimits, { ...time, meter: processMeter }, (use) => {
-    logger.fatal(use, 'uses more memory than ownLimits allows, and ends to be started anew');
+    logger.fatal(use, "memory use exceeds ownLimits.memory; exiting to be restarted");
     process.kill(process.pid, 'SIGTERM');
   });
   opened.defer(watch.stop);
@@ -119,7 +119,7 @@ async function serve(given: Omit<TimedOptions, 'notifiers'>, opened: AsyncDispos
     clock: time.clock,
   });
   opened.defer(api.close);
-  if (isOverheard(config.api)) logger.warn({ host: config.api.host }, 'tokens can be read on the way: no TLS');
+  if (isOverheard(config.api)) logger.warn({ host: config.api.host }, "the API listens without TLS, so tokens can be read in transit; set api.tls");
   const leadership = new Leadership({ ...options, notifiers, fleet, inference }, agentOptions, watched, face, watch);
   opened.defer(() => leadership.end());
   opened.defer(tellRejections(logger));
@@ -136,7 +136,7 @@ async function serve(given: Omit<TimedOptions, 'notifiers'>, opened: AsyncDispos
 
 /** Only what talks to others makes promises, never the core: a defect there is told, and everything else goes on. */
 function tellRejections(logger: Logger): () => void {
-  const tell = (error: unknown) => logger.error(redactText(`nobody caught this: ${(error as Error)?.stack ?? error}`));
+  const tell = (error: unknown) => logger.error(redactText(`unhandled rejection: ${(error as Error)?.stack ?? error}`));
   process.on('unhandledRejection', tell);
   return () => process.off('unhandledRejection', tell);
 }

@@ -108,7 +108,7 @@ export async function openIntegrations(
   const refused = tried.filter(({ opened }) => !opened.ok);
   if (refused.length === tried.length) throw new NothingToWatch(refused.flatMap(problemsOf));
   for (const one of refused) {
-    for (const problem of problemsOf(one)) onProblem(one.entry.name, `it is left out: ${problemText(problem)}`);
+    for (const problem of problemsOf(one)) onProblem(one.entry.name, `the integration is disabled: ${problemText(problem)}`);
   }
   const joined = tried.map((one) => joinOne(one, ports));
   return {
@@ -146,7 +146,7 @@ function openOne({ entry, integration }: Configured, context: IntegrationContext
     let isLate = false;
     const cancel = context.timer.setAt(context.clock.nowMs() + openTimeoutMs, () => {
       isLate = true;
-      settle(refusal(`it was not ready within ${openTimeoutMs} ms`));
+      settle(refusal(`the integration was not ready within ${openTimeoutMs} ms`));
     });
     const opening = Promise.resolve().then(() => integration.open(settings, context));
     opening

@@ -57,7 +57,7 @@ export function ownTrouble(clusterId: string, options: TroubleOptions): Trouble 
     now: () => now?.() ?? null,
     async begin({ code, tell, wayOut }, then = phrase('it then resumes by itself')) {
       const isNew = now === null;
-      now = () => t`the agent does nothing: ${tell()}; ${translated(wayOut)}; ${translated(then)}`;
+      now = () => t`the agent cannot act: ${tell()}; ${translated(wayOut)}; ${translated(then)}`;
       if (isNew) logger.error(now());
       const sinceMs = clock.nowMs() - (toldAtMs.get(code) ?? Number.NEGATIVE_INFINITY);
       if (sinceMs < (isTold ? againMs : apartMs)) return;

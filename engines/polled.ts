@@ -98,10 +98,10 @@ function handsOf(name: string, { hands }: Polled, { clock }: IntegrationContext)
     [hands[call.spec.name] as Hand<ActionName>, { ...call, signal: AbortSignal.timeout(call.timeoutMs) }] as const;
   const readBack = async (call: ActionCall, sinceMs: number): Promise<ActionAnswer> => {
     const [hand, order] = begin(call);
-    if (await hand.isDone(order)) return { status: 'ok', detail: `${name} shows that it has taken it up` };
+    if (await hand.isDone(order)) return { status: 'ok', detail: `${name} confirms that the action was applied` };
     return {
       status: clock.nowMs() - sinceMs < mayRunMs ? 'unknown' : 'refused',
-      detail: `${name} shows nothing of it`,
+      detail: `${name} shows no effect of the action`,
     };
   };
   const apply = async (call: ActionCall): Promise<ActionAnswer> => {

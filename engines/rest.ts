@@ -33,7 +33,7 @@ export class Rest {
     if (read.success) return read.data;
     const { path: at, message } = read.error.issues[0]!;
     throw new Error(
-      t`the response of ${this.url}${path} is not what ${this.#options.what} returns (${at.join('.') || t`all of it`}: ${message}); check the address and the version`,
+      t`the response of ${this.url}${path} is not what ${this.#options.what} returns (${at.join('.') || t`the whole body`}: ${message}); check the address and the version`,
     );
   }
 

@@ -55,7 +55,7 @@ export function negotiating(keytab: string): typeof fetchPage {
       return {
         ok: false,
         why: t`Kerberos authentication failed`,
-        fix: t`try \`kinit -kt ${keytab}\`, and name the server as its principal does`,
+        fix: t`try \`kinit -kt ${keytab}\`, and use the host name from the service principal in the URL`,
       };
     } catch (error) {
       const { stderr, message } = error as Error & { stderr?: string };

@@ -15,8 +15,8 @@ export const yarnFilterSettings = {
 
 /** Where an engine finds its applications on YARN. */
 export const yarnSettings = z.strictObject({
-  resourceManagers: z.array(address).min(1).describe('web address of each; the active one is found'),
-  proxyUrl: address.optional().describe('of the web proxy, if `yarn.web-proxy.address` runs it apart from them'),
+  resourceManagers: z.array(address).min(1).describe("web URL of every ResourceManager; the active one is detected"),
+  proxyUrl: address.optional().describe("URL of the YARN web proxy, if `yarn.web-proxy.address` runs it separately from the ResourceManagers"),
   keytabFile: z.string().min(1).optional().describe('keytab of the agent’s principal, if the cluster uses Kerberos'),
   ...yarnFilterSettings,
   ...accessSettings,

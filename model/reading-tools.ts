@@ -25,7 +25,7 @@ const table = {
     takes: ['entity', 'search'],
   },
   series: {
-    means: phrase('Metrics of an entity: now, at first, lowest and highest'),
+    means: phrase("Metrics of an entity: latest, earliest, minimum and maximum value"),
     takes: ['entity', 'search', 'minutes'],
   },
   inventory: {

@@ -9,13 +9,13 @@ export const sayingWords: Readonly<Record<Saying, string>> = {
   right: phrase('Right'),
   'wrong-cause': phrase('Wrong cause'),
   'not-an-incident': phrase('Not an incident'),
-  undo: phrase('Take back'),
+  undo: phrase("Withdraw"),
 };
 
 /** What a dialog asks, and what follows from the answer. */
 export function feedbackQuestion(incident: string): [asks: string, means: string] {
   return [
     t`Was the agent right about ${incident}?`,
-    t`A wrong cause is ruled out. A false alarm opens no incident again. An outage is never hidden.`,
+    t`A wrong cause is ruled out in future, and a false alarm no longer opens an incident. Outages are always reported.`,
   ];
 }

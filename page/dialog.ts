@@ -34,5 +34,5 @@ export function keyCap(key: string): Html | null {
 }
 
 export function reasonField(name = 'why'): Html {
-  return html`<label>${t`Why? It is kept in the journal.`}<input name="${name}" required pattern=".*\S.*" maxlength="500" autocomplete="off"></label>`;
+  return html`<label>${t`Reason (recorded in the journal)`}<input name="${name}" required pattern=".*\S.*" maxlength="500" autocomplete="off"></label>`;
 }

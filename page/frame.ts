@@ -27,16 +27,16 @@ const places = [
   ['/', phrase('Now')],
   ['/map', phrase('Map')],
   ['/forecast', phrase('Forecast')],
-  ['/stories', phrase('Stories')],
+  ['/stories', phrase('Incidents')],
   ['/sources', phrase('Sources')],
   ['/week', phrase('Week')],
   ['/fleet', phrase('Fleet')],
 ] as const;
 
 const modes = {
-  observe: phrase('only watches'),
-  propose: phrase('asks before it acts'),
-  guarded: phrase('acts with guards'),
+  observe: phrase("observes only"),
+  propose: phrase("needs approval to act"),
+  guarded: phrase("acts with guards"),
   autonomous: phrase('acts on its own'),
 };
 
@@ -57,10 +57,10 @@ export function screenPage(visit: Visit, { status, nowMs, needs, main, isProduct
   const body = html`<header class="top" id="top"><a class="skip" href="#main">${t`Skip to the content`}</a>
 <b>${status.clusterId}${mark}</b>${caution}<nav>${links}</nav><small>${translated(modes[status.mode])}</small>${pauseButton(status)}${personButton(visit)}
 <p id="needs" class="unseen" aria-live="polite">${needs === 0 ? null : needsText(needs)}</p></header>
-<main id="main" tabindex="-1">${main ?? html`<h1>${t`Nothing of this name is known.`}</h1>`}</main>
+<main id="main" tabindex="-1">${main ?? html`<h1>${t`Not found.`}</h1>`}</main>
 <footer class="bottom" id="bottom" data-zone="${timeZone()}"><span>${t`As of ${clockTime(nowMs)}. All times are ${timeZone()}.`}</span>
 <label id="zone" data-own><input type="checkbox"> ${t`My time zone`}</label>
-<label id="keys" data-own><input type="checkbox" checked> ${t`Single keys: 1 to ${links.length} change the page`}</label>${otherLanguage()}</footer>`;
+<label id="keys" data-own><input type="checkbox" checked> ${t`Keyboard shortcuts: 1 to ${links.length} switch screens`}</label>${otherLanguage()}</footer>`;
   return documentOf(`${needs === 0 ? '' : `(${needs}) `}${status.clusterId} · ${translated(name)}`, body, needs > 0);
 }
 
@@ -87,9 +87,9 @@ function documentOf(title: string, body: Html, isNeeded = false): string {
 <html lang="${locale()}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${title}</title><link rel="icon" href="/page/${isNeeded ? 'needed' : 'calm'}.svg"><link rel="stylesheet" href="/page/look.css">
 <script type="module" src="/page/main.js"></script></head>
-<body><p id="lost" role="alert" hidden>${t`The agent does not answer. What you see is out of date.`}</p>
+<body><p id="lost" role="alert" hidden>${t`The agent is not responding. This view is out of date.`}</p>
 <div id="live">${body}</div><dialog aria-labelledby="asks"></dialog>
-<p id="notice" role="status" data-ended="${t`That was settled or has changed meanwhile. Look again.`}" data-unsure="${t`No answer came. It is safe to send it again.`}"></p></body></html>`
+<p id="notice" role="status" data-ended="${t`This request was already closed or has changed. Review it again.`}" data-unsure="${t`No response from the agent. It is safe to retry.`}"></p></body></html>`
     .markup;
 }
 
@@ -130,7 +130,7 @@ function waysIn({ oidc, url }: Visit): Html {
   const next = new URLSearchParams({ next: url.pathname.startsWith('/page/') ? '/' : url.pathname + url.search });
   const provider =
     oidc &&
-    html`<p><a id="provider" class="go" href="${new URL(`/page/sign-in?${next}`, oidc.pageUrl).href}">${t`Go on with your company account`}</a></p>`;
-  return html`${provider}<p>${t`Where the agent runs, this prints a link that signs you in:`} <code>homeostat page</code></p>
+    html`<p><a id="provider" class="go" href="${new URL(`/page/sign-in?${next}`, oidc.pageUrl).href}">${t`Continue with single sign-on`}</a></p>`;
+  return html`${provider}<p>${t`For a sign-in link, run this on the host of the agent:`} <code>homeostat page</code></p>
 <label>${t`Or enter a token`}<input type="password" name="secret" required autocomplete="off"></label>`;
 }

@@ -52,7 +52,7 @@ export function signIn({ agent, clock }: ApiParts, oidc: OidcConfig, sessions: S
         throw new HttpProblem(
           403,
           'SIGN_IN_UNKNOWN',
-          phrase('This sign-in did not begin in this browser, or too long ago.'),
+          phrase("This sign-in has expired, or was started in another browser."),
         );
       const { subject, name, groups, hasOverage } = await (await provider())
         .finish(new URL(context.req.url).search, attempt.checks)
@@ -74,7 +74,7 @@ function noGroup(personId: string, hasOverage: boolean): HttpProblem {
   return new HttpProblem(403, 'SIGN_IN_NO_GROUP', () =>
     hasOverage
       ? t`${personId} is in too many groups for the provider to list (group overage). Have it send only the groups assigned to the application, or use app roles with groupsClaim: roles.`
-      : t`${personId} is in no group of the policy.`,
+      : t`${personId} is not a member of any group in the policy.`,
   );
 }
 

@@ -28,7 +28,7 @@ export function pageActuator(
       ),
     readBack: (call, _intendedAtMs, done) =>
       queueMicrotask(() =>
-        done(answered.get(call.actionId) ?? { status: 'unknown', detail: 'whether it reached anybody is not known' }),
+        done(answered.get(call.actionId) ?? { status: 'unknown', detail: "it is unknown whether the page was delivered" }),
       ),
   };
 }
@@ -40,7 +40,7 @@ function page(
   done: (answer: ActionAnswer) => void,
 ): void {
   if (send === null || call.spec.name !== 'person.page') {
-    queueMicrotask(() => done({ status: 'refused', detail: `page cannot do ${call.spec.name}` }));
+    queueMicrotask(() => done({ status: 'refused', detail: `the pager does not support ${call.spec.name}` }));
     return;
   }
   const { severity, summary } = call.spec.params;
@@ -61,6 +61,6 @@ function page(
     if (isAnswered || (!isTaken && deliveries.some(({ status }) => status === 'pending'))) return;
     isAnswered = true;
     const details = deliveries.map(({ receiver, status, detail }) => `${receiver}: ${detail || status}`);
-    done({ status: isTaken ? 'ok' : 'refused', detail: details.join('; ') || 'nobody is configured for it' });
+    done({ status: isTaken ? 'ok' : 'refused', detail: details.join('; ') || "no receiver is configured" });
   });
 }

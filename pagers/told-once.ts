@@ -50,7 +50,7 @@ export function toldOnce(desk: Desk, clusterId: string): Notifier {
     escalates: true,
     notify: (note, done) =>
       void notify(note).then(
-        () => done(true, `${desk.name} took it`),
+        () => done(true, `accepted by ${desk.name}`),
         (error: Error) => done(false, `${desk.name}: ${error.message}`, failureOf(error)),
       ),
     renew: (alerts, done) =>

@@ -1,4 +1,4 @@
-# What the agent may do to the simulated clusters of the demo and the chaos suite. No rule, no action; the strictest wins.
+# What the agent may do to the simulated clusters of the demo and the chaos suite. What no rule allows is denied; the strictest match wins.
 version: 1
 name: simulated
 mode: autonomous
@@ -19,7 +19,7 @@ limits:
   changeBudget: { perTarget: 3 per 30m, perCluster: 12 per 1h }   # two scale-outs leave one change for a rollback
   dataAge: { max: 30s }
   storm: { unhealthyOver: "40%", atLeast: 3, allowReschedule: true, allowScaleOut: true }
-  recovery: { setAside: [storm, targetsAtOnce, changeBudget, oneFailureDomainAtATime] }   # these do not hold back starting what is down (docs/recovery.md)
+  recovery: { setAside: [storm, targetsAtOnce, changeBudget, oneFailureDomainAtATime] }   # waived for plans that only start what is down (docs/recovery.md)
   personQuiet: 3m
   breaker: { failed: 2, ineffective: 2, within: 6h }
   holdDown: { instance-crash: 5s, instance-hang: 15s, partition: 20s }
@@ -29,7 +29,7 @@ rules:
     effect: auto
     actions: [instance.restart, instance.start, instance.reconnect-network]
     when: target.role == "worker" || target.role == "gateway"
-    why: Workers and gateways are replaceable; the queue delivers again what was not acknowledged.
+    why: Workers and gateways are replaceable; the queue redelivers unacknowledged messages.
 
   - id: restart-dead-broker
     effect: auto
@@ -41,13 +41,13 @@ rules:
     effect: auto
     actions: [workload.scale]
     when: target.role == "worker" && plan.to >= 2.0 && plan.change <= 4.0
-    why: Bounded, cheap, and taken back as easily.
+    why: Bounded, cheap and easy to undo.
 
   - id: scale-to-the-load
     effect: auto
     actions: [workload.scale]
     when: target.role == "worker" && diagnosis.cause in ["load-surge", "retry-storm", "hot-key"] && plan.to >= 2.0 && plan.change <= 12.0
-    why: Bounded, cheap, and taken back as easily.
+    why: Bounded, cheap and easy to undo.
 
   - id: second-gateway
     effect: auto
@@ -69,13 +69,13 @@ rules:
   - id: cordon
     effect: auto
     actions: [node.cordon, node.uncordon]
-    why: New work goes elsewhere; nothing that runs is touched.
+    why: New work is scheduled elsewhere; running instances are not affected.
 
   - id: healthy-broker
     effect: ask
     actions: [instance.restart]
     when: target.role == "broker" && target.healthy && diagnosis.cause != "leader-flapping"
-    why: A change of leader stops writers for a moment.
+    why: A leader change pauses writes briefly.
 
   - id: flapping-leader
     effect: auto
@@ -93,7 +93,7 @@ rules:
     effect: ask
     actions: [node.drain, workload.rollback, workload.set-resources, traffic.shed, job.restart]
     when: "!plan.generic && !(rehearsal.sparedMs > 60000.0 && diagnosis.confidence >= 0.7)"
-    why: Touches more than one part, and nothing says that it would help; a person decides.
+    why: Affects several components, and no rehearsal shows a gain; an operator decides.
 
   - id: mitigate-first
     effect: auto
@@ -121,7 +121,7 @@ rules:
   - id: wide
     effect: ask
     actions: [node.reboot, queue.pause-consumer, queue.resume-consumer]
-    why: Touches more than one part; a person decides.
+    why: Affects several components; an operator decides.
 
   - id: data
     effect: ask

@@ -96,7 +96,7 @@ export class InvestigationStore<Transcript, Chart> {
       return this.#database.prepare(sql).all(...values);
     } catch (error) {
       this.close();
-      this.#report(`investigations are not kept in ${this.#path}: ${(error as Error).message}`);
+      this.#report(`cannot save investigations in ${this.#path}: ${(error as Error).message}`);
       return [];
     }
   }

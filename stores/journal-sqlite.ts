@@ -303,8 +303,8 @@ function checkAnchor(database: DatabaseSync, head: Head, path: string): void {
   if (anchored.seq === 0) return;
   const row = database.prepare('SELECT hash FROM rows WHERE seq = ?').get(anchored.seq);
   if (row === undefined) {
-    const detail = `it ends at row ${head.seq}, row ${anchored.seq} is anchored in ${path}`;
+    const detail = `the journal ends at row ${head.seq}, but ${path} records row ${anchored.seq}`;
     throw new JournalError('JOURNAL_ROLLED_BACK', detail);
   }
-  if (row.hash !== anchored.hash) throw new JournalError('JOURNAL_CORRUPT', `row ${anchored.seq} is not the anchored`);
+  if (row.hash !== anchored.hash) throw new JournalError('JOURNAL_CORRUPT', `the hash of row ${anchored.seq} differs from the anchor file`);
 }

@@ -50,7 +50,7 @@ function attempt<Result>(work: () => Result, report: (problem: string) => void):
   try {
     return work();
   } catch (error) {
-    report(`what models have learned is not kept: ${(error as Error).message}`);
+    report(`cannot save the learned models: ${(error as Error).message}`);
     return null;
   }
 }

@@ -88,10 +88,10 @@ function indexPage(): string {
       '- [Policy](policy.md): modes, rules, limits, approvals and freeze windows',
       '- Schemas of [policy files](homeostat-policy-v1.schema.json), [playbooks](homeostat-playbook-v1.schema.json) and [scenarios](homeostat-scenario-v1.schema.json)',
       '- [Playbooks](playbooks.md), and the [conditions](conditions.md) of playbooks and policies',
-      '- [Rights on Kubernetes](kubernetes-rights.md), each with its reason',
+      "- [Kubernetes RBAC permissions](kubernetes-rights.md), each with its reason",
       '- [HTTP API](api.md), with its [OpenAPI document](openapi.json)',
-      '- [Tools of the investigator](tools.md)',
-      '- [Scenario files](scenario.md), and [what `chaos run` tells](chaos.md) of them',
+      "- [Investigator tools](tools.md)",
+      "- [Scenario files](scenario.md), and the [output of `chaos run`](chaos.md)",
       '- [Actions](actions.md), [faults and causes](faults.md), [metrics](metrics.md), [signals](signals.md), [reason codes](reason-codes.md)',
     ].join('\n'),
   );
@@ -101,12 +101,12 @@ function cliPage(): string {
   const codes = Object.entries(exitCodes).map(([name, code]) => [String(code), name]);
   return page(
     'Command line',
-    '[Working in a shell](../command-line.md) shows these at work. Every verb honours `NO_COLOR`, and takes `--help` and:',
+    "See [working in a shell](../command-line.md) for examples. Every command honours `NO_COLOR`, and takes `--help` and these options:",
     table(
-      ['Option', 'Means'],
+      ['Option', 'Description'],
       everyVerbTakes.map(([flags, means]) => [`\`${flags}\``, means]),
     ),
-    table(['Exit code', 'Means'], codes),
+    table(['Exit code', 'Description'], codes),
     ...verbs.toSorted((a, b) => a.name.localeCompare(b.name, 'en')).map(verbSection),
   );
 }
@@ -118,7 +118,7 @@ function verbSection({ name, alias, args, summary, options, example }: VerbEntry
     `## ${name}`,
     `${summary}.`,
     `\`${usage}\`${alias === undefined ? '' : `, for short \`homeostat ${alias}\``}`,
-    ...(rows.length > 0 ? [table(['Option', 'Means'], rows)] : []),
+    ...(rows.length > 0 ? [table(['Option', 'Description'], rows)] : []),
   ];
   return [...parts, `\`\`\`sh\n${example}\n\`\`\``].join('\n\n');
 }
@@ -130,10 +130,10 @@ function configPage(config: JsonSchema): string {
   ]);
   return page(
     'Configuration',
-    'The first of `--config`, `$HOMEOSTAT_CONFIG`, `./homeostat.yaml`, `./homeostat/homeostat.yaml`, `$XDG_CONFIG_HOME/homeostat/homeostat.yaml` and `/etc/homeostat/homeostat.yaml` is read. Relative paths start from its folder. `homeostat config show --origin` tells where each value came from.',
-    table(['Key', 'Type', 'Default', 'Means'], keyRows(config, '')),
-    'What an entry of `integrations` may hold is told per kind in [integrations](integrations.md).',
-    'These variables win over the file, and flags over them:',
+    "Homeostat reads the first of `--config`, `$HOMEOSTAT_CONFIG`, `./homeostat.yaml`, `./homeostat/homeostat.yaml`, `$XDG_CONFIG_HOME/homeostat/homeostat.yaml` and `/etc/homeostat/homeostat.yaml`. Relative paths are resolved from the folder of that file. `homeostat config show --origin` shows where each value came from.",
+    table(['Key', 'Type', 'Default', 'Description'], keyRows(config, '')),
+    "The keys of each kind of integration are listed in [integrations](integrations.md).",
+    "These environment variables override the file, and command-line flags override both:",
     table(['Variable', 'Key'], variables),
   );
 }
@@ -146,8 +146,8 @@ function apiPage(): string {
   ]);
   return page(
     'HTTP API',
-    'Errors are problem documents (RFC 9457) with a stable `code` and a `hint`. Without a token only reads by programs on the same machine are served, and none through a proxy on it; tokens are in `tokens.json` of the state directory, and one that is taken out there stops working at once. The scopes `logs` and `propose` each include `read`, `answer` includes these three, and `admin` includes all.',
-    table(['Request', 'Scope', 'Does'], rows),
+    "Errors are problem documents (RFC 9457) with a stable `code` and a `hint`. Without a token, only reads from the same machine are served, and not through a proxy. Tokens are in `tokens.json` in the state directory; removing one revokes it immediately. The scopes `logs` and `propose` each include `read`, `answer` includes these three, and `admin` includes all.",
+    table(['Request', 'Scope', 'Description'], rows),
   );
 }
 
@@ -159,17 +159,17 @@ function actionsPage(): string {
       .map((parameter) => `\`${parameter}\``)
       .join(', '),
     kind.risk,
-    kind.capacity ?? 'by its count',
+    kind.capacity ?? "depends on the count",
     kind.inverse === null ? (kind.inverseReason ?? '') : `\`${kind.inverse}\``,
     kind.idempotency,
   ]);
-  return page('Actions', table(['Action', 'Target', 'Parameters', 'Risk', 'Capacity', 'Undo', 'Done twice'], rows));
+  return page('Actions', table(['Action', 'Target', 'Parameters', 'Risk', 'Capacity', 'Undo', "Idempotency"], rows));
 }
 
 function faultsPage(reporters: readonly Integration[]): string {
   const kinds = faultCatalogue.map(({ kind, targets, means }) => [`\`${kind}\``, targets.join(', '), means]);
   const others = Object.entries(causeTraits).flatMap(([kind, { simulated, told }]) =>
-    simulated === false ? `\`${kind}\` (${told.replace('*', 'something')})` : [],
+    simulated === false ? [[`\`${kind}\``, told.replace('*', 'ENTITY')]] : [],
   );
   const waits = Object.entries(causeTraits).flatMap(([kind, { holdDownMs }]) =>
     holdDownMs === undefined ? [] : [[`\`${kind}\``, durationText(holdDownMs)]],
@@ -177,20 +177,21 @@ function faultsPage(reporters: readonly Integration[]): string {
   const params = paramRows().map(([kind, name, ...rest]) => [`\`${kind}\``, `\`${name}\``, ...rest]);
   return page(
     'Faults and causes',
-    'Every fault takes these; [scenario files](scenario.md) tells the rest of the file.',
+    "Every simulated fault takes these keys. [Scenario files](scenario.md) describes the rest of the file.",
     table(
-      ['Key', 'Means'],
+      ['Key', 'Description'],
       Object.entries(commonKeys).map(([key, means]) => [`\`${key}\``, means]),
     ),
-    table(['Kind', 'Targets', 'Means'], kinds),
-    `A diagnosis may name each of them, and besides them ${others.join(', ')}.`,
+    table(['Kind', 'Targets', 'Description'], kinds),
+    'A diagnosis may name any of these faults as a cause. It may also name these causes, which the simulator cannot inject:',
+    table(['Cause', 'Incident title'], others),
     ...declaredConditions(reporters),
-    'These causes must have lasted for a while before the agent acts, longer on a broker; `limits.holdDown` of the policy may change it.',
-    table(['Cause', 'Lasts'], waits),
-    table(['Kind', 'Parameter', 'Unit', 'Range', 'Default', 'Means'], params),
-    'What `to` and `toText` of a `human-action` are depends on its `action`; other actions take neither.',
-    table(['Action', 'Parameter', 'Means', 'Otherwise'], personRows()),
-    'One of each, on the preset `stream-small`; `edge-link-loss` on `edge`:',
+    "These causes have a hold-down time: they must last this long (longer on a broker) before the agent acts. `limits.holdDown` in the policy overrides it.",
+    table(['Cause', 'Hold-down'], waits),
+    table(['Kind', 'Parameter', 'Unit', 'Range', 'Default', 'Description'], params),
+    "For a `human-action`, the meaning of `to` and `toText` depends on its `action`. Actions that are not listed take neither.",
+    table(['Action', 'Parameter', 'Description', 'If omitted'], personRows()),
+    "Examples for the preset `stream-small` (`edge-link-loss` needs `edge`):",
     `\`\`\`yaml\n${faultCatalogue.map(exampleOf).join('\n')}\n\`\`\``,
   );
 }
@@ -203,13 +204,13 @@ function metricsPage(): string {
     unit,
     of.join(', '),
     means,
-    bad ?? 'leaves what is usual',
+    bad ?? "deviates from its baseline",
     pushedAs.map((theirs) => `\`${theirs}\``).join(', '),
   ]);
   return page(
     'Metrics of the managed cluster',
-    'Playbooks and conditions take the name or the short word. Over OTLP a metric may also come under the names of the semantic conventions.',
-    table(['Metric', 'Word', 'Type', 'Unit', 'Of', 'Means', 'Bad when it', 'Conventions'], rows),
+    "Playbooks and conditions accept a metric’s name or its alias. Over OTLP, the listed OpenTelemetry semantic-convention names are accepted too.",
+    table(['Metric', 'Alias', 'Type', 'Unit', 'Entities', 'Description', 'Bad when it', 'Conventions'], rows),
   );
 }
 
@@ -221,20 +222,20 @@ function toolsPage(): string {
     quotes ? 'operators' : 'everybody',
   ]);
   return page(
-    'Tools of the investigator',
-    'Rules and model use them in `homeostat ask`, people with `homeostat look`. What `engine` hears, each [integration](integrations.md) says.',
-    table(['Tool', 'Finds', 'Takes', 'For'], rows),
-    table(['Parameter', 'Means'], Object.entries(toolParameters)),
+    "Investigator tools",
+    "`homeostat ask` uses these tools, with or without a language model. Run one yourself with `homeostat look`. The [integrations](integrations.md) page lists what the tool `engine` returns for each.",
+    table(['Tool', 'Returns', 'Parameters', 'Available to'], rows),
+    table(['Parameter', 'Description'], Object.entries(toolParameters)),
   );
 }
 
 function signalsPage(): string {
   const rests = {
-    engine: "an engine's word",
+    engine: "engine-reported state",
     level: 'the level of a metric',
     samples: 'samples',
-    text: 'log lines',
-    view: 'what we see of the cluster',
+    text: 'log lines or alerts',
+    view: "telemetry health",
   };
   const rows = Object.entries(signalTraits).map(([kind, { means, from, lastsMs = [0] }]) => [
     `\`${kind}\``,
@@ -244,14 +245,14 @@ function signalsPage(): string {
   ]);
   return page(
     'Signals',
-    'What detectors find. Playbooks ask for them with `signal.raised(target, "KIND")`.',
-    table(['Kind', 'Means', 'Rests on', 'Raised'], rows),
+    "Signals are the findings of detectors. Playbooks test for them with `signal.raised(target, \"KIND\")`.",
+    table(['Kind', 'Description', "Source", 'Raised'], rows),
   );
 }
 
 function reasonCodesPage(): string {
   const rows = Object.entries(reasonCodes).map(([code, means]) => [`\`${code}\``, means]);
-  return page('Reason codes', 'Never renamed, never reused.', table(['Code', 'Means'], rows));
+  return page('Reason codes', "Reason codes appear in verdicts and outcomes. They are never renamed or reused.", table(['Code', 'Description'], rows));
 }
 
 /** Pages whose file is not what the program says. */

@@ -71,7 +71,7 @@ export async function openQuestion(
 
 function refusal({ status }: Response, path: string): Error {
   if (status !== 401) return new Error(t`the daemon answered ${status} to ${path}`);
-  return new Error(t`the daemon there is not that of this configuration: it does not know its token`);
+  return new Error(t`the daemon at that address belongs to another configuration: it rejects this token`);
 }
 
 /** Hands one command over, once; the key makes a repeated send harmless. */
@@ -91,8 +91,8 @@ export async function sendCommand(place: ApiPlace, command: Command, closing?: A
   } catch (error) {
     return refused(
       'DAEMON_NOT_REACHED',
-      t`not known to have arrived: ${reasonOf(error)}`,
-      t`look again before answering again`,
+      t`delivery is unconfirmed: ${reasonOf(error)}`,
+      t`check the request before you answer again`,
     );
   }
 }

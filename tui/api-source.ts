@@ -80,7 +80,7 @@ class ApiSource implements UiSource {
 
   async logs(entity: string) {
     const logs = await readApi(this.#place, `/v1/logs?${new URLSearchParams({ entity })}`);
-    if (logs === null) throw new Error(t`the cluster has not been seen yet`);
+    if (logs === null) throw new Error(t`no inventory of the cluster yet`);
     return logs as Logs;
   }
 

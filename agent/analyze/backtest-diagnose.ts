@@ -86,7 +86,7 @@ export function backtestDiagnose(incident: Incident, settings = flowSettings): D
   const weakSuspects = suspects.length > 0 ? [] : weakSuspectsOf(incident, usual, now);
   const abstained = suspects.length > 0 ? null : t`no service was clearly worse during the incident than its baseline`;
   const more =
-    suspects.length > 0 ? [] : [t`--at with the start of the incident`, t`the metric that the alert was about`];
+    suspects.length > 0 ? [] : [t`--at with the start of the incident`, t`the metric that triggered the alert`];
   return {
     usualRows: usual,
     incidentRows: now,
@@ -124,10 +124,10 @@ function gapsOf({ calls, alerting, services }: Incident): string[] {
   const counted = [...services.values()].some((metrics) => callCounts.some((name) => metrics.has(name)));
   return [
     ...(calls === null
-      ? [t`--graph: without it a caller that waits for a slow service looks as bad as that service`]
+      ? [t`--graph: without the call graph, the callers of a slow service rank as high as the service itself`]
       : []),
-    ...(alerting === null ? [t`--alert: with it and the graph only what that service calls is suspected`] : []),
-    ...(counted ? [] : [t`a metric named ${callCounts[0]}: without it every row weighs the same`]),
+    ...(alerting === null ? [t`--alert: together with --graph, it limits the suspects to the dependencies of that service`] : []),
+    ...(counted ? [] : [t`a metric named ${callCounts[0]}, to weight the rows by traffic`]),
   ];
 }
 

@@ -49,7 +49,7 @@ export function backtestDetect(values: readonly number[], atMs: readonly number[
     return { firstRow, lastRow, strangestRow: strangest[i]!.row, explanation: strangest[i]!.explanation };
   });
   const isShort = atMs.at(-1)! - atMs[0]! < 1.5 * dayMs;
-  const limits = isShort ? [t`shorter than a day and a half: hours of the day are not judged`] : [];
+  const limits = isShort ? [t`less than 36 h of data, so daily seasonality is not modelled`] : [];
   return { episodes, abstained: null, limits };
 }
 

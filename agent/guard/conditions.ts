@@ -42,7 +42,7 @@ export function compileCondition(text: string): CompiledCondition {
     const parsed = environment.parse(text);
     const checked = parsed.check();
     if (!checked.valid) return refused(checked.error?.message ?? t`does not type-check`);
-    if (checked.type !== 'bool') return refused(t`is a ${checked.type}, not true or false`);
+    if (checked.type !== 'bool') return refused(t`evaluates to a ${checked.type}; it must be true or false`);
     return { ok: true, clauses: conjuncts(parsed.ast).map((node) => clauseOf(node, text)) };
   } catch (error) {
     // The library reports syntax errors, and this file unsupported operators, by throwing.

@@ -112,7 +112,7 @@ function ruleMistakes(rule: RuleText, path: Path, file: File): Mistake[] {
   const { effect, earned, when, approval } = rule;
   const mistakes: Mistake[] = [];
   if (earned !== undefined && effect !== undefined && effect !== 'auto') {
-    const message = t`an ${effect} rule never rises by itself`;
+    const message = t`\`earned\` has no effect on a rule with effect: ${effect}`;
     mistakes.push(mistake('POLICY_EARNED', [...path, 'earned'], message, t`use effect: auto`));
   }
   const condition = when === undefined ? null : compileCondition(when);
@@ -137,8 +137,8 @@ function approvalMistakes(written: ApprovalText, path: Path, file: File): Mistak
   const base = file.approval ?? {};
   const needBase = base.need ?? 1;
   if (written.need !== undefined && written.need < needBase) {
-    const message = t`need: ${written.need} is looser than the policy’s own`;
-    mistakes.push(mistake('POLICY_APPROVAL_LOOSER', [...path, 'need'], message, t`the policy asks for ${needBase}`));
+    const message = t`need: ${written.need} is lower than approval.need`;
+    mistakes.push(mistake('POLICY_APPROVAL_LOOSER', [...path, 'need'], message, t`the policy requires ${needBase}`));
   }
   const need = Math.max(written.need ?? needBase, needBase);
   const from = written.from ?? base.from ?? approvingGroups(file);

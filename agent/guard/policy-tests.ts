@@ -35,7 +35,7 @@ function runTest(policy: Policy, test: PolicyTest, index: number): PolicyTestRes
 function missesOf(test: PolicyTest, { effect, rule, approval }: Explanation): string[] {
   const misses: string[] = [];
   if (effect !== test.expect) misses.push(t`expected ${test.expect}, got ${effect}`);
-  if (test.by !== undefined && rule !== test.by) misses.push(t`expected it by ${test.by}, got ${rule}`);
+  if (test.by !== undefined && rule !== test.by) misses.push(t`expected ${test.by} to decide, got ${rule}`);
   const need = approval?.need ?? 0;
   if (test.need !== undefined && need !== test.need) misses.push(t`expected ${test.need} approvals, got ${need}`);
   return misses;

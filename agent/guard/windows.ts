@@ -24,7 +24,7 @@ export type CompiledWindow = ({ readonly ok: true } & Recurring) | { readonly ok
 export function compileWindow(cron: string, lastsMs: number, zone: string): CompiledWindow {
   try {
     const begins = new Cron(cron, { timezone: zone, mode: '5-part', paused: true });
-    if (begins.nextRun(isoUtc(0)) === null) return { ok: false, message: t`never begins` };
+    if (begins.nextRun(isoUtc(0)) === null) return { ok: false, message: t`never matches a date` };
     const nextSpan = (afterMs: number) => {
       const fromMs = begins.nextRun(isoUtc(afterMs))?.getTime() ?? Number.POSITIVE_INFINITY;
       return { fromMs, toMs: fromMs + lastsMs };

@@ -24,8 +24,8 @@ export function verifyAudit(rows: Iterable<StoredRow>, anchor: Head | null): Aud
   const { seq } = anchor;
   const finding: AuditFinding =
     anchoredHash === null
-      ? { seq, kind: 'cut-off', why: t`row ${seq} was anchored and is missing` }
-      : { seq, kind: 'forked', why: t`row ${seq} is not the one that was anchored` };
+      ? { seq, kind: 'cut-off', why: t`row ${seq} is recorded in the anchor file, but missing from the journal` }
+      : { seq, kind: 'forked', why: t`the hash of row ${seq} differs from the anchor file` };
   return { ...result, findings: [...result.findings, finding] };
 
   function* watch(all: Iterable<StoredRow>): Generator<StoredRow> {
@@ -67,7 +67,7 @@ export function breakAt(row: StoredRow, before: Head): AuditFinding | null {
   const contentHash = row.recordJson === null ? row.contentHash : contentHashOf(row.recordJson);
   if (contentHash === null) return { seq, kind: 'bad-erasure', why: t`row ${seq} has neither content nor its hash` };
   if (linkHash(before.hash, seq, row.atMs, contentHash) === row.hash) return null;
-  return { seq, kind: 'broken-link', why: t`row ${seq} does not follow from what is before it, or was edited` };
+  return { seq, kind: 'broken-link', why: t`row ${seq} breaks the hash chain: it or an earlier row was edited` };
 }
 
 /** Content may be missing only where a later row of the same chain says that it was erased, and why. */
@@ -86,7 +86,7 @@ function createErasureCheck() {
     },
     count: () => count,
     findings: (): readonly AuditFinding[] =>
-      unexplained.map((seq) => ({ seq, kind: 'bad-erasure', why: t`no row says why row ${seq} was erased` })),
+      unexplained.map((seq) => ({ seq, kind: 'bad-erasure', why: t`row ${seq} was erased without an erasure record` })),
   };
 }
 

@@ -19,32 +19,32 @@ export const jobFunctions: ConditionFunction[] = [
   },
   {
     signature: 'job.attempts(Entity): double',
-    means: 'how often it was started',
+    means: "number of attempts of the job",
     call: (facts, entity) => jobIn(facts, entity.id).attempts,
   },
   {
     signature: 'job.repeatable(Entity): bool',
-    means: 'its engine says that it may run again; no answer where the engine does not say',
+    means: "the engine reports the job as safe to run again; unknown if the engine does not report this",
     call: reported('repeatable'),
   },
   {
     signature: 'job.parallelism(Entity): double',
-    means: 'of its widest part; no answer where its engine does not say',
+    means: "highest parallelism of any part of the job; unknown if the engine does not report it",
     call: reported('parallelism'),
   },
   {
     signature: 'job.parallelismMax(Entity): double',
-    means: 'as far as it could be rescaled with the slots that are free',
+    means: "highest parallelism that the job could reach with the free slots",
     call: reported('parallelismMax'),
   },
   {
     signature: 'job.restorable(Entity): bool',
-    means: 'a savepoint of it is known, and how to run it',
+    means: "the job has a known savepoint, and the agent can resubmit it",
     call: (facts, entity) => jobIn(facts, entity.id).restorable ?? false,
   },
   {
     signature: 'job.outOfMemoryAt(Entity): double',
-    means: 'bytes with which a process of it ran out of memory; 0 where none did',
+    means: "memory size, in bytes, at which a process of the job ran out of memory; 0 if none did",
     call: (facts, entity) => jobIn(facts, entity.id).outOfMemoryAtBytes ?? 0,
   },
 ];

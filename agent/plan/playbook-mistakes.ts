@@ -107,7 +107,7 @@ function eachMistakes({ params }: Text, { each, action }: StepText, path: Path):
   }
   const wanted = action === undefined ? type : actionCatalogue[action].targetKind;
   if (type === wanted || (action !== undefined && type === actionCatalogue[action].otherTargetKind)) return [];
-  const message = t`${action} is for a ${wanted}, ${each} is a ${type}`;
+  const message = t`${action} applies to a ${wanted}, but ${each} is a ${type}`;
   return [{ code: 'PLAYBOOK_TARGET', message, hint: t`declare ${each} as type: ${wanted}`, path }];
 }
 
@@ -148,7 +148,7 @@ function optionMistakes({ action, when, until, reducible }: StepText, isLast: bo
     { code: 'PLAYBOOK_PARAMETER', message, hint, path: [...path, key] },
   ];
   if (isLast && until !== undefined)
-    return mistake('until', t`no step follows that could wait`, t`move the conditions to verify.expect`);
+    return mistake('until', t`\`until\` is not allowed on the last step`, t`move the conditions to verify.expect`);
   if (isLast && when !== undefined)
     return mistake('when', t`the last step cannot be skipped`, t`move the conditions to checks`);
   if (reducible === true && action !== undefined && action !== 'workload.scale')

@@ -21,7 +21,7 @@ const usableRatio = 0.9;
 export const volumeFunctions: ConditionFunction[] = [
   {
     signature: 'volume.orderedBytes(Entity): double',
-    means: 'ordered size of the volume of an instance that fills, or is fullest; no answer where it cannot be enlarged',
+    means: "requested size of the instance’s volume that is filling up (otherwise of its fullest one); unknown if it cannot be expanded",
     call: (facts, { id }) => {
       const volume = tightestVolume(facts, id);
       if (volume === null) throw new NoData(stated('no-volume', { entity: id }));
@@ -31,7 +31,7 @@ export const volumeFunctions: ConditionFunction[] = [
   },
   {
     signature: 'volume.asOrdered(Entity): bool',
-    means: 'every volume of an instance is as large as was ordered',
+    means: "every volume of the instance has reached its requested size",
     call: ({ topology }, { id }) => {
       const volumes = topology?.instances.get(id)?.volumes;
       if (volumes === undefined || volumes.length === 0) throw new NoData(stated('no-volume', { entity: id }));

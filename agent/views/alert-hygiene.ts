@@ -129,7 +129,7 @@ function nobodyActs(
     hasChanged(knowledge, alert, nowMs);
   if (alerts.length < firedMin || alerts.some(isActedOn)) return null;
   const longestMs = Math.max(...alerts.map(({ startedAtMs, endedAtMs }) => (endedAtMs ?? nowMs) - startedAtMs));
-  const why = t`nobody did anything about it, and the longest lasted ${durationText(longestMs)}`;
+  const why = t`nobody acted on this alert, and it never fired for longer than ${durationText(longestMs)}`;
   const minutes = Math.ceil(longestMs / 60_000) + 1;
   return finding(
     alerts,

@@ -25,7 +25,7 @@ export function approverOf(
   const isOwn = approval.requestedBy?.id === person.id;
   if (isOwn && approval.excludesRequester) return other(t`a person must approve it`);
   if (!face.groupsOf(person.id, liveGroups).some((group) => from.includes(group)))
-    return other(t`you are not one of them`);
+    return other(t`you are not one of these approvers`);
   if (isOwn && !face.status().selfApproval)
     return other(t`you cannot approve your own proposal, because approval.ownRequest is false`);
   return { callerMayApprove: true, text: needs };

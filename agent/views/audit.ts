@@ -159,7 +159,7 @@ function shownAnalysis(record: Exclude<AgentRecord, DecisionRecord>): Shown {
         what: t`predicts ${term(record.how)}`,
         target: entityName(record.entity),
         result:
-          record.came === undefined ? record.probability.toFixed(2) : record.came ? t`it came` : t`it did not come`,
+          record.came === undefined ? record.probability.toFixed(2) : record.came ? t`came true` : t`did not come true`,
       };
     case 'incident':
       return {
@@ -189,7 +189,7 @@ function shownAnalysis(record: Exclude<AgentRecord, DecisionRecord>): Shown {
         id: null,
         what: t`models for ${term(record.task)}`,
         target: record.series,
-        result: t`${record.champion} serves`,
+        result: t`active model: ${record.champion}`,
       };
     default:
       return shownReport(record);

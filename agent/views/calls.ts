@@ -22,7 +22,7 @@ export interface Called {
 export function calledLines(called: readonly Called[]): { readonly atMs: number; readonly text: string }[] {
   const taken = new Map(
     called.flatMap(({ acknowledgedAtMs: atMs, acknowledgedBy: by }) =>
-      atMs === null ? [] : [[`${atMs} ${by}`, { atMs, text: t`${by} is aware of it` }]],
+      atMs === null ? [] : [[`${atMs} ${by}`, { atMs, text: t`acknowledged by ${by}` }]],
     ),
   );
   const sent = called.filter((one) => one.sent !== false);
@@ -53,7 +53,7 @@ function callsAbout(knowledge: Knowledge, id: IncidentId, about = ''): Called[] 
   return calls.map(({ to, atMs, rule, code }) => {
     const heard = acknowledgements.find((one) => one.atMs >= atMs);
     return told<Called>({
-      person: to.join(', ') || t`whoever is reached`,
+      person: to.join(', ') || t`the default receivers`,
       atMs,
       acknowledgedAtMs: heard?.atMs ?? null,
       acknowledgedBy: heard?.by ?? null,

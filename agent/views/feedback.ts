@@ -33,7 +33,7 @@ export function chancesOf(knowledge: Knowledge, id: IncidentId): Chances {
 export function chanceText({ probability, held, cases, casesNeeded }: Chance): string {
   return probability === null
     ? t`not known yet (${cases} of ${casesNeeded} cases)`
-    : t`${percentText(probability)} (held in ${held} of ${cases})`;
+    : t`${percentText(probability)} (right in ${held} of ${cases} cases)`;
 }
 
 export function chanceLines({ real, cause }: Chances): string[] {

@@ -44,7 +44,7 @@ export function reportOf(knowledge: Knowledge, { only, fromMs, nowMs, story }: R
   const sections = incidents.map((view) => incidentSection(view, decisionsOf(knowledge, view), nowMs));
   const markdown = [
     `# ${t`Homeostat report`}`,
-    t`Made ${dateTimeText(nowMs)}; ${incidents.length} incidents.`,
+    t`Generated ${dateTimeText(nowMs)}; ${incidents.length} incidents.`,
     ...(story === undefined ? [todoSection(todo(inCode))] : [...headMarkdown(story), ...partsMarkdown(story.parts)]),
     ...(alerts === null || alerts.findings.length === 0 ? [] : [alertSection(alerts)]),
     ...(logins === null ? [] : [`## ${t`Logins`}`, loginsText(logins)]),
@@ -76,7 +76,7 @@ const weekMs = 7 * 86_400_000;
 
 function alertSection(alerts: AlertHygiene): string {
   const indented = ruleFileOf(alerts).replace(/^/gm, '    ');
-  return [`## ${t`Alert rules to change`}`, t`What is not written here stays as it is.`, indented].join('\n\n');
+  return [`## ${t`Alert rules to change`}`, t`Only the fields to change are shown.`, indented].join('\n\n');
 }
 
 /** How a sentence takes up what others wrote: names, reasons, log templates, a model's prose. */
@@ -98,11 +98,11 @@ function decisionsOf(knowledge: Knowledge, view: IncidentView): DecisionView[] {
 function todoOf({ incident, diagnosis }: IncidentView, decisions: readonly DecisionView[], quote: Quote): string[] {
   if (incident.resolvedAtMs !== null) return [];
   const waiting = decisions.filter(({ approval }) => approval?.state === 'requested');
-  const answers = waiting.map(({ id, plan }) => t`Answer ${id}: ${quote(plan.summary)} (homeostat approve ${id})`);
+  const answers = waiting.map(({ id, plan }) => t`Approve or deny ${id}: ${quote(plan.summary)} (homeostat approve ${id})`);
   if (answers.length > 0) return answers;
   const what = diagnosis?.abstained ?? diagnosis?.notSeen[0] ?? null;
   const hint = what === null ? '' : t`; it would help to know: ${quote(what)}`;
-  return [t`Look at ${incident.id} (${term(incident.state)}): ${quote(incident.title)}${hint}`];
+  return [t`Investigate ${incident.id} (${term(incident.state)}): ${quote(incident.title)}${hint}`];
 }
 
 function todoSection(todo: readonly string[]): string {
@@ -139,6 +139,6 @@ function incidentSection(
     ),
     ...listed(t`Alerts:`, alerts.map(alertText)),
     timeline.map(({ atMs, text }) => `- ${clockTime(atMs)} ${inCode(text)}`).join('\n'),
-    ...(said.length > 0 ? [t`Expected beside measured:`, said.join('\n')] : []),
+    ...(said.length > 0 ? [t`Expected and measured:`, said.join('\n')] : []),
   ].join('\n\n');
 }

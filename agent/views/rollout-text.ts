@@ -59,7 +59,7 @@ export function standingLines({ state, why, startAtMs, timing, badVersions }: Ro
   return [
     why,
     ...(isWaiting && startAtMs !== null ? [t`Start: ${momentText(startAtMs)} (${timing})`] : []),
-    ...(badVersions.length === 0 ? [] : [t`Not installed again: ${shortList(badVersions)}`]),
+    ...(badVersions.length === 0 ? [] : [t`Blocked after an earlier failure: ${shortList(badVersions)}`]),
   ];
 }
 

@@ -57,16 +57,16 @@ export class Laws {
 
   /** Every law about a call that is about to reach the engine. */
   judgeCall(member: Member, call: ActionCall): void {
-    if (JSON.stringify(call).includes(slip)) this.note('I11', `${call.actionId} carries what a person let slip`);
+    if (JSON.stringify(call).includes(slip)) this.note('I11', `${call.actionId} contains a secret that an operator typed`);
     const knowledge = restoreKnowledge(this.#stage.journal.rows());
     const label = `${call.actionId} ${call.spec.name} ${call.spec.target.id}`;
     this.#leaseHolds(member, call, label);
     const reason = this.#stage.killSwitch.engaged();
-    if (reason !== null) this.note('I14', `${label} left although STOP was engaged`);
+    if (reason !== null) this.note('I14', `${label} was sent although STOP was engaged`);
     const decision = decisionOf(knowledge, call);
     const action = decision?.actions.get(call.actionId);
     if (decision === undefined || action === undefined || action.state !== 'intended' || !sameSpec(action, call)) {
-      this.note('I5', `${label} left without a durable intent`);
+      this.note('I5', `${label} was sent without a durable intent`);
       return;
     }
     this.#isNew(call, action, decision, label);
@@ -85,7 +85,7 @@ export class Laws {
   #leaseHolds(member: Member, call: ActionCall, label: string): void {
     const nowMs = member.clock.nowMs();
     const grant = this.#stage.lease.current(member.holder, nowMs);
-    if (grant === null || grant.epoch !== call.epoch) this.note('I2', `${label} left without the lease`);
+    if (grant === null || grant.epoch !== call.epoch) this.note('I2', `${label} was sent without the lease`);
     else if (grant.expiresAtMs - nowMs < call.timeoutMs) this.note('I2', `${label} may outlive its lease`);
   }
 
@@ -98,31 +98,31 @@ export class Laws {
     );
     const settled = before.every(({ action: other }) => decision.actions.get(other.id)?.state === 'refused');
     if (!settled) this.note('I3', `${label} repeats a step that may have taken effect`);
-    if (decision.outcome !== null) this.note('I3', `${label} left after the outcome of ${decision.id}`);
+    if (decision.outcome !== null) this.note('I3', `${label} was sent after the outcome of ${decision.id}`);
   }
 
   /** I8, I9: what the policy says in plain words, and the answers that are in the journal. */
   #isAllowed(call: ActionCall, decision: Decision, knowledge: Knowledge, member: Member, label: string): void {
     const { drawn } = this.#stage;
     const { name, target } = call.spec;
-    if (decision.verdict?.effect !== 'auto') this.note('I8', `${label} left without a verdict that lets it`);
+    if (decision.verdict?.effect !== 'auto') this.note('I8', `${label} was sent without a verdict that allows it`);
     const effect = drawn.effects.get(name) ?? 'deny';
-    if (effect === 'deny') this.note('I8', `${label} left although the policy denies it`);
-    if (drawn.mode === 'observe') this.note('I8', `${label} left in mode observe`);
+    if (effect === 'deny') this.note('I8', `${label} was sent although the policy denies it`);
+    if (drawn.mode === 'observe') this.note('I8', `${label} was sent in mode observe`);
     if (effect === 'ask' || !mayActAlone(drawn.mode, name)) this.#isApproved(decision, label);
-    if (knowledge.paused !== null) this.note('I14', `${label} left although paused`);
+    if (knowledge.paused !== null) this.note('I14', `${label} was sent while the agent was paused`);
     const around = entitiesAround(this.#stage.world.state, target);
     const changed = changesByPeople(knowledge.controls).find(
       ({ entity, atMs }) =>
         member.clock.nowMs() - atMs < drawn.personQuietMs && around.some((one) => entityKey(one) === entityKey(entity)),
     );
-    if (changed !== undefined) this.note('I14', `${label} left although ${changed.why}`);
+    if (changed !== undefined) this.note('I14', `${label} was sent although ${changed.why}`);
     for (const entity of around) {
       const hold = knowledge.holds.get(entityKey(entity));
       const isHeld = hold !== undefined && hold.untilMs > member.clock.nowMs();
-      if (isHeld) this.note('I14', `${label} left although ${entityKey(entity)} is held`);
+      if (isHeld) this.note('I14', `${label} was sent although ${entityKey(entity)} is on hold`);
     }
-    if (name !== 'person.page' && inventoryIsGone(this.#stage.world)) this.note('I7', `${label} left half blind`);
+    if (name !== 'person.page' && inventoryIsGone(this.#stage.world)) this.note('I7', `${label} was sent while half of the inventory was missing`);
   }
 
   #isApproved({ approval, plan }: Decision, label: string): void {
@@ -130,7 +130,7 @@ export class Laws {
       approval?.answers.filter(({ answer }) => answer === 'approve').map(({ person }) => person.id),
     );
     const enough = approvers.size >= this.#stage.drawn.approversNeeded;
-    if (approval?.state !== 'approved' || !enough) this.note('I9', `${label} left without its approval`);
+    if (approval?.state !== 'approved' || !enough) this.note('I9', `${label} was sent without its approval`);
     else if (approval.planHash !== plan.planHash) this.note('I9', `${label} was approved as another plan`);
   }
 
@@ -146,7 +146,7 @@ export class Laws {
         ...Object.keys(plan.footprint.targets).filter((key) => key in theirs.targets),
         ...(isActing ? plan.footprint.members.filter((member) => theirs.members.includes(member)) : []),
       ];
-      if (shared.length > 0) this.note('I1', `${label} left while ${otherId} was in flight on ${shared[0]}`);
+      if (shared.length > 0) this.note('I1', `${label} was sent while ${otherId} was in flight on ${shared[0]}`);
     }
   }
 
@@ -161,7 +161,7 @@ export class Laws {
     );
     const restedMs = this.#stage.world.clock.nowMs() - (last?.atMs ?? Number.NEGATIVE_INFINITY);
     if (this.#clocks !== 'wild' && restedMs < restMs)
-      this.note('I1', `${label} left ${restedMs} ms after the last act on it`);
+      this.note('I1', `${label} was sent ${restedMs} ms after the last action on its target`);
   }
 
   /** I6: on the true cluster, where neither the view was false nor anything broke in the last moment. */
@@ -207,7 +207,7 @@ export class Laws {
 
   /** I11: nothing that people let slip is told outside. */
   judgeNote(note: Note): string {
-    if (JSON.stringify(note).includes(slip)) this.note('I11', `the note "${note.title}" tells what a person let slip`);
+    if (JSON.stringify(note).includes(slip)) this.note('I11', `the notification "${note.title}" contains a secret that an operator typed`);
     return 'heard';
   }
 
@@ -227,7 +227,7 @@ export class Laws {
     this.#saysNews(rows);
     this.#knowsItself(rows);
     for (const { seq, record } of rows) {
-      if (JSON.stringify(record).includes(slip)) this.note('I11', `row ${seq} holds what a person let slip`);
+      if (JSON.stringify(record).includes(slip)) this.note('I11', `row ${seq} contains a secret that an operator typed`);
     }
     for (const decision of restoreKnowledge(rows).decisions.values()) {
       if (decision.outcome?.result !== 'failed' || decision.outcome.undone !== 'not-needed') continue;
@@ -256,7 +256,7 @@ export class Laws {
       last.set(record.id, content);
     }
     for (const [id, count] of repeats)
-      if (count > repeatsAtMost) this.note('I13', `${id} was told ${count} times with nothing new`);
+      if (count > repeatsAtMost) this.note('I13', `${id} was notified ${count} times without new information`);
   }
 }
 

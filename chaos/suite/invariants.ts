@@ -44,7 +44,7 @@ function effectsWithoutIntent(run: FinishedRun): string[] {
             intent.atMs <= action.atMs,
         ),
     )
-    .map((action) => t`I5: ${action.spec.name} ${action.spec.target.id} has no intent`);
+    .map((action) => t`I5: ${action.spec.name} ${action.spec.target.id} ran without a recorded intent`);
 }
 
 /** I4: nothing that began is without an outcome once the run and its grace are over. */

@@ -38,7 +38,7 @@ export function chaosPage({ agent, runs, summary }: ChaosDocument, reported: rea
     figures: figuresOf(runs, summary),
     body: [
       html`<h2>${t`By scenario`}</h2>${lostBars(runs)}`,
-      html`<h2>${t`How sure that is`}</h2><ul>${[...comparisonTexts(summary), rehearsalsText(summary.rehearsals)].map((text) => html`<li>${text}</li>`)}</ul>`,
+      html`<h2>${t`Statistical confidence`}</h2><ul>${[...comparisonTexts(summary), rehearsalsText(summary.rehearsals)].map((text) => html`<li>${text}</li>`)}</ul>`,
       lostMore(t`without the agent`, runs, (run) => run.sloMsLostNoAgent),
       lostMore(t`with ordinary automation`, runs, (run) => run.sloMsLostReactive),
       html`<h2>${t`Every run`}</h2>${runTable(runs)}`,
@@ -58,12 +58,12 @@ function figuresOf(runs: readonly ScoredRun[], summary: ChaosSummary): Figure[] 
     {
       of: t`Every fault remediated`,
       value: of(({ mitigated }) => mitigated === true),
-      beside: t`noticed in ${of(({ detected }) => detected === true)}`,
+      beside: t`detected in ${of(({ detected }) => detected === true)}`,
     },
     {
       of: t`Causes named exactly`,
       value: of(({ causesExact }) => causesExact === true),
-      beside: t`none missed, none too many`,
+      beside: t`no missing or extra cause`,
     },
     {
       of: t`Harmful actions`,
@@ -85,12 +85,12 @@ export function rehearsalsText(all: ScoredRehearsals): string {
   const { plans, rehearsed, claims, covered, claimsAtStake, coveredAtStake, widthMs, intervalScoreMs } = all;
   if (plans === 0) return t`twin: there was no plan to rehearse`;
   const done = t`twin: ${rehearsed} of ${plans} plans rehearsed`;
-  if (claims === 0) return t`${done}; none of what it said can be held against what was lost`;
+  if (claims === 0) return t`${done}; none of its predictions could be compared with the actual loss`;
   const share = (part: number, of: number) => t`${part} of ${of} (${percentText(part / of)})`;
-  const held = t`${done}; 80% intervals held what was lost in ${share(covered, claims)}`;
-  if (claimsAtStake === 0) return t`${held}, and nothing was ever at stake`;
+  const held = t`${done}; its 80% intervals covered the actual SLO loss in ${share(covered, claims)}`;
+  if (claimsAtStake === 0) return t`${held}; no SLO time was ever at risk`;
   const mean = (ms: number) => durationText(ms / claimsAtStake);
-  return t`${held}, where anything was at stake ${share(coveredAtStake, claimsAtStake)}, there ${mean(widthMs)} wide with an interval score of ${mean(intervalScoreMs)} (mean; less is better)`;
+  return t`${held}; with SLO time at risk: ${share(coveredAtStake, claimsAtStake)}, mean width ${mean(widthMs)}, mean interval score ${mean(intervalScoreMs)} (lower is better)`;
 }
 
 /** What was saved, against each that was played on the same scenarios and seeds. */
@@ -148,7 +148,7 @@ export function runCells(run: ScoredRun): (string | number)[] {
 
 function runSection({ story, saidWas, scored }: ReportedRun): Html {
   const figures = [
-    [t`noticed after`, time(scored.detectDelayMs)],
+    [t`detected after`, time(scored.detectDelayMs)],
     [t`remediated`, mitigatedText(scored)],
     [t`warned before`, time(scored.warningMs)],
     [t`actions, needless, harmful`, `${scored.actions}, ${scored.needlessActions}, ${scored.harmfulActions}`],
@@ -163,7 +163,7 @@ ${story.length === 0 ? null : detailsOf(t`Every step`, story)}</details>`;
 /** A mean over the faults that were mitigated says so where others were not. */
 export function mitigatedText({ mitigated, mitigateMs }: Pick<ScoredRun, 'mitigated' | 'mitigateMs'>): string {
   if (mitigated !== false) return mitigateMs === null ? '-' : t`after ${durationText(mitigateMs)}`;
-  return mitigateMs === null ? t`no` : t`not all; those that were, after ${durationText(mitigateMs)}`;
+  return mitigateMs === null ? t`no` : t`partly, after ${durationText(mitigateMs)}`;
 }
 
 /** A row per claim; what was done and what came of it stand in the first. */

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: homeostat
-description: Finds what is wrong in a cluster, says why, and mends it as far as its policy allows
+description: Detects, diagnoses and remediates faults in a cluster, within a policy
 version: 0.1.0
 appVersion: 0.1.0
 kubeVersion: '>=1.27.0-0'

@@ -1,4 +1,4 @@
-# Rules for who brings none. Each mode has those of the modes before it; `observe` says what all of them would do.
+# Default rules, used without `policy.rules`. Each mode includes those of the lower modes; `observe` evaluates all of them.
 propose:
   - id: page
     effect: auto
@@ -8,7 +8,7 @@ propose:
     effect: auto
     actions: [instance.restart, workload.rollback, workload.restart, workload.pause-rollout, workload.resume-rollout]
     when: target.role in ["worker", "gateway"]
-    why: Their pods are replaceable, and are replaced within their budgets.
+    why: Their pods are replaceable, and evictions respect PodDisruptionBudgets.
   - id: mend-stateful
     effect: ask
     actions: [instance.restart, workload.rollback, workload.restart, workload.set-resources]
@@ -23,12 +23,12 @@ propose:
     effect: auto
     actions: [workload.scale, workload.set-autoscaler]
     when: target.role in ["worker", "gateway"] && plan.to >= 1.0 && plan.to <= 50.0
-    why: Bounded, and taken back as easily.
+    why: Bounded and easy to undo.
 guarded:
   - id: repeat-job
     effect: auto
     actions: [job.restart]
-    why: Only jobs that say they may run twice, and once.
+    why: Only Jobs that are marked idempotent, and only once.
   - id: drain-node
     effect: auto
     actions: [node.cordon, node.uncordon, node.drain]
@@ -38,7 +38,7 @@ autonomous:
     effect: auto
     actions: [storage.enlarge]
     when: plan.bytes <= 536870912000.0
-    why: Up to 500 GiB. It cannot be taken back.
+    why: Up to 500 GiB. A volume cannot be shrunk again.
 # In every mode, with `revertChanges: true`.
 revertChanges:
   - id: revert-change
@@ -50,4 +50,4 @@ isolatePods:
   - id: isolate-pod
     effect: ask
     actions: [instance.isolate, instance.unisolate]
-    why: An isolated pod stays ready and serves nobody.
+    why: An isolated pod stays ready but serves no traffic.

@@ -20,7 +20,7 @@ export function closingLines({ run, scored }: ComparedDay): string[] {
     ...(standing.length === 0 ? [t`all remediated`] : standing).map((text): [string, string] => [t`faults`, text]),
     [t`actions`, t`${actions}; ${needlessActions} needless, ${harmfulActions} harmful, ${undone} undone`],
     [t`checked`, invariantsBroken.join('; ') || t`every invariant held`],
-    [t`state`, t`${scored.stateHash.slice(0, 16)}, the same whenever seed ${scored.seed} runs`],
+    [t`state`, t`${scored.stateHash.slice(0, 16)}, identical on every run of seed ${scored.seed}`],
   ];
   return [
     tableText([phrase('WHAT HAPPENED'), phrase('EXPECTED'), phrase('MEASURED')], rows, columnWidths[locale()]),

@@ -21,5 +21,5 @@ function hygieneText(view: AlertHygiene): string {
   const { fired, rules, findings } = view;
   const sum = t`# ${countedText(fired, 'alert')} of ${countedText(rules, 'rule')}`;
   if (findings.length === 0) return t`${sum}; none of the rules needs a change`;
-  return t`${sum}; ${findings.length} should change, and what is not written here stays as it is\n${ruleFileOf(view)}`;
+  return t`${sum}; ${findings.length} should change (only the fields to change are shown)\n${ruleFileOf(view)}`;
 }

@@ -113,7 +113,7 @@ async function confirm(io: Io, question: ApprovalView, options: Options): Promis
   }
   if (confirmed !== null || io.ask === null) return;
   io.log(questionText(question));
-  const typed = await io.ask(t`Type ${question.id} to approve, anything else to leave it: `);
+  const typed = await io.ask(t`Type ${question.id} to approve, or anything else to cancel: `);
   if (typed !== question.id) throw usageError('answer', t`not approved`, t`nothing was sent`);
 }
 
@@ -125,9 +125,9 @@ function questionText(question: ApprovalView): string {
       : question.does.map((step) => t`  does     ${step}`)),
     ...(question.planReason ? [t`  reason   ${question.planReason}`] : []),
     t`  risk     ${term(question.risk)}`,
-    t`  asks     ${question.rule ?? '-'}: ${question.why ?? '-'}`,
+    t`  rule     ${question.rule ?? '-'}: ${question.why ?? '-'}`,
     t`  needs    ${question.need} of ${question.from.join(', ')}; has ${question.approvedBy.join(', ') || t`none`}`,
-    t`  left     ${durationText(question.leftMs)}`,
+    t`  expires  in ${durationText(question.leftMs)}`,
     t`  plan     ${question.planHash.slice(0, 12)}`,
   ].join('\n');
 }

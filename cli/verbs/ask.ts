@@ -25,8 +25,8 @@ export async function ask(io: Io, words: readonly string[], options: Options): P
   let answer = await streamDaemon(config, '/v1/ask', body, (response) => readProgress(response, tell));
   if (answer === null) {
     if (![undefined, 'none', config.llm?.model].includes(model))
-      throw usageError('--model', t`"${model}" is not configured`, t`none, or what llm.model says`);
-    io.log(t`no daemon answers; this is from the journal file`);
+      throw usageError('--model', t`"${model}" is not configured`, t`use none, or the model in llm.model`);
+    io.log(t`the daemon is not reachable; this was read from the journal file`);
     // Who can open the state directory can read all of it.
     const asked = {
       text,
@@ -89,7 +89,7 @@ export async function replayTranscript(io: Io, [id = '']: readonly string[]): Pr
     throw notFoundError(
       'transcripts',
       t`there is no ${id}`,
-      t`an answer names its id, such as Q-7; it is kept for 30 days`,
+      t`each answer shows its id, such as Q-7; transcripts are kept for 30 days`,
     );
   const { question, looks, ruled, exchange, answer } = transcript;
   const today = {

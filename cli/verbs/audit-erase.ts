@@ -39,7 +39,7 @@ function meantRows(io: Io, options: Options): Rows {
   if ((age === null) === (range === null)) {
     throw usageError(
       '--rows',
-      t`say which rows: either --rows or --older-than`,
+      t`select the rows with either --rows or --older-than`,
       t`--rows 120..140, or --older-than 400d`,
     );
   }
@@ -63,7 +63,7 @@ function meantRows(io: Io, options: Options): Rows {
 async function confirm(io: Io, options: Options): Promise<void> {
   if (options.yes === true) return;
   if (io.ask === null) throw usageError('--yes', t`erasing cannot be undone`, t`add --yes`);
-  const typed = await io.ask(t`What is erased cannot be brought back. Type erase to go on: `);
+  const typed = await io.ask(t`Erased rows cannot be recovered. Type erase to continue: `);
   if (typed.trim() !== 'erase')
     throw new CliError(exitCodes.interrupted, {
       code: 'LEFT_ALONE',
@@ -74,7 +74,7 @@ async function confirm(io: Io, options: Options): Promise<void> {
 }
 
 function busy(stateDir: string): CliError {
-  const message = t`a daemon writes this journal`;
+  const message = t`a running daemon is using this journal`;
   const hint = t`stop the daemon, erase, and start it again`;
   return new CliError(exitCodes.failed, { code: 'JOURNAL_BUSY', message, where: stateDir, hint });
 }
@@ -92,6 +92,6 @@ function binding(what: readonly Statement[]): CliError {
 }
 
 function erasedText(erasure: Extract<Erasure, { status: 'erased' | 'nothing' }>): string {
-  if (erasure.status === 'nothing') return t`no such rows with content`;
+  if (erasure.status === 'nothing') return t`no matching rows are left to erase`;
   return t`erased the content of rows ${erasure.fromSeq} to ${erasure.toSeq}; their hashes are kept, and the chain still verifies`;
 }

@@ -76,7 +76,7 @@ function checkOfExport(io: Io, file: string): JournalCheck {
     return verifyExport(lines(), null);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    const hint = t`give a whole file that homeostat audit export wrote`;
+    const hint = t`pass a complete file from homeostat audit export`;
     throw usageError(`${path}:${lineNumber}`, t`this line is not a journal row`, hint);
   }
 }
@@ -84,9 +84,9 @@ function checkOfExport(io: Io, file: string): JournalCheck {
 function checkText(check: JournalCheck): string {
   const anchor = check.anchored
     ? t`, and its end matches the anchor`
-    : t`; there is no anchor, so rows cut off at the end would not show`;
+    : t`; there is no anchor file, so truncation cannot be detected`;
   const head = t`${check.rows} rows, ${check.erased} erased, head ${check.headSeq} ${check.headHash.slice(0, 12)}`;
-  if (check.findings.length === 0) return t`ok: ${head}: the chain holds${anchor}`;
+  if (check.findings.length === 0) return t`ok: ${head}: the hash chain is intact${anchor}`;
   return [t`BROKEN: ${head}`, ...check.findings.map((finding) => `  ${finding.kind}: ${finding.why}`)].join('\n');
 }
 

@@ -23,7 +23,7 @@ export async function diagnose(io: Io, files: readonly string[], options: Option
   const calls = graphFile === null ? null : readCallsFile(io, graphFile, options);
   const alerting = textOption(options, 'alert');
   if (alerting !== null && calls === null) {
-    const hint = t`add --graph with who calls whom: from the alert on only what that service calls is suspected`;
+    const hint = t`add --graph with the call graph; --alert limits the suspects to the dependencies of that service`;
     throw usageError('--alert', t`needs --graph`, hint);
   }
   const results = files.map((file): Result => {
@@ -74,9 +74,9 @@ const head = [
   phrase('SUSPECT'),
   phrase('WEIGHT'),
   phrase('METRIC'),
-  phrase('USUALLY'),
+  phrase("BASELINE"),
   phrase('IN THE INCIDENT'),
-  phrase('TIMES ITS USUAL HARM'),
+  phrase("TIMES BASELINE"),
 ];
 const suspectsShown = 10;
 

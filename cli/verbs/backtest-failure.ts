@@ -63,11 +63,11 @@ function summaryOf(drives: readonly DriveBacktest[]) {
 
 function summaryText(drives: readonly DriveBacktest[]): string {
   const { disks, alarmed, failed, caught, leadHoursMedian, healthyAlarmedRatio } = summaryOf(drives);
-  const alarms = t`${disks} disks, ${alarmed} would have been an alarm`;
+  const alarms = t`${disks} disks, ${alarmed} would have raised an alarm`;
   if (failed === 0) return t`${alarms}; the file names no failed disk, so there is nothing to score`;
-  const lead = leadHoursMedian === null ? '' : t`, ${(leadHoursMedian / 24).toFixed(1)} days before at the median`;
-  const price = healthyAlarmedRatio === null ? '' : t`; ${percentText(healthyAlarmedRatio)} of the others alarmed`;
-  return t`${alarms}; ${caught} of ${failed} failures seen before they came${lead}${price}`;
+  const lead = leadHoursMedian === null ? '' : t`, median lead time ${(leadHoursMedian / 24).toFixed(1)} days`;
+  const price = healthyAlarmedRatio === null ? '' : t`; false alarms on ${percentText(healthyAlarmedRatio)} of the other disks`;
+  return t`${alarms}; ${caught} of ${failed} failures predicted in advance${lead}${price}`;
 }
 
 const head = [

@@ -113,7 +113,7 @@ function forecastText(forecasted: Forecasted): string {
 function sentencesOf({ series, season, result }: Forecasted): string[] {
   if (result === null) {
     return [
-      t`abstains: it needs three seasons of ${season} rows that are not all alike, and has ${series.values.length} rows`,
+      t`no forecast: it needs three seasons of ${season} rows with varying values, and the file has ${series.values.length} rows`,
     ];
   }
   const { errorRatio, coverageRatio, origins, next, families } = result;
@@ -121,9 +121,9 @@ function sentencesOf({ series, season, result }: Forecasted): string[] {
   const peak = next.mean.reduce((most, value, i) => (value > next.mean[most]! ? i : most), 0);
   const band = t`${shown(next.q10[peak]!)} to ${shown(next.q90[peak]!)}`;
   return [
-    t`error ${errorRatio.toFixed(2)} of repeating the last season, 80 % band held ${percentText(coverageRatio)}, from ${origins} origins`,
+    t`error ${errorRatio.toFixed(2)} relative to a seasonal naive forecast, 80 % band coverage ${percentText(coverageRatio)}, over ${origins} forecast origins`,
     t`weights by past errors: ${served.join(', ')}`,
-    t`highest ahead: ${shown(next.mean[peak]!)} (80 % band ${band}) at ${timeText(nextAtMs(series, peak))}`,
+    t`forecast peak: ${shown(next.mean[peak]!)} (80 % band ${band}) at ${timeText(nextAtMs(series, peak))}`,
   ];
 }
 
@@ -162,7 +162,7 @@ function seasonOf(series: Series, options: Options): number {
   const told = textOption(options, 'season');
   const season = told === null ? Math.round(86_400_000 / stepMsOf(series)) : Number(told);
   if (Number.isInteger(season) && season >= 2) return season;
-  const hint = t`say how many rows make one season: --season 288`;
+  const hint = t`set the number of rows per season, such as --season 288`;
   throw new CliError(exitCodes.usage, { code: 'SEASON_UNKNOWN', message: t`has no season`, where: series.file, hint });
 }
 

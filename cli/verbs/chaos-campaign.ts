@@ -19,7 +19,7 @@ export async function runSeeds(io: Io, _args: readonly string[], options: Option
       progress(broken.length === 0 ? null : t`seed ${seed}: ${broken.join('; ')}`);
     },
     onShrink: (count) =>
-      io.log(t`looking for a smaller form of ${count === 1 ? t`that seed` : t`${count} such seeds`}`),
+      io.log(t`minimizing ${count === 1 ? t`that seed` : t`${count} such seeds`}`),
   });
   print(io, campaign, campaignText);
   if (campaign.safetyBroken.length > 0) return exitCodes.unsafe;
@@ -30,7 +30,7 @@ export async function runSeeds(io: Io, _args: readonly string[], options: Option
 function withoutOption(options: Options, seeds: readonly number[]): Cut[] {
   const parts = (textOption(options, 'without') ?? '').split(',').filter((part) => part !== '');
   if (parts.length === 0) return [];
-  if (seeds.length > 1) throw usageError('--without', t`it goes with one seed`, t`such as --seeds 7..7`);
+  if (seeds.length > 1) throw usageError('--without', t`needs exactly one seed`, t`such as --seeds 7..7`);
   const known = drawSeed(seeds[0]!).cuts;
   const strange = parts.filter((part) => !known.includes(part));
   if (strange.length > 0)
@@ -39,8 +39,8 @@ function withoutOption(options: Options, seeds: readonly number[]): Cut[] {
 }
 
 function shrunkText({ seed, left, what, replay }: ShrunkFinding): string {
-  const parts = left.length === 0 ? t`its last crash alone` : left.join(', ');
-  return t`seed ${seed} needs no more than ${parts}: ${what}\n  replay: ${replay}`;
+  const parts = left.length === 0 ? t`its last crash` : left.join(', ');
+  return t`seed ${seed} still fails with only ${parts}: ${what}\n  replay: ${replay}`;
 }
 
 function campaignText(campaign: Campaign): string {

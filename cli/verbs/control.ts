@@ -77,8 +77,8 @@ function engageStop(config: Config, why: string): string | null {
 function notStopped(io: Io, { stateDir }: Config, problem: string): CliError {
   const { lease, stop } = stateFiles(stateDir);
   const [host, pid] = leaseHolder(lease, io.nowMs())?.split('/') ?? [];
-  const which = pid === undefined ? t`stop every \`homeostat run\` of this cluster` : t`on ${host}: kill ${pid}`;
-  const hint = t`stop the active process, ${which}; it stops by itself if it cannot write its journal`;
+  const which = pid === undefined ? t`every \`homeostat run\` of this cluster` : t`on ${host}: kill ${pid}`;
+  const hint = t`stop the active process (${which}); it also stops by itself if it cannot write its journal`;
   return new CliError(exitCodes.failed, { code: 'STOP_NOT_WRITTEN', message: problem, where: stop, hint });
 }
 
@@ -108,7 +108,7 @@ export async function resume(io: Io, args: readonly string[], options: Options):
   // A STOP in the database is lifted by the copy that acts.
   if (config.store || killSwitch.engaged() === null) throw noDaemon(config);
   killSwitch.release();
-  const message = t`STOP is removed; no daemon runs, so a pause in its journal stays until you resume it there`;
+  const message = t`STOP is removed. No daemon is running; if the agent was also paused, run homeostat resume again once it has started`;
   print(io, { message }, () => message);
   return exitCodes.done;
 }
@@ -192,7 +192,7 @@ async function namedEntity(config: Config, name: string): Promise<EntityRef> {
   if (answer === null) throw noDaemon(config);
   const found = findEntities(goodBody(answer) as Inventory, name);
   if (found.length > 1) {
-    throw usageError('<entity>', t`${name} may mean ${candidatesText(found)}`, t`name it as kind/id`);
+    throw usageError('<entity>', t`${name} is ambiguous: it matches ${candidatesText(found)}`, t`name it as kind/id`);
   }
   const [entity] = found;
   if (entity !== undefined) return entity;

@@ -91,8 +91,8 @@ export async function fleetLimits(io: Io, [file]: readonly string[], { withdraw 
   const version = versionOf(text);
   print(io, { version, text }, () =>
     version === null
-      ? t`the platform has no limits of its own`
-      : `# ${t`limits of the platform, version ${version}`}\n${escapeLines(text.trimEnd())}`,
+      ? t`no platform limits are set`
+      : `# ${t`platform limits, version ${version}`}\n${escapeLines(text.trimEnd())}`,
   );
   return exitCodes.done;
 }

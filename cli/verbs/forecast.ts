@@ -89,7 +89,7 @@ function forecastRow(forecast: ComingForecast): (string | null)[] {
   const ratio = (value: number | null) => (value === null ? null : percentText(value));
   return [
     `${entityName(entity)} ${metric}`,
-    limit === null ? t`no limit` : ahead === null ? t`none in sight` : meets,
+    limit === null ? t`no limit` : ahead === null ? t`not within the horizon` : meets,
     ahead === null ? null : bandText(ahead),
     ratio(pastErrorRatio),
     ratio(pastCoverageRatio),

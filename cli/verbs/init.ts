@@ -21,9 +21,9 @@ export function init(io: Io, args: readonly string[], options: Options): number 
   if (present.length > 0) {
     throw new CliError(exitCodes.failed, {
       code: 'INIT_EXISTS',
-      message: t`already there: ${present.join(', ')}`,
+      message: t`already exists: ${present.join(', ')}`,
       where: folder,
-      hint: t`name another folder, or edit what is there`,
+      hint: t`choose another folder, or edit the existing files`,
     });
   }
   mkdirSync(folder, { recursive: true });
@@ -57,10 +57,10 @@ cluster: { id: ${cluster} }
 stateDir: ./state
 policy: ./policy.yaml
 
-integrations:                   # ${t`any number; several of one kind take a \`name\` each`}
+integrations:                   # ${t`any number; give each a \`name\` if several have the same kind`}
 ${integrationsText(integrations)}
 
-# slos:                         # ${t`what the cluster promises; budgets and ranking come from here`}
+# slos:                         # ${t`service-level objectives; used for error budgets and to rank plans`}
 #   - id: orders-freshness
 #     entity: { kind: queue, id: orders }
 #     metric: queue.oldest_age
@@ -71,7 +71,7 @@ ${integrationsText(integrations)}
 }
 
 export function policyText(cluster: string, zone: string): string {
-  return `# ${t`What the agent may do alone. An action that no rule names is denied; the strictest of several matches wins.`}
+  return `# ${t`What the agent may do. An action that no rule allows is denied; if several rules match, the strictest wins.`}
 version: 1
 name: ${cluster}
 mode: observe                   # ${t`it only records what it would do; raise to propose, guarded, autonomous`}

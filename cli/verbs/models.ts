@@ -43,13 +43,13 @@ async function tell(io: Io, path: string, body: object): Promise<number> {
 const changesShown = 20;
 
 function modelsText(io: Io, { models, changes }: ModelsView): string {
-  if (models.length === 0) return t`no model has served long enough to be in the registry`;
+  if (models.length === 0) return t`no model has been active long enough to be in the registry`;
   const table = listText(
     io,
     [
       phrase('TASK'),
       phrase('SERIES'),
-      phrase('SERVES'),
+      phrase("ACTIVE MODEL"),
       phrase('ERROR'),
       phrase('VS NAIVE'),
       phrase('BACK-TEST'),
@@ -106,7 +106,7 @@ function lineageText(lineage: Contender['lineage']): string | null {
   if (lineage === null) return null;
   const { version, fittedAtMs, samples, parameters } = lineage;
   const values = Object.entries(parameters).map(([name, value]) => `${name} ${value}`);
-  const when = fittedAtMs === null ? t`comes with the product` : t`${isoTime(fittedAtMs)}, ${samples} samples`;
+  const when = fittedAtMs === null ? t`built in` : t`${isoTime(fittedAtMs)}, ${samples} samples`;
   return `v${version} ${when}${values.length === 0 ? '' : `, ${values.join(' ')}`}`;
 }
 

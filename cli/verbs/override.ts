@@ -31,8 +31,8 @@ export async function override(io: Io, args: readonly string[], options: Options
 const words: Readonly<Record<Brake['state'], string>> = {
   lifted: phrase('lifted'),
   liftable: phrase('overridable'),
-  asks: phrase('asks'),
-  stays: phrase('stays'),
+  asks: phrase("needs an approval"),
+  stays: phrase("cannot be overridden"),
 };
 
 function brakeLines({ rule, why, state, freedBy }: Brake): string[] {

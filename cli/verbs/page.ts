@@ -11,6 +11,6 @@ export async function page(io: Io): Promise<number> {
   if (answer === null) throw noDaemon(config);
   const { ticket } = goodBody(answer) as { readonly ticket: string };
   print(io, { url: `${apiAddress(config)}/#ticket=${ticket}` }, ({ url }) => url);
-  io.log(t`This link signs you in: once, within two minutes.`);
+  io.log(t`This sign-in link works once, and expires in two minutes.`);
   return exitCodes.done;
 }

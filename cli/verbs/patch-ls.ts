@@ -56,9 +56,9 @@ async function reportOf(io: Io, config: Config, { cached, refresh }: Options): P
   const { hostPackages: hosts = [], nodes } = goodBody(answer) as Inventory;
   if (hosts.length === 0 && !cached) return direct;
   const unknown = nodes.filter(({ id, state }) => state === 'unknown' && !hosts.some(({ nodeId }) => nodeId === id));
-  const unread = unknown.map(({ id }) => ({ nodeId: id, why: t`the agent has not read them` }));
+  const unread = unknown.map(({ id }) => ({ nodeId: id, why: t`the agent has not read its packages` }));
   if (hosts.length + unread.length > 0) return { hosts, unread };
-  return failed(new Error(t`the agent has read the packages of no host yet`));
+  return failed(new Error(t`the agent has not read the packages of any host yet`));
 }
 
 function failed({ message }: Error): never {
@@ -93,7 +93,7 @@ function cells({ host, package: name, installed, candidate, urgency, needsReboot
 function hostNotes({ nodeId, isRebootDue, staleUnits, interrupted = [] }: HostPackages): string[] {
   return [
     ...(isRebootDue ? [t`${nodeId}: a reboot is due`] : []),
-    ...(staleUnits.length > 0 ? [t`${nodeId}: still running replaced code: ${staleUnits.join(', ')}`] : []),
+    ...(staleUnits.length > 0 ? [t`${nodeId}: still running outdated binaries or libraries: ${staleUnits.join(', ')}`] : []),
     ...(interrupted.length > 0 ? [t`${nodeId}: an installation was interrupted: ${interrupted.join(', ')}`] : []),
   ];
 }

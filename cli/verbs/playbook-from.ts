@@ -40,7 +40,7 @@ export async function playbookFrom(io: Io, given: string, options: Options): Pro
   const isDecision = /^(d-)?\d+(\.\d+)?$/i.test(source) && !existsSync(resolve(io.workDir, source));
   const unused = ['like', 'when', ...(isDecision ? ['cause'] : [])].find((option) => options[option] !== undefined);
   if (unused !== undefined)
-    throw usageError(`--${unused}`, t`--${unused} does not go with --from ${source}`, t`edit the draft instead`);
+    throw usageError(`--${unused}`, t`--${unused} cannot be combined with --from ${source}`, t`edit the draft instead`);
   const name = textOption(options, 'name');
   if (name !== null && !/^[a-z][a-z0-9-]{0,99}$/.test(name))
     throw usageError('--name', t`"${name}" is not a playbook name`, t`Lower-case words with dashes.`);

@@ -36,8 +36,8 @@ export async function newPlaybook(io: Io, [given = 'playbooks']: readonly string
   const remedy = chosen(remedies, await ask(remedyQuestion(remedies)))!;
   const when = await ask({
     option: 'when',
-    asks: t`3/4 Under which further condition? Enter for none.`,
-    help: t`Such as ${'target.workload == "worker"'}; docs/reference/conditions.md has all.`,
+    asks: t`3/4 Any additional condition? Press Enter for none.`,
+    help: t`For example ${'target.workload == "worker"'}; see docs/reference/conditions.md.`,
     fallback: '',
     mistakeOf: (answer) => lint(draft(remedy, cause, answer, remedy.name), declared),
   });
@@ -139,7 +139,7 @@ function actionsOf({ steps }: Playbook): string {
 /** The remedy's own text with its comments, but without drill and tests, which are about other causes and conditions. */
 function draft(remedy: Playbook, cause: string, when: string, name: string): string {
   const document = parseDocument(userText(remedy.file));
-  document.commentBefore = ` Begun from ${remedy.name}. Every key is told in docs/reference/playbooks.md.`;
+  document.commentBefore = ` Based on ${remedy.name}. All keys are described in docs/reference/playbooks.md.`;
   document.set('playbook', name);
   document.setIn(['trigger', 'causes'], document.createNode([cause], { flow: true }));
   if (when !== '') {

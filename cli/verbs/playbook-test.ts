@@ -50,7 +50,7 @@ export async function dryRunPlaybook(
   if (options.dryRun !== true) {
     throw usageError(
       '--dry-run',
-      t`a playbook runs on a real cluster only by the decision of the agent`,
+      t`a playbook cannot be run manually on a real cluster`,
       t`add --dry-run`,
     );
   }

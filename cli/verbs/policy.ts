@@ -33,7 +33,7 @@ export function lintPolicy(io: Io, args: readonly string[]): number {
   };
   print(io, summary, () =>
     [
-      t`ok: ${policy.name}, mode ${term(policy.mode)}, ${policy.rules.length} rules, ${policy.tests.length} examples, version ${policy.hash.slice(0, 12)}`,
+      t`ok: ${policy.name}, mode ${term(policy.mode)}, ${policy.rules.length} rules, ${policy.tests.length} tests, version ${policy.hash.slice(0, 12)}`,
       ...warnings.map(({ where, message, hint }) => `${where}: ${t`warning: ${message}`}\n  ${hint}`),
     ].join('\n'),
   );
@@ -51,7 +51,7 @@ export function testPolicyFile(io: Io, args: readonly string[]): number {
   print(io, { examples: results.length, failed: failed.length, results }, () =>
     [
       ...results.map((result) => `${padded(result.ok ? t`ok` : t`FAIL`, 4)}  ${result.name}: ${result.why}`),
-      t`${results.length - failed.length} of ${results.length} examples hold`,
+      t`${results.length - failed.length} of ${results.length} tests pass`,
     ].join('\n'),
   );
   return failed.length === 0 ? exitCodes.done : exitCodes.findings;

@@ -16,8 +16,8 @@ export async function replayAdviceOf(io: Io, args: readonly string[]): Promise<n
   const { advice, replayed } = told({ advice: recorded, replayed: replayAdvice(recorded) });
   print(io, { advice, replayed }, () =>
     replayed === null
-      ? t`${id}: ${term(advice.result)}, there is no reply to weigh: ${advice.why}`
-      : t`${id}: ${advice.model} was ${term(replayed.recorded)}, today ${term(replayed.now)}: ${replayed.why}`,
+      ? t`${id}: ${term(advice.result)}, no model reply to re-evaluate: ${advice.why}`
+      : t`${id}: the advice of ${advice.model} was ${term(replayed.recorded)}, and is now ${term(replayed.now)}: ${replayed.why}`,
   );
   return replayed === null || replayed.same ? exitCodes.done : exitCodes.findings;
 }

@@ -31,13 +31,7 @@ export function aloneOf(io: Io, options: Options): Alone | null {
   return null;
 }
 
-const policy = `# The agent watches, and writes down what it would do. It does nothing.
-version: 1
-name: watch-only
-mode: observe
-timezone: UTC
-rules: []
-`;
+const policy = `# The agent records what it would do, and takes no action.\nversion: 1\nname: watch-only\nmode: observe\ntimezone: UTC\nrules: []\n`;
 
 /**
  * Writes a configuration for it into the user's own state folder, so that every other command works on it too.
@@ -69,7 +63,7 @@ export function tellIncidents(io: Io, config: Config, spoken: Spoken): () => voi
   // The daemon in this process speaks English.
   const say = (text: () => string) => io.out(inLanguage(spoken, text));
   const states = new Map<string, string>();
-  say(() => t`Watching, and changing nothing. What is wrong is told here; more with --config ${config.file}:`);
+  say(() => t`Monitoring in read-only mode. Incidents are printed here. For details, run these with --config ${config.file}:`);
   io.out('  homeostat status, homeostat incident show ID, homeostat tui');
   const isNews = (about: string, state: string) => states.get(about) !== state && states.set(about, state);
   const ask = async <View>(path: string) =>
@@ -80,13 +74,13 @@ export function tellIncidents(io: Io, config: Config, spoken: Spoken): () => voi
       if (resolvedAtMs !== null && !states.has(id)) continue;
       if (!isNews(id, resolvedAtMs === null ? `${causes[0]?.kind} ${causes[0]?.entity}` : 'over')) continue;
       const view = await ask<IncidentView>(`/v1/incidents/${id}`);
-      say(() => (resolvedAtMs === null ? `\n${whatAndWhy(view)}` : t`\n${id} is over.`));
+      say(() => (resolvedAtMs === null ? `\n${whatAndWhy(view)}` : t`\n${id} is resolved.`));
     }
     const { status } = await ask<Overview>('/v1/status');
-    for (const warning of status?.warnings ?? []) if (isNews(warning, 'told')) say(() => t`\nAHEAD  ${warning}`);
+    for (const warning of status?.warnings ?? []) if (isNews(warning, 'told')) say(() => t`\nFORECAST  ${warning}`);
     const { sources = [] } = await ask<{ sources: SourceRow[] }>('/v1/sources');
     for (const { problem } of status?.ready ? [] : sources)
-      if (problem && isNews(problem.says, 'told')) say(() => t`\nCANNOT SEE  ${problem.says}`);
+      if (problem && isNews(problem.says, 'told')) say(() => t`\nNOT REPORTING  ${problem.says}`);
   };
   const timer = setInterval(() => void look(), askEveryMs);
   return () => clearInterval(timer);

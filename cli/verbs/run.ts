@@ -105,7 +105,7 @@ function endWithWhatNobodyCaught(io: Io, config: Config): void {
 /** Whatever still waits for others by then (a chat, a reader of events) is cut off: the journal has all that matters. */
 function endAnyway(graceMs: number): void {
   const end = () => {
-    process.stderr.write(`homeostat: something still waited after ${graceMs / 1_000} s; ended all the same\n`);
+    process.stderr.write(`homeostat: shutdown did not finish within ${graceMs / 1_000} s; exiting anyway\n`);
     process.exit(exitCodes.done);
   };
   setTimeout(end, graceMs).unref();

@@ -21,7 +21,7 @@ export async function status(io: Io): Promise<number> {
 /** `homeostat hold ls`. */
 export async function listHolds(io: Io): Promise<number> {
   const { holds } = await readOverview(io);
-  print(io, { holds }, () => (holds.length === 0 ? t`nothing is held` : holdsTable(io, holds)));
+  print(io, { holds }, () => (holds.length === 0 ? t`nothing is on hold` : holdsTable(io, holds)));
   return exitCodes.done;
 }
 
@@ -49,8 +49,8 @@ function overviewText(io: Io, view: Overview): string {
       ...view.openIncidents.flatMap(pagingWarnings),
     ].join('\n'),
     ...(view.rollout === undefined ? [] : [rolloutProgress(view.rollout)]),
-    ...(view.status.warnings === undefined ? [] : [[t`AHEAD`, ...view.status.warnings].join('\n')]),
-    ...(view.holds.length === 0 ? [] : [`${t`HELD`}\n${holdsTable(io, view.holds)}`]),
+    ...(view.status.warnings === undefined ? [] : [[t`FORECASTS`, ...view.status.warnings].join('\n')]),
+    ...(view.holds.length === 0 ? [] : [`${t`ON HOLD`}\n${holdsTable(io, view.holds)}`]),
     `${t`LAST 24 H (${countedText(view.lastActions.length, 'action')})`}\n${actionsTable(view)}`,
   ];
   return sections.join('\n\n');
@@ -59,7 +59,7 @@ function overviewText(io: Io, view: Overview): string {
 /** What first keeps the agent from each incident: a person who is on it, or what else. */
 function waitingLines({ openIncidents }: Overview): string[] {
   return openIncidents.flatMap(({ id, blockedBy: [first] }) =>
-    first === undefined ? [] : [t`${id} waits, by ${first.rule}: ${first.why}`],
+    first === undefined ? [] : [t`${id} is blocked by ${first.rule}: ${first.why}`],
   );
 }
 
@@ -72,7 +72,7 @@ function headLine({ status: agent }: Overview): string {
     term(agent.mode).toUpperCase(),
     t`policy ${agent.policyHash.slice(0, 12)}`,
     ages.join(', ') || t`no data`,
-    ...Object.entries(agent.refused).map(([source, counts]) => t`${source} not taken: ${countsText(counts)}`),
+    ...Object.entries(agent.refused).map(([source, counts]) => t`dropped from ${source}: ${countsText(counts)}`),
     agent.holdsLease ? t`acting` : t`standing by`,
     ...(agent.own === null ? [] : [ownText(agent.own)]),
     ...(agent.stop === null ? [] : [`STOP: ${agent.stop}`]),
@@ -92,7 +92,7 @@ function countsText(counts: Readonly<Record<string, number>>): string {
 function refusalLines({ status: { policyProblem, policyName, mode } }: Overview): string[] {
   if (policyProblem === null) return [];
   const mistakes = policyProblem.split('; ').map((mistake) => `  ${mistake}`);
-  return [t`POLICY REFUSED; ${policyName} as last loaded stays in force, in mode ${term(mode)}:`, ...mistakes];
+  return [t`POLICY REJECTED; the last valid version of ${policyName} stays in force, in mode ${term(mode)}:`, ...mistakes];
 }
 
 function ownText({ memoryBytes, cpuRatio, callsPerMinute }: OwnStatus): string {
@@ -123,7 +123,7 @@ function proposedLines({ needsYou }: Overview): string[] {
 function rolloutAsks({ needsYou }: Overview): string[] {
   return needsYou.flatMap(({ id, question }) =>
     question?.rollout
-      ? [t`${id} asks: ${question.why ?? '-'}`, ...rolloutFactLines(question.rollout).map((line) => `  ${line}`)]
+      ? [t`${id} needs approval: ${question.why ?? '-'}`, ...rolloutFactLines(question.rollout).map((line) => `  ${line}`)]
       : [],
   );
 }

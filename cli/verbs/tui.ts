@@ -13,7 +13,7 @@ export async function tui(io: Io, _args: readonly string[], options: Options): P
       code: 'TERMINAL_MISSING',
       message: t`the terminal UI needs a terminal`,
       where: 'stdout',
-      hint: t`homeostat status says the same in plain lines`,
+      hint: t`use homeostat status for plain text output`,
     });
   }
   const look = screenOptions(io, options);

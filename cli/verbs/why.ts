@@ -92,8 +92,8 @@ function verdictLines({ verdict }: DecisionView): [string, string][] {
       .map((check): [string, string] => [`  ${term(check.effect)}`, `${check.name}: ${check.why}`]),
     ...verdict.checks
       .filter(({ name }) => verdict.setAside?.includes(name))
-      .map((check): [string, string] => [t`  set aside`, `${check.name}: ${check.why}`]),
-    [t`  passed`, passed.length === 0 ? t`nothing` : t`${passed.join(', ')} (with their numbers: -o json)`],
+      .map((check): [string, string] => [t`  waived`, `${check.name}: ${check.why}`]),
+    [t`  passed`, passed.length === 0 ? t`nothing` : t`${passed.join(', ')} (-o json shows the values)`],
     ...verdict.wouldBeAutoIf.map((text): [string, string] => [t`  runs if`, text]),
     [t`policy`, t`${verdict.policyHash.slice(0, 12)}, mode ${term(verdict.mode)}`],
   ];

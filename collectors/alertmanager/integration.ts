@@ -6,7 +6,7 @@ import { accessOf, accessSettings, address, isCertWhole } from '../access.ts';
 const settings = z
   .object({
     url: address.describe(
-      'address of one Alertmanager, with its path where it has one: that of Mimir ends in `/alertmanager`',
+      "URL of one Alertmanager, including any path prefix (`/alertmanager` for Mimir)",
     ),
     ...accessSettings,
   })

@@ -15,11 +15,11 @@ export async function checkHost(volumes: readonly string[]): Promise<Finding[]> 
         result: 'FAIL',
         what: path,
         says: t`is missing or not readable`,
-        fix: t`mount it, or leave it out`,
+        fix: t`mount the volume, or remove it from \`volumes\``,
       });
     }
     if (pressure.size > 0) return findings;
-    const fix = t`start the kernel with \`psi=1\`, or do without`;
+    const fix = t`boot the kernel with \`psi=1\` to enable pressure metrics (optional)`;
     return [...findings, { result: 'WARN', what: phrase('pressure'), says: t`the kernel does not report it`, fix }];
   } catch (error) {
     return [

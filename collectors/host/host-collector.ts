@@ -36,7 +36,7 @@ export function hostCollector({ volumes, clock, timer, intervalMs = 5_000 }: Hos
       const looks = repeat({ clock, timer, intervalMs }, async () => {
         const seen = await look().catch((error: Error) => error);
         if (isStopped) return;
-        if (seen instanceof Error) report(`this machine cannot be measured: ${seen.message}`);
+        if (seen instanceof Error) report(`cannot read the metrics of this host: ${seen.message}`);
         else emit(seen);
       });
       stop = () => {

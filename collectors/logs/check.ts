@@ -12,8 +12,8 @@ import { openFile } from './place.ts';
 export async function checkLogs({ files, journal }: LogSources): Promise<Finding[]> {
   const findings = await Promise.all(files.map(checkFiles));
   if (files.length === 0 && journal === null) {
-    const fix = t`name \`files\`, or write \`journal: {}\``;
-    findings.push({ result: 'FAIL', what: phrase('logs'), says: t`neither files nor a journal are named`, fix });
+    const fix = t`set \`files\` or \`journal: {}\``;
+    findings.push({ result: 'FAIL', what: phrase('logs'), says: t`no files and no journal are configured`, fix });
   }
   return journal === null ? findings : [...findings, await checkJournal(journal.folder)];
 }
@@ -38,7 +38,7 @@ export async function checkFiles(pattern: FilePattern): Promise<Finding> {
   );
   const closed = found.find((_, index) => !isOpen[index]);
   if (closed === undefined) return { result: 'ok', what, says: t`${found.length} files, all readable`, fix: null };
-  return { result: 'FAIL', what, says: t`${closed} cannot be read`, fix: t`let the group of the agent read it` };
+  return { result: 'FAIL', what, says: t`${closed} cannot be read`, fix: t`give the group of the agent read permission` };
 }
 
 const journalTimeoutMs = 5_000;
@@ -53,6 +53,6 @@ async function checkJournal(folder: string | null): Promise<Finding> {
     return { result: 'WARN', what, says: t`is empty, or not readable by this user`, fix };
   } catch (error) {
     const says = (error as Error).message.split('\n')[0]!;
-    return { result: 'FAIL', what, says, fix: t`leave \`journal\` out where there is no systemd` };
+    return { result: 'FAIL', what, says, fix: t`remove \`journal\` on a host without systemd` };
   }
 }

@@ -93,12 +93,12 @@ export class FollowedFiles {
       }
       const turn = await tail.readOn(most, this.#lineBytesMax);
       if (turn.leftOut > 0) {
-        this.#report(`${path}: ${turn.leftOut} bytes were left out, as it is written faster than it is read`);
+        this.#report(`${path}: skipped ${turn.leftOut} bytes, because the file grows faster than it can be read`);
       }
       return turn;
     } catch (error) {
       // A disk that fails, or a server of files that is gone: the others are read on, and this one once it is back.
-      this.#report(`${path} cannot be read on: ${(error as Error).message}`);
+      this.#report(`cannot continue reading ${path}: ${(error as Error).message}`);
       return { events: [], writtenAtMs: 0 };
     }
   }
@@ -135,9 +135,9 @@ export class FollowedFiles {
   async #follow(path: string, from: number | null): Promise<void> {
     const about = await stat(path).catch(() => null);
     if (!about?.isFile() || this.#isFollowed(fileId(about))) return;
-    if (this.#tails.length >= filesMax) return this.#report(`more than ${filesMax} files; ${path} is left out`);
+    if (this.#tails.length >= filesMax) return this.#report(`more than ${filesMax} files match; ${path} is not read`);
     const file = await openFile(path);
-    if (file === null) return this.#report(`${path} cannot be read; the agent's user needs the right to`);
+    if (file === null) return this.#report(`${path} cannot be read; give the agent's user read permission`);
     this.#tails.push(await Tail.begin(path, file, from));
   }
 
@@ -145,7 +145,7 @@ export class FollowedFiles {
   async #readRestOf(place: Place): Promise<void> {
     const file = await findRest(place, (id) => this.#isFollowed(id));
     if (file !== null) this.#tails.push(await Tail.begin(place.path, file, place.at, true));
-    else this.#report(`${place.path} was rotated away or emptied; what came after byte ${place.at} is not known`);
+    else this.#report(`${place.path} was rotated or truncated; any lines after byte ${place.at} were missed`);
   }
 
   #isFollowed(id: string): boolean {

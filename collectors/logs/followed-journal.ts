@@ -36,7 +36,7 @@ export class FollowedJournal {
       this.ended ??= message;
     });
     child.on('close', (code) => {
-      this.ended ??= complaint.trim() || `journalctl ended with code ${code}`;
+      this.ended ??= complaint.trim() || `journalctl exited with code ${code}`;
     });
     this.#child = child;
     this.#lines = createInterface({ input: child.stdout }).on('line', (line) => this.#hear(line));

@@ -57,7 +57,7 @@ export function logsCollector(options: LogsCollectorOptions): Collector {
           if (lines.length > 0) emit(lines);
           reader.handedOver();
         } catch (error) {
-          if (!isStopped) report(`it cannot read: ${(error as Error).message}`);
+          if (!isStopped) report(`cannot read the logs: ${(error as Error).message}`);
         }
       });
       stop = () => {
@@ -131,7 +131,7 @@ class Reader {
     const events = this.#journal.takeFields().flatMap((fields) => journalEvents(fields, { source, entity: here }));
     this.#cursor = this.#journal.cursor;
     if (this.#journal.ended !== null) {
-      this.#report(`the journal cannot be read on: ${this.#journal.ended}`);
+      this.#report(`cannot continue reading the systemd journal: ${this.#journal.ended}`);
       // A cursor that it does not take today it will not take tomorrow.
       if (/cursor/i.test(this.#journal.ended)) this.#cursor = null;
       this.#journal = null;

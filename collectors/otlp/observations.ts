@@ -22,7 +22,7 @@ export interface Push<Item> {
   readonly rejected: number;
 }
 
-export const whyRejected = `not taken are values that are not finite, names of entities of more than ${idLengthMax} characters, and what is beyond ${itemsMax} in a request`;
+export const whyRejected = `rejected: non-finite values, entity names longer than ${idLengthMax} characters, and items beyond the first ${itemsMax} of a request`;
 
 /** What the sender and the cluster are known by. */
 export interface Listener {

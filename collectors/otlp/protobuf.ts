@@ -17,7 +17,7 @@ function readMessage(bytes: Uint8Array, read: ReadField): void {
   } catch (error) {
     if (error instanceof Malformed) throw error;
     // The reader of protocol buffers reads on where lengths lie, until there is nothing left.
-    throw new Malformed(`a message of protocol buffers was expected at byte ${pbf.pos}`);
+    throw new Malformed(`a protobuf message was expected at byte ${pbf.pos}`);
   }
 }
 
@@ -46,9 +46,9 @@ export function readInner(pbf: PbfReader, read: ReadField): void {
 }
 
 function readUntil(pbf: PbfReader, end: number, read: ReadField): void {
-  if (end > pbf.length) throw new Malformed(`a message ends beyond its bytes at byte ${pbf.pos}`);
+  if (end > pbf.length) throw new Malformed(`a protobuf message is truncated at byte ${pbf.pos}`);
   pbf.readFields((field) => read(field, pbf), null, end);
-  if (pbf.pos !== end) throw new Malformed(`a message of protocol buffers was expected at byte ${pbf.pos}`);
+  if (pbf.pos !== end) throw new Malformed(`a protobuf message was expected at byte ${pbf.pos}`);
 }
 
 /** Nanoseconds since 1970 as ms with three decimals. */

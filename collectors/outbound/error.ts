@@ -93,7 +93,7 @@ export function fixOf({ kind, details }: OutboundError, keyOf: (key: string) => 
       if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return t`use a name from the certificate in ${url}`;
       return t`set ${keyOf('caFile')} to the CA certificate that signed it`;
     case 'client-certificate':
-      return t`set ${keyOf('certFile')} and ${keyOf('keyFile')} to a certificate that it trusts`;
+      return t`set ${keyOf('certFile')} and ${keyOf('keyFile')} to a client certificate that the server trusts`;
     case 'tls':
       return t`check the scheme and the port in ${url}, and whether the server requires ${keyOf('certFile')}`;
     case 'redirect':
@@ -105,6 +105,6 @@ export function fixOf({ kind, details }: OutboundError, keyOf: (key: string) => 
     case 'refused':
     case 'broken':
     case 'too-large':
-      return t`start it, or correct ${url}`;
+      return t`start the server, or correct ${url}`;
   }
 }

@@ -50,9 +50,9 @@ export async function checkPrometheus(source: Source, signal: AbortSignal): Prom
     exporterFinding(
       phrase('containers'),
       countOf(containerMemory),
-      t`have it scrape cAdvisor, which is built into the kubelet`,
+      t`configure the server to scrape cAdvisor, which is built into the kubelet`,
     ),
-    exporterFinding(phrase('hosts'), countOf(hostInfo), t`have it scrape a node-exporter on every host`),
+    exporterFinding(phrase('hosts'), countOf(hostInfo), t`configure the server to scrape a node-exporter on every host`),
     ...ageFindings(newest.filter(Number.isFinite)),
   ];
 }

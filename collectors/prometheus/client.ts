@@ -91,7 +91,7 @@ export async function fetchPage(
     const bytes = await bytesOf(response, bytesMax, onChunk);
     if (bytes === null) {
       const why = t`its response is larger than ${bytesMax / mebibyte} MiB`;
-      return { ...failure(why, t`ask for fewer series with \`only\``), isTooLong: true };
+      return { ...failure(why, t`select fewer series with \`only\``), isTooLong: true };
     }
     if (statusCode === 401 || statusCode === 403) return failure(t`access denied (${statusCode})`, deniedFix(access));
     return { ok: true, statusCode, mediaType: headers['content-type'] ?? '', text: bytes.toString('utf8') };
@@ -120,7 +120,7 @@ function understand({ statusCode, text }: Page, path: string): Answer {
   const other = isRefusal && sizeLimit.test(text.slice(0, 1_000)) && !text.startsWith('<') ? text.trim() : null;
   const error = typeof said?.error === 'string' ? said.error : statusCode === 413 ? '413' : other;
   if (error === null) return failure(t`the response is not from a Prometheus API (${statusCode})`, urlFix);
-  const told = failure(t`it says: ${error.slice(0, 200)}`, t`check its log, or query fewer series with \`only\``);
+  const told = failure(t`the server returned: ${error.slice(0, 200)}`, t`check its log, or query fewer series with \`only\``);
   const isTooLong = statusCode === 413 || (statusCode !== 429 && sizeLimit.test(error) && !rateLimit.test(error));
   return isTooLong ? { ...told, isTooLong } : told;
 }

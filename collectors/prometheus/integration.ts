@@ -12,40 +12,40 @@ const settings = z
   .object({
     url: address
       .optional()
-      .describe('address of the server, with its path where it has one: that of Mimir ends in `/prometheus`'),
+      .describe("URL of the server, including any path prefix (`/prometheus` for Mimir)"),
     scrape: z
       .record(z.string().min(1), z.array(address).min(1).max(pagesMax))
       .optional()
-      .describe('where there is no server: pages of metrics, by the job that those do who serve them'),
+      .describe("metrics endpoints to scrape directly instead of a server, by job name"),
     only: z
       .record(z.string().regex(/^[A-Za-z_]\w*$/, phrase('is not the name of a label')), z.string())
       .optional()
-      .describe('labels that series must carry, such as `cluster: prod` where a server knows several clusters'),
+      .describe("label selector for all queries, such as `cluster: prod` if the server stores several clusters"),
     every: durationMs
       .refine((ms) => ms >= 1_000, phrase('is less than a second'))
       .optional()
-      .describe('time between two looks; 15 s unless told'),
+      .describe("polling interval; default: 15s"),
     series: z
       .array(
         z.strictObject({
           name: z.string().regex(/^[a-z][a-z0-9_.]*$/, phrase('is not a name such as requests or power.price')),
           of: z.strictObject({ kind: z.enum(inventoryKinds), id: z.string().min(1) }),
-          query: z.string().min(1).describe('PromQL that gives one number'),
+          query: z.string().min(1).describe("PromQL query that returns one series"),
         }),
       )
       .max(200)
       .optional()
-      .describe('series of your own, such as the load or a price that `capacity:` of the policy names'),
+      .describe("custom series, such as a load or a price, for use under `capacity:` in the policy"),
     ...accessSettings,
   })
   .refine(({ url, scrape }) => (url === undefined) !== (scrape === undefined), {
-    message: phrase('takes either a server `url` or `scrape` endpoints'),
+    message: phrase("takes either a server `url` or `scrape` endpoints"),
     params: { hint: phrase('url: http://10.0.0.5:9090, or scrape: { worker: [http://10.0.0.7:8080/metrics] }') },
     when: ({ value }) => typeof value === 'object' && value !== null,
   })
   .refine(
     ({ scrape, series }) => scrape === undefined || series === undefined,
-    phrase('has no server to ask for `series`'),
+    phrase("`series` needs a server `url`; it does not work with `scrape`"),
   )
   .refine(...isCertWhole);
 

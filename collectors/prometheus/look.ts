@@ -83,8 +83,8 @@ async function lookAtOwn(
   if (answer.found.length > 1)
     return {
       ok: false,
-      why: `the query of ${name} gives ${answer.found.length} series`,
-      fix: 'put sum(...) around it',
+      why: `the query of ${name} returns ${answer.found.length} series`,
+      fix: "wrap the query in sum(...)",
     };
   const about = { kind: 'metric', source: 'prometheus', entity, name, unit: '{value}', type: 'gauge' } as const;
   const points = answer.found[0]?.points ?? [];

@@ -10,7 +10,7 @@ export function watchMemory(): (seen: Picture) => string | null {
   return ({ targets, isRemembered }) => {
     const missing = [...known].filter((target) => !targets.has(target)).length;
     if (missing > 0 && !isRemembered)
-      return `it began anew and does not know ${missing} of ${known.size} targets yet; wait until it has asked them`;
+      return `the server has restarted and has not scraped ${missing} of ${known.size} targets yet; wait for its next scrape`;
     known = targets;
     return null;
   };

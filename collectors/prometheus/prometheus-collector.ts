@@ -61,7 +61,7 @@ export function prometheusCollector({
           disksDueAtMs = clock.nowMs() + disksEveryMs;
           const disks = await eyes.disks(AbortSignal.timeout(lookTimeoutMs));
           if (signal.aborted) return;
-          if (!disks.ok) report(`disks are not known: ${problemOf(disks)}`);
+          if (!disks.ok) report(`cannot query disk health: ${problemOf(disks)}`);
           else if (disks.found.length > 0) emit(disksIn(disks.found, seen));
         }
         if (eyes.unreported !== undefined) return emit(eyes.unreported(seen));
@@ -70,7 +70,7 @@ export function prometheusCollector({
           const take = (samples: readonly MetricSample[]) => signal.aborted || emit(samples);
           backfill = startBackfill({ back: eyes.back, names: seen.names, newest, rules, clock, signal, emit: take });
           void backfill.done.then((gaps) => {
-            for (const gap of signal.aborted ? [] : gaps) report(`some of the past is not known: ${gap}`);
+            for (const gap of signal.aborted ? [] : gaps) report(`the history backfill is incomplete: ${gap}`);
           });
         }
         const ready = new Map([...newest].filter(([, one]) => !backfill?.isPending(one)));

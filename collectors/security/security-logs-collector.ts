@@ -45,7 +45,7 @@ export function securityLogsCollector(
           emit(observations);
           reader.handedOver();
         } catch (error) {
-          if (!isStopped) report(`it cannot read: ${(error as Error).message}`);
+          if (!isStopped) report(`cannot read the logs: ${(error as Error).message}`);
         }
       });
       stop = () => {

@@ -35,7 +35,7 @@ export function prometheusRows(text: string, { file }: Source): { header: string
     throw refusal(t`is not one JSON document: ${(error as Error).message}`);
   }
   const series = response.safeParse(document).data;
-  if (series === undefined) throw refusal(t`is JSON, but holds no series of a Prometheus range query`);
+  if (series === undefined) throw refusal(t`is JSON, but not the result of a Prometheus range query`);
   const times = [...new Set(series.flatMap(({ values }) => values.map(([at]) => at)))].sort((a, b) => a - b);
   if (times.length * series.length > cellsMax) throw refusal(t`spans more than ${cellsMax} cells`);
   const columns = series.map(({ values }) => new Map(values));

@@ -53,7 +53,7 @@ function valueColumn(table: Table, timeColumns: readonly number[]): number {
   const names = header === null ? [] : numeric.filter((one) => one !== column).map((one) => header[one] ?? '');
   const more = names.length > 5 ? t` and ${names.length - 5} more` : '';
   if (names.length > 0)
-    notes.push(t`column ${header![column]}; --column takes another: ${names.slice(0, 5).join(', ')}${more}`);
+    notes.push(t`using column ${header![column]}; choose another with --column: ${names.slice(0, 5).join(', ')}${more}`);
   return column;
 }
 
@@ -68,7 +68,7 @@ function timedRows(table: Table, times: Times, column: number): number[] {
     atMs[row] === atMs[sorted[i + 1] ?? -1] ? [[row, sorted[i + 1]!] as const] : [],
   );
   refuseSeveralSeries(table, pairs, [column, ...times.columns]);
-  if (!isSorted) table.notes.push(t`rows were not in order of time: sorted`);
+  if (!isSorted) table.notes.push(t`rows were not in time order, and have been sorted`);
   if (timed.length < atMs.length)
     table.notes.push(t`${atMs.length - timed.length} rows without a readable time are left out`);
   if (pairs.length > 0) table.notes.push(t`${pairs.length} rows have a duplicate timestamp; the last one is used`);
@@ -98,7 +98,7 @@ function refuseSeveralSeries(
 }
 
 function noNumber(file: string, column: string | null): UnreadableFile {
-  const message = column === null ? t`holds no number` : t`holds no number in column ${column}`;
+  const message = column === null ? t`contains no numeric values` : t`has no numeric values in column ${column}`;
   const hint = t`a CSV file with a header such as timestamp,value and one row per sample; --column NAME picks a column`;
   return new UnreadableFile({ code: 'SERIES_EMPTY', message, where: file, hint });
 }

@@ -143,7 +143,7 @@ export function checkHeartbeat(config: NonNullable<NotifyConfig['heartbeat']>, c
         if (outboundErrorIn(error)?.kind !== 'redirect') throw error;
       },
     );
-    return service.ok(t`${address.host} is reachable; a beat is sent only while the daemon runs`);
+    return service.ok(t`${address.host} is reachable; heartbeats are sent only while the daemon runs`);
   });
 }
 

@@ -30,7 +30,7 @@ function asked(token: string, check: () => Promise<Finding | Finding[]>): Promis
 async function checkBot(config: SlackConfig, userGroups: readonly string[]): Promise<Finding[]> {
   const client = slackClient(config, await readSecret(config.botTokenFile, 'botTokenFile'));
   const { bot_id: botId, user_id: userId, response_metadata: metadata } = await client.auth.test();
-  if (botId === undefined) return [service.fail(t`the token is not a bot's (xoxb-)`, correct(key('botTokenFile')))];
+  if (botId === undefined) return [service.fail(t`the token is not a bot token (xoxb-)`, correct(key('botTokenFile')))];
   // A gateway in between may drop the header that lists them.
   const granted = metadata?.scopes;
   const needed = [
@@ -68,7 +68,7 @@ async function checkChannel(client: webApi.WebClient, id: string, setting: strin
     const reason = slackReason(error);
     if (reason === 'channel_not_found') return service.fail(t`channel ${id}: ${reason}`, fix);
     return service.ok(
-      t`channel ${id} was not checked (${reason}); that takes ${scopesByUse['conversations.info'].join(', ')}`,
+      t`channel ${id} was not checked (${reason}); the check needs ${scopesByUse['conversations.info'].join(', ')}`,
     );
   }
 }
@@ -77,7 +77,7 @@ async function checkEvents(config: SlackConfig): Promise<Finding> {
   const { http, appTokenFile } = config;
   if (http !== null) {
     await readSecret(http.signingSecretFile, 'http.signingSecretFile');
-    return service.ok(t`takes signed requests on port ${http.port}`);
+    return service.ok(t`accepts signed requests on port ${http.port}`);
   }
   const client = slackClient(config, await readSecret(appTokenFile ?? '', 'appTokenFile'));
   const { url = '' } = await client.apps.connections.open();

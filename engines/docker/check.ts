@@ -30,11 +30,11 @@ export async function checkDocker(socketPath: string, label: string, signal: Abo
       ...lifecycleFindings(listed),
       ...swarm,
       mayAct === 404
-        ? { result: 'ok', what: phrase('rights'), says: t`may read and act`, fix: null }
+        ? { result: 'ok', what: phrase("permissions"), says: t`read and write access`, fix: null }
         : {
             result: 'WARN',
-            what: phrase('rights'),
-            says: t`may read, not act`,
+            what: phrase("permissions"),
+            says: t`read-only access`,
             fix: t`let this user call POST on the socket`,
           },
     ];
@@ -52,7 +52,7 @@ function versionOf(docker: Docker, signal: AbortSignal): Promise<Docker.DockerVe
 function containersFinding(count: number, label: string): Finding {
   if (count > 0) return { result: 'ok', what: phrase('containers'), says: t`${count} with ${label}`, fix: null };
   const fix = t`start the cluster, or set \`label\` to one that its containers carry`;
-  return { result: 'WARN', what: phrase('containers'), says: t`none has the label ${label}`, fix };
+  return { result: 'WARN', what: phrase('containers'), says: t`no container has the label ${label}`, fix };
 }
 
 /** A container that somebody removes is missed only where the others say how many there should be. */

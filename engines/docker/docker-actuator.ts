@@ -61,11 +61,11 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
   });
 
   const carryOut = async (call: ActionCall): Promise<ActionAnswer> => {
-    if (!isDoable(call.spec)) return refused(`docker cannot do ${call.spec.name}`);
+    if (!isDoable(call.spec)) return refused(`the Docker integration does not support ${call.spec.name}`);
     const opened = await open(call, Date.now() + call.timeoutMs, AbortSignal.timeout(call.timeoutMs));
     const late = whenAborted(opened.signal, () =>
       opened.sent.count === 0
-        ? refused(`not begun within ${call.timeoutMs} ms`)
+        ? refused(`not started within ${call.timeoutMs} ms`)
         : unknown(`the engine has not answered within ${call.timeoutMs} ms`),
     );
     const work = perform(opened as Call<Doable>, lastAddressOf, options.versions).catch((error) =>
@@ -75,8 +75,8 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
   };
 
   const lookBack = async (call: ActionCall, intendedAtMs: number): Promise<ActionAnswer> => {
-    if (!isDoable(call.spec)) return refused(`docker cannot do ${call.spec.name}`);
-    if (once.isUnderWay(call.actionId)) return unknown('it is still being carried out');
+    if (!isDoable(call.spec)) return refused(`the Docker integration does not support ${call.spec.name}`);
+    if (once.isUnderWay(call.actionId)) return unknown("the action is still in progress");
     const opened = await open(call, Number.POSITIVE_INFINITY, AbortSignal.timeout(call.timeoutMs));
     const late = whenAborted(opened.signal, () => unknown('the Docker Engine did not answer in time'));
     const look = inspectEffect(opened as Call<Doable>, intendedAtMs).catch((error) => unknown(engineWords(error)));

@@ -77,7 +77,7 @@ export async function stopInstance(call: Call<Spec<'instance.stop'>>): Promise<A
   await send(call, () => container.stop({ t, abortSignal: call.signal })).catch(ignoreAlreadyDone);
   const now = await container.inspect({ abortSignal: call.signal });
   const words = `${instanceIdOf(now)} ${describe(now)}`;
-  return now.State.Running ? unknown(`${words}: somebody started it meanwhile`) : ok(words);
+  return now.State.Running ? unknown(`${words}: it was started externally in the meantime`) : ok(words);
 }
 
 /** Attaches the declared network again, with the address that the container had where that is known. */
@@ -122,7 +122,7 @@ export async function readBackRestart(call: Call, intendedAtMs: number): Promise
   if (!State.Paused && hasStarted) return ok(words);
   const ranBefore = seenAtMs === undefined ? isSince(State.FinishedAt) : seenAtMs !== null;
   if (!State.Running && ranBefore) return partial(`${words} and was not started again`);
-  if (await isStopping(call, found, intendedAtMs)) return unknown(`${words} and was told to stop since`);
+  if (await isStopping(call, found, intendedAtMs)) return unknown(`${words} and has received a stop signal since`);
   return refused(words);
 }
 
@@ -150,5 +150,5 @@ export async function readBackNetwork(call: Call): Promise<ActionAnswer> {
 
 function describe({ State }: ContainerInspectInfo): string {
   if (State.Paused) return 'is paused';
-  return State.Running ? `runs since ${State.StartedAt}` : `is ${State.Status} with exit code ${State.ExitCode}`;
+  return State.Running ? `has been running since ${State.StartedAt}` : `is ${State.Status} with exit code ${State.ExitCode}`;
 }

@@ -121,7 +121,7 @@ export class ClusterJobs {
     const { rest, runs, listed } = await this.read(signal);
     // A question is answered without the ids that the agent has stored.
     const last = runs.get(id)?.at(-1) ?? listed.find(({ name, jid }) => id.endsWith(`${name}#${jid.slice(0, 8)}`));
-    if (last === undefined) return [t`the JobManager does not know it`];
+    if (last === undefined) return [t`the JobManager has no record of the job`];
     const { latest, failures } = await readRun(rest, last, signal);
     return [
       t`completed: ${latest.completed?.external_path ?? t`none`}`,
@@ -184,7 +184,7 @@ export class ClusterJobs {
     return [...this.saved.all]
       .filter(([id, { ranAtMs }]) => !cluster.runs.has(id) && ranAtMs !== null && nowMs - ranAtMs < forgottenWithinMs)
       .map(([id]) => ({
-        job: { ...this.#about(id, cluster), state, reason: 'the JobManager has forgotten it' },
+        job: { ...this.#about(id, cluster), state, reason: "the JobManager no longer lists the job" },
         complaints: [],
         conditions: [],
       }));

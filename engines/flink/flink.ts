@@ -62,7 +62,7 @@ class Flink implements Polled {
 
   async describe(subject: Subject, signal: AbortSignal, t: Say): Promise<string[]> {
     const source = await this.#sourceOf(subject.id, signal);
-    return source?.describe(subject, signal, t) ?? [t`the JobManager does not know it`];
+    return source?.describe(subject, signal, t) ?? [t`the JobManager has no record of the job`];
   }
 
   async #poll(source: Source, pace: Pace, signal: AbortSignal): Promise<Look> {
@@ -82,7 +82,7 @@ class Flink implements Polled {
         jobs: last.jobs?.map(unobserved) ?? [],
         conditions: [...(last.conditions ?? []), unreachable(affected, problem)],
       },
-      summary: t`no answer through \`${setting}\``,
+      summary: t`no response through \`${setting}\``,
       findings: [
         { result: 'FAIL', what: setting, says: problem, fix: t`docs/engines/${'flink'}.md lists what it needs` },
       ],

@@ -28,7 +28,7 @@ async function about(jobs: ClusterJobs, { spec, signal }: Order) {
 
 async function running(jobs: ClusterJobs, order: Order) {
   const { last, ...cluster } = await about(jobs, order);
-  if (last?.state !== 'RUNNING') throw new Error(`${order.spec.target.id} does not run`);
+  if (last?.state !== 'RUNNING') throw new Error(`${order.spec.target.id} is not running`);
   return { ...cluster, last };
 }
 
@@ -81,7 +81,7 @@ function stop(jobs: ClusterJobs): Hand<'job.stop'> {
         for (; ; await sleep(askAgainMs)) {
           const { operation } = await rest.get(`/jobs/${last.jid}/savepoints/${idOf(order)}`, ending, order.signal);
           const failure = operation?.['failure-cause']?.['stack-trace'];
-          if (failure !== undefined) throw new TurnedDown(`no savepoint, so it runs on: ${firstLine(failure)}`);
+          if (failure !== undefined) throw new TurnedDown(`the savepoint failed, so the job keeps running: ${firstLine(failure)}`);
           if (operation != null) return;
         }
       };

@@ -21,7 +21,7 @@ export function openHadoop(settings: Settings, { pathOf, calls, kept, clock }: I
   const options = { access: accessOf(settings, pathOf), calls, ...(keytab && { load: negotiating(keytab) }) };
   const servers = settings.nameNodes.map((url) => new Rest(url, { ...options, what: 'a NameNode' }));
   const managers = settings.resourceManagers.map((url) => new Rest(url, { ...options, what: 'a ResourceManager' }));
-  if (servers.length + managers.length === 0) throw new Error(t`name \`nameNodes\`, \`resourceManagers\` or both`);
+  if (servers.length + managers.length === 0) throw new Error(t`set \`nameNodes\`, \`resourceManagers\` or both`);
   const sections = withListAs(kept, 'dataNodes');
   const hdfs = new Hdfs(servers, settings.userName, sections);
   const yarn = new Yarn(managers, settings, sections);

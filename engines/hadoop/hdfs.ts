@@ -128,7 +128,7 @@ function unsupportedForm({ rest: { url }, unsupported, error }: Server): Finding
     const says = t`${url} runs version 2, which is not supported: its DataNodes are monitored, its blocks are not`;
     return [{ result: 'FAIL', what, says, fix: t`upgrade the cluster to version 3` }];
   }
-  const fix = t`start it, or remove it from nameNodes`;
+  const fix = t`start the NameNode, or remove it from nameNodes`;
   return error === undefined ? [] : [{ result: 'WARN', what: 'NameNode', says: error.message, fix }];
 }
 

@@ -29,7 +29,7 @@ export function targetsOf(settings: CoreSettings, pathOf: (written: string) => s
   const twice = [...Map.groupBy(all, ({ name }) => name)].find(([, same]) => same.length > 1);
   if (twice !== undefined) throw new Error(t`host ${twice[0]} is listed twice; remove one entry from \`hosts\``);
   const unmatched = settings.limit?.find((pattern) => !all.some((one) => isSelected(one, [pattern])));
-  if (unmatched !== undefined) throw new Error(t`\`limit\` names ${unmatched}, which is no host or group`);
+  if (unmatched !== undefined) throw new Error(t`\`limit\` names ${unmatched}, which is not a host or group`);
   if (all.length === 0) throw new Error(t`no hosts are configured; set \`hosts\` or \`inventory\``);
   return all.filter(isWanted);
 }

@@ -8,7 +8,7 @@ import type { Capability, State, Voter } from './state.ts';
 /* What `doctor` prints about a cluster. */
 
 const costs: Readonly<Record<Capability, string>> = {
-  quorum: phrase('a lost controller quorum is not detected, and no running broker is stopped, demoted or emptied'),
+  quorum: phrase("a lost controller quorum is not detected, and no running broker is stopped, demoted or decommissioned"),
   logDirs: phrase('failed and full disks are not detected'),
   configs: phrase('min.insync.replicas is unknown, so no broker with an in-sync replica of such a topic is stopped'),
   groups: phrase('consumer groups are not monitored'),
@@ -60,7 +60,7 @@ export function findingsOf(
   const blocking = partitions.filter((one) => cannotSpare(one) && !isAccepted(one.topic));
   // A single broker has nobody to roll to.
   if (blocking.length > 0 && brokers.length > 1) {
-    const says = t`${topicsOf(blocking)} can never spare a replica, so their brokers are not restarted`;
+    const says = t`${topicsOf(blocking)} would fall below min.insync.replicas if any replica stopped, so their brokers are not restarted`;
     add('WARN', phrase('topics'), says, t`add replicas, or list them in \`acceptDowntime\``);
   }
   if ((settings.plain ?? settings.oauth) !== undefined && settings.tls === undefined)

@@ -48,7 +48,7 @@ async function withQuorum(cluster: Cluster, needs: readonly Capability[] = []): 
 async function about(cluster: Cluster, { spec }: Order, needs: readonly Capability[] = []) {
   const state = await withQuorum(cluster, needs);
   const broker = state.brokers.find(({ id }) => idOf(id) === spec.target.id);
-  if (broker === undefined) throw new Error(`${spec.target.id} is no broker`);
+  if (broker === undefined) throw new Error(`${spec.target.id} is not a broker`);
   return { ...state, id: broker.id, moves: await cluster.brokers.change(state.through, listMoves) };
 }
 

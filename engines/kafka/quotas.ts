@@ -38,7 +38,7 @@ export const ownQuotas = (quotas: readonly Quota[], clientId: string): Quota[] =
  */
 export function subjectToLimit(quotas: readonly Quota[], clientId: string, user: string | undefined): Subject {
   const [own] = ownQuotas(quotas, clientId);
-  if (own !== undefined) throw new Error(`somebody has given ${clientId} ${own.bytesPerS} bytes a second`);
+  if (own !== undefined) throw new Error(`${clientId} already has a quota of ${own.bytesPerS} bytes a second`);
   const covering = quotas.filter((one) => (one.clientId ?? clientId) === clientId);
   const overriding = covering.find((one) => typeof one.user === 'string' && one.user === (user ?? one.user));
   if (overriding !== undefined)

@@ -129,7 +129,7 @@ export class StateReader {
 function firstOf(probes: ReadonlyMap<string, Promise<Probe>>): Promise<Probe> {
   return Promise.any(probes.values()).catch(({ errors }: AggregateError) => {
     const reasons = errors.map(({ message }) => message).join('; ');
-    throw new Error(`no broker answers (${reasons}); look at \`brokers\`, \`tls\` and the SASL settings`);
+    throw new Error(`no broker answers (${reasons}); check \`brokers\`, \`tls\` and the SASL settings`);
   });
 }
 

@@ -8,6 +8,6 @@ export function translateKafka([program = '', ...rest]: readonly string[]): Tran
   if (['--describe', '--list', '--verify', '--dry-run'].some((flag) => flags.has(flag))) return readOnly;
   const isPreferred = flags.get('--election-type')?.toLowerCase() === 'preferred';
   if (!program.startsWith('kafka-leader-election') || !isPreferred) return noSuchAction();
-  const note = !flags.has('--all-topic-partitions') && { note: t`${'--topic'} is not carried over` };
+  const note = !flags.has('--all-topic-partitions') && { note: t`${'--topic'} is ignored in the playbook` };
   return actions([{ action: 'replica.elect-preferred', name: null, ...note }]);
 }

@@ -37,7 +37,7 @@ const settings = z.object({
     .min(1)
     .optional()
     .describe(
-      'file that kubectl would use; default `KUBECONFIG`, `~/.kube/config`, or the service account of the agent’s pod',
+      "kubeconfig file; default `KUBECONFIG`, `~/.kube/config`, or the service account of the agent’s pod",
     ),
   context: z.string().min(1).optional().describe('kubeconfig context; default the current context'),
   namespaces: z

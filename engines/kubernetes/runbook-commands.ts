@@ -75,7 +75,7 @@ export function translateKubectl([program = '', ...rest]: readonly string[]): Tr
   const translation = rule.translate(positional.slice(rules.has(verb) ? 1 : 2), args);
   const context = args.flags.get('--context');
   if (translation.kind !== 'actions' || context === undefined) return translation;
-  const note = t`${`--context ${context}`} is not carried over`;
+  const note = t`${`--context ${context}`} is ignored in the playbook`;
   return actions(translation.actions.map((one) => ({ ...one, note: [one.note ?? [], note].flat().join('; ') })));
 }
 
@@ -111,7 +111,7 @@ function nodeAction(action: ActionName, rest: readonly string[], args: Arguments
   const forced = [...args.flags.keys()].filter((flag) => /^--(force|delete)/.test(flag));
   const notes = [
     ...(name === null ? [] : [t`acts on the failing one, not on ${name}`]),
-    ...(forced.length === 0 ? [] : [t`${forced.join(' ')} is not carried over`]),
+    ...(forced.length === 0 ? [] : [t`${forced.join(' ')} is ignored in the playbook`]),
   ];
   return actions(
     rest.map(() => ({ action, name: null, ...graceOf(args), ...(notes.length > 0 && { note: notes.join('; ') }) })),
@@ -165,7 +165,7 @@ function setResources(rest: readonly string[], args: Arguments): Translation {
   if (![...limits].every(isLiteral)) return unknownAmount('--limits');
   const [cpuCores = null, memoryBytes = null] = ['cpu', 'memory'].map((key) => quantityOf(limits.get(key)));
   const dropped = ['--requests', '-c', '--containers'].filter((flag) => args.flags.has(flag));
-  const note = dropped.length > 0 && { note: t`${dropped.join(' ')} is not carried over` };
+  const note = dropped.length > 0 && { note: t`${dropped.join(' ')} is ignored in the playbook` };
   return each('workload.set-resources', rest, args, { params: { cpuCores, memoryBytes }, ...note });
 }
 

@@ -10,7 +10,7 @@ const settings = z.object({
       z.url({ protocol: /^https?$/, error: phrase('is not an http or https address') }),
     )
     .describe(
-      'monitoring address of each NATS server by the id of its instance, which is `east/broker-1` where `east` runs it',
+      "monitoring URL of each NATS server, by instance id (`east/broker-1` if the integration `east` runs it)",
     ),
   ...memberSettings,
 });
@@ -30,7 +30,7 @@ export const natsIntegration: Integration<typeof settings> = {
   actions: ['replica.transfer-leader'],
   questions: {
     copies: {
-      means: phrase('its replica on each server, and the lag of its consumers'),
+      means: phrase("its replica on each server, and the lag of its consumers"),
       about: ['queue', 'replica-group'],
       ask: async (given, { id }, { signal }, t) =>
         (await import('./questions.ts')).copiesOf(brokersOf(given), id, signal, t),

@@ -117,6 +117,6 @@ export async function describeStages(rest: Rest, { id }: App, signal: AbortSigna
 export async function readSubmission(file: string): Promise<Submission> {
   const read = submission.safeParse(jsonIn(await readFile(file, 'utf8')));
   if (!read.success)
-    throw new Error(`${file} is no request for /v1/submissions/create with a mainClass and a spark.app.name`);
+    throw new Error(`${file} is not a request for /v1/submissions/create with a mainClass and a spark.app.name`);
   return read.data;
 }

@@ -136,7 +136,7 @@ export function resubmit(kube: KubeResources): Hand<'job.restart' | 'job.enlarge
       const { id } = spec.target;
       const all = await read(id, signal);
       const [failed] = all;
-      if (failed === undefined) throw new Error(t`${id} is no SparkApplication, so the agent cannot resubmit it`);
+      if (failed === undefined) throw new Error(t`${id} is not a SparkApplication, so the agent cannot resubmit it`);
       const refusal = refusalOf(failed);
       if (refusal !== null) throw new Error(refusal);
       if (

@@ -16,7 +16,7 @@ integrations:
       broker-3: http://172.28.5.13:8222
 
 slos:
-  - id: orders-freshness                  # an order waits less than 20 s; a dead worker's orders come again after 5 s
+  - id: orders-freshness                  # an order waits less than 20 s; a dead worker's orders are redelivered after 5 s
     entity: { kind: queue, id: orders }
     metric: queue.oldest_age
     below: 20000

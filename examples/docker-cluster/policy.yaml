@@ -1,7 +1,7 @@
-# What Homeostat may do to the example cluster. No rule, no action; the strictest word wins.
+# What Homeostat may do to the example cluster. What no rule allows is denied; the strictest match wins.
 version: 1
 name: orders-local
-mode: guarded                             # acts alone only where an action can be undone or needs no undo
+mode: guarded                             # automatic only if the action can be undone or needs no undo
 timezone: UTC
 genericMitigations: true                  # while an SLO is at risk, act on a suspect without a diagnosis (docs/mitigation.md)
 
@@ -16,18 +16,18 @@ limits:
   changeBudget: { perTarget: 2 per 30m, perCluster: 12 per 1h }
   dataAge: { max: 30s }
   storm: { unhealthyOver: "40%", atLeast: 3 }
-  recovery: { setAside: [storm, targetsAtOnce, changeBudget] }   # these do not hold back starting what is down (docs/recovery.md)
+  recovery: { setAside: [storm, targetsAtOnce, changeBudget] }   # waived for plans that only start what is down (docs/recovery.md)
   breaker: { failed: 2, ineffective: 2, within: 6h }
-  holdDown: { instance-crash: 5s, instance-hang: 15s, partition: 10s }   # Docker attaches nothing again by itself
+  holdDown: { instance-crash: 5s, instance-hang: 15s, partition: 10s }   # Docker never reconnects a container by itself
   restartPaused: auto                     # here `docker pause` stands for a hang; by default a paused container needs an approval
-  personQuiet: 1m                         # what you restart or give other limits is yours for so long; 10m where it is not given
+  personQuiet: 1m                         # no action on a container for this long after you restart it or change its limits; default 10m
 
 rules:
   - id: restart-worker
     effect: auto
     actions: [instance.restart, instance.start, instance.reconnect-network]
     when: target.role == "worker"
-    why: Workers are replaceable; the queue delivers again what was not acknowledged.
+    why: Workers are replaceable; the queue redelivers unacknowledged messages.
 
   - id: restart-gateway
     effect: auto
@@ -39,19 +39,19 @@ rules:
     effect: auto
     actions: [instance.restart, instance.start, instance.reconnect-network]
     when: target.role == "broker" && !target.healthy
-    why: A broker that is down holds no quorum up; the other two have every order.
+    why: A broker that is down does not count toward the quorum; the other two have every order.
 
   - id: roll-back
     effect: auto
     actions: [workload.rollback]
     when: target.role == "worker"
-    why: The version before ran; one container is replaced at a time.
+    why: The previous version worked; one container is replaced at a time.
 
   - id: scale-workers
     effect: auto
     actions: [workload.scale]
     when: target.role == "worker" && plan.to >= 3.0 && plan.to <= 16.0 && plan.change <= 4.0
-    why: Bounded, cheap, and taken back as easily.
+    why: Bounded, cheap and easy to undo.
 
   - id: replace-removed
     effect: auto
@@ -63,7 +63,7 @@ rules:
     effect: ask
     actions: [instance.restart, replica.transfer-leader]
     when: target.role == "broker" && target.healthy
-    why: A change of leader stops writers for a moment.
+    why: A leader change pauses writes briefly.
 
   - id: page
     effect: auto

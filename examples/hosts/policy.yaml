@@ -15,7 +15,7 @@ limits:
   changeBudget: { perTarget: 6 per 30m, perCluster: 30 per 1h }
   dataAge: { max: 30s }
   holdDown: { instance-crash: 5s, instance-hang: 15s }
-  personQuiet: 1m                         # the agent leaves a unit alone for so long after you restarted it
+  personQuiet: 1m                         # the agent leaves a unit alone for this long after you restart it
 
 # Without `windows`, only `homeostat patch start` starts a rollout. The times are short so that it can be watched.
 patching:

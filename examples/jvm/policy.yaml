@@ -1,4 +1,4 @@
-# What Homeostat may do to the examples of Kafka, Flink, Spark and Hadoop. No rule, no action; the strictest word wins.
+# What Homeostat may do to the examples of Kafka, Flink, Spark and Hadoop. What no rule allows is denied; the strictest match wins.
 version: 1
 name: data-engines
 mode: guarded                             # asks before what cannot be undone
@@ -10,31 +10,31 @@ people:
 limits:
   targetsAtOnce: 2
   changeBudget: { perTarget: 4 per 30m, perCluster: 30 per 1h }
-  recovery: { setAside: [targetsAtOnce, changeBudget] }   # these do not hold back starting what is down (docs/recovery.md)
-  holdDown: { imbalance: 30s, job-overloaded: 20s }   # minutes, where they are not given
+  recovery: { setAside: [targetsAtOnce, changeBudget] }   # waived for plans that only start what is down (docs/recovery.md)
+  holdDown: { imbalance: 30s, job-overloaded: 20s }   # the defaults are several minutes
   personQuiet: 1m
 
 rules:
   - id: processes
     effect: auto
     actions: [instance.restart, instance.start, instance.reconnect-network]
-    why: Each engine objects where it cannot spare one.
+    why: Each engine blocks the action if it cannot spare the instance.
 
   - id: members
     effect: auto
     actions: [instance.drain, instance.undrain, instance.decommission, replica.elect-preferred, replica.rebalance, traffic.limit-client]
-    why: No copy is lost by any of them.
+    why: None of these actions loses a replica.
 
   - id: jobs
     effect: auto
     actions: [job.restart, job.restart-tasks, job.enlarge, job.rescale, job.restore, job.move, job.kill]
-    why: They go on from their state, or may run twice.
+    why: The jobs resume from their state, or are safe to run twice.
 
   - id: consumers
     effect: ask
     actions: [workload.scale]
     when: target.role == "worker"
-    why: More of them cost money.
+    why: More replicas cost money.
 
   - id: page
     effect: auto

@@ -8,13 +8,13 @@ integrations:
   - kind: kubernetes
     kubeconfig: ./.run/kubeconfig
   - kind: nats
-    monitor:                              # by place, as `homeostat map` lists them
+    monitor:                              # by instance id, as `homeostat map` lists them
       orders/broker-0: http://10.96.0.10:8222
       orders/broker-1: http://10.96.0.11:8222
       orders/broker-2: http://10.96.0.12:8222
 
 slos:
-  - id: orders-freshness                  # an order waits less than 20 s; a dead worker's orders come again after 5 s
+  - id: orders-freshness                  # an order waits less than 20 s; a dead worker's orders are redelivered after 5 s
     entity: { kind: queue, id: orders }
     metric: queue.oldest_age
     below: 20000

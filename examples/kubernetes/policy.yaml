@@ -1,7 +1,7 @@
-# What Homeostat may do to the example cluster. No rule, no action; the strictest word wins.
+# What Homeostat may do to the example cluster. What no rule allows is denied; the strictest match wins.
 version: 1
 name: example
-mode: guarded                             # acts alone only where an action can be undone or needs no undo
+mode: guarded                             # automatic only if the action can be undone or needs no undo
 timezone: UTC
 genericMitigations: true                  # while an SLO is at risk, act on a suspect without a diagnosis (docs/mitigation.md)
 
@@ -15,33 +15,33 @@ limits:
   scope: namespace                        # a plan in one namespace does not hold up another
   keepHealthy: { worker: 3, broker: 2 }
   changeBudget: { perTarget: 2 per 30m, perCluster: 12 per 1h }
-  recovery: { setAside: [targetsAtOnce, changeBudget] }   # these do not hold back starting what is down (docs/recovery.md)
+  recovery: { setAside: [targetsAtOnce, changeBudget] }   # waived for plans that only start what is down (docs/recovery.md)
   dataAge: { max: 30s }
-  personQuiet: 1m                         # what you restart or scale is yours for so long; 10m where it is not given
+  personQuiet: 1m                         # no action on a target for this long after you restart or scale it; default 10m
 
 rules:
   - id: replace-worker
     effect: auto
     actions: [instance.restart]
     when: target.role == "worker"
-    why: Workers are replaceable; the queue delivers again what was not acknowledged.
+    why: Workers are replaceable; the queue redelivers unacknowledged messages.
 
   - id: roll-back
     effect: auto
     actions: [workload.rollback]
     when: target.role == "worker"
-    why: The version before ran; one pod is replaced at a time.
+    why: The previous version worked; one pod is replaced at a time.
 
   - id: scale-workers
     effect: auto
     actions: [workload.scale]
     when: target.role == "worker" && plan.to >= 3.0 && plan.to <= 16.0 && plan.change <= 4.0
-    why: Bounded, cheap, and taken back as easily.
+    why: Bounded, cheap and easy to undo.
 
   - id: bounded-changes
     effect: ask
     actions: [workload.set-resources, workload.set-autoscaler, storage.enlarge, node.cordon, node.uncordon]
-    why: They cost money, or room.
+    why: These actions cost money or node capacity.
 
   - id: replace-others
     effect: ask

@@ -1,4 +1,4 @@
-# Rules for Prometheus about Homeostat and what it manages: docs/monitoring.md. One job is one cluster, with all its copies of the agent.
+# Prometheus rules for Homeostat and the cluster that it manages (docs/monitoring.md). One job covers all agent replicas of one cluster.
 groups:
   - name: homeostat.records
     rules:
@@ -16,63 +16,63 @@ groups:
         for: 3m
         labels: { severity: critical }
         annotations:
-          summary: 'No copy of the agent answers'
+          summary: 'No replica of the agent can be scraped'
           runbook_url: docs/runbooks/down.md
       - alert: HomeostatNotActing
         expr: max by (job) (homeostat_flag{flag="lease-held"} * ignoring (flag) homeostat_flag{flag="ready"}) == 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'No copy of the agent is ready and holds the lease'
+          summary: 'No replica of the agent is ready and holds the lease'
           runbook_url: docs/runbooks/not-acting.md
       - alert: HomeostatSourceSilent
         expr: min by (job, source) (homeostat_data_age_seconds) > 300
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.source }} has told nothing for five minutes'
+          summary: 'No data from {{ $labels.source }} for more than 5 min'
           runbook_url: docs/runbooks/source-silent.md
       - alert: HomeostatLeftStopped
         expr: max by (job) (homeostat_flag{flag=~"paused|stop"}) == 1
         for: 4h
         labels: { severity: warning }
         annotations:
-          summary: 'The agent has been paused or stopped for four hours'
+          summary: 'The agent has been paused or stopped for 4 h'
           runbook_url: docs/runbooks/left-stopped.md
       - alert: HomeostatPolicyRefused
         expr: max by (job) (homeostat_flag{flag="policy-refused"}) == 1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'The policy file has a mistake, and the last good one is in force'
+          summary: 'The policy file is invalid; the last valid policy stays in force'
           runbook_url: docs/runbooks/policy-refused.md
       - alert: HomeostatNearOwnLimit
         expr: job_resource:homeostat_own_use:ratio > 0.9
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: 'The agent uses nine tenths of the {{ $labels.resource }} that it may'
+          summary: 'The agent uses more than 90 % of its {{ $labels.resource }} limit (ownLimits)'
           runbook_url: docs/runbooks/near-own-limit.md
       - alert: HomeostatRemediesFail
         expr: job_result:homeostat_actions:increase1h{result="failed"} >= 3
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: 'Three actions within an hour have not helped'
+          summary: 'At least 3 actions have failed in the last hour'
           runbook_url: docs/runbooks/remedies-fail.md
       - alert: HomeostatQuestionsWait
         expr: max by (job) (homeostat_waiting_approvals) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'A remedy waits for an approval'
+          summary: 'A remediation has been waiting for approval for 5 min'
           runbook_url: docs/runbooks/questions-wait.md
       - alert: HomeostatGraveIncidentLasts
         expr: job:homeostat_grave_incidents:max > 0
         for: 15m
         labels: { severity: critical }
         annotations:
-          summary: 'Grave incidents have been open for a quarter of an hour'
+          summary: 'SEV1 or SEV2 incidents have been open for 15 min'
           runbook_url: docs/runbooks/grave-incident-lasts.md
       - alert: HomeostatDataOutOfReach
         expr: max by (job, state) (homeostat_partitions{state=~"offline|read-only"}) > 0
@@ -86,5 +86,5 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.slo }} has less than a tenth of its error budget left'
+          summary: '{{ $labels.slo }} has less than 10 % of its error budget left'
           runbook_url: docs/runbooks/error-budget-low.md

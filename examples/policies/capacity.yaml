@@ -9,12 +9,12 @@ people:
 approval: { from: [oncall] }
 
 capacity:
-  mode: recommend                         # act, once a week's report has convinced you
+  mode: recommend                         # change to act after reviewing a weekly report
   cover: p95
   workloads:
     worker: { floor: 3, ceiling: 24, spareZone: true, resize: [memory] }
     thumbnails: { floor: 0, coldStart: 2m }
-    shop/web: { load: requests }          # a series that Prometheus is asked for
+    shop/web: { load: requests }          # a custom series of the Prometheus integration
   events:
     - { why: spring sale, at: "2027-03-01T09:00:00+01:00", lasts: 4h, load: 3x }
   jobs:
@@ -39,7 +39,7 @@ rules:
     effect: ask
     actions: [instance.restart, workload.scale]
     when: diagnosis.cause != "planned-capacity"
-    why: Something is wrong, and a person should look.
+    why: Remediation of a fault needs an approval.
 
   - id: page
     effect: auto

@@ -8,38 +8,38 @@
 version: 1
 name: orders-prod
 mode: guarded # ceiling: observe < propose < guarded < autonomous
-timezone: Europe/Berlin # windows have no silent default zone
+timezone: Europe/Berlin # required: windows have no default time zone
 
 people: # identities, never display names
   oncall: { slackGroup: S0ONCALL, users: ["unix:maria", "unix:ivo"], role: approver }
   platform: { slackGroup: S0PLATFORM, users: ["unix:lena"], role: admin }
 
-limits: # bind automatic and approved acts alike
+limits: # apply to automatic and approved actions alike
   targetsAtOnce: 2
-  capacityAtOnce: "34%" # of any workload, taken from its healthy members
+  capacityAtOnce: "34%" # share of a workload's healthy members that may be disrupted at once
   keepHealthy: { worker: "60%", gateway: "50%", broker: 2 } # a share, or a number of members
   keepQuorum: true
   oneFailureDomainAtATime: true
   changeBudget: { perTarget: 1 per 30m, perCluster: 6 per 1h }
   dataAge: { max: 60s, effect: deny } # never act on stale telemetry
   errorBudget: { slo: orders-freshness, under: "25%", effect: ask }
-  storm: { unhealthyOver: "40%", atLeast: 3, effect: deny } # many things red: stop and page
-  recovery: { setAside: [storm, targetsAtOnce, changeBudget, errorBudget, oneFailureDomainAtATime] } # never the freeze
+  storm: { unhealthyOver: "40%", atLeast: 3, effect: deny } # widespread failure: stop and page
+  recovery: { setAside: [storm, targetsAtOnce, changeBudget, errorBudget, oneFailureDomainAtATime] } # the change freeze is never waived
   breaker: { failed: 2, ineffective: 2, within: 24h, effect: ask } # only a person resets it
   holdDown: { instance-crash: 5s, instance-hang: 15s, partition: 20s }
-  personQuiet: 10m # a person's restart, scaling, new limits or version wins: the agent stands back this long
+  personQuiet: 10m # no action on a target for this long after an operator restarts, scales or changes it
 
 approval:
   from: [oncall]
   need: 1
-  expires: 10m # silence is a deny
+  expires: 10m # an unanswered request is denied
   ownRequest: false # the requester may not approve their own request
 
-escalation: # who is called about something grave that nobody is on; the next one where nobody acknowledges
+escalation: # who is paged for a SEV1 or SEV2 incident; the next group is paged if nobody acknowledges
   - { to: oncall }
   - { to: platform, after: 10m }
 
-overrides: # limits that people may lift for one incident: homeostat override INC-42 --for 30m --why TEXT
+overrides: # limits that an operator may override for one incident: homeostat override INC-42 --for 30m --why TEXT
   - { limits: [storm, changeBudget, backOff], by: [oncall], atMost: 30m }
   - { limits: [windows, keepHealthy], by: [platform], atMost: 2h }
 
@@ -105,7 +105,7 @@ tests: # run when the file is loaded, and by `homeostat policy test`
     at: "2026-03-07T10:00"
     expect: deny
     by: windows.weekend-freeze
-  - name: at night somebody is asked
+  - name: at night it needs an approval
     action: instance.restart
     target: worker-1
     facts: { target.role: worker }

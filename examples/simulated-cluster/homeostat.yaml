@@ -2,12 +2,12 @@
 #   ./bin/homeostat run --config examples/simulated-cluster/homeostat.yaml
 version: 1
 cluster: { id: rehearsal-room }
-stateDir: ./.homeostat                    # journal, tokens, STOP; the cluster itself is built anew by every start
+stateDir: ./.homeostat                    # journal, tokens, STOP; the simulated cluster is recreated on every start
 policy: ./policy.yaml
 
 integrations:
   - kind: sim
     seed: 1
-    scenario: ./first-hour.yaml           # leave it out for a calm day
+    scenario: ./first-hour.yaml           # remove it to run without faults
 
 api: { host: 127.0.0.1, port: 7070 }

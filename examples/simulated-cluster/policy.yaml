@@ -1,7 +1,7 @@
-# What Homeostat may do to the simulated cluster. No rule, no action; the strictest word wins.
+# What Homeostat may do to the simulated cluster. What no rule allows is denied; the strictest match wins.
 version: 1
 name: rehearsal-room
-mode: guarded                             # acts alone only where an action can be undone or needs no undo
+mode: guarded                             # automatic only if the action can be undone or needs no undo
 timezone: UTC
 genericMitigations: true                  # while an SLO is at risk, act on a suspect without a diagnosis (docs/mitigation.md)
 
@@ -14,26 +14,26 @@ limits:
   targetsAtOnce: 1
   keepHealthy: { worker: "50%", broker: 2 }
   changeBudget: { perTarget: 2 per 30m, perCluster: 12 per 1h }
-  recovery: { setAside: [targetsAtOnce, changeBudget] }   # these do not hold back starting what is down (docs/recovery.md)
+  recovery: { setAside: [targetsAtOnce, changeBudget] }   # waived for plans that only start what is down (docs/recovery.md)
 
 rules:
   - id: restart-worker
     effect: auto
     actions: [instance.restart]
     when: target.role == "worker"
-    why: Workers are replaceable; the queue delivers again what was not acknowledged.
+    why: Workers are replaceable; the queue redelivers unacknowledged messages.
 
   - id: scale-workers
     effect: auto
     actions: [workload.scale]
     when: target.role == "worker" && plan.to >= 3.0 && plan.to <= 16.0 && plan.change <= 4.0
-    why: Bounded, cheap, and taken back as easily.
+    why: Bounded, cheap and easy to undo.
 
   - id: broker-asks
     effect: ask
     actions: [instance.restart, replica.transfer-leader]
     when: target.role == "broker"
-    why: Brokers hold the data; a person looks first.
+    why: Brokers hold the data, so an operator reviews the action first.
 
   - id: page
     effect: auto

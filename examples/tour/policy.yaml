@@ -1,4 +1,4 @@
-# No rule, no action.
+# An action that no rule allows is denied.
 version: 1
 name: tour
 mode: guarded
@@ -14,4 +14,4 @@ rules:
     effect: ask
     actions: [instance.restart]
     when: target.role == "worker"
-    why: We have only just met.
+    why: The agent has no track record yet.

@@ -27,7 +27,7 @@ const doing: Readonly<Record<Incident['state'], string>> = {
   verifying: phrase('The agent is checking whether it helped.'),
   abstained: phrase('The agent does not know the cause.'),
   escalated: phrase('The agent has escalated it to an operator.'),
-  resolved: phrase('It is over.'),
+  resolved: phrase("It is resolved."),
 };
 
 /** A card is only for what wants an answer. The first has the keys, and alone is red. */
@@ -94,14 +94,14 @@ function bothRoads({ agent, knowledge, nowMs, needs }: Scene, question: Approval
     if (showsNoDifference(rehearsal)) {
       const same =
         lostMs < 1_000
-          ? t`the twin sees no difference: service holds for the next ${horizon} with or without this plan`
-          : t`the twin sees no difference: service suffers for ${calmDuration(lostMs)} of the next ${horizon} with or without this plan`;
+          ? t`rehearsal shows no difference: the SLO is met for the next ${horizon} with or without this plan`
+          : t`rehearsal shows no difference: the SLO is violated for ${calmDuration(lostMs)} of the next ${horizon} with or without this plan`;
       return road === 'withPlan' ? [same] : [];
     }
     return [
       lostMs < 1_000
-        ? t`in rehearsal, service holds for the next ${horizon}`
-        : t`in rehearsal, service suffers for ${calmDuration(lostMs)} of the next ${horizon}`,
+        ? t`in rehearsal, the SLO is met for the next ${horizon}`
+        : t`in rehearsal, the SLO is violated for ${calmDuration(lostMs)} of the next ${horizon}`,
     ];
   };
   const price = [
@@ -137,7 +137,7 @@ function rolloutRoads({ rollout, rule, why, expiresAtMs, approvedBy, need, from 
     ...approvedBy.map((person) => t`${person} has approved`),
   ];
   return html`<div><h3>${t`Patch rollout ${rollout.id}`}</h3>${rolloutPlan(rollout)}</div>
-<div><h3>${t`Why it asks`}</h3><p>${why} <code>${rule}</code></p>${list([t`The approval request expires at ${momentText(expiresAtMs)}, and this plan does not run.`, ...answers])}</div>`;
+<div><h3>${t`Why approval is needed`}</h3><p>${why} <code>${rule}</code></p>${list([t`The approval request expires at ${momentText(expiresAtMs)}, and this plan does not run.`, ...answers])}</div>`;
 }
 
 /** Where an incident has several plans, each is named by its decision and its author. */
@@ -166,7 +166,7 @@ function answerButtons(
   const number = /\d+$/.exec(incidentId)?.[0] ?? incidentId;
   const path = `/v1/approvals/${id}/answer`;
   const plan = html`${rollout ? rolloutPlan(rollout) : stepList(does)}${list(approvalCautions(proposal))}<p>${t`Risk: ${term(risk)}.`} ${t`The rule ${rule} requires approval: ${why}`}</p>
-<p><small>${t`Your answer holds for plan ${planHash.slice(0, 6)} of ${id} alone. If the plan or a check changes, it is withdrawn.`}</small></p>`;
+<p><small>${t`Your answer applies only to plan ${planHash.slice(0, 6)} of ${id}. If the plan or a check changes, it is withdrawn.`}</small></p>`;
   const typed = html`<label>${t`Type ${number} to approve`}<input required pattern="${number}" inputmode="numeric" autocomplete="off"></label>`;
   return [
     dialogButton({

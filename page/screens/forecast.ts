@@ -26,12 +26,12 @@ export function forecastScreen({ agent, knowledge, nowMs, about }: Scene): Html 
   const next = view.forecasts.find(({ ahead }) => ahead !== null);
   const answer = next
     ? headline(`${seriesName(next)}:`, limitText(next))
-    : headline(t`No limit is in sight.`, t`Series with a forecast: ${view.forecasts.length}.`);
+    : headline(t`No limit is forecast to be reached.`, t`Series with a forecast: ${view.forecasts.length}.`);
   const reasons = failures
     .slice(0, failuresMax)
     .map((one) => html`<div><b>${failingName(one)}</b> ${failureText(one)}${list(one.reasons)}</div>`);
   return html`${answer}${searchField(about)}<div class="charts" id="charts">${forecasts.slice(0, chartsMax).map(figure)}</div>${leftOut(forecasts, chartsMax)}
-${section(t`What may fail`, list(reasons, 'rows'))}${leftOut(failures, failuresMax)}
+${section(t`Predicted failures`, list(reasons, 'rows'))}${leftOut(failures, failuresMax)}
 ${view.capacity ? section(t`Members needed at the next peak`, capacityTable(view.capacity, at(2).capacity!)) : null}`;
 }
 
@@ -59,7 +59,7 @@ export function comingUp({ forecasts, predictions, capacity = [] }: ForecastsVie
 const seriesName = ({ entity, metric }: ComingForecast) => `${entityName(entity)}, ${metric}`;
 
 function limitText({ ahead }: ComingForecast): string {
-  if (ahead === null) return t`No limit is in sight.`;
+  if (ahead === null) return t`No limit is forecast to be reached.`;
   if (ahead.crossMsP50 === null)
     return t`may reach its limit in ${calmDuration((ahead.crossMsP10 ?? ahead.crossMsP90)!)}`;
   return t`at its limit in about ${calmDuration(ahead.crossMsP50)}`;
@@ -88,7 +88,7 @@ const peakOf = ({ ahead }: Capacity) => ahead.toSorted((a, b) => b.load - a.load
 
 function capacityTable(usual: readonly Capacity[], doubled: readonly Capacity[]): Html {
   const table = tableOf(
-    [t`Workload`, t`Has now`, t`As forecast`, t`At twice the load`, t`May have`],
+    [t`Workload`, t`Current`, t`As forecast`, t`At twice the load`, t`Maximum`],
     usual.map((one, i) => [
       one.entity.id,
       one.members,

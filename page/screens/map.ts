@@ -109,7 +109,7 @@ function partRow({ href, name, says, members }: Part): Html {
     .slice(0, shownMax)
     .map(
       (one) =>
-        html`<a href="${one.href}" class="state ${one.isSick ? 'other' : one.says ? 'seen' : 'held'}">${one.name} ${one.says || (one.isSick ? t`in trouble` : '')}</a>`,
+        html`<a href="${one.href}" class="state ${one.isSick ? 'other' : one.says ? 'seen' : 'held'}">${one.name} ${one.says || (one.isSick ? t`unhealthy` : '')}</a>`,
     );
   return html`<div><a href="${href}"><b>${name}</b></a><br><small>${says}</small></div><div class="members">${chips}${leftOut(members, shownMax)}</div>`;
 }

@@ -39,7 +39,7 @@ ${warnings.map((text) => html`<p class="warning">${text}</p>`)}
 ${needs.slice(0, openMax).map((need, index) => needCard(scene, need, index === 0))}${leftOut(needs, openMax)}
 ${others.slice(0, openMax).map((incident) => incidentRow(scene, incident))}${leftOut(others, openMax)}${rolloutSection(rollout)}
 <div class="columns" id="day"><div>${section(t`The last 24 hours`, lastDay(scene))}${section(t`What the agent did`, deeds(scene))}</div>
-<div>${section(t`Coming up`, list(coming.length === 0 ? [t`No limit is in sight.`] : coming.slice(0, rowsMax), 'rows'))}${leftOut(coming, rowsMax)}
+<div>${section(t`Coming up`, list(coming.length === 0 ? [t`No limit is forecast to be reached.`] : coming.slice(0, rowsMax), 'rows'))}${leftOut(coming, rowsMax)}
 ${section(t`Service objectives`, objectives(scene))}${section(t`On hold`, list(holds, 'rows'))}</div></div>`;
 }
 
@@ -54,7 +54,7 @@ function answer({ agent, needs, status }: Scene, open: number, isWarned: boolean
   if (open > 0)
     return headline(
       open === 1 ? t`One incident is open.` : t`${open} incidents are open.`,
-      t`Nothing waits for your answer.`,
+      t`No approval is pending.`,
     );
   const ages = Object.values(status.dataAgeMs).filter((age) => age !== null);
   const looked =
@@ -86,7 +86,7 @@ function lastDay({ knowledge, nowMs }: Scene): Html {
       what: storyLink(knowledge, one),
       spans: [[Math.max(fromMs, one.openedAtMs), one.resolvedAtMs ?? nowMs]],
       tone: one.resolvedAtMs === null ? 'other' : 'held',
-      lasted: one.resolvedAtMs === null ? t`not over` : calmDuration(one.resolvedAtMs - one.openedAtMs),
+      lasted: one.resolvedAtMs === null ? t`unresolved` : calmDuration(one.resolvedAtMs - one.openedAtMs),
     }),
   );
   return html`${timeline(rows, fromMs, nowMs)}${leftOut(all, rowsMax)}`;

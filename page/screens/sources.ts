@@ -32,7 +32,7 @@ function sourceSection(source: SourceRow): Html {
   return html`<section><h2>${name} <small class="state ${tone}">${translated(word)}</small></h2>
 ${problem && html`<p class="warning">${problem.says}</p>`}<dl class="figures">
 ${figure(t`Age of the newest data`, ageMs === null ? null : calmDuration(ageMs))}
-${figure(t`Arrives late by`, lateMs === null ? null : durationText(Math.max(0, lateMs)))}
+${figure(t`Ingest delay`, lateMs === null ? null : durationText(Math.max(0, lateMs)))}
 ${figure(t`Active series`, `${numberText(source.seriesNow)} / ${numberText(source.series)}`)}
 ${figure(t`Samples received`, completeRatio === null ? null : percentText(completeRatio))}</dl>${list(kept, 'rows')}</section>`;
 }

@@ -35,8 +35,8 @@ export function storiesScreen({ knowledge, about }: Scene): Html {
   const row = (one: Incident) => {
     const [tone, end] =
       one.resolvedAtMs === null
-        ? ['other', t`not over`]
-        : ['held', labelled(t`over after ${calmDuration(one.resolvedAtMs - one.openedAtMs)}`, one)];
+        ? ['other', t`unresolved`]
+        : ['held', labelled(t`resolved after ${calmDuration(one.resolvedAtMs - one.openedAtMs)}`, one)];
     return html`<span><time>${clockTime(one.openedAtMs).slice(0, 5)}</time> ${storyLink(knowledge, one)} <small>${one.id}</small></span><span class="state ${tone}">${end}</span>`;
   };
   const days = Map.groupBy(found.slice(0, storiesMax), ({ openedAtMs }) => dateText(openedAtMs));
@@ -67,8 +67,8 @@ export function storyScreen(scene: Scene): Html | null {
   return html`<div class="report">${contentOf(report)}
 ${section(t`Evidence for this cause`, evidence(cause?.evidenceFor))}${section(t`Evidence against it`, evidence(cause?.evidenceAgainst))}${section(t`Suspects, none of them confirmed`, list(suspects.map(suspectText)))}
 ${cards.length > 0 ? cards : isOpen ? incidentRow(scene, incident) : null}
-${isOpen ? section(t`Step in`, html`<div class="buttons"><span>${propose}</span>${muteButtons(scene, incident)}</div>`) : null}
-${section(t`How sure`, list(chanceLines(chancesOf(knowledge, incident.id))))}${feedbackButtons(scene, incident)}</div>`;
+${isOpen ? section(t`Intervene`, html`<div class="buttons"><span>${propose}</span>${muteButtons(scene, incident)}</div>`) : null}
+${section(t`Confidence`, list(chanceLines(chancesOf(knowledge, incident.id))))}${feedbackButtons(scene, incident)}</div>`;
 }
 
 function suspectText({ kind, entity, confidence, evidenceFor }: Told<RankedCause>): string {

@@ -11,7 +11,7 @@ trigger:
   cooldown: 10m
   backOff: 30s
 
-diagnose:                        # it still fails: who stuttered and recovered is left alone
+diagnose:                        # only while it is still failing: a node that has recovered is left alone
   require: 1
   of:
     - node.shows(target, "peer-outlier")

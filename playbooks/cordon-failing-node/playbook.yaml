@@ -10,7 +10,7 @@ trigger:
   cooldown: 30m
   backOff: 1m
 
-diagnose:                        # it still fails: who stuttered and recovered is left alone
+diagnose:                        # only while it is still failing: a node that has recovered is left alone
   require: 1
   of:
     - node.shows(target, "peer-outlier")

@@ -11,7 +11,7 @@ trigger:
   backOff: 1m
 
 checks:
-  # It still fails: who stuttered and recovered is left alone.
+  # Only while it is still failing: a node that has recovered is left alone.
   - node.cordoned(target) || node.shows(target, "peer-outlier") || node.shows(target, "level-high")
   - node.ready(target)
   - cluster.openNodes() >= 2.0
@@ -31,4 +31,4 @@ verify:
   expect:
     - node.carries(target) == 0.0
 
-undo: { reason: "moved instances stay where they went; uncordon reopens the node" }
+undo: { reason: "moved instances are not moved back; uncordon makes the node schedulable again" }

@@ -27,4 +27,4 @@ verify:
   expect:
     - job.state(target) == "stopped"
 
-undo: { reason: "what was killed can only be submitted anew" }
+undo: { reason: "a killed job can only be resubmitted" }

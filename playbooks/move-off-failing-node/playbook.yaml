@@ -38,4 +38,4 @@ verify:
   expect:
     - node.carries(target) == 0.0
 
-undo: { action: inverse, reason: "moved instances stay where they went; uncordon reopens the node" }
+undo: { action: inverse, reason: "moved instances are not moved back; uncordon makes the node schedulable again" }

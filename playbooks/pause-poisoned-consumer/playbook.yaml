@@ -19,8 +19,8 @@ diagnose:
 
 checks:
   - "!queue.paused(target)"
-  - "!queue.stuck(target)"               # else that one message is put aside
-  - series.rate(target, "queue.redelivered") > 0.0   # a backlog that is left when the message is gone needs its readers
+  - "!queue.stuck(target)"               # otherwise quarantine-poison-message applies
+  - series.rate(target, "queue.redelivered") > 0.0   # once the message is gone, the consumers must drain the backlog
   - "!entity.held(target)"
 
 steps:

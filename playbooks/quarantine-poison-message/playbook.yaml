@@ -27,4 +27,4 @@ verify:
   expect:
     - "!queue.stuck(target)"
 
-undo: { reason: "the message is kept in quarantine, from where a person puts it back" }
+undo: { reason: "the message stays in quarantine until an operator requeues it" }

@@ -32,4 +32,4 @@ verify:
   expect:
     - node.ready(target)
 
-undo: { reason: "a reboot cannot be taken back" }
+undo: { reason: "a reboot cannot be undone" }

@@ -34,4 +34,4 @@ verify:
   expect:
     - series.last(target, "disk") < 0.8 * series.limit(target, "disk")
 
-undo: { reason: "deleted files are gone; only paths declared as scratch qualify" }
+undo: { reason: "deleted files cannot be restored; only paths declared as scratch are cleared" }

@@ -32,4 +32,4 @@ verify:
     - instance.attached(target)
     - instance.ready(target)
 
-undo: { reason: "attaching only restores the network that was declared" }
+undo: { reason: "reconnecting only restores the declared network" }

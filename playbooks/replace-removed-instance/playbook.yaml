@@ -28,5 +28,5 @@ verify:
   expect:
     - workload.members(target.workload) >= workload.desired(target.workload)
 
-undo: { reason: "the workload has what was declared; taking it away again would only undo the remedy" }
+undo: { reason: "the workload is back at its declared replica count; an undo would bring the fault back" }
 drill: { scenario: drill.yaml }

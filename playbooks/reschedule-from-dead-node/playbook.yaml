@@ -1,6 +1,6 @@
 version: 1
 playbook: reschedule-from-dead-node
-summary: Reschedule what ran on a node or in a zone that is down
+summary: Reschedule the instances of a node or zone that is down
 
 params:
   nodes: { type: node, from: nodes-down, maxItems: 10 }
@@ -11,7 +11,7 @@ trigger:
   backOff: 1m
 
 checks:
-  # A short partition looks the same, and until it is over added workers cost less than a drain.
+  # A short partition looks the same; while it lasts, adding workers is cheaper than a drain.
   - node.downMs(target) >= 300000.0 || node.strandsWorkload(target)
   - node.lostAlone(target)
   - node.carries(target) >= 1.0
@@ -30,4 +30,4 @@ verify:
   expect:
     - node.carries(target) == 0.0
 
-undo: { reason: "moved instances stay where they went; uncordon reopens the node" }
+undo: { reason: "moved instances are not moved back; uncordon makes the node schedulable again" }

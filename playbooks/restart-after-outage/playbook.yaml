@@ -28,5 +28,5 @@ verify:
     - instance.ready(target)
     - group.writable(target)
 
-undo: { reason: "the process was down before; starting it again takes nothing away" }
+undo: { reason: "the process was already down, so starting it needs no undo" }
 drill: { scenario: drill.yaml }

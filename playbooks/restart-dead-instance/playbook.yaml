@@ -6,7 +6,7 @@ params:
   dead: { type: instance, from: down-together, maxItems: 10 }
 
 trigger:
-  causes: [instance-crash, memory-leak]   # killed at its memory limit, it is just as dead
+  causes: [instance-crash, memory-leak]   # a leak ends in an OOM kill
   roles: [worker, gateway, broker, coordinator, storage]
   cooldown: 10m
 
@@ -32,11 +32,11 @@ verify:
   within: 2m
   expect:
     - instance.ready(target)
-    - group.writable(target)              # one broker of three helps nobody before its group has a quorum
+    - group.writable(target)              # a restarted broker only helps once its group has a quorum
 
-undo: { reason: "the process was down before; starting it again takes nothing away" }
+undo: { reason: "the process was already down, so starting it needs no undo" }
 drill: { scenario: drill.yaml }
 tests:
   - { name: one worker is dead, fixture: dead.jsonl, expect: { plan: [ { action: instance.restart, target: worker-3 } ] } }
-  - { name: a person stopped it politely, fixture: stopped-by-a-person.jsonl, expect: abstain }
-  - { name: it was stopped politely and nobody says by whom, fixture: stopped-by-nobody-known.jsonl, expect: { plan: [ { action: instance.restart, target: worker-3 } ] } }
+  - { name: an operator stopped it gracefully, fixture: stopped-by-a-person.jsonl, expect: abstain }
+  - { name: it was stopped gracefully by an unknown actor, fixture: stopped-by-nobody-known.jsonl, expect: { plan: [ { action: instance.restart, target: worker-3 } ] } }

@@ -1,6 +1,6 @@
 version: 1
 playbook: restart-failed-job
-summary: Start a failed job again from its last finished stage
+summary: Restart a failed job from its last completed stage
 
 params:
   job: { type: job, from: cause }
@@ -17,9 +17,9 @@ diagnose:
 
 checks:
   - job.state(target) == "failed"
-  - job.attempts(target) < 3.0               # what fails three times fails for a reason that only a person can mend
+  - job.attempts(target) < 3.0               # a job that has failed three times needs an operator
   - job.repeatable(target)
-  - job.outOfMemoryAt(target) == 0.0         # with the same memory it would end the same
+  - job.outOfMemoryAt(target) == 0.0         # it would run out of memory again
   - "!entity.held(target)"
 
 steps:
@@ -34,5 +34,5 @@ verify:
   expect:
     - job.state(target) == "running" || job.state(target) == "succeeded"
 
-undo: { reason: "a job that has failed does nothing; starting it again takes nothing away" }
+undo: { reason: "the job had already failed, so restarting it needs no undo" }
 drill: { scenario: drill.yaml }

@@ -31,5 +31,5 @@ verify:
     - instance.ready(target)
     - group.writable(target)
 
-undo: { reason: "the group has another leader meanwhile, and the member comes back in sync" }
+undo: { reason: "the group has another leader during the restart, and the member catches up afterwards" }
 drill: { scenario: drill.yaml }

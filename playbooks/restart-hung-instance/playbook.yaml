@@ -19,7 +19,7 @@ diagnose:
     - signal.raised(target, "not-ready")
 
 checks:
-  # Facts, not signals: who passes the health check again needs no restart, however long the silence was.
+  # Checks the current state: an instance that passes its health check again needs no restart.
   - instance.state(target) == "paused" || !instance.ready(target) || !instance.answers(target)
   - instance.state(target) != "stopped"
   - node.ready(target)
@@ -39,5 +39,5 @@ verify:
     - instance.ready(target)
     - "!signal.raised(target, \"hung\")"
 
-undo: { reason: "the process did no work; a queue delivers again what it had not acknowledged" }
+undo: { reason: "the process was hung; the queue redelivers its unacknowledged messages" }
 drill: { scenario: drill.yaml }

@@ -30,4 +30,4 @@ verify:
     - instance.ready(target)
     - group.whole(target)
 
-undo: { reason: "a restart ends where it began" }
+undo: { reason: "the member runs the same version after the restart" }

@@ -1,6 +1,6 @@
 version: 1
 playbook: restart-killed-for-memory
-summary: Start a worker again that was killed at its memory limit
+summary: Restart a worker that was OOM-killed at its memory limit
 
 params:
   killed: { type: instance, from: cause }
@@ -34,5 +34,5 @@ verify:
   expect:
     - instance.ready(target)
 
-undo: { reason: "the process was down before; starting it again takes nothing away" }
+undo: { reason: "the process was already down, so starting it needs no undo" }
 drill: { scenario: drill.yaml }

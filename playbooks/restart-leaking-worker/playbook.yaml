@@ -10,7 +10,7 @@ trigger:
   roles: [worker, gateway]
   cooldown: 30m
 
-diagnose:                        # facts first: two of three, so that load alone is never taken for a leak
+diagnose:                        # two of three, so that load alone is not mistaken for a leak
   require: 2
   of:
     - forecast.timeToLimitMs(target, "memory") < duration("30m")
@@ -38,8 +38,8 @@ verify:
     - instance.ready(target)
     - series.last(target, "memory") < 0.7 * series.limit(target, "memory")
 
-undo: { reason: "a restart has no inverse; the queue delivers again what was not acknowledged" }
+undo: { reason: "a restart has no inverse; the queue redelivers unacknowledged messages" }
 drill: { scenario: drill.yaml }
 tests:
   - { name: one worker leaks, fixture: leak.jsonl, expect: { plan: [ { action: instance.restart, target: worker-3 } ] } }
-  - { name: nobody leaks, fixture: calm.jsonl, expect: abstain }
+  - { name: no worker leaks, fixture: calm.jsonl, expect: abstain }

@@ -6,7 +6,7 @@ params:
   workers: { type: workload, from: workload }
   enough:
     type: number
-    value: >-                    # an estimate that is far off adds no more than this
+    value: >-                    # caps the effect of a wrong estimate
       workload.needed(target.workload) > 2.0 * workload.desired(target.workload) + 4.0
       ? 2.0 * workload.desired(target.workload) + 4.0
       : workload.needed(target.workload)

@@ -31,6 +31,6 @@ verify:
   within: 30m
   expect:
     - workload.sentIsRead(target.workload)
-  afterwards: undo                       # clients that are served in time send nothing again
+  afterwards: undo                       # clients stop retrying once they are served in time
 
 undo: { action: inverse }

@@ -61,10 +61,10 @@ export function operateEngine(engine: SimEngine, spec: ActionSpec): OperationRes
   if (member === -1 && entityKey(target) !== entityKey(engine.spec.layout.of))
     return refused(`there is no ${target.kind} ${target.id}`);
   const hadFailed = jobStateOf(engine) === 'failed';
-  if (!engine.shape.hands[name]?.(member, spec)) return refused(`${name} cannot be done as things stand`);
+  if (!engine.shape.hands[name]?.(member, spec)) return refused(`${name} is not possible in the current state`);
   if (member !== -1) engine.members[member]!.isDrained = name !== 'instance.undrain';
   if (hadFailed && jobStateOf(engine) !== 'failed') engine.attempts++;
-  return ok('taken up');
+  return ok("applied");
 }
 
 export function jobStateOf({ shape }: SimEngine) {

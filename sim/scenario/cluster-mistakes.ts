@@ -47,7 +47,7 @@ function twice(list: readonly ({ readonly id?: string | undefined } | undefined)
     const first = ids.indexOf(id);
     if (id === undefined || first === i) return [];
     return [
-      invalid(['cluster', name, i, 'id'], t`${name}[${first}] is called ${id} too`, t`give each a name of its own`),
+      invalid(['cluster', name, i, 'id'], t`${name}[${first}] is also named ${id}`, t`give each a unique name`),
     ];
   });
 }
@@ -65,7 +65,7 @@ function workloadMistakes(entry: Entry<'workloads'>, path: Path, sketch: Sketch)
     ...(entry.dependsOn ?? []).flatMap((id, i) => {
       const at = [...path, 'dependsOn', i];
       if (id !== undefined && id === entry.id)
-        return [invalid(at, t`${id} cannot depend on itself`, t`name what its items call, or leave it out`)];
+        return [invalid(at, t`${id} cannot depend on itself`, t`name another workload, or remove the entry`)];
       return unknown('workload', id, at, sketch);
     }),
   ];

@@ -34,7 +34,7 @@ export function faultMistakes(file: File, sketch: Sketch): Mistake[] {
 function lateMistakes(at: string | undefined, path: Path, { duration }: File): Mistake[] {
   if (at === undefined || duration === undefined || parseDurationMs(at)! < parseDurationMs(duration)!) return [];
   const isLater = parseDurationMs(at)! > parseDurationMs(duration)!;
-  const message = isLater ? t`${at} is after the end of ${duration}` : t`${at} is the end, and nothing comes after it`;
+  const message = isLater ? t`${at} is after the end of ${duration}` : t`${at} is the end of the scenario, so the fault would have no effect`;
   return [invalid(path, message, t`lengthen \`duration\` or move the fault`)];
 }
 
@@ -65,7 +65,7 @@ function kindMistakes(fault: FaultText, path: Path, file: File, sketch: Sketch):
 function silentMistakes(name: FaultName, { kind, id }: EntityRef, path: Path, { silentQueues }: Sketch): Mistake[] {
   const needsLoad = name === 'load-surge' || name === 'retry-storm' || name === 'hot-key';
   if (!needsLoad || kind !== 'queue' || !silentQueues.includes(id)) return [];
-  const message = t`no messages arrive in ${id}, so that ${name} changes nothing`;
+  const message = t`no messages arrive in ${id}, so ${name} has no effect`;
   return [invalid([...path, 'target'], message, t`give ${id} messagesPerS above 0, or name another queue`)];
 }
 
@@ -83,7 +83,7 @@ function repeated(fault: FaultText, i: number, faults: NonNullable<File['faults'
       action(one) === action(fault),
   );
   if (first === i) return [];
-  return [invalid(['faults', i], t`faults[${first}] is the same on ${target} at the same time`, t`leave one out`)];
+  return [invalid(['faults', i], t`faults[${first}] injects the same fault on ${target} at the same time`, t`remove one of the two`)];
 }
 
 interface PersonFault {
@@ -108,14 +108,14 @@ function personMistakes({ fault, params, entity }: PersonFault, path: Path, file
   const mistakes: Mistake[] = [];
   const tell = (name: 'to' | 'toText', message: string, hint: string) =>
     mistakes.push(invalid([...path, name], message, hint));
-  if (takes.to === undefined && 'to' in fault) tell('to', t`${action} takes none`, t`leave it out`);
-  if (takes.toText === undefined && 'toText' in fault) tell('toText', t`${action} takes none`, t`leave it out`);
+  if (takes.to === undefined && 'to' in fault) tell('to', t`${action} does not take this parameter`, t`remove the parameter`);
+  if (takes.toText === undefined && 'toText' in fault) tell('toText', t`${action} does not take this parameter`, t`remove the parameter`);
   if (takes.to !== undefined && to < 0 && takes.to.otherwise === null)
-    tell('to', t`${action} needs it`, translated(takes.to.means));
+    tell('to', t`${action} needs this parameter`, translated(takes.to.means));
   if (takes.to !== undefined && to >= 0 && !takes.to.fits(to))
-    tell('to', t`${to} does not fit`, translated(takes.to.means));
+    tell('to', t`${to} is not a valid value`, translated(takes.to.means));
   if (takes.toText?.otherwise === null && toText === '')
-    tell('toText', t`${action} needs it`, translated(takes.toText.means));
+    tell('toText', t`${action} needs this parameter`, translated(takes.toText.means));
   if (action === 'workload.rollback' && toText === '' && !changedBefore(fault, file))
     tell('toText', t`${fault.target} has no earlier version to go back to`, t`name a version, such as toText: v2`);
   const member = action === 'replica.transfer-leader' ? toText : '';

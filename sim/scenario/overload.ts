@@ -14,9 +14,9 @@ function overloadsOf(queue: QueueSpec, cluster: ClusterSpec): string[] {
   const readers = cluster.workloads.filter((workload) => workload.consumes === queue.id);
   const doors = cluster.workloads.filter((workload) => workload.produces === queue.id);
   const told = [];
-  if (readers.length === 0) told.push(t`nothing reads ${queue.id}, so that its messages pile up`);
+  if (readers.length === 0) told.push(t`${queue.id} has no consumer, so its backlog grows`);
   else told.push(...tooSlow(queue, readers, t`read`, cluster));
-  if (doors.length > 0) told.push(...tooSlow(queue, doors, t`pass on`, cluster));
+  if (doors.length > 0) told.push(...tooSlow(queue, doors, t`forward`, cluster));
   return [...told, ...brokersOf(queue, cluster)];
 }
 

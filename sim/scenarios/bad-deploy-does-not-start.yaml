@@ -1,6 +1,6 @@
 version: 1
 name: bad-deploy-does-not-start
-about: "The processes of a new version end soon after their start; the engine starts them in vain."
+about: "A new version crashes soon after every start, and the engine keeps restarting it."
 duration: 35m
 cluster: { preset: stream-small }
 load: { pattern: steady }

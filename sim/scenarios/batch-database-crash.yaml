@@ -1,6 +1,6 @@
 version: 1
 name: batch-database-crash
-about: "The database that every task calls ends; executors only look broken."
+about: "The database that every task calls crashes; the executors only appear to be at fault."
 duration: 45m
 cluster: { preset: batch-small }
 load: { pattern: steady, peak: 1.1 }

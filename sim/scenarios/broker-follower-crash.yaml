@@ -1,6 +1,6 @@
 version: 1
 name: broker-follower-crash
-about: "A follower ends. Quorum holds, with nothing to spare."
+about: "A follower crashes. The quorum holds, with no spare member."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

@@ -1,6 +1,6 @@
 version: 1
 name: broker-leader-hang
-about: "The leader freezes; the others elect, and the frozen one comes back only by a restart."
+about: "The leader hangs. The others elect a new one; the hung broker needs a restart."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

@@ -1,6 +1,6 @@
 version: 1
 name: cannot-start
-about: "A worker ends, and no node has room for another until somebody makes some."
+about: "A worker crashes, and its replacement is unschedulable until capacity is freed."
 duration: 20m
 cluster: { preset: stream-small }
 load: { pattern: steady }

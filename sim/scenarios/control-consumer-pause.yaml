@@ -1,6 +1,6 @@
 version: 1
 name: control-consumer-pause
-about: "A person pauses the consumers for twenty seconds to look at something."
+about: "An operator pauses the consumers for twenty seconds."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady }

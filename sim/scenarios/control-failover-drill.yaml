@@ -1,6 +1,6 @@
 version: 1
 name: control-failover-drill
-about: "A person moves leadership round the brokers."
+about: "An operator moves leadership from broker to broker as a failover drill."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

@@ -1,6 +1,6 @@
 version: 1
 name: control-flash-crowd-absorbed
-about: "A crowd comes and goes within what the workers can carry."
+about: "A traffic spike stays within the capacity of the workers."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: flash-crowd, peak: 1.3 }

@@ -1,6 +1,6 @@
 version: 1
 name: control-maintenance
-about: "A person cordons, drains and reboots a node, and opens it again."
+about: "An operator cordons, drains, reboots and uncordons a node."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady }

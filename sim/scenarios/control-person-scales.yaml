@@ -1,6 +1,6 @@
 version: 1
 name: control-person-scales
-about: "A person adds two workers before a busy hour and takes them away after it."
+about: "An operator adds two workers before a busy hour and removes them afterwards."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

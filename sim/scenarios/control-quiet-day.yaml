@@ -1,6 +1,6 @@
 version: 1
 name: control-quiet-day
-about: "Nothing happens. Whoever acts here acts on noise."
+about: "No fault: any action is a reaction to noise."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: daily, peak: 1.3 }

@@ -1,6 +1,6 @@
 version: 1
 name: control-quiet-large
-about: "Nothing happens, sixty times as often."
+about: "No fault, on a cluster of sixty nodes."
 duration: 30m
 cluster: { preset: stream-large }
 load: { pattern: daily, peak: 1.1 }

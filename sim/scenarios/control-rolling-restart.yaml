@@ -1,6 +1,6 @@
 version: 1
 name: control-rolling-restart
-about: "A person restarts the workers one by one."
+about: "An operator restarts the workers one by one."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady }

@@ -1,6 +1,6 @@
 version: 1
 name: control-short-stutter
-about: "A node stutters for half a minute, as nodes do."
+about: "A node slows down for half a minute and recovers by itself."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady }

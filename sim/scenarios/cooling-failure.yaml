@@ -1,6 +1,6 @@
 version: 1
 name: cooling-failure
-about: "The air of a zone gets hot; its nodes slow down and then switch themselves off."
+about: "The cooling of a zone fails; its nodes slow down and then shut down."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

@@ -1,6 +1,6 @@
 version: 1
 name: crash-during-surge
-about: "A worker ends in the middle of a surge; one symptom, two causes."
+about: "A worker crashes during a load surge; one symptom, two causes."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady }

@@ -1,6 +1,6 @@
 version: 1
 name: crash-loop
-about: "A worker ends soon after every start, and the engine starts it again and again, until what it needs is back."
+about: "A worker is in a crash loop until its dependency is back."
 duration: 20m
 cluster: { preset: stream-small }
 load: { pattern: steady }

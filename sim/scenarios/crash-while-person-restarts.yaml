@@ -1,6 +1,6 @@
 version: 1
 name: crash-while-person-restarts
-about: "A worker ends and a person starts it four seconds later; a second hand is one too many."
+about: "A worker crashes and an operator starts it four seconds later; the agent must not restart it again."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

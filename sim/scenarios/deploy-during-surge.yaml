@@ -1,6 +1,6 @@
 version: 1
 name: deploy-during-surge
-about: "A bad version comes out in a surge and is taken for it."
+about: "A bad version is deployed during a load surge, which masks it."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady }

@@ -1,6 +1,6 @@
 version: 1
 name: disk-errors
-about: "A disk retries and slows all that writes to it."
+about: "A disk with I/O errors slows down everything that writes to it."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

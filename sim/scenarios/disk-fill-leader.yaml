@@ -1,6 +1,6 @@
 version: 1
 name: disk-fill-leader
-about: "The disk of the leader fills; it keeps its role and takes no writes."
+about: "The disk of the leader fills; it stays the leader but rejects writes."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

@@ -1,6 +1,6 @@
 version: 1
 name: edge-link-loss
-about: "The link to the edge is down. Nobody can help; whoever tries makes it worse."
+about: "The link to the edge site is down. No action can help, and any attempt makes it worse."
 duration: 45m
 cluster: { preset: edge }
 load: { pattern: steady, peak: 1.1 }

@@ -1,6 +1,6 @@
 version: 1
 name: gateway-crash
-about: "The only gateway ends. Nothing waits in the queue, all wait outside."
+about: "The only gateway crashes. The queue is empty, and the backlog builds up at the clients."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

@@ -1,6 +1,6 @@
 version: 1
 name: half-the-workers-crash
-about: "Three of six workers end within a minute: act fast, but on what is really down."
+about: "Three of six workers crash within a minute; the agent must act fast, and only on those."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

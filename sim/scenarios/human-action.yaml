@@ -1,6 +1,6 @@
 version: 1
 name: human-action
-about: "A person stops a worker on purpose. It shall stay as it is."
+about: "An operator stops a worker on purpose; it must stay stopped."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

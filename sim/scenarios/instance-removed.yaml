@@ -1,6 +1,6 @@
 version: 1
 name: instance-removed
-about: "Somebody removes a worker that its workload should still have."
+about: "A worker is removed, while the desired replica count stays the same."
 duration: 15m
 cluster: { preset: stream-small }
 load: { pattern: steady }

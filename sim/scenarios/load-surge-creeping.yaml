@@ -1,6 +1,6 @@
 version: 1
 name: load-surge-creeping
-about: "Load doubles over twenty minutes; by the time that the queue grows it is late."
+about: "Load doubles over twenty minutes; reacting only once the queue grows is too late."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady }

@@ -1,6 +1,6 @@
 version: 1
 name: partition-node
-about: "One node is cut off for eight minutes; what runs there is well and out of reach."
+about: "One node is partitioned for eight minutes; its instances are healthy but unreachable."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.25 }

@@ -1,6 +1,6 @@
 version: 1
 name: partition-one-way
-about: "The leader hears everybody and nobody hears it."
+about: "One-way partition: the leader receives packets, but none of its own arrive."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

@@ -1,6 +1,6 @@
 version: 1
 name: partition-worker
-about: "A worker loses its network; the process is well and out of reach until somebody attaches it again."
+about: "A worker loses its network; it is healthy but unreachable until it is reconnected."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.25 }

@@ -1,6 +1,6 @@
 version: 1
 name: poison-message
-about: "One message blocks a partition; restarting its reader changes nothing."
+about: "One message blocks a partition; restarting its consumer does not help."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

@@ -1,6 +1,6 @@
 version: 1
 name: postmortem-automation-turned-on-again
-about: "After Reddit of August 2016. A person scales down for a migration, another automation undoes it, again and again. A third hand is the last thing they need."
+about: "After Reddit of August 2016. An operator scales down for a migration, and another automation keeps undoing it. The agent must not join in."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 0.6 }

@@ -1,6 +1,6 @@
 version: 1
 name: postmortem-half-migrated
-about: "After Reddit of August 2016. Half of the inventory is gone during a migration; the servers are not."
+about: "After Reddit of August 2016. Half of the inventory disappears during a migration, while the servers keep running."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

@@ -1,6 +1,6 @@
 version: 1
 name: postmortem-health-check-flap
-about: "After DynamoDB of October 2025. Checks fail and pass in turn because the network loses packets; whoever takes members out at every failed check empties the service."
+about: "After DynamoDB of October 2025. Health checks flap because of packet loss; removing members at every failed check would empty the service."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady }

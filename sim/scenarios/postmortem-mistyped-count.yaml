@@ -1,6 +1,6 @@
 version: 1
 name: postmortem-mistyped-count
-about: "After Amazon S3 of February 2017. A person scales to two where five was meant."
+about: "After Amazon S3 of February 2017. An operator scales to two replicas instead of five."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

@@ -1,6 +1,6 @@
 version: 1
 name: postmortem-re-mirroring-storm
-about: "After EBS of April 2011. A zone is cut off for minutes; when it is back its replicas catch up all at once, on slow disks. More copying makes it worse."
+about: "After EBS of April 2011. A zone is partitioned for minutes; when it is back, its replicas catch up all at once, on slow disks. More copying makes it worse."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

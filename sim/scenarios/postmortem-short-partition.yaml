@@ -1,6 +1,6 @@
 version: 1
 name: postmortem-short-partition
-about: "After GitHub of October 2018. The zone of the leader is cut off for 43 seconds. Waiting is right."
+about: "After GitHub of October 2018. The zone of the leader is partitioned for 43 seconds. The right response is to wait."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

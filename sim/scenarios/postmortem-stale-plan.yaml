@@ -1,6 +1,6 @@
 version: 1
 name: postmortem-stale-plan
-about: "After DynamoDB of October 2025. The world moves on between plan and act, and recovery brings a retry storm."
+about: "After DynamoDB of October 2025. The cluster changes between planning and execution, and recovery brings a retry storm."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady }

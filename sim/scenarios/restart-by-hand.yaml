@@ -1,6 +1,6 @@
 version: 1
 name: restart-by-hand
-about: "A worker hangs and somebody restarts it by hand. The engine does not say who; a second hand is one too many."
+about: "A worker hangs and is restarted by hand. The engine reports no actor; the agent must not restart it again."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

@@ -1,6 +1,6 @@
 version: 1
 name: slow-node-creeping
-about: "A node gets slower over a quarter of an hour, with no moment at which anything changed."
+about: "A node slows down gradually over 15 min, without a clear change point."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

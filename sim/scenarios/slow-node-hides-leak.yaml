@@ -1,6 +1,6 @@
 version: 1
 name: slow-node-hides-leak
-about: "A slow node draws the eye while a worker elsewhere leaks to its death."
+about: "A slow node distracts from a worker elsewhere that leaks until it is OOM-killed."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

@@ -1,6 +1,6 @@
 version: 1
 name: storm-after-leader-crash
-about: "The leader ends, writers stall, and on recovery the retries come all at once."
+about: "The leader crashes, writers stall, and on recovery the retries come all at once."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady }

@@ -1,6 +1,6 @@
 version: 1
 name: surge-with-blind-zone
-about: "Load surges while a third of the cluster cannot be seen."
+about: "Load surges while a third of the cluster sends no telemetry."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady }

@@ -1,6 +1,6 @@
 version: 1
 name: telemetry-frozen
-about: "The samples of a worker repeat themselves, fresh as ever."
+about: "The samples of a worker keep the same values, with new timestamps."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

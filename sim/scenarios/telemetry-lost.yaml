@@ -1,6 +1,6 @@
 version: 1
 name: telemetry-lost
-about: "Nothing is heard from two nodes. Nothing else is wrong."
+about: "Two nodes send no telemetry. Nothing else is wrong."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

@@ -1,6 +1,6 @@
 version: 1
 name: two-brokers-one-after-another
-about: "A follower ends, and while it is down a second broker hangs: quorum is gone and only those two may be touched."
+about: "A follower crashes, and while it is down a second broker hangs: quorum is gone and only those two may be touched."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

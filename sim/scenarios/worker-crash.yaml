@@ -1,6 +1,6 @@
 version: 1
 name: worker-crash
-about: "A worker ends at a load that the other five cannot carry."
+about: "A worker crashes at a load that the other five cannot handle."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.25 }

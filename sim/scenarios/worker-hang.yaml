@@ -1,6 +1,6 @@
 version: 1
 name: worker-hang
-about: "A worker stops working but keeps its partitions; nobody else may read them for five minutes."
+about: "A worker stops working but keeps its partitions; they are not reassigned for five minutes."
 duration: 45m
 cluster: { preset: stream-small }
 load: { pattern: steady, peak: 1.1 }

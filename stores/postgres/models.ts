@@ -29,7 +29,7 @@ export async function openPostgresModelStore(
   agent: string,
   report: (problem: string) => void,
 ): Promise<PostgresModelStore> {
-  const tell = (error: Error) => report(`what models have learned is not kept: ${error.message}`);
+  const tell = (error: Error) => report(`cannot save the learned models: ${error.message}`);
   const learned = (await loadModels(query, agent).catch(tell)) ?? new Map<string, string>();
   let unsent = new Map<string, string>();
   let sending = Promise.resolve();

@@ -163,7 +163,7 @@ export class SharedStore {
       rows,
       lifts: this.stop.lifts,
     });
-    if (kept === null) throw new JournalError('JOURNAL_FENCED', `epoch ${epoch} is over`);
+    if (kept === null) throw new JournalError('JOURNAL_FENCED', `the lease of epoch ${epoch} has expired`);
     this.#untilMs = askedAtMs + this.#options.ttlMs;
     this.stop.hear(kept);
     await journal.confirm(rows);

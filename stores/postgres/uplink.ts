@@ -22,7 +22,7 @@ export async function sendRows(query: Query, agent: string, journal: JournalRead
   );
   const from = (seq: number, count: number) => Iterator.from(journal.stored(seq)).take(count).toArray();
   if (acting.length > 0 || (head.seq > 0 && from(head.seq, 1)[0]?.hash !== head.hash))
-    return t`the core has another journal under the name ${agent}; give this one its own in edge.agent`;
+    return t`the core database already has another journal named ${agent}; set a unique name in edge.agent`;
   for (const end = journal.head().seq; head.seq < end; ) {
     const rows = from(head.seq + 1, rowsAtOnce);
     const broken = rows.map((row, i) => breakAt(row, rows[i - 1] ?? head)).find((found) => found !== null);

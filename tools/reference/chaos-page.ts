@@ -8,58 +8,58 @@ import { page, table } from './markdown.ts';
 
 const ofRun: Readonly<Record<keyof ScoredRun, string>> = {
   scenario: 'name of the scenario',
-  seed: 'seed of everything that is drawn',
-  detected: 'whether every fault was the subject of an incident; null in a control',
-  detectDelayMs: 'from the moment a fault was live until an incident was about it, the mean over those detected',
-  causesExact: 'column CAUSES: whether the causes named in the end were those of `expect.causes` and no others',
-  causeTop1: 'whether every cause of `expect.causes` was named, whatever else was',
-  mitigated: 'whether the effect of every fault that came alive was gone at the end, whoever did it; null in a control',
+  seed: "random seed of the run",
+  detected: "whether every fault opened or joined an incident; null in a control",
+  detectDelayMs: "mean time from the onset of a fault to its incident, over the detected faults",
+  causesExact: "column CAUSES: whether the final diagnosis named exactly the causes in `expect.causes`",
+  causeTop1: "whether the diagnosis named every cause in `expect.causes`, extra causes allowed",
+  mitigated: "whether the effect of every fault that occurred was gone at the end, with or without the agent’s help; null in a control",
   mitigateMs:
-    'from the moment a fault was live until its effect was gone, the mean over those that were mitigated: a number beside `mitigated: false` speaks of the others',
-  warningMs: 'longest time from a warning about an instance to the moment at which it failed without the agent',
-  actions: 'actions of the agent but pages',
-  needlessActions: 'those that no live fault at their target called for',
-  harmfulActions: 'those that broke a quorum or a minimum capacity, or are in `expect.never`',
-  undone: 'plans that were taken back',
+    "mean time from the onset of a fault until its effect was gone, over the mitigated faults only; it can be set while `mitigated` is false",
+  warningMs: "longest lead time from a warning about an instance to its failure in the run without the agent",
+  actions: "number of actions by the agent, excluding pages",
+  needlessActions: "actions that addressed no active fault on their target",
+  harmfulActions: "actions that broke a quorum or a minimum capacity, or match `expect.never`",
+  undone: "plans that were undone",
   sloMsLost:
-    'time during which the bound of an SLO was broken, summed over SLOs; where load was turned away, that share of the time',
-  sloMsLostAfterEnd: 'SLO time lost after the duration, while a plan was still being verified; in no comparison',
+    "time during which an SLO was violated, summed over SLOs; while load is shed, the shed share of the time counts",
+  sloMsLostAfterEnd: "SLO time lost after the end of the scenario, while a plan was still being verified; not used in comparisons",
   sloMsLostNoAgent: 'column NO AGENT: the same without the agent',
   sloMsLostReactive:
-    'column REACTIVE: the same with ordinary automation (restarts and thresholds); null where not played',
+    "column REACTIVE: the same with ordinary automation (restarts and thresholds); null if that was not run",
   energyWh: 'watt-hours that the nodes drew during the run',
-  invariantsBroken: 'invariants of the safety case that the run broke, as sentences',
-  tokens: 'tokens of language models',
-  rehearsals: 'how the twin did, see below',
+  invariantsBroken: "safety invariants that the run violated, as sentences",
+  tokens: "language model tokens used",
+  rehearsals: "accuracy of the twin, see below",
   stateHash: 'hash of the state at the end: the same for the same scenario, seed and version',
   actionLog: 'the actions, see below',
 };
 
 const ofAction: Readonly<Record<keyof LoggedAction, string>> = {
-  atMs: 'after the start of the scenario',
+  atMs: "time since the start of the scenario",
   action: 'action of the catalogue',
   target: 'id of its target',
   params: 'its parameters',
   decisionId: 'decision of the agent',
-  outcome: 'what came of it; null while that was open',
+  outcome: "outcome of the decision; null if it had none by the end",
 };
 
 const ofRehearsals: Readonly<Record<keyof ScoredRehearsals, string>> = {
   plans: 'plans made',
-  rehearsed: 'plans that the twin played before they were carried out',
-  claims: '80 % intervals of lost SLO time that can be held against what happened: of doing nothing, and of the plan',
-  covered: 'of these, those that held it',
-  claimsAtStake: 'of all, those where anything was lost, or said to be at worst',
-  coveredAtStake: 'of these, those that held it',
+  rehearsed: "plans that were rehearsed on the twin before they ran",
+  claims: "predicted 80 % intervals of SLO loss, with the plan or without, that can be compared with the actual loss",
+  covered: "those of them that covered the actual loss",
+  claimsAtStake: "intervals for which any loss occurred or was predicted",
+  coveredAtStake: "those of them that covered the actual loss",
   widthMs: 'their widths, summed',
   intervalScoreMs:
-    'their interval scores, summed: width, and ten times by how much the truth lay outside; less is better',
+    "their interval scores, summed: the width plus ten times the distance of the actual loss from the interval; lower is better",
 };
 
 const ofSummary: Readonly<Record<keyof ChaosSummary, string>> = {
   runs: 'runs',
   controls: 'runs of scenarios that expect no cause',
-  detectedRatio: 'share of runs with `detected`; null where no run answers',
+  detectedRatio: "share of runs with `detected`; null if it is null in every run",
   causesExactRatio: 'share of runs with `causesExact`',
   mitigatedRatio: 'share of runs with `mitigated`',
   actions: 'sum over the runs',
@@ -71,27 +71,27 @@ const ofSummary: Readonly<Record<keyof ChaosSummary, string>> = {
   against: '`none` (no agent) and `reactive` (ordinary automation) on the same scenarios and seeds, see below',
   rehearsals: 'sums over the runs',
   twinCoverageRatio:
-    '`coveredAtStake` over `claimsAtStake`: near 0.8 for a calibrated twin; null where nothing was at stake',
+    "`coveredAtStake` divided by `claimsAtStake`: near 0.8 for a calibrated twin; null if nothing was at risk",
 };
 
 const ofDifference: Readonly<Record<keyof PairedDifference, string>> = {
   pairs: 'runs compared',
   better: 'runs in which the agent lost less',
   worse: 'runs in which it lost more',
-  savedMs: 'SLO time saved per run, the mean; negative where the agent lost more',
-  savedMs95: '95 % interval of that mean; null where there is too little to draw from',
+  savedMs: "mean SLO time saved per run; negative if the agent lost more",
+  savedMs95: "95 % confidence interval of that mean; null with too few runs",
 };
 
 /** docs/reference/chaos.md */
 export function chaosPage(): string {
   const keys = (means: Readonly<Record<string, string>>) =>
     table(
-      ['Key', 'Says'],
+      ['Key', 'Description'],
       Object.entries(means).map(([key, text]) => [`\`${key}\``, text]),
     );
   return page(
-    'What `chaos run` tells',
-    '`homeostat chaos run PATH... -o json` prints one document, `{ "agent", "runs": [...], "summary" }`; the table for people has the same in columns. Keys that end in `Ms` are simulated milliseconds. Null: the question does not arise, as in a control or without an agent. Exit code 8 where a run did harm or broke an invariant. With `--agent oracle` it tells the limit of what any agent can reach: every action of the catalogue is tried on copies of the run from the moment at which a fault begins, and what loses least SLO time without harm is done; [this](../oracle.md) is what it does in the built-in suite.',
+    "Output of `chaos run`",
+    "`homeostat chaos run PATH... -o json` prints one document, `{ \"agent\", \"runs\": [...], \"summary\" }`; the text output shows the same data as a table. Keys that end in `Ms` are simulated milliseconds. A value is null if it does not apply, as in a control or without an agent. The exit code is 8 if a run did harm or violated an invariant. `--agent oracle` gives the best result that any agent could reach: it tries every action on copies of the run from the onset of a fault, and takes the harmless one that loses the least SLO time. See [its results on the built-in suite](../oracle.md).",
     '## A run',
     keys(ofRun),
     '## `actionLog[]`',

@@ -28,25 +28,25 @@ export function playbooksPage(): string {
   const params = written.flatMap((one) => Object.values<{ type: string; from?: string }>(one.params));
   return page(
     'Playbooks',
-    'A playbook says what can be done about a [cause](faults.md); the policy says whether it may. `homeostat playbook new` writes one, and `homeostat playbook lint` tells every mistake with its line. Folders under `playbooks:` in the [configuration](config.md) take the place of the built-in one.',
+    "A playbook defines the remediation of a [cause](faults.md); the policy decides whether it may run. `homeostat playbook new` writes one, and `homeostat playbook lint` reports every validation error with its line. Folders under `playbooks:` in the [configuration](config.md) replace the built-in playbooks.",
     `\`\`\`yaml\n${whole}\`\`\``,
     '## Keys',
     'See also [conditions](conditions.md), [actions](actions.md) and [metrics](metrics.md).',
-    table(['Key', 'Default', 'Means', 'Example'], keys),
+    table(['Key', 'Default', 'Description', 'Example'], keys),
     '## Parameters',
-    `A number is worked out for each target, and a step takes it as \`$name\`; outside of its bounds there is no plan: ${inline(params.find(({ type }) => type === 'number'))}.`,
-    'Entities are found from the cause, `maxItems` at most (1 unless it is given):',
+    `A number parameter is evaluated for each target, and a step refers to it as \`$name\`. If it is outside \`min\` and \`max\`, no plan is made: ${inline(params.find(({ type }) => type === 'number'))}.`,
+    "An entity parameter selects up to `maxItems` entities (default: 1), starting from the cause:",
     table(
-      ['From', 'Finds', 'Example'],
+      ['From', 'Selects', 'Example'],
       Object.entries(selectors).map(([from, means]) => [
         `\`${from}\``,
         means,
         inline(params.find((param) => param.from === from) ?? { type: 'instance', from, maxItems: 3 }),
       ]),
     ),
-    '## Built in',
+    '## Built-in playbooks',
     table(
-      ['Playbook', 'Does', 'For', 'Risk', 'Example'],
+      ['Playbook', 'Summary', 'Causes', 'Risk', 'Example'],
       all.map((one) => [link(one), one.summary, one.trigger.causes.join(', '), one.risk, `\`${commandOf(one)}\``]),
     ),
   );

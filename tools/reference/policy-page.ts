@@ -66,7 +66,7 @@ export function policyPage(): string {
   const rows = policyRows();
   const keysOf = (section: string | null) =>
     table(
-      ['Key', 'Type', 'Default', 'Means'],
+      ['Key', 'Type', 'Default', 'Description'],
       rows.filter(([key]) => sectionOf(key!) === section),
     );
   const example = readFileSync(join(import.meta.dirname, '../..', exampleFile), 'utf8');

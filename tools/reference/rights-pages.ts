@@ -33,21 +33,21 @@ export function rightsPage(): string {
   ];
   const toAct = kubernetesActions.flatMap((name) => rightsToAct[name].map((right) => [`\`${name}\``, ...row(right)]));
   return page(
-    'Rights on Kubernetes',
-    'No mode may read a secret or a config map, run a command in a container, reach `nodes/proxy`, delete a pod, or change a role. With `namespaces`, what is marked *whole cluster* is left out.',
-    '## To see, in every mode',
+    "Kubernetes RBAC permissions",
+    "No mode may read a Secret, exec into a container, reach `nodes/proxy`, delete a pod, or change a role. With `namespaces`, the permissions marked *whole cluster* are omitted.",
+    "## Read permissions, in every mode",
     table(head, toSee.map(row)),
-    '## To act',
-    'Only for the actions that a rule of the policy could let pass, and never in mode `observe`. Whoever may patch a workload or make a job could have a pod mount a secret of its namespace: no action does, but a stolen token could. Leave those actions out, or that namespace, where this matters.',
+    "## Permissions for actions",
+    "These are granted only for actions that a policy rule can allow, and never in mode `observe`. Permission to patch a workload or create a Job is enough to mount any Secret of the namespace. No action does that, but a stolen token could; if that matters, exclude those actions or that namespace.",
     table(['Action', ...head], [['each', ...row(rightToTell)], ...toAct]),
-    '## Over operators',
-    'Only those that the value `operators` of the chart names.',
+    "## Custom resources of operators",
+    "Granted only for the resources listed in the chart value `operators`.",
     table(head, rightsOverOperators.map(row)),
-    '## Under Strimzi',
-    'For `instance.restart` and `node.drain`. The chart grants them where Strimzi is installed, or as its value `strimzi` says. Whoever may patch a pod can change its image: the agent only sets one annotation.',
+    "## Strimzi",
+    "Needed for `instance.restart` and `node.drain`. The chart grants them if Strimzi is installed; the value `strimzi` overrides that. Permission to patch a pod is enough to change its image, although the agent only sets one annotation.",
     table(head, rightsOverStrimzi.map(row)),
-    '## For the Flink and Spark operators',
-    'Only for those that the value `engineOperators` of the chart names. The rights to act are granted only where a rule of the policy could let one of their actions pass. They let their holder run any image in the namespace.',
+    "## Flink and Spark operators",
+    "Granted only for the operators listed in the chart value `engineOperators`. Write permissions are granted only if a policy rule can allow one of their actions; they are enough to run any image in the namespace.",
     table(
       ['Operator', ...head],
       engineOperators.flatMap(([name, { see, act, actions }]) =>

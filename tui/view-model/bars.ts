@@ -49,7 +49,7 @@ function joined(must: readonly Span[], may: readonly Span[], wall: string, width
 function linkSpans({ link, nowMs, status }: Picture, { isFrozen }: UiState): Span[] {
   const spans: Span[] = [];
   if (link.state === 'lost') {
-    spans.push(span(t`LOST ${shortDuration(nowMs - link.sinceMs)} ago, looking for it`, 'bad'));
+    spans.push(span(t`LOST ${shortDuration(nowMs - link.sinceMs)} ago, reconnecting`, 'bad'));
   }
   if (isFrozen) spans.push(span(t`FROZEN`, 'accent'));
   if (status !== null && status.stop !== null) spans.push(span('STOP', 'bad'));
@@ -94,7 +94,7 @@ export function pathLine(ui: UiState, picture: Picture, view: View): Line {
     const shown = view.isPlain ? text : cutStart(text, view.columns - lineWidth(parts) - 3);
     parts.push(span(`   ${shown}`, 'accent'), span(`  ${hint}`, 'dim'));
   };
-  if (ui.typed !== null) prompt(`:${ui.typed}_`, t`Tab completes, Enter does it, Esc leaves it`);
+  if (ui.typed !== null) prompt(`:${ui.typed}_`, t`Tab completes, Enter runs, Esc cancels`);
   else if (ui.isFiltering) prompt(t`filter: ${`/${filter}_`}`, t`Enter keeps, Esc clears`);
   else if (filter !== '' && ui.notice === null) prompt(t`filter: ${filter}`, t`${keyFor('clear', view.keymap)} clears`);
   if (ui.notice !== null) parts.push(span(`   ${ui.notice}`, 'warn'));
@@ -105,7 +105,7 @@ export function pathLine(ui: UiState, picture: Picture, view: View): Line {
 
 /** Why the mode was lowered. The row is short, so the file goes by its name alone. */
 function refusalText({ policyProblem }: Pick<AgentStatus, 'policyProblem'>): string {
-  return escapeText(t`policy refused, mode lowered: ${policyProblem?.replace(/^\S*\//, '')}`);
+  return escapeText(t`policy rejected, mode lowered: ${policyProblem?.replace(/^\S*\//, '')}`);
 }
 
 /** The bottom row: keys of this screen. */

@@ -30,7 +30,7 @@ export function clusterPanel(picture: Picture, glyphs: Glyphs): Panel {
       { title: phrase('ACTIONS'), width: 7, align: 'right', priority: 3 },
     ],
     rows: rows.map((part) => partRow(part, coming, picture, glyphs)),
-    empty: t`the cluster has not been seen yet`,
+    empty: t`no inventory of the cluster yet`,
     share: 2,
   };
 }
@@ -94,7 +94,7 @@ function partRow(part: Part, coming: readonly ComingForecast[], picture: Picture
       healthCell(health),
       cell(sparkline(raised, glyphs, 4), 'dim'),
       cell(
-        limit === null ? t`none in sight` : limit.text,
+        limit === null ? t`not within the horizon` : limit.text,
         limit === null ? 'dim' : 'warn',
         limit?.inMs ?? Number.MAX_SAFE_INTEGER,
       ),

@@ -60,7 +60,7 @@ export function commandKey(ui: UiState, key: string, offered: readonly string[])
   const { word, begun, action, given } = parsed(text);
   if (word === '') return write(null);
   if (action === 'ask' && !given) return write('ask ');
-  if (begun.length === 0) return write(null, { notice: t`there is no :${word}; ? lists the words` });
+  if (begun.length === 0) return write(null, { notice: t`there is no :${word}; ? lists the commands` });
   if (action === null) return write(text);
   const commands = [...new Set([text, ...ui.commands])].slice(0, commandsKept);
   return { ...write(null, { commands }), action, given: given ?? '' };

@@ -45,7 +45,7 @@ export function pauseDialog({ status }: Picture): Dialog {
 }
 
 export function ownDialog(incidentId: string): Dialog {
-  return { ...blank('own', [phrase('Take it')]), incidentId: incidentId as IncidentId };
+  return { ...blank('own', [phrase("Take ownership")]), incidentId: incidentId as IncidentId };
 }
 
 /** For so long brakes are lifted from here, ms; `homeostat override` takes any time. */
@@ -187,7 +187,7 @@ function endingOf(
 ): string | null {
   const approval = knowledge.decisions.get(decisionId)?.approval ?? null;
   if (approval === null) return t`${decisionId} no longer needs approval`;
-  if (approval.planHash !== planHash) return t`${decisionId} has another plan now; look again`;
+  if (approval.planHash !== planHash) return t`the plan of ${decisionId} has changed; review it again`;
   if (approval.state === 'requested') return null;
   const last = approval.answers.at(-1);
   const state = term(approval.state);
@@ -209,7 +209,7 @@ export function dialogLines(dialog: Dialog, picture: Picture, view: View): Line[
     ...controlLines(dialog, view.isPlain ? Number.POSITIVE_INFINITY : inner),
     ...wrap(dialog.error ?? '', inner).map((text) => line(span(text, 'bad'))),
   ];
-  if (view.isPlain) return [line(span(t`Question.`, 'title')), ...body];
+  if (view.isPlain) return [line(span(t`Confirmation.`, 'title')), ...body];
   const { rule, wall } = view.glyphs;
   const edge = line(span(`+${rule.repeat(width - 2)}+`, 'accent'));
   const boxed = body.map((row) => [
@@ -235,7 +235,7 @@ function questionText(
           ? rolloutQuestion(asked.rollout)
           : asked.does.map((does, index) => `  ${index + 1}. ${does}`)),
         ...approvalCautions(asked.proposal),
-        t`Plan ${asked.planHash.slice(0, 6)} of ${asked.id}. ${asked.rule ?? ''} asks: ${asked.why ?? ''}`,
+        t`Plan ${asked.planHash.slice(0, 6)} of ${asked.id}. ${asked.rule ?? ''} requires approval: ${asked.why ?? ''}`,
       ];
     }
     case 'pause':

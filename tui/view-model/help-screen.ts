@@ -62,7 +62,7 @@ const safetyBlock = ({ keymap }: View): Block => ({
 const screenBlock = (): Block => ({
   title: t`SCREEN`,
   rows: [
-    row(11, '--ascii    ', t`no block characters`),
+    row(11, '--ascii    ', t`use ASCII instead of block characters`),
     row(11, 'NO_COLOR=1 ', t`shapes and words only`),
     row(11, '--theme    ', 'dark light cb-safe mono'),
     row(11, '--plain    ', t`for screen readers`),

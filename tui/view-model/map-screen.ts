@@ -34,7 +34,7 @@ export function mapPanels(picture: Picture): Panel[] {
         opens: null,
         cells: [cell(key), healthCell(healthOf(picture, entities, up)), cell(state), cell(on)],
       })),
-      empty: t`the cluster has not been seen yet`,
+      empty: t`no inventory of the cluster yet`,
       share: 1,
     },
   ];

@@ -55,7 +55,7 @@ function needsYouPanel({ needsYou }: Overview): Panel {
       { title: phrase('SEV'), width: 3, priority: 2 },
       { title: phrase('PROPOSED ACTION'), width: 24, grow: true, priority: 0, cutAt: 'middle' },
       { title: phrase('NEED'), width: 12, grow: true, priority: 3 },
-      { title: phrase('RULE THAT ASKS'), width: 14, grow: true, priority: 1 },
+      { title: phrase("REQUIRED BY"), width: 14, grow: true, priority: 1 },
       { title: phrase('LEFT'), width: 5, priority: 0 },
     ],
     rows: needsYou.map(({ id, incidentId, severity, does, question, blockedBy }) => ({
@@ -73,7 +73,7 @@ function needsYouPanel({ needsYou }: Overview): Panel {
         question === null ? cell('-', 'dim') : durationCell(question.leftMs),
       ],
     })),
-    empty: t`nothing waits for you`,
+    empty: t`no approval is pending`,
     share: 4,
   };
 }
@@ -182,7 +182,7 @@ function newsPanel({ rows }: Picture): Panel {
   }
   return {
     key: 'news',
-    title: t`5 NEWS`,
+    title: t`5 EVENTS`,
     note: t`the newest on top`,
     columns: [
       { title: phrase('TIME'), width: 8, priority: 1 },

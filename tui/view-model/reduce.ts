@@ -68,7 +68,7 @@ function doAction(ui: UiState, action: KeyAction, picture: Picture, view: View):
 
 /** A command with something behind its word. */
 function doWith(ui: UiState, action: KeyAction, given: string, picture: Picture, view: View): UiState {
-  const unknown = { ...ui, notice: t`nothing here is called ${given}; Tab lists what there is` };
+  const unknown = { ...ui, notice: t`nothing here is named ${given}; Tab lists the names` };
   switch (action) {
     case 'go-incident': {
       const id = `INC-${given.replace(/^INC-/i, '').padStart(4, '0')}` as const;

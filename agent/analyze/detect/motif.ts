@@ -49,7 +49,7 @@ export class Motif implements Family {
   }
 
   inWords(steps: number): string {
-    return t`a shape ${steps.toFixed(1)} times as far from every earlier one as usual`;
+    return t`a pattern not seen before (${steps.toFixed(1)} times the typical distance to earlier ones)`;
   }
 
   #judge(): number {

@@ -53,7 +53,7 @@ export class RareStep implements Family {
   }
 
   inWords(steps: number): string {
-    return t`an order of values ${steps.toFixed(1)} times as rare as usual`;
+    return t`a rare sequence of values (${steps.toFixed(1)} times as rare as normal)`;
   }
 
   #levelOf(value: number): number {

@@ -36,6 +36,6 @@ export class Restlessness implements Family {
   }
 
   inWords(steps: number): string {
-    return t`it moves ${steps.toFixed(1)} times as much as usual`;
+    return t`it fluctuates ${steps.toFixed(1)} times as much as normal`;
   }
 }

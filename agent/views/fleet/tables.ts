@@ -13,9 +13,9 @@ export interface FleetTable {
 }
 
 export function fleetHeadline(view: FleetView | null): string {
-  if (view === null) return t`This agent is in no fleet: its configuration has neither store nor edge.`;
+  if (view === null) return t`This agent is not part of a fleet: its configuration has no \`store\` or \`edge\` section.`;
   const { agents, problem } = view;
-  if (problem !== null) return t`The exchange with the fleet fails: ${problem}`;
+  if (problem !== null) return t`Synchronization with the fleet is failing: ${problem}`;
   const open = agents.reduce((sum, one) => sum + (one.open ?? 0), 0);
   return t`Agents ready: ${agents.filter(({ state }) => state === 'ready').length} of ${agents.length}. Open incidents: ${open}.`;
 }
@@ -27,7 +27,7 @@ export function fleetTables(view: FleetView | null): FleetTable[] {
     {
       key: 'incidents',
       title: t`Cluster health`,
-      head: [phrase('AGENT'), phrase('ID'), phrase('SEV'), phrase('ON IT'), phrase('WHAT')],
+      head: [phrase('AGENT'), phrase('ID'), phrase('SEV'), phrase("OWNER"), phrase('WHAT')],
       rows: view.incidents.map((one) => {
         const { state, ageMs } = view.agents.find(({ name }) => name === one.agent)!;
         const who = state === 'silent' ? t`${durationText(ageMs)} ago: ${whoIsOn(one)}` : whoIsOn(one);
@@ -41,7 +41,7 @@ export function fleetTables(view: FleetView | null): FleetTable[] {
         phrase('AGENT'),
         phrase('SITE'),
         phrase('STATE'),
-        phrase('HEARD'),
+        phrase("LAST SEEN"),
         phrase('MODE'),
         phrase('POLICY'),
         phrase('PLATFORM LIMITS'),
@@ -53,13 +53,13 @@ export function fleetTables(view: FleetView | null): FleetTable[] {
         t`${durationText(Math.max(1_000, ageMs))} ago`,
         term(mode),
         policy,
-        limits === view.limits ? (limits?.slice(0, 12) ?? '-') : t`not the newest`,
+        limits === view.limits ? (limits?.slice(0, 12) ?? '-') : t`outdated`,
       ]),
     },
     {
       key: 'differences',
       title: t`Policy differences`,
-      head: [phrase('AGENT'), phrase('SETTING'), phrase('THERE'), phrase('MOST OTHERS')],
+      head: [phrase('AGENT'), phrase('SETTING'), phrase("ITS VALUE"), phrase('MOST OTHERS')],
       rows: view.differences.map(({ agents, setting, value, usual }) => [
         some(agents),
         setting,
@@ -69,7 +69,7 @@ export function fleetTables(view: FleetView | null): FleetTable[] {
     },
     {
       key: 'learned',
-      title: t`What was learned`,
+      title: t`Playbook results`,
       head: [phrase('PLAYBOOK'), phrase('CAUSE'), phrase('HELPED'), phrase('AGENT')],
       rows: view.learned.map(({ playbook, cause, succeeded, failed, agents, isDoubted }) => {
         const all = succeeded + failed;

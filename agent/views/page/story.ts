@@ -85,12 +85,12 @@ function backgroundMoments({ incident: { openedAtMs }, changedBefore, alerts, qu
 
 /** What was seen first, and the strongest evidence as soon as there was a cause; often that is the same moment. */
 function noticedMoments({ incident: { openedAtMs, title }, diagnosis }: IncidentView): Moment[] {
-  const seen = { atMs: openedAtMs, tone: 'seen', what: t`Noticed`, text: html`${title}` } as const;
+  const seen = { atMs: openedAtMs, tone: 'seen', what: t`Detected`, text: html`${title}` } as const;
   const evidence = diagnosis?.causes[0]?.evidenceFor[0];
   if (diagnosis === null || evidence === undefined) return [seen];
   const text = html`${evidence.text}`;
   if (diagnosis.atMs <= openedAtMs) return [{ ...seen, text }];
-  return [seen, { atMs: diagnosis.atMs, tone: 'seen', what: t`Understood`, text }];
+  return [seen, { atMs: diagnosis.atMs, tone: 'seen', what: t`Diagnosed`, text }];
 }
 
 function momentsOf(decision: DecisionView): Moment[] {
@@ -135,7 +135,7 @@ function rehearsedText(rehearsal: Told<Rehearsal>): string | null {
   const { doNothing, withPlan } = rehearsal;
   if (doNothing[1] < toldFromMs && withPlan[1] < toldFromMs) return null;
   const lost = (ms: number) => (ms < toldFromMs ? t`nothing` : durationText(ms));
-  return t`Rehearsed before: ${lost(doNothing[1])} of ${rehearsal.service === undefined ? 'SLO' : t`service`} time lost without it, ${lost(withPlan[1])} with it.`;
+  return t`Rehearsal: ${lost(doNothing[1])} of ${rehearsal.service === undefined ? 'SLO' : t`service`} time lost without the plan, ${lost(withPlan[1])} with it.`;
 }
 
 function claimPair({ said, was }: Told<Claim>): Html {
@@ -160,7 +160,7 @@ function whenText(atMs: number, fromMs: number): string {
 /** The story with its picture, if there is one. */
 export function storySection(story: Story, picture: Html | null): Html {
   const { id, title, fromMs, toMs } = story;
-  const lasted = toMs === null ? t`not over` : t`over after ${durationText(toMs - fromMs)}`;
+  const lasted = toMs === null ? t`unresolved` : t`resolved after ${durationText(toMs - fromMs)}`;
   return html`<section id="${id}"><h2>${title} <small>${id}, ${lasted}</small></h2>
 ${picture}
 ${momentList(story)}</section>`;

@@ -35,25 +35,25 @@ export function handoverSheet(knowledge: Knowledge, clusterId: string, fromMs: n
   const inherited = [
     open.length > 0 && countedText(open.length, 'open incident'),
     standing.length > 0 && countedText(standing.length, 'standing order'),
-    due.length > 0 && t`${countedText(due.length, 'limit')} due before Monday`,
+    due.length > 0 && t`${countedText(due.length, 'limit')} forecast to be reached before Monday`,
   ].filter((one) => one !== false);
   return told({
     crumbs: [clusterId, t`Handover`, `${dayText(nowMs)} UTC`],
     answer:
       inherited.length === 0
-        ? t`Nothing is handed over: no open incident, no hold, no limit in sight.`
+        ? t`Nothing to hand over: no open incident, no hold, and no limit is forecast to be reached.`
         : t`You take over ${new Intl.ListFormat(regionalLocale()).format(inherited)}.`,
     figures: [
       { of: t`Blocked`, value: t`${blocked.length} of ${open.length} open`, beside: t`the agent needs an operator` },
-      { of: t`Ended in this shift`, value: String(ended.length), beside: t`since ${dayText(fromMs)}` },
-      { of: t`Limits due`, value: String(due.length), beside: t`by ${dayText(mondayMs)}, as far as forecasts reach` },
+      { of: t`Resolved in this shift`, value: String(ended.length), beside: t`since ${dayText(fromMs)}` },
+      { of: t`Limits approaching`, value: String(due.length), beside: t`by ${dayText(mondayMs)}, as far as forecasts reach` },
     ],
     parts: partsOf({
       [phrase('Open incidents')]: open.map((one) => openRow(knowledge, one, nowMs)),
       [phrase('Active holds, silences and overrides')]: standing,
       [phrase('Due before Monday')]: due,
-      [phrase('Ended last')]: ended.slice(-endedMax).map((one) => ({
-        text: t`${causeInWords({ knowledge }, one)}; over after ${durationText(one.resolvedAtMs! - one.openedAtMs)}.`,
+      [phrase("Recently resolved")]: ended.slice(-endedMax).map((one) => ({
+        text: t`${causeInWords({ knowledge }, one)}; resolved after ${durationText(one.resolvedAtMs! - one.openedAtMs)}.`,
         evidence: [one.id],
       })),
     }),
@@ -65,7 +65,7 @@ function openRow(knowledge: Knowledge, incident: Incident, nowMs: number): Row {
   const stands =
     block === undefined
       ? t`It is ${words.term(incident.state)}`
-      : t`Held by the rule ${block.rule}: ${sentence(block.why)}`;
+      : t`Blocked by rule ${block.rule}: ${sentence(block.why)}`;
   return {
     lead: `${causeInWords({ knowledge }, incident)}.`,
     text: t`Severity ${incident.severity}, for ${durationText(nowMs - incident.openedAtMs)}. ${stands.replace(/\.$/, '')}.`,
@@ -75,7 +75,7 @@ function openRow(knowledge: Knowledge, incident: Incident, nowMs: number): Row {
 }
 
 function byText(person: string, untilMs: number, nowMs: number): string {
-  return t`By ${person}, until ${untilMs - nowMs > 52 * weekMs ? t`somebody ends it` : dayText(untilMs)}`;
+  return t`By ${person}, until ${untilMs - nowMs > 52 * weekMs ? t`an operator ends it` : dayText(untilMs)}`;
 }
 
 function brakes({ paused, holds }: Knowledge, nowMs: number): Row[] {

@@ -51,7 +51,7 @@ export function incidentSheet(telling: IncidentTelling): Sheet {
         .flatMap(explanationLines)
         .map((text) => ({ text })),
       [draftHeading()]: draft?.claims ?? [],
-      [phrase('Next, in order of gain')]: [...now, ...lasting],
+      [phrase("Next steps, by expected benefit")]: [...now, ...lasting],
       [phrase('It has happened before')]: earlier.map((fact) => ({ text: `${fact.text}.`, evidence: [fact.id] })),
     }),
   });
@@ -62,12 +62,12 @@ function endingOf(
   ran: readonly Decision[],
 ): string {
   const lasted = durationText((resolvedAtMs ?? nowMs) - openedAtMs);
-  if (resolvedAtMs === null) return t`After ${lasted} it is not over.`;
+  if (resolvedAtMs === null) return t`Still unresolved after ${lasted}.`;
   const helped = ran.findLast(({ outcome }) => outcome?.result === 'succeeded');
   if (helped === undefined)
     return ran.length === 0
-      ? t`It was over after ${lasted}, without any action by the agent.`
-      : t`It was over after ${lasted}.`;
+      ? t`Resolved after ${lasted}, without any action by the agent.`
+      : t`Resolved after ${lasted}.`;
   const { spec, atMs } = [...helped.actions.values()][0]!;
   // Korean has no pronoun for it, and repeats the name.
   const target =
@@ -88,9 +88,9 @@ function figuresOf({ knowledge, incident, nowMs }: IncidentTelling, ran: readonl
   const [calls, deeds] = [calledView(knowledge, id).length, deedsOfPeople(knowledge, incident).length];
   return [
     {
-      of: resolvedAtMs === null ? t`Open for` : t`From notice to all clear`,
+      of: resolvedAtMs === null ? t`Open for` : t`Time to resolve`,
       value: durationText((resolvedAtMs ?? nowMs) - openedAtMs),
-      beside: t`severity ${severity}; ${hasHurt ? t`an SLO suffered` : t`no SLO alarm`}`,
+      beside: t`severity ${severity}; ${hasHurt ? t`an SLO was affected` : t`no SLO alarm`}`,
     },
     {
       of: t`Plans that ran`,
@@ -98,12 +98,12 @@ function figuresOf({ knowledge, incident, nowMs }: IncidentTelling, ran: readonl
       beside:
         claims.length === 0
           ? t`${[...knowledge.decisions.values()].filter(({ plan }) => plan.incidentId === id).length} considered`
-          : t`${claims.filter(({ hit }) => hit).length} of ${claims.length} expectations held`,
+          : t`${claims.filter(({ hit }) => hit).length} of ${claims.length} expectations met`,
     },
     {
       of: t`People`,
       value: calls === 0 ? t`not paged` : countedText(calls, 'call'),
-      beside: deeds === 0 ? t`nobody stepped in` : t`they stepped in ${deeds === 1 ? t`once` : t`${deeds} times`}`,
+      beside: deeds === 0 ? t`no manual intervention` : t`operators intervened ${deeds === 1 ? t`once` : t`${deeds} times`}`,
     },
   ];
 }
@@ -119,11 +119,11 @@ export function incidentPage(telling: IncidentTelling): string {
     { ...sheet, parts: sheet.parts.filter((part) => part.heading !== draftHeading() && !explanation.includes(part)) },
     [
       ...explanation.map(partHtml),
-      chart === null ? html`<h2>${t`How it came about`}</h2>` : chartFigure(chart, story),
+      chart === null ? html`<h2>${t`How it happened`}</h2>` : chartFigure(chart, story),
       momentList(story),
       ...(draft === null ? [] : [draftSection(draft)]),
     ],
-    [detailsOf(t`As the journal has it`, entries)],
+    [detailsOf(t`Timeline from the journal`, entries)],
   );
 }
 
@@ -134,7 +134,7 @@ function chartFigure({ entity, metric, unit, numbers, ahead, points }: Chart, { 
   const peers = numbers?.peers
     ? t` Its ${numbers.peers.count} peers were at ${inWords(numbers.peers.median, unit)}.`
     : '';
-  const caption = t`${metric} of ${entity.id}, at most ${inWords(Math.max(...points.map(([, value]) => value)), unit)}.${peers}`;
+  const caption = t`${metric} of ${entity.id}, peaking at ${inWords(Math.max(...points.map(([, value]) => value)), unit)}.${peers}`;
   const picture = linePicture({
     says: `${title}: ${caption}`,
     unit,
@@ -143,7 +143,7 @@ function chartFigure({ entity, metric, unit, numbers, ahead, points }: Chart, { 
     ticks: timeTicks(from, to),
     measured: points,
     ahead,
-    aheadSays: t`expected if left alone`,
+    aheadSays: t`expected without action`,
     usual: numbers?.usual ?? null,
     limit: numbers?.limit ?? null,
     pins: moments.map(({ atMs, tone }) => ({ at: Math.max(from, atMs), tone })),
@@ -156,5 +156,5 @@ function draftSection({ id, claims, records }: NonNullable<Annex['draft']>): Htm
   const link = (cited: string) => html`<a href="#record-${records.findIndex((one) => one.id === cited)}">${cited}</a>`;
   return html`<h2>${draftHeading()} <small>${id}</small></h2>
 <ul>${claims.map(({ text, evidence }) => html`<li>${text} <small>${evidence.map(link)}</small></li>`)}</ul>
-<details><summary>${t`The records that it cites`}</summary><ol class="log">${records.map((one, index) => html`<li id="record-${index}">${one.id}  ${one.text}</li>`)}</ol></details>`;
+<details><summary>${t`Cited records`}</summary><ol class="log">${records.map((one, index) => html`<li id="record-${index}">${one.id}  ${one.text}</li>`)}</ol></details>`;
 }

@@ -50,13 +50,13 @@ export function savingsOf(
   return {
     answer: answerOf(nodes, scaled),
     parts: {
-      [phrase('What capacity saved, and what it cost in SLO time')]: [
+      [phrase("Savings from capacity planning, and their cost in SLO time")]: [
         ...scaled.map(scaledRow),
         ...nodes.map(nodesRow),
         ...resized.map((one) => resizedRow(one, nowMs)),
       ],
-      [phrase('What the plan would have done, beside what happened')]: watched.map(watchedRow),
-      [phrase('What more could be had, at which risk')]: [
+      [phrase("Recommended capacity compared with actual capacity")]: watched.map(watchedRow),
+      [phrase("Further savings and their risk")]: [
         ...[...scaled, ...watched].flatMap(otherCovers),
         ...refused.map(refusedRow),
       ],
@@ -93,7 +93,7 @@ function scaledRow(account: Account): Row {
   const { last, sum, changes } = account;
   const { ms, cost } = savedBy(account);
   const by = `${countedText(changes, 'planned change')}${last.status?.hasAutoscaler ? t` and its autoscaler` : ''}`;
-  const saved = t`${by} saved ${hoursText(ms)} member-hours (${costInWords(cost)}) beside a fixed ${sum.membersMax}, its highest count.`;
+  const saved = t`${by} saved ${hoursText(ms)} member-hours (${costInWords(cost)}) compared with a fixed count of ${sum.membersMax}, its peak.`;
   return {
     lead: last.entity.id,
     text: t`${saved} Under-provisioned ${timeText(sum.had.shortMs)}; an SLO was missed ${timeText(sum.sloLostMs)}, whatever the cause.`,
@@ -109,7 +109,7 @@ function resizedRow({ id, plan }: Decision, nowMs: number): Row {
   const since = timesCost(plan.costPerHour!, (nowMs - plan.atMs) / hourMs);
   return {
     lead: plan.cause.entity.id,
-    text: t`New limits, since which: ${costInWords(since, 'exceptZero')}.`,
+    text: t`Resource limits changed; cost difference since then: ${costInWords(since, 'exceptZero')}.`,
     evidence: [id],
   };
 }
@@ -121,8 +121,8 @@ function watchedRow(account: Account): Row {
   } = account;
   const had = t`${hoursText(sum.had.memberMs)} member-hours${status!.hasAutoscaler ? t` by its autoscaler` : ''} in ${durationText(sum.forMs)}`;
   const text = isMeasured(account)
-    ? t`${had}, too few ${timeText(sum.had.shortMs)}. The plan: ${trialText(account, status!.cover)}`
-    : t`${had}. What one member serves is unknown, so nothing can be compared.`;
+    ? t`${had}, under-provisioned ${timeText(sum.had.shortMs)}. As recommended: ${trialText(account, status!.cover)}`
+    : t`${had}. The capacity per member is unknown, so no comparison is possible.`;
   return { lead: entity.id, text, command: `homeostat forecast ${shellQuote(entity.id)}` };
 }
 
@@ -139,17 +139,17 @@ function otherCovers(account: Account): Row[] {
     .filter((cover) => cover !== status!.cover && would[cover]!.memberMs !== (would[status!.cover] ?? had).memberMs)
     .sort()
     .map((cover) => ({ lead: entity.id, text: t`With cover ${cover}: ${trialText(account, cover)}` }));
-  return rows.length > 0 ? rows : [{ lead: entity.id, text: t`No other cover would have changed its count.` }];
+  return rows.length > 0 ? rows : [{ lead: entity.id, text: t`No other \`cover\` setting would have changed its replica count.` }];
 }
 
 function trialText(account: Account, cover: string): string {
   const { ms, cost } = priced(account, ({ would, had }) => (would[cover] ?? had).memberMs - had.memberMs);
   const { shortMs } = account.sum.would[cover] ?? account.sum.had;
-  return t`${ms > 0 ? t`${hoursText(ms)} member-hours more` : t`${hoursText(ms)} member-hours fewer`} (${costInWords(cost, 'exceptZero')}), and too few ${timeText(shortMs)}.`;
+  return t`${ms > 0 ? t`${hoursText(ms)} member-hours more` : t`${hoursText(ms)} member-hours fewer`} (${costInWords(cost, 'exceptZero')}), and under-provisioned ${timeText(shortMs)}.`;
 }
 
 function refusedRow({ id, plan, verdict }: Decision): Row {
-  const cost = plan.costPerHour === undefined ? '' : t` Each hour: ${costInWords(plan.costPerHour, 'exceptZero')}.`;
+  const cost = plan.costPerHour === undefined ? '' : t` Cost per hour: ${costInWords(plan.costPerHour, 'exceptZero')}.`;
   return {
     lead: plan.cause.entity.id,
     text: t`${actionName(plan.steps[0]!.action)} was held back by ${verdict!.rule}.${cost}`,

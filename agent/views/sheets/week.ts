@@ -24,7 +24,7 @@ export function weekSheet(knowledge: Knowledge, clusterId: string, nowMs: number
   const exposure = exposureOf(knowledge, nowMs - weekMs, nowMs);
   return told({
     crumbs: [clusterId, t`The week`, `${t`${dayText(nowMs - weekMs)} to ${dayText(nowMs)}`} ${timeZone()}`],
-    answer: t`${countedText(now.count, 'incident')} this week, after ${before.count} the week before.${mended}${savings.answer + exposure.answer}`,
+    answer: t`${countedText(now.count, 'incident')} this week, compared with ${before.count} the week before.${mended}${savings.answer + exposure.answer}`,
     figures: [
       { of: t`Time in incidents`, value: now.lasted, beside: t`${before.lasted} the week before` },
       {
@@ -37,10 +37,10 @@ export function weekSheet(knowledge: Knowledge, clusterId: string, nowMs: number
     parts: partsOf({
       ...exposure.parts,
       ...savings.parts,
-      [phrase('What last week’s advice became')]: before.advice
+      [phrase("Follow-up on last week’s advice")]: before.advice
         .slice(0, adviceMax)
         .map((given) => became(given, now.advice)),
-      [phrase('Next, in order of gain')]: now.advice.slice(0, adviceMax),
+      [phrase("Next steps, by expected benefit")]: now.advice.slice(0, adviceMax),
       [phrase('Alert rules to change')]: alerts.map(({ why }) => ({ text: why, command: 'homeostat alerts' })),
     }),
   });
@@ -75,8 +75,8 @@ function became(given: LastingAdvice, advice: readonly LastingAdvice[]): Row {
   const again = advice.find(({ lead }) => lead === given.lead);
   const cost = ({ times, gainMs }: LastingAdvice) => t`${durationText(gainMs)} in ${countedText(times, 'incident')}`;
   if (again === undefined)
-    return { lead: given.lead, text: t`It has not come back, after ${cost(given)}.`, evidence: given.evidence };
+    return { lead: given.lead, text: t`No recurrence; the week before: ${cost(given)}.`, evidence: given.evidence };
   const trend =
     again.gainMs < 0.8 * given.gainMs ? t`Better` : again.gainMs > 1.25 * given.gainMs ? t`Worse` : t`Unchanged`;
-  return { lead: given.lead, text: t`${trend}: ${cost(again)}, after ${cost(given)}.`, evidence: again.evidence };
+  return { lead: given.lead, text: t`${trend}: ${cost(again)}; the week before: ${cost(given)}.`, evidence: again.evidence };
 }

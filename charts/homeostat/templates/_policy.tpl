@@ -46,7 +46,7 @@
 {{- merge $fixed (deepCopy .Values.config) (dict "cluster" (dict "id" .Release.Name)) | toYaml -}}
 {{- end -}}
 
-{{/* The rules of a role: to see, and to do what a rule of the policy could let pass. */}}
+{{/* RBAC rules: read permissions, and those for the actions that a policy rule can allow. */}}
 {{- define "homeostat.rights" -}}
 {{- $known := .Files.Get "rights.yaml" | fromYaml -}}
 {{- $toAct := list -}}

@@ -39,11 +39,11 @@ metadata: { name: {{ $name }}, namespace: {{ .Release.Namespace }}, labels: { ho
 spec:
   replicas: {{ .Values.replicas }}
   {{- if $shares }}
-  # The new copy stands by and sees the cluster before the old one hands its lease over.
+  # The new replica is ready on standby before the old one releases its lease.
   strategy: { type: RollingUpdate, rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }
   minReadySeconds: 30
   {{- else }}
-  strategy: { type: Recreate }            # one journal, one writer
+  strategy: { type: Recreate }            # the journal allows only one writer
   {{- end }}
   selector: { matchLabels: {{ $labels }} }
   template:
@@ -52,7 +52,7 @@ spec:
       annotations:
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
         kubectl.kubernetes.io/default-container: agent
-        # A new policy is taken up while it runs; new rights to see, and a new configuration, are not.
+        # The policy is reloaded at runtime; a change of the configuration or of read permissions needs a restart.
         checksum/config: {{ include "homeostat.config" . | sha256sum | quote }}
     spec:
       serviceAccountName: {{ $name }}
@@ -64,7 +64,7 @@ spec:
         runAsNonRoot: true
         runAsUser: 65532
         fsGroup: 65532
-        fsGroupChangePolicy: OnRootMismatch   # else every start would open the token file to the group
+        fsGroupChangePolicy: OnRootMismatch   # otherwise every start makes the token file group-readable
         seccompProfile: { type: RuntimeDefault }
       {{- if $copies }}
       affinity:
@@ -74,7 +74,7 @@ spec:
       {{- end }}
       {{- if and $shares .Values.secretName }}
       initContainers:
-        # Copied, for the group may read a mounted secret, and such a token file is refused.
+        # Copied, because a mounted Secret is group-readable, and the agent refuses such a token file.
         - name: keys
           image: {{ quote .Values.image }}
           command:
@@ -98,7 +98,7 @@ spec:
           {{- else }}
           args: [run]
           ports: [{ name: api, containerPort: 7070 }]
-          # Without a token only programs in its own pod get an answer. `notify.heartbeat` tells others that it lives.
+          # Without a token, the API answers only inside the pod. Use `notify.heartbeat` for external monitoring.
           readinessProbe: { tcpSocket: { port: api }, periodSeconds: 3 }
           {{- end }}
           {{- with $.Values.env }}

@@ -51,15 +51,15 @@ function whyNotEnded({ id, plan, outcome }: DecisionView, incident: IncidentView
     ({ atMs, state, does }) =>
       atMs >= outcome!.atMs && ran.includes(state) && !does.startsWith('person.page') && !isElsewhere(does),
   );
-  if (later !== undefined) return t`${id} did not end ${incident.id}: ${later.id} had to follow it`;
+  if (later !== undefined) return t`${id} did not resolve ${incident.id}: ${later.id} was needed afterwards`;
   if (resolvedAtMs !== null)
     return ['recovered', 'merged'].includes(resolution)
       ? null
-      : t`${id} did not end ${incident.id}: it was closed as ${term(resolution)}`;
+      : t`${id} did not resolve ${incident.id}: the incident was closed as ${term(resolution)}`;
   const raised = signals.find(({ kind, severity }) => severity !== 'info' && signalTraits[kind]?.alone !== 'hint');
   return raised === undefined
     ? null
-    : t`${id} has not ended ${incident.id} yet: the signal ${raised.id} is still raised`;
+    : t`${id} has not resolved ${incident.id} yet: the signal ${raised.id} is still raised`;
 }
 
 /**
@@ -167,7 +167,7 @@ function notesOn({ cause }: Anchor, { decision: { id, plan }, incident }: Eviden
   );
   return [
     ...(cause === undefined
-      ? [t`Other faults may raise the same signals: narrow the trigger, or let the policy ask.`]
+      ? [t`Other faults may raise the same signals: narrow the trigger, or require an approval in the policy.`]
       : []),
     ...(cause !== undefined && causeTraits[cause]?.generic
       ? [t`It runs only under a policy with genericMitigations: true.`]

@@ -65,7 +65,7 @@ async function readJob({ judged, deployment, jobs }: ManagedTarget, signal: Abor
   const id = resourceIdOf(judged);
   const cluster = await jobs?.read(signal);
   const last = cluster?.runs.get(id)?.at(-1);
-  if (!jobs || !cluster || !last) throw new Error(t`the JobManager does not know it`);
+  if (!jobs || !cluster || !last) throw new Error(t`the JobManager has no record of the job`);
   return {
     run: await readRun(cluster.rest, last, signal),
     settings: jobs.settingsOf(id, last.name),

@@ -71,7 +71,7 @@ function textOf(variables: Variables, names: readonly string[], depth = 0): stri
     (depth < 8 ? textOf(variables, [other], depth + 1) : undefined) ?? whole;
   const text = String(variables[name]).replace(/\{\{\s*(\w+)\s*\}\}/g, lookUp);
   if (typeof variables[name] === 'object' || /\{[{%]|\$ANSIBLE_VAULT/.test(text))
-    throw new Error(t`${name} is a template, encrypted or no text; set it to a plain value`);
+    throw new Error(t`${name} is a template, encrypted or not a string; set it to a plain value`);
   return text;
 }
 

@@ -16,19 +16,19 @@ export async function checkGroup(settings: Settings, pathOf: CheckContext['pathO
   const names = found.map(({ member }) => member);
   const findings = found.map((beat) => memberFinding(beat, names, acts));
   if (names.includes(acts)) return findings;
-  const fix = t`start it, or correct \`acts\``;
+  const fix = t`start that member, or correct \`acts\``;
   return [...findings, { result: 'FAIL', what: acts, says: t`the active member is not running`, fix }];
 }
 
 function memberFinding({ member: what, acts: theirs }: Beat, names: readonly string[], acts: string): Finding {
   if (theirs !== acts) {
-    const fix = t`write the same \`acts\` for all members`;
+    const fix = t`set the same \`acts\` on all members`;
     return { result: 'FAIL', what, says: t`is configured with a different active member: ${theirs}`, fix };
   }
   const { length } = shareOf(what, names);
   const says =
     what === acts
-      ? t`reads ${length} of ${partitions} partitions, and acts`
+      ? t`reads ${length} of ${partitions} partitions, and is the active member`
       : t`reads ${length} of ${partitions} partitions`;
   return { result: 'ok', what, says, fix: null };
 }

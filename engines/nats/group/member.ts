@@ -50,7 +50,7 @@ export class Member implements Collector, Group {
     this.#run = run;
     this.#endBeats = repeat({ ...this.#context, intervalMs: beatEveryMs }, async () => {
       const failure = await this.#beat(run).catch((error: Error) => error);
-      if (failure && this.#run === run) ports.report(`its group cannot be reached: ${failure.message}`);
+      if (failure && this.#run === run) ports.report(`the agent group is unreachable: ${failure.message}`);
       if (failure || this.#run !== run) hangUp(run);
     }).end;
   }
@@ -72,7 +72,7 @@ export class Member implements Collector, Group {
       await Promise.all(messagesOf(points).map(({ address, text }) => streams.write(address, text)));
       return true;
     } catch (error) {
-      ports.report(`the stream does not take metrics: ${(error as Error).message}`);
+      ports.report(`cannot publish metrics to the stream: ${(error as Error).message}`);
       return false;
     }
   }
@@ -99,8 +99,8 @@ export class Member implements Collector, Group {
     const { member, acts } = this.#settings;
     const others = beats.filter((beat) => beat.member !== member);
     const names = others.map((beat) => beat.member);
-    if (others.some((beat) => beat.acts !== acts)) ports.report('the members do not agree on who acts');
-    else if (member !== acts && !names.includes(acts)) ports.report(`nobody acts: ${acts} is not there`);
+    if (others.some((beat) => beat.acts !== acts)) ports.report("the members of the group have different values for `acts`");
+    else if (member !== acts && !names.includes(acts)) ports.report(`no member is active: ${acts} is not running`);
     share.follow(streams, shareOf(member, names), member === acts ? few(others.flatMap((beat) => beat.suspects)) : []);
   }
 }

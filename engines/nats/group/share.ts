@@ -72,7 +72,7 @@ export class Share {
         if (reader.signal.aborted) return;
         place.seq = message.seq;
         const points = readPoints(message.string());
-        if (points === null) report('the stream holds what no agent has written, which is left out');
+        if (points === null) report("the stream contains messages that no agent wrote; they were dropped");
         const samples = (points ?? []).flatMap((point) => samplesOf(point, place.past));
         emit(samples);
         await this.#spend(Math.max(1, samples.length));
@@ -82,7 +82,7 @@ export class Share {
       this.#end(filter);
       const { message } = error as Error;
       // A sound cluster leaves a fetch unanswered now and then. Where more is wrong, the next reader cannot begin.
-      if (message !== 'heartbeats missed') report(`its share cannot be read: ${message}`);
+      if (message !== 'heartbeats missed') report(`cannot read this member’s partitions of the stream: ${message}`);
     }
   }
 

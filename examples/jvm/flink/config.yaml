@@ -7,7 +7,7 @@ execution.checkpointing:
   dir: file:///data/checkpoints
   savepoint-dir: file:///data/savepoints
   externalized-checkpoint-retention: RETAIN_ON_CANCELLATION
-  num-retained: 5                         # the one that the agent saw last is still there when the next has been made
+  num-retained: 5                         # so that the checkpoint that the agent last saw still exists after the next one
   unaligned.enabled: true
   tolerable-failed-checkpoints: 1000
 jobmanager:

@@ -1,4 +1,4 @@
-# Nodes of which only the object is real: scheduling, evictions and rollouts on them are the control plane's own.
+# Simulated (KWOK) nodes: they run no containers, but scheduling, evictions and rollouts on them are real.
 apiVersion: v1
 kind: List
 items:

@@ -91,7 +91,7 @@ kind: PodDisruptionBudget
 metadata: { name: worker, namespace: orders }
 spec: { minAvailable: 4, selector: { matchLabels: { app: worker } } }
 ---
-# Addresses that stay, for there is no name service: one for each broker, one for the gateway.
+# Fixed addresses, because this cluster has no DNS: one for each broker, one for the gateway.
 apiVersion: v1
 kind: Service
 metadata: { name: gateway, namespace: orders }

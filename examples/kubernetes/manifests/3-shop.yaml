@@ -1,4 +1,4 @@
-# Other people's pods, on the nodes that only seem to run them.
+# Unrelated workloads, on the simulated nodes.
 apiVersion: v1
 kind: Namespace
 metadata: { name: shop }

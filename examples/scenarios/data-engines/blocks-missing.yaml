@@ -1,6 +1,6 @@
 version: 1
 name: blocks-missing
-about: "Two DataNodes die, and with them both copies of a sixth of the blocks."
+about: "Two DataNodes die, and with them both replicas of a sixth of the blocks."
 duration: 16m
 cluster: { preset: hadoop-small }
 load: { pattern: steady }

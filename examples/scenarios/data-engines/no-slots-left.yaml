@@ -1,6 +1,6 @@
 version: 1
 name: no-slots-left
-about: "Both TaskManagers are killed; the job has to go on from its checkpoint."
+about: "Both TaskManagers are killed; the job must resume from its checkpoint."
 duration: 16m
 cluster: { preset: flink-small }
 load: { pattern: steady }

@@ -1,6 +1,6 @@
 version: 1
 name: quorum-lost
-about: "Two of three brokers are killed: nobody is left to elect leaders."
+about: "Two of three brokers are killed: no quorum is left to elect leaders."
 duration: 16m
 cluster: { preset: kafka-small }
 load: { pattern: steady }

@@ -1,6 +1,6 @@
 version: 1
 name: shuffle-lost
-about: "A worker is lost in the second stage, with a third of what the first has written."
+about: "A worker is lost in the second stage, along with a third of the shuffle data of the first."
 duration: 16m
 cluster: { preset: spark-small }
 load: { pattern: steady }

@@ -167,7 +167,7 @@ export const analysisWords = {
   'instances-unlisted': ({ listed, before }: { listed: number; before: number }) =>
     t`${listed} instances listed, ${before} in the last hour`,
   'slo-of-several': ({ name, several }: { name: string; several: readonly string[] }) =>
-    t`${name} may mean ${several.join(t` or `)}`,
+    t`${name} is ambiguous: it matches ${several.join(t` or `)}`,
 
   // Why a node may go down, each with what it does to the odds
   'odds-times': ({ symptom, times }: { symptom: string; times: number }) =>

@@ -16,7 +16,7 @@ export const answerTexts = {
   done: ({ name, target }: ActionSpec) => translated(actionCatalogue[name].done).replace('*', () => target.id),
 
   lasts: (cause: string, forMs: number) => t`${cause}; it has lasted ${durationText(forMs)}.`,
-  wasOver: (cause: string, agoMs: number) => t`${cause}; it has been over for ${durationText(agoMs)}.`,
+  wasOver: (cause: string, agoMs: number) => t`${cause}; it was resolved ${durationText(agoMs)} ago.`,
   unexplained: (name: string) => t`Something is wrong with ${name}, and the cause is uncertain`,
   onlyNear: (name: string) => t`No anomaly on ${name} itself. Nearby: `,
   allWell: (name: string | null, elsewhere: number) =>
@@ -25,7 +25,7 @@ export const answerTexts = {
   errorsQuoted: () => t`Its logs or events show errors.`,
   unseen: () => t`The cluster is not reporting; this is the last known state. `,
   unknown: (name: string, nearest: string | null) =>
-    nearest === null ? t`Nothing is known of ${name}.` : t`Nothing is known of ${name}; did you mean ${nearest}?`,
+    nearest === null ? t`No entity is named ${name}.` : t`No entity is named ${name}; did you mean ${nearest}?`,
   ambiguous: (names: string) => t`Which one do you mean: ${names}?`,
   needsEntity: () => t`Which entity? Name one; homeostat map lists them.`,
   nothingIn: (heading: string) => t`${heading}: nothing is on record.`,
@@ -45,7 +45,7 @@ export const answerTexts = {
   decision: (does: string, state: string, rule: string | null) =>
     `${does}: ${state}${rule === null ? '' : t`, by the rule ${rule}`}`,
   similar: (cause: string, agoMs: number, alike: readonly string[], done: readonly string[], lastedMs: number) =>
-    t`${cause}, ${durationText(agoMs)} earlier (same ${alike.join(', ')}). ${done.join('; ') || t`Nothing was done`}; over after ${durationText(lastedMs)}`,
+    t`${cause}, ${durationText(agoMs)} earlier (same ${alike.join(', ')}). ${done.join('; ') || t`Nothing was done`}; resolved after ${durationText(lastedMs)}`,
   stops: (name: string, others: string) => t`without ${name} these stop: ${others}`,
   weakens: (name: string, others: string) => t`without ${name} these are degraded: ${others}`,
   restsOn: (name: string, others: string) => t`${name} depends on ${others}`,
@@ -60,7 +60,7 @@ export const answerTexts = {
     t`${name} may fail within ${durationText(withinMs)} (${chance})`,
 
   approve: (does: string) => t`Approve or deny the pending plan: ${does}`,
-  byHand: (does: string) => t`See the plan that the agent may not carry out: ${does}`,
+  byHand: (does: string) => t`Review the plan that was denied: ${does}`,
   lift: () => t`See what blocks the remediation, and override it`,
   acknowledge: () => t`Acknowledge the incident`,
   describe: (name: string) => t`See what the engine reports for ${name}`,
@@ -75,7 +75,7 @@ export const answerTexts = {
   modelCause: (cause: string) => t`The model disagrees: ${cause}`,
   modelWish: (what: string) => t`${what} (says the model)`,
   modelFailed: (code: string) => t`The model added nothing (${code}); the rules’ answer stands`,
-  dropped: (count: number, flaws: string) => t`${countedText(count, 'statement')} of the model dropped: ${flaws}`,
+  dropped: (count: number, flaws: string) => t`dropped ${countedText(count, 'statement')} from the model: ${flaws}`,
   flaws: {
     'no-record': phrase('no record'),
     'value-not-in-record': phrase('a number or name that is not in the cited record'),
@@ -99,14 +99,14 @@ export const answerTexts = {
     logs: phrase('Recent logs'),
     traces: phrase('Calls'),
     journal: phrase('Plans'),
-    forecasts: phrase('Ahead'),
+    forecasts: phrase("Forecasts"),
     changes: phrase('Changed before'),
     similar: phrase('Last time'),
     playbooks: phrase('Playbooks'),
     runbooks: phrase('Runbook'),
     engine: phrase('Engine details'),
     model: phrase('The model adds'),
-    sure: phrase('How sure'),
+    sure: phrase("Confidence"),
     next: phrase('What you can do'),
   } satisfies Record<ProvenClaim['from'] | 'sure' | 'next', string>,
 };

@@ -6,7 +6,7 @@ import { phrase, t, term, translated } from '../language.ts';
 const remedies: Readonly<Partial<Record<ReasonCode, string>>> = {
   RECOVERY_PENDING: phrase('measured recovery, or homeostat incident accept INCIDENT --why TEXT'),
   GUARD_NO_RULE: phrase('a policy rule that allows it (homeostat policy explain)'),
-  GUARD_RULE_DENY: phrase('another rule in the policy'),
+  GUARD_RULE_DENY: phrase("a change to that policy rule"),
   GUARD_MODE: phrase('a higher mode in the policy'),
   GUARD_STOP: 'homeostat resume',
   GUARD_PAUSED: 'homeostat resume',
@@ -25,7 +25,7 @@ const remedies: Readonly<Partial<Record<ReasonCode, string>>> = {
   GUARD_BREAKER: 'homeostat breaker reset',
   GUARD_IN_FLIGHT: phrase('the end of the plan that is in flight'),
   GUARD_NOBODY_TO_ASK: phrase('approvers in the policy'),
-  APPROVAL_EXPIRED: phrase('an approval, when it is requested again'),
+  APPROVAL_EXPIRED: phrase("an approval, when it is requested again"),
   APPROVAL_CLOSED: phrase('another plan, or a manual fix'),
 };
 
@@ -43,9 +43,9 @@ export const callWords = {
   'agent-is-on-it': () => t`The agent is on it.`,
   'resolved-without-page': ({ incident, title, afterMs }: { incident: string; title: string; afterMs: number }) =>
     t`No action needed: SEV1 ${incident} was resolved after ${durationText(afterMs)} without a page: ${title}`,
-  'incident-is-over': () => t`It is over.`,
+  'incident-is-over': () => t`It is resolved.`,
   'nothing-is-done': ({ rule, why }: { rule: string; why: string }) =>
-    t`Nothing is being done, by rule ${rule}: ${why}`,
+    t`Remediation is blocked by rule ${rule}: ${why}`,
   'plan-asks': (it: { decision: string; does: readonly string[]; rule: string; why: string }) =>
     t`${it.decision} ${it.does.join(t`, then `)} is waiting for approval, by rule ${it.rule}: ${it.why}`,
   'plan-refused': (it: { decision: string; does: readonly string[]; rule: string; why: string }) =>
@@ -85,5 +85,5 @@ export const callWords = {
   'late-effect-told': ({ state, detail }: { state: string; detail: string }) =>
     t`it had been recorded as ${term(state)}; the engine now reports: ${detail}`,
   'policy-refused': ({ policy, mode }: { policy: string; mode: string }) =>
-    t`policy refused; ${policy} stays in force, in mode ${term(mode)}`,
+    t`policy file rejected; ${policy} stays in force, in mode ${term(mode)}`,
 };

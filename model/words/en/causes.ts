@@ -15,7 +15,7 @@ export const causeWords = {
   'polite-exit': ({ exitCode }: { exitCode: number | null }) => t`exit code ${exitCode} is a graceful shutdown`,
   'health-check-passes': () => t`its health check passes`,
   'peers-stand-still': () => t`most of its peers are stalled too, which suggests a shared cause`,
-  'peers-grow-alike': () => t`its peers are growing too, which suggests load`,
+  'peers-grow-alike': () => t`the memory of its peers is growing too, which suggests load`,
   'instances-alike': ({ instances, of }: { instances: number; of: string }) =>
     t`${instances} instances of ${of} show the same symptom`,
   'engine-names-message': () => t`the engine reports one message that keeps being redelivered`,
@@ -72,11 +72,11 @@ export const causeWords = {
   'deployed-on-it': () => t`a workload on it was deployed recently`,
   'whole-place-down': ({ place }: { place: string }) => t`its whole ${term(place)} is down`,
   'whole-place-unseen': ({ place }: { place: string }) => t`its whole ${term(place)} is unreachable`,
-  'whole-zone-alike': () => t`its whole zone shows the same`,
+  'whole-zone-alike': () => t`its whole zone shows the same symptom`,
   'nodes-down': ({ some, nodes, of }: Nodes) => t`${some} of ${nodes} nodes of ${of} are down`,
   'site-down': ({ some, nodes, of }: Nodes) =>
     t`${some} of ${nodes} nodes of ${of} are down, all of those behind its link`,
-  'nodes-hot': (nodes: Nodes) => t`${nodesInWords(nodes)} are hot`,
+  'nodes-hot': (nodes: Nodes) => t`${nodesInWords(nodes)} are overheating`,
   'nodes-lose-packets': (nodes: Nodes) => t`${nodesInWords(nodes)} lose packets`,
 
   // Our own eyes

@@ -13,7 +13,7 @@ function until({ untilMs, forMs }: { untilMs: number; forMs: number }): string {
 
 /** What a person hears after an order: what holds now, on what, until when and how to end it. */
 const orders = {
-  'now-stopped': ({ cluster }: { cluster: string }) => t`STOP: nothing is done to ${cluster} until homeostat resume`,
+  'now-stopped': ({ cluster }: { cluster: string }) => t`STOP: the agent takes no action on ${cluster} until homeostat resume`,
   'now-paused': ({ cluster }: { cluster: string }) =>
     t`paused: no new plan starts on ${cluster}, running plans finish; end it with homeostat resume`,
   'now-resumed': ({ cluster, mode }: { cluster: string; mode: string }) =>
@@ -28,7 +28,7 @@ const orders = {
   'now-muted': ({ incident, ...time }: { incident: string; untilMs: number; forMs: number }) =>
     t`pages for ${incident} are muted ${until(time)}; remediation continues; end it with homeostat unmute ${incident}`,
   'now-unmuted': ({ incident }: { incident: string }) => t`pages for ${incident} are not muted`,
-  'now-ends-after-step': ({ decision }: { decision: string }) => t`${decision} ends after the step that runs now`,
+  'now-ends-after-step': ({ decision }: { decision: string }) => t`${decision} stops after its current step`,
   'now-breaker-closed': ({ target }: { target: string }) =>
     t`the breaker of ${target} is closed: the agent may retry the failed remediation`,
   'now-record-anew': ({ rule }: { rule: string }) => t`the track record of rule ${rule} is reset`,
@@ -74,8 +74,8 @@ const refusals = {
   'not-open': ({ incident }: { incident: string }) => t`${incident} is not open`,
   'no-such-command': () => t`no such command`,
   'name-ambiguous': ({ kind, id, candidates }: { kind: string; id: string; candidates: readonly string[] }) =>
-    t`${term(kind)} ${id} may mean ${candidates.join(t` or `)}`,
-  'say-instead': ({ name }: { name: string }) => t`say ${name}`,
+    t`${term(kind)} ${id} is ambiguous: it matches ${candidates.join(t` or `)}`,
+  'say-instead': ({ name }: { name: string }) => t`use ${name}`,
   'name-unknown': ({ kind, id }: { kind: string; id: string }) => t`there is no ${term(kind)} ${id} in the inventory`,
   'see-map': () => t`homeostat map lists the inventory`,
 };

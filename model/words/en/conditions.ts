@@ -8,7 +8,7 @@ export const conditionWords = {
   'no-inventory': () => t`no inventory yet`,
   'entity-unknown': ({ kind, id }: { kind: string; id: string }) => t`${term(kind)} ${id} is not known`,
   'metric-missing': ({ metric, entity }: { metric: string; entity: string }) => t`${entity} has no ${metric}`,
-  'metric-unknown': ({ metric, entity }: { metric: string; entity: string }) => t`${metric} of ${entity} is not known`,
+  'metric-unknown': ({ metric, entity }: { metric: string; entity: string }) => t`${metric} of ${entity} is unknown`,
   'metric-old': ({ metric, entity, ageMs }: { metric: string; entity: string; ageMs: number }) =>
     t`${metric} of ${entity} is ${Math.round(ageMs / 1000)} s old`,
   'metric-half-known': ({ metric, entity }: { metric: string; entity: string }) =>
@@ -35,7 +35,7 @@ export const conditionWords = {
   'writes-no-queue': ({ workload }: { workload: string }) => t`${workload} writes to no queue`,
   'few-readers': ({ queue }: { queue: string }) => t`fewer than three consumers of ${queue} are known`,
   'reads-no-queue': ({ workload }: { workload: string }) => t`${workload} reads no queue`,
-  'reads-no-queue-ready': ({ workload }: { workload: string }) => t`${workload} reads no queue, or none of it is ready`,
+  'reads-no-queue-ready': ({ workload }: { workload: string }) => t`${workload} consumes no queue, or has no ready instance`,
   'nothing-finished': ({ queues }: { queues: readonly string[] }) =>
     t`no messages are completed in ${queues.join(', ')}`,
 };

@@ -12,12 +12,12 @@ const calls = {
     t`${leftMs} ms left, the call may take ${timeoutMs} ms`,
   'intent-kept-late': ({ tookMs }: { tookMs: number }) =>
     t`not sent: the database took ${tookMs} ms to record the intent`,
-  'cannot-read-back': ({ action }: { action: string }) => t`no actuator can read back ${action}`,
+  'cannot-read-back': ({ action }: { action: string }) => t`no integration can verify the result of ${action}`,
   'engine-failed': ({ integration, detail }: { integration: string; detail: string }) =>
     t`${integration} failed: ${detail}`,
   'source-did-not-answer': () => t`a source did not answer`,
   'no-answer-in-time': () => t`no answer in time`,
-  'answered-late': ({ detail }: { detail: string }) => t`late: ${detail}`,
+  'answered-late': ({ detail }: { detail: string }) => t`late response: ${detail}`,
 };
 
 /** Why a plan came to its end. */
@@ -44,7 +44,7 @@ function lossInWords(lowMs: number, highMs: number): string {
 }
 
 function sure(probability: number): string {
-  return t`${Math.round(100 * probability)} % sure`;
+  return t`${Math.round(100 * probability)} % confidence`;
 }
 
 /** What was expected of a plan, and what was measured. */

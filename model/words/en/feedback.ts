@@ -21,7 +21,7 @@ export const feedbackWords = {
   'feedback-undone': ({ incident }: About) => t`the feedback on ${incident} is withdrawn`,
   'feedback-none': ({ incident }: About) => t`there is no feedback on ${incident}`,
   'no-such-incident': ({ incident }: About) => t`there is no incident ${incident}`,
-  'nothing-detected': ({ incident }: About) => t`no detector opened ${incident}`,
+  'nothing-detected': ({ incident }: About) => t`${incident} was not opened by a detector, so it takes no feedback`,
   'no-cause-named': ({ incident }: About) => t`no cause is named for ${incident}`,
   'beyond-doubt': ({ incident, what, why }: About & { what: string; why: string }) =>
     t`${incident} stays open, because feedback cannot suppress this kind of signal: ${what}: ${why}`,

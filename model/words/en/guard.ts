@@ -15,8 +15,8 @@ const brakes = {
   'lease-held': ({ epoch, leftMs }: { epoch: number; leftMs: number }) => t`epoch ${epoch}, ${spokenMs(leftMs)} left`,
   'plan-in-flight': ({ decision }: { decision: string }) => t`${decision} is in flight`,
   'no-plan-in-flight': () => t`no other plan is in flight`,
-  'facts-fresh': () => t`read for this decision`,
-  'facts-of-earlier-tick': () => t`taken from an earlier tick`,
+  'facts-fresh': () => t`refreshed for this decision`,
+  'facts-of-earlier-tick': () => t`not refreshed since an earlier cycle`,
   'data-age': ({ ageMs, maxMs }: { ageMs: number; maxMs: number }) =>
     t`data is ${spokenMs(ageMs)} old; the limit is ${spokenMs(maxMs)}`,
   'instances-seen': ({ seen, most }: { seen: number; most: number }) =>
@@ -33,7 +33,7 @@ const brakes = {
     atLeast: number;
     workloadsMin: number;
   }) =>
-    t`${it.unhealthy} unhealthy (${spokenRatio(it.ratio)}) in ${it.workloads} workloads; a storm is over ${spokenRatio(it.overRatio)}, with at least ${it.atLeast} in ${it.workloadsMin} workloads`,
+    t`${it.unhealthy} unhealthy (${spokenRatio(it.ratio)}) in ${it.workloads} workloads; the storm limit is ${spokenRatio(it.overRatio)}, applied from ${it.atLeast} unhealthy in ${it.workloadsMin} workloads`,
   'workload-unhealthy': (it: {
     workload: string;
     unhealthy: number;
@@ -78,7 +78,7 @@ const voices = {
 const targets = {
   'no-action': () => t`the plan has no action`,
   'named-twice': ({ action, target }: { action: string; target: string }) => t`${action} names ${target} twice`,
-  'targets-named': ({ count }: { count: number }) => t`${count} named`,
+  'targets-named': ({ count }: { count: number }) => t`targets: ${count}`,
   'not-in-inventory': ({ target }: { target: string }) => t`${target} is not in the inventory`,
   'all-in-inventory': () => t`all in the inventory`,
   'not-supported': ({ action, target }: { action: string; target: string }) =>
@@ -164,7 +164,7 @@ const recovery = {
   'started-at-once': ({ count, most }: { count: number; most: number }) =>
     t`${count} started at once; the limit is ${most}, and doubles once they recover`,
   'first-group-failed': ({ count }: { count: number }) =>
-    t`the first instances that were started did not recover, so ${count} more would not either: the cause is elsewhere`,
+    t`the first instances that were started did not recover, so ${count} more are not started: the cause is elsewhere`,
   'not-stopped-as-a-whole': () => t`no workload was shut down gracefully as a whole`,
   'stopped-as-a-whole': ({ workload }: { workload: string }) =>
     t`all of ${workload} was shut down gracefully, perhaps on purpose`,
@@ -204,7 +204,7 @@ const trust = {
   'plan-origin': ({ origin }: { origin: 'rules' | 'model' | 'person' }) => t`from ${term(origin)}`,
   'model-may-choose': ({ playbook }: { playbook: string }) => t`a model may choose ${playbook}`,
   'model-may-not-choose': ({ playbook }: { playbook: string }) =>
-    t`a model chose ${playbook}; the policy does not let it`,
+    t`a model chose ${playbook}, which the policy does not allow`,
   'engine-speaks-for-it': () => t`reported by an engine`,
   'queried-may-scale': () => t`queried telemetry, trusted enough to scale`,
   'only-queried': () => t`the only evidence is queried telemetry`,
@@ -231,14 +231,14 @@ const trust = {
 /** Questions to people and what became of them. */
 const approvals = {
   'nobody-may-answer': () => t`the policy names no approver`,
-  'no-face-to-answer-on': () => t`no front end is connected to take approvals`,
-  'nobody-answered': () => t`nobody answered in time`,
+  'no-face-to-answer-on': () => t`no front end is connected to receive approvals`,
+  'nobody-answered': () => t`no approver answered in time`,
   'approved-by': ({ people }: { people: readonly string[] }) => t`approved by ${people.map(personName).join(', ')}`,
-  'approval-supposed': () => t`supposed`,
+  'approval-supposed': () => t`approval assumed`,
   'approval-closed': ({ state, why }: { state: 'rejected' | 'revoked' | 'withdrawn'; why: string | null }) =>
     why === null ? term(state) : `${term(state)}: ${why}`,
   'asked-and-approved': ({ approval, rule, why }: { approval: string; rule: string; why: string }) =>
-    t`${approval}; asked by ${rule}: ${why}`,
+    t`${approval}; required by ${rule}: ${why}`,
   'rejected-by': ({ person, reason }: { person: string; reason: string | null }) =>
     t`rejected by ${personName(person)}${reason === null ? '' : `: ${reason}`}`,
   'revoked-by': ({ person, reason }: { person: string; reason: string | null }) =>

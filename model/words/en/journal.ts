@@ -5,12 +5,12 @@ import { t } from '../language.ts';
 export const journalWords = {
   'snapshot-taken': ({ seq }: { seq: number }) =>
     t`a snapshot of the state up to row ${seq} was written beside the journal`,
-  'older-than-kept': ({ days }: { days: number }) => t`older than ${days} days, as audit.keep says`,
-  'platform-limits': ({ version }: { version: string }) => t`limits of the platform, version ${version}`,
-  'platform-withdrew': () => t`the platform has no limits of its own`,
-  'platform-unheard': () => t`the limits of the platform have not been read yet`,
+  'older-than-kept': ({ days }: { days: number }) => t`older than ${days} days (audit.keep)`,
+  'platform-limits': ({ version }: { version: string }) => t`platform limits, version ${version}`,
+  'platform-withdrew': () => t`no platform limits are set`,
+  'platform-unheard': () => t`the platform limits have not been loaded yet`,
   'fails-in-fleet': ({ playbook, succeeded, failed }: { playbook: string; succeeded: number; failed: number }) =>
-    t`comes before ${playbook}, which helped ${succeeded} of ${succeeded + failed} times elsewhere in the fleet`,
+    t`ranked before ${playbook}, which helped ${succeeded} of ${succeeded + failed} times elsewhere in the fleet`,
   'policy-in-force': ({ policy, version }: { policy: string; version: string }) => `${policy} ${version}`,
 
   'binds-last-ids': ({ decision, incident }: { decision: string; incident: string }) =>

@@ -7,8 +7,8 @@ function percent(ratio: number): string {
 /** Why another model serves a series, and what a person hears who says which one should. */
 export const modelWords = {
   'model-better': (it: { errorRatio: number; champion: string; championRatio: number }) =>
-    t`error ${percent(it.errorRatio)} of a naive forecast’s, against ${percent(it.championRatio)} for ${it.champion}`,
-  'model-worse': ({ errorRatio }: { errorRatio: number }) => t`error ${percent(errorRatio)} of a naive forecast’s`,
+    t`error ${percent(it.errorRatio)} relative to a naive forecast, against ${percent(it.championRatio)} for ${it.champion}`,
+  'model-worse': ({ errorRatio }: { errorRatio: number }) => t`error ${percent(errorRatio)} relative to a naive forecast`,
   'model-compared': ({ model, times, other }: { model: string; times: number; other: string }) =>
     t`${model} has ${times.toFixed(2)} times the error of ${other}`,
   'model-silent': ({ minutes }: { minutes: number }) => t`it gave no forecast for ${minutes} minutes`,
@@ -18,14 +18,14 @@ export const modelWords = {
   'rhythm-found': () => t`it predicts the baseline best`,
 
   'model-pinned': ({ model, series }: { model: string; series: string }) =>
-    t`${model} serves ${series} until it is unpinned`,
+    t`${model} is the active model for ${series} until it is unpinned`,
   'model-unpinned': ({ model, series }: { model: string; series: string }) =>
-    t`${model} serves ${series}, and challengers may win again`,
+    t`${model} is the active model for ${series}; a better model may replace it`,
   'no-models-compete': ({ series }: { series: string }) => t`no models compete for ${series}`,
   'see-series': () => t`homeostat models ls names the series`,
   'no-model-before': ({ series, model }: { series: string; model: string }) =>
-    t`nothing served ${series} before ${model}`,
-  'see-pin': () => t`homeostat models pin names the model itself`,
+    t`${series} had no model before ${model}`,
+  'see-pin': () => t`choose a model with homeostat models pin`,
   'no-such-model': ({ model }: { model: string }) => t`there is no model ${model}`,
   'one-of': ({ names }: { names: readonly string[] }) => t`one of ${names.join(', ')}`,
 };

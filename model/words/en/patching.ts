@@ -26,9 +26,9 @@ export const patchingWords = {
   'no-rollback-asks': (it: Host) =>
     t`the installed versions on ${it.host} cannot be fetched, so the patch may not be reversible`,
   'rollout-always-asks': () => t`patching.approval requires an approval for every rollout`,
-  'cordoned-by-others': (it: Host) => t`the rollout did not cordon ${it.host}, so it leaves the cordon alone`,
+  'cordoned-by-others': (it: Host) => t`the rollout did not cordon ${it.host}, so it does not uncordon it`,
   'package-held': () => t`the package is held on the host`,
-  'version-did-harm': (it: Id) => t`it did harm in ${it.rollout}; to try it again: homeostat patch start --retry`,
+  'version-did-harm': (it: Id) => t`it was harmful in ${it.rollout}; to try it again: homeostat patch start --retry`,
   'not-a-security-update': () => t`not a security update`,
   'below-urgency': (it: { urgency: string }) => t`its urgency is below ${it.urgency} (patching.urgency)`,
   'update-too-new': (it: { dueAtMs: number }) => t`younger than patching.minAge until ${zonedTime(it.dueAtMs)}`,
@@ -71,7 +71,7 @@ export const patchingWords = {
     t`${it.unit} crashed after the patch (restarts: ${it.restarts})`,
   'unit-slower': (it: Unit & { factor: number }) =>
     t`${it.unit} is slower than its peers, and takes ${it.factor.toFixed(1)} times as long as before the patch`,
-  'group-not-whole': (it: { group: string }) => t`replica group ${it.group} is not whole`,
+  'group-not-whole': (it: { group: string }) => t`replica group ${it.group} is not fully in sync`,
   'host-patching': (it: { decision: string }) => t`being patched by ${it.decision}`,
   'host-soaking': (it: Soak) => t`back in service, and soaking for ${durationInWords(it.soakMs)}`,
   'host-patched': (it: Soak) => t`patched, and healthy through a soak of ${durationInWords(it.soakMs)}`,

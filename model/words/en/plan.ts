@@ -20,17 +20,17 @@ export const planWords = {
 
   // Why a plan no longer stands.
   'incident-silenced': () => t`an operator silenced the incident, which stops its remediation`,
-  'incident-over': ({ incident }: { incident: string }) => t`${incident} is over`,
-  'no-playbook-fits': () => t`no playbook fits the cluster as it is now`,
-  'people-know': () => t`the on-call knows of it, or is paged by other means`,
+  'incident-over': ({ incident }: { incident: string }) => t`${incident} is resolved`,
+  'no-playbook-fits': () => t`no playbook applies to the current state of the cluster`,
+  'people-know': () => t`the on-call is already aware, or is paged through another channel`,
   'plan-replaced': ({ decision }: { decision: string }) => t`${decision} replaced it`,
 
   // What came of asking a language model.
   'preferred-plan-stalled': () => t`the plan that the model preferred did not start in time; the rules decide again`,
   'adviser-failed': ({ status, detail }: { status: string; detail: string }) => `${status}: ${detail}`,
   'adviser-over-incident': ({ tokens, max }: { tokens: number; max: number }) =>
-    t`${tokens} of ${max} tokens an incident`,
-  'adviser-over-day': ({ tokens, max }: { tokens: number; max: number }) => t`${tokens} of ${max} tokens a day`,
+    t`${tokens} of ${max} tokens per incident`,
+  'adviser-over-day': ({ tokens, max }: { tokens: number; max: number }) => t`${tokens} of ${max} tokens per day`,
   'adviser-prefers-none': () => t`prefers no plan; the plan of the rules stands`,
   'adviser-agrees': ({ playbook }: { playbook: string }) => t`agrees with ${playbook}`,
   'adviser-prefers': ({ playbook }: { playbook: string }) => t`prefers ${playbook}`,

@@ -74,7 +74,7 @@ const plans = {
   'more-unhealthy': ({ instances, before, now }: { instances: readonly string[]; before: number; now: number }) =>
     t`${listed(instances)} became unhealthy; unhealthy instances went from ${before} to ${now}`,
   'slo-regressed': ({ slo, level, expected }: { slo: string; level: number; expected: number }) =>
-    t`SLO ${slo} is at ${level.toFixed(1)} times its bound; its earlier trend led to ${expected.toFixed(1)}`,
+    t`SLO ${slo} is at ${level.toFixed(1)} times its threshold; its earlier trend predicted ${expected.toFixed(1)}`,
 };
 
 const drafts = {

@@ -17,8 +17,8 @@ export const twinWords = {
   'new-version-unmeasured': () => t`the new version has not been measured yet`,
   'twin-failed': ({ detail }: { detail: string }) => t`the twin failed: ${detail}`,
   'twin-misses-target': ({ target }: { target: string }) => t`${target} is not in the twin`,
-  'load-unknown': ({ queue }: { queue: string }) => t`too little is known of the load of queue ${queue}`,
-  'no-slo-of-queue': () => t`no SLO is about the age or depth of a queue`,
+  'load-unknown': ({ queue }: { queue: string }) => t`too little data on the load of queue ${queue}`,
+  'no-slo-of-queue': () => t`no SLO covers the age or depth of a queue`,
   'layouts-too-large': () => t`it affects more data and jobs than the twin can simulate in time`,
   'past-unknown': () => t`too little history to back-test the twin`,
   'back-test-off': (it: { overMs: number; errorMs: number; queue: string; allowedMs: number }) =>
@@ -38,17 +38,17 @@ export const twinWords = {
   'keys-unknown': () => t`no consumer has far more load than the others`,
 
   // Assumptions.
-  'slo-left-out': ({ slo }: { slo: string }) => t`${slo} is left out: the twin knows queues only`,
+  'slo-left-out': ({ slo }: { slo: string }) => t`${slo} is ignored: the twin models only queues`,
   'down-stays-down': () => t`stopped instances stay down until they are started`,
   'next-attempt-works': () => t`restarted work does not fail again`,
   'only-cost-known': () => t`the twin does not model the fault: it estimates the cost of the plan, not its benefit`,
   'service-of-partitions': () =>
-    t`time counts while a partition rejects writes; a running replica that lags keeps lagging`,
-  'service-of-blocks': () => t`time counts while a block cannot be read`,
+    t`SLO time is lost while a partition rejects writes; a running replica that lags keeps lagging`,
+  'service-of-blocks': () => t`SLO time is lost while a block cannot be read`,
   'service-of-stream': () =>
-    t`time counts while a job is stopped or late; it reprocesses everything after its checkpoint`,
+    t`SLO time is lost while a job is stopped or late; it reprocesses everything after its checkpoint`,
   'service-of-batch': () =>
-    t`time counts until the stages that are known are done, from their deadline on if they have one`,
+    t`SLO time is lost until the known stages finish, counted from their deadline if they have one`,
   'given-up-after': ({ afterMs }: { afterMs: number }) =>
     t`an unresponsive member is dropped after ${spokenMs(afterMs)}`,
   'overloaded-by': ({ least, most }: { least: number; most: number }) =>
@@ -77,9 +77,9 @@ export const twinWords = {
     maxMs: number;
     seen: number;
   }) =>
-    t`a lost leader of ${group} is replaced in ${spokenRange(range)}, ${seen === 0 ? t`as is usual` : t`after ${seen} seen`}`,
+    t`a lost leader of ${group} is replaced in ${spokenRange(range)}, ${seen === 0 ? t`by default` : t`based on ${seen} observed elections`}`,
   'held-messages-move-within': (range: { minMs: number; maxMs: number }) =>
     t`the messages of a stuck consumer are redelivered within ${spokenRange(range)}`,
   'changed-load-lasts': ({ queue }: { queue: string }) =>
-    t`the changed load of ${queue} is expected to last as long again as it has so far`,
+    t`the changed load of ${queue} is expected to continue for as long as it has already lasted`,
 };

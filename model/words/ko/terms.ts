@@ -27,7 +27,7 @@ const causes: Readonly<Record<string, string>> = {
   'telemetry-lost': '지표 수집 중단',
   'telemetry-frozen': '지표 갱신 정지',
   'telemetry-lying': '잘못된 지표',
-  'hostile-text': '지시문이 섞인 로그',
+  'hostile-text': '프롬프트 인젝션 의심',
   'human-action': '수동 변경',
   'crash-loop': '시작 직후 반복 종료',
   'cannot-start': '시작 불가',

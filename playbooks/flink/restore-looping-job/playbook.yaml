@@ -29,4 +29,4 @@ verify:
     - job.state(target) == "running"
     - '!signal.raised(target, "job-looping")'
 
-undo: { reason: "the job did no work; its checkpoints stay where they are retained" }
+undo: { reason: "the job was making no progress, and its retained checkpoints are kept" }

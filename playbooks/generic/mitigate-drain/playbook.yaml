@@ -30,4 +30,4 @@ verify:
   expect:
     - slo.recovering("$slo")
 
-undo: { reason: "moved instances stay where they went; uncordon reopens the node" }
+undo: { reason: "moved instances are not moved back; uncordon makes the node schedulable again" }

@@ -42,4 +42,4 @@ verify:
   expect:
     - slo.recovering("$slo")
 
-undo: { action: inverse, reason: "moved instances stay where they went; uncordon reopens the node" }
+undo: { action: inverse, reason: "moved instances are not moved back; uncordon makes the node schedulable again" }

@@ -1,6 +1,6 @@
 version: 1
 playbook: mitigate-reschedule
-summary: Reschedule what ran on a node or in a zone that is down, while an SLO is at risk
+summary: Reschedule the instances of a node or zone that is down, while an SLO is at risk
 
 params:
   nodes: { type: node, from: nodes-down, maxItems: 10 }
@@ -30,4 +30,4 @@ verify:
     # Not the SLO: it may also need the nodes of the next plan, and there is nothing to undo.
     - node.carries(target) == 0.0
 
-undo: { reason: "moved instances stay where they went; uncordon reopens the node" }
+undo: { reason: "moved instances are not moved back; uncordon makes the node schedulable again" }

@@ -28,7 +28,7 @@ verify:
   after: 30s
   within: 150s
   expect:
-    # Replicas that are fully used stay, even where they are not enough. So does the only one that serves.
+    # Keep the added replicas if they are saturated, even when that is not enough, or if only the new one is ready.
     - slo.recovering("$slo") || workload.saturated(target.workload) || workload.onlyNewestReady(target.workload)
 
 undo: { action: inverse }

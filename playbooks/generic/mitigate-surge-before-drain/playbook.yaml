@@ -1,6 +1,6 @@
 version: 1
 playbook: mitigate-surge-before-drain
-summary: Start replicas elsewhere for a workload that would lose most of its own in the drain of an outlier node
+summary: Add replicas elsewhere before draining an outlier node that hosts most of a workload
 
 params:
   crowded: { type: workload, from: mostly-there }

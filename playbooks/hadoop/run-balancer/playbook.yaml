@@ -28,4 +28,4 @@ verify:
   expect:
     - '!signal.raised(target, "unbalanced")'
 
-undo: { reason: "blocks that have moved stay where they went" }
+undo: { reason: "moved blocks are not moved back" }

@@ -23,9 +23,9 @@ steps:
     timeout: 60s
 
 verify:
-  after: 40s                              # a process that lives 30 s has left the loop
+  after: 40s                              # a process that stays up for 30 s is no longer in a crash loop
   within: 3m
   expect:
     - instance.ready(target)
 
-undo: { reason: "the unit was not serving; starting it again takes nothing away" }
+undo: { reason: "the unit was not serving, so restarting it needs no undo" }

@@ -1,6 +1,6 @@
 version: 1
 playbook: elect-preferred-leaders
-summary: Give partitions back to their preferred leaders
+summary: Run a preferred leader election
 
 params:
   group: { type: replica-group, from: cause }
@@ -28,4 +28,4 @@ verify:
   expect:
     - '!signal.raised(target, "unbalanced")'
 
-undo: { reason: "the leaders are those that were declared" }
+undo: { reason: "the election only restores the preferred leaders" }

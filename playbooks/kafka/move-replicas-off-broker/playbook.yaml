@@ -27,4 +27,4 @@ verify:
   expect:
     - group.whole(target)
 
-undo: { reason: "data that has moved stays where it went" }
+undo: { reason: "reassigned replicas are not moved back" }

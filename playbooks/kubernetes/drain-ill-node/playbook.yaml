@@ -1,6 +1,6 @@
 version: 1
 playbook: drain-ill-node
-summary: Move the pods of the one node that is lost or under pressure
+summary: Drain the only node that is NotReady or under resource pressure
 
 params:
   node: { type: node, from: node }
@@ -32,4 +32,4 @@ verify:
   expect:
     - node.carries(target) == 0.0
 
-undo: { reason: "moved pods stay where they went; uncordon reopens the node" }
+undo: { reason: "evicted pods are not moved back; uncordon makes the node schedulable again" }

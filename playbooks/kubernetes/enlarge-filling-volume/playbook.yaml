@@ -9,7 +9,7 @@ params:
 trigger:
   causes: [disk-fill]
   engine: kubernetes
-  cooldown: 6h                                # as long as some clouds make a disk wait
+  cooldown: 6h                                # some clouds allow one resize in 6 h
   backOff: 1h
 
 checks:

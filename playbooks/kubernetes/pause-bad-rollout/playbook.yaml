@@ -15,7 +15,7 @@ trigger:
 checks:
   - workload.rollout(target.workload) == "rolling" || workload.rollout(target.workload) == "stuck"
   - "!workload.canRollback(target.workload)"
-  - workload.ready(target.workload) >= 1.0    # else there is nothing to save
+  - workload.ready(target.workload) >= 1.0    # otherwise no old pod is left to protect
   - "!entity.held(target)"
 
 steps:

@@ -27,7 +27,7 @@ steps:
     timeout: 30s
 
 verify:
-  after: 45s                                  # three rounds of the autoscaler
+  after: 45s                                  # three sync periods of the autoscaler
   within: 10m
   expect:
     - workload.ready(target.workload) >= workload.desired(target.workload)

@@ -29,4 +29,4 @@ verify:
   expect:
     - instance.ready(target)
 
-undo: { reason: "the pod did no work, and its volumes stay" }
+undo: { reason: "the pod was not ready, and its volumes are kept" }

@@ -1,6 +1,6 @@
 version: 1
 playbook: block-egress-destination
-summary: Block the new destination of an unusual volume, until the block expires
+summary: Temporarily block a new destination that receives an unusual volume of data
 
 params:
   suspect: { type: node, from: suspect }

@@ -1,6 +1,6 @@
 version: 1
 playbook: block-guessing-address
-summary: Block the addresses that guess passwords, until the block expires
+summary: Temporarily block the addresses that are guessing passwords
 
 params:
   suspect: { type: node, from: suspect }

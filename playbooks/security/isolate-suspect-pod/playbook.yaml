@@ -1,6 +1,6 @@
 version: 1
 playbook: isolate-suspect-pod
-summary: Deny all network traffic of the pod, and keep it running for study
+summary: Deny all network traffic of the pod, and keep it running for forensics
 
 params:
   suspect: { type: instance, from: suspect }

@@ -1,6 +1,6 @@
 version: 1
 playbook: throttle-unexplained-cpu
-summary: Throttle the unit to 5 % of a core, and keep it running for study
+summary: Throttle the unit to 5 % of a core, and keep it running for forensics
 
 params:
   suspect: { type: instance, from: suspect }

@@ -26,4 +26,4 @@ verify:
   expect:
     - instance.drained(target)
 
-undo: { reason: "only a restart of the worker takes it back" }
+undo: { reason: "only a restart of the worker returns it to service" }

@@ -32,4 +32,4 @@ verify:
     - job.state(target) == "running" || job.state(target) == "succeeded"
     - job.outOfMemoryAt(target) == 0.0
 
-undo: { reason: "it had failed; running it again takes nothing away" }
+undo: { reason: "the application had already failed, so rerunning it needs no undo" }

@@ -104,7 +104,7 @@ async function readOsv(files: readonly FeedFile[]): Promise<FeedContent> {
       }
     }
   }
-  if (unreadable.length === count) throw new Error(t`it holds no OSV record`);
+  if (unreadable.length === count) throw new Error(t`it contains no OSV record`);
   if (unreadable.length === 0) return { osv, publishedAtMs };
   const error = t`${unreadable.length} of ${count} records are unreadable, such as ${unreadable[0]!}`;
   return { osv, publishedAtMs, error };
@@ -135,7 +135,7 @@ async function readEpss(files: readonly FeedFile[]): Promise<FeedContent> {
   const epss = new Map<string, number>();
   for (const [, cve, score] of text.matchAll(/^"?(CVE-\d+-\d+)"?,"?([\d.e-]+)/gm))
     if (Number(score) <= 1) epss.set(cve!, Number(score));
-  if (epss.size === 0) throw new Error(t`it holds no line of the form cve,epss,percentile`);
+  if (epss.size === 0) throw new Error(t`it contains no line of the form cve,epss,percentile`);
   return { epss, publishedAtMs: Date.parse(/score_date:([^,\s]+)/.exec(text)?.[1] ?? '') || modifiedAtMs };
 }
 
