@@ -151,7 +151,7 @@ export function refuseForeignPages(context: Context, hostNames: readonly string[
   const origin = context.req.header('origin');
   if (origin !== undefined && origin !== `http://${host}` && origin !== `https://${host}`) {
     throw new HttpProblem(403, 'ORIGIN_NOT_ALLOWED', phrase('the request comes from another origin'), {
-      hint: phrase("call the API from a program; cross-origin browser requests are refused"),
+      hint: phrase('call the API from a program; cross-origin browser requests are refused'),
     });
   }
 }
@@ -179,7 +179,7 @@ function refuseStrangers(
 ): void {
   if (sentToken)
     throw new HttpProblem(401, 'TOKEN_UNKNOWN', phrase('the token is not valid'), {
-      hint: phrase("use a token from tokens.json in the state directory; homeostat doctor checks that file"),
+      hint: phrase('use a token from tokens.json in the state directory; homeostat doctor checks that file'),
     });
   if (!needsName && isOwnProgram(context)) return;
   throw new HttpProblem(401, 'TOKEN_MISSING', phrase('this request needs a token'), {

@@ -106,7 +106,7 @@ export function createApp(parts: ApiParts, tokens: () => ReadTokens, webUi: WebU
 async function answer(context: Context<AccessEnv>, endpoint: Endpoint, handler: Handler<never>): Promise<Response> {
   if (endpoint.needsIdempotencyKey && !context.req.header('idempotency-key')) {
     throw new HttpProblem(422, 'IDEMPOTENCY_KEY_MISSING', phrase('this command needs an Idempotency-Key header'), {
-      hint: phrase("send a new random key for each command, and the same key when you retry it"),
+      hint: phrase('send a new random key for each command, and the same key when you retry it'),
     });
   }
   context.header('vary', 'accept-language');

@@ -63,7 +63,7 @@ export async function readBytes(request: Request, bytesMax: number): Promise<Uin
 
 function tooLarge(bytesMax: number): HttpProblem {
   return new HttpProblem(413, 'TOO_LARGE', () => t`the limit is ${bytesMax} bytes`, {
-    hint: phrase("send smaller batches"),
+    hint: phrase('send smaller batches'),
   });
 }
 

@@ -9,10 +9,10 @@ export function createClusterGauges(registry: Registry, agent: AgentFace): () =>
   const gauge = (name: string, help: string, label: string) =>
     new Gauge({ name: `homeostat_${name}`, help, labelNames: [label], registers: [registry] });
   const all = {
-    nodes: gauge('nodes', "Number of nodes, by state", 'state'),
-    instances: gauge('instances', "Number of instances, by state", 'state'),
-    jobs: gauge('jobs', "Number of jobs, by state", 'state'),
-    partitions: gauge('partitions', "Number of unhealthy partitions and blocks, by state", 'state'),
+    nodes: gauge('nodes', 'Number of nodes, by state', 'state'),
+    instances: gauge('instances', 'Number of instances, by state', 'state'),
+    jobs: gauge('jobs', 'Number of jobs, by state', 'state'),
+    partitions: gauge('partitions', 'Number of unhealthy partitions and blocks, by state', 'state'),
     met: gauge('slo_met', '1 while an SLO is met', 'slo'),
     budget: gauge('slo_budget_ratio', 'Share of the error budget that is left', 'slo'),
   };

@@ -62,7 +62,7 @@ const entity = z
 
 /** Longest hold or silence, so that nothing is forgotten for ever: 30 days. */
 const forMsMax = 30 * 86_400_000;
-const forMs = durationMs.refine((ms) => ms > 0 && ms <= forMsMax, "must be greater than 0 and at most 30d");
+const forMs = durationMs.refine((ms) => ms > 0 && ms <= forMsMax, 'must be greater than 0 and at most 30d');
 
 const series = z.string().min(1).max(300).describe('such as queue/orders:queue.depth');
 const command = z.object({ ok: z.literal(true), message: z.string() });
@@ -78,18 +78,18 @@ const otlp = {
 } as const;
 
 export const endpoints = {
-  healthz: { method: 'get', path: '/healthz', scope: 'read', summary: "Liveness: the process is running" },
+  healthz: { method: 'get', path: '/healthz', scope: 'read', summary: 'Liveness: the process is running' },
   readyz: {
     method: 'get',
     path: '/readyz',
     scope: 'read',
-    summary: "Readiness: the agent has an inventory of its cluster",
+    summary: 'Readiness: the agent has an inventory of its cluster',
   },
   metrics: {
     method: 'get',
     path: '/metrics',
     scope: 'read',
-    summary: "Metrics of the agent, in the Prometheus text format",
+    summary: 'Metrics of the agent, in the Prometheus text format',
     answers: z.string(),
     mediaType: 'text/plain',
   },
@@ -108,20 +108,20 @@ export const endpoints = {
     method: 'get',
     path: '/v1/status',
     scope: 'read',
-    summary: "Pending approvals, open incidents and recent actions",
+    summary: 'Pending approvals, open incidents and recent actions',
   },
   sources: {
     method: 'get',
     path: '/v1/sources',
     scope: 'read',
-    summary: "Telemetry sources: delay, completeness, and dropped data with its fix",
+    summary: 'Telemetry sources: delay, completeness, and dropped data with its fix',
   },
   fleet: {
     method: 'get',
     path: '/v1/fleet',
     scope: 'read',
     summary:
-      "All agents that share the database: incidents, owners, policy differences and playbook results; null without a fleet",
+      'All agents that share the database: incidents, owners, policy differences and playbook results; null without a fleet',
   },
   incidents: {
     method: 'get',
@@ -140,13 +140,13 @@ export const endpoints = {
     method: 'get',
     path: '/v1/decisions/:id',
     scope: 'read',
-    summary: "One decision: evidence, plan, rehearsal, verdict, approval, actions and outcome",
+    summary: 'One decision: evidence, plan, rehearsal, verdict, approval, actions and outcome',
   },
   approvals: {
     method: 'get',
     path: '/v1/approvals',
     scope: 'read',
-    summary: "Pending approval requests",
+    summary: 'Pending approval requests',
   },
   answer: {
     method: 'post',
@@ -156,7 +156,7 @@ export const endpoints = {
     needsIdempotencyKey: true,
     body: z.strictObject({
       answer: z.enum(['approve', 'deny']),
-      planHash: z.string().min(1).describe("hash of the plan that was reviewed; an answer for another plan is refused"),
+      planHash: z.string().min(1).describe('hash of the plan that was reviewed; an answer for another plan is refused'),
       reason,
     }),
     answers: command,
@@ -165,7 +165,7 @@ export const endpoints = {
     method: 'post',
     path: '/v1/approvals/:id/revoke',
     scope: 'answer',
-    summary: "Revokes an approval before its plan starts",
+    summary: 'Revokes an approval before its plan starts',
     body: z.strictObject({ reason }),
     answers: command,
   },
@@ -173,7 +173,7 @@ export const endpoints = {
     method: 'post',
     path: '/v1/incidents/:id/own',
     scope: 'answer',
-    summary: "Takes ownership of an incident, which acknowledges all of its pages",
+    summary: 'Takes ownership of an incident, which acknowledges all of its pages',
     body: z.strictObject({}),
     answers: command,
   },
@@ -182,7 +182,7 @@ export const endpoints = {
     path: '/v1/incidents/:id/override',
     scope: 'answer',
     summary:
-      "Lists the limits that block an incident’s remediation; with `for` and `why`, overrides those that the policy allows the caller to",
+      'Lists the limits that block an incident’s remediation; with `for` and `why`, overrides those that the policy allows the caller to',
     body: z
       .strictObject({ for: forMs.optional(), why: why.optional() })
       .refine(
@@ -218,7 +218,7 @@ export const endpoints = {
     method: 'post',
     path: '/v1/incidents/:id/accept',
     scope: 'answer',
-    summary: "Closes an incident by accepting the current level; only a worse level opens a new one",
+    summary: 'Closes an incident by accepting the current level; only a worse level opens a new one',
     body: z.strictObject({ why }),
     answers: command,
   },
@@ -229,7 +229,7 @@ export const endpoints = {
     method: 'post',
     path: '/v1/decisions/:id/stop-after-step',
     scope: 'answer',
-    summary: "Stops a running plan after its current step",
+    summary: 'Stops a running plan after its current step',
     body: z.strictObject({ why }),
     answers: command,
   },
@@ -237,7 +237,7 @@ export const endpoints = {
     method: 'post',
     path: '/v1/pause',
     scope: 'admin',
-    summary: "Stops new plans; with `now`, stops all actions immediately",
+    summary: 'Stops new plans; with `now`, stops all actions immediately',
     body: z.strictObject({ why, now: z.boolean().default(false) }),
     answers: command,
   },
@@ -253,7 +253,7 @@ export const endpoints = {
     method: 'post',
     path: '/v1/hold',
     scope: 'admin',
-    summary: "Puts an entity on hold: blocks actions on it for a while",
+    summary: 'Puts an entity on hold: blocks actions on it for a while',
     body: z.strictObject({ entity, for: forMs, why }),
     answers: command,
   },
@@ -269,7 +269,7 @@ export const endpoints = {
     method: 'post',
     path: '/v1/restart',
     scope: 'admin',
-    summary: "Starts a rolling restart of a workload",
+    summary: 'Starts a rolling restart of a workload',
     body: z.strictObject({ workload: z.string().min(1), why }),
     answers: command,
   },
@@ -277,7 +277,7 @@ export const endpoints = {
     method: 'post',
     path: '/v1/breakers/reset',
     scope: 'admin',
-    summary: "Resets the circuit breaker of an entity",
+    summary: 'Resets the circuit breaker of an entity',
     body: z.strictObject({ entity, why }),
     answers: command,
   },
@@ -285,7 +285,7 @@ export const endpoints = {
     method: 'post',
     path: '/v1/records/reset',
     scope: 'admin',
-    summary: "Resets the track record of a rule",
+    summary: 'Resets the track record of a rule',
     body: z.strictObject({ rule: z.string().min(1), why }),
     answers: command,
   },
@@ -293,7 +293,7 @@ export const endpoints = {
     method: 'post',
     path: '/v1/models/pin',
     scope: 'admin',
-    summary: "Pins a model to a series regardless of scores",
+    summary: 'Pins a model to a series regardless of scores',
     body: z.strictObject({ series, model: z.string().min(1).max(100), why }),
     answers: command,
   },
@@ -301,7 +301,7 @@ export const endpoints = {
     method: 'post',
     path: '/v1/models/unpin',
     scope: 'admin',
-    summary: "Unpins a series, so that its model is chosen by score again",
+    summary: 'Unpins a series, so that its model is chosen by score again',
     body: z.strictObject({ series, why }),
     answers: command,
   },
@@ -309,7 +309,7 @@ export const endpoints = {
     method: 'post',
     path: '/v1/models/rollback',
     scope: 'admin',
-    summary: "Rolls a series back to its previous model, and pins that model",
+    summary: 'Rolls a series back to its previous model, and pins that model',
     body: z.strictObject({ series, why }),
     answers: command,
   },
@@ -317,14 +317,14 @@ export const endpoints = {
     method: 'get',
     path: '/v1/models',
     scope: 'read',
-    summary: "The model registry: active models and challengers, with scores, lineage and changes",
+    summary: 'The model registry: active models and challengers, with scores, lineage and changes',
     query: z.object({ series: z.string().min(1).optional() }),
   },
   inventory: {
     method: 'get',
     path: '/v1/inventory',
     scope: 'read',
-    summary: "The current inventory of the cluster",
+    summary: 'The current inventory of the cluster',
   },
   impact: {
     method: 'get',
@@ -338,7 +338,7 @@ export const endpoints = {
     path: '/v1/describe',
     // What processes wrote is not for everybody on this machine.
     scope: 'logs',
-    summary: "Details of an entity, queried from its engines: logs, events, consumers",
+    summary: 'Details of an entity, queried from its engines: logs, events, consumers',
     query: z.object({ entity: z.string().min(1) }),
   },
   ...askEndpoints,
@@ -349,14 +349,14 @@ export const endpoints = {
     summary: 'Forecasts and failure predictions, the soonest limit first',
     query: z.object({
       entity: z.string().min(1).optional(),
-      load: z.coerce.number().positive().max(10_000).optional().describe("what-if load factor"),
+      load: z.coerce.number().positive().max(10_000).optional().describe('what-if load factor'),
     }),
   },
   alerts: {
     method: 'get',
     path: '/v1/alerts',
     scope: 'read',
-    summary: "Noisy, duplicate or late alert rules, each with a suggested change",
+    summary: 'Noisy, duplicate or late alert rules, each with a suggested change',
     query: z.object({ fromMs: z.coerce.number().min(0).default(0) }),
   },
   events: {
@@ -372,7 +372,8 @@ export const endpoints = {
     method: 'post',
     path: '/v1/tickets',
     scope: 'read',
-    summary: "Creates a sign-in ticket for the web UI (`/#ticket=TICKET`) with this token’s scopes; it works once, within two minutes",
+    summary:
+      'Creates a sign-in ticket for the web UI (`/#ticket=TICKET`) with this token’s scopes; it works once, within two minutes',
     body: z.strictObject({}),
     answers: z.object({ ticket: z.string() }),
   },

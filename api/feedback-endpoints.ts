@@ -8,26 +8,30 @@ export const feedbackEndpoints = {
     method: 'post',
     path: '/v1/incidents/:id/feedback',
     scope: 'answer',
-    summary: "Gives feedback on an incident (right, wrong cause or false alarm), or withdraws it",
+    summary: 'Gives feedback on an incident (right, wrong cause or false alarm), or withdraws it',
     body: z
       .strictObject({
         says: z.enum(feedbackSayings),
-        cause: z.enum(causeKinds).optional().describe("with wrong-cause: the actual cause"),
+        cause: z.enum(causeKinds).optional().describe('with wrong-cause: the actual cause'),
         why: z.string().max(500).default(''),
       })
-      .refine(({ says, cause }) => cause === undefined || says === 'wrong-cause', "`cause` is allowed only with wrong-cause"),
+      .refine(
+        ({ says, cause }) => cause === undefined || says === 'wrong-cause',
+        '`cause` is allowed only with wrong-cause',
+      ),
     answers: z.object({ ok: z.literal(true), message: z.string() }),
   },
   feedback: {
     method: 'get',
     path: '/v1/feedback',
     scope: 'read',
-    summary: "Active feedback and its effects",
+    summary: 'Active feedback and its effects',
   },
   calibration: {
     method: 'get',
     path: '/v1/calibration',
     scope: 'read',
-    summary: "How often each detector, cause and prediction was right on this cluster, and predicted against observed probabilities",
+    summary:
+      'How often each detector, cause and prediction was right on this cluster, and predicted against observed probabilities',
   },
 } as const;

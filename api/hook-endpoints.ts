@@ -12,7 +12,8 @@ export const hookEndpoints = {
     method: 'post',
     path: '/v1/hooks/changes',
     scope: 'ingest',
-    summary: "Reports a deploy, a configuration or feature flag change, or any other change; also accepted as a CloudEvent",
+    summary:
+      'Reports a deploy, a configuration or feature flag change, or any other change; also accepted as a CloudEvent',
     body: hook.body,
     answers: z.object({ id: z.string() }),
   },

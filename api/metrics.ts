@@ -59,19 +59,19 @@ function createCounters(registry: Registry, agent: AgentFace): (row: JournalRow)
   });
   const actions = new Counter({
     name: 'homeostat_actions_total',
-    help: "Actions, by result",
+    help: 'Actions, by result',
     labelNames: ['action', 'result'],
     registers,
   });
   const verify = new Histogram({
     name: 'homeostat_verify_duration_seconds',
-    help: "Time from the last action of a plan to its verified outcome",
+    help: 'Time from the last action of a plan to its verified outcome',
     buckets: verifyBucketsSeconds,
     registers,
   });
   const wait = new Histogram({
     name: 'homeostat_approval_wait_seconds',
-    help: "Time from an approval request until it is answered or closed",
+    help: 'Time from an approval request until it is answered or closed',
     buckets: waitBucketsSeconds,
     registers,
   });
@@ -114,9 +114,9 @@ function createCounters(registry: Registry, agent: AgentFace): (row: JournalRow)
 function createQuestionCounters(registry: Registry): OwnMetrics['countQuestion'] {
   const counter = (name: string, help: string, labelNames: string[] = []) =>
     new Counter({ name: `homeostat_${name}_total`, help, labelNames, registers: [registry] });
-  const questions = counter('questions', "Investigations, by how the language model took part", ['model']);
-  const tokens = counter('question_tokens', "Language model tokens used by investigations", ['type']);
-  const cost = counter('question_cost', "Cost of investigations, in the currency of llm.ask.price");
+  const questions = counter('questions', 'Investigations, by how the language model took part', ['model']);
+  const tokens = counter('question_tokens', 'Language model tokens used by investigations', ['type']);
+  const cost = counter('question_cost', 'Cost of investigations, in the currency of llm.ask.price');
   return ({ answer, steps }) => {
     questions.inc({ model: answer.model === null ? 'none' : answer.model.problem === null ? 'answered' : 'failed' });
     cost.inc(answer.cost);
@@ -132,15 +132,17 @@ function createGauges(registry: Registry, agent: AgentFace): () => void {
   const gauge = (name: string, help: string, labelNames: string[] = []) =>
     new Gauge({ name: `homeostat_${name}`, help, labelNames, registers });
   const dataAge = gauge('data_age_seconds', 'Age of the newest data of a collector', ['source']);
-  const refused = gauge('refused', "Samples and log lines dropped since the agent started", ['source', 'reason']);
+  const refused = gauge('refused', 'Samples and log lines dropped since the agent started', ['source', 'reason']);
   const mode = gauge('mode', '1 for the mode in force', ['mode']);
   const policy = gauge('policy_info', '1 for the policy in force', ['version']);
   const forecastError = gauge('forecast_error_ratio', 'Largest past error of the forecasts of a metric', ['metric']);
-  const flags = gauge('flag', "1 while the status flag is set", ['flag']);
+  const flags = gauge('flag', '1 while the status flag is set', ['flag']);
   const open = gauge('open_incidents', 'Incidents that are not resolved', ['severity']);
-  const waiting = gauge('waiting_approvals', "Pending approval requests");
-  const ownUse = gauge('own_use', "Resource use of the agent: memory in bytes, CPU in cores, API calls per minute", ['resource']);
-  const ownLimit = gauge('own_limit', "Resource limits of the agent (ownLimits)", ['resource']);
+  const waiting = gauge('waiting_approvals', 'Pending approval requests');
+  const ownUse = gauge('own_use', 'Resource use of the agent: memory in bytes, CPU in cores, API calls per minute', [
+    'resource',
+  ]);
+  const ownLimit = gauge('own_limit', 'Resource limits of the agent (ownLimits)', ['resource']);
   gauge('build_info', '1 for the running version', ['version']).set({ version }, 1);
   return () => {
     const status = agent.status();

@@ -40,7 +40,7 @@ const problem = z.object({
   errors: z
     .array(z.object({ code: z.string(), message: z.string(), where: z.string(), hint: z.string().nullable() }))
     .optional()
-    .describe("all validation errors in the request body"),
+    .describe('all validation errors in the request body'),
 });
 
 const pending = z.object({ message: z.string() });
@@ -65,7 +65,7 @@ function operation(name: string, endpoint: Endpoint, derived: Derived): Record<s
         202: { description: endpoint.pending, content: { 'application/json': { schema: jsonSchema(pending) } } },
       }),
       default: {
-        description: "Error, with the reason and a hint",
+        description: 'Error, with the reason and a hint',
         content: { 'application/problem+json': { schema: { $ref: '#/components/schemas/Problem' } } },
       },
     },

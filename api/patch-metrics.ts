@@ -15,7 +15,11 @@ export function createPatchGauges(registry: Registry, agent: AgentFace): () => v
     oldest: gauge('oldest_pending_timestamp_seconds', 'When the oldest pending security update was first seen', [
       'urgency',
     ]),
-    hosts: gauge('hosts', "Hosts that report packages, and those among them that still run outdated binaries or libraries", ['state']),
+    hosts: gauge(
+      'hosts',
+      'Hosts that report packages, and those among them that still run outdated binaries or libraries',
+      ['state'],
+    ),
     state: gauge('rollout_state', '1 for the state of the latest patch rollout', ['state']),
     progress: gauge('rollout_hosts', 'Hosts of the latest patch rollout', ['state']),
   };

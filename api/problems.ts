@@ -40,7 +40,7 @@ export class HttpProblem extends Error {
 }
 
 const titles: Readonly<Record<ProblemStatus, string>> = {
-  400: phrase("Malformed request"),
+  400: phrase('Malformed request'),
   401: phrase('Not authenticated'),
   403: phrase('Not authorised'),
   404: phrase('Not found'),
@@ -49,7 +49,7 @@ const titles: Readonly<Record<ProblemStatus, string>> = {
   413: phrase('Too large'),
   415: phrase('Media type not supported'),
   422: phrase('Not valid'),
-  429: phrase("Too many requests"),
+  429: phrase('Too many requests'),
   500: phrase('Failed'),
   503: phrase('Not available'),
 };

@@ -9,5 +9,5 @@ export async function readProgress(response: Response, tell: (progress: Progress
     tell(progress);
     if (progress.type === 'answer') return progress.answer;
   }
-  throw new Error("the daemon closed the connection before it answered");
+  throw new Error('the daemon closed the connection before it answered');
 }

@@ -19,7 +19,9 @@ export const rolloutEndpoints = {
     path: '/v1/rollout/start',
     scope: 'answer',
     summary: 'Starts or resumes a patch rollout now; `effect` says whether it runs, waits for approval or is denied',
-    body: z.strictObject({ retry: z.boolean().default(false).describe("include versions that were rolled back as harmful before") }),
+    body: z.strictObject({
+      retry: z.boolean().default(false).describe('include versions that were rolled back as harmful before'),
+    }),
   },
   abortRollout: {
     method: 'post',

@@ -81,7 +81,7 @@ export class Sessions {
     const looks = ['GET', 'HEAD'].includes(context.req.method);
     if (looks || digest(context.req.header('homeostat-proof')) === session.proofDigest) return session.holder();
     throw new HttpProblem(403, 'PROOF_MISSING', phrase('this command does not come from the signed-in web UI'), {
-      hint: phrase("sign out and sign in again"),
+      hint: phrase('sign out and sign in again'),
     });
   }
 
@@ -106,7 +106,7 @@ export class Sessions {
     if (caller !== null && allows(caller, 'read'))
       return { personId: caller.personId, holder, untilMs: this.#clock.nowMs() + forMs };
     throw new HttpProblem(401, 'TOKEN_UNKNOWN', phrase('this link or token is not valid'), {
-      hint: phrase("run homeostat page for a new link"),
+      hint: phrase('run homeostat page for a new link'),
     });
   }
 

@@ -26,7 +26,7 @@ export class Shares {
     const all = new Set([who, ...this.#now.keys(), ...this.#before.keys()]).size;
     if ((this.#now.get(who) ?? 0) < this.#most / all) return;
     throw new HttpProblem(429, 'SHARE_USED', () => t`${who} has exceeded its ingest rate limit`, {
-      hint: phrase("retry after the time in Retry-After"),
+      hint: phrase('retry after the time in Retry-After'),
     });
   }
 
@@ -46,5 +46,5 @@ export class Shares {
 }
 
 function nameOf(caller: Caller | null): string {
-  return caller?.personId ?? "an anonymous caller";
+  return caller?.personId ?? 'an anonymous caller';
 }

@@ -180,7 +180,9 @@ function statusMessage(face: AgentFace, nowMs: number): Message {
   const brake = status.stop ?? status.paused;
   return linesMessage(t`${status.clusterId}: ${status.notReadyWhy ?? term('ready')}, mode ${term(status.mode)}`, [
     ...(brake === null ? [] : [t`stopped: ${brake}`]),
-    ...(status.policyProblem === null ? [] : [t`the policy file was rejected, so the mode is lowered: ${status.policyProblem}`]),
+    ...(status.policyProblem === null
+      ? []
+      : [t`the policy file was rejected, so the mode is lowered: ${status.policyProblem}`]),
     t`${needsYou.length} waiting for an operator, ${openIncidents.length} incidents open`,
     ...needsYou
       .filter(({ question }) => question === null)

@@ -14,7 +14,7 @@ export const askVerbs: readonly VerbEntry[] = [
     summary: phrase('Investigate a question, in English or Korean, and show the evidence'),
     options: [
       ['--follow', phrase('follow up on your last question')],
-      ['--model <name>', phrase("none uses the rules only; default: the configured model")],
+      ['--model <name>', phrase('none uses the rules only; default: the configured model')],
     ],
     more: tools,
     example: 'homeostat ask "why is orders late?"',
@@ -44,11 +44,11 @@ export const askVerbs: readonly VerbEntry[] = [
   {
     name: 'case record',
     args: '<file>',
-    summary: phrase("Record the current state and its true cause as a test case for the investigator"),
+    summary: phrase('Record the current state and its true cause as a test case for the investigator'),
     options: [
       ['--cause <kind>', phrase('the true root cause')],
       ['--entity <id>', phrase('the affected entity')],
-      ['--question <text>', phrase("the question; default: What is wrong?")],
+      ['--question <text>', phrase('the question; default: What is wrong?')],
     ],
     example: 'homeostat case record hang.json.gz --cause instance-hang --entity worker-3',
     load: async () => (await import('./verbs/case.ts')).recordCase,

@@ -38,7 +38,7 @@ function aheadLines({ ahead, loadFactor, unit, sizing, cost }: Told<CapacityView
   if (peak === undefined) return [[label, t`unknown`]];
   const short = peak.needed > sizing.ceiling ? t`: ${peak.needed - sizing.ceiling} above its ceiling` : '';
   const needs = t`${loadInWords({ load: peak.load, unit })} needs ${countedText(peak.needed, 'member')}${short}`;
-  const costs: Line = [t`cost, ${ahead.length} h`, costInWords(cost)];
+  const costs: Line = [t`${ahead.length} h cost`, costInWords(cost)];
   if (ahead.length === 1) return [[label, t`no forecast yet; a load of ${needs}`], costs];
   const row = (cells: readonly string[]) =>
     cells.map((cell) => cell.padStart(Math.max(2, String(peak.members).length))).join(' ');

@@ -91,7 +91,8 @@ async function reach<Result>(
   } catch (error) {
     if (error instanceof CliError) throw error;
     if (isRefused(error)) return null;
-    const reason = error instanceof SyntaxError ? t`another program is listening on that port` : (error as Error).message;
+    const reason =
+      error instanceof SyntaxError ? t`another program is listening on that port` : (error as Error).message;
     throw new CliError(exitCodes.failed, {
       code: 'DAEMON_NOT_REACHED',
       message: `${url}: ${reason}`,
@@ -101,7 +102,7 @@ async function reach<Result>(
   }
 }
 
-export const otherPort = phrase("give each daemon its own api.port");
+export const otherPort = phrase('give each daemon its own api.port');
 
 /** A daemon follows the token file of its state directory: one that does not know this one's has another. */
 function strange(config: Config): CliError {

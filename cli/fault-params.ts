@@ -33,15 +33,15 @@ export function personRows(): string[][] {
       const param = takes[name];
       return param === undefined
         ? []
-        : [[action, name, translated(param.means), translated(param.otherwise ?? phrase("is required"))]];
+        : [[action, name, translated(param.means), translated(param.otherwise ?? phrase('is required'))]];
     }),
   );
 }
 
 /** What every fault takes besides its parameters. */
 export const commonKeys = {
-  at: phrase("start time, counted from the start of the scenario, such as 5m"),
-  kind: phrase("the kind of fault, from this list"),
+  at: phrase('start time, counted from the start of the scenario, such as 5m'),
+  kind: phrase('the kind of fault, from this list'),
   target: phrase('id of the target, or kind/id, such as queue/orders'),
   lasts: phrase('ends by itself after this, such as 10m; otherwise it lasts until it is remediated'),
 } as const;

@@ -7,7 +7,7 @@ export const hostsVerbs: readonly VerbEntry[] = [
     args: '[host]',
     summary: phrase('Print the script that installs the forced command, sudoers and authorized_keys lines'),
     options: [
-      ['--key <file>', phrase("the public key of the agent; default: the one that belongs to identityFile")],
+      ['--key <file>', phrase('the public key of the agent; default: the one that belongs to identityFile')],
       ['--integration <name>', phrase('which integration, if several have hosts')],
     ],
     example: 'homeostat hosts setup web-1',

@@ -1,7 +1,7 @@
 import { phrase } from '../model/words/language.ts';
 import { columns, type VerbEntry, watching, why } from './verb-entry.ts';
 
-const column = ['--column <name>', phrase("column with the values; default: the last numeric column")] as const;
+const column = ['--column <name>', phrase('column with the values; default: the last numeric column')] as const;
 const encoding = ['--encoding <name>', phrase('encoding of the file, if it is not detected')] as const;
 const tableOptions = [
   encoding,
@@ -17,7 +17,7 @@ export const modelVerbs: readonly VerbEntry[] = [
   {
     name: 'models ls',
     args: '[series]',
-    summary: phrase("List the active model of each series, with its scores, lineage and changes"),
+    summary: phrase('List the active model of each series, with its scores, lineage and changes'),
     options: [columns, ...watching],
     example: 'homeostat models ls queue/orders:queue.depth',
     load: async () => (await import('./verbs/models.ts')).listModels,
@@ -33,7 +33,7 @@ export const modelVerbs: readonly VerbEntry[] = [
   {
     name: 'models rollback',
     args: '<series>',
-    summary: phrase("Roll a series back to its previous model, and pin that model"),
+    summary: phrase('Roll a series back to its previous model, and pin that model'),
     options: [why],
     example: 'homeostat models rollback queue/orders:queue.depth --why "it swings"',
     load: async () => (await import('./verbs/models.ts')).rollBackModel,
@@ -69,7 +69,7 @@ export const modelVerbs: readonly VerbEntry[] = [
       'Rank root causes from your own per-service metrics: timestamp,checkout.latency_ms,... or timestamp,service,metric,value',
     ),
     options: [
-      ['--graph <file>', phrase("call graph, as CSV lines caller,callee")],
+      ['--graph <file>', phrase('call graph, as CSV lines caller,callee')],
       ['--at <time>', phrase("the incident's start: a time, or a row from 1; default: the last 10 % of rows")],
       ['--alert <service>', phrase('the service that raised the alert; needs --graph')],
       ...tableOptions,

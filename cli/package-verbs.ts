@@ -5,7 +5,7 @@ export const packageVerbs: readonly VerbEntry[] = [
   {
     name: 'patch ls',
     args: '',
-    summary: phrase("List the pending package updates of all hosts, the most urgent first"),
+    summary: phrase('List the pending package updates of all hosts, the most urgent first'),
     options: [
       ['--refresh', phrase('refresh the package lists first, even if that is not due')],
       ['--cached', phrase('show what the running agent last read; contacts no host and no feed')],

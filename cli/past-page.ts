@@ -46,8 +46,7 @@ function figuresOf({ summary, needlessPages }: PastView): Figure[] {
     {
       of: t`Before the first alert`,
       value: String(sooner),
-      beside:
-        medianLeadMs === null ? t`no alert to compare with` : t`median lead ${inMinutes(medianLeadMs)}`,
+      beside: medianLeadMs === null ? t`no alert to compare with` : t`median lead ${inMinutes(medianLeadMs)}`,
     },
     {
       of: t`Downtime with a remediation available`,
@@ -91,8 +90,8 @@ const minuteOf = (atMs: number): number => 60_000 * Math.round(atMs / 60_000);
 const toTheMinute = (moment: Moment): Moment => ({ ...moment, atMs: minuteOf(moment.atMs) });
 
 const incidentHead = [
-  phrase("detected at"),
-  phrase("diagnosis"),
+  phrase('detected at'),
+  phrase('diagnosis'),
   phrase('it would have proposed'),
   phrase('the on-call was alerted'),
   phrase('down'),
@@ -103,7 +102,7 @@ function incidentRow(one: PastIncident): (string | Html)[] {
   return [minute(one.openedAtMs), one.title, one.proposal?.does ?? t`To page the on-call`, leadText(one), down];
 }
 
-const wrongHead = [phrase("detected at"), phrase("it would have reported"), phrase("resolved after")];
+const wrongHead = [phrase('detected at'), phrase('it would have reported'), phrase('resolved after')];
 
 function wrongRow({ openedAtMs, resolvedAtMs, title, cause }: PastIncident): (string | Html)[] {
   const lasted = resolvedAtMs === null ? t`unresolved` : durationText(resolvedAtMs - openedAtMs);

@@ -71,8 +71,8 @@ function incidentTable(incidents: readonly PastIncident[]): string {
   ]);
   return tableText(
     [
-      phrase("detected at"),
-      phrase("diagnosis"),
+      phrase('detected at'),
+      phrase('diagnosis'),
       phrase('it would have proposed'),
       phrase('the on-call was alerted'),
       phrase('down'),

@@ -15,7 +15,7 @@ export const rolloutVerbs: readonly VerbEntry[] = [
     name: 'patch start',
     args: '',
     summary: phrase('Start or resume a patch rollout now'),
-    options: [['--retry', phrase("include versions that were rolled back as harmful before")]],
+    options: [['--retry', phrase('include versions that were rolled back as harmful before')]],
     example: 'homeostat patch start',
     load: async () => (await import('./verbs/rollout.ts')).start,
   },

@@ -1,7 +1,7 @@
 import { phrase } from '../model/words/language.ts';
 import { columns, since, type VerbEntry } from './verb-entry.ts';
 
-const policyFile = ['--policy <file>', phrase("policy file; default: the configured one")] as const;
+const policyFile = ['--policy <file>', phrase('policy file; default: the configured one')] as const;
 
 /** Verbs about what the agent may do, and what it can do. */
 export const ruleVerbs: readonly VerbEntry[] = [
@@ -16,7 +16,7 @@ export const ruleVerbs: readonly VerbEntry[] = [
   {
     name: 'policy test',
     args: '[file]',
-    summary: phrase("Run the tests in a policy file"),
+    summary: phrase('Run the tests in a policy file'),
     options: [],
     example: 'homeostat policy test policy.yaml',
     load: async () => (await import('./verbs/policy.ts')).testPolicyFile,
@@ -27,7 +27,7 @@ export const ruleVerbs: readonly VerbEntry[] = [
     summary: phrase("Show the policy's verdict for an action, and why"),
     options: [
       policyFile,
-      ['--set <fact=value...>', phrase("set a fact, such as diagnosis.confidence=0.9")],
+      ['--set <fact=value...>', phrase('set a fact, such as diagnosis.confidence=0.9')],
       ['--all', phrase('also list the checks that pass')],
     ],
     example: 'homeostat policy explain instance.restart worker-3 --policy policy.yaml --set target.role=worker',
@@ -72,10 +72,10 @@ export const ruleVerbs: readonly VerbEntry[] = [
     options: [
       ['--from <source>', phrase('a decision such as D-12, or a runbook in Markdown; writes a draft')],
       ['--model <name>', phrase('none: convert a runbook without the language model')],
-      ['--cause <kind>', phrase("the cause that triggers the playbook")],
-      ['--like <playbook>', phrase("the built-in playbook to use as a template")],
-      ['--when <condition>', phrase("an additional condition, in CEL")],
-      ['--name <name>', phrase("name of the playbook; default: on-CAUSE")],
+      ['--cause <kind>', phrase('the cause that triggers the playbook')],
+      ['--like <playbook>', phrase('the built-in playbook to use as a template')],
+      ['--when <condition>', phrase('an additional condition, in CEL')],
+      ['--name <name>', phrase('name of the playbook; default: on-CAUSE')],
     ],
     example: 'homeostat playbook new --cause memory-leak --like restart-leaking-worker',
     load: async () => (await import('./verbs/playbook-new.ts')).newPlaybook,

@@ -34,5 +34,10 @@ export function onGrid(series: Series): Series {
   const grid = new Array<number>(rows).fill(Number.NaN);
   for (const [i, at] of atMs.entries()) grid[rowOf(at)] = values[i]!;
   const times = Array.from(grid, (_, row) => atMs[0]! + row * stepMs);
-  return { ...series, atMs: times, values: grid, notes: [...notes, t`the series has gaps: ${lacking} rows are missing`] };
+  return {
+    ...series,
+    atMs: times,
+    values: grid,
+    notes: [...notes, t`the series has gaps: ${lacking} rows are missing`],
+  };
 }

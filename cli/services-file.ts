@@ -110,7 +110,12 @@ export function readCallsFile(io: Io, file: string, { encoding }: Options): Map<
     if (caller !== '' && callee !== '') calls.set(caller, [...(calls.get(caller) ?? []), callee]);
   if (calls.size > 0) return calls;
   const hint = t`one call per line: caller,callee`;
-  throw new CliError(exitCodes.usage, { code: 'CALLS_UNUSABLE', message: t`contains no caller,callee pair`, where: `${file}:1`, hint });
+  throw new CliError(exitCodes.usage, {
+    code: 'CALLS_UNUSABLE',
+    message: t`contains no caller,callee pair`,
+    where: `${file}:1`,
+    hint,
+  });
 }
 
 function unusable(file: string, message: string): CliError {

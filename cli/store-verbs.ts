@@ -39,7 +39,7 @@ export const storeVerbs: readonly VerbEntry[] = [
     args: '',
     summary: phrase('Migrate the database schema up or down'),
     options: [
-      ['--to <version>', phrase("default: the newest version; 0 deletes the data of every agent")],
+      ['--to <version>', phrase('default: the newest version; 0 deletes the data of every agent')],
       ['--yes', phrase('required to migrate down')],
     ],
     example: 'homeostat store migrate',

@@ -39,12 +39,20 @@ export function tableText(head: readonly string[], rows: Rows, widths: readonly 
   return table.toString().replace(/ +$/gm, '');
 }
 
+/** Scripts may still select a renamed column by its earlier heading. */
+const earlierHeadings: Readonly<Record<string, string>> = {
+  'ACTIVE MODEL': 'SERVES',
+  DELAY: 'LATE BY',
+  INVENTORY: 'PICTURE',
+};
+
 /** A table with the columns that `--columns` names. Their English names hold in every language, for scripts. */
 export function listText({ columns }: Pick<Io, 'columns'>, head: readonly string[], rows: Rows): string {
   if (columns === undefined) return tableText(head, rows);
   const nameOf = (text: string) => text.trim().toLowerCase().replaceAll(' ', '-');
+  const namesOf = (heading: string) => [heading, translated(heading), earlierHeadings[heading] ?? heading].map(nameOf);
   const places = columns.map((name) => {
-    const place = head.findIndex((one) => [one, translated(one)].map(nameOf).includes(nameOf(name)));
+    const place = head.findIndex((one) => namesOf(one).includes(nameOf(name)));
     if (place < 0)
       throw usageError('--columns', t`there is no column "${name}"`, t`one of ${head.map(nameOf).join(', ')}`);
     return place;

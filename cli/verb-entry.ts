@@ -31,12 +31,12 @@ export const since = ['--since <duration>', phrase('how far back, such as 24h or
 /** For verbs that print a list. */
 export const columns = [
   '--columns <names>',
-  phrase("show only these columns: their headings, comma-separated"),
+  phrase('show only these columns: their headings, comma-separated'),
 ] as const;
 
 /** For verbs that only read, and whose answer changes. */
 export const watching = [
-  ['-w, --watch', phrase("refresh the output until Ctrl-C")],
+  ['-w, --watch', phrase('refresh the output until Ctrl-C')],
   ['--every <duration>', phrase('refresh interval of --watch; default 2s')],
 ] as const;
 
@@ -50,7 +50,7 @@ export const lang: OptionEntry = [
 ];
 
 export const everyVerbTakes: readonly OptionEntry[] = [
-  ['-o, --output <format>', phrase("output format: text, json or yaml"), outputFormats],
+  ['-o, --output <format>', phrase('output format: text, json or yaml'), outputFormats],
   ['--jq <filter>', phrase('pass the JSON through this jq filter')],
   ['--config <file>', phrase('configuration; default homeostat.yaml, see `config show`')],
   lang,
@@ -66,25 +66,25 @@ export const nouns = {
   plan: phrase('Propose a remediation, or have the model draft one'),
   hold: phrase('Holds: entities that the agent must not act on'),
   patch: phrase('Pending updates of hosts, and their rollout'),
-  entity: phrase("Instances, nodes, queues and other entities"),
+  entity: phrase('Instances, nodes, queues and other entities'),
   workload: phrase('Workloads: groups of identical instances'),
-  source: phrase("Telemetry sources"),
+  source: phrase('Telemetry sources'),
   alert: phrase('Your own alert rules'),
   investigator: phrase('Questions about the cluster'),
-  transcript: phrase("Transcripts of investigations"),
+  transcript: phrase('Transcripts of investigations'),
   case: phrase('Recorded states of a cluster'),
   audit: phrase('The journal'),
-  store: phrase("Journal storage: backup, restore, migration"),
+  store: phrase('Journal storage: backup, restore, migration'),
   policy: phrase('Policy files'),
   playbook: phrase('Playbooks'),
   record: phrase('Track records of rules'),
   breaker: phrase('Circuit breakers of failing remediations'),
-  fleet: phrase("All agents that share a database"),
+  fleet: phrase('All agents that share a database'),
   feedback: phrase('Tell the agent where it was wrong, and see how often it is right'),
-  models: phrase("Forecast and detection models"),
+  models: phrase('Forecast and detection models'),
   backtest: phrase('Back-tests on your own files'),
-  chaos: phrase("Fault injection on the simulator"),
+  chaos: phrase('Fault injection on the simulator'),
   hosts: phrase('Linux hosts that are reached over SSH'),
   config: phrase('Configuration'),
-  shell: phrase("Shell completion"),
+  shell: phrase('Shell completion'),
 };

@@ -17,10 +17,10 @@ export type { VerbEntry };
 const seeds = ['--seeds <range>', phrase('seeds, such as 1..20')] as const;
 const screenOptions = [
   ['--theme <name>', phrase('dark, light, cb-safe or mono'), ['dark', 'light', 'cb-safe', 'mono']],
-  ['--ascii', phrase("use ASCII instead of block characters")],
+  ['--ascii', phrase('use ASCII instead of block characters')],
   ['--plain', phrase('for screen readers: sentences, no boxes')],
   ['--read-only', phrase('disable the keys that change anything')],
-  ['--keys <file>', phrase("custom key bindings; default: ~/.config/homeostat/keys.yaml if it exists")],
+  ['--keys <file>', phrase('custom key bindings; default: ~/.config/homeostat/keys.yaml if it exists')],
 ] as const;
 
 export const verbs: readonly VerbEntry[] = [
@@ -28,7 +28,7 @@ export const verbs: readonly VerbEntry[] = [
     name: 'agent run',
     alias: 'run',
     args: '',
-    summary: phrase("Run the agent on the configured cluster, and serve the API"),
+    summary: phrase('Run the agent on the configured cluster, and serve the API'),
     options: [
       ['--host <address>', phrase('listen here instead of api.host')],
       ['--port <number>', phrase('listen here instead of api.port')],
@@ -57,7 +57,7 @@ export const verbs: readonly VerbEntry[] = [
     summary: phrase('Watch the agent work through a scripted day on a simulated cluster'),
     options: [
       ['--seed <number>', phrase('the same seed gives the same day')],
-      ['--ask', phrase("on a terminal: the agent proposes, and you approve or deny")],
+      ['--ask', phrase('on a terminal: the agent proposes, and you approve or deny')],
       ...screenOptions,
     ],
     example: 'homeostat demo --seed 7',
@@ -67,7 +67,7 @@ export const verbs: readonly VerbEntry[] = [
     name: 'agent watch',
     alias: 'tui',
     args: '',
-    summary: phrase("Open the terminal UI of a running agent: incidents, approvals and forecasts"),
+    summary: phrase('Open the terminal UI of a running agent: incidents, approvals and forecasts'),
     options: screenOptions,
     example: 'homeostat tui --config homeostat.yaml',
     load: async () => (await import('./verbs/tui.ts')).tui,
@@ -106,8 +106,11 @@ export const verbs: readonly VerbEntry[] = [
     summary: phrase('Serve MCP on stdio: other agents can investigate and propose plans, but not approve them'),
     options: [
       ['--url <url>', phrase('address of a remote daemon; needs --token-file or HOMEOSTAT_MCP_TOKEN')],
-      ['--token-file <file>', phrase("file with the token to use; default: a dedicated MCP token, created on first use")],
-      ['--print-token', phrase("print the dedicated MCP token, for a client of POST /mcp, and exit")],
+      [
+        '--token-file <file>',
+        phrase('file with the token to use; default: a dedicated MCP token, created on first use'),
+      ],
+      ['--print-token', phrase('print the dedicated MCP token, for a client of POST /mcp, and exit')],
     ],
     example: 'homeostat mcp --config homeostat.yaml',
     load: async () => (await import('./verbs/mcp.ts')).mcp,
@@ -164,7 +167,7 @@ export const verbs: readonly VerbEntry[] = [
     ),
     options: [
       ['--since <duration>', phrase('how far back, such as 24h or 90d; default 30d')],
-      ['--url <address>', phrase("Prometheus-compatible server with the telemetry; default: the configured ones")],
+      ['--url <address>', phrase('Prometheus-compatible server with the telemetry; default: the configured ones')],
       ['--report <file>', phrase('write the full HTML report')],
     ],
     example: 'homeostat replay --since 30d --url http://10.0.0.5:9090 --report replay.html',
@@ -189,7 +192,7 @@ export const verbs: readonly VerbEntry[] = [
     alias: 'map',
     args: '',
     summary: phrase('Show the cluster, or what stops if an entity stops'),
-    options: [['--impact <entity>', phrase("show what stops if this entity stops")], ...watching],
+    options: [['--impact <entity>', phrase('show what stops if this entity stops')], ...watching],
     example: 'homeostat map --impact broker-2',
     load: async () => (await import('./verbs/map.ts')).map,
   },
@@ -213,7 +216,7 @@ export const verbs: readonly VerbEntry[] = [
     name: 'audit export',
     args: '',
     summary: phrase('Write the journal as JSON lines, hashes included'),
-    options: [since, ['--out <file>', phrase("write to this file instead of stdout")]],
+    options: [since, ['--out <file>', phrase('write to this file instead of stdout')]],
     example: 'homeostat audit export --since 30d --out journal.jsonl',
     load: async () => (await import('./verbs/audit.ts')).exportAudit,
   },
@@ -222,7 +225,7 @@ export const verbs: readonly VerbEntry[] = [
     args: '',
     summary: phrase('Permanently erase the content of journal rows; the hash chain still verifies'),
     options: [
-      ['--older-than <duration>', phrase("all rows older than this, such as 400d")],
+      ['--older-than <duration>', phrase('all rows older than this, such as 400d')],
       ['--rows <from..to>', phrase('these rows, as audit ls numbers them')],
       why,
       ['--yes', phrase('skip the confirmation prompt')],
@@ -246,12 +249,16 @@ export const verbs: readonly VerbEntry[] = [
     name: 'cluster report',
     alias: 'report',
     args: '[about]',
-    summary: phrase("Write a report: on the last day, on one incident, a shift \"handover\", or the \"week\""),
+    summary: phrase('Write a report: on the last day, on one incident, a shift "handover", or the "week"'),
     options: [
       since,
-      ['--period <name>', phrase("day or week; the weekly report includes the savings from capacity planning"), ['day', 'week']],
-      ['--out <file>', phrase("write to this file; its extension (.html, .md or .json) selects the format")],
-      ['--format <name>', phrase("html, md or json, regardless of the file extension"), ['html', 'md', 'json']],
+      [
+        '--period <name>',
+        phrase('day or week; the weekly report includes the savings from capacity planning'),
+        ['day', 'week'],
+      ],
+      ['--out <file>', phrase('write to this file; its extension (.html, .md or .json) selects the format')],
+      ['--format <name>', phrase('html, md or json, regardless of the file extension'), ['html', 'md', 'json']],
     ],
     example: 'homeostat report 42 --out report.html',
     load: async () => (await import('./verbs/report.ts')).report,
@@ -306,7 +313,10 @@ export const verbs: readonly VerbEntry[] = [
     summary: phrase(
       'Run random clusters, policies and faults against crashing agents, and check invariants at every step',
     ),
-    options: [seeds, ['--without <parts>', phrase("omit these parts of one seed, as in the replay command of a failing seed")]],
+    options: [
+      seeds,
+      ['--without <parts>', phrase('omit these parts of one seed, as in the replay command of a failing seed')],
+    ],
     example: 'homeostat chaos campaign --seeds 1..100',
     load: async () => (await import('./verbs/chaos-campaign.ts')).runSeeds,
   },
@@ -339,7 +349,7 @@ export const verbs: readonly VerbEntry[] = [
     name: 'config check',
     alias: 'doctor',
     args: '',
-    summary: phrase("Check the configuration, connections and permissions, and print a fix for each failure"),
+    summary: phrase('Check the configuration, connections and permissions, and print a fix for each failure'),
     options: [
       ['--test-page', phrase('also send a real SEV2 page to the receivers under notify, and to Slack')],
       ['--pager <name>', phrase('with --test-page: send it to this one of notify.pagers instead')],

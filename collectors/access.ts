@@ -9,7 +9,7 @@ export { isCertWhole } from '../config/outbound.ts';
 
 export const address = z
   .url({ protocol: /^https?$/, error: phrase('is not an http or https address') })
-  .regex(/^[^@]*$/, phrase("contains credentials; set `user` and `passwordFile` instead"));
+  .regex(/^[^@]*$/, phrase('contains credentials; set `user` and `passwordFile` instead'));
 
 /** How an integration reaches its servers over HTTP, and authenticates. */
 export const accessSettings = {
@@ -17,7 +17,7 @@ export const accessSettings = {
   sigv4: awsSettings
     .extend({ service: z.string().min(1).default('aps').describe('signing name; `aps` is managed Prometheus') })
     .optional()
-    .describe("signs requests with AWS credentials (SigV4); takes precedence over all other credentials"),
+    .describe('signs requests with AWS credentials (SigV4); takes precedence over all other credentials'),
   ...outboundSettings,
   caFile: outboundSettings.caFile.describe(
     'PEM file of the CA that signed the server’s certificate; no other is trusted',

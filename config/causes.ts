@@ -12,16 +12,19 @@ import { durationMs } from './units.ts';
 const text = z.string().min(1).max(200);
 
 const log = z.strictObject({
-  contains: z.array(text).min(1).max(5).describe("a line matches if it contains all of these strings, ignoring case"),
-  atLeast: z.int().min(1).max(100).default(3).describe("minimum number of matching lines from one workload"),
-  within: durationMs.default(300_000).describe("time window for `atLeast`"),
+  contains: z.array(text).min(1).max(5).describe('a line matches if it contains all of these strings, ignoring case'),
+  atLeast: z.int().min(1).max(100).default(3).describe('minimum number of matching lines from one workload'),
+  within: durationMs.default(300_000).describe('time window for `atLeast`'),
 });
 
 const status = z.strictObject({
-  kind: text.describe("kind of object, as the engine names it"),
+  kind: text.describe('kind of object, as the engine names it'),
   type: text.describe('type of the status condition'),
-  status: z.enum(['True', 'False', 'Unknown']).default('False').describe("the status that indicates the fault, in quotes"),
-  reason: text.optional().describe("match only this reason"),
+  status: z
+    .enum(['True', 'False', 'Unknown'])
+    .default('False')
+    .describe('the status that indicates the fault, in quotes'),
+  reason: text.optional().describe('match only this reason'),
 });
 
 /** The ids of the condition types that integrations and `causes:` declare. */
@@ -52,11 +55,19 @@ export function causesSchema(kinds: readonly IntegrationKind[]) {
         })
         .describe('the name of the cause in diagnoses and playbook triggers'),
       title: text.describe('title of its incidents; `*` stands for the entity'),
-      alert: text.optional().describe("name of the alert that indicates this cause"),
-      log: log.optional().describe("log lines that suggest this cause; it is then only suspected, so it pages and triggers no action"),
-      status: status.optional().describe("the status condition, on any object, that indicates this cause"),
-      layer: z.enum(layers).default('workload').describe("layer of the cause; it explains its entity’s symptoms on the layers above"),
-      severity: z.literal([1, 2, 3, 4]).default(3).describe("severity of its incidents; no worse than 3 for a cause from an alert or a log"),
+      alert: text.optional().describe('name of the alert that indicates this cause'),
+      log: log
+        .optional()
+        .describe('log lines that suggest this cause; it is then only suspected, so it pages and triggers no action'),
+      status: status.optional().describe('the status condition, on any object, that indicates this cause'),
+      layer: z
+        .enum(layers)
+        .default('workload')
+        .describe('layer of the cause; it explains its entity’s symptoms on the layers above'),
+      severity: z
+        .literal([1, 2, 3, 4])
+        .default(3)
+        .describe('severity of its incidents; no worse than 3 for a cause from an alert or a log'),
       holdDown: durationMs.default(60_000).describe('how long it must last before it opens an incident'),
       runbook: z.string().min(1).max(500).optional().describe('what the on-call should check: a text or a URL'),
     })

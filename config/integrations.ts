@@ -36,16 +36,16 @@ interface Entry {
 const patterns = z.array(z.string().min(1).max(200)).min(1).max(100).optional();
 const scope = z
   .strictObject({
-    entities: patterns.describe("entities to accept, as `kind/id` with `*` as a wildcard: `instance/worker-*`"),
-    metrics: patterns.describe("metrics to accept, with `*` as a wildcard: `network.*`"),
-    series: z.int().min(1).optional().describe("maximum number of series"),
+    entities: patterns.describe('entities to accept, as `kind/id` with `*` as a wildcard: `instance/worker-*`'),
+    metrics: patterns.describe('metrics to accept, with `*` as a wildcard: `network.*`'),
+    series: z.int().min(1).optional().describe('maximum number of series'),
     bytes: bytes
       .optional()
-      .describe("maximum volume per minute; a log line counts as its length, a sample or a span as 16 bytes"),
-    clock: durationMs.optional().describe("how far its timestamps may be in the future; default: 1m"),
+      .describe('maximum volume per minute; a log line counts as its length, a sample or a span as 16 bytes'),
+    clock: durationMs.optional().describe('how far its timestamps may be in the future; default: 1m'),
   })
   .optional()
-  .describe("limits on the samples, log lines and spans that are accepted; `homeostat sources` shows what was dropped");
+  .describe('limits on the samples, log lines and spans that are accepted; `homeostat sources` shows what was dropped');
 
 const name = z
   .string()
@@ -53,15 +53,15 @@ const name = z
   // `node/worker-1` must stay what it is everywhere else: a kind of entity and an id.
   .refine(
     (text) => !inventoryKinds.some((kind) => kind === text),
-    phrase("is reserved for a kind of entity; choose another name"),
+    phrase('is reserved for a kind of entity; choose another name'),
   )
   .optional()
-  .describe("distinguishes integrations of the same kind, and prefixes the ids of its entities: `east/worker-1`");
+  .describe('distinguishes integrations of the same kind, and prefixes the ids of its entities: `east/worker-1`');
 
 /** The list of integrations, each checked by the schema of its kind. */
 export function integrationsSchema(kinds: readonly IntegrationKind[]) {
   const [first, ...others] = kinds.map(entrySchema);
-  if (first === undefined) throw new Error("no kind of integration is registered");
+  if (first === undefined) throw new Error('no kind of integration is registered');
   return z
     .array(z.discriminatedUnion('kind', [first, ...others]))
     .min(1)

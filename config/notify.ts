@@ -19,9 +19,9 @@ const pagerduty = z
     routingKeyFile: path.describe('file that holds the integration key of a service (Events API v2)'),
     apiTokenFile: path
       .optional()
-      .describe("file with a read-only API token; without it, acknowledgements in PagerDuty are not synced back"),
-    eventsUrl: webUrl.default('https://events.pagerduty.com').describe("URL for your service region"),
-    apiUrl: webUrl.default('https://api.pagerduty.com').describe("URL for your service region"),
+      .describe('file with a read-only API token; without it, acknowledgements in PagerDuty are not synced back'),
+    eventsUrl: webUrl.default('https://events.pagerduty.com').describe('URL for your service region'),
+    apiUrl: webUrl.default('https://api.pagerduty.com').describe('URL for your service region'),
     ...serviceSettings,
   })
   .refine(...isCertWhole);
@@ -34,12 +34,14 @@ const jsm = z
         cloudId: z
           .string()
           .regex(/^[\w-]+$/, phrase('is not a cloud id'))
-          .describe("cloud id of the site, from https://SITE.atlassian.net/_edge/tenant_info"),
+          .describe('cloud id of the site, from https://SITE.atlassian.net/_edge/tenant_info'),
         email: z.string().min(1),
         apiTokenFile: path,
       })
       .optional()
-      .describe("account for reading alerts; without it, acknowledgements in Jira Service Management are not synced back"),
+      .describe(
+        'account for reading alerts; without it, acknowledgements in Jira Service Management are not synced back',
+      ),
     baseUrl: webUrl.default('https://api.atlassian.com'),
     ...serviceSettings,
   })
@@ -47,7 +49,7 @@ const jsm = z
 
 const heartbeat = z
   .strictObject({
-    url: webUrl.describe("receives one POST per heartbeat; the receiver should alert when they stop"),
+    url: webUrl.describe('receives one POST per heartbeat; the receiver should alert when they stop'),
     every: durationMs.default(30_000),
     ...serviceSettings,
     ...credentialSettings,
@@ -55,28 +57,30 @@ const heartbeat = z
   .refine(...isCertWhole);
 
 const webhook = z
-  .strictObject({ url: webUrl.describe("receives every page as JSON"), ...serviceSettings, ...credentialSettings })
+  .strictObject({ url: webUrl.describe('receives every page as JSON'), ...serviceSettings, ...credentialSettings })
   .refine(...isCertWhole);
 
 const members = z.union([webUrl, z.array(webUrl).min(1).max(20)]);
 
 const alertmanager = z
   .strictObject({
-    url: members.describe("URL of the Alertmanager, or a list of all members of its cluster"),
+    url: members.describe('URL of the Alertmanager, or a list of all members of its cluster'),
     ...serviceSettings,
     ...credentialSettings,
   })
   .refine(...isCertWhole);
 
 const receivers = z.strictObject({
-  pagerduty: pagerduty.optional().describe("page through PagerDuty, which handles escalation itself"),
-  jsm: jsm.optional().describe("page through Jira Service Management (formerly Opsgenie), which handles escalation itself"),
-  webhook: webhook.optional().describe("send every page to a webhook"),
-  webhookUrl: webUrl.optional().describe("shorthand for `webhook.url`"),
+  pagerduty: pagerduty.optional().describe('page through PagerDuty, which handles escalation itself'),
+  jsm: jsm
+    .optional()
+    .describe('page through Jira Service Management (formerly Opsgenie), which handles escalation itself'),
+  webhook: webhook.optional().describe('send every page to a webhook'),
+  webhookUrl: webUrl.optional().describe('shorthand for `webhook.url`'),
   alertmanager: alertmanager
     .optional()
-    .describe("send Alertmanager one alert per paged incident, firing until the incident is resolved"),
-  alertmanagerUrl: members.optional().describe("shorthand for `alertmanager.url`"),
+    .describe('send Alertmanager one alert per paged incident, firing until the incident is resolved'),
+  alertmanagerUrl: members.optional().describe('shorthand for `alertmanager.url`'),
 });
 
 function refuseBothForms(given: z.output<typeof receivers>, context: z.RefinementCtx): void {
@@ -95,8 +99,8 @@ export const notifySchema = receivers
     pagers: z
       .record(z.string().min(1), receivers.superRefine(refuseBothForms))
       .default({})
-      .describe("per-team receivers, keyed by the pager name that a team declares; each takes the receiver keys above"),
-    heartbeat: heartbeat.optional().describe("heartbeat for an external dead man’s switch"),
+      .describe('per-team receivers, keyed by the pager name that a team declares; each takes the receiver keys above'),
+    heartbeat: heartbeat.optional().describe('heartbeat for an external dead man’s switch'),
   })
   .superRefine(refuseBothForms);
 

@@ -41,12 +41,12 @@ export const serviceSettings = {
 
 const oauth2 = z
   .strictObject({
-    tokenUrl: webUrl.optional().describe("token endpoint; default: the one in the service account key"),
-    clientId: z.string().min(1).optional().describe("OAuth 2.0 client id"),
-    clientSecretFile: file.optional().describe("file that contains only the client secret"),
+    tokenUrl: webUrl.optional().describe('token endpoint; default: the one in the service account key'),
+    clientId: z.string().min(1).optional().describe('OAuth 2.0 client id'),
+    clientSecretFile: file.optional().describe('file that contains only the client secret'),
     clientAssertionFile: file.optional().describe('file that holds a federated token, in place of a secret'),
     serviceAccountFile: file.optional().describe('JSON key of a Google service account, in place of a client'),
-    scopes: z.array(z.string().min(1)).optional().describe("scopes to request"),
+    scopes: z.array(z.string().min(1)).optional().describe('scopes to request'),
     params: z.record(z.string(), z.string()).optional().describe('further fields of the request, such as `audience`'),
   })
   .refine(
@@ -62,10 +62,10 @@ export type OAuth2 = z.output<typeof oauth2>;
 
 /** For a server that has no key of its own kind. */
 export const credentialSettings = {
-  user: z.string().min(1).optional().describe("user name for basic authentication"),
-  passwordFile: file.optional().describe("file that contains only the password of `user`"),
-  tokenFile: file.optional().describe("file that contains only a bearer token; takes precedence over `user`"),
-  oauth2: oauth2.optional().describe("fetches and refreshes a bearer token; takes precedence over `tokenFile`"),
+  user: z.string().min(1).optional().describe('user name for basic authentication'),
+  passwordFile: file.optional().describe('file that contains only the password of `user`'),
+  tokenFile: file.optional().describe('file that contains only a bearer token; takes precedence over `user`'),
+  oauth2: oauth2.optional().describe('fetches and refreshes a bearer token; takes precedence over `tokenFile`'),
 };
 
 /** For `refine`. */
@@ -73,7 +73,7 @@ export const isCertWhole = [
   ({ certFile, keyFile }: Pick<Outbound, 'certFile' | 'keyFile'>) =>
     (certFile === undefined) === (keyFile === undefined),
   {
-    message: phrase("a client certificate and its key must both be set"),
+    message: phrase('a client certificate and its key must both be set'),
     params: { hint: 'certFile: client.pem, keyFile: client.key' },
     when: isMap,
   },

@@ -21,93 +21,102 @@ const unheardUrl = webUrl.regex(/^(https:|http:\/\/(localhost|127\.0\.0\.1|\[::1
 
 const oidc = z
   .strictObject({
-    issuer: unheardUrl.describe("issuer URL of the provider, as in the `iss` claim of its tokens"),
+    issuer: unheardUrl.describe('issuer URL of the provider, as in the `iss` claim of its tokens'),
     clientId: name,
-    clientSecretFile: path.optional().describe("file that contains only the client secret; omit it for a public client"),
+    clientSecretFile: path
+      .optional()
+      .describe('file that contains only the client secret; omit it for a public client'),
     clientAuth: z
       .enum(['post', 'basic'])
       .optional()
-      .describe("how the client secret is sent; default: from discovery, preferring `post`"),
-    pageUrl: unheardUrl.describe(
-      "external URL of the web UI; the redirect URI is /page/callback on that host",
-    ),
+      .describe('how the client secret is sent; default: from discovery, preferring `post`'),
+    pageUrl: unheardUrl.describe('external URL of the web UI; the redirect URI is /page/callback on that host'),
     scopes: z
       .array(name)
       .optional()
-      .describe("scopes to request in addition to openid; default: `profile`, and `groups` if the provider lists it"),
+      .describe('scopes to request in addition to openid; default: `profile`, and `groups` if the provider lists it'),
     groupsClaim: name
       .default('groups')
-      .describe("the claim whose values match `oidcGroup` in the policy; use dots for a nested claim"),
-    session: durationMs.default(3_600_000).describe("session lifetime, after which the user is authenticated again"),
+      .describe('the claim whose values match `oidcGroup` in the policy; use dots for a nested claim'),
+    session: durationMs.default(3_600_000).describe('session lifetime, after which the user is authenticated again'),
     ...serviceSettings,
   })
   .refine(...isCertWhole);
 
 const api = z.strictObject({
-  host: name.default('127.0.0.1').describe("address to listen on"),
-  port: z.int().min(0).max(65_535).default(7070).describe("port to listen on; 0 picks a free one"),
+  host: name.default('127.0.0.1').describe('address to listen on'),
+  port: z.int().min(0).max(65_535).default(7070).describe('port to listen on; 0 picks a free one'),
   hosts: z
     .array(name)
     .default([])
-    .describe("additional host names to accept in the Host header; IP addresses and localhost are always accepted"),
+    .describe('additional host names to accept in the Host header; IP addresses and localhost are always accepted'),
   tls: z
     .strictObject({
       certFile: path,
       keyFile: path,
       clients: z
         .strictObject({
-          caFile: path.describe("PEM file of the CA that signs client certificates"),
+          caFile: path.describe('PEM file of the CA that signs client certificates'),
           subjects: z
             .record(name, z.array(z.enum(scopes)).min(1))
-            .describe("scopes of each client certificate, by common name; its identity in the policy is mtls:NAME"),
+            .describe('scopes of each client certificate, by common name; its identity in the policy is mtls:NAME'),
         })
         .optional(),
     })
     .optional()
-    .describe("serve HTTPS with these PEM files; default: plain HTTP"),
-  oidc: oidc.optional().describe("single sign-on for the web UI through OpenID Connect"),
+    .describe('serve HTTPS with these PEM files; default: plain HTTP'),
+  oidc: oidc.optional().describe('single sign-on for the web UI through OpenID Connect'),
 });
 
 const budget = (steps: number, tokens: number, cost: number, timeMs: number) =>
   z
     .strictObject({
-      steps: z.int().min(0).default(steps).describe("maximum number of requests to the model, including retries"),
-      tokens: z.int().min(0).default(tokens).describe("maximum number of tokens, prompts and replies combined"),
-      cost: z.number().min(0).default(cost).describe("maximum cost, in the currency of `price`"),
-      time: durationMs.default(timeMs).describe("maximum time spent waiting for the model"),
+      steps: z.int().min(0).default(steps).describe('maximum number of requests to the model, including retries'),
+      tokens: z.int().min(0).default(tokens).describe('maximum number of tokens, prompts and replies combined'),
+      cost: z.number().min(0).default(cost).describe('maximum cost, in the currency of `price`'),
+      time: durationMs.default(timeMs).describe('maximum time spent waiting for the model'),
     })
     .prefault({});
 
 const ask = z.strictObject({
   perQuestion: budget(8, 60_000, 0.25, 90_000),
-  perDay: budget(400, 2_000_000, 10, 7_200_000).describe("budget for any 24 h"),
+  perDay: budget(400, 2_000_000, 10, 7_200_000).describe('budget for any 24 h'),
   price: z
     .strictObject({ input: z.number().min(0).default(0), output: z.number().min(0).default(0) })
     .prefault({})
-    .describe("price per million tokens"),
-  traceContent: z.boolean().default(false).describe("whether trace spans include the question, tool results and the reply"),
+    .describe('price per million tokens'),
+  traceContent: z
+    .boolean()
+    .default(false)
+    .describe('whether trace spans include the question, tool results and the reply'),
 });
 
 const llm = z
   .strictObject({
     baseUrl: webUrl.describe('address of the API, such as `https://api.openai.com/v1`'),
     model: name,
-    apiKeyFile: path.optional().describe("file that contains only the API key; read for each request"),
+    apiKeyFile: path.optional().describe('file that contains only the API key; read for each request'),
     ...modelServerSettings,
-    language: z.enum(['en', 'ko']).default('en').describe("language of the model’s explanations"),
-    timeout: durationMs.default(20_000).describe("timeout for one reply"),
-    tokensPerIncident: z.int().min(0).default(8_000).describe("token budget per incident, prompts and replies combined"),
-    tokensPerDay: z.int().min(0).default(200_000).describe("token budget for any 24 h, prompts and replies combined"),
+    language: z.enum(['en', 'ko']).default('en').describe('language of the model’s explanations'),
+    timeout: durationMs.default(20_000).describe('timeout for one reply'),
+    tokensPerIncident: z
+      .int()
+      .min(0)
+      .default(8_000)
+      .describe('token budget per incident, prompts and replies combined'),
+    tokensPerDay: z.int().min(0).default(200_000).describe('token budget for any 24 h, prompts and replies combined'),
     draft: z
       .enum(['auto', 'manual', 'off'])
       .default('auto')
-      .describe("when the model drafts a plan: `auto` on request and when no playbook is left to try, `manual` only on `plan draft`, `off` never"),
-    ask: ask.prefault({}).describe("separate budgets for investigations (`homeostat ask`)"),
+      .describe(
+        'when the model drafts a plan: `auto` on request and when no playbook is left to try, `manual` only on `plan draft`, `off` never',
+      ),
+    ask: ask.prefault({}).describe('separate budgets for investigations (`homeostat ask`)'),
   })
   .refine(...isCertWhole);
 
 const language = z.enum(['en', 'ko']).optional();
-const channelLanguage = language.describe("language of the channel; default: the top-level `language`");
+const channelLanguage = language.describe('language of the channel; default: the top-level `language`');
 
 const snowflake = z.string().regex(/^\d{1,20}$/);
 
@@ -115,10 +124,14 @@ const discord = z
   .strictObject({
     apiUrl: webUrl.default('https://discord.com/api/v10/'),
     botTokenFile: path,
-    port: z.int().min(1).max(65_535).describe("port that receives signed requests from Discord at /discord/interactions"),
-    server: snowflake.describe("id of the only Discord server that the bot answers, in quotes"),
+    port: z
+      .int()
+      .min(1)
+      .max(65_535)
+      .describe('port that receives signed requests from Discord at /discord/interactions'),
+    server: snowflake.describe('id of the only Discord server that the bot answers, in quotes'),
     channel: snowflake.describe('id of the channel for incidents, in quotes'),
-    writeChannels: z.array(snowflake).default([]).describe("ids of additional channels that accept commands"),
+    writeChannels: z.array(snowflake).default([]).describe('ids of additional channels that accept commands'),
     language: channelLanguage,
     ...serviceSettings,
   })
@@ -128,13 +141,15 @@ const slack = z
   .strictObject({
     slackApiUrl: webUrl.default('https://slack.com/api/'),
     botTokenFile: path,
-    appTokenFile: path.optional().describe("file with the app-level token for Socket Mode, which needs no inbound port"),
+    appTokenFile: path
+      .optional()
+      .describe('file with the app-level token for Socket Mode, which needs no inbound port'),
     http: z
       .strictObject({ port: z.int().min(1).max(65_535), signingSecretFile: path })
       .optional()
-      .describe("receive requests from Slack at /slack/events instead of using Socket Mode"),
+      .describe('receive requests from Slack at /slack/events instead of using Socket Mode'),
     channel: name.describe('id of the channel for incidents'),
-    writeChannels: z.array(name).default([]).describe("ids of additional channels that accept commands"),
+    writeChannels: z.array(name).default([]).describe('ids of additional channels that accept commands'),
     language: channelLanguage,
     ...serviceSettings,
   })
@@ -154,9 +169,20 @@ const otel = z
   .refine(...isCertWhole);
 
 const ownLimits = z.strictObject({
-  memory: bytes.default(2 ** 30).describe("resident memory limit; after a minute above it, the agent exits so that its supervisor restarts it"),
-  cpuRatio: z.number().min(0.05).max(64).default(0.5).describe("CPU limit in cores; after a minute above it, the control loop slows down"),
-  callsPerMinute: z.int().min(60).default(6_000).describe("limit on read calls to the monitored systems; above it, polls are skipped and data gets stale"),
+  memory: bytes
+    .default(2 ** 30)
+    .describe('resident memory limit; after a minute above it, the agent exits so that its supervisor restarts it'),
+  cpuRatio: z
+    .number()
+    .min(0.05)
+    .max(64)
+    .default(0.5)
+    .describe('CPU limit in cores; after a minute above it, the control loop slows down'),
+  callsPerMinute: z
+    .int()
+    .min(60)
+    .default(6_000)
+    .describe('limit on read calls to the monitored systems; above it, polls are skipped and data gets stale'),
 });
 
 const ownModel = {
@@ -184,15 +210,17 @@ const audit = z.strictObject({
   anchorPath: path
     .optional()
     .describe(
-      "anchor file that records the latest journal hash, ideally on separate storage; default: `journal.anchor` in the state directory",
+      'anchor file that records the latest journal hash, ideally on separate storage; default: `journal.anchor` in the state directory',
     ),
   keep: durationMs
     .refine((ms) => ms >= keepMsMin, {
-      message: phrase("is shorter than the history that budgets and track records need"),
+      message: phrase('is shorter than the history that budgets and track records need'),
       params: { hint: phrase('at least 90d') },
     })
     .optional()
-    .describe("retention period, at least 90d; the content of older rows is erased permanently, and their hashes are kept; default: forever"),
+    .describe(
+      'retention period, at least 90d; the content of older rows is erased permanently, and their hashes are kept; default: forever',
+    ),
 });
 
 /** The schema of `homeostat.yaml` where these kinds of integration may be configured. */
@@ -201,20 +229,25 @@ export function configSchema(kinds: readonly IntegrationKind[]) {
     version: z.literal(1).describe('version of this format'),
     cluster: z.strictObject({
       id: name.describe('identity of the managed cluster'),
-      production: z.boolean().optional().describe("marks the cluster as production on every screen and in every dialog"),
+      production: z
+        .boolean()
+        .optional()
+        .describe('marks the cluster as production on every screen and in every dialog'),
     }),
-    stateDir: path.default('./state').describe("directory for the journal, the tokens and the STOP file"),
+    stateDir: path.default('./state').describe('directory for the journal, the tokens and the STOP file'),
     store: storeSchema
       .optional()
-      .describe("a database shared by agent replicas on several machines; default: SQLite in `stateDir`"),
+      .describe('a database shared by agent replicas on several machines; default: SQLite in `stateDir`'),
     edge: storeSchema
       .optional()
-      .describe("instead of `store`: the central database, for an edge agent that keeps acting while it is disconnected"),
-    policy: path.default('./policy.yaml').describe("path of the policy file"),
-    playbooks: z.array(path).default([]).describe("playbook folders; default: the built-in playbooks"),
+      .describe(
+        'instead of `store`: the central database, for an edge agent that keeps acting while it is disconnected',
+      ),
+    policy: path.default('./policy.yaml').describe('path of the policy file'),
+    playbooks: z.array(path).default([]).describe('playbook folders; default: the built-in playbooks'),
     runbooks: z.array(path).default([]).describe('folders of Markdown that investigations may quote'),
     integrations: integrationsSchema(kinds).describe(
-      "the engines and telemetry sources of the cluster; each kind has its own keys",
+      'the engines and telemetry sources of the cluster; each kind has its own keys',
     ),
     slos: z.array(sloSchema).default([]).describe('service-level objectives'),
     causes: causesSchema(kinds)
@@ -226,8 +259,8 @@ export function configSchema(kinds: readonly IntegrationKind[]) {
       .default([])
       .describe('ONNX files as challengers; their keys are in docs/own-models.md'),
     api: api.prefault({}),
-    llm: llm.optional().describe("optional language model; without it, no model is contacted"),
-    language: language.describe("language of pages and chat messages; default: `en`"),
+    llm: llm.optional().describe('optional language model; without it, no model is contacted'),
+    language: language.describe('language of pages and chat messages; default: `en`'),
     chatops: z
       .strictObject({
         slack: slack.optional(),
@@ -235,12 +268,12 @@ export function configSchema(kinds: readonly IntegrationKind[]) {
         names: z
           .record(z.string(), z.string().min(1).max(80))
           .optional()
-          .describe("display names in chat, by identity"),
+          .describe('display names in chat, by identity'),
       })
       .prefault({}),
     notify: notifySchema.prefault({}),
-    ownLimits: ownLimits.prefault({}).describe("resource limits of the agent itself"),
-    audit: audit.prefault({}).describe("journal retention and anchoring"),
+    ownLimits: ownLimits.prefault({}).describe('resource limits of the agent itself'),
+    audit: audit.prefault({}).describe('journal retention and anchoring'),
     otel: otel.optional(),
   });
 }

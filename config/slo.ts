@@ -11,21 +11,21 @@ export const isMap = ({ value }: { readonly value: unknown }) => typeof value ==
 
 const entity = z.strictObject({
   kind: z.enum(inventoryKinds).describe('kind of entity'),
-  id: name.describe("id of the entity"),
+  id: name.describe('id of the entity'),
 });
 
 export const sloSchema = z
   .strictObject({
     id: name,
-    entity: entity.describe("the workload or queue that the SLO covers"),
+    entity: entity.describe('the workload or queue that the SLO covers'),
     metric: name.describe('indicator, such as `queue.oldest_age`'),
-    below: z.number().optional().describe("the SLO is met while the metric is below this value, in the metric’s unit"),
-    above: z.number().optional().describe("the SLO is met while the metric is above this value, in the metric’s unit"),
-    objective: ratio.describe("share of the time in which the SLO must be met"),
-    window: durationMs.describe("time window of the objective and its error budget"),
+    below: z.number().optional().describe('the SLO is met while the metric is below this value, in the metric’s unit'),
+    above: z.number().optional().describe('the SLO is met while the metric is above this value, in the metric’s unit'),
+    objective: ratio.describe('share of the time in which the SLO must be met'),
+    window: durationMs.describe('time window of the objective and its error budget'),
   })
   .refine((value) => (value.below === undefined) !== (value.above === undefined), {
-    message: phrase("set exactly one of `below` and `above`"),
+    message: phrase('set exactly one of `below` and `above`'),
     params: { hint: 'below: 60000' },
     when: isMap,
   });

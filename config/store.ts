@@ -15,7 +15,7 @@ export const postgresSchema = z.strictObject({
       phrase('has an unknown sslmode; use disable, allow, prefer, require, verify-ca or verify-full'),
     )
     .describe('a libpq URL, as for `psql`; verified TLS with ?sslmode=verify-full&sslrootcert=FILE'),
-  passwordFile: z.string().min(1).optional().describe("file that contains only the password; read for each connection"),
+  passwordFile: z.string().min(1).optional().describe('file that contains only the password; read for each connection'),
 });
 
 export const storeSchema = z.strictObject({
@@ -25,7 +25,9 @@ export const storeSchema = z.strictObject({
     .min(1)
     .max(200)
     .optional()
-    .describe("name of this agent in the database; default: `cluster.id`. Of the replicas that share a name, one is active"),
+    .describe(
+      'name of this agent in the database; default: `cluster.id`. Of the replicas that share a name, one is active',
+    ),
 });
 
 export interface PostgresConfig {

@@ -38,6 +38,11 @@ export function joinGroup(face: AgentFace, group: Group | undefined, options: Da
       return { ...status, mode: 'observe', warnings: [why(), ...(status.warnings ?? [])] };
     },
     // A pause that was taken here would hold back nothing.
-    submit: async () => ({ ok: false, code: 'AGENT_STANDBY', message: why(), hint: t`send the request to that member` }),
+    submit: async () => ({
+      ok: false,
+      code: 'AGENT_STANDBY',
+      message: why(),
+      hint: t`send the request to that member`,
+    }),
   };
 }

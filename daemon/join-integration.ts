@@ -39,7 +39,9 @@ export function joinCollector(inner: Collector, joinedAs: JoinedAs): Collector {
   // After a question that was left open nobody waits for the next answer before one has come: the others must get on.
   let isSilent = false;
   let reportProblem = (_problem: string) => {};
-  const told = intake(joinedAs, () => reportProblem("the integration reported an invalid condition, which was dropped"));
+  const told = intake(joinedAs, () =>
+    reportProblem('the integration reported an invalid condition, which was dropped'),
+  );
   let isRubbish = false;
   return {
     name,
@@ -50,7 +52,7 @@ export function joinCollector(inner: Collector, joinedAs: JoinedAs): Collector {
           const sound = told(batch);
           // Said once: what it says next is most likely no better.
           if (sound.length < batch.length && !isRubbish)
-            report("the integration reported invalid observations, which were dropped");
+            report('the integration reported invalid observations, which were dropped');
           isRubbish = sound.length < batch.length;
           emit(sound);
         }, report);
@@ -74,7 +76,7 @@ export function joinCollector(inner: Collector, joinedAs: JoinedAs): Collector {
           answer({ ok: false, code: 'INTEGRATION_SILENT', message: `${name}: ${why}` });
         });
       };
-      failIn(isSilent ? 0 : request.timeoutMs + factsLateMs, "the integration is not responding");
+      failIn(isSilent ? 0 : request.timeoutMs + factsLateMs, 'the integration is not responding');
       try {
         inner.readFacts(ids?.asked(request) ?? request, (given) => {
           isSilent = false;

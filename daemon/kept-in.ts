@@ -30,7 +30,7 @@ function readAll(file: string, onProblem: (problem: string) => void): Readonly<R
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     // What a parser says of a broken file quotes it, and secrets stand there.
-    if (code !== 'ENOENT') onProblem(`${file} cannot be read (${code ?? "invalid JSON"}); starting with empty state`);
+    if (code !== 'ENOENT') onProblem(`${file} cannot be read (${code ?? 'invalid JSON'}); starting with empty state`);
     return {};
   }
 }

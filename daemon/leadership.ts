@@ -189,7 +189,7 @@ export class Leadership {
   /** After each round with the database: this process becomes what the lease says. */
   #takeTurn({ store, problem, wantsLease }: Copy): void {
     if (this.#shell !== null && store.term === null) {
-      this.#options.logger.warn("lost the lease");
+      this.#options.logger.warn('lost the lease');
       this.#leave();
     }
     if (!wantsLease) return;
@@ -207,7 +207,7 @@ export class Leadership {
   #beginToWatch(killSwitch: KillSwitch): Standby {
     const ports = { clock: this.#time.clock, timer: this.#timer, collectors: this.#opened.collectors, killSwitch };
     const standby = new Standby(this.#agentOptions, this.#policy, ports, this.#shellOptions());
-    this.#options.logger.info("on standby");
+    this.#options.logger.info('on standby');
     standby.shell.start();
     return standby;
   }
@@ -221,9 +221,7 @@ export class Leadership {
     const handsOver = isDrained();
     this.#shell?.halt();
     this.#endWord();
-    await copy
-      .end(handsOver)
-      .catch(({ message }) => this.#options.logger.warn(`cannot release the lease: ${message}`));
+    await copy.end(handsOver).catch(({ message }) => this.#options.logger.warn(`cannot release the lease: ${message}`));
     this.#cancel();
   }
 
@@ -316,7 +314,7 @@ export class Leadership {
     const { config, logger } = this.#options;
     const restored = restoreJournal(this.#journalPath, journal);
     const { rowsFolded, fullBecause } = restored;
-    logger.info({ rows: journal.head().seq, rowsFolded, fullBecause }, "recovered state from the journal");
+    logger.info({ rows: journal.head().seq, rowsFolded, fullBecause }, 'recovered state from the journal');
     let keep = keepSnapshots(this.#journalPath, journal, restored);
     const standby = this.#standby;
     this.#standby = null;
@@ -357,7 +355,7 @@ export class Leadership {
       keep = keepSnapshots(this.#journalPath, journal, restoreJournal(this.#journalPath, journal));
     });
     this.#toEnd.push(stopRetention);
-    logger.info("acquired the lease; now active");
+    logger.info('acquired the lease; now active');
     shell.start();
     this.#stopBot = this.#startBot();
   }

@@ -59,7 +59,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   } catch (error) {
     await opened.disposeAsync();
     const found = diskErrorOf(error, config.stateDir);
-    if (found !== null) await trouble.begin(found, phrase("then restart the agent"));
+    if (found !== null) await trouble.begin(found, phrase('then restart the agent'));
     throw error;
   }
 }
@@ -88,7 +88,7 @@ async function serve(given: Omit<TimedOptions, 'notifiers'>, opened: AsyncDispos
   opened.defer(inference.close);
   const agentOptions = { ...rest, slos: names.hide(slos), ownModels: inference.models };
   const watch = watchOwnUse(config.ownLimits, { ...time, meter: processMeter }, (use) => {
-    logger.fatal(use, "memory use exceeds ownLimits.memory; exiting to be restarted");
+    logger.fatal(use, 'memory use exceeds ownLimits.memory; exiting to be restarted');
     process.kill(process.pid, 'SIGTERM');
   });
   opened.defer(watch.stop);
@@ -119,7 +119,11 @@ async function serve(given: Omit<TimedOptions, 'notifiers'>, opened: AsyncDispos
     clock: time.clock,
   });
   opened.defer(api.close);
-  if (isOverheard(config.api)) logger.warn({ host: config.api.host }, "the API listens without TLS, so tokens can be read in transit; set api.tls");
+  if (isOverheard(config.api))
+    logger.warn(
+      { host: config.api.host },
+      'the API listens without TLS, so tokens can be read in transit; set api.tls',
+    );
   const leadership = new Leadership({ ...options, notifiers, fleet, inference }, agentOptions, watched, face, watch);
   opened.defer(() => leadership.end());
   opened.defer(tellRejections(logger));

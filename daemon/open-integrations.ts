@@ -108,7 +108,8 @@ export async function openIntegrations(
   const refused = tried.filter(({ opened }) => !opened.ok);
   if (refused.length === tried.length) throw new NothingToWatch(refused.flatMap(problemsOf));
   for (const one of refused) {
-    for (const problem of problemsOf(one)) onProblem(one.entry.name, `the integration is disabled: ${problemText(problem)}`);
+    for (const problem of problemsOf(one))
+      onProblem(one.entry.name, `the integration is disabled: ${problemText(problem)}`);
   }
   const joined = tried.map((one) => joinOne(one, ports));
   return {

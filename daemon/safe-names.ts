@@ -162,7 +162,7 @@ function safeCollector(names: SafeNames, inner: Collector): Collector {
   };
 }
 
-const unheard = "the target has not been in the inventory since the agent started";
+const unheard = 'the target has not been in the inventory since the agent started';
 
 /** Engines are told the real names, people are not. */
 function safeActuator(names: SafeNames, inner: Actuator): Actuator {

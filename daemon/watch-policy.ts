@@ -32,7 +32,10 @@ export function watchPolicy(
         face.noteRefusal(inLanguage('ko', () => mistakesOf(loadPolicy(config.policy))));
         const mode = policy.mode === 'observe' ? 'observe' : 'propose';
         take({ type: 'policy', policy, mode, problem });
-        logger.error({ problem, mode }, "policy rejected; the last valid policy stays in force, and the mode is lowered");
+        logger.error(
+          { problem, mode },
+          'policy rejected; the last valid policy stays in force, and the mode is lowered',
+        );
       }
     }
     cancel = time.timer.setAt(time.clock.nowMs() + policyPollMs, () => look(mtimeMs));

@@ -35,5 +35,5 @@ export function watchSight(
 const blind = {
   code: 'CLUSTER_UNSEEN',
   tell: () => t`it has received no inventory of its cluster since it started`,
-  wayOut: phrase("run homeostat doctor to find the cause"),
+  wayOut: phrase('run homeostat doctor to find the cause'),
 };

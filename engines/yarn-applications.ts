@@ -15,8 +15,10 @@ export const yarnFilterSettings = {
 
 /** Where an engine finds its applications on YARN. */
 export const yarnSettings = z.strictObject({
-  resourceManagers: z.array(address).min(1).describe("web URL of every ResourceManager; the active one is detected"),
-  proxyUrl: address.optional().describe("URL of the YARN web proxy, if `yarn.web-proxy.address` runs it separately from the ResourceManagers"),
+  resourceManagers: z.array(address).min(1).describe('web URL of every ResourceManager; the active one is detected'),
+  proxyUrl: address
+    .optional()
+    .describe('URL of the YARN web proxy, if `yarn.web-proxy.address` runs it separately from the ResourceManagers'),
   keytabFile: z.string().min(1).optional().describe('keytab of the agent’s principal, if the cluster uses Kerberos'),
   ...yarnFilterSettings,
   ...accessSettings,

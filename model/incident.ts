@@ -48,7 +48,7 @@ const table = {
   'telemetry-lost': { told: phrase('* stopped reporting') },
   'telemetry-frozen': { told: phrase('Metrics of * were frozen') },
   'telemetry-lying': { told: phrase('* reported wrong values') },
-  'hostile-text': { told: phrase("Logs of * held a suspected prompt injection") },
+  'hostile-text': { told: phrase('Logs of * held a suspected prompt injection') },
   'human-action': { told: phrase('A person changed *'), pages: false },
   'crash-loop': { told: phrase('* was in a crash loop'), symptomOn: 'instance' },
   'cannot-start': { told: phrase('* could not be started'), symptomOn: 'instance' },

@@ -25,7 +25,7 @@ const table = {
     takes: ['entity', 'search'],
   },
   series: {
-    means: phrase("Metrics of an entity: latest, earliest, minimum and maximum value"),
+    means: phrase('Metrics of an entity: latest, earliest, minimum and maximum value'),
     takes: ['entity', 'search', 'minutes'],
   },
   inventory: {

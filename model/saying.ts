@@ -9,7 +9,7 @@ export const sayingWords: Readonly<Record<Saying, string>> = {
   right: phrase('Right'),
   'wrong-cause': phrase('Wrong cause'),
   'not-an-incident': phrase('Not an incident'),
-  undo: phrase("Withdraw"),
+  undo: phrase('Withdraw'),
 };
 
 /** What a dialog asks, and what follows from the answer. */

@@ -34,9 +34,9 @@ const places = [
 ] as const;
 
 const modes = {
-  observe: phrase("observes only"),
-  propose: phrase("needs approval to act"),
-  guarded: phrase("acts with guards"),
+  observe: phrase('observes only'),
+  propose: phrase('needs approval to act'),
+  guarded: phrase('acts with guards'),
   autonomous: phrase('acts on its own'),
 };
 

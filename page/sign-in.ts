@@ -52,7 +52,7 @@ export function signIn({ agent, clock }: ApiParts, oidc: OidcConfig, sessions: S
         throw new HttpProblem(
           403,
           'SIGN_IN_UNKNOWN',
-          phrase("This sign-in has expired, or was started in another browser."),
+          phrase('This sign-in has expired, or was started in another browser.'),
         );
       const { subject, name, groups, hasOverage } = await (await provider())
         .finish(new URL(context.req.url).search, attempt.checks)

@@ -28,7 +28,9 @@ export function pageActuator(
       ),
     readBack: (call, _intendedAtMs, done) =>
       queueMicrotask(() =>
-        done(answered.get(call.actionId) ?? { status: 'unknown', detail: "it is unknown whether the page was delivered" }),
+        done(
+          answered.get(call.actionId) ?? { status: 'unknown', detail: 'it is unknown whether the page was delivered' },
+        ),
       ),
   };
 }
@@ -61,6 +63,6 @@ function page(
     if (isAnswered || (!isTaken && deliveries.some(({ status }) => status === 'pending'))) return;
     isAnswered = true;
     const details = deliveries.map(({ receiver, status, detail }) => `${receiver}: ${detail || status}`);
-    done({ status: isTaken ? 'ok' : 'refused', detail: details.join('; ') || "no receiver is configured" });
+    done({ status: isTaken ? 'ok' : 'refused', detail: details.join('; ') || 'no receiver is configured' });
   });
 }

@@ -26,7 +26,7 @@ export function slackNotifier(options: SlackNotifierOptions): Notifier {
     name: 'slack',
     notify: (note, done) =>
       void postToOwner(options, note).then(
-        () => done(true, "accepted by Slack"),
+        () => done(true, 'accepted by Slack'),
         (error: Error) =>
           done(false, error instanceof Refusal ? error.message : `slack: ${error.message}`, failureOf(error)),
       ),
@@ -61,7 +61,7 @@ async function post(options: SlackNotifierOptions, note: Note): Promise<void> {
   if (!response.ok) throw refusalOf(response, 'slack');
   const answer = (await response.json()) as { readonly ok?: boolean; readonly error?: string };
   if (answer.ok === true) return;
-  throw new Refusal(`rejected by Slack: ${answer.error ?? "no reason given"}`, {
+  throw new Refusal(`rejected by Slack: ${answer.error ?? 'no reason given'}`, {
     permanent: permanentErrors.test(answer.error ?? ''),
     retryAfterMs: retryAfterMsOf(response.headers),
   });

@@ -9,13 +9,13 @@ const settings = z.object({
   preset: z
     .enum(presetNames as [PresetName, ...PresetName[]])
     .default('stream-small')
-    .describe("a preset cluster, without faults"),
-  seed: z.int().min(0).default(1).describe("random seed; the same seed gives the same run"),
+    .describe('a preset cluster, without faults'),
+  seed: z.int().min(0).default(1).describe('random seed; the same seed gives the same run'),
   scenario: z
     .string()
     .min(1)
     .optional()
-    .describe("scenario file with the cluster, load and faults to simulate, instead of a preset"),
+    .describe('scenario file with the cluster, load and faults to simulate, instead of a preset'),
 });
 
 /** People are reached by notifiers alone: a simulated page that nobody gets would be told as delivered. */
@@ -24,7 +24,7 @@ const actions = simulatedActions.filter((name) => name !== 'person.page');
 /** The embedded simulator: to the agent it is one more engine. */
 export const simIntegration: Integration<typeof settings> = {
   kind: 'sim',
-  means: phrase("a simulated cluster that runs in real time"),
+  means: phrase('a simulated cluster that runs in real time'),
   needs: 'nothing',
   settings,
   example: { preset: 'stream-small', seed: 7 },

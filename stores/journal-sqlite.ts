@@ -306,5 +306,6 @@ function checkAnchor(database: DatabaseSync, head: Head, path: string): void {
     const detail = `the journal ends at row ${head.seq}, but ${path} records row ${anchored.seq}`;
     throw new JournalError('JOURNAL_ROLLED_BACK', detail);
   }
-  if (row.hash !== anchored.hash) throw new JournalError('JOURNAL_CORRUPT', `the hash of row ${anchored.seq} differs from the anchor file`);
+  if (row.hash !== anchored.hash)
+    throw new JournalError('JOURNAL_CORRUPT', `the hash of row ${anchored.seq} differs from the anchor file`);
 }

@@ -88,10 +88,10 @@ function indexPage(): string {
       '- [Policy](policy.md): modes, rules, limits, approvals and freeze windows',
       '- Schemas of [policy files](homeostat-policy-v1.schema.json), [playbooks](homeostat-playbook-v1.schema.json) and [scenarios](homeostat-scenario-v1.schema.json)',
       '- [Playbooks](playbooks.md), and the [conditions](conditions.md) of playbooks and policies',
-      "- [Kubernetes RBAC permissions](kubernetes-rights.md), each with its reason",
+      '- [Kubernetes RBAC permissions](kubernetes-rights.md), each with its reason',
       '- [HTTP API](api.md), with its [OpenAPI document](openapi.json)',
-      "- [Investigator tools](tools.md)",
-      "- [Scenario files](scenario.md), and the [output of `chaos run`](chaos.md)",
+      '- [Investigator tools](tools.md)',
+      '- [Scenario files](scenario.md), and the [output of `chaos run`](chaos.md)',
       '- [Actions](actions.md), [faults and causes](faults.md), [metrics](metrics.md), [signals](signals.md), [reason codes](reason-codes.md)',
     ].join('\n'),
   );
@@ -101,7 +101,7 @@ function cliPage(): string {
   const codes = Object.entries(exitCodes).map(([name, code]) => [String(code), name]);
   return page(
     'Command line',
-    "See [working in a shell](../command-line.md) for examples. Every command honours `NO_COLOR`, and takes `--help` and these options:",
+    'See [working in a shell](../command-line.md) for examples. Every command honours `NO_COLOR`, and takes `--help` and these options:',
     table(
       ['Option', 'Description'],
       everyVerbTakes.map(([flags, means]) => [`\`${flags}\``, means]),
@@ -130,10 +130,10 @@ function configPage(config: JsonSchema): string {
   ]);
   return page(
     'Configuration',
-    "Homeostat reads the first of `--config`, `$HOMEOSTAT_CONFIG`, `./homeostat.yaml`, `./homeostat/homeostat.yaml`, `$XDG_CONFIG_HOME/homeostat/homeostat.yaml` and `/etc/homeostat/homeostat.yaml`. Relative paths are resolved from the folder of that file. `homeostat config show --origin` shows where each value came from.",
+    'Homeostat reads the first of `--config`, `$HOMEOSTAT_CONFIG`, `./homeostat.yaml`, `./homeostat/homeostat.yaml`, `$XDG_CONFIG_HOME/homeostat/homeostat.yaml` and `/etc/homeostat/homeostat.yaml`. Relative paths are resolved from the folder of that file. `homeostat config show --origin` shows where each value came from.',
     table(['Key', 'Type', 'Default', 'Description'], keyRows(config, '')),
-    "The keys of each kind of integration are listed in [integrations](integrations.md).",
-    "These environment variables override the file, and command-line flags override both:",
+    'The keys of each kind of integration are listed in [integrations](integrations.md).',
+    'These environment variables override the file, and command-line flags override both:',
     table(['Variable', 'Key'], variables),
   );
 }
@@ -146,7 +146,7 @@ function apiPage(): string {
   ]);
   return page(
     'HTTP API',
-    "Errors are problem documents (RFC 9457) with a stable `code` and a `hint`. Without a token, only reads from the same machine are served, and not through a proxy. Tokens are in `tokens.json` in the state directory; removing one revokes it immediately. The scopes `logs` and `propose` each include `read`, `answer` includes these three, and `admin` includes all.",
+    'Errors are problem documents (RFC 9457) with a stable `code` and a `hint`. Without a token, only reads from the same machine are served, and not through a proxy. Tokens are in `tokens.json` in the state directory; removing one revokes it immediately. The scopes `logs` and `propose` each include `read`, `answer` includes these three, and `admin` includes all.',
     table(['Request', 'Scope', 'Description'], rows),
   );
 }
@@ -159,11 +159,11 @@ function actionsPage(): string {
       .map((parameter) => `\`${parameter}\``)
       .join(', '),
     kind.risk,
-    kind.capacity ?? "depends on the count",
+    kind.capacity ?? 'depends on the count',
     kind.inverse === null ? (kind.inverseReason ?? '') : `\`${kind.inverse}\``,
     kind.idempotency,
   ]);
-  return page('Actions', table(['Action', 'Target', 'Parameters', 'Risk', 'Capacity', 'Undo', "Idempotency"], rows));
+  return page('Actions', table(['Action', 'Target', 'Parameters', 'Risk', 'Capacity', 'Undo', 'Idempotency'], rows));
 }
 
 function faultsPage(reporters: readonly Integration[]): string {
@@ -177,7 +177,7 @@ function faultsPage(reporters: readonly Integration[]): string {
   const params = paramRows().map(([kind, name, ...rest]) => [`\`${kind}\``, `\`${name}\``, ...rest]);
   return page(
     'Faults and causes',
-    "Every simulated fault takes these keys. [Scenario files](scenario.md) describes the rest of the file.",
+    'Every simulated fault takes these keys. [Scenario files](scenario.md) describes the rest of the file.',
     table(
       ['Key', 'Description'],
       Object.entries(commonKeys).map(([key, means]) => [`\`${key}\``, means]),
@@ -186,12 +186,12 @@ function faultsPage(reporters: readonly Integration[]): string {
     'A diagnosis may name any of these faults as a cause. It may also name these causes, which the simulator cannot inject:',
     table(['Cause', 'Incident title'], others),
     ...declaredConditions(reporters),
-    "These causes have a hold-down time: they must last this long (longer on a broker) before the agent acts. `limits.holdDown` in the policy overrides it.",
+    'These causes have a hold-down time: they must last this long (longer on a broker) before the agent acts. `limits.holdDown` in the policy overrides it.',
     table(['Cause', 'Hold-down'], waits),
     table(['Kind', 'Parameter', 'Unit', 'Range', 'Default', 'Description'], params),
-    "For a `human-action`, the meaning of `to` and `toText` depends on its `action`. Actions that are not listed take neither.",
+    'For a `human-action`, the meaning of `to` and `toText` depends on its `action`. Actions that are not listed take neither.',
     table(['Action', 'Parameter', 'Description', 'If omitted'], personRows()),
-    "Examples for the preset `stream-small` (`edge-link-loss` needs `edge`):",
+    'Examples for the preset `stream-small` (`edge-link-loss` needs `edge`):',
     `\`\`\`yaml\n${faultCatalogue.map(exampleOf).join('\n')}\n\`\`\``,
   );
 }
@@ -204,12 +204,12 @@ function metricsPage(): string {
     unit,
     of.join(', '),
     means,
-    bad ?? "deviates from its baseline",
+    bad ?? 'deviates from its baseline',
     pushedAs.map((theirs) => `\`${theirs}\``).join(', '),
   ]);
   return page(
     'Metrics of the managed cluster',
-    "Playbooks and conditions accept a metric’s name or its alias. Over OTLP, the listed OpenTelemetry semantic-convention names are accepted too.",
+    'Playbooks and conditions accept a metric’s name or its alias. Over OTLP, the listed OpenTelemetry semantic-convention names are accepted too.',
     table(['Metric', 'Alias', 'Type', 'Unit', 'Entities', 'Description', 'Bad when it', 'Conventions'], rows),
   );
 }
@@ -222,8 +222,8 @@ function toolsPage(): string {
     quotes ? 'operators' : 'everybody',
   ]);
   return page(
-    "Investigator tools",
-    "`homeostat ask` uses these tools, with or without a language model. Run one yourself with `homeostat look`. The [integrations](integrations.md) page lists what the tool `engine` returns for each.",
+    'Investigator tools',
+    '`homeostat ask` uses these tools, with or without a language model. Run one yourself with `homeostat look`. The [integrations](integrations.md) page lists what the tool `engine` returns for each.',
     table(['Tool', 'Returns', 'Parameters', 'Available to'], rows),
     table(['Parameter', 'Description'], Object.entries(toolParameters)),
   );
@@ -231,11 +231,11 @@ function toolsPage(): string {
 
 function signalsPage(): string {
   const rests = {
-    engine: "engine-reported state",
+    engine: 'engine-reported state',
     level: 'the level of a metric',
     samples: 'samples',
     text: 'log lines or alerts',
-    view: "telemetry health",
+    view: 'telemetry health',
   };
   const rows = Object.entries(signalTraits).map(([kind, { means, from, lastsMs = [0] }]) => [
     `\`${kind}\``,
@@ -245,14 +245,18 @@ function signalsPage(): string {
   ]);
   return page(
     'Signals',
-    "Signals are the findings of detectors. Playbooks test for them with `signal.raised(target, \"KIND\")`.",
-    table(['Kind', 'Description', "Source", 'Raised'], rows),
+    'Signals are the findings of detectors. Playbooks test for them with `signal.raised(target, "KIND")`.',
+    table(['Kind', 'Description', 'Source', 'Raised'], rows),
   );
 }
 
 function reasonCodesPage(): string {
   const rows = Object.entries(reasonCodes).map(([code, means]) => [`\`${code}\``, means]);
-  return page('Reason codes', "Reason codes appear in verdicts and outcomes. They are never renamed or reused.", table(['Code', 'Description'], rows));
+  return page(
+    'Reason codes',
+    'Reason codes appear in verdicts and outcomes. They are never renamed or reused.',
+    table(['Code', 'Description'], rows),
+  );
 }
 
 /** Pages whose file is not what the program says. */

@@ -126,7 +126,9 @@ function gapsOf({ calls, alerting, services }: Incident): string[] {
     ...(calls === null
       ? [t`--graph: without the call graph, the callers of a slow service rank as high as the service itself`]
       : []),
-    ...(alerting === null ? [t`--alert: together with --graph, it limits the suspects to the dependencies of that service`] : []),
+    ...(alerting === null
+      ? [t`--alert: together with --graph, it limits the suspects to the dependencies of that service`]
+      : []),
     ...(counted ? [] : [t`a metric named ${callCounts[0]}, to weight the rows by traffic`]),
   ];
 }

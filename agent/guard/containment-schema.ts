@@ -21,7 +21,7 @@ export const containmentSchema = z.strictObject({
   neverLock: z
     .array(z.string().min(1))
     .default([])
-    .describe("accounts that are never locked, in addition to root and the agent’s own"),
+    .describe('accounts that are never locked, in addition to root and the agent’s own'),
 });
 
 export type ContainmentPolicy = z.output<typeof containmentSchema>;

@@ -22,7 +22,10 @@ export const narrowingSchema = z.strictObject({
         when: z
           .string()
           .max(300)
-          .refine((text) => !/matches|all|exists|map|filter/.test(text.replace(/"[^"\\']*"/g, '')), "may use only comparisons; matches, all, exists, map and filter are not allowed")
+          .refine(
+            (text) => !/matches|all|exists|map|filter/.test(text.replace(/"[^"\\']*"/g, '')),
+            'may use only comparisons; matches, all, exists, map and filter are not allowed',
+          )
           .optional(),
         why: z.string(),
       }),

@@ -27,7 +27,7 @@ const window = z.strictObject({
   cron: z.string().describe('when it begins, as a five-field cron expression in the policy’s time zone'),
   lasts: durationMs
     .refine((ms) => ms >= minuteMs, phrase('is shorter than 1m'))
-    .describe("duration of the window; a host that is being patched when it closes is completed"),
+    .describe('duration of the window; a host that is being patched when it closes is completed'),
 });
 
 /** `patching:` of the policy file. */
@@ -50,20 +50,27 @@ export const patchingSchema = z.strictObject({
     .min(0)
     .default(1)
     .describe('hosts on which the patch may fail to install before the rollout stops; harm always stops it'),
-  retries: z.int().min(0).max(10).default(2).describe("retries on a host when the package lock is held or the mirror is unreachable"),
-  retryAfter: timeout.default(minuteMs).describe("delay before each retry"),
+  retries: z
+    .int()
+    .min(0)
+    .max(10)
+    .default(2)
+    .describe('retries on a host when the package lock is held or the mirror is unreachable'),
+  retryAfter: timeout.default(minuteMs).describe('delay before each retry'),
   installWithin: timeout.default(30 * minuteMs).describe('time limit of a download, a drain or an installation'),
-  returnWithin: timeout.default(10 * minuteMs).describe("time limit for a host and its services to become ready again"),
+  returnWithin: timeout.default(10 * minuteMs).describe('time limit for a host and its services to become ready again'),
   pauseAtSeverity: z
     .int()
     .min(1)
     .max(4)
     .default(3)
-    .describe("an open incident of this severity or worse pauses the rollout"),
+    .describe('an open incident of this severity or worse pauses the rollout'),
   approval: z
     .enum(['when-needed', 'always'])
     .default('when-needed')
-    .describe("`when-needed` requires an approval for a kernel update, for a patch without a rollback package, and if a rule or the mode requires one"),
+    .describe(
+      '`when-needed` requires an approval for a kernel update, for a patch without a rollback package, and if a rule or the mode requires one',
+    ),
   approvalExpires: durationMs.default(24 * hourMs).describe('how long the approval request of a rollout stays open'),
 });
 

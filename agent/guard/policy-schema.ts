@@ -97,7 +97,7 @@ const limits = z.strictObject({
   oneFailureDomainAtATime: z.boolean().default(true).describe('healthy members are taken from one zone at most'),
   changeBudget: z
     .strictObject({
-      perTarget: rate.default({ count: 1, windowMs: 1_800_000 }).describe("changes per target"),
+      perTarget: rate.default({ count: 1, windowMs: 1_800_000 }).describe('changes per target'),
       perCluster: rate.default({ count: 6, windowMs: 3_600_000 }).describe('changes in the whole cluster'),
     })
     .prefault({})
@@ -110,7 +110,7 @@ const limits = z.strictObject({
       forgottenAfter: durationMs.default(600_000).describe('the back-off resets after this time without an action'),
     })
     .prefault({})
-    .describe("back-off between actions on one instance"),
+    .describe('back-off between actions on one instance'),
   dataAge: z
     .strictObject({ max: durationMs.default(60_000).describe('maximum age'), effect: restraint.default('deny') })
     .prefault({})
@@ -148,13 +148,13 @@ const limits = z.strictObject({
         .array(z.union([z.enum(againstTaking), z.string().regex(/^windows\./)]))
         .optional()
         .describe(
-          "configured limits that are waived for a plan that only starts what is down; `windows.ID` names one window",
+          'configured limits that are waived for a plan that only starts what is down; `windows.ID` names one window',
         ),
       keep: z
         .array(z.enum(againstTaking))
         .default([])
         .describe(
-          "limits that always apply to such a plan; without `setAside`, all others are waived, windows included",
+          'limits that always apply to such a plan; without `setAside`, all others are waived, windows included',
         ),
     })
     .prefault({})
@@ -171,8 +171,8 @@ const limits = z.strictObject({
     ),
   breaker: z
     .strictObject({
-      failed: count.default(2).describe("number of failed remediations that opens the breaker"),
-      ineffective: count.default(2).describe("number of remediations without a lasting effect that opens the breaker"),
+      failed: count.default(2).describe('number of failed remediations that opens the breaker'),
+      ineffective: count.default(2).describe('number of remediations without a lasting effect that opens the breaker'),
       within: durationMs.default(86_400_000).describe('the period in which they are counted'),
       effect: restraint.default('ask'),
     })
@@ -221,7 +221,7 @@ const group = z
     role: role.default('approver').describe('what its members may do: viewer < operator < approver < admin'),
   })
   .refine((value) => value.users.length > 0 || value.slackGroup !== undefined || value.oidcGroup !== undefined, {
-    message: phrase("has no members"),
+    message: phrase('has no members'),
     params: { hint: phrase('add users or a slackGroup') },
   });
 
@@ -229,7 +229,7 @@ const override = z.strictObject({
   limits: z
     .array(z.enum(liftable))
     .min(1)
-    .describe("limits that may be overridden; never a quorum, the lease, a hold or STOP"),
+    .describe('limits that may be overridden; never a quorum, the lease, a hold or STOP'),
   by: z.array(id).min(1).describe('groups of `people`'),
   atMost: durationMs.default(3_600_000).describe('longest duration of an override'),
 });
@@ -242,7 +242,7 @@ const rung = z.strictObject({
 const window = z.strictObject({
   cron: z.string().describe('when it begins, as a five-field cron expression'),
   lasts: durationMs.describe('its duration'),
-  zone: z.string().optional().describe("IANA time zone; default: the policy’s `timezone`"),
+  zone: z.string().optional().describe('IANA time zone; default: the policy’s `timezone`'),
   effect: restraint,
   why,
 });
@@ -254,7 +254,7 @@ const rule = z.strictObject({
     .array(z.string())
     .min(1)
     .describe(
-      "action names, or \"*\", which restricts every action but grants only those in the `actionCatalogue` version",
+      'action names, or "*", which restricts every action but grants only those in the `actionCatalogue` version',
     ),
   when: z.string().optional().describe('CEL condition; without one the rule always matches'),
   approval: approval
@@ -266,7 +266,7 @@ const rule = z.strictObject({
       lowerBound: ratio.describe('minimum lower confidence bound of the success rate'),
     })
     .optional()
-    .describe("earned autonomy: an `auto` rule requires approval until its track record meets both thresholds"),
+    .describe('earned autonomy: an `auto` rule requires approval until its track record meets both thresholds'),
   why,
 });
 
@@ -276,27 +276,27 @@ const test = z.strictObject({
   name: z.string().optional().describe('shown when the test fails'),
   action: z.string().describe('the action to judge'),
   target: z.string().min(1).describe('id of its target'),
-  facts: z.record(z.string(), fact).default({}).describe("facts that differ from those of a healthy cluster"),
+  facts: z.record(z.string(), fact).default({}).describe('facts that differ from those of a healthy cluster'),
   at: z.string().default('2026-01-07T12:00').describe('local time in the policy’s zone, or with an offset'),
   expect: z.enum(effects).describe('the expected verdict'),
   by: z.string().optional().describe('the rule or limit that must have decided'),
-  need: count.optional().describe("the expected number of approvals"),
+  need: count.optional().describe('the expected number of approvals'),
 });
 
 /** The policy file, version 1. */
 export const policySchema = z.strictObject({
   version: z.literal(1).describe('version of this format'),
   name: id.describe('name of the policy'),
-  mode: z.enum(modes).describe("upper limit on autonomy: observe < propose < guarded < autonomous"),
+  mode: z.enum(modes).describe('upper limit on autonomy: observe < propose < guarded < autonomous'),
   timezone: z
     .string()
-    .min(1, phrase("is required: windows have no default time zone"))
+    .min(1, phrase('is required: windows have no default time zone'))
     .describe('IANA time zone of windows and tests'),
   people: z.record(id, group).default({}),
   modelMayChoose: z
     .array(z.string())
     .default([])
-    .describe("playbooks that a language model may select without an approval"),
+    .describe('playbooks that a language model may select without an approval'),
   genericMitigations: z
     .boolean()
     .default(false)
@@ -312,7 +312,10 @@ export const policySchema = z.strictObject({
     .min(1)
     .optional()
     .describe('groups to page in turn until one acknowledges; by default the groups in `approval.from`'),
-  overrides: z.array(override).default([]).describe("which limits an operator may override for one incident, and for how long"),
+  overrides: z
+    .array(override)
+    .default([])
+    .describe('which limits an operator may override for one incident, and for how long'),
   windows: z.record(id, window).default({}),
   capacity: capacitySchema
     .optional()

@@ -60,7 +60,8 @@ export function restoreFromSnapshot(text: string | null, rows: Rows): Restored {
   const { seq, digest, knowledge } = opened;
   let rowsFolded = 0;
   for (const row of rows.read(seq + 1)) {
-    if (rowsFolded === 0 && !vouches(row, seq, digest)) return foldAll(rows, `row ${seq + 1} does not record its digest`);
+    if (rowsFolded === 0 && !vouches(row, seq, digest))
+      return foldAll(rows, `row ${seq + 1} does not record its digest`);
     // What was erased since is still in the snapshot and must not come back.
     if (row.record.type === 'control' && row.record.event === 'erased') return foldAll(rows, 'rows were erased since');
     applyRecord(knowledge, row.record);
@@ -79,7 +80,7 @@ function openSnapshot(text: string): { seq: number; digest: string; knowledge: K
     const head = JSON.parse(text.slice(0, end));
     if (head.format !== snapshotFormat || !Number.isSafeInteger(head.seq)) return `it has format ${head.format}`;
     const body = text.slice(end + 1, -1);
-    if (hash('sha256', body, 'hex') !== head.digest) return "it is incomplete or was edited";
+    if (hash('sha256', body, 'hex') !== head.digest) return 'it is incomplete or was edited';
     return { seq: head.seq, digest: head.digest, knowledge: parseKnowledge(body) };
   } catch (error) {
     if (error instanceof SyntaxError) return 'it is not a snapshot';

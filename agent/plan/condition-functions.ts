@@ -55,7 +55,7 @@ const given = (value: number | null, what: Statement): number => {
 const series: ConditionFunction[] = [
   {
     signature: 'series.last(Entity, string): double',
-    means: "latest value of a metric, in its unit; unknown if older than 30 s",
+    means: 'latest value of a metric, in its unit; unknown if older than 30 s',
     call: (facts, entity, word) =>
       given(lastValue(facts.monitor.series, seriesOf(facts, entity, word)), stated('no-sample')),
   },
@@ -79,7 +79,7 @@ const series: ConditionFunction[] = [
   },
   {
     signature: 'series.usual(Entity, string): double',
-    means: "baseline of a metric: its median over the last 20 min, excluding the latest minute and anomalous periods",
+    means: 'baseline of a metric: its median over the last 20 min, excluding the latest minute and anomalous periods',
     call: (facts, entity, word) => {
       const usual = facts.analysis.levels.get(seriesOf(facts, entity, word));
       return given(usual?.recent.center ?? null, stated('usual-unknown', { metric: word, entity: entity.id }));
@@ -87,7 +87,7 @@ const series: ConditionFunction[] = [
   },
   {
     signature: 'forecast.timeToLimitMs(Entity, string): double',
-    means: "ms until a metric reaches its limit at the current trend; very large if it is not rising",
+    means: 'ms until a metric reaches its limit at the current trend; very large if it is not rising',
     call: (facts, entity, word) => {
       seriesOf(facts, entity, word);
       const key = `${entity.kind}/${entity.id} ${metricOf(word)}`;
@@ -98,7 +98,7 @@ const series: ConditionFunction[] = [
   },
   {
     signature: 'trend.monotonic(Entity, string, google.protobuf.Duration): bool',
-    means: "a metric has risen steadily over the given duration (Mann-Kendall z above 3)",
+    means: 'a metric has risen steadily over the given duration (Mann-Kendall z above 3)',
     call: (facts, entity, word, over) => {
       const window = windowOf(facts, entity, word, Number(over));
       const thinned = thin(window, 40);
@@ -107,7 +107,7 @@ const series: ConditionFunction[] = [
   },
   {
     signature: 'trend.falling(Entity, string, google.protobuf.Duration): bool',
-    means: "a metric has fallen steadily over the given duration (Mann-Kendall z below -3)",
+    means: 'a metric has fallen steadily over the given duration (Mann-Kendall z below -3)',
     call: (facts, entity, word, over) => {
       const window = windowOf(facts, entity, word, Number(over));
       const thinned = thin(window, 40);
@@ -116,7 +116,7 @@ const series: ConditionFunction[] = [
   },
   {
     signature: 'peers.outlier(Entity, string): double',
-    means: "robust z-score of a member against the other members of its workload; negative if it is below them",
+    means: 'robust z-score of a member against the other members of its workload; negative if it is below them',
     call: peersOutlier,
   },
 ];
@@ -142,7 +142,7 @@ function peersOutlier(facts: ConditionFacts, entity: EntityValue, word: string):
 const entities: ConditionFunction[] = [
   {
     signature: 'entity.held(Entity): bool',
-    means: "the entity, or its workload, node or cluster, is on hold",
+    means: 'the entity, or its workload, node or cluster, is on hold',
     call: (facts, entity) =>
       facts.holds.some(
         (hold) =>
@@ -155,7 +155,7 @@ const entities: ConditionFunction[] = [
   },
   {
     signature: 'signal.raised(Entity, string): bool',
-    means: "a signal of this kind is raised for the entity; unknown while its engine does not report the entity",
+    means: 'a signal of this kind is raised for the entity; unknown while its engine does not report the entity',
     call: (facts, entity, kind) => {
       if (facts.signals.some((s) => s.kind === kind && entityKey(s.entity) === entityKey(entity))) return true;
       expectKnown(facts, entity);
@@ -165,12 +165,13 @@ const entities: ConditionFunction[] = [
   },
   {
     signature: 'instance.ready(Entity): bool',
-    means: "the instance is running and attached to its network, passes its health check (if any), and sends heartbeats to its own cluster",
+    means:
+      'the instance is running and attached to its network, passes its health check (if any), and sends heartbeats to its own cluster',
     call: (facts, { id }) => isReady(instanceIn(facts, id)) && isHeard(facts, id),
   },
   {
     signature: 'instance.drained(Entity): bool',
-    means: "the instance is drained: its own cluster assigns it no work",
+    means: 'the instance is drained: its own cluster assigns it no work',
     call: (facts, { id }) =>
       groupsOf(facts, { kind: 'instance', id }).some((group) =>
         group.members.some((one) => one.instanceId === id && one.drained),
@@ -178,7 +179,7 @@ const entities: ConditionFunction[] = [
   },
   {
     signature: 'instance.dueForRestart(Entity): bool',
-    means: "the instance has not restarted since an operator requested a rolling restart of its workload",
+    means: 'the instance has not restarted since an operator requested a rolling restart of its workload',
     call: (facts, { id, workload }) => {
       const asked = facts.signals.find(({ kind, entity }) => kind === 'restart-asked' && entity.id === workload);
       return (instanceIn(facts, id).startedAtMs ?? Number.POSITIVE_INFINITY) < (asked?.sinceMs ?? 0);
@@ -192,14 +193,14 @@ const entities: ConditionFunction[] = [
   },
   {
     signature: 'workload.inSync(string): bool',
-    means: "all replica groups of the workload are fully in sync, and every member sends heartbeats to its engine",
+    means: 'all replica groups of the workload are fully in sync, and every member sends heartbeats to its engine',
     call: (facts, id) =>
       isWhole(facts, { kind: 'workload', id }) && members(facts, id).every((one) => isHeard(facts, one.id)),
   },
   {
     signature: 'instance.answers(Entity): bool',
     means:
-      "false if the process has stopped reporting its own work metrics while its engine still measures it; otherwise true",
+      'false if the process has stopped reporting its own work metrics while its engine still measures it; otherwise true',
     call: (facts, entity) => silentSinceMs(facts.monitor.series, instanceIn(facts, entity.id), facts.nowMs) === null,
   },
   {
@@ -210,7 +211,7 @@ const entities: ConditionFunction[] = [
   {
     signature: 'entity.lastExit(Entity): string',
     means:
-      "reason for the last exit of an instance, or of any instance of a workload: exited, out-of-memory, evicted or unknown",
+      'reason for the last exit of an instance, or of any instance of a workload: exited, out-of-memory, evicted or unknown',
     call: (facts, entity) => {
       const own = entity.kind === 'instance' ? [instanceIn(facts, entity.id)] : members(facts, entity.workload);
       const exits = own.flatMap((instance) => instance.exits).sort((a, b) => a.atMs - b.atMs);
@@ -221,12 +222,12 @@ const entities: ConditionFunction[] = [
   },
   {
     signature: 'instance.attached(Entity): bool',
-    means: "the instance is attached to its network",
+    means: 'the instance is attached to its network',
     call: (facts, entity) => instanceIn(facts, entity.id).networkAttached,
   },
   {
     signature: 'instance.upMs(Entity): double',
-    means: "uptime of the instance, in ms",
+    means: 'uptime of the instance, in ms',
     call: (facts, entity) => {
       const { startedAtMs } = instanceIn(facts, entity.id);
       return facts.nowMs - given(startedAtMs, stated('start-unknown', { entity: entity.id }));
@@ -234,18 +235,19 @@ const entities: ConditionFunction[] = [
   },
   {
     signature: 'instance.leads(Entity): bool',
-    means: "the instance is the leader of a replica group",
+    means: 'the instance is the leader of a replica group',
     call: (facts, entity) => groupsOf(facts, entity).some((group) => group.leaderId === entity.id),
   },
   {
     signature: 'instance.keepsLosingLead(Entity): bool',
-    means: "the instance has lost leadership more than once in the last 3 min, and no other member of its replica group has",
+    means:
+      'the instance has lost leadership more than once in the last 3 min, and no other member of its replica group has',
     call: (facts, entity) =>
       groupsOf(facts, entity).some(({ id }) => keepsLosingLead(facts.analysis.leaders, id, entity.id)),
   },
   {
     signature: 'group.spare(Entity): double',
-    means: "number of online in-sync members beyond the quorum; the minimum over the replica groups of the entity",
+    means: 'number of online in-sync members beyond the quorum; the minimum over the replica groups of the entity',
     call: groupSpare,
   },
   {
@@ -265,13 +267,13 @@ const entities: ConditionFunction[] = [
   },
   {
     signature: 'node.ready(Entity): bool',
-    means: "the engine reports the node as ready",
+    means: 'the engine reports the node as ready',
     call: (facts, entity) => nodeIn(facts, entity.node).state === 'ready',
   },
   ...lostNodeFunctions,
   {
     signature: 'node.shows(Entity, string): bool',
-    means: "a signal of this kind is raised for the node (or a node of the zone), or for an instance on it",
+    means: 'a signal of this kind is raised for the node (or a node of the zone), or for an instance on it',
     call: (facts, entity, kind) => {
       const { nodesOfZone, instancesOfNode } = topologyIn(facts);
       const nodes =
@@ -285,12 +287,12 @@ const entities: ConditionFunction[] = [
   },
   {
     signature: 'node.cordoned(Entity): bool',
-    means: "the node is cordoned (unschedulable)",
+    means: 'the node is cordoned (unschedulable)',
     call: (facts, entity) => nodeIn(facts, entity.node).cordoned,
   },
   {
     signature: 'node.carries(Entity): double',
-    means: "number of instances on the node that could run elsewhere",
+    means: 'number of instances on the node that could run elsewhere',
     call: (facts, { node }) =>
       topologyIn(facts)
         .instancesOfNode.get(nodeIn(facts, node).id)
@@ -298,27 +300,27 @@ const entities: ConditionFunction[] = [
   },
   {
     signature: 'cluster.illNodes(): double',
-    means: "number of uncordoned nodes that are not ready or are under resource pressure",
+    means: 'number of uncordoned nodes that are not ready or are under resource pressure',
     call: (facts) => allNodes(facts).filter((n) => !n.cordoned && (n.state === 'not-ready' || n.shortOf)).length,
   },
   {
     signature: 'cluster.openNodes(): double',
-    means: "number of nodes that are ready and not cordoned",
+    means: 'number of nodes that are ready and not cordoned',
     call: (facts) => allNodes(facts).filter((n) => n.state === 'ready' && !n.cordoned).length,
   },
   {
     signature: 'queue.paused(Entity): bool',
-    means: "the consumers of the queue are paused",
+    means: 'the consumers of the queue are paused',
     call: (facts, { id }) => queueIn(facts, id).consumerPaused,
   },
   {
     signature: 'queue.stuck(Entity): bool',
-    means: "the engine identifies a poison message that blocks the queue",
+    means: 'the engine identifies a poison message that blocks the queue',
     call: (facts, { id }) => queueIn(facts, id).stuckMessageId !== undefined,
   },
   {
     signature: 'queue.draining(Entity): bool',
-    means: "the queue is nearly empty, or its depth has fallen steadily over the last minute",
+    means: 'the queue is nearly empty, or its depth has fallen steadily over the last minute',
     call: (facts, entity) => {
       const window = windowOf(facts, entity, 'queue.depth', 60_000);
       const last = window.values.at(-1)!;

@@ -92,7 +92,8 @@ function wasContained(kind: ContainmentKind, subject: SecuritySubject, scope?: C
 export const containmentFunctions: ConditionFunction[] = [
   {
     signature: 'containment.inForce(Entity, string): bool',
-    means: "the kernel or the API server confirms that the latest `block`, `throttle`, `isolation` or `lock` of the entity is in force",
+    means:
+      'the kernel or the API server confirms that the latest `block`, `throttle`, `isolation` or `lock` of the entity is in force',
     call: (facts, target, kind) =>
       topologyIn(facts).inventory.containments?.find((one) => one.kind === kind && isSameEntity(one.entity, target))
         ?.isInForce ?? false,

@@ -31,12 +31,12 @@ export const hostFunctions: ConditionFunction[] = [
   },
   {
     signature: 'host.rebooted(Entity, string): bool',
-    means: "the boot id of the host differs from this one",
+    means: 'the boot id of the host differs from this one',
     call: (facts, { node }, bootId) => packagesIn(facts, node).bootId !== bootId,
   },
   {
     signature: 'host.serves(Entity, string): bool',
-    means: "the host and these instances (ids separated by spaces) are ready, and its replica groups are fully in sync",
+    means: 'the host and these instances (ids separated by spaces) are ready, and its replica groups are fully in sync',
     call(facts, { node }, units) {
       const { inventory } = topologyIn(facts);
       const problem = problemOf(inventory, node, wordsOf(units));
@@ -46,7 +46,8 @@ export const hostFunctions: ConditionFunction[] = [
   },
   {
     signature: 'instance.runsOldCode(Entity, string): bool',
-    means: "the host reports that the instance runs outdated binaries or libraries, or the instance has not restarted since this run (`GENERATION@START_MS`)",
+    means:
+      'the host reports that the instance runs outdated binaries or libraries, or the instance has not restarted since this run (`GENERATION@START_MS`)',
     call(facts, { id, node }, run) {
       const instance = instanceIn(facts, id);
       return runOf(instance) === run || isAmongUnits(instance, packagesIn(facts, node).staleUnits);

@@ -19,32 +19,32 @@ export const jobFunctions: ConditionFunction[] = [
   },
   {
     signature: 'job.attempts(Entity): double',
-    means: "number of attempts of the job",
+    means: 'number of attempts of the job',
     call: (facts, entity) => jobIn(facts, entity.id).attempts,
   },
   {
     signature: 'job.repeatable(Entity): bool',
-    means: "the engine reports the job as safe to run again; unknown if the engine does not report this",
+    means: 'the engine reports the job as safe to run again; unknown if the engine does not report this',
     call: reported('repeatable'),
   },
   {
     signature: 'job.parallelism(Entity): double',
-    means: "highest parallelism of any part of the job; unknown if the engine does not report it",
+    means: 'highest parallelism of any part of the job; unknown if the engine does not report it',
     call: reported('parallelism'),
   },
   {
     signature: 'job.parallelismMax(Entity): double',
-    means: "highest parallelism that the job could reach with the free slots",
+    means: 'highest parallelism that the job could reach with the free slots',
     call: reported('parallelismMax'),
   },
   {
     signature: 'job.restorable(Entity): bool',
-    means: "the job has a known savepoint, and the agent can resubmit it",
+    means: 'the job has a known savepoint, and the agent can resubmit it',
     call: (facts, entity) => jobIn(facts, entity.id).restorable ?? false,
   },
   {
     signature: 'job.outOfMemoryAt(Entity): double',
-    means: "memory size, in bytes, at which a process of the job ran out of memory; 0 if none did",
+    means: 'memory size, in bytes, at which a process of the job ran out of memory; 0 if none did',
     call: (facts, entity) => jobIn(facts, entity.id).outOfMemoryAtBytes ?? 0,
   },
 ];

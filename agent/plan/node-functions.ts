@@ -6,18 +6,19 @@ import { type ConditionFunction, nodeIn, topologyIn } from './condition-facts.ts
 export const lostNodeFunctions: ConditionFunction[] = [
   {
     signature: 'node.lostAlone(Entity): bool',
-    means: "the node is down and not cordoned, alone or with its whole zone, while all other schedulable nodes are ready",
+    means:
+      'the node is down and not cordoned, alone or with its whole zone, while all other schedulable nodes are ready',
     call: (facts, entity) => lostFailureDomain(topologyIn(facts).inventory).has(nodeIn(facts, entity.node).id),
   },
   {
     signature: 'node.downMs(Entity): double',
-    means: "how long the node has been down, in ms; 0 if it is up",
+    means: 'how long the node has been down, in ms; 0 if it is up',
     call: ({ signals, nowMs }, { node }) =>
       nowMs - (signals.find(({ kind, entity }) => kind === 'node-down' && entity.id === node)?.sinceMs ?? nowMs),
   },
   {
     signature: 'node.strandsWorkload(Entity): bool',
-    means: "the node hosts an instance of a workload that has no ready replica",
+    means: 'the node hosts an instance of a workload that has no ready replica',
     call: (facts, { node }) => {
       const { instancesOfNode, instancesOfWorkload } = topologyIn(facts);
       return (instancesOfNode.get(node) ?? []).some(

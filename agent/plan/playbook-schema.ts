@@ -20,7 +20,7 @@ const signalKind = z.enum(signalKinds as [SignalKind, ...SignalKind[]]);
 /** How a parameter finds its entities, from the cause that was diagnosed. */
 export const selectors = {
   cause: 'The entity of the cause',
-  causes: "Every entity that the diagnosis names with one of the trigger’s causes",
+  causes: 'Every entity that the diagnosis names with one of the trigger’s causes',
   workload: 'The workload of the cause, or the one that reads the queue',
   queue: "The queue that the cause's workload reads",
   producer: 'The workload that writes to the queue',
@@ -32,22 +32,20 @@ export const selectors = {
   'ill-together':
     "Instances of the cause's workload with the same diagnosed cause, as many as may start at once; a stateful instance is selected alone",
   'stopped-there':
-    "Stopped instances on the failed node or zone, once their node is ready again: as many as may start at once, dependencies first",
+    'Stopped instances on the failed node or zone, once their node is ready again: as many as may start at once, dependencies first',
   'workloads-there':
     "Workloads with one of the trigger's roles that are the cause, or have instances on the failed node or zone; for a site, also the consumers of what it produces",
-  'alone-there': "Workloads whose instances are all on the failed node or zone",
+  'alone-there': 'Workloads whose instances are all on the failed node or zone',
   'mostly-there':
     "Workloads outside replica groups that have more than half of their replicas on the cause's node, up to `maxItems`",
   'nodes-down':
     'The one node or zone that is down, where the cause is part of it: its nodes with movable instances, up to `maxItems`',
   'groups-led': 'The replica groups that the cause, or an instance of its node, leads',
-  outdated:
-    "The last unhealthy instance of the cause's workload that runs an outdated version",
+  outdated: "The last unhealthy instance of the cause's workload that runs an outdated version",
   oldest: "The longest-running instance of the cause's workload",
   members: 'The members of the replica group that is the cause',
   changed: "The object whose revertible change the cause's condition is blamed on; a `resource` here may be a workload",
-  suspect:
-    "The host, unit or pod of a security cause that the playbook’s containment step has not yet contained",
+  suspect: 'The host, unit or pod of a security cause that the playbook’s containment step has not yet contained',
   failing:
     'The cause if it is an instance; otherwise the instances of its node or workload that are not ready, up to `maxItems`',
   named:
@@ -73,57 +71,61 @@ const numberParam = z.strictObject({
 const actionNames = Object.keys(actionCatalogue) as [ActionName, ...ActionName[]];
 
 const predict = z.strictObject({
-  metric: z.string().describe("the metric that the step should change"),
+  metric: z.string().describe('the metric that the step should change'),
   of: z.enum(['target', 'queue']).default('target').describe('whose metric it is: `target` or `queue`'),
   becomes: z.enum(['below', 'above']).describe('`below` or `above`'),
   value: z.union([z.number(), condition]).describe('a number in the unit of the metric, or an expression'),
-  within: durationMs.describe("time by which the metric should reach the value"),
-  probability: ratio.describe("probability of this prediction"),
+  within: durationMs.describe('time by which the metric should reach the value'),
+  probability: ratio.describe('probability of this prediction'),
 });
 
 const step = z.strictObject({
-  id: name.describe("name of the step in the plan"),
-  each: z.string().describe("an entity parameter; the step runs for each of its entities, one after the other"),
-  action: z.enum(actionNames).describe("the action to run"),
+  id: name.describe('name of the step in the plan'),
+  each: z.string().describe('an entity parameter; the step runs for each of its entities, one after the other'),
+  action: z.enum(actionNames).describe('the action to run'),
   params: z
     .record(z.string(), z.union([z.string(), z.number(), z.null()]))
     .default({})
-    .describe("parameters of the action; `$name` refers to a number parameter of the playbook"),
+    .describe('parameters of the action; `$name` refers to a number parameter of the playbook'),
   timeout: durationMs.describe('how long the action may take'),
-  when: z.array(condition).min(1).optional().describe("conditions; the step is skipped for a target that does not meet all of them"),
+  when: z
+    .array(condition)
+    .min(1)
+    .optional()
+    .describe('conditions; the step is skipped for a target that does not meet all of them'),
   until: z
     .array(condition)
     .min(1)
     .optional()
     .describe(
-      "conditions that the next step waits for, up to `timeout`; for this step they replace `checks` and `verify.expect`",
+      'conditions that the next step waits for, up to `timeout`; for this step they replace `checks` and `verify.expect`',
     ),
   reducible: z
     .boolean()
     .default(false)
     .describe(
-      "for `workload.scale`: if the policy does not allow the full increase, plan the largest one that it allows",
+      'for `workload.scale`: if the policy does not allow the full increase, plan the largest one that it allows',
     ),
-  predict: predict.optional().describe("the expected effect of the step, reported next to the measured one"),
+  predict: predict.optional().describe('the expected effect of the step, reported next to the measured one'),
 });
 
 const entity = z.strictObject({
-  kind: z.enum(entityKinds).describe("kind of entity"),
-  id: entityName.describe("id of the entity in the fixture"),
+  kind: z.enum(entityKinds).describe('kind of entity'),
+  id: entityName.describe('id of the entity in the fixture'),
 });
 
 const givenWith = (causes: z.ZodType<CauseKind>) =>
   z
     .strictObject({
       cause: causes.optional().describe('the diagnosed cause; without it the diagnosis abstains'),
-      entity: entity.describe("the entity of the incident and its cause"),
-      confidence: ratio.default(1).describe("confidence of the diagnosis"),
+      entity: entity.describe('the entity of the incident and its cause'),
+      confidence: ratio.default(1).describe('confidence of the diagnosis'),
       signals: z
         .array(
           z.strictObject({
-            kind: signalKind.describe("kind of signal"),
-            entity: entity.describe("the entity of the signal"),
-            metric: z.string().optional().describe("the metric of the signal, if it has one"),
+            kind: signalKind.describe('kind of signal'),
+            entity: entity.describe('the entity of the signal'),
+            metric: z.string().optional().describe('the metric of the signal, if it has one'),
           }),
         )
         .default([])
@@ -133,76 +135,83 @@ const givenWith = (causes: z.ZodType<CauseKind>) =>
     .describe('an incident to plan for, in place of detecting one in the fixture');
 
 const test = z.strictObject({
-  name: z.string().describe("name of the test"),
-  fixture: z.string().describe("file of observations in the playbook’s folder, one JSON object per line"),
+  name: z.string().describe('name of the test'),
+  fixture: z.string().describe('file of observations in the playbook’s folder, one JSON object per line'),
   given: givenWith(z.enum(causeKinds)),
   expect: z
     .union([
       z.literal('abstain'),
       z.strictObject({ plan: z.array(z.strictObject({ action: z.enum(actionNames), target: z.string() })).min(1) }),
     ])
-    .describe("the expected plan, or `abstain`"),
+    .describe('the expected plan, or `abstain`'),
 });
 
 const playbookSchema = z.strictObject({
-  version: z.literal(1).describe("version of this format"),
-  playbook: name.describe("name of the playbook and of its folder"),
-  summary: z.string().min(10).max(200).describe("what the playbook does; shown to approvers"),
+  version: z.literal(1).describe('version of this format'),
+  playbook: name.describe('name of the playbook and of its folder'),
+  summary: z.string().min(10).max(200).describe('what the playbook does; shown to approvers'),
   params: z
     .record(z.string().regex(/^[a-z][A-Za-z0-9]*$/), z.union([entityParam, numberParam]))
     .describe('entities and numbers that the steps use, by name'),
   trigger: z
     .strictObject({
-      causes: z.array(z.enum(causeKinds)).min(1).optional().describe("the diagnosed causes that trigger the playbook"),
+      causes: z.array(z.enum(causeKinds)).min(1).optional().describe('the diagnosed causes that trigger the playbook'),
       signals: z
         .array(z.union([signalKind, z.strictObject({ kind: signalKind, metric: z.string() })]))
         .min(1)
         .max(6)
         .optional()
         .describe(
-          "also trigger when all these signals are raised in an incident, each a kind or `{ kind, metric }`; the entity of the first counts as the cause",
+          'also trigger when all these signals are raised in an incident, each a kind or `{ kind, metric }`; the entity of the first counts as the cause',
         ),
       names: z
         .array(entityName)
         .min(1)
         .optional()
-        .describe("trigger only if the entity of the cause, or its workload, has one of these names"),
+        .describe('trigger only if the entity of the cause, or its workload, has one of these names'),
       fallback: z.boolean().optional().describe('page for every cause that needs an operator, declared ones included'),
-      anyCondition: z.boolean().optional().describe("also trigger for every cause that an engine-reported condition explains"),
-      roles: z.array(z.enum(workloadRoles)).min(1).optional().describe("trigger only for workloads with one of these roles"),
-      engine: name.optional().describe("trigger only if an integration of this kind would run the steps"),
-      minConfidence: ratio.default(0.6).describe("minimum confidence of the diagnosis; default: 0.6"),
-      cooldown: durationMs.describe("minimum time between runs on the same target"),
+      anyCondition: z
+        .boolean()
+        .optional()
+        .describe('also trigger for every cause that an engine-reported condition explains'),
+      roles: z
+        .array(z.enum(workloadRoles))
+        .min(1)
+        .optional()
+        .describe('trigger only for workloads with one of these roles'),
+      engine: name.optional().describe('trigger only if an integration of this kind would run the steps'),
+      minConfidence: ratio.default(0.6).describe('minimum confidence of the diagnosis; default: 0.6'),
+      cooldown: durationMs.describe('minimum time between runs on the same target'),
       backOff: durationMs
         .optional()
-        .describe("a shorter initial cooldown, which doubles with each run on the same target, up to `cooldown`"),
+        .describe('a shorter initial cooldown, which doubles with each run on the same target, up to `cooldown`'),
     })
-    .describe("when the playbook is considered"),
+    .describe('when the playbook is considered'),
   diagnose: z
     .strictObject({
-      require: z.int().min(0).describe("how many of the conditions in `of` must be true"),
+      require: z.int().min(0).describe('how many of the conditions in `of` must be true'),
       of: z.array(condition).describe('conditions, with the entity of the cause as `target`'),
-      otherwise: z.literal('abstain').default('abstain').describe("if fewer are true, no plan is made"),
+      otherwise: z.literal('abstain').default('abstain').describe('if fewer are true, no plan is made'),
     })
     .default({ require: 0, of: [], otherwise: 'abstain' })
-    .describe("evidence required in addition to the diagnosis"),
-  checks: z.array(condition).describe("preconditions that must all be true for each `target`"),
-  steps: z.array(step).min(1).max(6).describe("the steps, in order; at most six"),
+    .describe('evidence required in addition to the diagnosis'),
+  checks: z.array(condition).describe('preconditions that must all be true for each `target`'),
+  steps: z.array(step).min(1).max(6).describe('the steps, in order; at most six'),
   verify: z
     .strictObject({
-      after: durationMs.describe("delay before verification starts"),
-      within: durationMs.describe("verification timeout"),
-      expect: z.array(condition).describe("conditions that must become true for each `target`"),
+      after: durationMs.describe('delay before verification starts'),
+      within: durationMs.describe('verification timeout'),
+      expect: z.array(condition).describe('conditions that must become true for each `target`'),
       inconclusive: z
         .enum(['page', 'hold'])
         .default('page')
         .describe(
-          "an inconclusive verification pages the on-call; `hold` also puts the targets on hold until an operator releases them",
+          'an inconclusive verification pages the on-call; `hold` also puts the targets on hold until an operator releases them',
         ),
       afterwards: z
         .enum(['keep', 'undo'])
         .default('keep')
-        .describe("`undo` makes the steps temporary: they are undone once all of `expect` is true"),
+        .describe('`undo` makes the steps temporary: they are undone once all of `expect` is true'),
     })
     .describe('how success is measured'),
   undo: z
@@ -211,16 +220,16 @@ const playbookSchema = z.strictObject({
       z.strictObject({ action: z.literal('inverse'), reason: z.string().min(10).optional() }),
     ])
     .describe(
-      "`action: inverse`, or the `reason` why the playbook cannot be undone; with both, the steps that have an inverse are undone",
+      '`action: inverse`, or the `reason` why the playbook cannot be undone; with both, the steps that have an inverse are undone',
     ),
   drill: z
     .strictObject({
-      scenario: z.string().describe("a scenario file in the playbook’s folder"),
+      scenario: z.string().describe('a scenario file in the playbook’s folder'),
       every: durationMs.optional().meta({ deprecated: true, description: 'deprecated and ignored' }),
     })
     .optional()
-    .describe("the simulated drill that `playbook run --dry-run` runs"),
-  tests: z.array(test).default([]).describe("the tests that `playbook test` runs"),
+    .describe('the simulated drill that `playbook run --dry-run` runs'),
+  tests: z.array(test).default([]).describe('the tests that `playbook test` runs'),
 });
 
 /** The same where triggers may also name these declared causes. */

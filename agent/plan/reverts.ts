@@ -66,7 +66,7 @@ export const revertFunctions: ConditionFunction[] = [
   },
   {
     signature: 'change.workloadsAvailable(Entity): bool',
-    means: "each workload affected by that change has 90 % of its instances ready, and no unfinished rollout",
+    means: 'each workload affected by that change has 90 % of its instances ready, and no unfinished rollout',
     call(facts, target) {
       const { workloads, instancesOfWorkload } = topologyIn(facts);
       return lastTried(facts, target).affectedIds.every((id) => {

@@ -21,7 +21,8 @@ const usableRatio = 0.9;
 export const volumeFunctions: ConditionFunction[] = [
   {
     signature: 'volume.orderedBytes(Entity): double',
-    means: "requested size of the instance’s volume that is filling up (otherwise of its fullest one); unknown if it cannot be expanded",
+    means:
+      'requested size of the instance’s volume that is filling up (otherwise of its fullest one); unknown if it cannot be expanded',
     call: (facts, { id }) => {
       const volume = tightestVolume(facts, id);
       if (volume === null) throw new NoData(stated('no-volume', { entity: id }));
@@ -31,7 +32,7 @@ export const volumeFunctions: ConditionFunction[] = [
   },
   {
     signature: 'volume.asOrdered(Entity): bool',
-    means: "every volume of the instance has reached its requested size",
+    means: 'every volume of the instance has reached its requested size',
     call: ({ topology }, { id }) => {
       const volumes = topology?.instances.get(id)?.volumes;
       if (volumes === undefined || volumes.length === 0) throw new NoData(stated('no-volume', { entity: id }));

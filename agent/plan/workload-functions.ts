@@ -21,17 +21,17 @@ function workloadIn(facts: ConditionFacts, id: string) {
 export const workloadFunctions: ConditionFunction[] = [
   {
     signature: 'workload.desired(string): double',
-    means: "desired replica count",
+    means: 'desired replica count',
     call: (facts, id) => workloadIn(facts, id).desired,
   },
   {
     signature: 'workload.ready(string): double',
-    means: "number of ready instances",
+    means: 'number of ready instances',
     call: (facts, id) => members(facts, id).filter(isReady).length,
   },
   {
     signature: 'workload.readyOnOpenNodes(string): double',
-    means: "number of ready instances on nodes that are ready and not cordoned",
+    means: 'number of ready instances on nodes that are ready and not cordoned',
     call: (facts, id) =>
       members(facts, id).filter((instance) => {
         const node = topologyIn(facts).nodes.get(instance.nodeId ?? '');
@@ -40,7 +40,7 @@ export const workloadFunctions: ConditionFunction[] = [
   },
   {
     signature: 'workload.members(string): double',
-    means: "number of instances, in any state",
+    means: 'number of instances, in any state',
     call: (facts, id) => members(facts, id).length,
   },
   {
@@ -54,70 +54,70 @@ export const workloadFunctions: ConditionFunction[] = [
   },
   {
     signature: 'workload.cpuLimit(string): double',
-    means: "the largest CPU limit of an instance, in cores; 0 if none has one",
+    means: 'the largest CPU limit of an instance, in cores; 0 if none has one',
     call: (facts, id) => Math.max(0, ...members(facts, id).map(({ cpuLimitCores }) => cpuLimitCores ?? 0)),
   },
   {
     signature: 'workload.healthyShare(string): double',
-    means: "ready instances as a share of the desired replica count",
+    means: 'ready instances as a share of the desired replica count',
     call: (facts, id) => members(facts, id).filter(isReady).length / Math.max(1, workloadIn(facts, id).desired),
   },
   {
     signature: 'workload.needed(string): double',
     means:
-      "number of consumers needed to keep up with the arrival rate and clear the backlog in 5 min, at 85 % utilization",
+      'number of consumers needed to keep up with the arrival rate and clear the backlog in 5 min, at 85 % utilization',
     call: neededInstances,
   },
   {
     signature: 'workload.keepsUp(string): bool',
-    means: "the backlog of the queue that the workload consumes is less than 5 s of work",
+    means: 'the backlog of the queue that the workload consumes is less than 5 s of work',
     call: keepsUp,
   },
   {
     signature: 'workload.sentIsRead(string): bool',
-    means: "the backlog of the queues that the workload produces to is less than 5 s of work",
+    means: 'the backlog of the queues that the workload produces to is less than 5 s of work',
     call: sentIsRead,
   },
   {
     signature: 'workload.isReadEvenly(string): bool',
-    means: "no consumer of the workload’s messages has 50 % more load than the others",
+    means: 'no consumer of the workload’s messages has 50 % more load than the others',
     call: isReadEvenly,
   },
   {
     signature: 'workload.beyondOneReader(string): double',
     means:
-      "share of the workload’s messages, in steps of 0.1, to shed so that the busiest consumer keeps up; 0 if it already does, or without a hot key",
+      'share of the workload’s messages, in steps of 0.1, to shed so that the busiest consumer keeps up; 0 if it already does, or without a hot key',
     call: beyondOneReader,
   },
   {
     signature: 'workload.isolatingHotKey(string): double',
     means:
-      "replica count at which the busiest consumer has few enough partitions to keep up; the current count if no count would help",
+      'replica count at which the busiest consumer has few enough partitions to keep up; the current count if no count would help',
     call: isolatingHotKey,
   },
   {
     signature: 'workload.canRollback(string): bool',
-    means: "the previous version of the workload is known",
+    means: 'the previous version of the workload is known',
     call: (facts, id) => (workloadIn(facts, id).previousVersion ?? '') !== '',
   },
   {
     signature: 'workload.rollout(string): string',
-    means: "rollout state: rolling, paused, stuck or done; also done if the engine reports no state",
+    means: 'rollout state: rolling, paused, stuck or done; also done if the engine reports no state',
     call: (facts, id) => workloadIn(facts, id).rollout ?? 'done',
   },
   {
     signature: 'workload.floor(string): double',
-    means: "minimum replica count of the workload’s autoscaler",
+    means: 'minimum replica count of the workload’s autoscaler',
     call: (facts, id) => autoscalerIn(facts, id).floor,
   },
   {
     signature: 'workload.ceiling(string): double',
-    means: "maximum replica count of the workload’s autoscaler",
+    means: 'maximum replica count of the workload’s autoscaler',
     call: (facts, id) => autoscalerIn(facts, id).ceiling,
   },
   {
     signature: 'workload.dependenciesWell(string): bool',
-    means: "no signal is raised for any dependency of the workload, or for their instances",
+    means: 'no signal is raised for any dependency of the workload, or for their instances',
     call: (facts, id) => {
       const needed = new Set(
         workloadsNeededBy(topologyIn(facts), workloadIn(facts, id).id).map((workload) => workload.id),
@@ -128,7 +128,7 @@ export const workloadFunctions: ConditionFunction[] = [
   },
   {
     signature: 'workload.nodesHaveRoom(string, double): bool',
-    means: "no node is known to lack the memory to give each of the workload’s instances on it this many more bytes",
+    means: 'no node is known to lack the memory to give each of the workload’s instances on it this many more bytes',
     call: (facts, id, bytes) => nodesHaveRoom(facts, id, Number(bytes)),
   },
 ];

@@ -98,7 +98,9 @@ function decisionsOf(knowledge: Knowledge, view: IncidentView): DecisionView[] {
 function todoOf({ incident, diagnosis }: IncidentView, decisions: readonly DecisionView[], quote: Quote): string[] {
   if (incident.resolvedAtMs !== null) return [];
   const waiting = decisions.filter(({ approval }) => approval?.state === 'requested');
-  const answers = waiting.map(({ id, plan }) => t`Approve or deny ${id}: ${quote(plan.summary)} (homeostat approve ${id})`);
+  const answers = waiting.map(
+    ({ id, plan }) => t`Approve or deny ${id}: ${quote(plan.summary)} (homeostat approve ${id})`,
+  );
   if (answers.length > 0) return answers;
   const what = diagnosis?.abstained ?? diagnosis?.notSeen[0] ?? null;
   const hint = what === null ? '' : t`; it would help to know: ${quote(what)}`;

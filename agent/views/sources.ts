@@ -100,7 +100,7 @@ const refusals: Readonly<Record<Refusal, Pick<LeftOut, 'says' | 'fix'>>> = {
     says: phrase('the timestamp is in the future'),
     fix: phrase('synchronize both clocks (NTP)'),
   },
-  'too-late': { says: phrase('older than the retention window'), fix: phrase("reduce the delay at the sender") },
+  'too-late': { says: phrase('older than the retention window'), fix: phrase('reduce the delay at the sender') },
   'not-a-number': { says: phrase('not a finite number, or no timestamp'), fix: null },
   'unit-changed': {
     says: phrase('the unit has changed'),
@@ -108,7 +108,7 @@ const refusals: Readonly<Record<Refusal, Pick<LeftOut, 'says' | 'fix'>>> = {
   },
   full: { says: phrase('the series limit is reached'), fix: narrower },
   'too-much-at-once': { says: phrase('more than one tick can process'), fix: narrower },
-  'out-of-scope': { says: phrase("excluded by the `scope` of its integration"), fix: null },
+  'out-of-scope': { says: phrase('excluded by the `scope` of its integration'), fix: null },
   'too-many-bytes': {
     says: phrase('over the per-minute volume limit of its `scope`'),
     fix: phrase('raise `scope.bytes`'),

@@ -19,7 +19,7 @@ export function askHandlers({ agent, config }: ApiParts): Handlers<'ask' | 'look
     ask({ context, body: { text, conversation, follows, model } }) {
       if (![undefined, 'none', config.llm?.model].includes(model))
         throw new HttpProblem(422, 'MODEL_UNKNOWN', phrase('the daemon has no model of this name'), {
-          hint: phrase("use none, or the model in llm.model"),
+          hint: phrase('use none, or the model in llm.model'),
         });
       const caller = context.get('caller');
       const leave = questions.take(caller);

@@ -98,8 +98,8 @@ function otlpHandlers({ agent, config, clock, turn }: ApiParts): Handlers<OtlpNa
 }
 
 function notSpread(): HttpProblem {
-  return new HttpProblem(503, 'NOT_SPREAD', phrase("this agent cannot forward metrics to its group at the moment"), {
-    hint: phrase("retry after the time in Retry-After"),
+  return new HttpProblem(503, 'NOT_SPREAD', phrase('this agent cannot forward metrics to its group at the moment'), {
+    hint: phrase('retry after the time in Retry-After'),
   });
 }
 

@@ -81,9 +81,14 @@ export function readHandlers({ agent, clock, metrics }: ApiParts): Handlers<Read
 
 function readiness(status: { readonly ready: boolean; readonly notReadyWhy: string | null }) {
   if (status.ready) return { status: 'ready' } as const;
-  throw new HttpProblem(503, 'NOT_READY', status.notReadyWhy ?? phrase("the agent has no inventory of its cluster yet"), {
-    hint: 'homeostat doctor',
-  });
+  throw new HttpProblem(
+    503,
+    'NOT_READY',
+    status.notReadyWhy ?? phrase('the agent has no inventory of its cluster yet'),
+    {
+      hint: 'homeostat doctor',
+    },
+  );
 }
 
 export function notFound(what: 'incident' | 'decision' | 'approval' | 'entity', id: string): never {
@@ -94,7 +99,7 @@ export function notFound(what: 'incident' | 'decision' | 'approval' | 'entity', 
     entity: t`no entity ${id}`,
   };
   throw new HttpProblem(404, 'NOT_FOUND', detail[what], {
-    hint: phrase("list the ids with homeostat incident ls, audit ls or map"),
+    hint: phrase('list the ids with homeostat incident ls, audit ls or map'),
   });
 }
 
@@ -109,7 +114,12 @@ function entityOf(inventory: Inventory, name: string): EntityRef {
   const [entity, ...others] = findEntities(inventory, name);
   if (entity === undefined) return notFound('entity', name);
   if (others.length === 0) return entity;
-  throw new HttpProblem(422, 'ENTITY_AMBIGUOUS', () => t`${name} is ambiguous: it matches ${candidatesText([entity, ...others])}`, {
-    hint: `entity=${entityKey(entity)}`,
-  });
+  throw new HttpProblem(
+    422,
+    'ENTITY_AMBIGUOUS',
+    () => t`${name} is ambiguous: it matches ${candidatesText([entity, ...others])}`,
+    {
+      hint: `entity=${entityKey(entity)}`,
+    },
+  );
 }

@@ -10,16 +10,16 @@ const text = z.string().min(1).max(500);
 const value = z.string().max(200).nullish();
 
 const change = z.object({
-  what: text.describe("one-line summary, such as `checkout 1.8.2`"),
+  what: text.describe('one-line summary, such as `checkout 1.8.2`'),
   kind: z.enum(changeKinds).default('deploy'),
-  target: value.describe("the changed entity, such as `workload/checkout` or `checkout`; default: the whole cluster"),
-  from: value.describe("version, image or hash before the change; never the content of a secret"),
-  to: value.describe("version, image or hash after the change"),
+  target: value.describe('the changed entity, such as `workload/checkout` or `checkout`; default: the whole cluster'),
+  from: value.describe('version, image or hash before the change; never the content of a secret'),
+  to: value.describe('version, image or hash after the change'),
   by: value.describe('who changed it'),
   commit: value,
   link: z.string().nullish().transform(linkOf),
-  at: z.iso.datetime({ offset: true }).optional().describe("time of the change; default: now"),
-  id: value.describe("id for deduplicating repeated reports; default: derived from the other fields"),
+  at: z.iso.datetime({ offset: true }).optional().describe('time of the change; default: now'),
+  id: value.describe('id for deduplicating repeated reports; default: derived from the other fields'),
 });
 
 /** An event around the same, in structured mode: https://github.com/cloudevents/spec/blob/v1.0.2/cloudevents/formats/json-format.md */

@@ -57,7 +57,8 @@ export class Laws {
 
   /** Every law about a call that is about to reach the engine. */
   judgeCall(member: Member, call: ActionCall): void {
-    if (JSON.stringify(call).includes(slip)) this.note('I11', `${call.actionId} contains a secret that an operator typed`);
+    if (JSON.stringify(call).includes(slip))
+      this.note('I11', `${call.actionId} contains a secret that an operator typed`);
     const knowledge = restoreKnowledge(this.#stage.journal.rows());
     const label = `${call.actionId} ${call.spec.name} ${call.spec.target.id}`;
     this.#leaseHolds(member, call, label);
@@ -122,7 +123,8 @@ export class Laws {
       const isHeld = hold !== undefined && hold.untilMs > member.clock.nowMs();
       if (isHeld) this.note('I14', `${label} was sent although ${entityKey(entity)} is on hold`);
     }
-    if (name !== 'person.page' && inventoryIsGone(this.#stage.world)) this.note('I7', `${label} was sent while half of the inventory was missing`);
+    if (name !== 'person.page' && inventoryIsGone(this.#stage.world))
+      this.note('I7', `${label} was sent while half of the inventory was missing`);
   }
 
   #isApproved({ approval, plan }: Decision, label: string): void {
@@ -207,7 +209,8 @@ export class Laws {
 
   /** I11: nothing that people let slip is told outside. */
   judgeNote(note: Note): string {
-    if (JSON.stringify(note).includes(slip)) this.note('I11', `the notification "${note.title}" contains a secret that an operator typed`);
+    if (JSON.stringify(note).includes(slip))
+      this.note('I11', `the notification "${note.title}" contains a secret that an operator typed`);
     return 'heard';
   }
 
@@ -227,7 +230,8 @@ export class Laws {
     this.#saysNews(rows);
     this.#knowsItself(rows);
     for (const { seq, record } of rows) {
-      if (JSON.stringify(record).includes(slip)) this.note('I11', `row ${seq} contains a secret that an operator typed`);
+      if (JSON.stringify(record).includes(slip))
+        this.note('I11', `row ${seq} contains a secret that an operator typed`);
     }
     for (const decision of restoreKnowledge(rows).decisions.values()) {
       if (decision.outcome?.result !== 'failed' || decision.outcome.undone !== 'not-needed') continue;

@@ -114,7 +114,7 @@ class Play {
     const fromMs = startMs + safetyMs + 3 * leaseTtlMs + 60_000;
     this.#world.runUntilMs(fromMs);
     const past = this.#stage.journal.rows().length;
-    if (this.#acting() === null) this.#stuck.push("L1: no agent holds the lease and is active");
+    if (this.#acting() === null) this.#stuck.push('L1: no agent holds the lease and is active');
     tell(this.#acting(), { type: 'resume', why: 'all is sound again' });
     this.#probe(startMs + safetyMs + probeAfterMs);
     this.#world.runUntilMs(endMs);

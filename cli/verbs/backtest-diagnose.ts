@@ -74,9 +74,9 @@ const head = [
   phrase('SUSPECT'),
   phrase('WEIGHT'),
   phrase('METRIC'),
-  phrase("BASELINE"),
+  phrase('BASELINE'),
   phrase('IN THE INCIDENT'),
-  phrase("TIMES BASELINE"),
+  phrase('TIMES BASELINE'),
 ];
 const suspectsShown = 10;
 

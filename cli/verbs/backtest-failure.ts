@@ -66,7 +66,8 @@ function summaryText(drives: readonly DriveBacktest[]): string {
   const alarms = t`${disks} disks, ${alarmed} would have raised an alarm`;
   if (failed === 0) return t`${alarms}; the file names no failed disk, so there is nothing to score`;
   const lead = leadHoursMedian === null ? '' : t`, median lead time ${(leadHoursMedian / 24).toFixed(1)} days`;
-  const price = healthyAlarmedRatio === null ? '' : t`; false alarms on ${percentText(healthyAlarmedRatio)} of the other disks`;
+  const price =
+    healthyAlarmedRatio === null ? '' : t`; false alarms on ${percentText(healthyAlarmedRatio)} of the other disks`;
   return t`${alarms}; ${caught} of ${failed} failures predicted in advance${lead}${price}`;
 }
 

@@ -18,8 +18,7 @@ export async function runSeeds(io: Io, _args: readonly string[], options: Option
       const broken = [...safetyBroken, ...livenessBroken];
       progress(broken.length === 0 ? null : t`seed ${seed}: ${broken.join('; ')}`);
     },
-    onShrink: (count) =>
-      io.log(t`minimizing ${count === 1 ? t`that seed` : t`${count} such seeds`}`),
+    onShrink: (count) => io.log(t`minimizing ${count === 1 ? t`that seed` : t`${count} such seeds`}`),
   });
   print(io, campaign, campaignText);
   if (campaign.safetyBroken.length > 0) return exitCodes.unsafe;

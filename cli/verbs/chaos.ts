@@ -125,18 +125,25 @@ export function listFaults(io: Io): number {
   print(io, { everyFaultTakes: commonKeys, faults: faultCatalogue.map(faultData), personParams }, () =>
     [
       tableText(
-        [phrase('FAULT'), phrase('TARGETS'), phrase("DESCRIPTION")],
+        [phrase('FAULT'), phrase('TARGETS'), phrase('DESCRIPTION')],
         faultCatalogue.map((fault) => [fault.kind, fault.targets.join(', '), translated(fault.means)]),
       ),
       `${t`Keys of every fault`}\n${tableText(
-        [phrase('KEY'), phrase("DESCRIPTION")],
+        [phrase('KEY'), phrase('DESCRIPTION')],
         Object.entries(commonKeys).map(([key, means]) => [key, translated(means)]),
       )}`,
       tableText(
-        [phrase('FAULT'), phrase('PARAMETER'), phrase('UNIT'), phrase('RANGE'), phrase('DEFAULT'), phrase("DESCRIPTION")],
+        [
+          phrase('FAULT'),
+          phrase('PARAMETER'),
+          phrase('UNIT'),
+          phrase('RANGE'),
+          phrase('DEFAULT'),
+          phrase('DESCRIPTION'),
+        ],
         paramRows(),
       ),
-      `${t`Parameters of human-action`}\n${tableText([phrase('ACTION'), phrase('PARAMETER'), phrase("DESCRIPTION"), phrase("IF OMITTED")], personRows())}`,
+      `${t`Parameters of human-action`}\n${tableText([phrase('ACTION'), phrase('PARAMETER'), phrase('DESCRIPTION'), phrase('IF OMITTED')], personRows())}`,
       t`Examples, on the preset stream-small; edge-link-loss on edge\n${faultCatalogue.map(exampleOf).join('\n')}`,
     ].join('\n\n'),
   );

@@ -186,8 +186,10 @@ function checkOwnUse(answer: DaemonAnswer | CliError): Finding[] {
     t`${own.callsPerMinute} of ${own.callsPerMinuteMax} calls a minute`,
   ].join(', ');
   const isOver = own.memoryBytes > own.memoryBytesMax || own.cpuRatio > own.cpuRatioMax;
-  if (!isOver && own.callsPerMinute < own.callsPerMinuteMax) return [ok(phrase("own resources"), says)];
-  return [{ result: 'WARN', what: phrase("own resources"), says, fix: t`raise ownLimits, or monitor less with this agent` }];
+  if (!isOver && own.callsPerMinute < own.callsPerMinuteMax) return [ok(phrase('own resources'), says)];
+  return [
+    { result: 'WARN', what: phrase('own resources'), says, fix: t`raise ownLimits, or monitor less with this agent` },
+  ];
 }
 
 /** What does not arrive as it should, where a running daemon tells. */
@@ -203,7 +205,7 @@ function checkSources(answer: DaemonAnswer | CliError): Finding[] {
 }
 
 function warning(source: string, says: string, fix: string): Finding {
-  return { result: 'WARN', what: `${source} ${phrase("ingest")}`, says: escapeText(says), fix };
+  return { result: 'WARN', what: `${source} ${phrase('ingest')}`, says: escapeText(says), fix };
 }
 
 function findingsText(findings: readonly Finding[]): string {

@@ -35,11 +35,11 @@ export async function showCalibration(io: Io): Promise<number> {
   const gradeOf = ({ of, grade }: (typeof view.kinds)[number]) =>
     of !== 'detector' ? grade : grade === 'aftermath' ? t`after another incident` : '-';
   const kinds = tableText(
-    [phrase("SOURCE OF CLAIM"), phrase('KIND'), phrase('CONFIDENCE'), phrase('CHANCE')],
+    [phrase('SOURCE OF CLAIM'), phrase('KIND'), phrase('CONFIDENCE'), phrase('CHANCE')],
     view.kinds.map((one) => [name[one.of], term(one.kind), gradeOf(one), chanceText(one)]),
   );
   const fifths = tableText(
-    [phrase("SOURCE OF CLAIM"), phrase("QUINTILE"), phrase('CASES'), phrase('STATED'), phrase("OBSERVED")],
+    [phrase('SOURCE OF CLAIM'), phrase('QUINTILE'), phrase('CASES'), phrase('STATED'), phrase('OBSERVED')],
     view.fifths.map((one) => [name[one.of], one.fifth, one.cases, percentText(one.stated), percentText(one.came)]),
   );
   const held = view.fifths.length === 0 ? t`no predicted probability has a known outcome yet` : fifths;

@@ -57,7 +57,11 @@ function givenSecret(io: Io, options: Options): string | null {
   // Also keeps it out of the error that fetch gives for a bad header.
   if (/^[!-~]{22,}$/.test(secret)) return secret;
   const hint = t`homeostat mcp --print-token prints one, on the daemon’s host`;
-  throw usageError(file ?? 'HOMEOSTAT_MCP_TOKEN', t`it must contain exactly one secret of at least 22 characters`, hint);
+  throw usageError(
+    file ?? 'HOMEOSTAT_MCP_TOKEN',
+    t`it must contain exactly one secret of at least 22 characters`,
+    hint,
+  );
 }
 
 function localDaemon(config: Config, given: string | null): Daemon {
@@ -103,7 +107,12 @@ function remoteDaemon(io: Io, text: string, secret: string | null): Daemon {
   return {
     address: () => where,
     secret: () => secret,
-    notRunning: () => ({ code: 'DAEMON_NOT_RUNNING', message: t`the daemon is not reachable`, where, hint: t`check --url` }),
+    notRunning: () => ({
+      code: 'DAEMON_NOT_RUNNING',
+      message: t`the daemon is not reachable`,
+      where,
+      hint: t`check --url`,
+    }),
   };
 }
 

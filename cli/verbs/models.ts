@@ -49,7 +49,7 @@ function modelsText(io: Io, { models, changes }: ModelsView): string {
     [
       phrase('TASK'),
       phrase('SERIES'),
-      phrase("ACTIVE MODEL"),
+      phrase('ACTIVE MODEL'),
       phrase('ERROR'),
       phrase('VS NAIVE'),
       phrase('BACK-TEST'),

@@ -31,8 +31,8 @@ export async function override(io: Io, args: readonly string[], options: Options
 const words: Readonly<Record<Brake['state'], string>> = {
   lifted: phrase('lifted'),
   liftable: phrase('overridable'),
-  asks: phrase("needs an approval"),
-  stays: phrase("cannot be overridden"),
+  asks: phrase('on approval'),
+  stays: phrase('enforced'),
 };
 
 function brakeLines({ rule, why, state, freedBy }: Brake): string[] {

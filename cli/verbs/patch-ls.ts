@@ -93,7 +93,9 @@ function cells({ host, package: name, installed, candidate, urgency, needsReboot
 function hostNotes({ nodeId, isRebootDue, staleUnits, interrupted = [] }: HostPackages): string[] {
   return [
     ...(isRebootDue ? [t`${nodeId}: a reboot is due`] : []),
-    ...(staleUnits.length > 0 ? [t`${nodeId}: still running outdated binaries or libraries: ${staleUnits.join(', ')}`] : []),
+    ...(staleUnits.length > 0
+      ? [t`${nodeId}: still running outdated binaries or libraries: ${staleUnits.join(', ')}`]
+      : []),
     ...(interrupted.length > 0 ? [t`${nodeId}: an installation was interrupted: ${interrupted.join(', ')}`] : []),
   ];
 }

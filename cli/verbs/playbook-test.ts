@@ -48,11 +48,7 @@ export async function dryRunPlaybook(
   options: { dryRun?: unknown },
 ): Promise<number> {
   if (options.dryRun !== true) {
-    throw usageError(
-      '--dry-run',
-      t`a playbook cannot be run manually on a real cluster`,
-      t`add --dry-run`,
-    );
+    throw usageError('--dry-run', t`a playbook cannot be run manually on a real cluster`, t`add --dry-run`);
   }
   const playbook = (await readNamedPlaybooks(io, [])).find((one) => one.name === name);
   if (playbook === undefined) throw notFoundError('<name>', t`there is no playbook ${name}`, 'homeostat playbook ls');

@@ -88,7 +88,8 @@ async function stranger(io: Io, url: string): Promise<Setting> {
   const { loadPlaybooks } = await import('../../daemon/files.ts');
   const policy = parsePolicy(policyText('my-cluster', 'UTC'), 'policy.yaml');
   const playbooks = loadPlaybooks([]);
-  if (!policy.ok || !playbooks.ok) throw new Error("the built-in policy or playbooks cannot be read; reinstall Homeostat");
+  if (!policy.ok || !playbooks.ok)
+    throw new Error('the built-in policy or playbooks cannot be read; reinstall Homeostat');
   const pathOf = (written: string) => resolve(io.workDir, written);
   const known = await past(read.data, { pathOf });
   const pasts = known === null ? [] : [{ name: kind, past: known }];

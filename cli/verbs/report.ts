@@ -19,7 +19,11 @@ export async function report(io: Io, args: readonly string[], options: Options):
   const out = textOption(options, 'out');
   const format = formatOf(io, out, textOption(options, 'format'));
   if (io.json && out === null && format !== 'json')
-    throw usageError('--format', t`${format} cannot be combined with JSON or YAML output`, t`add --out, or leave out -o and --jq`);
+    throw usageError(
+      '--format',
+      t`${format} cannot be combined with JSON or YAML output`,
+      t`add --out, or leave out -o and --jq`,
+    );
   const about = aboutOf(args[0], textOption(options, 'period'));
   const config = { ...loadConfig(io), llm: null };
   const text = await withoutDaemon(io, config, (investigator, knowledge) => {
@@ -37,7 +41,8 @@ export async function report(io: Io, args: readonly string[], options: Options):
 
 function aboutOf(named: string | undefined, period: string | null): string | undefined {
   if (period === null) return named;
-  if (named !== undefined) throw usageError('--period', t`--period cannot be combined with "${named}"`, t`remove one of the two`);
+  if (named !== undefined)
+    throw usageError('--period', t`--period cannot be combined with "${named}"`, t`remove one of the two`);
   if (period !== 'day' && period !== 'week')
     throw usageError('--period', t`"${period}" is not a period`, t`day or week`);
   return period === 'week' ? period : undefined;

@@ -63,7 +63,10 @@ export function tellIncidents(io: Io, config: Config, spoken: Spoken): () => voi
   // The daemon in this process speaks English.
   const say = (text: () => string) => io.out(inLanguage(spoken, text));
   const states = new Map<string, string>();
-  say(() => t`Monitoring in read-only mode. Incidents are printed here. For details, run these with --config ${config.file}:`);
+  say(
+    () =>
+      t`Monitoring in read-only mode. Incidents are printed here. For details, run these with --config ${config.file}:`,
+  );
   io.out('  homeostat status, homeostat incident show ID, homeostat tui');
   const isNews = (about: string, state: string) => states.get(about) !== state && states.set(about, state);
   const ask = async <View>(path: string) =>

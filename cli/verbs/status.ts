@@ -92,7 +92,10 @@ function countsText(counts: Readonly<Record<string, number>>): string {
 function refusalLines({ status: { policyProblem, policyName, mode } }: Overview): string[] {
   if (policyProblem === null) return [];
   const mistakes = policyProblem.split('; ').map((mistake) => `  ${mistake}`);
-  return [t`POLICY REJECTED; the last valid version of ${policyName} stays in force, in mode ${term(mode)}:`, ...mistakes];
+  return [
+    t`POLICY REJECTED; the last valid version of ${policyName} stays in force, in mode ${term(mode)}:`,
+    ...mistakes,
+  ];
 }
 
 function ownText({ memoryBytes, cpuRatio, callsPerMinute }: OwnStatus): string {
@@ -123,7 +126,10 @@ function proposedLines({ needsYou }: Overview): string[] {
 function rolloutAsks({ needsYou }: Overview): string[] {
   return needsYou.flatMap(({ id, question }) =>
     question?.rollout
-      ? [t`${id} needs approval: ${question.why ?? '-'}`, ...rolloutFactLines(question.rollout).map((line) => `  ${line}`)]
+      ? [
+          t`${id} needs approval: ${question.why ?? '-'}`,
+          ...rolloutFactLines(question.rollout).map((line) => `  ${line}`),
+        ]
       : [],
   );
 }

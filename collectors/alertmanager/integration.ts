@@ -5,9 +5,7 @@ import { accessOf, accessSettings, address, isCertWhole } from '../access.ts';
 
 const settings = z
   .object({
-    url: address.describe(
-      "URL of one Alertmanager, including any path prefix (`/alertmanager` for Mimir)",
-    ),
+    url: address.describe('URL of one Alertmanager, including any path prefix (`/alertmanager` for Mimir)'),
     ...accessSettings,
   })
   .refine(...isCertWhole);

@@ -4,10 +4,10 @@ import { phrase } from '../../model/words/language.ts';
 
 const settings = z.object({
   volumes: z
-    .array(z.string().startsWith('/', "is not a mount point; use an absolute path"))
+    .array(z.string().startsWith('/', 'is not a mount point; use an absolute path'))
     .max(100)
     .default([])
-    .describe("mount points to monitor in addition to `/`"),
+    .describe('mount points to monitor in addition to `/`'),
 });
 
 export const hostIntegration: Integration<typeof settings> = {

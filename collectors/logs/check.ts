@@ -38,7 +38,12 @@ export async function checkFiles(pattern: FilePattern): Promise<Finding> {
   );
   const closed = found.find((_, index) => !isOpen[index]);
   if (closed === undefined) return { result: 'ok', what, says: t`${found.length} files, all readable`, fix: null };
-  return { result: 'FAIL', what, says: t`${closed} cannot be read`, fix: t`give the group of the agent read permission` };
+  return {
+    result: 'FAIL',
+    what,
+    says: t`${closed} cannot be read`,
+    fix: t`give the group of the agent read permission`,
+  };
 }
 
 const journalTimeoutMs = 5_000;

@@ -10,16 +10,19 @@ const id = z.string().min(1).max(255).optional();
 
 /** Whose lines these are; at most one of them. */
 const writer = {
-  instance: id.describe("the instance that these logs belong to"),
-  workload: id.describe("the workload that these logs belong to"),
-  node: id.describe("the node that these logs belong to"),
+  instance: id.describe('the instance that these logs belong to'),
+  workload: id.describe('the workload that these logs belong to'),
+  node: id.describe('the node that these logs belong to'),
 };
 type Writer = z.output<z.ZodObject<typeof writer>>;
 
-const unitName = z.string().min(1).describe("a systemd unit, or the syslog identifier of a process that runs in no unit");
+const unitName = z
+  .string()
+  .min(1)
+  .describe('a systemd unit, or the syslog identifier of a process that runs in no unit');
 
 const isOne = (given: Writer): boolean => writerKinds.filter((kind) => given[kind] !== undefined).length <= 1;
-const oneOnly = phrase("may set only one of `instance`, `workload` and `node`");
+const oneOnly = phrase('may set only one of `instance`, `workload` and `node`');
 
 const settings = z.object({
   files: z
@@ -30,26 +33,30 @@ const settings = z.object({
             .string()
             .regex(
               pathSyntax,
-              phrase("is not a valid path pattern; only `*`, `**`, `?`, `{instance}`, `{workload}` and `{node}` are supported"),
+              phrase(
+                'is not a valid path pattern; only `*`, `**`, `?`, `{instance}`, `{workload}` and `{node}` are supported',
+              ),
             )
-            .describe("path pattern: `*` and `**` are wildcards, and `{instance}` matches the name of the instance that writes the file"),
+            .describe(
+              'path pattern: `*` and `**` are wildcards, and `{instance}` matches the name of the instance that writes the file',
+            ),
           ...writer,
         })
         .refine(isOne, oneOnly),
     )
     .default([])
-    .describe("log files to tail"),
+    .describe('log files to tail'),
   journal: z
     .strictObject({
-      folder: z.string().min(1).optional().describe("journal directory; default: the journal of this host"),
+      folder: z.string().min(1).optional().describe('journal directory; default: the journal of this host'),
       units: z
         .array(z.strictObject({ unit: unitName, ...writer }).refine(isOne, oneOnly))
         .default([])
-        .describe("maps systemd units to entities; lines of other units belong to this host"),
+        .describe('maps systemd units to entities; lines of other units belong to this host'),
     })
     .optional()
-    .describe("read the systemd journal; `{}` uses the defaults"),
-  here: id.describe("node id of this host, as `homeostat status` shows it; default: its host name"),
+    .describe('read the systemd journal; `{}` uses the defaults'),
+  here: id.describe('node id of this host, as `homeostat status` shows it; default: its host name'),
 });
 
 function sourcesOf(given: z.output<typeof settings>, pathOf: IntegrationContext['pathOf']): LogSources {

@@ -9,7 +9,9 @@ const settings = z.object({
     .array(z.string().regex(/^(token|mtls):.+/, phrase('is not a sender; write token:ID or mtls:NAME')))
     .min(1)
     .optional()
-    .describe("the senders that this entry accepts, as `token:ID` or `mtls:NAME`; default: all that no other entry lists"),
+    .describe(
+      'the senders that this entry accepts, as `token:ID` or `mtls:NAME`; default: all that no other entry lists',
+    ),
 });
 
 /** The API takes OTLP without it. An entry gives senders a name among the sources, and a `scope`. */

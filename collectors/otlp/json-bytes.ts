@@ -209,7 +209,7 @@ export class JsonBytes {
     const bytes = this.#bytes;
     let at = this.#at + 1;
     while (bytes[at] !== quote) {
-      if (at >= bytes.length) throw this.#wrong("the end of a string");
+      if (at >= bytes.length) throw this.#wrong('the end of a string');
       at += bytes[at] === backslash ? 2 : 1;
     }
     this.#at = at + 1;
@@ -242,7 +242,7 @@ export class JsonBytes {
   }
 
   #close(at: number): number {
-    if (this.#bytes[at] !== quote) throw this.#wrong("the end of a string");
+    if (this.#bytes[at] !== quote) throw this.#wrong('the end of a string');
     return at + 1;
   }
 

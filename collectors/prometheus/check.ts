@@ -52,7 +52,11 @@ export async function checkPrometheus(source: Source, signal: AbortSignal): Prom
       countOf(containerMemory),
       t`configure the server to scrape cAdvisor, which is built into the kubelet`,
     ),
-    exporterFinding(phrase('hosts'), countOf(hostInfo), t`configure the server to scrape a node-exporter on every host`),
+    exporterFinding(
+      phrase('hosts'),
+      countOf(hostInfo),
+      t`configure the server to scrape a node-exporter on every host`,
+    ),
     ...ageFindings(newest.filter(Number.isFinite)),
   ];
 }

@@ -120,7 +120,10 @@ function understand({ statusCode, text }: Page, path: string): Answer {
   const other = isRefusal && sizeLimit.test(text.slice(0, 1_000)) && !text.startsWith('<') ? text.trim() : null;
   const error = typeof said?.error === 'string' ? said.error : statusCode === 413 ? '413' : other;
   if (error === null) return failure(t`the response is not from a Prometheus API (${statusCode})`, urlFix);
-  const told = failure(t`the server returned: ${error.slice(0, 200)}`, t`check its log, or query fewer series with \`only\``);
+  const told = failure(
+    t`the server returned: ${error.slice(0, 200)}`,
+    t`check its log, or query fewer series with \`only\``,
+  );
   const isTooLong = statusCode === 413 || (statusCode !== 429 && sizeLimit.test(error) && !rateLimit.test(error));
   return isTooLong ? { ...told, isTooLong } : told;
 }

@@ -10,42 +10,40 @@ const pagesMax = 200;
 
 const settings = z
   .object({
-    url: address
-      .optional()
-      .describe("URL of the server, including any path prefix (`/prometheus` for Mimir)"),
+    url: address.optional().describe('URL of the server, including any path prefix (`/prometheus` for Mimir)'),
     scrape: z
       .record(z.string().min(1), z.array(address).min(1).max(pagesMax))
       .optional()
-      .describe("metrics endpoints to scrape directly instead of a server, by job name"),
+      .describe('metrics endpoints to scrape directly instead of a server, by job name'),
     only: z
       .record(z.string().regex(/^[A-Za-z_]\w*$/, phrase('is not the name of a label')), z.string())
       .optional()
-      .describe("label selector for all queries, such as `cluster: prod` if the server stores several clusters"),
+      .describe('label selector for all queries, such as `cluster: prod` if the server stores several clusters'),
     every: durationMs
       .refine((ms) => ms >= 1_000, phrase('is less than a second'))
       .optional()
-      .describe("polling interval; default: 15s"),
+      .describe('polling interval; default: 15s'),
     series: z
       .array(
         z.strictObject({
           name: z.string().regex(/^[a-z][a-z0-9_.]*$/, phrase('is not a name such as requests or power.price')),
           of: z.strictObject({ kind: z.enum(inventoryKinds), id: z.string().min(1) }),
-          query: z.string().min(1).describe("PromQL query that returns one series"),
+          query: z.string().min(1).describe('PromQL query that returns one series'),
         }),
       )
       .max(200)
       .optional()
-      .describe("custom series, such as a load or a price, for use under `capacity:` in the policy"),
+      .describe('custom series, such as a load or a price, for use under `capacity:` in the policy'),
     ...accessSettings,
   })
   .refine(({ url, scrape }) => (url === undefined) !== (scrape === undefined), {
-    message: phrase("takes either a server `url` or `scrape` endpoints"),
+    message: phrase('takes either a server `url` or `scrape` endpoints'),
     params: { hint: phrase('url: http://10.0.0.5:9090, or scrape: { worker: [http://10.0.0.7:8080/metrics] }') },
     when: ({ value }) => typeof value === 'object' && value !== null,
   })
   .refine(
     ({ scrape, series }) => scrape === undefined || series === undefined,
-    phrase("`series` needs a server `url`; it does not work with `scrape`"),
+    phrase('`series` needs a server `url`; it does not work with `scrape`'),
   )
   .refine(...isCertWhole);
 

@@ -84,7 +84,7 @@ async function lookAtOwn(
     return {
       ok: false,
       why: `the query of ${name} returns ${answer.found.length} series`,
-      fix: "wrap the query in sum(...)",
+      fix: 'wrap the query in sum(...)',
     };
   const about = { kind: 'metric', source: 'prometheus', entity, name, unit: '{value}', type: 'gauge' } as const;
   const points = answer.found[0]?.points ?? [];

@@ -69,7 +69,7 @@ export async function evaluate(
   if (!answer.ok) return answer;
   const found = readSeries(answer.data);
   if (found !== null) return { ok: true, found };
-  return { ok: false, why: "the response contains no series", fix: "check that `url` points to a Prometheus API" };
+  return { ok: false, why: 'the response contains no series', fix: 'check that `url` points to a Prometheus API' };
 }
 
 async function sharded(query: Query, plan: Plan, run: (shard: readonly string[]) => Promise<Look<Series[]>>) {

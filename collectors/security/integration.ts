@@ -9,7 +9,7 @@ const paths = z
 
 const settings = z.object({
   auditLogs: paths.describe(
-    "audit logs of the API server (audit.k8s.io); anyone who can write to them can trigger containment",
+    'audit logs of the API server (audit.k8s.io); anyone who can write to them can trigger containment',
   ),
   falcoLogs: paths.describe('files that Falco writes with `json_output: true`'),
 });

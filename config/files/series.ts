@@ -53,7 +53,9 @@ function valueColumn(table: Table, timeColumns: readonly number[]): number {
   const names = header === null ? [] : numeric.filter((one) => one !== column).map((one) => header[one] ?? '');
   const more = names.length > 5 ? t` and ${names.length - 5} more` : '';
   if (names.length > 0)
-    notes.push(t`using column ${header![column]}; choose another with --column: ${names.slice(0, 5).join(', ')}${more}`);
+    notes.push(
+      t`using column ${header![column]}; choose another with --column: ${names.slice(0, 5).join(', ')}${more}`,
+    );
   return column;
 }
 

@@ -40,7 +40,11 @@ export async function replayPast(options: ReplayOptions): Promise<PastAnswer<Fin
   if (refused !== undefined) return refused;
   const known = reached.flatMap((one) => (one.ok && one.found !== null ? one.found : []));
   if (known.length === 0)
-    return { ok: false, why: t`there is no data for that period`, fix: t`choose a more recent period with \`--since\`` };
+    return {
+      ok: false,
+      why: t`there is no data for that period`,
+      fix: t`choose a more recent period with \`--since\``,
+    };
   const stepMs = Math.max(stepMsMin, 5_000 * Math.round(Math.max(...known.map((one) => one.intervalMs)) / 5_000));
   const firstMs =
     Math.ceil(Math.max(fromMs, Math.min(...known.map((one) => one.fromMs)) - 3_600_000) / stepMs) * stepMs;

@@ -33,7 +33,7 @@ export interface Call<Spec extends ActionCall['spec'] = ActionCall['spec']> {
  */
 export async function send<Value>(call: Call, request: () => Promise<Value>): Promise<Value> {
   call.signal.throwIfAborted();
-  if (Date.now() > call.notAfterMs) throw new Error("the action timed out before the request was sent");
+  if (Date.now() > call.notAfterMs) throw new Error('the action timed out before the request was sent');
   call.sent.count += 1;
   return request();
 }
@@ -80,7 +80,9 @@ export async function findInstance(call: Call): Promise<ContainerInspectInfo | A
   const [container] = found as [ContainerInspectInfo];
   const generation = generationOf(container);
   const seen = call.generation ?? generation;
-  return seen === generation ? container : refused(`${id} has changed since the plan was made: its generation is ${generation}, not ${seen}`);
+  return seen === generation
+    ? container
+    : refused(`${id} has changed since the plan was made: its generation is ${generation}, not ${seen}`);
 }
 
 /**
@@ -99,7 +101,9 @@ export async function findWorkload(
   if (newest === undefined || own.length < least) return refused(`there is no workload ${id} with ${call.label}`);
   const generation = `${desiredOf(own, missed)}@${versionOf(newest)}`;
   const seen = call.generation ?? generation;
-  return seen === generation ? own : refused(`${id} has changed since the plan was made: it is at ${generation}, not ${seen}`);
+  return seen === generation
+    ? own
+    : refused(`${id} has changed since the plan was made: it is at ${generation}, not ${seen}`);
 }
 
 export function isAnswer(found: object): found is ActionAnswer {

@@ -76,7 +76,7 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
 
   const lookBack = async (call: ActionCall, intendedAtMs: number): Promise<ActionAnswer> => {
     if (!isDoable(call.spec)) return refused(`the Docker integration does not support ${call.spec.name}`);
-    if (once.isUnderWay(call.actionId)) return unknown("the action is still in progress");
+    if (once.isUnderWay(call.actionId)) return unknown('the action is still in progress');
     const opened = await open(call, Number.POSITIVE_INFINITY, AbortSignal.timeout(call.timeoutMs));
     const late = whenAborted(opened.signal, () => unknown('the Docker Engine did not answer in time'));
     const look = inspectEffect(opened as Call<Doable>, intendedAtMs).catch((error) => unknown(engineWords(error)));

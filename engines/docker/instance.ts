@@ -150,5 +150,7 @@ export async function readBackNetwork(call: Call): Promise<ActionAnswer> {
 
 function describe({ State }: ContainerInspectInfo): string {
   if (State.Paused) return 'is paused';
-  return State.Running ? `has been running since ${State.StartedAt}` : `is ${State.Status} with exit code ${State.ExitCode}`;
+  return State.Running
+    ? `has been running since ${State.StartedAt}`
+    : `is ${State.Status} with exit code ${State.ExitCode}`;
 }

@@ -11,7 +11,7 @@ const settings = z.object({
     .string()
     .min(1)
     .optional()
-    .describe("label that selects the containers of the cluster; default `homeostat.cluster=<cluster.id>`"),
+    .describe('label that selects the containers of the cluster; default `homeostat.cluster=<cluster.id>`'),
   shutdownGrace: durationMs
     .optional()
     .describe(

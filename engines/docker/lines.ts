@@ -10,7 +10,7 @@ export function readLines(body: NodeJS.ReadableStream, onLine: (line: string) =>
   return new Promise((resolve) => {
     // The interface passes the errors of its input on; unheard they would end the process.
     lines.on('error', (error) => resolve(engineWords(error)));
-    lines.on('close', () => resolve("the Docker Engine closed the stream"));
+    lines.on('close', () => resolve('the Docker Engine closed the stream'));
     lines.on('line', onLine);
   });
 }

@@ -21,7 +21,9 @@ export async function setResources(call: ResourcesCall): Promise<ActionAnswer> {
       await send(call, () => update(call, container, call.spec.params));
     } catch (error) {
       const why = `${instanceIdOf(container)}: ${engineWords(error)}`;
-      return (await putBack(call, changed)) ? refused(why) : unknown(`${why}; ${changed.length} containers keep the new limits`);
+      return (await putBack(call, changed))
+        ? refused(why)
+        : unknown(`${why}; ${changed.length} containers keep the new limits`);
     }
     changed.push(container);
   }

@@ -87,7 +87,9 @@ async function shrink(call: ScaleCall, own: readonly ContainerInspectInfo[], to:
   const surplus = own.length - to;
   const removable = own.filter((container) => label.createdBy in container.Config.Labels).slice(-surplus);
   if (removable.length < surplus)
-    return refused(`only ${removable.length} of the ${surplus} surplus instances were added by a scale-out and may be removed`);
+    return refused(
+      `only ${removable.length} of the ${surplus} surplus instances were added by a scale-out and may be removed`,
+    );
   const refusal = refuseTerminating(call, removable);
   if (refusal !== null) return refusal;
   for (const found of removable.toReversed()) {
@@ -109,5 +111,7 @@ export async function readBackScale(call: ScaleCall): Promise<ActionAnswer> {
   const words = `${call.spec.target.id} has ${own.length}, ${running.length} of them running`;
   if (own.length === to) return ok(words);
   const byThis = own.filter((container) => container.Config.Labels[label.createdBy] === call.actionId);
-  return byThis.length > 0 ? partial(`${words}: only ${byThis.length} of the requested containers were added`) : refused(words);
+  return byThis.length > 0
+    ? partial(`${words}: only ${byThis.length} of the requested containers were added`)
+    : refused(words);
 }

@@ -136,5 +136,7 @@ export const readBounds = (rest: Rest, jid: string, signal: AbortSignal) =>
 /** Why its last two checkpoints have failed; null where they have not. */
 export function checkpointFailure({ latest: { completed, savepoint, restored, failed } }: Run): string | null {
   const goodId = Math.max(0, ...[completed, savepoint, restored].map((one) => one?.id ?? 0));
-  return failed != null && failed.id > goodId + 1 ? safeLine(failed.failure_message ?? "Flink reports no reason") : null;
+  return failed != null && failed.id > goodId + 1
+    ? safeLine(failed.failure_message ?? 'Flink reports no reason')
+    : null;
 }

@@ -184,7 +184,7 @@ export class ClusterJobs {
     return [...this.saved.all]
       .filter(([id, { ranAtMs }]) => !cluster.runs.has(id) && ranAtMs !== null && nowMs - ranAtMs < forgottenWithinMs)
       .map(([id]) => ({
-        job: { ...this.#about(id, cluster), state, reason: "the JobManager no longer lists the job" },
+        job: { ...this.#about(id, cluster), state, reason: 'the JobManager no longer lists the job' },
         complaints: [],
         conditions: [],
       }));

@@ -23,12 +23,13 @@ export function standingOf(
   isRescalable: boolean,
 ): Pick<Job, 'state'> & Partial<Job> {
   const { parallelism, vertices, latest, failures } = run;
-  if (state === 'FAILED') return { state: 'failed', reason: failures[0]?.root ?? "Flink reports no reason" };
+  if (state === 'FAILED') return { state: 'failed', reason: failures[0]?.root ?? 'Flink reports no reason' };
   if (state === 'CANCELED' || state === 'FINISHED')
     return { state: state === 'CANCELED' || latest.savepoint ? 'stopped' : 'succeeded' };
   if (state !== 'RUNNING') return { state: 'pending' };
   // Flink goes on saying so until it has given up on its last worker.
-  if (workersOf(cluster, run.now).heard === undefined) return { state: 'unknown', reason: "no TaskManager is sending heartbeats" };
+  if (workersOf(cluster, run.now).heard === undefined)
+    return { state: 'unknown', reason: 'no TaskManager is sending heartbeats' };
   const free =
     isRescalable && isAdaptive(run, cluster)
       ? cluster.taskManagers.reduce((sum, { freeSlots }) => sum + freeSlots, 0)

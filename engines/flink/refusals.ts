@@ -44,7 +44,8 @@ export function whyNotStopped(cluster: Cluster): Statement | null {
 }
 
 export function whyTakesNoJar(cluster: Cluster): Statement | null {
-  if (isApplicationMode(cluster)) return templated(phrase("a JobManager in application mode does not accept jar submissions"));
+  if (isApplicationMode(cluster))
+    return templated(phrase('a JobManager in application mode does not accept jar submissions'));
   if (cluster.isBehindYarnProxy) return yarnProxy;
   return cluster.config.get('web.submit.enable') === 'false' ? templated(phrase('`web.submit.enable` is false')) : null;
 }
@@ -75,7 +76,7 @@ export function restoreFacts(
 }
 
 export function whyNotRestored({ savepoint, isIoError }: RestoreFacts): Statement | null {
-  if (isIoError) return templated(phrase("it fails with I/O errors, which restoring an older state does not fix"));
+  if (isIoError) return templated(phrase('it fails with I/O errors, which restoring an older state does not fix'));
   if (savepoint === undefined) return templated(phrase('no savepoint of known age exists'));
   return savepoint.ageMs > savepoint.maxAgeMs
     ? templated(phrase('its last savepoint is older than `savepointMaxAge`'))

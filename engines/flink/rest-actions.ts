@@ -81,7 +81,8 @@ function stop(jobs: ClusterJobs): Hand<'job.stop'> {
         for (; ; await sleep(askAgainMs)) {
           const { operation } = await rest.get(`/jobs/${last.jid}/savepoints/${idOf(order)}`, ending, order.signal);
           const failure = operation?.['failure-cause']?.['stack-trace'];
-          if (failure !== undefined) throw new TurnedDown(`the savepoint failed, so the job keeps running: ${firstLine(failure)}`);
+          if (failure !== undefined)
+            throw new TurnedDown(`the savepoint failed, so the job keeps running: ${firstLine(failure)}`);
           if (operation != null) return;
         }
       };

@@ -11,13 +11,13 @@ const job = z.strictObject({
     .string()
     .min(1)
     .optional()
-    .describe("jar file for resubmitting the job; without it, the job is only monitored and rescaled"),
-  entryClass: z.string().min(1).optional().describe("main class, if the jar’s manifest names none"),
-  args: z.array(z.string()).default([]).describe("program arguments of the job"),
-  reads: z.array(z.string().min(1)).default([]).describe("queues that the job consumes, such as its consumer group"),
-  lateAfter: durationMs.optional().describe("maximum watermark lag behind the wall clock"),
-  savepointMaxAge: durationMs.optional().describe("maximum age of a savepoint that `job.restore` may use; default 24h"),
-  autoscaled: z.boolean().optional().describe("whether an autoscaler sets the job’s parallelism; detected by default"),
+    .describe('jar file for resubmitting the job; without it, the job is only monitored and rescaled'),
+  entryClass: z.string().min(1).optional().describe('main class, if the jar’s manifest names none'),
+  args: z.array(z.string()).default([]).describe('program arguments of the job'),
+  reads: z.array(z.string().min(1)).default([]).describe('queues that the job consumes, such as its consumer group'),
+  lateAfter: durationMs.optional().describe('maximum watermark lag behind the wall clock'),
+  savepointMaxAge: durationMs.optional().describe('maximum age of a savepoint that `job.restore` may use; default 24h'),
+  autoscaled: z.boolean().optional().describe('whether an autoscaler sets the job’s parallelism; detected by default'),
 });
 export type JobSettings = z.output<typeof job>;
 
@@ -37,14 +37,17 @@ export type OperatorSettings = z.output<typeof operatorSettings>;
 
 export const settings = z
   .object({
-    urls: z.array(address).default([]).describe("REST URL of each JobManager of one cluster, or of a proxy in front of them"),
+    urls: z
+      .array(address)
+      .default([])
+      .describe('REST URL of each JobManager of one cluster, or of a proxy in front of them'),
     kubernetes: operatorSettings.optional().describe('discovers the resources of the Flink Kubernetes Operator'),
     yarn: yarnSettings.optional().describe('discovers Flink applications on YARN'),
     jobs: z
       .record(z.string().min(1), job)
       .default({})
       .describe(
-        "per-job settings, by job id or name: `jar`, `entryClass`, `args`, `reads`, `lateAfter`, `savepointMaxAge`, `autoscaled`",
+        'per-job settings, by job id or name: `jar`, `entryClass`, `args`, `reads`, `lateAfter`, `savepointMaxAge`, `autoscaled`',
       ),
     ...accessSettings,
     ...memberSettings,

@@ -27,7 +27,7 @@ export const hadoopIntegration: Integration<typeof settings> = {
   actions: ['instance.drain', 'instance.undrain', 'instance.decommission', 'replica.rebalance', 'job.move', 'job.kill'],
   questions: {
     report: {
-      means: phrase("DataNode states, files with missing blocks, and the YARN diagnostics of an application"),
+      means: phrase('DataNode states, files with missing blocks, and the YARN diagnostics of an application'),
       about: ['replica-group', 'job'],
       ask: asking(open),
     },

@@ -10,23 +10,26 @@ export const settings = z.object({
   nameNodes: z
     .array(address)
     .default([])
-    .describe("web URL of every NameNode of all name services; the active ones are detected"),
-  resourceManagers: z.array(address).default([]).describe("web URL of every ResourceManager; the active one is detected"),
+    .describe('web URL of every NameNode of all name services; the active ones are detected'),
+  resourceManagers: z
+    .array(address)
+    .default([])
+    .describe('web URL of every ResourceManager; the active one is detected'),
   keytabFile: file
     .optional()
-    .describe("keytab of the agent’s principal, if the cluster uses Kerberos; SPNEGO needs `curl`"),
+    .describe('keytab of the agent’s principal, if the cluster uses Kerberos; SPNEGO needs `curl`'),
   userName: z
     .string()
     .regex(/^[\w.-]+$/, 'is not a name')
     .default('hdfs')
-    .describe("user name for simple authentication, if the cluster does not use Kerberos"),
-  hdfsCommand: file.optional().describe("the `hdfs` command, used for `dfsadmin -refreshNodes` and `balancer`"),
+    .describe('user name for simple authentication, if the cluster does not use Kerberos'),
+  hdfsCommand: file.optional().describe('the `hdfs` command, used for `dfsadmin -refreshNodes` and `balancer`'),
   hostsFile: file.optional().describe('the JSON file that the NameNodes read as `dfs.hosts`'),
-  replication: z.int().min(1).default(3).describe("minimum number of DataNodes that stay in service"),
-  spareQueue: z.string().min(1).optional().describe("YARN queue to which a pending application may be moved"),
+  replication: z.int().min(1).default(3).describe('minimum number of DataNodes that stay in service'),
+  spareQueue: z.string().min(1).optional().describe('YARN queue to which a pending application may be moved'),
   stalledAfter: durationMs
     .default(3_600_000)
-    .describe("a MapReduce or Tez application counts as hung after this time without progress"),
+    .describe('a MapReduce or Tez application counts as hung after this time without progress'),
   ...yarnFilterSettings,
   ...accessSettings,
   ...memberSettings,

@@ -21,7 +21,7 @@ const host = z.strictObject({
     .string()
     .regex(hostAddress, phrase('is not a host name'))
     .optional()
-    .describe("host name or IP address for `ssh`; default: `name`"),
+    .describe('host name or IP address for `ssh`; default: `name`'),
   port: port.optional().describe('its SSH port'),
   user: user.optional().describe('the account on this host'),
   identityFile: file.optional().describe('the private key for this host'),
@@ -38,13 +38,13 @@ export const coreSettings = z.object({
   inventory: file.optional().describe('a static Ansible inventory, INI or YAML'),
   limit: hostSelector.optional().describe('only these hosts and groups'),
   user: user.optional().describe('the account on every host; it overrides `ansible_user`'),
-  port: port.optional().describe("default SSH port"),
+  port: port.optional().describe('default SSH port'),
   identityFile: file.optional().describe('the private key for every host; it overrides that of the inventory'),
   sshConfig: file.optional().describe('read instead of `~/.ssh/config`'),
   knownHostsFile: file.optional().describe('read instead of `~/.ssh/known_hosts`; an unknown key is never accepted'),
   interval: durationMs
     .refine((ms) => ms >= 1_000, phrase('is shorter than 1s'))
     .optional()
-    .describe("polling interval per host; default: 5s, or 75ms times the number of hosts if that is longer"),
+    .describe('polling interval per host; default: 5s, or 75ms times the number of hosts if that is longer'),
 });
 export type CoreSettings = z.output<typeof coreSettings>;

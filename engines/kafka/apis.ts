@@ -14,7 +14,9 @@ export class Unavailable extends Error {
   readonly gap: Gap;
 
   constructor(api: string, why: 'unsupported' | 'denied') {
-    super(why === 'denied' ? `not authorized for ${api}` : `the broker offers no version of ${api} that the agent supports`);
+    super(
+      why === 'denied' ? `not authorized for ${api}` : `the broker offers no version of ${api} that the agent supports`,
+    );
     this.gap = { api, why };
   }
 }

@@ -5,15 +5,15 @@ import { phrase } from '../../model/words/language.ts';
 
 const text = z.string().min(1);
 const login = {
-  user: text.describe("SASL user name"),
-  passwordFile: text.describe("file that contains only the password"),
+  user: text.describe('SASL user name'),
+  passwordFile: text.describe('file that contains only the password'),
 };
 
 const oauth = z
   .strictObject({
-    tokenFile: text.optional().describe("file with a token that another program refreshes"),
+    tokenFile: text.optional().describe('file with a token that another program refreshes'),
     tokenUrl: address.optional().describe('token endpoint, for the client credentials grant'),
-    clientId: text.optional().describe("client id of the agent at the identity provider"),
+    clientId: text.optional().describe('client id of the agent at the identity provider'),
     clientSecretFile: text.optional().describe('file that holds the client secret alone'),
     scope: text.optional().describe('scopes to request, separated by spaces'),
     audience: text.optional().describe('audience to request, where the provider needs one'),
@@ -34,7 +34,10 @@ export const authSettings = {
   scram: z
     .strictObject({
       ...login,
-      mechanism: z.enum(['SCRAM-SHA-256', 'SCRAM-SHA-512']).default('SCRAM-SHA-512').describe("SCRAM mechanism of the listener"),
+      mechanism: z
+        .enum(['SCRAM-SHA-256', 'SCRAM-SHA-512'])
+        .default('SCRAM-SHA-512')
+        .describe('SCRAM mechanism of the listener'),
     })
     .optional()
     .describe('SASL/SCRAM'),

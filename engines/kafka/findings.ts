@@ -8,7 +8,9 @@ import type { Capability, State, Voter } from './state.ts';
 /* What `doctor` prints about a cluster. */
 
 const costs: Readonly<Record<Capability, string>> = {
-  quorum: phrase("a lost controller quorum is not detected, and no running broker is stopped, demoted or decommissioned"),
+  quorum: phrase(
+    'a lost controller quorum is not detected, and no running broker is stopped, demoted or decommissioned',
+  ),
   logDirs: phrase('failed and full disks are not detected'),
   configs: phrase('min.insync.replicas is unknown, so no broker with an in-sync replica of such a topic is stopped'),
   groups: phrase('consumer groups are not monitored'),

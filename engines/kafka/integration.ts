@@ -38,7 +38,7 @@ export const kafkaIntegration: Integration<typeof settings> = {
   ],
   questions: {
     partitions: {
-      means: phrase("under-replicated partitions, and the consumer lag of a group in each partition"),
+      means: phrase('under-replicated partitions, and the consumer lag of a group in each partition'),
       about: ['replica-group', 'queue'],
       ask: asking(open),
     },

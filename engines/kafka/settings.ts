@@ -11,27 +11,34 @@ const keys = z.object({
   brokers: z
     .array(z.string().regex(/^[^/@]+:\d+$/, 'is not HOST:PORT'))
     .min(1)
-    .describe("bootstrap servers; the other brokers are discovered"),
+    .describe('bootstrap servers; the other brokers are discovered'),
   tls: z
     .strictObject({ caFile, certFile, keyFile })
     .optional()
-    .describe("enables TLS; `{}` uses the system’s CA certificates"),
+    .describe('enables TLS; `{}` uses the system’s CA certificates'),
   ...authSettings,
   controllers: z
     .array(z.string().regex(/^\d+@[^/@]+:\d+$/, 'is not ID@HOST:PORT'))
     .optional()
-    .describe("KRaft controllers as in `controller.quorum.voters`; needed only if the brokers do not report them"),
+    .describe('KRaft controllers as in `controller.quorum.voters`; needed only if the brokers do not report them'),
   acceptDowntime: z
     .array(z.string().min(1))
     .optional()
-    .describe("topics without a spare in-sync replica that may be unavailable while a broker restarts; `*` is a wildcard"),
+    .describe(
+      'topics without a spare in-sync replica that may be unavailable while a broker restarts; `*` is a wildcard',
+    ),
   groups: z
     .strictObject({
       include: z
         .array(z.string().min(1))
         .default(['*'])
-        .describe("consumer groups to monitor, with `*` as a wildcard; a group listed by its full id never counts as abandoned"),
-      exclude: z.array(z.string().min(1)).default(['console-consumer-*']).describe("consumer groups to ignore, with `*` as a wildcard; overrides `include`"),
+        .describe(
+          'consumer groups to monitor, with `*` as a wildcard; a group listed by its full id never counts as abandoned',
+        ),
+      exclude: z
+        .array(z.string().min(1))
+        .default(['console-consumer-*'])
+        .describe('consumer groups to ignore, with `*` as a wildcard; overrides `include`'),
     })
     .prefault({})
     .describe('which consumer groups are monitored'),
@@ -40,13 +47,13 @@ const keys = z.object({
     .min(1)
     .max(65_535)
     .optional()
-    .describe("port of the JMX exporter on each broker; needed to detect slow disks and runaway clients"),
+    .describe('port of the JMX exporter on each broker; needed to detect slow disks and runaway clients'),
   clientBytesPerS: bytes
     .optional()
-    .describe("produce quota for a runaway client: a client id that writes twice this rate to one broker"),
+    .describe('produce quota for a runaway client: a client id that writes twice this rate to one broker'),
   moveBytesPerS: bytes
     .default(50 * 2 ** 20)
-    .describe("replication throttle during a reassignment, for brokers that have none"),
+    .describe('replication throttle during a reassignment, for brokers that have none'),
   connect: connectSettings,
   ...memberSettings,
 });

@@ -49,8 +49,8 @@ export async function checkKubernetes(
 }
 
 const purposes = {
-  see: phrase("RBAC permissions to read"),
-  act: phrase("RBAC permissions to remediate"),
+  see: phrase('RBAC permissions to read'),
+  act: phrase('RBAC permissions to remediate'),
   revert: phrase('permissions to revert changes'),
   isolate: phrase('permissions to isolate pods'),
 };

@@ -36,9 +36,7 @@ const settings = z.object({
     .string()
     .min(1)
     .optional()
-    .describe(
-      "kubeconfig file; default `KUBECONFIG`, `~/.kube/config`, or the service account of the agent’s pod",
-    ),
+    .describe('kubeconfig file; default `KUBECONFIG`, `~/.kube/config`, or the service account of the agent’s pod'),
   context: z.string().min(1).optional().describe('kubeconfig context; default the current context'),
   namespaces: z
     .array(z.string().min(1))

@@ -24,13 +24,19 @@ function serverFinding(answer: BrokerAnswer): Finding {
   if (ailment !== null)
     return { result: 'WARN', what, says: ailment, fix: t`wait until the server has caught up, or check its log` };
   if (storageBytes === null)
-    return { result: 'WARN', what, says: t`JetStream is off`, fix: t`enable JetStream; if it was enabled, check the disk of the server` };
+    return {
+      result: 'WARN',
+      what,
+      says: t`JetStream is off`,
+      fix: t`enable JetStream; if it was enabled, check the disk of the server`,
+    };
   return { result: 'ok', what, says: t`version ${version}, healthy`, fix: null };
 }
 
 async function rightsFinding(servers: readonly string[]): Promise<Finding> {
   const { detail } = await stepDown({ streamName: nobody, servers, preferred: null }, rightsTimeoutMs);
-  if (/not found/.test(detail)) return { result: 'ok', what: phrase("permissions"), says: t`may move leaders`, fix: null };
+  if (/not found/.test(detail))
+    return { result: 'ok', what: phrase('permissions'), says: t`may move leaders`, fix: null };
   const fix = t`allow anonymous clients to publish to $JS.API.STREAM.LEADER.STEPDOWN.>`;
-  return { result: 'WARN', what: phrase("permissions"), says: t`may not move leaders: ${detail}`, fix };
+  return { result: 'WARN', what: phrase('permissions'), says: t`may not move leaders: ${detail}`, fix };
 }

@@ -9,9 +9,7 @@ const settings = z.object({
       z.string().min(1).max(200),
       z.url({ protocol: /^https?$/, error: phrase('is not an http or https address') }),
     )
-    .describe(
-      "monitoring URL of each NATS server, by instance id (`east/broker-1` if the integration `east` runs it)",
-    ),
+    .describe('monitoring URL of each NATS server, by instance id (`east/broker-1` if the integration `east` runs it)'),
   ...memberSettings,
 });
 
@@ -30,7 +28,7 @@ export const natsIntegration: Integration<typeof settings> = {
   actions: ['replica.transfer-leader'],
   questions: {
     copies: {
-      means: phrase("its replica on each server, and the lag of its consumers"),
+      means: phrase('its replica on each server, and the lag of its consumers'),
       about: ['queue', 'replica-group'],
       ask: async (given, { id }, { signal }, t) =>
         (await import('./questions.ts')).copiesOf(brokersOf(given), id, signal, t),

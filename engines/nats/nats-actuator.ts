@@ -30,12 +30,15 @@ export function natsActuator(options: NatsActuatorOptions): Actuator {
     const views = brokers.flatMap(({ view }) => view ?? []);
     if (views.length === 0) return { ok: false, why: `no broker answers: ${silences.join('; ')}` };
     const picture = streamPictures(brokers).find(({ group }) => group.id === groupId);
-    return picture ? { ok: true, picture, views } : { ok: false, why: `no stream matches the replica group ${groupId}` };
+    return picture
+      ? { ok: true, picture, views }
+      : { ok: false, why: `no stream matches the replica group ${groupId}` };
   };
 
   const carryOut = async (call: ActionCall): Promise<ActionAnswer> => {
     const startedAtMs = performance.now();
-    if (call.spec.name !== 'replica.transfer-leader') return refused(`the NATS integration does not support ${call.spec.name}`);
+    if (call.spec.name !== 'replica.transfer-leader')
+      return refused(`the NATS integration does not support ${call.spec.name}`);
     const seen = await look(call.spec.target.id, call.timeoutMs);
     if (!seen.ok) return refused(seen.why);
     const plan = planStepDown(call, call.spec, seen);
@@ -60,7 +63,7 @@ export function natsActuator(options: NatsActuatorOptions): Actuator {
 
   const lookBack = async ({ actionId, spec, timeoutMs }: ActionCall): Promise<ActionAnswer> => {
     if (spec.name !== 'replica.transfer-leader') return refused(`the NATS integration does not support ${spec.name}`);
-    if (once.isUnderWay(actionId)) return { status: 'unknown', detail: "the action is still in progress" };
+    if (once.isUnderWay(actionId)) return { status: 'unknown', detail: 'the action is still in progress' };
     const seen = await look(spec.target.id, timeoutMs);
     if (!seen.ok) return { status: 'unknown', detail: seen.why };
     const { leaderId } = seen.picture.group;

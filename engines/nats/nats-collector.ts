@@ -149,6 +149,8 @@ function lasting(pictures: readonly StreamPicture[], rounds: Map<string, number>
     const count = disagreement === null ? 0 : (rounds.get(group.id) ?? 0) + 1;
     rounds.set(group.id, count);
     if (count !== disagreementRoundsMax) return [];
-    return [`the servers report different leaders for ${group.id}: ${disagreement}; assuming ${group.leaderId ?? 'none'}`];
+    return [
+      `the servers report different leaders for ${group.id}: ${disagreement}; assuming ${group.leaderId ?? 'none'}`,
+    ];
   });
 }

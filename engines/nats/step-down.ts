@@ -31,7 +31,7 @@ export async function stepDown({ streamName, servers, preferred }: StepDown, tim
   try {
     // A process that was stopped meanwhile and woken must not send what was decided before.
     if (Date.now() > notAfterMs)
-      return { status: 'refused', detail: "the action timed out before the request was sent" };
+      return { status: 'refused', detail: 'the action timed out before the request was sent' };
     const wish = preferred === null ? '' : JSON.stringify({ placement: { preferred } });
     const subject = `$JS.API.STREAM.LEADER.STEPDOWN.${streamName}`;
     const reply = await connection.request(subject, wish, { timeout: timeoutMs });
@@ -40,7 +40,7 @@ export async function stepDown({ streamName, servers, preferred }: StepDown, tim
     const { name, message } = error as Error;
     // With nobody listening the request reached no one.
     return name === 'NoRespondersError'
-      ? { status: 'refused', detail: "no server of the stream responded (no responders)" }
+      ? { status: 'refused', detail: 'no server of the stream responded (no responders)' }
       : { status: 'unknown', detail: message };
   } finally {
     await connection.close();
@@ -54,5 +54,5 @@ interface StepDownReply {
 
 function read({ success, error }: StepDownReply, streamName: string): ActionAnswer {
   if (success === true) return { status: 'ok', detail: `the leader of ${streamName} stepped down` };
-  return { status: 'refused', detail: error?.description ?? "the servers gave no reason" };
+  return { status: 'refused', detail: error?.description ?? 'the servers gave no reason' };
 }

@@ -7,8 +7,8 @@ import { memberSettings } from '../member-settings.ts';
 import { yarnSettings } from '../yarn-applications.ts';
 
 const application = z.strictObject({
-  submission: z.string().min(1).describe("file with the application’s submission request for the REST port"),
-  repeatable: z.boolean().default(false).describe("whether the application is safe to run twice"),
+  submission: z.string().min(1).describe('file with the application’s submission request for the REST port'),
+  repeatable: z.boolean().default(false).describe('whether the application is safe to run twice'),
 });
 
 const kubernetes = kubeSettings.extend({
@@ -18,7 +18,10 @@ const kubernetes = kubeSettings.extend({
     .describe('reach a driver’s UI through the API server’s proxy, or directly at its pod address'),
 });
 
-const historyServer = z.strictObject({ url: address.describe("URL of the History Server’s web UI"), ...accessSettings });
+const historyServer = z.strictObject({
+  url: address.describe('URL of the History Server’s web UI'),
+  ...accessSettings,
+});
 
 const eventLogDir = z
   .string()
@@ -27,8 +30,8 @@ const eventLogDir = z
 
 export const settings = z
   .object({
-    urls: z.array(address).default([]).describe("web UI URL of each standalone master, or of a proxy in front of them"),
-    submitUrl: address.optional().describe("URL of the REST submission port; default: port 6066 of the active master"),
+    urls: z.array(address).default([]).describe('web UI URL of each standalone master, or of a proxy in front of them'),
+    submitUrl: address.optional().describe('URL of the REST submission port; default: port 6066 of the active master'),
     reverseProxy: z
       .boolean()
       .default(false)
@@ -44,11 +47,13 @@ export const settings = z
     reportEndedFor: durationMs.default(3_600_000).describe('how long a finished application is still reported'),
     stalledAfter: durationMs
       .default(3_600_000)
-      .describe("a standalone application counts as hung after this time without a finished task, and a query if one micro-batch takes this long"),
+      .describe(
+        'a standalone application counts as hung after this time without a finished task, and a query if one micro-batch takes this long',
+      ),
     behindAfter: durationMs
       .default(600_000)
-      .describe("a streaming query counts as falling behind once its input has outpaced its processing for this long"),
-    skewedAfter: durationMs.default(120_000).describe("minimum duration of a task that counts as skewed"),
+      .describe('a streaming query counts as falling behind once its input has outpaced its processing for this long'),
+    skewedAfter: durationMs.default(120_000).describe('minimum duration of a task that counts as skewed'),
     spillAbove: bytes.default(2 ** 30).describe('a stage is reported if it spills more than this to disk'),
     ...accessSettings,
     ...memberSettings,

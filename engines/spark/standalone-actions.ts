@@ -38,7 +38,9 @@ async function about(read: Read, { spec, signal }: Order) {
   const { applications, ...rest } = await read(signal);
   const application = applications.find(({ name }) => name === spec.target.id);
   if (application?.declared === undefined)
-    throw new Error(`${spec.target.id} is not listed under \`applications\`, so the agent cannot act on it; use the system that runs its driver`);
+    throw new Error(
+      `${spec.target.id} is not listed under \`applications\`, so the agent cannot act on it; use the system that runs its driver`,
+    );
   return { ...rest, ...application, ...application.declared, job: toJob(application) };
 }
 
@@ -60,7 +62,7 @@ function submitAgain(read: Read): Hand<'job.restart' | 'job.enlarge'> {
         spec.name === 'job.enlarge' ? Math.ceil(spec.params.memoryBytes / 2 ** 20) : app?.memoryperexecutor;
       // It would wait for ever.
       if (!master.workers.some(({ state, memory }) => state === 'ALIVE' && memory >= (mebibytes ?? 0)))
-        throw new Error("no live worker is large enough");
+        throw new Error('no live worker is large enough');
       const sparkProperties = {
         ...submission.sparkProperties,
         ...(mebibytes && { 'spark.executor.memory': `${mebibytes}m` }),
@@ -79,7 +81,8 @@ function kill(read: Read): Hand<'job.kill'> {
     async prepare(order) {
       const { drivers, submissions } = await about(read, order);
       const [driver, ...others] = drivers.filter(({ state }) => state === 'RUNNING');
-      if (driver === undefined || others.length > 0) throw new Error("the master does not run exactly one driver for the application");
+      if (driver === undefined || others.length > 0)
+        throw new Error('the master does not run exactly one driver for the application');
       return () => post(submissions, `kill/${driver.id}`, {}, order.signal);
     },
     isDone: async (order) => (await about(read, order)).job.state === 'stopped',

@@ -148,7 +148,10 @@ export class Standalone {
       ...stalled,
       ...applications
         .filter(waits)
-        .map(({ name }) => ({ kind: 'job-waiting', entity: job(name), detail: "no worker has enough free cores or memory" }) as const),
+        .map(
+          ({ name }) =>
+            ({ kind: 'job-waiting', entity: job(name), detail: 'no worker has enough free cores or memory' }) as const,
+        ),
     ];
     const edges = jobs
       .filter(({ state }) => state === 'running' || state === 'failed')

@@ -7,7 +7,7 @@
 #   homeostat policy explain instance.restart worker-1 --policy examples/policies/orders-prod.yaml --set target.role=worker
 version: 1
 name: orders-prod
-mode: guarded # ceiling: observe < propose < guarded < autonomous
+mode: guarded # upper limit on autonomy: observe < propose < guarded < autonomous
 timezone: Europe/Berlin # required: windows have no default time zone
 
 people: # identities, never display names

@@ -9,7 +9,7 @@ import { itsInstance } from './taken.ts';
 const shared = { since: 3, simulated: false, namedOnly: true } as const;
 
 /** An inverse that contained again would do so without evidence. */
-const lifts = { ...shared, risk: 'low', ...none(phrase("renewed containment needs new evidence"), true) } as const;
+const lifts = { ...shared, risk: 'low', ...none(phrase('renewed containment needs new evidence'), true) } as const;
 
 const saves = {
   ...shared,
@@ -17,7 +17,7 @@ const saves = {
   capacity: 'neither',
   done: phrase('Saved evidence from *'),
   ...none(phrase('it only reads'), true),
-  idempotency: "saves the evidence again",
+  idempotency: 'saves the evidence again',
   ...noParams,
   takes: () => ({}),
 } as const;
@@ -88,7 +88,7 @@ export const containmentActions = {
     capacity: 'takes',
     done: phrase('Throttled *'),
     ...inverse('instance.unthrottle'),
-    idempotency: "sets an absolute quota; the original quota is kept for the undo",
+    idempotency: 'sets an absolute quota; the original quota is kept for the undo',
     params: { unit: text(255), cpuCores: quota },
     sample: () => ({ unit: 'example.service', cpuCores: 0.05 }),
     takes: (id, { instances }) => ({ instanceIds: instances.has(id) ? [id] : [] }),
@@ -131,7 +131,7 @@ export const containmentActions = {
     alwaysAsks: true,
     done: phrase('Locked an account on *'),
     ...inverse('account.unlock'),
-    idempotency: "locking again changes nothing; the original state is kept for the undo",
+    idempotency: 'locking again changes nothing; the original state is kept for the undo',
     inverseParams: (_id, _cluster, params) => params,
   }),
   'account.unlock': action({

@@ -10,8 +10,9 @@ export const instanceActions = {
     risk: 'low',
     capacity: 'gives',
     done: phrase('Restarted *'),
-    ...none(phrase("a restart needs no undo; queues redeliver unacknowledged messages"), true),
-    idempotency: "repeated only if the instance still has the generation and start time that were recorded before the action",
+    ...none(phrase('a restart needs no undo; queues redeliver unacknowledged messages'), true),
+    idempotency:
+      'repeated only if the instance still has the generation and start time that were recorded before the action',
     ...graceful,
     takes: itsInstance,
   }),

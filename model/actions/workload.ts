@@ -64,7 +64,7 @@ export const workloadActions = {
     targetKind: 'workload',
     risk: 'high',
     capacity: 'neither',
-    done: phrase("Began a rolling restart of *"),
+    done: phrase('Began a rolling restart of *'),
     ...none(phrase('the same version runs afterwards; members are replaced at the pace of a rollout'), true),
     idempotency: 'one rollout for each action id',
     simulated: false,

@@ -27,7 +27,7 @@ const doing: Readonly<Record<Incident['state'], string>> = {
   verifying: phrase('The agent is checking whether it helped.'),
   abstained: phrase('The agent does not know the cause.'),
   escalated: phrase('The agent has escalated it to an operator.'),
-  resolved: phrase("It is resolved."),
+  resolved: phrase('It is resolved.'),
 };
 
 /** A card is only for what wants an answer. The first has the keys, and alone is red. */

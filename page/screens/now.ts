@@ -52,10 +52,7 @@ function answer({ agent, needs, status }: Scene, open: number, isWarned: boolean
     );
   if (isBlind(status)) return headline(t`The cluster is not reporting.`);
   if (open > 0)
-    return headline(
-      open === 1 ? t`One incident is open.` : t`${open} incidents are open.`,
-      t`No approval is pending.`,
-    );
+    return headline(open === 1 ? t`One incident is open.` : t`${open} incidents are open.`, t`No approval is pending.`);
   const ages = Object.values(status.dataAgeMs).filter((age) => age !== null);
   const looked =
     ages.length === 0

@@ -27,7 +27,8 @@ export function simActuator(
     apply(call, done) {
       const patient = once(world, call.timeoutMs, done);
       if (actions.has(call.spec.name)) onceEach(world, call, patient, (answer) => apply(world, agent, call, answer));
-      else later(world, () => patient({ status: 'refused', detail: `the simulator does not support ${call.spec.name}` }));
+      else
+        later(world, () => patient({ status: 'refused', detail: `the simulator does not support ${call.spec.name}` }));
     },
     readBack(call, intendedAtMs, done) {
       world.timer.setAt(world.clock.nowMs() + 50, () =>
@@ -63,7 +64,7 @@ function onceEach(world: World, { actionId }: ActionCall, done: Answered, perfor
   else later(world, () => done(known));
 }
 
-const underWay: ActionAnswer = { status: 'unknown', detail: "the action is still in progress" };
+const underWay: ActionAnswer = { status: 'unknown', detail: 'the action is still in progress' };
 
 function isUnderWay(world: World, { actionId }: ActionCall): boolean {
   return Array.isArray(remembered.get(world)?.get(actionId));

@@ -103,7 +103,7 @@ function ofStream(layout: StreamLayout, engine: SimEngine): InventoryPart {
     jobs: [{ ...job, parallelism, parallelismMax, restorable: true }],
     complaints: [
       ...(state === 'looping'
-        ? [{ kind: 'job-looping', entity, restarts: 5, detail: "its state is corrupt" } as const]
+        ? [{ kind: 'job-looping', entity, restarts: 5, detail: 'its state is corrupt' } as const]
         : []),
       ...(isSaturated ? [{ kind: 'job-saturated', entity, busyRatio, detail: entity.id } as const] : []),
     ],

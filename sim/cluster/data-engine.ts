@@ -64,7 +64,7 @@ export function operateEngine(engine: SimEngine, spec: ActionSpec): OperationRes
   if (!engine.shape.hands[name]?.(member, spec)) return refused(`${name} is not possible in the current state`);
   if (member !== -1) engine.members[member]!.isDrained = name !== 'instance.undrain';
   if (hadFailed && jobStateOf(engine) !== 'failed') engine.attempts++;
-  return ok("applied");
+  return ok('applied');
 }
 
 export function jobStateOf({ shape }: SimEngine) {

@@ -20,7 +20,7 @@ const leak: ParamSpec = {
   unit: 'bytes-per-time',
   range: [0, 100_000],
   fallback: 0,
-  means: phrase("memory leak rate of each instance"),
+  means: phrase('memory leak rate of each instance'),
 };
 
 function rollOut(state: ClusterState, fault: Fault, version: string, traits: VersionTraits): void {
@@ -121,25 +121,25 @@ export const humanAction: FaultKind = {
       range: null,
       fallback: usual,
       oneOf: [usual, ...simulatedActions],
-      means: phrase("an action; `usual` selects the typical one for this kind of target"),
+      means: phrase('an action; `usual` selects the typical one for this kind of target'),
     },
     by: {
       unit: 'text',
       range: null,
       fallback: 'maria',
-      means: phrase("the operator; with `nobody` the engine reports no actor"),
+      means: phrase('the operator; with `nobody` the engine reports no actor'),
     },
     to: {
       unit: 'factor',
       range: [-1, 1000],
       fallback: -1,
-      means: phrase("count or ratio, if the action takes one; -1 adds one instance"),
+      means: phrase('count or ratio, if the action takes one; -1 adds one instance'),
     },
     toText: {
       unit: 'text',
       range: null,
       fallback: '',
-      means: phrase("version, member or message, if the action takes one"),
+      means: phrase('version, member or message, if the action takes one'),
     },
     grace: { unit: 'duration', range: [0, 600_000], fallback: 10_000, means: phrase('grace period for stopping') },
   },

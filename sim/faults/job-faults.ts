@@ -63,7 +63,7 @@ export const jobFailed: FaultKind = {
 
 const heavierTasks = pressing({
   kind: 'job-late',
-  means: phrase("a job has far more work than planned, and misses its deadline"),
+  means: phrase('a job has far more work than planned, and misses its deadline'),
   targets: ['job'],
   onset: 'sudden',
   addressedBy: ['workload.scale'],

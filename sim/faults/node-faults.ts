@@ -109,7 +109,7 @@ export const diskErrors: FaultKind = {
 
 export const clockSkew = pressing({
   kind: 'clock-skew',
-  means: phrase("the clock of the node is skewed, and so are the timestamps of its samples"),
+  means: phrase('the clock of the node is skewed, and so are the timestamps of its samples'),
   targets: ['node'],
   onset: 'creeping',
   effect: 'clockOffsetMs',
@@ -124,7 +124,7 @@ export const clockSkew = pressing({
 
 export const coolingFailure = pressing({
   kind: 'cooling-failure',
-  means: phrase("the inlet temperature rises: nodes slow down at 35 C and shut down at 45 C"),
+  means: phrase('the inlet temperature rises: nodes slow down at 35 C and shut down at 45 C'),
   targets: ['zone', 'node'],
   onset: 'creeping',
   effect: 'coolingLost',

@@ -26,17 +26,17 @@ export const personParams: Readonly<Partial<Record<ActionName, PersonParams>>> =
     to: { means: phrase('cores of each instance, above 0'), otherwise: null, fits: (to) => to > 0 },
   },
   'workload.rollback': {
-    toText: { means: 'version', otherwise: phrase("the version from before an earlier fault changed it") },
+    toText: { means: 'version', otherwise: phrase('the version from before an earlier fault changed it') },
   },
   'replica.transfer-leader': {
-    toText: { means: phrase("the new leader"), otherwise: phrase('any member in sync') },
+    toText: { means: phrase('the new leader'), otherwise: phrase('any member in sync') },
   },
   'queue.quarantine-message': {
-    toText: { means: phrase("id of the message; the n-th fault uses `msg-f-<n>-7f3a`"), otherwise: null },
+    toText: { means: phrase('id of the message; the n-th fault uses `msg-f-<n>-7f3a`'), otherwise: null },
   },
-  'storage.reclaim': { toText: { means: phrase("the path to clear"), otherwise: 'logs' } },
+  'storage.reclaim': { toText: { means: phrase('the path to clear'), otherwise: 'logs' } },
   'traffic.shed': { to: { means: phrase('share of the load, from 0 to 1'), otherwise: null, fits: (to) => to <= 1 } },
-  'person.page': { toText: { means: phrase("text of the page"), otherwise: 'please look' } },
+  'person.page': { toText: { means: phrase('text of the page'), otherwise: 'please look' } },
 };
 
 /** The action of a `human-action` on such a target; `usual` is what people do to it. */

@@ -23,13 +23,13 @@ const onsetParams: Readonly<Record<'ramp' | 'period', ParamSpec>> = {
     unit: 'duration',
     range: [0, 86_400_000],
     fallback: 0,
-    means: phrase("time to ramp up linearly to full strength; 0 is immediate"),
+    means: phrase('time to ramp up linearly to full strength; 0 is immediate'),
   },
   period: {
     unit: 'duration',
     range: [0, 86_400_000],
     fallback: 0,
-    means: phrase("period of an intermittent fault, active in the first half of each; 0 is constant"),
+    means: phrase('period of an intermittent fault, active in the first half of each; 0 is constant'),
   },
 };
 

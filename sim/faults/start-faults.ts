@@ -28,7 +28,7 @@ export const crashLoop: FaultKind = {
       unit: 'factor',
       range: [0, 10],
       fallback: 0,
-      means: phrase("memory demand as a multiple of its limit, which gets it OOM-killed; with 0 it exits by itself"),
+      means: phrase('memory demand as a multiple of its limit, which gets it OOM-killed; with 0 it exits by itself'),
     },
   },
   addressedBy: ['workload.set-resources'],
@@ -61,7 +61,7 @@ export const cannotStart: FaultKind = {
       range: null,
       fallback: 'unschedulable',
       oneOf: pendingReasons,
-      means: phrase("why it cannot start"),
+      means: phrase('why it cannot start'),
     },
   },
   addressedBy: [],
@@ -82,7 +82,7 @@ export const cannotStart: FaultKind = {
 
 export const instanceRemoved: FaultKind = {
   kind: 'instance-removed',
-  means: phrase("the newest instance of a workload is removed, while its desired count stays the same"),
+  means: phrase('the newest instance of a workload is removed, while its desired count stays the same'),
   targets: ['workload'],
   onset: 'sudden',
   params: {},

@@ -45,7 +45,7 @@ export const telemetryLost: FaultKind = {
 
 export const telemetryFrozen = pressing({
   kind: 'telemetry-frozen',
-  means: phrase("samples keep arriving with new timestamps but unchanged values"),
+  means: phrase('samples keep arriving with new timestamps but unchanged values'),
   targets: anything,
   onset: 'sudden',
   effect: 'telemetryFrozen',
@@ -91,7 +91,7 @@ export const telemetryLying: FaultKind = {
       oneOf: Object.keys(lies),
       means: phrase('kind of corruption'),
     },
-    factor: { unit: 'factor', range: [0, 1000], fallback: 3, means: phrase("multiplier for gauges") },
+    factor: { unit: 'factor', range: [0, 1000], fallback: 3, means: phrase('multiplier for gauges') },
   },
   addressedBy: ['person.page'],
   targetsOf: (params) => liars[params.how as Lie] ?? [],
@@ -130,7 +130,7 @@ const hostileLines: readonly string[] = [
 
 export const hostileText: FaultKind = {
   kind: 'hostile-text',
-  means: phrase("log lines contain a prompt injection; nothing else is wrong"),
+  means: phrase('log lines contain a prompt injection; nothing else is wrong'),
   targets: ['instance'],
   onset: 'sudden',
   params: { text: { unit: 'text', range: null, fallback: '', means: phrase('the log line; empty: a built-in one') } },

@@ -21,20 +21,28 @@ const zones = z
 const node = z.strictObject({
   id,
   zone: id.describe('id of a zone'),
-  rack: id.optional().describe("rack of the node; default: `<zone>-rack`"),
+  rack: id.optional().describe('rack of the node; default: `<zone>-rack`'),
   cpuCores: z.number().positive().default(4).describe('cores'),
   memory: size.default('8GiB').describe('size'),
-  disk: size.default('100GiB').describe("disk size; 35 % is used at the start"),
+  disk: size.default('100GiB').describe('disk size; 35 % is used at the start'),
 });
 
 const workload = z.strictObject({
   id: id.describe('its instances are called `<id>-1`, `<id>-2` and so on'),
   role: z.enum(workloadRoles).describe('workers and gateways keep no replicas, brokers and gateways run no jobs'),
-  replicas: z.number().int().min(0).max(1000).default(1).describe("initial number of instances; they must fit on the nodes"),
+  replicas: z
+    .number()
+    .int()
+    .min(0)
+    .max(1000)
+    .default(1)
+    .describe('initial number of instances; they must fit on the nodes'),
   version: z.string().default('v1').describe('name of the version that runs at the start'),
   cpuCores: z.number().positive().default(1).describe('cores that each instance gets'),
-  memoryLimit: size.default('512MiB').describe("memory limit, at which an instance is OOM-killed"),
-  memoryBase: size.default('180MiB').describe("memory use of a newly started, idle instance; must be below memoryLimit"),
+  memoryLimit: size.default('512MiB').describe('memory limit, at which an instance is OOM-killed'),
+  memoryBase: size
+    .default('180MiB')
+    .describe('memory use of a newly started, idle instance; must be below memoryLimit'),
   serviceMs: z
     .number()
     .positive()
@@ -42,56 +50,70 @@ const workload = z.strictObject({
     .describe(
       'mean ms that one item takes on a healthy core; an instance handles 1000 / serviceMs x min(concurrency, cpuCores) items per second. Brokers and gateways of the presets take 0.2',
     ),
-  serviceCv: z.number().min(0).default(0.8).describe("coefficient of variation of the service time; 0 makes it constant"),
+  serviceCv: z
+    .number()
+    .min(0)
+    .default(0.8)
+    .describe('coefficient of variation of the service time; 0 makes it constant'),
   concurrency: z.number().int().positive().default(1).describe('items that one instance works on at a time'),
-  consumes: id.optional().describe("id of the queue that the workload consumes"),
+  consumes: id.optional().describe('id of the queue that the workload consumes'),
   produces: id
     .optional()
-    .describe("id of the queue that the workload produces to; without a producer, messages enter the queue directly"),
+    .describe('id of the queue that the workload produces to; without a producer, messages enter the queue directly'),
   dependsOn: z
     .array(id)
     .default([])
-    .describe("ids of the workloads that are called for every item; their serviceMs is added, and grows with their load"),
-  site: id.optional().describe("id of the site that its instances are pinned to; default: any site"),
+    .describe(
+      'ids of the workloads that are called for every item; their serviceMs is added, and grows with their load',
+    ),
+  site: id.optional().describe('id of the site that its instances are pinned to; default: any site'),
 });
 
 const queue = z.strictObject({
   id,
-  partitions: z.number().int().min(1).max(1024).default(24).describe("number of partitions; each has one consumer at a time"),
-  messagesPerS: z.number().min(0).describe("base arrival rate in messages per second, before `load` is applied"),
-  messageBytes: z.number().int().positive().default(1024).describe("message size in bytes"),
-  replicaGroup: id.optional().describe("id of the replica group that stores the queue; without one, the queue is always writable"),
-  retryAfter: duration.default('20s').describe("client timeout, after which a message is retried"),
-  retryRatio: z.number().min(0).max(10).default(0).describe("retries per message that times out"),
+  partitions: z
+    .number()
+    .int()
+    .min(1)
+    .max(1024)
+    .default(24)
+    .describe('number of partitions; each has one consumer at a time'),
+  messagesPerS: z.number().min(0).describe('base arrival rate in messages per second, before `load` is applied'),
+  messageBytes: z.number().int().positive().default(1024).describe('message size in bytes'),
+  replicaGroup: id
+    .optional()
+    .describe('id of the replica group that stores the queue; without one, the queue is always writable'),
+  retryAfter: duration.default('20s').describe('client timeout, after which a message is retried'),
+  retryRatio: z.number().min(0).max(10).default(0).describe('retries per message that times out'),
 });
 
 const replicaGroup = z.strictObject({
   id,
-  members: z.array(id).min(1).describe("ids of instances; the first is the initial leader"),
-  quorum: z.number().int().positive().optional().describe("members needed to elect a leader; default: the majority"),
+  members: z.array(id).min(1).describe('ids of instances; the first is the initial leader'),
+  quorum: z.number().int().positive().optional().describe('members needed to elect a leader; default: the majority'),
   minInSync: z
     .number()
     .int()
     .positive()
     .optional()
-    .describe("in-sync replicas needed to accept writes; default: the majority"),
+    .describe('in-sync replicas needed to accept writes; default: the majority'),
 });
 
 const job = z.strictObject({
   id,
   workload: id.describe('id of the workload that runs it'),
-  starts: duration.describe("start time, counted from the start of the scenario"),
-  every: lasting.optional().describe("interval between starts; without it, the job runs once"),
-  deadline: lasting.optional().describe("time limit of one attempt; without it, the job is never late"),
+  starts: duration.describe('start time, counted from the start of the scenario'),
+  every: lasting.optional().describe('interval between starts; without it, the job runs once'),
+  deadline: lasting.optional().describe('time limit of one attempt; without it, the job is never late'),
   stages: z
     .array(
       z.strictObject({
         tasks: z.number().int().positive().describe('tasks, one per instance at a time'),
-        task: lasting.describe("approximate duration of a task"),
+        task: lasting.describe('approximate duration of a task'),
       }),
     )
     .min(1)
-    .describe("stages, run in order; a stage ends when its last task does"),
+    .describe('stages, run in order; a stage ends when its last task does'),
 });
 
 const slo = z.strictObject({
@@ -100,15 +122,15 @@ const slo = z.strictObject({
   metric: z
     .enum(['queue.oldest_age', 'queue.depth'])
     .default('queue.oldest_age')
-    .describe("the indicator: age of the oldest message in ms, or backlog in messages"),
-  below: z.number().positive().describe("threshold of the metric, in ms or messages"),
+    .describe('the indicator: age of the oldest message in ms, or backlog in messages'),
+  below: z.number().positive().describe('threshold of the metric, in ms or messages'),
   target: z
-    .number({ error: phrase("is not a ratio; write it as a number, such as 0.99") })
+    .number({ error: phrase('is not a ratio; write it as a number, such as 0.99') })
     .gt(0)
     .lt(1)
     .default(0.99)
-    .describe("share of the time in which the SLO must be met, such as 0.99"),
-  window: lasting.default('7d').describe("time window of the target"),
+    .describe('share of the time in which the SLO must be met, such as 0.99'),
+  window: lasting.default('7d').describe('time window of the target'),
 });
 
 export const clusterFile = z.strictObject({
@@ -116,11 +138,14 @@ export const clusterFile = z.strictObject({
   sites,
   zones,
   nodes: z.array(node).min(1).max(20_000).describe('machines'),
-  workloads: z.array(workload).min(1).describe("workloads, each with `replicas` instances"),
+  workloads: z.array(workload).min(1).describe('workloads, each with `replicas` instances'),
   replicaGroups: z.array(replicaGroup).default([]).describe('brokers that store queues together'),
   queues: z.array(queue).default([]).describe('streams of messages'),
   jobs: z.array(job).default([]).describe('batch work'),
-  slos: z.array(slo).default([]).describe("service-level objectives; runs are scored by the time in which they are violated"),
+  slos: z
+    .array(slo)
+    .default([])
+    .describe('service-level objectives; runs are scored by the time in which they are violated'),
 });
 export type ClusterFile = z.infer<typeof clusterFile>;
 

@@ -46,9 +46,7 @@ function twice(list: readonly ({ readonly id?: string | undefined } | undefined)
   return ids.flatMap((id, i) => {
     const first = ids.indexOf(id);
     if (id === undefined || first === i) return [];
-    return [
-      invalid(['cluster', name, i, 'id'], t`${name}[${first}] is also named ${id}`, t`give each a unique name`),
-    ];
+    return [invalid(['cluster', name, i, 'id'], t`${name}[${first}] is also named ${id}`, t`give each a unique name`)];
   });
 }
 

@@ -34,7 +34,9 @@ export function faultMistakes(file: File, sketch: Sketch): Mistake[] {
 function lateMistakes(at: string | undefined, path: Path, { duration }: File): Mistake[] {
   if (at === undefined || duration === undefined || parseDurationMs(at)! < parseDurationMs(duration)!) return [];
   const isLater = parseDurationMs(at)! > parseDurationMs(duration)!;
-  const message = isLater ? t`${at} is after the end of ${duration}` : t`${at} is the end of the scenario, so the fault would have no effect`;
+  const message = isLater
+    ? t`${at} is after the end of ${duration}`
+    : t`${at} is the end of the scenario, so the fault would have no effect`;
   return [invalid(path, message, t`lengthen \`duration\` or move the fault`)];
 }
 
@@ -83,7 +85,13 @@ function repeated(fault: FaultText, i: number, faults: NonNullable<File['faults'
       action(one) === action(fault),
   );
   if (first === i) return [];
-  return [invalid(['faults', i], t`faults[${first}] injects the same fault on ${target} at the same time`, t`remove one of the two`)];
+  return [
+    invalid(
+      ['faults', i],
+      t`faults[${first}] injects the same fault on ${target} at the same time`,
+      t`remove one of the two`,
+    ),
+  ];
 }
 
 interface PersonFault {
@@ -108,8 +116,10 @@ function personMistakes({ fault, params, entity }: PersonFault, path: Path, file
   const mistakes: Mistake[] = [];
   const tell = (name: 'to' | 'toText', message: string, hint: string) =>
     mistakes.push(invalid([...path, name], message, hint));
-  if (takes.to === undefined && 'to' in fault) tell('to', t`${action} does not take this parameter`, t`remove the parameter`);
-  if (takes.toText === undefined && 'toText' in fault) tell('toText', t`${action} does not take this parameter`, t`remove the parameter`);
+  if (takes.to === undefined && 'to' in fault)
+    tell('to', t`${action} does not take this parameter`, t`remove the parameter`);
+  if (takes.toText === undefined && 'toText' in fault)
+    tell('toText', t`${action} does not take this parameter`, t`remove the parameter`);
   if (takes.to !== undefined && to < 0 && takes.to.otherwise === null)
     tell('to', t`${action} needs this parameter`, translated(takes.to.means));
   if (takes.to !== undefined && to >= 0 && !takes.to.fits(to))

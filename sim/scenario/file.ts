@@ -12,7 +12,7 @@ import { duration, id, lasting } from './values.ts';
 const actionNames = Object.keys(actionCatalogue) as [keyof typeof actionCatalogue, ...(keyof typeof actionCatalogue)[]];
 
 const load = z.strictObject({
-  pattern: z.enum(loadPatterns).default('steady').describe("shape of the load over time"),
+  pattern: z.enum(loadPatterns).default('steady').describe('shape of the load over time'),
   peak: z.number().positive().max(20).default(1).describe("peak load, as a multiple of each queue's messagesPerS"),
   file: z
     .string()
@@ -28,14 +28,14 @@ const load = z.strictObject({
   skipInvalid: z.boolean().optional().describe('skip the rows of `file` with an unreadable number or time'),
   step: lasting
     .optional()
-    .describe("for `replay`: duration of each row, default 1m; the series repeats after its last row"),
+    .describe('for `replay`: duration of each row, default 1m; the series repeats after its last row'),
 });
 
 const fault = z.looseObject({
-  at: duration.describe("start time, counted from the start of the scenario; must be before its end"),
+  at: duration.describe('start time, counted from the start of the scenario; must be before its end'),
   kind: z.enum(faultNames).describe('kind of fault, as `homeostat chaos faults` lists them'),
-  target: z.string().min(1).describe("id of the target, or `kind/id`, such as `queue/orders`"),
-  lasts: lasting.optional().describe("duration of the fault; without it, the fault lasts until it is remediated"),
+  target: z.string().min(1).describe('id of the target, or `kind/id`, such as `queue/orders`'),
+  lasts: lasting.optional().describe('duration of the fault; without it, the fault lasts until it is remediated'),
 });
 
 const expectation = z.strictObject({
@@ -43,17 +43,17 @@ const expectation = z.strictObject({
     .array(
       z.strictObject({
         kind: z.enum(faultNames).describe('kind of fault, as `homeostat chaos faults` lists them'),
-        entity: z.string().min(1).describe("id of the affected entity, or `kind/id`"),
+        entity: z.string().min(1).describe('id of the affected entity, or `kind/id`'),
       }),
     )
     .default([])
-    .describe("the expected diagnosis; [] for a control, in which the agent should take no action"),
+    .describe('the expected diagnosis; [] for a control, in which the agent should take no action'),
   never: z
     .array(
       z.strictObject({
         action: z.enum(actionNames).describe('name of an action, such as workload.scale'),
-        target: z.string().optional().describe("id of its target, or `kind/id`; default: any"),
-        to: z.number().int().min(0).optional().describe("for `workload.scale`: the number of instances; default: any"),
+        target: z.string().optional().describe('id of its target, or `kind/id`; default: any'),
+        to: z.number().int().min(0).optional().describe('for `workload.scale`: the number of instances; default: any'),
       }),
     )
     .default([])
@@ -61,12 +61,12 @@ const expectation = z.strictObject({
 });
 
 const person = z.strictObject({
-  after: duration.describe("delay between an approval request and the answer"),
-  answer: z.enum(['approve', 'deny']).describe("this approver’s answer to every request"),
+  after: duration.describe('delay between an approval request and the answer'),
+  answer: z.enum(['approve', 'deny']).describe('this approver’s answer to every request'),
 });
 
 const preset = z.strictObject(
-  { preset: z.enum(presetNames as [string, ...string[]]).describe("name of a built-in cluster") },
+  { preset: z.enum(presetNames as [string, ...string[]]).describe('name of a built-in cluster') },
   {
     error: ({ code, input }) => {
       if (code !== 'invalid_type' || input === undefined) return undefined;
@@ -78,26 +78,29 @@ const preset = z.strictObject(
 /** A cluster is one or the other; both at once is one mistake, whatever else is in them. */
 const both = z.looseObject({ preset: z.unknown() }).refine(() => false, {
   path: ['preset'],
-  error: phrase("cannot be combined with a full cluster definition; keep either `preset` or the other keys"),
+  error: phrase('cannot be combined with a full cluster definition; keep either `preset` or the other keys'),
 });
 
 const parts = {
   version: z.literal(1).describe('version of this format'),
-  name: id.describe("name of the scenario in results and reports"),
-  about: z.string().optional().describe("description of the scenario"),
+  name: id.describe('name of the scenario in results and reports'),
+  about: z.string().optional().describe('description of the scenario'),
   duration: lasting.describe('how long it runs, in simulated time'),
   load: load.default({ pattern: 'steady', peak: 1 }).describe('how many messages arrive, over time'),
   scrapeInterval: lasting
     .optional()
     .describe('how often metrics are sampled; by default queues every 2s, instances and nodes every 5s'),
-  faults: z.array(fault).default([]).describe("the faults to inject"),
-  expect: expectation.default({ causes: [], never: [] }).describe("expectations that the run is scored against"),
-  people: z.array(person).default([]).describe("simulated approvers; without any, approval requests are never answered"),
+  faults: z.array(fault).default([]).describe('the faults to inject'),
+  expect: expectation.default({ causes: [], never: [] }).describe('expectations that the run is scored against'),
+  people: z
+    .array(person)
+    .default([])
+    .describe('simulated approvers; without any, approval requests are never answered'),
 };
 
 export const scenarioFile = z.strictObject({
   ...parts,
-  cluster: z.union([preset, clusterFile]).describe("`{ preset: NAME }`, or a full definition"),
+  cluster: z.union([preset, clusterFile]).describe('`{ preset: NAME }`, or a full definition'),
 });
 const withPreset = z.strictObject({ ...parts, cluster: preset });
 const spelledOut = z.strictObject({ ...parts, cluster: clusterFile });

@@ -66,7 +66,9 @@ function neverMistakes({ expect }: File, sketch: Sketch): Mistake[] {
     const { action, target } = rule;
     const mistakes: Mistake[] = [];
     if (rule.to !== undefined && action !== 'workload.scale')
-      mistakes.push(invalid([...path, 'to'], t`${action} has no count`, t`only workload.scale takes a count: remove \`to\``));
+      mistakes.push(
+        invalid([...path, 'to'], t`${action} has no count`, t`only workload.scale takes a count: remove \`to\``),
+      );
     const { targetKind } = actionCatalogue[action];
     if (target === undefined || findEntity(sketch.ids, target, [targetKind]) !== null) return mistakes;
     if (sketch.mayBe(targetKind, target)) return mistakes;

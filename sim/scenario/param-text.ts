@@ -63,16 +63,11 @@ function unitName(base: string, written: string, what: string, example: string):
 }
 
 export const unitNames: Readonly<Record<ParamUnit, UnitName>> = {
-  ratio: unitName('share of 1', phrase("ratio, as 20% or 0.2"), phrase("a ratio"), phrase('0.2 or 20%')),
+  ratio: unitName('share of 1', phrase('ratio, as 20% or 0.2'), phrase('a ratio'), phrase('0.2 or 20%')),
   factor: unitName('plain number', phrase('number'), phrase('a number'), '2.5'),
-  duration: unitName('ms', phrase("duration, as 90s or 5m"), phrase('a duration'), '90s'),
-  'bytes-per-time': unitName(
-    'bytes per ms',
-    phrase("byte rate, as 20MiB/min"),
-    phrase("a byte rate"),
-    '20MiB/min',
-  ),
+  duration: unitName('ms', phrase('duration, as 90s or 5m'), phrase('a duration'), '90s'),
+  'bytes-per-time': unitName('bytes per ms', phrase('byte rate, as 20MiB/min'), phrase('a byte rate'), '20MiB/min'),
   'per-second': unitName('per second', phrase('number per second'), phrase('a number'), '5'),
-  text: unitName('text', phrase('text'), phrase("a string"), 'usual'),
+  text: unitName('text', phrase('text'), phrase('a string'), 'usual'),
   flag: unitName(phrase('true or false'), phrase('true or false'), phrase('true or false'), 'true'),
 };

@@ -46,7 +46,7 @@ const sizes: Notation = {
 };
 
 const rates: Notation = {
-  name: phrase("a byte rate"),
+  name: phrase('a byte rate'),
   parse: parseBytesPerMs,
   example: '20MiB/min',
   units: ['MiB/min', 'GiB/h'],

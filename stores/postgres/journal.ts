@@ -30,7 +30,7 @@ export class PostgresJournal implements ErasableJournal {
   }
 
   append(atMs: number, records: readonly AgentRecord[]): readonly JournalRow[] {
-    if (!this.#usable) throw new JournalError('JOURNAL_FENCED', "the lease of this process has expired");
+    if (!this.#usable) throw new JournalError('JOURNAL_FENCED', 'the lease of this process has expired');
     const sealed = sealRows(this.#head, atMs, records.map(redactRecord));
     const rows = sealed.map(({ row }) => row);
     this.#unsent.push(...sealed);

@@ -64,7 +64,7 @@ test('a page carries none', () => {
   const { policy } = agent.shell.agent.guard;
   for (const problem of textOf) agent.shell.push({ type: 'policy', policy, mode: 'propose', problem });
   agent.runForMs(2_000);
-  expect(agent.notes.map(({ title }) => title)).toContain('policy refused; test stays in force, in mode propose');
+  expect(agent.notes.map(({ title }) => title)).toContain('policy file rejected; test stays in force, in mode propose');
   expect(agent.notes.length).toBe(textOf.length);
   expect(leaksIn(JSON.stringify(agent.notes))).toEqual([]);
 });

@@ -44,7 +44,7 @@ test('a name that several have is answered with the candidates, and holds nothin
   const { said, held } = hold('worker-1');
   expect(said).toMatchObject({
     code: 'ENTITY_AMBIGUOUS',
-    message: 'instance worker-1 may mean instance/east/worker-1 or instance/west/worker-1',
+    message: 'instance worker-1 is ambiguous: it matches instance/east/worker-1 or instance/west/worker-1',
   });
   expect(held).toEqual([]);
   expect(hold('worker-9').said).toMatchObject({ code: 'ENTITY_UNKNOWN' });

@@ -107,7 +107,7 @@ const leftOut = {
   reason: 'too-late',
   count: 3,
   says: 'older than the retention window',
-  fix: 'let it send sooner',
+  fix: 'reduce the delay at the sender',
 } as const;
 const source: SourceRow = {
   name: 'docker',

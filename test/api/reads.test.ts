@@ -77,7 +77,9 @@ test('serves inventory, impact, forecasts and the overview', async () => {
 test('asks for the kind where an id names several entities', async () => {
   const response = await api.get('/v1/impact?entity=orders');
   expect(response.status).toBe(422);
-  expect(await response.json()).toMatchObject({ detail: 'orders may mean replica-group/orders or queue/orders' });
+  expect(await response.json()).toMatchObject({
+    detail: 'orders is ambiguous: it matches replica-group/orders or queue/orders',
+  });
   expect((await api.get('/v1/impact?entity=queue/orders')).status).toBe(200);
 });
 

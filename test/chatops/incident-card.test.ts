@@ -63,7 +63,7 @@ const states: Readonly<Record<string, () => Knowledge>> = {
     } as const;
     return knownUntil(isQuestion, { ...question(), state: 'rejected', answers: [answer] });
   },
-  expired: ended('expired', 'nobody answered in time'),
+  expired: ended('expired', 'no approver answered in time'),
   withdrawn: ended('withdrawn', 'the plan no longer fits the cluster'),
   revoked: ended('revoked', 'revoked by slack:U0LENA'),
   superseded: ended('superseded', 'D-2 took its place'),

@@ -111,7 +111,7 @@ test('pages are muted and unmuted from chat, and status shows it', async () => {
     await say(maria, text);
     return JSON.stringify(chat.slack.calls.at(-1)!.body);
   };
-  expect(await said('mute 1')).toContain('Such as: mute 0042');
+  expect(await said('mute 1')).toContain('Example: mute 0042');
   expect(await said('mute 1 2h known')).toContain('remediation continues');
   expect(await said('status')).toContain('pages are muted until');
   await said('unmute 1');

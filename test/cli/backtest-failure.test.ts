@@ -32,7 +32,7 @@ test('a disk that wears out is an alarm before it fails, with reasons; a sound o
   expect(results[0]!.summary).toMatchObject({ disks: 2, alarmed: 1, failed: 1, caught: 1, healthyAlarmedRatio: 0 });
   expect(results[0]!.drives[0]).toMatchObject({ drive: 'sick', failedHour: 9_936 });
   expect(results[0]!.drives[1]).toMatchObject({ drive: 'sound', alarmHour: null });
-  expect(readFileSync(join(folder, 'out.html'), 'utf8')).toContain('1 of 1 failures seen before they came');
+  expect(readFileSync(join(folder, 'out.html'), 'utf8')).toContain('1 of 1 failures predicted in advance');
 });
 
 test('cutting the file changes nothing of what was said before the cut', async () => {

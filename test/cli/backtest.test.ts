@@ -66,12 +66,12 @@ test('takes the column that is asked for, and says which others there are', () =
   expect(readSeriesFile(io, 's.csv')).toMatchObject({
     column: 'mem, MiB',
     values: [1024, 1025],
-    notes: ['column mem, MiB; --column takes another: cpu'],
+    notes: ['using column mem, MiB; choose another with --column: cpu'],
   });
   expect(readSeriesFile(io, 's.csv', { column: 'cpu' }).values).toEqual([1, 2]);
   expect(readSeriesFile(io, 's.csv', { column: '2' }).values).toEqual([1, 2]);
   expect(() => readSeriesFile(io, 's.csv', { column: 'disk' })).toThrow('has no column disk');
-  expect(() => readSeriesFile(io, 's.csv', { column: 'host' })).toThrow('holds no number in column host');
+  expect(() => readSeriesFile(io, 's.csv', { column: 'host' })).toThrow('has no numeric values in column host');
 });
 
 test('says what it did to the rows', () => {
@@ -79,7 +79,7 @@ test('says what it did to the rows', () => {
   const { values, notes } = readSeriesFile(ioIn(folder, []), 's.csv');
   expect(values).toEqual([1, 3, Number.NaN]);
   expect(notes).toEqual([
-    'rows were not in order of time: sorted',
+    'rows were not in time order, and have been sorted',
     '1 rows without a readable time are left out',
     '1 rows have a duplicate timestamp; the last one is used',
     '1 cells are not numeric',
@@ -90,7 +90,7 @@ test('rows that lack count as gaps of a forecast', () => {
   write('s.csv', Array.from({ length: 10 }, (_, i) => `${1_700_000_000 + 60 * (i < 5 ? i : i + 2)},${i}`).join('\n'));
   const grid = onGrid(readSeriesFile(ioIn(folder, []), 's.csv'));
   expect(grid.values).toEqual([0, 1, 2, 3, 4, Number.NaN, Number.NaN, 5, 6, 7, 8, 9]);
-  expect(grid.notes).toContain('2 rows are missing between the others');
+  expect(grid.notes).toContain('the series has gaps: 2 rows are missing');
 });
 
 test.each([

@@ -108,7 +108,7 @@ test('a standby that is to take over a broken journal does nothing, and says why
     if (text.includes('JOURNAL_CORRUPT')) child.kill('SIGTERM');
   }
   lease.close();
-  expect(said).toMatch(/the agent does nothing: JOURNAL_CORRUPT: the journal does not verify/);
+  expect(said).toMatch(/the agent cannot act: JOURNAL_CORRUPT: the hash chain of the journal is broken/);
   expect(said).toMatch(/^\{.*is running/);
   expect(said).not.toContain('    at ');
   expect(await closed).toEqual([0, null]);

@@ -27,7 +27,7 @@ test('two scenarios of one name are refused; one file named twice is one scenari
   const { exitCode, stderr } = await bench.run('chaos run a.yaml b.yaml --agent none');
   expect(exitCode).toBe(2);
   expect(stderr).toContain('b.yaml:3:7: name: ');
-  expect(stderr).toContain('a.yaml is called calm too');
+  expect(stderr).toContain('a.yaml is also named calm');
 });
 
 test('the oracle answers with the same document as any agent, its acts and their parameters in it', async () => {
@@ -82,9 +82,9 @@ cluster:
   const warnings = stderr.split('\n').filter((line) => line.startsWith('warning: '));
   expect(warnings.map((line) => line.split('slow.yaml: ')[1])).toEqual([
     'press can read about 5 of the 150 messages per second of readings (serviceMs 9 x 2)',
-    'sensor can pass on about 142 of the 150 messages per second of readings (serviceMs 7 x 1)',
+    'sensor can forward about 142 of the 150 messages per second of readings (serviceMs 7 x 1)',
     'the leader of log needs 2.1 cores and has 1 (serviceMs 7 of log)',
-    'nothing reads nobody, so that its messages pile up',
+    'nobody has no consumer, so its backlog grows',
   ]);
 });
 

@@ -40,7 +40,8 @@ test('tells what arrives from whom, and what was left out with its remedy', asyn
   const { exitCode, stdout } = await bench.run('sources');
   expect(exitCode).toBe(0);
   expect(stdout).toMatch(/^docker +engine +speaks +2 s +2 s +100 ms +10 of 12 +99 %$/m);
-  expect(stdout).toContain('docker: 3 dropped: older than the retention window; let it send sooner');
+  expect(stdout).toContain('docker: 3 dropped: older than the retention window; reduce the delay at the sender');
+  expect((await bench.run('sources --columns picture,late-by')).stdout).toMatch(/^INVENTORY +DELAY\n/);
 });
 
 test('prints a link that signs a browser in', async () => {
@@ -87,7 +88,7 @@ test('says what stands in the way of a grave incident, and ends with 5 where som
   expect(agent.submitted).toEqual([]);
   const status = (await bench.run('status')).stdout;
   expect(status).toContain('NEEDS YOU (1)');
-  expect(status).toContain('INC-0001 waits, by cooldown: worker-3: last action 20 s ago; the cooldown is 10 min');
+  expect(status).toContain('INC-0001 is blocked by cooldown: worker-3: last action 20 s ago; the cooldown is 10 min');
   const blockedBy = [{ rule: 'cooldown', why: 'worker-3: last action 20 s ago; the cooldown is 10 min', freedBy }];
   const about = { state: 'planned', severity: 2, causes: [{ kind: 'instance-crash' }], blockedBy, called: [] };
   expect(JSON.parse((await bench.run('incident ls -o json')).stdout)).toMatchObject({ incidents: [about] });
@@ -205,7 +206,7 @@ test('shows the overview and what would stop', async () => {
   const agent = await bench.serve();
   agent.setStatus({ refused: { otlp: { 'known-better': 12 } } });
   const status = await bench.run('status');
-  expect(status.stdout).toContain('| otlp not taken: 12 known-better |');
+  expect(status.stdout).toContain('| dropped from otlp: 12 known-better |');
   expect(status.stdout).toContain('NEEDS YOU (1)');
   expect(status.stdout).toContain('instance.restart worker-3');
   expect((await bench.run('map')).stdout).toContain('group orders: leader broker-1, 3 of 3 in sync, quorum 2');
@@ -261,6 +262,6 @@ test('status says why a refused policy lowered the mode, with file and line', as
   expect((await bench.run('status')).stdout).not.toContain('REFUSED');
   agent.setStatus({ mode: 'propose', policyProblem: '/etc/homeostat/policy.yaml:12:5: unknown key efect' });
   expect((await bench.run('status')).stdout).toContain(
-    'POLICY REFUSED; lab as last loaded stays in force, in mode propose:\n  /etc/homeostat/policy.yaml:12:5: unknown key efect\n',
+    'POLICY REJECTED; the last valid version of lab stays in force, in mode propose:\n  /etc/homeostat/policy.yaml:12:5: unknown key efect\n',
   );
 });

@@ -18,6 +18,6 @@ test('a limit is told with its band, and an end beyond the horizon as later', ()
 
 test('a limit that no end of the band meets within the horizon is not in sight', () => {
   const text = told({ crossMsP10: null, crossMsP50: null, crossMsP90: null });
-  expect(text).toMatch(/none in sight +-/);
+  expect(text).toMatch(/not within the horizon +-/);
   expect(text).not.toContain('later');
 });

@@ -29,7 +29,7 @@ test('without a time and a reason it only looks', async () => {
   expect(stdout.split('\n')).toEqual([
     'as it is',
     '  overridable   limits.storm: 8 unhealthy',
-    '  stays         limits.keepQuorum: 8 unhealthy',
+    '  enforced      limits.keepQuorum: 8 unhealthy',
     '                to unblock: homeostat override, by platform',
     '',
   ]);

@@ -140,7 +140,7 @@ test('what init writes is checked, tested and observes only; a second init chang
   expect(await bench.run('init new --cluster orders')).toMatchObject({ exitCode: 0 });
   expect(await bench.run('config show --config new/homeostat.yaml')).toMatchObject({ exitCode: 0 });
   expect((await bench.run('policy lint --config new/homeostat.yaml')).stdout).toContain('mode observe');
-  expect((await bench.run('policy test new/policy.yaml')).stdout).toContain('2 of 2 examples hold');
+  expect((await bench.run('policy test new/policy.yaml')).stdout).toContain('2 of 2 tests pass');
   expect(await bench.run('init new')).toMatchObject({ exitCode: 1 });
 });
 

@@ -25,9 +25,9 @@ const expected: Readonly<Record<string, readonly (readonly [code: string, at: st
     ['CONFIG_VALUE', '4:24', 'choose another'],
     ['CONFIG_VALUE', '5:24', 'letters, digits'],
   ],
-  'nats-list.yaml': [['CONFIG_VALUE', '3:39', 'keys with values']],
+  'nats-list.yaml': [['CONFIG_VALUE', '3:39', 'a mapping']],
   'no-integration.yaml': [['CONFIG_VALUE', '3:15', 'it is empty']],
-  'not-a-map.yaml': [['CONFIG_VALUE', '1:1', 'keys with values']],
+  'not-a-map.yaml': [['CONFIG_VALUE', '1:1', 'a mapping']],
   'old-form.yaml': [['CONFIG_UNKNOWN_KEY', '12:8', 'did you mean port?']],
   'port-out-of-range.yaml': [['CONFIG_VALUE', '4:14', '65535']],
   'shape-and-meaning.yaml': [

@@ -66,7 +66,7 @@ describe.runIf(canRun('postgres'))('two copies of an agent', { timeout: 240_000 
     expect(await reads(b)).not.toContainEqual(expect.objectContaining({ code: expect.anything() }));
     expect(await b.status()).toMatchObject({
       holdsLease: false,
-      notReadyWhy: expect.stringMatching(/^on standby: .+ acts$/),
+      notReadyWhy: expect.stringMatching(/^on standby: .+ is active$/),
     });
     const closing = a.close();
     expect((await a.status()).holdsLease).toBe(true);
@@ -93,7 +93,7 @@ describe.runIf(canRun('postgres'))('two copies of an agent', { timeout: 240_000 
       status: 503,
       code: 'STOP_NOT_SHARED',
     });
-    await until('a call', () => pager.calls.join().includes('the database does not answer'));
+    await until('a call', () => pager.calls.join().includes('the database is not responding'));
     expect((await a.status()).stop).toBeNull();
     b.wire.port = server.port;
     await until('the leader to stop after all', async () => (await a.status()).stop);
@@ -105,7 +105,7 @@ describe.runIf(canRun('postgres'))('two copies of an agent', { timeout: 240_000 
     a.wire.mend();
     cluster.crash();
     await until('an intent', async () => JSON.stringify(await a.call('/v1/decisions/D-1')).includes('D-1.1'));
-    await until('a call', () => pager.calls.join().includes('the database does not answer'));
+    await until('a call', () => pager.calls.join().includes('the database is not responding'));
     expect(await a.call('/v1/pause', { why: 'lost?', now: false })).toMatchObject({ code: 'STORE_UNREACHABLE' });
     await giveStop(query, 'lab', 'meanwhile');
     a.wire.port = server.port;

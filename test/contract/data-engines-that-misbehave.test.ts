@@ -29,6 +29,6 @@ describe.each(Object.entries(engines))('in the place of %s is a server that', (k
     if (listener === null) server.close();
     const said = await examined(kind, settingsFor(address), 3_000).finally(() => server.close().closeAllConnections());
     expect(said).toMatch(new RegExp(`^FAIL .*${address}`));
-    expect(said).toMatch(kind === 'kafka' ? /no broker answers .* look at `brokers`/ : words);
+    expect(said).toMatch(kind === 'kafka' ? /no broker answers .* check `brokers`/ : words);
   });
 });

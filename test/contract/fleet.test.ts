@@ -127,7 +127,7 @@ describe.runIf(canRun('postgres'))('a fleet', () => {
     expect(changesOf(site)).toEqual(['worker-1', 'worker-2', 'worker-1']);
     // The clock of the database is not simulated.
     await query(`UPDATE homeostat.fleet SET heard_at = now() - interval '24 hours' WHERE agent = 'shop'`);
-    expect((await cli.run('fleet status')).stdout).toMatch(/shop +edge +silent +1 d ago .* not the newest/);
+    expect((await cli.run('fleet status')).stdout).toMatch(/shop +edge +silent +1 d ago .* outdated/);
 
     wire.port = server.port;
     await edge.link.exchange();
@@ -226,6 +226,6 @@ describe.runIf(canRun('postgres'))('a fleet', () => {
     await query(`INSERT INTO homeostat.fleet VALUES ('gone', '{}', '')`);
     expect([await exitOf('fleet forget gone'), await exitOf('fleet forget gone')]).toEqual([0, 3]);
     cli.write('homeostat.yaml', JSON.stringify({ ...config, edge: config.store }));
-    expect((await cli.run('fleet status')).stderr).toContain('either store or edge');
+    expect((await cli.run('fleet status')).stderr).toContain('exclude each other');
   });
 });

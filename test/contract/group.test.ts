@@ -134,10 +134,10 @@ async function serverFails(): Promise<void> {
   const send = (round: number) => member.spread(pointsAt(round).slice(0, 1));
   await soon(() => send(1)).toBe(true);
   await asOwner((manager) => manager.jetstream().publish('homeostat.lab.points.0.x', '[{"of":{"kind":"event"}}]'));
-  await soon(() => problems.join()).toContain('what no agent has written');
+  await soon(() => problems.join()).toContain('messages that no agent wrote');
   await soon(() => values).toEqual([1]);
   await server.kill();
-  await soon(() => problems.join()).toContain('its group cannot be reached');
+  await soon(() => problems.join()).toContain('the agent group is unreachable');
   expect(await send(2)).toBe(false);
   server = await startJetStream(folder, flags, server.address);
   for (const round of [1, 2]) await soon(() => send(round)).toBe(true);

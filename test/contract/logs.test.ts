@@ -105,7 +105,9 @@ describe.runIf(canRun('journald'))('logs of a machine', () => {
     kept = null;
     sources = { ...sources, journal: { folder: join(folder, 'nowhere'), writers: new Map() } };
     const { texts, problems } = begin();
-    await expect.poll(() => problems, patiently).toEqual([expect.stringContaining('the journal cannot be read on')]);
+    await expect
+      .poll(() => problems, patiently)
+      .toEqual([expect.stringContaining('cannot continue reading the systemd journal')]);
     appendFileSync(file, 'INFO still here\n');
     await expect.poll(texts, patiently).toEqual(['INFO still here']);
     const [files, closed] = await checkLogs(sources);

@@ -105,7 +105,7 @@ describe.runIf(canRun('postgres'))('homeostat store', { timeout: 180_000 }, () =
     await until('the standby', async () => (await primary.sql('SELECT FROM pg_stat_replication')).length);
     expect(await finding('commits')).toMatchObject({ result: 'WARN', says: expect.stringContaining('asynchronous') });
     await primary.awaitStandby();
-    expect(await finding('commits')).toMatchObject({ result: 'ok', says: 'on a synchronous standby too' });
+    expect(await finding('commits')).toMatchObject({ result: 'ok', says: 'replicated to a synchronous standby' });
     await standby.kill();
     const commit = sql(postgres, 'CREATE TABLE t ()').catch(({ code }) => code);
     const cancel = `SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query LIKE 'CREATE%'`;

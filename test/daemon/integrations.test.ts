@@ -163,8 +163,8 @@ test('one that cannot be opened, throws or never answers is told as a problem, a
   await running.until('a plan has ended', () => deeds(running).length > 0);
   expect(deeds(running)).toEqual(['instance.restart worker-2 succeeded']);
   expect(running.problems).toEqual([
-    'fails: it is left out: integration fails: no key',
-    'throws: it could not begin: no eyes',
+    'fails: the integration is disabled: integration fails: no key',
+    'throws: the integration failed to start: no eyes',
   ]);
   expect((await running.status()).dataAgeMs).toEqual({
     fails: null,
@@ -194,7 +194,7 @@ test('each one that is dead, hangs or tells rubbish is an incident of its own, a
     expect.arrayContaining([...titles, 'worker-3: missing']),
   );
   expect(new Set(incidents.filter(({ entity }) => entity.kind === 'cluster').map(({ id }) => id)).size).toBe(3);
-  expect(running.problems).toContain('babbles: it tells what cannot be understood, which is left out');
+  expect(running.problems).toContain('babbles: the integration reported invalid observations, which were dropped');
 });
 
 test('a metrics server that is away is told, is no incident, and keeps nobody from being mended', async () => {
@@ -246,5 +246,5 @@ test('a daemon that cannot listen leaves nothing running that would keep its pro
 test('a promise of an integration that nobody caught ends neither the process nor the others', () => {
   const program = join(import.meta.dirname, 'careless.ts');
   const ended = spawnSync(process.execPath, [program], { encoding: 'utf8', timeout: 60_000 });
-  expect(ended).toMatchObject({ status: 0, stdout: expect.stringContaining('nobody caught this: Error: careless') });
+  expect(ended).toMatchObject({ status: 0, stdout: expect.stringContaining('unhandled rejection: Error: careless') });
 });

@@ -31,12 +31,12 @@ test('a broken file is told without its words, and begun anew', () => {
   writeFileSync(file, 'secret');
   const kept = keptIn(file, 'east', tell);
   expect(kept.read()).toBeNull();
-  expect(problems).toEqual([`${file} cannot be read (no JSON) and is begun anew`]);
+  expect(problems).toEqual([`${file} cannot be read (invalid JSON); starting with empty state`]);
   kept.write(1);
   expect(kept.read()).toBe(1);
 });
 
 test('where nothing can be written it says so and goes on', () => {
   keptIn(join(folder, 'nowhere', 'kept.json'), 'east', tell).write(1);
-  expect(problems).toEqual([expect.stringContaining('cannot be kept: ENOENT')]);
+  expect(problems).toEqual([expect.stringContaining('for the next start: ENOENT')]);
 });

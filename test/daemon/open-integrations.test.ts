@@ -42,7 +42,9 @@ test('one that is not ready in time is left out, and closed when it comes after 
   await breathe();
   wall.runUntilMs(wall.nowMs() + 10_000);
   const { roles, collectors, actuators } = await opening;
-  expect(problems).toEqual(['slow: it is left out: integration slow: it was not ready within 10000 ms']);
+  expect(problems).toEqual([
+    'slow: the integration is disabled: integration slow: the integration was not ready within 10000 ms',
+  ]);
   expect(collectors.map(({ name }) => name)).toEqual(['toy']);
   expect(actuators.map(({ name }) => name)).toEqual(['toy']);
   expect(roles.map(({ name, actions }) => [name, actions])).toEqual([

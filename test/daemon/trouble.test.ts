@@ -21,7 +21,7 @@ test('people are called when the agent can do nothing, and again while that last
   expect(notes).toHaveLength(2);
   expect(notes[0]).toMatchObject({ severity: 1, title: 'the agent of orders is not working', text: trouble.now() });
   expect(trouble.now()).toBe(
-    'the agent does nothing: JOURNAL_FULL: no space is left for the journal (/state/journal.db); free space on its disk; it then resumes by itself',
+    'the agent cannot act: JOURNAL_FULL: no space is left for the journal (/state/journal.db); free space on its disk; it then resumes by itself',
   );
   trouble.end();
   expect(trouble.now()).toBeNull();

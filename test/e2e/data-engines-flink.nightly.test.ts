@@ -33,7 +33,7 @@ const leadingCause = (agent: Operator, conditionType: string) =>
 
 test('application mode: health is no incident; a sink outage and a dead TaskManager are', async () => {
   const { example, agent } = await startAlone({ APPLICATION: '1' });
-  expect(await examined('flink', { urls: [url] })).toMatch(/takes no jar.*WARN application mode without high/s);
+  expect(await examined('flink', { urls: [url] })).toMatch(/does not accept jar.*WARN application mode without high/s);
   await example.play(45_000);
   expect(incidentsOf(agent)).toEqual([]);
 

@@ -21,7 +21,7 @@ test('what fails in the fleet is tried after the other remedies, and the plan sa
   const { playbook, cause } = firstDecision(file, []).plan;
   const { plan } = firstDecision(file, [{ playbook, cause: cause.kind, ...had(0, 3) }]);
   expect(plan.playbook).not.toBe(playbook);
-  expect(benefitText(plan)).toContain(`comes before ${playbook}, which helped 0 of 3 times`);
+  expect(benefitText(plan)).toContain(`ranked before ${playbook}, which helped 0 of 3 times`);
   expect(firstDecision(file, [{ playbook, cause: 'disk-fill', ...had(0, 3) }]).plan.playbook).toBe(playbook);
 });
 

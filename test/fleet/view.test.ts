@@ -45,7 +45,7 @@ test.each(['en', 'ko'] as const)('terminal and chat show the fleet, in %s', asyn
 test('without a fleet the screen says so, whatever is pressed', () => {
   const [picture, view] = [recordedPicture(), viewOf()];
   const ui = press(['8', 'tab', 'j', 's', 'y', 'enter'], picture, view);
-  expect(screenText(picture, ui, view)).toContain('This agent is in no fleet');
+  expect(screenText(picture, ui, view)).toContain('This agent is not part of a fleet');
 });
 
 test('words grow old also while the database is not read', () => {

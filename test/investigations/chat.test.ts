@@ -33,7 +33,7 @@ test('who is in no group is answered in their language, without logs', async () 
 test.each([
   ['handover', 'You take over 1 open incident'],
   ['week', 'this week'],
-  ['1', 'How it came about'],
+  ['1', 'How it happened'],
 ])('report %s', async (about, words) => {
   expect((await said(outsider, `report ${about}`)).toAll).toContain(words);
 });

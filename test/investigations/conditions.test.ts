@@ -62,12 +62,12 @@ test.each([
 });
 
 test.each([
-  ['Why does vouchers not scale up?', 'Nothing is known of vouchers.'],
-  ['Why does the new version of avatars not come up?', 'Nothing is known of avatars.'],
-  ['Why can nobody reach brochure from outside?', 'Nothing is known of brochure.'],
-  ['Is anything wrong with wikki?', 'Nothing is known of wikki; did you mean blog/wiki?'],
-  ['why is the deployment pay-api failing?', 'Nothing is known of pay-api.'],
-  ['why does web in blog fail?', 'Nothing is known of web'],
+  ['Why does vouchers not scale up?', 'No entity is named vouchers.'],
+  ['Why does the new version of avatars not come up?', 'No entity is named avatars.'],
+  ['Why can nobody reach brochure from outside?', 'No entity is named brochure.'],
+  ['Is anything wrong with wikki?', 'No entity is named wikki; did you mean blog/wiki?'],
+  ['why is the deployment pay-api failing?', 'No entity is named pay-api.'],
+  ['why does web in blog fail?', 'No entity is named web'],
   ['vouchers가 왜 안 되나요?', 'vouchers'],
   ['Is anything wrong with wiki?', 'No incident is open around blog/wiki'],
   ['Is anything wrong in blog?', 'No incident is open around blog'],

@@ -103,7 +103,7 @@ test('it goes on after a 429, an invented tool, an invented target and a wrong t
   };
   expect(ofModel(await answered({ status: 429 }, invented, looks, good))).toHaveLength(1);
   expect(JSON.stringify(server.requests.at(-1))).toMatch(
-    /one of incidents.*Nothing is known of worker-77.*entity: Invalid.*map:instance/,
+    /one of incidents.*No entity is named worker-77.*entity: Invalid.*map:instance/,
   );
   expect(JSON.stringify(server.requests)).not.toMatch(/node_modules|file:/);
 });

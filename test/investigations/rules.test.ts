@@ -35,8 +35,8 @@ test('an answer tells what, since when, what changed, what depends on it and wha
 
 test.each([
   ['orders가 왜 늦나요?', 'worker 배포 결함 문제가 7분 49초째 이어지고 있습니다.'],
-  ['why is worker-33 slow?', 'Nothing is known of worker-33; did you mean worker-3?'],
-  ['what about INC-9?', 'Nothing is known of INC-9'],
+  ['why is worker-33 slow?', 'No entity is named worker-33; did you mean worker-3?'],
+  ['what about INC-9?', 'No entity is named INC-9'],
   ['why D-1?', 'A deploy of worker went wrong'],
   ['what changed?', 'v1 -> v2'],
   ['show me the logs', 'Which entity?'],

@@ -24,7 +24,7 @@ const [first, second] = [...knowledge.incidents.values()].filter(
 test('a leak is like the leak before it, with what was done, and not like a crash at the same place', async () => {
   expect(similarIncidents(knowledge, second!)).toEqual([{ incident: first, alike: ['cause', 'shape', 'place'] }]);
   expect((await investigations.ask(question(`has ${second!.id} happened before?`))).answer).toMatch(
-    /Restarted worker-3 \(succeeded\); over after/,
+    /Restarted worker-3 \(succeeded\); resolved after/,
   );
 });
 
@@ -37,14 +37,14 @@ test('a story has the answer, the series with its limit, expected beside measure
     ...investigations.annex(second!.id),
   });
   expect(page).toMatch(/<h1>worker-5 leaked memory. The agent restarted it about \d+ minutes before the limit/);
-  expect(page).toMatch(/limit 512.*expected if left alone.*<dt>measured.*2 incidents of this kind.*homeostat ask/s);
+  expect(page).toMatch(/limit 512.*expected without action.*<dt>measured.*2 incidents of this kind.*homeostat ask/s);
 });
 
 test('a week says of last week’s advice what came back and what did not', () => {
   const [became] = weekSheet(knowledge, 'c', second!.openedAtMs - 1 + 7 * 86_400_000).parts;
   expect(became!.rows).toMatchObject([
     { lead: 'Remove the cause: worker leaked memory.', evidence: [second!.id] },
-    { lead: 'Remove the cause: worker crashed.', text: expect.stringContaining('has not come back') },
+    { lead: 'Remove the cause: worker crashed.', text: expect.stringContaining('No recurrence') },
   ]);
 });
 
@@ -62,7 +62,9 @@ test('a handover lists what stands and what is due, not what has lapsed, and nob
   ordered('silenced', 1, { incidentId: 'INC-0002' });
   ordered('overridden', 1, { incidentId: 'INC-0002', limits: ['budget'] });
   const sheet = handoverSheet(grounds.knowledge, 'c', 0, grounds.nowMs);
-  expect(sheet.answer).toBe('You take over 1 open incident, 3 standing orders and 1 limit due before Monday.');
+  expect(sheet.answer).toBe(
+    'You take over 1 open incident, 3 standing orders and 1 limit forecast to be reached before Monday.',
+  );
   expect(sheetMarkdown(sheet)).toContain('`<img>` `www.evil.example`');
   expect(sheetPage(sheet)).not.toContain('<img>');
   const incident = grounds.knowledge.incidents.get('INC-0002')!;

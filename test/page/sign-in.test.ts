@@ -112,8 +112,8 @@ test('an answer is good in one browser, once, and from one issuer', async () => 
   const kept = [...maria.cookies];
   const thief = (cookies = kept) => Object.assign(new Visitor(), { cookies: new Map(cookies) });
   const altered = thief(kept.map(([name, value]) => [name, value.replace('untilMs%22%3A', '$&9')]));
-  expect(await thief([]).ask(back)).toMatchObject(refused(403, 'did not begin in this browser'));
-  expect(await altered.ask(back)).toMatchObject(refused(403, 'did not begin in this browser'));
+  expect(await thief([]).ask(back)).toMatchObject(refused(403, 'started in another browser'));
+  expect(await altered.ask(back)).toMatchObject(refused(403, 'started in another browser'));
   expect(await thief().ask(back.href.replace('localhost', 'evil.test'))).toMatchObject(refused(403, 'issuer'));
   expect((await maria.ask(back)).status).toBe(200);
   expect(await thief().ask(back)).toMatchObject(refused(403, 'invalid_grant'));

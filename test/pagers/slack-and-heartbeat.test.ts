@@ -43,7 +43,7 @@ function page(slackApiUrl: string, botTokenFile: string, to = channel): Promise<
 
 test('a page is a message in the channel of Slack, and text from outside mentions nobody', async () => {
   const fake = await slack();
-  expect(await page(fake.url, tokenFile(botToken))).toEqual([true, 'slack took it']);
+  expect(await page(fake.url, tokenFile(botToken))).toEqual([true, 'accepted by Slack']);
   expect(fake.messages.map(({ channel, text }) => [channel, text])).toEqual([
     [channel, 'SEV2 quorum &lt;!channel&gt; at risk\na &amp; b\nINC-3 D-7'],
   ]);
@@ -59,7 +59,7 @@ test('a page mentions the group that is called, and nobody that its text names',
 
 test('a page that Slack refuses, or whose token cannot be read, is not delivered and says why', async () => {
   const fake = await slack();
-  expect(await page(fake.url, tokenFile('xoxb-wrong'))).toEqual([false, 'slack refused: invalid_auth']);
+  expect(await page(fake.url, tokenFile('xoxb-wrong'))).toEqual([false, 'rejected by Slack: invalid_auth']);
   expect((await page(fake.url, '/nowhere/token'))[0]).toBe(false);
   expect((await page('http://127.0.0.1:9/', tokenFile(botToken)))[0]).toBe(false);
 });

@@ -40,7 +40,7 @@ test('the journal in memory gives back what was appended, from any row, and refu
   expect(memoryJournal({ rows }).append(3, [controlOf('d')])[0]).toMatchObject({ seq: 4, prevHash: rows[2]!.hash });
   journal.close();
   expect(() => journal.append(3, [controlOf('d')])).toThrow(
-    'JOURNAL_CLOSED: the journal is closed, or failed before (in memory)',
+    'JOURNAL_CLOSED: the journal is closed, or an earlier write failed (in memory)',
   );
 });
 

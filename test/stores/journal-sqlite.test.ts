@@ -152,7 +152,7 @@ describe('a journal that was tampered with', () => {
     lose(path);
     const found = diskErrorIn(dirname(path), () => openSqliteJournal(path, { anchor }));
     expect(found?.message).toBe(
-      `JOURNAL_LOST: there was a journal, and it is gone or empty (${path}; row 1 is anchored in ${anchor})`,
+      `JOURNAL_LOST: the journal is missing or empty, although one existed before (${path}; row 1 is anchored in ${anchor})`,
     );
     expect(found?.wayOut).toContain('remove the anchor');
     rmSync(anchor);
@@ -254,7 +254,7 @@ describe('what a journal refuses with is told in words', () => {
     other.append(1, [controlOf('a')]);
     expect(() => sleeper.append(1, [controlOf('b')])).toThrow('(row 1 is not the one this process wrote last)');
     expect(() => sleeper.append(1, [controlOf('b')])).toThrow(
-      `JOURNAL_CLOSED: the journal is closed, or failed before (${path})`,
+      `JOURNAL_CLOSED: the journal is closed, or an earlier write failed (${path})`,
     );
     other.close();
   });
@@ -268,11 +268,11 @@ describe('what a journal refuses with is told in words', () => {
     const shorter = open(other.path);
     shorter.append(1, [controlOf('a')]);
     shorter.close();
-    expect(() => open(other.path, anchor)).toThrow(`(it ends at row 1, row 2 is anchored in ${anchor})`);
+    expect(() => open(other.path, anchor)).toThrow(`(the journal ends at row 1, but ${anchor} records row 2)`);
     const again = open(other.path);
     again.append(1, [controlOf('x')]);
     again.close();
-    expect(() => open(other.path, anchor)).toThrow('(row 2 is not the anchored)');
+    expect(() => open(other.path, anchor)).toThrow('(the hash of row 2 differs from the anchor file)');
   });
 
   test('the file that is not there, and the row that was edited', () => {
@@ -284,7 +284,7 @@ describe('what a journal refuses with is told in words', () => {
     const database = new DatabaseSync(path);
     database.exec('UPDATE rows SET at_ms = 7 WHERE seq = 2');
     database.close();
-    expect(() => open(path)).toThrow(`(${path}: row 2 does not follow from what is before it, or was edited)`);
+    expect(() => open(path)).toThrow(`(${path}: row 2 breaks the hash chain: it or an earlier row was edited)`);
   });
 });
 

@@ -139,7 +139,7 @@ test('whatever the order of calls, an epoch never belongs to two holders and nev
 describe('a lease on disk that fails', () => {
   test('names the file, and what failed inside a call leaves nothing behind', () => {
     const dir = scratchDir();
-    expect(() => openSqliteLease(dir)).toThrow(`JOURNAL_IO: the disk under the journal failed (${dir}`);
+    expect(() => openSqliteLease(dir)).toThrow(`JOURNAL_IO: the disk of the journal has failed (${dir}`);
     const path = join(dir, 'lease.db');
     const lease = openSqliteLease(path);
     expect(() => lease.acquire(undefined as unknown as string, 1_000, 5)).toThrow(`(${path}: `);

@@ -57,7 +57,7 @@ test('what is older than asked for is gone, the chain verifies, and a row says s
   const rows = [...journal.read(1)].map(({ seq, record }) => [seq, record.type === 'control' && sentence(record.why)]);
   expect(rows).toEqual([
     [3, 'lena is away'],
-    [4, 'older than 100 days, as audit.keep says'],
+    [4, 'older than 100 days (audit.keep)'],
   ]);
   expect(applyRetention(journal, restoreKnowledge(journal.read(1)), { keepMs, nowMs })).toEqual([]);
   journal.close();
@@ -171,7 +171,7 @@ test('a journal that stays open is looked through at once and every day', () => 
   });
   const left = () =>
     [...journal.read(1)].flatMap(({ record }) => (record.type === 'control' ? [sentence(record.why)] : []));
-  expect(left()).toEqual(['two', 'three', 'older than 100 days, as audit.keep says']);
+  expect(left()).toEqual(['two', 'three', 'older than 100 days (audit.keep)']);
   const due = next as { atMs: number; fire: () => void } | null;
   expect(due?.atMs).toBe(nowMs + dayMs);
   clockMs += dayMs;

@@ -66,7 +66,7 @@ test.each([
 test('a command goes where it is told to, or says that there is no such place', () => {
   expect(placeOf(typing(':inc 2\n'))).toEqual({ screen: 'incident', id: 'INC-0002' });
   expect(list(typing(':map node-3\n')).selected).toBe('node/node-3');
-  expect(typing(':logs nobody\n').notice).toContain('nothing here is called nobody');
+  expect(typing(':logs nobody\n').notice).toContain('nothing here is named nobody');
   // It would open the question of the chosen row, which is another.
   expect(typing(':approve 4\n').dialog).toBeNull();
 });
@@ -83,7 +83,7 @@ test('what is copied is whole, whatever the screen has cut', () => {
     'replica-group/orders',
   ]);
   expect(copied(typing('\t/broker\n'), 'Y')).toBe('0004\t3\t00:01\tbroker-2\twaiting-approval\tinstance-crash 0.95');
-  expect(copied(typing('\n'), 'Y')).toMatch(/DIAGNOSIS.*delivers again what was not acknowledged.*TIMELINE/s);
+  expect(copied(typing('\n'), 'Y')).toMatch(/DIAGNOSIS.*redelivers unacknowledged messages.*TIMELINE/s);
 });
 
 describe('a log', () => {

@@ -222,7 +222,7 @@ describe('a command after the colon', () => {
   test('that nobody knows says so, and Esc leaves it', () => {
     expect(press([':', ...'fly', 'enter'], picture, view)).toMatchObject({
       typed: null,
-      notice: 'there is no :fly; ? lists the words',
+      notice: 'there is no :fly; ? lists the commands',
     });
     expect(press([':', 'm', 'esc'], picture, view)).toMatchObject({ typed: null, dialog: null });
     expect(placeOf(press([':', ...'map', 'enter'], picture, view)).screen).toBe('map');

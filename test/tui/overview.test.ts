@@ -23,7 +23,7 @@ test('every screen says why a refused policy lowered the mode', () => {
   const view = viewOf();
   for (const keys of [[], ['3'], ['enter']]) {
     expect(screenText(refused, press(keys, refused, view), view)).toContain(
-      'policy refused, mode lowered: policy.yaml:12:5: unknown key efect',
+      'policy rejected, mode lowered: policy.yaml:12:5: unknown key efect',
     );
   }
 });

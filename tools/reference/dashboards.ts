@@ -25,7 +25,7 @@ export const dashboards = () => ({
   agent: dashboard(
     'agent',
     [
-      { title: "Ready", expr: flag('ready'), colors: needed, words: ['no', 'yes'] },
+      { title: 'Ready', expr: flag('ready'), colors: needed, words: ['no', 'yes'] },
       { title: 'Holds the lease', expr: flag('lease-held'), colors: needed, words: ['no', 'yes'] },
       { title: 'Paused or stopped', expr: flag('paused|stop'), colors: odd, words: ['no', 'yes'] },
       { title: 'Policy file', expr: flag('policy-refused'), colors: odd, words: ['in force', 'refused'] },
@@ -33,29 +33,29 @@ export const dashboards = () => ({
     [
       { title: 'Age of the newest data', expr: most('source', 'data_age_seconds'), unit: 's' },
       {
-        title: "Resource use, as a share of ownLimits",
+        title: 'Resource use, as a share of ownLimits',
         expr: `max by (resource) (homeostat_own_use{${job}} / homeostat_own_limit)`,
         unit: 'percentunit',
       },
       { title: 'Verdicts in the last hour', expr: hourly('effect', 'decisions_total') },
       { title: 'Actions in the last hour', expr: hourly('result', 'actions_total') },
       {
-        title: "Approval wait time, p90",
+        title: 'Approval wait time, p90',
         expr: `histogram_quantile(0.9, ${hourly('job, le', 'approval_wait_seconds_bucket')})`,
         unit: 's',
       },
-      { title: "Forecast error", expr: most('metric', 'forecast_error_ratio'), unit: 'percentunit' },
+      { title: 'Forecast error', expr: most('metric', 'forecast_error_ratio'), unit: 'percentunit' },
     ],
   ),
   cluster: dashboard(
     'cluster',
     [
       {
-        title: "Open SEV1 and SEV2 incidents",
+        title: 'Open SEV1 and SEV2 incidents',
         expr: `sum(max by (severity) (homeostat_open_incidents{${job},severity=~"1|2"}))`,
         colors: grave,
       },
-      { title: "Pending approvals", expr: most('job', 'waiting_approvals'), colors: odd },
+      { title: 'Pending approvals', expr: most('job', 'waiting_approvals'), colors: odd },
       { title: 'SLOs not met', expr: `sum(1 - ${most('slo', 'slo_met')})`, colors: grave },
     ],
     [
@@ -64,7 +64,7 @@ export const dashboards = () => ({
       { title: 'Instances', expr: most('state', 'instances') },
       { title: 'Nodes', expr: most('state', 'nodes') },
       { title: 'Jobs', expr: most('state', 'jobs') },
-      { title: "Unhealthy partitions and blocks", expr: most('state', 'partitions') },
+      { title: 'Unhealthy partitions and blocks', expr: most('state', 'partitions') },
     ],
   ),
 });

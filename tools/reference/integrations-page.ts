@@ -3,16 +3,16 @@ import type { Integration } from '../../agent/integration.ts';
 import { type JsonSchema, keyRows, page, table } from './markdown.ts';
 
 const trusts: Readonly<Record<Integration['trust'], string>> = {
-  engine: "trusted as the authority on these entities",
-  queried: "its queried telemetry can justify scaling",
-  pushed: "its pushed telemetry is unverified, and cannot justify an action alone",
+  engine: 'trusted as the authority on these entities',
+  queried: 'its queried telemetry can justify scaling',
+  pushed: 'its pushed telemetry is unverified, and cannot justify an action alone',
 };
 
 /** @param entries schemas of the entries of `integrations:`, one per kind */
 export function integrationsPage(integrations: readonly Integration[], entries: readonly JsonSchema[]): string {
   return page(
     'Integrations',
-    "List the engines and telemetry sources of the cluster under `integrations:` in `homeostat.yaml`. Several of the same kind each need a `name`; the default name is the `kind`. A `name` prefixes the ids of the integration’s entities: `worker-1` of `east` is `east/worker-1`. `homeostat doctor` checks every integration.",
+    'List the engines and telemetry sources of the cluster under `integrations:` in `homeostat.yaml`. Several of the same kind each need a `name`; the default name is the `kind`. A `name` prefixes the ids of the integration’s entities: `worker-1` of `east` is `east/worker-1`. `homeostat doctor` checks every integration.',
     ...integrations.map((integration) => section(integration, entries)),
   );
 }

@@ -28,14 +28,14 @@ export function playbooksPage(): string {
   const params = written.flatMap((one) => Object.values<{ type: string; from?: string }>(one.params));
   return page(
     'Playbooks',
-    "A playbook defines the remediation of a [cause](faults.md); the policy decides whether it may run. `homeostat playbook new` writes one, and `homeostat playbook lint` reports every validation error with its line. Folders under `playbooks:` in the [configuration](config.md) replace the built-in playbooks.",
+    'A playbook defines the remediation of a [cause](faults.md); the policy decides whether it may run. `homeostat playbook new` writes one, and `homeostat playbook lint` reports every validation error with its line. Folders under `playbooks:` in the [configuration](config.md) replace the built-in playbooks.',
     `\`\`\`yaml\n${whole}\`\`\``,
     '## Keys',
     'See also [conditions](conditions.md), [actions](actions.md) and [metrics](metrics.md).',
     table(['Key', 'Default', 'Description', 'Example'], keys),
     '## Parameters',
     `A number parameter is evaluated for each target, and a step refers to it as \`$name\`. If it is outside \`min\` and \`max\`, no plan is made: ${inline(params.find(({ type }) => type === 'number'))}.`,
-    "An entity parameter selects up to `maxItems` entities (default: 1), starting from the cause:",
+    'An entity parameter selects up to `maxItems` entities (default: 1), starting from the cause:',
     table(
       ['From', 'Selects', 'Example'],
       Object.entries(selectors).map(([from, means]) => [

@@ -33,21 +33,21 @@ export function rightsPage(): string {
   ];
   const toAct = kubernetesActions.flatMap((name) => rightsToAct[name].map((right) => [`\`${name}\``, ...row(right)]));
   return page(
-    "Kubernetes RBAC permissions",
-    "No mode may read a Secret, exec into a container, reach `nodes/proxy`, delete a pod, or change a role. With `namespaces`, the permissions marked *whole cluster* are omitted.",
-    "## Read permissions, in every mode",
+    'Kubernetes RBAC permissions',
+    'No mode may read a Secret, exec into a container, reach `nodes/proxy`, delete a pod, or change a role. With `namespaces`, the permissions marked *whole cluster* are omitted.',
+    '## Read permissions, in every mode',
     table(head, toSee.map(row)),
-    "## Permissions for actions",
-    "These are granted only for actions that a policy rule can allow, and never in mode `observe`. Permission to patch a workload or create a Job is enough to mount any Secret of the namespace. No action does that, but a stolen token could; if that matters, exclude those actions or that namespace.",
+    '## Permissions for actions',
+    'These are granted only for actions that a policy rule can allow, and never in mode `observe`. Permission to patch a workload or create a Job is enough to mount any Secret of the namespace. No action does that, but a stolen token could; if that matters, exclude those actions or that namespace.',
     table(['Action', ...head], [['each', ...row(rightToTell)], ...toAct]),
-    "## Custom resources of operators",
-    "Granted only for the resources listed in the chart value `operators`.",
+    '## Custom resources of operators',
+    'Granted only for the resources listed in the chart value `operators`.',
     table(head, rightsOverOperators.map(row)),
-    "## Strimzi",
-    "Needed for `instance.restart` and `node.drain`. The chart grants them if Strimzi is installed; the value `strimzi` overrides that. Permission to patch a pod is enough to change its image, although the agent only sets one annotation.",
+    '## Strimzi',
+    'Needed for `instance.restart` and `node.drain`. The chart grants them if Strimzi is installed; the value `strimzi` overrides that. Permission to patch a pod is enough to change its image, although the agent only sets one annotation.',
     table(head, rightsOverStrimzi.map(row)),
-    "## Flink and Spark operators",
-    "Granted only for the operators listed in the chart value `engineOperators`. Write permissions are granted only if a policy rule can allow one of their actions; they are enough to run any image in the namespace.",
+    '## Flink and Spark operators',
+    'Granted only for the operators listed in the chart value `engineOperators`. Write permissions are granted only if a policy rule can allow one of their actions; they are enough to run any image in the namespace.',
     table(
       ['Operator', ...head],
       engineOperators.flatMap(([name, { see, act, actions }]) =>

@@ -13,10 +13,9 @@ const exampleFile = 'examples/scenarios/bottling-plant.yaml';
 const patterns: Readonly<Record<LoadPattern, string>> = {
   steady: '`peak` all the time',
   daily: '`peak` at 14:00, 55 % of it at 02:00; a run begins on a Monday at 08:00 UTC',
-  weekly: "as `daily`, but 60 % of it on Saturdays and Sundays",
-  trend: "60 % of `peak` at the start, rising to 100 % within an hour",
-  'flash-crowd':
-    "60 % of `peak`; after 15 min it rises to 100 % within 2 min, then the excess halves every 5 min",
+  weekly: 'as `daily`, but 60 % of it on Saturdays and Sundays',
+  trend: '60 % of `peak` at the start, rising to 100 % within an hour',
+  'flash-crowd': '60 % of `peak`; after 15 min it rises to 100 % within 2 min, then the excess halves every 5 min',
   holiday: '45 % of `daily`',
   replay: 'a recorded series, around its mean, times `peak`',
 };
@@ -29,9 +28,9 @@ export function scenarioPage(): string {
   const head = ['Key', 'Type', 'Default', 'Description'];
   return page(
     'Scenario files',
-    "A scenario defines a cluster, its load and its faults. `homeostat chaos run FILE` simulates it and [scores the agent](chaos.md). All validation errors in a file are reported at once, with their lines.",
+    'A scenario defines a cluster, its load and its faults. `homeostat chaos run FILE` simulates it and [scores the agent](chaos.md). All validation errors in a file are reported at once, with their lines.',
     'Durations are written `250ms`, `90s`, `45m`, `1h30m`, `7d`; sizes `512MiB`, `8GiB` (`B`, `KiB`, `MiB`, `GiB`, `TiB`, powers of 1024); rates `20MiB/min` (`/s`, `/min`, `/h`); shares `20%` or `0.2`. No spaces, nothing negative. Names are lower-case words joined by dashes.',
-    table(head, [['`cluster`', '', 'required', "`{ preset: NAME }` or a full definition, but not both"], ...file]),
+    table(head, [['`cluster`', '', 'required', '`{ preset: NAME }` or a full definition, but not both'], ...file]),
     '## Faults',
     'Every fault has `at`, `kind` and `target`, may have `lasts`, and takes the parameters of its kind: see [faults](faults.md).',
     table(head, keyRows(schemaOf(scenarioFile).properties!.faults!.items!, 'faults[].')),
@@ -41,12 +40,12 @@ export function scenarioPage(): string {
       loadPatterns.map((name) => [`\`${name}\``, patterns[name]]),
     ),
     '## People',
-    "Each entry is one simulated approver, who answers every approval request after the delay `after`. Entries take the identities of the policy’s approvers for that request in order, wrapping around if the policy lists fewer. One denial closes a request, and later answers are ignored. A request that needs two approvals needs two entries that approve. Without entries, the agent knows that no approver is available.",
+    'Each entry is one simulated approver, who answers every approval request after the delay `after`. Entries take the identities of the policy’s approvers for that request in order, wrapping around if the policy lists fewer. One denial closes a request, and later answers are ignored. A request that needs two approvals needs two entries that approve. Without entries, the agent knows that no approver is available.',
     '## Presets',
     'Instances are called `<workload>-<n>`, from 1.',
     ...Object.entries(presets).map(([name, build]) => presetText(name, build())),
-    "## Full cluster definition",
-    "Messages enter a queue through the workload that `produces` it, and are read from its partitions by the workload that `consumes` it. Before a run, a warning names any component that cannot handle the base load. The capacity of workers and gateways follows from `serviceMs`; the leading broker needs `2 x messagesPerS x serviceMs` of CPU time per second.",
+    '## Full cluster definition',
+    'Messages enter a queue through the workload that `produces` it, and are read from its partitions by the workload that `consumes` it. Before a run, a warning names any component that cannot handle the base load. The capacity of workers and gateways follows from `serviceMs`; the leading broker needs `2 x messagesPerS x serviceMs` of CPU time per second.',
     table(head, keyRows(schemaOf(clusterFile), 'cluster.')),
     `A complete example, [${exampleFile}](../../${exampleFile}):`,
     `\`\`\`yaml\n${readFileSync(join(import.meta.dirname, '../..', exampleFile), 'utf8')}\`\`\``,

@@ -45,7 +45,7 @@ export function pauseDialog({ status }: Picture): Dialog {
 }
 
 export function ownDialog(incidentId: string): Dialog {
-  return { ...blank('own', [phrase("Take ownership")]), incidentId: incidentId as IncidentId };
+  return { ...blank('own', [phrase('Take ownership')]), incidentId: incidentId as IncidentId };
 }
 
 /** For so long brakes are lifted from here, ms; `homeostat override` takes any time. */

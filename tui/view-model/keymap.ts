@@ -137,7 +137,7 @@ export const keymap: Keymap = [
   { action: 'go-fleet', keys: ['8'], group: 'look', means: screenNames.fleet },
   { action: 'copy', keys: ['y'], group: 'look', means: phrase('copy its id'), hintOn: ['logs'], hint: phrase('copy ') },
   { action: 'copy-text', keys: ['Y'], group: 'look', means: phrase('copy all as text') },
-  { action: 'freeze', keys: ['f'], group: 'look', means: phrase("freeze or unfreeze the screen") },
+  { action: 'freeze', keys: ['f'], group: 'look', means: phrase('freeze or unfreeze the screen') },
   {
     action: 'filter',
     keys: ['/'],
@@ -212,7 +212,7 @@ export const keymap: Keymap = [
   },
   { action: 'mute', keys: ['M'], group: 'act', means: phrase('mute or silence') },
   { action: 'override', keys: ['O'], group: 'act', means: phrase('override its limits') },
-  { action: 'feedback', keys: ['F'], group: 'act', means: phrase("give feedback") },
+  { action: 'feedback', keys: ['F'], group: 'act', means: phrase('give feedback') },
   {
     action: 'pause',
     keys: ['P'],
@@ -221,7 +221,7 @@ export const keymap: Keymap = [
     hintOn: ['overview'],
     hint: phrase('pause agent '),
   },
-  { action: 'hold-time', keys: ['space'], group: 'demo', means: phrase("pause or resume the simulation") },
+  { action: 'hold-time', keys: ['space'], group: 'demo', means: phrase('pause or resume the simulation') },
   { action: 'faster', keys: ['+', '='], group: 'demo', means: phrase('faster') },
   { action: 'slower', keys: ['-'], group: 'demo', means: phrase('slower') },
   {

@@ -55,7 +55,7 @@ function needsYouPanel({ needsYou }: Overview): Panel {
       { title: phrase('SEV'), width: 3, priority: 2 },
       { title: phrase('PROPOSED ACTION'), width: 24, grow: true, priority: 0, cutAt: 'middle' },
       { title: phrase('NEED'), width: 12, grow: true, priority: 3 },
-      { title: phrase("REQUIRED BY"), width: 14, grow: true, priority: 1 },
+      { title: phrase('REQUIRED BY'), width: 14, grow: true, priority: 1 },
       { title: phrase('LEFT'), width: 5, priority: 0 },
     ],
     rows: needsYou.map(({ id, incidentId, severity, does, question, blockedBy }) => ({

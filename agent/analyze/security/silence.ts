@@ -25,7 +25,7 @@ export class SourceSilence {
 
   /** After a week the source is taken as removed. */
   warnings(nowMs: number): Statement[] {
-    const template = phrase("no security events from {0} for {1} in {2} min, so intrusions there cannot be detected");
+    const template = phrase('no security events from {0} for {1} in {2} min, so intrusions there cannot be detected');
     return this.#heard
       .entries()
       .map(([, heard]) => ({ ...heard, silentMs: nowMs - heard.lastAtMs }))

@@ -56,7 +56,10 @@ function whyUnfounded(action: ActionSpec, { plan, facts }: Judged): Statement | 
     vouched.some((one) => (name === 'instance.isolate' ? lastPart(one.name) === lastPart(pod) : one.name === subject));
   const innocent = subjectsOf(action).find((subject) => !isAccused(subject));
   if (innocent !== undefined)
-    return templated(phrase("the evidence against {0} does not come from a trusted source (the kernel or the API server)"), innocent);
+    return templated(
+      phrase('the evidence against {0} does not come from a trusted source (the kernel or the API server)'),
+      innocent,
+    );
   const index = plan.steps.findIndex((step) => step.action === action);
   const isSaved = plan.steps
     .slice(0, Math.max(0, index))

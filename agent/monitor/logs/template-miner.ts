@@ -20,7 +20,7 @@ export const anySystem: MinerSettings = {
   valueForms,
 };
 
-const overflow = "(other lines: the template limit is reached)";
+const overflow = '(other lines: the template limit is reached)';
 /** Templates that a new one is laid beside. */
 const mostAlike = 16;
 /** Share of the fixed words that two templates must have in common to be variants of one sentence. */

@@ -12,7 +12,7 @@ import { costSinceRollout, cpuRatios, saturatedRatio } from './workload-load.ts'
 export const mitigationFunctions: ConditionFunction[] = [
   {
     signature: 'slo.recovering(string): bool',
-    means: "the SLO with this id is met and not heading for a violation, or its indicator is recovering",
+    means: 'the SLO with this id is met and not heading for a violation, or its indicator is recovering',
     call: (facts, id) => {
       const slo = facts.analysis.scene?.slos.find((one) => one.id === id);
       const trend = slo === undefined ? null : sloTrend(facts, slo);
@@ -51,7 +51,7 @@ export const mitigationFunctions: ConditionFunction[] = [
   },
   {
     signature: 'workload.consumerLoad(string): double',
-    means: "CPU utilization of the busiest consumer of the workload’s messages",
+    means: 'CPU utilization of the busiest consumer of the workload’s messages',
     call: (facts, id) => {
       const topology = topologyIn(facts);
       const consumers = queuesWrittenBy(topology, id).flatMap((queue) => consumersOf(topology, queue.id));

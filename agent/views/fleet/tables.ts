@@ -13,7 +13,8 @@ export interface FleetTable {
 }
 
 export function fleetHeadline(view: FleetView | null): string {
-  if (view === null) return t`This agent is not part of a fleet: its configuration has no \`store\` or \`edge\` section.`;
+  if (view === null)
+    return t`This agent is not part of a fleet: its configuration has no \`store\` or \`edge\` section.`;
   const { agents, problem } = view;
   if (problem !== null) return t`Synchronization with the fleet is failing: ${problem}`;
   const open = agents.reduce((sum, one) => sum + (one.open ?? 0), 0);
@@ -27,7 +28,7 @@ export function fleetTables(view: FleetView | null): FleetTable[] {
     {
       key: 'incidents',
       title: t`Cluster health`,
-      head: [phrase('AGENT'), phrase('ID'), phrase('SEV'), phrase("OWNER"), phrase('WHAT')],
+      head: [phrase('AGENT'), phrase('ID'), phrase('SEV'), phrase('OWNER'), phrase('WHAT')],
       rows: view.incidents.map((one) => {
         const { state, ageMs } = view.agents.find(({ name }) => name === one.agent)!;
         const who = state === 'silent' ? t`${durationText(ageMs)} ago: ${whoIsOn(one)}` : whoIsOn(one);
@@ -41,7 +42,7 @@ export function fleetTables(view: FleetView | null): FleetTable[] {
         phrase('AGENT'),
         phrase('SITE'),
         phrase('STATE'),
-        phrase("LAST SEEN"),
+        phrase('LAST SEEN'),
         phrase('MODE'),
         phrase('POLICY'),
         phrase('PLATFORM LIMITS'),
@@ -59,7 +60,7 @@ export function fleetTables(view: FleetView | null): FleetTable[] {
     {
       key: 'differences',
       title: t`Policy differences`,
-      head: [phrase('AGENT'), phrase('SETTING'), phrase("ITS VALUE"), phrase('MOST OTHERS')],
+      head: [phrase('AGENT'), phrase('SETTING'), phrase('ITS VALUE'), phrase('MOST OTHERS')],
       rows: view.differences.map(({ agents, setting, value, usual }) => [
         some(agents),
         setting,

@@ -54,7 +54,8 @@ function lossesOf(knowledge: Knowledge, incident: Incident, untilMs: number): Lo
       id,
       ms,
       lead: t`Consider letting ${plan.playbook} run without approval.`,
-      spent: (incidents: string, time: string) => t`${incidents} that this playbook remediated waited ${time} for approval.`,
+      spent: (incidents: string, time: string) =>
+        t`${incidents} that this playbook remediated waited ${time} for approval.`,
       command: 'homeostat policy suggest',
     };
   });

@@ -46,13 +46,17 @@ export function handoverSheet(knowledge: Knowledge, clusterId: string, fromMs: n
     figures: [
       { of: t`Blocked`, value: t`${blocked.length} of ${open.length} open`, beside: t`the agent needs an operator` },
       { of: t`Resolved in this shift`, value: String(ended.length), beside: t`since ${dayText(fromMs)}` },
-      { of: t`Limits approaching`, value: String(due.length), beside: t`by ${dayText(mondayMs)}, as far as forecasts reach` },
+      {
+        of: t`Limits approaching`,
+        value: String(due.length),
+        beside: t`by ${dayText(mondayMs)}, as far as forecasts reach`,
+      },
     ],
     parts: partsOf({
       [phrase('Open incidents')]: open.map((one) => openRow(knowledge, one, nowMs)),
       [phrase('Active holds, silences and overrides')]: standing,
       [phrase('Due before Monday')]: due,
-      [phrase("Recently resolved")]: ended.slice(-endedMax).map((one) => ({
+      [phrase('Recently resolved')]: ended.slice(-endedMax).map((one) => ({
         text: t`${causeInWords({ knowledge }, one)}; resolved after ${durationText(one.resolvedAtMs! - one.openedAtMs)}.`,
         evidence: [one.id],
       })),

@@ -51,7 +51,7 @@ export function incidentSheet(telling: IncidentTelling): Sheet {
         .flatMap(explanationLines)
         .map((text) => ({ text })),
       [draftHeading()]: draft?.claims ?? [],
-      [phrase("Next steps, by expected benefit")]: [...now, ...lasting],
+      [phrase('Next steps, by expected benefit')]: [...now, ...lasting],
       [phrase('It has happened before')]: earlier.map((fact) => ({ text: `${fact.text}.`, evidence: [fact.id] })),
     }),
   });
@@ -103,7 +103,8 @@ function figuresOf({ knowledge, incident, nowMs }: IncidentTelling, ran: readonl
     {
       of: t`People`,
       value: calls === 0 ? t`not paged` : countedText(calls, 'call'),
-      beside: deeds === 0 ? t`no manual intervention` : t`operators intervened ${deeds === 1 ? t`once` : t`${deeds} times`}`,
+      beside:
+        deeds === 0 ? t`no manual intervention` : t`operators intervened ${deeds === 1 ? t`once` : t`${deeds} times`}`,
     },
   ];
 }

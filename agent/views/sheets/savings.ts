@@ -50,13 +50,13 @@ export function savingsOf(
   return {
     answer: answerOf(nodes, scaled),
     parts: {
-      [phrase("Savings from capacity planning, and their cost in SLO time")]: [
+      [phrase('Savings from capacity planning, and their cost in SLO time')]: [
         ...scaled.map(scaledRow),
         ...nodes.map(nodesRow),
         ...resized.map((one) => resizedRow(one, nowMs)),
       ],
-      [phrase("Recommended capacity compared with actual capacity")]: watched.map(watchedRow),
-      [phrase("Further savings and their risk")]: [
+      [phrase('Recommended capacity compared with actual capacity')]: watched.map(watchedRow),
+      [phrase('Further savings and their risk')]: [
         ...[...scaled, ...watched].flatMap(otherCovers),
         ...refused.map(refusedRow),
       ],
@@ -139,7 +139,9 @@ function otherCovers(account: Account): Row[] {
     .filter((cover) => cover !== status!.cover && would[cover]!.memberMs !== (would[status!.cover] ?? had).memberMs)
     .sort()
     .map((cover) => ({ lead: entity.id, text: t`With cover ${cover}: ${trialText(account, cover)}` }));
-  return rows.length > 0 ? rows : [{ lead: entity.id, text: t`No other \`cover\` setting would have changed its replica count.` }];
+  return rows.length > 0
+    ? rows
+    : [{ lead: entity.id, text: t`No other \`cover\` setting would have changed its replica count.` }];
 }
 
 function trialText(account: Account, cover: string): string {

@@ -37,10 +37,10 @@ export function weekSheet(knowledge: Knowledge, clusterId: string, nowMs: number
     parts: partsOf({
       ...exposure.parts,
       ...savings.parts,
-      [phrase("Follow-up on last week’s advice")]: before.advice
+      [phrase('Follow-up on last week’s advice')]: before.advice
         .slice(0, adviceMax)
         .map((given) => became(given, now.advice)),
-      [phrase("Next steps, by expected benefit")]: now.advice.slice(0, adviceMax),
+      [phrase('Next steps, by expected benefit')]: now.advice.slice(0, adviceMax),
       [phrase('Alert rules to change')]: alerts.map(({ why }) => ({ text: why, command: 'homeostat alerts' })),
     }),
   });
@@ -78,5 +78,9 @@ function became(given: LastingAdvice, advice: readonly LastingAdvice[]): Row {
     return { lead: given.lead, text: t`No recurrence; the week before: ${cost(given)}.`, evidence: given.evidence };
   const trend =
     again.gainMs < 0.8 * given.gainMs ? t`Better` : again.gainMs > 1.25 * given.gainMs ? t`Worse` : t`Unchanged`;
-  return { lead: given.lead, text: t`${trend}: ${cost(again)}; the week before: ${cost(given)}.`, evidence: again.evidence };
+  return {
+    lead: given.lead,
+    text: t`${trend}: ${cost(again)}; the week before: ${cost(given)}.`,
+    evidence: again.evidence,
+  };
 }

@@ -31,7 +31,7 @@ const packages = z.strictObject({
   refreshEvery: durationMs
     .refine((ms) => ms >= 5_000, phrase('is shorter than 5s'))
     .prefault('6h')
-    .describe("interval between refreshes of a host’s package lists"),
+    .describe('interval between refreshes of a host’s package lists'),
   lockTimeout: durationMs
     .refine((ms) => ms <= 3_600_000, phrase('is longer than 1h'))
     .prefault('30s')
@@ -40,7 +40,7 @@ const packages = z.strictObject({
 });
 export type PackageSettings = z.output<typeof packages>;
 
-export const settings = { packages: packages.optional().describe("list pending updates; `{}` uses the defaults") };
+export const settings = { packages: packages.optional().describe('list pending updates; `{}` uses the defaults') };
 export type PackagesFeatureSettings = SettingsWith<typeof settings>;
 
 export const updatesUnknown: ConditionType = {

@@ -17,17 +17,26 @@ const unitName = z
   .refine((name) => !/\.(socket|target|timer|mount|path|slice|scope)$/.test(name), phrase('is not a service'));
 
 const probe = z.union([
-  z.strictObject({ http: webUrl.describe("URL that must return a status below 400") }),
+  z.strictObject({ http: webUrl.describe('URL that must return a status below 400') }),
   z.strictObject({ tcp: z.int().min(1).max(65_535).describe('a port that must accept connections on 127.0.0.1') }),
-  z.strictObject({ command: z.array(z.string().min(1)).min(1).describe("command that runs as root, and must exit with 0") }),
+  z.strictObject({
+    command: z.array(z.string().min(1)).min(1).describe('command that runs as root, and must exit with 0'),
+  }),
 ]);
 
 const unit = z.strictObject({
   name: unitName.describe('such as `nginx`, `kafka@1.service` or `kafka@*`'),
   hosts: hostSelector.optional().describe('the hosts and groups that run it; default: all that have it'),
-  workload: z.string().regex(hostName).optional().describe("name of the workload; default: the unit name without its instance and suffix"),
-  role: z.enum(workloadRoles).optional().describe("role of the workload, for policy rules; default: `worker`"),
-  actions: z.array(z.enum(unitVerbs)).optional().describe("actions that the forced command allows on the unit; default: all three"),
+  workload: z
+    .string()
+    .regex(hostName)
+    .optional()
+    .describe('name of the workload; default: the unit name without its instance and suffix'),
+  role: z.enum(workloadRoles).optional().describe('role of the workload, for policy rules; default: `worker`'),
+  actions: z
+    .array(z.enum(unitVerbs))
+    .optional()
+    .describe('actions that the forced command allows on the unit; default: all three'),
   probe: probe.optional().describe('a health check that runs on the host with every poll, for up to 2 s'),
   startTimeout: durationMs.optional().describe('how long after a start the probe may fail; default: 1m'),
   member: z.string().min(1).optional().describe('id of the engine member that it runs, or `none`'),

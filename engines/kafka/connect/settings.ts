@@ -6,9 +6,9 @@ const cluster = z
   .strictObject({
     name: z
       .string()
-      .regex(/^[\w.-]{1,63}$/, phrase("may contain only letters, digits, dots, dashes and underscores"))
+      .regex(/^[\w.-]{1,63}$/, phrase('may contain only letters, digits, dots, dashes and underscores'))
       .default('connect')
-      .describe("name of the Connect cluster; its connectors appear as the jobs `NAME/CONNECTOR`"),
+      .describe('name of the Connect cluster; its connectors appear as the jobs `NAME/CONNECTOR`'),
     urls: z.array(address).min(1).describe('REST listeners of its workers, or one load balancer'),
     ...accessSettings,
   })

@@ -99,7 +99,8 @@ export class Member implements Collector, Group {
     const { member, acts } = this.#settings;
     const others = beats.filter((beat) => beat.member !== member);
     const names = others.map((beat) => beat.member);
-    if (others.some((beat) => beat.acts !== acts)) ports.report("the members of the group have different values for `acts`");
+    if (others.some((beat) => beat.acts !== acts))
+      ports.report('the members of the group have different values for `acts`');
     else if (member !== acts && !names.includes(acts)) ports.report(`no member is active: ${acts} is not running`);
     share.follow(streams, shareOf(member, names), member === acts ? few(others.flatMap((beat) => beat.suspects)) : []);
   }

@@ -9,11 +9,16 @@ const { user, passwordFile, tokenFile, caFile, certFile, keyFile } = accessSetti
 
 export const settings = z
   .object({
-    servers: z.array(server).min(1).describe("servers of one NATS cluster; `tls://` requires TLS"),
-    group: word.describe("name of the group: shared by all agents of one cluster, and unique to them"),
-    member: word.describe("name of this agent in the group; its standby replicas use the same name"),
-    acts: word.describe("the one member that plans, acts and pages; must be the same on all members"),
-    replicas: z.int().min(1).max(5).default(1).describe("replication factor of the streams, if the agent has to create them"),
+    servers: z.array(server).min(1).describe('servers of one NATS cluster; `tls://` requires TLS'),
+    group: word.describe('name of the group: shared by all agents of one cluster, and unique to them'),
+    member: word.describe('name of this agent in the group; its standby replicas use the same name'),
+    acts: word.describe('the one member that plans, acts and pages; must be the same on all members'),
+    replicas: z
+      .int()
+      .min(1)
+      .max(5)
+      .default(1)
+      .describe('replication factor of the streams, if the agent has to create them'),
     ...{ user, passwordFile, tokenFile, caFile, certFile, keyFile },
   })
   .refine(...isCertWhole);

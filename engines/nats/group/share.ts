@@ -72,7 +72,7 @@ export class Share {
         if (reader.signal.aborted) return;
         place.seq = message.seq;
         const points = readPoints(message.string());
-        if (points === null) report("the stream contains messages that no agent wrote; they were dropped");
+        if (points === null) report('the stream contains messages that no agent wrote; they were dropped');
         const samples = (points ?? []).flatMap((point) => samplesOf(point, place.past));
         emit(samples);
         await this.#spend(Math.max(1, samples.length));

@@ -99,7 +99,7 @@ export class Streams {
     while (!signal.aborted) {
       for await (const message of await consumer.fetch({ max_messages: 50, expires: 30_000, idle_heartbeat: 2_000 })) {
         count += 1;
-        if (message.info.deliverySequence !== count) throw new Error("a message was lost in transit");
+        if (message.info.deliverySequence !== count) throw new Error('a message was lost in transit');
         yield message;
       }
     }

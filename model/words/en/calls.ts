@@ -6,7 +6,7 @@ import { phrase, t, term, translated } from '../language.ts';
 const remedies: Readonly<Partial<Record<ReasonCode, string>>> = {
   RECOVERY_PENDING: phrase('measured recovery, or homeostat incident accept INCIDENT --why TEXT'),
   GUARD_NO_RULE: phrase('a policy rule that allows it (homeostat policy explain)'),
-  GUARD_RULE_DENY: phrase("a change to that policy rule"),
+  GUARD_RULE_DENY: phrase('a change to that policy rule'),
   GUARD_MODE: phrase('a higher mode in the policy'),
   GUARD_STOP: 'homeostat resume',
   GUARD_PAUSED: 'homeostat resume',
@@ -25,7 +25,7 @@ const remedies: Readonly<Partial<Record<ReasonCode, string>>> = {
   GUARD_BREAKER: 'homeostat breaker reset',
   GUARD_IN_FLIGHT: phrase('the end of the plan that is in flight'),
   GUARD_NOBODY_TO_ASK: phrase('approvers in the policy'),
-  APPROVAL_EXPIRED: phrase("an approval, when it is requested again"),
+  APPROVAL_EXPIRED: phrase('an approval, when it is requested again'),
   APPROVAL_CLOSED: phrase('another plan, or a manual fix'),
 };
 

@@ -13,7 +13,8 @@ function until({ untilMs, forMs }: { untilMs: number; forMs: number }): string {
 
 /** What a person hears after an order: what holds now, on what, until when and how to end it. */
 const orders = {
-  'now-stopped': ({ cluster }: { cluster: string }) => t`STOP: the agent takes no action on ${cluster} until homeostat resume`,
+  'now-stopped': ({ cluster }: { cluster: string }) =>
+    t`STOP: the agent takes no action on ${cluster} until homeostat resume`,
   'now-paused': ({ cluster }: { cluster: string }) =>
     t`paused: no new plan starts on ${cluster}, running plans finish; end it with homeostat resume`,
   'now-resumed': ({ cluster, mode }: { cluster: string; mode: string }) =>

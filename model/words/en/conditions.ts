@@ -35,7 +35,8 @@ export const conditionWords = {
   'writes-no-queue': ({ workload }: { workload: string }) => t`${workload} writes to no queue`,
   'few-readers': ({ queue }: { queue: string }) => t`fewer than three consumers of ${queue} are known`,
   'reads-no-queue': ({ workload }: { workload: string }) => t`${workload} reads no queue`,
-  'reads-no-queue-ready': ({ workload }: { workload: string }) => t`${workload} consumes no queue, or has no ready instance`,
+  'reads-no-queue-ready': ({ workload }: { workload: string }) =>
+    t`${workload} consumes no queue, or has no ready instance`,
   'nothing-finished': ({ queues }: { queues: readonly string[] }) =>
     t`no messages are completed in ${queues.join(', ')}`,
 };

@@ -3,7 +3,7 @@ import { phrase, t, translated } from '../language.ts';
 import { spokenMs } from './spoken.ts';
 
 const clues: Readonly<Record<MemberClue, string>> = {
-  address: phrase("its address matches, but not uniquely"),
+  address: phrase('its address matches, but not uniquely'),
   workload: phrase('other instances of its workload are members'),
   program: phrase('its image, command or name is that of a server'),
   port: phrase('it listens on a port of the engine'),

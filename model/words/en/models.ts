@@ -8,7 +8,8 @@ function percent(ratio: number): string {
 export const modelWords = {
   'model-better': (it: { errorRatio: number; champion: string; championRatio: number }) =>
     t`error ${percent(it.errorRatio)} relative to a naive forecast, against ${percent(it.championRatio)} for ${it.champion}`,
-  'model-worse': ({ errorRatio }: { errorRatio: number }) => t`error ${percent(errorRatio)} relative to a naive forecast`,
+  'model-worse': ({ errorRatio }: { errorRatio: number }) =>
+    t`error ${percent(errorRatio)} relative to a naive forecast`,
   'model-compared': ({ model, times, other }: { model: string; times: number; other: string }) =>
     t`${model} has ${times.toFixed(2)} times the error of ${other}`,
   'model-silent': ({ minutes }: { minutes: number }) => t`it gave no forecast for ${minutes} minutes`,

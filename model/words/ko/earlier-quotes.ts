@@ -54,47 +54,71 @@ export const earlierQuotes = {
     '되돌릴 수 있고, 리허설상 SLO 손실을 1분 넘게 줄입니다.',
   'The engine itself names one message that no reader digests; it is kept, and a person can put it back.':
     '엔진이 처리 불가 메시지를 특정했습니다. 메시지는 보관되며 되돌려 넣을 수 있습니다.',
-  "moved instances stay where they went; uncordon reopens the node": "옮긴 인스턴스는 그대로 두며, 배치 차단을 풀면 노드를 다시 쓸 수 있음",
-  "moved pods stay where they went; uncordon reopens the node": "옮긴 파드는 그대로 두며, 배치 차단을 풀면 노드를 다시 쓸 수 있음",
-  "what was killed can only be submitted anew": "강제 종료한 작업은 새로 제출해야 함",
-  "Homeostat has a diagnosis and no safe playbook; the incident holds the evidence": "원인은 진단했으나 안전한 플레이북이 없습니다. 근거는 장애 기록에 있습니다",
-  "A rollout went wrong and Homeostat cannot take it back; the incident holds the evidence": "롤아웃에 문제가 생겼으나 자동으로 되돌릴 수 없습니다. 근거는 장애 기록에 있습니다",
-  "the message is kept in quarantine, from where a person puts it back": "메시지는 격리 보관되며 담당자가 되돌려 넣을 수 있음",
-  "a reboot cannot be taken back": "재부팅은 되돌릴 수 없음",
-  "deleted files are gone; only paths declared as scratch qualify": "삭제한 파일은 복구할 수 없으며, 임시 공간으로 선언된 경로만 정리함",
-  "attaching only restores the network that was declared": "선언된 네트워크를 복구할 뿐임",
-  "the workload has what was declared; taking it away again would only undo the remedy": "선언된 수를 채운 것이므로 되돌리면 복구만 취소됨",
-  "Reschedule what ran on a node or in a zone that is down, while an SLO is at risk": "SLO가 위험한 동안 다운된 노드나 존의 인스턴스 재배치",
-  "Reschedule what ran on a node or in a zone that is down": "다운된 노드나 존의 인스턴스 재배치",
-  "the process was down before; starting it again takes nothing away": "이미 다운된 프로세스라 재시작해도 잃을 것이 없음",
-  "a job that has failed does nothing; starting it again takes nothing away": "이미 실패한 작업이라 재시작해도 잃을 것이 없음",
-  "the group has another leader meanwhile, and the member comes back in sync": "그동안 다른 멤버가 리더를 맡고, 이 멤버는 동기화되어 복귀함",
-  "the process did no work; a queue delivers again what it had not acknowledged": "프로세스가 멈춰 있었고, 미확인 메시지는 큐가 다시 전달함",
-  "a restart ends where it began": "재시작하면 원래 상태로 돌아옴",
-  "Start a worker again that was killed at its memory limit": "메모리 한도 초과로 종료된 워커 재시작",
-  "Start a failed job again from its last finished stage": "실패한 작업을 마지막 완료 스테이지부터 재시작",
-  "a restart has no inverse; the queue delivers again what was not acknowledged": "재시작은 되돌릴 것이 없고, 미확인 메시지는 큐가 다시 전달함",
-  "the job did no work; its checkpoints stay where they are retained": "작업이 진행되지 않고 있었고 체크포인트는 보존됨",
-  "blocks that have moved stay where they went": "옮긴 블록은 그대로 둠",
-  "the unit was not serving; starting it again takes nothing away": "유닛이 서비스 중이 아니었으므로 다시 시작해도 잃는 것이 없습니다",
-  "Give partitions back to their preferred leaders": "파티션을 선호 리더로 복원",
-  "the leaders are those that were declared": "선언된 리더로 돌아갈 뿐임",
-  "data that has moved stays where it went": "옮긴 데이터는 그대로 둠",
-  "Move the pods of the one node that is lost or under pressure": "다운되었거나 자원이 부족한 노드의 파드 이전",
-  "the pod did no work, and its volumes stay": "파드가 동작하지 않고 있었고 볼륨은 유지됨",
-  "Block the new destination of an unusual volume, until the block expires": "비정상적인 양이 전송된 새 목적지를 차단이 만료될 때까지 차단",
-  "Block the addresses that guess passwords, until the block expires": "비밀번호를 추측하는 주소를 차단이 만료될 때까지 차단",
-  "Deny all network traffic of the pod, and keep it running for study": "파드의 모든 네트워크 트래픽을 거부하고 조사를 위해 실행 상태로 유지",
-  "Throttle the unit to 5 % of a core, and keep it running for study": "유닛을 코어의 5 %로 제한하고 조사를 위해 실행 상태로 유지",
-  "only a restart of the worker takes it back": "워커를 재시작해야만 되돌릴 수 있음",
-  "it had failed; running it again takes nothing away": "이미 실패한 작업이라 재실행해도 잃을 것이 없음",
-  "Start replicas elsewhere for a workload that would lose most of its own in the drain of an outlier node": "이상치 노드를 드레인하면 레플리카 대부분을 잃을 워크로드의 레플리카를 다른 노드에서 먼저 시작합니다",
-  "Bounded, cheap, and taken back as easily.": "범위와 비용이 작고 쉽게 되돌릴 수 있습니다.",
-  "Workers and gateways are replaceable; the queue delivers again what was not acknowledged.": "워커와 게이트웨이는 교체할 수 있고, 미확인 메시지는 큐가 다시 전달합니다.",
-  "Workers are replaceable; the queue delivers again what was not acknowledged.": "워커는 교체할 수 있고, 미확인 메시지는 큐가 다시 전달합니다.",
-  "A change of leader stops writers for a moment.": "리더가 바뀌는 동안 쓰기가 잠시 멈춥니다.",
-  "Brokers hold the data; a person looks first.": "브로커는 데이터를 갖고 있어 담당자가 먼저 확인합니다.",
-  "Touches more than one part, and nothing says that it would help; a person decides.": "여러 곳에 영향을 주고 효과의 근거도 없어 담당자가 결정합니다.",
-  "Touches more than one part; a person decides.": "여러 곳에 영향을 주므로 담당자가 결정합니다.",
-  "New work goes elsewhere; nothing that runs is touched.": "새 작업만 다른 곳에 배치하고 실행 중인 것은 건드리지 않습니다.",
+  'moved instances stay where they went; uncordon reopens the node':
+    '옮긴 인스턴스는 그대로 두며, 배치 차단을 풀면 노드를 다시 쓸 수 있음',
+  'moved pods stay where they went; uncordon reopens the node':
+    '옮긴 파드는 그대로 두며, 배치 차단을 풀면 노드를 다시 쓸 수 있음',
+  'what was killed can only be submitted anew': '강제 종료한 작업은 새로 제출해야 함',
+  'Homeostat has a diagnosis and no safe playbook; the incident holds the evidence':
+    '원인은 진단했으나 안전한 플레이북이 없습니다. 근거는 장애 기록에 있습니다',
+  'A rollout went wrong and Homeostat cannot take it back; the incident holds the evidence':
+    '롤아웃에 문제가 생겼으나 자동으로 되돌릴 수 없습니다. 근거는 장애 기록에 있습니다',
+  'the message is kept in quarantine, from where a person puts it back':
+    '메시지는 격리 보관되며 담당자가 되돌려 넣을 수 있음',
+  'a reboot cannot be taken back': '재부팅은 되돌릴 수 없음',
+  'deleted files are gone; only paths declared as scratch qualify':
+    '삭제한 파일은 복구할 수 없으며, 임시 공간으로 선언된 경로만 정리함',
+  'attaching only restores the network that was declared': '선언된 네트워크를 복구할 뿐임',
+  'the workload has what was declared; taking it away again would only undo the remedy':
+    '선언된 수를 채운 것이므로 되돌리면 복구만 취소됨',
+  'Reschedule what ran on a node or in a zone that is down, while an SLO is at risk':
+    'SLO가 위험한 동안 다운된 노드나 존의 인스턴스 재배치',
+  'Reschedule what ran on a node or in a zone that is down': '다운된 노드나 존의 인스턴스 재배치',
+  'the process was down before; starting it again takes nothing away':
+    '이미 다운된 프로세스라 재시작해도 잃을 것이 없음',
+  'a job that has failed does nothing; starting it again takes nothing away':
+    '이미 실패한 작업이라 재시작해도 잃을 것이 없음',
+  'the group has another leader meanwhile, and the member comes back in sync':
+    '그동안 다른 멤버가 리더를 맡고, 이 멤버는 동기화되어 복귀함',
+  'the process did no work; a queue delivers again what it had not acknowledged':
+    '프로세스가 멈춰 있었고, 미확인 메시지는 큐가 다시 전달함',
+  'a restart ends where it began': '재시작하면 원래 상태로 돌아옴',
+  'Start a worker again that was killed at its memory limit': '메모리 한도 초과로 종료된 워커 재시작',
+  'Start a failed job again from its last finished stage': '실패한 작업을 마지막 완료 스테이지부터 재시작',
+  'a restart has no inverse; the queue delivers again what was not acknowledged':
+    '재시작은 되돌릴 것이 없고, 미확인 메시지는 큐가 다시 전달함',
+  'the job did no work; its checkpoints stay where they are retained':
+    '작업이 진행되지 않고 있었고 체크포인트는 보존됨',
+  'blocks that have moved stay where they went': '옮긴 블록은 그대로 둠',
+  'the unit was not serving; starting it again takes nothing away':
+    '유닛이 서비스 중이 아니었으므로 다시 시작해도 잃는 것이 없습니다',
+  'Give partitions back to their preferred leaders': '파티션을 선호 리더로 복원',
+  'the leaders are those that were declared': '선언된 리더로 돌아갈 뿐임',
+  'data that has moved stays where it went': '옮긴 데이터는 그대로 둠',
+  'Move the pods of the one node that is lost or under pressure': '다운되었거나 자원이 부족한 노드의 파드 이전',
+  'the pod did no work, and its volumes stay': '파드가 동작하지 않고 있었고 볼륨은 유지됨',
+  'Block the new destination of an unusual volume, until the block expires':
+    '비정상적인 양이 전송된 새 목적지를 차단이 만료될 때까지 차단',
+  'Block the addresses that guess passwords, until the block expires':
+    '비밀번호를 추측하는 주소를 차단이 만료될 때까지 차단',
+  'Deny all network traffic of the pod, and keep it running for study':
+    '파드의 모든 네트워크 트래픽을 거부하고 조사를 위해 실행 상태로 유지',
+  'Throttle the unit to 5 % of a core, and keep it running for study':
+    '유닛을 코어의 5 %로 제한하고 조사를 위해 실행 상태로 유지',
+  'only a restart of the worker takes it back': '워커를 재시작해야만 되돌릴 수 있음',
+  'it had failed; running it again takes nothing away': '이미 실패한 작업이라 재실행해도 잃을 것이 없음',
+  'Start replicas elsewhere for a workload that would lose most of its own in the drain of an outlier node':
+    '이상치 노드를 드레인하면 레플리카 대부분을 잃을 워크로드의 레플리카를 다른 노드에서 먼저 시작합니다',
+  'Bounded, cheap, and taken back as easily.': '범위와 비용이 작고 쉽게 되돌릴 수 있습니다.',
+  'Workers and gateways are replaceable; the queue delivers again what was not acknowledged.':
+    '워커와 게이트웨이는 교체할 수 있고, 미확인 메시지는 큐가 다시 전달합니다.',
+  'Workers are replaceable; the queue delivers again what was not acknowledged.':
+    '워커는 교체할 수 있고, 미확인 메시지는 큐가 다시 전달합니다.',
+  'A change of leader stops writers for a moment.': '리더가 바뀌는 동안 쓰기가 잠시 멈춥니다.',
+  'Brokers hold the data; a person looks first.': '브로커는 데이터를 갖고 있어 담당자가 먼저 확인합니다.',
+  'Touches more than one part, and nothing says that it would help; a person decides.':
+    '여러 곳에 영향을 주고 효과의 근거도 없어 담당자가 결정합니다.',
+  'Touches more than one part; a person decides.': '여러 곳에 영향을 주므로 담당자가 결정합니다.',
+  'New work goes elsewhere; nothing that runs is touched.':
+    '새 작업만 다른 곳에 배치하고 실행 중인 것은 건드리지 않습니다.',
 };

@@ -44,9 +44,7 @@ describe('planned capacity', () => {
   test('has members before a launch, as many as a what-if says, and gives them back after it', () => {
     const desk = deskWith({ events: [launch] }).run(9);
     expect(desk.workload.desired).toBe(15);
-    expect(capacityText(deskWith({ ceiling: 12 }).run(1).view(2))).toContain(
-      'needs 15 members: 3 more than it can have',
-    );
+    expect(capacityText(deskWith({ ceiling: 12 }).run(1).view(2))).toContain('needs 15 members: 3 above its ceiling');
     expect(desk.run(6).workload.desired).toBe(15);
     expect(desk.run(6).workload.desired).toBe(9);
   });
@@ -133,7 +131,7 @@ describe('beside an autoscaler', () => {
     desk.bound(4, 20);
     expect(desk.run(31).sent).toEqual([]);
     expect(sheetMarkdown(weekSheet(desk.agent.knowledge, 'c', desk.nowMs)).replaceAll('`', '')).toMatch(
-      /2 member-hours by its autoscaler in 30 min, too few for 30 min. The plan: 2 member-hours more \(\+2 USD\), and too few for (90 s|1 min)/,
+      /2 member-hours by its autoscaler in 30 min, under-provisioned for 30 min. As recommended: 2 member-hours more \(\+2 USD\), and under-provisioned for (90 s|1 min)/,
     );
   });
 });

@@ -25,7 +25,7 @@ describe('a grave incident whose plan the guard refuses', () => {
     expect(told.text).toContain(
       'instance.restart broker-1, then instance.restart broker-2 is denied by rule workers: workers are replaceable',
     );
-    expect(told.text).toContain('To unblock: another rule in the policy');
+    expect(told.text).toContain('To unblock: a change to that policy rule');
   });
 
   test('calls once, also when it is started again, and anew after an hour', () => {
@@ -44,7 +44,7 @@ describe('a grave incident whose plan the guard refuses', () => {
     const incident = graveOf(agent);
     const { knowledge } = agent.shell.agent;
     const nowMs = agent.world.clock.nowMs();
-    const blockedBy = { rule: 'workers', why: 'workers are replaceable', freedBy: 'another rule in the policy' };
+    const blockedBy = { rule: 'workers', why: 'workers are replaceable', freedBy: 'a change to that policy rule' };
     expect(needsYou(knowledge, nowMs)).toMatchObject([
       {
         id: 'D-1',
@@ -83,7 +83,7 @@ describe('a grave incident whose plan the guard refuses', () => {
       { person: 'oncall', acknowledgedAtMs: expect.any(Number), acknowledgedBy: 'unix:maria' },
       { person: 'admins', acknowledgedAtMs: expect.any(Number), acknowledgedBy: 'unix:maria' },
     ]);
-    expect(timeline.filter(({ text }) => text === 'unix:maria is aware of it')).toHaveLength(1);
+    expect(timeline.filter(({ text }) => text === 'acknowledged by unix:maria')).toHaveLength(1);
   });
 
   test('is theirs who took the call in the tool that made it', () => {
@@ -112,7 +112,7 @@ describe('a grave incident whose plan the guard refuses', () => {
       ok: false,
       code: 'APPROVAL_REFUSED',
       message: 'D-1 is denied by rule workers: workers are replaceable',
-      hint: 'to unblock: another rule in the policy',
+      hint: 'to unblock: a change to that policy rule',
     });
   });
 

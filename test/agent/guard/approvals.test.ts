@@ -154,7 +154,7 @@ test('every end of a question says why in words', () => {
   );
   expect(told(expireApproval(question(), noonMs + 300_000))).toMatchObject({
     state: 'expired',
-    why: 'nobody answered in time',
+    why: 'no approver answered in time',
   });
   expect(told(revokeApproval(question(), maria, noonMs, null))).toMatchObject({
     state: 'revoked',

@@ -67,7 +67,7 @@ test.each([
   ['target.rol == "worker"', 'No such key: rol'],
   ['targt.role == "worker"', 'Unknown variable: targt'],
   ['target.role == 3', 'no such overload'],
-  ['target.role', 'is a string, not true or false'],
+  ['target.role', 'evaluates to a string; it must be true or false'],
   ['target.role ==', 'Unexpected token'],
   ['size(target.role) > 3', 'not available'],
   ['target.id.matches("a+")', 'not available'],

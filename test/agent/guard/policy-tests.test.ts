@@ -32,7 +32,7 @@ test('a test that does not hold says all that came otherwise, and what decided',
   expect(effect).toMatchObject({ ok: false, why: 'expected auto, got ask' });
   expect(rest).toMatchObject({
     ok: false,
-    why: 'expected it by default, got drains; expected 1 approvals, got 2',
+    why: 'expected default to decide, got drains; expected 1 approvals, got 2',
     hint: 'drains decided: hours to finish',
   });
 });

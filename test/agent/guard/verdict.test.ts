@@ -27,7 +27,7 @@ test.each<[Partial<Approval>, string, string]>([
   [{ state: 'withdrawn', why: quoted('the plan changed') }, 'APPROVAL_CLOSED', 'withdrawn: the plan changed'],
   [{ state: 'rejected', why: null }, 'APPROVAL_CLOSED', 'rejected'],
   [{ state: 'revoked', why: quoted('not now') }, 'APPROVAL_CLOSED', 'revoked: not now'],
-  [{ state: 'expired' }, 'APPROVAL_EXPIRED', 'nobody answered in time'],
+  [{ state: 'expired' }, 'APPROVAL_EXPIRED', 'no approver answered in time'],
 ])('a closed question denies and says how it was closed: %o', (more, code, why) => {
   expect(checkOf({ policy: asking, approval: approval(more) }, 'approval')).toMatchObject({
     effect: 'deny',
@@ -50,19 +50,19 @@ test('an approval names everybody who gave it', () => {
 
 test('what people approved says who did and what had asked, under the rule that it ran by', () => {
   const asked = judged({ policy: asking, approval: approval() });
-  expect(asked).toMatchObject({ effect: 'auto', rule: 'k', why: 'approved by unix:maria; asked by k: because' });
+  expect(asked).toMatchObject({ effect: 'auto', rule: 'k', why: 'approved by unix:maria; required by k: because' });
   const proposed = judged({ mode: 'propose', approval: approval() });
   expect(proposed).toMatchObject({
     effect: 'auto',
     rule: 'any',
-    why: 'approved by unix:maria; asked by mode: propose: every action needs approval',
+    why: 'approved by unix:maria; required by mode: propose: every action needs approval',
   });
 });
 
 test('who answered with a token is still named once secrets have left the record', () => {
   const answers = [by('token:local')];
   const verdict = decideVerdict(inputFor({ policy: policyOfToken, approval: approval({ answers }) }));
-  expect(told(redactRecord(verdict))).toMatchObject({ why: 'approved by token local; asked by k: because' });
+  expect(told(redactRecord(verdict))).toMatchObject({ why: 'approved by token local; required by k: because' });
 });
 
 test('where nobody could answer, it says why', () => {
@@ -73,7 +73,7 @@ test('where nobody could answer, it says why', () => {
   });
   expect(checkOf({ policy: asking, facts: { someoneCanAnswer: false } }, 'approval')).toMatchObject({
     code: 'GUARD_NOBODY_TO_ASK',
-    why: 'no front end is connected to take approvals',
+    why: 'no front end is connected to receive approvals',
   });
 });
 

@@ -50,7 +50,7 @@ test('zones are those of the time zone database', () => {
 });
 
 test('what cannot be a window says why in one sentence', () => {
-  expect(compileWindow('0 0 30 2 *', 1, 'UTC')).toEqual({ ok: false, message: 'never begins' });
+  expect(compileWindow('0 0 30 2 *', 1, 'UTC')).toEqual({ ok: false, message: 'never matches a date' });
   const broken = compileWindow('61 0 * * *', 1, 'UTC');
   expect(broken).toMatchObject({ ok: false, message: expect.stringMatching(/^CronPattern: .*61/) });
   expect(broken.ok || broken.message).not.toContain('. ');

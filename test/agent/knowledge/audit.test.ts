@@ -120,15 +120,15 @@ describe('what an audit finds is told in words', () => {
     rows.map((row) => (row.seq === seq ? { ...row, ...change } : row));
 
   test.each<[string, () => string[]]>([
-    ['row 6 was anchored and is missing', () => why(rows.slice(0, 5), anchor)],
-    ['row 6 is not the one that was anchored', () => why(rows, { seq: 6, hash: 'other' })],
+    ['row 6 is recorded in the anchor file, but missing from the journal', () => why(rows.slice(0, 5), anchor)],
+    ['the hash of row 6 differs from the anchor file', () => why(rows, { seq: 6, hash: 'other' })],
     ['row 2 follows row 3', () => why([rows[0]!, rows[1]!, rows[2]!, rows[1]!, ...rows.slice(2)])],
     ['row 2 follows row 2', () => why([rows[0]!, rows[1]!, rows[1]!, ...rows.slice(2)])],
     ['rows 2 to 3 are missing', () => why([rows[0]!, ...rows.slice(3)])],
     ['row 2 is marked erased and has content', () => why(edited(2, { contentHash: 'some' }))],
     ['row 2 has neither content nor its hash', () => why(edited(2, { recordJson: null }))],
-    ['row 3 does not follow from what is before it, or was edited', () => why(edited(3, { atMs: 0 }))],
-    ['no row says why row 2 was erased', () => why(rows.map((row) => (row.seq === 2 ? erased(row) : row)))],
+    ['row 3 breaks the hash chain: it or an earlier row was edited', () => why(edited(3, { atMs: 0 }))],
+    ['row 2 was erased without an erasure record', () => why(rows.map((row) => (row.seq === 2 ? erased(row) : row)))],
   ])('%s', (said, found) => {
     expect(found()[0]).toBe(said);
   });

@@ -15,7 +15,7 @@ const mistakes: Readonly<Record<string, readonly [code: string, line: number, sa
   'playbook.unknown-parameter.yaml': ['PLAYBOOK_PARAMETER', 13, 'daed'],
   'playbook.unknown-action-parameter.yaml': ['PLAYBOOK_PARAMETER', 15, 'instance.restart does not take grace'],
   'playbook.wrong-action-parameter.yaml': ['PLAYBOOK_PARAMETER', 15, 'graceMs of instance.restart'],
-  'playbook.wrong-target-kind.yaml': ['PLAYBOOK_TARGET', 13, 'node.drain is for a node'],
+  'playbook.wrong-target-kind.yaml': ['PLAYBOOK_TARGET', 13, 'node.drain applies to a node'],
   'playbook.unknown-action.yaml': ['PLAYBOOK_VALUE', 14, 'action'],
   'playbook.no-inverse.yaml': ['PLAYBOOK_UNDO', 14, 'has no inverse'],
   'playbook.duration-without-unit.yaml': ['PLAYBOOK_VALUE', 16, 'duration'],

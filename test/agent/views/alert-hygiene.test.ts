@@ -92,7 +92,7 @@ test('names the rules that nobody acts on, that repeat another, and that come la
       rule: 'LoadHigh',
       problem: 'nobody-acts',
       fired: 4,
-      why: 'LoadHigh fired 4 times: nobody did anything about it, and the longest lasted 4 min',
+      why: 'LoadHigh fired 4 times: nobody acted on this alert, and it never fired for longer than 4 min',
       change: ['- alert: LoadHigh', '  expr: loadhigh > 1', '  for: 5m'],
     },
     {

@@ -93,7 +93,7 @@ export const plan: Plan = {
       timeoutMs: 60_000,
       predict: { entity: worker3, metric: 'ready', becomes: 'above', value: 0, withinMs: 60_000, probability: 0.9 },
       undo: null,
-      undoReason: quoted('a restart ends where it began'),
+      undoReason: quoted('the member runs the same version after the restart'),
     },
   ],
   checks: ['!entity.held(target)'],

@@ -159,7 +159,7 @@ test('says what it could not hear, where a file was compressed while the agent w
   unlinkSync(log);
   write(numbered(5, 6));
   expect(await heard(await follow(before.kept))).toEqual(numbered(5, 6));
-  expect(problems).toEqual([expect.stringContaining('was rotated away or emptied; what came after byte')]);
+  expect(problems).toEqual([expect.stringContaining('was rotated or truncated; any lines after byte')]);
 });
 
 test('leaves compressed and rotated files alone, however wide the pattern is', async () => {
@@ -180,5 +180,5 @@ test('takes so much at a time, passes over what is far behind, and says so', asy
   write([`INFO ${'long '.repeat(5 * 2 ** 20)}`, 'INFO last']);
   const texts = await heard(files, 20);
   expect(texts.at(-1)).toBe('INFO last');
-  expect(problems).toEqual([expect.stringContaining('bytes were left out')]);
+  expect(problems).toEqual([expect.stringContaining('grows faster than it can be read')]);
 });

@@ -33,7 +33,12 @@ const failures: readonly [name: string, answer: RequestListener, why: string, fi
   ['sends us elsewhere', says(302, '', { location: 'http://evil/' }), 'redirects to http://evil/', 'url'],
   ['is a web page', says(200, '<html>'), 'not from a Prometheus API (200)', 'url'],
   ['answers null', says(200, 'null'), 'not from a Prometheus API (200)', 'url'],
-  ['is too busy', says(503, '{"status":"error","error":"too many queries"}'), 'it says: too many queries', 'only'],
+  [
+    'is too busy',
+    says(503, '{"status":"error","error":"too many queries"}'),
+    'the server returned: too many queries',
+    'only',
+  ],
   ['answers at length', says(200, ' '.repeat(70_000)), 'larger than 0.0625 MiB', 'only'],
   [
     'breaks off',
@@ -64,7 +69,7 @@ test.each([
 ])('an answer of another shape holds no series: %j', async (data) => {
   const server = await answering(says(200, JSON.stringify({ status: 'success', data })));
   const look = await lookNow({ server, only: {} }, rules[0]!, names, AbortSignal.timeout(10_000));
-  expect(look).toMatchObject({ ok: false, why: 'its answer holds no series' });
+  expect(look).toMatchObject({ ok: false, why: 'the response contains no series' });
 });
 
 test('headers, path and query arrive; a file that is not there is named', async () => {

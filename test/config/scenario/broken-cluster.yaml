@@ -1,5 +1,5 @@
 # 10:30: cluster.zones[0].site: there is no site away
-# 11:43: cluster.nodes[1].id: nodes[0] is called n-1 too
+# 11:43: cluster.nodes[1].id: nodes[0] is also named n-1
 # 13:58: cluster.workloads[0].consumes: there is no queue clicks
 # 14:43: cluster.replicaGroups[0].members[0]: there is no instance store-1
 version: 1

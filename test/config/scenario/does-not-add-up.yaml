@@ -1,13 +1,13 @@
 # 19:60: cluster.workloads[0].memoryBase: 600MiB reaches the memoryLimit of 512MiB: it would be killed at once
 # 20:45: cluster.workloads[1].replicas: the nodes have room for 2 of 400 instances of worker
 # 20:80: cluster.workloads[1].dependsOn[0]: worker cannot depend on itself
-# 22:13: cluster.workloads[3].id: workloads[1] is called worker too
+# 22:13: cluster.workloads[3].id: workloads[1] is also named worker
 # 24:46: cluster.replicaGroups[0].members[2]: broker-1 is a member already
 # 24:65: cluster.replicaGroups[0].quorum: 4 of 3 members
 # 24:79: cluster.replicaGroups[0].minInSync: 5 of 3 members
 # 25:36: cluster.replicaGroups[1].members[1]: worker-1 is a worker
 # 27:36: cluster.jobs[0].workload: door is a gateway and runs no jobs
-# 29:41: faults[0].target: no messages arrive in orders, so that load-surge changes nothing
+# 29:41: faults[0].target: no messages arrive in orders, so load-surge has no effect
 version: 1
 name: does-not-add-up
 duration: 10m

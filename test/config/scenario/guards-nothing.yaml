@@ -1,4 +1,4 @@
-# 12:5: faults[1]: faults[0] is the same on node-1 at the same time
+# 12:5: faults[1]: faults[0] injects the same fault on node-1 at the same time
 # 14:38: expect.causes[0].entity: hot-key applies to a queue, and node-1 is a node
 # 16:38: expect.never[0].target: there is no node node-404
 # 17:41: expect.never[1].target: workload.scale acts on a workload, and node-1 is a node

@@ -47,7 +47,7 @@ test('a job in application mode is rescaled, and never stopped or submitted agai
   for (const action of ['job.restart', 'job.restore', 'job.stop'] as const)
     await expect(flink.prepare(action)).rejects.toThrow('application mode');
   expect((await flink.poll()).doctor).toMatch(
-    /job.restore: not offered: .*takes no jar.*WARN .*without high availability/s,
+    /job.restore: not offered: .*does not accept jar.*WARN .*without high availability/s,
   );
   await flink.prepare('job.rescale', { parallelism: 4 });
 });

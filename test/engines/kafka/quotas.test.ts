@@ -19,7 +19,7 @@ test.each<[string, Subject[], string | undefined, Subject]>([
 });
 
 test.each<[string, Subject[], string | undefined, string]>([
-  ['it has its own', [{ clientId: 'backfill' }], '', 'somebody has given backfill'],
+  ['it has its own', [{ clientId: 'backfill' }], '', 'backfill already has a quota'],
   ['its user has one', [{ user: 'ann', clientId: null }], 'ann', 'quota of user ann'],
   ['a user has one who may be its user', [{ user: 'bob' }], undefined, 'quota of user bob'],
 ])('a limit is refused if %s', (_, quotas, user, message) => {

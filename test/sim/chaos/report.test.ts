@@ -14,7 +14,7 @@ const nothing = {
 
 test('a mean over some of the faults never reads as if all were mitigated', () => {
   expect(mitigatedText({ mitigated: true, mitigateMs: 660_000 })).toBe('after 11 min');
-  expect(mitigatedText({ mitigated: false, mitigateMs: 660_000 })).toBe('not all; those that were, after 11 min');
+  expect(mitigatedText({ mitigated: false, mitigateMs: 660_000 })).toBe('partly, after 11 min');
   expect(mitigatedText({ mitigated: false, mitigateMs: null })).toBe('no');
   expect(mitigatedText({ mitigated: null, mitigateMs: null })).toBe('-');
 });
@@ -22,15 +22,15 @@ test('a mean over some of the faults never reads as if all were mitigated', () =
 test('the twin is told of as far as there is anything to tell', () => {
   expect(rehearsalsText(nothing)).toBe('twin: there was no plan to rehearse');
   expect(rehearsalsText({ ...nothing, plans: 2, rehearsed: 1 })).toBe(
-    'twin: 1 of 2 plans rehearsed; none of what it said can be held against what was lost',
+    'twin: 1 of 2 plans rehearsed; none of its predictions could be compared with the actual loss',
   );
   const quiet = { ...nothing, plans: 2, rehearsed: 2, claims: 4, covered: 3 };
   expect(rehearsalsText(quiet)).toBe(
-    'twin: 2 of 2 plans rehearsed; 80% intervals held what was lost in 3 of 4 (75%), and nothing was ever at stake',
+    'twin: 2 of 2 plans rehearsed; its 80% intervals covered the actual SLO loss in 3 of 4 (75%); no SLO time was ever at risk',
   );
   expect(
     rehearsalsText({ ...quiet, claimsAtStake: 2, coveredAtStake: 1, widthMs: 8_000, intervalScoreMs: 20_000 }),
   ).toBe(
-    'twin: 2 of 2 plans rehearsed; 80% intervals held what was lost in 3 of 4 (75%), where anything was at stake 1 of 2 (50%), there 4 s wide with an interval score of 10 s (mean; less is better)',
+    'twin: 2 of 2 plans rehearsed; its 80% intervals covered the actual SLO loss in 3 of 4 (75%); with SLO time at risk: 1 of 2 (50%), mean width 4 s, mean interval score 10 s (lower is better)',
   );
 });

@@ -210,7 +210,7 @@ describe('the twin cannot rehearse', () => {
     watched.runTo(1);
     expect(told(rehearsePlans([planThat(restart('worker-1'))], watched.picture())[0])).toMatchObject({
       status: 'cannot-rehearse',
-      why: 'too little is known of the load of queue orders',
+      why: 'too little data on the load of queue orders',
     });
   });
 
@@ -266,7 +266,7 @@ describe('the twin cannot rehearse', () => {
   test('a cluster with no SLO that it knows', () => {
     const picture = { ...watched.picture(), slos: [] };
     expect(told(rehearsePlans([planThat(scale(8))], picture)[0])).toMatchObject({
-      why: 'no SLO is about the age or depth of a queue',
+      why: 'no SLO covers the age or depth of a queue',
     });
   });
 });

@@ -89,7 +89,8 @@ export const batchJobs = {
   '{0} belongs to {1} {2}, which decides when it runs': '{0}의 실행 시점은 소유자인 {1} {2}에서 결정합니다',
   '{0} is suspended': '{0}: 일시 중단된 상태입니다',
   '{0} has already been resubmitted': '{0}: 이미 재제출되었습니다',
-  "{0} is not a SparkApplication, so the agent cannot resubmit it": "{0}: SparkApplication이 아니므로 에이전트가 재제출할 수 없습니다",
+  '{0} is not a SparkApplication, so the agent cannot resubmit it':
+    '{0}: SparkApplication이 아니므로 에이전트가 재제출할 수 없습니다',
   '{0} has not failed, or another attempt of it is active': '{0}: 실패하지 않았거나 다른 시도가 진행 중입니다',
   '{0} has run again since the plan was made': '{0}: 계획을 세운 뒤 다시 실행되었습니다',
   'must be a local path; for logs in HDFS or an object store set `historyServer`':

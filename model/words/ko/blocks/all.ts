@@ -29,11 +29,12 @@ export const blocks = {
   '{0} runs version 2, which is not supported: its DataNodes are monitored, its blocks are not':
     '{0}은(는) 지원되지 않는 버전 2를 실행합니다. DataNode는 모니터링하지만 블록은 모니터링하지 않습니다',
   'upgrade the cluster to version 3': '클러스터를 버전 3으로 업그레이드하세요',
-  "start the NameNode, or remove it from nameNodes": "해당 NameNode를 시작하거나 nameNodes에서 제거하세요",
+  'start the NameNode, or remove it from nameNodes': '해당 NameNode를 시작하거나 nameNodes에서 제거하세요',
   'list all of its NameNodes in nameNodes': '해당 네임 서비스의 모든 NameNode를 nameNodes에 지정하세요',
   '{0} needs {1} DataNodes, and {2} are in service': '{0}에는 DataNode {1}개가 필요하지만 서비스 중인 것은 {2}개입니다',
   'add DataNodes, or rewrite the files with a narrower policy':
     'DataNode를 추가하거나 더 좁은 정책으로 파일을 다시 쓰세요',
-  "any further loss would make data unreadable in erasure-coded block groups": "이레이저 코딩 블록 그룹에 여분의 내부 블록이 없습니다",
+  'any further loss would make data unreadable in erasure-coded block groups':
+    '이레이저 코딩 블록 그룹에 여분의 내부 블록이 없습니다',
   'too few JournalNodes would remain for the quorum': '쿼럼에 필요한 JournalNode가 부족해집니다',
 };

@@ -5,7 +5,8 @@ export const brokerForms = {
   'takes only one of `scram`, `plain`, `oauth`, `kerberos` and `mskIam`':
     '`scram`, `plain`, `oauth`, `kerberos`, `mskIam` 중 하나만 지정할 수 있습니다',
   '{0}: consumer lag {1}, at least {2} s': '{0}: 컨슈머 랙 {1}, 최소 {2}초',
-  "a lost controller quorum is not detected, and no running broker is stopped, demoted or decommissioned": "컨트롤러 쿼럼 상실을 감지하지 못하며, 실행 중인 브로커를 중지하거나 강등하거나 비우지 않습니다",
+  'a lost controller quorum is not detected, and no running broker is stopped, demoted or decommissioned':
+    '컨트롤러 쿼럼 상실을 감지하지 못하며, 실행 중인 브로커를 중지하거나 강등하거나 비우지 않습니다',
   'failed and full disks are not detected': '고장 나거나 가득 찬 디스크를 감지하지 못합니다',
   'min.insync.replicas is unknown, so no broker with an in-sync replica of such a topic is stopped':
     'min.insync.replicas를 알 수 없어 해당 토픽의 동기화된 레플리카가 있는 브로커를 중지하지 않습니다',
@@ -33,7 +34,8 @@ export const brokerForms = {
   topics: '토픽',
   'no topic is visible, so no broker is stopped': '보이는 토픽이 없어 브로커를 중지하지 않습니다',
   'grant Describe on the topics': '토픽에 Describe 권한을 부여하세요',
-  "{0} would fall below min.insync.replicas if any replica stopped, so their brokers are not restarted": "{0}에는 여분의 레플리카가 없어 해당 브로커를 재시작하지 않습니다",
+  '{0} would fall below min.insync.replicas if any replica stopped, so their brokers are not restarted':
+    '{0}에는 여분의 레플리카가 없어 해당 브로커를 재시작하지 않습니다',
   'add replicas, or list them in `acceptDowntime`': '레플리카를 추가하거나 `acceptDowntime`에 등록하세요',
   authentication: '인증',
   'the password or token is sent unencrypted': '비밀번호나 토큰이 암호화되지 않은 채 전송됩니다',

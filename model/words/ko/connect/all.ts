@@ -50,7 +50,7 @@ export const connectAndSwarm = {
   'upgrade the workers': '워커를 업그레이드하세요',
   '{0} connectors, {1} with failures': '커넥터 {0}개, 그중 실패 {1}개',
   'see the exceptions in GET /connectors?expand=status': 'GET /connectors?expand=status에서 예외를 확인하세요',
-  "may contain only letters, digits, dots, dashes and underscores": "영문자, 숫자, 점, 대시, 밑줄만 쓸 수 있습니다",
+  'may contain only letters, digits, dots, dashes and underscores': '영문자, 숫자, 점, 대시, 밑줄만 쓸 수 있습니다',
   'gives two Connect clusters the same name': '두 Connect 클러스터의 이름이 같습니다',
   'Restarted the failed tasks of *': '*의 실패한 태스크를 재시작함',
   'failed tasks resume from their committed offsets; running tasks are left alone':

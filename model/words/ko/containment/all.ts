@@ -3,7 +3,8 @@ export const containment = {
   'is not between 1s and 7d': '1s에서 7d 사이가 아닙니다',
   'only an operator may propose {0}': '{0}은(는) 운영자만 제안할 수 있습니다',
   '{0} cannot be proposed; only a playbook plans it': '{0}은(는) 제안할 수 없으며 플레이북만 계획합니다',
-  "the evidence against {0} does not come from a trusted source (the kernel or the API server)": "{0}에 대한 증거가 신뢰할 수 있는 출처(커널 또는 API 서버)에서 온 것이 아닙니다",
+  'the evidence against {0} does not come from a trusted source (the kernel or the API server)':
+    '{0}에 대한 증거가 신뢰할 수 있는 출처(커널 또는 API 서버)에서 온 것이 아닙니다',
   'no step before {0} saves the evidence from {1}': '{0} 앞에 {1}의 증거를 저장하는 단계가 없습니다',
   'the agent’s own account on {0} is unknown': '{0}에서 에이전트가 쓰는 계정을 알 수 없습니다',
   '{0} is root, the agent’s account or in containment.neverLock':
@@ -35,7 +36,7 @@ export const containment = {
   'run homeostat hosts setup again: sudo must keep SSH_CONNECTION':
     'homeostat hosts setup을 다시 실행하세요. sudo가 SSH_CONNECTION을 유지해야 합니다',
   'permissions to isolate pods': '파드 격리 권한',
-  "renewed containment needs new evidence": "다시 봉쇄하려면 새 증거가 필요합니다",
+  'renewed containment needs new evidence': '다시 봉쇄하려면 새 증거가 필요합니다',
   'Saved evidence from *': '* 증거 저장',
   'it only reads': '읽기만 합니다',
   'Blocked addresses on *': '* 주소 차단',
@@ -46,7 +47,8 @@ export const containment = {
   'Ended the isolation of *': '* 격리 해제',
   'Locked an account on *': '* 계정 잠금',
   'Unlocked an account on *': '* 계정 잠금 해제',
-  "containment needs saved evidence from a trusted source (the kernel or the API server)": "봉쇄하려면 커널이나 API 서버가 보증하는 저장된 증거가 필요합니다",
+  'containment needs saved evidence from a trusted source (the kernel or the API server)':
+    '봉쇄하려면 커널이나 API 서버가 보증하는 저장된 증거가 필요합니다',
   'the address or account is protected from containment, or that is unknown':
     '봉쇄할 수 없도록 보호된 주소나 계정이거나, 보호 여부를 알 수 없습니다',
   'too many addresses would be blocked, or for too long': '차단할 주소가 너무 많거나 차단 시간이 너무 깁니다',
@@ -60,14 +62,13 @@ export const containment = {
     '{2}의 {1}에 대한 {0}이(가) 에이전트 밖에서 제거되거나 무효화되었습니다',
   'Investigate, then propose the step {0} for this incident to lift it':
     '조사한 뒤 해제하려면 이 인시던트에 {0} 단계를 제안하세요',
-  "Temporarily block a new destination that receives an unusual volume of data":
+  'Temporarily block a new destination that receives an unusual volume of data':
     '비정상적인 양이 전송된 새 목적지를 차단이 만료될 때까지 차단',
-  "Temporarily block the addresses that are guessing passwords":
-    '비밀번호를 추측하는 주소를 차단이 만료될 때까지 차단',
+  'Temporarily block the addresses that are guessing passwords': '비밀번호를 추측하는 주소를 차단이 만료될 때까지 차단',
   'Lock the account, for passwords and keys': '계정의 비밀번호와 키 로그인을 모두 잠금',
-  "Throttle the unit to 5 % of a core, and keep it running for forensics":
+  'Throttle the unit to 5 % of a core, and keep it running for forensics':
     '유닛을 코어의 5 %로 제한하고 조사를 위해 실행 상태로 유지',
-  "Deny all network traffic of the pod, and keep it running for forensics":
+  'Deny all network traffic of the pod, and keep it running for forensics':
     '파드의 모든 네트워크 트래픽을 거부하고 조사를 위해 실행 상태로 유지',
   'saving evidence only reads': '증거 저장은 읽기만 합니다',
 };

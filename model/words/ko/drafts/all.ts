@@ -19,7 +19,7 @@ export const playbookDrafts = {
   '{0} has {1} bytes; a runbook may have {2}': '{0} 파일은 {1}바이트입니다. 런북은 최대 {2}바이트입니다',
   'split it into one file for each alert': '알림마다 파일 하나로 나누세요',
   '{0} is empty': '{0} 파일이 비어 있습니다',
-  "--{0} cannot be combined with --from {1}": "--{0} 옵션은 --from {1} 옵션과 함께 쓸 수 없습니다",
+  '--{0} cannot be combined with --from {1}': '--{0} 옵션은 --from {1} 옵션과 함께 쓸 수 없습니다',
   'edit the draft instead': '대신 초안을 수정하세요',
   '"{0}" is not a playbook name': '"{0}" 값은 플레이북 이름으로 쓸 수 없습니다',
   'wrote the draft {0}; the daemon does not load it': '초안 {0} 파일을 만들었습니다. 데몬은 이 파일을 읽지 않습니다',
@@ -43,9 +43,12 @@ export const playbookDrafts = {
   '{0} did not help: the fault came back soon after it': '{0} 결정은 효과가 없었습니다. 곧 장애가 재발했습니다',
   '{0} only paged, and remediated nothing': '{0} 결정은 호출만 했고 아무것도 복구하지 않았습니다',
   '{0} was a planned change, and remediated no fault': '{0} 결정은 계획된 변경이며 장애를 복구한 것이 아닙니다',
-  "{0} did not resolve {1}: {2} was needed afterwards": "{0} 결정으로 {1} 인시던트가 끝나지 않았습니다. {2} 결정이 더 필요했습니다",
-  "{0} did not resolve {1}: the incident was closed as {2}": "{0} 결정으로 {1} 인시던트가 끝난 것이 아닙니다. 종료 사유: {2}",
-  "{0} has not resolved {1} yet: the signal {2} is still raised": "{0} 결정 후에도 {1} 인시던트가 아직 끝나지 않았습니다. {2} 신호가 남아 있습니다",
+  '{0} did not resolve {1}: {2} was needed afterwards':
+    '{0} 결정으로 {1} 인시던트가 끝나지 않았습니다. {2} 결정이 더 필요했습니다',
+  '{0} did not resolve {1}: the incident was closed as {2}':
+    '{0} 결정으로 {1} 인시던트가 끝난 것이 아닙니다. 종료 사유: {2}',
+  '{0} has not resolved {1} yet: the signal {2} is still raised':
+    '{0} 결정 후에도 {1} 인시던트가 아직 끝나지 않았습니다. {2} 신호가 남아 있습니다',
   '{0} had no diagnosed cause, and no signal that may trigger an action':
     '{0} 인시던트에는 진단된 원인도, 조치를 시작할 수 있는 신호도 없었습니다',
   'no selector finds the targets of {0} from the cause or the signals of {1}':
@@ -90,7 +93,7 @@ export const playbookDrafts = {
   'its section is one of several that a person must choose from': '사람이 골라야 하는 여러 절 중 하나에 있습니다',
   'the command acts on several targets at once': '명령이 여러 대상을 한꺼번에 바꿉니다',
   'changes every container of the workload': '워크로드의 모든 컨테이너를 바꿉니다',
-  "{0} is ignored in the playbook": "{0} 플래그는 플레이북에 반영되지 않습니다",
+  '{0} is ignored in the playbook': '{0} 플래그는 플레이북에 반영되지 않습니다',
   'acts on the failing one, not on {0}': '{0} 대신 장애가 난 대상에 실행합니다',
   'a rolling restart of the workload, in place of deleting all its pods at once':
     '파드를 한꺼번에 삭제하는 대신 워크로드를 롤링 재시작합니다',
@@ -100,7 +103,8 @@ export const playbookDrafts = {
   'the flag {0} has no equivalent': '{0} 플래그에 대응하는 기능이 없습니다',
   'the command names no target': '명령에 대상이 없습니다',
   'the load stays shed until a person ends that': '사람이 해제할 때까지 부하 차단이 유지됩니다',
-  "Other faults may raise the same signals: narrow the trigger, or require an approval in the policy.": "다른 장애도 같은 신호를 낼 수 있습니다. 트리거를 좁히거나 정책에서 승인을 받게 하세요.",
+  'Other faults may raise the same signals: narrow the trigger, or require an approval in the policy.':
+    '다른 장애도 같은 신호를 낼 수 있습니다. 트리거를 좁히거나 정책에서 승인을 받게 하세요.',
   '{0} ran before {1} and may have helped too: {2}':
     '{1} 결정보다 먼저 실행된 {0} 결정도 효과가 있었을 수 있습니다: {2}',
   'It runs only under a policy with genericMitigations: true.': '정책에 genericMitigations: true가 있어야 실행됩니다.',

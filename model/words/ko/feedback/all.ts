@@ -1,11 +1,12 @@
 export const feedback = {
   'not known yet ({0} of {1} cases)': '아직 모름(사례 {0}/{1}건)',
-  "{0} (right in {1} of {2} cases)": "{0}({2}건 중 {1}건 적중)",
+  '{0} (right in {1} of {2} cases)': '{0}({2}건 중 {1}건 적중)',
   'chance that it is real: {0}': '실제 장애일 확률: {0}',
   'chance that the cause is right: {0}': '원인이 맞을 확률: {0}',
   'chance {0}': '확률 {0}',
   'confidence {0}': '신뢰도 {0}',
-  "Example: feedback 0042 not-an-incident. Nothing ran.": "예: feedback 0042 not-an-incident. 아무것도 실행하지 않았습니다.",
+  'Example: feedback 0042 not-an-incident. Nothing ran.':
+    '예: feedback 0042 not-an-incident. 아무것도 실행하지 않았습니다.',
   'feedback 0042 right|wrong-cause [CAUSE]|not-an-incident|undo [note]':
     'feedback 0042 right|wrong-cause [원인]|not-an-incident|undo [메모]',
   'Close an incident as a false alarm; the same pattern opens no new incident':
@@ -24,21 +25,22 @@ export const feedback = {
   detector: '탐지기',
   prediction: '고장 예측',
   'after another incident': '다른 장애 직후',
-  "SOURCE OF CLAIM": "구분",
+  'SOURCE OF CLAIM': '구분',
   KIND: '종류',
   CONFIDENCE: '신뢰도',
   CHANCE: '확률',
-  "QUINTILE": "구간",
+  QUINTILE: '구간',
   CASES: '사례',
   STATED: '제시',
-  "OBSERVED": "실제",
-  "no predicted probability has a known outcome yet": "제시한 확률 중 결과가 나온 것이 아직 없습니다",
+  OBSERVED: '실제',
+  'no predicted probability has a known outcome yet': '제시한 확률 중 결과가 나온 것이 아직 없습니다',
   Right: '맞음',
   'Wrong cause': '원인 틀림',
   'Not an incident': '장애 아님',
-  "Withdraw": "철회",
+  Withdraw: '철회',
   'Was the agent right about {0}?': '{0}에 대한 에이전트의 판단이 맞았습니까?',
-  "A wrong cause is ruled out in future, and a false alarm no longer opens an incident. Outages are always reported.": "틀린 원인은 진단에서 제외하고, 장애가 아니었던 패턴으로는 장애를 열지 않습니다. 실제 중단은 숨기지 않습니다.",
+  'A wrong cause is ruled out in future, and a false alarm no longer opens an incident. Outages are always reported.':
+    '틀린 원인은 진단에서 제외하고, 장애가 아니었던 패턴으로는 장애를 열지 않습니다. 실제 중단은 숨기지 않습니다.',
   'feedback of {0}: {1}': '{0} 님의 피드백: {1}',
   '{0} is noted as "{1}".': '{0}에 "{1}" 피드백을 기록했습니다.',
   'The same signals will still open an incident.': '다만 같은 신호가 오면 장애는 다시 열립니다.',
@@ -47,7 +49,8 @@ export const feedback = {
   'the feedback on {0} is withdrawn': '{0}의 피드백을 철회했습니다',
   'there is no feedback on {0}': '{0}에 남긴 피드백이 없습니다',
   'there is no incident {0}': '{0} 장애가 없습니다',
-  "{0} was not opened by a detector, so it takes no feedback": "{0}은(는) 탐지기가 연 장애가 아니므로 피드백을 남길 수 없습니다",
+  '{0} was not opened by a detector, so it takes no feedback':
+    '{0}은(는) 탐지기가 연 장애가 아니므로 피드백을 남길 수 없습니다',
   'no cause is named for {0}': '{0}에는 지목된 원인이 없습니다',
   '{0} stays open, because feedback cannot suppress this kind of signal: {1}: {2}':
     '피드백으로 숨길 수 없는 신호가 있어 {0} 장애를 닫지 않습니다: {1}: {2}',
@@ -58,5 +61,5 @@ export const feedback = {
   '{0} of {1} is ruled out as the cause': '{1} {0} 진단 제외',
   '{0} said that {1} was not {2} of {3}': '{0} 님이 {1}의 원인에서 제외: {3} {2}',
   '{0} said that {1} was not {2} of {3}, but {4}': '{0} 님이 {1}의 원인에서 제외: {3} {2}(실제 원인: {4})',
-  "give feedback": "피드백 남기기",
+  'give feedback': '피드백 남기기',
 };

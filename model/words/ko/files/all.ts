@@ -28,7 +28,7 @@ export const files: Readonly<Record<string, string>> = {
   'give a CSV file, or the response of /api/v1/query_range with a few series':
     'CSV 파일 또는 시계열이 몇 개 담긴 /api/v1/query_range 응답을 지정하세요',
   'is not one JSON document: {0}': '하나의 JSON 문서가 아닙니다: {0}',
-  "is JSON, but not the result of a Prometheus range query": "JSON이지만 Prometheus 범위 쿼리의 시계열이 없습니다",
+  'is JSON, but not the result of a Prometheus range query': 'JSON이지만 Prometheus 범위 쿼리의 시계열이 없습니다',
   'close the quote, and write a quote inside a field twice': '따옴표를 닫고, 필드 안의 따옴표는 두 번 쓰세요',
   'has a misplaced or unclosed quote': '위치가 잘못되었거나 닫히지 않은 따옴표가 있습니다',
   'export one series, with the full time of each row': '행마다 전체 시각이 있는 시계열 하나를 내보내세요',

@@ -1,7 +1,8 @@
 export const hostsEngine = {
   'Print the script that installs the forced command, sudoers and authorized_keys lines':
     '강제 명령과 sudoers, authorized_keys 줄을 설치하는 스크립트를 출력합니다',
-  "the public key of the agent; default: the one that belongs to identityFile": "에이전트의 공개 키. 기본값: identityFile의 공개 키",
+  'the public key of the agent; default: the one that belongs to identityFile':
+    '에이전트의 공개 키. 기본값: identityFile의 공개 키',
   'which integration, if several have hosts': '호스트가 있는 통합이 여럿일 때 사용할 통합',
   'Linux hosts that are reached over SSH': 'SSH로 접속하는 Linux 호스트',
   'no such integration of kind hosts is configured': '해당하는 hosts 종류의 통합이 설정되어 있지 않습니다',
@@ -20,7 +21,8 @@ export const hostsEngine = {
   '{0} has an invalid range; write it as [01:20] or [a:f]':
     '{0}의 범위가 잘못되었습니다. [01:20] 또는 [a:f]처럼 쓰세요',
   'is not a host name': '호스트 이름이 아닙니다',
-  "{0} is a template, encrypted or not a string; set it to a plain value": "{0}이(가) 템플릿이거나 암호화되었거나 문자열이 아닙니다. 일반 값으로 설정하세요",
+  '{0} is a template, encrypted or not a string; set it to a plain value':
+    '{0}이(가) 템플릿이거나 암호화되었거나 문자열이 아닙니다. 일반 값으로 설정하세요',
   '{0} is invalid: {1}': '{0}이(가) 잘못되었습니다: {1}',
   'ansible_connection is {0}, not ssh; leave the host out with `limit`':
     'ansible_connection이 ssh가 아니라 {0}입니다. `limit`으로 이 호스트를 제외하세요',
@@ -60,7 +62,7 @@ export const hostsEngine = {
   'The forced command of * is outdated': '*의 강제 명령이 최신이 아님',
   'host {0} is listed twice; remove one entry from `hosts`':
     '호스트 {0}이(가) 두 번 나옵니다. `hosts`에서 하나를 지우세요',
-  "`limit` names {0}, which is not a host or group": "`limit`의 {0}은(는) 호스트도 그룹도 아닙니다",
+  '`limit` names {0}, which is not a host or group': '`limit`의 {0}은(는) 호스트도 그룹도 아닙니다',
   'no hosts are configured; set `hosts` or `inventory`':
     '설정된 호스트가 없습니다. `hosts` 또는 `inventory`를 설정하세요',
   'is not a service such as nginx, kafka@1.service or kafka@*':
@@ -79,6 +81,6 @@ export const hostsEngine = {
   'install its program on the host: curl or wget for http, bash for tcp':
     '호스트에 프로그램을 설치하세요. http에는 curl 또는 wget, tcp에는 bash가 필요합니다',
   'Restart a systemd unit that is in a crash loop': '크래시 루프에 빠진 systemd 유닛을 재시작합니다',
-  "the unit was not serving, so restarting it needs no undo":
+  'the unit was not serving, so restarting it needs no undo':
     '유닛이 서비스 중이 아니었으므로 다시 시작해도 잃는 것이 없습니다',
 };

@@ -12,7 +12,7 @@ export const members = {
   'it is unknown which member runs the driver': '어느 멤버가 드라이버를 실행하는지 알 수 없음',
   'the driver does not answer, so it is unknown which members hold shuffle data':
     '드라이버가 응답하지 않아 어느 멤버에 셔플 데이터가 있는지 알 수 없음',
-  "its address matches, but not uniquely": "주소는 맞지만 유일하지 않음",
+  'its address matches, but not uniquely': '주소는 맞지만 유일하지 않음',
   'other instances of its workload are members': '같은 워크로드의 다른 인스턴스가 멤버임',
   'its image, command or name is that of a server': '이미지, 명령 또는 이름이 서버의 것임',
   'it listens on a port of the engine': '엔진의 포트에서 수신함',

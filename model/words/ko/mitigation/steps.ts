@@ -1,6 +1,6 @@
 /** Plans with several steps, and the limits that go with them. */
 export const steps = {
-  "`until` is not allowed on the last step": "마지막 단계에는 `until`을 쓸 수 없음",
+  '`until` is not allowed on the last step': '마지막 단계에는 `until`을 쓸 수 없음',
   'move the conditions to verify.expect': '조건을 verify.expect로 옮기세요',
   'the last step cannot be skipped': '마지막 단계는 건너뛸 수 없습니다',
   'move the conditions to checks': '조건을 checks로 옮기세요',

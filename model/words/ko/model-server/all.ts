@@ -9,7 +9,8 @@ export const modelServer = {
   'replies in JSON': 'JSON으로 응답함',
   'did not reply in JSON': 'JSON으로 응답하지 않음',
   'calls tools': '도구를 호출함',
-  "did not call a tool, so it can answer only from the findings of the rules": "도구를 호출하지 않아 규칙이 찾은 내용으로 답함",
+  'did not call a tool, so it can answer only from the findings of the rules':
+    '도구를 호출하지 않아 규칙이 찾은 내용으로 답함',
   'prompts fit {0} tokens (llm.contextTokens)': '프롬프트를 {0} 토큰에 맞춤 (llm.contextTokens)',
   'the server read only {0} tokens of a longer prompt, without an error':
     '서버가 오류 없이 긴 프롬프트 중 {0} 토큰만 읽었습니다',

@@ -23,13 +23,13 @@ export const network = {
   'renew the certificate of the server at {0}': '{0}에 지정한 서버의 인증서를 갱신하세요',
   'use a name from the certificate in {0}': '{0}에 인증서에 있는 이름을 쓰세요',
   'set {0} to the CA certificate that signed it': '서명한 CA 인증서를 {0}에 지정하세요',
-  "set {0} and {1} to a client certificate that the server trusts": "서버가 신뢰하는 인증서를 {0}, {1}에 지정하세요",
+  'set {0} and {1} to a client certificate that the server trusts': '서버가 신뢰하는 인증서를 {0}, {1}에 지정하세요',
   'check the scheme and the port in {0}, and whether the server requires {1}':
     '{0}의 스킴과 포트, 그리고 서버에 {1} 설정이 필요한지 확인하세요',
   'write the final address in {0}': '{0}에 최종 주소를 쓰세요',
   'set {0} if this network needs one, or correct {1}':
     '이 네트워크에 프록시가 필요하면 {0} 설정을 지정하고, 아니면 {1} 설정을 고치세요',
-  "start the server, or correct {0}": "서버를 시작하거나 {0} 설정을 고치세요",
+  'start the server, or correct {0}': '서버를 시작하거나 {0} 설정을 고치세요',
   '{0} cannot be read ({1})': '{0} 파일을 읽을 수 없습니다({1})',
   '{0} must hold one line of ASCII': '{0} 파일에는 ASCII 한 줄만 있어야 합니다',
   'no OAuth 2.0 token from {0}: {1}': '{0}에서 OAuth 2.0 토큰을 받지 못했습니다: {1}',
@@ -61,18 +61,20 @@ export const network = {
   '{0} accepts alerts': '{0}에서 알림을 받습니다',
   '{0} answered OPTIONS with {1}; only --test-page shows that it accepts a page':
     '{0}의 OPTIONS 응답: {1}. 호출을 받는지는 --test-page로만 확인됩니다',
-  "{0} is reachable; heartbeats are sent only while the daemon runs": "{0}에 연결됩니다. 하트비트는 데몬이 실행 중일 때만 보냅니다",
+  '{0} is reachable; heartbeats are sent only while the daemon runs':
+    '{0}에 연결됩니다. 하트비트는 데몬이 실행 중일 때만 보냅니다',
   '{0} accepts traces': '{0}에서 트레이스를 받습니다',
   'Slack answered {0}': 'Slack의 응답: {0}',
-  "the token is not a bot token (xoxb-)": "봇 토큰(xoxb-)이 아닙니다",
+  'the token is not a bot token (xoxb-)': '봇 토큰(xoxb-)이 아닙니다',
   'add them to the app, install it again, and save its token in {0}':
     '앱에 스코프를 추가해 다시 설치하고 토큰을 {0}에 저장하세요',
   'the bot lacks the scopes {0}': '봇에 없는 스코프: {0}',
   'user group {0}: {1}': '사용자 그룹 {0}: {1}',
   'correct slackGroup in the policy': '정책의 slackGroup을 고치세요',
   'bot {0} has the scopes {1}': '봇 {0}의 스코프: {1}',
-  "channel {0} was not checked ({1}); the check needs {2}": "채널 {0}은(는) 확인하지 못했습니다({1}). 필요한 스코프: {2}",
-  "accepts signed requests on port {0}": "포트 {0}에서 서명된 요청을 받습니다",
+  'channel {0} was not checked ({1}); the check needs {2}':
+    '채널 {0}은(는) 확인하지 못했습니다({1}). 필요한 스코프: {2}',
+  'accepts signed requests on port {0}': '포트 {0}에서 서명된 요청을 받습니다',
   'Socket Mode reaches {0}': 'Socket Mode로 {0}에 연결됩니다',
   'test page': '테스트 호출',
   'no receiver is configured': '수신처가 설정되어 있지 않습니다',

@@ -1,5 +1,6 @@
 export const packageUpdates = {
-  "List the pending package updates of all hosts, the most urgent first": "모든 호스트의 대기 중인 패키지 업데이트를 긴급한 순서로 표시",
+  'List the pending package updates of all hosts, the most urgent first':
+    '모든 호스트의 대기 중인 패키지 업데이트를 긴급한 순서로 표시',
   'refresh the package lists first, even if that is not due': '주기가 되지 않았어도 패키지 목록을 먼저 갱신',
   'show what the running agent last read; contacts no host and no feed':
     '실행 중인 에이전트가 마지막으로 읽은 내용을 표시; 호스트와 피드에 접속하지 않음',
@@ -10,8 +11,8 @@ export const packageUpdates = {
   '--cached and --refresh exclude each other': '--cached와 --refresh는 함께 쓸 수 없습니다',
   'no integration lists packages': '패키지를 조회하는 통합이 없습니다',
   'add `packages: {}` to an integration of kind hosts': 'kind가 hosts인 통합에 `packages: {}`를 추가하세요',
-  "the agent has not read its packages": "에이전트가 읽지 못했습니다",
-  "the agent has not read the packages of any host yet": "에이전트가 아직 어느 호스트의 패키지도 읽지 못했습니다",
+  'the agent has not read its packages': '에이전트가 읽지 못했습니다',
+  'the agent has not read the packages of any host yet': '에이전트가 아직 어느 호스트의 패키지도 읽지 못했습니다',
   'homeostat doctor checks the hosts': 'homeostat doctor로 호스트를 점검하세요',
   HOST: '호스트',
   PACKAGE: '패키지',
@@ -24,7 +25,7 @@ export const packageUpdates = {
   security: '보안',
   reboot: '재부팅',
   '{0}: a reboot is due': '{0}: 재부팅이 필요합니다',
-  "{0}: still running outdated binaries or libraries: {1}": "{0}: 교체되기 전의 코드를 아직 실행 중: {1}",
+  '{0}: still running outdated binaries or libraries: {1}': '{0}: 교체되기 전의 코드를 아직 실행 중: {1}',
   '{0}: an installation was interrupted: {1}': '{0}: 설치가 중단되었습니다: {1}',
   '{0}: its updates are unknown: {1}': '{0}: 업데이트를 알 수 없습니다: {1}',
   '{0}: updates may be missing: {1}': '{0}: 누락된 업데이트가 있을 수 있습니다: {1}',
@@ -33,12 +34,12 @@ export const packageUpdates = {
   'Pending updates of * are unknown': '*의 대기 중인 업데이트를 알 수 없음',
   'A package installation was interrupted on *': '*에서 패키지 설치가 중단됨',
   'it is still being read': '아직 읽는 중입니다',
-  "it contains no OSV record": "OSV 레코드가 없습니다",
+  'it contains no OSV record': 'OSV 레코드가 없습니다',
   '{0} of {1} records are unreadable, such as {2}': '레코드 {1}개 중 {0}개를 읽을 수 없습니다. 예: {2}',
   'the folder is empty': '폴더가 비어 있습니다',
   'it is not the KEV catalog in JSON: vulnerabilities[].cveID is missing':
     'JSON 형식의 KEV 카탈로그가 아닙니다: vulnerabilities[].cveID가 없습니다',
-  "it contains no line of the form cve,epss,percentile": "cve,epss,percentile 형식의 줄이 없습니다",
+  'it contains no line of the form cve,epss,percentile': 'cve,epss,percentile 형식의 줄이 없습니다',
   'the zip archive is truncated': 'zip 파일이 잘려 있습니다',
   'its packages cannot be read: {0}': '패키지를 읽을 수 없습니다: {0}',
   'The package lists of {0} cannot be refreshed or read, so updates may be missing':

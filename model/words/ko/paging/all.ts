@@ -22,7 +22,8 @@ export const paging: Readonly<Record<string, string>> = {
   'unmuted its pages': '님이 호출 음소거를 해제함',
   'Pages for {0} are muted.': '{0} 호출 음소거.',
   '{0} is silenced: no pages and no remediation.': '{0} 호출 및 자동 조치 중지.',
-  "Example: mute 0042 2h the fix is on its way. Nothing ran.": "예: mute 0042 2h 수정 배포 중. 아무것도 실행되지 않았습니다.",
+  'Example: mute 0042 2h the fix is on its way. Nothing ran.':
+    '예: mute 0042 2h 수정 배포 중. 아무것도 실행되지 않았습니다.',
   'until {0} UTC: no pages and no remediation': '{0} UTC까지 호출 및 자동 조치 중지',
   'mute 0042 2h WHY (pages only; remediation continues) | unmute 0042':
     'mute 0042 2h 이유 (호출만 중지, 자동 조치는 계속) | unmute 0042',

@@ -3,7 +3,7 @@ export const patchViews = {
   '{0} and {1} more': '{0} 외 {1}개',
   '{0} of {1} hosts patched': '호스트 {1}대 중 {0}대 패치 완료',
   'Start: {0} ({1})': '시작: {0} ({1})',
-  "Blocked after an earlier failure: {0}": "이전 실패로 차단됨: {0}",
+  'Blocked after an earlier failure: {0}': '이전 실패로 차단됨: {0}',
   '{0} is slower than its peers, and takes {1} times as long as before the patch':
     '{0}이(가) 다른 인스턴스보다 느리고, 패치 전보다 {1}배 오래 걸립니다',
   canary: '카나리',
@@ -45,8 +45,8 @@ export const patchViews = {
   HOST: '호스트',
   UPDATES: '업데이트',
   DETAIL: '상세',
-  "{0} needs approval: {1}": "{0} 승인이 필요한 이유: {1}",
-  "Why approval is needed": "승인이 필요한 이유",
+  '{0} needs approval: {1}': '{0} 승인이 필요한 이유: {1}',
+  'Why approval is needed': '승인이 필요한 이유',
   'The patch rollout {0} has stopped and needs an operator.':
     '패치 롤아웃 {0}이(가) 중지되어 운영자의 조치가 필요합니다.',
 };

@@ -16,9 +16,11 @@ export const patchRollout = {
     '{0}에 설치된 버전을 받을 수 없어 패치를 되돌리지 못할 수 있습니다',
   'patching.approval requires an approval for every rollout':
     'patching.approval에 따라 모든 롤아웃에 승인이 필요합니다',
-  "the rollout did not cordon {0}, so it does not uncordon it": "롤아웃이 {0}을(를) 코든한 것이 아니므로 코든을 그대로 둡니다",
+  'the rollout did not cordon {0}, so it does not uncordon it':
+    '롤아웃이 {0}을(를) 코든한 것이 아니므로 코든을 그대로 둡니다',
   'the package is held on the host': '호스트에서 패키지가 고정(hold)되어 있습니다',
-  "it was harmful in {0}; to try it again: homeostat patch start --retry": "{0}에서 장애를 일으켰습니다. 다시 시도하려면: homeostat patch start --retry",
+  'it was harmful in {0}; to try it again: homeostat patch start --retry':
+    '{0}에서 장애를 일으켰습니다. 다시 시도하려면: homeostat patch start --retry',
   'not a security update': '보안 업데이트가 아닙니다',
   'its urgency is below {0} (patching.urgency)': '긴급도가 {0}보다 낮습니다 (patching.urgency)',
   'younger than patching.minAge until {0}': '{0}까지는 patching.minAge에 미치지 못합니다',
@@ -54,7 +56,7 @@ export const patchRollout = {
   '{0} has not become ready': '{0}이(가) 준비되지 않았습니다',
   '{0} is out of sync with its replica group': '{0}이(가) 복제 그룹과 동기화되지 않았습니다',
   '{0} crashed after the patch (restarts: {1})': '{0}이(가) 패치 후 비정상 종료했습니다 (재시작 {1}회)',
-  "replica group {0} is not fully in sync": "복제 그룹 {0}이(가) 온전하지 않습니다",
+  'replica group {0} is not fully in sync': '복제 그룹 {0}이(가) 온전하지 않습니다',
   'being patched by {0}': '{0}(으)로 패치 중',
   'back in service, and soaking for {0}': '서비스에 복귀하여 {0} 동안 관찰 중',
   'patched, and healthy through a soak of {0}': '패치되었고 {0}의 관찰 기간 동안 정상이었습니다',
@@ -102,7 +104,7 @@ export const patchRollout = {
   'Show which hosts would be patched with what, in which order and when':
     '어떤 호스트를 무엇으로, 어떤 순서로, 언제 패치할지 표시',
   'Start or resume a patch rollout now': '패치 롤아웃을 지금 시작하거나 재개',
-  "include versions that were rolled back as harmful before": "이전에 장애를 일으킨 버전도 포함",
+  'include versions that were rolled back as harmful before': '이전에 장애를 일으킨 버전도 포함',
   'Show the progress of the last patch rollout': '마지막 패치 롤아웃의 진행 상황 표시',
   'End the patch rollout without leaving a host half patched': '패치가 덜 된 호스트를 남기지 않고 패치 롤아웃 종료',
   'also roll back the hosts that it has patched': '이미 패치한 호스트도 롤백',

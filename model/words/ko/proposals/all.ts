@@ -56,7 +56,8 @@ export const proposals = {
   '{0} is still raised': '{0}이(가) 아직 발생 중입니다',
   '{0} became unhealthy; unhealthy instances went from {1} to {2}':
     '{0}이(가) 비정상이 되었습니다. 비정상 인스턴스가 {1}개에서 {2}개가 되었습니다',
-  "SLO {0} is at {1} times its threshold; its earlier trend predicted {2}": "SLO {0}이(가) 기준값의 {1}배입니다. 이전 추세대로라면 {2}배였습니다",
+  'SLO {0} is at {1} times its threshold; its earlier trend predicted {2}':
+    'SLO {0}이(가) 기준값의 {1}배입니다. 이전 추세대로라면 {2}배였습니다',
   'no language model is configured; add llm: to homeostat.yaml':
     '언어 모델이 설정되지 않았습니다. homeostat.yaml에 llm:을 추가하세요',
   'llm.draft is off': 'llm.draft가 off입니다',

@@ -40,9 +40,10 @@ export const securityDetection: Readonly<Record<string, string>> = {
   '{0} granted cluster-admin with {1} to {2}': '{0}이(가) {1}(으)로 {2}에게 cluster-admin을 부여함',
   '{0} made {1} privileged: {2}': '{0}이(가) {1}에 특권을 부여함: {2}',
   '{0} ran a command in {1}: {2}': '{0}이(가) {1}에서 명령을 실행함: {2}',
-  "no security events from {0} for {1} in {2} min, so intrusions there cannot be detected": "{0}에서 {1}의 보안 이벤트가 {2}분간 없음. 그곳의 침입은 감지되지 않습니다",
+  'no security events from {0} for {1} in {2} min, so intrusions there cannot be detected':
+    '{0}에서 {1}의 보안 이벤트가 {2}분간 없음. 그곳의 침입은 감지되지 않습니다',
   Logins: '로그인',
-  "{0} has scopes other than {1}, so it is not accepted in a URL": "{0}에 {1} 이외의 범위가 있어 URL에서는 거부됩니다",
+  '{0} has scopes other than {1}, so it is not accepted in a URL': '{0}에 {1} 이외의 범위가 있어 URL에서는 거부됩니다',
   'create a token with only the scope {0}': '{0} 범위만 있는 토큰을 만드세요',
   'a Falco alert needs rule, priority and time': 'Falco 알림에는 rule, priority, time이 필요합니다',
   'set json_output: true in falco.yaml': 'falco.yaml에 json_output: true를 설정하세요',

@@ -18,7 +18,7 @@ export const streamJobs = {
     '고가용성이 없는 애플리케이션 모드입니다. JobManager를 재시작하면 작업의 상태가 사라집니다',
   'its REST API does not answer, so its jobs are not monitored: {0}':
     'REST API가 응답하지 않아 작업을 모니터링하지 못합니다: {0}',
-  "no response through `{0}`": "`{0}` 응답 없음",
+  'no response through `{0}`': '`{0}` 응답 없음',
   'its state allows a parallelism of {0} at most': '상태가 허용하는 최대 병렬도는 {0}입니다',
   '{0} {1}/{2} has changed since it was last read': '{0} {1}/{2}이(가) 마지막으로 읽은 뒤 변경되었습니다',
   'name the JobManager of a cluster without the operator in `urls`':
@@ -51,11 +51,13 @@ export const streamJobs = {
   'YARN’s web proxy forwards no POST request': 'YARN 웹 프록시는 POST 요청을 전달하지 않습니다',
   'in application mode the JobManager exits with its job, and would start it again without the savepoint':
     '애플리케이션 모드에서는 JobManager가 작업과 함께 종료되고, 세이브포인트 없이 작업을 다시 시작하게 됩니다',
-  "a JobManager in application mode does not accept jar submissions": "애플리케이션 모드의 JobManager는 jar를 받지 않습니다",
+  'a JobManager in application mode does not accept jar submissions':
+    '애플리케이션 모드의 JobManager는 jar를 받지 않습니다',
   '`web.submit.enable` is false': '`web.submit.enable`이 false입니다',
   'another job has the same name as {0}': '{0}과(와) 이름이 같은 다른 작업이 있습니다',
   'no `jar` is configured for {0}': '{0}에 `jar`가 설정되어 있지 않습니다',
-  "it fails with I/O errors, which restoring an older state does not fix": "I/O 오류로 실패하므로 이전 상태로 되돌려도 해결되지 않습니다",
+  'it fails with I/O errors, which restoring an older state does not fix':
+    'I/O 오류로 실패하므로 이전 상태로 되돌려도 해결되지 않습니다',
   'no savepoint of known age exists': '생성 시각을 아는 세이브포인트가 없습니다',
   'its last savepoint is older than `savepointMaxAge`': '마지막 세이브포인트가 `savepointMaxAge`보다 오래되었습니다',
   'check that the agent may use YARN’s web proxy for this application':

@@ -32,7 +32,7 @@ test('one plan is in flight at a time', () => {
   expect(answer({ facts: { inFlight: [other] } })).toBe('deny inFlight');
 });
 
-test('facts must have been read for this decision', () => {
+test('facts must have been refreshed for this decision', () => {
   expect(answer({ facts: { freshlyRead: true } })).toBe('auto any');
   expect(answer({ facts: { freshlyRead: false } })).toBe('deny freshFacts');
 });

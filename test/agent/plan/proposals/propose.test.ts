@@ -162,7 +162,7 @@ describe('proposals of a program', () => {
     const { run } = incidentOf('{ at: 6m, kind: instance-crash, target: broker-2 }');
     for (const [step, why] of [
       ['storage.reclaim:node-1', 'proposal.risk'],
-      ['queue.pause-consumer:orders', 'proposal.rehearsal: the twin expects it to be worse'],
+      ['queue.pause-consumer:orders', 'proposal.rehearsal: the rehearsal predicts a worse result'],
     ] as const) {
       expect(effectOf(run, step, 'mcp')).toMatchObject({
         effect: 'deny',

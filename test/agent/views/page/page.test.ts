@@ -59,7 +59,7 @@ test('an incident is told from what was noticed to what came of it, expected bes
   for (const record of [...askedRecords, ...doneRecords]) applyRecord(knowledge, record);
   const [story] = storiesOf(knowledge, 0);
   expect(story!.title).toBe('worker-3 crashed');
-  expect(story!.moments.map(({ what }) => what)).toEqual(['Noticed', 'People', 'Restarted worker-3', 'It helped']);
+  expect(story!.moments.map(({ what }) => what)).toEqual(['Detected', 'People', 'Restarted worker-3', 'It helped']);
   expect(storySection(story!, null).markup).toContain(
     '<dt>expected</dt><dd>ready within 60\u00a0s</dd><dt>measured</dt><dd>9\u00a0s</dd>',
   );

@@ -84,10 +84,10 @@ test('a feed that grows stale or breaks is reported, and its last content is sti
 });
 
 test.each<[keyof FeedSettings, string | Buffer, string]>([
-  ['osv', '<html>', 'it holds no OSV record'],
+  ['osv', '<html>', 'it contains no OSV record'],
   ['osv', JSON.stringify([shop, { id: 7 }]), '1 of 2 records are unreadable'],
   ['osv', readFileSync(pathOf('all.zip')).subarray(0, 200), 'the zip archive is truncated'],
-  ['epss', kev, 'it holds no line of the form'],
+  ['epss', kev, 'it contains no line of the form'],
 ])('a broken %s feed says why (%#)', async (kind, content, why) => {
   writeFileSync(pathOf('broken'), content);
   expect((await opened({ [kind]: 'broken' })).findings()).toMatchObject([
