@@ -7,7 +7,6 @@ import { forecastsView } from '../../agent/views/forecasts.ts';
 import type { Need } from '../../agent/views/needs-you.ts';
 import { muteView, notificationsView, pagingWarnings } from '../../agent/views/notifications.ts';
 import { type Html, html } from '../../agent/views/page/html.ts';
-import { showsNoDifference } from '../../agent/views/plan-reason.ts';
 import { approvalCautions, reasonLines } from '../../agent/views/proposal.ts';
 import { momentText } from '../../agent/views/rollout-text.ts';
 import { entityKey } from '../../model/entity.ts';
@@ -16,6 +15,7 @@ import { actionName, clockTime } from '../../model/text.ts';
 import { phrase, t, term, translated } from '../../model/words/language.ts';
 import { dialogButton, keyCap, reasonField } from '../dialog.ts';
 import { comingUp } from './forecast.ts';
+import { rehearsalLines } from './rehearsal-lines.ts';
 import { rolloutPlan } from './rollout.ts';
 import { calmDuration, list, type Scene, storyLink } from './screen.ts';
 
@@ -88,24 +88,9 @@ function bothRoads({ agent, knowledge, nowMs, needs }: Scene, question: Approval
   const coming = comingUp(
     forecastsView(knowledge, { nowMs, inventory: agent.inventory(), about: entityKey(cause.entity) }),
   );
-  const loss = (road: 'withPlan' | 'doNothing') => {
-    if (rehearsal.status !== 'rehearsed') return road === 'withPlan' ? [t`not rehearsed: ${rehearsal.why}`] : [];
-    const [lostMs, horizon] = [rehearsal[road][1], calmDuration(rehearsal.horizonMs)];
-    if (showsNoDifference(rehearsal)) {
-      const same =
-        lostMs < 1_000
-          ? t`rehearsal shows no difference: the SLO is met for the next ${horizon} with or without this plan`
-          : t`rehearsal shows no difference: the SLO is violated for ${calmDuration(lostMs)} of the next ${horizon} with or without this plan`;
-      return road === 'withPlan' ? [same] : [];
-    }
-    return [
-      lostMs < 1_000
-        ? t`in rehearsal, the SLO is met for the next ${horizon}`
-        : t`in rehearsal, the SLO is violated for ${calmDuration(lostMs)} of the next ${horizon}`,
-    ];
-  };
+  const loss = rehearsalLines(rehearsal);
   const price = [
-    ...loss('withPlan'),
+    ...loss.withPlan,
     ...(question.planReason === null ? [] : [question.planReason]),
     ...(gain === undefined ? [] : [gain]),
     ...steps.flatMap(({ predict }) => (predict === null ? [] : t`expected: ${claimText(predict)}`)),
@@ -126,7 +111,7 @@ function bothRoads({ agent, knowledge, nowMs, needs }: Scene, question: Approval
     ...approvedBy.map((person) => t`${person} has approved`),
   ];
   return html`<div><h3>${planHeading(question, needs)}</h3><p>${summary}</p>${stepList(does)}${list([...price, ...reasonLines(proposal)])}</div>
-<div><h3>${t`If nobody answers`}</h3><p>${t`The approval request expires at ${clockTime(expiresAtMs)}, and this plan does not run.`}</p>${list([...coming, ...loss('doNothing'), ...answers])}</div>`;
+<div><h3>${t`If nobody answers`}</h3><p>${t`The approval request expires at ${clockTime(expiresAtMs)}, and this plan does not run.`}</p>${list([...coming, ...loss.doNothing, ...answers])}</div>`;
 }
 
 /** A rollout has no rehearsal; what counts is what it installs, where, when, and why it asks. */

@@ -154,7 +154,7 @@ test('lists, exports and verifies the journal, and finds what was changed in it'
   expect(exported.map((row) => row.seq)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);
   expect(await bench.run('audit verify')).toMatchObject({
     exitCode: 0,
-    stdout: expect.stringContaining('the chain holds'),
+    stdout: expect.stringContaining('the hash chain is intact'),
   });
   await forge(join(bench.folder, 'journal.db'));
   const broken = await bench.run('audit verify -o json');

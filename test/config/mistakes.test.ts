@@ -18,7 +18,7 @@ const expected: Readonly<Record<string, readonly (readonly [code: string, at: st
   ],
   'missing-cluster.yaml': [['CONFIG_MISSING', '1:1', 'cluster']],
   'namesakes.yaml': [
-    ['CONFIG_VALUE', '6:5', 'called west too'],
+    ['CONFIG_VALUE', '6:5', 'also named west'],
     ['CONFIG_VALUE', '7:5', 'called sim too'],
   ],
   'name-of-a-kind.yaml': [
@@ -31,16 +31,16 @@ const expected: Readonly<Record<string, readonly (readonly [code: string, at: st
   'old-form.yaml': [['CONFIG_UNKNOWN_KEY', '12:8', 'did you mean port?']],
   'port-out-of-range.yaml': [['CONFIG_VALUE', '4:14', '65535']],
   'shape-and-meaning.yaml': [
-    ['CONFIG_VALUE', '3:44', 'text'],
+    ['CONFIG_VALUE', '3:44', 'string'],
     ['CONFIG_UNKNOWN_KEY', '3:47', 'known keys: kind, name, socketPath, label'],
     ['CONFIG_VALUE', '3:71', 'one of: docker, '],
-    ['CONFIG_VALUE', '5:5', 'exactly one bound'],
+    ['CONFIG_VALUE', '5:5', 'exactly one of `below` and `above`'],
     ['CONFIG_VALUE', '6:21', 'did you mean queue?'],
     ['CONFIG_VALUE', '10:16', '99%'],
     ['CONFIG_VALUE', '11:13', 'unit'],
     ['CONFIG_UNKNOWN_KEY', '12:8', 'did you mean port?'],
   ],
-  'slo-no-bound.yaml': [['CONFIG_VALUE', '5:5', 'exactly one bound']],
+  'slo-no-bound.yaml': [['CONFIG_VALUE', '5:5', 'exactly one of `below` and `above`']],
   'slo-units.yaml': [
     ['CONFIG_VALUE', '9:16', '99%'],
     ['CONFIG_VALUE', '10:13', 'unit'],

@@ -222,7 +222,7 @@ describe.runIf(canRun('postgres'))('a fleet', () => {
     const exitOf = async (line: string) => (await cli.run(line)).exitCode;
     cli.write('wrong.yaml', noTills.replace('deny', 'auto'));
     expect(await exitOf('fleet limits wrong.yaml')).toBe(2);
-    expect((await cli.run('fleet limits')).stdout).toContain('no limits');
+    expect((await cli.run('fleet limits')).stdout).toContain('no platform limits');
     await query(`INSERT INTO homeostat.fleet VALUES ('gone', '{}', '')`);
     expect([await exitOf('fleet forget gone'), await exitOf('fleet forget gone')]).toEqual([0, 3]);
     cli.write('homeostat.yaml', JSON.stringify({ ...config, edge: config.store }));

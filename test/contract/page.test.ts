@@ -160,7 +160,7 @@ describe.runIf(canRun('chromium'))('the page in Chromium', { timeout: 300_000 },
     expect(await page.inputValue('dialog :focus')).toBe('wait');
     await site.asToken(`/v1/approvals/${id}/answer`, { answer: 'deny', planHash, reason: 'no' });
     await glance(page);
-    await see(page, '#notice', 'Look again.');
+    await see(page, '#notice', 'Review it again.');
     expect(await page.isVisible('dialog')).toBe(false);
     for (const verb of ['pause', 'resume']) {
       await page.click(`#open-${verb}`);

@@ -79,7 +79,7 @@ test('what a timer of an integration throws is told as a problem of that integra
   const { opening, problems } = open(wall, [bursts]);
   await opening;
   wall.runUntilMs(wall.nowMs() + 10);
-  expect(problems).toEqual(['toy: it failed: burst']);
+  expect(problems).toEqual(['toy: the integration failed: burst']);
 });
 
 test('after an answer that never came nobody waits for the next one, until it speaks again', () => {

@@ -150,7 +150,7 @@ test('a failed driver pod is a failed job, also beside a running sidecar, and ex
       { type: 'spark-driver-out-of-memory', explains: [{ id: 'Pod/default/bare' }, { id: 'default/bare' }] },
     ],
   });
-  expect(await act('bare')).toMatch(/^refused .*no SparkApplication/);
+  expect(await act('bare')).toMatch(/^refused .*not a SparkApplication/);
 });
 
 test('an application whose executor ran out of heap is one job, and is resubmitted once with more', async () => {

@@ -83,7 +83,7 @@ test('the provider’s groups are the policy’s; a name, or a group that is onl
   const approve = async (name: string) =>
     (await new Visitor().signIn(name)).ask(`/v1/approvals/${id}/answer`, { answer: 'approve', planHash });
   const [ivo, eve] = [await new Visitor().signIn('ivo'), new Visitor()];
-  expect(await eve.ask(await eve.logIn('eve'))).toMatchObject(refused(403, 'oidc:eve is in no group'));
+  expect(await eve.ask(await eve.logIn('eve'))).toMatchObject(refused(403, 'oidc:eve is not a member of any group'));
   expect([await ivo.isIn(), await eve.isIn()]).toEqual([true, false]);
   expect(await ivo.ask('/v1/pause', { why: 'x' })).toMatchObject(refused(403, 'COMMAND_NOT_ALLOWED'));
   const feedback = await ivo.ask('/v1/incidents/INC-0001/feedback', { says: 'right' });

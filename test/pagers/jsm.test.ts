@@ -48,7 +48,7 @@ async function jsm(alert: () => object | null = () => ({ status: 'open', acknowl
 
 test('one alert is opened under one alias and closed when its incident is over', async () => {
   const { server, notifier } = await jsm();
-  expect(await notified(notifier, { ...note, title: 'x'.repeat(500) })).toEqual([true, 'jsm took it']);
+  expect(await notified(notifier, { ...note, title: 'x'.repeat(500) })).toEqual([true, 'accepted by jsm']);
   await renewed(notifier, 5);
   expect(server.got).toMatchObject([
     { what: 'POST /jsm/ops/integration/v2/alerts', given: { alias, priority: 'P1', entity: 'lab' } },

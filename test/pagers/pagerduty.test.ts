@@ -54,7 +54,7 @@ async function pagerduty(
 
 test('one incident is opened under one key and resolved when it is over', async () => {
   const { server, notifier } = await pagerduty();
-  expect(await notified(notifier)).toEqual([true, 'pagerduty took it']);
+  expect(await notified(notifier)).toEqual([true, 'accepted by pagerduty']);
   await renewed(notifier);
   expect(await renewed(notifier, 5)).toMatchObject({ delivered: true });
   const events = server.got.filter(({ what }) => what === 'POST /v2/enqueue').map(({ given }) => given);

@@ -83,7 +83,7 @@ test('what is copied is whole, whatever the screen has cut', () => {
     'replica-group/orders',
   ]);
   expect(copied(typing('\t/broker\n'), 'Y')).toBe('0004\t3\t00:01\tbroker-2\twaiting-approval\tinstance-crash 0.95');
-  expect(copied(typing('\n'), 'Y')).toMatch(/DIAGNOSIS.*redelivers unacknowledged messages.*TIMELINE/s);
+  expect(copied(typing('\n'), 'Y')).toMatch(/DIAGNOSIS.*delivers again what was not acknowledged.*TIMELINE/s);
 });
 
 describe('a log', () => {

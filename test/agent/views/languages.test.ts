@@ -89,6 +89,6 @@ test('every value of an enum has its Korean, and amounts are written as they are
 test('so is the week’s report of capacity', () => {
   const ran = run('load-surge', 20, policyWith({ floor: 8 }));
   const marked = inLanguage('marked', () => reportsOf(ran)).join('\n');
-  expect(marked).toContain('What capacity saved');
+  expect(marked).toContain('Savings from capacity planning');
   expect(wordsOutside(withoutMarkup(marked))).toEqual(['capacity-up']);
 }, 120_000);

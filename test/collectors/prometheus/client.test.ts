@@ -46,7 +46,7 @@ const failures: readonly [name: string, answer: RequestListener, why: string, fi
       reply.writeHead(200, { 'content-length': 100 }).write('{"status":"succ', () => reply.destroy());
     },
     'cannot be reached: aborted',
-    'start it',
+    'start the server',
   ],
 ];
 

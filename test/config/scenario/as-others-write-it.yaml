@@ -6,7 +6,7 @@
 # 20:11: faults[0].at: -2m must not be negative
 # 20:59: faults[0].rate: 9GiB/min is out of range
 # 21:11: faults[1].at: "45 minutes" is not a duration
-# 21:66: faults[1].rate: "0.5 MiB/min" is not bytes per time
+# 21:66: faults[1].rate: "0.5 MiB/min" is not a byte rate
 # 22:40: faults[2].target: it is empty
 # 22:61: faults[2].period: 2d is out of range
 # 22:73: faults[2].factor: "4" is not a number

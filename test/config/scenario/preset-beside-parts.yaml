@@ -1,4 +1,4 @@
-# 6:11: cluster.preset: stands beside a cluster that is spelled out
+# 6:11: cluster.preset: cannot be combined with a full cluster definition
 version: 1
 name: preset-beside-parts
 duration: 2m

@@ -1,6 +1,6 @@
 # 17:11: faults[0].at: "soon" is not a duration
 # 17:44: faults[0].target: there is no instance worker-33
-# 17:61: faults[0].rate: 20MB/min is not bytes per time
+# 17:61: faults[0].rate: 20MB/min is not a byte rate
 # 18:11: faults[1].at: 50m is after the end of 45m
 # 18:42: faults[1].target: there is no node node-55
 # 18:58: faults[1].lasts: 5 is not a duration

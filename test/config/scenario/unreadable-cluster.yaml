@@ -4,7 +4,7 @@
 # 14:43: cluster.nodes[0].memory: 8GB is not a size
 # 16:3: cluster.quues is not a known key
 # 18:11: faults[0].at: 1h is after the end of 45m
-# 18:58: faults[0].rate: 20MB/min is not bytes per time
+# 18:58: faults[0].rate: 20MB/min is not a byte rate
 version: 1
 name: unreadable-cluster
 duration: 45m

@@ -1,4 +1,4 @@
-# 10:58: faults[0].rate: 20MB/min is not bytes per time
+# 10:58: faults[0].rate: 20MB/min is not a byte rate
 # 11:56: faults[1].factor: 200 is out of range
 # 11:68: faults[1].speed: slow-node has no parameter speed
 # 12:61: faults[2].action: it cannot be instance.reboot
