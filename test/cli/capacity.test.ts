@@ -51,7 +51,9 @@ test('the week counts each hour at its own price, beside the highest count', () 
       .flat()
       .map(({ text }) => text),
   ).toEqual([
-    expect.stringMatching(/6 member-hours .* a fixed count of 10.* Under-provisioned for 2 min; an SLO was missed for 1 min/),
+    expect.stringMatching(
+      /6 member-hours .* a fixed count of 10.* Under-provisioned for 2 min; an SLO was missed for 1 min/,
+    ),
     'With cover p80: 2 member-hours fewer (-3 EUR, -1 kWh), and under-provisioned for 10 min.',
   ]);
 });

@@ -99,7 +99,9 @@ describe.runIf(canRun('postgres'))('homeostat store', { timeout: 180_000 }, () =
     const postgres = await primary.database();
     const { finding, file } = machine(postgres);
     for (const passwordFile of [file('homeostat.yaml'), file('missing')])
-      expect((await machine({ ...postgres, passwordFile }).finding('database')).says).toContain('denies the agent access');
+      expect((await machine({ ...postgres, passwordFile }).finding('database')).says).toContain(
+        'denies the agent access',
+      );
     const standby = await startPostgres(primary);
     onTestFinished(() => standby.end(), 60_000);
     await until('the standby', async () => (await primary.sql('SELECT FROM pg_stat_replication')).length);

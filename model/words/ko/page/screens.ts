@@ -54,9 +54,10 @@ export const screens = {
   '{0} was paged at {1}.': '{1}에 {0} 호출.',
   '{0}, for {1}.': '{0}, {1}째.',
   'not rehearsed: {0}': '리허설 안 함: {0}',
-  "in rehearsal, service is unaffected for the next {0}": "리허설 결과 향후 {0} 동안 서비스 영향 없음",
-  "in rehearsal, service is degraded for {0} of the next {1}": "리허설 결과 향후 {1} 중 {0} 동안 서비스 저하",
-  'in rehearsal, service may be degraded for up to {0} of the next {1}': '리허설 결과 향후 {1} 중 최대 {0} 동안 서비스 저하 가능',
+  'in rehearsal, service is unaffected for the next {0}': '리허설 결과 향후 {0} 동안 서비스 영향 없음',
+  'in rehearsal, service is degraded for {0} of the next {1}': '리허설 결과 향후 {1} 중 {0} 동안 서비스 저하',
+  'in rehearsal, service may be degraded for up to {0} of the next {1}':
+    '리허설 결과 향후 {1} 중 최대 {0} 동안 서비스 저하 가능',
   '{0} (90th percentile: {1})': '{0} (90번째 백분위수: {1})',
   'expected: {0}': '예상: {0}',
   'interrupts {0}': '{0} 일시 중단',
