@@ -33,7 +33,7 @@ export function capacityText(view: Told<CapacityView>): string {
 }
 
 function aheadLines({ ahead, loadFactor, unit, sizing, cost }: Told<CapacityView>): Line[] {
-  const label = loadFactor === 1 ? t`ahead` : t`at ${loadFactor}x`;
+  const label = loadFactor === 1 ? t`upcoming` : t`at ${loadFactor}x`;
   const [peak] = ahead.toSorted((a, b) => b.load - a.load);
   if (peak === undefined) return [[label, t`unknown`]];
   const short = peak.needed > sizing.ceiling ? t`: ${peak.needed - sizing.ceiling} above its ceiling` : '';

@@ -14,21 +14,18 @@ const cover = z
 
 /** What may be said for all workloads, and otherwise for one. */
 const sizing = {
-  mode: z
-    .enum(['act', 'recommend'])
-    .optional()
-    .describe('with `recommend` plans are only recorded and scored; `act` unless told'),
-  cover: cover.optional().describe('quantile of the forecast for which there are members in time; p95 unless told'),
+  mode: z.enum(['act', 'recommend']).optional().describe('`recommend` only records and scores plans; default: `act`'),
+  cover: cover.optional().describe('quantile of the load forecast to provision for; default: p95'),
   busy: ratio
     .refine((share) => share >= 0.1, phrase('is less than 10%'))
     .optional()
-    .describe('how full members may be under that load; 85% unless told'),
-  floor: members.optional().describe('fewest members; that of its autoscaler, or 2, unless told'),
-  ceiling: members.min(1).optional().describe('most members; that of its autoscaler, or 100, unless told'),
-  spareZone: z.boolean().optional().describe('the load is covered even without the members of one zone'),
+    .describe('target utilization of each member at that load; default: 85%'),
+  floor: members.optional().describe('minimum replica count; default: the minimum of its autoscaler, or 2'),
+  ceiling: members.min(1).optional().describe('maximum replica count; default: the maximum of its autoscaler, or 100'),
+  spareZone: z.boolean().optional().describe('provision enough to carry the load after the loss of one zone'),
   downAfter: between(10_000, 86_400_000, phrase('is not between 10s and 1d'))
     .optional()
-    .describe('members go once they were spare for so long; 15m unless told'),
+    .describe('scale down only after members have been surplus for this long; default: 15m'),
 };
 
 const workload = z.strictObject({
@@ -36,14 +33,20 @@ const workload = z.strictObject({
   load: name
     .optional()
     .describe(
-      'a series of it that tells what arrives a second; else the queue that it alone reads, else its processor time',
+      'series with the workload’s arrival rate per second; default: the queue that only it consumes, otherwise its CPU use',
     ),
-  perMember: z.number().positive().optional().describe('load that fills one member, until that has been learned'),
-  coldStart: durationMs.optional().describe('with `floor: 0`: how long the first piece of work may wait for a member'),
+  perMember: z
+    .number()
+    .positive()
+    .optional()
+    .describe('load that saturates one member; used until that has been measured'),
+  coldStart: durationMs
+    .optional()
+    .describe('with `floor: 0`: how long the first request may wait for a member to start'),
   resize: z
     .array(z.enum(['memory', 'cpu']))
     .optional()
-    .describe('limits that follow the peak use of the last two weeks, once a week of it is known'),
+    .describe('resource limits to right-size to the peak use of the last two weeks; needs one week of history'),
 });
 
 const amount = (means: string) =>
@@ -55,66 +58,69 @@ const amount = (means: string) =>
 const prices = z.strictObject({
   currency: z
     .string()
-    .regex(/^[A-Z]{3}$/, phrase('is not a code such as EUR'))
+    .regex(/^[A-Z]{3}$/, phrase('is not a currency code such as EUR'))
     .default('USD'),
-  coreHour: amount('of one core of a member’s limit'),
-  gibHour: amount('of one GiB of a member’s limit'),
-  nodeHour: amount('of a node that is awake'),
-  kWh: amount('where power is paid for apart'),
-  coreWatts: amount('drawn for one core of a member’s limit'),
-  nodeWatts: amount('that an idle node draws more than a parked one'),
-  carbonGramsPerKWh: amount('of CO2 equivalent'),
+  coreHour: amount('price per hour of one core of a member’s CPU limit'),
+  gibHour: amount('price per hour of one GiB of a member’s memory limit'),
+  nodeHour: amount('price per hour of a node that is not parked'),
+  kWh: amount('price per kWh, if power is billed separately'),
+  coreWatts: amount('power in watts per core of a member’s CPU limit'),
+  nodeWatts: amount('additional power in watts of an idle node over a parked one'),
+  carbonGramsPerKWh: amount('grams of CO2 equivalent per kWh'),
 });
 
 const event = z.strictObject({
   why: name,
   at: z.iso
-    .datetime({ offset: true, error: phrase('is not a moment such as 2027-03-01T09:00:00+01:00') })
+    .datetime({ offset: true, error: phrase('is not a timestamp such as 2027-03-01T09:00:00+01:00') })
     .transform(Date.parse),
   lasts: durationMs,
-  load: loadFactor.describe('times the load that is forecast, such as 3x'),
-  workloads: z.array(name).optional().describe('all, unless named'),
+  load: loadFactor.describe('multiplier for the forecast load, such as 3x'),
+  workloads: z.array(name).optional().describe('the affected workloads; default: all'),
 });
 
 const job = z
   .strictObject({
-    within: durationMs.describe('it must be done so long after it was handed in'),
-    takes: durationMs.describe('at most'),
+    within: durationMs.describe('deadline of the job, counted from its submission'),
+    takes: durationMs.describe('maximum run time of the job'),
   })
-  .refine(({ within, takes }) => takes <= within, phrase('takes longer than it may'));
+  .refine(({ within, takes }) => takes <= within, phrase('`takes` is longer than `within`'));
 
 export const capacitySchema = z
   .strictObject({
     ...sizing,
-    period: between(1_000, 300_000, phrase('is not between 1s and 5m'))
-      .default(30_000)
-      .describe('time between two looks'),
+    period: between(1_000, 300_000, phrase('is not between 1s and 5m')).default(30_000).describe('planning interval'),
     changesPerHour: z
       .int()
       .min(1)
       .default(12)
       .describe(
-        'after so many planned changes of a target nothing more is taken from it; they spend nothing of `limits.changeBudget`',
+        'planned changes per target and hour after which it is no longer scaled down; they do not count toward `limits.changeBudget`',
       ),
     workloads: z
       .record(name, workload)
       .optional()
       .describe(
-        'workloads and streaming jobs, by id, its end, or a beginning with `*`; unless named, those with an autoscaler or a queue of their own',
+        'workloads and streaming jobs to plan for, by id, id suffix, or prefix with `*`; default: those with an autoscaler or their own queue',
       ),
-    events: z.array(event).default([]).describe('load that no history tells of'),
-    jobs: z.record(name, job).default({}).describe('jobs that are handed in suspended, to be started in a quiet hour'),
+    events: z.array(event).default([]).describe('expected load that history cannot predict, such as a sale'),
+    jobs: z
+      .record(name, job)
+      .default({})
+      .describe('jobs that are submitted suspended, to be started when the load is low'),
     park: z
       .strictObject({
-        nodes: z.array(name).min(1).describe('those that may be parked'),
-        spare: members.default(1).describe('so many nodes that are awake may be lost, and there is still room for all'),
+        nodes: z.array(name).min(1).describe('nodes that may be parked'),
+        spare: members.default(1).describe('number of active nodes that may fail while all instances still fit'),
       })
       .optional(),
     drain: z
-      .strictObject({ outage: durationMs.describe('how long a member is out when its node fails under it') })
+      .strictObject({ outage: durationMs.describe('expected downtime of a member when its node fails') })
       .optional()
-      .describe('nodes that are predicted to fail are emptied, where that saves more than it costs'),
-    prices: prices.prefault({}).describe('each a number, or `{ series: NAME }` of the cluster'),
+      .describe('drain nodes that are predicted to fail, if that saves more downtime than it causes'),
+    prices: prices
+      .prefault({})
+      .describe('prices and power figures, each a number or a custom series `{ series: NAME }`'),
   })
   .refine(
     (all) =>

@@ -47,7 +47,7 @@ export const capacityWords = {
     t`a new member serves after ${durationInWords(it.startUpMs)}: the slowest of ${countedText(it.starts, 'start')}`,
   'start-up-unknown': (it: { assumedMs: number }) =>
     t`how long a member takes to start is unknown; ${durationInWords(it.assumedMs)} are assumed`,
-  'limited-by-partitions': (it: Members) => t`more than ${members(it)} would have no partition`,
+  'limited-by-partitions': (it: Members) => t`members beyond ${members(it)} would have no partition to consume`,
   'limited-by-shared': (it: Members & Load & { more: number }) =>
     t`more than ${members(it)} do not help: ${it.more} served only ${loadInWords(it)} with a backlog, which suggests a shared database or lock`,
   'limit-unknown': () => t`the scaling limit is unknown`,
@@ -74,24 +74,24 @@ export const capacityWords = {
   'not-during-incident': (it: { incident: string }) => t`no scale-down during ${it.incident}`,
   'switched-off': () => t`it was scaled to zero externally, and is left at zero`,
   'cold-start-counted': (it: { waitMs: number; maxMs: number }) =>
-    t`the first work will wait ${durationInWords(it.waitMs)}, of ${durationInWords(it.maxMs)} allowed`,
+    t`cold start: the first request will wait ${durationInWords(it.waitMs)}; the limit is ${durationInWords(it.maxMs)}`,
 
   // Other changes.
   'peak-use': (it: { peak: number; limit: number; unit: string; days: number }) =>
     t`no member used more than ${inWords(it.peak, it.unit)} of ${inWords(it.limit, it.unit)} in ${countedText(it.days, 'day')}`,
   'quietest-before': (it: { latestMs: number }) =>
-    t`no quieter time is forecast until ${zonedTime(it.latestMs)}, when it has to begin`,
+    t`no lower load is forecast before ${zonedTime(it.latestMs)}, the latest start time of the job`,
   'node-spare': (it: { spare: number }) => t`the other nodes have room for the next hour, with ${it.spare} to spare`,
   'node-needed': (it: { spare: number }) =>
     t`the active nodes lack capacity for the forecast load, with ${it.spare} to spare`,
   'drain-pays': (it: { how: string; probability: number; savedMs: number; costMs: number }) =>
     t`${term(it.how)}, ${percentText(it.probability)} likely: draining saves ${durationInWords(it.savedMs)} of member time and costs ${durationInWords(it.costMs)}`,
-  'scored-not-rehearsed': () => t`planned capacity is scored against what happens: homeostat report --period week`,
+  'scored-not-rehearsed': () => t`planned capacity is scored against the actual load: homeostat report --period week`,
 
   // What the guard says of it.
   'within-capacity': () => t`within what \`capacity:\` allows`,
   'capacity-not-planned': () => t`the policy has no \`capacity:\``,
-  'only-recommends': () => t`the policy wants recommendations only`,
+  'only-recommends': () => t`the policy allows only recommendations`,
   'below-floor': (it: { to: number; floor: number }) => t`${it.to} is below the floor of ${it.floor}`,
   'above-ceiling': (it: { to: number; ceiling: number }) => t`${it.to} is above the ceiling of ${it.ceiling}`,
   'planned-too-often': (it: { changes: number }) =>

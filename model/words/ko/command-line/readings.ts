@@ -6,7 +6,7 @@ export const readings = {
   model: '모델',
   decision: '결정',
   '{0} at {1} UTC: {2}, {3}': '{0} ({1} UTC): {2}, {3}',
-  ahead: '전망',
+  upcoming: '전망',
   'at {0}x': '부하 {0}배',
   unknown: '알 수 없음',
   ': {0} above its ceiling': ': 상한보다 {0}개 많음',

@@ -10,7 +10,7 @@ export const forecasts = {
   'its latency is unknown': '지연 시간을 알 수 없음',
   'a new member serves after {0}: the slowest of {1}': '새 멤버 준비에 {0} 소요: {1} 중 최댓값',
   'how long a member takes to start is unknown; {0} are assumed': '멤버 시작 시간을 몰라 {0} 가정',
-  'more than {0} would have no partition': '{0}를 넘으면 할당할 파티션이 없음',
+  'members beyond {0} would have no partition to consume': '{0}를 넘으면 할당할 파티션이 없음',
   'more than {0} do not help: {1} served only {2} with a backlog, which suggests a shared database or lock':
     '{0}를 넘으면 효과 없음: {1}개일 때도 적체 중 처리량이 {2}에 그쳐 데이터베이스나 락 병목으로 보임',
   'the scaling limit is unknown': '증설 효과의 한계를 알 수 없음',
@@ -30,20 +30,21 @@ export const forecasts = {
     '준비 안 된 멤버, 적체, SLO 위반이 있는 동안에는 축소하지 않음',
   'no scale-down during {0}': '{0} 진행 중에는 축소하지 않음',
   'it was scaled to zero externally, and is left at zero': '외부에서 0개로 줄여 그대로 둠',
-  'the first work will wait {0}, of {1} allowed': '첫 작업 대기 {0}, 허용 {1}',
+  'cold start: the first request will wait {0}; the limit is {1}': '첫 작업 대기 {0}, 허용 {1}',
   'no member used more than {0} of {1} in {2}': '{2} 동안 멤버의 최대 사용량은 {1} 중 {0}',
-  'no quieter time is forecast until {0}, when it has to begin': '시작 기한인 {0}까지 더 한가한 때가 없을 전망',
+  'no lower load is forecast before {0}, the latest start time of the job':
+    '시작 기한인 {0}까지 더 한가한 때가 없을 전망',
   'the other nodes have room for the next hour, with {0} to spare':
     '다른 노드로 앞으로 1시간을 감당할 수 있음 (예비 {0}개)',
   'the active nodes lack capacity for the forecast load, with {0} to spare':
     '가동 중인 노드로는 예상 부하를 감당할 수 없음 (예비 {0}개 기준)',
   '{0}, {1} likely: draining saves {2} of member time and costs {3}':
     '{0} 확률 {1}: 옮기면 멤버 중단 {2} 예방, 이동에 {3} 소요',
-  'planned capacity is scored against what happens: homeostat report --period week':
+  'planned capacity is scored against the actual load: homeostat report --period week':
     '용량 계획은 실제 결과로 평가함: homeostat report --period week',
   'within what `capacity:` allows': '`capacity:` 허용 범위 이내',
   'the policy has no `capacity:`': '정책에 `capacity:` 항목이 없음',
-  'the policy wants recommendations only': '정책상 권고만 함',
+  'the policy allows only recommendations': '정책상 권고만 함',
   '{0} is below the floor of {1}': '{0}개는 하한 {1}개 미만',
   '{0} is above the ceiling of {1}': '{0}개는 상한 {1}개 초과',
   'no further scale-down after {0} within an hour': '1시간 안에 {0}이 있어 더 축소하지 않음',
