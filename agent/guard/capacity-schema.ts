@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { durationMs, loadFactor, ratio } from '../../config/units.ts';
 import { phrase } from '../../model/words/language.ts';
+import { nodesSchema } from './node-schema.ts';
 
 const name = z.string().min(1).max(253);
 const members = z.int().min(0).max(10_000);
@@ -118,6 +119,7 @@ export const capacitySchema = z
       .strictObject({ outage: durationMs.describe('expected downtime of a member when its node fails') })
       .optional()
       .describe('drain nodes that are predicted to fail, if that saves more downtime than it causes'),
+    nodes: nodesSchema.optional(),
     prices: prices
       .prefault({})
       .describe('prices and power figures, each a number or a custom series `{ series: NAME }`'),
