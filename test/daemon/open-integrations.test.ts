@@ -42,7 +42,9 @@ test('one that is not ready in time is left out, and closed when it comes after 
   await breathe();
   wall.runUntilMs(wall.nowMs() + 10_000);
   const { roles, collectors, actuators } = await opening;
-  expect(problems).toEqual(['slow: it is left out: integration slow: it was not ready within 10000 ms']);
+  expect(problems).toEqual([
+    'slow: the integration is disabled: integration slow: the integration was not ready within 10000 ms',
+  ]);
   expect(collectors.map(({ name }) => name)).toEqual(['toy']);
   expect(actuators.map(({ name }) => name)).toEqual(['toy']);
   expect(roles.map(({ name, actions }) => [name, actions])).toEqual([
@@ -77,7 +79,7 @@ test('what a timer of an integration throws is told as a problem of that integra
   const { opening, problems } = open(wall, [bursts]);
   await opening;
   wall.runUntilMs(wall.nowMs() + 10);
-  expect(problems).toEqual(['toy: it failed: burst']);
+  expect(problems).toEqual(['toy: the integration failed: burst']);
 });
 
 test('after an answer that never came nobody waits for the next one, until it speaks again', () => {

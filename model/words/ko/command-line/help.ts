@@ -3,15 +3,15 @@ export const help = {
   'Investigate a question, in English or Korean, and show the evidence':
     '한국어나 영어로 한 질문을 조사하고 근거를 보여 줍니다',
   'follow up on your last question': '직전 질문에 이어서 묻기',
-  'none: by rules alone; default: the configured one': 'none이면 규칙만 사용. 기본값은 설정한 모델',
+  'none uses the rules only; default: the configured model': 'none이면 규칙만 사용. 기본값은 설정한 모델',
   'Run one investigator tool on an entity or an incident': '대상이나 장애에 조사 도구 하나를 실행합니다',
   'Show an investigation step by step, and check the recorded reply again':
     '조사 과정을 단계별로 보여 주고 기록된 답변을 다시 검증합니다',
-  'Record what the running agent sees, with the true cause, to score investigators on':
+  'Record the current state and its true cause as a test case for the investigator':
     '조사 채점용으로 현재 상태와 실제 원인을 기록합니다',
   'the true root cause': '실제 원인',
   'the affected entity': '원인이 된 대상',
-  'what is asked; default: What is wrong?': '질문. 기본값은 What is wrong?',
+  'the question; default: What is wrong?': '질문. 기본값은 What is wrong?',
   'An autonomous operator for distributed processing clusters': '분산 처리 클러스터를 스스로 운영하는 에이전트',
   'output the version number': '버전 보기',
   'display help for command': '도움말 보기',
@@ -51,13 +51,13 @@ export const help = {
     '복제본 동기화를 기다려 가며 워크로드 멤버를 하나씩 재시작합니다',
   'Reset the circuit breaker of an entity, so that failed remediations may be retried':
     '거듭 실패해 차단된 조치를 다시 허용합니다',
-  'column with the values; default: the last one that holds numbers': '값이 든 열. 기본값은 마지막 숫자 열',
+  'column with the values; default: the last numeric column': '값이 든 열. 기본값은 마지막 숫자 열',
   'also write an HTML page': 'HTML 보고서도 작성',
-  'List which model serves which series, its scores, lineage and changes':
+  'List the active model of each series, with its scores, lineage and changes':
     '시계열별 모델과 점수, 학습 및 변경 이력을 나열합니다',
   'Pin a model to a series regardless of scores; auto unpins it':
     '점수와 관계없이 모델을 고정합니다. auto로 해제합니다',
-  'Pin the model that served a series before the present one': '직전에 쓰던 모델로 고정합니다',
+  'Roll a series back to its previous model, and pin that model': '직전에 쓰던 모델로 고정합니다',
   'Detect anomalies in your own recorded series': '보유한 시계열에서 이상 구간을 찾습니다',
   'Forecast your own recorded series from their history, and measure the error':
     '보유한 시계열을 예측하고 실제와 비교합니다',
@@ -65,16 +65,16 @@ export const help = {
   'Run the shipped disk failure model on your own SMART history': '보유한 디스크 이력으로 내장 고장 모델을 시험합니다',
   'Rank root causes from your own per-service metrics: timestamp,checkout.latency_ms,... or timestamp,service,metric,value':
     '서비스별 지표로 원인 후보의 순위를 매깁니다: timestamp,checkout.latency_ms,... 또는 timestamp,service,metric,value',
-  'who calls whom: caller,callee': '호출 관계: caller,callee',
+  'call graph, as CSV lines caller,callee': '호출 관계: caller,callee',
   "the incident's start: a time, or a row from 1; default: the last 10 % of rows":
     '장애 시작 시각 또는 행 번호(1부터). 기본값은 마지막 10%',
   'the service that raised the alert; needs --graph': '알림이 난 서비스(--graph 필요)',
   'Extract log templates from your own log file': '로그 파일에서 템플릿을 추출합니다',
-  'policy file; default the one of the configuration': '정책 파일. 기본값은 설정에 적힌 파일',
+  'policy file; default: the configured one': '정책 파일. 기본값은 설정에 적힌 파일',
   'Validate a policy file and list all errors': '정책 파일의 오류를 한 번에 모두 찾습니다',
-  'Run the examples that a policy file holds': '정책 파일의 예제를 실행합니다',
+  'Run the tests in a policy file': '정책 파일의 테스트를 실행합니다',
   "Show the policy's verdict for an action, and why": '정책의 판정과 그 이유를 보여 줍니다',
-  'a fact of the case, such as diagnosis.confidence=0.9': '가정할 사실(예: diagnosis.confidence=0.9)',
+  'set a fact, such as diagnosis.confidence=0.9': '가정할 사실(예: diagnosis.confidence=0.9)',
   'Show which past decisions another policy would have changed': '다른 정책이었다면 달라졌을 결정을 보여 줍니다',
   'Suggest policy changes for rules whose track record has earned automatic action':
     '실적을 쌓은 규칙의 정책 변경안을 보여 줍니다',
@@ -89,11 +89,11 @@ export const help = {
     '전체 명령은 homeostat --help, 명령별 설명은 homeostat COMMAND --help로 보세요.',
   'the reason, kept in the journal': '저널에 남길 사유',
   'how far back, such as 24h or 30d': '조회 기간(예: 24h, 30d)',
-  'only these columns, by their headings, with commas between': '표시할 열의 제목(쉼표로 구분)',
-  'keep the answer up to date until Ctrl-C': 'Ctrl-C를 누를 때까지 계속 갱신',
+  'show only these columns: their headings, comma-separated': '표시할 열의 제목(쉼표로 구분)',
+  'refresh the output until Ctrl-C': 'Ctrl-C를 누를 때까지 계속 갱신',
   'refresh interval of --watch; default 2s': '--watch 갱신 주기. 기본값 2s',
   'en or ko; default HOMEOSTAT_LANG, else the locale': 'en 또는 ko. 기본값은 HOMEOSTAT_LANG, 없으면 로케일',
-  'text for people, json or yaml for programs': '사람용 text, 프로그램용 json 또는 yaml',
+  'output format: text, json or yaml': '사람용 text, 프로그램용 json 또는 yaml',
   'pass the JSON through this jq filter': 'JSON에 적용할 jq 필터',
   'configuration; default homeostat.yaml, see `config show`': '설정 파일. 기본값 homeostat.yaml(`config show` 참고)',
   'never prompt': '아무것도 묻지 않음',
@@ -102,28 +102,28 @@ export const help = {
   Incidents: '장애',
   'Decisions and approval requests': '에이전트의 결정과 승인 요청',
   'Holds: entities that the agent must not act on': '조치 보류',
-  'Instances, nodes, queues and the like': '인스턴스, 노드, 큐 등',
+  'Instances, nodes, queues and other entities': '인스턴스, 노드, 큐 등',
   'Workloads: groups of identical instances': '같은 역할의 인스턴스 묶음',
-  'Where telemetry comes from': '텔레메트리 수집원',
+  'Telemetry sources': '텔레메트리 수집원',
   'Your own alert rules': '기존 알림 규칙',
   'Questions about the cluster': '클러스터에 관한 질문',
-  'What the investigator read and said': '조사 기록',
+  'Transcripts of investigations': '조사 기록',
   'Recorded states of a cluster': '기록해 둔 클러스터 상태',
   'The journal': '저널',
   'Policy files': '정책 파일',
   'Track records of rules': '규칙별 실적',
   'Circuit breakers of failing remediations': '거듭 실패한 조치의 차단기',
-  'Models of the analysis': '분석 모델',
+  'Forecast and detection models': '분석 모델',
   'Back-tests on your own files': '보유한 파일로 분석 시험',
-  'Faults on the simulator': '시뮬레이터 결함 주입',
+  'Fault injection on the simulator': '시뮬레이터 결함 주입',
   Configuration: '설정',
-  'Completion in your shell': '셸 자동 완성',
+  'Shell completion': '셸 자동 완성',
   'seeds, such as 1..20': '시드 범위(예: 1..20)',
   'dark, light, cb-safe or mono': 'dark, light, cb-safe, mono 중 하나',
-  'no block characters': '블록 문자 사용 안 함',
+  'use ASCII instead of block characters': '블록 문자 사용 안 함',
   'for screen readers: sentences, no boxes': '화면 낭독기용: 테두리 없이 문장으로',
   'disable the keys that change anything': '조치 키 사용 안 함',
-  'Operate the cluster of a configuration, and serve the API': '설정한 클러스터를 운영하고 API를 제공합니다',
+  'Run the agent on the configured cluster, and serve the API': '설정한 클러스터를 운영하고 API를 제공합니다',
   'listen here instead of api.host': 'api.host 대신 쓸 주소',
   'listen here instead of api.port': 'api.port 대신 쓸 포트',
   'watch this cluster without any configuration, and change nothing': '설정 없이 이 클러스터를 감시만',
@@ -135,8 +135,9 @@ export const help = {
   'Watch the agent work through a scripted day on a simulated cluster':
     '모의 클러스터에서 에이전트의 하루를 시연합니다',
   'the same seed gives the same day': '시드가 같으면 같은 하루를 재현',
-  'on a terminal: the agent proposes and you answer': '터미널에서 에이전트의 제안에 직접 응답',
-  'Watch and answer a running daemon on this terminal': '터미널에서 데몬을 지켜보고 요청에 응답합니다',
+  'on a terminal: the agent proposes, and you approve or deny': '터미널에서 에이전트의 제안에 직접 응답',
+  'Open the terminal UI of a running agent: incidents, approvals and forecasts':
+    '실행 중인 에이전트의 터미널 UI 열기: 인시던트, 승인, 예측',
   'Show pending approvals, open incidents and recent actions': '응답할 일, 진행 중인 장애, 최근 조치를 보여 줍니다',
   'Show each telemetry source: delay, completeness and dropped data':
     '수집원별 지연, 수집률, 제외된 데이터를 보여 줍니다',
@@ -149,31 +150,33 @@ export const help = {
   'Replay past telemetry and show what the agent would have reported; with an id, re-evaluate that recorded advice':
     '과거 텔레메트리로 에이전트의 판단을 재현합니다. ID를 주면 기록된 조언을 재평가합니다',
   'how far back, such as 24h or 90d; default 30d': '조회 기간(예: 24h, 90d). 기본값 30d',
-  'server that has the telemetry; default those of the configuration': '텔레메트리 서버. 기본값은 설정에 적힌 서버',
+  'Prometheus-compatible server with the telemetry; default: the configured ones':
+    '텔레메트리 서버. 기본값은 설정에 적힌 서버',
   'write the full HTML report': '전체 내용을 HTML로 작성',
   'Show when limits will be reached, with past forecast error, and the planned capacity':
     '한도 도달 시점과 과거 오차, 용량 계획을 보여 줍니다',
   'what-if load factor, such as 2x': '가정할 부하 배수(예: 2x)',
   'Show the cluster, or what stops if an entity stops': '클러스터 구성이나 대상이 멈출 때의 영향을 보여 줍니다',
-  'what stops if this stops': '이 대상이 멈출 때의 영향',
+  'show what stops if this entity stops': '이 대상이 멈출 때의 영향',
   'List what was decided and done, by whom': '누가 무엇을 결정하고 실행했는지 나열합니다',
   'also signals, forecasts, incidents and diagnoses': '신호, 예측, 장애, 진단 포함',
   'Check the hash chain of the journal from end to end': '저널의 해시 체인 전체를 검증합니다',
   'Write the journal as JSON lines, hashes included': '저널을 해시와 함께 JSON Lines로 내보냅니다',
-  'write there instead of stdout': '표준 출력 대신 쓸 파일',
+  'write to this file instead of stdout': '표준 출력 대신 쓸 파일',
   'Permanently erase the content of journal rows; the hash chain still verifies':
     '저널 행의 내용을 영구 삭제합니다. 체인 검증은 유지됩니다',
-  'all rows of that age, such as 400d': '이보다 오래된 모든 행(예: 400d)',
+  'all rows older than this, such as 400d': '이보다 오래된 모든 행(예: 400d)',
   'these rows, as audit ls numbers them': '행 범위(audit ls의 번호)',
   'skip the confirmation prompt': '다시 묻지 않음',
   'Find noisy, duplicate or late alerts among your own rules, and write improved rules':
     '불필요하거나 늦는 알림을 찾아 규칙 수정안을 작성합니다',
-  'Write what happened and what to do: of the last day, of an incident, a "handover" or the "week"':
+  'Write a report: on the last day, on one incident, a shift "handover", or the "week"':
     '지난 하루, 장애, 인수인계(handover), 주간(week) 보고서를 작성합니다',
-  'day or week; the week also says what planned capacity has saved': 'day 또는 week. week는 용량 계획의 절감액 포함',
-  'write there instead of the screen; .html, .md or .json says in which format':
+  'day or week; the weekly report includes the savings from capacity planning':
+    'day 또는 week. week는 용량 계획의 절감액 포함',
+  'write to this file; its extension (.html, .md or .json) selects the format':
     '저장할 파일. 형식은 확장자(.html, .md, .json)로 결정',
-  'html, md or json, whatever the file is called': '확장자와 관계없이 html, md, json 중 하나',
+  'html, md or json, regardless of the file extension': '확장자와 관계없이 html, md, json 중 하나',
   'List the track record of each rule: success rate and earned autonomy':
     '규칙별 성공 횟수와 자동 실행 자격을 나열합니다',
   'Reset the track record of a rule after a bad outcome': '결과가 나빴던 규칙의 실적을 초기화합니다',
@@ -185,12 +188,13 @@ export const help = {
   'also write an HTML report with charts': '차트가 든 보고서도 작성',
   'Run random clusters, policies and faults against crashing agents, and check invariants at every step':
     '무작위 클러스터, 정책, 결함에 에이전트 중단까지 더해 매 단계를 검증합니다',
-  'leave parts out of one seed, as the replay of a failing one says': '시드에서 뺄 요소(실패한 시드의 재현 명령 참고)',
+  'omit these parts of one seed, as in the replay command of a failing seed':
+    '시드에서 뺄 요소(실패한 시드의 재현 명령 참고)',
   'List the built-in scenarios': '내장 시나리오를 나열합니다',
   'List the faults with their parameters, units and ranges': '결함과 매개변수, 단위, 범위를 나열합니다',
   'Write a configuration and a policy in mode observe': '설정 파일과 관찰 모드 정책을 만듭니다',
   'identity of the managed cluster': '운영할 클러스터의 ID',
-  'Check everything that the agent needs, with a fix for what fails':
+  'Check the configuration, connections and permissions, and print a fix for each failure':
     '실행에 필요한 것을 모두 점검하고 해결 방법을 알려 줍니다',
   'Show the effective configuration': '적용 중인 설정을 보여 줍니다',
   'also where each value came from': '값의 출처도 표시',
@@ -200,7 +204,7 @@ export const help = {
   'how far back; default 60': '조회 기간(분). 기본값 60',
   'Incidents around an entity, or all: cause, since when, evidence': '장애의 원인, 시작 시점, 근거',
   'Current anomalies, compared with the baseline and with peers': '평소 및 동료와 비교한 현재 이상 신호',
-  'Metrics of an entity: now, at first, lowest and highest': '대상 지표의 현재, 처음, 최저, 최고 값',
+  'Metrics of an entity: latest, earliest, minimum and maximum value': '대상 지표의 현재, 처음, 최저, 최고 값',
   'Inventory and state: an entity with its members, or the cluster': '대상과 멤버 또는 클러스터의 구성과 상태',
   'What stops or degrades with an entity, and what it depends on': '대상이 멈출 때의 영향과 의존 관계',
   'Engine events: starts, exits, elections, rollouts': '엔진이 알린 시작, 종료, 선출, 롤아웃',
