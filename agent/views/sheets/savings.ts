@@ -59,20 +59,14 @@ export function savingsOf(
         ...groups.filter(isChanged).map(groupRow),
         ...resized.map((one) => resizedRow(one, nowMs)),
       ],
-<<<<<<< HEAD
-      [phrase('What the plan would have done, beside what happened')]: [
+      [phrase('Recommended capacity compared with actual capacity')]: [
         ...watched.map(watchedRow),
         ...groups.filter((one) => !isChanged(one)).map(watchedGroupRow),
       ],
       [phrase('Unused nodes')]: groups.flatMap(({ last }) =>
         last.nodeGroup!.unused.map((one) => ({ lead: last.entity.id, text: sentence(one) })),
       ),
-      [phrase('What more could be had, at which risk')]: [
-=======
-      [phrase('Recommended capacity compared with actual capacity')]: [...watched.map(watchedRow), ...groups.filter((one) => !isChanged(one)).map(watchedGroupRow)],
-      [phrase('Unused nodes')]: groups.flatMap(({ last }) => last.nodeGroup!.unused.map((one) => ({ lead: last.entity.id, text: sentence(one) }))),
       [phrase('Further savings and their risk')]: [
->>>>>>> main
         ...[...scaled, ...watched].flatMap(otherCovers),
         ...refused.map(refusedRow),
       ],

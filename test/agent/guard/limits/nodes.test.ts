@@ -5,6 +5,7 @@ import type { Case } from '../fixture.ts';
 import { act, cluster, codeOf, instance, noonMs, policyWith } from '../fixture.ts';
 
 const base = cluster();
+const policy = policyWith({}, 'actionCatalogue: 3\ncapacity: { nodes: { spendPerHour: 0.3 } }');
 const drained = { ...base.nodes[0]!, id: 'spare', cordoned: true };
 const peer: GroupMember = { id: 'i-0', names: [], zone: null, state: 'running', createdAtMs: 0, nodeId: 'node-1' };
 const { nodeId: _, ...unmatched } = { ...peer, id: 'i-1' };
@@ -20,7 +21,7 @@ function withPool(member: GroupMember, more: Partial<NodeGroup> = {}, instances:
     instances: [...base.instances, ...instances],
     nodeGroups,
   });
-  return { facts: { inventory }, actions: [act('node-group.remove-node', 'pool', { member: 'i-1' })] };
+  return { policy, facts: { inventory }, actions: [act('node-group.remove-node', 'pool', { member: 'i-1' })] };
 }
 
 const on = (more: Partial<Instance>) => [instance('extra', 'worker', 'spare', more)];
@@ -56,6 +57,5 @@ test.each<[number, Partial<NodeGroup>, string | null]>([
   [3, { max: 2 }, 'GUARD_CAPACITY_PLAN'],
   [3, { control: { by: 'floor', ownerFloor: 1 } }, 'GUARD_CAPACITY_PLAN'],
 ])('growing to %i with %j under a ceiling of three nodes’ price gives %s', (to, more, code) => {
-  const policy = policyWith({}, 'capacity: { nodes: { spendPerHour: 0.3 } }');
-  expect(codeOf({ ...withPool(joined, more), policy, actions: [act('node-group.grow', 'pool', { to })] })).toBe(code);
+  expect(codeOf({ ...withPool(joined, more), actions: [act('node-group.grow', 'pool', { to })] })).toBe(code);
 });
