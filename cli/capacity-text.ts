@@ -5,7 +5,7 @@ import { t, term } from '../model/words/language.ts';
 import type { Told } from '../model/words/told.ts';
 import { padded } from './table.ts';
 
-type Line = readonly [label: string, text: string];
+export type Line = readonly [label: string, text: string];
 
 /** One workload: how many members and why, what the next day needs, and what that rests on. */
 export function capacityText(view: Told<CapacityView>): string {
@@ -19,24 +19,26 @@ export function capacityText(view: Told<CapacityView>): string {
     [t`why`, why],
     ...aheadLines(view),
     ...model.evidence.map((text, i): Line => [i === 0 ? t`model` : '', text]),
-    ...(decision === null
-      ? []
-      : [
-          [
-            t`decision`,
-            `${decision.id} ${term(decision.state)}${decision.why === null ? '' : `: ${decision.why}`}`,
-          ] as const,
-        ]),
+    ...decisionLines(decision),
   ];
   const head = t`${entityName(entity)} at ${clockTime(atMs).slice(0, 5)} UTC: ${countedText(members, 'member')}, ${plan}`;
+  return blockText(head, lines);
+}
+
+export function decisionLines(decision: Told<CapacityView>['decision']): Line[] {
+  if (decision === null) return [];
+  return [[t`decision`, `${decision.id} ${term(decision.state)}${decision.why === null ? '' : `: ${decision.why}`}`]];
+}
+
+export function blockText(head: string, lines: readonly Line[]): string {
   return [head, ...lines.map(([label, text]) => `  ${padded(label, 9)} ${text}`)].join('\n');
 }
 
 function aheadLines({ ahead, loadFactor, unit, sizing, cost }: Told<CapacityView>): Line[] {
-  const label = loadFactor === 1 ? t`ahead` : t`at ${loadFactor}x`;
+  const label = loadFactor === 1 ? t`upcoming` : t`at ${loadFactor}x`;
   const [peak] = ahead.toSorted((a, b) => b.load - a.load);
   if (peak === undefined) return [[label, t`unknown`]];
-  const short = peak.needed > sizing.ceiling ? t`: ${peak.needed - sizing.ceiling} more than it can have` : '';
+  const short = peak.needed > sizing.ceiling ? t`: ${peak.needed - sizing.ceiling} above its ceiling` : '';
   const needs = t`${loadInWords({ load: peak.load, unit })} needs ${countedText(peak.needed, 'member')}${short}`;
   const costs: Line = [t`${ahead.length} h cost`, costInWords(cost)];
   if (ahead.length === 1) return [[label, t`no forecast yet; a load of ${needs}`], costs];

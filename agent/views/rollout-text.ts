@@ -67,7 +67,7 @@ export function standingLines(rollout: RolloutView): string[] {
 export function blameLines({ suspectOf, badVersions }: RolloutView): string[] {
   return [
     ...(suspectOf === undefined ? [] : [t`A trial of one of the updates that ${suspectOf} rolled back together`]),
-    ...(badVersions.length === 0 ? [] : [t`Blocked: ${shortList(badVersions)}`]),
+    ...(badVersions.length === 0 ? [] : [t`Blocked after an earlier failure: ${shortList(badVersions)}`]),
   ];
 }
 

@@ -27,7 +27,7 @@ test('a bad update is planned, started, rolled back, left out, retried and abort
   expect(await json('patch status')).toEqual({ exitCode: 0, rollout: null });
   expect(await json('patch start')).toMatchObject({ exitCode: 0, rollout: { id: 'R-1', startedBy: 'token:local' } });
   agent.untilEnd();
-  expect(await text('patch status')).toMatch(/^R-1 .*Blocked: shop=1\.1.*h1 .* D-2/s);
+  expect(await text('patch status')).toMatch(/^R-1 .*Blocked.*shop=1\.1.*h1 .* D-2/s);
   expect(await json('patch plan')).toMatchObject({ rollout: null, leftOut: [{ version: 'shop=1.1', hosts: 3 }] });
   expect(await json('patch abort')).toMatchObject({ exitCode: 3 });
   expect(await json('patch start --retry')).toMatchObject({ exitCode: 0, rollout: { id: 'R-2' } });

@@ -1,44 +1,44 @@
 export const fleet = {
   Fleet: '플릿',
   fleet: '플릿',
-  'This agent is in no fleet: its configuration has neither store nor edge.':
+  'This agent is not part of a fleet: its configuration has no `store` or `edge` section.':
     '이 에이전트는 플릿에 속해 있지 않습니다. 설정에 store도 edge도 없습니다.',
-  'The exchange with the fleet fails: {0}': '플릿과 통신하지 못하고 있습니다: {0}',
+  'Synchronization with the fleet is failing: {0}': '플릿과 통신하지 못하고 있습니다: {0}',
   'Agents ready: {0} of {1}. Open incidents: {2}.': '에이전트 {1}개 중 {0}개 정상. 진행 중인 장애 {2}건.',
   'Cluster health': '장애 현황',
-  'All agents of one database': '한 데이터베이스의 모든 에이전트',
+  'All agents that share a database': '한 데이터베이스의 모든 에이전트',
   Agents: '에이전트',
   'Policy differences': '정책 차이',
-  'What was learned': '조치 실적',
+  'Playbook results': '플레이북 결과',
   AGENT: '에이전트',
-  'ON IT': '담당',
+  OWNER: '담당',
   SITE: '사이트',
-  HEARD: '마지막 보고',
+  'LAST SEEN': '마지막 보고',
   MODE: '모드',
   POLICY: '정책',
   'PLATFORM LIMITS': '플랫폼 한도',
   SETTING: '항목',
-  THERE: '설정값',
+  'ITS VALUE': '설정값',
   'MOST OTHERS': '다수 설정값',
   HELPED: '성공',
   '{0} ago': '{0} 전',
   '{0} ago: {1}': '{0} 전: {1}',
-  'not the newest': '최신 아님',
+  outdated: '최신 아님',
   'not set': '설정 없음',
   '{0}/{1}, tried last': '{0}/{1}, 후순위',
   'nobody yet': '아직 없음',
   '{0} was paged': '{0} 호출됨',
-  'limits of the platform, version {0}': '플랫폼 한도, 버전 {0}',
-  'the platform has no limits of its own': '플랫폼에 설정된 한도가 없습니다',
-  'the limits of the platform have not been read yet': '플랫폼 한도를 아직 읽지 못했습니다',
-  'comes before {0}, which helped {1} of {2} times elsewhere in the fleet':
+  'platform limits, version {0}': '플랫폼 한도, 버전 {0}',
+  'no platform limits are set': '플랫폼에 설정된 한도가 없습니다',
+  'the platform limits have not been loaded yet': '플랫폼 한도를 아직 읽지 못했습니다',
+  'ranked before {0}, which helped {1} of {2} times elsewhere in the fleet':
     '플릿의 다른 곳에서 {2}번 중 {1}번 성공한 {0}보다 먼저 시도합니다',
   'the platform allows less than the policy of this cluster':
     '플랫폼이 허용하는 범위가 이 클러스터의 정책보다 좁습니다',
   'a change to the platform limits': '플랫폼 한도 변경',
-  'the core has another journal under the name {0}; give this one its own in edge.agent':
+  'the core database already has another journal named {0}; set a unique name in edge.agent':
     '코어에 {0} 이름의 다른 저널이 있습니다. edge.agent에 고유한 이름을 지정하세요',
-  'an edge keeps its journal itself: write either store or edge':
+  '`store` and `edge` exclude each other: an edge agent keeps its journal locally':
     '엣지는 저널을 직접 보관합니다. store와 edge 중 하나만 쓰세요',
   'Show all agents: incidents, owners, policy differences and playbook results':
     '모든 에이전트의 장애, 담당자, 정책 차이, 조치 실적을 보여 줍니다',
