@@ -38,6 +38,11 @@ const benches: readonly Bench[] = [
     load: async (_, dataRoot) => (await import('./capacity/traces.ts')).traceRows(dataRoot),
   },
   {
+    name: 'scaling-validation',
+    alias: 'P16-VALIDATION',
+    load: async (_, dataRoot) => (await import('./capacity/traces.ts')).validationRows(dataRoot),
+  },
+  {
     name: 'node-parking',
     alias: 'FLEET',
     load: async (count) => (await import('./capacity/fleet.ts')).fleetRows(count),

@@ -30,7 +30,7 @@ export class Recent {
   /** What a forecast of the slots ahead goes by; null before anything was taken. */
   before(usualAhead: Loads): number[] | null {
     if (this.#levels.length === 0 || usualAhead.length === 0 || usualAhead.includes(null)) return null;
-    return [Math.sqrt(Math.max(...(usualAhead as number[]))), ...this.#departures, this.#levels[2]!, this.unrest];
+    return [Math.sqrt(Math.max(...(usualAhead as number[]))), ...this.#departures, ...this.#levels, this.unrest];
   }
 }
 
@@ -53,10 +53,10 @@ export function fitPeaks(loads: Loads, usual: Loads, slots: number): PeakFit | n
   if (rows.length < scoredMin) return null;
   const usualUnrest = rows.reduce((sum, { unrest }) => sum + unrest, 0) / rows.length;
   // Mostly the usual one: a burst that is over says little of the next.
-  const scaleAt = (unrest: number) => unrest + 4 * usualUnrest + 1e-6;
-  const weights = leastSquares(rows, ({ unrest }) => scaleAt(unrest) ** -2);
+  const scaleAt = (unrest: number) => unrest + 16 * usualUnrest + 1e-6;
+  const weights = robustFit(rows, scaleAt);
   if (weights === null) return null;
-  const middle = (inputs: readonly number[]) => inputs.reduce((sum, input, i) => sum + input * weights[i]!, 0);
+  const middle = (inputs: readonly number[]) => dot(inputs, weights);
   const errors = Float64Array.from(
     rows,
     ({ inputs, peak, unrest }) => (peak - middle(inputs)) / scaleAt(unrest),
@@ -71,6 +71,21 @@ interface Row {
   readonly inputs: readonly number[];
   readonly peak: number;
   readonly unrest: number;
+}
+
+function dot(inputs: readonly number[], weights: Float64Array): number {
+  let sum = 0;
+  for (let i = 0; i < inputs.length; i++) sum += inputs[i]! * weights[i]!;
+  return sum;
+}
+
+/** One reweighting step with Huber's weights, so that a few bursts do not set the coefficients for all other slots. */
+function robustFit(rows: readonly Row[], scaleAt: (unrest: number) => number): Float64Array | null {
+  const plain = leastSquares(rows, ({ unrest }) => scaleAt(unrest) ** -2);
+  if (plain === null) return null;
+  const errorOf = ({ inputs, peak }: Row) => Math.abs(peak - dot(inputs, plain));
+  const meanError = rows.reduce((sum, row) => sum + errorOf(row), 0) / rows.length + 1e-6;
+  return leastSquares(rows, (row) => 1 / (scaleAt(row.unrest) * Math.max(errorOf(row), meanError)));
 }
 
 function leastSquares(rows: readonly Row[], weightOf: (row: Row) => number): Float64Array | null {

@@ -1,5 +1,6 @@
 import { quantileOfSorted } from '../../agent/analyze/detect/statistics.ts';
 import { LoadForecast, noHistory, slotMs } from '../../agent/capacity/load-forecast.ts';
+import { membersFor } from '../../agent/capacity/members-for.ts';
 import { Scaler } from '../../agent/capacity/scaler.ts';
 import { SupposedMembers } from '../../agent/capacity/supposed-members.ts';
 import { capacitySchema, wantedFor } from '../../agent/guard/capacity-schema.ts';
@@ -18,7 +19,7 @@ type Sample = { readonly load: number; readonly lag: number } | null;
 type Rule = (members: number, sample: Sample, nowMs: number) => number;
 
 export interface Contender {
-  readonly family: 'homeostat' | 'hpa' | 'lag' | 'static';
+  readonly family: 'homeostat' | 'undamped' | 'hpa' | 'lag' | 'static';
   readonly setting: string;
   readonly rule: (forecast: LoadForecast) => Rule;
 }
@@ -33,10 +34,24 @@ export interface Score extends Omit<Contender, 'rule'> {
   takenBack: number;
 }
 
+function settingsFor(setting: string) {
+  const { cover, busyRatio, downAfterMs } = wantedFor('trace', capacitySchema.parse({ cover: setting }));
+  return { cover, downAfterMs, sizing: { perMember: 1, busyRatio, partitions: null, zones: 1, floor, ceiling } };
+}
+
+/** Exactly the members that `cover` asks for at every sample: the least that any scaler with this forecast can pay. */
+export function undamped(setting: string): Contender {
+  const { cover, sizing } = settingsFor(setting);
+  const rule: Contender['rule'] = (forecast) => (members) => {
+    const covered = forecast.peak(startUpMs, cover);
+    return covered === null ? members : membersFor(covered, sizing);
+  };
+  return { family: 'undamped', setting, rule };
+}
+
 /** The agent's own scaler, as `capacity: { cover }` sets it up. */
 export function homeostat(setting: string): Contender {
-  const { cover, busyRatio, downAfterMs } = wantedFor('trace', capacitySchema.parse({ cover: setting }));
-  const sizing = { perMember: 1, busyRatio, partitions: null, zones: 1, floor, ceiling };
+  const { cover, downAfterMs, sizing } = settingsFor(setting);
   const rule: Contender['rule'] = (forecast) => {
     const scaler = new Scaler();
     const given = { forecast, sizing, startUpMs, downAfterMs, backlog: 0, unit: '' };
