@@ -9,28 +9,36 @@ type Loads = readonly (number | null)[];
 const memories = [1, 3, 12, 48];
 /** Six hours of forecasts that were held against what came. */
 const scoredMin = 72;
+/** With less than two days of scored forecasts the levels are left out: they would be fitted to one time of day. */
+const scoredForLevelsMin = 576;
+
+const follow = (means: readonly number[], value: number) =>
+  memories.map((slots, i) => (means[i] ?? value) + (value - (means[i] ?? value)) / slots);
 
 /** How the load has run of late, beside what was usual. */
 export class Recent {
-  #levels: number[] = [];
+  #usuals: number[] = [];
   #departures: number[] = [];
+  #lastRoot: number | null = null;
   /** Mean step from one slot to the next. */
   unrest = 0;
 
   take(load: number | null | undefined, usual: number | null | undefined): void {
-    if (load == null || usual == null) return;
+    if (usual == null) return;
+    // Also without a sample, so that the levels follow the daily pattern through a gap.
+    this.#usuals = follow(this.#usuals, Math.sqrt(usual));
+    if (load == null) return;
     const root = Math.sqrt(load);
-    const follow = (means: readonly number[], value: number) =>
-      memories.map((slots, i) => (means[i] ?? value) + (value - (means[i] ?? value)) / slots);
-    this.unrest += (Math.abs(root - (this.#levels[0] ?? root)) - this.unrest) / 24;
-    this.#levels = follow(this.#levels, root);
+    this.unrest += (Math.abs(root - (this.#lastRoot ?? root)) - this.unrest) / 24;
+    this.#lastRoot = root;
     this.#departures = follow(this.#departures, root - Math.sqrt(usual));
   }
 
-  /** What a forecast of the slots ahead goes by; null before anything was taken. */
+  /** What a forecast of the slots ahead goes by, the levels last; null before anything was taken. */
   before(usualAhead: Loads): number[] | null {
-    if (this.#levels.length === 0 || usualAhead.length === 0 || usualAhead.includes(null)) return null;
-    return [Math.sqrt(Math.max(...(usualAhead as number[]))), ...this.#departures, ...this.#levels, this.unrest];
+    if (this.#lastRoot === null || usualAhead.length === 0 || usualAhead.includes(null)) return null;
+    const levels = this.#departures.map((departure, i) => departure + this.#usuals[i]!);
+    return [Math.sqrt(Math.max(...(usualAhead as number[]))), ...this.#departures, this.unrest, ...levels];
   }
 }
 
@@ -75,7 +83,7 @@ interface Row {
 
 function dot(inputs: readonly number[], weights: Float64Array): number {
   let sum = 0;
-  for (let i = 0; i < inputs.length; i++) sum += inputs[i]! * weights[i]!;
+  for (let i = 0; i < weights.length; i++) sum += inputs[i]! * weights[i]!;
   return sum;
 }
 
@@ -89,7 +97,7 @@ function robustFit(rows: readonly Row[], scaleAt: (unrest: number) => number): F
 }
 
 function leastSquares(rows: readonly Row[], weightOf: (row: Row) => number): Float64Array | null {
-  const size = rows[0]!.inputs.length;
+  const size = rows[0]!.inputs.length - (rows.length < scoredForLevelsMin ? memories.length : 0);
   const [matrix, right] = [new Float64Array(size * size), new Float64Array(size)];
   for (const row of rows) {
     const [{ inputs, peak }, weight] = [row, weightOf(row)];

@@ -39,7 +39,7 @@ function settingsFor(setting: string) {
   return { cover, downAfterMs, sizing: { perMember: 1, busyRatio, partitions: null, zones: 1, floor, ceiling } };
 }
 
-/** Exactly the members that `cover` asks for at every sample: the least that any scaler with this forecast can pay. */
+/** Exactly the members that `cover` asks for at every sample: a lower bound on the cost of that cover with this forecast. */
 export function undamped(setting: string): Contender {
   const { cover, sizing } = settingsFor(setting);
   const rule: Contender['rule'] = (forecast) => (members) => {

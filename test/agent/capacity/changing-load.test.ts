@@ -1,0 +1,68 @@
+import { describe, expect, test } from 'vitest';
+import { LoadForecast, noHistory, slotMs } from '../../../agent/capacity/load-forecast.ts';
+import { Scaler, type Situation } from '../../../agent/capacity/scaler.ts';
+import { Streams } from '../../../kernel/random.ts';
+
+const [minuteMs, slotsPerDay] = [60_000, 288];
+const sizing = { perMember: 1, busyRatio: 0.85, partitions: null, zones: 1, floor: 2, ceiling: 100 };
+const given = { backlog: 0, unit: '', sizing, startUpMs: 2 * minuteMs, downAfterMs: 15 * minuteMs };
+
+describe('the replica count', () => {
+  function decide(scaler: Scaler, members: number, minute: number, peak: Situation['forecast']['peak']) {
+    const situation = { ...given, sizing: { ...sizing, busyRatio: 1 }, load: 9, nowMs: minute * minuteMs };
+    return scaler.decide(members, 0.95, { ...situation, forecast: { peak, last: () => 9 } }).members;
+  }
+
+  test('rises by enough for the next half hour, and only once it has to rise', () => {
+    const rising = (aheadMs: number) => (aheadMs > 20 * minuteMs ? 14 : 10);
+    expect([9, 10].map((members) => decide(new Scaler(), members, 0, rising))).toEqual([14, 10]);
+  });
+
+  test('keeps for `downAfter` what was needed, and not the margin of an earlier forecast', () => {
+    const countsAfter = (burst: (aheadMs: number) => number) => {
+      const scaler = new Scaler();
+      let members = 16;
+      return Array.from({ length: 40 }, (_, minute) => {
+        members = decide(scaler, members, minute, minute < 20 ? burst : () => 10);
+        return members;
+      });
+    };
+    expect(countsAfter(() => 16).indexOf(12)).toBe(34);
+    expect(countsAfter((aheadMs) => (aheadMs > 5 * minuteMs ? 16 : 10)).indexOf(12)).toBe(20);
+  });
+});
+
+describe('a day after five days of a daily wave', { timeout: 60_000 }, () => {
+  /** @param factor of the load on the last day */
+  function lastDay(factor: number, isMeasured: boolean) {
+    const [luck, forecast, scaler] = [new Streams(1).of('load'), new LoadForecast(noHistory()), new Scaler()];
+    let [members, drift, shortSlots, unused] = [20, 0, 0, 0];
+    for (let slot = 0; slot < 6 * slotsPerDay; slot++) {
+      const isLastDay = slot >= 5 * slotsPerDay;
+      drift = 0.95 * drift + 0.03 * luck.normal();
+      const usual = 10 - 7 * Math.cos((2 * Math.PI * slot) / slotsPerDay);
+      const load = (isLastDay ? factor : 1) * usual * Math.exp(drift + 0.1 * luck.normal());
+      const seen = isLastDay && !isMeasured ? null : load;
+      if (isLastDay) shortSlots += Number(load > members);
+      if (isLastDay) unused += Math.max(0, members - load) / slotsPerDay;
+      const nowMs = (slot + 1) * slotMs;
+      forecast.take(slot * slotMs, seen);
+      forecast.take(nowMs, null);
+      forecast.renew();
+      if (slot >= 4.9 * slotsPerDay)
+        members = scaler.decide(members, 0.95, { ...given, forecast, nowMs, load: seen }).members;
+    }
+    return { shortSlots, unused };
+  }
+
+  test.each([
+    ['triples', 3, true, 22],
+    ['falls to a quarter', 0.25, true, 4],
+    ['stops', 0, true, 3],
+    ['is not measured', 1, false, 16],
+  ])('the count follows a load that %s', (_, factor, isMeasured, unusedMax) => {
+    const { shortSlots, unused } = lastDay(factor, isMeasured);
+    expect(shortSlots).toBeLessThan(0.05 * slotsPerDay);
+    expect(unused).toBeLessThan(unusedMax);
+  });
+});
