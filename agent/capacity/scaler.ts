@@ -38,7 +38,7 @@ interface Band extends Omit<Count, 'members'> {
 }
 
 /** Members stay as long as so much more load would need them. */
-const keepRoom = { forecast: 1.15, reactive: 1.2 };
+const keepRoom = 1.2;
 /** The reactive rule knows nothing of what comes, and plans for this much more than there is. */
 const reactiveRoom = 1.2;
 /** A load this many times outside of the forecast's 98 % band shows that it is wrong. */
@@ -99,7 +99,7 @@ export class Scaler {
     if (load === 0 && sizing.floor === 0 && soon(0.5) < idleRatio * sizing.perMember)
       return { basis: 'forecast', why: stated('nothing-expected'), least: 0, most: 0 };
     const planned = least > members ? Math.max(covered, peakWhileKept(cover, situation)) : covered;
-    return forecastBand(planned, keepRoom.forecast * soon(cover), cover, situation);
+    return forecastBand(planned, keepRoom * soon(cover), cover, situation);
   }
 }
 
@@ -119,7 +119,7 @@ function reactiveBand(load: number, reason: Statement, { sizing, unit, hasAutosc
     return { basis: 'reactive', why: stated('left-to-autoscaler', { why: reason }), least: 0, most: 0 };
   const least = membersFor(reactiveRoom * load, sizing);
   const why = stated('reactive-rule', { why: reason, load, unit, members: least });
-  return { basis: 'reactive', why, least, most: membersFor(keepRoom.reactive * reactiveRoom * load, sizing) };
+  return { basis: 'reactive', why, least, most: membersFor(keepRoom * reactiveRoom * load, sizing) };
 }
 
 /** What people have announced holds whatever the basis: nobody knows in which minute of a launch its crowd comes. */
