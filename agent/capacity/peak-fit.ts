@@ -9,36 +9,28 @@ type Loads = readonly (number | null)[];
 const memories = [1, 3, 12, 48];
 /** Six hours of forecasts that were held against what came. */
 const scoredMin = 72;
-/** With less than two days of scored forecasts the levels are left out: they would be fitted to one time of day. */
-const scoredForLevelsMin = 576;
-
-const follow = (means: readonly number[], value: number) =>
-  memories.map((slots, i) => (means[i] ?? value) + (value - (means[i] ?? value)) / slots);
 
 /** How the load has run of late, beside what was usual. */
 export class Recent {
-  #usuals: number[] = [];
+  #levels: number[] = [];
   #departures: number[] = [];
-  #lastRoot: number | null = null;
   /** Mean step from one slot to the next. */
   unrest = 0;
 
   take(load: number | null | undefined, usual: number | null | undefined): void {
-    if (usual == null) return;
-    // Also without a sample, so that the levels follow the daily pattern through a gap.
-    this.#usuals = follow(this.#usuals, Math.sqrt(usual));
-    if (load == null) return;
+    if (load == null || usual == null) return;
     const root = Math.sqrt(load);
-    this.unrest += (Math.abs(root - (this.#lastRoot ?? root)) - this.unrest) / 24;
-    this.#lastRoot = root;
+    const follow = (means: readonly number[], value: number) =>
+      memories.map((slots, i) => (means[i] ?? value) + (value - (means[i] ?? value)) / slots);
+    this.unrest += (Math.abs(root - (this.#levels[0] ?? root)) - this.unrest) / 24;
+    this.#levels = follow(this.#levels, root);
     this.#departures = follow(this.#departures, root - Math.sqrt(usual));
   }
 
-  /** What a forecast of the slots ahead goes by, the levels last; null before anything was taken. */
+  /** What a forecast of the slots ahead goes by; null before anything was taken. */
   before(usualAhead: Loads): number[] | null {
-    if (this.#lastRoot === null || usualAhead.length === 0 || usualAhead.includes(null)) return null;
-    const levels = this.#departures.map((departure, i) => departure + this.#usuals[i]!);
-    return [Math.sqrt(Math.max(...(usualAhead as number[]))), ...this.#departures, this.unrest, ...levels];
+    if (this.#levels.length === 0 || usualAhead.length === 0 || usualAhead.includes(null)) return null;
+    return [Math.sqrt(Math.max(...(usualAhead as number[]))), ...this.#departures, this.#levels[2]!, this.unrest];
   }
 }
 
@@ -61,10 +53,10 @@ export function fitPeaks(loads: Loads, usual: Loads, slots: number): PeakFit | n
   if (rows.length < scoredMin) return null;
   const usualUnrest = rows.reduce((sum, { unrest }) => sum + unrest, 0) / rows.length;
   // Mostly the usual one: a burst that is over says little of the next.
-  const scaleAt = (unrest: number) => unrest + 16 * usualUnrest + 1e-6;
-  const weights = robustFit(rows, scaleAt);
+  const scaleAt = (unrest: number) => unrest + 4 * usualUnrest + 1e-6;
+  const weights = leastSquares(rows, ({ unrest }) => scaleAt(unrest) ** -2);
   if (weights === null) return null;
-  const middle = (inputs: readonly number[]) => dot(inputs, weights);
+  const middle = (inputs: readonly number[]) => inputs.reduce((sum, input, i) => sum + input * weights[i]!, 0);
   const errors = Float64Array.from(
     rows,
     ({ inputs, peak, unrest }) => (peak - middle(inputs)) / scaleAt(unrest),
@@ -81,23 +73,8 @@ interface Row {
   readonly unrest: number;
 }
 
-function dot(inputs: readonly number[], weights: Float64Array): number {
-  let sum = 0;
-  for (let i = 0; i < weights.length; i++) sum += inputs[i]! * weights[i]!;
-  return sum;
-}
-
-/** One reweighting step with Huber's weights, so that a few bursts do not set the coefficients for all other slots. */
-function robustFit(rows: readonly Row[], scaleAt: (unrest: number) => number): Float64Array | null {
-  const plain = leastSquares(rows, ({ unrest }) => scaleAt(unrest) ** -2);
-  if (plain === null) return null;
-  const errorOf = ({ inputs, peak }: Row) => Math.abs(peak - dot(inputs, plain));
-  const meanError = rows.reduce((sum, row) => sum + errorOf(row), 0) / rows.length + 1e-6;
-  return leastSquares(rows, (row) => 1 / (scaleAt(row.unrest) * Math.max(errorOf(row), meanError)));
-}
-
 function leastSquares(rows: readonly Row[], weightOf: (row: Row) => number): Float64Array | null {
-  const size = rows[0]!.inputs.length - (rows.length < scoredForLevelsMin ? memories.length : 0);
+  const size = rows[0]!.inputs.length;
   const [matrix, right] = [new Float64Array(size * size), new Float64Array(size)];
   for (const row of rows) {
     const [{ inputs, peak }, weight] = [row, weightOf(row)];

@@ -52,7 +52,7 @@ const idleRatio = 0.02;
 
 /** Decides the count of one workload: up at once, down slowly. */
 export class Scaler {
-  /** The members that were needed at each recent decision. */
+  /** The most that were of use at each look of late. */
   #useful: { readonly atMs: number; readonly members: number }[] = [];
   #wrong: { readonly atMs: number; readonly why: Statement } | null = null;
   #last: { readonly members: number; readonly sinceMs: number } | null = null;
@@ -61,31 +61,29 @@ export class Scaler {
   decide(members: number, cover: number, situation: Situation): Count {
     const { nowMs, load, backlog, sizing, downAfterMs, unwell, unit } = situation;
     if (this.#last?.members !== members || this.#last.sinceMs > nowMs) this.#last = { members, sinceMs: nowMs };
-    const { basis, why, ...band } = withEvent(this.#band(members, cover, situation), cover, situation);
+    const { basis, why, ...band } = withEvent(this.#band(cover, situation), cover, situation);
     const full = membersFull((load ?? 0) + backlog, sizing);
     const least = withinBounds(Math.max(band.least, full), sizing);
     this.#useful = this.#useful.filter(({ atMs }) => atMs <= nowMs && nowMs - atMs < downAfterMs);
     // After a start or a long blindness nothing says that any were spare.
     if (this.#useful.length === 0) this.#useful.push({ atMs: nowMs, members });
     if (basis === 'hold') return { members: Math.max(members, least), basis, why };
-    const most = Math.max(least, withinBounds(band.most, sizing));
-    // A forecast already remembers the recent past: holding its earlier margins too would pay for each burst twice.
-    this.#useful.push({ atMs: nowMs, members: basis === 'forecast' ? least : most });
+    this.#useful.push({ atMs: nowMs, members: Math.max(least, withinBounds(band.most, sizing)) });
     const because = (also: Statement) => ({ basis, why: stated('each', { all: [why, also] }) });
     if (band.least > sizing.ceiling && members <= least)
       return { members: least, ...because(stated('held-at-ceiling', { ceiling: least })) };
     if (least > members && full > band.least)
       return { members: least, ...because(stated('load-fills', { load: load! + backlog, unit, members: full })) };
     if (least >= members) return { members: least, basis, why };
-    const useful = Math.max(most, ...this.#useful.map((look) => look.members));
+    const useful = Math.max(...this.#useful.map((look) => look.members));
     if (useful >= members || nowMs - this.#last.sinceMs < downAfterMs / 3) return { members, basis, why };
     if (unwell !== undefined) return { members, ...because(unwell) };
     const fewer = Math.max(useful, members - Math.ceil(downAtOnceRatio * members));
     return { members: fewer, ...because(stated('spare-for', { members: useful, forMs: downAfterMs })) };
   }
 
-  #band(members: number, cover: number, situation: Situation): Band {
-    const { nowMs, load, forecast, sizing, startUpMs } = situation;
+  #band(cover: number, situation: Situation): Band {
+    const { nowMs, load, unit, forecast, sizing, startUpMs } = situation;
     const wrong = howWrong(situation);
     if (wrong !== null) this.#wrong = { atMs: nowMs, why: wrong };
     else if (Math.abs(nowMs - (this.#wrong?.atMs ?? nowMs)) >= distrustMs) this.#wrong = null;
@@ -98,20 +96,9 @@ export class Scaler {
     const soon = (probability: number) => forecast.peak(startUpMs + keepAheadMs, probability) ?? covered;
     if (load === 0 && sizing.floor === 0 && soon(0.5) < idleRatio * sizing.perMember)
       return { basis: 'forecast', why: stated('nothing-expected'), least: 0, most: 0 };
-    const planned = least > members ? Math.max(covered, peakWhileKept(cover, situation)) : covered;
-    return forecastBand(planned, keepRoom * soon(cover), cover, situation);
+    const why = stated('load-expected', { load: covered, unit, cover: coverName(cover), members: least });
+    return { basis: 'forecast', why, least, most: membersFor(keepRoom * soon(cover), sizing) };
   }
-}
-
-/** New members stay for a while anyway, so a scale-up is sized for that time: one step, ahead of a rising load, in place of several behind it. */
-function peakWhileKept(cover: number, { forecast, startUpMs, downAfterMs }: Situation): number {
-  return forecast.peak(startUpMs + Math.min(downAfterMs, keepAheadMs) + keepAheadMs, cover) ?? 0;
-}
-
-function forecastBand(load: number, keptForLoad: number, cover: number, { sizing, unit }: Situation): Band {
-  const least = membersFor(load, sizing);
-  const why = stated('load-expected', { load, unit, cover: coverName(cover), members: least });
-  return { basis: 'forecast', why, least, most: membersFor(keptForLoad, sizing) };
 }
 
 function reactiveBand(load: number, reason: Statement, { sizing, unit, hasAutoscaler }: Situation): Band {

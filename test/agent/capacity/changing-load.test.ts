@@ -1,36 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { LoadForecast, noHistory, slotMs } from '../../../agent/capacity/load-forecast.ts';
-import { Scaler, type Situation } from '../../../agent/capacity/scaler.ts';
+import { Scaler } from '../../../agent/capacity/scaler.ts';
 import { Streams } from '../../../kernel/random.ts';
 
 const [minuteMs, slotsPerDay] = [60_000, 288];
 const sizing = { perMember: 1, busyRatio: 0.85, partitions: null, zones: 1, floor: 2, ceiling: 100 };
 const given = { backlog: 0, unit: '', sizing, startUpMs: 2 * minuteMs, downAfterMs: 15 * minuteMs };
-
-describe('the replica count', () => {
-  function decide(scaler: Scaler, members: number, minute: number, peak: Situation['forecast']['peak']) {
-    const situation = { ...given, sizing: { ...sizing, busyRatio: 1 }, load: 9, nowMs: minute * minuteMs };
-    return scaler.decide(members, 0.95, { ...situation, forecast: { peak, last: () => 9 } }).members;
-  }
-
-  test('rises by enough for the next half hour, and only once it has to rise', () => {
-    const rising = (aheadMs: number) => (aheadMs > 20 * minuteMs ? 14 : 10);
-    expect([9, 10].map((members) => decide(new Scaler(), members, 0, rising))).toEqual([14, 10]);
-  });
-
-  test('keeps for `downAfter` what was needed, and not the margin of an earlier forecast', () => {
-    const countsAfter = (burst: (aheadMs: number) => number) => {
-      const scaler = new Scaler();
-      let members = 16;
-      return Array.from({ length: 40 }, (_, minute) => {
-        members = decide(scaler, members, minute, minute < 20 ? burst : () => 10);
-        return members;
-      });
-    };
-    expect(countsAfter(() => 16).indexOf(12)).toBe(34);
-    expect(countsAfter((aheadMs) => (aheadMs > 5 * minuteMs ? 16 : 10)).indexOf(12)).toBe(20);
-  });
-});
 
 describe('a day after five days of a daily wave', { timeout: 60_000 }, () => {
   /** @param factor of the load on the last day */
