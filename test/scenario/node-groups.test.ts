@@ -6,6 +6,7 @@ import { pastOf, policyWith } from '../../bench/capacity/fleet.ts';
 import { attachAgent } from '../../chaos/run.ts';
 import { forecastsText } from '../../cli/verbs/forecast.ts';
 import type { ActionName } from '../../model/actions.ts';
+import { nodeGroupActionNames } from '../../sim/adapters/node-groups.ts';
 import { parseScenario } from '../../sim/scenario.ts';
 import { createWorld } from '../../sim/world.ts';
 import { memoryJournal } from '../../stores/journal-memory.ts';
@@ -46,10 +47,13 @@ function operated({ group = {}, count = 3, load = [1], nodes = {}, pool = {} }: 
     scenario: { ...parsed.scenario, load: { pattern: 'replay', peak: 1, recorded } },
     seed: 1,
   });
-  const policy = policyWith({
-    workloads: { worker: { perMember: 140, floor: 6 } },
-    nodes: { mode: 'act', downAfter: '2m', joinWithin: '9m', groups: { pool: { ceiling: 12, ...pool } }, ...nodes },
-  });
+  const policy = policyWith(
+    {
+      workloads: { worker: { perMember: 140, floor: 6 } },
+      nodes: { mode: 'act', downAfter: '2m', joinWithin: '9m', groups: { pool: { ceiling: 12, ...pool } }, ...nodes },
+    },
+    { actions: ['workload.scale', 'node.drain', 'node.uncordon', ...nodeGroupActionNames] },
+  );
   const options = { policy, playbooks: [], journal: memoryJournal(), learned: pastOf(world), tickMs: 2_000 };
   const t = {
     world,
@@ -167,7 +171,8 @@ describe('node groups on the simulator', { timeout: 120_000 }, () => {
 
   test('an agent that is killed during a call does not create twice', () => {
     const t = operated({ pool: { floor: 5 } });
-    while (t.done('node-group.grow').length === 0) t.world.runUntilMs(t.world.clock.nowMs() + 10);
+    for (let i = 0; i < 6_000 && t.done('node-group.grow').length === 0; i++)
+      t.world.runUntilMs(t.world.clock.nowMs() + 10);
     t.restart();
     t.until(4);
     expect([t.pool.launches, t.done('node-group.grow').length]).toEqual([2, 1]);
