@@ -1,4 +1,6 @@
 export const nodeGroups = {
+  control: '제어',
+  'give each a name of its own': '각각 고유한 이름을 지정하세요',
   'Grew *': '* 확장함',
   'Removed a node from *': '*에서 노드 제거함',
   'Parked a node of *': '*의 노드를 절전 상태로 전환함',
