@@ -47,7 +47,7 @@ export const capacityWords = {
     t`a new member serves after ${durationInWords(it.startUpMs)}: the slowest of ${countedText(it.starts, 'start')}`,
   'start-up-unknown': (it: { assumedMs: number }) =>
     t`how long a member takes to start is unknown; ${durationInWords(it.assumedMs)} are assumed`,
-  'limited-by-partitions': (it: Members) => t`members beyond ${members(it)} would have no partition to consume`,
+  'limited-by-partitions': (it: Members) => t`with more than ${members(it)}, some would have no partition to consume`,
   'limited-by-shared': (it: Members & Load & { more: number }) =>
     t`more than ${members(it)} do not help: ${it.more} served only ${loadInWords(it)} with a backlog, which suggests a shared database or lock`,
   'limit-unknown': () => t`the scaling limit is unknown`,

@@ -10,7 +10,7 @@ export const forecasts = {
   'its latency is unknown': '지연 시간을 알 수 없음',
   'a new member serves after {0}: the slowest of {1}': '새 멤버 준비에 {0} 소요: {1} 중 최댓값',
   'how long a member takes to start is unknown; {0} are assumed': '멤버 시작 시간을 몰라 {0} 가정',
-  'members beyond {0} would have no partition to consume': '{0}를 넘으면 할당할 파티션이 없음',
+  'with more than {0}, some would have no partition to consume': '{0}를 넘으면 할당할 파티션이 없음',
   'more than {0} do not help: {1} served only {2} with a backlog, which suggests a shared database or lock':
     '{0}를 넘으면 효과 없음: {1}개일 때도 적체 중 처리량이 {2}에 그쳐 데이터베이스나 락 병목으로 보임',
   'the scaling limit is unknown': '증설 효과의 한계를 알 수 없음',
