@@ -25,7 +25,7 @@ export function growMoves(survey: Survey, add: number, why: Statement): Move[] {
       name: 'add-nodes',
       actions: [{ name: 'node-group.grow', target: targetOf(survey), params: { to } }],
       why,
-      expect: [`nodeGroup.desired(target) >= ${to}.0`],
+      expect: [`pool.desired(target) >= ${to}.0`],
       costPerHour: costOf(survey, step),
     };
   });
@@ -41,12 +41,12 @@ export function holdMoves(survey: Survey, from: number, wanted: number, why: Sta
     ...(control.by === 'floor'
       ? {
           actions: [{ name: 'node-group.set-floor', target, params: { to } }],
-          expect: [`nodeGroup.floor(target) == ${to}.0`],
+          expect: [`pool.floor(target) == ${to}.0`],
           costPerHour: costOf(survey, Math.max(0, to - desired)),
         }
       : {
           actions: [{ name: 'node-group.reserve', target, params: { nodes: to } }],
-          expect: [`nodeGroup.reserved(target) == ${to}.0`],
+          expect: [`pool.reserved(target) == ${to}.0`],
           costPerHour: costOf(survey, to - from),
         }),
   }));
@@ -72,7 +72,7 @@ export function memberMove(
     about: { kind: 'resource', id: `${survey.group.id}/${id}` },
     actions: [{ name: action, target: targetOf(survey), params: { member: id } }],
     why,
-    expect: [`nodeGroup.memberState(target, ${JSON.stringify(id)}) ${is}`],
+    expect: [`pool.memberState(target, ${JSON.stringify(id)}) ${is}`],
     costPerHour: costOf(survey, state === 'parked' && nodes < 0 ? 0 : nodes),
   };
 }
