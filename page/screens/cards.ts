@@ -7,7 +7,6 @@ import { forecastsView } from '../../agent/views/forecasts.ts';
 import type { Need } from '../../agent/views/needs-you.ts';
 import { muteView, notificationsView, pagingWarnings } from '../../agent/views/notifications.ts';
 import { type Html, html } from '../../agent/views/page/html.ts';
-import { showsNoDifference } from '../../agent/views/plan-reason.ts';
 import { approvalCautions, reasonLines } from '../../agent/views/proposal.ts';
 import { momentText } from '../../agent/views/rollout-text.ts';
 import { entityKey } from '../../model/entity.ts';
@@ -16,6 +15,7 @@ import { actionName, clockTime } from '../../model/text.ts';
 import { phrase, t, term, translated } from '../../model/words/language.ts';
 import { dialogButton, keyCap, reasonField } from '../dialog.ts';
 import { comingUp } from './forecast.ts';
+import { rehearsalLines } from './rehearsal-lines.ts';
 import { rolloutPlan } from './rollout.ts';
 import { calmDuration, list, type Scene, storyLink } from './screen.ts';
 
@@ -27,7 +27,7 @@ const doing: Readonly<Record<Incident['state'], string>> = {
   verifying: phrase('The agent is checking whether it helped.'),
   abstained: phrase('The agent does not know the cause.'),
   escalated: phrase('The agent has escalated it to an operator.'),
-  resolved: phrase('It is over.'),
+  resolved: phrase('It is resolved.'),
 };
 
 /** A card is only for what wants an answer. The first has the keys, and alone is red. */
@@ -88,24 +88,9 @@ function bothRoads({ agent, knowledge, nowMs, needs }: Scene, question: Approval
   const coming = comingUp(
     forecastsView(knowledge, { nowMs, inventory: agent.inventory(), about: entityKey(cause.entity) }),
   );
-  const loss = (road: 'withPlan' | 'doNothing') => {
-    if (rehearsal.status !== 'rehearsed') return road === 'withPlan' ? [t`not rehearsed: ${rehearsal.why}`] : [];
-    const [lostMs, horizon] = [rehearsal[road][1], calmDuration(rehearsal.horizonMs)];
-    if (showsNoDifference(rehearsal)) {
-      const same =
-        lostMs < 1_000
-          ? t`the twin sees no difference: service holds for the next ${horizon} with or without this plan`
-          : t`the twin sees no difference: service suffers for ${calmDuration(lostMs)} of the next ${horizon} with or without this plan`;
-      return road === 'withPlan' ? [same] : [];
-    }
-    return [
-      lostMs < 1_000
-        ? t`in rehearsal, service holds for the next ${horizon}`
-        : t`in rehearsal, service suffers for ${calmDuration(lostMs)} of the next ${horizon}`,
-    ];
-  };
+  const loss = rehearsalLines(rehearsal);
   const price = [
-    ...loss('withPlan'),
+    ...loss.withPlan,
     ...(question.planReason === null ? [] : [question.planReason]),
     ...(gain === undefined ? [] : [gain]),
     ...steps.flatMap(({ predict }) => (predict === null ? [] : t`expected: ${claimText(predict)}`)),
@@ -126,7 +111,7 @@ function bothRoads({ agent, knowledge, nowMs, needs }: Scene, question: Approval
     ...approvedBy.map((person) => t`${person} has approved`),
   ];
   return html`<div><h3>${planHeading(question, needs)}</h3><p>${summary}</p>${stepList(does)}${list([...price, ...reasonLines(proposal)])}</div>
-<div><h3>${t`If nobody answers`}</h3><p>${t`The approval request expires at ${clockTime(expiresAtMs)}, and this plan does not run.`}</p>${list([...coming, ...loss('doNothing'), ...answers])}</div>`;
+<div><h3>${t`If nobody answers`}</h3><p>${t`The approval request expires at ${clockTime(expiresAtMs)}, and this plan does not run.`}</p>${list([...coming, ...loss.doNothing, ...answers])}</div>`;
 }
 
 /** A rollout has no rehearsal; what counts is what it installs, where, when, and why it asks. */
@@ -137,7 +122,7 @@ function rolloutRoads({ rollout, rule, why, expiresAtMs, approvedBy, need, from 
     ...approvedBy.map((person) => t`${person} has approved`),
   ];
   return html`<div><h3>${t`Patch rollout ${rollout.id}`}</h3>${rolloutPlan(rollout)}</div>
-<div><h3>${t`Why it asks`}</h3><p>${why} <code>${rule}</code></p>${list([t`The approval request expires at ${momentText(expiresAtMs)}, and this plan does not run.`, ...answers])}</div>`;
+<div><h3>${t`Why approval is needed`}</h3><p>${why} <code>${rule}</code></p>${list([t`The approval request expires at ${momentText(expiresAtMs)}, and this plan does not run.`, ...answers])}</div>`;
 }
 
 /** Where an incident has several plans, each is named by its decision and its author. */
@@ -166,7 +151,7 @@ function answerButtons(
   const number = /\d+$/.exec(incidentId)?.[0] ?? incidentId;
   const path = `/v1/approvals/${id}/answer`;
   const plan = html`${rollout ? rolloutPlan(rollout) : stepList(does)}${list(approvalCautions(proposal))}<p>${t`Risk: ${term(risk)}.`} ${t`The rule ${rule} requires approval: ${why}`}</p>
-<p><small>${t`Your answer holds for plan ${planHash.slice(0, 6)} of ${id} alone. If the plan or a check changes, it is withdrawn.`}</small></p>`;
+<p><small>${t`Your answer applies only to plan ${planHash.slice(0, 6)} of ${id}. If the plan or a check changes, it is withdrawn.`}</small></p>`;
   const typed = html`<label>${t`Type ${number} to approve`}<input required pattern="${number}" inputmode="numeric" autocomplete="off"></label>`;
   return [
     dialogButton({

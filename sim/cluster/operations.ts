@@ -8,6 +8,7 @@ import type { SimInstance, SimNode } from './instance.ts';
 import { forgetInstance, instanceRef, isAlive, startInstance, takeDown } from './instances.ts';
 import { restartJob, stopJob } from './jobs.ts';
 import { controlReaches } from './network.ts';
+import { operateNodeGroup } from './node-group-operations.ts';
 import { powerOff, powerOn } from './nodes.ts';
 import { addInstance, placeOn } from './placement.ts';
 import { campaign, transferLeader } from './raft.ts';
@@ -91,6 +92,7 @@ export function operate(state: ClusterState, spec: ActionSpec, done: Done): void
   const run = operations[spec.name] as ((state: ClusterState, spec: ActionSpec, done: Done) => void) | undefined;
   const { engine } = state;
   if (engine !== null && spec.name in engine.shape.hands) soon(state, () => operateEngine(engine, spec), done);
+  else if (spec.target.kind === 'node-group') soon(state, () => operateNodeGroup(state, spec), done);
   else if (run === undefined) soon(state, () => refused(`the simulator cannot do ${spec.name}`), done);
   else run(state, spec, done);
 }
@@ -144,8 +146,9 @@ function scale(state: ClusterState, id: string, to: number): OperationResult {
     startInstance(state, instance);
     added++;
   }
-  if (to > had && added === 0) return refused('no node has room');
-  workload.desired = to > had ? had + added : to;
+  const mayWait = state.nodeGroups.size > 0;
+  if (to > had && added === 0 && !mayWait) return refused('no node has room');
+  workload.desired = to > had && !mayWait ? had + added : to;
   state.news.event({ kind: 'workload', id }, 'workload.scaled', { from: had, to: workload.desired });
   return ok(`scaled to ${workload.desired}`);
 }

@@ -140,7 +140,7 @@ test('what init writes is checked, tested and observes only; a second init chang
   expect(await bench.run('init new --cluster orders')).toMatchObject({ exitCode: 0 });
   expect(await bench.run('config show --config new/homeostat.yaml')).toMatchObject({ exitCode: 0 });
   expect((await bench.run('policy lint --config new/homeostat.yaml')).stdout).toContain('mode observe');
-  expect((await bench.run('policy test new/policy.yaml')).stdout).toContain('2 of 2 examples hold');
+  expect((await bench.run('policy test new/policy.yaml')).stdout).toContain('2 of 2 tests pass');
   expect(await bench.run('init new')).toMatchObject({ exitCode: 1 });
 });
 
@@ -154,7 +154,7 @@ test('lists, exports and verifies the journal, and finds what was changed in it'
   expect(exported.map((row) => row.seq)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);
   expect(await bench.run('audit verify')).toMatchObject({
     exitCode: 0,
-    stdout: expect.stringContaining('the chain holds'),
+    stdout: expect.stringContaining('the hash chain is intact'),
   });
   await forge(join(bench.folder, 'journal.db'));
   const broken = await bench.run('audit verify -o json');

@@ -7,6 +7,7 @@ import { actionName, countedText, durationText } from '../../../model/text.ts';
 import { costInWords } from '../../../model/words/en/capacity.ts';
 import { roughly } from '../../../model/words/en/numbers.ts';
 import { phrase, t } from '../../../model/words/language.ts';
+import { sentence } from '../../../model/words/sentence.ts';
 import type { CapacityBook } from '../../knowledge/capacity-book.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
 import type { Row } from '../ask/answer-parts.ts';
@@ -38,25 +39,34 @@ export function savingsOf(
   });
   const {
     nodes = [],
+    groups = [],
     scaled = [],
     watched = [],
   } = Object.groupBy(accounts, ({ last, changes }) =>
-    last.status === null ? 'nodes' : changes > 0 ? 'scaled' : 'watched',
+    last.nodeGroup !== undefined ? 'groups' : last.status === null ? 'nodes' : changes > 0 ? 'scaled' : 'watched',
   );
+  const isChanged = ({ last, changes }: Account) => changes > 0 || last.nodeGroup!.acts;
   const resized = done.filter(({ plan }) => plan.playbook === 'capacity-resize');
   const refused = new Map(decided.map((one) => [entityKey(one.plan.cause.entity), one]))
     .values()
     .filter(({ verdict }) => verdict?.effect === 'deny');
   return {
-    answer: answerOf(nodes, scaled),
+    answer: answerOf(nodes, scaled, groups.filter(isChanged)),
     parts: {
-      [phrase('What capacity saved, and what it cost in SLO time')]: [
+      [phrase('Savings from capacity planning, and their cost in SLO time')]: [
         ...scaled.map(scaledRow),
         ...nodes.map(nodesRow),
+        ...groups.filter(isChanged).map(groupRow),
         ...resized.map((one) => resizedRow(one, nowMs)),
       ],
-      [phrase('What the plan would have done, beside what happened')]: watched.map(watchedRow),
-      [phrase('What more could be had, at which risk')]: [
+      [phrase('Recommended capacity compared with actual capacity')]: [
+        ...watched.map(watchedRow),
+        ...groups.filter((one) => !isChanged(one)).map(watchedGroupRow),
+      ],
+      [phrase('Unused nodes')]: groups.flatMap(({ last }) =>
+        last.nodeGroup!.unused.map((one) => ({ lead: last.entity.id, text: sentence(one) })),
+      ),
+      [phrase('Further savings and their risk')]: [
         ...[...scaled, ...watched].flatMap(otherCovers),
         ...refused.map(refusedRow),
       ],
@@ -77,8 +87,8 @@ const savedBy = (account: Account) =>
   priced(account, ({ would, forMs, had }) => (would.awake?.memberMs ?? account.sum.membersMax * forMs) - had.memberMs);
 
 /** Members run on nodes, so the two are never added up. */
-function answerOf(nodes: readonly Account[], scaled: readonly Account[]): string {
-  const byNodes = nodes.map(savedBy).filter(({ ms }) => ms > 0);
+function answerOf(nodes: readonly Account[], scaled: readonly Account[], groups: readonly Account[]): string {
+  const byNodes = [...nodes, ...groups].map(savedBy).filter(({ ms }) => ms > 0);
   const [saved, unit] = byNodes.length > 0 ? [byNodes, t`node-hours`] : [scaled.map(savedBy), t`member-hours`];
   if (saved.length === 0) return '';
   const cost = saved.map((one) => one.cost).reduce(addCosts);
@@ -86,14 +96,14 @@ function answerOf(nodes: readonly Account[], scaled: readonly Account[]): string
     (cost.money ?? cost.kWh) === null
       ? `${hoursText(saved.reduce((sum, { ms }) => sum + ms, 0))} ${unit}`
       : costInWords({ ...cost, carbonGrams: null }).replace(', ', t` and `);
-  return byNodes.length > 0 ? t` Parking saved ${amount}.` : t` Scaling saved ${amount}.`;
+  return byNodes.length > 0 && groups.length === 0 ? t` Parking saved ${amount}.` : t` Scaling saved ${amount}.`;
 }
 
 function scaledRow(account: Account): Row {
   const { last, sum, changes } = account;
   const { ms, cost } = savedBy(account);
   const by = `${countedText(changes, 'planned change')}${last.status?.hasAutoscaler ? t` and its autoscaler` : ''}`;
-  const saved = t`${by} saved ${hoursText(ms)} member-hours (${costInWords(cost)}) beside a fixed ${sum.membersMax}, its highest count.`;
+  const saved = t`${by} saved ${hoursText(ms)} member-hours (${costInWords(cost)}) compared with a fixed count of ${sum.membersMax}, its peak.`;
   return {
     lead: last.entity.id,
     text: t`${saved} Under-provisioned ${timeText(sum.had.shortMs)}; an SLO was missed ${timeText(sum.sloLostMs)}, whatever the cause.`,
@@ -105,11 +115,29 @@ function nodesRow(account: Account): Row {
   return { lead: t`Nodes`, text: t`${hoursText(ms)} node-hours parked (${costInWords(cost)}).` };
 }
 
+function groupRow(account: Account): Row {
+  const { last, sum } = account;
+  const { ms, cost } = savedBy(account);
+  const saved = t`${hoursText(ms)} node-hours saved (${costInWords(cost)}) against a fixed ${sum.membersMax}, its highest count.`;
+  return { lead: last.entity.id, text: t`${saved} Instances waited for a node ${timeText(sum.had.shortMs)}.` };
+}
+
+function watchedGroupRow(account: Account): Row {
+  const { last, sum } = account;
+  const { cost } = priced(account, ({ would, had }) => (would.planned ?? had).memberMs - had.memberMs);
+  const [had, planned] = [sum.had, sum.would.planned ?? sum.had].map(({ memberMs }) => hoursText(memberMs));
+  return {
+    lead: last.entity.id,
+    text: t`${had!} node-hours; the plan would have used ${planned!} (${costInWords(cost, 'exceptZero')}).`,
+    command: `homeostat forecast ${shellQuote(last.entity.id)}`,
+  };
+}
+
 function resizedRow({ id, plan }: Decision, nowMs: number): Row {
   const since = timesCost(plan.costPerHour!, (nowMs - plan.atMs) / hourMs);
   return {
     lead: plan.cause.entity.id,
-    text: t`New limits, since which: ${costInWords(since, 'exceptZero')}.`,
+    text: t`Resource limits changed; cost difference since then: ${costInWords(since, 'exceptZero')}.`,
     evidence: [id],
   };
 }
@@ -121,8 +149,8 @@ function watchedRow(account: Account): Row {
   } = account;
   const had = t`${hoursText(sum.had.memberMs)} member-hours${status!.hasAutoscaler ? t` by its autoscaler` : ''} in ${durationText(sum.forMs)}`;
   const text = isMeasured(account)
-    ? t`${had}, too few ${timeText(sum.had.shortMs)}. The plan: ${trialText(account, status!.cover)}`
-    : t`${had}. What one member serves is unknown, so nothing can be compared.`;
+    ? t`${had}, under-provisioned ${timeText(sum.had.shortMs)}. As recommended: ${trialText(account, status!.cover)}`
+    : t`${had}. The capacity per member is unknown, so no comparison is possible.`;
   return { lead: entity.id, text, command: `homeostat forecast ${shellQuote(entity.id)}` };
 }
 
@@ -139,17 +167,19 @@ function otherCovers(account: Account): Row[] {
     .filter((cover) => cover !== status!.cover && would[cover]!.memberMs !== (would[status!.cover] ?? had).memberMs)
     .sort()
     .map((cover) => ({ lead: entity.id, text: t`With cover ${cover}: ${trialText(account, cover)}` }));
-  return rows.length > 0 ? rows : [{ lead: entity.id, text: t`No other cover would have changed its count.` }];
+  return rows.length > 0
+    ? rows
+    : [{ lead: entity.id, text: t`No other \`cover\` setting would have changed its replica count.` }];
 }
 
 function trialText(account: Account, cover: string): string {
   const { ms, cost } = priced(account, ({ would, had }) => (would[cover] ?? had).memberMs - had.memberMs);
   const { shortMs } = account.sum.would[cover] ?? account.sum.had;
-  return t`${ms > 0 ? t`${hoursText(ms)} member-hours more` : t`${hoursText(ms)} member-hours fewer`} (${costInWords(cost, 'exceptZero')}), and too few ${timeText(shortMs)}.`;
+  return t`${ms > 0 ? t`${hoursText(ms)} member-hours more` : t`${hoursText(ms)} member-hours fewer`} (${costInWords(cost, 'exceptZero')}), and under-provisioned ${timeText(shortMs)}.`;
 }
 
 function refusedRow({ id, plan, verdict }: Decision): Row {
-  const cost = plan.costPerHour === undefined ? '' : t` Each hour: ${costInWords(plan.costPerHour, 'exceptZero')}.`;
+  const cost = plan.costPerHour === undefined ? '' : t` Cost per hour: ${costInWords(plan.costPerHour, 'exceptZero')}.`;
   return {
     lead: plan.cause.entity.id,
     text: t`${actionName(plan.steps[0]!.action)} was held back by ${verdict!.rule}.${cost}`,
