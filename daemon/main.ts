@@ -119,11 +119,7 @@ async function serve(given: Omit<TimedOptions, 'notifiers'>, opened: AsyncDispos
     clock: time.clock,
   });
   opened.defer(api.close);
-  if (isOverheard(config.api))
-    logger.warn(
-      { host: config.api.host },
-      'the API listens without TLS, so tokens can be read in transit; set api.tls',
-    );
+  if (isOverheard(config.api)) logger.warn({ host: config.api.host }, 'no TLS: tokens can be read in transit');
   const leadership = new Leadership({ ...options, notifiers, fleet, inference }, agentOptions, watched, face, watch);
   opened.defer(() => leadership.end());
   opened.defer(tellRejections(logger));
