@@ -2,7 +2,8 @@ import { type ActionName, type ActionSpec, actionCatalogue } from '../../model/a
 import type { Instance, InventoryPart } from '../../model/inventory.ts';
 import type { GroupMember, NodeGroup } from '../../model/node-group.ts';
 import type { SimWorkload } from '../cluster/instance.ts';
-import { quotaLeft, type SimMachine, type SimNodeGroup } from '../cluster/node-groups.ts';
+import type { SimMachine, SimNodeGroup } from '../cluster/node-group-spec.ts';
+import { quotaLeft } from '../cluster/node-groups.ts';
 import type { ClusterState } from '../cluster/state.ts';
 
 export const nodeGroupActionNames = (Object.keys(actionCatalogue) as ActionName[]).filter(

@@ -1,6 +1,7 @@
 import type { ActionSpec } from '../../model/actions.ts';
 import { type OperationResult, ok, refused } from './answers.ts';
-import { quotaLeft, reconcile, type SimNodeGroup, terminate } from './node-groups.ts';
+import type { SimNodeGroup } from './node-group-spec.ts';
+import { quotaLeft, reconcile, terminate } from './node-groups.ts';
 import { powerOff, powerOn } from './nodes.ts';
 import type { ClusterState } from './state.ts';
 

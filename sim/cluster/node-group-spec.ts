@@ -1,3 +1,5 @@
+import type { GroupMember } from '../../model/node-group.ts';
+
 /** A cloud's group of nodes. Times are ms since the start of the run. */
 export interface NodeGroupSpec {
   readonly id: string;
@@ -17,4 +19,25 @@ export interface NodeGroupSpec {
   /** These launches, counted from 1, run and never join. */
   readonly neverJoins: readonly number[];
   readonly interruptions: readonly { readonly node: string; readonly atMs: number }[];
+}
+
+/** A node has the id of its machine. */
+export interface SimMachine {
+  readonly id: string;
+  readonly zone: string | null;
+  readonly createdAtMs: number;
+  state: GroupMember['state'];
+  interruptionAtMs?: number;
+  emptySinceMs?: number | undefined;
+}
+
+export interface SimNodeGroup {
+  readonly spec: NodeGroupSpec;
+  readonly beganAtMs: number;
+  readonly machines: Map<string, SimMachine>;
+  desired: number;
+  min: number;
+  reserved: number;
+  launches: number;
+  isRebalancing: boolean;
 }

@@ -1,32 +1,10 @@
-import type { GroupMember } from '../../model/node-group.ts';
 import { leaveGroups } from './consumers.ts';
 import { forgetInstance } from './instances.ts';
-import type { NodeGroupSpec } from './node-group-spec.ts';
+import type { NodeGroupSpec, SimMachine, SimNodeGroup } from './node-group-spec.ts';
 import { createNode, powerOff } from './nodes.ts';
 import type { ClusterState } from './state.ts';
 
 /** The cloud: it launches and terminates machines, gives spot notices and evens out zones. */
-
-/** A node has the id of its machine. */
-export interface SimMachine {
-  readonly id: string;
-  readonly zone: string | null;
-  readonly createdAtMs: number;
-  state: GroupMember['state'];
-  interruptionAtMs?: number;
-  emptySinceMs?: number | undefined;
-}
-
-export interface SimNodeGroup {
-  readonly spec: NodeGroupSpec;
-  readonly beganAtMs: number;
-  readonly machines: Map<string, SimMachine>;
-  desired: number;
-  min: number;
-  reserved: number;
-  launches: number;
-  isRebalancing: boolean;
-}
 
 /** As on AWS. */
 const noticeMs = 120_000;

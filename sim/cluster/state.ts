@@ -6,7 +6,7 @@ import type { Shape } from '../../twin/shapes/shape.ts';
 import type { AgeFifo } from './age-fifo.ts';
 import type { Effects } from './effects.ts';
 import type { InstanceColumns, NodeColumns, SimConsumer, SimInstance, SimNode, SimWorkload } from './instance.ts';
-import type { SimNodeGroup } from './node-groups.ts';
+import type { SimNodeGroup } from './node-group-spec.ts';
 import type { NormalRows } from './normal-rows.ts';
 import type { SimPackages } from './packages.ts';
 import type { PartitionColumns, Partitions } from './partitions.ts';
