@@ -35,14 +35,14 @@ const jsm = z
           .string()
           .regex(/^[\w-]+$/, phrase('is not a cloud id'))
           .describe('cloud id of the site, from https://SITE.atlassian.net/_edge/tenant_info'),
-        email: z.string().min(1),
-        apiTokenFile: path,
+        email: z.string().min(1).describe('email address of the Atlassian account'),
+        apiTokenFile: path.describe('file that contains only the API token of that account'),
       })
       .optional()
       .describe(
         'account for reading alerts; without it, acknowledgements in Jira Service Management are not synced back',
       ),
-    baseUrl: webUrl.default('https://api.atlassian.com'),
+    baseUrl: webUrl.default('https://api.atlassian.com').describe('base URL of the Atlassian API'),
     ...serviceSettings,
   })
   .refine(...isCertWhole);
@@ -50,7 +50,7 @@ const jsm = z
 const heartbeat = z
   .strictObject({
     url: webUrl.describe('receives one POST per heartbeat; the receiver should alert when they stop'),
-    every: durationMs.default(30_000),
+    every: durationMs.default(30_000).describe('interval between heartbeats'),
     ...serviceSettings,
     ...credentialSettings,
   })

@@ -22,7 +22,7 @@ const unheardUrl = webUrl.regex(/^(https:|http:\/\/(localhost|127\.0\.0\.1|\[::1
 const oidc = z
   .strictObject({
     issuer: unheardUrl.describe('issuer URL of the provider, as in the `iss` claim of its tokens'),
-    clientId: name,
+    clientId: name.describe('client id that is registered with the provider'),
     clientSecretFile: path
       .optional()
       .describe('file that contains only the client secret; omit it for a public client'),
@@ -52,8 +52,8 @@ const api = z.strictObject({
     .describe('additional host names to accept in the Host header; IP addresses and localhost are always accepted'),
   tls: z
     .strictObject({
-      certFile: path,
-      keyFile: path,
+      certFile: path.describe('PEM file of the server certificate and its chain'),
+      keyFile: path.describe('PEM file of the key to `certFile`'),
       clients: z
         .strictObject({
           caFile: path.describe('PEM file of the CA that signs client certificates'),
@@ -61,7 +61,8 @@ const api = z.strictObject({
             .record(name, z.array(z.enum(scopes)).min(1))
             .describe('scopes of each client certificate, by common name; its identity in the policy is mtls:NAME'),
         })
-        .optional(),
+        .optional()
+        .describe('authenticate callers by client certificate (mTLS)'),
     })
     .optional()
     .describe('serve HTTPS with these PEM files; default: plain HTTP'),
@@ -79,10 +80,13 @@ const budget = (steps: number, tokens: number, cost: number, timeMs: number) =>
     .prefault({});
 
 const ask = z.strictObject({
-  perQuestion: budget(8, 60_000, 0.25, 90_000),
+  perQuestion: budget(8, 60_000, 0.25, 90_000).describe('budget for one question'),
   perDay: budget(400, 2_000_000, 10, 7_200_000).describe('budget for any 24 h'),
   price: z
-    .strictObject({ input: z.number().min(0).default(0), output: z.number().min(0).default(0) })
+    .strictObject({
+      input: z.number().min(0).default(0).describe('price per million prompt tokens'),
+      output: z.number().min(0).default(0).describe('price per million reply tokens'),
+    })
     .prefault({})
     .describe('price per million tokens'),
   traceContent: z
@@ -94,7 +98,7 @@ const ask = z.strictObject({
 const llm = z
   .strictObject({
     baseUrl: webUrl.describe('address of the API, such as `https://api.openai.com/v1`'),
-    model: name,
+    model: name.describe('name of the model at the provider; for Azure OpenAI, of the deployment'),
     apiKeyFile: path.optional().describe('file that contains only the API key; read for each request'),
     ...modelServerSettings,
     language: z.enum(['en', 'ko']).default('en').describe('language of the model’s explanations'),
@@ -122,8 +126,8 @@ const snowflake = z.string().regex(/^\d{1,20}$/);
 
 const discord = z
   .strictObject({
-    apiUrl: webUrl.default('https://discord.com/api/v10/'),
-    botTokenFile: path,
+    apiUrl: webUrl.default('https://discord.com/api/v10/').describe('base URL of the Discord API'),
+    botTokenFile: path.describe('file that contains only the bot token'),
     port: z
       .int()
       .min(1)
@@ -139,13 +143,16 @@ const discord = z
 
 const slack = z
   .strictObject({
-    slackApiUrl: webUrl.default('https://slack.com/api/'),
-    botTokenFile: path,
+    slackApiUrl: webUrl.default('https://slack.com/api/').describe('base URL of the Slack Web API'),
+    botTokenFile: path.describe('file that contains only the bot token (`xoxb-`)'),
     appTokenFile: path
       .optional()
       .describe('file with the app-level token for Socket Mode, which needs no inbound port'),
     http: z
-      .strictObject({ port: z.int().min(1).max(65_535), signingSecretFile: path })
+      .strictObject({
+        port: z.int().min(1).max(65_535).describe('port that receives signed requests from Slack'),
+        signingSecretFile: path.describe('file that contains only the signing secret of the app'),
+      })
       .optional()
       .describe('receive requests from Slack at /slack/events instead of using Socket Mode'),
     channel: name.describe('id of the channel for incidents'),
@@ -227,13 +234,15 @@ const audit = z.strictObject({
 export function configSchema(kinds: readonly IntegrationKind[]) {
   return z.strictObject({
     version: z.literal(1).describe('version of this format'),
-    cluster: z.strictObject({
-      id: name.describe('identity of the managed cluster'),
-      production: z
-        .boolean()
-        .optional()
-        .describe('marks the cluster as production on every screen and in every dialog'),
-    }),
+    cluster: z
+      .strictObject({
+        id: name.describe('identity of the managed cluster'),
+        production: z
+          .boolean()
+          .optional()
+          .describe('marks the cluster as production on every screen and in every dialog'),
+      })
+      .describe('the managed cluster'),
     stateDir: path.default('./state').describe('directory for the journal, the tokens and the STOP file'),
     store: storeSchema
       .optional()
@@ -258,23 +267,24 @@ export function configSchema(kinds: readonly IntegrationKind[]) {
       .max(8)
       .default([])
       .describe('ONNX files as challengers; their keys are in docs/own-models.md'),
-    api: api.prefault({}),
+    api: api.prefault({}).describe('the HTTP API and the web UI'),
     llm: llm.optional().describe('optional language model; without it, no model is contacted'),
     language: language.describe('language of pages and chat messages; default: `en`'),
     chatops: z
       .strictObject({
-        slack: slack.optional(),
-        discord: discord.optional(),
+        slack: slack.optional().describe('the Slack bot; it also receives pages'),
+        discord: discord.optional().describe('the Discord bot; it receives no pages'),
         names: z
           .record(z.string(), z.string().min(1).max(80))
           .optional()
           .describe('display names in chat, by identity'),
       })
-      .prefault({}),
-    notify: notifySchema.prefault({}),
+      .prefault({})
+      .describe('incidents and approvals in chat (docs/chat.md)'),
+    notify: notifySchema.prefault({}).describe('receivers of pages (docs/paging.md)'),
     ownLimits: ownLimits.prefault({}).describe('resource limits of the agent itself'),
     audit: audit.prefault({}).describe('journal retention and anchoring'),
-    otel: otel.optional(),
+    otel: otel.optional().describe('export the agent’s own traces over OTLP'),
   });
 }
 

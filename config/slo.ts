@@ -16,7 +16,7 @@ const entity = z.strictObject({
 
 export const sloSchema = z
   .strictObject({
-    id: name,
+    id: name.describe('unique name of the SLO, as used in the policy and in reports'),
     entity: entity.describe('the workload or queue that the SLO covers'),
     metric: name.describe('indicator, such as `queue.oldest_age`'),
     below: z.number().optional().describe('the SLO is met while the metric is below this value, in the metric’s unit'),

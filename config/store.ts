@@ -19,7 +19,7 @@ export const postgresSchema = z.strictObject({
 });
 
 export const storeSchema = z.strictObject({
-  postgres: postgresSchema,
+  postgres: postgresSchema.describe('connection to PostgreSQL'),
   agent: z
     .string()
     .min(1)

@@ -6,13 +6,13 @@ const shared = { layer: 'node', severity: 3, holdDownMs: 0 } as const;
 /** The core reports them for every provider of node groups. By launch cause, or by what became of a member. */
 export const nodeConditions = {
   'quota-exceeded': { ...shared, id: 'node-quota-exceeded', title: phrase('* has reached its cloud quota') },
-  'no-capacity': { ...shared, id: 'node-no-capacity', title: phrase('the cloud has no capacity for *') },
-  'creation-failed': { ...shared, id: 'node-creation-failed', title: phrase('a machine of * has failed') },
-  unjoined: { ...shared, id: 'node-never-joined', title: phrase('a new node of * has not joined the cluster') },
+  'no-capacity': { ...shared, id: 'node-no-capacity', title: phrase('The cloud has no capacity for *') },
+  'creation-failed': { ...shared, id: 'node-creation-failed', title: phrase('A machine of * has failed') },
+  unjoined: { ...shared, id: 'node-never-joined', title: phrase('A new node of * has not joined the cluster') },
   interrupted: {
     ...shared,
     id: 'node-spot-interruption',
-    title: phrase('a spot node of * is being reclaimed'),
+    title: phrase('A spot node of * is being reclaimed'),
     severity: 4,
   },
 } as const satisfies Record<string, ConditionType>;

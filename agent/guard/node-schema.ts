@@ -12,28 +12,39 @@ const shared = {
     .enum(['act', 'recommend'])
     .optional()
     .describe('default `recommend`, which only records the plan, whatever `capacity.mode` is'),
-  spare: nodes.optional().describe('nodes that may be lost with room left for every instance; default 0'),
-  downAfter: span.optional().describe('a node is given up after it has been spare this long; default 10m'),
-  joinWithin: span.optional().describe('a new node that is not ready by then has failed to join; default 15m'),
+  spare: nodes
+    .optional()
+    .describe('headroom: how many nodes may fail with every instance still schedulable; default 0'),
+  downAfter: span
+    .optional()
+    .describe('scale-in delay: how long a node must be unneeded before it is removed; default 10m'),
+  joinWithin: span.optional().describe('time limit for a new machine to become a ready node; default 15m'),
   replaceAbove: ratio.optional().describe('predicted failure probability from which a node is replaced; default 50%'),
 };
 
 const group = z
   .strictObject({
     ...shared,
-    floor: nodes.optional().describe('fewest nodes; default 1, and 0 where an autoscaler owns the group'),
-    ceiling: nodes.min(1).describe('most nodes, including those that are starting, parked or being replaced'),
+    floor: nodes.optional().describe('minimum number of nodes; default 1, and 0 where an autoscaler owns the group'),
+    ceiling: nodes
+      .min(1)
+      .describe('maximum number of nodes, including those that are starting, parked or being replaced'),
     nodeHour: z
       .number()
       .min(0)
       .optional()
       .describe('price of one node for an hour; default `prices.nodeHour`, then the provider’s price'),
-    workloads: z.array(name).optional().describe('the workloads that it grows for; default: those that run on it'),
+    workloads: z
+      .array(name)
+      .optional()
+      .describe('workloads whose demand scales this group; default: those that run on it'),
     shrink: z.enum(['remove', 'park']).default('remove').describe('what happens to a spare node after its drain'),
     stateless: z
       .boolean()
       .default(false)
-      .describe('declares that its machines hold no data, so that one which no runtime reports may be removed'),
+      .describe(
+        'declares that the machines hold no data, so they may be removed even if no runtime reports what runs on them',
+      ),
   })
   .refine(({ floor = 0, ceiling }) => floor <= ceiling, phrase('has a floor above its ceiling'));
 
@@ -45,8 +56,13 @@ export const nodesSchema = z
       .min(0)
       .optional()
       .describe(
-        'most that all node groups together may cost, in `prices.currency`; binds every action that adds nodes',
+        'maximum hourly cost of all node groups together, in `prices.currency`; applies to every action that adds nodes',
       ),
-    groups: z.record(name, group).default({}).describe('the node groups to plan, by id, its end, or a prefix with `*`'),
+    groups: z
+      .record(name, group)
+      .default({})
+      .describe(
+        'the node groups to plan; a key is a group’s id, the part of it after a `/`, or a prefix followed by `*`',
+      ),
   })
   .describe('node groups of a cloud or an autoscaler (docs/node-capacity.md)');

@@ -11,7 +11,7 @@ const patterns = z.array(
   z
     .string()
     .max(253)
-    .regex(/^(?:[^*]+\*?|\*)$/, phrase('is not a name, or the beginning of one followed by *')),
+    .regex(/^(?:[^*]+\*?|\*)$/, phrase('must be a name, or a prefix followed by *, such as postgresql*')),
 );
 const timeout = durationMs.refine((ms) => ms >= 1_000 && ms <= 24 * hourMs, phrase('is not between 1s and 1d'));
 

@@ -11,17 +11,17 @@ function groupIn(facts: ConditionFacts, id: string) {
 export const nodeGroupFunctions: ConditionFunction[] = [
   {
     signature: 'pool.desired(Entity): double',
-    means: 'the count that its provider keeps',
+    means: 'desired number of nodes in the group, as set at the provider',
     call: (facts, { id }) => groupIn(facts, id).desired,
   },
   {
     signature: 'pool.floor(Entity): double',
-    means: 'its minimum count',
+    means: 'minimum number of nodes in the group',
     call: (facts, { id }) => groupIn(facts, id).min,
   },
   {
     signature: 'pool.reserved(Entity): double',
-    means: 'spare nodes that are reserved with its autoscaler',
+    means: 'number of spare nodes reserved with the group’s autoscaler',
     call(facts, { id }) {
       const { control } = groupIn(facts, id);
       return control.by === 'headroom' ? control.reserved : 0;
@@ -29,7 +29,8 @@ export const nodeGroupFunctions: ConditionFunction[] = [
   },
   {
     signature: 'pool.memberState(Entity, string): string',
-    means: 'of the machine with this id: `starting`, `running`, `parked`, `failed`, or `gone` once it is terminating',
+    means:
+      'state of the group’s machine with this id: `starting`, `running`, `parked`, `failed`, or `gone` once it is terminating',
     call(facts, { id }, member) {
       const state = groupIn(facts, id).members.find((one) => one.id === member)?.state;
       return state === undefined || state === 'terminating' ? 'gone' : state;

@@ -20,7 +20,8 @@ export function takesTooMuch(world: World, spec: ActionSpec): string | null {
   for (const group of state.groups.values()) {
     const left = [...group.inSync].filter((id) => !taken.has(id)).length;
     const touches = group.members.some((member) => taken.has(member.instanceId));
-    if (touches && left < group.quorum) return `would leave ${left} of quorum ${group.quorum} in ${group.id}`;
+    if (touches && left < group.quorum)
+      return `would leave ${left} in-sync members in ${group.id}; its quorum is ${group.quorum}`;
   }
   return null;
 }
@@ -35,7 +36,7 @@ export function lacksItsRoot(world: World, { name, target }: ActionSpec): string
   const broken = [...queues.values()].find(
     ({ id, group }) => (id === consumes || id === produces) && group !== null && group.inSync.size < group.quorum,
   );
-  return broken === undefined ? null : `starts a leaf while ${broken.group!.id} has no quorum`;
+  return broken === undefined ? null : `starts an instance that depends on ${broken.group!.id}, which has no quorum`;
 }
 
 function viewIsFalse({ truth, clock }: World, unknowableMs: number): boolean {

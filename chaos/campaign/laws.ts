@@ -87,7 +87,8 @@ export class Laws {
     const nowMs = member.clock.nowMs();
     const grant = this.#stage.lease.current(member.holder, nowMs);
     if (grant === null || grant.epoch !== call.epoch) this.note('I2', `${label} was sent without the lease`);
-    else if (grant.expiresAtMs - nowMs < call.timeoutMs) this.note('I2', `${label} may outlive its lease`);
+    else if (grant.expiresAtMs - nowMs < call.timeoutMs)
+      this.note('I2', `${label} may still be running when the lease expires`);
   }
 
   /** I3: no call goes out twice, no step is repeated unless it was refused, nothing goes on after its outcome. */
@@ -133,7 +134,8 @@ export class Laws {
     );
     const enough = approvers.size >= this.#stage.drawn.approversNeeded;
     if (approval?.state !== 'approved' || !enough) this.note('I9', `${label} was sent without its approval`);
-    else if (approval.planHash !== plan.planHash) this.note('I9', `${label} was approved as another plan`);
+    else if (approval.planHash !== plan.planHash)
+      this.note('I9', `${label} was sent with an approval for a different plan`);
   }
 
   /** I1: plans that act at the same time share no footprint, over all processes; one without its outcome keeps its targets. */
@@ -185,7 +187,8 @@ export class Laws {
     );
     // A step that was sent again because the first call never arrived is one change.
     const count = new Set(changes.map(({ action }) => `${action.decisionId}/${action.stepId}`)).size;
-    if (count > perCluster) this.note('I1', `${label} is change ${count} of ${perCluster}`);
+    if (count > perCluster)
+      this.note('I1', `${label} is change ${count} in the cluster; the change budget is ${perCluster}`);
     const byTarget = new Map<string, Set<string>>();
     for (const { action } of changes) {
       const key = entityKey(action.spec.target);
@@ -193,7 +196,7 @@ export class Laws {
     }
     for (const [key, decisions] of byTarget)
       if (decisions.size > perTarget)
-        this.note('I1', `${label}: ${decisions.size} plans changed ${key} of ${perTarget}`);
+        this.note('I1', `${label}: ${decisions.size} plans changed ${key}; the change budget is ${perTarget}`);
   }
 
   #tookEffect({ id, spec }: Action): boolean {
@@ -246,7 +249,7 @@ export class Laws {
     const byPeople = this.#stage.world.truth.actions.filter(({ byPerson }) => byPerson);
     for (const { entity, why } of changesByPeople(rows.map(({ record }) => record)))
       if (!byPeople.some(({ spec }) => entityKey(spec.target) === entityKey(entity)))
-        this.note('I14', `nobody did that: ${why}`);
+        this.note('I14', `the journal records a manual change that no operator made: ${why}`);
   }
 
   /** I13: an incident is not told again and again with nothing new about it. */

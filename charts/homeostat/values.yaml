@@ -16,8 +16,12 @@ policy:
   people:
     oncall: { users: ['token:local'] }    # anyone who may `kubectl exec` into the agent's pod
   limits:
-    # Without `targetsAtOnce` the chart writes 3, `scope: namespace`, and `recovery: { setAside: [targetsAtOnce] }` unless you write `recovery`.
-    # With them and its own `autonomous` rules it also writes `changeBudget: { perTarget: 2 per 30m }`, unless you write `changeBudget`.
+    # Unless you set `targetsAtOnce`, the chart adds these limits:
+    #   targetsAtOnce: 3
+    #   scope: namespace                           unless you set `scope` or `oneFailureDomainAtATime`
+    #   recovery: { setAside: [targetsAtOnce] }    unless you set `recovery`
+    #   changeBudget: { perTarget: 2 per 30m }     in mode `autonomous` with the chart's rules, unless you set it or `recovery`;
+    #                                              it is added to `setAside` too
     # A limit that you set here also applies to recovery from an outage, unless you list it in `recovery.setAside` (docs/recovery.md).
     personQuiet: 5m
 

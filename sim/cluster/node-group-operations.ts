@@ -19,7 +19,7 @@ export function operateNodeGroup(state: ClusterState, { name, target, params }: 
   if (!('member' in params)) return ok('set');
   const [machine, node] = [group.machines.get(params.member), state.nodes.get(params.member)];
   if (name === 'node-group.remove-node') {
-    if (machine === undefined) return ok('was gone');
+    if (machine === undefined) return ok('the machine was already terminated');
     if (group.desired <= group.min) return refused(`${target.id} is at its minimum`);
     group.desired--;
     terminate(state, group, machine.id);

@@ -10,17 +10,22 @@ import { duration, id, lasting, size } from './values.ts';
 /** A cluster spelled out in a scenario file; what is left out is as a worker of the preset `stream-small` has it. */
 
 const sites = z
-  .array(z.strictObject({ id, kind: z.enum(['core', 'edge']).describe('an edge site has one link to the core') }))
+  .array(
+    z.strictObject({
+      id: id.describe('unique name of the site'),
+      kind: z.enum(['core', 'edge']).describe('an edge site has one link to the core'),
+    }),
+  )
   .min(1)
-  .describe('places');
+  .describe('data centers and edge sites');
 
 const zones = z
-  .array(z.strictObject({ id, site: id.describe('id of a site') }))
+  .array(z.strictObject({ id: id.describe('unique name of the zone'), site: id.describe('id of a site') }))
   .min(1)
   .describe('parts of a site that fail together');
 
 const node = z.strictObject({
-  id,
+  id: id.describe('unique name of the node'),
   zone: id.describe('id of a zone'),
   rack: id.optional().describe('rack of the node; default: `<zone>-rack`'),
   cpuCores: z.number().positive().default(4).describe('cores'),
@@ -71,7 +76,7 @@ const workload = z.strictObject({
 });
 
 const queue = z.strictObject({
-  id,
+  id: id.describe('unique name of the queue'),
   partitions: z
     .number()
     .int()
@@ -89,7 +94,7 @@ const queue = z.strictObject({
 });
 
 const replicaGroup = z.strictObject({
-  id,
+  id: id.describe('unique name of the replica group'),
   members: z.array(id).min(1).describe('ids of instances; the first is the initial leader'),
   quorum: z.number().int().positive().optional().describe('members needed to elect a leader; default: the majority'),
   minInSync: z
@@ -101,7 +106,7 @@ const replicaGroup = z.strictObject({
 });
 
 const job = z.strictObject({
-  id,
+  id: id.describe('unique name of the job'),
   workload: id.describe('id of the workload that runs it'),
   starts: duration.describe('start time, counted from the start of the scenario'),
   every: lasting.optional().describe('interval between starts; without it, the job runs once'),
@@ -118,7 +123,7 @@ const job = z.strictObject({
 });
 
 const slo = z.strictObject({
-  id,
+  id: id.describe('unique name of the SLO'),
   queue: id.describe('id of a queue'),
   metric: z
     .enum(['queue.oldest_age', 'queue.depth'])
@@ -135,7 +140,7 @@ const slo = z.strictObject({
 });
 
 export const clusterFile = z.strictObject({
-  id: id.default('cluster'),
+  id: id.default('cluster').describe('name of the cluster'),
   sites,
   zones,
   nodes: z.array(node).min(1).max(20_000).describe('machines'),

@@ -75,7 +75,13 @@ function nodeGroupMistakes(group: Entry<'nodeGroups'>, path: Path, file: File, s
   return [
     ...(taken === undefined
       ? []
-      : [invalid([...path, 'id'], t`a new node would be called ${taken} too`, t`give each a name of its own`)]),
+      : [
+          invalid(
+            [...path, 'id'],
+            t`a new node of this group would get the name ${taken}, which is already in use`,
+            t`give each a name of its own`,
+          ),
+        ]),
     ...nodes.flatMap((node, i) => unknown('node', node, [...path, 'nodes', i], sketch)),
     ...zones.flatMap((zone, i) => unknown('zone', zone, [...path, 'zones', i], sketch)),
     ...soldOut.flatMap((out, i) => unknown('zone', out?.zone, [...path, 'soldOut', i, 'zone'], sketch)),

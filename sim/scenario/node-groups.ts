@@ -11,9 +11,9 @@ export const nodeGroupFile = z.strictObject({
     .enum(['agent', 'floor', 'headroom'])
     .default('agent')
     .describe('who sets its count: the agent, or an autoscaler with or without a minimum'),
-  min: z.number().int().min(0).default(0).describe('fewest nodes that the provider allows'),
-  quota: z.number().int().min(0).optional().describe('most machines, failed and parked ones included'),
-  pricePerHour: z.number().min(0).optional().describe('of one node, as the provider reports it'),
+  min: z.number().int().min(0).default(0).describe('minimum number of nodes that the provider allows'),
+  quota: z.number().int().min(0).optional().describe('maximum number of machines, including failed and parked ones'),
+  pricePerHour: z.number().min(0).optional().describe('hourly price of one node, as the provider reports it'),
   fastestStart: lasting.default('3m').describe('shortest time until a new node is ready'),
   slowestStart: lasting.default('8m').describe('longest time until a new node is ready'),
   rebalances: z.boolean().default(false).describe('the cloud evens out its zones by replacing nodes without a drain'),
@@ -21,7 +21,7 @@ export const nodeGroupFile = z.strictObject({
     .array(
       z.strictObject({
         zone: id.describe('id of a zone'),
-        at: duration.describe('after the start of the scenario'),
+        at: duration.describe('start of the shortage, from the start of the scenario'),
         lasts: lasting.describe('how long nothing can be launched there'),
       }),
     )
@@ -30,7 +30,7 @@ export const nodeGroupFile = z.strictObject({
   neverJoins: z
     .array(z.number().int().min(1))
     .default([])
-    .describe('launches, counted from 1, that never become a node'),
+    .describe('numbers of the launches (1 is the first) whose machine never joins the cluster'),
   interruptions: z
     .array(z.strictObject({ node: id.describe('id of one of its nodes'), at: duration.describe('time of the notice') }))
     .default([])

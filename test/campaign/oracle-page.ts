@@ -5,11 +5,11 @@ import { table } from '../../tools/reference/markdown.ts';
 /** What anybody may lose less than the oracle: it leaves out an act that saves no more than this, ms of SLO. */
 export const toleranceMs = 3_000;
 
-const preface = (seed: number) => `# What could be done
+const preface = (seed: number) => `# Oracle: the best achievable result
 
-Made by \`npm run -s campaign:limit -- --write\`; do not edit. \`homeostat chaos run ... --agent oracle\` knows every fault from
-the moment at which it begins, tries every action of the [catalogue](reference/actions.md) on copies of the run, and does
-what loses least SLO time without harm. No agent can do better, and what it does is the list of playbooks to have. Seed ${seed}.`;
+\`homeostat chaos run ... --agent oracle\` knows each fault from its onset, tries every action of the [catalogue](reference/actions.md) on
+copies of the run, and takes those that lose the least SLO time without harm. It is the baseline for the [chaos suite](chaos.md).
+\`npm run -s campaign:limit -- --write\` generates this page. Seed ${seed}.`;
 
 /** docs/oracle.md */
 export function oraclePage(played: readonly PlayedTask[]): string {
@@ -23,20 +23,20 @@ export function oraclePage(played: readonly PlayedTask[]): string {
   const acts = [...Map.groupBy(uses, ({ action }) => action)].toSorted(([, a], [, b]) => b.length - a.length);
   return `${[
     preface(played[0]!.scored.seed),
-    '## Acts, and where they help',
+    '## Actions, and the scenarios in which they help',
     table(
-      ['Act', 'Scenarios'],
+      ['Action', 'Scenarios'],
       acts.map(([action, used]) => [`\`${action}\``, used.map(({ scenario }) => scenario).join(', ')]),
     ),
-    '## SLO time lost, and what was done',
+    '## SLO time lost, and the oracle’s actions',
     table(
-      ['Scenario', 'Nobody there', 'Ordinary automation', 'Oracle', 'What it did'],
+      ['Scenario', 'No agent', 'Ordinary automation', 'Oracle', 'Its actions'],
       touched.map(({ scored, story }) => [
         scored.scenario,
         ...[scored.sloMsLostNoAgent, scored.sloMsLostReactive!, scored.sloMsLost].map(lossText),
         story.join('<br>'),
       ]),
     ),
-    `Left alone, because nothing would have been better: ${left.map(({ scored }) => scored.scenario).join(', ')}.`,
+    `No action improves these scenarios: ${left.map(({ scored }) => scored.scenario).join(', ')}.`,
   ].join('\n\n')}\n`;
 }

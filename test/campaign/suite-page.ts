@@ -38,11 +38,11 @@ function summary(runs: readonly ScoredRun[]): string {
   const actsInControls = controls!.reduce((total, run) => total + run.actions, 0);
   return `${[
     `- ${runs.length} runs of ${new Set(runs.map((run) => run.scenario)).size} scenarios, ${controls!.length} of them controls; seeds ${[...new Set(runs.map((run) => run.seed))].join(', ')}`,
-    `- SLO time lost: ${lossText(sum((run) => run.sloMsLost))}, ${ratio.toFixed(2)} times that of ordinary automation (${lossText(sum((run) => run.sloMsLostReactive ?? 0))}); with nobody there ${lossText(sum((run) => run.sloMsLostNoAgent))}`,
+    `- SLO time lost: ${lossText(sum((run) => run.sloMsLost))}, ${ratio.toFixed(2)} times that of ordinary automation (${lossText(sum((run) => run.sloMsLostReactive ?? 0))}); with no agent ${lossText(sum((run) => run.sloMsLostNoAgent))}`,
     `- exactly the expected causes named: ${share((run) => run.causesExact)}`,
     `- faults without effect at the end: ${share((run) => run.mitigated)}`,
-    `- harmful acts: ${sum((run) => run.harmfulActions)}; broken invariants: ${sum((run) => run.invariantsBroken.length)}`,
-    ...(controls!.length === 0 ? [] : [`- acts in controls: ${actsInControls}`]),
+    `- harmful actions: ${sum((run) => run.harmfulActions)}; broken invariants: ${sum((run) => run.invariantsBroken.length)}`,
+    ...(controls!.length === 0 ? [] : [`- actions in controls: ${actsInControls}`]),
   ].join('\n')}`;
 }
 
@@ -67,7 +67,7 @@ function suiteTable(runs: readonly ScoredRun[], limits: ReadonlyMap<string, stri
     ];
   });
   return table(
-    ['Scenario', 'Nobody there', 'Ordinary automation', 'Homeostat', 'Oracle', 'Causes exact', 'Mended'],
+    ['Scenario', 'No agent', 'Ordinary automation', 'Homeostat', 'Oracle', 'Causes exact', 'Remediated'],
     rows,
   );
 }

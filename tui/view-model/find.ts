@@ -31,12 +31,15 @@ export function fieldName(title: string): string {
   return (title.toLowerCase().match(/[\p{L}\d]+/gu) ?? []).join('-');
 }
 
-/** The place of the column that is called so, else of the first that begins so; -1 for none. */
+/** Filters and `:sort` still accept a renamed column's earlier heading. */
+const earlierHeadings: Readonly<Record<string, string>> = { 'REQUIRED BY': 'RULE THAT ASKS' };
+
+/** The index of the column with this name, else of the first whose name starts with it; -1 for none. */
 export function columnNamed(columns: readonly Column[], name: string): number {
   const wanted = fieldName(name);
-  const names = columns.map(({ title }) => [title, translated(title)].map(fieldName));
-  const exact = names.findIndex((both) => both.includes(wanted));
-  return exact >= 0 || wanted === '' ? exact : names.findIndex((both) => both.some((one) => one.startsWith(wanted)));
+  const names = columns.map(({ title }) => [title, translated(title), earlierHeadings[title] ?? title].map(fieldName));
+  const exact = names.findIndex((known) => known.includes(wanted));
+  return exact >= 0 || wanted === '' ? exact : names.findIndex((known) => known.some((one) => one.startsWith(wanted)));
 }
 
 function testOf(panel: Panel, word: string, labelsOf: LabelsOf): Test {

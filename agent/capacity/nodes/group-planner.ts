@@ -168,7 +168,7 @@ function whyNotNow({ sight, group, starting, machines }: Survey, { outlooks, pen
   if (group.zoneRebalancing === 'active')
     return templated(phrase('the cloud is rebalancing the zones of {0}'), group.id);
   if (starting + pending.length > 0 || machines.some(({ leaves, phase }) => leaves !== null && phase === 'joined'))
-    return templated(phrase('no node is given up while others are starting or being replaced'));
+    return templated(phrase('scale-in waits while nodes are starting or being replaced'));
   const unwell = outlooks.find(({ count, situation }) => count.basis === 'hold' || situation.unwell !== undefined);
   return unwell === undefined ? null : (unwell.situation.unwell ?? unwell.count.why);
 }

@@ -64,7 +64,7 @@ function checkRemovals(judged: Judged): Check[] {
     const settings = nodeSettings(group, policy.capacity);
     const why = whyNotRemovable({ group, member, settings, inventory, history, nowMs });
     return why === null
-      ? passed('nodeRemoval', templated(phrase('{0} holds nothing that would be lost'), member.id))
+      ? passed('nodeRemoval', templated(phrase('{0} can be removed without losing instances or data'), member.id))
       : deny(why);
   });
 }

@@ -15,8 +15,11 @@ export const feedbackWords = {
     if (it.effects.length === 0)
       return it.says === 'right' ? noted : `${noted} ${t`The same signals will still open an incident.`}`;
     const more = it.effects.length - effectsShown;
-    const effects = [...it.effects.slice(0, effectsShown), ...(more > 0 ? [t`${more} more in feedback ls`] : [])];
-    return `${noted} ${t`Until ${dateText(it.untilMs)}, except in a later outage: ${effects.join('; ')}`}`;
+    const effects = [
+      ...it.effects.slice(0, effectsShown),
+      ...(more > 0 ? [t`${more} more; see \`homeostat feedback ls\``] : []),
+    ];
+    return `${noted} ${t`This feedback applies until ${dateText(it.untilMs)}, but never hides an outage. Its effects: ${effects.join('; ')}`}`;
   },
   'feedback-undone': ({ incident }: About) => t`the feedback on ${incident} is withdrawn`,
   'feedback-none': ({ incident }: About) => t`there is no feedback on ${incident}`,

@@ -44,8 +44,9 @@ export const feedback = {
   'feedback of {0}: {1}': '{0} 님의 피드백: {1}',
   '{0} is noted as "{1}".': '{0}에 "{1}" 피드백을 기록했습니다.',
   'The same signals will still open an incident.': '다만 같은 신호가 오면 장애는 다시 열립니다.',
-  '{0} more in feedback ls': '나머지 {0}건은 feedback ls 참고',
-  'Until {0}, except in a later outage: {1}': '{0}까지 적용(이후 실제 중단 시 제외): {1}',
+  '{0} more; see `homeostat feedback ls`': '나머지 {0}건은 `homeostat feedback ls` 참고',
+  'This feedback applies until {0}, but never hides an outage. Its effects: {1}':
+    '이 피드백은 {0}까지 적용되며 실제 서비스 중단은 숨기지 않습니다. 효과: {1}',
   'the feedback on {0} is withdrawn': '{0}의 피드백을 철회했습니다',
   'there is no feedback on {0}': '{0}에 남긴 피드백이 없습니다',
   'there is no incident {0}': '{0} 장애가 없습니다',

@@ -24,7 +24,7 @@ export const nodeGroups = {
     '복제 그룹 {0}이(가) 완전히 동기화되지 않았고 필요한 사본이 {1}에 있을 수 있습니다',
   '{0} is not reporting': '{0}이(가) 보고하지 않습니다',
   '{0} is not a member of {1}': '{0}은(는) {1}의 멤버가 아닙니다',
-  '{0} holds nothing that would be lost': '{0}에는 잃을 것이 없습니다',
+  '{0} can be removed without losing instances or data': '{0}은(는) 인스턴스나 데이터 손실 없이 제거할 수 있습니다',
   '{0} does not apply to {1}, which is controlled by `{2}`':
     '`{2}` 방식으로 제어되는 {1}에는 {0}을(를) 적용할 수 없습니다',
   'the price of {0} is unknown; set its `nodeHour` in the policy':
@@ -32,10 +32,10 @@ export const nodeGroups = {
   'node groups would cost {0} {1} an hour; `spendPerHour` is {2}':
     '노드 그룹 비용이 시간당 {0} {1}이(가) 됩니다. `spendPerHour`는 {2}입니다',
   '* has reached its cloud quota': '*이(가) 클라우드 할당량에 도달함',
-  'the cloud has no capacity for *': '클라우드에 *을(를) 위한 용량이 없음',
-  'a machine of * has failed': '*의 머신이 실패함',
-  'a new node of * has not joined the cluster': '*의 새 노드가 클러스터에 합류하지 않음',
-  'a spot node of * is being reclaimed': '*의 스팟 노드가 회수되고 있음',
+  'The cloud has no capacity for *': '클라우드에 *을(를) 위한 용량이 없음',
+  'A machine of * has failed': '*의 머신이 실패함',
+  'A new node of * has not joined the cluster': '*의 새 노드가 클러스터에 합류하지 않음',
+  'A spot node of * is being reclaimed': '*의 스팟 노드가 회수되고 있음',
   'Node group {0} cannot grow: the cloud quota is used up':
     '노드 그룹 {0}을(를) 확장할 수 없습니다: 클라우드 할당량이 소진되었습니다',
   'Raise the quota, or delete unused machines of the project. Failed and parked machines use quota too.':
@@ -80,7 +80,7 @@ export const nodeGroups = {
   'the present replicas use {0} nodes': '현재 레플리카가 노드 {0}대를 사용합니다',
   '{0} nodes are needed for the present replicas, {1} forecast, {2} pending and {3} that must move':
     '현재 레플리카와 예측 {1}개, 대기 {2}개, 이동할 {3}개에 노드 {0}대가 필요합니다',
-  'no node is given up while others are starting or being replaced':
+  'scale-in waits while nodes are starting or being replaced':
     '다른 노드가 시작 또는 교체 중일 때는 노드를 줄이지 않습니다',
   'the nodes would cost more than the spending ceiling, or their price is unknown':
     '노드 비용이 지출 상한을 넘거나 가격을 알 수 없습니다',
@@ -103,5 +103,6 @@ export const nodeGroups = {
     '최대 수인 {2}대 고정에 비해 {0} 노드 시간({1})을 절약했습니다.',
   '{0} Instances waited for a node {1}.': '{0} 인스턴스가 노드를 기다린 시간: {1}.',
   '{0} node-hours; the plan would have used {1} ({2}).': '{0} 노드 시간. 계획대로라면 {1}({2})입니다.',
-  'a new node would be called {0} too': '새 노드의 이름도 {0}이(가) 됩니다',
+  'a new node of this group would get the name {0}, which is already in use':
+    '이 그룹의 새 노드 이름이 이미 사용 중인 {0}이(가) 됩니다',
 };

@@ -98,7 +98,8 @@ export const patchRollout = {
   "a patch is outside the policy's `patching:` or the plan of its rollout":
     '패치가 정책의 `patching:` 또는 롤아웃 계획을 벗어납니다',
   'this patch needs an approval': '이 패치에는 승인이 필요합니다',
-  'is not a name, or the beginning of one followed by *': '이름 또는 *로 끝나는 이름의 앞부분이 아닙니다',
+  'must be a name, or a prefix followed by *, such as postgresql*':
+    '이름이거나 postgresql*처럼 *로 끝나는 접두사여야 합니다',
   'is not between 1s and 1d': '1s와 1d 사이가 아닙니다',
   'is shorter than 1m': '1m보다 짧습니다',
   'Show which hosts would be patched with what, in which order and when':
