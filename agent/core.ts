@@ -3,6 +3,7 @@ import type { CommandRequest, CommandResult } from '../model/command.ts';
 import type { ActionId, DecisionId, EntityRef } from '../model/entity.ts';
 import type { FleetNews } from '../model/fleet.ts';
 import type { Observation, Trust } from '../model/observation.ts';
+import type { OwnModelRecord } from '../model/own-model.ts';
 import type { ClusterPicture } from '../model/picture.ts';
 import type { Plan, Rehearsal } from '../model/plan.ts';
 import type { AgentRecord } from '../model/record.ts';
@@ -49,6 +50,8 @@ export type CoreInput =
       readonly model: string;
       readonly output: readonly number[] | null;
     }
+  /** A change to an entry of `models:`, such as a new version that is ready to run. */
+  | { readonly type: 'own-model'; readonly record: OwnModelRecord }
   | { readonly type: 'command'; readonly request: CommandRequest }
   | ({ readonly type: 'taken' } & Taken)
   | ({ readonly type: 'fleet' } & FleetNews)

@@ -3,7 +3,7 @@ import type { CommandResult } from '../model/command.ts';
 import type { ActionId, ClusterId, DecisionId, EntityRef } from '../model/entity.ts';
 import type { Hearsay } from '../model/observation.ts';
 import type { Outcome } from '../model/outcome.ts';
-import type { OwnModel } from '../model/own-model.ts';
+import { type ConfiguredModel, competingModels } from '../model/own-model.ts';
 import { isPatching, type PredictedEffect } from '../model/plan.ts';
 import type { Statement } from '../model/statement.ts';
 import type { UserCause } from '../model/user-cause.ts';
@@ -75,7 +75,7 @@ export type AgentOptions = PlannerScope['options'] & {
   readonly queriedSeriesMax?: number;
   /** It comes with the product. */
   readonly diskModel?: FailureModel | undefined;
-  readonly ownModels?: readonly OwnModel[];
+  readonly ownModels?: readonly ConfiguredModel[];
   /** It runs beside the agent that acts, to be compared with it: it plans and judges, and neither asks nor begins anything. */
   readonly shadows?: boolean;
 };
@@ -114,7 +114,7 @@ export function createAgentState(
   knowledge: Knowledge = createKnowledge(),
   learned: ReadonlyMap<string, string> = new Map(),
 ): AgentState {
-  const analysis = restoreAnalysis(knowledge, learned, options.ownModels);
+  const analysis = restoreAnalysis(knowledge, learned, competingModels(options.ownModels ?? [], knowledge.ownModels));
   return {
     options,
     monitor: createMonitor(options),
@@ -182,6 +182,10 @@ function monitor(agent: AgentState, log: StepLog, nowMs: number, inputs: readonl
         break;
       case 'inferred':
         agent.analysis.own.hear(input);
+        break;
+      case 'own-model':
+        log.note({ ...input.record, atMs: nowMs });
+        agent.analysis.own.all = competingModels(agent.options.ownModels ?? [], agent.knowledge.ownModels);
         break;
       case 'policy':
         takePolicy(agent, log, nowMs, input);

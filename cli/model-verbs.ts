@@ -1,5 +1,5 @@
 import { phrase } from '../model/words/language.ts';
-import { columns, type VerbEntry, watching, why } from './verb-entry.ts';
+import { columns, since, type VerbEntry, watching, why } from './verb-entry.ts';
 
 const column = ['--column <name>', phrase('column with the values; default: the last one that holds numbers')] as const;
 const encoding = ['--encoding <name>', phrase('encoding of the file, if it is not detected')] as const;
@@ -37,6 +37,21 @@ export const modelVerbs: readonly VerbEntry[] = [
     options: [why],
     example: 'homeostat models rollback queue/orders:queue.depth --why "it swings"',
     load: async () => (await import('./verbs/models.ts')).rollBackModel,
+  },
+  {
+    name: 'models export',
+    args: '[name]',
+    summary: phrase('Print training data for a model of `models`, with outcomes and feedback: CSV, or JSON lines with -o json'),
+    options: [
+      ['--task <task>', phrase('forecast or failure, in place of a name'), ['forecast', 'failure']],
+      ['--minutes <count>', phrase('with --task forecast: minutes of input; default 60')],
+      ['--metric <name>', phrase('with --task forecast: only this metric')],
+      ['--series <series>', phrase('only this series, as models ls names it')],
+      ['--stride <minutes>', phrase('minutes between two rows of a series; default 1')],
+      since,
+    ],
+    example: 'homeostat models export --task forecast --minutes 120 --metric queue.enqueued --since 7d',
+    load: async () => (await import('./verbs/models-export.ts')).exportTrainingData,
   },
   {
     name: 'backtest detect',

@@ -4,10 +4,11 @@ import type { Spent } from '../model/answer.ts';
 import type { Problem } from '../model/problem.ts';
 import type { Slo } from '../model/slo.ts';
 import type { UserCause } from '../model/user-cause.ts';
-import { t } from '../model/words/language.ts';
+import { t, translated } from '../model/words/language.ts';
 import { compileCause } from './causes.ts';
 import { compileIntegration, type IntegrationConfig, type IntegrationKind } from './integrations.ts';
 import type { ModelServer } from './model-server.ts';
+import { type ModelSettings, modelProblem } from './models.ts';
 import { compileNotify, type NotifyConfig } from './notify.ts';
 import { type Outbound, withPaths } from './outbound.ts';
 import { type ConfigSurroundings, readConfig } from './read-config.ts';
@@ -65,7 +66,7 @@ export interface TlsConfig {
 }
 
 /** `homeostat.yaml`, checked and compiled once: defaults filled in, durations in ms, every path absolute. */
-export interface Config {
+export interface Config extends ModelSettings {
   /** The file that it was read from. */
   readonly file: string;
   readonly cluster: { readonly id: string; readonly production?: boolean | undefined };
@@ -81,7 +82,6 @@ export interface Config {
   readonly integrations: readonly IntegrationConfig[];
   readonly slos: readonly Slo[];
   readonly causes?: readonly UserCause[];
-  readonly models: RawConfig['models'];
   readonly api: {
     readonly host: string;
     readonly port: number;
@@ -120,6 +120,11 @@ export function parseConfig(text: string, fileName: string, surroundings: Config
     const message = t`an edge keeps its journal itself: write either store or edge`;
     return { ok: false, problems: [{ code: 'CONFIG_VALUE', message, where: read.where(['edge']), hint: null }] };
   }
+  const problem = modelProblem(read.value);
+  if (problem !== null) {
+    const { path, message, hint } = problem;
+    return { ok: false, problems: [{ code: 'CONFIG_VALUE', message: translated(message), where: read.where(path), hint }] };
+  }
   return { ok: true, config: compileConfig(read.value, resolve(fileName)), warnings: read.warnings };
 }
 
@@ -154,7 +159,9 @@ function compileConfig(raw: RawConfig, file: string): Config {
     integrations: raw.integrations.map(compileIntegration),
     slos: raw.slos.map(compileSlo),
     ...(raw.causes.length > 0 && { causes: raw.causes.map(compileCause) }),
-    models: raw.models.map((model) => ({ ...model, file: inFolder(model.file) })),
+    models: raw.models.map((model) => ({ ...model, file: model.file && inFolder(model.file) })),
+    ...(raw.mlflow && { mlflow: withPaths(raw.mlflow, inFolder) }),
+    ...(raw.retrain && { retrain: withPaths(raw.retrain, inFolder) }),
     api: {
       host: raw.api.host,
       port: raw.api.port,

@@ -3,6 +3,7 @@ import { phrase } from '../model/words/language.ts';
 import { causesSchema } from './causes.ts';
 import { type IntegrationKind, integrationsSchema } from './integrations.ts';
 import { modelServerSettings } from './model-server.ts';
+import { modelSettings } from './models.ts';
 import { notifySchema } from './notify.ts';
 import { credentialSettings, isCertWhole, serviceSettings } from './outbound.ts';
 import { scopes } from './scopes.ts';
@@ -159,24 +160,6 @@ const ownLimits = z.strictObject({
   callsPerMinute: z.int().min(60).default(6_000).describe('reads of the APIs of what it watches; beyond it data ages'),
 });
 
-const ownModel = {
-  name: z
-    .string()
-    .regex(/^[a-z0-9][a-z0-9-]{0,39}$/)
-    .describe('what the registry calls it'),
-  file: path.describe('ONNX file, read at the start'),
-};
-
-const model = z.discriminatedUnion('task', [
-  z.strictObject({
-    task: z.literal('forecast'),
-    ...ownModel,
-    minutes: z.int().min(1).max(10_080).default(60).describe('how many of the last minutes it is given'),
-    metrics: z.array(name).min(1).optional().describe('what it forecasts; everything where none is named'),
-  }),
-  z.strictObject({ task: z.literal('failure'), ...ownModel }),
-]);
-
 /** Budgets and track records count so far back; what is younger cannot go. */
 const keepMsMin = 90 * 86_400_000;
 
@@ -220,11 +203,7 @@ export function configSchema(kinds: readonly IntegrationKind[]) {
     causes: causesSchema(kinds)
       .default([])
       .describe('your own causes, from an alert, a log signature or a status condition'),
-    models: z
-      .array(model)
-      .max(8)
-      .default([])
-      .describe('ONNX files as challengers; their keys are in docs/own-models.md'),
+    ...modelSettings,
     api: api.prefault({}),
     llm: llm.optional().describe('adviser; without it no connection is tried'),
     language: language.describe('of calls to people and of chat; English where it is not set'),

@@ -8,6 +8,8 @@ export function stateFiles(stateDir: string) {
     journal: join(stateDir, 'journal.db'),
     lease: join(stateDir, 'lease.db'),
     models: join(stateDir, 'models.db'),
+    /** A folder with the ONNX files that are loaded. */
+    modelFiles: join(stateDir, 'onnx'),
     chat: join(stateDir, 'slack.db'),
     discord: join(stateDir, 'discord.db'),
     investigations: join(stateDir, 'investigations.db'),

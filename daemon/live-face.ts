@@ -59,6 +59,7 @@ export interface LiveFace extends AgentFace {
   /** Ids of the Slack user groups that the policy names now. */
   slackGroups(): string[];
   page: Shell['page'];
+  push: Shell['push'];
   /** For whoever is called about a decision. */
   pageText(id: DecisionId): string;
   /** Null while this process does not act. */
@@ -105,6 +106,7 @@ export function liveFace(
     },
     slackGroups: () => Object.values(agent().guard.policy.people).flatMap(({ slackGroup }) => slackGroup ?? []),
     page: (note, watch) => shell?.page(note, watch),
+    push: (input) => shell?.push(input),
     pageText: (id) => pageText(agent(), id),
     acting: () => shell?.agent ?? null,
     fleet: () => null,

@@ -22,8 +22,8 @@ import { loadDiskModel, loadPrompts } from './files.ts';
 import { asMember, joinGroup } from './in-group.ts';
 import { type DaemonOptions, Leadership, type TimedOptions } from './leadership.ts';
 import { type LiveFace, liveFace } from './live-face.ts';
+import { ModelSupervisor } from './models/supervisor.ts';
 import { notifiersOf, ownersIn } from './notifiers.ts';
-import { openOwnModels } from './onnx/runner.ts';
 import { type OpenIntegrations, openIntegrations } from './open-integrations.ts';
 import { ownStatus, processMeter, watchOwnUse } from './own-use.ts';
 import { readNameKey, safeFace, safeNames, withSafeNames } from './safe-names.ts';
@@ -35,6 +35,8 @@ export type { DaemonOptions };
 
 export interface Daemon {
   readonly port: number;
+  /** Whether own models have work under way, which a virtual clock has to wait for. */
+  areModelsBusy(): boolean;
   close(): Promise<void>;
 }
 
@@ -54,8 +56,8 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const opened = new AsyncDisposableStack();
   opened.defer(trouble.stop);
   try {
-    const port = await serve({ ...options, time, trouble, model, keepBot }, opened);
-    return { port, close: () => opened.disposeAsync() };
+    const served = await serve({ ...options, time, trouble, model, keepBot }, opened);
+    return { ...served, close: () => opened.disposeAsync() };
   } catch (error) {
     await opened.disposeAsync();
     const found = diskErrorOf(error, config.stateDir);
@@ -65,7 +67,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
 }
 
 /** @param opened what has to be closed again, the last first */
-async function serve(given: Omit<TimedOptions, 'notifiers'>, opened: AsyncDisposableStack): Promise<number> {
+async function serve(given: Omit<TimedOptions, 'notifiers'>, opened: AsyncDisposableStack) {
   const options = asMember(given);
   const { config, logger, time, trouble } = options;
   checkStateFormats(config.stateDir);
@@ -84,8 +86,8 @@ async function serve(given: Omit<TimedOptions, 'notifiers'>, opened: AsyncDispos
   const names = safeNames(readNameKey(config.stateDir));
   const watched = withPager(withSafeNames(names, integrated), notifiers, () => face, config);
   const { slos, ...rest } = agentOptionsOf(options, watched);
-  const inference = await openOwnModels(config.models, time, (problem) => onProblem('models', problem));
-  opened.defer(inference.close);
+  const inference = await ModelSupervisor.open({ ...options, onProblem: (problem) => onProblem('models', problem) });
+  opened.defer(() => inference.close());
   const agentOptions = { ...rest, slos: names.hide(slos), ownModels: inference.models };
   const watch = watchOwnUse(config.ownLimits, { ...time, meter: processMeter }, (use) => {
     logger.fatal(use, 'uses more memory than ownLimits allows, and ends to be started anew');
@@ -128,10 +130,11 @@ async function serve(given: Omit<TimedOptions, 'notifiers'>, opened: AsyncDispos
   // A plan that it takes over must not end for want of the platform's limits. An edge remembers them.
   if (config.store) await heard;
   await leadership.begin(api.announce);
+  inference.follow(face);
   opened.defer(beat(options, face, trouble));
   opened.defer(watchSight(face.status, trouble, time));
   logger.info({ host: config.api.host, port: api.port, cluster: config.cluster.id }, 'homeostat is running');
-  return api.port;
+  return { port: api.port, areModelsBusy: () => inference.isBusy };
 }
 
 /** Only what talks to others makes promises, never the core: a defect there is told, and everything else goes on. */

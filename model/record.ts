@@ -13,6 +13,7 @@ import type { Diagnosis, Incident } from './incident.ts';
 import type { IncidentContext } from './incident-context.ts';
 import type { ModelCard, ModelChange } from './model-card.ts';
 import type { Outcome } from './outcome.ts';
+import type { OwnModelRecord } from './own-model.ts';
 import type { Notification } from './paging.ts';
 import type { Plan } from './plan.ts';
 import type { Rollout } from './rollout.ts';
@@ -142,6 +143,7 @@ export type AgentRecord =
   | Advice
   | ModelChange
   | ModelCard
+  | OwnModelRecord
   | ExposureRecord
   | CapacityRecord
   | Rollout;

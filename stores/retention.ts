@@ -69,6 +69,8 @@ function stillCounts(record: AgentRecord, { knowledge, nowMs, decisions }: Stand
       return false;
     case 'rollout':
       return lastRollout(knowledge)?.id === record.id || knowledge.badVersions.values().some((id) => id === record.id);
+    case 'own-model':
+      return knowledge.ownModels.get(record.name)?.atMs === record.atMs;
     case 'model-card':
       return knowledge.models.get(`${record.task} ${record.series}`)?.atMs === record.atMs;
     case 'incident':

@@ -100,8 +100,8 @@ export interface AnalysisResult {
   readonly predictions: readonly FailurePrediction[];
   readonly slos: readonly SloStatus[];
   readonly models: readonly (ModelChange | ModelCard)[];
-  /** A learned state that should outlive the process, null in most ticks. */
-  readonly keep: KeptState | null;
+  /** Learned states that should outlive the process, none in most ticks. */
+  readonly keep: readonly KeptState[];
 }
 
 export function createAnalysis(own = new OwnModels()): Analysis {
@@ -152,6 +152,7 @@ export function restoreAnalysis(
     for (const signal of analysis.incidents.cases.get(incident.id)!.signals.values()) analysis.security.restore(signal);
   }
   for (const card of knowledge.models.values()) if (card.task !== 'forecast') takeHazards(analysis.hazards, card);
+  analysis.hazards.samples.restore(learned);
   analysis.disks = restoreDisks(learned);
   analysis.security.restoreBaseline(learned);
   // Signals are found anew on what is observed now; those of before the restart would never be cleared.
@@ -170,7 +171,7 @@ export function restoreForecasts(knowledge: Knowledge, learned: ReadonlyMap<stri
   return analysis;
 }
 
-const nothingSeen: AnalysisResult = { changed: [], forecasts: [], predictions: [], slos: [], models: [], keep: null };
+const nothingSeen: AnalysisResult = { changed: [], forecasts: [], predictions: [], slos: [], models: [], keep: [] };
 
 /** What one tick has to go by. */
 interface Look {
@@ -280,14 +281,15 @@ export function analyze(
     predictions: [...predictions, ...hazards.predictions],
     slos: statuses,
     models: [...models, ...hazards.changes, ...hazards.cards],
-    keep,
+    keep: hazards.keep !== null && analysis.forecasts.outlives ? [...keep, hazards.keep] : keep,
   };
 }
 
 /** Moves the models of all series on, and writes what they and the trends see coming. */
 function lookAhead(analysis: Analysis, scene: Scene): Omit<AnalysisResult, 'changed' | 'slos'> {
   const raised = new Set([...analysis.tracks.keys()].map(withoutTrust));
-  const { records: models, keep } = updateForecasts(scene, analysis.forecasts);
+  const { records: models, keep: kept } = updateForecasts(scene, analysis.forecasts);
+  const keep = kept === null ? [] : [kept];
   const { forecasts, predictions } = writeForecasts(scene, analysis.trends, raised);
   return { forecasts: [...forecasts, ...writeServed(scene, analysis.forecasts, raised)], predictions, models, keep };
 }

@@ -103,7 +103,7 @@ function noteResult({ knowledge }: AnalysisScope, log: StepLog, from: Analysis, 
   const { changed, forecasts, predictions, models, keep } = result;
   log.note(...changed, ...forecasts, ...predictions, ...models);
   if (from.scene !== null) log.note(...scorePredictions(from.scene, from.unscored, predictions, knowledge));
-  if (keep !== null) log.requests.push({ type: 'keep-model', ...keep });
+  for (const state of keep) log.requests.push({ type: 'keep-model', ...state });
 }
 
 function watchDisks({ options, knowledge, analysis, monitor }: AnalysisScope, log: StepLog, nowMs: number): void {

@@ -9,6 +9,7 @@ import type { Diagnosis, Incident } from '../../model/incident.ts';
 import type { IncidentContext } from '../../model/incident-context.ts';
 import type { ModelCard, ModelChange } from '../../model/model-card.ts';
 import type { Outcome } from '../../model/outcome.ts';
+import type { ModelOutput, OwnModelRecord } from '../../model/own-model.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isPlanned } from '../../model/plan.ts';
 import type { Advice, AgentRecord, ControlRecord } from '../../model/record.ts';
@@ -19,6 +20,7 @@ import { type CapacityBook, capacityKeptMs, rememberCapacity } from './capacity-
 import { type HostExposure, rememberExposure } from './exposure.ts';
 import { type Lessons, rememberCause, rememberEnd, rememberFeedback, rememberIncident } from './lessons.ts';
 import { type Notified, rememberNotification } from './notifications.ts';
+import { outputsBehind } from './own-models.ts';
 import { type Predictions, rememberPrediction } from './predictions.ts';
 import { forgetCleared, type RecoveryFacts, rememberAccepted, rememberCleared } from './recovery-facts.ts';
 import { markRelapses } from './relapse.ts';
@@ -41,6 +43,8 @@ export interface Decision {
   relapsed: boolean;
   /** Ids of the targets that it did not help. */
   relapsedOn?: readonly string[];
+  /** What own models said of its subject when it was planned; absent where none did. */
+  readonly models?: readonly ModelOutput[];
 }
 
 /** A person keeps the agent's hands off an entity until `untilMs`. */
@@ -75,6 +79,8 @@ export interface Knowledge extends Reported, Lessons, Predictions, Notified, Rec
   readonly modelChanges: ModelChange[];
   /** The model registry: its newest entries by `task series`. */
   readonly models: Map<string, ModelCard>;
+  /** The newest record of each entry of `models:`, by its name. */
+  readonly ownModels: Map<string, OwnModelRecord>;
   readonly capacity: Map<EntityKey, CapacityBook>;
   /** By node id. */
   readonly exposure: Map<string, HostExposure>;
@@ -110,6 +116,7 @@ export function createKnowledge(): Knowledge {
     logins: [],
     modelChanges: [],
     models: new Map(),
+    ownModels: new Map(),
     capacity: new Map(),
     rollouts: new Map(),
     badVersions: new Map(),
@@ -171,8 +178,9 @@ export function applyRecord(knowledge: Knowledge, record: AgentRecord): void {
       applyControl(knowledge, record);
       return;
     case 'model-change':
-      knowledge.modelChanges.push(record);
-      if (knowledge.modelChanges.length > modelChangesMax) knowledge.modelChanges.shift();
+    case 'model-card':
+    case 'own-model':
+      applyToModels(knowledge, record);
       return;
     case 'exposure':
       rememberExposure(knowledge.exposure, record);
@@ -183,12 +191,15 @@ export function applyRecord(knowledge: Knowledge, record: AgentRecord): void {
     case 'rollout':
       rememberRollout(knowledge, record);
       return;
-    case 'model-card':
-      knowledge.models.set(`${record.task} ${record.series}`, record);
-      return;
     default:
       applyToDecision(knowledge, record);
   }
+}
+
+function applyToModels(knowledge: Knowledge, record: ModelChange | ModelCard | OwnModelRecord): void {
+  if (record.type === 'model-card') knowledge.models.set(`${record.task} ${record.series}`, record);
+  else if (record.type === 'own-model') knowledge.ownModels.set(record.name, record);
+  else if (knowledge.modelChanges.push(record) > modelChangesMax) knowledge.modelChanges.shift();
 }
 
 type DecisionRecord = Plan | Verdict | Approval | Action | Outcome | Advice;
@@ -229,6 +240,7 @@ function applyToDecision(knowledge: Knowledge, record: DecisionRecord): void {
 
 function addDecision(knowledge: Knowledge, plan: Plan): void {
   const known = knowledge.decisions.get(plan.decisionId);
+  const models = known?.models ?? outputsBehind(knowledge, plan);
   knowledge.decisions.set(plan.decisionId, {
     id: plan.decisionId,
     plan,
@@ -240,6 +252,7 @@ function addDecision(knowledge: Knowledge, plan: Plan): void {
     outcome: known?.outcome ?? null,
     relapsed: known?.relapsed ?? false,
     ...(known?.relapsedOn === undefined ? {} : { relapsedOn: known.relapsedOn }),
+    ...(models.length > 0 && { models }),
   });
   markRelapses(knowledge.decisions.values(), plan);
   knowledge.lastDecisionNumber = Math.max(knowledge.lastDecisionNumber, Number(plan.decisionId.slice('D-'.length)));

@@ -197,11 +197,13 @@ function shownAnalysis(record: Exclude<AgentRecord, DecisionRecord>): Shown {
 }
 
 function shownReport(
-  record: Extract<AgentRecord, { type: 'alert' | 'change' | 'context' | 'capacity' | 'rollout' | 'exposure' }>,
+  record: Extract<AgentRecord, { type: 'alert' | 'change' | 'context' | 'capacity' | 'rollout' | 'exposure' | 'own-model' }>,
 ): Shown {
   switch (record.type) {
     case 'rollout':
       return { id: record.id, what: term('rollout'), target: null, result: rolloutText(record) };
+    case 'own-model':
+      return { id: null, what: t`own model`, target: record.name, result: sentence(record.why) };
     case 'exposure':
       return {
         id: null,

@@ -3,6 +3,7 @@ import type { Approval } from '../../model/approval.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Claim, Outcome } from '../../model/outcome.ts';
+import type { ModelOutput } from '../../model/own-model.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Advice } from '../../model/record.ts';
 import { actionName } from '../../model/text.ts';
@@ -48,6 +49,8 @@ export interface DecisionView {
   readonly said: readonly Told<Claim>[];
   /** It succeeded, and soon afterwards the same cause needed another plan. */
   readonly relapsed?: true;
+  /** What own models said of its subject when it was planned; absent where none did. */
+  readonly models?: readonly ModelOutput[];
 }
 
 /** A decision in one row of a list. */
@@ -83,6 +86,7 @@ export function decisionView(knowledge: Knowledge, id: DecisionId): DecisionView
     outcome: decision.outcome,
     said: decision.outcome?.saidWas ?? [],
     ...(decision.relapsed && { relapsed: true as const }),
+    ...(decision.models && { models: decision.models }),
   });
 }
 

@@ -66,6 +66,7 @@ export function textOf(record: AgentRecord): string | null {
     case 'advice':
     case 'model-change':
     case 'model-card':
+    case 'own-model':
     case 'exposure':
     case 'capacity':
       return null;

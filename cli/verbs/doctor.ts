@@ -4,6 +4,7 @@ import stringWidth from 'string-width';
 import { parsePolicy } from '../../agent/guard/policy-reader.ts';
 import type { Finding } from '../../agent/integration.ts';
 import { amountText } from '../../agent/views/amounts.ts';
+import type { ModelsView, OwnModelView } from '../../agent/views/models.ts';
 import type { Overview } from '../../agent/views/overview.ts';
 import type { SourceRow } from '../../agent/views/sources.ts';
 import { isOverheard } from '../../api/access.ts';
@@ -14,6 +15,7 @@ import { checkIntegrations } from '../../daemon/check-integrations.ts';
 import { checkLlm } from '../../daemon/check-llm.ts';
 import { checkServices } from '../../daemon/check-services/all.ts';
 import { sendTestPage } from '../../daemon/check-services/test-page.ts';
+import { checkModels } from '../../daemon/models/check.ts';
 import { hasOnnxRuntime, onnxRuntimeMissing } from '../../daemon/onnx/runtime.ts';
 import { shellQuote } from '../../model/shell-quote.ts';
 import { escapeText } from '../../model/text.ts';
@@ -36,6 +38,7 @@ export async function doctor(io: Io, _args: readonly string[], options: Options)
     { result: 'ok' as const, what: phrase('config'), says: config.file, fix: null },
     policy.finding,
     ...checkOnnx(config),
+    ...(await checkModels(config, await loadedModels(config))),
     checkStateDir(config),
     ...checkState(config),
     ...(await checkDatabase(config)),
@@ -97,6 +100,13 @@ function checkOnnx({ models }: Config): Finding[] {
   if (models.length === 0 || hasOnnxRuntime()) return [];
   const { says, fix } = onnxRuntimeMissing;
   return [{ result: 'WARN', what: 'models', says: translated(says), fix: translated(fix) }];
+}
+
+/** What a running daemon has loaded. */
+async function loadedModels(config: Config): Promise<readonly OwnModelView[]> {
+  const answer = config.models.length === 0 ? null : await askDaemon(config, '/v1/models');
+  const isGood = answer !== null && !(answer instanceof CliError) && answer.status === 200;
+  return isGood ? ((answer.body as ModelsView).own ?? []) : [];
 }
 
 /** Writes there for real: rights alone say nothing of a disk that is full or read-only. */

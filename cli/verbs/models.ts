@@ -1,6 +1,6 @@
 import { type ModelsView, modelsView } from '../../agent/views/models.ts';
 import type { Contender, ModelCard } from '../../model/model-card.ts';
-import { isoTime, percentText } from '../../model/text.ts';
+import { escapeText, isoTime, percentText } from '../../model/text.ts';
 import { phrase, t, term } from '../../model/words/language.ts';
 import { loadConfig } from '../config-file.ts';
 import { tellDaemon } from '../daemon.ts';
@@ -16,7 +16,7 @@ export async function listModels(io: Io, args: readonly string[]): Promise<numbe
   if (series !== null && view.models.length === 0) {
     throw notFoundError('<series>', t`no models compete for ${series}`, t`homeostat models ls names the series`);
   }
-  print(io, view, (shown) => (series === null ? modelsText(io, shown) : contendersText(io, shown)));
+  print(io, view, (shown) => [series === null ? modelsText(io, shown) : contendersText(io, shown), ...ownLines(io, shown)].join('\n'));
   return exitCodes.done;
 }
 
@@ -95,6 +95,26 @@ function contendersText(io: Io, { models, changes }: ModelsView): string {
     ].join('\n');
   });
   return [...tables, ...changeLines(changes)].join('\n');
+}
+
+/** Where each loaded version of an own model came from. `--columns` is about the table above. */
+function ownLines(io: Io, { own = [] }: ModelsView): string[] {
+  const rows = own.flatMap(({ loaded }) =>
+    loaded.map(({ model, sha256, registry, overwrittenBy, score }) => [
+      model,
+      registry === null ? t`the file` : t`${registry.model} version ${registry.version}`,
+      registry?.runId ?? null,
+      sha256.slice(0, 16),
+      term(score.verdict) + (overwrittenBy ? t` (overwritten in the registry)` : ''),
+      `${score.serves}/${score.series}`,
+    ]),
+  );
+  const headings = [phrase('MODEL'), phrase('SOURCE'), phrase('RUN'), 'SHA-256', phrase('VERDICT'), phrase('SERVES')];
+  const invalid = own.flatMap(({ name, invalid: one }) => {
+    const source = one?.registry ? t`${one.registry.model} version ${one.registry.version}` : t`the file`;
+    return one === null ? [] : `  ${name}: ${t`${source} was not loaded: ${escapeText(one.detail, 500)}`}`;
+  });
+  return [...(rows.length === 0 ? [] : ['', listText({ ...io, columns: undefined }, headings, rows)]), ...invalid];
 }
 
 function scoreCells(one: Contender | undefined): (string | null)[] {

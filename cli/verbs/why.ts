@@ -40,6 +40,7 @@ export function decisionText(view: DecisionView): string {
     [t`plan`, t`${plan.playbook}, revision ${plan.revision}, hash ${plan.planHash.slice(0, 12)}: ${plan.summary}`],
     ...besideSummary(view.proposal).map((text, index): [string, string] => [index === 0 ? t`proposal` : '', text]),
     ...plan.steps.map((step): [string, string] => [t`does`, actionName(step.action)]),
+    ...modelLines(view),
     [t`touches`, touchesText(view)],
     [
       t`undo`,
@@ -67,6 +68,25 @@ export function decisionText(view: DecisionView): string {
   ];
   const body = lines.map(([label, text]) => `  ${padded(label, 10)} ${text}`);
   return [`${view.id}  ${term(view.state)}  ${dateTimeText(plan.atMs)}`, ...body].join('\n');
+}
+
+/** What own models said, each with the version, run and hash that it came from. */
+function modelLines({ models = [] }: DecisionView): [label: string, text: string][] {
+  return models.flatMap(({ model, sha256, registry, atMs, entity, metric, probability, isBasis }): [string, string][] => {
+    const subject = `${entity.kind}/${entity.id}`;
+    const said =
+      probability === null
+        ? t`${model} forecast ${metric} of ${subject} at ${clockTime(atMs)}`
+        : t`${model} gave ${subject} a failure probability of ${percentText(probability)} at ${clockTime(atMs)}`;
+    const source =
+      registry === null
+        ? t`the file`
+        : t`MLflow model ${registry.model}, version ${registry.version}, run ${registry.runId ?? t`none`}`;
+    return [
+      [isBasis ? t`rests on` : t`context`, said],
+      ['', `${source}, SHA-256 ${sha256}`],
+    ];
+  });
 }
 
 function assumptionLines(rehearsal: Told<Rehearsal>): [label: string, text: string][] {

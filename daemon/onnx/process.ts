@@ -4,11 +4,11 @@ import { readFileSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { env, InferenceSession, Tensor } from 'onnxruntime-web';
+import { minutesAhead } from '../../model/own-model.ts';
 
 export type Reply = { readonly output: number[] } | { readonly problem: string };
 
 const [file, sha256, task] = process.argv.slice(2);
-const minutesAhead = 60;
 
 // A model in an endless loop would not notice that the agent was killed.
 const endWithParent = `setInterval(() => process.ppid === ${process.ppid} || process.kill(process.pid, 'SIGKILL'), 1000)`;
@@ -18,7 +18,7 @@ env.wasm.numThreads = 1;
 
 function load(): Promise<InferenceSession> {
   const bytes = readFileSync(file!);
-  if (hash('sha256', bytes) !== sha256) throw new Error('the file has changed: start the agent anew to judge it');
+  if (hash('sha256', bytes) !== sha256) throw new Error(`its stored copy ${file} has changed`);
   return InferenceSession.create(bytes);
 }
 
@@ -36,10 +36,17 @@ async function infer(input: number[]): Promise<number[]> {
   return Array.from(data as Float32Array, Number).slice(task === 'forecast' ? 0 : -1);
 }
 
+/** mlflow.onnx.log_model moves larger weights into files of their own, unless it is told not to. */
+function problemOf(error: Error | undefined): string {
+  const message = String(error?.message ?? error);
+  if (!/external data/i.test(message)) return message.replace(/\s+/g, ' ').slice(0, 500);
+  return 'its weights are in external files; save it as one file, with save_as_external_data=False';
+}
+
 const reply = (said: Reply) => process.send!(said);
 process.on('message', (input: number[]) => {
   infer(input).then(
     (output) => reply({ output }),
-    (error) => reply({ problem: String(error?.message ?? error).slice(0, 500) }),
+    (error) => reply({ problem: problemOf(error) }),
   );
 });

@@ -34,6 +34,7 @@ const probes = {
     command: ['sh', '-c', 'test "$(id -u)" = 0 && javac -version && mvn -version && pip --version'],
     install: 'Debian: default-jdk-headless maven python3-pip, and the rights of root',
   },
+  mlflow: { command: ['python3', '-m', 'pip', '--version'], install: 'Debian: python3-pip' },
   kerberos: {
     command: ['sh', '-c', 'command -v krb5kdc && command -v kadmin.local && krb5-config --version && g++ --version'],
     install: 'Debian: krb5-kdc krb5-admin-server libkrb5-dev g++',

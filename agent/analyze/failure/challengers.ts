@@ -1,6 +1,6 @@
 import type { Contender, ModelCard, ModelChange } from '../../../model/model-card.ts';
 import { stated } from '../../../model/statement.ts';
-import { createSelection, refuseWorse, reviewChampion, takeSelection } from '../models/champion.ts';
+import { createSelection, refuseWorse, reviewChampion, setChampion, takeSelection } from '../models/champion.ts';
 import type { Asked } from '../models/own-models.ts';
 
 export const hazardModel = 'node-hazard';
@@ -28,9 +28,19 @@ export class Challengers {
   readonly #duels = new Map<string, Duel>();
 
   constructor(names: readonly string[]) {
-    for (const name of names) {
+    this.replace(names);
+  }
+
+  /** A new version starts without a score. @returns whether anything changed */
+  replace(names: readonly string[]): boolean {
+    const gone = [...this.#duels.keys()].filter((name) => !names.includes(name));
+    const added = names.filter((name) => !this.#duels.has(name));
+    for (const name of gone) this.#duels.delete(name);
+    for (const name of added) {
       this.#duels.set(name, { scored: 0, squares: 0, builtInSquares: 0, outages: 0, outageAtMs: 0, answers: false });
+      this.selection.refused.delete(name);
     }
+    return gone.length + added.length > 0;
   }
 
   score({ answers }: Asked, builtIn: number, failed: boolean, nowMs: number): void {
@@ -53,8 +63,12 @@ export class Challengers {
       .filter(([, duel]) => duel.outages >= outagesMin || duel.squares - duel.builtInSquares >= excessMax)
       .map(([model, duel]) => ({ model, skillRatio: ratioOf(duel) }));
     const standings = [{ model: hazardModel, skillRatio: 1 }, ...judged];
-    const change = reviewChampion(this.selection, standings, hazardModel);
-    const changes = refuseWorse(this.selection, standings, [...this.#duels.keys()]);
+    const { selection } = this;
+    const isUnloaded = selection.champion !== hazardModel && !this.#duels.has(selection.champion);
+    const best = standings.reduce((least, one) => (one.skillRatio < least.skillRatio ? one : least));
+    const changes = isUnloaded ? [setChampion(selection, 'demoted', best.model, stated('model-unloaded'))] : [];
+    const change = reviewChampion(selection, standings, hazardModel);
+    changes.push(...refuseWorse(selection, standings, [...this.#duels.keys()]));
     if (change !== null) {
       const model = change.to === hazardModel ? change.from! : change.to;
       const why = stated('model-compared', { model, times: ratioOf(this.#duels.get(model)!), other: hazardModel });

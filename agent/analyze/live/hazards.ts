@@ -1,7 +1,7 @@
 import type { FailurePrediction } from '../../../model/forecast.ts';
 import type { Node } from '../../../model/inventory.ts';
 import type { ModelCard, ModelChange } from '../../../model/model-card.ts';
-import { symptomOrder } from '../../../model/own-model.ts';
+import { failureHorizonMs as horizonMs, symptomOrder } from '../../../model/own-model.ts';
 import { findSeries, lastValue, type SeriesId } from '../../monitor/series-store.ts';
 import { counterIncrease, freshnessMs, readWindow } from '../../monitor/series-window.ts';
 import { Challengers, hazardModel, nodesSeries } from '../failure/challengers.ts';
@@ -15,6 +15,8 @@ import {
   nodeGoesDown,
   type Symptoms,
 } from '../failure/node-hazard.ts';
+import { FailureSamples } from '../failure/samples.ts';
+import type { KeptState } from '../models/live-forecasts.ts';
 import { type Asked, isSettled, OwnModels } from '../models/own-models.ts';
 import type { Scene } from '../signals/finding.ts';
 import { median } from './statistics.ts';
@@ -35,6 +37,7 @@ interface Look {
 export interface Hazards {
   readonly own: OwnModels;
   readonly challengers: Challengers;
+  readonly samples: FailureSamples;
   /** Looks that wait for the answer of an own champion. */
   untold: Look[];
   weights: HazardWeights;
@@ -55,6 +58,7 @@ export function createHazards(own = new OwnModels()): Hazards {
   return {
     own,
     challengers: new Challengers(own.of('failure').map(({ name }) => name)),
+    samples: new FailureSamples(),
     untold: [],
     weights: hazardPrior,
     lookedAtMs: 0,
@@ -70,12 +74,13 @@ export function createHazards(own = new OwnModels()): Hazards {
 }
 
 const minuteMs = 60_000;
-const horizonMs = 30 * minuteMs;
 const lookEveryMs = minuteMs;
 /** Looks that wait for their score: 1,000 nodes of thirty each. */
 const openMax = 30_000;
 const errorsOverMs = 5 * minuteMs;
 const worthTelling = 0.1;
+/** Twice what a node without symptoms starts with. */
+const suspectFrom = 0.002;
 const tellEveryMs = 10 * minuteMs;
 const cardEveryMs = 60 * minuteMs;
 const freshWithinMs = 60_000;
@@ -86,22 +91,28 @@ export interface HazardTick {
   readonly predictions: readonly FailurePrediction[];
   readonly changes: readonly ModelChange[];
   readonly cards: readonly ModelCard[];
+  /** Training samples, null in most ticks. */
+  readonly keep: KeptState | null;
 }
 
 /** Scores what is over, learns from it, and looks at every node anew every minute. */
 export function updateHazards(scene: Scene, state: Hazards): HazardTick {
+  const keep = state.samples.turn(scene.nowMs);
   scoreLooks(scene, state);
   if (scene.nowMs - state.lookedAtMs < lookEveryMs)
-    return { predictions: tellLooks(scene, state), changes: [], cards: [] };
+    return { predictions: tellLooks(scene, state), changes: [], cards: [], keep };
   state.lookedAtMs = scene.nowMs;
   if (state.since === 0) state.since = scene.nowMs;
+  if (state.challengers.replace(state.own.of('failure').map(({ name }) => name))) state.cardAtMs = 0;
   const changes = state.challengers.review(scene.nowMs);
   state.untold = scene.inventory.nodes.filter(isWatched).flatMap((node) => look(scene, state, node));
+  const observed = state.untold.map(({ nodeId }) => nodeId);
+  state.samples.observe(observed, scene.nowMs);
   const predictions = tellLooks(scene, state);
   for (const id of state.told.keys()) if (!scene.topology.nodes.has(id)) state.told.delete(id);
   const due = state.scored > 0 && (changes.length > 0 || scene.nowMs - state.cardAtMs >= cardEveryMs);
   if (due) state.cardAtMs = scene.nowMs;
-  return { predictions, changes, cards: due ? [hazardCard(state, scene.nowMs)] : [] };
+  return { predictions, changes, cards: due ? [hazardCard(state, scene.nowMs)] : [], keep };
 }
 
 /** A node that people have cordoned goes down by their hand: that teaches nothing. */
@@ -199,8 +210,11 @@ function aheadOf({ monitor, nowMs }: Scene, id: SeriesId): number {
 function scoreLooks({ topology, nowMs }: Scene, state: Hazards): void {
   const kept = state.open.filter((one) => {
     const failed = isDown(topology.nodes.get(one.nodeId));
+    if (failed === false && nowMs - one.atMs < horizonMs) return true;
+    const input = symptomOrder.map((name) => one.seen[name]);
+    const isSuspect = failureProbability(hazardPrior, one.seen) >= suspectFrom;
+    state.samples.add({ atMs: one.atMs, nodeId: one.nodeId, input, failed }, isSuspect, nowMs);
     if (failed === null) return false;
-    if (!failed && nowMs - one.atMs < horizonMs) return true;
     state.scored += 1;
     state.failures += Number(failed);
     state.squares += (Number(failed) - one.probability) ** 2;

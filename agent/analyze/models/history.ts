@@ -12,10 +12,14 @@ export interface StepHistory {
   endStep: number;
   /** Smoothed share of steps that were measured, 0..1. */
   measuredRatio: number;
+  /** First and last step of each run that was filled in, oldest first. They are no outcomes to train on. */
+  gaps: [number, number][];
+  /** Steps before it may be interpolated between hourly means, and so know their own future. */
+  observedFromStep: number;
 }
 
 export function createHistory(endStep: number): StepHistory {
-  return { values: new Float64Array(128), length: 0, endStep, measuredRatio: 1 };
+  return { values: new Float64Array(128), length: 0, endStep, measuredRatio: 1, gaps: [], observedFromStep: endStep + 1 };
 }
 
 // About the last twenty steps.
@@ -32,6 +36,14 @@ export function pushStep(history: StepHistory, value: number): void {
   const { values, length } = history;
   values[length] = measured ? value : (values[length - stepsPerDay] ?? values[length - 1]!);
   history.length = length + 1;
+  if (!measured) noteGap(history);
+}
+
+function noteGap({ gaps, endStep }: StepHistory): void {
+  const last = gaps.at(-1);
+  if (last?.[1] === endStep - 1) last[1] = endStep;
+  else gaps.push([endStep, endStep]);
+  while (gaps[0]![1] <= endStep - stepsMax) gaps.shift();
 }
 
 function makeRoom(history: StepHistory): void {

@@ -38,7 +38,9 @@ const schema = z.object({
     z.string(),
     z.object({ coefficients: z.array(finite), parameters: z.record(z.string(), finite), lineage }),
   ),
-  // States of earlier versions have none.
+  // States of earlier versions have none of the next three.
+  gaps: z.array(z.tuple([finite, finite])).default([]),
+  observedFromStep: finite.optional(),
   season: z.object({ serving: z.enum(rhythms), standings: z.record(z.enum(seasons), standing) }).optional(),
   bands: z.object({ miss: perDistance, inside: finite, count: finite, errorSum: finite, sizeSum: finite }),
 });
@@ -51,6 +53,8 @@ export function keptText(models: SeriesModels): string {
     layout,
     endStep: history.endStep,
     measuredRatio: history.measuredRatio,
+    gaps: history.gaps,
+    observedFromStep: history.observedFromStep,
     startedAtMs,
     scatter,
     values: [...knownSteps(history)].map(short),
@@ -85,6 +89,8 @@ export function takeKept(models: SeriesModels, text: string): boolean {
   history.length = state.values.length;
   history.endStep = state.endStep;
   history.measuredRatio = state.measuredRatio;
+  history.gaps = state.gaps;
+  history.observedFromStep = state.observedFromStep ?? state.endStep + 1;
   models.scatter = state.scatter;
   if (models.startedAtMs > state.startedAtMs) history.length = 0;
   for (const [name, kept] of Object.entries(state.boards)) {
@@ -104,6 +110,17 @@ export function takeKept(models: SeriesModels, text: string): boolean {
   models.bands.miss.set(miss);
   Object.assign(models.bands, sums);
   return true;
+}
+
+/** The observed minutes of a kept state: as models get them, and with null where one was filled in. */
+export function keptMinutes(text: string) {
+  const state = parsed(text);
+  if (state?.observedFromStep === undefined) return null;
+  const firstStep = Math.max(state.observedFromStep, state.endStep + 1 - state.values.length);
+  const values = state.values.slice(state.values.length - (state.endStep + 1 - firstStep));
+  const measured: (number | null)[] = [...values];
+  for (const [from, to] of state.gaps) measured.fill(null, Math.max(0, from - firstStep), Math.max(0, to + 1 - firstStep));
+  return { firstStep, values, measured };
 }
 
 function parsed(text: string): z.infer<typeof schema> | null {

@@ -14,12 +14,14 @@ import { clearHistory, knownSteps, stepMs, stepsPerDay } from './history.ts';
 import { keptText, takeKept } from './kept-state.ts';
 import { isSettled, type OwnModels } from './own-models.ts';
 import { recallSteps } from './past-steps.ts';
-import { advance, createSeriesModels, type SeriesModels, type StepEvent, skipStep } from './series-models.ts';
+import { advance, cardEveryMs, createSeriesModels, replaceOwn, type SeriesModels, type StepEvent, skipStep } from './series-models.ts';
 import { servedSeries } from './served-series.ts';
 
 /** The registry of live forecast models. Owned by the loop. */
 export interface LiveForecasts {
   readonly own: OwnModels;
+  /** Those of them that the series know of. */
+  competing: OwnModels['all'];
   readonly byKey: Map<string, SeriesModels>;
   served: ReadonlyMap<string, SeriesId>;
   /** Models of the series served now. */
@@ -39,6 +41,7 @@ export interface LiveForecasts {
 export function createLiveForecasts(own: OwnModels): LiveForecasts {
   return {
     own,
+    competing: own.all,
     byKey: new Map(),
     served: new Map(),
     bySeries: new Map(),
@@ -77,7 +80,7 @@ const lookBackSteps = 60;
 export function updateForecasts(scene: Scene, state: LiveForecasts): ForecastTick {
   if (scene.nowMs - state.servedAtMs >= chooseEveryMs) choose(scene, state);
   const keys = [...state.served.keys()];
-  const records: (ModelChange | ModelCard)[] = [];
+  const records = followOwnModels(state, scene.nowMs);
   let budget = stepsPerTick;
   let turn = 0;
   for (; turn < keys.length && budget > 0; turn++) {
@@ -91,6 +94,20 @@ export function updateForecasts(scene: Scene, state: LiveForecasts): ForecastTic
   const unfitted = keys.find((key) => needsFit(state.byKey.get(key)!));
   if (unfitted !== undefined) fitModels(state.byKey.get(unfitted)!, scene.nowMs, standingFeedback(state, scene.nowMs));
   return { records, keep: state.outlives ? nextToKeep(state, keys, scene.nowMs) : null };
+}
+
+/** Lets every series know of versions that were loaded or unloaded. */
+function followOwnModels(state: LiveForecasts, nowMs: number): (ModelChange | ModelCard)[] {
+  if (state.competing === state.own.all) return [];
+  state.competing = state.own.all;
+  return [...state.byKey.values()].flatMap((models) => {
+    const events = replaceOwn(models, ownFor(state, models.metric), nowMs);
+    return events.length === 0 ? [] : recordsOf(models, events, nowMs);
+  });
+}
+
+function ownFor({ own }: LiveForecasts, metric: string) {
+  return own.of('forecast').filter(({ metrics }) => metrics?.includes(metric) ?? true);
 }
 
 function choose(scene: Scene, state: LiveForecasts): void {
@@ -120,8 +137,7 @@ function takeUp(scene: Scene, state: LiveForecasts, key: string, id: SeriesId): 
   const rate = type === 'counter' ? `${unit}/s` : unit;
   const firstMs = Math.max(oldestAtMs(scene.monitor.series, id)!, scene.nowMs - lookBackSteps * stepMs);
   const identity = { key, entity, metric, unit: rate, startedAtMs: startOf(scene, id) };
-  const own = state.own.of('forecast').filter(({ metrics }) => metrics?.includes(metric) ?? true);
-  const models = createSeriesModels(identity, Math.ceil(firstMs / stepMs) - 1, own);
+  const models = createSeriesModels(identity, Math.ceil(firstMs / stepMs) - 1, ownFor(state, metric));
   const kept = state.kept.get(key);
   if (kept !== undefined) takeKept(models, kept);
   const past = scene.monitor.series.past.read(id);
@@ -196,8 +212,6 @@ function measured({ monitor }: Scene, { startedAtMs }: SeriesModels, id: SeriesI
   return values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-// The registry's entry is worth a record this often, beside every change.
-const cardEveryMs = 3_600_000;
 const firstCardSteps = 15;
 
 function recordsOf(models: SeriesModels, events: readonly StepEvent[], nowMs: number): (ModelChange | ModelCard)[] {

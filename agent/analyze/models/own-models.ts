@@ -15,17 +15,18 @@ export function isSettled({ open, atMs }: Asked, nowMs: number): boolean {
 
 /** People's own models run outside the core: questions leave with a step, and answers come with a later one. */
 export class OwnModels {
-  readonly #all: readonly OwnModel[];
+  /** Replaced as a whole when a version is loaded or unloaded. */
+  all: readonly OwnModel[];
   readonly #waiting = new Map<number, Asked>();
   readonly #requests: CoreRequest[] = [];
   #lastId = 0;
 
   constructor(all: readonly OwnModel[] = []) {
-    this.#all = all;
+    this.all = all;
   }
 
   of(task: OwnModel['task']): OwnModel[] {
-    return this.#all.filter((model) => model.task === task);
+    return this.all.filter((model) => model.task === task);
   }
 
   ask(models: readonly OwnModel[], inputOf: (model: OwnModel) => number[], nowMs: number): Asked {

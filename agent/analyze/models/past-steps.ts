@@ -25,5 +25,6 @@ export function recallSteps(history: StepHistory, { hours, means }: Hours): void
     values[step - firstStep] = means[next - 1]! + share * (means[next]! - means[next - 1]!);
   }
   history.values = values;
+  history.observedFromStep = history.endStep + 1;
   history.length = Math.max(0, history.endStep + 1 - firstStep);
 }

@@ -2,11 +2,11 @@ import type { EntityRef } from '../../../model/entity.ts';
 import type { ModelLineage, ModelTask } from '../../../model/model-card.ts';
 import type { OwnModel } from '../../../model/own-model.ts';
 import { stated } from '../../../model/statement.ts';
-import { createSelection, type ModelSelection, refuseWorse, reviewChampion, setChampion } from './champion.ts';
+import { createSelection, type ModelSelection, refuseWorse, reviewChampion, type Standing, setChampion } from './champion.ts';
 import { createDriftTest, type DriftTest, testDrift } from './drift.ts';
 import { ensembleModel, fallbackModel, families, modelNames } from './families.ts';
 import type { Fit } from './family.ts';
-import { createHistory, knownSteps, pushStep, type StepHistory } from './history.ts';
+import { createHistory, knownSteps, pushStep, type StepHistory, stepMs } from './history.ts';
 import { awaitBand, bandAt, createIntervalBook, type IntervalBook, scoreBands } from './interval.ts';
 import type { Asked } from './own-models.ts';
 import {
@@ -33,10 +33,10 @@ export interface SeriesModels {
   /** Of what is forecast; a counter is forecast as its rate. */
   readonly unit: string;
   readonly history: StepHistory;
-  readonly boards: ReadonlyMap<string, Scoreboard>;
+  readonly boards: Map<string, Scoreboard>;
   readonly fits: Map<string, { readonly fit: Fit; readonly lineage: ModelLineage }>;
   /** People's own models among them, and what these were asked about the next step. */
-  readonly own: readonly OwnModel[];
+  own: readonly OwnModel[];
   question: { readonly step: number; readonly value: number; readonly asked: Asked } | null;
   /** Steps running at which an own champion gave nothing. */
   silentSteps: number;
@@ -91,8 +91,27 @@ export function createSeriesModels(
   };
 }
 
+/** The registry's entry is worth a record this often, beside every change. */
+export const cardEveryMs = 3_600_000;
+
 /** What one step brought about, for the journal. */
 export type StepEvent = ReturnType<typeof setChampion> & { readonly task?: ModelTask };
+
+/** A new version starts without a score. The best of the others succeeds a champion that was unloaded. */
+export function replaceOwn(models: SeriesModels, own: readonly OwnModel[], nowMs: number): StepEvent[] {
+  const { boards, latest, selection } = models;
+  const gone = models.own.filter((one) => !own.some(({ name }) => name === one.name));
+  const added = own.filter(({ name }) => !boards.has(name));
+  models.own = own;
+  for (const { name } of added) boards.set(name, createScoreboard());
+  for (const { name } of gone) for (const held of [boards, latest, selection.refused]) held.delete(name);
+  for (const { name } of added) selection.refused.delete(name);
+  // The card follows in two minutes, when a new version has answered.
+  if (gone.length + added.length > 0) models.cardAtMs = Math.min(models.cardAtMs, nowMs - cardEveryMs + 2 * stepMs);
+  if (boards.has(selection.champion)) return [];
+  selection.pinned = false;
+  return [setChampion(selection, 'demoted', bestOf(standingsOf(models)), stated('model-unloaded'))];
+}
 
 const scatterWeight = 0.05;
 
@@ -110,11 +129,11 @@ export function advance(models: SeriesModels, value: number, answers?: Asked['an
   if (history.length === 0) return [];
   speak(models);
   // After the mixture: an own model moves nothing until it has won.
-  for (const [name, path] of answers ?? [])
-    models.latest.set(
-      name,
-      Float64Array.from(aheadSteps, (ahead) => path[ahead - 1]!),
-    );
+  for (const { name } of models.own) {
+    const path = answers?.get(name);
+    const atSteps = path && Float64Array.from(aheadSteps, (ahead) => path[ahead - 1]!);
+    if (atSteps) models.latest.set(name, atSteps);
+  }
   const events = [...rhythm, ...lookForDrift(models, Math.abs(value - said)), ...review(models)];
   for (const [name, board] of boards) {
     const latest = models.latest.get(name);
@@ -194,21 +213,30 @@ function lookForRhythm({ season, history }: SeriesModels, value: number): StepEv
 
 const silentStepsMax = 5;
 
-function review(models: SeriesModels): StepEvent[] {
+function standingsOf(models: SeriesModels): Standing[] {
   const { boards, selection, latest } = models;
   const own = models.own.map(({ name }) => name);
   const reference = boards.get(fallbackModel)!;
   // Of a stranger nobody knows that a good next minute means a sane next hour.
-  const standings = [...latest.keys()]
+  return [...latest.keys()]
     .filter(
       (model) => !own.includes(model) || model === selection.champion || isScoredAtEveryDistance(boards.get(model)!),
     )
     .map((model) => ({ model, skillRatio: skillRatio(boards.get(model)!, reference) }));
+}
+
+function bestOf(standings: readonly Standing[]): string {
+  return standings.toSorted((a, b) => (a.skillRatio ?? 1) - (b.skillRatio ?? 1))[0]?.model ?? fallbackModel;
+}
+
+function review(models: SeriesModels): StepEvent[] {
+  const { selection, latest } = models;
+  const own = models.own.map(({ name }) => name);
+  const standings = standingsOf(models);
   const isSilent = own.includes(selection.champion) && !latest.has(selection.champion) && !selection.pinned;
   models.silentSteps = isSilent ? models.silentSteps + 1 : 0;
   if (models.silentSteps >= silentStepsMax) {
-    const best = standings.reduce((least, one) => ((one.skillRatio ?? 1) < (least.skillRatio ?? 1) ? one : least));
-    return [setChampion(selection, 'demoted', best.model, stated('model-silent', { minutes: silentStepsMax }))];
+    return [setChampion(selection, 'demoted', bestOf(standings), stated('model-silent', { minutes: silentStepsMax }))];
   }
   const change = reviewChampion(selection, standings, fallbackModel);
   return change === null ? refuseWorse(selection, standings, own) : [change];

@@ -4,6 +4,16 @@ function percent(ratio: number): string {
   return `${(100 * ratio).toFixed(0)} %`;
 }
 
+/** Both null for a local file. */
+interface Source {
+  readonly registered: string | null;
+  readonly version: string | null;
+}
+
+function sourceText({ registered, version }: Source): string {
+  return registered === null ? t`the file` : t`${registered} version ${version}`;
+}
+
 /** Why another model serves a series, and what a person hears who says which one should. */
 export const modelWords = {
   'model-better': (it: { errorRatio: number; champion: string; championRatio: number }) =>
@@ -12,7 +22,21 @@ export const modelWords = {
   'model-compared': ({ model, times, other }: { model: string; times: number; other: string }) =>
     t`${model} has ${times.toFixed(2)} times the error of ${other}`,
   'model-silent': ({ minutes }: { minutes: number }) => t`it gave no forecast for ${minutes} minutes`,
+  'model-unloaded': () => t`its version was unloaded`,
   'model-drifted': () => t`its errors stay above their baseline: old scores decay, and all models are refitted`,
+  'model-loaded': ({ model, ...source }: Source & { model: string }) => t`${sourceText(source)} was loaded as ${model}`,
+  'models-unused': ({ models }: { models: readonly string[] }) => t`unloaded, as no longer used: ${models.join(', ')}`,
+  'model-invalid': ({ detail, ...source }: Source & { detail: string }) => t`${sourceText(source)} was not loaded: ${detail}`,
+  'model-overwritten': ({ model, found, ...source }: Source & { model: string; found: string }) =>
+    t`the artifact of ${sourceText(source)} was overwritten after it was loaded as ${model}. Its new bytes (SHA-256 ${found}) are not run: register them as a new version`,
+  'model-restored': ({ model, ...source }: Source & { model: string }) =>
+    t`${sourceText(source)} has the bytes of ${model} again`,
+  'model-aliased': ({ alias, ...source }: Source & { alias: string }) => t`alias ${alias} was set to ${sourceText(source)}`,
+  'retraining-requested': ({ series, attempts }: { series: readonly string[]; attempts: number }) =>
+    t`retraining requested for drift in ${series.join(', ')} (attempt ${attempts})`,
+  'retraining-delivered': () => t`the retraining webhook accepted the request`,
+  'retraining-failed': (it: { detail: string; attempts: number; attemptsMax: number }) =>
+    t`the retraining webhook failed (attempt ${it.attempts} of ${it.attemptsMax}): ${it.detail}`,
   'rhythm-lost': ({ rhythm }: { rhythm: string }) =>
     t`${term(rhythm)} predicts the baseline no better than the last few minutes`,
   'rhythm-found': () => t`it predicts the baseline best`,

@@ -1,4 +1,5 @@
-import { copyFileSync, mkdtempDisposableSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { copyFileSync, mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -7,7 +8,7 @@ import { OwnModels } from '../../../agent/analyze/models/own-models.ts';
 import { createMonitor, observe } from '../../../agent/monitor/monitor.ts';
 import { topologyOf } from '../../../agent/monitor/topology.ts';
 import { integrations } from '../../../daemon/integrations.ts';
-import { type OpenModels, openOwnModels } from '../../../daemon/onnx/runner.ts';
+import { Runner } from '../../../daemon/onnx/runner.ts';
 import { Kernel } from '../../../kernel/kernel.ts';
 import type { ModelCard, ModelChange } from '../../../model/model-card.ts';
 import { sentence } from '../../../model/words/sentence.ts';
@@ -19,16 +20,22 @@ const fileOf = (name: string) => join(import.meta.dirname, `${name}.onnx`);
 const forecast = (name: string, file = fileOf(name)) => ({ task: 'forecast', name, file, minutes: 60 }) as const;
 const hourOf = (value: number) => new Array(60).fill(value);
 
-async function open(...configured: Parameters<typeof openOwnModels>[0]) {
+type OpenModels = Awaited<ReturnType<typeof open>>['opened'];
+
+async function open(...configured: { task: 'forecast' | 'failure'; name: string; file: string }[]) {
   const wall = new Kernel(0);
   const problems: string[] = [];
-  const opened = await openOwnModels(configured, { clock: wall, timer: wall }, (problem) => problems.push(problem));
-  onTestFinished(opened.close);
-  return { opened, wall, problems };
+  const models = configured.map(({ task, name, file }) => {
+    const sha256 = hash('sha256', readFileSync(file));
+    const runner = new Runner({ file, sha256, task }, { clock: wall, timer: wall }, (problem) => problems.push(problem));
+    onTestFinished(() => runner.stop());
+    return { name: `${name}@${sha256.slice(0, 8)}`, task, inputs: 60, runner };
+  });
+  return { opened: { models }, wall, problems };
 }
 
-function infer(opened: OpenModels, input: readonly number[], model = opened.models[0]!.name) {
-  return new Promise<readonly number[] | null>((done) => opened.infer(model, input, done));
+function infer({ models }: OpenModels, input: readonly number[], model = models[0]!.name) {
+  return models.find(({ name }) => name === model)!.runner.run(input);
 }
 
 /** A node whose load repeats every hour, which no built-in model knows. */
@@ -99,11 +106,11 @@ test('an answer that is not finite is left out alone', async () => {
 
 test.each([
   ['is no model', forecast('text', import.meta.filename), /protobuf/],
-  ['has another shape', { ...forecast('heat'), minutes: 5 }, /gives 2 numbers, and has to give 60/],
+  ['has another shape', forecast('heat'), /gives 2 numbers, and has to give 60/],
   ['wants a gigabyte', forecast('greedy'), /alloc/],
-])('a file that %s is told once and gives nothing', async (_what, model, problem) => {
+])('a file that %s is told once and gives nothing', async (what, model, problem) => {
   const { opened, problems } = await open(model);
-  expect(await infer(opened, hourOf(1))).toBeNull();
+  expect(await infer(opened, hourOf(1).slice(what === 'has another shape' ? -5 : 0))).toBeNull();
   expect(problems).toEqual([expect.stringMatching(problem)]);
 });
 
@@ -113,6 +120,7 @@ test('one that never answers is ended, and another file does not come back under
   copyFileSync(fileOf('endless'), file);
   const { opened, wall, problems } = await open(forecast('slow', file));
   const answer = infer(opened, hourOf(1));
+  await Promise.resolve();
   wall.runUntilMs(61_000);
   expect(await answer).toBeNull();
   copyFileSync(fileOf('doubled'), file);

@@ -1,0 +1,117 @@
+import { z } from 'zod';
+import { failureHorizonMs } from '../../../model/own-model.ts';
+
+/** One input of the failure model with what followed, for training. */
+export interface FailureSample {
+  readonly atMs: number;
+  readonly nodeId: string;
+  readonly input: readonly number[];
+  /** Null where nobody knows: the node was cordoned, removed or not observed within the horizon. */
+  readonly failed: boolean | null;
+}
+
+/** The model store has no deletion, so its keys form a ring: 120 chunks of 6 h are 30 days. */
+const chunkMs = 6 * 3_600_000;
+const chunks = 120;
+const keyOf = (index: number) => `failure-samples ${index % chunks}`;
+const rowsPerStratumMax = 300;
+const keepEveryMs = 15 * 60_000;
+/** A node without fresh symptoms for longer may have failed and returned unseen. */
+const gapMsMax = 3 * 60_000;
+
+const rowSchema = z.tuple([z.number(), z.string(), z.array(z.number())]);
+const stratumSchema = z.object({ weight: z.number().min(1), rows: z.array(rowSchema) });
+const chunkSchema = z.object({
+  index: z.int(),
+  // Rare cases have strata of their own, so that a thousand healthy nodes do not crowd them out.
+  strata: z.object({ failed: stratumSchema, suspect: stratumSchema, healthy: stratumSchema, unknown: stratumSchema }),
+});
+
+type Chunk = z.infer<typeof chunkSchema>;
+
+function emptyChunk(index: number): Chunk {
+  const empty = () => ({ weight: 1, rows: [] });
+  return { index, strata: { failed: empty(), suspect: empty(), healthy: empty(), unknown: empty() } };
+}
+
+/** A bounded, weighted sample of the failure model's inputs and their outcomes. */
+export class FailureSamples {
+  #chunk = emptyChunk(-1);
+  #learned: ReadonlyMap<string, string> = new Map();
+  #isChanged = false;
+  #keepAtMs = 0;
+  readonly #observed = new Map<string, { readonly sinceMs: number; readonly atMs: number }>();
+
+  /** Goes on with the chunk that an earlier process began, which is read once the time is known. */
+  restore(learned: ReadonlyMap<string, string>): void {
+    this.#learned = learned;
+  }
+
+  /** @param nodeIds those that have fresh symptoms now */
+  observe(nodeIds: readonly string[], nowMs: number): void {
+    for (const [id, { atMs }] of this.#observed) if (nowMs - atMs > gapMsMax) this.#observed.delete(id);
+    for (const id of nodeIds) this.#observed.set(id, { sinceMs: this.#observed.get(id)?.sinceMs ?? nowMs, atMs: nowMs });
+  }
+
+  /** @param isSuspect whether the node had symptoms */
+  add({ atMs, nodeId, input, failed }: FailureSample, isSuspect: boolean, nowMs: number): void {
+    const observed = this.#observed.get(nodeId);
+    const wasObserved = observed !== undefined && observed.sinceMs <= atMs && nowMs - observed.atMs <= gapMsMax;
+    const isKnown = failed !== null && (failed ? nowMs - atMs <= failureHorizonMs + gapMsMax : wasObserved);
+    const stratum = this.#chunk.strata[!isKnown ? 'unknown' : failed ? 'failed' : isSuspect ? 'suspect' : 'healthy'];
+    if (hashOf(atMs, nodeId) % stratum.weight !== 0) return;
+    stratum.rows.push([atMs, nodeId, input.map((value) => Number(value.toPrecision(7)))]);
+    while (stratum.rows.length > rowsPerStratumMax) {
+      stratum.weight *= 2;
+      stratum.rows = stratum.rows.filter(([at, id]) => hashOf(at, id) % stratum.weight === 0);
+    }
+    this.#isChanged = true;
+    if (failed) this.#keepAtMs = 0;
+  }
+
+  /** Call it before `add` in every tick. @returns what is due for the model store */
+  turn(nowMs: number): { readonly key: string; readonly text: string } | null {
+    const index = Math.floor(nowMs / chunkMs);
+    const chunk = this.#chunk;
+    const isDue = this.#isChanged && (index !== chunk.index || nowMs >= this.#keepAtMs);
+    if (index !== chunk.index) {
+      const begun = parseChunk(this.#learned.get(keyOf(index)));
+      this.#chunk = begun?.index === index ? begun : emptyChunk(index);
+      this.#learned = new Map();
+    }
+    if (!isDue) return null;
+    this.#isChanged = false;
+    this.#keepAtMs = nowMs + keepEveryMs;
+    return { key: keyOf(chunk.index), text: JSON.stringify(chunk) };
+  }
+}
+
+/** All that the model store holds, oldest first. Each stands for `weight` samples. */
+export function samplesIn(learned: ReadonlyMap<string, string>): (FailureSample & { readonly weight: number })[] {
+  const outcomes = { failed: true, suspect: false, healthy: false, unknown: null } as const;
+  return Array.from({ length: chunks }, (_, index) => parseChunk(learned.get(keyOf(index))) ?? emptyChunk(index))
+    .flatMap(({ strata }) =>
+      Object.entries(strata).flatMap(([name, { weight, rows }]) => {
+        const failed = outcomes[name as keyof typeof outcomes];
+        return rows.map(([atMs, nodeId, input]) => ({ atMs, nodeId, input, failed, weight }));
+      }),
+    )
+    .sort((a, b) => a.atMs - b.atMs || (a.nodeId < b.nodeId ? -1 : 1));
+}
+
+/** A chunk that cannot be read is as good as none. */
+function parseChunk(text: string | undefined): Chunk | null {
+  try {
+    return text === undefined ? null : chunkSchema.parse(JSON.parse(text));
+  } catch {
+    return null;
+  }
+}
+
+/** FNV-1a with its high bits mixed down. Taking every n-th sample instead would always pick the same nodes. */
+function hashOf(atMs: number, nodeId: string): number {
+  let hash = 0x811c9dc5;
+  for (const character of `${atMs} ${nodeId}`) hash = Math.imul(hash ^ character.codePointAt(0)!, 0x01000193);
+  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
+  return (hash ^ (hash >>> 13)) >>> 0;
+}

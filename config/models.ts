@@ -1,0 +1,103 @@
+import { z } from 'zod';
+import { phrase } from '../model/words/language.ts';
+import { credentialSettings, isCertWhole, serviceSettings } from './outbound.ts';
+import { isMap } from './slo.ts';
+import { bytes, durationMs, webUrl } from './units.ts';
+
+/** Own models, as `homeostat.yaml` has them under `models`, `mlflow` and `retrain` (docs/own-models.md). */
+
+const alias = z.string().regex(/^[\w-]{1,255}$/, phrase('is not an MLflow alias: use letters, digits, _ and -'));
+
+const atLeast = (minMs: number, hint: string) =>
+  durationMs.refine((ms) => ms >= minMs, { message: phrase('is too short'), params: { hint } });
+
+const registry = z
+  .strictObject({
+    model: z.string().min(1).max(256).describe('name of the registered model'),
+    alias: alias.describe('the version that it points to is loaded as a challenger'),
+    path: z.string().min(1).optional().describe('ONNX file within the version; default: as its `MLmodel` says'),
+    promoteAlias: alias.optional().describe('set to a version once it is promoted; without it no alias is moved'),
+  })
+  .refine(({ alias: followed, promoteAlias }) => followed !== promoteAlias, {
+    message: phrase('`promoteAlias` must differ from `alias`'),
+    params: { hint: 'alias: candidate, promoteAlias: champion' },
+    when: isMap,
+  });
+
+const shared = {
+  name: z
+    .string()
+    .regex(/^[a-z0-9][a-z0-9-]{0,39}$/)
+    .describe('what `models ls` calls it'),
+  file: z.string().min(1).optional().describe('ONNX file, loaded again when it changes'),
+  registry: registry.optional().describe('in place of `file`: a model on the `mlflow` server'),
+};
+
+const model = z
+  .discriminatedUnion('task', [
+    z.strictObject({
+      task: z.literal('forecast'),
+      ...shared,
+      minutes: z.int().min(1).max(10_080).default(60).describe('how many of the last minutes it is given'),
+      metrics: z
+        .array(z.string().min(1).max(200))
+        .min(1)
+        .optional()
+        .describe('what it forecasts; everything where none is named'),
+    }),
+    z.strictObject({ task: z.literal('failure'), ...shared }),
+  ])
+  .refine(({ file, registry: registered }) => (file === undefined) !== (registered === undefined), {
+    message: phrase('needs either `file` or `registry`'),
+    params: { hint: 'file: ./orders.onnx | registry: { model: orders, alias: candidate }' },
+    when: isMap,
+  });
+
+export const modelSettings = {
+  models: z.array(model).max(8).default([]).describe('ONNX models as challengers; their keys are in docs/own-models.md'),
+  mlflow: z
+    .strictObject({
+      url: webUrl.describe('the tracking server, with its path prefix if it has one'),
+      every: atLeast(5_000, phrase('at least 5s')).default(60_000).describe('how often aliases are read'),
+      verifyEvery: atLeast(60_000, phrase('at least 1m'))
+        .default(600_000)
+        .describe('how often loaded versions are downloaded again, to notice an overwritten artifact'),
+      sizeMax: bytes.default(64 * 2 ** 20).describe('a larger ONNX file is not loaded'),
+      report: z.boolean().default(true).describe('write verdicts to version tags, and scores to run metrics'),
+      ...serviceSettings,
+      ...credentialSettings,
+    })
+    .refine(...isCertWhole)
+    .optional()
+    .describe('the MLflow server of `models[].registry`'),
+  retrain: z
+    .strictObject({
+      url: webUrl.describe('gets a JSON request when a series drifts or an own champion is demoted'),
+      minInterval: atLeast(600_000, phrase('at least 10m'))
+        .default(21_600_000)
+        .describe('least time between two requests for one model'),
+      ...serviceSettings,
+      ...credentialSettings,
+    })
+    .refine(...isCertWhole)
+    .optional()
+    .describe('webhook that starts the retraining of a model in `models`'),
+};
+
+export type ModelSettings = Readonly<z.output<z.ZodObject<typeof modelSettings>>>;
+export type ModelEntry = ModelSettings['models'][number];
+export type MlflowConfig = NonNullable<ModelSettings['mlflow']>;
+export type RetrainConfig = NonNullable<ModelSettings['retrain']>;
+
+/** What only the three blocks together show. Files may share a name, as earlier releases allowed. */
+export function modelProblem({ models, mlflow, retrain }: ModelSettings) {
+  const unserved = mlflow === undefined ? models.findIndex((entry) => entry.registry !== undefined) : -1;
+  if (unserved >= 0) {
+    const hint = 'mlflow: { url: https://mlflow.example.com }';
+    return { path: ['models', unserved, 'registry'], message: phrase('needs an `mlflow` block'), hint };
+  }
+  const repeated = models.findIndex((entry) => entry.registry && models.some((one) => one !== entry && one.name === entry.name));
+  if (repeated >= 0) return { path: ['models', repeated, 'name'], message: phrase('is used by two models'), hint: null };
+  if (retrain === undefined || models.length > 0) return null;
+  return { path: ['retrain'], message: phrase('needs an entry in `models` to retrain'), hint: null };
+}

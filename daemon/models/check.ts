@@ -1,0 +1,74 @@
+import { createHash } from 'node:crypto';
+import { access, constants } from 'node:fs/promises';
+import type { Finding } from '../../agent/integration.ts';
+import { CheckedService, correct } from '../../collectors/outbound/checked.ts';
+import type { Config } from '../../config/config.ts';
+import type { MlflowConfig, ModelEntry, RetrainConfig } from '../../config/models.ts';
+import type { OwnModelRecord } from '../../model/own-model.ts';
+import { escapeText } from '../../model/text.ts';
+import { t } from '../../model/words/language.ts';
+import { send } from '../../pagers/send.ts';
+import { isSameVersion, Mlflow, RegistryError } from './mlflow.ts';
+
+const checkWithinMs = 60_000;
+
+/**
+ * For `doctor`: resolves each alias and downloads its file. It writes nothing, and starts no retraining.
+ * @param records what the agent has loaded, where that is known
+ */
+export async function checkModels(
+  { models, mlflow, retrain }: Config,
+  records: readonly Pick<OwnModelRecord, 'name' | 'loaded' | 'invalid'>[],
+): Promise<Finding[]> {
+  const findings = await Promise.all([
+    ...models.map((entry) => {
+      const record = records.find(({ name }) => name === entry.name);
+      return entry.registry ? checkRegistered(entry, mlflow!, record) : checkFile(entry, record);
+    }),
+    retrain ? checkWebhook(retrain) : [],
+  ]);
+  return findings.flat().map((finding) => ({ ...finding, says: escapeText(finding.says, 500) }));
+}
+
+type Known = Pick<OwnModelRecord, 'loaded' | 'invalid'> | undefined;
+
+async function checkFile({ name, file }: ModelEntry, record: Known): Promise<Finding[]> {
+  const service = new CheckedService('models', `models.${name}`);
+  return service.run(service.key('file'), async () => {
+    await access(file!, constants.R_OK);
+    return record?.invalid ? service.fail(record.invalid.detail, correct(file!)) : service.ok(file!);
+  });
+}
+
+function checkRegistered({ name, registry }: ModelEntry, config: MlflowConfig, record: Known): Promise<Finding[]> {
+  const service = new CheckedService('mlflow', `models.${name}`);
+  const { model, alias, path } = registry!;
+  const check = async (): Promise<Finding> => {
+    const mlflow = new Mlflow(config, AbortSignal.timeout(checkWithinMs));
+    const version = await mlflow.resolve(model, alias);
+    const hash = createHash('sha256');
+    for await (const chunk of mlflow.download(version, path)) hash.update(chunk);
+    const sha256 = hash.digest('hex');
+    const known = record?.loaded.find((one) => isSameVersion(one.registry, version));
+    const fix = t`register a new version, and move the alias to it`;
+    if (known !== undefined && known.sha256 !== sha256)
+      return service.fail(t`version ${version.version} was overwritten after it was loaded as ${known.model}`, fix);
+    if (record?.invalid && isSameVersion(record.invalid.registry, version)) return service.fail(record.invalid.detail, fix);
+    return service.ok(t`${model}@${alias} is version ${version.version}, SHA-256 ${sha256.slice(0, 8)}`);
+  };
+  const explained = (error: Error) => {
+    if (error instanceof RegistryError) return service.fail(error.message, error.fix);
+    throw error;
+  };
+  return service.run(service.key('url'), () => check().catch(explained));
+}
+
+/** A POST would start a training. Many receivers answer OPTIONS with an error although they work, so only a 401 is certain. */
+function checkWebhook(config: RetrainConfig): Promise<Finding[]> {
+  const service = new CheckedService('retrain');
+  return service.run(service.key('url'), async () => {
+    const { status } = await send(config, config.url, { method: 'OPTIONS', bytesMax: 0 });
+    const says = t`${new URL(config.url).host} answered OPTIONS with ${status}`;
+    return status === 401 ? service.fail(says, correct(...['tokenFile', 'user', 'headers'].map(service.key))) : service.ok(says);
+  });
+}

@@ -1,0 +1,210 @@
+import { parse } from 'yaml';
+import { z } from 'zod';
+import { bytesOf, jsonIn } from '../../collectors/outbound/answers.ts';
+import { basic } from '../../collectors/outbound/connection.ts';
+import { outboundError } from '../../collectors/outbound/error.ts';
+import { OutboundHttp } from '../../collectors/outbound-http.ts';
+import type { MlflowConfig } from '../../config/models.ts';
+import type { RegistryVersion } from '../../model/own-model.ts';
+import { escapeText } from '../../model/text.ts';
+import { t } from '../../model/words/language.ts';
+import { below } from '../../pagers/send.ts';
+
+const timeoutMs = 10_000;
+const downloadWithinMs = 300_000;
+const answerBytesMax = 2 ** 20;
+
+/** `missing` and `unusable` are about one model or version; the others are about the server. */
+export class RegistryError extends Error {
+  readonly kind: 'missing' | 'unusable' | 'denied' | 'server';
+  readonly fix: string;
+
+  constructor(kind: RegistryError['kind'], message: string, fix: string) {
+    super(message);
+    this.kind = kind;
+    this.fix = fix;
+  }
+}
+
+/** A version with the place of its artifacts. */
+export interface Registered extends RegistryVersion {
+  readonly source: string;
+}
+
+const versionAnswer = z.object({
+  model_version: z.object({
+    version: z.string().regex(/^\d{1,10}$/),
+    creation_timestamp: z.coerce.number(),
+    source: z.string().default(''),
+    run_id: z
+      .string()
+      .regex(/^[\w-]{0,256}$/)
+      .optional(),
+    status: z.string().default('READY'),
+  }),
+});
+const errorAnswer = z.object({ error_code: z.string(), message: z.string() });
+const mlModel = z.object({ flavors: z.object({ onnx: z.object({ data: z.string().min(1).max(500) }) }) });
+
+/** The few calls of MLflow's REST API that the agent needs. They throw a `RegistryError` or an `OutboundError`. */
+export class Mlflow {
+  readonly #config: MlflowConfig;
+  readonly #http: OutboundHttp;
+  readonly #headers: Readonly<Record<string, string>>;
+  readonly #signal: AbortSignal;
+
+  constructor(config: MlflowConfig, signal: AbortSignal, env: Readonly<Record<string, string | undefined>> = process.env) {
+    this.#config = config;
+    // A download outlasts `timeout`, so each call brings its own deadline.
+    this.#http = new OutboundHttp({ ...config, timeout: null });
+    this.#signal = signal;
+    // The variables of MLflow's own client, in its order. Configured credentials replace this header.
+    const { MLFLOW_TRACKING_USERNAME: user, MLFLOW_TRACKING_PASSWORD: password, MLFLOW_TRACKING_TOKEN: token } = env;
+    const authorization = user && password ? basic(user, password) : token && `Bearer ${token.trim()}`;
+    this.#headers = authorization ? { authorization } : {};
+  }
+
+  async resolve(model: string, alias: string): Promise<Registered> {
+    const answer = await this.#call(`registered-models/alias?${new URLSearchParams({ name: model, alias })}`).catch(
+      (error) => {
+        if (error.kind !== 'missing') throw error;
+        const fix = t`register the model and set the alias, or correct \`registry\``;
+        throw new RegistryError('missing', `${model}@${alias}: ${error.message}`, fix);
+      },
+    );
+    return this.#versionIn(answer, model);
+  }
+
+  async version(model: string, version: string): Promise<Registered> {
+    const query = new URLSearchParams({ name: model, version });
+    return this.#versionIn(await this.#call(`model-versions/get?${query}`), model);
+  }
+
+  /** The ONNX file of a version. @param path within the version; default: as its MLmodel says, else `model.onnx` */
+  async *download(version: Registered, path: string | undefined): AsyncGenerator<Buffer> {
+    const { sizeMax } = this.#config;
+    const file = path ?? (await this.#onnxPath(version));
+    const [url, signal] = [this.#artifactUrl(version, file), this.#within(downloadWithinMs)];
+    const answer = await this.#open(url, signal);
+    if (answer === null) {
+      const fix = t`log the model with mlflow.onnx.log_model, or set \`registry.path\``;
+      throw new RegistryError('unusable', t`version ${version.version} has no file ${escapeText(file)}`, fix);
+    }
+    let size = 0;
+    try {
+      for await (const chunk of answer) {
+        size += chunk.length;
+        if (Math.max(size, Number(answer.headers['content-length'] ?? 0)) > sizeMax) break;
+        yield chunk;
+      }
+    } catch (error) {
+      throw outboundError(error, url, signal);
+    }
+    if (Math.max(size, Number(answer.headers['content-length'] ?? 0)) <= sizeMax) return;
+    const message = t`the file of version ${version.version} is larger than ${sizeMax} bytes`;
+    throw new RegistryError('unusable', message, t`raise \`mlflow.sizeMax\`, or register a smaller model`);
+  }
+
+  async setTag({ model, version }: RegistryVersion, key: string, value: string): Promise<void> {
+    await this.#call('model-versions/set-tag', { name: model, version, key, value });
+  }
+
+  /** MLflow stores a metric with the same key, value, timestamp and step once, so this may be repeated. */
+  async logMetrics(runId: string, values: Readonly<Record<string, number>>, atMs: number): Promise<void> {
+    const step = Math.floor(atMs / 60_000);
+    const metrics = Object.entries(values).map(([key, value]) => ({ key, value, timestamp: Math.round(atMs), step }));
+    await this.#call('runs/log-batch', { run_id: runId, metrics });
+  }
+
+  async setAlias({ model, version }: RegistryVersion, alias: string): Promise<void> {
+    await this.#call('registered-models/alias', { name: model, alias, version });
+  }
+
+  #versionIn(answer: unknown, model: string): Registered {
+    const found = versionAnswer.safeParse(answer).data?.model_version;
+    if (found === undefined) throw this.#notMlflow(t`with something other than a model version`);
+    const { version, creation_timestamp: createdAtMs, source, run_id: runId, status } = found;
+    if (status === 'READY') return { model, version, runId: runId || null, createdAtMs, source };
+    const message = t`version ${version} is ${escapeText(status)}`;
+    throw new RegistryError('missing', message, t`wait until it is READY, or register it again`);
+  }
+
+  async #onnxPath(version: Registered): Promise<string> {
+    const [url, signal] = [this.#artifactUrl(version, 'MLmodel'), this.#within()];
+    const answer = await this.#open(url, signal);
+    if (answer === null) return 'model.onnx';
+    const text = await bytesOf(answer, answerBytesMax).catch((error) => Promise.reject(outboundError(error, url, signal)));
+    const path = mlModel.safeParse(yamlIn(text)).data?.flavors.onnx.data;
+    if (path !== undefined) return path;
+    const fix = t`log the model with mlflow.onnx.log_model, or set \`registry.path\``;
+    throw new RegistryError('unusable', t`the MLmodel of version ${version.version} has no onnx flavor`, fix);
+  }
+
+  /** The server reads the artifact store, so the agent needs no access to it, and follows no address from the registry. */
+  #artifactUrl({ model, version, source }: Registered, path: string): URL {
+    // The route of versions cannot resolve a `runs:/` source.
+    const [, runId, folder] = /^runs:\/([\w-]+)\/?(.*?)\/?$/.exec(source) ?? [];
+    const route =
+      runId === undefined
+        ? `/model-versions/get-artifact?${new URLSearchParams({ name: model, version, path })}`
+        : `/get-artifact?${new URLSearchParams({ run_id: runId, path: folder ? `${folder}/${path}` : path })}`;
+    return below(this.#config.url, route);
+  }
+
+  /** @returns null where there is no such file */
+  async #open(url: URL, signal: AbortSignal) {
+    const answer = await this.#http.stream(url, { headers: this.#headers, signal });
+    if (answer.statusCode === 200) return answer;
+    const text = await bytesOf(answer, answerBytesMax).catch(() => null);
+    if (answer.statusCode === 404) return null;
+    throw this.#refusal(answer.statusCode ?? 0, jsonIn(String(text)));
+  }
+
+  async #call(route: string, body?: object): Promise<unknown> {
+    const response = await this.#http.fetch(below(this.#config.url, `/api/2.0/mlflow/${route}`), {
+      method: body === undefined ? 'GET' : 'POST',
+      headers: { ...this.#headers, ...(body && { 'content-type': 'application/json' }) },
+      body: body && JSON.stringify(body),
+      signal: this.#within(),
+      bytesMax: answerBytesMax,
+    });
+    const answer = jsonIn(await response.text());
+    if (!response.ok) throw this.#refusal(response.status, answer);
+    // A sign-in page in front of the server also answers 200.
+    if (answer === undefined) throw this.#notMlflow(t`with something other than JSON`);
+    return answer;
+  }
+
+  #refusal(status: number, answer: unknown): RegistryError {
+    const said = errorAnswer.safeParse(answer).data;
+    const message = t`MLflow answered ${status}` + (said ? `: ${escapeText(said.message, 300)}` : '');
+    if (status === 401 || status === 403)
+      return new RegistryError('denied', message, t`correct the credentials in \`mlflow\`, or their permissions`);
+    if (status >= 500 || status === 429) return new RegistryError('server', message, t`see the log of the MLflow server`);
+    // An unknown alias and a deleted run are 400.
+    if (said) return new RegistryError('missing', escapeText(said.message, 300), t`check the model in MLflow`);
+    return this.#notMlflow(String(status));
+  }
+
+  #notMlflow(answer: string): RegistryError {
+    const message = t`${new URL(this.#config.url).host} answered ${answer}`;
+    return new RegistryError('server', message, t`correct \`mlflow.url\`, including its path prefix`);
+  }
+
+  #within(ms = this.#config.timeout ?? timeoutMs): AbortSignal {
+    return AbortSignal.any([this.#signal, AbortSignal.timeout(ms)]);
+  }
+}
+
+/** Null for what cannot be parsed. */
+function yamlIn(text: Buffer | null): unknown {
+  try {
+    return parse(String(text ?? ''), { logLevel: 'error' });
+  } catch {
+    return null;
+  }
+}
+
+export function isSameVersion(a: RegistryVersion | null, b: RegistryVersion | null): boolean {
+  return a !== null && a.model === b?.model && a.version === b.version && a.createdAtMs === b.createdAtMs;
+}

@@ -1,0 +1,81 @@
+import { hash } from 'node:crypto';
+import type { ModelEntry, RetrainConfig } from '../../config/models.ts';
+import type { ModelChange } from '../../model/model-card.ts';
+import type { Retraining } from '../../model/own-model.ts';
+import { stated } from '../../model/statement.ts';
+import { sentence } from '../../model/words/sentence.ts';
+import { send } from '../../pagers/send.ts';
+import type { EntryState } from './entry-state.ts';
+
+const attemptsMax = 5;
+/** It doubles with each attempt. */
+const retryAfterMs = 60_000;
+/** An older drift is no reason to train now, such as when the webhook is first configured. */
+const staleMs = 86_400_000;
+const seriesMax = 20;
+
+/**
+ * Calls the webhook if a drift came after the last request and `minInterval` has passed. Each attempt is in the journal before
+ * it leaves, so neither a restart nor a takeover can exceed the rate.
+ */
+export async function requestRetraining(
+  state: EntryState,
+  entry: ModelEntry,
+  config: RetrainConfig & { readonly clusterId: string; readonly signal: AbortSignal },
+): Promise<void> {
+  const retraining = state.mayWrite() ? nextAttempt(state, entry, config) : null;
+  if (retraining === null) return;
+  const { id, series, attempts, requestedAtMs } = retraining;
+  await state.commit({ event: 'retraining', why: stated('retraining-requested', { series, attempts }), retraining });
+  if (!state.mayWrite()) return;
+  const { name, task, inputs, loaded } = state.now();
+  const body = {
+    type: 'retrain',
+    id,
+    cluster: config.clusterId,
+    requestedAt: new Date(requestedAtMs).toISOString(),
+    name,
+    task,
+    inputs,
+    series,
+    registeredModel: entry.registry?.model ?? null,
+    loaded: loaded.map(({ sha256, registry }) => ({ sha256, version: registry?.version ?? null, runId: registry?.runId ?? null })),
+  };
+  const headers = { 'content-type': 'application/json', 'idempotency-key': id };
+  const detail = await send(config, config.url, { headers, body: JSON.stringify(body), bytesMax: 0, signal: config.signal }).then(
+    ({ ok, status }) => (ok ? null : `HTTP ${status}`),
+    (error: Error) => error.message,
+  );
+  const why = detail === null ? stated('retraining-delivered') : stated('retraining-failed', { detail, attempts, attemptsMax });
+  if (detail !== null) state.warn(sentence(why));
+  await state.commit({ event: 'retraining', why, retraining: { ...retraining, isDelivered: detail === null } });
+}
+
+function nextAttempt(
+  state: EntryState,
+  entry: ModelEntry,
+  { minInterval, clusterId }: { readonly minInterval: number; readonly clusterId: string },
+): Retraining | null {
+  const [last, nowMs] = [state.now().retraining, state.nowMs()];
+  if (last !== null && !last.isDelivered && last.attempts < attemptsMax) {
+    const isDue = nowMs - last.attemptedAtMs >= retryAfterMs * 2 ** (last.attempts - 1);
+    return isDue ? { ...last, attempts: last.attempts + 1, attemptedAtMs: nowMs } : null;
+  }
+  if (last !== null && nowMs - last.attemptedAtMs < minInterval) return null;
+  // What was not delivered is asked for again.
+  const sinceMs = Math.max(nowMs - Math.max(staleMs, 2 * minInterval), last?.isDelivered ? last.requestedAtMs : 0);
+  const drifts = state.knowledge.modelChanges.filter((change) => change.atMs > sinceMs && isDrift(change, entry));
+  if (drifts.length === 0) return null;
+  const series = [...new Set(drifts.map((change) => change.series))].slice(-seriesMax);
+  const id = hash('sha256', `${clusterId} ${entry.name} ${nowMs}`).slice(0, 16);
+  return { id, requestedAtMs: nowMs, series, attempts: 1, attemptedAtMs: nowMs, isDelivered: false };
+}
+
+/** The failure task has no drift test: there it shows as a champion that loses to the built-in model. */
+function isDrift({ task, series, change, from, why }: ModelChange, entry: ModelEntry): boolean {
+  if (task !== entry.task) return false;
+  if (change === 'demoted')
+    return from?.startsWith(`${entry.name}@`) === true && why.code !== 'model-unloaded' && why.code !== 'model-silent';
+  const metrics = entry.task === 'forecast' ? entry.metrics : undefined;
+  return change === 'drifted' && (metrics?.some((metric) => series.endsWith(`:${metric}`)) ?? true);
+}
