@@ -41,7 +41,9 @@ export const modelVerbs: readonly VerbEntry[] = [
   {
     name: 'models export',
     args: '[name]',
-    summary: phrase('Print training data for a model of `models`, with outcomes and feedback: CSV, or JSON lines with -o json'),
+    summary: phrase(
+      'Print training data for a model of `models`, with outcomes and feedback: CSV, or JSON lines with -o json',
+    ),
     options: [
       ['--task <task>', phrase('forecast or failure, in place of a name'), ['forecast', 'failure']],
       ['--minutes <count>', phrase('with --task forecast: minutes of input; default 60')],

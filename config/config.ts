@@ -123,7 +123,10 @@ export function parseConfig(text: string, fileName: string, surroundings: Config
   const problem = modelProblem(read.value);
   if (problem !== null) {
     const { path, message, hint } = problem;
-    return { ok: false, problems: [{ code: 'CONFIG_VALUE', message: translated(message), where: read.where(path), hint }] };
+    return {
+      ok: false,
+      problems: [{ code: 'CONFIG_VALUE', message: translated(message), where: read.where(path), hint }],
+    };
   }
   return { ok: true, config: compileConfig(read.value, resolve(fileName)), warnings: read.warnings };
 }

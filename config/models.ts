@@ -54,7 +54,11 @@ const model = z
   });
 
 export const modelSettings = {
-  models: z.array(model).max(8).default([]).describe('ONNX models as challengers; their keys are in docs/own-models.md'),
+  models: z
+    .array(model)
+    .max(8)
+    .default([])
+    .describe('ONNX models as challengers; their keys are in docs/own-models.md'),
   mlflow: z
     .strictObject({
       url: webUrl.describe('the tracking server, with its path prefix if it has one'),
@@ -96,8 +100,11 @@ export function modelProblem({ models, mlflow, retrain }: ModelSettings) {
     const hint = 'mlflow: { url: https://mlflow.example.com }';
     return { path: ['models', unserved, 'registry'], message: phrase('needs an `mlflow` block'), hint };
   }
-  const repeated = models.findIndex((entry) => entry.registry && models.some((one) => one !== entry && one.name === entry.name));
-  if (repeated >= 0) return { path: ['models', repeated, 'name'], message: phrase('is used by two models'), hint: null };
+  const repeated = models.findIndex(
+    (entry) => entry.registry && models.some((one) => one !== entry && one.name === entry.name),
+  );
+  if (repeated >= 0)
+    return { path: ['models', repeated, 'name'], message: phrase('is used by two models'), hint: null };
   if (retrain === undefined || models.length > 0) return null;
   return { path: ['retrain'], message: phrase('needs an entry in `models` to retrain'), hint: null };
 }

@@ -81,7 +81,10 @@ export interface ModelOutput extends Pick<ModelVersion, 'model' | 'sha256' | 're
 }
 
 /** The versions of an entry that compete. Those that were loaded for another task or input size no longer fit. */
-export function loadedVersions(configured: ConfiguredModel, record: OwnModelRecord | undefined): readonly ModelVersion[] {
+export function loadedVersions(
+  configured: ConfiguredModel,
+  record: OwnModelRecord | undefined,
+): readonly ModelVersion[] {
   if (record?.task === configured.task && record.inputs === configured.inputs) return record.loaded;
   return configured.atStart === undefined ? [] : [configured.atStart];
 }

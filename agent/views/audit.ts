@@ -197,7 +197,10 @@ function shownAnalysis(record: Exclude<AgentRecord, DecisionRecord>): Shown {
 }
 
 function shownReport(
-  record: Extract<AgentRecord, { type: 'alert' | 'change' | 'context' | 'capacity' | 'rollout' | 'exposure' | 'own-model' }>,
+  record: Extract<
+    AgentRecord,
+    { type: 'alert' | 'change' | 'context' | 'capacity' | 'rollout' | 'exposure' | 'own-model' }
+  >,
 ): Shown {
   switch (record.type) {
     case 'rollout':

@@ -43,7 +43,8 @@ export function forecastData(source: TrainingSource, layout: ForecastLayout): Tr
 
 function* forecastRows({ knowledge, learned, sinceMs }: TrainingSource, layout: ForecastLayout) {
   const { minutes, metrics, series, stride } = layout;
-  const isWanted = (key: string) => (series ?? key) === key && (metrics?.some((one) => key.endsWith(`:${one}`)) ?? true);
+  const isWanted = (key: string) =>
+    (series ?? key) === key && (metrics?.some((one) => key.endsWith(`:${one}`)) ?? true);
   for (const key of [...learned.keys()].filter(isWanted).sort()) {
     const kept = keptMinutes(learned.get(key)!);
     if (kept === null) continue;
@@ -83,6 +84,8 @@ function labels({ incidents, feedback }: Knowledge, isAbout: (incident: Incident
     .sort((a, b) => Number(feedback.has(b.id)) - Number(feedback.has(a.id)));
   return (atMs: number, horizonMs: number): Cell[] => {
     const id = about.find((one) => one.openedAtMs <= atMs + horizonMs && (one.resolvedAtMs ?? atMs) >= atMs)?.id;
-    return id === undefined ? [null, null, null] : [id, feedback.get(id)?.says ?? null, feedback.get(id)?.cause ?? null];
+    return id === undefined
+      ? [null, null, null]
+      : [id, feedback.get(id)?.says ?? null, feedback.get(id)?.cause ?? null];
   };
 }

@@ -10,7 +10,16 @@ import { openSqliteModelStore } from '../../stores/model-store-sqlite.ts';
 import { loadModels } from '../../stores/postgres/models.ts';
 import { loadConfig } from '../config-file.ts';
 import { withDatabase } from '../database.ts';
-import { CliError, countOption, exitCodes, type Io, notFoundError, type Options, textOption, usageError } from '../io.ts';
+import {
+  CliError,
+  countOption,
+  exitCodes,
+  type Io,
+  notFoundError,
+  type Options,
+  textOption,
+  usageError,
+} from '../io.ts';
 import { fromJournal } from '../journal.ts';
 import { sinceMs } from '../since.ts';
 
@@ -20,12 +29,20 @@ const minutesMax = 10_080;
 export async function exportTrainingData(io: Io, args: readonly string[], options: Options): Promise<number> {
   const config = loadConfig(io);
   const { task, ...layout } = layoutOf(config, args[0], options);
-  const source = { sinceMs: sinceMs(io, options), knowledge: fromJournal(config, knowledgeFromFile), learned: await learnedOf(config) };
+  const source = {
+    sinceMs: sinceMs(io, options),
+    knowledge: fromJournal(config, knowledgeFromFile),
+    learned: await learnedOf(config),
+  };
   const { columns, rows } = task === 'forecast' ? forecastData(source, layout) : failureData(source);
   let count = 0;
   for (const row of rows) {
     if (count === 0 && !io.json) io.out(columns.join(','));
-    io.out(io.json ? JSON.stringify(Object.fromEntries(columns.map((name, i) => [name, row[i]]))) : row.map(csvCell).join(','));
+    io.out(
+      io.json
+        ? JSON.stringify(Object.fromEntries(columns.map((name, i) => [name, row[i]])))
+        : row.map(csvCell).join(','),
+    );
     if (++count % 1_000 === 0) await drained();
   }
   if (count > 0) return exitCodes.done;
@@ -57,7 +74,9 @@ function layoutOf({ models }: Config, name: string | undefined, options: Options
   };
   const metric = textOption(options, 'metric');
   const { minutes, metrics } =
-    entry?.task === 'forecast' ? entry : { minutes: inRange('minutes', 60), metrics: metric === null ? undefined : [metric] };
+    entry?.task === 'forecast'
+      ? entry
+      : { minutes: inRange('minutes', 60), metrics: metric === null ? undefined : [metric] };
   return { task, minutes, metrics, series: textOption(options, 'series'), stride: inRange('stride', 1) };
 }
 

@@ -16,7 +16,9 @@ export async function listModels(io: Io, args: readonly string[]): Promise<numbe
   if (series !== null && view.models.length === 0) {
     throw notFoundError('<series>', t`no models compete for ${series}`, t`homeostat models ls names the series`);
   }
-  print(io, view, (shown) => [series === null ? modelsText(io, shown) : contendersText(io, shown), ...ownLines(io, shown)].join('\n'));
+  print(io, view, (shown) =>
+    [series === null ? modelsText(io, shown) : contendersText(io, shown), ...ownLines(io, shown)].join('\n'),
+  );
   return exitCodes.done;
 }
 

@@ -72,21 +72,23 @@ export function decisionText(view: DecisionView): string {
 
 /** What own models said, each with the version, run and hash that it came from. */
 function modelLines({ models = [] }: DecisionView): [label: string, text: string][] {
-  return models.flatMap(({ model, sha256, registry, atMs, entity, metric, probability, isBasis }): [string, string][] => {
-    const subject = `${entity.kind}/${entity.id}`;
-    const said =
-      probability === null
-        ? t`${model} forecast ${metric} of ${subject} at ${clockTime(atMs)}`
-        : t`${model} gave ${subject} a failure probability of ${percentText(probability)} at ${clockTime(atMs)}`;
-    const source =
-      registry === null
-        ? t`the file`
-        : t`MLflow model ${registry.model}, version ${registry.version}, run ${registry.runId ?? t`none`}`;
-    return [
-      [isBasis ? t`rests on` : t`context`, said],
-      ['', `${source}, SHA-256 ${sha256}`],
-    ];
-  });
+  return models.flatMap(
+    ({ model, sha256, registry, atMs, entity, metric, probability, isBasis }): [string, string][] => {
+      const subject = `${entity.kind}/${entity.id}`;
+      const said =
+        probability === null
+          ? t`${model} forecast ${metric} of ${subject} at ${clockTime(atMs)}`
+          : t`${model} gave ${subject} a failure probability of ${percentText(probability)} at ${clockTime(atMs)}`;
+      const source =
+        registry === null
+          ? t`the file`
+          : t`MLflow model ${registry.model}, version ${registry.version}, run ${registry.runId ?? t`none`}`;
+      return [
+        [isBasis ? t`rests on` : t`context`, said],
+        ['', `${source}, SHA-256 ${sha256}`],
+      ];
+    },
+  );
 }
 
 function assumptionLines(rehearsal: Told<Rehearsal>): [label: string, text: string][] {

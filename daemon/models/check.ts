@@ -53,7 +53,8 @@ function checkRegistered({ name, registry }: ModelEntry, config: MlflowConfig, r
     const fix = t`register a new version, and move the alias to it`;
     if (known !== undefined && known.sha256 !== sha256)
       return service.fail(t`version ${version.version} was overwritten after it was loaded as ${known.model}`, fix);
-    if (record?.invalid && isSameVersion(record.invalid.registry, version)) return service.fail(record.invalid.detail, fix);
+    if (record?.invalid && isSameVersion(record.invalid.registry, version))
+      return service.fail(record.invalid.detail, fix);
     return service.ok(t`${model}@${alias} is version ${version.version}, SHA-256 ${sha256.slice(0, 8)}`);
   };
   const explained = (error: Error) => {
@@ -69,6 +70,8 @@ function checkWebhook(config: RetrainConfig): Promise<Finding[]> {
   return service.run(service.key('url'), async () => {
     const { status } = await send(config, config.url, { method: 'OPTIONS', bytesMax: 0 });
     const says = t`${new URL(config.url).host} answered OPTIONS with ${status}`;
-    return status === 401 ? service.fail(says, correct(...['tokenFile', 'user', 'headers'].map(service.key))) : service.ok(says);
+    return status === 401
+      ? service.fail(says, correct(...['tokenFile', 'user', 'headers'].map(service.key)))
+      : service.ok(says);
   });
 }

@@ -53,7 +53,11 @@ export class Mlflow {
   readonly #headers: Readonly<Record<string, string>>;
   readonly #signal: AbortSignal;
 
-  constructor(config: MlflowConfig, signal: AbortSignal, env: Readonly<Record<string, string | undefined>> = process.env) {
+  constructor(
+    config: MlflowConfig,
+    signal: AbortSignal,
+    env: Readonly<Record<string, string | undefined>> = process.env,
+  ) {
     this.#config = config;
     // A download outlasts `timeout`, so each call brings its own deadline.
     this.#http = new OutboundHttp({ ...config, timeout: null });
@@ -133,7 +137,9 @@ export class Mlflow {
     const [url, signal] = [this.#artifactUrl(version, 'MLmodel'), this.#within()];
     const answer = await this.#open(url, signal);
     if (answer === null) return 'model.onnx';
-    const text = await bytesOf(answer, answerBytesMax).catch((error) => Promise.reject(outboundError(error, url, signal)));
+    const text = await bytesOf(answer, answerBytesMax).catch((error) =>
+      Promise.reject(outboundError(error, url, signal)),
+    );
     const path = mlModel.safeParse(yamlIn(text)).data?.flavors.onnx.data;
     if (path !== undefined) return path;
     const fix = t`log the model with mlflow.onnx.log_model, or set \`registry.path\``;
@@ -180,7 +186,8 @@ export class Mlflow {
     const message = t`MLflow answered ${status}` + (said ? `: ${escapeText(said.message, 300)}` : '');
     if (status === 401 || status === 403)
       return new RegistryError('denied', message, t`correct the credentials in \`mlflow\`, or their permissions`);
-    if (status >= 500 || status === 429) return new RegistryError('server', message, t`see the log of the MLflow server`);
+    if (status >= 500 || status === 429)
+      return new RegistryError('server', message, t`see the log of the MLflow server`);
     // An unknown alias and a deleted run are 400.
     if (said) return new RegistryError('missing', escapeText(said.message, 300), t`check the model in MLflow`);
     return this.#notMlflow(String(status));

@@ -21,7 +21,9 @@ export function retainedBeside(
       const isFormer = cards.some(({ former }) => former === version.model);
       return { version, serves: served.length, isPinned: served.some(({ pinned }) => pinned), isFormer };
     })
-    .filter(({ version, serves, isPinned, isFormer }) => isPinned || ((serves > 0 || isFormer) && !isAbove(version, newest)))
+    .filter(
+      ({ version, serves, isPinned, isFormer }) => isPinned || ((serves > 0 || isFormer) && !isAbove(version, newest)),
+    )
     .reverse()
     .sort((a, b) => Number(b.isPinned) - Number(a.isPinned) || b.serves - a.serves);
   if (uses[versionsMax - 1]?.isPinned) return null;

@@ -39,14 +39,24 @@ export async function requestRetraining(
     inputs,
     series,
     registeredModel: entry.registry?.model ?? null,
-    loaded: loaded.map(({ sha256, registry }) => ({ sha256, version: registry?.version ?? null, runId: registry?.runId ?? null })),
+    loaded: loaded.map(({ sha256, registry }) => ({
+      sha256,
+      version: registry?.version ?? null,
+      runId: registry?.runId ?? null,
+    })),
   };
   const headers = { 'content-type': 'application/json', 'idempotency-key': id };
-  const detail = await send(config, config.url, { headers, body: JSON.stringify(body), bytesMax: 0, signal: config.signal }).then(
+  const detail = await send(config, config.url, {
+    headers,
+    body: JSON.stringify(body),
+    bytesMax: 0,
+    signal: config.signal,
+  }).then(
     ({ ok, status }) => (ok ? null : `HTTP ${status}`),
     (error: Error) => error.message,
   );
-  const why = detail === null ? stated('retraining-delivered') : stated('retraining-failed', { detail, attempts, attemptsMax });
+  const why =
+    detail === null ? stated('retraining-delivered') : stated('retraining-failed', { detail, attempts, attemptsMax });
   if (detail !== null) state.warn(sentence(why));
   await state.commit({ event: 'retraining', why, retraining: { ...retraining, isDelivered: detail === null } });
 }

@@ -46,7 +46,7 @@ function keyOf(entry: ModelEntry, all: readonly ModelEntry[]): string {
 
 /**
  * Everything about own models that takes I/O: their processes, their sources and what is written back. The journal says
- * which versions are loaded (docs/adr/0067), and nothing here can keep the agent from running.
+ * which versions are loaded, and nothing here can keep the agent from running.
  */
 export class ModelSupervisor implements Inference {
   readonly #options: Options;
@@ -70,7 +70,8 @@ export class ModelSupervisor implements Inference {
   static async open(options: Options): Promise<ModelSupervisor> {
     const supervisor = new ModelSupervisor(options);
     const { models } = options.config;
-    if (models.length > 0 && !hasOnnxRuntime()) options.onProblem(`${onnxRuntimeMissing.says}; ${onnxRuntimeMissing.fix}`);
+    if (models.length > 0 && !hasOnnxRuntime())
+      options.onProblem(`${onnxRuntimeMissing.says}; ${onnxRuntimeMissing.fix}`);
     else for (const entry of models) await supervisor.#add(entry);
     return supervisor;
   }
@@ -116,7 +117,9 @@ export class ModelSupervisor implements Inference {
     const configured: ConfiguredModel = {
       name: keyOf(entry, models),
       task,
-      ...(entry.task === 'forecast' ? { inputs: entry.minutes, metrics: entry.metrics } : { inputs: symptomOrder.length }),
+      ...(entry.task === 'forecast'
+        ? { inputs: entry.minutes, metrics: entry.metrics }
+        : { inputs: symptomOrder.length }),
       atStart: sha256 ? versionOf(name, sha256, null) : undefined,
     };
     const loader = new VersionLoader(entry, {
@@ -132,7 +135,8 @@ export class ModelSupervisor implements Inference {
   async #poll(face: Face): Promise<void> {
     // So that a file that does not fit is reported now, and not when there is enough history for it.
     for (const { configured, version } of face.acting() ? this.#loaded() : [])
-      if (!this.#runners.has(version.model)) void this.#runnerOf(configured, version).run(new Array(configured.inputs).fill(1));
+      if (!this.#runners.has(version.model))
+        void this.#runnerOf(configured, version).run(new Array(configured.inputs).fill(1));
     for (const followed of this.#followed) await this.#pollEntry(face, followed);
     await this.#unloadRemoved(face);
     const loaded = this.#loaded().map(({ version }) => version);
@@ -159,7 +163,8 @@ export class ModelSupervisor implements Inference {
       () => loader.poll(state),
       () => writer?.write(state),
       () => model && promoteAlias && state.mayWrite() && setPromoteAlias(state, this.#mlflow!, model, promoteAlias),
-      () => config.retrain && requestRetraining(state, entry, { ...config.retrain, clusterId: config.cluster.id, signal }),
+      () =>
+        config.retrain && requestRetraining(state, entry, { ...config.retrain, clusterId: config.cluster.id, signal }),
     ];
     for (const part of parts) {
       signal.throwIfAborted();
@@ -168,7 +173,8 @@ export class ModelSupervisor implements Inference {
       });
     }
     signal.throwIfAborted();
-    for (const problem of problems.difference(followed.problems)) onProblem(`${entry.name} (${entry.file ?? 'MLflow'}): ${problem}`);
+    for (const problem of problems.difference(followed.problems))
+      onProblem(`${entry.name} (${entry.file ?? 'MLflow'}): ${problem}`);
     followed.problems = problems;
   }
 
@@ -214,7 +220,9 @@ export class ModelSupervisor implements Inference {
   #loaded() {
     const knowledge = this.#face?.knowledge();
     if (knowledge === undefined || this.#closing.signal.aborted) return [];
-    return this.models.flatMap((configured) => entryIn(knowledge, configured).loaded.map((version) => ({ configured, version })));
+    return this.models.flatMap((configured) =>
+      entryIn(knowledge, configured).loaded.map((version) => ({ configured, version })),
+    );
   }
 
   async #tryOut(configured: ConfiguredModel, version: ModelVersion): Promise<string | null> {
@@ -228,7 +236,9 @@ export class ModelSupervisor implements Inference {
     const { time, onProblem } = this.#options;
     const runner =
       this.#runners.get(model) ??
-      new Runner({ file: this.#files.pathOf(sha256), sha256, task }, time, (problem) => onProblem(`${model}: ${problem}`));
+      new Runner({ file: this.#files.pathOf(sha256), sha256, task }, time, (problem) =>
+        onProblem(`${model}: ${problem}`),
+      );
     this.#runners.set(model, runner);
     return runner;
   }

@@ -59,7 +59,10 @@ export class VerdictWriter {
     };
     // With many series some card is always new: write hourly, and when a count changes.
     const value = `${Math.floor(score.atMs / 3_600_000)} ${score.serves} ${score.refused}`;
-    return [{ key: `${id} metrics`, value, send: () => this.#mlflow.logMetrics(runId, metrics, score.atMs) }, ...writes];
+    return [
+      { key: `${id} metrics`, value, send: () => this.#mlflow.logMetrics(runId, metrics, score.atMs) },
+      ...writes,
+    ];
   }
 
   async #setTag(registry: RegistryVersion, name: string, value: string): Promise<void> {
@@ -77,7 +80,10 @@ function reportsOf(state: EntryState): Report[] {
   const reportOf = (version: ModelVersion, verdict: string, detail: string, score: ModelScore | null): Report[] => {
     const { registry, sha256, overwrittenBy } = version;
     if (registry === null || isSameVersion(registry, invalid?.registry ?? null)) return [];
-    const overwritten = { detail: `the artifact now has SHA-256 ${overwrittenBy}, which is not run`, verdict: 'overwritten' };
+    const overwritten = {
+      detail: `the artifact now has SHA-256 ${overwrittenBy}, which is not run`,
+      verdict: 'overwritten',
+    };
     return [{ registry, score, tags: { sha256, ...(overwrittenBy ? overwritten : { detail, verdict }) } }];
   };
   return [
@@ -86,8 +92,12 @@ function reportsOf(state: EntryState): Report[] {
       const detail = `serves ${score.serves} of ${score.series} series, refused on ${score.refused}`;
       return reportOf(version, score.verdict, detail, score);
     }),
-    ...(invalid?.registry ? [{ registry: invalid.registry, score: null, tags: { detail: invalid.detail, verdict: 'invalid' } }] : []),
-    ...unloaded.slice(-unloadedReported).flatMap((one) => reportOf(one, one.wasRefused ? 'refused' : 'retired', 'unloaded', null)),
+    ...(invalid?.registry
+      ? [{ registry: invalid.registry, score: null, tags: { detail: invalid.detail, verdict: 'invalid' } }]
+      : []),
+    ...unloaded
+      .slice(-unloadedReported)
+      .flatMap((one) => reportOf(one, one.wasRefused ? 'refused' : 'retired', 'unloaded', null)),
   ];
 }
 

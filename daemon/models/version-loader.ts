@@ -74,7 +74,10 @@ export class VersionLoader {
     const { loaded, unloaded } = state.now();
     const known = [...loaded, ...unloaded].find((one) => isSameVersion(one.registry, registry));
     if (known !== undefined && (await compare(state, known, read.sha256))) return;
-    const version = { ...versionOf(this.#entry.name, read.sha256, registry), ...(known?.isAliased && { isAliased: true as const }) };
+    const version = {
+      ...versionOf(this.#entry.name, read.sha256, registry),
+      ...(known?.isAliased && { isAliased: true as const }),
+    };
     await this.#load(state, version, read);
   }
 
@@ -114,7 +117,8 @@ export class VersionLoader {
     const { name, task, inputs, loaded, unloaded, invalid } = state.now();
     const record = state.knowledge.ownModels.get(name);
     const newest = loaded.at(-1);
-    const isNewest = newest?.sha256 === sha256 && (isSameVersion(newest.registry, registry) || newest.registry === registry);
+    const isNewest =
+      newest?.sha256 === sha256 && (isSameVersion(newest.registry, registry) || newest.registry === registry);
     if (isNewest && invalid === null && record?.task === task && record.inputs === inputs) return;
     if ([...loaded, ...unloaded].some((one) => one.model === model && one.sha256 !== sha256))
       return reject(state, registry, `another file was loaded as ${model} before; train it again`);
@@ -132,7 +136,10 @@ export class VersionLoader {
 
 const keyOf = ({ model, version, createdAtMs }: RegistryVersion) => `${model} ${version} ${createdAtMs}`;
 const cardsOf = ({ knowledge }: EntryState) => [...knowledge.models.values()];
-const sourceOf = (registry: RegistryVersion | null) => ({ registered: registry?.model ?? null, version: registry?.version ?? null });
+const sourceOf = (registry: RegistryVersion | null) => ({
+  registered: registry?.model ?? null,
+  version: registry?.version ?? null,
+});
 
 /** The lists of versions once only these are loaded. */
 function withLoaded(state: EntryState, next: readonly ModelVersion[]): Pick<EntryChange, 'loaded' | 'unloaded'> {
@@ -155,7 +162,8 @@ async function reject(state: EntryState, registry: RegistryVersion | null, detai
   const why = stated('model-invalid', { ...sourceOf(registry), detail });
   state.warn(sentence(why));
   const { invalid } = state.now();
-  const isKnown = invalid !== null && (registry === null ? invalid.registry === null : isSameVersion(invalid.registry, registry));
+  const isKnown =
+    invalid !== null && (registry === null ? invalid.registry === null : isSameVersion(invalid.registry, registry));
   if (!isKnown) await state.commit({ event: 'invalid', why, invalid: { registry, detail } });
 }
 

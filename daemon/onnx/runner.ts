@@ -72,7 +72,9 @@ export class Runner {
 
   #ask(input: readonly number[]): Promise<Reply> {
     const withinMs = this.#child === null ? loadWithinMs : runWithinMs;
-    return inTime(this.#time, withinMs, () => this.#exchange(input)).catch((error: Error) => ({ problem: error.message }));
+    return inTime(this.#time, withinMs, () => this.#exchange(input)).catch((error: Error) => ({
+      problem: error.message,
+    }));
   }
 
   async #answer(input: readonly number[]): Promise<number[] | null> {

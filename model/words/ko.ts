@@ -22,6 +22,7 @@ import { steps } from './ko/mitigation/steps.ts';
 import { twinChecks } from './ko/mitigation/twin-checks.ts';
 import { modelServer } from './ko/model-server/all.ts';
 import { network } from './ko/network/all.ts';
+import { ownModels } from './ko/own-models/registry.ts';
 import { packageActions } from './ko/packages/actions.ts';
 import { packageUpdates } from './ko/packages/updates.ts';
 import { page } from './ko/page/all.ts';
@@ -74,6 +75,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...members,
   ...ownedMembers,
   ...modelServer,
+  ...ownModels,
   ...network,
   ...faults,
   ...feedback,

@@ -28,7 +28,12 @@ const hourly: Integration = {
       const gauge = { kind: 'metric', type: 'gauge', entity: { kind: 'node', id: 'n' }, ...from } as const;
       emit([
         { kind: 'inventory', ...from, part: { nodes: [node] } },
-        { ...gauge, name: 'cpu.utilization', unit: '1', value: 0.3 + ((minute * 37) % 60) / 200 + noise * (minute % 7) },
+        {
+          ...gauge,
+          name: 'cpu.utilization',
+          unit: '1',
+          value: 0.3 + ((minute * 37) % 60) / 200 + noise * (minute % 7),
+        },
         { ...gauge, name: 'temperature', unit: 'Cel', value: 24 },
       ]);
       cancel = timer.setAt(clock.nowMs() + 15_000, () => start(emit));
@@ -40,7 +45,9 @@ const hourly: Integration = {
 describe.runIf(canRun('mlflow'))('a model in a real MLflow registry', { retry: 0 }, () => {
   const bench = createBench([hourly]);
   const calls: unknown[] = [];
-  const webhook = createServer((request, response) => void json(request).then((body) => response.end(`${calls.push(body)}`)));
+  const webhook = createServer(
+    (request, response) => void json(request).then((body) => response.end(`${calls.push(body)}`)),
+  );
   let mlflow: MlflowServer;
   let rig: Awaited<ReturnType<typeof startRig>>;
   const start = async (url: string, atMs: number) => {
@@ -52,7 +59,8 @@ describe.runIf(canRun('mlflow'))('a model in a real MLflow registry', { retry: 0
   };
   const restart = (url: string) => rig.close().then(() => start(url, rig.clock.nowMs()));
   const verdict = async (version: string) => (await mlflow.tags('load', version))['homeostat.lab.load.verdict'];
-  const champion = async () => JSON.parse((await bench.run('models ls node/n:cpu.utilization -o json')).stdout).models[0].champion;
+  const champion = async () =>
+    JSON.parse((await bench.run('models ls node/n:cpu.utilization -o json')).stdout).models[0].champion;
   const nameOf = (file: string) => `load@${hash('sha256', onnx(file)).slice(0, 8)}`;
   let runId = '';
 
@@ -110,11 +118,16 @@ describe.runIf(canRun('mlflow'))('a model in a real MLflow registry', { retry: 0
   });
 
   test('the export has the layout of the inputs, and leaves unknown outcomes empty', async () => {
-    const rows = (await bench.run('models export load -o json')).stdout.trim().split('\n').map((line) => JSON.parse(line));
+    const rows = (await bench.run('models export load -o json')).stdout
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
     expect(rows[0].y1).toBe(rows[0].x1);
     expect(rows[1].x60).toBe(rows[0].y1);
     expect(rows.at(-1).y2).toBeNull();
-    expect((await bench.run('models export --task failure')).stdout).toMatch(/^time,node,x1_.*\n.*,node\/n,0,0,0,24,24,0,1,/);
+    expect((await bench.run('models export --task failure')).stdout).toMatch(
+      /^time,node,x1_.*\n.*,node\/n,0,0,0,24,24,0,1,/,
+    );
   });
 
   test('with the registry down a restart keeps the champion, and a drift calls the webhook once', async () => {

@@ -10,7 +10,15 @@ import { until } from './until.ts';
 const run = promisify(execFile);
 
 /** The server without its web UI, pandas, scikit-learn and the like: a quarter of the full package. */
-const serverPackages = ['mlflow-skinny==3.18.2', 'aiohttp<4', 'alembic<2', 'flask<4', 'flask-cors<7', 'numpy<3', 'sqlalchemy<3'];
+const serverPackages = [
+  'mlflow-skinny==3.18.2',
+  'aiohttp<4',
+  'alembic<2',
+  'flask<4',
+  'flask-cors<7',
+  'numpy<3',
+  'sqlalchemy<3',
+];
 
 /** Nothing leaves the machine. */
 export const quietMlflow = {
@@ -68,9 +76,11 @@ function clientOf(url: string) {
   };
   const upload = async (runId: string, path: string, body: Buffer | string) => {
     const address = `${url}/api/2.0/mlflow-artifacts/artifacts/0/${runId}/artifacts/model/${path}`;
-    if (!(await fetch(address, { method: 'PUT', body: new Uint8Array(Buffer.from(body)) })).ok) throw new Error(`${path} was not stored`);
+    if (!(await fetch(address, { method: 'PUT', body: new Uint8Array(Buffer.from(body)) })).ok)
+      throw new Error(`${path} was not stored`);
   };
-  const setAlias = (name: string, version: string) => call('registered-models/alias', { name, version, alias: 'candidate' });
+  const setAlias = (name: string, version: string) =>
+    call('registered-models/alias', { name, version, alias: 'candidate' });
   const models = new Set<string>();
   return {
     call,
@@ -83,7 +93,8 @@ function clientOf(url: string) {
       const runId: string = (await call('runs/create', { experiment_id: '0' })).run.info.run_id;
       for (const [path, body] of Object.entries(files)) await upload(runId, path, body);
       const source = scheme === 'runs' ? `runs:/${runId}/model` : `mlflow-artifacts:/0/${runId}/artifacts/model`;
-      const version: string = (await call('model-versions/create', { name, source, run_id: runId })).model_version.version;
+      const version: string = (await call('model-versions/create', { name, source, run_id: runId })).model_version
+        .version;
       await setAlias(name, version);
       return { runId, version };
     },

@@ -50,7 +50,8 @@ export class FailureSamples {
   /** @param nodeIds those that have fresh symptoms now */
   observe(nodeIds: readonly string[], nowMs: number): void {
     for (const [id, { atMs }] of this.#observed) if (nowMs - atMs > gapMsMax) this.#observed.delete(id);
-    for (const id of nodeIds) this.#observed.set(id, { sinceMs: this.#observed.get(id)?.sinceMs ?? nowMs, atMs: nowMs });
+    for (const id of nodeIds)
+      this.#observed.set(id, { sinceMs: this.#observed.get(id)?.sinceMs ?? nowMs, atMs: nowMs });
   }
 
   /** @param isSuspect whether the node had symptoms */

@@ -19,7 +19,14 @@ export interface StepHistory {
 }
 
 export function createHistory(endStep: number): StepHistory {
-  return { values: new Float64Array(128), length: 0, endStep, measuredRatio: 1, gaps: [], observedFromStep: endStep + 1 };
+  return {
+    values: new Float64Array(128),
+    length: 0,
+    endStep,
+    measuredRatio: 1,
+    gaps: [],
+    observedFromStep: endStep + 1,
+  };
 }
 
 // About the last twenty steps.

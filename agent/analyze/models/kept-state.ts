@@ -119,7 +119,8 @@ export function keptMinutes(text: string) {
   const firstStep = Math.max(state.observedFromStep, state.endStep + 1 - state.values.length);
   const values = state.values.slice(state.values.length - (state.endStep + 1 - firstStep));
   const measured: (number | null)[] = [...values];
-  for (const [from, to] of state.gaps) measured.fill(null, Math.max(0, from - firstStep), Math.max(0, to + 1 - firstStep));
+  for (const [from, to] of state.gaps)
+    measured.fill(null, Math.max(0, from - firstStep), Math.max(0, to + 1 - firstStep));
   return { firstStep, values, measured };
 }
 

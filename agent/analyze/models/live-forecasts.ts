@@ -14,7 +14,15 @@ import { clearHistory, knownSteps, stepMs, stepsPerDay } from './history.ts';
 import { keptText, takeKept } from './kept-state.ts';
 import { isSettled, type OwnModels } from './own-models.ts';
 import { recallSteps } from './past-steps.ts';
-import { advance, cardEveryMs, createSeriesModels, replaceOwn, type SeriesModels, type StepEvent, skipStep } from './series-models.ts';
+import {
+  advance,
+  cardEveryMs,
+  createSeriesModels,
+  replaceOwn,
+  type SeriesModels,
+  type StepEvent,
+  skipStep,
+} from './series-models.ts';
 import { servedSeries } from './served-series.ts';
 
 /** The registry of live forecast models. Owned by the loop. */

@@ -2,7 +2,14 @@ import type { EntityRef } from '../../../model/entity.ts';
 import type { ModelLineage, ModelTask } from '../../../model/model-card.ts';
 import type { OwnModel } from '../../../model/own-model.ts';
 import { stated } from '../../../model/statement.ts';
-import { createSelection, type ModelSelection, refuseWorse, reviewChampion, type Standing, setChampion } from './champion.ts';
+import {
+  createSelection,
+  type ModelSelection,
+  refuseWorse,
+  reviewChampion,
+  type Standing,
+  setChampion,
+} from './champion.ts';
 import { createDriftTest, type DriftTest, testDrift } from './drift.ts';
 import { ensembleModel, fallbackModel, families, modelNames } from './families.ts';
 import type { Fit } from './family.ts';

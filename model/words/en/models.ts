@@ -26,12 +26,14 @@ export const modelWords = {
   'model-drifted': () => t`its errors stay above their baseline: old scores decay, and all models are refitted`,
   'model-loaded': ({ model, ...source }: Source & { model: string }) => t`${sourceText(source)} was loaded as ${model}`,
   'models-unused': ({ models }: { models: readonly string[] }) => t`unloaded, as no longer used: ${models.join(', ')}`,
-  'model-invalid': ({ detail, ...source }: Source & { detail: string }) => t`${sourceText(source)} was not loaded: ${detail}`,
+  'model-invalid': ({ detail, ...source }: Source & { detail: string }) =>
+    t`${sourceText(source)} was not loaded: ${detail}`,
   'model-overwritten': ({ model, found, ...source }: Source & { model: string; found: string }) =>
     t`the artifact of ${sourceText(source)} was overwritten after it was loaded as ${model}. Its new bytes (SHA-256 ${found}) are not run: register them as a new version`,
   'model-restored': ({ model, ...source }: Source & { model: string }) =>
     t`${sourceText(source)} has the bytes of ${model} again`,
-  'model-aliased': ({ alias, ...source }: Source & { alias: string }) => t`alias ${alias} was set to ${sourceText(source)}`,
+  'model-aliased': ({ alias, ...source }: Source & { alias: string }) =>
+    t`alias ${alias} was set to ${sourceText(source)}`,
   'retraining-requested': ({ series, attempts }: { series: readonly string[]; attempts: number }) =>
     t`retraining requested for drift in ${series.join(', ')} (attempt ${attempts})`,
   'retraining-delivered': () => t`the retraining webhook accepted the request`,

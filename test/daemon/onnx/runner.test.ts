@@ -27,7 +27,9 @@ async function open(...configured: { task: 'forecast' | 'failure'; name: string;
   const problems: string[] = [];
   const models = configured.map(({ task, name, file }) => {
     const sha256 = hash('sha256', readFileSync(file));
-    const runner = new Runner({ file, sha256, task }, { clock: wall, timer: wall }, (problem) => problems.push(problem));
+    const runner = new Runner({ file, sha256, task }, { clock: wall, timer: wall }, (problem) =>
+      problems.push(problem),
+    );
     onTestFinished(() => runner.stop());
     return { name: `${name}@${sha256.slice(0, 8)}`, task, inputs: 60, runner };
   });

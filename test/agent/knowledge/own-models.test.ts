@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest';
+import { FailureSamples, samplesIn } from '../../../agent/analyze/failure/samples.ts';
+import { outputsBehind } from '../../../agent/knowledge/own-models.ts';
+import type { FailurePrediction } from '../../../model/forecast.ts';
+import type { OwnModelRecord } from '../../../model/own-model.ts';
+import type { Plan } from '../../../model/plan.ts';
+
+test('a planned drain is traced to the version whose prediction is still valid, and to no other', () => {
+  const entity = { kind: 'node', id: 'n' };
+  const version = {
+    model: 'racks@aa',
+    sha256: 'aa',
+    registry: { model: 'racks', version: '3', runId: 'r', createdAtMs: 0 },
+  };
+  const known = {
+    ownModels: new Map([['racks', { loaded: [version], unloaded: [] } as unknown as OwnModelRecord]]),
+    forecasts: new Map(),
+    predictions: new Map([
+      ['n', { entity, atMs: 0, standsForMs: 10, model: 'racks@aa', probability: 0.9 } as FailurePrediction],
+    ]),
+  };
+  const plan = (atMs: number, id: string) =>
+    ({ atMs, steps: [], cause: { kind: 'planned-capacity', entity: { ...entity, id } } }) as unknown as Plan;
+  expect(outputsBehind(known, plan(5, 'n'))).toMatchObject([{ ...version, probability: 0.9, isBasis: true }]);
+  expect([...outputsBehind(known, plan(10, 'n')), ...outputsBehind(known, plan(5, 'other'))]).toEqual([]);
+});
+
+test('failure samples are bounded and weighted, keep the rare failure, and call an unobserved outcome unknown', () => {
+  const samples = new FailureSamples();
+  const ids = Array.from({ length: 5_000 }, (_, i) => `node-${i}`);
+  samples.turn(0);
+  samples.observe(ids, 0);
+  for (const nodeId of [...ids, 'unseen'])
+    samples.add({ atMs: 0, nodeId, input: [1], failed: nodeId === 'node-7' }, false, 0);
+  const { key, text } = samples.turn(1)!;
+  const rows = Map.groupBy(samplesIn(new Map([[key, text]])), ({ failed }) => failed);
+  expect([rows.get(true), rows.get(null)]).toMatchObject([[{ nodeId: 'node-7', weight: 1 }], [{ nodeId: 'unseen' }]]);
+  expect(rows.get(false)!.length).toBeLessThanOrEqual(300);
+  expect(rows.get(false)!.reduce((sum, { weight }) => sum + weight, 0) / 5_000).toBeCloseTo(1, 0);
+});

@@ -1,0 +1,32 @@
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { integrations } from '../../daemon/integrations.ts';
+import { createBench } from '../cli/fixture.ts';
+import { startRig } from '../daemon/models/rig.ts';
+import { pythonWith, quietMlflow, startMlflow } from '../servers/mlflow.ts';
+
+const example = join(import.meta.dirname, '../../examples/mlflow');
+const read = (name: string) => readFileSync(join(example, name), 'utf8');
+
+test('examples/mlflow goes from export through training to promotion', { timeout: 1_800_000 }, async () => {
+  const python = await pythonWith(read('requirements.txt').trim().split('\n'));
+  const mlflow = await startMlflow(await pythonWith(), 21524);
+  onTestFinished(mlflow.stop);
+  const bench = createBench();
+  onTestFinished(bench.remove);
+  const text = `${read('homeostat.yaml')}api: { port: 0 }\n`
+    .replace('http://127.0.0.1:5000', mlflow.url)
+    .replace(/(policy|scenario): /g, `$1: ${example}/`);
+  bench.write('homeostat.yaml', text);
+  const rig = await startRig(bench.folder, text, integrations, Date.UTC(2030, 5, 3, 12));
+  onTestFinished(rig.close);
+  await rig.pass(210);
+  bench.write('orders.csv', (await bench.run('models export orders')).stdout);
+  const env = { ...process.env, ...quietMlflow, MLFLOW_TRACKING_URI: mlflow.url };
+  await promisify(execFile)(python, [join(example, 'train.py'), 'orders.csv'], { cwd: bench.folder, env });
+  await rig.pass(100);
+  expect(await mlflow.tags('orders', '1')).toMatchObject({ 'homeostat.example.orders.verdict': 'promoted' });
+});
