@@ -72,7 +72,7 @@ function clientOf(url: string) {
     const sent = body && { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
     const response = await fetch(`${url}/api/2.0/mlflow/${route}`, { method, ...sent });
     if (!response.ok) throw new Error(`${route}: ${await response.text()}`);
-    return response.json() as Promise<any>;
+    return JSON.parse(await response.text());
   };
   const upload = async (runId: string, path: string, body: Buffer | string) => {
     const address = `${url}/api/2.0/mlflow-artifacts/artifacts/0/${runId}/artifacts/model/${path}`;
