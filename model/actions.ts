@@ -5,6 +5,7 @@ import { dataEngineActions } from './actions/data-engine.ts';
 import type { ActionEntry } from './actions/entry.ts';
 import { instanceActions } from './actions/instance.ts';
 import { nodeActions } from './actions/node.ts';
+import { nodeGroupActions } from './actions/node-group.ts';
 import { patchActions } from './actions/patch.ts';
 import { personActions } from './actions/person.ts';
 import { workloadActions } from './actions/workload.ts';
@@ -21,6 +22,7 @@ const entries = {
   ...personActions,
   ...changeActions,
   ...patchActions,
+  ...nodeGroupActions,
   ...containmentActions,
 };
 

@@ -6,6 +6,7 @@ import type { ActionId, ClusterId, EntityRef } from './entity.ts';
 import type { Exit, objectionCodes, PartitionCounts, PendingReason, SameDefect, Stages } from './inventory-terms.ts';
 import type { Layout } from './layout.ts';
 import type { InstanceProfile, MemberEndpoint, WorkloadRole } from './membership.ts';
+import type { NodeGroup } from './node-group.ts';
 import type { HostPackages } from './patch.ts';
 import type { RestartRisk } from './restart-risk.ts';
 import type { RevertibleChange } from './revertible-change.ts';
@@ -52,6 +53,8 @@ export interface Node {
   readonly upSinceMs?: number;
   /** The kernel's id of this boot: a reboot is over when it has changed and the node is ready. */
   readonly bootId?: string;
+  /** The cloud's id of its machine, as in a Kubernetes Node's `spec.providerID`. */
+  readonly providerId?: string;
   readonly labels: Readonly<Record<string, string>>;
 }
 
@@ -318,6 +321,7 @@ export interface InventoryPart {
   readonly pullRequests?: readonly PullRequest[];
   readonly revertibleChanges?: readonly RevertibleChange[];
   readonly hostPackages?: readonly HostPackages[];
+  readonly nodeGroups?: readonly NodeGroup[];
   readonly containments?: readonly Containment[];
   readonly containmentHosts?: readonly ContainmentHost[];
 }
@@ -333,6 +337,7 @@ export const plainLists = [
   'pullRequests',
   'revertibleChanges',
   'hostPackages',
+  'nodeGroups',
   'containments',
   'containmentHosts',
 ] as const;
