@@ -68,7 +68,7 @@ describe.runIf(canRun('mlflow'))('a model in a real MLflow registry', { retry: 0
     await once(webhook.listen(21522, '127.0.0.1'), 'listening');
     mlflow = await startMlflow(await pythonWith(), 21521);
     await start(mlflow.url, Date.UTC(2030, 5, 3, 12));
-  }, 600_000);
+  }, 900_000);
   afterAll(async () => {
     await rig?.close();
     await mlflow?.stop();

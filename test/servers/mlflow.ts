@@ -62,7 +62,7 @@ export async function startMlflow(python: string, port: number) {
     rmSync(folder, { recursive: true, force: true });
   };
   const isUp = async () => server.exitCode !== null || (await fetch(`${url}/health`)).ok;
-  await until('MLflow', isUp, 170_000).catch(stop);
+  await until('MLflow', isUp, 500_000).catch(stop);
   if (server.exitCode !== null || server.signalCode !== null) throw new Error(`MLflow did not start: ${log}`);
   return { url, stop, ...clientOf(url) };
 }
