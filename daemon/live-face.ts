@@ -1,3 +1,4 @@
+import { nodeGroupViews } from '../agent/views/node-groups.ts';
 import { policyOfDomain } from '../agent/guard/domain-policy.ts';
 import { calleesOf } from '../agent/guard/escalation.ts';
 import { modeInForce } from '../agent/guard/guard.ts';
@@ -146,7 +147,7 @@ function inventoryOf({ monitor: { sight, calls } }: AgentState, word?: LeadersWo
 
 function ofLeader(copies: AmongCopies | null): Partial<AgentStatus> {
   const leader = copies?.leader();
-  return { ...copies?.word()?.status, ...(leader && { leader, notReadyWhy: t`on standby: ${leader} acts` }) };
+  return { ...copies?.word()?.status, ...(leader && { leader, notReadyWhy: t`on standby: ${leader} is active` }) };
 }
 
 function submit(shell: Shell | null, trouble: string | null, request: CommandRequest): Promise<CommandResult> {
@@ -166,13 +167,14 @@ function statusOf(
   nowMs: number,
 ): Omit<AgentStatus, 'own'> {
   const { monitor, analysis, guard, knowledge } = agent;
-  const unseen = monitor.inventory === null ? t`the cluster has not been seen yet` : null;
+  const unseen = monitor.inventory === null ? t`no inventory of the cluster yet` : null;
   const notReadyWhy = trouble ?? (holdsLease ? unseen : t`on standby: another process holds the lease`);
   const pictures = Object.entries(monitor.sight?.observedAtMs ?? {});
   const pictured = agent.options.integrations.filter(({ owns }) => owns.length > 0);
   const warnings = [
     ...warningsOf(agent).map((warning) => escapeText(redactText(sentence(stated('warning', { warning }))), 500)),
     ...diskWarnings(knowledge, nowMs),
+    ...nodeGroupViews(knowledge, nowMs).flatMap(({ unused }) => unused.map((one) => escapeText(sentence(one), 500))),
     ...analysis.security.silence.warnings(nowMs).map((warning) => escapeText(sentence(warning), 500)),
   ];
   return {

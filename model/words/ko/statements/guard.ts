@@ -8,11 +8,11 @@ export const guard = {
   'epoch {0}, {1} left': '에포크 {0}, {1} 남음',
   '{0} is in flight': '{0} 실행 중',
   'no other plan is in flight': '실행 중인 다른 계획 없음',
-  'read for this decision': '이 결정을 위해 새로 읽음',
-  'taken from an earlier tick': '이전 틱의 값',
+  'refreshed for this decision': '이 결정을 위해 새로 읽음',
+  'not refreshed since an earlier cycle': '이전 틱의 값',
   'data is {0} old; the limit is {1}': '{0} 전 데이터, 허용 {1}',
   '{0} instances listed; the peak of the last hour is {1}': '인스턴스 {0}개 확인, 지난 1시간 최대 {1}개',
-  '{0} unhealthy ({1}) in {2} workloads; a storm is over {3}, with at least {4} in {5} workloads':
+  '{0} unhealthy ({1}) in {2} workloads; the storm limit is {3}, applied from {4} unhealthy in {5} workloads':
     '워크로드 {2}개에서 {0}개 비정상 ({1}); 대규모 장애 기준은 {3} 초과, 워크로드 {5}개에서 {4}개 이상',
   '{0}: {1} of {2} unhealthy; the limit is {3}, applied from {4} unhealthy':
     '{0}: {2}개 중 {1}개 비정상, 허용 {3} ({4}개부터 적용)',
@@ -27,7 +27,7 @@ export const guard = {
     '영향을 알 수 있는 {0} 소스가 {1}째 응답 없음',
   'the plan has no action': '계획에 조치가 없음',
   '{0} names {1} twice': '{0}의 대상 {1} 중복',
-  '{0} named': '대상 {0}개',
+  'targets: {0}': '대상 {0}개',
   '{0} is not in the inventory': '인벤토리에 {0} 없음',
   'all in the inventory': '모두 인벤토리에 있음',
   'no integration supports {0} on {1}': '{1}에 {0} 조치를 할 수 있는 연동이 없음',
@@ -78,7 +78,7 @@ export const guard = {
     '{0}에 필요한 {1}부터 복구해야 함: 실행 중인 인스턴스 없음',
   '{0} started at once; the limit is {1}, and doubles once they recover':
     '동시 시작 {0}개, 최대 {1}개; 복구되면 두 배로 늘림',
-  'the first instances that were started did not recover, so {0} more would not either: the cause is elsewhere':
+  'the first instances that were started did not recover, so {0} more are not started: the cause is elsewhere':
     '먼저 시작한 인스턴스가 복구되지 않아 나머지 {0}개도 어려움: 원인이 다른 곳에 있음',
   'no workload was shut down gracefully as a whole': '전체가 정상 종료된 워크로드 없음',
   'all of {0} was shut down gracefully, perhaps on purpose': '{0} 전체가 정상 종료되어 의도한 작업일 수 있음',
@@ -101,7 +101,7 @@ export const guard = {
   '{0} always needs approval': '{0} 조치는 항상 승인이 필요함',
   'from {0}': '출처: {0}',
   'a model may choose {0}': '모델이 {0} 선택 가능',
-  'a model chose {0}; the policy does not let it': '모델이 {0} 플레이북을 골랐으나 정책이 허용하지 않음',
+  'a model chose {0}, which the policy does not allow': '모델이 {0} 플레이북을 골랐으나 정책이 허용하지 않음',
   'reported by an engine': '엔진이 직접 보고함',
   'queried telemetry, trusted enough to scale': '조회한 값이며 규모 조정에는 충분함',
   'the only evidence is queried telemetry': '근거가 조회한 값뿐임',
@@ -120,10 +120,10 @@ export const guard = {
   'no rule allows {0} on {1}': '{1}에 {0} 조치를 허용하는 규칙이 없음',
   'the guard failed: {0}': '가드 오류: {0}',
   'the policy names no approver': '정책에 승인자가 없음',
-  'no front end is connected to take approvals': '응답을 받을 화면이나 채팅이 연결되지 않음',
+  'no front end is connected to receive approvals': '응답을 받을 화면이나 채팅이 연결되지 않음',
   'approved by {0}': '{0} 님이 승인',
-  supposed: '가정',
-  '{0}; asked by {1}: {2}': '{0}; 요청 규칙 {1}: {2}',
+  'approval assumed': '가정',
+  '{0}; required by {1}: {2}': '{0}; 요청 규칙 {1}: {2}',
   'rejected by {0}{1}': '{0} 님이 반려{1}',
   'revoked by {0}{1}': '{0} 님이 승인 취소{1}',
   'STOP were released': 'STOP 해제',

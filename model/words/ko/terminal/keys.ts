@@ -27,7 +27,7 @@ export const keys = {
   'copy its id': 'ID 복사',
   'copy ': '복사 ',
   'copy all as text': '전체 복사',
-  'freeze the screen, or go on': '화면 고정/해제',
+  'freeze or unfreeze the screen': '화면 고정/해제',
   'filter: text, !text, field:text, field:<3, -f fuzzy, -l label=value':
     '필터: 검색어, !제외, 열:값, 열:<3, -f 퍼지, -l 레이블=값',
   'filter ': '필터 ',
@@ -45,7 +45,7 @@ export const keys = {
   'override its limits': '조치 제한 해제',
   'pause or resume the agent': '에이전트 일시 정지/재개',
   'pause agent ': '일시 정지 ',
-  'hold the simulated day, or go on': '시간 멈춤/계속',
+  'pause or resume the simulation': '시간 멈춤/계속',
   faster: '빠르게',
   slower: '느리게',
   'quit; agent stays up': '화면만 종료',
@@ -68,13 +68,13 @@ export const keys = {
   'shapes and words only': '색 없이',
   'for screen readers': '스크린 리더용',
   'your own keys.yaml': '내 keys.yaml 사용',
-  'Tab completes, Enter does it, Esc leaves it': 'Tab 완성, Enter 실행, Esc 취소',
+  'Tab completes, Enter runs, Esc cancels': 'Tab 완성, Enter 실행, Esc 취소',
   'filter: {0}': '필터: {0}',
   'Enter keeps, Esc clears': 'Enter 적용, Esc 해제',
   '{0} clears': '해제는 {0}',
-  'there is no :{0}; ? lists the words': ':{0} 명령이 없습니다. 도움말은 ? 키입니다',
+  'there is no :{0}; ? lists the commands': ':{0} 명령이 없습니다. 도움말은 ? 키입니다',
   'this screen is read-only': '읽기 전용 화면입니다',
-  'nothing here is called {0}; Tab lists what there is': '{0} 항목이 없습니다. Tab 키로 목록을 보세요',
+  'nothing here is named {0}; Tab lists the names': '{0} 항목이 없습니다. Tab 키로 목록을 보세요',
   'this command takes no arguments': '인자를 받지 않는 명령입니다',
   'nothing to copy here': '복사할 내용이 없습니다',
   'copied: {0}': '복사함: {0}',
@@ -85,6 +85,6 @@ export const keys = {
     '문자 하나, ctrl-영문자(c, h, i, j, m 제외), 또는 다음 중 하나: {0}',
   '"{0}" is not a key that can be bound': '"{0}" 키는 지정할 수 없습니다',
   '"{0}" is also the key of {1}': '"{0}" 키는 이미 {1}에 지정되어 있습니다',
-  'keys of your own; ~/.config/homeostat/keys.yaml where it exists':
+  'custom key bindings; default: ~/.config/homeostat/keys.yaml if it exists':
     '키 설정 파일 (기본: ~/.config/homeostat/keys.yaml)',
 };
