@@ -11,6 +11,8 @@ interface Known {
 }
 
 const outputsMax = 8;
+/** The capacity plans that choose their node by its failure probability. Parking, for one, does not read it. */
+const readsPredictions = /^capacity-(leave|replace|drain)-node$/;
 
 /** The valid predictions and forecasts of own models about what a new plan concerns, each traced to its version. */
 export function outputsBehind({ ownModels, forecasts, predictions }: Known, plan: Plan): ModelOutput[] {
@@ -21,6 +23,7 @@ export function outputsBehind({ ownModels, forecasts, predictions }: Known, plan
   const values = JSON.stringify([plan.summary, plan.steps.map(({ action }) => action.params)]);
   const isSubject = (entity: EntityRef) =>
     subjects.has(entityKey(entity)) || (entity.kind === 'node' && values.includes(JSON.stringify(entity.id)));
+  const isBasis = isPlanned(plan) && readsPredictions.test(plan.playbook);
   return [...predictions.values(), ...forecasts.values()]
     .flatMap((output) => {
       const { atMs, entity, standsForMs = 0 } = output;
@@ -31,7 +34,7 @@ export function outputsBehind({ ownModels, forecasts, predictions }: Known, plan
       const said =
         output.type === 'forecast'
           ? { metric: output.metric, probability: null, isBasis: false }
-          : { metric: null, probability: output.probability, isBasis: isPlanned(plan) };
+          : { metric: null, probability: output.probability, isBasis };
       return { model, sha256, registry, atMs, entity, ...said };
     })
     .slice(0, outputsMax);

@@ -44,6 +44,8 @@ const versionAnswer = z.object({
   }),
 });
 const errorAnswer = z.object({ error_code: z.string(), message: z.string() });
+/** With S3 or GCS as its artifact store, MLflow answers 500 for a missing file and quotes the store's error. */
+const missingObject = /\(404\) when calling|NoSuchKey|No such object/;
 const mlModel = z.object({ flavors: z.object({ onnx: z.object({ data: z.string().min(1).max(500) }) }) });
 
 /** The few calls of MLflow's REST API that the agent needs. They throw a `RegistryError` or an `OutboundError`. */
@@ -162,8 +164,10 @@ export class Mlflow {
     const answer = await this.#http.stream(url, { headers: this.#headers, signal });
     if (answer.statusCode === 200) return answer;
     const text = await bytesOf(answer, answerBytesMax).catch(() => null);
-    if (answer.statusCode === 404) return null;
-    throw this.#refusal(answer.statusCode ?? 0, jsonIn(String(text)));
+    const body = jsonIn(String(text));
+    const isMissing = answer.statusCode === 500 && missingObject.test(errorAnswer.safeParse(body).data?.message ?? '');
+    if (answer.statusCode === 404 || isMissing) return null;
+    throw this.#refusal(answer.statusCode ?? 0, body);
   }
 
   async #call(route: string, body?: object): Promise<unknown> {

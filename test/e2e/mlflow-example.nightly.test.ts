@@ -13,7 +13,7 @@ const read = (name: string) => readFileSync(join(example, name), 'utf8');
 
 test('examples/mlflow goes from export through training to promotion', { timeout: 1_800_000 }, async () => {
   const python = await pythonWith(read('requirements.txt').trim().split('\n'));
-  const mlflow = await startMlflow(await pythonWith(), 21524);
+  const mlflow = await startMlflow(python, 21524);
   onTestFinished(mlflow.stop);
   const bench = createBench();
   onTestFinished(bench.remove);

@@ -42,7 +42,7 @@ const hourly: Integration = {
   },
 };
 
-describe.runIf(canRun('mlflow'))('a model in a real MLflow registry', { retry: 0 }, () => {
+describe.runIf(canRun('mlflow'))('a model in a real MLflow registry', { retry: 0, timeout: 600_000 }, () => {
   const bench = createBench([hourly]);
   const calls: unknown[] = [];
   const webhook = createServer(
@@ -52,7 +52,8 @@ describe.runIf(canRun('mlflow'))('a model in a real MLflow registry', { retry: 0
   let rig: Awaited<ReturnType<typeof startRig>>;
   const start = async (url: string, atMs: number) => {
     const text = `{ version: 1, cluster: { id: lab }, policy: ${import.meta.dirname}/../../sim/policy.yaml, api: { port: 0 },
-      integrations: [{ kind: toy, workers: 1 }], mlflow: { url: "${url}", every: 5m }, retrain: { url: "http://127.0.0.1:21522" },
+      integrations: [{ kind: toy, workers: 1 }], mlflow: { url: "${url}", every: 5m, sizeMax: 64KiB, timeout: 30s },
+      retrain: { url: "http://127.0.0.1:21522", timeout: 30s },
       models: [{ name: load, task: forecast, registry: { model: load, alias: candidate, promoteAlias: champion } }] }`;
     bench.write('homeostat.yaml', text);
     rig = await startRig(bench.folder, text, [hourly], atMs);
@@ -76,45 +77,56 @@ describe.runIf(canRun('mlflow'))('a model in a real MLflow registry', { retry: 0
     await bench.remove();
   });
 
-  test('a missing model, a version without a file and a wrong shape load nothing', async () => {
-    await rig.pass(50);
-    expect(rig.problems.filter((line) => line.includes('load@candidate'))).toHaveLength(1);
+  test('a missing model or alias, a version without a file, a wrong shape and a large file load nothing', async () => {
+    await rig.pass(20);
+    await mlflow.call('registered-models/create', { name: 'load' });
+    await rig.pass(25);
+    expect(rig.problems.filter((line) => line.includes('load@candidate'))).toEqual([
+      expect.stringMatching(/Model with name=load not found/),
+      expect.stringMatching(/alias candidate not found/),
+    ]);
     await mlflow.register('load', {});
     await rig.pass(5);
     await mlflow.register('load', { 'model.onnx': onnx('heat') });
     await rig.pass(5);
-    expect([await verdict('1'), await verdict('2')]).toEqual(['invalid', 'invalid']);
     expect((await bench.run('doctor')).stdout).toMatch(/FAIL +models.load .*dimension/);
+    await mlflow.register('load', { 'model.onnx': Buffer.alloc(65_537) });
+    await rig.pass(5);
+    for (const [i, detail] of ['has no file model.onnx', 'dimension', 'larger than 65536 bytes'].entries())
+      expect(await mlflow.tags('load', `${i + 1}`)).toEqual({
+        'homeostat.lab.load.verdict': 'invalid',
+        'homeostat.lab.load.detail': expect.stringContaining(detail),
+      });
   });
 
   test('a better version is promoted without a restart, and its run gets the score', async () => {
     const files = { MLmodel: 'flavors: { onnx: { data: net.onnx } }', 'net.onnx': onnx('last-hour') };
     ({ runId } = await mlflow.register('load', files, 'runs'));
     await rig.pass(10);
-    expect(await verdict('3')).toBe('pending');
+    expect(await verdict('4')).toBe('pending');
     await rig.pass(95);
-    expect([await verdict('3'), await champion()]).toEqual(['promoted', nameOf('last-hour')]);
-    expect((await mlflow.call('registered-models/alias?name=load&alias=champion')).model_version.version).toBe('3');
+    expect([await verdict('4'), await champion()]).toEqual(['promoted', nameOf('last-hour')]);
+    expect((await mlflow.call('registered-models/alias?name=load&alias=champion')).model_version.version).toBe('4');
     const { metrics } = (await mlflow.call(`runs/get?run_id=${runId}`)).run.data;
-    expect(metrics).toContainEqual(expect.objectContaining({ key: 'homeostat.lab.load.v3.series_served', value: 1 }));
-    expect((await bench.run('models ls')).stdout).toMatch(new RegExp(`load version 3 +${runId}`));
+    expect(metrics).toContainEqual(expect.objectContaining({ key: 'homeostat.lab.load.v4.series_served', value: 1 }));
+    expect((await bench.run('models ls')).stdout).toMatch(new RegExp(`load version 4 +${runId}`));
   });
 
   test('a worse version is refused while the champion serves', async () => {
     await mlflow.register('load', { 'model.onnx': onnx('doubled') });
     await rig.pass(90);
-    expect([await verdict('4'), await champion()]).toEqual(['refused', nameOf('last-hour')]);
+    expect([await verdict('5'), await champion()]).toEqual(['refused', nameOf('last-hour')]);
   });
 
   test('an overwritten artifact is noticed and not run', async () => {
     await mlflow.upload(runId, 'net.onnx', onnx('reciprocal'));
     await rig.pass(15);
-    expect([await verdict('3'), await champion()]).toEqual(['overwritten', nameOf('last-hour')]);
+    expect([await verdict('4'), await champion()]).toEqual(['overwritten', nameOf('last-hour')]);
     expect((await bench.run('audit ls')).stdout).toContain('was overwritten');
     await mlflow.upload(runId, 'net.onnx', onnx('last-hour'));
-    await mlflow.setAlias('load', '3');
+    await mlflow.setAlias('load', '4');
     await rig.pass(15);
-    expect([await verdict('3'), await verdict('4')]).toEqual(['promoted', 'refused']);
+    expect([await verdict('4'), await verdict('5')]).toEqual(['promoted', 'refused']);
   });
 
   test('the export has the layout of the inputs, and leaves unknown outcomes empty', async () => {

@@ -81,15 +81,12 @@ function clientOf(url: string) {
   };
   const setAlias = (name: string, version: string) =>
     call('registered-models/alias', { name, version, alias: 'candidate' });
-  const models = new Set<string>();
   return {
     call,
     upload,
     setAlias,
-    /** A new version with these files and a run of its own, under the alias `candidate`. */
+    /** A new version of a registered model, with these files and a run of its own, under the alias `candidate`. */
     async register(name: string, files: Readonly<Record<string, Buffer | string>>, scheme = 'mlflow-artifacts') {
-      if (!models.has(name)) await call('registered-models/create', { name });
-      models.add(name);
       const runId: string = (await call('runs/create', { experiment_id: '0' })).run.info.run_id;
       for (const [path, body] of Object.entries(files)) await upload(runId, path, body);
       const source = scheme === 'runs' ? `runs:/${runId}/model` : `mlflow-artifacts:/0/${runId}/artifacts/model`;

@@ -27,6 +27,8 @@ export class Desk {
   series: Record<string, number> = {};
   trust: 'queried' | 'pushed' = 'queried';
   inputs: CoreInput[] = [];
+  /** What an own model answers. */
+  infer: (input: readonly number[]) => number[] | null = () => null;
   agent: AgentState;
   readonly sent: (ActionSpec & { readonly minute: number })[] = [];
   readonly #kept = new Map<string, string>();
@@ -91,6 +93,7 @@ export class Desk {
   #step(): void {
     for (const request of step(this.agent, this.nowMs, this.inputs.splice(0)).requests) {
       if (request.type === 'keep-model') this.#kept.set(request.key, request.text);
+      if (request.type === 'infer') this.inputs.push({ ...request, type: 'inferred', output: this.infer(request.input) });
       if (request.type === 'read-facts')
         this.inputs.push({
           type: 'facts',

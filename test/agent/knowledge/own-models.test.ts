@@ -19,9 +19,10 @@ test('a planned drain is traced to the version whose prediction is still valid, 
       ['n', { entity, atMs: 0, standsForMs: 10, model: 'racks@aa', probability: 0.9 } as FailurePrediction],
     ]),
   };
-  const plan = (atMs: number, id: string) =>
-    ({ atMs, steps: [], cause: { kind: 'planned-capacity', entity: { ...entity, id } } }) as unknown as Plan;
+  const plan = (atMs: number, id: string, playbook = 'capacity-leave-node') =>
+    ({ atMs, playbook, steps: [], cause: { kind: 'planned-capacity', entity: { ...entity, id } } }) as unknown as Plan;
   expect(outputsBehind(known, plan(5, 'n'))).toMatchObject([{ ...version, probability: 0.9, isBasis: true }]);
+  expect(outputsBehind(known, plan(5, 'n', 'capacity-empty-node'))).toMatchObject([{ isBasis: false }]);
   expect([...outputsBehind(known, plan(10, 'n')), ...outputsBehind(known, plan(5, 'other'))]).toEqual([]);
 });
 
