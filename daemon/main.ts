@@ -121,11 +121,7 @@ async function serve(given: Omit<TimedOptions, 'notifiers'>, opened: AsyncDispos
     clock: time.clock,
   });
   opened.defer(api.close);
-  if (isOverheard(config.api))
-    logger.warn(
-      { host: config.api.host },
-      'the API listens without TLS, so tokens can be read in transit; set api.tls',
-    );
+  warnOfPlainHttp(options);
   const leadership = new Leadership({ ...options, notifiers, fleet, inference }, agentOptions, watched, face, watch);
   opened.defer(() => leadership.end());
   opened.defer(tellRejections(logger));
@@ -139,6 +135,11 @@ async function serve(given: Omit<TimedOptions, 'notifiers'>, opened: AsyncDispos
   opened.defer(watchSight(face.status, trouble, time));
   logger.info({ host: config.api.host, port: api.port, cluster: config.cluster.id }, 'homeostat is running');
   return { port: api.port, areModelsBusy: () => inference.isBusy };
+}
+
+function warnOfPlainHttp({ config: { api }, logger }: DaemonOptions): void {
+  if (isOverheard(api))
+    logger.warn({ host: api.host }, 'the API listens without TLS, so tokens can be read in transit; set api.tls');
 }
 
 /** Only what talks to others makes promises, never the core: a defect there is told, and everything else goes on. */

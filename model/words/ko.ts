@@ -23,6 +23,7 @@ import { twinChecks } from './ko/mitigation/twin-checks.ts';
 import { modelServer } from './ko/model-server/all.ts';
 import { network } from './ko/network/all.ts';
 import { ownModels } from './ko/own-models/registry.ts';
+import { nodeGroups } from './ko/nodes/node-groups.ts';
 import { packageActions } from './ko/packages/actions.ts';
 import { packageUpdates } from './ko/packages/updates.ts';
 import { page } from './ko/page/all.ts';
@@ -70,6 +71,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...streamJobs,
   ...helpGroups,
   ...hostsEngine,
+  ...nodeGroups,
   ...brokerForms,
   ...mcp,
   ...members,

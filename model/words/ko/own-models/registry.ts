@@ -22,6 +22,7 @@ export const ownModels = {
   '{0} version {1}': '{0} 버전 {1}',
   ' (overwritten in the registry)': ' (레지스트리에서 덮어써짐)',
   RUN: '실행',
+  'SERIES SERVED': '담당 시계열',
   '{0} was not loaded: {1}': '{0}을(를) 로드하지 않았습니다: {1}',
   '{0} forecast {1} of {2} at {3}': '{0}이(가) {3}에 {2}의 {1}을(를) 예측했습니다',
   '{0} gave {1} a failure probability of {2} at {3}': '{0}이(가) {3}에 {1}의 장애 확률을 {2}(으)로 예측했습니다',
