@@ -46,6 +46,7 @@ const decisionTypes: ReadonlySet<AgentRecord['type']> = new Set([
   'control',
   'advice',
   'rollout',
+  'own-model',
 ]);
 
 export interface AuditFilter {

@@ -111,7 +111,14 @@ function ownLines(io: Io, { own = [] }: ModelsView): string[] {
       `${score.serves}/${score.series}`,
     ]),
   );
-  const headings = [phrase('MODEL'), phrase('SOURCE'), phrase('RUN'), 'SHA-256', phrase('VERDICT'), phrase('SERIES SERVED')];
+  const headings = [
+    phrase('MODEL'),
+    phrase('SOURCE'),
+    phrase('RUN'),
+    'SHA-256',
+    phrase('VERDICT'),
+    phrase('SERIES SERVED'),
+  ];
   const invalid = own.flatMap(({ name, invalid: one }) => {
     const source = one?.registry ? t`${one.registry.model} version ${one.registry.version}` : t`the file`;
     return one === null ? [] : `  ${name}: ${t`${source} was not loaded: ${escapeText(one.detail, 500)}`}`;

@@ -93,7 +93,8 @@ export class Desk {
   #step(): void {
     for (const request of step(this.agent, this.nowMs, this.inputs.splice(0)).requests) {
       if (request.type === 'keep-model') this.#kept.set(request.key, request.text);
-      if (request.type === 'infer') this.inputs.push({ ...request, type: 'inferred', output: this.infer(request.input) });
+      if (request.type === 'infer')
+        this.inputs.push({ ...request, type: 'inferred', output: this.infer(request.input) });
       if (request.type === 'read-facts')
         this.inputs.push({
           type: 'facts',
