@@ -28,8 +28,12 @@ export function whyNotRemovable(removal: Removal): Statement | null {
   if (resident?.pinned) return templated(phrase('{0} holds {1}, which a drain cannot move'), id, resident.id);
   if (resident !== undefined) return templated(phrase('{0} is not drained: it still holds {1}'), id, resident.id);
   const phase = memberPhase(member, inventory, settings, nowMs);
-  if (phase === 'terminating' || (phase === 'failed' && isStillborn(removal))) return null;
-  if (phase === 'unjoined' && hasNeverJoined(removal)) return null;
+  if (phase === 'terminating') return null;
+  // A restart of the agent forgets who had joined, so a machine that may have run is checked for data too.
+  if ((phase === 'failed' && isStillborn(removal)) || (phase === 'unjoined' && hasNeverJoined(removal)))
+    return member.nodeId === undefined && (member.state === 'starting' || isUnplaced(member))
+      ? null
+      : dataAtRisk(id, inventory);
   const node = indexInventory(inventory).nodes.get(member.nodeId ?? '');
   if (node === undefined ? !settings.isStateless : node.state === 'unknown')
     return templated(phrase('no integration reports what {0} holds'), id);
@@ -43,10 +47,11 @@ export function whyNotRemovable(removal: Removal): Statement | null {
 function isStillborn({ member, group, history, nowMs }: Removal): boolean {
   if (member.hasJoined || member.nodeId !== undefined) return false;
   const isNew = member.createdAtMs !== null && nowMs - member.createdAtMs < 6 * 3_600_000;
-  // Without a host it has never run.
-  const isUnplaced = member.failure !== undefined && member.failure.cause !== 'creation-failed';
-  return isNew || (isUnplaced && isCreatedByAgent(member, group, history));
+  return isNew || (isUnplaced(member) && isCreatedByAgent(member, group, history));
 }
+
+/** Without a host it has never run. */
+const isUnplaced = ({ failure }: GroupMember): boolean => failure !== undefined && failure.cause !== 'creation-failed';
 
 /** Without a matched peer, a missing node may only mean that the names differ. */
 function hasNeverJoined({ member, group, history }: Removal): boolean {
