@@ -1,6 +1,7 @@
 import type { CapacityView } from '../agent/views/capacity.ts';
-import { clockTime, countedText, entityName } from '../model/text.ts';
+import { clockTime, countedText, durationText, entityName } from '../model/text.ts';
 import { costInWords, loadInWords } from '../model/words/en/capacity.ts';
+import { warmUpsInWords } from '../model/words/en/serverless.ts';
 import { t, term } from '../model/words/language.ts';
 import type { Told } from '../model/words/told.ts';
 import { padded } from './table.ts';
@@ -17,7 +18,7 @@ export function capacityText(view: Told<CapacityView>): string {
       : t`${planned} planned`;
   const lines: Line[] = [
     [t`why`, why],
-    ...aheadLines(view),
+    ...(view.serverless === undefined ? aheadLines(view) : warmUpLines(view)),
     ...model.evidence.map((text, i): Line => [i === 0 ? t`model` : '', text]),
     ...(decision === null
       ? []
@@ -47,5 +48,18 @@ function aheadLines({ ahead, loadFactor, unit, sizing, cost }: Told<CapacityView
     [t`hour`, row(ahead.map(({ atMs }) => clockTime(atMs).slice(0, 2)))],
     [t`members`, row(ahead.map(({ members }) => String(members)))],
     costs,
+  ];
+}
+
+function warmUpLines({ serverless, warmUps, acts }: Told<CapacityView>): Line[] {
+  const minute = (atMs: number) => clockTime(atMs).slice(0, 5);
+  const windows = serverless!.windows.map(({ fromMs, toMs }) => `${minute(fromMs)}-${minute(toMs)}`);
+  const ahead: Line = [t`warm at`, windows.length === 0 ? t`no time in the next 24 h` : `${windows.join(', ')} UTC`];
+  if (warmUps === undefined) return [ahead];
+  const { coldStarts, forMs, had, would } = warmUps;
+  return [
+    ahead,
+    [t`so far`, t`cold starts in ${durationText(forMs)}: ${coldStarts}`],
+    ['', acts ? warmUpsInWords(had, had.idleCost) : t`if followed, ${warmUpsInWords(would, would.idleCost)}`],
   ];
 }

@@ -1,5 +1,6 @@
 import { addCosts, type Cost, timesCost } from './cost.ts';
 import type { EntityRef } from './entity.ts';
+import { addServerless, type ServerlessStatus, type ServerlessTally } from './serverless.ts';
 import type { Statement } from './statement.ts';
 
 /** What turns a load into a number of members. */
@@ -45,6 +46,7 @@ export interface Tally {
   readonly membersMax: number;
   readonly sloLostMs: number;
   readonly memberHour: Cost;
+  readonly serverless?: ServerlessTally;
 }
 
 /** How the capacity of one workload or job stands. */
@@ -63,6 +65,8 @@ export interface CapacityStatus {
   readonly sizing: Sizing;
   /** The highest load to be covered in each of the next 24 hours; empty without a forecast. */
   readonly hours: readonly number[];
+  /** Of a serverless service, whose `planned` is its warm replicas. */
+  readonly serverless?: ServerlessStatus;
 }
 
 export interface CapacityRecord {
@@ -90,6 +94,7 @@ export function addTallies(a: Tally, b: Tally): Tally {
   const share = forMs === 0 ? 1 : b.forMs / forMs;
   // Before a cover was tried, it is taken to have done as what happened.
   const would = Object.entries(b.would).map(([cover, usage]) => [cover, add(a.would[cover] ?? a.had, usage)]);
+  const serverless = addServerless(a.serverless, b.serverless);
   return {
     fromMs: a.fromMs,
     forMs,
@@ -98,5 +103,6 @@ export function addTallies(a: Tally, b: Tally): Tally {
     membersMax: Math.max(a.membersMax, b.membersMax),
     sloLostMs: a.sloLostMs + b.sloLostMs,
     memberHour: addCosts(timesCost(a.memberHour, 1 - share), timesCost(b.memberHour, share)),
+    ...(serverless && { serverless }),
   };
 }

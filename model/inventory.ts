@@ -11,6 +11,7 @@ import type { HostPackages } from './patch.ts';
 import type { RestartRisk } from './restart-risk.ts';
 import type { RevertibleChange } from './revertible-change.ts';
 import type { Containment, ContainmentHost } from './security/containment.ts';
+import type { Serverless } from './serverless.ts';
 import type { Warning } from './warning.ts';
 
 export {
@@ -92,6 +93,7 @@ export interface Workload {
     /** Since when it has wanted more than its ceiling; null while it does not. */
     readonly limitedSinceMs: number | null;
   };
+  readonly serverless?: Serverless;
   readonly domainId?: string;
   readonly labels: Readonly<Record<string, string>>;
 }

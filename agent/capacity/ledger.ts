@@ -46,7 +46,7 @@ export class Trials {
   }
 }
 
-interface Entry {
+interface Entry extends Pick<Tally, 'serverless'> {
   readonly entity: EntityRef;
   readonly status: CapacityStatus | null;
   readonly had: Standing;
@@ -61,7 +61,7 @@ export class Ledger {
   #open: Tally | null = null;
   #told: string | null = null;
 
-  enter({ nowMs, policy }: Sight, { entity, status, had, would, missesSlo, memberHour }: Entry): CapacityRecord[] {
+  enter({ nowMs, policy }: Sight, { entity, status, had, would, missesSlo, ...more }: Entry): CapacityRecord[] {
     // Time in which nobody looked is not counted.
     const forMs = Math.max(0, Math.min(2 * policy.period, nowMs - (this.#lookedAtMs ?? nowMs)));
     this.#lookedAtMs = nowMs;
@@ -73,7 +73,7 @@ export class Ledger {
       would: Object.fromEntries(Object.entries(would).map(([cover, one]) => [cover, usage(one)])),
       membersMax: had.members,
       sloLostMs: missesSlo ? forMs : 0,
-      memberHour,
+      ...more,
     };
     const tally = this.#open === null ? look : addTallies(this.#open, look);
     const gist = JSON.stringify([

@@ -19,6 +19,7 @@ import { busyAhead, jobMoves } from './quiet-hours.ts';
 import { type Gauge, ownQueues } from './reading.ts';
 import { resizeMoves } from './resize.ts';
 import { scaleMoves } from './scale.ts';
+import { WarmUps } from './serverless/warm-ups.ts';
 import type { Sight } from './sight.ts';
 import { type Outlook, Subject } from './subject.ts';
 
@@ -28,6 +29,7 @@ export interface Capacity {
   readonly learned: ReadonlyMap<string, string>;
   readonly subjects: Map<string, Subject>;
   readonly nodes: Ledger;
+  readonly warmUps: WarmUps;
   readonly decisions: Decisions;
   lookedAtMs: number;
   /** What the last look wanted and has not had its turn. Of each list one move is made. */
@@ -39,6 +41,7 @@ export function createCapacity(knowledge: Knowledge, learned: ReadonlyMap<string
     learned: new Map([...learned].filter(([key]) => key.startsWith('capacity '))),
     subjects: new Map(),
     nodes: new Ledger(),
+    warmUps: new WarmUps(learned),
     decisions: new Decisions(knowledge),
     lookedAtMs: Number.NEGATIVE_INFINITY,
     waiting: [],
@@ -60,11 +63,13 @@ export function* planCapacity(agent: CapacityScope, log: StepLog, nowMs: number)
   if (policy === undefined || !isPictured(monitor)) return;
   const sight: Sight = { agent, policy, topology: topologyOf(monitor.inventory!), nowMs };
   for (const subject of capacity.subjects.values()) subject.watch(sight);
+  capacity.warmUps.watch(sight);
   // One in a tick, which stays short however many there are.
   capacity.subjects.values().some(({ forecast }) => forecast.renew());
   if (Math.abs(nowMs - capacity.lookedAtMs) >= policy.period) {
     capacity.lookedAtMs = nowMs;
     const wanted = movesOf(sight, look(sight, capacity, log));
+    wanted.push(...capacity.warmUps.moves(sight, log).map((move) => [move]));
     capacity.decisions.closeQuestions(agent, log, nowMs, wanted.flat());
     capacity.waiting = wanted.map((moves) => ({ moves, seen: monitor.inventory! }));
   }
@@ -140,7 +145,7 @@ function plannedFor(
   const wasPlanned = (id: string) =>
     [subjects, learned].some((known) => known.has(learnedKey({ kind: 'workload', id })));
   const workloads = inventory.workloads
-    .filter(({ role }) => role === 'worker' || role === 'gateway')
+    .filter(({ role, serverless }) => (role === 'worker' || role === 'gateway') && serverless === undefined)
     .filter(({ id, autoscaler }) =>
       policy.workloads === undefined ? autoscaler !== undefined || queues.has(id) || wasPlanned(id) : isNamed(id),
     )

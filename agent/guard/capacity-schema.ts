@@ -46,6 +46,18 @@ const workload = z.strictObject({
     .describe('limits that follow the peak use of the last two weeks, once a week of it is known'),
 });
 
+const service = z.strictObject({
+  mode: sizing.mode,
+  load: name
+    .optional()
+    .describe('a series of its workloads with the requests per second; else its own queue, else what its platform reports'),
+  worth: between(60_000, 86_400_000, phrase('is not between 1m and 1d'))
+    .default(1_800_000)
+    .describe('idle replica time that one avoided cold start is worth'),
+  perMember: z.number().positive().optional().describe('load that fills one replica; without it one is kept warm'),
+  ceiling: members.min(1).default(10).describe('most replicas that are kept warm'),
+});
+
 const amount = (means: string) =>
   z
     .union([z.number().min(0), z.strictObject({ series: name })])
@@ -102,6 +114,10 @@ export const capacitySchema = z
       .describe(
         'workloads and streaming jobs, by id, its end, or a beginning with `*`; unless named, those with an autoscaler or a queue of their own',
       ),
+    serverless: z
+      .record(name, service)
+      .optional()
+      .describe('services that scale to zero and are warmed up before forecast traffic, named as under `workloads`'),
     events: z.array(event).default([]).describe('load that no history tells of'),
     jobs: z.record(name, job).default({}).describe('jobs that are handed in suspended, to be started in a quiet hour'),
     park: z
@@ -158,3 +174,13 @@ export function wantedFor(id: string, all: CapacityPolicy) {
 }
 
 export type Wanted = ReturnType<typeof wantedFor>;
+
+/** What the policy wants for one serverless service; null where it does not name it. */
+export function warmUpFor(serviceId: string, all: CapacityPolicy) {
+  const own = entryFor(serviceId, all.serverless);
+  if (own === undefined) return null;
+  const { mode = all.mode, worth: worthMs, load, perMember, ceiling } = own;
+  return { acts: mode !== 'recommend', worthMs, load, perMember, ceiling, busyRatio: all.busy ?? 0.85 };
+}
+
+export type WarmUpWanted = NonNullable<ReturnType<typeof warmUpFor>>;

@@ -1,4 +1,5 @@
 import { addTallies, type CapacityRecord, type Tally } from '../../model/capacity.ts';
+import { addCosts, timesCost } from '../../model/cost.ts';
 import { type EntityKey, entityKey } from '../../model/entity.ts';
 
 /** How the capacity of one entity stands, and its last week by the hour. */
@@ -18,3 +19,17 @@ export function rememberCapacity(books: Map<EntityKey, CapacityBook>, record: Ca
   books.set(entityKey(entity), { last: record, hours });
   for (const [key, { last }] of books) if (atMs - last.atMs > capacityKeptMs) books.delete(key);
 }
+
+/** What the warm-ups of a serverless service gave and cost in some hours, each at its own price; null without any. */
+export function warmUpAccount(all: readonly Tally[]) {
+  const hours = all.filter(({ serverless }) => serverless !== undefined);
+  if (hours.length === 0) return null;
+  const { serverless, forMs } = hours.reduce(addTallies);
+  const priced = (side: 'had' | 'would') => ({
+    ...serverless![side],
+    idleCost: hours.map((hour) => timesCost(hour.memberHour, hour.serverless![side].idleMs / hourMs)).reduce(addCosts),
+  });
+  return { forMs, coldStarts: serverless!.coldStarts, had: priced('had'), would: priced('would') };
+}
+
+export type WarmUpAccount = NonNullable<ReturnType<typeof warmUpAccount>>;

@@ -116,6 +116,11 @@ export const workloadFunctions: ConditionFunction[] = [
     call: (facts, id) => autoscalerIn(facts, id).ceiling,
   },
   {
+    signature: 'workload.warm(string): double',
+    means: 'the minimum that the agent has set for a serverless workload; 0 where it has set none',
+    call: (facts, id) => workloadIn(facts, id).serverless?.warm ?? 0,
+  },
+  {
     signature: 'workload.dependenciesWell(string): bool',
     means: 'no signal is raised about a workload that it depends on, or about an instance of one',
     call: (facts, id) => {

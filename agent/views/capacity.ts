@@ -4,6 +4,7 @@ import { type DecisionId, type EntityRef, entityKey } from '../../model/entity.t
 import { isPlanned } from '../../model/plan.ts';
 import type { Statement } from '../../model/statement.ts';
 import { membersFor, withinBounds } from '../capacity/members-for.ts';
+import { type WarmUpAccount, warmUpAccount } from '../knowledge/capacity-book.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { type DecisionState, decisionState } from './decision.ts';
 
@@ -21,6 +22,8 @@ export interface CapacityView extends Omit<CapacityStatus, 'hours'> {
   }[];
   /** Of those hours. */
   readonly cost: Cost;
+  /** Of a serverless service: the last seven days. */
+  readonly warmUps?: WarmUpAccount;
   readonly decision: { readonly id: DecisionId; readonly state: DecisionState; readonly why: Statement | null } | null;
 }
 
@@ -32,6 +35,7 @@ export function capacityViews({ capacity, decisions }: Knowledge, nowMs: number,
       key,
       {
         last: { entity, atMs, status, tally },
+        hours: past,
       },
     ]) => {
       if (status === null || nowMs - atMs > 2 * capacityToldEveryMs) return [];
@@ -50,8 +54,10 @@ export function capacityViews({ capacity, decisions }: Knowledge, nowMs: number,
         tally.memberHour,
         ahead.reduce((sum, { members }) => sum + members, 0),
       );
+      const keys = [key, ...(status.serverless?.workloadIds ?? []).map((id) => `workload/${id}`)];
+      const warmUps = warmUpAccount(past.filter(({ fromMs }) => nowMs - fromMs < 7 * 24 * hourMs));
       const last = [...decisions.values()].findLast(
-        ({ plan }) => isPlanned(plan) && entityKey(plan.cause.entity) === key,
+        ({ plan }) => isPlanned(plan) && keys.includes(entityKey(plan.cause.entity)),
       );
       const decision =
         last === undefined
@@ -61,7 +67,7 @@ export function capacityViews({ capacity, decisions }: Knowledge, nowMs: number,
               state: decisionState(last),
               why: last.verdict?.effect === 'auto' ? null : (last.verdict?.why ?? null),
             };
-      return [{ entity, atMs, ...standing, loadFactor, ahead, cost, decision }];
+      return [{ entity, atMs, ...standing, loadFactor, ahead, cost, decision, ...(warmUps && { warmUps }) }];
     },
   );
 }

@@ -41,6 +41,7 @@ export const stepDefaults: Readonly<Record<ActionName, StepDefaults>> = {
   'instance.decommission': { expect: ['instance.drained(target)'] },
   'workload.scale': { ...resizes, expect: ['workload.ready(target.workload) >= workload.desired(target.workload)'] },
   'workload.set-autoscaler': resizes,
+  'workload.keep-warm': resizes,
   'workload.set-resources': rollsOut,
   'workload.rollback': { ...rollsOut, checks: ['workload.canRollback(target.workload)'] },
   'workload.restart': rollsOut,

@@ -44,7 +44,7 @@ async function whereItLasts(call: Call, wanted: Edit): Promise<{ edit: Edit; own
   const edit = { ...wanted, fields: unmet(object, wanted.fields) };
   const above = controllerOf(object);
   // Whoever makes nodes leaves their cordon alone, and a stateful set the size of its claims.
-  if (object.kind === 'Node' || above?.kind === 'StatefulSet') return { edit, owner: null };
+  if (wanted.isDirect || object.kind === 'Node' || above?.kind === 'StatefulSet') return { edit, owner: null };
   if (above === undefined) return { edit, owner: isPassing && operatorOf(object) === null ? null : ownerOf(object) };
   const operator = operators.find(({ group, kind }) => group === groupOf(above.apiVersion) && kind === above.kind);
   const fields = edit.fields.flatMap(({ at, to }) => {
@@ -65,12 +65,13 @@ async function whereItLasts(call: Call, wanted: Edit): Promise<{ edit: Edit; own
 const triesMax = 20;
 
 /** Holds only for the version that was read. Where just the status has moved on, it is tried again with the new one. */
-async function patch(call: Call, { path, object, fields, subresource }: Edit): Promise<void> {
+async function patch(call: Call, { path, object, fields, subresource, isDirect }: Edit): Promise<void> {
   const declared = (one: Edit['object']) => [
     one.spec,
     one.metadata.uid,
     one.metadata.generation,
     ownerOf(one),
+    isDirect && one.metadata.annotations,
     fields.map(({ at }) => valueIn(one, at)),
   ];
   const request = { method: 'PATCH', path: path + (subresource ?? '') } as const;

@@ -52,10 +52,11 @@ const purposes = {
   see: phrase('RBAC permissions to read'),
   act: phrase('RBAC permissions to remediate'),
   revert: phrase('permissions to revert changes'),
+  warm: phrase('permissions to warm up serverless workloads'),
   isolate: phrase('permissions to isolate pods'),
 };
 
-/** Writing to Services, ConfigMaps and NetworkPolicies is opt-in. */
+/** Writing to Services, ConfigMaps and NetworkPolicies is opt-in, and so is a warm-up. */
 const { 'change.revert': toRevert, 'instance.isolate': toIsolate, 'instance.unisolate': _, ...toAct } = rightsToAct;
 
 /** A right in one namespace; `''` stands for the whole cluster. */
@@ -107,11 +108,12 @@ async function rightsFindings(
     return { result: isBlind ? 'FAIL' : 'WARN', what, says: t`missing: ${names}`, fix };
   };
   const { groups } = (await api.ask({ path: '/apis', signal })) as { readonly groups: readonly { name: string }[] };
-  const { toSee, overOperators } = rightsWhere(new Set(groups.map(({ name }) => name)));
+  const { toSee, overOperators, overServerless } = rightsWhere(new Set(groups.map(({ name }) => name)));
   return Promise.all([
     finding('see', [...toSee, ...(kubelets === 'direct' ? [rightToMeasure] : [])]),
     finding('act', [...new Set(Object.values(toAct).flat()), rightToTell, ...overOperators]),
     finding('revert', toRevert),
+    ...(overServerless.length > 0 ? [finding('warm', overServerless)] : []),
     finding('isolate', toIsolate),
   ]);
 }
@@ -120,7 +122,8 @@ async function rightsFindings(
 function rightsWhere(served: ReadonlySet<string>) {
   const hasStrimzi = served.has('core.strimzi.io');
   return {
-    toSee: rightsToSee.filter(({ group }) => hasStrimzi || group !== 'core.strimzi.io'),
+    toSee: rightsToSee.filter(({ group }) => served.has(group) || !/strimzi|keda|knative/.test(group)),
+    overServerless: toWarm.filter(({ group }) => served.has(group)),
     overOperators: [
       ...rightsOverOperators.filter(({ group }) => served.has(group)),
       ...(hasStrimzi ? rightsOverStrimzi : []),

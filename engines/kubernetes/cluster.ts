@@ -74,6 +74,7 @@ export class Cluster implements KnownObjects {
           isOne,
           keep: (object) => kept(name, object),
           onWhole: ({ before, after }, isFirstList) => {
+            if (collections[name].isCustom) return;
             if (isFirstList && after !== null) history?.seen(kind, after);
             // The history has its own copy of what was there before.
             else history?.record(kind, after === null ? before : null, after, ports.clock.nowMs());
@@ -108,7 +109,7 @@ export class Cluster implements KnownObjects {
   unreadable(): CollectionName[] {
     return [
       ...new Set(
-        this.#sources.flatMap(({ name, followed }) => (followed.trouble === null || followed.isAbsent ? [] : name)),
+        this.#sources.flatMap(({ name, followed }) => (followed.trouble === null || followed.isAbsent || collections[name].isCustom ? [] : name)),
       ),
     ];
   }

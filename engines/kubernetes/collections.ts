@@ -1,4 +1,5 @@
 import type * as objects from './objects.ts';
+import type { Revision, Route, ScaledObject } from './serverless/resources.ts';
 
 /** What is watched, by the names that `can-i` and roles use. */
 export interface Collections extends Readonly<Record<keyof typeof referenced, objects.KubernetesObject>> {
@@ -14,6 +15,9 @@ export interface Collections extends Readonly<Record<keyof typeof referenced, ob
   readonly jobs: objects.Job;
   readonly cronjobs: objects.CronJob;
   readonly horizontalpodautoscalers: objects.Autoscaler;
+  readonly scaledobjects: ScaledObject;
+  readonly revisions: Revision;
+  readonly routes: Route;
   readonly poddisruptionbudgets: objects.DisruptionBudget;
   readonly persistentvolumeclaims: objects.Claim;
   readonly persistentvolumes: objects.PersistentVolume;
@@ -38,9 +42,13 @@ interface Collection {
   readonly needed?: true;
   /** It is read anew before every effect, as all are that are needed. */
   readonly decides?: true;
+  /** Its status conditions are diagnosed as those of any custom resource. */
+  readonly isCustom?: true;
 }
 
 const keepers = { apiVersion: 'apps/v1', needed: true, why: 'desired replicas and rollout status' } as const;
+
+const serverless = { decides: true, isCustom: true, why: 'which workloads scale to zero, and within which bounds' } as const;
 
 const network = { apiVersion: 'networking.k8s.io/v1', why: 'whether traffic can reach a Service' } as const;
 const gateway = { ...network, apiVersion: 'gateway.networking.k8s.io/v1' } as const;
@@ -119,6 +127,9 @@ export const collections: Readonly<Record<CollectionName, Collection>> = {
     decides: true,
     why: 'which replica counts an autoscaler controls',
   },
+  scaledobjects: { kind: 'ScaledObject', apiVersion: 'keda.sh/v1alpha1', ...serverless },
+  revisions: { kind: 'Revision', apiVersion: 'serving.knative.dev/v1', ...serverless },
+  routes: { kind: 'Route', apiVersion: 'serving.knative.dev/v1', ...serverless },
   poddisruptionbudgets: {
     kind: 'PodDisruptionBudget',
     apiVersion: 'policy/v1',

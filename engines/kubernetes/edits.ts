@@ -17,6 +17,7 @@ import {
 import { ownerOf } from './owners.ts';
 import { limitOf } from './pods.ts';
 import { quantityOf, writtenAs } from './quantity.ts';
+import { keepWarm, readScaler } from './serverless/keep-warm.ts';
 import { inServedVersion } from './strimzi/versions.ts';
 import { generationOf } from './workloads.ts';
 
@@ -33,6 +34,8 @@ export interface Edit extends Found {
   readonly subresource?: '/scale';
   /** No repository says anything of these fields, so none takes them back. */
   readonly isPassing?: true;
+  /** It is known to last on this object, whoever owns that. */
+  readonly isDirect?: true;
 }
 
 interface Kept extends Found<Keeper> {
@@ -85,6 +88,9 @@ function asFound(autoscaler: Autoscaler): Found<Autoscaler> {
 export async function scale(call: CallOf<'workload.scale'>): Promise<Edit> {
   const { autoscaler, ...found } = await readWorkload(call);
   const { to } = call.spec.params;
+  const scaler = await readScaler(call, found);
+  if (scaler !== null)
+    throw new Refusal(`${scaler.minimum.platform} sets the replica count of ${idOf(found.object)}, and would revert a change`);
   if (autoscaler !== undefined) return floorFor(autoscaler, to);
   const words = `Scale from ${found.object.spec.replicas} to ${to}`;
   return { ...found, fields: [{ at: ['spec', 'replicas'], to }], words, subresource: '/scale' };
@@ -122,6 +128,10 @@ export async function setAutoscaler(call: CallOf<'workload.set-autoscaler'>): Pr
     fields,
     words: `Change minReplicas..maxReplicas from ${minReplicas}..${maxReplicas} to ${floor}..${ceiling}`,
   };
+}
+
+export async function setWarm(call: CallOf<'workload.keep-warm'>): Promise<Edit> {
+  return keepWarm(call, await readWorkload(call));
 }
 
 export async function setResources(call: CallOf<'workload.set-resources'>): Promise<Edit> {

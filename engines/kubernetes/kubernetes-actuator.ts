@@ -103,6 +103,8 @@ function editOf(
       return edits.scale({ ...call, spec });
     case 'workload.set-autoscaler':
       return edits.setAutoscaler({ ...call, spec });
+    case 'workload.keep-warm':
+      return edits.setWarm({ ...call, spec });
     case 'workload.set-resources':
       return edits.setResources({ ...call, spec });
     case 'workload.rollback':

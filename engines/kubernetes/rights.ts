@@ -102,6 +102,10 @@ export const rightsToAct = {
   'workload.pause-rollout': [pause],
   'workload.resume-rollout': [pause],
   'workload.set-autoscaler': [patch('autoscaling', 'horizontalpodautoscalers', 'change minReplicas and maxReplicas')],
+  'workload.keep-warm': [
+    patch('serving.knative.dev', 'revisions', 'raise min-scale before forecast traffic, and restore it'),
+    patch('keda.sh', 'scaledobjects', 'raise minReplicaCount before forecast traffic, and restore it'),
+  ],
   'storage.enlarge': [patch('', 'persistentvolumeclaims', 'expand a PVC')],
   'node.cordon': [cordon],
   'node.uncordon': [cordon],

@@ -14,6 +14,7 @@ import type {
 } from './objects.ts';
 import { podMarks } from './objects.ts';
 import { podProfile } from './profile.ts';
+import type { Route, ScaledObject } from './serverless/resources.ts';
 import { probesAllowMs } from './startup.ts';
 import { hostsIn, templateFacts } from './templates.ts';
 
@@ -36,6 +37,7 @@ export function slim(name: CollectionName, object: KubernetesObject): Kubernetes
   const metadata = { ...rest, annotations, managedFields: managers(managedFields) };
   if (name === 'events') return { ...object, metadata: rest };
   if (name === 'strimzipodsets') return slimPodSet({ ...object, metadata });
+  if (name === 'scaledobjects' || name === 'revisions' || name === 'routes') return slimServerless({ ...object, metadata });
   if (name === 'nodes') return slimNode({ ...(object as Node), metadata });
   const { spec } = object as { readonly spec?: Partial<Keeper['spec']> };
   const template = spec?.template && slimTemplate(name, spec.template);
@@ -90,6 +92,16 @@ function slimPod({ metadata, spec, status }: Pod): Pod {
 function slimPodSet(object: KubernetesObject): KubernetesObject {
   const { spec } = object as { readonly spec?: { readonly pods?: readonly unknown[] } };
   return { ...object, spec: { replicas: spec?.pods?.length ?? 0 } } as KubernetesObject;
+}
+
+/** Triggers may hold credentials, and `lastActiveTime` changes with every poll. */
+function slimServerless(object: KubernetesObject): KubernetesObject {
+  const { metadata, spec = {}, status = {} } = object as Partial<ScaledObject & Route> & KubernetesObject;
+  return {
+    metadata,
+    spec: pick(spec, 'scaleTargetRef', 'minReplicaCount', 'maxReplicaCount', 'idleReplicaCount', 'cooldownPeriod'),
+    status: { ...pick(status, 'traffic'), conditions: slimConditions(status.conditions ?? []) },
+  } as KubernetesObject;
 }
 
 function slimNode({ metadata, spec, status }: Node): Node {

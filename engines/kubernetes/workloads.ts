@@ -3,6 +3,7 @@ import type { Objects } from './cluster.ts';
 import { imagesOf, type Member, versionOf } from './members.ts';
 import { type Autoscaler, conditionOf, controllerOf, idOf, type Keeper, markOf, type ReplicaSet } from './objects.ts';
 import { rollbackTarget, sameDefectOf } from './rollback.ts';
+import { serverlessIn } from './serverless/serverless.ts';
 import { podSetWorkloads } from './strimzi/pod-sets.ts';
 
 const keeperKinds = { deployments: 'Deployment', statefulsets: 'StatefulSet', daemonsets: 'DaemonSet' } as const;
@@ -21,6 +22,7 @@ export function workloadsOf(cluster: Objects, members: readonly Member[], instan
   const ending = new Set(
     cluster.all('namespaces').flatMap(({ metadata }) => (metadata.deletionTimestamp ? metadata.name : [])),
   );
+  const serverlessOf = serverlessIn(cluster);
   const kept = keeperNames.flatMap((name) =>
     cluster.all(name).map((keeper) => {
       const autoscaler = autoscalers.get(`${keeperKinds[name]} ${idOf(keeper)}`);
@@ -33,7 +35,9 @@ export function workloadsOf(cluster: Objects, members: readonly Member[], instan
       );
       // Of a namespace that is being deleted the pods go first, and nobody misses them.
       const { pending: _, rollout: _rollout, ...unwanted } = { ...workload, desired: 0 };
-      return ending.has(keeper.metadata.namespace!) ? unwanted : workload;
+      if (ending.has(keeper.metadata.namespace!)) return unwanted;
+      const serverless = serverlessOf(keeperKinds[name], keeper);
+      return serverless === undefined ? workload : { ...workload, serverless };
     }),
   );
   const podSets = podSetWorkloads(cluster).filter(({ id }) => !kept.some((one) => one.id === id));

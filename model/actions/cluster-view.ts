@@ -21,6 +21,7 @@ interface WorkloadView {
   readonly version: string | null;
   readonly previousVersion: string | null;
   readonly autoscaler?: { readonly floor: number; readonly ceiling: number };
+  readonly serverless?: { readonly warm: number };
 }
 
 interface JobView {

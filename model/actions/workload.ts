@@ -114,4 +114,23 @@ export const workloadActions = {
       return floor === undefined ? null : { floor, ceiling };
     },
   }),
+  'workload.keep-warm': action({
+    since: 3,
+    targetKind: 'workload',
+    risk: 'low',
+    // The platform removes a replica only while it is idle.
+    capacity: 'neither',
+    done: phrase('Set the warm replicas of *'),
+    ...inverse('workload.keep-warm'),
+    idempotency: 'sets an absolute minimum; 0 restores the owner’s',
+    simulated: false,
+    params: { to: count },
+    sample: (input) => ({ to: input.count }),
+    detail: ({ to }) => t` to ${to}`,
+    takes: itsWorkload,
+    inverseParams(id, { workloads }, { to }) {
+      const warm = workloads.get(id)?.serverless?.warm;
+      return warm === undefined ? null : { to: Math.min(warm, to) };
+    },
+  }),
 };

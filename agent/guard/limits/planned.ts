@@ -10,6 +10,7 @@ import { passed, refused } from '../check.ts';
 import type { Judged } from '../guard-input.ts';
 import type { Liftable } from '../policy-schema.ts';
 import { capacityOf } from '../taken.ts';
+import { warmUpObjection } from './serverless.ts';
 
 const hourMs = 3_600_000;
 
@@ -29,6 +30,7 @@ export function checkPlanned(judged: Judged): Check[] {
 }
 
 function objection(action: ActionSpec, capacity: CapacityPolicy, { facts, plan, nowMs }: Judged): Statement | null {
+  if (action.name === 'workload.keep-warm') return warmUpObjection(action, capacity, { facts, plan, nowMs });
   const { target } = action;
   const { acts, floor = 0, ceiling = Number.POSITIVE_INFINITY } = wantedFor(target.id, capacity);
   if (!acts) return stated('only-recommends');

@@ -8,6 +8,7 @@ import { passed, refused } from '../check.ts';
 import { footprintChanged } from '../footprint.ts';
 import type { Judged } from '../guard-input.ts';
 import { invalidAction } from '../parameters.ts';
+import { platformObjection } from './serverless.ts';
 
 /** At least one target, and no action twice on the same one. */
 export function checkTargetsNamed({ actions }: Judged): Check {
@@ -34,6 +35,8 @@ export function checkTargetsKnown({ actions, facts }: Judged): Check {
 
 /** Some integration must be able to do every action on its target. */
 export function checkSupported({ actions, facts }: Judged): Check {
+  const [unfit] = actions.flatMap((action) => platformObjection(action, facts.inventory) ?? []);
+  if (unfit !== undefined) return refused('supportedActions', 'deny', 'GUARD_UNSUPPORTED_ACTION', unfit);
   const foreign = actions.find((action) => !facts.canBeDone(action));
   if (foreign === undefined) return passed('supportedActions', stated('all-supported'));
   const why = stated('not-supported', { action: foreign.name, target: entityKey(foreign.target) });

@@ -6,8 +6,9 @@ import { shellQuote } from '../../../model/shell-quote.ts';
 import { actionName, countedText, durationText } from '../../../model/text.ts';
 import { costInWords } from '../../../model/words/en/capacity.ts';
 import { roughly } from '../../../model/words/en/numbers.ts';
+import { warmUpsInWords } from '../../../model/words/en/serverless.ts';
 import { phrase, t } from '../../../model/words/language.ts';
-import type { CapacityBook } from '../../knowledge/capacity-book.ts';
+import { type CapacityBook, warmUpAccount } from '../../knowledge/capacity-book.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
 import type { Row } from '../ask/answer-parts.ts';
 
@@ -40,8 +41,9 @@ export function savingsOf(
     nodes = [],
     scaled = [],
     watched = [],
+    serverless = [],
   } = Object.groupBy(accounts, ({ last, changes }) =>
-    last.status === null ? 'nodes' : changes > 0 ? 'scaled' : 'watched',
+    last.status === null ? 'nodes' : last.status.serverless ? 'serverless' : changes > 0 ? 'scaled' : 'watched',
   );
   const resized = done.filter(({ plan }) => plan.playbook === 'capacity-resize');
   const refused = new Map(decided.map((one) => [entityKey(one.plan.cause.entity), one]))
@@ -55,6 +57,7 @@ export function savingsOf(
         ...nodes.map(nodesRow),
         ...resized.map((one) => resizedRow(one, nowMs)),
       ],
+      [phrase('Cold starts avoided, and their idle cost')]: serverless.flatMap(warmUpRows),
       [phrase('What the plan would have done, beside what happened')]: watched.map(watchedRow),
       [phrase('What more could be had, at which risk')]: [
         ...[...scaled, ...watched].flatMap(otherCovers),
@@ -98,6 +101,19 @@ function scaledRow(account: Account): Row {
     lead: last.entity.id,
     text: t`${saved} Under-provisioned ${timeText(sum.had.shortMs)}; an SLO was missed ${timeText(sum.sloLostMs)}, whatever the cause.`,
   };
+}
+
+/** A week in which the mode was changed has both what was done and what was recommended. */
+function warmUpRows({ last: { entity, status }, hours }: Account): Row[] {
+  const account = warmUpAccount(hours);
+  if (account === null) return [];
+  const { coldStarts, forMs, had, would } = account;
+  const parts = [
+    t`cold starts in ${durationText(forMs)}: ${coldStarts}`,
+    ...(status!.acts || had.idleMs > 0 ? [warmUpsInWords(had, had.idleCost)] : []),
+    ...(!status!.acts || would.idleMs > 0 ? [t`if followed, ${warmUpsInWords(would, would.idleCost)}`] : []),
+  ];
+  return [{ lead: entity.id, text: parts.join('; '), command: `homeostat forecast ${shellQuote(entity.id)}` }];
 }
 
 function nodesRow(account: Account): Row {

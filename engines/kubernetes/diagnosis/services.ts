@@ -2,6 +2,7 @@ import { nearestWord } from '../../../config/nearest-word.ts';
 import { templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
 import { controllerOf, refOf } from '../objects.ts';
+import { serverlessIn } from '../serverless/serverless.ts';
 import { type Cause, confidence, editFix, kubectl, listed, named, setFix, target } from './cause.ts';
 import type { Graph } from './graph.ts';
 import { flat, locate, valueAt } from './paths.ts';
@@ -138,6 +139,9 @@ const parks = /keda|knative|downscaler|idling|sleep|sablier|kube-green/i;
 
 function zeroCause(graph: Graph, service: Service, workload: Workload, demand: Demand): Cause | null {
   const { ref, object } = workload;
+  const serverless = object && graph.once('serverless', () => serverlessIn(graph.snapshot.objects))(ref.kind, object);
+  // The platform starts a replica for the next request.
+  if (serverless && serverless.blocked !== 'paused' && serverless.blocked !== 'not-ready') return null;
   const isScaled = graph
     .all('horizontalpodautoscalers', ref.namespace)
     .some((one) => valueAt(one, 'spec.scaleTargetRef.name') === ref.name);

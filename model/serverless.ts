@@ -1,0 +1,67 @@
+/** Why the minimum of a serverless workload cannot be raised. */
+export const warmUpBlocks = ['paused', 'idle-count', 'managed', 'unreadable', 'not-ready', 'invalid'] as const;
+export type WarmUpBlock = (typeof warmUpBlocks)[number];
+
+/** A platform sets the workload's replica count, down to zero when it is idle. The agent moves only its minimum. */
+export interface Serverless {
+  /** The platform's name, for messages. */
+  readonly platform: string;
+  /** The id that outlives revisions, and under which traffic is learned. Workloads that share it split its traffic. */
+  readonly serviceId: string;
+  /** 0 to 1. */
+  readonly trafficShare: number;
+  /** The minimum as its owner set it. */
+  readonly ownerMin: number;
+  /** null where it has none. */
+  readonly max: number | null;
+  /** How long after the last request the platform removes the last replica. */
+  readonly idleAfterMs: number;
+  /** The minimum that the agent has set; 0 where it has set none. */
+  readonly warm: number;
+  /** The minimum was changed after the agent set it, and that value stands. */
+  readonly isOverridden?: true;
+  /** Whether the platform sees demand now; absent where it does not say. */
+  readonly isActive?: boolean;
+  readonly blocked?: WarmUpBlock;
+}
+
+/** What keeping replicas warm gave and cost in a stretch of time. */
+export interface WarmUpCounts {
+  /** Bursts that found a ready replica only because of a warm-up. */
+  readonly avoided: number;
+  /** Replica time during which the platform would otherwise have been at zero. */
+  readonly idleMs: number;
+  readonly warmUps: number;
+  /** Warm-ups that ended without any traffic. */
+  readonly unused: number;
+}
+
+export interface ServerlessTally {
+  /** Bursts that found no ready replica. */
+  readonly coldStarts: number;
+  readonly had: WarmUpCounts;
+  /** Had the recommendations been followed; counted only in `recommend` mode. */
+  readonly would: WarmUpCounts;
+}
+
+export const noWarmUps: WarmUpCounts = { avoided: 0, idleMs: 0, warmUps: 0, unused: 0 };
+
+const addCounts = (a: WarmUpCounts, b: WarmUpCounts): WarmUpCounts => ({
+  avoided: a.avoided + b.avoided,
+  idleMs: a.idleMs + b.idleMs,
+  warmUps: a.warmUps + b.warmUps,
+  unused: a.unused + b.unused,
+});
+
+export function addServerless(a: ServerlessTally | undefined, b: ServerlessTally | undefined) {
+  if (a === undefined || b === undefined) return a ?? b;
+  return { coldStarts: a.coldStarts + b.coldStarts, had: addCounts(a.had, b.had), would: addCounts(a.would, b.would) };
+}
+
+export interface ServerlessStatus {
+  readonly platform: string;
+  /** The revisions that get its traffic, or are still warm. */
+  readonly workloadIds: readonly string[];
+  /** When it will be kept warm during the next 24 hours, as far as its history says now. */
+  readonly windows: readonly { readonly fromMs: number; readonly toMs: number }[];
+}

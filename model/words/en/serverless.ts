@@ -1,0 +1,47 @@
+import type { Cost } from '../../cost.ts';
+import type { WarmUpCounts } from '../../serverless.ts';
+import { durationText, zonedTime } from '../../text.ts';
+import { t } from '../language.ts';
+import { costInWords } from './capacity.ts';
+import { durationInWords, roughly } from './numbers.ts';
+
+type Platform = { platform: string };
+type Odds = { coldStarts: number; days: number; idleMs: number; worthMs: number };
+
+const odds = (it: Odds) =>
+  t`${it.coldStarts} cold starts at this time of day in ${it.days} days: avoiding one costs ${durationInWords(it.idleMs)} of idle time, and is worth ${durationText(it.worthMs)}`;
+
+/** @param idleCost of the idle time */
+export function warmUpsInWords({ avoided, idleMs, warmUps, unused }: WarmUpCounts, idleCost: Cost): string {
+  return t`cold starts avoided: ${avoided}, for ${roughly(idleMs / 3_600_000)} idle replica-hours (${costInWords(idleCost)}); warm-ups without traffic: ${unused} of ${warmUps}`;
+}
+
+/** What serverless warm-up says. */
+export const serverlessWords = {
+  'warm-up-pays': odds,
+  'warm-up-too-costly': (it: Odds) => t`a warm-up does not pay; ${odds(it)}`,
+  'warm-for-event': (it: { why: string }) => t`traffic is announced: ${it.why}`,
+  'no-cold-start-expected': () => t`no cold start is expected at this time`,
+  'no-traffic-history': (it: { days: number }) => t`a forecast of cold starts needs ${it.days} days of history`,
+  'traffic-unmeasured': () => t`its traffic is not measured; name a series as \`load\` under \`capacity.serverless\``,
+  'not-scaled-to-zero': () => t`it has a minimum of its own, or has not been seen at zero replicas`,
+  'revision-without-traffic': () => t`no traffic is routed to this revision`,
+  'minimum-overridden': (it: { untilMs: number }) =>
+    t`its minimum was changed during a warm-up; that value stays, and there is no warm-up until ${zonedTime(it.untilMs)}`,
+  'warm-up-not-planned': () => t`\`capacity.serverless\` does not name it`,
+  'warm-up-paused': (it: Platform) => t`${it.platform} is paused for it`,
+  'warm-up-idle-count': (it: Platform) =>
+    t`it has an idle replica count, which ${it.platform} applies whatever the minimum`,
+  'warm-up-managed': (it: Platform) =>
+    t`GitOps or an operator owns its ${it.platform} resource, and would revert the minimum`,
+  'warm-up-unreadable': (it: Platform) =>
+    t`its ${it.platform} resources cannot be read; \`homeostat doctor\` checks the RBAC permissions`,
+  'warm-up-not-ready': (it: Platform) => t`${it.platform} reports that it is not ready`,
+  'warm-up-invalid': (it: Platform) => t`its ${it.platform} scale bounds are not valid numbers`,
+
+  // What the guard says of it.
+  'scaled-by-platform': (it: Platform & { target: string }) =>
+    t`${it.platform} sets the replica count of ${it.target}, and would revert a change`,
+  'not-serverless': (it: { target: string }) => t`no serverless platform scales ${it.target}`,
+  'warmed-too-often': (it: { changes: number }) => t`no further warm-up after ${it.changes} planned changes within an hour`,
+};
