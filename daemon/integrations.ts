@@ -5,11 +5,14 @@ import { logsIntegration } from '../collectors/logs/integration.ts';
 import { otlpIntegration } from '../collectors/otlp/integration.ts';
 import { prometheusIntegration } from '../collectors/prometheus/integration.ts';
 import { securityLogsIntegration } from '../collectors/security/integration.ts';
+import { clusterApiIntegration } from '../engines/cluster-api/integration.ts';
+import { clusterAutoscalerIntegration } from '../engines/cluster-autoscaler/integration.ts';
 import { dockerIntegration } from '../engines/docker/integration.ts';
 import { flinkIntegration } from '../engines/flink/integration.ts';
 import { hadoopIntegration } from '../engines/hadoop/integration.ts';
 import { hostsIntegration } from '../engines/hosts/integration.ts';
 import { kafkaIntegration } from '../engines/kafka/integration.ts';
+import { karpenterIntegration } from '../engines/karpenter/integration.ts';
 import { kubernetesIntegration } from '../engines/kubernetes/integration.ts';
 import { jetstreamIntegration } from '../engines/nats/group/integration.ts';
 import { natsIntegration } from '../engines/nats/integration.ts';
@@ -20,6 +23,9 @@ import { simIntegration } from '../sim/integration.ts';
 export const integrations: readonly Integration[] = [
   dockerIntegration,
   kubernetesIntegration,
+  clusterApiIntegration,
+  karpenterIntegration,
+  clusterAutoscalerIntegration,
   kafkaIntegration,
   flinkIntegration,
   sparkIntegration,

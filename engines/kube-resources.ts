@@ -39,6 +39,8 @@ export interface ResourceType {
 /** What an engine needs on its operator's resources: `list` to watch them, and `verbs` for `actions`. */
 export interface OperatorRights {
   readonly types: readonly ResourceType[];
+  /** What `verbs` apply to, where that differs from `types`. */
+  readonly written?: readonly ResourceType[];
   readonly verbs: readonly string[];
   readonly actions: readonly ActionName[];
 }
@@ -126,7 +128,8 @@ export class KubeResources {
   /** Whether the agent may use `verb` on the type; in all namespaces where `namespace` is empty. */
   async may(verb: string, type: ResourceType, namespace: string, signal: AbortSignal): Promise<boolean> {
     const path = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
-    const body = { spec: { resourceAttributes: { group: apiGroupOf(type), resource: type.plural, verb, namespace } } };
+    const [resource, subresource] = type.plural.split('/');
+    const body = { spec: { resourceAttributes: { group: apiGroupOf(type), resource, subresource, verb, namespace } } };
     return review.parse(await this.send({ method: 'POST', path, body, signal })).status.allowed;
   }
 

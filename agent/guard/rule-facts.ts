@@ -199,6 +199,10 @@ function readCount(action: ActionSpec, inventory: Inventory): { to: number; chan
     const { parallelism: from = Number.NaN } = indexInventory(inventory).jobs.get(action.target.id) ?? {};
     return { to: action.params.parallelism, change: Math.abs(action.params.parallelism - from) };
   }
+  if (action.name === 'workload.keep-warm') {
+    const { warm = Number.NaN } = indexInventory(inventory).workloads.get(action.target.id)?.serverless ?? {};
+    return { to: action.params.to, change: Math.abs(action.params.to - warm) };
+  }
   const to = countOf(action) ?? Number.NaN;
   const desired = indexInventory(inventory).workloads.get(action.target.id)?.desired ?? Number.NaN;
   return { to, change: Math.abs(to - desired) };

@@ -70,7 +70,11 @@ export function renamePart(part: InventoryPart, rename: Rename): InventoryPart {
     sites: (site) => ({ ...site, id: rename('site', site.id) }),
     zones: (zone) => ({ ...zone, id: rename('zone', zone.id), siteId: rename('site', zone.siteId) }),
     nodes: (node) => ({ ...node, id: rename('node', node.id), zoneId: rename('zone', node.zoneId) }),
-    workloads: (workload) => ({ ...inDomain(workload), id: rename('workload', workload.id) }),
+    workloads: ({ serverless, ...workload }) => ({
+      ...inDomain(workload),
+      id: rename('workload', workload.id),
+      ...(serverless && { serverless: { ...serverless, serviceId: rename('workload', serverless.serviceId) } }),
+    }),
     instances: (instance) => ({
       ...instance,
       id: rename('instance', instance.id),

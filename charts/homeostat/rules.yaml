@@ -51,3 +51,17 @@ isolatePods:
     effect: ask
     actions: [instance.isolate, instance.unisolate]
     why: An isolated pod stays ready and serves nobody.
+# In every mode, with `warmUpServerless: true`.
+warmUpServerless:
+  - id: warm-up
+    effect: auto
+    actions: [workload.keep-warm]
+    when: diagnosis.cause == "planned-capacity"
+    why: Within `capacity.serverless`, and the owner's minimum is restored.
+# In every mode, with `reserveHeadroom: true`.
+reserveHeadroom:
+  - id: reserve-headroom
+    effect: auto
+    actions: [node-group.reserve]
+    when: diagnosis.cause == "planned-capacity"
+    why: Within `capacity:`, and the placeholders expire.

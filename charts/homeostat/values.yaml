@@ -27,8 +27,8 @@ config: {}
 kubernetes: {}
 # Objects of operators that it may change instead of what they keep, such as scaledobjects.
 operators: []
-# Operators whose resources the `flink` or `spark` integration under `config.integrations` uses: [flink, spark]. It may list them, and
-# change them where a rule lets a job action pass (docs/reference/kubernetes-rights.md).
+# Operators whose resources an integration under `config.integrations` uses: [flink, spark, cluster-api, karpenter]. It may list them,
+# and change them where a rule lets one of their actions pass (docs/reference/kubernetes-rights.md).
 engineOperators: []
 # Whether it may patch pods, to ask Strimzi to roll them: true, false, or auto (where Strimzi's CRDs are installed).
 strimzi: auto
@@ -40,6 +40,11 @@ revertChanges: false
 # Lets it ask to isolate a suspect pod: adds an `ask` rule for `instance.isolate`, and permission to patch pods and to create and
 # delete NetworkPolicies (docs/containment.md).
 isolatePods: false
+# Adds an `auto` rule for `workload.keep-warm`, and permission to patch Knative Revisions and KEDA ScaledObjects (docs/serverless.md).
+warmUpServerless: false
+# Adds an `auto` rule for `node-group.reserve`, a PriorityClass for placeholder pods, and permission to manage Jobs in this namespace
+# (docs/engines/karpenter.md).
+reserveHeadroom: false
 # A secret of yours whose keys become files in /etc/homeostat-secrets, for the `...File` settings.
 secretName: ''
 # Environment variables of the agent, as in a pod: [{ name: HTTPS_PROXY, value: 'http://proxy:3128' }], or with `valueFrom`.

@@ -57,7 +57,7 @@ const purposes = {
 };
 
 /** Writing to Services, ConfigMaps and NetworkPolicies is opt-in, and so is a warm-up. */
-const { 'change.revert': toRevert, 'instance.isolate': toIsolate, 'instance.unisolate': _, ...toAct } = rightsToAct;
+const { 'change.revert': toRevert, 'instance.isolate': toIsolate, 'instance.unisolate': _, 'workload.keep-warm': toWarm, ...toAct } = rightsToAct;
 
 /** A right in one namespace; `''` stands for the whole cluster. */
 type Placed = Right & { readonly namespace: string };
@@ -103,7 +103,7 @@ async function rightsFindings(
       [...new Set(missing.map(wordsOf))].join(', '),
       grantOf(`homeostat-${purpose}`, user, missing),
     ];
-    if (purpose === 'revert' || purpose === 'isolate')
+    if (purpose !== 'see' && purpose !== 'act')
       return { result: 'ok', what, says: t`optional, not granted: ${names}`, fix };
     return { result: isBlind ? 'FAIL' : 'WARN', what, says: t`missing: ${names}`, fix };
   };

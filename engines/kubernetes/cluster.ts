@@ -1,6 +1,7 @@
 import type { Clock, Timer } from '../../agent/ports.ts';
 import { durationText } from '../../model/text.ts';
 import type { KubernetesApi } from '../kube-api.ts';
+import { placeholderLabel } from '../kube-headroom-settings.ts';
 import {
   type CollectionName,
   type Collections,
@@ -42,6 +43,12 @@ export interface ClusterOptions {
 
 /** A watch on which nothing happens is heard from once a minute; one that is silent for longer tells no present. */
 const quietMaxMs = 100_000;
+
+/** Headroom that the agent holds is neither load nor a fault. The label alone must not hide a pod that matters. */
+function isPlaceholder(name: CollectionName, object: KubernetesObject): boolean {
+  if (object.metadata.labels?.[placeholderLabel] === undefined) return false;
+  return object.metadata.name.startsWith('headroom-') && (name === 'jobs' || ((object as Pod).spec.priority ?? 0) < 0);
+}
 
 /** One list and watch. */
 interface Source {
@@ -88,7 +95,8 @@ export class Cluster implements KnownObjects {
   }
 
   all<Name extends CollectionName>(name: Name): Collections[Name][] {
-    return this.#byName.get(name)!.flatMap(({ followed }) => [...followed.objects.values()]) as Collections[Name][];
+    const all = this.#byName.get(name)!.flatMap(({ followed }) => [...followed.objects.values()]);
+    return (name === 'pods' || name === 'jobs' ? all.filter((one) => !isPlaceholder(name, one)) : all) as Collections[Name][];
   }
 
   get<Name extends CollectionName>(name: Name, id: string): Collections[Name] | undefined {

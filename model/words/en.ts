@@ -4,6 +4,7 @@ import { actionName } from '../text.ts';
 import { analysisWords } from './en/analysis.ts';
 import { callWords } from './en/calls.ts';
 import { capacityWords } from './en/capacity.ts';
+import { serverlessWords } from './en/serverless.ts';
 import { causeWords } from './en/causes.ts';
 import { commandWords } from './en/commands.ts';
 import { complaintWords } from './en/complaints.ts';
@@ -71,5 +72,6 @@ export const en = {
   ...restartWords,
   ...warningWords,
   ...capacityWords,
+  ...serverlessWords,
   ...patchingWords,
 };

@@ -15,6 +15,7 @@ const shapes: Readonly<Record<string, readonly [kind: string, valid: (params: Re
   'workload.restart': ['workload', isEmpty],
   'workload.pause-rollout': ['workload', isEmpty],
   'workload.resume-rollout': ['workload', isEmpty],
+  'workload.keep-warm': ['workload', (p) => hasOnly(p, ['to']) && isCount(p.to, 10_000)],
   'workload.set-autoscaler': [
     'workload',
     (p) => hasOnly(p, ['floor', 'ceiling']) && isCount(p.ceiling, 10_000) && isCount(p.floor, Number(p.ceiling)),

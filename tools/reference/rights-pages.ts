@@ -1,4 +1,6 @@
 import { stringify } from 'yaml';
+import { clusterApiRights } from '../../engines/cluster-api/rights.ts';
+import { karpenterRights } from '../../engines/karpenter/rights.ts';
 import { flinkOperatorRights } from '../../engines/flink/rights.ts';
 import {
   kubernetesActions,
@@ -16,13 +18,16 @@ import { page, table } from './markdown.ts';
 
 const toSee = [...rightsToSee, rightToMeasure];
 
-const engineOperators = Object.entries({ flink: flinkOperatorRights, spark: sparkOperatorRights }).map(
-  ([name, { types, verbs, actions }]) => {
-    const on = (verbs: readonly string[]) =>
-      types.map((type) => ({ group: type.apiVersion.split('/')[0]!, resource: type.plural, verbs }));
-    return [name, { see: on(['list']), act: on(verbs), actions }] as const;
-  },
-);
+const engineOperators = Object.entries({
+  flink: flinkOperatorRights,
+  spark: sparkOperatorRights,
+  'cluster-api': clusterApiRights,
+  karpenter: karpenterRights,
+}).map(([name, { types, written = types, verbs, actions }]) => {
+  const on = (all: typeof types, verbs: readonly string[]) =>
+    all.map((type) => ({ group: type.apiVersion.split('/')[0]!, resource: type.plural, verbs }));
+  return [name, { see: on(types, ['list']), act: verbs.length === 0 ? [] : on(written, verbs), actions }] as const;
+});
 
 export function rightsPage(): string {
   const head = ['Resource', 'Verbs', 'Why'];
@@ -46,17 +51,19 @@ export function rightsPage(): string {
     '## Under Strimzi',
     'For `instance.restart` and `node.drain`. The chart grants them where Strimzi is installed, or as its value `strimzi` says. Whoever may patch a pod can change its image: the agent only sets one annotation.',
     table(head, rightsOverStrimzi.map(row)),
-    '## For the Flink and Spark operators',
-    'Only for those that the value `engineOperators` of the chart names. The rights to act are granted only where a rule of the policy could let one of their actions pass. They let their holder run any image in the namespace.',
+    '## For the Flink and Spark operators, Cluster API and Karpenter',
+    'Only for those that the value `engineOperators` of the chart names. The rights to act are granted only where a rule of the policy could let one of their actions pass. Those for Flink and Spark let their holder run any image in the namespace, and those for Cluster API change how machines boot.',
     table(
       ['Operator', ...head],
       engineOperators.flatMap(([name, { see, act, actions }]) =>
         [
-          ...see.map((right) => ({ ...right, why: 'find its jobs' })),
+          ...see.map((right) => ({ ...right, why: 'find its jobs or node groups' })),
           ...act.map((right) => ({ ...right, why: actions.map((one) => `\`${one}\``).join(', ') })),
         ].map((right) => [`\`${name}\``, ...row(right)]),
       ),
     ),
+    '## To reserve headroom',
+    'For `node-group.reserve`: create, patch and delete `jobs` of batch, in the namespace of the placeholders only. With `reserveHeadroom: true` the chart grants that in its own namespace, and creates the PriorityClass. The integration also reads `jobs`, `events`, `nodes` and `priorityclasses`, as above.',
   );
 }
 

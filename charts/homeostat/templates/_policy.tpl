@@ -9,6 +9,8 @@
 {{- end -}}
 {{- if .Values.revertChanges }}{{ $rules = concat $rules $known.revertChanges }}{{ end -}}
 {{- if .Values.isolatePods }}{{ $rules = concat $rules $known.isolatePods }}{{ end -}}
+{{- if .Values.warmUpServerless }}{{ $rules = concat $rules $known.warmUpServerless }}{{ end -}}
+{{- if .Values.reserveHeadroom }}{{ $rules = concat $rules $known.reserveHeadroom }}{{ end -}}
 {{- $policy := merge (dict "version" 1 "mode" .Values.mode) (deepCopy .Values.policy) (dict "name" .Release.Name) -}}
 {{- $hasOwnRules := hasKey $policy "rules" -}}
 {{- if not $hasOwnRules -}}
@@ -57,8 +59,8 @@
 {{- range $rule := (include "homeostat.policy" . | fromYaml).rules -}}
 {{- range $action, $rights := $known.actions -}}
 {{- $isOptedIn := or (ne $action "change.revert") $.Values.revertChanges -}}
-{{- /* No wildcard grants containment. */ -}}
-{{- if has $action (list "instance.isolate" "instance.unisolate" "evidence.save-pod") }}{{ $isOptedIn = has $action $rule.actions }}{{ end -}}
+{{- /* No wildcard grants containment or a warm-up. */ -}}
+{{- if has $action (list "instance.isolate" "instance.unisolate" "evidence.save-pod" "workload.keep-warm") }}{{ $isOptedIn = has $action $rule.actions }}{{ end -}}
 {{- if and $isOptedIn (ne $.Values.mode "observe") (ne $rule.effect "deny") (or (has $action $rule.actions) (has "*" $rule.actions)) -}}
 {{- $toAct = concat $toAct $rights -}}
 {{- if and $rolls (has $action (list "instance.restart" "node.drain")) }}{{ $toAct = concat $toAct $known.strimzi }}{{ end -}}
@@ -70,7 +72,7 @@
 {{- end -}}
 {{- $ofEngines := list -}}
 {{- range .Values.engineOperators -}}
-{{- $engine := get $known.engineOperators . | required (printf "engineOperators: %s is not flink or spark" .) -}}
+{{- $engine := get $known.engineOperators . | required (printf "engineOperators: %s is not flink, spark, cluster-api or karpenter" .) -}}
 {{- $ofEngines = concat $ofEngines $engine.see -}}
 {{- range $rule := (include "homeostat.policy" $ | fromYaml).rules -}}
 {{- range $action := $engine.actions -}}

@@ -29,6 +29,7 @@ const expected: Readonly<Record<ActionName, readonly [healthy: number, workloads
   'workload.restart': [6, 'worker'],
   'workload.pause-rollout': [0, 'worker'],
   'workload.resume-rollout': [6, 'worker'],
+  'workload.keep-warm': [0, 'worker'],
   'workload.set-autoscaler': [0, 'worker'],
   'storage.enlarge': [0, 'worker'],
   'instance.drain': [1, 'worker'],

@@ -213,6 +213,7 @@ function drawAction({ pick, chance, int }: Choices, inventory: Inventory): Actio
   }
   const params: Partial<Record<ActionName, object>> = {
     'workload.set-resources': { cpuCores: 1, memoryBytes: null },
+    'workload.keep-warm': { to: 1 },
     'workload.set-autoscaler': { floor: 1, ceiling: 4 },
     'storage.enlarge': { volumeId: 'data', bytes: 2 ** 30 },
     'traffic.limit-client': { clientId: 'client', bytesPerS: 2 ** 20 },

@@ -94,6 +94,8 @@ function defaultParams(name: ActionName): object {
       return { graceMs: 10_000 };
     case 'workload.scale':
       return { to: 7 };
+    case 'workload.keep-warm':
+      return { to: 1 };
     case 'workload.set-autoscaler':
       return { floor: 1, ceiling: 9 };
     case 'replica.transfer-leader':

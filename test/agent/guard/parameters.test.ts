@@ -29,6 +29,7 @@ const accepted: readonly (readonly [ActionName, object])[] = [
   ...(['node.unpark', 'replica.rebalance', 'queue.pause-consumer', 'queue.resume-consumer'] as const).map(
     (name) => [name, {}] as const,
   ),
+  ['workload.keep-warm', { to: 0 }],
   ['workload.set-autoscaler', { floor: 1, ceiling: 1 }],
   ['storage.enlarge', { volumeId: 'v', bytes: 2 ** 30 }],
   ['traffic.limit-client', { clientId: 'c', bytesPerS: null }],

@@ -65,6 +65,7 @@ const taken: Readonly<Partial<Record<ActionName, object>>> = {
   'workload.restart': { workloadIds: ['worker'], instanceIds: workers, oneByOne: true },
   'workload.resume-rollout': { workloadIds: ['worker'], instanceIds: workers, oneByOne: true },
   'workload.pause-rollout': { workloadIds: ['worker'] },
+  'workload.keep-warm': { workloadIds: ['worker'] },
   'workload.set-autoscaler': { workloadIds: ['worker'], anyOf: { workloadId: 'worker', count: 4 } },
   'storage.enlarge': { startedIds: ['worker-1'] },
   'instance.drain': { instanceIds: ['worker-1'] },

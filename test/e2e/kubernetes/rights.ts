@@ -10,7 +10,7 @@ import { app, autoscaler, claim, job, kubeconfigWith, root, Space, sh } from './
 import { handsOn } from './hands.ts';
 
 /** The permissions of `change.revert` and of isolation are opt-in. */
-const grantedByMode = kubernetesActions.filter((name) => !/^change\.|isolate$|^evidence\./.test(name));
+const grantedByMode = kubernetesActions.filter((name) => !/^change\.|isolate$|warm$|^evidence\./.test(name));
 const onNodes = ['node.cordon', 'node.drain', 'node.uncordon'] as const;
 const cases: readonly [mode: string, inOneNamespace: boolean, refused: readonly KubernetesAction[]][] = [
   ['observe', false, kubernetesActions],

@@ -1,0 +1,65 @@
+import { z } from 'zod';
+import type { IntegrationContext } from '../../agent/integration.ts';
+import type { GroupMember } from '../../model/node-group.ts';
+import { Headroom, type Placement, taints } from '../kube-headroom.ts';
+import { medianSize, nodeGroupProvider, quantities, timeOf } from '../kube-node-groups.ts';
+import { KubeResources, objectMeta } from '../kube-resources.ts';
+import type { Polled } from '../polled.ts';
+import type { ClusterAutoscalerSettings } from './integration.ts';
+
+const nodeShape = z.object({
+  metadata: objectMeta,
+  spec: z.object({ providerID: z.string().optional(), taints }).prefault({}),
+  status: z.object({ allocatable: quantities }).prefault({}),
+});
+
+/** The cloud is not asked, so a group is the nodes that have joined. */
+export function openClusterAutoscaler(
+  { groups, placeholders, ...access }: ClusterAutoscalerSettings,
+  context: IntegrationContext,
+): Polled {
+  const kube = new KubeResources({ ...access, namespaces: [] }, context);
+  const headroom = new Headroom(kube, placeholders, 'cluster-autoscaler', context.clock);
+  const placements = (signal: AbortSignal) =>
+    Promise.all(
+      Object.entries(groups).map(async ([id, { nodeSelector, max, tolerate, nodeSize }]): Promise<Placement> => {
+        const labelSelector = Object.entries(nodeSelector).map((pair) => pair.join('=')).join();
+        const nodes = (await kube.list({ apiVersion: 'v1', plural: 'nodes' }, nodeShape, { signal, labelSelector })) ?? [];
+        const members = nodes.map(memberOf);
+        const group = {
+          id,
+          desired: members.filter(({ state }) => state === 'running').length,
+          min: 0,
+          max,
+          nodeSize: medianSize(nodeSize ? [nodeSize] : nodes.map(({ status }) => status.allocatable)),
+          zones: [...new Set(members.flatMap(({ zone }) => zone ?? []))],
+          quotaLeft: null,
+          pricePerHour: null,
+          startMs: null,
+          canPark: false,
+          members,
+        };
+        return { group, nodeSelector, taints: tolerate.map((key) => ({ key })) };
+      }),
+    );
+  return nodeGroupProvider(
+    {
+      groups: async (signal) => headroom.groups(await placements(signal), signal),
+      findings: (signal) => headroom.findings(signal),
+      hands: { 'node-group.reserve': headroom.reserve(placements) },
+    },
+    context,
+  );
+}
+
+function memberOf({ metadata, spec }: z.output<typeof nodeShape>): GroupMember {
+  const isLeaving = metadata.deletionTimestamp !== undefined || spec.taints.some(({ key }) => key === 'ToBeDeletedByClusterAutoscaler');
+  return {
+    id: metadata.name,
+    names: [metadata.name],
+    ...(spec.providerID && { providerId: spec.providerID }),
+    zone: metadata.labels['topology.kubernetes.io/zone'] ?? null,
+    state: isLeaving ? 'terminating' : 'running',
+    createdAtMs: timeOf(metadata.creationTimestamp),
+  };
+}

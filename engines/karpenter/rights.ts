@@ -1,0 +1,9 @@
+import type { OperatorRights } from '../kube-resources.ts';
+
+export const [poolType, claimType] = [
+  { apiVersion: 'karpenter.sh/v1', plural: 'nodepools' },
+  { apiVersion: 'karpenter.sh/v1', plural: 'nodeclaims' },
+];
+
+/** Karpenter's own resources are never changed. */
+export const karpenterRights: OperatorRights = { types: [poolType, claimType], verbs: [], actions: [] };
