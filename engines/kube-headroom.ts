@@ -49,7 +49,12 @@ export class Headroom {
   readonly #provider: string;
   readonly #clock: Clock;
 
-  constructor(kube: KubeResources, settings: z.output<typeof headroomSettings.placeholders>, provider: string, clock: Clock) {
+  constructor(
+    kube: KubeResources,
+    settings: z.output<typeof headroomSettings.placeholders>,
+    provider: string,
+    clock: Clock,
+  ) {
     this.#kube = kube;
     this.#settings = settings;
     this.#provider = provider;
@@ -69,19 +74,26 @@ export class Headroom {
     return retryingConflicts({
       isDone: async ({ spec, signal }) => reservedBy(await this.#job(spec.target.id, signal)) === spec.params.nodes,
       prepare: async ({ spec: { target, params }, generation, signal }) => {
-        if ((generation ?? 'headroom') !== 'headroom') throw new Error(`${target.id} was changed after the plan was made`);
+        if ((generation ?? 'headroom') !== 'headroom')
+          throw new Error(`${target.id} was changed after the plan was made`);
         const job = await this.#job(target.id, signal);
         if (job !== null && params.nodes === 0) return () => this.#delete(job, signal);
         const placement = (await placements(signal)).find(({ group }) => group.id === target.id);
         if (placement === undefined) throw new Error(`no node group ${target.id} exists`);
         if (params.nodes === 0) return async () => {};
-        if (params.nodes > reservedBy(job)) await this.#expectRoom(placement.group, params.nodes - reservedBy(job), signal);
+        if (params.nodes > reservedBy(job))
+          await this.#expectRoom(placement.group, params.nodes - reservedBy(job), signal);
         if (job !== null && !isOver(job)) return () => this.#resize(job, params.nodes, signal);
         const body = this.#manifest(placement, params.nodes);
         return async () => {
           if (job !== null) await this.#delete(job, signal);
           // The name is fixed, so a request that is repeated cannot create a second Job.
-          return this.#kube.send({ method: 'POST', path: resourcePath(jobType, this.#settings.namespace), body, signal });
+          return this.#kube.send({
+            method: 'POST',
+            path: resourcePath(jobType, this.#settings.namespace),
+            body,
+            signal,
+          });
         };
       },
     });
@@ -100,12 +112,19 @@ export class Headroom {
   }
 
   #nameOf(groupId: string): string {
-    const readable = groupId.toLowerCase().replace(/[^a-z0-9]+/g, '-').slice(0, 30);
+    const readable = groupId
+      .toLowerCase()
+      .replace(/[^a-z0-9]+/g, '-')
+      .slice(0, 30);
     return `headroom-${readable}-${hash('sha256', `${this.#provider} ${groupId}`).slice(0, 8)}`;
   }
 
   async #job(groupId: string, signal: AbortSignal): Promise<Job | null> {
-    const job = await this.#kube.get(resourcePath(jobType, this.#settings.namespace, this.#nameOf(groupId)), jobShape, signal);
+    const job = await this.#kube.get(
+      resourcePath(jobType, this.#settings.namespace, this.#nameOf(groupId)),
+      jobShape,
+      signal,
+    );
     if (job === null || placeholderLabel in job.metadata.labels) return job;
     throw new Error(`Job ${job.metadata.namespace}/${job.metadata.name} exists and is not the agent's`);
   }
@@ -120,9 +139,15 @@ export class Headroom {
   /** At 0 or above, placeholders would keep real pods out. Below -10 the Cluster Autoscaler adds no node for them. */
   async #priorityProblem(signal: AbortSignal): Promise<string | null> {
     const name = this.#settings.priorityClass;
-    const found = await this.#kube.get(resourcePath(priorityClassType, '', name), z.object({ value: z.number() }), signal);
+    const found = await this.#kube.get(
+      resourcePath(priorityClassType, '', name),
+      z.object({ value: z.number() }),
+      signal,
+    );
     if (found === null) return t`PriorityClass ${name} does not exist`;
-    return found.value < 0 && found.value >= -10 ? null : t`PriorityClass ${name} has the value ${found.value}, not -10 to -1`;
+    return found.value < 0 && found.value >= -10
+      ? null
+      : t`PriorityClass ${name} has the value ${found.value}, not -10 to -1`;
   }
 
   #delete({ metadata: { namespace, name, uid } }: Job, signal: AbortSignal): Promise<unknown> {
@@ -142,7 +167,8 @@ export class Headroom {
   }
 
   #manifest({ group: { id, nodeSize }, nodeSelector, taints }: Placement, nodes: number): object {
-    if (nodeSize === null) throw new Error(`the node size of ${id} is unknown while it has no node; set it in the configuration`);
+    if (nodeSize === null)
+      throw new Error(`the node size of ${id} is unknown while it has no node; set it in the configuration`);
     const { priorityClass, image, expireMinutes } = this.#settings;
     const labels = { [placeholderLabel]: 'true' };
     const requests = {
@@ -163,7 +189,11 @@ export class Headroom {
     return {
       apiVersion: jobType.apiVersion,
       kind: 'Job',
-      metadata: { name: this.#nameOf(id), labels, annotations: { 'homeostat.dev/idempotent': 'true', 'homeostat.dev/node-group': id } },
+      metadata: {
+        name: this.#nameOf(id),
+        labels,
+        annotations: { 'homeostat.dev/idempotent': 'true', 'homeostat.dev/node-group': id },
+      },
       spec: {
         parallelism: nodes,
         activeDeadlineSeconds: 60 * expireMinutes,

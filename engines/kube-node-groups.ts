@@ -16,7 +16,7 @@ export const conditions = z
       status: z.string(),
       reason: z.string().default(''),
       message: z.string().default(''),
-      lastTransitionTime: z.string().optional(),
+      lastTransitionTime: z.string().nullish(),
     }),
   )
   .default([]);
@@ -31,23 +31,29 @@ export function launchFailure(text: string): LaunchFailure {
   const detail = text.replace(/\s+/g, ' ').trim().slice(0, 300);
   if (/quota|(vcpu|instance|count)\s?limit\s?exceeded|MaxSpotInstanceCount/i.test(text))
     return { cause: 'quota-exceeded', detail };
-  const isSoldOut = /insufficient\s?\w*\s?capacity|UnfulfillableCapacity|no valid host|POOL_EXHAUSTED|AllocationFailed|SkuNotAvailable/i;
+  const isSoldOut =
+    /insufficient\s?\w*\s?capacity|UnfulfillableCapacity|no valid host|POOL_EXHAUSTED|AllocationFailed|SkuNotAvailable/i;
   return { cause: isSoldOut.test(text) ? 'no-capacity' : 'creation-failed', detail };
 }
 
-const median = (values: readonly number[]): number | null => values.toSorted((a, b) => a - b)[values.length >> 1] ?? null;
+const median = (values: readonly number[]): number | null =>
+  values.toSorted((a, b) => a - b)[values.length >> 1] ?? null;
 
 /** A condition that changed later than this after the creation has flapped since, and does not time the start. */
 const startMsMax = 3_600_000;
 
-export function medianStartMs(starts: readonly (readonly [created: string | undefined, ready: string | undefined])[]) {
+export function medianStartMs(starts: readonly (readonly [created: string | undefined, ready: string | null | undefined])[]) {
   const all = starts.map(([created, ready]) => Date.parse(ready ?? '') - Date.parse(created ?? ''));
   return median(all.filter((ms) => ms >= 0 && ms <= startMsMax));
 }
 
 /** Of nodes that may differ in size: the median of each resource. */
-export function medianSize(all: readonly Readonly<Record<string, string | number | undefined>>[]): NodeGroup['nodeSize'] {
-  const [cpuCores, memoryBytes] = ['cpu', 'memory'].map((name) => median(all.flatMap((one) => quantityOf(one[name]) || [])));
+export function medianSize(
+  all: readonly Readonly<Record<string, string | number | undefined>>[],
+): NodeGroup['nodeSize'] {
+  const [cpuCores, memoryBytes] = ['cpu', 'memory'].map((name) =>
+    median(all.flatMap((one) => quantityOf(one[name]) || [])),
+  );
   return cpuCores && memoryBytes ? { cpuCores, memoryBytes } : null;
 }
 

@@ -15,7 +15,17 @@ import type { Sight } from './sight.ts';
 
 /** A change of one target's capacity that is wanted now. Rules of the policy know it as the playbook `capacity-NAME`. */
 export interface Move {
-  readonly name: 'up' | 'down' | 'resize' | 'start-job' | 'empty-node' | 'park-node' | 'wake-node' | 'leave-node' | 'warm-up' | 'end-warm-up';
+  readonly name:
+    | 'up'
+    | 'down'
+    | 'resize'
+    | 'start-job'
+    | 'empty-node'
+    | 'park-node'
+    | 'wake-node'
+    | 'leave-node'
+    | 'warm-up'
+    | 'end-warm-up';
   readonly actions: readonly [ActionSpec, ...ActionSpec[]];
   readonly why: Statement;
   /** Conditions that hold once it is done. */

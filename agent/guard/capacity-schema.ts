@@ -50,7 +50,9 @@ const service = z.strictObject({
   mode: sizing.mode,
   load: name
     .optional()
-    .describe('a series of its workloads with the requests per second; else its own queue, else what its platform reports'),
+    .describe(
+      'a series of its workloads with the requests per second; else its own queue, else what its platform reports',
+    ),
   worth: between(60_000, 86_400_000, phrase('is not between 1m and 1d'))
     .default(1_800_000)
     .describe('idle replica time that one avoided cold start is worth'),

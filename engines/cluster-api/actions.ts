@@ -2,7 +2,15 @@ import { retryingConflicts } from '../kube-node-groups.ts';
 import { type KubeResources, resourcePath } from '../kube-resources.ts';
 import { type Hand, type Order, type Polled, TurnedDown } from '../polled.ts';
 import { nodeGroupOf } from './node-groups.ts';
-import { autoscalerBounds, floorNoteKey, isPaused, minKey, whyCountIsFixed, whyFloorIsFixed, whyNoRemoval } from './ownership.ts';
+import {
+  autoscalerBounds,
+  floorNoteKey,
+  isPaused,
+  minKey,
+  whyCountIsFixed,
+  whyFloorIsFixed,
+  whyNoRemoval,
+} from './ownership.ts';
 import type { Machine, MachineGroup } from './resources.ts';
 
 const markKey = 'cluster.x-k8s.io/delete-machine';
@@ -12,7 +20,10 @@ const removalKey = 'homeostat.dev/removal';
 type ReadGroup = (order: Pick<Order, 'spec' | 'signal'>) => Promise<MachineGroup>;
 type Annotated = Pick<Machine, 'metadata'>;
 
-export function clusterApiActions(kube: KubeResources, groups: (signal: AbortSignal) => Promise<MachineGroup[]>): Polled['hands'] {
+export function clusterApiActions(
+  kube: KubeResources,
+  groups: (signal: AbortSignal) => Promise<MachineGroup[]>,
+): Polled['hands'] {
   const read: ReadGroup = async ({ spec: { target }, signal }) => {
     const group = (await groups(signal)).find(({ id }) => id === target.id);
     if (group === undefined) throw new Error(`no MachineDeployment or MachinePool ${target.id} exists in this cluster`);
@@ -36,7 +47,12 @@ function scale(kube: KubeResources, { type, metadata }: MachineGroup, replicas: 
     { op: 'replace', path: '/metadata/resourceVersion', value: metadata.resourceVersion },
     { op: 'add', path: '/spec/replicas', value: replicas },
   ];
-  return kube.send({ method: 'PATCH', path: `${resourcePath(type, metadata.namespace, metadata.name)}/scale`, body, signal });
+  return kube.send({
+    method: 'PATCH',
+    path: `${resourcePath(type, metadata.namespace, metadata.name)}/scale`,
+    body,
+    signal,
+  });
 }
 
 /** The whole map is written, which the version makes safe. A value of undefined removes its key. */
@@ -44,7 +60,13 @@ const annotations = ({ metadata }: Annotated, changes: Record<string, string | u
   { op: 'add', path: '/metadata/annotations', value: { ...metadata.annotations, ...changes } },
 ];
 
-function mark(kube: KubeResources, group: MachineGroup, machine: Machine, note: string | undefined, signal: AbortSignal) {
+function mark(
+  kube: KubeResources,
+  group: MachineGroup,
+  machine: Machine,
+  note: string | undefined,
+  signal: AbortSignal,
+) {
   const changes = { [markKey]: note && 'true', [removalKey]: note };
   return kube.patch({ ...group.type, plural: 'machines' }, machine.metadata, annotations(machine, changes), signal);
 }
@@ -66,7 +88,11 @@ const setFloor = (kube: KubeResources, read: ReadGroup): Hand<'node-group.set-fl
     expectAllowed(group, order, bounds === null ? 'has no Cluster Autoscaler annotations' : whyFloorIsFixed(group));
     const { ownerFloor, max } = bounds!;
     const isWithin = to >= ownerFloor && to <= max;
-    expectAllowed(group, order, isWithin ? null : `has the bounds ${ownerFloor}..${max} from its owner, and ${to} is outside them`);
+    expectAllowed(
+      group,
+      order,
+      isWithin ? null : `has the bounds ${ownerFloor}..${max} from its owner, and ${to} is outside them`,
+    );
     const changes = { [minKey]: String(to), [floorNoteKey]: to === ownerFloor ? undefined : `${ownerFloor}:${to}` };
     return () => kube.patch(group.type, group.metadata, annotations(group, changes), order.signal);
   },
@@ -84,14 +110,23 @@ function isRemoved({ machines, spec }: MachineGroup, name: string): boolean {
 }
 
 /** A MachineSet deletes those that are already terminating first, then the marked ones. */
-function whyAnotherMayGo({ machines, spec, status, metadata }: MachineGroup, machine: Machine, actionId: string): string | null {
+function whyAnotherMayGo(
+  { machines, spec, status, metadata }: MachineGroup,
+  machine: Machine,
+  actionId: string,
+): string | null {
   const [by, before] = machine.metadata.annotations[removalKey]?.split(' ') ?? [];
-  if (by === actionId && Number(before) !== spec.replicas) return `was scaled from ${before} to ${spec.replicas} during this removal`;
+  if (by === actionId && Number(before) !== spec.replicas)
+    return `was scaled from ${before} to ${spec.replicas} during this removal`;
   if (isPaused(machine)) return `has its Machine ${machine.metadata.name} paused`;
   const other = machines.find((one) => one !== machine && (!isLive(one) || (isMarked(one) && !isOurs(one))));
-  if (other !== undefined) return `would remove ${other.metadata.name} instead, which is terminating or marked for deletion`;
-  if (machines.length !== spec.replicas) return `is scaling: it has ${machines.length} Machines for ${spec.replicas} replicas`;
-  return (status.observedGeneration ?? 0) < (metadata.generation ?? 0) ? 'has a change that its controller has not seen yet' : null;
+  if (other !== undefined)
+    return `would remove ${other.metadata.name} instead, which is terminating or marked for deletion`;
+  if (machines.length !== spec.replicas)
+    return `is scaling: it has ${machines.length} Machines for ${spec.replicas} replicas`;
+  return (status.observedGeneration ?? 0) < (metadata.generation ?? 0)
+    ? 'has a change that its controller has not seen yet'
+    : null;
 }
 
 /**
@@ -107,7 +142,11 @@ const removeNode = (kube: KubeResources, read: ReadGroup): Hand<'node-group.remo
     if (isRemoved(group, spec.params.member)) return async () => {};
     expectAllowed(group, order, whyNoRemoval(group));
     const machine = group.machines.find(({ metadata }) => metadata.name === spec.params.member);
-    expectAllowed(group, order, machine ? whyAnotherMayGo(group, machine, actionId) : `has no Machine for ${spec.params.member}`);
+    expectAllowed(
+      group,
+      order,
+      machine ? whyAnotherMayGo(group, machine, actionId) : `has no Machine for ${spec.params.member}`,
+    );
     return async () => {
       // Left by a removal that ended between its two writes.
       for (const stale of group.machines.filter((one) => one !== machine && isOurs(one)))
@@ -122,8 +161,11 @@ const removeNode = (kube: KubeResources, read: ReadGroup): Hand<'node-group.remo
 function unmarkingIfRefused(hand: Hand<'node-group.remove-node'>, kube: KubeResources, read: ReadGroup): typeof hand {
   const unmark = async (order: Order) => {
     const group = await read(order);
-    const machine = group.machines.find(({ metadata }) => metadata.annotations[removalKey]?.startsWith(`${order.actionId} `));
-    if (machine !== undefined && !isRemoved(group, machine.metadata.name)) await mark(kube, group, machine, undefined, order.signal);
+    const machine = group.machines.find(({ metadata }) =>
+      metadata.annotations[removalKey]?.startsWith(`${order.actionId} `),
+    );
+    if (machine !== undefined && !isRemoved(group, machine.metadata.name))
+      await mark(kube, group, machine, undefined, order.signal);
   };
   return {
     isDone: hand.isDone,
@@ -132,7 +174,10 @@ function unmarkingIfRefused(hand: Hand<'node-group.remove-node'>, kube: KubeReso
       return () =>
         send().catch(async (error: Error) => {
           if (!(error instanceof TurnedDown)) throw error;
-          const left = await unmark(order).then(() => '', ({ message }) => `; ${markKey} may be left on the Machine: ${message}`);
+          const left = await unmark(order).then(
+            () => '',
+            ({ message }) => `; ${markKey} may be left on the Machine: ${message}`,
+          );
           throw new TurnedDown(error.message + left);
         });
     },

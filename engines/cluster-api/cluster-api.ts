@@ -10,7 +10,10 @@ import { autoscalerBounds, whyFloorIsFixed, whyNoRemoval } from './ownership.ts'
 import { type MachineGroup, readGroups } from './resources.ts';
 import { clusterApiRights } from './rights.ts';
 
-export function openClusterApi({ cluster, namespace, ...access }: ClusterApiSettings, context: IntegrationContext): Polled {
+export function openClusterApi(
+  { cluster, namespace, ...access }: ClusterApiSettings,
+  context: IntegrationContext,
+): Polled {
   const kube = new KubeResources({ ...access, namespaces: [namespace] }, context);
   const groups = (signal: AbortSignal) => readGroups(kube, cluster, signal);
   const findings = async (signal: AbortSignal): Promise<Finding[]> => {
@@ -20,7 +23,11 @@ export function openClusterApi({ cluster, namespace, ...access }: ClusterApiSett
     return [permissionsFinding((await Promise.all(missing)).flat()), ...(await groups(signal)).flatMap(limitsOf)];
   };
   return nodeGroupProvider(
-    { groups: async (signal) => (await groups(signal)).map(nodeGroupOf), findings, hands: clusterApiActions(kube, groups) },
+    {
+      groups: async (signal) => (await groups(signal)).map(nodeGroupOf),
+      findings,
+      hands: clusterApiActions(kube, groups),
+    },
     context,
   );
 }

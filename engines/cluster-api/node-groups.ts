@@ -9,7 +9,8 @@ export function nodeGroupOf(group: MachineGroup): NodeGroup {
   // Equal bounds tell the planner that there is nothing to decide.
   const fixed = whyCountIsFixed(group) === null ? { min: 0, max: null } : { min: spec.replicas, max: spec.replicas };
   const isKept = whyNoRemoval(group) !== null;
-  const members = machines.length > 0 ? machines.map((one) => memberOf(one, isKept)) : spec.providerIDList.map(poolMember);
+  const members =
+    machines.length > 0 ? machines.map((one) => memberOf(one, isKept)) : spec.providerIDList.map(poolMember);
   const capacity = (name: string) => metadata.annotations[`capacity.cluster-autoscaler.kubernetes.io/${name}`];
   const starts = machines.map(({ metadata, status }) => {
     const ready = conditionOf(status.conditions, 'InfrastructureReady');
@@ -56,7 +57,9 @@ function failureOf({ status }: Machine): LaunchFailure | null {
   if (status.nodeRef?.name) return null;
   const { failureReason, failureMessage } = status.deprecated?.v1beta1 ?? status;
   if (failureReason || failureMessage || status.phase === 'Failed')
-    return launchFailure([failureReason, failureMessage].filter(Boolean).join(': ') || 'the Machine is in phase Failed');
+    return launchFailure(
+      [failureReason, failureMessage].filter(Boolean).join(': ') || 'the Machine is in phase Failed',
+    );
   const ready = conditionOf(status.conditions, 'InfrastructureReady');
   if (ready?.status !== 'False') return null;
   const failure = launchFailure(`${ready.reason}: ${ready.message}`);

@@ -8,11 +8,14 @@ const maxKey = 'cluster.x-k8s.io/cluster-api-autoscaler-node-group-max-size';
 /** `OWNER:RAISED`, written in the same patch as the minimum. */
 export const floorNoteKey = 'homeostat.dev/floor';
 
-export const isPaused = ({ metadata }: Pick<Machine, 'metadata'>): boolean => 'cluster.x-k8s.io/paused' in metadata.annotations;
+export const isPaused = ({ metadata }: Pick<Machine, 'metadata'>): boolean =>
+  'cluster.x-k8s.io/paused' in metadata.annotations;
 
 /** Null unless the Cluster Autoscaler manages the group, for which it needs both annotations. */
 export function autoscalerBounds({ metadata: { annotations } }: MachineGroup) {
-  const [min, max] = [minKey, maxKey].map((key) => (/^\d{1,6}$/.test(annotations[key] ?? '') ? Number(annotations[key]) : null));
+  const [min, max] = [minKey, maxKey].map((key) =>
+    /^\d{1,6}$/.test(annotations[key] ?? '') ? Number(annotations[key]) : null,
+  );
   if (min == null || max == null) return null;
   const [, from, to] = /^(\d{1,6}):(\d{1,6})$/.exec(annotations[floorNoteKey] ?? '') ?? [];
   // A minimum that is not the one that the agent wrote is the owner's.
@@ -34,26 +37,35 @@ function topologyEntry({ kind, metadata: { labels }, cluster }: MachineGroup) {
 
 /** The controller that applies a field, and so would revert a change of it. */
 function managerOf({ metadata }: MachineGroup, ...path: string[]): string | undefined {
-  const has = (fields: unknown) => path.reduce((at, key) => (at as Record<string, unknown> | undefined)?.[`f:${key}`], fields);
+  const has = (fields: unknown) =>
+    path.reduce((at, key) => (at as Record<string, unknown> | undefined)?.[`f:${key}`], fields);
   return metadata.managedFields.find(
-    ({ manager, fieldsV1 }) => /^(capi-topology|argocd-|kustomize-controller|helm-controller)/.test(manager) && has(fieldsV1),
+    ({ manager, fieldsV1 }) =>
+      /^(capi-topology|argocd-|kustomize-controller|helm-controller)/.test(manager) && has(fieldsV1),
   )?.manager;
 }
 
 /** Why the agent must not set the replica count; null where it may. */
 export function whyCountIsFixed(group: MachineGroup): string | null {
   const { annotations } = group.metadata;
-  if (minKey in annotations || maxKey in annotations) return 'has Cluster Autoscaler annotations, so the autoscaler sets its replicas';
-  if ((annotations['cluster.x-k8s.io/replicas-managed-by'] ?? 'false') !== 'false') return 'has its replicas managed by an external autoscaler';
-  if (topologyEntry(group)?.replicas !== undefined) return 'gets its replicas from the topology of its Cluster; remove `replicas` there';
+  if (minKey in annotations || maxKey in annotations)
+    return 'has Cluster Autoscaler annotations, so the autoscaler sets its replicas';
+  if ((annotations['cluster.x-k8s.io/replicas-managed-by'] ?? 'false') !== 'false')
+    return 'has its replicas managed by an external autoscaler';
+  if (topologyEntry(group)?.replicas !== undefined)
+    return 'gets its replicas from the topology of its Cluster; remove `replicas` there';
   const manager = managerOf(group, 'spec', 'replicas');
-  return manager === undefined ? whyPaused(group) : `has its replicas applied by ${manager}, which would revert a change`;
+  return manager === undefined
+    ? whyPaused(group)
+    : `has its replicas applied by ${manager}, which would revert a change`;
 }
 
 export function whyFloorIsFixed(group: MachineGroup): string | null {
   const isInTopology = minKey in (topologyEntry(group)?.metadata.annotations ?? {});
   const manager = isInTopology ? 'the topology of its Cluster' : managerOf(group, 'metadata', 'annotations', minKey);
-  return manager === undefined ? whyPaused(group) : `has its minimum applied by ${manager}, which would revert a change`;
+  return manager === undefined
+    ? whyPaused(group)
+    : `has its minimum applied by ${manager}, which would revert a change`;
 }
 
 /** In other MachinePools the cloud picks the machine that goes. */

@@ -23,7 +23,9 @@ const clusterShape = z.object({
     .object({
       paused: z.boolean().optional(),
       topology: z
-        .object({ workers: z.object({ machineDeployments: topologyEntries, machinePools: topologyEntries }).optional() })
+        .object({
+          workers: z.object({ machineDeployments: topologyEntries, machinePools: topologyEntries }).optional(),
+        })
         .optional(),
     })
     .prefault({}),
@@ -88,10 +90,13 @@ async function readCluster(kube: KubeResources, name: string, signal: AbortSigna
     const fieldSelector = `metadata.name=${name}`;
     const found = await kube.list({ apiVersion, plural: 'clusters' }, clusterShape, { signal, fieldSelector });
     if (found === null) continue;
-    if (found[0] === undefined) throw new Error(`no Cluster ${name} exists in that namespace; check \`cluster\` and \`namespace\``);
+    if (found[0] === undefined)
+      throw new Error(`no Cluster ${name} exists in that namespace; check \`cluster\` and \`namespace\``);
     return { apiVersion, cluster: found[0] };
   }
-  throw new Error('the API server serves neither v1beta2 nor v1beta1 of cluster.x-k8s.io; `kubeconfig` must name the management cluster');
+  throw new Error(
+    'the API server serves neither v1beta2 nor v1beta1 of cluster.x-k8s.io; `kubeconfig` must name the management cluster',
+  );
 }
 
 /** Machines are read last: a write that is bound to a group's version then never rests on Machines older than that version. */

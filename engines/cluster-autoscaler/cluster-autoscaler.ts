@@ -23,8 +23,11 @@ export function openClusterAutoscaler(
   const placements = (signal: AbortSignal) =>
     Promise.all(
       Object.entries(groups).map(async ([id, { nodeSelector, max, tolerate, nodeSize }]): Promise<Placement> => {
-        const labelSelector = Object.entries(nodeSelector).map((pair) => pair.join('=')).join();
-        const nodes = (await kube.list({ apiVersion: 'v1', plural: 'nodes' }, nodeShape, { signal, labelSelector })) ?? [];
+        const labelSelector = Object.entries(nodeSelector)
+          .map((pair) => pair.join('='))
+          .join();
+        const nodes =
+          (await kube.list({ apiVersion: 'v1', plural: 'nodes' }, nodeShape, { signal, labelSelector })) ?? [];
         const members = nodes.map(memberOf);
         const group = {
           id,
@@ -53,7 +56,8 @@ export function openClusterAutoscaler(
 }
 
 function memberOf({ metadata, spec }: z.output<typeof nodeShape>): GroupMember {
-  const isLeaving = metadata.deletionTimestamp !== undefined || spec.taints.some(({ key }) => key === 'ToBeDeletedByClusterAutoscaler');
+  const isLeaving =
+    metadata.deletionTimestamp !== undefined || spec.taints.some(({ key }) => key === 'ToBeDeletedByClusterAutoscaler');
   return {
     id: metadata.name,
     names: [metadata.name],

@@ -20,7 +20,9 @@ const open = async (given: KarpenterSettings, context: IntegrationContext) =>
 export const karpenterIntegration: Integration<typeof settings> = {
   kind: 'karpenter',
   means: phrase('Karpenter’s NodePools as node groups, with headroom held by placeholder pods'),
-  needs: phrase('permission to list NodePools, NodeClaims and events; to reserve headroom, a PriorityClass and a namespace for Jobs'),
+  needs: phrase(
+    'permission to list NodePools, NodeClaims and events; to reserve headroom, a PriorityClass and a namespace for Jobs',
+  ),
   settings,
   example: { placeholders: { namespace: 'homeostat' } },
   trust: 'engine',

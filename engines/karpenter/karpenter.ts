@@ -11,7 +11,10 @@ import { claimType, poolType } from './rights.ts';
 /** Events about an object without a namespace are in `default`. */
 const warningsPath = `/api/v1/namespaces/default/events?fieldSelector=${encodeURIComponent('involvedObject.kind=NodeClaim,type=Warning')}`;
 
-export function openKarpenter({ nodeSizes, placeholders, ...access }: KarpenterSettings, context: IntegrationContext): Polled {
+export function openKarpenter(
+  { nodeSizes, placeholders, ...access }: KarpenterSettings,
+  context: IntegrationContext,
+): Polled {
   const kube = new KubeResources({ ...access, namespaces: [] }, context);
   const headroom = new Headroom(kube, placeholders, 'karpenter', context.clock);
   const placements = async (signal: AbortSignal): Promise<Placement[]> => {

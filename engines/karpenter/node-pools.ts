@@ -1,7 +1,15 @@
 import { z } from 'zod';
 import type { GroupMember, NodeGroup } from '../../model/node-group.ts';
 import { type Placement, taints } from '../kube-headroom.ts';
-import { conditionOf, conditions, launchFailure, medianSize, medianStartMs, quantities, timeOf } from '../kube-node-groups.ts';
+import {
+  conditionOf,
+  conditions,
+  launchFailure,
+  medianSize,
+  medianStartMs,
+  quantities,
+  timeOf,
+} from '../kube-node-groups.ts';
 import { quantityOf } from '../kube-quantity.ts';
 import { objectMeta } from '../kube-resources.ts';
 
@@ -51,7 +59,8 @@ const spotNoticeMs = 120_000;
 /** Karpenter retries within minutes while pods are pending, so an older failure is of a demand that has passed. */
 const failureLastsMs = 15 * 60_000;
 
-const atMsOf = ({ firstTimestamp, metadata }: Warning): number => timeOf(firstTimestamp ?? metadata.creationTimestamp) ?? 0;
+const atMsOf = ({ firstTimestamp, metadata }: Warning): number =>
+  timeOf(firstTimestamp ?? metadata.creationTimestamp) ?? 0;
 
 export function placementOf(pool: Pool, size: Record<string, string | number> | undefined, seen: Seen): Placement {
   const { name } = pool.metadata;
@@ -103,8 +112,11 @@ function nodesLeft({ metadata, spec, status }: Pool, size: NodeGroup['nodeSize']
 function memberOf({ metadata, status }: Claim, events: readonly Warning[]): GroupMember {
   const launched = conditionOf(status.conditions, 'Launched');
   // Until the first attempt the condition is Unknown, with the reason AwaitingReconciliation.
-  const hasFailed = launched !== undefined && launched.status !== 'True' && !/^(AwaitingReconciliation)?$/.test(launched.reason);
-  const notice = events.find(({ reason, involvedObject }) => reason === 'SpotInterrupted' && involvedObject.name === metadata.name);
+  const hasFailed =
+    launched !== undefined && launched.status !== 'True' && !/^(AwaitingReconciliation)?$/.test(launched.reason);
+  const notice = events.find(
+    ({ reason, involvedObject }) => reason === 'SpotInterrupted' && involvedObject.name === metadata.name,
+  );
   const live = hasFailed ? 'failed' : launched?.status === 'True' ? 'running' : 'starting';
   const state = metadata.deletionTimestamp === undefined ? live : 'terminating';
   return {
@@ -120,7 +132,11 @@ function memberOf({ metadata, status }: Claim, events: readonly Warning[]): Grou
 }
 
 /** Karpenter deletes a NodeClaim for which the cloud has no capacity, so only an event is left, with a name of `POOL-xxxxx`. */
-function failureOf({ metadata, status }: Pool, claims: readonly Claim[], { events, nowMs }: Seen): NodeGroup['failure'] {
+function failureOf(
+  { metadata, status }: Pool,
+  claims: readonly Claim[],
+  { events, nowMs }: Seen,
+): NodeGroup['failure'] {
   const ready = conditionOf(status.conditions, 'Ready');
   if (ready?.status === 'False')
     return { ...launchFailure(`${ready.reason}: ${ready.message}`), atMs: timeOf(ready.lastTransitionTime) ?? nowMs };

@@ -57,7 +57,13 @@ const purposes = {
 };
 
 /** Writing to Services, ConfigMaps and NetworkPolicies is opt-in, and so is a warm-up. */
-const { 'change.revert': toRevert, 'instance.isolate': toIsolate, 'instance.unisolate': _, 'workload.keep-warm': toWarm, ...toAct } = rightsToAct;
+const {
+  'change.revert': toRevert,
+  'instance.isolate': toIsolate,
+  'instance.unisolate': _,
+  'workload.keep-warm': toWarm,
+  ...toAct
+} = rightsToAct;
 
 /** A right in one namespace; `''` stands for the whole cluster. */
 type Placed = Right & { readonly namespace: string };

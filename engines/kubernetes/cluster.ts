@@ -96,7 +96,9 @@ export class Cluster implements KnownObjects {
 
   all<Name extends CollectionName>(name: Name): Collections[Name][] {
     const all = this.#byName.get(name)!.flatMap(({ followed }) => [...followed.objects.values()]);
-    return (name === 'pods' || name === 'jobs' ? all.filter((one) => !isPlaceholder(name, one)) : all) as Collections[Name][];
+    return (
+      name === 'pods' || name === 'jobs' ? all.filter((one) => !isPlaceholder(name, one)) : all
+    ) as Collections[Name][];
   }
 
   get<Name extends CollectionName>(name: Name, id: string): Collections[Name] | undefined {
@@ -117,7 +119,9 @@ export class Cluster implements KnownObjects {
   unreadable(): CollectionName[] {
     return [
       ...new Set(
-        this.#sources.flatMap(({ name, followed }) => (followed.trouble === null || followed.isAbsent || collections[name].isCustom ? [] : name)),
+        this.#sources.flatMap(({ name, followed }) =>
+          followed.trouble === null || followed.isAbsent || collections[name].isCustom ? [] : name,
+        ),
       ),
     ];
   }

@@ -48,7 +48,11 @@ interface Collection {
 
 const keepers = { apiVersion: 'apps/v1', needed: true, why: 'desired replicas and rollout status' } as const;
 
-const serverless = { decides: true, isCustom: true, why: 'which workloads scale to zero, and within which bounds' } as const;
+const serverless = {
+  decides: true,
+  isCustom: true,
+  why: 'which workloads scale to zero, and within which bounds',
+} as const;
 
 const network = { apiVersion: 'networking.k8s.io/v1', why: 'whether traffic can reach a Service' } as const;
 const gateway = { ...network, apiVersion: 'gateway.networking.k8s.io/v1' } as const;

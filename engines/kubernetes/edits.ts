@@ -90,7 +90,9 @@ export async function scale(call: CallOf<'workload.scale'>): Promise<Edit> {
   const { to } = call.spec.params;
   const scaler = await readScaler(call, found);
   if (scaler !== null)
-    throw new Refusal(`${scaler.minimum.platform} sets the replica count of ${idOf(found.object)}, and would revert a change`);
+    throw new Refusal(
+      `${scaler.minimum.platform} sets the replica count of ${idOf(found.object)}, and would revert a change`,
+    );
   if (autoscaler !== undefined) return floorFor(autoscaler, to);
   const words = `Scale from ${found.object.spec.replicas} to ${to}`;
   return { ...found, fields: [{ at: ['spec', 'replicas'], to }], words, subresource: '/scale' };
@@ -115,11 +117,13 @@ function floorFor(autoscaler: Autoscaler, count: number): Edit {
 }
 
 export async function setAutoscaler(call: CallOf<'workload.set-autoscaler'>): Promise<Edit> {
-  const { autoscaler } = await readWorkload(call);
+  const { autoscaler, ...found } = await readWorkload(call);
   if (autoscaler === undefined) throw new Refusal(`${call.spec.target.id} has no HorizontalPodAutoscaler`);
   const { floor, ceiling } = call.spec.params;
+  // KEDA's HPA shows a minimum of 1 for 0, and writing that back would end the scaling to zero.
+  const isServerless = (await readScaler(call, found)) !== null;
   const fields = [
-    { at: ['spec', 'minReplicas'], to: floor },
+    ...(isServerless ? [] : [{ at: ['spec', 'minReplicas'], to: floor }]),
     { at: ['spec', 'maxReplicas'], to: ceiling },
   ];
   const { minReplicas, maxReplicas } = autoscaler.spec;

@@ -37,7 +37,8 @@ export function slim(name: CollectionName, object: KubernetesObject): Kubernetes
   const metadata = { ...rest, annotations, managedFields: managers(managedFields) };
   if (name === 'events') return { ...object, metadata: rest };
   if (name === 'strimzipodsets') return slimPodSet({ ...object, metadata });
-  if (name === 'scaledobjects' || name === 'revisions' || name === 'routes') return slimServerless({ ...object, metadata });
+  if (name === 'scaledobjects' || name === 'revisions' || name === 'routes')
+    return slimServerless({ ...object, metadata });
   if (name === 'nodes') return slimNode({ ...(object as Node), metadata });
   const { spec } = object as { readonly spec?: Partial<Keeper['spec']> };
   const template = spec?.template && slimTemplate(name, spec.template);

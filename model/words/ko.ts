@@ -9,6 +9,8 @@ import { diagnosis } from './ko/diagnosis/all.ts';
 import { playbookDrafts } from './ko/drafts/all.ts';
 import { earlierQuotes } from './ko/earlier-quotes.ts';
 import { faults } from './ko/faults/all.ts';
+import { kubeNodeGroups } from './ko/kube-capacity/node-groups.ts';
+import { serverless } from './ko/kube-capacity/serverless.ts';
 import { feedback } from './ko/feedback/all.ts';
 import { files } from './ko/files/all.ts';
 import { fleet } from './ko/fleet/all.ts';
@@ -79,6 +81,8 @@ export const ko: Readonly<Record<string, string>> = {
   ...feedback,
   ...prometheus,
   ...scrape,
+  ...kubeNodeGroups,
+  ...serverless,
   ...securityDetection,
   ...proposalUi,
   ...recovery,

@@ -262,6 +262,7 @@ const withInverse = new Set([
   'workload.pause-rollout',
   'workload.resume-rollout',
   'workload.set-autoscaler',
+  'workload.keep-warm',
   'instance.drain',
   'instance.undrain',
   'traffic.limit-client',

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import { clusterApiRights } from '../../engines/cluster-api/rights.ts';
-import { karpenterRights } from '../../engines/karpenter/rights.ts';
 import { flinkOperatorRights } from '../../engines/flink/rights.ts';
+import { karpenterRights } from '../../engines/karpenter/rights.ts';
 import {
   kubernetesActions,
   type Right,

@@ -83,7 +83,8 @@ function evidenceOf(days: ReturnType<typeof daysAt>, daysMin: number, startsPerD
 /** A weekend: this weekday had no traffic for hours around this time, or twice none near it. */
 function isDayOff(question: Question, atMs: number): boolean {
   const [near, far] = [60 * minuteMs, 6 * 60 * minuteMs].map((ms) => daysAt(question, atMs, sameWeekday, ms));
-  const isQuiet = (days: typeof near, min: number) => days!.length >= min && days!.slice(0, 2).every((day) => day.isQuiet);
+  const isQuiet = (days: typeof near, min: number) =>
+    days!.length >= min && days!.slice(0, 2).every((day) => day.isQuiet);
   return isQuiet(far, 1) || isQuiet(near, 2);
 }
 

@@ -61,7 +61,9 @@ export class Service {
       const to = wanted.acts ? (shares.get(revision.id) ?? 0) : 0;
       const why = revision.serverless.trafficShare > 0 ? warmUp.why : stated('revision-without-traffic');
       const costPerHour = timesCost(memberHour(sight, history.size), to - revision.serverless.warm);
-      return to === revision.serverless.warm ? [] : { ...keepWarm(revision, to, why), costPerHour, isQueried };
+      return to === revision.serverless.warm
+        ? []
+        : { ...keepWarm(revision, to, why), costPerHour, isQueried: to > 0 && isQueried };
     });
     const windows = reason === null ? this.#windowsAhead(question, nowMs, wanted.worthMs) : [];
     return { moves, records: this.#enter(sight, revisions, wanted, warmUp.why, windows) };
@@ -94,7 +96,11 @@ export class Service {
     );
     if (event !== undefined) {
       const usual = Math.max(peak, question.history.bursts.at(-1)?.peak ?? 0);
-      return { needed: sized(event.load * usual), affordable: ceiling, why: stated('warm-for-event', { why: event.why }) };
+      return {
+        needed: sized(event.load * usual),
+        affordable: ceiling,
+        why: stated('warm-for-event', { why: event.why }),
+      };
     }
     if (days < daysNeeded && idleMsEach > worthMs) return none(stated('no-traffic-history', { days: daysNeeded }));
     if (!Number.isFinite(idleMsEach)) return none(stated('no-cold-start-expected'));
@@ -103,7 +109,11 @@ export class Service {
     const affordable = Math.min(ceiling, Math.floor(worthMs / idleMsEach));
     // The cost of a replica rises as its burst passes, which is no reason to restart the others.
     const kept = Math.min(ceiling, this.#planned?.replicas ?? 0);
-    return { needed: Math.max(kept, sized(peak)), affordable: Math.max(kept, affordable), why: stated('warm-up-pays', values) };
+    return {
+      needed: Math.max(kept, sized(peak)),
+      affordable: Math.max(kept, affordable),
+      why: stated('warm-up-pays', values),
+    };
   }
 
   #windowsAhead(question: Question, nowMs: number, worthMs: number): readonly Span[] {
@@ -138,7 +148,9 @@ export class Service {
         startUpMs: starts === 0 ? null : startUpMs,
         usefulMax: null,
         evidence: [
-          starts === 0 ? stated('start-up-unknown', { assumedMs: startUpMs }) : stated('starts-in', { startUpMs, starts }),
+          starts === 0
+            ? stated('start-up-unknown', { assumedMs: startUpMs })
+            : stated('starts-in', { startUpMs, starts }),
         ],
       },
       sizing: { perMember: perMember ?? null, busyRatio, partitions: null, zones: 1, floor: 0, ceiling },
@@ -163,7 +175,8 @@ const byTraffic = (revisions: readonly Revision[]): Revision[] =>
 /** Replicas by revision. Each one with traffic gets at least one, the largest share first, for as long as they pay. */
 function shareOut({ needed, affordable }: WarmUp, revisions: readonly Revision[]): ReadonlyMap<string, number> {
   const open = byTraffic(revisions).filter(
-    ({ serverless: { trafficShare, ownerMin, blocked } }) => trafficShare > 0 && ownerMin === 0 && blocked === undefined,
+    ({ serverless: { trafficShare, ownerMin, blocked } }) =>
+      trafficShare > 0 && ownerMin === 0 && blocked === undefined,
   );
   const total = Math.min(affordable, Math.max(needed, open.length));
   let left = total;

@@ -102,7 +102,7 @@ export class TrafficWatch {
     const known = values.filter((value): value is number => value !== null && value >= 0);
     const flags = revisions.flatMap(({ serverless }) => serverless.isActive ?? []);
     this.load = known.length === 0 ? null : sumOf(known, Number);
-    this.isQueried = meter.isQueried;
+    this.isQueried ||= meter.isQueried;
     // Without a replica there is nobody to export a series.
     if (known.length + flags.length > 0) this.isMeasured = true;
     else this.isMeasured = desired > 0 ? false : null;

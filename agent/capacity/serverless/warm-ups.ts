@@ -48,7 +48,9 @@ export class WarmUps {
     return [...all].flatMap(([id, revisions]) => {
       const [wanted, service] = [warmUpFor(id, sight.policy), this.#services.get(id)];
       if (wanted === null || service === undefined)
-        return revisions.flatMap((one) => (one.serverless.warm > 0 ? keepWarm(one, 0, stated('warm-up-not-planned')) : []));
+        return revisions.flatMap((one) =>
+          one.serverless.warm > 0 ? keepWarm(one, 0, stated('warm-up-not-planned')) : [],
+        );
       const own = revisions.flatMap((one) => queues.get(one.id) ?? []);
       const { moves, records } = service.plan(sight, revisions, wanted, own);
       log.note(...records);

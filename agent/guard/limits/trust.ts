@@ -68,7 +68,10 @@ export function checkEvidence(judged: Judged): Check {
       return passed('evidence', stated('engine-speaks-for-it'));
     case 'queried':
       if (
-        actions.every((action) => action.name === 'workload.scale' || (isPlanned(plan) && countsOf(action).length > 0))
+        actions.every(
+          (action) => action.name === 'workload.scale' || (isPlanned(plan) && countsOf(action).length > 0),
+        ) ||
+        (isPlanned(plan) && actions.every(({ name }) => name === 'workload.keep-warm'))
       )
         return passed('evidence', stated('queried-may-scale'));
       return unlessItCalls(judged, ask(stated('only-queried')));

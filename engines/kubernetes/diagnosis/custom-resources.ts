@@ -74,7 +74,9 @@ export class CustomResources {
       groups: { name: string; preferredVersion: { groupVersion: string } }[];
     };
     const isWatched = (group: string, { name }: Resource) =>
-      Object.entries(collections).some(([plural, one]) => plural === name && !one.isCustom && groupOf(one.apiVersion) === group);
+      Object.entries(collections).some(
+        ([plural, one]) => plural === name && !one.isCustom && groupOf(one.apiVersion) === group,
+      );
     const kinds: Kind[] = [];
     await inTurns(
       groups.filter(({ name }) => !builtInGroup.test(name)).slice(0, limits.groups),

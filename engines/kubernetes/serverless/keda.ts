@@ -34,7 +34,8 @@ function blockOf(object: ScaledObject): WarmUpBlock | null {
   // KEDA takes every value for true that Go does not parse as false. A pause of one direction would strand a warm replica.
   const isPaused = Object.entries(object.metadata.annotations ?? {}).some(
     ([key, value]) =>
-      key.startsWith('autoscaling.keda.sh/paused') && (key.endsWith('-replicas') || !/^(0|f|F|false|False|FALSE)$/.test(value)),
+      key.startsWith('autoscaling.keda.sh/paused') &&
+      (key.endsWith('-replicas') || !/^(0|f|F|false|False|FALSE)$/.test(value)),
   );
   if (isPaused) return 'paused';
   if (object.spec.idleReplicaCount !== undefined) return 'idle-count';

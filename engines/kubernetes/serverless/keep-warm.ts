@@ -29,13 +29,16 @@ export async function readScaler(call: Call, { object: keeper }: Found): Promise
 export async function keepWarm(call: CallOf<'workload.keep-warm'>, workload: Found) {
   const { to } = call.spec.params;
   const scaler = await readScaler(call, workload);
-  if (scaler === null && to === 0) return { ...workload, fields: [], words: 'End the warm-up', isDirect: true } as const;
+  if (scaler === null && to === 0)
+    return { ...workload, fields: [], words: 'End the warm-up', isDirect: true } as const;
   if (scaler === null) throw new Refusal(`neither Knative nor KEDA scales ${call.spec.target.id} to zero`);
   const { minimum, ...found } = scaler;
   const objection = to === 0 ? null : objectionTo(to, minimum);
   if (objection !== null) throw new Refusal(`${found.object.kind} ${idOf(found.object)} ${objection}`);
   const words =
-    to === 0 ? `End the warm-up, with a minimum of ${minimum.ownerMin}` : `Raise the minimum from ${minimum.ownerMin} to ${to}`;
+    to === 0
+      ? `End the warm-up, with a minimum of ${minimum.ownerMin}`
+      : `Raise the minimum from ${minimum.ownerMin} to ${to}`;
   return { ...found, fields: minimum.fieldsFor(to), words, isDirect: true } as const;
 }
 

@@ -48,7 +48,10 @@ const unitsMs: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 
 
 /** `1m30s`; 0 for anything else. */
 const goDurationMs = (text = ''): number =>
-  [...text.matchAll(/(\d+(?:\.\d+)?)(ms|h|m|s)/g)].reduce((sum, [, amount, unit]) => sum + Number(amount) * unitsMs[unit!]!, 0);
+  [...text.matchAll(/(\d+(?:\.\d+)?)(ms|h|m|s)/g)].reduce(
+    (sum, [, amount, unit]) => sum + Number(amount) * unitsMs[unit!]!,
+    0,
+  );
 
 /** By the routes' status, which has `latestRevision` resolved and follows a gradual rollout. A tag alone has 0 percent. */
 export function trafficShare(name: string, routes: readonly Route[]): number {

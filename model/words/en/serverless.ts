@@ -43,5 +43,6 @@ export const serverlessWords = {
   'scaled-by-platform': (it: Platform & { target: string }) =>
     t`${it.platform} sets the replica count of ${it.target}, and would revert a change`,
   'not-serverless': (it: { target: string }) => t`no serverless platform scales ${it.target}`,
-  'warmed-too-often': (it: { changes: number }) => t`no further warm-up after ${it.changes} planned changes within an hour`,
+  'warmed-too-often': (it: { changes: number }) =>
+    t`no further warm-up after ${it.changes} planned changes within an hour`,
 };

@@ -1,0 +1,196 @@
+import { randomUUID } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ActionAnswer, FactsAnswer } from '../../../agent/ports.ts';
+import { integrations } from '../../../daemon/integrations.ts';
+import { systemTime } from '../../../daemon/system-clock.ts';
+import type { Request } from '../../../engines/kube-api.ts';
+import { connect } from '../../../engines/kube-connect.ts';
+import type { ObjectMeta } from '../../../engines/kubernetes/objects.ts';
+import type { ActionSpec } from '../../../model/actions.ts';
+import { lastPart } from '../../contract/observed.ts';
+import { startKubeApiServer } from '../../servers/kube-apiserver.ts';
+import { until } from '../../servers/until.ts';
+
+/*
+ * A real API server without any controller. The CRDs have the projects' groups, versions, scopes and scale subresources, and
+ * accept any field; the tests write what the controllers would.
+ */
+
+const kinds = {
+  Cluster: 'cluster.x-k8s.io/v1beta1',
+  MachineDeployment: 'cluster.x-k8s.io/v1beta1',
+  MachinePool: 'cluster.x-k8s.io/v1beta1',
+  Machine: 'cluster.x-k8s.io/v1beta1',
+  NodePool: 'karpenter.sh/v1',
+  NodeClaim: 'karpenter.sh/v1',
+  Revision: 'serving.knative.dev/v1',
+  Route: 'serving.knative.dev/v1',
+  ScaledObject: 'keda.sh/v1alpha1',
+};
+const builtIn = {
+  Deployment: 'apps/v1',
+  Job: 'batch/v1',
+  PriorityClass: 'scheduling.k8s.io/v1',
+  Event: 'v1',
+  Node: 'v1',
+  Pod: 'v1',
+};
+type Kind = keyof typeof kinds | keyof typeof builtIn;
+
+const ofCluster = (kind: string) => /^(Node|PriorityClass)/.test(kind);
+const pluralOf = (kind: string) => kind.toLowerCase() + (kind.endsWith('s') ? 'es' : 's');
+const apiVersionOf = (kind: Kind) => ({ ...kinds, ...builtIn })[kind];
+
+function pathOf(kind: Kind, name = ''): string {
+  const root = apiVersionOf(kind) === 'v1' ? '/api/v1' : `/apis/${apiVersionOf(kind)}`;
+  return `${root}${ofCluster(kind) ? '' : '/namespaces/default'}/${pluralOf(kind)}${name && `/${name}`}`;
+}
+
+function definition(kind: keyof typeof kinds, more: readonly string[] = []) {
+  const [group, version] = kinds[kind].split('/');
+  const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+  const scale = { specReplicasPath: '.spec.replicas', statusReplicasPath: '.status.replicas' };
+  const subresources = /^Machine./.test(kind) ? { scale, status: {} } : {};
+  return {
+    metadata: { name: `${pluralOf(kind)}.${group}` },
+    spec: {
+      group,
+      scope: ofCluster(kind) ? 'Cluster' : 'Namespaced',
+      names: { kind, plural: pluralOf(kind) },
+      versions: [version, ...more].map((name) => ({
+        name,
+        served: true,
+        storage: name === version,
+        schema,
+        subresources,
+      })),
+    },
+  };
+}
+
+export interface Stored {
+  readonly metadata: ObjectMeta;
+  readonly spec: Record<string, unknown>;
+}
+
+async function openAgent(kind: string, settings: object) {
+  const integration = integrations.find((one) => one.kind === kind)!;
+  const context = {
+    ...systemTime,
+    pathOf: String,
+    calls: { take: () => true },
+    kept: { read: () => null, write: () => {} },
+  };
+  const open = await integration.open(integration.settings.parse(settings), context as never);
+  if (!open.ok) throw new Error(JSON.stringify(open));
+  const { collector } = open;
+  if (kind === 'kubernetes')
+    await new Promise<void>((seen) =>
+      collector.start(
+        ([first]) => first?.kind === 'inventory' && seen(),
+        () => {},
+      ),
+    );
+  return {
+    actuator: open.actuator!,
+    close: collector.stop,
+    async see() {
+      const request = { entities: [{ kind: 'workload', id: 'default/any' }], timeoutMs: 30_000 } as const;
+      const facts = await new Promise<FactsAnswer>((done) => collector.readFacts(request, done));
+      if (!facts.ok) throw new Error(facts.message);
+      return lastPart(facts.observations)!;
+    },
+    /** `STATUS: detail`. */
+    async act(spec: ActionSpec, actionId: string = randomUUID()) {
+      const call = {
+        actionId: actionId as never,
+        incidentId: 'INC-1',
+        spec,
+        epoch: 1,
+        generation: null,
+        timeoutMs: 30_000,
+      } as const;
+      const { status, detail } = await new Promise<ActionAnswer>((done) => open.actuator!.apply(call, done));
+      return `${status}: ${detail}`;
+    },
+  };
+}
+
+export async function startCapacityApis() {
+  const server = await startKubeApiServer();
+  const api = await connect({ kubeconfig: server.kubeconfig });
+  const ask = (method: NonNullable<Request['method']>, path: string, body?: object) =>
+    api.ask({ method, path, ...(body && { body }) }) as Promise<Stored>;
+  const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+  const custom = Object.keys(kinds) as (keyof typeof kinds)[];
+  try {
+    for (const kind of custom) await ask('POST', crds, definition(kind));
+    for (const kind of custom) await until(`${kind} is served`, () => ask('GET', pathOf(kind)));
+  } catch (error) {
+    await server.stop();
+    throw error;
+  }
+  const set = (path: string, fields: Record<string, unknown>) =>
+    ask(
+      'PATCH',
+      path,
+      Object.entries(fields).map(([at, value]) => ({ op: 'add', path: at, value })),
+    );
+  return {
+    ...server,
+    open: (kind: string, settings: object = {}) => openAgent(kind, { kubeconfig: server.kubeconfig, ...settings }),
+    make: (kind: Kind, metadata: object, rest: object = {}, manager = 'test') =>
+      ask('POST', `${pathOf(kind)}?fieldManager=${manager}`, {
+        apiVersion: apiVersionOf(kind),
+        kind,
+        metadata,
+        ...rest,
+      }),
+    get: (kind: Kind, name: string) => ask('GET', pathOf(kind, name)),
+    list: async (kind: Kind) => ((await ask('GET', pathOf(kind))) as unknown as { items: Stored[] }).items,
+    remove: (kind: Kind, name: string) => ask('DELETE', pathOf(kind, name)),
+    /** @param fields by their JSON pointers */
+    set: (kind: Kind, name: string, fields: Record<string, unknown>) => set(pathOf(kind, name), fields),
+    async serveV1beta2() {
+      for (const kind of custom.filter((one) => kinds[one].startsWith('cluster.'))) {
+        const { metadata, spec } = definition(kind, ['v1beta2']);
+        await set(`${crds}/${metadata.name}`, { '/spec/versions': spec.versions });
+        await until('v1beta2 is served', () => ask('GET', pathOf(kind).replace('v1beta1', 'v1beta2')));
+      }
+    },
+    /** The kubeconfig of a user with only these rules, once the server applies them. */
+    async userWith(name: string, rules: readonly object[]) {
+      const [apiGroup, metadata] = ['rbac.authorization.k8s.io', { name }];
+      await ask('POST', '/api/v1/namespaces/default/serviceaccounts', { metadata });
+      await ask('POST', `/apis/${apiGroup}/v1/clusterroles`, { metadata, rules });
+      const [roleRef, subject] = [
+        { apiGroup, kind: 'ClusterRole', name },
+        { kind: 'ServiceAccount', name, namespace: 'default' },
+      ];
+      await ask('POST', `/apis/${apiGroup}/v1/clusterrolebindings`, { metadata, roleRef, subjects: [subject] });
+      const issued = await ask('POST', `/api/v1/namespaces/default/serviceaccounts/${name}/token`, { spec: {} });
+      const users = [{ name: 'test', user: (issued as unknown as { status: { token: string } }).status }];
+      const kubeconfig = join(server.folder, name);
+      writeFileSync(kubeconfig, JSON.stringify({ ...JSON.parse(readFileSync(server.kubeconfig, 'utf8')), users }));
+      await until('the role applies', async () => (await connect({ kubeconfig })).ask({ path: pathOf('Machine') }));
+      return kubeconfig;
+    },
+  };
+}
+
+export type CapacityApis = Awaited<ReturnType<typeof startCapacityApis>>;
+export type Agent = Awaited<ReturnType<CapacityApis['open']>>;
+
+/** What `actuatorContract` needs beside an action. The call is a minute old, after which a request that shows nothing was lost. */
+export const contractFixture = (agent: Agent) => ({
+  actuator: agent.actuator,
+  clock: { nowMs: () => Date.now() - 61_000 },
+  passTime: null,
+  unsupported: {
+    name: 'node-group.park-node',
+    target: { kind: 'node-group', id: 'any' },
+    params: { member: 'any' },
+  } as const,
+  close: () => {},
+});
