@@ -126,6 +126,9 @@ rules:
   - { apiGroups: ["batch"], resources: [jobs], verbs: [get, list, watch] }
   - { apiGroups: ["batch"], resources: [cronjobs], verbs: [get, list, watch] }
   - { apiGroups: ["autoscaling"], resources: [horizontalpodautoscalers], verbs: [get, list, watch] }
+  - { apiGroups: ["keda.sh"], resources: [scaledobjects], verbs: [get, list, watch] }
+  - { apiGroups: ["serving.knative.dev"], resources: [revisions], verbs: [get, list, watch] }
+  - { apiGroups: ["serving.knative.dev"], resources: [routes], verbs: [get, list, watch] }
   - { apiGroups: ["policy"], resources: [poddisruptionbudgets], verbs: [get, list, watch] }
   - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, list, watch] }
   - { apiGroups: [""], resources: [persistentvolumes], verbs: [get, list, watch] }

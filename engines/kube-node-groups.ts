@@ -42,7 +42,9 @@ const median = (values: readonly number[]): number | null =>
 /** A condition that changed later than this after the creation has flapped since, and does not time the start. */
 const startMsMax = 3_600_000;
 
-export function medianStartMs(starts: readonly (readonly [created: string | undefined, ready: string | null | undefined])[]) {
+export function medianStartMs(
+  starts: readonly (readonly [created: string | undefined, ready: string | null | undefined])[],
+) {
   const all = starts.map(([created, ready]) => Date.parse(ready ?? '') - Date.parse(created ?? ''));
   return median(all.filter((ms) => ms >= 0 && ms <= startMsMax));
 }

@@ -14,6 +14,9 @@
       { group: batch, resource: jobs, verbs: [ get, list, watch ] },
       { group: batch, resource: cronjobs, verbs: [ get, list, watch ] },
       { group: autoscaling, resource: horizontalpodautoscalers, verbs: [ get, list, watch ] },
+      { group: keda.sh, resource: scaledobjects, verbs: [ get, list, watch ] },
+      { group: serving.knative.dev, resource: revisions, verbs: [ get, list, watch ] },
+      { group: serving.knative.dev, resource: routes, verbs: [ get, list, watch ] },
       { group: policy, resource: poddisruptionbudgets, verbs: [ get, list, watch ] },
       { group: "", resource: persistentvolumeclaims, verbs: [ get, list, watch ] },
       { group: "", resource: persistentvolumes, verbs: [ get, list, watch ], ofCluster: true },
@@ -74,6 +77,12 @@
       workload.pause-rollout: [ { group: apps, resource: deployments, verbs: [ patch ] }, { group: "", resource: events, verbs: [ create ] } ],
       workload.resume-rollout: [ { group: apps, resource: deployments, verbs: [ patch ] }, { group: "", resource: events, verbs: [ create ] } ],
       workload.set-autoscaler: [ { group: autoscaling, resource: horizontalpodautoscalers, verbs: [ patch ] }, { group: "", resource: events, verbs: [ create ] } ],
+      workload.keep-warm:
+        [
+          { group: serving.knative.dev, resource: revisions, verbs: [ patch ] },
+          { group: keda.sh, resource: scaledobjects, verbs: [ patch ] },
+          { group: "", resource: events, verbs: [ create ] }
+        ],
       storage.enlarge: [ { group: "", resource: persistentvolumeclaims, verbs: [ patch ] }, { group: "", resource: events, verbs: [ create ] } ],
       node.cordon: [ { group: "", resource: nodes, verbs: [ patch ], ofCluster: true }, { group: "", resource: events, verbs: [ create ] } ],
       node.uncordon: [ { group: "", resource: nodes, verbs: [ patch ], ofCluster: true }, { group: "", resource: events, verbs: [ create ] } ],
@@ -148,6 +157,31 @@
           see: [ { group: sparkoperator.k8s.io, resource: sparkapplications, verbs: [ list ] } ],
           act: [ { group: sparkoperator.k8s.io, resource: sparkapplications, verbs: [ create, patch ] } ],
           actions: [ job.restart, job.enlarge ]
+        },
+      cluster-api:
+        {
+          see:
+            [
+              { group: cluster.x-k8s.io, resource: clusters, verbs: [ list ] },
+              { group: cluster.x-k8s.io, resource: machinedeployments, verbs: [ list ] },
+              { group: cluster.x-k8s.io, resource: machinepools, verbs: [ list ] },
+              { group: cluster.x-k8s.io, resource: machines, verbs: [ list ] }
+            ],
+          act:
+            [
+              { group: cluster.x-k8s.io, resource: machinedeployments, verbs: [ patch ] },
+              { group: cluster.x-k8s.io, resource: machinedeployments/scale, verbs: [ patch ] },
+              { group: cluster.x-k8s.io, resource: machinepools, verbs: [ patch ] },
+              { group: cluster.x-k8s.io, resource: machinepools/scale, verbs: [ patch ] },
+              { group: cluster.x-k8s.io, resource: machines, verbs: [ patch ] }
+            ],
+          actions: [ node-group.grow, node-group.remove-node, node-group.set-floor ]
+        },
+      karpenter:
+        {
+          see: [ { group: karpenter.sh, resource: nodepools, verbs: [ list ] }, { group: karpenter.sh, resource: nodeclaims, verbs: [ list ] } ],
+          act: [],
+          actions: []
         }
     }
 }

@@ -4,11 +4,11 @@ import { nodeGroupProvider, permissionsFinding } from '../kube-node-groups.ts';
 import { KubeResources } from '../kube-resources.ts';
 import type { Polled } from '../polled.ts';
 import { clusterApiActions } from './actions.ts';
-import type { ClusterApiSettings } from './integration.ts';
 import { nodeGroupOf } from './node-groups.ts';
 import { autoscalerBounds, whyFloorIsFixed, whyNoRemoval } from './ownership.ts';
 import { type MachineGroup, readGroups } from './resources.ts';
 import { clusterApiRights } from './rights.ts';
+import type { ClusterApiSettings } from './settings.ts';
 
 export function openClusterApi(
   { cluster, namespace, ...access }: ClusterApiSettings,

@@ -1,19 +1,7 @@
-import { z } from 'zod';
 import type { Integration, IntegrationContext } from '../../agent/integration.ts';
 import { phrase } from '../../model/words/language.ts';
-import { kubeSettings } from '../kube-resources.ts';
 import { polled } from '../polled.ts';
-
-const settings = z.object({
-  kubeconfig: kubeSettings.shape.kubeconfig.describe(
-    'of the management cluster; default `KUBECONFIG`, `~/.kube/config`, or the service account of the agent’s pod',
-  ),
-  context: kubeSettings.shape.context,
-  cluster: z.string().min(1).describe('name of the Cluster object whose nodes the agent watches'),
-  namespace: z.string().min(1).default('default').describe('namespace of that object'),
-});
-
-export type ClusterApiSettings = z.output<typeof settings>;
+import { type ClusterApiSettings, settings } from './settings.ts';
 
 const open = async (given: ClusterApiSettings, context: IntegrationContext) =>
   (await import('./cluster-api.ts')).openClusterApi(given, context);

@@ -5,7 +5,7 @@ import { Headroom, type Placement, taints } from '../kube-headroom.ts';
 import { medianSize, nodeGroupProvider, quantities, timeOf } from '../kube-node-groups.ts';
 import { KubeResources, objectMeta } from '../kube-resources.ts';
 import type { Polled } from '../polled.ts';
-import type { ClusterAutoscalerSettings } from './integration.ts';
+import type { ClusterAutoscalerSettings } from './settings.ts';
 
 const nodeShape = z.object({
   metadata: objectMeta,

@@ -1,18 +1,7 @@
-import { z } from 'zod';
 import type { Integration, IntegrationContext } from '../../agent/integration.ts';
 import { phrase } from '../../model/words/language.ts';
-import { headroomSettings, nodeSizeSetting } from '../kube-headroom-settings.ts';
 import { polled } from '../polled.ts';
-
-const settings = z.object({
-  ...headroomSettings,
-  nodeSizes: z
-    .record(z.string().min(1), nodeSizeSetting)
-    .default({})
-    .describe('what counts as one node, by NodePool; default the median of its nodes'),
-});
-
-export type KarpenterSettings = z.output<typeof settings>;
+import { type KarpenterSettings, settings } from './settings.ts';
 
 const open = async (given: KarpenterSettings, context: IntegrationContext) =>
   (await import('./karpenter.ts')).openKarpenter(given, context);

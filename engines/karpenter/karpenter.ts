@@ -4,9 +4,9 @@ import { Headroom, type Placement } from '../kube-headroom.ts';
 import { nodeGroupProvider } from '../kube-node-groups.ts';
 import { KubeResources } from '../kube-resources.ts';
 import type { Polled } from '../polled.ts';
-import type { KarpenterSettings } from './integration.ts';
 import { claimShape, eventShape, placementOf, poolShape } from './node-pools.ts';
 import { claimType, poolType } from './rights.ts';
+import type { KarpenterSettings } from './settings.ts';
 
 /** Events about an object without a namespace are in `default`. */
 const warningsPath = `/api/v1/namespaces/default/events?fieldSelector=${encodeURIComponent('involvedObject.kind=NodeClaim,type=Warning')}`;

@@ -169,8 +169,6 @@ function paramsOf(name: ActionName, choices: Choices, inventory: Inventory): obj
       return { to: int(12) };
     case 'workload.set-resources':
       return { cpuCores: 1 + int(4), memoryBytes: null };
-    case 'workload.keep-warm':
-      return { to: int(3) };
     case 'workload.set-autoscaler':
       return { floor: int(3), ceiling: int(12) };
     case 'storage.enlarge':

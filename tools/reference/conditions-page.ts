@@ -7,6 +7,7 @@ import { shippedPlaybooks } from './playbooks-page.ts';
 
 /** For functions that no built-in playbook has in a condition. */
 const moreExamples = [
+  'workload.warm(target.id) == 0.0',
   'series.last(target, "memory") > 2.0 * series.usual(target, "memory")',
   'trend.falling(target, "memory", duration("2m"))',
   'workload.cpuLimit(target.workload) < 4.0',

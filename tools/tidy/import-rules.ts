@@ -167,7 +167,7 @@ const layers: readonly Layer[] = [
     name: 'generator of the reference',
     files: /^tools\/reference(\.ts$|\/)/,
     mayImport:
-      /^((model|config|api|cli|tools)\/|daemon\/(integrations|files)\.ts|engines\/\w+\/rights\.ts|agent\/(views|integration\.ts|guard\/(policy|people|parameters|conditions|rule-facts)|plan\/(playbook|condition))|chaos\/suite\/|sim\/(cluster|faults|presets|scenario)\/)/,
+      /^((model|config|api|cli|tools)\/|daemon\/(integrations|files)\.ts|engines\/[\w-]+\/rights\.ts|agent\/(views|integration\.ts|guard\/(policy|people|parameters|conditions|rule-facts)|plan\/(playbook|condition))|chaos\/suite\/|sim\/(cluster|faults|presets|scenario)\/)/,
     why: 'the reference is written from the tables and schemas that the program itself uses',
     instead: 'export the table from the face that uses it',
   },

@@ -4,7 +4,7 @@ import { type AgentState, createAgentState, step } from '../../../agent/loop.ts'
 import { capacityViews } from '../../../agent/views/capacity.ts';
 import { entityKinds } from '../../../model/entity.ts';
 import type { Workload } from '../../../model/inventory.ts';
-import type { Observation } from '../../../model/observation.ts';
+import type { InventoryObservation, Observation } from '../../../model/observation.ts';
 import type { Serverless } from '../../../model/serverless.ts';
 import { told } from '../../../model/words/told.ts';
 import { readInventory } from '../../../sim/adapters/inventory.ts';
@@ -39,6 +39,7 @@ export class Platform {
   agent: AgentState;
   readonly #requestsAt: (sinceStartMs: number) => number;
   #inputs: CoreInput[] = [];
+  #listed: readonly string[] = [];
 
   constructor(
     policy: Policy,
@@ -79,7 +80,7 @@ export class Platform {
       const samples = Object.entries(this.revisions).flatMap(([id, revision]) => this.#serve(id, revision));
       this.#inputs.push(
         { type: 'lease', grant: { epoch: 1, expiresAtMs: this.nowMs + 600_000 } },
-        { type: 'observed', source: 'engine', trust: 'engine', observations: [this.#inventory()] },
+        { type: 'observed', source: 'engine', trust: 'engine', observations: this.#withRemovals(this.#inventory()) },
         { type: 'observed', source: 'server', trust: 'queried', observations: samples },
       );
       while (this.#inputs.length > 0) this.#step();
@@ -128,7 +129,21 @@ export class Platform {
     }
   }
 
-  #inventory(): Observation {
+  #withRemovals(inventory: InventoryObservation): Observation[] {
+    const before = this.#listed;
+    this.#listed = inventory.part.instances!.map(({ id }) => id);
+    const event = {
+      kind: 'event',
+      source: 'engine',
+      observedAtMs: this.nowMs,
+      name: 'instance.removed',
+      attributes: {},
+    } as const;
+    const gone = before.filter((id) => !this.#listed.includes(id));
+    return [...gone.map((id) => ({ ...event, entity: { kind: 'instance', id } }) as const), inventory];
+  }
+
+  #inventory(): InventoryObservation {
     const base = { role: 'worker', version: null, previousVersion: null, labels: {} } as const;
     const functions = Object.entries(this.revisions).map(([id, revision]): Workload => {
       const { upSinceMs, requestedAtMs: _, ...own } = revision;

@@ -79,3 +79,22 @@ describe('the Gateway API', () => {
     ['a route whose Gateways cannot be read', { gateways: undefined }],
   ])('%s raises nothing', (_, replaced) => expect(findings(replaced)).toEqual([]));
 });
+
+describe('a route to a Deployment at zero replicas', () => {
+  const template = { metadata: { labels: { app: 'web' } }, spec: { containers: [{ name: 'app' }] } };
+  const atZero = (metadata: object = {}) => ({
+    pods: [],
+    deployments: [{ metadata: named('web', metadata), spec: { replicas: 0, template }, status: {} }],
+  });
+  const scaledObject = (annotations: object = {}) => ({
+    scaledobjects: [{ metadata: named('web', { annotations }), spec: { scaleTargetRef: { name: 'web' } } }],
+  });
+
+  test('is a fault unless Knative or KEDA will start a replica', () => {
+    const revision = { apiVersion: 'serving.knative.dev/v1', kind: 'Revision', name: 'web-1', controller: true };
+    expect(findings(atZero({ ownerReferences: [revision] }))).toEqual([]);
+    expect(findings({ ...atZero(), ...scaledObject() })).toEqual([]);
+    for (const more of [{}, scaledObject({ 'autoscaling.keda.sh/paused-replicas': '0' })])
+      expect(findings({ ...atZero(), ...more })).toEqual([expect.stringContaining('scaled to 0 replicas')]);
+  });
+});

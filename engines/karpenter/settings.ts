@@ -1,0 +1,12 @@
+import { z } from 'zod';
+import { headroomSettings, nodeSizeSetting } from '../kube-headroom-settings.ts';
+
+export const settings = z.object({
+  ...headroomSettings,
+  nodeSizes: z
+    .record(z.string().min(1), nodeSizeSetting)
+    .default({})
+    .describe('what counts as one node, by NodePool; default the median of its nodes'),
+});
+
+export type KarpenterSettings = z.output<typeof settings>;
