@@ -24,9 +24,19 @@ export interface Move {
     | 'park-node'
     | 'wake-node'
     | 'leave-node'
+    | 'add-nodes'
+    | 'reserve-nodes'
+    | 'release-nodes'
+    | 'drain-node'
+    | 'remove-node'
+    | 'replace-node'
+    | 'discard-node'
+    | 'reopen-node'
     | 'warm-up'
     | 'end-warm-up';
   readonly actions: readonly [ActionSpec, ...ActionSpec[]];
+  /** What the decision is about, where that is less than the first action's target. */
+  readonly about?: EntityRef;
   readonly why: Statement;
   /** Conditions that hold once it is done. */
   readonly expect: readonly string[];
@@ -50,7 +60,7 @@ export function planOf({ agent, topology, nowMs }: Sight, move: Move): Plan {
       incidentId: noIncident,
       atMs: nowMs,
       playbook: `capacity-${name}`,
-      cause: { kind: 'planned-capacity', entity: actions[0].target, confidence: 1, signals: 0 },
+      cause: { kind: 'planned-capacity', entity: move.about ?? actions[0].target, confidence: 1, signals: 0 },
       summary: stated('about', { what: stated('action', { spec: actions[0] }), why }),
       steps,
       checks: [],

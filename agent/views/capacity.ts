@@ -5,7 +5,7 @@ import { isPlanned } from '../../model/plan.ts';
 import type { Statement } from '../../model/statement.ts';
 import { membersFor, withinBounds } from '../capacity/members-for.ts';
 import { type WarmUpAccount, warmUpAccount } from '../knowledge/capacity-book.ts';
-import type { Knowledge } from '../knowledge/knowledge.ts';
+import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { type DecisionState, decisionState } from './decision.ts';
 
 /** How the capacity of a workload stands, and what the next day needs. */
@@ -59,15 +59,15 @@ export function capacityViews({ capacity, decisions }: Knowledge, nowMs: number,
       const last = [...decisions.values()].findLast(
         ({ plan }) => isPlanned(plan) && keys.includes(entityKey(plan.cause.entity)),
       );
-      const decision =
-        last === undefined
-          ? null
-          : {
-              id: last.id,
-              state: decisionState(last),
-              why: last.verdict?.effect === 'auto' ? null : (last.verdict?.why ?? null),
-            };
-      return [{ entity, atMs, ...standing, loadFactor, ahead, cost, decision, ...(warmUps && { warmUps }) }];
+      return [
+        { entity, atMs, ...standing, loadFactor, ahead, cost, decision: decisionOf(last), ...(warmUps && { warmUps }) },
+      ];
     },
   );
+}
+
+export function decisionOf(last: Decision | undefined): CapacityView['decision'] {
+  if (last === undefined) return null;
+  const why = last.verdict?.effect === 'auto' ? null : (last.verdict?.why ?? null);
+  return { id: last.id, state: decisionState(last), why };
 }

@@ -66,7 +66,7 @@ test.each([
 test('a command goes where it is told to, or says that there is no such place', () => {
   expect(placeOf(typing(':inc 2\n'))).toEqual({ screen: 'incident', id: 'INC-0002' });
   expect(list(typing(':map node-3\n')).selected).toBe('node/node-3');
-  expect(typing(':logs nobody\n').notice).toContain('nothing here is called nobody');
+  expect(typing(':logs nobody\n').notice).toContain('nothing here is named nobody');
   // It would open the question of the chosen row, which is another.
   expect(typing(':approve 4\n').dialog).toBeNull();
 });

@@ -3,11 +3,11 @@ export const bot = {
   'There is nothing to stop; nothing ran.': '중단할 계획이 없습니다.',
   'This form has expired; nothing ran.': '만료된 양식입니다. 아무것도 실행하지 않았습니다.',
   'type {0} to confirm': '확인하려면 장애 번호({0})를 입력하세요',
-  'From now on you are answered in English.': '이제부터 한국어로 답합니다.',
-  'Which incident? Such as: {0} 0042. Nothing ran.': '장애 번호가 없어 실행하지 않았습니다. 예: {0} 0042',
-  'To whom? Such as: handover 0042 @ivo the disk is next. Nothing ran.':
+  'Replies to you are now in English.': '이제부터 한국어로 답합니다.',
+  'Which incident? Example: {0} 0042. Nothing ran.': '장애 번호가 없어 실행하지 않았습니다. 예: {0} 0042',
+  'To whom? Example: handover 0042 @ivo the disk is next. Nothing ran.':
     '인계받을 사람이 없어 실행하지 않았습니다. 예: handover 0042 @ivo 디스크 확인 필요',
-  'Such as: override 0042 30m the storm is real. Nothing ran.':
+  'Example: override 0042 30m the storm is real. Nothing ran.':
     '형식이 맞지 않아 실행하지 않았습니다. 예: override 0042 30m 실제 대규모 장애임',
   'No approval is pending there; nothing ran.': '승인 요청이 없어 실행하지 않았습니다.',
   '{0}. Nothing happened{1}.': '{0}. 아무것도 실행하지 않았습니다{1}.',
@@ -28,8 +28,8 @@ export const bot = {
   Where: '위치',
   Cause: '원인',
   Ended: '종료',
-  'Over to': '인수자',
-  'Nothing changes hands until you take it.': '직접 맡기 전에는 담당자가 바뀌지 않습니다.',
+  'Handover to': '인수자',
+  'The owner does not change until you take ownership.': '직접 맡기 전에는 담당자가 바뀌지 않습니다.',
   '; {0} more': '; 외 {0}건',
   For: '근거',
   Against: '반대 근거',
@@ -41,8 +41,8 @@ export const bot = {
   Gains: '기대 효과',
   Twin: '트윈',
   Expects: '예상',
-  Called: '호출',
-  '{0}, nobody is on it yet': '{0}, 아직 확인한 사람 없음',
+  Paged: '호출',
+  '{0}, not acknowledged yet': '{0}, 아직 확인한 사람 없음',
   ', owner ': ', 담당 ',
   Rule: '규칙',
   Result: '결과',
@@ -63,7 +63,7 @@ export const bot = {
   'the agent stopped acting by itself: {0}': '에이전트가 스스로 조치를 멈췄습니다: {0}',
   '{0} needs approval from {1} of {2}, until {3} UTC': '{0} 승인 요청: {2} 중 {1}명, {3} UTC까지',
   ', last answer {0} by {1}': ', 마지막 응답: {1} 님 {0}',
-  'Homeostat understands': '사용할 수 있는 명령',
+  'Homeostat commands': '사용할 수 있는 명령',
   'status | inc 0042 | why 0042 | forecast [entity] | impact ENTITY | policy | report [0042|handover|week] | help':
     'status | inc 0042 | why 0042 | forecast [대상] | impact 대상 | policy | report [0042|handover|week] | help',
   'approve 0042 [note] | reject 0042 [note] | own 0042 | override 0042 [30m WHY] | pause WHY | resume WHY':
@@ -72,7 +72,7 @@ export const bot = {
   'and any question, in English or Korean: why is orders late?': '한국어나 영어로 질문해도 됩니다: orders가 왜 늦나요?',
   '{0}: {1}, mode {2}': '{0}: {1}, {2} 모드',
   'stopped: {0}': '정지됨: {0}',
-  'policy refused, the mode is lowered: {0}': '정책이 거부되어 모드를 낮춤: {0}',
+  'the policy file was rejected, so the mode is lowered: {0}': '정책이 거부되어 모드를 낮춤: {0}',
   '{0} waiting for an operator, {1} incidents open': '응답 대기 {0}건, 진행 중인 장애 {1}건',
   '{0} needs an operator: {1}; to unblock: {2}': '{0} 담당자 필요: {1}, 해제 방법: {2}',
   'there is no incident {0}; try: status': '{0} 장애가 없습니다. 목록 확인: status',

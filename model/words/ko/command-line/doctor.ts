@@ -7,7 +7,7 @@ export const doctor = {
     '이 서버의 누구나 {0}에 쓸 수 있습니다(토큰과 주소 포함)',
   files: '파일',
   'accessible to the owner only': '소유자만 접근 가능',
-  'others may read or write {0}': '다른 사용자가 읽거나 쓸 수 있습니다: {0}',
+  'other users can read or write {0}': '다른 사용자가 읽거나 쓸 수 있습니다: {0}',
   tokens: '토큰',
   'none yet; the first start writes one': '아직 없음. 처음 시작할 때 만듭니다',
   config: '설정',
@@ -32,12 +32,12 @@ export const doctor = {
   '{0} of {1} MiB': '{0}/{1} MiB',
   '{0} of {1} cores': '{0}/{1}코어',
   '{0} of {1} calls a minute': '분당 호출 {0}/{1}회',
-  'own use': '자체 사용량',
+  'own resources': '자체 사용량',
   'raise ownLimits, or monitor less with this agent': 'ownLimits를 높이거나 감시 범위를 줄이세요',
   '{0} samples or lines dropped: {1}': '샘플·로그 {0}건 제외: {1}',
-  arrives: '수신',
+  ingest: '수신',
   llm: 'LLM',
-  'none; everything works by rules': '없음. 규칙만으로 동작합니다',
+  'not configured; the agent uses its rules only': '없음. 규칙만으로 동작합니다',
   '{0} at {1}': '{0} ({1})',
   '   fix: {0}': '   해결: {0}',
   '{0} ok, {1} warnings, {2} failed': '정상 {0}건, 경고 {1}건, 실패 {2}건',
@@ -47,7 +47,7 @@ export const doctor = {
   '{0} with {1}': '{0} ({1})',
   'start the cluster, or set `label` to one that its containers carry':
     '클러스터를 시작하거나 `label`을 컨테이너의 레이블로 바꾸세요',
-  'none has the label {0}': '{0} 레이블이 붙은 것이 없습니다',
+  'no container has the label {0}': '{0} 레이블이 붙은 것이 없습니다',
   'no desired replica count is declared for {0}': '{0}의 목표 개수가 선언되지 않았습니다',
   'label the containers {0}=COUNT, or a removed container goes unnoticed':
     '컨테이너에 {0}=COUNT 레이블을 붙여야 삭제를 감지합니다',
@@ -59,19 +59,19 @@ export const doctor = {
   'try `kubectl get --raw /readyz` with the same kubeconfig':
     '같은 kubeconfig로 `kubectl get --raw /readyz`를 실행해 보세요',
   'API server': 'API 서버',
-  'RBAC permissions to read': '조회 권한',
-  'RBAC permissions to remediate': '조치 권한',
+  'RBAC permissions to read': 'RBAC 조회 권한',
+  'RBAC permissions to remediate': 'RBAC 조치 권한',
   'all granted': '모두 있음',
   'missing: {0}': '없음: {0}',
   'metrics of ': '지표: ',
   ' in {0}': ' ({0})',
   'start the server with its monitoring port, or correct `monitor`':
     '모니터링 포트를 켜고 서버를 시작하거나 `monitor`를 고치세요',
-  'wait until it has caught up, or look at its log': '동기화를 기다리거나 로그를 확인하세요',
+  'wait until the server has caught up, or check its log': '동기화를 기다리거나 로그를 확인하세요',
   'JetStream is off': 'JetStream이 꺼져 있습니다',
-  'turn it on; where it was on, look at its disk': '켜세요. 원래 켜져 있었다면 디스크를 확인하세요',
+  'enable JetStream; if it was enabled, check the disk of the server': '켜세요. 원래 켜져 있었다면 디스크를 확인하세요',
   'version {0}, healthy': '버전 {0}, 정상',
-  rights: '권한',
+  permissions: '권한',
   'may move leaders': '리더 이전 가능',
   'allow anonymous clients to publish to $JS.API.STREAM.LEADER.STEPDOWN.>':
     '익명 클라이언트에 $JS.API.STREAM.LEADER.STEPDOWN.> 발행을 허용하세요',
@@ -102,7 +102,7 @@ export const doctor = {
   'DataNodes and blocks of HDFS, nodes and applications of YARN': 'HDFS의 DataNode와 블록, YARN의 노드와 애플리케이션',
   'the web ports of NameNodes and ResourceManagers; for DataNodes also the `hdfs` command and its hosts file':
     'NameNode와 ResourceManager의 웹 포트, DataNode용 `hdfs` 명령과 호스트 파일',
-  'the DataNodes and the files that lack blocks; what YARN says of an application':
+  'DataNode states, files with missing blocks, and the YARN diagnostics of an application':
     'DataNode, 블록이 빠진 파일, YARN 애플리케이션 진단',
   'brokers, partitions and consumer groups of a Kafka cluster': 'Kafka 클러스터의 브로커, 파티션, 컨슈머 그룹',
   'Kafka with KRaft or ZooKeeper, or a compatible service, and a user who may describe the cluster, its topics and its groups':
@@ -110,7 +110,7 @@ export const doctor = {
   'grant the ACLs in docs/engines/kafka.md, unless a managed service withholds them':
     '관리형 서비스가 막은 경우가 아니라면 docs/engines/kafka.md의 ACL을 부여하세요',
   'under-replicated partitions, and the consumer lag of a group in each partition':
-    '복제본이 부족한 파티션과 파티션별 그룹 지연',
+    '복제본이 부족한 파티션과 파티션별 컨슈머 랙',
   'is not OWNER/NAME': '형식이 OWNER/NAME이어야 합니다',
   'is not a folder such as apps/prod': 'apps/prod 같은 폴더가 아닙니다',
   'nodes, pods, workloads and jobs of one Kubernetes cluster': 'Kubernetes 클러스터 하나의 노드, 파드, 워크로드, 작업',
@@ -121,7 +121,7 @@ export const doctor = {
   'streams of a NATS JetStream cluster': 'NATS JetStream 클러스터의 스트림',
   'the monitoring port of every server, and the port for clients to move a leader':
     '모든 서버의 모니터링 포트, 리더 이전용 클라이언트 포트',
-  'its replica on each server, and the lag of its consumers': '서버별 보유량과 컨슈머 진행 상황',
+  'its replica on each server, and the lag of its consumers': '서버별 복제본과 컨슈머 랙',
   'its executors, and its stages with their slowest tasks': '익스큐터, 스테이지별 가장 느린 태스크',
   server: '서버',
   '{0} and {1} in force': '현재 {0}, {1}',
@@ -129,19 +129,19 @@ export const doctor = {
   alerts: '알림',
   machine: '장비',
   'run the agent on Linux': '에이전트를 Linux에서 실행하세요',
-  'name `files`, or write `journal: {}`': '`files`나 `journal: {}` 설정을 추가하세요',
+  'set `files` or `journal: {}`': '`files`나 `journal: {}` 설정을 추가하세요',
   logs: '로그',
-  'neither files nor a journal are named': '파일도 저널도 지정되지 않았습니다',
+  'no files and no journal are configured': '파일도 저널도 지정되지 않았습니다',
   'there is no such file yet': '아직 해당 파일이 없습니다',
   'check the path, unless the file will be created later': '나중에 생길 파일이 아니라면 경로를 고치세요',
   '{0} files, all readable': '파일 {0}개 모두 읽기 가능',
   '{0} cannot be read': '읽을 수 없습니다: {0}',
-  'let the group of the agent read it': '에이전트의 그룹에 읽기 권한을 주세요',
-  'leave `journal` out where there is no systemd': 'systemd가 없으면 `journal`을 빼세요',
+  'give the group of the agent read permission': '에이전트의 그룹에 읽기 권한을 주세요',
+  'remove `journal` on a host without systemd': 'systemd가 없으면 `journal`을 빼세요',
   'version {0}, queries allowed': '버전 {0}, 조회 가능',
-  'have it scrape cAdvisor, which is built into the kubelet': 'kubelet에 내장된 cAdvisor를 수집하세요',
+  'configure the server to scrape cAdvisor, which is built into the kubelet': 'kubelet에 내장된 cAdvisor를 수집하세요',
   hosts: '호스트',
-  'have it scrape a node-exporter on every host': '모든 호스트의 node-exporter를 수집하세요',
+  'configure the server to scrape a node-exporter on every host': '모든 호스트의 node-exporter를 수집하세요',
   '{0} recognised series': '인식한 시계열 {0}개',
   'docs/prometheus.md lists the exporters that are known': '지원하는 익스포터는 docs/prometheus.md 참고',
   'no recognised series': '인식한 시계열 없음',
@@ -157,10 +157,10 @@ export const doctor = {
   'alerts from your own rules, and silences, which suppress pages': '기존 규칙의 알림과, 호출을 막는 알림 중지 설정',
   'an Alertmanager from 0.16 on, or a server with its API': 'Alertmanager 0.16 이상 또는 호환 서버',
   "the agent's host: CPU, memory, disks and pressure stall information (PSI)":
-    '에이전트가 도는 서버의 CPU, 메모리, 디스크와 대기 시간',
-  'belongs to several; name an instance, a workload or a node':
+    '에이전트가 실행되는 호스트의 CPU, 메모리, 디스크와 자원 대기 정보(PSI)',
+  'may set only one of `instance`, `workload` and `node`':
     '대상이 여럿입니다; 인스턴스, 워크로드, 노드 중 하나만 지정하세요',
-  'is not a path; write `*`, `**`, `?`, `{instance}`, `{workload}` and `{node}` alone':
+  'is not a valid path pattern; only `*`, `**`, `?`, `{instance}`, `{workload}` and `{node}` are supported':
     '경로 형식이 아닙니다; `*`, `**`, `?`, `{instance}`, `{workload}`, `{node}`만 쓸 수 있습니다',
   'log files on this machine, and the systemd journal': '이 서버의 로그 파일과 systemd 저널',
   'read permission: usually the group `adm` for files, and `systemd-journal` for the journal':
@@ -172,17 +172,17 @@ export const doctor = {
   'is not the name of a label': '레이블 이름이 아닙니다',
   'is less than a second': '1초 미만입니다',
   'is not a name such as requests or power.price': 'requests, power.price 같은 이름이 아닙니다',
-  'takes either a server `url` or `scrape` endpoints': '서버 주소와 수집 페이지 중 하나만 설정해야 합니다',
+  'takes either a server `url` or `scrape` endpoints': '서버 `url`과 `scrape` 엔드포인트 중 하나만 설정해야 합니다',
   'url: http://10.0.0.5:9090, or scrape: { worker: [http://10.0.0.7:8080/metrics] }':
     'url: http://10.0.0.5:9090 또는 scrape: { worker: [http://10.0.0.7:8080/metrics] }',
-  'has no server to ask for `series`': '`series`를 조회할 서버가 없습니다',
+  '`series` needs a server `url`; it does not work with `scrape`': '`series`를 조회할 서버가 없습니다',
   'current and past metrics of hosts, containers and processes, from Prometheus or a compatible server':
     'Prometheus나 호환 서버가 수집한 호스트, 컨테이너, 프로세스 지표',
   'a server that scrapes node-exporter, cAdvisor, kube-state-metrics or your own processes':
     'node-exporter, cAdvisor, kube-state-metrics나 자체 프로세스를 수집하는 서버',
-  'names a user; write `user` and `passwordFile` instead':
+  'contains credentials; set `user` and `passwordFile` instead':
     '주소에 사용자가 들어 있습니다; `user`와 `passwordFile`을 쓰세요',
-  'a certificate and its key go together': '인증서와 키는 함께 지정해야 합니다',
+  'a client certificate and its key must both be set': '인증서와 키는 함께 지정해야 합니다',
   'the response is not from an Alertmanager API ({0} to {1})': 'Alertmanager의 응답이 아닙니다({1} 요청에 {0})',
   'write the address of its API in `url`, which for Mimir ends in `/alertmanager`':
     '`url`에 API 주소를 쓰세요. Mimir는 `/alertmanager`로 끝납니다',
@@ -190,7 +190,7 @@ export const doctor = {
     '조회 권한이 있는 `tokenFile` 또는 `user`와 `passwordFile`을 지정하세요',
   'write the address of its API in `url`, which for Mimir ends in `/prometheus`':
     '`url`에 API 주소를 쓰세요. Mimir는 `/prometheus`로 끝납니다',
-  'it says: {0}': '응답: {0}',
+  'the server returned: {0}': '응답: {0}',
   'check its log, or query fewer series with `only`': '서버 로그를 확인하거나 `only`로 시계열을 줄이세요',
   'the response is not from a Prometheus API ({0})': 'Prometheus의 응답이 아닙니다({0})',
   'the request timed out': '응답 시간 초과',
@@ -201,42 +201,42 @@ export const doctor = {
   'raise `callsPerMinute`': '`callsPerMinute`를 높이세요',
   'the API call budget is used up; raise ownLimits.callsPerMinute':
     'API 호출 한도를 모두 사용했습니다. ownLimits.callsPerMinute를 높이세요',
-  'its metrics endpoint returns {0}': '페이지 응답 코드 {0}',
+  'its metrics endpoint returns {0}': '메트릭 엔드포인트 응답 코드 {0}',
   'correct its address in `scrape`': '`scrape`의 주소를 고치세요',
-  'a simulated cluster, at the pace of the clock': '실시간으로 도는 모의 클러스터',
+  'a simulated cluster that runs in real time': '실시간으로 도는 모의 클러스터',
   '{0}, seed {1}': '{0}, 시드 {1}',
   'scenario {0}, seed {1}': '시나리오 {0}, 시드 {1}',
   '{0}, mode {1}, {2} rules': '{0}, {1} 모드, 규칙 {2}개',
   '{0} errors': '오류 {0}건',
   'version {0}, API {1}, at {2}': '버전 {0}, API {1}, {2}',
-  'may read and act': '조회와 조치 가능',
-  'may read, not act': '조회만 가능',
+  'read and write access': '조회와 조치 가능',
+  'read-only access': '조회만 가능',
   'let this user call POST on the socket': '이 사용자에게 소켓의 POST 호출을 허용하세요',
   'version {0} at {1}': '버전 {0}, {1}',
   '{0} disks, memory, cpu': '디스크 {0}개, 메모리, CPU',
   'is missing or not readable': '없거나 접근할 수 없습니다',
-  'mount it, or leave it out': '마운트하거나 설정에서 빼세요',
-  'start the kernel with `psi=1`, or do without': '필요하면 커널을 `psi=1`로 부팅하세요',
+  'mount the volume, or remove it from `volumes`': '마운트하거나 설정에서 빼세요',
+  'boot the kernel with `psi=1` to enable pressure metrics (optional)': '필요하면 커널을 `psi=1`로 부팅하세요',
   pressure: '자원 대기',
   'the kernel does not report it': '커널이 집계하지 않습니다',
   'add the user of the agent to the group `systemd-journal`': '에이전트 사용자를 `systemd-journal` 그룹에 추가하세요',
   'is empty, or not readable by this user': '비어 있거나 접근할 수 없습니다',
   'no space is left for the journal': '저널을 쓸 공간이 없습니다',
-  'the disk under the journal failed': '저널 디스크에 오류가 났습니다',
-  'the journal does not verify': '저널 검증에 실패했습니다',
-  'there was a journal, and it is gone or empty': '기존 저널이 사라졌거나 비어 있습니다',
-  'the journal is older than its anchored head: it is an old copy, or was truncated':
+  'the disk of the journal has failed': '저널 디스크에 오류가 났습니다',
+  'the hash chain of the journal is broken': '저널 검증에 실패했습니다',
+  'the journal is missing or empty, although one existed before': '기존 저널이 사라졌거나 비어 있습니다',
+  'the journal ends before the row in its anchor file: it is an old copy, or was truncated':
     '저널이 앵커보다 오래되었습니다. 옛 사본이거나 끝이 잘렸습니다',
   'another process wrote to the journal since this one opened it': '저널을 연 뒤 다른 프로세스가 기록했습니다',
   'another process keeps the journal locked': '다른 프로세스가 저널을 잠그고 있습니다',
-  'the journal is closed, or failed before': '저널이 닫혔거나 앞서 오류가 났습니다',
+  'the journal is closed, or an earlier write failed': '저널이 닫혔거나 앞서 오류가 났습니다',
   'the lease cannot be read': '리스를 읽을 수 없습니다',
   'free space on its disk': '디스크 공간을 확보하세요',
   'check its disk and its file permissions': '디스크와 읽기·쓰기 권한을 확인하세요',
   'homeostat audit verify lists every broken row; restore a backup, or move the journal and its anchor file away to start a new one':
     'homeostat audit verify로 손상된 행을 확인하세요. 사본을 복원하거나 저널과 앵커를 치우고 새로 시작하세요',
   'another process is now active: use that one': '지금 운영 중인 다른 프로세스에 요청하세요',
-  'another process writes it: try again': '다른 프로세스가 쓰는 중이니 다시 시도하세요',
+  'another process is writing to the journal: try again': '다른 프로세스가 쓰는 중이니 다시 시도하세요',
   'restart the agent': '에이전트를 재시작하세요',
   'stop every agent of this cluster, then remove the lease file and its companion files: they are recreated':
     '이 클러스터의 에이전트를 모두 끝내고 리스와 부속 파일을 지우면 새로 만들어집니다',
@@ -244,9 +244,9 @@ export const doctor = {
   'docs/engines/{0}.md lists what it needs': '필요한 조건은 docs/engines/{0}.md 참고',
   'the Docker Engine did not answer in time': 'Docker Engine 응답 시간 초과',
   '{0} TaskManagers, {1} jobs at {2}': '{2}: TaskManager {0}개, 작업 {1}개',
-  'name `nameNodes`, `resourceManagers` or both': '`nameNodes`와 `resourceManagers` 중 하나 이상을 지정하세요',
+  'set `nameNodes`, `resourceManagers` or both': '`nameNodes`와 `resourceManagers` 중 하나 이상을 지정하세요',
   'Kerberos authentication failed': 'Kerberos 인증에 실패했습니다',
-  'try `kinit -kt {0}`, and name the server as its principal does':
+  'try `kinit -kt {0}`, and use the host name from the service principal in the URL':
     '`kinit -kt {0}` 명령으로 확인하고 서버 이름을 프린시펄과 맞추세요',
   'try it with `curl --negotiate -u :`': '`curl --negotiate -u :`로 확인해 보세요',
   'NO QUORUM': '정족수 미달',
@@ -258,11 +258,11 @@ export const doctor = {
   '{0} did not respond for {1} ms': '{0}에서 {1} ms 동안 응답 없음',
   'the response of {0}{1} is not what {2} returns ({3}: {4}); check the address and the version':
     '{0}{1}의 응답이 예상({2})과 다릅니다({3}: {4}). 주소와 버전을 확인하세요',
-  'all of it': '전체',
+  'the whole body': '전체',
   '{0}{1} answers {2}: {3}': '{0}{1} 응답 코드 {2}: {3}',
   'it redirects to {0}, and redirects are not followed': '{0} 주소로의 리디렉션은 따르지 않습니다',
   'its response is larger than {0} MiB': '응답이 {0} MiB를 넘습니다',
-  'ask for fewer series with `only`': '`only`로 시계열을 줄이세요',
+  'select fewer series with `only`': '`only`로 시계열을 줄이세요',
   'access denied ({0})': '접근 거부({0})',
   WARN: '경고',
   metric: '지표',

@@ -1,5 +1,5 @@
 export const api = {
-  'Not readable': '읽을 수 없음',
+  'Malformed request': '형식이 잘못된 요청',
   'Not authenticated': '인증 필요',
   'Not authorised': '권한 없음',
   'Not found': '찾을 수 없음',
@@ -8,7 +8,7 @@ export const api = {
   'Too large': '크기 초과',
   'Media type not supported': '지원하지 않는 미디어 형식',
   'Not valid': '잘못된 요청',
-  'Too much at once': '요청 과다',
+  'Too many requests': '요청 과다',
   Failed: '실패',
   'Not available': '사용할 수 없음',
   '{0} does not have the scope {1}': '{0}에게 {1} 권한이 없습니다',
@@ -17,11 +17,12 @@ export const api = {
   'the Host header names another server': 'Host 헤더가 다른 서버를 가리킵니다',
   'add the name to api.hosts in homeostat.yaml': 'homeostat.yaml의 api.hosts에 이 이름을 추가하세요',
   'the request comes from another origin': '다른 출처의 페이지에서 온 요청입니다',
-  'call the API from a program, not from a page': 'API는 페이지가 아닌 프로그램에서 호출하세요',
+  'call the API from a program; cross-origin browser requests are refused':
+    'API는 페이지가 아닌 프로그램에서 호출하세요',
   'the body must be {0}': '본문은 {0} 형식이어야 합니다',
   'send content-type: {0}': 'content-type: {0} 헤더를 보내세요',
   'the token is not valid': '일치하는 토큰이 없습니다',
-  'see the token file in the state directory; homeostat doctor says whether it can be read':
+  'use a token from tokens.json in the state directory; homeostat doctor checks that file':
     '상태 디렉터리의 토큰 파일을 확인하세요. 읽을 수 있는지는 homeostat doctor가 알려 줍니다',
   'this request needs a token': '이 요청에는 토큰이 필요합니다',
   'send authorization: Bearer <secret of the token file in the state directory>, or a certificate of api.tls.clients':
@@ -30,10 +31,10 @@ export const api = {
   questions: '질문',
   'event streams': '이벤트 스트림',
   'an anonymous caller': '익명 호출자',
-  'nothing is served under {0}': '없는 경로입니다: {0}',
+  'there is no endpoint {0}': '없는 경로입니다: {0}',
   'see /openapi.json': '/openapi.json 문서를 참고하세요',
   'this command needs an Idempotency-Key header': '이 명령에는 Idempotency-Key 헤더가 필요합니다',
-  'send a new random key per attempt, and the same one when you repeat it':
+  'send a new random key for each command, and the same key when you retry it':
     '명령마다 새 임의 키를 보내고, 재시도할 때는 같은 키를 보내세요',
   'the request failed inside Homeostat': 'Homeostat 내부 오류로 요청에 실패했습니다',
   'see the log of the daemon': '데몬 로그를 확인하세요',
@@ -43,9 +44,9 @@ export const api = {
   'use gzip or no compression': 'gzip으로 압축하거나 압축 없이 보내세요',
   'the body cannot be decompressed': '본문의 압축을 풀 수 없습니다',
   'the limit is {0} bytes': '최대 {0}바이트까지 받습니다',
-  'send less at once': '나누어 보내세요',
+  'send smaller batches': '나누어 보내세요',
   'the daemon has no model of this name': '데몬에 이 이름의 모델이 없습니다',
-  'none, or what llm.model says': 'none 또는 llm.model의 값을 쓰세요',
+  'use none, or the model in llm.model': 'none 또는 llm.model의 값을 쓰세요',
   'this Idempotency-Key was sent with another command': '다른 명령에 이미 쓴 Idempotency-Key입니다',
   'use a new key for a new command': '새 명령에는 새 키를 쓰세요',
   'Last-Event-ID is the number of a journal row': 'Last-Event-ID는 저널의 행 번호여야 합니다',
@@ -54,15 +55,16 @@ export const api = {
   'this process is on standby and accepts no telemetry': '이 프로세스는 대기 중이라 텔레메트리를 받지 않습니다',
   'retry after the time in Retry-After, or send to the active process':
     'Retry-After 시간이 지난 뒤 다시 보내거나 활성 프로세스로 보내세요',
-  'send it again after the time that Retry-After names': 'Retry-After 시간이 지난 뒤 다시 보내세요',
-  'the agent has not seen its cluster yet': '에이전트가 아직 클러스터를 확인하지 못했습니다',
+  'retry after the time in Retry-After': 'Retry-After 시간이 지난 뒤 다시 보내세요',
+  'the agent has no inventory of its cluster yet': '에이전트가 아직 클러스터를 확인하지 못했습니다',
   'no incident {0}': '{0} 장애가 없습니다',
   'no decision {0}': '{0} 결정이 없습니다',
   'no approval {0}': '{0} 승인 요청이 없습니다',
   'no entity {0}': '{0} 대상이 없습니다',
-  'incident ls, audit ls and map show what there is': 'incident ls, audit ls, map 명령으로 목록을 볼 수 있습니다',
+  'list the ids with homeostat incident ls, audit ls or map':
+    'incident ls, audit ls, map 명령으로 목록을 볼 수 있습니다',
   'no collector has reported an inventory yet': '아직 클러스터 구성을 보고한 수집기가 없습니다',
-  '{0} may mean {1}': '{0}에 해당하는 대상이 여럿입니다: {1}',
+  '{0} is ambiguous: it matches {1}': '{0}에 해당하는 대상이 여럿입니다: {1}',
   '{0} has {1} {2} open, which is the limit': '{0}의 동시 {2} 수가 한도({1}개)에 도달했습니다',
   'close one of them, or give each client its own token': '하나를 끝내거나 프로그램마다 토큰을 따로 발급하세요',
   '{0} has exceeded its ingest rate limit': '{0}의 초당 전송량이 한도에 도달했습니다',
