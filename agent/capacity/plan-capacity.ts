@@ -20,6 +20,7 @@ import { busyAhead, jobMoves } from './quiet-hours.ts';
 import { type Gauge, ownQueues } from './reading.ts';
 import { resizeMoves } from './resize.ts';
 import { scaleMoves } from './scale.ts';
+import { WarmUps } from './serverless/warm-ups.ts';
 import type { Sight } from './sight.ts';
 import { type Outlook, Subject } from './subject.ts';
 
@@ -29,6 +30,7 @@ export interface Capacity {
   readonly learned: ReadonlyMap<string, string>;
   readonly subjects: Map<string, Subject>;
   readonly nodes: Ledger;
+  readonly warmUps: WarmUps;
   readonly nodeGroups: Map<string, GroupPlanner>;
   readonly decisions: Decisions;
   lookedAtMs: number;
@@ -41,6 +43,7 @@ export function createCapacity(knowledge: Knowledge, learned: ReadonlyMap<string
     learned: new Map([...learned].filter(([key]) => key.startsWith('capacity '))),
     subjects: new Map(),
     nodes: new Ledger(),
+    warmUps: new WarmUps(learned),
     nodeGroups: new Map(),
     decisions: new Decisions(knowledge),
     lookedAtMs: Number.NEGATIVE_INFINITY,
@@ -63,12 +66,14 @@ export function* planCapacity(agent: CapacityScope, log: StepLog, nowMs: number)
   if (policy === undefined || !isPictured(monitor)) return;
   const sight: Sight = { agent, policy, topology: topologyOf(monitor.inventory!), nowMs };
   for (const subject of capacity.subjects.values()) subject.watch(sight);
+  capacity.warmUps.watch(sight);
   // One in a tick, which stays short however many there are.
   capacity.subjects.values().some(({ forecast }) => forecast.renew());
   if (Math.abs(nowMs - capacity.lookedAtMs) >= policy.period) {
     capacity.lookedAtMs = nowMs;
     const outlooks = look(sight, capacity, log);
     const wanted = movesOf(sight, outlooks, nodeGroupMoves(sight, capacity, outlooks, log));
+    wanted.push(...capacity.warmUps.moves(sight, log).map((move) => [move]));
     capacity.decisions.closeQuestions(agent, log, nowMs, wanted.flat());
     capacity.waiting = wanted.map((moves) => ({ moves, seen: monitor.inventory! }));
   }
@@ -156,7 +161,7 @@ function plannedFor(
   const wasPlanned = (id: string) =>
     [subjects, learned].some((known) => known.has(learnedKey({ kind: 'workload', id })));
   const workloads = inventory.workloads
-    .filter(({ role }) => role === 'worker' || role === 'gateway')
+    .filter(({ role, serverless }) => (role === 'worker' || role === 'gateway') && serverless === undefined)
     .filter(({ id, autoscaler }) =>
       policy.workloads === undefined ? autoscaler !== undefined || queues.has(id) || wasPlanned(id) : isNamed(id),
     )

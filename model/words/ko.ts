@@ -14,6 +14,8 @@ import { files } from './ko/files/all.ts';
 import { fleet } from './ko/fleet/all.ts';
 import { helpGroups } from './ko/help-groups/all.ts';
 import { hostsEngine } from './ko/hosts/engine.ts';
+import { kubeNodeGroups } from './ko/kube-capacity/node-groups.ts';
+import { serverless } from './ko/kube-capacity/serverless.ts';
 import { mcp } from './ko/mcp/all.ts';
 import { members } from './ko/members/all.ts';
 import { ownedMembers } from './ko/members/owned.ts';
@@ -81,6 +83,8 @@ export const ko: Readonly<Record<string, string>> = {
   ...feedback,
   ...prometheus,
   ...scrape,
+  ...kubeNodeGroups,
+  ...serverless,
   ...securityDetection,
   ...proposalUi,
   ...recovery,

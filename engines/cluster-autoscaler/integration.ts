@@ -1,0 +1,19 @@
+import type { Integration, IntegrationContext } from '../../agent/integration.ts';
+import { phrase } from '../../model/words/language.ts';
+import { polled } from '../polled.ts';
+import { type ClusterAutoscalerSettings, settings } from './settings.ts';
+
+const open = async (given: ClusterAutoscalerSettings, context: IntegrationContext) =>
+  (await import('./cluster-autoscaler.ts')).openClusterAutoscaler(given, context);
+
+export const clusterAutoscalerIntegration: Integration<typeof settings> = {
+  kind: 'cluster-autoscaler',
+  means: phrase('Cluster Autoscaler groups whose minimum cannot be moved, with headroom held by placeholder pods'),
+  needs: phrase('permission to list nodes; to reserve headroom, a PriorityClass and a namespace for Jobs'),
+  settings,
+  example: { groups: { workers: { nodeSelector: { 'cloud.google.com/gke-nodepool': 'workers' }, max: 20 } } },
+  trust: 'engine',
+  owns: ['node-group'],
+  actions: ['node-group.reserve'],
+  ...polled('cluster-autoscaler', open),
+};
