@@ -47,7 +47,7 @@ export class Trials {
   }
 }
 
-interface Entry {
+interface Entry extends Pick<Tally, 'serverless'> {
   readonly entity: EntityRef;
   readonly status: CapacityStatus | null;
   readonly nodeGroup?: NodeGroupStatus;
@@ -64,7 +64,7 @@ export class Ledger {
   #told: string | null = null;
 
   enter({ nowMs, policy }: Sight, entry: Entry): CapacityRecord[] {
-    const { entity, status, nodeGroup, had, would, missesSlo, memberHour } = entry;
+    const { entity, status, nodeGroup, had, would, missesSlo, ...more } = entry;
     // Time in which nobody looked is not counted.
     const forMs = Math.max(0, Math.min(2 * policy.period, nowMs - (this.#lookedAtMs ?? nowMs)));
     this.#lookedAtMs = nowMs;
@@ -76,7 +76,7 @@ export class Ledger {
       would: Object.fromEntries(Object.entries(would).map(([cover, one]) => [cover, usage(one)])),
       membersMax: had.members,
       sloLostMs: missesSlo ? forMs : 0,
-      memberHour,
+      ...more,
     };
     const tally = this.#open === null ? look : addTallies(this.#open, look);
     const gist = JSON.stringify([

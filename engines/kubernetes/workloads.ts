@@ -1,15 +1,21 @@
 import { type Instance, type Workload, type WorkloadRole, workloadRoles } from '../../model/inventory.ts';
-import type { Objects } from './cluster.ts';
+import type { KnownObjects, Objects } from './cluster.ts';
 import { imagesOf, type Member, versionOf } from './members.ts';
 import { type Autoscaler, conditionOf, controllerOf, idOf, type Keeper, markOf, type ReplicaSet } from './objects.ts';
 import { rollbackTarget, sameDefectOf } from './rollback.ts';
+import { serverlessIn } from './serverless/serverless.ts';
 import { podSetWorkloads } from './strimzi/pod-sets.ts';
+import { carriesNoService } from './unserved.ts';
 
 const keeperKinds = { deployments: 'Deployment', statefulsets: 'StatefulSet', daemonsets: 'DaemonSet' } as const;
 type KeeperName = keyof typeof keeperKinds;
 export const keeperNames = Object.keys(keeperKinds) as KeeperName[];
 
-export function workloadsOf(cluster: Objects, members: readonly Member[], instances: readonly Instance[]): Workload[] {
+export function workloadsOf(
+  cluster: KnownObjects,
+  members: readonly Member[],
+  instances: readonly Instance[],
+): Workload[] {
   const sets = revisionsOf(cluster);
   const pods = Map.groupBy(instances, ({ workloadId }) => workloadId);
   const autoscalers = new Map(
@@ -21,6 +27,7 @@ export function workloadsOf(cluster: Objects, members: readonly Member[], instan
   const ending = new Set(
     cluster.all('namespaces').flatMap(({ metadata }) => (metadata.deletionTimestamp ? metadata.name : [])),
   );
+  const serverlessOf = serverlessIn(cluster);
   const kept = keeperNames.flatMap((name) =>
     cluster.all(name).map((keeper) => {
       const autoscaler = autoscalers.get(`${keeperKinds[name]} ${idOf(keeper)}`);
@@ -33,7 +40,9 @@ export function workloadsOf(cluster: Objects, members: readonly Member[], instan
       );
       // Of a namespace that is being deleted the pods go first, and nobody misses them.
       const { pending: _, rollout: _rollout, ...unwanted } = { ...workload, desired: 0 };
-      return ending.has(keeper.metadata.namespace!) ? unwanted : workload;
+      if (ending.has(keeper.metadata.namespace!)) return unwanted;
+      const serverless = serverlessOf(keeperKinds[name], keeper);
+      return serverless === undefined ? workload : { ...workload, serverless };
     }),
   );
   const podSets = podSetWorkloads(cluster).filter(({ id }) => !kept.some((one) => one.id === id));
@@ -42,16 +51,17 @@ export function workloadsOf(cluster: Objects, members: readonly Member[], instan
     members.filter(({ workloadId }) => !known.has(workloadId)),
     ({ workloadId }) => workloadId,
   );
-  return [...kept, ...podSets, ...[...others].map(([id, own]) => unkept(id, own))];
+  return [...kept, ...podSets, ...[...others].map(([id, own]) => unkept(cluster, id, own))];
 }
 
 /** Nobody that is watched says how many there should be: those that stay are wanted. An operator's own pods may hold data. */
-function unkept(id: string, own: readonly Member[]): Workload {
+function unkept(cluster: KnownObjects, id: string, own: readonly Member[]): Workload {
   const { pod } = own[0]!;
   const isReplaceable = ['Job', 'ReplicaSet', undefined].includes(controllerOf(pod)?.kind);
   return {
     id,
     role: workloadRoles.find((role) => role === markOf(pod, 'role')) ?? (isReplaceable ? 'worker' : 'storage'),
+    ...(own.every((one) => carriesNoService(cluster, one.pod)) && { carriesNoService: true }),
     desired: own.filter((one) => one.pod.metadata.deletionTimestamp === undefined).length,
     version: null,
     previousVersion: null,

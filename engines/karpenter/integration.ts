@@ -1,0 +1,21 @@
+import type { Integration, IntegrationContext } from '../../agent/integration.ts';
+import { phrase } from '../../model/words/language.ts';
+import { polled } from '../polled.ts';
+import { type KarpenterSettings, settings } from './settings.ts';
+
+const open = async (given: KarpenterSettings, context: IntegrationContext) =>
+  (await import('./karpenter.ts')).openKarpenter(given, context);
+
+export const karpenterIntegration: Integration<typeof settings> = {
+  kind: 'karpenter',
+  means: phrase('Karpenter’s NodePools as node groups, with headroom held by placeholder pods'),
+  needs: phrase(
+    'permission to list NodePools, NodeClaims and events; to reserve headroom, a PriorityClass and a namespace for Jobs',
+  ),
+  settings,
+  example: { placeholders: { namespace: 'homeostat' } },
+  trust: 'engine',
+  owns: ['node-group'],
+  actions: ['node-group.reserve'],
+  ...polled('karpenter', open),
+};
