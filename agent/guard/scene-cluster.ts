@@ -12,15 +12,17 @@ import type { GuardInput } from './guard-input.ts';
 import type { Policy } from './policy.ts';
 import { targetClassOf } from './roles-of-targets.ts';
 import type { Scene } from './scene.ts';
+import { defaultCount, withCapacityTarget } from './scene-capacity.ts';
 import { sceneContainment } from './scene-containment.ts';
 
 /** Members of the example workload: enough that one of them is a small share. */
 const membersMany = 20;
 
 /** The scene as input for the guard. */
-export function inputOf(scene: Scene, name: ActionName, targetId: string, policy: Policy): GuardInput {
+export function inputOf(given: Scene, name: ActionName, targetId: string, policy: Policy): GuardInput {
+  const scene = { ...given, to: given.to ?? defaultCount(name, targetId, policy) };
   const action = actionOf(scene, name, targetId);
-  const inventory = inventoryOf(scene, action);
+  const inventory = withCapacityTarget(inventoryOf(scene, action), action, desiredOf(scene));
   const facts = factsOf(scene, action, inventory, policy);
   const plan = planOf(scene, action, facts);
   const record = {

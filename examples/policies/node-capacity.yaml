@@ -25,7 +25,16 @@ rules:
     when: diagnosis.cause == "planned-capacity"
     why: Within the floor, the ceiling and the spending ceiling above.
 
+  - id: remedies
+    effect: ask
+    actions: [instance.restart, workload.scale]
+    when: diagnosis.cause != "planned-capacity"
+    why: Remediation of a fault needs an approval.
+
   - id: page
     effect: auto
     actions: [person.page]
     why: A page changes nothing in the cluster.
+
+tests:
+  - { action: node-group.grow, target: workers, facts: { plan.to: 21 }, expect: deny }

@@ -197,6 +197,7 @@ function entitiesOf(inventory: Inventory): EntityRef[] {
     { kind: 'replica-group', id: 'orders' },
     { kind: 'queue', id: 'orders' },
     { kind: 'job', id: 'job-1' },
+    { kind: 'node-group', id: 'pool' },
   ];
 }
 

@@ -30,6 +30,12 @@ const accepted: readonly (readonly [ActionName, object])[] = [
     (name) => [name, {}] as const,
   ),
   ['workload.keep-warm', { to: 0 }],
+  ['node-group.grow', { to: 10_000 }],
+  ['node-group.set-floor', { to: 0 }],
+  ['node-group.reserve', { nodes: 0 }],
+  ...(['node-group.remove-node', 'node-group.park-node', 'node-group.unpark-node'] as const).map(
+    (name) => [name, { member: 'i-1' }] as const,
+  ),
   ['workload.set-autoscaler', { floor: 1, ceiling: 1 }],
   ['storage.enlarge', { volumeId: 'v', bytes: 2 ** 30 }],
   ['traffic.limit-client', { clientId: 'c', bytesPerS: null }],

@@ -134,6 +134,7 @@ test('every kind of target has its generation, its role and its class; what is n
     site: 'there',
     zone: 'there',
     node: 'zone-a',
+    'node-group': 'gone',
     instance: '1',
     workload: '6@v1',
     'replica-group': 'broker-1',
@@ -141,7 +142,7 @@ test('every kind of target has its generation, its role and its class; what is n
     job: '1',
   });
   const gone = entityKinds.map((kind) => generationOf({ kind, id: 'nobody' }, cluster()));
-  expect(gone.filter((text) => text === 'gone')).toHaveLength(6);
+  expect(gone.filter((text) => text === 'gone')).toHaveLength(7);
   const roles = entityKinds.map((kind) => roleOf({ kind, id: targets[kind] }, cluster()));
   expect(roles.filter((role) => role !== null).toSorted()).toEqual(['broker', 'worker', 'worker', 'worker']);
   expect(entityKinds.map((kind) => roleOf({ kind, id: 'nobody' }, cluster()))).toEqual(entityKinds.map(() => null));

@@ -16,8 +16,10 @@ export const twinChecks = {
     '리허설상의 이득이 아니라 진단({0}, 신뢰도 {1}) 때문에 제안되었습니다',
   'rehearsed: no difference, {0} lost {1} with or without the plan':
     '리허설: 차이 없음, 계획 실행 여부와 관계없이 {0} 손실 {1}',
-  "rehearsal shows no difference: service is unaffected for the next {0} with or without this plan": "리허설 결과 차이 없음: 이 계획의 실행 여부와 관계없이 향후 {0} 동안 서비스 영향 없음",
-  "rehearsal shows no difference: service is degraded for {0} of the next {1} with or without this plan": "리허설 결과 차이 없음: 이 계획의 실행 여부와 관계없이 향후 {1} 중 {0} 동안 서비스 저하",
+  'rehearsal shows no difference: service is unaffected for the next {0} with or without this plan':
+    '리허설 결과 차이 없음: 이 계획의 실행 여부와 관계없이 향후 {0} 동안 서비스 영향 없음',
+  'rehearsal shows no difference: service is degraded for {0} of the next {1} with or without this plan':
+    '리허설 결과 차이 없음: 이 계획의 실행 여부와 관계없이 향후 {1} 중 {0} 동안 서비스 저하',
   Reason: '이유',
   '  reason   {0}': '  이유     {0}',
 };

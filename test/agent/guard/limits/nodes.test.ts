@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { explainAction } from '../../../../agent/guard/explain.ts';
 import type { Instance } from '../../../../model/inventory.ts';
 import type { GroupMember, NodeGroup } from '../../../../model/node-group.ts';
 import type { Case } from '../fixture.ts';
@@ -45,6 +46,10 @@ test.each<[string, Case]>([
   ['somebody else’s machine that never joined', withPool(late)],
   ['an old machine that failed', withPool({ ...unmatched, state: 'failed' })],
   ['a node that may hold the volume of a pending instance', withPool(joined, {}, homeless)],
+  [
+    'a young node that is down after a restart, with the volume of a pending instance',
+    withPool({ ...late, nodeId: 'spare', createdBy: 'D-0.1' }, {}, homeless),
+  ],
   ['a node whose zones are being rebalanced', withPool(joined, { zoneRebalancing: 'active' })],
 ])('%s is not removed', (_what, given) => {
   expect(codeOf(given)).toBe('GUARD_NODE_REMOVAL');
@@ -58,4 +63,19 @@ test.each<[number, Partial<NodeGroup>, string | null]>([
   [3, { control: { by: 'floor', ownerFloor: 1 } }, 'GUARD_CAPACITY_PLAN'],
 ])('growing to %i with %j under a ceiling of three nodes’ price gives %s', (to, more, code) => {
   expect(codeOf({ ...withPool(joined, more), actions: [act('node-group.grow', 'pool', { to })] })).toBe(code);
+});
+
+test.each([
+  'node-group.grow',
+  'node-group.remove-node',
+  'node-group.park-node',
+  'node-group.unpark-node',
+  'node-group.set-floor',
+  'node-group.reserve',
+  'workload.keep-warm',
+])('policy explain finds a target for %s', (action) => {
+  const capacity =
+    'capacity: { nodes: { spendPerHour: 1, groups: { pool: { floor: 3, ceiling: 5, nodeHour: 0.1 } } } }';
+  const explained = explainAction(action, 'pool', policyWith({}, `actionCatalogue: 3\n${capacity}`), {});
+  expect(explained).toMatchObject({ explanation: { effect: 'auto' } });
 });
