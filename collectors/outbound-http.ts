@@ -184,7 +184,7 @@ function redirectError({ statusCode, headers }: IncomingMessage, url: URL): Outb
 }
 
 /** A token request is shared, so one caller's deadline ends only that caller's wait. */
-function unlessAborted<Value>(work: Promise<Value>, signal: AbortSignal | undefined): Promise<Value> {
+export function unlessAborted<Value>(work: Promise<Value>, signal: AbortSignal | undefined): Promise<Value> {
   return new Promise((resolve, reject) => {
     const abort = () => reject(signal?.reason);
     if (signal?.aborted) abort();

@@ -5,6 +5,7 @@ import { logsIntegration } from '../collectors/logs/integration.ts';
 import { otlpIntegration } from '../collectors/otlp/integration.ts';
 import { prometheusIntegration } from '../collectors/prometheus/integration.ts';
 import { securityLogsIntegration } from '../collectors/security/integration.ts';
+import { awsIntegration } from '../engines/aws/integration.ts';
 import { dockerIntegration } from '../engines/docker/integration.ts';
 import { flinkIntegration } from '../engines/flink/integration.ts';
 import { hadoopIntegration } from '../engines/hadoop/integration.ts';
@@ -13,6 +14,7 @@ import { kafkaIntegration } from '../engines/kafka/integration.ts';
 import { kubernetesIntegration } from '../engines/kubernetes/integration.ts';
 import { jetstreamIntegration } from '../engines/nats/group/integration.ts';
 import { natsIntegration } from '../engines/nats/integration.ts';
+import { openstackIntegration } from '../engines/openstack/integration.ts';
 import { sparkIntegration } from '../engines/spark/integration.ts';
 import { simIntegration } from '../sim/integration.ts';
 
@@ -25,6 +27,8 @@ export const integrations: readonly Integration[] = [
   sparkIntegration,
   hadoopIntegration,
   hostsIntegration,
+  openstackIntegration,
+  awsIntegration,
   natsIntegration,
   prometheusIntegration,
   otlpIntegration,

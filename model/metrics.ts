@@ -223,6 +223,13 @@ const table = {
     bad: 'rises',
   },
   power: { unit: 'W', type: 'gauge', of: ['node'], means: 'electrical power drawn', bad: null, pushedAs: ['hw.power'] },
+  'node_group.running': {
+    unit: '{node}',
+    type: 'gauge',
+    of: ['node-group'],
+    means: 'machines that the cloud reports as running',
+    bad: null,
+  },
 } as const satisfies Readonly<Record<string, Metric>>;
 
 export type MetricName = keyof typeof table;

@@ -1,5 +1,5 @@
 /**
- * `npm run image [-- --out FOLDER --key FILE --onnx --ssh]`: the container image as an archive, with its bill of materials and, given a private
+ * `npm run image [-- --out FOLDER --key FILE --onnx --aws --ssh]`: the container image as an archive, with its bill of materials and, given a private
  * key, a signature of each. It asks no registry and no engine: it packs the built program, the Node.js that npm brought and the few
  * libraries of this machine that this needs. The same of all three give the same bytes. `--ssh` builds the variant for the
  * integration `hosts`: it adds this machine's `ssh`, and the `sh` through which that runs a ProxyJump or ProxyCommand.
@@ -10,6 +10,7 @@ import { cpSync, mkdirSync, mkdtempDisposableSync, readFileSync, realpathSync, w
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { sdkPackages } from '../engines/aws/sdk-packages.ts';
 
 const root = join(import.meta.dirname, '..');
 const readJson = (file: string) => JSON.parse(readFileSync(join(root, file), 'utf8'));
@@ -19,11 +20,12 @@ const run = (program: string, ...args: string[]) =>
   execFileSync(program, args, { cwd: root, encoding: 'utf8', maxBuffer: 2 ** 28 });
 const digestOf = (file: string): string => hash('sha256', readFileSync(file));
 
-const { out, key, onnx, ssh } = parseArgs({
+const { out, key, onnx, aws, ssh } = parseArgs({
   options: {
     out: { type: 'string', default: 'out' },
     key: { type: 'string' },
     onnx: { type: 'boolean' },
+    aws: { type: 'boolean' },
     ssh: { type: 'boolean' },
   },
 }).values;
@@ -38,7 +40,7 @@ const withDependencies = (name: string): string[] => {
   const path = `node_modules/${name}`;
   return [path, ...Object.keys(locked[path]!.dependencies ?? {}).flatMap(withDependencies)];
 };
-const optedIn = onnx ? withDependencies('onnxruntime-web') : [];
+const optedIn = [...(onnx ? ['onnxruntime-web'] : []), ...(aws ? sdkPackages : [])].flatMap(withDependencies);
 /** By their paths. `npm sbom --omit=dev` would leave out those that tools need as well. */
 const packages = Object.entries(locked).filter(
   ([path, { dev, optional, devOptional }]) =>

@@ -75,6 +75,7 @@ const campaigns: readonly Campaign[] = [
   { name: 'data engines: what watching costs', command: ['node', 'test/e2e/data-engines/cost.ts'] },
   { name: 'data engines: 10,000 Kafka partitions', command: ['npm', 'run', '-s', 'bench', '--', 'kafka'] },
   { name: 'Spark on YARN and Kubernetes', command: ['npm', 'run', '-s', 'test:e2e', '--', 'spark-deployments'] },
+  { name: 'OpenStack', command: ['npm', 'run', '-s', 'test:e2e', '--', 'cloud-openstack'] },
   { name: 'llama.cpp', command: ['npm', 'run', '-s', 'test:e2e', '--', 'llama-cpp'] },
   { name: 'global install', command: ['npm', 'run', '-s', 'test:e2e', '--', 'install'] },
   { name: 'outages in sequence', command: ['npm', 'run', '-s', 'test:e2e', '--', 'outage-sequence'] },

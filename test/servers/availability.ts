@@ -38,6 +38,11 @@ const probes = {
     command: ['sh', '-c', 'command -v krb5kdc && command -v kadmin.local && krb5-config --version && g++ --version'],
     install: 'Debian: krb5-kdc krb5-admin-server libkrb5-dev g++',
   },
+  pip: { command: ['python3', '-m', 'pip', '--version'], install: 'Debian: python3-pip' },
+  openstack: {
+    command: ['sh', '-c', 'mariadbd --version && test -x /usr/lib/rabbitmq/bin/rabbitmq-server && jq --version && pip --version'],
+    install: 'Debian: mariadb-server rabbitmq-server jq python3-pip',
+  },
   postgres: { command: ['sh', '-c', 'ls /usr/lib/postgresql/*/bin/initdb'], install: 'Debian: postgresql' },
   pgbouncer: { command: ['pgbouncer', '--version'], install: 'Debian: pgbouncer' },
   shells: { command: ['sh', '-c', 'zsh --version && fish --version'], install: 'Debian: zsh fish' },

@@ -9,8 +9,9 @@ const exempt =
   /^(daemon\/integrations|cli\/(verbs\/chaos|demo\/demo)|collectors\/prometheus\/(questions|replicated|rules))\.ts$/;
 /** What the integrations say, in Korean. */
 const translations = /^model\/words\/ko\//;
-/** Nats are also the unit in which evidence is counted, and hosts an ordinary word. */
+/** Nats are also the unit in which evidence is counted, and hosts an ordinary word. Any server may want AWS signatures, and a runbook may call `aws`. */
 const units: Readonly<Record<string, RegExp>> = {
+  aws: /^collectors\/(access|aws-signer|outbound\/sigv4)\.ts$/,
   hosts: /^/,
   nats: /^(agent\/analyze\/|cli\/verbs\/backtest-diagnose\.ts$)/,
 };

@@ -1,0 +1,150 @@
+import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
+import type { Finding } from '../../agent/integration.ts';
+import type { NodeGroup } from '../../model/node-group.ts';
+import { t } from '../../model/words/language.ts';
+import { Rejected } from '../cloud-actuator.ts';
+import type { CloudContext, CloudProvider, CloudState, GroupControls } from '../cloud-provider.ts';
+import { isSuspended, showsRefresh } from './activities.ts';
+import { describeGroups, GroupApi } from './auto-scaling.ts';
+import { checkGroup } from './check.ts';
+import { Clients } from './clients.ts';
+import { floorTag, ownerFloorOf } from './floor-tag.ts';
+import { type GroupFacts, nodeGroupOf, whyProtected, whyUncountable } from './group.ts';
+import { Machines } from './machines.ts';
+import type { Settings } from './settings.ts';
+import { SpotNotices } from './spot-notices.ts';
+
+/** EC2 Auto Scaling groups. */
+export class Aws implements CloudProvider {
+  readonly #settings: Settings;
+  readonly #clock: CloudContext['clock'];
+  readonly #clients: Clients;
+  readonly #machines: Machines;
+  readonly #notices: SpotNotices | null;
+
+  constructor(settings: Settings, context: CloudContext) {
+    const { interruptionQueue } = settings;
+    this.#settings = settings;
+    this.#clock = context.clock;
+    this.#clients = new Clients(settings, context);
+    this.#machines = new Machines(this.#clients);
+    this.#notices = interruptionQueue ? new SpotNotices(this.#clients, interruptionQueue, context.clock) : null;
+  }
+
+  async poll(signal: AbortSignal, isForEffect: boolean): Promise<CloudState> {
+    const problems: string[] = [];
+    const note = ({ message }: Error) => void problems.push(message);
+    // Waiting for the queue would hold up an action.
+    const [facts] = await Promise.all([this.#readAll(signal, note), isForEffect || this.#notices?.receive(signal).catch(note)]);
+    const groups = facts.map(nodeGroupOf);
+    const ids = groups.flatMap(({ members }) => members.map(({ id }) => id));
+    if (!isForEffect) this.#notices?.forgetOthers(ids);
+    await this.#machines.read(ids, facts.flatMap(({ group }) => typesOf(group)), signal).catch(note);
+    return { groups: groups.map((group, index) => this.#detailed(group, facts[index]!.group)), problems };
+  }
+
+  /** @param leaveOut is told of each group that is missing or cannot be counted */
+  async #readAll(signal: AbortSignal, leaveOut: (error: Error, name: string) => void): Promise<GroupFacts[]> {
+    const names = this.#settings.groups.map(({ name }) => name);
+    const found = await describeGroups(this.#clients, names, signal);
+    const facts: GroupFacts[] = [];
+    // One group after the other, since Auto Scaling throttles bursts.
+    for (const name of names) {
+      const group = this.#usable(name, found);
+      if (group instanceof Error) leaveOut(group, name);
+      else facts.push(await this.#factsOf(group, signal));
+    }
+    return facts;
+  }
+
+  #usable(name: string, found: readonly AutoScalingGroup[]): AutoScalingGroup | Error {
+    const group = found.find(({ AutoScalingGroupName }) => AutoScalingGroupName === name);
+    if (group === undefined) return new Error(t`there is no Auto Scaling group ${name} in ${this.#settings.region}`);
+    const why = whyUncountable(group);
+    return why === null ? group : new Error(why);
+  }
+
+  async #factsOf(group: AutoScalingGroup, signal: AbortSignal): Promise<GroupFacts> {
+    const name = group.AutoScalingGroupName!;
+    const api = new GroupApi(this.#clients, name, signal);
+    const [activities, policies, refreshes] = await Promise.all([api.activities(), api.policies(), api.isRefreshing().catch(() => null)]);
+    const isAutoscaled = this.#settings.groups.some((one) => one.name === name && one.autoscaled);
+    return { group, activities, policies, isAutoscaled, isRefreshing: refreshes ?? showsRefresh(activities, this.#clock.nowMs()) };
+  }
+
+  #detailed(group: NodeGroup, described: AutoScalingGroup): NodeGroup {
+    // With Capacity Rebalancing, AWS replaces the instance itself.
+    const countsRebalance = this.#settings.replaceOnRebalance && !described.CapacityRebalance;
+    const members = group.members.map((member) => {
+      const interruptionAtMs = this.#notices?.interruptionAtMs(member.id, countsRebalance);
+      return { ...member, ...this.#machines.machine(member.id), ...(interruptionAtMs && { interruptionAtMs }) };
+    });
+    return { ...group, members, nodeSize: this.#machines.smallest(typesOf(described)) };
+  }
+
+  async control(name: string, signal: AbortSignal): Promise<GroupControls> {
+    if (!this.#settings.groups.some((one) => one.name === name)) throw new Error(t`${name} is not among the configured groups`);
+    const read = async () => {
+      const group = this.#usable(name, await describeGroups(this.#clients, [name], signal));
+      if (group instanceof Error) throw group;
+      return group;
+    };
+    // There is no conditional update, so the count and the members are read again, as the last thing before a change.
+    const facts = { ...(await this.#factsOf(await read(), signal)), group: await read() };
+    const [api, group] = [new GroupApi(this.#clients, name, signal), nodeGroupOf(facts)];
+    const assertLaunches = (to: number) => {
+      if (to > group.desired && isSuspended(facts.group, 'Launch'))
+        throw new Rejected(t`the process ${'Launch'} is suspended`, 'creation-failed');
+    };
+    return {
+      group,
+      whyProtected: ({ id }) => whyProtected(facts.group.Instances!.find(({ InstanceId }) => InstanceId === id)!, facts)!,
+      async grow(to) {
+        assertLaunches(to);
+        await api.setDesired(to);
+        return to;
+      },
+      async remove({ id }) {
+        if (group.zoneRebalancing === 'active') throw new Rejected(t`AWS is rebalancing the zones of ${name}`);
+        await api.terminate(id);
+      },
+      async setFloor(to) {
+        assertLaunches(to);
+        await moveFloor(api, facts.group, to);
+      },
+    };
+  }
+
+  async check(signal: AbortSignal): Promise<Finding[]> {
+    const findings: Finding[] = [];
+    const fail = (what: string, fix: string) => (error: Error) => void findings.push({ result: 'FAIL', what, says: error.message, fix });
+    const facts = await this.#readAll(signal, (error, name) => fail(name, t`correct the group, or remove it from groups`)(error));
+    for (const one of facts)
+      findings.push(...(await checkGroup(one, new GroupApi(this.#clients, one.group.AutoScalingGroupName!, signal))));
+    const ids = facts.flatMap(({ group }) => group.Instances?.[0]?.InstanceId ?? []);
+    const needs = t`docs/engines/${'aws'}.md lists what it needs`;
+    await this.#machines.read(ids, facts.flatMap(({ group }) => typesOf(group)), signal).catch(fail('EC2', needs));
+    await this.#notices?.peek(0, signal).then(
+      () => findings.push({ result: 'ok', what: 'SQS', says: this.#settings.interruptionQueue!, fix: null }),
+      fail('SQS', needs),
+    );
+    return findings;
+  }
+}
+
+/** Those that it runs, and those that it may launch instead. */
+function typesOf({ Instances = [], MixedInstancesPolicy }: AutoScalingGroup): string[] {
+  const overrides = MixedInstancesPolicy?.LaunchTemplate?.Overrides ?? [];
+  return [...Instances, ...overrides].flatMap(({ InstanceType }) => InstanceType ?? []);
+}
+
+/** In an order that keeps the owner's minimum, wherever it is interrupted. */
+async function moveFloor(api: GroupApi, group: AutoScalingGroup, to: number): Promise<void> {
+  const owner = ownerFloorOf(group);
+  await api.setFloorTag(floorTag(owner, [group.MinSize!, to])).catch(({ message }: Error) => {
+    throw new Rejected(message);
+  });
+  await api.setMin(to);
+  // If this fails, the first tag still gives the right minimum.
+  await api.setFloorTag(to === owner ? null : floorTag(owner, [to])).catch(() => {});
+}

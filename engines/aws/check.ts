@@ -1,0 +1,26 @@
+import type { Finding } from '../../agent/integration.ts';
+import { t } from '../../model/words/language.ts';
+import { isSuspended } from './activities.ts';
+import type { GroupApi } from './auto-scaling.ts';
+import { autoscalerOf, type GroupFacts, nodeGroupOf } from './group.ts';
+
+/** What `doctor` says of one group. */
+export async function checkGroup(facts: GroupFacts, api: GroupApi): Promise<Finding[]> {
+  const { id: what, desired, min, max, failure } = nodeGroupOf(facts);
+  const findings: Finding[] = [];
+  const ok = (says: string) => findings.push({ result: 'ok', what, says, fix: null });
+  const warn = (says: string, fix: string) => findings.push({ result: 'WARN', what, says, fix });
+  const denied = ({ message }: Error) => void warn(message, t`docs/engines/${'aws'}.md lists what it needs`);
+  ok(t`${desired} instances desired, between ${min} and ${max}`);
+  const autoscaler = autoscalerOf(facts);
+  if (autoscaler !== null) ok(t`${autoscaler} owns the count; the agent only moves the minimum size`);
+  for (const process of ['Launch', 'Terminate'].filter((one) => isSuspended(facts.group, one)))
+    warn(t`the process ${process} is suspended`, `aws autoscaling resume-processes --scaling-processes ${process} --auto-scaling-group-name ${what}`);
+  if (facts.group.NewInstancesProtectedFromScaleIn && autoscaler === null)
+    warn(t`new instances have scale-in protection, so the agent cannot remove them`, t`turn it off for the group`);
+  if (failure) warn(t`the last launch failed: ${failure.detail}`, t`see the group’s activity history`);
+  if (await api.isRefreshing().catch(denied)) ok(t`an instance refresh is in progress`);
+  for (const hook of (await api.hooks().catch(denied)) ?? [])
+    ok(t`lifecycle hook ${hook.LifecycleHookName} may delay ${hook.LifecycleTransition} by ${hook.HeartbeatTimeout} s`);
+  return findings;
+}

@@ -1,0 +1,106 @@
+import { AutoScalingClient } from '@aws-sdk/client-auto-scaling';
+import { EC2Client } from '@aws-sdk/client-ec2';
+import { SQSClient } from '@aws-sdk/client-sqs';
+import { fixOf, outboundErrorIn } from '../../collectors/outbound/error.ts';
+import type { ClientSettings } from '../../collectors/outbound/settings.ts';
+import { OutboundHttp, unlessAborted } from '../../collectors/outbound-http.ts';
+import { t } from '../../model/words/language.ts';
+import { Rejected } from '../cloud-actuator.ts';
+import type { CloudContext } from '../cloud-provider.ts';
+import { safeLine } from '../error-text.ts';
+import { callBudgetUsedUp } from '../rest.ts';
+import type { Settings } from './settings.ts';
+
+interface SdkRequest {
+  readonly protocol: string;
+  readonly hostname: string;
+  readonly port?: number;
+  readonly path: string;
+  readonly query?: Record<string, string>;
+  readonly method: string;
+  readonly headers: Record<string, string>;
+  readonly body?: string | Uint8Array;
+}
+
+/** The SDK's own requests for credentials, to STS or SSO, come without a deadline. */
+const requestTimeoutMs = 30_000;
+
+/** Gives the SDK the agent's proxy rules, CAs and size limit, and errors that say whether a request may have arrived. */
+function requestHandler(client: ClientSettings) {
+  const http = new OutboundHttp({ ...client, timeout: requestTimeoutMs });
+  return {
+    async handle(request: SdkRequest, { abortSignal }: { readonly abortSignal?: unknown } = {}) {
+      const { protocol, hostname, port, path, query, method, headers, body } = request;
+      const url = new URL(`${protocol}//${hostname}${port ? `:${port}` : ''}${path}`);
+      url.search = String(new URLSearchParams(query));
+      const signal = abortSignal as AbortSignal | undefined;
+      const response = await http.fetch(url, { method, headers, body, signal });
+      const { status: statusCode } = response;
+      return { response: { statusCode, headers: Object.fromEntries(response.headers), body: await response.bytes() } };
+    },
+  };
+}
+
+type Send<Output> = (options: { abortSignal: AbortSignal }) => Promise<Output>;
+
+/** The SDK's clients, which never retry: a repeated termination would lower the count twice. */
+export class Clients {
+  readonly autoScaling: AutoScalingClient;
+  readonly ec2: EC2Client;
+  readonly sqs: SQSClient;
+  readonly #calls: CloudContext['calls'];
+
+  constructor({ region, profile, endpoint, proxy, caFile }: Settings, { pathOf, calls }: CloudContext) {
+    const ca = caFile ?? process.env.AWS_CA_BUNDLE;
+    const config = {
+      region,
+      maxAttempts: 1,
+      requestHandler: requestHandler({ proxy: proxy ?? null, caFile: ca ? pathOf(ca) : null }),
+      ...(profile && { profile }),
+      ...(endpoint && { endpoint }),
+    };
+    this.autoScaling = new AutoScalingClient(config);
+    this.ec2 = new EC2Client(config);
+    this.sqs = new SQSClient(config);
+    this.#calls = calls;
+  }
+
+  /** @param action as an IAM policy names it */
+  async read<Output>(action: string, signal: AbortSignal, send: Send<Output>): Promise<Output> {
+    if (!this.#calls.take(1)) throw new Error(callBudgetUsedUp());
+    return this.change(action, signal, send);
+  }
+
+  /** @throws Rejected where AWS has done nothing */
+  async change<Output>(action: string, signal: AbortSignal, send: Send<Output>): Promise<Output> {
+    if (signal.aborted) throw new Rejected(`${action}: ${t`the request timed out`}`);
+    // The signal alone does not end the wait for credentials.
+    return unlessAborted(send({ abortSignal: signal }), signal).catch((error) => {
+      const { text, mayHaveArrived } = signal.aborted ? { text: t`the request timed out`, mayHaveArrived: true } : explain(error);
+      throw mayHaveArrived ? new Error(`${action}: ${text}`) : new Rejected(`${action}: ${text}`);
+    });
+  }
+
+  /** Every page of a list. */
+  async pages<Page extends { NextToken?: string | undefined }>(
+    action: string,
+    signal: AbortSignal,
+    send: (token: string | undefined, options: { abortSignal: AbortSignal }) => Promise<Page>,
+  ): Promise<Page[]> {
+    const pages: Page[] = [];
+    do pages.push(await this.read(action, signal, (options) => send(pages.at(-1)?.NextToken, options)));
+    while (pages.at(-1)!.NextToken);
+    return pages;
+  }
+}
+
+function explain(error: Error & { readonly $metadata?: { readonly httpStatusCode?: number } }) {
+  const outbound = outboundErrorIn(error);
+  if (outbound !== null)
+    return { text: `${outbound.message}; ${fixOf(outbound, (key) => key, 'endpoint')}`, mayHaveArrived: outbound.mayHaveArrived };
+  if (error.name === 'CredentialsProviderError')
+    return { text: t`no AWS credentials: ${safeLine(error.message)}`, mayHaveArrived: false };
+  const status = error.$metadata?.httpStatusCode ?? 0;
+  const text = safeLine(`${error.name}${status ? ` (${status})` : ''}: ${error.message.split('\n')[0]}`);
+  return { text, mayHaveArrived: status < 400 || status >= 500 };
+}

@@ -1,0 +1,84 @@
+import type { Activity, AutoScalingGroup, Instance, ScalingPolicy } from '@aws-sdk/client-auto-scaling';
+import type { GroupMember, NodeGroup } from '../../model/node-group.ts';
+import { t } from '../../model/words/language.ts';
+import { isSuspended, launchFailureIn, startMsIn, zoneRebalancingOf } from './activities.ts';
+import { ownerFloorOf } from './floor-tag.ts';
+
+/** What Auto Scaling says of one group. */
+export interface GroupFacts {
+  readonly group: AutoScalingGroup;
+  readonly activities: readonly Activity[];
+  readonly policies: readonly ScalingPolicy[];
+  readonly isRefreshing: boolean;
+  /** The setting `autoscaled`. */
+  readonly isAutoscaled: boolean;
+}
+
+/** Why the desired capacity is not a number of instances; null where it is. */
+export function whyUncountable(group: AutoScalingGroup): string | null {
+  const { AutoScalingGroupName: name, DesiredCapacityType: unit = 'units', MixedInstancesPolicy, Instances = [] } = group;
+  if (unit !== 'units') return t`${name} measures its capacity in ${unit}, so its nodes cannot be counted`;
+  const weights = [...(MixedInstancesPolicy?.LaunchTemplate?.Overrides ?? []), ...Instances];
+  const isWeighted = weights.some(({ WeightedCapacity }) => Number(WeightedCapacity || 1) !== 1);
+  return isWeighted ? t`${name} has weighted instance types, so its nodes cannot be counted` : null;
+}
+
+/** Who else sets the desired capacity; null where nobody does. */
+export function autoscalerOf({ group, policies, isAutoscaled }: GroupFacts): string | null {
+  const keys = (group.Tags ?? []).map(({ Key = '' }) => Key);
+  if (keys.includes('eks:nodegroup-name')) return t`an EKS managed node group`;
+  if (keys.some((key) => key.startsWith('k8s.io/cluster-autoscaler/'))) return 'Cluster Autoscaler';
+  const policy = policies.find(({ Enabled }) => Enabled !== false);
+  if (policy) return t`scaling policy ${policy.PolicyName}`;
+  return isAutoscaled ? t`an autoscaler` : null;
+}
+
+/** Null for an instance that is not, or no longer, part of the desired capacity's machines. */
+function stateOf({ LifecycleState = 'InService' }: Instance): GroupMember['state'] | null {
+  if (/^(Warmed|Detach|Terminated)/.test(LifecycleState)) return null;
+  if (LifecycleState.startsWith('Terminating')) return 'terminating';
+  return LifecycleState.startsWith('Pending') ? 'starting' : 'running';
+}
+
+/** The API would terminate most of these: scale-in protection, for one, binds only the group's own choice. */
+export function whyProtected(instance: Instance, { group, isRefreshing }: GroupFacts): string | null {
+  if (instance.ProtectedFromScaleIn) return t`it has scale-in protection`;
+  if (stateOf(instance) === 'running' && instance.LifecycleState !== 'InService')
+    return t`its lifecycle state is ${instance.LifecycleState}`;
+  if (isSuspended(group, 'Terminate')) return t`the process ${'Terminate'} is suspended`;
+  return isRefreshing ? t`an instance refresh is in progress` : null;
+}
+
+function membersOf(facts: GroupFacts): GroupMember[] {
+  return (facts.group.Instances ?? []).flatMap((instance) => {
+    const { InstanceId: id, AvailabilityZone: zone = null } = instance;
+    const state = stateOf(instance);
+    if (state === null || id === undefined) return [];
+    const isProtected = whyProtected(instance, facts) !== null;
+    return { id, names: [id], zone, state, createdAtMs: null, ...(isProtected && { isProtected }) };
+  });
+}
+
+export function nodeGroupOf(facts: GroupFacts): NodeGroup {
+  const { group, activities } = facts;
+  const { DesiredCapacity: desired = 0, Instances = [] } = group;
+  const counted = Instances.filter(({ LifecycleState = '' }) => /^(Pending|InService|Replacing|RootVolume)/.test(LifecycleState));
+  const failure = launchFailureIn(activities, counted.length < desired);
+  const zoneRebalancing = zoneRebalancingOf(group, activities, counted.length > desired);
+  return {
+    id: group.AutoScalingGroupName!,
+    control: autoscalerOf(facts) === null ? { by: 'agent' } : { by: 'floor', ownerFloor: ownerFloorOf(group) },
+    desired,
+    min: group.MinSize ?? 0,
+    max: group.MaxSize ?? null,
+    nodeSize: null,
+    zones: group.AvailabilityZones ?? [],
+    quotaLeft: null,
+    pricePerHour: null,
+    startMs: startMsIn(activities),
+    ...(zoneRebalancing && { zoneRebalancing }),
+    canPark: false,
+    ...(failure && { failure }),
+    members: membersOf(facts),
+  };
+}

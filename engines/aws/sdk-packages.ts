@@ -1,0 +1,19 @@
+import { t } from '../../model/words/language.ts';
+
+/** Optional peer dependencies. */
+export const sdkPackages = ['@aws-sdk/client-auto-scaling', '@aws-sdk/client-ec2', '@aws-sdk/client-sqs'];
+
+/** Finds them without loading them. @throws Error with the command that installs them */
+export function assertSdkInstalled(resolve = (name: string) => import.meta.resolve(name)): void {
+  const missing = sdkPackages.filter((name) => {
+    try {
+      return !resolve(name);
+    } catch {
+      return true;
+    }
+  });
+  if (missing.length > 0)
+    throw new Error(
+      t`the AWS SDK is not installed; run npm install --global ${missing.join(' ')}, or build the image with --aws (docs/install.md)`,
+    );
+}

@@ -1,0 +1,42 @@
+import type { Finding } from '../../agent/integration.ts';
+import type { NodeGroup } from '../../model/node-group.ts';
+import { t } from '../../model/words/language.ts';
+import type { Server } from './nova.ts';
+import type { Login } from './session.ts';
+
+export function checkLogin({ profile, token }: Login, minor: number): Finding[] {
+  const roles = token.roles.map(({ name }) => name);
+  const says = t`project ${token.project.name}, roles ${roles.join(', ')}, microversion 2.${minor}`;
+  const findings: Finding[] = [{ result: 'ok', what: 'API', says, fix: null }];
+  const warn = (text: string, fix: string) => findings.push({ result: 'WARN', what: 'API', says: text, fix });
+  if (!roles.some((role) => /^_?(member|manager|admin)_?$/i.test(role)))
+    warn(t`Nova’s default policy lets these roles change no server`, t`grant the role member in the project`);
+  if (profile.isInsecure) warn(t`certificates are verified, although the credentials turn that off`, t`set caFile`);
+  return findings;
+}
+
+interface Facts {
+  /** Those that are available. */
+  readonly zones: readonly string[];
+  readonly templateError: string | null;
+  readonly servers: readonly Server[];
+}
+
+export function checkGroup(group: NodeGroup, { zones, templateError, servers }: Facts): Finding[] {
+  const { id: what, desired, max, quotaLeft } = group;
+  const findings: Finding[] = [];
+  const add = (result: Finding['result'], says: string, fix: string | null) => findings.push({ result, what, says, fix });
+  add('ok', t`${desired} servers, at most ${max}`, null);
+  if (templateError !== null) add('FAIL', templateError, t`correct the group’s template`);
+  for (const zone of group.zones.filter((one) => !zones.includes(one)))
+    add('FAIL', t`zone ${zone} is not available`, t`set template.zones to some of: ${zones.join(', ')}`);
+  if (quotaLeft !== null && desired + quotaLeft < max!)
+    add('WARN', t`the quota has room for ${quotaLeft} more servers`, t`raise the project’s quota, or lower max`);
+  if (servers.length > 0 && servers.every(({ host_status }) => host_status === undefined))
+    add(
+      'WARN',
+      t`Nova does not show host_status, so a compute host that is down may go unnoticed`,
+      t`allow the policy ${'os_compute_api:servers:show:host_status:unknown-only'} in Nova`,
+    );
+  return findings;
+}

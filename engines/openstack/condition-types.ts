@@ -1,0 +1,20 @@
+import type { ConditionType } from '../../model/condition.ts';
+import { phrase } from '../../model/words/language.ts';
+
+export const computeHostDown: ConditionType = {
+  id: 'compute-host-down',
+  title: phrase('A compute host of * is down'),
+  layer: 'zone',
+  severity: 3,
+  holdDownMs: 60_000,
+};
+
+export const serverNotActive: ConditionType = {
+  id: 'server-not-active',
+  title: phrase('A server of * is not active'),
+  layer: 'node',
+  severity: 3,
+  holdDownMs: 300_000,
+};
+
+export const conditionTypes = [computeHostDown, serverNotActive];

@@ -1,0 +1,23 @@
+import type { Integration } from '../../agent/integration.ts';
+import { phrase } from '../../model/words/language.ts';
+import { cloudIntegration } from '../cloud-provider.ts';
+import { conditionTypes } from './condition-types.ts';
+import { type Settings, settings } from './settings.ts';
+
+export const openstackIntegration: Integration<typeof settings> = {
+  means: phrase('groups of OpenStack servers, as node capacity'),
+  needs: phrase('Keystone v3 credentials with the role `member` in the project, and Nova with microversion 2.52'),
+  settings,
+  example: {
+    cloud: 'production',
+    groups: [
+      { id: 'workers', tag: 'workers', max: 10, template: { flavor: 'm1.large', image: 'worker', networks: 'auto' } },
+    ],
+  },
+  conditions: conditionTypes,
+  ...cloudIntegration(
+    'openstack',
+    ['node-group.grow', 'node-group.remove-node', 'node-group.park-node', 'node-group.unpark-node'],
+    async (given: Settings, context) => new (await import('./openstack.ts')).OpenStack(given, context),
+  ),
+};

@@ -1,0 +1,89 @@
+import type { Condition, ConditionType } from '../../model/condition.ts';
+import type { ActionId } from '../../model/entity.ts';
+import type { GroupMember, LaunchFailure } from '../../model/node-group.ts';
+import { type Statement, templated } from '../../model/statement.ts';
+import { phrase } from '../../model/words/language.ts';
+import { launchCauseOf } from '../cloud-provider.ts';
+import { safeLine } from '../error-text.ts';
+import { computeHostDown, serverNotActive } from './condition-types.ts';
+import type { Flavor, Limits, Server } from './nova.ts';
+
+const actionPrefix = 'homeostat:';
+export const actionTag = (actionId: ActionId): string => actionPrefix + actionId;
+
+export function launchFailureOf(text: string): LaunchFailure {
+  const cause = launchCauseOf(text, {
+    quota: /quota|over a limit|LimitExceeded|maximum number of \w+( allowed \(\d+\))? exceeded/i,
+    capacity: /no valid host|exhausted all hosts|insufficient compute resources|no more IP addresses/i,
+  });
+  return { cause, detail: safeLine(text) };
+}
+
+/** Its servers stay ACTIVE, whether or not they run. */
+export const isHostDown = ({ host_status }: Server): boolean => host_status === 'DOWN' || host_status === 'UNKNOWN';
+
+/** One that has ever run is never `failed`, even if it is off or in ERROR: its disk may hold data, so it needs a drain. */
+export function stateOf(server: Server): GroupMember['state'] {
+  const task = server['OS-EXT-STS:task_state'] ?? '';
+  if (/^(soft-)?deleting$/.test(task)) return 'terminating';
+  if (task.startsWith('shelving')) return 'parked';
+  if (server.status.startsWith('SHELVED')) return task === '' ? 'parked' : 'starting';
+  if (server.status === 'BUILD') return 'starting';
+  return server.status === 'ERROR' && server['OS-SRV-USG:launched_at'] === null ? 'failed' : 'running';
+}
+
+export function memberOf(server: Server): GroupMember {
+  const state = stateOf(server);
+  const createdBy = server.tags.find((tag) => /^homeostat:D-\d+\.\d+$/.test(tag))?.slice(actionPrefix.length);
+  const addresses = Object.values(server.addresses).flatMap((ports) => ports.map(({ addr }) => addr));
+  return {
+    id: server.id,
+    names: [server.name, ...addresses],
+    zone: server['OS-EXT-AZ:availability_zone'] || null,
+    state,
+    createdAtMs: server.created,
+    ...(createdBy && { createdBy: createdBy as ActionId }),
+    // With its host down, Nova would delete the record and leave the machine running.
+    ...((server.locked || isHostDown(server)) && { isProtected: true }),
+    ...(state === 'failed' && { failure: launchFailureOf(server.fault?.message ?? 'ERROR') }),
+  };
+}
+
+/** How many more servers of a flavor fit; null where nothing is limited. */
+export function quotaLeftOf(limits: Limits, { vcpus, ram }: Flavor): number | null {
+  const resources = [
+    [limits.maxTotalInstances, limits.totalInstancesUsed, 1],
+    [limits.maxTotalCores, limits.totalCoresUsed, vcpus],
+    [limits.maxTotalRAMSize, limits.totalRAMUsed, ram],
+  ] as const;
+  const fitting = resources.flatMap(([max, used, each]) => (max < 0 || each <= 0 ? [] : Math.floor((max - used) / each)));
+  return fitting.length === 0 ? null : Math.max(0, Math.min(...fitting));
+}
+
+/** What the states of a member cannot express. */
+export function conditionsOf(groupId: string, servers: readonly Server[]): Condition[] {
+  const condition = (type: ConditionType, key: string, server: Server, reason: string, summary: Statement): Condition => ({
+    type: type.id,
+    key: `${type.id}/${groupId}/${key}`,
+    entity: { kind: 'node-group', id: groupId },
+    explains: [],
+    object: { kind: 'Server', namespace: null, name: server.name },
+    reason,
+    summary,
+    evidence: [],
+    fix: { text: templated(phrase('Inspect the server')), command: ['openstack', 'server', 'show', server.id] },
+    confidence: 1,
+  });
+  const onDownHosts = [...Map.groupBy(servers.filter(isHostDown), ({ hostId }) => hostId)].map(([hostId, guests]) => {
+    const names = guests.map(({ name }) => name).join(', ');
+    const summary = templated(phrase('The compute host of {0} does not report to Nova; their state is unknown'), names);
+    return condition(computeHostDown, hostId, guests[0]!, guests[0]!.host_status!, summary);
+  });
+  const inactive = servers
+    .filter((server) => stateOf(server) === 'running' && /^(SHUTOFF|PAUSED|SUSPENDED|ERROR)$/.test(server.status))
+    .map((server) => {
+      const summary = templated(phrase('Server {0} is {1}, and still uses quota'), server.name, server.status);
+      return condition(serverNotActive, server.id, server, server.status, summary);
+    });
+  return [...onDownHosts, ...inactive];
+}

@@ -1,0 +1,150 @@
+import { randomBytes } from 'node:crypto';
+import type { Finding } from '../../agent/integration.ts';
+import type { ActionId } from '../../model/entity.ts';
+import type { GroupMember, NodeGroup } from '../../model/node-group.ts';
+import { t } from '../../model/words/language.ts';
+import { Rejected } from '../cloud-actuator.ts';
+import type { CloudContext, CloudProvider, CloudState, GroupControls } from '../cloud-provider.ts';
+import { checkGroup, checkLogin } from './check.ts';
+import { LaunchHistory } from './history.ts';
+import { actionTag, conditionsOf, launchFailureOf, memberOf, quotaLeftOf } from './members.ts';
+import { type Flavor, Nova, type Server } from './nova.ts';
+import { HttpRejection, Session } from './session.ts';
+import type { GroupSettings, Settings } from './settings.ts';
+import { creationOf, flavorOf } from './template.ts';
+
+const flavorsKeptMs = 600_000;
+
+/** Nova has no groups: one is the servers with a tag, and a template for more. */
+export class OpenStack implements CloudProvider {
+  readonly #groups: readonly GroupSettings[];
+  readonly #context: CloudContext;
+  readonly #session: Session;
+  readonly #nova: Nova;
+  readonly #histories: ReadonlyMap<string, LaunchHistory>;
+  #flavors: { readonly atMs: number; readonly all: readonly Flavor[] } | null = null;
+
+  constructor(settings: Settings, context: CloudContext) {
+    this.#groups = settings.groups;
+    this.#context = context;
+    this.#session = new Session(settings, context);
+    this.#nova = new Nova(this.#session);
+    this.#histories = new Map(settings.groups.map(({ id }) => [id, new LaunchHistory(this.#nova)]));
+  }
+
+  async poll(signal: AbortSignal): Promise<CloudState> {
+    await this.#nova.api(signal);
+    const [limits, flavors, lists] = await Promise.all([
+      this.#nova.limits(signal),
+      this.#knownFlavors(signal),
+      Promise.all(this.#groups.map((group) => this.#serversOf(group, signal))),
+      this.#nova.assertCellsUp(signal),
+    ]);
+    const problems: string[] = [];
+    const groups = this.#groups.map(async (settings, index): Promise<NodeGroup> => {
+      const launches = await this.#histories.get(settings.id)!.read(lists[index]!, signal);
+      const group = { ...groupOf(settings, lists[index]!), ...launches };
+      try {
+        const flavor = flavorOf(settings.template, flavors);
+        const nodeSize = { cpuCores: flavor.vcpus, memoryBytes: flavor.ram * 2 ** 20 };
+        return { ...group, nodeSize, quotaLeft: quotaLeftOf(limits, flavor) };
+      } catch (error) {
+        problems.push(`${settings.id}: ${(error as Error).message}`);
+        return group;
+      }
+    });
+    const conditions = this.#groups.flatMap(({ id }, index) => conditionsOf(id, lists[index]!));
+    return { groups: await Promise.all(groups), conditions, problems };
+  }
+
+  async #serversOf({ id, tag }: GroupSettings, signal: AbortSignal): Promise<Server[]> {
+    const servers = await this.#nova.servers(tag, signal);
+    this.#histories.get(id)!.noteFullZones(servers, this.#context.clock.nowMs());
+    return servers;
+  }
+
+  async #knownFlavors(signal: AbortSignal): Promise<readonly Flavor[]> {
+    const atMs = this.#context.clock.nowMs();
+    if (this.#flavors === null || atMs - this.#flavors.atMs > flavorsKeptMs)
+      this.#flavors = { atMs, all: await this.#nova.flavors(signal) };
+    return this.#flavors.all;
+  }
+
+  async #creationOf({ template }: GroupSettings, signal: AbortSignal) {
+    const flavors = await this.#knownFlavors(signal);
+    return creationOf(template, { session: this.#session, flavors, pathOf: this.#context.pathOf, signal });
+  }
+
+  async control(groupId: string, signal: AbortSignal): Promise<GroupControls> {
+    const settings = this.#groups.find(({ id }) => id === groupId);
+    if (settings === undefined) throw new Error(t`${groupId} is not among the configured groups`);
+    await this.#nova.api(signal);
+    const [servers] = await Promise.all([this.#serversOf(settings, signal), this.#nova.assertCellsUp(signal)]);
+    const group = groupOf(settings, servers);
+    const pathOf = ({ id }: GroupMember) => `/servers/${encodeURIComponent(id)}`;
+    return {
+      group,
+      whyProtected: ({ id }) =>
+        servers.find((server) => server.id === id)!.locked ? t`the server is locked` : t`its compute host is down`,
+      createdBy: (actionId) => servers.filter(({ tags }) => tags.includes(actionTag(actionId))).length,
+      grow: this.#creator(settings, group, signal),
+      remove: (member) => this.#nova.change('DELETE', pathOf(member), null, signal),
+      park: (member) => this.#nova.change('POST', `${pathOf(member)}/action`, { shelve: null }, signal),
+      unpark: (member) => this.#nova.change('POST', `${pathOf(member)}/action`, { unshelve: null }, signal),
+    };
+  }
+
+  /** One server a request: with `min_count`, all would go to one zone, and fail together. */
+  #creator(settings: GroupSettings, group: NodeGroup, signal: AbortSignal): GroupControls['grow'] {
+    const { id, tag, template } = settings;
+    const used = group.members.filter(({ state }) => /^(starting|running)$/.test(state)).map(({ zone }) => zone);
+    let count = group.desired;
+    let creation: Awaited<ReturnType<typeof creationOf>> | undefined;
+    return async (_to: number, actionId: ActionId) => {
+      creation ??= await this.#creationOf(settings, signal).catch(({ message }: Error) => {
+        throw new Rejected(message, 'creation-failed');
+      });
+      const zone = this.#histories.get(id)!.zoneFor(template.zones, used, this.#context.clock.nowMs());
+      const name = `${id}-${randomBytes(4).toString('hex')}`;
+      const server = { ...creation.server, name, tags: [tag, actionTag(actionId)], availability_zone: zone };
+      await this.#nova.change('POST', '/servers', { ...creation, server }, signal).catch((error) => {
+        throw error instanceof HttpRejection ? new Rejected(error.message, launchFailureOf(error.message).cause) : error;
+      });
+      used.push(zone ?? null);
+      count += 1;
+      return count;
+    };
+  }
+
+  async check(signal: AbortSignal): Promise<Finding[]> {
+    const { groups } = await this.poll(signal);
+    const zones = await this.#nova.zones(signal);
+    const ofGroups = this.#groups.map(async (settings, index) => {
+      const templateError = await this.#creationOf(settings, signal).then(
+        () => null,
+        ({ message }: Error) => message,
+      );
+      return checkGroup(groups[index]!, { zones, templateError, servers: await this.#serversOf(settings, signal) });
+    });
+    const findings = (await Promise.all(ofGroups)).flat();
+    return [...checkLogin(await this.#session.login(signal), (await this.#nova.api(signal)).minor), ...findings];
+  }
+}
+
+function groupOf({ id, min, max, template }: GroupSettings, servers: readonly Server[]): NodeGroup {
+  const members = servers.map(memberOf);
+  return {
+    id,
+    control: { by: 'agent' },
+    desired: members.filter(({ state }) => state !== 'terminating').length,
+    min,
+    max,
+    nodeSize: null,
+    zones: template.zones,
+    quotaLeft: null,
+    pricePerHour: null,
+    startMs: null,
+    canPark: true,
+    members,
+  };
+}

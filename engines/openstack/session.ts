@@ -1,0 +1,152 @@
+import { z } from 'zod';
+import { jsonIn } from '../../collectors/outbound/answers.ts';
+import { fixOf, OutboundError } from '../../collectors/outbound/error.ts';
+import { OutboundHttp, type OutboundRequest } from '../../collectors/outbound-http.ts';
+import { t } from '../../model/words/language.ts';
+import { Rejected } from '../cloud-actuator.ts';
+import type { CloudContext } from '../cloud-provider.ts';
+import { safeLine } from '../error-text.ts';
+import { callBudgetUsedUp } from '../rest.ts';
+import { type Profile, readProfile } from './profile.ts';
+import type { Settings } from './settings.ts';
+
+const tokenBody = z.object({
+  token: z.object({
+    issued_at: z.string(),
+    expires_at: z.string(),
+    project: z.object({ name: z.string() }),
+    roles: z.array(z.object({ name: z.string() })).default([]),
+    catalog: z
+      .array(
+        z.object({
+          type: z.string(),
+          endpoints: z.array(z.object({ interface: z.string(), region_id: z.string().nullish(), url: z.string() })),
+        }),
+      )
+      .default([]),
+  }),
+});
+
+export interface Login {
+  readonly profile: Profile;
+  readonly secret: string;
+  readonly token: z.output<typeof tokenBody>['token'];
+  readonly renewAtMs: number;
+}
+
+export type Service = 'compute' | 'image';
+
+/** The service has answered with a 4xx. */
+export class HttpRejection extends Rejected {
+  readonly status: number;
+
+  constructor(message: string, status: number) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/** Keystone can lock an account after a few failed logins, so credentials that it rejected are not tried at every poll. */
+const retryLoginMs = 300_000;
+
+/** A Keystone token, renewed before it expires, and the requests that carry it. */
+export class Session {
+  readonly #settings: Settings;
+  readonly #context: CloudContext;
+  #login: Login | null = null;
+  #rejected: { readonly credentials: string; readonly atMs: number; readonly error: Error } | null = null;
+
+  constructor(settings: Settings, context: CloudContext) {
+    this.#settings = settings;
+    this.#context = context;
+  }
+
+  async login(signal: AbortSignal): Promise<Login> {
+    const { clock, pathOf } = this.#context;
+    if (this.#login && clock.nowMs() < this.#login.renewAtMs) return this.#login;
+    const profile = await readProfile(this.#settings, pathOf);
+    const [url, body, atMs] = [`${profile.authUrl}/auth/tokens`, JSON.stringify({ auth: profile.auth }), clock.nowMs()];
+    const rejected = this.#rejected;
+    if (rejected?.credentials === url + body && atMs - rejected.atMs < retryLoginMs) throw rejected.error;
+    const response = await exchange(profile, url, { method: 'POST', body, signal }).catch((error) => {
+      if (error instanceof HttpRejection && error.status === 401) this.#rejected = { credentials: url + body, atMs, error };
+      throw error;
+    });
+    const { token } = await bodyOf(response, tokenBody);
+    // By its lifetime, since Keystone's clock is not ours.
+    const renewAtMs = atMs + 0.8 * (Date.parse(token.expires_at) - Date.parse(token.issued_at));
+    this.#login = { profile, token, renewAtMs, secret: response.headers.get('x-subject-token') ?? '' };
+    return this.#login;
+  }
+
+  /** Without a trailing slash. */
+  async endpoint(service: Service, signal: AbortSignal): Promise<string> {
+    const { profile, token } = await this.login(signal);
+    const override = profile.overrides[service];
+    if (override) return override.replace(/\/+$/, '');
+    const offered = token.catalog.filter(({ type }) => type === service).flatMap(({ endpoints }) => endpoints);
+    const matching = offered.filter(
+      (one) => one.interface === profile.interface && (!profile.region || one.region_id === profile.region),
+    );
+    if (new Set(matching.map(({ region_id }) => region_id)).size === 1) return matching[0]!.url.replace(/\/+$/, '');
+    const choices = offered.map((one) => `${one.region_id}/${one.interface}`).join(', ') || '-';
+    throw new Error(t`set region and interface to one ${service} endpoint of the catalog, which has: ${choices}`);
+  }
+
+  async get<Shape extends z.ZodType>(url: string, shape: Shape, request: Request): Promise<z.output<Shape>> {
+    if (!this.#context.calls.take(1)) throw new Error(callBudgetUsedUp());
+    return bodyOf(await this.send(url, request), shape);
+  }
+
+  /** @throws Rejected where the service has done nothing */
+  async send(url: string, request: Request): Promise<Response> {
+    const attempt = async () => {
+      const { profile, secret } = await this.login(request.signal).catch(({ message }: Error) => {
+        throw new Rejected(message);
+      });
+      return exchange(profile, url, { ...request, headers: { ...request.headers, 'x-auth-token': secret } });
+    };
+    return attempt().catch((error) => {
+      if (!(error instanceof HttpRejection && error.status === 401)) throw error;
+      // The token was revoked. A request that was not authenticated has done nothing, so it may be repeated.
+      this.#login = null;
+      return attempt();
+    });
+  }
+}
+
+interface Request {
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string | undefined;
+  readonly signal: AbortSignal;
+}
+
+async function exchange({ client }: Profile, url: string, request: Request & OutboundRequest): Promise<Response> {
+  const { origin, pathname } = new URL(url);
+  if (request.signal.aborted) throw new Rejected(`${origin}: ${t`the request timed out`}`);
+  const headers = { accept: 'application/json', 'content-type': 'application/json', ...request.headers };
+  const response = await new OutboundHttp(client).fetch(url, { ...request, headers }).catch((error) => {
+    if (!(error instanceof OutboundError)) throw error;
+    const message = `${origin}: ${error.message}; ${fixOf(error, (key) => key, 'clouds.yaml')}`;
+    throw error.mayHaveArrived ? new Error(message) : new Rejected(message);
+  });
+  if (response.ok) return response;
+  const message = t`${origin}${pathname} answers ${response.status}: ${faultIn(await response.text())}`;
+  throw response.status < 500 ? new HttpRejection(message, response.status) : new Error(message);
+}
+
+/** Errors come as `{"forbidden": {"message": ...}}`, under a key that depends on the status. */
+function faultIn(text: string): string {
+  const [fault] = Object.values(jsonIn(text) ?? {}) as ({ message?: unknown } | null)[];
+  return safeLine(typeof fault?.message === 'string' ? fault.message : text);
+}
+
+async function bodyOf<Shape extends z.ZodType>(response: Response, shape: Shape): Promise<z.output<Shape>> {
+  const read = shape.safeParse(jsonIn(await response.text()));
+  if (read.success) return read.data;
+  const { path, message } = read.error.issues[0]!;
+  throw new Error(
+    t`the response of ${response.url}${''} is not what ${'OpenStack'} returns (${path.join('.') || t`all of it`}: ${message}); check the address and the version`,
+  );
+}

@@ -1,0 +1,159 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import type { NodeGroup } from '../../model/node-group.ts';
+import { type CloudFixture, cloudContracts } from '../contract/cloud-contracts.ts';
+import { canRun } from '../servers/availability.ts';
+import { openCloud } from '../servers/cloud-driver.ts';
+import { examined } from '../servers/examined.ts';
+import { type LossyProxy, lossyProxy } from '../servers/lossy-proxy.ts';
+import { createProject, nova, novaOrigin, startStack } from '../servers/openstack/stack.ts';
+import { freePort, siteOf, startAgent } from './fixture/agent.ts';
+import { siteWith } from './fixture/site-with.ts';
+import { until } from './fixture/until.ts';
+
+let stack: Awaited<ReturnType<typeof startStack>>;
+let project: Awaited<ReturnType<typeof createProject>>;
+let proxy: LossyProxy;
+let contract: CloudFixture;
+
+function settingsOf(id: string, cloud = 'password', more = {}) {
+  const { name, cloudsFile } = project;
+  const template = { flavor: `${name}-small`, image: name, networks: 'none', zones: ['nova'], ...more };
+  return { cloud, cloudsFile, interval: '1s', groups: [{ id, tag: `${name}-${id}`, max: 5, template }] };
+}
+
+async function open(id: string, cloudName?: string, template?: object) {
+  const cloud = await openCloud('openstack', settingsOf(id, cloudName, template));
+  const reaches = (...states: string[]) => {
+    const probe = async () => {
+      const group: NodeGroup = await cloud.group(id);
+      return `${group.members.map(({ state }) => state).sort()}` === `${states}` && group;
+    };
+    return until(`${id} is ${states}`, 180_000, probe, () => '', 1_500);
+  };
+  return { ...cloud, reaches, run: (verb: string, params: object) => cloud.act(id, verb, params) };
+}
+
+const isCreation = ({ method, path }: { method: string; path: string }) => method === 'POST' && path.endsWith('/servers');
+const order = (id: string, action: string) => project.member('POST', `${nova}/servers/${id}/action`, { [action]: null });
+
+describe.runIf(canRun('openstack'))('real Keystone, Nova, Placement and Glance', () => {
+  beforeAll(async () => {
+    stack = await startStack();
+    proxy = await lossyProxy(novaOrigin);
+    project = await createProject(stack.folder, proxy.url);
+  }, 1_800_000);
+  beforeEach(() => {
+    proxy.meddle = (_, forward) => forward();
+    proxy.seen.length = 0;
+  });
+  afterAll(async () => {
+    proxy.close();
+    try {
+      const { servers } = await project.member('GET', `${nova}/servers`);
+      for (const { id } of servers) await project.admin('DELETE', `${nova}/servers/${id}`);
+    } finally {
+      stack.stop();
+    }
+  });
+
+  test('grows, parks, wakes, and removes a server by name unless it is locked or foreign', async () => {
+    const { run, reaches } = await open('life', 'password', { userDataFile: import.meta.filename, metadata: { a: 'b' } });
+    const growth = await run('grow', { to: 2 });
+    expect(growth.status, growth.detail).toBe('ok');
+    const group = await reaches('running', 'running');
+    expect(group).toMatchObject({ desired: 2, quotaLeft: 48, startMs: expect.any(Number), nodeSize: { cpuCores: 1 } });
+    expect(group.members[0]).toMatchObject({ createdBy: growth.actionId, zone: 'nova' });
+    const [member, other] = group.members.map(({ id }) => id) as [string, string];
+    expect(await run('park-node', { member })).toMatchObject({ status: 'ok' });
+    const status = async () => (await project.member('GET', `${nova}/servers/${member}`)).server.status;
+    await until('offloaded', 120_000, async () => (await status()) === 'SHELVED_OFFLOADED', () => '', 1_500);
+    expect(await reaches('parked', 'running')).toMatchObject({ desired: 2, quotaLeft: 48 });
+    expect(await run('unpark-node', { member })).toMatchObject({ status: 'ok' });
+    expect((await reaches('running', 'running')).failure).toBeUndefined();
+    await order(other, 'lock');
+    expect((await run('remove-node', { member: other })).detail).toMatch(/is locked/);
+    expect((await (await open('foreign')).run('remove-node', { member })).detail).toMatch(/not a member/);
+    expect(await run('remove-node', { member })).toMatchObject({ status: 'ok' });
+    expect((await reaches('running')).members[0]!.id).toBe(other);
+    expect(await examined('openstack', settingsOf('life'), 60_000)).toMatch(/^ok project .* microversion 2.69\nok 1 servers.*\nWARN .*host_status/);
+  });
+
+  test('names no valid host, which uses quota, and then an exceeded quota', async () => {
+    const { run, reaches, group } = await open('huge', 'password', { flavor: `${project.name}-huge` });
+    await project.quota(51 - (await group('huge')).quotaLeft!);
+    const growth = await run('grow', { to: 2 }).finally(() => project.quota(50));
+    expect(growth).toMatchObject({ status: 'partial', cause: 'quota-exceeded' });
+    const [failed] = (await reaches('failed')).members;
+    expect(failed!.failure).toMatchObject({ cause: 'no-capacity', detail: expect.stringMatching(/No valid host/) });
+    expect(await run('remove-node', { member: failed!.id })).toMatchObject({ status: 'ok' });
+    await reaches();
+  });
+
+  test('a daemon that is killed in the middle of a grow creates no server twice', async () => {
+    const made = await siteWith({ kind: 'openstack', ...settingsOf('killed', 'proxied') });
+    const policy = join(made.stateDir, '../policy.yaml');
+    const rules = [{ id: 'grow', effect: 'auto', actions: ['node-group.grow'], why: 'The group has a floor.' }];
+    const capacity = { mode: 'act', nodes: { mode: 'act', groups: { killed: { floor: 3, ceiling: 5, stateless: true } } } };
+    writeFileSync(policy, JSON.stringify({ version: 1, mode: 'act', rules, capacity }));
+    writeFileSync(made.config, readFileSync(made.config, 'utf8').replace(/^policy: .*/m, `policy: ${policy}`));
+    const site = siteOf(made.config, made.stateDir, policy);
+    const killed = Promise.withResolvers<void>();
+    proxy.meddle = async (request, forward) => {
+      const reply = await forward();
+      if (isCreation(request) && proxy.seen.filter(isCreation).length === 2) killed.resolve(await agent.kill());
+      return reply;
+    };
+    let agent = await startAgent(site);
+    try {
+      await agent.untilReady();
+      await site.untilRecord('action', 120_000, () => true);
+      await killed.promise;
+      agent = await startAgent(site);
+      await site.untilRecord('action', 240_000, ({ ok }) => ok === true);
+      await (await open('killed')).reaches('running', 'running', 'running');
+      expect(proxy.seen.filter(isCreation)).toHaveLength(3);
+    } finally {
+      await agent.kill();
+    }
+  }, 600_000);
+
+  describe('contracts', () => {
+    beforeAll(async () => {
+      const first = await open('contract');
+      await first.run('grow', { to: 1 });
+      const { id } = (await first.reaches('running')).members[0]!;
+      let undo = '';
+      const hurt = (action: string, inverse: string) => () => {
+        undo = inverse;
+        return order(id, action);
+      };
+      const cloudsFile = join(stack.folder, 'cut-off.yaml');
+      writeFileSync(cloudsFile, readFileSync(project.cloudsFile, 'utf8').replaceAll('21531', `${await freePort()}`));
+      contract = {
+        clouds: [first, await open('contract')],
+        cutOff: await openCloud('openstack', { ...settingsOf('contract'), cloudsFile }),
+        groupId: 'contract',
+        ...{ kill: hurt('os-stop', 'os-start'), pause: hurt('pause', 'unpause'), revive: () => order(id, undo) },
+        looksDown: ({ conditions }) => conditions!.some(({ type }) => type === 'server-not-active'),
+      };
+    });
+    cloudContracts('openstack', () => contract);
+  });
+
+  test('reports a compute host that is down, and leaves its server alone', async () => {
+    const { run, reaches, part } = await open('host', 'admin');
+    await run('grow', { to: 1 });
+    const { id } = (await reaches('running')).members[0]!;
+    const { server } = await project.admin('GET', `${nova}/servers/${id}`);
+    const pid = Number(readFileSync(join(stack.folder, `${server['OS-EXT-SRV-ATTR:host']}.pid`), 'utf8'));
+    process.kill(pid, 'SIGSTOP');
+    try {
+      await until('the condition', 120_000, async () => (await part()).conditions![0]?.type === 'compute-host-down', () => '', 3_000);
+      expect((await run('remove-node', { member: id })).detail).toMatch(/compute host is down/);
+    } finally {
+      process.kill(pid, 'SIGCONT');
+    }
+  });
+});

@@ -1,0 +1,45 @@
+import type { IntegrationContext } from '../../agent/integration.ts';
+import type { ActionAnswer, ActionCall, FactsAnswer } from '../../agent/ports.ts';
+import { integrations } from '../../daemon/integrations.ts';
+import { systemTime } from '../../daemon/system-clock.ts';
+import type { ActionSpec } from '../../model/actions.ts';
+import { lastPart } from '../contract/observed.ts';
+
+export const onGroup = (id: string, verb: string, params: object) =>
+  ({ name: `node-group.${verb}`, target: { kind: 'node-group', id }, params }) as ActionSpec;
+
+let decisions = 100;
+
+/** A cloud's integration as the agent opens it, on a clock that a test can put forward. */
+export async function openCloud(kind: string, settings: object) {
+  let aheadMs = 0;
+  const clock = { nowMs: () => Date.now() + aheadMs };
+  const context = { ...systemTime, clock, calls: { take: () => true }, pathOf: (path: string) => path };
+  const integration = integrations.find((one) => one.kind === kind)!;
+  const opened = await integration.open(integration.settings.parse(settings), context as unknown as IntegrationContext);
+  if (!opened.ok) throw new Error(JSON.stringify(opened));
+  const [collector, actuator] = [opened.collector, opened.actuator!];
+  const part = async () => {
+    const answer = await new Promise<FactsAnswer>((done) => collector.readFacts({ entities: [], timeoutMs: 60_000 }, done));
+    if (!answer.ok) throw new Error(answer.message);
+    return lastPart(answer.observations)!;
+  };
+  return {
+    collector,
+    actuator,
+    clock,
+    part,
+    group: async (id: string) => (await part()).nodeGroups!.find((group) => group.id === id)!,
+    skip: (ms: number) => void (aheadMs += ms),
+    async act(id: string, verb: string, params: object) {
+      decisions += 1;
+      const spec = onGroup(id, verb, params);
+      const call: ActionCall = { actionId: `D-${decisions}.1`, incidentId: 'INC-0001', spec, epoch: 1, generation: null, timeoutMs: 50_000 };
+      const atMs = clock.nowMs();
+      const answer = await new Promise<ActionAnswer>((done) => actuator.apply(call, done));
+      const readBack = (by = actuator) => new Promise<ActionAnswer>((done) => by.readBack(call, atMs, done));
+      return { ...answer, actionId: call.actionId, readBack };
+    },
+  };
+}
+export type Cloud = Awaited<ReturnType<typeof openCloud>>;

@@ -1,0 +1,44 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+
+export interface Seen {
+  readonly method: string;
+  readonly path: string;
+  readonly body: string;
+}
+
+export interface Reply {
+  readonly status: number;
+  readonly body: string;
+  readonly headers?: Record<string, string>;
+}
+
+/** Decides what the client gets; null resets its connection. `forward` asks the server behind the proxy. */
+export type Meddler = (request: Seen, forward: () => Promise<Reply>) => Promise<Reply | null> | Reply | null;
+
+/** An HTTP server on loopback in front of another, which can lose, replace or hold back answers. */
+export async function lossyProxy(target = '') {
+  const server = createServer(async (request, response) => {
+    const seen = { method: request.method!, path: request.url!, body: await text(request) };
+    proxy.seen.push(seen);
+    const forward = async (): Promise<Reply> => {
+      const { host: _host, connection: _connection, ...headers } = request.headers as Record<string, string>;
+      const answer = await fetch(target + seen.path, { method: seen.method, headers, body: seen.body || null });
+      return { status: answer.status, body: await answer.text() };
+    };
+    const reply = await Promise.try(() => proxy.meddle(seen, forward)).catch(() => null);
+    if (reply === null) request.socket.destroy();
+    else response.writeHead(reply.status, reply.headers).end(reply.body);
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const proxy = {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    seen: [] as Seen[],
+    meddle: ((_, forward) => forward()) as Meddler,
+    close: () => server.close().closeAllConnections(),
+  };
+  return proxy;
+}
+export type LossyProxy = Awaited<ReturnType<typeof lossyProxy>>;
