@@ -165,7 +165,12 @@ async function change(spec: ActionSpec, controls: GroupControls): Promise<void> 
 }
 
 /** @param offered the actions for which the cloud's `GroupControls` have a change */
-export function cloudActuator(name: string, offered: readonly ActionName[], cloud: CloudProvider, clock: Clock): Actuator {
+export function cloudActuator(
+  name: string,
+  offered: readonly ActionName[],
+  cloud: CloudProvider,
+  clock: Clock,
+): Actuator {
   const [actions, once, cloudActions] = [new Set(offered), onceEach(), new CloudActions(cloud, clock)];
   const apply = async (call: ActionCall) =>
     actions.has(call.spec.name) ? cloudActions.apply(call) : refused(t`${name} does not support ${call.spec.name}`);

@@ -78,7 +78,12 @@ function observationsOf({ groups, conditions = [] }: CloudState, source: string,
   return [{ source, observedAtMs, kind: 'inventory', part: { nodeGroups: groups, conditions } }, ...samples];
 }
 
-function cloudCollector(name: string, cloud: CloudProvider, intervalMs: number, context: IntegrationContext): Collector {
+function cloudCollector(
+  name: string,
+  cloud: CloudProvider,
+  intervalMs: number,
+  context: IntegrationContext,
+): Collector {
   const { clock, timer } = context;
   let rounds: Repetition | null = null;
   let stopped = new AbortController();

@@ -46,5 +46,7 @@ export function zoneRebalancingOf(
 
 /** For where the refreshes themselves cannot be read: one has replaced an instance within the last hour. */
 export function showsRefresh(activities: readonly Activity[], nowMs: number): boolean {
-  return activities.some((one) => /instance refresh/i.test(one.Cause ?? '') && (!isOver(one) || nowMs - endedAtMs(one) < hourMs));
+  return activities.some(
+    (one) => /instance refresh/i.test(one.Cause ?? '') && (!isOver(one) || nowMs - endedAtMs(one) < hourMs),
+  );
 }

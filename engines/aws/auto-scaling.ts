@@ -63,7 +63,10 @@ export class GroupApi {
   }
 
   async terminate(InstanceId: string): Promise<void> {
-    const command = new TerminateInstanceInAutoScalingGroupCommand({ InstanceId, ShouldDecrementDesiredCapacity: true });
+    const command = new TerminateInstanceInAutoScalingGroupCommand({
+      InstanceId,
+      ShouldDecrementDesiredCapacity: true,
+    });
     await this.#change('TerminateInstanceInAutoScalingGroup', (options) => this.#client.send(command, options));
   }
 
@@ -94,7 +97,11 @@ export class GroupApi {
 }
 
 /** A group that does not exist is not listed. */
-export async function describeGroups(clients: Clients, names: string[], signal: AbortSignal): Promise<AutoScalingGroup[]> {
+export async function describeGroups(
+  clients: Clients,
+  names: string[],
+  signal: AbortSignal,
+): Promise<AutoScalingGroup[]> {
   const action = 'autoscaling:DescribeAutoScalingGroups';
   const pages = await clients.pages(action, signal, (NextToken, options) =>
     clients.autoScaling.send(

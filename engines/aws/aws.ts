@@ -35,11 +35,20 @@ export class Aws implements CloudProvider {
     const problems: string[] = [];
     const note = ({ message }: Error) => void problems.push(message);
     // Waiting for the queue would hold up an action.
-    const [facts] = await Promise.all([this.#readAll(signal, note), isForEffect || this.#notices?.receive(signal).catch(note)]);
+    const [facts] = await Promise.all([
+      this.#readAll(signal, note),
+      isForEffect || this.#notices?.receive(signal).catch(note),
+    ]);
     const groups = facts.map(nodeGroupOf);
     const ids = groups.flatMap(({ members }) => members.map(({ id }) => id));
     if (!isForEffect) this.#notices?.forgetOthers(ids);
-    await this.#machines.read(ids, facts.flatMap(({ group }) => typesOf(group)), signal).catch(note);
+    await this.#machines
+      .read(
+        ids,
+        facts.flatMap(({ group }) => typesOf(group)),
+        signal,
+      )
+      .catch(note);
     return { groups: groups.map((group, index) => this.#detailed(group, facts[index]!.group)), problems };
   }
 
@@ -67,9 +76,19 @@ export class Aws implements CloudProvider {
   async #factsOf(group: AutoScalingGroup, signal: AbortSignal): Promise<GroupFacts> {
     const name = group.AutoScalingGroupName!;
     const api = new GroupApi(this.#clients, name, signal);
-    const [activities, policies, refreshes] = await Promise.all([api.activities(), api.policies(), api.isRefreshing().catch(() => null)]);
+    const [activities, policies, refreshes] = await Promise.all([
+      api.activities(),
+      api.policies(),
+      api.isRefreshing().catch(() => null),
+    ]);
     const isAutoscaled = this.#settings.groups.some((one) => one.name === name && one.autoscaled);
-    return { group, activities, policies, isAutoscaled, isRefreshing: refreshes ?? showsRefresh(activities, this.#clock.nowMs()) };
+    return {
+      group,
+      activities,
+      policies,
+      isAutoscaled,
+      isRefreshing: refreshes ?? showsRefresh(activities, this.#clock.nowMs()),
+    };
   }
 
   #detailed(group: NodeGroup, described: AutoScalingGroup): NodeGroup {
@@ -83,7 +102,8 @@ export class Aws implements CloudProvider {
   }
 
   async control(name: string, signal: AbortSignal): Promise<GroupControls> {
-    if (!this.#settings.groups.some((one) => one.name === name)) throw new Error(t`${name} is not among the configured groups`);
+    if (!this.#settings.groups.some((one) => one.name === name))
+      throw new Error(t`${name} is not among the configured groups`);
     const read = async () => {
       const group = this.#usable(name, await describeGroups(this.#clients, [name], signal));
       if (group instanceof Error) throw group;
@@ -98,7 +118,8 @@ export class Aws implements CloudProvider {
     };
     return {
       group,
-      whyProtected: ({ id }) => whyProtected(facts.group.Instances!.find(({ InstanceId }) => InstanceId === id)!, facts)!,
+      whyProtected: ({ id }) =>
+        whyProtected(facts.group.Instances!.find(({ InstanceId }) => InstanceId === id)!, facts)!,
       async grow(to) {
         assertLaunches(to);
         await api.setDesired(to);
@@ -117,17 +138,28 @@ export class Aws implements CloudProvider {
 
   async check(signal: AbortSignal): Promise<Finding[]> {
     const findings: Finding[] = [];
-    const fail = (what: string, fix: string) => (error: Error) => void findings.push({ result: 'FAIL', what, says: error.message, fix });
-    const facts = await this.#readAll(signal, (error, name) => fail(name, t`correct the group, or remove it from groups`)(error));
+    const fail = (what: string, fix: string) => (error: Error) =>
+      void findings.push({ result: 'FAIL', what, says: error.message, fix });
+    const facts = await this.#readAll(signal, (error, name) =>
+      fail(name, t`correct the group, or remove it from groups`)(error),
+    );
     for (const one of facts)
       findings.push(...(await checkGroup(one, new GroupApi(this.#clients, one.group.AutoScalingGroupName!, signal))));
     const ids = facts.flatMap(({ group }) => group.Instances?.[0]?.InstanceId ?? []);
     const needs = t`docs/engines/${'aws'}.md lists what it needs`;
-    await this.#machines.read(ids, facts.flatMap(({ group }) => typesOf(group)), signal).catch(fail('EC2', needs));
-    await this.#notices?.peek(0, signal).then(
-      () => findings.push({ result: 'ok', what: 'SQS', says: this.#settings.interruptionQueue!, fix: null }),
-      fail('SQS', needs),
-    );
+    await this.#machines
+      .read(
+        ids,
+        facts.flatMap(({ group }) => typesOf(group)),
+        signal,
+      )
+      .catch(fail('EC2', needs));
+    await this.#notices
+      ?.peek(0, signal)
+      .then(
+        () => findings.push({ result: 'ok', what: 'SQS', says: this.#settings.interruptionQueue!, fix: null }),
+        fail('SQS', needs),
+      );
     return findings;
   }
 }

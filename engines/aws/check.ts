@@ -15,7 +15,10 @@ export async function checkGroup(facts: GroupFacts, api: GroupApi): Promise<Find
   const autoscaler = autoscalerOf(facts);
   if (autoscaler !== null) ok(t`${autoscaler} owns the count; the agent only moves the minimum size`);
   for (const process of ['Launch', 'Terminate'].filter((one) => isSuspended(facts.group, one)))
-    warn(t`the process ${process} is suspended`, `aws autoscaling resume-processes --scaling-processes ${process} --auto-scaling-group-name ${what}`);
+    warn(
+      t`the process ${process} is suspended`,
+      `aws autoscaling resume-processes --scaling-processes ${process} --auto-scaling-group-name ${what}`,
+    );
   if (facts.group.NewInstancesProtectedFromScaleIn && autoscaler === null)
     warn(t`new instances have scale-in protection, so the agent cannot remove them`, t`turn it off for the group`);
   if (failure) warn(t`the last launch failed: ${failure.detail}`, t`see the group’s activity history`);

@@ -76,7 +76,9 @@ export class Clients {
     if (signal.aborted) throw new Rejected(`${action}: ${t`the request timed out`}`);
     // The signal alone does not end the wait for credentials.
     return unlessAborted(send({ abortSignal: signal }), signal).catch((error) => {
-      const { text, mayHaveArrived } = signal.aborted ? { text: t`the request timed out`, mayHaveArrived: true } : explain(error);
+      const { text, mayHaveArrived } = signal.aborted
+        ? { text: t`the request timed out`, mayHaveArrived: true }
+        : explain(error);
       throw mayHaveArrived ? new Error(`${action}: ${text}`) : new Rejected(`${action}: ${text}`);
     });
   }
@@ -97,7 +99,10 @@ export class Clients {
 function explain(error: Error & { readonly $metadata?: { readonly httpStatusCode?: number } }) {
   const outbound = outboundErrorIn(error);
   if (outbound !== null)
-    return { text: `${outbound.message}; ${fixOf(outbound, (key) => key, 'endpoint')}`, mayHaveArrived: outbound.mayHaveArrived };
+    return {
+      text: `${outbound.message}; ${fixOf(outbound, (key) => key, 'endpoint')}`,
+      mayHaveArrived: outbound.mayHaveArrived,
+    };
   if (error.name === 'CredentialsProviderError')
     return { text: t`no AWS credentials: ${safeLine(error.message)}`, mayHaveArrived: false };
   const status = error.$metadata?.httpStatusCode ?? 0;

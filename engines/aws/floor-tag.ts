@@ -7,7 +7,8 @@ import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
 
 export const floorTagKey = 'homeostat:floor';
 
-export const floorTag = (owner: number, raised: readonly number[]): string => `owner=${owner} raised=${raised.join('/')}`;
+export const floorTag = (owner: number, raised: readonly number[]): string =>
+  `owner=${owner} raised=${raised.join('/')}`;
 
 /** A minimum that the tag does not list was set by the owner since, and is the owner's. */
 export function ownerFloorOf({ Tags = [], MinSize = 0 }: AutoScalingGroup): number {

@@ -16,7 +16,12 @@ export interface GroupFacts {
 
 /** Why the desired capacity is not a number of instances; null where it is. */
 export function whyUncountable(group: AutoScalingGroup): string | null {
-  const { AutoScalingGroupName: name, DesiredCapacityType: unit = 'units', MixedInstancesPolicy, Instances = [] } = group;
+  const {
+    AutoScalingGroupName: name,
+    DesiredCapacityType: unit = 'units',
+    MixedInstancesPolicy,
+    Instances = [],
+  } = group;
   if (unit !== 'units') return t`${name} measures its capacity in ${unit}, so its nodes cannot be counted`;
   const weights = [...(MixedInstancesPolicy?.LaunchTemplate?.Overrides ?? []), ...Instances];
   const isWeighted = weights.some(({ WeightedCapacity }) => Number(WeightedCapacity || 1) !== 1);
@@ -62,7 +67,9 @@ function membersOf(facts: GroupFacts): GroupMember[] {
 export function nodeGroupOf(facts: GroupFacts): NodeGroup {
   const { group, activities } = facts;
   const { DesiredCapacity: desired = 0, Instances = [] } = group;
-  const counted = Instances.filter(({ LifecycleState = '' }) => /^(Pending|InService|Replacing|RootVolume)/.test(LifecycleState));
+  const counted = Instances.filter(({ LifecycleState = '' }) =>
+    /^(Pending|InService|Replacing|RootVolume)/.test(LifecycleState),
+  );
   const failure = launchFailureIn(activities, counted.length < desired);
   const zoneRebalancing = zoneRebalancingOf(group, activities, counted.length > desired);
   return {

@@ -6,7 +6,9 @@ import { type Settings, settings } from './settings.ts';
 
 export const awsIntegration: Integration<typeof settings> = {
   means: phrase('EC2 Auto Scaling groups, as node capacity'),
-  needs: phrase('the AWS SDK, which is installed separately, and credentials with the IAM policy in docs/engines/aws.md'),
+  needs: phrase(
+    'the AWS SDK, which is installed separately, and credentials with the IAM policy in docs/engines/aws.md',
+  ),
   settings,
   example: { region: 'eu-west-1', groups: [{ name: 'workers' }] },
   ...cloudIntegration(

@@ -1,4 +1,9 @@
-import { type _InstanceType, DescribeInstancesCommand, DescribeInstanceTypesCommand, type Instance } from '@aws-sdk/client-ec2';
+import {
+  type _InstanceType,
+  DescribeInstancesCommand,
+  DescribeInstanceTypesCommand,
+  type Instance,
+} from '@aws-sdk/client-ec2';
 import type { GroupMember, NodeGroup } from '../../model/node-group.ts';
 import type { Clients } from './clients.ts';
 
@@ -24,7 +29,10 @@ export class Machines {
   async read(ids: readonly string[], types: readonly string[], signal: AbortSignal): Promise<void> {
     const present = new Set(ids);
     for (const id of this.#machines.keys()) if (!present.has(id)) this.#machines.delete(id);
-    const [newIds, newTypes] = [ids.filter((id) => !this.#machines.has(id)), types.filter((type) => !this.#sizes.has(type))];
+    const [newIds, newTypes] = [
+      ids.filter((id) => !this.#machines.has(id)),
+      types.filter((type) => !this.#sizes.has(type)),
+    ];
     await Promise.all([
       ...chunks(newIds, idsMax).map((some) => this.#readInstances(some, signal)),
       ...chunks([...new Set(newTypes)], typesMax).map((some) => this.#readTypes(some, signal)),
@@ -49,7 +57,8 @@ export class Machines {
     );
     for (const { InstanceType, VCpuInfo, MemoryInfo } of pages.flatMap((page) => page.InstanceTypes ?? [])) {
       const [cpuCores, mebibytes] = [VCpuInfo?.DefaultVCpus, MemoryInfo?.SizeInMiB];
-      if (InstanceType && cpuCores && mebibytes) this.#sizes.set(InstanceType, { cpuCores, memoryBytes: mebibytes * 2 ** 20 });
+      if (InstanceType && cpuCores && mebibytes)
+        this.#sizes.set(InstanceType, { cpuCores, memoryBytes: mebibytes * 2 ** 20 });
     }
   }
 
@@ -67,7 +76,8 @@ export class Machines {
 }
 
 function machineOf(instance: Instance): Machine {
-  const { InstanceId, PrivateDnsName, PrivateIpAddress, PublicDnsName, PublicIpAddress, Ipv6Address, LaunchTime } = instance;
+  const { InstanceId, PrivateDnsName, PrivateIpAddress, PublicDnsName, PublicIpAddress, Ipv6Address, LaunchTime } =
+    instance;
   const names = [InstanceId, PrivateDnsName, PrivateIpAddress, PublicDnsName, PublicIpAddress, Ipv6Address];
   return { names: names.filter((name): name is string => Boolean(name)), createdAtMs: LaunchTime?.getTime() ?? null };
 }

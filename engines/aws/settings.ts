@@ -28,7 +28,9 @@ export const settings = z.strictObject({
     .boolean()
     .default(true)
     .describe('a rebalance recommendation counts as an interruption, unless the group has Capacity Rebalancing'),
-  endpoint: webUrl.optional().describe('one address for all services; by default `AWS_ENDPOINT_URL`, else the region’s'),
+  endpoint: webUrl
+    .optional()
+    .describe('one address for all services; by default `AWS_ENDPOINT_URL`, else the region’s'),
   interval: pollInterval,
   proxy: outboundSettings.proxy,
   caFile: outboundSettings.caFile.describe('PEM file of a private CA, trusted as well; by default `AWS_CA_BUNDLE`'),

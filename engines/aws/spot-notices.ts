@@ -60,7 +60,9 @@ export class SpotNotices {
       MessageSystemAttributeNames: ['SentTimestamp'],
     });
     const { sqs } = this.#clients;
-    return (await this.#clients.read('sqs:ReceiveMessage', signal, (options) => sqs.send(command, options))).Messages ?? [];
+    return (
+      (await this.#clients.read('sqs:ReceiveMessage', signal, (options) => sqs.send(command, options))).Messages ?? []
+    );
   }
 
   #note({ Body = '' }: Message): void {
@@ -68,7 +70,8 @@ export class SpotNotices {
     if (data === undefined) return;
     const [id, isInterruption] = [data.detail['instance-id'], data['detail-type'] === interruption];
     const known = this.#notices.get(id);
-    if (!known || (isInterruption && !known.isInterruption)) this.#notices.set(id, { isInterruption, atMs: data.time + leadMs });
+    if (!known || (isInterruption && !known.isInterruption))
+      this.#notices.set(id, { isInterruption, atMs: data.time + leadMs });
   }
 
   async #deleteOld(messages: readonly Message[], signal: AbortSignal): Promise<void> {

@@ -25,7 +25,8 @@ interface Facts {
 export function checkGroup(group: NodeGroup, { zones, templateError, servers }: Facts): Finding[] {
   const { id: what, desired, max, quotaLeft } = group;
   const findings: Finding[] = [];
-  const add = (result: Finding['result'], says: string, fix: string | null) => findings.push({ result, what, says, fix });
+  const add = (result: Finding['result'], says: string, fix: string | null) =>
+    findings.push({ result, what, says, fix });
   add('ok', t`${desired} servers, at most ${max}`, null);
   if (templateError !== null) add('FAIL', templateError, t`correct the group’s template`);
   for (const zone of group.zones.filter((one) => !zones.includes(one)))

@@ -51,7 +51,9 @@ export class LaunchHistory {
     const [last] = await this.#actionsOf(server, signal);
     // An unshelve that began after the list was read has not failed.
     if (last?.action !== 'unshelve' || last.start_time >= Date.parse(server.updated) + 1_000) return [];
-    return [{ cause: 'no-capacity', detail: t`Nova found no host to unshelve ${server.name} on`, atMs: last.start_time }];
+    return [
+      { cause: 'no-capacity', detail: t`Nova found no host to unshelve ${server.name} on`, atMs: last.start_time },
+    ];
   }
 
   async #actionsOf({ id, updated }: Server, signal: AbortSignal): Promise<readonly ServerAction[]> {

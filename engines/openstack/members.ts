@@ -56,13 +56,21 @@ export function quotaLeftOf(limits: Limits, { vcpus, ram }: Flavor): number | nu
     [limits.maxTotalCores, limits.totalCoresUsed, vcpus],
     [limits.maxTotalRAMSize, limits.totalRAMUsed, ram],
   ] as const;
-  const fitting = resources.flatMap(([max, used, each]) => (max < 0 || each <= 0 ? [] : Math.floor((max - used) / each)));
+  const fitting = resources.flatMap(([max, used, each]) =>
+    max < 0 || each <= 0 ? [] : Math.floor((max - used) / each),
+  );
   return fitting.length === 0 ? null : Math.max(0, Math.min(...fitting));
 }
 
 /** What the states of a member cannot express. */
 export function conditionsOf(groupId: string, servers: readonly Server[]): Condition[] {
-  const condition = (type: ConditionType, key: string, server: Server, reason: string, summary: Statement): Condition => ({
+  const condition = (
+    type: ConditionType,
+    key: string,
+    server: Server,
+    reason: string,
+    summary: Statement,
+  ): Condition => ({
     type: type.id,
     key: `${type.id}/${groupId}/${key}`,
     entity: { kind: 'node-group', id: groupId },

@@ -73,7 +73,8 @@ export class Nova {
     if (this.#api?.endpoint === endpoint) return this.#api;
     const [, root = endpoint, project = ''] = /^(.*)\/v2(?:\.1)?(\/[^/]+)?$/.exec(endpoint) ?? [];
     const found = await this.#session.get(`${root}/v2.1/`, versions, { signal });
-    const { version = '' } = ('version' in found ? found.version : found.versions.find(({ id }) => id === 'v2.1')) ?? {};
+    const { version = '' } =
+      ('version' in found ? found.version : found.versions.find(({ id }) => id === 'v2.1')) ?? {};
     const minor = Number(/^2\.(\d+)$/.exec(version)?.[1] ?? 0);
     if (minor < minorMin) throw new Error(t`Nova offers microversion 2.${minor}; 2.${minorMin} or newer is required`);
     this.#api = { endpoint, url: `${root}/v2.1${project}`, minor: Math.min(minor, minorUsed) };
@@ -118,7 +119,8 @@ export class Nova {
   }
 
   async limits(signal: AbortSignal): Promise<Limits> {
-    return (await this.#get('/limits', z.object({ limits: z.object({ absolute: absoluteLimits }) }), signal)).limits.absolute;
+    return (await this.#get('/limits', z.object({ limits: z.object({ absolute: absoluteLimits }) }), signal)).limits
+      .absolute;
   }
 
   async zones(signal: AbortSignal): Promise<string[]> {

@@ -108,7 +108,9 @@ export class OpenStack implements CloudProvider {
       const name = `${id}-${randomBytes(4).toString('hex')}`;
       const server = { ...creation.server, name, tags: [tag, actionTag(actionId)], availability_zone: zone };
       await this.#nova.change('POST', '/servers', { ...creation, server }, signal).catch((error) => {
-        throw error instanceof HttpRejection ? new Rejected(error.message, launchFailureOf(error.message).cause) : error;
+        throw error instanceof HttpRejection
+          ? new Rejected(error.message, launchFailureOf(error.message).cause)
+          : error;
       });
       used.push(zone ?? null);
       count += 1;

@@ -74,16 +74,21 @@ async function sourceOf(settings: Settings, pathOf: PathOf): Promise<Source> {
   const names = Object.keys(clouds);
   const name = cloud ?? (names.length === 1 ? names[0]! : '');
   if (!names.includes(name)) throw new Error(t`set cloud to one of the clouds in ${file}: ${names.join(', ')}`);
-  const secure = env.OS_CLIENT_SECURE_FILE ? resolve(env.OS_CLIENT_SECURE_FILE) : firstOf([dirname(file), ...folders], 'secure');
+  const secure = env.OS_CLIENT_SECURE_FILE
+    ? resolve(env.OS_CLIENT_SECURE_FILE)
+    : firstOf([dirname(file), ...folders], 'secure');
   const secrets = secure === undefined ? {} : await cloudsIn(secure);
   return { name: `${file} (${name})`, values: { ...flattened(clouds[name]), ...flattened(secrets[name]) } };
 }
 
 function firstOf(folders: readonly string[], name: string): string | undefined {
-  return folders.flatMap((folder) => ['yaml', 'yml'].map((suffix) => join(folder, `${name}.${suffix}`))).find(existsSync);
+  return folders
+    .flatMap((folder) => ['yaml', 'yml'].map((suffix) => join(folder, `${name}.${suffix}`)))
+    .find(existsSync);
 }
 
-const mapOf = (value: unknown) => (typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {});
+const mapOf = (value: unknown) =>
+  typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
 
 /** Every value stays text: a password such as `0123` or an id of digits must not become a number. */
 async function cloudsIn(file: string): Promise<Record<string, unknown>> {
@@ -130,7 +135,9 @@ function authOf(source: Source): object {
 
 function userOf(source: Source): object {
   const { values } = source;
-  return values.user_id ? { id: values.user_id } : { name: required(source, 'username'), domain: domainOf(values, 'user') };
+  return values.user_id
+    ? { id: values.user_id }
+    : { name: required(source, 'username'), domain: domainOf(values, 'user') };
 }
 
 function domainOf(values: Values, owner: 'user' | 'project'): object {

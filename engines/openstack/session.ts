@@ -69,7 +69,8 @@ export class Session {
     const rejected = this.#rejected;
     if (rejected?.credentials === url + body && atMs - rejected.atMs < retryLoginMs) throw rejected.error;
     const response = await exchange(profile, url, { method: 'POST', body, signal }).catch((error) => {
-      if (error instanceof HttpRejection && error.status === 401) this.#rejected = { credentials: url + body, atMs, error };
+      if (error instanceof HttpRejection && error.status === 401)
+        this.#rejected = { credentials: url + body, atMs, error };
       throw error;
     });
     const { token } = await bodyOf(response, tokenBody);

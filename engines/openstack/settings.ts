@@ -52,9 +52,14 @@ const areDistinct = (values: readonly string[]) => new Set(values).size === valu
 export const settings = z
   .strictObject({
     cloud: text.optional().describe('entry of clouds.yaml; by default `OS_CLOUD`, else the `OS_*` variables apply'),
-    cloudsFile: text.optional().describe('path of clouds.yaml; by default the places that the `openstack` command searches'),
+    cloudsFile: text
+      .optional()
+      .describe('path of clouds.yaml; by default the places that the `openstack` command searches'),
     region: text.optional().describe('overrides the region of clouds.yaml or `OS_REGION_NAME`'),
-    interface: z.enum(['public', 'internal', 'admin']).optional().describe('overrides which endpoints of the catalog are used'),
+    interface: z
+      .enum(['public', 'internal', 'admin'])
+      .optional()
+      .describe('overrides which endpoints of the catalog are used'),
     groups: z
       .array(group)
       .min(1)

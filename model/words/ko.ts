@@ -2,6 +2,7 @@ import { batchJobs } from './ko/batch-jobs/all.ts';
 import { blocks } from './ko/blocks/all.ts';
 import { brokerForms } from './ko/brokers/forms.ts';
 import { chat } from './ko/chat/all.ts';
+import { cloud } from './ko/cloud/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
 import { connectAndSwarm } from './ko/connect/all.ts';
 import { containment } from './ko/containment/all.ts';
@@ -53,6 +54,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...store,
   ...upgrade,
   ...packageActions,
+  ...cloud,
   ...containment,
   ...packageUpdates,
   ...patchViews,

@@ -16,39 +16,65 @@ let proxy: LossyProxy;
 let admin: AutoScaling;
 let contract: CloudFixture;
 
-const settingsOf = (name: string, more = {}) => ({ region, endpoint: proxy.url, interval: '100ms', groups: [{ name }], ...more });
+const settingsOf = (name: string, more = {}) => ({
+  region,
+  endpoint: proxy.url,
+  interval: '100ms',
+  groups: [{ name }],
+  ...more,
+});
 const sent = (action: string) => proxy.seen.filter(({ body }) => body.includes(`Action=${action}&`)).length;
 const refused = (words: RegExp) => ({ status: 'refused', detail: expect.stringMatching(words) });
 
 async function create(name: string, more: Partial<CreateAutoScalingGroupCommandInput> = {}, settings = {}) {
   const AvailabilityZones = [`${region}a`, `${region}b`];
   const sizes = { MinSize: 1, MaxSize: 5, DesiredCapacity: 2 };
-  await admin.createAutoScalingGroup({ AutoScalingGroupName: name, LaunchConfigurationName: 'node', AvailabilityZones, ...sizes, ...more });
+  await admin.createAutoScalingGroup({
+    AutoScalingGroupName: name,
+    LaunchConfigurationName: 'node',
+    AvailabilityZones,
+    ...sizes,
+    ...more,
+  });
   const cloud = await openCloud('aws', settingsOf(name, settings));
   const ids = async () => (await cloud.group(name)).members.map(({ id }) => id);
-  return { ...cloud, ids, read: () => cloud.group(name), run: (verb: string, params: object) => cloud.act(name, verb, params) };
+  return {
+    ...cloud,
+    ids,
+    read: () => cloud.group(name),
+    run: (verb: string, params: object) => cloud.act(name, verb, params),
+  };
 }
 
 /** moto lists no activities and has no instance refreshes, so the proxy answers in AWS's format. */
 function listing(action: string, list: string, members: readonly object[]): Meddler {
-  const fields = (member: object) => Object.entries(member).map(([key, value]) => `<${key}>${value}</${key}>`).join('');
+  const fields = (member: object) =>
+    Object.entries(member)
+      .map(([key, value]) => `<${key}>${value}</${key}>`)
+      .join('');
   const items = members.map((member) => `<member>${fields(member)}</member>`).join('');
   const body = `<${action}Response><${action}Result><${list}>${items}</${list}></${action}Result></${action}Response>`;
   return (request, forward) => (request.body.includes(`Action=${action}&`) ? { status: 200, body } : forward());
 }
 const activities = (...members: object[]) => listing('DescribeScalingActivities', 'Activities', members);
-const losing = (action: string, arrives = true): Meddler => async (request, forward) => {
-  if (!request.body.includes(`Action=${action}&`)) return forward();
-  if (arrives) await forward();
-  return null;
-};
+const losing =
+  (action: string, arrives = true): Meddler =>
+  async (request, forward) => {
+    if (!request.body.includes(`Action=${action}&`)) return forward();
+    if (arrives) await forward();
+    return null;
+  };
 
 describe.runIf(canRun('pip'))('AWS against moto', () => {
   beforeAll(async () => {
     moto = await startMoto();
     proxy = await lossyProxy(moto.url);
     admin = new AutoScaling({ region, endpoint: moto.url });
-    await admin.createLaunchConfiguration({ LaunchConfigurationName: 'node', ImageId: 'ami-12345678', InstanceType: 'm5.large' });
+    await admin.createLaunchConfiguration({
+      LaunchConfigurationName: 'node',
+      ImageId: 'ami-12345678',
+      InstanceType: 'm5.large',
+    });
     const first = await create('contract');
     const member = { AutoScalingGroupName: 'contract', InstanceIds: (await first.ids()).slice(0, 1) };
     const standby = () => admin.enterStandby({ ...member, ShouldDecrementDesiredCapacity: true });
@@ -78,11 +104,22 @@ describe.runIf(canRun('pip'))('AWS against moto', () => {
     expect(sent('SetDesiredCapacity')).toBe(0);
     expect(await run('grow', { to: 3 })).toMatchObject({ status: 'ok' });
     const group = await read();
-    expect(group).toMatchObject({ desired: 3, zoneRebalancing: 'idle', nodeSize: { cpuCores: 2, memoryBytes: 8 * 2 ** 30 } });
-    expect(group.members[0]).toMatchObject({ names: expect.arrayContaining([expect.stringMatching(/^ip-/)]), createdAtMs: expect.any(Number) });
+    expect(group).toMatchObject({
+      desired: 3,
+      zoneRebalancing: 'idle',
+      nodeSize: { cpuCores: 2, memoryBytes: 8 * 2 ** 30 },
+    });
+    expect(group.members[0]).toMatchObject({
+      names: expect.arrayContaining([expect.stringMatching(/^ip-/)]),
+      createdAtMs: expect.any(Number),
+    });
     const [kept, victim, last] = await ids();
     const [foreign] = (await contract.clouds[0]!.group('contract')).members;
-    await admin.setInstanceProtection({ AutoScalingGroupName: 'plain', InstanceIds: [kept!], ProtectedFromScaleIn: true });
+    await admin.setInstanceProtection({
+      AutoScalingGroupName: 'plain',
+      InstanceIds: [kept!],
+      ProtectedFromScaleIn: true,
+    });
     expect(await run('remove-node', { member: kept })).toMatchObject(refused(/scale-in protection/));
     expect(await run('remove-node', { member: foreign!.id })).toMatchObject(refused(/not a member/));
     expect(await run('set-floor', { to: 3 })).toMatchObject(refused(/no autoscaler/));
@@ -108,27 +145,37 @@ describe.runIf(canRun('pip'))('AWS against moto', () => {
     expect(await growth.readBack()).toMatchObject({ status: 'refused' });
   });
 
-  test.each(['k8s.io/cluster-autoscaler/enabled', 'eks:nodegroup-name'])('moves only the floor of a group tagged %s', async (Key) => {
-    const name = Key.slice(0, 3);
-    const { run, read } = await create(name, { Tags: [{ Key, Value: 'true', PropagateAtLaunch: false }] });
-    expect(await run('grow', { to: 3 })).toMatchObject(refused(/autoscaler owns/));
-    proxy.meddle = losing('UpdateAutoScalingGroup');
-    expect(await (await run('set-floor', { to: 3 })).readBack()).toMatchObject({ status: 'ok' });
-    proxy.meddle = (_, forward) => forward();
-    const restarted = await openCloud('aws', settingsOf(name));
-    expect(await restarted.group(name)).toMatchObject({ min: 3, desired: 3, control: { by: 'floor', ownerFloor: 1 } });
-    expect(await run('set-floor', { to: 0 })).toMatchObject(refused(/owner’s minimum/));
-    await admin.updateAutoScalingGroup({ AutoScalingGroupName: name, MinSize: 2, LaunchConfigurationName: 'node' });
-    expect((await read()).control).toEqual({ by: 'floor', ownerFloor: 2 });
-    expect(sent('SetDesiredCapacity')).toBe(0);
-  });
+  test.each(['k8s.io/cluster-autoscaler/enabled', 'eks:nodegroup-name'])(
+    'moves only the floor of a group tagged %s',
+    async (Key) => {
+      const name = Key.slice(0, 3);
+      const { run, read } = await create(name, { Tags: [{ Key, Value: 'true', PropagateAtLaunch: false }] });
+      expect(await run('grow', { to: 3 })).toMatchObject(refused(/autoscaler owns/));
+      proxy.meddle = losing('UpdateAutoScalingGroup');
+      expect(await (await run('set-floor', { to: 3 })).readBack()).toMatchObject({ status: 'ok' });
+      proxy.meddle = (_, forward) => forward();
+      const restarted = await openCloud('aws', settingsOf(name));
+      expect(await restarted.group(name)).toMatchObject({
+        min: 3,
+        desired: 3,
+        control: { by: 'floor', ownerFloor: 1 },
+      });
+      expect(await run('set-floor', { to: 0 })).toMatchObject(refused(/owner’s minimum/));
+      await admin.updateAutoScalingGroup({ AutoScalingGroupName: name, MinSize: 2, LaunchConfigurationName: 'node' });
+      expect((await read()).control).toEqual({ by: 'floor', ownerFloor: 2 });
+      expect(sent('SetDesiredCapacity')).toBe(0);
+    },
+  );
 
   test('holds back during an instance refresh, a zone rebalance and suspended processes', async () => {
     const { run, ids } = await create('busy');
     const [member] = await ids();
     proxy.meddle = listing('DescribeInstanceRefreshes', 'InstanceRefreshes', [{ Status: 'InProgress' }]);
     expect(await run('remove-node', { member })).toMatchObject(refused(/instance refresh/));
-    proxy.meddle = activities({ StatusCode: 'InProgress', Cause: 'An instance was launched to aid in balancing zones.' });
+    proxy.meddle = activities({
+      StatusCode: 'InProgress',
+      Cause: 'An instance was launched to aid in balancing zones.',
+    });
     expect(await run('remove-node', { member })).toMatchObject(refused(/rebalancing/));
     await admin.suspendProcesses({ AutoScalingGroupName: 'busy', ScalingProcesses: ['Launch', 'Terminate'] });
     expect(await run('remove-node', { member })).toMatchObject(refused(/Terminate is suspended/));
@@ -140,11 +187,16 @@ describe.runIf(canRun('pip'))('AWS against moto', () => {
     const { run, part } = await create('weighted');
     proxy.meddle = async (_, forward) => {
       const reply = await forward();
-      return { ...reply, body: reply.body.replace('<InstanceId>', '<WeightedCapacity>4</WeightedCapacity><InstanceId>') };
+      return {
+        ...reply,
+        body: reply.body.replace('<InstanceId>', '<WeightedCapacity>4</WeightedCapacity><InstanceId>'),
+      };
     };
     expect((await part()).nodeGroups).toEqual([]);
     expect(await run('grow', { to: 3 })).toMatchObject(refused(/weighted/));
-    expect(await examined('aws', settingsOf('absent'))).toMatch(/^FAIL there is no Auto Scaling group absent in eu-west-1/);
+    expect(await examined('aws', settingsOf('absent'))).toMatch(
+      /^FAIL there is no Auto Scaling group absent in eu-west-1/,
+    );
   });
 
   test('reads Spot notices from SQS, also after a restart, and ignores other messages', async () => {
@@ -154,12 +206,20 @@ describe.runIf(canRun('pip'))('AWS against moto', () => {
     const first = await create('spot', { DesiredCapacity: 3 }, settings);
     const [warned, advised] = await first.ids();
     const time = new Date().toISOString();
-    const notice = (type: string, id: unknown) => JSON.stringify({ source: 'aws.ec2', 'detail-type': type, time, detail: { 'instance-id': id } });
-    const bodies = ['{', notice('EC2 Spot Instance Interruption Warning', warned), notice('EC2 Instance Rebalance Recommendation', advised)];
+    const notice = (type: string, id: unknown) =>
+      JSON.stringify({ source: 'aws.ec2', 'detail-type': type, time, detail: { 'instance-id': id } });
+    const bodies = [
+      '{',
+      notice('EC2 Spot Instance Interruption Warning', warned),
+      notice('EC2 Instance Rebalance Recommendation', advised),
+    ];
     for (const MessageBody of bodies) await sqs.sendMessage({ QueueUrl, MessageBody });
     const atMs = Date.parse(time) + 120_000;
     const second = await openCloud('aws', settingsOf('spot', { ...settings, replaceOnRebalance: false }));
-    for (const [{ collector }, expected] of [[first, atMs], [second, undefined]] as const) {
+    for (const [{ collector }, expected] of [
+      [first, atMs],
+      [second, undefined],
+    ] as const) {
       const { observations, until } = watch(collector, null);
       const times = () => lastPart(observations)?.nodeGroups![0]!.members.map((one) => one.interruptionAtMs) ?? [];
       await until(() => times()[0] !== undefined);

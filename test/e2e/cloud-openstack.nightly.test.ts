@@ -35,8 +35,10 @@ async function open(id: string, cloudName?: string, template?: object) {
   return { ...cloud, reaches, run: (verb: string, params: object) => cloud.act(id, verb, params) };
 }
 
-const isCreation = ({ method, path }: { method: string; path: string }) => method === 'POST' && path.endsWith('/servers');
-const order = (id: string, action: string) => project.member('POST', `${nova}/servers/${id}/action`, { [action]: null });
+const isCreation = ({ method, path }: { method: string; path: string }) =>
+  method === 'POST' && path.endsWith('/servers');
+const order = (id: string, action: string) =>
+  project.member('POST', `${nova}/servers/${id}/action`, { [action]: null });
 
 describe.runIf(canRun('openstack'))('real Keystone, Nova, Placement and Glance', () => {
   beforeAll(async () => {
@@ -59,7 +61,10 @@ describe.runIf(canRun('openstack'))('real Keystone, Nova, Placement and Glance',
   });
 
   test('grows, parks, wakes, and removes a server by name unless it is locked or foreign', async () => {
-    const { run, reaches } = await open('life', 'password', { userDataFile: import.meta.filename, metadata: { a: 'b' } });
+    const { run, reaches } = await open('life', 'password', {
+      userDataFile: import.meta.filename,
+      metadata: { a: 'b' },
+    });
     const growth = await run('grow', { to: 2 });
     expect(growth.status, growth.detail).toBe('ok');
     const group = await reaches('running', 'running');
@@ -68,7 +73,13 @@ describe.runIf(canRun('openstack'))('real Keystone, Nova, Placement and Glance',
     const [member, other] = group.members.map(({ id }) => id) as [string, string];
     expect(await run('park-node', { member })).toMatchObject({ status: 'ok' });
     const status = async () => (await project.member('GET', `${nova}/servers/${member}`)).server.status;
-    await until('offloaded', 120_000, async () => (await status()) === 'SHELVED_OFFLOADED', () => '', 1_500);
+    await until(
+      'offloaded',
+      120_000,
+      async () => (await status()) === 'SHELVED_OFFLOADED',
+      () => '',
+      1_500,
+    );
     expect(await reaches('parked', 'running')).toMatchObject({ desired: 2, quotaLeft: 48 });
     expect(await run('unpark-node', { member })).toMatchObject({ status: 'ok' });
     expect((await reaches('running', 'running')).failure).toBeUndefined();
@@ -77,7 +88,9 @@ describe.runIf(canRun('openstack'))('real Keystone, Nova, Placement and Glance',
     expect((await (await open('foreign')).run('remove-node', { member })).detail).toMatch(/not a member/);
     expect(await run('remove-node', { member })).toMatchObject({ status: 'ok' });
     expect((await reaches('running')).members[0]!.id).toBe(other);
-    expect(await examined('openstack', settingsOf('life'), 60_000)).toMatch(/^ok project .* microversion 2.69\nok 1 servers.*\nWARN .*host_status/);
+    expect(await examined('openstack', settingsOf('life'), 60_000)).toMatch(
+      /^ok project .* microversion 2.69\nok 1 servers.*\nWARN .*host_status/,
+    );
   });
 
   test('names no valid host, which uses quota, and then an exceeded quota', async () => {
@@ -95,8 +108,8 @@ describe.runIf(canRun('openstack'))('real Keystone, Nova, Placement and Glance',
     const made = await siteWith({ kind: 'openstack', ...settingsOf('killed', 'proxied') });
     const policy = join(made.stateDir, '../policy.yaml');
     const rules = [{ id: 'grow', effect: 'auto', actions: ['node-group.grow'], why: 'The group has a floor.' }];
-    const capacity = { mode: 'act', nodes: { mode: 'act', groups: { killed: { floor: 3, ceiling: 5, stateless: true } } } };
-    writeFileSync(policy, JSON.stringify({ version: 1, mode: 'act', rules, capacity }));
+    const capacity = { nodes: { mode: 'act', groups: { killed: { floor: 3, ceiling: 5, stateless: true } } } };
+    writeFileSync(policy, JSON.stringify({ version: 1, name: 'test', mode: 'guarded', rules, capacity }));
     writeFileSync(made.config, readFileSync(made.config, 'utf8').replace(/^policy: .*/m, `policy: ${policy}`));
     const site = siteOf(made.config, made.stateDir, policy);
     const killed = Promise.withResolvers<void>();
@@ -150,7 +163,13 @@ describe.runIf(canRun('openstack'))('real Keystone, Nova, Placement and Glance',
     const pid = Number(readFileSync(join(stack.folder, `${server['OS-EXT-SRV-ATTR:host']}.pid`), 'utf8'));
     process.kill(pid, 'SIGSTOP');
     try {
-      await until('the condition', 120_000, async () => (await part()).conditions![0]?.type === 'compute-host-down', () => '', 3_000);
+      await until(
+        'the condition',
+        120_000,
+        async () => (await part()).conditions![0]?.type === 'compute-host-down',
+        () => '',
+        3_000,
+      );
       expect((await run('remove-node', { member: id })).detail).toMatch(/compute host is down/);
     } finally {
       process.kill(pid, 'SIGCONT');

@@ -40,7 +40,11 @@ const probes = {
   },
   pip: { command: ['python3', '-m', 'pip', '--version'], install: 'Debian: python3-pip' },
   openstack: {
-    command: ['sh', '-c', 'mariadbd --version && test -x /usr/lib/rabbitmq/bin/rabbitmq-server && jq --version && pip --version'],
+    command: [
+      'sh',
+      '-c',
+      'mariadbd --version && test -x /usr/lib/rabbitmq/bin/rabbitmq-server && jq --version && pip --version',
+    ],
     install: 'Debian: mariadb-server rabbitmq-server jq python3-pip',
   },
   postgres: { command: ['sh', '-c', 'ls /usr/lib/postgresql/*/bin/initdb'], install: 'Debian: postgresql' },

@@ -20,7 +20,9 @@ export async function openCloud(kind: string, settings: object) {
   if (!opened.ok) throw new Error(JSON.stringify(opened));
   const [collector, actuator] = [opened.collector, opened.actuator!];
   const part = async () => {
-    const answer = await new Promise<FactsAnswer>((done) => collector.readFacts({ entities: [], timeoutMs: 60_000 }, done));
+    const answer = await new Promise<FactsAnswer>((done) =>
+      collector.readFacts({ entities: [], timeoutMs: 60_000 }, done),
+    );
     if (!answer.ok) throw new Error(answer.message);
     return lastPart(answer.observations)!;
   };
@@ -34,7 +36,14 @@ export async function openCloud(kind: string, settings: object) {
     async act(id: string, verb: string, params: object) {
       decisions += 1;
       const spec = onGroup(id, verb, params);
-      const call: ActionCall = { actionId: `D-${decisions}.1`, incidentId: 'INC-0001', spec, epoch: 1, generation: null, timeoutMs: 50_000 };
+      const call: ActionCall = {
+        actionId: `D-${decisions}.1`,
+        incidentId: 'INC-0001',
+        spec,
+        epoch: 1,
+        generation: null,
+        timeoutMs: 50_000,
+      };
       const atMs = clock.nowMs();
       const answer = await new Promise<ActionAnswer>((done) => actuator.apply(call, done));
       const readBack = (by = actuator) => new Promise<ActionAnswer>((done) => by.readBack(call, atMs, done));

@@ -21,7 +21,11 @@ async function install(): Promise<void> {
 /** moto, the AWS mock, on loopback. The SDK in this process gets dummy keys and no instance metadata. */
 export async function startMoto() {
   if (!existsSync(folder)) await install();
-  Object.assign(process.env, { AWS_ACCESS_KEY_ID: 'test', AWS_SECRET_ACCESS_KEY: 'test', AWS_EC2_METADATA_DISABLED: 'true' });
+  Object.assign(process.env, {
+    AWS_ACCESS_KEY_ID: 'test',
+    AWS_SECRET_ACCESS_KEY: 'test',
+    AWS_EC2_METADATA_DISABLED: 'true',
+  });
   delete process.env.AWS_PROFILE;
   // Loading its thousand built-in images takes seconds.
   const images = join(folder, 'no-images.json');

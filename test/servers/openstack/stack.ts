@@ -6,7 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 
-export const [keystone, glance, novaOrigin] = ['21531/v3', '21533/v2', '21534'].map((end) => `http://127.0.0.1:${end}`) as [string, string, string];
+export const [keystone, glance, novaOrigin] = ['21531/v3', '21533/v2', '21534'].map(
+  (end) => `http://127.0.0.1:${end}`,
+) as [string, string, string];
 export const nova = `${novaOrigin}/v2.1`;
 
 /** Starts `stack up`, unless HOMEOSTAT_OPENSTACK names the folder of one that runs. */
@@ -14,7 +16,10 @@ export async function startStack() {
   const running = process.env.HOMEOSTAT_OPENSTACK;
   if (running) return { folder: running, stop: () => {} };
   const folder = mkdtempSync(join(tmpdir(), 'e2e-openstack-'));
-  const stack = spawn(join(import.meta.dirname, 'stack'), ['up', folder], { detached: true, stdio: ['ignore', 'pipe', 'inherit'] });
+  const stack = spawn(join(import.meta.dirname, 'stack'), ['up', folder], {
+    detached: true,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   const stop = () => void process.kill(-stack.pid!, 'SIGKILL');
   const [said] = await Promise.race([once(stack.stdout, 'data'), once(stack, 'exit')]);
   if (!String(said).startsWith('ready')) throw new Error(`OpenStack did not start; the logs are in ${folder}`);
@@ -24,13 +29,24 @@ export async function startStack() {
 /** Requests of one user in the project of the same name. */
 export async function logIn(name: string, password = 'pw') {
   const named = { name, domain: { id: 'default' } };
-  const auth = { identity: { methods: ['password'], password: { user: { ...named, password } } }, scope: { project: named } };
+  const auth = {
+    identity: { methods: ['password'], password: { user: { ...named, password } } },
+    scope: { project: named },
+  };
   const json = { 'content-type': 'application/json' };
-  const login = await fetch(`${keystone}/auth/tokens`, { method: 'POST', headers: json, body: JSON.stringify({ auth }) });
+  const login = await fetch(`${keystone}/auth/tokens`, {
+    method: 'POST',
+    headers: json,
+    body: JSON.stringify({ auth }),
+  });
   const headers = { 'x-auth-token': login.headers.get('x-subject-token')!, 'openstack-api-version': 'compute 2.69' };
   return async (method: string, url: string, body?: object | string) => {
     const type = typeof body === 'string' ? { 'content-type': 'application/octet-stream' } : json;
-    const response = await fetch(url, { method, headers: { ...headers, ...type }, body: typeof body === 'object' ? JSON.stringify(body) : (body ?? null) });
+    const response = await fetch(url, {
+      method,
+      headers: { ...headers, ...type },
+      body: typeof body === 'object' ? JSON.stringify(body) : (body ?? null),
+    });
     const text = await response.text();
     if (!response.ok) throw new Error(`${method} ${url}: ${text}`);
     return JSON.parse(text || 'null');
@@ -44,16 +60,33 @@ export async function createProject(folder: string, proxyUrl: string) {
   const { user } = await admin('POST', `${keystone}/users`, { user: { name, password: '0123' } });
   const { roles } = await admin('GET', `${keystone}/roles?name=member`);
   await admin('PUT', `${keystone}/projects/${project.id}/users/${user.id}/roles/${roles[0].id}`);
-  const quota = (instances: number) => admin('PUT', `${nova}/os-quota-sets/${project.id}`, { quota_set: { instances, cores: -1, ram: -1, force: true } });
+  const quota = (instances: number) =>
+    admin('PUT', `${nova}/os-quota-sets/${project.id}`, { quota_set: { instances, cores: -1, ram: -1, force: true } });
   await quota(50);
-  for (const [size, ram] of [['small', 64], ['huge', 10_000_000]] as const)
+  for (const [size, ram] of [
+    ['small', 64],
+    ['huge', 10_000_000],
+  ] as const)
     await admin('POST', `${nova}/flavors`, { flavor: { name: `${name}-${size}`, vcpus: 1, ram, disk: 1 } });
-  const image = await admin('POST', `${glance}/images`, { name, disk_format: 'raw', container_format: 'bare', visibility: 'public' });
+  const image = await admin('POST', `${glance}/images`, {
+    name,
+    disk_format: 'raw',
+    container_format: 'bare',
+    visibility: 'public',
+  });
   await admin('PUT', `${glance}/images/${image.id}/file`, 'image');
   const member = await logIn(name, '0123');
-  const created = await member('POST', `${keystone}/users/${user.id}/application_credentials`, { application_credential: { name } });
+  const created = await member('POST', `${keystone}/users/${user.id}/application_credentials`, {
+    application_credential: { name },
+  });
   const { id, secret } = created.application_credential;
-  const auth = { auth_url: keystone.replace('/v3', ''), username: name, password: '0123', project_name: name, domain_name: 'Default' };
+  const auth = {
+    auth_url: keystone.replace('/v3', ''),
+    username: name,
+    password: '0123',
+    project_name: name,
+    domain_name: 'Default',
+  };
   const clouds = {
     password: { auth, region_name: 'RegionOne' },
     proxied: {

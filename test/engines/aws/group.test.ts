@@ -1,0 +1,75 @@
+import type { Activity, AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
+import { expect, test } from 'vitest';
+import { showsRefresh } from '../../../engines/aws/activities.ts';
+import { type GroupFacts, nodeGroupOf } from '../../../engines/aws/group.ts';
+import { assertSdkInstalled } from '../../../engines/aws/sdk-packages.ts';
+
+const launch = (StatusCode: string, StatusMessage = '', endMs = 90_000) =>
+  ({
+    Description: 'Launching a new EC2 instance: i-1',
+    StatusCode,
+    StatusMessage,
+    StartTime: new Date(0),
+    EndTime: new Date(endMs),
+  }) as Activity;
+
+function groupWith(group: object, facts: Partial<GroupFacts> = {}) {
+  const described = { AutoScalingGroupName: 'workers', DesiredCapacity: 1, ...group } as AutoScalingGroup;
+  return nodeGroupOf({
+    group: described,
+    activities: [],
+    policies: [],
+    isRefreshing: false,
+    isAutoscaled: false,
+    ...facts,
+  });
+}
+
+test.each([
+  ['VcpuLimitExceeded - your current vCPU limit of 32', 'quota-exceeded'],
+  ['Max spot instance count exceeded.', 'quota-exceeded'],
+  ['We currently do not have sufficient m5.large capacity', 'no-capacity'],
+  ['There is no Spot capacity available', 'no-capacity'],
+  ['The security group sg-1 does not exist', 'creation-failed'],
+])('a failed launch with "%s" is %s, until a launch succeeds or none is needed', (text, cause) => {
+  const activities = [launch('InProgress'), launch('Failed', text)];
+  expect(groupWith({}, { activities }).failure).toEqual({ cause, detail: text, atMs: 90_000 });
+  expect(groupWith({ DesiredCapacity: 0 }, { activities }).failure).toBeUndefined();
+  expect(groupWith({}, { activities: [launch('Successful'), ...activities] })).not.toHaveProperty('failure');
+});
+
+test('the start time is the median of successful launches', () => {
+  const activities = [launch('Failed', '', 1), ...[200_000, 50_000, 70_000].map((ms) => launch('Successful', '', ms))];
+  expect(groupWith({}, { activities }).startMs).toBe(70_000);
+});
+
+test('instances in lifecycle hooks are starting or terminating, and a warm pool is left out', () => {
+  const Instances = ['Pending:Wait', 'Terminating:Wait', 'Warmed:Running', 'Standby'].map((LifecycleState) => ({
+    InstanceId: LifecycleState,
+    LifecycleState,
+  }));
+  expect(groupWith({ Instances }).members).toMatchObject([
+    { state: 'starting' },
+    { state: 'terminating' },
+    { state: 'running', isProtected: true },
+  ]);
+});
+
+test('an enabled scaling policy owns the count, and a disabled one does not', () => {
+  expect([true, false].map((Enabled) => groupWith({}, { policies: [{ Enabled }] }).control.by)).toEqual([
+    'floor',
+    'agent',
+  ]);
+});
+
+test('activities show an instance refresh for an hour', () => {
+  const activities = [{ ...launch('Successful'), Cause: 'launched in response to an instance refresh' }];
+  expect([3_000_000, 4_000_000].map((nowMs) => showsRefresh(activities, nowMs))).toEqual([true, false]);
+});
+
+test('a missing SDK is named with the command that installs it', () => {
+  expect(() => assertSdkInstalled()).not.toThrow();
+  expect(() => assertSdkInstalled((name) => import.meta.resolve(`${name}-absent`))).toThrow(
+    /npm install --global @aws-sdk/,
+  );
+});
