@@ -221,7 +221,7 @@ describe.runIf(canRun('pip'))('AWS against moto', () => {
       [second, undefined],
     ] as const) {
       const { observations, until } = watch(collector, null);
-      const times = () => lastPart(observations)?.nodeGroups![0]!.members.map((one) => one.interruptionAtMs) ?? [];
+      const times = () => lastPart(observations)?.nodeGroups?.[0]?.members.map((one) => one.interruptionAtMs) ?? [];
       await until(() => times()[0] !== undefined);
       collector.stop();
       expect(times()).toEqual([atMs, expected, undefined]);

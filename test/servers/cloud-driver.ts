@@ -32,7 +32,9 @@ export async function openCloud(kind: string, settings: object) {
     clock,
     part,
     group: async (id: string) => (await part()).nodeGroups!.find((group) => group.id === id)!,
-    skip: (ms: number) => void (aheadMs += ms),
+    skip(ms: number) {
+      aheadMs += ms;
+    },
     async act(id: string, verb: string, params: object) {
       decisions += 1;
       const spec = onGroup(id, verb, params);
