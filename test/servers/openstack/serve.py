@@ -12,4 +12,6 @@ class Server(socketserver.ThreadingMixIn, simple_server.WSGIServer):
 port, module = int(sys.argv[1]), sys.argv[2]
 # The services parse the command line as their own.
 del sys.argv[1:]
-simple_server.make_server("127.0.0.1", port, importlib.import_module(module).application, Server).serve_forever()
+# Glance hangs in a server with threads.
+server = simple_server.WSGIServer if module.startswith("glance") else Server
+simple_server.make_server("127.0.0.1", port, importlib.import_module(module).application, server).serve_forever()
