@@ -65,6 +65,7 @@ describe.runIf(canRun('openstack'))('real Keystone, Nova, Placement and Glance',
       userDataFile: import.meta.filename,
       metadata: { a: 'b' },
     });
+    await run('grow', { to: 1 });
     const growth = await run('grow', { to: 2 });
     expect(growth.status, growth.detail).toBe('ok');
     const group = await reaches('running', 'running');
@@ -95,11 +96,12 @@ describe.runIf(canRun('openstack'))('real Keystone, Nova, Placement and Glance',
 
   test('names no valid host, which uses quota, and then an exceeded quota', async () => {
     const { run, reaches, group } = await open('huge', 'password', { flavor: `${project.name}-huge` });
-    await project.quota(51 - (await group('huge')).quotaLeft!);
-    const growth = await run('grow', { to: 2 }).finally(() => project.quota(50));
-    expect(growth).toMatchObject({ status: 'partial', cause: 'quota-exceeded' });
+    expect(await run('grow', { to: 1 })).toMatchObject({ status: 'ok' });
     const [failed] = (await reaches('failed')).members;
     expect(failed!.failure).toMatchObject({ cause: 'no-capacity', detail: expect.stringMatching(/No valid host/) });
+    await project.quota(50 - (await group('huge')).quotaLeft!);
+    const growth = await run('grow', { to: 2 }).finally(() => project.quota(50));
+    expect(growth).toMatchObject({ status: 'refused', cause: 'quota-exceeded' });
     expect(await run('remove-node', { member: failed!.id })).toMatchObject({ status: 'ok' });
     await reaches();
   });
@@ -108,7 +110,7 @@ describe.runIf(canRun('openstack'))('real Keystone, Nova, Placement and Glance',
     const made = await siteWith({ kind: 'openstack', ...settingsOf('killed', 'proxied') });
     const policy = join(made.stateDir, '../policy.yaml');
     const rules = [{ id: 'grow', effect: 'auto', actions: ['node-group.grow'], why: 'The group has a floor.' }];
-    const capacity = { nodes: { mode: 'act', groups: { killed: { floor: 3, ceiling: 5, stateless: true } } } };
+    const capacity = { period: '5s', nodes: { mode: 'act', groups: { killed: { floor: 3, ceiling: 5, stateless: true } } } };
     writeFileSync(policy, JSON.stringify({ version: 1, name: 'test', mode: 'guarded', rules, capacity }));
     writeFileSync(made.config, readFileSync(made.config, 'utf8').replace(/^policy: .*/m, `policy: ${policy}`));
     const site = siteOf(made.config, made.stateDir, policy);
