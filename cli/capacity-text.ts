@@ -35,10 +35,10 @@ export function blockText(head: string, lines: readonly Line[]): string {
 }
 
 function aheadLines({ ahead, loadFactor, unit, sizing, cost }: Told<CapacityView>): Line[] {
-  const label = loadFactor === 1 ? t`ahead` : t`at ${loadFactor}x`;
+  const label = loadFactor === 1 ? t`upcoming` : t`at ${loadFactor}x`;
   const [peak] = ahead.toSorted((a, b) => b.load - a.load);
   if (peak === undefined) return [[label, t`unknown`]];
-  const short = peak.needed > sizing.ceiling ? t`: ${peak.needed - sizing.ceiling} more than it can have` : '';
+  const short = peak.needed > sizing.ceiling ? t`: ${peak.needed - sizing.ceiling} above its ceiling` : '';
   const needs = t`${loadInWords({ load: peak.load, unit })} needs ${countedText(peak.needed, 'member')}${short}`;
   const costs: Line = [t`${ahead.length} h cost`, costInWords(cost)];
   if (ahead.length === 1) return [[label, t`no forecast yet; a load of ${needs}`], costs];

@@ -10,17 +10,17 @@ function groupIn(facts: ConditionFacts, id: string) {
 
 export const nodeGroupFunctions: ConditionFunction[] = [
   {
-    signature: 'nodeGroup.desired(Entity): double',
+    signature: 'pool.desired(Entity): double',
     means: 'the count that its provider keeps',
     call: (facts, { id }) => groupIn(facts, id).desired,
   },
   {
-    signature: 'nodeGroup.floor(Entity): double',
+    signature: 'pool.floor(Entity): double',
     means: 'its minimum count',
     call: (facts, { id }) => groupIn(facts, id).min,
   },
   {
-    signature: 'nodeGroup.reserved(Entity): double',
+    signature: 'pool.reserved(Entity): double',
     means: 'spare nodes that are reserved with its autoscaler',
     call(facts, { id }) {
       const { control } = groupIn(facts, id);
@@ -28,7 +28,7 @@ export const nodeGroupFunctions: ConditionFunction[] = [
     },
   },
   {
-    signature: 'nodeGroup.memberState(Entity, string): string',
+    signature: 'pool.memberState(Entity, string): string',
     means: 'of the machine with this id: `starting`, `running`, `parked`, `failed`, or `gone` once it is terminating',
     call(facts, { id }, member) {
       const state = groupIn(facts, id).members.find((one) => one.id === member)?.state;

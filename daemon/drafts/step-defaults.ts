@@ -28,7 +28,7 @@ const jobRuns = { expect: ['job.state(target) == "running" || job.state(target) 
 const jobStops = { expect: ['job.state(target) == "stopped"'] };
 const groupServes = { expect: ['group.writable(target)'] };
 const nodeReady = { timeout: '10m', expect: ['node.ready(target)'] };
-const groupReports = { expect: ['nodeGroup.desired(target) >= nodeGroup.floor(target)'] };
+const groupReports = { expect: ['pool.desired(target) >= pool.floor(target)'] };
 const inForce = (kind: string) => `containment.inForce(target, "${kind}")`;
 
 export const stepDefaults: Readonly<Record<ActionName, StepDefaults>> = {

@@ -9,9 +9,7 @@ const settings = z.object({
       z.string().min(1).max(200),
       z.url({ protocol: /^https?$/, error: phrase('is not an http or https address') }),
     )
-    .describe(
-      'monitoring address of each NATS server by the id of its instance, which is `east/broker-1` where `east` runs it',
-    ),
+    .describe('monitoring URL of each NATS server, by instance id (`east/broker-1` if the integration `east` runs it)'),
   ...memberSettings,
 });
 

@@ -11,7 +11,8 @@ export const instanceActions = {
     capacity: 'gives',
     done: phrase('Restarted *'),
     ...none(phrase('a restart needs no undo; queues redeliver unacknowledged messages'), true),
-    idempotency: 'repeated only if the instance still has the generation and start time of the intent',
+    idempotency:
+      'repeated only if the instance still has the generation and start time that were recorded before the action',
     ...graceful,
     takes: itsInstance,
   }),

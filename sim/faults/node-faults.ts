@@ -39,7 +39,8 @@ function outage(kind: 'node-crash' | 'zone-loss', means: string): FaultKind {
       for (const node of each(state, fault)) powerOn(state, node);
     },
     isLive: (state, fault) =>
-      each(state, fault).some((node) => !node.powered && !node.parked && !node.isTerminated) || harmsInstances(state, fault.target),
+      each(state, fault).some((node) => !node.powered && !node.parked && !node.isTerminated) ||
+      harmsInstances(state, fault.target),
   };
 }
 
@@ -109,7 +110,7 @@ export const diskErrors: FaultKind = {
 
 export const clockSkew = pressing({
   kind: 'clock-skew',
-  means: phrase('the clock of the node is wrong, and so are the times of all that it measures'),
+  means: phrase('the clock of the node is skewed, and so are the timestamps of its samples'),
   targets: ['node'],
   onset: 'creeping',
   effect: 'clockOffsetMs',
@@ -124,7 +125,7 @@ export const clockSkew = pressing({
 
 export const coolingFailure = pressing({
   kind: 'cooling-failure',
-  means: phrase('the air gets hot: at 35 C nodes slow down, at 45 C they switch themselves off'),
+  means: phrase('the inlet temperature rises: nodes slow down at 35 C and shut down at 45 C'),
   targets: ['zone', 'node'],
   onset: 'creeping',
   effect: 'coolingLost',

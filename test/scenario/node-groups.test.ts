@@ -6,6 +6,7 @@ import { pastOf, policyWith } from '../../bench/capacity/fleet.ts';
 import { attachAgent } from '../../chaos/run.ts';
 import { forecastsText } from '../../cli/verbs/forecast.ts';
 import type { ActionName } from '../../model/actions.ts';
+import { nodeGroupActionNames } from '../../sim/adapters/node-groups.ts';
 import { parseScenario } from '../../sim/scenario.ts';
 import { createWorld } from '../../sim/world.ts';
 import { memoryJournal } from '../../stores/journal-memory.ts';
@@ -42,11 +43,17 @@ function operated({ group = {}, count = 3, load = [1], nodes = {}, pool = {} }: 
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
   const factors = Array.from({ length: 144 }, (_, i) => load[i] ?? (i < 72 ? load.at(-1)! : load[0]!));
   const recorded = { factors, stepMs: 10 * minuteMs };
-  const world = createWorld({ scenario: { ...parsed.scenario, load: { pattern: 'replay', peak: 1, recorded } }, seed: 1 });
-  const policy = policyWith({
-    workloads: { worker: { perMember: 140, floor: 6 } },
-    nodes: { mode: 'act', downAfter: '2m', joinWithin: '9m', groups: { pool: { ceiling: 12, ...pool } }, ...nodes },
+  const world = createWorld({
+    scenario: { ...parsed.scenario, load: { pattern: 'replay', peak: 1, recorded } },
+    seed: 1,
   });
+  const policy = policyWith(
+    {
+      workloads: { worker: { perMember: 140, floor: 6 } },
+      nodes: { mode: 'act', downAfter: '2m', joinWithin: '9m', groups: { pool: { ceiling: 12, ...pool } }, ...nodes },
+    },
+    { actions: ['workload.scale', 'node.drain', 'node.uncordon', ...nodeGroupActionNames] },
+  );
   const options = { policy, playbooks: [], journal: memoryJournal(), learned: pastOf(world), tickMs: 2_000 };
   const t = {
     world,
@@ -111,7 +118,12 @@ describe('node groups on the simulator', { timeout: 120_000 }, () => {
   });
 
   test('a spot node is drained at once and replaced', () => {
-    const t = operated({ count: 4, load: [0.6], pool: { floor: 4 }, group: { interruptions: [{ node: 'n1', at: '1m' }] } });
+    const t = operated({
+      count: 4,
+      load: [0.6],
+      pool: { floor: 4 },
+      group: { interruptions: [{ node: 'n1', at: '1m' }] },
+    });
     t.until(10);
     expect(t.minuteOf('node.drain')).toBeLessThan(2);
     expect([...t.pool.machines.keys()]).toEqual(['n2', 'n3', 'n4', 'pool-1']);
@@ -120,7 +132,12 @@ describe('node groups on the simulator', { timeout: 120_000 }, () => {
 
   test('a node that is predicted to fail is drained only once its replacement is ready', () => {
     const t = operated({ load: [0.6] });
-    const prediction = { entity: { kind: 'node', id: 'n2' }, probability: 0.9, atMs: t.world.startMs, horizonMs: 3_600_000 };
+    const prediction = {
+      entity: { kind: 'node', id: 'n2' },
+      probability: 0.9,
+      atMs: t.world.startMs,
+      horizonMs: 3_600_000,
+    };
     t.shell.agent.knowledge.predictions.set('n2', prediction as never);
     t.until(11);
     expect(t.minuteOf('node.drain') - t.minuteOf('node-group.grow')).toBeGreaterThan(3);
@@ -154,7 +171,8 @@ describe('node groups on the simulator', { timeout: 120_000 }, () => {
 
   test('an agent that is killed during a call does not create twice', () => {
     const t = operated({ pool: { floor: 5 } });
-    while (t.done('node-group.grow').length === 0) t.world.runUntilMs(t.world.clock.nowMs() + 10);
+    for (let i = 0; i < 6_000 && t.done('node-group.grow').length === 0; i++)
+      t.world.runUntilMs(t.world.clock.nowMs() + 10);
     t.restart();
     t.until(4);
     expect([t.pool.launches, t.done('node-group.grow').length]).toEqual([2, 1]);
@@ -172,6 +190,9 @@ describe('node groups on the simulator', { timeout: 120_000 }, () => {
   });
 
   test('a scenario file that names an unknown zone is refused', () => {
-    expect(scenarioWith({ zones: ['c'] }, 3)).toMatchObject({ ok: false, errors: [{ message: expect.stringContaining('no zone c') }] });
+    expect(scenarioWith({ zones: ['c'] }, 3)).toMatchObject({
+      ok: false,
+      errors: [{ message: expect.stringContaining('no zone c') }],
+    });
   });
 });
