@@ -54,6 +54,7 @@ export class Session {
   readonly #settings: Settings;
   readonly #context: CloudContext;
   #login: Login | null = null;
+  #pending: Promise<Login> | null = null;
   #rejected: { readonly credentials: string; readonly atMs: number; readonly error: Error } | null = null;
 
   constructor(settings: Settings, context: CloudContext) {
@@ -61,9 +62,17 @@ export class Session {
     this.#context = context;
   }
 
+  /** Concurrent requests share one login: each failed one counts towards a lockout. */
   async login(signal: AbortSignal): Promise<Login> {
+    if (this.#login && this.#context.clock.nowMs() < this.#login.renewAtMs) return this.#login;
+    this.#pending ??= this.#authenticate(signal).finally(() => {
+      this.#pending = null;
+    });
+    return this.#pending;
+  }
+
+  async #authenticate(signal: AbortSignal): Promise<Login> {
     const { clock, pathOf } = this.#context;
-    if (this.#login && clock.nowMs() < this.#login.renewAtMs) return this.#login;
     const profile = await readProfile(this.#settings, pathOf);
     const [url, body, atMs] = [`${profile.authUrl}/auth/tokens`, JSON.stringify({ auth: profile.auth }), clock.nowMs()];
     const rejected = this.#rejected;

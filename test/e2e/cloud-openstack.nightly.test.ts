@@ -110,7 +110,10 @@ describe.runIf(canRun('openstack'))('real Keystone, Nova, Placement and Glance',
     const made = await siteWith({ kind: 'openstack', ...settingsOf('killed', 'proxied') });
     const policy = join(made.stateDir, '../policy.yaml');
     const rules = [{ id: 'grow', effect: 'auto', actions: ['node-group.grow'], why: 'The group has a floor.' }];
-    const capacity = { period: '5s', nodes: { mode: 'act', groups: { killed: { floor: 3, ceiling: 5, stateless: true } } } };
+    const capacity = {
+      period: '5s',
+      nodes: { mode: 'act', groups: { killed: { floor: 3, ceiling: 5, stateless: true } } },
+    };
     writeFileSync(policy, JSON.stringify({ version: 1, name: 'test', mode: 'guarded', rules, capacity }));
     writeFileSync(made.config, readFileSync(made.config, 'utf8').replace(/^policy: .*/m, `policy: ${policy}`));
     const site = siteOf(made.config, made.stateDir, policy);

@@ -58,8 +58,11 @@ export async function createProject(folder: string, proxyUrl: string) {
   const [admin, name] = [await logIn('admin'), `p${randomBytes(3).toString('hex')}`];
   const { project } = await admin('POST', `${keystone}/projects`, { project: { name } });
   const { user } = await admin('POST', `${keystone}/users`, { user: { name, password: '0123' } });
-  const { roles } = await admin('GET', `${keystone}/roles?name=member`);
-  await admin('PUT', `${keystone}/projects/${project.id}/users/${user.id}/roles/${roles[0].id}`);
+  // Keystone has refused application credentials for a role that was only implied.
+  for (const role of ['member', 'reader']) {
+    const { roles } = await admin('GET', `${keystone}/roles?name=${role}`);
+    await admin('PUT', `${keystone}/projects/${project.id}/users/${user.id}/roles/${roles[0].id}`);
+  }
   const quota = (instances: number) =>
     admin('PUT', `${nova}/os-quota-sets/${project.id}`, { quota_set: { instances, cores: -1, ram: -1, force: true } });
   await quota(50);
