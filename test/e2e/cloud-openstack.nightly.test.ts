@@ -114,7 +114,10 @@ describe.runIf(canRun('openstack'))('real Keystone, Nova, Placement and Glance',
       period: '5s',
       nodes: { mode: 'act', groups: { killed: { floor: 3, ceiling: 5, stateless: true } } },
     };
-    writeFileSync(policy, JSON.stringify({ version: 1, name: 'test', mode: 'guarded', rules, capacity }));
+    writeFileSync(
+      policy,
+      JSON.stringify({ version: 1, name: 'test', mode: 'guarded', timezone: 'UTC', rules, capacity }),
+    );
     writeFileSync(made.config, readFileSync(made.config, 'utf8').replace(/^policy: .*/m, `policy: ${policy}`));
     const site = siteOf(made.config, made.stateDir, policy);
     const killed = Promise.withResolvers<void>();
