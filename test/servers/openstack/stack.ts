@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
@@ -20,7 +20,11 @@ export async function startStack() {
     detached: true,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  const stop = () => void process.kill(-stack.pid!, 'SIGKILL');
+  const stop = () => {
+    // These two start process groups of their own.
+    const others = ['conductor', 'scheduler'].map((name) => Number(readFileSync(join(folder, `${name}.pid`), 'utf8')));
+    for (const pid of [stack.pid!, ...others]) process.kill(-pid, 'SIGKILL');
+  };
   const [said] = await Promise.race([once(stack.stdout, 'data'), once(stack, 'exit')]);
   if (!String(said).startsWith('ready')) throw new Error(`OpenStack did not start; the logs are in ${folder}`);
   return { folder, stop };
