@@ -39,6 +39,11 @@ const benches: readonly Bench[] = [
   },
   { name: 'nodes', alias: 'NODES', load: async (_, dataRoot) => (await import('./nodes/main.ts')).nodeRows(dataRoot) },
   {
+    name: 'scaling-validation',
+    alias: 'P16-VALIDATION',
+    load: async (_, dataRoot) => (await import('./capacity/traces.ts')).validationRows(dataRoot),
+  },
+  {
     name: 'node-parking',
     alias: 'FLEET',
     load: async (count) => (await import('./capacity/fleet.ts')).fleetRows(count),

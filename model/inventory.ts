@@ -11,6 +11,7 @@ import type { HostPackages } from './patch.ts';
 import type { RestartRisk } from './restart-risk.ts';
 import type { RevertibleChange } from './revertible-change.ts';
 import type { Containment, ContainmentHost } from './security/containment.ts';
+import type { Serverless } from './serverless.ts';
 import type { Warning } from './warning.ts';
 
 export {
@@ -72,6 +73,8 @@ export interface Workload {
   readonly role: WorkloadRole;
   /** Members of an engine that no configured runtime runs. */
   readonly engineOwned?: true;
+  /** Known to carry no service: nothing owns it, and nothing routes traffic to it. Absent where that is unknown. */
+  readonly carriesNoService?: true;
   /** Instances that should run, as their owner declared it: never a count of those that do. */
   readonly desired: number;
   /** Version or image that should run, and the one before it where it is known. */
@@ -92,6 +95,7 @@ export interface Workload {
     /** Since when it has wanted more than its ceiling; null while it does not. */
     readonly limitedSinceMs: number | null;
   };
+  readonly serverless?: Serverless;
   readonly domainId?: string;
   readonly labels: Readonly<Record<string, string>>;
 }

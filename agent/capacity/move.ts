@@ -31,7 +31,9 @@ export interface Move {
     | 'remove-node'
     | 'replace-node'
     | 'discard-node'
-    | 'reopen-node';
+    | 'reopen-node'
+    | 'warm-up'
+    | 'end-warm-up';
   readonly actions: readonly [ActionSpec, ...ActionSpec[]];
   /** What the decision is about, where that is less than the first action's target. */
   readonly about?: EntityRef;

@@ -52,11 +52,18 @@ const purposes = {
   see: phrase('RBAC permissions to read'),
   act: phrase('RBAC permissions to remediate'),
   revert: phrase('permissions to revert changes'),
+  warm: phrase('permissions to warm up serverless workloads'),
   isolate: phrase('permissions to isolate pods'),
 };
 
-/** Writing to Services, ConfigMaps and NetworkPolicies is opt-in. */
-const { 'change.revert': toRevert, 'instance.isolate': toIsolate, 'instance.unisolate': _, ...toAct } = rightsToAct;
+/** Writing to Services, ConfigMaps and NetworkPolicies is opt-in, and so is a warm-up. */
+const {
+  'change.revert': toRevert,
+  'instance.isolate': toIsolate,
+  'instance.unisolate': _,
+  'workload.keep-warm': toWarm,
+  ...toAct
+} = rightsToAct;
 
 /** A right in one namespace; `''` stands for the whole cluster. */
 type Placed = Right & { readonly namespace: string };
@@ -102,16 +109,17 @@ async function rightsFindings(
       [...new Set(missing.map(wordsOf))].join(', '),
       grantOf(`homeostat-${purpose}`, user, missing),
     ];
-    if (purpose === 'revert' || purpose === 'isolate')
+    if (purpose !== 'see' && purpose !== 'act')
       return { result: 'ok', what, says: t`optional, not granted: ${names}`, fix };
     return { result: isBlind ? 'FAIL' : 'WARN', what, says: t`missing: ${names}`, fix };
   };
   const { groups } = (await api.ask({ path: '/apis', signal })) as { readonly groups: readonly { name: string }[] };
-  const { toSee, overOperators } = rightsWhere(new Set(groups.map(({ name }) => name)));
+  const { toSee, overOperators, overServerless } = rightsWhere(new Set(groups.map(({ name }) => name)));
   return Promise.all([
     finding('see', [...toSee, ...(kubelets === 'direct' ? [rightToMeasure] : [])]),
     finding('act', [...new Set(Object.values(toAct).flat()), rightToTell, ...overOperators]),
     finding('revert', toRevert),
+    ...(overServerless.length > 0 ? [finding('warm', overServerless)] : []),
     finding('isolate', toIsolate),
   ]);
 }
@@ -120,7 +128,8 @@ async function rightsFindings(
 function rightsWhere(served: ReadonlySet<string>) {
   const hasStrimzi = served.has('core.strimzi.io');
   return {
-    toSee: rightsToSee.filter(({ group }) => hasStrimzi || group !== 'core.strimzi.io'),
+    toSee: rightsToSee.filter(({ group }) => served.has(group) || !/strimzi|keda|knative/.test(group)),
+    overServerless: toWarm.filter(({ group }) => served.has(group)),
     overOperators: [
       ...rightsOverOperators.filter(({ group }) => served.has(group)),
       ...(hasStrimzi ? rightsOverStrimzi : []),

@@ -67,7 +67,10 @@ export function checkEvidence(judged: Judged): Check {
     case undefined:
       return passed('evidence', stated('engine-speaks-for-it'));
     case 'queried':
-      if (actions.every((action) => action.name === 'workload.scale' || (isPlanned(plan) && setsCount(action))))
+      if (
+        actions.every((action) => action.name === 'workload.scale' || (isPlanned(plan) && setsCount(action))) ||
+        (isPlanned(plan) && actions.every(({ name }) => name === 'workload.keep-warm'))
+      )
         return passed('evidence', stated('queried-may-scale'));
       return unlessItCalls(judged, ask(stated('only-queried')));
     case 'pushed':
