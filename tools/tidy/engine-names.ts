@@ -12,6 +12,8 @@ const translations = /^model\/words\/ko\//;
 /** Nats are also the unit in which evidence is counted, hosts is an ordinary word, and docker a Unix group. */
 const units: Readonly<Record<string, RegExp>> = {
   docker: /^agent\/analyze\/security\/privileges\.ts$/,
+  // Any server may want AWS signatures.
+  aws: /^collectors\/(access|aws-signer|outbound\/sigv4)\.ts$/,
   hosts: /^/,
   nats: /^(agent\/analyze\/|cli\/verbs\/backtest-diagnose\.ts$)/,
 };
