@@ -1,7 +1,7 @@
 import type { ActionAnswer, ActionCall, Actuator, Clock } from '../agent/ports.ts';
 import type { ActionName, ActionSpec } from '../model/actions.ts';
 import type { ActionId } from '../model/entity.ts';
-import type { GroupMember, LaunchCause, NodeGroup } from '../model/node-group.ts';
+import { type GroupMember, groupGeneration, type LaunchCause, type NodeGroup } from '../model/node-group.ts';
 import { t } from '../model/words/language.ts';
 import type { CloudProvider, GroupControls } from './cloud-provider.ts';
 import { onceEach } from './once-each.ts';
@@ -55,9 +55,7 @@ class CloudActions {
     const controls = await this.#cloud.control(spec.target.id, AbortSignal.timeout(timeoutMs)).catch(messageOf);
     if (typeof controls === 'string') return refused(controls);
     const { group } = controls;
-    // A plan is bound to who controls the group and, where that is the agent, to its count.
-    const isCounted = group.control.by === 'agent' && generation === `${group.desired}`;
-    if (generation !== null && generation !== group.control.by && !isCounted)
+    if (generation !== null && generation !== groupGeneration(group))
       return refused(t`${group.id} has changed since the plan was made`);
     const objection = objectionTo(spec, controls);
     if (objection !== null) return refused(objection);

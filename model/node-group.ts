@@ -95,3 +95,7 @@ export interface NodeGroup {
   readonly failure?: LaunchFailure & { readonly atMs: number };
   readonly members: readonly GroupMember[];
 }
+
+/** What a plan is bound to: who controls the group or, where that is the agent, its count. */
+export const groupGeneration = ({ control, desired }: NodeGroup): string =>
+  control.by === 'agent' ? `${desired}` : control.by;

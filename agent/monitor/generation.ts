@@ -1,5 +1,6 @@
 import type { EntityRef } from '../../model/entity.ts';
 import type { Inventory, Workload } from '../../model/inventory.ts';
+import { groupGeneration } from '../../model/node-group.ts';
 import { indexInventory } from './inventory-index.ts';
 
 /** Generation of one entity as text: `gone` when it is not there, so that a vanished target differs from every other. */
@@ -21,7 +22,7 @@ export function generationOf(target: EntityRef, inventory: Inventory): string {
     case 'node-group':
       return text(
         inventory.nodeGroups?.find(({ id }) => id === target.id),
-        ({ control, desired }) => (control.by === 'agent' ? `${desired}` : control.by),
+        groupGeneration,
       );
     case 'cluster':
     case 'site':

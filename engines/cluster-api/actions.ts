@@ -1,3 +1,4 @@
+import { groupGeneration } from '../../model/node-group.ts';
 import { retryingConflicts } from '../kube-node-groups.ts';
 import { type KubeResources, resourcePath } from '../kube-resources.ts';
 import { type Hand, type Order, type Polled, TurnedDown } from '../polled.ts';
@@ -37,7 +38,7 @@ export function clusterApiActions(
 }
 
 function expectAllowed(group: MachineGroup, { generation }: Pick<Order, 'generation'>, reason: string | null): void {
-  const isSame = generation === null || generation === nodeGroupOf(group).control.by;
+  const isSame = generation === null || generation === groupGeneration(nodeGroupOf(group));
   const why = isSame ? reason : 'was changed after the plan was made';
   if (why !== null) throw new Error(`${group.kind} ${group.metadata.name} ${why}`);
 }
@@ -138,7 +139,6 @@ const removeNode = (kube: KubeResources, read: ReadGroup): Hand<'node-group.remo
   isDone: async (order) => isRemoved(await read(order), order.spec.params.member),
   async prepare(order) {
     const [group, { actionId, signal, spec }] = [await read(order), order];
-    expectAllowed(group, order, null);
     if (isRemoved(group, spec.params.member)) return async () => {};
     expectAllowed(group, order, whyNoRemoval(group));
     const machine = group.machines.find(({ metadata }) => metadata.name === spec.params.member);

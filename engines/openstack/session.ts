@@ -157,6 +157,6 @@ async function bodyOf<Shape extends z.ZodType>(response: Response, shape: Shape)
   if (read.success) return read.data;
   const { path, message } = read.error.issues[0]!;
   throw new Error(
-    t`the response of ${response.url}${''} is not what ${'OpenStack'} returns (${path.join('.') || t`all of it`}: ${message}); check the address and the version`,
+    t`the response of ${response.url}${''} is not what ${'OpenStack'} returns (${path.join('.') || t`the whole body`}: ${message}); check the address and the version`,
   );
 }

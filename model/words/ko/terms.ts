@@ -1,4 +1,4 @@
-import { patchTerms } from './patch-views/terms.ts';
+import { patchTerms } from './patch-terms.ts';
 
 /* Noun phrases, which need no particle after a name. */
 

@@ -1,6 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import { clusterApiRights } from '../../../engines/cluster-api/rights.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
+import { groupGeneration } from '../../../model/node-group.ts';
 import { actuatorContract } from '../../contract/actuator-contract.ts';
 import { examined } from '../../servers/examined.ts';
 import { type Agent, type CapacityApis, contractFixture } from './capacity-apis.ts';
@@ -73,7 +74,7 @@ export function clusterApi(started: () => CapacityApis): void {
     ...contractFixture(agent),
     effective: async () => on('grow', 'contract', { to: (await replicas()) + 1 }),
     onUnknownTarget: on('grow', 'none', { to: 9 }),
-    generation: () => 'agent',
+    generation: async () => groupGeneration(await seen('contract')),
     mark: async () => String(await replicas()),
   }));
 

@@ -14,7 +14,6 @@ export const packageUpdates = {
   'the agent has not read its packages': '에이전트가 읽지 못했습니다',
   'the agent has not read the packages of any host yet': '에이전트가 아직 어느 호스트의 패키지도 읽지 못했습니다',
   'homeostat doctor checks the hosts': 'homeostat doctor로 호스트를 점검하세요',
-  HOST: '호스트',
   PACKAGE: '패키지',
   INSTALLED: '설치 버전',
   CANDIDATE: '후보 버전',
