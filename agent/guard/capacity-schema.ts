@@ -50,6 +50,20 @@ const workload = z.strictObject({
     .describe('resource limits to right-size to the peak use of the last two weeks; needs one week of history'),
 });
 
+const service = z.strictObject({
+  mode: sizing.mode,
+  load: name
+    .optional()
+    .describe(
+      'a series of its workloads with the requests per second; else its own queue, else what its platform reports',
+    ),
+  worth: between(60_000, 86_400_000, phrase('is not between 1m and 1d'))
+    .default(1_800_000)
+    .describe('idle replica time that one avoided cold start is worth'),
+  perMember: z.number().positive().optional().describe('load that fills one replica; without it one is kept warm'),
+  ceiling: members.min(1).default(10).describe('most replicas that are kept warm'),
+});
+
 const amount = (means: string) =>
   z
     .union([z.number().min(0), z.strictObject({ series: name })])
@@ -104,6 +118,10 @@ export const capacitySchema = z
       .describe(
         'workloads and streaming jobs to plan for, by id, id suffix, or prefix with `*`; default: those with an autoscaler or their own queue',
       ),
+    serverless: z
+      .record(name, service)
+      .optional()
+      .describe('services that scale to zero and are warmed up before forecast traffic, named as under `workloads`'),
     events: z.array(event).default([]).describe('expected load that history cannot predict, such as a sale'),
     jobs: z
       .record(name, job)
@@ -166,3 +184,13 @@ export function wantedFor(id: string, all: CapacityPolicy) {
 }
 
 export type Wanted = ReturnType<typeof wantedFor>;
+
+/** What the policy wants for one serverless service; null where it does not name it. */
+export function warmUpFor(serviceId: string, all: CapacityPolicy) {
+  const own = entryFor(serviceId, all.serverless);
+  if (own === undefined) return null;
+  const { mode = all.mode, worth: worthMs, load, perMember, ceiling } = own;
+  return { acts: mode !== 'recommend', worthMs, load, perMember, ceiling, busyRatio: all.busy ?? 0.85 };
+}
+
+export type WarmUpWanted = NonNullable<ReturnType<typeof warmUpFor>>;

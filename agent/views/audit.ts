@@ -46,6 +46,7 @@ const decisionTypes: ReadonlySet<AgentRecord['type']> = new Set([
   'control',
   'advice',
   'rollout',
+  'own-model',
 ]);
 
 export interface AuditFilter {
@@ -197,11 +198,16 @@ function shownAnalysis(record: Exclude<AgentRecord, DecisionRecord>): Shown {
 }
 
 function shownReport(
-  record: Extract<AgentRecord, { type: 'alert' | 'change' | 'context' | 'capacity' | 'rollout' | 'exposure' }>,
+  record: Extract<
+    AgentRecord,
+    { type: 'alert' | 'change' | 'context' | 'capacity' | 'rollout' | 'exposure' | 'own-model' }
+  >,
 ): Shown {
   switch (record.type) {
     case 'rollout':
       return { id: record.id, what: term('rollout'), target: null, result: rolloutText(record) };
+    case 'own-model':
+      return { id: null, what: t`own model`, target: record.name, result: sentence(record.why) };
     case 'exposure':
       return {
         id: null,

@@ -22,6 +22,7 @@ import { recoveryWords } from './en/recovery.ts';
 import { reportWords } from './en/reports.ts';
 import { restartWords } from './en/restarts.ts';
 import { revertWords } from './en/revert.ts';
+import { serverlessWords } from './en/serverless.ts';
 import { sharedCauseWords } from './en/shared-cause.ts';
 import { twinWords } from './en/twin.ts';
 import { warningWords } from './en/warnings.ts';
@@ -71,5 +72,6 @@ export const en = {
   ...restartWords,
   ...warningWords,
   ...capacityWords,
+  ...serverlessWords,
   ...patchingWords,
 };

@@ -2,6 +2,7 @@ import { batchJobs } from './ko/batch-jobs/all.ts';
 import { blocks } from './ko/blocks/all.ts';
 import { brokerForms } from './ko/brokers/forms.ts';
 import { chat } from './ko/chat/all.ts';
+import { cloud } from './ko/cloud/all.ts';
 import { commandLine } from './ko/command-line/all.ts';
 import { connectAndSwarm } from './ko/connect/all.ts';
 import { containment } from './ko/containment/all.ts';
@@ -14,6 +15,8 @@ import { files } from './ko/files/all.ts';
 import { fleet } from './ko/fleet/all.ts';
 import { helpGroups } from './ko/help-groups/all.ts';
 import { hostsEngine } from './ko/hosts/engine.ts';
+import { kubeNodeGroups } from './ko/kube-capacity/node-groups.ts';
+import { serverless } from './ko/kube-capacity/serverless.ts';
 import { mcp } from './ko/mcp/all.ts';
 import { members } from './ko/members/all.ts';
 import { ownedMembers } from './ko/members/owned.ts';
@@ -23,6 +26,7 @@ import { twinChecks } from './ko/mitigation/twin-checks.ts';
 import { modelServer } from './ko/model-server/all.ts';
 import { network } from './ko/network/all.ts';
 import { nodeGroups } from './ko/nodes/node-groups.ts';
+import { ownModels } from './ko/own-models/registry.ts';
 import { packageActions } from './ko/packages/actions.ts';
 import { packageUpdates } from './ko/packages/updates.ts';
 import { page } from './ko/page/all.ts';
@@ -54,6 +58,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...store,
   ...upgrade,
   ...packageActions,
+  ...cloud,
   ...containment,
   ...packageUpdates,
   ...patchViews,
@@ -76,11 +81,14 @@ export const ko: Readonly<Record<string, string>> = {
   ...members,
   ...ownedMembers,
   ...modelServer,
+  ...ownModels,
   ...network,
   ...faults,
   ...feedback,
   ...prometheus,
   ...scrape,
+  ...kubeNodeGroups,
+  ...serverless,
   ...securityDetection,
   ...proposalUi,
   ...recovery,

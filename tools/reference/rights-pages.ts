@@ -1,5 +1,7 @@
 import { stringify } from 'yaml';
+import { clusterApiRights } from '../../engines/cluster-api/rights.ts';
 import { flinkOperatorRights } from '../../engines/flink/rights.ts';
+import { karpenterRights } from '../../engines/karpenter/rights.ts';
 import {
   kubernetesActions,
   type Right,
@@ -16,13 +18,16 @@ import { page, table } from './markdown.ts';
 
 const toSee = [...rightsToSee, rightToMeasure];
 
-const engineOperators = Object.entries({ flink: flinkOperatorRights, spark: sparkOperatorRights }).map(
-  ([name, { types, verbs, actions }]) => {
-    const on = (verbs: readonly string[]) =>
-      types.map((type) => ({ group: type.apiVersion.split('/')[0]!, resource: type.plural, verbs }));
-    return [name, { see: on(['list']), act: on(verbs), actions }] as const;
-  },
-);
+const engineOperators = Object.entries({
+  flink: flinkOperatorRights,
+  spark: sparkOperatorRights,
+  'cluster-api': clusterApiRights,
+  karpenter: karpenterRights,
+}).map(([name, { types, written = types, verbs, actions }]) => {
+  const on = (all: typeof types, verbs: readonly string[]) =>
+    all.map((type) => ({ group: type.apiVersion.split('/')[0]!, resource: type.plural, verbs }));
+  return [name, { see: on(types, ['list']), act: verbs.length === 0 ? [] : on(written, verbs), actions }] as const;
+});
 
 export function rightsPage(): string {
   const head = ['Resource', 'Verbs', 'Why'];
@@ -46,17 +51,19 @@ export function rightsPage(): string {
     '## Strimzi',
     'Needed for `instance.restart` and `node.drain`. The chart grants them if Strimzi is installed; the value `strimzi` overrides that. Permission to patch a pod is enough to change its image, although the agent only sets one annotation.',
     table(head, rightsOverStrimzi.map(row)),
-    '## Flink and Spark operators',
-    'Granted only for the operators listed in the chart value `engineOperators`. Write permissions are granted only if a policy rule can allow one of their actions; they are enough to run any image in the namespace.',
+    '## Flink and Spark operators, Cluster API and Karpenter',
+    'Granted only for the operators listed in the chart value `engineOperators`. Write permissions are granted only if a policy rule can allow one of their actions; for Flink and Spark they are enough to run any image in the namespace.',
     table(
       ['Operator', ...head],
       engineOperators.flatMap(([name, { see, act, actions }]) =>
         [
-          ...see.map((right) => ({ ...right, why: 'find its jobs' })),
+          ...see.map((right) => ({ ...right, why: 'find its jobs or node groups' })),
           ...act.map((right) => ({ ...right, why: actions.map((one) => `\`${one}\``).join(', ') })),
         ].map((right) => [`\`${name}\``, ...row(right)]),
       ),
     ),
+    '## To reserve headroom',
+    'For `node-group.reserve`: create, patch and delete `jobs` of batch, in the namespace of the placeholders only. With `reserveHeadroom: true` the chart grants that in its own namespace, and creates the PriorityClass. The integration also reads `jobs`, `events`, `nodes` and `priorityclasses`, as above.',
   );
 }
 

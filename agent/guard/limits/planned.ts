@@ -12,6 +12,7 @@ import { nodeSettings } from '../node-settings.ts';
 import type { Liftable } from '../policy-schema.ts';
 import { capacityOf } from '../taken.ts';
 import { groupOfAction } from './nodes.ts';
+import { warmUpObjection } from './serverless.ts';
 
 const hourMs = 3_600_000;
 
@@ -31,6 +32,7 @@ export function checkPlanned(judged: Judged): Check[] {
 }
 
 function objection(action: ActionSpec, capacity: CapacityPolicy, { facts, plan, nowMs }: Judged): Statement | null {
+  if (action.name === 'workload.keep-warm') return warmUpObjection(action, capacity, { facts, plan, nowMs });
   const { target } = action;
   const { acts, floor = 0, ceiling = Number.POSITIVE_INFINITY } = wantedFor(target.id, capacity);
   const group = isForNodeGroup(plan, action) ? groupOfAction(action, facts.inventory) : undefined;

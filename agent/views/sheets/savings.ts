@@ -6,9 +6,10 @@ import { shellQuote } from '../../../model/shell-quote.ts';
 import { actionName, countedText, durationText } from '../../../model/text.ts';
 import { costInWords } from '../../../model/words/en/capacity.ts';
 import { roughly } from '../../../model/words/en/numbers.ts';
+import { warmUpsInWords } from '../../../model/words/en/serverless.ts';
 import { phrase, t } from '../../../model/words/language.ts';
 import { sentence } from '../../../model/words/sentence.ts';
-import type { CapacityBook } from '../../knowledge/capacity-book.ts';
+import { type CapacityBook, warmUpAccount } from '../../knowledge/capacity-book.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
 import type { Row } from '../ask/answer-parts.ts';
 
@@ -42,8 +43,17 @@ export function savingsOf(
     groups = [],
     scaled = [],
     watched = [],
+    serverless = [],
   } = Object.groupBy(accounts, ({ last, changes }) =>
-    last.nodeGroup !== undefined ? 'groups' : last.status === null ? 'nodes' : changes > 0 ? 'scaled' : 'watched',
+    last.nodeGroup !== undefined
+      ? 'groups'
+      : last.status === null
+        ? 'nodes'
+        : last.status.serverless
+          ? 'serverless'
+          : changes > 0
+            ? 'scaled'
+            : 'watched',
   );
   const isChanged = ({ last, changes }: Account) => changes > 0 || last.nodeGroup!.acts;
   const resized = done.filter(({ plan }) => plan.playbook === 'capacity-resize');
@@ -59,6 +69,7 @@ export function savingsOf(
         ...groups.filter(isChanged).map(groupRow),
         ...resized.map((one) => resizedRow(one, nowMs)),
       ],
+      [phrase('Cold starts avoided, and their idle cost')]: serverless.flatMap(warmUpRows),
       [phrase('Recommended capacity compared with actual capacity')]: [
         ...watched.map(watchedRow),
         ...groups.filter((one) => !isChanged(one)).map(watchedGroupRow),
@@ -108,6 +119,19 @@ function scaledRow(account: Account): Row {
     lead: last.entity.id,
     text: t`${saved} Under-provisioned ${timeText(sum.had.shortMs)}; an SLO was missed ${timeText(sum.sloLostMs)}, whatever the cause.`,
   };
+}
+
+/** A week in which the mode was changed has both what was done and what was recommended. */
+function warmUpRows({ last: { entity, status }, hours }: Account): Row[] {
+  const account = warmUpAccount(hours);
+  if (account === null) return [];
+  const { coldStarts, forMs, had, would } = account;
+  const parts = [
+    t`cold starts in ${durationText(forMs)}: ${coldStarts}`,
+    ...(status!.acts || had.idleMs > 0 ? [warmUpsInWords(had, had.idleCost)] : []),
+    ...(!status!.acts || would.idleMs > 0 ? [t`if followed, ${warmUpsInWords(would, would.idleCost)}`] : []),
+  ];
+  return [{ lead: entity.id, text: parts.join('; '), command: `homeostat forecast ${shellQuote(entity.id)}` }];
 }
 
 function nodesRow(account: Account): Row {

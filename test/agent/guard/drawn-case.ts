@@ -197,6 +197,7 @@ function entitiesOf(inventory: Inventory): EntityRef[] {
     { kind: 'replica-group', id: 'orders' },
     { kind: 'queue', id: 'orders' },
     { kind: 'job', id: 'job-1' },
+    { kind: 'node-group', id: 'pool' },
   ];
 }
 
@@ -213,6 +214,7 @@ function drawAction({ pick, chance, int }: Choices, inventory: Inventory): Actio
   }
   const params: Partial<Record<ActionName, object>> = {
     'workload.set-resources': { cpuCores: 1, memoryBytes: null },
+    'workload.keep-warm': { to: 1 },
     'workload.set-autoscaler': { floor: 1, ceiling: 4 },
     'storage.enlarge': { volumeId: 'data', bytes: 2 ** 30 },
     'traffic.limit-client': { clientId: 'client', bytesPerS: 2 ** 20 },
