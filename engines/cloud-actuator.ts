@@ -37,7 +37,7 @@ class CloudActions {
     this.#openedAtMs = clock.nowMs();
   }
 
-  async apply(call: ActionCall): Promise<ActionAnswer> {
+  async perform(call: ActionCall): Promise<ActionAnswer> {
     const { actionId, spec } = call;
     const earlier = this.#inDoubt.get(spec.target.id);
     if (earlier && this.#clock.nowMs() < earlier.untilMs)
@@ -170,12 +170,12 @@ export function cloudActuator(
   clock: Clock,
 ): Actuator {
   const [actions, once, cloudActions] = [new Set(offered), onceEach(), new CloudActions(cloud, clock)];
-  const apply = async (call: ActionCall) =>
-    actions.has(call.spec.name) ? cloudActions.apply(call) : refused(t`${name} does not support ${call.spec.name}`);
+  const perform = async (call: ActionCall) =>
+    actions.has(call.spec.name) ? cloudActions.perform(call) : refused(t`${name} does not support ${call.spec.name}`);
   return {
     name,
     actions,
-    apply: (call, done) => void once.run(call.actionId, () => apply(call)).then(done),
+    apply: (call, done) => void once.run(call.actionId, () => perform(call)).then(done),
     readBack: (call, intendedAtMs, done) =>
       void cloudActions
         .readBack(call, intendedAtMs)

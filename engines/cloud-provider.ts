@@ -1,15 +1,9 @@
-import type { CheckContext, Finding, IntegrationContext, Opened } from '../agent/integration.ts';
-import type { Collector } from '../agent/ports.ts';
-import { type Repetition, repeat } from '../collectors/repeat.ts';
+import type { Finding, IntegrationContext } from '../agent/integration.ts';
 import { durationMs } from '../config/units.ts';
-import type { ActionName } from '../model/actions.ts';
 import type { Condition } from '../model/condition.ts';
 import type { ActionId } from '../model/entity.ts';
-import { wellKnownMetrics } from '../model/metrics.ts';
 import type { GroupMember, LaunchCause, NodeGroup } from '../model/node-group.ts';
-import type { Observation } from '../model/observation.ts';
-import { phrase, t } from '../model/words/language.ts';
-import { cloudActuator } from './cloud-actuator.ts';
+import { phrase } from '../model/words/language.ts';
 
 /** A cloud's API for node groups. The checks that are the same for every cloud are in `cloud-actuator.ts`. */
 export interface CloudProvider {
@@ -55,8 +49,6 @@ export const pollInterval = durationMs
   .prefault('15s')
   .describe('time between two polls');
 
-const pollTimeoutMs = 30_000;
-
 /** The median of measured start times; null without any. */
 export function medianMs(samples: readonly number[]): number | null {
   return samples.toSorted((a, b) => a - b)[Math.floor(samples.length / 2)] ?? null;
@@ -68,80 +60,4 @@ export function launchCauseOf(text: string, patterns: { quota: RegExp; capacity:
   return patterns.capacity.test(text) ? 'no-capacity' : 'creation-failed';
 }
 
-function observationsOf({ groups, conditions = [] }: CloudState, source: string, observedAtMs: number): Observation[] {
-  const { unit, type } = wellKnownMetrics['node_group.running'];
-  const samples = groups.map(({ id, members }): Observation => {
-    const value = members.filter(({ state }) => state === 'running').length;
-    const entity = { kind: 'node-group', id } as const;
-    return { source, observedAtMs, kind: 'metric', entity, name: 'node_group.running', unit, type, value };
-  });
-  return [{ source, observedAtMs, kind: 'inventory', part: { nodeGroups: groups, conditions } }, ...samples];
-}
-
-function cloudCollector(
-  name: string,
-  cloud: CloudProvider,
-  intervalMs: number,
-  context: IntegrationContext,
-): Collector {
-  const { clock, timer } = context;
-  let rounds: Repetition | null = null;
-  let stopped = new AbortController();
-  const observe = async (signal: AbortSignal, isForEffect = false) => {
-    const observedAtMs = clock.nowMs();
-    const state = await cloud.poll(signal, isForEffect);
-    return { observations: observationsOf(state, name, observedAtMs), problems: state.problems ?? [] };
-  };
-  return {
-    name,
-    start(emit, report) {
-      stopped = new AbortController();
-      const { signal } = stopped;
-      rounds = repeat({ clock, timer, intervalMs }, async () => {
-        const { observations, problems } = await observe(
-          AbortSignal.any([signal, AbortSignal.timeout(pollTimeoutMs)]),
-        ).catch(({ message }: Error) => ({ observations: [], problems: [message] }));
-        if (signal.aborted) return;
-        if (observations.length > 0) emit(observations);
-        for (const problem of problems) report(problem);
-      });
-    },
-    stop() {
-      rounds?.end();
-      stopped.abort();
-    },
-    readFacts: ({ timeoutMs }, done) =>
-      void observe(AbortSignal.timeout(timeoutMs), true).then(
-        ({ observations }) => done({ ok: true, observations }),
-        ({ message }) => done({ ok: false, code: 'ENGINE_UNREACHABLE', message }),
-      ),
-  };
-}
-
 export type CloudContext = Pick<IntegrationContext, 'clock' | 'calls' | 'pathOf'>;
-
-/** What a cloud's descriptor shares with the others. */
-export function cloudIntegration<Settings extends { readonly interval: number }>(
-  kind: string,
-  actions: readonly ActionName[],
-  open: (settings: Settings, context: CloudContext) => Promise<CloudProvider>,
-) {
-  return {
-    kind,
-    trust: 'engine',
-    owns: ['node-group'],
-    actions,
-    checkTimeoutMs: 20_000,
-    async open(settings: Settings, context: IntegrationContext): Promise<Opened> {
-      const cloud = await open(settings, context);
-      const collector = cloudCollector(kind, cloud, settings.interval, context);
-      return { ok: true, collector, actuator: cloudActuator(kind, actions, cloud, context.clock) };
-    },
-    check: (settings: Settings, context: CheckContext): Promise<Finding[]> =>
-      open(settings, context)
-        .then((cloud) => cloud.check(context.signal))
-        .catch(({ message }: Error) => [
-          { result: 'FAIL', what: 'API', says: message, fix: t`docs/engines/${kind}.md lists what it needs` },
-        ]),
-  } as const;
-}

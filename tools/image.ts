@@ -10,7 +10,6 @@ import { cpSync, mkdirSync, mkdtempDisposableSync, readFileSync, realpathSync, w
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { sdkPackages } from '../engines/aws/sdk-packages.ts';
 
 const root = join(import.meta.dirname, '..');
 const readJson = (file: string) => JSON.parse(readFileSync(join(root, file), 'utf8'));
@@ -40,6 +39,9 @@ const withDependencies = (name: string): string[] => {
   const path = `node_modules/${name}`;
   return [path, ...Object.keys(locked[path]!.dependencies ?? {}).flatMap(withDependencies)];
 };
+const sdkPackages = Object.keys(readJson('package.json').peerDependencies).filter((name) =>
+  name.startsWith('@aws-sdk/'),
+);
 const optedIn = [...(onnx ? ['onnxruntime-web'] : []), ...(aws ? sdkPackages : [])].flatMap(withDependencies);
 /** By their paths. `npm sbom --omit=dev` would leave out those that tools need as well. */
 const packages = Object.entries(locked).filter(

@@ -1,7 +1,7 @@
 import { t } from '../../model/words/language.ts';
 
 /** Optional peer dependencies. */
-export const sdkPackages = ['@aws-sdk/client-auto-scaling', '@aws-sdk/client-ec2', '@aws-sdk/client-sqs'];
+const sdkPackages = ['@aws-sdk/client-auto-scaling', '@aws-sdk/client-ec2', '@aws-sdk/client-sqs'];
 
 /** Finds them without loading them. @throws Error with the command that installs them */
 export function assertSdkInstalled(resolve = (name: string) => import.meta.resolve(name)): void {

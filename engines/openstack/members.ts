@@ -20,7 +20,7 @@ export function launchFailureOf(text: string): LaunchFailure {
 }
 
 /** Its servers stay ACTIVE, whether or not they run. */
-export const isHostDown = ({ host_status }: Server): boolean => host_status === 'DOWN' || host_status === 'UNKNOWN';
+const isHostDown = ({ host_status }: Server): boolean => host_status === 'DOWN' || host_status === 'UNKNOWN';
 
 /** One that has ever run is never `failed`, even if it is off or in ERROR: its disk may hold data, so it needs a drain. */
 export function stateOf(server: Server): GroupMember['state'] {
