@@ -67,7 +67,7 @@ test('says in protocol buffers how many points it did not take, and why', async 
   const pbf = new PbfReader(new Uint8Array(await answer.arrayBuffer()));
   expect(pbf.nextField()).toBe(1);
   const partial = await fieldsOf(new Response(Uint8Array.from(pbf.readBytes())));
-  expect(partial).toEqual({ 1: 2, 2: expect.stringContaining('not finite') });
+  expect(partial).toEqual({ 1: 2, 2: expect.stringContaining('non-finite values') });
 });
 
 test('refuses for good what cannot be read, as a status in protocol buffers', async () => {

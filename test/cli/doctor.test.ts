@@ -73,7 +73,7 @@ test('vouches only for the daemon of this configuration, by cluster and state di
   expect((await doctor()).findings).toContainEqual(expect.objectContaining(strange));
   expect(await other.run('pause x', { HOMEOSTAT_API_PORT: port })).toMatchObject({
     exitCode: 4,
-    stderr: expect.stringContaining('is not that of'),
+    stderr: expect.stringContaining('does not belong to'),
   });
   await other.remove();
 });

@@ -19,7 +19,7 @@ const expected: Readonly<Record<string, readonly (readonly [code: string, at: st
   'missing-cluster.yaml': [['CONFIG_MISSING', '1:1', 'cluster']],
   'namesakes.yaml': [
     ['CONFIG_VALUE', '6:5', 'also named west'],
-    ['CONFIG_VALUE', '7:5', 'called sim too'],
+    ['CONFIG_VALUE', '7:5', 'also named sim'],
   ],
   'name-of-a-kind.yaml': [
     ['CONFIG_VALUE', '4:24', 'choose another'],

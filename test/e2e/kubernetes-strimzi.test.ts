@@ -142,7 +142,7 @@ describe.runIf(canRun('kubernetes'))('a real API server with an imitation of Str
     expect(granted('mode=autonomous')).toEqual([]);
     expect([granted(both), granted(both, ...rule('workload.scale'))]).toEqual([toSee, toSee]);
     expect(granted(both, ...rule('job.enlarge'))).toEqual([...toSee, 'sparkapplications create, patch']);
-    expect(() => granted('engineOperators={storm}')).toThrow('storm is not flink or spark');
+    expect(() => granted('engineOperators={storm}')).toThrow('storm is not flink, spark, cluster-api or karpenter');
   });
 
   test('doctor names the missing permissions, and the chart grants them where Strimzi is installed', async () => {

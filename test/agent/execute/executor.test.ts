@@ -24,7 +24,7 @@ describe('a plan that works', () => {
     const outcome = lab.outcome();
     expect(outcome).toMatchObject({ result: 'succeeded', undone: 'not-needed' });
     expect(outcome?.saidWas[0]).toMatchObject({
-      said: 'queue.depth of orders below 100 within 60 s (90 % sure)',
+      said: 'queue.depth of orders below 100 within 60 s (90 % confidence)',
       hit: true,
     });
     expect(outcome?.saidWas[0]?.was).toContain('12 after');

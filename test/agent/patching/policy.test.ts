@@ -41,7 +41,7 @@ describe('what is patched', () => {
   test.each([
     [{ windows: [{ cron: 'at night', lasts: '1h' }] }, 'cron "at night"'],
     [{ startOutsideWindow: ['oncal'] }, 'oncal is not a group'],
-    [{ packages: { exclude: ['*-dev'] } }, 'is not a name'],
+    [{ packages: { exclude: ['*-dev'] } }, 'must be a name, or a prefix'],
   ])('a policy with %j is refused', (patching, message) => {
     expect(() => patchPolicy(patching)).toThrow(message);
   });

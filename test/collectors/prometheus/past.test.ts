@@ -33,7 +33,7 @@ test('a target that goes is gone, but not where the server has just begun', () =
   };
   const whyNot = watchMemory();
   expect(whyNot(seen(['a:1', 'b:1', 'c:1'], true))).toBeNull();
-  expect(whyNot(seen(['a:1'], false))).toContain('does not know 2 of 3 targets yet');
+  expect(whyNot(seen(['a:1'], false))).toContain('has not scraped 2 of 3 targets yet');
   expect(whyNot(seen(['a:1', 'b:1', 'c:1'], false))).toBeNull();
   expect(whyNot(seen(['a:1', 'b:1'], true))).toBeNull();
 });
