@@ -1,5 +1,5 @@
 # 14:10: version: "1" is quoted
-# 15:7: name: 5 is not a text
+# 15:7: name: 5 is not a string
 # 16:11: duration: "1 h" is not a duration
 # 17:10: cluster: is not a cluster
 # 18:15: load.peak: "2" is not a number

@@ -1,5 +1,5 @@
-# 15:79: faults[0].to: 2.5 does not fit
-# 16:55: faults[1].to: 2.5 does not fit
+# 15:79: faults[0].to: 2.5 is not a valid value
+# 16:55: faults[1].to: 2.5 is not a valid value
 # 17:5: faults[2].toText: worker has no earlier version to go back to
 # 20:78: faults[5].to: 2 does not fit
 # 21:5: faults[6].to: workload.set-resources needs this parameter
