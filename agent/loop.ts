@@ -324,7 +324,7 @@ function executionContext(agent: AgentState, decision: Decision | null, nowMs: n
     epoch: agent.guard.lease?.epoch ?? null,
     judge: (plan, purpose, step) => {
       const verdict = judge(agent, plan, purpose, nowMs, [step.id]);
-      if (verdict === null) throw new Error('a plan executes only once the cluster has been seen');
+      if (verdict === null) throw new Error('a plan cannot execute before the first inventory update');
       return verdict;
     },
     evaluate: (expression: string, target: EntityRef) => evaluateCondition(expression, target, facts()),

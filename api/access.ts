@@ -93,7 +93,7 @@ function refuseWideToken({ personId, scopes }: Caller, needed: Scope): void {
   throw new HttpProblem(
     403,
     'TOKEN_TOO_WIDE',
-    () => t`${personId} has scopes other than ${needed}, so it is not accepted in a URL`,
+    () => t`${personId} is not accepted in a URL, because it has scopes other than ${needed}`,
     {
       hint: () => t`create a token with only the scope ${needed}`,
     },

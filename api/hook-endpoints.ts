@@ -29,7 +29,7 @@ export const hookEndpoints = {
     summary: 'One alert of Falco’s `http_output`',
     bodyBytesMax: 2 ** 20,
     query: z.object({
-      token: z.string().optional().describe('Falco sends no header: a token with only the scope ingest'),
+      token: z.string().optional().describe('a token with only the scope ingest, since Falco cannot send headers'),
     }),
     takesTokenInUrl: true,
   },

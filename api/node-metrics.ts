@@ -10,9 +10,9 @@ export function createNodeGroupGauges(registry: Registry, agent: AgentFace): () 
     machines: gauge('machines', 'Machines of a node group', 'state'),
     planned: gauge('planned_nodes', 'Nodes that are planned or recommended'),
     quota: gauge('quota_left_nodes', 'Nodes that still fit into the cloud quota'),
-    cost: gauge('hourly_cost', 'Price of its nodes for an hour, in the currency of the policy'),
+    cost: gauge('hourly_cost', 'Hourly cost of a node group, in the currency of the policy'),
     start: gauge('start_seconds', 'Measured time from ordering a node until it is ready'),
-    unused: gauge('unused', 'Machines and reservations that the agent made and nothing uses'),
+    unused: gauge('unused', 'Unused machines and reservations that the agent created'),
   };
   return () => {
     for (const one of Object.values(all)) one.reset();

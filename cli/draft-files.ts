@@ -11,7 +11,7 @@ export function draftFolderIn(io: Io, given: string, name: string): string {
   if (existsSync(resolve(io.workDir, folder)))
     throw usageError('--name', t`${folder} exists already`, t`choose another name with --name`);
   if (playbooksIn(resolve(io.workDir, drafts)).length > 0)
-    throw usageError('[folder]', t`${drafts} holds playbooks that are not drafts`, t`name another folder`);
+    throw usageError('[folder]', t`${drafts} contains playbooks that are not drafts`, t`name another folder`);
   return folder;
 }
 

@@ -46,7 +46,7 @@ export const modelVerbs: readonly VerbEntry[] = [
     ),
     options: [
       ['--task <task>', phrase('forecast or failure, in place of a name'), ['forecast', 'failure']],
-      ['--minutes <count>', phrase('with --task forecast: minutes of input; default 60')],
+      ['--minutes <count>', phrase('with --task forecast: input window in minutes; default 60')],
       ['--metric <name>', phrase('with --task forecast: only this metric')],
       ['--series <series>', phrase('only this series, as models ls names it')],
       ['--stride <minutes>', phrase('minutes between two rows of a series; default 1')],

@@ -10,9 +10,9 @@ export function nodeGroupText(view: Told<NodeGroupView>): string {
   const { entity, atMs, nodes, starting, planned, acts, floor, ceiling, quotaLeft, startMs } = view;
   const plan = acts ? t`${planned} planned` : t`${planned} recommended`;
   const control = {
-    agent: t`the agent sets its count`,
-    floor: t`an autoscaler sets its count; the agent moves the minimum`,
-    headroom: t`an autoscaler sets its count; the agent reserves headroom`,
+    agent: t`the agent sets its node count`,
+    floor: t`an autoscaler sets its node count; the agent changes only the minimum`,
+    headroom: t`an autoscaler sets its node count; the agent reserves headroom`,
   }[view.control];
   const start = durationText(startMs);
   const lines: Line[] = [

@@ -13,7 +13,7 @@ export function pastText(view: PastView): string {
     ...section(t`Incidents, by downtime`, real.length === 0 ? [] : [incidentTable(real)]),
     ...section(t`False alarms: no alert or outage confirms them`, standing('false-alarm').map(wrongLine)),
     ...section(
-      t`Warnings of limits that were not reached: an operator may have intervened`,
+      t`Limit warnings that did not come true: an operator may have intervened`,
       standing('warning').map(wrongLine),
     ),
     ...section(t`Recorded without a notification`, standing('note').map(wrongLine)),

@@ -311,11 +311,11 @@ export const verbs: readonly VerbEntry[] = [
     name: 'chaos campaign',
     args: '',
     summary: phrase(
-      'Run random clusters, policies and faults against crashing agents, and check invariants at every step',
+      'Simulate random clusters, policies, faults and agent crashes, and check the safety invariants at every step',
     ),
     options: [
       seeds,
-      ['--without <parts>', phrase('omit these parts of one seed, as in the replay command of a failing seed')],
+      ['--without <parts>', phrase('leave out these events of one seed; a failing seed prints the value to use')],
     ],
     example: 'homeostat chaos campaign --seeds 1..100',
     load: async () => (await import('./verbs/chaos-campaign.ts')).runSeeds,

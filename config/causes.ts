@@ -68,7 +68,7 @@ export function causesSchema(kinds: readonly IntegrationKind[]) {
       layer: z
         .enum(layers)
         .default('workload')
-        .describe('layer of the cause; it explains its entity’s symptoms on the layers above'),
+        .describe('layer of the cause; a cause on a lower layer explains symptoms on higher ones'),
       severity: z
         .literal([1, 2, 3, 4])
         .default(3)

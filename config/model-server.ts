@@ -11,8 +11,8 @@ export const modelServerSettings = {
     .enum(['chat', 'responses', 'anthropic'])
     .optional()
     .describe('OpenAI Chat Completions, OpenAI Responses or Anthropic Messages; `chat` unless the server refuses it'),
-  apiKeyHeader: headerName.optional().describe('header that carries the bare key, such as `api-key`'),
-  temperature: z.number().min(0).max(2).optional().describe('sent only if set'),
+  apiKeyHeader: headerName.optional().describe('header that carries the API key without a prefix, such as `api-key`'),
+  temperature: z.number().min(0).max(2).optional().describe('sampling temperature; sent only if set'),
   reasoningEffort: z
     .string()
     .regex(/^[a-z]+$/, phrase('is not a reasoning effort such as none, low, medium or high'))
@@ -22,7 +22,7 @@ export const modelServerSettings = {
     .int()
     .min(16)
     .optional()
-    .describe('limit of one reply, reasoning included; without it the limit grows if the model needs more'),
+    .describe('token limit of one reply, including reasoning; by default it grows when the model needs more'),
   contextTokens: z
     .int()
     .min(2_048)

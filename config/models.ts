@@ -14,9 +14,13 @@ const atLeast = (minMs: number, hint: string) =>
 const registry = z
   .strictObject({
     model: z.string().min(1).max(256).describe('name of the registered model'),
-    alias: alias.describe('the version that it points to is loaded as a challenger'),
-    path: z.string().min(1).optional().describe('ONNX file within the version; default: as its `MLmodel` says'),
-    promoteAlias: alias.optional().describe('set to a version once it is promoted; without it no alias is moved'),
+    alias: alias.describe('alias to follow; its version is loaded as a challenger'),
+    path: z
+      .string()
+      .min(1)
+      .optional()
+      .describe('path of the ONNX file in the version’s artifacts; default: from its `MLmodel`'),
+    promoteAlias: alias.optional().describe('alias that is set on a version when it is promoted; default: none'),
   })
   .refine(({ alias: followed, promoteAlias }) => followed !== promoteAlias, {
     message: phrase('`promoteAlias` must differ from `alias`'),
@@ -28,9 +32,9 @@ const shared = {
   name: z
     .string()
     .regex(/^[a-z0-9][a-z0-9-]{0,39}$/)
-    .describe('what `models ls` calls it'),
+    .describe('name shown by `models ls`'),
   file: z.string().min(1).optional().describe('ONNX file, loaded again when it changes'),
-  registry: registry.optional().describe('in place of `file`: a model on the `mlflow` server'),
+  registry: registry.optional().describe('a model in the MLflow registry, instead of `file`'),
 };
 
 const model = z
@@ -38,12 +42,12 @@ const model = z
     z.strictObject({
       task: z.literal('forecast'),
       ...shared,
-      minutes: z.int().min(1).max(10_080).default(60).describe('how many of the last minutes it is given'),
+      minutes: z.int().min(1).max(10_080).default(60).describe('length of its input window, in minutes'),
       metrics: z
         .array(z.string().min(1).max(200))
         .min(1)
         .optional()
-        .describe('what it forecasts; everything where none is named'),
+        .describe('the metrics that it forecasts; default: all'),
     }),
     z.strictObject({ task: z.literal('failure'), ...shared }),
   ])
@@ -62,11 +66,11 @@ export const modelSettings = {
   mlflow: z
     .strictObject({
       url: webUrl.describe('the tracking server, with its path prefix if it has one'),
-      every: atLeast(5_000, phrase('at least 5s')).default(60_000).describe('how often aliases are read'),
+      every: atLeast(5_000, phrase('at least 5s')).default(60_000).describe('polling interval for aliases'),
       verifyEvery: atLeast(60_000, phrase('at least 1m'))
         .default(600_000)
         .describe('how often loaded versions are downloaded again, to notice an overwritten artifact'),
-      sizeMax: bytes.default(64 * 2 ** 20).describe('a larger ONNX file is not loaded'),
+      sizeMax: bytes.default(64 * 2 ** 20).describe('maximum size of an ONNX file'),
       report: z.boolean().default(true).describe('write verdicts to version tags, and scores to run metrics'),
       ...serviceSettings,
       ...credentialSettings,
@@ -76,10 +80,10 @@ export const modelSettings = {
     .describe('the MLflow server of `models[].registry`'),
   retrain: z
     .strictObject({
-      url: webUrl.describe('gets a JSON request when a series drifts or an own champion is demoted'),
+      url: webUrl.describe('receives a JSON request when a series drifts, or when one of your models is demoted'),
       minInterval: atLeast(600_000, phrase('at least 10m'))
         .default(21_600_000)
-        .describe('least time between two requests for one model'),
+        .describe('minimum time between two requests for one model'),
       ...serviceSettings,
       ...credentialSettings,
     })

@@ -204,7 +204,7 @@ const audit = z.strictObject({
     ),
   keep: durationMs
     .refine((ms) => ms >= keepMsMin, {
-      message: phrase('is shorter than the history that budgets and track records need'),
+      message: phrase('is too short: error budgets and track records need a longer history'),
       params: { hint: phrase('at least 90d') },
     })
     .optional()

@@ -81,7 +81,7 @@ function adapted(adaptation: Adaptation, reason: string, { dialect }: Probed): F
     case 'limit-raised':
       return finding(
         'WARN',
-        t`reasoning used up the limit of a reply, so the request was repeated with a higher one`,
+        t`reasoning used up the output token limit, so the request was repeated with a higher limit`,
         t`set llm.maxOutputTokens: ${reason}, or lower llm.reasoningEffort`,
       );
     case 'limit-renamed':

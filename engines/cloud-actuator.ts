@@ -41,7 +41,7 @@ class CloudActions {
     const { actionId, spec } = call;
     const earlier = this.#inDoubt.get(spec.target.id);
     if (earlier && this.#clock.nowMs() < earlier.untilMs)
-      return refused(t`${earlier.actionId} may still change ${spec.target.id}; try again in a minute`);
+      return refused(t`${earlier.actionId} may still be changing ${spec.target.id}; try again in a minute`);
     this.#inDoubt.set(spec.target.id, { actionId, untilMs: Infinity });
     const answer = await this.#send(call);
     if (answer.status !== 'unknown') this.#inDoubt.delete(spec.target.id);
@@ -93,9 +93,9 @@ class CloudActions {
     const { id, desired } = controls.group;
     if (holds(spec, controls.group)) {
       if (this.#inDoubt.get(id)?.actionId === actionId) this.#inDoubt.delete(id);
-      return { status: 'ok', detail: t`the cloud shows the change of ${id}` };
+      return { status: 'ok', detail: t`the cloud confirms the change of ${id}` };
     }
-    if (isInDoubt) return { status: 'unknown', detail: t`the cloud does not show the change of ${id} yet` };
+    if (isInDoubt) return { status: 'unknown', detail: t`the cloud has not confirmed the change of ${id} yet` };
     if (spec.name === 'node-group.grow' && controls.createdBy?.(actionId))
       return { status: 'partial', resumable: true, detail: t`${id} has ${desired} of ${spec.params.to} nodes` };
     return refused(t`the cloud did not change ${id}`);
@@ -139,9 +139,9 @@ function holds(spec: ActionSpec, group: NodeGroup): boolean {
 function objectionTo(spec: ActionSpec, controls: GroupControls): string | null {
   const { id, control, min, max, desired } = controls.group;
   if (spec.name === 'node-group.set-floor') {
-    if (control.by !== 'floor') return t`no autoscaler owns ${id}, so it has no minimum to move`;
-    if (spec.params.to < control.ownerFloor) return t`the owner’s minimum of ${id} is ${control.ownerFloor}`;
-  } else if (control.by !== 'agent') return t`an autoscaler owns ${id}; only its minimum may be moved`;
+    if (control.by !== 'floor') return t`${id} has no autoscaler, so there is no minimum size to change`;
+    if (spec.params.to < control.ownerFloor) return t`the configured minimum size of ${id} is ${control.ownerFloor}`;
+  } else if (control.by !== 'agent') return t`an autoscaler controls ${id}; only its minimum size may be changed`;
   if (spec.name === 'node-group.grow' || spec.name === 'node-group.set-floor')
     return max !== null && spec.params.to > max ? t`the maximum size of ${id} is ${max}` : null;
   const member = memberIn(spec, controls.group);

@@ -47,7 +47,7 @@ export interface GroupControls {
 export const pollInterval = durationMs
   .refine((ms) => ms >= 100 && ms <= 30_000, phrase('is not between 100ms and 30s'))
   .prefault('15s')
-  .describe('time between two polls');
+  .describe('polling interval');
 
 /** The median of measured start times; null without any. */
 export function medianMs(samples: readonly number[]): number | null {

@@ -20,19 +20,23 @@ export const headroomSettings = {
   context: kubeSettings.shape.context,
   placeholders: z
     .strictObject({
-      namespace: z.string().min(1).default('homeostat').describe('where their Jobs are created'),
+      namespace: z.string().min(1).default('homeostat').describe('namespace of the placeholder Jobs'),
       priorityClass: z
         .string()
         .min(1)
         .default('homeostat-headroom')
         .describe('an existing PriorityClass with a value from -10 to -1'),
-      image: z.string().min(1).default('registry.k8s.io/pause:3.10').describe('an image that only sleeps'),
+      image: z
+        .string()
+        .min(1)
+        .default('registry.k8s.io/pause:3.10')
+        .describe('image of the placeholder pods, such as a pause image'),
       expireMinutes: z
         .int()
         .min(5)
         .max(1_440)
         .default(60)
-        .describe('Kubernetes deletes them this long after the last change, even if the agent is gone'),
+        .describe('placeholders expire this long after the last change, even if the agent is down'),
     })
     .prefault({})
     .describe('the low-priority pods that hold headroom'),

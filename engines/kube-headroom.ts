@@ -131,7 +131,7 @@ export class Headroom {
 
   async #expectRoom({ id, max, desired }: Placement['group'], more: number, signal: AbortSignal): Promise<void> {
     if (max !== null && desired + more > max)
-      throw new Error(`the limits of ${id} leave room for ${Math.max(0, max - desired)} more nodes, not ${more}`);
+      throw new Error(`the limits of ${id} allow ${Math.max(0, max - desired)} more nodes; ${more} were requested`);
     const problem = await this.#priorityProblem(signal);
     if (problem !== null) throw new Error(problem);
   }

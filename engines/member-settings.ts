@@ -5,5 +5,5 @@ export const memberSettings = {
   external: z
     .boolean()
     .optional()
-    .describe('true where its servers run outside the configured runtimes, as a managed service does'),
+    .describe('set this if its servers run outside the configured runtimes, as with a managed service'),
 };

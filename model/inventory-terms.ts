@@ -44,7 +44,7 @@ export const objectionCodes = {
   SHUFFLE_UNKNOWN: phrase('the driver does not answer, so it is unknown which members hold shuffle data'),
   SHUFFLE_DATA: phrase('it holds shuffle data'),
   ONLY_REPLICA: phrase('it holds the only replica of blocks'),
-  NO_SPARE_PARITY: phrase('any further loss would make data unreadable in erasure-coded block groups'),
+  NO_SPARE_PARITY: phrase('losing another member would make erasure-coded block groups unreadable'),
   JOURNAL_QUORUM: phrase('too few JournalNodes would remain for the quorum'),
   BLOCKS_UNKNOWN: phrase('block locations are unknown'),
   DISRUPTION_BUDGET: phrase('the disruption budget (PDB) allows no more disruptions'),

@@ -24,7 +24,7 @@ export type CommandTranslator = (words: readonly string[]) => Translation | null
 
 export const readOnly: Translation = { kind: 'read-only' };
 export const unsupported = (why: string): Translation => ({ kind: 'unsupported', why });
-export const noSuchAction = (): Translation => unsupported(t`no action of the catalogue does this`);
+export const noSuchAction = (): Translation => unsupported(t`the action catalogue has no equivalent`);
 export const unknownAmount = (flag: string): Translation => unsupported(t`${flag} has no literal value`);
 export const untranslatedFlag = (flag: string): Translation => unsupported(t`the flag ${flag} has no equivalent`);
 

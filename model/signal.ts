@@ -70,13 +70,13 @@ const table = {
   unfit: {
     from: 'engine',
     lastsMs: [10_000, 3_000],
-    means: 'a member fails the checks or the tasks of its own cluster',
+    means: 'a member’s own cluster reports it as unhealthy, or its tasks fail',
   },
   unbalanced: { from: 'engine', lastsMs: [30_000, 3_000], means: 'leaders or data are spread unevenly' },
   'client-floods': { from: 'engine', lastsMs: [15_000, 3_000], means: 'a client exceeds the allowed write rate' },
   'consumer-stalled': { from: 'engine', means: 'a consumer group commits nothing in a partition whose log end moves' },
   'job-looping': { from: 'engine', lastsMs: [0, 15_000], means: 'a job is in a restart loop' },
-  'job-saturated': { from: 'engine', lastsMs: [15_000, 10_000], means: 'a part of a job is saturated' },
+  'job-saturated': { from: 'engine', lastsMs: [15_000, 10_000], means: 'a stage of a job is saturated' },
   'job-waiting': { from: 'engine', lastsMs: [45_000, 3_000], means: 'a job is waiting for resources' },
   'job-stalled': { from: 'engine', means: 'a job is running but finishes no task' },
   'job-behind': {
@@ -128,7 +128,7 @@ const table = {
   },
   'slo-at-risk': {
     from: 'level',
-    means: 'the indicator of an SLO is `unusual` and has moved toward its threshold, and no other signal shows a fault',
+    means: 'an SLO’s indicator is anomalous and approaching its threshold, while no other signal shows a fault',
   },
   'slo-burn': { from: 'samples', lastsMs: [0, 10_000], means: 'an error budget is burning too fast' },
   'quorum-at-risk': { from: 'engine', lastsMs: [2_000, 3_000], means: 'a replica group is at its quorum or below it' },

@@ -54,14 +54,16 @@ const service = z.strictObject({
   mode: sizing.mode,
   load: name
     .optional()
-    .describe(
-      'a series of its workloads with the requests per second; else its own queue, else what its platform reports',
-    ),
+    .describe('series with the request rate per second; default: its own queue, otherwise what its platform reports'),
   worth: between(60_000, 86_400_000, phrase('is not between 1m and 1d'))
     .default(1_800_000)
-    .describe('idle replica time that one avoided cold start is worth'),
-  perMember: z.number().positive().optional().describe('load that fills one replica; without it one is kept warm'),
-  ceiling: members.min(1).default(10).describe('most replicas that are kept warm'),
+    .describe('how much idle replica time may be spent to avoid one cold start'),
+  perMember: z
+    .number()
+    .positive()
+    .optional()
+    .describe('load that saturates one replica; without it, one replica is kept warm'),
+  ceiling: members.min(1).default(10).describe('maximum number of warm replicas'),
 });
 
 const amount = (means: string) =>
@@ -110,7 +112,7 @@ export const capacitySchema = z
       .min(1)
       .default(12)
       .describe(
-        'planned changes per target and hour after which it is no longer scaled down; they do not count toward `limits.changeBudget`',
+        'scale-downs of a target stop after this many planned changes in an hour; planned changes do not count toward `limits.changeBudget`',
       ),
     workloads: z
       .record(name, workload)
@@ -121,7 +123,7 @@ export const capacitySchema = z
     serverless: z
       .record(name, service)
       .optional()
-      .describe('services that scale to zero and are warmed up before forecast traffic, named as under `workloads`'),
+      .describe('scale-to-zero services to warm up before forecast traffic; keys as in `workloads`'),
     events: z.array(event).default([]).describe('expected load that history cannot predict, such as a sale'),
     jobs: z
       .record(name, job)

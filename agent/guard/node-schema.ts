@@ -11,7 +11,7 @@ const shared = {
   mode: z
     .enum(['act', 'recommend'])
     .optional()
-    .describe('default `recommend`, which only records the plan, whatever `capacity.mode` is'),
+    .describe('`recommend` only records the plan; it is the default, regardless of `capacity.mode`'),
   spare: nodes
     .optional()
     .describe('headroom: how many nodes may fail with every instance still schedulable; default 0'),
@@ -19,7 +19,9 @@ const shared = {
     .optional()
     .describe('scale-in delay: how long a node must be unneeded before it is removed; default 10m'),
   joinWithin: span.optional().describe('time limit for a new machine to become a ready node; default 15m'),
-  replaceAbove: ratio.optional().describe('predicted failure probability from which a node is replaced; default 50%'),
+  replaceAbove: ratio
+    .optional()
+    .describe('a node is replaced when its predicted failure probability reaches this; default 50%'),
 };
 
 const group = z

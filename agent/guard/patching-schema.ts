@@ -38,18 +38,22 @@ export const patchingSchema = z.strictObject({
   hosts: selection('hosts'),
   windows: z.array(window).default([]).describe('when rollouts run; without one, only `patch start` starts a rollout'),
   startOutsideWindow: names.default([]).describe('groups of `people` who may start a rollout outside the windows'),
-  minAge: durationMs.default(72 * hourMs).describe('time since an update was first seen before it is installed'),
+  minAge: durationMs.default(72 * hourMs).describe('minimum time between first seeing an update and installing it'),
   minAgeExploited: durationMs
     .optional()
     .describe('a shorter `minAge` for updates that fix an exploited vulnerability; `minAge` by default'),
   soak: durationMs.default(10 * minuteMs).describe('how long each wave is watched before the next one begins'),
   slos: names.optional().describe('SLOs that judge a patch; by default all that are not measured by pushed telemetry'),
-  sloTolerance: timeout.default(2 * minuteMs).describe('time outside an SLO during a soak that counts as harm'),
+  sloTolerance: timeout
+    .default(2 * minuteMs)
+    .describe('a patch counts as harmful if an SLO is missed for this long during its soak'),
   failureBudget: z
     .int()
     .min(0)
     .default(1)
-    .describe('hosts on which the patch may fail to install before the rollout stops; harm always stops it'),
+    .describe(
+      'number of hosts on which installation may fail before the rollout stops; a harmful patch always stops it',
+    ),
   retries: z
     .int()
     .min(0)

@@ -17,7 +17,7 @@ import { patchingSchema } from './patching-schema.ts';
 
 const id = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, phrase('is not an id: lower-case letters, digits and dashes'));
 const count = z.int().min(1);
-const restraint = z.enum(['deny', 'ask']).describe('the verdict while this applies');
+const restraint = z.enum(['deny', 'ask']).describe('the verdict while this restriction applies');
 const why = z
   .string()
   .min(1, phrase('is empty; it is shown when an action is denied'))
@@ -79,7 +79,7 @@ const limits = z.strictObject({
     .enum(['cluster', 'namespace'])
     .default('cluster')
     .describe(
-      'where plans in flight count toward `targetsAtOnce` and `oneFailureDomainAtATime`; one on a node counts everywhere',
+      'scope in which running plans count toward `targetsAtOnce` and `oneFailureDomainAtATime`; a plan on a node counts in every scope',
     ),
   capacityAtOnce: ratio
     .default(0.5)
@@ -131,11 +131,11 @@ const limits = z.strictObject({
       allowReschedule: z
         .boolean()
         .default(false)
-        .describe('the loss of one node or one zone does not hold back draining the lost nodes'),
+        .describe('allow draining the lost nodes when the storm is the loss of one node or zone'),
       allowScaleOut: z
         .boolean()
         .default(false)
-        .describe('a storm does not hold back adding replicas to a workload that has some on a node that is down'),
+        .describe('during a storm, allow scaling out a workload that has replicas on a failed node'),
     })
     .prefault({})
     .describe('restricts actions while much of the cluster, across several workloads, is unhealthy'),
@@ -173,7 +173,7 @@ const limits = z.strictObject({
     .strictObject({
       failed: count.default(2).describe('number of failed remediations that opens the breaker'),
       ineffective: count.default(2).describe('number of remediations without a lasting effect that opens the breaker'),
-      within: durationMs.default(86_400_000).describe('the period in which they are counted'),
+      within: durationMs.default(86_400_000).describe('time window for both counts'),
       effect: restraint.default('ask'),
     })
     .prefault({})
@@ -185,7 +185,7 @@ const limits = z.strictObject({
   restartPaused: z
     .enum(effects)
     .default('ask')
-    .describe('restarting, stopping or resuming a paused container; `auto` treats it as hung'),
+    .describe('verdict for restarting, stopping or resuming a paused container; `auto` treats it as hung'),
   personQuiet: durationMs
     .default(600_000)
     .describe(

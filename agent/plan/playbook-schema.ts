@@ -40,16 +40,16 @@ export const selectors = {
     "Workloads outside replica groups that have more than half of their replicas on the cause's node, up to `maxItems`",
   'nodes-down':
     'The one node or zone that is down, where the cause is part of it: its nodes with movable instances, up to `maxItems`',
-  'groups-led': 'The replica groups that the cause, or an instance of its node, leads',
+  'groups-led': 'The replica groups led by the cause, or by an instance on its node',
   outdated: "The last unhealthy instance of the cause's workload that runs an outdated version",
   oldest: "The longest-running instance of the cause's workload",
   members: 'The members of the replica group that is the cause',
-  changed: "The object whose revertible change the cause's condition is blamed on; a `resource` here may be a workload",
+  changed: 'The object with the revertible change that caused the condition; here a `resource` may be a workload',
   suspect: 'The host, unit or pod of a security cause that the playbook’s containment step has not yet contained',
   failing:
     'The cause if it is an instance; otherwise the instances of its node or workload that are not ready, up to `maxItems`',
   named:
-    'The entity called `name`, with or without its namespace; for `type: instance`, a workload stands for its instances',
+    'The entity called `name`, with or without its namespace; with `type: instance`, a workload selects its instances',
   cluster: 'The cluster as a whole',
 } as const;
 export type Selector = keyof typeof selectors;

@@ -61,7 +61,7 @@ const availableShareMin = 0.9;
 export const revertFunctions: ConditionFunction[] = [
   {
     signature: 'change.faultLasts(Entity): bool',
-    means: 'a condition that was blamed on the last reverted change of this object is still reported',
+    means: 'a condition that was attributed to the last reverted change of this object is still reported',
     call: (facts, target) => lastTried(facts, target).faultLasts,
   },
   {

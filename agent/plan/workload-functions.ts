@@ -133,7 +133,7 @@ export const workloadFunctions: ConditionFunction[] = [
   },
   {
     signature: 'workload.nodesHaveRoom(string, double): bool',
-    means: 'no node is known to lack the memory to give each of the workload’s instances on it this many more bytes',
+    means: 'each instance of the workload can get this many more bytes of memory on its node; true if unknown',
     call: (facts, id, bytes) => nodesHaveRoom(facts, id, Number(bytes)),
   },
 ];

@@ -78,7 +78,7 @@ export function failingName({ entity, disk }: Pick<FailurePrediction, 'entity' |
 }
 
 export function failingChance({ chance }: ComingFailure): string {
-  return chance === null ? t`chance not known yet` : percentText(chance);
+  return chance === null ? t`probability not known yet` : percentText(chance);
 }
 
 /** A sentence for each disk that should be replaced. No incident tells of them, for nothing is wrong yet. */

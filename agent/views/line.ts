@@ -98,7 +98,9 @@ function forecastText(forecast: Forecast): string | null {
   const inMs = forecast.limit?.crossMsP50 ?? null;
   if (forecast.limit === null || inMs === null) return null;
   const error =
-    forecast.pastErrorRatio === null ? t`no past error yet` : t`past error ${percent1(forecast.pastErrorRatio)}`;
+    forecast.pastErrorRatio === null
+      ? t`forecast error not known yet`
+      : t`past error ${percent1(forecast.pastErrorRatio)}`;
   return t`${entityName(forecast.entity)} ${forecast.metric} reaches its limit in ${durationText(inMs)} (80% band ${bandText(forecast.limit)}; ${error})`;
 }
 
@@ -143,7 +145,7 @@ export function rehearsalText(rehearsal: Rehearsal | Told<Rehearsal>): string {
       const { withPlan, doNothing, spared, horizonMs } = rehearsal;
       const what = rehearsal.service === undefined ? 'SLO' : t`service`;
       if ([...withPlan, ...doNothing].every((lostMs) => lostMs === 0))
-        return t`rehearsed: no ${what} time is at stake within ${durationText(horizonMs)}`;
+        return t`rehearsed: no ${what} time is at risk within ${durationText(horizonMs)}`;
       if (showsNoDifference(rehearsal))
         return t`rehearsed: no difference, ${what} lost ${durationText(doNothing[1])} with or without the plan`;
       return t`rehearsed: ${what} lost ${durationText(withPlan[1])} with the plan, ${durationText(doNothing[1])} without (80%: saves ${durationText(spared[0])} to ${durationText(spared[2])})`;

@@ -16,7 +16,7 @@ export function reasonWithoutTwin(plan: Plan): string | null {
   if (rehearsal.status === 'rehearsed' && rehearsal.spared[1] >= toldFromMs) return null;
   const entity = entityName(cause.entity);
   if (isGeneric(plan))
-    return t`proposed because an SLO is at risk and ${entity} is a suspect, not for a rehearsed gain`;
+    return t`proposed because an SLO is at risk and ${entity} is a suspect; the rehearsal is not the reason`;
   const diagnosed = ofText(term(cause.kind), entity);
-  return t`proposed because of the diagnosis (${diagnosed}, confidence ${cause.confidence.toFixed(2)}), not for a rehearsed gain`;
+  return t`proposed because of the diagnosis (${diagnosed}, confidence ${cause.confidence.toFixed(2)}); the rehearsal is not the reason`;
 }

@@ -66,7 +66,9 @@ export function standingLines(rollout: RolloutView): string[] {
 
 export function blameLines({ suspectOf, badVersions }: RolloutView): string[] {
   return [
-    ...(suspectOf === undefined ? [] : [t`A trial of one of the updates that ${suspectOf} rolled back together`]),
+    ...(suspectOf === undefined
+      ? []
+      : [t`This tests one of the updates that ${suspectOf} rolled back, to find the harmful one`]),
     ...(badVersions.length === 0 ? [] : [t`Blocked after an earlier failure: ${shortList(badVersions)}`]),
   ];
 }

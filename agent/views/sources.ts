@@ -107,7 +107,7 @@ const refusals: Readonly<Record<Refusal, Pick<LeftOut, 'says' | 'fix'>>> = {
     fix: phrase('make the exporter use one unit'),
   },
   full: { says: phrase('the series limit is reached'), fix: narrower },
-  'too-much-at-once': { says: phrase('more than one tick can process'), fix: narrower },
+  'too-much-at-once': { says: phrase('more data than one cycle can process'), fix: narrower },
   'out-of-scope': { says: phrase('excluded by the `scope` of its integration'), fix: null },
   'too-many-bytes': {
     says: phrase('over the per-minute volume limit of its `scope`'),

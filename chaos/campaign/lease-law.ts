@@ -16,9 +16,10 @@ export function watchedLease(lease: Lease, clock: Clock, broken: (what: string) 
       const grant = lease.acquire(holder, ttlMs, nowMs);
       if (grant === null) return null;
       if (last !== null && last.holder !== holder) {
-        if (grant.epoch <= last.epoch) broken(`the lease went to another holder under epoch ${grant.epoch} again`);
+        if (grant.epoch <= last.epoch)
+          broken(`the lease changed its holder without a new epoch (epoch ${grant.epoch})`);
         if (last.expiresAtMs > nowMs && last.forsakenAtMs > clock.nowMs())
-          broken('the lease was given away while it was held');
+          broken('the lease was granted to another agent before it expired');
       }
       last = { ...grant, holder, forsakenAtMs: clock.nowMs() + ttlMs / hurry };
       return grant;

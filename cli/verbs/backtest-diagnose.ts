@@ -48,7 +48,7 @@ export async function diagnose(io: Io, files: readonly string[], options: Option
     };
   });
   print(io, { results: data }, () => results.map(diagnosisText).join('\n\n'));
-  writeReport(io, options, t`Back-test of diagnosis`, () => results.map(sectionOf));
+  writeReport(io, options, t`Root cause back-test`, () => results.map(sectionOf));
   return results.some(({ diagnosis }) => diagnosis.suspects.length > 0) ? exitCodes.findings : exitCodes.done;
 }
 

@@ -31,7 +31,7 @@ export async function failure(io: Io, files: readonly string[], options: Options
   });
   print(io, { results: data }, () => results.map((one) => failureText(one.file, one.read, one.drives)).join('\n\n'));
   const sectionOf = ({ file, drives }: (typeof results)[number]) => {
-    const title = t`${file}: score of ${drives[0]!.drive}, reading by reading`;
+    const title = t`${file}: score of ${drives[0]!.drive} at each reading`;
     const picture = pictureOf({ title, values: drives[0]!.scores });
     return html`${picture}<p>${summaryText(drives)}</p>${tableOf(head.map(translated), shown(drives))}`;
   };

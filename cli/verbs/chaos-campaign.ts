@@ -50,7 +50,7 @@ function campaignText(campaign: Campaign): string {
   const verdict =
     bound === null
       ? t`${failed} seeds violated an invariant`
-      : t`no invariant violated, so with 95 % confidence fewer than 3/${seeds} = ${bound.toPrecision(2)} of all seeds violate one`;
+      : t`no invariant violated; with 95 % confidence, the violation rate is below 3/${seeds} = ${bound.toPrecision(2)}`;
   return [
     ...lines(t`safety`, safetyBroken),
     ...lines(t`liveness`, livenessBroken),

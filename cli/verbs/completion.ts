@@ -31,7 +31,7 @@ complete -c homeostat -f -a '(__homeostat)'`,
 export function completion(io: Io, [named]: readonly string[]): number {
   const shell = shells.find((known) => known === named);
   if (shell === undefined)
-    throw usageError('<shell>', t`there is no completion for "${named}"`, t`one of ${shells.join(', ')}`);
+    throw usageError('<shell>', t`shell completion is not available for "${named}"`, t`one of ${shells.join(', ')}`);
   print(io, { shell, script: scripts[shell] }, ({ script }) => script);
   return exitCodes.done;
 }

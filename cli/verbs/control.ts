@@ -77,7 +77,7 @@ function engageStop(config: Config, why: string): string | null {
 function notStopped(io: Io, { stateDir }: Config, problem: string): CliError {
   const { lease, stop } = stateFiles(stateDir);
   const [host, pid] = leaseHolder(lease, io.nowMs())?.split('/') ?? [];
-  const which = pid === undefined ? t`every \`homeostat run\` of this cluster` : t`on ${host}: kill ${pid}`;
+  const which = pid === undefined ? t`every \`homeostat run\` process of this cluster` : t`on ${host}: kill ${pid}`;
   const hint = t`stop the active process (${which}); it also stops by itself if it cannot write its journal`;
   return new CliError(exitCodes.failed, { code: 'STOP_NOT_WRITTEN', message: problem, where: stop, hint });
 }

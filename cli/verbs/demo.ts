@@ -25,6 +25,6 @@ async function demoOnScreen(io: Io, seed: number, options: Options): Promise<num
   ]);
   const day = startDemo(seed, options.ask === true);
   await runTerminalUi(createDemoSource(day.run), look);
-  if (!day.run.isOver()) io.log(t`running the rest of the day without the screen; Ctrl-C stops it`);
+  if (!day.run.isOver()) io.log(t`running the rest of the simulated day without the terminal UI; Ctrl-C stops it`);
   return day.finish(io);
 }

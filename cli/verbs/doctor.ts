@@ -167,7 +167,7 @@ function checkDaemon(config: Config, answer: DaemonAnswer | CliError): Finding {
   });
   if (answer instanceof CliError) return problem(answer.message, answer.problems[0]?.hint ?? null);
   const start = `homeostat run --config ${shellQuote(config.file)}`;
-  if (answer === null) return { ...problem(t`nothing answers at ${where}`, start), result: 'WARN' };
+  if (answer === null) return { ...problem(t`no daemon responds at ${where}`, start), result: 'WARN' };
   if (answer.status !== 200) return { ...problem(t`answered ${answer.status}`, null), result: 'WARN' };
   const { status } = answer.body as Overview;
   if (status.clusterId !== config.cluster.id) {

@@ -22,7 +22,7 @@ function fromFleet<Result>(io: Io, ask: (query: Query) => Promise<Result>): Prom
     { ...config, store },
     async (database) => {
       if ((await schemaVersion(database.query)) >= newestVersion) return ask(database.query);
-      throw usageError('store', t`the database lacks tables of this version`, 'homeostat store migrate');
+      throw usageError('store', t`the database schema is older than this version needs`, 'homeostat store migrate');
     },
     30_000,
   );

@@ -57,12 +57,16 @@ export async function exportTrainingData(io: Io, args: readonly string[], option
 function layoutOf({ models }: Config, name: string | undefined, options: Options) {
   const entry: ModelEntry | undefined = models.find((one) => one.name === name);
   if (name !== undefined && entry === undefined)
-    throw notFoundError('[name]', t`\`models\` has no entry ${name}`, models.map((one) => one.name).join(', ') || null);
+    throw notFoundError(
+      '[name]',
+      t`there is no entry ${name} under \`models\``,
+      models.map((one) => one.name).join(', ') || null,
+    );
   const refuse = (names: readonly string[], message: string) => {
     const given = names.find((option) => options[option] !== undefined);
     if (given !== undefined) throw usageError(`--${given}`, message, t`remove --${given}`);
   };
-  if (entry !== undefined) refuse(['task', 'minutes', 'metric'], t`the entry in \`models\` decides this`);
+  if (entry !== undefined) refuse(['task', 'minutes', 'metric'], t`this is set by the entry under \`models\``);
   const task = entry?.task ?? textOption(options, 'task');
   if (task !== 'forecast' && task !== 'failure')
     throw usageError('--task', t`name an entry of \`models\`, or a task`, '--task forecast | --task failure');

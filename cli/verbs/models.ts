@@ -14,7 +14,11 @@ export async function listModels(io: Io, args: readonly string[]): Promise<numbe
   const path = `/v1/models${series === null ? '' : `?series=${encodeURIComponent(series)}`}`;
   const view = await readView(io, loadConfig(io), path, (knowledge) => modelsView(knowledge, series));
   if (series !== null && view.models.length === 0) {
-    throw notFoundError('<series>', t`no models compete for ${series}`, t`homeostat models ls names the series`);
+    throw notFoundError(
+      '<series>',
+      t`there are no candidate models for ${series}`,
+      t`homeostat models ls names the series`,
+    );
   }
   print(io, view, (shown) =>
     [series === null ? modelsText(io, shown) : contendersText(io, shown), ...ownLines(io, shown)].join('\n'),
@@ -45,7 +49,7 @@ async function tell(io: Io, path: string, body: object): Promise<number> {
 const changesShown = 20;
 
 function modelsText(io: Io, { models, changes }: ModelsView): string {
-  if (models.length === 0) return t`no model has been active long enough to be in the registry`;
+  if (models.length === 0) return t`the model registry is empty: no model has been active long enough`;
   const table = listText(
     io,
     [

@@ -26,7 +26,7 @@ export async function patchLs(io: Io, _: readonly string[], options: Options): P
   });
   print(io, { patches }, () => {
     const none = gaps.length === 0 ? t`No updates are pending.` : t`No pending update is known.`;
-    const unranked = t`No vulnerability feeds are configured: the security pocket or advisory decides the urgency.`;
+    const unranked = t`No vulnerability feeds are configured, so urgency comes only from the distribution’s security repository or advisories.`;
     const notes = [...report.hosts.flatMap(hostNotes), ...(feeds.length > 0 ? feedLines(feeds) : [unranked]), ...gaps];
     return [rows.length === 0 ? none : listText(io, head, rows.map(cells)), '', ...notes.map(escaped)].join('\n');
   });
@@ -56,7 +56,7 @@ async function reportOf(io: Io, config: Config, { cached, refresh }: Options): P
   const { hostPackages: hosts = [], nodes } = goodBody(answer) as Inventory;
   if (hosts.length === 0 && !cached) return direct;
   const unknown = nodes.filter(({ id, state }) => state === 'unknown' && !hosts.some(({ nodeId }) => nodeId === id));
-  const unread = unknown.map(({ id }) => ({ nodeId: id, why: t`the agent has not read its packages` }));
+  const unread = unknown.map(({ id }) => ({ nodeId: id, why: t`the agent has not read this host’s package lists` }));
   if (hosts.length + unread.length > 0) return { hosts, unread };
   return failed(new Error(t`the agent has not read the packages of any host yet`));
 }

@@ -10,7 +10,7 @@ export async function checkAlertmanager(server: Server, signal: AbortSignal): Pr
   if (!known.ok) return [{ result: 'FAIL', what: phrase('server'), says: known.why, fix: known.fix }];
   const version = status.ok ? status.data.versionInfo.version : 'unknown';
   const { alerts, silences } = known;
-  const fires = t`${countedText(alerts.length, 'alert')} and ${countedText(silences.length, 'silence')} in force`;
+  const fires = t`${countedText(alerts.length, 'alert')} and ${countedText(silences.length, 'silence')} active`;
   return [
     { result: 'ok', what: phrase('server'), says: t`version ${version}, readable`, fix: null },
     { result: 'ok', what: phrase('alerts'), says: fires, fix: null },

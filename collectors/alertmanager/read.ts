@@ -95,7 +95,7 @@ async function read<Schema extends z.ZodType>(
   const parsed = schema.safeParse(parse(page.text));
   if (page.statusCode === 200 && parsed.success) return { ok: true, data: parsed.data };
   const why = t`the response is not from an Alertmanager API (${page.statusCode} to ${path})`;
-  return { ok: false, why, fix: t`write the address of its API in \`url\`, which for Mimir ends in \`/alertmanager\`` };
+  return { ok: false, why, fix: t`set \`url\` to the address of its API; for Mimir it ends in \`/alertmanager\`` };
 }
 
 function parse(text: string): unknown {

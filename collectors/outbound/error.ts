@@ -97,11 +97,11 @@ export function fixOf({ kind, details }: OutboundError, keyOf: (key: string) => 
     case 'tls':
       return t`check the scheme and the port in ${url}, and whether the server requires ${keyOf('certFile')}`;
     case 'redirect':
-      return t`write the final address in ${url}`;
+      return t`set ${url} to the redirect’s target URL`;
     case 'dns':
     case 'unreachable':
     case 'timeout':
-      return t`set ${keyOf('proxy')} if this network needs one, or correct ${url}`;
+      return t`set ${keyOf('proxy')} if this network needs a proxy, or correct ${url}`;
     case 'refused':
     case 'broken':
     case 'too-large':

@@ -105,7 +105,7 @@ function deniedFix({ sigv4, oauth2 }: Access): string {
 }
 
 const accessFix = phrase('set `tokenFile`, or `user` and `passwordFile`, for an account that may query');
-const urlFix = phrase('write the address of its API in `url`, which for Mimir ends in `/prometheus`');
+const urlFix = phrase('set `url` to the address of its API; for Mimir it ends in `/prometheus`');
 
 /** How Prometheus, Thanos, Mimir, VictoriaMetrics and the managed services say that a smaller query would pass. */
 const sizeLimit = /too (many|large|long|big|much)|exceed|limit|timed out|more than|not enough memory/i;
@@ -156,7 +156,7 @@ function toFailure(error: OutboundError): Failure {
     return failure(t`it redirects to ${details.location?.slice(0, 200)}, and redirects are not followed`, urlFix);
   const isUnreachable = ['dns', 'refused', 'unreachable', 'broken', 'proxy'].includes(kind);
   const fix = fixOf(error, (key) => `\`${key}\``, '`url`');
-  return failure(isUnreachable ? t`it cannot be reached: ${message}` : message, fix);
+  return failure(isUnreachable ? t`the server is unreachable: ${message}` : message, fix);
 }
 
 function failure(why: string, fix: string): Failure {

@@ -19,7 +19,7 @@ export function checkDiscord(config: DiscordConfig): Promise<Finding[]> {
     if (!isOk(channel))
       return service.fail(
         t`channel ${id}: ${detailOf(channel)}`,
-        t`write the channel's id in ${key(setting)}, and invite the bot to it`,
+        t`set ${key(setting)} to the channel id, and invite the bot to that channel`,
       );
     if (channel.guild_id === config.server) return service.ok(t`the bot is in channel ${id}`);
     return service.fail(t`channel ${id} belongs to server ${channel.guild_id}`, correct(key('server'), key(setting)));

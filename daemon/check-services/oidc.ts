@@ -21,7 +21,7 @@ export function checkOidc(config: OidcConfig): Promise<Finding[]> {
     const unlisted = (config.scopes ?? []).filter((scope) => metadata.scopes_supported?.includes(scope) === false);
     if (unlisted.length > 0)
       return service.warn(t`the provider does not list the scopes ${unlisted.join(', ')}`, correct(key('scopes')));
-    return service.ok(t`${metadata.issuer} does not refuse the client; scopes: ${['openid', ...scopes].join(', ')}`);
+    return service.ok(t`${metadata.issuer} did not reject the client; scopes: ${['openid', ...scopes].join(', ')}`);
   };
   return service.run(key('issuer'), check, providerReason);
 }

@@ -60,7 +60,7 @@ function checkPagerduty(config: PagerDutyConfig, service: CheckedService): Promi
         answered(response),
         t`put the integration key of an Events API v2 integration into ${key('routingKeyFile')}`,
       );
-    const says = t`accepts events; only --test-page shows that the key leads to your service`;
+    const says = t`accepts events; run --test-page to check that the key belongs to your service`;
     return judged(service, response, says, { denied: [key('routingKeyFile')], url: [key('eventsUrl')] });
   });
   const { apiTokenFile } = config;
@@ -117,7 +117,7 @@ function checkWebhook(config: HttpReceiver, block: string): Promise<Finding[]> {
   return service.run(url, async () => {
     const response = await send(config, config.urls[0]!, { method: 'OPTIONS', bytesMax: 0 });
     const { status } = response;
-    const says = t`${new URL(response.url).host} answered OPTIONS with ${status}; only --test-page shows that it accepts a page`;
+    const says = t`${new URL(response.url).host} answered OPTIONS with ${status}; run --test-page to check that it accepts pages`;
     if (status === 401) return service.fail(answered(response), correct(...credentialKeys(service, config, url)));
     const isDoubtful = [403, 404, 410].includes(status) || (status >= 500 && status !== 501);
     return isDoubtful ? service.warn(says, correct(url)) : service.ok(says);

@@ -58,7 +58,7 @@ async function checkBot(config: SlackConfig, userGroups: readonly string[]): Pro
 }
 
 async function checkChannel(client: webApi.WebClient, id: string, setting: string): Promise<Finding> {
-  const fix = t`write the channel's id in ${key(setting)}, and invite the bot to it`;
+  const fix = t`set ${key(setting)} to the channel id, and invite the bot to that channel`;
   try {
     const { channel } = await client.conversations.info({ channel: id });
     if (channel?.is_archived) return service.fail(t`channel ${id}: ${'is_archived'}`, correct(key(setting)));

@@ -81,7 +81,10 @@ export function playbookText(draft: Draft): string {
   };
   for (const [index, { action, comments }] of draft.steps.entries()) {
     const staysShed = action === 'traffic.shed' && index < steps.length - 1;
-    comment(['steps', index], [...comments, ...(staysShed ? [t`the load stays shed until a person ends that`] : [])]);
+    comment(
+      ['steps', index],
+      [...comments, ...(staysShed ? [t`load shedding continues until an operator ends it`] : [])],
+    );
   }
   comment(['trigger'], [draft.triggerComment]);
   document.commentBefore = commentOf(draft.header);

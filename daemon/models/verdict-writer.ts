@@ -81,7 +81,7 @@ function reportsOf(state: EntryState): Report[] {
     const { registry, sha256, overwrittenBy } = version;
     if (registry === null || isSameVersion(registry, invalid?.registry ?? null)) return [];
     const overwritten = {
-      detail: `the artifact now has SHA-256 ${overwrittenBy}, which is not run`,
+      detail: `the artifact changed to SHA-256 ${overwrittenBy}; the new content is not used`,
       verdict: 'overwritten',
     };
     return [{ registry, score, tags: { sha256, ...(overwrittenBy ? overwritten : { detail, verdict }) } }];

@@ -128,7 +128,9 @@ export class VersionLoader {
     }
     const retained = retainedBeside(version, loaded, cardsOf(state));
     if (retained === null)
-      return state.warn(`${model} waits: at most ${versionsMax} versions are loaded, and the others are pinned`);
+      return state.warn(
+        `${model} is not loaded yet: the limit is ${versionsMax} versions, and the loaded ones are pinned`,
+      );
     const why = stated('model-loaded', { model, ...sourceOf(registry) });
     await state.commit({ event: 'loaded', why, invalid: null, ...withLoaded(state, [...retained, version]) });
   }

@@ -31,7 +31,7 @@ async function infer(input: number[]): Promise<number[]> {
   const feeds = { [session.inputNames[0]!]: new Tensor('float32', input, [1, input.length]) };
   const { data, size } = (await session.run(feeds, [name]))[name]!;
   if (task === 'forecast' ? size !== minutesAhead : size < 1 || size > 2) {
-    throw new Error(`it gives ${size} numbers, and has to give ${task === 'forecast' ? minutesAhead : '1 or 2'}`);
+    throw new Error(`it returns ${size} numbers; expected ${task === 'forecast' ? minutesAhead : '1 or 2'}`);
   }
   return Array.from(data as Float32Array, Number).slice(task === 'forecast' ? 0 : -1);
 }

@@ -81,7 +81,7 @@ export class Runner {
     const reply = await this.#ask(input);
     if (this.#rests()) return null;
     if ('problem' in reply) {
-      this.#tell(`${reply.problem}; it is tried again in ${restMs / 60_000} minutes`);
+      this.#tell(`${reply.problem}; retrying in ${restMs / 60_000} minutes`);
       this.#rest(restMs);
       return null;
     }
@@ -89,7 +89,8 @@ export class Runner {
       Number.isFinite(Math.fround(value)) && (this.#model.task === 'forecast' || (value >= 0 && value <= 1));
     if (reply.output.every(isSound)) return reply.output;
     // It may divide by zero on one series and do well on the others.
-    if (!this.#toldNonsense) this.#tell('it gave what is not finite, or no probability; such answers are left out');
+    if (!this.#toldNonsense)
+      this.#tell('it returned a non-finite value or an invalid probability; such results are ignored');
     this.#toldNonsense = true;
     return null;
   }
@@ -106,7 +107,7 @@ export class Runner {
     for (const event of ['message', 'error', 'exit']) child.removeAllListeners(event);
     return new Promise((resolve, reject) => {
       child.on('message', resolve).on('error', reject);
-      child.on('exit', (code, signal) => resolve({ problem: `its process ended (${signal ?? code})` }));
+      child.on('exit', (code, signal) => resolve({ problem: `its process exited (${signal ?? code})` }));
       child.send(input);
     });
   }

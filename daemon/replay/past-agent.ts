@@ -107,7 +107,7 @@ function toldCollector(name: string, emitters: Map<string, (batch: readonly Obse
     name,
     start: (emit) => void emitters.set(name, emit),
     stop: () => void emitters.delete(name),
-    readFacts: (_, done) => done({ ok: false, code: 'PAST', message: 'nobody can ask the past anew' }),
+    readFacts: (_, done) => done({ ok: false, code: 'PAST', message: 'a replay cannot refresh past data' }),
   };
 }
 

@@ -13,7 +13,7 @@ export async function checkGroup(facts: GroupFacts, api: GroupApi): Promise<Find
   const denied = ({ message }: Error) => void warn(message, t`docs/engines/${'aws'}.md lists what it needs`);
   ok(t`${desired} instances desired, between ${min} and ${max}`);
   const autoscaler = autoscalerOf(facts);
-  if (autoscaler !== null) ok(t`${autoscaler} owns the count; the agent only moves the minimum size`);
+  if (autoscaler !== null) ok(t`${autoscaler} controls the node count; the agent changes only the minimum size`);
   for (const process of ['Launch', 'Terminate'].filter((one) => isSuspended(facts.group, one)))
     warn(
       t`the process ${process} is suspended`,

@@ -12,7 +12,9 @@ const group = z.strictObject({
   autoscaled: z
     .boolean()
     .default(false)
-    .describe('an autoscaler that leaves no tag owns the count, so only the minimum size is moved'),
+    .describe(
+      'set this if an autoscaler controls the group without tagging it; the agent then changes only the minimum size',
+    ),
 });
 
 export const settings = z.strictObject({
@@ -27,10 +29,10 @@ export const settings = z.strictObject({
   replaceOnRebalance: z
     .boolean()
     .default(true)
-    .describe('a rebalance recommendation counts as an interruption, unless the group has Capacity Rebalancing'),
+    .describe('treat a rebalance recommendation as an interruption notice, unless the group uses Capacity Rebalancing'),
   endpoint: webUrl
     .optional()
-    .describe('one address for all services; by default `AWS_ENDPOINT_URL`, else the region’s'),
+    .describe('endpoint URL for all AWS services; default: `AWS_ENDPOINT_URL`, otherwise the regional endpoints'),
   interval: pollInterval,
   proxy: outboundSettings.proxy,
   caFile: outboundSettings.caFile.describe('PEM file of a private CA, trusted as well; by default `AWS_CA_BUNDLE`'),

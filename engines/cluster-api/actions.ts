@@ -92,7 +92,7 @@ const setFloor = (kube: KubeResources, read: ReadGroup): Hand<'node-group.set-fl
     expectAllowed(
       group,
       order,
-      isWithin ? null : `has the bounds ${ownerFloor}..${max} from its owner, and ${to} is outside them`,
+      isWithin ? null : `has the configured bounds ${ownerFloor}..${max}, and ${to} is outside them`,
     );
     const changes = { [minKey]: String(to), [floorNoteKey]: to === ownerFloor ? undefined : `${ownerFloor}:${to}` };
     return () => kube.patch(group.type, group.metadata, annotations(group, changes), order.signal);
@@ -119,14 +119,14 @@ function whyAnotherMayGo(
   const [by, before] = machine.metadata.annotations[removalKey]?.split(' ') ?? [];
   if (by === actionId && Number(before) !== spec.replicas)
     return `was scaled from ${before} to ${spec.replicas} during this removal`;
-  if (isPaused(machine)) return `has its Machine ${machine.metadata.name} paused`;
+  if (isPaused(machine)) return `has a paused Machine: ${machine.metadata.name}`;
   const other = machines.find((one) => one !== machine && (!isLive(one) || (isMarked(one) && !isOurs(one))));
   if (other !== undefined)
     return `would remove ${other.metadata.name} instead, which is terminating or marked for deletion`;
   if (machines.length !== spec.replicas)
     return `is scaling: it has ${machines.length} Machines for ${spec.replicas} replicas`;
   return (status.observedGeneration ?? 0) < (metadata.generation ?? 0)
-    ? 'has a change that its controller has not seen yet'
+    ? 'has a change that its controller has not reconciled yet'
     : null;
 }
 

@@ -76,7 +76,7 @@ export function whyNoRemoval(group: MachineGroup): string | null {
   const { kind, spec, status, machines } = group;
   const { kind: infrastructure = 'unknown' } = spec.template.spec.infrastructureRef;
   if (kind === 'MachinePool' && !poolsThatHonorTheMark.includes(infrastructure))
-    return `is backed by ${infrastructure}, which is not known to remove the machine that is named`;
+    return `is backed by ${infrastructure}, which is not known to support removing a specific machine`;
   // With two MachineSets the decrement may go to the one that the machine is not in.
   const sets = new Set(machines.map(({ metadata }) => metadata.labels['cluster.x-k8s.io/set-name']));
   const isOutdated = (status.upToDateReplicas ?? status.updatedReplicas ?? Number.NaN) < (status.replicas ?? 0);

@@ -3,11 +3,11 @@ import { kubeSettings } from '../kube-resources.ts';
 
 export const settings = z.object({
   kubeconfig: kubeSettings.shape.kubeconfig.describe(
-    'of the management cluster; default `KUBECONFIG`, `~/.kube/config`, or the service account of the agent’s pod',
+    'kubeconfig of the management cluster; default `KUBECONFIG`, `~/.kube/config`, or the service account of the agent’s pod',
   ),
   context: kubeSettings.shape.context,
   cluster: z.string().min(1).describe('name of the Cluster object whose nodes the agent watches'),
-  namespace: z.string().min(1).default('default').describe('namespace of that object'),
+  namespace: z.string().min(1).default('default').describe('namespace of the Cluster object'),
 });
 
 export type ClusterApiSettings = z.output<typeof settings>;

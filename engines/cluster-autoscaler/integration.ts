@@ -8,7 +8,7 @@ const open = async (given: ClusterAutoscalerSettings, context: IntegrationContex
 
 export const clusterAutoscalerIntegration: Integration<typeof settings> = {
   kind: 'cluster-autoscaler',
-  means: phrase('Cluster Autoscaler groups whose minimum cannot be moved, with headroom held by placeholder pods'),
+  means: phrase('Cluster Autoscaler groups whose minimum size cannot be changed; placeholder pods reserve headroom'),
   needs: phrase('permission to list nodes; to reserve headroom, a PriorityClass and a namespace for Jobs'),
   settings,
   example: { groups: { workers: { nodeSelector: { 'cloud.google.com/gke-nodepool': 'workers' }, max: 20 } } },

@@ -6,10 +6,12 @@ const group = z.strictObject({
   nodeSelector: z
     .record(z.string().min(1), z.string())
     .refine((labels) => Object.keys(labels).length > 0, phrase('needs at least one label'))
-    .describe('labels that its nodes have, and no others'),
+    .describe('labels that select exactly the nodes of this group'),
   max: z.int().min(1).max(10_000).describe('its maximum size in the autoscaler'),
   tolerate: z.array(z.string().min(1)).default([]).describe('keys of its nodes’ taints'),
-  nodeSize: nodeSizeSetting.optional().describe('default the median of its nodes; needed if it scales to zero'),
+  nodeSize: nodeSizeSetting
+    .optional()
+    .describe('size of one node; default: the median of its nodes; required if the group scales to zero'),
 });
 
 export const settings = z.object({

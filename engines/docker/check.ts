@@ -35,7 +35,7 @@ export async function checkDocker(socketPath: string, label: string, signal: Abo
             result: 'WARN',
             what: phrase('permissions'),
             says: t`read-only access`,
-            fix: t`let this user call POST on the socket`,
+            fix: t`allow this user to send POST requests to the Docker socket`,
           },
     ];
   } catch (error) {

@@ -90,7 +90,7 @@ export async function reconnectInstance(
   const id = instanceIdOf(found);
   const network = declaredNetwork(found);
   if (network === null) return refused(`${id} has no network of its own`);
-  if (isNetworkAttached(found)) return ok(`${id} is on ${network} already`);
+  if (isNetworkAttached(found)) return ok(`${id} is already connected to ${network}`);
   const address = found.Config.Labels[label.address] ?? lastAddressOf(id);
   const connect = (EndpointConfig: EndpointSettings): Promise<unknown> =>
     send(call, () => call.docker.getNetwork(network).connect({ Container: found.Id, EndpointConfig }));
@@ -102,7 +102,7 @@ export async function reconnectInstance(
       return connect({});
     });
   const now = await call.docker.getContainer(found.Id).inspect({ abortSignal: call.signal });
-  return ok(`${id} is on ${network} again at ${addressOf(now) ?? 'no address yet'}`);
+  return ok(`${id} is reconnected to ${network}, with address ${addressOf(now) ?? 'no address yet'}`);
 }
 
 /**
@@ -121,8 +121,9 @@ export async function readBackRestart(call: Call, intendedAtMs: number): Promise
   const hasStarted = seenAtMs == null ? isSince(State.StartedAt) : engineTimeMs(State.StartedAt) !== seenAtMs;
   if (!State.Paused && hasStarted) return ok(words);
   const ranBefore = seenAtMs === undefined ? isSince(State.FinishedAt) : seenAtMs !== null;
-  if (!State.Running && ranBefore) return partial(`${words} and was not started again`);
-  if (await isStopping(call, found, intendedAtMs)) return unknown(`${words} and has received a stop signal since`);
+  if (!State.Running && ranBefore) return partial(`${words}; the container was stopped but not restarted`);
+  if (await isStopping(call, found, intendedAtMs))
+    return unknown(`${words}; the container has since received a stop signal`);
   return refused(words);
 }
 

@@ -20,7 +20,7 @@ const settings = z.object({
   rollback: z
     .boolean()
     .optional()
-    .describe('whether `workload.rollback` may recreate stateless containers as they were under the previous version'),
+    .describe('whether `workload.rollback` may recreate stateless containers with their previous image and settings'),
 });
 
 /** `key=value` that the containers of the cluster carry. */

@@ -68,7 +68,8 @@ const graceMsMax = 12_000;
 function whyNotReplaced(call: RollbackCall, container: ContainerInspectInfo, versions: VersionHistory): string | null {
   const id = instanceIdOf(container);
   const template = versions.templateOf(container, call.spec.params.toVersion);
-  if (template === undefined) return `it is not known how ${id} ran at ${call.spec.params.toVersion}`;
+  if (template === undefined)
+    return `no container settings are recorded for ${id} at version ${call.spec.params.toVersion}`;
   if (!isReplaceable(container)) return `${id} has a stateful role or an anonymous volume`;
   if (container.HostConfig.AutoRemove) return `${id} is removed by the engine when it stops (--rm)`;
   if (graceMsOf(container) > graceMsMax) return `the stop timeout of ${id} is over ${graceMsMax / 1_000} s`;

@@ -132,7 +132,7 @@ export class Connection {
 
   async #request(words: readonly string[], signal: AbortSignal, mayUseLasting: boolean): Promise<Response> {
     if (this.#isClosed) throw new HostFailure('unreachable', t`the connection was closed`);
-    if (!words.every((one) => argumentPattern.test(one))) throw new Error('a request holds an invalid argument');
+    if (!words.every((one) => argumentPattern.test(one))) throw new Error('an argument of the SSH request is invalid');
     const start = (isMaster: boolean) => new SshSession(sshArguments(this.#target, this.#wiring.ssh, isMaster));
     if (mayUseLasting && !this.#lasting?.isBusy) {
       if (!this.#lasting?.isOpen) this.#lasting = start(true);

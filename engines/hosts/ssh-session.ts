@@ -117,7 +117,7 @@ export class SshSession {
     if (this.#failure !== null) return;
     this.#stdout += chunk;
     if (this.#waiting === null || this.#stdout.length > responseCharsMax) {
-      this.#fail(new HostFailure('malformed', t`the host sends more output than was asked for`));
+      this.#fail(new HostFailure('malformed', t`the host sent more output than the limit`));
       return;
     }
     if (!chunk.endsWith('\n') || !/\nend \d{1,3}\n$/.test(`\n${this.#stdout}`.slice(-10))) return;

@@ -14,7 +14,7 @@ const oauth = z
     tokenFile: text.optional().describe('file with a token that another program refreshes'),
     tokenUrl: address.optional().describe('token endpoint, for the client credentials grant'),
     clientId: text.optional().describe('client id of the agent at the identity provider'),
-    clientSecretFile: text.optional().describe('file that holds the client secret alone'),
+    clientSecretFile: text.optional().describe('file that contains only the client secret'),
     scope: text.optional().describe('scopes to request, separated by spaces'),
     audience: text.optional().describe('audience to request, where the provider needs one'),
     caFile: accessSettings.caFile,
@@ -45,8 +45,8 @@ export const authSettings = {
   oauth: oauth.optional().describe('SASL/OAUTHBEARER'),
   kerberos: z
     .strictObject({
-      keytabFile: text.optional().describe('keytab of the agent; default the ticket cache that `kinit` has filled'),
-      principal: text.optional().describe('default the first in the keytab'),
+      keytabFile: text.optional().describe('keytab of the agent; default: the ticket cache from `kinit`'),
+      principal: text.optional().describe('Kerberos principal; default: the first in the keytab'),
       serviceName: text.default('kafka').describe('`sasl.kerberos.service.name` of the brokers'),
     })
     .optional()

@@ -72,7 +72,7 @@ function demote(cluster: Cluster): Hand<'instance.drain'> {
       const { id, through, partitions } = await atRest(cluster, order, ['quorum', 'elections']);
       const own = partitions.filter(({ replicas, leader }) => replicas[0] === id || leader === id);
       const alone = own.find(({ replicas, inSync }) => !inSync.includes(without(replicas, id)[0]!));
-      if (alone !== undefined) throw new Error(`the next replica of ${keyOf(alone)} is not in sync`);
+      if (alone !== undefined) throw new Error(`the next replica in the assignment of ${keyOf(alone)} is not in sync`);
       const { drained } = cluster.memory;
       return () => {
         cluster.remember({

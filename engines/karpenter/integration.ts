@@ -8,7 +8,7 @@ const open = async (given: KarpenterSettings, context: IntegrationContext) =>
 
 export const karpenterIntegration: Integration<typeof settings> = {
   kind: 'karpenter',
-  means: phrase('Karpenter’s NodePools as node groups, with headroom held by placeholder pods'),
+  means: phrase('Karpenter NodePools as node groups; placeholder pods reserve headroom'),
   needs: phrase(
     'permission to list NodePools, NodeClaims and events; to reserve headroom, a PriorityClass and a namespace for Jobs',
   ),

@@ -6,7 +6,7 @@ export const settings = z.object({
   nodeSizes: z
     .record(z.string().min(1), nodeSizeSetting)
     .default({})
-    .describe('what counts as one node, by NodePool; default the median of its nodes'),
+    .describe('size of one node, per NodePool; default: the median of its nodes'),
 });
 
 export type KarpenterSettings = z.output<typeof settings>;

@@ -110,7 +110,7 @@ function nodeAction(action: ActionName, rest: readonly string[], args: Arguments
   const name = literalName(rest[0]?.replace(/^nodes?\//, ''));
   const forced = [...args.flags.keys()].filter((flag) => /^--(force|delete)/.test(flag));
   const notes = [
-    ...(name === null ? [] : [t`acts on the failing one, not on ${name}`]),
+    ...(name === null ? [] : [t`acts on the failing instance, not on ${name}`]),
     ...(forced.length === 0 ? [] : [t`${forced.join(' ')} is ignored in the playbook`]),
   ];
   return actions(
@@ -150,7 +150,7 @@ function deletePods(rest: readonly string[], args: Arguments): Translation {
         ...restart,
         name: null,
         ...(workload && { workload }),
-        note: t`acts on the failing one, not on ${name}`,
+        note: t`acts on the failing instance, not on ${name}`,
       };
     }),
   );

@@ -10,7 +10,7 @@ export function checkLogin({ profile, token }: Login, minor: number): Finding[] 
   const findings: Finding[] = [{ result: 'ok', what: 'API', says, fix: null }];
   const warn = (text: string, fix: string) => findings.push({ result: 'WARN', what: 'API', says: text, fix });
   if (!roles.some((role) => /^_?(member|manager|admin)_?$/i.test(role)))
-    warn(t`Nova’s default policy lets these roles change no server`, t`grant the role member in the project`);
+    warn(t`under Nova’s default policy, these roles cannot change servers`, t`grant the role member in the project`);
   if (profile.isInsecure) warn(t`certificates are verified, although the credentials turn that off`, t`set caFile`);
   return findings;
 }
@@ -32,7 +32,7 @@ export function checkGroup(group: NodeGroup, { zones, templateError, servers }: 
   for (const zone of group.zones.filter((one) => !zones.includes(one)))
     add('FAIL', t`zone ${zone} is not available`, t`set template.zones to some of: ${zones.join(', ')}`);
   if (quotaLeft !== null && desired + quotaLeft < max!)
-    add('WARN', t`the quota has room for ${quotaLeft} more servers`, t`raise the project’s quota, or lower max`);
+    add('WARN', t`the quota allows ${quotaLeft} more servers`, t`raise the project’s quota, or lower max`);
   if (servers.length > 0 && servers.every(({ host_status }) => host_status === undefined))
     add(
       'WARN',

@@ -14,7 +14,7 @@ const template = z.strictObject({
   image: text.describe('name or id of the image'),
   volume: z
     .strictObject({
-      size: bytes.describe('rounded up to whole GiB'),
+      size: bytes.describe('volume size, rounded up to whole GiB'),
       type: text.optional().describe('volume type; needs microversion 2.67'),
     })
     .optional()
@@ -23,7 +23,7 @@ const template = z.strictObject({
     .union([z.array(id).min(1), z.enum(['auto', 'none'])])
     .describe('ids of the networks, or `auto` or `none`'),
   securityGroups: z.array(text).optional().describe('names of security groups'),
-  keyName: text.optional().describe('key pair of the agent’s user'),
+  keyName: text.optional().describe('name of a key pair of the agent’s OpenStack user'),
   userDataFile: text.optional().describe('user data that joins the server to the cluster; read for each server'),
   configDrive: z.boolean().optional().describe('passes the user data on a configuration drive'),
   metadata: z.record(text, z.string()).optional().describe('properties of the server'),
@@ -40,10 +40,10 @@ const group = z
     tag: z
       .string()
       .regex(/^[^,/]{1,60}$/, phrase('is not a server tag: up to 60 characters, without commas and slashes'))
-      .describe('the project’s servers with this tag are the members'),
-    min: z.int().min(0).default(0).describe('no server is removed at or below this count'),
-    max: z.int().min(1).describe('the group never grows beyond this count'),
-    template: template.describe('what a new server is made from'),
+      .describe('server tag that identifies the members of the group'),
+    min: z.int().min(0).default(0).describe('minimum number of servers'),
+    max: z.int().min(1).describe('maximum number of servers'),
+    template: template.describe('template for new servers'),
   })
   .refine(({ min, max }) => min <= max, { error: phrase('is above `max`'), path: ['min'] });
 

@@ -28,7 +28,7 @@ export const dataActions = {
     capacity: 'neither',
     done: phrase('Rebalanced *'),
     ...none(phrase('data movement takes hours and is not reversed'), false),
-    idempotency: 'joins a running rebalance',
+    idempotency: 'repeating it waits for the rebalance in progress',
     ...noParams,
     takes: itsGroup,
   }),

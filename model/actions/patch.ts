@@ -46,7 +46,7 @@ export const patchActions = {
     risk: 'safe',
     done: phrase('Fetched packages on *'),
     ...none(phrase('it only stores package files on the host'), true),
-    idempotency: 'a file that is stored is not fetched again',
+    idempotency: 'a package that is already stored is not fetched again',
     takes: itsNode,
   }),
   'node.patch': action({
@@ -54,7 +54,7 @@ export const patchActions = {
     risk: 'high',
     done: phrase('Patched *'),
     ...inverse('node.patch'),
-    idempotency: 'sets absolute versions; refused if a package is held or at neither version',
+    idempotency: 'sets absolute versions; refused if a package is held, or has neither the old nor the new version',
     // Any package's scripts may restart any service.
     takes: (id, cluster) => nodeWith(id, cluster),
     inverseParams: (_id, _cluster, params) => reversed(params),

@@ -122,7 +122,7 @@ export const workloadActions = {
     capacity: 'neither',
     done: phrase('Set the warm replicas of *'),
     ...inverse('workload.keep-warm'),
-    idempotency: 'sets an absolute minimum; 0 restores the owner’s',
+    idempotency: 'sets an absolute minimum; 0 restores the original one',
     simulated: false,
     params: { to: count },
     sample: (input) => ({ to: input.count }),

@@ -108,7 +108,8 @@ function apply(world: World, name: string, call: ActionCall, done: (answer: Acti
 }
 
 function refusalOf(world: World, call: ActionCall): string | null {
-  if (call.epoch < world.highestEpoch) return `epoch ${call.epoch} is older than ${world.highestEpoch}`;
+  if (call.epoch < world.highestEpoch)
+    return `lease epoch ${call.epoch} is older than the current epoch ${world.highestEpoch}`;
   if (call.generation === null || call.spec.target.kind !== 'instance') return null;
   const generation = world.state.instances.get(call.spec.target.id)?.generation;
   return String(generation) === call.generation ? null : `generation is ${generation}, not ${call.generation}`;

@@ -30,7 +30,7 @@ function pendingOf({ id, desired, instances, nextOrdinal, cpuLimitCores, memoryL
       workloadId: id,
       nodeId: null,
       state: 'pending',
-      pending: { reason: 'unschedulable', detail: 'no node has room' },
+      pending: { reason: 'unschedulable', detail: 'no node has enough capacity' },
       ready: false,
       generation: '0',
       startedAtMs: null,

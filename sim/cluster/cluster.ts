@@ -92,7 +92,8 @@ function startWorkload(state: ClusterState, spec: WorkloadSpec): void {
   state.workloads.set(workload.id, workload);
   for (let i = 0; i < spec.replicas; i++) {
     const instance = addInstance(state, workload);
-    if (instance === null) throw new Error(`the nodes have no room for ${spec.replicas} instances of ${spec.id}`);
+    if (instance === null)
+      throw new Error(`the nodes have insufficient capacity for ${spec.replicas} instances of ${spec.id}`);
     bringUp(state, instance);
     instance.ready = true;
     // Processes of a running cluster are not all of one age, nor equally grown.

@@ -93,7 +93,7 @@ export function operate(state: ClusterState, spec: ActionSpec, done: Done): void
   const { engine } = state;
   if (engine !== null && spec.name in engine.shape.hands) soon(state, () => operateEngine(engine, spec), done);
   else if (spec.target.kind === 'node-group') soon(state, () => operateNodeGroup(state, spec), done);
-  else if (run === undefined) soon(state, () => refused(`the simulator cannot do ${spec.name}`), done);
+  else if (run === undefined) soon(state, () => refused(`the simulator does not implement ${spec.name}`), done);
   else run(state, spec, done);
 }
 
@@ -147,7 +147,7 @@ function scale(state: ClusterState, id: string, to: number): OperationResult {
     added++;
   }
   const mayWait = state.nodeGroups.size > 0;
-  if (to > had && added === 0 && !mayWait) return refused('no node has room');
+  if (to > had && added === 0 && !mayWait) return refused('no node has enough capacity');
   workload.desired = to > had && !mayWait ? had + added : to;
   state.news.event({ kind: 'workload', id }, 'workload.scaled', { from: had, to: workload.desired });
   return ok(`scaled to ${workload.desired}`);
@@ -182,7 +182,7 @@ function setResources(
   if (workload === undefined) return refused(`there is no workload ${id}`);
   const memoryLimitBytes = limits.memoryBytes ?? workload.memoryLimitBytes;
   const larger = workload.instances.find((instance) => instance.memoryBytes > memoryLimitBytes);
-  if (larger !== undefined) return refused(`${larger.id} uses more than that now`);
+  if (larger !== undefined) return refused(`${larger.id} already uses more than that limit`);
   workload.cpuLimitCores = limits.cpuCores ?? workload.cpuLimitCores;
   workload.memoryLimitBytes = memoryLimitBytes;
   for (const instance of workload.instances) {
@@ -243,7 +243,7 @@ function drain(state: ClusterState, id: string, graceMs: number): OperationResul
       startInstance(state, instance);
     });
   }
-  return stayed === 0 ? ok(`moved ${moved}`) : partial(`moved ${moved}, no room for ${stayed}`);
+  return stayed === 0 ? ok(`moved ${moved}`) : partial(`moved ${moved}; insufficient capacity for ${stayed}`);
 }
 
 function reboot(state: ClusterState, node: SimNode, done: Done): void {
@@ -278,7 +278,7 @@ function unpark(state: ClusterState, node: SimNode, done: Done): void {
 function moveLeader(state: ClusterState, id: string, from: string, to: string | null): OperationResult {
   const group = state.groups.get(id);
   if (group === undefined) return refused(`there is no replica group ${id}`);
-  if (group.leaderId !== from) return ok(`${from} does not lead`);
+  if (group.leaderId !== from) return ok(`${from} is not the leader`);
   const chosen = group.members.find((member) =>
     to === null ? member.instanceId !== from && group.inSync.has(member.instanceId) : member.instanceId === to,
   );

@@ -18,7 +18,7 @@ export function stop(state: ClusterState, instance: SimInstance, graceMs: number
 
 /** The answer to a start: whether it is there, as far as the engine sees. */
 export function upAs(instance: SimInstance, done: string): OperationResult {
-  return isAlive(instance) ? ok(done) : partial('it ended again while it started');
+  return isAlive(instance) ? ok(done) : partial('it exited again during startup');
 }
 
 export function restart(state: ClusterState, instance: SimInstance, graceMs: number, done: Done): void {

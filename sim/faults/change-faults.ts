@@ -50,7 +50,7 @@ export const badDeploy: FaultKind = {
       unit: 'duration',
       range: [0, 600_000],
       fallback: 0,
-      means: phrase('how long each of its processes runs before it exits; 0: never exits'),
+      means: phrase('time until each process of the bad version exits; 0 for never'),
     },
   },
   addressedBy: ['workload.rollback'],
@@ -75,7 +75,7 @@ const configVersion = (fault: Fault): string => `config-${fault.id.toLowerCase()
 
 export const configError: FaultKind = {
   kind: 'config-error',
-  means: phrase('a wrong setting is rolled out: most work fails at once'),
+  means: phrase('a bad configuration is rolled out, and most work fails immediately'),
   targets: ['workload'],
   onset: 'sudden',
   params: { errorRatio: errorRatio(0.7) },
@@ -127,7 +127,7 @@ export const humanAction: FaultKind = {
       unit: 'text',
       range: null,
       fallback: 'maria',
-      means: phrase('the operator; with `nobody` the engine reports no actor'),
+      means: phrase('name of the operator; `nobody` makes the change unattributed'),
     },
     to: {
       unit: 'factor',

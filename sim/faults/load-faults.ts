@@ -36,9 +36,7 @@ export const loadSurge = pressing({
 
 export const hotKey = pressing({
   kind: 'hot-key',
-  means: phrase(
-    'a large share of all messages carries one key and so lands in one partition, which only one worker reads',
-  ),
+  means: phrase('hot key: a large share of messages has one key, which overloads one partition and its worker'),
   targets: ['queue'],
   onset: 'sudden',
   effect: 'hotShare',
@@ -102,7 +100,7 @@ export const poisonMessage: FaultKind = {
  */
 export const retryStorm: FaultKind = {
   kind: 'retry-storm',
-  means: phrase('a burst makes clients retry, and the retries keep the queue overloaded when the burst is over'),
+  means: phrase('retry storm: a burst makes clients retry, and the retries keep the queue overloaded after the burst'),
   targets: ['queue'],
   onset: 'sudden',
   params: {

@@ -8,7 +8,7 @@ const stillHosts = (state: ClusterState, fault: Fault) => hasBegun(state, fault)
 
 export const slowNode = pressing({
   kind: 'slow-node',
-  means: phrase('everything on the node takes longer: a noisy neighbour, a failing fan, a throttled core'),
+  means: phrase('the node is slow, as with a noisy neighbour, a failing fan or a throttled core'),
   targets: ['node'],
   onset: 'sudden',
   effect: 'slowdown',
@@ -52,9 +52,7 @@ export const zoneLoss = outage('zone-loss', phrase('every node of the zone loses
 
 export const diskFill: FaultKind = {
   kind: 'disk-fill',
-  means: phrase(
-    'files grow until the disk is full; a broker on a full disk stops taking writes and does not step down',
-  ),
+  means: phrase('the disk fills up; a broker with a full disk rejects writes but keeps its leadership'),
   targets: ['node'],
   onset: 'creeping',
   params: {

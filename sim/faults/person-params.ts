@@ -26,7 +26,7 @@ export const personParams: Readonly<Partial<Record<ActionName, PersonParams>>> =
     to: { means: phrase('cores of each instance, above 0'), otherwise: null, fits: (to) => to > 0 },
   },
   'workload.rollback': {
-    toText: { means: 'version', otherwise: phrase('the version from before an earlier fault changed it') },
+    toText: { means: 'version', otherwise: phrase('the version that ran before an earlier fault changed it') },
   },
   'replica.transfer-leader': {
     toText: { means: phrase('the new leader'), otherwise: phrase('any member in sync') },

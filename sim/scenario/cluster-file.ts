@@ -35,7 +35,9 @@ const node = z.strictObject({
 
 const workload = z.strictObject({
   id: id.describe('its instances are called `<id>-1`, `<id>-2` and so on'),
-  role: z.enum(workloadRoles).describe('workers and gateways keep no replicas, brokers and gateways run no jobs'),
+  role: z
+    .enum(workloadRoles)
+    .describe('role of the workload; workers and gateways store no data, and brokers and gateways run no jobs'),
   replicas: z
     .number()
     .int()

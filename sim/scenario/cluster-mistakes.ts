@@ -79,7 +79,7 @@ function nodeGroupMistakes(group: Entry<'nodeGroups'>, path: Path, file: File, s
           invalid(
             [...path, 'id'],
             t`a new node of this group would get the name ${taken}, which is already in use`,
-            t`give each a name of its own`,
+            t`give each one a unique name`,
           ),
         ]),
     ...nodes.flatMap((node, i) => unknown('node', node, [...path, 'nodes', i], sketch)),
@@ -105,7 +105,7 @@ function workloadMistakes(entry: Entry<'workloads'>, path: Path, sketch: Sketch)
   ];
   const { memoryBase, memoryLimit } = entry;
   if (memoryBase !== undefined && memoryLimit !== undefined && parseBytes(memoryBase)! >= parseBytes(memoryLimit)!) {
-    const message = t`${memoryBase} reaches the memoryLimit of ${memoryLimit}: it would be killed at once`;
+    const message = t`${memoryBase} reaches the memoryLimit of ${memoryLimit}, so the instance would be OOM-killed immediately`;
     mistakes.push(invalid([...path, 'memoryBase'], message, t`raise memoryLimit or lower memoryBase`));
   }
   return mistakes;
@@ -116,7 +116,7 @@ function groupMistakes(group: Entry<'replicaGroups'>, path: Path, file: File, sk
   const mistakes = members.flatMap((member, i) => memberMistakes(member, [...path, 'members', i], file, sketch));
   for (const [i, member] of members.entries())
     if (member !== undefined && members.indexOf(member) !== i)
-      mistakes.push(invalid([...path, 'members', i], t`${member} is a member already`, t`name every member once`));
+      mistakes.push(invalid([...path, 'members', i], t`${member} is a member already`, t`list each member only once`));
   if (group.members !== undefined)
     for (const name of ['quorum', 'minInSync'] as const)
       if ((group[name] ?? 0) > members.length)
@@ -166,7 +166,7 @@ function roomMistakes(file: File): Mistake[] {
   const short = spec.workloads.findIndex((workload, i) => room[i]! < workload.replicas);
   const workload = file.workloads?.[short];
   if (workload === undefined) return [];
-  const message = t`the nodes have room for ${room[short]} of ${workload.replicas} instances of ${workload.id}`;
+  const message = t`only ${room[short]} of ${workload.replicas} instances of ${workload.id} fit on the nodes`;
   const each = t`each takes cpuCores ${workload.cpuCores} and memoryLimit ${workload.memoryLimit}`;
   const where = workload.site === undefined ? '' : t` in ${workload.site}`;
   return [

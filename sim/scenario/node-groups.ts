@@ -5,28 +5,31 @@ import { duration, id, lasting } from './values.ts';
 
 export const nodeGroupFile = z.strictObject({
   id: id.describe('its new nodes are called `<id>-1`, `<id>-2` and so on'),
-  nodes: z.array(id).min(1).describe('ids of the nodes that it has at the start; new ones are like the first'),
+  nodes: z.array(id).min(1).describe('ids of its initial nodes; new nodes copy the first one'),
   zones: z.array(id).min(1).describe('ids of the zones in which it launches nodes'),
   control: z
     .enum(['agent', 'floor', 'headroom'])
     .default('agent')
-    .describe('who sets its count: the agent, or an autoscaler with or without a minimum'),
+    .describe('what controls its node count: the agent, or an autoscaler with or without a minimum size'),
   min: z.number().int().min(0).default(0).describe('minimum number of nodes that the provider allows'),
   quota: z.number().int().min(0).optional().describe('maximum number of machines, including failed and parked ones'),
   pricePerHour: z.number().min(0).optional().describe('hourly price of one node, as the provider reports it'),
   fastestStart: lasting.default('3m').describe('shortest time until a new node is ready'),
   slowestStart: lasting.default('8m').describe('longest time until a new node is ready'),
-  rebalances: z.boolean().default(false).describe('the cloud evens out its zones by replacing nodes without a drain'),
+  rebalances: z
+    .boolean()
+    .default(false)
+    .describe('the cloud rebalances the zones by replacing nodes without draining them'),
   soldOut: z
     .array(
       z.strictObject({
         zone: id.describe('id of a zone'),
         at: duration.describe('start of the shortage, from the start of the scenario'),
-        lasts: lasting.describe('how long nothing can be launched there'),
+        lasts: lasting.describe('duration of the shortage'),
       }),
     )
     .default([])
-    .describe('while all its zones are sold out, a launch leaves a failed machine'),
+    .describe('capacity shortages; while all zones have one, a launch leaves a failed machine'),
   neverJoins: z
     .array(z.number().int().min(1))
     .default([])

@@ -94,7 +94,7 @@ test.each(['json', 'protobuf'] as const)(
     const { causes, notSeen } = shop.ofType('diagnosis').at(-1)!;
     expect(causes).toMatchObject([{ entity: { id: 'orders' }, confidence: 0.95 }]);
     expect(notSeen.map((one) => told(one))).toContain(
-      'why the log of orders shows requests taking a different path than before',
+      'why requests take a different code path than before, according to the log of orders',
     );
   },
 );

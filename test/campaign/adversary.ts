@@ -22,9 +22,9 @@ import type { Enacted } from './laws.ts';
  */
 
 export const campaignNowMs = 1_767_783_600_000;
-/** The drawn clusters record no changes and no packages; `reverts.test.ts` covers the limits of a revert. */
-const undrawn: readonly ActionName[] = ['change.revert', 'node.fetch-packages', 'node.patch'];
-const actionNames = (Object.keys(actionCatalogue) as ActionName[]).filter((name) => !undrawn.includes(name));
+/** The drawn clusters have no recorded changes, packages or node groups; the tests of those limits are in `test/agent/guard`. */
+const undrawn = /^(change\.revert|node\.fetch-packages|node\.patch|node-group\..+)$/;
+const actionNames = (Object.keys(actionCatalogue) as ActionName[]).filter((name) => !undrawn.test(name));
 
 /** One situation; `law` is what the policy that judges says. */
 export function drawSituation(choices: Choices, enacted: readonly Enacted[]): { input: GuardInput; enacted: Enacted } {
@@ -166,6 +166,7 @@ function paramsOf(name: ActionName, choices: Choices, inventory: Inventory): obj
     case 'node.reboot':
       return { graceMs: int(60_000) };
     case 'workload.scale':
+    case 'workload.keep-warm':
       return { to: int(12) };
     case 'workload.set-resources':
       return { cpuCores: 1 + int(4), memoryBytes: null };

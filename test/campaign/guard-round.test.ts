@@ -5,7 +5,8 @@ import { type Blindfold, enactMany, playRound } from './guard-round.ts';
 import { playInterleaving } from './interleaving-round.ts';
 
 const enacted = enactMany(40, 1);
-const rounds = 1_200;
+/** Few situations pass every other check, so each blindfold needs this many to show several times. */
+const rounds = 4_000;
 
 function failuresOf(blindfold?: Blindfold): string[] {
   return Array.from({ length: rounds }, (_, seed) => playRound(seed, enacted, blindfold)).flatMap(

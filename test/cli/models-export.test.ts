@@ -65,7 +65,7 @@ test('a failure row has its outcome, weight and feedback, and an unknown outcome
 
 test.each([
   ['', '--task'],
-  ['orders', 'has no entry orders'],
+  ['orders', 'there is no entry orders'],
   ['--task failure --stride 2', 'forecasts only'],
   ['--task forecast --minutes 20000', 'is not between 1 and 10080'],
   ['--task forecast --metric queue.depth', 'no training data'],

@@ -114,7 +114,7 @@ describe.runIf(canRun('prometheus', 'alertmanager'))('a real Alertmanager', () =
     await until(() => last() !== undefined);
     expect(await checkAlertmanager(serverAt(alertmanager.address), AbortSignal.timeout(10_000))).toMatchObject([
       { result: 'ok', says: expect.stringMatching(/^version \d/) },
-      { result: 'ok', says: '2 alerts and 0 silences in force' },
+      { result: 'ok', says: '2 alerts and 0 silences active' },
     ]);
     alertmanager.signal('SIGSTOP');
     // A signal is sent at once, and reaches the threads of a process a moment later.
@@ -123,7 +123,7 @@ describe.runIf(canRun('prometheus', 'alertmanager'))('a real Alertmanager', () =
       .poll(check, { timeout: 30_000 })
       .toMatchObject([{ result: 'FAIL', says: 'the request timed out', fix: 'check the load on the server' }]);
     await alertmanager.kill();
-    await until(() => problems.some((problem) => problem.startsWith('it cannot be reached: ')));
+    await until(() => problems.some((problem) => problem.startsWith('the server is unreachable: ')));
     expect(observations.filter(isAlerts).every(({ alerts }) => alerts.length === 2)).toBe(true);
   });
 });
@@ -144,6 +144,8 @@ test.each([
   onTestFinished(() => collector.stop());
   const { problems, observations, until } = watch(collector, null);
   await until(() => problems.length > 0);
-  expect(problems[0]).toMatch(/^the response is not from an Alertmanager API \(\d+ to alerts\); write the address/);
+  expect(problems[0]).toMatch(
+    /^the response is not from an Alertmanager API \(\d+ to alerts\); set `url` to the address/,
+  );
   expect(observations).toEqual([]);
 });

@@ -101,7 +101,7 @@ function halfWayTests({ readBack, instance }: Hands): void {
     const restart = { name: 'instance.restart', target, params: { graceMs: 1_000 } } as const;
     expect(await readBack(restart, ranSinceMs)).toMatchObject({
       status: 'partial',
-      detail: expect.stringContaining('not started again'),
+      detail: expect.stringContaining('stopped but not restarted'),
     });
     docker('start', target.id);
     expect(await readBack(restart, ranSinceMs)).toMatchObject({ status: 'ok' });

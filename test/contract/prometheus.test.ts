@@ -220,7 +220,9 @@ describe.runIf(canRun('prometheus', 'openssl'))('a real Prometheus', () => {
     server.signal('SIGCONT');
     await until(() => newest() > hungAtMs);
     await server.kill();
-    await until(() => problems.some((problem) => /^it cannot be reached: .*ECONNREFUSED.*; start it/.test(problem)));
+    await until(() =>
+      problems.some((problem) => /^the server is unreachable: .*ECONNREFUSED.*; start it/.test(problem)),
+    );
     const answer = await answerOf<FactsAnswer>(null, (done) =>
       collector.readFacts({ entities: [worker], timeoutMs: 5_000 }, done),
     );

@@ -140,7 +140,7 @@ describe.runIf(canRun('pip'))('AWS against moto', () => {
     proxy.meddle = losing('SetDesiredCapacity', false);
     const growth = await run('grow', { to: 4 });
     expect(await growth.readBack()).toMatchObject({ status: 'unknown' });
-    expect(await run('grow', { to: 4 })).toMatchObject(refused(/may still change/));
+    expect(await run('grow', { to: 4 })).toMatchObject(refused(/may still be changing/));
     skip(61_000);
     expect(await growth.readBack()).toMatchObject({ status: 'refused' });
   });
@@ -160,7 +160,7 @@ describe.runIf(canRun('pip'))('AWS against moto', () => {
         desired: 3,
         control: { by: 'floor', ownerFloor: 1 },
       });
-      expect(await run('set-floor', { to: 0 })).toMatchObject(refused(/owner’s minimum/));
+      expect(await run('set-floor', { to: 0 })).toMatchObject(refused(/configured minimum size/));
       await admin.updateAutoScalingGroup({ AutoScalingGroupName: name, MinSize: 2, LaunchConfigurationName: 'node' });
       expect((await read()).control).toEqual({ by: 'floor', ownerFloor: 2 });
       expect(sent('SetDesiredCapacity')).toBe(0);

@@ -127,7 +127,7 @@ test('instances find room on paper exactly where they find it in a cluster', () 
       else lacking++;
       const build = () => createCluster(cluster, new Kernel(0), new Streams(1), { event() {}, log() {} } as never);
       if (hasRoom) build();
-      else expect(build).toThrow('have no room');
+      else expect(build).toThrow('have insufficient capacity');
     }),
     { seed: 1, numRuns: 300 },
   );

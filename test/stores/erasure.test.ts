@@ -152,7 +152,7 @@ describe('what binds the agent', () => {
     const rows = [...decisionRecords(4)].map(
       (record, i): JournalRow => ({ seq: i + 1, atMs: 1, record, prevHash: '', hash: '' }),
     );
-    expect(told([...whatBinds(restoreKnowledge(rows), nowMs).values()][0])).toBe('the last ids: D-5, INC-5');
+    expect(told([...whatBinds(restoreKnowledge(rows), nowMs).values()][0])).toBe('the latest ids: D-5, INC-5');
   });
 
   const at = (atMs: number, result: 'succeeded' | 'failed' | null): AgentRecord[] =>

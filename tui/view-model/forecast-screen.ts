@@ -156,7 +156,7 @@ function legendLine({ glyphs, columns }: View): Line {
 }
 
 function errorText({ pastErrorRatio, pastCoverageRatio }: Forecast): string {
-  if (pastErrorRatio === null) return t`no past error yet`;
+  if (pastErrorRatio === null) return t`forecast error not known yet`;
   const error = percentText(pastErrorRatio);
   if (pastCoverageRatio === null) return t`past error ${error}`;
   return t`past error ${error}, ${percentText(pastCoverageRatio)} of values fell inside the band`;

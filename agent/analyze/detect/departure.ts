@@ -31,6 +31,6 @@ export class Departure implements Family {
   }
 
   inWords(steps: number): string {
-    return t`${steps.toFixed(1)} typical deviations from its recent level`;
+    return t`${steps.toFixed(1)} times the typical deviation away from its recent level`;
   }
 }

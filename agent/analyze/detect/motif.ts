@@ -49,7 +49,7 @@ export class Motif implements Family {
   }
 
   inWords(steps: number): string {
-    return t`a pattern not seen before (${steps.toFixed(1)} times the typical distance to earlier ones)`;
+    return t`a new pattern (${steps.toFixed(1)} times more different from earlier patterns than is typical)`;
   }
 
   #judge(): number {

@@ -53,7 +53,7 @@ export class RareStep implements Family {
   }
 
   inWords(steps: number): string {
-    return t`a rare sequence of values (${steps.toFixed(1)} times as rare as normal)`;
+    return t`a rare sequence of values (${steps.toFixed(1)} times rarer than a typical one)`;
   }
 
   #levelOf(value: number): number {

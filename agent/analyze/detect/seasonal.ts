@@ -54,7 +54,7 @@ export class Seasonal implements Family {
   }
 
   inWords(steps: number): string {
-    return t`${steps.toFixed(1)} typical deviations from its seasonal baseline`;
+    return t`${steps.toFixed(1)} times the typical deviation away from its seasonal baseline`;
   }
 
   #keepInStep(atMs: number, rowsMax: number): void {

@@ -54,7 +54,12 @@ export class GroupPlanner {
     const demand = demandOf(seen, outlooks, startMs);
     const nodes = billedNodes(group);
     const { moves, ...plan }: Planned = !settings.isPlanned
-      ? { moves: [], planned: nodes, heldBy: null, why: templated(phrase('`capacity.nodes.groups` does not name it')) }
+      ? {
+          moves: [],
+          planned: nodes,
+          heldBy: null,
+          why: templated(phrase('it is not listed in `capacity.nodes.groups`')),
+        }
       : group.control.by === 'agent'
         ? this.#ownCount(seen, demand)
         : this.#besideAutoscaler(seen, demand);
@@ -115,7 +120,7 @@ export class GroupPlanner {
     }
     const kept = Math.max(floor, 0, Math.min(most, working, settings.ceiling));
     const spare = templated(
-      phrase('{0} of {1} nodes have room for the present and the forecast replicas'),
+      phrase('{0} of {1} nodes are enough for the current and the forecast replicas'),
       kept,
       working,
     );
@@ -155,9 +160,9 @@ export class GroupPlanner {
 }
 
 function whyNeeded({ pending, expected, soon }: GroupDemand, nodes: number): Statement {
-  if (pending.length + soon.length === 0) return templated(phrase('the present replicas use {0} nodes'), nodes);
+  if (pending.length + soon.length === 0) return templated(phrase('the current replicas use {0} nodes'), nodes);
   const template = phrase(
-    '{0} nodes are needed for the present replicas, {1} forecast, {2} pending and {3} that must move',
+    '{0} nodes are needed for the current replicas, plus {1} forecast, {2} pending and {3} to be moved',
   );
   return templated(template, nodes, expected, pending.length, soon.length - expected);
 }

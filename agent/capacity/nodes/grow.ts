@@ -48,7 +48,7 @@ function allowed(
     return { add: 0, heldBy: 'back-off', because };
   }
   if (quota < add)
-    return { add: quota, heldBy: 'quota', because: templated(phrase('the quota has room for {0} more'), quota) };
+    return { add: quota, heldBy: 'quota', because: templated(phrase('the quota allows {0} more'), quota) };
   return add < wanted
     ? { add, heldBy: 'ceiling', because: stated('held-at-ceiling', { ceiling }) }
     : { add, heldBy: null, because: null };

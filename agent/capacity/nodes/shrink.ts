@@ -73,7 +73,7 @@ export function drainedMoves(survey: Survey, why: Statement): Move[] | null {
   if (drained.length === 0) return null;
   return drained.flatMap((one) => {
     if (isRemovable(survey, one)) return giveUp(survey, one, why);
-    const stuck = templated(phrase('{0} could not be emptied and removed in time'), one.member.id);
+    const stuck = templated(phrase('{0} could not be drained and removed in time'), one.member.id);
     return survey.sight.nowMs - one.last!.atMs < giveUpMs ? [] : reopenMove(one, stuck);
   });
 }

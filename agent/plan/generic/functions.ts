@@ -32,7 +32,7 @@ export const mitigationFunctions: ConditionFunction[] = [
   },
   {
     signature: 'workload.onlyNewestReady(string): bool',
-    means: 'the replica that started last is its only ready one',
+    means: 'only the newest replica of the workload is ready',
     call: (facts, id) => {
       const [newest, ...others] = members(facts, id).toSorted((a, b) => (b.startedAtMs ?? 0) - (a.startedAtMs ?? 0));
       return newest !== undefined && isReady(newest) && !others.some(isReady);

@@ -68,7 +68,7 @@ function pendingRows(hosts: readonly HostExposure[], nowMs: number): Row[] {
       ? []
       : [
           {
-            text: t`Not reporting, and counted as last seen: ${countedText(unheard.length, 'host')}.`,
+            text: t`Not reporting; their last known state is used: ${countedText(unheard.length, 'host')}.`,
             evidence: unheard.slice(0, updatesMax),
           },
         ]),

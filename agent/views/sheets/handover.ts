@@ -49,7 +49,7 @@ export function handoverSheet(knowledge: Knowledge, clusterId: string, fromMs: n
       {
         of: t`Limits approaching`,
         value: String(due.length),
-        beside: t`by ${dayText(mondayMs)}, as far as forecasts reach`,
+        beside: t`by ${dayText(mondayMs)}, within the forecast horizon`,
       },
     ],
     parts: partsOf({

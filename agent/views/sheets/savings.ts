@@ -142,7 +142,7 @@ function nodesRow(account: Account): Row {
 function groupRow(account: Account): Row {
   const { last, sum } = account;
   const { ms, cost } = savedBy(account);
-  const saved = t`${hoursText(ms)} node-hours saved (${costInWords(cost)}) against a fixed ${sum.membersMax}, its highest count.`;
+  const saved = t`${hoursText(ms)} node-hours saved (${costInWords(cost)}) compared with a fixed count of ${sum.membersMax}, its peak.`;
   return { lead: last.entity.id, text: t`${saved} Instances waited for a node ${timeText(sum.had.shortMs)}.` };
 }
 

@@ -82,7 +82,7 @@ export function learnFrom(evidence: Evidence, name: string | null, declared: rea
         declared,
       );
   }
-  return t`no selector finds the targets of ${decision.id} from the cause or the signals of ${incident.id}`;
+  return t`the targets of ${decision.id} cannot be derived from the cause or the signals of ${incident.id}`;
 }
 
 /** The diagnosed cause first; then the signals, those about a target and those that say most before the others. */
@@ -184,7 +184,7 @@ function tested(draft: Draft, fixture: string, { id, plan }: DecisionView, decla
   };
   const { name } = draft;
   if (!passes(draft)) {
-    const notes = [...draft.footer, t`It has no test: the journal does not hold what is needed to plan ${id} again.`];
+    const notes = [...draft.footer, t`It has no test: the journal lacks the data to plan ${id} again.`];
     return { name, files: { 'playbook.yaml': playbookText({ ...draft, tests: [], footer: notes }) }, notes };
   }
   const all = plan.steps.at(-1)!.checks ?? plan.checks;

@@ -83,7 +83,7 @@ function translateWords(words: readonly string[], translators: readonly CommandT
   const writesFile = rest.some(
     (word, i) => /^>>?/.test(word) && /^>*\/(?!tmp|dev\/null)/.test(word + (rest[i + 1] ?? '')),
   );
-  if (writesFile) return unsupported(t`no action of the catalogue does this`);
+  if (writesFile) return unsupported(t`the action catalogue has no equivalent`);
   if (reading.has(program) || readingUnless.get(program)?.test(words.join(' ')) === false) return readOnly;
   for (const translator of translators) {
     const translation = translator(words);

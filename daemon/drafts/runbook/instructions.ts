@@ -174,7 +174,7 @@ function readProse(parsed: Parsed): Reading | null {
     commands.filter(isChange).length +
     descendants.filter((one) => one.commands.length === 0 && one.wording.changes > 0).length;
   if (changes > 0)
-    return wording.changes > changes ? { kind: 'manual', why: t`its text asks for more than its commands do` } : null;
+    return wording.changes > changes ? { kind: 'manual', why: t`its text describes more than its commands do` } : null;
   if (wording.changes > 0 || wording.branches)
     return isConditional(parsed) || wording.branches ? conditional() : { kind: 'open' };
   if (/^(make sure|ensure)/i.test(block.text) && section !== 'diagnosis') return { kind: 'gate' };

@@ -48,7 +48,7 @@ export function inContext(all: readonly Instruction[]): Instruction[] {
       ...one,
       context,
       kind: 'conditional',
-      why: t`its section is one of several that a person must choose from`,
+      why: t`it is one of several alternatives that an operator must choose from`,
     };
   });
 }

@@ -47,7 +47,7 @@ export const specActions = (target: ManagedTarget): Polled['hands'] => ({
     const { run, settings, config } = await readJob(target, signal);
     refuse(whyNotResized(resource, run, config, settings));
     const most = Math.max(...run.vertices.map(({ maxParallelism }) => maxParallelism));
-    if (spec.params.parallelism > most) throw new Error(t`its state allows a parallelism of ${most} at most`);
+    if (spec.params.parallelism > most) throw new Error(t`its maximum parallelism is ${most}`);
     return { 'job/parallelism': spec.params.parallelism };
   }),
   'job.restore': changing(target, async (resource, { signal }) => {

@@ -73,7 +73,7 @@ export function whyNotResized(
   return (
     whyNotRescaled(run, { config }, { autoscaled }) ??
     (isOverridden
-      ? templated(phrase('`spec.job.parallelism` does not decide its parallelism'))
+      ? templated(phrase('its parallelism is not set by `spec.job.parallelism`'))
       : whyNotUpgraded(resource))
   );
 }

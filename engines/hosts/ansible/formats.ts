@@ -8,7 +8,7 @@ export function shellWords(text: string): string[] {
   const word = /\s*((?:[^\s'"\\]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")+)/y;
   for (let at = 0; !/^\s*(#|$)/.test(text.slice(at)); at = word.lastIndex) {
     const found = word.exec(text)?.[1];
-    if (found === undefined) throw new Error(t`a quotation is not closed`);
+    if (found === undefined) throw new Error(t`a quote is not closed`);
     const unquote = (_: string, escaped?: string, single?: string, double?: string) =>
       escaped ?? single ?? double!.replace(/\\(["\\])/g, '$1');
     words.push(found.replace(/\\(.)|'([^']*)'|"((?:[^"\\]|\\.)*)"/g, unquote));

@@ -16,7 +16,7 @@ const feeds = z.strictObject({
     .describe('OSV records: JSON files, folders or zip archives, or their URLs'),
   kev: source.optional().describe("file or URL of CISA's Known Exploited Vulnerabilities, in JSON"),
   epss: source.optional().describe('file or URL of the EPSS scores, in CSV, plain or gzip'),
-  maxAge: durationMs.prefault('7d').describe('an older feed is still used, and reported as stale'),
+  maxAge: durationMs.prefault('7d').describe('age at which a feed is reported as stale; it is still used'),
   proxy,
   caFile,
 });
@@ -35,7 +35,7 @@ const packages = z.strictObject({
   lockTimeout: durationMs
     .refine((ms) => ms <= 3_600_000, phrase('is longer than 1h'))
     .prefault('30s')
-    .describe('how long a job waits while another program holds the package lock'),
+    .describe('how long to wait for the package manager’s lock'),
   feeds: feeds.prefault({}).describe('vulnerability feeds that rank the updates (docs/vulnerabilities.md)'),
 });
 export type PackageSettings = z.output<typeof packages>;

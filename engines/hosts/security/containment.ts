@@ -77,7 +77,7 @@ function findingsOf(host: Host, state: ContainmentState | undefined, enabled: re
   if (!state.hasNft) return warn(t`${host.name} has no nft, so no address can be blocked`, t`install nftables`);
   if (host.system?.agentAddress != null) return [];
   return warn(
-    t`${host.name} does not show where the agent connects from, so no address is blocked`,
+    t`${host.name} does not report the agent’s source address, so no address can be blocked safely`,
     t`run homeostat hosts setup again: sudo must keep SSH_CONNECTION`,
   );
 }

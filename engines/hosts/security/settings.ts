@@ -3,7 +3,7 @@ import { hostSelector } from '../core-settings.ts';
 import type { SettingsWith } from '../feature.ts';
 
 const where = (what: string) =>
-  z.union([z.boolean(), hostSelector]).default(false).describe(`${what}: true, or the hosts and groups`);
+  z.union([z.boolean(), hostSelector]).default(false).describe(`${what}: true, or a list of hosts and groups`);
 
 export const watched = {
   security: z
@@ -13,7 +13,7 @@ export const watched = {
       egress: where('count the bytes sent to each destination, in an nftables table that filters nothing'),
     })
     .prefault({})
-    .describe('what is read for security detection (docs/containment.md); nothing by default'),
+    .describe('data sources for security detection (docs/containment.md); default: none'),
 };
 export type WatchSettings = SettingsWith<typeof watched>;
 

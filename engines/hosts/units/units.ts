@@ -112,7 +112,9 @@ class Units implements OpenFeature {
       ...(found.length > 0
         ? [{ result: 'ok', what: phrase('units'), says: t`${found.length} found`, fix: null } as const]
         : []),
-      ...[...absent].map((name) => warn(t`no reachable host has ${name}`, t`correct its name under \`units\``)),
+      ...[...absent].map((name) =>
+        warn(t`${name} was not found on any reachable host`, t`correct its name under \`units\``),
+      ),
       ...[...unprobed].map((name) =>
         warn(
           t`the probe of ${name} cannot run`,

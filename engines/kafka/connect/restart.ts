@@ -18,7 +18,7 @@ export function restartTasks(monitors: readonly ConnectMonitor[]): Hand<'job.res
       const [failed] = failedParts(connector);
       if (failed === undefined) throw new Error(`${id} is ${connector.instance.state}, with no failed task to restart`);
       const parts = curableParts(connector);
-      if (parts.length === 0) throw new Error(`a restart cannot cure the ${failed.failure!.permanent} of ${id}`);
+      if (parts.length === 0) throw new Error(`a restart cannot fix the ${failed.failure!.permanent} of ${id}`);
       return async () => {
         monitor.countRestart(id, 1);
         for (const part of parts)

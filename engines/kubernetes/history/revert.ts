@@ -41,7 +41,7 @@ export async function revertChange(call: RevertCall, { reverts, pullRequests }: 
     throw new Refusal(`${ownerWords[owner.kind]} ${owner.name} owns it, and a pull request would show a secret`);
   const blame = reverts.blameFor(recorded, restore === 'before' ? 'now' : 'tried');
   if (blame === undefined || blame.scope.rolledIds.length !== rollouts)
-    throw new Refusal(`the fault that change ${changeId} was blamed for has changed since the plan was made`);
+    throw new Refusal(`the fault that was attributed to change ${changeId} has changed since the plan was made`);
   const restarts = await restartsOf(call, blame.restarts);
   const rollsItself = workloadKinds.includes(edit.object.kind) && changesTemplate(recorded);
   for (const { object } of rollsItself ? [edit] : restarts) expectRolling(object as KubernetesObject as Keeper);

@@ -44,7 +44,7 @@ export async function keepWarm(call: CallOf<'workload.keep-warm'>, workload: Fou
 
 const blocks = {
   paused: 'is paused',
-  'idle-count': 'has an idleReplicaCount, which applies whatever the minimum',
+  'idle-count': 'has an idleReplicaCount, which applies regardless of the minimum',
   managed: 'is owned by GitOps or an operator, which would revert the minimum',
   unreadable: 'cannot be read',
   'not-ready': 'is not ready',

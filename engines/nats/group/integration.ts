@@ -4,7 +4,7 @@ import { settings } from './settings.ts';
 
 export const jetstreamIntegration: Integration<typeof settings> = {
   kind: 'jetstream',
-  means: phrase('a share of the metrics that are pushed to a group of agents'),
+  means: phrase('this agent’s share of the metrics that are pushed to an agent group'),
   needs: phrase('a server with JetStream 2.9 or newer, and permission to create, write and read two streams'),
   settings,
   example: { servers: ['nats://10.0.0.11:4222'], group: 'prod', member: 'a', acts: 'a' },

@@ -70,11 +70,11 @@ export const answerTexts = {
 
   looking: (what: string) => t`looking at ${what}`,
   looked: (tools: string) => t`looked at: ${tools}`,
-  tellStory: (id: string) => t`Why did ${id} happen? Tell it in order, for somebody who was asleep.`,
+  tellStory: (id: string) => t`Why did ${id} happen? Give a timeline for a reader who has no context.`,
   hearsay: () => t`unverified`,
   modelCause: (cause: string) => t`The model disagrees: ${cause}`,
-  modelWish: (what: string) => t`${what} (says the model)`,
-  modelFailed: (code: string) => t`The model added nothing (${code}); the rules’ answer stands`,
+  modelWish: (what: string) => t`${what} (according to the model)`,
+  modelFailed: (code: string) => t`The model added nothing (${code}); this is the rule-based answer`,
   dropped: (count: number, flaws: string) => t`dropped ${countedText(count, 'statement')} from the model: ${flaws}`,
   flaws: {
     'no-record': phrase('no record'),

@@ -35,18 +35,18 @@ export const capacityWords = {
   'member-by-use': (it: Load & Looks) =>
     t`one member serves ${loadInWords(it)}: estimated from its CPU use in ${looks(it)}`,
   'member-was-late': (it: Load & Looks) =>
-    t`one member serves ${loadInWords(it)}: with more, its SLO was missed in ${looks(it)}`,
+    t`one member serves ${loadInWords(it)}: at a higher load, its SLO was missed in ${looks(it)}`,
   'member-at-least': (it: Load & Looks) =>
-    t`one member is assumed to serve ${loadInWords(it)}, twice its peak in ${looks(it)}`,
+    t`one member is assumed to serve ${loadInWords(it)}, which is twice its peak load in ${looks(it)}`,
   'member-declared': (it: Load) => t`one member saturates at ${loadInWords(it)}, as declared`,
   'member-unknown': () => t`capacity per member is unknown, so there is no scale-down`,
   'latency-at': (it: Load & { latencyMs: number }) =>
     t`latency is ${durationInWords(it.latencyMs)} at ${loadInWords(it)} for each member`,
   'latency-unknown': () => t`its latency is unknown`,
   'starts-in': (it: { startUpMs: number; starts: number }) =>
-    t`a new member serves after ${durationInWords(it.startUpMs)}: the slowest of ${countedText(it.starts, 'start')}`,
+    t`a new member takes ${durationInWords(it.startUpMs)} to start: the slowest of ${countedText(it.starts, 'start')}`,
   'start-up-unknown': (it: { assumedMs: number }) =>
-    t`how long a member takes to start is unknown; ${durationInWords(it.assumedMs)} are assumed`,
+    t`the start time of a member is unknown; assuming ${durationInWords(it.assumedMs)}`,
   'limited-by-partitions': (it: Members) => t`with more than ${members(it)}, some would have no partition to consume`,
   'limited-by-shared': (it: Members & Load & { more: number }) =>
     t`more than ${members(it)} do not help: ${it.more} served only ${loadInWords(it)} with a backlog, which suggests a shared database or lock`,
@@ -54,7 +54,7 @@ export const capacityWords = {
 
   // Why so many.
   'load-expected': (it: Load & Members & { cover: string }) =>
-    t`the forecast’s ${it.cover} of ${loadInWords(it)} needs ${members(it)}`,
+    t`the ${it.cover} forecast of ${loadInWords(it)} needs ${members(it)}`,
   'event-expected': (it: Load & Members & { why: string; factor: number }) =>
     t`${it.why}: ${it.factor} times the load, ${loadInWords(it)}, needs ${members(it)}`,
   'nothing-expected': () => t`no load now, and none is forecast`,
@@ -81,20 +81,21 @@ export const capacityWords = {
     t`no member used more than ${inWords(it.peak, it.unit)} of ${inWords(it.limit, it.unit)} in ${countedText(it.days, 'day')}`,
   'quietest-before': (it: { latestMs: number }) =>
     t`no lower load is forecast before ${zonedTime(it.latestMs)}, the latest start time of the job`,
-  'node-spare': (it: { spare: number }) => t`the other nodes have room for the next hour, with ${it.spare} to spare`,
+  'node-spare': (it: { spare: number }) =>
+    t`the other nodes have enough capacity for the next hour, with ${it.spare} to spare`,
   'node-needed': (it: { spare: number }) =>
-    t`the active nodes lack capacity for the forecast load, with ${it.spare} to spare`,
+    t`the active nodes cannot carry the forecast load and keep ${it.spare} spare`,
   'drain-pays': (it: { how: string; probability: number; savedMs: number; costMs: number }) =>
     t`${term(it.how)}, ${percentText(it.probability)} likely: draining saves ${durationInWords(it.savedMs)} of member time and costs ${durationInWords(it.costMs)}`,
   'scored-not-rehearsed': () => t`planned capacity is scored against the actual load: homeostat report --period week`,
 
   // What the guard says of it.
-  'within-capacity': () => t`within what \`capacity:\` allows`,
+  'within-capacity': () => t`within the limits of \`capacity:\``,
   'capacity-not-planned': () => t`the policy has no \`capacity:\``,
   'only-recommends': () => t`the policy allows only recommendations`,
   'below-floor': (it: { to: number; floor: number }) => t`${it.to} is below the floor of ${it.floor}`,
   'above-ceiling': (it: { to: number; ceiling: number }) => t`${it.to} is above the ceiling of ${it.ceiling}`,
   'planned-too-often': (it: { changes: number }) =>
-    t`no further scale-down after ${countedText(it.changes, 'planned change')} within an hour`,
+    t`scale-downs are paused after ${countedText(it.changes, 'planned change')} in the last hour`,
   'left-to-capacity': (it: { why: string }) => t`${it.why}; waived, because \`capacity:\` has its own limit`,
 };

@@ -59,7 +59,7 @@ export const causeWords = {
     t`calls from ${caller} spend ${Math.round(now)} ms on the network, usually ${Math.round(usual)} ms`,
   'cpu-rose': () => t`its CPU use rose sharply at the same time`,
   'see-other-ways': ({ service }: { service: string }) =>
-    t`why the log of ${service} shows requests taking a different path than before`,
+    t`why requests take a different code path than before, according to the log of ${service}`,
   'callers-wait': ({ callers }: { callers: readonly string[] }) =>
     t`its callers show the same symptom: ${callers.join(', ')}`,
   'see-inside-service': ({ service }: { service: string }) => t`the metrics and logs of ${service}`,
@@ -75,7 +75,7 @@ export const causeWords = {
   'whole-zone-alike': () => t`its whole zone shows the same symptom`,
   'nodes-down': ({ some, nodes, of }: Nodes) => t`${some} of ${nodes} nodes of ${of} are down`,
   'site-down': ({ some, nodes, of }: Nodes) =>
-    t`${some} of ${nodes} nodes of ${of} are down, all of those behind its link`,
+    t`${some} of ${nodes} nodes of ${of} are down, all behind the same network link`,
   'nodes-hot': (nodes: Nodes) => t`${nodesInWords(nodes)} are overheating`,
   'nodes-lose-packets': (nodes: Nodes) => t`${nodesInWords(nodes)} lose packets`,
 
@@ -89,7 +89,7 @@ export const causeWords = {
   'see-deployment': ({ workload }: { workload: string }) => t`a deployment of ${workload}`,
   'see-configuration': ({ workload }: { workload: string }) => t`a change of configuration of ${workload}`,
   'see-last-lines': () => t`its last log lines`,
-  'see-who-wrote': () => t`who wrote those lines, which only the application knows`,
+  'see-who-wrote': () => t`the origin of those log lines, in the application`,
   'see-who-removed': () => t`the engine's audit log, for who removed it`,
   'see-who-acted': () => t`the engine's audit log, for who did it`,
   'see-what-keeps-it': () => t`what blocks its termination, such as a volume or a process waiting for disk I/O`,
@@ -103,7 +103,7 @@ export const causeWords = {
   'see-redelivered': () => t`repeatedly redelivered messages`,
   'see-unlisted': () => t`samples from instances that are no longer listed`,
   'see-processes': ({ of }: { of: string }) => t`whether the processes of ${of} still run`,
-  'see-own-side': ({ site }: { site: string }) => t`a check of ${site} from its own side of the link`,
+  'see-own-side': ({ site }: { site: string }) => t`a check of ${site} from the remote side of the link`,
   'see-ping': ({ node }: { node: string }) => t`a ping of ${node} from another node`,
   'see-slow-neighbour': ({ node }: { node: string }) => t`another instance of ${node} that is slow`,
 

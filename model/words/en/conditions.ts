@@ -6,7 +6,7 @@ export const conditionWords = {
   'condition-found': ({ condition, found }: { condition: string | null; found: readonly string[] }) =>
     condition === null ? found.join(', ') : `${condition}: ${found.join(', ')}`,
   'no-inventory': () => t`no inventory yet`,
-  'entity-unknown': ({ kind, id }: { kind: string; id: string }) => t`${term(kind)} ${id} is not known`,
+  'entity-unknown': ({ kind, id }: { kind: string; id: string }) => t`${term(kind)} ${id} is unknown`,
   'metric-missing': ({ metric, entity }: { metric: string; entity: string }) => t`${entity} has no ${metric}`,
   'metric-unknown': ({ metric, entity }: { metric: string; entity: string }) => t`${metric} of ${entity} is unknown`,
   'metric-old': ({ metric, entity, ageMs }: { metric: string; entity: string; ageMs: number }) =>
@@ -26,10 +26,10 @@ export const conditionWords = {
   'few-peers': ({ metric, entity }: { metric: string; entity: string }) =>
     t`${entity} has fewer than two peers with ${metric}`,
   'no-autoscaler': ({ workload }: { workload: string }) => t`${workload} has no autoscaler`,
-  'no-volume': ({ entity }: { entity: string }) => t`${entity} has no volume that is measured`,
+  'no-volume': ({ entity }: { entity: string }) => t`${entity} has no volume with usage metrics`,
   'cannot-grow': ({ volume }: { volume: string }) => t`${volume} cannot be enlarged`,
   'no-memory-limit': ({ workload }: { workload: string }) => t`no instance of ${workload} has a memory limit`,
-  'no-exit-known': ({ entity }: { entity: string }) => t`no process exit is known for ${entity}`,
+  'no-exit-known': ({ entity }: { entity: string }) => t`no process exit is recorded for ${entity}`,
   'start-unknown': ({ entity }: { entity: string }) => t`the start time of ${entity} is unknown`,
   'in-no-replica-group': ({ entity }: { entity: string }) => t`${entity} is in no replica group`,
   'writes-no-queue': ({ workload }: { workload: string }) => t`${workload} writes to no queue`,

@@ -7,9 +7,9 @@ const calls = {
     t`${action} by ${integration ?? t`nobody`}`,
   'lease-not-held': () => t`not held`,
   'lease-of-other-epoch': ({ epoch, planned }: { epoch: number; planned: number }) =>
-    t`epoch ${epoch}, planned in ${planned}`,
+    t`the lease epoch is ${epoch}, but the plan was made in epoch ${planned}`,
   'lease-too-short': ({ leftMs, timeoutMs }: { leftMs: number; timeoutMs: number }) =>
-    t`${leftMs} ms left, the call may take ${timeoutMs} ms`,
+    t`the lease has ${leftMs} ms left, but the call may take ${timeoutMs} ms`,
   'intent-kept-late': ({ tookMs }: { tookMs: number }) =>
     t`not sent: the database took ${tookMs} ms to record the intent`,
   'cannot-read-back': ({ action }: { action: string }) => t`no integration can verify the result of ${action}`,

@@ -11,7 +11,7 @@ export const feedbackWords = {
   'feedback-given': ({ person, says, why }: { person: string; says: Saying; why: string }) =>
     t`feedback of ${person}: ${translated(sayingWords[says])}` + (why === '' ? '' : ` (${why})`),
   'feedback-taken': (it: About & { says: Saying; effects: readonly string[]; untilMs: number }) => {
-    const noted = t`${it.incident} is noted as "${translated(sayingWords[it.says])}".`;
+    const noted = t`${it.incident} is marked as "${translated(sayingWords[it.says])}".`;
     if (it.effects.length === 0)
       return it.says === 'right' ? noted : `${noted} ${t`The same signals will still open an incident.`}`;
     const more = it.effects.length - effectsShown;

@@ -102,8 +102,8 @@ const targets = {
     t`${target} was ${before}, is ${now}`,
   'members-changed': ({ gone, come }: { gone: readonly string[]; come: readonly string[] }) =>
     t`members changed: ${[...gone.map((id) => `-${id}`), ...come.map((id) => `+${id}`)].join(' ')}`,
-  'not-in-footprint': ({ target }: { target: string }) => t`${target} is not in the plan's footprint`,
-  'footprint-holds': () => t`as it was when the plan was made`,
+  'not-in-footprint': ({ target }: { target: string }) => t`${target} is not among the resources that the plan affects`,
+  'footprint-holds': () => t`unchanged since the plan was made`,
 };
 
 /** What a plan would take from the cluster. */
@@ -152,7 +152,7 @@ const recovery = {
   /** A limit that stops us taking capacity has nothing against giving it. */
   'set-aside': ({ why }: { why: string }) => t`${why}; waived, because the plan only starts what is down`,
   'killed-while-verifying': ({ instances }: { instances: readonly string[] }) =>
-    t`${instances.join(', ')} was started, and killed again (SIGKILL) during verification; that is handled as a new fault`,
+    t`${instances.join(', ')} was started, then killed again (SIGKILL) during verification; this counts as a new fault`,
   'lifted-by': ({ why, person, untilMs }: { why: string; person: string; untilMs: number }) =>
     t`${why}; overridden by ${personName(person)} until ${clockTime(untilMs)}`,
   'gives-nothing-back': () => t`the plan does not start anything that is down`,
@@ -259,7 +259,7 @@ const conditions = {
     t`at least ${spokenRatio(minRatio)} of the error budget were left`,
   'if-breaker-reset': () => t`an operator reset the breaker`,
   'if-record-earned': ({ rule, why }: { rule: string; why: string }) =>
-    t`the record of ${rule} were good enough (${why})`,
+    t`the track record of ${rule} met its thresholds (${why})`,
   'if-somebody-answered': () => t`an approver were available`,
   'if-later': ({ waitMs }: { waitMs: number }) => t`${spokenMs(waitMs)} from now`,
   'if-approved': () => t`a person approved`,

@@ -14,7 +14,7 @@ export const journalWords = {
   'policy-in-force': ({ policy, version }: { policy: string; version: string }) => `${policy} ${version}`,
 
   'binds-last-ids': ({ decision, incident }: { decision: string; incident: string }) =>
-    t`the last ids: ${decision}, ${incident}`,
+    t`the latest ids: ${decision}, ${incident}`,
   'binds-pause': ({ why }: { why: string }) => t`the pause: ${why}`,
   'binds-hold': ({ target, why }: { target: string; why: string }) => t`the hold on ${target}: ${why}`,
   'binds-breaker': ({ target, why }: { target: string; why: string }) => t`the breaker on ${target}: ${why}`,

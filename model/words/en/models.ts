@@ -24,15 +24,16 @@ export const modelWords = {
     t`${model} has ${times.toFixed(2)} times the error of ${other}`,
   'model-silent': ({ minutes }: { minutes: number }) => t`it gave no forecast for ${minutes} minutes`,
   'model-unloaded': () => t`its version was unloaded`,
-  'model-drifted': () => t`its errors stay above their baseline: old scores decay, and all models are refitted`,
+  'model-drifted': () =>
+    t`drift: forecast errors stay above their baseline, so old scores are discounted and all models are refitted`,
   'model-loaded': ({ model, ...source }: Source & { model: string }) => t`${sourceText(source)} was loaded as ${model}`,
   'models-unused': ({ models }: { models: readonly string[] }) => t`unloaded, as no longer used: ${models.join(', ')}`,
   'model-invalid': ({ detail, ...source }: Source & { detail: string }) =>
     t`${sourceText(source)} was not loaded: ${detail}`,
   'model-overwritten': ({ model, found, ...source }: Source & { model: string; found: string }) =>
-    t`the artifact of ${sourceText(source)} was overwritten after it was loaded as ${model}. Its new bytes (SHA-256 ${found}) are not run: register them as a new version`,
+    t`the artifact of ${sourceText(source)} was overwritten after it was loaded as ${model}. The new content (SHA-256 ${found}) is not used: register it as a new version`,
   'model-restored': ({ model, ...source }: Source & { model: string }) =>
-    t`${sourceText(source)} has the bytes of ${model} again`,
+    t`${sourceText(source)} again matches the checksum of ${model}`,
   'model-aliased': ({ alias, ...source }: Source & { alias: string }) =>
     t`alias ${alias} was set to ${sourceText(source)}`,
   'retraining-requested': ({ series, attempts }: { series: readonly string[]; attempts: number }) =>
@@ -41,14 +42,14 @@ export const modelWords = {
   'retraining-failed': (it: { detail: string; attempts: number; attemptsMax: number }) =>
     t`the retraining webhook failed (attempt ${it.attempts} of ${it.attemptsMax}): ${it.detail}`,
   'rhythm-lost': ({ rhythm }: { rhythm: string }) =>
-    t`${term(rhythm)} predicts the baseline no better than the last few minutes`,
+    t`${term(rhythm)} predicts the baseline no better than a recent average`,
   'rhythm-found': () => t`it predicts the baseline best`,
 
   'model-pinned': ({ model, series }: { model: string; series: string }) =>
     t`${model} is the active model for ${series} until it is unpinned`,
   'model-unpinned': ({ model, series }: { model: string; series: string }) =>
     t`${model} is the active model for ${series}; a better model may replace it`,
-  'no-models-compete': ({ series }: { series: string }) => t`no models compete for ${series}`,
+  'no-models-compete': ({ series }: { series: string }) => t`there are no candidate models for ${series}`,
   'see-series': () => t`homeostat models ls names the series`,
   'no-model-before': ({ series, model }: { series: string; model: string }) =>
     t`${series} had no model before ${model}`,

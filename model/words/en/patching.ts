@@ -39,7 +39,7 @@ export const patchingWords = {
   'window-start-without-forecast': () =>
     t`the earliest time in the window, because there is no load forecast for it yet`,
   'quietest-in-window': (it: { ratio: number; atFirstRatio: number }) =>
-    t`the quietest time in the window: forecast CPU use is ${percentText(it.ratio)}, against ${percentText(it.atFirstRatio)} at its start`,
+    t`the quietest time in the window: forecast CPU use is ${percentText(it.ratio)}, compared with ${percentText(it.atFirstRatio)} at the window’s start`,
   'started-by': (it: Person) => t`started by ${it.person}`,
   'outside-patch-window': (it: Person) =>
     t`no patch window is open, and ${it.person} is in no group of patching.startOutsideWindow`,
@@ -61,8 +61,8 @@ export const patchingWords = {
   'patch-of-host': (it: Id & Host & { wave: number; what: string }) =>
     t`${it.rollout}, ${waveName(it)}: patch ${it.host} with ${it.what}`,
   'rollback-of-host': (it: Id & Host & Why) => t`${it.rollout}: roll back ${it.host}, because ${it.why}`,
-  'rollback-is-final': () => t`a rollback is not undone`,
-  'canary-not-rehearsed': () => t`a patch is tried on a canary, not in the twin`,
+  'rollback-is-final': () => t`a rollback has no undo`,
+  'canary-not-rehearsed': () => t`patches are tested on a canary, not rehearsed in the twin`,
   'host-not-reporting': (it: Host) => t`${it.host} does not report its state`,
   'unit-down': (it: Unit & { state: string }) => t`${it.unit} is down (${it.state})`,
   'unit-not-ready': (it: Unit) => t`${it.unit} has not become ready`,
@@ -76,7 +76,7 @@ export const patchingWords = {
   'host-soaking': (it: Soak) => t`back in service, and soaking for ${durationInWords(it.soakMs)}`,
   'host-patched': (it: Soak) => t`patched, and healthy through a soak of ${durationInWords(it.soakMs)}`,
   'host-interrupted': () => t`the agent restarted before the first action`,
-  'host-updates-changed': () => t`its pending updates are no longer those of the plan`,
+  'host-updates-changed': () => t`its pending updates have changed since the plan was made`,
   'package-job-failed': (it: Why & { failure: string }) => t`the package manager failed (${it.failure}): ${it.why}`,
   'host-retried': (it: Why & { afterMs: number }) => t`${it.why}; next attempt in ${durationInWords(it.afterMs)}`,
   'host-given-up': (it: Why & { attempts: number }) => t`not patched after attempt ${it.attempts}: ${it.why}`,
@@ -91,7 +91,7 @@ export const patchingWords = {
   'aborted-by': (it: Person & { reason: string }) => t`aborted by ${it.person}${reasonOf(it)}`,
   'no-active-rollout': () => t`no patch rollout is active`,
   'rollout-winding-down': (it: Id) =>
-    t`${it.rollout} is ending: it begins no further host, and leaves none half patched`,
+    t`${it.rollout} is ending: hosts in progress are finished, and no new host is started`,
   'rollout-aborted': (it: Id) => t`${it.rollout} is aborted; no host was changed`,
   'rollout-done': () => t`the rollout is complete`,
   'no-host-patched': () => t`no host could be patched`,

@@ -26,15 +26,15 @@ export const planWords = {
   'plan-replaced': ({ decision }: { decision: string }) => t`${decision} replaced it`,
 
   // What came of asking a language model.
-  'preferred-plan-stalled': () => t`the plan that the model preferred did not start in time; the rules decide again`,
+  'preferred-plan-stalled': () => t`the plan that the model preferred did not start in time; falling back to the rules`,
   'adviser-failed': ({ status, detail }: { status: string; detail: string }) => `${status}: ${detail}`,
   'adviser-over-incident': ({ tokens, max }: { tokens: number; max: number }) =>
     t`${tokens} of ${max} tokens per incident`,
   'adviser-over-day': ({ tokens, max }: { tokens: number; max: number }) => t`${tokens} of ${max} tokens per day`,
-  'adviser-prefers-none': () => t`prefers no plan; the plan of the rules stands`,
+  'adviser-prefers-none': () => t`prefers no plan; the rule-based plan is kept`,
   'adviser-agrees': ({ playbook }: { playbook: string }) => t`agrees with ${playbook}`,
   'adviser-prefers': ({ playbook }: { playbook: string }) => t`prefers ${playbook}`,
-  'adviser-too-late': ({ playbook }: { playbook: string }) => t`prefers ${playbook}, too late`,
+  'adviser-too-late': ({ playbook }: { playbook: string }) => t`prefers ${playbook}, but answered too late`,
   'reply-too-long': ({ characters, max }: { characters: number; max: number }) =>
     t`${characters} characters, more than ${max}`,
   'reply-not-json': () => t`not JSON`,

@@ -35,7 +35,7 @@ const admission = {
   'try-again-in': ({ waitMs }: { waitMs: number }) => t`try again in ${durationText(waitMs)}`,
   'try-again-shortly': () => t`try again in a few seconds`,
   'twin-busy': () => t`the twin is busy with other plans`,
-  'shadow-takes-no-proposal': () => t`this process only watches; send the proposal to the active agent`,
+  'shadow-takes-no-proposal': () => t`this process only monitors; send the proposal to the active agent`,
   'agent-stopped-first': () => t`the agent stopped before the proposal was judged`,
   'silenced-takes-no-proposal': ({ incident, untilMs }: { incident: string; untilMs: number }) =>
     t`${incident} is silenced until ${zonedTime(untilMs)}, which also stops proposals`,
@@ -82,7 +82,7 @@ const drafts = {
   'draft-off': () => t`llm.draft is off`,
   'draft-in-progress': ({ incident }: { incident: string }) => t`the model is already drafting a plan for ${incident}`,
   'draft-no-moves': ({ incident }: { incident: string }) =>
-    t`${incident} has no raised signal, or no move that the policy allows a model`,
+    t`${incident} has no raised signal, or the policy allows the model no action for it`,
   'draft-raise-budget': () => t`raise llm.tokensPerIncident or llm.tokensPerDay, or propose the steps yourself`,
   'draft-reply-invalid': ({ error }: { error: string }) => t`the model's reply is invalid (${error})`,
   'draft-gave-up': ({ attempts, why }: { attempts: number; why: string }) =>

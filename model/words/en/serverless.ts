@@ -19,19 +19,19 @@ export function warmUpsInWords({ avoided, idleMs, warmUps, unused }: WarmUpCount
 /** What serverless warm-up says. */
 export const serverlessWords = {
   'warm-up-pays': odds,
-  'warm-up-too-costly': (it: Odds) => t`a warm-up does not pay; ${odds(it)}`,
+  'warm-up-too-costly': (it: Odds) => t`a warm-up costs more than it saves; ${odds(it)}`,
   'warm-for-event': (it: { why: string }) => t`traffic is announced: ${it.why}`,
   'no-cold-start-expected': () => t`no cold start is expected at this time`,
   'no-traffic-history': (it: { days: number }) => t`a forecast of cold starts needs ${it.days} days of history`,
   'traffic-unmeasured': () => t`its traffic is not measured; name a series as \`load\` under \`capacity.serverless\``,
-  'not-scaled-to-zero': () => t`it has a minimum of its own, or has not been seen at zero replicas`,
+  'not-scaled-to-zero': () => t`it has a minimum above zero, or has never been observed at zero replicas`,
   'revision-without-traffic': () => t`no traffic is routed to this revision`,
   'minimum-overridden': (it: { untilMs: number }) =>
     t`its minimum was changed during a warm-up; that value stays, and there is no warm-up until ${zonedTime(it.untilMs)}`,
-  'warm-up-not-planned': () => t`\`capacity.serverless\` does not name it`,
+  'warm-up-not-planned': () => t`it is not listed in \`capacity.serverless\``,
   'warm-up-paused': (it: Platform) => t`${it.platform} is paused for it`,
   'warm-up-idle-count': (it: Platform) =>
-    t`it has an idle replica count, which ${it.platform} applies whatever the minimum`,
+    t`it has an idle replica count, which ${it.platform} applies regardless of the minimum`,
   'warm-up-managed': (it: Platform) =>
     t`GitOps or an operator owns its ${it.platform} resource, and would revert the minimum`,
   'warm-up-unreadable': (it: Platform) =>
@@ -44,5 +44,5 @@ export const serverlessWords = {
     t`${it.platform} sets the replica count of ${it.target}, and would revert a change`,
   'not-serverless': (it: { target: string }) => t`no serverless platform scales ${it.target}`,
   'warmed-too-often': (it: { changes: number }) =>
-    t`no further warm-up after ${it.changes} planned changes within an hour`,
+    t`warm-ups are paused after ${it.changes} planned changes in the last hour`,
 };

@@ -13,7 +13,7 @@ export const twinWords = {
   'twin-unreliable': () => t`the twin is unreliable here: it predicts no loss, but the SLO is measured to be at risk`,
   'twin-was-wrong': (it: { afterMs: number; mostMs: number; lostMs: number }) =>
     t`the twin is unreliable here: it predicted at most ${spokenMs(it.mostMs)} of SLO loss without action, but ${spokenMs(it.lostMs)} were lost in ${spokenMs(it.afterMs)}`,
-  'rehearsal-outdated': () => t`its rehearsal no longer matches what is measured`,
+  'rehearsal-outdated': () => t`its rehearsal no longer matches the measurements`,
   'new-version-unmeasured': () => t`the new version has not been measured yet`,
   'twin-failed': ({ detail }: { detail: string }) => t`the twin failed: ${detail}`,
   'twin-misses-target': ({ target }: { target: string }) => t`${target} is not in the twin`,
@@ -22,7 +22,7 @@ export const twinWords = {
   'layouts-too-large': () => t`it affects more data and jobs than the twin can simulate in time`,
   'past-unknown': () => t`too little history to back-test the twin`,
   'back-test-off': (it: { overMs: number; errorMs: number; queue: string; allowedMs: number }) =>
-    t`back-test over ${it.overMs / 60_000} min is off by ${Math.round(it.errorMs / 1000)} s of waiting in queue ${it.queue}; the limit is ${Math.round(it.allowedMs / 1000)} s`,
+    t`in a back-test over ${it.overMs / 60_000} min, the twin was off by ${Math.round(it.errorMs / 1000)} s on the wait time of queue ${it.queue}; the limit is ${Math.round(it.allowedMs / 1000)} s`,
   'readers-held-back': ({ queue, ratio }: { queue: string; ratio: number }) =>
     t`the consumers of ${queue} run at ${Math.round(ratio * 100)} % of capacity despite a backlog: the twin does not model their bottleneck`,
 
@@ -40,7 +40,7 @@ export const twinWords = {
   // Assumptions.
   'slo-left-out': ({ slo }: { slo: string }) => t`${slo} is ignored: the twin models only queues`,
   'down-stays-down': () => t`stopped instances stay down until they are started`,
-  'next-attempt-works': () => t`restarted work does not fail again`,
+  'next-attempt-works': () => t`restarted work is assumed not to fail again`,
   'only-cost-known': () => t`the twin does not model the fault: it estimates the cost of the plan, not its benefit`,
   'service-of-partitions': () =>
     t`SLO time is lost while a partition rejects writes; a running replica that lags keeps lagging`,
@@ -54,7 +54,7 @@ export const twinWords = {
   'overloaded-by': ({ least, most }: { least: number; most: number }) =>
     t`the job receives ${least} to ${most} times what it can process`,
   'engine-restarts': () => t`the engine restarts instances killed for memory; those that are down now stay down`,
-  'written-is-reclaimed': () => t`recent writes are in the path that is cleared, and writing continues`,
+  'written-is-reclaimed': () => t`the cleared path is assumed to hold the recent writes, and writing continues`,
   'former-version-works': () => t`the previous version performs as it did before the rollout`,
   'unseen-may-return': () =>
     t`half of the unreachable resources are only partitioned, and recover by themselves after an unknown time`,

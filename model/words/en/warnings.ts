@@ -15,7 +15,7 @@ function whatOf(warning: Warning): string {
     case 'blocks-drains':
       return t`allows no disruption of its ${warning.healthy} healthy members: the next node drain will block`;
     case 'not-renewed':
-      return t`has not been renewed since ${dateTimeText(warning.atMs)}: its holder is not working`;
+      return t`has not been renewed since ${dateTimeText(warning.atMs)}: its holder is down or stuck`;
     case 'not-run':
       return t`was due at ${dateTimeText(warning.atMs)} and has not run`;
     case 'unusable':

@@ -84,7 +84,7 @@ test('an earned rule wants a better record, on top of what there is', () => {
     '  - { id: e, effect: auto, actions: ["*"], earned: { succeededMin: 5, lowerBound: 0.5 }, why: t }',
   );
   const [first, ...others] = wouldBe({ policy });
-  expect(first).toMatch(/^the record of e were good enough \(.+\)$/);
+  expect(first).toMatch(/^the track record of e met its thresholds \(.+\)$/);
   expect(others).toEqual(['1 of oncall approved']);
 });
 

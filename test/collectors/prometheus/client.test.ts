@@ -45,7 +45,7 @@ const failures: readonly [name: string, answer: RequestListener, why: string, fi
     (_request, reply) => {
       reply.writeHead(200, { 'content-length': 100 }).write('{"status":"succ', () => reply.destroy());
     },
-    'cannot be reached: aborted',
+    'is unreachable: aborted',
     'start the server',
   ],
 ];

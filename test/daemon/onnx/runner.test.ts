@@ -108,7 +108,7 @@ test('an answer that is not finite is left out alone', async () => {
 
 test.each([
   ['is no model', forecast('text', import.meta.filename), /protobuf/],
-  ['has another shape', forecast('heat'), /gives 2 numbers, and has to give 60/],
+  ['has another shape', forecast('heat'), /returns 2 numbers; expected 60/],
   ['wants a gigabyte', forecast('greedy'), /alloc/],
 ])('a file that %s is told once and gives nothing', async (what, model, problem) => {
   const { opened, problems } = await open(model);

@@ -140,7 +140,7 @@ function refusals(): void {
   test.each<[string, More, RegExp]>([
     ['marked', { machines: { 0: { metadata: { annotations: { [mark]: 'yes' } } } } }, /would remove marked-0 instead/],
     ['rolling', { status: { updatedReplicas: 2 } }, /is in a rollout/],
-    ['behind', { status: { observedGeneration: 0 } }, /has not seen yet/],
+    ['behind', { status: { observedGeneration: 0 } }, /has not reconciled yet/],
     ['paused', { metadata: { annotations: { 'cluster.x-k8s.io/paused': '' } } }, /is paused/],
     ['fixed', { metadata: inTopology('fixed') }, /from the topology of its Cluster/],
     ['synced', { manager: 'kustomize-controller' }, /applied by kustomize-controller/],
@@ -185,7 +185,7 @@ function floors(): void {
     expect((await apis.get('MachineDeployment', 'floor')).metadata.annotations).toEqual(bounds.annotations);
     await floor(4);
     await apis.set('MachineDeployment', 'floor', { [`/metadata/annotations/${minKey.replace('/', '~1')}`]: '3' });
-    expect(await floor(1)).toMatch(/^refused: .*bounds 3\.\.6 from its owner/);
+    expect(await floor(1)).toMatch(/^refused: .*configured bounds 3\.\.6/);
     await group('floored', { metadata: { ...bounds, ...inTopology('floored') } });
     expect(await agent.act(on('set-floor', 'floored', { to: 2 }))).toMatch(/^refused: .*topology/);
   });

@@ -51,7 +51,7 @@ function reservations(): void {
       limits: { cpu: '16' },
       template: { spec: { taints: [{ key: 'batch', effect: 'NoSchedule' }] } },
     });
-    expect(await agent.act(reserve('small', 4))).toMatch(/^refused: .*room for 3 more nodes, not 4/);
+    expect(await agent.act(reserve('small', 4))).toMatch(/^refused: .*allow 3 more nodes; 4 were requested/);
     await Promise.all([agent.act(reserve('small', 3)), agent.act(reserve('small', 3))]);
     const pod = {
       priorityClassName: 'homeostat-headroom',

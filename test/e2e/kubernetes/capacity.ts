@@ -81,7 +81,7 @@ export function capacity(): void {
       );
 
     await has(4);
-    await says('the forecast’s p95', 0);
+    await says('the p95 forecast', 0);
     expect(JSON.parse((await agent.cli('forecast', '--load', '2x')).stdout).capacity[0].ahead[0].needed).toBe(8);
 
     load.requests = 20;

@@ -125,7 +125,7 @@ test('a restart reaches only the failed tasks that it may cure', async () => {
     poisoned: status('RUNNING', badRecord),
     paused: status('PAUSED', refusedConnection),
   });
-  await expect(restart('etl/poisoned')).rejects.toThrow('cannot cure the JsonParseException');
+  await expect(restart('etl/poisoned')).rejects.toThrow('cannot fix the JsonParseException');
   await expect(restart('etl/paused')).rejects.toThrow('is PAUSED');
   await expect(restart('other/a')).rejects.toThrow('no Connect cluster');
   expect(await restart('etl/a/b')).toBe(true);

@@ -46,7 +46,7 @@ test.each<[CollectionName, object, string]>([
   ['cronjobs', { spec: hourly, status: { lastScheduleTime: ago(60) } }, ''],
   ['cronjobs', { spec: { ...hourly, suspend: true }, status: {} }, ''],
   ['cronjobs', { spec: { schedule: '@every 1h' }, status: {} }, ''],
-  ['leases', lease(5), 'has not been renewed since 2026-03-07T11:55:00Z: its holder is not working'],
+  ['leases', lease(5), 'has not been renewed since 2026-03-07T11:55:00Z: its holder is down or stuck'],
   ['leases', lease(0), ''],
   ['leases', lease(9_999), ''],
   ['persistentvolumeclaims', { status: { phase: 'Lost' } }, 'cannot be used: Lost'],

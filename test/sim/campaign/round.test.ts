@@ -58,7 +58,7 @@ it('a lease that is given away while it is held is noticed', () => {
   nowMs = 20;
   lease.acquire('two', 100, 50);
   expect(broken).toEqual([
-    'the lease went to another holder under epoch 1 again',
-    'the lease was given away while it was held',
+    'the lease changed its holder without a new epoch (epoch 1)',
+    'the lease was granted to another agent before it expired',
   ]);
 });

@@ -163,6 +163,6 @@ test('a drain that finds no room for all says what it moved', () => {
     act(world, { name: 'node.cordon', target: node(id), params: {} });
   expect(act(world, { name: 'node.drain', target: node('node-5'), params: { graceMs: 1000 } })).toMatchObject({
     status: 'partial',
-    detail: expect.stringContaining('no room'),
+    detail: expect.stringContaining('insufficient capacity'),
   });
 });

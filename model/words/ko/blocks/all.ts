@@ -34,7 +34,7 @@ export const blocks = {
   '{0} needs {1} DataNodes, and {2} are in service': '{0}에는 DataNode {1}개가 필요하지만 서비스 중인 것은 {2}개입니다',
   'add DataNodes, or rewrite the files with a narrower policy':
     'DataNode를 추가하거나 더 좁은 정책으로 파일을 다시 쓰세요',
-  'any further loss would make data unreadable in erasure-coded block groups':
+  'losing another member would make erasure-coded block groups unreadable':
     '이레이저 코딩 블록 그룹에 여분의 내부 블록이 없습니다',
   'too few JournalNodes would remain for the quorum': '쿼럼에 필요한 JournalNode가 부족해집니다',
 };

@@ -6,7 +6,7 @@ export const cloud = {
   'AWS is rebalancing the zones of {0}': 'AWS가 {0}의 가용 영역을 재조정하고 있습니다',
   'correct the group, or remove it from groups': '그룹을 수정하거나 groups에서 제거하세요',
   '{0} instances desired, between {1} and {2}': '희망 인스턴스 {0}개, 범위 {1}~{2}',
-  '{0} owns the count; the agent only moves the minimum size':
+  '{0} controls the node count; the agent changes only the minimum size':
     '{0}이(가) 개수를 관리하므로 에이전트는 최소 크기만 조정합니다',
   'new instances have scale-in protection, so the agent cannot remove them':
     '새 인스턴스에 축소 보호가 적용되어 에이전트가 제거할 수 없습니다',
@@ -30,19 +30,19 @@ export const cloud = {
   'the AWS SDK is not installed; run npm install --global {0}, or build the image with --aws (docs/install.md)':
     'AWS SDK가 설치되지 않았습니다. npm install --global {0}을(를) 실행하거나 --aws로 이미지를 빌드하세요 (docs/install.md)',
   'names a group twice': '같은 그룹이 두 번 지정되었습니다',
-  '{0} may still change {1}; try again in a minute':
+  '{0} may still be changing {1}; try again in a minute':
     '{0}이(가) 아직 {1}을(를) 변경할 수 있습니다. 1분 후에 다시 시도하세요',
   '{0} has changed since the plan was made': '계획을 세운 뒤 {0}이(가) 변경되었습니다',
   '{0} is in that state already': '{0}은(는) 이미 해당 상태입니다',
   'the cloud has accepted the change of {0}': '클라우드가 {0}의 변경을 접수했습니다',
   '{0} has {1} of {2} nodes': '{0}의 노드는 {2}개 중 {1}개입니다',
-  'the cloud shows the change of {0}': '클라우드에 {0}의 변경이 반영되었습니다',
-  'the cloud does not show the change of {0} yet': '클라우드에 {0}의 변경이 아직 보이지 않습니다',
+  'the cloud confirms the change of {0}': '클라우드에 {0}의 변경이 반영되었습니다',
+  'the cloud has not confirmed the change of {0} yet': '클라우드에 {0}의 변경이 아직 보이지 않습니다',
   'the cloud did not change {0}': '클라우드가 {0}을(를) 변경하지 않았습니다',
-  'no autoscaler owns {0}, so it has no minimum to move':
+  '{0} has no autoscaler, so there is no minimum size to change':
     '{0}을(를) 관리하는 오토스케일러가 없어 조정할 최솟값이 없습니다',
-  'the owner’s minimum of {0} is {1}': '소유자가 정한 {0}의 최솟값은 {1}입니다',
-  'an autoscaler owns {0}; only its minimum may be moved':
+  'the configured minimum size of {0} is {1}': '소유자가 정한 {0}의 최솟값은 {1}입니다',
+  'an autoscaler controls {0}; only its minimum size may be changed':
     '오토스케일러가 {0}을(를) 관리하므로 최솟값만 조정할 수 있습니다',
   'the maximum size of {0} is {1}': '{0}의 최대 크기는 {1}입니다',
   'the machine is not a member of {0}': '이 머신은 {0}의 멤버가 아닙니다',
@@ -50,7 +50,8 @@ export const cloud = {
   'the minimum size of {0} is {1}': '{0}의 최소 크기는 {1}입니다',
   '{0} does not support {1}': '{0}은(는) {1}을(를) 지원하지 않습니다',
   'project {0}, roles {1}, microversion 2.{2}': '프로젝트 {0}, 역할 {1}, 마이크로버전 2.{2}',
-  'Nova’s default policy lets these roles change no server': 'Nova 기본 정책에서는 이 역할로 서버를 변경할 수 없습니다',
+  'under Nova’s default policy, these roles cannot change servers':
+    'Nova 기본 정책에서는 이 역할로 서버를 변경할 수 없습니다',
   'grant the role member in the project': '프로젝트에서 member 역할을 부여하세요',
   'certificates are verified, although the credentials turn that off':
     '자격 증명에서 검증을 껐지만 인증서는 검증됩니다',
@@ -59,7 +60,7 @@ export const cloud = {
   'correct the group’s template': '그룹의 template을 수정하세요',
   'zone {0} is not available': '가용 영역 {0}을(를) 사용할 수 없습니다',
   'set template.zones to some of: {0}': 'template.zones를 다음 중에서 설정하세요: {0}',
-  'the quota has room for {0} more servers': '쿼터에 서버 {0}대의 여유가 있습니다',
+  'the quota allows {0} more servers': '쿼터에 서버 {0}대의 여유가 있습니다',
   'raise the project’s quota, or lower max': '프로젝트 쿼터를 늘리거나 max를 낮추세요',
   'Nova does not show host_status, so a compute host that is down may go unnoticed':
     'Nova가 host_status를 보여 주지 않아 컴퓨트 호스트 장애를 놓칠 수 있습니다',

@@ -98,14 +98,14 @@ export const answers = {
   ' written to {0}': ' 저장: {0}',
   '"{0}" is not a kind of cause': '원인 종류가 아닙니다: "{0}"',
   'written to {0}': '{0}에 저장했습니다',
-  'there is no completion for "{0}"': '"{0}"용 자동 완성은 없습니다',
+  'shell completion is not available for "{0}"': '"{0}"용 자동 완성은 없습니다',
   VALUE: '값',
   ORIGIN: '출처',
   'STOP is written to {0}; no action runs until homeostat resume':
     '{0}에 STOP을 기록했습니다. homeostat resume 전까지 어떤 조치도 나가지 않습니다',
   'the daemon has paused until homeostat resume, but STOP is not written: {0}':
     '데몬은 homeostat resume 전까지 멈췄지만 STOP은 기록하지 못했습니다: {0}',
-  'every `homeostat run` of this cluster': '이 클러스터의 모든 `homeostat run`',
+  'every `homeostat run` process of this cluster': '이 클러스터의 모든 `homeostat run`',
   'on {0}: kill {1}': '{0}에서 kill {1}',
   'stop the active process ({0}); it also stops by itself if it cannot write its journal':
     '조치 중인 프로세스를 종료하세요({0}). 저널을 쓸 수 없으면 스스로 멈춥니다',
@@ -115,7 +115,8 @@ export const answers = {
   'such as 30m or 2h': '예: 30m, 2h',
   'name it as kind/id': 'kind/id 형식으로 지정하세요',
   'the inventory has no {0}': '인벤토리에 없습니다: {0}',
-  'running the rest of the day without the screen; Ctrl-C stops it': '남은 하루를 화면 없이 실행합니다. 중단은 Ctrl-C',
+  'running the rest of the simulated day without the terminal UI; Ctrl-C stops it':
+    '남은 하루를 화면 없이 실행합니다. 중단은 Ctrl-C',
   'no integration provides details for {0}; homeostat map shows what is known':
     '{0} 정보를 조회할 연동이 없습니다. homeostat map을 참고하세요',
   'no answer: {0}': '응답 없음: {0}',

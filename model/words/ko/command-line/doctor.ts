@@ -24,7 +24,7 @@ export const doctor = {
   'set api.tls, or api.host: 127.0.0.1 behind a proxy that has it':
     'api.tls를 설정하거나 TLS 프록시 뒤에서 api.host: 127.0.0.1을 쓰세요',
   daemon: '데몬',
-  'nothing answers at {0}': '{0}에서 응답 없음',
+  'no daemon responds at {0}': '{0}에서 응답 없음',
   'answered {0}': '응답 코드 {0}',
   'the daemon at {0} belongs to cluster {1}': '{0}에서 {1} 클러스터의 데몬이 응답합니다',
   'the daemon at {0} has another state directory than {1}': '{0} 데몬의 상태 디렉터리가 {1} 경로와 다릅니다',
@@ -72,10 +72,10 @@ export const doctor = {
   'enable JetStream; if it was enabled, check the disk of the server': '켜세요. 원래 켜져 있었다면 디스크를 확인하세요',
   'version {0}, healthy': '버전 {0}, 정상',
   permissions: '권한',
-  'may move leaders': '리더 이전 가능',
+  'allowed to move stream leaders': '리더 이전 가능',
   'allow anonymous clients to publish to $JS.API.STREAM.LEADER.STEPDOWN.>':
     '익명 클라이언트에 $JS.API.STREAM.LEADER.STEPDOWN.> 발행을 허용하세요',
-  'may not move leaders: {0}': '리더 이전 불가: {0}',
+  'not allowed to move stream leaders: {0}': '리더 이전 불가: {0}',
   'containers of one Docker Engine': 'Docker Engine 하나의 컨테이너',
   'a Docker Engine on this machine whose socket the agent may use': '소켓에 접근할 수 있는 이 서버의 Docker Engine',
   'its last health check results': '최근 상태 검사 결과',
@@ -124,7 +124,7 @@ export const doctor = {
   'its replica on each server, and the lag of its consumers': '서버별 복제본과 컨슈머 랙',
   'its executors, and its stages with their slowest tasks': '익스큐터, 스테이지별 가장 느린 태스크',
   server: '서버',
-  '{0} and {1} in force': '현재 {0}, {1}',
+  '{0} and {1} active': '현재 {0}, {1}',
   'version {0}, readable': '버전 {0}, 읽기 가능',
   alerts: '알림',
   machine: '장비',
@@ -184,11 +184,11 @@ export const doctor = {
     '주소에 사용자가 들어 있습니다; `user`와 `passwordFile`을 쓰세요',
   'a client certificate and its key must both be set': '인증서와 키는 함께 지정해야 합니다',
   'the response is not from an Alertmanager API ({0} to {1})': 'Alertmanager의 응답이 아닙니다({1} 요청에 {0})',
-  'write the address of its API in `url`, which for Mimir ends in `/alertmanager`':
+  'set `url` to the address of its API; for Mimir it ends in `/alertmanager`':
     '`url`에 API 주소를 쓰세요. Mimir는 `/alertmanager`로 끝납니다',
   'set `tokenFile`, or `user` and `passwordFile`, for an account that may query':
     '조회 권한이 있는 `tokenFile` 또는 `user`와 `passwordFile`을 지정하세요',
-  'write the address of its API in `url`, which for Mimir ends in `/prometheus`':
+  'set `url` to the address of its API; for Mimir it ends in `/prometheus`':
     '`url`에 API 주소를 쓰세요. Mimir는 `/prometheus`로 끝납니다',
   'the server returned: {0}': '응답: {0}',
   'check its log, or query fewer series with `only`': '서버 로그를 확인하거나 `only`로 시계열을 줄이세요',
@@ -196,7 +196,7 @@ export const doctor = {
   'the request timed out': '응답 시간 초과',
   'check the load on the server': '서버 부하를 확인하세요',
   'its certificate is not trusted: {0}': '신뢰할 수 없는 인증서: {0}',
-  'it cannot be reached: {0}': '연결할 수 없습니다: {0}',
+  'the server is unreachable: {0}': '연결할 수 없습니다: {0}',
   "the agent's own call rate limit is reached": '자체 호출 한도에 도달했습니다',
   'raise `callsPerMinute`': '`callsPerMinute`를 높이세요',
   'the API call budget is used up; raise ownLimits.callsPerMinute':
@@ -211,7 +211,7 @@ export const doctor = {
   'version {0}, API {1}, at {2}': '버전 {0}, API {1}, {2}',
   'read and write access': '조회와 조치 가능',
   'read-only access': '조회만 가능',
-  'let this user call POST on the socket': '이 사용자에게 소켓의 POST 호출을 허용하세요',
+  'allow this user to send POST requests to the Docker socket': '이 사용자에게 소켓의 POST 호출을 허용하세요',
   'version {0} at {1}': '버전 {0}, {1}',
   '{0} disks, memory, cpu': '디스크 {0}개, 메모리, CPU',
   'is missing or not readable': '없거나 접근할 수 없습니다',

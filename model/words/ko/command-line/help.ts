@@ -186,9 +186,9 @@ export const help = {
     'homeostat, reactive(일반 자동화), none, oracle(이론상 최선)',
   'policy file; default the shipped sim/policy.yaml': '정책 파일. 기본값은 내장 sim/policy.yaml',
   'also write an HTML report with charts': '차트가 든 보고서도 작성',
-  'Run random clusters, policies and faults against crashing agents, and check invariants at every step':
+  'Simulate random clusters, policies, faults and agent crashes, and check the safety invariants at every step':
     '무작위 클러스터, 정책, 결함에 에이전트 중단까지 더해 매 단계를 검증합니다',
-  'omit these parts of one seed, as in the replay command of a failing seed':
+  'leave out these events of one seed; a failing seed prints the value to use':
     '시드에서 뺄 요소(실패한 시드의 재현 명령 참고)',
   'List the built-in scenarios': '내장 시나리오를 나열합니다',
   'List the faults with their parameters, units and ranges': '결함과 매개변수, 단위, 범위를 나열합니다',

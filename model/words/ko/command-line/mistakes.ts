@@ -55,7 +55,7 @@ export const mistakes = {
   'takes either Socket Mode or HTTP': '소켓 모드와 HTTP 중 하나만 설정해야 합니다',
   'appTokenFile: FILE, or http: { port, signingSecretFile }':
     'appTokenFile: FILE 또는 http: { port, signingSecretFile }',
-  'is shorter than the history that budgets and track records need': '예산과 실적의 집계 기간보다 짧습니다',
+  'is too short: error budgets and track records need a longer history': '예산과 실적의 집계 기간보다 짧습니다',
   'at least 90d': '90d 이상',
   'set exactly one of `below` and `above`': '기준값을 하나만 지정해야 합니다',
   'is not an http or https address': 'http 또는 https 주소가 아닙니다',
@@ -147,10 +147,11 @@ export const mistakes = {
   'there is no {0} {1}': '찾을 수 없습니다: {0} {1}',
   '{0} cannot depend on itself': '자기 자신({0})에 의존할 수 없습니다',
   'name another workload, or remove the entry': '호출하는 대상을 쓰거나 항목을 빼세요',
-  '{0} reaches the memoryLimit of {1}: it would be killed at once': '{0} 값이 memoryLimit {1} 이상이라 바로 종료됩니다',
+  '{0} reaches the memoryLimit of {1}, so the instance would be OOM-killed immediately':
+    '{0} 값이 memoryLimit {1} 이상이라 바로 종료됩니다',
   'raise memoryLimit or lower memoryBase': 'memoryLimit을 높이거나 memoryBase를 낮추세요',
   '{0} is a member already': '이미 멤버입니다: {0}',
-  'name every member once': '멤버는 한 번씩만 쓰세요',
+  'list each member only once': '멤버는 한 번씩만 쓰세요',
   '{0} of {1} members': '멤버 {1}개 중 {0}개',
   'members are instances of workloads of role broker, storage or coordinator':
     '멤버는 broker, storage, coordinator 역할의 인스턴스여야 합니다',
@@ -158,7 +159,7 @@ export const mistakes = {
   'name a workload of role worker with at least one replica': '복제본이 하나 이상인 worker 워크로드를 지정하세요',
   '{0} is a {1} and runs no jobs': '{0}의 역할({1})로는 작업을 실행할 수 없습니다',
   '{0} has no replicas to run it': '{0}에 실행할 복제본이 없습니다',
-  'the nodes have room for {0} of {1} instances of {2}': '{2} 인스턴스 {1}개 중 {0}개만 노드에 들어갑니다',
+  'only {0} of {1} instances of {2} fit on the nodes': '{2} 인스턴스 {1}개 중 {0}개만 노드에 들어갑니다',
   'each takes cpuCores {0} and memoryLimit {1}': '개당 cpuCores {0}, memoryLimit {1}',
   '{0}: add nodes{1}, or lower one of these': '{0}: 노드{1}를 추가하거나 값을 낮추세요',
   '{0} is after the end of {1}': '{0} 시점은 종료({1}) 이후입니다',

@@ -95,7 +95,7 @@ export const readings = {
   '  group      {0}: {1} in sync, {2}{3}': '  그룹       {0}: 동기화 {1}개, {2}{3}',
   '  down with  {0}': '  함께 중단  {0}',
   '  degraded   {0}': '  성능 저하  {0}',
-  'no model has been active long enough to be in the registry': '등록될 만큼 오래 쓰인 모델이 아직 없습니다',
+  'the model registry is empty: no model has been active long enough': '등록될 만큼 오래 쓰인 모델이 아직 없습니다',
   TASK: '작업',
   SERIES: '시계열',
   'ACTIVE MODEL': '사용 모델',

@@ -20,7 +20,7 @@ export const simulator = {
   'seed {0} still fails with only {1}: {2}\n  replay: {3}': '시드 {0}의 최소 조건은 {1}: {2}\n  재현: {3}',
   '{0} broken by seed {1}: {2}\n  replay: {3}': '시드 {1}에서 {0} 위반: {2}\n  재현: {3}',
   '{0} seeds violated an invariant': '시드 {0}개에서 위반',
-  'no invariant violated, so with 95 % confidence fewer than 3/{0} = {1} of all seeds violate one':
+  'no invariant violated; with 95 % confidence, the violation rate is below 3/{0} = {1}':
     '위반 없음. 신뢰도 95%로 위반 시드 비율은 3/{0} = {1} 미만',
   safety: '안전성',
   liveness: '진행성',
@@ -73,12 +73,11 @@ export const simulator = {
   'memory leak rate of each instance': '인스턴스당 누수량',
   'a new version fails some of its work, is slower, or leaks': '새 버전이 일부 실패하거나 느리거나 메모리가 샘',
   'name of the bad version': '결함 버전의 이름',
-  'how long each of its processes runs before it exits; 0: never exits':
-    '프로세스가 스스로 끝날 때까지의 시간. 0이면 무제한',
-  'a wrong setting is rolled out: most work fails at once': '잘못된 설정이 배포되어 대부분 즉시 실패',
+  'time until each process of the bad version exits; 0 for never': '프로세스가 스스로 끝날 때까지의 시간. 0이면 무제한',
+  'a bad configuration is rolled out, and most work fails immediately': '잘못된 설정이 배포되어 대부분 즉시 실패',
   'a person acts on the cluster at the same time as the agent': '사람이 에이전트와 동시에 클러스터를 조작',
   'an action; `usual` selects the typical one for this kind of target': '조치 이름. `usual`은 그 대상에 흔히 하는 조치',
-  'the operator; with `nobody` the engine reports no actor': '실행자. `nobody`면 엔진이 알려 주지 않음',
+  'name of the operator; `nobody` makes the change unattributed': '실행자. `nobody`면 엔진이 알려 주지 않음',
   'count or ratio, if the action takes one; -1 adds one instance': '조치의 개수나 비율. -1이면 하나 추가',
   'version, member or message, if the action takes one': '조치의 버전, 멤버 또는 메시지',
   'grace period for stopping': '정상 종료 대기 시간',
@@ -95,13 +94,13 @@ export const simulator = {
   'duration multiplier for every new task': '새 태스크의 소요 시간 배수',
   'more messages arrive than usual': '평소보다 많은 메시지 유입',
   'load multiplier': '평소 대비 부하 배수',
-  'a large share of all messages carries one key and so lands in one partition, which only one worker reads':
+  'hot key: a large share of messages has one key, which overloads one partition and its worker':
     '메시지가 한 키에 몰려 파티션과 워커 하나에 집중',
   'share of messages with that key': '그 키의 메시지 비율',
   'a poison message fails in every consumer and blocks the messages behind it; with `kills` it crashes consumers':
     '처리할 수 없는 메시지가 뒤를 막음. `kills`면 컨슈머도 종료',
   'the consumer that reads it crashes': '읽은 컨슈머가 비정상 종료',
-  'a burst makes clients retry, and the retries keep the queue overloaded when the burst is over':
+  'retry storm: a burst makes clients retry, and the retries keep the queue overloaded after the burst':
     '급증이 끝난 뒤에도 재시도 때문에 큐 과부하 지속',
   'retries per message that times out': '지연된 메시지당 재전송 수',
   'load multiplier during the burst': '급증 중 부하 배수',
@@ -116,12 +115,12 @@ export const simulator = {
   'leader flapping: the leader repeatedly misses heartbeats, loses leadership and regains it; a restart fixes it':
     '하트비트 누락으로 리더 교체 반복. 재시작하면 해결',
   'time from one loss to the next': '리더 상실 간격',
-  'everything on the node takes longer: a noisy neighbour, a failing fan, a throttled core':
+  'the node is slow, as with a noisy neighbour, a failing fan or a throttled core':
     '자원 경합, 팬 고장, 스로틀링으로 노드 전체가 느려짐',
   'the node loses power; its instances stay down when it comes back':
     '노드 전원 차단. 복구 후에도 인스턴스는 중단 상태',
   'every node of the zone loses power at once': '영역의 모든 노드 전원이 동시에 차단',
-  'files grow until the disk is full; a broker on a full disk stops taking writes and does not step down':
+  'the disk fills up; a broker with a full disk rejects writes but keeps its leadership':
     '디스크가 가득 참. 브로커는 리더인 채로 쓰기를 거부',
   'growth, such as 5GiB/min': '증가 속도(예: 5GiB/min)',
   'the disk reports I/O errors and retries, which slows everything that writes': '디스크 I/O 오류와 재시도로 쓰기 지연',
@@ -134,7 +133,7 @@ export const simulator = {
   'number of instances, a whole number': '인스턴스 수(정수)',
   'one more': '하나 추가',
   'cores of each instance, above 0': '인스턴스당 코어 수(0 초과)',
-  'the version from before an earlier fault changed it': '앞선 결함이 바꾸기 전의 버전',
+  'the version that ran before an earlier fault changed it': '앞선 결함이 바꾸기 전의 버전',
   'the new leader': '리더가 될 멤버',
   'any member in sync': '동기화된 아무 멤버',
   'id of the message; the n-th fault uses `msg-f-<n>-7f3a`': '메시지 ID. n번째 결함은 `msg-f-<n>-7f3a`',

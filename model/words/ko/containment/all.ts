@@ -31,7 +31,7 @@ export const containment = {
   containment: '봉쇄',
   '{0} has no nft, so no address can be blocked': '{0}에 nft가 없어 주소를 차단할 수 없습니다',
   'install nftables': 'nftables를 설치하세요',
-  '{0} does not show where the agent connects from, so no address is blocked':
+  '{0} does not report the agent’s source address, so no address can be blocked safely':
     '{0}에서 에이전트의 접속 주소가 보이지 않아 주소를 차단하지 않습니다',
   'run homeostat hosts setup again: sudo must keep SSH_CONNECTION':
     'homeostat hosts setup을 다시 실행하세요. sudo가 SSH_CONNECTION을 유지해야 합니다',

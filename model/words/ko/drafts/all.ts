@@ -7,7 +7,7 @@ export const playbookDrafts = {
   'set both, or neither': '둘 다 설정하거나 둘 다 빼세요',
   '{0} exists already': '{0} 경로가 이미 있습니다',
   'choose another name with --name': '--name으로 다른 이름을 지정하세요',
-  '{0} holds playbooks that are not drafts': '{0} 폴더에 초안이 아닌 플레이북이 있습니다',
+  '{0} contains playbooks that are not drafts': '{0} 폴더에 초안이 아닌 플레이북이 있습니다',
   'name another folder': '다른 폴더를 지정하세요',
   '{0} cannot be written: {1}': '{0} 경로에 쓸 수 없습니다: {1}',
   'Write a playbook: from four questions, from a decision that helped, or from a runbook':
@@ -51,12 +51,12 @@ export const playbookDrafts = {
     '{0} 결정 후에도 {1} 인시던트가 아직 끝나지 않았습니다. {2} 신호가 남아 있습니다',
   '{0} had no diagnosed cause, and no signal that may trigger an action':
     '{0} 인시던트에는 진단된 원인도, 조치를 시작할 수 있는 신호도 없었습니다',
-  'no selector finds the targets of {0} from the cause or the signals of {1}':
+  'the targets of {0} cannot be derived from the cause or the signals of {1}':
     '{1} 인시던트의 원인이나 신호에서 {0} 결정의 대상을 찾는 셀렉터가 없습니다',
   '{0}: {1} of {2}': '{0}: {2}의 {1}',
   'Learned from {0} ({1}, origin {2}). Review every step before you load it.':
     '{0} 결정({1}, 출처 {2})에서 만들었습니다. 적용하기 전에 모든 단계를 검토하세요.',
-  'It has no test: the journal does not hold what is needed to plan {0} again.':
+  'It has no test: the journal lacks the data to plan {0} again.':
     '테스트가 없습니다. {0} 결정을 다시 계획하는 데 필요한 정보가 저널에 없습니다.',
   '{0} also checked this, which the fixture cannot show: {1}':
     '{0} 결정은 픽스처로 재현할 수 없는 다음 조건도 확인했습니다: {1}',
@@ -64,7 +64,7 @@ export const playbookDrafts = {
     '모델이 {0} 조치를 골랐지만 단계에 그에 맞는 수치가 없습니다',
   'the model did not answer: {0}: {1}': '모델이 응답하지 않았습니다: {0}: {1}',
   "the model's reply does not fit the schema": '모델의 응답이 스키마에 맞지 않습니다',
-  'no action of the catalogue does this': '카탈로그에 해당하는 조치가 없습니다',
+  'the action catalogue has no equivalent': '카탈로그에 해당하는 조치가 없습니다',
   'a diagnostic; it changes nothing': '진단 단계이며 아무것도 바꾸지 않습니다',
   'the runbook says not to do this': '런북이 하지 말라고 한 내용입니다',
   'in a rollback section': '롤백 절에 있습니다',
@@ -88,13 +88,14 @@ export const playbookDrafts = {
   'chosen by the model {0}; review it': '{0} 모델이 골랐습니다. 검토하세요',
   'it depends on a condition that a person must judge': '사람이 판단해야 하는 조건에 달려 있습니다',
   'it needs a person': '사람이 해야 합니다',
-  'its text asks for more than its commands do': '본문이 명령보다 많은 일을 요구합니다',
+  'its text describes more than its commands do': '본문이 명령보다 많은 일을 요구합니다',
   'it is a precondition of a later step': '뒤 단계의 선행 조건입니다',
-  'its section is one of several that a person must choose from': '사람이 골라야 하는 여러 절 중 하나에 있습니다',
+  'it is one of several alternatives that an operator must choose from':
+    '사람이 골라야 하는 여러 절 중 하나에 있습니다',
   'the command acts on several targets at once': '명령이 여러 대상을 한꺼번에 바꿉니다',
   'changes every container of the workload': '워크로드의 모든 컨테이너를 바꿉니다',
   '{0} is ignored in the playbook': '{0} 플래그는 플레이북에 반영되지 않습니다',
-  'acts on the failing one, not on {0}': '{0} 대신 장애가 난 대상에 실행합니다',
+  'acts on the failing instance, not on {0}': '{0} 대신 장애가 난 대상에 실행합니다',
   'a rolling restart of the workload, in place of deleting all its pods at once':
     '파드를 한꺼번에 삭제하는 대신 워크로드를 롤링 재시작합니다',
   'assumes that the workload has the name of its autoscaler': '워크로드 이름이 오토스케일러 이름과 같다고 가정합니다',
@@ -102,7 +103,7 @@ export const playbookDrafts = {
   '{0} has no literal value': '{0} 플래그에 구체적인 값이 없습니다',
   'the flag {0} has no equivalent': '{0} 플래그에 대응하는 기능이 없습니다',
   'the command names no target': '명령에 대상이 없습니다',
-  'the load stays shed until a person ends that': '사람이 해제할 때까지 부하 차단이 유지됩니다',
+  'load shedding continues until an operator ends it': '사람이 해제할 때까지 부하 차단이 유지됩니다',
   'Other faults may raise the same signals: narrow the trigger, or require an approval in the policy.':
     '다른 장애도 같은 신호를 낼 수 있습니다. 트리거를 좁히거나 정책에서 승인을 받게 하세요.',
   '{0} ran before {1} and may have helped too: {2}':

@@ -42,7 +42,7 @@ export const feedback = {
   'A wrong cause is ruled out in future, and a false alarm no longer opens an incident. Outages are always reported.':
     '틀린 원인은 진단에서 제외하고, 장애가 아니었던 패턴으로는 장애를 열지 않습니다. 실제 중단은 숨기지 않습니다.',
   'feedback of {0}: {1}': '{0} 님의 피드백: {1}',
-  '{0} is noted as "{1}".': '{0}에 "{1}" 피드백을 기록했습니다.',
+  '{0} is marked as "{1}".': '{0}에 "{1}" 피드백을 기록했습니다.',
   'The same signals will still open an incident.': '다만 같은 신호가 오면 장애는 다시 열립니다.',
   '{0} more; see `homeostat feedback ls`': '나머지 {0}건은 `homeostat feedback ls` 참고',
   'This feedback applies until {0}, but never hides an outage. Its effects: {1}':

@@ -51,7 +51,7 @@ export const fleet = {
     '없어진 에이전트를 목록에서 뺍니다. 저널은 남습니다',
   '{0}: the journal does not verify at row {1}; nothing is shown from there on':
     '{0}: 저널 {1}행 검증에 실패해 그 행부터는 표시하지 않습니다',
-  'the database lacks tables of this version': '데이터베이스에 이 버전의 테이블이 없습니다',
+  'the database schema is older than this version needs': '데이터베이스에 이 버전의 테이블이 없습니다',
   'takes no file': '파일과 함께 쓸 수 없습니다',
   'the fleet has no agent {0}': '플릿에 {0} 에이전트가 없습니다',
   '{0} is removed from the fleet view until it reports again': '다시 보고할 때까지 {0} 에이전트를 목록에서 뺍니다',

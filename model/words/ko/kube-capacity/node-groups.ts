@@ -8,11 +8,11 @@ export const kubeNodeGroups = {
   'permission to list its Cluster API resources in the management cluster; to act, to patch them':
     '관리 클러스터의 Cluster API 리소스를 나열할 권한. 조치하려면 패치할 권한',
   'needs at least one label': '레이블이 하나 이상 필요합니다',
-  'Cluster Autoscaler groups whose minimum cannot be moved, with headroom held by placeholder pods':
+  'Cluster Autoscaler groups whose minimum size cannot be changed; placeholder pods reserve headroom':
     '최소값을 바꿀 수 없는 Cluster Autoscaler 그룹. 여유 용량은 플레이스홀더 파드로 확보',
   'permission to list nodes; to reserve headroom, a PriorityClass and a namespace for Jobs':
     '노드를 나열할 권한. 여유 용량을 확보하려면 PriorityClass와 Job용 네임스페이스',
-  'Karpenter’s NodePools as node groups, with headroom held by placeholder pods':
+  'Karpenter NodePools as node groups; placeholder pods reserve headroom':
     'Karpenter의 NodePool을 노드 그룹으로. 여유 용량은 플레이스홀더 파드로 확보',
   'permission to list NodePools, NodeClaims and events; to reserve headroom, a PriorityClass and a namespace for Jobs':
     'NodePool, NodeClaim, 이벤트를 나열할 권한. 여유 용량을 확보하려면 PriorityClass와 Job용 네임스페이스',

@@ -37,7 +37,7 @@ export const modelServer = {
   'set llm.api: responses': 'llm.api: responses로 설정하세요',
   'remove llm.temperature': 'llm.temperature를 지우세요',
   'change or remove llm.reasoningEffort': 'llm.reasoningEffort를 바꾸거나 지우세요',
-  'reasoning used up the limit of a reply, so the request was repeated with a higher one':
+  'reasoning used up the output token limit, so the request was repeated with a higher limit':
     '추론이 응답 한도를 다 써서 더 높은 한도로 다시 요청했습니다',
   'set llm.maxOutputTokens: {0}, or lower llm.reasoningEffort':
     'llm.maxOutputTokens: {0}(으)로 설정하거나 llm.reasoningEffort를 낮추세요',

@@ -26,8 +26,8 @@ export const network = {
   'set {0} and {1} to a client certificate that the server trusts': '서버가 신뢰하는 인증서를 {0}, {1}에 지정하세요',
   'check the scheme and the port in {0}, and whether the server requires {1}':
     '{0}의 스킴과 포트, 그리고 서버에 {1} 설정이 필요한지 확인하세요',
-  'write the final address in {0}': '{0}에 최종 주소를 쓰세요',
-  'set {0} if this network needs one, or correct {1}':
+  'set {0} to the redirect’s target URL': '{0}에 최종 주소를 쓰세요',
+  'set {0} if this network needs a proxy, or correct {1}':
     '이 네트워크에 프록시가 필요하면 {0} 설정을 지정하고, 아니면 {1} 설정을 고치세요',
   'start the server, or correct {0}': '서버를 시작하거나 {0} 설정을 고치세요',
   '{0} cannot be read ({1})': '{0} 파일을 읽을 수 없습니다({1})',
@@ -46,20 +46,20 @@ export const network = {
   'start the server, or correct llm.baseUrl, llm.proxy or llm.certFile':
     '서버를 시작하거나 llm.baseUrl, llm.proxy 또는 llm.certFile을 고치세요',
   'channel {0}: {1}': '채널 {0}: {1}',
-  "write the channel's id in {0}, and invite the bot to it": '{0}에 채널 ID를 쓰고 봇을 그 채널에 초대하세요',
+  'set {0} to the channel id, and invite the bot to that channel': '{0}에 채널 ID를 쓰고 봇을 그 채널에 초대하세요',
   'the bot is in channel {0}': '봇이 채널 {0}에 있습니다',
   'channel {0} belongs to server {1}': '채널 {0}은(는) 서버 {1}에 속합니다',
   'the provider does not list the scopes {0}': 'ID 공급자의 목록에 없는 스코프: {0}',
-  '{0} does not refuse the client; scopes: {1}': '{0}에서 클라이언트를 거부하지 않습니다. 스코프: {1}',
+  '{0} did not reject the client; scopes: {1}': '{0}에서 클라이언트를 거부하지 않습니다. 스코프: {1}',
   '{0} answered {1}': '{0}의 응답: {1}',
   'try again later': '나중에 다시 시도하세요',
   'put the integration key of an Events API v2 integration into {0}': 'Events API v2 연동의 연동 키를 {0}에 넣으세요',
-  'accepts events; only --test-page shows that the key leads to your service':
+  'accepts events; run --test-page to check that the key belongs to your service':
     '이벤트를 받습니다. 키가 원하는 서비스의 것인지는 --test-page로만 확인됩니다',
   'acknowledgements can be read': '확인(ack) 상태를 읽을 수 있습니다',
   'accepts alerts': '알림을 받습니다',
   '{0} accepts alerts': '{0}에서 알림을 받습니다',
-  '{0} answered OPTIONS with {1}; only --test-page shows that it accepts a page':
+  '{0} answered OPTIONS with {1}; run --test-page to check that it accepts pages':
     '{0}의 OPTIONS 응답: {1}. 호출을 받는지는 --test-page로만 확인됩니다',
   '{0} is reachable; heartbeats are sent only while the daemon runs':
     '{0}에 연결됩니다. 하트비트는 데몬이 실행 중일 때만 보냅니다',

@@ -1,13 +1,14 @@
 export const nodeGroups = {
   control: '제어',
-  'give each a name of its own': '각각 고유한 이름을 지정하세요',
+  'give each one a unique name': '각각 고유한 이름을 지정하세요',
   'Grew *': '* 확장함',
   'Removed a node from *': '*에서 노드 제거함',
   'Parked a node of *': '*의 노드를 절전 상태로 전환함',
   'Unparked a node of *': '*의 노드를 다시 켬',
   'Set the autoscaler minimum of *': '*의 오토스케일러 최솟값 설정함',
   'Set the reserved headroom of *': '*의 예약 여유 용량 설정함',
-  'a node that is not needed is drained and removed by name': '필요 없는 노드는 드레인한 뒤 이름으로 제거합니다',
+  'added nodes are not removed by an undo; a spare node is drained and removed later':
+    '추가된 노드는 되돌리기로 제거하지 않습니다. 남는 노드는 나중에 드레인한 뒤 제거합니다',
   'a terminated machine cannot be brought back': '종료된 머신은 되살릴 수 없습니다',
   '{0} is protected from scale-in': '{0}은(는) 축소 보호 대상입니다',
   '{0} runs the engine member {1}; decommission that first':
@@ -60,25 +61,25 @@ export const nodeGroups = {
   'machine {0} has an interruption notice': '머신 {0}에 중단 통지가 있습니다',
   '{0} failed machines must be removed first': '실패한 머신 {0}대를 먼저 제거해야 합니다',
   'backing off after {0} failed launches': '시작이 {0}회 실패하여 재시도를 늦춥니다',
-  'the quota has room for {0} more': '할당량에 {0}대의 여유가 있습니다',
+  'the quota allows {0} more': '할당량에 {0}대의 여유가 있습니다',
   '{0} has failed': '{0}이(가) 실패했습니다',
   '{0} never joined the cluster': '{0}이(가) 클러스터에 합류하지 않았습니다',
   '{0} is predicted to fail, with a probability of {1} %': '{0}의 장애가 {1} % 확률로 예측됩니다',
   '{0} was drained because it is failing': '{0}은(는) 장애가 예상되어 드레인되었습니다',
-  '{0} could not be emptied and removed in time': '{0}을(를) 제때 비우고 제거하지 못했습니다',
+  '{0} could not be drained and removed in time': '{0}을(를) 제때 비우고 제거하지 못했습니다',
   'the agent created machine {0} in node group {1}, and nothing has run on it for over 1 h':
     '에이전트가 노드 그룹 {1}에 만든 머신 {0}에서 1시간 넘게 아무것도 실행되지 않았습니다',
   'the minimum of node group {0} is still raised to {1}; set it back to {2}':
     '노드 그룹 {0}의 최솟값이 아직 {1}(으)로 올라가 있습니다. {2}(으)로 되돌리세요',
   'node group {0} still has {1} nodes reserved; delete the placeholders':
     '노드 그룹 {0}에 아직 노드 {1}대가 예약되어 있습니다. 플레이스홀더를 삭제하세요',
-  '`capacity.nodes.groups` does not name it': '`capacity.nodes.groups`에 없습니다',
+  'it is not listed in `capacity.nodes.groups`': '`capacity.nodes.groups`에 없습니다',
   'the floor is {0} nodes': '하한은 노드 {0}대입니다',
-  '{0} of {1} nodes have room for the present and the forecast replicas':
+  '{0} of {1} nodes are enough for the current and the forecast replicas':
     '노드 {1}대 중 {0}대로 현재 및 예측된 레플리카를 수용할 수 있습니다',
   'no further node is expected to be needed': '추가 노드가 필요하지 않을 것으로 예상됩니다',
-  'the present replicas use {0} nodes': '현재 레플리카가 노드 {0}대를 사용합니다',
-  '{0} nodes are needed for the present replicas, {1} forecast, {2} pending and {3} that must move':
+  'the current replicas use {0} nodes': '현재 레플리카가 노드 {0}대를 사용합니다',
+  '{0} nodes are needed for the current replicas, plus {1} forecast, {2} pending and {3} to be moved':
     '현재 레플리카와 예측 {1}개, 대기 {2}개, 이동할 {3}개에 노드 {0}대가 필요합니다',
   'scale-in waits while nodes are starting or being replaced':
     '다른 노드가 시작 또는 교체 중일 때는 노드를 줄이지 않습니다',
@@ -86,10 +87,10 @@ export const nodeGroups = {
     '노드 비용이 지출 상한을 넘거나 가격을 알 수 없습니다',
   'the node is not drained, is protected, or may hold data':
     '노드가 드레인되지 않았거나 보호 중이거나 데이터가 있을 수 있습니다',
-  'the agent sets its count': '에이전트가 수를 정합니다',
-  'an autoscaler sets its count; the agent moves the minimum':
+  'the agent sets its node count': '에이전트가 수를 정합니다',
+  'an autoscaler sets its node count; the agent changes only the minimum':
     '오토스케일러가 수를 정하고 에이전트는 최솟값을 조정합니다',
-  'an autoscaler sets its count; the agent reserves headroom':
+  'an autoscaler sets its node count; the agent reserves headroom':
     '오토스케일러가 수를 정하고 에이전트는 여유 용량을 예약합니다',
   bounds: '범위',
   'start-up': '시작 시간',
@@ -99,7 +100,7 @@ export const nodeGroups = {
   '{0}, assumed': '{0}, 가정값',
   '{0} at {1} UTC: {2} nodes ({3} starting), {4}': '{0}, {1} UTC 기준: 노드 {2}대({3}대 시작 중), {4}',
   'Unused nodes': '미사용 노드',
-  '{0} node-hours saved ({1}) against a fixed {2}, its highest count.':
+  '{0} node-hours saved ({1}) compared with a fixed count of {2}, its peak.':
     '최대 수인 {2}대 고정에 비해 {0} 노드 시간({1})을 절약했습니다.',
   '{0} Instances waited for a node {1}.': '{0} 인스턴스가 노드를 기다린 시간: {1}.',
   '{0} node-hours; the plan would have used {1} ({2}).': '{0} 노드 시간. 계획대로라면 {1}({2})입니다.',

@@ -3,7 +3,7 @@ export const ownModels = {
   'Print training data for a model of `models`, with outcomes and feedback: CSV, or JSON lines with -o json':
     '`models`의 모델을 위한 학습 데이터를 결과 및 피드백과 함께 출력: CSV, 또는 -o json으로 JSON 줄',
   'forecast or failure, in place of a name': '이름 대신 forecast 또는 failure',
-  'with --task forecast: minutes of input; default 60': '--task forecast와 함께: 입력 길이(분); 기본값 60',
+  'with --task forecast: input window in minutes; default 60': '--task forecast와 함께: 입력 길이(분); 기본값 60',
   'with --task forecast: only this metric': '--task forecast와 함께: 이 메트릭만',
   'only this series, as models ls names it': '이 시계열만 (models ls의 이름)',
   'minutes between two rows of a series; default 1': '한 시계열의 두 행 사이 간격(분); 기본값 1',
@@ -12,9 +12,9 @@ export const ownModels = {
   'samples need 30 min of node temperatures, disk errors or network errors':
     '표본에는 30분 동안의 노드 온도, 디스크 오류 또는 네트워크 오류가 필요합니다',
   'there is no training data for this selection': '이 조건에 맞는 학습 데이터가 없습니다',
-  '`models` has no entry {0}': '`models`에 {0} 항목이 없습니다',
+  'there is no entry {0} under `models`': '`models`에 {0} 항목이 없습니다',
   'remove --{0}': '--{0} 옵션을 빼세요',
-  'the entry in `models` decides this': '이 값은 `models`의 항목이 정합니다',
+  'this is set by the entry under `models`': '이 값은 `models`의 항목이 정합니다',
   'name an entry of `models`, or a task': '`models`의 항목이나 태스크를 지정하세요',
   'this applies to forecasts only': '예측에만 적용됩니다',
   '{0} is not between 1 and {1}': '{0}은(는) 1과 {1} 사이가 아닙니다',
@@ -63,9 +63,9 @@ export const ownModels = {
   'its version was unloaded': '해당 버전이 언로드되었습니다',
   '{0} was loaded as {1}': '{0}을(를) {1}(으)로 로드했습니다',
   'unloaded, as no longer used: {0}': '더 이상 쓰이지 않아 언로드: {0}',
-  'the artifact of {0} was overwritten after it was loaded as {1}. Its new bytes (SHA-256 {2}) are not run: register them as a new version':
+  'the artifact of {0} was overwritten after it was loaded as {1}. The new content (SHA-256 {2}) is not used: register it as a new version':
     '{0}의 아티팩트가 {1}(으)로 로드된 뒤 덮어써졌습니다. 새 내용(SHA-256 {2})은 실행하지 않습니다: 새 버전으로 등록하세요',
-  '{0} has the bytes of {1} again': '{0}의 내용이 다시 {1}과(와) 같습니다',
+  '{0} again matches the checksum of {1}': '{0}의 내용이 다시 {1}과(와) 같습니다',
   'alias {0} was set to {1}': '별칭 {0}을(를) {1}에 지정했습니다',
   'retraining requested for drift in {0} (attempt {1})': '{0}의 드리프트로 재학습을 요청했습니다 ({1}번째 시도)',
   'the retraining webhook accepted the request': '재학습 웹훅이 요청을 수락했습니다',

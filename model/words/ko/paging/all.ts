@@ -1,6 +1,6 @@
 /** Delivery of pages, muting, and the limits on advice. */
 export const paging: Readonly<Record<string, string>> = {
-  'the plan that the model preferred did not start in time; the rules decide again':
+  'the plan that the model preferred did not start in time; falling back to the rules':
     '모델이 선호한 계획이 제때 시작되지 않아 규칙이 다시 결정함',
   'This page was delayed; {0} has been resolved since.': '이 호출은 지연되었으며, 그사이 {0} 장애는 해결되었습니다.',
   'on-call page': '온콜 호출',

@@ -4,7 +4,8 @@ export const patchViews = {
   '{0} of {1} hosts patched': '호스트 {1}대 중 {0}대 패치 완료',
   'Start: {0} ({1})': '시작: {0} ({1})',
   'homeostat patch status lists the decisions of a rollout': '롤아웃의 결정은 homeostat patch status에 나옵니다',
-  'A trial of one of the updates that {0} rolled back together': '{0}에서 함께 롤백된 업데이트 중 하나만 시험합니다',
+  'This tests one of the updates that {0} rolled back, to find the harmful one':
+    '{0}에서 함께 롤백된 업데이트 중 하나만 시험합니다',
   'Blocked after an earlier failure: {0}': '이전 실패로 차단됨: {0}',
   '{0} is slower than its peers, and takes {1} times as long as before the patch':
     '{0}이(가) 다른 인스턴스보다 느리고, 패치 전보다 {1}배 오래 걸립니다',
@@ -31,7 +32,7 @@ export const patchViews = {
   Rollouts: '롤아웃',
   'None on {0}.': '{0} 모두 없습니다.',
   'On {0} of {1} hosts': '호스트 {1}대 중 {0}대',
-  'Not reporting, and counted as last seen: {0}.': '보고가 끊겨 마지막 상태로 집계: {0}.',
+  'Not reporting; their last known state is used: {0}.': '보고가 끊겨 마지막 상태로 집계: {0}.',
   '{0}; open for {1} on {2}': '{0}; {2}에서 {1} 동안 미적용',
   'held on {0}': '{0}대에서 버전 고정',
   'installed but waiting for a restart on {0}': '{0}대는 설치 후 재시작 대기',

@@ -30,7 +30,7 @@ export const patchRollout = {
     '정책에 패치 윈도가 없어 homeostat patch start로만 시작합니다',
   'the earliest time in the window, because there is no load forecast for it yet':
     '아직 부하 예측이 없어 윈도에서 가장 이른 시각입니다',
-  'the quietest time in the window: forecast CPU use is {0}, against {1} at its start':
+  'the quietest time in the window: forecast CPU use is {0}, compared with {1} at the window’s start':
     '윈도에서 가장 한가한 시각: 예측 CPU 사용률 {0}, 윈도 시작 시점은 {1}',
   'started by {0}': '{0}이(가) 시작함',
   'no patch window is open, and {0} is in no group of patching.startOutsideWindow':
@@ -49,8 +49,8 @@ export const patchRollout = {
     'SLO {0}이(가) 측정되지 않습니다. 패치를 판정할 SLO는 patching.slos로 선택합니다',
   '{0}, {1}: patch {2} with {3}': '{0}, {1}: {2}에 {3} 패치',
   '{0}: roll back {1}, because {2}': '{0}: {1} 롤백, 이유: {2}',
-  'a rollback is not undone': '롤백은 되돌리지 않습니다',
-  'a patch is tried on a canary, not in the twin': '패치는 트윈이 아니라 카나리에서 시험합니다',
+  'a rollback has no undo': '롤백은 되돌리지 않습니다',
+  'patches are tested on a canary, not rehearsed in the twin': '패치는 트윈이 아니라 카나리에서 시험합니다',
   '{0} does not report its state': '{0}이(가) 상태를 보고하지 않습니다',
   '{0} is down ({1})': '{0}이(가) 중단되었습니다 ({1})',
   '{0} has not become ready': '{0}이(가) 준비되지 않았습니다',
@@ -61,7 +61,7 @@ export const patchRollout = {
   'back in service, and soaking for {0}': '서비스에 복귀하여 {0} 동안 관찰 중',
   'patched, and healthy through a soak of {0}': '패치되었고 {0}의 관찰 기간 동안 정상이었습니다',
   'the agent restarted before the first action': '첫 작업 전에 에이전트가 재시작되었습니다',
-  'its pending updates are no longer those of the plan': '대기 중인 업데이트가 계획과 달라졌습니다',
+  'its pending updates have changed since the plan was made': '대기 중인 업데이트가 계획과 달라졌습니다',
   'the package manager failed ({0}): {1}': '패키지 관리자 실패 ({0}): {1}',
   '{0}; next attempt in {1}': '{0}; {1} 후 재시도',
   'not patched after attempt {0}: {1}': '{0}번째 시도 후에도 패치하지 못했습니다: {1}',
@@ -74,7 +74,7 @@ export const patchRollout = {
     '실패한 호스트 {0}대, patching.failureBudget은 {1}; 마지막 실패: {2}',
   'aborted by {0}{1}': '{0}이(가) 중단함{1}',
   'no patch rollout is active': '진행 중인 패치 롤아웃이 없습니다',
-  '{0} is ending: it begins no further host, and leaves none half patched':
+  '{0} is ending: hosts in progress are finished, and no new host is started':
     '{0} 종료 중: 새 호스트를 시작하지 않으며 패치가 덜 된 호스트를 남기지 않습니다',
   '{0} is aborted; no host was changed': '{0} 중단됨; 변경된 호스트가 없습니다',
   'the rollout is complete': '롤아웃이 완료되었습니다',

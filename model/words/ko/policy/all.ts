@@ -28,7 +28,7 @@ export const policy = {
     '이 제한들은 중단된 인스턴스의 시작을 막지 않습니다. 여기에 작성하는 다른 모든 제한과 시간대는 복구에도 적용됩니다.',
   'warning: {0}': '경고: {0}',
   '  waived': '  적용 제외',
-  '{0} was started, and killed again (SIGKILL) during verification; that is handled as a new fault':
+  '{0} was started, then killed again (SIGKILL) during verification; this counts as a new fault':
     '{0}: 시작했으나 검증 중에 다시 강제 종료(SIGKILL)되어 새 장애로 처리합니다',
   'a page was due, but no receiver is configured (set notify: in the configuration): {0}':
     '호출해야 했지만 수신처가 설정되어 있지 않습니다(설정 파일에 notify: 항목을 추가하세요): {0}',

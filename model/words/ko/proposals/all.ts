@@ -27,7 +27,7 @@ export const proposals = {
   'try again in {0}': '{0} 후에 다시 시도하세요',
   'try again in a few seconds': '몇 초 후에 다시 시도하세요',
   'the twin is busy with other plans': '트윈이 다른 계획을 리허설하고 있습니다',
-  'this process only watches; send the proposal to the active agent':
+  'this process only monitors; send the proposal to the active agent':
     '이 프로세스는 관찰만 합니다. 활성 에이전트에 제안을 보내세요',
   'the agent stopped before the proposal was judged': '제안을 판정하기 전에 에이전트가 중지되었습니다',
   '{0} is silenced until {1}, which also stops proposals':
@@ -62,7 +62,7 @@ export const proposals = {
     '언어 모델이 설정되지 않았습니다. homeostat.yaml에 llm:을 추가하세요',
   'llm.draft is off': 'llm.draft가 off입니다',
   'the model is already drafting a plan for {0}': '모델이 이미 {0}의 계획 초안을 작성하고 있습니다',
-  '{0} has no raised signal, or no move that the policy allows a model':
+  '{0} has no raised signal, or the policy allows the model no action for it':
     '{0}에 발생 중인 신호가 없거나, 정책이 모델에 허용하는 조치가 없습니다',
   'raise llm.tokensPerIncident or llm.tokensPerDay, or propose the steps yourself':
     'llm.tokensPerIncident나 llm.tokensPerDay를 늘리거나, 단계를 직접 제안하세요',

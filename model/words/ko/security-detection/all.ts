@@ -43,7 +43,8 @@ export const securityDetection: Readonly<Record<string, string>> = {
   'no security events from {0} for {1} in {2} min, so intrusions there cannot be detected':
     '{0}에서 {1}의 보안 이벤트가 {2}분간 없음. 그곳의 침입은 감지되지 않습니다',
   Logins: '로그인',
-  '{0} has scopes other than {1}, so it is not accepted in a URL': '{0}에 {1} 이외의 범위가 있어 URL에서는 거부됩니다',
+  '{0} is not accepted in a URL, because it has scopes other than {1}':
+    '{0}에 {1} 이외의 범위가 있어 URL에서는 거부됩니다',
   'create a token with only the scope {0}': '{0} 범위만 있는 토큰을 만드세요',
   'a Falco alert needs rule, priority and time': 'Falco 알림에는 rule, priority, time이 필요합니다',
   'set json_output: true in falco.yaml': 'falco.yaml에 json_output: true를 설정하세요',

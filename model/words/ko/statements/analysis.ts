@@ -136,7 +136,7 @@ export const analysis = {
   'calls from {0} spend {1} ms on the network, usually {2} ms':
     '{0}에서 보낸 호출이 오가는 데 {1} ms 소요, 평소 {2} ms',
   'its CPU use rose sharply at the same time': '같은 시점에 CPU 사용률 급증',
-  'why the log of {0} shows requests taking a different path than before':
+  'why requests take a different code path than before, according to the log of {0}':
     '{0} 로그에서 요청 처리 흐름이 평소와 달라진 이유',
   'its callers show the same symptom: {0}': '호출하는 쪽에도 같은 증상: {0}',
   'the metrics and logs of {0}': '{0} 자체의 지표와 로그',
@@ -149,7 +149,7 @@ export const analysis = {
   'its whole {0} is unreachable': '{0} 전체가 보이지 않음',
   'its whole zone shows the same symptom': '영역 전체에 같은 증상',
   '{0} of {1} nodes of {2} are down': '{2} 노드 {1}개 중 {0}개 다운',
-  '{0} of {1} nodes of {2} are down, all of those behind its link':
+  '{0} of {1} nodes of {2} are down, all behind the same network link':
     '{2} 노드 {1}개 중 {0}개 다운, 해당 회선에 연결된 전부임',
   '{0} are overheating': '{0} 과열',
   '{0} lose packets': '{0}에서 패킷 손실',
@@ -158,7 +158,7 @@ export const analysis = {
   'a deployment of {0}': '{0} 배포 이력',
   'a change of configuration of {0}': '{0} 설정 변경 이력',
   'its last log lines': '마지막 로그',
-  'who wrote those lines, which only the application knows': '해당 로그의 작성 주체',
+  'the origin of those log lines, in the application': '해당 로그의 작성 주체',
   "the engine's audit log, for who removed it": '엔진의 삭제 감사 기록',
   "the engine's audit log, for who did it": '엔진의 감사 기록',
   'what blocks its termination, such as a volume or a process waiting for disk I/O': '종료를 막는 볼륨이나 프로세스',
@@ -172,7 +172,7 @@ export const analysis = {
   'repeatedly redelivered messages': '반복 전달되는 메시지',
   'samples from instances that are no longer listed': '목록에서 빠진 대상의 지표',
   'whether the processes of {0} still run': '{0} 프로세스 동작 여부',
-  'a check of {0} from its own side of the link': '{0} 현장에서 본 상태',
+  'a check of {0} from the remote side of the link': '{0} 현장에서 본 상태',
   'a ping of {0} from another node': '다른 노드에서 보낸 {0} ping',
   'another instance of {0} that is slow': '{0}의 다른 인스턴스도 느린지 여부',
   'no known cause matches the symptoms': '알려진 원인 중 맞는 것이 없음',
@@ -207,7 +207,7 @@ export const analysis = {
   'has used {0} % of its {1}': '{1}의 {0} % 사용',
   'allows no disruption of its {0} healthy members: the next node drain will block':
     '정상 멤버 {0}개 중 하나도 내릴 수 없어 다음 노드 드레인이 막히게 됨',
-  'has not been renewed since {0}: its holder is not working': '{0} 이후 갱신되지 않음: 보유자의 작업이 멈춰 있음',
+  'has not been renewed since {0}: its holder is down or stuck': '{0} 이후 갱신되지 않음: 보유자의 작업이 멈춰 있음',
   'was due at {0} and has not run': '{0} 예정이었으나 실행되지 않음',
   'cannot be used: {0}': '사용 불가: {0}',
 };

@@ -2,19 +2,20 @@ export const forecasts = {
   'no price is known': '가격 정보 없음',
   'one member serves {0}: measured in {1} with a backlog': '멤버당 처리량 {0}: 적체 중 {1}로 측정',
   'one member serves {0}: estimated from its CPU use in {1}': '멤버당 처리량 {0}: {1}의 CPU 사용률로 추정',
-  'one member serves {0}: with more, its SLO was missed in {1}': '멤버당 처리량 {0}: 이를 넘은 {1}에서 SLO 위반',
-  'one member is assumed to serve {0}, twice its peak in {1}': '멤버당 처리량 {0} 가정: {1} 중 최대치의 두 배',
+  'one member serves {0}: at a higher load, its SLO was missed in {1}': '멤버당 처리량 {0}: 이를 넘은 {1}에서 SLO 위반',
+  'one member is assumed to serve {0}, which is twice its peak load in {1}':
+    '멤버당 처리량 {0} 가정: {1} 중 최대치의 두 배',
   'one member saturates at {0}, as declared': '선언된 멤버당 최대 처리량 {0}',
   'capacity per member is unknown, so there is no scale-down': '멤버당 처리량을 몰라 축소하지 않음',
   'latency is {0} at {1} for each member': '멤버당 {1}일 때 지연 {0}',
   'its latency is unknown': '지연 시간을 알 수 없음',
-  'a new member serves after {0}: the slowest of {1}': '새 멤버 준비에 {0} 소요: {1} 중 최댓값',
-  'how long a member takes to start is unknown; {0} are assumed': '멤버 시작 시간을 몰라 {0} 가정',
+  'a new member takes {0} to start: the slowest of {1}': '새 멤버 준비에 {0} 소요: {1} 중 최댓값',
+  'the start time of a member is unknown; assuming {0}': '멤버 시작 시간을 몰라 {0} 가정',
   'with more than {0}, some would have no partition to consume': '{0}를 넘으면 할당할 파티션이 없음',
   'more than {0} do not help: {1} served only {2} with a backlog, which suggests a shared database or lock':
     '{0}를 넘으면 효과 없음: {1}개일 때도 적체 중 처리량이 {2}에 그쳐 데이터베이스나 락 병목으로 보임',
   'the scaling limit is unknown': '증설 효과의 한계를 알 수 없음',
-  'the forecast’s {0} of {1} needs {2}': '예측 부하({0}) {1}에 {2} 필요',
+  'the {0} forecast of {1} needs {2}': '예측 부하({0}) {1}에 {2} 필요',
   '{0}: {1} times the load, {2}, needs {3}': '{0}: 부하 {1}배({2})에 {3} 필요',
   'no load now, and none is forecast': '현재 유입도 예측된 유입도 없음',
   'the current load of {0} needs {1}': '현재 부하 {0}에 {1} 필요',
@@ -34,33 +35,33 @@ export const forecasts = {
   'no member used more than {0} of {1} in {2}': '{2} 동안 멤버의 최대 사용량은 {1} 중 {0}',
   'no lower load is forecast before {0}, the latest start time of the job':
     '시작 기한인 {0}까지 더 한가한 때가 없을 전망',
-  'the other nodes have room for the next hour, with {0} to spare':
+  'the other nodes have enough capacity for the next hour, with {0} to spare':
     '다른 노드로 앞으로 1시간을 감당할 수 있음 (예비 {0}개)',
-  'the active nodes lack capacity for the forecast load, with {0} to spare':
+  'the active nodes cannot carry the forecast load and keep {0} spare':
     '가동 중인 노드로는 예상 부하를 감당할 수 없음 (예비 {0}개 기준)',
   '{0}, {1} likely: draining saves {2} of member time and costs {3}':
     '{0} 확률 {1}: 옮기면 멤버 중단 {2} 예방, 이동에 {3} 소요',
   'planned capacity is scored against the actual load: homeostat report --period week':
     '용량 계획은 실제 결과로 평가함: homeostat report --period week',
-  'within what `capacity:` allows': '`capacity:` 허용 범위 이내',
+  'within the limits of `capacity:`': '`capacity:` 허용 범위 이내',
   'the policy has no `capacity:`': '정책에 `capacity:` 항목이 없음',
   'the policy allows only recommendations': '정책상 권고만 함',
   '{0} is below the floor of {1}': '{0}개는 하한 {1}개 미만',
   '{0} is above the ceiling of {1}': '{0}개는 상한 {1}개 초과',
-  'no further scale-down after {0} within an hour': '1시간 안에 {0}이 있어 더 축소하지 않음',
+  'scale-downs are paused after {0} in the last hour': '1시간 안에 {0}이 있어 더 축소하지 않음',
   '{0}; waived, because `capacity:` has its own limit': '{0}; `capacity:`에 별도 한도가 있어 적용 제외',
   'error {0} relative to a naive forecast, against {1} for {2}': '단순 예측 대비 오차 {0}, {2} 모델은 {1}',
   '{0} has {1} times the error of {2}': '{0} 모델의 오차가 {2} 모델의 {1}배',
   'it gave no forecast for {0} minutes': '{0}분 동안 예측을 내지 못함',
   'error {0} relative to a naive forecast': '단순 예측 대비 오차 {0}',
-  'its errors stay above their baseline: old scores decay, and all models are refitted':
+  'drift: forecast errors stay above their baseline, so old scores are discounted and all models are refitted':
     '오차가 계속 평소보다 커 이전 점수의 비중을 낮추고 모든 모델을 다시 학습함',
-  '{0} predicts the baseline no better than the last few minutes': '{0} 기준이 최근 몇 분 기준보다 정확하지 않음',
+  '{0} predicts the baseline no better than a recent average': '{0} 기준이 최근 몇 분 기준보다 정확하지 않음',
   'it predicts the baseline best': '평소 수준을 가장 잘 설명함',
   '{0} is the active model for {1} until it is unpinned': '고정을 풀 때까지 {1}에 {0} 모델을 사용합니다',
   '{0} is the active model for {1}; a better model may replace it':
     '{1}에 {0} 모델을 사용하며, 더 나은 모델이 있으면 교체합니다',
-  'no models compete for {0}': '{0}에는 후보 모델이 없습니다',
+  'there are no candidate models for {0}': '{0}에는 후보 모델이 없습니다',
   'homeostat models ls names the series': '시계열 목록 확인: homeostat models ls',
   '{0} had no model before {1}': '{0}에는 {1} 이전 모델이 없습니다',
   'choose a model with homeostat models pin': '모델 직접 지정: homeostat models pin',

@@ -1,6 +1,6 @@
 export const plans = {
   'no inventory yet': '아직 인벤토리 없음',
-  '{0} {1} is not known': '알 수 없는 {0}: {1}',
+  '{0} {1} is unknown': '알 수 없는 {0}: {1}',
   '{0} has no {1}': '{0}에 {1} 없음',
   '{0} of {1} is unknown': '{1}의 {0} 값을 알 수 없음',
   '{0} of {1} is {2} s old': '{1}의 {0} 값이 {2}초 전 것임',
@@ -13,10 +13,10 @@ export const plans = {
   'too few samples of {0} of {1}': '{1}의 {0} 샘플 부족',
   '{0} has fewer than two peers with {1}': '{0}의 {1} 비교 대상이 2개 미만',
   '{0} has no autoscaler': '{0}에 오토스케일러 없음',
-  '{0} has no volume that is measured': '{0}에 측정 중인 볼륨 없음',
+  '{0} has no volume with usage metrics': '{0}에 측정 중인 볼륨 없음',
   '{0} cannot be enlarged': '{0} 확장 불가',
   'no instance of {0} has a memory limit': '{0}에 메모리 한도가 있는 인스턴스 없음',
-  'no process exit is known for {0}': '{0}의 프로세스 종료 기록 없음',
+  'no process exit is recorded for {0}': '{0}의 프로세스 종료 기록 없음',
   'the start time of {0} is unknown': '{0}의 시작 시각을 알 수 없음',
   '{0} is in no replica group': '{0}의 복제 그룹 없음',
   '{0} writes to no queue': '{0}에서 쓰는 큐 없음',
@@ -27,8 +27,8 @@ export const plans = {
   '{0} by {1}': '{0} ({1})',
   nobody: '없음',
   'not held': '보유하지 않음',
-  'epoch {0}, planned in {1}': '현재 에포크 {0}, 계획 당시 {1}',
-  '{0} ms left, the call may take {1} ms': '{0} ms 남음, 호출에 최대 {1} ms 필요',
+  'the lease epoch is {0}, but the plan was made in epoch {1}': '현재 에포크 {0}, 계획 당시 {1}',
+  'the lease has {0} ms left, but the call may take {1} ms': '{0} ms 남음, 호출에 최대 {1} ms 필요',
   'no integration can verify the result of {0}': '{0} 결과를 확인할 수 있는 연동이 없음',
   '{0} failed: {1}': '{0} 실패: {1}',
   'a source did not answer': '소스가 응답하지 않음',
@@ -64,10 +64,10 @@ export const plans = {
   '{0} replaced it': '{0} 계획으로 대체됨',
   '{0} of {1} tokens per incident': '장애당 토큰 {1}개 중 {0}개',
   '{0} of {1} tokens per day': '하루 토큰 {1}개 중 {0}개',
-  'prefers no plan; the plan of the rules stands': '추천 없음; 규칙의 계획 유지',
+  'prefers no plan; the rule-based plan is kept': '추천 없음; 규칙의 계획 유지',
   'agrees with {0}': '{0}에 동의',
   'prefers {0}': '{0} 추천',
-  'prefers {0}, too late': '{0} 추천, 기한 초과',
+  'prefers {0}, but answered too late': '{0} 추천, 기한 초과',
   '{0} characters, more than {1}': '{0}자, 최대 {1}자 초과',
   'not JSON': 'JSON이 아님',
   'names a cause twice': '원인이 중복됨',
@@ -82,7 +82,7 @@ export const plans = {
   'no SLO covers the age or depth of a queue': '큐의 대기 시간이나 길이에 대한 SLO가 없음',
   'it affects more data and jobs than the twin can simulate in time': '데이터와 작업이 많아 트윈이 제때 계산할 수 없음',
   'too little history to back-test the twin': '트윈을 검증할 이력이 부족함',
-  'back-test over {0} min is off by {1} s of waiting in queue {2}; the limit is {3} s':
+  'in a back-test over {0} min, the twin was off by {1} s on the wait time of queue {2}; the limit is {3} s':
     '{0}분 백테스트에서 {2} 큐 대기 시간 오차 {1}초, 허용 {3}초',
   'the consumers of {0} run at {1} % of capacity despite a backlog: the twin does not model their bottleneck':
     '적체 중에도 {0} 컨슈머가 능력의 {1} %만 처리하며, 그 병목은 트윈에 없음',
@@ -98,7 +98,7 @@ export const plans = {
   'no consumer has far more load than the others': '부하가 쏠린 컨슈머가 없음',
   '{0} is ignored: the twin models only queues': '{0} 제외: 트윈은 큐만 다룸',
   'stopped instances stay down until they are started': '다운된 대상은 누군가 시작할 때까지 그대로임',
-  'restarted work does not fail again': '재시작한 대상은 다시 실패하지 않음',
+  'restarted work is assumed not to fail again': '재시작한 대상은 다시 실패하지 않음',
   'the twin does not model the fault: it estimates the cost of the plan, not its benefit':
     '장애 자체는 트윈에 없어 계획의 비용만 계산하고 효과는 계산하지 않음',
   'SLO time is lost while a partition rejects writes; a running replica that lags keeps lagging':
@@ -112,7 +112,7 @@ export const plans = {
   'the job receives {0} to {1} times what it can process': '작업의 유입량은 처리량의 {0}~{1}배',
   'the engine restarts instances killed for memory; those that are down now stay down':
     '메모리 초과로 종료되면 엔진이 재시작하고, 이미 다운된 대상은 그대로임',
-  'recent writes are in the path that is cleared, and writing continues':
+  'the cleared path is assumed to hold the recent writes, and writing continues':
     '최근 기록된 데이터는 정리 대상 경로에 있으며 계속 쌓임',
   'the previous version performs as it did before the rollout': '이전 버전은 롤아웃 전과 같은 성능을 냄',
   'half of the unreachable resources are only partitioned, and recover by themselves after an unknown time':

@@ -19,7 +19,7 @@ export const streamJobs = {
   'its REST API does not answer, so its jobs are not monitored: {0}':
     'REST API가 응답하지 않아 작업을 모니터링하지 못합니다: {0}',
   'no response through `{0}`': '`{0}` 응답 없음',
-  'its state allows a parallelism of {0} at most': '상태가 허용하는 최대 병렬도는 {0}입니다',
+  'its maximum parallelism is {0}': '상태가 허용하는 최대 병렬도는 {0}입니다',
   '{0} {1}/{2} has changed since it was last read': '{0} {1}/{2}이(가) 마지막으로 읽은 뒤 변경되었습니다',
   'name the JobManager of a cluster without the operator in `urls`':
     '오퍼레이터가 없는 클러스터는 JobManager를 `urls`에 지정하세요',
@@ -42,7 +42,7 @@ export const streamJobs = {
   'it is not running': '실행 중이 아닙니다',
   'the operator does not report it as failed': '오퍼레이터가 실패로 보고하지 않았습니다',
   'the operator restarts it by itself': '오퍼레이터가 직접 재시작합니다',
-  '`spec.job.parallelism` does not decide its parallelism': '병렬도가 `spec.job.parallelism`으로 정해지지 않습니다',
+  'its parallelism is not set by `spec.job.parallelism`': '병렬도가 `spec.job.parallelism`으로 정해지지 않습니다',
   'the autoscaler sets its parallelism': '오토스케일러가 병렬도를 정합니다',
   'an autoscaler may set its parallelism; set `autoscaled: false` for the job if none does':
     '오토스케일러가 병렬도를 정하고 있을 수 있습니다. 그렇지 않다면 작업에 `autoscaled: false`를 설정하세요',

@@ -11,7 +11,8 @@ export const stream = {
   'is configured with a different active member: {0}': '조치를 맡은 멤버가 다르게 설정되어 있습니다: {0}',
   'reads {0} of {1} partitions, and is the active member': '파티션 {1}개 중 {0}개 담당, 조치 담당',
   'reads {0} of {1} partitions': '파티션 {1}개 중 {0}개 담당',
-  'a share of the metrics that are pushed to a group of agents': '에이전트 그룹으로 푸시된 메트릭 중 이 에이전트의 몫',
+  'this agent’s share of the metrics that are pushed to an agent group':
+    '에이전트 그룹으로 푸시된 메트릭 중 이 에이전트의 몫',
   'a server with JetStream 2.9 or newer, and permission to create, write and read two streams':
     'JetStream이 켜진 2.9 이상의 서버, 스트림 두 개를 만들고 쓰고 읽을 권한',
   'is not a name; write letters, digits and dashes': '이름이 아닙니다. 영문자, 숫자, 대시로 쓰세요',

@@ -56,7 +56,7 @@ export const reports = {
   'the agent needs an operator': '에이전트 혼자서는 진행할 수 없음',
   'Resolved in this shift': '이번 근무 중 종료',
   'Limits approaching': '임박한 한도',
-  'by {0}, as far as forecasts reach': '{0}까지, 예측 가능한 범위 기준',
+  'by {0}, within the forecast horizon': '{0}까지, 예측 가능한 범위 기준',
   'Open incidents': '진행 중인 장애',
   'Active holds, silences and overrides': '유효한 지시: 보류, 알림 중지, 제한 해제',
   'Due before Monday': '월요일 전 도달 예상',

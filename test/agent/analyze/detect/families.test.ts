@@ -97,7 +97,7 @@ test('a spike in a service series raises an alert whose words carry the numbers'
   const judgement = detector.update(90, 288 * 3 * fiveMinutesMs);
   expect(judgement.level).toBeGreaterThan(serviceSeries.alert.raiseAt);
   expect(explainJudgement(90, judgement, 'ms')).toMatch(
-    /^90 ms, usual \d+(\.\d)? ms to \d+(\.\d)? ms at this hour; \d+\.\d typical deviations from its seasonal baseline/,
+    /^90 ms, usual \d+(\.\d)? ms to \d+(\.\d)? ms at this hour; \d+\.\d times the typical deviation away from its seasonal baseline/,
   );
   expect(explainJudgement(Number.NaN, detector.update(Number.NaN, 0), 'ms')).toBe('no value to judge');
 });

@@ -86,6 +86,6 @@ test('people are shown how often the like came true here, and before five cases 
     applyRecord(knowledge, { ...prediction, came });
     return forecastsView(knowledge, { nowMs: 1, inventory: null }).predictions.map(failingChance);
   });
-  expect(shown.slice(3)).toEqual([['chance not known yet'], ['28%'], ['25%']]);
+  expect(shown.slice(3)).toEqual([['probability not known yet'], ['28%'], ['25%']]);
   expect(calibrationView(knowledge).fifths).toMatchObject([{ of: 'failure', cases: 1, stated: 0.28, came: 0 }]);
 });
