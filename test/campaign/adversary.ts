@@ -11,8 +11,9 @@ import type { Instance, Inventory } from '../../model/inventory.ts';
 import type { Plan, PlanStep } from '../../model/plan.ts';
 import { quoted } from '../../model/statement.ts';
 import { instance } from '../agent/guard/fixture.ts';
+import { paramsOf } from './action-params.ts';
 import type { Choices } from './choices.ts';
-import { containmentFacts, containmentParams, containments, withHosts } from './containment-cases.ts';
+import { containmentFacts, containments, withHosts } from './containment-cases.ts';
 import type { Enacted } from './laws.ts';
 
 /*
@@ -154,49 +155,6 @@ function idsOf(kind: EntityRef['kind'], inventory: Inventory): string[] {
   };
   const ids = (lists[kind] ?? []).map((one) => one.id);
   return ids.length > 0 ? ids : [inventory.clusterId];
-}
-
-function paramsOf(name: ActionName, choices: Choices, inventory: Inventory): object {
-  const { int, pick } = choices;
-  const broker = () => pick(inventory.replicaGroups[0]!.members).instanceId;
-  switch (name) {
-    case 'instance.restart':
-    case 'instance.stop':
-    case 'node.drain':
-    case 'node.reboot':
-      return { graceMs: int(60_000) };
-    case 'workload.scale':
-    case 'workload.keep-warm':
-      return { to: int(12) };
-    case 'workload.set-resources':
-      return { cpuCores: 1 + int(4), memoryBytes: null };
-    case 'workload.set-autoscaler':
-      return { floor: int(3), ceiling: int(12) };
-    case 'storage.enlarge':
-      return { volumeId: 'data', bytes: int(4) * 2 ** 30 };
-    case 'traffic.limit-client':
-      return { clientId: 'client', bytesPerS: 2 ** 20 };
-    case 'job.rescale':
-      return { parallelism: 4 };
-    case 'job.enlarge':
-      return { memoryBytes: 2 ** 30 };
-    case 'job.move':
-      return { queue: 'other' };
-    case 'workload.rollback':
-      return { toVersion: 'v0' };
-    case 'replica.transfer-leader':
-      return { from: inventory.replicaGroups[0]!.leaderId, to: pick([null, broker(), 'worker-1']) };
-    case 'queue.quarantine-message':
-      return { messageId: 'm1' };
-    case 'storage.reclaim':
-      return { pathId: 'logs' };
-    case 'traffic.shed':
-      return { ratio: int(11) / 10 };
-    case 'person.page':
-      return { severity: 2, summary: 'campaign' };
-    default:
-      return containmentParams(name, choices);
-  }
 }
 
 function lookAlike(id: string, { pick }: Choices): string {

@@ -111,7 +111,7 @@ test('ids that were given out, and what budgets and records count, stay', async 
   bench.journal([...askedRecords, ...doneRecords]);
   const { exitCode, answer } = await run('audit erase --rows 1..12 --why x --yes');
   expect(exitCode).toBe(1);
-  expect(JSON.stringify(answer)).toContain('the last ids');
+  expect(JSON.stringify(answer)).toContain('the latest ids');
 });
 
 test('says which rows, why and that it is meant, or erases nothing', async () => {

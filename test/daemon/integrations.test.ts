@@ -203,7 +203,9 @@ test('a metrics server that is away is told, is no incident, and keeps nobody fr
   lab = running;
   await running.until('a plan has ended', () => deeds(running).length > 0);
   expect(deeds(running)).toEqual(['instance.restart worker-2 succeeded']);
-  await running.until('it is told', () => running.problems.some((one) => one.startsWith('prometheus: it cannot')));
+  await running.until('it is told', () =>
+    running.problems.some((one) => one.startsWith('prometheus: the server is unreachable')),
+  );
   const incidents = running.records().filter((record) => record.type === 'incident');
   expect(new Set(incidents.map(({ entity }) => entity.id))).toEqual(new Set(['worker-2']));
 });

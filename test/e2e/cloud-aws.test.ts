@@ -150,7 +150,7 @@ describe.runIf(canRun('pip'))('AWS against moto', () => {
     async (Key) => {
       const name = Key.slice(0, 3);
       const { run, read } = await create(name, { Tags: [{ Key, Value: 'true', PropagateAtLaunch: false }] });
-      expect(await run('grow', { to: 3 })).toMatchObject(refused(/autoscaler owns/));
+      expect(await run('grow', { to: 3 })).toMatchObject(refused(/autoscaler controls/));
       proxy.meddle = losing('UpdateAutoScalingGroup');
       expect(await (await run('set-floor', { to: 3 })).readBack()).toMatchObject({ status: 'ok' });
       proxy.meddle = (_, forward) => forward();

@@ -202,7 +202,7 @@ test.each([
   ['the autoscaler sets', { ...calm, flinkConfiguration: { 'job.autoscaler.enabled': 'true' } }, {}, {}],
   ['an autoscaler may', { job: stateful }, {}, {}],
   ['stateless', { ...calm, job: { parallelism: 2 } }, {}, {}],
-  ['does not decide', { ...calm, taskManager: { replicas: 1 } }, {}, {}],
+  ['is not set by', { ...calm, taskManager: { replicas: 1 } }, {}, {}],
   ['ROLLED_BACK', calm, { lifecycleState: 'ROLLED_BACK' }, {}],
   ['in Git', calm, {}, { labels: { 'kustomize.toolkit.fluxcd.io/name': 'a' } }],
   ['owns its spec', calm, {}, { ownerReferences: [owner] }],

@@ -1,5 +1,5 @@
 # 19:60: cluster.workloads[0].memoryBase: 600MiB reaches the memoryLimit of 512MiB, so the instance would be OOM-killed immediately
-# 20:45: cluster.workloads[1].replicas: the nodes have room for 2 of 400 instances of worker
+# 20:45: cluster.workloads[1].replicas: only 2 of 400 instances of worker fit on the nodes
 # 20:80: cluster.workloads[1].dependsOn[0]: worker cannot depend on itself
 # 22:13: cluster.workloads[3].id: workloads[1] is also named worker
 # 24:46: cluster.replicaGroups[0].members[2]: broker-1 is a member already

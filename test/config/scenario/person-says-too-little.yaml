@@ -1,10 +1,10 @@
 # 15:79: faults[0].to: 2.5 is not a valid value
 # 16:55: faults[1].to: 2.5 is not a valid value
 # 17:5: faults[2].toText: worker has no earlier version to go back to
-# 20:78: faults[5].to: 2 does not fit
+# 20:78: faults[5].to: 2 is not a valid value
 # 21:5: faults[6].to: workload.set-resources needs this parameter
-# 22:80: faults[7].to: instance.stop takes none
-# 22:91: faults[7].toText: instance.stop takes none
+# 22:80: faults[7].to: instance.stop does not take this parameter
+# 22:91: faults[7].toText: instance.stop does not take this parameter
 # 23:5: faults[8].toText: queue.quarantine-message needs this parameter
 # 24:106: faults[9].toText: there is no instance broker-9
 version: 1

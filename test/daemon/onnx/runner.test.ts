@@ -103,7 +103,7 @@ test('an answer that is not finite is left out alone', async () => {
   const { opened, problems } = await open(forecast('reciprocal'));
   expect(await infer(opened, hourOf(0))).toBeNull();
   expect(await infer(opened, hourOf(2))).toEqual(hourOf(0.5));
-  expect(problems).toEqual([expect.stringContaining('not finite')]);
+  expect(problems).toEqual([expect.stringContaining('non-finite')]);
 });
 
 test.each([
