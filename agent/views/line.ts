@@ -131,7 +131,7 @@ export function benefitText({
   prior,
   rehearsal,
 }: Pick<Plan | Told<Plan>, 'gain' | 'prior' | 'rehearsal'>): string {
-  return `${gain === undefined ? '' : t`gains ${sentence(gain)}; `}${rehearsalText(rehearsal)}${prior ? `; ${sentence(prior)}` : ''}`;
+  return `${gain === undefined ? '' : t`benefit: ${sentence(gain)}; `}${rehearsalText(rehearsal)}${prior ? `; ${sentence(prior)}` : ''}`;
 }
 
 /** `rehearsed: SLO lost 24 s with the plan, 11 min without (80%: ...)`, or why there is no rehearsal. */

@@ -12,7 +12,7 @@ export const planWords = {
     return t`${then} of ${members} replicas of ${id} in sync again${more}; until then ${spareInWords(inSync - quorum)}`;
   },
   'instances-back': ({ id, desired, now, then }: { id: string; desired: number; now: number; then: number }) =>
-    t`${then} of ${desired} instances of ${id} healthy again; until then ${now}`,
+    t`${then} of ${desired} instances of ${id} healthy, up from ${now}`,
 
   // Why a step stores no undo.
   'no-inverse': ({ action }: { action: ActionName }) => translated(actionCatalogue[action].inverseReason ?? ''),

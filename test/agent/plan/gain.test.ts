@@ -33,11 +33,9 @@ test('the second of two lost brokers gives the writes back', () => {
 
 test('workers are counted against what should run', () => {
   expect(back(['worker-1', 'worker-2'], act('instance.restart', 'worker-1'))).toBe(
-    '5 of 6 instances of worker healthy again; until then 4',
+    '5 of 6 instances of worker healthy, up from 4',
   );
-  expect(back(['worker-1'], act('node.reboot', 'node-1'))).toBe(
-    '6 of 6 instances of worker healthy again; until then 5',
-  );
+  expect(back(['worker-1'], act('node.reboot', 'node-1'))).toBe('6 of 6 instances of worker healthy, up from 5');
 });
 
 test('what works gives nothing back, nor does what takes away', () => {

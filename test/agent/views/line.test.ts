@@ -55,7 +55,7 @@ test('a rehearsed plan says what it saves', () => {
   const calm = { ...rehearsal, doNothing: none, withPlan: none, spared: none };
   const line = lineOf({ ...plan, rehearsal: calm, gain: quoted('3 of 3 copies of orders in sync again') });
   expect(line).toContain(
-    'gains 3 of 3 copies of orders in sync again; rehearsed: no SLO time is at risk within 10 min',
+    'benefit: 3 of 3 copies of orders in sync again; rehearsed: no SLO time is at risk within 10 min',
   );
 });
 

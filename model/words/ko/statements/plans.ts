@@ -56,7 +56,7 @@ export const plans = {
   ', enough to survive another failure': ', 하나를 더 잃어도 유지됨',
   '{0} of {1} replicas of {2} in sync again{3}; until then {4}':
     '{2} 복제본 {1}개 중 {0}개 동기화 회복{3}; 그 전까지는 {4}',
-  '{0} of {1} instances of {2} healthy again; until then {3}': '{2} 인스턴스 {1}개 중 {0}개 가동; 그 전까지는 {3}개',
+  '{0} of {1} instances of {2} healthy, up from {3}': '{2} 인스턴스 {1}개 중 {0}개 가동; 그 전까지는 {3}개',
   'the previous state of {0} is unknown': '{0}의 이전 상태를 알 수 없음',
   '{0} is resolved': '{0} 종료됨',
   'no playbook applies to the current state of the cluster': '현재 클러스터에 맞는 플레이북이 없음',
