@@ -6,7 +6,7 @@ import { type Story, storiesOf, storyRows, storySection } from '../agent/views/p
 import { timeline } from '../agent/views/page/timeline.ts';
 import { loginsText, type Report } from '../agent/views/report.ts';
 import { dateTimeText, durationText } from '../model/text.ts';
-import { t } from '../model/words/language.ts';
+import { t, term } from '../model/words/language.ts';
 
 /** A report of incidents as one HTML page: the answer, what to do about it, then how each incident came about. */
 export function reportPage(
@@ -43,10 +43,10 @@ function figuresOf(stories: readonly Story[], nowMs: number): Figure[] {
   const moments = stories.flatMap((story) => story.moments);
   const count = (tone: Tone) => moments.filter((moment) => moment.tone === tone).length;
   return [
-    { of: t`The longest`, value: durationText(lastedMs(longest)), beside: longest.title },
+    { of: t`Longest incident`, value: durationText(lastedMs(longest)), beside: longest.title },
     {
       of: t`Plans that ran`,
-      value: t`${count('held')} of ${count('acted')} helped`,
+      value: count('acted') === 0 ? term('none') : t`${count('held')} of ${count('acted')} helped`,
       beside: t`${moments.filter(({ isNotDone }) => isNotDone).length} did not run`,
     },
   ];

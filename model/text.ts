@@ -78,6 +78,9 @@ export function clockTime(atMs: number): string {
 /** `06:10:05 UTC`. */
 export const zonedTime = (atMs: number): string => `${clockTime(atMs)} ${zone}`;
 
+/** `2026-03-07 06:10:05 UTC`, for a time that may be days away. */
+export const datedTime = (atMs: number): string => `${dateText(atMs)} ${zonedTime(atMs)}`;
+
 /** `2026-03-07T10:00:00Z`. */
 export function isoTime(atMs: number): string {
   return `${utcTime.format(atMs).replace(' ', 'T')}Z`;
@@ -91,7 +94,7 @@ export function dateText(atMs: number): string {
 
 /** For people: `2026-03-07T10:00:00Z`, `2026년 3월 7일 10:00:00 UTC`. */
 export function dateTimeText(atMs: number): string {
-  return language() === 'en' ? isoTime(atMs) : `${dateText(atMs)} ${zonedTime(atMs)}`;
+  return language() === 'en' ? isoTime(atMs) : datedTime(atMs);
 }
 
 /** `12,345.6`. */

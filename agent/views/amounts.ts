@@ -44,7 +44,8 @@ function countText(count: number): string {
 export function claimText({ metric, entity, becomes, value, withinMs, probability }: PredictedEffect): string {
   const unit = wellKnown(metric)?.unit ?? '';
   const amount = amountText(value, unit);
-  return t`${escapeText(metric, 100)} of ${entityName(entity)} ${term(becomes)} ${amount} within ${durationText(withinMs)} (${probability.toFixed(2)})`;
+  const confidence = t`${Math.round(100 * probability)} % confidence`;
+  return t`${escapeText(metric, 100)} of ${entityName(entity)} ${term(becomes)} ${amount} within ${durationText(withinMs)} (${confidence})`;
 }
 
 /** What became of an expectation, to stand behind the measured value; nothing where it cannot be told yet. */

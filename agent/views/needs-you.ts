@@ -1,6 +1,6 @@
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { type Incident, isGrave } from '../../model/incident.ts';
-import { actionName, zonedTime } from '../../model/text.ts';
+import { actionName, datedTime } from '../../model/text.ts';
 import { t } from '../../model/words/language.ts';
 import { type Told, told } from '../../model/words/told.ts';
 import { type BlockedBy, blockedBy } from '../knowledge/blocked-by.ts';
@@ -56,7 +56,7 @@ function questionNeed({ incidents, decisions }: Knowledge, question: ApprovalVie
   const severity = incidents.get(incidentId)?.severity ?? 4;
   // An answer alone does not let a plan run that something holds back for a while.
   const ends = blocksOfDecision(decisions.get(id)!).flatMap(({ asks, endsAtMs }) => (asks ? [] : (endsAtMs ?? [])));
-  const later = ends.length === 0 ? '' : t`, from ${zonedTime(Math.max(...ends))} on`;
+  const later = ends.length === 0 ? '' : t`, from ${datedTime(Math.max(...ends))} on`;
   const asks = { rule: rule ?? '', why: why ?? '', freedBy: `homeostat approve ${id}${later}` };
   return { id, incidentId, severity, does, blockedBy: asks, question };
 }

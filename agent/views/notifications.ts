@@ -1,7 +1,7 @@
 import type { IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { type Delivery, isDelivered, type Notification } from '../../model/paging.ts';
-import { zonedTime } from '../../model/text.ts';
+import { datedTime, zonedTime } from '../../model/text.ts';
 import { t } from '../../model/words/language.ts';
 import { sentence } from '../../model/words/sentence.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
@@ -77,7 +77,7 @@ export function pagingWarnings(incident: {
   const { id, muted, notifications = [] } = incident;
   if (muted)
     return [
-      t`${id}: pages are muted until ${zonedTime(muted.untilMs)} (${muted.why}); end it with homeostat unmute ${id}`,
+      t`${id}: pages are muted until ${datedTime(muted.untilMs)} (${muted.why}); end it with homeostat unmute ${id}`,
     ];
   const last = notifications.findLast(({ kind }) => kind === 'page');
   return last === undefined || last.delivered ? [] : [t`${id}: the page reached nobody: ${deliveriesText(last)}`];

@@ -167,7 +167,8 @@ function checkDaemon(config: Config, answer: DaemonAnswer | CliError): Finding {
   });
   if (answer instanceof CliError) return problem(answer.message, answer.problems[0]?.hint ?? null);
   const start = `homeostat run --config ${shellQuote(config.file)}`;
-  if (answer === null) return { ...problem(t`no daemon responds at ${where}`, start), result: 'WARN' };
+  const absent = where.endsWith(':0') ? t`no daemon is running` : t`no daemon responds at ${where}`;
+  if (answer === null) return { ...problem(absent, start), result: 'WARN' };
   if (answer.status !== 200) return { ...problem(t`answered ${answer.status}`, null), result: 'WARN' };
   const { status } = answer.body as Overview;
   if (status.clusterId !== config.cluster.id) {

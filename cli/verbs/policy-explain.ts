@@ -1,4 +1,4 @@
-import { type Explanation, explainAction, type SetFacts } from '../../agent/guard/explain.ts';
+import { type Explanation, explainAction, instantDefault, type SetFacts } from '../../agent/guard/explain.ts';
 import { workloadRoles } from '../../model/inventory.ts';
 import { t, term } from '../../model/words/language.ts';
 import { type Told, told } from '../../model/words/told.ts';
@@ -13,8 +13,12 @@ export function explainPolicy(io: Io, args: readonly string[], options: Options)
   const set = factsOf(options.set);
   const explained = explainAction(action, target, policy, { ...roleInName(io, target, set), ...set });
   if (!explained.ok) throw new CliError(exitCodes.usage, explained.problems);
+  const timeNote =
+    policy.windows.length > 0 && set.at === undefined
+      ? t`Windows were evaluated at ${instantDefault} in ${policy.timezone}, not now; --set at=TIME changes that.`
+      : [];
   print(io, told(explained.explanation), (explanation) =>
-    explanationText(`${action} ${target}`, explanation, options.all === true),
+    [explanationText(`${action} ${target}`, explanation, options.all === true), timeNote].flat().join('\n'),
   );
   return exitCodes.done;
 }

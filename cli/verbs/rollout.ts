@@ -1,6 +1,6 @@
 import { lastRolloutView, type PatchAnswerView, type RolloutView } from '../../agent/views/rollout.ts';
 import { blameLines } from '../../agent/views/rollout-text.ts';
-import { zonedTime } from '../../model/text.ts';
+import { datedTime } from '../../model/text.ts';
 import { phrase, t, term } from '../../model/words/language.ts';
 import { loadConfig } from '../config-file.ts';
 import { awaitDaemon, goodBody, noDaemon, readDaemon } from '../daemon.ts';
@@ -72,7 +72,7 @@ function rolloutLines(io: Io, rollout: RolloutView): string[] {
       host.decisionIds.at(-1) ?? null,
     ]),
   );
-  const when = startAtMs === null ? timing : `${zonedTime(startAtMs)}, ${timing}`;
+  const when = startAtMs === null ? timing : `${datedTime(startAtMs)}, ${timing}`;
   const reasons = hosts.flatMap(({ host, state, why }) =>
     why === null || state === 'patched' ? [] : `${host}: ${why}`,
   );

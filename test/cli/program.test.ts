@@ -221,6 +221,15 @@ test('policy explain marks a check that asks as asking, and lists those that pas
   expect((await bench.run(`${explain} --all`)).stdout).toMatch(/^ {2}pass {2}lease: /m);
 });
 
+test('policy explain says at which time it evaluated the windows, unless the time is set', async () => {
+  const policy = join(import.meta.dirname, '../../examples/policies/freeze-window.yaml');
+  const explain = `policy explain instance.restart worker-1 --policy ${policy}`;
+  expect((await bench.run(explain)).stdout).toMatch(/^AUTO.*evaluated at 2026-01-07T12:00 in Europe\/Berlin/s);
+  const frozen = (await bench.run(`${explain} --set at=2026-03-07T10:00`)).stdout;
+  expect(frozen).toMatch(/^DENY.*\(ends in 1 d 22 h\).*allowed if: 1 d 22 h had passed/s);
+  expect(frozen).not.toContain('Windows were evaluated');
+});
+
 test('explains by the function that decides', async () => {
   await bench.run('init new');
   const explain = 'policy explain instance.restart worker-1 --policy new/policy.yaml -o json';

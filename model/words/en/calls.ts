@@ -1,5 +1,5 @@
 import type { ReasonCode } from '../../reason-codes.ts';
-import { durationText, ofText, zonedTime } from '../../text.ts';
+import { datedTime, durationText, ofText } from '../../text.ts';
 import { phrase, t, term, translated } from '../language.ts';
 
 /** What a person can do about a refusal. What is not here is mended in the cluster. */
@@ -35,7 +35,7 @@ export const callWords = {
   'freed-by': (it: { approve: string | null; code: ReasonCode; endsAtMs: number | null }) => {
     const way =
       it.approve === null ? translated(remedies[it.code] ?? phrase('a manual fix')) : `homeostat approve ${it.approve}`;
-    return it.endsAtMs === null ? way : t`${way}, or waiting until ${zonedTime(it.endsAtMs)}`;
+    return it.endsAtMs === null ? way : t`${way}, or waiting until ${datedTime(it.endsAtMs)}`;
   },
   'merge-it': ({ url }: { url: string }) =>
     t`The target is managed in a repository. Merge or close ${url}; the agent verifies the change once it is deployed.`,

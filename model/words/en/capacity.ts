@@ -1,5 +1,5 @@
 import type { Cost } from '../../cost.ts';
-import { countedText, percentText, zonedTime } from '../../text.ts';
+import { countedText, datedTime, percentText } from '../../text.ts';
 import { t, term } from '../language.ts';
 import { durationInWords, inWords, roughly } from './numbers.ts';
 
@@ -80,7 +80,7 @@ export const capacityWords = {
   'peak-use': (it: { peak: number; limit: number; unit: string; days: number }) =>
     t`no member used more than ${inWords(it.peak, it.unit)} of ${inWords(it.limit, it.unit)} in ${countedText(it.days, 'day')}`,
   'quietest-before': (it: { latestMs: number }) =>
-    t`no lower load is forecast before ${zonedTime(it.latestMs)}, the latest start time of the job`,
+    t`no lower load is forecast before ${datedTime(it.latestMs)}, the latest start time of the job`,
   'node-spare': (it: { spare: number }) =>
     t`the other nodes have enough capacity for the next hour, with ${it.spare} to spare`,
   'node-needed': (it: { spare: number }) =>

@@ -215,7 +215,7 @@ const trust = {
     awayMs === 0 ? t`no data becomes unavailable` : t`data is unavailable for ${spokenMs(awayMs)}`,
   'slo-rehearsed': ({ withPlanMs, doNothingMs }: { withPlanMs: number; doNothingMs: number }) =>
     t`${spokenMs(withPlanMs)} of SLO lost with the plan, ${spokenMs(doNothingMs)} doing nothing`,
-  'window-open': ({ why, leftMs }: { why: string; leftMs: number }) => t`${why}; ends in ${durationText(leftMs)}`,
+  'window-open': ({ why, leftMs }: { why: string; leftMs: number }) => t`${why} (ends in ${durationText(leftMs)})`,
   'no-window-open': () => t`none is open`,
   'error-budget-left': ({ slo, ratio, minRatio }: { slo: string; ratio: number | null; minRatio: number }) =>
     t`${slo}: ${ratio === null ? term('unknown') : spokenRatio(ratio)} of its error budget left; the minimum is ${spokenRatio(minRatio)}`,
@@ -261,7 +261,7 @@ const conditions = {
   'if-record-earned': ({ rule, why }: { rule: string; why: string }) =>
     t`the track record of ${rule} met its thresholds (${why})`,
   'if-somebody-answered': () => t`an approver were available`,
-  'if-later': ({ waitMs }: { waitMs: number }) => t`${spokenMs(waitMs)} from now`,
+  'if-later': ({ waitMs }: { waitMs: number }) => t`${durationText(waitMs)} had passed`,
   'if-approved': () => t`a person approved`,
   'if-approved-by': ({ need, from }: { need: number; from: readonly string[] }) =>
     t`${need} of ${from.join(', ')} approved`,

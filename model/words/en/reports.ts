@@ -1,4 +1,4 @@
-import { zonedTime } from '../../text.ts';
+import { datedTime } from '../../text.ts';
 import { t } from '../language.ts';
 import { durationInWords } from './numbers.ts';
 
@@ -10,7 +10,7 @@ export const reportWords = {
   'changed-before': ({ text, beforeMs }: { text: string; beforeMs: number }) =>
     t`Changed ${durationInWords(beforeMs)} before: ${text}`,
   'quiet-asked': (it: { source: string; by: string; why: string; untilMs: number }) =>
-    t`no pages until ${zonedTime(it.untilMs)}: silenced in ${it.source} by ${it.by}${it.why === '' ? '' : `, "${it.why}"`}`,
+    t`no pages until ${datedTime(it.untilMs)}: silenced in ${it.source} by ${it.by}${it.why === '' ? '' : `, "${it.why}"`}`,
 
   // Why no cause is named where only an alert tells of trouble: a question to people
   'alert-of-stranger': ({ name, rule }: { name: string; rule: string }) =>

@@ -1,6 +1,6 @@
 import type { Cost } from '../../cost.ts';
 import type { WarmUpCounts } from '../../serverless.ts';
-import { durationText, zonedTime } from '../../text.ts';
+import { datedTime, durationText } from '../../text.ts';
 import { t } from '../language.ts';
 import { costInWords } from './capacity.ts';
 import { durationInWords, roughly } from './numbers.ts';
@@ -27,7 +27,7 @@ export const serverlessWords = {
   'not-scaled-to-zero': () => t`it has a minimum above zero, or has never been observed at zero replicas`,
   'revision-without-traffic': () => t`no traffic is routed to this revision`,
   'minimum-overridden': (it: { untilMs: number }) =>
-    t`its minimum was changed during a warm-up; that value stays, and there is no warm-up until ${zonedTime(it.untilMs)}`,
+    t`its minimum was changed during a warm-up; that value stays, and there is no warm-up until ${datedTime(it.untilMs)}`,
   'warm-up-not-planned': () => t`it is not listed in \`capacity.serverless\``,
   'warm-up-paused': (it: Platform) => t`${it.platform} is paused for it`,
   'warm-up-idle-count': (it: Platform) =>

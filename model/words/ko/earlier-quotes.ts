@@ -72,8 +72,8 @@ export const earlierQuotes = {
   'the workload has what was declared; taking it away again would only undo the remedy':
     '선언된 수를 채운 것이므로 되돌리면 복구만 취소됨',
   'Reschedule what ran on a node or in a zone that is down, while an SLO is at risk':
-    'SLO가 위험한 동안 다운된 노드나 존의 인스턴스 재배치',
-  'Reschedule what ran on a node or in a zone that is down': '다운된 노드나 존의 인스턴스 재배치',
+    'SLO가 위험한 동안 다운된 노드나 영역의 인스턴스 재배치',
+  'Reschedule what ran on a node or in a zone that is down': '다운된 노드나 영역의 인스턴스 재배치',
   'the process was down before; starting it again takes nothing away':
     '이미 다운된 프로세스라 재시작해도 잃을 것이 없음',
   'a job that has failed does nothing; starting it again takes nothing away':

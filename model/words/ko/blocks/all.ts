@@ -12,7 +12,7 @@ export const blocks = {
   'Find files that need more DataNodes than there are; lower their replication or add DataNodes.':
     '현재보다 많은 DataNode가 필요한 파일을 찾아 복제 수를 낮추거나 DataNode를 추가하세요.',
   'JournalNode {0} is {1} transactions behind the quorum':
-    'JournalNode {0}이(가) 쿼럼보다 트랜잭션 {1}개 뒤처져 있습니다',
+    'JournalNode {0}이(가) 정족수보다 트랜잭션 {1}개 뒤처져 있습니다',
   'Check the disk of its edits directory, and its network to the NameNode.':
     'edits 디렉터리의 디스크와 NameNode까지의 네트워크를 확인하세요.',
   '{0} DataNodes': 'DataNode {0}개',
@@ -36,5 +36,5 @@ export const blocks = {
     'DataNode를 추가하거나 더 좁은 정책으로 파일을 다시 쓰세요',
   'losing another member would make erasure-coded block groups unreadable':
     '이레이저 코딩 블록 그룹에 여분의 내부 블록이 없습니다',
-  'too few JournalNodes would remain for the quorum': '쿼럼에 필요한 JournalNode가 부족해집니다',
+  'too few JournalNodes would remain for the quorum': '정족수에 필요한 JournalNode가 부족해집니다',
 };

@@ -6,7 +6,7 @@ export const brokerForms = {
     '`scram`, `plain`, `oauth`, `kerberos`, `mskIam` 중 하나만 지정할 수 있습니다',
   '{0}: consumer lag {1}, at least {2} s': '{0}: 컨슈머 랙 {1}, 최소 {2}초',
   'a lost controller quorum is not detected, and no running broker is stopped, demoted or decommissioned':
-    '컨트롤러 쿼럼 상실을 감지하지 못하며, 실행 중인 브로커를 중지하거나 강등하거나 비우지 않습니다',
+    '컨트롤러 정족수 상실을 감지하지 못하며, 실행 중인 브로커를 중지하거나 강등하거나 비우지 않습니다',
   'failed and full disks are not detected': '고장 나거나 가득 찬 디스크를 감지하지 못합니다',
   'min.insync.replicas is unknown, so no broker with an in-sync replica of such a topic is stopped':
     'min.insync.replicas를 알 수 없어 해당 토픽의 동기화된 레플리카가 있는 브로커를 중지하지 않습니다',

@@ -158,6 +158,8 @@ export const answers = {
   pass: '통과',
   'also list the checks that pass': '통과한 검사도 표시',
   '  other checks that pass: {0} (--all lists them)': '  그 밖에 통과한 검사: {0}개 (--all로 표시)',
+  'Windows were evaluated at {0} in {1}, not now; --set at=TIME changes that.':
+    '시간 창은 현재가 아니라 {0}({1}) 기준으로 평가했습니다. 시각은 --set at=TIME으로 바꿉니다.',
   'Evaluated on a simulated healthy cluster, not on yours; --set changes its facts.':
     '실제 클러스터가 아닌 가상의 정상 클러스터에서 평가했습니다. 조건은 --set으로 바꿉니다.',
   'That list replaces the built-in playbooks. To keep them, add their folder to it: {0}':

@@ -24,6 +24,7 @@ export const doctor = {
   'set api.tls, or api.host: 127.0.0.1 behind a proxy that has it':
     'api.tls를 설정하거나 TLS 프록시 뒤에서 api.host: 127.0.0.1을 쓰세요',
   daemon: '데몬',
+  'no daemon is running': '실행 중인 데몬 없음',
   'no daemon responds at {0}': '{0}에서 응답 없음',
   'answered {0}': '응답 코드 {0}',
   'the daemon at {0} belongs to cluster {1}': '{0}에서 {1} 클러스터의 데몬이 응답합니다',

@@ -137,7 +137,7 @@ export const help = {
   'the same seed gives the same day': '시드가 같으면 같은 하루를 재현',
   'on a terminal: the agent proposes, and you approve or deny': '터미널에서 에이전트의 제안에 직접 응답',
   'Open the terminal UI of a running agent: incidents, approvals and forecasts':
-    '실행 중인 에이전트의 터미널 UI 열기: 인시던트, 승인, 예측',
+    '실행 중인 에이전트의 터미널 UI 열기: 장애, 승인, 예측',
   'Show pending approvals, open incidents and recent actions': '응답할 일, 진행 중인 장애, 최근 조치를 보여 줍니다',
   'Show each telemetry source: delay, completeness and dropped data':
     '수집원별 지연, 수집률, 제외된 데이터를 보여 줍니다',

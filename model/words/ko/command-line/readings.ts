@@ -21,7 +21,7 @@ export const readings = {
   '{0} incidents, {1}.': '장애 {0}건, {1}.',
   'all resolved': '모두 종료',
   '{0} still open': '{0}건 진행 중',
-  'The longest': '최장 장애',
+  'Longest incident': '최장 장애',
   '{0} did not run': '미실행 {0}건',
   '{0} is not waiting for approval': '{0} 결정은 승인 대기 중이 아닙니다',
   'waiting: {0}; see homeostat why {1}': '대기 중: {0}. homeostat why {1} 참고',

@@ -61,7 +61,7 @@ export const containment = {
   '{0} of {1} on {2} was removed or overridden outside the agent':
     '{2}의 {1}에 대한 {0}이(가) 에이전트 밖에서 제거되거나 무효화되었습니다',
   'Investigate, then propose the step {0} for this incident to lift it':
-    '조사한 뒤 해제하려면 이 인시던트에 {0} 단계를 제안하세요',
+    '조사한 뒤 해제하려면 이 장애에 {0} 단계를 제안하세요',
   'Temporarily block a new destination that receives an unusual volume of data':
     '비정상적인 양이 전송된 새 목적지를 차단이 만료될 때까지 차단',
   'Temporarily block the addresses that are guessing passwords': '비밀번호를 추측하는 주소를 차단이 만료될 때까지 차단',

@@ -44,15 +44,15 @@ export const playbookDrafts = {
   '{0} only paged, and remediated nothing': '{0} 결정은 호출만 했고 아무것도 복구하지 않았습니다',
   '{0} was a planned change, and remediated no fault': '{0} 결정은 계획된 변경이며 장애를 복구한 것이 아닙니다',
   '{0} did not resolve {1}: {2} was needed afterwards':
-    '{0} 결정으로 {1} 인시던트가 끝나지 않았습니다. {2} 결정이 더 필요했습니다',
+    '{0} 결정으로 {1} 장애가 끝나지 않았습니다. {2} 결정이 더 필요했습니다',
   '{0} did not resolve {1}: the incident was closed as {2}':
-    '{0} 결정으로 {1} 인시던트가 끝난 것이 아닙니다. 종료 사유: {2}',
+    '{0} 결정으로 {1} 장애가 끝난 것이 아닙니다. 종료 사유: {2}',
   '{0} has not resolved {1} yet: the signal {2} is still raised':
-    '{0} 결정 후에도 {1} 인시던트가 아직 끝나지 않았습니다. {2} 신호가 남아 있습니다',
+    '{0} 결정 후에도 {1} 장애가 아직 끝나지 않았습니다. {2} 신호가 남아 있습니다',
   '{0} had no diagnosed cause, and no signal that may trigger an action':
-    '{0} 인시던트에는 진단된 원인도, 조치를 시작할 수 있는 신호도 없었습니다',
+    '{0} 장애에는 진단된 원인도, 조치를 시작할 수 있는 신호도 없었습니다',
   'the targets of {0} cannot be derived from the cause or the signals of {1}':
-    '{1} 인시던트의 원인이나 신호에서 {0} 결정의 대상을 찾는 셀렉터가 없습니다',
+    '{1} 장애의 원인이나 신호에서 {0} 결정의 대상을 찾는 셀렉터가 없습니다',
   '{0}: {1} of {2}': '{0}: {2}의 {1}',
   'Learned from {0} ({1}, origin {2}). Review every step before you load it.':
     '{0} 결정({1}, 출처 {2})에서 만들었습니다. 적용하기 전에 모든 단계를 검토하세요.',

@@ -23,6 +23,6 @@ export const faults = {
   'choose another id': '다른 ID를 사용하세요',
   'needs exactly one of alert, log and status': 'alert, log, status 중 정확히 하나가 필요합니다',
   'is declared twice': '두 번 선언되었습니다',
-  '{0}: {1}; no incident is open for it yet.': '{0}: {1}. 아직 열린 인시던트는 없습니다.',
+  '{0}: {1}; no incident is open for it yet.': '{0}: {1}. 아직 열린 장애는 없습니다.',
   'Its logs or events show errors.': '로그 또는 이벤트에 오류가 있습니다.',
 };

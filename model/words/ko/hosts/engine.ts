@@ -3,10 +3,10 @@ export const hostsEngine = {
     '강제 명령과 sudoers, authorized_keys 줄을 설치하는 스크립트를 출력합니다',
   'the public key of the agent; default: the one that belongs to identityFile':
     '에이전트의 공개 키. 기본값: identityFile의 공개 키',
-  'which integration, if several have hosts': '호스트가 있는 통합이 여럿일 때 사용할 통합',
+  'which integration, if several have hosts': '호스트가 있는 연동이 여럿일 때 사용할 연동',
   'Linux hosts that are reached over SSH': 'SSH로 접속하는 Linux 호스트',
-  'no such integration of kind hosts is configured': '해당하는 hosts 종류의 통합이 설정되어 있지 않습니다',
-  'several integrations have hosts': '호스트가 있는 통합이 여러 개입니다',
+  'no such integration of kind hosts is configured': '해당하는 hosts 종류의 연동이 설정되어 있지 않습니다',
+  'several integrations have hosts': '호스트가 있는 연동이 여러 개입니다',
   'a quote is not closed': '따옴표가 닫히지 않았습니다',
   'expected key=value': 'key=value 형식이어야 합니다',
   'expected :vars or :children': ':vars 또는 :children이어야 합니다',

@@ -10,5 +10,5 @@ export const steps = {
   '{0}; limits.storm.allowScaleOut allows adding replicas for those on nodes that are down':
     '{0}; limits.storm.allowScaleOut에 따라 다운된 노드의 레플리카를 대신할 레플리카 추가는 허용',
   '{0}; limits.storm.allowReschedule allows draining the one node or zone that is down':
-    '{0}; limits.storm.allowReschedule에 따라 다운된 노드 또는 존 하나의 드레인은 허용',
+    '{0}; limits.storm.allowReschedule에 따라 다운된 노드 또는 영역 하나의 드레인은 허용',
 };

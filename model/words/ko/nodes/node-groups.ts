@@ -15,7 +15,7 @@ export const nodeGroups = {
     '{0}에서 엔진 멤버 {1}이(가) 실행 중입니다. 먼저 해제하세요',
   '{0} holds {1}, which a drain cannot move': '{0}에 드레인으로 옮길 수 없는 {1}이(가) 있습니다',
   '{0} is not drained: it still holds {1}': '{0}이(가) 드레인되지 않았습니다: {1}이(가) 남아 있습니다',
-  'no integration reports what {0} holds': '{0}에 무엇이 있는지 보고하는 통합이 없습니다',
+  'no integration reports what {0} holds': '{0}에 무엇이 있는지 보고하는 연동이 없습니다',
   '{0} is not drained: node {1} is not cordoned':
     '{0}이(가) 드레인되지 않았습니다: 노드 {1}이(가) cordon되지 않았습니다',
   'the cloud is rebalancing the zones of {0}': '클라우드가 {0}의 영역을 재조정하고 있습니다',

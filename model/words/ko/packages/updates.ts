@@ -9,8 +9,8 @@ export const packageUpdates = {
   'No vulnerability feeds are configured, so urgency comes only from the distribution’s security repository or advisories.':
     '취약점 피드가 설정되지 않았습니다: 보안 저장소나 보안 권고로 긴급도를 정합니다.',
   '--cached and --refresh exclude each other': '--cached와 --refresh는 함께 쓸 수 없습니다',
-  'no integration lists packages': '패키지를 조회하는 통합이 없습니다',
-  'add `packages: {}` to an integration of kind hosts': 'kind가 hosts인 통합에 `packages: {}`를 추가하세요',
+  'no integration lists packages': '패키지를 조회하는 연동이 없습니다',
+  'add `packages: {}` to an integration of kind hosts': 'kind가 hosts인 연동에 `packages: {}`를 추가하세요',
   'the agent has not read this host’s package lists': '에이전트가 읽지 못했습니다',
   'the agent has not read the packages of any host yet': '에이전트가 아직 어느 호스트의 패키지도 읽지 못했습니다',
   'homeostat doctor checks the hosts': 'homeostat doctor로 호스트를 점검하세요',

@@ -1,7 +1,7 @@
 export const recovery = {
   'accept 0042 WHY': 'accept 0042 사유',
   'Close an incident by accepting the current level; a worse one opens a new incident':
-    '현재 수준을 수용하고 인시던트를 종료합니다. 더 나빠지면 새 인시던트가 열립니다',
+    '현재 수준을 수용하고 장애를 종료합니다. 더 나빠지면 새 장애가 열립니다',
   'Consumers of * stopped committing': '* 컨슈머의 커밋 중단',
   'no signal is raised, but recovery has not been measured': '발생 중인 신호는 없지만 복구가 측정되지 않았습니다',
   'measured recovery, or homeostat incident accept INCIDENT --why TEXT':
@@ -27,10 +27,10 @@ export const recovery = {
     '에이전트가 재시작되어 복구 확인에 {0} 분량의 데이터가 필요함',
   '{0} accepted the current level: {1}': '{0} 님이 현재 수준을 수용함: {1}',
   '{0} is closed as accepted, and its remediation stops. The current level opens no incident; a worse one does.':
-    '{0} 인시던트를 수용으로 종료하고 조치를 중단합니다. 현재 수준에서는 인시던트가 열리지 않고, 더 나빠지면 열립니다.',
+    '{0} 장애를 수용으로 종료하고 조치를 중단합니다. 현재 수준에서는 장애가 열리지 않고, 더 나빠지면 열립니다.',
   'the new level did not grow and the SLOs held for {0}; it becomes the baseline':
     '{0} 동안 새 수준이 증가하지 않았고 SLO를 충족하여 기준선으로 삼음',
   '{0} conditions accepted for {1} have ended; a recurrence opens a new incident':
-    '{1}에서 수용한 상태 {0}건이 끝남. 재발하면 새 인시던트가 열림',
+    '{1}에서 수용한 상태 {0}건이 끝남. 재발하면 새 장애가 열림',
   'Closed without measured recovery ({0}).': '복구가 측정되지 않은 채 종료되었습니다({0}).',
 };

@@ -18,13 +18,13 @@ export const securityDetection: Readonly<Record<string, string>> = {
   '{0} failed logins for {1} from {2} addresses': '주소 {2}개에서 {1} 계정으로 로그인 {0}회 실패',
   '{0} failed logins from {1} addresses': '주소 {1}개에서 로그인 {0}회 실패',
   'Ask the owner of the account. If the login was not theirs, lock the account and end its sessions. The incident stays open until you accept it.':
-    '계정 소유자에게 확인하세요. 본인의 로그인이 아니면 계정을 잠그고 세션을 종료하세요. 인시던트는 수용할 때까지 열려 있습니다.',
+    '계정 소유자에게 확인하세요. 본인의 로그인이 아니면 계정을 잠그고 세션을 종료하세요. 장애는 수용할 때까지 열려 있습니다.',
   'Check that the change was intended. If not, revert it and rotate the credentials that made it.':
     '의도한 변경인지 확인하세요. 아니라면 되돌리고 사용된 자격 증명을 교체하세요.',
   'Check what was sent, and who owns the destination. Accept the incident if it is expected.':
-    '전송된 내용과 목적지의 소유자를 확인하세요. 예상된 것이면 인시던트를 수용하세요.',
+    '전송된 내용과 목적지의 소유자를 확인하세요. 예상된 것이면 장애를 수용하세요.',
   'Inspect the process before you restart it: a restart destroys the evidence. Accept the incident if it is expected.':
-    '재시작하면 증거가 사라지므로 먼저 프로세스를 조사하세요. 예상된 것이면 인시던트를 수용하세요.',
+    '재시작하면 증거가 사라지므로 먼저 프로세스를 조사하세요. 예상된 것이면 장애를 수용하세요.',
   'Inspect the process that the alert names before you restart it.':
     '재시작하기 전에 알림에 나온 프로세스를 조사하세요.',
   'Consider turning off password authentication.': '비밀번호 인증을 끄는 것을 고려하세요.',
@@ -61,7 +61,7 @@ export const securityDetection: Readonly<Record<string, string>> = {
     '/var/log/auth.log 같은 파일이나 journalctl -o json의 출력을 지정하세요',
   '{0}: skipped {1} lines of an unknown format': '{0}: 형식을 알 수 없는 {1}줄을 건너뜀',
   'Logins: {0} failed, {1} accepted. Incidents: {2}, paged: {3}. Addresses that could be blocked: {4}.':
-    '로그인: 실패 {0}회, 성공 {1}회. 인시던트: {2}건, 호출: {3}건. 차단 가능한 주소: {4}개.',
+    '로그인: 실패 {0}회, 성공 {1}회. 장애: {2}건, 호출: {3}건. 차단 가능한 주소: {4}개.',
   '{0} more rows; -o json lists all': '{0}행 더 있음. 전체는 -o json으로 확인하세요',
   'is not a path; only `*`, `**` and `?` are wildcards': '경로가 아닙니다. 와일드카드는 `*`, `**`, `?`뿐입니다',
   'API server audit events and Falco alerts from files, for security detection':

@@ -178,7 +178,7 @@ export const analysis = {
   'no known cause matches the symptoms': '알려진 원인 중 맞는 것이 없음',
   '; to confirm, check {0}': '; 확정에 필요한 것: {0}',
   'the most likely cause is {0} of {1}, with confidence {2}, below the required {3}{4}':
-    '{1} {0} 가능성이 가장 높으나 확신도 {2}, 기준 {3} 미만{4}',
+    '{1} {0} 가능성이 가장 높으나 신뢰도 {2}, 기준 {3} 미만{4}',
   'all {0} nodes of {1}': '{1} 노드 {0}개 모두',
   '{0} of {1} nodes of {2}': '{2} 노드 {1}개 중 {0}개',
   'its engine-reported state is unreliable: {0}': '엔진이 보여 주는 상태를 믿을 수 없음: {0}',

@@ -110,7 +110,7 @@ export const guard = {
   'no data becomes unavailable': '데이터 접근 중단 없음',
   'data is unavailable for {0}': '{0} 동안 데이터 접근 중단',
   '{0} of SLO lost with the plan, {1} doing nothing': 'SLO 손실: 조치하면 {0}, 그대로 두면 {1}',
-  '{0}; ends in {1}': '{0}; {1} 뒤 종료',
+  '{0} (ends in {1})': '{0} ({1} 뒤 종료)',
   'none is open': '해당 없음',
   '{0}: {1} of its error budget left; the minimum is {2}': '{0}: 남은 오류 예산 {1}, 최소 {2}',
   '{0}: measured only by pushed telemetry, which cannot block an action': '{0}: 전달받은 값뿐이라 조치를 막지 않음',
@@ -137,6 +137,6 @@ export const guard = {
   'an operator reset the breaker': '차단기 초기화',
   'the track record of {0} met its thresholds ({1})': '{0} 규칙의 실적 충족 ({1})',
   'an approver were available': '응답할 수 있는 사람 확보',
-  '{0} from now': '{0} 경과',
+  '{0} had passed': '{0} 경과',
   'a person approved': '담당자 승인',
 };

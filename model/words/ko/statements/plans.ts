@@ -42,7 +42,7 @@ export const plans = {
   'quarantined: {0}': '격리됨: {0}',
   'the call was accepted': '호출이 접수됨',
   '{0} of {1} conditions met': '조건 {1}개 중 {0}개 충족',
-  '{0} % confidence': '확신도 {0} %',
+  '{0} % confidence': '신뢰도 {0} %',
   '{0} of {1} {2} {3} within {4} ({5})': '{4} 안에 {1} {0} {3} {2} ({5})',
   ', {0} before': ', 조치 전 {0}',
   '{0} after {1}{2}': '{1} 뒤 {0}{2}',

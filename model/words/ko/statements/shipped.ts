@@ -56,9 +56,9 @@ export const shipped = {
     '다른 곳에 대체 인스턴스를 시작하고 준비되면 이상 노드를 드레인',
   'Start replacements elsewhere, wait until they are ready, then drain a failing node':
     '다른 곳에 대체 인스턴스를 시작하고 준비되면 고장 징후가 있는 노드를 드레인',
-  'Reschedule the instances of a node or zone that is down': '다운된 노드나 존의 인스턴스 재배치',
+  'Reschedule the instances of a node or zone that is down': '다운된 노드나 영역의 인스턴스 재배치',
   'Reschedule the instances of a node or zone that is down, while an SLO is at risk':
-    'SLO가 위험한 동안 다운된 노드나 존의 인스턴스 재배치',
+    'SLO가 위험한 동안 다운된 노드나 영역의 인스턴스 재배치',
   'Shed part of the load while a hot key overloads its consumer': '특정 키에 메시지가 쏠리는 동안 부하 일부 차단',
   'Shed part of the load until a queue in a retry storm has drained': '재시도로 불어난 큐가 빌 때까지 부하 일부 차단',
   'Decommission a worker on which tasks fail that succeed elsewhere': '태스크가 유독 실패하는 워커 제외',

@@ -34,7 +34,7 @@ export const lists = {
   refused: '거부됨',
   'no approval is pending': '확인할 일이 없습니다',
   '2 INCIDENTS ({0} open, {1} resolved)': '2 장애 (진행 {0}건, 해결 {1}건)',
-  'CAUSE (CONFIDENCE)': '원인 (확신도)',
+  'CAUSE (CONFIDENCE)': '원인 (신뢰도)',
   'LAST 30 MIN': '최근 30분',
   'none; nothing is out of the ordinary': '장애가 없습니다',
   'unknown: {0}': '원인 미상: {0}',

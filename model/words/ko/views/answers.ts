@@ -81,6 +81,6 @@ export const answers = {
   Runbook: '런북',
   'Engine details': '엔진 응답',
   'The model adds': '모델의 설명',
-  Confidence: '확신도',
+  Confidence: '신뢰도',
   'What you can do': '지금 할 수 있는 일',
 };

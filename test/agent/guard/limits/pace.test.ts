@@ -149,7 +149,7 @@ test('hold-downs have defaults, and waiting is offered', () => {
   } as const;
   const verdict = decideVerdict(inputFor({ policy, plan: { cause }, facts: { causeSinceMs: noonMs - 10_000 } }));
   expect(verdict).toMatchObject({ effect: 'deny', rule: 'limits.holdDown', retryAfterMs: 5_000 });
-  expect(told(verdict.wouldBeAutoIf)).toEqual(['5 s from now']);
+  expect(told(verdict.wouldBeAutoIf)).toEqual(['5 s had passed']);
 });
 
 test('an undo is exempt from budgets, cooldown, hold-down and windows', () => {
