@@ -40,7 +40,9 @@ test('people are called about a lost node, unless it is silenced where their ale
   told.tell('queried', told.alerts([], [told.silence([{ node: 'node-1' }])]));
   told.lose('node-1').watch(70);
   expect(told.requests).not.toContain('notify');
-  expect(told.view().quiet).toMatch(/^no pages until 12:00:05 UTC: silenced in alertmanager by ann, "moving/);
+  expect(told.view().quiet).toMatch(
+    /^no pages until \d{4}-\d\d-\d\d 12:00:05 UTC: silenced in alertmanager by ann, "moving/,
+  );
   told.tell('queried', told.alerts([], [])).watch(70);
   expect(told.requests).toContain('notify');
   expect(told.view().quiet).toBe(null);

@@ -43,7 +43,7 @@ describe('a person who restarts what is ill', () => {
     expect(incident!.blockedBy[0]).toMatchObject({
       rule: 'personChange',
       why: expect.stringMatching(/^a person restarted worker-3 \d+ s ago; left alone until 08:05:\d\d$/),
-      freedBy: expect.stringMatching(/waiting until 08:05:\d\d UTC$/),
+      freedBy: expect.stringMatching(/waiting until 2026-01-05 08:05:\d\d UTC$/),
     });
     agent.runForMs(3 * 60_000);
     expect(ownEffects(agent)).toEqual(['instance.restart worker-3']);
@@ -88,7 +88,7 @@ describe('a person who restarts what is ill', () => {
         question: { why: expect.stringMatching(/^maria acted on node-\d \d+ m?s ago; left alone until 08:12:3\d$/) },
         blockedBy: {
           rule: 'personChange',
-          freedBy: expect.stringMatching(/^homeostat approve D-1, from 08:12:3\d UTC on$/),
+          freedBy: expect.stringMatching(/^homeostat approve D-1, from 2026-01-05 08:12:3\d UTC on$/),
         },
       },
     ]);

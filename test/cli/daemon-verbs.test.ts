@@ -80,7 +80,7 @@ test('says what waits where the id does not', async () => {
 
 test('says what stands in the way of a grave incident, and ends with 5 where somebody approves what is refused', async () => {
   const agent = await bench.serve(fakeAgent(refusedRecords));
-  const freedBy = 'a manual fix, or waiting until 10:09:45 UTC';
+  const freedBy = 'a manual fix, or waiting until 2026-03-03 10:09:45 UTC';
   const approve = await bench.run('approve D-1');
   expect(approve.exitCode).toBe(5);
   expect(approve.stderr).toContain('denied by rule cooldown: worker-3: last action 20 s ago; the cooldown is 10 min');
