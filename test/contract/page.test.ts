@@ -226,7 +226,7 @@ capacity: { mode: recommend }`;
     await see(page, 'h1', 'Every source is reporting.');
     site.provider.groups.maria = [];
     site.age(15 * 60_000);
-    await see(page, '#door', 'oidc:maria is in no group');
+    await see(page, '#door', 'oidc:maria is not a member of any group');
   });
 
   test('all script is under 100 kB as sent, the chart takes 10,000 points, and smuggled script does not run', async () => {

@@ -221,7 +221,7 @@ describe.runIf(canRun('prometheus', 'openssl'))('a real Prometheus', () => {
     await until(() => newest() > hungAtMs);
     await server.kill();
     await until(() =>
-      problems.some((problem) => /^the server is unreachable: .*ECONNREFUSED.*; start it/.test(problem)),
+      problems.some((problem) => /^the server is unreachable: .*ECONNREFUSED.*; start the server/.test(problem)),
     );
     const answer = await answerOf<FactsAnswer>(null, (done) =>
       collector.readFacts({ entities: [worker], timeoutMs: 5_000 }, done),
