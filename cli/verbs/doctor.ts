@@ -197,10 +197,8 @@ function checkOwnUse(answer: DaemonAnswer | CliError): Finding[] {
     t`${own.callsPerMinute} of ${own.callsPerMinuteMax} calls a minute`,
   ].join(', ');
   const isOver = own.memoryBytes > own.memoryBytesMax || own.cpuRatio > own.cpuRatioMax;
-  if (!isOver && own.callsPerMinute < own.callsPerMinuteMax) return [ok(phrase('own resources'), says)];
-  return [
-    { result: 'WARN', what: phrase('own resources'), says, fix: t`raise ownLimits, or monitor less with this agent` },
-  ];
+  if (!isOver && own.callsPerMinute < own.callsPerMinuteMax) return [ok('own use', says)];
+  return [{ result: 'WARN', what: 'own use', says, fix: t`raise ownLimits, or monitor less with this agent` }];
 }
 
 /** What does not arrive as it should, where a running daemon tells. */
@@ -216,7 +214,7 @@ function checkSources(answer: DaemonAnswer | CliError): Finding[] {
 }
 
 function warning(source: string, says: string, fix: string): Finding {
-  return { result: 'WARN', what: `${source} ${phrase('ingest')}`, says: escapeText(says), fix };
+  return { result: 'WARN', what: `${source} arrives`, says: escapeText(says), fix };
 }
 
 function findingsText(findings: readonly Finding[]): string {
@@ -228,9 +226,19 @@ function findingsText(findings: readonly Finding[]): string {
   return [...lines, countText(findings)].join('\n');
 }
 
-/** `what` stays English in JSON, where programs look for it: a phrase, or one after the name of an integration. */
+/** Labels of the checks whose released id reads badly. */
+const labels = new Map([
+  ['own use', phrase('own resources')],
+  ['arrives', phrase('ingest')],
+  ['rights', phrase('permissions')],
+  ['rights to see', phrase('RBAC permissions to read')],
+  ['rights to act', phrase('RBAC permissions to remediate')],
+]);
+
+/** `what` never changes in JSON, where programs look for it: an id, or one after the name of an integration. */
 function checkedText(what: string): string {
-  return translated(what) === what ? what.replace(/(?<= ).+/, translated) : translated(what);
+  const labelOf = (id: string) => translated(labels.get(id) ?? id);
+  return labelOf(what) === what ? what.replace(/(?<= ).+/, labelOf) : labelOf(what);
 }
 
 function countText(findings: readonly Finding[]): string {

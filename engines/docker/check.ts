@@ -30,10 +30,10 @@ export async function checkDocker(socketPath: string, label: string, signal: Abo
       ...lifecycleFindings(listed),
       ...swarm,
       mayAct === 404
-        ? { result: 'ok', what: phrase('permissions'), says: t`read and write access`, fix: null }
+        ? { result: 'ok', what: 'rights', says: t`read and write access`, fix: null }
         : {
             result: 'WARN',
-            what: phrase('permissions'),
+            what: 'rights',
             says: t`read-only access`,
             fix: t`allow this user to send POST requests to the Docker socket`,
           },

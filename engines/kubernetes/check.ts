@@ -49,8 +49,8 @@ export async function checkKubernetes(
 }
 
 const purposes = {
-  see: phrase('RBAC permissions to read'),
-  act: phrase('RBAC permissions to remediate'),
+  see: 'rights to see',
+  act: 'rights to act',
   revert: phrase('permissions to revert changes'),
   warm: phrase('permissions to warm up serverless workloads'),
   isolate: phrase('permissions to isolate pods'),

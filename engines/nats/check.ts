@@ -1,5 +1,5 @@
 import type { Finding } from '../../agent/integration.ts';
-import { phrase, t } from '../../model/words/language.ts';
+import { t } from '../../model/words/language.ts';
 import { type BrokerAddress, type BrokerAnswer, readBroker } from './monitoring.ts';
 import { stepDown } from './step-down.ts';
 
@@ -36,7 +36,7 @@ function serverFinding(answer: BrokerAnswer): Finding {
 async function rightsFinding(servers: readonly string[]): Promise<Finding> {
   const { detail } = await stepDown({ streamName: nobody, servers, preferred: null }, rightsTimeoutMs);
   if (/not found/.test(detail))
-    return { result: 'ok', what: phrase('permissions'), says: t`allowed to move stream leaders`, fix: null };
+    return { result: 'ok', what: 'rights', says: t`allowed to move stream leaders`, fix: null };
   const fix = t`allow anonymous clients to publish to $JS.API.STREAM.LEADER.STEPDOWN.>`;
-  return { result: 'WARN', what: phrase('permissions'), says: t`not allowed to move stream leaders: ${detail}`, fix };
+  return { result: 'WARN', what: 'rights', says: t`not allowed to move stream leaders: ${detail}`, fix };
 }

@@ -54,6 +54,21 @@ test('names the files of the state directory that others may read', async () => 
   expect(await finding('files')).toMatchObject({ result: 'WARN', fix: `chmod o-w ${bench.folder}` });
 });
 
+test('a check keeps its released id in the JSON, whatever its label on screen', async () => {
+  const agent = await bench.serve();
+  const own = {
+    memoryBytes: 1,
+    memoryBytesMax: 2,
+    cpuRatio: 0,
+    cpuRatioMax: 1,
+    callsPerMinute: 0,
+    callsPerMinuteMax: 1,
+  };
+  agent.setStatus({ own });
+  expect(await finding('own use')).toMatchObject({ result: 'ok' });
+  expect((await bench.run('doctor')).stdout).toMatch(/^ok +own resources /m);
+});
+
 test('vouches only for the daemon of this configuration, by cluster and state directory', async () => {
   const agent = await bench.serve();
   expect(await finding('daemon')).toMatchObject({ result: 'ok' });

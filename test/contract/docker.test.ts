@@ -36,7 +36,7 @@ describe.runIf(canRun('docker', 'nats-server', 'example-image'))('on a real Dock
       ];
       return findings.map(({ what, result }) => `${what} ${result}`);
     };
-    const looked = ['engine', 'containers', 'permissions', ...Object.keys(cluster.monitor), 'permissions'];
+    const looked = ['engine', 'containers', 'rights', ...Object.keys(cluster.monitor), 'rights'];
     // A broker calls itself unwell for as long as it is a few entries behind.
     await expect.poll(results, { timeout: 30_000, interval: 500 }).toEqual(looked.map((what) => `${what} ok`));
   });
