@@ -130,7 +130,9 @@ test('the forced command itself refuses the agent, loopback, root and sshd, and 
   expect((await site.blocked(2)).join()).not.toMatch(/2001|192/);
 }, 120_000);
 
-test('a flushed block that no cause asks for any more opens an incident', async () => {
+test('a flushed block that the agent does not apply again opens an incident', async () => {
+  // The egress cause of an earlier case may still be raised, and its next block would restore every rule.
+  expect(await site.agent.cli('hold', 'node/host-2', '--for', '10m', '--why', 'test')).toMatchObject({ code: 0 });
   await command('block 600 192.0.2.9');
   await site.hosts.exec(2, 'nft flush table inet homeostat');
   const lost = await site.agent.untilRecord(
