@@ -126,6 +126,11 @@ export function durationText(ms: number): string {
   return sign + shown.map(([count, unit]) => timeText(count, unit)).join(' ');
 }
 
+/** `90 % confidence`. */
+export function confidenceText(probability: number): string {
+  return translated(phrase('{0} % confidence')).replace('{0}', String(Math.round(100 * probability)));
+}
+
 export function percentText(ratio: number): string {
   return `${Math.round(ratio * 100)}%`;
 }

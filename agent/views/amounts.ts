@@ -1,6 +1,6 @@
 import { wellKnown } from '../../model/metrics.ts';
 import type { PredictedEffect } from '../../model/plan.ts';
-import { durationText, entityName, escapeText } from '../../model/text.ts';
+import { confidenceText, durationText, entityName, escapeText } from '../../model/text.ts';
 import { t, term } from '../../model/words/language.ts';
 
 const kibibyte = 1_024;
@@ -44,8 +44,7 @@ function countText(count: number): string {
 export function claimText({ metric, entity, becomes, value, withinMs, probability }: PredictedEffect): string {
   const unit = wellKnown(metric)?.unit ?? '';
   const amount = amountText(value, unit);
-  const confidence = t`${Math.round(100 * probability)} % confidence`;
-  return t`${escapeText(metric, 100)} of ${entityName(entity)} ${term(becomes)} ${amount} within ${durationText(withinMs)} (${confidence})`;
+  return t`${escapeText(metric, 100)} of ${entityName(entity)} ${term(becomes)} ${amount} within ${durationText(withinMs)} (${confidenceText(probability)})`;
 }
 
 /** What became of an expectation, to stand behind the measured value; nothing where it cannot be told yet. */

@@ -137,9 +137,8 @@ export class GroupPlanner {
 
   /** Only the floor or the headroom moves, and only for replicas that are expected: the autoscaler does the rest. */
   #besideAutoscaler(seen: Survey, demand: GroupDemand): Planned {
-    const { sight, group, settings } = seen;
+    const { sight, group, settings, ceiling } = seen;
     const { control, desired } = group;
-    const ceiling = Math.min(settings.ceiling, group.max ?? Number.POSITIVE_INFINITY);
     const beyond = nodesBeyond(demand, demand.soon);
     const total = beyond > 0 ? demand.occupied.length + beyond : 0;
     const [from, wanted] =

@@ -30,11 +30,10 @@ export function growth(survey: Survey, missing: number, why: Statement): Growth 
 }
 
 function allowed(
-  { sight: { agent, topology, nowMs }, group, settings }: Survey,
+  { sight: { agent, topology, nowMs }, group, settings, ceiling }: Survey,
   wanted: number,
 ): { add: number; heldBy: Growth['heldBy']; because: Statement | null } {
   if (wanted <= 0) return { add: 0, heldBy: null, because: null };
-  const ceiling = Math.min(settings.ceiling, group.max ?? Number.POSITIVE_INFINITY);
   const add = Math.max(0, Math.min(wanted, ceiling - group.desired));
   const quota = Math.max(0, Math.floor(group.quotaLeft ?? Number.POSITIVE_INFINITY));
   const failed = failedLaunches(group, settings, { knowledge: agent.knowledge, inventory: topology.inventory, nowMs });

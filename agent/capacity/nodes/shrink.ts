@@ -2,7 +2,6 @@ import { isReady } from '../../../model/inventory.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { phrase } from '../../../model/words/language.ts';
 import { whyNotRemovable } from '../../guard/node-removal.ts';
-import { pastActions } from '../../knowledge/past-actions.ts';
 import { keepsData, residentsOf } from '../../monitor/node-groups.ts';
 import { membersFull } from '../members-for.ts';
 import type { Move } from '../move.ts';
@@ -19,9 +18,8 @@ const candidatesMax = 10;
 
 const residents = ({ sight }: Survey, { member }: Machine) => residentsOf(member, sight.topology.inventory);
 
-function isRemovable({ sight, group, settings }: Survey, { member }: Machine): boolean {
-  const { agent, topology, nowMs } = sight;
-  const history = pastActions(agent.knowledge, nowMs);
+function isRemovable({ sight, group, settings, history }: Survey, { member }: Machine): boolean {
+  const { topology, nowMs } = sight;
   return whyNotRemovable({ group, member, settings, inventory: topology.inventory, history, nowMs }) === null;
 }
 

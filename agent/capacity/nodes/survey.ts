@@ -27,6 +27,9 @@ export interface Survey {
   readonly sight: Sight;
   readonly group: NodeGroup;
   readonly settings: NodeSettings;
+  /** The lower of the policy's ceiling and the provider's maximum. */
+  readonly ceiling: number;
+  readonly history: readonly PastAction[];
   readonly machines: readonly Machine[];
   /** They take work, and will stay. */
   readonly serving: readonly Machine[];
@@ -55,7 +58,9 @@ export function survey(sight: Sight, group: NodeGroup): Survey {
   );
   const listed = machines.filter(({ phase }) => phase !== 'terminating').length;
   const joining = machines.filter(({ phase, leaves }) => phase === 'joining' && leaves === null).length;
-  return { sight, group, settings, machines, serving, starting: joining + Math.max(0, group.desired - listed) };
+  const starting = joining + Math.max(0, group.desired - listed);
+  const ceiling = Math.min(settings.ceiling, group.max ?? Number.POSITIVE_INFINITY);
+  return { sight, group, settings, ceiling, history, machines, serving, starting };
 }
 
 function machineOf(sight: Sight, settings: NodeSettings, member: GroupMember, last: PastAction | undefined): Machine {

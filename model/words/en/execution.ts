@@ -1,3 +1,4 @@
+import { confidenceText } from '../../text.ts';
 import { t, term } from '../language.ts';
 import { durationInWords, inWords } from './numbers.ts';
 
@@ -43,10 +44,6 @@ function lossInWords(lowMs: number, highMs: number): string {
   return low === 0 ? t`at most ${durationInWords(high)}` : t`${durationInWords(low)} to ${durationInWords(high)}`;
 }
 
-function sure(probability: number): string {
-  return t`${Math.round(100 * probability)} % confidence`;
-}
-
 /** What was expected of a plan, and what was measured. */
 const claims = {
   'effect-expected': (it: {
@@ -58,7 +55,7 @@ const claims = {
     withinMs: number;
     probability: number;
   }) =>
-    t`${it.metric} of ${it.entity} ${term(it.becomes)} ${inWords(it.value, it.unit)} within ${durationInWords(it.withinMs)} (${sure(it.probability)})`,
+    t`${it.metric} of ${it.entity} ${term(it.becomes)} ${inWords(it.value, it.unit)} within ${durationInWords(it.withinMs)} (${confidenceText(it.probability)})`,
   'effect-measured': (it: { value: number; unit: string; afterMs: number; before: number | null }) => {
     const before = it.before === null ? '' : t`, ${inWords(it.before, it.unit)} before`;
     return t`${inWords(it.value, it.unit)} after ${durationInWords(it.afterMs)}${before}`;
@@ -69,8 +66,8 @@ const claims = {
     t`not measured, ${inWords(before, unit)} before`,
   'slo-loss-rehearsed': () => t`the rehearsed SLO loss`,
   'slo-loss-expected': ({ lowMs, highMs, probability }: { lowMs: number; highMs: number; probability: number }) => {
-    if (Math.round(highMs / 1_000) === 0) return t`no SLO time lost (${sure(probability)})`;
-    return t`${lossInWords(lowMs, highMs)} of SLO time lost (${sure(probability)})`;
+    if (Math.round(highMs / 1_000) === 0) return t`no SLO time lost (${confidenceText(probability)})`;
+    return t`${lossInWords(lowMs, highMs)} of SLO time lost (${confidenceText(probability)})`;
   },
   'slo-loss': ({ lostMs }: { lostMs: number }) => lossInWords(lostMs, lostMs),
   'began-after-rehearsal': ({ lateMs }: { lateMs: number }) =>
