@@ -15,5 +15,5 @@ test.each([
 ] as const)('a %s of INC-1 may start beside a %s of %s: %s', (own, other, incidentId, ok) => {
   const inFlight = [planFor(plans[other], inventory, { decisionId: 'D-7', incidentId })];
   const input = guardInputFor({ actions: plans[own], plan: { incidentId: 'INC-1' }, facts: { inFlight } });
-  expect(checkNoOverlappingPlan(buildGuardContext(input)).ok).toBe(ok);
+  expect(checkNoOverlappingPlan(buildGuardContext({ ...input, suppose: null })).ok).toBe(ok);
 });
