@@ -169,8 +169,9 @@ export function analyze(
     ...findHungInstances(context),
     ...findUnresponsiveConsumers(context),
     ...findNodesDown(context),
-    ...findQuorumAtRisk(context),
+    // This records the leader changes that the next detector reads.
     ...findLeaderFlapping(context, analysis.leaders),
+    ...findQuorumAtRisk(context, analysis.leaders),
     ...findChanges(context),
     ...findInTelemetry(analysis, tick),
     ...findSlosAtRisk(context, analysis.longTerm, anomalies, analysis.tracks),

@@ -31,16 +31,30 @@ export function findNodesDown(context: AnalysisContext): Finding[] {
 }
 
 /** Warning if one more lost member would stop writes; critical if writes have stopped. */
-export function findQuorumAtRisk(context: AnalysisContext): Finding[] {
+export function findQuorumAtRisk(context: AnalysisContext, history: LeaderHistory): Finding[] {
   return context.inventory.replicaGroups.flatMap((group): Finding[] => {
     const status = quorumStatusOf(group);
-    if (status === null) return [];
+    if (status === null || isElecting(group, history, context.nowMs)) return [];
     const { lost, explanation } = status;
     const severity = lost ? 'critical' : 'warning';
     const entity = { kind: 'replica-group', id: group.id } as const;
     const finding = { kind: 'quorum-at-risk', entity, metric: null, sinceMs: null, model: 'inventory' } as const;
     return [{ ...finding, score: lost ? 10 : 5, severity, explanation }];
   });
+}
+
+/** A group of healthy members elects a leader within this time. */
+const electionMs = 10_000;
+
+/** One short election is routine. Repeated ones are reported as flapping. */
+function isElecting(group: ReplicaGroup, history: LeaderHistory, nowMs: number): boolean {
+  const change = history.get(group.id)?.changes.at(-1);
+  return (
+    change !== undefined &&
+    Math.abs(nowMs - change.atMs) < electionMs &&
+    group.members.every(({ online }) => online) &&
+    quorumStatusOf({ ...group, leaderless: true })?.lost !== true
+  );
 }
 
 /** Why a replica group is degraded and whether writes have stopped; null if it is healthy. */

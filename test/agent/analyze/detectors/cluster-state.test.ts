@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
-import { findChanges, findQuorumAtRisk } from '../../../../agent/analyze/detectors/cluster-state.ts';
+import { findChanges, findLeaderFlapping, findQuorumAtRisk } from '../../../../agent/analyze/detectors/cluster-state.ts';
 import type { AnalysisContext } from '../../../../agent/analyze/signals/finding.ts';
 import { redactRecord } from '../../../../agent/knowledge/redact.ts';
+import { topologyOf } from '../../../../agent/monitor/topology.ts';
 import type { ReplicaGroup } from '../../../../model/inventory.ts';
 import type { ClusterEvent } from '../../../../model/observation.ts';
 import type { Signal } from '../../../../model/signal.ts';
@@ -12,7 +13,7 @@ const members = ['a', 'b', 'c'].map((instanceId) => ({ instanceId, online: true,
 const group: ReplicaGroup = { id: 'orders', members, leaderId: null, quorum: 2, minInSync: 2 };
 const severityOf = (more: Partial<ReplicaGroup>) => {
   const analysisContext = { inventory: testCluster({ replicaGroups: [{ ...group, ...more }] }) } as AnalysisContext;
-  return findQuorumAtRisk(analysisContext)[0]?.severity ?? 'none';
+  return findQuorumAtRisk(analysisContext, new Map())[0]?.severity ?? 'none';
 };
 
 test('a group without a leader is critical unless it is leaderless by design', () => {
@@ -29,6 +30,22 @@ test('a group is at risk at the larger of its quorum and its minimum in-sync cou
   expect(severityOf({ ...led, members: inSync(1) })).toBe('critical');
   expect(severityOf({ ...led, members: inSync(2), minInSync: 3 })).toBe('critical');
   expect(severityOf({ ...led, members: inSync(2), quorum: 1 })).toBe('warning');
+});
+
+test('an election among healthy members is reported only once it has taken 10 s', () => {
+  const history = new Map();
+  const severityAt = (nowMs: number, more: Partial<ReplicaGroup> = {}) => {
+    const inventory = testCluster({ replicaGroups: [{ ...group, ...more }] });
+    const context = { inventory, topology: topologyOf(inventory), nowMs } as AnalysisContext;
+    findLeaderFlapping(context, history);
+    return findQuorumAtRisk(context, history)[0]?.severity ?? 'none';
+  };
+  severityAt(0, { leaderId: 'a' });
+  expect(severityAt(1_000)).toBe('none');
+  expect(severityAt(2_000, { members: members.map((one, i) => ({ ...one, online: i > 0 })) })).toBe('critical');
+  expect(severityAt(3_000, { members: members.map((one, i) => ({ ...one, inSync: i > 1 })) })).toBe('critical');
+  expect(severityAt(10_999)).toBe('none');
+  expect(severityAt(11_000)).toBe('critical');
 });
 
 test('a partitioned group takes the severity of its worst partition', () => {
