@@ -28,6 +28,7 @@ import { mapObservationIds } from './rename.ts';
 import { mapSnapshotsToAgentIds } from './rename-parts.ts';
 import { seriesName } from './series-name.ts';
 import { clockSkewMsMax, findSeries } from './series-store.ts';
+import { noteSignOfLife } from './signs-of-life.ts';
 import { ingestSample, markSourceSeen, scopeViolationOf } from './sources.ts';
 
 /**
@@ -100,6 +101,7 @@ export function ingestObservations(
 }
 
 function ingestLine(monitor: Monitor, line: LogLine, trust: TrustLevel, nowMs: number): void {
+  noteSignOfLife(monitor, line, trust, nowMs);
   monitor.calls.traced.addLine(line, nowMs);
   monitor.causes.observe(line, trust, monitor.observedInventory, nowMs);
   if (trust !== 'pushed') monitor.fatalLines.observe(line);
@@ -107,8 +109,9 @@ function ingestLine(monitor: Monitor, line: LogLine, trust: TrustLevel, nowMs: n
     countRejectedObservations(monitor, line.source, 'too-much-at-once');
 }
 
-/** Adds a span to the call graph. Ignores spans that were not pushed, or that lack a service name or trace context. */
+/** Adds a span to the call graph, unless it was not pushed or lacks a service name or trace context. */
 function ingestSpan(monitor: Monitor, span: SpanRecord, trust: TrustLevel, nowMs: number): void {
+  noteSignOfLife(monitor, span, trust, nowMs);
   if (trust !== 'pushed' || span.place === undefined || span.place.service === null) return;
   if (!monitor.calls.take(span, span.place, nowMs)) countRejectedObservations(monitor, span.source, 'too-much-at-once');
 }

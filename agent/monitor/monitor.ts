@@ -70,6 +70,8 @@ export interface Monitor extends TelemetryStore {
   readonly integrations: readonly IntegrationCapabilities[];
   readonly causes: UserCauses;
   readonly fatalLines: FatalLogLines;
+  /** When an instance last wrote a log line or span while its node was not ready, by node id. */
+  readonly signsOfLife: Map<string, number>;
   /** The last error that each engine's collector reported. */
   readonly problems: Map<string, { readonly text: string; readonly atMs: number }>;
   /** Time of the first observation; null before that. */
@@ -134,6 +136,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
     clusterId,
     integrations: options.integrations ?? [],
     causes: new UserCauses(options.causes),
+    signsOfLife: new Map(),
     problems: new Map(),
     fatalLines: new FatalLogLines(options.integrations),
     beganAtMs: null,

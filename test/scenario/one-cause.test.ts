@@ -42,11 +42,26 @@ test.each([
   ['config-error workload/worker', { kind: 'config-error', target: 'worker' }, { scrapeInterval: '15s' }],
   ['telemetry-lying instance/worker-2', { kind: 'telemetry-lying', target: 'worker-2', factor: 2 }, {}],
   ['partition node/node-2', { kind: 'partition', target: 'node-2' }, {}],
+  ['partition node/node-5', { kind: 'partition', target: 'node-5' }, {}],
+  ['node-crash node/node-5', { kind: 'node-crash', target: 'node-5', lasts: '1m' }, {}],
+  ['leader-flapping replica-group/orders', { kind: 'leader-flapping', target: 'orders', period: '70s' }, {}],
   ['cooling-failure node/node-4', { at: '1m', kind: 'cooling-failure', target: 'node-4' }, { duration: '10m' }],
 ])('%s is one incident with that cause', (cause, fault, more) => {
   const { causes, incidents } = run([fault], more);
   expect(causes).toEqual([cause]);
   expect(incidents).toHaveLength(1);
+});
+
+test('a partition too short for any other evidence is named once its processes are seen to have survived', () => {
+  expect(run([{ kind: 'partition', target: 'node-5', lasts: '8s' }], { duration: '4m' }).causes).toEqual([
+    'partition node/node-5',
+  ]);
+});
+
+test("a surge long into a consumer's crash loop is a second cause", () => {
+  const loop = { at: '2m', kind: 'crash-loop', target: 'worker-1' };
+  const { causes } = run([loop, { at: '5m', kind: 'load-surge', target: 'orders', factor: 2.5 }]);
+  expect(causes).toEqual(['crash-loop instance/worker-1', 'load-surge queue/orders']);
 });
 
 const hang = { at: '1m', kind: 'instance-hang', target: 'broker-2' };

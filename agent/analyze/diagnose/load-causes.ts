@@ -1,18 +1,15 @@
-import { signalKindBuildsBacklog } from '../../../model/engine-condition-types.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { queueArrivalSurgeFactor } from '../../monitor/arrival-surge.ts';
 import { isConsumerGroupFallingBehind } from '../../monitor/falling-behind.ts';
-import { isDiskUsage } from '../../monitor/series-name.ts';
 import { findSeries, lastSampleAtMs, lastSampleValue, seriesOfEntity } from '../../monitor/series-store.ts';
 import { counterIncrease, ratePerSecond } from '../../monitor/series-window.ts';
 import { consumersOf, producersOf } from '../../monitor/topology.ts';
 import { upwardDriftDetectorName } from '../detectors/levels.ts';
 import { median } from '../detectors/statistics.ts';
-import { canFaultAffectEntity } from '../incidents/group-signals.ts';
-import { areProducersCatchingUp, outageShowsWithinMs } from '../incidents/symptoms.ts';
+import { areProducersCatchingUp } from '../incidents/symptoms.ts';
 import {
   type DiagnosisContext,
   findRaisedOrClearedSignal,
@@ -23,6 +20,7 @@ import {
   wasWorkloadChangedWithin,
 } from './hypothesis.ts';
 import { consumersCrashOnRedelivery, hasRedeliveryStopped, hasStuckMessage } from './poison-message.ts';
+import { arrivalsRoseDespite, outageBehindBacklog } from './queue-outages.ts';
 import { waitingConsumersOf } from './slow-sink.ts';
 
 /** Hypotheses about a queue's traffic: load surge, hot key, poison message or retry storm. */
@@ -100,14 +98,7 @@ function collectQueueEvidence(context: DiagnosisContext, queue: EntityRef): Queu
         ? queueArrivalSurgeFactor(context.monitor.series, queue.id, backlog.sinceMs)
         : null,
     redelivered: findRaisedSignal(context, queue, 'level-high', 'queue.redelivered'),
-    outage: [...context.all, ...context.own].find(
-      (s) =>
-        (s.severity === 'critical' &&
-          s.entity.kind !== 'queue' &&
-          !isOnlyForecast(s) &&
-          mayHoldUp(context, s, queue)) ||
-        (signalKindBuildsBacklog(s.kind) && s.entity.id === queue.id),
-    ),
+    outage: outageBehindBacklog(context, queue),
     busiest,
     failing: consumerSignals.filter(
       (s) => s.metric === 'work.errors' && (s.kind === 'peer-outlier' || s.kind === 'level-high'),
@@ -130,9 +121,10 @@ function collectQueueEvidence(context: DiagnosisContext, queue: EntityRef): Queu
     producersWereUnreachable:
       areProducersCatchingUp(queue.id, context.topology, context.nowMs) ||
       producersOf(context.topology, queue.id).some((w) =>
-        (context.topology.instancesOfWorkload.get(w.id) ?? []).some(({ nodeId }) =>
-          findRaisedOrClearedSignal(context, { kind: 'node', id: nodeId ?? '' }, 'node-down'),
-        ),
+        (context.topology.instancesOfWorkload.get(w.id) ?? []).some(({ nodeId }) => {
+          const down = findRaisedOrClearedSignal(context, { kind: 'node', id: nodeId ?? '' }, 'node-down');
+          return down !== undefined && !arrivalsRoseDespite(context, down, queue);
+        }),
       ),
     hasRestartedConsumer: workloads.some((w) =>
       (context.topology.instancesOfWorkload.get(w.id) ?? []).some((consumer) =>
@@ -146,20 +138,6 @@ function collectQueueEvidence(context: DiagnosisContext, queue: EntityRef): Queu
       isConsumerGroupFallingBehind(context, queue.id) &&
       !workloads.some(({ id }) => waitingConsumersOf(context, id)),
   };
-}
-
-/** Another incident's outage explains no backlog that does not depend on it, or that began much later. */
-function mayHoldUp({ all, own, topology }: DiagnosisContext, outage: Signal, queue: EntityRef): boolean {
-  const { id, entity, sinceMs } = outage;
-  if (own.some((one) => one.id === id) || (entity.kind !== 'instance' && entity.kind !== 'node')) return true;
-  const symptoms = all.filter((one) => one.entity.id === queue.id && one.severity !== 'info');
-  const isLongBefore = symptoms.every((one) => one.sinceMs - sinceMs > outageShowsWithinMs);
-  return !isLongBefore && canFaultAffectEntity(entity, queue, topology);
-}
-
-/** Memory or disk that is only forecast to run out does not slow anything down yet. */
-function isOnlyForecast({ kind, metric }: Signal): boolean {
-  return metric === 'memory.usage' || (kind === 'trend-to-limit' && isDiskUsage(metric));
 }
 
 const unresponsiveKinds = ['unreachable', 'hung', 'paused', 'not-ready'] as const;

@@ -5,6 +5,7 @@ import { statement } from '../../../model/statement.ts';
 import { isDiskUsage } from '../../monitor/series-name.ts';
 import { findSeries } from '../../monitor/series-store.ts';
 import { readSeriesWindow } from '../../monitor/series-window.ts';
+import { showsSignsOfLife } from '../../monitor/signs-of-life.ts';
 import {
   type DiagnosisContext,
   findRaisedOrClearedSignal,
@@ -120,6 +121,7 @@ function nodeCrash(context: DiagnosisContext, node: EntityRef): Hypothesis {
     .signal(findRaisedOrClearedSignal(context, node, 'node-down'), 5)
     .fact(ranThrough, -6, statement('ran-on'))
     .fact(isHeardByPeers(context, node), -1, statement('still-heard'))
+    .fact(isHeardOnlyByOutput(context, node), -1, statement('still-writing'))
     .fact(ended, 1, statement('ended-with-it'))
     .fact(zone, -4, statement('whole-place-down', { place: context.incident.entity.kind }))
     .missing(!ranThrough && !ended, statement('see-processes', { of: node.id })).hypothesis;
@@ -133,6 +135,16 @@ function isHeardByPeers(context: DiagnosisContext, node: EntityRef): boolean {
     (instancesOfNode.get(node.id) ?? []).some(({ id }) =>
       groupsOfInstance.get(id)?.some(({ members }) => members.some((one) => one.instanceId === id && one.online)),
     )
+  );
+}
+
+/** Logs and spans prove the same as a replica's peers do, so only one of the two counts. */
+function isHeardOnlyByOutput(context: DiagnosisContext, node: EntityRef): boolean {
+  const down = findRaisedSignal(context, node, 'node-down');
+  return (
+    down !== undefined &&
+    showsSignsOfLife(context.monitor, node.id, down.sinceMs, context.nowMs) &&
+    !isHeardByPeers(context, node)
   );
 }
 
@@ -169,6 +181,7 @@ function nodePartition(context: DiagnosisContext, node: EntityRef): Hypothesis {
   return new HypothesisBuilder('partition', node)
     .signal(down, 2)
     .fact(isHeardByPeers(context, node), 2.5, statement('still-heard'))
+    .fact(isHeardOnlyByOutput(context, node), 2.5, statement('still-writing'))
     .fact(isDown && unseen === hosted.length && hosted.length > 0, 0.4, statement('none-seen'))
     .fact(ranThrough, 4, statement('ran-on'))
     .fact(ended, -4, statement('ended-with-it'))

@@ -227,12 +227,19 @@ export function forgetDiagnosis({ cases }: IncidentRegistry, id: IncidentId): vo
   one.diagnosedAtMs = Number.NEGATIVE_INFINITY;
 }
 
+function isDiagnosisDue({ incident, diagnosis, diagnosedAtMs, quietSinceMs }: TrackedIncident, nowMs: number): boolean {
+  if (quietSinceMs === null) return incident.atMs === nowMs || nowMs - diagnosedAtMs >= diagnoseEveryMs;
+  // Only a node's return shows whether its processes survived, and the signals clear at that same moment.
+  const cause = diagnosis?.causes[0];
+  const isOutage = cause?.kind === 'node-crash' || cause?.kind === 'zone-loss';
+  return quietSinceMs === nowMs && isOutage && cause.condition === undefined;
+}
+
 function diagnoseOpen(registry: IncidentRegistry, input: IncidentInput, topologyFor: TopologyByTrust): Diagnosis[] {
   const diagnoses: Diagnosis[] = [];
   for (const one of registry.cases.values()) {
     dropFutureDiagnosis(one, input.nowMs);
-    const grown = one.incident.atMs === input.nowMs;
-    if (one.quietSinceMs !== null || (!grown && input.nowMs - one.diagnosedAtMs < diagnoseEveryMs)) continue;
+    if (!isDiagnosisDue(one, input.nowMs)) continue;
     one.diagnosedAtMs = input.nowMs;
     const topology = topologyFor(one.incident.trust);
     setEndedSignalsAside(one, input, topology);

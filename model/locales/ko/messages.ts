@@ -211,6 +211,7 @@ export const statementTexts = {
   'the metrics and logs of {0}': '{0} 자체의 지표와 로그',
   'its instances kept running while it was unreachable': '보이지 않는 동안에도 인스턴스는 동작함',
   'its instances went down with it': '그 위의 인스턴스도 함께 종료됨',
+  'its instances still write logs or spans': '인스턴스가 여전히 로그나 스팬을 기록 중',
   'its replicas are still in contact with their group': '복제본은 여전히 그룹과 통신 중',
   'the engine no longer sees any of its instances': '엔진에 인스턴스가 보이지 않음',
   'a workload on it was deployed recently': '최근 배포가 있었음',

@@ -74,6 +74,7 @@ export const causeMessages = {
     t`the new replicas take ${Math.round(100 * (factor - 1))} % longer per item than before the rollout`,
   'down-while-hot': () => t`it was overheating when it went down`,
   'still-heard': () => t`its replicas are still in contact with their group`,
+  'still-writing': () => t`its instances still write logs or spans`,
   'none-seen': () => t`the engine no longer sees any of its instances`,
   'deployed-on-it': () => t`a workload on it was deployed recently`,
   'whole-place-down': ({ place }: { place: string }) => t`its whole ${term(place)} is down`,

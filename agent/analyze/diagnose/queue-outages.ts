@@ -1,0 +1,51 @@
+import { signalKindBuildsBacklog } from '../../../model/engine-condition-types.ts';
+import type { EntityRef } from '../../../model/entity.ts';
+import type { Signal } from '../../../model/signal.ts';
+import { isDiskUsage } from '../../monitor/series-name.ts';
+import { producersOf } from '../../monitor/topology.ts';
+import { canFaultAffectEntity } from '../incidents/group-signals.ts';
+import { outageShowsWithinMs } from '../incidents/symptoms.ts';
+import { type DiagnosisContext, findRaisedSignal } from './hypothesis.ts';
+
+/** A current or past outage that explains a queue's backlog by itself. */
+export function outageBehindBacklog(context: DiagnosisContext, queue: EntityRef): Signal | undefined {
+  return [...context.all, ...context.own].find(
+    (s) =>
+      (s.severity === 'critical' &&
+        s.entity.kind !== 'queue' &&
+        !isOnlyForecast(s) &&
+        mayHoldUp(context, s, queue) &&
+        !arrivalsRoseDespite(context, s, queue)) ||
+      (signalKindBuildsBacklog(s.kind) && s.entity.id === queue.id),
+  );
+}
+
+/**
+ * Whether arrivals rose long into an outage that still lasts. An outage raises them only as it ends, or as a producer
+ * starts again and sends what has piled up.
+ */
+export function arrivalsRoseDespite(context: DiagnosisContext, outage: Signal, queue: EntityRef): boolean {
+  const { all, topology } = context;
+  const rise = findRaisedSignal(context, queue, 'level-high', 'queue.enqueued');
+  if (rise === undefined || rise.sinceMs - outage.sinceMs <= outageShowsWithinMs) return false;
+  if (outage.entity.kind !== 'instance' && outage.entity.kind !== 'node') return false;
+  const producers = producersOf(topology, queue.id).flatMap(({ id }) => topology.instancesOfWorkload.get(id) ?? []);
+  const mayFlush = producers.some(
+    ({ id, startedAtMs }) => id === outage.entity.id || (startedAtMs ?? 0) > rise.sinceMs - outageShowsWithinMs,
+  );
+  return producers.length > 0 && !mayFlush && all.some(({ id }) => id === outage.id);
+}
+
+/** Another incident's outage explains no backlog that does not depend on it, or that began much later. */
+function mayHoldUp({ all, own, topology }: DiagnosisContext, outage: Signal, queue: EntityRef): boolean {
+  const { id, entity, sinceMs } = outage;
+  if (own.some((one) => one.id === id) || (entity.kind !== 'instance' && entity.kind !== 'node')) return true;
+  const symptoms = all.filter((one) => one.entity.id === queue.id && one.severity !== 'info');
+  const isLongBefore = symptoms.every((one) => one.sinceMs - sinceMs > outageShowsWithinMs);
+  return !isLongBefore && canFaultAffectEntity(entity, queue, topology);
+}
+
+/** Memory or disk that is only forecast to run out does not slow anything down yet. */
+function isOnlyForecast({ kind, metric }: Signal): boolean {
+  return metric === 'memory.usage' || (kind === 'trend-to-limit' && isDiskUsage(metric));
+}
