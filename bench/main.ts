@@ -22,6 +22,11 @@ const benches: readonly Bench[] = [
   { name: 'chunk-size', alias: 'P5', load: async () => (await import('./chunk-size.ts')).chunkSizeRows() },
   { name: 'series-memory', alias: 'P6', load: async (count) => (await import('./store.ts')).benchStore(count) },
   { name: 'log-templates', alias: 'P7', load: async () => (await import('./log-templates.ts')).logTemplateRows() },
+  {
+    name: 'redaction',
+    alias: 'REDACTION',
+    load: async (_, dataRoot) => (await import('./redaction/main.ts')).redactionRows(dataRoot),
+  },
   { name: 'forecast', alias: 'P8', load: async () => (await import('./forecast.ts')).forecastRows() },
   { name: 'sim-kernel', alias: 'P9', load: async () => (await import('./sim-kernel.ts')).benchSimKernel() },
   { name: 'sim-cluster', alias: 'P10', load: async () => (await import('./sim-cluster.ts')).benchSimCluster() },

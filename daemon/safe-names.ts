@@ -1,12 +1,13 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { redactName } from '../agent/knowledge/redact.ts';
 import type { ActionCall, Actuator, Collector } from '../agent/ports.ts';
 import { stateFiles } from '../config/state-files.ts';
 import { refusedActionResponse, unknownActionResponse } from '../model/action-answer.ts';
 import type { InventoryPart } from '../model/inventory.ts';
 import { memoizeWeak } from '../model/memoize.ts';
 import type { Observation } from '../model/observation.ts';
+import { withoutSecrets } from '../model/secret-patterns.ts';
+import { redactName } from '../model/secrets/in-names.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 
 /**
@@ -26,6 +27,8 @@ export interface SecretPseudonymizer {
 
 /** Maximum size of each cache: strings known to be clean, and secrets. */
 const textsMax = 100_000;
+/** Fields that hold sentences, in which the patterns for names would take `token: no space left` for a secret. */
+const proseFields: ReadonlySet<string> = new Set(['detail', 'text', 'template', 'summary', 'reason', 'why']);
 const pseudonymPattern = /secret~[0-9a-f]{12}/g;
 
 /** Reads the state directory's pseudonym key, creating it if missing. Any file content is a valid key. */
@@ -55,10 +58,10 @@ export function createSecretPseudonymizer(key: Buffer): SecretPseudonymizer {
     if (secrets.size > textsMax) secrets.delete(secrets.keys().next().value!);
     return name;
   };
-  const hideText = (text: string): string => {
+  const hideText = (text: string, field: string): string => {
     if (harmless.has(text)) return text;
     const safe = redactName(text, replace);
-    if (safe !== text) return safe;
+    if (safe !== text) return proseFields.has(field) && /\s/.test(text) && withoutSecrets(text) === text ? text : safe;
     if (harmless.size >= textsMax) harmless.clear();
     harmless.add(text);
     return text;
@@ -79,13 +82,13 @@ export function createSecretPseudonymizer(key: Buffer): SecretPseudonymizer {
 }
 
 /** Maps every string in plain data. Objects without a changed string keep their identity. */
-function changeTexts<Value>(value: Value, change: (text: string) => string): Value {
-  if (typeof value === 'string') return change(value) as Value;
+function changeTexts<Value>(value: Value, change: (text: string, field: string) => string, field = ''): Value {
+  if (typeof value === 'string') return change(value, field) as Value;
   if (typeof value !== 'object' || value === null) return value;
   let changed: Record<string, unknown> | null = null;
   for (const key in value) {
     const before = value[key];
-    const after = changeTexts(before, change);
+    const after = changeTexts(before, change, Array.isArray(value) ? field : key);
     if (after === before) continue;
     changed ??= (Array.isArray(value) ? [...value] : { ...value }) as Record<string, unknown>;
     changed[key] = after;

@@ -1,7 +1,9 @@
-import { redactName, redactText } from '../agent/knowledge/redact.ts';
+import { redactText } from '../agent/knowledge/redact.ts';
 import type { Condition, ConditionFix, ObjectChange, ObjectRef } from '../model/condition.ts';
 import { memoizeWeak } from '../model/memoize.ts';
 import { isStatement, renderStatement } from '../model/messages/render-statement.ts';
+import { redactName } from '../model/secrets/in-names.ts';
+import { secrecyOf } from '../model/secrets/names.ts';
 import type { Statement } from '../model/statement.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { isValidCondition } from './validate-observations.ts';
@@ -90,7 +92,8 @@ const holdsSecret =
 
 function fieldValue(path: string, value: string): string {
   const isScalar = !/^([{[]|true$|false$)/.test(value);
-  return isScalar && holdsSecret.test(path) ? '[secret]' : freeText(value, valueCharsMax);
+  const isSecret = holdsSecret.test(path) || ['password', 'secret'].includes(secrecyOf(path.replace(/\.value$/, '')));
+  return isScalar && isSecret ? '[secret]' : freeText(value, valueCharsMax);
 }
 
 function cleanObject({ kind, namespace, name: own, container }: ObjectRef): ObjectRef {

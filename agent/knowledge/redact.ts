@@ -1,5 +1,5 @@
 import type { AgentRecord } from '../../model/record.ts';
-import { type RedactionPattern, secretPatterns } from '../../model/secret-patterns.ts';
+import { withoutSecrets } from '../../model/secret-patterns.ts';
 
 /*
  * Keeps secrets and personal data out of the journal and out of prompts. Only free text is redacted, because ids,
@@ -7,24 +7,22 @@ import { type RedactionPattern, secretPatterns } from '../../model/secret-patter
  * records still identify their subject.
  */
 
-/**
- * All redaction patterns. Those listed after `secretPatterns` can also match ordinary entity names, such as addresses
- * and long mixed-case words.
- */
-const patterns: readonly RedactionPattern[] = [
-  ...secretPatterns,
-  { label: 'email', find: /(?<![\w.%+-])[\w.%+-]+@[\w-]+(?:\.[\w-]+)*\.[a-z]{2,}\b/gi },
+/** Each is searched for only in text that matches its cheaper `hint`. */
+const addresses = [
+  // `getty@tty1.service` is a systemd unit.
+  { label: 'email', hint: /@/, find: /(?<![\w.%+-])[\w.%+-]+@[\w-]+(?:\.[\w-]+)*\.(?!service\b)[a-z]{2,}\b/gi },
   // Loopback and the unspecified address are not personal data, and are often the misconfiguration that a diagnosis has
   // to show.
   {
     label: 'ip',
+    hint: /\.\d{1,3}\.\d/,
     find: /(?<![\w.])(?!127\.|0\.0\.0\.0)(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)\.){3}(?:25[0-5]|2[0-4]\d|1?\d?\d)(?![\w.]*\d)/g,
   },
   {
     label: 'ip',
+    hint: /::|:\w{1,4}:\w{1,4}:/,
     find: /(?<![\w:.])(?:(?:[0-9a-f]{1,4}:){7}[0-9a-f]{1,4}|(?=[0-9a-f:]*::)(?=[0-9a-f:]*[0-9a-f])[0-9a-f:]{3,39})(?![\w:])/gi,
   },
-  { label: 'secret', find: /(?<![\w/+-])(?=[\w+/-]*[a-z])(?=[\w+/-]*[A-Z])(?=[\w+/-]*\d)[\w+/-]{40,}={0,2}/g },
 ];
 
 /**
@@ -32,36 +30,14 @@ const patterns: readonly RedactionPattern[] = [
  * @param keep names of entities, left as they are
  */
 export function redactText(text: string, keep: ReadonlySet<string> = noNames): string {
-  let clean = text;
-  for (const { label, find, put } of patterns) {
-    clean =
-      put === undefined
-        ? clean.replace(find, (found) => (keep.has(found) ? found : `[${label}]`))
-        : clean.replace(find, put);
+  let clean = withoutSecrets(text, keep);
+  for (const { label, hint, find } of addresses) {
+    if (hint.test(clean)) clean = clean.replace(find, (found) => (keep.has(found) ? found : `[${label}]`));
   }
   return clean;
 }
 
 const noNames: ReadonlySet<string> = new Set();
-
-/**
- * Matches that are not secrets in a name: ports (`token:8080`) and plain words after a vendor's key prefix
- * (`sk-orders-worker-1`).
- */
-const harmlessName = /^\d{1,5}$|^(?:sk|xapp)-(?!.*[a-z0-9]{16})/i;
-
-/** Replaces each secret in an entity name with a placeholder. Addresses are left unchanged. */
-export function redactName(name: string, placeholderFor: (secret: string) => string): string {
-  return secretPatterns.reduce((clean, { find, put }) => {
-    // If the pattern has a replacement template (`put`), its first capture group is the text before the secret. Keep
-    // that text.
-    const lead = (first: string) => (put === undefined ? '' : first);
-    return clean.replace(find, (found: string, first: string) => {
-      const secret = found.slice(lead(first).length);
-      return harmlessName.test(secret) ? found : lead(first) + placeholderFor(secret);
-    });
-  }, name);
-}
 
 /** Names of the fields that hold free text, in any record type. */
 const freeText: ReadonlySet<string> = new Set([
@@ -80,6 +56,8 @@ const freeText: ReadonlySet<string> = new Set([
   'notSeen',
   'assumptions',
   'undoReason',
+  'error',
+  'note',
 ]);
 
 /** Redacts a record's free text. Returns the same object if it cannot contain a secret. */
@@ -89,15 +67,8 @@ export function redactRecord(record: AgentRecord): AgentRecord {
     : record;
 }
 
-/**
- * A fast prefilter: text can only match a redaction pattern if it contains one of these substrings. Most journal text
- * has none and skips the slower patterns.
- */
-const secretHints =
-  /@|eyJ|:\/\/|::|AKIA|ASIA|AIza|bearer|authorization|passw|pwd|secret|token|key|credential|\d\.\d+\.\d|[0-9a-f]:[0-9a-f]{1,4}:[0-9a-f]{1,4}:|[-_.][\w-]{10}|[\w+/-]{40}/i;
-
 function mayContainSecret(value: unknown, isFreeText: boolean): boolean {
-  if (typeof value === 'string') return isFreeText && secretHints.test(value);
+  if (typeof value === 'string') return isFreeText && redactText(value) !== value;
   if (typeof value !== 'object' || value === null) return false;
   if (Array.isArray(value)) return value.some((item) => mayContainSecret(item, isFreeText));
   for (const key in value) {

@@ -1,4 +1,4 @@
-import { type RedactionPattern, secretPatterns, withoutSecrets } from '../../model/secret-patterns.ts';
+import { withoutSecrets } from '../../model/secret-patterns.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 
 /* Only this many characters of an error text are processed. Engine errors come from user code and can be very long. */
@@ -9,13 +9,9 @@ const readMax = 4_000;
  * Formats an error on one line, without stack frames or secrets. Secrets are redacted before truncation, because a cut
  * secret matches no pattern.
  */
-export function sanitizeErrorLine(
-  text: string,
-  lengthMax = 400,
-  patterns: readonly RedactionPattern[] = secretPatterns,
-): string {
+export function sanitizeErrorLine(text: string, lengthMax = 400): string {
   const messages = text.replace(/\n[ \t]*at .*/g, '').slice(0, readMax);
-  const line = withoutSecrets(messages, patterns).replace(/[\p{Cc}\p{Cf}\s]+/gu, ' ');
+  const line = withoutSecrets(messages).replace(/[\p{Cc}\p{Cf}\s]+/gu, ' ');
   return escapeForDisplay(line.trim(), lengthMax);
 }
 

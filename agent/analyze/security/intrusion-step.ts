@@ -1,9 +1,9 @@
 import type { ConditionType } from '../../../model/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
+import { withoutSecrets } from '../../../model/secret-patterns.ts';
 import type { SecurityCause, SecuritySubject } from '../../../model/security/causes.ts';
 import type { Statement } from '../../../model/statement.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
-import { redactName } from '../../knowledge/redact.ts';
 
 /** Where and when an event happened, and whether it is verified by the kernel or the API server. */
 export interface SecurityEventOrigin {
@@ -50,8 +50,5 @@ export function createSecuritySubject(
 
 /** Redacts, escapes and truncates attacker-controlled names and commands before they are stored or sent in a page. */
 export function sanitizeUntrustedText(text: string, charsMax = 200): string {
-  return escapeForDisplay(
-    redactName(text.slice(0, 10 * charsMax), () => '[secret]'),
-    charsMax,
-  );
+  return escapeForDisplay(withoutSecrets(text.slice(0, 10 * charsMax)), charsMax);
 }

@@ -43,7 +43,10 @@ export async function runDaemonCommand(io: CliIo, _args: readonly string[], opti
 }
 
 async function start(options: Omit<DaemonOptions, 'logger'>, level: 'info' | 'fatal'): Promise<Daemon> {
-  const [{ startDaemon }, { pino }] = await Promise.all([import('../../../daemon/main.ts'), import('pino')]);
+  const [{ startDaemon }, { createLogger }] = await Promise.all([
+    import('../../../daemon/main.ts'),
+    import('../../../daemon/logger.ts'),
+  ]);
   // Limit heap growth. On a host with much memory, V8 would let the heap grow to four times its live size between full
   // collections.
   setFlagsFromString('--heap-growing-percent=100');
@@ -55,7 +58,7 @@ async function start(options: Omit<DaemonOptions, 'logger'>, level: 'info' | 'fa
   const userLanguage = currentDisplayLanguage();
   setLanguage('en');
   try {
-    return await startDaemon({ ...options, logger: pino({ base: null, level }, process.stderr) });
+    return await startDaemon({ ...options, logger: createLogger(level, process.stderr) });
   } catch (error) {
     setLanguage(userLanguage);
     throw toStartupError(options.config, error);

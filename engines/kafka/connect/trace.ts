@@ -1,4 +1,3 @@
-import { type RedactionPattern, secretPatterns } from '../../../model/secret-patterns.ts';
 import { javaExceptionCauseChain, sanitizeErrorLine } from '../../shared/error-text.ts';
 import { connectorFailureCauses } from './failure-causes.ts';
 
@@ -29,16 +28,7 @@ const permanentClass = new RegExp(`^(?:${permanentNames.join('|')})(?:Exception|
 const permanentText =
   /Tolerance exceeded in error handler|authentication failed|Access denied for user|permission denied|violates [\w -]{1,20} constraint/i;
 
-const hide = (find: RegExp): RedactionPattern => ({ label: 'secret', find, put: '$1[secret]' });
-const patterns = [
-  hide(/(Invalid value ).*(?= for configuration \S{0,200}(?:password|secret|token|key|jaas|credential|user\.info))/gi),
-  hide(/(jdbc:oracle:\w{1,10}:[^\s/]{1,128}\/)[^\s@]{1,200}(?=@)/g),
-  ...secretPatterns,
-  hide(/((?:accountkey|sharedaccesskey|secret\.key|user\.info|passphrase)["']?\s*[:=]\s*)[^\s,;]+/gi),
-];
-
 const header = /^(?:[\w$]{1,100}\.){1,20}([A-Z][\w$]{0,100})(?::|$)/;
-const redact = (line: string): string => sanitizeErrorLine(line, 400, patterns);
 
 /**
  * Parses a connector's Java stack trace. The failure counts as permanent if any exception in the cause chain is one
@@ -53,8 +43,8 @@ export function parseConnectorFailure(trace: string): ConnectorFailure {
   return {
     means: causes[0]?.means,
     exception: names.at(-1) ?? null,
-    root: redact(chain.at(-1)!),
-    outer: redact(chain[0]!),
+    root: sanitizeErrorLine(chain.at(-1)!),
+    outer: sanitizeErrorLine(chain[0]!),
     permanent: names.findLast((name) => permanentClass.test(name ?? '')) ?? byText ?? byCause,
   };
 }

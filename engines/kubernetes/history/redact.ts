@@ -1,5 +1,6 @@
 import type { FieldChange } from '../../../model/condition.ts';
-import { configSecretPatterns, secretNamePattern, withoutSecrets } from '../../../model/secret-patterns.ts';
+import { withoutConfigSecrets } from '../../../model/secret-patterns.ts';
+import { isSecretSetting } from '../../../model/secrets/names.ts';
 import { formatKubeFieldPath, isPlainMap, type KubeFieldPathStep } from '../paths.ts';
 import type { KubeFieldDifference } from './diff.ts';
 
@@ -19,8 +20,8 @@ export function redactObjectSecrets(value: unknown, name: string): unknown {
     );
   }
   if (typeof value !== 'string' || value === '' || name === 'image') return value;
-  if (secretNamePattern.test(name) && !referenceFields.has(name)) return hidden;
-  return withoutSecrets(value, configSecretPatterns);
+  if (isSecretSetting(name) && !referenceFields.has(name)) return hidden;
+  return withoutConfigSecrets(value);
 }
 
 /**
@@ -28,7 +29,7 @@ export function redactObjectSecrets(value: unknown, name: string): unknown {
  * redacted.
  */
 const flagOf = (argument: unknown): string | undefined =>
-  typeof argument === 'string' && /^--[\w.-]+$/.test(argument) ? argument : undefined;
+  typeof argument === 'string' && /^-[\w.-]{2,}$/.test(argument) ? argument : undefined;
 
 function nameAt(at: readonly KubeFieldPathStep[]): string {
   const [parent, last] = [at.at(-2), at.at(-1)];

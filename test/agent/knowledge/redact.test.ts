@@ -122,7 +122,7 @@ function leastMs(work: () => void): number {
   return Math.min(...tries);
 }
 
-test.each(['a', 'a1-', 'eyJhbGciOi-', 'a@', '1.'])(
+test.each(['a', 'a1-', 'eyJhbGciOi-', 'a@', '1.', 'token: ', '://a:@'])(
   'redaction time is linear in the length of a word of thousands of "%s"',
   (unit) => {
     const part = unit.repeat(1_000 / unit.length);

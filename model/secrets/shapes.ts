@@ -1,0 +1,121 @@
+import { isPlaceholder, looksLikeSecret, looksRandom } from './values.ts';
+
+/*
+ * Secrets that have no name, and are known by their format or their position. Every repetition is bounded, anchored at
+ * the start of a word or certain to match, so the time is linear.
+ */
+
+interface Shape {
+  /** The first group is the text before the secret, and the rest of the match is the secret. */
+  readonly find: RegExp;
+  readonly label?: 'key' | 'token';
+  readonly when?: (secret: string) => boolean;
+}
+
+export const privateKeyPattern =
+  /()-----BEGIN [A-Z\d ]{0,30}PRIVATE KEY(?: BLOCK)?-----[\s\S]*?(?:-----END [A-Z\d ]{0,30}PRIVATE KEY(?: BLOCK)?-----|$)/g;
+export const jwtPattern = /(?<![\w-])(?=[\w-]+\.[\w-]{4,}\.)([\w-]*?)\beyJ[\w-]{8,}\.[\w-]{4,}\.[\w-]*/g;
+
+const tokenPrefixes =
+  'gh[pousr]_|github_pat_|gl(?:pat|rt|dt|ptt)-|gl(?:sa|c)_|xox[abeoprs]-|xapp-|sk-|[sr]k_(?:live|test)_|whsec_|npm_|' +
+  'hv[sbr]\\.|hf_|gsk_|pplx-|pypi-|dckr_pat_|do[por]_v1_|shp(?:at|ss)_|ya29\\.|GOCSPX-|SG\\.|NRAK-|AGE-SECRET-KEY-|sha256~|dapi';
+
+/** Programs that take a password after a short option or as a plain argument, and what precedes it. */
+const passwordOptions = [
+  ['mysql|mariadb', '-p'],
+  ['mongo|sshpass|login', '-p(?!ass|ort|ath) ?'],
+  ['redis-cli|valkey-cli', '-a '],
+  ['sqlcmd|ipmitool|mosquitto_', '-P ?'],
+  ['ldap', '-w '],
+  ['snmp', '-[cAX] '],
+  ['rabbitmqctl', '(?:add_user|change_password) \\S{1,64} '],
+] as const;
+const argument = String.raw`(?:"[^"\n]{1,200}"|'[^'\n]{1,200}'|[^\s\x60"'-][^\s\x60"']*)`;
+
+/** The shapes of a group are tried only on text that matches its hint, which few lines do. */
+const groups: readonly (readonly [hint: RegExp, ...shapes: Shape[]])[] = [
+  [
+    /-----BEGIN|eyJ|A[KS]IA|AIza|\$\w{1,8}\$/,
+    { find: privateKeyPattern, label: 'key' },
+    { find: jwtPattern, label: 'token' },
+    { find: /()\b(?:A[KS]IA[0-9A-Z]{16}\b|AIza[\w-]{30,})/g, label: 'key' },
+    { find: /()(?<![\w$])\$(?:2[aby]|[156y]|apr1|argon2id?)\$[\w./$=,+]{20,}/g },
+  ],
+  [
+    new RegExp(`\\b(?:${tokenPrefixes})`),
+    {
+      find: new RegExp(`()\\b(?:${tokenPrefixes})[\\w-]{10,}(?:\\.[\\w-]{20,})*`, 'g'),
+      label: 'token',
+      // Short prefixes also begin names, such as `sk-orders-worker` and `npm_config_registry`.
+      when: (token) => /^(?:gh|xox|glpat|.k_)|[a-z\d]{16}/.test(token) || /[A-Z]/.test(token.slice(3)),
+    },
+  ],
+  [
+    /@/,
+    // A password may contain an unescaped `@` or `/`, but a port and a path are none.
+    {
+      find: /(:\/\/)(?!\[)[^\s/:"]{0,200}:(?!\d{1,5}[/,?"]|\[secret\]@)(?:(?!:\/\/)[^\s"@]){1,2000}(?:@[^\s"@/,]{0,100}){0,5}(?=@)/g,
+    },
+    { find: /((?:https?|nats|rediss?):\/\/)[\w.~%-]{8,200}(?=@)/g, when: looksLikeSecret },
+    { find: /((?:^|[\s="'])[\w.-]{1,64}:)\S{1,200}?(?=@(?:tcp|unix)\()/g },
+    { find: /((?:jdbc:oracle:\w{1,10}:|sqlplus (?:-\w )?)[^\s/@]{1,128}\/)[^\s@]{1,200}(?=@)/g },
+  ],
+  [
+    /hook|\/bot\d|[?&]code=/,
+    { find: /(hooks\.slack\.com\/\w{1,20}\/|\/api\/webhooks\/(?=\d)|\/webhookb2\/|\/bot\d{5,16}:)[\w/@-]+/g },
+    { find: /([?&]code=)[\w%./=-]+/g, when: looksLikeSecret },
+  ],
+  [
+    / -[-a-zA-Z]|rabbitmqctl/,
+    ...passwordOptions.map(([programs, option]) => ({
+      find: new RegExp(`(\\b(?:${programs})\\w{0,12}(?: [^\\n|;&]{0,200}?)?? ${option})${argument}`, 'g'),
+    })),
+    { find: /( (?:-u|--(?:proxy-)?user)[ =]?['"]?(?!\d+:|system:)[\w.@-]{1,64}:)(?!\/\/)[^\s`'"]+/g },
+  ],
+  [
+    /bearer|basic|identified|auth |invalid value|비밀번호/i,
+    {
+      find: /((?<!authorization\W{1,9})\bbearer +)[\w.~+/-]{8,}=*/gi,
+      label: 'token',
+      when: (it) => !/^[A-Z]?[a-z]{1,14}\.?$/.test(it),
+    },
+    { find: /(\b(?:(?<![Aa]uthorization\W{1,9})Basic|AUTH(?: PLAIN| LOGIN)?) )[\w+/]{8,}=*/g, when: looksLikeSecret },
+    { find: /(\bidentified (?:with \w{1,40} )?by ['"])[^'"\n]+/gi },
+    { find: /(\bIDENTIFIED BY )(?!PASSWORD )[^\s'";]+/g },
+    {
+      find: /(Invalid value ).{1,1000}?(?= for configuration \S{0,200}(?:password|secret|token|key(?![\w.])|jaas|credential|user\.info))/g,
+    },
+    { find: /(비밀번호[는:]? ?`?)[!#-&(-9;-_a-~][!#-&(-_a-~]*/g },
+  ],
+];
+
+function hide(text: string, { find, label, when }: Shape, isConfig: boolean): string {
+  return text.replace(find, (found: string, lead: string) => {
+    const secret = found.slice(lead.length);
+    return isPlaceholder(secret) || when?.(secret) === false ? found : `${lead}[${(!isConfig && label) || 'secret'}]`;
+  });
+}
+
+const hinted = groups.map(([hint, ...shapes]) => ({ hint, shapes }));
+
+/** Configuration gets only the label `[secret]`, by which readers of a spec recognize a hidden value. */
+export function withoutShapedSecrets(text: string, isConfig: boolean): string {
+  let clean = text;
+  for (const { hint, shapes } of hinted)
+    if (hint.test(clean)) clean = shapes.reduce((left, shape) => hide(left, shape, isConfig), clean);
+  return clean;
+}
+
+const longWord = /(?<![\w+/-])[\w+/-]{24,}={0,2}/g;
+const digestLead = /(?:sha\d{1,3}|md5|h1)[:=]$/i;
+
+/** Hides long random strings, except digests. Hexadecimal is an id in a log, but often a key in configuration. */
+export function withoutRandomStrings(text: string, isConfig: boolean, keep?: ReadonlySet<string>): string {
+  return text.replace(longWord, (word: string, at: number) => {
+    const isRandom = isConfig
+      ? /^[\da-f]{32,}$/.test(word) || looksRandom(word, 18)
+      : word.length >= 32 && /[A-Z]/.test(word) && looksRandom(word, 26);
+    if (!isRandom || keep?.has(word)) return word;
+    return /^sha\d+-/.test(word) || digestLead.test(text.slice(Math.max(0, at - 7), at)) ? word : '[secret]';
+  });
+}

@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { redactText } from '../../../agent/knowledge/redact.ts';
+import { redactionForms } from '../../../bench/redaction/forms.ts';
+import { createLogger } from '../../../daemon/logger.ts';
+import { createSecretPseudonymizer } from '../../../daemon/safe-names.ts';
+import { redactObjectSecrets } from '../../../engines/kubernetes/history/redact.ts';
+import { withoutConfigSecrets } from '../../../model/secret-patterns.ts';
+
+const multiLine = ['- name: DB_PASS\n  value: §', 'token: |\n  a\n  §\nport: 1', '- --password\n- §'];
+const awkward = ['password="a \\" §"', 'password="cut §', 'password=a,b;c&§', '\x1b[36mtoken\x1b[0m=§'];
+
+test.each([...redactionForms('reported'), ...redactionForms('vendors'), ...multiLine, ...awkward])(
+  'the secret in %j is hidden, and a second pass changes nothing',
+  (form) => {
+    for (const redact of [redactText, withoutConfigSecrets]) {
+      const clean = redact(form.replaceAll('§', 'MADEUP42'));
+      expect(clean).not.toContain('MADEUP');
+      expect(redact(clean)).toBe(clean);
+    }
+  },
+);
+
+test.each(redactionForms('ordinary'))('%j is left alone', (line) => {
+  expect(redactText(line)).toBe(line);
+});
+
+test('the fields around a secret survive, also in nested JSON', () => {
+  const body = (password: string) => JSON.stringify({ body: JSON.stringify({ password, user: 'app' }) });
+  expect(redactText(body('a "b" c'))).toBe(body('[secret]'));
+  expect(redactText('db?password=abc&ssl=true refused')).toBe('db?password=[secret]&ssl=true refused');
+});
+
+test('a spec shows the settings that only describe a secret', () => {
+  const shown = { PASSWORD_FILE: '/run/db', TOKEN_TTL: '60', AUTH_URL: 'http://auth:8080/a', secretName: 'db' };
+  expect(redactObjectSecrets({ ...shown, dbPass: 'word' }, '')).toEqual({ ...shown, dbPass: '[secret]' });
+});
+
+test('error prose gets no pseudonym, but a name keeps the one that it is stored under', () => {
+  const text = 'token: no space left';
+  const hidden = createSecretPseudonymizer(Buffer.from('key')).hide({ detail: [text], id: text });
+  expect(hidden).toEqual({ detail: [text], id: expect.stringContaining('secret~') });
+});
+
+test("the agent's own log is redacted in messages and fields", () => {
+  const lines: unknown[] = [];
+  const logger = createLogger('info', { write: (line) => lines.push(JSON.parse(line)) });
+  logger.warn({ problem: { text: 'DB_PASS=word' } }, 'postgres://app:word@db');
+  expect(lines).toMatchObject([{ problem: { text: 'DB_PASS=[secret]' }, msg: 'postgres://[secret]@db' }]);
+});
