@@ -1,5 +1,7 @@
+import { inspect } from 'node:util';
 import { type Context, Hono } from 'hono';
 import { phrase, t } from '../model/messages/language.ts';
+import { withoutSecrets } from '../model/secret-patterns.ts';
 import { type ApiAccessEnv, type ApiAccessRules, apiAccessMiddleware, mcpPath } from './access.ts';
 import { readJsonBody, readRequestBytes, validateBody } from './body.ts';
 import { ConcurrencyLimiter } from './concurrency-limiter.ts';
@@ -147,7 +149,7 @@ async function checkedRequestBody(context: Context, endpoint: ApiEndpoint): Prom
 
 /** Logs an unexpected error in full and returns a generic 500 that leaks no details. */
 function internalError(error: Error): HttpProblem {
-  console.error(error);
+  console.error(withoutSecrets(inspect(error)));
   return new HttpProblem(500, 'FAILED', phrase('the request failed inside Homeostat'), {
     hint: phrase('see the log of the daemon'),
   });

@@ -1,6 +1,7 @@
 import type { EntityKey, EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { LogLine } from '../../model/observation.ts';
+import { withoutSecrets } from '../../model/secret-patterns.ts';
 import { hourMs } from '../../model/time.ts';
 import { isSuspectedPromptInjection } from './logs/prompt-injection.ts';
 import { defaultTemplateMinerSettings, TemplateMiner } from './logs/template-miner.ts';
@@ -86,14 +87,17 @@ export class LogWindow {
 
   /** An entity's last lines, oldest first. They are untrusted: shown to operators, never used for decisions. */
   lastLines(entity: EntityRef): readonly string[] {
-    return this.#last.get(entityKey(entity)) ?? [];
+    // A secret that is cut in two would not be recognized later, so more is kept than is shown.
+    const shown = (line: string) =>
+      line.length > lastLineLength ? withoutSecrets(line).slice(0, lastLineLength) : line;
+    return this.#last.get(entityKey(entity))?.map(shown) ?? [];
   }
 
   #keepLast(owner: EntityKey, text: string): void {
     if (this.#last.size >= maxEntities && !this.#last.has(owner)) this.#last.clear();
     const lines = this.#last.get(owner) ?? [];
     this.#last.set(owner, lines);
-    lines.push(text.slice(0, lastLineLength));
+    lines.push(text.slice(0, 2 * lastLineLength));
     if (lines.length > lastLinesMax) lines.shift();
   }
 

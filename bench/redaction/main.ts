@@ -45,7 +45,9 @@ export function redactionRows(dataRoot?: string, redact: (text: string) => strin
   const plant = (form: string) => Array.from({ length: plantsPerForm }, (_, index) => isHidden(form, index));
   const isChanged = (line: string) => /\[(?:secret|token|key)\]/.test(redact(line)) && redact(line) !== line;
   return [
-    ...['reported', 'vendors'].map((list) => share(`hidden, ${list}`, redactionForms(list).flatMap(plant), 95)),
+    ...['reported', 'vendors', 'openstack'].map((list) =>
+      share(`hidden, ${list}`, redactionForms(list).flatMap(plant), 95),
+    ),
     ...Object.entries(logs).map(([name, own]) => share(`lines changed, ${name}`, own.map(isChanged), 0.1)),
   ];
 }

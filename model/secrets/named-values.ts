@@ -122,6 +122,8 @@ function settingLength({ name, before, link, mark }: Field, rest: string): numbe
   const isSet = link === 'assignment' || (link === 'space' && /(?:^|\n)[ \t]*$/.test(before));
   // `//auth:8080` is an address.
   if (!isSet || /(?:\/\/|@|\[)$/.test(before) || !isSecretSetting(name)) return 0;
+  // In `key="ApiKey" value="..."`, the secret is found by the name that follows.
+  if (name === 'key' && /^[\w.:-]{1,100}["'],? ?["']?value\b/.test(rest)) return 0;
   const read = (text: string) => (mark === undefined ? upTo(text, ends.line) : quotedValue(text, mark));
   return isPlaceholder(read(rest.slice(0, judgedCharsMax))) ? 0 : read(rest).length;
 }

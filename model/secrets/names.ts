@@ -5,7 +5,8 @@
 export type Secrecy = 'password' | 'secret' | 'likely' | 'possible' | 'none';
 
 /** Every name whose secrecy is not `none` contains one of these. */
-export const secretStems = 'pass|pw|psk|secret|token|key|cred|auth|cookie|sig|salt|pepper|sess|jwt|hmac|user\\.info';
+export const secretStems =
+  'pass|pw|psw|psk|secret|token|key|cred|auth|cookie|sig|salt|pepper|sess|jwt|hmac|user\\.info';
 
 const lastWordOf = (words: string) => new RegExp(`_(?:${words})$`);
 
@@ -15,15 +16,18 @@ const describing = lastWordOf(
     'method|mechanism|provider|class|algorithm|format|encoding|encryption|policy|enabled|disabled|required|ttl|' +
     'timeout|expiry|expiration|lifetime|interval|seconds|ms|at|length|size|count|limit|version|issuer|audience|' +
     'user|username|arn|error|exception|failed|stdin|(?:de)?serializer|converter|' +
-    '(?:existing|pull|tls)_secrets?|(?:public|partition|sort|foreign|cache|topology|idempotency|object|row)_key',
+    '(?:existing|pull|tls)_secrets?|(?:public|partition|sort|foreign|cache|topology|idempotency|object|row|get)_?key',
 );
 
 const levels: readonly (readonly [Secrecy, RegExp])[] = [
-  ['password', /(?:pass_?(?:w(?:or)?d|phrase|code)|pwd|._pass|_(?:root|bind)?pw|masterauth)$/],
+  ['password', /(?:pass_?(?:w(?:or)?d|phrase|code)|pwd|pswd?|._pass|_(?:root|bind)?pw|masterauth)$/],
   ['password', /(?:store|key|require|ssh|db|smtp|admin|user|root|bind)pass$|_pass(?:in|out)$|_user_info$/],
-  ['secret', /(?:secret|token|credentials?|authorization|cookie|_psk|_secret_id|_key_(?:base|data))$|_(?:account_key|password)_/],
+  [
+    'secret',
+    /(?:secret|token|credentials?|authorization|cookie|_psk|_secret_id|_key_(?:base|data))$|_(?:account_key|password)_/,
+  ],
   ['secret', /(?:api|access|secret|private|account|signing|licen[cs]e|encryption|master|shared|auth|app)_?key$/],
-  ['likely', /passw(?:or)?d|_(?:secrets?|token|api_?keys?)(?:_|$)|._key$|(?:jsession|phpsess)id$/],
+  ['likely', /passw(?:or)?d|_(?:secrets?|token|api_?keys?)(?:_|$)|..key$|(?:jsession|phpsess)id$/],
   ['likely', lastWordOf('pass|auth|creds|sig|signature|salt|pepper|jwt|hmac')],
   ['possible', lastWordOf('keys?|tokens|session|session_?id')],
 ];

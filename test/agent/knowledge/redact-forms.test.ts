@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
 import { redactText } from '../../../agent/knowledge/redact.ts';
+import { LogWindow } from '../../../agent/monitor/log-window.ts';
 import { redactionForms } from '../../../bench/redaction/forms.ts';
 import { createLogger } from '../../../daemon/logger.ts';
 import { createSecretPseudonymizer } from '../../../daemon/safe-names.ts';
 import { redactObjectSecrets } from '../../../engines/kubernetes/history/redact.ts';
+import type { LogLine } from '../../../model/observation.ts';
 import { withoutConfigSecrets } from '../../../model/secret-patterns.ts';
 
 const multiLine = ['- name: DB_PASS\n  value: §', 'token: |\n  a\n  §\nport: 1', '- --password\n- §'];
@@ -46,4 +48,11 @@ test("the agent's own log is redacted in messages and fields", () => {
   const logger = createLogger('info', { write: (line) => lines.push(JSON.parse(line)) });
   logger.warn({ problem: { text: 'DB_PASS=word' } }, 'postgres://app:word@db');
   expect(lines).toMatchObject([{ problem: { text: 'DB_PASS=[secret]' }, msg: 'postgres://[secret]@db' }]);
+});
+
+test('a password at the point where a kept log line is cut is hidden', () => {
+  const window = new LogWindow();
+  const entity = { kind: 'instance', id: 'web-1' } as const;
+  window.observe({ entity, text: `${'x '.repeat(89)}postgres://app:MADEUP42@db` } as LogLine, 0);
+  expect(window.lastLines(entity)).toEqual([expect.stringMatching(/\[secret\]@db$/)]);
 });
