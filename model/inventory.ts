@@ -51,6 +51,8 @@ export interface ClusterNode extends NodeStateFacts {
   readonly state: 'ready' | 'not-ready' | 'parked' | 'unknown';
   /** The node's state is `unknown` only because the agent cannot connect to it. Such a node does not count as down. */
   readonly isUnreachable?: true;
+  /** The node is not ready only because it is being added or removed. Its engine limits how long that may take. */
+  readonly transition?: 'joining' | 'leaving';
   readonly cordoned: boolean;
   readonly cpuCores: number;
   readonly memoryBytes: number;
@@ -181,6 +183,8 @@ export interface Instance extends InstanceStateFacts {
   readonly volumes?: readonly Volume[];
   /** The result of the engine's health check; null if there is none. */
   readonly ready: boolean | null;
+  /** The instance is not meant to be ready: it is a standby, or a daemon on a node that joins or leaves. */
+  readonly unreadyByDesign?: true;
   /**
    * An opaque value that changes when the instance is recreated or its spec changes. Such a change invalidates plans
    * for the instance.

@@ -8,6 +8,8 @@ export type EarlyWarning = { readonly about: string } & (
   | { readonly kind: 'blocks-drains'; readonly healthy: number }
   | { readonly kind: 'not-renewed' | 'not-run'; readonly atMs: number }
   | { readonly kind: 'unusable'; readonly detail: string }
+  /** A finding of this condition type that is too uncertain for an incident. */
+  | { readonly kind: 'unconfirmed'; readonly type: string; readonly detail: string }
 );
 
 /** The usage ratio at which a `nearly-used` warning is raised. */

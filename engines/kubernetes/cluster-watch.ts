@@ -250,6 +250,7 @@ export class KubeClusterWatch {
       kubeletError === null ? [] : [{ kind: 'unusable', about: 'kubelet metrics', detail: kubeletError } as const];
     const warnings = [
       ...seen.warnings!,
+      ...this.#diagnostician.warnings,
       ...kubeletWarnings,
       ...(this.#options.isNarrowed ? [narrowedTo(this.#options.namespaces)] : []),
     ];

@@ -5,6 +5,7 @@ import type { TopologyEdge } from '../../model/topology-edge.ts';
 import { fieldAuthorOf } from './change-events.ts';
 import type { KubeObjects, SyncedKubeObjects } from './cluster-cache.ts';
 import { kubeServiceDependencyEdges } from './dependencies.ts';
+import { nodeTransitionsOf } from './node-transitions.ts';
 import {
   homeostatAnnotationListOf,
   homeostatAnnotationOf,
@@ -26,6 +27,7 @@ import { parseQuantity } from './quantity.ts';
 import { startupAllowancesMs } from './startup.ts';
 import { withStateFacts } from './state/state-facts.ts';
 import { teamDomainsFromNamespaces } from './teams.ts';
+import { asUnreadyByDesign, podsUnreadyByDesign, withoutExpectedShortfall } from './unready-by-design.ts';
 import { disruptionVetoesOf } from './vetoes.ts';
 import { type ClusterMeasurements, clusterWarningsOf } from './warnings.ts';
 import { kubeWorkloadsOf, rolloutStateOf, workloadControllerResources } from './workloads.ts';
@@ -47,22 +49,34 @@ export function toKubernetesInventory(
     members,
     controllers.filter((one) => rolloutStateOf(one, false) === 'rolling').map(kubeIdOf),
   );
+  const transitions = nodeTransitionsOf(cluster, nowMs);
+  const excused = podsUnreadyByDesign(cluster, transitions, nowMs);
   const instances = members.map((member) => {
     const { pod, workloadId } = member;
     const lastEvent = lastEvents.get(pod.metadata.uid) ?? null;
     const volumes = volumesOf(cluster, pod, measured);
     if (lastEvent === null && volumes.length === 0 && isConditionTrue(pod.status.conditions, 'Ready'))
       return readyInstance(member);
-    return podToInstance(pod, { ...member, lastEvent, volumes, startAllowedMs: allowances.get(workloadId)!, nowMs });
+    const instance = podToInstance(pod, {
+      ...member,
+      lastEvent,
+      volumes,
+      startAllowedMs: allowances.get(workloadId)!,
+      nowMs,
+    });
+    return excused.has(pod.metadata.uid) ? asUnreadyByDesign(instance) : instance;
   });
+  const byWorkload = Map.groupBy(excused.size + transitions.size > 0 ? instances : [], ({ workloadId }) => workloadId);
   const { domains, validationWarnings } = teamDomainsFromNamespaces(cluster.all('namespaces'));
   const zones = new Map(nodes.map((node) => [zoneOf(node), siteOf(node)]));
   return {
     sites: [...new Set(zones.values())].map((id) => ({ id, kind: 'core' })),
     zones: [...zones].map(([id, siteId]) => ({ id, siteId })),
     ...withStateFacts(cluster, members, {
-      nodes: nodes.map(toNode),
-      workloads: kubeWorkloadsOf(cluster, members, instances),
+      nodes: nodes.map((node) => toNode(node, transitions.get(node.metadata.name))),
+      workloads: kubeWorkloadsOf(cluster, members, instances).map((one) =>
+        withoutExpectedShortfall(one, byWorkload.get(one.id) ?? [], transitions),
+      ),
       instances,
     }),
     jobs: lastRuns(cluster.all('jobs')).map(toJob),
@@ -121,7 +135,7 @@ const pressures = [
 const zoneOf = ({ metadata }: NodeObject): string => metadata.labels?.[zoneKey] ?? 'default';
 const siteOf = ({ metadata }: NodeObject): string => metadata.labels?.[regionKey] ?? 'default';
 
-function toNode(node: NodeObject): ClusterNode {
+function toNode(node: NodeObject, transition: ClusterNode['transition']): ClusterNode {
   const { metadata, spec, status } = node;
   const ready = status.conditions?.find(({ type }) => type === 'Ready')?.status;
   const shortOf = pressures.flatMap(([type, what]) => (isConditionTrue(status.conditions, type) ? what : []));
@@ -129,6 +143,7 @@ function toNode(node: NodeObject): ClusterNode {
     id: metadata.name,
     zoneId: zoneOf(node),
     state: ready === 'True' ? 'ready' : 'not-ready',
+    ...(transition && { transition }),
     ...(shortOf.length > 0 && { shortOf }),
     cordoned: spec.unschedulable ?? false,
     ...(spec.unschedulable && fieldAuthorOf(node, 'unschedulable').tool !== undefined && { cordonedByOperator: true }),

@@ -1,5 +1,7 @@
 import type { ClusterScanContext, ClusterScanResult } from '../../agent/integration.ts';
 import { t } from '../../model/messages/language.ts';
+import { renderStatement } from '../../model/messages/render-statement.ts';
+import { statement } from '../../model/statement.ts';
 import { connectToKubernetes, type KubeClusterAccess } from '../shared/kube-connect.ts';
 import { KubeClusterCache } from './cluster-cache.ts';
 import { KubeDiagnostician } from './diagnosis/diagnostician.ts';
@@ -54,5 +56,7 @@ export async function scanKubernetes(
     ...(unread === 0 ? [] : [t`${unread} container logs were not read, to stay within the budget.`]),
     ...(customError ? [t`Custom resources were not checked: ${customError}`] : []),
   ];
-  return { conditions: diagnostician.conditions(), notes };
+  const conditions = diagnostician.conditions();
+  const warnings = diagnostician.warnings.map((warning) => renderStatement(statement('warning', { warning })));
+  return { conditions, notes: [...warnings, ...notes] };
 }

@@ -18,7 +18,12 @@ import type { KnativeRoute, ScaledObject } from './serverless/resources.ts';
 import { probeStartupAllowanceMs } from './startup.ts';
 import { summarizePodTemplate, templateHostDigests } from './templates.ts';
 
-const podAnnotations = [...Object.keys(podProtectionAnnotations), 'homeostat.dev/idempotent'];
+const podAnnotations = [
+  ...Object.keys(podProtectionAnnotations),
+  'homeostat.dev/idempotent',
+  'homeostat.dev/standby',
+  'homeostat.dev/dismiss',
+];
 
 /**
  * Reduces an object to the fields that the agent reads: a 10 KB pod shrinks to about 1 KB. Container environment

@@ -18,7 +18,7 @@ const flapChanges = 3;
 
 export function findNodesDown(context: AnalysisContext): Finding[] {
   return context.inventory.nodes.flatMap((node): Finding[] => {
-    if (node.isUnreachable || (node.state !== 'not-ready' && node.state !== 'unknown')) return [];
+    if (node.isUnreachable || node.transition || (node.state !== 'not-ready' && node.state !== 'unknown')) return [];
     const instances = context.topology.instancesOfNode.get(node.id)?.length ?? 0;
     const explanation = statement(node.state === 'unknown' ? 'node-unseen' : 'node-not-ready', { instances });
     const entity = { kind: 'node', id: node.id } as const;

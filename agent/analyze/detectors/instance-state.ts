@@ -48,7 +48,8 @@ export function findInstanceStates(context: AnalysisContext, known: KnownInstanc
  */
 const unhealthyOf = memoizeWeak((instances: readonly Instance[]) =>
   onlyRuntimeManaged(instances).filter(
-    ({ state, networkAttached, ready }) => state !== 'running' || !networkAttached || ready === false,
+    ({ state, networkAttached, ready, unreadyByDesign }) =>
+      !unreadyByDesign && (state !== 'running' || !networkAttached || ready === false),
   ),
 );
 

@@ -1,4 +1,5 @@
 import { minuteMs, secondMs } from '../../../model/time.ts';
+import { type NodeTransitions, nodeTransitionsOf } from '../node-transitions.ts';
 import {
   type ContainerStatus,
   isConditionTrue,
@@ -7,6 +8,7 @@ import {
   statusConditionOf,
 } from '../objects.ts';
 import { startupAllowancesMs } from '../startup.ts';
+import { podsUnreadyByDesign } from '../unready-by-design.ts';
 import { firstValueAtFieldPath } from './field-paths.ts';
 import type { DiagnosisGraph } from './graph.ts';
 import {
@@ -74,12 +76,21 @@ export function failingContainer(graph: DiagnosisGraph, pod: Pod): ContainerStat
   );
 }
 
+export const nodesInTransition = (graph: DiagnosisGraph): NodeTransitions =>
+  graph.once('node transitions', () => nodeTransitionsOf(graph.snapshot.objects, graph.nowMs));
+
+const isUnreadyByDesign = (graph: DiagnosisGraph, { metadata }: Pod): boolean =>
+  graph
+    .once('unready by design', () => podsUnreadyByDesign(graph.snapshot.objects, nodesInTransition(graph), graph.nowMs))
+    .has(metadata.uid);
+
 function isOverdue(graph: DiagnosisGraph, workload: DiagnosedWorkload, pod: Pod): boolean {
   const { conditions } = pod.status;
   const all = containerStatusesOf(pod);
   const crashing = all.filter((one) => isCrashing(graph, pod, one));
   if (crashing.some((one) => one.restartCount >= (lastTerminationOf(one)?.reason === 'OOMKilled' ? 2 : 4))) return true;
   if (isConditionTrue(conditions, 'Ready')) return crashing.some(({ restartCount }) => restartCount >= 3);
+  if (crashing.length === 0 && isUnreadyByDesign(graph, pod)) return false;
   const ageMs = graph.ageMs(pod.metadata.creationTimestamp);
   if (pod.spec.nodeName === undefined) {
     if (isIntentionallyPending(pod)) return false;

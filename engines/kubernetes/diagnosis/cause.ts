@@ -39,6 +39,8 @@ export interface KubeCause extends Pick<Condition, 'object' | 'reason' | 'summar
   readonly field?: Condition['field'];
   readonly fix?: KubeFix | undefined;
   readonly suspected?: true | undefined;
+  /** A guess, or nothing new: it is listed as a warning, and opens no incident. */
+  readonly isWarning?: true;
   readonly severity?: Condition['severity'];
   /**
    * The entity to report the fault on. Defaults to the affected workload, or to the faulty object if no workload is

@@ -1,8 +1,8 @@
 import { KubeApiError, type KubernetesApi } from '../../shared/kube-api.ts';
 import { apiGroupOfVersion, kubeApiPath, kubeCollections } from '../collections.ts';
 import { firstValueAtFieldPath } from './field-paths.ts';
+import { toCachedCustomResource } from './health/cached-status.ts';
 import type { KubeCustomResource } from './snapshot.ts';
-import { statusConditionsOf } from './statuses.ts';
 
 interface Resource {
   readonly name: string;
@@ -59,7 +59,7 @@ export class CustomResourceReader {
         };
         this.#byPath.set(
           path,
-          items.map((one) => statusPart(kind, one)),
+          items.map((one) => toCachedCustomResource({ ...one, kind: kind.kind, apiVersion: kind.apiVersion })),
         );
       } catch (error) {
         if (!(error instanceof KubeApiError) || (error.status !== 403 && error.status !== 404)) return;
@@ -104,24 +104,4 @@ async function forEachConcurrently<Item>(items: readonly Item[], work: (item: It
     for (const item of rest) await work(item);
   };
   await Promise.all(Array.from({ length: limits.atOnce }, worker));
-}
-
-/**
- * Reduces a custom resource to its status and the fields that show whether it is paused. The rest of the spec is not
- * cached, because it may contain anything.
- */
-function statusPart({ kind, apiVersion }: Kind, object: KubeCustomResource): KubeCustomResource {
-  const { managedFields: _, annotations = {}, ...metadata } = object.metadata;
-  const some = (from: unknown, pattern: RegExp) =>
-    Object.fromEntries(Object.entries(from ?? {}).filter(([key]) => pattern.test(key)));
-  return {
-    kind,
-    apiVersion,
-    metadata: { ...metadata, annotations: some(annotations, /paused|hibernation/) as Record<string, string> },
-    spec: some(object.spec, /^(suspend|paused|replicas)$/),
-    status: {
-      ...some(object.status, /^(phase|state|health|message|reason|error|finishedAt|completionTimestamp)$/),
-      conditions: statusConditionsOf(object),
-    },
-  };
 }

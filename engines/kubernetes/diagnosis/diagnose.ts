@@ -1,8 +1,10 @@
 import type { Condition } from '../../../model/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
+import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { templated } from '../../../model/statement.ts';
+import type { EarlyWarning } from '../../../model/warning.ts';
 import { kubeCollectionNames, kubeCollections } from '../collections.ts';
-import { type HorizontalPodAutoscaler, objectRefOf } from '../objects.ts';
+import { type HorizontalPodAutoscaler, homeostatAnnotationListOf, objectRefOf } from '../objects.ts';
 import { gateAdvice } from './advice/gate.ts';
 import { diagnoseHorizontalPodAutoscaler } from './autoscalers.ts';
 import { workloadSeverityOf } from './availability.ts';
@@ -17,6 +19,7 @@ import {
 } from './cause.ts';
 import { changePrecedingFault } from './changes.ts';
 import type { DiagnosisGraph } from './graph.ts';
+import { diagnoseCustomResources } from './health/custom-health.ts';
 import { diagnoseUnreachableBackend, serviceRoutingResources } from './routes.ts';
 import { diagnoseKubeService } from './services.ts';
 import type { CachedKubeObject, DiagnosedService } from './shapes.ts';
@@ -48,16 +51,11 @@ interface Found {
  * not exist yet.
  */
 const settledAfterMs = 30_000;
-const limits = { conditions: 500, evidence: 10 } as const;
+const limits = { conditions: 500, warnings: 50, evidence: 10 } as const;
 
 /** Every fault in the cluster with its explanation, most severe first. Each faulty object yields one condition. */
 export function diagnoseKubernetes(graph: DiagnosisGraph): Condition[] {
-  const found: Found[] = [
-    ...[...graph.workloads.values()].flatMap((workload) =>
-      diagnoseKubeWorkload(graph, workload).map((cause) => ({ cause, workload })),
-    ),
-    ...objectCauses(graph).map((cause) => ({ cause })),
-  ];
+  const found = allFound(graph).filter(({ cause }) => !cause.isWarning);
   const byObject = Map.groupBy(found, ({ cause }) => idOfObjectRef(cause.object));
   const declared = declaredConditions(graph);
   const conditions = [...byObject]
@@ -69,6 +67,33 @@ export function diagnoseKubernetes(graph: DiagnosisGraph): Condition[] {
   return [...declared, ...userLogConditions(graph), ...conditions]
     .sort((a, b) => (a.severity ?? 3) - (b.severity ?? 3) || (a.key < b.key ? -1 : 1))
     .slice(0, limits.conditions);
+}
+
+function allFound(graph: DiagnosisGraph): Found[] {
+  return graph.once('found', () => [
+    ...[...graph.workloads.values()].flatMap((workload) =>
+      diagnoseKubeWorkload(graph, workload).map((cause) => ({ cause, workload })),
+    ),
+    ...objectCauses(graph).map((cause) => ({ cause })),
+  ]);
+}
+
+/** Guesses and steady log errors, except those that the object's `homeostat.dev/dismiss` lists. */
+export function kubeDiagnosisWarnings(graph: DiagnosisGraph): EarlyWarning[] {
+  const custom = new Map(graph.snapshot.custom.map((one) => [idOfObjectRef(objectRefOf(one.kind, one)), one]));
+  const isDismissed = ({ object, type }: KubeCause) => {
+    const found = custom.get(idOfObjectRef(object)) ?? graph.find(object);
+    return found !== undefined && homeostatAnnotationListOf(found, 'dismiss').includes(type);
+  };
+  return allFound(graph)
+    .filter(({ cause }) => cause.isWarning && !isDismissed(cause))
+    .slice(0, limits.warnings)
+    .map(({ cause }) => ({
+      kind: 'unconfirmed',
+      about: formatObjectRef(cause.object),
+      type: cause.type,
+      detail: renderStatement(cause.summary),
+    }));
 }
 
 function objectCauses(graph: DiagnosisGraph): KubeCause[] {
@@ -89,9 +114,6 @@ function objectCauses(graph: DiagnosisGraph): KubeCause[] {
         .filter(isDue)
         .map((one) => rule(graph, objectRefOf(kubeCollections[name].kind, one), one)),
     );
-  const custom = graph.snapshot.custom.flatMap((one) =>
-    [diagnoseStuckDeletion, diagnoseFailingStatus].map((rule) => rule(graph, objectRefOf(one.kind, one), one)),
-  );
   return [
     ...each(serviceRoutingResources, diagnoseUnreachableBackend),
     ...graph
@@ -107,7 +129,8 @@ function objectCauses(graph: DiagnosisGraph): KubeCause[] {
       ['nodes', 'apiservices', 'certificates', 'gateways', 'httproutes', 'grpcroutes', 'strimzipodsets'],
       diagnoseFailingStatus,
     ),
-    ...custom,
+    ...graph.snapshot.custom.map((one) => diagnoseStuckDeletion(graph, objectRefOf(one.kind, one), one)),
+    ...diagnoseCustomResources(graph),
     ...diagnoseRepeatedWarningEvents(graph).filter(({ object }) => !isLeaving(object.namespace)),
   ].filter((one) => one !== null);
 }

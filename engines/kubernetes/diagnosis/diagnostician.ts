@@ -1,11 +1,12 @@
 import type { Clock } from '../../../agent/ports.ts';
 import type { Condition, StatusCause } from '../../../model/condition.ts';
 import type { LogCause } from '../../../model/user-cause.ts';
+import type { EarlyWarning } from '../../../model/warning.ts';
 import type { KubernetesApi } from '../../shared/kube-api.ts';
 import type { SyncedKubeObjects } from '../cluster-cache.ts';
 import type { KubeChangeHistory } from '../history/change-history.ts';
 import { CustomResourceReader } from './custom-resources.ts';
-import { diagnoseKubernetes } from './diagnose.ts';
+import { diagnoseKubernetes, kubeDiagnosisWarnings } from './diagnose.ts';
 import { DiagnosisGraph } from './graph.ts';
 import { ContainerLogReader } from './log-reader.ts';
 import { dueLogRequests } from './log-requests.ts';
@@ -30,6 +31,8 @@ export class KubeDiagnostician {
   readonly #objects: SyncedKubeObjects;
   readonly #custom: CustomResourceReader;
   readonly logs: ContainerLogReader;
+  /** The warnings that the last call of `conditions` found. */
+  warnings: readonly EarlyWarning[] = [];
 
   constructor(objects: SyncedKubeObjects, options: KubeDiagnosticianOptions) {
     this.#options = options;
@@ -55,7 +58,9 @@ export class KubeDiagnostician {
   }
 
   conditions(): Condition[] {
-    return diagnoseKubernetes(this.#graph());
+    const graph = this.#graph();
+    this.warnings = kubeDiagnosisWarnings(graph);
+    return diagnoseKubernetes(graph);
   }
 
   #graph(): DiagnosisGraph {

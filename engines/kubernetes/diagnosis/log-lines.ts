@@ -2,7 +2,8 @@ import { withoutSecrets } from '../../../model/secret-patterns.ts';
 import type { LogCause } from '../../../model/user-cause.ts';
 import { errorSignatureOf } from './error-signatures.ts';
 import { truncateMiddle } from './field-paths.ts';
-import type { ContainerLogRequest, LogExcerpt, LogExcerptLine } from './snapshot.ts';
+import { withoutClientNoise } from './log-noise.ts';
+import type { ContainerLogRequest, LogExcerpt, LogExcerptLine, LogOpening } from './snapshot.ts';
 
 const levelField = /\b(?:level|severity|lvl|levelname)\\?"?\s*[=:]\s*\\?"?(\w+)/i;
 const levelWord =
@@ -33,15 +34,10 @@ function isError(text: string, recovers: boolean): boolean {
 const holdsAll = (text: string, parts: readonly string[]): boolean =>
   parts.every((part) => text.toLowerCase().includes(part.toLowerCase()));
 
+const openingMs = 60_000;
 const limits = { errors: 30, last: 4, lineLength: 320, scannedLength: 2_000 } as const;
 
-/** @param text lines that each start with their RFC 3339 timestamp, as the kubelet returns them */
-export function logExcerptOf(
-  request: ContainerLogRequest,
-  text: string,
-  readAtMs: number,
-  causes: readonly LogCause[] = [],
-): LogExcerpt {
+function parseLog(text: string, isFailing: boolean) {
   const lines = text.split('\n').flatMap((line) => {
     const [, time = '', rest = ''] = /^(\d{4}-\S+) (.*)/.exec(line.slice(0, limits.scannedLength)) ?? [];
     // biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes start with ESC
@@ -51,12 +47,43 @@ export function logExcerptOf(
   const recovers =
     lines.filter((line) => recovered.test(line.text) && /retr|attempt|again|recover|reconnect/i.test(line.text))
       .length > 1;
-  const allErrors = lines.filter((line) => isError(line.text, recovers));
+  const relevant = isFailing ? lines : withoutClientNoise(lines, (line) => levelOf(line) === 'error');
+  const allErrors = relevant.filter((line) => isError(line.text, recovers));
+  return { lines, allErrors };
+}
+
+const shown = ({ atMs, text }: LogExcerptLine) => ({
+  atMs,
+  text: truncateMiddle(withoutSecrets(text), limits.lineLength),
+});
+
+export const logTemplateOf = (text: string): string => text.replace(/[0-9a-f-]*\d[0-9a-f-]*/gi, '#');
+
+export const meanGapMs = (lines: readonly LogExcerptLine[]): number =>
+  lines.length < 2 ? openingMs : (lines.at(-1)!.atMs - lines[0]!.atMs) / (lines.length - 1);
+
+/** @param text the beginning of a log */
+export function logOpeningOf(text: string): LogOpening | undefined {
+  const { lines, allErrors } = parseLog(text, false);
+  const atMs = lines[0]?.atMs;
+  if (atMs === undefined) return undefined;
+  const errors = allErrors.filter((line) => line.atMs - atMs <= openingMs);
+  const templates = [...new Set(errors.map((line) => logTemplateOf(shown(line).text)))].slice(0, limits.errors);
+  // Errors that stopped within the first minute belong to the start, and are no baseline for later ones.
+  const spanMs = Math.min(lines.at(-1)!.atMs - atMs, openingMs);
+  const hasStopped = lines.at(-1)!.atMs - (allErrors.at(-1)?.atMs ?? atMs) > 2 * openingMs;
+  return structuredClone({ atMs, templates: hasStopped ? [] : templates, gapMs: spanMs / Math.max(errors.length, 1) });
+}
+
+/** @param text lines that each start with their RFC 3339 timestamp, as the kubelet returns them */
+export function logExcerptOf(
+  request: ContainerLogRequest,
+  text: string,
+  readAtMs: number,
+  causes: readonly LogCause[] = [],
+): LogExcerpt {
+  const { lines, allErrors } = parseLog(text, request.isFailing);
   const errors = allErrors.slice(-limits.errors);
-  const shown = ({ atMs, text }: LogExcerptLine) => ({
-    atMs,
-    text: truncateMiddle(withoutSecrets(text), limits.lineLength),
-  });
   const listening = lines.findLast((line) => /\b(listen\w*|serving|bound|started) .*\d{2}/i.test(line.text));
   // Clone the excerpt, because its string slices would keep the whole response alive.
   return structuredClone({
@@ -79,16 +106,14 @@ export function logExcerptOf(
 
 /** The newest line of each log template (lines that differ only in numbers), newest last. */
 export function distinctLogLines(lines: readonly LogExcerptLine[], countMax: number): string[] {
-  const kinds = new Map(lines.map(({ text }) => [text.replace(/[0-9a-f-]*\d[0-9a-f-]*/gi, '#'), text]));
+  const kinds = new Map(lines.map(({ text }) => [logTemplateOf(text), text]));
   return [...kinds.values()].slice(-countMax);
 }
 
 /** Whether the errors continued at their previous rate until the log was read. */
 export function hasOngoingErrors({ errors, readAtMs }: LogExcerpt): boolean {
   if (errors.length < 2) return false;
-  const [firstAtMs, lastAtMs] = [errors[0]!.atMs, errors.at(-1)!.atMs];
-  const gapMs = (lastAtMs - firstAtMs) / (errors.length - 1);
-  return readAtMs - lastAtMs < Math.min(Math.max(20_000, 3 * gapMs), 180_000);
+  return readAtMs - errors.at(-1)!.atMs < Math.min(Math.max(20_000, 3 * meanGapMs(errors)), 180_000);
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { LogCause } from '../../../model/user-cause.ts';
 import { KubeApiError, type KubernetesApi } from '../../shared/kube-api.ts';
 import { kubeCollectionPath } from '../collections.ts';
-import { hasOngoingErrors, logExcerptOf } from './log-lines.ts';
+import { hasOngoingErrors, hasPersistentErrors, logExcerptOf, logOpeningOf } from './log-lines.ts';
 import type { ContainerLogRequest, LogExcerpt } from './snapshot.ts';
 
 const limits = { lines: 100, bytes: 131_072, excerptsPerWorkload: 8, keptMs: 3_600_000, answerMs: 5_000 } as const;
@@ -38,7 +38,8 @@ export class ContainerLogReader {
       while (sent < requests.length && !signal.aborted) {
         const request = requests[sent++]!;
         const text = await this.#text(request, signal);
-        this.#storeExcerpt(request, text, nowMs());
+        const excerpt = this.#excerptOf(request, text, nowMs());
+        this.#store({ ...excerpt, opening: await this.#openingOf(excerpt, signal) });
       }
     };
     await Promise.all(Array.from({ length: atOnce }, work));
@@ -47,9 +48,24 @@ export class ContainerLogReader {
     return sent;
   }
 
+  /**
+   * Reads the beginning of a log once its errors persist. A pod inherits that of the pod before it, so that a
+   * replacement does not turn new errors into ones that were always there.
+   */
+  async #openingOf(excerpt: LogExcerpt, signal: AbortSignal): Promise<LogExcerpt['opening']> {
+    const known = this.of(excerpt.owner).find((one) => one.container === excerpt.container && one.opening)?.opening;
+    if (known || excerpt.isFailing || !hasPersistentErrors(excerpt)) return known;
+    return logOpeningOf((await this.#text(excerpt, signal, 'head')) ?? '');
+  }
+
   /** Null if the log cannot be read: the pod may be gone, or its node unreachable. */
-  #text({ namespace, pod, container, previous }: ContainerLogRequest, signal: AbortSignal): Promise<string | null> {
-    const query = `container=${encodeURIComponent(container)}&previous=${previous}&timestamps=true&tailLines=${limits.lines}&limitBytes=${limits.bytes}`;
+  #text(
+    { namespace, pod, container, previous }: ContainerLogRequest,
+    signal: AbortSignal,
+    end: 'head' | 'tail' = 'tail',
+  ): Promise<string | null> {
+    const tail = end === 'tail' ? `&tailLines=${limits.lines}` : '';
+    const query = `container=${encodeURIComponent(container)}&previous=${previous}&timestamps=true${tail}&limitBytes=${limits.bytes}`;
     const inTime = AbortSignal.any([signal, AbortSignal.timeout(limits.answerMs)]);
     return this.#api
       .text({ path: `${kubeCollectionPath('pods', namespace, pod)}/log?${query}`, signal: inTime })
@@ -59,11 +75,8 @@ export class ContainerLogReader {
       });
   }
 
-  #storeExcerpt(request: ContainerLogRequest, text: string | null, nowMs: number): void {
-    const all = this.of(request.owner);
-    const before = all.find(
-      (one) => one.pod === request.pod && one.container === request.container && one.previous === request.previous,
-    );
+  #excerptOf(request: ContainerLogRequest, text: string | null, nowMs: number): LogExcerpt {
+    const before = this.of(request.owner).find((one) => isSameLog(one, request));
     const read = logExcerptOf(request, text ?? '', nowMs, this.#causes);
     // A container that has just restarted has an empty log, so retain the excerpt of its previous run.
     const stays = before !== undefined && read.last.length === 0 && request.isFailing;
@@ -71,10 +84,14 @@ export class ContainerLogReader {
     const errorsSinceMs = continues ? Math.min(before.errorsSinceMs, read.errorsSinceMs) : read.errorsSinceMs;
     // Keep the previous log excerpt if this read failed, or if the container has just restarted and its log is still
     // empty.
-    const excerpt = stays || (before && text === null) ? { ...before, askedAtMs: nowMs } : { ...read, errorsSinceMs };
-    this.#byOwner.set(
-      request.owner,
-      [excerpt, ...all.filter((one) => one !== before)].slice(0, limits.excerptsPerWorkload),
-    );
+    return stays || (before && text === null) ? { ...before, askedAtMs: nowMs } : { ...read, errorsSinceMs };
+  }
+
+  #store(excerpt: LogExcerpt): void {
+    const others = this.of(excerpt.owner).filter((one) => !isSameLog(one, excerpt));
+    this.#byOwner.set(excerpt.owner, [excerpt, ...others].slice(0, limits.excerptsPerWorkload));
   }
 }
+
+const isSameLog = (a: ContainerLogRequest, b: ContainerLogRequest): boolean =>
+  a.pod === b.pod && a.container === b.container && a.previous === b.previous;

@@ -5,6 +5,7 @@ import { overduePods } from './availability.ts';
 import { causeConfidenceByEvidence, fieldEvidenceLines, formatObjectRef, type KubeCause } from './cause.ts';
 import { firstValueAtFieldPath, locateFields } from './field-paths.ts';
 import type { DiagnosisGraph } from './graph.ts';
+import { isIdleBackend } from './idle-backends.ts';
 import { networkPolicyCause } from './network-policies.ts';
 import { danglingReferenceCause, type ObjectReference, objectReferencesOf } from './references.ts';
 import { diagnoseKubeService, serviceBackendsOf } from './services.ts';
@@ -46,7 +47,9 @@ export function diagnoseUnreachableBackend(
   ref: ObjectRef,
   object: CachedKubeObject,
 ): KubeCause | null {
-  const references = objectReferencesOf(ref, object).filter((one) => !one.isOptional && isNeeded(object, one));
+  const references = objectReferencesOf(ref, object).filter(
+    (one) => !one.isOptional && isNeeded(object, one) && !isIdleBackend(graph, object, one),
+  );
   const [cause, ...others] = references.flatMap(
     (one) => danglingReferenceCause(graph, one) ?? backendCause(graph, one) ?? [],
   );

@@ -21,6 +21,16 @@ export interface ContainerLogRequest {
   readonly isFailing: boolean;
 }
 
+/** The errors with which a log begins. */
+export interface LogOpening {
+  /** Time of the first line. */
+  readonly atMs: number;
+  /** The templates of the errors in the first minute. */
+  readonly templates: readonly string[];
+  /** Mean time between those errors. */
+  readonly gapMs: number;
+}
+
 /** The retained excerpt of one container's log tail. */
 export interface LogExcerpt extends ContainerLogRequest {
   readonly readAtMs: number;
@@ -30,6 +40,8 @@ export interface LogExcerpt extends ContainerLogRequest {
   readonly linesSinceError: number;
   /** Time of the first error in the current series of errors, which may span several reads of the log. */
   readonly errorsSinceMs: number;
+  /** Absent until the beginning of the log has been read. */
+  readonly opening?: LogOpening | undefined;
   readonly errors: readonly LogExcerptLine[];
   readonly last: readonly LogExcerptLine[];
   /** The log line in which the program reports its listen address. */

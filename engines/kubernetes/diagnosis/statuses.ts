@@ -3,6 +3,7 @@ import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { type KubeCondition, type KubeEvent, kubeControllerRefOf, kubeIdOf, type Pod } from '../objects.ts';
+import { nodesInTransition } from './availability.ts';
 import {
   causeConfidenceByEvidence,
   fieldEvidenceLine,
@@ -16,18 +17,15 @@ import {
 } from './cause.ts';
 import { firstValueAtFieldPath, locateFields } from './field-paths.ts';
 import { type DiagnosisGraph, kubeEventLastSeenAtMs } from './graph.ts';
+import { soundsFailing } from './health/conventions.ts';
+import { operatorHealthOf } from './health/operators.ts';
 import type { CachedKubeObject } from './shapes.ts';
 import { resourceEntityOf } from './workloads.ts';
 
-/** Status condition types that are True on a healthy object, by Kubernetes naming conventions. */
-const shouldBeTrue =
-  /(^|[a-z])(Ready|Available|Healthy|Synced)$|^(Reconciled|Programmed|Accepted|ResolvedRefs|Established|Succeeded|Valid)$/;
-const shouldBeFalse =
-  /Degraded|Failed$|Failure$|Stalled|Error$|Unavailable|Pressure$|Deadlock|^Readonly|Problem$|^Frequent|^Corrupt/;
 const intended =
   /Suspend|Pause|Hibernat|Stopped|Disabled|ScaledToZero|ScaledDown|Idle|NoTraffic|Cancel|Completed|NotRequested|Deleting|Terminating/i;
 const underWay =
-  /Progress|Pending|Creating|Provisioning|Initiali[sz]ing|Reconciling|Updating|Upgrading|Issuing|Starting|Waiting|Running/i;
+  /Progress|Pending|Creating|Provisioning|Initiali[sz]ing|Reconciling|Updating|Upgrading|Issuing|Starting|Waiting|DependencyNotReady|Running/i;
 
 /**
  * An object's `status.conditions`, plus the per-listener conditions of a Gateway and the per-parent conditions of a
@@ -39,7 +37,7 @@ export const statusConditionsOf = (object: unknown): KubeCondition[] =>
     .flatMap(({ value }) => (Array.isArray(value) ? value : []))
     .filter((one) => typeof one?.type === 'string');
 
-const isSuspended = ({ spec = {}, metadata }: CachedKubeObject): boolean =>
+export const isKubeObjectSuspended = ({ spec = {}, metadata }: CachedKubeObject): boolean =>
   spec.suspend === true ||
   spec.paused === true ||
   spec.replicas === 0 ||
@@ -47,50 +45,48 @@ const isSuspended = ({ spec = {}, metadata }: CachedKubeObject): boolean =>
     ([key, value]) => /paused|hibernation/.test(key) && !/^(false|off)$/.test(value),
   );
 
-function isFailing(
+/** Whether a failing status condition is neither intended nor likely to pass by itself. */
+export function hasStatusLasted(
   graph: DiagnosisGraph,
   object: CachedKubeObject,
-  { type, status, reason = '', lastTransitionTime }: KubeCondition,
+  { type, reason = '', lastTransitionTime }: KubeCondition,
 ): boolean {
-  const isBad = status === 'False' ? shouldBeTrue.test(type) : status === 'True' && shouldBeFalse.test(type);
   const ageMs = graph.ageMs(lastTransitionTime ?? object.metadata.creationTimestamp);
   // A failed run stays failed forever, so stop reporting it after a day.
-  if (!isBad || intended.test(reason) || (/^(Succeeded|Failed)$/.test(type) && ageMs > 24 * 60 * minuteMs))
-    return false;
+  if (intended.test(reason) || (/^(Succeeded|Failed)$/.test(type) && ageMs > 24 * 60 * minuteMs)) return false;
   return ageMs > (underWay.test(reason) && !/fail|err/i.test(reason) ? 15 : 1) * minuteMs;
 }
 
 export const formatKubeStatusCondition = ({ type, status, reason, message: detail }: KubeCondition): string =>
   `${type}=${status}${reason ? ` (${sanitizeKubeMessage(String(reason))})` : ''}${detail ? `: ${sanitizeKubeMessage(String(detail))}` : ''}`;
 
-/**
- * Diagnoses an object of any kind from the failure in its status. Condition types and phases are interpreted by
- * Kubernetes naming conventions.
- */
+/** Diagnoses an object of a watched kind, whose status conditions follow the naming conventions. */
 export function diagnoseFailingStatus(
   graph: DiagnosisGraph,
   ref: ObjectRef,
   object: CachedKubeObject,
 ): KubeCause | null {
-  if (isSuspended(object) || object.metadata.deletionTimestamp) return null;
-  const failing = statusConditionsOf(object).filter((one) => isFailing(graph, object, one));
-  const state = ['status.phase|state', 'status.health.status']
-    .flatMap((path) => locateFields(object, path))
-    .find(({ value }) => /^(Failed|Error|Degraded|Unhealthy|red)$/i.test(String(value)));
-  const ageMs = graph.ageMs(firstValueAtFieldPath(object, 'status.finishedAt|completionTimestamp'));
-  const isStateFailing =
-    state !== undefined && ageMs < 24 * 60 * minuteMs && graph.ageMs(object.metadata.creationTimestamp) > minuteMs;
-  if (failing.length === 0 && !isStateFailing) return null;
-  const detail = firstValueAtFieldPath(state?.parent, 'message|reason|error');
-  const [first, ...rest] = [
-    ...failing.map(formatKubeStatusCondition),
-    ...(state ? [`${state.path}=${state.value}${detail ? `: ${sanitizeKubeMessage(String(detail))}` : ''}`] : []),
-  ];
+  if (isKubeObjectSuspended(object) || object.metadata.deletionTimestamp) return null;
+  if (ref.kind === 'Node' && nodesInTransition(graph).has(ref.name)) return null;
+  const failing = statusConditionsOf(object).filter((one) => soundsFailing(one) && hasStatusLasted(graph, object, one));
+  const [first] = failing;
+  return first
+    ? failingStatusCause(graph, ref, object, first.reason ?? first.type, failing.map(formatKubeStatusCondition))
+    : null;
+}
+
+export function failingStatusCause(
+  graph: DiagnosisGraph,
+  ref: ObjectRef,
+  object: CachedKubeObject,
+  reason: string,
+  [first, ...rest]: readonly string[],
+): KubeCause {
   return {
     type: ref.kind === 'Node' ? 'node-unhealthy' : 'status-failing',
     object: ref,
     entity: ref.kind === 'Node' ? { kind: 'node', id: ref.name } : resourceEntityOf(ref),
-    reason: sanitizeKubeMessage(String(failing[0]?.reason ?? state?.value ?? failing[0]?.type)),
+    reason: sanitizeKubeMessage(String(reason)),
     summary: templated(phrase('{0} reports {1}'), formatObjectRef(ref), first!),
     evidence: [
       ...rest.slice(0, 3).map((line) => fieldEvidenceLine(ref, 'status', line)),
@@ -117,9 +113,13 @@ export function diagnoseRepeatedWarningEvents(graph: DiagnosisGraph): KubeCause[
       durationMs >= 2 * minuteMs &&
       graph.nowMs - lastAtMs < 6 * minuteMs;
     if (!isRepeated || explainedElsewhere.test(kind) || graph.isMissing(ref)) return [];
+    if (operatorHealthOf(firstValueAtFieldPath<string>(event, 'involvedObject.apiVersion') ?? '', kind)?.run) return [];
     const object = graph.find(ref);
     // Skip suspended objects and unbound PVCs. An unbound PVC is reported only through a pod that waits for it.
-    if ((kind === 'PersistentVolumeClaim' && object?.status?.phase !== 'Bound') || (object && isSuspended(object)))
+    if (
+      (kind === 'PersistentVolumeClaim' && object?.status?.phase !== 'Bound') ||
+      (object && isKubeObjectSuspended(object))
+    )
       return [];
     return {
       type: 'status-failing',
@@ -149,7 +149,9 @@ export function diagnoseStuckDeletion(
   object: CachedKubeObject,
 ): KubeCause | null {
   const { deletionTimestamp, finalizers = [] } = object.metadata;
-  if (deletionTimestamp === undefined || graph.ageMs(deletionTimestamp) < 3 * minuteMs) return null;
+  // The finalizer of a machine waits for its drain and for the cloud.
+  const allowedMs = (/^(Node|NodeClaim|\w*Machine)$/.test(ref.kind) ? 10 : 3) * minuteMs;
+  if (deletionTimestamp === undefined || graph.ageMs(deletionTimestamp) < allowedMs) return null;
   const held =
     ref.kind === 'Namespace'
       ? [...finalizers, ...(firstValueAtFieldPath<string[]>(object, 'spec.finalizers') ?? [])]

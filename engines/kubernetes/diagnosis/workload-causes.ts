@@ -2,7 +2,7 @@ import { phrase } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
 import { isSchedulingGated, type KubeEvent, statusConditionOf } from '../objects.ts';
 import { admissionCause, admissionRefusalOf } from './admission.ts';
-import { failingContainer, overduePods } from './availability.ts';
+import { failingContainer, nodesInTransition, overduePods } from './availability.ts';
 import {
   causeConfidenceByEvidence,
   fieldEvidenceLines,
@@ -22,6 +22,7 @@ import { diagnosePodFailure, evictionOrRejectionCause } from './pods.ts';
 import { danglingReferenceCause, objectReferencesOf } from './references.ts';
 import { serviceBackendsOf } from './services.ts';
 import type { DiagnosedService } from './shapes.ts';
+import { areErrorsSteady } from './steady-errors.ts';
 import { DiagnosisSubject } from './subject.ts';
 import {
   compareKubeObjectsNewestFirst,
@@ -87,7 +88,7 @@ function throughCallees(subject: DiagnosisSubject, lines: readonly string[], own
   for (const callee of calledWorkloadsOf(subject, lines)) {
     const [cause] = diagnoseKubeWorkload(graph, callee);
     const isServing = callee.pods.some(isPodReady) && overduePods(graph, callee).length > 0;
-    if (cause === undefined || isServing) continue;
+    if (cause === undefined || cause.isWarning || isServing) continue;
     return { entity: workloadEntitiesOf(callee)[0]!, ...cause, evidence: [...cause.evidence, own.summary] };
   }
   return { ...own, evidence: [...own.evidence, ...calledServiceEvidenceLines(subject, lines)] };
@@ -126,7 +127,7 @@ function missingPodsCause(graph: DiagnosisGraph, workload: DiagnosedWorkload): K
   const wanted = desiredPodCountOf(workload);
   if (object === null || ref.kind === 'Pod' || object.spec?.paused || pods.some(isSchedulingGated)) return null;
   const ready = pods.filter(isPodReady).length;
-  if (ready >= wanted) return null;
+  if (ready + (ref.kind === 'DaemonSet' ? nodesInTransition(graph).size : 0) >= wanted) return null;
   const subject = new DiagnosisSubject(graph, workload);
   // Check for a `nodeName` that names a missing node. Such pods are deleted and recreated too quickly to be reported as
   // unavailable.
@@ -168,6 +169,7 @@ function missingPodsCause(graph: DiagnosisGraph, workload: DiagnosedWorkload): K
 
 /** The cause for a workload whose pods are ready but keep logging errors. */
 function loggedCause(graph: DiagnosisGraph, workload: DiagnosedWorkload): KubeCause | null {
+  let warning: KubeCause | null = null;
   for (const excerpt of graph.snapshot.logsOf(workload.id)) {
     if (excerpt.previous || !hasOngoingErrors(excerpt) || graph.nowMs - excerpt.readAtMs > recentMs) continue;
     const pod = workload.pods.find((one) => one.metadata.name === excerpt.pod);
@@ -194,7 +196,7 @@ function loggedCause(graph: DiagnosisGraph, workload: DiagnosedWorkload): KubeCa
     const context = distinctLogLines(excerpt.last, 2).filter(
       (line) => !excerpt.errors.some(({ text }) => text === line),
     );
-    return throughCallees(subject, lines, {
+    const cause = throughCallees(subject, lines, {
       ...explanation,
       type: 'errors-logged',
       object: subject.ref,
@@ -209,8 +211,10 @@ function loggedCause(graph: DiagnosisGraph, workload: DiagnosedWorkload): KubeCa
       confidence: lines.some(errorSignatureOf) ? causeConfidenceByEvidence.likely : causeConfidenceByEvidence.symptom,
       suspected: true,
     });
+    if (cause.summary !== summary || !areErrorsSteady(subject, excerpt, cause)) return cause;
+    warning ??= { ...cause, isWarning: true };
   }
-  return null;
+  return warning && (governingServiceCause(graph, workload) ?? warning);
 }
 
 /**

@@ -3,7 +3,8 @@ import type { EarlyWarning } from '../../warning.ts';
 import { t } from '../language.ts';
 
 export const warningMessages = {
-  warning: ({ warning }: { warning: EarlyWarning }) => `${warning.about} ${formatWarning(warning)}`,
+  warning: ({ warning }: { warning: EarlyWarning }) =>
+    warning.kind === 'unconfirmed' ? formatWarning(warning) : `${warning.about} ${formatWarning(warning)}`,
 };
 
 function formatWarning(warning: EarlyWarning): string {
@@ -14,6 +15,8 @@ function formatWarning(warning: EarlyWarning): string {
       return t`has used ${Math.round(100 * warning.ratio)} % of its ${warning.what}`;
     case 'blocks-drains':
       return t`allows no disruption of its ${warning.healthy} healthy members: the next node drain will block`;
+    case 'unconfirmed':
+      return t`Warning: ${warning.detail} (to dismiss it, annotate the object with homeostat.dev/dismiss=${warning.type})`;
     case 'not-renewed':
       return t`has not been renewed since ${dateTimeText(warning.atMs)}: its holder is down or stuck`;
     case 'not-run':

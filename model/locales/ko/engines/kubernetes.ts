@@ -1,4 +1,6 @@
 export const kubernetesEngineTexts = {
+  'Warning: {0} (to dismiss it, annotate the object with homeostat.dev/dismiss={1})':
+    '경고: {0} (숨기려면 오브젝트에 homeostat.dev/dismiss={1} 어노테이션을 추가하세요)',
   'the token may not push to {0}': '토큰에 {0} 푸시 권한이 없습니다',
   '{0} has {1} manifests on {2}': '{0}의 {2} 브랜치에 매니페스트가 {1}개 있습니다',
   'set `kubeconfig` to a file that kubectl can use': '`kubeconfig`에 kubectl이 쓸 수 있는 파일을 지정하세요',
