@@ -41,7 +41,7 @@ function alarmsOf(objects: Objects): string[] {
     instancesOfNode: Map.groupBy(inventory.instances!, ({ nodeId }) => nodeId),
     instancesOfWorkload: Map.groupBy(inventory.instances!, ({ workloadId }) => workloadId),
   };
-  const context = { inventory, topology, nowMs, monitor: createMonitor() } as never;
+  const context = { inventory, topology, nowMs, monitor: createMonitor({ clusterId: 'shop' }) } as never;
   return [
     ...[...findNodesDown(context), ...findInstanceStates(context, new KnownInstances())].map(({ kind }) => kind),
     ...diagnosticianOf(objects)
