@@ -8,7 +8,13 @@ import {
   type Pod,
   statusConditionOf,
 } from '../objects.ts';
-import { containerStatusesOf, failingContainer, isCrashing, lastTerminationOf } from './availability.ts';
+import {
+  containerStatusesOf,
+  failingContainer,
+  isCrashing,
+  lastTerminationOf,
+  nodesInTransition,
+} from './availability.ts';
 import {
   causeConfidenceByEvidence,
   formatObjectRef,
@@ -73,6 +79,7 @@ function nodeCause({ graph, pod }: DiagnosisSubject): KubeCause | null {
   const node = graph.find<KubeNode>({ kind: 'Node', namespace: null, name: pod!.spec.nodeName ?? '' });
   const ready = statusConditionOf(node?.status.conditions, 'Ready');
   if (node === undefined || ready === undefined || ready.status === 'True') return null;
+  if (nodesInTransition(graph).get(node.metadata.name) === 'joining') return null;
   const object = objectRefOf('Node', node);
   return {
     type: 'node-unhealthy',
