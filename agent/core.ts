@@ -7,6 +7,7 @@ import type { Observation, TrustLevel } from '../model/observation.ts';
 import type { OwnModelRecord } from '../model/own-model.ts';
 import type { Plan, Rehearsal } from '../model/plan.ts';
 import type { AgentRecord, ControlRecord } from '../model/record.ts';
+import type { PatchPreview, PatchRequest } from '../model/resource-patch.ts';
 import type { Statement } from '../model/statement.ts';
 import type { AgentMode } from '../model/verdict.ts';
 import type { CombinedIntegrationAnswers } from './monitor/join-facts.ts';
@@ -58,6 +59,7 @@ export type CoreInput =
    */
   | { readonly type: 'intent-kept'; readonly action: Action; readonly timeoutMs: number }
   | { readonly type: 'rehearsed'; readonly requestId: string; readonly rehearsals: readonly Rehearsal[] }
+  | { readonly type: 'patch-previewed'; readonly requestId: string; readonly preview: PatchPreview }
   | { readonly type: 'advised'; readonly decisionId: DecisionId; readonly answer: LanguageModelResponse }
   | { readonly type: 'drafted'; readonly requestId: string; readonly answer: LanguageModelResponse }
   | {
@@ -109,6 +111,12 @@ export type CoreRequest =
       readonly requestId: string;
       readonly plans: readonly Plan[];
       readonly picture: ClusterSnapshot;
+    }
+  | {
+      readonly type: 'preview-patch';
+      readonly requestId: string;
+      readonly patch: PatchRequest;
+      readonly integration?: string | undefined;
     }
   | { readonly type: 'advise'; readonly request: LanguageModelRequest }
   | { readonly type: 'draft'; readonly requestId: string; readonly request: LanguageModelRequest }

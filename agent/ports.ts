@@ -7,6 +7,7 @@ import type { Observation } from '../model/observation.ts';
 import type { Notification, NotificationMessage, PagedGroup } from '../model/paging.ts';
 import type { Plan, Rehearsal } from '../model/plan.ts';
 import type { AgentRecord, JournalRow } from '../model/record.ts';
+import type { PatchPreview, PatchRequest } from '../model/resource-patch.ts';
 
 /*
  * The agent's ports to the outside world. Slow calls respond through callbacks instead of promises, so that the
@@ -153,6 +154,8 @@ export interface Actuator {
    * journalled, just before it was sent.
    */
   readBack(call: ActionCall, intendedAtMs: number, done: (answer: EngineActionResponse) => void): void;
+  /** Dry-runs a patch and changes nothing. Its target is in the collector's inventory before `done` is called. */
+  readonly previewPatch?: ((request: PatchRequest, done: (preview: PatchPreview) => void) => void) | undefined;
 }
 
 /** Append-only and hash-chained. When `append` returns, the rows are durable; a failed append throws and stops the agent. */

@@ -27,6 +27,7 @@ import type {
   LeaseGrant,
   NotificationMessage,
 } from './ports.ts';
+import { requestPatchPreview } from './preview-patch.ts';
 import type { AgentShell, AgentShellOptions, AgentShellPorts } from './shell-types.ts';
 import { busyLoopSource, StepLimiter } from './step-limiter.ts';
 
@@ -227,6 +228,11 @@ class PortShell implements AgentShell {
         ports.twin?.rehearse(plans, picture, (rehearsals) => this.push({ type: 'rehearsed', requestId, rehearsals }));
         return;
       }
+      case 'preview-patch':
+        requestPatchPreview(ports.actuators, request, (preview) =>
+          this.push({ type: 'patch-previewed', requestId: request.requestId, preview }),
+        );
+        return;
       case 'advise':
       case 'draft':
         this.#askModel(request);

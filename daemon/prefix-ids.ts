@@ -5,12 +5,14 @@ import {
   mapEntityRefId,
   mapInventoryPartIds,
   mapObservationIds,
+  mapPatchPreviewIds,
 } from '../agent/monitor/rename.ts';
 import type { ActionCall, FreshFactsRequest } from '../agent/ports.ts';
 import type { EntityKind, EntityRef } from '../model/entity.ts';
 import type { InventoryPart } from '../model/inventory.ts';
 import { memoizeWeak } from '../model/memoize.ts';
 import type { Observation } from '../model/observation.ts';
+import type { PatchPreview } from '../model/resource-patch.ts';
 import type { Slo } from '../model/slo.ts';
 
 /**
@@ -24,6 +26,7 @@ export interface IntegrationIdPrefixer {
   /** Removes the prefix from the ids in a request, and drops entities that belong to other integrations. */
   asked(request: FreshFactsRequest): FreshFactsRequest;
   called(call: ActionCall): ActionCall;
+  previewed(preview: PatchPreview): PatchPreview;
   questioned(subject: EngineQuerySubject): EngineQuerySubject;
 }
 
@@ -47,6 +50,7 @@ export function createIntegrationIdPrefixer(name: string, owns: readonly EntityK
       entities: entities.filter((entity) => !isOthers(entity)).map((entity) => mapEntityRefId(entity, inner)),
     }),
     questioned: ({ kind, id, name: filler }) => ({ kind, id: inner(kind, id), name: inner(kind, filler) }),
+    previewed: (preview) => mapPatchPreviewIds(preview, outer),
     called: (call) => mapActionCallIds(call, inner),
   };
 }

@@ -193,6 +193,11 @@ function safeActuator(names: SecretPseudonymizer, inner: Actuator): Actuator {
       if (revealed !== null) inner.apply(revealed, done);
       else queueMicrotask(() => done(refusedActionResponse(unknownTargetDetail)));
     },
+    // Only the object's name is revealed: a pseudonym in a value must not write its secret into the cluster.
+    previewPatch:
+      inner.previewPatch &&
+      (({ object, set }, done) =>
+        inner.previewPatch!({ object: names.reveal(object) ?? object, set }, (preview) => done(names.hide(preview)))),
     readBack(call, intendedAtMs, done) {
       const revealed = revealCall(call);
       if (revealed !== null) inner.readBack(revealed, intendedAtMs, done);

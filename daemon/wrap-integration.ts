@@ -114,6 +114,9 @@ export function wrapActuator(
     actions: new Set(actions),
     // Do not catch exceptions from `apply`. The request may already have been sent, so the executor must handle them.
     apply: (call, done) => inner.apply(ids?.called(call) ?? call, done),
+    previewPatch:
+      inner.previewPatch &&
+      ((request, done) => inner.previewPatch!(request, (preview) => done(ids?.previewed(preview) ?? preview))),
     readBack(call, intendedAtMs, done) {
       try {
         inner.readBack(ids?.called(call) ?? call, intendedAtMs, done);

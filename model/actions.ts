@@ -10,6 +10,7 @@ import { nodeGroupActions } from './actions/node-group.ts';
 import { overrideActions } from './actions/overrides.ts';
 import { pageActions } from './actions/page.ts';
 import { patchActions } from './actions/patch.ts';
+import { resourceActions } from './actions/resource.ts';
 import { workloadActions } from './actions/workload.ts';
 import type { EntityKind, EntityRef } from './entity.ts';
 
@@ -27,6 +28,7 @@ const entries = {
   ...nodeGroupActions,
   ...containmentActions,
   ...overrideActions,
+  ...resourceActions,
 };
 
 export type ActionName = keyof typeof entries;

@@ -5,6 +5,7 @@ import { entityKinds } from '../../model/entity.ts';
 import { packageNamePattern, packageVersionPattern } from '../../model/patch.ts';
 import { canonicalIpAddress } from '../../model/security/address.ts';
 import { type Statement, statement } from '../../model/statement.ts';
+import { preparedPatchSchema } from './prepared-patch-schema.ts';
 
 /*
  * Runtime schemas for the catalogue's action parameters. A plan may come from a file, an LLM or a journal, so it is
@@ -30,6 +31,8 @@ function valueSchema(parameter: ActionParameter): z.ZodType {
       return z.enum(parameter.of);
     case 'addresses':
       return z.array(address).min(1).max(parameter.lengthMax);
+    case 'prepared-patch':
+      return preparedPatchSchema;
     case 'package-changes':
       return z.array(packageChange).min(1).max(parameter.lengthMax);
   }

@@ -2,6 +2,7 @@ import type { ActionSpec } from '../../model/actions.ts';
 import type { EntityKind, EntityRef } from '../../model/entity.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import type { Observation } from '../../model/observation.ts';
+import type { PatchPreview, PreparedPatch } from '../../model/resource-patch.ts';
 import type { RevertibleChange } from '../../model/revertible-change.ts';
 import type { TopologyEdge } from '../../model/topology-edge.ts';
 import type { ActionCall } from '../ports.ts';
@@ -38,6 +39,8 @@ export function mapObservationIds(observation: Observation, rename: EntityIdMapp
 
 export function mapActionCallIds(call: ActionCall, rename: EntityIdMapper): ActionCall {
   const spec = { ...call.spec, target: mapEntityRefId(call.spec.target, rename) } as ActionSpec;
+  if (spec.name === 'resource.patch')
+    return { ...call, spec: { ...spec, params: { ...spec.params, patch: renamePatch(spec.params.patch, rename) } } };
   if (spec.name !== 'replica.transfer-leader') return { ...call, spec };
   // For a leader transfer, also map the instance ids in the parameters and in `generation`, which holds the current
   // leader's id.
@@ -45,6 +48,16 @@ export function mapActionCallIds(call: ActionCall, rename: EntityIdMapper): Acti
   const params = { from: rename('instance', from), to: to && rename('instance', to) };
   const generation = call.generation && rename('instance', call.generation);
   return { ...call, generation, spec: { ...spec, params } };
+}
+
+export function mapPatchPreviewIds(preview: PatchPreview, rename: EntityIdMapper): PatchPreview {
+  if (!preview.ok) return preview;
+  return { ...preview, target: mapEntityRefId(preview.target, rename), patch: renamePatch(preview.patch, rename) };
+}
+
+function renamePatch(patch: PreparedPatch, rename: EntityIdMapper): PreparedPatch {
+  const workload = (id: string) => rename('workload', id);
+  return { ...patch, workloadIds: patch.workloadIds.map(workload), rolledIds: patch.rolledIds.map(workload) };
 }
 
 function renameChange(change: RevertibleChange, rename: EntityIdMapper): RevertibleChange {

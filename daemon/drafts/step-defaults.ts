@@ -102,6 +102,7 @@ export const draftStepDefaults: Readonly<Record<ActionName, StepDefaults>> = {
   'storage.reclaim': { expect: ['series.last(target, "disk") < 0.8 * series.limit(target, "disk")'] },
   'storage.enlarge': { timeout: '10m', expect: ['volume.asOrdered(target)'] },
   'change.revert': { from: 'changed', timeout: '10m', expect: ['!change.faultLasts(target)'] },
+  'resource.patch': { timeout: '10m', expect: [targetNotOnHoldCondition] },
   'evidence.save-host': { from: 'suspect', expect: [targetNotOnHoldCondition] },
   'evidence.save-pod': { from: 'suspect', expect: [targetNotOnHoldCondition] },
   'traffic.block-address': { from: 'suspect', expect: [inForce('block')] },

@@ -1,4 +1,5 @@
 import type { PackageChange } from '../patch.ts';
+import type { PreparedPatch } from '../resource-patch.ts';
 
 /** What an action can do to an entity. The guard's limits read these and never an action's name (docs/adr/0068). */
 export type EffectKind =
@@ -53,6 +54,7 @@ export interface Settings {
   readonly warmReplicas?: number;
   readonly version?: string;
   readonly revert?: { readonly changeId: string; readonly restore: 'before' | 'after'; readonly rollouts: number };
+  readonly fields?: { readonly patch: PreparedPatch; readonly restore: 'before' | 'after' };
   readonly packages?: readonly PackageChange[];
   readonly leader?: { readonly from: string; readonly to: string | null };
   readonly nodes?: number;

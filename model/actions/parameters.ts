@@ -4,6 +4,7 @@
  */
 
 import { type PackageChange, packageChangesMax } from '../patch.ts';
+import type { PreparedPatch } from '../resource-patch.ts';
 import { addressesPerActionMax } from '../security/containment-kinds.ts';
 
 export type ActionParameter = { readonly nullable?: true } & (
@@ -12,6 +13,7 @@ export type ActionParameter = { readonly nullable?: true } & (
   | { readonly type: 'text'; readonly lengthMax: number }
   | { readonly type: 'choice'; readonly of: readonly string[] }
   | { readonly type: 'addresses'; readonly lengthMax: number }
+  | { readonly type: 'prepared-patch' }
   | { readonly type: 'package-changes'; readonly lengthMax: number }
 );
 
@@ -46,6 +48,8 @@ export const packageChangesParam: TypedParameter<readonly PackageChange[]> = {
   type: 'package-changes',
   lengthMax: packageChangesMax,
 };
+
+export const preparedPatchParam: TypedParameter<PreparedPatch> = { type: 'prepared-patch' };
 
 /** IP addresses in their canonical spelling; no ranges. */
 export const addressesParam: TypedParameter<readonly string[]> = {

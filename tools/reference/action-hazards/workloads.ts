@@ -58,6 +58,13 @@ export const workloadHazards = {
     olderVersion,
     stated('The change was a security fix, or a program depends on the new value'),
   ],
+  'resource.patch': [
+    refused('actuator', 'A field runs new code, grants a privilege or sends data out of the cluster'),
+    refused('actuator', 'An edit made since the dry run is overwritten'),
+    refused('GUARD_DANGLING_REFERENCE', 'Another reader loses a key, port or object that it needs'),
+    olderVersion,
+    stated('A program gives an ordinary-looking setting a harmful meaning'),
+  ],
   'traffic.shed': [stated('Valid requests are dropped')],
   'person.page': [stated('Wakes the on-call needlessly, and sends the incident’s text to the paging provider')],
 } as const;

@@ -1,0 +1,33 @@
+import { z } from 'zod';
+import { patchFieldsMax, patchValueLengthMax } from '../../model/resource-patch.ts';
+
+const name = z.string().min(1);
+const names = z.array(name);
+const value = z.string().max(patchValueLengthMax).nullable();
+const amount = z.number().min(0);
+const count = z.int().min(0);
+const references = z.array(z.strictObject({ from: name, to: name }));
+
+/** The shape of a `PreparedPatch`. Which fields it may change is up to the integration that applies it. */
+export const preparedPatchSchema = z.strictObject({
+  object: z.strictObject({ kind: name, namespace: name.nullable(), name }),
+  revision: name,
+  diff: z
+    .array(z.strictObject({ field: name, before: value, after: value, index: count.optional() }))
+    .min(1)
+    .max(patchFieldsMax),
+  workloadIds: names,
+  rolledIds: names,
+  owner: name.nullable(),
+  demands: z.strictObject({
+    cpuCores: amount,
+    memoryBytes: amount,
+    storageBytes: amount,
+    taints: names,
+    autoscaler: z.strictObject({ floor: count, ceiling: count }).optional(),
+  }),
+  readers: names,
+  dangling: references,
+  unchecked: references,
+  dataVolumes: names,
+});
