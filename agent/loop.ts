@@ -127,6 +127,7 @@ function runMonitor(agent: AgentState, log: StepLog, nowMs: number, inputs: read
         break;
       case 'advised':
       case 'drafted':
+      case 'patch-previewed':
       case 'command':
       case 'action-answer':
       case 'intent-kept':

@@ -77,6 +77,11 @@ export interface ConditionFix {
   readonly text: Statement;
   /** Arguments of a command for the operator, shell-quoted when shown. The agent never runs it. */
   readonly command?: readonly string[];
+  /** The fix as a `PatchRequest`, if it is certain. */
+  readonly patch?: {
+    readonly object: ObjectRef;
+    readonly set: readonly { readonly field: string; readonly value: unknown }[];
+  };
 }
 
 /** A fault that an integration reports while it persists, with its explanation. */

@@ -2,6 +2,7 @@ import { type ActionSpec, areAllPagingActions, type RiskClass } from './actions.
 import type { Operator } from './approval.ts';
 import type { Cost } from './cost.ts';
 import type { ClusterId, DecisionId, EntityRef, IncidentId } from './entity.ts';
+import type { GraphRehearsal } from './graph-rehearsal.ts';
 import { type CauseKind, causeTraits } from './incident.ts';
 import type { TrustLevel } from './observation.ts';
 import { capacityPlanKinds, type PlanKind, patchPlanKinds, planKindOf } from './plan-kind.ts';
@@ -83,6 +84,23 @@ export interface PlanStep {
   readonly commits?: true;
 }
 
+/** The `playbook` of a plan that applies a finding's own fix. */
+export const findingPatchPlaybook = 'patch-finding';
+
+/** What must hold after a `resource.patch`. */
+export interface RepairExpectation {
+  /** The keys of the conditions that must end. */
+  readonly findingKeys: readonly string[];
+  /** The workloads that must be ready. */
+  readonly workloadIds: readonly string[];
+  /** For each workload that the patch restarts, its version before. */
+  readonly replacedVersions: Readonly<Record<string, string | null>>;
+  /** How long all of that must hold without a restart. */
+  readonly steadyMs: number;
+  /** The patch reaches no instance by itself, so a lasting fault does not count against it. */
+  readonly isDeferred?: true;
+}
+
 export interface Verification {
   /** Delay after the last action before the first reading. */
   readonly afterMs: number;
@@ -93,6 +111,7 @@ export interface Verification {
   readonly expect: readonly string[];
   /** Ids of the signals that must clear for the plan to succeed. Set only for proposed (non-playbook) plans. */
   readonly clears?: readonly string[];
+  readonly repairs?: RepairExpectation;
   /** On an inconclusive result, hold the targets until an operator releases them. If absent, the agent only pages. */
   readonly inconclusive?: 'hold';
   /** The changes are temporary, and are undone once verification succeeds. If absent, they stay. */
@@ -216,6 +235,8 @@ export interface Plan {
   /** The last exit of each stopped target or cause instance, by id. Absent if none is stopped. */
   readonly exits?: Readonly<Record<string, LastExit>>;
   readonly rehearsal: Rehearsal;
+  /** The integration's rehearsal of one step on its reference graph. Policy rules see only the twin's. */
+  readonly graphRehearsal?: GraphRehearsal & { readonly stepIndex: number };
   /** The plan's benefit apart from avoiding SLO violations, such as bringing replicas back in sync. */
   readonly gain?: Statement;
   /**

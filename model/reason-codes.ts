@@ -50,6 +50,7 @@ export const reasonCodes = {
   GUARD_RULE_DEFECT: phrase('a rule about the action has a mistake that `policy lint` reports'),
   GUARD_EARNED: phrase('the track record is not yet good enough for automatic action'),
   GUARD_EVIDENCE: phrase('the evidence comes only from sources not trusted enough for this action'),
+  GUARD_GRAPH_REHEARSAL: phrase('on a copy of the objects, the change leaves the fault or causes another'),
   GUARD_REHEARSAL: phrase('the rehearsal predicts a worse result than doing nothing'),
   GUARD_PROPOSAL: phrase('every proposal needs an approval'),
   GUARD_PROPOSAL_RISK: phrase('a model or an MCP client may not propose a severe action'),

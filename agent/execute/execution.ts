@@ -13,6 +13,7 @@ import type { ActionCallResult, CoreRequest } from '../core.ts';
 import type { ActionRouting } from '../monitor/action-address.ts';
 import type { ThroughputQuery } from '../monitor/throughput.ts';
 import type { ClusterHealth } from './health.ts';
+import type { SteadyRepair } from './verify-repair.ts';
 
 /** The executor's view of the cluster's current facts, provided by the agent loop. */
 export interface ExecutionContext {
@@ -131,6 +132,7 @@ export interface Execution {
    */
   healthBefore: ClusterHealth | null;
   regressedAtMs: number | null;
+  steadyRepair: SteadyRepair | null;
   /** Since when all the capacity that the plan added has been measured at work. */
   scaledOutAtMs: number | null;
 }
@@ -205,6 +207,7 @@ export function createExecution(plan: Plan, nowMs: number): Execution {
     remindAtMs: 0,
     healthBefore: null,
     regressedAtMs: null,
+    steadyRepair: null,
     scaledOutAtMs: null,
   };
 }

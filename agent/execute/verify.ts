@@ -1,6 +1,7 @@
 import type { PullRequest } from '../../model/inventory.ts';
+import { phrase } from '../../model/messages/language.ts';
 import { isPageOnlyPlan, isPreparationStep } from '../../model/plan.ts';
-import { type Statement, statement } from '../../model/statement.ts';
+import { type Statement, statement, templated } from '../../model/statement.ts';
 import { isSloRecovering } from '../plan/generic/slo-trend.ts';
 import {
   type Execution,
@@ -15,6 +16,7 @@ import { isPredictedEffectMet } from './prediction-checks.ts';
 import { finishExecution } from './record-outcome.ts';
 import { failExecution, undoTemporaryChanges } from './undo.ts';
 import { readEffects } from './verify-effects.ts';
+import { readRepair } from './verify-repair.ts';
 import { readScaleOut, scaleOutWarmUpMs } from './verify-throughput.ts';
 
 /** Interval between verification readings, in ms. */
@@ -75,7 +77,7 @@ export function takeVerificationReading(turn: ExecutionTransitionContext): void 
   }
   measureEffects(execution, context);
   const holds = readConditions(execution, context);
-  const helped = checkScaleOut(turn, holds);
+  const helped = execution.plan.verification.repairs ? checkRepair(turn) : checkScaleOut(turn, holds);
   if (helped === 'ended') return;
   if (holds && helped && execution.readings.size > 0) {
     const found = describeReadings(execution);
@@ -106,6 +108,33 @@ function checkScaleOut(turn: ExecutionTransitionContext, holds: boolean): boolea
   else if (execution.wasProposed) finishExecution(turn, 'failed', 'not-needed', why);
   else failExecution(turn, { result: 'failed', why });
   return 'ended';
+}
+
+/** Whether a patch has repaired its workloads. One under which they keep crashing is undone before the deadline. */
+function checkRepair(turn: ExecutionTransitionContext): boolean | 'ended' {
+  const { execution, context } = turn;
+  const expected = execution.plan.verification.repairs!;
+  if (!context.inventory) return false;
+  const isFirst = !execution.readings.has(repairKey);
+  const { state, why, steady } = readRepair(expected, context.inventory, execution.steadyRepair, context.nowMs);
+  execution.steadyRepair = steady;
+  execution.readings.set(repairKey, { value: state === 'met', why });
+  // A recovery that began in time, or that a restarted agent finds, may prove itself past the deadline.
+  if (steady && (isFirst || steady.sinceMs <= execution.lastEffectAtMs + execution.plan.verification.withinMs))
+    execution.verifyUntilMs = Math.max(execution.verifyUntilMs, steady.sinceMs + expected.steadyMs + catchUpMs);
+  if (state === 'broken') failVerification(turn, why);
+  else if (state === 'unmet' && expected.isDeferred && context.nowMs >= execution.verifyUntilMs) {
+    const kept = phrase('the patch is kept, but reaches the instances only when they are replaced or next run; {0}');
+    finishExecution(turn, 'inconclusive', 'not-needed', templated(kept, why));
+  } else return state === 'met';
+  return 'ended';
+}
+
+/** A merged pull request is not undone, because that would need another one. */
+function failVerification(turn: ExecutionTransitionContext, detail: Statement): void {
+  const why = reasonWithDetail('VERIFY_NOT_MET', detail);
+  if (turn.execution.wasProposed) finishExecution(turn, 'failed', 'not-needed', why);
+  else failExecution(turn, { result: 'failed', why });
 }
 
 /** Handles a verification reading that could not be taken. */
@@ -141,6 +170,7 @@ export function waitForPullRequestMerge(turn: ExecutionTransitionContext, { url,
 /** Prefix of the readings that follow from a plan's effects. No expression or signal id starts with it. */
 const effectKey = '#effect ';
 const throughputKey = `${effectKey}throughput`;
+const repairKey = `${effectKey}repair`;
 
 /** Whether every condition for success was measured in this reading and holds. */
 function readConditions({ plan, readings, moves }: Execution, context: ExecutionContext): boolean {
@@ -194,9 +224,7 @@ function continueOrConclude(turn: ExecutionTransitionContext): void {
   const unmet = [...execution.readings].filter(([, reading]) => !reading.value);
   if (unmet.length > 0) {
     const all = unmet.map(([, { why }]) => why);
-    const why = reasonWithDetail('VERIFY_NOT_MET', statement('each', { all }));
-    if (execution.wasProposed) finishExecution(turn, 'failed', 'not-needed', why);
-    else failExecution(turn, { result: 'failed', why });
+    failVerification(turn, statement('each', { all }));
     return;
   }
   // A page-only plan succeeds once the page is accepted, since it changes nothing in the cluster.

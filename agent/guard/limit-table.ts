@@ -15,7 +15,7 @@ import { checkNodeClaims } from './limits/node-claims.ts';
 import { checkNodeGroups } from './limits/nodes.ts';
 import { checkManualChange, checkOperatorHolds } from './limits/operator-activity.ts';
 import { checkPatching } from './limits/patching.ts';
-import { checkAutomatedProposal } from './limits/proposals.ts';
+import { checkAutomatedProposal, checkGraphRehearsal } from './limits/proposals.ts';
 import { checkQuorum } from './limits/quorum.ts';
 import { checkChangeBudgetPerCluster, checkChangeBudgetPerTarget, checkCooldown } from './limits/rate-limits.ts';
 import { checkDeliberateShutdown, checkDependenciesUp, checkRecoveryPace } from './limits/recovery.ts';
@@ -128,6 +128,7 @@ export const limitTable: readonly Limit[] = [
   { name: 'stateAfter', check: checkStateAfter, binds: [...newChanges, 'undo'], ownPolicyOnly: true },
   { name: 'containment', check: checkContainment, binds: newChanges, ownPolicyOnly: true },
   { name: 'containment.keepEvidence', check: checkEvidencePreserved, binds: newChanges, ownPolicyOnly: true },
+  { name: 'graphRehearsal', check: checkGraphRehearsal, binds: ['remediation', 'proposal'], ownPolicyOnly: true },
   { name: 'proposal', check: checkAutomatedProposal, binds: ['proposal'], ownPolicyOnly: true },
   { name: 'giveBack', check: checkGiveBack, binds: ['give-back'], ownPolicyOnly: true },
   { name: 'personChange', check: checkManualChange, binds: newChanges, override: 'personQuiet' },

@@ -14,6 +14,8 @@ export function shouldKeepApprovalRequest(current: Decision | null, best: Plan |
   if (current === null || approval === null || best === undefined || current.outcome !== null) return false;
   const isOpen = approval.state === 'requested' || approval.state === 'approved';
   if (!isOpen || Math.abs(nowMs - approval.requestedAtMs) < unreadMs) return false;
+  // A patch whose values or object have changed would be refused after its approval.
+  if (best.verification.repairs !== undefined) return false;
   const does = new Set(best.steps.map(({ action }) => `${action.name} ${entityKey(action.target)}`));
   const isPart = current.plan.steps.every(({ action }) => does.has(`${action.name} ${entityKey(action.target)}`));
   return isPart && best.playbook === current.plan.playbook;

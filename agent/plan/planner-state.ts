@@ -1,6 +1,9 @@
+import type { Condition } from '../../model/condition.ts';
 import type { DecisionId, EntityRef, IncidentId } from '../../model/entity.ts';
 import type { PlaybookExperience } from '../../model/fleet.ts';
+import type { RankedCause } from '../../model/incident.ts';
 import type { Plan, Rehearsal } from '../../model/plan.ts';
+import type { PatchPreview } from '../../model/resource-patch.ts';
 import type { Statement } from '../../model/statement.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
@@ -26,6 +29,16 @@ interface Recheck {
   rehearsal: Rehearsal | null;
 }
 
+/** A finding whose fix is certain, and the last dry run of that fix. */
+interface FindingPatch {
+  readonly cause: RankedCause;
+  readonly finding: Condition;
+  readonly requestId: string;
+  readonly askedAtMs: number;
+  seenAtMs: number;
+  preview: PatchPreview | null;
+}
+
 /** Planning state of one incident, from diagnosis to outcome. */
 export interface IncidentPlanning {
   readonly incidentId: IncidentId;
@@ -33,6 +46,7 @@ export interface IncidentPlanning {
   current: DecisionId | null;
   pending: PendingRehearsal | null;
   recheck: Recheck | null;
+  patch: FindingPatch | null;
   /** How the twin underestimated this incident's SLO loss; null if it has not. */
   twinMiss: Statement | null;
   /** Hashes of the candidates among which the current decision was chosen. */
@@ -85,6 +99,7 @@ export function incidentPlanningOf({ byIncident: deliberations }: Planner, incid
     current: null,
     pending: null,
     recheck: null,
+    patch: null,
     twinMiss: null,
     considered: '',
     drafts: [],

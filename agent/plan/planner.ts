@@ -18,6 +18,7 @@ import { allowedPlanSubset, type RedraftWithFewerTargets } from './allowed-part.
 import type { PlanDraft } from './bind-playbook.ts';
 import { finalizePlan, proposePlans } from './bind-playbook.ts';
 import { chooseByRehearsal } from './choose.ts';
+import { awaitPatchPreview, findingPatchDrafts, storePatchPreviews } from './finding-patches.ts';
 import { genericMitigationDrafts } from './generic/drafts.ts';
 import { applyLlmRankings, requestLlmRankings } from './llm-ranking/llm-ranking.ts';
 import { isInLlmPreferenceWindow, llmPreferredPlan, plansForLlm } from './llm-ranking/preference.ts';
@@ -57,6 +58,7 @@ export function makePlans(
   inputs: readonly CoreInput[],
 ): void {
   applyLlmRankings(agent, log, nowMs, inputs);
+  storePatchPreviews(agent.planner, inputs);
   planOpenIncidents(agent, log, nowMs);
   requestLlmRankings(agent, log, nowMs);
 }
@@ -74,7 +76,7 @@ function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: num
     dropStalledPreference(agent, log, planning, nowMs);
     if (agent.options.rehearses && hasStaleRehearsal(agent, log, planning, nowMs))
       dropCurrent(agent, log, planning, nowMs, statement('rehearsal-outdated'));
-    proposeFor(agent, log, incident, planning, nowMs);
+    if (!awaitPatchPreview(agent, log, planning, nowMs)) proposeFor(agent, log, incident, planning, nowMs);
   }
   for (const planning of agent.planner.byIncident.values()) {
     const incident = agent.knowledge.incidents.get(planning.incidentId);
@@ -155,7 +157,9 @@ function draftsFor(
     const part = allowedPlanSubset(agent, draft, redraft, nowMs);
     return isReducible && part === draft ? largestAllowedScaleOut(agent, draft, redraft, nowMs) : part;
   });
-  const planned = diagnosed.filter((draft) => areOptInActionsGranted(draft, agent.guard.policy));
+  const planned = [...findingPatchDrafts(agent, incident, nowMs), ...diagnosed].filter((draft) =>
+    areOptInActionsGranted(draft, agent.guard.policy),
+  );
   if (!agent.guard.policy.genericMitigations) return planned;
   const partOf = (draft: PlanDraft, redraft: RedraftWithFewerTargets) =>
     allowedPlanSubset(agent, draft, redraft, nowMs);

@@ -34,7 +34,11 @@ export function orderPlansByReadiness(
 ): readonly Plan[] {
   const diagnosed = readyFirst(
     agent,
-    plans.filter((plan) => !isGenericMitigation(plan)),
+    unattendedBeforePatch(
+      agent,
+      plans.filter((plan) => !isGenericMitigation(plan)),
+      nowMs,
+    ),
     nowMs,
   );
   const generic = plans.filter(isGenericMitigation);
@@ -52,6 +56,20 @@ export function orderPlansByReadiness(
   if (ready.length === 0) return diagnosed;
   // Keep a few denied plans in front, because the guard may allow them once they are rehearsed.
   return [...(byWait.get(waits.change) ?? []).slice(0, deniedMax), ...ready, ...(byWait.get(waits.time) ?? [])];
+}
+
+/**
+ * A finding's patch always waits for an approver, so it must not displace a rollback or another repair that runs by
+ * itself. A restart or a paused rollout leaves the wrong field in place, and stays behind it.
+ */
+function unattendedBeforePatch(agent: AgentStateForGuard, plans: readonly Plan[], nowMs: number): readonly Plan[] {
+  if (plans.every(({ verification }) => verification.repairs === undefined)) return plans;
+  const unattended = plans.filter(
+    (plan) =>
+      plan.steps.some(({ action }) => action.target.kind !== 'instance' && !/page|pause/.test(action.name)) &&
+      waitFor(failedChecksOfPlan(agent, plan, nowMs)) === waits.nothing,
+  );
+  return [...new Set([...unattended, ...plans])];
 }
 
 /**

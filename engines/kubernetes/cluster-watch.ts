@@ -229,6 +229,7 @@ export class KubeClusterWatch {
       revertibleChanges: reverts.offer(this.#conditions).map((change) => ({
         ...change,
         after: stateAfterRevert(this.#cluster, history, history.find(change.id)!, change.affectedIds),
+        ...(change.isOffered && { rehearsal: this.#diagnostician.goingBack.ofRevert(history, change.id) }),
       })),
       containments,
     };
@@ -254,7 +255,8 @@ export class KubeClusterWatch {
       ...kubeletWarnings,
       ...(this.#options.isNarrowed ? [narrowedTo(this.#options.namespaces)] : []),
     ];
-    const part = { ...seen, warnings, ...this.#diagnosed(), pullRequests: this.#options.pullRequests() };
+    const workloads = this.#diagnostician.goingBack.withRollbacks(seen.workloads!, this.#conditions);
+    const part = { ...seen, workloads, warnings, ...this.#diagnosed(), pullRequests: this.#options.pullRequests() };
     this.#lastInventory = { part, atMs };
     this.#hasChanged = false;
     return part;

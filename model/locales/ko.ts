@@ -36,6 +36,7 @@ import { nodeBudgetTexts } from './ko/node-budget.ts';
 import { pipelineTexts } from './ko/pipeline.ts';
 import { policyLintTexts } from './ko/policy-lint.ts';
 import { policyMatrixTexts } from './ko/policy-matrix.ts';
+import { repairTexts } from './ko/repair.ts';
 import { resumePointTexts } from './ko/resume-points.ts';
 import { shipped } from './ko/shipped.ts';
 import { simTexts } from './ko/sim.ts';
@@ -91,6 +92,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...pipelineTexts,
   ...nodeBudgetTexts,
   ...policyLintTexts,
+  ...repairTexts,
   ...simTexts,
   ...stateAfterTexts,
   ...storesTexts,

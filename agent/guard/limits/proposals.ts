@@ -1,7 +1,8 @@
 import { actionCatalogue } from '../../../model/actions.ts';
+import { describeGraphRehearsal, passesGraphRehearsal } from '../../../model/graph-rehearsal.ts';
 import { statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
-import { failedCheck } from '../check.ts';
+import { failedCheck, passedCheck } from '../check.ts';
 import type { GuardContext } from '../guard-input.ts';
 import { isWorseThanDoingNothing } from '../rehearsed.ts';
 import { isReversible } from './trust.ts';
@@ -11,7 +12,9 @@ import { isReversible } from './trust.ts';
  * check otherwise.
  */
 
-export function checkAutomatedProposal({ plan: { proposal, steps, rehearsal } }: GuardContext): GuardCheck[] {
+export function checkAutomatedProposal({
+  plan: { proposal, steps, rehearsal, graphRehearsal },
+}: GuardContext): GuardCheck[] {
   if (proposal === undefined || proposal.source === 'person') return [];
   const riskOf = ({ action }: (typeof steps)[number]) => actionCatalogue[action.name].risk;
   const severe = steps.find((step) => riskOf(step) === 'severe');
@@ -33,10 +36,24 @@ export function checkAutomatedProposal({ plan: { proposal, steps, rehearsal } }:
         statement('reason-code', { code: 'GUARD_REHEARSAL' }),
       ),
     ];
-  const risky = steps.find((step) => riskOf(step) === 'high' || !isReversible(step.action.name, step.undo === null));
+  const rehearsedIndex = graphRehearsal?.verdict === 'unknown' ? undefined : graphRehearsal?.stepIndex;
+  const risky = steps
+    .filter((_, index) => index !== rehearsedIndex)
+    .find((step) => riskOf(step) === 'high' || !isReversible(step.action.name, step.undo === null));
   if (rehearsal.status === 'rehearsed' || risky === undefined) return [];
   const why = statement('machine-unrehearsed', { action: risky.action.name, why: rehearsal.why });
   return [failedCheck('proposal.rehearsal', 'deny', 'GUARD_UNREHEARSED', why)];
+}
+
+/**
+ * Denies a change that leaves the fault, or causes another, on the integration's reference graph. An operator may know
+ * more than the graph, such as a node that is about to join, so their approver is told instead.
+ */
+export function checkGraphRehearsal({ plan: { graphRehearsal, origin } }: GuardContext): GuardCheck[] {
+  if (graphRehearsal === undefined) return [];
+  const [name, why] = ['stateAfter.findings', describeGraphRehearsal(graphRehearsal)];
+  if (graphRehearsal.verdict === 'unknown' || passesGraphRehearsal(graphRehearsal)) return [passedCheck(name, why)];
+  return [failedCheck(name, origin === 'person' ? 'ask' : 'deny', 'GUARD_GRAPH_REHEARSAL', why)];
 }
 
 /** Typical time for an approver to answer. */

@@ -10,6 +10,7 @@ import { disruptionOf } from '../../guard/disruption.ts';
 import { planFootprintOf } from '../../guard/footprint.ts';
 import { lastExitsOfStoppedInstances } from '../../knowledge/exits.ts';
 import { finalizePlan, riskClassOrder } from '../bind-playbook.ts';
+import { graphRehearsalOfActions } from '../patch-plan.ts';
 import { withJobRestoreDetails } from '../restore-facts.ts';
 import { withRevertedFields } from '../reverts.ts';
 import type { CandidatePlanStep } from './bind-candidate.ts';
@@ -57,6 +58,11 @@ export function composeProposalPlan(
     footprint: planFootprintOf(actions, inventory),
     ...lastExitsOfStoppedInstances(targets, topology.instances),
     rehearsal: { status: 'none', why: statement('no-twin') },
+    ...graphRehearsalOfActions(
+      actions,
+      inventory,
+      clears.flatMap(({ condition }) => condition ?? []),
+    ),
     // A proposal from an MCP client counts as LLM-made, so that policy rules about LLM plans apply to it.
     origin: proposer.source === 'person' ? 'person' : 'model',
     proposal: {

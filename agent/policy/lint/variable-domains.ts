@@ -4,6 +4,7 @@ import { causeKinds } from '../../../model/incident.ts';
 import { type ClusterNode, instanceStates, workloadRoles } from '../../../model/inventory.ts';
 import type { Job } from '../../../model/job.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { findingPatchPlaybook } from '../../../model/plan.ts';
 import type { ConfiguredNames } from '../policy.ts';
 import { targetIdFields } from '../rule-variables.ts';
 import type { Literal } from './formula.ts';
@@ -68,7 +69,7 @@ export function ruleDomains(names: ConfiguredNames | null): DomainOf {
         : setDomain([...causeKinds, ...names.causes]),
     'plan.playbook': {
       type: 'name',
-      known: ['proposal', ...(names?.playbooks ?? [])],
+      known: ['proposal', findingPatchPlaybook, ...(names?.playbooks ?? [])],
       accepts: (text) => builtInPlanName.test(text) || (names?.playbooks.includes(text) ?? isWellFormed(text)),
     },
   };

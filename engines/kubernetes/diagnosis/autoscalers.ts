@@ -93,5 +93,10 @@ export function diagnoseHorizontalPodAutoscaler(
 function requestFix(subject: DiagnosisSubject, resource: string): KubeCause['fix'] {
   const text = templated(phrase('Give the container a {0} request that fits its use'), resource);
   const patch = { resources: { requests: { [resource]: resource === 'cpu' ? '100m' : '128Mi' } } };
-  return subject.containerFix(text, patch, { path: `resources.requests.${resource}`, isShownWrong: true, hint: text });
+  return subject.containerFix(text, patch, {
+    path: `resources.requests.${resource}`,
+    isShownWrong: true,
+    isExample: true,
+    hint: text,
+  });
 }

@@ -13,6 +13,8 @@ export interface SuggestedChange {
   readonly path: string;
   /** The rule has shown that the field is wrong. That a symptom mentions the field is not enough. */
   readonly isShownWrong: boolean;
+  /** The new value is only an example, and no verification could show that it is right, so it becomes no plan. */
+  readonly isExample?: true;
   /** Advice that is printed instead of a withheld change. */
   readonly hint?: Statement | undefined;
   /** The change as a strategic merge patch. */

@@ -1,15 +1,19 @@
 import type { Clock } from '../../../agent/ports.ts';
-import type { Condition, StatusCause } from '../../../model/condition.ts';
+import type { Condition, ObjectRef, StatusCause } from '../../../model/condition.ts';
+import type { GraphRehearsal } from '../../../model/graph-rehearsal.ts';
 import type { LogCause } from '../../../model/user-cause.ts';
 import type { EarlyWarning } from '../../../model/warning.ts';
 import type { KubernetesApi } from '../../shared/kube-api.ts';
 import type { SyncedKubeObjects } from '../cluster-cache.ts';
 import type { KubeChangeHistory } from '../history/change-history.ts';
+import { GoingBackRehearsals } from '../rehearsal/going-back.ts';
+import { rehearseKubeObject } from '../rehearsal/rehearse.ts';
 import { CustomResourceReader } from './custom-resources.ts';
 import { diagnoseKubernetes, kubeDiagnosisWarnings } from './diagnose.ts';
 import { DiagnosisGraph } from './graph.ts';
 import { ContainerLogReader } from './log-reader.ts';
 import { dueLogRequests } from './log-requests.ts';
+import type { DiagnosisSnapshot } from './snapshot.ts';
 
 export interface KubeDiagnosticianOptions {
   readonly api: KubernetesApi;
@@ -31,6 +35,7 @@ export class KubeDiagnostician {
   readonly #objects: SyncedKubeObjects;
   readonly #custom: CustomResourceReader;
   readonly logs: ContainerLogReader;
+  readonly goingBack = new GoingBackRehearsals(() => this.#snapshot());
   /** The warnings that the last call of `conditions` found. */
   warnings: readonly EarlyWarning[] = [];
 
@@ -63,15 +68,24 @@ export class KubeDiagnostician {
     return diagnoseKubernetes(graph);
   }
 
+  /** @param whole the object as the API server would store it */
+  rehearse(ref: ObjectRef, whole: object): GraphRehearsal {
+    return rehearseKubeObject(this.#snapshot(), ref, whole);
+  }
+
   #graph(): DiagnosisGraph {
+    return new DiagnosisGraph(this.#snapshot());
+  }
+
+  #snapshot(): DiagnosisSnapshot {
     const { clock, history, statusCauses } = this.#options;
-    return new DiagnosisGraph({
+    return {
       objects: this.#objects,
       custom: this.#custom.objects,
       statusCauses,
       logsOf: (owner) => this.logs.of(owner),
       changesOf: (object) => history.of(object),
       nowMs: clock.nowMs(),
-    });
+    };
   }
 }

@@ -23,7 +23,7 @@ interface Field {
   readonly value: string;
 }
 
-type FieldJudgement = Pick<SuggestedChange, 'path' | 'isShownWrong' | 'hint'>;
+type FieldJudgement = Pick<SuggestedChange, 'path' | 'isShownWrong' | 'isExample' | 'hint'>;
 
 /** The workload, pod and container being diagnosed, with methods to look up their spec fields. */
 export class DiagnosisSubject {

@@ -3,6 +3,7 @@ import { phrase } from '../../../../model/messages/language.ts';
 import { templated } from '../../../../model/statement.ts';
 import { causeConfidenceByEvidence, formatObjectRef, type KubeCause, kubectlCommand, kubectlTarget } from '../cause.ts';
 import type { DiagnosisGraph } from '../graph.ts';
+import { patchRequestOf } from './patch-request.ts';
 import { riskOfChange } from './risks.ts';
 
 /**
@@ -18,7 +19,10 @@ export function gateAdvice(
   if (change === undefined) return { confidence, fix: { text, ...(command && onlyReads(command) && { command }) } };
   const { object, path, isShownWrong, hint } = change;
   const risk = isShownWrong ? riskOfChange(graph, change) : null;
-  if (isShownWrong && risk === null) return { confidence, fix: { text, ...(command && { command }) } };
+  if (isShownWrong && risk === null) {
+    const patch = command && patchRequestOf(change);
+    return { confidence, fix: { text, ...(command && { command }), ...(patch && { patch }) } };
+  }
   const sentences = [
     templated(phrase('Relevant field: {0} of {1}'), path, formatObjectRef(object)),
     ...(risk ? [templated(phrase('No change is suggested, because {0}'), risk)] : []),

@@ -1,0 +1,67 @@
+import { type ActionSpec, actionCatalogue, settingsOf } from '../../model/actions.ts';
+import type { Condition } from '../../model/condition.ts';
+import { type GraphRehearsal, graphRehearsalFor } from '../../model/graph-rehearsal.ts';
+import type { Inventory } from '../../model/inventory.ts';
+import type { Plan, RepairExpectation } from '../../model/plan.ts';
+import { type AcceptedPatchPreview, patchActionOf } from '../../model/resource-patch.ts';
+import { minuteMs, secondMs } from '../../model/time.ts';
+import { changesRevertedBy } from '../guard/limits/reverts.ts';
+import { indexInventory } from '../monitor/inventory-index.ts';
+
+/** A container without a readiness probe is ready until it crashes, so recovery must last. */
+const steadyMs = 30 * secondMs;
+/** A finding that only logs show needs this long to be reported again for new instances. */
+const steadyForLogsMs = 4 * minuteMs;
+/** A caller in a crash loop is retried up to 5 min later, and instances are replaced one by one. */
+const waitMs = { base: 7 * minuteMs, perInstance: minuteMs, max: 30 * minuteMs, deferred: 2 * minuteMs } as const;
+
+/**
+ * What every plan for a previewed patch has, whoever asked for it.
+ * @param findings what the patch is meant to end; empty if there is no incident
+ */
+export function patchPlanParts(preview: AcceptedPatchPreview, inventory: Inventory, findings: readonly Condition[]) {
+  const { workloads } = indexInventory(inventory);
+  const { workloadIds, rolledIds } = preview.patch;
+  const { isDeferred } = preview.rehearsal;
+  const findingKeys = [...new Set(findings.map(({ key }) => key))].sort();
+  const repairs: RepairExpectation = {
+    findingKeys,
+    workloadIds,
+    replacedVersions: Object.fromEntries(rolledIds.map((id) => [id, workloads.get(id)?.version ?? null])),
+    steadyMs: findings.some(({ suspected }) => suspected) ? steadyForLogsMs : steadyMs,
+    ...(isDeferred && { isDeferred }),
+  };
+  const instances = Math.max(0, ...rolledIds.map((id) => workloads.get(id)?.desired ?? 0));
+  const recoveryMs = isDeferred ? waitMs.deferred : Math.min(waitMs.max, waitMs.base + instances * waitMs.perInstance);
+  const [action, undo] = [patchActionOf(preview), patchActionOf(preview, 'before')];
+  return {
+    steps: [{ id: 'patch', action, timeoutMs: minuteMs, predict: null, undo, undoReason: null }],
+    checks: [],
+    verification: { afterMs: 5 * secondMs, withinMs: recoveryMs + repairs.steadyMs, expect: [], repairs },
+    cooldownMs: 10 * minuteMs,
+    backOffMs: minuteMs,
+    risk: actionCatalogue[action.name].risk,
+    graphRehearsal: { ...graphRehearsalFor(preview.rehearsal, findingKeys), stepIndex: 0 },
+  } satisfies Partial<Plan>;
+}
+
+/** The integration's rehearsal of a proposal's first revert or rollback, if it has made one. */
+export function graphRehearsalOfActions(
+  actions: readonly ActionSpec[],
+  inventory: Inventory,
+  findings: readonly Condition[],
+): Pick<Plan, 'graphRehearsal'> {
+  const keys = findings.map(({ key }) => key);
+  for (const [stepIndex, action] of actions.entries()) {
+    const rehearsal = rehearsalOfGoingBack(action, inventory);
+    if (rehearsal) return { graphRehearsal: { ...graphRehearsalFor(rehearsal, keys), stepIndex } };
+  }
+  return {};
+}
+
+function rehearsalOfGoingBack(action: ActionSpec, inventory: Inventory): GraphRehearsal | undefined {
+  const { version, revert } = settingsOf(action);
+  if (revert?.restore === 'before') return changesRevertedBy(action, inventory)[0]?.rehearsal;
+  const workload = indexInventory(inventory).workloads.get(action.target.id);
+  return version !== undefined && version === workload?.previousVersion ? workload.rollbackRehearsal : undefined;
+}
