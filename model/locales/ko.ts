@@ -23,6 +23,7 @@ import { kafkaConnectTexts } from './ko/engines/kafka-connect.ts';
 import { karpenterEngineTexts } from './ko/engines/karpenter.ts';
 import { kubernetesEngineTexts } from './ko/engines/kubernetes.ts';
 import { kubernetesAdviceTexts } from './ko/engines/kubernetes-advice.ts';
+import { kubernetesSemanticsTexts } from './ko/engines/kubernetes-semantics.ts';
 import { natsEngineTexts } from './ko/engines/nats.ts';
 import { openstackEngineTexts } from './ko/engines/openstack.ts';
 import { sharedEngineTexts } from './ko/engines/shared.ts';
@@ -81,6 +82,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...karpenterEngineTexts,
   ...kubernetesEngineTexts,
   ...kubernetesAdviceTexts,
+  ...kubernetesSemanticsTexts,
   ...natsEngineTexts,
   ...openstackEngineTexts,
   ...sharedEngineTexts,

@@ -20,6 +20,7 @@ import { distinctLogLines } from './log-lines.ts';
 import { networkPolicyCause } from './network-policies.ts';
 import { rbacCause } from './rbac.ts';
 import { danglingReferenceCause, objectReferencesOf } from './references.ts';
+import { loopbackBackendCause } from './semantics/network.ts';
 import { diagnoseKubeService, listeningLogLinesOf, serviceBackendsOf } from './services.ts';
 import type { DiagnosedService, HostAddress } from './shapes.ts';
 import type { DiagnosisSubject } from './subject.ts';
@@ -175,6 +176,9 @@ function callCause(
     networkPolicyCause(graph, { from: workload, to: one.workload, port: targetPort, protocol }),
   );
   if (!kinds.has('dns') && blocked.length > 0 && blocked.every(Boolean)) return blocked[0]!;
+  const unreachable =
+    kinds.has('refused') && backends.map((one) => loopbackBackendCause(graph, one.workload, targetPort)).find(Boolean);
+  if (unreachable) return unreachable;
   const nodeName = pod?.spec.nodeName;
   const isLocal = backends.some(({ pods }) => pods.some((one) => one.spec.nodeName === nodeName));
   if (internalTrafficPolicy !== 'Local' || backends.length === 0 || nodeName === undefined || isLocal) return null;

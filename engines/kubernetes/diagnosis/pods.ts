@@ -38,6 +38,7 @@ import { type DiagnosisGraph, kubeEventLastSeenAtMs } from './graph.ts';
 import { diagnoseProbeFailure, latestProbeFailureEvent } from './probes.ts';
 import { danglingReferenceCause, missingKeyOrPortCause, missingObjectCause } from './references.ts';
 import { diagnoseUnschedulablePod } from './scheduling.ts';
+import { explainBySpec } from './semantics/explain-by-spec.ts';
 import { diagnoseUnusablePvc, volumeEvidenceLines } from './storage.ts';
 import { DiagnosisSubject } from './subject.ts';
 import type { DiagnosedWorkload } from './workloads.ts';
@@ -46,6 +47,11 @@ import type { DiagnosedWorkload } from './workloads.ts';
 export function diagnosePodFailure(graph: DiagnosisGraph, workload: DiagnosedWorkload, pod: Pod): KubeCause {
   const status = failingContainer(graph, pod);
   const subject = new DiagnosisSubject(graph, workload, pod, status?.name);
+  return explainBySpec(subject, symptomOf(subject, pod, status));
+}
+
+function symptomOf(subject: DiagnosisSubject, pod: Pod, status: ContainerStatus | undefined): KubeCause {
+  const { graph } = subject;
   const events = graph
     .events('Pod', pod)
     .filter(({ involvedObject: { fieldPath } }) => !status || !fieldPath || fieldPath.includes(`{${status.name}}`));

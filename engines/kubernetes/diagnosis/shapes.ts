@@ -3,16 +3,52 @@ import type { KubeCondition, KubeLabelSelector, KubeQuantities, KubernetesObject
 export type KubeLabels = Readonly<Record<string, string>>;
 
 export interface ProbeSpec {
-  readonly httpGet?: { readonly port: number | string; readonly path?: string };
-  readonly tcpSocket?: { readonly port: number | string };
+  readonly httpGet?: { readonly port: number | string; readonly path?: string; readonly host?: string };
+  readonly tcpSocket?: { readonly port: number | string; readonly host?: string };
+  readonly initialDelaySeconds?: number;
+  readonly periodSeconds?: number;
+  readonly failureThreshold?: number;
+  readonly timeoutSeconds?: number;
   readonly grpc?: { readonly port: number };
+}
+
+interface KeyRef {
+  readonly name: string;
+  readonly key: string;
+}
+
+interface ProjectedFiles {
+  readonly name?: string;
+  readonly defaultMode?: number;
+  readonly items?: readonly { readonly path: string }[];
+}
+
+interface VolumeSpec
+  extends Readonly<Partial<Record<'configMap' | 'secret' | 'projected' | 'downwardAPI', ProjectedFiles>>> {
+  readonly name: string;
+  readonly emptyDir?: { readonly medium?: string };
+  readonly persistentVolumeClaim?: { readonly claimName: string; readonly readOnly?: boolean };
 }
 
 export interface ContainerSpec {
   readonly name: string;
   readonly image?: string;
   readonly restartPolicy?: string;
-  readonly env?: readonly { readonly name: string; readonly value?: string }[];
+  readonly env?: readonly {
+    readonly name: string;
+    readonly value?: string;
+    readonly valueFrom?: { readonly configMapKeyRef?: KeyRef; readonly secretKeyRef?: KeyRef };
+  }[];
+  readonly envFrom?: readonly { readonly prefix?: string; readonly configMapRef?: { readonly name: string } }[];
+  readonly command?: readonly string[];
+  readonly args?: readonly string[];
+  readonly volumeMounts?: readonly {
+    readonly name: string;
+    readonly mountPath: string;
+    readonly subPath?: string;
+    readonly readOnly?: boolean;
+  }[];
+  readonly securityContext?: { readonly runAsUser?: number; readonly readOnlyRootFilesystem?: boolean };
   readonly ports?: readonly { readonly name?: string; readonly containerPort: number; readonly protocol?: string }[];
   readonly resources?: { readonly limits?: KubeQuantities; readonly requests?: KubeQuantities };
   readonly startupProbe?: ProbeSpec;
@@ -34,6 +70,9 @@ export interface PodSpec {
   readonly nodeName?: string;
   readonly hostNetwork?: boolean;
   readonly dnsPolicy?: string;
+  readonly enableServiceLinks?: boolean;
+  readonly volumes?: readonly VolumeSpec[];
+  readonly securityContext?: { readonly runAsUser?: number; readonly fsGroup?: number };
   readonly nodeSelector?: KubeLabels;
   readonly tolerations?: readonly (KubeNodeTaint & { readonly operator?: string })[];
   readonly affinity?: {

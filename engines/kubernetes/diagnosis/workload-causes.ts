@@ -20,6 +20,7 @@ import { jobFailureRetentionMs, jobRunCause } from './jobs.ts';
 import { distinctLogLines, hasOngoingErrors, hasPersistentErrors } from './log-lines.ts';
 import { diagnosePodFailure, evictionOrRejectionCause } from './pods.ts';
 import { danglingReferenceCause, objectReferencesOf } from './references.ts';
+import { explainBySpec } from './semantics/explain-by-spec.ts';
 import { serviceBackendsOf } from './services.ts';
 import type { DiagnosedService } from './shapes.ts';
 import { areErrorsSteady } from './steady-errors.ts';
@@ -116,9 +117,9 @@ function endedPodsCause(graph: DiagnosisGraph, workload: DiagnosedWorkload): Kub
   const isRepeated =
     new Set(reports.map(({ pod }) => pod.metadata.creationTimestamp)).size >= 2 && workload.object !== null;
   const [last] = reports;
-  return last && isRepeated
-    ? evictionOrRejectionCause(new DiagnosisSubject(graph, workload, last.pod), last.reason, last.message)
-    : null;
+  if (!last || !isRepeated) return null;
+  const subject = new DiagnosisSubject(graph, workload, last.pod);
+  return explainBySpec(subject, evictionOrRejectionCause(subject, last.reason, last.message));
 }
 
 /** Reports a workload whose controller does not create the missing pods, when no admission error explains why. */
@@ -211,8 +212,10 @@ function loggedCause(graph: DiagnosisGraph, workload: DiagnosedWorkload): KubeCa
       confidence: lines.some(errorSignatureOf) ? causeConfidenceByEvidence.likely : causeConfidenceByEvidence.symptom,
       suspected: true,
     });
-    if (cause.summary !== summary || !areErrorsSteady(subject, excerpt, cause)) return cause;
-    warning ??= { ...cause, isWarning: true };
+    if (cause.summary !== summary) return cause;
+    const explained = explainBySpec(subject, cause);
+    if (!areErrorsSteady(subject, excerpt, cause)) return explained;
+    warning ??= { ...explained, isWarning: true };
   }
   return warning && (governingServiceCause(graph, workload) ?? warning);
 }

@@ -1,0 +1,91 @@
+export const kubernetesSemanticsTexts: Readonly<Record<string, string>> = {
+  'Set enableServiceLinks to false, or set {0} in the container':
+    'enableServiceLinks를 false로 설정하거나 컨테이너에 {0}을(를) 설정하세요',
+  '{0} gets {1} as a service link, which Kubernetes injects for the Service {2}':
+    '{0}에 Kubernetes가 Service {2}의 서비스 링크로 {1}을(를) 주입합니다',
+  '{0} is defined later in env, and order matters: move it before {1}':
+    '{0}이(가) env에서 더 뒤에 정의되어 있습니다. {1} 앞으로 옮기세요',
+  '{0} is not defined: add it to env before {1}': '{0}이(가) 정의되지 않았습니다. env에서 {1}보다 앞에 추가하세요',
+  'No shell reads {1}. Kubernetes expands only $({0}), and only in env values, command and args':
+    '{1}은(는) 셸을 거치지 않습니다. Kubernetes는 env 값, command, args의 $({0})만 치환합니다',
+  '{0} gets the literal text {1} in {2}: the reference is not expanded':
+    '{0}의 {2}에서 참조가 치환되지 않아 {1}이(가) 그대로 전달됩니다',
+  'Remove the extra characters from {0} in {1}': '{1}의 {0}에서 불필요한 문자를 제거하세요',
+  '{0} gets {1} from {2}: the trailing newline, whitespace or quotes are part of the value':
+    '{0}이(가) {2}에서 {1}을(를) 받습니다. 끝의 줄바꿈, 공백, 따옴표도 값에 포함됩니다',
+  '{0}. A value from a Secret may have a trailing newline': '{0}. Secret의 값 끝에 줄바꿈이 있을 수 있습니다',
+  'Check how the value was encoded: echo without -n adds a newline':
+    '값을 인코딩한 방법을 확인하세요. -n 없는 echo는 줄바꿈을 추가합니다',
+  '{0}. {1} is defined twice, and the last duplicate takes precedence: {2} overrides {3}':
+    '{0}. {1}이(가) 두 번 정의되어 마지막 정의가 우선합니다: {2}이(가) {3}을(를) 덮어씁니다',
+  'Check which definition of {0} is intended': '{0}의 어느 정의가 의도한 것인지 확인하세요',
+  'subPath {0} is not a key of volume {1} ({2}), so an empty directory is mounted':
+    'subPath {0}이(가) 볼륨 {1}의 키({2})가 아니어서 빈 디렉터리가 마운트됩니다',
+  'Set subPath to the key that holds the file': 'subPath를 그 파일이 담긴 키로 설정하세요',
+  'Check the path. To add one file to a directory, mount it with subPath':
+    '경로를 확인하세요. 디렉터리에 파일 하나만 추가하려면 subPath로 마운트하세요',
+  'Volume {0} is mounted without subPath, so {1} is a directory':
+    '볼륨 {0}이(가) subPath 없이 마운트되어 {1}이(가) 디렉터리입니다',
+  '{0} is not in volume {1}, which is mounted over {2} and hides (shadows) any files that the image has there':
+    '{0}이(가) 볼륨 {1}에 없습니다. 이 볼륨은 {2}에 마운트되어 이미지의 그 위치에 있는 파일을 가립니다',
+  'The files of volume {0} belong to root and have defaultMode {1}':
+    '볼륨 {0}의 파일은 root 소유이며 defaultMode가 {1}입니다',
+  'Check defaultMode, which is decimal without a leading 0: an executable needs 0755, and a private file 0440 with fsGroup':
+    'defaultMode를 확인하세요. 앞에 0이 없으면 십진수입니다. 실행 파일에는 0755가, 비공개 파일에는 0440과 fsGroup이 필요합니다',
+  'It runs as user {0}, and no fsGroup gives that user access to volume {1}':
+    '사용자 {0}(으)로 실행되지만 볼륨 {1}의 접근 권한을 주는 fsGroup이 없습니다',
+  'Check the owner of the files, or set securityContext.fsGroup':
+    '파일 소유자를 확인하거나 securityContext.fsGroup을 설정하세요',
+  'Let it write to a writable volume, such as an emptyDir': 'emptyDir처럼 쓰기 가능한 볼륨에 쓰게 하세요',
+  'readOnlyRootFilesystem is set, and {0} is on no volume':
+    'readOnlyRootFilesystem이 설정되어 있고 {0}은(는) 볼륨에 속하지 않습니다',
+  '{0} is on volume {1}, and ConfigMap and Secret volumes are always read-only':
+    '{0}은(는) 볼륨 {1}에 있으며 ConfigMap과 Secret 볼륨은 항상 읽기 전용입니다',
+  'Volume {0} is mounted with readOnly': '볼륨 {0}이(가) readOnly로 마운트되어 있습니다',
+  'Remove readOnly only if the container is meant to write there':
+    '컨테이너가 그곳에 써야 하는 경우에만 readOnly를 제거하세요',
+  '{0} is the root of a volume, where a new file system has lost+found':
+    '{0}은(는) 볼륨의 루트이며 새 파일 시스템에는 lost+found가 있습니다',
+  'If the volume holds no data yet, use a subdirectory or subPath':
+    '볼륨에 아직 데이터가 없다면 하위 디렉터리나 subPath를 사용하세요',
+  'The flag {0} is run as the program: command replaces the ENTRYPOINT of the image, and args replaces its CMD':
+    '플래그 {0}이(가) 프로그램으로 실행됩니다. command는 이미지의 ENTRYPOINT를, args는 CMD를 대체합니다',
+  'sh -c runs only its first argument, {0}, and ignores the others: join them into a single string':
+    'sh -c는 첫 인수 {0}만 실행하고 나머지는 무시합니다. 하나의 문자열로 합치세요',
+  '"{0}" is passed as a single argument, since no shell reads it: split it into separate list items':
+    '셸을 거치지 않으므로 "{0}"이(가) 하나의 인수로 전달됩니다. 별도의 목록 항목으로 나누세요',
+  'Write the size in Mi or Gi: m means millibytes, and a plain number means bytes':
+    '크기를 Mi나 Gi로 쓰세요. m은 밀리바이트, 단위 없는 숫자는 바이트입니다',
+  '{0} has the {1} limit {2}, which is {3} bytes': '{0}의 {1} 한도 {2}은(는) {3}바이트입니다',
+  '{0}. Its heap setting {1} does not fit into that limit': '{0}. 힙 설정 {1}이(가) 그 한도 안에 들어가지 않습니다',
+  'Lower the heap size, or raise the memory limit above it': '힙 크기를 줄이거나 메모리 한도를 그보다 높이세요',
+  '{0}. Files in {1} count against that limit, because the emptyDir {2} has medium Memory (tmpfs)':
+    '{0}. emptyDir {2}의 medium이 Memory(tmpfs)이므로 {1}의 파일도 그 한도에 포함됩니다',
+  '{0} is not in the template: it is the default of LimitRange {1}':
+    '{0}은(는) 템플릿에 없으며 LimitRange {1}의 기본값입니다',
+  'The template has no {0} request, so the request defaults to the limit':
+    '템플릿에 {0} 요청이 없어 한도가 요청 값으로 쓰입니다',
+  'The container has no port named {0}': '컨테이너에 이름이 {0}인 포트가 없습니다',
+  'The kubelet connects from the node to the host {0} instead of the pod IP: remove host from the probe':
+    'kubelet이 파드 IP 대신 노드에서 호스트 {0}(으)로 연결합니다. 프로브에서 host를 제거하세요',
+  'The scheme of the probe, HTTP or HTTPS, is not that of the port':
+    '프로브의 scheme(HTTP 또는 HTTPS)이 포트와 맞지 않습니다',
+  'A probe sends the pod IP as its Host header: check httpHeaders and scheme':
+    '프로브는 Host 헤더로 파드 IP를 보냅니다. httpHeaders와 scheme을 확인하세요',
+  'The answer takes longer than timeoutSeconds ({0})': '응답이 timeoutSeconds({0})보다 오래 걸립니다',
+  'It has at most {0} s to start listening (initialDelaySeconds + failureThreshold × periodSeconds)':
+    '최대 {0}초 안에 수신을 시작해야 합니다(initialDelaySeconds + failureThreshold × periodSeconds)',
+  'Let it listen on 0.0.0.0 (all interfaces), if other pods are meant to reach it':
+    '다른 파드가 접근해야 한다면 0.0.0.0(모든 인터페이스)에서 수신하게 하세요',
+  '{0} listens on {1}, a loopback address that Services and probes cannot reach':
+    '{0}이(가) Service와 프로브가 접근할 수 없는 루프백 주소 {1}에서 수신합니다',
+  '{0} cannot resolve {1}: with hostNetwork, dnsPolicy ClusterFirst uses the resolver of the node':
+    '{0}이(가) {1}을(를) 조회하지 못합니다. hostNetwork에서는 dnsPolicy ClusterFirst가 노드의 리졸버를 사용합니다',
+  '{0}. Container {1} of the same pod also uses port {2}': '{0}. 같은 파드의 컨테이너 {1}도 포트 {2}을(를) 사용합니다',
+  '{0}. With hostNetwork it shares its ports with everything on its node':
+    '{0}. hostNetwork에서는 노드의 모든 프로세스와 포트를 공유합니다',
+  '{0}. A privileged port, below 1024, needs root or NET_BIND_SERVICE':
+    '{0}. 1024 미만의 특권 포트에는 root나 NET_BIND_SERVICE가 필요합니다',
+  'Listen on a higher port, and point the targetPort of the Service at it':
+    '더 높은 포트에서 수신하고 Service의 targetPort를 그 포트로 지정하세요',
+};
