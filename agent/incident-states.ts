@@ -4,7 +4,7 @@ import { setIncidentState } from './analyze/incidents/incidents.ts';
 import { blockingIncidentOf } from './execute/blocking-incident.ts';
 import { type Executions, executionPhaseOf } from './execute/executor.ts';
 import { isDecisionBlocked } from './knowledge/blocks.ts';
-import { openIncidents } from './knowledge/incident-queries.ts';
+import { isRequestIncident, openIncidents } from './knowledge/incident-queries.ts';
 import type { Decision } from './knowledge/knowledge.ts';
 import { currentDecision, incidentPlanningOf } from './plan/planner-state.ts';
 import type { AgentStateForProposals } from './plan/proposals/scope.ts';
@@ -17,10 +17,17 @@ type StateScope = AgentStateForProposals & { readonly executions: Executions };
  * Returns the decision that determines an incident's state: the one whose plan is running, or else the planner's
  * current decision.
  */
-function leadingDecision({ knowledge, planner, proposals, executions }: StateScope, { id }: Incident): Decision | null {
+function leadingDecision(
+  { knowledge, planner, proposals, executions }: StateScope,
+  incident: Incident,
+): Decision | null {
+  const { id } = incident;
   const current = currentDecision(knowledge, incidentPlanningOf(planner, id));
   const candidates = [...(current === null ? [] : [current]), ...openProposalsOf(proposals, knowledge, id)];
-  return candidates.find((decision) => executions.has(decision.id)) ?? current;
+  return (
+    candidates.find((decision) => executions.has(decision.id)) ??
+    (isRequestIncident(incident) ? (candidates[0] ?? null) : current)
+  );
 }
 
 /** Journals the state of each open incident whenever it changes. */

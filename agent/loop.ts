@@ -59,6 +59,10 @@ import { currentDecision, incidentPlanningOf } from './plan/planner-state.ts';
 import { processProposalQueue } from './plan/proposals/admit.ts';
 import { draftForStalledIncidents } from './plan/proposals/auto-draft.ts';
 import { applyDraftReplies } from './plan/proposals/draft.ts';
+import { processMoveListings } from './plan/proposals/list-moves.ts';
+import { offerRememberedRepairs } from './plan/proposals/offer-remembered.ts';
+import { applyPatchPreviews } from './plan/proposals/patch-proposal.ts';
+import { closeRequestIncidents } from './plan/proposals/request-incident.ts';
 import { trackOpenProposals } from './plan/proposals/track-proposals.ts';
 import { StepLog } from './step-log.ts';
 
@@ -179,7 +183,12 @@ function runGuard(agent: AgentState, log: StepLog, nowMs: number): void {
  */
 function guardProposals(agent: AgentState, log: StepLog, nowMs: number, inputs: readonly CoreInput[]): void {
   applyDraftReplies(agent, log, nowMs, inputs);
+  const open = openIncidents(agent.knowledge);
+  closeRequestIncidents(agent, log, open, nowMs);
+  offerRememberedRepairs(agent, log, open, nowMs);
+  applyPatchPreviews(agent, nowMs, inputs);
   processProposalQueue(agent, log, nowMs, inputs);
+  processMoveListings(agent, log, nowMs, inputs);
   trackOpenProposals(agent, log, nowMs, (decision, verdict) => {
     const context = executionContext(agent, decision, nowMs);
     addExecutorResult(agent, log, beginExecution(agent.executions, decision.plan, verdict, context), nowMs);

@@ -14,7 +14,13 @@ const step = z.strictObject({
 });
 
 const proposal = z.strictObject({
-  steps: z.array(step).min(1).max(proposalStepsMax),
+  steps: z.array(step).min(1).max(proposalStepsMax).optional().describe('either steps, or patch and set'),
+  patch: z.string().max(400).optional().describe('the object to patch, as KIND/NAMESPACE/NAME'),
+  set: z
+    .array(z.string().max(4_000))
+    .max(20)
+    .optional()
+    .describe('FIELD=VALUE; a value is JSON or plain text, and null removes the field'),
   clears: z
     .array(z.string().min(1).max(300))
     .max(100)
@@ -23,6 +29,8 @@ const proposal = z.strictObject({
     .describe('ids of the raised signals that must end for the plan to succeed; default: all of them'),
   reason: z.string().max(500).nullish().transform(orNull).describe('shown to approvers and kept in the journal'),
 });
+
+export type ProposalBody = z.output<typeof proposal>;
 
 export const proposalEndpoints = {
   moves: {
@@ -43,6 +51,20 @@ export const proposalEndpoints = {
     path: '/v1/incidents/:id/proposals',
     scope: 'propose',
     summary: 'Proposes a plan for an incident; it is rehearsed and guarded like any other plan',
+    body: proposal,
+  },
+  checkChange: {
+    method: 'post',
+    path: '/v1/proposals/check',
+    scope: 'read',
+    summary: 'Dry run of a proposal that names no incident; a patch also needs the scope logs or propose',
+    body: proposal,
+  },
+  proposeChange: {
+    method: 'post',
+    path: '/v1/proposals',
+    scope: 'propose',
+    summary: 'Proposes a plan or a patch without naming an incident',
     body: proposal,
   },
   draft: {

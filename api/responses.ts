@@ -52,7 +52,9 @@ export interface ApiResponseBodies {
   readonly policyMatrix: PolicyMatrixView;
   readonly comparePolicy: PolicyMatrixView;
   readonly explainPolicy: Rendered<LivePolicyExplanation>;
-  readonly moves: { readonly moves: readonly CandidateAction[] };
+  readonly moves: { readonly moves: readonly CandidateAction[]; readonly message?: string };
+  readonly checkChange: ProposalResponse;
+  readonly proposeChange: ProposalResponse;
   readonly checkProposal: ProposalResponse;
   readonly propose: ProposalResponse;
   readonly draft: ProposalResponse;

@@ -24,6 +24,7 @@ import { decisionState } from '../views/decision.ts';
 import { incidentProbabilities, incidentProbabilityLines } from '../views/feedback.ts';
 import { expectationMetSuffix, predictedEffectText } from '../views/format-amounts.ts';
 import { appendIncidentResolution, diagnosisText } from '../views/incident.ts';
+import { patchLinesOf } from '../views/patch.ts';
 import { planReasonIfNoRehearsedGain } from '../views/plan-reason.ts';
 import {
   isProposal,
@@ -91,6 +92,7 @@ export function incidentCard(
         renderForDisplay(incident.title),
       ].join('  '),
       facts,
+      ...diffOf([decision ?? [], others].flat().map(({ plan }) => plan)),
       ...listsOf(decision, others),
       lines: diagnosisConditions(diagnosis).slice(0, 1).flatMap(briefLines),
       buttons: buttonsOf(incident, decision, others, tokenOf),
@@ -197,9 +199,10 @@ export function approvalForm(
     submitLabel: approves ? t`Approve` : t`Reject`,
     facts: [
       ...planFacts(plan, knowledge ? rolloutOfApproval(knowledge, plan.decisionId) : null),
-      ...consequenceFacts(knowledge?.decisions.get(plan.decisionId)?.verdict ?? null),
+      ...consequenceFacts(knowledge?.decisions.get(plan.decisionId)?.verdict ?? null, plan),
       { label: t`Checks`, value: [t`run again before anything happens`] },
     ],
+    ...diffOf([plan]),
     inputs: [
       { id: 'number', label: t`Type ${incidentConfirmationNumber(incidentId)}`, optional: false },
       { id: 'note', label: t`Note`, optional: true },
@@ -207,8 +210,21 @@ export function approvalForm(
   };
 }
 
-function consequenceFacts(verdict: Decision['verdict']): ChatMessageField[] {
-  const all = consequencesOf(verdict).map((why) => escapeForDisplay(renderStatement(why)));
+/** Even with every character escaped, this leaves room for the rest of a message on all platforms. */
+const diffCharsMax = 1_400;
+
+function diffOf(plans: readonly Plan[]): Pick<ChatMessage, 'diff'> {
+  const patches = plans.filter((plan) => patchLinesOf(plan).length > 0);
+  const diff = patches.flatMap((plan) =>
+    patchLinesOf(plan, diffCharsMax / patches.length).map((line, index) =>
+      index === 0 ? `${plan.decisionId}: ${line}` : line,
+    ),
+  );
+  return diff.length === 0 ? {} : { diff };
+}
+
+function consequenceFacts(verdict: Decision['verdict'], plan: Plan): ChatMessageField[] {
+  const all = consequencesOf(verdict, plan).map((why) => escapeForDisplay(renderStatement(why)));
   return all.length === 0
     ? []
     : [{ label: t`Impact`, value: [briefConsequences(verdict!.decisionId, all).join('; ')] }];
@@ -299,7 +315,7 @@ function decisionFacts(decision: Decision, hasOthers: boolean, rollout: RolloutV
   const wasApproved = verdict?.effect === 'auto' && approval !== null;
   return [
     ...planFacts(plan, rollout),
-    ...consequenceFacts(verdict),
+    ...consequenceFacts(verdict, plan),
     ...(verdict === null || wasApproved
       ? []
       : [{ label: t`Rule`, value: [escapeForDisplay(`${verdict.rule}: ${renderStatement(verdict.why)}`)] }]),

@@ -24,6 +24,8 @@ export interface ChatButton {
 export interface ChatMessage {
   readonly title: string;
   readonly facts: readonly ChatMessageField[];
+  /** The lines of a patch's diff. A renderer never cuts them. */
+  readonly diff?: readonly string[];
   readonly lists?: readonly { readonly heading: string; readonly items: readonly string[] }[];
   /** Further lines, one paragraph each. */
   readonly lines: readonly string[];
@@ -39,6 +41,8 @@ export interface ChatForm {
   readonly submitLabel: string;
   readonly closeLabel: string;
   readonly facts: readonly ChatMessageField[];
+  /** The lines of a patch's diff. A renderer never cuts them. */
+  readonly diff?: readonly string[];
   readonly inputs: readonly {
     readonly id: 'number' | 'note';
     readonly label: string;
@@ -55,7 +59,9 @@ export function messagePlainText(message: ChatMessage): string {
   const buttons = message.buttons.map((button) => `[ ${button.label} ]`).join(' ');
   const facts = message.facts.map(({ label, value }) => `${label.padEnd(8)} ${segmentsText(value)}`);
   const lists = (message.lists ?? []).flatMap(({ heading, items }) => [heading, ...items.map((item) => `• ${item}`)]);
-  return [message.title, ...facts, ...lists, ...message.lines, buttons].filter((line) => line !== '').join('\n');
+  return [message.title, ...facts, ...(message.diff ?? []), ...lists, ...message.lines, buttons]
+    .filter((line) => line !== '')
+    .join('\n');
 }
 
 function segmentsText(segments: ChatTextSegments): string {

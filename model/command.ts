@@ -17,16 +17,20 @@ export type ModelCommand =
  * after the rehearsal.
  */
 export type ProposalCommand =
-  | { readonly type: 'list-moves'; readonly incidentId: IncidentId }
+  /** With `origin`, each move is rehearsed and judged as a program's proposal. */
+  | { readonly type: 'list-moves'; readonly incidentId: IncidentId; readonly origin?: 'mcp' }
   | {
       readonly type: 'propose';
+      /** `noIncident` if the proposer names none. */
       readonly incidentId: IncidentId;
       readonly proposal: Proposal;
       /**
        * `mcp` means that a program proposed the plan. Such a plan always needs approval by someone else, whatever the
        * policy says.
        */
-      readonly origin: 'person' | 'mcp';
+      readonly origin: 'person' | 'mcp' | 'model';
+      /** With the origin `model`: the LLM's name. */
+      readonly model?: string;
       readonly dryRun: boolean;
     }
   | { readonly type: 'draft-plan'; readonly incidentId: IncidentId };

@@ -187,6 +187,10 @@ export interface Proposer {
   /** For a draft: the LLM's name, and the draft's number within the incident. */
   readonly model?: string;
   readonly draft?: number;
+  /** The facts that the proposer cites; quote them too. */
+  readonly evidence?: readonly Statement[];
+  /** Set if the agent offers this earlier decision's repair again. `source` is that decision's, so the same limits bind. */
+  readonly remembered?: DecisionId;
 }
 
 export interface PlanProposal extends Proposer {

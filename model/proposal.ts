@@ -1,7 +1,9 @@
 import type { ActionName, RiskClass } from './actions.ts';
-import type { DecisionId, EntityKey } from './entity.ts';
+import type { DecisionId, EntityKey, IncidentId } from './entity.ts';
 import type { Rendered } from './messages/render.ts';
+import type { PatchReview } from './patch-review.ts';
 import type { Rehearsal } from './plan.ts';
+import type { PatchRequest } from './resource-patch.ts';
 import type { VerdictEffect } from './verdict.ts';
 
 export const candidateActionsMax = 20;
@@ -25,6 +27,8 @@ export interface CandidateAction<Text = string> {
   readonly ruleToAdd?: string;
   /** The playbook that supplies the action's checks, timing and undo. */
   readonly playbook?: string;
+  /** Set if `effect` comes before a rehearsal, which may change it. */
+  readonly provisional?: true;
 }
 
 /** A proposed step as the proposer typed it, `ACTION:TARGET[:VALUE]`. The fields are not validated yet. */
@@ -39,7 +43,11 @@ export interface ProposedStep {
  * A plan proposed by an operator, the LLM or an MCP client. Proposers never supply conditions, undos or risk classes.
  */
 export interface Proposal {
+  /** Empty for a patch. */
   readonly steps: readonly ProposedStep[];
+  readonly patch?: PatchRequest;
+  /** The facts that the proposer cites. Like the reason, they are shown as quotations. */
+  readonly evidence?: readonly string[];
   /**
    * Ids of the signals that must clear for the plan to succeed. Null selects the signals about the service and the
    * plan's targets. If there are no such signals, all of the incident's signals must clear.
@@ -57,4 +65,14 @@ export interface ProposalResult<Text = string> {
   readonly rehearsal: Text extends string ? Rendered<Rehearsal> : Rehearsal;
   /** The rules and limits that require approval or deny the proposal. */
   readonly reasons: readonly Text[];
+  /** Those of `reasons` that no approval lifts. */
+  readonly deniedBecause?: readonly Text[];
+  /** Those of `reasons` that an approval, or a short wait, lifts. */
+  readonly asksBecause?: readonly Text[];
+  /** What the plan would change, with the values that its steps resolve to. */
+  readonly summary?: Text;
+  readonly incidentId?: IncidentId | null;
+  /** For a patch: the fields that the server's dry run changed. */
+  readonly diff?: PatchReview['diff'];
+  readonly patch?: Omit<PatchReview<Text>, 'diff'>;
 }

@@ -4,6 +4,7 @@ import { type DecisionId, type IncidentId, noIncident } from '../model/entity.ts
 import { renderForDisplay } from '../model/messages/render.ts';
 import { formatAction } from '../model/text.ts';
 import { consequencesOf } from './consequences.ts';
+import { optionalPatchLines } from './patch.ts';
 import { planReasonIfNoRehearsedGain } from './plan-reason.ts';
 import { optionalProposalField, type ProposalView } from './proposal.ts';
 import { type RolloutView, rolloutView } from './rollout.ts';
@@ -22,6 +23,8 @@ export interface ApprovalView {
   readonly consequences?: readonly string[];
   /** Absent if the plan comes from a playbook. */
   readonly proposal?: ProposalView;
+  /** For a patch: its diff, other readers and graph rehearsal. Show all of the lines or none. */
+  readonly patchLines?: readonly string[];
   /** Present if the approval covers a whole patch rollout. */
   readonly rollout?: RolloutView;
   readonly risk: string;
@@ -61,7 +64,7 @@ export function rolloutOfApproval({ rollouts }: Knowledge, id: DecisionId | unde
 
 function approvalView(decision: Decision, approval: Approval, nowMs: number): ApprovalView {
   const approvals = approval.answers.filter((answer) => answer.answer === 'approve');
-  const consequences = consequencesOf(decision.verdict);
+  const consequences = consequencesOf(decision.verdict, decision.plan);
   return renderForDisplay({
     id: decision.id,
     incidentId: approval.incidentId,
@@ -70,6 +73,7 @@ function approvalView(decision: Decision, approval: Approval, nowMs: number): Ap
     summary: decision.plan.summary,
     planReason: planReasonIfNoRehearsedGain(decision.plan),
     ...optionalProposalField(decision.plan),
+    ...optionalPatchLines(decision.plan),
     ...(consequences.length > 0 && { consequences }),
     risk: decision.plan.risk,
     rule: decision.verdict?.rule ?? null,

@@ -4,8 +4,15 @@ import { isStateAfterCheck } from '../model/state-after.ts';
 /** What the guard predicts that a plan leaves behind: stranded instances, data, references, and what jobs resume from. */
 export function consequencesOf<Why>(
   verdict: { readonly checks: readonly { readonly name: string; readonly why: Why }[] } | null,
+  plan?: { readonly steps: readonly { readonly action: { readonly name: string } }[] },
 ): Why[] {
-  return verdict?.checks.filter((check) => isStateAfterCheck(check)).map(({ why }) => why) ?? [];
+  // A patch shows these with its diff.
+  const isPatch = plan?.steps.some(({ action }) => action.name === 'resource.patch');
+  const shown = isPatch ? ['stateAfter.findings', 'stateAfter.readers'] : [];
+  return (
+    verdict?.checks.filter((check) => isStateAfterCheck(check) && !shown.includes(check.name)).map(({ why }) => why) ??
+    []
+  );
 }
 
 const briefMax = 4;

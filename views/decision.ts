@@ -12,6 +12,7 @@ import type { Plan } from '../model/plan.ts';
 import type { LlmRanking } from '../model/record.ts';
 import { formatAction } from '../model/text.ts';
 import type { Verdict } from '../model/verdict.ts';
+import { optionalPatchLines } from './patch.ts';
 import { optionalProposalField, type ProposalView } from './proposal.ts';
 
 /** The state of a decision. The final states come from its verdict, approval or outcome. */
@@ -38,6 +39,8 @@ export interface DecisionView {
   readonly plan: Rendered<Plan>;
   /** Absent if the plan comes from a playbook. */
   readonly proposal?: ProposalView;
+  /** For a patch: its diff, other readers and graph rehearsal. Show all of the lines or none. */
+  readonly patchLines?: readonly string[];
   readonly verdict: Rendered<Verdict> | null;
   readonly approval: Rendered<Approval> | null;
   /** What blocks the plan, and how to unblock it. */
@@ -71,7 +74,7 @@ export interface DecisionSummary {
 }
 
 /** The view of one decision; null if the id is unknown. */
-export function decisionView(knowledge: Knowledge, id: DecisionId): DecisionView | null {
+export function decisionView(knowledge: Knowledge, id: DecisionId, nowMs?: number): DecisionView | null {
   const decision = knowledge.decisions.get(id);
   if (decision === undefined) return null;
   const incident = knowledge.incidents.get(decision.plan.incidentId);
@@ -81,9 +84,10 @@ export function decisionView(knowledge: Knowledge, id: DecisionId): DecisionView
     incident: incident === undefined ? null : shortIncident(incident),
     plan: decision.plan,
     ...optionalProposalField(decision.plan),
+    ...optionalPatchLines(decision.plan),
     verdict: decision.verdict,
     approval: decision.approval,
-    blockedBy: explainDecisionBlocks(decision),
+    blockedBy: explainDecisionBlocks(decision, nowMs),
     advice: decision.advice === null ? null : withoutTranscript(decision.advice),
     actions: [...decision.actions.values()],
     outcome: decision.outcome,

@@ -1,5 +1,7 @@
 import { type ActionName, actionCatalogue } from '../model/actions.ts';
 import { t, term } from '../model/messages/language.ts';
+import { renderForDisplay } from '../model/messages/render.ts';
+import { patchLines } from '../model/patch-lines.ts';
 import { type CandidateAction, type ProposalResult, type ProposedStep, proposalStepsMax } from '../model/proposal.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { rehearsalText } from './record-line.ts';
@@ -83,14 +85,32 @@ function targetEnd(text: string, candidates: readonly CandidateAction[]): number
 }
 
 /** The steps, verdict and rehearsal of a proposal, a line each. */
-export function proposalResultLines({ steps, effect, reasons, rehearsal }: ProposalResult): string[] {
+export function proposalResultLines(result: ProposalResult): string[] {
+  const {
+    steps,
+    effect,
+    reasons,
+    deniedBecause = [],
+    asksBecause = reasons,
+    rehearsal,
+    summary,
+    diff = [],
+    patch,
+  } = result;
   const isFinal = ({ action }: ProposedStep) => actionCatalogue[action as ActionName]?.inverse === null;
   return [
     ...steps.map(
       (step, index) => `${index + 1}. ${proposedStepText(step)}${isFinal(step) ? ` (${t`cannot be undone`})` : ''}`,
     ),
-    rehearsal.status === 'rehearsed' ? rehearsalText(rehearsal) : t`not rehearsed: ${rehearsal.why}`,
+    ...(patch ? renderForDisplay(patchLines({ ...patch, diff })) : summary ? [summary] : []),
+    ...(rehearsal.status === 'rehearsed'
+      ? [rehearsalText(rehearsal)]
+      : patch
+        ? []
+        : [t`not rehearsed: ${rehearsal.why}`]),
     t`verdict: ${term(effect).toUpperCase()}`,
-    ...reasons.map((reason) => `- ${reason}`),
+    ...deniedBecause.map((reason) => `- ${reason}`),
+    ...(deniedBecause.length > 0 && asksBecause.length > 0 ? [t`it would also need approval:`] : []),
+    ...asksBecause.map((reason) => `- ${reason}`),
   ];
 }

@@ -12,6 +12,8 @@ export interface ProposalView {
   readonly label: string;
   /** The proposer's free-text reason. It is unverified, so no approval prompt or dialog shows it. */
   readonly reason: string | null;
+  /** The facts that the proposer cites, shown like the reason. */
+  readonly evidence?: readonly string[];
   /** Warnings for the approver, for example that the plan was not rehearsed or that a step cannot be undone. */
   readonly cautions: readonly string[];
 }
@@ -25,29 +27,33 @@ export function isProposal({ proposal }: AnyPlan): boolean {
 /** Returns undefined if the plan comes from a playbook. */
 export function proposalView({ proposal, steps, rehearsal }: AnyPlan): ProposalView | undefined {
   if (proposal === undefined) return undefined;
-  const { source, reason } = proposal;
+  const { source, reason, evidence, remembered } = proposal;
   const by = (source === 'model' ? proposal.model : proposal.by?.id) ?? '-';
-  const label = {
-    person: t`proposed by ${by}`,
-    mcp: t`proposed by ${by}, an MCP client`,
-    model: t`drafted by the language model ${by}`,
-  }[source];
+  const label = remembered
+    ? t`remembered from ${remembered}, which was approved and helped`
+    : {
+        person: t`proposed by ${by}`,
+        mcp: t`proposed by ${by}, an MCP client`,
+        model: t`drafted by the language model ${by}`,
+      }[source];
   const cautionFor = (which: (index: number) => boolean, format: (names: string) => string) => {
     const names = steps.filter((_, index) => which(index)).map(({ action }) => formatAction(action));
     return names.length === 0 ? [] : [format(names.join(', '))];
   };
+  // A patch has its own dry run and graph rehearsal, which are shown with its diff.
+  const isPatch = steps.some(({ action }) => action.name === 'resource.patch');
   const cautions = [
-    ...(rehearsal.status === 'rehearsed' ? [] : [t`not rehearsed`]),
+    ...(rehearsal.status === 'rehearsed' || isPatch ? [] : [t`not rehearsed`]),
     ...cautionFor(
       (index) => steps[index]!.undo === null,
       (names) => t`${names} cannot be undone`,
     ),
     ...cautionFor(
-      (index) => proposal.steps[index]?.playbook === null,
+      (index) => !isPatch && proposal.steps[index]?.playbook === null,
       (names) => t`no playbook's checks cover ${names}`,
     ),
   ];
-  return renderForDisplay({ source, by, label, reason, cautions });
+  return renderForDisplay({ source, by, label, reason, ...(evidence && { evidence }), cautions });
 }
 
 /** The `proposal` field to spread into a view; empty if the plan is not a proposal. */
@@ -58,9 +64,15 @@ export function optionalProposalField(plan: AnyPlan): { readonly proposal?: Prop
 
 /** A line that quotes the proposer's reason and marks it as unverified. Empty if no reason was given. */
 export function proposalReasonLines(proposal: ProposalView | undefined): string[] {
-  const { source, reason } = proposal ?? {};
-  if (!reason) return [];
-  return [source === 'model' ? t`the model wrote, unverified: "${reason}"` : t`reason given, unverified: "${reason}"`];
+  const { source, reason: written, evidence = [] } = proposal ?? {};
+  // A double quote would end the quotation, and the rest would read as the agent's own words.
+  const [reason, ...facts] = [written ?? '', ...evidence].map((text) => text.replace(/["“”＂]/g, "'"));
+  const cited = facts.map((fact) => t`cited: "${fact}"`);
+  if (!reason) return cited;
+  return [
+    source === 'model' ? t`the model wrote, unverified: "${reason}"` : t`reason given, unverified: "${reason}"`,
+    ...cited,
+  ];
 }
 
 /** Lines with the details that a proposal's plan summary omits: the LLM that drafted it, and the proposer's reason. */

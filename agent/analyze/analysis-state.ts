@@ -1,7 +1,7 @@
 import type { OwnModel } from '../../model/own-model.ts';
 import type { Signal } from '../../model/signal.ts';
 import type { SloStatus } from '../../model/slo-status.ts';
-import { openIncidents } from '../knowledge/incident-queries.ts';
+import { isRequestIncident, openIncidents } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { isRolloutApprovalIncident } from '../knowledge/rollout-actions.ts';
 import type { QueueBaselineDepths } from './detectors/backlog.ts';
@@ -121,6 +121,7 @@ export function restoreAnalysis(
   // Skip incidents that exist only to ask for approval of a rollout. They have no signal, so the analysis would resolve
   // them at once.
   for (const incident of openIncidents(knowledge).filter((one) => !isRolloutApprovalIncident(knowledge, one))) {
+    if (isRequestIncident(incident)) continue;
     const diagnosis = knowledge.diagnoses.get(incident.id) ?? null;
     restoreIncident(analysis.incidents, incident, diagnosis, signals);
     for (const signal of analysis.incidents.cases.get(incident.id)!.signals.values()) analysis.security.restore(signal);

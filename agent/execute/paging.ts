@@ -30,6 +30,7 @@ import type { StepLog } from '../step-log.ts';
 import { isOnlyBacklogDraining } from './draining-backlog.ts';
 import { incidentNeedsOperator, isStageFaultWithoutEngine } from './needs-operator.ts';
 import { describeCauseForPage, describeSharedFailureTraits, type LogsAndInventory } from './page-details.ts';
+import { describeWaitingPatch } from './page-patches.ts';
 
 /**
  * How long a SEV1 or SEV2 incident may go unattended before on-call is paged, in ms. With 10 s for delivery, the page
@@ -309,7 +310,14 @@ function incidentNotification(
   return {
     severity: incident.severity,
     title: pageTitleOf(incident),
-    text: [...statusLines, ...known, ...recentChangeLines(knowledge, incident), show, ...(isOver ? [] : [acknowledge])],
+    text: [
+      ...statusLines,
+      ...describeWaitingPatch(knowledge, incident.id),
+      ...known,
+      ...recentChangeLines(knowledge, incident),
+      show,
+      ...(isOver ? [] : [acknowledge]),
+    ],
     incidentId: incident.id,
     decisionId: decision?.id ?? null,
     reason: block === null ? null : { rule: block.rule, code: block.code },

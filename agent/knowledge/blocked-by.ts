@@ -19,8 +19,8 @@ export function explainIncidentBlocks(knowledge: Knowledge, incident: Incident, 
 }
 
 /** What blocks a decision that has not started. */
-export function explainDecisionBlocks(decision: Decision): BlockExplanation[] {
-  return remediationBlocksOfDecision(decision).map((block) => explainRemediationBlock(block, decision.id));
+export function explainDecisionBlocks(decision: Decision, nowMs?: number): BlockExplanation[] {
+  return remediationBlocksOfDecision(decision, nowMs).map((block) => explainRemediationBlock(block, decision.id));
 }
 
 export function explainRemediationBlock(block: RemediationBlock, decisionId = ''): BlockExplanation {

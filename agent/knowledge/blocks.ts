@@ -51,7 +51,9 @@ export function remediationBlocksOfIncident(
       if (decision === null) return [];
       // A plan that only pages means that no safe remediation is left. Report that, not the guard's verdict on the
       // page.
-      return isPageOnlyPlan(decision.plan) ? noSafePlanBlock(decision.plan) : remediationBlocksOfDecision(decision);
+      return isPageOnlyPlan(decision.plan)
+        ? noSafePlanBlock(decision.plan)
+        : remediationBlocksOfDecision(decision, nowMs);
     case 'abstained':
       return singleBlock('diagnosis', 'DIAGNOSIS_ABSTAINED', knowledge.diagnoses.get(incident.id)?.abstained ?? null);
     case 'escalated': {
@@ -97,15 +99,30 @@ export function canOverrideIncident(knowledge: Knowledge, id: Incident['id']): b
 }
 
 /** What blocks a plan that has not started, according to the guard's latest verdict. */
-export function remediationBlocksOfDecision({ verdict, approval, outcome, actions }: Decision): RemediationBlock[] {
+export function remediationBlocksOfDecision(
+  { verdict, approval, outcome, actions }: Decision,
+  nowMs?: number,
+): RemediationBlock[] {
   if (verdict === null || verdict.effect === 'auto' || outcome !== null || actions.size > 0) return [];
   // The plan was superseded or the cluster changed, so nothing can unblock it.
   if (approval?.state === 'superseded' || approval?.state === 'withdrawn') return [];
   const { checks, rule, atMs } = verdict;
   const blocks = lastingBlocksFirst(checks.filter(({ ok, code }) => !ok && code !== null)).map((check) =>
-    remediationBlockFromGuardCheck(check, atMs, approval),
+    remediationBlockFromGuardCheck({ ...check, why: aged(check, (nowMs ?? atMs) - atMs) }, atMs, approval),
   );
   return blocks.toSorted((a, b) => Number(b.rule === rule) - Number(a.rule === rule));
+}
+
+/** The values of the guard's messages that count the time since a fixed moment. */
+const ages = ['agoMs', 'elapsedMs', 'lastedMs'];
+
+/** A verdict is journalled only when it changes, so the ages in its text are advanced to the time of reading. */
+function aged({ why, retryAfterMs }: GuardCheck, sinceMs: number): Statement {
+  // Once its wait is over, a check describes the past.
+  if (sinceMs <= 0 || sinceMs > (retryAfterMs ?? sinceMs)) return why;
+  const advance = (name: string, value: unknown) =>
+    typeof value === 'number' && ages.includes(name) ? value + sinceMs : value;
+  return JSON.parse(JSON.stringify(why), advance) as Statement;
 }
 
 /** A denial that ends within this time is only a wait. */

@@ -31,3 +31,6 @@ export function silencedUntilMs(knowledge: Knowledge, incidentId: IncidentId): n
   );
   return last?.untilMs ?? 0;
 }
+
+/** Whether an incident was opened only to hold the approval request of a proposal. */
+export const isRequestIncident = ({ title }: Incident): boolean => title.code === 'change-proposed';

@@ -150,6 +150,7 @@ export function authenticatedUserOf(context: Context<ApiAccessEnv>): Operator {
 
 const forbidden: ReadonlySet<string> = new Set(['APPROVAL_NOT_ALLOWED', 'APPROVAL_OWN_REQUEST', 'COMMAND_NOT_ALLOWED']);
 
+const invalidPatch = /^PATCH_(INVALID|OBJECT_PROTECTED|FIELD_NOT_ALLOWED|OUT_OF_BOUNDS|REJECTED)$/;
 const invalidProposal = /^PROPOSAL_(STEP|ACTION|TARGET|VALUE|SIGNAL|REASON|NOT_APPLICABLE)/;
 
 /**
@@ -160,7 +161,8 @@ function statusOf(code: string): HttpErrorStatus {
   if (forbidden.has(code)) return 403;
   if (['AGENT_STANDBY', 'STORE_UNREACHABLE', 'STOP_NOT_SHARED', 'PROPOSAL_NO_INVENTORY'].includes(code)) return 503;
   if (code === 'PATCH_NO_INVENTORY') return 503;
-  if (invalidProposal.test(code)) return 422;
+  if (code === 'PATCH_NOT_FOUND') return 404;
+  if (invalidProposal.test(code) || invalidPatch.test(code)) return 422;
   if (code === 'PROPOSAL_RATE_LIMITED' || code === 'PROPOSAL_BUSY') return 429;
   return code.endsWith('_UNKNOWN') ? 404 : 409;
 }

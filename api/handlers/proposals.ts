@@ -1,16 +1,19 @@
 import { randomUUID } from 'node:crypto';
 import type { Context } from 'hono';
 import type { CommandResult } from '../../model/command.ts';
-import type { IncidentId } from '../../model/entity.ts';
-import { bindTranslatorToLanguage } from '../../model/messages/language.ts';
+import { type IncidentId, noIncident } from '../../model/entity.ts';
+import { bindTranslatorToLanguage, phrase } from '../../model/messages/language.ts';
+import { parsePatchText } from '../../model/patch-text.ts';
 import type { Proposal } from '../../model/proposal.ts';
 import type { AgentApi } from '../../views/agent-api.ts';
 import { requiredApproverOf } from '../../views/approver.ts';
 import type { ApiAccessEnv } from '../access.ts';
 import type { ApiDependencies, ApiHandlers } from '../handler.ts';
 import { withRequestLanguage } from '../language.ts';
+import { HttpProblem } from '../problems.ts';
+import type { ProposalBody } from '../proposal-endpoints.ts';
 import type { ProposalResponse } from '../responses.ts';
-import { hasApprovalScope } from '../tokens.ts';
+import { hasApprovalScope, hasScope } from '../tokens.ts';
 import {
   type AcceptedCommand,
   authenticatedUserOf,
@@ -26,23 +29,26 @@ const draftsMax = 256;
 
 export function proposalHandlers({
   agent,
-}: ApiDependencies): ApiHandlers<'moves' | 'checkProposal' | 'propose' | 'draft'> {
+}: ApiDependencies): ApiHandlers<'moves' | 'checkProposal' | 'propose' | 'checkChange' | 'proposeChange' | 'draft'> {
   const submit = createCommandSubmitter(agent);
   const drafts = new Map<string, Promise<ProposalResponse>>();
-  const propose = async (context: Context<ApiAccessEnv>, id: string, proposal: Proposal, dryRun: boolean) => {
-    const incidentId = requireIncidentId(agent, id);
+  const propose = async (context: Context<ApiAccessEnv>, id: string | null, body: ProposalBody, dryRun: boolean) => {
+    const incidentId = id === null ? noIncident : requireIncidentId(agent, id);
+    const proposal = proposalOf(context, body);
     return submit(context, { type: 'propose', incidentId, proposal, origin: originOf(context), dryRun }).then(
       (result) => proposedOf(agent, context, result),
     );
   };
   return {
     async moves({ context, id }) {
-      return {
-        moves:
-          requireCommandAccepted(await requestCandidateActions(agent, context, requireIncidentId(agent, id))).moves ??
-          [],
-      };
+      const isProgram = context.get('caller') !== null && originOf(context) === 'mcp';
+      const { moves = [], message } = requireCommandAccepted(
+        await requestCandidateActions(agent, context, requireIncidentId(agent, id), isProgram),
+      );
+      return { moves, ...(moves.length === 0 && { message }) };
     },
+    checkChange: ({ context, body }) => propose(context, null, body, true),
+    proposeChange: ({ context, body }) => propose(context, null, body, false),
     checkProposal: ({ context, id, body }) => propose(context, id, body, true),
     propose: ({ context, id, body }) => propose(context, id, body, false),
     async draft({ context, id }) {
@@ -60,17 +66,33 @@ export function proposalHandlers({
   };
 }
 
+function proposalOf(context: Context<ApiAccessEnv>, { steps, patch: object, set, ...rest }: ProposalBody): Proposal {
+  const isPatch = object !== undefined || set !== undefined;
+  const hint = '{"patch": "Deployment/shop/web", "set": ["resources.limits.memory=512Mi"]}';
+  if (isPatch === (steps !== undefined))
+    throw new HttpProblem(422, 'PROPOSAL_STEP_COUNT', phrase('give either steps, or patch and set'), { hint });
+  if (steps !== undefined) return { steps, ...rest };
+  // A diff shows the current values of a spec, which the scope `read` alone does not.
+  const caller = context.get('caller');
+  if (caller !== null && !hasScope(caller, 'logs') && !hasScope(caller, 'propose'))
+    throw new HttpProblem(403, 'SCOPE_MISSING', phrase('checking a patch needs the scope logs or propose'));
+  const patch = withRequestLanguage(context, () => parsePatchText(object ?? '', set ?? []));
+  if (typeof patch === 'string') throw new HttpProblem(422, 'PROPOSAL_VALUE_INVALID', () => patch, { hint });
+  return { steps: [], patch, ...rest };
+}
+
 /** Lists an incident's candidate actions. Read-only, so a local request needs no token. */
 export function requestCandidateActions(
   agent: AgentApi,
   context: Context<ApiAccessEnv>,
   incidentId: IncidentId,
+  isProgram = false,
 ): Promise<CommandResult> {
   const caller = context.get('caller');
   return agent.submit({
     idempotencyKey: randomUUID(),
     person: caller === null ? { id: 'loopback', via: 'api' } : authenticatedUserOf(context),
-    command: { type: 'list-moves', incidentId },
+    command: { type: 'list-moves', incidentId, ...(isProgram && { origin: 'mcp' }) },
     ...(caller?.liveGroups && { liveGroups: caller.liveGroups }),
   });
 }

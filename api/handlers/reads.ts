@@ -64,7 +64,8 @@ export function readOnlyApiHandlers({ agent, clock, metrics }: ApiDependencies):
     },
     incident: ({ id }) =>
       incidentView(agent.knowledge(), id as IncidentId, clock.nowMs()) ?? throwNotFound('incident', id),
-    decision: ({ id }) => decisionView(agent.knowledge(), id as DecisionId) ?? throwNotFound('decision', id),
+    decision: ({ id }) =>
+      decisionView(agent.knowledge(), id as DecisionId, clock.nowMs()) ?? throwNotFound('decision', id),
     approvals: () => ({ approvals: approvalsView(agent.knowledge(), clock.nowMs()) }),
     inventory: () => inventoryView(inventoryOf(agent.inventory())),
     impact: ({ query }) => {

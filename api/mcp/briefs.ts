@@ -51,7 +51,7 @@ export function mcpIncidentSummary(view: IncidentView): object {
 
 export function mcpDecisionSummary({ plan, verdict, approval, actions, ...view }: DecisionView): object {
   return {
-    ...pick(view, 'id', 'state', 'incident', 'blockedBy'),
+    ...pick(view, 'id', 'state', 'incident', 'blockedBy', 'patchLines'),
     plan: {
       ...pick(plan, 'playbook', 'origin', 'summary', 'risk', 'blastRadius'),
       rehearsal: rehearsalBrief(plan.rehearsal),
@@ -79,14 +79,16 @@ function rehearsalBrief(rehearsal: ProposalResult['rehearsal']): object {
 export function mcpProposalSummary(result: ProposalResult): object {
   return {
     message: proposalMessage(result),
-    ...pick(result, 'decisionId', 'effect', 'steps', 'reasons'),
+    ...pick(result, 'decisionId', 'incidentId', 'effect', 'summary', 'steps', 'diff', 'patch'),
+    ...pick(result, 'deniedBecause', 'asksBecause', 'reasons'),
     rehearsal: rehearsalBrief(result.rehearsal),
   };
 }
 
 function proposalMessage({ decisionId, effect }: ProposalResult): string {
   if (effect === 'deny')
-    return `${decisionId ?? 'This plan'} is denied by the guard, and cannot be approved: see reasons.`;
-  if (decisionId === null) return 'Dry run: if proposed, this plan would wait for the approval of a person.';
+    return `${decisionId ?? 'This plan'} is denied by the guard, and cannot be approved: see deniedBecause. Change the plan, or tell your user what you would do.`;
+  if (decisionId === null)
+    return 'Dry run: if proposed, this plan would wait for the approval of a person. If the change shown is what you meant, call propose_plan with the same arguments.';
   return `${decisionId}, waiting for approval. Only a person may approve it: tell your user, and follow it with the tool why.`;
 }

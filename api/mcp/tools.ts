@@ -9,6 +9,7 @@ import type { IncidentView } from '../../views/incident.ts';
 import type { Overview } from '../../views/overview.ts';
 import { type McpApiClient, McpToolError } from './api-client.ts';
 import { mcpDecisionSummary, mcpIncidentSummary, mcpProposalSummary, mcpStatusSummary } from './briefs.ts';
+import { patchHelp, rethrowWithToolHint } from './proposal-help.ts';
 
 /* An MCP tool definition. Its description is read by an LLM, so it is not translated. */
 
@@ -59,14 +60,36 @@ const step = z.strictObject({
 });
 
 const proposal = {
-  incident,
-  steps: z.array(step).min(1).max(proposalStepsMax).describe('run in this order'),
+  incident: incident.nullish().describe('such as INC-0042; default: the open incident of the target, if there is one'),
+  patch: z.string().optional().describe(patchHelp.object),
+  set: z
+    .union([z.array(z.string()), z.record(z.string(), z.unknown())])
+    .optional()
+    .describe(patchHelp.set),
+  steps: z
+    .array(step)
+    .min(1)
+    .max(proposalStepsMax)
+    .optional()
+    .describe('instead of patch and set: actions to run in this order'),
   clears: z
     .array(z.string())
     .nullish()
     .describe('ids of the signals that must end for the plan to succeed, from `why` on the incident; optional'),
   reason: z.string().max(500).nullish().describe('your evidence, in a sentence or two; the approver reads it'),
 };
+
+async function sendProposal(
+  api: McpApiClient,
+  { incident: id, set, ...rest }: z.output<z.ZodObject<typeof proposal>>,
+  suffix: '' | '/check',
+): Promise<object> {
+  const texts = Array.isArray(set)
+    ? set
+    : set && Object.entries(set).map(([field, value]) => `${field}=${JSON.stringify(value)}`);
+  const path = `${id ? incidentPath(id) : '/v1'}/proposals${suffix}`;
+  return mcpProposalSummary(await api<ProposalResult>(path, { ...rest, set: texts }).catch(rethrowWithToolHint));
+}
 
 /** All MCP tools, for both transports. None of them can approve, override, pause, resume or edit the policy. */
 export const mcpTools: Readonly<Record<string, McpTool>> = {
@@ -91,23 +114,23 @@ export const mcpTools: Readonly<Record<string, McpTool>> = {
   ),
   ...Object.fromEntries(investigationToolNames.map((name) => [name, readingTool(name)])),
   moves: tool(
-    'The actions that can be proposed for an open incident, with their targets, values, risk, and the verdict of the guard.',
+    'Ready-made actions for an open incident (restart, scale, revert and others), each with the verdict that check_plan ' +
+      'gives it alone with its first value. Patches are not listed: to correct a field, call check_plan with patch and set.',
     { incident },
-    (api, input) => api(`${incidentPath(input.incident)}/moves`),
+    (api, input) => api<object>(`${incidentPath(input.incident)}/moves`).catch(rethrowWithToolHint),
   ),
   check_plan: tool(
-    'Dry run of a plan made of moves: rehearses it on a model of the cluster and returns the verdict of the guard. ' +
-      'Changes and records nothing.',
+    'Dry run of a patch of one Kubernetes object (patch and set), or of steps, which need not be listed by moves. Returns ' +
+      'the change, its rehearsal and the verdict: effect ask means that you can propose it, deny that no approval helps. ' +
+      `Changes and records nothing, and needs no incident. ${patchHelp.fields}`,
     proposal,
-    async (api, { incident: id, ...body }) =>
-      mcpProposalSummary(await api<ProposalResult>(`${incidentPath(id)}/proposals/check`, body)),
+    (api, input) => sendProposal(api, input, '/check'),
   ),
   propose_plan: tool(
-    'Proposes a plan made of moves, and asks the on-call for approval. Nothing runs until a person approves; Homeostat ' +
-      'then executes and verifies it. Call check_plan first.',
+    'Proposes a patch or steps, with the arguments of check_plan; call that first. Nothing runs until a person approves; ' +
+      'Homeostat then executes and verifies the plan, and undoes it if it did not help.',
     proposal,
-    async (api, { incident: id, ...body }) =>
-      mcpProposalSummary(await api<ProposalResult>(`${incidentPath(id)}/proposals`, body)),
+    (api, input) => sendProposal(api, input, ''),
     { readOnlyHint: false, destructiveHint: false, idempotentHint: false, openWorldHint: false },
   ),
 };

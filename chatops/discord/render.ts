@@ -10,9 +10,9 @@ const formTitleMax = 45;
 const rowButtonsMax = 5;
 
 /** Renders a message as one embed with its buttons. Only the user that the message explicitly mentions is notified. */
-export function renderDiscordMessage({ title, facts, lists = [], lines, buttons, calls }: ChatMessage) {
+export function renderDiscordMessage({ title, facts, diff, lists = [], lines, buttons, calls }: ChatMessage) {
   const users = [calls].flatMap((identity) => userOf(identity) ?? []);
-  const description = fitted([
+  const description = withDiff(diff, [
     ...(escapeMarkup(title).length > titleMax ? [escapeMarkup(title)] : []),
     ...facts.map(factLine),
     ...lists.flatMap(({ heading, items }) => [
@@ -38,12 +38,12 @@ export function renderDiscordMessage({ title, facts, lists = [], lines, buttons,
   };
 }
 
-export function renderDiscordForm({ token, title, facts, inputs }: ChatForm) {
+export function renderDiscordForm({ token, title, facts, diff, inputs }: ChatForm) {
   return {
     custom_id: token,
     title: clipText(title, formTitleMax),
     components: [
-      { type: component.text, content: fitted(facts.map(factLine)) },
+      { type: component.text, content: withDiff(diff, facts.map(factLine)) },
       ...inputs.map(({ id, label, optional }) => ({
         type: component.label,
         label,
@@ -53,13 +53,19 @@ export function renderDiscordForm({ token, title, facts, inputs }: ChatForm) {
   };
 }
 
+/** The diff comes first and whole; the other lines share the rest. */
+function withDiff(diff: readonly string[] | undefined, lines: readonly string[]): string {
+  const head = (diff ?? []).map((line) => `${escapeMarkup(line)}\n`).join('');
+  return head + fitted(lines, bodyMax - head.length);
+}
+
 /**
  * Joins the lines within Discord's size limit. It shortens the longest lines first, so that the instructions at the end
  * are not cut off.
  */
-function fitted(lines: readonly string[], lineMax = 800): string {
+function fitted(lines: readonly string[], textMax: number, lineMax = 800): string {
   const text = lines.map((line) => clipText(line, lineMax)).join('\n');
-  return text.length > bodyMax && lineMax > 40 ? fitted(lines, lineMax - 40) : clipText(text, bodyMax);
+  return text.length > textMax && lineMax > 40 ? fitted(lines, textMax, lineMax - 40) : clipText(text, textMax);
 }
 
 function factLine({ label, value }: ChatMessageField): string {

@@ -44,7 +44,7 @@ export function renderSlackMessage(message: ChatMessage): SlackMessage {
   // fields or lists.
   const blocks: types.KnownBlock[] = fits || isCard ? [{ type: 'header', text: plain(title, titleMax) }] : [];
   if (!fits) blocks.push(linesBlock([title], isCard ? 2 * valueMax : longTitleMax));
-  if (message.facts.length > 0) blocks.push(factsBlock(message.facts));
+  if (message.facts.length > 0) blocks.push(factsBlock(message.facts, message.diff));
   if (message.lists?.length) blocks.push(listsBlock(message.lists));
   const lines = message.lines.slice(0, linesMax);
   if (lines.length > 0) blocks.push(linesBlock(lines, isCard ? valueMax : lineMaxOf(lines)));
@@ -73,18 +73,17 @@ export function renderSlackForm(form: ChatForm): types.ModalView {
     title: plain(form.title, modalTitleMax),
     submit: plain(form.submitLabel, modalTitleMax),
     close: plain(form.closeLabel, modalTitleMax),
-    blocks: [factsBlock(form.facts), ...inputs],
+    blocks: [factsBlock(form.facts, form.diff), ...inputs],
   };
 }
 
-function factsBlock(facts: readonly ChatMessageField[]): types.RichTextBlock {
-  return {
-    type: 'rich_text',
-    elements: facts.slice(0, factsMax).map(({ label, value }) => ({
-      type: 'rich_text_section',
-      elements: [{ type: 'text', text: `${label}  `, style: { bold: true } }, ...segmentElements(value), newline],
-    })),
-  };
+function factsBlock(facts: readonly ChatMessageField[], diff?: readonly string[]): types.RichTextBlock {
+  const elements: types.RichTextBlock['elements'] = facts.slice(0, factsMax).map(({ label, value }) => ({
+    type: 'rich_text_section',
+    elements: [{ type: 'text', text: `${label}  `, style: { bold: true } }, ...segmentElements(value), newline],
+  }));
+  if (diff) elements.push({ type: 'rich_text_preformatted', elements: [{ type: 'text', text: diff.join('\n') }] });
+  return { type: 'rich_text', elements };
 }
 
 const newline = { type: 'text' as const, text: '\n' };

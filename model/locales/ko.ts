@@ -37,6 +37,7 @@ import { nodeBudgetTexts } from './ko/node-budget.ts';
 import { pipelineTexts } from './ko/pipeline.ts';
 import { policyLintTexts } from './ko/policy-lint.ts';
 import { policyMatrixTexts } from './ko/policy-matrix.ts';
+import { proposalTexts } from './ko/proposals.ts';
 import { repairTexts } from './ko/repair.ts';
 import { resumePointTexts } from './ko/resume-points.ts';
 import { shipped } from './ko/shipped.ts';
@@ -95,6 +96,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...nodeBudgetTexts,
   ...policyLintTexts,
   ...repairTexts,
+  ...proposalTexts,
   ...simTexts,
   ...stateAfterTexts,
   ...storesTexts,

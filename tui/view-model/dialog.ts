@@ -2,6 +2,8 @@ import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { feedbackButtonTexts, feedbackLabels, feedbackPrompt } from '../../model/feedback-labels.ts';
 import { phrase, t, term, translated } from '../../model/messages/language.ts';
+import { renderForDisplay } from '../../model/messages/render.ts';
+import { diffTooLong } from '../../model/patch-lines.ts';
 import type { ProposalResult } from '../../model/proposal.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import { type AgentCommand, activeMuteOf } from '../../views/agent-api.ts';
@@ -219,16 +221,20 @@ function endingOf(
   return t`${decisionId} was ${state} by ${escapeForDisplay(last.person.id)} in ${last.person.via}`;
 }
 
+/** The screen's header, and the dialog's frame, warning and controls. */
+const rowsAroundPrompt = 9;
+
 /** Renders the dialog as lines for the bottom of the screen. */
 export function dialogLines(dialog: ConfirmDialog, snapshot: UiSnapshot, view: TuiDisplayOptions): ScreenLine[] {
   const width = Math.min(view.columns, 78);
   const inner = width - 4;
   const warning = view.isProduction ? t`This is PRODUCTION: ${escapeForDisplay(snapshot.status?.clusterId ?? '')}` : '';
+  const prompt = (showsDiff: boolean) =>
+    promptLines(dialog, snapshot, showsDiff).flatMap((text) => wrapText(text, inner));
+  const whole = prompt(true);
   const body = [
     ...wrapText(warning, inner).map((text) => screenLine(styledSpan(text, 'production'))),
-    ...promptLines(dialog, snapshot)
-      .flatMap((text) => wrapText(text, inner))
-      .map((text) => screenLine(text)),
+    ...(whole.length + rowsAroundPrompt <= view.rows ? whole : prompt(false)).map((text) => screenLine(text)),
     screenLine(''),
     ...controlLines(dialog, view.isPlain ? Number.POSITIVE_INFINITY : inner),
     ...wrapText(dialog.error ?? '', inner).map((text) => screenLine(styledSpan(text, 'bad'))),
@@ -248,6 +254,7 @@ export function dialogLines(dialog: ConfirmDialog, snapshot: UiSnapshot, view: T
 function promptLines(
   { kind, question, incidentId, rehearsed }: ConfirmDialog,
   { knowledge, nowMs, status }: UiSnapshot,
+  showsDiff: boolean,
 ): string[] {
   switch (kind) {
     case 'answer': {
@@ -258,6 +265,9 @@ function promptLines(
         ...(request.rollout
           ? rolloutApprovalLines(request.rollout)
           : request.does.map((does, index) => `  ${index + 1}. ${does}`)),
+        ...(showsDiff || !request.patchLines
+          ? (request.patchLines ?? [])
+          : [renderForDisplay(diffTooLong(request.id))]),
         ...briefConsequences(request.id, request.consequences),
         ...proposalApprovalWarnings(request.proposal),
         t`Plan ${request.planHash.slice(0, 6)} of ${request.id}. ${request.rule ?? ''} requires approval: ${request.why ?? ''}`,

@@ -27,6 +27,7 @@ export function approvalBlock(
           styledSpan(t`${request.approvedBy.length} of ${request.need} from ${request.from.join(', ')}. `),
           styledSpan(t`Left: ${shortDuration(request.leftMs)}`, 'accent'),
         ),
+        ...(request.patchLines ?? []).map((line) => detailBlockRow(0, line)),
         ...(request.consequences ?? []).map((text) => detailBlockRow(0, styledSpan(text, 'strong'))),
         ...(request.planReason === null ? [] : [detailBlockRow(0, request.planReason)]),
         detailBlockRow(

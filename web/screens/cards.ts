@@ -112,7 +112,7 @@ function approvalComparison({ agent, knowledge, nowMs, needs }: WebScreenProps, 
     t`${approvedBy.length} of ${need} approvals from ${from.join(', ')}`,
     ...approvedBy.map((approver) => t`${approver} has approved`),
   ];
-  return html`<div><h3>${planHeading(request, needs)}</h3><p>${summary}</p>${stepList(does)}${listHtml([...price, ...proposalReasonLines(proposal)])}</div>
+  return html`<div><h3>${planHeading(request, needs)}</h3><p>${summary}</p>${stepList(does)}${diffHtml(request.patchLines)}${listHtml([...price, ...proposalReasonLines(proposal)])}</div>
 <div><h3>${t`If nobody answers`}</h3><p>${t`The approval request expires at ${formatTimeOfDay(expiresAtMs)}, and this plan does not run.`}</p>${listHtml([...coming, ...loss.doNothing, ...answers])}</div>`;
 }
 
@@ -157,14 +157,18 @@ function stepList(does: readonly string[]): Html | null {
   );
 }
 
+function diffHtml(lines: readonly string[] = []): Html {
+  return lines.length === 0 ? html`` : html`<div class="diff">${lines.map((line) => html`<div>${line}</div>`)}</div>`;
+}
+
 function answerButtons(
-  { id, incidentId, planHash, does, risk, rule, why, proposal, rollout, consequences = [] }: ApprovalView,
+  { id, incidentId, planHash, does, risk, rule, why, proposal, rollout, patchLines, consequences = [] }: ApprovalView,
   key: (letter: string) => string,
 ): Html[] {
   const subject = approvalSubjectId(incidentId, id);
   const number = /\d+$/.exec(subject)?.[0] ?? subject;
   const path = `/v1/approvals/${id}/answer`;
-  const plan = html`${rollout ? rolloutPlanHtml(rollout) : stepList(does)}${listHtml([...consequences, ...proposalApprovalWarnings(proposal)])}<p>${t`Risk: ${term(risk)}.`} ${t`The rule ${rule} requires approval: ${why}`}</p>
+  const plan = html`${rollout ? rolloutPlanHtml(rollout) : stepList(does)}${diffHtml(patchLines)}${listHtml([...consequences, ...proposalApprovalWarnings(proposal)])}<p>${t`Risk: ${term(risk)}.`} ${t`The rule ${rule} requires approval: ${why}`}</p>
 <p><small>${t`Your answer applies only to plan ${planHash.slice(0, 6)} of ${id}. If the plan or a check changes, it is withdrawn.`}</small></p>`;
   const typed = html`<label>${t`Type ${number} to approve`}<input required pattern="${number}" inputmode="numeric" autocomplete="off"></label>`;
   return [

@@ -1,20 +1,24 @@
 import type { CommandResult } from '../../../model/command.ts';
-import type { DecisionId, IncidentId } from '../../../model/entity.ts';
+import { type DecisionId, type IncidentId, noIncident } from '../../../model/entity.ts';
+import { patchRequestOf, patchReviewOf } from '../../../model/patch-review.ts';
 import type { Plan, Rehearsal } from '../../../model/plan.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
-import type { Verdict } from '../../../model/verdict.ts';
+import type { GuardCheck, Verdict } from '../../../model/verdict.ts';
 import type { CoreInput } from '../../core.ts';
 import { requestApproval } from '../../guard/approvals.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import { silencedUntilMs } from '../../knowledge/incident-queries.ts';
+import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
 import { takeClusterSnapshot } from '../../monitor/cluster-snapshot.ts';
 import type { StepLog } from '../../step-log.ts';
 import { incidentPlanningOf } from '../planner-state.ts';
 import { discardUnreliableRehearsal } from '../stale-rehearsal.ts';
 import { type ProposalRefusal, proposalRefusal } from './refusal.ts';
+import { changeKeyOf } from './repair-memory.ts';
+import { openRequestIncident, requestIncidentOf } from './request-incident.ts';
 import type { AgentStateForProposals } from './scope.ts';
-import { openProposalsOf, type ProposalCaller, type ProposalSubmission } from './state.ts';
+import { isOpenProposal, type PlanToRehearse, type ProposalCaller, type ProposalSubmission } from './state.ts';
 
 type Result = CommandResult<Statement>;
 
@@ -55,10 +59,24 @@ export function processProposalQueue(
     const rehearsal = rehearsalOf(agent, log, queue[0], nowMs, inputs);
     if (rehearsal === null) return;
     queue.shift();
-    const result =
-      rehearsal === 'busy' ? busy() : decide(agent, log, withRehearsal(agent, plan, rehearsal, nowMs), dryRun, nowMs);
+    const rehearsed = rehearsal === 'busy' ? null : withRehearsal(agent, plan, rehearsal, nowMs);
+    if (rehearsed !== null && isUntimelyOffer(agent, rehearsed, nowMs)) continue;
+    const result = rehearsed === null ? busy() : decide(agent, log, rehearsed, dryRun, nowMs);
     queueProposalAnswer(agent, caller, result, !dryRun && result.ok);
   }
+}
+
+/**
+ * Whether a remembered repair must not be offered now. From other values it is another change: the limit that once was a
+ * raise may now be a cut. And a denial that will end by itself must not use up the offer.
+ */
+function isUntimelyOffer(agent: AgentStateForProposals, plan: Plan, nowMs: number): boolean {
+  const id = plan.proposal?.remembered;
+  if (id === undefined) return false;
+  const earlier = agent.knowledge.decisions.get(id)?.plan;
+  if (earlier === undefined || changeKeyOf(earlier) !== changeKeyOf(plan)) return true;
+  const { effect, retryAfterMs } = evaluatePlan(agent, plan, 'apply', nowMs)!;
+  return effect === 'deny' && retryAfterMs !== null;
 }
 
 /**
@@ -78,15 +96,16 @@ export function queueProposalAnswer(
  * Requests or collects a proposal's rehearsal. Returns null while it is pending, and `busy` if the proposal waited too
  * long in the queue.
  */
-function rehearsalOf(
+export function rehearsalOf(
   { options, planner, monitor, analysis }: AgentStateForProposals,
   log: StepLog,
-  submission: ProposalSubmission,
+  submission: PlanToRehearse,
   nowMs: number,
   inputs: readonly CoreInput[],
 ): Rehearsal | 'busy' | null {
   const { plan, rehearsing, submittedAtMs } = submission;
-  if (!options.rehearses) return plan.rehearsal;
+  // The twin cannot simulate a patch, which was rehearsed on the reference graph with its dry run.
+  if (!options.rehearses || patchReviewOf(plan) !== null) return plan.rehearsal;
   const isOverdue = (sinceMs: number) => Math.abs(nowMs - sinceMs) >= timeoutMs;
   if (rehearsing !== null) {
     for (const input of inputs)
@@ -108,16 +127,13 @@ function rehearsalOf(
   return null;
 }
 
-function withRehearsal(agent: AgentStateForProposals, plan: Plan, found: Rehearsal, nowMs: number): Plan {
-  const rehearsal = discardUnreliableRehearsal(
-    agent,
-    incidentPlanningOf(agent.planner, plan.incidentId),
-    plan,
-    found,
-    nowMs,
-  );
+export function withRehearsal(agent: AgentStateForProposals, plan: Plan, found: Rehearsal, nowMs: number): Plan {
+  const rehearsal =
+    plan.incidentId === noIncident
+      ? found
+      : discardUnreliableRehearsal(agent, incidentPlanningOf(agent.planner, plan.incidentId), plan, found, nowMs);
   const summary =
-    rehearsal.status === 'rehearsed'
+    rehearsal.status === 'rehearsed' || patchReviewOf(plan) !== null
       ? plan.summary
       : statement('each', { all: [plan.summary, statement('unrehearsed')] });
   return { ...plan, atMs: nowMs, rehearsal, summary };
@@ -130,6 +146,7 @@ export function whyClosedToProposals(
   nowMs: number,
 ): ProposalRefusal | null {
   if (options.shadows) return proposalRefusal('AGENT_STANDBY', statement('shadow-takes-no-proposal'));
+  if (id === noIncident) return null;
   if (knowledge.incidents.get(id)?.resolvedAtMs !== null)
     return proposalRefusal('INCIDENT_NOT_OPEN', statement('not-open', { incident: id }), statement('see-incidents'));
   const untilMs = silencedUntilMs(knowledge, id);
@@ -141,7 +158,7 @@ export function whyClosedToProposals(
 function decide(agent: AgentStateForProposals, log: StepLog, unnumbered: Plan, dryRun: boolean, nowMs: number): Result {
   if (dryRun) return resultOf(unnumbered, evaluatePlan(agent, unnumbered, 'apply', nowMs)!, null);
   const { knowledge, proposals } = agent;
-  const open = openProposalsOf(proposals, knowledge, unnumbered.incidentId);
+  const open = openBeside(agent, unnumbered);
   const same = open.find(({ plan }) => actionsOf(plan) === actionsOf(unnumbered) && isSameProposer(plan, unnumbered));
   const closed = whyClosedToProposals(agent, unnumbered.incidentId, nowMs);
   // If the same proposal is already open, return it. This makes retries safe after a restart, which loses idempotency
@@ -149,7 +166,10 @@ function decide(agent: AgentStateForProposals, log: StepLog, unnumbered: Plan, d
   if (closed === null && same?.verdict) return resultOf(same.plan, same.verdict, same.id);
   const refused = closed ?? whyTooManyOrRejected(agent, unnumbered);
   if (refused !== null) return refused;
-  const plan: Plan = { ...unnumbered, decisionId: `D-${knowledge.lastDecisionNumber + 1}` };
+  const numbered: Plan = { ...unnumbered, decisionId: `D-${knowledge.lastDecisionNumber + 1}` };
+  const needsIncident =
+    numbered.incidentId === noIncident && evaluatePlan(agent, numbered, 'apply', nowMs)!.effect === 'ask';
+  const plan = needsIncident ? { ...numbered, incidentId: openRequestIncident(knowledge, log, numbered) } : numbered;
   const verdict = evaluatePlan(agent, plan, 'apply', nowMs)!;
   log.note(plan, verdict);
   if (verdict.effect === 'ask') {
@@ -162,17 +182,28 @@ function decide(agent: AgentStateForProposals, log: StepLog, unnumbered: Plan, d
   return resultOf(plan, verdict, plan.decisionId);
 }
 
-const actionsOf = ({ steps }: Plan) => canonicalJson(steps.map(({ action }) => action));
+/** What a plan changes, for comparison. A patch is the same whichever version of its object it was previewed on. */
+const actionsOf = (plan: Plan) => canonicalJson(patchRequestOf(plan) ?? plan.steps.map(({ action }) => action));
+
+/** Whether an earlier plan is for the same incident. All that were proposed without one count together. */
+function sharesIncident(knowledge: Knowledge, earlier: Plan, { incidentId }: Plan): boolean {
+  return incidentId === noIncident ? requestIncidentOf(knowledge, earlier) !== null : earlier.incidentId === incidentId;
+}
+
+function openBeside({ knowledge, proposals }: AgentStateForProposals, plan: Plan): Decision[] {
+  return [...proposals.open]
+    .flatMap((id) => knowledge.decisions.get(id) ?? [])
+    .filter((other) => isOpenProposal(other) && sharesIncident(knowledge, other.plan, plan));
+}
 
 function isSameProposer({ proposal: a }: Plan, { proposal: b }: Plan): boolean {
   return a?.source === b?.source && (a?.source === 'model' || a?.by?.id === b?.by?.id);
 }
 
 /** Refuses a proposer with too many open proposals, and an automated proposal that an approver has already rejected. */
-function whyTooManyOrRejected({ knowledge, proposals }: AgentStateForProposals, plan: Plan): ProposalRefusal | null {
-  const own = openProposalsOf(proposals, knowledge, plan.incidentId).filter((other) =>
-    isSameProposer(other.plan, plan),
-  );
+function whyTooManyOrRejected(agent: AgentStateForProposals, plan: Plan): ProposalRefusal | null {
+  const { knowledge } = agent;
+  const own = openBeside(agent, plan).filter((other) => isSameProposer(other.plan, plan));
   if (own.length >= openMax) {
     const message = statement('too-many-proposals', { decisions: own.map(({ id }) => id), max: openMax });
     return proposalRefusal('PROPOSAL_TOO_MANY', message, statement('await-approver'));
@@ -182,20 +213,36 @@ function whyTooManyOrRejected({ knowledge, proposals }: AgentStateForProposals, 
     .values()
     .find(
       ({ plan: other, approval }) =>
-        approval?.state === 'rejected' && other.incidentId === plan.incidentId && actionsOf(other) === actionsOf(plan),
+        approval?.state === 'rejected' &&
+        sharesIncident(knowledge, other, plan) &&
+        actionsOf(other) === actionsOf(plan),
     );
   return rejected === undefined
     ? null
     : proposalRefusal('PROPOSAL_REJECTED', statement('rejected-before', { decision: rejected.id }));
 }
 
-function resultOf({ proposal, rehearsal }: Plan, verdict: Verdict, decisionId: DecisionId | null): Result {
-  const { effect, checks, rule, why } = verdict;
-  const reasons = checks
+function resultOf(plan: Plan, { effect, checks, rule, why }: Verdict, decisionId: DecisionId | null): Result {
+  const { proposal, rehearsal, summary } = plan;
+  const failed = checks
     .filter(({ ok }) => !ok)
-    .toSorted((a, b) => Number(b.effect === effect) - Number(a.effect === effect))
-    .map((check) => statement('about', { what: check.name, why: check.why }));
-  const steps = proposal!.steps.map(({ action, target, value }) => ({ action, target, value }));
+    .toSorted((a, b) => Number(b.effect === effect) - Number(a.effect === effect));
+  const describe = (check: GuardCheck) => statement('about', { what: check.name, why: check.why });
+  const denies = (check: GuardCheck) => effect === 'deny' && check.effect === 'deny';
+  const proposed = {
+    decisionId,
+    incidentId: plan.incidentId === noIncident ? null : plan.incidentId,
+    effect,
+    steps: proposal!.steps.map(({ action, target, value }) => ({ action, target, value })),
+    summary,
+    rehearsal,
+    reasons: failed.map(describe),
+    deniedBecause: failed.filter(denies).map(describe),
+    asksBecause: failed.filter((check) => !denies(check)).map(describe),
+  };
   const message = statement('proposal-verdict', { decision: decisionId, effect, rule, why });
-  return { ok: true, message, proposed: { decisionId, effect, steps, rehearsal, reasons } };
+  const review = patchReviewOf(plan);
+  if (review === null) return { ok: true, message, proposed };
+  const { diff, ...patch } = review;
+  return { ok: true, message, proposed: { ...proposed, diff, patch } };
 }

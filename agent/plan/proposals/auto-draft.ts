@@ -57,7 +57,7 @@ function wantsDraft(agent: AgentStateForProposals, { id, waitsFor, trust }: Inci
 }
 
 /** Whether the rule-based decision is running, awaiting approval, or only temporarily denied. */
-function mayAct(decision: Decision | null): boolean {
+export function mayAct(decision: Decision | null): boolean {
   if (decision === null || decision.outcome !== null || isPageOnlyPlan(decision.plan)) return false;
   return decision.verdict?.effect !== 'deny' || decision.verdict.retryAfterMs !== null;
 }

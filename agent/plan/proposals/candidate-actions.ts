@@ -107,21 +107,22 @@ export function candidateOfferOf(
   return { variants: [first!.move, ...others.map(({ move: candidate }) => candidate)], verdict: first!.verdict };
 }
 
-export function listCandidateActions(context: ProposalContext): CandidateAction<Statement>[] {
-  return candidateOffersFor(context).map(({ variants, verdict }, index) => {
-    const [{ step, playbook }] = variants;
-    const ruleToAdd = verdict.checks.find((check) => check.ruleToAdd)?.ruleToAdd;
-    return {
-      id: `A${index + 1}`,
-      action: step.action.name,
-      target: entityKey(step.action.target),
-      effect: verdict.effect,
-      values: variants.flatMap(({ value }) => value ?? []),
-      risk: actionCatalogue[step.action.name].risk,
-      reversible: step.undo !== null,
-      deniedBecause: verdict.effect === 'deny' ? verdict.why : null,
-      ...(ruleToAdd && { ruleToAdd }),
-      ...(playbook && { playbook: playbook.name }),
-    };
-  });
+export function describeCandidate(
+  { variants, verdict }: CandidateActionOffer,
+  index: number,
+): CandidateAction<Statement> {
+  const [{ step, playbook }] = variants;
+  const ruleToAdd = verdict.checks.find((check) => check.ruleToAdd)?.ruleToAdd;
+  return {
+    id: `A${index + 1}`,
+    action: step.action.name,
+    target: entityKey(step.action.target),
+    effect: verdict.effect,
+    values: variants.flatMap(({ value }) => value ?? []),
+    risk: actionCatalogue[step.action.name].risk,
+    reversible: step.undo !== null,
+    deniedBecause: verdict.effect === 'deny' ? verdict.why : null,
+    ...(ruleToAdd && { ruleToAdd }),
+    ...(playbook && { playbook: playbook.name }),
+  };
 }

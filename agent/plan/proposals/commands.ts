@@ -3,10 +3,11 @@ import { type Statement, statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { StepLog } from '../../step-log.ts';
 import { submitProposal, whyClosedToProposals } from './admit.ts';
-import { listCandidateActions } from './candidate-actions.ts';
 import { compileProposal } from './compile.ts';
 import { proposalContext } from './context.ts';
 import { requestLlmDraft } from './draft.ts';
+import { listMoves } from './list-moves.ts';
+import { submitPatchProposal } from './patch-proposal.ts';
 import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import type { AgentStateForProposals } from './scope.ts';
 
@@ -31,17 +32,16 @@ export function runProposalCommand(
   if (isProposalRefusal(context)) return context;
   const caller = { personId: operator.id, idempotencyKey };
   switch (command.type) {
-    case 'list-moves': {
-      const candidates = listCandidateActions(context);
-      return {
-        ok: true,
-        message: statement('moves-listed', { count: candidates.length, incident: command.incidentId }),
-        moves: candidates,
-      };
-    }
+    case 'list-moves':
+      return listMoves(agent, context, caller, command.origin === 'mcp' ? operator : null);
     case 'propose': {
-      const plan = compileProposal(context, command.proposal, { source: command.origin, by: operator });
-      return isProposalRefusal(plan) ? plan : submitProposal(agent, { plan, dryRun: command.dryRun, caller }, nowMs);
+      const { incidentId, proposal, origin, model, dryRun } = command;
+      const proposer = { source: origin, by: operator, ...(model !== undefined && { model }) };
+      const { patch } = proposal;
+      if (patch !== undefined)
+        return submitPatchProposal(agent, log, { ...proposal, patch, incidentId, proposer, dryRun, caller }, nowMs);
+      const plan = compileProposal(context, proposal, proposer);
+      return isProposalRefusal(plan) ? plan : submitProposal(agent, { plan, dryRun, caller }, nowMs);
     }
     case 'draft-plan':
       return requestLlmDraft(agent, log, context, { caller, person: operator });

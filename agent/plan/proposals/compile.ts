@@ -1,12 +1,13 @@
 import { sortBySimilarity } from '../../../config/closest-match.ts';
 import { type ActionName, actionCatalogue } from '../../../model/actions.ts';
-import { type EntityRef, entityKey } from '../../../model/entity.ts';
+import { type EntityRef, entityKey, noIncident } from '../../../model/entity.ts';
 import type { Plan, Proposer } from '../../../model/plan.ts';
 import { type Proposal, type ProposedStep, proposalStepsMax } from '../../../model/proposal.ts';
 import { containmentKindLiftedBy } from '../../../model/security/containment-kinds.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement, verbatimStatement } from '../../../model/statement.ts';
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
+import { redactText } from '../../knowledge/redact.ts';
 import { allEntities, findEntities } from '../../monitor/find-entities.ts';
 import { sanitizeLlmText } from '../llm-ranking/reply.ts';
 import {
@@ -17,12 +18,13 @@ import {
 } from './bind-candidate.ts';
 import { candidateOfferOf, candidateVariantsOf } from './candidate-actions.ts';
 import { composeProposalPlan } from './compose.ts';
-import type { ProposalContext } from './context.ts';
+import { contextOfTargets, type ProposalContext } from './context.ts';
 import { liftContainmentCandidate } from './lift-containment.ts';
 import { echoedInputLengthMax, isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import { allowedActionValues } from './values.ts';
 
 const reasonMax = 2_000;
+const evidenceMax = 5;
 /** Maximum number of near matches suggested in an error, and of names searched for them. */
 const nearMax = 3;
 const searchedMax = 2_000;
@@ -32,9 +34,10 @@ const proposable = (Object.keys(actionCatalogue) as ActionName[]).filter((name) 
 /** Compiles an untrusted proposal into a plan, or reports its first invalid part. */
 export function compileProposal(
   context: ProposalContext,
-  { steps, clears, reason }: Proposal,
+  proposal: Proposal,
   proposer: Omit<Proposer, 'reason'>,
 ): Plan | ProposalRefusal {
+  const { steps, reason } = proposal;
   if (steps.length === 0 || steps.length > proposalStepsMax) {
     const message = statement('proposal-step-count', { count: steps.length, max: proposalStepsMax });
     return proposalRefusal('PROPOSAL_STEP_COUNT', message, listCandidatesHint(context));
@@ -54,15 +57,27 @@ export function compileProposal(
         message: statement('proposal-step', { number: index + 1, step: echo(step), why: candidate.message }),
       };
   }
+  const targets = candidates.map(({ step }) => step.action.target);
+  return planOfCandidates(contextOfTargets(context, targets), candidates, proposal, proposer);
+}
+
+/** Builds the plan of resolved steps, with the proposer's own words reduced to plain quotations. */
+export function planOfCandidates(
+  context: ProposalContext,
+  candidates: readonly CandidatePlanStep[],
+  { clears = null, reason, evidence = [] }: Partial<Proposal>,
+  proposer: Omit<Proposer, 'reason'>,
+): Plan | ProposalRefusal {
   const signals = clears === null ? undefined : resolveSignals(context, clears);
   if (signals !== undefined && isProposalRefusal(signals)) return signals;
-  const sanitizedReason = sanitizeLlmText(reason ?? '');
-  return composeProposalPlan(
-    context,
-    candidates,
-    { ...proposer, reason: sanitizedReason === '' ? null : verbatimStatement(sanitizedReason) },
-    signals,
-  );
+  const quote = (texts: readonly string[]) =>
+    texts
+      .map((text) => sanitizeLlmText(redactText(text)))
+      .filter((text) => text !== '')
+      .map((text) => verbatimStatement(text));
+  const cited = quote(evidence.slice(0, evidenceMax));
+  const words = { reason: quote([reason ?? ''])[0] ?? null, ...(cited.length > 0 && { evidence: cited }) };
+  return composeProposalPlan(context, candidates, { ...proposer, ...words }, signals);
 }
 
 function echo({ action, target, value }: ProposedStep): string {
@@ -72,7 +87,7 @@ function echo({ action, target, value }: ProposedStep): string {
 }
 
 function listCandidatesHint({ incident }: ProposalContext): Statement {
-  return statement('see-moves', { incident: incident.id });
+  return incident.id === noIncident ? statement('see-incidents') : statement('see-moves', { incident: incident.id });
 }
 
 function nearest(word: string, known: readonly string[]): string[] {
@@ -84,6 +99,8 @@ function resolveStep(
   step: ProposedStep,
   earlier: readonly CandidatePlanStep[],
 ): CandidatePlanStep | ProposalRefusal {
+  if (step.action === 'resource.patch')
+    return proposalRefusal('PROPOSAL_NOT_APPLICABLE', statement('patch-is-no-step'));
   const action = proposable.find((name) => name === step.action);
   if (action === undefined) {
     const hint = statement('nearest-names', {

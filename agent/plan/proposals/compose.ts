@@ -87,7 +87,10 @@ function highestRisk(candidates: readonly CandidatePlanStep[]): RiskClass {
 }
 
 /** The cause recorded in the proposal's plan: the diagnosed cause that it targets, or else the leading cause. */
-function causeOf({ diagnosis, incident }: ProposalContext, candidates: readonly CandidatePlanStep[]): Plan['cause'] {
+export function causeOf(
+  { diagnosis, incident }: ProposalContext,
+  candidates: readonly CandidatePlanStep[],
+): Plan['cause'] {
   const causes = diagnosis?.causes.filter(({ suspected }) => !suspected) ?? [];
   const targets = candidates.map(({ step }) => entityKey(step.action.target));
   const cause = causes.find(({ entity }) => targets.includes(entityKey(entity))) ?? causes[0];
@@ -97,14 +100,19 @@ function causeOf({ diagnosis, incident }: ProposalContext, candidates: readonly 
 }
 
 /** The summary shown to approvers. It excludes the proposer's reason, which is untrusted text. */
-function summaryOf(candidates: readonly CandidatePlanStep[], { source, by }: Proposer): Statement {
+function summaryOf(candidates: readonly CandidatePlanStep[], { source, by, remembered }: Proposer): Statement {
   const does = candidates.map(({ step }) => statement('action', { spec: step.action }));
   const those = (which: (candidate: CandidatePlanStep) => boolean) =>
     does.filter((_, index) => which(candidates[index]!));
-  const [unchecked, final] = [those(({ playbook }) => playbook === null), those(({ step }) => step.undo === null)];
+  const [unchecked, final] = [
+    those(({ playbook, step }) => playbook === null && step.action.name !== 'resource.patch'),
+    those(({ step }) => step.undo === null),
+  ];
   return statement('each', {
     all: [
-      statement('proposed-by', { source, person: by?.id ?? null, does }),
+      remembered
+        ? statement('remembered-repair', { decision: remembered, does })
+        : statement('proposed-by', { source, person: by?.id ?? null, does }),
       ...(unchecked.length === 0 ? [] : [statement('no-playbook-covers', { does: unchecked })]),
       ...(final.length === 0 ? [] : [statement('cannot-be-undone', { does: final })]),
     ],

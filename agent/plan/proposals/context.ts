@@ -1,13 +1,14 @@
-import type { IncidentId } from '../../../model/entity.ts';
+import { type EntityRef, type IncidentId, isSameEntity, noIncident } from '../../../model/entity.ts';
 import type { Diagnosis, Incident } from '../../../model/incident.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import type { AgentStateForGuard } from '../../guard/guard.ts';
+import { openIncidents } from '../../knowledge/incident-queries.ts';
 import { hasInventory } from '../../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
 import { conditionFacts, type PlaybookConditionFacts } from '../condition-facts.ts';
 import type { Playbook } from '../playbook.ts';
-import { type ProposalRefusal, proposalRefusal } from './refusal.ts';
+import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
 
 type ContextScope = AgentStateForGuard & { readonly options: { readonly playbooks: readonly Playbook[] } };
 
@@ -29,7 +30,10 @@ export function proposalContext(
   nowMs: number,
 ): ProposalContext | ProposalRefusal {
   const { knowledge, monitor, analysis } = agent;
-  const incident = knowledge.incidents.get(incidentId);
+  const incident =
+    incidentId === noIncident
+      ? blankIncident({ kind: 'cluster', id: monitor.inventory?.clusterId ?? '' }, nowMs)
+      : knowledge.incidents.get(incidentId);
   if (incident?.resolvedAtMs !== null)
     return proposalRefusal(
       'INCIDENT_NOT_OPEN',
@@ -53,4 +57,36 @@ export function proposalContext(
 /** Whether a signal indicates a fault, rather than a hint or a change notification. */
 export function isFaultSignal({ kind, severity }: Signal): boolean {
   return severity !== 'info' && kind !== 'changed' && signalTraits[kind]?.alone !== 'hint';
+}
+
+/** Stands in for the incident of a proposal that has none. */
+export function blankIncident(entity: EntityRef, atMs: number): Incident {
+  return {
+    type: 'incident',
+    id: noIncident,
+    atMs,
+    openedAtMs: atMs,
+    resolvedAtMs: null,
+    state: 'planned',
+    severity: 4,
+    title: statement('change-proposed', { entity: entity.id }),
+    entity,
+    signalIds: [],
+    decisionIds: [],
+  };
+}
+
+/** A proposal that names no incident joins the open one about its target, so that it is verified against that fault. */
+export function contextOfTargets(context: ProposalContext, targets: readonly EntityRef[]): ProposalContext {
+  const { agent, incident, nowMs } = context;
+  if (incident.id !== noIncident) return context;
+  const isTarget = ({ entity }: { readonly entity: EntityRef }) => targets.some((one) => isSameEntity(one, entity));
+  const about = openIncidents(agent.knowledge).find(
+    (one) =>
+      one.signalIds.length > 0 &&
+      one.trust !== 'pushed' &&
+      [one, ...(agent.knowledge.diagnoses.get(one.id)?.causes.slice(0, 1) ?? [])].some(isTarget),
+  );
+  const joined = about && proposalContext(agent, about.id, nowMs);
+  return joined && !isProposalRefusal(joined) ? joined : { ...context, incident: blankIncident(targets[0]!, nowMs) };
 }

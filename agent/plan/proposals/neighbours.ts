@@ -1,3 +1,4 @@
+import { isLowerCauseLayer } from '../../../model/condition.ts';
 import { type EntityKey, type EntityKind, type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { unhealthyInstances } from '../../analyze/unhealthy.ts';
@@ -16,7 +17,7 @@ export interface RelevantEntity {
 const entitiesMax = 60;
 const hops = 2;
 
-/** The entities of an incident and their neighbours, the most relevant first. */
+/** The entities of an incident and their neighbours, the most relevant first, without healthy bystanders. */
 export function entitiesRelevantToIncident(context: ProposalContext): RelevantEntity[] {
   const unhealthy = unhealthyInstances(context.topology.inventory, context.facts.signals);
   const found = new Map<EntityKey, RelevantEntity>();
@@ -24,14 +25,26 @@ export function entitiesRelevantToIncident(context: ProposalContext): RelevantEn
     if (weight > (found.get(entityKey(entity))?.weight ?? 0)) found.set(entityKey(entity), { entity, weight });
   };
   const best = () => [...found.values()].toSorted((a, b) => b.weight - a.weight).slice(0, entitiesMax);
-  seedsOf(context).forEach(add);
+  const seeds = seedsOf(context);
+  seeds.forEach(add);
+  const named = new Set(seeds.map(({ entity }) => entityKey(entity)));
+  const isZonal = seeds.some(({ entity }) => entity.kind === 'zone' || entity.kind === 'site');
+  const isNamed = (entity: EntityRef) => named.has(entityKey(entity)) || (isZonal && entity.kind === 'node');
   for (let hop = 0; hop < hops; hop += 1) {
     for (const from of best()) {
+      // Sharing a node relates two instances only if the node itself is suspect.
+      if (from.entity.kind === 'node' && !isNamed(from.entity)) continue;
       for (const { entity, weight } of neighboursOf(from.entity, context.topology, unhealthy))
         add({ entity, weight: weight * from.weight });
     }
   }
-  return best();
+  // A fault that the engine has traced to a spec would follow its instance to any node.
+  const layer = context.diagnosis?.causes[0]?.condition?.layer;
+  const mayBeNode = layer === undefined || isLowerCauseLayer(layer, 'configuration');
+  return best().filter(({ entity }) => {
+    if (isNamed(entity)) return true;
+    return entity.kind === 'instance' ? unhealthy.has(entity.id) : entity.kind !== 'node' || mayBeNode;
+  });
 }
 
 function seedsOf({ incident, diagnosis, signals, topology }: ProposalContext): RelevantEntity[] {

@@ -1,10 +1,13 @@
 import type { Operator } from '../../../model/approval.ts';
 import type { CommandResult } from '../../../model/command.ts';
 import type { DecisionId, IncidentId } from '../../../model/entity.ts';
-import type { Plan } from '../../../model/plan.ts';
+import type { Plan, Proposer } from '../../../model/plan.ts';
+import type { CandidateAction, Proposal } from '../../../model/proposal.ts';
+import type { PatchRequest } from '../../../model/resource-patch.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
 import type { LanguageModelRequest } from '../../ports.ts';
+import type { CandidateActionOffer } from './candidate-actions.ts';
 import type { PreparedLlmDraftQuery } from './draft-query.ts';
 
 /** The client that awaits the result of a proposal command. */
@@ -22,6 +25,26 @@ export interface ProposalSubmission {
   readonly submittedAtMs: number;
   /** Null until the rehearsal has been requested. */
   rehearsing: { readonly requestId: string; readonly sinceMs: number } | null;
+}
+
+export type PlanToRehearse = Pick<ProposalSubmission, 'plan' | 'submittedAtMs' | 'rehearsing'>;
+
+/** A listing whose moves are being rehearsed. `moves` holds those that have their verdict. */
+export interface MoveListing {
+  readonly caller: ProposalCaller;
+  readonly message: Statement;
+  readonly pending: readonly (PlanToRehearse & Pick<CandidateActionOffer, 'variants'>)[];
+  readonly moves: CandidateAction<Statement>[];
+}
+
+export interface PatchSubmission
+  extends Pick<Proposal, 'reason' | 'evidence'>,
+    Pick<ProposalSubmission, 'dryRun' | 'caller'> {
+  /** `noIncident` if the proposer names none. */
+  readonly incidentId: IncidentId;
+  readonly patch: PatchRequest;
+  readonly proposer: Omit<Proposer, 'reason'>;
+  readonly clears?: Proposal['clears'];
 }
 
 /** A draft request that awaits the LLM's reply. */
@@ -43,6 +66,12 @@ export interface PendingLlmDraft {
 
 export interface ProposalState {
   readonly queue: ProposalSubmission[];
+  readonly listings: MoveListing[];
+  /** Patches that await their preview, by request id. */
+  readonly previewing: Map<string, PatchSubmission & { readonly sinceMs: number }>;
+  previewCount: number;
+  /** When a remembered repair was last looked for, for each open incident. */
+  readonly recalledAtMs: Map<IncidentId, number>;
   /** Proposals that await approval, or are approved and not finished. */
   readonly open: Set<DecisionId>;
   readonly drafting: Map<IncidentId, PendingLlmDraft>;
@@ -64,7 +93,18 @@ export interface ProposalState {
  */
 export function createProposalState({ decisions }: Knowledge): ProposalState {
   const open = new Set([...decisions.values()].filter(isOpenProposal).map(({ id }) => id));
-  return { queue: [], open, drafting: new Map(), idleSinceMs: new Map(), answers: [], recent: [] };
+  return {
+    queue: [],
+    listings: [],
+    previewCount: 0,
+    previewing: new Map(),
+    recalledAtMs: new Map(),
+    open,
+    drafting: new Map(),
+    idleSinceMs: new Map(),
+    answers: [],
+    recent: [],
+  };
 }
 
 export function isOpenProposal({ plan, approval, outcome }: Decision): boolean {
@@ -80,6 +120,6 @@ export function openProposalsOf({ open }: ProposalState, { decisions }: Knowledg
 }
 
 /** All callers whose command was accepted but not yet answered. */
-export function waitingProposalCallers({ queue, drafting }: ProposalState): ProposalCaller[] {
-  return [...queue, ...drafting.values()].flatMap(({ caller }) => caller ?? []);
+export function waitingProposalCallers({ queue, listings, previewing, drafting }: ProposalState): ProposalCaller[] {
+  return [...queue, ...listings, ...previewing.values(), ...drafting.values()].flatMap(({ caller }) => caller ?? []);
 }

@@ -137,6 +137,7 @@ function approvalRequestText(request: ApprovalView): string {
     ...(request.rollout
       ? rolloutApprovalTerminalLines(request.rollout).map((line) => `  ${line}`)
       : request.does.map((step) => t`  does     ${step}`)),
+    ...(request.patchLines ?? []).map((line) => `           ${line}`),
     ...(request.planReason ? [t`  reason   ${request.planReason}`] : []),
     ...(request.consequences ?? []).map((text) => t`  impact   ${text}`),
     t`  risk     ${term(request.risk)}`,

@@ -12,10 +12,12 @@ export const planCommands: readonly CliCommandEntry[] = [
   },
   {
     name: 'plan propose',
-    args: '<incident>',
-    summary: phrase('Propose a plan of up to three steps; it is rehearsed, guarded and verified like any other'),
+    args: '[incident]',
+    summary: phrase('Propose a patch or up to three steps; the plan is rehearsed, guarded and verified like any other'),
     options: [
       ['--step <step...>', phrase('ACTION:TARGET[:VALUE], or the id of a move, such as A3 or A3:+2')],
+      ['--patch <object>', phrase('the object to patch, as KIND/NAMESPACE/NAME')],
+      ['--set <field...>', phrase('FIELD=VALUE; a value is JSON or plain text, and null removes the field')],
       ['--dry-run', phrase('show the rehearsal and the verdict, and record nothing')],
       ['--why <text>', phrase('the reason, shown to approvers and kept in the journal')],
     ],

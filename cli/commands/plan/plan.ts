@@ -2,6 +2,7 @@ import type { ProposalResponse } from '../../../api/responses.ts';
 import type { Config } from '../../../config/config.ts';
 import type { IncidentId } from '../../../model/entity.ts';
 import { phrase, t, term } from '../../../model/messages/language.ts';
+import { parsePatchText } from '../../../model/patch-text.ts';
 import type { CandidateAction, ProposedStep } from '../../../model/proposal.ts';
 import { shellQuote } from '../../../model/shell-quote.ts';
 import {
@@ -20,26 +21,45 @@ import { tableTextWithSelectedColumns } from '../../table.ts';
 
 export async function listCandidateActionsCommand(io: CliIo, args: readonly string[]): Promise<number> {
   const id = parseIncidentIdArgument(args[0]!);
-  const moves = await readCandidateActions(loadConfig(io), id);
-  printResult(io, { moves }, () => candidateActionsText(io, id, moves));
+  const listing = await readCandidateActions(loadConfig(io), id);
+  printResult(io, listing, () =>
+    [listing.message ?? [], candidateActionsText(io, id, listing.moves)].flat().join('\n'),
+  );
   return exitCodes.done;
 }
 
 /** `homeostat plan propose`. Exit code 5 if the guard denies the plan, 6 while it waits for approval. */
 export async function planProposeCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
-  const [id, config] = [parseIncidentIdArgument(args[0]!), loadConfig(io)];
-  const stepArgs = (options.step ?? []) as readonly string[];
-  const isDryRun = options.dryRun === true;
-  const listing = t`list the moves: homeostat plan moves ${id}`;
-  if (stepArgs.length === 0) throw usageError('--step', t`--${'step'} is missing`, listing);
-  const candidates = await readCandidateActions(config, id);
-  const parsed = parseProposalSteps(stepArgs, candidates);
-  if (!parsed.ok) throw usageError('--step', parsed.message, listing);
-  const body = { steps: parsed.steps, reason: textOption(options, 'why') };
-  const command = proposeCommand(id, body.steps, body.reason);
-  const path = `/v1/incidents/${id}/proposals${isDryRun ? '/check' : ''}`;
-  return printProposal(io, id, (await postToDaemonAndWait(config, path, body)) as ProposalResponse, command);
+  const [id, config] = [args[0] ? parseIncidentIdArgument(args[0]) : null, loadConfig(io)];
+  const isPatch = options.patch !== undefined || options.set !== undefined;
+  const { change, flags } = isPatch ? patchOf(options) : await stepsOf(config, id, options);
+  const reason = textOption(options, 'why');
+  const path = `/v1${id === null ? '' : `/incidents/${id}`}/proposals${options.dryRun === true ? '/check' : ''}`;
+  const result = (await postToDaemonAndWait(config, path, { ...change, reason })) as ProposalResponse;
+  return printProposal(io, isPatch ? null : id, result, proposeCommand(id, flags, reason));
 }
+
+const patchExample = 'homeostat plan propose --patch Deployment/shop/web --set resources.limits.memory=512Mi --dry-run';
+
+function patchOf(options: CliOptions) {
+  const [patch, set] = [textOption(options, 'patch'), (options.set ?? []) as readonly string[]];
+  if (options.step !== undefined) throw usageError('--step', t`give either steps, or patch and set`, patchExample);
+  if (patch === null) throw usageError('--patch', t`--${'patch'} is missing`, patchExample);
+  const parsed = parsePatchText(patch, set);
+  if (typeof parsed === 'string') throw usageError('--patch', parsed, patchExample);
+  return { change: { patch, set }, flags: ['--patch', patch, ...set.flatMap((one) => ['--set', one])] };
+}
+
+async function stepsOf(config: Config, id: IncidentId | null, options: CliOptions) {
+  const stepArgs = (options.step ?? []) as readonly string[];
+  const listing = id === null ? patchExample : t`list the moves: homeostat plan moves ${id}`;
+  if (stepArgs.length === 0) throw usageError('--step', t`--${'step'} is missing`, listing);
+  const parsed = parseProposalSteps(stepArgs, id === null ? [] : (await readCandidateActions(config, id)).moves);
+  if (!parsed.ok) throw usageError('--step', parsed.message, listing);
+  return { change: { steps: parsed.steps }, flags: parsed.steps.flatMap(stepFlags) };
+}
+
+const stepFlags = (step: ProposedStep) => ['--step', proposedStepText(step)];
 
 /** `homeostat plan draft`, with the exit codes of `plan propose`. */
 export async function planDraftCommand(io: CliIo, args: readonly string[]): Promise<number> {
@@ -49,10 +69,10 @@ export async function planDraftCommand(io: CliIo, args: readonly string[]): Prom
   return printProposal(io, id, result, `homeostat plan moves ${id}`);
 }
 
-async function readCandidateActions(config: Config, id: IncidentId): Promise<readonly CandidateAction[]> {
+async function readCandidateActions(config: Config, id: IncidentId) {
   const answer = await getFromDaemon(config, `/v1/incidents/${id}/moves`);
   if (answer === null) throw noDaemonError(config);
-  return (responseBodyOrThrow(answer) as { readonly moves: readonly CandidateAction[] }).moves;
+  return responseBodyOrThrow(answer) as { readonly moves: readonly CandidateAction[]; readonly message?: string };
 }
 
 function candidateActionsText(io: CliIo, id: IncidentId, candidates: readonly CandidateAction[]): string {
@@ -89,27 +109,25 @@ function candidateActionsText(io: CliIo, id: IncidentId, candidates: readonly Ca
   );
   const first = candidates.find(({ effect }) => effect !== 'deny');
   const next = first
-    ? `${proposeCommand(id, [candidateToStep(first)], null)} --dry-run`
+    ? `${proposeCommand(id, stepFlags(candidateToStep(first)), null)} --dry-run`
     : `homeostat incident show ${id}`;
   return [table, '', ...denials, t`next: ${next}`].join('\n');
 }
 
-function proposeCommand(id: IncidentId, steps: readonly ProposedStep[], reason: string | null): string {
-  const flags = [
-    ...steps.flatMap((step) => ['--step', proposedStepText(step)]),
-    ...(reason === null ? [] : ['--why', reason]),
-  ];
-  return `homeostat plan propose ${id} ${shellQuote(flags)}`;
+function proposeCommand(id: IncidentId | null, flags: readonly string[], reason: string | null): string {
+  return `homeostat plan propose ${shellQuote([id ?? [], flags, reason === null ? [] : ['--why', reason]].flat())}`;
 }
 
 /**
  * Prints the result of proposing a plan, and returns the exit code.
  * @param afterDryRun the command to suggest next if this was a dry run
  */
-function printProposal(io: CliIo, id: IncidentId, result: ProposalResponse, afterDryRun: string): number {
+function printProposal(io: CliIo, id: IncidentId | null, result: ProposalResponse, afterDryRun: string): number {
   const { decisionId, effect, message, approver } = result;
   const lines = [...proposalResultLines(result), ...(approver ? [approver.text] : [])].map((line) => `  ${line}`);
-  const next = effect === 'deny' ? `homeostat plan moves ${id}` : nextCommand(result, afterDryRun);
+  const explain = decisionId === null ? 'homeostat policy matrix' : `homeostat why ${decisionId}`;
+  const afterDenial = id === null ? explain : `homeostat plan moves ${id}`;
+  const next = effect === 'deny' ? afterDenial : nextCommand(result, afterDryRun);
   printResult(io, result, () => [message, ...lines, t`next: ${next}`].join('\n'));
   if (effect === 'deny') return exitCodes.denied;
   return effect === 'ask' && decisionId !== null ? exitCodes.waiting : exitCodes.done;

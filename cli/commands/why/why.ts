@@ -45,9 +45,10 @@ export function decisionText(view: DecisionView): string {
       text,
     ]),
     ...plan.steps.map((step): [string, string] => [t`does`, formatAction(step.action)]),
+    ...(view.patchLines ?? []).map((line): [string, string] => ['', line]),
     ...modelLines(view),
     [t`touches`, blastRadiusText(view)],
-    ...consequencesOf(view.verdict).map((text): [string, string] => [t`impact`, text]),
+    ...consequencesOf(view.verdict, plan).map((text): [string, string] => [t`impact`, text]),
     [
       t`undo`,
       plan.steps

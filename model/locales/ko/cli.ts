@@ -866,8 +866,6 @@ export const cliTexts = {
   '{0}, reboot': '{0}, 재부팅',
   'List the actions that can be proposed for an incident, each with the verdict that it would get':
     '장애에 제안할 수 있는 조치와 각각의 예상 판정 보기',
-  'Propose a plan of up to three steps; it is rehearsed, guarded and verified like any other':
-    '최대 3단계의 계획 제안. 다른 계획과 똑같이 리허설, 가드, 검증을 거침',
   'ACTION:TARGET[:VALUE], or the id of a move, such as A3 or A3:+2':
     'ACTION:TARGET[:VALUE] 또는 조치 후보의 ID(예: A3, A3:+2)',
   'show the rehearsal and the verdict, and record nothing': '리허설과 판정만 보여 주고 기록하지 않음',

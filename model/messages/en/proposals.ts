@@ -30,6 +30,10 @@ const invalidInput = {
 };
 
 const admission = {
+  'no-moves': ({ entity }: { entity: string }) =>
+    t`no playbook has an action whose checks hold for ${entity} or its neighbours; a wrong field can still be patched`,
+  'patch-is-no-step': () => t`a patch is not a step; give patch KIND/NAMESPACE/NAME and set FIELD=VALUE instead`,
+  'change-proposed': ({ entity }: { entity: string }) => t`Proposed change of ${entity}`,
   'moves-listed': ({ count, incident }: { count: number; incident: string }) => t`moves for ${incident}: ${count}`,
   'proposal-rate': ({ max }: { max: number }) => t`the limit of ${max} such requests per minute is reached`,
   'try-again-in': ({ waitMs }: { waitMs: number }) => t`try again in ${durationText(waitMs)}`,
@@ -54,6 +58,8 @@ const admission = {
 };
 
 const plans = {
+  'remembered-repair': ({ decision, does }: { decision: string; does: readonly string[] }) =>
+    t`Helped before, as ${decision}: ${does.join(t`, then `)}`,
   'proposed-by'(it: { source: 'person' | 'mcp' | 'model'; person: string | null; does: readonly string[] }) {
     const does = it.does.join(t`, then `);
     if (it.source === 'model') return t`Drafted by the model: ${does}`;

@@ -146,7 +146,15 @@ test('over HTTP, the MCP token cannot approve by any route, even as an admin who
     const steps = [{ action: 'instance.restart', target: 'worker-3' }];
     expect(await (await post('/stories/INC-0001/rehearsal', { steps }, credentials)).json()).toHaveProperty('dialog');
   }
-  expect([...admitted].sort()).toEqual(['ask', 'checkProposal', 'mcp', 'propose', 'ticket']);
+  expect([...admitted].sort()).toEqual([
+    'ask',
+    'checkChange',
+    'checkProposal',
+    'mcp',
+    'propose',
+    'proposeChange',
+    'ticket',
+  ]);
   expect(lab.records()).toEqual(before);
 
   // The proposer cannot approve, even if its scopes are widened afterwards.

@@ -1,0 +1,17 @@
+import { renderForDisplay } from '../model/messages/render.ts';
+import { diffTooLong, patchLines } from '../model/patch-lines.ts';
+import { patchReviewOf } from '../model/patch-review.ts';
+import type { Plan } from '../model/plan.ts';
+
+/** The diff, the other readers and the graph rehearsal of a plan, as lines. Empty unless it patches an object. */
+export function patchLinesOf(plan: Plan, charsMax = Number.POSITIVE_INFINITY): string[] {
+  const review = patchReviewOf(plan);
+  const lines = review === null ? [] : renderForDisplay(patchLines(review));
+  return lines.join('\n').length <= charsMax ? lines : [renderForDisplay(diffTooLong(plan.decisionId))];
+}
+
+/** The `patchLines` field to spread into a view. */
+export function optionalPatchLines(plan: Plan): { readonly patchLines?: readonly string[] } {
+  const lines = patchLinesOf(plan);
+  return lines.length === 0 ? {} : { patchLines: lines };
+}
