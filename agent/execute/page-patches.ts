@@ -13,8 +13,14 @@ export function describeWaitingPatch({ decisions }: Knowledge, incidentId: Incid
     const review = plan.incidentId === incidentId && approval?.state === 'requested' ? patchReviewOf(plan) : null;
     if (review === null) continue;
     if ([...diffLines(review.diff), ...review.readers].join('').length > diffCharsMax) return [diffTooLong(id)];
-    const lines = patchLines(review).map((line) => (typeof line === 'string' ? verbatimStatement(line) : line));
-    return [...lines, statement('command', { command: `homeostat approve ${id}` })];
+    const [heading, ...lines] = patchLines(review).map((line) =>
+      typeof line === 'string' ? verbatimStatement(line) : line,
+    );
+    return [
+      statement('about', { what: id, why: heading! }),
+      ...lines,
+      statement('command', { command: `homeostat approve ${id}` }),
+    ];
   }
   return [];
 }

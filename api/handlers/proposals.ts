@@ -3,7 +3,7 @@ import type { Context } from 'hono';
 import type { CommandResult } from '../../model/command.ts';
 import { type IncidentId, noIncident } from '../../model/entity.ts';
 import { bindTranslatorToLanguage, phrase } from '../../model/messages/language.ts';
-import { parsePatchText } from '../../model/patch-text.ts';
+import { parsePatchText } from '../../model/parse-patch.ts';
 import type { Proposal } from '../../model/proposal.ts';
 import type { AgentApi } from '../../views/agent-api.ts';
 import { requiredApproverOf } from '../../views/approver.ts';

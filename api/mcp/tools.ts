@@ -120,7 +120,7 @@ export const mcpTools: Readonly<Record<string, McpTool>> = {
     (api, input) => api<object>(`${incidentPath(input.incident)}/moves`).catch(rethrowWithToolHint),
   ),
   check_plan: tool(
-    'Dry run of a patch of one Kubernetes object (patch and set), or of steps, which need not be listed by moves. Returns ' +
+    'Dry run of a patch of one object (patch and set), or of steps, which need not be listed by moves. Returns ' +
       'the change, its rehearsal and the verdict: effect ask means that you can propose it, deny that no approval helps. ' +
       `Changes and records nothing, and needs no incident. ${patchHelp.fields}`,
     proposal,

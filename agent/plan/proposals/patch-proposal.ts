@@ -80,6 +80,10 @@ function submitPreviewed(
   // Findings verify a patch where there are any. Signals cannot clear before a deferred patch has taken effect.
   const usesSignals = !preview.rehearsal.isDeferred && (conditions.length === 0 || submission.clears != null);
   const verification = { ...(usesSignals && base.verification), ...parts.verification };
-  const plan = finalizePlan({ ...base, ...parts, verification }, base.decisionId, base.revision);
+  const rehearsal = {
+    status: 'none',
+    why: templated(phrase('a patch is tried on a copy of the objects instead')),
+  } as const;
+  const plan = finalizePlan({ ...base, ...parts, verification, rehearsal }, base.decisionId, base.revision);
   return submitProposal(agent, { plan, dryRun, caller }, nowMs);
 }

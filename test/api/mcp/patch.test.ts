@@ -115,6 +115,7 @@ test("an MCP client's patch is shown whole in every front end, and its reason in
   const snapshot = { ...recordedUiSnapshot(), knowledge, rows: [], nowMs: plan.atMs };
   const page = await (await fetch(`${url}/stories/INC-0001`)).text();
   const controls = [
+    (await bench.run('approve D-1')).stderr,
     screenText(snapshot, { ...initialUiState(), dialog: approvalDialog(snapshot, 'D-1') }, createTestView()),
     JSON.stringify(renderSlackForm(approvalForm('t', { ...plan, verb: 'approve' }, plan, knowledge))),
     page.match(/<template.*?<\/template>/gs)!.join(''),
