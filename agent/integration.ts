@@ -5,6 +5,7 @@ import type { Condition, ConditionType, StatusCause } from '../model/condition.t
 import type { ClusterId, EntityKind, EntityRef } from '../model/entity.ts';
 import type { ServerSignature } from '../model/membership.ts';
 import type { Translate } from '../model/messages/language.ts';
+import type { ObjectReader } from '../model/object-reader.ts';
 import type { TrustLevel } from '../model/observation.ts';
 import type { PackageReport } from '../model/patch.ts';
 import type { MetricPoint } from '../model/point.ts';
@@ -250,6 +251,7 @@ export type OpenIntegrationResult =
       /** SLOs that the monitored system declares. SLOs in the configuration take precedence. */
       readonly slos?: readonly Slo[];
       readonly group?: AgentGroup;
+      readonly objects?: ObjectReader;
       /** Called once, after the collector's final stop. */
       readonly close?: () => void;
     }

@@ -25,6 +25,7 @@ export interface LlmConfig extends LlmServerConfig {
   readonly tokensPerIncident: number;
   readonly tokensPerDay: number;
   readonly draft: 'auto' | 'manual' | 'off';
+  readonly investigate?: boolean;
   readonly ask: {
     readonly perQuestion: LlmUsage;
     readonly perDay: LlmUsage;

@@ -118,6 +118,12 @@ const llm = z
       .describe(
         'when the model drafts a plan: `auto` on request and when no playbook is left to try, `manual` only on `plan draft`, `off` never',
       ),
+    investigate: z
+      .boolean()
+      .default(false)
+      .describe(
+        'the model investigates before it drafts, within the budgets of `ask`, and may draft a patch; it is then sent redacted logs, specs, ConfigMaps and field diffs, also when nobody asks',
+      ),
     ask: ask.prefault({}).describe('separate budgets for investigations (`homeostat ask`)'),
   })
   .refine(...certAndKeyRefinement);

@@ -123,6 +123,7 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
     names,
     createLiveAgentApi(standby, time.clock, own, createIntegrationQueryRunner(options, { ...time, calls }, names), {
       ...investigationOptions(config, options.integrations, time),
+      objects: integrated.objects ?? [],
       onProblem: (problem) => onProblem('investigator', problem),
     }),
   );

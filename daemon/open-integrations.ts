@@ -16,6 +16,7 @@ import { isConditionTypeACause } from '../model/condition.ts';
 import { phrase } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
 import type { Slo } from '../model/slo.ts';
+import type { ObjectSource } from './ask/fetch-objects.ts';
 import { openIntegrationState } from './integration-state.ts';
 import { createIntegrationIdPrefixer } from './prefix-ids.ts';
 import { exceptionCatchingTimer, wrapActuator, wrapCollector } from './wrap-integration.ts';
@@ -36,6 +37,7 @@ export interface OpenedIntegrations {
   readonly slos: readonly Slo[];
   /** The group of agents with which this one splits incoming telemetry; absent if it works alone. */
   readonly group?: AgentGroup | undefined;
+  readonly objects?: readonly ObjectSource[];
   close(): void;
 }
 
@@ -129,6 +131,9 @@ export async function openIntegrations(
     actuators: joined.flatMap(({ actuators }) => actuators),
     slos: joined.flatMap(({ slos }) => slos),
     group: tried.flatMap(({ opened }) => (opened.ok && opened.group) || [])[0],
+    objects: tried.flatMap(({ entry, opened }) =>
+      opened.ok && opened.objects ? { prefix: entry.isNamed ? `${entry.name}/` : '', reader: opened.objects } : [],
+    ),
     close() {
       for (const { opened } of tried) if (opened.ok) opened.close?.();
     },

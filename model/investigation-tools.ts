@@ -2,10 +2,13 @@ import { phrase } from './messages/language.ts';
 
 /** The parameters that investigation tools accept. All are optional. */
 export const investigationToolParameters = {
-  entity: 'an id such as worker-3 or queue/orders',
+  entity: 'an id such as worker-3 or queue/orders, or a pod name',
   incident: 'an id such as INC-0042',
   search: phrase('only results that contain one of these words'),
   minutes: phrase('how far back; default 60'),
+  namespace: phrase('only this namespace'),
+  kind: 'such as Service',
+  object: 'KIND/NAMESPACE/NAME, or Node/NAME',
 } as const;
 
 export interface InvestigationTool {
@@ -21,11 +24,11 @@ export interface InvestigationTool {
 const table = {
   incidents: {
     means: phrase('Incidents around an entity, or all: cause, since when, evidence'),
-    takes: ['entity', 'incident'],
+    takes: ['entity', 'incident', 'namespace'],
   },
   anomalies: {
     means: phrase('Current anomalies, compared with the baseline and with peers'),
-    takes: ['entity', 'search'],
+    takes: ['entity', 'search', 'namespace'],
   },
   series: {
     means: phrase('Metrics of an entity: latest, earliest, minimum and maximum value'),
@@ -33,27 +36,27 @@ const table = {
   },
   inventory: {
     means: phrase('Inventory and state: an entity with its members, or the cluster'),
-    takes: ['entity', 'search'],
+    takes: ['entity', 'search', 'namespace'],
   },
   map: { means: phrase('What stops or degrades with an entity, and what it depends on'), takes: ['entity'] },
   events: {
     means: phrase('Engine events: starts, exits, elections, rollouts'),
-    takes: ['entity', 'search', 'minutes'],
+    takes: ['entity', 'search', 'minutes', 'namespace'],
   },
   logs: {
-    means: phrase('Recent logs of an entity as templates with counts; search matches in full'),
+    means: phrase('Recent logs of an entity, similar lines counted; search shows each match'),
     takes: ['entity', 'search'],
     quotes: true,
   },
   traces: { means: phrase('Service calls: rate, latency and errors'), takes: ['entity'] },
   journal: {
     means: phrase('Plans, verdicts, actions and their outcomes'),
-    takes: ['entity', 'incident', 'search'],
+    takes: ['entity', 'incident', 'search', 'namespace'],
   },
   forecasts: { means: phrase('Forecast limit breaches and predicted failures'), takes: ['entity'] },
   changes: {
     means: phrase('Deploys, configuration and other changes, recent or before an incident'),
-    takes: ['entity', 'incident', 'minutes'],
+    takes: ['entity', 'incident', 'minutes', 'search', 'namespace'],
   },
   similar: {
     means: phrase('Earlier incidents with a similar cause, signals and location: actions and outcome'),
@@ -73,9 +76,21 @@ const table = {
     takes: ['entity', 'search'],
     quotes: true,
   },
+  objects: {
+    means: phrase('Lists Kubernetes objects of one kind, or of the common kinds'),
+    takes: ['kind', 'namespace', 'search'],
+    quotes: true,
+  },
+  object: {
+    means: phrase('One Kubernetes object: its events, redacted spec and status'),
+    takes: ['object', 'entity', 'namespace', 'search'],
+    quotes: true,
+  },
 } as const satisfies Readonly<Record<string, InvestigationTool>>;
 
 export type ToolName = keyof typeof table;
 /** The investigator's read-only tools. The LLM, `--help` and the reference all use these descriptions. */
 export const investigationTools: Readonly<Record<ToolName, InvestigationTool>> = table;
 export const investigationToolNames = Object.keys(table) as readonly ToolName[];
+/** The configured model is offered these only with `llm.investigate`. */
+export const isObjectTool = (tool: ToolName): boolean => tool === 'object' || tool === 'objects';

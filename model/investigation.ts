@@ -19,6 +19,8 @@ export interface InvestigationToolCall {
   readonly leftOut: number;
   /** Why the call failed, and what to do about it. */
   readonly problem: string | null;
+  /** Why the result is empty or incomplete. */
+  readonly note?: string;
 }
 
 /** A sentence of an answer, with the ids of the records that support it. */

@@ -31,11 +31,20 @@ export function createMcpApiClient(send: SendApiRequest, signal: AbortSignal): M
     const answer = await readJsonBody(response).catch(() => null);
     if (response.ok && answer !== null) return answer as Body;
     const { code, detail, hint } = problemDetailsOf(answer);
-    if (code !== undefined && detail !== undefined) throw new McpToolError({ code, message: detail, hint });
+    if (code !== undefined && detail !== undefined)
+      throw new McpToolError({ code, message: detail, hint: hint && withToolNames(hint) });
     throw new McpToolError({
       code: 'DAEMON_NOT_REACHED',
       message: `the answer to ${path} (HTTP ${response.status}) is not from Homeostat`,
       hint: 'check the address of the daemon, and any proxy in front of it',
     });
   };
+}
+
+/** An MCP client has tools, and no command line. */
+function withToolNames(hint: string): string {
+  return hint
+    .replace(/homeostat (?:plan )?(moves|status|why)\b/g, 'the tool $1')
+    .replace(/homeostat incidents?(?: list)?\b/g, 'the tool incidents')
+    .replace(/homeostat map\b/g, 'the tool inventory');
 }

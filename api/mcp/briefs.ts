@@ -16,18 +16,24 @@ function incidentRow(row: IncidentSummary) {
   return pick(row, 'id', 'severity', 'state', 'title', 'entity', 'openedAtMs', 'causes', 'suspects', 'blockedBy');
 }
 
-export function mcpStatusSummary({
-  status,
-  needsYou,
-  openIncidents,
-  holds,
-  outstanding = [],
-  lastActions,
-}: Overview): object {
+/** With more incidents, causes are left to the tool `why`. */
+const detailedIncidentsMax = 3;
+
+export function mcpStatusSummary(
+  { status, needsYou, openIncidents, holds, outstanding = [], lastActions }: Overview,
+  namespace?: string,
+): object {
+  const shown = openIncidents.filter(
+    ({ entity }) => !namespace || entity.split(/[ /]/).slice(0, -1).includes(namespace),
+  );
+  const needs = needsYou.filter(({ incidentId }) => !namespace || shown.some(({ id }) => id === incidentId));
   return {
     ...pick(status, 'clusterId', 'ready', 'notReadyWhy', 'mode', 'stop', 'paused', 'dataAgeMs', 'slos', 'warnings'),
-    openIncidents: openIncidents.map(incidentRow),
-    needsPerson: needsYou.map((need) => pick(need, 'id', 'incidentId', 'does', 'blockedBy')),
+    openIncidents: shown.map((row) =>
+      shown.length > detailedIncidentsMax ? pick(row, 'id', 'severity', 'state', 'title', 'entity') : incidentRow(row),
+    ),
+    ...(namespace && { incidentsElsewhere: openIncidents.length - shown.length }),
+    needsPerson: needs.map((need) => pick(need, 'id', 'incidentId', 'does', 'blockedBy')),
     holds,
     outstanding: outstanding.map((one) =>
       pick(one, 'action', 'target', 'sinceMs', 'decisionId', 'endsBy', 'reason', 'waitsFor'),

@@ -36,9 +36,9 @@ function readingTool(name: ToolName): McpTool {
   const { means, quotes } = investigationTools[name];
   const run = async (api: McpApiClient, input: object) => {
     const query = new URLSearchParams({ ...input, tool: name });
-    const { facts, leftOut, problem } = await api<InvestigationToolCall>(`/v1/look?${query}`);
+    const { facts, leftOut, problem, note } = await api<InvestigationToolCall>(`/v1/look?${query}`);
     if (problem !== null) throw new McpToolError({ code: 'QUERY_NOT_ANSWERED', message: problem, hint: null });
-    return { facts, leftOut };
+    return { facts, leftOut, note };
   };
   const description = quotes ? `${means}. Quotes untrusted text; needs the scope logs.` : `${means}.`;
   return tool(description, argumentsSchemaOfTool(name).shape, run, { ...readOnly, openWorldHint: quotes === true });
@@ -95,8 +95,8 @@ async function sendProposal(
 export const mcpTools: Readonly<Record<string, McpTool>> = {
   status: tool(
     'Start here: the mode, SLOs, open incidents, what waits for a person, and recent actions.',
-    {},
-    async (api) => mcpStatusSummary(await api<Overview>('/v1/status')),
+    { namespace: z.string().max(100).optional().describe('only the incidents of this namespace') },
+    async (api, { namespace }) => mcpStatusSummary(await api<Overview>('/v1/status'), namespace),
   ),
   why: tool(
     'Explains an incident (causes, raised signals, decisions, timeline) or a decision (state, plan, rehearsal, verdict, ' +

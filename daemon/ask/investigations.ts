@@ -1,6 +1,6 @@
 import type { IncidentId } from '../../model/entity.ts';
 import type { InvestigationAnswer, InvestigationProgress, InvestigationToolCall } from '../../model/investigation.ts';
-import { investigationTools } from '../../model/investigation-tools.ts';
+import { investigationTools, isObjectTool } from '../../model/investigation-tools.ts';
 import { investigatorTexts } from '../../model/messages/en/answers.ts';
 import type { Language } from '../../model/messages/language.ts';
 import { currentDisplayLanguage, inLanguage } from '../../model/messages/language.ts';
@@ -14,6 +14,7 @@ import { publicReadAccess, type ReadAccess } from '../../views/ask/read-access.t
 import { plannedToolCalls, ruleBasedAnswer } from '../../views/ask/rule-based-answer.ts';
 import {
   entitiesToQuery,
+  eventSubjects,
   resolveToolScope,
   runInvestigatorTool,
   sanitizeText,
@@ -26,6 +27,7 @@ import {
   incidentReportLlmDraft,
   updateIncidentChart,
 } from '../../views/reporting/annex.ts';
+import { fetchObjectChanges, fetchObjects, type ObjectSource } from './fetch-objects.ts';
 import { type LlmInvestigator, zeroLlmUsage } from './llm-investigator.ts';
 import { readRunbooks } from './runbooks.ts';
 
@@ -36,6 +38,7 @@ export interface InvestigationOptions {
   /** File that stores the transcripts; in memory if not given. */
   readonly file?: string;
   readonly runbooks?: readonly string[];
+  readonly objects?: readonly ObjectSource[];
   readonly consultant?: LlmInvestigator | null;
   /**
    * For benchmarks: hides the agent's own rule-based diagnosis from the LLM, so that the LLM must find the cause
@@ -89,10 +92,13 @@ export class Investigations implements Investigator {
     by: InvestigationToolCall['by'] = 'person',
     outputLanguage = currentDisplayLanguage(),
   ): Promise<InvestigationToolCall> {
-    const scope = inLanguage(outputLanguage, () => resolveToolScope(this.#agentApi.queryContext(), reader, call));
+    const isDetailed = by === 'person' || (by === 'model' && this.#options.consultant?.access.investigate === true);
+    const scope = inLanguage(outputLanguage, () =>
+      resolveToolScope(this.#agentApi.queryContext(), reader, call, isDetailed),
+    );
     const resultFrom = (fetched: PrefetchedText) =>
       inLanguage(outputLanguage, () => runInvestigatorTool(by, call, scope, fetched));
-    if (typeof scope === 'string' || !investigationTools[call.tool].quotes) return resultFrom(nothingFetched);
+    if (typeof scope === 'string') return resultFrom(nothingFetched);
     return this.#fetch(call, scope).then(resultFrom, ({ message }: Error) => {
       this.#options.onProblem?.(`${call.tool} cannot be read: ${message}`);
       return runInvestigatorTool(by, call, message, nothingFetched);
@@ -178,12 +184,18 @@ export class Investigations implements Investigator {
     return { number, allowed: number === null ? 'BUDGET_NOT_KEPT' : allowed };
   }
 
-  async #fetch({ tool }: ToolCall, scope: ToolScope): Promise<PrefetchedText> {
-    const { runbooks = [] } = this.#options;
+  async #fetch(call: ToolCall, scope: ToolScope): Promise<PrefetchedText> {
+    const { tool } = call;
+    const { runbooks = [], objects = [] } = this.#options;
+    const sources = scope.isDetailed ? objects : [];
+    if (isObjectTool(tool)) return { ...nothingFetched, objects: await fetchObjects(sources, call, scope) };
+    if (tool === 'changes') return { ...nothingFetched, objectChanges: fetchObjectChanges(sources, scope) };
+    const addsEvents = tool === 'events' && scope.isDetailed && scope.reader.mayRead(scope.entity);
+    if (!addsEvents && !investigationTools[tool].quotes) return nothingFetched;
     if (tool === 'runbooks')
       return { engineResults: [], runbooks: (await Promise.all(runbooks.map(readRunbooks))).flat() };
     // Query the engines in English, because the rule-based analysis parses the returned text.
-    const heard = entitiesToQuery(scope).map(async (entity) => ({
+    const heard = (addsEvents ? eventSubjects(scope) : entitiesToQuery(scope)).map(async (entity) => ({
       entity,
       answers: await inLanguage('en', () => this.#agentApi.describe(entity)),
     }));

@@ -5,15 +5,16 @@ import type { LlmServerConfig } from '../../config/model-server.ts';
 import { totalLlmUsage } from '../../llm/budget.ts';
 import type { LlmClient } from '../../llm/llm-client.ts';
 import type { ToolLoopResult } from '../../llm/tool-loop.ts';
+import type { LlmConversation } from '../../llm/turns.ts';
 import type { InvestigationToolCall, LlmUsage } from '../../model/investigation.ts';
-import { investigationToolNames, type ToolName } from '../../model/investigation-tools.ts';
+import { investigationToolNames, isObjectTool, type ToolName } from '../../model/investigation-tools.ts';
 import { investigatorReplySchema, parseInvestigatorReply } from '../../views/ask/reply.ts';
 import { sanitizeText, type ToolCall } from '../../views/ask/run-tool.ts';
 import type { TimeSource } from '../system-clock.ts';
 import { type InvestigationPromptInput, investigationSystemPrompt, investigationUserPrompt } from './prompts.ts';
 import { combinedReadTool } from './read-tool.ts';
 
-export interface InvestigatorLlmConfig extends LlmServerConfig, Pick<LlmConfig, 'ask'> {
+export interface InvestigatorLlmConfig extends LlmServerConfig, Pick<LlmConfig, 'ask' | 'investigate'> {
   readonly retryMs?: number;
   /** Descriptions of the queries that the configured engines support. */
   readonly engineQuestions?: readonly string[];
@@ -64,29 +65,41 @@ export class LlmInvestigator {
     request: LlmInvestigationRequest,
     signal: AbortSignal,
   ): Promise<ToolLoopResult & { readonly spent: LlmUsage }> {
-    const { runToolLoop } = await import('../../llm/tool-loop.ts');
-    const { LlmClient } = await import('../../llm/llm-client.ts');
-    this.#client ??= new LlmClient(this.access, this.#time);
-    const { ask, retryMs = 1_000, engineQuestions = [] } = this.access;
-    const { clock } = this.#time;
-    const startMs = clock.nowMs();
-    const offered = investigationToolNames.filter((tool) => !(request.isBlind && diagnosisTools.includes(tool)));
-    const { reply, steps } = await runToolLoop({
-      client: this.#client,
+    const result = await this.converse({
       system: (form) => investigationSystemPrompt(request, form),
       user: (form, bytesMax) => investigationUserPrompt(request, form, bytesMax),
-      tool: combinedReadTool(offered, engineQuestions, request.look),
+      tool: this.readTool(request.look, request.isBlind ? diagnosisTools : []),
       replySchema: investigatorReplySchema,
       isValid: (text) => parseInvestigatorReply(text) !== undefined,
       allowed: request.allowed,
-      price: ask.price,
-      retryMs,
       signal,
     });
+    return 'text' in result.reply ? { ...result, reply: { text: withoutSecrets(result.reply.text) } } : result;
+  }
+
+  readTool(look: LlmInvestigationRequest['look'], withheld: readonly ToolName[] = []): LlmConversation['tool'] {
+    const { investigate, engineQuestions = [] } = this.access;
+    const offered = investigationToolNames.filter(
+      (tool) => !withheld.includes(tool) && (investigate || !isObjectTool(tool)),
+    );
+    return combinedReadTool(offered, engineQuestions, look);
+  }
+
+  /** Runs one tool loop. The text of the reply is not redacted. */
+  async converse(
+    conversation: Omit<LlmConversation, 'client' | 'price' | 'retryMs'>,
+  ): Promise<ToolLoopResult & { readonly spent: LlmUsage }> {
+    const { runToolLoop } = await import('../../llm/tool-loop.ts');
+    const { LlmClient } = await import('../../llm/llm-client.ts');
+    this.#client ??= new LlmClient(this.access, this.#time);
+    const { ask, retryMs = 1_000 } = this.access;
+    const { clock } = this.#time;
+    const startMs = clock.nowMs();
+    const { reply, steps } = await runToolLoop({ ...conversation, client: this.#client, price: ask.price, retryMs });
     this.#failures = 'problem' in reply && breaker.counts.test(reply.problem) ? this.#failures + 1 : 0;
     this.#breakerOpenUntilMs = this.#failures >= breaker.failuresMax ? clock.nowMs() + breaker.restMs : 0;
     const spent = { ...totalLlmUsage(steps, ask.price), timeMs: clock.nowMs() - startMs };
-    if ('text' in reply) return { reply: { text: withoutSecrets(reply.text) }, steps, spent };
+    if ('text' in reply) return { reply, steps, spent };
     return { reply: { ...reply, ...(reply.reason && { reason: sanitizeText(reply.reason) }) }, steps, spent };
   }
 }

@@ -113,8 +113,8 @@ function truncateFacts(result: InvestigationToolCall, factsMax: number): Investi
   return { ...result, facts, leftOut: result.leftOut + result.facts.length - facts.length };
 }
 
-function toPromptData({ tool, about, facts, leftOut, problem }: InvestigationToolCall): object {
-  return problem === null ? { tool, about, facts, ...(leftOut > 0 && { leftOut }) } : { tool, problem };
+function toPromptData({ tool, about, facts, leftOut, problem, note }: InvestigationToolCall): object {
+  return problem === null ? { tool, about, facts, note, ...(leftOut > 0 && { leftOut }) } : { tool, problem };
 }
 
 const bytesOf = (text: string) => Buffer.byteLength(text);

@@ -19,10 +19,10 @@ export function combinedReadTool(
     const questions = name === 'engine' ? engineQuestions.join('; ').slice(0, engineCharsMax) : '';
     return `${name}: ${[investigationTools[name].means, questions].filter(Boolean).join('; ')}`;
   });
-  const parameters = Object.entries(investigationToolParameters).map(([name, description]) => [
-    name,
-    { type: name === 'minutes' ? 'integer' : 'string', description },
-  ]);
+  const taken = new Set<string>(offered.flatMap((name) => investigationTools[name].takes));
+  const parameters = Object.entries(investigationToolParameters)
+    .filter(([name]) => taken.has(name))
+    .map(([name, description]) => [name, { type: name === 'minutes' ? 'integer' : 'string', description }]);
   return {
     name: 'look',
     description: 'Reads facts about the cluster.',

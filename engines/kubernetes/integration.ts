@@ -115,7 +115,8 @@ export const kubernetesIntegration: Integration<typeof settings> = {
       clock,
     });
     const { KubeChangeHistory } = await import('./history/change-history.ts');
-    const reverts = new KubeRevertCandidates(new KubeChangeHistory(kubernetesStorePart(store, 'changes')), clock);
+    const history = new KubeChangeHistory(kubernetesStorePart(store, 'changes'));
+    const reverts = new KubeRevertCandidates(history, clock);
     const collector = kubernetesCollector({
       open,
       reverts,
@@ -129,6 +130,11 @@ export const kubernetesIntegration: Integration<typeof settings> = {
     });
     return {
       ok: true,
+      objects: {
+        read: async (query, signal) =>
+          (await import('./reading/read-objects.ts')).readKubeObjects(await open(), namespaces, query, signal),
+        changes: () => history.all(),
+      },
       collector,
       actuator: kubernetesActuator({ open, pullRequests, reverts, podInSlot: collector.podInSlot }),
     };

@@ -6,6 +6,7 @@ import { kubeCollectionPath, withKubeSelectorQuery } from './collections.ts';
 import { containerStatusesOf } from './diagnosis/availability.ts';
 import { rolloutBlockingFields } from './diagnosis/workloads.ts';
 import { isConditionTrue, type KubeEvent, type Pod } from './objects.ts';
+import { kubeEventLines } from './reading/object-lines.ts';
 import { workloadControllerResources } from './workloads.ts';
 
 const linesMax = 20;
@@ -42,24 +43,31 @@ export async function recentKubeEvents(
 ): Promise<string[]> {
   const api = await connectToKubernetes(access);
   const [namespace, name] = objectOf(subject);
-  const path = kubeCollectionPath('events', namespace);
-  const hasParts = subject.kind === 'workload' || subject.kind === 'job';
-  const [holds, own, warnings] = await Promise.all([
+  const [lines, holds] = await Promise.all([
+    eventLinesOf(api, { namespace, name }, subject.kind === 'workload' || subject.kind === 'job', signal),
     subject.kind === 'workload' ? rolloutBlockLines(api, namespace, name, signal) : [],
-    list<KubeEvent>(api, path, `involvedObject.name=${name}`, signal),
+  ]);
+  return [...lines, ...holds];
+}
+
+export async function eventLinesOf(
+  api: KubernetesApi,
+  { kind, namespace, name }: { readonly kind?: string; readonly namespace: string | null; readonly name: string },
+  hasParts: boolean,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const path = kubeCollectionPath('events', namespace);
+  const [own, warnings] = await Promise.all([
+    list<KubeEvent>(api, path, `involvedObject.name=${name}${kind ? `,involvedObject.kind=${kind}` : ''}`, signal),
     hasParts ? list<KubeEvent>(api, path, `type=Warning,involvedObject.name!=${name}`, signal) : [],
   ]);
-  const lineOf = ({ involvedObject: about, lastTimestamp, eventTime, type, reason, message = '' }: KubeEvent) =>
-    `${lastTimestamp ?? eventTime} ${type} ${reason}: ${withoutSecrets(message)}${about.name === name ? '' : ` (${about.kind} ${about.name})`}`;
   const all = [...own, ...warnings.filter(({ involvedObject }) => isPartOf(name, involvedObject.name))];
-  const lines = [false, true].flatMap((isWarning) =>
-    all
-      .filter(({ type }) => (type === 'Warning') === isWarning)
-      .map(lineOf)
-      .sort()
-      .slice(-linesMax),
+  return [false, true].flatMap((isWarning) =>
+    kubeEventLines(
+      all.filter(({ type }) => (type === 'Warning') === isWarning),
+      name,
+    ).slice(-linesMax),
   );
-  return [...lines, ...holds];
 }
 
 /** Lists the spec fields that pause or partition a workload's rollout. Kubernetes emits no event for these. */
@@ -92,9 +100,9 @@ export async function recentPodLogs(
   const linesOf = async (name: string, previous: boolean) => {
     const query = `container=${name}&previous=${previous}&tailLines=${linesMax}&limitBytes=65536`;
     const text = await api.text({ path: `${path}/log?${query}`, signal });
-    return text
+    return withoutSecrets(text)
       .split('\n')
-      .flatMap((line) => (line === '' ? [] : `${name}${previous ? ' (previous)' : ''}: ${withoutSecrets(line)}`));
+      .flatMap((line) => (line === '' ? [] : `${name}${previous ? ' (previous)' : ''}: ${line}`));
   };
   const written = containerStatusesOf(pod)
     .filter(({ containerID }) => containerID !== undefined)

@@ -30,6 +30,7 @@ import { sharedEngineTexts } from './ko/engines/shared.ts';
 import { sparkEngineTexts } from './ko/engines/spark.ts';
 import { sparkScanTexts } from './ko/engines/spark-scan.ts';
 import { giveBackTexts } from './ko/give-back.ts';
+import { investigationToolTexts } from './ko/investigation-tools.ts';
 import { statementTexts } from './ko/messages.ts';
 import { modelTexts } from './ko/model.ts';
 import { netTexts } from './ko/net.ts';
@@ -91,6 +92,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...statementTexts,
   ...modelTexts,
   ...giveBackTexts,
+  ...investigationToolTexts,
   ...netTexts,
   ...pipelineTexts,
   ...nodeBudgetTexts,

@@ -61,7 +61,13 @@ test('the rules answer first; the LLM then calls a tool, its tokens are counted,
   expect(events.slice(-3)).toEqual(['rules 0', 'look 1', 'answer 2']);
   expect(ofModel(answer)).toMatchObject([{ evidence: [memory], hearsay: false }]);
   expect(server.requests[0]!.tools).toMatchObject([
-    { function: { parameters: { properties: { tool: { enum: investigationToolNames } } } } },
+    {
+      function: {
+        parameters: {
+          properties: { tool: { enum: investigationToolNames.filter((name) => !name.startsWith('object')) } },
+        },
+      },
+    },
   ]);
   const input = server.requests.reduce((sum, body) => sum + Math.ceil(JSON.stringify(body).length / 4), 0);
   expect(answer).toMatchObject({ tokens: input + 100, cost: (2 * input + 1_000) / 1e6 });

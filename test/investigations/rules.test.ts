@@ -66,7 +66,7 @@ test.each<[ToolCall, RegExp]>([
   [{ tool: 'events', entity: 'worker' }, /08:06:00 worker workload.deployed/],
   [{ tool: 'inventory' }, /broker: 3 of 3 are healthy/],
   [{ tool: 'playbooks', incident: 'INC-1' }, /bad-deploy/],
-  [{ tool: 'logs', entity: 'worker-1' }, /5 × processed batch <\*>/],
+  [{ tool: 'logs', entity: 'worker-1' }, /processed batch \d+.*newest of 5 /],
   [{ tool: 'logs', entity: 'worker-1', search: 'BATCH' }, /processed batch \d/],
 ])('%j finds %s', async (call, expected) => {
   expect((await found(call)).join('\n')).toMatch(expected);

@@ -9,13 +9,12 @@ import type {
   SentenceRejection,
   ToolFact,
 } from '../../model/investigation.ts';
-import { investigationTools } from '../../model/investigation-tools.ts';
 import { investigatorTexts as tokens } from '../../model/messages/en/answers.ts';
 import { inLanguage } from '../../model/messages/language.ts';
 import type { QueryContext } from './query-context.ts';
 import { isEngineReportedProblemFact } from './record-tools.ts';
 import { type InvestigatorReply, parseInvestigatorReply } from './reply.ts';
-import { hasQuotedText, sanitizeText } from './run-tool.ts';
+import { hasQuotedText, isQuotedFact, sanitizeText } from './run-tool.ts';
 
 /*
  * Maximum number of sentences taken from an LLM reply. Each must cite tool results and take its numbers from them. That
@@ -98,7 +97,7 @@ function citedFacts(
       .filter(({ id }) => evidence.includes(id))
       .map((fact) => ({
         ...fact,
-        isQuote: investigationTools[tool].quotes === true || isEngineReportedProblemFact(fact),
+        isQuote: isQuotedFact(tool, fact) || isEngineReportedProblemFact(fact),
       })),
   );
   return evidence.every((id) => found.some((fact) => fact.id === id)) ? found : [];

@@ -58,6 +58,7 @@ export function inventoryTool(scope: ToolScope): ToolFact[] {
       one.state,
       one.ready === false && words.term('not-ready'),
       one.pending?.detail,
+      scope.isDetailed && one.name && !one.id.endsWith(one.name) && `name=${one.name}`,
       one.nodeId,
       one.version,
       `restarts=${one.restarts}`,
@@ -78,7 +79,7 @@ export function inventoryTool(scope: ToolScope): ToolFact[] {
     ...of('job', jobs, (one) =>
       state(one.id, one.state, one.reason, one.stages && `stages=${one.stages.done}/${one.stages.all}`),
     ),
-    ...of('instance', entity === null ? [] : instances.filter(isHealthyInstance), instance),
+    ...of('instance', entity === null && scope.namespace === null ? [] : instances.filter(isHealthyInstance), instance),
     ...of('node', nodes, (one) => state(one.id, one.state, one.zoneId, one.cordoned && words.term('cordoned'))),
   ];
 }
@@ -115,15 +116,16 @@ export function dependencyMapTool(scope: ToolScope): ToolFact[] {
 
 export function eventsTool(scope: ToolScope): ToolFact[] {
   const recent = scope.events.filter(({ observedAtMs }) => observedAtMs >= scope.fromMs).toReversed();
-  return filterNearQueriedEntity(scope, recent).map(({ entity, name, observedAtMs, attributes }) => ({
-    id: `event:${entityKey(entity)}:${formatTimeOfDay(observedAtMs)}`,
-    text: [
-      formatTimeOfDay(observedAtMs),
-      entity.id,
-      name,
-      ...Object.entries(attributes).map((pair) => pair.join('=')),
-    ].join(' '),
-  }));
+  const groups = Map.groupBy(filterNearQueriedEntity(scope, recent), ({ entity, name, attributes }) =>
+    [entity.id, name, ...Object.entries(attributes).map((pair) => pair.join('='))].join(' '),
+  );
+  return [...groups].map(([text, alike]) => {
+    const time = formatTimeOfDay(alike[0]!.observedAtMs);
+    return {
+      id: `event:${entityKey(alike[0]!.entity)}:${time}`,
+      text: `${time} ${text}${alike.length > 1 ? ` × ${alike.length}` : ''}`,
+    };
+  });
 }
 
 export function tracesTool(scope: ToolScope): ToolFact[] {

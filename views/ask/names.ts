@@ -20,6 +20,19 @@ export function findConditionEntitiesByName({ conditions = [] }: Inventory, name
   return [...new Map(found.map(({ entity }) => [entityKey(entity), entity])).values()];
 }
 
+/** Resolves the engine's own spellings: `shop/web-5d9b6-x2k4f`, `pod/web-5d9b6-x2k4f` and `Deployment/shop/web`. */
+export function findByEngineName({ instances, workloads }: Inventory, name: string): EntityRef[] {
+  const [, controlled] = /^(?:deploy|deployment|statefulset|daemonset)s?\/(.+)/i.exec(name) ?? [];
+  if (controlled !== undefined)
+    return workloads
+      .filter(({ id }) => `/${id}`.endsWith(`/${controlled}`))
+      .map(({ id }) => ({ kind: 'workload', id }));
+  const wanted = `/${name.replace(/^(pods?|instance)\//i, '')}`;
+  return instances
+    .filter((one) => `/${one.id.replace(/[^/]*$/, (own) => one.name ?? own)}`.endsWith(wanted))
+    .map(({ id }) => ({ kind: 'instance', id }));
+}
+
 /** Resolves the name of a scheduled job to its highest-numbered run in each namespace. */
 export function lastJobRuns({ jobs }: Inventory, name: string): EntityRef[] {
   const scheduleOf = (id: string) => id.replace(/-\d+$/, '');

@@ -40,7 +40,7 @@ export function relatedIncidents(scope: Pick<ToolScope, 'knowledge' | 'inventory
   const touches = (one: Incident) =>
     isHere(one) ||
     (near(one.entity) !== 'elsewhere' && !isInOtherNamespace(one.entity, entity)) ||
-    one.signalIds.some((id) => knowledge.signals.get(id)?.entity.id === entity?.id);
+    (entity !== null && one.signalIds.some((id) => knowledge.signals.get(id)?.entity.id === entity.id));
   const open = openIncidents(knowledge).filter(touches);
   const roots = openIncidents(knowledge).filter(({ id }) => open.some(({ waitsFor }) => waitsFor === id));
   const criteria = [

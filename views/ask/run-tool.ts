@@ -3,9 +3,15 @@ import { redactText } from '../../agent/knowledge/redact.ts';
 import { findEntities } from '../../agent/monitor/find-entities.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
-import type { InvestigationToolCall } from '../../model/investigation.ts';
-import { investigationToolParameters, investigationTools, type ToolName } from '../../model/investigation-tools.ts';
+import type { InvestigationToolCall, ToolFact } from '../../model/investigation.ts';
+import {
+  investigationToolParameters,
+  investigationTools,
+  isObjectTool,
+  type ToolName,
+} from '../../model/investigation-tools.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
+import { t } from '../../model/messages/language.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import {
   dependencyMapTool,
@@ -15,7 +21,14 @@ import {
   metricSeriesTool,
   tracesTool,
 } from './cluster-tools.ts';
-import { findConditionEntitiesByName, lastJobRuns, similarEntityIds } from './names.ts';
+import {
+  findByEngineName,
+  findConditionEntitiesByName,
+  isInNamespace,
+  lastJobRuns,
+  similarEntityIds,
+} from './names.ts';
+import { fieldChangeFacts, objectsTool } from './object-tools.ts';
 import type { QueryContext } from './query-context.ts';
 import { isCommonWord } from './question-subject.ts';
 import type { ReadAccess } from './read-access.ts';
@@ -28,7 +41,8 @@ import {
   playbooksTool,
   similarIncidentsTool,
 } from './record-tools.ts';
-import { engineDiagnosticsTool, logsTool, runbooksTool } from './text-tools.ts';
+import { resultNote } from './result-note.ts';
+import { engineDiagnosticsTool, engineEventFacts, logsTool, runbooksTool } from './text-tools.ts';
 import type { InvestigatorTool, PrefetchedText, ToolScope } from './tool-scope.ts';
 
 const tools: Readonly<Record<ToolName, InvestigatorTool>> = {
@@ -37,20 +51,24 @@ const tools: Readonly<Record<ToolName, InvestigatorTool>> = {
   series: metricSeriesTool,
   inventory: inventoryTool,
   map: dependencyMapTool,
-  events: eventsTool,
+  events: (scope, fetched) => [...engineEventFacts(fetched), ...eventsTool(scope)],
   logs: logsTool,
   traces: tracesTool,
   journal: journalTool,
   forecasts: forecastsTool,
-  changes: changesTool,
+  changes: (scope, fetched) => [...changesTool(scope), ...fieldChangeFacts(scope, fetched)],
   similar: similarIncidentsTool,
   playbooks: playbooksTool,
   runbooks: runbooksTool,
   engine: engineDiagnosticsTool,
+  objects: objectsTool,
+  object: objectsTool,
 };
 const needEntity: readonly ToolName[] = ['series', 'map', 'logs', 'engine'];
 
 const factsMax = 20;
+const objectFactsMax = 50;
+const eventSubjectsMax = 5;
 const factCharsMax = 500;
 /** Maximum number of instances queried on behalf of a workload. */
 const sampledInstancesMax = 2;
@@ -61,6 +79,9 @@ export const investigatorToolArgumentsSchema = z
     incident: z.string().max(20).describe(investigationToolParameters.incident),
     search: z.string().max(300).describe(investigationToolParameters.search),
     minutes: z.coerce.number().min(1).max(10_080).describe(investigationToolParameters.minutes),
+    namespace: z.string().max(100).describe(investigationToolParameters.namespace),
+    kind: z.string().max(100).describe(investigationToolParameters.kind),
+    object: z.string().max(400).describe(investigationToolParameters.object),
   })
   .partial();
 
@@ -93,6 +114,8 @@ export function resolveEntityName(
   const others =
     seen && [findConditionEntitiesByName(seen, name), lastJobRuns(seen, name)].find(({ length }) => length > 0);
   if (others) return others;
+  const spelled = seen === null ? [] : findByEngineName(seen, name);
+  if (spelled.length > 0) return spelled;
   // A topic named `events` must not capture every question about events.
   const stages = isCommonWord(name) ? undefined : stagesNamed?.(name);
   if (stages?.length) return stages;
@@ -111,17 +134,37 @@ export function unknownNameText({ inventory: seen }: QueryContext, name: string)
 }
 
 /** Resolves the arguments of a tool call, or returns an error message. */
-export function resolveToolScope(context: QueryContext, reader: ReadAccess, call: ToolCall): ToolScope | string {
-  const found = call.entity ? resolveEntityName(context, call.entity) : [];
+export function resolveToolScope(
+  context: QueryContext,
+  reader: ReadAccess,
+  call: ToolCall,
+  isDetailed = false,
+): ToolScope | string {
+  const namespace = call.namespace || null;
+  const found = (call.entity ? resolveEntityName(context, call.entity) : []).filter(
+    (one) => namespace === null || isInNamespace(one, namespace),
+  );
   const [entity = null] = found;
   const incident = call.incident ? findIncidentByReference(context, call.incident) : null;
   if (call.entity && entity === null) return unknownNameText(context, call.entity);
   if (found.length > 1) return words.ambiguous(found.map(entityKey).join(', '));
   if (call.incident && incident === null) return words.unknown(call.incident, null);
-  if (entity === null && needEntity.includes(call.tool)) return words.needsEntity();
+  if (entity === null && needEntity.includes(call.tool))
+    return isDetailed ? t`Which entity? Name one; the tool inventory lists them.` : words.needsEntity();
+  if (call.tool === 'object' && entity === null && !call.object)
+    return t`Which object? Name it as KIND/NAMESPACE/NAME; the tool objects lists them.`;
   if (investigationTools[call.tool].quotes && !reader.mayRead(entity)) return words.withheld();
   const search = call.search?.toLowerCase().split(/\s+/).filter(Boolean) ?? [];
-  return { ...context, entity, incident, search, fromMs: context.nowMs - (call.minutes ?? 60) * 60_000 };
+  return {
+    ...context,
+    entity,
+    incident,
+    search,
+    namespace,
+    reader,
+    isDetailed,
+    fromMs: context.nowMs - (call.minutes ?? 60) * 60_000,
+  };
 }
 
 /**
@@ -137,8 +180,23 @@ export function entitiesToQuery({ entity, inventory: seen }: ToolScope): EntityR
   return [entity, ...instances.slice(0, sampledInstancesMax).map(({ id }): EntityRef => ({ kind: 'instance', id }))];
 }
 
+/** Whose events the engines are asked for: the entity's, or else those of a few workloads, unhealthy ones first. */
+export function eventSubjects({ entity, namespace, inventory, reader }: ToolScope): EntityRef[] {
+  if (entity !== null || inventory === null) return entity === null ? [] : [entity];
+  const unhealthy = inventory.instances.filter((one) => !isHealthyInstance(one)).map(({ workloadId }) => workloadId);
+  return [...new Set([...unhealthy, ...(namespace === null ? [] : inventory.workloads.map(({ id }) => id))])]
+    .map((id): EntityRef => ({ kind: 'workload', id }))
+    .filter((one) => (namespace === null || isInNamespace(one, namespace)) && reader.mayRead(one))
+    .slice(0, eventSubjectsMax);
+}
+
 export function hasQuotedText(toolResults: readonly InvestigationToolCall[]): boolean {
-  return toolResults.some(({ tool, facts }) => investigationTools[tool].quotes && facts.length > 0);
+  return toolResults.some(({ tool, facts }) => facts.some((fact) => isQuotedFact(tool, fact)));
+}
+
+/** `changes` and `events` add quoted text for a caller who may read it. */
+export function isQuotedFact(tool: ToolName, { id }: ToolFact): boolean {
+  return investigationTools[tool].quotes === true || /^(diff|engine-event):/.test(id);
 }
 
 /** Redacts, escapes and truncates text, so that it is safe to display and to put in a prompt. */
@@ -159,9 +217,29 @@ export function runInvestigatorTool(
   const about = sanitizeText(Object.values(args).filter(Boolean).join(' '));
   if (typeof scope === 'string') return { by, tool, about, facts: [], leftOut: 0, problem: sanitizeText(scope) };
   const matches = (text: string) => scope.search.some((word) => text.toLowerCase().includes(word));
-  const found = tools[tool](scope, fetched).filter(
+  const all = tools[tool](scope, fetched);
+  const found = (scope.isDetailed ? countRepeats(all) : all).filter(
     ({ id, text }) => scope.search.length === 0 || matches(redactText(`${id} ${text}`)),
   );
-  const facts = found.slice(0, factsMax).map(({ id, text }) => ({ id: sanitizeText(id), text: sanitizeText(text) }));
-  return { by, tool, about, facts, leftOut: found.length - facts.length, problem: null };
+  const facts = found
+    .slice(0, isObjectTool(tool) || (tool === 'changes' && scope.isDetailed) ? objectFactsMax : factsMax)
+    .map(({ id, text }) => ({ id: sanitizeText(id), text: sanitizeText(text) }));
+  const note =
+    scope.isDetailed &&
+    resultNote(tool, scope, fetched, { all: all.length, matched: found.length, shown: facts.length });
+  return {
+    by,
+    tool,
+    about,
+    facts,
+    leftOut: found.length - facts.length,
+    problem: null,
+    ...(note && { note: sanitizeText(note) }),
+  };
+}
+
+function countRepeats(facts: readonly ToolFact[]): ToolFact[] {
+  return [...Map.groupBy(facts, ({ id, text }) => `${id} ${text}`).values()].map(([first, ...repeats]) =>
+    repeats.length === 0 ? first! : { ...first!, text: `${repeats.length + 1} × ${first!.text}` },
+  );
 }

@@ -2,6 +2,7 @@ import { redactText } from '../../agent/knowledge/redact.ts';
 import { TemplateMiner } from '../../agent/monitor/logs/template-miner.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { ToolFact } from '../../model/investigation.ts';
+import { t } from '../../model/messages/language.ts';
 import type { PrefetchedText, ToolScope } from './tool-scope.ts';
 
 /*
@@ -25,7 +26,7 @@ export function logsTool(scope: ToolScope, { engineResults }: PrefetchedText): T
       .split('\n')
       .filter(Boolean)
       .toReversed();
-    return (scope.search.length > 0 ? lines : templatesOf(lines)).map((text) => ({
+    return (scope.search.length > 0 ? lines : groupSimilar(lines, scope.isDetailed)).map((text) => ({
       id: `log:${entityKey(entity)}`,
       text,
     }));
@@ -33,11 +34,22 @@ export function logsTool(scope: ToolScope, { engineResults }: PrefetchedText): T
   return facts.toSorted((a, b) => Number(errorPattern.test(b.text)) - Number(errorPattern.test(a.text)));
 }
 
-function templatesOf(lines: readonly string[]): string[] {
+/** Up to this many variants of a line are all shown: they may differ in just the port or status that matters. */
+const variantsMax = 3;
+
+function groupSimilar(lines: readonly string[], keepsValues: boolean): string[] {
   const miner = new TemplateMiner();
   const handles = lines.map((line) => miner.add(line.replace(/^\d{4}-\S+ /, '')));
   const kinds = Map.groupBy(lines, (_, index) => miner.templateOf(handles[index]!));
-  return [...kinds].map(([template, alike]) => (alike.length === 1 ? alike[0]! : `${alike.length} × ${template}`));
+  return [...kinds].flatMap(([template, alike]) => {
+    if (alike.length === 1) return alike;
+    if (!keepsValues) return `${alike.length} × ${template}`;
+    const variants = [...Map.groupBy(alike, (line) => line.replace(/\d\d:\d\d:[\d.,]+/g, '')).values()];
+    // The newest and the oldest show how a number moved.
+    if (variants.length > variantsMax)
+      return t`${alike[0]!} (newest of ${alike.length} similar; oldest: ${alike.at(-1)!})`;
+    return variants.map((same) => (same.length === 1 ? same[0]! : `${same.length} × ${same[0]}`));
+  });
 }
 
 /** Results of engine queries: warnings first, then errors, each newest first. */
@@ -54,6 +66,15 @@ export function engineDiagnosticsTool(_scope: ToolScope, { engineResults }: Pref
   );
   const rank = ({ text }: ToolFact) => Number(warning.test(text)) + Number(mentionsErrorOrWarning(text));
   return facts.toSorted((a, b) => rank(b) - rank(a));
+}
+
+/** The events that an engine keeps itself, newest first. Those of a workload include the warnings of its instances. */
+export function engineEventFacts({ engineResults }: PrefetchedText): ToolFact[] {
+  return engineResults.flatMap(({ entity, answers }) =>
+    answers
+      .filter(({ question }) => question === 'events')
+      .flatMap(({ lines }) => lines.toReversed().map((text) => ({ id: `engine-event:${entityKey(entity)}`, text }))),
+  );
 }
 
 /** Searches runbook sections. A search term counts twice in a heading or file name. */

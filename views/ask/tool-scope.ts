@@ -1,10 +1,14 @@
 import { entityAndAncestors, proximityToIncident } from '../../agent/analyze/external/proximity.ts';
 import { topologyOf } from '../../agent/monitor/topology.ts';
+import type { ObjectChange } from '../../model/condition.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { IncidentProximity } from '../../model/incident-context.ts';
 import type { ToolFact } from '../../model/investigation.ts';
+import type { ObjectReading } from '../../model/object-reader.ts';
+import { isInNamespace } from './names.ts';
 import type { EngineQueryResult, QueryContext } from './query-context.ts';
+import type { ReadAccess } from './read-access.ts';
 
 /** The input of a tool: the query context and the call's arguments, with names resolved. */
 export interface ToolScope extends QueryContext {
@@ -13,12 +17,18 @@ export interface ToolScope extends QueryContext {
   /** Search terms, in lower case. */
   readonly search: readonly string[];
   readonly fromMs: number;
+  readonly namespace: string | null;
+  readonly reader: ReadAccess;
+  /** False if the result may reach a model without `llm.investigate`: no specs, field diffs or pod names then. */
+  readonly isDetailed: boolean;
 }
 
 /** Engine results and runbooks, fetched in advance for the tools that quote them. */
 export interface PrefetchedText {
   readonly engineResults: readonly { readonly entity: EntityRef; readonly answers: readonly EngineQueryResult[] }[];
   readonly runbooks: readonly { readonly file: string; readonly text: string }[];
+  readonly objects?: readonly (ObjectReading & { readonly prefix: string; readonly isWithheld: boolean })[];
+  readonly objectChanges?: readonly (ObjectChange & { readonly prefix: string })[];
 }
 
 export type InvestigatorTool = (scope: ToolScope, fetched: PrefetchedText) => ToolFact[];
@@ -30,7 +40,14 @@ export type InvestigatorTool = (scope: ToolScope, fetched: PrefetchedText) => To
 export function proximityToQueriedEntity({
   inventory,
   entity,
-}: Pick<ToolScope, 'inventory' | 'entity'>): (other: EntityRef) => IncidentProximity {
+  namespace,
+}: Pick<ToolScope, 'inventory' | 'entity'> & Partial<Pick<ToolScope, 'namespace'>>): (
+  other: EntityRef,
+) => IncidentProximity {
+  if (namespace) {
+    const near = proximityToQueriedEntity({ inventory, entity });
+    return (other) => (isInNamespace(other, namespace) ? near(other) : 'elsewhere');
+  }
   if (entity === null || entity.kind === 'cluster') return () => 'here';
   if (inventory === null) return (other) => (entityKey(other) === entityKey(entity) ? 'here' : 'elsewhere');
   const topology = topologyOf(inventory);

@@ -78,10 +78,12 @@ export async function investigatorToolCommand(
   if (!investigationToolNames.some((name) => name === tool))
     throw usageError('tool', t`"${tool}" is not a tool`, t`one of ${investigationToolNames.join(', ')}`);
   const config = loadConfig(io);
+  const subject = { object: 'object', objects: 'kind' }[tool] ?? 'entity';
   const params = {
     tool,
-    [/^(INC|D)-\d+$/i.test(about ?? '') ? 'incident' : 'entity']: about,
+    [/^(INC|D)-\d+$/i.test(about ?? '') ? 'incident' : subject]: about,
     search: options.search,
+    namespace: options.namespace,
     minutes: options.minutes,
   };
   const query = new URLSearchParams(
@@ -95,10 +97,10 @@ export async function investigatorToolCommand(
   return exitCodes.done;
 }
 
-function factLines({ facts, leftOut, problem }: InvestigationToolCall): string[] {
+function factLines({ facts, leftOut, problem, note }: InvestigationToolCall): string[] {
   const lines = facts.map(({ id, text }) => answerRowText({ text, evidence: [id] }));
-  if (lines.length === 0) return [problem ?? t`nothing`];
-  return leftOut === 0 ? lines : [...lines, t`and ${leftOut} more`];
+  if (lines.length === 0) return [problem ?? note ?? t`nothing`];
+  return [...lines, ...(leftOut === 0 ? [] : [t`and ${leftOut} more`]), ...(note ? [note] : [])];
 }
 
 /**

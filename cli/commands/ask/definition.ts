@@ -33,6 +33,7 @@ export const askCommands: readonly CliCommandEntry[] = [
     summary: phrase('Run one investigator tool on an entity or an incident'),
     options: [
       ['--search <words>', investigationToolParameters.search],
+      ['--namespace <name>', investigationToolParameters.namespace],
       ['--minutes <count>', investigationToolParameters.minutes],
     ],
     extraHelp: tools,

@@ -116,6 +116,11 @@ export class KubeChangeHistory {
     return this.#byObject.get(keyOf(object))?.map(({ change }) => change) ?? [];
   }
 
+  /** The changes of all objects, newest first. */
+  all(): ObjectChange[] {
+    return [...this.#entries.values()].map(({ change }) => change).reverse();
+  }
+
   find(id: string): RecordedKubeChange | undefined {
     this.#load();
     return this.#entries.get(id);

@@ -184,8 +184,6 @@ export const modelTexts = {
   'Inventory and state: an entity with its members, or the cluster': '대상과 멤버 또는 클러스터의 구성과 상태',
   'What stops or degrades with an entity, and what it depends on': '대상이 멈출 때의 영향과 의존 관계',
   'Engine events: starts, exits, elections, rollouts': '엔진이 알린 시작, 종료, 선출, 롤아웃',
-  'Recent logs of an entity as templates with counts; search matches in full':
-    '최근 로그의 템플릿과 건수. 검색한 줄은 원문',
   'Service calls: rate, latency and errors': '호출 관계와 빈도, 지연, 오류',
   'Plans, verdicts, actions and their outcomes': '계획, 판정, 조치와 그 결과',
   'Forecast limit breaches and predicted failures': '도달할 한도와 예상되는 고장',

@@ -113,7 +113,7 @@ test('over HTTP, the MCP token cannot approve by any route, even as an admin who
   await using mcp = await connectMcpOverHttp(url, secret, { versionNegotiation: { mode: 'auto' } });
   const id = await investigateAndPropose(mcp);
   for (const name of investigationToolNames) {
-    const input = ['series', 'map', 'logs', 'engine'].includes(name) ? { entity: 'worker-3' } : {};
+    const input = ['series', 'map', 'logs', 'engine', 'object'].includes(name) ? { entity: 'worker-3' } : {};
     expect(await mcp.call(name, input)).toHaveProperty('facts');
   }
 

@@ -1,0 +1,39 @@
+export const investigationToolTexts = {
+  'only this namespace': '이 네임스페이스만',
+  'Recent logs of an entity, similar lines counted; search shows each match':
+    '엔터티의 최근 로그. 비슷한 줄은 묶어서 세고, 검색하면 일치하는 줄을 모두 표시',
+  'Lists Kubernetes objects of one kind, or of the common kinds': '한 종류 또는 주요 종류의 Kubernetes 오브젝트 목록',
+  'One Kubernetes object: its events, redacted spec and status':
+    'Kubernetes 오브젝트 하나의 이벤트, 비밀 값을 가린 명세, 상태',
+  '{0} (newest of {1} similar; oldest: {2})': '{0} (비슷한 {1}줄 중 최신, 가장 오래된 줄: {2})',
+  'Which entity? Name one; the tool inventory lists them.':
+    '엔터티를 지정하세요. inventory 도구로 목록을 볼 수 있습니다.',
+  'Which object? Name it as KIND/NAMESPACE/NAME; the tool objects lists them.':
+    '오브젝트를 KIND/NAMESPACE/NAME 형식으로 지정하세요. objects 도구로 목록을 볼 수 있습니다.',
+  'Not read: {0}': '읽지 못함: {0}',
+  'More was found than is shown; narrow the call.': '표시하지 못한 결과가 있습니다. 조회 범위를 좁히세요.',
+  'None of {0} results matches; call again without search.':
+    '결과 {0}개 중 일치하는 것이 없습니다. 검색어 없이 다시 조회하세요.',
+  'The agent has no inventory of the cluster yet.': '아직 클러스터 인벤토리가 없습니다.',
+  'The agent sees nothing in namespace {0}; the tool inventory lists what it sees.':
+    '{0} 네임스페이스에서 관측된 것이 없습니다. inventory 도구로 관측 대상을 볼 수 있습니다.',
+  'No such object exists; the tool objects lists those of a namespace.':
+    '해당 오브젝트가 없습니다. objects 도구로 네임스페이스의 오브젝트를 볼 수 있습니다.',
+  'No configured integration has objects; use the tools inventory and engine.':
+    '오브젝트를 제공하는 연동이 없습니다. inventory와 engine 도구를 사용하세요.',
+  'None was seen in {0} min. The agent records only while it runs.':
+    '{0}분 동안 관측된 것이 없습니다. 에이전트는 실행 중일 때만 기록합니다.',
+  'No metric of this entity was collected in {0} min; try its members from the tool inventory.':
+    '{0}분 동안 수집된 이 엔터티의 메트릭이 없습니다. inventory 도구에 나오는 구성원을 조회하세요.',
+  'It has not started, or has written no log line; try the tool events.':
+    '아직 시작하지 않았거나 로그를 남기지 않았습니다. events 도구를 사용하세요.',
+  'No logs are collected for this entity; try its members from the tool inventory.':
+    '이 엔터티의 로그는 수집되지 않습니다. inventory 도구에 나오는 구성원을 조회하세요.',
+  'Its engine answered, and has nothing to report.': '엔진이 응답했으나 보고할 내용이 없습니다.',
+  'No integration answers queries about this entity.': '이 엔터티를 조회할 수 있는 연동이 없습니다.',
+  'No traces of such calls were received.': '해당 호출의 트레이스를 받지 못했습니다.',
+  'No runbooks are configured.': '설정된 런북이 없습니다.',
+  'No runbook has these words.': '이 단어가 들어 있는 런북이 없습니다.',
+  'The agent tracks these, and has none on record for this call.':
+    '에이전트가 추적하는 항목이지만 이 조회에 해당하는 기록은 없습니다.',
+};
