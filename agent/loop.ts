@@ -59,6 +59,7 @@ import { currentDecision, incidentPlanningOf } from './plan/planner-state.ts';
 import { processProposalQueue } from './plan/proposals/admit.ts';
 import { draftForStalledIncidents } from './plan/proposals/auto-draft.ts';
 import { applyDraftReplies } from './plan/proposals/draft.ts';
+import { advanceInvestigatedDrafts } from './plan/proposals/investigated-draft.ts';
 import { processMoveListings } from './plan/proposals/list-moves.ts';
 import { offerRememberedRepairs } from './plan/proposals/offer-remembered.ts';
 import { applyPatchPreviews } from './plan/proposals/patch-proposal.ts';
@@ -188,6 +189,7 @@ function guardProposals(agent: AgentState, log: StepLog, nowMs: number, inputs: 
   offerRememberedRepairs(agent, log, open, nowMs);
   applyPatchPreviews(agent, nowMs, inputs);
   processProposalQueue(agent, log, nowMs, inputs);
+  advanceInvestigatedDrafts(agent, log, nowMs, inputs);
   processMoveListings(agent, log, nowMs, inputs);
   trackOpenProposals(agent, log, nowMs, (decision, verdict) => {
     const context = executionContext(agent, decision, nowMs);

@@ -3,6 +3,8 @@ import type { ActionName, ActionSpec } from '../model/actions.ts';
 import type { ClusterSnapshot } from '../model/cluster-snapshot.ts';
 import type { ActionId, DecisionId, EntityRef, IncidentId } from '../model/entity.ts';
 import type { FleetUpdate } from '../model/fleet.ts';
+import type { DraftBrief } from '../model/investigated-draft.ts';
+import type { ToolFact } from '../model/investigation.ts';
 import type { Observation } from '../model/observation.ts';
 import type { Notification, NotificationMessage, PagedGroup } from '../model/paging.ts';
 import type { Plan, Rehearsal } from '../model/plan.ts';
@@ -233,6 +235,8 @@ export interface LanguageModelRequest {
   readonly replySchema: Readonly<Record<string, unknown>>;
   readonly timeoutMs: number;
   readonly maxCompletionTokens: number;
+  /** Set if the model is to read with the investigator's tools before it replies. */
+  readonly investigation?: DraftBrief;
 }
 
 export type LanguageModelResponse =
@@ -242,6 +246,9 @@ export type LanguageModelResponse =
       readonly model: string;
       readonly promptTokens: number;
       readonly completionTokens: number;
+      /** After an investigation: the facts that the model was sent. */
+      readonly shown?: readonly ToolFact[];
+      readonly transcriptId?: string;
     }
   | {
       readonly ok: false;
@@ -251,6 +258,7 @@ export type LanguageModelResponse =
       /** Tokens used despite the failure, for example on reasoning that hit the limit. */
       readonly promptTokens?: number;
       readonly completionTokens?: number;
+      readonly transcriptId?: string;
     };
 
 export interface LanguageModel {

@@ -314,7 +314,7 @@ export class Leadership {
         twin: this.#twin,
         fleet: this.#options.fleet,
         inference: this.#options.inference,
-        model: this.#options.model,
+        model: this.#options.model && this.#api.investigator.withTools(this.#options.model),
         models,
       },
       {

@@ -137,6 +137,8 @@ export interface LlmRanking {
     readonly requestedBy: Operator | null;
     /** The error code, if the reply was well-formed but the plan compiler or the guard rejected it. */
     readonly refusedBy?: string;
+    /** Present if the model investigated first: the transcript of its tool calls, such as `Q-7`. */
+    readonly investigation?: string | null;
   };
   /** Redacted request and raw reply, as sent and received. */
   readonly transcript: { readonly request: string; readonly reply: string | null };

@@ -1,15 +1,19 @@
+import type { LanguageModel, LanguageModelResponse } from '../../agent/ports.ts';
 import type { IncidentId } from '../../model/entity.ts';
+import type { DraftBrief } from '../../model/investigated-draft.ts';
 import type { InvestigationAnswer, InvestigationProgress, InvestigationToolCall } from '../../model/investigation.ts';
 import { investigationTools, isObjectTool } from '../../model/investigation-tools.ts';
 import { investigatorTexts } from '../../model/messages/en/answers.ts';
 import type { Language } from '../../model/messages/language.ts';
 import { currentDisplayLanguage, inLanguage } from '../../model/messages/language.ts';
+import { sum } from '../../model/statistics.ts';
 import { dayMs } from '../../model/time.ts';
 import { InvestigationStore } from '../../stores/investigations-sqlite.ts';
 import type { AgentApi } from '../../views/agent-api.ts';
 import { mergeValidatedLlmReply } from '../../views/ask/check-reply.ts';
 import type { AskRequest, InvestigationTranscript, Investigator } from '../../views/ask/investigator.ts';
 import { parseQuestion } from '../../views/ask/parse-question.ts';
+import type { QueryContext } from '../../views/ask/query-context.ts';
 import { publicReadAccess, type ReadAccess } from '../../views/ask/read-access.ts';
 import { plannedToolCalls, ruleBasedAnswer } from '../../views/ask/rule-based-answer.ts';
 import {
@@ -27,6 +31,7 @@ import {
   incidentReportLlmDraft,
   updateIncidentChart,
 } from '../../views/reporting/annex.ts';
+import { DraftSession, draftReadAccess } from './draft-session.ts';
 import { fetchObjectChanges, fetchObjects, type ObjectSource } from './fetch-objects.ts';
 import { type LlmInvestigator, zeroLlmUsage } from './llm-investigator.ts';
 import { readRunbooks } from './runbooks.ts';
@@ -58,7 +63,8 @@ export class Investigations implements Investigator {
   readonly #options: InvestigationOptions;
   readonly #listeners = new Set<(transcript: InvestigationTranscript) => void>();
   readonly #closing = new AbortController();
-  readonly #running = new Set<Promise<InvestigationAnswer>>();
+  readonly #running = new Set<Promise<unknown>>();
+  readonly #draftSessions = new Map<IncidentId, DraftSession>();
 
   constructor(agentApi: InvestigatorAgentApi, options: InvestigationOptions = {}) {
     this.#agentApi = agentApi;
@@ -84,6 +90,28 @@ export class Investigations implements Investigator {
     await inLanguage(language, () =>
       this.ask({ text: investigatorTexts.timelinePrompt(id), reader: agentReader, place: id, follows: false }),
     );
+  }
+
+  /** The planner's model, extended to the requests that ask for an investigation. */
+  withTools(model: LanguageModel): LanguageModel {
+    return {
+      ask: (request, done) =>
+        request.investigation ? void this.draftPlan(request.investigation).then(done) : model.ask(request, done),
+    };
+  }
+
+  /** Lets the LLM investigate an incident and draft its repair. The reply is only text: the planner checks and proposes it. */
+  draftPlan(brief: DraftBrief): Promise<LanguageModelResponse> {
+    const running = this.#draftPlan(brief).catch(
+      ({ message }: Error): LanguageModelResponse => ({
+        ok: false,
+        code: 'NO_ANSWER',
+        message: sanitizeText(message),
+        model: 'none',
+      }),
+    );
+    this.#running.add(running);
+    return running.finally(() => this.#running.delete(running));
   }
 
   async callTool(
@@ -125,6 +153,50 @@ export class Investigations implements Investigator {
     this.store.close();
   }
 
+  async #draftPlan(brief: DraftBrief): Promise<LanguageModelResponse> {
+    const { consultant = null } = this.#options;
+    const context = this.#agentApi.queryContext();
+    const question = brief.incidentId;
+    const focus = parseQuestion(question, context, null);
+    const ruled = ruleBasedAnswer(context, focus, []);
+    const model = consultant?.access.model ?? 'none';
+    const { number, allowed } = this.#reserveBudget(consultant, `draft ${question}`, context.nowMs);
+    if (typeof allowed === 'string') return { ok: false, code: allowed, message: '', model };
+    const session = this.#draftSessionOf(brief, context);
+    const { reply, steps, spent, shown } = await session.run(consultant!, brief, allowed, this.#closing.signal);
+    const answer = { ...ruled, id: `Q-${number}`, tokens: spent.tokens, cost: spent.cost };
+    const transcript = {
+      atMs: context.nowMs,
+      question,
+      focus,
+      looks: [...session.looks],
+      ruled,
+      exchange: null,
+      steps,
+      answer,
+    };
+    this.store.end(number!, spent, transcript);
+    for (const listener of this.#listeners) listener(transcript);
+    const promptTokens = sum(steps.map(({ inputTokens }) => inputTokens));
+    const usage = { model, promptTokens, completionTokens: spent.tokens - promptTokens, transcriptId: answer.id };
+    if ('text' in reply) return { ok: true, reply: reply.text, shown, ...usage };
+    // The server's message may repeat the prompt, so it stays out of the journal.
+    if (reply.reason) this.#options.onProblem?.(`the model failed with ${reply.problem}: ${reply.reason}`);
+    return { ok: false, code: reply.problem, message: answer.id, ...usage };
+  }
+
+  #draftSessionOf({ incidentId, refused }: DraftBrief, context: QueryContext): DraftSession {
+    const sessions = this.#draftSessions;
+    for (const id of sessions.keys())
+      if (context.knowledge.incidents.get(id)?.resolvedAtMs !== null) sessions.delete(id);
+    const now = () => this.#agentApi.queryContext();
+    const session =
+      (refused && sessions.get(incidentId)) ??
+      new DraftSession(now, (call) => this.callTool(call, draftReadAccess(now(), incidentId), 'model', 'en'));
+    sessions.set(incidentId, session);
+    return session;
+  }
+
   async #investigate(
     asked: AskRequest,
     onProgress: (progress: InvestigationProgress) => void,
@@ -135,9 +207,11 @@ export class Investigations implements Investigator {
     const question = sanitizeText(asked.text.replace(/\s+/g, ' '));
     const focus = parseQuestion(question, context, earlier[0]?.focus ?? null);
     const looks: InvestigationTranscript['looks'][number][] = [];
+    const sendsDetails = this.#options.consultant?.access.investigate === true;
+    const isPlainLookup = focus.wants !== null && (sendsDetails || !this.#options.consultant);
     const look = async (call: ToolCall, by: InvestigationToolCall['by'] = 'model') => {
       const startMs = this.#agentApi.queryContext().nowMs;
-      const found = await this.callTool(call, asked.reader, by, focus.language);
+      const found = { ...(await this.callTool(call, asked.reader, isPlainLookup ? 'person' : by, focus.language)), by };
       looks.push({ ...found, startMs, endMs: this.#agentApi.queryContext().nowMs });
       if (found.problem === null)
         onProgress({

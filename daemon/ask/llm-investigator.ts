@@ -15,6 +15,7 @@ import { type InvestigationPromptInput, investigationSystemPrompt, investigation
 import { combinedReadTool } from './read-tool.ts';
 
 export interface InvestigatorLlmConfig extends LlmServerConfig, Pick<LlmConfig, 'ask' | 'investigate'> {
+  readonly language?: LlmConfig['language'];
   readonly retryMs?: number;
   /** Descriptions of the queries that the configured engines support. */
   readonly engineQuestions?: readonly string[];

@@ -67,6 +67,12 @@ export function investigationUserPrompt(
   return write(rules.map(toPromptData), model?.map(toPromptData));
 }
 
+/** A task with as many of the facts as fit in `bytesMax`. */
+export function promptWithFacts(task: object, looks: readonly InvestigationToolCall[], bytesMax: number): string {
+  const fitting = fitToBudget(looks, bytesMax - bytesOf(serializeForLlm({ ...task, found: [] })));
+  return serializeForLlm({ ...task, found: fitting.map(toPromptData) });
+}
+
 /** Serializes a tool call's result within `bytesMax`, always keeping at least one fact. */
 export function formatToolResult(result: InvestigationToolCall, bytesMax: number): string {
   let truncated = result;

@@ -17,6 +17,7 @@ import { createChatLanguageModel } from '../../llm/chat-model.ts';
 import { investigatorReplySchema } from '../../views/ask/reply.ts';
 import { startAgent } from '../agent/fixture.ts';
 import { simulatedDraftRequest } from '../campaign/proposal-run.ts';
+import { investigatingRun } from '../investigations/drafting.ts';
 import { adminQuestion, recordedCaseAgent } from '../investigations/fixture.ts';
 import { freeAddress } from '../servers/prometheus.ts';
 import { until } from '../servers/until.ts';
@@ -92,6 +93,21 @@ test('a draft names only the candidate actions that were offered', slow, async (
   if (!answer.ok) throw new Error(`${answer.code}: ${answer.message}`);
   expectToFit(answer.reply, request.replySchema);
   expect(validateDraftReply(answer.reply, offered)).toHaveProperty('steps');
+});
+
+test('an investigation ends in a draft that waits for approval, or in a refusal that says why', slow, async () => {
+  const { draft, records } = investigatingRun({
+    ...llm,
+    investigate: true,
+    contextTokens: 4_096,
+    maxOutputTokens: 300,
+  });
+  const result = (await draft())!;
+  console.log(
+    result,
+    records().map(({ transcript }) => transcript.reply),
+  );
+  expect(['ask', 'DRAFT_EMPTY', 'DRAFT_INVALID']).toContain(result.ok ? result.proposed!.effect : result.code);
 });
 
 test('a runbook becomes a playbook that loads', slow, async () => {

@@ -88,7 +88,9 @@ test('the traces tool reports calls, and the engine tool reports engine state', 
 });
 
 test('tool output is bounded, and a secret cannot be guessed by searching for it', async () => {
-  const one = investigationsWith({ lines: () => Array(30).fill(`login password=hunter2 ${'x '.repeat(900)}`) });
+  const one = investigationsWith({
+    lines: () => Array.from({ length: 30 }, (_, index) => `login ${index} password=hunter2 ${'x '.repeat(900)}`),
+  });
   const { facts, leftOut } = await one.callTool({ tool: 'logs', entity: 'worker-1', search: 'login' }, adminReader);
   expect([facts.length, leftOut, facts[0]!.text.length]).toEqual([20, 10, 501]);
   expect(await found({ tool: 'logs', entity: 'worker-1', search: 'hunter' }, one)).toEqual([]);

@@ -25,6 +25,9 @@ export interface LlmOptions {
   readonly tokensPerDay: number;
   /** When the LLM drafts plans; default: `manual`. */
   readonly draft?: 'auto' | 'manual' | 'off';
+  /** Whether the LLM investigates before it drafts, within the budgets of `ask`. */
+  readonly investigate?: boolean;
+  readonly ask?: { readonly perQuestion: { readonly timeMs: number } };
 }
 
 /** Default confidence of the leading cause at which the LLM is no longer queried. */
@@ -117,6 +120,7 @@ export function whyOverTokenBudget(
     ofDay += costMax(open.request);
   const { decisions, drafts } = agent.knowledge;
   for (const record of [...[...decisions.values()].map((one) => one.advice ?? []), ...drafts.values()].flat()) {
+    if (record.draft?.investigation !== undefined) continue;
     const tokens = record.promptTokens + record.completionTokens;
     if (record.incidentId === incidentId) ofIncident += tokens;
     if (nowMs - record.atMs < dayMs) ofDay += tokens;

@@ -24,7 +24,8 @@ const transcriptRequest = z.object({ user: z.string() });
  */
 export function replayLlmReply(record: LlmRanking): ReplayedLlmReply | null {
   const { request, reply } = record.transcript;
-  if (reply === null) return null;
+  // The journal does not hold the facts that an investigated draft was checked against.
+  if (reply === null || record.draft?.investigation !== undefined) return null;
   const { user } = transcriptRequest.parse(JSON.parse(request));
   if (record.draft !== undefined) return replayDraft(record, JSON.parse(user), reply);
   const { model, promptTokens, completionTokens } = record;

@@ -44,7 +44,12 @@ function wantsDraft(agent: AgentStateForProposals, { id, waitsFor, trust }: Inci
   if (trust === 'pushed' || waitsFor != null || whyClosedToProposals(agent, id, nowMs) !== null) return false;
   if (mayAct(currentDecision(knowledge, incidentPlanningOf(planner, id)))) return false;
   if (executions.plans().some((plan) => plan.incidentId === id && !isPageOnlyPlan(plan))) return false;
-  if (proposals.drafting.has(id) || openProposalsOf(proposals, knowledge, id).length > 0) return false;
+  if (
+    proposals.drafting.has(id) ||
+    proposals.investigating.has(id) ||
+    openProposalsOf(proposals, knowledge, id).length > 0
+  )
+    return false;
   const last = knowledge.drafts.get(id)?.at(-1);
   if (last === undefined) return true;
   if (last.draft!.number >= draftsMax || last.result !== 'used') return false;

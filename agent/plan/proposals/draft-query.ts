@@ -93,7 +93,7 @@ export function buildLlmDraftQuery(context: ProposalContext): PreparedLlmDraftQu
   return { query: { ...query, entities }, steps, signalIds };
 }
 
-function mayBeDrafted({ variants: [{ step }], verdict }: CandidateActionOffer): boolean {
+export function mayBeDrafted({ variants: [{ step }], verdict }: CandidateActionOffer): boolean {
   const denials = verdict.checks.filter(({ effect, retryAfterMs }) => effect === 'deny' && retryAfterMs === null);
   const lacksCapacity = denials.length > 0 && denials.every(({ code }) => code === 'GUARD_CAPACITY');
   return actionCatalogue[step.action.name].risk !== 'severe' && (verdict.effect !== 'deny' || lacksCapacity);
@@ -128,7 +128,7 @@ function describeCandidate(
   };
 }
 
-function triedFor({ agent, incident }: ProposalContext): Decision[] {
+export function triedFor({ agent, incident }: ProposalContext): Decision[] {
   const isSettled = ({ outcome, approval, verdict }: Decision) =>
     outcome !== null || approval?.state === 'rejected' || (approval === null && verdict?.effect === 'deny');
   return [...agent.knowledge.decisions.values()]

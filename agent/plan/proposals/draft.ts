@@ -22,6 +22,7 @@ import {
   proposalFromDraft,
   validateDraftReply,
 } from './draft-reply.ts';
+import { requestInvestigatedDraft } from './investigated-draft.ts';
 import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import type { AgentStateForProposals } from './scope.ts';
 import type { PendingLlmDraft, ProposalCaller } from './state.ts';
@@ -58,11 +59,12 @@ export function requestLlmDraft(
       statement('draft-in-progress', { incident: incident.id }),
       statement('try-again-shortly'),
     );
+  const number = (agent.knowledge.drafts.get(incident.id)?.at(-1)?.draft?.number ?? 0) + 1;
+  const { caller = null, person = null } = requester ?? {};
+  if (llmOptions.investigate) return requestInvestigatedDraft(agent, log, context, { caller, person, number });
   const asked = signals.length === 0 ? null : buildLlmDraftQuery(context);
   if (asked === null)
     return proposalRefusal('DRAFT_NO_MOVES', statement('draft-no-moves', { incident: incident.id }), manualHint);
-  const number = (agent.knowledge.drafts.get(incident.id)?.at(-1)?.draft?.number ?? 0) + 1;
-  const { caller = null, person = null } = requester ?? {};
   return sendDraftRequest(agent, log, incident.id, { caller, person, asked, number, attempt: 1 }, nowMs);
 }
 

@@ -1,12 +1,13 @@
 import type { Operator } from '../../../model/approval.ts';
 import type { CommandResult } from '../../../model/command.ts';
 import type { DecisionId, IncidentId } from '../../../model/entity.ts';
+import type { DraftBrief } from '../../../model/investigated-draft.ts';
 import type { Plan, Proposer } from '../../../model/plan.ts';
-import type { CandidateAction, Proposal } from '../../../model/proposal.ts';
+import type { CandidateAction, Proposal, ProposedStep } from '../../../model/proposal.ts';
 import type { PatchRequest } from '../../../model/resource-patch.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
-import type { LanguageModelRequest } from '../../ports.ts';
+import type { LanguageModelRequest, LanguageModelResponse } from '../../ports.ts';
 import type { CandidateActionOffer } from './candidate-actions.ts';
 import type { PreparedLlmDraftQuery } from './draft-query.ts';
 
@@ -64,6 +65,14 @@ export interface PendingLlmDraft {
   readonly dueAtMs: number;
 }
 
+/** A draft for which the model investigates first. */
+export interface PendingInvestigation extends Omit<PendingLlmDraft, 'asked'> {
+  readonly brief: DraftBrief;
+  readonly steps: ReadonlyMap<string, ProposedStep>;
+  /** The reply whose dry run is under way; null while the model works. */
+  checking: { readonly proposal: Proposal; readonly answer: LanguageModelResponse } | null;
+}
+
 export interface ProposalState {
   readonly queue: ProposalSubmission[];
   readonly listings: MoveListing[];
@@ -74,6 +83,7 @@ export interface ProposalState {
   readonly recalledAtMs: Map<IncidentId, number>;
   /** Proposals that await approval, or are approved and not finished. */
   readonly open: Set<DecisionId>;
+  readonly investigating: Map<IncidentId, PendingInvestigation>;
   readonly drafting: Map<IncidentId, PendingLlmDraft>;
   /** For each incident, the time since which no playbook plan has been able to act. */
   readonly idleSinceMs: Map<IncidentId, number>;
@@ -101,6 +111,7 @@ export function createProposalState({ decisions }: Knowledge): ProposalState {
     recalledAtMs: new Map(),
     open,
     drafting: new Map(),
+    investigating: new Map(),
     idleSinceMs: new Map(),
     answers: [],
     recent: [],
@@ -120,6 +131,14 @@ export function openProposalsOf({ open }: ProposalState, { decisions }: Knowledg
 }
 
 /** All callers whose command was accepted but not yet answered. */
-export function waitingProposalCallers({ queue, listings, previewing, drafting }: ProposalState): ProposalCaller[] {
-  return [...queue, ...listings, ...previewing.values(), ...drafting.values()].flatMap(({ caller }) => caller ?? []);
+export function waitingProposalCallers({
+  queue,
+  listings,
+  previewing,
+  drafting,
+  investigating,
+}: ProposalState): ProposalCaller[] {
+  return [...queue, ...listings, ...previewing.values(), ...drafting.values(), ...investigating.values()].flatMap(
+    ({ caller }) => caller ?? [],
+  );
 }

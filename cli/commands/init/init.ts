@@ -72,6 +72,11 @@ ${integrationsText(integrations)}
 #     below: 60000              # ms
 #     objective: "99%"
 #     window: 30d
+
+# llm:                          # ${t`optional; see docs/guides/language-model.md`}
+#   baseUrl: http://localhost:11434/v1
+#   model: qwen3
+#   investigate: true           # ${t`the model drafts repairs for approval, and is sent redacted logs, specs and ConfigMaps`}
 `;
 }
 

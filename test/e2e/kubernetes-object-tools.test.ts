@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Investigations } from '../../../daemon/ask/investigations.ts';
-import { KubeChangeHistory } from '../../../engines/kubernetes/history/change-history.ts';
-import { readKubeObjects } from '../../../engines/kubernetes/reading/read-objects.ts';
-import { connectToKubernetes } from '../../../engines/shared/kube-connect.ts';
-import type { ObjectReader } from '../../../model/object-reader.ts';
-import { publicReadAccess, type ReadAccess } from '../../../views/ask/read-access.ts';
-import type { ToolCall } from '../../../views/ask/run-tool.ts';
-import { recordedCaseAgent } from '../../investigations/fixture.ts';
-import { startKubeApiServer } from '../../servers/kube-apiserver.ts';
+import { Investigations } from '../../daemon/ask/investigations.ts';
+import { KubeChangeHistory } from '../../engines/kubernetes/history/change-history.ts';
+import { readKubeObjects } from '../../engines/kubernetes/reading/read-objects.ts';
+import { connectToKubernetes } from '../../engines/shared/kube-connect.ts';
+import type { ObjectReader } from '../../model/object-reader.ts';
+import { publicReadAccess, type ReadAccess } from '../../views/ask/read-access.ts';
+import type { ToolCall } from '../../views/ask/run-tool.ts';
+import { recordedCaseAgent } from '../investigations/fixture.ts';
+import { startKubeApiServer } from '../servers/kube-apiserver.ts';
 
 const manifests = `
 { apiVersion: v1, kind: Namespace, metadata: { name: shop } }
@@ -70,7 +70,6 @@ async function look(
   };
   const result = await new Investigations(agent, { objects: [{ prefix: '', reader }] }).callTool(call, access, by);
   expect(JSON.stringify(result)).not.toMatch(/hunter2|last-applied|managedFields/);
-  console.log(result.facts.map((f) => f.text).join('\n'), result.note); // DEBUG
   return { ...result, text: result.facts.map(({ id, text }) => `${id} ${text}`).join('\n') };
 }
 

@@ -1,0 +1,75 @@
+import {
+  type DraftBrief,
+  draftEvidenceMax,
+  draftReasonCharsMax,
+  type InvestigatedDraft,
+  parseInvestigatedDraft,
+} from '../../../model/investigated-draft.ts';
+import type { ToolFact } from '../../../model/investigation.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import { parsePatchText } from '../../../model/parse-patch.ts';
+import type { Proposal, ProposedStep } from '../../../model/proposal.ts';
+import { statement, templated, verbatimStatement } from '../../../model/statement.ts';
+import { redactText } from '../../knowledge/redact.ts';
+import { sanitizeLlmText } from '../llm-ranking/reply.ts';
+import { type ProposalRefusal, proposalRefusal } from './refusal.ts';
+
+/**
+ * Checks a draft against what the model was offered and shown. Which fields a patch may set is not decided here, but by
+ * its dry run and the guard, as for any proposer.
+ */
+export function proposalOfInvestigation(
+  reply: string,
+  shown: readonly ToolFact[],
+  offered: Pick<DraftBrief, 'mayPatch'> & { readonly steps: ReadonlyMap<string, ProposedStep> },
+): Proposal | ProposalRefusal {
+  const draft = parseInvestigatedDraft(reply);
+  if (draft === undefined)
+    return proposalRefusal('REPLY_SHAPE', statement('draft-reply-invalid', { error: 'REPLY_SHAPE' }));
+  const reason = sanitizeLlmText(redactText(draft.reason)).slice(0, draftReasonCharsMax);
+  if (draft.steps.length === 0 && draft.patch === null)
+    return proposalRefusal('DRAFT_EMPTY', statement('draft-empty', { reason }));
+  const cited = draft.evidence.flatMap((id) => shown.find((fact) => fact.id === id) ?? []);
+  if (cited.length === 0 || cited.length < draft.evidence.length)
+    return proposalRefusal(
+      'EVIDENCE_UNKNOWN',
+      templated(phrase('the draft must cite facts that the model was shown, by their exact ids')),
+    );
+  const evidence = cited.slice(0, draftEvidenceMax).map(({ id, text }) => `${sourceOf(id)}: ${text}`);
+  const steps = draft.steps.flatMap((move) => offered.steps.get(move) ?? []);
+  if (steps.length < draft.steps.length || (draft.patch !== null && (steps.length > 0 || !offered.mayPatch)))
+    return proposalRefusal(
+      'STEP_NOT_OFFERED',
+      templated(phrase('a draft is either offered moves or, if the policy allows one, a patch')),
+    );
+  const proposal = { steps, clears: null, reason, evidence };
+  return draft.patch === null ? proposal : withPatch(proposal, draft.patch, shown);
+}
+
+const sourceOf = (factId: string) => factId.replace(/#\d+$/, '');
+
+function withPatch(
+  proposal: Proposal,
+  { object, set }: NonNullable<InvestigatedDraft['patch']>,
+  shown: readonly ToolFact[],
+): Proposal | ProposalRefusal {
+  // With several clusters, the id of an object begins with the name of its integration.
+  const pathOf = (text: string) =>
+    text
+      .replace(/^object:/, '')
+      .split('/')
+      .slice(-3)
+      .join('/');
+  const patch = parsePatchText(pathOf(object), set);
+  if (typeof patch === 'string') return proposalRefusal('PATCH_INVALID', verbatimStatement(patch));
+  // This also keeps a patch away from the objects of other teams, which the model cannot read.
+  if (
+    !shown.some(
+      ({ id }) => id.startsWith('object:') && pathOf(sourceOf(id)).toLowerCase() === pathOf(object).toLowerCase(),
+    )
+  )
+    return proposalRefusal('OBJECT_NOT_READ', templated(phrase('the model must read an object before it patches it')));
+  if (set.some((one) => /\[(secret|ip|email)\]/.test(one)))
+    return proposalRefusal('PATCH_INVALID', templated(phrase('the patch would write the label of a redacted value')));
+  return { ...proposal, patch };
+}

@@ -1,0 +1,44 @@
+import type { LanguageModel } from '../../agent/ports.ts';
+import type { SimulatedAgentOptions } from '../../chaos/run.ts';
+import type { LlmConfig } from '../../config/config.ts';
+import { Investigations } from '../../daemon/ask/investigations.ts';
+import { LlmInvestigator } from '../../daemon/ask/llm-investigator.ts';
+import { systemTime } from '../../daemon/system-clock.ts';
+import type { CommandResult } from '../../model/command.ts';
+import { liveQueryContext } from '../../views/ask/query-context.ts';
+import { approver, draftOptions, ProposalRun, untriggeredPlaybooks } from '../campaign/proposal-run.ts';
+import { builtInScenario } from './simulated.ts';
+
+/** The real agent and tool loop on a simulated crash that no playbook handles. Its time stands while the model works. */
+export function investigatingRun(
+  llm: LlmConfig,
+  logLines: readonly string[] = [],
+  files: Partial<SimulatedAgentOptions> = untriggeredPlaybooks,
+) {
+  const pending: Promise<void>[] = [];
+  const model: LanguageModel = {
+    ask: ({ investigation }, done) => void pending.push(investigations.draftPlan(investigation!).then(done)),
+  };
+  const run = new ProposalRun(builtInScenario('worker-crash'), 1, {
+    ...files,
+    llm: { model, options: { ...draftOptions, ...llm } },
+  });
+  const investigations: Investigations = new Investigations(
+    {
+      queryContext: () => ({ ...liveQueryContext(run.shell.agent, run.nowMs), lines: () => logLines }),
+      describe: async () => [],
+    },
+    { consultant: new LlmInvestigator(llm, systemTime) },
+  );
+  const incidentId = run.incident();
+  async function until(isDone: () => boolean): Promise<void> {
+    while (run.until(() => pending.length > 0 || isDone(), 300_000) && pending.length > 0) await pending.shift();
+  }
+  async function draft(): Promise<CommandResult | undefined> {
+    const results: CommandResult[] = [];
+    run.send(approver, { type: 'draft-plan', incidentId }, (result) => results.push(result));
+    await until(() => results.length > 0);
+    return results[0];
+  }
+  return { run, investigations, until, draft, records: () => run.knowledge.drafts.get(incidentId) ?? [] };
+}
