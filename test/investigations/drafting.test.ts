@@ -42,7 +42,6 @@ test('the model reads, corrects an invented citation, and its draft repairs the 
     { draft: { refusedBy: 'EVIDENCE_UNKNOWN', investigation: 'Q-1' } },
     { result: 'used' },
   ]);
-  console.log(server.requests[2]!.messages[1]!.content); // DEBUG
   expect(JSON.stringify(server.requests[2])).toContain('EVIDENCE_UNKNOWN');
   expect(JSON.stringify(server.requests)).not.toContain('hunter2');
   expect(investigations.store.transcript(2)!.looks.at(-1)).toMatchObject({ by: 'model', tool: 'map' });

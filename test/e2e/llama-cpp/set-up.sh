@@ -13,8 +13,10 @@ fi
 if [ ! -f "$cache/model.gguf" ]; then
   work=$cache/conversion
   [ -x "$work/venv/bin/hf" ] || { python3 -m venv "$work/venv" && "$work/venv/bin/pip" install --quiet --no-compile huggingface_hub gguf numpy; } >&2
-  "$work/venv/bin/hf" download HuggingFaceTB/SmolLM2-135M-Instruct \
-    config.json tokenizer.json tokenizer_config.json model.safetensors --local-dir "$work/checkpoint" >&2
+  # One file at a time needs no listing of the repository, which a mirror may lack.
+  for file in config.json tokenizer.json tokenizer_config.json model.safetensors; do
+    "$work/venv/bin/hf" download HuggingFaceTB/SmolLM2-135M-Instruct "$file" --local-dir "$work/checkpoint" >&2
+  done
   "$work/venv/bin/python" "$here/convert.py" "$work/checkpoint" "$work/model.gguf" >&2
   mv "$work/model.gguf" "$cache/model.gguf"
   rm -r "$work"
