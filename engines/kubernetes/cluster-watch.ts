@@ -103,7 +103,10 @@ export class KubeClusterWatch {
           emit(events.map((event) => ({ kind: 'event', source, observedAtMs: clock.nowMs(), ...event })));
       },
     });
-    this.#diagnostician = new KubeDiagnostician(this.#cluster, options);
+    this.#diagnostician = new KubeDiagnostician(this.#cluster, {
+      ...options,
+      cpuPressureOf: (pod, container) => this.#usage.cpuLimits.pressureOf(pod, container),
+    });
   }
 
   podInSlot(slot: string): Pod | null {

@@ -3,6 +3,7 @@ import type { MetricSample } from '../../model/observation.ts';
 import { KubeApiError, type KubernetesApi } from '../shared/kube-api.ts';
 import { httpsUrlOf } from '../shared/kube-connect.ts';
 import { kubeApiPath, kubeCollectionPath } from './collections.ts';
+import { type ContainerCpuUse, CpuLimitTracker } from './cpu-limits.ts';
 import { isConditionTrue, type KubeNode, type KubernetesObject, kubeIdOf } from './objects.ts';
 import type { PodWithReplicaSlot } from './pod-members.ts';
 import { totalContainerLimitOf } from './pods.ts';
@@ -22,13 +23,14 @@ interface Use {
   readonly atMs: number;
   readonly bytes: number;
   readonly cores: number;
+  readonly containers: readonly ContainerCpuUse[];
 }
 
 /** The response of metrics-server: https://github.com/kubernetes/metrics */
 interface Metrics extends KubernetesObject {
   readonly timestamp: string;
   readonly usage?: { readonly cpu: string; readonly memory: string };
-  readonly containers?: readonly Pick<Metrics, 'usage'>[];
+  readonly containers?: readonly (Pick<Metrics, 'usage'> & { readonly name: string })[];
 }
 
 /** The kubelet's summary response: https://kubernetes.io/docs/reference/instrumentation/node-metrics/ */
@@ -42,11 +44,13 @@ interface Summary {
 }
 type Named = { readonly name: string; readonly namespace: string };
 interface Stats {
+  readonly name?: string;
   readonly cpu?: { readonly usageNanoCores?: number };
   readonly memory?: { readonly time: string; readonly workingSetBytes?: number };
 }
 
 const requestTimeoutMs = 10_000;
+const countersTimeoutMs = 3_000;
 /** Maximum number of kubelets queried per poll. In a larger cluster they take turns. */
 const kubeletsPerRound = 25;
 /** Back-off before an unresponsive kubelet is queried again. */
@@ -62,6 +66,9 @@ export class KubeUsageReader {
   #kubelets = new Map<string, { readonly dueAtMs: number; readonly volumes: ClusterMeasurements['volumes'] }>();
   /** The error if all kubelets failed when they were last queried; otherwise null. */
   kubeletError: string | null = null;
+  readonly cpuLimits = new CpuLimitTracker();
+  /** Per node with a busy container: when its throttling counters may be read next. */
+  #countersDueAtMs = new Map<string, number>();
 
   constructor(options: KubeUsageOptions) {
     this.#options = options;
@@ -82,6 +89,8 @@ export class KubeUsageReader {
       fromMetricsApi === null ? nodes : nodes.filter((one) => nodesWithPvcs.has(kubeIdOf(one))),
       nowMs,
     );
+    const uses = fromMetricsApi ?? summaries.flatMap(usesIn);
+    await this.#trackCpuLimits(uses, members, nowMs);
     if (fromMetricsApi === null && summaries.length === 0) return [];
     const known = new Map<string, readonly [EntityRef, cores: number | null]>();
     for (const { id, pod } of members)
@@ -98,7 +107,7 @@ export class KubeUsageReader {
       return [{ kind: 'metric', source: 'kubernetes', type: 'gauge', entity, observedAtMs, ...more } as const];
     };
     return [
-      ...(fromMetricsApi ?? summaries.flatMap(usesIn)).flatMap(({ id, atMs, bytes, cores }) => [
+      ...uses.flatMap(({ id, atMs, bytes, cores }) => [
         ...sample(id, atMs, { name: 'memory.usage', unit: 'By', value: bytes }),
         ...sample(id, atMs, { name: 'cpu.utilization', unit: '1', value: cores / (known.get(id)?.[1] ?? 0) }),
       ]),
@@ -108,6 +117,26 @@ export class KubeUsageReader {
           sample(podId, atMs, { name: 'disk.usage', unit: 'By', value: usedBytes, attributes: { volume: claim.name } }),
         ),
     ];
+  }
+
+  async #trackCpuLimits(uses: readonly Use[], members: readonly PodWithReplicaSlot[], nowMs: number): Promise<void> {
+    const { api, kubelets } = this.#options;
+    const byId = new Map(uses.map(({ id, containers }) => [id, containers]));
+    for (const { pod } of members) for (const use of byId.get(kubeIdOf(pod)) ?? []) this.cpuLimits.recordUse(pod, use);
+    this.cpuLimits.expire(nowMs);
+    // Reading the counters directly needs `nodes/metrics`, which the chart does not grant.
+    if (kubelets !== 'proxy') return;
+    this.#countersDueAtMs = new Map(
+      this.cpuLimits.busyNodes.values().map((node) => [node, this.#countersDueAtMs.get(node) ?? 0]),
+    );
+    // One node a round, because the answer has megabytes.
+    const [next] = [...this.#countersDueAtMs].sort((a, b) => a[1] - b[1]);
+    if (next === undefined || next[1] > nowMs) return;
+    this.#countersDueAtMs.set(next[0], nowMs + kubeletBackOffMs);
+    const path = `${kubeCollectionPath('nodes', null, next[0])}/proxy/metrics/cadvisor`;
+    // Without the counters, throttling is judged from usage.
+    const text = await api.text({ path, signal: AbortSignal.timeout(countersTimeoutMs) }).catch(() => '');
+    this.cpuLimits.recordCounters(text, nowMs);
   }
 
   /** Null if the cluster has no metrics API, or access is denied. */
@@ -175,6 +204,11 @@ function toUse(metrics: Metrics): Use {
     atMs: Date.parse(metrics.timestamp),
     bytes: sum(parts, ({ usage }) => parseQuantity(usage?.memory)),
     cores: sum(parts, ({ usage }) => parseQuantity(usage?.cpu)),
+    containers: (metrics.containers ?? []).map(({ name, usage }) => ({
+      name,
+      atMs: Date.parse(metrics.timestamp),
+      cores: parseQuantity(usage?.cpu) ?? Number.NaN,
+    })),
   };
 }
 
@@ -184,6 +218,11 @@ function usesIn({ node, pods = [] }: Summary): Use[] {
     atMs: Date.parse(parts[0]?.memory?.time ?? ''),
     bytes: sum(parts, ({ memory }) => memory?.workingSetBytes),
     cores: sum(parts, ({ cpu }) => cpu?.usageNanoCores) / 1e9,
+    containers: parts.map(({ name = '', cpu, memory }) => ({
+      name,
+      atMs: Date.parse(memory?.time ?? ''),
+      cores: (cpu?.usageNanoCores ?? Number.NaN) / 1e9,
+    })),
   });
   return [use(node.nodeName, [node]), ...pods.map(({ podRef, containers }) => use(nameOf(podRef), containers ?? []))];
 }

@@ -15,6 +15,7 @@ import { firstValueAtFieldPath, formatValueOnOneLine } from './field-paths.ts';
 import { type DiagnosisGraph, kubeEventLastSeenAtMs } from './graph.ts';
 import { danglingReferenceCause } from './references.ts';
 import { admissionWebhookResources, diagnoseUnreachableBackend } from './routes.ts';
+import { defaultedResourceLines } from './semantics/resources.ts';
 import type { CachedKubeObject } from './shapes.ts';
 import type { DiagnosisSubject } from './subject.ts';
 import {
@@ -94,7 +95,14 @@ export function admissionCause(subject: DiagnosisSubject, refusal: string): Kube
     const field = hard === undefined ? undefined : { path: 'spec.hard', value: formatValueOnOneLine(hard) };
     const text = templated(phrase('Raise {0}, or request less'), formatObjectRef(object));
     const fix = relevantFieldFix(object, 'spec.hard', text);
-    return { ...base, type: 'quota-exceeded', object, field, fix, evidence: subject.lines(...paths) };
+    return {
+      ...base,
+      type: 'quota-exceeded',
+      object,
+      field,
+      fix,
+      evidence: [...subject.lines(...paths), ...defaultedResourceLines(subject)],
+    };
   }
   const ranges = /usage per|ratio|must be less/.test(refusal) ? graph.all('limitranges', namespace) : [];
   const level = graph.namespaceOf(namespace)?.metadata.labels?.['pod-security.kubernetes.io/enforce'];
@@ -107,6 +115,7 @@ export function admissionCause(subject: DiagnosisSubject, refusal: string): Kube
     related: rules,
     field,
     evidence: [
+      ...(ranges.length > 0 ? defaultedResourceLines(subject) : []),
       ...ranges.flatMap((one) => fieldEvidenceLines(objectRefOf('LimitRange', one), one, 'spec.limits')),
       ...(webhook ? fieldEvidenceLines(...webhook, 'webhooks.clientConfig.service|url') : []),
       ...(level && /PodSecurity/.test(refusal)

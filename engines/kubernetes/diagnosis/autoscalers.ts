@@ -11,10 +11,12 @@ import {
 } from './cause.ts';
 import { locateFields } from './field-paths.ts';
 import type { DiagnosisGraph } from './graph.ts';
+import { explainSharedPods } from './progress/shared-pods.ts';
 import { danglingReferenceCause, objectReferencesOf } from './references.ts';
+import { withExplanation } from './semantics/explanation.ts';
 import { formatKubeStatusCondition } from './statuses.ts';
 import { DiagnosisSubject } from './subject.ts';
-import { desiredPodCountOf, idOfObjectRef, resourceEntityOf } from './workloads.ts';
+import { type DiagnosedWorkload, desiredPodCountOf, idOfObjectRef, resourceEntityOf } from './workloads.ts';
 
 /**
  * How long an autoscaler may lack metrics before this is reported. Metrics are briefly missing whenever a pod or the
@@ -47,16 +49,7 @@ export function diagnoseHorizontalPodAutoscaler(
   const { minReplicas = 1, maxReplicas } = autoscaler.spec;
   if (failing === undefined || minReplicas === maxReplicas || (workload && desiredPodCountOf(workload) === 0))
     return null;
-  const utilised = locateFields(autoscaler, 'spec.metrics.resource').flatMap(({ value }) => {
-    const { name, target } = value as { name: string; target: { type: string } };
-    return target.type === 'Utilization' ? name : [];
-  });
-  const spec = workload && new DiagnosisSubject(graph, workload, workload.pods[0]).spec;
-  const lacking = utilised.flatMap((resource) =>
-    (spec?.containers ?? [])
-      .filter(({ resources }) => !(resources?.requests?.[resource] ?? resources?.limits?.[resource]))
-      .map(({ name }) => ({ name, resource })),
-  );
+  const lacking = workload ? missingRequestsOf(graph, autoscaler, workload) : [];
   const reported = templated(phrase('{0} reports {1}'), formatObjectRef(object), formatKubeStatusCondition(failing));
   const reason = failing.reason ?? null;
   if (workload && lacking.length > 0) {
@@ -79,7 +72,7 @@ export function diagnoseHorizontalPodAutoscaler(
   }
   if (graph.ageMs(failing.lastTransitionTime) < (/Metric/.test(reason ?? '') ? metricsGraceMs : 0)) return null;
   const evidence = fieldEvidenceLines(object, autoscaler, 'spec.scaleTargetRef|metrics');
-  return {
+  const cause: KubeCause = {
     ...base,
     severity: 4,
     reason,
@@ -88,6 +81,8 @@ export function diagnoseHorizontalPodAutoscaler(
     fix: kubectlDescribeFix(object),
     confidence: causeConfidenceByEvidence.reported,
   };
+  const shared = workload && explainSharedPods(graph, workload, formatKubeStatusCondition(failing));
+  return shared ? withExplanation(cause, shared) : cause;
 }
 
 function requestFix(subject: DiagnosisSubject, resource: string): KubeCause['fix'] {
@@ -99,4 +94,17 @@ function requestFix(subject: DiagnosisSubject, resource: string): KubeCause['fix
     isExample: true,
     hint: text,
   });
+}
+
+function missingRequestsOf(graph: DiagnosisGraph, autoscaler: HorizontalPodAutoscaler, workload: DiagnosedWorkload) {
+  const utilised = locateFields(autoscaler, 'spec.metrics.resource').flatMap(({ value }) => {
+    const { name, target } = value as { name: string; target: { type: string } };
+    return target.type === 'Utilization' ? name : [];
+  });
+  const spec = new DiagnosisSubject(graph, workload, workload.pods[0]).spec;
+  return utilised.flatMap((resource) =>
+    spec.containers
+      .filter(({ resources }) => !(resources?.requests?.[resource] ?? resources?.limits?.[resource]))
+      .map(({ name }) => ({ name, resource })),
+  );
 }

@@ -14,6 +14,7 @@ const types = {
   'container-cannot-start': ['instance', phrase('A container of * cannot start')],
   'container-crashing': ['instance', phrase('A container of * keeps crashing')],
   'container-oom-killed': ['instance', phrase('A container of * runs out of memory')],
+  'cpu-throttled': ['instance', phrase('A container of * is slowed by its CPU limit')],
   'probe-failing': ['instance', phrase('A probe of * is failing')],
   'pod-evicted': ['instance', phrase('The pods of * are evicted')],
   'deletion-stuck': ['instance', phrase('The deletion of * is stuck')],

@@ -20,6 +20,7 @@ import {
 import { changePrecedingFault } from './changes.ts';
 import type { DiagnosisGraph } from './graph.ts';
 import { diagnoseCustomResources } from './health/custom-health.ts';
+import { blockedEvictionCauses } from './progress/shared-pods.ts';
 import { diagnoseUnreachableBackend, serviceRoutingResources } from './routes.ts';
 import { diagnoseKubeService } from './services.ts';
 import type { CachedKubeObject, DiagnosedService } from './shapes.ts';
@@ -131,6 +132,7 @@ function objectCauses(graph: DiagnosisGraph): KubeCause[] {
     ),
     ...graph.snapshot.custom.map((one) => diagnoseStuckDeletion(graph, objectRefOf(one.kind, one), one)),
     ...diagnoseCustomResources(graph),
+    ...blockedEvictionCauses(graph),
     ...diagnoseRepeatedWarningEvents(graph).filter(({ object }) => !isLeaving(object.namespace)),
   ].filter((one) => one !== null);
 }

@@ -15,7 +15,7 @@ import { ContainerLogReader } from './log-reader.ts';
 import { dueLogRequests } from './log-requests.ts';
 import type { DiagnosisSnapshot } from './snapshot.ts';
 
-export interface KubeDiagnosticianOptions {
+export interface KubeDiagnosticianOptions extends Pick<DiagnosisSnapshot, 'cpuPressureOf'> {
   readonly api: KubernetesApi;
   readonly clock: Clock;
   readonly namespaces: readonly string[];
@@ -83,6 +83,7 @@ export class KubeDiagnostician {
       objects: this.#objects,
       custom: this.#custom.objects,
       statusCauses,
+      cpuPressureOf: this.#options.cpuPressureOf,
       logsOf: (owner) => this.logs.of(owner),
       changesOf: (object) => history.of(object),
       nowMs: clock.nowMs(),

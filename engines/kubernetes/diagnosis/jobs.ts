@@ -9,13 +9,14 @@ import {
   formatObjectRef,
   type KubeCause,
   kubectlCommand,
+  kubectlPatchFix,
   kubectlTarget,
   kubeEventEvidenceLines,
   sanitizeKubeMessage,
 } from './cause.ts';
 import { explainErrorLines, lastLogLines, logEvidenceLine } from './containers.ts';
 import { findUpstreamKubeCause } from './dependencies.ts';
-import { firstValueAtFieldPath } from './field-paths.ts';
+import { firstValueAtFieldPath, locateFields } from './field-paths.ts';
 import type { DiagnosisGraph } from './graph.ts';
 import { diagnosePodFailure } from './pods.ts';
 import type { CachedKubeObject } from './shapes.ts';
@@ -74,7 +75,13 @@ export const failedPodOf = ({ pods }: DiagnosedWorkload, job: CachedKubeObject) 
 
 export function jobRunCause(graph: DiagnosisGraph, workload: DiagnosedWorkload): KubeCause | null {
   const job = failedJobOf(graph, workload);
-  if (job === undefined) return sidecarCause(graph, workload) ?? blockedCause(graph, workload);
+  if (job === undefined)
+    return (
+      sidecarCause(graph, workload) ??
+      blockedCause(graph, workload) ??
+      missedDeadlineCause(graph, workload) ??
+      replacedRunsCause(workload)
+    );
   const failure = failureOf(job);
   const ref = objectRefOf('Job', job);
   const reason = failure?.reason ?? 'BackOff';
@@ -127,7 +134,9 @@ const sidecarGraceMs = 3 * 60_000;
 function sidecarCause(graph: DiagnosisGraph, workload: DiagnosedWorkload): KubeCause | null {
   for (const pod of workload.pods.filter(isPodLive)) {
     const statuses = pod.status.containerStatuses ?? [];
-    const main = statuses.find(({ name }) => name === pod.spec.containers[0]?.name);
+    // A mesh may inject its proxy as the first container.
+    const first = pod.spec.containers.find(({ name }) => !/proxy|sidecar/.test(name)) ?? pod.spec.containers[0];
+    const main = statuses.find(({ name }) => name === first?.name);
     const exit = main?.state?.terminated;
     const running = statuses.find(({ state }) => state?.running);
     if (exit?.exitCode !== 0 || running === undefined || !sidecarName.test(running.name)) continue;
@@ -162,7 +171,12 @@ function blockedCause(graph: DiagnosisGraph, workload: DiagnosedWorkload): KubeC
       (before ? kubeObjectCreatedAtMs(before) : 0) || 0;
   const ageMs = graph.ageMs(active.metadata.creationTimestamp);
   const isBounded = active.spec?.activeDeadlineSeconds !== undefined || active.spec?.suspend === true;
-  if (isBounded || ageMs < 2 * tookMs || !(skippedAtMs(object as CronJob, active) < graph.nowMs)) return null;
+  if (
+    isBounded ||
+    ageMs < 2 * tookMs ||
+    !(scheduledAtMs(object as CronJob, kubeObjectCreatedAtMs(active), skippedMin) < graph.nowMs)
+  )
+    return null;
   const job = objectRefOf('Job', active);
   return {
     type: 'run-blocked',
@@ -201,15 +215,72 @@ function blockedCause(graph: DiagnosisGraph, workload: DiagnosedWorkload): KubeC
   };
 }
 
-function skippedAtMs({ spec }: CronJob, active: CachedKubeObject): number {
+/** When the `count`th run after `sinceMs` is due. */
+function scheduledAtMs({ spec }: CronJob, sinceMs: number, count: number): number {
   try {
-    const runs = new Cron(spec.schedule, { timezone: spec.timeZone ?? 'UTC' }).nextRuns(
-      skippedMin,
-      new Date(kubeObjectCreatedAtMs(active)),
-    );
+    const runs = new Cron(spec.schedule, { timezone: spec.timeZone ?? 'UTC' }).nextRuns(count, new Date(sinceMs));
     return runs.at(-1)?.getTime() ?? Number.NaN;
   } catch {
     // The schedule is unknown if the cron parser rejects it, as it does `@every 1h`, which Kubernetes accepts.
     return Number.NaN;
   }
+}
+
+/** The CronJob controller may need this long to notice that a run is due. */
+const startingDeadlineMinS = 10;
+
+/** Reports a CronJob that has missed two runs, and whose deadline leaves the controller no time to start one. */
+function missedDeadlineCause(graph: DiagnosisGraph, { ref, object, children }: DiagnosedWorkload): KubeCause | null {
+  const deadlineS = Number(object?.spec?.startingDeadlineSeconds);
+  if (!object || !(deadlineS < startingDeadlineMinS) || object.spec?.suspend || !children.every(isFinished))
+    return null;
+  const sinceMs = unchangedSinceMs(object, 'status.lastScheduleTime');
+  if (!(scheduledAtMs(object as CronJob, sinceMs, 2) + 1_000 * startingDeadlineMinS < graph.nowMs)) return null;
+  const path = 'spec.startingDeadlineSeconds';
+  return {
+    type: 'run-failed',
+    object: ref,
+    reason: 'MissSchedule',
+    summary: templated(
+      phrase('{0} misses its runs: startingDeadlineSeconds ({1}) passes before the controller starts them'),
+      formatObjectRef(ref),
+      deadlineS,
+    ),
+    field: { path, value: `${deadlineS}` },
+    evidence: [
+      ...kubeEventEvidenceLines(graph.events(ref.kind, object)),
+      ...fieldEvidenceLines(ref, object, 'spec.schedule'),
+    ],
+    fix: kubectlPatchFix(ref, path, { pointer: '/spec/startingDeadlineSeconds', value: 60 }, true),
+    confidence: causeConfidenceByEvidence.proven,
+  };
+}
+
+/** Warns of a CronJob whose runs are each deleted by the next. Some use `Replace` to restart an endless task. */
+function replacedRunsCause({ ref, object, children }: DiagnosedWorkload): KubeCause | null {
+  const [active] = children;
+  if (object?.spec?.concurrencyPolicy !== 'Replace' || object.spec.suspend || !active || isFinished(active))
+    return null;
+  const sinceMs = unchangedSinceMs(object, 'status.lastSuccessfulTime');
+  if (!(scheduledAtMs(object as CronJob, sinceMs, skippedMin) <= kubeObjectCreatedAtMs(active))) return null;
+  return {
+    type: 'run-blocked',
+    object: ref,
+    reason: null,
+    isWarning: true,
+    evidence: [],
+    summary: templated(
+      phrase('No recent run of {0} has completed: concurrencyPolicy Replace deletes each when the next is due'),
+      formatObjectRef(ref),
+    ),
+    confidence: causeConfidenceByEvidence.likely,
+  };
+}
+
+/** The later of a time in the status and the last edit: a CronJob that was just resumed has missed nothing. */
+function unchangedSinceMs(object: CachedKubeObject, statusPath: string): number {
+  const times = [statusPath, 'metadata.creationTimestamp', 'metadata.managedFields.time'].flatMap((path) =>
+    locateFields(object, path),
+  );
+  return Math.max(...times.map(({ value }) => Date.parse(String(value))));
 }

@@ -3,7 +3,6 @@ import { type Statement, templated } from '../../../model/statement.ts';
 import { type KubeNode, objectRefOf, statusConditionOf } from '../objects.ts';
 import { parseQuantity } from '../quantity.ts';
 import { correctSpellingOf } from './advice/misspelling.ts';
-import { explainBlockedRollout } from './blocked-rollout.ts';
 import {
   causeConfidenceByEvidence,
   fieldEvidenceLine,
@@ -21,6 +20,7 @@ import {
   requiredAffinity as required,
   untoleratedTaints,
 } from './node-fit.ts';
+import { explainBlockedRollout } from './progress/blocked-rollout.ts';
 import { diagnoseUnusablePvc, volumeEvidenceLines } from './storage.ts';
 import type { DiagnosisSubject } from './subject.ts';
 import { declaredPodSpecOf } from './workloads.ts';

@@ -1,6 +1,8 @@
 import type { ObjectChange, ObjectRef, StatusCause } from '../../../model/condition.ts';
 import type { LogCause } from '../../../model/user-cause.ts';
 import type { SyncedKubeObjects } from '../cluster-cache.ts';
+import type { CpuPressure } from '../cpu-limits.ts';
+import type { Pod } from '../objects.ts';
 import type { CachedKubeObject } from './shapes.ts';
 
 export interface LogExcerptLine {
@@ -64,5 +66,7 @@ export interface DiagnosisSnapshot {
   logsOf(owner: string): readonly LogExcerpt[];
   /** The recorded changes to an object, newest first. */
   changesOf(object: ObjectRef): readonly ObjectChange[];
+  /** Absent where usage is not measured over time, as in a scan. */
+  readonly cpuPressureOf?: ((pod: Pod, container: string) => CpuPressure | null) | undefined;
   readonly nowMs: number;
 }

@@ -12,7 +12,9 @@ import {
 } from './cause.ts';
 import { firstValueAtFieldPath, formatValueOnOneLine } from './field-paths.ts';
 import type { DiagnosisGraph } from './graph.ts';
+import { explainUnboundClaim } from './progress/claims.ts';
 import { danglingReferenceCause, objectReferencesOf } from './references.ts';
+import { withExplanation } from './semantics/explanation.ts';
 import type { CachedKubeObject } from './shapes.ts';
 import type { DiagnosisSubject } from './subject.ts';
 
@@ -47,7 +49,7 @@ export function diagnoseUnusablePvc(subject: DiagnosisSubject): KubeCause | null
   const classRef = { kind: 'StorageClass', namespace: null, name: String(pvc.spec?.storageClassName ?? '') };
   const phase = pvc.metadata.deletionTimestamp ? 'Terminating' : (pvc.status?.phase ?? 'Pending');
   const { volumeMode: _, ...asked } = pvc.spec ?? {};
-  return {
+  const cause: KubeCause = {
     type: 'volume-unavailable',
     object: ref,
     reason: phase,
@@ -73,6 +75,11 @@ export function diagnoseUnusablePvc(subject: DiagnosisSubject): KubeCause | null
         : kubectlDescribeFix(ref),
     confidence: causeConfidenceByEvidence.reported,
   };
+  // A class with a provisioner makes a new volume, whatever the existing ones are.
+  const provisioner = firstValueAtFieldPath<string>(graph.find(classRef), 'provisioner');
+  const isStatic = pvc.spec?.volumeName || !provisioner || provisioner.endsWith('no-provisioner');
+  const unbound = phase === 'Pending' && isStatic ? explainUnboundClaim(pvc, volumes) : null;
+  return unbound ? withExplanation(cause, unbound) : cause;
 }
 
 function volumeLine(volume: CachedKubeObject): Statement {

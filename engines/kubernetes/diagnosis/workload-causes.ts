@@ -12,6 +12,7 @@ import {
   kubeEventEvidenceLines,
 } from './cause.ts';
 import { explainErrorLines, lastLogLines, logEvidenceLine } from './containers.ts';
+import { slowedByLimitCause, throttledContainersOf } from './cpu-throttling.ts';
 import { calledServiceEvidenceLines, calledWorkloadsOf, findUpstreamKubeCause } from './dependencies.ts';
 import { errorSignatureOf } from './error-signatures.ts';
 import { firstValueAtFieldPath } from './field-paths.ts';
@@ -19,6 +20,7 @@ import { type DiagnosisGraph, kubeEventLastSeenAtMs } from './graph.ts';
 import { jobFailureRetentionMs, jobRunCause } from './jobs.ts';
 import { distinctLogLines, hasOngoingErrors, hasPersistentErrors } from './log-lines.ts';
 import { diagnosePodFailure, evictionOrRejectionCause } from './pods.ts';
+import { explainByController } from './progress/explain-by-controller.ts';
 import { danglingReferenceCause, objectReferencesOf } from './references.ts';
 import { explainBySpec } from './semantics/explain-by-spec.ts';
 import { serviceBackendsOf } from './services.ts';
@@ -59,25 +61,29 @@ export function diagnoseKubeWorkload(graph: DiagnosisGraph, workload: DiagnosedW
 function causesOf(graph: DiagnosisGraph, workload: DiagnosedWorkload): KubeCause[] {
   const refusal = admissionRefusalOf(graph, workload);
   const pods = overduePods(graph, workload).slice(0, podsExplainedMax);
+  const explained = (cause: KubeCause) => explainByController(new DiagnosisSubject(graph, workload), cause);
   const unavailable = [
-    ...(refusal === null ? [] : [admissionCause(new DiagnosisSubject(graph, workload), refusal)]),
+    ...(refusal === null ? [] : [explained(admissionCause(new DiagnosisSubject(graph, workload), refusal))]),
     ...pods.map((pod) => {
       const cause = diagnosePodFailure(graph, workload, pod);
       const isSymptom =
         /^(container-crashing|probe-failing|replicas-unavailable)$/.test(cause.type) &&
         cause.confidence < causeConfidenceByEvidence.proven;
       const subject = new DiagnosisSubject(graph, workload, pod, failingContainer(graph, pod)?.name);
-      return isSymptom ? throughCallees(subject, lastLogLines(subject), cause) : cause;
+      return explainByController(subject, isSymptom ? throughCallees(subject, lastLogLines(subject), cause) : cause);
     }),
   ];
   if (unavailable.length > 0) return unavailable;
-  const cause =
-    (isBatchWorkload(workload)
-      ? jobRunCause(graph, workload)
-      : (endedPodsCause(graph, workload) ?? missingPodsCause(graph, workload))) ??
-    loggedCause(graph, workload) ??
-    governingServiceCause(graph, workload);
-  return cause === null ? [] : [cause];
+  const stalled = isBatchWorkload(workload)
+    ? jobRunCause(graph, workload)
+    : (endedPodsCause(graph, workload) ?? missingPodsCause(graph, workload));
+  if (stalled && !stalled.isWarning) return [explained(stalled)];
+  const logged = loggedCause(graph, workload) ?? governingServiceCause(graph, workload);
+  // A broken dependency says more than the CPU that the retries use.
+  const slowed = logged && logged.type !== 'errors-logged' ? null : slowedByLimitCause(graph, workload);
+  return [stalled, slowed, logged]
+    .filter((one) => one !== null)
+    .sort((a, b) => Number(a.isWarning ?? 0) - Number(b.isWarning ?? 0));
 }
 
 /**
@@ -87,9 +93,12 @@ function causesOf(graph: DiagnosisGraph, workload: DiagnosedWorkload): KubeCause
 function throughCallees(subject: DiagnosisSubject, lines: readonly string[], own: KubeCause): KubeCause {
   const { graph } = subject;
   for (const callee of calledWorkloadsOf(subject, lines)) {
-    const [cause] = diagnoseKubeWorkload(graph, callee);
+    const timesOut = lines.some((line) => errorSignatureOf(line)?.id === 'timeout');
+    const cause =
+      diagnoseKubeWorkload(graph, callee).find(({ isWarning }) => !isWarning) ??
+      (timesOut ? throttledContainersOf(graph, callee)[0]?.cause : undefined);
     const isServing = callee.pods.some(isPodReady) && overduePods(graph, callee).length > 0;
-    if (cause === undefined || cause.isWarning || isServing) continue;
+    if (cause === undefined || isServing) continue;
     return { entity: workloadEntitiesOf(callee)[0]!, ...cause, evidence: [...cause.evidence, own.summary] };
   }
   return { ...own, evidence: [...own.evidence, ...calledServiceEvidenceLines(subject, lines)] };

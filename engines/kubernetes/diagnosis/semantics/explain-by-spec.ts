@@ -1,6 +1,7 @@
 import { containerStatusesOf, lastTerminationOf } from '../availability.ts';
 import { type KubeCause, sanitizeKubeMessage } from '../cause.ts';
 import { lastLogLines, logExcerptsOf } from '../containers.ts';
+import { throttledProbeRule } from '../cpu-throttling.ts';
 import { distinctLogLines } from '../log-lines.ts';
 import type { DiagnosisSubject } from '../subject.ts';
 import { idOfObjectRef } from '../workloads.ts';
@@ -36,7 +37,9 @@ export function explainBySpec(subject: DiagnosisSubject, cause: KubeCause): Kube
   const isResourceKill = cause.type === 'container-oom-killed' || cause.type === 'pod-evicted';
   const rules = [
     ...resourceRules,
-    ...(isResourceKill ? [] : [...podNetworkRules, commandRule, ...environmentRules, mountRule, probeSettingRule]),
+    ...(isResourceKill
+      ? []
+      : [...podNetworkRules, commandRule, ...environmentRules, mountRule, throttledProbeRule, probeSettingRule]),
   ];
   const found =
     subject.pod?.spec.nodeName &&

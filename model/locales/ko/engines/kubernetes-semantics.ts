@@ -88,4 +88,58 @@ export const kubernetesSemanticsTexts: Readonly<Record<string, string>> = {
     '{0}. 1024 미만의 특권 포트에는 root나 NET_BIND_SERVICE가 필요합니다',
   'Listen on a higher port, and point the targetPort of the Service at it':
     '더 높은 포트에서 수신하고 Service의 targetPort를 그 포트로 지정하세요',
+  'Raise the CPU limit, for example to {0}, or find out what uses the CPU':
+    'CPU 한도를 예를 들어 {0}(으)로 높이거나 CPU를 쓰는 원인을 찾으세요',
+  '{0} is throttled at its CPU limit of {1}': '{0}이(가) CPU 한도 {1}에서 스로틀링됩니다',
+  'It uses about {0}% of that limit': '그 한도의 약 {0}%를 사용합니다',
+  'It is throttled in about {0}% of the periods in which it runs': '실행된 주기의 약 {0}%에서 스로틀링됩니다',
+  '{0} misses its runs: startingDeadlineSeconds ({1}) passes before the controller starts them':
+    '{0}이(가) 실행을 놓칩니다. 컨트롤러가 시작하기 전에 startingDeadlineSeconds({1})가 지납니다',
+  'No recent run of {0} has completed: concurrencyPolicy Replace deletes each when the next is due':
+    '{0}의 최근 실행이 하나도 완료되지 않았습니다. concurrencyPolicy Replace가 다음 실행 시각에 이전 실행을 삭제합니다',
+  'A container of * is slowed by its CPU limit': '*의 컨테이너가 CPU 한도 때문에 느려짐',
+  'If the new template corrects this, resume the rollout or lower its partition, so that it reaches pod {0}':
+    '새 템플릿이 이 문제를 고친다면 파드 {0}에 적용되도록 롤아웃을 재개하거나 partition을 낮추세요',
+  'If the new template corrects this, delete pod {0}: the controller does not replace it by itself':
+    '새 템플릿이 이 문제를 고친다면 파드 {0}을(를) 삭제하세요. 컨트롤러가 스스로 교체하지 않습니다',
+  '{0}. The pod still runs an old revision: {1} keeps the updated template from it':
+    '{0}. 파드가 아직 이전 리비전을 실행합니다. {1} 때문에 새 템플릿이 적용되지 않습니다',
+  '{0}. It seems to wait for its peers, but podManagementPolicy OrderedReady creates {1} only once it is ready':
+    '{0}. 피어를 기다리는 것으로 보이지만 podManagementPolicy OrderedReady는 이 파드가 준비된 뒤에야 {1}을(를) 만듭니다',
+  'Use a readiness probe that needs no peers, or podManagementPolicy Parallel, which requires recreating the StatefulSet with --cascade=orphan':
+    '피어가 필요 없는 readiness 프로브를 쓰거나 podManagementPolicy Parallel을 사용하세요. 후자는 --cascade=orphan으로 StatefulSet을 다시 만들어야 합니다',
+  '{0}. Without publishNotReadyAddresses, the Service {1} has no DNS records for unready pods':
+    '{0}. publishNotReadyAddresses가 없으면 Service {1}에 준비되지 않은 파드의 DNS 레코드가 없습니다',
+  '{0}. It waits for its old pod {1}, which is still Terminating':
+    '{0}. 아직 Terminating 상태인 이전 파드 {1}을(를) 기다립니다',
+  '{0}. A pod named {1} already exists, which it does not own': '{0}. 소유하지 않은 파드 {1}이(가) 이미 있습니다',
+  'The claim {0} cannot bind: PersistentVolume {1} is Released, and its claimRef still names a deleted claim':
+    '클레임 {0}을(를) 바인딩할 수 없습니다. PersistentVolume {1}이(가) Released 상태이고 claimRef가 삭제된 클레임을 가리킵니다',
+  'If its data is meant for this claim, let spec.claimRef of the volume name the claim, without a uid. Do not delete the volume':
+    '그 데이터가 이 클레임의 것이라면 볼륨의 spec.claimRef가 uid 없이 이 클레임을 가리키게 하세요. 볼륨은 삭제하지 마세요',
+  'The claim {0} cannot bind: PersistentVolume {1} does not match its {2}':
+    '클레임 {0}을(를) 바인딩할 수 없습니다. PersistentVolume {1}이(가) {2}와(과) 맞지 않습니다',
+  'The autoscalers {0} all target {1}, so none of them scales it':
+    '오토스케일러 {0}이(가) 모두 {1}을(를) 대상으로 하여 어느 것도 스케일하지 않습니다',
+  'Merge them into one autoscaler with all their metrics': '모든 메트릭을 가진 하나의 오토스케일러로 합치세요',
+  'The selector of {0} overlaps with the pods of {1}, which its autoscaler counts too':
+    '{0}의 셀렉터가 {1}의 파드와 겹쳐 오토스케일러가 그 파드도 계산합니다',
+  'Give the two workloads labels that tell their pods apart': '두 워크로드의 파드를 구분할 수 있는 레이블을 지정하세요',
+  'Pod {0} cannot be evicted from node {1}: more than one PodDisruptionBudget selects it ({2})':
+    '파드 {0}을(를) 노드 {1}에서 축출할 수 없습니다. 둘 이상의 PodDisruptionBudget({2})이 선택합니다',
+  'The unready pod {0} cannot be evicted from node {1}: PodDisruptionBudget {2} is not met, and its unhealthyPodEvictionPolicy is not AlwaysAllow':
+    '준비되지 않은 파드 {0}을(를) 노드 {1}에서 축출할 수 없습니다. PodDisruptionBudget {2}이(가) 충족되지 않았고 unhealthyPodEvictionPolicy가 AlwaysAllow가 아닙니다',
+  'Make room for one more pod, or let an old one stop first with maxUnavailable 1':
+    '파드 하나가 더 들어갈 여유를 만들거나, maxUnavailable을 1로 하여 이전 파드가 먼저 중지되게 하세요',
+  '{0}. Its old pods leave no room for the extra pod of the rollout (maxSurge), and maxUnavailable ({1}) lets none of them stop':
+    '{0}. 이전 파드 때문에 롤아웃의 추가 파드(maxSurge)가 들어갈 여유가 없고, maxUnavailable({1}) 때문에 어느 것도 중지할 수 없습니다',
+  '{0}. Pod {1} of the same Deployment holds the volume {2}':
+    '{0}. 같은 Deployment의 파드 {1}이(가) 볼륨 {2}을(를) 점유하고 있습니다',
+  'Run one replica, or give each its own volume with a StatefulSet':
+    '레플리카를 하나만 실행하거나 StatefulSet으로 각각에 볼륨을 주세요',
+  'Use the strategy Recreate, which stops the old pod first. Each rollout then has a short downtime':
+    '이전 파드를 먼저 중지하는 Recreate 전략을 사용하세요. 롤아웃마다 짧은 중단이 생깁니다',
+  '{0}. Its old pod holds the hostPort, and maxSurge keeps that pod running':
+    '{0}. 이전 파드가 hostPort를 점유하고 있고 maxSurge 때문에 계속 실행됩니다',
+  'Set maxSurge to 0 and maxUnavailable to 1': 'maxSurge를 0으로, maxUnavailable을 1로 설정하세요',
 };
