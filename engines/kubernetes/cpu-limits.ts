@@ -20,6 +20,7 @@ export interface ContainerCpuUse {
 interface Series {
   readonly limitCores: number;
   readonly node: string;
+  containerId?: string | undefined;
   uses: ContainerCpuUse[];
   counters: { readonly atMs: number; readonly periods: number; readonly throttled: number }[];
 }
@@ -29,7 +30,8 @@ const keptMs = 6 * minuteMs;
 const usesMax = 12;
 /** Containers that use less of their limit are not tracked. */
 const busyRatio = 0.2;
-const counterLine = /^container_cpu_cfs_(throttled_)?periods_total\{(.*)\} (\S+)/gm;
+const counterLine =
+  /^container_cpu_cfs_(throttled_)?periods_total\{.*\bid="[^"]*(?<!conmon-)([0-9a-f]{64})(?:\.scope)?".*\} (\S+)/gm;
 
 /** The recent CPU use of the containers that come near their limits. */
 export class CpuLimitTracker {
@@ -40,7 +42,15 @@ export class CpuLimitTracker {
     const key = `${kubeIdOf(pod)}/${use.name}`;
     if (this.#series.get(key)?.limitCores !== limitCores) this.#series.delete(key);
     if (!limitCores || !Number.isFinite(use.cores + use.atMs)) return;
-    const series = this.#series.get(key) ?? { limitCores, node: pod.spec.nodeName ?? '', uses: [], counters: [] };
+    const series: Series = this.#series.get(key) ?? {
+      limitCores,
+      node: pod.spec.nodeName ?? '',
+      uses: [],
+      counters: [],
+    };
+    series.containerId = pod.status.containerStatuses
+      ?.find(({ name }) => name === use.name)
+      ?.containerID?.split('//')[1];
     if (series.uses.at(-1)?.atMs !== use.atMs) series.uses = [...series.uses, use].slice(-usesMax);
     if (series.uses.some(({ cores }) => cores >= busyRatio * limitCores)) this.#series.set(key, series);
     else this.#series.delete(key);
@@ -48,12 +58,11 @@ export class CpuLimitTracker {
 
   /** @param text a kubelet's `/metrics/cadvisor` */
   recordCounters(text: string, atMs: number): void {
-    const keyOf = (labels = '') =>
-      ['namespace', 'pod', 'container'].map((name) => new RegExp(`\\b${name}="([^"]*)"`).exec(labels)?.[1]).join('/');
-    for (const [key, lines] of Map.groupBy(text.matchAll(counterLine), (line) => keyOf(line[2]))) {
-      const series = this.#series.get(key);
-      // Just after a restart, both runs of the container are listed.
-      if (series === undefined || lines.length !== 2) continue;
+    // The labels that name the pod are empty with some runtimes, but the cgroup's path always has the container's id.
+    const byId = Map.groupBy(text.matchAll(counterLine), (line) => line[2]);
+    for (const series of this.#series.values()) {
+      const lines = byId.get(series.containerId) ?? [];
+      if (lines.length !== 2) continue;
       const count = (isThrottled: boolean) => Number(lines.find((line) => Boolean(line[1]) === isThrottled)?.[3]);
       const read = { atMs, periods: count(false), throttled: count(true) };
       series.counters = [...series.counters.filter(({ periods }) => periods <= read.periods), read].slice(-3);

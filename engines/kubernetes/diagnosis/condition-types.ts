@@ -24,6 +24,7 @@ const types = {
   'errors-logged': ['workload', phrase('* keeps logging errors')],
   'status-failing': ['workload', phrase('* reports a failure')],
   'service-misconfigured': ['network', phrase('* does not reach its pods')],
+  'listens-on-loopback': ['network', phrase('* listens only on a loopback address')],
   'address-wrong': ['network', phrase('* calls an address that nothing serves')],
   'network-policy-blocks': ['network', phrase('* blocks traffic that is needed')],
   'run-failed': ['job', phrase('A run of * failed')],

@@ -28,8 +28,9 @@ function throttlingOf(subject: DiagnosisSubject, lastingMs: number): KubeCause |
   const limit = container?.resources?.limits?.cpu;
   if (!pressure || !limit || pressure.observedMs < lastingMs) return null;
   const { usedRatio, throttledRatio } = pressure;
-  if (throttledRatio === null ? usedRatio < thresholds.usedRatio : throttledRatio < thresholds.throttledRatio)
-    return null;
+  const isCounted = throttledRatio !== null && throttledRatio >= thresholds.throttledRatio;
+  // A container that is stopped by the equal limit of its pod is not counted as throttled itself.
+  if (!isCounted && usedRatio < thresholds.usedRatio) return null;
   // Rounded, so that the condition does not change with every measurement.
   const percent = (ratio: number) => Math.min(100, 10 * Math.round(10 * ratio));
   const cpu = formatQuantity('cpu', Math.max(0.25, 2 * (parseQuantity(limit) ?? 0)));
@@ -48,7 +49,7 @@ function throttlingOf(subject: DiagnosisSubject, lastingMs: number): KubeCause |
     summary: templated(phrase('{0} is throttled at its CPU limit of {1}'), subject.name, String(limit)),
     field: subject.fields('container.resources.limits.cpu')[0],
     evidence: [
-      throttledRatio === null
+      !isCounted
         ? templated(phrase('It uses about {0}% of that limit'), percent(usedRatio))
         : templated(phrase('It is throttled in about {0}% of the periods in which it runs'), percent(throttledRatio)),
       ...defaultedResourceLines(subject),

@@ -59,7 +59,7 @@ test.each([
 });
 
 test('an odd spec raises nothing, and is not blamed for an unrelated crash', () => {
-  expect(textOf('ok-odd-spec')).toBe('');
+  expect(conditions.map(({ key }) => key).filter((key) => key.includes('/ok-'))).toEqual([]);
   expect(textOf('unrelated')).toContain('licence');
   expect(textOf('unrelated')).not.toMatch(/twice|expanded|hides/);
   expect(textOf('quotes', diagnoseRecording(withLog('basket', 'INFO 200')))).toBe('');

@@ -73,7 +73,7 @@ export function loopbackBackendCause(
     if (found === null) continue;
     const { why: summary, evidence = [], field, fix } = found;
     return {
-      type: 'service-misconfigured',
+      type: 'listens-on-loopback',
       object: subject.ref,
       reason: null,
       summary,

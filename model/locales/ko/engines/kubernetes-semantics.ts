@@ -142,4 +142,5 @@ export const kubernetesSemanticsTexts: Readonly<Record<string, string>> = {
   '{0}. Its old pod holds the hostPort, and maxSurge keeps that pod running':
     '{0}. 이전 파드가 hostPort를 점유하고 있고 maxSurge 때문에 계속 실행됩니다',
   'Set maxSurge to 0 and maxUnavailable to 1': 'maxSurge를 0으로, maxUnavailable을 1로 설정하세요',
+  '* listens only on a loopback address': '*이(가) 루프백 주소에서만 수신함',
 };
