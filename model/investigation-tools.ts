@@ -77,12 +77,12 @@ const table = {
     quotes: true,
   },
   objects: {
-    means: phrase('Lists Kubernetes objects of one kind, or of the common kinds'),
+    means: phrase('Lists objects such as Deployments, Services, ConfigMaps and pods'),
     takes: ['kind', 'namespace', 'search'],
     quotes: true,
   },
   object: {
-    means: phrase('One Kubernetes object: its events, redacted spec and status'),
+    means: phrase('One object: its events, redacted spec and status'),
     takes: ['object', 'entity', 'namespace', 'search'],
     quotes: true,
   },

@@ -2,9 +2,9 @@ export const investigationToolTexts = {
   'only this namespace': '이 네임스페이스만',
   'Recent logs of an entity, similar lines counted; search shows each match':
     '엔터티의 최근 로그. 비슷한 줄은 묶어서 세고, 검색하면 일치하는 줄을 모두 표시',
-  'Lists Kubernetes objects of one kind, or of the common kinds': '한 종류 또는 주요 종류의 Kubernetes 오브젝트 목록',
-  'One Kubernetes object: its events, redacted spec and status':
-    'Kubernetes 오브젝트 하나의 이벤트, 비밀 값을 가린 명세, 상태',
+  'Lists objects such as Deployments, Services, ConfigMaps and pods':
+    'Deployment, Service, ConfigMap, 파드 등의 오브젝트 목록',
+  'One object: its events, redacted spec and status': '오브젝트 하나의 이벤트, 비밀 값을 가린 명세, 상태',
   '{0} (newest of {1} similar; oldest: {2})': '{0} (비슷한 {1}줄 중 최신, 가장 오래된 줄: {2})',
   'Which entity? Name one; the tool inventory lists them.':
     '엔터티를 지정하세요. inventory 도구로 목록을 볼 수 있습니다.',
