@@ -114,7 +114,7 @@ const unexpandedReference: SpecRule = ({ subject, text }) => {
       if (isExpanded || !(text.toLowerCase().includes(written.toLowerCase()) || (isLater && quotesWord(text, name))))
         continue;
       const order = isLater
-        ? phrase('{0} is defined later in env, and order matters: move it before {1}')
+        ? phrase('{0} is defined later in env: move it before {1}')
         : phrase('{0} is not defined: add it to env before {1}');
       const advice =
         isKubeSyntax && source === 'env'
@@ -190,7 +190,7 @@ const overridden: SpecRule = ({ subject, text, cause }) => {
     return {
       // Overriding is often intended, so the symptom stays first.
       why: templated(
-        phrase('{0}. {1} is defined twice, and the last duplicate takes precedence: {2} overrides {3}'),
+        phrase('{0}. {1} is defined twice, and the last definition applies: {2} overrides {3}'),
         cause.summary,
         last.name,
         winner!,

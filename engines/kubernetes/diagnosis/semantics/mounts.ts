@@ -52,9 +52,7 @@ function missingFile(subject: DiagnosisSubject, mount: Mount, path: string, line
     : name;
   return [
     templated(
-      phrase(
-        '{0} is not in volume {1}, which is mounted over {2} and hides (shadows) any files that the image has there',
-      ),
+      phrase('{0} is not in volume {1}, which is mounted over {2} and hides any files that the image has there'),
       path,
       source,
       mountPath,

@@ -32,7 +32,7 @@ function explainLoopback(subject: DiagnosisSubject, port: number | string | null
       value === `${address}:${number}` ||
       (value === address && /BIND|LISTEN|^((SERVER|HTTP|APP|UVICORN|FLASK_RUN)_)?(HOST|ADDR)/.test(name)),
   );
-  const hint = templated(phrase('Let it listen on 0.0.0.0 (all interfaces), if other pods are meant to reach it'));
+  const hint = templated(phrase('Let it listen on 0.0.0.0 if other pods are meant to reach it'));
   const base = {
     why: templated(
       phrase('{0} listens on {1}, a loopback address that Services and probes cannot reach'),

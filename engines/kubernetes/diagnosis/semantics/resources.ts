@@ -66,7 +66,7 @@ const memoryVolume: SpecRule = ({ subject, cause }) => {
   if (mount === undefined || !cause.field?.path.endsWith('limits.memory')) return null;
   return {
     why: templated(
-      phrase('{0}. Files in {1} count against that limit, because the emptyDir {2} has medium Memory (tmpfs)'),
+      phrase('{0}. Files in {1} count against that limit, because the emptyDir {2} has medium Memory'),
       cause.summary,
       mount.mountPath,
       mount.name,

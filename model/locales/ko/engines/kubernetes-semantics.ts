@@ -3,8 +3,7 @@ export const kubernetesSemanticsTexts: Readonly<Record<string, string>> = {
     'enableServiceLinks를 false로 설정하거나 컨테이너에 {0}을(를) 설정하세요',
   '{0} gets {1} as a service link, which Kubernetes injects for the Service {2}':
     '{0}에 Kubernetes가 Service {2}의 서비스 링크로 {1}을(를) 주입합니다',
-  '{0} is defined later in env, and order matters: move it before {1}':
-    '{0}이(가) env에서 더 뒤에 정의되어 있습니다. {1} 앞으로 옮기세요',
+  '{0} is defined later in env: move it before {1}': '{0}이(가) env에서 더 뒤에 정의되어 있습니다. {1} 앞으로 옮기세요',
   '{0} is not defined: add it to env before {1}': '{0}이(가) 정의되지 않았습니다. env에서 {1}보다 앞에 추가하세요',
   'No shell reads {1}. Kubernetes expands only $({0}), and only in env values, command and args':
     '{1}은(는) 셸을 거치지 않습니다. Kubernetes는 env 값, command, args의 $({0})만 치환합니다',
@@ -16,7 +15,7 @@ export const kubernetesSemanticsTexts: Readonly<Record<string, string>> = {
   '{0}. A value from a Secret may have a trailing newline': '{0}. Secret의 값 끝에 줄바꿈이 있을 수 있습니다',
   'Check how the value was encoded: echo without -n adds a newline':
     '값을 인코딩한 방법을 확인하세요. -n 없는 echo는 줄바꿈을 추가합니다',
-  '{0}. {1} is defined twice, and the last duplicate takes precedence: {2} overrides {3}':
+  '{0}. {1} is defined twice, and the last definition applies: {2} overrides {3}':
     '{0}. {1}이(가) 두 번 정의되어 마지막 정의가 우선합니다: {2}이(가) {3}을(를) 덮어씁니다',
   'Check which definition of {0} is intended': '{0}의 어느 정의가 의도한 것인지 확인하세요',
   'subPath {0} is not a key of volume {1} ({2}), so an empty directory is mounted':
@@ -26,7 +25,7 @@ export const kubernetesSemanticsTexts: Readonly<Record<string, string>> = {
     '경로를 확인하세요. 디렉터리에 파일 하나만 추가하려면 subPath로 마운트하세요',
   'Volume {0} is mounted without subPath, so {1} is a directory':
     '볼륨 {0}이(가) subPath 없이 마운트되어 {1}이(가) 디렉터리입니다',
-  '{0} is not in volume {1}, which is mounted over {2} and hides (shadows) any files that the image has there':
+  '{0} is not in volume {1}, which is mounted over {2} and hides any files that the image has there':
     '{0}이(가) 볼륨 {1}에 없습니다. 이 볼륨은 {2}에 마운트되어 이미지의 그 위치에 있는 파일을 가립니다',
   'The files of volume {0} belong to root and have defaultMode {1}':
     '볼륨 {0}의 파일은 root 소유이며 defaultMode가 {1}입니다',
@@ -59,8 +58,8 @@ export const kubernetesSemanticsTexts: Readonly<Record<string, string>> = {
   '{0} has the {1} limit {2}, which is {3} bytes': '{0}의 {1} 한도 {2}은(는) {3}바이트입니다',
   '{0}. Its heap setting {1} does not fit into that limit': '{0}. 힙 설정 {1}이(가) 그 한도 안에 들어가지 않습니다',
   'Lower the heap size, or raise the memory limit above it': '힙 크기를 줄이거나 메모리 한도를 그보다 높이세요',
-  '{0}. Files in {1} count against that limit, because the emptyDir {2} has medium Memory (tmpfs)':
-    '{0}. emptyDir {2}의 medium이 Memory(tmpfs)이므로 {1}의 파일도 그 한도에 포함됩니다',
+  '{0}. Files in {1} count against that limit, because the emptyDir {2} has medium Memory':
+    '{0}. emptyDir {2}의 medium이 Memory이므로 {1}의 파일도 그 한도에 포함됩니다',
   '{0} is not in the template: it is the default of LimitRange {1}':
     '{0}은(는) 템플릿에 없으며 LimitRange {1}의 기본값입니다',
   'The template has no {0} request, so the request defaults to the limit':
@@ -75,8 +74,8 @@ export const kubernetesSemanticsTexts: Readonly<Record<string, string>> = {
   'The answer takes longer than timeoutSeconds ({0})': '응답이 timeoutSeconds({0})보다 오래 걸립니다',
   'It has at most {0} s to start listening (initialDelaySeconds + failureThreshold × periodSeconds)':
     '최대 {0}초 안에 수신을 시작해야 합니다(initialDelaySeconds + failureThreshold × periodSeconds)',
-  'Let it listen on 0.0.0.0 (all interfaces), if other pods are meant to reach it':
-    '다른 파드가 접근해야 한다면 0.0.0.0(모든 인터페이스)에서 수신하게 하세요',
+  'Let it listen on 0.0.0.0 if other pods are meant to reach it':
+    '다른 파드가 접근해야 한다면 0.0.0.0에서 수신하게 하세요',
   '{0} listens on {1}, a loopback address that Services and probes cannot reach':
     '{0}이(가) Service와 프로브가 접근할 수 없는 루프백 주소 {1}에서 수신합니다',
   '{0} cannot resolve {1}: with hostNetwork, dnsPolicy ClusterFirst uses the resolver of the node':
