@@ -80,7 +80,10 @@ export function blankIncident(entity: EntityRef, atMs: number): Incident {
 export function contextOfTargets(context: ProposalContext, targets: readonly EntityRef[]): ProposalContext {
   const { agent, incident, nowMs } = context;
   if (incident.id !== noIncident) return context;
-  const isTarget = ({ entity }: { readonly entity: EntityRef }) => targets.some((one) => isSameEntity(one, entity));
+  const isTarget = ({ entity }: { readonly entity: EntityRef }) => {
+    const workloadId = entity.kind === 'instance' ? context.topology.instances.get(entity.id)?.workloadId : undefined;
+    return targets.some((one) => isSameEntity(one, entity) || (one.kind === 'workload' && one.id === workloadId));
+  };
   const about = openIncidents(agent.knowledge).find(
     (one) =>
       one.signalIds.length > 0 &&

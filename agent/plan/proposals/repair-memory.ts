@@ -25,13 +25,22 @@ export function rememberedRepairs({ decisions }: Pick<Knowledge, 'decisions'>, n
     if (plan.proposal === undefined || !(isRefused || (outcome !== null && actions.size > 0))) continue;
     const key = changeKeyOf(plan);
     latest.delete(key);
+    if (!isRefused && patchReviewOf(plan) !== null)
+      for (const [old, earlier] of latest) if (corrects(plan, earlier.plan)) latest.delete(old);
     if (!isRefused && hasHelped(decision) && nowMs - plan.atMs <= knowledgeRetentionMs) latest.set(key, decision);
   }
   return [...latest.values()].toReversed();
 }
 
 function hasHelped({ plan, outcome, relapsed }: Decision): boolean {
-  return (
-    outcome?.result === 'succeeded' && outcome.undone !== 'undone' && !relapsed && plan.proposal!.clears.length > 0
-  );
+  // A patch is offered only once its old values are back, and they explain a relapse.
+  if (relapsed && patchReviewOf(plan) === null) return false;
+  return outcome?.result === 'succeeded' && outcome.undone !== 'undone' && plan.proposal!.clears.length > 0;
+}
+
+/** Whether a later patch had to change a value that an earlier one set, which was therefore not enough. */
+function corrects(later: Plan, earlier: Plan): boolean {
+  const [next, first] = [patchReviewOf(later), patchReviewOf(earlier)];
+  if (next === null || next.object !== first?.object) return false;
+  return next.diff.some(({ field, before }) => first.diff.some((one) => one.field === field && one.after === before));
 }

@@ -12,17 +12,20 @@ import { verbatimStatement } from '../../../model/statement.ts';
 import { simIntegration } from '../../../sim/integration.ts';
 import { approvalDialog } from '../../../tui/view-model/dialog.ts';
 import { initialUiState } from '../../../tui/view-model/ui-state.ts';
+import type { ApprovalView } from '../../../views/approvals.ts';
 import { patchLinesOf } from '../../../views/patch.ts';
 import { type CliTestBench, createCliTestBench } from '../../cli/fixture.ts';
 import { type DaemonLab, startDaemonLab } from '../../daemon/lab.ts';
 import { createTestView, recordedUiSnapshot, screenText } from '../../tui/fixture.ts';
 import { connectMcpOverHttp } from './client.ts';
 
-/* A patch from its proposer to every front end, in a whole daemon. The simulator has no objects, so the dry run is scripted. */
+/* A patch from its proposer to every front end, in a whole daemon. The simulator has no objects, so the dry run is
+ * scripted, and applying a patch starts the crashed worker. */
 
+let before = '"128Mi"';
 const previewPatch: Actuator['previewPatch'] = ({ object, set }, done) => {
   if (object.kind === 'Secret') return done(patchRefusal('PATCH_OBJECT_PROTECTED', verbatimStatement('protected')));
-  const diff = set.map(({ field, value }) => ({ field, before: '"128Mi"', after: JSON.stringify(value) }));
+  const diff = set.map(({ field, value }) => ({ field, before, after: JSON.stringify(value) }));
   const demands = { cpuCores: 0, memoryBytes: 0, storageBytes: 0, taints: [] };
   const after = { readers: ['Service shop/front'], dangling: [], unchecked: [], dataVolumes: [] };
   const patch = {
@@ -49,7 +52,12 @@ const patchable: typeof simIntegration = {
   actions,
   async open(...args) {
     const opened = await simIntegration.open(...args);
-    if (opened.ok) Object.assign(opened.actuator!, { previewPatch, actions: new Set(actions) });
+    if (!opened.ok) return opened;
+    const start = opened.actuator!.apply.bind(opened.actuator);
+    const spec = { name: 'instance.start', target: { kind: 'instance', id: 'worker-3' }, params: {} } as const;
+    const apply: Actuator['apply'] = (call, done) =>
+      start({ ...call, spec, generation: null, startedAtMs: undefined }, done);
+    Object.assign(opened.actuator!, { previewPatch, apply, actions: new Set(actions) });
     return opened;
   },
 };
@@ -62,9 +70,14 @@ beforeAll(async () => {
   const rule = '{ id: patch, effect: ask, actions: [resource.patch], why: test }';
   bench.write(
     'policy.yaml',
-    `{ version: 1, name: lab, timezone: UTC, mode: autonomous, people: { oncall: { users: ["token:local"] } }, rules: [${rule}] }`,
+    `{ version: 1, name: lab, timezone: UTC, mode: autonomous, approval: { ownRequest: true }, people: { oncall: { users: ["token:local"] } }, rules: [${rule}] }`,
   );
-  lab = await startDaemonLab('[{ kind: sim }]', [patchable], 0, {
+  const faults = ['1m', '7m'].map((at) => `{ at: ${at}, kind: instance-crash, target: worker-3 }`);
+  bench.write(
+    'crash.yaml',
+    `{ version: 1, name: crash, duration: 1h, cluster: { preset: stream-small }, faults: [${faults}] }`,
+  );
+  lab = await startDaemonLab(`[{ kind: sim, scenario: ${join(bench.folder, 'crash.yaml')} }]`, [patchable], 0, {
     policy: join(bench.folder, 'policy.yaml'),
     prepare: (stateDir) =>
       bench.write(
@@ -132,3 +145,20 @@ test("an MCP client's patch is shown whole in every front end, and its reason in
   for (const text of others) expect(text).toContain('trust me');
   expect(patchLinesOf(plan, 100)).toEqual([expect.stringContaining('homeostat why D-1')]);
 });
+
+test('a patch that helped is offered again when the fault returns, but only from the same values', async () => {
+  const waiting = async () => ((await lab.call('/v1/approvals')) as { approvals: ApprovalView[] }).approvals;
+  await bench.run('deny D-1');
+  await lab.pass(60);
+  expect((await bench.run(`plan propose --patch ${patch} --set ${field}=1Gi`)).exitCode).toBe(6);
+  const { id, planHash, patchLines, incidentId } = (await waiting())[0]!;
+  expect(incidentId).toBe('INC-0002');
+  expect(await bench.run(`approve ${id} --confirm ${id} --plan ${planHash}`)).toMatchObject({ exitCode: 0 });
+  before = '"2Gi"';
+  await lab.pass(380);
+  expect(await lab.call(`/v1/decisions/${id}`)).toMatchObject({ state: 'succeeded' });
+  expect(await waiting()).toEqual([]);
+  before = '"128Mi"';
+  await lab.pass(25);
+  expect(await waiting()).toMatchObject([{ patchLines, proposal: { label: expect.stringContaining(id) } }]);
+}, 120_000);
