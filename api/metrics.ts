@@ -6,6 +6,7 @@ import type { Outcome } from '../model/outcome.ts';
 import type { JournalRow } from '../model/record.ts';
 import { agentModes, type Verdict } from '../model/verdict.ts';
 import type { AgentApi, AgentResourceUsage } from '../views/agent-api.ts';
+import { isRequestIncident } from '../views/agent-api.ts';
 import type { InvestigationTranscript } from '../views/ask/investigator.ts';
 import { createClusterGauges } from './cluster-metrics.ts';
 import { createNodeGroupGauges } from './node-metrics.ts';
@@ -188,6 +189,7 @@ function setFromKnowledge(agent: AgentApi, { forecastError, open, waiting }: Kno
   const knowledge = agent.knowledge();
   for (const severity of severities) open.set({ severity }, 0);
   for (const incident of knowledge.incidents.values()) {
+    if (isRequestIncident(incident)) continue;
     if (incident.resolvedAtMs === null) open.inc({ severity: String(incident.severity) });
   }
   const approvals = [...knowledge.decisions.values()].map((decision) => decision.approval?.state);

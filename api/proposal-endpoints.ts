@@ -57,7 +57,7 @@ export const proposalEndpoints = {
     method: 'post',
     path: '/v1/proposals/check',
     scope: 'read',
-    summary: 'Dry run of a proposal that names no incident; a patch also needs the scope logs or propose',
+    summary: 'Dry run of a proposal that names no incident; a patch also needs the scope logs',
     body: proposal,
   },
   proposeChange: {

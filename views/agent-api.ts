@@ -20,7 +20,7 @@ import type { PolicyMatrixView } from './policy-matrix.ts';
 import type { SourceRow } from './sources.ts';
 
 export type { LivePolicyExplanation } from '../agent/guard/what-if/explain-live.ts';
-export { silencedUntilMs } from '../agent/knowledge/incident-queries.ts';
+export { isRequestIncident, silencedUntilMs } from '../agent/knowledge/incident-queries.ts';
 export type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 export { activeMuteOf } from '../agent/knowledge/notifications.ts';
 export { compilePolicy } from '../agent/policy/policy-reader.ts';

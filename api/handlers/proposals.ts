@@ -72,10 +72,10 @@ function proposalOf(context: Context<ApiAccessEnv>, { steps, patch: object, set,
   if (isPatch === (steps !== undefined))
     throw new HttpProblem(422, 'PROPOSAL_STEP_COUNT', phrase('give either steps, or patch and set'), { hint });
   if (steps !== undefined) return { steps, ...rest };
-  // A diff shows the current values of a spec, which the scope `read` alone does not.
+  // A diff shows the current values of a spec, so it needs the same scope as reading the object.
   const caller = context.get('caller');
-  if (caller !== null && !hasScope(caller, 'logs') && !hasScope(caller, 'propose'))
-    throw new HttpProblem(403, 'SCOPE_MISSING', phrase('checking a patch needs the scope logs or propose'));
+  if (caller !== null && !hasScope(caller, 'logs'))
+    throw new HttpProblem(403, 'SCOPE_MISSING', phrase('a patch shows current values, so it needs the scope logs'));
   const patch = withRequestLanguage(context, () => parsePatchText(object ?? '', set ?? []));
   if (typeof patch === 'string') throw new HttpProblem(422, 'PROPOSAL_VALUE_INVALID', () => patch, { hint });
   return { steps: [], patch, ...rest };

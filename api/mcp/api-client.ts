@@ -45,6 +45,7 @@ export function createMcpApiClient(send: SendApiRequest, signal: AbortSignal): M
 function withToolNames(hint: string): string {
   return hint
     .replace(/homeostat (?:plan )?(moves|status|why)\b/g, 'the tool $1')
-    .replace(/homeostat incidents?(?: list)?\b/g, 'the tool incidents')
+    .replace(/homeostat incident show\b/g, 'the tool why on')
+    .replace(/homeostat incidents?(?: list| ls)?\b/g, 'the tool incidents')
     .replace(/homeostat map\b/g, 'the tool inventory');
 }

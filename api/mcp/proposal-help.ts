@@ -1,5 +1,3 @@
-import { McpToolError } from './api-client.ts';
-
 /** All that a model without the manual needs to write a patch. */
 export const patchHelp = {
   object: 'the object to patch, as KIND/NAMESPACE/NAME, such as Deployment/shop/web; name the workload, not its pod',
@@ -17,13 +15,3 @@ export const patchHelp = {
     'credentials, scripts, RBAC, security contexts, new containers or volumes, NetworkPolicies, system namespaces. For ' +
     'those, explain the fix to your user.',
 };
-
-/** The API's hints name CLI commands, which an MCP client cannot run. */
-export function rethrowWithToolHint(error: unknown): never {
-  if (!(error instanceof McpToolError)) throw error;
-  const hint = error.problem.hint
-    ?.replace(/homeostat plan moves INC-\d+/, 'the tool moves')
-    .replace(/homeostat incident show INC-\d+/, 'the tool why')
-    .replace(/homeostat (incident ls|why$)/, 'the tool status');
-  throw new McpToolError({ ...error.problem, hint: hint ?? null });
-}

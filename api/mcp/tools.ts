@@ -9,7 +9,7 @@ import type { IncidentView } from '../../views/incident.ts';
 import type { Overview } from '../../views/overview.ts';
 import { type McpApiClient, McpToolError } from './api-client.ts';
 import { mcpDecisionSummary, mcpIncidentSummary, mcpProposalSummary, mcpStatusSummary } from './briefs.ts';
-import { patchHelp, rethrowWithToolHint } from './proposal-help.ts';
+import { patchHelp } from './proposal-help.ts';
 
 /* An MCP tool definition. Its description is read by an LLM, so it is not translated. */
 
@@ -88,7 +88,7 @@ async function sendProposal(
     ? set
     : set && Object.entries(set).map(([field, value]) => `${field}=${JSON.stringify(value)}`);
   const path = `${id ? incidentPath(id) : '/v1'}/proposals${suffix}`;
-  return mcpProposalSummary(await api<ProposalResult>(path, { ...rest, set: texts }).catch(rethrowWithToolHint));
+  return mcpProposalSummary(await api<ProposalResult>(path, { ...rest, set: texts }));
 }
 
 /** All MCP tools, for both transports. None of them can approve, override, pause, resume or edit the policy. */
@@ -117,7 +117,7 @@ export const mcpTools: Readonly<Record<string, McpTool>> = {
     'Ready-made actions for an open incident (restart, scale, revert and others), each with the verdict that check_plan ' +
       'gives it alone with its first value. Patches are not listed: to correct a field, call check_plan with patch and set.',
     { incident },
-    (api, input) => api<object>(`${incidentPath(input.incident)}/moves`).catch(rethrowWithToolHint),
+    (api, input) => api<object>(`${incidentPath(input.incident)}/moves`),
   ),
   check_plan: tool(
     'Dry run of a patch of one object (patch and set), or of steps, which need not be listed by moves. Returns ' +

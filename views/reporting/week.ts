@@ -1,3 +1,4 @@
+import { isRequestIncident } from '../../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { Incident } from '../../model/incident.ts';
 import { phrase, t, term } from '../../model/messages/language.ts';
@@ -58,6 +59,7 @@ export function weeklyReport(knowledge: Knowledge, clusterId: string, nowMs: num
 function weekUntil(knowledge: Knowledge, untilMs: number) {
   const fromMs = untilMs - weekMs;
   const incidents = [...knowledge.incidents.values()]
+    .filter((one) => !isRequestIncident(one))
     .filter(({ openedAtMs, resolvedAtMs }) => openedAtMs <= untilMs && (resolvedAtMs ?? untilMs) > fromMs)
     .filter(({ resolution }) => resolution !== 'merged')
     // Skip incidents that were opened only to request approval for a patch rollout.

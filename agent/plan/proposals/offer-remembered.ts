@@ -63,7 +63,9 @@ function wantsOffer(agent: AgentStateForProposals, { id, trust, waitsFor }: Inci
 function isSameFault(context: ProposalContext, { plan }: Decision): boolean {
   const { kind, entity } = causeOf(context, []);
   if (kind !== plan.cause.kind) return false;
+  // Without a diagnosis, only the symptoms tell faults apart.
   if (
+    kind === 'undiagnosed' &&
     !plan.proposal!.clears.some((old) =>
       context.signals.some((one) => one.kind === old.kind && one.metric === old.metric),
     )

@@ -17,7 +17,7 @@ export const proposalTexts = {
   'FIELD=VALUE; a value is JSON or plain text, and null removes the field':
     'FIELD=VALUE. 값은 JSON 또는 일반 텍스트이며, null은 필드를 제거합니다',
   'give either steps, or patch and set': '단계, 또는 patch와 set 중 한쪽만 지정하세요',
-  'checking a patch needs the scope logs or propose': '패치를 검사하려면 logs 또는 propose 범위가 필요합니다',
+  'a patch shows current values, so it needs the scope logs': '패치는 현재 값을 보여 주므로 logs 범위가 필요합니다',
   'diff of {0} (fields: {1})': '{0} 변경 내용(필드 {1}개)',
   'other readers: none': '참조하는 다른 오브젝트: 없음',
   'other readers: {0}': '참조하는 다른 오브젝트: {0}',
