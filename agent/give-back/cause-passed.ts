@@ -90,12 +90,25 @@ function showsFault({ kind, metric, severity, trust, condition }: Signal): boole
   return alone === 'by-metric' ? wellKnownMetric(metric)?.alone === 'trouble' : alone === undefined;
 }
 
-function watchedEntities({ topology }: GiveBackContext, change: OutstandingChange): EntityRef[] {
+/** A node that has been down this long is not merely rebooting. */
+const lostAfterMs = 10 * minuteMs;
+
+/** Whether a node stays down. Each replica on it then keeps one stand-in, and holds back no others. */
+export function isNodeLost({ agent, topology, nowMs }: GiveBackContext, id: string | null): boolean {
+  if (topology.nodes.get(id ?? '')?.state !== 'not-ready') return false;
+  return agent.knowledge.signals
+    .values()
+    .some(({ kind, entity, sinceMs }) => kind === 'node-down' && entity.id === id && nowMs - sinceMs >= lostAfterMs);
+}
+
+function watchedEntities(context: GiveBackContext, change: OutstandingChange): EntityRef[] {
+  const { topology } = context;
   const { target } = change.spec;
   const { kind, id } = target;
   if (kind !== 'node' && kind !== 'workload') return [target, change.cause.entity];
   const instances = ((kind === 'node' ? topology.instancesOfNode : topology.instancesOfWorkload).get(id) ?? [])
     .filter(({ state }) => (kind === 'node' ? state === 'running' : state !== 'pending' && state !== 'terminating'))
+    .filter(({ nodeId }) => change.class !== 'replicas' || !isNodeLost(context, nodeId))
     .map((one): EntityRef => ({ kind: 'instance', id: one.id }));
   if (kind === 'node') return [target, { kind: 'zone', id: topology.nodes.get(id)!.zoneId }, ...instances];
   const queues = (change.class === 'shed-load' ? queuesWrittenBy : queuesReadBy)(topology, id);
@@ -103,10 +116,12 @@ function watchedEntities({ topology }: GiveBackContext, change: OutstandingChang
 }
 
 /** The node that replicas were added for, if a scale-in may leave most of the workload on it. It may have no cordon. */
-function escapedNode({ topology }: GiveBackContext, change: OutstandingChange): EntityRef[] {
+function escapedNode(context: GiveBackContext, change: OutstandingChange): EntityRef[] {
   const { cause, spec, restore } = change;
   if (change.class !== 'replicas' || cause.entity.kind !== 'node' || restore === null) return [];
-  const there = topology.instancesOfNode.get(cause.entity.id)?.filter((one) => one.workloadId === spec.target.id) ?? [];
+  if (isNodeLost(context, cause.entity.id)) return [];
+  const there =
+    context.topology.instancesOfNode.get(cause.entity.id)?.filter((one) => one.workloadId === spec.target.id) ?? [];
   return 2 * there.length > settingsOf(restore).replicas! ? [cause.entity] : [];
 }
 
@@ -130,11 +145,12 @@ const ofCordon: Obstacle = (context, { spec: { target } }) => {
  * The cordoned nodes on which a scale-in would leave most of a workload. It removes the newest replicas, which are
  * those that were added to get away from a failing node.
  */
-export function cordonsKeepingReplicas({ topology }: GiveBackContext, change: OutstandingChange): string[] {
+export function cordonsKeepingReplicas(context: GiveBackContext, change: OutstandingChange): string[] {
+  const { topology } = context;
   if (change.class !== 'replicas' || change.restore === null) return [];
   const exposed = (topology.instancesOfWorkload.get(change.spec.target.id) ?? [])
     .flatMap(({ nodeId }) => nodeId ?? [])
-    .filter((id) => topology.nodes.get(id)?.cordoned);
+    .filter((id) => topology.nodes.get(id)?.cordoned && !isNodeLost(context, id));
   return 2 * exposed.length > settingsOf(change.restore).replicas! ? [...new Set(exposed)] : [];
 }
 

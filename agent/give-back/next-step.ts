@@ -5,7 +5,7 @@ import type { ChangeEnding, OutstandingChange } from '../../model/outstanding-ch
 import { isCapacityPlan, isPatchPlan, type Plan } from '../../model/plan.ts';
 import type { ReasonCode } from '../../model/reason-codes.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
-import { minuteMs } from '../../model/time.ts';
+import { minuteMs, weekMs } from '../../model/time.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { workloadStateKey } from '../capacity/workload-state.ts';
 import { decideVerdictWithoutHints } from '../guard/decide.ts';
@@ -17,7 +17,7 @@ import { takeClusterSnapshot } from '../monitor/cluster-snapshot.ts';
 import { pullRequestOf } from '../monitor/inventory-index.ts';
 import { capacitySettingsFor } from '../policy/capacity-schema.ts';
 import type { StepLog } from '../step-log.ts';
-import { cordonsKeepingReplicas, dueAtMs, waitWhileShortMs, whyStillNeeded } from './cause-passed.ts';
+import { cordonsKeepingReplicas, dueAtMs, isNodeLost, waitWhileShortMs, whyStillNeeded } from './cause-passed.ts';
 import { giveBackPlan } from './give-back-plan.ts';
 import { runningPlanOn } from './reconcile.ts';
 import { carriesLoad, replicaSteps, unreadyAmongKept } from './replica-steps.ts';
@@ -47,6 +47,11 @@ export function nextGiveBackStep(
   if (running !== undefined) return outlookOfRunning(context, change, running);
   const asked = outlookOfApproval(context, change);
   if (asked !== null) return asked;
+  if (change.class === 'cordon' && isNodeLost(context, change.spec.target.id))
+    return {
+      endsBy: 'operator',
+      why: templated(phrase('{0} is still down; repair or remove it'), change.spec.target.id),
+    };
   if (needed !== null) return outlookOfOthersCordon(context, change) ?? waiting(context, change, needed);
   const due = dueAtMs(context, change, watch.quietSinceMs);
   if (nowMs < due) return waiting(context, change, statement('give-back-due', { dueAtMs: due }));
@@ -130,8 +135,14 @@ const lastingDenials: readonly (ReasonCode | null)[] = [
   'GUARD_BREAKER',
 ];
 
+/** A longer hold, such as the one after an action with an unknown result, is for an operator to lift. */
+const holdMsMax = 4 * weekMs;
+
 function outlookOfVerdict({ checks }: Verdict, why: Statement): ChangeOutlook {
-  const denial = checks.find(({ effect, code }) => effect === 'deny' && lastingDenials.includes(code));
+  const denial = checks.find(
+    ({ effect, code, retryAfterMs }) =>
+      effect === 'deny' && (lastingDenials.includes(code) || (code === 'GUARD_HELD' && retryAfterMs! > holdMsMax)),
+  );
   if (denial !== undefined) return { endsBy: 'operator', why: denial.why };
   return { endsBy: checks.some(({ effect }) => effect === 'ask') ? 'approval' : 'give-back', why };
 }

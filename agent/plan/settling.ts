@@ -8,6 +8,7 @@ import { indexInventory } from '../monitor/inventory-index.ts';
 import type { PlanDraft } from './bind-playbook.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, type IncidentPlanning } from './planner-state.ts';
+import { rolledBackBy } from './shared-rollback.ts';
 
 /** Time for a finished decision's effect to show in the signals before the incident is replanned. */
 const settleAfterOutcomeMs = 30_000;
@@ -57,6 +58,11 @@ export function draftsAllowedAfterLastPlan(
     return drafts.filter(drains);
   const did = new Set(last.plan.steps.map(({ action }) => action.name));
   const to = new Set(last.plan.steps.map(({ action }) => entityKey(action.target)));
+  // More replicas do not cure a bad version, and may be what its rollback was waiting for.
+  const rollbacks = drafts.filter((draft) =>
+    rolledBackBy(draft).some((id) => to.has(entityKey({ kind: 'workload', id }))),
+  );
+  if (isGenericMitigation(last.plan) && did.has('workload.scale') && rollbacks.length > 0) return rollbacks;
   const isNextInLine = (draft: PlanDraft) =>
     causeOnsetMs(agent, draft, nowMs) <= last.plan.atMs &&
     draft.steps.every(({ action }) => did.has(action.name) && !to.has(entityKey(action.target)));

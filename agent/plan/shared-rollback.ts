@@ -2,7 +2,7 @@ import { isGenericMitigation, isPageOnlyPlan } from '../../model/plan.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import type { PlanDraft } from './bind-playbook.ts';
 
-const rolledBackBy = ({ steps }: PlanDraft): string[] =>
+export const rolledBackBy = ({ steps }: PlanDraft): string[] =>
   steps.flatMap(({ action }) => (action.name === 'workload.rollback' ? action.target.id : []));
 
 /**

@@ -1,5 +1,7 @@
 import type { PlanDraft } from './bind-playbook.ts';
+import { withoutNeedlessNodeScaleOuts } from './node-fault-scale-outs.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
+import { withoutRacingRollback } from './racing-rollback.ts';
 import { withoutRecentFailures } from './recent-failures.ts';
 import { withoutRepeatedlyFailedPlans } from './retry-limits.ts';
 import { withRollbackReserve } from './rollback-reserve.ts';
@@ -17,9 +19,10 @@ export function viableDrafts(
   const { knowledge, monitor } = agent;
   const promising = withoutRepeatedlyFailedPlans(
     knowledge,
-    withoutUselessScaleOuts(agent, drafts, nowMs),
+    withoutUselessScaleOuts(agent, withoutNeedlessNodeScaleOuts(agent, drafts, nowMs), nowMs),
     monitor.events,
   );
   const due = withoutRecentFailures(knowledge.decisions.values(), monitor.events, promising, nowMs);
-  return withRollbackReserve(agent, withoutStopgapConflicts(agent, withoutDuplicateRollback(knowledge, due)), nowMs);
+  const unhindered = withoutRacingRollback(monitor, withoutDuplicateRollback(knowledge, due), nowMs);
+  return withRollbackReserve(agent, withoutStopgapConflicts(agent, unhindered), nowMs);
 }

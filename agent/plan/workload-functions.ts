@@ -115,6 +115,19 @@ export const workloadConditionFunctions: ConditionFunction[] = [
     call: replicasToIsolateHotKey,
   },
   {
+    signature: 'workload.healthyShareOnLiveNodes(string): double',
+    means: 'ready replicas as a share of the desired ones, not counting those on nodes that are down',
+    call: (facts, id) => {
+      const { nodes } = requireTopology(facts);
+      const all = workloadInstances(facts, id);
+      const live = all.filter(({ nodeId }) => nodes.get(nodeId ?? '')?.state !== 'not-ready');
+      const { desired } = requireWorkload(facts, id);
+      // A lost replica that the engine has replaced elsewhere excuses nothing.
+      const expected = Math.max(1, desired - (all.length - live.length), Math.min(desired, live.length));
+      return live.filter(isInstanceReady).length / expected;
+    },
+  },
+  {
     signature: 'workload.canRollback(string): bool',
     means: 'the previous version of the workload is known',
     call: (facts, id) => (requireWorkload(facts, id).previousVersion ?? '') !== '',

@@ -31,7 +31,8 @@ verify:
   after: 60s
   within: 10m
   expect:
-    - workload.healthyShare(target.workload) >= 0.9
+    # A node that is down is no reason to deploy the bad version again.
+    - workload.healthyShareOnLiveNodes(target.workload) >= 0.9
     - workload.rollout(target.workload) == "done"
 
 undo: { action: inverse }

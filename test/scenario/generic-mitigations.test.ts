@@ -280,3 +280,34 @@ test.each([
   const run = runFaults([{ ...slower, factor: 5 }], { policy, duration: '8m', only: 'mitigate-scale-out' });
   expect(run.scaledTo).toHaveLength(scaleOuts);
 });
+
+test('a single replica of a slower version gets a second one and its rollback without a wait', () => {
+  const run = runFaults([{ ...slower, factor: 4 }], { replicas: 1, duration: '7m' });
+  expect(run.actions).toEqual(['workload.scale enrich', 'workload.rollback enrich']);
+  expect(run.lostMs).toBe(0);
+});
+
+test.each([
+  [2.5, true],
+  [8, false],
+])('with one consumer %s times slower, adding consumers is tried: %s', (factor, isTried) => {
+  const faults = [{ at: '4m', kind: 'slow-node', target: 'node-2', factor }];
+  const run = runFaults(faults, { only: 'mitigate-scale-out', duration: '7m' });
+  expect(run.scaledTo.length > 0).toBe(isTried);
+});
+
+test('a rollback is not undone because a node is down', () => {
+  const faults = [
+    { ...slower, errorRatio: '60%' },
+    { at: '5m', kind: 'node-crash', target: 'node-2' },
+  ];
+  const { records } = runFaults(faults, { only: 'rollback-bad-deploy', duration: '7m' });
+  expect(records.filter(({ type }) => type === 'outcome')).toMatchObject([{ result: 'succeeded' }]);
+});
+
+test('a replica that was added for an overheating node gets time to take over when the node dies', () => {
+  const faults = [{ at: '4m', kind: 'cooling-failure', target: 'node-1' }];
+  const only = 'cordon-failing-node and add-second-instance and add-workers-meanwhile';
+  const run = runFaults(faults, { only, replicas: 1, messagesPerS: 180, scrapeInterval: '30s' });
+  expect([run.scaledTo, run.lostMs]).toEqual([[2], 0]);
+});

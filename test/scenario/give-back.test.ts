@@ -9,7 +9,8 @@ import { loadAgentFiles } from '../../daemon/agent-files.ts';
 import { createLiveAgentApi } from '../../daemon/live-api.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { AgentCommand } from '../../model/command.ts';
-import { minuteMs } from '../../model/time.ts';
+import { verbatimStatement } from '../../model/statement.ts';
+import { dayMs, minuteMs } from '../../model/time.ts';
 import { parseScenario } from '../../sim/scenario.ts';
 import { createSimWorld } from '../../sim/world.ts';
 import { memoryJournal } from '../../stores/journal-memory.ts';
@@ -259,4 +260,27 @@ test.each([
   const run = restartedAfter([{ spec: gateways(2), undo: gateways(1), plan: { cause } }], { faults });
   run.pass(6);
   expect(run.given()).toHaveLength(count);
+});
+
+test('a node that stays down keeps its cordon for an operator, and one stand-in for its replica', () => {
+  const faults = [{ at: '90s', kind: 'node-crash', target: 'node-1' }];
+  const run = restartedAfter([{ spec: actionOn('node.cordon', 'node-1') }, { spec: scale(4), undo: scale(2) }], {
+    faults,
+  });
+  run.pass(10);
+  expect(run.given()).toEqual([]);
+  run.pass(8);
+  expect(run.given()).toEqual([scale(3)]);
+  expect(run.listed().find(({ target }) => target === 'node-1')!.endsBy).toBe('operator');
+});
+
+test.each([
+  [1, 'give-back'],
+  [365, 'operator'],
+])('under a hold of %i days, a cordon ends by %s', (days, endsBy) => {
+  const run = restartedAfter([cordon]);
+  const [entity, untilMs] = [cordon.spec.target, run.world.clock.nowMs() + days * dayMs];
+  run.knowledge.holds.set('node/node-4', { entity, untilMs, why: verbatimStatement('test'), personId: 'unknown' });
+  run.pass(1);
+  expect(run.listed()).toMatchObject([{ endsBy }]);
 });

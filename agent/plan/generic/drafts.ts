@@ -58,11 +58,24 @@ export function genericMitigationDrafts(
     .filter(({ trend }) => trend.fromMs > changedAtMs)
     .flatMap(({ slo, trend, sinceMs }) =>
       mitigationSuspects(facts, slo, sinceMs)
-        .filter(({ kind }) => kind === 'suspected-change' || trend.level > 1 || input.nowMs - sinceMs >= transientMs)
+        .filter(
+          (one, _, all) => servesRollback(facts, one, all) || trend.level > 1 || input.nowMs - sinceMs >= transientMs,
+        )
         .filter(({ kind }) => kind !== 'suspected-capacity' || input.diagnosis.causes[0]?.kind !== 'slow-sink')
         .flatMap(draftsOn)
         .map((draft) => verifiedBy(slo, draft)),
     );
+}
+
+/** Whether a suspect leads to a rollback, or to the second replica without which the guard denies one. */
+function servesRollback(
+  { topology }: PlaybookConditionFacts,
+  { kind, entity }: RankedCause,
+  all: readonly RankedCause[],
+): boolean {
+  if (kind !== 'suspected-capacity') return kind === 'suspected-change';
+  const isChanged = all.some((one) => one.kind === 'suspected-change' && one.entity.id === entity.id);
+  return isChanged && topology?.workloads.get(entity.id)?.desired === 1;
 }
 
 /**

@@ -20,6 +20,7 @@ export const giveBackTexts: Readonly<Record<string, string>> = {
   '{0} still shows {1}': '{0}에 {1} 신호가 남아 있음',
   '{0} is not ready, or under resource pressure': '{0}: 준비되지 않았거나 리소스가 부족함',
   'the disk of {0} still reports errors': '{0}의 디스크 오류가 계속됨',
+  '{0} is still down; repair or remove it': '{0}이(가) 여전히 중단 상태임. 수리하거나 제거하세요',
   '{0} is still predicted to fail': '{0}의 고장이 여전히 예측됨',
   'a rollout of {0} is unfinished': '{0}의 롤아웃이 끝나지 않음',
   '{0} does not get its full load yet': '{0}에 아직 전체 부하가 들어오지 않음',
