@@ -5,7 +5,7 @@ import { type Inventory, isWorkProtectionVeto } from '../../model/inventory.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { isBlockedBeforeLoss, type RemediationBlock, remediationBlocksOfIncident } from '../knowledge/blocks.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
-import type { Monitor } from '../monitor/monitor.ts';
+import { hasEngine, type Monitor } from '../monitor/monitor.ts';
 
 /**
  * True if the guard blocks remediation for a reason that only an operator can remove, or while a loss is forecast.
@@ -27,9 +27,9 @@ export function incidentNeedsOperator(knowledge: Knowledge, incident: Incident, 
 /** A playbook pages for a broken stage of a pipeline. With a monitoring server alone, no playbook runs. */
 export function isStageFaultWithoutEngine(
   { severity, trust, entity }: Pick<Incident, 'severity' | 'trust' | 'entity'>,
-  { inventory, pipeline }: Pick<Monitor, 'inventory'> & Partial<Pick<Monitor, 'pipeline'>>,
+  { integrations = [], pipeline }: Partial<Pick<Monitor, 'integrations' | 'pipeline'>>,
 ): boolean {
-  return inventory === null && trust === 'queried' && severity === 3 && pipeline?.nodeOf(entity) !== undefined;
+  return trust === 'queried' && severity === 3 && !hasEngine(integrations) && pipeline?.nodeOf(entity) !== undefined;
 }
 
 /** For a page: the first instance of a node or workload that the agent must not interrupt, and why. */

@@ -65,7 +65,7 @@ interface PagingScope {
   readonly calls: PagingState;
   readonly knowledge: Knowledge;
   readonly guard: { readonly policy: Pick<Policy, 'escalation' | 'people'> };
-  readonly monitor: LogsAndInventory & Pick<Monitor, 'series'> & Partial<Pick<Monitor, 'pipeline'>>;
+  readonly monitor: LogsAndInventory & Pick<Monitor, 'series'> & Partial<Pick<Monitor, 'integrations' | 'pipeline'>>;
 }
 
 /** Pages on-call for every unattended SEV1 or SEV2 incident, and keeps the alerts already sent up to date. */

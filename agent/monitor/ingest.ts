@@ -16,6 +16,7 @@ import type { LogWindow } from './log-window.ts';
 import type { SourceInventorySnapshot } from './merge-inventory.ts';
 import { isSameInventoryVersion, mergeInventory } from './merge-inventory.ts';
 import {
+  hasEngine,
   isSourceSilent,
   type Monitor,
   type ObservationRejectionReason,
@@ -197,9 +198,8 @@ function rebuildInventory(monitor: Monitor, nowMs: number): void {
     mergeInventory(clusterId, { integrations, parts: some, silent }, before, nowMs);
   const all = [...parts.values()];
   const engines = all.filter(({ source }) => trustLevelOfIntegration(integrations, source) === 'engine');
-  // Build the inventory only once an engine has reported, or if no engine is configured. Integrations that own no
-  // entities, such as pagers, do not count.
-  if (engines.length > 0 || integrations.every(({ trust, owns }) => trust !== 'engine' || owns.length === 0)) {
+  // Build the inventory only once an engine has reported, or if no engine is configured.
+  if (engines.length > 0 || !hasEngine(integrations)) {
     const merged = merge(engines, monitor.inventory);
     const isSame = monitor.inventory !== null && isSameInventoryVersion(monitor.inventory, merged);
     monitor.inventory = isSame ? merged : { ...merged, version: merged.version + 1 };

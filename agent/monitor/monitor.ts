@@ -230,6 +230,10 @@ function snapshotsCovering(monitor: Monitor, entity: EntityRef): readonly Source
   );
 }
 
+/** Integrations that own no entities, such as pagers, do not count. */
+export const hasEngine = (integrations: Monitor['integrations']): boolean =>
+  integrations.some(({ trust, owns }) => trust === 'engine' && owns.length > 0);
+
 /** True if the inventory is known and usable. While it is not, an absent entity must not be taken as removed. */
 export function hasInventory({ inventory, integrations }: Monitor): boolean {
   return inventory !== null && (inventory.instances.length > 0 || isInstanceListExpectedEmpty(integrations));
