@@ -1,5 +1,5 @@
 import type { Instance } from '../../model/inventory.ts';
-import { findSeries, type SeriesStore } from '../monitor/series-store.ts';
+import { findSeries, type SeriesId, type SeriesStore } from '../monitor/series-store.ts';
 import { counterIncrease, readSeriesWindow } from '../monitor/series-window.ts';
 import type { Topology } from '../monitor/topology.ts';
 import { median } from './detectors/statistics.ts';
@@ -59,7 +59,11 @@ function workOf(series: SeriesStore, { id }: Instance, fromMs: number, toMs: num
   const find = (metric: string) => findSeries(series, { kind: 'instance', id }, metric);
   const duration = find('work.duration');
   if (duration === null) return null;
-  const durations = readSeriesWindow(series, duration, fromMs, toMs).values.filter((value) => value > 0);
+  const measuredFromMs =
+    firstWorkAtMs(series, find('work.completed'), fromMs, toMs) ??
+    firstWorkAtMs(series, find('work.errors'), fromMs, toMs);
+  if (measuredFromMs === undefined) return null;
+  const durations = readSeriesWindow(series, duration, measuredFromMs, toMs).values.filter((value) => value > 0);
   const [done = 0, failed = 0] = ['work.completed', 'work.errors'].map((metric) => {
     const counter = find(metric);
     return counter === null ? 0 : counterIncrease(series, counter, Math.max(fromMs, toMs - overMs), toMs)?.increase;
@@ -70,4 +74,16 @@ function workOf(series: SeriesStore, { id }: Instance, fromMs: number, toMs: num
     lastMs: durations.at(-1)!,
     errorRatio: failed < failuresMin ? 0 : failed / (done + failed),
   };
+}
+
+/** Until a process has counted an item, its mean time per item is a default or its predecessor's. */
+function firstWorkAtMs(
+  series: SeriesStore,
+  counter: SeriesId | null,
+  fromMs: number,
+  toMs: number,
+): number | undefined {
+  if (counter === null) return undefined;
+  const { atMs, values } = readSeriesWindow(series, counter, fromMs, toMs);
+  return atMs[values.findIndex((value) => value > 0)];
 }

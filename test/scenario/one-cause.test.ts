@@ -14,7 +14,7 @@ function run(faults: object[], more: object = {}, playbooks = files.playbooks) {
   const file = { version: 1, name: 'test', duration: '7m', cluster: { preset: 'stream-small' }, ...more };
   const load = { pattern: 'steady', peak: 0.8 };
   const parsed = parseScenario(
-    stringify({ ...file, load, faults: faults.map((one) => ({ at: '3m', ...one })) }),
+    stringify({ load, ...file, faults: faults.map((one) => ({ at: '3m', ...one })) }),
     'test',
   );
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
@@ -83,4 +83,31 @@ test('each broker that a lost quorum lacks is a SEV1, and the idle workers are n
 
 test('an incident whose plan needs an approval that nobody can give is blocked', () => {
   expect(run([{ kind: 'node-crash', target: 'node-2' }]).incidents).toMatchObject([{ state: 'blocked' }]);
+});
+
+const fullLoad = { load: { pattern: 'steady' } };
+
+test('workers that resume one after another when their gateway is back are not hung', () => {
+  const { causes } = run([{ at: '10s', kind: 'node-crash', target: 'node-4' }], { ...fullLoad, duration: '2m' });
+  expect(causes).toEqual(['node-crash node/node-4']);
+});
+
+test("a poison message does not take over a slow node's incident", () => {
+  const slow = { at: '40s', kind: 'slow-node', target: 'node-4', factor: 6, lasts: '3m' };
+  const { incidents } = run([slow, { kind: 'poison-message', target: 'orders' }], { ...fullLoad, duration: '4m' });
+  expect(incidents).toHaveLength(2);
+});
+
+test('a harmless deploy during a surge that was absorbed opens no second incident', () => {
+  const surge = { kind: 'load-surge', target: 'orders', factor: 2, lasts: '8m' };
+  expect(run([surge, { ...deploy, at: '10m' }], { ...fullLoad, duration: '12m' }).incidents).toHaveLength(1);
+});
+
+test.each([
+  ['bad-deploy workload/worker', { ...deploy, at: '5m', factor: 2.5 }],
+  ['leader-flapping replica-group/orders', { at: '4m', kind: 'leader-flapping', target: 'orders' }],
+])('%s long after a node crash has its own incident', (cause, fault) => {
+  const { causes, incidents } = run([{ at: '1m', kind: 'node-crash', target: 'node-2' }, fault], {}, []);
+  expect(causes).toEqual([cause, 'node-crash node/node-2']);
+  expect(incidents).toHaveLength(2);
 });

@@ -74,6 +74,10 @@ function expectedWork(context: AnalysisContext, instance: Instance, id: number, 
   if (peerRates.length > 0 && peerRate === 0 && busy === undefined) return null;
   if (busy !== undefined && isConsumer(context, instance)) return statement('work-waits', { queue: busy.id });
   const ownRate = earlierRate(context, id, sinceMs);
+  // Peers that have only just resumed were starved too, and work does not reach all of them in the same scrape.
+  const earlierMs = context.nowMs - 2 * context.monitor.series.cadenceMs[id]!;
+  const earlier = ratesOfPeers({ ...context, nowMs: earlierMs }, instance, context.monitor.series.cadenceMs[id]!);
+  if (earlier.length > 0 && earlier.every((one) => one === 0)) return null;
   const rate = peerRates.length > 0 ? peerRate : ownRate;
   const items = (rate * (context.nowMs - sinceMs)) / 1_000;
   if (!(items >= expectedItemsMin)) return null;

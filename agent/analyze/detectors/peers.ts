@@ -1,7 +1,7 @@
 import type { EntityKind } from '../../../model/entity.ts';
 import { type MetricDefinition, wellKnownMetrics } from '../../../model/metrics.ts';
 import { statement } from '../../../model/statement.ts';
-import { type SeriesId, seriesLabelsOf } from '../../monitor/series-store.ts';
+import { lastSampleAtMs, type SeriesId, seriesLabelsOf } from '../../monitor/series-store.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
 import { type SmoothedSeriesValues, smoothedSeriesValue } from './current-level.ts';
 import { newestUnsmoothedLevel } from './level-baseline.ts';
@@ -107,6 +107,7 @@ function compare(
     // A smoothed rate still holds the errors of the process that a new one has replaced.
     if (compared.metric === 'work.errors' && !state.since.has(key) && !newestUnsmoothedLevel(context, members[index]!))
       return [];
+    if (kind === 'instance' && !state.since.has(key) && isLevelOfPredecessor(context, id, members[index]!)) return [];
     seen.add(key);
     const sinceMs = state.since.get(key) ?? context.nowMs;
     state.since.set(key, sinceMs);
@@ -131,6 +132,16 @@ function compare(
       },
     ];
   });
+}
+
+/** At a long scrape interval, the median of three samples is the replaced process's even after the warm-up. */
+function isLevelOfPredecessor(
+  { monitor: { series }, topology }: AnalysisContext,
+  id: string,
+  member: SeriesId,
+): boolean {
+  const startedAtMs = topology.instances.get(id)?.startedAtMs ?? 0;
+  return (lastSampleAtMs(series, member) ?? 0) - series.cadenceMs[member]! < startedAtMs;
 }
 
 /**

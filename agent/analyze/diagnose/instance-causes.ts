@@ -73,7 +73,9 @@ function crash(context: DiagnosisContext, entity: EntityRef, instance: Instance 
 
 function hang(context: DiagnosisContext, entity: EntityRef, instance: Instance | undefined): Hypothesis {
   const hung = findRaisedSignal(context, entity, 'hung');
-  const notReady = findRaisedSignal(context, entity, 'not-ready');
+  const unready = findRaisedSignal(context, entity, 'not-ready');
+  // The signal of an instance on a lost node lingers while the instance starts on another one.
+  const notReady = unready?.explanation.code === 'state-unknown' && instance?.state !== 'unknown' ? undefined : unready;
   const paused = findRaisedSignal(context, entity, 'paused');
   return (
     new HypothesisBuilder('instance-hang', entity)

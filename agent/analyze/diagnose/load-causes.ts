@@ -4,7 +4,7 @@ import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { queueArrivalSurgeFactor } from '../../monitor/arrival-surge.ts';
 import { isConsumerGroupFallingBehind } from '../../monitor/falling-behind.ts';
-import { findSeries, lastSampleAtMs, lastSampleValue, seriesOfEntity } from '../../monitor/series-store.ts';
+import { findSeries, lastSampleAtMs, seriesOfEntity } from '../../monitor/series-store.ts';
 import { counterIncrease, ratePerSecond } from '../../monitor/series-window.ts';
 import { consumersOf, producersOf } from '../../monitor/topology.ts';
 import { upwardDriftDetectorName } from '../detectors/levels.ts';
@@ -19,8 +19,14 @@ import {
   HypothesisBuilder,
   wasWorkloadChangedWithin,
 } from './hypothesis.ts';
-import { consumersCrashOnRedelivery, hasRedeliveryStopped, hasStuckMessage } from './poison-message.ts';
-import { arrivalsRoseDespite, outageBehindBacklog } from './queue-outages.ts';
+import {
+  consumersCrashOnRedelivery,
+  hasRedeliveryStopped,
+  hasStuckMessage,
+  redeliveryFollowsChange,
+} from './poison-message.ts';
+import { arrivalsRoseDespite, hasJustElectedLeader, outageBehindBacklog } from './queue-outages.ts';
+import { slownessAmongPeers } from './slow-instances.ts';
 import { waitingConsumersOf } from './slow-sink.ts';
 
 /** Hypotheses about a queue's traffic: load surge, hot key, poison message or retry storm. */
@@ -94,7 +100,7 @@ function collectQueueEvidence(context: DiagnosisContext, queue: EntityRef): Queu
     burning,
     enqueued,
     surgeFactor:
-      enqueued === undefined && backlog !== undefined
+      enqueued === undefined && backlog !== undefined && !hasJustElectedLeader(context, queue)
         ? queueArrivalSurgeFactor(context.monitor.series, queue.id, backlog.sinceMs)
         : null,
     redelivered: findRaisedSignal(context, queue, 'level-high', 'queue.redelivered'),
@@ -110,7 +116,7 @@ function collectQueueEvidence(context: DiagnosisContext, queue: EntityRef): Queu
     busiestWasSlow: busiest.some(
       ({ entity }) =>
         findRaisedOrClearedSignal(context, entity, 'peer-outlier', 'work.duration') !== undefined ||
-        isSlowerThanPeers(context, entity, consumers),
+        slownessAmongPeers(context, entity.id) > slowerRatio,
     ),
     busiestWasHeldUp: busiest.some(({ entity }) => wasHeldUp(context, entity)),
     hasNewConsumer: workloads.some((w) =>
@@ -192,21 +198,8 @@ function hasHigherThroughput(
   return own !== null && others.length > 0 && own > moreRatio * median(others);
 }
 
-const slowerRatio = 1.25;
-
 /** A consumer that needs longer per item is busy for that reason, well before it stands out as slow. */
-function isSlowerThanPeers(
-  { monitor: { series } }: DiagnosisContext,
-  busiest: EntityRef,
-  consumers: ReadonlySet<string>,
-): boolean {
-  const durationOf = (id: string) => {
-    const found = findSeries(series, { kind: 'instance', id }, 'work.duration');
-    return found === null ? null : lastSampleValue(series, found);
-  };
-  const others = [...consumers].filter((id) => id !== busiest.id).flatMap((id) => durationOf(id) || []);
-  return others.length > 0 && (durationOf(busiest.id) ?? 0) > slowerRatio * median(others);
-}
+const slowerRatio = 1.25;
 
 function resentRatio(
   { monitor: { series } }: DiagnosisContext,
@@ -291,7 +284,11 @@ function poison(context: DiagnosisContext, queue: EntityRef, evidence: QueueEvid
     .fact(hasRedeliveryStopped(context, queue), -5, statement('redelivery-over'))
     .fact(evidence.hasCrashingConsumers, 3, statement('readers-end-in-turn'))
     .signal(evidence.enqueued, -1)
-    .fact(evidence.consumersChanged, -2, statement('readers-changed'))
+    .fact(
+      evidence.consumersChanged || redeliveryFollowsChange(context, evidence.redelivered),
+      -2,
+      statement('readers-changed'),
+    )
     .missing(evidence.redelivered === undefined, statement('see-redelivered')).hypothesis;
 }
 

@@ -14,6 +14,7 @@ import {
   type Hypothesis,
   HypothesisBuilder,
 } from './hypothesis.ts';
+import { slowInstancesOn } from './slow-instances.ts';
 
 /** Hypotheses about a node or a zone. */
 export function nodeHypotheses(context: DiagnosisContext): Hypothesis[] {
@@ -205,14 +206,6 @@ function processSurvival(
   const survivors = known.filter((one) => one.state !== 'stopped' && one.startedAtMs! < down.sinceMs);
   // One surviving process is proof that the node stayed up; newer ones may have been moved or added since.
   return { ranThrough: survivors.length > 0, ended: survivors.length === 0 };
-}
-
-function slowInstancesOn(context: DiagnosisContext, node: EntityRef): Signal[] {
-  return (context.topology.instancesOfNode.get(node.id) ?? []).flatMap(({ id, state, startedAtMs }) => {
-    const signal = findRaisedSignal(context, { kind: 'instance', id }, 'peer-outlier', 'work.duration');
-    // Ignore a signal from before the instance started here: it was slow on another node.
-    return signal !== undefined && state === 'running' && signal.sinceMs >= (startedAtMs ?? 0) ? signal : [];
-  });
 }
 
 function slowNode(context: DiagnosisContext, node: EntityRef): Hypothesis {

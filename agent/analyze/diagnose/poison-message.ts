@@ -1,4 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
+import type { Signal } from '../../../model/signal.ts';
 import { findSeries, lastSampleAtMs } from '../../monitor/series-store.ts';
 import { counterIncrease } from '../../monitor/series-window.ts';
 import { consumersOf } from '../../monitor/topology.ts';
@@ -56,4 +57,13 @@ export function consumersCrashOnRedelivery(context: DiagnosisContext, queue: Ent
   if (!areDown && context.nowMs - lastMs > withinMs) return false;
   const crashes = all.filter(({ observedAtMs }) => lastMs - observedAtMs <= withinMs);
   return crashes.length >= crashesMin || new Set(crashes.map(({ entity }) => entity.id)).size < crashes.length;
+}
+
+/** Whether the consumers were changed around the time that redelivery began, however long ago that is by now. */
+export function redeliveryFollowsChange(context: DiagnosisContext, redelivered: Signal | undefined): boolean {
+  if (redelivered === undefined) return false;
+  const overMs = context.nowMs - redelivered.sinceMs + withinMs;
+  return consumersOf(context.topology, redelivered.entity.id).some(({ id }) =>
+    wasWorkloadChangedWithin(context, id, overMs),
+  );
 }

@@ -2,10 +2,10 @@ import { signalKindBuildsBacklog } from '../../../model/engine-condition-types.t
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { isDiskUsage } from '../../monitor/series-name.ts';
-import { producersOf } from '../../monitor/topology.ts';
+import { producersOf, replicaGroupsOfQueue } from '../../monitor/topology.ts';
 import { canFaultAffectEntity } from '../incidents/group-signals.ts';
 import { outageShowsWithinMs } from '../incidents/symptoms.ts';
-import { type DiagnosisContext, findRaisedSignal } from './hypothesis.ts';
+import { type DiagnosisContext, findRaisedSignal, findRecentEvent } from './hypothesis.ts';
 
 /** A current or past outage that explains a queue's backlog by itself. */
 export function outageBehindBacklog(context: DiagnosisContext, queue: EntityRef): Signal | undefined {
@@ -48,4 +48,13 @@ function mayHoldUp({ all, own, topology }: DiagnosisContext, outage: Signal, que
 /** Memory or disk that is only forecast to run out does not slow anything down yet. */
 function isOnlyForecast({ kind, metric }: Signal): boolean {
   return metric === 'memory.usage' || (kind === 'trend-to-limit' && isDiskUsage(metric));
+}
+
+const flushMs = 45_000;
+
+/** Producers buffer during an election and flush afterwards, which for one scrape interval looks like a surge. */
+export function hasJustElectedLeader(context: DiagnosisContext, queue: EntityRef): boolean {
+  return replicaGroupsOfQueue(context.topology, queue.id).some(
+    ({ id }) => findRecentEvent(context, { kind: 'replica-group', id }, 'leader.elected', flushMs) !== undefined,
+  );
 }

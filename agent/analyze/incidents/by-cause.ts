@@ -1,11 +1,11 @@
 import { entityKey, isSameEntity } from '../../../model/entity.ts';
-import { diagnosisConfidenceMin, type RankedCause } from '../../../model/incident.ts';
+import { type Diagnosis, diagnosisConfidenceMin, type RankedCause } from '../../../model/incident.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { consumersOf, producersOf, queuesReadBy, type Topology } from '../../monitor/topology.ts';
 import { trustOfSignalGroup } from './by-trust.ts';
 import { isConsequence, isSourceStaleSignal, type SignalGroup } from './group-signals.ts';
 import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
-import { catchUpMs, isLoadSignal } from './symptoms.ts';
+import { catchUpMs, isLoadSignal, outageShowsWithinMs } from './symptoms.ts';
 
 /** The leading cause that the rules found. Conditions have their own keys, and are grouped by those. */
 function diagnosedCause({ diagnosis }: TrackedIncident): RankedCause | undefined {
@@ -72,7 +72,6 @@ function explains({ kind, entity }: RankedCause, signal: Signal, topology: Topol
 export function takeOverSymptoms(held: readonly TrackedIncident[], group: SignalGroup): readonly TrackedIncident[] {
   const own = group.signals.filter((signal) => !isConsequence(signal));
   if (group.lead !== undefined || group.symptoms !== undefined || !own.some(isFault)) return held;
-  const ids = new Set(group.signals.map(({ id }) => id));
   const others = held.filter(
     (one) =>
       ((diagnosedCause(one)?.entity.kind ?? 'queue') !== 'queue' || hasSecondFault(one)) &&
@@ -80,6 +79,30 @@ export function takeOverSymptoms(held: readonly TrackedIncident[], group: Signal
       !own.some(({ id }) => one.signals.has(id)) &&
       one.signals.values().some(isFault),
   );
+  return release(held, others, group);
+}
+
+/** The backlog of a rollout is not the return of the one that a node's or an instance's fault caused long before. */
+export function takeOverRolloutBacklog(
+  held: readonly TrackedIncident[],
+  group: SignalGroup,
+): readonly TrackedIncident[] {
+  return release(
+    held,
+    held.filter((one) => isOlderOutage(one, group)),
+    group,
+  );
+}
+
+export function isOlderOutage(one: TrackedIncident, { signals }: SignalGroup): boolean {
+  const kind = diagnosedCause(one)?.entity.kind;
+  const isOld = signals.every(({ sinceMs }) => sinceMs - one.incident.openedAtMs > outageShowsWithinMs);
+  return isOld && (kind === 'node' || kind === 'instance' || kind === 'zone');
+}
+
+/** Takes the group's signals out of `others`, and returns the rest of `held`. */
+function release(held: readonly TrackedIncident[], others: readonly TrackedIncident[], group: SignalGroup) {
+  const ids = new Set(group.signals.map(({ id }) => id));
   for (const one of others) {
     for (const id of ids) one.signals.delete(id);
     one.incident = { ...one.incident, signalIds: one.incident.signalIds.filter((id) => !ids.has(id)) };
@@ -111,4 +134,14 @@ export function incidentsWithSameCause({ cases }: IncidentRegistry): TrackedInci
   return [...byCause.values()]
     .filter((same) => same.length > 1)
     .map((same) => same.sort((a, b) => hasPlan(b) - hasPlan(a)));
+}
+
+/** A node's fault and a queue's share only the backlog, so the node's incident does not adopt the cause of the other. */
+export function isCauseOfOtherIncident({ cases }: IncidentRegistry, one: TrackedIncident, next: Diagnosis): boolean {
+  const [cause] = next.causes;
+  if (cause?.entity.kind !== 'queue' || diagnosedCause(one)?.entity.kind !== 'node') return false;
+  return cases.values().some((other) => {
+    const own = other.incident.trust === one.incident.trust ? diagnosedCause(other) : undefined;
+    return own?.kind === cause.kind && isSameEntity(own.entity, cause.entity);
+  });
 }

@@ -13,7 +13,7 @@ import { isLossSignal, isStarvedSignal } from '../pipeline/stage-signals.ts';
 import { groupSignalsByCondition } from './by-condition.ts';
 import { groupByIntrusion, intrusionIdOf } from './by-intrusion.ts';
 import { groupSignals, type SignalGroup } from './group-signals.ts';
-import { rolledOutWorkloadOf } from './rollout-signals.ts';
+import { followsConsumerRollout, rolledOutWorkloadOf } from './rollout-signals.ts';
 import { haveArrivalsRisen } from './symptoms.ts';
 
 /*
@@ -46,7 +46,8 @@ export function groupSignalsByTrust(
     const detected = own.filter((signal) => !isConditionSignal(signal));
     const groups = groupSignals(detected, topologyFor(level), (signal) => blamedCallee(signal, alerts, monitor.calls), {
       rolledOut: (signal) => rolledOutWorkloadOf(signal, monitor, topologyFor(level)),
-      hasMoreLoad: (signal) => haveArrivalsRisen(signal, signals, monitor),
+      hasOwnCause: (signal) =>
+        haveArrivalsRisen(signal, signals, monitor) || followsConsumerRollout(signal, monitor, topologyFor(level)),
     });
     const faults = own
       .filter(isConditionSignal)

@@ -5,7 +5,7 @@ import { type Signal, type SignalKind, signalTraits } from '../../../model/signa
 import { isDiskUsage } from '../../monitor/series-name.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { consumersOf, producersOf, replicaGroupsOfQueue } from '../../monitor/topology.ts';
-import { effect, effectOn, isLoadSignal, lostDependencyOf, quorumAwaitedBy } from './symptoms.ts';
+import { effect, effectOn, isInstancesOwnFault, isLoadSignal, lostDependencyOf, quorumAwaitedBy } from './symptoms.ts';
 
 /** Signals that probably share one cause. `anchor` is the entity presumed to be at fault. */
 export interface SignalGroup {
@@ -20,7 +20,8 @@ export interface SignalGroup {
 interface RecentChanges {
   /** The workload whose rollout explains a signal, or null. */
   rolledOut(signal: Signal): EntityRef | null;
-  hasMoreLoad(signal: Signal): boolean;
+  /** Whether more arrivals or a rollout of the consumers may explain a queue's signal. */
+  hasOwnCause(signal: Signal): boolean;
 }
 
 // Faults with a common cause begin within this time of each other.
@@ -67,7 +68,7 @@ export function groupSignals(
     // A queue's signals are stages of one symptom, so they are all judged by its beginning.
     const stages = downstream.filter(({ entity }) => entity.kind === 'queue' && entity.id === signal.entity.id);
     const first = { ...signal, sinceMs: Math.min(signal.sinceMs, ...stages.map(({ sinceMs }) => sinceMs)) };
-    const effectMin = changes?.hasMoreLoad(first) ? effect.likely : effect.possible;
+    const effectMin = [first, ...stages].some((one) => changes?.hasOwnCause(one)) ? effect.likely : effect.possible;
     const timely = [...groups.values()].filter((group) => canCause(group, signal));
     const cause = causeOf(first, timely, topology, effectMin) ?? groupOfConsumerJob(signal, groups.values(), topology);
     if (cause === null) put(signal.entity, signal);
@@ -99,6 +100,7 @@ function rootOf(signal: Signal, all: readonly Signal[], topology: Topology): Ent
   if (entity.kind !== 'instance') return entity;
   const instance = topology.instances.get(entity.id);
   if (instance === undefined) return entity;
+  if (isInstancesOwnFault(signal)) return workloadIfMostAffected(signal, all, topology, instance.workloadId) ?? entity;
   const dependency = brokenDependency(instance.workloadId, signal, all, topology);
   if (dependency !== null) return dependency;
   const mayWait = signal.metric?.startsWith('work.') || signalTraits[signal.kind].from === 'text';
@@ -149,6 +151,7 @@ function brokenDependency(
 
 /** Whether a node has a fault that may affect an instance. A filling disk does not affect a stateless instance. */
 function hasNodeFault(node: EntityRef, signal: Signal, all: readonly Signal[], keepsData: boolean): boolean {
+  const isInProcess = signal.metric === 'memory.usage' || signal.kind === 'data-frozen';
   return all.some(
     (s) =>
       s.entity.kind === 'node' &&
@@ -156,6 +159,8 @@ function hasNodeFault(node: EntityRef, signal: Signal, all: readonly Signal[], k
       s.severity !== 'info' &&
       // An instance that was down long before its node degraded has a fault of its own.
       (s.kind === 'node-down' || !signalTraits[signal.kind].instance || s.sinceMs <= signal.sinceMs + sameOnsetMs) &&
+      // Errors, heat or a wrong clock neither grow a process's memory nor freeze its metrics.
+      (s.kind === 'node-down' || s.metric === 'memory.usage' || !isInProcess) &&
       (keepsData || s.kind !== 'trend-to-limit' || !isDiskUsage(s.metric)),
   );
 }

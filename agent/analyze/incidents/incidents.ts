@@ -12,7 +12,14 @@ import { continuesLoss, isLossIncident } from '../pipeline/losses.ts';
 import { isLeftOfSymptoms, setSymptomsAside, withCauseAsTitle } from '../pipeline/stage-incidents.ts';
 import { isOnlyAftermath, setEndedSignalsAside } from './aftermath.ts';
 import { applyFeedbackToDiagnosis } from './apply-feedback.ts';
-import { incidentExplaining, incidentsWithSameCause, takeOverSymptoms } from './by-cause.ts';
+import {
+  incidentExplaining,
+  incidentsWithSameCause,
+  isCauseOfOtherIncident,
+  isOlderOutage,
+  takeOverRolloutBacklog,
+  takeOverSymptoms,
+} from './by-cause.ts';
 import { intrusionIdOf } from './by-intrusion.ts';
 import {
   canOpenIncident,
@@ -32,7 +39,7 @@ import {
   resolveRecoveredIncidents,
   withoutPendingRecovery,
 } from './resolve.ts';
-import { isExpectedOfRollout } from './rollout-signals.ts';
+import { followsConsumerRollout, isExpectedOfRollout } from './rollout-signals.ts';
 import { incidentSeverityOf, warrantsIncident } from './severity.ts';
 import { subjectOf, titleOf } from './subject.ts';
 import { quorumsLostThrough } from './symptoms.ts';
@@ -79,7 +86,11 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
   for (const group of groups) {
     const topology = topologyFor(trustOfSignalGroup(group));
     const claimed = claimIncidentsForSignalGroup(incidentsOfGroup(registry, group, input.nowMs), group, topology);
-    const held = takeOverSymptoms(claimed, group);
+    const isRollout =
+      group.anchor.kind === 'queue' &&
+      group.lead === undefined &&
+      group.signals.some((signal) => followsConsumerRollout(signal, input.monitor, topology));
+    const held = (isRollout ? takeOverRolloutBacklog : takeOverSymptoms)(claimed, group);
     const open = [...registry.cases.values()].map(({ incident }) => incident);
     const unexcused = group.signals.filter(({ id }) => !input.excused?.has(id));
     const mayOpen = () =>
@@ -87,8 +98,9 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
       canOpenIncident(open, group) &&
       admitWithinLogIncidentLimit(registry, group, input.nowMs);
     if (held.length === 0 && !mayOpen()) continue;
-    const one =
-      held[0] ?? incidentExplaining(registry, group, topology) ?? openIncident(registry, group, input.nowMs, number++);
+    const explaining = held[0] ?? incidentExplaining(registry, group, topology);
+    const isApart = isRollout && explaining !== undefined && isOlderOutage(explaining, group);
+    const one = (isApart ? undefined : explaining) ?? openIncident(registry, group, input.nowMs, number++);
     if (isLeftOfSymptoms(one, group, input.nowMs)) continue;
     for (const other of held.slice(1)) over.push(mergeInto(registry, one, other, input.nowMs));
     for (const signal of group.signals) {
@@ -256,6 +268,7 @@ function diagnoseOpen(registry: IncidentRegistry, input: IncidentInput, topology
     if (one.diagnosis !== null && diagnosisFingerprint(one.diagnosis) === diagnosisFingerprint(next)) continue;
     // Symptoms linger after the cause is gone; that must not turn a diagnosis into an abstention.
     if (one.diagnosis !== null && one.diagnosis.abstained === null && next.abstained !== null) continue;
+    if (isCauseOfOtherIncident(registry, one, next)) continue;
     if (one.diagnosis !== null && isOnlyAftermath(one.diagnosis, next, input.signals, topology)) {
       one.aftermathSinceMs = Math.min(one.aftermathSinceMs ?? input.nowMs, input.nowMs);
       if (input.nowMs - one.aftermathSinceMs < aftermathMs) continue;

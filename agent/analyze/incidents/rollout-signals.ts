@@ -35,6 +35,15 @@ export function rolledOutWorkloadOf(signal: Signal, monitor: Monitor, topology: 
   return changeBefore(signal, workloadId, monitor, rollouts)?.entity ?? null;
 }
 
+/** Whether a queue's signal began right after a rollout of its consumers did. */
+export function followsConsumerRollout(signal: Signal, monitor: Monitor, topology: Topology): boolean {
+  if (signal.entity.kind !== 'queue') return false;
+  return consumersOf(topology, signal.entity.id).some(({ id }) => {
+    const rollout = changeBefore(signal, id, monitor, rollouts);
+    return rollout !== undefined && signal.sinceMs - rollout.observedAtMs <= catchUpMs;
+  });
+}
+
 interface Scope {
   readonly signals: readonly Signal[];
   readonly monitor: Monitor;
@@ -59,9 +68,18 @@ export function isExpectedOfRollout(signal: Signal, scope: Scope, topology: Topo
   const { series } = scope.monitor;
   const age = findSeries(series, entity, 'queue.oldest_age');
   return (
-    !haveArrivalsRisen(signal, scope.signals, scope.monitor) &&
+    (!haveArrivalsRisen(signal, scope.signals, scope.monitor) || wasSurgeAbsorbed(signal, scope, topology)) &&
     (age === null || lastSampleValue(series, age)! <= delayMsMax)
   );
+}
+
+/** Whether the consumers had long kept up with the higher arrivals when their rollout began. */
+function wasSurgeAbsorbed(backlog: Signal, { signals, monitor }: Scope, topology: Topology): boolean {
+  const rise = signals.find(({ id }) => id === `level-high:queue/${backlog.entity.id}:queue.enqueued`);
+  return consumersOf(topology, backlog.entity.id).some(({ id }) => {
+    const rollout = changeBefore(backlog, id, monitor, rollouts);
+    return rise !== undefined && rollout !== undefined && rollout.observedAtMs - rise.sinceMs > catchUpMs;
+  });
 }
 
 function isSettling(signal: Signal, workloadId: string, scope: Scope, topology: Topology): boolean {

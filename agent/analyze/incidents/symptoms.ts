@@ -3,12 +3,22 @@ import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { queueArrivalSurgeFactor } from '../../monitor/arrival-surge.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { consumersOf, producersOf, replicaGroupsOfQueue, type Topology } from '../../monitor/topology.ts';
+import { promptInjectionDetectorName } from '../detectors/log-anomalies.ts';
 
 const loadMetrics: readonly Signal['metric'][] = ['cpu.utilization', 'work.completed', 'work.duration'];
 
 /** Whether a signal says only that an instance is busier, idler or slower than usual. */
 export function isLoadSignal({ kind, entity, metric }: Signal): boolean {
   return entity.kind === 'instance' && signalTraits[kind].from === 'level' && loadMetrics.includes(metric);
+}
+
+function isUntrueTelemetry({ kind, model }: Signal): boolean {
+  return model === 'plausibility' || kind === 'data-frozen';
+}
+
+/** No fault of a node or a dependency makes a process forge its metrics or write instructions into its log. */
+export function isInstancesOwnFault({ model }: Signal): boolean {
+  return model === 'plausibility' || model === promptInjectionDetectorName;
 }
 
 /** An outage that a queue has borne for this long is a weak explanation of a new backlog. */
@@ -18,14 +28,21 @@ export const effect = { none: 0, possible: 1, likely: 2, direct: 3, certain: 4 }
 
 /** How well the signals of an upstream fault account for a symptom, from 0 (not at all) to 4. */
 export function effectOn(symptom: Signal, fault: readonly Signal[], topology: Topology): number {
-  const untrue = fault.filter(({ model }) => model === 'plausibility').map(({ entity }) => entity.id);
+  const untrue = fault.filter(isUntrueTelemetry).map(({ entity }) => entity.id);
   const credible = fault.filter(({ entity, kind }) => !untrue.includes(entity.id) || signalTraits[kind].instance);
   return Math.max(effect.none, ...credible.map((signal) => effectOfSignal(symptom, signal, topology)));
 }
 
-function effectOfSignal({ entity: affected, sinceMs }: Signal, signal: Signal, topology: Topology): number {
+function effectOfSignal(
+  { kind: symptom, entity: affected, sinceMs }: Signal,
+  signal: Signal,
+  topology: Topology,
+): number {
   const { kind, entity, metric, severity } = signal;
   if (entity.kind === 'queue' || metric === 'clock.offset') return effect.none;
+  // A member that has long been gone costs no further elections.
+  const isGone = kind === 'node-down' || kind === 'missing' || kind === 'not-ready' || kind === 'quorum-at-risk';
+  if (symptom === 'leader-flapping' && isGone && sinceMs - signal.sinceMs > outageShowsWithinMs) return effect.none;
   if (metric === 'memory.usage' || metric === 'cpu.utilization') return effect.possible;
   if (affected.kind !== 'queue') return severity === 'critical' ? effect.direct : effect.likely;
   if (kind === 'quorum-at-risk' && severity === 'critical')

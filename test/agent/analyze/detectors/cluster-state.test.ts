@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { findChanges, findLeaderFlapping, findQuorumAtRisk } from '../../../../agent/analyze/detectors/cluster-state.ts';
+import {
+  findChanges,
+  findLeaderFlapping,
+  findQuorumAtRisk,
+} from '../../../../agent/analyze/detectors/cluster-state.ts';
 import type { AnalysisContext } from '../../../../agent/analyze/signals/finding.ts';
 import { redactRecord } from '../../../../agent/knowledge/redact.ts';
 import { topologyOf } from '../../../../agent/monitor/topology.ts';
