@@ -43,7 +43,14 @@ export function neededConsumerReplicas(facts: PlaybookConditionFacts, workloadId
   const wanted = desired + stepInstances * Math.max(0, Math.ceil((needed - ready) / stepInstances));
   // A consumer without a partition would be idle.
   const partitions = queues.reduce((sum, queue) => sum + (queue.partitions ?? Number.POSITIVE_INFINITY), 0);
-  return Math.min(wanted, Math.max(desired, partitions), scaleOutCeiling(facts, workloadId));
+  const relieving =
+    wanted > desired && ready === desired && queues.length === 1 ? nextPartitionStep(partitions, ready) : 0;
+  return Math.min(Math.max(wanted, relieving), Math.max(desired, partitions), scaleOutCeiling(facts, workloadId));
+}
+
+/** The fewest consumers at which the busiest has one partition less. Any count below that leaves its backlog growing. */
+function nextPartitionStep(partitions: number, consumers: number): number {
+  return Number.isFinite(partitions) ? Math.ceil(partitions / Math.max(1, Math.ceil(partitions / consumers) - 1)) : 0;
 }
 
 /** Time for a restarted or moved replica to come back and report its normal processing rate. */

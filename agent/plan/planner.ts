@@ -37,7 +37,7 @@ import {
 import { areOptInActionsGranted } from './reverts.ts';
 import { draftsAllowedAfterLastPlan, isAwaitingPlanEffect, isIncidentPlanUnderWay } from './settling.ts';
 import { canPlanPage } from './should-page.ts';
-import { correctsScaleOut, smallerSizesOf } from './smaller-sizes.ts';
+import { correctsScaleOut, hasLoadJustJumped, smallerSizesOf } from './smaller-sizes.ts';
 import { discardUnreliableRehearsal, hasStaleRehearsal } from './stale-rehearsal.ts';
 import { isStopgapInsufficient } from './stopgap.ts';
 import { viableDrafts } from './viable-drafts.ts';
@@ -225,7 +225,10 @@ function adopt(
   const refused = unapprovedPlans(agent, planning, nowMs);
   const whole = candidatesOf(agent, all, refused, canPage).slice(0, rehearses ? undefined : 1);
   const smaller = rehearses ? whole.flatMap((plan) => smallerSizesOf(agent, plan)) : [];
-  const plans = [...whole, ...smaller.filter((plan) => !correctsScaleOut(agent, plan, nowMs))];
+  const plans = [
+    ...whole,
+    ...smaller.filter((plan) => !correctsScaleOut(agent, plan, nowMs) && !hasLoadJustJumped(agent, plan, nowMs)),
+  ];
   if (plans.length === 0) {
     if (!canPage && isPending(current) && isPageOnlyPlan(current.plan))
       dropCurrent(agent, log, planning, nowMs, statement('people-know'));

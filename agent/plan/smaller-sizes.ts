@@ -2,6 +2,8 @@ import { isSameEntity } from '../../model/entity.ts';
 import type { Plan, PlanStep } from '../../model/plan.ts';
 import { minuteMs } from '../../model/time.ts';
 import { actionHistory } from '../knowledge/action-history.ts';
+import { findSeries } from '../monitor/series-store.ts';
+import { readSeriesWindow } from '../monitor/series-window.ts';
 import { finalizePlan } from './bind-playbook.ts';
 import { replicasAddedBy } from './plan-cost.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
@@ -42,4 +44,19 @@ export function correctsScaleOut({ knowledge }: AgentStateForPlanner, { steps }:
       nowMs - atMs < correctionWithinMs &&
       steps.some(({ action }) => isSameEntity(action.target, target)),
   );
+}
+
+const jumpRatio = 1.3;
+
+/** Whether arrivals jumped within the last scrape interval. Its rate then mixes both levels, and the twin sees too little load. */
+export function hasLoadJustJumped(
+  { monitor: { series } }: AgentStateForPlanner,
+  { cause }: Plan,
+  nowMs: number,
+): boolean {
+  const id = findSeries(series, cause.entity, 'queue.enqueued');
+  if (id === null) return false;
+  const { atMs, values } = readSeriesWindow(series, id, nowMs - 4 * minuteMs);
+  const rate = (end: number) => (values.at(end)! - values.at(end - 1)!) / (atMs.at(end)! - atMs.at(end - 1)!);
+  return values.length >= 3 && rate(-2) > 0 && rate(-1) > jumpRatio * rate(-2);
 }

@@ -311,3 +311,9 @@ test('a replica that was added for an overheating node gets time to take over wh
   const run = runFaults(faults, { only, replicas: 1, messagesPerS: 180, scrapeInterval: '30s' });
   expect([run.scaledTo, run.lostMs]).toEqual([[2], 0]);
 });
+
+test('a surge that began within the last scrape interval is not met with the smallest size', () => {
+  const parsed = parseScenario(generateScenario(20099).yaml.replace(/^duration: .*/m, 'duration: 10m'), 'test');
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
+  expect(simulateScenario(parsed.scenario, 1, files).world.truth.sloMsLost).toBe(0);
+});

@@ -21,13 +21,14 @@ interface TwoMinutes {
   readonly growth?: number;
   /** Number of queues that share the load equally. */
   readonly queues?: number;
+  readonly partitions?: number;
 }
 
 /**
  * The consumers needed after four workers have read the queues for two minutes, at these per-second rates and this
  * backlog.
  */
-function needed({ arrive, done, depth, stopped = [], growth = 0, queues = 1 }: TwoMinutes): number {
+function needed({ arrive, done, depth, stopped = [], growth = 0, queues = 1, partitions }: TwoMinutes): number {
   const monitor = createMonitor({ clusterId: 'c' });
   const ids = ['worker-1', 'worker-2', 'worker-3', 'worker-4'];
   const worker = {
@@ -44,7 +45,12 @@ function needed({ arrive, done, depth, stopped = [], growth = 0, queues = 1 }: T
       testInstance(id, 'worker', 'node-1', stopped.includes(id) ? { state: 'stopped', ready: false } : {}),
     ),
     workloads: [worker],
-    queues: refs.map(({ id }) => ({ id, kind: 'stream' as const, consumerPaused: false })),
+    queues: refs.map(({ id }) => ({
+      id,
+      kind: 'stream' as const,
+      consumerPaused: false,
+      ...(partitions && { partitions }),
+    })),
     edges: refs.map((to) => ({ kind: 'consumes-from', from: { kind: 'workload', id: 'worker' }, to }) as const),
   };
   ingestObservations(monitor, startMs, [{ kind: 'inventory', source: 't', observedAtMs: startMs, part }]);
@@ -84,6 +90,14 @@ describe('the number of consumers needed', () => {
 
   test('is the same if the load is split over several queues', () => {
     expect(needed({ arrive: 600, done: 400, depth: 3_000, queues: 3 })).toBe(8);
+  });
+
+  test.each([
+    [8, 8],
+    [12, 6],
+    [4, 4],
+  ])('with %i partitions is %i, so that the busiest consumer loses one if it can', (partitions, count) => {
+    expect(needed({ arrive: 400, done: 400, depth: 3_000, partitions })).toBe(count);
   });
 
   test('is higher for a large backlog', () => {
