@@ -140,11 +140,23 @@ function readBack(state: SimClusterState, call: ActionCall, intendedAtMs: number
   if (spec.name === 'instance.restart' && isHalfRestarted(state.instances.get(spec.target.id), call.startedAtMs))
     return partialActionResponse('read back: it was stopped and not started again');
   if (spec.name === 'workload.rollback') return readBackRollback(state, spec.target.id, spec.params.toVersion);
+  if (spec.name === 'node.drain' && !(spec.name in (state.engine?.shape.actions ?? {})))
+    return readBackDrain(state, spec.target.id);
   const happened = effectIsThere(state, call, intendedAtMs);
   if (happened === null) return unknownActionResponse('the effect cannot be read');
   return happened
     ? okActionResponse('read back: it took effect')
     : refusedActionResponse('read back: it did not take effect');
+}
+
+/** As on Kubernetes, the control plane knows the cordon and what is left, even if the node does not answer. */
+function readBackDrain(state: SimClusterState, id: string): EngineActionResponse {
+  const node = state.nodes.get(id);
+  if (!node?.cordoned) return refusedActionResponse(`read back: ${id} is not cordoned`);
+  const left = [...node.instances].filter(({ vacant, isStranded }) => !vacant && !isStranded).length;
+  return left === 0
+    ? okActionResponse('read back: no instance is left')
+    : partialActionResponse(`read back: ${left} instances are not evicted yet`);
 }
 
 function effectIsThere(state: SimClusterState, call: ActionCall, intendedAtMs: number): boolean | null {

@@ -317,3 +317,10 @@ test('a surge that began within the last scrape interval is not met with the sma
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
   expect(simulateScenario(parsed.scenario, 1, files).world.truth.sloMsLost).toBe(0);
 });
+
+test('the drain of a partitioned node is read back as partial, and puts no hold on the node', () => {
+  const faults = [{ at: '4m', kind: 'partition', target: 'node-1' }];
+  const run = runFaults(faults, { only: 'mitigate-reschedule', duration: '8m' });
+  expect(run.actions).toContain('node.drain node-1');
+  expect(run.records.filter((one) => one.type === 'control' && one.event === 'held')).toEqual([]);
+});
