@@ -1,3 +1,4 @@
+import { settingsOf } from '../../model/actions.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { CauseKind } from '../../model/incident.ts';
 import type { Outcome } from '../../model/outcome.ts';
@@ -61,6 +62,7 @@ function relapsedTargets({ outcome, plan: earlier }: Pick<FinishedDecision, 'out
   if (rollsBackAnotherVersion(earlier, plan) || extendsAnotherLimit(earlier, plan)) return [];
   const sinceMs = plan.atMs - outcome.atMs;
   if (sinceMs <= 0 || sinceMs > (external.has(plan.cause.kind) ? stableMs : relapseMs)) return [];
+  if (continuesScaleOut(earlier, outcome, plan)) return [];
   const targets = earlier.steps.map(({ action }) => action.target.id);
   const exits = new Map(Object.entries(plan.exits ?? {}));
   const recurred = (id: string) => exits.has(id) && showsFailedStart(exits.get(id)!, outcome.atMs);
@@ -82,6 +84,21 @@ function rollsBackAnotherVersion(earlier: Plan, later: Plan): boolean {
     step?.undo?.name === 'workload.rollback' ? step.undo.params.toVersion : null,
   );
   return first !== null && second !== null && first !== second;
+}
+
+/** A scale-out that was measured to help has not failed because the same incident needs a larger one. */
+function continuesScaleOut(earlier: Plan, { why }: Outcome, later: Plan): boolean {
+  const [first, second] = [earlier, later].map(({ steps }) => steps[0]?.action);
+  if (!first || !second || earlier.incidentId !== later.incidentId) return false;
+  const [from, to] = [first, second].map(settingsOf).map((sets) => sets.replicas ?? sets.parallelism);
+  const isLarger = from !== undefined && to !== undefined && to > from;
+  return isLarger && entityKey(first.target) === entityKey(second.target) && reportsGain(why);
+}
+
+/** The reading is nested among those of the plan's other conditions. */
+function reportsGain(part: unknown): boolean {
+  if (typeof part !== 'object' || part === null) return false;
+  return ('code' in part && part.code === 'scale-out-helped') || Object.values(part).some(reportsGain);
 }
 
 /** A group needs one extension for each topic that it reads, and for each of that topic's limits. */
