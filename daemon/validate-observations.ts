@@ -189,6 +189,7 @@ const lists: Readonly<Record<string, Test>> = {
     affectedIds: listOf(isId),
     rolledIds: listOf(isId),
   }),
+  patchTargets: has({ entity: isEntity, workloadIds: listOf(isId), affectedIds: listOf(isId) }),
   containments: has({ kind: isId, entity: isEntity, name: isId, isInForce: isBoolean }),
   containmentHosts: has({
     nodeId: isId,

@@ -17,7 +17,7 @@ import type { NodeGroup } from './node-group.ts';
 import type { HostPackages } from './patch.ts';
 import type { Stage } from './pipeline/stage.ts';
 import type { RestartRisk } from './restart-risk.ts';
-import type { RevertibleChange } from './revertible-change.ts';
+import type { ResourceScope, RevertibleChange } from './revertible-change.ts';
 import type { Containment, ContainmentHost } from './security/containment.ts';
 import type { Serverless } from './serverless.ts';
 import type { InstanceStateFacts, NodeStateFacts, WorkloadStateFacts } from './state-after.ts';
@@ -329,6 +329,7 @@ export interface InventoryPart {
   readonly warnings?: readonly EarlyWarning[];
   readonly pullRequests?: readonly PullRequest[];
   readonly revertibleChanges?: readonly RevertibleChange[];
+  readonly patchTargets?: readonly ResourceScope[];
   readonly hostPackages?: readonly HostPackages[];
   readonly nodeGroups?: readonly NodeGroup[];
   readonly containments?: readonly Containment[];
@@ -345,6 +346,7 @@ export const concatenatedInventoryListKeys = [
   'warnings',
   'pullRequests',
   'revertibleChanges',
+  'patchTargets',
   'hostPackages',
   'nodeGroups',
   'containments',

@@ -46,6 +46,18 @@ interface WithChanges {
   readonly revertibleChanges?: readonly RevertibleChange[];
 }
 
+/** An object that is no workload, with its team and the workloads that a change of it concerns. */
+export type ResourceScope = Pick<RevertibleChange, 'entity' | 'domainId' | 'workloadIds' | 'affectedIds'>;
+
+/** Empty for an object that no action can target. */
+export function resourceScopesOf(
+  inventory: WithChanges & { readonly patchTargets?: readonly ResourceScope[] },
+  target: EntityRef,
+): ResourceScope[] {
+  const previewed = inventory.patchTargets?.filter(({ entity }) => entity.id === target.id) ?? [];
+  return [...revertibleChangesOf(inventory, target), ...previewed];
+}
+
 /** The changes of one object, newest first. */
 export function revertibleChangesOf(
   { revertibleChanges = [] }: WithChanges,

@@ -3,7 +3,7 @@ import type { EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Footprint } from '../../model/plan.ts';
-import { revertibleChangesOf } from '../../model/revertible-change.ts';
+import { resourceScopesOf } from '../../model/revertible-change.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { entityRevisionOf } from '../monitor/generation.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
@@ -74,7 +74,7 @@ function instancesBehind(target: EntityRef, inventory: Inventory): string[] {
     case 'node-group':
       return [];
     case 'resource':
-      return revertibleChangesOf(inventory, target)
+      return resourceScopesOf(inventory, target)
         .flatMap(({ affectedIds }) => affectedIds)
         .flatMap((id) => ids(index.instancesOfWorkload.get(id)));
     default:

@@ -3,7 +3,7 @@ import type { EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Instance, Inventory } from '../../model/inventory.ts';
 import { isGenericMitigation, type Plan } from '../../model/plan.ts';
-import { revertibleChangesOf } from '../../model/revertible-change.ts';
+import { resourceScopesOf } from '../../model/revertible-change.ts';
 import { workloadHoldsData } from '../../model/stored-data.ts';
 import type { TrackRecord } from '../knowledge/track-record.ts';
 import { type InventoryIndex, indexInventory, isInInventory } from '../monitor/inventory-index.ts';
@@ -199,7 +199,7 @@ function readByKind(target: EntityRef, facts: EntityHealth): Partial<TargetFacts
     case 'node-group':
       return {};
     case 'resource': {
-      const workloadId = revertibleChangesOf(facts.inventory, target)[0]?.workloadIds[0];
+      const workloadId = resourceScopesOf(facts.inventory, target)[0]?.workloadIds[0];
       return workloadId === undefined ? {} : readWorkload(workloadId, index);
     }
     default:

@@ -1,7 +1,7 @@
 import type { TeamDomain } from '../../model/domain.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import { revertibleChangesOf } from '../../model/revertible-change.ts';
+import { resourceScopesOf } from '../../model/revertible-change.ts';
 import type { Slo } from '../../model/slo.ts';
 import { indexInventory } from './inventory-index.ts';
 
@@ -11,7 +11,7 @@ export function owningTeamOf({ kind, id }: EntityRef, inventory: Inventory | nul
   const { instances, workloads, jobs } = indexInventory(inventory);
   const workloadId = kind === 'instance' ? instances.get(id)?.workloadId : kind === 'workload' ? id : undefined;
   const listed = kind === 'job' ? jobs.get(id) : workloads.get(workloadId ?? '');
-  const { domainId } = (kind === 'resource' ? revertibleChangesOf(inventory, { kind, id })[0] : listed) ?? {};
+  const { domainId } = (kind === 'resource' ? resourceScopesOf(inventory, { kind, id })[0] : listed) ?? {};
   return inventory.domains.find((domain) => domain.id === domainId) ?? null;
 }
 

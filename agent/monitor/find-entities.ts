@@ -37,7 +37,7 @@ export function formatEntityCandidates(found: readonly EntityRef[]): string {
 
 /** Every entity that an action can target, and that an operator can therefore hold. */
 export function allEntities(inventory: Inventory): EntityRef[] {
-  const changed = (inventory.revertibleChanges ?? [])
+  const changed = [...(inventory.revertibleChanges ?? []), ...(inventory.patchTargets ?? [])]
     .map(({ entity }) => entity)
     .filter(({ kind }) => kind === 'resource');
   const byKind: Record<EntityKind, readonly { readonly id: string }[]> = {

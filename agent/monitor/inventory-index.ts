@@ -11,7 +11,7 @@ import type {
 } from '../../model/inventory.ts';
 import type { Job } from '../../model/job.ts';
 import { memoizeWeak } from '../../model/memoize.ts';
-import { revertibleChangesOf } from '../../model/revertible-change.ts';
+import { resourceScopesOf } from '../../model/revertible-change.ts';
 
 /** The inventory by id. */
 export interface InventoryIndex {
@@ -76,7 +76,7 @@ export function isInInventory(entity: EntityRef, inventory: Inventory): boolean 
     case 'node-group':
       return inventory.nodeGroups?.some(({ id }) => id === entity.id) ?? false;
     case 'resource':
-      return revertibleChangesOf(inventory, entity).length > 0;
+      return resourceScopesOf(inventory, entity).length > 0;
     default:
       entity.kind satisfies never;
       return false;

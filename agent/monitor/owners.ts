@@ -1,7 +1,7 @@
 import type { ActionSpec } from '../../model/actions.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { EntityIdentity, InventoryPart } from '../../model/inventory.ts';
-import { revertibleChangesOf } from '../../model/revertible-change.ts';
+import { resourceScopesOf } from '../../model/revertible-change.ts';
 import type { IntegrationCapabilities } from '../integration.ts';
 import type { SourceInventorySnapshot } from './merge-inventory.ts';
 
@@ -72,7 +72,7 @@ export function snapshotListsEntity(part: InventoryPart, entity: EntityRef): boo
     case 'node-group':
       return has(part.nodeGroups);
     case 'resource':
-      if (revertibleChangesOf(part, entity).length > 0) return true;
+      if (resourceScopesOf(part, entity).length > 0) return true;
       return part.conditions?.some((one) => one.entity.kind === 'resource' && one.entity.id === entity.id) ?? false;
   }
 }

@@ -3,7 +3,7 @@ import type { EntityKind, EntityRef } from '../../model/entity.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import type { Observation } from '../../model/observation.ts';
 import type { PatchPreview, PreparedPatch } from '../../model/resource-patch.ts';
-import type { RevertibleChange } from '../../model/revertible-change.ts';
+import type { ResourceScope, RevertibleChange } from '../../model/revertible-change.ts';
 import type { TopologyEdge } from '../../model/topology-edge.ts';
 import type { ActionCall } from '../ports.ts';
 
@@ -58,6 +58,12 @@ export function mapPatchPreviewIds(preview: PatchPreview, rename: EntityIdMapper
 function renamePatch(patch: PreparedPatch, rename: EntityIdMapper): PreparedPatch {
   const workload = (id: string) => rename('workload', id);
   return { ...patch, workloadIds: patch.workloadIds.map(workload), rolledIds: patch.rolledIds.map(workload) };
+}
+
+function renameScope({ entity, workloadIds, affectedIds, domainId }: ResourceScope, rename: EntityIdMapper) {
+  const workloads = (ids: readonly string[]) => ids.map((id) => rename('workload', id));
+  const renamed = mapEntityRefId(entity, rename);
+  return { entity: renamed, domainId, workloadIds: workloads(workloadIds), affectedIds: workloads(affectedIds) };
 }
 
 function renameChange(change: RevertibleChange, rename: EntityIdMapper): RevertibleChange {
@@ -130,6 +136,7 @@ export function mapInventoryPartIds(part: InventoryPart, rename: EntityIdMapper)
     }),
     warnings: (warning) => warning,
     pullRequests: (request) => request,
+    patchTargets: (scope) => renameScope(inDomain(scope), rename),
     revertibleChanges: (change) => renameChange(inDomain(change), rename),
     containments: (one) => ({ ...one, entity: mapRef(one.entity) }),
     containmentHosts: (host) => ({ ...host, nodeId: rename('node', host.nodeId) }),

@@ -1,7 +1,7 @@
 import { consumerWorkloadsOf } from '../../model/actions/impact.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Instance, Inventory, Workload } from '../../model/inventory.ts';
-import { revertibleChangesOf } from '../../model/revertible-change.ts';
+import { resourceScopesOf } from '../../model/revertible-change.ts';
 import { workloadHoldsData } from '../../model/stored-data.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 
@@ -57,7 +57,7 @@ export function subjectsOfEntity(entity: EntityRef, inventory: Inventory): Selec
     case 'resource':
       return ofAll(
         'workload',
-        revertibleChangesOf(inventory, entity).flatMap(({ workloadIds }) => workloadIds),
+        resourceScopesOf(inventory, entity).flatMap(({ workloadIds }) => workloadIds),
       );
     case 'cluster':
     case 'site':

@@ -52,16 +52,18 @@ const purposes = {
   see: 'rights to see',
   act: 'rights to act',
   revert: phrase('permissions to revert changes'),
+  patch: phrase('permissions to patch objects'),
   warm: phrase('permissions to warm up serverless workloads'),
   isolate: phrase('permissions to isolate pods'),
 };
 
 /**
- * Separate the optional permissions from the standard ones. Reverting changes, isolating pods and warming up workloads
+ * Separate the optional permissions from the standard ones. Reverts, patches, isolating pods and warming up workloads
  * are opt-in.
  */
 const {
   'change.revert': toRevert,
+  'resource.patch': toPatch,
   'instance.isolate': toIsolate,
   'instance.unisolate': _,
   'workload.keep-warm': toWarm,
@@ -127,6 +129,7 @@ async function permissionFindings(
     finding('revert', toRevert),
     ...(overServerless.length > 0 ? [finding('warm', overServerless)] : []),
     finding('isolate', toIsolate),
+    finding('patch', toPatch),
   ]);
 }
 

@@ -3,17 +3,20 @@ import type { Clock, FreshFactsRequest, Timer } from '../../agent/ports.ts';
 import type { Condition } from '../../model/condition.ts';
 import type { InventoryPart, PullRequest } from '../../model/inventory.ts';
 import type { Observation } from '../../model/observation.ts';
+import type { ResourceScope } from '../../model/revertible-change.ts';
 import { containmentConditions } from '../../model/security/containment.ts';
 import type { EarlyWarning } from '../../model/warning.ts';
 import { backfilledRolloutEvent, kubeChangeToClusterEvents } from './change-events.ts';
 import { KubeClusterCache } from './cluster-cache.ts';
 import { isDiagnosisOnlyCollection } from './collections.ts';
 import { KubeDiagnostician, type KubeDiagnosticianOptions } from './diagnosis/diagnostician.ts';
+import type { DiagnosisGraph } from './diagnosis/graph.ts';
 import type { KubeChangeHistory } from './history/change-history.ts';
 import type { KubeRevertCandidates } from './history/revert-offers.ts';
 import { toKubernetesInventory } from './inventory.ts';
 import { listIsolatedPods } from './isolation.ts';
 import { type KubernetesObject, type Pod, statusConditionOf } from './objects.ts';
+import type { KubePatchTargets } from './patch/patch-targets.ts';
 import {
   assignPodsToReplicaSlots,
   type PodWithReplicaSlot,
@@ -29,6 +32,7 @@ export interface KubeClusterWatchOptions
     Pick<KubeDiagnosticianOptions, 'statusCauses' | 'logCauses'> {
   readonly history: KubeChangeHistory;
   readonly reverts: KubeRevertCandidates;
+  readonly patchTargets?: KubePatchTargets;
   /** True if only the kubeconfig context's namespace is watched, because the agent may not read the others. */
   readonly isNarrowed: boolean;
   readonly clock: Clock;
@@ -111,6 +115,22 @@ export class KubeClusterWatch {
 
   podInSlot(slot: string): Pod | null {
     return this.#members.find(({ id }) => id === slot)?.pod ?? null;
+  }
+
+  /** @throws if the cached objects are incomplete or stale */
+  graph(): DiagnosisGraph {
+    const error = this.#lastInventory ? this.#cluster.syncError(this.#options.clock.nowMs()) : 'it is not listed yet';
+    if (error !== null) throw new Error(`the cluster is not known: ${error}`);
+    return this.#diagnostician.graph();
+  }
+
+  /** Makes an object known to the guard at once. */
+  addPatchTarget(scope: ResourceScope): void {
+    const { patchTargets, clock, emit } = this.#options;
+    patchTargets?.note(scope);
+    const observedAtMs = clock.nowMs();
+    if (!isDeepStrictEqual(patchTargets?.all(), this.#lastInventory?.part.patchTargets))
+      emit([{ kind: 'inventory', source, observedAtMs, part: this.#buildInventory(observedAtMs) }]);
   }
 
   /**
@@ -224,7 +244,7 @@ export class KubeClusterWatch {
     }
   }
 
-  #diagnosed(): Pick<InventoryPart, 'conditions' | 'revertibleChanges' | 'containments'> {
+  #diagnosed(): Pick<InventoryPart, 'conditions' | 'revertibleChanges' | 'patchTargets' | 'containments'> {
     const { reverts, history } = this.#options;
     const containments = listIsolatedPods(this.#cluster, this.#members);
     return {
@@ -234,6 +254,7 @@ export class KubeClusterWatch {
         after: stateAfterRevert(this.#cluster, history, history.find(change.id)!, change.affectedIds),
         ...(change.isOffered && { rehearsal: this.#diagnostician.goingBack.ofRevert(history, change.id) }),
       })),
+      patchTargets: this.#options.patchTargets?.all() ?? [],
       containments,
     };
   }

@@ -5,6 +5,7 @@ import { configHttpUrlSchema } from '../../config/units.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { containmentConditionTypes } from '../../model/security/containment.ts';
 import { kubeConditionTypes } from './diagnosis/condition-types.ts';
+import { KubePatchTargets } from './patch/patch-targets.ts';
 import { kubernetesActions } from './permissions.ts';
 import { kubernetesStorePart } from './store-parts.ts';
 
@@ -120,6 +121,7 @@ export const kubernetesIntegration: Integration<typeof settings> = {
     const collector = kubernetesCollector({
       open,
       reverts,
+      patchTargets: new KubePatchTargets(kubernetesStorePart(store, 'patchTargets'), clock),
       statusCauses,
       logCauses,
       pullRequests,
@@ -136,7 +138,13 @@ export const kubernetesIntegration: Integration<typeof settings> = {
         changes: () => history.all(),
       },
       collector,
-      actuator: kubernetesActuator({ open, pullRequests, reverts, podInSlot: collector.podInSlot }),
+      actuator: kubernetesActuator({
+        open,
+        pullRequests,
+        reverts,
+        podInSlot: collector.podInSlot,
+        watch: collector.watch,
+      }),
     };
   },
 };

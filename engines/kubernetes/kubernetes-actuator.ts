@@ -1,22 +1,27 @@
 import type { ActionCall, Actuator, EngineActionResponse } from '../../agent/ports.ts';
 import { refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
 import type { ActionSpec } from '../../model/actions.ts';
+import type { PatchPreview, PatchRequest } from '../../model/resource-patch.ts';
 import { actionDeduplicator } from '../shared/action-deduplicator.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
 import { type KubeActionCall, kubeErrorToActionResponse } from './action-call.ts';
 import { applyKubeObjectEdit, readBackKubeObjectEdit } from './apply-edit.ts';
+import type { KubeClusterWatch } from './cluster-watch.ts';
 import * as edits from './edits.ts';
 import { drainNode, readBackDrain, readBackPodReplacement, replacePod } from './evict.ts';
 import { type KubeRevertOptions, readBackRevert, revertKubeChange } from './history/revert.ts';
 import { capturePodEvidence, isolatePod, readBackIsolation, unisolatePod } from './isolation.ts';
 import { readBackJobRestart, restartKubeJob } from './jobs.ts';
 import type { Pod } from './objects.ts';
+import { applyKubePatch, readBackKubePatch } from './patch/apply-patch.ts';
+import { patchRefusalOfError, previewKubePatch } from './patch/preview.ts';
 import { type KubernetesAction, kubernetesActions } from './permissions.ts';
 
 export interface KubernetesActuatorOptions extends KubeRevertOptions {
   readonly open: () => Promise<KubernetesApi>;
   /** Looks up the current pod for an instance id, which stays the same when a pod is replaced. */
   readonly podInSlot: (slot: string) => Pod | null;
+  readonly watch?: () => KubeClusterWatch | null;
 }
 
 type SupportedSpec = Extract<ActionSpec, { name: KubernetesAction }>;
@@ -66,7 +71,26 @@ export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator
     actions: new Set(kubernetesActions),
     apply: (call, done) => void once.run(call.actionId, () => apply(call)).then(done),
     readBack: (call, intendedAtMs, done) => void readBack(call, intendedAtMs).then(done),
+    previewPatch: (request, done) => void preview(request, options).catch(patchRefusalOfError).then(done),
   };
+}
+
+const previewTimeoutMs = 15_000;
+
+function knownCluster({ watch, reverts }: KubernetesActuatorOptions) {
+  const graph = watch?.()?.graph();
+  if (graph === undefined) throw new Error('the cluster has not been reached yet');
+  return { graph, history: reverts.history };
+}
+
+async function preview(request: PatchRequest, options: KubernetesActuatorOptions): Promise<PatchPreview> {
+  const access = { api: await options.open(), signal: AbortSignal.timeout(previewTimeoutMs) };
+  const found = await previewKubePatch({ ...access, ...knownCluster(options) }, request);
+  if (found.ok && found.target.kind === 'resource') {
+    const { object, workloadIds, rolledIds: affectedIds } = found.patch;
+    options.watch?.()?.addPatchTarget({ entity: found.target, domainId: object.namespace!, workloadIds, affectedIds });
+  }
+  return found;
 }
 
 const isSupported = (spec: ActionSpec): spec is SupportedSpec => kubernetesActions.some((name) => name === spec.name);
@@ -77,6 +101,7 @@ async function perform(
 ): Promise<EngineActionResponse> {
   const [{ spec }, { podInSlot, pullRequests }] = [call, options];
   if (spec.name === 'change.revert') return revertKubeChange({ ...call, spec }, options);
+  if (spec.name === 'resource.patch') return applyKubePatch({ ...call, spec, ...knownCluster(options) }, pullRequests);
   if (spec.name === 'instance.restart') return replacePod({ ...call, spec }, podInSlot(spec.target.id));
   if (spec.name === 'job.restart') return restartKubeJob(call);
   if (spec.name === 'evidence.save-pod') return capturePodEvidence(call, podInSlot(spec.target.id));
@@ -93,6 +118,8 @@ async function inspectEffect(
 ): Promise<EngineActionResponse> {
   const [{ spec }, { podInSlot, pullRequests }] = [call, options];
   if (spec.name === 'change.revert') return readBackRevert({ ...call, spec }, options);
+  if (spec.name === 'resource.patch')
+    return readBackKubePatch({ ...call, spec, ...knownCluster(options) }, pullRequests);
   if (spec.name === 'instance.restart') return readBackPodReplacement(call, intendedAtMs);
   if (spec.name === 'job.restart') return readBackJobRestart(call);
   if (spec.name === 'evidence.save-pod') return capturePodEvidence(call, podInSlot(spec.target.id));
@@ -106,7 +133,10 @@ async function inspectEffect(
 
 function editOf(
   call: KubeActionCall<
-    Exclude<SupportedSpec, { name: `${'instance' | 'evidence'}.${string}` | 'job.restart' | 'change.revert' }>
+    Exclude<
+      SupportedSpec,
+      { name: `${'instance' | 'evidence' | 'resource'}.${string}` | 'job.restart' | 'change.revert' }
+    >
   >,
 ): Promise<edits.KubeObjectEdit> {
   const { spec } = call;

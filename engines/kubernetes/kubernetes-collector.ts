@@ -7,7 +7,7 @@ import type { Pod } from './objects.ts';
 import type { PullRequestTracker } from './pull-requests.ts';
 
 export interface KubernetesCollectorOptions
-  extends Pick<KubeClusterWatchOptions, 'namespaces' | 'kubelets' | 'clock' | 'timer' | 'reverts'>,
+  extends Pick<KubeClusterWatchOptions, 'namespaces' | 'kubelets' | 'clock' | 'timer' | 'reverts' | 'patchTargets'>,
     Partial<Pick<KubeClusterWatchOptions, 'statusCauses' | 'logCauses'>> {
   /** Reads the kubeconfig; throws if it is unusable. */
   readonly open: () => Promise<KubernetesApi>;
@@ -24,6 +24,8 @@ export interface KubernetesCollector extends Collector {
    * The pod that had this instance id at the last poll, or null. An instance id stays the same when a pod is replaced.
    */
   podInSlot(slot: string): Pod | null;
+  /** Null until the cluster has been reached. */
+  watch(): KubeClusterWatch | null;
 }
 
 /** Watches one Kubernetes cluster through its API server: inventory, changes and resource usage. */
@@ -39,6 +41,7 @@ export function kubernetesCollector({
   return {
     name: 'kubernetes',
     podInSlot: (slot) => watch?.podInSlot(slot) ?? null,
+    watch: () => watch,
     start(emit, report) {
       const own: RepeatingTask[] = [];
       rounds = own;

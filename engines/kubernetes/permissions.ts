@@ -129,6 +129,11 @@ export const kubePermissionsByAction = {
   'change.revert': [...revertibleKinds.values()].map(({ apiVersion, plural }) =>
     patch(apiGroupOfVersion(apiVersion), plural, 'restore the fields that one recorded change altered'),
   ),
+  'resource.patch': [...revertibleKinds.values()]
+    .filter(({ plural }) => plural !== 'networkpolicies')
+    .map(({ apiVersion, plural }) =>
+      patch(apiGroupOfVersion(apiVersion), plural, 'set the fields of an approved diff'),
+    ),
   'evidence.save-pod': [],
   'instance.isolate': toIsolate,
   'instance.unisolate': toIsolate,

@@ -1,9 +1,9 @@
 import type { IntegrationStateStore } from '../../agent/ports.ts';
 
-type Part = 'pullRequests' | 'changes';
+type Part = 'pullRequests' | 'changes' | 'patchTargets';
 
 /**
- * A store for one section (`pullRequests` or `changes`) of the Kubernetes integration's persisted state. Also reads the
+ * A store for one section of the Kubernetes integration's persisted state. Also reads the
  * legacy format, a plain list of pull requests.
  */
 export function kubernetesStorePart(store: IntegrationStateStore, part: Part): IntegrationStateStore {

@@ -1,13 +1,11 @@
 import type { Clock } from '../../../agent/ports.ts';
 import type { Condition, ObjectRef, StatusCause } from '../../../model/condition.ts';
-import type { GraphRehearsal } from '../../../model/graph-rehearsal.ts';
 import type { LogCause } from '../../../model/user-cause.ts';
 import type { EarlyWarning } from '../../../model/warning.ts';
 import type { KubernetesApi } from '../../shared/kube-api.ts';
 import type { SyncedKubeObjects } from '../cluster-cache.ts';
 import type { KubeChangeHistory } from '../history/change-history.ts';
 import { GoingBackRehearsals } from '../rehearsal/going-back.ts';
-import { rehearseKubeObject } from '../rehearsal/rehearse.ts';
 import { CustomResourceReader } from './custom-resources.ts';
 import { diagnoseKubernetes, kubeDiagnosisWarnings } from './diagnose.ts';
 import { DiagnosisGraph } from './graph.ts';
@@ -48,7 +46,7 @@ export class KubeDiagnostician {
 
   /** @returns the number of container logs that still need reading */
   async readLogs({ reads, atOnce }: LogReadBudget, signal: AbortSignal): Promise<number> {
-    const due = dueLogRequests(this.#graph());
+    const due = dueLogRequests(this.graph());
     const failing = due.filter(({ isFailing }) => isFailing);
     const ready = due.filter(({ isFailing }) => !isFailing);
     // Reserve up to half of the log reads for ready containers, so that many failing containers cannot use up the
@@ -63,17 +61,12 @@ export class KubeDiagnostician {
   }
 
   conditions(): Condition[] {
-    const graph = this.#graph();
+    const graph = this.graph();
     this.warnings = kubeDiagnosisWarnings(graph);
     return diagnoseKubernetes(graph);
   }
 
-  /** @param whole the object as the API server would store it */
-  rehearse(ref: ObjectRef, whole: object): GraphRehearsal {
-    return rehearseKubeObject(this.#snapshot(), ref, whole);
-  }
-
-  #graph(): DiagnosisGraph {
+  graph(): DiagnosisGraph {
     return new DiagnosisGraph(this.#snapshot());
   }
 

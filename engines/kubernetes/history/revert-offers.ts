@@ -1,5 +1,5 @@
 import type { Clock } from '../../../agent/ports.ts';
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition, ObjectRef } from '../../../model/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { RevertibleChange } from '../../../model/revertible-change.ts';
 import { interactiveToolPattern } from '../field-authors.ts';
@@ -58,7 +58,7 @@ export class KubeRevertCandidates {
     const { conditionKeys, scope } = this.#offered.get(recorded) ?? attempt!.blame;
     return {
       id: change.id,
-      entity: changedEntityOf(recorded),
+      entity: entityOfKubeObject(change.object),
       domainId: change.object.namespace ?? '',
       atMs: change.atMs,
       mayBeManual: change.by === null || interactiveToolPattern.test(change.by),
@@ -70,8 +70,7 @@ export class KubeRevertCandidates {
   }
 }
 
-export function changedEntityOf({ change }: RecordedKubeChange): EntityRef {
-  const { kind, namespace, name } = change.object;
+export function entityOfKubeObject({ kind, namespace, name }: ObjectRef): EntityRef {
   const id = `${namespace}/${name}`;
   return kubeWorkloadKinds.includes(kind) ? { kind: 'workload', id } : { kind: 'resource', id: `${kind}/${id}` };
 }

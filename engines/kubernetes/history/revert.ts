@@ -23,7 +23,7 @@ import type { RecordedKubeChange } from './change-history.ts';
 import { userDeclaredFieldsOf } from './declared.ts';
 import { differenceContainsSecret } from './redact.ts';
 import { fieldMatchesSideOfChange, fieldsToRestore } from './restore.ts';
-import { changedEntityOf, type KubeRevertCandidates } from './revert-offers.ts';
+import { entityOfKubeObject, type KubeRevertCandidates } from './revert-offers.ts';
 import { changesPodTemplate, kubeWorkloadKinds } from './revert-scope.ts';
 import { isKubeChangeRevertible, revertibleKinds } from './revertible.ts';
 
@@ -97,7 +97,8 @@ export async function readBackRevert(
 
 function recordedFor({ spec }: RevertCall, { history }: KubeRevertCandidates): RecordedKubeChange | undefined {
   const recorded = history.find(spec.params.changeId);
-  const isIt = recorded !== undefined && entityKey(changedEntityOf(recorded)) === entityKey(spec.target);
+  const isIt =
+    recorded !== undefined && entityKey(entityOfKubeObject(recorded.change.object)) === entityKey(spec.target);
   return isIt && recorded.differences.length > 0 && revertibleKinds.has(recorded.change.object.kind)
     ? recorded
     : undefined;

@@ -48,7 +48,7 @@ export async function readKubeObjects(
   signal: AbortSignal,
 ): Promise<ObjectReading> {
   const watched = await namespacesToWatch(api, configured, signal);
-  const names = collectionsOf(query.kind?.toLowerCase());
+  const names = collectionsNamed(query.kind?.toLowerCase());
   const namespaces = query.namespace ? [query.namespace] : watched.length > 0 ? watched : [null];
   const places = names.flatMap((name) =>
     (kubeCollections[name].ofCluster ? [null] : namespaces).map((namespace) => ({ name, namespace })),
@@ -78,7 +78,7 @@ export async function readKubeObjects(
   return { found: (await Promise.all(found)).flat(), gaps: [...gaps].sort() };
 }
 
-function collectionsOf(kind: string | undefined): readonly KubeCollectionName[] {
+export function collectionsNamed(kind: string | undefined): readonly KubeCollectionName[] {
   if (!kind) return common;
   if (kind === 'workload') return withPods;
   if (kind === 'instance') return ['pods'];

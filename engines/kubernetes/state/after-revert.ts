@@ -55,8 +55,8 @@ const readerCollections: Readonly<Record<string, readonly KubeCollectionName[]>>
  */
 export function stateAfterRevert(
   cluster: SyncedKubeObjects,
-  history: KubeChangeHistory,
-  { change: { object: ref }, differences }: RecordedKubeChange,
+  history: Pick<KubeChangeHistory, 'copyOf'>,
+  { change: { object: ref }, differences }: Pick<RecordedKubeChange, 'differences'> & { change: { object: ObjectRef } },
   affectedIds: readonly string[],
 ): StateAfterRevert {
   const copy = history.copyOf(ref);

@@ -1,0 +1,105 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { EngineActionResponse } from '../../../agent/ports.ts';
+import { okActionResponse, partialActionResponse } from '../../../model/action-answer.ts';
+import { isSameEntity } from '../../../model/entity.ts';
+import type { PreparedPatch } from '../../../model/resource-patch.ts';
+import { renderStatement } from '../../../model/statement.ts';
+import { ActionRefusedError, type FetchedKubeObject, type KubeActionCallOf, sendKubeDryRun } from '../action-call.ts';
+import { applyKubeObjectEdit, readBackKubeObjectEdit } from '../apply-edit.ts';
+import { idOfObjectRef } from '../diagnosis/workloads.ts';
+import { assertRollingStrategy, buildRestartAnnotationEdit, type KubeObjectEdit } from '../edits.ts';
+import { fieldsNotAtDesiredValue, toJsonPatch } from '../fields.ts';
+import { fieldMatchesSideOfChange, fieldsToRestore, objectAtSideOfChange } from '../history/restore.ts';
+import { entityOfKubeObject } from '../history/revert-offers.ts';
+import { kubeWorkloadKinds } from '../history/revert-scope.ts';
+import type { WorkloadController } from '../objects.ts';
+import { reconcilingOwnerOf } from '../owners.ts';
+import type { PullRequestTracker } from '../pull-requests.ts';
+import { cacheIdOf } from '../state/resolve.ts';
+import { type DryRunContext, dryRunPatch, fetchPatchTarget } from './dry-run.ts';
+import { diffPatchedContent, fromPatchedField, patchRevisionOf } from './patch-diff.ts';
+
+type PatchCall = KubeActionCallOf<'resource.patch'> & DryRunContext;
+
+/** Sets the approved values, or the old ones to undo them, and restarts the readers that the approver was told of. */
+export async function applyKubePatch(call: PatchCall, pullRequests: PullRequestTracker): Promise<EngineActionResponse> {
+  const { patch, restore } = call.spec.params;
+  const edit = await editOf(call);
+  const readers = await readersToRestart(call, patch);
+  if (!isAt(edit.object, patch, restore)) {
+    if (restore === 'after') assertGradualRollout(patch, await confirmedResult(call, edit), readers);
+    else if (!isAt(edit.object, patch, 'after')) throw changed(patch);
+  }
+  const restarts = readers.map((one) => buildRestartAnnotationEdit(call, one));
+  for (const { path, object, fields } of restarts)
+    await sendKubeDryRun(call, { method: 'PATCH', path, body: toJsonPatch(object, fields) });
+  const answer = await applyKubeObjectEdit(call, edit, pullRequests);
+  if (answer.status !== 'ok' || restarts.length === 0) return answer;
+  for (const restart of restarts) {
+    const { status, detail } = await applyKubeObjectEdit(call, restart, pullRequests);
+    if (status !== 'ok') return partialActionResponse(`${answer.detail}; ${detail}`);
+  }
+  return okActionResponse(`${answer.detail}; restarted ${patch.rolledIds.join(', ')}`);
+}
+
+export async function readBackKubePatch(
+  call: PatchCall,
+  pullRequests: PullRequestTracker,
+): Promise<EngineActionResponse> {
+  const answer = await readBackKubeObjectEdit(call, await editOf(call), pullRequests);
+  if (answer.status !== 'ok') return answer;
+  const left = (await readersToRestart(call, call.spec.params.patch)).filter(
+    (one) => fieldsNotAtDesiredValue(one.object, buildRestartAnnotationEdit(call, one).fields).length > 0,
+  );
+  return left.length === 0
+    ? answer
+    : partialActionResponse(`not restarted: ${left.map(({ object }) => object.metadata.name).join(', ')}`);
+}
+
+export function readersToRestart(context: DryRunContext, patch: PreparedPatch): Promise<FetchedKubeObject[]> {
+  const workloads = patch.object.kind === 'ConfigMap' ? context.graph.workloadsIn(patch.object.namespace!) : [];
+  return Promise.all(
+    workloads
+      .filter(({ ref }) => kubeWorkloadKinds.includes(ref.kind) && patch.rolledIds.includes(cacheIdOf(ref)))
+      .map(({ ref }) => fetchPatchTarget(context, ref)),
+  );
+}
+
+/** The guard assumes that pods are replaced in turn. */
+export function assertGradualRollout(patch: PreparedPatch, after: object, readers: readonly FetchedKubeObject[]): void {
+  const rollsItself = patch.object.kind === 'Deployment' && patch.rolledIds.length > 0;
+  for (const one of rollsItself ? [after] : readers.map(({ object }) => object))
+    assertRollingStrategy(one as WorkloadController);
+}
+
+const changed = ({ object }: PreparedPatch) =>
+  new ActionRefusedError(`${idOfObjectRef(object)} has changed since the dry run of this patch; propose it again`);
+
+const isAt = (object: object, { diff }: PreparedPatch, side: 'before' | 'after'): boolean =>
+  diff.every((one) => fieldMatchesSideOfChange(object, fromPatchedField(one), side));
+
+async function editOf(call: PatchCall): Promise<KubeObjectEdit> {
+  const { patch, restore } = call.spec.params;
+  if (!isSameEntity(entityOfKubeObject(patch.object), call.spec.target))
+    throw new ActionRefusedError(`the patch is not for ${call.spec.target.id}`);
+  const found = await fetchPatchTarget(call, patch.object);
+  if (!patch.revision.startsWith(`${found.object.metadata.uid}/`)) throw changed(patch);
+  const paths = patch.diff.slice(0, 3).map(({ field }) => field);
+  return {
+    ...found,
+    fields: fieldsToRestore(found.object, patch.diff.map(fromPatchedField), restore),
+    words: `${restore === 'after' ? 'Set' : 'Restore'} ${paths.join(', ')}${patch.diff.length > 3 ? ', …' : ''}`,
+  };
+}
+
+/** Checks the bounds again, and that the server would still store exactly what was approved. */
+async function confirmedResult(call: PatchCall, found: FetchedKubeObject): Promise<object> {
+  const { patch } = call.spec.params;
+  const hasSameOwner = (reconcilingOwnerOf(found.object) === null) === (patch.owner === null);
+  if (patchRevisionOf(found.object) !== patch.revision || !hasSameOwner) throw changed(patch);
+  const approved = patch.diff.map(fromPatchedField);
+  const stored = await dryRunPatch(call, found, objectAtSideOfChange(found.object, approved, 'after'));
+  if (!('after' in stored)) throw new ActionRefusedError(renderStatement(stored.why));
+  if (!isDeepStrictEqual(diffPatchedContent(found.object, stored.after), approved)) throw changed(patch);
+  return stored.after;
+}
