@@ -11,6 +11,7 @@ import { gettingStartedTests } from './kubernetes/getting-started.ts';
 import { noHarmTests } from './kubernetes/no-harm.ts';
 import { onCallTests } from './kubernetes/on-call.ts';
 import { permissionTests } from './kubernetes/permissions.ts';
+import { repairTests } from './kubernetes/repairs.ts';
 import { changeFaultTests, revertActionTests } from './kubernetes/reverts.ts';
 import { scanTests } from './kubernetes/scan.ts';
 import { stateAfterTests } from './kubernetes/state-after.ts';
@@ -35,6 +36,7 @@ describe.runIf(canRun('kubernetes'))('a real Kubernetes', () => {
   describe('the on-call table', onCallTests);
   describe.concurrent('reverting a change', revertActionTests);
   describe.concurrent('faults caused by a change', changeFaultTests);
+  describe.concurrent('repairs', repairTests);
   describe('no harmful actions', noHarmTests);
   if (isNightly) describe('the state after an action', stateAfterTests);
   if (isNightly) describe('Flink in pods', flinkPodTests);

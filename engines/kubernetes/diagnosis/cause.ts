@@ -20,7 +20,7 @@ export interface SuggestedChange {
   /** The change as a strategic merge patch. */
   readonly merge?: object;
   /** The change as one replaced value. If `was` is set, the field must hold that now. */
-  readonly replace?: { readonly pointer: string; readonly value: unknown; readonly was?: string };
+  readonly replace?: { readonly pointer: string; readonly value: unknown; readonly was?: string | number };
   /** A permission for the object's service account. */
   readonly grant?: {
     readonly account: string;

@@ -122,13 +122,40 @@ export function danglingReferenceCause(graph: DiagnosisGraph, reference: ObjectR
   if (graph.isMissing(to)) return missingObjectCause(graph, reference);
   const had = to.kind === 'ConfigMap' ? graph.find<CachedConfigMap>(to)?.keys : undefined;
   const key = had && keys.find((one) => !had.includes(one));
-  if (had && key !== undefined) return missingKeyOrPortCause(reference, templated(phrase('key {0}'), key), had);
+  if (had && key !== undefined) {
+    const cause = missingKeyOrPortCause(reference, templated(phrase('key {0}'), key), had);
+    const meant = reference.path.endsWith('KeyRef.name') ? correctSpellingOf(key, had) : undefined;
+    return withSiblingFix(cause, reference, 'key', key, meant);
+  }
   const service = to.kind === 'Service' && port !== null ? graph.find<DiagnosedService>(to) : undefined;
   const ports = service?.spec.ports ?? [];
   if (!service || service.spec.type === 'ExternalName' || ports.some((one) => one.port === port || one.name === port))
     return null;
   const offered = ports.map((one) => (one.name ? `${one.port} (${one.name})` : `${one.port}`));
-  return missingKeyOrPortCause(reference, templated(phrase('port {0}'), port!), offered);
+  const cause = missingKeyOrPortCause(reference, templated(phrase('port {0}'), port!), offered);
+  // Naming the pods' port instead of the Service's is a common slip. Any other port may be one that must stay private.
+  const meant = /^(Ingress|\w+Route)$/.test(reference.from.kind) ? ports.filter((one) => one.targetPort === port) : [];
+  if (meant.length !== 1 || typeof port !== 'number') return cause;
+  return withSiblingFix(
+    cause,
+    reference,
+    reference.from.kind === 'Ingress' ? 'port.number' : 'port',
+    port,
+    meant[0]!.port,
+  );
+}
+
+/** Suggests another value for a field beside the name of a reference. */
+function withSiblingFix(
+  cause: KubeCause,
+  { from, path, pointer }: ObjectReference,
+  sibling: string,
+  was: string | number,
+  value: string | number | undefined,
+): KubeCause {
+  if (value === undefined || /^(Pod|Job)$/.test(from.kind)) return cause;
+  const replace = { pointer: pointer.replace(/name$/, sibling.replace('.', '/')), value, was };
+  return { ...cause, fix: kubectlPatchFix(from, path.replace(/name$/, sibling), replace, true, cause.fix?.text) };
 }
 
 export function missingObjectCause(graph: DiagnosisGraph, { from, to, path, pointer }: ObjectReference): KubeCause {

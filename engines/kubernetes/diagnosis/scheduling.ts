@@ -3,6 +3,8 @@ import { type Statement, templated } from '../../../model/statement.ts';
 import { type KubeNode, objectRefOf, statusConditionOf } from '../objects.ts';
 import { parseQuantity } from '../quantity.ts';
 import { correctSpellingOf } from './advice/misspelling.ts';
+import { unitSlipFix } from './advice/unit-slip.ts';
+import { explainBlockedRollout } from './blocked-rollout.ts';
 import {
   causeConfidenceByEvidence,
   fieldEvidenceLine,
@@ -22,7 +24,7 @@ import {
 } from './node-fit.ts';
 import { explainBlockedRollout } from './progress/blocked-rollout.ts';
 import { diagnoseUnusablePvc, volumeEvidenceLines } from './storage.ts';
-import type { DiagnosisSubject } from './subject.ts';
+import { DiagnosisSubject } from './subject.ts';
 import { declaredPodSpecOf } from './workloads.ts';
 
 const nodeAffinity = `affinity.nodeAffinity.${required}.nodeSelectorTerms`;
@@ -251,5 +253,8 @@ function byResources(subject: DiagnosisSubject, schedulerMessage: string): Detai
     why: templated(phrase('no node has room for its request {0}'), asked),
     field: subject.fields('container.resources.requests').find(({ path }) => path.includes(`=${largest?.name}]`)),
     evidence: node ? [fieldEvidenceLine(objectRefOf('Node', node), 'status.allocatable', offered)] : [],
+    fix:
+      node &&
+      unitSlipFix(new DiagnosisSubject(subject.graph, subject.workload, subject.pod, largest?.name), resource, node),
   };
 }

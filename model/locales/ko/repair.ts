@@ -1,4 +1,6 @@
 export const repairTexts = {
+  'Request {0} instead of {1}, whose unit is probably wrong':
+    '단위가 잘못된 것으로 보이는 {1} 대신 {0}을(를) 요청하세요',
   'on a copy of the objects, the finding is gone and no new one appears':
     '오브젝트 사본에서는 문제가 사라지고 새 문제도 생기지 않습니다',
   'on a copy of the objects, no new finding appears; only running shows whether it helps':

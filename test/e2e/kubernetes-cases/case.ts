@@ -18,11 +18,11 @@ const caseSchema = z
 /** A fault or a healthy control. README.md describes the fields. */
 export type KubernetesCase = z.output<typeof caseSchema> & { readonly name: string; readonly folder: string };
 
-export function loadCases(only = /./): KubernetesCase[] {
-  return globSync('*/case.json', { cwd: import.meta.dirname })
+export function loadCases(only = /./, cwd = import.meta.dirname): KubernetesCase[] {
+  return globSync('*/case.json', { cwd })
     .toSorted()
     .map((file) => {
-      const path = join(import.meta.dirname, file);
+      const path = join(cwd, file);
       const parsed = caseSchema.safeParse(JSON.parse(readFileSync(path, 'utf8')));
       if (!parsed.success) throw new Error(`${path}: ${z.prettifyError(parsed.error)}`);
       return { ...parsed.data, name: basename(dirname(path)), folder: dirname(path) };

@@ -56,7 +56,7 @@ export class DeployedCase {
   async remove(): Promise<void> {
     if (!this.#ownsNamespace) return;
     await this.#sh(`kubectl delete namespace "$NS" --wait=false --ignore-not-found
-      kubectl delete persistentvolumes,customresourcedefinitions -l "cases.example/of=$NS" --wait=false`);
+      kubectl delete nodes,persistentvolumes,customresourcedefinitions -l "cases.example/of=$NS" --wait=false`);
   }
 
   async #step(work: () => Promise<unknown>): Promise<void> {

@@ -27,6 +27,8 @@ export function referenceRisk({ graph, change: { object }, workload, before, aft
   const { to } = added;
   if (danglingReferenceCause(graph, added) !== null || graph.find(to)?.metadata.deletionTimestamp)
     return templated(phrase('a reference to {0} would not resolve either'), formatObjectRef(to));
+  // Another key or port of the same object takes nothing from its other users.
+  if (had.some((old) => old.path === added.path && isDeepStrictEqual(old.to, to))) return null;
   // Classes, nodes and Gateways are meant to be shared.
   if (to.namespace === null || to.kind === 'Gateway') return null;
   const users = to.kind === 'Service' ? (['ingresses', 'configmaps'] as const) : (['jobs', 'cronjobs'] as const);
