@@ -6,6 +6,8 @@ export interface RehearsedFinding {
   readonly key: string;
   readonly summary: Statement;
   readonly fate: 'gone' | 'needs-running' | 'remains' | 'new-finding';
+  /** New instances that still have the fault look healthy for minutes. */
+  readonly isSlowToReturn?: true;
 }
 
 /** What an integration finds when it applies a change to a copy of its objects and diagnoses them again. */

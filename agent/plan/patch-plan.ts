@@ -10,8 +10,8 @@ import { indexInventory } from '../monitor/inventory-index.ts';
 
 /** A container without a readiness probe is ready until it crashes, so recovery must last. */
 const steadyMs = 30 * secondMs;
-/** A finding that only logs show needs this long to be reported again for new instances. */
-const steadyForLogsMs = 4 * minuteMs;
+/** For faults that take time to show in new instances, such as logged errors or a growing heap. */
+const steadyForSlowMs = 4 * minuteMs;
 /** A caller in a crash loop is retried up to 5 min later, and instances are replaced one by one. */
 const waitMs = { base: 7 * minuteMs, perInstance: minuteMs, max: 30 * minuteMs, deferred: 2 * minuteMs } as const;
 
@@ -24,11 +24,12 @@ export function patchPlanParts(preview: AcceptedPatchPreview, inventory: Invento
   const { workloadIds, rolledIds } = preview.patch;
   const { isDeferred } = preview.rehearsal;
   const findingKeys = [...new Set(findings.map(({ key }) => key))].sort();
+  const rehearsal = graphRehearsalFor(preview.rehearsal, findingKeys);
   const repairs: RepairExpectation = {
     findingKeys,
     workloadIds,
     replacedVersions: Object.fromEntries(rolledIds.map((id) => [id, workloads.get(id)?.version ?? null])),
-    steadyMs: findings.some(({ suspected }) => suspected) ? steadyForLogsMs : steadyMs,
+    steadyMs: rehearsal.findings.some(({ isSlowToReturn }) => isSlowToReturn) ? steadyForSlowMs : steadyMs,
     ...(isDeferred && { isDeferred }),
   };
   const instances = Math.max(0, ...rolledIds.map((id) => workloads.get(id)?.desired ?? 0));
@@ -41,7 +42,7 @@ export function patchPlanParts(preview: AcceptedPatchPreview, inventory: Invento
     cooldownMs: 10 * minuteMs,
     backOffMs: minuteMs,
     risk: actionCatalogue[action.name].risk,
-    graphRehearsal: { ...graphRehearsalFor(preview.rehearsal, findingKeys), stepIndex: 0 },
+    graphRehearsal: { ...rehearsal, stepIndex: 0 },
   } satisfies Partial<Plan>;
 }
 

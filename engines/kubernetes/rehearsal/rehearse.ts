@@ -94,12 +94,18 @@ export function rehearseKubeChange(
       key: one.key,
       summary: one.summary,
       fate: fateOf(one, { id, changed, found, latent, changes }),
+      ...(isSlowToReturn(one) && { isSlowToReturn: true as const }),
     })),
   ];
   const isDeferred = users.length > 0 && users.every((one) => isHeldBack(changed.workloads.get(one.id)!, one));
   const own = findings.filter(({ key, fate }) => [id, ...userIds].includes(key) || /gone|new/.test(fate));
   return { verdict: graphVerdictOf(own), findings, ...(isDeferred && { isDeferred }) };
 }
+
+const isSlowToReturn = ({ type, field, suspected }: Condition): boolean =>
+  suspected ||
+  /address-wrong|rbac-denied|oom-killed|evicted|throttl/.test(type) ||
+  /livenessProbe/.test(field?.path ?? '');
 
 const isSameFault = (a: LatentFault, b: LatentFault): boolean => a.key === b.key && a.type === b.type;
 

@@ -24,11 +24,14 @@ export interface ClusterRecording {
 export const loadRecording = (name: string): ClusterRecording =>
   JSON.parse(gunzipSync(readFileSync(join(import.meta.dirname, `${name}.json.gz`))).toString());
 
-export function diagnoseRecording(
+export const diagnoseRecording = (...given: Parameters<typeof snapshotOfRecording>): Condition[] =>
+  diagnoseKubernetes(new DiagnosisGraph(snapshotOfRecording(...given)));
+
+export function snapshotOfRecording(
   { nowMs, objects: given, logs }: ClusterRecording,
   more: Partial<DiagnosisSnapshot> = {},
   logCauses: readonly LogCause[] = [],
-): Condition[] {
+): DiagnosisSnapshot {
   const byId = (name: string, all: KubernetesObject[]) =>
     new Map(all.map((one) => [kubeIdOf(one), toCachedKubeObject(name as never, one)]));
   const held = new Map(Object.entries(given).map(([name, all]) => [name, byId(name, all)]));
@@ -42,5 +45,5 @@ export function diagnoseRecording(
     logExcerptOf(one, logs[`${one.pod}/${one.container}/${one.previous}`] ?? '', nowMs, logCauses),
   );
   const byOwner = Map.groupBy(excerpts, ({ owner }) => owner);
-  return diagnoseKubernetes(new DiagnosisGraph({ ...snapshot, logsOf: (owner) => byOwner.get(owner) ?? [] }));
+  return { ...snapshot, logsOf: (owner) => byOwner.get(owner) ?? [] };
 }
