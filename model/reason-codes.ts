@@ -51,6 +51,7 @@ export const reasonCodes = {
   GUARD_EARNED: phrase('the track record is not yet good enough for automatic action'),
   GUARD_EVIDENCE: phrase('the evidence comes only from sources not trusted enough for this action'),
   GUARD_GRAPH_REHEARSAL: phrase('on a copy of the objects, the change leaves the fault or causes another'),
+  GUARD_PATCH_BOUNDS: phrase('the patch asks for more than the policy allows'),
   GUARD_REHEARSAL: phrase('the rehearsal predicts a worse result than doing nothing'),
   GUARD_PROPOSAL: phrase('every proposal needs an approval'),
   GUARD_PROPOSAL_RISK: phrase('a model or an MCP client may not propose a severe action'),

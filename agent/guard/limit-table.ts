@@ -19,6 +19,7 @@ import { checkAutomatedProposal, checkGraphRehearsal } from './limits/proposals.
 import { checkQuorum } from './limits/quorum.ts';
 import { checkChangeBudgetPerCluster, checkChangeBudgetPerTarget, checkCooldown } from './limits/rate-limits.ts';
 import { checkDeliberateShutdown, checkDependenciesUp, checkRecoveryPace } from './limits/recovery.ts';
+import { checkResourcePatch } from './limits/resource-patch.ts';
 import { checkReverts } from './limits/reverts.ts';
 import {
   checkAgentPaused,
@@ -125,6 +126,7 @@ export const limitTable: readonly Limit[] = [
   { name: 'limits.sharedCause', check: checkSharedCause, binds: newChanges, ownPolicyOnly: true },
   { name: 'futileRestart', check: checkFutileRestart, binds: ['remediation', 'proposal'], ownPolicyOnly: true },
   { name: 'revertible', check: checkReverts, binds: newChanges },
+  { name: 'limits.resourcePatch', check: checkResourcePatch, binds: newChanges },
   { name: 'stateAfter', check: checkStateAfter, binds: [...newChanges, 'undo'], ownPolicyOnly: true },
   { name: 'containment', check: checkContainment, binds: newChanges, ownPolicyOnly: true },
   { name: 'containment.keepEvidence', check: checkEvidencePreserved, binds: newChanges, ownPolicyOnly: true },

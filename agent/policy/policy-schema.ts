@@ -11,6 +11,7 @@ import { capacitySchema } from './capacity-schema.ts';
 import { containmentSchema } from './containment-schema.ts';
 import { nodeDisruptionSchema } from './node-schema.ts';
 import { patchingSchema } from './patching-schema.ts';
+import { resourcePatchSchema } from './resource-patch-schema.ts';
 import { selectorSchema } from './selector.ts';
 
 /*
@@ -197,6 +198,7 @@ const limits = z.strictObject({
     .partialRecord(z.enum([...causeKinds, ...workloadRoles]), durationMsSchema)
     .default({})
     .describe('how long a condition must last before acting, per cause or role; the longest that applies'),
+  resourcePatch: resourcePatchSchema,
   restartPaused: z
     .enum(verdictEffects)
     .default('ask')

@@ -56,6 +56,12 @@ revertChanges:
     effect: ask
     actions: [change.revert]
     why: The change may have been intended.
+# In every mode, with `patchResources: true`.
+patchResources:
+  - id: patch-resource
+    effect: ask
+    actions: [resource.patch]
+    why: A person reads the diff first.
 # In every mode, with `isolatePods: true`.
 isolatePods:
   - id: isolate-pod

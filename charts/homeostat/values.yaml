@@ -41,6 +41,9 @@ statusGroups: []
 # Lets it ask to revert the change behind a fault: adds an `ask` rule for `change.revert`, and permission to patch workloads,
 # Services, ConfigMaps, Ingresses, HTTPRoutes, NetworkPolicies and autoscalers (docs/engines/kubernetes.md).
 revertChanges: false
+# Lets it ask to correct a field: adds an `ask` rule for `resource.patch`, and permission to patch workloads, CronJobs,
+# autoscalers, Services, ConfigMaps, Ingresses and HTTPRoutes (docs/reference/rules/patches.md).
+patchResources: false
 # Lets it ask to isolate a suspect pod: adds an `ask` rule for `instance.isolate`, and permission to patch pods and to create and
 # delete NetworkPolicies (docs/reference/rules/containment.md).
 isolatePods: false

@@ -51,7 +51,8 @@ export function checkEphemeralData(context: GuardContext): GuardCheck[] {
 export function checkOlderVersions({ effects, facts: { inventory } }: GuardContext): GuardCheck[] {
   const { workloads } = indexInventory(inventory);
   return effects.flatMap((effect) => {
-    const after = changesRevertedBy(effect.action, inventory)[0]?.after;
+    const { fields } = effect.sets;
+    const after = fields?.restore === 'after' ? fields.patch : changesRevertedBy(effect.action, inventory)[0]?.after;
     const workload = effect.entity.id;
     const isRolledBack = effect.entity.kind === 'workload' && hasEffect(effect, 'reverts');
     const ofWorkload = isRolledBack ? workloads.get(workload)?.dataVolumes : undefined;

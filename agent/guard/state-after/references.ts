@@ -9,7 +9,7 @@ import type { GuardContext } from '../guard-input.ts';
 import { changesRevertedBy } from '../limits/reverts.ts';
 import { replacedInstances } from './evictions.ts';
 
-/** Whether every reference still resolves after a revert or a rollback, and for each instance that is replaced. */
+/** Whether every reference still resolves after a revert, rollback or patch, and for each replaced instance. */
 export function checkReferences(context: GuardContext): GuardCheck[] {
   const { actions, effects, facts } = context;
   const { workloads } = indexInventory(facts.inventory);
@@ -29,7 +29,12 @@ export function checkReferences(context: GuardContext): GuardCheck[] {
       ? referenceChecks(workload.afterRollback, serving.has(id))
       : unknownCheck(id, statement('version-unchecked', { workload: id, version }), serving.has(id));
   });
-  const revertedIds = affectedIds(effects, 'workload', 'reverts');
+  const patches = effects.flatMap(({ isTarget, sets: { fields } }) => (isTarget && fields) || []);
+  const ofPatches = patches.flatMap(({ patch, restore }) => (restore === 'after' ? referenceChecks(patch, true) : []));
+  const revertedIds = [
+    ...affectedIds(effects, 'workload', 'reverts'),
+    ...patches.flatMap(({ patch }) => patch.rolledIds),
+  ];
   // A ready instance has read its configuration already, but its replacement of the same version would not start.
   const ofReplacements = ready
     .filter(
@@ -38,7 +43,7 @@ export function checkReferences(context: GuardContext): GuardCheck[] {
     )
     .flatMap(({ workloadId }) => workloads.get(workloadId)?.missingReferences ?? [])
     .map((reference) => danglingCheck(reference, 'reference-dangles'));
-  return [...ofReverts, ...ofRollbacks, ...ofReplacements];
+  return [...ofReverts, ...ofRollbacks, ...ofPatches, ...ofReplacements];
 }
 
 function referenceChecks({ dangling, unchecked }: ReferencesAfter, isServing: boolean): GuardCheck[] {

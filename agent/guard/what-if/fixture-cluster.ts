@@ -123,10 +123,14 @@ function inventoryOf(fixture: PolicyFixture, action: ActionSpec): Inventory {
   };
 }
 
-/** For `change.revert`, adds an old change on the target so that there is something to revert. */
-function changesFor({ name, target, params }: ActionSpec, workloadId: string): Pick<Inventory, 'revertibleChanges'> {
-  if (name !== 'change.revert') return {};
+/** Adds the object that a patch is for, or an old change so that there is something to revert. */
+function changesFor(
+  { name, target, params }: ActionSpec,
+  workloadId: string,
+): Pick<Inventory, 'revertibleChanges' | 'patchTargets'> {
   const scope = { workloadIds: [workloadId], affectedIds: [workloadId], rolledIds: [] };
+  if (name === 'resource.patch') return { patchTargets: [{ entity: target, ...scope }] };
+  if (name !== 'change.revert') return {};
   const state = { atMs: 0, mayBeManual: false, isOffered: true, triedAtMs: null, faultLasts: true };
   return { revertibleChanges: [{ id: params.changeId, entity: target, ...scope, ...state }] };
 }

@@ -8,6 +8,7 @@
 {{- $rules = concat $rules (get $known .) -}}
 {{- end -}}
 {{- if .Values.revertChanges }}{{ $rules = concat $rules $known.revertChanges }}{{ end -}}
+{{- if .Values.patchResources }}{{ $rules = concat $rules $known.patchResources }}{{ end -}}
 {{- if .Values.isolatePods }}{{ $rules = concat $rules $known.isolatePods }}{{ end -}}
 {{- if .Values.warmUpServerless }}{{ $rules = concat $rules $known.warmUpServerless }}{{ end -}}
 {{- if .Values.reserveHeadroom }}{{ $rules = concat $rules $known.reserveHeadroom }}{{ end -}}
@@ -59,8 +60,8 @@
 {{- range $rule := (include "homeostat.policy" . | fromYaml).rules -}}
 {{- range $action, $rights := $known.actions -}}
 {{- $isOptedIn := or (ne $action "change.revert") $.Values.revertChanges -}}
-{{- /* No wildcard grants containment or a warm-up. */ -}}
-{{- if has $action (list "instance.isolate" "instance.unisolate" "evidence.save-pod" "workload.keep-warm") }}{{ $isOptedIn = has $action $rule.actions }}{{ end -}}
+{{- /* No wildcard grants containment, a warm-up or a patch. */ -}}
+{{- if has $action (list "instance.isolate" "instance.unisolate" "evidence.save-pod" "workload.keep-warm" "resource.patch") }}{{ $isOptedIn = has $action $rule.actions }}{{ end -}}
 {{- if and $isOptedIn (ne $.Values.mode "observe") (ne $rule.effect "deny") (or (has $action $rule.actions) (has "*" $rule.actions)) -}}
 {{- $toAct = concat $toAct $rights -}}
 {{- if and $rolls (has $action (list "instance.restart" "node.drain")) }}{{ $toAct = concat $toAct $known.strimzi }}{{ end -}}

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../agent/ports.ts';
-import type { Condition, ObjectRef, StatusCause } from '../../../model/condition.ts';
+import type { Condition, StatusCause } from '../../../model/condition.ts';
 import type { LogCause } from '../../../model/user-cause.ts';
 import type { EarlyWarning } from '../../../model/warning.ts';
 import type { KubernetesApi } from '../../shared/kube-api.ts';
