@@ -122,12 +122,12 @@ function cleanChange({ id, object, atMs, by, fields, revertible }: ObjectChange)
 
 /**
  * Sanitizes a suggested fix. Its command is dropped if it would have to be truncated or redacted, because the altered
- * command would do something else when pasted.
+ * command would do something else when pasted. The patch has the same values, and is dropped with it.
  */
-function cleanFix({ text, command = [] }: ConditionFix): ConditionFix {
+function cleanFix({ text, command = [], patch }: ConditionFix): ConditionFix {
   const isExact = (arg: string) => escapeForDisplay(withoutSecrets(arg)) === arg;
   const isShown = command.length > 0 && command.join(' ').length <= commandCharsMax && command.every(isExact);
-  return { text: cleanStatement(text), ...(isShown && { command }) };
+  return { text: cleanStatement(text), ...(isShown && { command }), ...(isShown && patch && { patch }) };
 }
 
 function cleanStatement(original: Statement): Statement {

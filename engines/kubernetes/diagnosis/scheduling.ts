@@ -4,7 +4,6 @@ import { type KubeNode, objectRefOf, statusConditionOf } from '../objects.ts';
 import { parseQuantity } from '../quantity.ts';
 import { correctSpellingOf } from './advice/misspelling.ts';
 import { unitSlipFix } from './advice/unit-slip.ts';
-import { explainBlockedRollout } from './blocked-rollout.ts';
 import {
   causeConfidenceByEvidence,
   fieldEvidenceLine,

@@ -18,8 +18,8 @@ import {
   TestNamespace,
 } from './cluster.ts';
 
-/** The permissions of `change.revert` and of isolation are opt-in. */
-const grantedByMode = kubernetesActions.filter((name) => !/^change\.|isolate$|warm$|^evidence\./.test(name));
+/** The permissions of reverts, patches and isolation are opt-in. */
+const grantedByMode = kubernetesActions.filter((name) => !/^change\.|^resource\.|isolate$|warm$|^evidence\./.test(name));
 const onNodes = ['node.cordon', 'node.drain', 'node.uncordon'] as const;
 const cases: readonly [mode: string, inOneNamespace: boolean, refused: readonly KubernetesAction[]][] = [
   ['observe', false, kubernetesActions],
