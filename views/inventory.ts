@@ -1,5 +1,6 @@
-import type { Instance, Inventory } from '../model/inventory.ts';
+import type { Instance, Inventory, Workload } from '../model/inventory.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
+import type { RevertibleChange } from '../model/revertible-change.ts';
 
 interface InstanceView extends Omit<Instance, 'placement' | 'isRescheduled'> {
   /** Exit code of the last entry in `exits` while the instance is down; otherwise null. */
@@ -8,13 +9,15 @@ interface InstanceView extends Omit<Instance, 'placement' | 'isRescheduled'> {
   readonly killedForMemory: boolean;
 }
 
-export interface ApiInventoryView extends Rendered<Omit<Inventory, 'conditions'>> {
+export interface ApiInventoryView extends Rendered<Omit<Inventory, 'conditions' | 'workloads' | 'revertibleChanges'>> {
+  readonly workloads: readonly Rendered<Omit<Workload, 'rollbackRehearsal'>>[];
+  readonly revertibleChanges?: readonly Omit<RevertibleChange, 'rehearsal'>[];
   readonly instances: readonly Rendered<InstanceView>[];
 }
 
 /**
  * The inventory as the API returns it. Each instance gets `exitCode` and `killedForMemory` for older clients. Problems
- * that engines report are left out, since they are shown with their incidents.
+ * that engines report are left out, also within rehearsals, since they are shown with their incidents.
  */
 export function inventoryView({ conditions: _, ...inventory }: Inventory): ApiInventoryView {
   const instances = inventory.instances.map(
@@ -24,5 +27,7 @@ export function inventoryView({ conditions: _, ...inventory }: Inventory): ApiIn
       return { ...instance, exitCode: exit?.code ?? null, killedForMemory: exit?.reason === 'out-of-memory' };
     },
   );
-  return renderForDisplay({ ...inventory, instances });
+  const workloads = inventory.workloads.map(({ rollbackRehearsal: _rehearsal, ...workload }) => workload);
+  const revertibleChanges = inventory.revertibleChanges?.map(({ rehearsal: _rehearsal, ...change }) => change);
+  return renderForDisplay({ ...inventory, instances, workloads, ...(revertibleChanges && { revertibleChanges }) });
 }

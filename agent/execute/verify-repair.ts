@@ -60,10 +60,16 @@ function lastingFinding(
   return finding && templated(phrase('still reported: {0}'), finding.summary);
 }
 
-function unavailableWorkload({ workloadIds }: RepairExpectation, inventory: Inventory): Statement | undefined {
+function unavailableWorkload(
+  { workloadIds, findingKeys, replacedVersions }: RepairExpectation,
+  inventory: Inventory,
+): Statement | undefined {
   const { instancesOfWorkload, workloads } = indexInventory(inventory);
   for (const id of workloadIds) {
     const { desired = 0, rollout } = workloads.get(id) ?? {};
+    // A finding also ends when its workload is deleted or scaled to zero, which shows nothing about the patch.
+    if (desired === 0 && findingKeys.length > 0 && Object.hasOwn(replacedVersions, id))
+      return templated(phrase('{0} runs no instance that could show the repair'), id);
     const ready = instancesOfWorkload.get(id)?.filter((one) => isInstanceReady(one) || one.unreadyByDesign).length ?? 0;
     if (ready < readyShareMin * desired)
       return templated(phrase('{0} has {1} of {2} instances ready'), id, ready, desired);

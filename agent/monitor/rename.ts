@@ -60,10 +60,10 @@ function renamePatch(patch: PreparedPatch, rename: EntityIdMapper): PreparedPatc
   return { ...patch, workloadIds: patch.workloadIds.map(workload), rolledIds: patch.rolledIds.map(workload) };
 }
 
-function renameScope({ entity, workloadIds, affectedIds, domainId }: ResourceScope, rename: EntityIdMapper) {
+function renameScope({ entity, workloadIds, affectedIds, ...rest }: ResourceScope, rename: EntityIdMapper) {
   const workloads = (ids: readonly string[]) => ids.map((id) => rename('workload', id));
   const renamed = mapEntityRefId(entity, rename);
-  return { entity: renamed, domainId, workloadIds: workloads(workloadIds), affectedIds: workloads(affectedIds) };
+  return { ...rest, entity: renamed, workloadIds: workloads(workloadIds), affectedIds: workloads(affectedIds) };
 }
 
 function renameChange(change: RevertibleChange, rename: EntityIdMapper): RevertibleChange {

@@ -1,3 +1,4 @@
+import type { ActionName } from '../../model/actions.ts';
 import { type EntityKey, entityKey } from '../../model/entity.ts';
 import { isGenericMitigation, isPageOnlyPlan, type Plan, type PlanStep } from '../../model/plan.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
@@ -58,6 +59,8 @@ export function orderPlansByReadiness(
   return [...(byWait.get(waits.change) ?? []).slice(0, deniedMax), ...ready, ...(byWait.get(waits.time) ?? [])];
 }
 
+const leaveTheField: readonly ActionName[] = ['person.page', 'workload.pause-rollout', 'workload.restart'];
+
 /**
  * A finding's patch always waits for an approver, so it must not displace a rollback or another repair that runs by
  * itself. A restart or a paused rollout leaves the wrong field in place, and stays behind it.
@@ -66,7 +69,7 @@ function unattendedBeforePatch(agent: AgentStateForGuard, plans: readonly Plan[]
   if (plans.every(({ verification }) => verification.repairs === undefined)) return plans;
   const unattended = plans.filter(
     (plan) =>
-      plan.steps.some(({ action }) => action.target.kind !== 'instance' && !/page|pause/.test(action.name)) &&
+      plan.steps.some(({ action }) => action.target.kind !== 'instance' && !leaveTheField.includes(action.name)) &&
       waitFor(failedChecksOfPlan(agent, plan, nowMs)) === waits.nothing,
   );
   return [...new Set([...unattended, ...plans])];

@@ -198,7 +198,7 @@ const sum = <Part>(parts: readonly Part[], of: (part: Part) => number | null | u
   parts.reduce((total, part) => total + (of(part) ?? Number.NaN), 0);
 
 function toUse(metrics: Metrics): Use {
-  const parts = metrics.containers ?? [metrics];
+  const parts: readonly Pick<Metrics, 'usage'>[] = metrics.containers ?? [metrics];
   return {
     id: kubeIdOf(metrics),
     atMs: Date.parse(metrics.timestamp),

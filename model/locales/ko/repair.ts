@@ -1,4 +1,33 @@
 export const repairTexts = {
+  'Kubernetes objects': 'Kubernetes 오브젝트',
+  'Spec and status': '스펙과 상태',
+  '{0} runs no instance that could show the repair': '{0}에 복구를 확인할 인스턴스가 없습니다',
+  'the patch asks for {0}; the ceiling is {1}': '패치가 {0}을(를) 요청하지만 상한은 {1}입니다',
+  'the patch tolerates the taint {0}, which the policy does not list': '패치가 정책에 없는 테인트 {0}을(를) 허용합니다',
+  'old values are restored only to undo a patch': '이전 값은 패치를 되돌릴 때만 복원합니다',
+  'No integration can patch {0}': '{0}을(를) 패치할 수 있는 연동이 없습니다',
+  'Several clusters may have {0}. Propose the patch for an incident in one of them':
+    '여러 클러스터에 {0}이(가) 있을 수 있습니다. 그중 한 클러스터의 인시던트에 패치를 제안하세요',
+  'permissions to patch objects': '오브젝트 패치 권한',
+  '{0} generates this object, and would revert a patch. Change that resource instead':
+    '{0}이(가) 이 오브젝트를 생성하므로 패치가 되돌려집니다. 그 리소스를 변경하세요',
+  '{0} does not exist, or its namespace is not watched. Check its kind, namespace and name':
+    '{0}이(가) 없거나 그 네임스페이스를 감시하지 않습니다. 종류, 네임스페이스, 이름을 확인하세요',
+  '{0} already has these values': '{0}에 이미 이 값이 설정되어 있습니다',
+  'The diff is too long for an approver to read: at most {0} fields of {1} characters. Change less at once':
+    '승인자가 읽기에 diff가 너무 깁니다. 필드는 최대 {0}개, 각 {1}자까지입니다. 나누어 변경하세요',
+  'The API server forbids the patch: {0}. Run homeostat doctor to check the permissions':
+    'API 서버가 패치를 금지했습니다: {0}. homeostat doctor로 권한을 확인하세요',
+  'The patch cannot be applied: {0}': '패치를 적용할 수 없습니다: {0}',
+  'The dry run failed: {0}. Try again': '드라이 런에 실패했습니다: {0}. 다시 시도하세요',
+  '{0} is not a field path. Write it like spec.template.spec.containers[name=web].resources.limits.cpu':
+    '{0}은(는) 필드 경로가 아닙니다. spec.template.spec.containers[name=web].resources.limits.cpu처럼 쓰세요',
+  '{0} does not say which container is meant. Begin it with containers[name=NAME].':
+    '{0}만으로는 어느 컨테이너인지 알 수 없습니다. containers[name=NAME].으로 시작하세요',
+  '{0} goes through a list item or map that the object does not have. Read the object, and correct it':
+    '{0}의 경로에 오브젝트에 없는 목록 항목이나 맵이 있습니다. 오브젝트를 확인하고 고치세요',
+  ' back to the old values': ' 이전 값으로',
+  'the patch asks for more than the policy allows': '패치가 정책의 허용 범위를 넘습니다',
   'Request {0} instead of {1}, whose unit is probably wrong':
     '단위가 잘못된 것으로 보이는 {1} 대신 {0}을(를) 요청하세요',
   'on a copy of the objects, the finding is gone and no new one appears':

@@ -105,6 +105,8 @@ export const investigatorTexts = {
     playbooks: phrase('Playbooks'),
     runbooks: phrase('Runbook'),
     engine: phrase('Engine details'),
+    objects: phrase('Kubernetes objects'),
+    object: phrase('Spec and status'),
     model: phrase('The model adds'),
     sure: phrase('Confidence'),
     next: phrase('What you can do'),

@@ -28,7 +28,7 @@ test.each([
   ['the rollout goes on', clusterWith({ worker: { rollout: 'rolling' } }), 'unmet'],
   ['the rollout is stuck', clusterWith({ worker: { rollout: 'stuck' } }), 'unmet'],
   ['a standby is unready', clusterWith({ 'worker-1': { ready: false, unreadyByDesign: true } }), 'settling'],
-  ['the workload wants no instance', testCluster({ workloads: [], instances: [] }), 'settling'],
+  ['the workload is gone', testCluster({ workloads: [], instances: [] }), 'unmet'],
   ['a patched instance restarted three times', crashing(3), 'unmet'],
   ['a patched instance restarted four times', crashing(4), 'broken'],
   ['it is ready after that', clusterWith({ 'worker-1': { restarts: 4 } }), 'settling'],
