@@ -133,14 +133,8 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   const leadership = new Leadership({ ...options, notifiers, fleet, inference }, agentOptions, watched, api, watch);
   opened.defer(() => leadership.end());
   opened.defer(logUnhandledRejections(logger));
-  opened.defer(
-    recordIncidentChartsAndNarratives(
-      api,
-      api.investigator,
-      time,
-      options.shadows ? null : (config.llm?.language ?? null),
-    ),
-  );
+  const narrativeLanguage = options.shadows ? null : (config.llm?.language ?? null);
+  opened.defer(recordIncidentChartsAndNarratives(api, api.investigator, time, narrativeLanguage));
   opened.defer(() => api.investigator.close());
   // Load the fleet-wide policy limits before becoming active, or a plan taken over from the previous leader would be
   // aborted. An agent at a remote (edge) site uses its cached copy instead.

@@ -1,4 +1,5 @@
 import { phrase } from './messages/language.ts';
+import type { RevertibleChange } from './revertible-change.ts';
 import { type Statement, templated } from './statement.ts';
 
 export interface RehearsedFinding {
@@ -16,6 +17,16 @@ export interface GraphRehearsal {
   readonly findings: readonly RehearsedFinding[];
   /** The change reaches no instance by itself: it waits for the next run, or for a rollout that is held back. */
   readonly isDeferred?: true;
+}
+
+export interface RehearsedChange extends RevertibleChange {
+  /** Set while the change is offered. */
+  readonly rehearsal?: GraphRehearsal;
+}
+
+export interface RehearsedRollback {
+  /** Set for a workload that has a finding or a recent release. */
+  readonly rollbackRehearsal?: GraphRehearsal;
 }
 
 export const unknownGraphRehearsal: GraphRehearsal = { verdict: 'unknown', findings: [] };

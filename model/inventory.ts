@@ -3,6 +3,7 @@ import type { Condition } from './condition.ts';
 import type { TeamDomain } from './domain.ts';
 import type { EngineCondition } from './engine-condition.ts';
 import type { ActionId, ClusterId, EntityRef } from './entity.ts';
+import type { RehearsedChange, RehearsedRollback } from './graph-rehearsal.ts';
 import type {
   FutileRollbackReason,
   PartitionCounts,
@@ -17,7 +18,7 @@ import type { NodeGroup } from './node-group.ts';
 import type { HostPackages } from './patch.ts';
 import type { Stage } from './pipeline/stage.ts';
 import type { RestartRisk } from './restart-risk.ts';
-import type { ResourceScope, RevertibleChange } from './revertible-change.ts';
+import type { ResourceScope } from './revertible-change.ts';
 import type { Containment, ContainmentHost } from './security/containment.ts';
 import type { Serverless } from './serverless.ts';
 import type { InstanceStateFacts, NodeStateFacts, WorkloadStateFacts } from './state-after.ts';
@@ -82,7 +83,7 @@ export interface Volume {
 }
 
 /** A set of instances that do the same work and are interchangeable, as far as their role allows. */
-export interface Workload extends WorkloadStateFacts {
+export interface Workload extends WorkloadStateFacts, RehearsedRollback {
   readonly id: string;
   readonly role: WorkloadRole;
   /**
@@ -328,7 +329,7 @@ export interface InventoryPart {
   readonly domains?: readonly TeamDomain[];
   readonly warnings?: readonly EarlyWarning[];
   readonly pullRequests?: readonly PullRequest[];
-  readonly revertibleChanges?: readonly RevertibleChange[];
+  readonly revertibleChanges?: readonly RehearsedChange[];
   readonly patchTargets?: readonly ResourceScope[];
   readonly hostPackages?: readonly HostPackages[];
   readonly nodeGroups?: readonly NodeGroup[];

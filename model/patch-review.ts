@@ -2,7 +2,8 @@ import { formatEngineObjectRef } from './condition.ts';
 import { describeGraphRehearsal } from './graph-rehearsal.ts';
 import { phrase } from './messages/language.ts';
 import type { Plan } from './plan.ts';
-import type { PatchedField, PatchRequest, PreparedPatch } from './resource-patch.ts';
+import type { PatchedField, PreparedPatch } from './prepared-patch.ts';
+import type { PatchRequest } from './resource-patch.ts';
 import { type Statement, templated } from './statement.ts';
 
 /** What an approver must know about a patch. */

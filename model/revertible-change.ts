@@ -1,5 +1,4 @@
 import type { EntityRef } from './entity.ts';
-import type { GraphRehearsal } from './graph-rehearsal.ts';
 import type { StateAfterRevert } from './state-after.ts';
 
 /** The workloads that a revert affects. */
@@ -38,8 +37,6 @@ export interface RevertibleChange extends RevertScope {
   readonly faultLasts: boolean;
   /** The state with the change reverted: predicted before the revert, and observed after it. */
   readonly after?: StateAfterRevert;
-  /** Set while the change is offered. */
-  readonly rehearsal?: GraphRehearsal;
 }
 
 interface WithChanges {

@@ -1,4 +1,3 @@
-import type { GraphRehearsal } from './graph-rehearsal.ts';
 import type { NodeScheduling, Placement } from './placement.ts';
 
 /* The facts from which the guard predicts the state after an action (docs/adr/0069). */
@@ -44,8 +43,6 @@ export interface WorkloadStateFacts {
   readonly missingReferences?: readonly NamedReference[];
   /** For a rollback to `previousVersion`. Absent if the engine has no references. */
   readonly afterRollback?: ReferencesAfter;
-  /** Of that rollback. Set for a workload that has a finding or a recent release. */
-  readonly rollbackRehearsal?: GraphRehearsal;
 }
 
 export interface InstanceStateFacts {

@@ -11,7 +11,7 @@ interface InstanceView extends Omit<Instance, 'placement' | 'isRescheduled'> {
 
 export interface ApiInventoryView extends Rendered<Omit<Inventory, 'conditions' | 'workloads' | 'revertibleChanges'>> {
   readonly workloads: readonly Rendered<Omit<Workload, 'rollbackRehearsal'>>[];
-  readonly revertibleChanges?: readonly Omit<RevertibleChange, 'rehearsal'>[];
+  readonly revertibleChanges?: readonly RevertibleChange[];
   readonly instances: readonly Rendered<InstanceView>[];
 }
 

@@ -4,9 +4,13 @@ import { redactText } from '../../agent/knowledge/redact.ts';
 import { owningTeamOf } from '../../agent/monitor/domains.ts';
 import { isInInventory } from '../../agent/monitor/inventory-index.ts';
 import { llmLanguageNames } from '../../agent/plan/llm-ranking/prompt.ts';
+import {
+  investigatedDraftSchema,
+  parseInvestigatedDraft,
+} from '../../agent/plan/proposals/investigated-draft-schema.ts';
 import type { PromptOptions } from '../../llm/turns.ts';
 import { entityKey, type IncidentId } from '../../model/entity.ts';
-import { type DraftBrief, investigatedDraftSchema, parseInvestigatedDraft } from '../../model/investigated-draft.ts';
+import type { DraftBrief } from '../../model/investigated-draft.ts';
 import type { InvestigationToolCall, LlmUsage, ToolFact } from '../../model/investigation.ts';
 import { inLanguage } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';

@@ -1,5 +1,5 @@
 import type { PackageChange } from '../patch.ts';
-import type { PreparedPatch } from '../resource-patch.ts';
+import type { PreparedPatch } from '../prepared-patch.ts';
 
 /** What an action can do to an entity. The guard's limits read these and never an action's name (docs/adr/0068). */
 export type EffectKind =

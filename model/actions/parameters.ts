@@ -4,7 +4,7 @@
  */
 
 import { type PackageChange, packageChangesMax } from '../patch.ts';
-import type { PreparedPatch } from '../resource-patch.ts';
+import type { PreparedPatch } from '../prepared-patch.ts';
 import { addressesPerActionMax } from '../security/containment-kinds.ts';
 
 export type ActionParameter = { readonly nullable?: true } & (

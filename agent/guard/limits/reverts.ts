@@ -1,13 +1,14 @@
 import { type ActionSpec, settingsOf } from '../../../model/actions.ts';
+import type { RehearsedChange } from '../../../model/graph-rehearsal.ts';
 import type { Inventory } from '../../../model/inventory.ts';
-import { findRevertibleChange, type RevertibleChange } from '../../../model/revertible-change.ts';
+import { findRevertibleChange } from '../../../model/revertible-change.ts';
 import { statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { failedCheck } from '../check.ts';
 import type { GuardContext } from '../guard-input.ts';
 
 /** The recorded change that an action would revert; empty if it reverts none (docs/adr/0055). */
-export function changesRevertedBy(action: ActionSpec, inventory: Inventory): RevertibleChange[] {
+export function changesRevertedBy(action: ActionSpec, inventory: Inventory): RehearsedChange[] {
   const { revert } = settingsOf(action);
   const change = revert && findRevertibleChange(inventory, action.target.id, revert.changeId);
   return change === undefined ? [] : [change];

@@ -1,10 +1,4 @@
-import {
-  type DraftBrief,
-  draftEvidenceMax,
-  draftReasonCharsMax,
-  type InvestigatedDraft,
-  parseInvestigatedDraft,
-} from '../../../model/investigated-draft.ts';
+import type { DraftBrief } from '../../../model/investigated-draft.ts';
 import type { ToolFact } from '../../../model/investigation.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { parsePatchText } from '../../../model/parse-patch.ts';
@@ -12,6 +6,12 @@ import type { Proposal, ProposedStep } from '../../../model/proposal.ts';
 import { statement, templated, verbatimStatement } from '../../../model/statement.ts';
 import { redactText } from '../../knowledge/redact.ts';
 import { sanitizeLlmText } from '../llm-ranking/reply.ts';
+import {
+  draftEvidenceMax,
+  draftReasonCharsMax,
+  type InvestigatedDraft,
+  parseInvestigatedDraft,
+} from './investigated-draft-schema.ts';
 import { type ProposalRefusal, proposalRefusal } from './refusal.ts';
 
 /**

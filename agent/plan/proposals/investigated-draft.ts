@@ -1,6 +1,5 @@
 import type { CommandResult } from '../../../model/command.ts';
 import { entityKey } from '../../../model/entity.ts';
-import { investigatedDraftSchema } from '../../../model/investigated-draft.ts';
 import { objectPathOf } from '../../../model/object-reader.ts';
 import type { ProposedStep } from '../../../model/proposal.ts';
 import type { LlmRanking } from '../../../model/record.ts';
@@ -17,6 +16,7 @@ import { compileProposal } from './compile.ts';
 import { type ProposalContext, proposalContext } from './context.ts';
 import { mayBeDrafted, triedFor } from './draft-query.ts';
 import { proposalOfInvestigation } from './investigated-draft-reply.ts';
+import { investigatedDraftSchema } from './investigated-draft-schema.ts';
 import { submitPatchProposal } from './patch-proposal.ts';
 import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import type { AgentStateForProposals } from './scope.ts';

@@ -3,7 +3,7 @@ import type { EngineActionResponse } from '../../../agent/ports.ts';
 import { okActionResponse, partialActionResponse } from '../../../model/action-answer.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
-import type { PreparedPatch } from '../../../model/resource-patch.ts';
+import type { PreparedPatch } from '../../../model/prepared-patch.ts';
 import { ActionRefusedError, type FetchedKubeObject, type KubeActionCallOf, sendKubeDryRun } from '../action-call.ts';
 import { applyKubeObjectEdit, readBackKubeObjectEdit } from '../apply-edit.ts';
 import { idOfObjectRef } from '../diagnosis/workloads.ts';

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import type { PatchedField } from '../../../model/resource-patch.ts';
+import type { PatchedField } from '../../../model/prepared-patch.ts';
 import { userDeclaredFieldsOf } from '../history/declared.ts';
 import { diffKubeFields, type KubeFieldDifference } from '../history/diff.ts';
 import type { KubernetesObject } from '../objects.ts';

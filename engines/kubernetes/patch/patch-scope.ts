@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ObjectRef } from '../../../model/condition.ts';
-import type { PatchDemands } from '../../../model/resource-patch.ts';
+import type { PatchDemands } from '../../../model/prepared-patch.ts';
 import { diagnoseKubernetes } from '../diagnosis/diagnose.ts';
 import { firstValueAtFieldPath } from '../diagnosis/field-paths.ts';
 import type { DiagnosisGraph } from '../diagnosis/graph.ts';

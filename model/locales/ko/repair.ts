@@ -1,5 +1,5 @@
 export const repairTexts = {
-  'Kubernetes objects': 'Kubernetes 오브젝트',
+  'Listed objects': '오브젝트 목록',
   'Spec and status': '스펙과 상태',
   '{0} runs no instance that could show the repair': '{0}에 복구를 확인할 인스턴스가 없습니다',
   'the patch asks for {0}; the ceiling is {1}': '패치가 {0}을(를) 요청하지만 상한은 {1}입니다',

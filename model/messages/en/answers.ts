@@ -105,7 +105,7 @@ export const investigatorTexts = {
     playbooks: phrase('Playbooks'),
     runbooks: phrase('Runbook'),
     engine: phrase('Engine details'),
-    objects: phrase('Kubernetes objects'),
+    objects: phrase('Listed objects'),
     object: phrase('Spec and status'),
     model: phrase('The model adds'),
     sure: phrase('Confidence'),

@@ -1,0 +1,37 @@
+import type { StateAfterRevert } from './state-after.ts';
+
+/** One changed field. Values are JSON text, or null where the field is absent. */
+export interface PatchedField {
+  readonly field: string;
+  readonly before: string | null;
+  readonly after: string | null;
+  /** The position of a list item that is added or removed. */
+  readonly index?: number;
+}
+
+/** What a patch newly asks for, as far as the policy bounds it. */
+export interface PatchDemands {
+  /** The highest request or limit that it raises; 0 if it raises none. */
+  readonly cpuCores: number;
+  readonly memoryBytes: number;
+  readonly storageBytes: number;
+  /** The keys of the taints that it newly tolerates. */
+  readonly taints: readonly string[];
+  /** The new bounds of the autoscaler of the first of `workloadIds`. */
+  readonly autoscaler?: { readonly floor: number; readonly ceiling: number };
+}
+
+/** The result of a patch's dry run. It is a parameter of the action, so an approval covers all of it. */
+export interface PreparedPatch extends StateAfterRevert {
+  readonly object: { readonly kind: string; readonly namespace: string | null; readonly name: string };
+  /** Identifies the object and its spec at the dry run. A change of status alone leaves it the same. */
+  readonly revision: string;
+  readonly diff: readonly PatchedField[];
+  /** The workloads that the object is, configures, scales or sends traffic to. */
+  readonly workloadIds: readonly string[];
+  /** Those whose instances are replaced, so that the patch takes effect. */
+  readonly rolledIds: readonly string[];
+  /** The GitOps tool and application that own the object. The patch is then a pull request. */
+  readonly owner: string | null;
+  readonly demands: PatchDemands;
+}
