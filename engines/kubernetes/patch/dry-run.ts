@@ -64,8 +64,9 @@ export async function dryRunPatch(
     body: toJsonPatch(before, fieldsToRestore(before, differences, 'after')),
     signal: context.signal,
   })) as object;
-  // Controllers write annotations at any time, and the patch sends none.
-  return refusalOfPatch({ ...bounds, after: { ...after, metadata: before.metadata } }) ?? { after };
+  // Controllers write the status and annotations at any time, and the patch sends neither.
+  const unsent = { metadata: null, status: null };
+  return refusalOfPatch({ ...bounds, before: { ...before, ...unsent }, after: { ...after, ...unsent } }) ?? { after };
 }
 
 /** Reads the revisions from the server, because the cached ones are redacted. */

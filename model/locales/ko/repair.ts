@@ -1,4 +1,37 @@
 export const repairTexts = {
+  'it may be executed, or decide which code is loaded': '실행되거나 로드할 코드를 결정할 수 있습니다',
+  'it may set credentials or authentication': '자격 증명이나 인증을 설정할 수 있습니다',
+  'a command or probe expands it': '명령이나 프로브가 이 값을 확장합니다',
+  'it has a new address that is no Service of the cluster': '클러스터의 Service가 아닌 새 주소가 있습니다',
+  'only a value of up to 1,000 printable characters can be patched':
+    '출력 가능한 1,000자 이하의 값만 패치할 수 있습니다',
+  'only the volumes of ConfigMaps and their mounts may change': 'ConfigMap 볼륨과 그 마운트만 변경할 수 있습니다',
+  'the mount would cover system files or another mount': '마운트가 시스템 파일이나 다른 마운트를 가립니다',
+  'the ConfigMap or its key does not exist, or is too long to be checked':
+    'ConfigMap이나 그 키가 없거나 너무 길어 검사할 수 없습니다',
+  'it must be a quantity above zero, and a limit cannot be removed':
+    '0보다 큰 수량이어야 하며 limit은 제거할 수 없습니다',
+  'a probe cannot be removed, and one with exec or host cannot change':
+    '프로브는 제거할 수 없고 exec나 host가 있는 프로브는 변경할 수 없습니다',
+  'the object has never had this value, or forbids rollbacks': '오브젝트가 이 값을 가진 적이 없거나 롤백을 금지합니다',
+  'it could place pods on the control plane': '파드가 컨트롤 플레인에 배치될 수 있습니다',
+  'a toleration must name the key of its taint': '톨러레이션에는 테인트의 키가 있어야 합니다',
+  'a selector cannot be added or removed as a whole': '셀렉터 전체를 추가하거나 제거할 수 없습니다',
+  'the Service is exposed, and would send traffic to a workload of another name':
+    '외부에 노출된 Service가 이름이 다른 워크로드로 트래픽을 보내게 됩니다',
+  'the Service is exposed, and would gain a port': '외부에 노출된 Service에 포트가 추가됩니다',
+  'only the port or a misspelled name of a backend in the same namespace may change':
+    '같은 네임스페이스에 있는 백엔드의 포트나 오타가 난 이름만 변경할 수 있습니다',
+  'A {0} cannot be patched; these can: {1}. A person must make this change':
+    '{0}은(는) 패치할 수 없습니다. 가능한 종류: {1}. 사람이 직접 변경해야 합니다',
+  'Nothing is patched in {0}, a system namespace or that of the agent. A person must make this change':
+    '{0}은(는) 시스템 또는 에이전트의 네임스페이스이므로 패치하지 않습니다. 사람이 직접 변경해야 합니다',
+  '{0} is not a field that a patch may change. Check its spelling, or let a person make this change':
+    '{0}은(는) 패치할 수 있는 필드가 아닙니다. 철자를 확인하거나 사람이 직접 변경하세요',
+  '{0} cannot be patched like this: {1}. Choose another change, or let a person make this one':
+    '{0}을(를) 이렇게 패치할 수 없습니다: {1}. 다른 변경을 선택하거나 사람이 직접 변경하세요',
+  'A value has the wrong type. Read the object, and keep the shape of its fields':
+    '값의 타입이 잘못되었습니다. 오브젝트를 확인하고 필드의 형태를 유지하세요',
   'Listed objects': '오브젝트 목록',
   'Spec and status': '스펙과 상태',
   '{0} runs no instance that could show the repair': '{0}에 복구를 확인할 인스턴스가 없습니다',

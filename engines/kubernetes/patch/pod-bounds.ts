@@ -1,0 +1,56 @@
+import { isDeepStrictEqual } from 'node:util';
+import { phrase } from '../../../model/messages/language.ts';
+import { locateFields } from '../diagnosis/field-paths.ts';
+import { matchingNodes, untoleratedTaints } from '../diagnosis/node-fit.ts';
+import type { KubeNode } from '../objects.ts';
+import { valueAtPath } from '../paths.ts';
+import { parseQuantity } from '../quantity.ts';
+import type { PatchBound } from './changed-values.ts';
+import { podSpecIn } from './config-bounds.ts';
+
+const problems = {
+  quantity: phrase('it must be a quantity above zero, and a limit cannot be removed'),
+  probe: phrase('a probe cannot be removed, and one with exec or host cannot change'),
+  history: phrase('the object has never had this value, or forbids rollbacks'),
+  controlPlane: phrase('it could place pods on the control plane'),
+  toleration: phrase('a toleration must name the key of its taint'),
+};
+
+/** No limit, or one of zero, would escape the policy's ceiling. */
+export const quantityBound: PatchBound = ({ at, is }) =>
+  (is === undefined ? at.at(-2) === 'requests' : parseQuantity(String(is))! > 0) ? null : problems.quantity;
+
+/** Without its probe, a broken pod would count as repaired. */
+export const probeBound: PatchBound = ({ at }, { before, after }) => {
+  const path = at.slice(0, at.findIndex((step) => `${step}`.endsWith('Probe')) + 1);
+  const probes = [before, after].map((one) => valueAtPath(one, path));
+  const reachesOut = ['exec', 'httpGet|tcpSocket.host'].some((one) => locateFields(probes, one).length > 0);
+  return probes[1] == null || reachesOut ? problems.probe : null;
+};
+
+export const programBound: PatchBound = ({ at, is, items: [container] }, { earlierValues }) =>
+  earlierValues(`${container!.name}`, `${at.at(-1)}`).some((one) => isDeepStrictEqual(one, is))
+    ? null
+    : problems.history;
+
+const controlPlaneRole = /node-role\.kubernetes\.io\/(control-?plane|master|etcd)|CriticalAddonsOnly/;
+const isControlPlane = ({ metadata }: KubeNode) =>
+  Object.keys(metadata.labels ?? {}).some((key) => controlPlaneRole.test(key));
+
+export const placementBound: PatchBound = ({ at, is }, patch) => {
+  if (is !== undefined && controlPlaneRole.test(`${at.at(-1)} ${is}`)) return problems.controlPlane;
+  // In a cluster without workers, every pod runs on the control plane.
+  if (patch.graph.all<KubeNode>('nodes').every(isControlPlane)) return null;
+  const [was, usable] = [patch.before, patch.after].map((object) => {
+    const spec = podSpecIn(object, patch);
+    return matchingNodes(patch.graph, spec).filter((node) => untoleratedTaints(spec, node).length === 0);
+  }) as [KubeNode[], KubeNode[]];
+  const isPinned = usable.length > 0 && usable.every(isControlPlane) && !was.every(isControlPlane);
+  return isPinned || usable.some((node) => isControlPlane(node) && !was.includes(node)) ? problems.controlPlane : null;
+};
+
+export const tolerationBound: PatchBound = (change, patch) => {
+  const [was = [], is = []] = [patch.before, patch.after].map((one) => podSpecIn(one, patch).tolerations);
+  const added = is.filter((one) => !was.some((old) => isDeepStrictEqual(old, one)));
+  return added.every(({ key }) => key) ? placementBound(change, patch) : problems.toleration;
+};
