@@ -31,6 +31,8 @@ export interface PreparedPatch extends StateAfterRevert {
   readonly workloadIds: readonly string[];
   /** Those whose instances are replaced, so that the patch takes effect. */
   readonly rolledIds: readonly string[];
+  /** Those among them that stop an instance only once its replacement is ready. */
+  readonly surgeIds?: readonly string[];
   /** The GitOps tool and application that own the object. The patch is then a pull request. */
   readonly owner: string | null;
   readonly demands: PatchDemands;

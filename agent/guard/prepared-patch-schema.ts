@@ -18,6 +18,7 @@ export const preparedPatchSchema = z.strictObject({
     .max(patchFieldsMax),
   workloadIds: names,
   rolledIds: names,
+  surgeIds: names.optional(),
   owner: name.nullable(),
   demands: z.strictObject({
     cpuCores: amount,

@@ -58,7 +58,12 @@ export function mapPatchPreviewIds(preview: PatchPreview, rename: EntityIdMapper
 
 function renamePatch(patch: PreparedPatch, rename: EntityIdMapper): PreparedPatch {
   const workload = (id: string) => rename('workload', id);
-  return { ...patch, workloadIds: patch.workloadIds.map(workload), rolledIds: patch.rolledIds.map(workload) };
+  return {
+    ...patch,
+    workloadIds: patch.workloadIds.map(workload),
+    rolledIds: patch.rolledIds.map(workload),
+    ...(patch.surgeIds && { surgeIds: patch.surgeIds.map(workload) }),
+  };
 }
 
 function renameScope({ entity, workloadIds, affectedIds, ...rest }: ResourceScope, rename: EntityIdMapper) {

@@ -27,7 +27,9 @@ export const changeActions = {
       if (change === undefined) return rolloutImpact(id, cluster);
       const { workloadIds, rolledIds, scales } = change;
       const instanceIds = rolledIds.flatMap((one) => rolloutImpact(one, cluster).instanceIds ?? []);
-      const anyOf = scales === undefined ? null : scalingImpact(scales.workloadId, cluster, scales[restore]).anyOf;
+      // Taking back a scale-out that never got its instances, as under a quota, removes none.
+      const shrinks = scales && scales[restore] < (cluster.instancesOfWorkload.get(scales.workloadId)?.length ?? 0);
+      const anyOf = shrinks ? scalingImpact(scales.workloadId, cluster, scales[restore]).anyOf : null;
       return { workloadIds, rolledIds, instanceIds, oneByOne: true, anyOf };
     },
     fromCluster(id, { inventory }) {

@@ -11,7 +11,7 @@ import type { ClusterFacts } from '../facts.ts';
 import { buildGuardContext, type GuardContext } from '../guard-input.ts';
 import { onlyRestoresCapacity } from '../waivers.ts';
 import { inFlightPlansInScope } from './scope.ts';
-import { replicasAddedBeforeDrain } from './surge.ts';
+import { replicasAddedBeforeDrain, surgesForPatch } from './surge.ts';
 import { onlyIsolatesNonServingWorkload } from './unserved.ts';
 
 /** Limits how many distinct targets this plan and all running plans may act on together. */
@@ -114,7 +114,9 @@ function lostByWorkload(context: GuardContext): WorkloadLoss[] {
   const taken = new Set(blast.healthyInstances);
   const atOnce = taken.difference(oneByOne);
   const workloadIds = new Set([...taken].map((id) => index.instances.get(id)!.workloadId));
-  const counted = [...workloadIds].filter((id) => !onlyIsolatesNonServingWorkload(context, id));
+  const counted = [...workloadIds].filter(
+    (id) => !onlyIsolatesNonServingWorkload(context, id) && !surgesForPatch(id, context),
+  );
   return counted.map((id): WorkloadLoss => {
     const members = index.instancesOfWorkload.get(id)!;
     const inFlight = members.filter((one) => isHealthy(one.id) && takenInFlight.has(one.id) && !atOnce.has(one.id));

@@ -16,6 +16,11 @@ export function replicasAddedBeforeDrain(workloadId: string, { plan, targets, fa
   return targets.slice(0, at).every(onlyCordonsOrScales) ? Math.max(0, surge!.sets.replicas! - present) : 0;
 }
 
+/** Whether the plan only patches, and the workload keeps each instance until its replacement is ready. */
+export function surgesForPatch(workloadId: string, { targets }: GuardContext): boolean {
+  return targets.length === 1 && targets[0]!.sets.fields?.patch.surgeIds?.includes(workloadId) === true;
+}
+
 function onlyCordonsOrScales({ entity, how, sets }: Effect): boolean {
   return sets.replicas !== undefined || (entity.kind === 'node' && how.every((kind) => kind === 'restricts'));
 }

@@ -18,6 +18,7 @@ import type { PullRequestTracker } from '../pull-requests.ts';
 import { cacheIdOf } from '../state/resolve.ts';
 import { type DryRunContext, dryRunPatch, fetchPatchTarget } from './dry-run.ts';
 import { diffPatchedContent, fromPatchedField, patchRevisionOf } from './patch-diff.ts';
+import { surgingAmong } from './patch-scope.ts';
 
 type PatchCall = KubeActionCallOf<'resource.patch'> & DryRunContext;
 
@@ -27,8 +28,10 @@ export async function applyKubePatch(call: PatchCall, pullRequests: PullRequestT
   const edit = await editOf(call);
   const readers = await readersToRestart(call, patch);
   if (!isAt(edit.object, patch, restore)) {
-    if (restore === 'after') assertGradualRollout(patch, await confirmedResult(call, edit), readers);
-    else if (!isAt(edit.object, patch, 'after')) throw changed(patch);
+    if (restore === 'after') {
+      const surgeIds = checkedSurgeIds(patch, await confirmedResult(call, edit), readers);
+      if (patch.surgeIds?.some((id) => !surgeIds.includes(id))) throw changed(patch);
+    } else if (!isAt(edit.object, patch, 'after')) throw changed(patch);
   }
   const restarts = readers.map((one) => buildRestartAnnotationEdit(call, one));
   for (const { path, object, fields } of restarts)
@@ -65,11 +68,15 @@ export function readersToRestart(context: DryRunContext, patch: PreparedPatch): 
   );
 }
 
-/** The guard assumes that pods are replaced in turn. */
-export function assertGradualRollout(patch: PreparedPatch, after: object, readers: readonly FetchedKubeObject[]): void {
+/**
+ * The workloads that keep each pod until its replacement is ready.
+ * @throws if one would stop all its pods at once, since the guard assumes that they are replaced in turn
+ */
+export function checkedSurgeIds(patch: PreparedPatch, after: object, readers: readonly FetchedKubeObject[]): string[] {
   const rollsItself = patch.object.kind === 'Deployment' && patch.rolledIds.length > 0;
-  for (const one of rollsItself ? [after] : readers.map(({ object }) => object))
-    assertRollingStrategy(one as WorkloadController);
+  const rolled = rollsItself ? [after] : readers.map(({ object }) => object);
+  for (const one of rolled) assertRollingStrategy(one as WorkloadController);
+  return surgingAmong(rolled);
 }
 
 const changed = ({ object }: PreparedPatch) =>

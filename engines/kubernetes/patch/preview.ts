@@ -25,7 +25,7 @@ import { collectionsNamed } from '../reading/read-objects.ts';
 import { rehearseKubeObject } from '../rehearsal/rehearse.ts';
 import { stateAfterRevert } from '../state/after-revert.ts';
 import { refusalOfObject } from './allowed-fields.ts';
-import { assertGradualRollout, readersToRestart } from './apply-patch.ts';
+import { checkedSurgeIds, readersToRestart } from './apply-patch.ts';
 import { type DryRunContext, dryRunPatch, fetchPatchTarget, readOwnNamespace } from './dry-run.ts';
 import { diffPatchedContent, fromPatchedField, patchRevisionOf, toPatchedField } from './patch-diff.ts';
 import { demandsOfPatch, type PatchedObject, workloadsOfPatch } from './patch-scope.ts';
@@ -59,8 +59,8 @@ export async function previewKubePatch(context: DryRunContext, { object, set }: 
   if (differences.length > patchFieldsMax || !differences.every(canBeShown))
     return patchRefusal('PATCH_OUT_OF_BOUNDS', templated(problems.long, patchFieldsMax, patchValueLengthMax));
   const preview = describe(context.graph, { ref, before: found.object, after: stored.after, differences });
-  assertGradualRollout(preview.patch, stored.after, await readersToRestart(context, preview.patch));
-  return preview;
+  const surgeIds = checkedSurgeIds(preview.patch, stored.after, await readersToRestart(context, preview.patch));
+  return { ...preview, patch: { ...preview.patch, surgeIds } };
 }
 
 export function patchRefusalOfError(error: Error): PatchRefusal {
