@@ -16,6 +16,8 @@ interface Repair {
   readonly action?: 'change.revert';
   /** A Deployment whose calls must succeed again. */
   readonly caller?: string;
+  /** No rule can know the fix, so an operator proposes this assignment. */
+  readonly proposed?: string;
   readonly isUndone?: true;
   /** The fault is reported within about a minute. */
   readonly isQuick?: true;
@@ -35,10 +37,9 @@ const repairs: Readonly<Record<string, Repair>> = {
   'image-after-rollout': { ends: ['deploy/avatars', `${app}.image`, 'docker.io/homeostat/example:1'], isQuick: true },
   'request-too-large': { ends: ['deploy/ranker', `${app}.resources.requests.memory`, '640Mi'] },
   'memory-in-millibytes': { ends: ['deploy/thumbs', `${app}.resources.limits.memory`, '512Mi'] },
-  'service-link-variable': { ends: ['deploy/spools', `${pod}.enableServiceLinks`, 'false'] },
-  'listens-on-loopback': { ends: ['deploy/quotes', `${app}.env[0].value`, '0.0.0.0'], caller: 'basket' },
+  'service-link-variable': { ends: ['deploy/spools', `${pod}.enableServiceLinks`, 'false'], isQuick: true },
   'rollout-blocked-by-old-pods': { ends: ['deploy/edge', '.spec.strategy.rollingUpdate.maxUnavailable', '1'] },
-  'configmap-key-missing': { ends: ['deploy', '..configMapKeyRef.key', 'retention-days'], isQuick: true },
+  'node-selector': { ends: ['deploy/transcoder', `${pod}.nodeSelector`, ''], proposed: 'nodeSelector=null' },
   'dependency-scaled-to-zero': {
     ends: ['deploy/seatmap', '.spec.replicas', '1'],
     action: 'change.revert',
@@ -50,7 +51,7 @@ const repairs: Readonly<Record<string, Repair>> = {
   'memory-limit': { ends: ['deploy/indexer', `${app}.resources.limits.memory`, '37Mi'], isUndone: true },
 };
 
-const policy = stringify({
+export const repairPolicy = stringify({
   version: 1,
   name: 'repairs',
   mode: 'guarded',
@@ -91,6 +92,11 @@ async function expectRepair(agent: KubernetesTestAgent, deployed: DeployedCase, 
       .filter(({ steps: [step] }) => step!.action.name === action && step!.action.target.id.includes(namespace));
   await deployed.change();
   expect(deployed.setupError).toBeNull();
+  if (repair.proposed) {
+    await seen('an incident', () => agent.records('incident').find(({ entity }) => entity.id.includes(namespace)));
+    const flags = ['--patch', object.replace('/', `/${namespace}/`), '--set', repair.proposed];
+    expect(await agent.cli('plan', 'propose', ...flags)).toMatchObject({ code: 6 });
+  }
   const {
     decisionId: id,
     planHash,
@@ -118,13 +124,13 @@ export function repairTests(): void {
   const deployed = new Map<string, DeployedCase>();
   let agent: KubernetesTestAgent;
   beforeAll(async () => {
-    const cases = [...loadCases(/./, join(import.meta.dirname, '../kubernetes-repairs')), ...loadCases()];
+    const cases = loadCases(/./, join(import.meta.dirname, '../kubernetes-repairs'));
     const folder = mkdtempSync(join(tmpdir(), 'e2e-repairs-'));
     for (const [name] of selected)
       deployed.set(name, new DeployedCase(cases.find((one) => one.name === name)!, folder));
     await Promise.all(deployed.values().map((one) => one.create()));
     const namespaces = [...deployed.values()].map(({ namespace }) => namespace);
-    agent = await startKubernetesAgent({ namespaces, kubelets: 'none' }, [], { policy });
+    agent = await startKubernetesAgent({ namespaces, kubelets: 'none' }, [], { policy: repairPolicy });
   }, withinMs);
   afterAll(async () => {
     await Promise.all([agent?.[Symbol.asyncDispose](), ...deployed.values().map((one) => one.remove())]);
