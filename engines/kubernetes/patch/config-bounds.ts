@@ -52,6 +52,9 @@ export const variableBound: PatchBound = (change, patch) => {
   const [container, variable] = change.items;
   const problem = problemOfVariable(String(variable!.name), container!, podSpecIn(patch.after, patch), patch);
   if (problem !== null) return problem;
+  const variables = locateFields(container, 'env').flatMap(({ value }) => value as NonNullable<ContainerSpec['env']>);
+  if (variables.some(({ name, valueFrom }) => name === variable!.name && valueFrom?.secretKeyRef))
+    return settingProblems.credential;
   if (change.at.at(-1) === 'value') return problemOfValue(`${change.was ?? ''}`, `${change.is ?? ''}`, patch);
   const source = firstValueAtFieldPath<{ name: string; key: string }>(variable, 'valueFrom.configMapKeyRef');
   if (source === undefined || change.is === undefined) return null;

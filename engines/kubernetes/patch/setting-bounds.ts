@@ -51,7 +51,7 @@ export function problemOfValue(was: string, is: string, patch: PatchToJudge): st
   if (executedText.test(is) || was.startsWith('#!')) return settingProblems.executed;
   // In a file, the section above a changed line gives it its meaning, so every key counts.
   const keys = `${was}\n${is}`.matchAll(/([\w.-]+)["']?[ \t]*(?:=|:(?![/\d])|\{|\])|^[ \t]*([\w.-]+)[ \t]+\S/gm);
-  const problem = keys.map(([, assigned, first]) => problemOfName(`key_${assigned ?? first}`)).find(Boolean);
+  const problem = keys.map(([, assigned, first]) => problemOfName(`file_${assigned ?? first}`)).find(Boolean);
   if (problem) return problem;
   const known = hostsIn(JSON.stringify({ ...patch.before, metadata: 0, status: 0 }).replaceAll('\\n', ' '));
   return hostsIn(is).every((host) => known.includes(host) || isInCluster(host, patch)) ? null : settingProblems.address;

@@ -57,7 +57,7 @@ export const repairPolicy = stringify({
   mode: 'guarded',
   timezone: 'UTC',
   people: { oncall: { users: ['token:local'] } },
-  approval: { from: ['oncall'] },
+  approval: { from: ['oncall'], ownRequest: true },
   // The faults run side by side, and kubectl causes them.
   limits: {
     targetsAtOnce: 100,
