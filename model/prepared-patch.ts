@@ -17,8 +17,8 @@ export interface PatchDemands {
   readonly storageBytes: number;
   /** The keys of the taints that it newly tolerates. */
   readonly taints: readonly string[];
-  /** The new bounds of the autoscaler of the first of `workloadIds`. */
-  readonly autoscaler?: { readonly floor: number; readonly ceiling: number };
+  /** For the autoscaler of the first of `workloadIds`: the highest bound that it raises, or 0, and the new maximum. */
+  readonly autoscaler?: { readonly raisedTo: number; readonly ceiling: number };
 }
 
 /** The result of a patch's dry run. It is a parameter of the action, so an approval covers all of it. */

@@ -41,6 +41,7 @@ const campaigns: readonly Campaign[] = [
     name: 'random and hostile proposals',
     command: ['npm', 'run', '-s', 'campaign:proposals', '--', '--count', '10000'],
   },
+  { name: 'hostile patches', command: ['npm', 'run', '-s', 'campaign:patches', '--', '--count', '10000'] },
   { name: 'reach of the offered moves', command: ['npm', 'run', '-s', 'campaign:reach', '--', '--all'] },
   { name: 'baselines of drafts', command: ['npm', 'run', '-s', 'draft', '--', '--model', 'none'] },
   { name: 'policy matrix', command: ['npx', 'vitest', 'run', 'test/views/policy-matrix-properties.test.ts'] },

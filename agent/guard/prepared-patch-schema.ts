@@ -25,7 +25,7 @@ export const preparedPatchSchema = z.strictObject({
     memoryBytes: amount,
     storageBytes: amount,
     taints: names,
-    autoscaler: z.strictObject({ floor: count, ceiling: count }).optional(),
+    autoscaler: z.strictObject({ raisedTo: count, ceiling: count }).optional(),
   }),
   readers: names,
   dangling: references,

@@ -23,11 +23,28 @@ export function applyEditToManifest(
   if (document?.contents == null) return null;
   const declared = document.toJS();
   const agrees = ({ at }: DesiredField) =>
-    resolvePathKeys(declared, at) !== null && isSame(valueAtPath(declared, at), valueAtPath(object, at));
+    resolvePathKeys(declared, at) !== null &&
+    isSame(valueAtPath(declared, at) ?? defaultOf(object, at), valueAtPath(object, at));
   if (!fields.every(agrees)) return null;
   const [from, to] = document.contents.range;
   return text.slice(0, from) + fields.reduce(withField, text.slice(from, to)) + text.slice(to);
 }
+
+const serverDefaults = new Map<unknown, unknown>(
+  Object.entries({
+    maxSurge: '25%',
+    maxUnavailable: '25%',
+    dnsPolicy: 'ClusterFirst',
+    scheme: 'HTTP',
+    timeoutSeconds: 1,
+    periodSeconds: 10,
+    failureThreshold: 3,
+  }),
+);
+
+/** The value that the server gives a field that the manifest leaves out. */
+const defaultOf = (live: object, at: DesiredField['at']): unknown =>
+  valueAtPath(live, at) === undefined ? undefined : serverDefaults.get(at.at(-1));
 
 /** Compares quantities by value: the server returns `1Gi` for a declared `1024Mi`. */
 function isSame(declared: unknown, live: unknown): boolean {

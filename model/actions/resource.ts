@@ -37,7 +37,8 @@ export const resourceActions = {
     detail: ({ restore }) => (restore === 'before' ? t` back to the old values` : ''),
     takes(_id, cluster, { patch, restore }) {
       // The impact of a malformed action is computed before the parameter check denies it.
-      const { workloadIds = [], rolledIds = [], demands }: Partial<PreparedPatch> = patch ?? {};
+      if (!Array.isArray(patch?.workloadIds) || !Array.isArray(patch.rolledIds)) return { oneByOne: true };
+      const { workloadIds, rolledIds, demands }: PreparedPatch = patch;
       const instanceIds = rolledIds.flatMap((one) => rolloutImpact(one, cluster).instanceIds ?? []);
       const bounds = restore === 'after' ? demands?.autoscaler : undefined;
       const anyOf = bounds && workloadIds[0] ? scalingImpact(workloadIds[0], cluster, bounds.ceiling).anyOf : null;

@@ -2,6 +2,7 @@ import type { ActionName } from '../../model/actions.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { NodeGroupControl } from '../../model/node-group.ts';
 import { testInstance } from '../agent/guard/fixture.ts';
+import { patchParamsWith } from '../agent/guard/patch-action.ts';
 import type { RandomChoices } from './choices.ts';
 
 /* For every catalogue action, a cluster and parameters with which the action is usually safe. */
@@ -157,6 +158,10 @@ export const actionGenerators: Readonly<Record<ActionName, ActionGenerator>> = {
   'workload.scale': { params: nearSize },
   'workload.set-autoscaler': { params: ({ int }, size) => ({ floor: 1 + int(size), ceiling: size + int(4) }) },
   'workload.keep-warm': { prepare: serverless },
+  'resource.patch': {
+    prepare: changed,
+    params: () => patchParamsWith({ workloadIds: ['worker', 'broker'], rolledIds: ['worker'] }),
+  },
   'change.revert': { prepare: changed, params: () => ({ changeId: 'C-1', restore: 'before', rollouts: 1 }) },
   'node.park': { prepare: drained },
   'node.unpark': { prepare: parked },

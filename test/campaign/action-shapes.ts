@@ -52,6 +52,7 @@ const shapes: Readonly<Record<string, readonly [kind: string, valid: (params: Re
   'node-group.remove-node': ['node-group', hasMember],
   'node-group.park-node': ['node-group', hasMember],
   'node-group.unpark-node': ['node-group', hasMember],
+  'resource.patch': ['resource workload', (p) => hasOnly(p, ['patch', 'restore'])],
   'change.revert': ['resource workload', (p) => hasOnly(p, ['changeId', 'restore', 'rollouts']) && isName(p.changeId)],
   'node.unpark': ['node', isEmpty],
   'replica.transfer-leader': ['replica-group', (p) => hasOnly(p, ['from', 'to']) && isName(p.from)],

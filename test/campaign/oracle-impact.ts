@@ -9,6 +9,7 @@ export const isRolled = (name: string): boolean =>
     'workload.restart',
     'workload.resume-rollout',
     'change.revert',
+    'resource.patch',
   ].includes(name);
 
 /** The node that an action names, directly or by its machine. */
@@ -19,7 +20,9 @@ export function nodeOf({ target, params }: ActionSpec, { nodes, nodeGroups }: In
 }
 
 const changeOf = ({ name, params }: ActionSpec, { revertibleChanges }: Inventory) =>
-  revertibleChanges?.find(({ id }) => name === 'change.revert' && id === params.changeId);
+  name === 'resource.patch'
+    ? params.patch
+    : revertibleChanges?.find(({ id }) => name === 'change.revert' && id === params.changeId);
 
 export function rolledWorkloads(action: ActionSpec, inventory: Inventory): readonly string[] {
   return isRolled(action.name) ? (changeOf(action, inventory)?.rolledIds ?? [action.target.id]) : [];

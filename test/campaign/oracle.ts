@@ -243,7 +243,9 @@ const withInverse = new Set([
 /** Checks rules, mode and approvals: deny overrides ask, ask overrides auto, and every action needs a rule. */
 function brokenAuthority(truth: GuardOracleInput, actions: readonly ActionSpec[]): Violation {
   const { law, mode, plan } = truth;
-  let mustAsk = plan.origin === 'model' || actions.some(({ name }) => name === 'job.kill' || name === 'account.lock');
+  let mustAsk =
+    plan.origin === 'model' ||
+    actions.some(({ name }) => ['job.kill', 'account.lock', 'resource.patch'].includes(name));
   for (const action of actions) {
     const role = roleOf(action, truth.facts.inventory);
     const rules = law.rules.filter((rule) => rule.actions.includes('*') || rule.actions.includes(action.name));

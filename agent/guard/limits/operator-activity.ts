@@ -40,7 +40,7 @@ export function checkManualChange(context: GuardContext): GuardCheck {
   const change = last.did ?? statement('changed-by-person', { person: null, did: 'other', target: last.target.id });
   const why = statement('left-to-person', { change, agoMs: elapsedMs, untilMs: last.atMs + quietMs });
   // A patch is bound to the values that its approver reads, and most often corrects that very change.
-  if (context.targets.every(({ sets }) => sets.fields))
+  if (last.atMs <= context.plan.atMs && context.targets.every(({ sets }) => sets.fields))
     return failedCheck('personChange', 'ask', 'GUARD_RECENT_CHANGE', change);
   return failedCheck('personChange', 'deny', 'GUARD_PERSON_CHANGE', why, quietMs - elapsedMs);
 }

@@ -26,7 +26,7 @@ export function checkResourcePatch({ targets, policy }: GuardContext): GuardChec
       ['cpu', cpuCores, String],
       ['memory', memoryBytes, mebibytes],
       ['storage', storageBytes, mebibytes],
-      ['replicas', autoscaler?.ceiling ?? 0, String],
+      ['replicas', autoscaler?.raisedTo ?? 0, String],
     ] as const;
     return [
       ...amounts

@@ -18,7 +18,7 @@ import type { PullRequestTracker } from '../pull-requests.ts';
 import { cacheIdOf } from '../state/resolve.ts';
 import { type DryRunContext, dryRunPatch, fetchPatchTarget } from './dry-run.ts';
 import { diffPatchedContent, fromPatchedField, patchRevisionOf } from './patch-diff.ts';
-import { surgingAmong } from './patch-scope.ts';
+import { demandsOfPatch, surgingAmong } from './patch-scope.ts';
 
 type PatchCall = KubeActionCallOf<'resource.patch'> & DryRunContext;
 
@@ -27,12 +27,10 @@ export async function applyKubePatch(call: PatchCall, pullRequests: PullRequestT
   const { patch, restore } = call.spec.params;
   const edit = await editOf(call);
   const readers = await readersToRestart(call, patch);
-  if (!isAt(edit.object, patch, restore)) {
-    if (restore === 'after') {
-      const surgeIds = checkedSurgeIds(patch, await confirmedResult(call, edit), readers);
-      if (patch.surgeIds?.some((id) => !surgeIds.includes(id))) throw changed(patch);
-    } else if (!isAt(edit.object, patch, 'after')) throw changed(patch);
-  }
+  if (restore === 'after') {
+    const surgeIds = checkedSurgeIds(patch, await confirmedResult(call, edit), readers);
+    if (patch.surgeIds?.some((id) => !surgeIds.includes(id))) throw changed(patch);
+  } else if (!isAt(edit.object, patch, 'after') && !isAt(edit.object, patch, 'before')) throw changed(patch);
   const restarts = readers.map((one) => buildRestartAnnotationEdit(call, one));
   for (const { path, object, fields } of restarts)
     await sendKubeDryRun(call, { method: 'PATCH', path, body: toJsonPatch(object, fields) });
@@ -107,6 +105,8 @@ async function confirmedResult(call: PatchCall, found: FetchedKubeObject): Promi
   const approved = patch.diff.map(fromPatchedField);
   const stored = await dryRunPatch(call, found, objectAtSideOfChange(found.object, approved, 'after'));
   if (!('after' in stored)) throw new ActionRefusedError(renderStatement(stored.why));
-  if (!isDeepStrictEqual(diffPatchedContent(found.object, stored.after), approved)) throw changed(patch);
+  const differences = diffPatchedContent(found.object, stored.after);
+  const demands = demandsOfPatch({ ref: patch.object, before: found.object, after: stored.after, differences });
+  if (!isDeepStrictEqual([differences, demands], [approved, patch.demands])) throw changed(patch);
   return stored.after;
 }

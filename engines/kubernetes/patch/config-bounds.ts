@@ -137,6 +137,8 @@ export const volumeBound: PatchBound = (change, patch) => {
 
 export const mountBound: PatchBound = ({ at, was, is, items: [container, mount] }, patch) => {
   const names = at.at(-1) === 'name' ? [was ?? is, is ?? was] : [mount!.name];
+  const mounts = (path: string) => locateFields(containersOf(podSpecIn(patch.after, patch)), `volumeMounts.${path}`);
+  if (mounts('name').length !== mounts('mountPath').length) return problems.volume;
   const path = mountedAt(mount!.mountPath);
   const covers = locateFields(container, 'volumeMounts.mountPath').some(
     ({ value, parent }) => parent !== mount && (isWithin(path, mountedAt(value)) || isWithin(mountedAt(value), path)),

@@ -88,7 +88,10 @@ export function demandsOfPatch({ ref, before, after }: PatchedObject): PatchDema
       );
       return is > was ? Math.max(most, is) : most;
     }, 0);
-  const bound = (name: string) => Number(valueAtPath(after, ['spec', name]) ?? 1);
+  const bound = (name: string, object = after) => Number(valueAtPath(object, ['spec', name]) ?? 1);
+  const raisedBounds = ['minReplicas', 'maxReplicas'].map((name) =>
+    bound(name) > bound(name, before) ? bound(name) : 0,
+  );
   return {
     cpuCores: raised('cpu'),
     memoryBytes: raised('memory'),
@@ -97,7 +100,7 @@ export function demandsOfPatch({ ref, before, after }: PatchedObject): PatchDema
       .filter((one) => !listOf(before, 'tolerations').some((old) => isDeepStrictEqual(old, one)))
       .map(({ key }) => key || '*'),
     ...(ref.kind === 'HorizontalPodAutoscaler' && {
-      autoscaler: { floor: bound('minReplicas'), ceiling: bound('maxReplicas') },
+      autoscaler: { raisedTo: Math.max(...raisedBounds), ceiling: bound('maxReplicas') },
     }),
   };
 }

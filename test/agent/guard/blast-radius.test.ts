@@ -81,6 +81,7 @@ const expected: Readonly<Record<ActionName, readonly [healthy: number, workloads
   'account.unlock': [0, ''],
   'instance.throttle': [1, 'worker'],
   'instance.isolate': [1, 'worker'],
+  'resource.patch': [0, ''],
   'change.revert': [0, 'Service/web'],
 };
 

@@ -90,6 +90,7 @@ const taken: Readonly<Partial<Record<ActionName, object>>> = {
   'job.kill': { workloadIds: ['worker'] },
   'instance.throttle': { instanceIds: ['worker-1'] },
   'instance.isolate': { instanceIds: ['worker-1'] },
+  'resource.patch': { oneByOne: true },
   'change.revert': { workloadIds: ['Service/web'], oneByOne: true },
 };
 

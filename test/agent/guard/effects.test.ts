@@ -15,6 +15,7 @@ import {
   testCluster,
   testInstance,
 } from './fixture.ts';
+import { patchParamsWith } from './patch-action.ts';
 
 /* Four sites that share nothing. Instance iN runs on node nN, in node group gN, zone zN and site sN. */
 const base = testCluster();
@@ -139,11 +140,14 @@ const affected: Readonly<Record<ActionName, string>> = {
   'node-group.remove-node': `g1 ${nodeAndGuests}`,
   'node-group.park-node': `g1 ${nodeAndGuests}`,
   'node-group.unpark-node': `g1 ${node}`,
+  'resource.patch': `config db ${allReplicas}`,
   'change.revert': `config db ${allReplicas}`,
   'person.page': 'test',
 };
 
 function example(name: ActionName): ActionSpec {
+  if (name === 'resource.patch')
+    return actionOn(name, 'config', patchParamsWith({ workloadIds: ['app', 'db'], rolledIds: ['app'] }));
   const params = actionCatalogue[name].sample({ to: null, count: 1, bytes: null });
   return actionOn(name, affected[name].split(' ')[0]!, 'member' in params ? { member: 'm1' } : params);
 }
@@ -160,7 +164,7 @@ const withCluster = (ids: string) => new Set(`${ids} test`.split(' '));
 
 function blockers(action: ActionSpec, factsOf: (entity: EntityRef) => GuardCase['facts'], code: string): Set<string> {
   const blocking = allEntities(inventory).filter((entity) => {
-    const { effect, checks } = verdictOn(action, factsOf(entity));
+    const { effect, checks } = verdictOn(action, factsOf(entity), { atMs: noonMs - 61_000 });
     return effect === 'deny' && checks.some((check) => check.code === code && check.effect === 'deny');
   });
   return new Set(blocking.map(({ id }) => id));

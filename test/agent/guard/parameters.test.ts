@@ -3,6 +3,7 @@ import { actionParameterError, actionParameterNames, actionValidationError } fro
 import { type ActionName, type ActionSpec, actionCatalogue } from '../../../model/actions.ts';
 import { statement } from '../../../model/statement.ts';
 import { actionOn } from './fixture.ts';
+import { patchParamsWith } from './patch-action.ts';
 
 const change = (name: string, from = '1:2.0~rc1-1+deb12u1', to = '1:2.0-1') => ({ package: name, from, to });
 const changes = (length: number) => ({ changes: Array.from({ length }, (_, index) => change(`lib${index}`)) });
@@ -59,6 +60,7 @@ const accepted: readonly (readonly [ActionName, object])[] = [
   ['instance.unisolate', {}],
   ['account.lock', { account: 'a' }],
   ['account.unlock', { account: 'a' }],
+  ['resource.patch', patchParamsWith()],
   ['change.revert', { changeId: 'C-1', restore: 'after', rollouts: 0 }],
   ...(['workload.restart', 'workload.pause-rollout', 'workload.resume-rollout'] as const).map(
     (name) => [name, {}] as const,

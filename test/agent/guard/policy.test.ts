@@ -91,6 +91,7 @@ rules:
     holdDown: {},
     restartPaused: 'ask',
     personQuiet: 600_000,
+    resourcePatch: { cpu: 8, memory: 2 ** 34, storage: 50 * 2 ** 30, replicas: 100, taints: [] },
   });
 });
 

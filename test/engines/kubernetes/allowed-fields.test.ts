@@ -41,7 +41,7 @@ test('a patch demands only what it raises or adds', () => {
     taints: ['spot'],
   });
   expect(demandsOfPatch(accepted('HorizontalPodAutoscaler/shop/web', 'maxReplicas=5')).autoscaler).toEqual({
-    floor: 1,
+    raisedTo: 5,
     ceiling: 5,
   });
 });
