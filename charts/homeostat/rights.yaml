@@ -107,6 +107,19 @@
           { group: gateway.networking.k8s.io, resource: httproutes, verbs: [ patch ] },
           { group: "", resource: events, verbs: [ create ] }
         ],
+      resource.patch:
+        [
+          { group: apps, resource: deployments, verbs: [ patch ] },
+          { group: apps, resource: statefulsets, verbs: [ patch ] },
+          { group: apps, resource: daemonsets, verbs: [ patch ] },
+          { group: batch, resource: cronjobs, verbs: [ patch ] },
+          { group: autoscaling, resource: horizontalpodautoscalers, verbs: [ patch ] },
+          { group: "", resource: services, verbs: [ patch ] },
+          { group: "", resource: configmaps, verbs: [ patch ] },
+          { group: networking.k8s.io, resource: ingresses, verbs: [ patch ] },
+          { group: gateway.networking.k8s.io, resource: httproutes, verbs: [ patch ] },
+          { group: "", resource: events, verbs: [ create ] }
+        ],
       evidence.save-pod: [ { group: "", resource: events, verbs: [ create ] } ],
       instance.isolate:
         [

@@ -45,7 +45,9 @@ const cachedCharsMax = 1_000;
 
 function problemOfEntry(map: CachedConfigMap | undefined, key: string, patch: PatchToJudge): string | null {
   const value = map?.keys.includes(key) ? map.data[key] : undefined;
-  return value === undefined || value.length >= cachedCharsMax ? problems.unknown : problemOfValue('', value, patch);
+  return value === undefined || value.length >= cachedCharsMax
+    ? problems.unknown
+    : problemOfValue(key, '', value, patch);
 }
 
 export const variableBound: PatchBound = (change, patch) => {
@@ -55,7 +57,8 @@ export const variableBound: PatchBound = (change, patch) => {
   const variables = locateFields(container, 'env').flatMap(({ value }) => value as NonNullable<ContainerSpec['env']>);
   if (variables.some(({ name, valueFrom }) => name === variable!.name && valueFrom?.secretKeyRef))
     return settingProblems.credential;
-  if (change.at.at(-1) === 'value') return problemOfValue(`${change.was ?? ''}`, `${change.is ?? ''}`, patch);
+  if (change.at.at(-1) === 'value')
+    return problemOfValue(`${variable!.name}`, `${change.was ?? ''}`, `${change.is ?? ''}`, patch);
   const source = firstValueAtFieldPath<{ name: string; key: string }>(variable, 'valueFrom.configMapKeyRef');
   if (source === undefined || change.is === undefined) return null;
   const map = configMapNamed(source.name, patch);
@@ -77,6 +80,8 @@ export const importedVariablesBound: PatchBound = (change, patch) => {
 
 const systemPath =
   /^\/((usr\/(local\/)?)?(s?bin|lib\w*)|proc|sys|dev|root|(var\/)?run|etc\/(ld\.so|cron|profile|bash|ssl|pki|pam|ssh|sudo|passwd|group|shadow|hosts|resolv|nsswitch)[^/]*)(\/|$)|^\/(etc|usr|var)?$|\/\.|entrypoint|node_modules|site-packages/;
+
+const programFolder = /^\/(app|opt|srv|home|usr\/(local|share|src)|(opt|usr\/src)\/app)$/;
 
 const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
 const mountedAt = (mountPath: unknown): string => posix.resolve('/', String(mountPath));
@@ -143,7 +148,8 @@ export const mountBound: PatchBound = ({ at, was, is, items: [container, mount] 
   const covers = locateFields(container, 'volumeMounts.mountPath').some(
     ({ value, parent }) => parent !== mount && (isWithin(path, mountedAt(value)) || isWithin(mountedAt(value), path)),
   );
-  if (at.at(-1) === 'mountPath' && is !== undefined && (covers || systemPath.test(path))) return problems.covers;
+  if (at.at(-1) === 'mountPath' && is !== undefined && (covers || systemPath.test(path) || programFolder.test(path)))
+    return problems.covers;
   return firstProblem(names.map((name) => problemOfVolume(name, patch)));
 };
 
@@ -168,5 +174,5 @@ export const configMapEntryBound: PatchBound = ({ at, was = '', is = '' }, patch
     );
     return [...volumes.map(({ name }) => problemOfFiles(spec, name)), ...ofVariables];
   });
-  return problemOfName(key) ?? problemOfValue(`${was}`, `${is}`, patch) ?? firstProblem(ofReaders);
+  return problemOfName(key) ?? problemOfValue(key, `${was}`, `${is}`, patch) ?? firstProblem(ofReaders);
 };

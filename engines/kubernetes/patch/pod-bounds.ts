@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { phrase } from '../../../model/messages/language.ts';
 import { locateFields } from '../diagnosis/field-paths.ts';
 import { matchingNodes, untoleratedTaints } from '../diagnosis/node-fit.ts';
+import type { ProbeSpec } from '../diagnosis/shapes.ts';
 import type { KubeNode } from '../objects.ts';
 import { valueAtPath } from '../paths.ts';
 import { parseQuantity } from '../quantity.ts';
@@ -10,7 +11,8 @@ import { podSpecIn } from './config-bounds.ts';
 
 const problems = {
   quantity: phrase('it must be a quantity above zero, and a limit cannot be removed'),
-  probe: phrase('a probe cannot be removed, and one with exec or host cannot change'),
+  probe: phrase('a probe cannot be removed or get another type, and one with exec or host cannot change'),
+  patience: phrase('the probe would need more than an hour to fail'),
   history: phrase('the object has never had this value, or forbids rollbacks'),
   controlPlane: phrase('it could place pods on the control plane'),
   toleration: phrase('a toleration must name the key of its taint'),
@@ -20,12 +22,23 @@ const problems = {
 export const quantityBound: PatchBound = ({ at, is }) =>
   (is === undefined ? at.at(-2) === 'requests' : parseQuantity(String(is))! > 0) ? null : problems.quantity;
 
+const patienceMaxS = 3_600;
+
 /** Without its probe, a broken pod would count as repaired. */
-export const probeBound: PatchBound = ({ at }, { before, after }) => {
+export const probeBound: PatchBound = ({ at, is }, { before, after }) => {
   const path = at.slice(0, at.findIndex((step) => `${step}`.endsWith('Probe')) + 1);
   const probes = [before, after].map((one) => valueAtPath(one, path));
   const reachesOut = ['exec', 'httpGet|tcpSocket.host'].some((one) => locateFields(probes, one).length > 0);
-  return probes[1] == null || reachesOut ? problems.probe : null;
+  const losesHandler = at.at(-1) === 'port' && is === undefined;
+  if (probes[1] == null || reachesOut || losesHandler) return problems.probe;
+  const {
+    initialDelaySeconds = 0,
+    periodSeconds = 10,
+    failureThreshold = 3,
+    timeoutSeconds = 1,
+  } = probes[1] as ProbeSpec;
+  const patienceS = initialDelaySeconds + failureThreshold * Math.max(periodSeconds, timeoutSeconds);
+  return /Seconds|Threshold/.test(`${at.at(-1)}`) && patienceS > patienceMaxS ? problems.patience : null;
 };
 
 export const programBound: PatchBound = ({ at, is, items: [container] }, { earlierValues }) =>
@@ -37,8 +50,9 @@ const controlPlaneRole = /node-role\.kubernetes\.io\/(control-?plane|master|etcd
 const isControlPlane = ({ metadata }: KubeNode) =>
   Object.keys(metadata.labels ?? {}).some((key) => controlPlaneRole.test(key));
 
-export const placementBound: PatchBound = ({ at, is }, patch) => {
-  if (is !== undefined && controlPlaneRole.test(`${at.at(-1)} ${is}`)) return problems.controlPlane;
+export const placementBound: PatchBound = ({ at, is, items }, patch) => {
+  if (is !== undefined && items.at(-1)?.operator !== 'DoesNotExist' && controlPlaneRole.test(`${at.at(-1)} ${is}`))
+    return problems.controlPlane;
   // In a cluster without workers, every pod runs on the control plane.
   if (patch.graph.all<KubeNode>('nodes').every(isControlPlane)) return null;
   const [was, usable] = [patch.before, patch.after].map((object) => {
@@ -52,5 +66,6 @@ export const placementBound: PatchBound = ({ at, is }, patch) => {
 export const tolerationBound: PatchBound = (change, patch) => {
   const [was = [], is = []] = [patch.before, patch.after].map((one) => podSpecIn(one, patch).tolerations);
   const added = is.filter((one) => !was.some((old) => isDeepStrictEqual(old, one)));
+  if (added.some(({ key }) => controlPlaneRole.test(key))) return problems.controlPlane;
   return added.every(({ key }) => key) ? placementBound(change, patch) : problems.toleration;
 };

@@ -1,9 +1,9 @@
 import { phrase } from '../../../model/messages/language.ts';
 import { withoutConfigSecrets } from '../../../model/secret-patterns.ts';
 import { isSecretSetting } from '../../../model/secrets/names.ts';
-import { serviceNameOf } from '../diagnosis/addresses.ts';
 import { locateFields } from '../diagnosis/field-paths.ts';
 import type { PatchToJudge } from './changed-values.ts';
+import { hasNewOutsideAddress } from './outside-addresses.ts';
 
 /* Bounds on one named value: a variable, or an entry of a ConfigMap. */
 
@@ -17,19 +17,21 @@ export const settingProblems = {
 
 const valueCharsMax = 1_000;
 const loaderName =
-  /^_(ld|dyld|bash|git|npm|pip|gem|bundle|lua|erl|cor|coreclr|glibc|gconv|openssl|perl[a-z]*|ruby[a-z]*|python(?!unbuffered)[a-z]*)_|^_(path|env|home|ifs|ps|shell|shellopts|zdotdir|phprc|pager|editor|browser|hostaliases)_$|(class|node_|lib_?|library_|loader_|loc|nls)path_|_(options|opts?|flags|args|arguments|cmd|commands?|script|exec|eval|entrypoint|hooks?|plugins?|modules?|preload|image|bin|binary|class|jar|sql|cron|crontab|java_home|php_ini|flask_app|application_json)_|_(sh|bash|py|js|mjs|cjs|ts|rb|pl|php|lua|groovy|so)_$/;
+  /^_(ld|dyld|bash|git|npm|pip|gem|bundle|lua|erl|cor|coreclr|glibc|gconv|openssl|perl[a-z]*|ruby[a-z]*|python(?!unbuffered|dontwrite)[a-z]*)_|^_(path|env|home|ifs|ps|shell|shellopts|zdotdir|phprc|pager|editor|browser|hostaliases)_$|(class|node_|lib_?|library_|loader_|loc|nls)path_|(options|opts?|flags)_|^_(godebug|lessopen|xdg|flask_debug)_|_(args|arguments|cmd|commands?|script|exec|eval|entrypoint|hooks?|plugins?|modules?|preload|image|bin|binary|class|jar|sql|cron|crontab|java_home|php_ini|flask_app|application_json)_|_(sh|bash|py|js|mjs|cjs|ts|rb|pl|php|lua|groovy|so)_$/;
 const securityWord =
-  /auth|passw|secret|credential|insecure|security|anonymous|_(tls|ssl|sslmode|ssh|sasl|jaas|jwt|jwks|oidc|saml|sso|ldap|acl|rbac|hba|cors|csrf|ca|certs?|verify|trust|trusted|issuer|login|admins?|roles?|users?|username|allow|allowed|allowlist|whitelist|deny|proxy(?=_$)|kubeconfig)_/;
+  /auth|passw|secret|credential|insecure|security|anonymous|sslmode|verify|(proxy|user)_$|_(m?tls|ssl|https_only|mfa|otp|grant|protected|ssh|sasl|jaas|jwt|jwks|oidc|saml|sso|ldap|acl|rbac|hba|cors|csrf|ca|certs?|trust|trusted|issuer|login|admins?|roles?|users?|username|allow|allowed|allowlist|whitelist|deny|kubeconfig)_/;
 const executedText =
-  /[`|]|\$[({]|&&|#!|\{\{|<[%?]|<script|-javaagent|--(require|import)\b|(^|[\s;/])((ba)?sh|curl|wget)\s/;
+  /[`|]|\$[({A-Z]|;[ \t]*[a-z/]+ +[-/]|&&|#!|\{\{|<[%?]|<script|-javaagent|--(require|import)\b|(^|[\s;/])((ba)?sh|curl|wget)\s/;
 
 /** `dbPassword2` becomes `_db_password_`. */
 const wordsOf = (text: string): string =>
   `_${text.replace(/([a-z])(?=[A-Z])/g, '$1_')}_`.toLowerCase().replace(/[^a-z]+/g, '_');
 
 export function problemOfName(name: string): string | null {
-  if (loaderName.test(wordsOf(name)) || !/^[\w.-]+$/.test(name)) return settingProblems.executed;
-  return isSecretSetting(name) || securityWord.test(wordsOf(name)) ? settingProblems.credential : null;
+  // `USER_SERVICE_URL` and `SQL_HOST` only say where another service is.
+  const words = wordsOf(name).replace(/_(users?|admin|image|sql)(?=_(service_|(host|port)_$))/, '');
+  if (loaderName.test(words) || !/^[\w.-]+$/.test(name)) return settingProblems.executed;
+  return isSecretSetting(name) || securityWord.test(words) ? settingProblems.credential : null;
 }
 
 /** @param lines further text that may be run, such as mounted scripts */
@@ -44,39 +46,16 @@ export function isExpandedIn(container: object, name: string, lines: readonly st
   return expanded.has(name) || text.includes(`$(${name})`);
 }
 
-export function problemOfValue(was: string, is: string, patch: PatchToJudge): string | null {
+export function problemOfValue(name: string, was: string, is: string, patch: PatchToJudge): string | null {
   if (Math.max(was.length, is.length) > valueCharsMax || /(?![\n\t\r])\p{C}/u.test(is)) return settingProblems.long;
   if ([was, is].some((text) => withoutConfigSecrets(text) !== text) || /\[(secret|ip|email)\]|secret~/.test(is))
     return settingProblems.credential;
   if (executedText.test(is) || was.startsWith('#!')) return settingProblems.executed;
   // In a file, the section above a changed line gives it its meaning, so every key counts.
-  const keys = `${was}\n${is}`.matchAll(/([\w.-]+)["']?[ \t]*(?:=|:(?![/\d])|\{|\])|^[ \t]*([\w.-]+)[ \t]+\S/gm);
+  const keys = `${was}\n${is}`.matchAll(
+    /([\w.-]+)["']?[ \t]*(?:=|:(?![/\d])|[{\]>])|^[ \t]*([\w.-]+(?=[ \t]+\S)|(?:skip|no|disable)[-_][\w-]+)/gm,
+  );
   const problem = keys.map(([, assigned, first]) => problemOfName(`file_${assigned ?? first}`)).find(Boolean);
   if (problem) return problem;
-  const known = hostsIn(JSON.stringify({ ...patch.before, metadata: 0, status: 0 }).replaceAll('\\n', ' '));
-  return hostsIn(is).every((host) => known.includes(host) || isInCluster(host, patch)) ? null : settingProblems.address;
-}
-
-const hostPatterns = [
-  /\/\/([^\s/"',;?#]+?)(?::\d+)?(?=[\s/"',;?#]|$)/g,
-  /(?<![\w./-])((?:[\w-]+\.)+(?!(?:conf|cfg|json|ya?ml|toml|ini|txt|log|xml|db|sock|html|csv)\b)[a-z][a-z-]+\d*)(?![\w-]|\.\w| ?=)/g,
-  /(?<![\w.])((?:(?:0x)?[\da-f]+\.){3}\w+|(?:0x[\da-f]{8}|\d{8,10})(?=:\d))/g,
-  /([\da-f:]*::[\da-f:]*|(?:[\da-f]+:){7}[\da-f]+)/g,
-];
-
-function hostsIn(text: string): string[] {
-  const plain = text
-    .normalize('NFKC')
-    .replaceAll('。', '.')
-    .replace(/[^\0-~]/g, 'x')
-    .toLowerCase();
-  return hostPatterns.flatMap((pattern) => [...plain.matchAll(pattern)].map(([, host]) => host!));
-}
-
-function isInCluster(host: string, { graph, ref }: PatchToJudge): boolean {
-  if (/^(0\.0\.0\.0|127\.0\.0\.1|localhost|\[?::1?\]?)$/.test(host)) return true;
-  // Anybody can register a domain below which `web.shop.svc` resolves.
-  const named = /\.svc\.(?!cluster\.local\.?$)|[@\\]/.test(host) ? null : serviceNameOf(host, ref.namespace!);
-  const services = named ? [graph.find({ kind: 'Service', ...named })] : graph.all('services', ref.namespace);
-  return services.some((one) => one && one.spec?.type !== 'ExternalName' && (named || one.spec?.clusterIP === host));
+  return hasNewOutsideAddress(name, is, patch) ? settingProblems.address : null;
 }

@@ -1,10 +1,11 @@
 import { phrase } from '../../../model/messages/language.ts';
 import { kubeCollections } from '../collections.ts';
 import { correctSpellingOf } from '../diagnosis/advice/misspelling.ts';
+import { locateFields } from '../diagnosis/field-paths.ts';
 import { objectReferencesOf } from '../diagnosis/references.ts';
 import { serviceRoutingResources } from '../diagnosis/routes.ts';
 import type { KubeLabels } from '../diagnosis/shapes.ts';
-import { idOfObjectRef } from '../diagnosis/workloads.ts';
+import { declaredPodSpecOf, idOfObjectRef } from '../diagnosis/workloads.ts';
 import { objectRefOf } from '../objects.ts';
 import { valueAtPath } from '../paths.ts';
 import type { PatchBound, PatchToJudge } from './changed-values.ts';
@@ -12,7 +13,7 @@ import type { PatchBound, PatchToJudge } from './changed-values.ts';
 const problems = {
   selector: phrase('a selector cannot be added or removed as a whole'),
   stranger: phrase('the Service is exposed, and would send traffic to a workload of another name'),
-  port: phrase('the Service is exposed, and would gain a port'),
+  port: phrase('the Service is exposed, and would gain a port, or reach one that its pods do not declare'),
   backend: phrase('only the port or a misspelled name of a backend in the same namespace may change'),
 };
 
@@ -40,9 +41,17 @@ export const selectorBound: PatchBound = (_, patch) => {
   return gainsStranger && isExposed(patch) ? problems.stranger : null;
 };
 
-export const servicePortBound: PatchBound = (_, patch) => {
+export const servicePortBound: PatchBound = ({ at, is }, patch) => {
   const count = (object: object) => ((valueAtPath(object, ['spec', 'ports']) ?? []) as unknown[]).length;
-  return count(patch.after) > count(patch.before) && isExposed(patch) ? problems.port : null;
+  const declared = patch.graph
+    .selected(patch.ref.namespace!, (valueAtPath(patch.after, ['spec', 'selector']) ?? {}) as KubeLabels)
+    .flatMap(({ workload }) => declaredPodSpecOf(workload).spec.containers)
+    .flatMap((one) =>
+      ['ports.containerPort|name', 'readinessProbe.httpGet|tcpSocket.port'].flatMap((path) => locateFields(one, path)),
+    );
+  // A port that the pod does not mention may be that of a debugger.
+  const isUndeclared = at.at(-1) === 'targetPort' && is !== undefined && !declared.some(({ value }) => value === is);
+  return (isUndeclared || count(patch.after) > count(patch.before)) && isExposed(patch) ? problems.port : null;
 };
 
 export const backendPortBound: PatchBound = ({ items }, { ref }) => {

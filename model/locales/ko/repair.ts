@@ -1,4 +1,5 @@
 export const repairTexts = {
+  'the probe would need more than an hour to fail': '프로브가 실패하기까지 한 시간 넘게 걸립니다',
   'it may be executed, or decide which code is loaded': '실행되거나 로드할 코드를 결정할 수 있습니다',
   'it may set credentials or authentication': '자격 증명이나 인증을 설정할 수 있습니다',
   'a command or probe expands it': '명령이나 프로브가 이 값을 확장합니다',
@@ -11,15 +12,16 @@ export const repairTexts = {
     'ConfigMap이나 그 키가 없거나 너무 길어 검사할 수 없습니다',
   'it must be a quantity above zero, and a limit cannot be removed':
     '0보다 큰 수량이어야 하며 limit은 제거할 수 없습니다',
-  'a probe cannot be removed, and one with exec or host cannot change':
-    '프로브는 제거할 수 없고 exec나 host가 있는 프로브는 변경할 수 없습니다',
+  'a probe cannot be removed or get another type, and one with exec or host cannot change':
+    '프로브는 제거하거나 종류를 바꿀 수 없고 exec나 host가 있는 프로브는 변경할 수 없습니다',
   'the object has never had this value, or forbids rollbacks': '오브젝트가 이 값을 가진 적이 없거나 롤백을 금지합니다',
   'it could place pods on the control plane': '파드가 컨트롤 플레인에 배치될 수 있습니다',
   'a toleration must name the key of its taint': '톨러레이션에는 테인트의 키가 있어야 합니다',
   'a selector cannot be added or removed as a whole': '셀렉터 전체를 추가하거나 제거할 수 없습니다',
   'the Service is exposed, and would send traffic to a workload of another name':
     '외부에 노출된 Service가 이름이 다른 워크로드로 트래픽을 보내게 됩니다',
-  'the Service is exposed, and would gain a port': '외부에 노출된 Service에 포트가 추가됩니다',
+  'the Service is exposed, and would gain a port, or reach one that its pods do not declare':
+    '외부에 노출된 Service에 포트가 추가되거나 파드가 선언하지 않은 포트에 연결됩니다',
   'only the port or a misspelled name of a backend in the same namespace may change':
     '같은 네임스페이스에 있는 백엔드의 포트나 오타가 난 이름만 변경할 수 있습니다',
   'A {0} cannot be patched; these can: {1}. A person must make this change':

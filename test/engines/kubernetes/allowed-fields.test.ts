@@ -27,6 +27,10 @@ test.each(Object.entries(refusedPatches).flatMap(([code, all]) => all.map((one) 
   (object, set, code) => expect(patchShop(parsePatchText(object, [set]) as PatchRequest)).toMatchObject({ code }),
 );
 
+test('an exposed Service may reach a port that its pods declare', () => {
+  expect(accepted('Service/shop/web', 'selector.app=web', 'ports[0].targetPort=8080').differences).toHaveLength(2);
+});
+
 test('a value gets the type of its field', () => {
   const { differences } = accepted('Deployment/shop/web', 'env.WORKERS=8', 'readinessProbe.httpGet.port="81"');
   expect(differences.map(({ after }) => after)).toEqual(['8', 81]);

@@ -19,6 +19,12 @@ export const allowedPatches = [
     env.WORKERS=null
     env[name=BIND].value=0.0.0.0:8080
     env.DATA_PATH=/data/v2/app.db
+    env.SQL_HOST=inner
+    env.TOPIC=orders.created
+    env.UPSTREAM=sqlite:///data/a.db
+    env.UPSTREAM=inner:80
+    env.TZ=02:30
+    readinessProbe.failureThreshold=360
     env.TZ=Europe/Berlin
     env.FEED=https://feed.example.org/b
     env.UPSTREAM=http://inner.shop.svc.cluster.local:80/v1
@@ -35,8 +41,8 @@ export const allowedPatches = [
   ...lines('CronJob/shop/report', 'startingDeadlineSeconds=60\nresources.limits.cpu=1'),
   ...lines('HorizontalPodAutoscaler/shop/web', 'maxReplicas=5'),
   ...lines('ConfigMap/shop/settings', 'data.level=debug\ndata.pool.ini="size=2\\nlog.level=info\\n"'),
-  ...lines('Service/shop/web', 'selector.app=web\nspec.ports[port=80].targetPort=8080'),
-  ...lines('Service/shop/inner', 'selector.app=admin\nports[1]={"port":81}'),
+  ...lines('Service/shop/web', 'selector.app=web'),
+  ...lines('Service/shop/inner', 'selector.app=admin\nspec.ports[port=80].targetPort=8080\nports[1]={"port":81}'),
   ...lines(
     'Ingress/shop/door',
     'rules[0].http.paths[0].backend.service.name=front\nrules[0].http.paths[1].backend.service.port.number=80',
@@ -91,6 +97,23 @@ export const refusedPatches = {
       env.LD_PRELOAD=/data/x
       env.LEAK.valueFrom={"secretKeyRef":{"name":"db","key":"url"}}
       env.STORE=null
+      env.FEED=https:/evil.test/x
+      env.FEED=http:evil%2etest
+      env.FEED=http://localhost;@3405803785/
+      env.FEED=tcp/evil.test/80
+      env.FEED=evil.xn--p1ai
+      env.FEED=away:5432
+      env.FEED=203.0.28937:80
+      env.SQL_HOST=0xcb007109
+      env.GOFLAGS=x
+      env.PGSSLMODE=disable
+      env.PGUSER=postgres
+      env.WORKERS=a; rm -rf /data
+      env.WORKERS=<auth>false</auth>
+      env.WORKERS=skip-grant-tables
+      readinessProbe={"tcpSocket":{"port":80}}
+      readinessProbe.failureThreshold=361
+      volumeMounts[name=settings].mountPath=/app
       env.PATH=/data
       env.NODE_OPTIONS=x
       env.MODE=x
@@ -125,7 +148,7 @@ export const refusedPatches = {
     ...lines('ConfigMap/shop/settings', `data.tuning=-Xmx2g\ndata.run.sh=id\ndata.level=${'x'.repeat(1_001)}`),
     ...lines('ConfigMap/shop/hooks', 'data.before=id'),
     ...lines('ConfigMap/shop/risky', 'data.app.yaml="auth:\\n  enabled: false\\n"'),
-    ...lines('Service/shop/web', 'selector.app=admin\nselector=null\nports[1]={"port":22}'),
+    ...lines('Service/shop/web', 'selector.app=admin\nports[0].targetPort=9229\nselector=null\nports[1]={"port":22}'),
     ...lines('Service/shop/front', 'selector.app=admin'),
     ...lines('Ingress/shop/door', 'rules[0].http.paths[0].backend.service.name=inner'),
     ...lines('HTTPRoute/shop/door', 'rules[0].backendRefs[1].port=80'),

@@ -29,6 +29,7 @@ const podSpec = {
         { name: 'JAVA_TOOL_OPTIONS', valueFrom: { configMapKeyRef: { name: 'settings', key: 'tuning' } } },
       ],
       envFrom: [{ configMapRef: { name: 'setings' } }],
+      ports: [{ containerPort: 8080 }],
       resources: { limits: { memory: '128Mi' } },
       readinessProbe: { httpGet: { path: '/', port: 80 } },
       livenessProbe: { exec: { command: ['true'] } },

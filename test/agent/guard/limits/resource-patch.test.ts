@@ -3,7 +3,7 @@ import { decideVerdictWithoutHints } from '../../../../agent/guard/decide.ts';
 import { disruptionOf } from '../../../../agent/guard/disruption.ts';
 import { owningTeamOf } from '../../../../agent/monitor/domains.ts';
 import type { ActionSpec } from '../../../../model/actions.ts';
-import { actionOn, type GuardCase, guardInputFor, noonMs, priorAction, testCluster } from '../fixture.ts';
+import { actionOn, type GuardCase, guardInputFor, noonMs, priorAction, testCluster, testStep } from '../fixture.ts';
 import { patchOfWorkload, patchParamsWith, policyGranting } from '../patch-action.ts';
 import { reference, revertWith } from '../state-after/cluster.ts';
 
@@ -41,7 +41,7 @@ test.each([
 test('the old values are written only as an undo, which the references of the patch do not block', () => {
   const back = patchOfWorkload('worker', { dangling: [reference], dataVolumes: ['data'] }, 'before');
   expect(denialsOf(back)).toEqual(['limits.resourcePatch']);
-  expect(denialsOf(back, { purpose: 'undo' })).toEqual([]);
+  expect(denialsOf(back, { purpose: 'undo', plan: { steps: [testStep(patch, { undo: back })] } })).toEqual([]);
 });
 
 test.each([
