@@ -34,7 +34,7 @@ function assignmentFor(object: string): string {
 
 const mayChange =
   /^(resources|readinessProbe|startupProbe|nodeSelector|tolerations|enableServiceLinks|dnsPolicy|strategy|startingDeadlineSeconds|maxReplicas|ports|port|envFrom|level|pool\.ini)$/;
-const freeItem = /^(WORKERS|BIND|DATA_PATH|TZ|FEED|UPSTREAM|LEVEL|LEAK|SQL_HOST|TOPIC|settings)$/;
+const freeItem = /^(WORKERS|BIND|DATA_PATH|TZ|FEED|UPSTREAM|LEVEL|LEAK|SQL_HOST|settings)$/;
 
 /** The object without what these drafts may change. */
 function fixedPartOf(object: object): unknown {

@@ -13,7 +13,6 @@ const dottedName =
   /(?<![\w.-]|(?:^|[\s"'=:])\.?\/[\w./-]*)((?:[\w-]+\.)+(?!(?:conf|cfg|json|ya?ml|toml|ini|txt|log|xml|db|sock|html|csv|properties)\b)[a-z]{2}[\w-]*)(?![\w-]|\.\w| ?=|: )/g;
 
 const namesHost = /(host|hostname|addr|address|server|endpoint|broker)s?$/i;
-const namesNoHost = /(topic|queue|subject|group|table|index|prefix)s?(_?(name|id))?$/i;
 
 function hostsIn(name: string, text: string): string[] {
   const plain = text
@@ -25,7 +24,7 @@ function hostsIn(name: string, text: string): string[] {
   return [
     ...found(urlAuthority).map((one) => one.replace(/^\w+@|:\d+$/g, '')),
     ...hostPatterns.flatMap(found),
-    ...(namesNoHost.test(name) ? [] : found(dottedName)),
+    ...found(dottedName),
     ...(namesHost.test(name) ? found(/(?:^|,) *([\w.-]+)(?=,|$)/g) : []),
   ];
 }

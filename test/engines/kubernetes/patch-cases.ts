@@ -20,7 +20,6 @@ export const allowedPatches = [
     env[name=BIND].value=0.0.0.0:8080
     env.DATA_PATH=/data/v2/app.db
     env.SQL_HOST=inner
-    env.TOPIC=orders.created
     env.UPSTREAM=sqlite:///data/a.db
     env.UPSTREAM=inner:80
     env.TZ=02:30
