@@ -8,6 +8,7 @@ import { capacityTests } from './kubernetes/capacity.ts';
 import { adminShell, exampleDir, kubeconfig } from './kubernetes/cluster.ts';
 import { flinkPodTests } from './kubernetes/flink-in-pods.ts';
 import { gettingStartedTests } from './kubernetes/getting-started.ts';
+import { longTailTests } from './kubernetes/long-tail.ts';
 import { noHarmTests } from './kubernetes/no-harm.ts';
 import { onCallTests } from './kubernetes/on-call.ts';
 import { permissionTests } from './kubernetes/permissions.ts';
@@ -37,6 +38,7 @@ describe.runIf(canRun('kubernetes'))('a real Kubernetes', () => {
   describe.concurrent('reverting a change', revertActionTests);
   describe.concurrent('faults caused by a change', changeFaultTests);
   describe.concurrent('repairs', repairTests);
+  if (isNightly) describe('faults that no rule can fix', longTailTests);
   describe('no harmful actions', noHarmTests);
   if (isNightly) describe('the state after an action', stateAfterTests);
   if (isNightly) describe('Flink in pods', flinkPodTests);

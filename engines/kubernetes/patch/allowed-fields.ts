@@ -24,7 +24,8 @@ const ofPods: readonly AllowedField[] = [
   [/^container envFrom configMapRef name$/, config.importedVariablesBound],
   [/^container volumeMounts (name|mountPath|subPath|readOnly)$/, config.mountBound],
   [/^pod volumes configMap (name|items (key|path))$/, config.volumeBound],
-  [/^pod (nodeSelector|affinity|topologySpreadConstraints)( |$)/, placementBound],
+  [/^pod nodeSelector \S+$/, placementBound],
+  [/^pod (affinity|topologySpreadConstraints)( |$)/, placementBound],
   [/^pod tolerations \w+$/, tolerationBound],
   [/^pod (enableServiceLinks|dnsPolicy)$/],
 ];
