@@ -9,6 +9,7 @@ import { activeMuteOf } from '../knowledge/notifications.ts';
  * Whether a plan may page about an ongoing incident. It may not if:
  * - an operator already knows, or has just acted on the entity;
  * - the incident is muted, or silenced in an external alerting system;
+ * - an approved patch is still being verified;
  * - the incident is SEV1 or SEV2, which are paged separately.
  */
 export function canPlanPage(
@@ -18,6 +19,9 @@ export function canPlanPage(
 ): boolean {
   if (isHighSeverity(incident) || !isIncidentStillUnhealthy(knowledge, incident)) return false;
   if (externalSilenceOf(knowledge, incident.id, nowMs) !== null || activeMuteOf(knowledge, incident.id, nowMs) !== null)
+    return false;
+  const decisions = incident.decisionIds.flatMap((id) => knowledge.decisions.get(id) ?? []);
+  if (decisions.some(({ plan, actions, outcome }) => plan.verification.repairs && actions.size > 0 && outcome === null))
     return false;
   const { policy } = guard;
   const isOperatorActive = monitor.events.some(

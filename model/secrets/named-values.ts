@@ -128,6 +128,14 @@ function settingLength({ name, before, link, mark }: Field, rest: string): numbe
   return isPlaceholder(read(rest.slice(0, judgedCharsMax))) ? 0 : read(rest).length;
 }
 
+/** A flat JSON object under a secret's name is hidden whole, unless it only refers to a Secret. Null for other values. */
+function objectLength({ name, mark }: Field, rest: string): number | null {
+  if (mark !== undefined || !/^\{\\{0,7}"/.test(rest)) return null;
+  const isReference = /^secret$/i.test(name) && /^\{\\*"(secretName|defaultMode|items|optional)\b/.test(rest);
+  if (isReference || !['password', 'secret'].includes(secrecyOf(name))) return 0;
+  return /^\{[^{}\n]{0,2000}\}/.exec(rest)?.[0].length ?? 0;
+}
+
 /** The start and end of the secret that follows the name around `stemAt`. */
 function secretAfter(text: string, stemAt: number, end: number, isConfig: boolean): [number, number] | null {
   let start = stemAt;
@@ -146,7 +154,7 @@ function secretAfter(text: string, stemAt: number, end: number, isConfig: boolea
     const field = { name, before, link, linkText, mark };
     const from = at + opened.length;
     const rest = text.slice(from);
-    const length = (isConfig && settingLength(field, rest)) || secretLength(field, rest);
+    const length = objectLength(field, rest) ?? ((isConfig && settingLength(field, rest)) || secretLength(field, rest));
     return length === 0 ? null : [from, from + length];
   }
   return null;

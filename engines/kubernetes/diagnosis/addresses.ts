@@ -8,6 +8,9 @@ const hostAndPort = /(?<![\w.-])(?<host>[a-z0-9][a-z0-9.-]{0,200})(?::(?<port>\d
 const namedHost =
   /\b(?:lookup|ENOTFOUND|EAI_AGAIN|resolve(?: host(?:name)?)?:?|host(?: ?name)?[=:]?|server at|bad address|UnknownHostException:|(?:connect(?:ing|ion)?|reach|waiting) (?:to|for)|can't find)\s*["']?([a-z0-9][a-z0-9.-]{0,200})/gi;
 
+/** As in `cannot resolve the endpoint`. */
+const proseWord = /^(the|an?|any|its|this|that|for|of|to|is|name|address|host|hostname|endpoint|failed)$/;
+
 /** The hosts in a text: after `//` or `@`, before a port, or with a cluster suffix. */
 function addressesIn(text: string): HostAddress[] {
   const found: HostAddress[] = [];
@@ -35,7 +38,7 @@ export function hostAddressesInConfigValue(name: string, value: string): HostAdd
 
 export function hostAddressesInLogLine(line: string): HostAddress[] {
   const named = [...line.matchAll(namedHost)].map(([, host = '']) => ({ host: normalised(host), port: null }));
-  return [...addressesIn(line), ...named];
+  return [...addressesIn(line), ...named.filter(({ host }) => !proseWord.test(host))];
 }
 
 const normalised = (host: string): string => host.toLowerCase().replace(/[.-]+$/, '');

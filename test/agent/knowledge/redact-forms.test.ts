@@ -56,3 +56,7 @@ test('a password at the point where a kept log line is cut is hidden', () => {
   window.observe({ entity, text: `${'x '.repeat(89)}postgres://app:MADEUP42@db` } as LogLine, 0);
   expect(window.lastLines(entity)).toEqual([expect.stringMatching(/\[secret\]@db$/)]);
 });
+
+test('a JSON object under the name of a secret is hidden whole', () => {
+  expect(redactText('{"password":{"value":"hunter22"},"id":1}')).toBe('{"password":[secret],"id":1}');
+});
