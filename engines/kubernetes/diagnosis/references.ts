@@ -134,7 +134,9 @@ export function danglingReferenceCause(graph: DiagnosisGraph, reference: ObjectR
   const offered = ports.map((one) => (one.name ? `${one.port} (${one.name})` : `${one.port}`));
   const cause = missingKeyOrPortCause(reference, templated(phrase('port {0}'), port!), offered);
   // Naming the pods' port instead of the Service's is a common slip. Any other port may be one that must stay private.
-  const meant = /^(Ingress|\w+Route)$/.test(reference.from.kind) ? ports.filter((one) => one.targetPort === port) : [];
+  const meant = /^(Ingress|\w+Route)$/.test(reference.from.kind)
+    ? ports.filter((one) => one.targetPort === port && (one.protocol ?? 'TCP') === 'TCP')
+    : [];
   if (meant.length !== 1 || typeof port !== 'number') return cause;
   return withSiblingFix(
     cause,

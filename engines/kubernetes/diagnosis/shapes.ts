@@ -3,7 +3,12 @@ import type { KubeCondition, KubeLabelSelector, KubeQuantities, KubernetesObject
 export type KubeLabels = Readonly<Record<string, string>>;
 
 export interface ProbeSpec {
-  readonly httpGet?: { readonly port: number | string; readonly path?: string; readonly host?: string };
+  readonly httpGet?: {
+    readonly port: number | string;
+    readonly path?: string;
+    readonly host?: string;
+    readonly httpHeaders?: readonly { readonly name: string }[];
+  };
   readonly tcpSocket?: { readonly port: number | string; readonly host?: string };
   readonly initialDelaySeconds?: number;
   readonly periodSeconds?: number;

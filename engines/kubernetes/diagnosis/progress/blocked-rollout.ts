@@ -151,7 +151,7 @@ export function explainSurgeOnHostPort({ workload, pod }: DiagnosisSubject, caus
   const [surge] = locateFields(workload.object, 'spec.updateStrategy.rollingUpdate.maxSurge');
   const isPortTaken = statusConditionOf(pod?.status.conditions, 'PodScheduled')?.message?.includes('free ports');
   const isSurging = workload.pods.filter(isPodLive).length > desiredPodCountOf(workload);
-  if (!surge || !isPortTaken || !isSurging) return null;
+  if (!surge || /^0%?$/.test(String(surge.value)) || !isPortTaken || !isSurging) return null;
   return {
     why: templated(phrase('{0}. Its old pod holds the hostPort, and maxSurge keeps that pod running'), cause.summary),
     field: { path: surge.path, value: String(surge.value) },

@@ -61,10 +61,13 @@ export function explainOrderedStart(subject: DiagnosisSubject, cause: KubeCause)
   const { workload, pod } = subject;
   const missing = desiredPodCountOf(workload) - workload.pods.length;
   if (pod === null || workload.object?.spec?.podManagementPolicy !== 'OrderedReady' || missing <= 0) return null;
-  const next = `${workload.ref.name}-${ordinalOf(pod) + 1}`;
+  const ordinals = new Set(workload.pods.map(ordinalOf));
+  let ordinal = ordinalOf(pod);
+  while (ordinal >= 0 && ordinals.has(ordinal)) ordinal++;
+  const next = `${workload.ref.name}-${ordinal}`;
   if (
     !lastLogLines(subject).some(
-      (line) => quotesWord(line, next) || /quorum|peers|members|Mnesia|not discovered|other nodes/i.test(line),
+      (line) => quotesWord(line, next) || /quorum|peers|\smembers\b|Mnesia|not discovered|other nodes/i.test(line),
     )
   )
     return null;

@@ -167,9 +167,11 @@ const strayCharacters: SpecRule = ({ subject, text }) => {
 /** Secrets are never read, so the error itself must show the newline. */
 const secretNewline: SpecRule = ({ subject, text, cause }) => {
   const secrets = subject.fields('container.env.valueFrom.secretKeyRef', 'container.envFrom.secretRef');
+  // A logfmt message may itself end in a newline.
+  const errors = text.replace(/(\b(?:msg|message|err|error)="[^"\n]*)\\n"/g, '$1"');
   if (
     secrets.length === 0 ||
-    !/invalid (header (field )?value|control character|character in header)|\w(\\n|%0A)\\?["'@](?![,}])/i.test(text)
+    !/invalid (header (field )?value|control character|character in header)|\w(\\n|%0A)\\?["'@](?![,}])/i.test(errors)
   )
     return null;
   return {

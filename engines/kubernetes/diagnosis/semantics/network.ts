@@ -123,8 +123,11 @@ const portClash: SpecRule = ({ subject, text, cause }) => {
   const isWanted = (port: number) =>
     quotesWord(text, `${port}`) || subject.container?.ports?.some((one) => one.containerPort === port);
   for (const { container } of containerSubjectsOf(subject)) {
+    const keepsRunning = subject.spec.containers.includes(container!) || container!.restartPolicy;
     const port =
-      container === subject.container ? undefined : container!.ports?.find((one) => isWanted(one.containerPort));
+      container === subject.container || !keepsRunning
+        ? undefined
+        : container!.ports?.find((one) => isWanted(one.containerPort));
     if (port)
       return {
         why: templated(

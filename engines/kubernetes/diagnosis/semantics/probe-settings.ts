@@ -33,7 +33,7 @@ export const probeSettingRule: SpecRule = (failure) => {
     );
   if (/HTTP response to HTTPS|malformed HTTP response/.test(message))
     return add(phrase('The scheme of the probe, HTTP or HTTPS, is not that of the port'));
-  if (/statuscode: 400/.test(message))
+  if (/statuscode: 400/.test(message) && !spec.httpGet?.httpHeaders?.some((one) => /^host$/i.test(one.name)))
     return add(phrase('A probe sends the pod IP as its Host header: check httpHeaders and scheme'));
   if (/deadline exceeded|timed out|Timeout/.test(message))
     return add(phrase('The answer takes longer than timeoutSeconds ({0})'), `${timeoutSeconds}`);

@@ -18,6 +18,8 @@ function intendedSize(written: string): string | null {
 }
 
 const sizeWithoutUnit: SpecRule = ({ subject: whole, cause }) => {
+  // A node under pressure evicts pods whatever their limits.
+  if (cause.type === 'pod-evicted' && !/ephemeral (local )?storage/.test(JSON.stringify(cause.summary))) return null;
   const resource = cause.type === 'pod-evicted' ? 'ephemeral-storage' : 'memory';
   for (const subject of containerSubjectsOf(whole)) {
     const written = String(subject.container!.resources?.limits?.[resource]);
@@ -51,9 +53,11 @@ const heapAboveLimit: SpecRule = ({ subject, cause }) => {
   const limitBytes = parseQuantity(subject.container?.resources?.limits?.memory);
   if (!limitBytes || !cause.field?.path.endsWith('limits.memory')) return null;
   const settings = [...effectiveVariablesOf(subject).map(({ value }) => value), ...commandWordsOf(subject)].join(' ');
-  const [flag, amount, unit = 'm'] =
-    [...settings.matchAll(/(?:-Xmx(?=\d+[mg])|--max.old.space.size=)(\d+)([mg])?/gi)].at(-1) ?? [];
-  const heapBytes = Number(amount) * 2 ** (/g/i.test(unit) ? 30 : 20);
+  const [flag, amount, unit = '', nodeMebibytes] =
+    [...settings.matchAll(/-Xmx(\d+)([kmg])?|--max.old.space.size=(\d+)/gi)].at(-1) ?? [];
+  const heapBytes = nodeMebibytes
+    ? Number(nodeMebibytes) * 2 ** 20
+    : Number(amount) * 1_024 ** ['', 'k', 'm', 'g'].indexOf(unit.toLowerCase());
   if (!(heapBytes >= limitBytes)) return null;
   return {
     why: templated(phrase('{0}. Its heap setting {1} does not fit into that limit'), cause.summary, flag!),
