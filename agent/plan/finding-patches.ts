@@ -49,14 +49,25 @@ export function awaitPatchPreview(
   }
   const patch = found.finding.fix!.patch!;
   const same = known && canonicalJson(known.finding.fix!.patch) === canonicalJson(patch) ? known : null;
+  const isAwaited = ({ preview, awaitedSinceMs }: NonNullable<typeof known>) =>
+    preview === null && Math.abs(nowMs - awaitedSinceMs) < firstPreviewMs;
   if (same && Math.abs(nowMs - same.askedAtMs) < previewEveryMs) {
     same.seenAtMs = nowMs;
-    return same.preview === null && Math.abs(nowMs - same.askedAtMs) < firstPreviewMs;
+    return isAwaited(same);
   }
+  // A fix that changes before its dry run is answered must not restart the wait, or nobody would be paged.
+  const awaitedSinceMs = known?.preview === null ? known.awaitedSinceMs : nowMs;
   const requestId = `finding/${planning.incidentId}/${nowMs}`;
-  planning.patch = { ...found, requestId, askedAtMs: nowMs, seenAtMs: nowMs, preview: same?.preview ?? null };
+  planning.patch = {
+    ...found,
+    requestId,
+    askedAtMs: nowMs,
+    seenAtMs: nowMs,
+    awaitedSinceMs,
+    preview: same?.preview ?? null,
+  };
   log.requests.push({ type: 'preview-patch', requestId, patch, integration: found.cause.condition!.source });
-  return same === null;
+  return isAwaited(planning.patch);
 }
 
 /** A policy that does not name the action gets no dry run and no plan, so on-call is paged as for any other finding. */

@@ -35,6 +35,7 @@ interface FindingPatch {
   readonly finding: Condition;
   readonly requestId: string;
   readonly askedAtMs: number;
+  readonly awaitedSinceMs: number;
   seenAtMs: number;
   preview: PatchPreview | null;
 }

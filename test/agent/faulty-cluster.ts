@@ -6,12 +6,14 @@ import { redactRecord } from '../../agent/knowledge/redact.ts';
 import { step } from '../../agent/loop.ts';
 import { incidentText } from '../../cli/commands/incident/incident.ts';
 import { loadAgentFiles, packageRoot } from '../../daemon/agent-files.ts';
+import type { AgentCommand } from '../../model/command.ts';
 import type { Condition, ConditionType } from '../../model/condition.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Instance, Inventory, InventoryPart, Workload } from '../../model/inventory.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { Observation, TrustLevel } from '../../model/observation.ts';
 import type { AgentRecord } from '../../model/record.ts';
+import type { PatchPreview } from '../../model/resource-patch.ts';
 import { templated } from '../../model/statement.ts';
 import { incidentsView, incidentView } from '../../views/incident.ts';
 import { onCallPageText } from '../../views/on-call-page-text.ts';
@@ -58,6 +60,9 @@ export class FaultyCluster {
   workloads: Record<string, Partial<Workload>> = {};
   more: InventoryPart = {};
   isSilent = false;
+  /** The answer to a dry run; null for none. */
+  preview: PatchPreview | null = null;
+  dryRuns = 0;
   readonly records: AgentRecord[] = [];
   /** Calls that change the cluster, as `instance.restart shop/web-1`. */
   readonly actions: string[] = [];
@@ -88,6 +93,12 @@ export class FaultyCluster {
   observe(observation: Observation, trust: TrustLevel = 'engine'): this {
     this.#inputs.push({ type: 'observed', source: observation.source, trust, observations: [observation] });
     return this;
+  }
+
+  submit(userId: string, command: AgentCommand): this {
+    const request = { idempotencyKey: `${this.nowMs}`, person: { id: userId, via: 'cli' }, command } as const;
+    this.#inputs.push({ type: 'command', request });
+    return this.run(2);
   }
 
   run(seconds: number): this {
@@ -138,6 +149,10 @@ export class FaultyCluster {
     if (request.type === 'read-facts') {
       const answer = { ok: true, observations: [this.#inventory()], unheard: [] } as const;
       return [{ type: 'facts', decisionId: request.decisionId, answer }];
+    }
+    if (request.type === 'preview-patch') {
+      this.dryRuns++;
+      return this.preview ? [{ type: 'patch-previewed', requestId: request.requestId, preview: this.preview }] : [];
     }
     if (request.type === 'act') return [{ ...request, type: 'intent-kept' }];
     if (request.type !== 'send') return [];
