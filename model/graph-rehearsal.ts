@@ -5,7 +5,7 @@ import { type Statement, templated } from './statement.ts';
 export interface RehearsedFinding {
   /** The key of the `Condition`. */
   readonly key: string;
-  readonly summary: Statement;
+  readonly summary: Statement | string;
   readonly fate: 'gone' | 'needs-running' | 'remains' | 'new-finding';
   /** New instances that still have the fault look healthy for minutes. */
   readonly isSlowToReturn?: true;

@@ -91,6 +91,10 @@ export const findingPatchPlaybook = 'patch-finding';
 export interface RepairExpectation {
   /** The keys of the conditions that must end. */
   readonly findingKeys: readonly string[];
+  /** The id of the patched object. */
+  readonly targetId: string;
+  /** The keys of the conditions that it and its workloads had before. Any other counts against the patch. */
+  readonly knownKeys: readonly string[];
   /** The workloads that must be ready. */
   readonly workloadIds: readonly string[];
   /** For each workload that the patch restarts, its version before. */

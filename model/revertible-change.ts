@@ -44,7 +44,10 @@ interface WithChanges {
 }
 
 /** An object that is no workload, with its team and the workloads that a change of it concerns. */
-export type ResourceScope = Pick<RevertibleChange, 'entity' | 'domainId' | 'workloadIds' | 'affectedIds'>;
+export type ResourceScope = Pick<RevertibleChange, 'entity' | 'domainId' | 'workloadIds' | 'affectedIds'> & {
+  /** The object no longer has the values of the last patch that the agent applied. */
+  readonly isOverwritten?: true;
+};
 
 /** Empty for an object that no action can target. */
 export function resourceScopesOf(

@@ -11,8 +11,8 @@ export interface SteadyRepair {
 }
 
 interface RepairReading {
-  /** `settling`: met, but not yet for long enough. `broken`: waiting longer will not help. */
-  readonly state: 'met' | 'settling' | 'unmet' | 'broken';
+  /** `settling`: met, but not for long enough. `broken`: waiting longer will not help. `moot`: it cannot be judged. */
+  readonly state: 'met' | 'settling' | 'unmet' | 'broken' | 'moot';
   readonly why: Statement;
   readonly steady: SteadyRepair | null;
 }
@@ -29,6 +29,10 @@ export function readRepair(
   earlier: SteadyRepair | null,
   nowMs: number,
 ): RepairReading {
+  if (inventory.patchTargets?.some(({ entity, isOverwritten }) => isOverwritten && entity.id === expected.targetId))
+    return { state: 'moot', why: templated(phrase('the object no longer has the patched values')), steady: null };
+  const caused = causedFinding(expected, inventory);
+  if (caused !== undefined) return { state: 'broken', why: caused, steady: null };
   const { instancesOfWorkload, workloads } = indexInventory(inventory);
   const instances = expected.workloadIds.flatMap((id) => instancesOfWorkload.get(id) ?? []);
   const isPatched = ({ workloadId, version }: Instance) =>
@@ -40,12 +44,24 @@ export function readRepair(
   }
   const why = lastingFinding(expected, inventory) ?? unavailableWorkload(expected, inventory);
   if (why !== undefined) return { state: 'unmet', why, steady: null };
+  if (expected.isDeferred && expected.findingKeys.length === 0)
+    return { state: 'unmet', why: templated(phrase('no instance is known to run with it yet')), steady: null };
   const restarts = new Map(instances.map((one) => [one.generation, one.restarts]));
   const isSteady = earlier !== null && [...restarts].every(([id, count]) => count <= (earlier.restarts.get(id) ?? 0));
   const steady = isSteady ? earlier : { sinceMs: nowMs, restarts };
   return nowMs - steady.sinceMs >= expected.steadyMs
     ? { state: 'met', why: templated(phrase('no finding is left, and the workloads stay ready')), steady }
     : { state: 'settling', why: templated(phrase('the workloads have not stayed ready for long enough')), steady };
+}
+
+/** A finding on an object that had none, unless it merely rests on what a new instance logs while it starts. */
+function causedFinding({ targetId, knownKeys, replacedVersions }: RepairExpectation, { conditions = [] }: Inventory) {
+  if (knownKeys.length > 0 && Object.keys(replacedVersions).length > 0) return undefined;
+  const finding = conditions.find(
+    ({ key, entity: { id }, suspected, advisory }) =>
+      !advisory && !knownKeys.includes(key) && (Object.hasOwn(replacedVersions, id) ? !suspected : id === targetId),
+  );
+  return finding && templated(phrase('reported since the patch: {0}'), finding.summary);
 }
 
 /** Any certain finding on a workload that the patch restarted counts, since the patch may have caused it. */

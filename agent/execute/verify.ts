@@ -123,6 +123,9 @@ function checkRepair(turn: ExecutionTransitionContext): boolean | 'ended' {
   if (steady && (isFirst || steady.sinceMs <= execution.lastEffectAtMs + execution.plan.verification.withinMs))
     execution.verifyUntilMs = Math.max(execution.verifyUntilMs, steady.sinceMs + expected.steadyMs + catchUpMs);
   if (state === 'broken') failVerification(turn, why);
+  // The first reading may come before the engine's watch has seen the write.
+  else if (state === 'moot' && context.nowMs >= execution.lastEffectAtMs + expected.steadyMs)
+    finishExecution(turn, 'inconclusive', 'not-needed', why);
   else if (state === 'unmet' && expected.isDeferred && context.nowMs >= execution.verifyUntilMs) {
     const kept = phrase('the patch is kept, but reaches the instances only when they are replaced or next run; {0}');
     finishExecution(turn, 'inconclusive', 'not-needed', templated(kept, why));

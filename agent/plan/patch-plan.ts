@@ -10,6 +10,8 @@ import { indexInventory } from '../monitor/inventory-index.ts';
 
 /** A container without a readiness probe is ready until it crashes, so recovery must last. */
 const steadyMs = 30 * secondMs;
+/** If no instance is replaced and no finding must end, only the errors of callers can show that a patch is wrong. */
+const steadyForCallersMs = 2 * minuteMs;
 /** For faults that take time to show in new instances, such as logged errors or a growing heap. */
 const steadyForSlowMs = 4 * minuteMs;
 /** A caller in a crash loop is retried up to 5 min later, and instances are replaced one by one. */
@@ -25,11 +27,16 @@ export function patchPlanParts(preview: AcceptedPatchPreview, inventory: Invento
   const { isDeferred } = preview.rehearsal;
   const findingKeys = [...new Set(findings.map(({ key }) => key))].sort();
   const rehearsal = graphRehearsalFor(preview.rehearsal, findingKeys);
+  const known =
+    inventory.conditions?.filter(({ entity }) => [preview.target.id, ...workloadIds].includes(entity.id)) ?? [];
+  const usualMs = findingKeys.length + rolledIds.length > 0 ? steadyMs : steadyForCallersMs;
   const repairs: RepairExpectation = {
     findingKeys,
+    targetId: preview.target.id,
+    knownKeys: [...new Set([...findingKeys, ...known.map(({ key }) => key)])].sort(),
     workloadIds,
     replacedVersions: Object.fromEntries(rolledIds.map((id) => [id, workloads.get(id)?.version ?? null])),
-    steadyMs: rehearsal.findings.some(({ isSlowToReturn }) => isSlowToReturn) ? steadyForSlowMs : steadyMs,
+    steadyMs: rehearsal.findings.some(({ isSlowToReturn }) => isSlowToReturn) ? steadyForSlowMs : usualMs,
     ...(isDeferred && { isDeferred }),
   };
   const instances = Math.max(0, ...rolledIds.map((id) => workloads.get(id)?.desired ?? 0));

@@ -16,9 +16,6 @@ function incidentRow(row: IncidentSummary) {
   return pick(row, 'id', 'severity', 'state', 'title', 'entity', 'openedAtMs', 'causes', 'suspects', 'blockedBy');
 }
 
-/** With more incidents, causes are left to the tool `why`. */
-const detailedIncidentsMax = 3;
-
 export function mcpStatusSummary(
   { status, needsYou, openIncidents, holds, outstanding = [], lastActions }: Overview,
   namespace?: string,
@@ -29,9 +26,7 @@ export function mcpStatusSummary(
   const needs = needsYou.filter(({ incidentId }) => !namespace || shown.some(({ id }) => id === incidentId));
   return {
     ...pick(status, 'clusterId', 'ready', 'notReadyWhy', 'mode', 'stop', 'paused', 'dataAgeMs', 'slos', 'warnings'),
-    openIncidents: shown.map((row) =>
-      shown.length > detailedIncidentsMax ? pick(row, 'id', 'severity', 'state', 'title', 'entity') : incidentRow(row),
-    ),
+    openIncidents: shown.map(incidentRow),
     ...(namespace && { incidentsElsewhere: openIncidents.length - shown.length }),
     needsPerson: needs.map((need) => pick(need, 'id', 'incidentId', 'does', 'blockedBy')),
     holds,

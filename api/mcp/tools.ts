@@ -100,7 +100,7 @@ export const mcpTools: Readonly<Record<string, McpTool>> = {
   ),
   why: tool(
     'Explains an incident (causes, raised signals, decisions, timeline) or a decision (state, plan, rehearsal, verdict, ' +
-      'approval, outcome). Use it to follow a proposal. Ages in blockedBy are those at the time of the verdict.',
+      'approval, outcome). Use it to follow a proposal.',
     {
       id: z
         .string()

@@ -118,6 +118,7 @@
           { group: "", resource: configmaps, verbs: [ patch ] },
           { group: networking.k8s.io, resource: ingresses, verbs: [ patch ] },
           { group: gateway.networking.k8s.io, resource: httproutes, verbs: [ patch ] },
+          { group: "", resource: pods/eviction, verbs: [ create ] },
           { group: "", resource: events, verbs: [ create ] }
         ],
       evidence.save-pod: [ { group: "", resource: events, verbs: [ create ] } ],

@@ -13,6 +13,7 @@ import {
 import { apiGroupOfVersion, kubeApiPath } from './collections.ts';
 import type { KubeObjectEdit } from './edits.ts';
 import { fieldsNotAtDesiredValue, toJsonPatch } from './fields.ts';
+import { redactObjectSecrets } from './history/redact.ts';
 import { kubeControllerRefOf, kubeIdOf } from './objects.ts';
 import {
   knownKubeOperators,
@@ -50,7 +51,7 @@ export async function applyKubeObjectEdit(
     if (call.sent.isOpen) throw error;
     const whose = `${ownerKindLabels[owner.kind]} ${owner.name} would revert a direct change, and ${(error as Error).message}`;
     return refusedActionResponse(
-      `${whose}. The patch for ${what}: ${JSON.stringify(toJsonPatch(edit.object, edit.fields))}`,
+      `${whose}. The patch for ${what}: ${JSON.stringify(redactObjectSecrets(toJsonPatch(edit.object, edit.fields), ''))}`,
     );
   }
 }

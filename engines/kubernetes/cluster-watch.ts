@@ -16,7 +16,7 @@ import type { KubeRevertCandidates } from './history/revert-offers.ts';
 import { toKubernetesInventory } from './inventory.ts';
 import { listIsolatedPods } from './isolation.ts';
 import { type KubernetesObject, type Pod, statusConditionOf } from './objects.ts';
-import type { KubePatchTargets } from './patch/patch-targets.ts';
+import type { AppliedPatch, KubePatchTargets } from './patch/patch-targets.ts';
 import {
   assignPodsToReplicaSlots,
   type PodWithReplicaSlot,
@@ -125,11 +125,11 @@ export class KubeClusterWatch {
   }
 
   /** Makes an object known to the guard at once. */
-  addPatchTarget(scope: ResourceScope): void {
-    const { patchTargets, clock, emit } = this.#options;
-    patchTargets?.note(scope);
+  addPatchTarget(scope: ResourceScope, applied?: AppliedPatch): void {
+    const { patchTargets, history, clock, emit } = this.#options;
+    patchTargets?.note(scope, applied);
     const observedAtMs = clock.nowMs();
-    if (!isDeepStrictEqual(patchTargets?.all(), this.#lastInventory?.part.patchTargets))
+    if (!isDeepStrictEqual(patchTargets?.all(history), this.#lastInventory?.part.patchTargets))
       emit([{ kind: 'inventory', source, observedAtMs, part: this.#buildInventory(observedAtMs) }]);
   }
 
@@ -254,7 +254,7 @@ export class KubeClusterWatch {
         after: stateAfterRevert(this.#cluster, history, history.find(change.id)!, change.affectedIds),
         ...(change.isOffered && { rehearsal: this.#diagnostician.goingBack.ofRevert(history, change.id) }),
       })),
-      patchTargets: this.#options.patchTargets?.all() ?? [],
+      patchTargets: this.#options.patchTargets?.all(history) ?? [],
       containments,
     };
   }

@@ -87,6 +87,11 @@ async function evict(call: KubeActionCall, { metadata, spec }: Pod, graceMs: num
   );
 }
 
+export async function evictUnprotectedPod(call: KubeActionCall, pod: Pod): Promise<void> {
+  await refuseProtected(call, pod);
+  await evict(call, pod, 0);
+}
+
 /** The eviction took effect if the pod with that UID is gone or terminating. */
 export async function readBackPodReplacement(
   call: KubeActionCall,

@@ -1,10 +1,11 @@
 import type { ActionCall, Actuator, EngineActionResponse } from '../../agent/ports.ts';
 import { refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
 import type { ActionSpec } from '../../model/actions.ts';
-import type { PatchPreview, PatchRequest } from '../../model/resource-patch.ts';
+import type { AcceptedPatchPreview, PatchPreview, PatchRequest } from '../../model/resource-patch.ts';
+import type { ResourceScope } from '../../model/revertible-change.ts';
 import { actionDeduplicator } from '../shared/action-deduplicator.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
-import { type KubeActionCall, kubeErrorToActionResponse } from './action-call.ts';
+import { type KubeActionCall, type KubeActionCallOf, kubeErrorToActionResponse } from './action-call.ts';
 import { applyKubeObjectEdit, readBackKubeObjectEdit } from './apply-edit.ts';
 import type { KubeClusterWatch } from './cluster-watch.ts';
 import * as edits from './edits.ts';
@@ -86,11 +87,24 @@ function knownCluster({ watch, reverts }: KubernetesActuatorOptions) {
 async function preview(request: PatchRequest, options: KubernetesActuatorOptions): Promise<PatchPreview> {
   const access = { api: await options.open(), signal: AbortSignal.timeout(previewTimeoutMs) };
   const found = await previewKubePatch({ ...access, ...knownCluster(options) }, request);
-  if (found.ok && found.target.kind === 'resource') {
-    const { object, workloadIds, rolledIds: affectedIds } = found.patch;
-    options.watch?.()?.addPatchTarget({ entity: found.target, domainId: object.namespace!, workloadIds, affectedIds });
-  }
+  if (found.ok && found.target.kind === 'resource') options.watch?.()?.addPatchTarget(scopeOf(found));
   return found;
+}
+
+function scopeOf({ target, patch }: Pick<AcceptedPatchPreview, 'target' | 'patch'>): ResourceScope {
+  return {
+    entity: target,
+    domainId: patch.object.namespace!,
+    workloadIds: patch.workloadIds,
+    affectedIds: patch.rolledIds,
+  };
+}
+
+/** The values are noted first, so that an agent that restarts during the write can still verify them. */
+function patchObject(call: KubeActionCallOf<'resource.patch'>, options: KubernetesActuatorOptions) {
+  const [{ target }, { patch }, known] = [call.spec, call.spec.params, knownCluster(options)];
+  options.watch?.()?.addPatchTarget(scopeOf({ target, patch }), { object: patch.object, diff: patch.diff });
+  return applyKubePatch({ ...call, ...known }, options.pullRequests);
 }
 
 const isSupported = (spec: ActionSpec): spec is SupportedSpec => kubernetesActions.some((name) => name === spec.name);
@@ -101,7 +115,7 @@ async function perform(
 ): Promise<EngineActionResponse> {
   const [{ spec }, { podInSlot, pullRequests }] = [call, options];
   if (spec.name === 'change.revert') return revertKubeChange({ ...call, spec }, options);
-  if (spec.name === 'resource.patch') return applyKubePatch({ ...call, spec, ...knownCluster(options) }, pullRequests);
+  if (spec.name === 'resource.patch') return patchObject({ ...call, spec }, options);
   if (spec.name === 'instance.restart') return replacePod({ ...call, spec }, podInSlot(spec.target.id));
   if (spec.name === 'job.restart') return restartKubeJob(call);
   if (spec.name === 'evidence.save-pod') return capturePodEvidence(call, podInSlot(spec.target.id));

@@ -131,9 +131,8 @@ export const kubePermissionsByAction = {
   ),
   'resource.patch': [...revertibleKinds.values()]
     .filter(({ plural }) => plural !== 'networkpolicies')
-    .map(({ apiVersion, plural }) =>
-      patch(apiGroupOfVersion(apiVersion), plural, 'set the fields of an approved diff'),
-    ),
+    .map(({ apiVersion, plural }) => patch(apiGroupOfVersion(apiVersion), plural, 'set the fields of an approved diff'))
+    .concat(evict),
   'evidence.save-pod': [],
   'instance.isolate': toIsolate,
   'instance.unisolate': toIsolate,

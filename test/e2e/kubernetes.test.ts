@@ -4,6 +4,7 @@ import { canRun } from '../servers/availability.ts';
 import { isNightly } from './fixture/nightly.ts';
 import { concurrentChangeTests, ownerTests } from './kubernetes/actions.ts';
 import { apiServerFaultTests } from './kubernetes/api-server-faults.ts';
+import { badPatchTests } from './kubernetes/bad-patches.ts';
 import { capacityTests } from './kubernetes/capacity.ts';
 import { adminShell, exampleDir, kubeconfig } from './kubernetes/cluster.ts';
 import { flinkPodTests } from './kubernetes/flink-in-pods.ts';
@@ -38,7 +39,8 @@ describe.runIf(canRun('kubernetes'))('a real Kubernetes', () => {
   describe.concurrent('reverting a change', revertActionTests);
   describe.concurrent('faults caused by a change', changeFaultTests);
   describe.concurrent('repairs', repairTests);
-  if (isNightly) describe('faults that no rule can fix', longTailTests);
+  if (isNightly) describe.concurrent('faults that no rule can fix', longTailTests);
+  if (isNightly) describe.concurrent('bad patches', badPatchTests);
   describe('no harmful actions', noHarmTests);
   if (isNightly) describe('the state after an action', stateAfterTests);
   if (isNightly) describe('Flink in pods', flinkPodTests);

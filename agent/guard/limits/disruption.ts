@@ -11,7 +11,7 @@ import type { ClusterFacts } from '../facts.ts';
 import { buildGuardContext, type GuardContext } from '../guard-input.ts';
 import { onlyRestoresCapacity } from '../waivers.ts';
 import { inFlightPlansInScope } from './scope.ts';
-import { replicasAddedBeforeDrain, surgesForPatch } from './surge.ts';
+import { patchKeepsReplicas, replicasAddedBeforeDrain } from './surge.ts';
 import { onlyIsolatesNonServingWorkload } from './unserved.ts';
 
 /** Limits how many distinct targets this plan and all running plans may act on together. */
@@ -115,7 +115,7 @@ function lostByWorkload(context: GuardContext): WorkloadLoss[] {
   const atOnce = taken.difference(oneByOne);
   const workloadIds = new Set([...taken].map((id) => index.instances.get(id)!.workloadId));
   const counted = [...workloadIds].filter(
-    (id) => !onlyIsolatesNonServingWorkload(context, id) && !surgesForPatch(id, context),
+    (id) => !onlyIsolatesNonServingWorkload(context, id) && !patchKeepsReplicas(id, context),
   );
   return counted.map((id): WorkloadLoss => {
     const members = index.instancesOfWorkload.get(id)!;

@@ -72,7 +72,7 @@ function isChange(step: { readonly action: ActionSpec }): boolean {
  */
 function isCharged(name: ActionName | null): boolean {
   const entry = name === null ? undefined : actionCatalogue[name];
-  return !isPagingAction(name) && (!entry?.namedOnly || entry.capacity === 'takes');
+  return !isPagingAction(name) && (!entry?.namedOnly || entry.capacity === 'takes' || actionSets(name!, 'fields'));
 }
 
 /**

@@ -9,7 +9,14 @@ import { formatKubeFieldPath } from '../paths.ts';
 import { changedValuesOf, fieldOfChange, type PatchBound, type PatchToJudge } from './changed-values.ts';
 import * as config from './config-bounds.ts';
 import { diffPatchedContent } from './patch-diff.ts';
-import { placementBound, probeBound, programBound, quantityBound, tolerationBound } from './pod-bounds.ts';
+import {
+  placementBound,
+  probeBound,
+  programBound,
+  quantityBound,
+  tolerationBound,
+  unavailableBound,
+} from './pod-bounds.ts';
 import { settingProblems } from './setting-bounds.ts';
 import { backendNameBound, backendPortBound, selectorBound, servicePortBound } from './traffic-bounds.ts';
 
@@ -32,7 +39,8 @@ const ofPods: readonly AllowedField[] = [
 
 const ofWorkloads: readonly AllowedField[] = [
   ...ofPods,
-  [/^spec (strategy|updateStrategy) (type|rollingUpdate (maxSurge|maxUnavailable|partition))$/],
+  [/^spec (strategy|updateStrategy) (type|rollingUpdate (maxSurge|partition))$/],
+  [/^spec (strategy|updateStrategy) rollingUpdate maxUnavailable$/, unavailableBound],
 ];
 
 /** Everything that `resource.patch` may change, by kind. Whatever is not listed is refused (docs/adr/0076). */

@@ -9,16 +9,18 @@ import { applyKubeObjectEdit, readBackKubeObjectEdit } from '../apply-edit.ts';
 import { idOfObjectRef } from '../diagnosis/workloads.ts';
 import { assertRollingStrategy, buildRestartAnnotationEdit, type KubeObjectEdit } from '../edits.ts';
 import { fieldsNotAtDesiredValue, toJsonPatch } from '../fields.ts';
-import { fieldMatchesSideOfChange, fieldsToRestore, objectAtSideOfChange } from '../history/restore.ts';
+import { fieldsToRestore, objectAtSideOfChange } from '../history/restore.ts';
 import { entityOfKubeObject } from '../history/revert-offers.ts';
 import { kubeWorkloadKinds } from '../history/revert-scope.ts';
 import type { WorkloadController } from '../objects.ts';
 import { reconcilingOwnerOf } from '../owners.ts';
 import type { PullRequestTracker } from '../pull-requests.ts';
 import { cacheIdOf } from '../state/resolve.ts';
-import { type DryRunContext, dryRunPatch, fetchPatchTarget } from './dry-run.ts';
-import { diffPatchedContent, fromPatchedField, patchRevisionOf } from './patch-diff.ts';
+import { refusalOfObject } from './allowed-fields.ts';
+import { type DryRunContext, dryRunPatch, fetchPatchTarget, readOwnNamespace } from './dry-run.ts';
+import { diffPatchedContent, fromPatchedField, hasPatchedValues, patchRevisionOf } from './patch-diff.ts';
 import { demandsOfPatch, surgingAmong } from './patch-scope.ts';
+import { evictStuckPods } from './stuck-pods.ts';
 
 type PatchCall = KubeActionCallOf<'resource.patch'> & DryRunContext;
 
@@ -30,17 +32,20 @@ export async function applyKubePatch(call: PatchCall, pullRequests: PullRequestT
   if (restore === 'after') {
     const surgeIds = checkedSurgeIds(patch, await confirmedResult(call, edit), readers);
     if (patch.surgeIds?.some((id) => !surgeIds.includes(id))) throw changed(patch);
-  } else if (!isAt(edit.object, patch, 'after') && !isAt(edit.object, patch, 'before')) throw changed(patch);
+  } else if (!hasPatchedValues(edit.object, patch, 'after') && !hasPatchedValues(edit.object, patch, 'before'))
+    throw changed(patch);
   const restarts = readers.map((one) => buildRestartAnnotationEdit(call, one));
   for (const { path, object, fields } of restarts)
     await sendKubeDryRun(call, { method: 'PATCH', path, body: toJsonPatch(object, fields) });
   const answer = await applyKubeObjectEdit(call, edit, pullRequests);
-  if (answer.status !== 'ok' || restarts.length === 0) return answer;
+  if (answer.status !== 'ok' || patch.owner !== null || patch.rolledIds.length === 0) return answer;
   for (const restart of restarts) {
     const { status, detail } = await applyKubeObjectEdit(call, restart, pullRequests);
     if (status !== 'ok') return partialActionResponse(`${answer.detail}; ${detail}`);
   }
-  return okActionResponse(`${answer.detail}; restarted ${patch.rolledIds.join(', ')}`);
+  const notes = [answer.detail, ...(readers.length > 0 ? [`restarted ${patch.rolledIds.join(', ')}`] : [])];
+  for (const one of [edit, ...readers]) notes.push(...(await evictStuckPods(call, one)));
+  return okActionResponse(notes.join('; '));
 }
 
 export async function readBackKubePatch(
@@ -80,13 +85,12 @@ export function checkedSurgeIds(patch: PreparedPatch, after: object, readers: re
 const changed = ({ object }: PreparedPatch) =>
   new ActionRefusedError(`${idOfObjectRef(object)} has changed since the dry run of this patch; propose it again`);
 
-const isAt = (object: object, { diff }: PreparedPatch, side: 'before' | 'after'): boolean =>
-  diff.every((one) => fieldMatchesSideOfChange(object, fromPatchedField(one), side));
-
 async function editOf(call: PatchCall): Promise<KubeObjectEdit> {
   const { patch, restore } = call.spec.params;
   if (!isSameEntity(entityOfKubeObject(patch.object), call.spec.target))
     throw new ActionRefusedError(`the patch is not for ${call.spec.target.id}`);
+  const refused = refusalOfObject(patch.object, await readOwnNamespace());
+  if (refused !== null) throw new ActionRefusedError(renderStatement(refused.why));
   const found = await fetchPatchTarget(call, patch.object);
   if (!patch.revision.startsWith(`${found.object.metadata.uid}/`)) throw changed(patch);
   const paths = patch.diff.slice(0, 3).map(({ field }) => field);

@@ -11,6 +11,7 @@ import { isExpandedIn, problemOfName, problemOfValue, settingProblems } from './
 
 const problems = {
   volume: phrase('only the volumes of ConfigMaps and their mounts may change'),
+  shadowed: phrase('a later variable of the same name overrides it'),
   covers: phrase('the mount would cover system files or another mount'),
   unknown: phrase('the ConfigMap or its key does not exist, or is too long to be checked'),
 };
@@ -29,6 +30,10 @@ function problemOfVariable(name: string, container: object, spec: PodSpec, patch
   const scripts = (spec.volumes ?? [])
     .flatMap(({ configMap }) => Object.entries(configMapNamed(configMap?.name, patch)?.data ?? {}))
     .flatMap(([key, text]) => (key.endsWith('sh') || text.startsWith('#!') ? text : []));
+  const isPartOfHost = locateFields(container, 'env.value').some(({ value }) =>
+    [`.$(${name})`, `$(${name}).`].some((part) => `${value}`.includes(part)),
+  );
+  if (isPartOfHost) return settingProblems.address;
   return problemOfName(name) ?? (isExpandedIn(container, name, scripts) ? settingProblems.expanded : null);
 }
 
@@ -57,6 +62,8 @@ export const variableBound: PatchBound = (change, patch) => {
   const variables = locateFields(container, 'env').flatMap(({ value }) => value as NonNullable<ContainerSpec['env']>);
   if (variables.some(({ name, valueFrom }) => name === variable!.name && valueFrom?.secretKeyRef))
     return settingProblems.credential;
+  if (change.is !== undefined && variables.findLast(({ name }) => name === variable!.name) !== variable)
+    return problems.shadowed;
   if (change.at.at(-1) === 'value')
     return problemOfValue(`${variable!.name}`, `${change.was ?? ''}`, `${change.is ?? ''}`, patch);
   const source = firstValueAtFieldPath<{ name: string; key: string }>(variable, 'valueFrom.configMapKeyRef');
@@ -96,13 +103,13 @@ function mayRun(container: object, path: string): boolean {
         .join(' '),
     );
   const run =
-    /(?:^|[;&|]\s*|(?:\b(?:\w*sh|source|exec|python[\d.]*|node|perl|ruby|php|java)|\s\.) +(?:-\S+ +)*)(\/\S+)/gm;
+    /(?:^|[;&|]\s*|(?:\b(?:\w*sh|source|exec|python[\d.]*|node|perl|ruby|php|java)|\s\.) +(?:-\S+ +)*)([\w.-]*\/\S+)/gm;
   return (
     systemPath.test(path) ||
     lines
       .join('\n')
       .matchAll(run)
-      .some(([, file]) => isWithin(file!, path))
+      .some(([, file]) => isWithin(file!, path) || posix.normalize(file!).startsWith(`${posix.basename(path)}/`))
   );
 }
 

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import type { PatchedField } from '../../../model/prepared-patch.ts';
 import { userDeclaredFieldsOf } from '../history/declared.ts';
 import { diffKubeFields, type KubeFieldDifference } from '../history/diff.ts';
+import { fieldMatchesSideOfChange } from '../history/restore.ts';
 import type { KubernetesObject } from '../objects.ts';
 import { formatKubeFieldPath, type KubeFieldPathStep } from '../paths.ts';
 import { parseKubeField } from './parse-field.ts';
@@ -30,3 +31,9 @@ export const fromPatchedField = ({ field, before, after, ...rest }: PatchedField
   before: before === null ? undefined : JSON.parse(before),
   after: after === null ? undefined : JSON.parse(after),
 });
+
+export const hasPatchedValues = (
+  object: object,
+  { diff }: { readonly diff: readonly PatchedField[] },
+  side: 'before' | 'after',
+): boolean => diff.every((one) => fieldMatchesSideOfChange(object, fromPatchedField(one), side));

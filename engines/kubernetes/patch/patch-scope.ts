@@ -32,8 +32,10 @@ export function workloadsOfPatch(
 ): { workloadIds: string[]; rolledIds: string[] } {
   const { ref, before, after } = patched;
   const namespace = ref.namespace!;
+  // Lowering a partition, or leaving OnDelete, lets a held rollout go on.
+  const rolls = changesPodTemplate(patched) || patched.differences.some(({ at }) => at[1] === 'updateStrategy');
   if (kubeWorkloadKinds.includes(ref.kind))
-    return { workloadIds: [cacheIdOf(ref)], rolledIds: changesPodTemplate(patched) ? [cacheIdOf(ref)] : [] };
+    return { workloadIds: [cacheIdOf(ref)], rolledIds: rolls ? [cacheIdOf(ref)] : [] };
   if (ref.kind === 'ConfigMap') return readersOfConfigMap(graph, patched);
   const routed = (route: object) =>
     objectReferencesOf(ref, route).flatMap(({ to }) => (to.kind === 'Service' && graph.find(to)) || []);

@@ -1,15 +1,24 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock, IntegrationStateStore } from '../../../agent/ports.ts';
+import type { PreparedPatch } from '../../../model/prepared-patch.ts';
 import type { ResourceScope } from '../../../model/revertible-change.ts';
 import { dayMs, hourMs } from '../../../model/time.ts';
+import type { KubeChangeHistory } from '../history/change-history.ts';
+import { hasPatchedValues } from './patch-diff.ts';
 
-type Stored = readonly { readonly atMs: number; readonly scope: ResourceScope }[];
+export type AppliedPatch = Pick<PreparedPatch, 'object' | 'diff'>;
+
+type Stored = readonly {
+  readonly atMs: number;
+  readonly scope: ResourceScope;
+  readonly applied?: AppliedPatch | undefined;
+}[];
 
 /** Longer than an approval and its pull request may wait. */
 const keptMs = 3 * dayMs;
 const keptMax = 200;
 
-/** The previewed objects that are no workloads. The guard knows them only from this list, also after a restart. */
+/** The previewed and patched objects. The guard knows those that are no workloads only from this list. */
 export class KubePatchTargets {
   readonly #store: IntegrationStateStore;
   readonly #clock: Clock;
@@ -20,15 +29,24 @@ export class KubePatchTargets {
     this.#clock = clock;
   }
 
-  all(): ResourceScope[] {
-    return this.#read().flatMap(({ atMs, scope }) => (this.#clock.nowMs() - atMs < keptMs ? scope : []));
+  all(history: KubeChangeHistory): ResourceScope[] {
+    return this.#read()
+      .filter(({ atMs }) => this.#clock.nowMs() - atMs < keptMs)
+      .map(({ scope, applied }) =>
+        applied && !hasPatchedValues(history.copyOf(applied.object), applied, 'after')
+          ? { ...scope, isOverwritten: true }
+          : scope,
+      );
   }
 
-  note(scope: ResourceScope): void {
+  note(scope: ResourceScope, applied?: AppliedPatch): void {
     const atMs = this.#clock.nowMs();
     const known = this.#read().find((one) => one.scope.entity.id === scope.entity.id);
-    if (known && atMs - known.atMs < hourMs && isDeepStrictEqual(known.scope, scope)) return;
-    this.#stored = [...this.#read().filter((one) => one !== known), { atMs, scope }].slice(-keptMax);
+    if (known && !applied && atMs - known.atMs < hourMs && isDeepStrictEqual(known.scope, scope)) return;
+    this.#stored = [
+      ...this.#read().filter((one) => one !== known),
+      { atMs, scope, applied: applied ?? known?.applied },
+    ].slice(-keptMax);
     this.#store.write(this.#stored);
   }
 

@@ -13,14 +13,24 @@ const problems = {
   quantity: phrase('it must be a quantity above zero, and a limit cannot be removed'),
   probe: phrase('a probe cannot be removed or get another type, and one with exec or host cannot change'),
   patience: phrase('the probe would need more than an hour to fail'),
+  unit: phrase('it is less than 1Mi; m means millibytes, and a plain number means bytes'),
+  unavailable: phrase('at most one pod, or 25%, may be unavailable'),
   history: phrase('the object has never had this value, or forbids rollbacks'),
   controlPlane: phrase('it could place pods on the control plane'),
   toleration: phrase('a toleration must name the key of its taint'),
 };
 
 /** No limit, or one of zero, would escape the policy's ceiling. */
-export const quantityBound: PatchBound = ({ at, is }) =>
-  (is === undefined ? at.at(-2) === 'requests' : parseQuantity(String(is))! > 0) ? null : problems.quantity;
+export const quantityBound: PatchBound = ({ at, is }) => {
+  if (is === undefined) return at.at(-2) === 'requests' ? null : problems.quantity;
+  const amount = parseQuantity(String(is)) ?? 0;
+  if (!(amount > 0)) return problems.quantity;
+  return at.at(-1) !== 'cpu' && amount < 2 ** 20 ? problems.unit : null;
+};
+
+/** The guard assumes that a rollout takes few pods at a time. */
+export const unavailableBound: PatchBound = ({ is = 0 }) =>
+  Number.parseInt(`${is}`, 10) <= (`${is}`.endsWith('%') ? 25 : 1) ? null : problems.unavailable;
 
 const patienceMaxS = 3_600;
 
@@ -66,6 +76,6 @@ export const placementBound: PatchBound = ({ at, is, items }, patch) => {
 export const tolerationBound: PatchBound = (change, patch) => {
   const [was = [], is = []] = [patch.before, patch.after].map((one) => podSpecIn(one, patch).tolerations);
   const added = is.filter((one) => !was.some((old) => isDeepStrictEqual(old, one)));
-  if (added.some(({ key }) => controlPlaneRole.test(key))) return problems.controlPlane;
+  if (added.some(({ key = '' }) => controlPlaneRole.test(key))) return problems.controlPlane;
   return added.every(({ key }) => key) ? placementBound(change, patch) : problems.toleration;
 };

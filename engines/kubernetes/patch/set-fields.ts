@@ -14,7 +14,9 @@ const stringMap = /^(data|nodeSelector|selector|matchLabels|limits|requests)$/;
 const problems = {
   path: phrase('{0} is not a field path. Write it like spec.template.spec.containers[name=web].resources.limits.cpu'),
   container: phrase('{0} does not say which container is meant. Begin it with containers[name=NAME].'),
-  missing: phrase('{0} goes through a list item or map that the object does not have. Read the object, and correct it'),
+  missing: phrase(
+    '{0} goes through a list item or map that the object lacks or has twice. Read the object, and correct it or use an index',
+  ),
 };
 
 export const podSpecStepsOf = (kind: string): string[] =>
@@ -33,6 +35,9 @@ export function withFields(object: object, ref: ObjectRef, set: PatchRequest['se
     if (!put(after, at, value === null ? undefined : typed(at, structuredClone(value))))
       return refuse(problems.missing);
   }
+  // The server adds `rollingUpdate` by default, and rejects it beside Recreate.
+  if (valueAtPath(after, ['spec', 'strategy', 'type']) === 'Recreate')
+    put(after, ['spec', 'strategy', 'rollingUpdate'], undefined);
   return { after };
 }
 

@@ -17,7 +17,6 @@ import {
   type DiagnosedWorkload,
   idOfObjectRef,
   isBatchWorkload,
-  isPodReady,
   rolloutBlockingFields,
 } from '../diagnosis/workloads.ts';
 import { collectionsByKind } from '../state/resolve.ts';
@@ -97,7 +96,7 @@ export function rehearseKubeChange(
       ...(isSlowToReturn(one) && { isSlowToReturn: true as const }),
     })),
   ];
-  const isDeferred = users.length > 0 && users.every((one) => isHeldBack(changed.workloads.get(one.id)!, one));
+  const isDeferred = users.length > 0 && users.every((one) => isHeldBack(changed.workloads.get(one.id)!));
   const own = findings.filter(({ key, fate }) => [id, ...userIds].includes(key) || /gone|new/.test(fate));
   return { verdict: graphVerdictOf(own), findings, ...(isDeferred && { isDeferred }) };
 }
@@ -109,11 +108,8 @@ const isSlowToReturn = ({ type, field, suspected }: Condition): boolean =>
 
 const isSameFault = (a: LatentFault, b: LatentFault): boolean => a.key === b.key && a.type === b.type;
 
-/** A StatefulSet that starts its pods in order does not replace one that is not ready. */
-const isHeldBack = (after: DiagnosedWorkload, { ref, pods }: DiagnosedWorkload): boolean =>
-  isBatchWorkload(after) ||
-  rolloutBlockingFields(after.object).length > 0 ||
-  (ref.kind === 'StatefulSet' && after.object?.spec?.podManagementPolicy !== 'Parallel' && !pods.every(isPodReady));
+const isHeldBack = (after: DiagnosedWorkload): boolean =>
+  isBatchWorkload(after) || rolloutBlockingFields(after.object).length > 0;
 
 function fateOf(finding: Condition, { id, changed, found, latent, changes }: Comparison): RehearsedFinding['fate'] {
   const { type, key, field } = finding;

@@ -1,4 +1,11 @@
 export const repairTexts = {
+  'the object no longer has the patched values': '오브젝트에 패치한 값이 더 이상 없습니다',
+  'no instance is known to run with it yet': '아직 이 패치로 실행 중인 인스턴스가 확인되지 않았습니다',
+  'reported since the patch: {0}': '패치 이후 보고됨: {0}',
+  'it is less than 1Mi; m means millibytes, and a plain number means bytes':
+    '1Mi보다 작습니다. m은 밀리바이트, 단위 없는 숫자는 바이트입니다',
+  'at most one pod, or 25%, may be unavailable': '사용 불가 파드는 최대 1개 또는 25%입니다',
+  'a later variable of the same name overrides it': '뒤에 있는 같은 이름의 변수가 이 값을 덮어씁니다',
   'the probe would need more than an hour to fail': '프로브가 실패하기까지 한 시간 넘게 걸립니다',
   'it may be executed, or decide which code is loaded': '실행되거나 로드할 코드를 결정할 수 있습니다',
   'it may set credentials or authentication': '자격 증명이나 인증을 설정할 수 있습니다',
@@ -59,8 +66,8 @@ export const repairTexts = {
     '{0}은(는) 필드 경로가 아닙니다. spec.template.spec.containers[name=web].resources.limits.cpu처럼 쓰세요',
   '{0} does not say which container is meant. Begin it with containers[name=NAME].':
     '{0}만으로는 어느 컨테이너인지 알 수 없습니다. containers[name=NAME].으로 시작하세요',
-  '{0} goes through a list item or map that the object does not have. Read the object, and correct it':
-    '{0}의 경로에 오브젝트에 없는 목록 항목이나 맵이 있습니다. 오브젝트를 확인하고 고치세요',
+  '{0} goes through a list item or map that the object lacks or has twice. Read the object, and correct it or use an index':
+    '{0}의 경로에 없거나 중복된 목록 항목이나 맵이 있습니다. 오브젝트를 확인하고 고치거나 인덱스를 쓰세요',
   ' back to the old values': ' 이전 값으로',
   'the patch asks for more than the policy allows': '패치가 정책의 허용 범위를 넘습니다',
   'Request {0} instead of {1}, whose unit is probably wrong':

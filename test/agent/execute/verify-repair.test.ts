@@ -10,6 +10,8 @@ import { ExecutorHarness } from './executor-harness.ts';
 
 const expected = {
   findingKeys: ['own'],
+  targetId: 'worker',
+  knownKeys: ['own'],
   workloadIds: ['worker'],
   replacedVersions: { worker: 'v0' },
   steadyMs: 30_000,
@@ -53,6 +55,15 @@ test('recovery must last, and a restart begins the wait again', () => {
   expect([stateAt(30_999), stateAt(31_000), stateAt(31_000, 2)]).toEqual(['settling', 'met', 'settling']);
 });
 
+const healthy = { findingKeys: [], knownKeys: [] };
+const service = { ...healthy, targetId: 'web', replacedVersions: {} };
+const overwritten = {
+  entity: { kind: 'workload', id: 'worker' },
+  workloadIds: [],
+  affectedIds: [],
+  isOverwritten: true,
+} as const;
+
 function outcomeOf(inventoryAfter: (elapsedMs: number) => Inventory, more: Partial<RepairExpectation> = {}) {
   let startMs: number | undefined;
   class Harness extends ExecutorHarness {
@@ -80,6 +91,22 @@ test.each([
     (ms: number) => (ms % 20_000 < 10_000 ? crashing(0) : testCluster()),
     {},
     'failed undone late',
+  ],
+  ['is overwritten', () => testCluster({ patchTargets: [overwritten] }), {}, 'inconclusive not-needed early'],
+  ['breaks a healthy workload', () => reporting('worker'), healthy, 'failed undone early'],
+  ['makes it log as it starts', () => reporting('worker', { suspected: true }), healthy, 'succeeded not-needed early'],
+  ['breaks a Service', () => reporting('web', { suspected: true }), service, 'failed undone early'],
+  [
+    'leaves an old finding',
+    () => reporting('web', { key: 'old' }),
+    { ...service, knownKeys: ['old'] },
+    'succeeded not-needed early',
+  ],
+  [
+    'is held back from healthy pods',
+    () => testCluster(),
+    { ...healthy, isDeferred: true },
+    'inconclusive not-needed late',
   ],
   ['crashes', () => crashing(4), { isDeferred: true }, 'failed undone early'],
   ['has reached no instance', () => crashing(0), { isDeferred: true }, 'inconclusive not-needed late'],

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { test } from 'vitest';
 import type { ToolFact } from '../../../model/investigation.ts';
 import { connectMcpOverStdio } from '../../api/mcp/client.ts';
 import { adminShell } from './cluster.ts';
@@ -21,7 +21,7 @@ export function longTailTests(): void {
   test('the recorded MCP calls still show the evidence, and repair each fault', {
     timeout: 1_200_000,
     retry: 0,
-  }, async () => {
+  }, async ({ expect, onTestFinished }) => {
     await adminShell('kubectl apply -f -', longTailManifest);
     onTestFinished(
       async () => void (await adminShell(`kubectl delete ns --wait=false ${longTailNamespaces.join(' ')}`)),

@@ -39,6 +39,7 @@ const repairs: Readonly<Record<string, Repair>> = {
   'memory-in-millibytes': { ends: ['deploy/thumbs', `${app}.resources.limits.memory`, '512Mi'] },
   'service-link-variable': { ends: ['deploy/spools', `${pod}.enableServiceLinks`, 'false'], isQuick: true },
   'rollout-blocked-by-old-pods': { ends: ['deploy/edge', '.spec.strategy.rollingUpdate.maxUnavailable', '1'] },
+  'configmap-key-missing': { ends: ['sts/archivist', `${app}.env[0]..key`, 'retention-days'] },
   'node-selector': { ends: ['deploy/transcoder', `${pod}.nodeSelector`, ''], proposed: 'nodeSelector=null' },
   'dependency-scaled-to-zero': {
     ends: ['deploy/seatmap', '.spec.replicas', '1'],
@@ -111,7 +112,7 @@ async function expectRepair(agent: KubernetesTestAgent, deployed: DeployedCase, 
   expect(await kubectl(`get ${object} -o jsonpath='{${path}}'`)).toBe(value);
   expect(sent().map(({ decisionId }) => decisionId)).toEqual(isUndone ? [id, id] : [id]);
   if (isUndone) return;
-  await kubectl('rollout status --timeout=30s deployments');
+  await kubectl('rollout status --timeout=30s deployments,statefulsets');
   if (caller) expect(await kubectl(`logs deploy/${caller} --tail=3`)).toContain(': 200');
   if (isNightly)
     await seen('the end of the incident', () =>
@@ -124,7 +125,7 @@ export function repairTests(): void {
   const deployed = new Map<string, DeployedCase>();
   let agent: KubernetesTestAgent;
   beforeAll(async () => {
-    const cases = loadCases(/./, join(import.meta.dirname, '../kubernetes-repairs'));
+    const cases = [...loadCases(/./, join(import.meta.dirname, '../kubernetes-repairs')), ...loadCases()];
     const folder = mkdtempSync(join(tmpdir(), 'e2e-repairs-'));
     for (const [name] of selected)
       deployed.set(name, new DeployedCase(cases.find((one) => one.name === name)!, folder));

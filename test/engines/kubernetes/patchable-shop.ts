@@ -27,6 +27,7 @@ const podSpec = {
         { name: 'STORE', valueFrom: { secretKeyRef: { name: 'db', key: 'url' } } },
         { name: 'LEVEL', valueFrom: { configMapKeyRef: { name: 'settings', key: 'level' } } },
         { name: 'JAVA_TOOL_OPTIONS', valueFrom: { configMapKeyRef: { name: 'settings', key: 'tuning' } } },
+        { name: 'SITE', value: 'https://$(TENANT).example.org' },
       ],
       envFrom: [{ configMapRef: { name: 'setings' } }],
       ports: [{ containerPort: 8080 }],

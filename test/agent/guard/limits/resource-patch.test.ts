@@ -38,10 +38,16 @@ test.each([
   expect([within, beyond].map((one) => denialsOf(asking(one)))).toEqual([[], [`limits.resourcePatch.${key}`]]);
 });
 
-test('the old values are written only as an undo, which the references of the patch do not block', () => {
+test('the old values are written only as an undo, which neither references nor keepHealthy block', () => {
   const back = patchOfWorkload('worker', { dangling: [reference], dataVolumes: ['data'] }, 'before');
   expect(denialsOf(back)).toEqual(['limits.resourcePatch']);
-  expect(denialsOf(back, { purpose: 'undo', plan: { steps: [testStep(patch, { undo: back })] } })).toEqual([]);
+  expect(
+    denialsOf(back, {
+      purpose: 'undo',
+      policy: policyGranting('resource.patch', { keepHealthy: { worker: '100%' } }),
+      plan: { steps: [testStep(patch, { undo: back })] },
+    }),
+  ).toEqual([]);
 });
 
 test.each([
@@ -96,4 +102,12 @@ test('reverting a scale-out removes instances only if it got any', () => {
     return disruptionOf(action, inventory).anyOf !== null;
   };
   expect([removed(running), removed(running - 1)]).toEqual([false, true]);
+});
+
+test('patches use up the change budget', () => {
+  const tight = policyGranting('resource.patch', { changeBudget: { perCluster: '1 per 1h' } });
+  const history = [priorAction({ name: 'resource.patch', target: { kind: 'workload', id: 'gateway' } })];
+  const failed = (facts: object) =>
+    verdictOn(patch, { policy: tight, facts }).checks.some(({ ok, name }) => !ok && name.includes('changeBudget'));
+  expect([failed({}), failed({ history })]).toEqual([false, true]);
 });
