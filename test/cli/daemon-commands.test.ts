@@ -80,7 +80,8 @@ test('lists the pending decisions if the given id is not pending', async () => {
 
 test('shows what blocks a SEV2 incident, and exits with 5 on approving a denied plan', async () => {
   const agent = await bench.serve(fakeAgent(deniedRecords));
-  const why = 'worker-3: last action 20 s ago; the cooldown is 10 min';
+  // The verdict said 20 s, and is 55 s old.
+  const why = 'worker-3: last action 75 s ago; the cooldown is 10 min';
   const freedBy = 'a manual fix, or waiting until 2026-03-03 10:09:45 UTC';
   const approve = await bench.run('approve D-1');
   expect(approve.exitCode).toBe(5);

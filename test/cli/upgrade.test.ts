@@ -69,6 +69,7 @@ describe('deprecated forms', () => {
   test('exitCode and killedForMemory are set only for a stopped instance', () => {
     const exits = [{ atMs: 1, code: 137, reason: 'out-of-memory' }];
     const { instances } = inventoryView({
+      workloads: [],
       instances: [
         { state: 'stopped', exits },
         { state: 'running', exits },

@@ -928,9 +928,9 @@ export const statementTexts = {
   'the agent stopped before the proposal was judged': '제안을 판정하기 전에 에이전트가 중지되었습니다',
   '{0} is silenced until {1}, which also stops proposals':
     '{0}은(는) {1}까지 silence 상태이며, 그동안 제안도 중지됩니다',
-  '{0} are still open; the limit is {1} per proposer and incident':
-    '{0}이(가) 아직 열려 있습니다. 한도는 제안자와 장애마다 {1}건입니다',
-  'an approver must approve or deny one of them first': '승인자가 먼저 그중 하나를 승인하거나 거부해야 합니다',
+  '{0} are still open; the limit is {1} per proposer, for one incident or without any':
+    '{0}이(가) 아직 열려 있습니다. 한도는 제안자마다 인시던트 하나당, 또는 인시던트 없이 {1}개입니다',
+  'wait until one of them is denied or has finished': '그중 하나가 거부되거나 끝날 때까지 기다리세요',
   'an approver has rejected the same steps as {0}': '승인자가 같은 단계를 {0}에서 이미 거부했습니다',
   'the proposal would be denied by {0}: {1}': '이 제안은 {0}에 의해 거부됩니다: {1}',
   '{0} is denied by {1}: {2}': '{0}이(가) {1}에 의해 거부되었습니다: {2}',

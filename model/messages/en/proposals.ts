@@ -44,8 +44,8 @@ const admission = {
   'silenced-takes-no-proposal': ({ incident, untilMs }: { incident: string; untilMs: number }) =>
     t`${incident} is silenced until ${formatDateTimeWithZone(untilMs)}, which also stops proposals`,
   'too-many-proposals': ({ decisions, max }: { decisions: readonly string[]; max: number }) =>
-    t`${listed(decisions)} are still open; the limit is ${max} per proposer and incident`,
-  'await-approver': () => t`an approver must approve or deny one of them first`,
+    t`${listed(decisions)} are still open; the limit is ${max} per proposer, for one incident or without any`,
+  'await-approver': () => t`wait until one of them is denied or has finished`,
   'rejected-before': ({ decision }: { decision: string }) => t`an approver has rejected the same steps as ${decision}`,
   'proposal-verdict'(it: { decision: string | null; effect: 'auto' | 'ask' | 'deny'; rule: string; why: string }) {
     if (it.effect === 'deny')
