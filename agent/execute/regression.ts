@@ -1,3 +1,4 @@
+import { settingsOf } from '../../model/actions.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { disruptionOf } from '../guard/disruption.ts';
 import { type Execution, type ExecutionTransitionContext, reasonWithDetail } from './execution.ts';
@@ -52,11 +53,15 @@ function regressionOf({ plan, applied }: Execution, before: ClusterHealth, now: 
   const actions = applied.map((index) => plan.steps[index]!.action);
   const taken = new Set(actions.flatMap((action) => disruptionOf(action, before.inventory).instanceIds));
   const existed = new Set(before.inventory.instances.map(({ id }) => id));
+  // A patch is watched for minutes, in which some instance elsewhere in a large cluster always fails.
+  const namespace = settingsOf(actions[0]!).fields?.patch.object.namespace;
+  const isNear = (id: string) => !namespace || (id.split('/').at(-2) ?? namespace) === namespace;
   // Instances that the plan restarts or adds are unready for a while, so they count as harmed only in a crash loop.
   const harmed = now.inventory.instances
+    .filter(({ id }) => isNear(id))
     .filter(({ id }) => now.unhealthy.has(id) && !before.unhealthy.has(id) && !before.affected.has(id))
     .filter(({ id, state }) => state === 'crash-looping' || (existed.has(id) && !taken.has(id)));
-  if (harmed.length > before.unhealthy.difference(now.unhealthy).size)
+  if (harmed.length > [...before.unhealthy.difference(now.unhealthy)].filter(isNear).length)
     return statement('more-unhealthy', {
       instances: harmed.slice(0, 5).map(({ id }) => id),
       before: before.unhealthy.size,

@@ -70,7 +70,7 @@ beforeAll(async () => {
   const rule = '{ id: patch, effect: ask, actions: [resource.patch], why: test }';
   bench.write(
     'policy.yaml',
-    `{ version: 1, name: lab, timezone: UTC, mode: autonomous, approval: { ownRequest: true }, people: { oncall: { users: ["token:local"] } }, rules: [${rule}] }`,
+    `{ version: 1, name: lab, timezone: UTC, mode: autonomous, limits: { changeBudget: { perTarget: 9 per 1h } }, approval: { ownRequest: true }, people: { oncall: { users: ["token:local"] } }, rules: [${rule}] }`,
   );
   const faults = ['1m', '7m'].map((at) => `{ at: ${at}, kind: instance-crash, target: worker-3 }`);
   bench.write(

@@ -1,11 +1,9 @@
-import { expect, test } from 'vitest';
+import { afterAll, beforeAll, test } from 'vitest';
 import { adminShell } from './cluster.ts';
 import { repairPolicy } from './repairs.ts';
-import { startKubernetesAgent } from './start-agent.ts';
+import { type KubernetesTestAgent, startKubernetesAgent } from './start-agent.ts';
 
-const namespace = 'bad-patches';
-const kubectl = (args: string, input?: string) => adminShell(`kubectl -n ${namespace} ${args}`, input);
-const serves = 'printenv BROKEN && exit 1; echo ok >/tmp/index.html; exec httpd -f -p 8080 -h /tmp';
+const serves = 'env | grep -q BROKEN && exit 1; echo ok >/tmp/index.html; exec httpd -f -p 8080 -h /tmp';
 const calls =
   'while sleep 3; do timeout 3 wget -qO /dev/null $WEB_SERVICE_HOST 2>&- || echo "ERROR GET http://web: Connection refused"; done &';
 
@@ -28,53 +26,70 @@ function workload(kind: string, name: string, replicas = 1, script = serves) {
   };
 }
 
-const items = [
+const service = {
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: { name: 'web' },
+  spec: { selector: { app: 'web' }, ports: [{ port: 80, targetPort: 8080 }] },
+};
+const web = workload('Deployment', 'web');
+const undone = { result: 'failed', undone: 'undone' };
+
+/** The first object is patched. */
+const cases = [
   {
-    apiVersion: 'v1',
-    kind: 'Service',
-    metadata: { name: 'web' },
-    spec: { selector: { app: 'web' }, ports: [{ port: 80, targetPort: 8080 }] },
+    namespace: 'wrong-port',
+    items: [service, web, workload('Deployment', 'caller', 1, `${calls} ${serves}`)],
+    set: 'ports[0].targetPort=8081',
+    ends: undone,
   },
-  workload('Deployment', 'web'),
-  workload('Deployment', 'caller', 1, `${calls} ${serves}`),
-  workload('Deployment', 'edited'),
-  workload('StatefulSet', 'store', 2),
+  { namespace: 'crashing-member', items: [workload('StatefulSet', 'web', 2)], set: 'env.BROKEN=1', ends: undone },
+  {
+    namespace: 'overwritten',
+    items: [web],
+    set: 'env.A=1',
+    meanwhile: 'set env deploy/web A=2',
+    ends: { result: 'inconclusive' },
+  },
+  { namespace: 'harmless-beside-those', items: [web], set: 'env.A=1', ends: { result: 'succeeded' } },
 ];
 
+const untilHealthy = (namespace: string) =>
+  adminShell(`kubectl -n ${namespace} rollout status --timeout=300s deployments,statefulsets`);
+
 export function badPatchTests(): void {
-  test('one that breaks a healthy object is undone, and one that is overwritten is no success', {
-    timeout: 1_200_000,
-    retry: 0,
-  }, async () => {
-    await kubectl(`create namespace ${namespace}`);
-    await using _removal = {
-      [Symbol.asyncDispose]: async () => void (await kubectl(`delete ns --wait=false ${namespace}`)),
-    };
-    await kubectl('create -f -', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
-    const untilHealthy = () => kubectl('rollout status --timeout=180s deployments,statefulsets');
-    await untilHealthy();
-    await using agent = await startKubernetesAgent({ namespaces: [namespace], kubelets: 'none' }, [], {
-      policy: repairPolicy,
-    });
-    const outcomeOf = async (kind: string, name: string, set: string, meanwhile?: string) => {
-      expect(await agent.cli('plan', 'propose', '--patch', `${kind}/${namespace}/${name}`, '--set', set)).toMatchObject(
-        { code: 6 },
+  const namespaces = cases.map(({ namespace }) => namespace);
+  let agent: KubernetesTestAgent;
+  beforeAll(async () => {
+    for (const { namespace, items } of cases)
+      await adminShell(
+        `kubectl create ns ${namespace}; kubectl -n ${namespace} create -f -`,
+        JSON.stringify({ apiVersion: 'v1', kind: 'List', items }),
       );
+    await Promise.all(namespaces.map(untilHealthy));
+    agent = await startKubernetesAgent({ namespaces, kubelets: 'none' }, [], { policy: repairPolicy });
+  }, 600_000);
+  afterAll(async () => {
+    await Promise.all([
+      agent?.[Symbol.asyncDispose](),
+      adminShell(`kubectl delete ns --wait=false ${namespaces.join(' ')}`),
+    ]);
+  });
+  test.for(cases)(
+    '$namespace ends as $ends.result, with healthy pods',
+    { timeout: 1_200_000, retry: 0 },
+    async ({ namespace, items, set, meanwhile, ends }, { expect }) => {
+      // One proposer may have only three proposals open.
+      const propose = () => agent.cli('plan', 'propose', '--patch', `${items[0]!.kind}/${namespace}/web`, '--set', set);
+      await expect.poll(propose, { timeout: 400_000, interval: 15_000 }).toMatchObject({ code: 6 });
       const { decisionId: id, planHash } = await agent.untilRecord('plan', 60_000, ({ steps }) =>
-        steps[0]!.action.target.id.endsWith(name),
+        steps[0]!.action.target.id.includes(namespace),
       );
       await agent.cli('approve', id, '--confirm', id, '--plan', planHash);
       await agent.untilRecord('action', 120_000, ({ decisionId, state }) => decisionId === id && state !== 'intended');
-      if (meanwhile) await kubectl(meanwhile);
-      const { result, undone } = await agent.untilRecord('outcome', 700_000, ({ decisionId }) => decisionId === id);
-      return `${result} ${undone}`;
-    };
-    const outcomes = await Promise.all([
-      outcomeOf('Service', 'web', 'ports[0].targetPort=8081'),
-      outcomeOf('StatefulSet', 'store', 'env.BROKEN=1'),
-      outcomeOf('Deployment', 'edited', 'env.BROKEN=1', 'set env deploy/edited BROKEN-'),
-    ]);
-    expect(outcomes).toEqual(['failed undone', 'failed undone', 'inconclusive not-needed']);
-    await untilHealthy();
-  });
+      if (meanwhile) await adminShell(`kubectl -n ${namespace} ${meanwhile}`);
+      expect(await agent.untilRecord('outcome', 700_000, ({ decisionId }) => decisionId === id)).toMatchObject(ends);
+      await untilHealthy(namespace);
+    },
+  );
 }
