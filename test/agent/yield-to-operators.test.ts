@@ -43,7 +43,7 @@ describe("an operator's restart of an unhealthy instance", () => {
     const [incident] = buildOverview(knowledge, status, agent.world.clock.nowMs()).openIncidents;
     expect(incident!.blockedBy[0]).toMatchObject({
       rule: 'personChange',
-      why: expect.stringMatching(/^a person restarted worker-3 \d+ s ago; left alone until 08:05:\d\d$/),
+      why: expect.stringMatching(/^a person restarted worker-3 1 min \d+ s ago; left alone until 08:05:\d\d$/),
       freedBy: expect.stringMatching(/waiting until 2026-01-05 08:05:\d\d UTC$/),
     });
     agent.runForMs(3 * 60_000);
