@@ -38,8 +38,8 @@ describe.runIf(canRun('kubernetes'))('a real Kubernetes', () => {
   describe('the on-call table', onCallTests);
   describe.concurrent('reverting a change', revertActionTests);
   describe.concurrent('faults caused by a change', changeFaultTests);
-  describe.concurrent('repairs', repairTests);
-  if (isNightly) describe.concurrent('faults that no rule can fix', longTailTests);
+  describe('repairs', repairTests);
+  if (isNightly) describe('faults that no rule can fix', longTailTests);
   if (isNightly) describe.concurrent('bad patches', badPatchTests);
   describe('no harmful actions', noHarmTests);
   if (isNightly) describe('the state after an action', stateAfterTests);
