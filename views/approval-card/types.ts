@@ -1,0 +1,40 @@
+import type { DecisionId, IncidentId } from '../../model/entity.ts';
+import type { OfferedCommand, SituationChart, StepBlock } from '../situation/types.ts';
+
+/** What a person needs in order to answer for a plan. All texts are in the reader's language. */
+export interface ApprovalCard {
+  readonly id: DecisionId;
+  readonly incidentId: IncidentId;
+  /** The title of its step in the situation, such as `Restart broker-1`. */
+  readonly title: string;
+  /** The benefit in a few words; may be empty. */
+  readonly helps: string;
+  readonly risk: string;
+  /** Null unless a request is open. */
+  readonly expiresAtMs: number | null;
+  /** In reading order, without empty ones. Never hide `warning` or `affects` from an approver. */
+  readonly rows: readonly CardRow[];
+  /** A patch's diff with its other readers, to be shown after `change`. Show all of the lines or none. */
+  readonly diff: readonly string[];
+  readonly chart: SituationChart | null;
+  /** What denies the plan, even if it is approved. */
+  readonly blocks: readonly StepBlock[];
+  readonly commands: readonly OfferedCommand[];
+  /** Shown on request only. */
+  readonly folded: {
+    /** Such as `35 checks passed`. */
+    readonly summary: string;
+    readonly passedChecks: readonly { readonly name: string; readonly why: string }[];
+    /** In CEL: the checks before the plan, and the expectations after it. */
+    readonly conditions: readonly string[];
+    readonly planHash: string;
+    readonly policyHash: string | null;
+  };
+}
+
+export interface CardRow {
+  readonly key: 'warning' | 'why' | 'change' | 'affects' | 'undo' | 'expect' | 'waiting' | 'asked';
+  /** One word. */
+  readonly label: string;
+  readonly lines: readonly string[];
+}
