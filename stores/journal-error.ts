@@ -12,6 +12,7 @@ export const journalErrorCodes = {
   JOURNAL_FENCED: phrase('another process wrote to the journal since this one opened it'),
   JOURNAL_BUSY: phrase('another process keeps the journal locked'),
   JOURNAL_CLOSED: phrase('the journal is closed, or an earlier write failed'),
+  MODELS_CORRUPT: phrase('the file of the learned models is damaged'),
   LEASE_CORRUPT: phrase('the lease cannot be read'),
   STORE_UNREACHABLE: phrase('the database is not responding'),
   STORE_REFUSED: phrase('the database denies the agent access'),
@@ -27,7 +28,7 @@ export const journalErrorCodes = {
 export type JournalErrorCode = keyof typeof journalErrorCodes;
 
 const restoreHint = phrase(
-  'restore the newest backup, or remove the anchor file to continue without the missing rows: the holds, pauses and budgets in them then no longer apply',
+  'run homeostat store restore BACKUP --replace-damaged, or remove the anchor file to continue without the missing rows: the holds, pauses and budgets in them then no longer apply',
 );
 
 /** What an operator can do about each error. */
@@ -35,13 +36,14 @@ const hints: Readonly<Record<JournalErrorCode, string>> = {
   JOURNAL_FULL: phrase('free space on its disk'),
   JOURNAL_IO: phrase('check its disk and its file permissions'),
   JOURNAL_CORRUPT: phrase(
-    'homeostat audit verify lists every broken row; restore a backup, or move the journal and its anchor file away to start a new one',
+    'homeostat audit verify lists every broken row; run homeostat store restore BACKUP --replace-damaged, or move the journal and its anchor file away to start a new one',
   ),
   JOURNAL_LOST: restoreHint,
   JOURNAL_ROLLED_BACK: restoreHint,
   JOURNAL_FENCED: phrase('another process is now active: use that one'),
   JOURNAL_BUSY: phrase('another process is writing to the journal: try again'),
   JOURNAL_CLOSED: phrase('restart the agent'),
+  MODELS_CORRUPT: phrase('move models.db away, or add --replace-damaged to store restore; models are learned again'),
   LEASE_CORRUPT: phrase(
     'stop every agent of this cluster, then remove the lease file and its companion files: they are recreated',
   ),

@@ -153,7 +153,7 @@ export async function transferStateToDatabase(
 
 function withModels<Result>(stateDir: string, use: (store: SqliteModelStore) => Result): Result {
   const store = openSqliteModelStore(stateFiles(stateDir).models, (problem) => {
-    throw new JournalError('JOURNAL_IO', problem);
+    throw new JournalError(/not a database|malformed/.test(problem) ? 'MODELS_CORRUPT' : 'JOURNAL_IO', problem);
   });
   try {
     return use(store);

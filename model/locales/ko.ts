@@ -40,6 +40,7 @@ import { policyLintTexts } from './ko/policy-lint.ts';
 import { policyMatrixTexts } from './ko/policy-matrix.ts';
 import { proposalTexts } from './ko/proposals.ts';
 import { repairTexts } from './ko/repair.ts';
+import { restoreTexts } from './ko/restore.ts';
 import { resumePointTexts } from './ko/resume-points.ts';
 import { shipped } from './ko/shipped.ts';
 import { simTexts } from './ko/sim.ts';
@@ -64,6 +65,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...cliTexts,
   ...collectorsTexts,
   ...configTexts,
+  ...restoreTexts,
   ...consumerTexts,
   ...daemonTexts,
   ...awsEngineTexts,

@@ -22,7 +22,7 @@ export const storeCommands: readonly CliCommandEntry[] = [
     name: 'store restore',
     args: '<folder>',
     summary: phrase('Verify a backup, and restore the rows that the store lacks'),
-    options: [],
+    options: [['--replace-damaged', phrase('set damaged files aside first, and say how many rows are lost')]],
     example: 'homeostat store restore /backup/homeostat',
     load: async () => (await import('./store.ts')).storeRestoreCommand,
   },

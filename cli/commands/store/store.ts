@@ -5,6 +5,7 @@ import type { Config } from '../../../config/config.ts';
 import { stateFiles } from '../../../config/state-files.ts';
 import { t } from '../../../model/messages/language.ts';
 import { readJournalAnchor } from '../../../stores/anchor-file.ts';
+import { setDamagedFilesAside } from '../../../stores/damaged-files.ts';
 import { JournalError } from '../../../stores/journal-error.ts';
 import { readLeaseHolder } from '../../../stores/lease-sqlite.ts';
 import { readLeaseStatus } from '../../../stores/postgres/lease.ts';
@@ -67,15 +68,30 @@ export async function storeBackupCommand(io: CliIo, [path]: readonly string[]): 
   return printRowCount(io, rows);
 }
 
-export async function storeRestoreCommand(io: CliIo, [path]: readonly string[]): Promise<number> {
+export async function storeRestoreCommand(io: CliIo, [path]: readonly string[], options: CliOptions): Promise<number> {
   const config = loadConfig(io);
-  const folder = folderAt(resolve(io.workDir, path!));
+  const own = ownFolder(config);
+  // Verified first, so that a bad backup moves nothing.
+  const backup = await read(folderAt(resolve(io.workDir, path!)));
+  const aside = options.replaceDamaged
+    ? await Promise.try(setDamagedFilesAside, own).catch(rethrowStoreError(own.stateDir))
+    : null;
+  if (aside !== null) io.log(t`moved ${aside.files.join(', ')} to ${aside.folder}`);
   const rows = config.store
-    ? await withDatabase(config, async (database, agent) =>
-        transferStateToDatabase(database, agent, await read(folder)),
-      )
-    : await copyBetweenFolders(folder, ownFolder(config));
-  return printRowCount(io, rows);
+    ? await withDatabase(config, (database, agent) => transferStateToDatabase(database, agent, backup))
+    : await transferStateToFolder(own, backup).catch(rethrowStoreError(own.stateDir));
+  if (aside === null) return printRowCount(io, rows);
+  const lostRows = aside.rows === null ? null : Math.max(0, aside.rows - rows);
+  printResult(io, { rows, lostRows, setAside: aside.folder }, () =>
+    [
+      t`${rows} rows, hash chain verified`,
+      t`rows lost since the backup: ${lostRows ?? t`unknown`}`,
+      ...(lostRows === 0
+        ? []
+        : [t`set the holds and pauses since then again; the agent will not undo its changes since then`]),
+    ].join('\n'),
+  );
+  return exitCodes.done;
 }
 
 /** `homeostat store verify`: checks the database's hash chain by downloading the journal into a temporary backup. */

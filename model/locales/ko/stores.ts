@@ -19,12 +19,12 @@ export const storesTexts = {
   'a newer release of Homeostat wrote this store; it was left unchanged':
     '더 새로운 Homeostat 릴리스가 기록한 저장소이므로 변경하지 않음',
   'the existing journal is already longer': '대상 저널이 이미 더 많은 행을 갖고 있음',
-  'restore the newest backup, or remove the anchor file to continue without the missing rows: the holds, pauses and budgets in them then no longer apply':
-    '최신 사본을 복원하거나 앵커를 지우고 계속하세요. 앵커를 지우면 사라진 부분의 보류, 일시 정지, 예산은 효력을 잃습니다',
+  'run homeostat store restore BACKUP --replace-damaged, or remove the anchor file to continue without the missing rows: the holds, pauses and budgets in them then no longer apply':
+    'homeostat store restore BACKUP --replace-damaged로 복원하거나 앵커를 지우고 계속하세요. 앵커를 지우면 사라진 부분의 보류, 일시 정지, 예산은 효력을 잃습니다',
   'free space on its disk': '디스크 공간을 확보하세요',
   'check its disk and its file permissions': '디스크와 읽기·쓰기 권한을 확인하세요',
-  'homeostat audit verify lists every broken row; restore a backup, or move the journal and its anchor file away to start a new one':
-    'homeostat audit verify로 손상된 행을 확인하세요. 사본을 복원하거나 저널과 앵커를 치우고 새로 시작하세요',
+  'homeostat audit verify lists every broken row; run homeostat store restore BACKUP --replace-damaged, or move the journal and its anchor file away to start a new one':
+    'homeostat audit verify로 손상된 행을 확인하세요. homeostat store restore BACKUP --replace-damaged로 복원하거나 저널과 앵커를 치우고 새로 시작하세요',
   'another process is now active: use that one': '지금 운영 중인 다른 프로세스에 요청하세요',
   'another process is writing to the journal: try again': '다른 프로세스가 쓰는 중이니 다시 시도하세요',
   'restart the agent': '에이전트를 재시작하세요',

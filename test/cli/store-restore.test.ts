@@ -1,0 +1,64 @@
+import { readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { openJournalAnchor } from '../../stores/anchor-file.ts';
+import { openSqliteLease } from '../../stores/lease-sqlite.ts';
+import { testControlRecord } from '../agent/knowledge/records.ts';
+import { createCliTestBench } from './fixture.ts';
+
+const restore = 'store restore kept --replace-damaged';
+const overwrite = (path: string) => writeFileSync(path, 'x'.repeat(8_192));
+
+/** A journal of three rows, and a backup of the first two. */
+async function backedUp() {
+  const bench = createCliTestBench();
+  onTestFinished(bench.remove);
+  const write = (...notes: string[]) =>
+    bench.journal(notes.map((why) => ({ ...testControlRecord(why), event: 'owned' })));
+  const run = async (line: string) => {
+    const answer = JSON.parse((await bench.run(`${line} -o json`)).stdout);
+    return answer.error?.code ?? answer;
+  };
+  write('a', 'b');
+  await run('store backup kept');
+  write('c');
+  const { headSeq: seq, headHash: hash } = await run('audit verify');
+  const anchor = openJournalAnchor(join(bench.folder, 'journal.anchor'));
+  anchor.write({ seq, hash });
+  anchor.close();
+  const setAside = () => readdirSync(bench.folder).filter((name) => name.startsWith('damaged-'));
+  return { run, setAside, file: (name: string) => join(bench.folder, name) };
+}
+
+test.each<[string, (path: string) => void]>([
+  ['overwritten', overwrite],
+  ['deleted', rmSync],
+  ['emptied', (path) => truncateSync(path)],
+  ['cut short', (path) => truncateSync(path, 5_000)],
+])('restores over a journal that was %s, and counts the lost rows', async (_, damage) => {
+  const { run, file } = await backedUp();
+  damage(file('journal.db'));
+  expect(await run('store restore kept')).toMatch(/^JOURNAL_/);
+  for (const name of ['models.db', 'lease.db']) overwrite(file(name));
+  const result = await run(restore);
+  expect(result).toMatchObject({ rows: 2, lostRows: 1 });
+  expect(readdirSync(result.setAside)).toEqual(expect.arrayContaining(['journal.anchor', 'models.db', 'lease.db']));
+  expect(await run('audit verify')).toMatchObject({ rows: 2, findings: [] });
+});
+
+test('never gives up an intact journal', async () => {
+  const { run, setAside } = await backedUp();
+  expect([await run(restore), setAside()]).toEqual(['STORE_AHEAD', []]);
+});
+
+test('moves nothing while an agent runs, or for a damaged backup', async () => {
+  const { run, file, setAside } = await backedUp();
+  overwrite(file('journal.db'));
+  const lease = openSqliteLease(file('lease.db'));
+  lease.acquire('agent', 600_000, Date.now());
+  expect(await run(restore)).toBe('STORE_FOLDER_IN_USE');
+  lease.release('agent');
+  lease.close();
+  overwrite(file('kept/journal.db'));
+  expect([await run(restore), setAside()]).toEqual(['JOURNAL_CORRUPT', []]);
+});
