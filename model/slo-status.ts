@@ -1,4 +1,5 @@
 import type { UnverifiedSource } from './observation.ts';
+import type { Slo } from './slo.ts';
 import type { Statement } from './statement.ts';
 
 /**
@@ -7,6 +8,10 @@ import type { Statement } from './statement.ts';
  */
 export interface SloStatus {
   readonly sloId: string;
+  /** What is measured, and its bound. */
+  readonly objective?: Pick<Slo, 'entity' | 'metric' | 'direction' | 'bound'>;
+  /** Set while the SLO is missed. */
+  readonly badSinceMs?: number;
   readonly value: number | null;
   readonly good: boolean | null;
   readonly badMs: number;

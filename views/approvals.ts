@@ -3,6 +3,7 @@ import type { Approval } from '../model/approval.ts';
 import { type DecisionId, type IncidentId, noIncident } from '../model/entity.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import { formatAction } from '../model/text.ts';
+import type { ApprovalCard } from './approval-card/types.ts';
 import { consequencesOf } from './consequences.ts';
 import { optionalPatchLines } from './patch.ts';
 import { planReasonIfNoRehearsedGain } from './plan-reason.ts';
@@ -13,6 +14,8 @@ import { type RolloutView, rolloutView } from './rollout.ts';
 export interface ApprovalView {
   readonly id: DecisionId;
   readonly incidentId: IncidentId;
+  /** What to show to an approver. Set by the HTTP API. */
+  readonly card?: ApprovalCard;
   readonly planHash: string;
   /** The names of the plan's actions, in order. */
   readonly does: readonly string[];

@@ -12,6 +12,7 @@ import type { Plan } from '../model/plan.ts';
 import type { LlmRanking } from '../model/record.ts';
 import { formatAction } from '../model/text.ts';
 import type { Verdict } from '../model/verdict.ts';
+import type { ApprovalCard } from './approval-card/types.ts';
 import { optionalPatchLines } from './patch.ts';
 import { optionalProposalField, type ProposalView } from './proposal.ts';
 
@@ -36,6 +37,8 @@ export interface DecisionView {
   readonly id: DecisionId;
   readonly state: DecisionState;
   readonly incident: Pick<Rendered<Incident>, 'id' | 'title' | 'severity' | 'state'> | null;
+  /** What to show to an approver. Set by the HTTP API. */
+  readonly card?: ApprovalCard;
   readonly plan: Rendered<Plan>;
   /** Absent if the plan comes from a playbook. */
   readonly proposal?: ProposalView;

@@ -21,6 +21,7 @@ import {
 } from './notifications.ts';
 import { operatorActivity } from './operator-activity.ts';
 import { incidentPages, type PageView, pageTimelineEntries, unsentPages } from './sent-pages.ts';
+import { incidentTitle } from './situation/titles.ts';
 
 /** An incident in one row of a list. */
 export interface IncidentSummary {
@@ -28,6 +29,8 @@ export interface IncidentSummary {
   readonly severity: Incident['severity'];
   readonly state: Incident['state'];
   readonly title: string;
+  /** The title that front ends show: the diagnosed cause, where `title` only names a signal. */
+  readonly headline: string;
   readonly entity: string;
   readonly openedAtMs: number;
   readonly resolvedAtMs: number | null;
@@ -120,6 +123,7 @@ function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number
     severity: incident.severity,
     state: incident.state,
     title: incident.title,
+    headline: incidentTitle(knowledge, incident),
     entity: entityDisplayName(incident.entity),
     openedAtMs: incident.openedAtMs,
     resolvedAtMs: incident.resolvedAtMs,

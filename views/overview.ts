@@ -8,6 +8,9 @@ import { type IncidentSummary, incidentsView } from './incident.ts';
 import { type AttentionItem, itemsNeedingOperator } from './needs-you.ts';
 import { type OutstandingChangeView, outstandingView } from './outstanding.ts';
 import { currentRolloutView, type RolloutView } from './rollout.ts';
+import { buildSituation } from './situation/situation.ts';
+import { type SituationApi, type SituationSources, situationSourcesOf } from './situation/sources.ts';
+import type { Situation } from './situation/types.ts';
 
 /** How far back "last actions" looks, in ms. */
 const lastActionsMs = 24 * 3_600_000;
@@ -22,6 +25,8 @@ export interface LastAction {
 /** The start screen of every front end: what needs an operator, open incidents and recent actions. */
 export interface Overview {
   readonly status: Rendered<AgentStatus>;
+  /** Impact, causes and next steps. */
+  readonly situation: Situation;
   /**
    * Approval requests and blocked incidents that need an operator. For older clients, the fields of `question` are
    * repeated at the top level of each item.
@@ -37,10 +42,16 @@ export interface Overview {
   readonly rollout?: RolloutView;
 }
 
+export function overviewOf(api: SituationApi, nowMs?: number): Overview {
+  const sources = situationSourcesOf(api, nowMs);
+  return buildOverview(sources.knowledge, sources.status, sources.nowMs, sources);
+}
+
 export function buildOverview(
   knowledge: Knowledge,
   status: AgentStatus | Rendered<AgentStatus>,
   nowMs: number,
+  live: Pick<SituationSources, 'inventory' | 'series'> = {},
 ): Overview {
   const holds = [...knowledge.holds].filter(([, hold]) => hold.untilMs > nowMs);
   const rollout = currentRolloutView(knowledge, nowMs);
@@ -52,7 +63,7 @@ export function buildOverview(
     outstanding: outstandingView(knowledge, nowMs),
     lastActions: lastActions(knowledge, nowMs - lastActionsMs),
   });
-  return rollout === null ? shown : { ...shown, rollout };
+  return { ...shown, situation: buildSituation({ ...live, knowledge, status, nowMs }), ...(rollout && { rollout }) };
 }
 
 function lastActions(knowledge: Knowledge, sinceMs: number): LastAction[] {

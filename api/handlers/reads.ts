@@ -2,6 +2,7 @@ import { type DecisionId, type EntityRef, entityKey, type IncidentId } from '../
 import type { Inventory } from '../../model/inventory.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import { alertHygiene } from '../../views/alert-hygiene.ts';
+import { withCard } from '../../views/approval-card/approval-card.ts';
 import { approvalsView } from '../../views/approvals.ts';
 import { decisionView } from '../../views/decision.ts';
 import { calibrationView, feedbackView } from '../../views/feedback.ts';
@@ -10,8 +11,9 @@ import { findEntities, formatEntityCandidates, impactView } from '../../views/im
 import { incidentsView, incidentView } from '../../views/incident.ts';
 import { inventoryView } from '../../views/inventory.ts';
 import { modelsView } from '../../views/models.ts';
-import { buildOverview } from '../../views/overview.ts';
+import { overviewOf } from '../../views/overview.ts';
 import { pipelineView } from '../../views/pipeline.ts';
+import { situationSourcesOf } from '../../views/situation/sources.ts';
 
 import type { ApiDependencies, ApiHandlers } from '../handler.ts';
 import { openApiDocument } from '../openapi.ts';
@@ -53,7 +55,7 @@ export function readOnlyApiHandlers({ agent, clock, metrics }: ApiDependencies):
     readyz: () => readiness(agent.status()),
     metrics: async () => new Response(await metrics.text(), { headers: { 'content-type': metrics.contentType } }),
     openapi: () => openApiDocument(),
-    status: () => buildOverview(agent.knowledge(), agent.status(), clock.nowMs()),
+    status: () => overviewOf(agent, clock.nowMs()),
     sources: () => ({ sources: agent.sources() }),
     fleet: () => ({ fleet: agent.fleet() }),
     incidents: ({ query }) => {
@@ -65,8 +67,14 @@ export function readOnlyApiHandlers({ agent, clock, metrics }: ApiDependencies):
     incident: ({ id }) =>
       incidentView(agent.knowledge(), id as IncidentId, clock.nowMs()) ?? throwNotFound('incident', id),
     decision: ({ id }) =>
-      decisionView(agent.knowledge(), id as DecisionId, clock.nowMs()) ?? throwNotFound('decision', id),
-    approvals: () => ({ approvals: approvalsView(agent.knowledge(), clock.nowMs()) }),
+      withCard(
+        situationSourcesOf(agent, clock.nowMs()),
+        decisionView(agent.knowledge(), id as DecisionId, clock.nowMs()) ?? throwNotFound('decision', id),
+      ),
+    approvals: () => {
+      const sources = situationSourcesOf(agent, clock.nowMs());
+      return { approvals: approvalsView(sources.knowledge, sources.nowMs).map((one) => withCard(sources, one)) };
+    },
     inventory: () => inventoryView(inventoryOf(agent.inventory())),
     impact: ({ query }) => {
       const inventory = inventoryOf(agent.inventory());

@@ -105,7 +105,7 @@ export interface StepBlock {
 }
 
 export interface OfferedCommand {
-  /** `shell` is an engine's own command, and `propose` asks for a rejected plan again: show their `cli`. */
+  /** `shell` is an engine's own command, and `propose` lists what can be proposed: show their `cli`. */
   readonly kind: 'approve' | 'reject' | 'override' | 'resume' | 'propose' | 'shell' | 'show';
   /** For a button. */
   readonly label: string;

@@ -56,6 +56,8 @@ export function assessSlos(context: AnalysisContext, state: SloState): SloStatus
     const why = value === null ? ambiguity(context, slo) : null;
     return {
       sloId: slo.id,
+      objective: { entity: slo.entity, metric: slo.metric, direction: slo.direction, bound: slo.bound },
+      ...(good === false && { badSinceMs: ledger.badSinceMs! }),
       value,
       good,
       badMs,

@@ -206,6 +206,8 @@ export const analysisMessages = {
     const what = currentLocale() === 'ko' ? [metric, term(kind)] : [term(kind), metric];
     return `${entity}: ${what.filter((one) => one !== null).join(' ')}${trust === null ? '' : t` (${term(trust)} only)`}`;
   },
+  'diagnosed-title': (it: { template: string; entity: string; trust: UnverifiedSource | null }) =>
+    translated(it.template).replace('*', () => it.entity) + (it.trust === null ? '' : t` (${term(it.trust)} only)`),
   'part-of': ({ title, incident }: { title: string; incident: string }) => t`${title} (part of ${incident})`,
 };
 

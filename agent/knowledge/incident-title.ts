@@ -1,0 +1,32 @@
+import { conditionTitle } from '../../model/condition-lines.ts';
+import { isSameEntity } from '../../model/entity.ts';
+import {
+  causeTraits,
+  diagnosisConfidenceMin,
+  type Incident,
+  isBuiltInCause,
+  type RankedCause,
+} from '../../model/incident.ts';
+import { type Statement, statement } from '../../model/statement.ts';
+import type { Knowledge } from './knowledge.ts';
+
+type Diagnoses = Pick<Knowledge, 'diagnoses'>;
+
+/** The cause that names an incident. A fault of its own entity keeps that place when a likelier one joins it. */
+export function titleCauseOf({ diagnoses }: Diagnoses, { id, entity }: Incident): RankedCause | undefined {
+  const causes = diagnoses.get(id)?.causes ?? [];
+  // A queue only shows the symptoms, and an engine's finding explains what the rules see.
+  if (entity.kind === 'queue' || causes[0]?.condition) return causes[0];
+  return (
+    causes.find((one) => one.confidence >= diagnosisConfidenceMin && isSameEntity(one.entity, entity)) ?? causes[0]
+  );
+}
+
+/** The one title of an incident for people. A diagnosed cause replaces a title that only names a signal. */
+export function incidentHeadline(knowledge: Diagnoses, incident: Incident): Statement {
+  const cause = titleCauseOf(knowledge, incident);
+  if (incident.title.code !== 'trouble' || cause === undefined || cause.suspected) return incident.title;
+  if (!isBuiltInCause(cause.kind)) return cause.condition ? conditionTitle(cause.condition) : incident.title;
+  const template = causeTraits[cause.kind].title;
+  return statement('diagnosed-title', { template, entity: cause.entity.id, trust: incident.trust ?? null });
+}

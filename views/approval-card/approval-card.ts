@@ -1,0 +1,125 @@
+import type { Decision } from '../../agent/knowledge/knowledge.ts';
+import { actionCatalogue } from '../../model/actions.ts';
+import type { DecisionId } from '../../model/entity.ts';
+import { t } from '../../model/messages/language.ts';
+import { renderForDisplay } from '../../model/messages/render.ts';
+import { renderStatement } from '../../model/messages/render-statement.ts';
+import type { Plan } from '../../model/plan.ts';
+import { isStateAfterCheck } from '../../model/state-after.ts';
+import { confidenceText, percentText } from '../../model/text.ts';
+import { rolloutOfApproval } from '../approvals.ts';
+import { consequencesOf } from '../consequences.ts';
+import { patchLinesOf } from '../patch.ts';
+import { proposalApprovalWarnings, proposalReasonLines, proposalView } from '../proposal.ts';
+import { rolloutApprovalTerminalLines } from '../rollout-text.ts';
+import { causeText } from '../short-descriptions.ts';
+import { diagnosedCauseOf, hasFault } from '../situation/benefit.ts';
+import { evidenceLines } from '../situation/causes.ts';
+import { type SituationApi, type SituationSources, situationSourcesOf } from '../situation/sources.ts';
+import { stepOfDecision } from '../situation/steps.ts';
+import { planTitle, someNames } from '../situation/titles.ts';
+import { changeLines } from './changes.ts';
+import { effectChart, expectLines, impactsBehind, waitingLines } from './effect.ts';
+import type { ApprovalCard, CardRow } from './types.ts';
+
+export const approvalCardOf = (api: SituationApi, id: DecisionId): ApprovalCard | null =>
+  buildApprovalCard(situationSourcesOf(api), id);
+
+/** The card of any decision; null if the id is unknown. */
+export function buildApprovalCard(present: SituationSources, id: DecisionId): ApprovalCard | null {
+  const { knowledge } = present;
+  const decision = knowledge.decisions.get(id);
+  if (decision === undefined) return null;
+  const { plan, verdict, actions, outcome } = decision;
+  const isAhead =
+    actions.size === 0 && outcome === null && knowledge.incidents.get(plan.incidentId)?.resolvedAtMs == null;
+  // Once a plan has started, the cluster no longer shows the state before it.
+  const sources = isAhead ? present : { ...present, inventory: null };
+  const { title, helps, state, untilMs, blocks, commands } = stepOfDecision(sources, decision);
+  const impacts = isAhead ? impactsBehind(sources, plan) : [];
+  const rollout = rolloutOfApproval(knowledge, id);
+  const proposal = proposalView(plan);
+  const consequences = renderForDisplay(consequencesOf(verdict, plan));
+  const rows = [
+    row('warning', t`Caution`, proposalApprovalWarnings(proposal)),
+    row('why', t`Why`, [...whyLines(sources, plan), ...proposalReasonLines(proposal)]),
+    row('change', t`Change`, rollout ? rolloutApprovalTerminalLines(rollout) : changeLines(sources, plan)),
+    row('affects', t`Affects`, [...(rollout ? [] : affectsLines(plan)), ...consequences]),
+    row('undo', t`Undo`, rollout ? [] : undoLines(plan)),
+    row('expect', t`Expect`, rollout ? [] : expectLines(sources, plan)),
+    row('waiting', t`Waiting`, isAhead ? waitingLines(plan, impacts) : []),
+    row('asked', t`Asked`, askedLines(decision)),
+  ];
+  return renderForDisplay<ApprovalCard>({
+    id,
+    incidentId: plan.incidentId,
+    title,
+    helps,
+    risk: plan.risk,
+    expiresAtMs: state === 'approval' ? untilMs : null,
+    rows: rows.filter(({ lines }) => lines.length > 0),
+    diff: patchLinesOf(plan),
+    chart: isAhead ? effectChart(sources, plan, impacts) : null,
+    blocks: isAhead ? blocks : [],
+    commands,
+    folded: foldedPart(decision),
+  });
+}
+
+function row(key: CardRow['key'], label: string, lines: readonly string[]): CardRow {
+  return { key, label, lines: (key === 'change' ? lines : [...new Set(lines)]).filter((line) => line !== '') };
+}
+
+function whyLines(sources: SituationSources, plan: Plan): string[] {
+  const cause = diagnosedCauseOf(sources, plan);
+  if (cause) return [`${causeText(cause)} (${confidenceText(cause.confidence)})`, ...evidenceLines(cause).slice(0, 2)];
+  return [...(hasFault(plan) ? [causeText(plan.cause)] : []), renderStatement(plan.summary)];
+}
+
+function affectsLines({ blastRadius: { instances, healthyInstances, capacityRatio } }: Plan): string[] {
+  if (instances.length === 0) return [t`interrupts no instance`];
+  return healthyInstances.length === 0
+    ? [t`${someNames(instances)}; no healthy instance`]
+    : [t`${someNames(instances)}; ${healthyInstances.length} healthy, ${percentText(capacityRatio)} of capacity`];
+}
+
+function undoLines({ steps }: Plan): string[] {
+  const undos = steps.flatMap((step) => (step.undo ? { ...step, action: step.undo, undo: step.action } : []));
+  const others = steps.flatMap(({ action, undo, undoReason }) => {
+    if (undo) return [];
+    const { reversible, inverse } = actionCatalogue[action.name] ?? {};
+    const why = undoReason ? renderStatement(undoReason) : '-';
+    return reversible && inverse === null ? t`not needed: ${why}` : t`${action.name} cannot be undone: ${why}`;
+  });
+  return [planTitle({ steps: undos.reverse() }), ...others];
+}
+
+function askedLines({ verdict, approval }: Decision): string[] {
+  if (verdict === null || approval?.state !== 'requested') return [];
+  const asking = verdict.checks.filter((one) => !one.ok && one.effect === 'ask' && !isStateAfterCheck(one));
+  const reasons = asking.length > 0 ? asking : [{ name: verdict.rule, why: verdict.why }];
+  const { need, from } = approval.need;
+  const given = approval.answers.filter(({ answer }) => answer === 'approve').map(({ person }) => person.id);
+  return [
+    ...reasons.map(({ name, why }) => `${name.replace(/^rule\./, '')}: ${renderStatement(why)}`),
+    t`needs ${need} of ${from.join(', ')}`,
+    ...(given.length > 0 ? [t`approved by ${given.join(', ')}`] : []),
+  ];
+}
+
+function foldedPart({ plan, verdict }: Decision): ApprovalCard['folded'] {
+  const passed = (verdict?.checks ?? []).filter(({ ok }) => ok);
+  const ofSteps = plan.steps.flatMap(({ checks = [], until = [], expect = [] }) => [...checks, ...until, ...expect]);
+  return {
+    summary: t`${passed.length} checks passed`,
+    passedChecks: passed.map(({ name, why }) => ({ name, why: renderStatement(why) })),
+    conditions: [...new Set([...plan.checks, ...ofSteps, ...plan.verification.expect])],
+    planHash: plan.planHash,
+    policyHash: verdict?.policyHash ?? null,
+  };
+}
+
+/** Adds its card to the view of a known decision. */
+export function withCard<View extends { readonly id: DecisionId }>(sources: SituationSources, view: View) {
+  return { ...view, card: buildApprovalCard(sources, view.id)! };
+}

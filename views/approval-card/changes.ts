@@ -1,0 +1,54 @@
+import { type ActionSpec, actionCatalogue } from '../../model/actions.ts';
+import { t, term } from '../../model/messages/language.ts';
+import type { Plan, PlanStep } from '../../model/plan.ts';
+import { formatAction } from '../../model/text.ts';
+import { restoredGroups } from '../situation/benefit.ts';
+import { amountText } from '../situation/chart.ts';
+import type { SituationSources } from '../situation/sources.ts';
+
+const groupsMax = 3;
+
+/** Every step with its values before and after. A stored undo holds the values before. */
+export function changeLines(sources: SituationSources, plan: Plan): string[] {
+  return [
+    ...plan.steps.map((step) => stepLine(sources, step)),
+    ...restoredGroups(sources, plan)
+      .slice(0, groupsMax)
+      .map(({ id, before, after, all }) => t`${id} in sync: ${before} of ${all} → ${after} of ${all}`),
+  ];
+}
+
+function stepLine({ inventory }: SituationSources, { action, undo }: PlanStep): string {
+  const { name, target } = action;
+  const line = (change: string) => `${name} ${target.id}: ${change}`;
+  if (name === 'instance.restart' || name === 'instance.start' || name === 'instance.stop') {
+    const instance = inventory?.instances.find(({ id }) => id === target.id);
+    if (instance === undefined) return formatAction(action);
+    const before = instance.state === 'running' && instance.ready === false ? t`not ready` : term(instance.state);
+    const after = name === 'instance.restart' ? t`restarted` : term(name === 'instance.stop' ? 'stopped' : 'running');
+    return line(`${before} → ${after}`);
+  }
+  const before = valuesOf(undo?.name === name ? undo : null);
+  const values = [...valuesOf(action)];
+  // An action's own description says more than parameters that are only ids.
+  const isDescribed = actionCatalogue[name]?.detail !== undefined && target.kind !== 'workload';
+  if (values.length === 0 || isDescribed || name === 'change.revert' || name === 'resource.patch')
+    return formatAction(action);
+  return line(
+    values
+      .map(([key, after]) => `${key} ${(before.get(key) ?? after) === after ? '' : `${before.get(key)} → `}${after}`)
+      .join(', '),
+  );
+}
+
+function valuesOf(action: ActionSpec | null): Map<string, string> {
+  const labels: Record<string, string> = { to: t`replicas`, toVersion: t`version`, memoryBytes: t`memory` };
+  return new Map(
+    Object.entries(action?.params ?? {})
+      .filter(([, value]) => typeof value !== 'object')
+      .map(([key, value]) => [
+        (action?.target.kind === 'workload' && labels[key]) || key,
+        /bytes$/i.test(key) ? amountText(Number(value), 'By') : String(value),
+      ]),
+  );
+}

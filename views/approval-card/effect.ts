@@ -1,0 +1,99 @@
+import { twinResolutionMs } from '../../agent/guard/rehearsed.ts';
+import { isSameEntity } from '../../model/entity.ts';
+import { formatCost } from '../../model/messages/en/capacity.ts';
+import { t } from '../../model/messages/language.ts';
+import { renderStatement } from '../../model/messages/render-statement.ts';
+import type { Plan } from '../../model/plan.ts';
+import { percentText } from '../../model/text.ts';
+import { predictedEffectText } from '../format-amounts.ts';
+import { helpsText, restoredGroups, sparedMsOf, sparedText } from '../situation/benefit.ts';
+import { chartOf, lineTo, roughDuration } from '../situation/chart.ts';
+import { impactsOf, raisedSignalsOf } from '../situation/impacts.ts';
+import type { SituationSources } from '../situation/sources.ts';
+import type { SituationChart, SituationImpact } from '../situation/types.ts';
+
+/** The impacts of the plan's incident. An SLO that is missed for another reason is no cost of waiting for this plan. */
+export function impactsBehind(sources: SituationSources, plan: Plan): SituationImpact[] {
+  const { incidents } = sources.knowledge;
+  const incident = incidents.get(plan.incidentId);
+  if (incident?.resolvedAtMs !== null) return [];
+  const groups = new Set(restoredGroups(sources, plan).map(({ id }) => id));
+  const ofGroups = sources.knowledge.signals
+    .values()
+    .filter(({ kind, entity }) => kind === 'quorum-at-risk' && groups.has(entity.id));
+  const signals = [...raisedSignalsOf(sources, incident), ...ofGroups];
+  return impactsOf(sources, [{ ...incident, signalIds: signals.map(({ id }) => id) }]).filter(
+    ({ kind, entity }) =>
+      kind !== 'slo-missed' || sparedMsOf(plan) > 0 || signals.some((one) => isSameEntity(one.entity, entity)),
+  );
+}
+
+export function expectLines(sources: SituationSources, plan: Plan): string[] {
+  const { rehearsal, steps, gain, costPerHour, graphRehearsal } = plan;
+  const lines = [
+    ...(gain ? [helpsText(sources, plan)] : []),
+    sparedText(plan) ?? '',
+    ...steps.flatMap(({ predict }) => (predict ? predictedEffectText(predict) : [])),
+    ...(costPerHour ? [t`cost per hour: ${formatCost(costPerHour, 'exceptZero')}`] : []),
+  ];
+  if (rehearsal.status !== 'rehearsed')
+    return graphRehearsal ? lines : [...lines, t`not rehearsed: ${renderStatement(rehearsal.why)}`];
+  const [sparedMs, lostMs] = [rehearsal.spared[1], rehearsal.withPlan[1]];
+  if (sparedMs <= -twinResolutionMs) lines.push(t`in the rehearsal it adds ${roughDuration(-sparedMs)} of loss`);
+  else if (sparedMsOf(plan) === 0 && lostMs >= twinResolutionMs)
+    lines.push(t`in the rehearsal, this alone does not reduce the loss`);
+  return lines;
+}
+
+export function waitingLines({ rehearsal }: Plan, [worst]: readonly SituationImpact[]): string[] {
+  const lines = worst ? [worst.title] : [];
+  if (rehearsal.status !== 'rehearsed') return lines;
+  const { doNothing, horizonMs, recoversAlone, service } = rehearsal;
+  const [lost, horizon] = [roughDuration(doNothing[1]), roughDuration(horizonMs)];
+  if (doNothing[1] < twinResolutionMs) return worst ? lines : [t`the rehearsal found no loss within ${horizon}`];
+  return [
+    ...lines,
+    service ? t`about ${lost} of downtime in the next ${horizon}` : t`about ${lost} of SLO loss in the next ${horizon}`,
+    ...(recoversAlone >= 0.5 ? [t`doing nothing recovers in ${percentText(recoversAlone)} of the samples`] : []),
+  ];
+}
+
+/** The series that the plan should move, with a straight line to the value and the time that it predicts. */
+export function effectChart(
+  sources: SituationSources,
+  plan: Plan,
+  impacts: readonly SituationImpact[],
+): SituationChart | null {
+  const predict = plan.steps.find((step) => step.predict)?.predict;
+  const charts = impacts.flatMap(({ chart }) => chart ?? []);
+  const predicted =
+    predict &&
+    (charts.find(({ entity, metric }) => metric === predict.metric && isSameEntity(entity, predict.entity)) ??
+      chartOf(sources, { ...predict, limit: null }));
+  if (predict && predicted)
+    return {
+      ...predicted,
+      withPlan: lineTo(predicted.measured.at(-1)!, [sources.nowMs + predict.withinMs, predict.value]),
+    };
+  const { chart, kind } = impacts.find((one) => one.chart) ?? {};
+  if (!chart) return signalChart(sources, plan);
+  const { rehearsal } = plan;
+  if (
+    kind !== 'slo-missed' ||
+    chart.limit === null ||
+    rehearsal.status !== 'rehearsed' ||
+    rehearsal.service ||
+    sparedMsOf(plan) === 0
+  )
+    return chart;
+  // The SLO is missed now, so the loss with the plan is the time until it is met again.
+  return { ...chart, withPlan: lineTo(chart.measured.at(-1)!, [sources.nowMs + rehearsal.withPlan[1], chart.limit]) };
+}
+
+function signalChart(sources: SituationSources, { incidentId }: Plan): SituationChart | null {
+  const incident = sources.knowledge.incidents.get(incidentId);
+  const signal = incident && raisedSignalsOf(sources, incident).find(({ metric }) => metric !== null);
+  return signal
+    ? chartOf(sources, { entity: signal.entity, metric: signal.metric!, limit: signal.numbers?.limit ?? null })
+    : null;
+}

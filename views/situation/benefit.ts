@@ -1,0 +1,57 @@
+import { twinResolutionMs } from '../../agent/guard/rehearsed.ts';
+import { t } from '../../model/messages/language.ts';
+import { renderStatement } from '../../model/messages/render-statement.ts';
+import { isGenericMitigation, type Plan } from '../../model/plan.ts';
+import { causeText } from '../short-descriptions.ts';
+import { roughDuration } from './chart.ts';
+import type { SituationSources } from './sources.ts';
+
+/** The replica groups to which a plan brings members back. Counted now, because others may have failed since. */
+export function restoredGroups({ inventory }: SituationSources, { gain, steps }: Plan) {
+  if (gain === undefined) return [];
+  const targets = new Set(steps.map(({ action }) => action.target.id));
+  return (inventory?.replicaGroups ?? []).flatMap(({ id, members, quorum, minInSync, partitions }) => {
+    const out = members.filter(({ online, inSync }) => !online || !inSync);
+    const back = out.filter(({ instanceId }) => targets.has(instanceId)).length;
+    const [before, needed] = [members.length - out.length, Math.max(quorum, minInSync)];
+    const restoresQuorum = partitions === undefined && before < needed && before + back >= needed;
+    return back === 0 ? [] : { id, all: members.length, before, after: before + back, restoresQuorum };
+  });
+}
+
+/** The loss that the twin expects the plan to prevent; 0 if it cannot tell. */
+export function sparedMsOf({ rehearsal }: Plan): number {
+  return rehearsal.status === 'rehearsed' && rehearsal.spared[1] >= twinResolutionMs ? rehearsal.spared[1] : 0;
+}
+
+export function sparedText(plan: Plan): string | null {
+  const { rehearsal } = plan;
+  if (rehearsal.status !== 'rehearsed' || sparedMsOf(plan) === 0) return null;
+  const time = roughDuration(sparedMsOf(plan));
+  return rehearsal.service ? t`saves about ${time} of downtime` : t`saves about ${time} of SLO loss`;
+}
+
+/** Whether the plan answers a fault, and not a schedule or a request. */
+export const hasFault = ({ cause }: Plan): boolean => !/^(planned-|undiagnosed$)/.test(cause.kind);
+
+export function diagnosedCauseOf({ knowledge }: SituationSources, { incidentId, cause }: Plan) {
+  return knowledge.diagnoses
+    .get(incidentId)
+    ?.causes.find(({ kind, entity }) => kind === cause.kind && entity.id === cause.entity.id);
+}
+
+/** What a plan is good for, in a few words. */
+export function helpsText(sources: SituationSources, plan: Plan): string {
+  const groups = restoredGroups(sources, plan);
+  const [group] = groups;
+  const lost = groups.find(({ restoresQuorum }) => restoresQuorum);
+  if (lost) return t`restores the quorum of ${lost.id}`;
+  const spared = sparedText(plan);
+  if (spared) return spared;
+  if (group) return t`brings ${group.id} to ${group.after} of ${group.all} in sync`;
+  if (plan.gain) return renderStatement(plan.gain);
+  if (isGenericMitigation(plan)) return t`an attempt without a diagnosis`;
+  // Nothing shows that a proposal has to do with the cause.
+  if (plan.proposal || !hasFault(plan)) return '';
+  return t`for: ${causeText(diagnosedCauseOf(sources, plan) ?? plan.cause)}`;
+}

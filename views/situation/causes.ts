@@ -1,0 +1,79 @@
+import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
+import { entityKey, isSameEntity } from '../../model/entity.ts';
+import { diagnosisConfidenceMin, type Incident, type RankedCause } from '../../model/incident.ts';
+import { t } from '../../model/messages/language.ts';
+import { renderStatement } from '../../model/messages/render-statement.ts';
+import { causeText } from '../short-descriptions.ts';
+import { raisedSignalsOf } from './impacts.ts';
+import type { SituationSources } from './sources.ts';
+import { incidentTitle } from './titles.ts';
+import type { SituationCause } from './types.ts';
+
+export const faultKey = ({ kind, entity }: Pick<SituationCause, 'kind' | 'entity'>): string =>
+  `${kind} ${entityKey(entity)}`;
+
+/** One row per fault, although an incident can hold two faults and two incidents can name the same one. */
+export function causesOf(sources: SituationSources, incidents: readonly Incident[]): SituationCause[] {
+  const leading = incidents.map((one) => leadingCause(sources, one));
+  const named = new Set(leading.map(faultKey));
+  const further = incidents.flatMap((one) => furtherCauses(sources, one)).filter((one) => !named.has(faultKey(one)));
+  return [...Map.groupBy([...leading, ...further], (one) => `${faultKey(one)} ${one.title}`).values()]
+    .map((same) => ({
+      ...same[0]!,
+      incidentIds: same.map(({ incidentId }) => incidentId),
+      sinceMs: Math.min(...same.map(({ sinceMs }) => sinceMs)),
+    }))
+    .sort((a, b) => a.severity - b.severity || a.sinceMs - b.sinceMs);
+}
+
+function leadingCause(sources: SituationSources, incident: Incident): SituationCause {
+  const { id, severity, state, pendingRecovery } = incident;
+  const cause = titleCauseOf(sources.knowledge, incident);
+  const detail = cause ? evidenceLines(cause).slice(0, 2).join('; ') : undiagnosedText(sources, incident);
+  return {
+    incidentId: id,
+    incidentIds: [id],
+    kind: cause?.kind ?? null,
+    entity: (cause ?? incident).entity,
+    severity,
+    state,
+    title: incidentTitle(sources.knowledge, incident),
+    detail: pendingRecovery ? renderStatement(pendingRecovery) : detail,
+    sinceMs: incident.openedAtMs,
+  };
+}
+
+function undiagnosedText(sources: SituationSources, incident: Incident): string {
+  const [signal] = raisedSignalsOf(sources, incident);
+  return [t`cause unknown`, ...(signal ? [renderStatement(signal.explanation)] : [])].join('; ');
+}
+
+/** A cause further down is another fault only if it has a raised signal of its own. Otherwise it is an alternative. */
+function furtherCauses(sources: SituationSources, incident: Incident): SituationCause[] {
+  const { knowledge } = sources;
+  const lead = titleCauseOf(knowledge, incident);
+  if (lead === undefined || lead.condition) return [];
+  const explained = new Set(lead.evidenceFor.map(({ signalId }) => signalId));
+  return knowledge.diagnoses.get(incident.id)!.causes.flatMap((cause) => {
+    const { kind, entity, confidence, evidenceFor, suspected } = cause;
+    if (suspected || confidence < diagnosisConfidenceMin || isSameEntity(entity, lead.entity)) return [];
+    const own = evidenceFor
+      .flatMap(({ signalId }) =>
+        signalId === null || explained.has(signalId) ? [] : (knowledge.signals.get(signalId) ?? []),
+      )
+      .filter((signal) => signal.entity.kind !== 'queue');
+    if (own.length === 0) return [];
+    for (const { id } of own) explained.add(id);
+    const sinceMs = Math.min(...own.map((signal) => signal.sinceMs));
+    const detail = evidenceLines(cause)[0] ?? '';
+    return { ...leadingCause(sources, incident), kind, entity, title: causeText(cause), detail, sinceMs };
+  });
+}
+
+/** The evidence for a cause, to stand under its title, which already names the entity. */
+export function evidenceLines({ condition, evidenceFor, entity }: RankedCause): string[] {
+  const prefix = `${entity.id}: `;
+  return (condition ? [condition.summary] : evidenceFor.map(({ text }) => text))
+    .map((one) => renderStatement(one))
+    .map((text) => (text.startsWith(prefix) ? text.slice(prefix.length) : text));
+}

@@ -1,0 +1,60 @@
+import { type EntityRef, entityKey } from '../../model/entity.ts';
+import { limitForecastTtlMs } from '../../model/forecast.ts';
+import { formatMetricValue } from '../../model/messages/en/numbers.ts';
+import { phrase, translated } from '../../model/messages/language.ts';
+import { durationText, formatPropertyOfEntity } from '../../model/text.ts';
+import { minuteMs } from '../../model/time.ts';
+import type { ChartPoint } from '../html/line-chart.ts';
+import type { SituationSources } from './sources.ts';
+import type { SituationChart } from './types.ts';
+
+const pastMs = 30 * minuteMs;
+const aheadMs = 15 * minuteMs;
+const pointsMax = 60;
+
+const metricLabels = new Map<string, string>([
+  ['queue.oldest_age', phrase('oldest message')],
+  ['queue.depth', phrase('backlog')],
+  ['memory.usage', phrase('memory')],
+  ['disk.usage', phrase('disk usage')],
+]);
+
+export const metricLabel = (metric: string): string =>
+  metricLabels.has(metric) ? translated(metricLabels.get(metric)!) : metric;
+
+/** Drops the seconds from two minutes on. */
+export const roughDuration = (ms: number): string =>
+  durationText(ms < 2 * minuteMs ? Math.max(1_000, ms) : Math.floor(ms / minuteMs) * minuteMs);
+
+export const amountText = (value: number, unit: string): string => formatMetricValue(value, unit).trim();
+
+/** When the current forecast has the series reach its limit, or null. */
+export function limitReachedAtMs({ knowledge, nowMs }: SituationSources, entity: EntityRef, metric: string) {
+  const forecast = knowledge.forecasts.get(`${entityKey(entity)} ${metric}`);
+  const inMs = forecast?.limit?.crossMsP50;
+  if (!forecast || inMs == null || nowMs - forecast.atMs > (forecast.standsForMs ?? limitForecastTtlMs)) return null;
+  return forecast.atMs + inMs > nowMs ? forecast.atMs + inMs : null;
+}
+
+export function chartOf(
+  sources: SituationSources,
+  { entity, metric, limit }: Pick<SituationChart, 'entity' | 'metric' | 'limit'>,
+): SituationChart | null {
+  const series = sources.series?.(entity).find((one) => one.metric === metric);
+  const recent =
+    series?.points.filter(([atMs, value]) => atMs >= sources.nowMs - pastMs && Number.isFinite(value)) ?? [];
+  if (series === undefined || recent.length < 2) return null;
+  const stride = Math.ceil(recent.length / pointsMax);
+  const measured = recent.filter((_, index) => (recent.length - 1 - index) % stride === 0);
+  const reachedAtMs = limitReachedAtMs(sources, entity, metric);
+  const last = measured.at(-1)!;
+  const without = limit === null || reachedAtMs === null || last[1] >= limit ? [] : lineTo(last, [reachedAtMs, limit]);
+  const title = formatPropertyOfEntity(metricLabel(metric), entity.id);
+  return { title, entity, metric, unit: series.unit, measured, limit, without, withPlan: [] };
+}
+
+/** A straight line, cut off where it would leave the measurements too little room. */
+export function lineTo(from: ChartPoint, [atMs, value]: ChartPoint): ChartPoint[] {
+  const share = Math.min(1, aheadMs / Math.max(1, atMs - from[0]));
+  return [from, [from[0] + share * (atMs - from[0]), from[1] + share * (value - from[1])]];
+}

@@ -1,0 +1,147 @@
+import { entityKey, isSameEntity } from '../../model/entity.ts';
+import type { Incident } from '../../model/incident.ts';
+import { isInstanceReady } from '../../model/inventory.ts';
+import { t, term } from '../../model/messages/language.ts';
+import { renderStatement } from '../../model/messages/render-statement.ts';
+import { wellKnownMetric } from '../../model/metrics.ts';
+import { freshnessMetric } from '../../model/pipeline/stage.ts';
+import { type Signal, signalTraits } from '../../model/signal.ts';
+import { amountText, chartOf, limitReachedAtMs, metricLabel, roughDuration } from './chart.ts';
+import type { SituationSources } from './sources.ts';
+import type { SituationImpact } from './types.ts';
+
+type Draft = Pick<SituationImpact, 'kind' | 'entity' | 'title' | 'detail' | 'sinceMs'> &
+  Partial<Pick<SituationImpact, 'sloId' | 'budgetRatio'>> & { readonly metric?: string; readonly limit?: number };
+
+const worstFirst = ['writes-rejected', 'slo-missed', 'unavailable', 'forecast', 'degraded'] as const;
+const chartsMax = 3;
+
+export const raisedSignalsOf = ({ knowledge }: SituationSources, { signalIds }: Incident): Signal[] =>
+  signalIds.flatMap((id) => knowledge.signals.get(id) ?? []);
+
+/** What users of the cluster lose now, or are about to lose. */
+export function impactsOf(sources: SituationSources, incidents: readonly Incident[]): SituationImpact[] {
+  const signals = [...new Set(incidents.flatMap((one) => raisedSignalsOf(sources, one)))];
+  const drafts = [
+    ...missedSlos(sources),
+    ...signals.flatMap((signal) => impactOfSignal(sources, signal) ?? []),
+    ...workloadImpacts(sources, signals),
+  ].sort((a, b) => worstFirst.indexOf(a.kind) - worstFirst.indexOf(b.kind));
+  const bySubject = Map.groupBy(drafts, ({ entity, metric, sloId }) => sloId ?? `${entityKey(entity)} ${metric}`);
+  return [...bySubject.values()].map(([worst], index) => {
+    const { metric, limit = null, ...draft } = worst!;
+    return {
+      sloId: null,
+      budgetRatio: null,
+      ...draft,
+      level: draft.kind === 'forecast' || draft.kind === 'degraded' ? 'warning' : 'critical',
+      chart: metric && index < chartsMax ? chartOf(sources, { entity: draft.entity, metric, limit }) : null,
+    };
+  });
+}
+
+const unitOf = (metric: string) => (metric === freshnessMetric ? 'ms' : (wellKnownMetric(metric)?.unit ?? ''));
+
+const sloDetail = (metric: string, value: number, bound: number) =>
+  `${metricLabel(metric)} ${amountText(value, unitOf(metric))} (SLO ${amountText(bound, unitOf(metric))})`;
+
+function missedSlos({ status }: SituationSources): Draft[] {
+  return (status?.slos ?? []).flatMap(({ sloId, value, budgetRatio, objective, badSinceMs }): Draft[] => {
+    if (objective === undefined || badSinceMs === undefined || value === null) return [];
+    const { entity, metric, bound: limit } = objective;
+    const title = t`${entity.id} misses the SLO ${sloId}`;
+    const detail = sloDetail(metric, value, limit);
+    return [{ kind: 'slo-missed', entity, title, detail, sinceMs: badSinceMs, sloId, budgetRatio, metric, limit }];
+  });
+}
+
+function impactOfSignal(sources: SituationSources, signal: Signal): Draft | null {
+  const { kind, entity, severity, sinceMs, condition } = signal;
+  if (severity === 'info') return null;
+  if (kind === 'quorum-at-risk') return quorumImpact(sources, signal);
+  if (kind === 'trend-to-limit' || kind === 'slo-at-risk') return forecastImpact(sources, signal);
+  if (kind === 'backlog-growing' && !sources.status?.slos.some((one) => one.objective?.entity.id === entity.id)) {
+    const [title, detail] = [t`The backlog of ${entity.id} is growing`, renderStatement(signal.explanation)];
+    return { kind: 'degraded', entity, title, detail, sinceMs, metric: 'queue.depth' };
+  }
+  if (condition?.dueAtMs === undefined || condition.dueAtMs <= sources.nowMs) return null;
+  const title = t`${entity.id} has about ${roughDuration(condition.dueAtMs - sources.nowMs)} left`;
+  return { kind: 'forecast', entity, title, detail: renderStatement(condition.summary), sinceMs: null };
+}
+
+function quorumImpact({ inventory }: SituationSources, signal: Signal): Draft {
+  const { entity, explanation } = signal;
+  const isLost = signal.severity === 'critical';
+  // The signal began as a warning, and was last journalled when it became critical.
+  const base = { entity, detail: renderStatement(explanation), sinceMs: isLost ? signal.atMs : signal.sinceMs };
+  if (explanation.code === 'state-hidden')
+    return { ...base, kind: 'unavailable', title: t`The state of ${entity.id} cannot be read` };
+  if (explanation.code === 'partitions-ill')
+    return isLost
+      ? { ...base, kind: 'writes-rejected', title: t`Partitions of ${entity.id} reject writes` }
+      : { ...base, kind: 'degraded', title: t`Partitions of ${entity.id} are under-replicated` };
+  const members = inventory?.replicaGroups.find(({ id }) => id === entity.id)?.members;
+  const inSync = members?.filter((one) => one.online && one.inSync).length;
+  const isExplained = members !== undefined && inSync !== members.length;
+  const detail = isExplained ? t`${inSync} of ${members.length} replicas in sync` : base.detail;
+  return isLost
+    ? { ...base, detail, kind: 'writes-rejected', title: t`${entity.id} rejects all writes` }
+    : { ...base, detail, kind: 'degraded', title: t`${entity.id} stops at the next failure` };
+}
+
+function forecastImpact(
+  sources: SituationSources,
+  { entity, metric, numbers, explanation, trust }: Signal,
+): Draft | null {
+  if (metric === null) return null;
+  const slo = sources.status?.slos.find(
+    ({ objective }) => objective?.metric === metric && isSameEntity(objective.entity, entity),
+  );
+  const atMs = limitReachedAtMs(sources, entity, metric);
+  const left = atMs === null ? null : roughDuration(atMs - sources.nowMs);
+  const base = { kind: 'forecast', entity, metric, sinceMs: null } as const;
+  if (slo?.objective && slo.value !== null) {
+    const { sloId, budgetRatio, value, objective } = slo;
+    const title = left ? t`${entity.id} will miss its SLO in about ${left}` : t`The SLO of ${entity.id} is at risk`;
+    const detail = sloDetail(metric, value, objective.bound);
+    return { ...base, title, detail, sloId, budgetRatio, limit: objective.bound };
+  }
+  const title = left
+    ? t`${entity.id} will reach its ${metricLabel(metric)} limit in about ${left}`
+    : t`${entity.id} is nearing its ${metricLabel(metric)} limit`;
+  return {
+    ...base,
+    title: title + (trust ? t` (${term(trust)} only)` : ''),
+    detail: renderStatement(explanation),
+    ...(numbers?.limit !== undefined && { limit: numbers.limit }),
+  };
+}
+
+/** Only workloads that an incident is about count: a rollout or a scale-out also leaves instances unready. */
+function workloadImpacts({ inventory }: SituationSources, signals: readonly Signal[]): Draft[] {
+  const since = new Map<string, number>();
+  const note = (key: string, atMs = Number.POSITIVE_INFINITY) => {
+    if (atMs < (since.get(key) ?? Number.POSITIVE_INFINITY)) since.set(key, atMs);
+  };
+  for (const { kind, entity, condition, sinceMs } of signals) {
+    if (signalTraits[kind].from !== 'engine' || kind === 'changed' || kind === 'restart-asked') continue;
+    for (const one of [entity, ...(condition?.explains ?? [])]) note(entityKey(one), sinceMs);
+  }
+  if (!inventory || since.size === 0) return [];
+  const ready = new Map<string, number>();
+  for (const one of inventory.instances) {
+    if (isInstanceReady(one) || one.unreadyByDesign) ready.set(one.workloadId, (ready.get(one.workloadId) ?? 0) + 1);
+    else note(`workload/${one.workloadId}`, since.get(`instance/${one.id}`) ?? since.get(`node/${one.nodeId}`));
+  }
+  return inventory.workloads
+    .map(({ id, desired }) => ({ id, desired, count: ready.get(id) ?? 0, sinceMs: since.get(`workload/${id}`) }))
+    .filter(({ desired, count, sinceMs }) => sinceMs !== undefined && count < desired)
+    .sort((a, b) => a.count / a.desired - b.count / b.desired)
+    .map(({ id, desired, count, sinceMs = null }) => ({
+      kind: count === 0 ? 'unavailable' : 'degraded',
+      entity: { kind: 'workload', id },
+      title: count === 0 ? t`${id} has no ready instance` : t`${id} is short of instances`,
+      detail: t`${count} of ${desired} ready`,
+      sinceMs,
+    }));
+}

@@ -1,0 +1,74 @@
+import { explainRemediationBlock } from '../../agent/knowledge/blocked-by.ts';
+import {
+  canOverrideIncident,
+  type RemediationBlock,
+  remediationBlocksOfDecision,
+} from '../../agent/knowledge/blocks.ts';
+import type { Decision } from '../../agent/knowledge/knowledge.ts';
+import { t } from '../../model/messages/language.ts';
+import { renderForDisplay } from '../../model/messages/render.ts';
+import type { SituationSources } from './sources.ts';
+import type { OfferedCommand, StepBlock } from './types.ts';
+
+export const isAwaitingAnswer = ({ approval }: Decision, nowMs: number): boolean =>
+  approval?.state === 'requested' && approval.expiresAtMs > nowMs;
+
+export const isRefused = ({ approval }: Decision): boolean =>
+  approval?.state === 'rejected' || approval?.state === 'revoked';
+
+/** The guard judges only an incident's latest plan again; the verdicts on earlier ones are history. */
+export const isLatestPlan = ({ knowledge }: SituationSources, { id, plan }: Decision): boolean =>
+  knowledge.incidents.get(plan.incidentId)?.decisionIds.at(-1) === id;
+
+export function stepBlock(block: RemediationBlock): StepBlock {
+  const { code, endsAtMs, ruleToAdd = null } = block;
+  return { ...renderForDisplay(explainRemediationBlock(block)), code, endsAtMs, ruleToAdd };
+}
+
+/** What denies a plan now, lasting blocks first. */
+export function denialsOf(sources: SituationSources, decision: Decision): StepBlock[] {
+  const { nowMs, status } = sources;
+  const isJudged = isLatestPlan(sources, decision) || isAwaitingAnswer(decision, nowMs);
+  const isSamePolicy = !status || status.policyHash === decision.verdict?.policyHash;
+  const stands = ({ rule, code }: RemediationBlock) =>
+    isJudged || rule === 'approval' || (isSamePolicy && (code === 'GUARD_NO_RULE' || code === 'GUARD_RULE_DENY'));
+  const rank = ({ rule, endsAtMs }: RemediationBlock) => (rule === 'approval' ? 0 : endsAtMs === null ? 1 : 2);
+  return remediationBlocksOfDecision(decision, nowMs)
+    .filter((block) => !block.asks && stands(block))
+    .sort((a, b) => rank(a) - rank(b))
+    .map(stepBlock);
+}
+
+export const resumeCommand = (): OfferedCommand => ({ kind: 'resume', label: t`Resume`, cli: 'homeostat resume' });
+
+export const showCommand = (cli: string): OfferedCommand => ({ kind: 'show', label: t`Details`, cli });
+
+/** The commands for a plan that the agent would accept now. */
+export function commandsFor(
+  sources: SituationSources,
+  decision: Decision,
+  blocks: readonly StepBlock[],
+): OfferedCommand[] {
+  const { knowledge, status, nowMs } = sources;
+  const { id, plan } = decision;
+  const commands: OfferedCommand[] = [];
+  // A standby can pass a command on only if it knows the leader.
+  if (status && !status.holdsLease && status.leader === undefined) return commands;
+  if (isAwaitingAnswer(decision, nowMs)) {
+    const { planHash } = decision.approval!;
+    commands.push(
+      { kind: 'approve', label: t`Approve`, cli: `homeostat approve ${id} --plan ${planHash.slice(0, 12)}`, planHash },
+      { kind: 'reject', label: t`Reject`, cli: `homeostat deny ${id}`, planHash },
+    );
+  }
+  if (knowledge.incidents.get(plan.incidentId)?.resolvedAtMs !== null || blocks.length === 0) return commands;
+  if (isLatestPlan(sources, decision) && canOverrideIncident(knowledge, plan.incidentId)) {
+    const cli = `homeostat override ${plan.incidentId} --for 30m --why REASON`;
+    commands.push({ kind: 'override', label: t`Override for 30 min`, cli });
+  }
+  if (knowledge.paused !== null) commands.push(resumeCommand());
+  // The list gives the guard's present verdict on each move, the rejected one included.
+  if (isRefused(decision))
+    commands.push({ kind: 'propose', label: t`Propose a plan`, cli: `homeostat plan moves ${plan.incidentId}` });
+  return commands;
+}

@@ -1,0 +1,21 @@
+import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
+import type { Inventory } from '../../model/inventory.ts';
+import type { Rendered } from '../../model/messages/render.ts';
+import type { AgentApi, AgentStatus } from '../agent-api.ts';
+import type { QueryContext } from '../ask/query-context.ts';
+
+/** What the situation and the approval card are made from. A journal alone gives less detail and no charts. */
+export interface SituationSources {
+  readonly knowledge: Knowledge;
+  readonly nowMs: number;
+  readonly status?: AgentStatus | Rendered<AgentStatus> | null;
+  readonly inventory?: Inventory | null;
+  readonly series?: QueryContext['series'];
+}
+
+export type SituationApi = Pick<AgentApi, 'queryContext' | 'status' | 'knowledge'>;
+
+export function situationSourcesOf(api: SituationApi, atMs?: number) {
+  const { nowMs, inventory, series } = api.queryContext();
+  return { knowledge: api.knowledge(), status: api.status(), nowMs: atMs ?? nowMs, inventory, series };
+}

@@ -1,0 +1,155 @@
+import { isBlockedBeforeLoss, isDecisionBlocked, remediationBlocksOfIncident } from '../../agent/knowledge/blocks.ts';
+import { externalSilenceOf, silencedUntilMs } from '../../agent/knowledge/incident-queries.ts';
+import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
+import type { Decision } from '../../agent/knowledge/knowledge.ts';
+import type { Incident } from '../../model/incident.ts';
+import { t } from '../../model/messages/language.ts';
+import { renderStatement } from '../../model/messages/render-statement.ts';
+import { isPageOnlyPlan } from '../../model/plan.ts';
+import { shellQuote } from '../../model/shell-quote.ts';
+import { rolloutOfApproval } from '../approvals.ts';
+import { decisionState } from '../decision.ts';
+import { rolloutApprovalSummary } from '../rollout-text.ts';
+import { helpsText, restoredGroups, sparedMsOf } from './benefit.ts';
+import { faultKey } from './causes.ts';
+import { roughDuration } from './chart.ts';
+import { commandsFor, denialsOf, isAwaitingAnswer, isLatestPlan, isRefused, showCommand, stepBlock } from './offers.ts';
+import type { SituationSources } from './sources.ts';
+import { incidentTitle, planTitle } from './titles.ts';
+import type { NextStep, SituationCause, StepBlock } from './types.ts';
+
+const statesInOrder: readonly NextStep['state'][] = ['approval', 'acting', 'verifying', 'waiting', 'blocked', 'manual'];
+
+const isRunning = ({ actions, outcome }: Decision) => actions.size > 0 && outcome === null;
+const actionsKey = ({ plan }: Decision) => plan.steps.map(({ action }) => `${action.name} ${action.target.id}`).join();
+
+/** What is being done or could be done, ranked by how much it helps. */
+export function nextSteps(
+  sources: SituationSources,
+  incidents: readonly Incident[],
+  causes: readonly SituationCause[],
+): NextStep[] {
+  const { knowledge, nowMs } = sources;
+  const live = knowledge.decisions
+    .values()
+    .filter((one) => isAwaitingAnswer(one, nowMs) || (isRunning(one) && !isPageOnlyPlan(one.plan)))
+    .toArray();
+  const homes = new Map(causes.map((one) => [faultKey(one), one.incidentIds]));
+  const isAtHome = ({ plan }: Decision) => homes.get(faultKey(plan.cause))?.includes(plan.incidentId) ?? false;
+  const held = incidents.flatMap((one) => heldPlans(sources, one, isAtHome));
+  // Of equal plans, keep the one under the incident of its cause.
+  const distinct = new Map(held.toSorted((a, b) => +isAtHome(a) - +isAtHome(b)).map((one) => [actionsKey(one), one]));
+  for (const one of live) distinct.delete(actionsKey(one));
+  const planned = new Set([...live, ...held].map(({ plan }) => plan.incidentId));
+  const unplanned = new Set(
+    causes.filter(({ incidentIds }) => !incidentIds.some((id) => planned.has(id))).map(({ incidentId }) => incidentId),
+  );
+  return [
+    ...[...live, ...distinct.values()].map((one) => stepOfDecision(sources, one)),
+    ...incidents.flatMap((one) => (unplanned.has(one.id) && manualStep(sources, one)) || []),
+  ]
+    .map((step) => ({ step, rank: rankOf(sources, step) }))
+    .sort((a, b) => a.rank.map((value, index) => value - b.rank[index]!).find((gap) => gap !== 0) ?? 0)
+    .map(({ step }) => step);
+}
+
+/** Plans that have not started: the latest, and earlier ones that are still denied while their cause lasts. */
+function heldPlans(sources: SituationSources, incident: Incident, isAtHome: (one: Decision) => boolean): Decision[] {
+  if (incident.pendingRecovery !== undefined) return [];
+  const all = incident.decisionIds.flatMap((id) => sources.knowledge.decisions.get(id) ?? []);
+  return [...new Map(all.map((one) => [actionsKey(one), one])).values()].filter((one) => {
+    if (one.outcome !== null || one.actions.size > 0 || isPageOnlyPlan(one.plan)) return false;
+    if (one.approval?.state === 'withdrawn' || one.approval?.state === 'superseded') return false;
+    const isCurrent = isLatestPlan(sources, one) && incident.state !== 'open' && incident.state !== 'abstained';
+    return isCurrent || (isAtHome(one) && denialsOf(sources, one).length > 0);
+  });
+}
+
+/** Lower comes first. Many plans cannot be rehearsed, so a lost service outranks what the twin expects. */
+function rankOf(sources: SituationSources, { decisionId, severity, state, needsYou }: NextStep): number[] {
+  const decision = decisionId === null ? undefined : sources.knowledge.decisions.get(decisionId);
+  const endsOutage = decision && restoredGroups(sources, decision.plan).some((one) => one.restoresQuorum);
+  const order = statesInOrder.indexOf(state);
+  const sparedMs = decision && !isRefused(decision) ? sparedMsOf(decision.plan) : 0;
+  return [endsOutage ? order : statesInOrder.length, +(severity > 1), -sparedMs, +!needsYou, severity, order];
+}
+
+export function stepOfDecision(sources: SituationSources, decision: Decision): NextStep {
+  const { id, plan } = decision;
+  const incident = sources.knowledge.incidents.get(plan.incidentId);
+  const blocks = denialsOf(sources, decision);
+  const progress = progressOf(decision, blocks, sources.nowMs);
+  const rollout = rolloutOfApproval(sources.knowledge, id);
+  const isStuck = progress.state === 'blocked' && incident !== undefined;
+  return {
+    id,
+    incidentId: plan.incidentId,
+    decisionId: id,
+    severity: incident?.severity ?? 4,
+    ...progress,
+    needsYou: progress.state === 'approval' || (isStuck && needsPerson(sources, incident, sparedMsOf(plan))),
+    title: rollout ? rolloutApprovalSummary(rollout) : planTitle(plan),
+    helps: helpsText(sources, plan),
+    blocks,
+    commands: [...commandsFor(sources, decision, blocks), showCommand(`homeostat why ${id}`)],
+  };
+}
+
+function needsPerson({ knowledge, nowMs }: SituationSources, incident: Incident, sparedMs = 0): boolean {
+  const { id, severity, waitsFor } = incident;
+  if (waitsFor != null || silencedUntilMs(knowledge, id) > nowMs || externalSilenceOf(knowledge, id, nowMs))
+    return false;
+  return severity <= 3 || sparedMs > 0 || isBlockedBeforeLoss(knowledge, incident);
+}
+
+type Progress = Pick<NextStep, 'state' | 'stateText' | 'untilMs'>;
+
+function progressOf(decision: Decision, blocks: readonly StepBlock[], nowMs: number): Progress {
+  const { approval, plan, actions, verdict } = decision;
+  if (isAwaitingAnswer(decision, nowMs)) {
+    const untilMs = approval!.expiresAtMs;
+    return { state: 'approval', stateText: t`needs approval, ${roughDuration(untilMs - nowMs)} left`, untilMs };
+  }
+  if (decisionState(decision) === 'verifying') {
+    const untilMs =
+      [...actions.values()].at(-1)!.atMs + Math.max(plan.verification.withinMs, plan.verification.afterMs);
+    return untilMs > nowMs
+      ? { state: 'verifying', stateText: t`verifying, up to ${roughDuration(untilMs - nowMs)} more`, untilMs }
+      : { state: 'verifying', stateText: t`verifying`, untilMs: null };
+  }
+  if (actions.size > 0) return { state: 'acting', stateText: t`in progress`, untilMs: null };
+  const ends = blocks.flatMap(({ endsAtMs }) => endsAtMs ?? []);
+  const untilMs = ends.length > 0 && ends.length === blocks.length ? Math.max(...ends) : null;
+  if (approval?.state === 'expired') return { state: 'blocked', stateText: t`blocked: nobody answered`, untilMs };
+  if (isRefused(decision)) return { state: 'blocked', stateText: t`blocked: rejected`, untilMs: null };
+  if (!isDecisionBlocked(decision)) return { state: 'waiting', stateText: t`waiting to start`, untilMs };
+  const stateText =
+    blocks[0]?.code === 'GUARD_NO_RULE' ? t`blocked: no rule allows it` : t`blocked: ${(blocks[0] ?? verdict)?.rule}`;
+  return { state: 'blocked', stateText, untilMs };
+}
+
+/** What a person can do where the agent has no plan: the finding's own fix, or a look at the evidence. */
+function manualStep(sources: SituationSources, incident: Incident): NextStep | null {
+  const { knowledge, nowMs } = sources;
+  const { id, severity, pendingRecovery, waitsFor } = incident;
+  const blocks = remediationBlocksOfIncident(knowledge, incident, nowMs).filter(({ asks }) => !asks);
+  if (blocks.length === 0 || waitsFor != null) return null;
+  const title = incidentTitle(knowledge, incident);
+  const show = showCommand(`homeostat incident show ${id}`);
+  const base = { id, incidentId: id, decisionId: null, severity, untilMs: null, helps: '', commands: [show] };
+  if (pendingRecovery !== undefined) {
+    const texts = { title: t`Confirm the recovery: ${title}`, stateText: t`verifying` };
+    return { ...base, ...texts, state: 'verifying', needsYou: false, blocks: blocks.map(stepBlock) };
+  }
+  const fix = titleCauseOf(knowledge, incident)?.condition?.fix;
+  return {
+    ...base,
+    state: 'manual',
+    needsYou: needsPerson(sources, incident),
+    title: fix ? renderStatement(fix.text) : t`Investigate: ${title}`,
+    helps: fix ? t`for: ${title}` : '',
+    stateText: t`the agent has no plan`,
+    blocks: blocks.filter(({ code }) => code !== 'PLAN_NONE').map(stepBlock),
+    commands: fix?.command ? [{ kind: 'shell', label: t`Command`, cli: shellQuote(fix.command) }, show] : [show],
+  };
+}
