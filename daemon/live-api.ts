@@ -100,7 +100,7 @@ export function createLiveAgentApi(
     queryContext: () => liveQueryContext(agent(), clock.nowMs()),
   };
 
-  return {
+  const api: LiveAgentApi = {
     setShell(nextShell, nextRows, nextSelfFault = () => null) {
       shell = nextShell;
       rows = nextRows;
@@ -130,7 +130,7 @@ export function createLiveAgentApi(
     }),
     sources: () => replicas?.leaderStatus()?.sources ?? sourcesView(agent().monitor, problems, clock.nowMs()),
     ...investigatorApi,
-    investigator: new Investigations(investigatorApi, investigating),
+    investigator: new Investigations({ ...investigatorApi, live: () => api }, investigating),
     noteProblem(source, message) {
       problems.set(source, { says: message, atMs: clock.nowMs() });
       return message;
@@ -145,6 +145,7 @@ export function createLiveAgentApi(
       return () => listeners.delete(listener);
     },
   };
+  return api;
 }
 
 /** The API methods that only read the agent's current state. */

@@ -69,6 +69,8 @@ export interface InvestigationAnswer {
   /** The id of the stored transcript, such as `Q-7`; null if it is not stored. */
   readonly id: string | null;
   readonly language: DisplayLanguage;
+  /** False if the rules did not understand the question, or a name in it. */
+  readonly understood: boolean;
   /** A one-sentence answer. It always comes from the rule-based diagnosis, never from the LLM. */
   readonly answer: string;
   readonly claims: readonly CitedSentence[];

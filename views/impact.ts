@@ -36,8 +36,8 @@ export interface ImpactView {
   readonly weakened: readonly string[];
 }
 
-export function impactView(inventory: Inventory, entity: EntityRef): ImpactView {
-  const instances = instancesOf(inventory, entity);
+export function impactView(inventory: Inventory, entity: EntityRef, ...alsoStopped: EntityRef[]): ImpactView {
+  const instances = [...new Set([entity, ...alsoStopped].flatMap((one) => instancesOfEntity(inventory, one)))];
   const stopped = new Set(instances.map((instance) => instance.id));
   const workloads = inventory.workloads
     .map((workload) => workloadImpact(inventory, workload, stopped))
@@ -66,7 +66,7 @@ export function inventoryContradictionLines({ contradictions = [] }: Inventory):
   return contradictions.map((one) => renderForDisplay(describeContradiction(one)));
 }
 
-function instancesOf(inventory: Inventory, entity: EntityRef): Instance[] {
+export function instancesOfEntity(inventory: Inventory, entity: EntityRef): Instance[] {
   const zoneOf = new Map(inventory.nodes.map((node) => [node.id, node.zoneId]));
   const siteOf = new Map(inventory.zones.map((zone) => [zone.id, zone.siteId]));
   const group = inventory.replicaGroups.find(({ id }) => entity.kind === 'replica-group' && id === entity.id);

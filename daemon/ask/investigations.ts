@@ -11,6 +11,9 @@ import { dayMs } from '../../model/time.ts';
 import { InvestigationStore } from '../../stores/investigations-sqlite.ts';
 import type { AgentApi } from '../../views/agent-api.ts';
 import { mergeValidatedLlmReply } from '../../views/ask/check-reply.ts';
+import { directReply, withDirectReply } from '../../views/ask/direct/direct-answer.ts';
+import type { LiveQueries } from '../../views/ask/direct/query.ts';
+import { readSlots } from '../../views/ask/direct/slots.ts';
 import type { AskRequest, InvestigationTranscript, Investigator } from '../../views/ask/investigator.ts';
 import { parseQuestion } from '../../views/ask/parse-question.ts';
 import type { QueryContext } from '../../views/ask/query-context.ts';
@@ -37,7 +40,7 @@ import { type LlmInvestigator, zeroLlmUsage } from './llm-investigator.ts';
 import { readRunbooks } from './runbooks.ts';
 
 /** The read-only part of the agent API that the investigator may use. */
-export type InvestigatorAgentApi = Pick<AgentApi, 'queryContext' | 'describe'>;
+export type InvestigatorAgentApi = Pick<AgentApi, 'queryContext' | 'describe'> & { readonly live?: () => LiveQueries };
 
 export interface InvestigationOptions {
   /** File that stores the transcripts; in memory if not given. */
@@ -206,6 +209,9 @@ export class Investigations implements Investigator {
     const earlier = asked.follows ? this.store.conversation(conversation).filter((turn) => turn !== null) : [];
     const question = sanitizeText(asked.text.replace(/\s+/g, ' '));
     const focus = parseQuestion(question, context, earlier[0]?.focus ?? null);
+    const slots = readSlots(question, context, earlier[0]?.focus.entity ?? null);
+    const direct = inLanguage(focus.language, () => directReply(slots, context, this.#agentApi.live?.() ?? null));
+    const consultant = asked.rulesOnly ? null : (this.#options.consultant ?? null);
     const looks: InvestigationTranscript['looks'][number][] = [];
     const sendsDetails = this.#options.consultant?.access.investigate === true;
     const isPlainLookup = focus.wants !== null && (sendsDetails || !this.#options.consultant);
@@ -213,7 +219,7 @@ export class Investigations implements Investigator {
       const startMs = this.#agentApi.queryContext().nowMs;
       const found = { ...(await this.callTool(call, asked.reader, isPlainLookup ? 'person' : by, focus.language)), by };
       looks.push({ ...found, startMs, endMs: this.#agentApi.queryContext().nowMs });
-      if (found.problem === null)
+      if (found.problem === null && (direct === null || consultant !== null))
         onProgress({
           type: 'look',
           by,
@@ -226,9 +232,8 @@ export class Investigations implements Investigator {
     for (const call of plannedToolCalls(context, focus)) await look(call, 'rules');
     const ruled = ruleBasedAnswer(context, focus, looks);
 
-    const consultant = asked.rulesOnly ? null : (this.#options.consultant ?? null);
     const { number, allowed } = this.#reserveBudget(consultant, conversation, context.nowMs);
-    if (typeof allowed !== 'string') onProgress({ type: 'rules', answer: ruled });
+    if (typeof allowed !== 'string') onProgress({ type: 'rules', answer: withDirectReply(ruled, direct) });
     const signal = AbortSignal.any([this.#closing.signal, ...(asked.signal ? [asked.signal] : [])]);
     const brief = { question, ruled, looks, earlier, look, isBlind: this.#options.isBlind === true };
     const { reply, steps, spent } =
@@ -239,9 +244,14 @@ export class Investigations implements Investigator {
     const playbooks = context.playbooks.map(({ name, causes }) => ({ name, causes }));
     const exchange = consultant && { model: consultant.access.model, playbooks, reply };
     const checked = exchange === null ? ruled : mergeValidatedLlmReply({ ...exchange, ruled, looks });
-    const answer = { ...checked, id: number === null ? null : `Q-${number}`, tokens: spent.tokens, cost: spent.cost };
+    const answer = {
+      ...withDirectReply(checked, direct),
+      id: number === null ? null : `Q-${number}`,
+      tokens: spent.tokens,
+      cost: spent.cost,
+    };
 
-    const transcript = { atMs: context.nowMs, question, focus, looks, ruled, exchange, steps, answer };
+    const transcript = { atMs: context.nowMs, question, focus, looks, ruled, direct, exchange, steps, answer };
     if (number !== null) this.store.end(number, spent, transcript);
     for (const listener of this.#listeners) listener(transcript);
     onProgress({ type: 'answer', answer });

@@ -82,11 +82,11 @@ export function formatToolResult(result: InvestigationToolCall, bytesMax: number
 }
 
 function earlierTurns(transcripts: readonly InvestigationTranscript[], bytesMax: number): object[] {
-  const turns = transcripts.toReversed().map(({ question, answer }) => {
+  const turns = transcripts.toReversed().map(({ question, answer, ruled }) => {
     // Leave out what the LLM said in an earlier answer that used access-restricted data, because the next answer may be
     // shown to more people.
     const modelStatements = answer.isRestricted ? [] : answer.claims.filter(({ from }) => from === 'model');
-    return { question, answer: [answer.answer, ...modelStatements.map(({ text }) => text)] };
+    return { question, answer: [ruled.answer, ...modelStatements.map(({ text }) => text)] };
   });
   while (turns.length > 1 && bytesOf(serializeForLlm(turns)) > bytesMax) turns.shift();
   while (turns[0] && turns[0].answer.length > 0 && bytesOf(serializeForLlm(turns)) > bytesMax) turns[0].answer.pop();

@@ -7,6 +7,7 @@ import { collectorsTexts } from './ko/collectors.ts';
 import { configTexts } from './ko/config.ts';
 import { consumerTexts } from './ko/consumers.ts';
 import { daemonTexts } from './ko/daemon.ts';
+import { directAnswersTexts } from './ko/direct-answers.ts';
 import { earlierQuotes } from './ko/earlier-quotes.ts';
 import { awsEngineTexts } from './ko/engines/aws.ts';
 import { clusterApiEngineTexts } from './ko/engines/cluster-api.ts';
@@ -65,6 +66,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...cliTexts,
   ...collectorsTexts,
   ...configTexts,
+  ...directAnswersTexts,
   ...restoreTexts,
   ...consumerTexts,
   ...daemonTexts,

@@ -7,6 +7,7 @@ import type {
 } from '../../model/investigation.ts';
 import type { IncidentAnnex } from '../reporting/annex.ts';
 import type { LlmExchange } from './check-reply.ts';
+import type { DirectReply } from './direct/direct-answer.ts';
 import type { QuestionFocus } from './parse-question.ts';
 import type { ReadAccess } from './read-access.ts';
 import type { ToolCall } from './run-tool.ts';
@@ -31,6 +32,7 @@ export interface InvestigationTranscript extends Pick<LlmExchange, 'ruled'> {
   readonly looks: readonly (InvestigationToolCall & Pick<LlmRequestStep, 'startMs' | 'endMs'>)[];
   /** Null if no LLM was called. */
   readonly exchange: Omit<LlmExchange, 'ruled' | 'looks'> | null;
+  readonly direct?: DirectReply | null;
   readonly steps: readonly LlmRequestStep[];
   readonly answer: InvestigationAnswer;
 }

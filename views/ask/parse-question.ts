@@ -25,7 +25,7 @@ export interface QuestionFocus {
 /** Maps keywords in a question to a tool. The first match wins. */
 const intentPatterns: readonly (readonly [ToolName | null, RegExp])[] = [
   ['similar', /last time|similar|in common|(happen|seen).* before\W*$|지난번|예전|이전에도|전에도|비슷/],
-  [null, /\bwhy\b|wrong|왜|원인|문제/],
+  [null, /\bwhy\b|wrong|\bhow come|\b(caus(e|es|ed|ing)|reason)\b|왜|이유|원인|문제/],
   ['changes', /\bchange|\bdeploy(s|ed)?\b|변경|바뀌|바뀐|배포/],
   ['map', /depend|impact|affect|\bif .* (stops|fails|dies)|영향|의존/],
   ['runbooks', /runbook|런북/],

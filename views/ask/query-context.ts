@@ -1,12 +1,14 @@
 import type { AgentState } from '../../agent/agent-state.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { withCallEdges } from '../../agent/monitor/calls/call-metrics.ts';
+import { teamDeclaredSlos } from '../../agent/monitor/domains.ts';
 import { type SeriesId, type SeriesStore, seriesLabelsOf, seriesOfEntity } from '../../agent/monitor/series-store.ts';
 import { readSeriesWindow } from '../../agent/monitor/series-window.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { CauseKind } from '../../model/incident.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { ClusterEvent } from '../../model/observation.ts';
+import type { Slo } from '../../model/slo.ts';
 import type { ChartPoint } from '../html/line-chart.ts';
 
 /** The full-resolution samples of one metric. Counters are converted to a rate per second. */
@@ -40,7 +42,9 @@ export interface QueryContext {
   }[];
   /** Topics and outputs are stages of a pipeline, and not in the inventory. */
   stagesNamed?(name: string): EntityRef[];
-  series(entity: EntityRef): readonly MetricSeries[];
+  readonly slos?: readonly Slo[];
+  /** @param needed lets a live store skip the rest, which may still be returned */
+  series(entity: EntityRef, needed?: { readonly metric: string; readonly fromMs: number }): readonly MetricSeries[];
   /** The entity's most recent log lines, unredacted. */
   lines(entity: EntityRef): readonly string[];
 }
@@ -56,12 +60,14 @@ export function liveQueryContext({ knowledge, monitor, options }: AgentState, no
     events: monitor.events,
     playbooks: options.playbooks.map(({ name, summary, trigger }) => ({ name, summary, causes: trigger.causes })),
     stagesNamed: (name) => monitor.pipeline.find(name).map(({ stage }) => stage.entity),
-    series: (entity) =>
+    slos: [...options.slos, ...teamDeclaredSlos(monitor.inventory)],
+    series: (entity, needed) =>
       sources
         .flatMap(({ series }) =>
           seriesOfEntity(series, entity)
+            .filter((id) => needed === undefined || seriesLabelsOf(series, id).metric === needed.metric)
             .slice(0, seriesPerEntityMax)
-            .map((id) => readSeries(series, id, nowMs)),
+            .map((id) => readSeries(series, id, needed?.fromMs ?? 0, nowMs)),
         )
         .filter(({ points }) => points.length > 0),
     lines: (entity) => sources.flatMap(({ logs }) => logs.lastLines(entity)),
@@ -73,9 +79,9 @@ export function journalQueryContext(knowledge: Knowledge, nowMs: number): QueryC
   return { nowMs, knowledge, inventory: null, events: [], playbooks: [], series: () => [], lines: () => [] };
 }
 
-function readSeries(store: SeriesStore, id: SeriesId, nowMs: number): MetricSeries {
+function readSeries(store: SeriesStore, id: SeriesId, fromMs: number, nowMs: number): MetricSeries {
   const { metric, unit, type } = seriesLabelsOf(store, id);
-  const { atMs, values } = readSeriesWindow(store, id, 0, nowMs);
+  const { atMs, values } = readSeriesWindow(store, id, fromMs, nowMs);
   const points = Array.from(atMs, (at, index): ChartPoint => [at, values[index]!]);
   if (type === 'gauge') return { metric, unit, points };
   const rates = points

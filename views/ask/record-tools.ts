@@ -47,6 +47,7 @@ export function relatedIncidents(scope: Pick<ToolScope, 'knowledge' | 'inventory
     (one: Incident) => isIncidentStillUnhealthy(knowledge, one),
     (one: Incident) => one.waitsFor == null,
     (one: Incident) => incidentCause(knowledge, one) !== null,
+    (one: Incident) => entity?.kind !== 'queue' || !isRehearsedAsCostless(knowledge, one),
     isHere,
   ];
   const byRelevance = (a: Incident, b: Incident) =>
@@ -59,6 +60,13 @@ export function relatedIncidents(scope: Pick<ToolScope, 'knowledge' | 'inventory
     )
     .filter((one) => near(one.entity) === 'here' || (isHighSeverity(one) && touches(one)))
     .toReversed();
+}
+
+/** A fault that costs no SLO time if it is left alone does not explain a late queue. */
+function isRehearsedAsCostless(knowledge: Knowledge, incident: Incident): boolean {
+  const rehearsal = incidentDecisions(knowledge, incident).findLast(({ plan }) => !isPageOnlyPlan(plan))?.plan
+    .rehearsal;
+  return rehearsal?.status === 'rehearsed' && rehearsal.doNothing[1] === 0;
 }
 
 /** The entities involved in the problems that engines reported for this incident: those at fault and those affected. */

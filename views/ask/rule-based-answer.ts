@@ -12,7 +12,7 @@ import type {
 } from '../../model/investigation.ts';
 import { investigationTools, type ToolName } from '../../model/investigation-tools.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
-import { inLanguage, translated } from '../../model/messages/language.ts';
+import { inLanguage, t, translated } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { conditionFixSteps, nextStepsForOpenIncident } from './next-steps.ts';
 import type { QuestionFocus } from './parse-question.ts';
@@ -61,6 +61,10 @@ export function needsLlmInvestigation({ knowledge, nowMs }: QueryContext, incide
     isIncidentStillUnhealthy(knowledge, incident) &&
     (incidentCause(knowledge, incident)?.confidence ?? 0) < diagnosisConfidenceMin
   );
+}
+
+export function hasFreshInventory({ inventory, nowMs }: QueryContext): boolean {
+  return Object.values(inventory?.observedAtMs ?? {}).some((atMs) => nowMs - atMs < freshMs);
 }
 
 function incidentOf({ knowledge }: QueryContext, { incidentId }: QuestionFocus): Incident | null {
@@ -116,22 +120,21 @@ function answerOf(
   const causes = incident === null ? [] : causesOf(context, incident);
   const condition = (incident && incidentCause(context.knowledge, incident))?.condition;
   const early = incident === null ? earlyCondition(context, focus) : undefined;
-  const hasFreshInventory = Object.values(context.inventory?.observedAtMs ?? {}).some(
-    (atMs) => context.nowMs - atMs < freshMs,
-  );
-  const isAnswered = hasFreshInventory && toolResults.some(({ problem }) => problem === null);
+  const isFresh = hasFreshInventory(context);
+  const isAnswered = isFresh && toolResults.some(({ problem }) => problem === null);
   const confidence =
     incident === null
       ? Math.min(Number(isAnswered), early?.confidence ?? (hasErrors(focus, toolResults) ? diagnosisConfidenceMin : 1))
       : (causes[0]?.confidence ?? 0);
   const notSeen = (incident && context.knowledge.diagnoses.get(incident.id)?.notSeen) ?? [];
-  const staleDataSteps: SuggestedNextStep[] = hasFreshInventory
+  const staleDataSteps: SuggestedNextStep[] = isFresh
     ? []
     : [{ text: words.seeSources(), command: 'homeostat doctor' }];
   return {
     id: null,
     language,
-    answer: sanitizeText((hasFreshInventory ? '' : words.notReporting()) + headline(context, focus, toolResults)),
+    understood: focus.unclear === null,
+    answer: sanitizeText((isFresh ? '' : words.notReporting()) + headline(context, focus, toolResults)),
     claims: claimsOf(focus, toolResults, condition ? 'incidents' : early && 'anomalies'),
     foundNothing: (['changes', 'similar'] as const).filter(
       (name) => incident !== null && toolResults.some(({ tool, facts }) => tool === name && facts.length === 0),
@@ -219,6 +222,12 @@ function headline(context: QueryContext, focus: QuestionFocus, toolResults: read
   if (wants !== null) {
     const { problem, facts, leftOut, about } = toolResults[0]!;
     if (facts.length === 1 && !investigationTools[wants].quotes) return facts[0]!.text;
+    if (wants === 'map' && facts.length > 0)
+      return facts
+        .slice(0, 4)
+        .map(({ text }) => text)
+        .join('; ');
+    if (wants === 'logs' && facts.length > 0) return logsHeadline(toolResults[0]!);
     const heading = `${translated(words.headings[wants])}${about === '' ? '' : ` (${about})`}`;
     return problem ?? (facts.length === 0 ? words.nothingIn(heading) : words.found(heading, facts.length + leftOut));
   }
@@ -241,4 +250,12 @@ function headline(context: QueryContext, focus: QuestionFocus, toolResults: read
   const lead = isAffected || entity === null ? '' : words.onlyNear(entity.id);
   if (incident.resolvedAtMs !== null) return lead + words.resolved(cause, nowMs - incident.resolvedAtMs);
   return lead + words.ongoing(cause, nowMs - incidentStartMs(knowledge, incident));
+}
+
+function logsHeadline({ facts }: InvestigationToolCall): string {
+  const errors = facts.filter(({ text }) => mentionsErrorOrWarning(text)).length;
+  const whose = [...new Set(facts.map(({ id }) => id.replace(/^log:[^/]*\//, '')))].join(', ');
+  return errors === 0
+    ? t`The recent log lines of ${whose} show no error or warning.`
+    : t`The recent log lines of ${whose} show errors or warnings: ${errors} of the ${facts.length} below.`;
 }

@@ -15,6 +15,7 @@ import {
   toolCallProgressText,
 } from '../../../views/ask/answer-parts.ts';
 import { mergeValidatedLlmReply } from '../../../views/ask/check-reply.ts';
+import { withDirectReply } from '../../../views/ask/direct/direct-answer.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, responseBodyOrThrow, streamFromDaemon } from '../../daemon-client.ts';
 import { withLocalInvestigator } from '../../investigations.ts';
@@ -119,9 +120,9 @@ export async function replayLlmTranscriptCommand(io: CliIo, [id = '']: readonly 
       t`there is no ${id}`,
       t`each answer shows its id, such as Q-7; transcripts are kept for 30 days`,
     );
-  const { question, looks, ruled, exchange, answer } = transcript;
+  const { question, looks, ruled, direct, exchange, answer } = transcript;
   const today = {
-    ...(exchange === null ? ruled : mergeValidatedLlmReply({ ...exchange, ruled, looks })),
+    ...withDirectReply(exchange === null ? ruled : mergeValidatedLlmReply({ ...exchange, ruled, looks }), direct),
     id: answer.id,
     tokens: answer.tokens,
     cost: answer.cost,

@@ -1,0 +1,87 @@
+import type { InvestigationAnswer } from '../../../model/investigation.ts';
+import { investigatorTexts as words } from '../../../model/messages/en/answers.ts';
+import { t } from '../../../model/messages/language.ts';
+import { buildSituation } from '../../situation/situation.ts';
+import type { QueryContext } from '../query-context.ts';
+import { hasFreshInventory } from '../rule-based-answer.ts';
+import { findIncidentByReference, sanitizeText, unknownNameText } from '../run-tool.ts';
+import { type Intent, intentOf } from './intents.ts';
+import { cannotTell, type DirectAnswer, type LiveQueries, listText, type RecordQuery } from './query.ts';
+import type { QuestionSlots } from './slots.ts';
+
+/** Replaces the investigator's findings. It may name people and quote the policy, so it never goes to a model. */
+export type DirectReply = Pick<InvestigationAnswer, 'understood' | 'answer' | 'claims' | 'nextSteps' | 'sure'>;
+
+const detailsMax = 10;
+
+/** Null if the question is one for the investigator's tools, such as a diagnosis or logs. */
+export function directReply(slots: QuestionSlots, context: QueryContext, live: LiveQueries | null): DirectReply | null {
+  const intent = intentOf(slots);
+  const query = { ...context, ...slots };
+  if (intent !== null && !intent.live && !intent.recorded) return null;
+  // The journal alone still knows the incidents.
+  if (live === null && ['health', 'since', 'next-step', 'incidents', 'forecast'].includes(intent?.name ?? ''))
+    return null;
+  const refusal = refusalOf(intent, query);
+  const found = refusal ?? intent!.recorded?.(query) ?? liveAnswer(intent!, query, live);
+  return {
+    understood: refusal === null,
+    // Quoted reasons bring their own full stop.
+    answer: sanitizeText(found.answer.replace(/(?<!\.)\.(?=;|\.$)/g, '')),
+    claims: (found.details ?? [])
+      .slice(0, detailsMax)
+      .map(({ from, id, text }) => ({ from, text: sanitizeText(text), evidence: [sanitizeText(id)], hearsay: false })),
+    nextSteps: (found.nextSteps ?? []).map(({ text, command }) => ({ text: sanitizeText(text), command })),
+    sure: found.isUnknown ? 'unsure' : 'sure',
+  };
+}
+
+export function withDirectReply(answer: InvestigationAnswer, direct: DirectReply | null = null): InvestigationAnswer {
+  if (direct === null) return answer;
+  const claims = [...direct.claims, ...answer.claims.filter(({ from }) => from === 'model')];
+  const causes = answer.causes.filter(({ by }) => by === 'model');
+  return { ...answer, ...direct, claims, causes, foundNothing: [], wouldSettle: [] };
+}
+
+function liveAnswer(intent: Intent, query: RecordQuery, live: LiveQueries | null): DirectAnswer {
+  const { inventory } = query;
+  if (live === null || inventory === null)
+    return cannotTell(t`I cannot tell: that needs a running agent that sees the cluster.`);
+  const { status, explainPolicy, policyMatrix } = live;
+  const situation = () => buildSituation({ ...query, status: status() });
+  const found = intent.live!({ ...query, status, explainPolicy, policyMatrix, situation, inventory });
+  return hasFreshInventory(query) ? found : { ...found, ...cannotTell(words.notReporting() + found.answer) };
+}
+
+function refusalOf(intent: Intent | null, query: RecordQuery): DirectAnswer | null {
+  const { unclear, unknownWords, reference, text, backMs } = query;
+  if (intent !== null && unclear !== null)
+    return cannotTell(
+      unclear.candidates.length > 0
+        ? words.ambiguous(unclear.candidates.join(', '))
+        : unknownNameText(query, unclear.name),
+    );
+  if (reference !== null && findIncidentByReference(query, reference) === null)
+    return cannotTell(words.unknown(reference, null));
+  const asksForPast = backMs !== null || /\b(was|were|did)\b/.test(text);
+  if (intent !== null && unknownWords.length === 0)
+    return intent.isPresentOnly && asksForPast ? cannotTell(t`I cannot answer that for the past, only for now.`) : null;
+  const unknown = listText(
+    unknownWords.map((word) => `"${word}"`),
+    ', ',
+    3,
+  );
+  return {
+    ...cannotTell(
+      unknown === ''
+        ? t`I did not understand the question.`
+        : t`I did not understand the question: I know nothing about ${unknown}.`,
+    ),
+    nextSteps: [
+      {
+        text: t`Ask why, why not, what if, who, where, how much, which most, what is allowed, or for example`,
+        command: `homeostat ask '${t`what should I do?`}'`,
+      },
+    ],
+  };
+}

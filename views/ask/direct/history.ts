@@ -1,0 +1,228 @@
+import { explainDecisionBlocks, explainIncidentBlocks } from '../../../agent/knowledge/blocked-by.ts';
+import type { Decision } from '../../../agent/knowledge/knowledge.ts';
+import { owningTeamOf } from '../../../agent/monitor/domains.ts';
+import { type EntityRef, entityKey } from '../../../model/entity.ts';
+import { t, term } from '../../../model/messages/language.ts';
+import { renderStatement } from '../../../model/messages/render-statement.ts';
+import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { formatTimeOfDay } from '../../../model/text.ts';
+import { dayMs } from '../../../model/time.ts';
+import { decisionState } from '../../decision.ts';
+import { outstandingView } from '../../outstanding.ts';
+import { incidentPages } from '../../sent-pages.ts';
+import { causeText } from '../../short-descriptions.ts';
+import { roughDuration } from '../../situation/chart.ts';
+import { decisionStepsText, incidentCauseText, relatedIncidents } from '../record-tools.ts';
+import { findIncidentByReference } from '../run-tool.ts';
+import { proximityToQueriedEntity } from '../tool-scope.ts';
+import { cannotTell, type DirectAnswer, isInScope, listText, type RecordQuery, subjectText } from './query.ts';
+
+/* Answers from the journal: what the agent did, why it did not, and what people did. */
+
+function concerns(query: RecordQuery): (other: EntityRef) => boolean {
+  const tests = query.entities.map((entity) => {
+    const near = proximityToQueriedEntity({ inventory: query.inventory, entity });
+    // Nothing is done to a queue itself, but to its consumers and brokers.
+    return (other: EntityRef) => near(other) === 'here' || (entity.kind === 'queue' && near(other) === 'near');
+  });
+  return (other) => isInScope(query, other) && (tests.length === 0 || tests.some((test) => test(other)));
+}
+
+/** Newest first. */
+export function askedDecisions(query: RecordQuery): Decision[] {
+  const { knowledge, reference, actions, nowMs, backMs } = query;
+  const all = [...knowledge.decisions.values()].toReversed();
+  if (reference?.startsWith('D-')) return all.filter(({ id }) => id === reference);
+  const [isAsked, incident] = [concerns(query), reference && findIncidentByReference(query, reference)];
+  return all.filter(
+    ({ plan }) =>
+      !isPageOnlyPlan(plan) &&
+      (incident ? plan.incidentId === incident.id : nowMs - plan.atMs <= (backMs ?? dayMs)) &&
+      plan.steps.some(({ action }) => (actions?.includes(action.name) ?? true) && isAsked(action.target)),
+  );
+}
+
+const nameOf = (one: Decision) => `${decisionStepsText(one)} (${one.id})`;
+const periodText = ({ backMs }: RecordQuery) => roughDuration(backMs ?? dayMs);
+
+function withDecisions(answer: string, decisions: readonly Decision[]): DirectAnswer {
+  return {
+    answer,
+    details: decisions.map((one) => ({
+      from: 'journal',
+      id: one.id,
+      text: `${formatTimeOfDay(one.plan.atMs)} ${decisionStepsText(one)}: ${term(decisionState(one))}`,
+    })),
+    nextSteps: decisions.slice(0, 1).map(({ id }) => ({ text: t`See the decision`, command: `homeostat why ${id}` })),
+  };
+}
+
+function answerLines(decision: Decision, wanted: 'approve' | 'deny'): string[] {
+  return (decision.approval?.answers ?? [])
+    .filter(({ answer }) => answer === wanted)
+    .map(({ person, atMs, reason }) => {
+      const [what, when] = [nameOf(decision), formatTimeOfDay(atMs)];
+      const line =
+        wanted === 'deny' ? t`${person.id} rejected ${what} at ${when}` : t`${person.id} approved ${what} at ${when}`;
+      return reason ? `${line}: "${reason}"` : line;
+    });
+}
+
+/** What became of a plan, and why. */
+function fateText(decision: Decision, nowMs: number): string {
+  const { plan, outcome, approval, verdict } = decision;
+  const [name, state] = [nameOf(decision), decisionState(decision)];
+  if (decision.actions.size > 0) {
+    const result = term(state) + (outcome && state !== 'succeeded' ? `, ${renderStatement(outcome.why)}` : '');
+    const atMs = Math.min(nowMs, ...decision.intendedAtMs.values());
+    return t`The agent ran ${name} at ${formatTimeOfDay(atMs)} because ${causeText(plan.cause)}: ${result}`;
+  }
+  if (state === 'waiting-approval')
+    return t`${name} waits for approval from ${approval!.need.from.join(', ')}: ${renderStatement(verdict!.why)}`;
+  const why = approval?.why ?? explainDecisionBlocks(decision, nowMs)[0]?.why ?? verdict?.why;
+  return (
+    answerLines(decision, 'deny')[0] ?? t`${name} has not run (${term(state)})${why ? `: ${renderStatement(why)}` : ''}`
+  );
+}
+
+function onePerChange(decisions: readonly Decision[]): Decision[] {
+  return [...Map.groupBy(decisions, decisionStepsText).values()].map(([newest]) => newest!);
+}
+
+export function answerWhyNot(query: RecordQuery): DirectAnswer {
+  const { knowledge, nowMs, entities, actions } = query;
+  const all = onePerChange(askedDecisions(query));
+  const unrun = all.filter((one) => one.actions.size === 0);
+  const shown = unrun.length > 0 ? unrun : all;
+  if (shown.length > 0)
+    return withDecisions(
+      `${listText(
+        shown.map((one) => fateText(one, nowMs)),
+        '; ',
+        2,
+      )}.`,
+      shown,
+    );
+  const open = relatedIncidents({ ...query, entity: entities[0] ?? null }).filter(
+    ({ resolvedAtMs }) => resolvedAtMs === null,
+  );
+  const reasons = open.map((incident) => {
+    const chosen = knowledge.decisions.get(incident.decisionIds.at(-1) ?? 'D-0');
+    const why = explainIncidentBlocks(knowledge, incident, nowMs)[0]?.why;
+    const cause = incidentCauseText(query, incident);
+    return chosen && actions && !isPageOnlyPlan(chosen.plan)
+      ? t`for "${cause}" it chose ${nameOf(chosen)}`
+      : `${cause} (${why ? renderStatement(why) : term(incident.state)})`;
+  });
+  const because = listText(reasons, '; ', 2) || t`no incident is open on ${subjectText(query)}`;
+  return { answer: t`The agent has not planned that: ${because}.` };
+}
+
+export function answerWhatWasDone(query: RecordQuery): DirectAnswer {
+  const all = askedDecisions(query);
+  const ran = all.filter(({ actions }) => actions.size > 0);
+  const fates = listText(
+    (ran.length > 0 ? ran : onePerChange(all)).map((one) => fateText(one, query.nowMs)),
+    '; ',
+    2,
+  );
+  if (ran.length > 0) return withDecisions(`${fates}.`, all);
+  const none =
+    query.actions === null
+      ? t`The agent took no action on ${subjectText(query)} in the last ${periodText(query)}`
+      : t`The agent did not do that in the last ${periodText(query)}`;
+  return withDecisions(query.reference?.startsWith('D-') ? `${fates}.` : `${none}${fates && `; ${fates}`}.`, all);
+}
+
+export function answerWhoAnswered(query: RecordQuery): DirectAnswer {
+  const wanted = /approv|승인/.test(query.text) ? 'approve' : 'deny';
+  const all = askedDecisions(query);
+  const lines = all.flatMap((one) => answerLines(one, wanted));
+  if (lines.length > 0) return withDecisions(`${listText(lines, '; ', 2)}.`, all);
+  const instead = all[0] ? fateText(all[0], query.nowMs) : t`there was no such plan in the last ${periodText(query)}`;
+  return withDecisions(t`Nobody: ${instead}.`, all);
+}
+
+export function answerChanges(query: RecordQuery): DirectAnswer {
+  const { knowledge, nowMs, text, actions } = query;
+  const [isAsked, isDeploy] = [concerns(query), /\b(deploy(s|ed)?|releas\w*|ship\w*|push\w*)\b|배포/.test(text)];
+  const byOthers = [...knowledge.changesMade.values()]
+    .filter(
+      ({ atMs, entity, kind }) =>
+        nowMs - atMs <= (query.backMs ?? dayMs) && isAsked(entity) && (!isDeploy || kind === 'deploy'),
+    )
+    .map(({ atMs, entity, what, from, to, by, trust }) => {
+      const author = by
+        ? !renderStatement(what).includes(by) && t`by ${by}`
+        : /\bwho|누[가구]/.test(text) && t`author not recorded`;
+      const more = [to && `${from ?? '?'} -> ${to}`, author, trust && t`unverified`].filter(Boolean);
+      return {
+        atMs,
+        id: `change:${entityKey(entity)}`,
+        text: [
+          renderStatement(what).includes(entity.id) ? renderStatement(what) : `${entity.id}: ${renderStatement(what)}`,
+          ...more,
+        ].join(', '),
+      };
+    });
+  const own = askedDecisions(query)
+    .filter((one) => !isDeploy && one.actions.size > 0)
+    .map((one) => ({ atMs: one.plan.atMs, id: one.id, text: t`the agent ran ${decisionStepsText(one)}` }));
+  const details = [...(actions !== null && own.length > 0 ? [] : byOthers), ...own]
+    .toSorted((a, b) => b.atMs - a.atMs)
+    .map(({ atMs, id, text: what }) => ({
+      from: 'changes' as const,
+      id,
+      text: t`${what} (${roughDuration(nowMs - atMs)} ago)`,
+    }));
+  if (details.length === 0)
+    return { answer: t`No such change to ${subjectText(query)} is recorded in the last ${periodText(query)}.` };
+  return {
+    answer: `${listText(
+      details.map((one) => one.text),
+      '; ',
+      3,
+    )}.`,
+    details,
+  };
+}
+
+export function answerHolds({ knowledge, nowMs }: RecordQuery): DirectAnswer {
+  const holds = [...knowledge.holds.values()]
+    .filter(({ untilMs }) => untilMs > nowMs)
+    .map(
+      ({ entity, personId, untilMs, why }) =>
+        t`${entity.id} by ${personId}, ${roughDuration(untilMs - nowMs)} left (${renderStatement(why)})`,
+    );
+  return { answer: t`On hold: ${listText(holds, '; ') || t`nothing`}.` };
+}
+
+export function answerOutstanding({ knowledge, nowMs }: RecordQuery): DirectAnswer {
+  const changes = outstandingView(knowledge, nowMs).map(({ does }) => does);
+  return { answer: t`Changes of the agent still in force: ${listText(changes) || t`none`}.` };
+}
+
+export function answerOwner(query: RecordQuery): DirectAnswer {
+  const [entity] = query.entities;
+  const team = entity && query.inventory && owningTeamOf(entity, query.inventory)?.team;
+  if (!team) return cannotTell(t`No owner of ${subjectText(query)} is declared.`);
+  return { answer: t`Team ${team} owns ${entity!.id}.` };
+}
+
+export function answerWhoWasPaged(query: RecordQuery): DirectAnswer {
+  const { knowledge, reference, entities } = query;
+  const named = reference && findIncidentByReference(query, reference);
+  const incidents = named ? [named] : relatedIncidents({ ...query, entity: entities[0] ?? null });
+  const lines = incidents.flatMap(({ id }) => [
+    ...knowledge.controls
+      .filter(({ event, incidentId }) => event === 'owned' && incidentId === id)
+      .map(({ person }) => t`${person?.id} took ${id}`),
+    ...incidentPages(knowledge, id).map(({ person, sent, acknowledgedBy: by }) => {
+      const state = by ? t`acknowledged by ${by}` : sent === false ? t`it reached nobody` : t`not acknowledged`;
+      return t`${person} was paged for ${id} (${state})`;
+    }),
+  ]);
+  const known = listText(lines, '; ', 3) || t`Nobody has been paged or has taken an incident`;
+  if (!/\bon.?call|당직|온콜/.test(query.text)) return { answer: `${known}.` };
+  return cannotTell(t`I cannot tell who is on call: your pager has the schedule. ${known}.`);
+}

@@ -1,0 +1,139 @@
+import { type ActionName, actionCatalogue } from '../../../model/actions.ts';
+import { type EntityKind, type EntityRef, entityKey } from '../../../model/entity.ts';
+import { wellKnownMetric } from '../../../model/metrics.ts';
+import { isInNamespace, isNamespace, similarEntityIds } from '../names.ts';
+import type { QueryContext } from '../query-context.ts';
+import { isCommonWord } from '../question-subject.ts';
+import { resolveEntityName } from '../run-tool.ts';
+import { isQuestionWord } from './question-words.ts';
+import { actionWords, kindWords, loanWords, meaningOf, metricWords } from './vocabulary.ts';
+
+/** What a question mentions, whatever it asks about it. */
+export interface QuestionSlots {
+  /** In lower case, without courtesies and contractions, and with `@` for each name. */
+  readonly text: string;
+  readonly entities: readonly EntityRef[];
+  readonly namespace: string | null;
+  /** An incident's or a decision's id. */
+  readonly reference: string | null;
+  readonly actions: readonly ActionName[] | null;
+  readonly metrics: readonly string[] | null;
+  readonly kind: EntityKind | null;
+  /** How far back the question looks. */
+  readonly backMs: number | null;
+  /** A name that matches no entity, or several. */
+  readonly unclear: { readonly name: string; readonly candidates: readonly string[] } | null;
+  /** Words that mean nothing here. An answer that ignored them might answer another question. */
+  readonly unknownWords: readonly string[];
+}
+
+const token = /[A-Za-z0-9](?:[\w./:#-]*\w)?/g;
+
+/** @param before what "it" stands for */
+export function readSlots(question: string, context: QueryContext, before: EntityRef | null): QuestionSlots {
+  const { inventory } = context;
+  const plain = plainForm(question);
+  const namespace =
+    [...plain.matchAll(/\b(?:in|namespace) (?:the )?(?:namespace )?([\w-]+)/g)]
+      .map(([, name]) => name!)
+      .find((name) => inventory !== null && isNamespace(inventory, name)) ?? null;
+  const entities = new Map<string, EntityRef>();
+  const [references, exact, unknownWords]: [string[], string[], string[]] = [[], [], []];
+  const unclear: NonNullable<QuestionSlots['unclear']>[] = [];
+  const text = plain.replace(token, (name, at: number) => {
+    const word = name.toLowerCase();
+    if (/^(inc|d)-\d+$/.test(word)) return references.push(name.toUpperCase()) ? '@' : '';
+    if (word.includes('.') && (wellKnownMetric(word) || Object.hasOwn(actionCatalogue, word))) exact.push(word);
+    if (exact.includes(word) || /^\d+\w{0,3}$/.test(word)) return word;
+    if (name === namespace && /\b(in|the|namespace) $/.test(plain.slice(0, at))) return 'namespace';
+    const found = entitiesNamed(name, context, namespace);
+    // A workload named `events` or `version` must not capture every question with that word.
+    const isName = !isQuestionWord(word) || /\b(of|is|does|on|for|restart|scale) $/i.test(plain.slice(0, at));
+    if (found.length === 0 || !isName) {
+      if (isQuestionWord(word)) return word;
+      if (
+        /^[a-z].*-\d+$/.test(word) ||
+        (inventory && !isCommonWord(word) && similarEntityIds(inventory, name).length > 0)
+      )
+        return unclear.push({ name, candidates: [] }) ? '@' : '';
+      unknownWords.push(name);
+      return word;
+    }
+    if (found.length > 1) unclear.push({ name, candidates: found.map(entityKey) });
+    entities.set(entityKey(found[0]!), found[0]!);
+    return '@';
+  });
+  const refersBack =
+    before !== null &&
+    entities.size === 0 &&
+    /(?<!^is )\b(it|its|them|they|their)\b|^is it \w+$|그거|그것|거기/.test(text);
+  const [actions, metrics] = [exact.filter((one) => !wellKnownMetric(one)), exact.filter(wellKnownMetric)];
+  return {
+    text,
+    entities: refersBack ? [before] : [...entities.values()],
+    namespace,
+    reference: references[0] ?? null,
+    actions: actions.length > 0 ? (actions as ActionName[]) : meaningOf(actionWords, text),
+    metrics: metrics.length > 0 ? metrics : meaningOf(metricWords, text),
+    kind: meaningOf(kindWords, /\b(?:which|what|many) (\w+)/.exec(text)?.[1] ?? '') ?? meaningOf(kindWords, text),
+    backMs: periodOf(text),
+    unclear: unclear[0] ?? null,
+    unknownWords,
+  };
+}
+
+function plainForm(question: string): string {
+  return Object.entries(loanWords)
+    .reduce((text, [hangul, latin]) => text.replaceAll(hangul, latin), question)
+    .replaceAll('’', "'")
+    .replace(/\b(can'?t|cannot)\b/gi, 'can not')
+    .replace(/\bwon'?t\b/gi, 'will not')
+    .replace(/\b(did|does|do|is|are|was|were|has|have|had|would|could|should)n'?t\b/gi, '$1 not')
+    .replace(/\b(what|who|where|how|that|there|why|when)'?s\b|\b(it)'s\b/gi, '$1$2 is')
+    .replace(/'(s|re|ve|ll|d|m)\b|[`"?!]|\bplease\b|\b(right now|currently|at the moment)\b|\.\s*$/gi, '')
+    .replace(
+      /^\W*((hey|hi|ok|so|and|but|homeostat|(can|could) you (?=tell|show|list|check)|tell me|do you know)\b[\s,]*)+/i,
+      '',
+    )
+    .replace(/\s+/g, ' ')
+    .trim();
+}
+
+function entitiesNamed(name: string, context: QueryContext, namespace: string | null): EntityRef[] {
+  const forms = [...new Set([name, name.toLowerCase(), name.toLowerCase().replace(/s$/, '')])];
+  const all = forms.map((form) => resolveEntityName(context, form)).find(({ length }) => length > 0) ?? [];
+  return all.filter((one) => namespace === null || one.kind === 'node' || isInNamespace(one, namespace));
+}
+
+const minutesOfUnit: Readonly<Record<string, number>> = {
+  s: 1 / 60,
+  m: 1,
+  분: 1,
+  h: 60,
+  시: 60,
+  d: 1_440,
+  일: 1_440,
+  w: 10_080,
+};
+const amounts: Readonly<Record<string, number>> = {
+  two: 2,
+  three: 3,
+  few: 5,
+  five: 5,
+  ten: 10,
+  fifteen: 15,
+  twenty: 20,
+  thirty: 30,
+  half: 0.5,
+};
+
+function periodOf(text: string): number | null {
+  const [, amount, unit] =
+    /(\d+(?:\.\d+)?) ?((?:s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|weeks?)\b|분|시간|일)/.exec(text) ??
+    /\b(?!per|many)(\w+)(?<!\bmany) (?:(?<=half )an )?(minute|hour|day|week)s?\b/.exec(text) ??
+    [];
+  if (amount !== undefined)
+    return (Number(amount) || Number(amounts[amount]) || 1) * minutesOfUnit[unit![0]!]! * 60_000;
+  if (/\byesterday\b|어제/.test(text)) return 48 * 3_600_000;
+  return /\b(today|tonight|overnight|last night|this morning)\b|오늘|밤사이/.test(text) ? 24 * 3_600_000 : null;
+}

@@ -1,0 +1,153 @@
+import type { LivePolicyExplanation } from '../../../agent/guard/what-if/explain-live.ts';
+import { indexInventory } from '../../../agent/monitor/inventory-index.ts';
+import type { ActionName } from '../../../model/actions.ts';
+import { type EntityRef, entityKey } from '../../../model/entity.ts';
+import { t, term } from '../../../model/messages/language.ts';
+import { renderStatement } from '../../../model/messages/render-statement.ts';
+import { verdictEffects } from '../../../model/verdict.ts';
+import { impactView } from '../../impact.ts';
+import { safeShellArgument } from '../next-steps.ts';
+import { cannotTell, type DirectAnswer, idsText, type LiveQuery, listText, subjectText } from './query.ts';
+
+/* Answers about what has not happened: the loss of an entity, the guard's verdict, and what the policy allows. */
+
+export function answerLoss(query: LiveQuery): DirectAnswer {
+  const [first, ...others] = query.entities;
+  if (
+    first === undefined ||
+    (first.kind === 'workload' && /\b(a|an|one|two|another|\d+|more|half( the)?) @/.test(query.text))
+  )
+    return cannotTell(t`That depends on which one: name the instance, node or zone.`);
+  const { instances, workloads, replicaGroups, dependents } = impactView(query.inventory, first, ...others);
+  const parts = [
+    ...replicaGroups
+      .filter(({ keepsQuorum }) => !keepsQuorum)
+      .map(({ id, onlineAfter, quorum }) => t`${id} has no quorum (${onlineAfter} in sync, ${quorum} needed)`),
+    ...workloads
+      .toSorted((a, b) => a.healthyAfter / a.desired - b.healthyAfter / b.desired)
+      .map(({ id, healthyAfter, desired }) => t`${id} has ${healthyAfter} of ${desired} ready`),
+    ...replicaGroups.filter(({ keepsQuorum }) => keepsQuorum).map(({ id }) => t`${id} keeps its quorum`),
+  ];
+  const stops =
+    [...instances, ...dependents].length === 0
+      ? []
+      : [t`these stop or lose a dependency: ${listText([...instances, ...dependents], ', ', 12)}`];
+  const effect = listText(parts.length > 0 ? parts : stops, '; ') || t`nothing that the agent knows of stops`;
+  return {
+    answer: t`Without ${subjectText(query)}, ${effect}.`,
+    details: stops.map((text) => ({ from: 'map', id: `map:${entityKey(first)}`, text })),
+  };
+}
+
+/** These checks say who may act and how often, and nothing about harm. */
+const permissionCheck =
+  /^(mode|default|approval|paused|stop|lease|cooldown|origin|rehearsal|limits\.(changeBudget.*|errorBudget|holdDown|breaker)|(rule|earned|lint)\..*)$/;
+
+function sizeAskedFor({ text, inventory }: LiveQuery, { id }: EntityRef): Record<string, number> {
+  const [, to] = /\bto (\d+)/.exec(text.replace('to zero', 'to 0')) ?? /(\d+) ?(?:개|대)?(?:로|으로)/.exec(text) ?? [];
+  if (to !== undefined) return { 'plan.to': Number(to) };
+  const { workloads, jobs } = indexInventory(inventory);
+  const now = workloads.get(id)?.desired ?? jobs.get(id)?.parallelism ?? 0;
+  const step = Number(/\b\d+\b/.exec(text)?.[0] ?? 1);
+  return { 'plan.to': Math.max(0, now + (/\b(down|in)\b(?! namespace)|줄/.test(text) ? -step : step)) };
+}
+
+function verdictOn(query: LiveQuery, target: EntityRef): (LivePolicyExplanation & { action: ActionName }) | null {
+  for (const action of query.actions!) {
+    // The guard would judge the first instance only, which says nothing about all of them.
+    if (target.kind !== 'instance' && action.startsWith('instance.')) continue;
+    const set = action.endsWith('scale') ? sizeAskedFor(query, target) : {};
+    const result = query.explainPolicy({ action, target: entityKey(target), policy: null, set });
+    if (result?.ok && result.explanation.checks.every(({ name, ok }) => ok || name !== 'supportedActions'))
+      return { ...result.explanation, action };
+  }
+  return null;
+}
+
+export function answerVerdict(query: LiveQuery): DirectAnswer {
+  const [target, ...others] = query.entities;
+  if (target === undefined) return cannotTell(t`That depends on the target: name it.`);
+  const verdict = others.length === 0 ? verdictOn(query, target) : null;
+  if (verdict === null) {
+    const note = t`The guard has no verdict on that, since it is not one action that the agent can take here.`;
+    const loss = query.actions!.some((name) => /restart|stop|drain/.test(name)) ? answerLoss(query) : null;
+    return loss === null ? cannotTell(note) : { ...loss, answer: `${loss.answer} ${note}` };
+  }
+  const { subject, effect, action } = verdict;
+  const failed = verdict.checks
+    .filter(({ ok }) => !ok)
+    .toSorted((a, b) => Number(b.effect === undefined) - Number(a.effect === undefined));
+  const harm = failed.find(({ name }) => !permissionCheck.test(name));
+  const why = renderStatement((harm ?? verdict).why).replace(/\.$/, '');
+  const byPolicy = {
+    auto: t`Yes: the guard allows ${subject} now.`,
+    ask: t`Yes, with an approval: no safety limit objects to ${subject} now (${why}).`,
+    deny: t`The guard refuses ${subject} by policy (${why}), though no safety limit objects.`,
+  };
+  const loses = harm?.name === 'limits.keepQuorum' ? t` to keep the quorum` : '';
+  const byHarm =
+    effect === 'deny'
+      ? t`No, the guard refuses ${subject}${loses}: ${why}.`
+      : t`Not without risk: ${why}, so the guard asks before ${subject}.`;
+  return {
+    answer: harm === undefined ? byPolicy[effect] : byHarm,
+    isHarmful: harm !== undefined,
+    details: failed.map(({ name, why: text }) => ({
+      from: 'journal',
+      id: `guard:${name}`,
+      text: renderStatement(text),
+    })),
+    nextSteps: [
+      {
+        text: t`See every check`,
+        command: `homeostat policy explain ${action} ${safeShellArgument(entityKey(target))}`,
+      },
+    ],
+  };
+}
+
+export function answerAllowed(query: LiveQuery): DirectAnswer {
+  const { entities, actions, inventory, text } = query;
+  const { mode, paused, stop } = query.status();
+  const { instances } = indexInventory(inventory);
+  const targets = entities.flatMap((one) => [one.id, entityKey(one), instances.get(one.id)?.workloadId]);
+  const cells = (query.policyMatrix(null)?.cells ?? []).filter(
+    ({ target, action }) =>
+      (targets.length === 0 || targets.includes(target)) && (actions?.includes(action) ?? action !== 'person.page'),
+  );
+  if (actions !== null && cells.length > 0 && cells.every(({ effect }) => effect === 'deny'))
+    return { answer: t`The policy denies ${listText(cells.map(({ action, target }) => `${action} ${target}`))}.` };
+  const rows = verdictEffects.toReversed().flatMap((effect) =>
+    [
+      ...Map.groupBy(
+        cells.filter((one) => one.effect === effect),
+        ({ action }) => action,
+      ),
+    ].map(([action, own]) => {
+      const where = idsText(own.map(({ target }) => ({ id: target })));
+      const isEverywhere = own.length === cells.filter((one) => one.action === action).length;
+      const conditions = listText(
+        own.flatMap(({ condition }) => condition ?? []),
+        '; ',
+        1,
+      );
+      const line = `${term(effect)}: ${action} ${where}${conditions && t`, if ${conditions}`}`;
+      return { effect, line, rule: own[0]!.rule, name: isEverywhere ? action : `${action} (${where})` };
+    }),
+  );
+  const names = (wanted: string) =>
+    listText(rows.filter(({ effect }) => effect === wanted).map(({ name }) => name)) || t`nothing`;
+  const halted = (stop ?? paused) === null ? '' : t`Nothing for now: the agent is paused (${stop ?? paused}). `;
+  const asksForDenied = /\b(not|forbid\w*|denied)\b|금지/.test(text);
+  return {
+    answer:
+      halted +
+      (asksForDenied
+        ? t`The policy denies ${names('deny')}.`
+        : t`Alone, on ${subjectText(query)}: ${names('auto')}; with an approval: ${names('ask')}; nothing else (mode ${term(mode)}).`),
+    details: rows
+      .filter(({ effect }) => (effect === 'deny') === asksForDenied)
+      .map(({ line, rule }) => ({ from: 'journal', id: `policy:${rule}`, text: line })),
+    nextSteps: [{ text: t`See the whole table`, command: 'homeostat policy matrix' }],
+  };
+}
