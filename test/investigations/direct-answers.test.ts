@@ -89,6 +89,6 @@ test('the journal alone says who rejected a plan, but not what is safe now', asy
   const [{ id, planHash }] = approvalsView(night.api.knowledge(), night.nowMs()) as [{ id: 'D-1'; planHash: string }];
   await night.send({ type: 'answer', decisionId: id, planHash, answer: 'deny', reason: 'taking a heap dump' });
   const stopped = new Investigations(night.api);
-  expect((await stopped.ask(request('who rejected the restart?'))).answer).toMatch(/^token:local .*heap dump/);
+  expect((await stopped.ask(request('who rejected the restart?'))).answer).toMatch(/^token local .*heap dump/);
   expect((await stopped.ask(request('is it safe to restart worker-1?'))).answer).toMatch(/^I cannot tell/);
 });

@@ -1,14 +1,12 @@
 import type { AgentState } from '../../agent/agent-state.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { withCallEdges } from '../../agent/monitor/calls/call-metrics.ts';
-import { teamDeclaredSlos } from '../../agent/monitor/domains.ts';
 import { type SeriesId, type SeriesStore, seriesLabelsOf, seriesOfEntity } from '../../agent/monitor/series-store.ts';
 import { readSeriesWindow } from '../../agent/monitor/series-window.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { CauseKind } from '../../model/incident.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { ClusterEvent } from '../../model/observation.ts';
-import type { Slo } from '../../model/slo.ts';
 import type { ChartPoint } from '../html/line-chart.ts';
 
 /** The full-resolution samples of one metric. Counters are converted to a rate per second. */
@@ -42,7 +40,6 @@ export interface QueryContext {
   }[];
   /** Topics and outputs are stages of a pipeline, and not in the inventory. */
   stagesNamed?(name: string): EntityRef[];
-  readonly slos?: readonly Slo[];
   /** @param needed lets a live store skip the rest, which may still be returned */
   series(entity: EntityRef, needed?: { readonly metric: string; readonly fromMs: number }): readonly MetricSeries[];
   /** The entity's most recent log lines, unredacted. */
@@ -60,7 +57,6 @@ export function liveQueryContext({ knowledge, monitor, options }: AgentState, no
     events: monitor.events,
     playbooks: options.playbooks.map(({ name, summary, trigger }) => ({ name, summary, causes: trigger.causes })),
     stagesNamed: (name) => monitor.pipeline.find(name).map(({ stage }) => stage.entity),
-    slos: [...options.slos, ...teamDeclaredSlos(monitor.inventory)],
     series: (entity, needed) =>
       sources
         .flatMap(({ series }) =>

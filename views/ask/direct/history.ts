@@ -2,6 +2,7 @@ import { explainDecisionBlocks, explainIncidentBlocks } from '../../../agent/kno
 import type { Decision } from '../../../agent/knowledge/knowledge.ts';
 import { owningTeamOf } from '../../../agent/monitor/domains.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
+import { formatOperatorId } from '../../../model/messages/en/format.ts';
 import { t, term } from '../../../model/messages/language.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
@@ -63,7 +64,9 @@ function answerLines(decision: Decision, wanted: 'approve' | 'deny'): string[] {
     .map(({ person, atMs, reason }) => {
       const [what, when] = [nameOf(decision), formatTimeOfDay(atMs)];
       const line =
-        wanted === 'deny' ? t`${person.id} rejected ${what} at ${when}` : t`${person.id} approved ${what} at ${when}`;
+        wanted === 'deny'
+          ? t`${formatOperatorId(person.id)} rejected ${what} at ${when}`
+          : t`${formatOperatorId(person.id)} approved ${what} at ${when}`;
       return reason ? `${line}: "${reason}"` : line;
     });
 }
@@ -192,7 +195,7 @@ export function answerHolds({ knowledge, nowMs }: RecordQuery): DirectAnswer {
     .filter(({ untilMs }) => untilMs > nowMs)
     .map(
       ({ entity, personId, untilMs, why }) =>
-        t`${entity.id} by ${personId}, ${roughDuration(untilMs - nowMs)} left (${renderStatement(why)})`,
+        t`${entity.id} by ${formatOperatorId(personId)}, ${roughDuration(untilMs - nowMs)} left (${renderStatement(why)})`,
     );
   return { answer: t`On hold: ${listText(holds, '; ') || t`nothing`}.` };
 }
@@ -216,9 +219,13 @@ export function answerWhoWasPaged(query: RecordQuery): DirectAnswer {
   const lines = incidents.flatMap(({ id }) => [
     ...knowledge.controls
       .filter(({ event, incidentId }) => event === 'owned' && incidentId === id)
-      .map(({ person }) => t`${person?.id} took ${id}`),
+      .map(({ person }) => t`${formatOperatorId(person?.id ?? '')} took ${id}`),
     ...incidentPages(knowledge, id).map(({ person, sent, acknowledgedBy: by }) => {
-      const state = by ? t`acknowledged by ${by}` : sent === false ? t`it reached nobody` : t`not acknowledged`;
+      const state = by
+        ? t`acknowledged by ${formatOperatorId(by)}`
+        : sent === false
+          ? t`it reached nobody`
+          : t`not acknowledged`;
       return t`${person} was paged for ${id} (${state})`;
     }),
   ]);

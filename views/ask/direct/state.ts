@@ -2,6 +2,7 @@ import { openIncidents } from '../../../agent/knowledge/incident-queries.ts';
 import { isInInventory } from '../../../agent/monitor/inventory-index.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import { investigatorTexts as words } from '../../../model/messages/en/answers.ts';
+import { formatOperatorId } from '../../../model/messages/en/format.ts';
 import { formatMetricValue } from '../../../model/messages/en/numbers.ts';
 import { t, term } from '../../../model/messages/language.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
@@ -50,8 +51,7 @@ function isOwnOf(query: LiveQuery): (one: { entity: EntityRef }) => boolean {
 export function answerSlos(query: LiveQuery): DirectAnswer {
   const { slos } = query.status();
   if (slos.length === 0) return cannotTell(t`I cannot tell: no SLO is defined.`);
-  const rows = slos.map(({ sloId, value, good, budgetRatio }) => {
-    const slo = query.slos?.find(({ id }) => id === sloId);
+  const rows = slos.map(({ sloId, value, good, budgetRatio, objective: slo }) => {
     const amount = (one: number) => formatMetricValue(one, wellKnownMetric(slo!.metric)?.unit ?? '{}');
     const state = good === null ? t`${sloId} is not measured` : good ? t`${sloId} is met` : t`${sloId} is missed`;
     const figures = [
@@ -209,7 +209,8 @@ export function answerIncidents(query: LiveQuery): DirectAnswer {
 export function answerAgentState({ status, knowledge, situation }: LiveQuery): DirectAnswer {
   const { mode, paused, stop } = status();
   const by = knowledge.controls.findLast(({ event }) => event === 'paused' || event === 'stop-engaged')?.person?.id;
-  if ((stop ?? paused) !== null) return { answer: t`The agent is paused by ${by ?? t`unknown`}: ${stop ?? paused}.` };
+  if ((stop ?? paused) !== null)
+    return { answer: t`The agent is paused by ${formatOperatorId(by ?? t`unknown`)}: ${stop ?? paused}.` };
   const problems = situation().agentProblems.map(({ text }) => `; ${text}`);
   return { answer: t`The agent is in mode ${term(mode)}, and not paused${problems.join('')}.` };
 }
