@@ -35,6 +35,8 @@ export interface CliIo {
   /** Value of `--columns`. */
   readonly columns?: readonly string[] | undefined;
   readonly color: boolean;
+  /** The width of the terminal; undefined for a pipe. */
+  readonly width?: number | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly workDir: string;
   /** Value of `--config`, or null if not given. */
@@ -74,6 +76,11 @@ export function notFoundError(where: string, message: string, hint: string | nul
 export function printResult<Data>(io: CliIo, data: Data, render: (data: Data) => string): void {
   io.out(io.json ? JSON.stringify(data, null, 2) : render(data));
 }
+
+export const textLayoutOf = (io: CliIo, nowMs = io.nowMs()) => ({
+  nowMs,
+  width: Math.max(40, Number(io.env.COLUMNS) || io.width || Number.POSITIVE_INFINITY),
+});
 
 export function requiredOption(options: CliOptions, name: string): string {
   const value = options[name];

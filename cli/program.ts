@@ -75,6 +75,7 @@ async function ioOf(host: CliHost, options: CliOptions, integrations: readonly I
     json,
     columns: textOption(options, 'columns')?.split(','),
     color: host.stdout.isTTY === true && !host.env.NO_COLOR && host.env.TERM !== 'dumb',
+    width: host.stdout.columns,
     env: host.env,
     workDir: host.cwd(),
     configFile: typeof options.config === 'string' ? options.config : null,

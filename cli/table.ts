@@ -1,5 +1,4 @@
 import Table from 'cli-table3';
-import stringWidth from 'string-width';
 import { t, translated } from '../model/messages/language.ts';
 import { type CliIo, usageError } from './io.ts';
 
@@ -67,6 +66,4 @@ export function tableTextWithSelectedColumns(
   return tableText(pick(head), rows.map(pick));
 }
 
-/** Like `padEnd`, but counts terminal cells: a Korean syllable takes two. */
-export const padToWidth = (text: string, cells: number): string =>
-  text + ' '.repeat(Math.max(0, cells - stringWidth(text)));
+export { padToWidth } from '../views/plain-text.ts';

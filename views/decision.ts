@@ -15,6 +15,7 @@ import type { Verdict } from '../model/verdict.ts';
 import type { ApprovalCard } from './approval-card/types.ts';
 import { optionalPatchLines } from './patch.ts';
 import { optionalProposalField, type ProposalView } from './proposal.ts';
+import { incidentTitle } from './situation/titles.ts';
 
 /** The state of a decision. The final states come from its verdict, approval or outcome. */
 export type DecisionState =
@@ -37,6 +38,8 @@ export interface DecisionView {
   readonly id: DecisionId;
   readonly state: DecisionState;
   readonly incident: Pick<Rendered<Incident>, 'id' | 'title' | 'severity' | 'state'> | null;
+  /** The title that front ends show for the incident. */
+  readonly incidentHeadline?: string;
   /** What to show to an approver. Set by the HTTP API. */
   readonly card?: ApprovalCard;
   readonly plan: Rendered<Plan>;
@@ -85,6 +88,7 @@ export function decisionView(knowledge: Knowledge, id: DecisionId, nowMs?: numbe
     id,
     state: decisionState(decision),
     incident: incident === undefined ? null : shortIncident(incident),
+    ...(incident && { incidentHeadline: incidentTitle(knowledge, incident) }),
     plan: decision.plan,
     ...optionalProposalField(decision.plan),
     ...optionalPatchLines(decision.plan),

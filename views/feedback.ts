@@ -49,8 +49,8 @@ export function calibratedProbabilityText({ probability, held, cases, casesNeede
 
 export function incidentProbabilityLines({ real, cause }: IncidentProbabilities): string[] {
   return [
-    ...(real === null ? [] : [t`chance that it is real: ${calibratedProbabilityText(real)}`]),
-    ...(cause === null ? [] : [t`chance that the cause is right: ${calibratedProbabilityText(cause)}`]),
+    ...(real?.probability == null ? [] : [t`chance that it is real: ${calibratedProbabilityText(real)}`]),
+    ...(cause?.probability == null ? [] : [t`chance that the cause is right: ${calibratedProbabilityText(cause)}`]),
   ];
 }
 

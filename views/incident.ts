@@ -22,6 +22,7 @@ import {
 import { operatorActivity } from './operator-activity.ts';
 import { incidentPages, type PageView, pageTimelineEntries, unsentPages } from './sent-pages.ts';
 import { incidentTitle } from './situation/titles.ts';
+import type { Situation } from './situation/types.ts';
 
 /** An incident in one row of a list. */
 export interface IncidentSummary {
@@ -80,6 +81,8 @@ export interface TimelineEntry {
 export interface IncidentView extends IncidentSummary, IncidentBackground {
   readonly incident: Rendered<Incident>;
   readonly diagnosis: Rendered<Diagnosis> | null;
+  /** Its own part of the situation while it is open. Set by the HTTP API. */
+  readonly situation?: Pick<Situation, 'atMs' | 'impacts' | 'steps'>;
   readonly chances: IncidentProbabilities;
   /** Signals that are still raised. */
   readonly signals: readonly Rendered<Signal>[];

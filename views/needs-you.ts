@@ -15,6 +15,7 @@ import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
 import { formatAction, formatDateTimeWithZone } from '../model/text.ts';
 import { type ApprovalView, approvalsView } from './approvals.ts';
 import { rolloutApprovalSummary } from './rollout-text.ts';
+import { sparedMsOf } from './situation/benefit.ts';
 
 /**
  * Something that needs an operator: an approval request, or a high-severity incident that the agent cannot remediate.
@@ -41,7 +42,9 @@ export function itemsNeedingOperator(knowledge: Knowledge, nowMs: number): Atten
   const hasApprovalRequest = (id: IncidentId) =>
     requests.some((one) => one.incidentId === id && !knowledge.decisions.get(one.id)?.plan.proposal);
   const open = [...knowledge.incidents.values()].filter(
-    (one) => one.resolvedAtMs === null && (isHighSeverity(one) || isBlockedBeforeLoss(knowledge, one)),
+    (one) =>
+      one.resolvedAtMs === null &&
+      (isHighSeverity(one) || isBlockedBeforeLoss(knowledge, one) || isRemedyBlocked(knowledge, one)),
   );
   const stuck = open
     .filter(
@@ -57,6 +60,12 @@ export function itemsNeedingOperator(knowledge: Knowledge, nowMs: number): Atten
         : [blockedItem(knowledge, incident, first)];
     });
   return [...requests.map((question) => approvalItem(knowledge, question)), ...stuck];
+}
+
+/** Whether the twin expects a loss that the blocked plan would prevent. */
+function isRemedyBlocked(knowledge: Knowledge, incident: Incident): boolean {
+  const decision = incident.state === 'blocked' ? lastDecision(knowledge, incident) : null;
+  return decision !== null && sparedMsOf(decision.plan) > 0;
 }
 
 function expiresSoon({ endsAtMs }: RemediationBlock, nowMs: number): boolean {

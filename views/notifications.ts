@@ -88,5 +88,7 @@ export function pagingWarnings(incident: {
   const last = notifications.findLast(({ kind }) => kind === 'page');
   return last === undefined || last.delivered
     ? []
-    : [t`${id}: the page reached nobody: ${notificationDeliveryText(last)}`];
+    : [
+        t`${id}: the page reached nobody: ${last.deliveries.length > 0 ? notificationDeliveryText(last) : t`no receiver is configured; add one under notify`}`,
+      ];
 }

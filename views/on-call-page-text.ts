@@ -1,6 +1,6 @@
 import type { AgentState } from '../agent/agent-state.ts';
 import { describeCauseForPage } from '../agent/execute/page-details.ts';
-import { pageTitleOf } from '../agent/execute/paging.ts';
+import { describeImpactForPage, pageTitleOf } from '../agent/execute/page-impact.ts';
 import { redactText } from '../agent/knowledge/redact.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
@@ -16,7 +16,11 @@ export function onCallPageText(
   // The diagnosis may have dropped the plan's cause while the page waited for its turn.
   const stands = diagnosis?.causes.some(({ kind }) => kind === plan.cause.kind);
   const cause = stands ? plan.cause : (diagnosis?.causes[0] ?? plan.cause);
-  const lines = describeCauseForPage(cause, diagnosis, monitor);
+  const incident = knowledge.incidents.get(plan.incidentId);
+  const lines = [
+    ...(incident ? describeImpactForPage({ knowledge, monitor }, incident) : []),
+    ...describeCauseForPage(cause, diagnosis, monitor),
+  ];
   // Redact every line except the fix command. That command was already checked for secrets, and redaction would mangle
   // any long path in it.
   return lines
@@ -25,7 +29,10 @@ export function onCallPageText(
 }
 
 /** The title of a page about an incident; null if the id is unknown. */
-export function onCallPageTitle({ knowledge }: Pick<AgentState, 'knowledge'>, id: IncidentId): string | null {
+export function onCallPageTitle(
+  { knowledge, monitor }: Pick<AgentState, 'knowledge' | 'monitor'>,
+  id: IncidentId,
+): string | null {
   const incident = knowledge.incidents.get(id);
-  return incident === undefined ? null : renderStatement(pageTitleOf(incident));
+  return incident === undefined ? null : renderStatement(pageTitleOf({ knowledge, monitor }, incident));
 }

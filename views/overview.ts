@@ -1,4 +1,5 @@
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
+import type { Action } from '../model/action.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
 import type { Outcome } from '../model/outcome.ts';
 import { formatAction } from '../model/text.ts';
@@ -20,6 +21,8 @@ export interface LastAction {
   readonly decisionId: string;
   readonly does: string;
   readonly result: Outcome['result'] | 'in-flight';
+  /** Set if it undid a step. `result` is then that of the undo, not of the plan. */
+  readonly isUndo?: true;
 }
 
 /** The start screen of every front end: what needs an operator, open incidents and recent actions. */
@@ -73,9 +76,16 @@ function lastActions(knowledge: Knowledge, sinceMs: number): LastAction[] {
         atMs: action.atMs,
         decisionId: decision.id,
         does: formatAction(action.spec),
-        result: decision.outcome?.result ?? ('in-flight' as const),
+        result: resultOf(action, decision.outcome),
+        ...(action.purpose === 'undo' && { isUndo: true as const }),
       })),
     )
     .filter((action) => action.atMs >= sinceMs)
     .toSorted((a, b) => b.atMs - a.atMs);
+}
+
+function resultOf({ purpose, ok }: Action, outcome: Outcome | null): LastAction['result'] {
+  if (outcome === null) return 'in-flight';
+  if (purpose !== 'undo') return outcome.result;
+  return ok === false || outcome.undone === 'undo-failed' ? 'failed' : 'succeeded';
 }

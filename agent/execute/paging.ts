@@ -30,6 +30,7 @@ import type { StepLog } from '../step-log.ts';
 import { isOnlyBacklogDraining } from './draining-backlog.ts';
 import { incidentNeedsOperator, isStageFaultWithoutEngine } from './needs-operator.ts';
 import { describeCauseForPage, describeSharedFailureTraits, type LogsAndInventory } from './page-details.ts';
+import { describeImpactForPage, pageTitleOf } from './page-impact.ts';
 import { describeWaitingPatch } from './page-patches.ts';
 
 /**
@@ -129,12 +130,7 @@ export function pageAfterAction(
   const shouldDefer = mayBeRemediated || externalSilenceOf(agent.knowledge, incident.id, nowMs) !== null;
   if (shouldDefer && notification.severity > 1) return null;
   const text = [notification.title, ...notification.text];
-  return toEscalationPage(agent, { ...notification, title: pageTitleOf(incident), text }, incident, nowMs);
-}
-
-/** The title of every page about an incident. A pager shows nothing else on a phone's lock screen. */
-export function pageTitleOf({ id, title }: Incident): Statement {
-  return statement('about', { what: id, why: title });
+  return toEscalationPage(agent, { ...notification, title: pageTitleOf(agent, incident), text }, incident, nowMs);
 }
 
 /**
@@ -309,8 +305,9 @@ function incidentNotification(
   const acknowledge = statement('command', { command: `homeostat ack ${incident.id}` });
   return {
     severity: incident.severity,
-    title: pageTitleOf(incident),
+    title: pageTitleOf({ knowledge, monitor }, incident),
     text: [
+      ...describeImpactForPage({ knowledge, monitor }, incident),
       ...statusLines,
       ...describeWaitingPatch(knowledge, incident.id),
       ...known,

@@ -13,6 +13,7 @@ import { inventoryView } from '../../views/inventory.ts';
 import { modelsView } from '../../views/models.ts';
 import { overviewOf } from '../../views/overview.ts';
 import { pipelineView } from '../../views/pipeline.ts';
+import { withSituation } from '../../views/situation/situation.ts';
 import { situationSourcesOf } from '../../views/situation/sources.ts';
 
 import type { ApiDependencies, ApiHandlers } from '../handler.ts';
@@ -65,7 +66,10 @@ export function readOnlyApiHandlers({ agent, clock, metrics }: ApiDependencies):
       return { incidents: wanted };
     },
     incident: ({ id }) =>
-      incidentView(agent.knowledge(), id as IncidentId, clock.nowMs()) ?? throwNotFound('incident', id),
+      withSituation(
+        situationSourcesOf(agent, clock.nowMs()),
+        incidentView(agent.knowledge(), id as IncidentId, clock.nowMs()) ?? throwNotFound('incident', id),
+      ),
     decision: ({ id }) =>
       withCard(
         situationSourcesOf(agent, clock.nowMs()),

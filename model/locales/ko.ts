@@ -45,6 +45,7 @@ import { restoreTexts } from './ko/restore.ts';
 import { resumePointTexts } from './ko/resume-points.ts';
 import { shipped } from './ko/shipped.ts';
 import { simTexts } from './ko/sim.ts';
+import { situationTexts } from './ko/situation.ts';
 import { stateAfterTexts } from './ko/state-after.ts';
 import { storesTexts } from './ko/stores.ts';
 import { throughputTexts } from './ko/throughput.ts';
@@ -104,6 +105,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...repairTexts,
   ...proposalTexts,
   ...simTexts,
+  ...situationTexts,
   ...stateAfterTexts,
   ...storesTexts,
   ...tuiTexts,

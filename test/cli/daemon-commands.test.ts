@@ -90,7 +90,7 @@ test('shows what blocks a SEV2 incident, and exits with 5 on approving a denied 
   expect(agent.submitted).toEqual([]);
   const status = (await bench.run('status')).stdout;
   expect(status).toContain('NEEDS YOU (1)');
-  expect(status).toContain(`INC-0001 is blocked by cooldown: ${why}`);
+  expect(status).toContain(`blocked by cooldown: ${why}`);
   const blockedBy = [{ rule: 'cooldown', why, freedBy }];
   const about = { state: 'planned', severity: 2, causes: [{ kind: 'instance-crash' }], blockedBy, called: [] };
   expect(JSON.parse((await bench.run('incident ls -o json')).stdout)).toMatchObject({ incidents: [about] });
@@ -212,7 +212,7 @@ test('status shows the overview, and map --impact shows the blast radius', async
   const status = await bench.run('status');
   expect(status.stdout).toContain('| dropped from otlp: 12 known-better |');
   expect(status.stdout).toContain('NEEDS YOU (1)');
-  expect(status.stdout).toContain('instance.restart worker-3');
+  expect(status.stdout).toMatch(/Restart worker-3.*homeostat approve D-1 --plan \w{12}/s);
   expect((await bench.run('map')).stdout).toContain('group orders: leader broker-1, 3 of 3 in sync, quorum 2');
   const impact = await bench.run('map --impact node-1');
   expect(impact.stdout).toBe(`IF node/node-1 STOPPED

@@ -22,5 +22,5 @@ test('shows recorded feedback, and that one case is too few for calibration', as
   bench.journal(agent.records);
   const calibration = await bench.run('feedback calibration');
   expect(calibration.stdout).toMatch(/cause +instance-crash +0.8-1.0 +not known yet \(1 of 5 cases\)/);
-  expect((await bench.run('incident show 1')).stdout).toMatch(/real: not known yet.*feedback of unix:maria: Right/s);
+  expect((await bench.run('incident show 1')).stdout).toMatch(/^(?!.*not known yet).*feedback of unix:maria: Right/s);
 });

@@ -43,8 +43,8 @@ test('an incident report has the summary, the series with its limit, expected an
 test("the weekly report shows which of last week's problems recurred", () => {
   const [became] = weeklyReport(knowledge, 'c', second!.openedAtMs - 1 + 7 * 86_400_000).parts;
   expect(became!.rows).toMatchObject([
-    { lead: 'Remove the cause: worker leaked memory.', evidence: [second!.id] },
-    { lead: 'Remove the cause: worker crashed.', text: expect.stringContaining('No recurrence') },
+    { lead: 'Find out why: worker leaked memory.', evidence: [second!.id] },
+    { lead: 'Find out why: worker crashed.', text: expect.stringContaining('No recurrence') },
   ]);
 });
 

@@ -6,7 +6,7 @@ import { renderForDisplay } from '../../model/messages/render.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isStateAfterCheck } from '../../model/state-after.ts';
-import { confidenceText, percentText } from '../../model/text.ts';
+import { entityDisplayName, percentText } from '../../model/text.ts';
 import { rolloutOfApproval } from '../approvals.ts';
 import { consequencesOf } from '../consequences.ts';
 import { patchLinesOf } from '../patch.ts';
@@ -15,11 +15,12 @@ import { rolloutApprovalTerminalLines } from '../rollout-text.ts';
 import { causeText } from '../short-descriptions.ts';
 import { diagnosedCauseOf, hasFault } from '../situation/benefit.ts';
 import { evidenceLines } from '../situation/causes.ts';
+import { impactsOfIncident } from '../situation/impacts.ts';
 import { type SituationApi, type SituationSources, situationSourcesOf } from '../situation/sources.ts';
 import { stepOfDecision } from '../situation/steps.ts';
 import { planTitle, someNames } from '../situation/titles.ts';
 import { changeLines } from './changes.ts';
-import { effectChart, expectLines, impactsBehind, waitingLines } from './effect.ts';
+import { effectChart, expectLines, waitingLines } from './effect.ts';
 import type { ApprovalCard, CardRow } from './types.ts';
 
 export const approvalCardOf = (api: SituationApi, id: DecisionId): ApprovalCard | null =>
@@ -31,12 +32,12 @@ export function buildApprovalCard(present: SituationSources, id: DecisionId): Ap
   const decision = knowledge.decisions.get(id);
   if (decision === undefined) return null;
   const { plan, verdict, actions, outcome } = decision;
-  const isAhead =
-    actions.size === 0 && outcome === null && knowledge.incidents.get(plan.incidentId)?.resolvedAtMs == null;
+  const incident = knowledge.incidents.get(plan.incidentId);
+  const isAhead = actions.size === 0 && outcome === null && incident?.resolvedAtMs == null;
   // Once a plan has started, the cluster no longer shows the state before it.
   const sources = isAhead ? present : { ...present, inventory: null };
   const { title, helps, state, untilMs, blocks, commands } = stepOfDecision(sources, decision);
-  const impacts = isAhead ? impactsBehind(sources, plan) : [];
+  const impacts = isAhead && incident ? impactsOfIncident(sources, incident) : [];
   const rollout = rolloutOfApproval(knowledge, id);
   const proposal = proposalView(plan);
   const consequences = renderForDisplay(consequencesOf(verdict, plan));
@@ -72,12 +73,18 @@ function row(key: CardRow['key'], label: string, lines: readonly string[]): Card
 
 function whyLines(sources: SituationSources, plan: Plan): string[] {
   const cause = diagnosedCauseOf(sources, plan);
-  if (cause) return [`${causeText(cause)} (${confidenceText(cause.confidence)})`, ...evidenceLines(cause).slice(0, 2)];
+  if (cause)
+    return [
+      `${causeText(cause)} (${t`confidence ${cause.confidence.toFixed(2)}`})`,
+      ...evidenceLines(cause).slice(0, 2),
+    ];
   return [...(hasFault(plan) ? [causeText(plan.cause)] : []), renderStatement(plan.summary)];
 }
 
-function affectsLines({ blastRadius: { instances, healthyInstances, capacityRatio } }: Plan): string[] {
-  if (instances.length === 0) return [t`interrupts no instance`];
+function affectsLines({ steps, blastRadius: { instances, healthyInstances, capacityRatio } }: Plan): string[] {
+  // Killing a job or shedding load takes no instance away, and is far from harmless.
+  if (instances.length === 0)
+    return [someNames([...new Set(steps.map(({ action }) => entityDisplayName(action.target)))])];
   return healthyInstances.length === 0
     ? [t`${someNames(instances)}; no healthy instance`]
     : [t`${someNames(instances)}; ${healthyInstances.length} healthy, ${percentText(capacityRatio)} of capacity`];

@@ -6,27 +6,11 @@ import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { Plan } from '../../model/plan.ts';
 import { percentText } from '../../model/text.ts';
 import { predictedEffectText } from '../format-amounts.ts';
-import { helpsText, restoredGroups, sparedMsOf, sparedText } from '../situation/benefit.ts';
+import { helpsText, sparedMsOf, sparedText } from '../situation/benefit.ts';
 import { chartOf, lineTo, roughDuration } from '../situation/chart.ts';
-import { impactsOf, raisedSignalsOf } from '../situation/impacts.ts';
+import { raisedSignalsOf } from '../situation/impacts.ts';
 import type { SituationSources } from '../situation/sources.ts';
 import type { SituationChart, SituationImpact } from '../situation/types.ts';
-
-/** The impacts of the plan's incident. An SLO that is missed for another reason is no cost of waiting for this plan. */
-export function impactsBehind(sources: SituationSources, plan: Plan): SituationImpact[] {
-  const { incidents } = sources.knowledge;
-  const incident = incidents.get(plan.incidentId);
-  if (incident?.resolvedAtMs !== null) return [];
-  const groups = new Set(restoredGroups(sources, plan).map(({ id }) => id));
-  const ofGroups = sources.knowledge.signals
-    .values()
-    .filter(({ kind, entity }) => kind === 'quorum-at-risk' && groups.has(entity.id));
-  const signals = [...raisedSignalsOf(sources, incident), ...ofGroups];
-  return impactsOf(sources, [{ ...incident, signalIds: signals.map(({ id }) => id) }]).filter(
-    ({ kind, entity }) =>
-      kind !== 'slo-missed' || sparedMsOf(plan) > 0 || signals.some((one) => isSameEntity(one.entity, entity)),
-  );
-}
 
 export function expectLines(sources: SituationSources, plan: Plan): string[] {
   const { rehearsal, steps, gain, costPerHour, graphRehearsal } = plan;

@@ -75,7 +75,7 @@ function lossesOf(knowledge: Knowledge, incident: Incident, untilMs: number): Lo
   const operatorDelays = [...waits, ...unacknowledged].filter(({ ms }) => ms >= waitMsMin);
   const cause = incidentCause(knowledge, incident);
   if (cause === null) return operatorDelays;
-  const lead = t`Remove the cause: ${causeText({ ...cause, entity: { ...cause.entity, id: incidentLocationKey(cause.entity) } })}.`;
+  const lead = t`Find out why: ${causeText({ ...cause, entity: { ...cause.entity, id: incidentLocationKey(cause.entity) } })}.`;
   return [
     {
       id,

@@ -10,6 +10,8 @@ import type { SituationSources } from './sources.ts';
 export function restoredGroups({ inventory }: SituationSources, { gain, steps }: Plan) {
   if (gain === undefined) return [];
   const targets = new Set(steps.map(({ action }) => action.target.id));
+  for (const { action } of steps.filter((step) => step.action.name === 'node.reboot'))
+    for (const { id, nodeId } of inventory?.instances ?? []) if (nodeId === action.target.id) targets.add(id);
   return (inventory?.replicaGroups ?? []).flatMap(({ id, members, quorum, minInSync, partitions }) => {
     const out = members.filter(({ online, inSync }) => !online || !inSync);
     const back = out.filter(({ instanceId }) => targets.has(instanceId)).length;

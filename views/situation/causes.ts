@@ -16,11 +16,13 @@ export const faultKey = ({ kind, entity }: Pick<SituationCause, 'kind' | 'entity
 export function causesOf(sources: SituationSources, incidents: readonly Incident[]): SituationCause[] {
   const leading = incidents.map((one) => leadingCause(sources, one));
   const named = new Set(leading.map(faultKey));
-  const further = incidents.flatMap((one) => furtherCauses(sources, one)).filter((one) => !named.has(faultKey(one)));
+  const further = incidents
+    .flatMap((one) => [...furtherCauses(sources, one), ...earlierCauses(sources, one)])
+    .filter((one) => !named.has(faultKey(one)));
   return [...Map.groupBy([...leading, ...further], (one) => `${faultKey(one)} ${one.title}`).values()]
     .map((same) => ({
       ...same[0]!,
-      incidentIds: same.map(({ incidentId }) => incidentId),
+      incidentIds: [...new Set(same.map(({ incidentId }) => incidentId))],
       sinceMs: Math.min(...same.map(({ sinceMs }) => sinceMs)),
     }))
     .sort((a, b) => a.severity - b.severity || a.sinceMs - b.sinceMs);
@@ -68,6 +70,25 @@ function furtherCauses(sources: SituationSources, incident: Incident): Situation
     const detail = evidenceLines(cause)[0] ?? '';
     return { ...leadingCause(sources, incident), kind, entity, title: causeText(cause), detail, sinceMs };
   });
+}
+
+/** A worse fault can crowd a slow node out of the diagnosis. It is still slow while its instances are the outliers. */
+function earlierCauses(sources: SituationSources, incident: Incident): SituationCause[] {
+  const causes = incident.decisionIds.flatMap((id) => sources.knowledge.decisions.get(id)?.plan.cause ?? []);
+  const cause = causes.findLast(({ kind }) => kind === 'slow-node');
+  if (cause === undefined) return [];
+  const { kind, entity } = cause;
+  const hosted = new Set(sources.inventory?.instances.filter(({ nodeId }) => nodeId === entity.id).map(({ id }) => id));
+  return raisedSignalsOf(sources, incident)
+    .filter((one) => one.kind === 'peer-outlier' && one.metric === 'work.duration' && hosted.has(one.entity.id))
+    .map(({ sinceMs, explanation }) => ({
+      ...leadingCause(sources, incident),
+      kind,
+      entity,
+      title: causeText(cause),
+      detail: renderStatement(explanation),
+      sinceMs,
+    }));
 }
 
 /** The evidence for a cause, to stand under its title, which already names the entity. */

@@ -22,9 +22,9 @@ const metricLabels = new Map<string, string>([
 export const metricLabel = (metric: string): string =>
   metricLabels.has(metric) ? translated(metricLabels.get(metric)!) : metric;
 
-/** Drops the seconds from two minutes on. */
+/** Drops the seconds from a minute on. A second of slack keeps a new 10 min from reading as 9. */
 export const roughDuration = (ms: number): string =>
-  durationText(ms < 2 * minuteMs ? Math.max(1_000, ms) : Math.floor(ms / minuteMs) * minuteMs);
+  durationText(ms < minuteMs ? Math.max(1_000, ms) : Math.floor((ms + 1_000) / minuteMs) * minuteMs);
 
 export const amountText = (value: number, unit: string): string => formatMetricValue(value, unit).trim();
 

@@ -1,3 +1,6 @@
+import { lostQuorums } from '../../agent/execute/page-impact.ts';
+import { lastDecision } from '../../agent/knowledge/blocks.ts';
+import { quorumImpactTitle } from '../../agent/knowledge/quorum-impact.ts';
 import { entityKey, isSameEntity } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { isInstanceReady } from '../../model/inventory.ts';
@@ -6,6 +9,7 @@ import { renderStatement } from '../../model/messages/render-statement.ts';
 import { wellKnownMetric } from '../../model/metrics.ts';
 import { freshnessMetric } from '../../model/pipeline/stage.ts';
 import { type Signal, signalTraits } from '../../model/signal.ts';
+import { sparedMsOf } from './benefit.ts';
 import { amountText, chartOf, limitReachedAtMs, metricLabel, roughDuration } from './chart.ts';
 import type { SituationSources } from './sources.ts';
 import type { SituationImpact } from './types.ts';
@@ -26,7 +30,9 @@ export function impactsOf(sources: SituationSources, incidents: readonly Inciden
     ...missedSlos(sources),
     ...signals.flatMap((signal) => impactOfSignal(sources, signal) ?? []),
     ...workloadImpacts(sources, signals),
-  ].sort((a, b) => worstFirst.indexOf(a.kind) - worstFirst.indexOf(b.kind));
+  ];
+  if (!drafts.some(({ sloId }) => sloId)) drafts.push(...incidents.flatMap((one) => rehearsedLoss(sources, one)));
+  drafts.sort((a, b) => worstFirst.indexOf(a.kind) - worstFirst.indexOf(b.kind));
   const bySubject = Map.groupBy(drafts, ({ entity, metric, sloId }) => sloId ?? `${entityKey(entity)} ${metric}`);
   return [...bySubject.values()].map(([worst], index) => {
     const { metric, limit = null, ...draft } = worst!;
@@ -40,6 +46,22 @@ export function impactsOf(sources: SituationSources, incidents: readonly Inciden
   });
 }
 
+/** Leaves out the SLOs that are missed for other reasons, unless the twin says that the incident's plan helps. */
+export function impactsOfIncident(sources: SituationSources, incident: Incident): SituationImpact[] {
+  const { knowledge, inventory = null } = sources;
+  const signals = [
+    ...raisedSignalsOf(sources, incident),
+    ...lostQuorums({ knowledge, monitor: { inventory } }, incident),
+  ];
+  const plan = lastDecision(knowledge, incident)?.plan;
+  const all = impactsOf(sources, [{ ...incident, signalIds: signals.map(({ id }) => id) }]);
+  // The twin sums the loss over all SLOs, so it cannot tell several apart.
+  const helps = plan && sparedMsOf(plan) > 0 && sources.status?.slos.length === 1;
+  return all.filter(
+    ({ kind, entity }) => kind !== 'slo-missed' || helps || signals.some((one) => one.entity.id === entity.id),
+  );
+}
+
 const unitOf = (metric: string) => (metric === freshnessMetric ? 'ms' : (wellKnownMetric(metric)?.unit ?? ''));
 
 const sloDetail = (metric: string, value: number, bound: number) =>
@@ -49,7 +71,7 @@ function missedSlos({ status }: SituationSources): Draft[] {
   return (status?.slos ?? []).flatMap(({ sloId, value, budgetRatio, objective, badSinceMs }): Draft[] => {
     if (objective === undefined || badSinceMs === undefined || value === null) return [];
     const { entity, metric, bound: limit } = objective;
-    const title = t`${entity.id} misses the SLO ${sloId}`;
+    const title = t`${entity.id} misses its SLO ${sloId}`;
     const detail = sloDetail(metric, value, limit);
     return [{ kind: 'slo-missed', entity, title, detail, sinceMs: badSinceMs, sloId, budgetRatio, metric, limit }];
   });
@@ -72,21 +94,29 @@ function impactOfSignal(sources: SituationSources, signal: Signal): Draft | null
 function quorumImpact({ inventory }: SituationSources, signal: Signal): Draft {
   const { entity, explanation } = signal;
   const isLost = signal.severity === 'critical';
-  // The signal began as a warning, and was last journalled when it became critical.
-  const base = { entity, detail: renderStatement(explanation), sinceMs: isLost ? signal.atMs : signal.sinceMs };
-  if (explanation.code === 'state-hidden')
-    return { ...base, kind: 'unavailable', title: t`The state of ${entity.id} cannot be read` };
-  if (explanation.code === 'partitions-ill')
-    return isLost
-      ? { ...base, kind: 'writes-rejected', title: t`Partitions of ${entity.id} reject writes` }
-      : { ...base, kind: 'degraded', title: t`Partitions of ${entity.id} are under-replicated` };
-  const members = inventory?.replicaGroups.find(({ id }) => id === entity.id)?.members;
-  const inSync = members?.filter((one) => one.online && one.inSync).length;
-  const isExplained = members !== undefined && inSync !== members.length;
-  const detail = isExplained ? t`${inSync} of ${members.length} replicas in sync` : base.detail;
-  return isLost
-    ? { ...base, detail, kind: 'writes-rejected', title: t`${entity.id} rejects all writes` }
-    : { ...base, detail, kind: 'degraded', title: t`${entity.id} stops at the next failure` };
+  const members = inventory?.replicaGroups.find(({ id }) => id === entity.id)?.members ?? [];
+  const inSync = members.filter((one) => one.online && one.inSync).length;
+  const isCounted = explanation.code === 'members-in-sync' && inSync < members.length;
+  return {
+    kind: explanation.code === 'state-hidden' ? 'unavailable' : isLost ? 'writes-rejected' : 'degraded',
+    entity,
+    title: renderStatement(quorumImpactTitle(signal)),
+    detail: isCounted ? t`${inSync} of ${members.length} replicas in sync` : renderStatement(explanation),
+    // The signal may have begun as a warning. It was last journalled when it became critical.
+    sinceMs: isLost ? signal.atMs : signal.sinceMs,
+  };
+}
+
+/** The twin foresees a loss minutes before a trend shows it. */
+function rehearsedLoss({ knowledge, nowMs }: SituationSources, incident: Incident): Draft[] {
+  const { plan, actions, outcome } = lastDecision(knowledge, incident) ?? {};
+  if (plan?.rehearsal.status !== 'rehearsed' || actions?.size || outcome || incident.pendingRecovery) return [];
+  const { doNothing, horizonMs, service } = plan.rehearsal;
+  // Once the loss should have begun and has not, the rehearsal was wrong.
+  if (service || sparedMsOf(plan) === 0 || nowMs > plan.atMs + horizonMs - doNothing[0]) return [];
+  const detail = t`about ${roughDuration(doNothing[1])} of SLO loss in the next ${roughDuration(horizonMs)}`;
+  const { entity } = plan.cause;
+  return [{ kind: 'forecast', entity, title: t`${entity.id} puts an SLO at risk`, detail, sinceMs: null }];
 }
 
 function forecastImpact(
@@ -125,6 +155,7 @@ function workloadImpacts({ inventory }: SituationSources, signals: readonly Sign
   };
   for (const { kind, entity, condition, sinceMs } of signals) {
     if (signalTraits[kind].from !== 'engine' || kind === 'changed' || kind === 'restart-asked') continue;
+    if (condition?.advisory) continue;
     for (const one of [entity, ...(condition?.explains ?? [])]) note(entityKey(one), sinceMs);
   }
   if (!inventory || since.size === 0) return [];

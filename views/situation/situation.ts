@@ -4,10 +4,11 @@ import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { minuteMs } from '../../model/time.ts';
+import type { IncidentView } from '../incident.ts';
 import { muteView, notificationsView, pagingWarnings } from '../notifications.ts';
 import { causesOf } from './causes.ts';
 import { roughDuration } from './chart.ts';
-import { impactsOf } from './impacts.ts';
+import { impactsOf, impactsOfIncident } from './impacts.ts';
 import { resumeCommand } from './offers.ts';
 import { type SituationApi, type SituationSources, situationSourcesOf } from './sources.ts';
 import { nextSteps } from './steps.ts';
@@ -44,6 +45,19 @@ export function buildSituation(sources: SituationSources): Situation {
     steps: nextSteps(sources, incidents, causes),
     agentProblems,
   });
+}
+
+/** Adds an open incident's own impacts and steps to its view. */
+export function withSituation(sources: SituationSources, view: IncidentView): IncidentView {
+  const incident = sources.knowledge.incidents.get(view.id);
+  if (incident?.resolvedAtMs !== null) return view;
+  const steps = nextSteps(sources, [incident], causesOf(sources, [incident])).filter(
+    (one) => one.incidentId === view.id,
+  );
+  return {
+    ...view,
+    situation: renderForDisplay({ atMs: sources.nowMs, impacts: impactsOfIncident(sources, incident), steps }),
+  };
 }
 
 function statusProblems({ status }: SituationSources): AgentProblem[] {

@@ -1,4 +1,9 @@
-import { isBlockedBeforeLoss, isDecisionBlocked, remediationBlocksOfIncident } from '../../agent/knowledge/blocks.ts';
+import {
+  isBlockedBeforeLoss,
+  isDecisionBlocked,
+  lastDecision,
+  remediationBlocksOfIncident,
+} from '../../agent/knowledge/blocks.ts';
 import { externalSilenceOf, silencedUntilMs } from '../../agent/knowledge/incident-queries.ts';
 import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
@@ -141,6 +146,7 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
     const texts = { title: t`Confirm the recovery: ${title}`, stateText: t`verifying` };
     return { ...base, ...texts, state: 'verifying', needsYou: false, blocks: blocks.map(stepBlock) };
   }
+  const tried = blocks[0]!.code === 'PLAN_NOT_SUCCEEDED' ? lastDecision(knowledge, incident) : null;
   const fix = titleCauseOf(knowledge, incident)?.condition?.fix;
   return {
     ...base,
@@ -148,8 +154,9 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
     needsYou: needsPerson(sources, incident),
     title: fix ? renderStatement(fix.text) : t`Investigate: ${title}`,
     helps: fix ? t`for: ${title}` : '',
-    stateText: t`the agent has no plan`,
-    blocks: blocks.filter(({ code }) => code !== 'PLAN_NONE').map(stepBlock),
+    stateText: tried ? t`${tried.id} did not help: ${planTitle(tried.plan)}` : t`the agent has no plan`,
+    // The outcome of a failed plan quotes CEL, which `why` shows.
+    blocks: blocks.filter(({ code }) => code !== 'PLAN_NONE' && code !== 'PLAN_NOT_SUCCEEDED').map(stepBlock),
     commands: fix?.command ? [{ kind: 'shell', label: t`Command`, cli: shellQuote(fix.command) }, show] : [show],
   };
 }

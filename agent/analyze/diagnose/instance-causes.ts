@@ -68,7 +68,7 @@ function crash(context: DiagnosisContext, entity: EntityRef, instance: Instance 
     .fact(consumesPoisonMessage(context, entity.id), -3, statement('readers-end-in-turn'))
     .fact(acted, -4, statement('person-acted'))
     .signal(nodeSignal(context, instance), -4)
-    .missing(exit === null, statement('see-exit-code')).hypothesis;
+    .missing(instance?.exits.at(-1)?.code == null, statement('see-exit-code')).hypothesis;
 }
 
 function hang(context: DiagnosisContext, entity: EntityRef, instance: Instance | undefined): Hypothesis {

@@ -1,10 +1,9 @@
 import type { Config } from '../../../config/config.ts';
 import type { DecisionId } from '../../../model/entity.ts';
 import { t, term } from '../../../model/messages/language.ts';
-import { durationText } from '../../../model/text.ts';
+import { approvalCardLines, cardCommandLines } from '../../../views/approval-card/text.ts';
 import type { ApprovalView } from '../../../views/approvals.ts';
 import type { DecisionView } from '../../../views/decision.ts';
-import { rolloutApprovalTerminalLines } from '../../../views/rollout-text.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, responseBodyOrThrow, sendDaemonCommand } from '../../daemon-client.ts';
 import { parseDecisionIdArgument, parseIncidentIdArgument } from '../../ids.ts';
@@ -15,6 +14,7 @@ import {
   exitCodes,
   notFoundError,
   printResult,
+  textLayoutOf,
   textOption,
   usageError,
 } from '../../io.ts';
@@ -113,7 +113,7 @@ async function confirm(io: CliIo, request: ApprovalView, options: CliOptions): P
   }
   if (risky && confirmed === null && io.ask === null) {
     // The hint hands out the plan's hash, so show the diff that it stands for.
-    if (request.patchLines) io.log(approvalRequestText(request));
+    if (request.patchLines) io.log(approvalRequestText(io, request));
     throw usageError(
       '--confirm',
       t`this plan has ${term(request.risk)} risk`,
@@ -128,26 +128,27 @@ async function confirm(io: CliIo, request: ApprovalView, options: CliOptions): P
     );
   }
   if (confirmed !== null || io.ask === null) return;
-  io.log(approvalRequestText(request));
+  io.log(approvalRequestText(io, request));
   const typed = await io.ask(t`Type ${request.id} to approve, or anything else to cancel: `);
   if (typed !== request.id) throw usageError('answer', t`not approved`, t`nothing was sent`);
 }
 
-function approvalRequestText(request: ApprovalView): string {
+function approvalRequestText(io: CliIo, request: ApprovalView): string {
+  const { id, card, summary, does, patchLines = [], consequences = [], expiresAtMs, leftMs } = request;
+  // A daemon of an earlier release serves no card.
+  if (card === undefined) return [`${id}: ${summary}`, ...does, ...patchLines, ...consequences].join('\n');
   return [
-    t`${request.id} for ${request.incidentId}: ${request.summary}`,
-    ...(request.rollout
-      ? rolloutApprovalTerminalLines(request.rollout).map((line) => `  ${line}`)
-      : request.does.map((step) => t`  does     ${step}`)),
-    ...(request.patchLines ?? []).map((line) => `           ${line}`),
-    ...(request.planReason ? [t`  reason   ${request.planReason}`] : []),
-    ...(request.consequences ?? []).map((text) => t`  impact   ${text}`),
-    t`  risk     ${term(request.risk)}`,
-    t`  rule     ${request.rule ?? '-'}: ${request.why ?? '-'}`,
-    t`  needs    ${request.need} of ${request.from.join(', ')}; has ${request.approvedBy.join(', ') || t`none`}`,
-    t`  expires  in ${durationText(request.leftMs)}`,
-    t`  plan     ${request.planHash.slice(0, 12)}`,
+    ...approvalCardLines(card, textLayoutOf(io, expiresAtMs - leftMs)),
+    `  ${card.folded.summary}: homeostat why ${id}`,
   ].join('\n');
+}
+
+export async function listApprovals(io: CliIo): Promise<number> {
+  const approvals = await readApprovals(loadConfig(io));
+  const textOf = (one: ApprovalView) =>
+    [approvalRequestText(io, one), ...(one.card ? cardCommandLines(one.card) : [])].join('\n');
+  printResult(io, { approvals }, () => approvals.map(textOf).join('\n\n') || t`no plan is waiting for approval`);
+  return exitCodes.done;
 }
 
 interface Answer {

@@ -3,6 +3,15 @@ import { type CliCommandEntry, columnsOption, reasonCliOption, watchOptions } fr
 
 export const controlCommands: readonly CliCommandEntry[] = [
   {
+    name: 'decision approvals',
+    alias: 'approvals',
+    args: '',
+    summary: phrase('Show the plans that wait for approval'),
+    options: [],
+    example: 'homeostat approvals',
+    load: async () => (await import('./answer.ts')).listApprovals,
+  },
+  {
     name: 'decision approve',
     alias: 'approve',
     args: '<id>',

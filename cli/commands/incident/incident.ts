@@ -12,10 +12,12 @@ import {
 } from '../../../views/incident.ts';
 import { precedingChangeText, relatedAlertText } from '../../../views/incident-background.ts';
 import { pagingWarnings } from '../../../views/notifications.ts';
+import { columnLines, hanging } from '../../../views/plain-text.ts';
 import { proposalLines } from '../../../views/proposal.ts';
+import { impactLines, stepLines } from '../../../views/situation/text.ts';
 import { loadConfig } from '../../config-file.ts';
 import { parseIncidentIdArgument } from '../../ids.ts';
-import { type CliIo, type CliOptions, exitCodes, printResult } from '../../io.ts';
+import { type CliIo, type CliOptions, exitCodes, printResult, textLayoutOf } from '../../io.ts';
 import { readViewFromDaemonOrJournal } from '../../read-view.ts';
 import { tableTextWithSelectedColumns } from '../../table.ts';
 
@@ -30,19 +32,23 @@ export async function incidentListCommand(io: CliIo, _args: readonly string[], o
 
 export function incidentTable(io: CliIo, incidents: readonly IncidentSummary[]): string {
   if (incidents.length === 0) return t`no incidents`;
-  return tableTextWithSelectedColumns(
-    io,
-    [phrase('INCIDENT'), phrase('SEV'), phrase('AGE'), phrase('STATE'), phrase('CAUSE'), phrase('WHAT')],
-    incidents.map((row) => [
-      row.id,
-      row.severity,
-      durationText((row.resolvedAtMs ?? io.nowMs()) - row.openedAtMs),
-      appendIncidentResolution(term(row.state), row),
-      causeText(row),
-      row.title,
-    ]),
-  );
+  const head = [phrase('INCIDENT'), phrase('SEV'), phrase('AGE'), phrase('STATE'), phrase('CAUSE'), phrase('WHAT')];
+  const rows = incidents.map((row) => [
+    row.id,
+    String(row.severity),
+    durationText((row.resolvedAtMs ?? io.nowMs()) - row.openedAtMs),
+    appendIncidentResolution(term(row.state), row),
+    causeText(row),
+    row.headline ?? row.title,
+  ]);
+  const { width } = textLayoutOf(io);
+  if (io.columns || width >= wideCells) return tableTextWithSelectedColumns(io, head, rows);
+  const withoutCause = (cells: readonly string[]) => cells.toSpliced(head.indexOf('CAUSE'), 1);
+  return columnLines(withoutCause(head), rows.map(withoutCause), width).join('\n');
 }
+
+/** A narrower terminal has no room for the cause, which the title names too. */
+const wideCells = 120;
 
 function causeText({ causes: [cause] }: IncidentSummary): string {
   return cause === undefined ? '-' : `${term(cause.kind)} ${cause.entity} ${cause.confidence.toFixed(2)}`;
@@ -53,31 +59,40 @@ export async function showIncident(io: CliIo, args: readonly string[]): Promise<
   const view = await readViewFromDaemonOrJournal(io, loadConfig(io), `/v1/incidents/${id}`, (knowledge) =>
     incidentView(knowledge, id, io.nowMs()),
   );
-  printResult(io, view, incidentText);
+  printResult(io, view, () => incidentText(view, textLayoutOf(io).width));
   return exitCodes.done;
 }
 
-export function incidentText(view: IncidentView): string {
-  const { incident, diagnosis } = view;
+export function incidentText(view: IncidentView, width = Number.POSITIVE_INFINITY): string {
+  const { incident, diagnosis, situation } = view;
   const end =
     incident.resolvedAtMs === null ? term(incident.state) : t`resolved ${dateTimeText(incident.resolvedAtMs)}`;
+  const wrap = (lines: readonly string[]) =>
+    lines.flatMap((line) => {
+      const [margin] = /^ *([-+] )?/.exec(line)!;
+      return hanging(margin, line.slice(margin.length), width);
+    });
   return [
     t`${incident.id}  severity ${incident.severity}  ${appendIncidentResolution(end, incident)}`,
-    incident.title,
+    ...wrap([view.headline ?? incident.title]),
+    ...(situation?.impacts.flatMap((one) => impactLines(one, { nowMs: situation.atMs, width })) ?? []),
     '',
     ...diagnosisConditions(diagnosis).flatMap((condition) => [...conditionLines(condition), '']),
-    ...causeLines(view),
-    ...(diagnosis?.notSeen ?? []).map((text) => t`not seen: ${text}`),
-    ...incidentProbabilityLines(view.chances),
-    ...pagingWarnings(view),
-    ...blockedLines(view),
-    ...waitingLines(view),
-    ...backgroundLines(view),
+    ...wrap([
+      ...causeLines(view),
+      ...(diagnosis?.notSeen ?? []).map((text) => t`not seen: ${text}`),
+      ...incidentProbabilityLines(view.chances),
+      ...pagingWarnings(view),
+    ]),
+    ...nextStepLines(view, width),
+    ...wrap(backgroundLines(view)),
     ...evidenceLines(view),
     '',
     t`TIMELINE (UTC)`,
-    ...view.timeline.map((entry) => `  ${formatTimeOfDay(entry.atMs)}  ${entry.text}`),
-    ...(view.decisions.length === 0 ? [] : ['', t`next: homeostat why ${view.decisions.at(-1)!.id}`]),
+    ...view.timeline.flatMap((entry) => hanging(`  ${formatTimeOfDay(entry.atMs)}  `, entry.text, width)),
+    ...(view.decisions.length === 0
+      ? []
+      : ['', t`next: homeostat why ${situation?.steps[0]?.decisionId ?? view.decisions.at(-1)!.id}`]),
   ].join('\n');
 }
 
@@ -87,20 +102,12 @@ function blockedLines({ blockedBy }: IncidentView): string[] {
   return ['', t`REMEDIATION IS BLOCKED BY`, ...lines];
 }
 
-/**
- * Lists the plans that wait for approval. Returns nothing if all of them come from playbooks, because the "blocked by"
- * section already shows those.
- */
-function waitingLines({ decisions }: IncidentView): string[] {
-  const waiting = decisions.filter(({ state }) => state === 'waiting-approval');
-  if (!waiting.some(({ proposal }) => proposal)) return [];
-  const lines = waiting.flatMap(({ id, does, playbook, proposal }) => [
-    `  ${id}  ${does}`,
-    ...[...(proposal ? proposalLines(proposal) : [t`from the playbook ${playbook}`]), `homeostat approve ${id}`].map(
-      (text) => `      ${text}`,
-    ),
-  ]);
-  return ['', t`WAITING FOR APPROVAL`, ...lines];
+/** Without a running agent no command would work, so only the blocks are shown. */
+function nextStepLines(view: IncidentView, width: number): string[] {
+  const steps = view.situation?.steps.filter(({ decisionId }) => decisionId !== null) ?? [];
+  if (steps.length === 0) return blockedLines(view);
+  const notesOf = (id: string) => proposalLines(view.decisions.find((one) => one.id === id)?.proposal);
+  return ['', t`NEXT STEPS`, ...steps.flatMap((step) => stepLines(step, width, step.blocks.length, notesOf(step.id)))];
 }
 
 function backgroundLines({ incident, changedBefore, alerts, quiet }: IncidentView): string[] {

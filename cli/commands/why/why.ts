@@ -5,35 +5,52 @@ import type { Rendered } from '../../../model/messages/render.ts';
 import type { Rehearsal } from '../../../model/plan.ts';
 import { countedText, dateTimeText, formatAction, formatTimeOfDay, percentText } from '../../../model/text.ts';
 import { isVerdictDueToApproval } from '../../../model/verdict.ts';
+import { withCard } from '../../../views/approval-card/approval-card.ts';
+import { approvalCardLines, cardCommandLines } from '../../../views/approval-card/text.ts';
 import { consequencesOf } from '../../../views/consequences.ts';
 import { type DecisionView, decisionView } from '../../../views/decision.ts';
 import { expectationMetSuffix } from '../../../views/format-amounts.ts';
+import { hanging } from '../../../views/plain-text.ts';
 import { proposalModelAndReasonLines } from '../../../views/proposal.ts';
 import { outcomeText, rehearsalText } from '../../../views/record-line.ts';
+import type { TextLayout } from '../../../views/situation/text.ts';
 import { loadConfig } from '../../config-file.ts';
 import { parseDecisionIdArgument } from '../../ids.ts';
-import { type CliIo, exitCodes, printResult } from '../../io.ts';
+import { type CliIo, exitCodes, printResult, textLayoutOf } from '../../io.ts';
 import { readViewFromDaemonOrJournal } from '../../read-view.ts';
 import { padToWidth } from '../../table.ts';
 
 export async function explainDecisionCommand(io: CliIo, args: readonly string[]): Promise<number> {
   const id = parseDecisionIdArgument(args[0]!);
-  const view = await readViewFromDaemonOrJournal(io, loadConfig(io), `/v1/decisions/${id}`, (knowledge) =>
-    decisionView(knowledge, id),
-  );
-  printResult(io, view, decisionText);
+  const view = await readViewFromDaemonOrJournal(io, loadConfig(io), `/v1/decisions/${id}`, (knowledge) => {
+    const stored = decisionView(knowledge, id);
+    return stored && withCard({ knowledge, nowMs: io.nowMs() }, stored);
+  });
+  printResult(io, view, () => whyText(view, textLayoutOf(io)));
   return exitCodes.done;
 }
 
+/** A plan that a person can still decide on leads with its card. */
+export function whyText(view: DecisionView, layout: TextLayout): string {
+  const { card } = view;
+  if (!card || (card.expiresAtMs === null && card.blocks.length === 0)) return decisionText(view, layout.width);
+  return [
+    ...approvalCardLines(card, layout),
+    ...cardCommandLines(card),
+    '',
+    decisionText({ ...view, patchLines: [] }, layout.width),
+  ].join('\n');
+}
+
 /** Formats a decision from its cause to its outcome, one labelled line per fact. */
-export function decisionText(view: DecisionView): string {
+export function decisionText(view: DecisionView, width = Number.POSITIVE_INFINITY): string {
   const { plan, incident } = view;
   const lines: [label: string, text: string][] = [
     [
       t`incident`,
       incident === null
         ? plan.incidentId.replace(noIncident, t`none`)
-        : t`${incident.id} (severity ${incident.severity}) ${incident.title}`,
+        : t`${incident.id} (severity ${incident.severity}) ${view.incidentHeadline ?? incident.title}`,
     ],
     [
       t`cause`,
@@ -75,7 +92,10 @@ export function decisionText(view: DecisionView): string {
     ]),
     [t`outcome`, view.outcome === null ? t`none yet` : outcomeText(view.outcome)],
   ];
-  const body = lines.map(([label, text]) => `  ${padToWidth(label, 10)} ${text}`);
+  const body = lines.flatMap(([label, text]) => {
+    const isVerbatim = label === t`  add rule` || view.patchLines?.includes(text);
+    return hanging(`  ${padToWidth(label, 10)} `, text, isVerbatim ? Number.POSITIVE_INFINITY : width);
+  });
   return [`${view.id}  ${term(view.state)}  ${dateTimeText(plan.atMs)}`, ...body].join('\n');
 }
 
@@ -116,7 +136,7 @@ function blastRadiusText({ plan: { blastRadius, risk } }: DecisionView): string 
 
 function verdictLines({ verdict }: DecisionView): [string, string][] {
   if (verdict === null) return [[t`verdict`, t`not judged yet`]];
-  const passed = verdict.checks.filter((check) => check.ok).map(({ name }) => name);
+  const passed = verdict.checks.filter((check) => check.ok);
   const would = verdict.wouldEffect === null ? '' : t` (would be ${term(verdict.wouldEffect).toUpperCase()})`;
   const effect = term(verdict.effect).toUpperCase();
   return [
@@ -130,7 +150,7 @@ function verdictLines({ verdict }: DecisionView): [string, string][] {
     ...verdict.checks
       .filter(({ name }) => verdict.setAside?.includes(name))
       .map((check): [string, string] => [t`  waived`, `${check.name}: ${check.why}`]),
-    [t`  passed`, passed.length === 0 ? t`nothing` : t`${passed.join(', ')} (-o json shows the values)`],
+    [t`  passed`, passed.length === 0 ? t`nothing` : t`${passed.length} checks (-o json shows them)`],
     ...verdict.checks.flatMap(({ ruleToAdd }): [string, string][] => (ruleToAdd ? [[t`  add rule`, ruleToAdd]] : [])),
     ...verdict.wouldBeAutoIf.map((text): [string, string] => [t`  runs if`, text]),
     [t`policy`, t`${verdict.policyHash.slice(0, 12)}, mode ${term(verdict.mode)}`],
@@ -155,6 +175,9 @@ function approvalLines({ approval }: DecisionView): [string, string][] {
   ];
   return [
     head,
+    ...(approval.why !== null && state !== 'approved' && state !== 'rejected'
+      ? [[t`  because`, approval.why] as [string, string]]
+      : []),
     ...answers.map((answer): [string, string] => [
       t`  answer`,
       t`${formatTimeOfDay(answer.atMs)} ${term(answer.answer)} by ${answer.person.id} (${answer.person.via})${answer.reason === null ? '' : `: ${answer.reason}`}`,

@@ -6,7 +6,6 @@ export const stateAfterTexts: Readonly<Record<string, string>> = {
   '{0} more consequences: homeostat why {1}': '그 밖의 영향 {0}건: homeostat why {1}',
   impact: '영향',
   Impact: '영향',
-  '  impact   {0}': '  영향     {0}',
   'no other node is ready and schedulable': '준비되어 있고 스케줄 가능한 다른 노드가 없습니다',
   'no schedulable node matches its node selector or node affinity':
     '노드 셀렉터나 노드 어피니티에 맞는 스케줄 가능한 노드가 없습니다',

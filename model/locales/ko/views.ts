@@ -177,7 +177,6 @@ export const viewsTexts = {
     '이 플레이북으로 복구한 {0}이 {1} 동안 승인을 기다렸습니다.',
   'Check that pages reach {0}.': '{0}에게 호출이 닿는지 확인하세요.',
   '{0} went unacknowledged for {1}.': '{0}에 {1} 동안 담당자가 없었습니다.',
-  'Remove the cause: {0}.': '근본 원인 제거: {0}.',
   '{0} of this kind lasted {1}.': '같은 유형의 {0}이 {1} 동안 이어졌습니다.',
   'why did {0} happen?': '{0} 원인이 무엇인가요?',
   'known to be exploited': '악용 확인됨',

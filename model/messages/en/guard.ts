@@ -193,7 +193,10 @@ const manualChanges = {
 /** Operators' holds and manual changes. */
 const operatorActivity = {
   'target-held': ({ target, person, leftMs, why }: { target: string; person: string; leftMs: number; why: string }) =>
-    t`${target} is held by ${formatOperatorId(person)} for ${formatWholeUnitDuration(leftMs)}: ${why}`,
+    // A hold without a person is the agent's own, after a result that it could not verify.
+    person === 'unknown'
+      ? t`${target} is held until someone releases it: ${why}`
+      : t`${target} is held by ${formatOperatorId(person)} for ${durationText(leftMs)}: ${why}`,
   'nothing-held': () => t`no affected resource is on hold`,
   'changed-by-person': ({
     person,
@@ -257,7 +260,8 @@ const approvals = {
     t`approved by ${people.map(formatOperatorId).join(', ')}`,
   'approval-supposed': () => t`approval assumed`,
   'approval-closed': ({ state, why }: { state: 'rejected' | 'revoked' | 'withdrawn'; why: string | null }) =>
-    why === null ? term(state) : `${term(state)}: ${why}`,
+    // The reason for a rejection or a revocation already says which it is.
+    why === null ? term(state) : state === 'withdrawn' ? `${term(state)}: ${why}` : why,
   'asked-and-approved': ({ approval, rule, why }: { approval: string; rule: string; why: string }) =>
     t`${approval}; required by ${rule}: ${why}`,
   'rejected-by': ({ person, reason }: { person: string; reason: string | null }) =>

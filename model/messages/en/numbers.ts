@@ -21,7 +21,7 @@ export function formatBaseline({ unit, usual, peers }: SignalNumbers): string {
   const band =
     usual === null
       ? ''
-      : t`, usual ${formatMetricValue(usual.low, unit)} to ${formatMetricValue(usual.high, unit)}${translated(baselinePeriodTexts[usual.of])}`;
+      : t`, usual ${formatMetricValue(usual.low, unit.replace(/\/s$/, ''))} to ${formatMetricValue(usual.high, unit)}${translated(baselinePeriodTexts[usual.of])}`;
   const others = peers === null ? '' : t`; median of its ${peers.count} peers ${formatMetricValue(peers.median, unit)}`;
   return `${band}${others}`;
 }

@@ -1,0 +1,36 @@
+import { t, term } from '../../model/messages/language.ts';
+import { hanging, padToWidth } from '../plain-text.ts';
+import { amountText, roughDuration } from '../situation/chart.ts';
+import { blockLines, type TextLayout } from '../situation/text.ts';
+import type { SituationChart } from '../situation/types.ts';
+import type { ApprovalCard } from './types.ts';
+
+const margin = ' '.repeat(13);
+const bars = '▁▂▃▄▅▆▇█';
+
+/** The card for a terminal, without its commands. */
+export function approvalCardLines(card: ApprovalCard, { nowMs, width }: TextLayout): string[] {
+  const { id, title, risk, expiresAtMs, rows, diff, chart, blocks } = card;
+  const left = expiresAtMs === null ? '' : `, ${t`${roughDuration(expiresAtMs - nowMs)} left`}`;
+  return [
+    ...hanging(`${id}  `, `${title} (${t`risk ${term(risk)}`}${left})`, width),
+    ...rows.flatMap(({ key, label, lines }) => [
+      ...lines.flatMap((line, index) =>
+        hanging(index === 0 ? padToWidth(`  ${label}`, margin.length) : margin, line, width),
+      ),
+      ...(key === 'change' ? diff.map((line) => margin + line) : []),
+      ...(key === 'waiting' && chart ? hanging(margin, sparkline(chart), width) : []),
+    ]),
+    ...blocks.flatMap((block) => blockLines(block, '  ', width)),
+  ];
+}
+
+export const cardCommandLines = ({ commands }: ApprovalCard): string[] =>
+  commands.filter(({ kind }) => kind !== 'show').map(({ cli }) => `  $ ${cli}`);
+
+function sparkline({ title, measured, unit, limit }: SituationChart): string {
+  const values = measured.filter((_, index) => (measured.length - 1 - index) % 3 === 0).map(([, value]) => value);
+  const top = Math.max(limit ?? 0, ...values) || 1;
+  const line = values.map((value) => bars[Math.round(Math.max(0, value / top) * (bars.length - 1))]).join('');
+  return `${title} ${line} ${amountText(values.at(-1)!, unit)}`;
+}

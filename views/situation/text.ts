@@ -1,0 +1,61 @@
+import { t } from '../../model/messages/language.ts';
+import { percentText } from '../../model/text.ts';
+import { hanging, padToWidth } from '../plain-text.ts';
+import { roughDuration } from './chart.ts';
+import type { NextStep, SituationCause, SituationImpact, StepBlock } from './types.ts';
+
+/** How to lay out text for a terminal. */
+export interface TextLayout {
+  readonly nowMs: number;
+  /** In cells; infinite for a pipe, whose reader expects whole lines. */
+  readonly width: number;
+}
+
+const idCells = 10;
+const indent = ' '.repeat(idCells);
+
+export function impactLines(impact: SituationImpact, { nowMs, width }: TextLayout): string[] {
+  const { level, title, detail, sinceMs, budgetRatio } = impact;
+  const lasting = sinceMs === null ? title : t`${title} (for ${roughDuration(nowMs - sinceMs)})`;
+  const isSpent = budgetRatio !== null && budgetRatio < 1;
+  const budget = isSpent ? t`, ${percentText(Math.max(0, budgetRatio))} of the error budget left` : '';
+  return hanging(level === 'critical' ? '■ ' : '▲ ', `${lasting}: ${detail}${budget}`, width);
+}
+
+export function causeLines(cause: SituationCause, { nowMs, width }: TextLayout, isDetailed: boolean): string[] {
+  const { incidentId, incidentIds, severity, sinceMs, title, detail } = cause;
+  const more = incidentIds.length > 1 ? ` (+ ${incidentIds.slice(1).join(', ')})` : '';
+  const prefix = `${padToWidth(`${incidentId} `, idCells)}SEV${severity}  `;
+  return [
+    ...hanging(prefix, t`${title} (for ${roughDuration(nowMs - sinceMs)})` + more, width),
+    ...(isDetailed && detail ? hanging(indent, detail, width) : []),
+  ];
+}
+
+/** Commands and rules are never wrapped, so that they can be copied. */
+export function stepLines(step: NextStep, width: number, blocksMax: number, notes: readonly string[] = []): string[] {
+  const { id, title, helps, stateText, commands } = step;
+  const blocks = step.blocks.slice(0, blocksMax);
+  const hidden = step.blocks.slice(blocksMax).map(({ rule }) => rule);
+  const offered = commands.filter(({ kind }) => kind !== 'show');
+  const isSaid = step.state === 'blocked' && blocks.length > 0;
+  return [
+    ...hanging(padToWidth(`${id} `, idCells), helps ? `${title} (${helps})` : title, width),
+    ...notes.flatMap((note) => hanging(indent, note, width)),
+    ...(isSaid ? [] : hanging(indent, stateText, width)),
+    ...blocks.flatMap((block) =>
+      step.state === 'blocked' || step.state === 'approval'
+        ? blockLines(block, indent, width)
+        : hanging(indent, block.why, width),
+    ),
+    ...(hidden.length > 0 ? hanging(indent, t`also blocked by ${hidden.join(', ')}`, width) : []),
+    ...(offered.length === 0 && step.needsYou ? commands : offered).map(({ cli }) => `${indent}$ ${cli}`),
+  ];
+}
+
+export function blockLines({ rule, why, freedBy, ruleToAdd }: StepBlock, margin: string, width: number): string[] {
+  if (ruleToAdd !== null)
+    return [...hanging(margin, t`blocked: ${why}; add under rules: in the policy`, width), margin + ruleToAdd];
+  if (rule === 'approval') return hanging(margin, t`blocked: ${why}`, width);
+  return [t`blocked by ${rule}: ${why}`, t`to unblock: ${freedBy}`].flatMap((text) => hanging(margin, text, width));
+}

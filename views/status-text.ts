@@ -1,0 +1,174 @@
+import { phrase, t, term } from '../model/messages/language.ts';
+import { countedText, durationText, formatTimeOfDay } from '../model/text.ts';
+import type { AgentResourceUsage } from './agent-api.ts';
+import { changeEndingText } from './outstanding.ts';
+import type { Overview } from './overview.ts';
+import { columnLines, hanging } from './plain-text.ts';
+import { proposalApprovalWarnings } from './proposal.ts';
+import type { RolloutView } from './rollout.ts';
+import {
+  hostUpdatesText,
+  rolloutApprovalTerminalLines,
+  rolloutHostDetail,
+  rolloutHostsToShow,
+  rolloutProgressText,
+  rolloutStatusLines,
+  rolloutWaveText,
+} from './rollout-text.ts';
+import { causeLines, impactLines, stepLines, type TextLayout } from './situation/text.ts';
+import type { NextStep } from './situation/types.ts';
+
+const impactsMax = 3;
+const rowsMax = 8;
+/** With more causes, their evidence would push the first step off a small screen. */
+const detailedCausesMax = 3;
+
+/** The output of `homeostat status`: impact, causes and next steps, then the rest. */
+export function statusText(view: Overview, layout: TextLayout): string {
+  const { status, situation, rollout } = view;
+  const { impacts, causes, steps, agentProblems } = situation;
+  const { width } = layout;
+  const wrap = (texts: readonly string[] = [], mark = '') => texts.flatMap((text) => hanging(mark, text, width));
+  const problems = agentProblems
+    .filter(({ kind }) => kind !== 'policy')
+    .map(({ text, commands }) => [text, ...commands.map(({ cli }) => cli)].join('; '));
+  const needs = steps.filter(({ needsYou }) => needsYou);
+  return [
+    [...wrap([headLine(view)]), ...refusalLines(view), ...wrap(problems, '! ')],
+    impacts.length + causes.length === 0
+      ? [situation.headline]
+      : firstRows(impacts, (one) => impactLines(one, layout), 'status -o json', impactsMax),
+    section(
+      t`CAUSES (${causes.length})`,
+      firstRows(causes, (one) => causeLines(one, layout, causes.length <= detailedCausesMax), 'incident ls --open'),
+    ),
+    section(t`NEEDS YOU (${needs.length})`, stepsLines(view, needs, width)),
+    section(
+      t`NOT WAITING FOR YOU`,
+      stepsLines(
+        view,
+        steps.filter(({ needsYou }) => !needsYou),
+        width,
+      ),
+    ),
+    rollout ? rolloutLines(rollout, width) : [],
+    section(t`POLICY WARNINGS`, wrap(status.policyWarnings)),
+    section(t`FORECASTS`, wrap(status.warnings)),
+    ...changeSections(view, layout),
+  ]
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n');
+}
+
+const section = (heading: string, lines: readonly string[]) => (lines.length === 0 ? [] : [heading, ...lines]);
+
+function firstRows<Row>(
+  rows: readonly Row[],
+  linesOf: (row: Row) => string[],
+  command: string,
+  max = rowsMax,
+): string[] {
+  const more = rows.length > max ? [t`${rows.length - max} more: homeostat ${command}`] : [];
+  return [...rows.slice(0, max).flatMap(linesOf), ...more];
+}
+
+/** An approval request is never left out. */
+function stepsLines({ needsYou }: Overview, steps: readonly NextStep[], width: number): string[] {
+  const { shown = [], rest = [] } = Object.groupBy(steps, ({ state }, index) =>
+    index < rowsMax || state === 'approval' ? 'shown' : 'rest',
+  );
+  const linesOf = (step: NextStep) => {
+    const { proposal, rollout, why } = needsYou.find(({ id }) => id === step.id)?.question ?? {};
+    const notes = [
+      ...(proposal ? [proposalApprovalWarnings(proposal).join('; ')] : []),
+      ...(rollout ? [why ?? '-', ...rolloutApprovalTerminalLines(rollout)] : []),
+    ];
+    return stepLines(step, width, 1, notes);
+  };
+  return firstRows([...shown, ...rest], linesOf, 'incident ls --open', shown.length);
+}
+
+function changeSections({ holds, outstanding, lastActions }: Overview, { nowMs, width }: TextLayout): string[][] {
+  const held = holds.flatMap(({ entity, untilMs, why }) =>
+    hanging(`${entity}  `, `${t`${durationText(untilMs - nowMs)} left`}: ${why}`, width),
+  );
+  const changes = firstRows(
+    outstanding,
+    (one) =>
+      hanging(
+        `${one.decisionId}  `,
+        `${t`${one.does} (for ${durationText(nowMs - one.sinceMs)})`}: ${one.reason}; ${changeEndingText(one)}`,
+        width,
+      ),
+    'outstanding ls',
+  );
+  const actions = firstRows(
+    lastActions,
+    ({ atMs, decisionId, does, result, isUndo }) =>
+      hanging(`${formatTimeOfDay(atMs)}  ${decisionId}  `, `${isUndo ? t`undo ` : ''}${does}: ${term(result)}`, width),
+    'audit ls',
+  );
+  return [
+    section(t`ON HOLD`, held),
+    section(t`OUTSTANDING CHANGES (${outstanding.length})`, changes),
+    section(t`LAST 24 H (${countedText(lastActions.length, 'action')})`, actions),
+  ];
+}
+
+function rolloutLines(rollout: RolloutView, width: number): string[] {
+  const shown = rolloutHostsToShow(rollout, rowsMax);
+  const more = rollout.hosts.length - shown.length;
+  return [
+    `${t`PATCH ROLLOUT ${rollout.id}`} ${term(rollout.state)}: ${rolloutProgressText(rollout)}`,
+    ...rolloutStatusLines(rollout).flatMap((line) => hanging('', line, width)),
+    ...columnLines(
+      [phrase('WAVE'), phrase('HOST'), phrase('UPDATES'), phrase('STATE'), phrase('DETAIL')],
+      shown.map((one) => [
+        rolloutWaveText(one.wave),
+        one.host,
+        hostUpdatesText(one),
+        term(one.state),
+        rolloutHostDetail(one) ?? '-',
+      ]),
+      width,
+    ),
+    ...(more === 0 ? [] : [t`${more} more: homeostat patch status`]),
+  ];
+}
+
+function headLine({ status: agent }: Overview): string {
+  const ages = Object.entries(agent.dataAgeMs).map(
+    ([source, ms]) => `${source} ${ms === null ? t`no data` : t`${durationText(ms)} old`}`,
+  );
+  return [
+    agent.clusterId,
+    term(agent.mode).toUpperCase(),
+    t`policy ${agent.policyHash.slice(0, 12)}`,
+    ages.join(', ') || t`no data`,
+    ...Object.entries(agent.refused).map(([source, counts]) => t`dropped from ${source}: ${countsText(counts)}`),
+    ...(agent.stop === null && agent.paused === null ? [agent.holdsLease ? t`acting` : t`standing by`] : []),
+    ...(agent.own === null ? [] : [resourceUseText(agent.own)]),
+  ].join(' | ');
+}
+
+/** Formats the number of dropped telemetry items for each reason, as a comma-separated list. */
+function countsText(counts: Readonly<Record<string, number>>): string {
+  return Object.entries(counts)
+    .map(([reason, count]) => `${count} ${reason}`)
+    .join(', ');
+}
+
+/** Warns that the policy file was rejected, and shows the policy and mode that apply instead. */
+function refusalLines({ status: { policyProblem, policyName, mode } }: Overview): string[] {
+  if (policyProblem === null) return [];
+  const errors = policyProblem.split('; ').map((error) => `  ${error}`);
+  return [
+    t`POLICY REJECTED; the last valid version of ${policyName} stays in force, in mode ${term(mode)}:`,
+    ...errors,
+  ];
+}
+
+function resourceUseText({ memoryBytes, cpuRatio, callsPerMinute }: AgentResourceUsage): string {
+  return t`uses ${Math.round(memoryBytes / 2 ** 20)} MiB, ${cpuRatio.toFixed(2)} cores, ${callsPerMinute} calls a minute`;
+}
