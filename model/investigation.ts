@@ -100,3 +100,6 @@ export type InvestigationProgress =
       readonly found: number;
     }
   | { readonly type: 'rules' | 'answer'; readonly answer: InvestigationAnswer };
+
+/** Replaces the investigator's findings. It may name people and quote the policy, so it never goes to a model. */
+export type DirectReply = Pick<InvestigationAnswer, 'understood' | 'answer' | 'claims' | 'nextSteps' | 'sure'>;

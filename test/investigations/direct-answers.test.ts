@@ -86,7 +86,7 @@ test('no mixture of questions throws, prints a hole or changes anything', async 
 });
 
 test('the journal alone says who rejected a plan, but not what is safe now', async () => {
-  const [{ id, planHash }] = approvalsView(night.api.knowledge(), night.nowMs()) as [{ id: 'D-1'; planHash: string }];
+  const { id, planHash } = approvalsView(night.api.knowledge(), night.nowMs())[0]!;
   await night.send({ type: 'answer', decisionId: id, planHash, answer: 'deny', reason: 'taking a heap dump' });
   const stopped = new Investigations(night.api);
   expect((await stopped.ask(request('who rejected the restart?'))).answer).toMatch(/^token local .*heap dump/);

@@ -1,5 +1,6 @@
 import type { IncidentId } from '../../model/entity.ts';
 import type {
+  DirectReply,
   InvestigationAnswer,
   InvestigationProgress,
   InvestigationToolCall,
@@ -7,7 +8,6 @@ import type {
 } from '../../model/investigation.ts';
 import type { IncidentAnnex } from '../reporting/annex.ts';
 import type { LlmExchange } from './check-reply.ts';
-import type { DirectReply } from './direct/direct-answer.ts';
 import type { QuestionFocus } from './parse-question.ts';
 import type { ReadAccess } from './read-access.ts';
 import type { ToolCall } from './run-tool.ts';

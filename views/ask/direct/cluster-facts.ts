@@ -9,7 +9,6 @@ import { roughDuration } from '../../situation/chart.ts';
 import {
   askedInstances,
   askedOfKind,
-  cannotTell,
   type DirectAnswer,
   idsText,
   instanceStateText,
@@ -17,6 +16,7 @@ import {
   listText,
   membersOf,
   subjectText,
+  unknownAnswer,
 } from './query.ts';
 import { unhealthyWords } from './vocabulary.ts';
 
@@ -84,7 +84,7 @@ export function answerVersion(query: LiveQuery): DirectAnswer {
   const instances = askedInstances(query);
   if (instances.length === 0) return noInstances(query);
   if (query.entities.some(({ kind }) => kind === 'node') || instances.every(({ version }) => version === null))
-    return cannotTell(t`I cannot tell: no integration reports a version of ${subjectText(query)}.`);
+    return unknownAnswer(t`I cannot tell: no integration reports a version of ${subjectText(query)}.`);
   const parts = [...Map.groupBy(instances, ({ workloadId }) => workloadId)].map(([id, own]) => {
     const versions = [...Map.groupBy(own, ({ version }) => version ?? t`unknown`)];
     const shown = versions.map(([version, { length }]) => (versions.length > 1 ? `${version} × ${length}` : version));
@@ -140,7 +140,7 @@ export function answerReplication(query: LiveQuery): DirectAnswer {
       const state = spare(group) < 0 ? t`${id} has no quorum` : t`${id} has its quorum`;
       return `${state}: ${counts}${behind.length === 0 ? '' : t` (not in sync: ${listText(behind)})`}`;
     });
-  if (parts.length === 0) return cannotTell(t`No replica group of ${subjectText(query)} is known.`);
+  if (parts.length === 0) return unknownAnswer(t`No replica group of ${subjectText(query)} is known.`);
   return { answer: `${listText(parts, '; ', 3)}.` };
 }
 
@@ -171,7 +171,7 @@ export function answerUptime(query: LiveQuery): DirectAnswer {
   const parts = known
     .toSorted((a, b) => order * (a.ms - b.ms))
     .map(({ id, ms }) => t`${id} started ${roughDuration(ms)} ago`);
-  if (parts.length === 0) return cannotTell(t`No start time of ${subjectText(query)} is known.`);
+  if (parts.length === 0) return unknownAnswer(t`No start time of ${subjectText(query)} is known.`);
   return { answer: `${listText(parts, '; ', 3)}.` };
 }
 

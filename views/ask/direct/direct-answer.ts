@@ -1,4 +1,4 @@
-import type { InvestigationAnswer } from '../../../model/investigation.ts';
+import type { DirectReply, InvestigationAnswer } from '../../../model/investigation.ts';
 import { investigatorTexts as words } from '../../../model/messages/en/answers.ts';
 import { t } from '../../../model/messages/language.ts';
 import { buildSituation } from '../../situation/situation.ts';
@@ -6,11 +6,8 @@ import type { QueryContext } from '../query-context.ts';
 import { hasFreshInventory } from '../rule-based-answer.ts';
 import { findIncidentByReference, sanitizeText, unknownNameText } from '../run-tool.ts';
 import { type Intent, intentOf } from './intents.ts';
-import { cannotTell, type DirectAnswer, type LiveQueries, listText, type RecordQuery } from './query.ts';
+import { type DirectAnswer, type LiveQueries, listText, type RecordQuery, unknownAnswer } from './query.ts';
 import type { QuestionSlots } from './slots.ts';
-
-/** Replaces the investigator's findings. It may name people and quote the policy, so it never goes to a model. */
-export type DirectReply = Pick<InvestigationAnswer, 'understood' | 'answer' | 'claims' | 'nextSteps' | 'sure'>;
 
 const detailsMax = 10;
 
@@ -46,33 +43,35 @@ export function withDirectReply(answer: InvestigationAnswer, direct: DirectReply
 function liveAnswer(intent: Intent, query: RecordQuery, live: LiveQueries | null): DirectAnswer {
   const { inventory } = query;
   if (live === null || inventory === null)
-    return cannotTell(t`I cannot tell: that needs a running agent that sees the cluster.`);
+    return unknownAnswer(t`I cannot tell: that needs a running agent that sees the cluster.`);
   const { status, explainPolicy, policyMatrix } = live;
   const situation = () => buildSituation({ ...query, status: status() });
   const found = intent.live!({ ...query, status, explainPolicy, policyMatrix, situation, inventory });
-  return hasFreshInventory(query) ? found : { ...found, ...cannotTell(words.notReporting() + found.answer) };
+  return hasFreshInventory(query) ? found : { ...found, ...unknownAnswer(words.notReporting() + found.answer) };
 }
 
 function refusalOf(intent: Intent | null, query: RecordQuery): DirectAnswer | null {
   const { unclear, unknownWords, reference, text, backMs } = query;
   if (intent !== null && unclear !== null)
-    return cannotTell(
+    return unknownAnswer(
       unclear.candidates.length > 0
         ? words.ambiguous(unclear.candidates.join(', '))
         : unknownNameText(query, unclear.name),
     );
   if (reference !== null && findIncidentByReference(query, reference) === null)
-    return cannotTell(words.unknown(reference, null));
+    return unknownAnswer(words.unknown(reference, null));
   const asksForPast = backMs !== null || /\b(was|were|did)\b/.test(text);
   if (intent !== null && unknownWords.length === 0)
-    return intent.isPresentOnly && asksForPast ? cannotTell(t`I cannot answer that for the past, only for now.`) : null;
+    return intent.isPresentOnly && asksForPast
+      ? unknownAnswer(t`I cannot answer that for the past, only for now.`)
+      : null;
   const unknown = listText(
     unknownWords.map((word) => `"${word}"`),
     ', ',
     3,
   );
   return {
-    ...cannotTell(
+    ...unknownAnswer(
       unknown === ''
         ? t`I did not understand the question.`
         : t`I did not understand the question: I know nothing about ${unknown}.`,

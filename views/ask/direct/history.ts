@@ -16,7 +16,7 @@ import { roughDuration } from '../../situation/chart.ts';
 import { decisionStepsText, incidentCauseText, relatedIncidents } from '../record-tools.ts';
 import { findIncidentByReference } from '../run-tool.ts';
 import { proximityToQueriedEntity } from '../tool-scope.ts';
-import { cannotTell, type DirectAnswer, isInScope, listText, type RecordQuery, subjectText } from './query.ts';
+import { type DirectAnswer, isInScope, listText, type RecordQuery, subjectText, unknownAnswer } from './query.ts';
 
 /* Answers from the journal: what the agent did, why it did not, and what people did. */
 
@@ -208,7 +208,7 @@ export function answerOutstanding({ knowledge, nowMs }: RecordQuery): DirectAnsw
 export function answerOwner(query: RecordQuery): DirectAnswer {
   const [entity] = query.entities;
   const team = entity && query.inventory && owningTeamOf(entity, query.inventory)?.team;
-  if (!team) return cannotTell(t`No owner of ${subjectText(query)} is declared.`);
+  if (!team) return unknownAnswer(t`No owner of ${subjectText(query)} is declared.`);
   return { answer: t`Team ${team} owns ${entity!.id}.` };
 }
 
@@ -231,5 +231,5 @@ export function answerWhoWasPaged(query: RecordQuery): DirectAnswer {
   ]);
   const known = listText(lines, '; ', 3) || t`Nobody has been paged or has taken an incident`;
   if (!/\bon.?call|당직|온콜/.test(query.text)) return { answer: `${known}.` };
-  return cannotTell(t`I cannot tell who is on call: your pager has the schedule. ${known}.`);
+  return unknownAnswer(t`I cannot tell who is on call: your pager has the schedule. ${known}.`);
 }

@@ -2,7 +2,7 @@ import { t } from '../../../model/messages/language.ts';
 import * as cluster from './cluster-facts.ts';
 import * as history from './history.ts';
 import * as measurements from './measurements.ts';
-import { cannotTell, type DirectAnswer, type LiveQuery, type RecordQuery } from './query.ts';
+import { type DirectAnswer, type LiveQuery, type RecordQuery, unknownAnswer } from './query.ts';
 import type { QuestionSlots } from './slots.ts';
 import * as state from './state.ts';
 import { healthyWords, unhealthyWords } from './vocabulary.ts';
@@ -29,7 +29,7 @@ const anyOf = (...patterns: RegExp[]) => new RegExp(patterns.map(({ source }) =>
 
 function answerOrder(query: LiveQuery): DirectAnswer {
   return {
-    ...cannotTell(t`Nothing has changed: questions only read.`),
+    ...unknownAnswer(t`Nothing has changed: questions only read.`),
     nextSteps: [
       {
         text: t`Give a command instead`,
@@ -41,7 +41,7 @@ function answerOrder(query: LiveQuery): DirectAnswer {
 
 function answerLoadChange(): DirectAnswer {
   return {
-    ...cannotTell(t`I cannot work out another load here; the capacity forecast can.`),
+    ...unknownAnswer(t`I cannot work out another load here; the capacity forecast can.`),
     nextSteps: [{ text: t`Plan for twice the load`, command: 'homeostat forecast --load 2x' }],
   };
 }

@@ -12,12 +12,12 @@ import { roughDuration } from '../../situation/chart.ts';
 import type { MetricSeries } from '../query-context.ts';
 import {
   askedOfKind,
-  cannotTell,
   type DirectAnswer,
   type LiveQuery,
   listText,
   membersOf,
   subjectText,
+  unknownAnswer,
 } from './query.ts';
 
 /* Answers from metrics: a value, its trend, a ranking, and when a limit is reached. */
@@ -113,7 +113,7 @@ function detailsOf(query: LiveQuery, readings: readonly Reading[]): NonNullable<
 
 function notMeasured(query: LiveQuery): DirectAnswer {
   const [label, subject] = [metricLabel(query.metrics![0]!), subjectText(query)];
-  return cannotTell(
+  return unknownAnswer(
     query.backMs === null
       ? t`I cannot tell: there is no current sample of ${label} for ${subject}.`
       : t`I cannot tell: no sample of ${label} for ${subject} is kept for that time.`,

@@ -29,7 +29,7 @@ export interface DirectAnswer {
   readonly isHarmful?: boolean;
 }
 
-export const cannotTell = (answer: string): DirectAnswer => ({ answer, isUnknown: true });
+export const unknownAnswer = (answer: string): DirectAnswer => ({ answer, isUnknown: true });
 
 export function listText(items: readonly string[], separator = ', ', shownMax = 6): string {
   const distinct = [...new Set(items)];

@@ -18,13 +18,13 @@ import { groupsOf, instanceDetails, stateProblemOf } from './cluster-facts.ts';
 import { answerWhyNot, askedDecisions } from './history.ts';
 import {
   askedInstances,
-  cannotTell,
   type DirectAnswer,
   isInScope,
   type LiveQuery,
   listText,
   membersOf,
   subjectText,
+  unknownAnswer,
 } from './query.ts';
 import { healthyWords, unhealthyWords } from './vocabulary.ts';
 
@@ -50,7 +50,7 @@ function isOwnOf(query: LiveQuery): (one: { entity: EntityRef }) => boolean {
 
 export function answerSlos(query: LiveQuery): DirectAnswer {
   const { slos } = query.status();
-  if (slos.length === 0) return cannotTell(t`I cannot tell: no SLO is defined.`);
+  if (slos.length === 0) return unknownAnswer(t`I cannot tell: no SLO is defined.`);
   const rows = slos.map(({ sloId, value, good, budgetRatio, objective: slo }) => {
     const amount = (one: number) => formatMetricValue(one, wellKnownMetric(slo!.metric)?.unit ?? '{}');
     const state = good === null ? t`${sloId} is not measured` : good ? t`${sloId} is met` : t`${sloId} is missed`;
@@ -99,7 +99,7 @@ export function answerImpact(query: LiveQuery): DirectAnswer {
   const felt = impacts.filter(({ kind }) => kind !== 'forecast' && kind !== 'degraded');
   if (felt.length > 0) return { answer: t`Service is affected: ${listText(felt.map(impactText), '; ', 2)}.`, details };
   if (level === 'unknown' || slos.length === 0 || slos.some(({ good }) => good === null))
-    return { ...cannotTell(t`I cannot tell without measured SLOs; what is known: ${headline}.`), details };
+    return { ...unknownAnswer(t`I cannot tell without measured SLOs; what is known: ${headline}.`), details };
   const threats = listText(
     [...impacts.filter(isMoreThanItsCause), ...causes].map(({ title }) => title),
     '; ',
@@ -262,7 +262,7 @@ export function answerHealth(query: LiveQuery): DirectAnswer {
   if (faults.length > 0) return { answer: `${asksIfWell ? t`No: ` : ''}${listText(faults, '; ', 3)}.`, details };
   const gone = entities.find((one) => !isInInventory(one, inventory) && !query.stagesNamed?.(one.id).length);
   if (gone !== undefined) return { answer: t`${entityKey(gone)} no longer exists.` };
-  if (level === 'unknown') return cannotTell(t`I cannot tell: ${headline}.`);
+  if (level === 'unknown') return unknownAnswer(t`I cannot tell: ${headline}.`);
   const elsewhere = level === 'ok' ? '' : t`; elsewhere, ${headline}`;
   return { answer: t`${asksIfWell ? t`Yes: ` : ''}${subject} shows no fault${elsewhere}.`, details };
 }

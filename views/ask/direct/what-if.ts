@@ -7,7 +7,7 @@ import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { verdictEffects } from '../../../model/verdict.ts';
 import { impactView } from '../../impact.ts';
 import { safeShellArgument } from '../next-steps.ts';
-import { cannotTell, type DirectAnswer, idsText, type LiveQuery, listText, subjectText } from './query.ts';
+import { type DirectAnswer, idsText, type LiveQuery, listText, subjectText, unknownAnswer } from './query.ts';
 
 /* Answers about what has not happened: the loss of an entity, the guard's verdict, and what the policy allows. */
 
@@ -17,7 +17,7 @@ export function answerLoss(query: LiveQuery): DirectAnswer {
     first === undefined ||
     (first.kind === 'workload' && /\b(a|an|one|two|another|\d+|more|half( the)?) @/.test(query.text))
   )
-    return cannotTell(t`That depends on which one: name the instance, node or zone.`);
+    return unknownAnswer(t`That depends on which one: name the instance, node or zone.`);
   const { instances, workloads, replicaGroups, dependents } = impactView(query.inventory, first, ...others);
   const parts = [
     ...replicaGroups
@@ -66,12 +66,12 @@ function verdictOn(query: LiveQuery, target: EntityRef): (LivePolicyExplanation 
 
 export function answerVerdict(query: LiveQuery): DirectAnswer {
   const [target, ...others] = query.entities;
-  if (target === undefined) return cannotTell(t`That depends on the target: name it.`);
+  if (target === undefined) return unknownAnswer(t`That depends on the target: name it.`);
   const verdict = others.length === 0 ? verdictOn(query, target) : null;
   if (verdict === null) {
     const note = t`The guard has no verdict on that, since it is not one action that the agent can take here.`;
     const loss = query.actions!.some((name) => /restart|stop|drain/.test(name)) ? answerLoss(query) : null;
-    return loss === null ? cannotTell(note) : { ...loss, answer: `${loss.answer} ${note}` };
+    return loss === null ? unknownAnswer(note) : { ...loss, answer: `${loss.answer} ${note}` };
   }
   const { subject, effect, action } = verdict;
   const failed = verdict.checks
