@@ -1,8 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { readEntityLogs } from '../api/read-logs.ts';
 import type { InvestigationProgress } from '../model/investigation.ts';
+import { t } from '../model/messages/language.ts';
 import type { JournalRow } from '../model/record.ts';
 import type { AgentApi } from '../views/agent-api.ts';
+import { DemoWalk } from './demo-walk.ts';
 import type { TuiDataSource } from './source.ts';
 import type { UiSnapshot } from './view-model/ui-snapshot.ts';
 
@@ -19,8 +21,8 @@ export interface SimulatedDay {
 
 /** The user who approves plans in the demo. The demo's policy lists this user as on call. */
 const demoUser = { id: 'unix:oncall', via: 'tui' } as const;
-/** How long the demo takes to play one simulated day if the user does nothing, ms. */
-const demoDurationMs = 48_000;
+/** How long the demo takes to play one simulated day without the walk through one incident, ms. */
+const demoDurationMs = 33_000;
 /** Maximum time spent simulating before the UI gets a turn, ms. */
 const sliceMs = 45;
 const restMs = 12;
@@ -39,14 +41,16 @@ const rowsMax = 5_000;
  * Creates the terminal UI's data source for the demo. It runs the simulation in short time slices, so that key presses
  * and redraws wait for at most one slice.
  */
-export function createDemoSource(day: SimulatedDay): TuiDataSource {
-  return new DemoSource(day);
+export function createDemoSource(day: SimulatedDay, webUrl?: string): TuiDataSource {
+  return new DemoSource(day, webUrl);
 }
 
 class DemoSource implements TuiDataSource {
   readonly #day: SimulatedDay;
   readonly #listeners = new Set<() => void>();
   readonly #rows: JournalRow[] = [];
+  readonly #walk = new DemoWalk(() => this.#day.api.knowledge());
+  readonly #webUrl: string | undefined;
   #timer: NodeJS.Timeout;
   #factor = 1;
   #isPaused = false;
@@ -55,9 +59,11 @@ class DemoSource implements TuiDataSource {
   #lastMs = performance.now();
   #paintedMs = 0;
 
-  constructor(day: SimulatedDay) {
+  constructor(day: SimulatedDay, webUrl?: string) {
     this.#day = day;
+    this.#webUrl = webUrl;
     day.api.onRow((row) => {
+      if (row.record.type === 'approval') this.#walk.begin(row.record.id);
       this.#rows.push(row);
       if (this.#rows.length > rowsMax) this.#rows.shift();
     });
@@ -67,6 +73,7 @@ class DemoSource implements TuiDataSource {
   snapshot(): UiSnapshot {
     const { api, startMs, endMs } = this.#day;
     const nowMs = this.#day.nowMs();
+    const stage = this.#walk.current();
     return {
       nowMs,
       status: api.status(),
@@ -77,6 +84,8 @@ class DemoSource implements TuiDataSource {
       day: {
         ratio: Math.min(1, (nowMs - startMs) / (endMs - startMs)),
         speed: this.#speed < 10 ? 1 : Math.round(this.#speed / 10) * 10,
+        stage,
+        caption: stage?.caption ?? (this.#webUrl && t`The same day in the web UI: ${this.#webUrl}`),
         isHeld: this.#isPaused,
         isOver: this.#day.isOver(),
       },
@@ -134,15 +143,19 @@ class DemoSource implements TuiDataSource {
 
   /** Advances the simulation to match the elapsed real time, but stops after `sliceMs` to keep the UI responsive. */
   #advance(passedMs: number, beganMs: number): void {
-    this.#leftMs = Math.max(1_000, this.#leftMs - passedMs);
+    this.#walk.advance(passedMs);
+    const stage = this.#walk.current();
+    if (stage === null) this.#leftMs = Math.max(1_000, this.#leftMs - passedMs);
     const { endMs } = this.#day;
     const isBusy = [...this.#day.api.knowledge().incidents.values()].some(({ resolvedAtMs }) => resolvedAtMs === null);
     const even = Math.max(endMs - this.#day.nowMs(), 60_000) / this.#leftMs;
     // Run in real time while an approval is pending, so that the user has time to answer.
-    this.#speed = this.#awaitsApproval() ? 1 : even * this.#factor * (isBusy ? 1 / slowdown : quietPace);
+    this.#speed =
+      stage?.speed ?? (this.#awaitsApproval() ? 1 : even * this.#factor * (isBusy ? 1 / slowdown : quietPace));
     const targetMs = this.#day.nowMs() + Math.ceil(Math.min(passedMs, 200) * this.#speed);
     while (this.#day.nowMs() < targetMs && performance.now() - beganMs < sliceMs && !this.#day.isOver()) {
-      this.#day.advanceTo(Math.min(targetMs, this.#day.nowMs() + stepMs));
+      this.#day.advanceTo(Math.min(targetMs, this.#day.nowMs() + (isBusy ? 1_000 : stepMs)));
+      if (this.#awaitsApproval()) break;
     }
   }
 

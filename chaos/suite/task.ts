@@ -68,7 +68,7 @@ export function chaosTaskRunner({ agent, policy }: ChaosWorkerSettings): (task: 
   };
 }
 
-function runReactive(scenario: Scenario, seed: number): FinishedSimulation {
+export function runReactive(scenario: Scenario, seed: number): FinishedSimulation {
   const world = createSimWorld({ scenario, seed });
   attachConventionalAutomation(world);
   world.runUntilMs(world.endMs);

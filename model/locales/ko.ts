@@ -7,6 +7,7 @@ import { collectorsTexts } from './ko/collectors.ts';
 import { configTexts } from './ko/config.ts';
 import { consumerTexts } from './ko/consumers.ts';
 import { daemonTexts } from './ko/daemon.ts';
+import { demoTexts } from './ko/demo.ts';
 import { directAnswersTexts } from './ko/direct-answers.ts';
 import { earlierQuotes } from './ko/earlier-quotes.ts';
 import { awsEngineTexts } from './ko/engines/aws.ts';
@@ -67,6 +68,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...cliTexts,
   ...collectorsTexts,
   ...configTexts,
+  ...demoTexts,
   ...directAnswersTexts,
   ...restoreTexts,
   ...consumerTexts,

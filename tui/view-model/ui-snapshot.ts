@@ -1,4 +1,5 @@
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
+import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Rendered } from '../../model/messages/render.ts';
 import type { JournalRow } from '../../model/record.ts';
@@ -22,6 +23,9 @@ export interface DemoProgress {
   /** Ratio of virtual time to real time. */
   readonly speed: number;
   readonly isHeld: boolean;
+  /** One line for the viewer, shown on every screen. */
+  readonly caption?: string | undefined;
+  readonly stage?: DemoStage | null;
   readonly isOver: boolean;
 }
 
@@ -38,4 +42,11 @@ export interface UiSnapshot {
   readonly fleet?: FleetView | null | undefined;
   readonly link: ConnectionStatus;
   readonly day: DemoProgress | null;
+}
+
+/** What the demo wants on the screen. */
+export interface DemoStage {
+  readonly name: 'evidence' | 'rehearsal' | 'approval' | 'verification';
+  readonly incidentId: IncidentId;
+  readonly decisionId: DecisionId;
 }

@@ -1,22 +1,30 @@
 import type { FinishedSimulation } from '../../../chaos/run.ts';
 import { runWithoutAgent } from '../../../chaos/suite/baseline.ts';
 import { type ChaosRunScore, scoreChaosRun } from '../../../chaos/suite/score.ts';
+import { runReactive } from '../../../chaos/suite/task.ts';
 import { createTrueSeriesRecorder, type TrueSeriesRecorder } from '../../../sim/series-log.ts';
 
-/** A simulated day with the agent, and the same day without it. */
+/** A simulated day with the agent, and the same day without it and with ordinary automation. */
 export interface DemoDayComparison {
   readonly run: FinishedSimulation;
   readonly scored: ChaosRunScore;
   readonly series: TrueSeriesRecorder;
+  readonly reactive: Pick<FinishedSimulation['world']['truth'], 'lossCurve' | 'sloMsLost' | 'replicaMs'>;
   readonly without: { readonly lossCurve: readonly number[]; readonly series: TrueSeriesRecorder };
 }
 
 export function compareDemoDay(run: FinishedSimulation, series: TrueSeriesRecorder): DemoDayComparison {
   const baselineSeries = createTrueSeriesRecorder();
   const { baseline } = runWithoutAgent(run.world.scenario, run.world.seed, baselineSeries.watch);
+  const reactive = runReactive(run.world.scenario, run.world.seed).world.truth;
   return {
     run,
-    scored: scoreChaosRun(run, baseline),
+    reactive,
+    scored: scoreChaosRun(run, {
+      ...baseline,
+      sloMsLostReactive: reactive.sloMsLost,
+      replicaMsReactive: reactive.replicaMs,
+    }),
     series,
     without: { lossCurve: baseline.lossCurve, series: baselineSeries },
   };

@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parsePolicy } from '../../../agent/guard/parse-policy.ts';
 import { createRunProgressPrinter } from '../../../chaos/progress.ts';
 import { type SteppedSimulation, simulateScenario, startSteppedSimulation } from '../../../chaos/run.ts';
 import { buildChaosRunOutput } from '../../../chaos/suite/document.ts';
@@ -30,11 +31,11 @@ export interface DemoOptions extends DemoOutput {
  * @returns 0 only if the cluster ended healthy and every invariant held
  */
 export function runDemo({ seed, json, out, workDir }: DemoOptions): number {
-  const scenario = demoScenario();
+  const { scenario, files } = demoSetup(false);
   const printProgress = createRunProgressPrinter(json ? () => {} : out);
   const series = createTrueSeriesRecorder();
   const run = simulateScenario(scenario, seed, {
-    ...loadDemoAgentFiles(),
+    ...files,
     onRow: ({ record }) => printProgress(record),
     onWorld: series.watch,
   });
@@ -67,14 +68,11 @@ export interface SteppedDemo {
 
 /** @param needsApproval whether the agent proposes plans for the user to approve instead of acting on its own */
 export function startDemo(seed: number, needsApproval: boolean): SteppedDemo {
-  const scenario = demoScenario();
-  const files = loadDemoAgentFiles();
-  const policy = needsApproval ? { ...files.policy, mode: 'propose' as const } : files.policy;
+  const { scenario, files } = demoSetup(needsApproval);
   const series = createTrueSeriesRecorder();
   const run = startSteppedSimulation(scenario, seed, {
     ...files,
-    policy,
-    someoneCanAnswer: needsApproval,
+    someoneCanAnswer: true,
     onWorld: series.watch,
   });
   return {
@@ -87,6 +85,29 @@ export function startDemo(seed: number, needsApproval: boolean): SteppedDemo {
   };
 }
 
+const policyFile = () => join(packageRoot(), 'sim', 'policy.yaml');
+
+/** One plan of the day needs an approval, so that the demo shows one. A simulated operator gives it unless the user does. */
+function demoSetup(asksForAll: boolean): { scenario: Scenario; files: AgentFiles } {
+  const [scenario, files] = [demoScenario(), loadDemoAgentFiles()];
+  if (asksForAll) return { scenario, files: { ...files, policy: { ...files.policy, mode: 'propose' } } };
+  const why = t`More replicas cost money, so a person decides.`;
+  const rule = {
+    id: 'ask-before-spending',
+    effect: 'ask',
+    actions: ['workload.scale'],
+    when: 'diagnosis.cause == "load-surge"',
+    why,
+  };
+  const text = readFileSync(policyFile(), 'utf8').replace('\nrules:\n', `$&  - ${JSON.stringify(rule)}\n`);
+  const parsed = parsePolicy(text, policyFile());
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+  return {
+    scenario: { ...scenario, people: [{ afterMs: 8_000, answer: 'approve' }] },
+    files: { ...files, policy: parsed.policy },
+  };
+}
+
 export function demoScenario(): Scenario {
   const file = join(packageRoot(), 'sim', 'demo-day.yaml');
   const parsed = parseScenario(readFileSync(file, 'utf8'), file);
@@ -96,7 +117,7 @@ export function demoScenario(): Scenario {
 
 /** Loads the demo's policy and playbooks. Both ship with the product, so a validation error is a bug. */
 export function loadDemoAgentFiles(): AgentFiles {
-  const loaded = loadAgentFiles({ policy: join(packageRoot(), 'sim', 'policy.yaml'), playbooks: [] });
+  const loaded = loadAgentFiles({ policy: policyFile(), playbooks: [] });
   if (!loaded.ok) throw new Error(loaded.problems.map((p) => `${p.where}: ${p.message}`).join('\n'));
   return loaded.files;
 }

@@ -35,7 +35,7 @@ export function demoReportHtml(day: DemoDayComparison): string {
   return renderHtmlReport({
     crumbs: [t`${world.clusterId}, simulated`, date, `${hours} UTC`],
     answer: headlineOf(day),
-    beside: t`Without the agent: ${sloLossText(day.scored.sloMsLostNoAgent)}.`,
+    beside: `${t`With ordinary automation`}: ${sloLossText(day.reactive.sloMsLost)}. ${t`Without the agent: ${sloLossText(day.scored.sloMsLostNoAgent)}.`}`,
     figures: figuresOf(day),
     body: [
       dayTimeline(day, timelines),
@@ -89,7 +89,10 @@ function figuresOf({ scored }: DemoDayComparison): KeyFigure[] {
   ];
 }
 
-function dayTimeline({ run, scored, without }: DemoDayComparison, timelines: readonly IncidentTimeline[]): Html {
+function dayTimeline(
+  { run, scored, without, reactive }: DemoDayComparison,
+  timelines: readonly IncidentTimeline[],
+): Html {
   const { startMs, endMs, truth } = run.world;
   const late = (what: string, lossCurve: readonly number[], lostMs: number): TimelineRow => ({
     what,
@@ -99,6 +102,7 @@ function dayTimeline({ run, scored, without }: DemoDayComparison, timelines: rea
   });
   const losses = [
     late(t`Orders late`, truth.lossCurve, scored.sloMsLost),
+    late(t`With ordinary automation`, reactive.lossCurve, reactive.sloMsLost),
     late(t`Without the agent`, without.lossCurve, scored.sloMsLostNoAgent),
   ];
   return timelineChart([...incidentTimelineRows(timelines, endMs), ...losses], startMs, endMs);

@@ -9,7 +9,7 @@ import type { DemoDayComparison } from './day-comparison.ts';
 const columnWidths = { en: [30, 30, 20], ko: [34, 26, 20] };
 
 /** The demo's terminal summary: expected and measured results, compared with the same day without the agent. */
-export function demoSummaryLines({ run, scored }: DemoDayComparison): string[] {
+export function demoSummaryLines({ run, scored, reactive }: DemoDayComparison): string[] {
   const rows = incidentTimelines(run.shell!.agent.knowledge, run.world.endMs).flatMap(rowsOf);
   const { actions, needlessActions, harmfulActions, undone, invariantsBroken } = scored;
   const unremediated = run.world.truth.faults
@@ -17,6 +17,11 @@ export function demoSummaryLines({ run, scored }: DemoDayComparison): string[] {
     .map(({ fault }) => t`not remediated: ${term(fault.kind)} ${fault.target.id}`);
   const totals: [of: string, text: string][] = [
     [t`SLO time lost`, t`${sloLossText(scored.sloMsLost)}; without the agent ${sloLossText(scored.sloMsLostNoAgent)}`],
+    ['', t`with probes, an autoscaler and threshold rules ${sloLossText(reactive.sloMsLost)}`],
+    [
+      t`replica time`,
+      t`${sloLossText(scored.replicaMs)} added; with that automation ${sloLossText(reactive.replicaMs)}`,
+    ],
     ...(unremediated.length === 0 ? [t`all remediated`] : unremediated).map((text): [string, string] => [
       t`faults`,
       text,
