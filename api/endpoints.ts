@@ -93,6 +93,18 @@ export const apiEndpoints = {
     scope: 'read',
     summary: 'Pending approvals, open incidents and recent actions',
   },
+  statusText: {
+    method: 'get',
+    path: '/v1/status.txt',
+    scope: 'read',
+    summary: 'The status as `homeostat status` prints it',
+    query: z.object({
+      format: z.enum(['text', 'json']).default('text'),
+      width: z.coerce.number().int().min(0).max(10_000).default(0).describe('columns to wrap at; 0 for whole lines'),
+    }),
+    answers: z.string(),
+    mediaType: 'text/plain',
+  },
   sources: {
     method: 'get',
     path: '/v1/sources',

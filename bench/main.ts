@@ -75,6 +75,7 @@ const benches: readonly Bench[] = [
   { name: 'twin', alias: 'TWIN', load: async () => (await import('./twin.ts')).benchTwin() },
   { name: 'web-ui', alias: 'PAGE', load: async (count) => (await import('./web-ui.ts')).benchWebUi(count) },
   { name: 'chart', alias: 'CHART', load: async () => (await import('./chart.ts')).benchChart() },
+  { name: 'status', alias: 'STATUS', load: async () => (await import('./cli-start.ts')).benchCliStart() },
   { name: 'tui', alias: 'TUI', load: async () => (await import('./tui.ts')).benchTui() },
 ];
 

@@ -1,9 +1,8 @@
-import { statSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { type Config, parseConfig } from '../config/config.ts';
 import { type ConfigOverride, environmentOverrides } from '../config/overrides.ts';
 import { t } from '../model/messages/language.ts';
+import { configCandidates, isFile } from './config-location.ts';
 import { CliError, type CliIo, exitCodes } from './io.ts';
 import { printWarnings } from './problems.ts';
 import { readUserFile } from './user-file.ts';
@@ -15,13 +14,9 @@ export interface ConfigFile {
   readonly overrides: readonly ConfigOverride[];
 }
 
-/**
- * Finds the configuration file. Search order: `--config`, `$HOMEOSTAT_CONFIG`, the working directory, `./homeostat/`,
- * the user's config directory, `/etc/homeostat/`.
- */
 export function findConfigFile(io: CliIo, flags: readonly ConfigOverride[] = []): ConfigFile {
   const named = io.configFile ?? io.env.HOMEOSTAT_CONFIG ?? null;
-  const candidates = named === null ? defaultConfigPaths(io) : [resolve(io.workDir, named)];
+  const candidates = configCandidates(io);
   const path = candidates.find(isFile);
   if (path !== undefined) {
     return { path, text: readUserFile(path), overrides: [...environmentOverrides(io.env), ...flags] };
@@ -37,36 +32,29 @@ export function findConfigFile(io: CliIo, flags: readonly ConfigOverride[] = [])
   });
 }
 
-function defaultConfigPaths(io: CliIo): string[] {
-  const userDir = io.env.XDG_CONFIG_HOME || join(homedir(), '.config');
-  return [
-    join(io.workDir, 'homeostat.yaml'),
-    join(io.workDir, 'homeostat', 'homeostat.yaml'),
-    join(userDir, 'homeostat', 'homeostat.yaml'),
-    '/etc/homeostat/homeostat.yaml',
-  ];
-}
-
-function isFile(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
-}
-
 /**
  * Loads and validates the configuration.
  * @throws CliError with all validation errors, exit code 2
  */
 export function loadConfig(io: CliIo, flags: readonly ConfigOverride[] = []): Config {
+  return loadConfigFile(io, flags).config;
+}
+
+export function loadConfigFile(
+  io: CliIo,
+  flags: readonly ConfigOverride[],
+): { config: Config; text: string; hasWarnings: boolean } {
   const { path, text, overrides } = findConfigFile(io, flags);
   const parsed = parseConfig(text, path, { kinds: io.integrations, overrides });
   if (!parsed.ok) throw new CliError(exitCodes.usage, parsed.problems);
   printWarnings(io, parsed.warnings);
-  return parsed.config;
+  return { config: parsed.config, text, hasWarnings: parsed.warnings.length > 0 };
 }
 
 /** Like `loadConfig`, but null if no configuration was named and none is found. */
 export function loadConfigIfPresent(io: CliIo): Config | null {
   const isNamed = io.configFile !== null || io.env.HOMEOSTAT_CONFIG !== undefined;
-  return isNamed || defaultConfigPaths(io).some(isFile) ? loadConfig(io) : null;
+  return isNamed || configCandidates(io).some(isFile) ? loadConfig(io) : null;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { type DecisionId, type EntityRef, entityKey, type IncidentId } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { phrase, t } from '../../model/messages/language.ts';
+import { escapeKeepingNewlines } from '../../model/text.ts';
 import { alertHygiene } from '../../views/alert-hygiene.ts';
 import { withCard } from '../../views/approval-card/approval-card.ts';
 import { approvalsView } from '../../views/approvals.ts';
@@ -11,10 +12,11 @@ import { findEntities, formatEntityCandidates, impactView } from '../../views/im
 import { incidentsView, incidentView } from '../../views/incident.ts';
 import { inventoryView } from '../../views/inventory.ts';
 import { modelsView } from '../../views/models.ts';
-import { overviewOf } from '../../views/overview.ts';
+import { type Overview, overviewOf } from '../../views/overview.ts';
 import { pipelineView } from '../../views/pipeline.ts';
 import { withSituation } from '../../views/situation/situation.ts';
 import { situationSourcesOf } from '../../views/situation/sources.ts';
+import { statusText } from '../../views/status-text.ts';
 
 import type { ApiDependencies, ApiHandlers } from '../handler.ts';
 import { openApiDocument } from '../openapi.ts';
@@ -27,6 +29,7 @@ type ReadNames =
   | 'metrics'
   | 'openapi'
   | 'status'
+  | 'statusText'
   | 'sources'
   | 'fleet'
   | 'incidents'
@@ -57,6 +60,7 @@ export function readOnlyApiHandlers({ agent, clock, metrics }: ApiDependencies):
     metrics: async () => new Response(await metrics.text(), { headers: { 'content-type': metrics.contentType } }),
     openapi: () => openApiDocument(),
     status: () => overviewOf(agent, clock.nowMs()),
+    statusText: ({ query }) => printedStatus(overviewOf(agent, clock.nowMs()), query),
     sources: () => ({ sources: agent.sources() }),
     fleet: () => ({ fleet: agent.fleet() }),
     incidents: ({ query }) => {
@@ -104,6 +108,13 @@ export function readOnlyApiHandlers({ agent, clock, metrics }: ApiDependencies):
         loadFactor: query.load,
       }),
   };
+}
+
+function printedStatus(view: Overview, { format, width }: { format: string; width: number }): Response {
+  const layout = { nowMs: view.situation.atMs, width: Math.max(40, width || Number.POSITIVE_INFINITY) };
+  const text = format === 'json' ? JSON.stringify(view, null, 2) : statusText(view, layout);
+  const headers = { 'content-type': 'text/plain; charset=utf-8', 'homeostat-version': version };
+  return new Response(`${escapeKeepingNewlines(text)}\n`, { headers });
 }
 
 function readiness(status: { readonly ready: boolean; readonly notReadyWhy: string | null }) {

@@ -9,18 +9,19 @@ import { NoIntegrationsError } from '../../../daemon/open-integrations.ts';
 import { currentDisplayLanguage, setLanguage, t, translated } from '../../../model/messages/language.ts';
 import type { Problem } from '../../../model/problem.ts';
 import { toStateDirDiskError } from '../../../stores/journal-error.ts';
-import { loadConfig } from '../../config-file.ts';
+import { loadConfigFile } from '../../config-file.ts';
 import { policyDeprecations } from '../../deprecations.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, textOption, wholeNumberOption } from '../../io.ts';
 import { journalCliError } from '../../journal.ts';
 import { printProblems, printWarnings, toCliError } from '../../problems.ts';
+import { markConfigChecked } from '../../quick-status.ts';
 import { integrationSelectedByFlag, printIncidentsLive, writeStandaloneConfig } from './run-alone.ts';
 
 /** `homeostat run`: runs the daemon until SIGINT or SIGTERM. */
 export async function runDaemonCommand(io: CliIo, _args: readonly string[], options: CliOptions): Promise<number> {
   const standalone = integrationSelectedByFlag(io, options);
   const configFile = standalone === null ? io.configFile : writeStandaloneConfig(io, standalone);
-  const written = loadConfig({ ...io, configFile }, flagOverrides(options));
+  const { config: written, text, hasWarnings } = loadConfigFile({ ...io, configFile }, flagOverrides(options));
   const shadows = options.shadow === true;
   const config = shadows ? shadowConfigOf(written) : written;
   const { integrations } = io;
@@ -32,6 +33,7 @@ export async function runDaemonCommand(io: CliIo, _args: readonly string[], opti
   const userLanguage = currentDisplayLanguage();
   const daemon = await start({ config, integrations, shadows, ...files }, standalone === null ? 'info' : 'fatal');
   exitOnUncaughtException(io, config);
+  if (!hasWarnings) markConfigChecked(written.file, text, io.env, written.stateDir);
   const stopPrinting = standalone === null ? () => {} : printIncidentsLive(io, config, userLanguage);
   await stopSignal();
   stopPrinting();
