@@ -11,6 +11,7 @@ import { apiEndpoints, commandBodyBytesMax } from './endpoints.ts';
 import type { ApiDependencies, ApiHandler, ApiHandlers, ValidatedRequest } from './handler.ts';
 import { askHandlers } from './handlers/ask.ts';
 import { apiCommandHandlers } from './handlers/commands.ts';
+import { entityHandlers } from './handlers/entities.ts';
 import { eventStreamHandlers } from './handlers/events.ts';
 import { ingestHandlers } from './handlers/ingest.ts';
 import { mcpHandlers, mcpMethodNotAllowed } from './handlers/mcp.ts';
@@ -61,6 +62,7 @@ export function createApiApp(
   const sessions = new WebSessions(parts.config.api, parts.clock, tokens);
   const handlers: ApiHandlers<EndpointName> = {
     ...readOnlyApiHandlers(parts),
+    ...entityHandlers(parts),
     ...policyHandlers(parts),
     ...askHandlers(parts),
     ...apiCommandHandlers(parts),

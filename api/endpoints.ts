@@ -3,6 +3,7 @@ import { durationMsSchema } from '../config/units.ts';
 import { type EntityKind, type EntityRef, entityKinds } from '../model/entity.ts';
 import { askEndpoints } from './ask-endpoints.ts';
 import type { ApiEndpoint } from './endpoint-definition.ts';
+import { entityEndpoints } from './entity-endpoints.ts';
 import { feedbackEndpoints } from './feedback-endpoints.ts';
 import { hookEndpoints } from './hook-endpoints.ts';
 import { otlpMediaTypes } from './ingest/otlp-response.ts';
@@ -218,6 +219,7 @@ export const apiEndpoints = {
     answers: command,
   },
   ...proposalEndpoints,
+  ...entityEndpoints,
   ...policyEndpoints,
   ...rolloutEndpoints,
   ...feedbackEndpoints,

@@ -9,6 +9,7 @@ import type { ApprovalView } from '../views/approvals.ts';
 import type { RequiredApprover } from '../views/approver.ts';
 import type { RecordedQueryContext } from '../views/ask/recording.ts';
 import type { DecisionView } from '../views/decision.ts';
+import type { EntityListView, EntityView } from '../views/entities/types.ts';
 import type { calibrationView, feedbackView } from '../views/feedback.ts';
 import type { FleetView } from '../views/fleet/fleet.ts';
 import type { ForecastsView } from '../views/forecasts.ts';
@@ -66,6 +67,8 @@ export interface ApiResponseBodies {
   readonly calibration: ReturnType<typeof calibrationView>;
   readonly models: ModelsView;
   readonly inventory: ApiInventoryView;
+  readonly entities: EntityListView;
+  readonly entity: EntityView;
   readonly pipeline: PipelineView;
   readonly impact: ImpactView;
   readonly describe: {

@@ -28,6 +28,7 @@ import { nodeGroupViews } from '../views/node-groups.ts';
 import { onCallPageText, onCallPageTitle } from '../views/on-call-page-text.ts';
 import { type SourceProblem, sourcesView } from '../views/sources.ts';
 import { type InvestigationOptions, Investigations, type InvestigatorAgentApi } from './ask/investigations.ts';
+import { entityQueries } from './entity-queries.ts';
 import type { LeaderStatus } from './ha/leader-status.ts';
 import { policyQueries } from './policy-queries.ts';
 import { policyWarningsOf } from './policy-warnings.ts';
@@ -116,6 +117,7 @@ export function createLiveAgentApi(
       for (const listener of listeners) listener(row);
     },
     ...stateQueries(agent),
+    ...entityQueries(agent, () => inventoryOf(agent(), replicas?.leaderStatus()), clock),
     ...policyQueries(agent, clock),
     page: (note, watch) => shell?.page(note, watch),
     push: (input) => shell?.push(input),

@@ -15,6 +15,7 @@ import type { AgentMode } from '../model/verdict.ts';
 import type { Investigator } from './ask/investigator.ts';
 import type { EngineQueryResult, QueryContext } from './ask/query-context.ts';
 import type { ReadAccess } from './ask/read-access.ts';
+import type { EntityListQuery, EntityListView, EntityView } from './entities/types.ts';
 import type { FleetView } from './fleet/fleet.ts';
 import type { PolicyMatrixView } from './policy-matrix.ts';
 import type { SourceRow } from './sources.ts';
@@ -90,6 +91,10 @@ export interface AgentApi {
   knowledge(): Knowledge;
   /** Null until the first complete inventory snapshot. */
   inventory(): Inventory | null;
+  /** Null until there is an inventory. */
+  entities(query: EntityListQuery): EntityListView | null;
+  /** Null if it is not in the inventory. */
+  entity(entity: EntityRef): EntityView | null;
   pipeline(): Pipeline;
   /** Finds the entity that telemetry with these attributes belongs to; null if it is unknown. */
   identify(attributes: EntityIdentity['attributes']): IdentifiedEntity | null;

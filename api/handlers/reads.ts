@@ -151,7 +151,7 @@ export function throwNoInventory(): never {
   });
 }
 
-function onlyEntity([entity, ...others]: readonly EntityRef[], name: string, parameter = 'entity'): EntityRef {
+export function onlyEntity([entity, ...others]: readonly EntityRef[], name: string, parameter = 'entity'): EntityRef {
   if (entity === undefined) return throwNotFound('entity', name);
   if (others.length === 0) return entity;
   throw new HttpProblem(

@@ -31,6 +31,7 @@ import { openstackEngineTexts } from './ko/engines/openstack.ts';
 import { sharedEngineTexts } from './ko/engines/shared.ts';
 import { sparkEngineTexts } from './ko/engines/spark.ts';
 import { sparkScanTexts } from './ko/engines/spark-scan.ts';
+import { entityTexts } from './ko/entities.ts';
 import { giveBackTexts } from './ko/give-back.ts';
 import { investigationToolTexts } from './ko/investigation-tools.ts';
 import { statementTexts } from './ko/messages.ts';
@@ -113,5 +114,6 @@ export const ko: Readonly<Record<string, string>> = {
   ...tuiTexts,
   ...policyMatrixTexts,
   ...viewsTexts,
+  ...entityTexts,
   ...webTexts,
 };

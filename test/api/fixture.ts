@@ -16,6 +16,7 @@ import type { AgentRecord, JournalRow } from '../../model/record.ts';
 import type { AgentApi, AgentStatus } from '../../views/agent-api.ts';
 import { journalQueryContext } from '../../views/ask/query-context.ts';
 import { publicReadAccess } from '../../views/ask/read-access.ts';
+import { entityListView } from '../../views/entities/list.ts';
 import { policyMatrixView } from '../../views/policy-matrix.ts';
 import type { SourceRow } from '../../views/sources.ts';
 import { webUiRoutes } from '../../web/routes.ts';
@@ -95,6 +96,9 @@ export function fakeAgent(records: readonly AgentRecord[] = recordsUntilApproval
     ...readApi,
     investigator: new Investigations(readApi),
     readAccessOf: ({ id }) => publicReadAccess(id),
+    entities: (query) =>
+      inventory && entityListView({ knowledge, inventory, nowMs: startMs, stores: [], stale: new Set() }, query),
+    entity: () => null,
     policyMatrix: (candidate) => inventory && policyMatrixView(scopeOf(inventory), candidate, startMs),
     explainPolicy: () => null,
     groupsOf: () => [],

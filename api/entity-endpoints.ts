@@ -1,0 +1,34 @@
+import { z } from 'zod';
+import { entityListKinds, entitySortKeys } from '../views/entities/types.ts';
+
+const name = z.string().max(300);
+
+export const entityEndpoints = {
+  entities: {
+    method: 'get',
+    path: '/v1/entities',
+    scope: 'read',
+    summary: 'One page of the workloads, instances, nodes, queues, jobs or namespaces, unhealthy first',
+    query: z.object({
+      kind: z.enum(entityListKinds).default('workloads'),
+      namespace: name.optional(),
+      parent: name.optional().describe('such as `workload/shop/api` or `node/node-1`'),
+      filter: z.string().max(200).optional().describe('terms that must all match: `text`, `label=value` or `!term`'),
+      sort: z.enum(entitySortKeys).default('health'),
+      reverse: z.enum(['true', 'false']).default('false'),
+      healthy: z
+        .enum(['auto', 'show', 'fold'])
+        .default('auto')
+        .describe('`auto` folds the healthy rows of a long list that has unhealthy ones'),
+      offset: z.coerce.number().int().min(0).default(0),
+      limit: z.coerce.number().int().min(1).max(500).default(50),
+    }),
+  },
+  entity: {
+    method: 'get',
+    path: '/v1/entity',
+    scope: 'read',
+    summary: 'One entity: state, charts, changes, events, dependencies, incidents, holds and permitted actions',
+    query: z.object({ entity: name.min(1) }),
+  },
+} as const;
