@@ -6,7 +6,9 @@ import type { Diagnosis, Incident, IncidentResolution, RankedCause } from '../mo
 import { t, term } from '../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
+import type { Outcome } from '../model/outcome.ts';
 import type { Signal } from '../model/signal.ts';
+import { statement } from '../model/statement.ts';
 import { entityDisplayName, formatAction } from '../model/text.ts';
 import { isVerdictDueToApproval } from '../model/verdict.ts';
 import { type DecisionSummary, decisionSummary } from './decision.ts';
@@ -221,6 +223,13 @@ function decisionEntries(decision: Decision): TimelineEntry[] {
     });
   }
   if (outcome !== null)
-    entries.push({ atMs: outcome.atMs, text: `${id} ${term(outcome.result)}: ${renderStatement(outcome.why)}` });
+    entries.push({ atMs: outcome.atMs, text: `${id} ${term(outcome.result)}: ${outcomeReason(outcome)}` });
   return entries;
+}
+
+/** Leaves the conditions in CEL to `homeostat why`. */
+function outcomeReason({ result, why }: Outcome): string {
+  if (!JSON.stringify(why).includes('"condition-found"')) return renderStatement(why);
+  if (result === 'succeeded') return t`the expected effect was measured`;
+  return renderStatement(why.code === 'reason-with-detail' ? statement('reason-code', { code: why.values.code }) : why);
 }

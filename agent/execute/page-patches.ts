@@ -19,7 +19,7 @@ export function describeWaitingPatch({ decisions }: Knowledge, incidentId: Incid
     return [
       statement('about', { what: id, why: heading! }),
       ...lines,
-      statement('command', { command: `homeostat approve ${id}` }),
+      statement('command', { command: `homeostat approve ${id} --plan ${plan.planHash.slice(0, 12)}` }),
     ];
   }
   return [];

@@ -212,7 +212,7 @@ test('status shows the overview, and map --impact shows the blast radius', async
   const status = await bench.run('status');
   expect(status.stdout).toContain('| dropped from otlp: 12 known-better |');
   expect(status.stdout).toContain('NEEDS YOU (1)');
-  expect(status.stdout).toMatch(/Restart worker-3.*homeostat approve D-1 --plan \w{12}/s);
+  expect(status.stdout).toMatch(/Restart worker-3.*homeostat approve D-1 --plan 9c1e44/s);
   expect((await bench.run('map')).stdout).toContain('group orders: leader broker-1, 3 of 3 in sync, quorum 2');
   const impact = await bench.run('map --impact node-1');
   expect(impact.stdout).toBe(`IF node/node-1 STOPPED

@@ -64,11 +64,11 @@ const recorded =
 
 /** Each command line, with the untranslated names that its output may contain. */
 test.each([
-  ['status', 'lab docker nats oncall worker-ask homeostat approve'],
+  ['status', 'lab docker nats oncall worker-ask homeostat approve plan deny'],
   ['sources', 'docker'],
   ['incident ls', ''],
-  ['incident show 1', 'worker-ask'],
-  ['why D-1', 'worker-ask'],
+  ['incident show 1', 'worker-ask homeostat approve plan deny'],
+  ['why D-1', 'worker-ask homeostat approve plan deny'],
   ['forecast', 'linear'],
   ['map', ''],
   ['map --impact broker-1', ''],

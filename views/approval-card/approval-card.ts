@@ -43,7 +43,7 @@ export function buildApprovalCard(present: SituationSources, id: DecisionId): Ap
   const consequences = renderForDisplay(consequencesOf(verdict, plan));
   const rows = [
     row('warning', t`Caution`, proposalApprovalWarnings(proposal)),
-    row('why', t`Why`, [...whyLines(sources, plan), ...proposalReasonLines(proposal)]),
+    row('why', t`Why`, whyLines(sources, plan)),
     row('change', t`Change`, rollout ? rolloutApprovalTerminalLines(rollout) : changeLines(sources, plan)),
     row('affects', t`Affects`, [...(rollout ? [] : affectsLines(plan)), ...consequences]),
     row('undo', t`Undo`, rollout ? [] : undoLines(plan)),
@@ -59,6 +59,7 @@ export function buildApprovalCard(present: SituationSources, id: DecisionId): Ap
     risk: plan.risk,
     expiresAtMs: state === 'approval' ? untilMs : null,
     rows: rows.filter(({ lines }) => lines.length > 0),
+    unverified: proposalReasonLines(proposal),
     diff: patchLinesOf(plan),
     chart: isAhead ? effectChart(sources, plan, impacts) : null,
     blocks: isAhead ? blocks : [],
@@ -96,7 +97,7 @@ function undoLines({ steps }: Plan): string[] {
     if (undo) return [];
     const { reversible, inverse } = actionCatalogue[action.name] ?? {};
     const why = undoReason ? renderStatement(undoReason) : '-';
-    return reversible && inverse === null ? t`not needed: ${why}` : t`${action.name} cannot be undone: ${why}`;
+    return reversible && inverse === null ? t`none: ${why}` : t`${action.name} cannot be undone: ${why}`;
   });
   return [planTitle({ steps: undos.reverse() }), ...others];
 }

@@ -42,7 +42,7 @@ function stepLine({ inventory }: SituationSources, { action, undo }: PlanStep): 
 }
 
 function valuesOf(action: ActionSpec | null): Map<string, string> {
-  const labels: Record<string, string> = { to: t`replicas`, toVersion: t`version`, memoryBytes: t`memory` };
+  const labels: Record<string, string> = { to: t`replicas`, toVersion: term('version'), memoryBytes: term('memory') };
   return new Map(
     Object.entries(action?.params ?? {})
       .filter(([, value]) => typeof value !== 'object')

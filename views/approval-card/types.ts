@@ -16,6 +16,8 @@ export interface ApprovalCard {
   readonly rows: readonly CardRow[];
   /** A patch's diff with its other readers, to be shown after `change`. Show all of the lines or none. */
   readonly diff: readonly string[];
+  /** The proposer's own words. They could talk an approver round, so never show them in a dialog or a prompt. */
+  readonly unverified: readonly string[];
   readonly chart: SituationChart | null;
   /** What denies the plan, even if it is approved. */
   readonly blocks: readonly StepBlock[];

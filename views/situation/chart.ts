@@ -1,26 +1,16 @@
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { limitForecastTtlMs } from '../../model/forecast.ts';
 import { formatMetricValue } from '../../model/messages/en/numbers.ts';
-import { phrase, translated } from '../../model/messages/language.ts';
 import { durationText, formatPropertyOfEntity } from '../../model/text.ts';
 import { minuteMs } from '../../model/time.ts';
 import type { ChartPoint } from '../html/line-chart.ts';
+import { metricLabel } from '../metric-label.ts';
 import type { SituationSources } from './sources.ts';
 import type { SituationChart } from './types.ts';
 
 const pastMs = 30 * minuteMs;
 const aheadMs = 15 * minuteMs;
 const pointsMax = 60;
-
-const metricLabels = new Map<string, string>([
-  ['queue.oldest_age', phrase('oldest message')],
-  ['queue.depth', phrase('backlog')],
-  ['memory.usage', phrase('memory')],
-  ['disk.usage', phrase('disk usage')],
-]);
-
-export const metricLabel = (metric: string): string =>
-  metricLabels.has(metric) ? translated(metricLabels.get(metric)!) : metric;
 
 /** Drops the seconds from a minute on. A second of slack keeps a new 10 min from reading as 9. */
 export const roughDuration = (ms: number): string =>
@@ -40,7 +30,9 @@ export function chartOf(
   sources: SituationSources,
   { entity, metric, limit }: Pick<SituationChart, 'entity' | 'metric' | 'limit'>,
 ): SituationChart | null {
-  const series = sources.series?.(entity).find((one) => one.metric === metric);
+  const series = sources
+    .series?.(entity, { metric, fromMs: sources.nowMs - pastMs })
+    .find((one) => one.metric === metric);
   const recent =
     series?.points.filter(([atMs, value]) => atMs >= sources.nowMs - pastMs && Number.isFinite(value)) ?? [];
   if (series === undefined || recent.length < 2) return null;

@@ -9,8 +9,9 @@ import { renderStatement } from '../../model/messages/render-statement.ts';
 import { wellKnownMetric } from '../../model/metrics.ts';
 import { freshnessMetric } from '../../model/pipeline/stage.ts';
 import { type Signal, signalTraits } from '../../model/signal.ts';
+import { metricLabel } from '../metric-label.ts';
 import { sparedMsOf } from './benefit.ts';
-import { amountText, chartOf, limitReachedAtMs, metricLabel, roughDuration } from './chart.ts';
+import { amountText, chartOf, limitReachedAtMs, roughDuration } from './chart.ts';
 import type { SituationSources } from './sources.ts';
 import type { SituationImpact } from './types.ts';
 
@@ -31,9 +32,14 @@ export function impactsOf(sources: SituationSources, incidents: readonly Inciden
     ...signals.flatMap((signal) => impactOfSignal(sources, signal) ?? []),
     ...workloadImpacts(sources, signals),
   ];
-  if (!drafts.some(({ sloId }) => sloId)) drafts.push(...incidents.flatMap((one) => rehearsedLoss(sources, one)));
+  if (!drafts.some(({ kind }) => kind === 'slo-missed' || kind === 'forecast'))
+    drafts.push(...incidents.flatMap((one) => rehearsedLoss(sources, one)));
   drafts.sort((a, b) => worstFirst.indexOf(a.kind) - worstFirst.indexOf(b.kind));
-  const bySubject = Map.groupBy(drafts, ({ entity, metric, sloId }) => sloId ?? `${entityKey(entity)} ${metric}`);
+  const withSlo = new Set(drafts.flatMap(({ sloId, entity }) => (sloId ? entityKey(entity) : [])));
+  const distinct = drafts.filter(
+    ({ kind, entity, metric }) => !(kind === 'degraded' && metric && withSlo.has(entityKey(entity))),
+  );
+  const bySubject = Map.groupBy(distinct, ({ entity, metric, sloId }) => sloId ?? `${entityKey(entity)} ${metric}`);
   return [...bySubject.values()].map(([worst], index) => {
     const { metric, limit = null, ...draft } = worst!;
     return {
@@ -82,7 +88,7 @@ function impactOfSignal(sources: SituationSources, signal: Signal): Draft | null
   if (severity === 'info') return null;
   if (kind === 'quorum-at-risk') return quorumImpact(sources, signal);
   if (kind === 'trend-to-limit' || kind === 'slo-at-risk') return forecastImpact(sources, signal);
-  if (kind === 'backlog-growing' && !sources.status?.slos.some((one) => one.objective?.entity.id === entity.id)) {
+  if (kind === 'backlog-growing') {
     const [title, detail] = [t`The backlog of ${entity.id} is growing`, renderStatement(signal.explanation)];
     return { kind: 'degraded', entity, title, detail, sinceMs, metric: 'queue.depth' };
   }
@@ -142,7 +148,11 @@ function forecastImpact(
   return {
     ...base,
     title: title + (trust ? t` (${term(trust)} only)` : ''),
-    detail: renderStatement(explanation),
+    // The signal's own text has the time that was left when it was raised.
+    detail:
+      numbers?.limit === undefined
+        ? renderStatement(explanation)
+        : t`the limit is ${amountText(numbers.limit, numbers.unit)}`,
     ...(numbers?.limit !== undefined && { limit: numbers.limit }),
   };
 }

@@ -8,7 +8,7 @@ import { externalSilenceOf, silencedUntilMs } from '../../agent/knowledge/incide
 import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import type { Incident } from '../../model/incident.ts';
-import { t } from '../../model/messages/language.ts';
+import { t, term } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
 import { shellQuote } from '../../model/shell-quote.ts';
@@ -120,12 +120,14 @@ function progressOf(decision: Decision, blocks: readonly StepBlock[], nowMs: num
       [...actions.values()].at(-1)!.atMs + Math.max(plan.verification.withinMs, plan.verification.afterMs);
     return untilMs > nowMs
       ? { state: 'verifying', stateText: t`verifying, up to ${roughDuration(untilMs - nowMs)} more`, untilMs }
-      : { state: 'verifying', stateText: t`verifying`, untilMs: null };
+      : { state: 'verifying', stateText: term('verifying'), untilMs: null };
   }
   if (actions.size > 0) return { state: 'acting', stateText: t`in progress`, untilMs: null };
   const ends = blocks.flatMap(({ endsAtMs }) => endsAtMs ?? []);
   const untilMs = ends.length > 0 && ends.length === blocks.length ? Math.max(...ends) : null;
   if (approval?.state === 'expired') return { state: 'blocked', stateText: t`blocked: nobody answered`, untilMs };
+  if (verdict?.mode === 'observe')
+    return { state: 'blocked', stateText: t`not run, as the agent only observes`, untilMs: null };
   if (isRefused(decision)) return { state: 'blocked', stateText: t`blocked: rejected`, untilMs: null };
   if (!isDecisionBlocked(decision)) return { state: 'waiting', stateText: t`waiting to start`, untilMs };
   const stateText =
@@ -138,13 +140,17 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
   const { knowledge, nowMs } = sources;
   const { id, severity, pendingRecovery, waitsFor } = incident;
   const blocks = remediationBlocksOfIncident(knowledge, incident, nowMs).filter(({ asks }) => !asks);
-  if (blocks.length === 0 || waitsFor != null) return null;
+  if (waitsFor != null) return null;
   const title = incidentTitle(knowledge, incident);
   const show = showCommand(`homeostat incident show ${id}`);
   const base = { id, incidentId: id, decisionId: null, severity, untilMs: null, helps: '', commands: [show] };
   if (pendingRecovery !== undefined) {
-    const texts = { title: t`Confirm the recovery: ${title}`, stateText: t`verifying` };
+    const texts = { title: t`Confirm the recovery: ${title}`, stateText: term('verifying') };
     return { ...base, ...texts, state: 'verifying', needsYou: false, blocks: blocks.map(stepBlock) };
+  }
+  if (blocks.length === 0) {
+    const texts = { title: t`Watch: ${title}`, stateText: t`the agent is looking for the next step` };
+    return { ...base, ...texts, state: 'waiting', needsYou: false, blocks: [] };
   }
   const tried = blocks[0]!.code === 'PLAN_NOT_SUCCEEDED' ? lastDecision(knowledge, incident) : null;
   const fix = titleCauseOf(knowledge, incident)?.condition?.fix;

@@ -112,8 +112,8 @@ async function confirm(io: CliIo, request: ApprovalView, options: CliOptions): P
     throw usageError('--confirm', t`--confirm ${confirmed} is not ${request.id}`);
   }
   if (risky && confirmed === null && io.ask === null) {
-    // The hint hands out the plan's hash, so show the diff that it stands for.
-    if (request.patchLines) io.log(approvalRequestText(io, request));
+    // The hint hands out the plan's hash, so show the change that it stands for.
+    if (request.patchLines || !io.json) io.log(approvalRequestText(io, request));
     throw usageError(
       '--confirm',
       t`this plan has ${term(request.risk)} risk`,

@@ -5,6 +5,7 @@ import { phrase, t, term } from '../../../model/messages/language.ts';
 import { parsePatchText } from '../../../model/parse-patch.ts';
 import type { CandidateAction, ProposedStep } from '../../../model/proposal.ts';
 import { shellQuote } from '../../../model/shell-quote.ts';
+import type { DecisionView } from '../../../views/decision.ts';
 import {
   candidateToStep,
   candidateVerdictText,
@@ -122,20 +123,32 @@ function proposeCommand(id: IncidentId | null, flags: readonly string[], reason:
  * Prints the result of proposing a plan, and returns the exit code.
  * @param afterDryRun the command to suggest next if this was a dry run
  */
-function printProposal(io: CliIo, id: IncidentId | null, result: ProposalResponse, afterDryRun: string): number {
+async function printProposal(
+  io: CliIo,
+  id: IncidentId | null,
+  result: ProposalResponse,
+  afterDryRun: string,
+): Promise<number> {
   const { decisionId, effect, message, approver } = result;
   const lines = [...proposalResultLines(result), ...(approver ? [approver.text] : [])].map((line) => `  ${line}`);
   const explain = decisionId === null ? 'homeostat policy matrix' : `homeostat why ${decisionId}`;
   const afterDenial = id === null ? explain : `homeostat plan moves ${id}`;
-  const next = effect === 'deny' ? afterDenial : nextCommand(result, afterDryRun);
+  const next = effect === 'deny' ? afterDenial : await nextCommand(io, result, afterDryRun);
   printResult(io, result, () => [message, ...lines, t`next: ${next}`].join('\n'));
   if (effect === 'deny') return exitCodes.denied;
   return effect === 'ask' && decisionId !== null ? exitCodes.waiting : exitCodes.done;
 }
 
-function nextCommand({ decisionId, approver }: ProposalResponse, afterDryRun: string): string {
+async function nextCommand(
+  io: CliIo,
+  { decisionId, approver }: ProposalResponse,
+  afterDryRun: string,
+): Promise<string> {
   if (decisionId === null) return afterDryRun;
   if (approver === null) return `homeostat why ${decisionId}`;
-  const approve = `homeostat approve ${decisionId}`;
+  // The card's command names the hash, which binds the approval to the plan that was just shown.
+  const read = await getFromDaemon(loadConfig(io), `/v1/decisions/${decisionId}`);
+  const card = read?.status === 200 ? (responseBodyOrThrow(read) as DecisionView).card : undefined;
+  const approve = card?.commands.find(({ kind }) => kind === 'approve')?.cli ?? `homeostat approve ${decisionId}`;
   return approver.callerMayApprove ? approve : t`ask an approver to run ${approve}`;
 }

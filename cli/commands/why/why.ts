@@ -5,7 +5,7 @@ import type { Rendered } from '../../../model/messages/render.ts';
 import type { Rehearsal } from '../../../model/plan.ts';
 import { countedText, dateTimeText, formatAction, formatTimeOfDay, percentText } from '../../../model/text.ts';
 import { isVerdictDueToApproval } from '../../../model/verdict.ts';
-import { withCard } from '../../../views/approval-card/approval-card.ts';
+import { buildApprovalCard } from '../../../views/approval-card/approval-card.ts';
 import { approvalCardLines, cardCommandLines } from '../../../views/approval-card/text.ts';
 import { consequencesOf } from '../../../views/consequences.ts';
 import { type DecisionView, decisionView } from '../../../views/decision.ts';
@@ -24,7 +24,11 @@ export async function explainDecisionCommand(io: CliIo, args: readonly string[])
   const id = parseDecisionIdArgument(args[0]!);
   const view = await readViewFromDaemonOrJournal(io, loadConfig(io), `/v1/decisions/${id}`, (knowledge) => {
     const stored = decisionView(knowledge, id);
-    return stored && withCard({ knowledge, nowMs: io.nowMs() }, stored);
+    const card = buildApprovalCard({ knowledge, nowMs: io.nowMs() }, id);
+    // No agent runs that could take a command.
+    return (
+      stored && card && { ...stored, card: { ...card, commands: card.commands.filter(({ kind }) => kind === 'show') } }
+    );
   });
   printResult(io, view, () => whyText(view, textLayoutOf(io)));
   return exitCodes.done;
@@ -38,12 +42,16 @@ export function whyText(view: DecisionView, layout: TextLayout): string {
     ...approvalCardLines(card, layout),
     ...cardCommandLines(card),
     '',
-    decisionText({ ...view, patchLines: [] }, layout.width),
+    decisionText({ ...view, patchLines: [] }, layout.width, [t`undo`, t`gains`, t`impact`]),
   ].join('\n');
 }
 
-/** Formats a decision from its cause to its outcome, one labelled line per fact. */
-export function decisionText(view: DecisionView, width = Number.POSITIVE_INFINITY): string {
+/** Formats a decision from its cause to its outcome, one labelled line per fact, except for the labels in `shown`. */
+export function decisionText(
+  view: DecisionView,
+  width = Number.POSITIVE_INFINITY,
+  shown: readonly string[] = [],
+): string {
   const { plan, incident } = view;
   const lines: [label: string, text: string][] = [
     [
@@ -93,6 +101,7 @@ export function decisionText(view: DecisionView, width = Number.POSITIVE_INFINIT
     [t`outcome`, view.outcome === null ? t`none yet` : outcomeText(view.outcome)],
   ];
   const body = lines.flatMap(([label, text]) => {
+    if (shown.includes(label)) return [];
     const isVerbatim = label === t`  add rule` || view.patchLines?.includes(text);
     return hanging(`  ${padToWidth(label, 10)} `, text, isVerbatim ? Number.POSITIVE_INFINITY : width);
   });
