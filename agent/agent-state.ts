@@ -5,6 +5,7 @@ import { type ConfiguredModel, competingModels } from '../model/own-model.ts';
 import type { Statement } from '../model/statement.ts';
 import type { UserCause } from '../model/user-cause.ts';
 import { type AnalysisState, createAnalysis, restoreAnalysis, restoreForecasts } from './analyze/analysis-state.ts';
+import { restoreSloBudgets } from './analyze/detectors/stored-budgets.ts';
 import { createExternalReportState, type ExternalReportState } from './analyze/external/ingest-reports.ts';
 import type { FailureModel } from './analyze/failure/failure-model.ts';
 import { type CapacityState, createCapacityState } from './capacity/plan-capacity.ts';
@@ -14,6 +15,7 @@ import { createGiveBackState, type GiveBackState } from './give-back/state.ts';
 import { createGuard, type Guard } from './guard/guard.ts';
 import type { IntegrationCapabilities } from './integration.ts';
 import { createKnowledge, type Knowledge } from './knowledge/knowledge.ts';
+import { restoreCachedOutputs } from './knowledge/model-outputs.ts';
 import { createPatchExposureTimer, type PatchExposureTimer } from './monitor/exposure.ts';
 import { createMonitor, type Monitor } from './monitor/monitor.ts';
 import { createPatchingState, type PatchingState } from './patching/state.ts';
@@ -78,7 +80,11 @@ export function createAgentState(
   knowledge: Knowledge = createKnowledge(),
   learned: ReadonlyMap<string, string> = new Map(),
 ): AgentState {
+  restoreCachedOutputs(knowledge, learned);
   const analysis = restoreAnalysis(knowledge, learned, competingModels(options.ownModels ?? [], knowledge.ownModels));
+  const unverified = { queried: restoreForecasts(knowledge, learned, analysis.own), pushed: createAnalysis() };
+  for (const [trust, { slo }] of Object.entries({ engine: analysis, ...unverified }))
+    restoreSloBudgets(slo, trust, learned);
   const monitor = createMonitor(options);
   monitor.pipeline.restore(learned);
   return {
@@ -86,7 +92,7 @@ export function createAgentState(
     monitor,
     exposure: createPatchExposureTimer(),
     analysis,
-    unverified: { queried: restoreForecasts(knowledge, learned, analysis.own), pushed: createAnalysis() },
+    unverified,
     reports: createExternalReportState(),
     planner: createPlanner(knowledge),
     proposals: createProposalState(knowledge),

@@ -125,6 +125,7 @@ export type CoreRequest =
   | { readonly type: 'renew-alerts'; readonly alerts: readonly ActiveAlertNotification[] }
   /** Saves the learned state of one series' model, to be restored after a restart. */
   | { readonly type: 'keep-model'; readonly key: string; readonly text: string }
+  | { readonly type: 'forget-model'; readonly key: string }
   | { readonly type: 'engage-stop'; readonly why: string }
   | { readonly type: 'release-stop' }
   | {

@@ -203,7 +203,8 @@ export interface CustomModelRunner {
 
 /** Persists learned model state across restarts. Losing it only costs the time to relearn. */
 export interface ModelStore {
-  save(key: string, text: string): void;
+  /** Null removes the row. */
+  save(key: string, text: string | null): void;
   load(): ReadonlyMap<string, string>;
 }
 

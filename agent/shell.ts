@@ -249,7 +249,8 @@ class PortShell implements AgentShell {
         this.#renew(request.alerts);
         return;
       case 'keep-model':
-        ports.models?.save(request.key, request.text);
+      case 'forget-model':
+        ports.models?.save(request.key, request.type === 'keep-model' ? request.text : null);
         return;
       case 'engage-stop':
         ports.killSwitch.engage(request.why);

@@ -4,7 +4,7 @@ import type { LlmOptions } from '../agent/plan/llm-ranking/llm-ranking.ts';
 import type { Playbook } from '../agent/plan/playbook.ts';
 import { listedApprovers } from '../agent/policy/authorization.ts';
 import type { Policy } from '../agent/policy/policy.ts';
-import type { FleetStateSource, Journal, LanguageModel, Notifier, Twin } from '../agent/ports.ts';
+import type { FleetStateSource, Journal, LanguageModel, ModelStore, Notifier, Twin } from '../agent/ports.ts';
 import { createAgentShell } from '../agent/shell.ts';
 import type { AgentShell } from '../agent/shell-types.ts';
 import { createLiveAgentApi, type LiveAgentApi } from '../daemon/live-api.ts';
@@ -42,6 +42,7 @@ export interface SimulatedAgentOptions {
   readonly journal?: Journal;
   /** Previously learned model state, in the model store's format. */
   readonly learned?: ReadonlyMap<string, string>;
+  readonly models?: ModelStore;
   /** Whether anyone can answer approval requests; defaults to whether the scenario has approvers. */
   readonly someoneCanAnswer?: boolean;
   /** An LLM client and the limits on its use; none by default. */
@@ -76,7 +77,7 @@ export function attachAgentToSimulation(world: SimWorld, options: SimulatedAgent
     },
     policy,
     restoreKnowledge(journal.read(1)),
-    options.learned,
+    options.learned ?? options.models?.load(),
   );
   const shell = createAgentShell(
     agent,
@@ -91,7 +92,7 @@ export function attachAgentToSimulation(world: SimWorld, options: SimulatedAgent
       notifiers: options.notifiers ?? [],
       twin: options.twin ?? inlineTwin(world.clock, world.timer, world.streams.of('twin')),
       model,
-      models: null,
+      models: options.models ?? null,
       fleet: options.fleet,
     },
     {

@@ -20,7 +20,10 @@ export async function readViewFromDaemonOrJournal<View>(
   // Imported lazily: SQLite is not needed if a daemon is running.
   const { withJournalFile } = await import('./journal.ts');
   const { readKnowledgeFromStateDir } = await import('../stores/journal-file.ts');
-  const view = local(withJournalFile(config, readKnowledgeFromStateDir));
+  const knowledge = withJournalFile(config, readKnowledgeFromStateDir);
+  if (config.store && /^\/v1\/(forecasts|models)/.test(path))
+    await (await import('./shared-outputs.ts')).addSharedOutputs(io, config, knowledge);
+  const view = local(knowledge);
   if (view !== null) return view;
   throw notFoundError('journal', t`${path.split('/').at(-1)} is not in the journal`, 'homeostat incident ls');
 }

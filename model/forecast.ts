@@ -32,6 +32,8 @@ export interface Forecast {
   readonly pastCoverageRatio: number | null;
   /** How long the forecast stays valid unless it is renewed, in ms. Absent: until its horizon. */
   readonly standsForMs?: number;
+  /** Where the previous forecasts of this series began, oldest first. */
+  readonly earlier?: readonly { readonly atMs: number; readonly value: number }[];
 }
 
 /** How long a predicted limit breach stays valid, in ms. It is renewed well within this time while it still holds. */

@@ -41,7 +41,7 @@ export interface ModelContender {
 }
 
 /**
- * The status of the models for one task on one series: the model in use (the champion) and its competitors. Journalled
+ * The status of the models for one task on one series: the model in use (the champion) and its competitors. Renewed
  * hourly and on every change.
  */
 export interface ModelCard {

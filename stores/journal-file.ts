@@ -6,11 +6,13 @@ import {
 } from '../agent/knowledge/audit.ts';
 import type { StoredJournalRow } from '../agent/knowledge/hash-chain.ts';
 import { applyRecordToKnowledge, createKnowledge, type Knowledge } from '../agent/knowledge/knowledge.ts';
+import { restoreCachedOutputs } from '../agent/knowledge/model-outputs.ts';
 import { stateFiles } from '../config/state-files.ts';
 import type { JournalRow } from '../model/record.ts';
 import { readJournalAnchor } from './anchor-file.ts';
 import { JournalError } from './journal-error.ts';
 import { type JournalReader, openJournalReader } from './journal-sqlite.ts';
+import { readCachedOutputs } from './model-store-sqlite.ts';
 
 export type { Knowledge };
 export { JournalError };
@@ -21,6 +23,7 @@ export function readKnowledgeFromStateDir(stateDir: string): Knowledge {
   withReader(stateDir, (reader) => {
     for (const row of reader.read(1)) applyRecordToKnowledge(knowledge, row.record);
   });
+  restoreCachedOutputs(knowledge, readCachedOutputs(stateFiles(stateDir).models));
   return knowledge;
 }
 

@@ -1,7 +1,10 @@
 import { DatabaseSync } from 'node:sqlite';
+import { cachedOutputPrefix } from '../agent/knowledge/model-outputs.ts';
 import type { ModelStore } from '../agent/ports.ts';
 import { ensurePrivateFile } from '../config/state-files.ts';
 import { checkStoreFormat, markStoreFormat } from './format-version.ts';
+import { forecastStatesMax, newestStateFirst, shortLivedKinds } from './model-bounds.ts';
+import { shrinkIfMostlyFree } from './reclaim-space.ts';
 
 /** How long to wait for the SQLite lock while another process closes the file, in ms. */
 const busyMs = 2_000;
@@ -18,15 +21,17 @@ export function openSqliteModelStore(path: string, report: (problem: string) => 
   const database = attempt(() => open(path), report);
   return {
     save: (key, text) => {
-      attempt(
-        () =>
-          database
-            ?.prepare(
-              'INSERT INTO model (key, text) VALUES (?, ?) ON CONFLICT (key) DO UPDATE SET text = excluded.text',
-            )
-            .run(key, text),
-        report,
-      );
+      if (text === null) attempt(() => database?.prepare('DELETE FROM model WHERE key = ?').run(key), report);
+      else
+        attempt(
+          () =>
+            database
+              ?.prepare(
+                'INSERT INTO model (key, text) VALUES (?, ?) ON CONFLICT (key) DO UPDATE SET text = excluded.text',
+              )
+              .run(key, text),
+          report,
+        );
     },
     load: () => {
       const rows = attempt(() => database?.prepare('SELECT key, text FROM model').all(), report) ?? [];
@@ -43,6 +48,11 @@ function open(path: string): DatabaseSync {
   database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL');
   database.exec('CREATE TABLE IF NOT EXISTS model (key TEXT PRIMARY KEY, text TEXT NOT NULL) STRICT');
   markStoreFormat('models', database);
+  const prune = database.prepare(
+    `DELETE FROM model WHERE key IN (SELECT key FROM model WHERE key GLOB ? ${newestStateFirst} LIMIT -1 OFFSET ?)`,
+  );
+  for (const kind of shortLivedKinds) prune.run(`${kind}/*`, forecastStatesMax);
+  shrinkIfMostlyFree(database, path);
   return database;
 }
 
@@ -53,4 +63,13 @@ function attempt<Result>(work: () => Result, report: (problem: string) => void):
     report(`cannot save the learned models: ${(error as Error).message}`);
     return null;
   }
+}
+
+/** Reads the cached forecasts and model cards without changing the file. A missing or damaged file has none. */
+export function readCachedOutputs(path: string): ReadonlyMap<string, string> {
+  const read = () => {
+    using database = new DatabaseSync(path, { readOnly: true, timeout: busyMs });
+    return database.prepare('SELECT key, text FROM model WHERE key GLOB ?').all(`${cachedOutputPrefix}*`);
+  };
+  return new Map(attempt(read, () => {})?.map((row) => [String(row.key), String(row.text)]));
 }

@@ -8,6 +8,7 @@ import { t } from '../model/messages/language.ts';
 import type { AgentRecord, JournalRow } from '../model/record.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { DaemonConnection } from '../net/daemon-client.ts';
+import type { ForecastsView } from '../views/forecasts.ts';
 import type { LogsView } from '../views/logs.ts';
 import type { Overview } from '../views/overview.ts';
 import type { PolicyMatrixView } from '../views/policy-matrix.ts';
@@ -17,6 +18,7 @@ import type { ConnectionStatus, UiSnapshot } from './view-model/ui-snapshot.ts';
 
 /** Poll interval. Ages and clocks are shown in seconds, so faster polling would not help. */
 const readEveryMs = 1_000;
+const pollsPerForecastRead = 5;
 /** Initial reconnect delay, doubled up to `retryLongestMs`, ms. */
 const retryFirstMs = 500;
 const retryLongestMs = 5_000;
@@ -41,6 +43,7 @@ class ApiSource implements TuiDataSource {
   #knowledge = createKnowledge();
   #rows: JournalRow[] = [];
   #lastSeq = 0;
+  #polls = 0;
   #status: UiSnapshot['status'] = null;
   #inventory: Inventory | null = null;
   #fleet: UiSnapshot['fleet'];
@@ -159,6 +162,7 @@ class ApiSource implements TuiDataSource {
         this.#status = (status as Overview | null)?.status ?? this.#status;
         this.#inventory = (inventory as Inventory | null) ?? this.#inventory;
         this.#forgetOtherCluster();
+        await this.#readForecasts();
         const response = this.#status?.inFleet && (await getDaemonJson(this.#connection, '/v1/fleet'));
         this.#fleet = (response as Pick<UiSnapshot, 'fleet'> | undefined)?.fleet;
       } catch {
@@ -167,6 +171,13 @@ class ApiSource implements TuiDataSource {
       this.#changed();
       await pause(readEveryMs, this.#closing.signal);
     }
+  }
+
+  /** Routine forecasts are not in the journal either, and change slowly. */
+  async #readForecasts(): Promise<void> {
+    if (this.#polls++ % pollsPerForecastRead !== 0) return;
+    const view = (await getDaemonJson(this.#connection, '/v1/forecasts')) as ForecastsView | null;
+    for (const forecast of view?.forecasts ?? []) applyRecordToKnowledge(this.#knowledge, forecast);
   }
 
   /** Discards the accumulated state if a daemon of another cluster now answers at the same address. */

@@ -1,8 +1,11 @@
+import { entityKey } from '../../model/entity.ts';
+import type { Forecast } from '../../model/forecast.ts';
 import { type UnverifiedSource, unverifiedSources } from '../../model/observation.ts';
 import type { Slo } from '../../model/slo.ts';
 import type { TrustLevel } from '../../model/trust.ts';
 import { activeFeedback } from '../knowledge/feedback-history.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
+import { withEarlierValues } from '../knowledge/model-outputs.ts';
 import { teamDeclaredSlos } from '../monitor/domains.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import type { StepLog } from '../step-log.ts';
@@ -10,6 +13,7 @@ import type { AnalysisState } from './analysis-state.ts';
 import type { CurrentCondition } from './detectors/conditions.ts';
 import { predictDiskFailures } from './detectors/disks.ts';
 import { findRequestedRestarts } from './detectors/engine-reported-faults.ts';
+import { takeDueSloBudgets } from './detectors/stored-budgets.ts';
 import { conditionsFromAlerts } from './detectors/user-conditions.ts';
 import { findingsFromAlerts } from './external/find-alerts.ts';
 import { recordIncidentContexts } from './external/incident-context.ts';
@@ -128,9 +132,21 @@ function recordResult(agent: AnalysisScope, log: StepLog, trust: TrustLevel, res
   const { knowledge } = agent;
   const from = trust === 'engine' ? agent.analysis : agent.unverified[trust];
   const { changed, models, keep } = result;
-  const forecasts = result.forecasts.map((one) => ({ ...one, trust }));
+  const forecasts = result.forecasts.map((one) => withEarlierValues(knowledge, { ...one, trust }));
   const predictions = result.predictions.map((one) => ({ ...one, trust }));
-  log.note(...changed, ...forecasts, ...predictions, ...models);
+  const isEvidence = ({ entity, metric }: Forecast) =>
+    changed.some(
+      (one) => one.clearedAtMs === null && one.metric === metric && entityKey(one.entity) === entityKey(entity),
+    );
+  log.cache(...forecasts, ...models.filter((one) => one.type === 'model-card'));
+  log.note(
+    ...changed,
+    ...forecasts.filter(isEvidence),
+    ...predictions,
+    ...models.filter((one) => one.type === 'model-change'),
+  );
+  const budgets = takeDueSloBudgets(from.slo, trust);
+  if (budgets !== null) log.requests.push({ type: 'keep-model', ...budgets });
   if (from.context !== null) log.note(...scoreFailurePredictions(from.context, from.unscored, predictions, knowledge));
   for (const state of keep) log.requests.push({ type: 'keep-model', ...state });
 }

@@ -25,6 +25,7 @@ import {
   rememberIncident,
   rememberTopRankedCause,
 } from './feedback-history.ts';
+import { rememberForecast, rememberModelCard } from './model-outputs.ts';
 import { type NotificationKnowledge, rememberNotification } from './notifications.ts';
 import {
   type LedgerKnowledge,
@@ -179,7 +180,7 @@ export function applyRecordToKnowledge(knowledge: Knowledge, record: AgentRecord
       }
       return;
     case 'forecast':
-      knowledge.forecasts.set(`${entityKey(record.entity)} ${record.metric}`, record);
+      rememberForecast(knowledge, record);
       return;
     case 'failure-prediction':
       rememberFailurePrediction(knowledge, record);
@@ -233,7 +234,7 @@ export function applyRecordToKnowledge(knowledge: Knowledge, record: AgentRecord
 }
 
 function applyToModels(knowledge: Knowledge, record: ModelChange | ModelCard | OwnModelRecord): void {
-  if (record.type === 'model-card') knowledge.models.set(`${record.task} ${record.series}`, record);
+  if (record.type === 'model-card') rememberModelCard(knowledge, record);
   else if (record.type === 'own-model') knowledge.ownModels.set(record.name, record);
   else if (knowledge.modelChanges.push(record) > modelChangesMax) knowledge.modelChanges.shift();
 }

@@ -1,5 +1,6 @@
 import { entityKey } from '../../model/entity.ts';
 import type { FailurePrediction } from '../../model/forecast.ts';
+import { dayMs } from '../../model/time.ts';
 import type { TrustLevel } from '../../model/trust.ts';
 import { type CalibrationCase, probabilityBinOf } from './calibration.ts';
 
@@ -28,6 +29,9 @@ export function rememberFailurePrediction(
   const key = `${entityKey(entity)} ${disk?.serial ?? how}`;
   if (came === undefined) {
     const known = predictions.get(key);
+    if (known === undefined)
+      for (const [other, old] of predictions)
+        if (record.atMs - old.atMs > old.horizonMs + dayMs) predictions.delete(other);
     // Less trusted data must not withdraw a prediction.
     if (known === undefined || !isStanding(known, record.atMs) || rankOf(record) >= rankOf(known))
       predictions.set(key, record);

@@ -1,8 +1,12 @@
+import { cachedOutputPrefix, restoreCachedOutputs } from '../../agent/knowledge/model-outputs.ts';
 import type { TopologyEdge } from '../../model/topology-edge.ts';
+import { loadModelStatesFromPostgres } from '../../stores/postgres/models.ts';
 import type { SharedPostgresStore } from '../../stores/postgres/shared-store.ts';
 import type { AgentApi, AgentStatus } from '../../views/agent-api.ts';
 
 const everyMs = 5_000;
+/** A standby reads the leader's forecasts and model cards every 30 s. */
+const exchangesPerCacheRead = 6;
 
 /**
  * State that only the active agent process knows: the policy in force, and data derived from the telemetry that is sent
@@ -27,6 +31,7 @@ export function shareLeaderStatus(
   api: AgentApi,
 ): { latest(): LeaderStatus | null; end(): void } {
   let latest: LeaderStatus | null = null;
+  let exchanges = 0;
   let isAsking = false;
   const exchange = async () => {
     if (isAsking) return;
@@ -44,6 +49,10 @@ export function shareLeaderStatus(
         );
     // Ignore errors here, because `AgentReplica` already reports database problems.
     latest = (await asked.catch(() => []))[0]?.value ?? null;
+    if (!api.status().holdsLease && exchanges++ % exchangesPerCacheRead === 0) {
+      const cached = await loadModelStatesFromPostgres(query, agent, cachedOutputPrefix).catch(() => null);
+      if (cached !== null) restoreCachedOutputs(api.knowledge(), cached);
+    }
     isAsking = false;
   };
   const interval = setInterval(exchange, everyMs);

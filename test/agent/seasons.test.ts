@@ -25,7 +25,7 @@ function firstForecasts(trust: UnverifiedSource) {
   const [models] = harness.agent.unverified[trust].forecasts.byKey.values();
   return {
     knownDays: (models?.history.length ?? 0) / (24 * 60),
-    forecasts: harness.records.filter(({ type }) => type === 'forecast'),
+    forecasts: [...harness.agent.knowledge.forecasts.values()],
   };
 }
 

@@ -136,20 +136,15 @@ export function forecastScreenLines(
     return [...panelLines(panels, ui, Math.max(3, height - description.length), view), ...description];
   }
   const lists = panelLines(panels, ui, height - Math.floor(height * 0.6), view);
-  return [...lists, ...chartSection(chosen, snapshot, height - lists.length, view)];
+  return [...lists, ...chartSection(chosen, height - lists.length, view)];
 }
 
-function chartSection(forecast: Forecast, { rows }: UiSnapshot, height: number, view: TuiDisplayOptions): ScreenLine[] {
-  const history = rows.flatMap(({ record }) =>
-    record.type === 'forecast' && forecastId(record) === forecastId(forecast) && record.atMs < forecast.atMs
-      ? [{ atMs: record.atMs, value: record.q50[0] ?? 0 }]
-      : [],
-  );
+function chartSection(forecast: Forecast, height: number, view: TuiDisplayOptions): ScreenLine[] {
   const title = `${entityDisplayName(forecast.entity)} ${forecast.metric}`;
   const note = t`${forecast.model}, made ${formatTimeOfDay(forecast.atMs)}, ${errorText(forecast)}`;
   return [
     headingLine(title, note, false, view),
-    ...forecastChartLines(forecast, history, height - 2, view),
+    ...forecastChartLines(forecast, forecast.earlier ?? [], height - 2, view),
     legendLine(view),
   ];
 }

@@ -18,6 +18,8 @@ export interface SloState {
   lastMs: number | null;
   /** Total violation time of all SLOs since the agent started; unlike the windows, it never expires. */
   lostMs: number;
+  /** `lostMs` and the time when the budgets were last saved. */
+  saved: { readonly lostMs: number; readonly atMs: number };
 }
 
 interface SloLedger {
@@ -27,7 +29,7 @@ interface SloLedger {
 }
 
 export function createSloState(): SloState {
-  return { byId: new Map(), lastMs: null, lostMs: 0 };
+  return { byId: new Map(), lastMs: null, lostMs: 0, saved: { lostMs: 0, atMs: 0 } };
 }
 
 // A sample older than this is stale. The limit is extended for series with a long scrape interval.
@@ -39,7 +41,7 @@ const stepMsMax = 5_000;
 
 /** Charges the time since the last call to every SLO that is violated now, and returns the status of each SLO. */
 export function assessSlos(context: AnalysisContext, state: SloState): SloStatus[] {
-  const elapsedMs = state.lastMs === null ? 0 : Math.min(stepMsMax, context.nowMs - state.lastMs);
+  const elapsedMs = state.lastMs === null ? 0 : Math.min(stepMsMax, Math.max(0, context.nowMs - state.lastMs));
   state.lastMs = context.nowMs;
   return context.slos.map((slo) => {
     const ledger = ledgerOf(state, slo.id);
@@ -50,6 +52,9 @@ export function assessSlos(context: AnalysisContext, state: SloState): SloStatus
       state.lostMs += elapsedMs;
     } else if (good === true) ledger.badSinceMs = null;
     const from = Math.floor((context.nowMs - slo.windowMs) / minuteMs);
+    // Minutes that were charged under a clock that ran ahead count as now.
+    const minute = Math.floor(context.nowMs / minuteMs);
+    if ((ledger.bad.at(-1)?.[0] ?? 0) > minute) for (const entry of ledger.bad) entry[0] = Math.min(entry[0], minute);
     while (ledger.bad.length > 0 && ledger.bad[0]![0] < from) ledger.bad.shift();
     const badMs = ledger.bad.reduce((sum, [, ms]) => sum + ms, 0);
     const allowedMs = (1 - slo.target) * slo.windowMs;
@@ -86,7 +91,7 @@ function charge(ledger: SloLedger, nowMs: number, elapsedMs: number): void {
   ledger.badSinceMs ??= nowMs;
   const minute = Math.floor(nowMs / minuteMs);
   const last = ledger.bad.at(-1);
-  if (last !== undefined && last[0] === minute) last[1] += elapsedMs;
+  if (last !== undefined && last[0] >= minute) last[1] += elapsedMs;
   else ledger.bad.push([minute, elapsedMs]);
 }
 

@@ -42,7 +42,7 @@ export interface LiveForecasts {
   /** Position in the round-robin over the series. */
   cursor: number;
   /**
-   * Model cards (from the journal) and saved states (from the model store) to restore when their series is first
+   * Model cards and saved states to restore when their series is first
    * forecast.
    */
   readonly known: Map<string, ModelCard>;
@@ -277,7 +277,7 @@ const measuredMin = 0.5;
 const freshWithinMs = 180_000;
 
 /**
- * Returns the forecasts that are due to be written to the journal. Skips series that are trending towards a limit,
+ * Returns the forecasts that are due to be renewed. Skips series that are trending towards a limit,
  * because the trend detector forecasts those.
  * @param raised ids of the raised signals
  */

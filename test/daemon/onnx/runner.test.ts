@@ -140,10 +140,8 @@ test('the daemon keeps forecasting despite a hung model and a missing model', as
   onTestFinished(lab.close);
   await lab.pass(550);
   await lab.pass(550);
-  const { contenders } = lab
-    .records()
-    .filter((one) => one.type === 'model-card')
-    .find(({ task }) => task === 'forecast')!;
+  const { models: cards } = (await lab.call('/v1/models')) as { models: ModelCard[] };
+  const { contenders } = cards.find(({ task }) => task === 'forecast')!;
   expect(contenders[0]!.scored).toBeGreaterThan(10);
   expect(contenders.at(-1)).toMatchObject({ model: expect.stringMatching(/^endless@/), state: 'silent' });
   expect(lab.problems).toContainEqual(expect.stringMatching(/^models: missing .*ENOENT/));
