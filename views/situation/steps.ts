@@ -25,6 +25,9 @@ import type { NextStep, SituationCause, StepBlock } from './types.ts';
 
 const statesInOrder: readonly NextStep['state'][] = ['approval', 'acting', 'verifying', 'waiting', 'blocked', 'manual'];
 
+/** A recovery that is still unconfirmed after this time may never be. */
+const recoveryMsMax = 10 * 60_000;
+
 const isRunning = ({ actions, outcome }: Decision) => actions.size > 0 && outcome === null;
 const actionsKey = ({ plan }: Decision) => plan.steps.map(({ action }) => `${action.name} ${action.target.id}`).join();
 
@@ -146,7 +149,8 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
   const base = { id, incidentId: id, decisionId: null, severity, untilMs: null, helps: '', commands: [show] };
   if (pendingRecovery !== undefined) {
     const texts = { title: t`Confirm the recovery: ${title}`, stateText: term('verifying') };
-    return { ...base, ...texts, state: 'verifying', needsYou: false, blocks: blocks.map(stepBlock) };
+    const needsYou = nowMs - incident.atMs > recoveryMsMax && needsPerson(sources, incident);
+    return { ...base, ...texts, state: 'verifying', needsYou, blocks: blocks.map(stepBlock) };
   }
   if (blocks.length === 0) {
     const texts = { title: t`Watch: ${title}`, stateText: t`the agent is looking for the next step` };

@@ -44,7 +44,7 @@ export function stepLines(step: NextStep, width: number, blocksMax: number, note
     ...notes.flatMap((note) => hanging(indent, note, width)),
     ...(isSaid ? [] : hanging(indent, stateText, width)),
     ...blocks.flatMap((block) =>
-      step.state === 'blocked' || step.state === 'approval'
+      step.state === 'blocked' || (step.needsYou && step.state !== 'manual')
         ? blockLines(block, indent, width)
         : hanging(indent, block.why, width),
     ),

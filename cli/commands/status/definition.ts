@@ -6,7 +6,7 @@ export const statusCommands: readonly CliCommandEntry[] = [
     name: 'cluster status',
     alias: 'status',
     args: '',
-    summary: phrase('Show pending approvals, open incidents and recent actions'),
+    summary: phrase('Show the impact, its causes and the next steps'),
     options: [...watchOptions],
     example: 'homeostat status',
     load: async () => (await import('./status.ts')).statusCommand,

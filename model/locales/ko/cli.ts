@@ -1148,7 +1148,7 @@ export const cliTexts = {
   COMPLETE: '수집률',
   '{0} of {1}': '{0}/{1}',
   '{0} dropped: {1}{2}': '{0}건 제외: {1}{2}',
-  'Show pending approvals, open incidents and recent actions': '응답할 일, 진행 중인 장애, 최근 조치를 보여 줍니다',
+  'Show the impact, its causes and the next steps': '영향, 원인, 다음 조치를 표시합니다',
   'PATCH ROLLOUT {0}': '패치 롤아웃 {0}',
   DETAIL: '상세',
   '{0} more: homeostat patch status': '외 {0}개: homeostat patch status',
