@@ -1,4 +1,4 @@
-import type { AgentCommand } from '../model/command.ts';
+import { type AgentCommand, unsilenceMs } from '../model/command.ts';
 import { type Statement, statement } from '../model/statement.ts';
 import { entityDisplayName } from '../model/text.ts';
 import type { AgentMode } from '../model/verdict.ts';
@@ -49,6 +49,7 @@ export function confirmCommand(
       return statement('now-released', { target: entityDisplayName(command.entity) });
     case 'silence': {
       const { incidentId, forMs } = command;
+      if (forMs <= unsilenceMs) return statement('now-unsilenced', { incident: incidentId });
       return statement('now-silenced', { incident: incidentId, untilMs: nowMs + forMs, forMs });
     }
     case 'mute':

@@ -99,6 +99,9 @@ export type AgentCommand =
   | PatchCommand
   | ModelCommand;
 
+/** The latest silence counts, so one of this length ends it. */
+export const unsilenceMs = 1;
+
 export interface CommandRequest {
   /** Unique per attempt; the same key again returns the first result. */
   readonly idempotencyKey: string;

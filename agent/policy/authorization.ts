@@ -73,7 +73,7 @@ export function roleOfOperator(operator: Operator, policy: GroupPolicy, live?: L
 }
 
 /** The minimum role for each command. Stopping the agent needs a lower role than resuming it. */
-const roleNeeded: Readonly<Record<AgentCommand['type'], OperatorRole>> = {
+export const roleNeeded: Readonly<Record<AgentCommand['type'], OperatorRole>> = {
   'list-moves': 'viewer',
   'plan-rollout': 'viewer',
   'abort-rollout': 'operator',

@@ -4,6 +4,7 @@ import { chaosTexts } from './ko/chaos.ts';
 import { chatopsTexts } from './ko/chatops.ts';
 import { cliTexts } from './ko/cli.ts';
 import { collectorsTexts } from './ko/collectors.ts';
+import { commandTableTexts } from './ko/command-table.ts';
 import { configTexts } from './ko/config.ts';
 import { consumerTexts } from './ko/consumers.ts';
 import { daemonTexts } from './ko/daemon.ts';
@@ -101,6 +102,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...modelTexts,
   ...giveBackTexts,
   ...investigationToolTexts,
+  ...commandTableTexts,
   ...netTexts,
   ...pipelineTexts,
   ...nodeBudgetTexts,

@@ -1,6 +1,7 @@
 import type { Config } from '../../../config/config.ts';
 import { openStateDir, stateFiles } from '../../../config/state-files.ts';
 import { parseDurationMs } from '../../../config/units.ts';
+import { type AgentCommand, unsilenceMs } from '../../../model/command.ts';
 import { type EntityKind, type EntityRef, entityKinds } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { t } from '../../../model/messages/language.ts';
@@ -12,6 +13,7 @@ import {
   killSwitchOnlyLocalError,
   SharedKillSwitch,
 } from '../../../stores/postgres/stop.ts';
+import { httpRequestOf } from '../../../views/commands/request.ts';
 import { findEntities, formatEntityCandidates } from '../../../views/impact.ts';
 import { loadConfig } from '../../config-file.ts';
 import {
@@ -44,7 +46,7 @@ export async function pauseCommand(io: CliIo, args: readonly string[], options: 
   const why = args[0] ?? textOption(options, 'why') ?? 'paused from the command line';
   const stateDir = textOption(options, 'stateDir');
   if (options.now !== true && stateDir !== null) throw usageError('--state-dir', t`--now is missing`, t`add --now`);
-  if (options.now !== true) return sendCommandAndPrintReply(io, loadConfig(io), '/v1/pause', { why, now: false });
+  if (options.now !== true) return submit(io, { type: 'pause', why, now: false });
   const { config, knowsAddress, missesStore } = findEmergencyStopTarget(io, stateDir);
   const problem = engageStop(config, why);
   const isAccepted = knowsAddress && (await tryPauseDaemon(io, config, { why, now: true }));
@@ -150,14 +152,13 @@ export async function resumeCommand(io: CliIo, args: readonly string[], options:
 
 export async function holdCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
   const config = loadConfig(io);
-  const body = { for: requiredDurationOption(options), why: requiredOption(options, 'why') };
-  return sendCommandAndPrintReply(io, config, '/v1/hold', { entity: await namedEntity(config, args[0]!), ...body });
+  return submit(io, { type: 'hold', ...timed(options), entity: await namedEntity(config, args[0]!) }, config);
 }
 
 export async function releaseHoldCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
   const config = loadConfig(io);
   const why = textOption(options, 'why') ?? 'released from the command line';
-  return sendCommandAndPrintReply(io, config, '/v1/release', { entity: await namedEntity(config, args[0]!), why });
+  return submit(io, { type: 'release', entity: await namedEntity(config, args[0]!), why }, config);
 }
 
 export function restartWorkloadCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
@@ -169,41 +170,53 @@ export function restartWorkloadCommand(io: CliIo, args: readonly string[], optio
 
 export function outstandingChangeCommand(verb: 'adopt' | 'give-back') {
   return (io: CliIo, [change]: readonly string[], options: CliOptions): Promise<number> =>
-    sendCommandAndPrintReply(io, loadConfig(io), `/v1/outstanding/${verb}`, {
-      change,
+    submit(io, {
+      type: verb === 'adopt' ? 'adopt-change' : verb,
+      change: change!,
       why: requiredOption(options, 'why'),
     });
 }
 
-export function acceptIncidentCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
-  const path = `/v1/incidents/${parseIncidentIdArgument(args[0]!)}/accept`;
-  return sendCommandAndPrintReply(io, loadConfig(io), path, { why: requiredOption(options, 'why') });
+export function acceptIncidentCommand(io: CliIo, [id]: readonly string[], options: CliOptions): Promise<number> {
+  return submit(io, { type: 'accept', incidentId: parseIncidentIdArgument(id!), why: requiredOption(options, 'why') });
 }
 
-export function acknowledgeCommand(io: CliIo, args: readonly string[]): Promise<number> {
-  return sendCommandAndPrintReply(io, loadConfig(io), `/v1/incidents/${parseIncidentIdArgument(args[0]!)}/own`, {});
+export function acknowledgeCommand(io: CliIo, [id]: readonly string[]): Promise<number> {
+  return submit(io, { type: 'own', incidentId: parseIncidentIdArgument(id!) });
 }
 
-export function silenceCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
-  const path = `/v1/incidents/${parseIncidentIdArgument(args[0]!)}/silence`;
-  return sendCommandAndPrintReply(io, loadConfig(io), path, {
-    for: requiredDurationOption(options),
-    why: requiredOption(options, 'why'),
+export function silenceCommand(io: CliIo, [id]: readonly string[], options: CliOptions): Promise<number> {
+  return submit(io, { type: 'silence', incidentId: parseIncidentIdArgument(id!), ...timed(options) });
+}
+
+export function unsilenceCommand(io: CliIo, [id]: readonly string[], options: CliOptions): Promise<number> {
+  return submit(io, {
+    type: 'silence',
+    incidentId: parseIncidentIdArgument(id!),
+    forMs: unsilenceMs,
+    why: textOption(options, 'why') ?? 'ended from the command line',
   });
 }
 
-export function muteCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
-  const path = `/v1/incidents/${parseIncidentIdArgument(args[0]!)}/mute`;
-  return sendCommandAndPrintReply(io, loadConfig(io), path, {
-    for: requiredDurationOption(options),
-    why: requiredOption(options, 'why'),
+export function muteCommand(io: CliIo, [id]: readonly string[], options: CliOptions): Promise<number> {
+  return submit(io, { type: 'mute', incidentId: parseIncidentIdArgument(id!), ...timed(options) });
+}
+
+export function unmuteCommand(io: CliIo, [id]: readonly string[], options: CliOptions): Promise<number> {
+  return submit(io, {
+    type: 'unmute',
+    incidentId: parseIncidentIdArgument(id!),
+    why: textOption(options, 'why') ?? '',
   });
 }
 
-export function unmuteCommand(io: CliIo, args: readonly string[], { why }: CliOptions): Promise<number> {
-  return sendCommandAndPrintReply(io, loadConfig(io), `/v1/incidents/${parseIncidentIdArgument(args[0]!)}/unmute`, {
-    why,
-  });
+function submit(io: CliIo, command: AgentCommand, config = loadConfig(io)): Promise<number> {
+  const { path, body } = httpRequestOf(command)!;
+  return sendCommandAndPrintReply(io, config, path, body!);
+}
+
+function timed(options: CliOptions) {
+  return { forMs: parseDurationMs(requiredDurationOption(options))!, why: requiredOption(options, 'why') };
 }
 
 export async function resetCircuitBreakerCommand(

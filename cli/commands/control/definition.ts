@@ -75,6 +75,15 @@ export const controlCommands: readonly CliCommandEntry[] = [
     load: async () => (await import('./control.ts')).silenceCommand,
   },
   {
+    name: 'incident unsilence',
+    alias: 'unsilence',
+    args: '<incident>',
+    summary: phrase('End a silence'),
+    options: [reasonCliOption],
+    example: 'homeostat unsilence INC-0042',
+    load: async () => (await import('./control.ts')).unsilenceCommand,
+  },
+  {
     name: 'incident mute',
     alias: 'mute',
     args: '<incident>',

@@ -451,8 +451,8 @@ export const statementTexts = {
   'the members of {0} will be restarted one at a time, as far as the policy allows; homeostat status follows it, homeostat hold {1} stops it':
     '정책이 허용하는 범위에서 {0} 멤버를 하나씩 재시작합니다. 확인: homeostat status, 중단: homeostat hold {1}',
   '{0} is released: the agent may act on it again': '{0} 보류 해제: 에이전트가 다시 조치할 수 있습니다',
-  '{0} is silenced {1}: no pages and no remediation (homeostat mute stops pages only); end it with homeostat silence {2} --for 1s --why "..."':
-    '{0} 호출 및 자동 조치 중지, {1}(호출만 중지하려면 homeostat mute). 해제: homeostat silence {2} --for 1s --why "..."',
+  '{0} is silenced {1}: no pages and no remediation (homeostat mute stops pages only); end it with homeostat unsilence {2}':
+    '{0} 호출 및 자동 조치 중지, {1}(호출만 중지하려면 homeostat mute). 해제: homeostat unsilence {2}',
   'pages for {0} are muted {1}; remediation continues; end it with homeostat unmute {2}':
     '{0} 호출 음소거, {1}. 자동 조치는 계속됨. 해제: homeostat unmute {2}',
   'pages for {0} are not muted': '{0} 호출은 음소거 상태가 아님',

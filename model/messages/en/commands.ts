@@ -24,7 +24,9 @@ const confirmations = {
     t`the members of ${target} will be restarted one at a time, as far as the policy allows; homeostat status follows it, homeostat hold ${shellQuote(target)} stops it`,
   'now-released': ({ target }: { target: string }) => t`${target} is released: the agent may act on it again`,
   'now-silenced': ({ incident, ...time }: { incident: string; untilMs: number; forMs: number }) =>
-    t`${incident} is silenced ${until(time)}: no pages and no remediation (homeostat mute stops pages only); end it with homeostat silence ${incident} --for 1s --why "..."`,
+    t`${incident} is silenced ${until(time)}: no pages and no remediation (homeostat mute stops pages only); end it with homeostat unsilence ${incident}`,
+  'now-unsilenced': ({ incident }: { incident: string }) =>
+    t`${incident} is no longer silenced: pages and remediation continue`,
   'now-muted': ({ incident, ...time }: { incident: string; untilMs: number; forMs: number }) =>
     t`pages for ${incident} are muted ${until(time)}; remediation continues; end it with homeostat unmute ${incident}`,
   'now-unmuted': ({ incident }: { incident: string }) => t`pages for ${incident} are not muted`,

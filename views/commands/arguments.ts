@@ -1,0 +1,106 @@
+import { parseDurationMs } from '../../config/units.ts';
+import type { DecisionId, IncidentId } from '../../model/entity.ts';
+import { type FeedbackLabel, feedbackLabels } from '../../model/feedback-labels.ts';
+import { type CauseKind, causeKinds } from '../../model/incident.ts';
+import type { Language } from '../../model/messages/language.ts';
+import { looksLikeProposalStep } from '../proposal-steps.ts';
+import type { ArgumentKind, CommandEntry } from './table.ts';
+
+export interface CommandArguments {
+  readonly incidentId?: IncidentId;
+  readonly decisionId?: DecisionId;
+  readonly name?: string;
+  readonly forMs?: number;
+  /** A chat platform's id of a user. */
+  readonly userId?: string;
+  readonly says?: FeedbackLabel;
+  readonly cause?: CauseKind | null;
+  readonly language?: Language;
+  readonly steps?: readonly string[];
+  readonly why?: string;
+}
+
+/** The values at the start of `words`, and the number of words that they take. */
+type Reader = (words: readonly string[]) => readonly [CommandArguments, number] | null | undefined | false;
+
+/** Parses `42`, `0042` or `INC-0042` as INC-0042; null for anything else. */
+export function parseIncidentId(text: string): IncidentId | null {
+  const digits = /^(?:INC-)?(\d{1,9})$/i.exec(text)?.[1];
+  return digits === undefined ? null : `INC-${String(Number(digits)).padStart(4, '0')}`;
+}
+
+const incident: Reader = ([word = '']) => {
+  const incidentId = parseIncidentId(word);
+  return incidentId === null ? null : [{ incidentId }, 1];
+};
+
+const name: Reader = ([word]) => word !== undefined && [{ name: word }, 1];
+
+const spelledUnits = { s: /(sec(ond)?s?|초)$/, m: /(min(ute)?s?|분)$/, h: /(h(ou)?rs?|시간)$/, d: /(days?|일)$/ };
+
+const duration: Reader = (words) => {
+  const from = /^(--)?for$/i.test(words[0] ?? '') ? 1 : 0;
+  const to = from + (/^[\d.]+$/.test(words[from] ?? '') ? 2 : 1);
+  const typed = words.slice(from, to).join('').toLowerCase();
+  const forMs = parseDurationMs(
+    Object.entries(spelledUnits).reduce((text, [unit, spelled]) => text.replace(spelled, unit), typed),
+  );
+  return forMs !== null && forMs >= 1_000 && [{ forMs: Math.round(forMs) }, to];
+};
+
+const readers: Readonly<Record<Exclude<ArgumentKind, 'why'>, Reader>> = {
+  incident,
+  name,
+  duration,
+  entity: name,
+  plan: ([word = '']) =>
+    /^D-\d{1,12}$/i.test(word) ? [{ decisionId: `D-${Number(word.slice(2))}` }, 1] : incident([word]),
+  person: (words) => {
+    // A mention has the same syntax in Slack and Discord.
+    const [all, userId] = /^(?:to )?<@!?([A-Z0-9]+)(?:\|[^>]*)?>(?= |$)/.exec(words.join(' ')) ?? [];
+    return userId !== undefined && [{ userId }, all!.split(' ').length];
+  },
+  label: ([first = '', second]) => {
+    const says = feedbackLabels.find((known) => known === first.toLowerCase());
+    const cause = causeKinds.find((kind) => says === 'wrong-cause' && kind === second) ?? null;
+    return says && [{ says, cause }, cause === null ? 1 : 2];
+  },
+  language: ([word = '']) => /^(en|ko)$/i.test(word) && [{ language: word.toLowerCase() as Language }, 1],
+  steps: (words) => {
+    const end = words.findIndex((word) => !looksLikeProposalStep(word));
+    const steps = end < 0 ? words : words.slice(0, end);
+    return [{ steps }, steps.length];
+  },
+};
+
+export interface ReadArguments {
+  readonly args: CommandArguments;
+  /** The command with the arguments that were understood, without the reason. */
+  readonly line: string;
+  readonly missing: ArgumentKind | null;
+  /** The words that are neither an argument nor marked as the reason. */
+  readonly loose: readonly string[];
+}
+
+const reasonMark = /^(because|--why|--reason|--|reason:|why:|사유:?|이유:?)$/i;
+/** As in the HTTP API. */
+const reasonLengthMax = 500;
+
+export function readArguments(entry: CommandEntry, words: readonly string[]): ReadArguments {
+  let args: CommandArguments = {};
+  let at = 0;
+  const line = () => [entry.name, ...words.slice(0, at)].join(' ');
+  for (const arg of entry.args) {
+    const kind = arg.replace('?', '') as ArgumentKind;
+    const read = kind !== 'why' && readers[kind](words.slice(at));
+    if (read) [args, at] = [{ ...args, ...read[0] }, at + read[1]];
+    else if (kind === arg) return { args, line: line(), missing: kind, loose: words.slice(at) };
+  }
+  const rest = words.slice(at);
+  const mark = rest.findIndex((word) => reasonMark.test(word));
+  const text = rest.slice(mark === 0 ? 1 : 0).join(' ');
+  const quoted = /^["“]([^"”]*)["”]$/.exec(text)?.[1];
+  const why = (quoted ?? text).slice(0, reasonLengthMax);
+  const loose = quoted === undefined ? rest.slice(0, mark < 0 ? undefined : mark) : [];
+  return { args: why ? { ...args, why } : args, line: line(), missing: null, loose };
+}

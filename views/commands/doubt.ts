@@ -1,0 +1,133 @@
+import { findEntities } from '../../agent/monitor/find-entities.ts';
+import { closestMatch } from '../../config/closest-match.ts';
+import { t } from '../../model/messages/language.ts';
+import { type ReadArguments, readArguments } from './arguments.ts';
+import { type RefusedLine, refuseLine } from './refusal.ts';
+import type { CommandContext } from './resolve.ts';
+import { type CommandEntry, cliOnlyCommands, commandNamed, commandsOf, isWrite, usageOf } from './table.ts';
+
+/** A condition, a delay, a second thought or a flag. */
+const hedge =
+  /^(and|or|not?|for|in|at|on|then|but|only)\b|\b(if|unless|until|when|once|after|before|except|later|tomorrow|tonight|maybe|perhaps|not yet|don['’]?t|do not|never|wait|cancel|kidding)\b|(^| )(--|—)\w|지\s?마|말[고아자]|취소|나중|내일|아직|안\s?[돼됨해]|[면까]요?( |$)/i;
+const assent =
+  /^((looks?|is|it|all|right|good|fine|ok|okay|lgtm|yes|please|thanks|now|go|ahead|to|me|the|agent)[,.!]?( |$))*$|^(\S+ )?(is )?(done|over|finished|fixed|완료)$/i;
+const partOfCluster =
+  /\b(rollouts?|deployments?|jobs?|queues?|alerts?|pages|paging|(auto)?scaling)\b|롤아웃|\b(INC|D)-\d|^\d+$/i;
+
+export const isAssent = (loose: readonly string[]): boolean => assent.test(loose.join(' '));
+
+const namesEntity = (word: string, { inventory }: CommandContext) =>
+  inventory !== null && findEntities(inventory, word).length > 0;
+
+/** Without punctuation and Korean particles. Each look-up reads the inventory, hence the limit. */
+const namesIn = (words: readonly string[]) =>
+  words
+    .join(' ')
+    .match(/\w([\w./-]*\w)?/g)
+    ?.slice(0, 12) ?? [];
+
+/** Refuses a write whose further words may change its meaning. */
+export function doubtAbout(entry: CommandEntry, read: ReadArguments, context: CommandContext): RefusedLine | null {
+  const { line, loose, args } = read;
+  const [first] = loose;
+  const text = loose.join(' ');
+  if (/[?？]/.test(line + text))
+    return refuseLine('doubtful', t`That reads as a question.`, [line.replace(/[?？]/g, '')]);
+  // The note of these two is prose for a colleague.
+  if (first === undefined || entry.name === 'handover' || entry.name === 'feedback') return null;
+  if (entry.name === 'pause' || entry.name === 'resume') {
+    const part = namesIn(loose).find((word) => namesEntity(word, context));
+    const narrower = entry.name === 'pause' ? `hold ${part} for 1h` : `release ${part}`;
+    if (part !== undefined || partOfCluster.test(text))
+      return refuseLine(
+        'doubtful',
+        `${t`"${entry.name}" applies to the whole agent, not to "${text.slice(0, 80)}".`} ${actionsHint()}`,
+        [...(part ? [narrower] : []), line],
+      );
+    if (/^for \D+$/.test(text)) return null;
+  }
+  const isSecondTarget =
+    /^((INC-|D-)?\d|[,&+])/i.test(first) || (!!args.name && loose.length === 1 && namesEntity(first, context));
+  if (!isSecondTarget && !hedge.test(text)) return null;
+  return refuseLine(
+    'doubtful',
+    t`"${text.slice(0, 80)}" is not part of this command. If it is the reason, put "because" before it.`,
+    [line],
+  );
+}
+
+const actionsHint = () => t`To act on the cluster, pick a step from "moves INCIDENT" and propose it.`;
+
+const politeness =
+  /^((please|pls|just|ok|okay|yes|now|hey|go ahead and|let['’]?s|i|i want to|(can|could|would|will) you|don['’]?t|do not|never|no|not|maybe),? )+/i;
+const clusterVerb =
+  /^(restart|reboot|scale|roll|rollback|revert|undo|drain|cordon|uncordon|kill|delete|remove|purge|stop|start|deploy|fix|disable|enable|turn|set|shut|shutdown|failover|evict|abort|resolve|close|snooze|revoke|freeze)$/;
+const asking = /^(wh(at|y|o|en|ere|ich)|how|is|are|was|does|did|should|can|has|show|list|tell|any)\b/i;
+const koreanAsking =
+  /왜|누가|언제|무엇|뭐|어떻|어디|안전|[해어여아]도|면|알려|보여|[했됐]|[나까]요?\??$|대기|목록|횟수/;
+const koreanVerbs: readonly (readonly [RegExp, string])[] = [
+  [/재시작|롤백|롤아웃|늘려|줄여|삭제|드레인|스케일/, 'moves'],
+  [/승인/, 'approve'],
+  [/거절|거부/, 'reject'],
+  [/해제|풀어/, 'release'],
+  [/보류|홀드/, 'hold'],
+  [/음소거|알림.*꺼/, 'mute'],
+  [/재개/, 'resume'],
+  [/정지|중지|중단|멈춰/, 'pause'],
+];
+
+/**
+ * Refuses text that is no command but reads like an order, since an answer could be taken for its being carried out.
+ * Null if it is a question. These guesses choose only the reply.
+ */
+export function refuseOrder(text: string, context: CommandContext): RefusedLine | null {
+  const [first = '', ...rest] = text
+    .replace(politeness, '')
+    .replace(/[?？.!]+$/, '')
+    .split(' ');
+  const word = first
+    .toLowerCase()
+    .replace(/^\W+|[,:]$/g, '')
+    .slice(0, 40);
+  const isAsked = /[?？]$/.test(text);
+  const notOne = (meant: string[]) =>
+    refuseLine('unknown-command', t`That is not a command; "help" lists them.`, meant);
+  const korean = koreanAsking.test(text) ? undefined : koreanVerbs.find(([verb]) => verb.test(text))?.[1];
+  const named = commandNamed(korean ?? word);
+  if (named && (isWrite(named) || korean)) {
+    const words = korean ? (text.match(/\w[\w./-]*(시간|분)?/g) ?? []) : rest;
+    const isNegated = /\b(don['’]?t|not?|never)\b|지\s?마|말[고아]/i.test(text);
+    if (!isNegated) return notOne([completed(named, words)]);
+    return notOne(named.name === 'approve' ? [completed(commandNamed('reject')!, words)] : []);
+  }
+  const isTopic = /^(describe|cluster|agent|workload|decision)$/.test(word) && rest.length > 0 && rest[0] !== 'restart';
+  if (cliOnlyCommands.includes(word) && (word === 'restart' || !(isAsked || isTopic)))
+    return refuseLine('not-here', `${onlyInCli(word)}${word === 'restart' ? ` ${actionsHint()}` : ''}`);
+  if (clusterVerb.test(word))
+    return refuseLine('unknown-command', `${t`There is no command "${word}".`} ${actionsHint()}`);
+  if (asking.test(word) || namesEntity(word, context)) return null;
+  const known = commandsOf(context.frontEnd).flatMap(({ name, aliases }) => [name, ...aliases]);
+  const near = /^[a-z-]{2,}$/.test(word) ? commandNamed(closestMatch(word, known) ?? '') : undefined;
+  if (near && fits(near, rest, context)) return notOne([completed(near, rest)]);
+  return /\s|[?？]|\p{Script=Hangul}/u.test(text) ? null : notOne([]);
+}
+
+export const onlyInCli = (name: string): string =>
+  t`"${name}" is not available here; run "homeostat ${name}" in a shell.`;
+
+/** Many words are near a command ("cause" and "pause"), so a typo also needs that command's arguments. */
+function fits(entry: CommandEntry, words: readonly string[], context: CommandContext): boolean {
+  const { args, loose } = readArguments(entry, words);
+  if (args.name) return args.forMs !== undefined || namesEntity(args.name, context);
+  return loose.length <= (entry.args[0] === 'why?' ? 1 : 0) || (args.incidentId ?? args.decisionId) !== undefined;
+}
+
+/** The command with as much of `words` as it can take. */
+export function completed(entry: CommandEntry, words: readonly string[]): string {
+  const { line, missing } = readArguments(
+    entry,
+    words.map((word) => word.replace(/^#|[?？,.!]+$/g, '')),
+  );
+  if (missing === 'duration') return `${line} for 1h`;
+  return missing === null ? line : usageOf(entry);
+}

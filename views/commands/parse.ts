@@ -1,0 +1,70 @@
+import type { AgentCommand } from '../../model/command.ts';
+import { t } from '../../model/messages/language.ts';
+import { type CommandArguments, type ReadArguments, readArguments } from './arguments.ts';
+import { completed, doubtAbout, isAssent, onlyInCli, refuseOrder } from './doubt.ts';
+import { type RefusedLine, refuseLine } from './refusal.ts';
+import { type CommandContext, knownEntity, resolveCommand } from './resolve.ts';
+import { type CommandEntry, commandNamed, commandTable, isWrite, usageOf } from './table.ts';
+
+interface Understood {
+  readonly entry: CommandEntry;
+  readonly args: CommandArguments;
+  /** The command as understood, without its reason. */
+  readonly line: string;
+  /** A question that the user must answer before it runs. */
+  readonly confirm: string | null;
+}
+
+export type ParsedLine =
+  | (Understood & { readonly kind: 'write'; readonly command: AgentCommand })
+  /** A read, or a command that the front end completes: an approval needs the plan that the user saw. */
+  | (Understood & { readonly kind: 'call' })
+  | { readonly kind: 'question'; readonly text: string }
+  | RefusedLine;
+
+const lineLengthMax = 2_000;
+
+/** Parses a typed line against the command table. Nothing is guessed: a near miss is refused with a suggestion. */
+export function parseCommandLine(typed: string, context: CommandContext): ParsedLine {
+  if (typed.length > lineLengthMax) return refuseLine('usage', t`That is longer than ${lineLengthMax} characters.`);
+  const text =
+    typed
+      .replaceAll('`', '')
+      .trim()
+      .replace(/\s+/g, ' ')
+      .replace(/^homeostat /i, '') || 'help';
+  if (/^ask ./i.test(text)) return { kind: 'question', text: text.slice('ask '.length) };
+  const words = text.split(' ');
+  // Other screens print the CLI's long names, such as `hold rm`, and people paste them.
+  const long = commandTable.findLast(({ cli }) => words.length > 1 && cli === `${words[0]} ${words[1]}`);
+  const entry = long ?? commandNamed(words[0]!.toLowerCase());
+  if (entry === undefined) return refuseOrder(text, context) ?? { kind: 'question', text };
+  if (!entry.frontEnds.includes(context.frontEnd)) return refuseLine('not-here', onlyInCli(entry.cli ?? 'chat'));
+  if (isWrite(entry) && /[\r\n]/.test(typed.trim()))
+    return refuseLine('doubtful', t`Send one command at a time, on one line.`);
+  const given = words.slice(long ? 2 : 1);
+  const read = readArguments(entry, given);
+  const isWhole =
+    read.missing === null && (!read.args.why || entry.args.some((arg) => arg === 'why?' || arg === 'steps'));
+  if (isWhole && isWrite(entry)) return doubtAbout(entry, read, context) ?? parseWrite(entry, read, context);
+  if (isWhole) return { kind: 'call', entry, args: read.args, line: read.line, confirm: null };
+  // "why 42" is a command, "why is orders late" is not.
+  if (entry.type === null && entry.name !== 'lang' && given.length > 0) return { kind: 'question', text };
+  if (/[가-힣]/.test(words[0]!)) return refuseOrder(text, context) ?? { kind: 'question', text };
+  const entity = entry.name === 'hold' && read.args.name ? knownEntity(read, context) : null;
+  if (entity?.kind === 'refused') return entity;
+  const meant = [completed(entry, given)].filter((line) => line !== usageOf(entry));
+  return refuseLine('usage', t`Usage: ${usageOf(entry)}.`, meant);
+}
+
+function parseWrite(entry: CommandEntry, read: ReadArguments, context: CommandContext): ParsedLine {
+  const command = resolveCommand(entry, read, context);
+  const understood = { entry, args: read.args, line: read.line, confirm: confirmationOf(entry, read) };
+  if (command === null) return { kind: 'call', ...understood };
+  return 'kind' in command ? command : { kind: 'write', command, ...understood };
+}
+
+function confirmationOf({ confirms }: CommandEntry, { line, loose, args }: ReadArguments): string | null {
+  if (confirms === 'always') return t`Pause the whole agent? It will repair nothing until an approver resumes it.`;
+  return confirms === 'if-wordy' && !isAssent(loose) ? t`Run "${line}" now, with "${args.why}" only as a note?` : null;
+}

@@ -1,0 +1,49 @@
+import type { AgentCommand } from '../../model/command.ts';
+
+/** The request by which the HTTP API takes a command: a POST if it has a body. Null if the command table lacks it. */
+export function httpRequestOf(command: AgentCommand): { readonly path: string; readonly body?: object } | null {
+  const incident = 'incidentId' in command ? `/v1/incidents/${command.incidentId}` : '';
+  switch (command.type) {
+    case 'answer': {
+      const { answer, planHash, reason } = command;
+      return { path: `/v1/approvals/${command.decisionId}/answer`, body: { answer, planHash, reason } };
+    }
+    case 'pause':
+    case 'resume':
+    case 'release': {
+      const { type, ...body } = command;
+      return { path: `/v1/${type}`, body };
+    }
+    case 'hold':
+      return { path: '/v1/hold', body: { entity: command.entity, ...timed(command) } };
+    case 'own':
+      return command.offer ? null : { path: `${incident}/own`, body: {} };
+    case 'feedback': {
+      const { says, cause, why } = command;
+      return { path: `${incident}/feedback`, body: { says, why, ...(cause && { cause }) } };
+    }
+    case 'override':
+      return { path: `${incident}/override`, body: command.lift === null ? {} : timed(command.lift) };
+    case 'mute':
+    case 'silence':
+      return { path: `${incident}/${command.type}`, body: timed(command) };
+    case 'unmute':
+    case 'accept':
+      return { path: `${incident}/${command.type}`, body: command.why ? { why: command.why } : {} };
+    case 'adopt-change':
+    case 'give-back': {
+      const { type, ...body } = command;
+      return { path: `/v1/outstanding/${type === 'give-back' ? type : 'adopt'}`, body };
+    }
+    case 'list-moves':
+      return { path: `${incident}/moves` };
+    case 'propose':
+      return { path: `${incident}/proposals${command.dryRun ? '/check' : ''}`, body: command.proposal };
+    case 'draft-plan':
+      return { path: `${incident}/drafts`, body: {} };
+    default:
+      return null;
+  }
+}
+
+const timed = ({ forMs, why }: { forMs: number; why: string }) => ({ for: `${forMs}ms`, why });
