@@ -80,6 +80,8 @@ export function trustLevelOfIntegration(integrations: readonly IntegrationCapabi
  */
 export interface Integration<Settings extends z.ZodObject = z.ZodObject>
   extends Omit<IntegrationCapabilities, 'name' | 'scope' | 'isExternal'> {
+  /** Its stored state is about this machine, such as positions in log files, so no other replica adopts it. */
+  readonly hasLocalState?: true;
   /** As written after `kind:` in homeostat.yaml. */
   readonly kind: string;
   /** What the integration watches, in a few words. */

@@ -20,13 +20,14 @@ import { scheduleJournalRetention } from '../stores/watch-retention.ts';
 import { threadedTwin } from '../twin/threaded-twin.ts';
 import type { LeadershipOptions } from './daemon-options.ts';
 import { submitToReplica } from './ha/commands.ts';
+import { JournalFollower } from './ha/journal-follower.ts';
 import { shareLeaderStatus } from './ha/leader-status.ts';
 import type { AgentReplica } from './ha/replica.ts';
 import { StandbyReplica } from './ha/standby.ts';
 import type { LiveAgentApi } from './live-api.ts';
 import type { OpenedIntegrations } from './open-integrations.ts';
 import type { ResourceUseWatcher } from './resource-use.ts';
-import type { AgentFaultTracker } from './self-fault.ts';
+import { type AgentFaultTracker, storeProblemKeyOf } from './self-fault.ts';
 import { standbyJournalReader } from './standby-rows.ts';
 import type { TimeSource } from './system-clock.ts';
 import { PolicyWatcher } from './watch-policy.ts';
@@ -64,12 +65,12 @@ export class Leadership {
   /** Timer for the control loop. It catches disk errors that its callbacks throw. */
   readonly #timer: Timer = { setAt: (atMs, fire) => this.#time.timer.setAt(atMs, () => this.#catchDiskErrors(fire)) };
   readonly #policyFile: PolicyWatcher;
+  readonly #follower: JournalFollower;
   #lease: SqliteLease | null = null;
   #shell: AgentShell | null = null;
   /** This field and `#standby` are set only if several agent processes share a database. */
   #replica: AgentReplica | null = null;
   #standby: StandbyReplica | null = null;
-  #isDisconnected = false;
   #stopLeaderStatus: () => void = () => {};
   #stopBot: () => Promise<void> = async () => {};
   #onActing: () => void = () => {};
@@ -94,6 +95,7 @@ export class Leadership {
     this.#policyFile = new PolicyWatcher(options, api);
     this.#selfFault = options.trouble;
     this.#journalPath = stateFiles(config.stateDir).journal;
+    this.#follower = new JournalFollower(this.#journalPath, api.emitRow);
   }
 
   /**
@@ -123,20 +125,22 @@ export class Leadership {
   async #join(store: StoreConfig): Promise<void> {
     const { config, logger, leaseTtlMs: ttlMs = leaseTtlMs } = this.#options;
     const { AgentReplica } = await import('./ha/replica.ts');
-    const onProblem = (problem: string) => logger.warn({ source: 'models' }, redactText(problem));
+    const onProblem = (problem: string) => logger.warn({ source: 'store' }, redactText(problem));
     const replica = new AgentReplica({
       ...store,
       ...config.audit,
       stateDir: config.stateDir,
       holder: this.#holder,
       ttlMs,
+      follower: this.#follower,
+      adoptState: this.#opened.adoptState,
       onProblem,
     });
     this.#replica = replica;
     const leaderStatus = shareLeaderStatus(replica.store, store.agent, this.#api);
     this.#stopLeaderStatus = leaderStatus.end;
     this.#api.joinReplicas({
-      view: () => this.#standby?.view() ?? null,
+      view: () => this.#standby?.view(this.#follower.knowledge) ?? null,
       leaderStatus: () => this.#standby && leaderStatus.latest(),
       leader: () =>
         this.#standby && replica.problem === null && replica.store.leader !== this.#holder
@@ -157,12 +161,9 @@ export class Leadership {
       this.#stepDown();
     }
     if (!wantsLease) return;
-    if (problem !== null) void this.#selfFault.begin(problem);
-    else if (this.#isDisconnected || this.#shell === null) this.#selfFault.end();
-    this.#isDisconnected = problem !== null;
+    this.#setProblem(problem);
     if (this.#shell === null) {
       if (store.term === null) this.#standby ??= this.#startStandby(store.stop);
-      this.#standby?.follow(this.#journalPath, this.#api.emitRow);
       if (store.term !== null) this.#becomeActive(store.term);
     }
     this.#api.setShell(
@@ -170,6 +171,14 @@ export class Leadership {
       standbyJournalReader(this.#journalPath),
       problem === null ? undefined : this.#selfFault.now,
     );
+  }
+
+  #setProblem(problem: JournalError | null): void {
+    const failed = problem && storeProblemKeyOf(problem);
+    for (const key of ['store', 'database'] as const) {
+      if (key === failed) void this.#selfFault.report(key, problem!);
+      else this.#selfFault.clear(key);
+    }
   }
 
   #startStandby(killSwitch: KillSwitch): StandbyReplica {
@@ -210,7 +219,7 @@ export class Leadership {
       this.#becomeActive(this.#openFiles(this.#lease));
       return;
     }
-    this.#selfFault.end();
+    this.#setProblem(null);
     this.#api.setShell(null, standbyJournalReader(this.#journalPath));
     this.#cancel = this.#timer.setAt(nowMs + tickMs, () => this.#standBy());
   }
@@ -238,7 +247,7 @@ export class Leadership {
     this.#attempt(() => this.#lease?.close());
     this.#lease = null;
     if (this.#replica !== null) this.#replica.wantsLease = false;
-    void this.#selfFault.begin(error);
+    this.#setProblem(error);
     this.#api.setShell(null, standbyJournalReader(this.#journalPath), this.#selfFault.now);
     this.#cancel = this.#timer.setAt(this.#time.clock.nowMs() + retryMs, () => this.#standBy());
   }
@@ -291,7 +300,7 @@ export class Leadership {
 
   #becomeActive({ lease, journal, models }: Stores): void {
     const { config, logger } = this.#options;
-    const restored = restoreKnowledgeFromJournalFile(this.#journalPath, journal);
+    const restored = this.#follower.take() ?? restoreKnowledgeFromJournalFile(this.#journalPath, journal);
     const { rowsFolded, fullBecause } = restored;
     logger.info({ rows: journal.head().seq, rowsFolded, fullBecause }, 'recovered state from the journal');
     let keep = createKnowledgeSnapshotWriter(this.#journalPath, journal, restored);
@@ -327,7 +336,7 @@ export class Leadership {
     );
     this.#shell = shell;
     this.#cleanups.push(() => shell.halt());
-    this.#selfFault.end();
+    this.#setProblem(null);
     this.#api.setShell(shell, journal);
     this.#onActing();
     const stopRetention = this.#retain(journal, shell, () => {

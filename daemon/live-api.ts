@@ -15,6 +15,7 @@ import type { Inventory } from '../model/inventory.ts';
 import { currentDisplayLanguage, t } from '../model/messages/language.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
 import type { Observation } from '../model/observation.ts';
+import type { OwnProblem } from '../model/own-problem.ts';
 import type { JournalRow } from '../model/record.ts';
 import { statement } from '../model/statement.ts';
 import { escapeForDisplay } from '../model/text.ts';
@@ -65,6 +66,7 @@ export interface LiveAgentApi extends AgentApi {
    * text.
    */
   noteRefusal(inKorean: string): void;
+  showProblems(current: () => readonly OwnProblem[]): void;
   joinReplicas(replicas: ReplicaSet): void;
   emitRow(row: JournalRow): void;
   /** Records a problem that a collector reported about its source, and returns it. */
@@ -92,14 +94,12 @@ export function createLiveAgentApi(
   let shell: AgentShell | null = null;
   let rows: LiveJournalRowSource = { read: () => [], head: () => ({ seq: 0 }) };
   let selfFault = (): string | null => null;
+  let ownProblems = (): readonly OwnProblem[] => [];
   let refusalInKorean = '';
   let replicas: ReplicaSet | null = null;
   const problems = new Map<string, SourceProblem>();
   const agent = (): AgentState => shell?.agent ?? replicas?.view() ?? standby;
-  const investigatorApi: InvestigatorAgentApi = {
-    describe: (entity) => ask(entityNamesBySource(agent().monitor, entity)),
-    queryContext: () => liveQueryContext(agent(), clock.nowMs()),
-  };
+  const investigatorApi = investigatorApiOf(agent, clock, ask);
 
   const api: LiveAgentApi = {
     setShell(nextShell, nextRows, nextSelfFault = () => null) {
@@ -109,6 +109,9 @@ export function createLiveAgentApi(
     },
     noteRefusal(inKorean) {
       refusalInKorean = inKorean;
+    },
+    showProblems(current) {
+      ownProblems = current;
     },
     joinReplicas(others) {
       replicas = others;
@@ -128,6 +131,7 @@ export function createLiveAgentApi(
     status: () => ({
       ...statusOf(agent(), shell !== null, selfFault(), refusalInKorean, clock.nowMs()),
       ...leaderStatusFields(replicas),
+      ...(ownProblems().length > 0 && { problems: ownProblems() }),
       own: own(),
     }),
     sources: () => replicas?.leaderStatus()?.sources ?? sourcesView(agent().monitor, problems, clock.nowMs()),
@@ -148,6 +152,13 @@ export function createLiveAgentApi(
     },
   };
   return api;
+}
+
+function investigatorApiOf(agent: () => AgentState, clock: Clock, ask: IntegrationQueryRunner): InvestigatorAgentApi {
+  return {
+    describe: (entity) => ask(entityNamesBySource(agent().monitor, entity)),
+    queryContext: () => liveQueryContext(agent(), clock.nowMs()),
+  };
 }
 
 /** The API methods that only read the agent's current state. */

@@ -33,7 +33,7 @@ import {
   readPseudonymKey,
   withPseudonymizedSecrets,
 } from './safe-names.ts';
-import { createAgentFaultTracker } from './self-fault.ts';
+import { AgentFaultTracker, storeProblemKeyOf } from './self-fault.ts';
 import { systemTime } from './system-clock.ts';
 import { pageIfNoInventory } from './watch-inventory.ts';
 
@@ -55,7 +55,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const { config, logger, time = systemTime, shadows } = options;
   // The agent's own faults go to the default receivers, not to a team's pager.
   const notifiers = shadows ? [] : notifiersOf({ ...config, notify: { ...config.notify, pagers: {} } }, time.clock);
-  const selfFault = createAgentFaultTracker(config.cluster.id, {
+  const selfFault = new AgentFaultTracker(config.cluster.id, {
     ...time,
     notifiers,
     logger,
@@ -72,7 +72,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   } catch (error) {
     await opened.disposeAsync();
     const found = toStateDirDiskError(error, config.stateDir);
-    if (found !== null) await selfFault.begin(found, phrase('then restart the agent'));
+    if (found !== null) await selfFault.report(storeProblemKeyOf(found), found, phrase('then restart the agent'));
     throw error;
   }
 }
@@ -128,6 +128,7 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
     }),
   );
   const api: LiveAgentApi = fleet?.extendApi(baseApi) ?? baseApi;
+  api.showProblems(() => selfFault.problems());
   const firstFleetSync = fleet?.startSync();
   const server = await openApiServer(options, joinAgentGroup(api, integrated.group, given), opened);
   const leadership = new Leadership({ ...options, notifiers, fleet, inference }, agentOptions, watched, api, watch);

@@ -8,7 +8,7 @@ import type {
   IntegrationContext,
   OpenIntegrationResult,
 } from '../agent/integration.ts';
-import type { Actuator, ApiCallBudget, Clock, Collector, Timer } from '../agent/ports.ts';
+import type { Actuator, ApiCallBudget, Clock, Collector, IntegrationStateStore, Timer } from '../agent/ports.ts';
 import type { Config } from '../config/config.ts';
 import type { IntegrationConfig } from '../config/integrations.ts';
 import { stateFiles } from '../config/state-files.ts';
@@ -17,6 +17,7 @@ import { phrase } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
 import type { Slo } from '../model/slo.ts';
 import type { ObjectSource } from './ask/fetch-objects.ts';
+import { openReopenable } from './ha/reopenable.ts';
 import { openIntegrationState } from './integration-state.ts';
 import { createIntegrationIdPrefixer } from './prefix-ids.ts';
 import { exceptionCatchingTimer, wrapActuator, wrapCollector } from './wrap-integration.ts';
@@ -38,6 +39,8 @@ export interface OpenedIntegrations {
   /** The group of agents with which this one splits incoming telemetry; absent if it works alone. */
   readonly group?: AgentGroup | undefined;
   readonly objects?: readonly ObjectSource[];
+  /** Continues with the state of another replica, reopening the integrations whose own state differs. */
+  adoptState(byIntegration: Readonly<Record<string, unknown>>): Promise<void>;
   close(): void;
 }
 
@@ -112,10 +115,11 @@ export async function openIntegrations(
       const report = (problem: string) => onProblem(name, problem);
       const timer = exceptionCatchingTimer(ports.timer, report);
       const kept = openIntegrationState(stateFiles(config.stateDir).kept, name, report);
-      return {
-        ...configured,
-        opened: await openOne(configured, { ...integrationContextOf(config, { ...ports, timer }), kept }),
-      };
+      const open = (kept: IntegrationStateStore) =>
+        openOne(configured, { ...integrationContextOf(config, { ...ports, timer }), kept });
+      return config.store && !configured.integration.hasLocalState
+        ? { ...configured, ...(await openReopenable(open, kept, report)) }
+        : { ...configured, opened: await open(kept), adopt: null };
     }),
   );
   const refused = tried.filter(({ opened }) => !opened.ok);
@@ -134,6 +138,9 @@ export async function openIntegrations(
     objects: tried.flatMap(({ entry, opened }) =>
       opened.ok && opened.objects ? { prefix: entry.isNamed ? `${entry.name}/` : '', reader: opened.objects } : [],
     ),
+    async adoptState(byIntegration) {
+      await Promise.all(tried.map(({ entry, adopt }) => adopt?.(byIntegration[entry.name])));
+    },
     close() {
       for (const { opened } of tried) if (opened.ok) opened.close?.();
     },

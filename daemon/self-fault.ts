@@ -1,116 +1,173 @@
-import type { Logger } from 'pino';
-import { applyRecordToKnowledge, createKnowledge } from '../agent/knowledge/knowledge.ts';
-import { NotificationOutbox } from '../agent/paging/outbox.ts';
-import type { Clock, NotificationMessage, Notifier, Timer } from '../agent/ports.ts';
+import { redactText } from '../agent/knowledge/redact.ts';
+import type { DeliveryWatcher, NotificationMessage, Timer } from '../agent/ports.ts';
 import { type DisplayLanguage, inLanguage, phrase, t, translated } from '../model/messages/language.ts';
+import {
+  legacyPageKey,
+  type OwnProblem,
+  type OwnProblemKey,
+  ownPageKey,
+  ownProblemTypes,
+} from '../model/own-problem.ts';
+import { isNotificationDelivered } from '../model/paging.ts';
+import { minuteMs } from '../model/time.ts';
+import { MemoryAlert, type MemoryAlertPorts } from './trouble/memory-alert.ts';
+import { repeat } from './trouble/repeat.ts';
 
-/**
- * Interval at which the page is repeated while the agent's fault lasts, in ms. Receivers expire alerts that are not
- * repeated.
- */
-const repageIntervalMs = 15 * 60_000;
-/** Minimum interval between pages for a flapping fault, in ms. */
-const flapIntervalMs = 60_000;
+/** Interval at which a page is repeated while the agent cannot act, or while no receiver has accepted it, in ms. */
+const repageIntervalMs = 15 * minuteMs;
+/** How long a problem must stay away before its page is resolved. Counted in ticks, which no clock step shortens. */
+const steadySeconds = 120;
 
-/** The reason why the agent cannot work, in the shape of a `JournalError`. */
+/** What is wrong with the agent, in the shape of a `JournalError`. */
 export interface AgentFaultCause {
   readonly code: string;
   localizedMessage(): string;
   readonly wayOut: string;
 }
 
-/**
- * Tracks a fault of the agent itself. The agent takes no action meanwhile, and pages the on-call without relying on its
- * journal or loop.
- */
-export interface AgentFaultTracker {
-  /** The current fault and its fix as one sentence in the current language; null if there is none. */
-  now(): string | null;
-  /**
-   * Records a fault and pages the on-call.
-   * @param then text that says what happens once the cause is fixed
-   * @returns a promise that resolves when every receiver has responded
-   */
-  begin(cause: AgentFaultCause, then?: string): Promise<void>;
-  end(): void;
-  /** Ends the retries, so that the process can exit. */
-  stop(): void;
-}
+/** Tells a failure of the shared database from one of the state directory. */
+export const storeProblemKeyOf = ({ code }: AgentFaultCause) => (code.startsWith('STORE_') ? 'database' : 'store');
 
-interface SelfFaultOptions {
-  readonly clock: Clock;
+interface SelfFaultOptions extends MemoryAlertPorts {
   readonly timer: Timer;
-  readonly notifiers: readonly Notifier[];
-  readonly logger: Logger;
   readonly language?: DisplayLanguage | undefined;
 }
 
-export function createAgentFaultTracker(clusterId: string, options: SelfFaultOptions): AgentFaultTracker {
-  const { clock, logger, language = 'en' } = options;
-  const outbox = memoryOutbox(options);
-  let now: (() => string) | null = null;
-  let hasPaged = false;
-  const pagedAtMs = new Map<string, number>();
-  const notificationOf = (tell: () => string): NotificationMessage => {
-    const about = { incidentId: null, decisionId: null, reason: null };
-    return inLanguage(language, () => ({
-      severity: 1,
-      title: t`the agent of ${clusterId} is not working`,
-      text: tell(),
-      ...about,
-    }));
-  };
-  return {
-    now: () => now?.() ?? null,
-    async begin({ code, localizedMessage, wayOut }, then = phrase('it then resumes by itself')) {
-      const isNew = now === null;
-      now = () => t`the agent cannot act: ${localizedMessage()}; ${translated(wayOut)}; ${translated(then)}`;
-      if (isNew) logger.error(now());
-      const sinceMs = clock.nowMs() - (pagedAtMs.get(code) ?? Number.NEGATIVE_INFINITY);
-      if (sinceMs < (hasPaged ? repageIntervalMs : flapIntervalMs)) return;
-      hasPaged = true;
-      pagedAtMs.set(code, clock.nowMs());
-      const note = notificationOf(now);
-      await new Promise<void>((answered) => {
-        outbox.raise(note, ({ deliveries }) => {
-          if (deliveries.every(({ status }) => status !== 'pending')) answered();
-        });
-        outbox.flush();
-      });
-    },
-    end() {
-      if (now === null) return;
-      if (hasPaged) outbox.raise({ ...notificationOf(now), kind: 'resolve' });
-      now = null;
-      hasPaged = false;
-      outbox.flush();
-    },
-    stop: outbox.stop,
-  };
-}
+/** Tracks the problems of the agent itself, and pages each under its own key without relying on the journal or loop. */
+export class AgentFaultTracker {
+  /** Ends the retries, so that the process can exit. */
+  readonly stop: () => void;
+  /** Called whenever a page, or its resolve, changes. */
+  onNotification: DeliveryWatcher = () => {};
+  readonly #clusterId: string;
+  readonly #options: SelfFaultOptions;
+  readonly #current = new Map<OwnProblemKey, { code: string; sinceMs: number; tell(): string }>();
+  readonly #alerts = new Map<string, MemoryAlert>();
+  /** The pages to resolve, by their key at receivers. */
+  readonly #ending = new Map<string, { note: NotificationMessage; secondsLeft: number }>();
 
-/** Creates a notification outbox that retries from memory, because the fault may be in the journal. */
-function memoryOutbox({ clock, timer, notifiers, logger }: SelfFaultOptions) {
-  const knowledge = createKnowledge();
-  let isStopped = false;
-  let cancel = () => {};
-  const flush = () => {
-    cancel();
-    if (outbox.flush(clock.nowMs()) && !isStopped) cancel = timer.setAt(clock.nowMs() + 1_000, flush);
-  };
-  const outbox = new NotificationOutbox({
-    knowledge,
-    notifiers,
-    record: (records) => {
-      for (const record of records) applyRecordToKnowledge(knowledge, record);
-    },
-    wake: () => queueMicrotask(flush),
-    onAcknowledged: () => {},
-    onProblem: (source, problem) => logger.warn({ source }, problem),
-  });
-  const stop = () => {
-    isStopped = true;
-    cancel();
-  };
-  return { raise: outbox.raise.bind(outbox), flush, stop };
+  constructor(clusterId: string, options: SelfFaultOptions) {
+    this.#clusterId = clusterId;
+    this.#options = options;
+    this.stop = repeat(options, 1_000, () => this.#tick());
+  }
+
+  /** Why the agent cannot act, with the fix, in the current language; null if it can. */
+  readonly now = (): string | null => this.problems().find(({ stopsActions }) => stopsActions)?.message ?? null;
+
+  /** The current problems, the most severe first. */
+  problems(): OwnProblem[] {
+    const all = [...this.#current].map(([key, { code, sinceMs, tell }]) => {
+      const { severity, stopsActions } = ownProblemTypes[key];
+      return { key, code, severity, message: redactText(tell()), stopsActions, sinceMs };
+    });
+    return all.sort((a, b) => a.severity - b.severity);
+  }
+
+  has(key: OwnProblemKey): boolean {
+    return this.#current.has(key);
+  }
+
+  /**
+   * Records a problem, logs it and pages the on-call. May be called repeatedly.
+   * @param then what happens once a cause that stops actions is fixed
+   * @returns a promise that resolves when every receiver has responded
+   */
+  report(
+    key: OwnProblemKey,
+    cause: AgentFaultCause,
+    then: string = phrase('it then resumes by itself'),
+  ): Promise<void> {
+    const { code, localizedMessage, wayOut } = cause;
+    const { severity, stopsActions } = ownProblemTypes[key];
+    const tell = () =>
+      stopsActions
+        ? t`the agent cannot act: ${localizedMessage()}; ${translated(wayOut)}; ${translated(then)}`
+        : `${localizedMessage()}; ${translated(wayOut)}`;
+    const before = this.#current.get(key);
+    if (before?.code !== code)
+      this.#options.logger[severity <= 2 ? 'error' : 'warn']({ source: key, code }, redactText(tell()));
+    this.#current.set(key, { code, tell, sinceMs: before?.sinceMs ?? this.#options.clock.nowMs() });
+    this.#ending.delete(ownPageKey(key));
+    return this.#pageIfDue(key, tell);
+  }
+
+  /** Ends a problem. Its page is resolved once the problem has stayed away. */
+  clear(key: OwnProblemKey): void {
+    if (!this.#current.delete(key)) return;
+    this.#options.logger.info({ source: key }, 'the problem is over');
+    const page = this.#alerts.get(ownPageKey(key))?.openPage;
+    if (page) this.#resolveLater(page.note);
+  }
+
+  /** Restarts the wait before a page is resolved, because its problem may return or another replica still has it. */
+  keepOpen(key: string): void {
+    const ending = this.#ending.get(ownPageKey(key));
+    if (ending !== undefined) ending.secondsLeft = steadySeconds;
+  }
+
+  /**
+   * Resolves the page of every problem that stays away. An earlier process may have had no way to record what it paged,
+   * and receivers ignore a resolve for a key that is not open.
+   */
+  resolveInherited(): void {
+    const noteOf = (key: OwnProblemKey) => this.#noteOf(key, () => '');
+    for (const key of Object.keys(ownProblemTypes) as OwnProblemKey[])
+      if (ownProblemTypes[key].severity < 4 && !this.has(key)) this.#resolveLater(noteOf(key));
+    for (const key of [legacyPageKey, ownPageKey('policy')]) this.#resolveLater({ ...noteOf('store'), key });
+  }
+
+  #resolveLater(note: NotificationMessage): void {
+    this.#ending.set(note.key!, { note, secondsLeft: steadySeconds });
+  }
+
+  #tick(): void {
+    for (const [key, { tell }] of this.#current) void this.#pageIfDue(key, tell);
+    for (const [key, ending] of this.#ending) {
+      // While the agent cannot act, it cannot tell whether a page that it did not send is over.
+      if (!this.#alerts.get(key)?.openPage && this.now() !== null) ending.secondsLeft = steadySeconds;
+      if (--ending.secondsLeft > 0) continue;
+      this.#ending.delete(key);
+      this.#alertOf(key).resolve(ending.note);
+    }
+    for (const [key, alert] of this.#alerts) {
+      alert.flush();
+      if (alert.openPage === null && !alert.isDelivering) this.#alerts.delete(key);
+    }
+  }
+
+  async #pageIfDue(key: OwnProblemKey, tell: () => string): Promise<void> {
+    const { severity, stopsActions } = ownProblemTypes[key];
+    if (severity === 4 || this.#options.notifiers.length === 0) return;
+    const alert = this.#alertOf(ownPageKey(key));
+    const page = alert.openPage;
+    if (page !== null) {
+      const isRepeated = stopsActions || !(isNotificationDelivered(page) || alert.isDelivering);
+      if (!isRepeated || Math.abs(this.#options.clock.nowMs() - page.raisedAtMs) < repageIntervalMs) return;
+    }
+    await new Promise<void>((answered) =>
+      alert.page(this.#noteOf(key, tell), ({ deliveries }) => {
+        if (deliveries.every(({ status }) => status !== 'pending')) answered();
+      }),
+    );
+  }
+
+  #alertOf(key: string): MemoryAlert {
+    const onChange: DeliveryWatcher = (changed) => {
+      if (alert.notifications.some(({ kind }) => kind === 'page')) this.onNotification(changed);
+    };
+    const alert = this.#alerts.get(key) ?? new MemoryAlert(this.#options, [], onChange);
+    this.#alerts.set(key, alert);
+    return alert;
+  }
+
+  #noteOf(key: OwnProblemKey, tell: () => string): NotificationMessage {
+    const { severity, title } = ownProblemTypes[key];
+    const about = { key: ownPageKey(key), severity, incidentId: null, decisionId: null, reason: null };
+    return inLanguage(this.#options.language ?? 'en', () => ({
+      ...about,
+      title: t`the agent of ${this.#clusterId} ${translated(title)}`,
+      text: tell(),
+    }));
+  }
 }

@@ -22,11 +22,11 @@ export function pageIfNoInventory(
   const poll = () => {
     const nowMs = clock.nowMs();
     const { holdsLease, ready } = status();
-    const hasPaged = missingSinceMs !== null && nowMs - missingSinceMs >= noInventoryMsMax;
-    if (holdsLease && !ready) missingSinceMs ??= nowMs;
+    if (holdsLease && !ready && !selfFault.has('database')) missingSinceMs ??= nowMs;
     else missingSinceMs = null;
-    if (missingSinceMs !== null && nowMs - missingSinceMs >= noInventoryMsMax) void selfFault.begin(noInventory);
-    else if (hasPaged && ready) selfFault.end();
+    if (missingSinceMs !== null && nowMs - missingSinceMs >= noInventoryMsMax)
+      void selfFault.report('inventory', noInventory);
+    else if (missingSinceMs === null) selfFault.clear('inventory');
     cancel = timer.setAt(nowMs + pollIntervalMs, poll);
   };
   poll();

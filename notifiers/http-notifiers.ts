@@ -1,4 +1,5 @@
 import type { ActiveAlert, Clock, NotificationMessage, Notifier } from '../agent/ports.ts';
+import { outagePageKeyPrefix, ownPageKey } from '../model/own-problem.ts';
 import type { HttpClientSettings } from '../net/settings.ts';
 import { deliveryFailureOf, ReceiverError, receiverErrorOf } from './failure.ts';
 import { joinUrlPath, sendToReceiver } from './send.ts';
@@ -35,16 +36,17 @@ export function alertmanagerNotifier(
   // Send to every member of the Alertmanager cluster, because members do not share alerts with each other.
   const urls = [members].flat().map(alertmanagerAlertsUrl);
   /** Incidents with an active warning alert, which must be ended when they become critical. */
-  const warned = new Set<NotificationMessage['incidentId']>();
+  const warned = new Set<string>();
+  const nameOf = ({ note }: ActiveAlert) => JSON.stringify(identityLabelsOf(note));
   const send = (alerts: readonly ActiveAlert[], done: Parameters<Notifier['notify']>[1]) => {
     const nowMs = clock.nowMs();
     const isWarning = ({ note }: ActiveAlert) => severityOf(note) === 'warning';
     const replaced = alerts
-      .filter((alert) => !isWarning(alert) && warned.has(alert.note.incidentId))
+      .filter((alert) => !isWarning(alert) && warned.has(nameOf(alert)))
       .map((alert) => ({ ...alert, note: { ...alert.note, severity: 3 as const }, endedAtMs: nowMs }));
     for (const alert of alerts) {
-      if (isWarning(alert) && alert.endedAtMs === null) warned.add(alert.note.incidentId);
-      else warned.delete(alert.note.incidentId);
+      if (isWarning(alert) && alert.endedAtMs === null) warned.add(nameOf(alert));
+      else warned.delete(nameOf(alert));
     }
     const all = [...replaced, ...alerts].flatMap((alert) => alertsOf(alert, nowMs));
     postJsonToReceivers(settings, urls, all, done);
@@ -80,9 +82,15 @@ function alertsOf(alert: ActiveAlert, nowMs: number) {
   return to.length === 0 ? [alertOf(alert, nowMs)] : to.map(({ group }) => alertOf(alert, nowMs, { to: group }));
 }
 
+/** A page that was first sent without an incident number is told from others by its key. */
+function identityLabelsOf({ key = '', incidentId }: NotificationMessage) {
+  const isUnnumbered = key.startsWith(outagePageKeyPrefix) || key.startsWith(ownPageKey(''));
+  return isUnnumbered ? { incident: 'none', problem: key } : { incident: incidentId ?? 'none' };
+}
+
 function alertOf({ note, sinceMs, endedAtMs }: ActiveAlert, nowMs: number, route: { readonly to?: string } = {}) {
   return {
-    labels: { alertname: 'Homeostat', severity: severityOf(note), incident: note.incidentId ?? 'none', ...route },
+    labels: { alertname: 'Homeostat', severity: severityOf(note), ...identityLabelsOf(note), ...route },
     annotations: { summary: note.title, description: note.text, decision: note.decisionId ?? 'none' },
     startsAt: new Date(sinceMs).toISOString(),
     endsAt: new Date(endedAtMs ?? nowMs + alertTtlMs).toISOString(),

@@ -9,6 +9,7 @@ import type { CommandRequest, CommandResult, LiveGroups } from '../model/command
 import type { EntityRef } from '../model/entity.ts';
 import type { EntityIdentity, Inventory } from '../model/inventory.ts';
 import type { Observation } from '../model/observation.ts';
+import type { OwnProblem } from '../model/own-problem.ts';
 import type { JournalRow } from '../model/record.ts';
 import type { SloStatus } from '../model/slo-status.ts';
 import type { AgentMode } from '../model/verdict.ts';
@@ -74,6 +75,8 @@ export interface AgentStatus {
   /** Why an operator paused the agent, or null. */
   readonly paused: string | null;
   readonly slos: readonly SloStatus[];
+  /** What is wrong with this agent process itself, the most severe first. Absent if nothing is. */
+  readonly problems?: readonly OwnProblem[];
   /** Warnings about problems that have no impact yet, such as a disk that may fail. Absent if there are none. */
   readonly warnings?: readonly string[];
   /** Set if the policy lets users approve their own proposals (`approval.ownRequest`). */

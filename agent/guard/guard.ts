@@ -3,6 +3,7 @@ import type { DecisionId, EntityKey, EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { FleetUpdate } from '../../model/fleet.ts';
 import type { ClusterEvent } from '../../model/observation.ts';
+import { ownPageKey } from '../../model/own-problem.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import { createControlRecord } from '../../model/record.ts';
@@ -16,6 +17,7 @@ import { stalledInstances, unhealthyInstances } from '../analyze/unhealthy.ts';
 import type { CoreInput } from '../core.ts';
 import { actionHistory, refusalHistory } from '../knowledge/action-history.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
+import { unresolvedPolicyRejection } from '../knowledge/policy-rejection.ts';
 import { hostsBeingPatched } from '../knowledge/rollouts.ts';
 import { teamDeclaredSlos } from '../monitor/domains.ts';
 import { pullRequestOf } from '../monitor/inventory-index.ts';
@@ -324,11 +326,12 @@ export function applyEmergencyStop(agent: AgentStateForGuard, log: StepLog, nowM
 
 /** Activates a reloaded policy, or the last valid one if the file on disk is unreadable. */
 export function applyPolicyReload(
-  { guard }: AgentStateForGuard,
+  { guard, knowledge }: AgentStateForGuard,
   log: StepLog,
   nowMs: number,
   input: Extract<CoreInput, { type: 'policy' }>,
 ): void {
+  const wasRejected = unresolvedPolicyRejection(knowledge) !== null;
   guard.policy = input.policy;
   guard.mode = input.mode;
   guard.policyProblem = input.problem;
@@ -339,11 +342,12 @@ export function applyPolicyReload(
       ? statement('policy-in-force', { policy: policy.name, version: policy.hash })
       : verbatimStatement(problem);
   log.note({ ...createControlRecord(event, nowMs, why), mode, ...(rejectedFile && { rejectedFile }) });
-  if (problem === null) return;
+  if (problem === null && !wasRejected) return;
+  const alert = { kind: problem === null ? 'resolve' : 'page', key: ownPageKey('policy') } as const;
   const title = statement('policy-refused', { policy: policy.name, mode });
   log.requests.push({
     type: 'notify',
-    note: { severity: 2, title, text: [why], incidentId: null, decisionId: null, reason: null },
+    note: { ...alert, severity: 2, title, text: [why], incidentId: null, decisionId: null, reason: null },
   });
 }
 

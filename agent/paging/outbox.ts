@@ -1,6 +1,7 @@
 import { type IncidentId, noIncident } from '../../model/entity.ts';
-import { isHighSeverity } from '../../model/incident.ts';
+import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import { inLanguage, type Language, t } from '../../model/messages/language.ts';
+import { legacyPageKey, ownPageKey } from '../../model/own-problem.ts';
 import type { PageRecord } from '../../model/page-record.ts';
 import {
   isDeliveryOutstanding,
@@ -116,22 +117,19 @@ export class NotificationOutbox {
     return this.#options.knowledge.notifications.get(id ?? noIncident) ?? [];
   }
 
-  /**
-   * The key by which receivers deduplicate an incident's alerts. It includes the opening time, because incident numbers
-   * repeat across clusters. An incident that an older Homeostat version paged keeps its old key.
-   */
-  #keyOf({ incidentId, key = 'agent' }: NotificationMessage): string {
-    const { incidents, calls } = this.#options.knowledge;
-    const incident = incidentId === null ? undefined : incidents.get(incidentId);
-    if (incident === undefined) return key;
-    const fresh = calls.has(incident.id) ? incident.id : `${incident.id}-${incident.openedAtMs}`;
-    return this.#notificationsOf(incident.id)[0]?.note.key ?? fresh;
+  #keyOf({ incidentId, key, reason }: NotificationMessage): string {
+    const { knowledge } = this.#options;
+    const incident = incidentId === null ? undefined : knowledge.incidents.get(incidentId);
+    if (incident !== undefined) return incidentPageKeyOf(knowledge, incident);
+    return key ?? (reason === null ? legacyPageKey : ownPageKey(`plan-${reason.rule}`));
   }
 
   #open(raised: NotificationMessage, watch: DeliveryWatcher | undefined, nowMs: number): void {
     const { kind = 'page' } = raised;
     const incidentId = raised.incidentId ?? noIncident;
-    const id = `${incidentId}-${nowMs}-${this.#notificationsOf(incidentId).filter((one) => one.raisedAtMs === nowMs).length + 1}`;
+    const id =
+      raised.id ??
+      `${incidentId}-${nowMs}-${this.#notificationsOf(incidentId).filter((one) => one.raisedAtMs === nowMs).length + 1}`;
     const note = { ...raised, kind, id, key: this.#keyOf(raised) };
     const deliveries = this.#receiversOf(note).map((name) => createPendingDelivery(name, nowMs));
     const about = { id, kind, incidentId, raisedAtMs: nowMs, note, deliveries };
@@ -239,9 +237,9 @@ export class NotificationOutbox {
   }
 
   /** True if sending now would reorder an incident's pages and resolves at this receiver. */
-  #wouldOvertake({ id, kind, incidentId }: Notification, receiver: string, nowMs: number): boolean {
+  #wouldOvertake({ id, kind, incidentId, note }: Notification, receiver: string, nowMs: number): boolean {
     if (kind === 'resolve' && nowMs < (this.#renewingUntilMs.get(receiver) ?? 0)) return true;
-    const all = this.#notificationsOf(incidentId);
+    const all = this.#notificationsOf(incidentId).filter((one) => one.note.key === note.key);
     const index = all.findIndex((one) => one.id === id);
     const isWaiting = (one: NotificationDelivery) => one.receiver === receiver && isDeliveryOutstanding(one);
     return all.slice(0, index).some((earlier) => earlier.kind !== kind && earlier.deliveries.some(isWaiting));
@@ -265,6 +263,14 @@ export class NotificationOutbox {
   #isPaused(receiver: string, nowMs: number): boolean {
     return nowMs < (this.#pausedUntilMs.get(receiver) ?? 0);
   }
+}
+
+/**
+ * The key by which receivers deduplicate an incident's alerts. It includes the opening time, because incident numbers
+ * repeat across clusters. An incident that has been paged under another key keeps that one.
+ */
+export function incidentPageKeyOf({ calls, notifications }: Knowledge, { id, openedAtMs }: Incident): string {
+  return notifications.get(id)?.[0]?.note.key ?? (calls.has(id) ? id : `${id}-${openedAtMs}`);
 }
 
 function attemptKey({ id }: Notification, receiver: string): string {

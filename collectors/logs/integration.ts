@@ -91,6 +91,7 @@ export const logsIntegration: Integration<typeof settings> = {
     files: [{ path: '/var/log/orders/{instance}.log' }, { path: '/var/log/nginx/*.log', workload: 'gateway' }],
     journal: { units: [{ unit: 'nginx.service', workload: 'gateway' }] },
   },
+  hasLocalState: true,
   trust: 'queried',
   owns: [],
   actions: [],

@@ -24,6 +24,7 @@ export const securityLogsIntegration: Integration<typeof settings> = {
   needs: phrase('read permission for the files'),
   settings,
   example: { auditLogs: ['/var/log/kube-apiserver/audit.log'], falcoLogs: ['/var/log/falco/events.json'] },
+  hasLocalState: true,
   trust: 'queried',
   owns: [],
   actions: [],

@@ -1,5 +1,7 @@
 import { type JournalError, toStateDirDiskError } from '../../stores/journal-error.ts';
 import { SharedPostgresStore, type SharedPostgresStoreOptions } from '../../stores/postgres/shared-store.ts';
+import type { JournalFollower } from './journal-follower.ts';
+import { SharedFiles } from './shared-files.ts';
 
 /**
  * Interval between syncs with the database, in ms, by the replica's state. A standby syncs more often, so that it takes
@@ -11,6 +13,12 @@ const reconnectGraceMs = 5_000;
 /** How long to wait for the database to confirm a command, in ms. Must be shorter than the CLI's request timeout. */
 const commandTimeoutMs = 8_000;
 
+interface AgentReplicaOptions extends SharedPostgresStoreOptions {
+  readonly follower: JournalFollower;
+  /** Hands the last leader's state to the integrations. */
+  adoptState(byIntegration: Readonly<Record<string, unknown>>): Promise<void>;
+}
+
 /**
  * Keeps one agent replica in sync with the shared database. Syncs periodically on the real clock, independently of the
  * control loop.
@@ -21,15 +29,21 @@ export class AgentReplica {
   problem: JournalError | null = null;
   wantsLease = true;
   readonly #stateDir: string;
+  readonly #files: SharedFiles;
   readonly #waiting: ((isStored: boolean) => void)[] = [];
   #woken = Promise.withResolvers<void>();
   #lastSyncAtMs = Number.NEGATIVE_INFINITY;
   #rounds = Promise.resolve();
   #isEnded = false;
 
-  constructor(options: SharedPostgresStoreOptions) {
+  constructor(options: AgentReplicaOptions) {
     this.#stateDir = options.stateDir;
-    this.store = new SharedPostgresStore({ ...options, wake: () => this.#woken.resolve() });
+    const catchUp = async (takesOver: boolean) => {
+      await options.follower.catchUp(() => this.#files.downloadSnapshot(), takesOver);
+      if (takesOver) await options.adoptState(await this.#files.integrationState());
+    };
+    this.store = new SharedPostgresStore({ ...options, catchUp, wake: () => this.#woken.resolve() });
+    this.#files = new SharedFiles(this.store, options);
   }
 
   /**
@@ -71,6 +85,8 @@ export class AgentReplica {
     this.#woken.resolve();
     await this.#rounds;
     try {
+      // Twice, because an upload that is under way may have missed the last changes.
+      if (this.problem === null) await this.#files.upload().then(() => this.#files.upload());
       if (releasesLease) await this.store.handOver();
     } finally {
       await this.store.close();
@@ -88,6 +104,7 @@ export class AgentReplica {
       const waiting = this.#waiting.splice(0);
       isHealthy = await this.#round();
       for (const answer of waiting) answer(isHealthy);
+      if (isHealthy) void this.#files.upload();
       if (!this.#isEnded) afterRound();
     }
   }

@@ -1,15 +1,12 @@
 import { type AgentOptions, type AgentState, createAgentState } from '../../agent/agent-state.ts';
-import { applyRecordToKnowledge, createKnowledge } from '../../agent/knowledge/knowledge.ts';
+import { createKnowledge, type Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { Policy } from '../../agent/policy/policy.ts';
 import type { Collector } from '../../agent/ports.ts';
 import { createAgentShell } from '../../agent/shell.ts';
 import type { AgentShell, AgentShellOptions, AgentShellPorts } from '../../agent/shell-types.ts';
 import type { ClusterEvent } from '../../model/observation.ts';
-import type { JournalRow } from '../../model/record.ts';
 import { memoryLease } from '../../stores/lease-memory.ts';
-import { restoreKnowledgeFromJournalFile } from '../../stores/snapshot-file.ts';
 import { discardingJournal } from '../replay/discarding-journal.ts';
-import { standbyJournalReader } from '../standby-rows.ts';
 
 /**
  * A passive replica. It follows the journal and runs its own collectors, so it can serve reads and has data as soon as
@@ -18,8 +15,6 @@ import { standbyJournalReader } from '../standby-rows.ts';
 export class StandbyReplica {
   readonly shell: AgentShell;
   readonly #options: AgentOptions;
-  #knowledge = createKnowledge();
-  #seq: number | null = null;
 
   constructor(
     options: AgentOptions,
@@ -44,22 +39,9 @@ export class StandbyReplica {
     );
   }
 
-  view(): AgentState {
-    return { ...this.shell.agent, options: this.#options, knowledge: this.#knowledge };
-  }
-
-  /** Applies the new rows of the local journal replica. */
-  follow(journalPath: string, onRow: (row: JournalRow) => void): void {
-    const rows = standbyJournalReader(journalPath);
-    if (this.#seq === null) {
-      this.#knowledge = restoreKnowledgeFromJournalFile(journalPath, rows).knowledge;
-      this.#seq = rows.head().seq;
-    }
-    for (const row of rows.read(this.#seq + 1)) {
-      applyRecordToKnowledge(this.#knowledge, row.record);
-      this.#seq = row.seq;
-      onRow(row);
-    }
+  /** @param knowledge what the journal says; null if it could not be read */
+  view(knowledge: Knowledge | null): AgentState {
+    return { ...this.shell.agent, options: this.#options, knowledge: knowledge ?? createKnowledge() };
   }
 
   /**

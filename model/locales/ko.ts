@@ -39,6 +39,7 @@ import { statementTexts } from './ko/messages.ts';
 import { modelTexts } from './ko/model.ts';
 import { netTexts } from './ko/net.ts';
 import { nodeBudgetTexts } from './ko/node-budget.ts';
+import { ownProblemTexts } from './ko/own-problems.ts';
 import { pipelineTexts } from './ko/pipeline.ts';
 import { policyLintTexts } from './ko/policy-lint.ts';
 import { policyMatrixTexts } from './ko/policy-matrix.ts';
@@ -104,6 +105,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...investigationToolTexts,
   ...commandTableTexts,
   ...netTexts,
+  ...ownProblemTexts,
   ...pipelineTexts,
   ...nodeBudgetTexts,
   ...policyLintTexts,

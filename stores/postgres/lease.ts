@@ -56,6 +56,20 @@ export async function acquirePostgresLease(
   return taken?.epoch ?? null;
 }
 
+/** @returns false if the lease of this epoch has expired */
+export async function renewPostgresLease(
+  query: SqlQuery,
+  { agent, holder, ttlMs }: LeaseRequest,
+  epoch: number,
+): Promise<boolean> {
+  const renewed = await query(
+    `UPDATE homeostat.leases SET expires_at = greatest(expires_at, clock_timestamp() + $4 * interval '1 ms')
+     WHERE agent = $1 AND holder = $2 AND epoch = $3 AND expires_at > clock_timestamp() RETURNING epoch`,
+    [agent, holder, epoch, ttlMs],
+  );
+  return renewed.length > 0;
+}
+
 export async function releasePostgresLease(query: SqlQuery, { agent, holder }: LeaseRequest): Promise<void> {
   await query(
     'UPDATE homeostat.leases SET holder = NULL, expires_at = clock_timestamp() WHERE agent = $1 AND holder = $2',

@@ -31,9 +31,16 @@ const migrations: readonly { readonly up: string; readonly down: string }[] = [
       CREATE INDEX journal_by_time ON homeostat.journal (at_ms);`,
     down: 'DROP TABLE homeostat.fleet, homeostat.platform_limits; DROP INDEX homeostat.journal_by_time',
   },
+  {
+    // For snapshots and integration state. A column, unlike a new table, keeps a fleet's grants.
+    up: 'ALTER TABLE homeostat.read_models ADD COLUMN content bytea',
+    down: `DELETE FROM homeostat.read_models WHERE content IS NOT NULL; ALTER TABLE homeostat.read_models DROP COLUMN content`,
+  },
 ];
 
 export const newestSchemaVersion = migrations.length;
+/** The first version with the fleet's tables. */
+export const fleetSchemaVersion = 2;
 
 /**
  * The database's schema version; 0 if there is no schema yet.

@@ -16,6 +16,8 @@ export const insertJournalRowsSql = `
     INSERT INTO homeostat.journal (agent, seq, at_ms, record, content_hash, hash, epoch)
     SELECT $1, new.*, lease.epoch FROM lease, unnest($2::bigint[], $3::bigint[], $4::text[], $5::text[], $6::text[]) new
     ON CONFLICT DO NOTHING),
+  outdated AS (
+    DELETE FROM homeostat.read_models USING lease WHERE cardinality($7::bigint[]) > 0 AND agent = $1 AND name = 'snapshot'),
   erased AS (
     UPDATE homeostat.journal SET record = NULL, content_hash = encode(sha256(convert_to(record, 'UTF8')), 'hex')
     FROM lease, unnest($7::bigint[], $8::bigint[]) gone (first, last)

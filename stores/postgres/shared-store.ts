@@ -13,6 +13,7 @@ import {
   readLeaseStatus,
   registerAgentInDatabase,
   releasePostgresLease,
+  renewPostgresLease,
 } from './lease.ts';
 import { migratePostgresSchema } from './migrations.ts';
 import { openPostgresModelStore, type PostgresModelStore } from './models.ts';
@@ -24,6 +25,11 @@ export interface SharedPostgresStoreOptions extends StoreConfig, LeaseRequest {
   readonly anchorPath: string;
   /** Called when there is data to send to the database, so that the caller runs `round` soon. */
   readonly wake?: () => void;
+  /**
+   * Called after a standby has copied new rows. Before a term begins it is called once more, with `takesOver`, and the
+   * lease is renewed for as long as it takes.
+   */
+  readonly catchUp?: (takesOver: boolean) => Promise<void>;
   readonly onProblem?: (problem: string) => void;
 }
 
@@ -65,6 +71,11 @@ export class SharedPostgresStore {
     this.#database = openPostgresDatabase(options.postgres, limits);
     this.auxiliary = openPostgresDatabase(options.postgres, limits);
     this.stop = new SharedKillSwitch(options.stateDir);
+  }
+
+  /** The last row of the local copy, which holds only committed rows. */
+  get committedSeq(): number {
+    return this.#replica?.head().seq ?? 0;
   }
 
   /**
@@ -145,7 +156,7 @@ export class SharedPostgresStore {
    * Copies new journal rows and the emergency stop state from the database.
    * @returns whether the lease is free
    */
-  async #follow(replica: SqliteJournal): Promise<boolean> {
+  async #follow(replica: SqliteJournal, takesOver = false): Promise<boolean> {
     const { agent } = this.#options;
     const seen = replica.head();
     const status = await readLeaseStatus(this.#database.query, agent, seen.seq);
@@ -153,17 +164,19 @@ export class SharedPostgresStore {
     this.stop.receive(status);
     this.leader = status.holder;
     if (status.headSeq > seen.seq) await replica.importRows(journalPagesAfter(this.#database.query, agent, seen.seq));
+    await this.#options.catchUp?.(takesOver);
     return status.holder === null;
   }
 
   async #begin(replica: SqliteJournal): Promise<void> {
-    const { agent, ttlMs, wake = () => {}, onProblem = () => {} } = this.#options;
-    const askedAtMs = performance.now();
+    const { agent, wake = () => {}, onProblem = () => {} } = this.#options;
     const epoch = await acquirePostgresLease(this.#database.query, this.#options);
     if (epoch === null) return;
-    // Catch up again: only now is it certain that the previous holder cannot append more rows.
-    await this.#follow(replica);
-    const models = await openPostgresModelStore(this.auxiliary.query, agent, onProblem);
+    const models = await this.#whileRenewing(epoch, async () => {
+      // Catch up again: only now is it certain that the previous holder cannot append more rows.
+      await this.#follow(replica, true);
+      return openPostgresModelStore(this.auxiliary.query, agent, onProblem);
+    });
     const current: Lease['current'] = (_holder, nowMs) => {
       const leftMs = Math.floor(this.#untilMs - performance.now());
       return this.term?.epoch === epoch && leftMs > 0 ? { epoch, expiresAtMs: nowMs + leftMs } : null;
@@ -173,9 +186,20 @@ export class SharedPostgresStore {
       acquire: (holder, _ttlMs, nowMs) => current(holder, nowMs),
       release: () => this.resign(),
     };
-    this.#untilMs = askedAtMs + ttlMs;
     this.term = { epoch, lease, models, journal: new PostgresJournal(replica, wake) };
     wake();
+  }
+
+  async #whileRenewing<Result>(epoch: number, work: () => Promise<Result>): Promise<Result> {
+    const { ttlMs } = this.#options;
+    const renew = () => renewPostgresLease(this.#database.query, this.#options, epoch);
+    // A failure that matters is reported by the last renewal.
+    const interval = setInterval(() => renew().catch(() => false), ttlMs / 10);
+    const result = await work().finally(() => clearInterval(interval));
+    const askedAtMs = performance.now();
+    if (!(await renew())) throw new JournalError('JOURNAL_FENCED', `the lease of epoch ${epoch} has expired`);
+    this.#untilMs = askedAtMs + ttlMs;
+    return result;
   }
 
   async #commit({ epoch, journal }: LeaderTerm, replica: SqliteJournal): Promise<void> {

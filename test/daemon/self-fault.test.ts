@@ -1,7 +1,7 @@
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
 import type { NotificationMessage } from '../../agent/ports.ts';
-import { createAgentFaultTracker } from '../../daemon/self-fault.ts';
+import { AgentFaultTracker } from '../../daemon/self-fault.ts';
 import { JournalError } from '../../stores/journal-error.ts';
 
 const minuteMs = 60_000;
@@ -10,26 +10,27 @@ const timer = { setAt: () => () => {} };
 test('pages when the agent cannot act, and repeats while that lasts, but not on every failure', () => {
   const notes: NotificationMessage[] = [];
   let nowMs = 0;
-  const selfFault = createAgentFaultTracker('orders', {
+  const selfFault = new AgentFaultTracker('orders', {
     clock: { nowMs: () => nowMs },
     timer,
     notifiers: [{ name: 'pager', notify: (note, done) => done(notes.push(note) > 0, '') }],
     logger: pino({ enabled: false }),
   });
   expect(selfFault.now()).toBeNull();
-  for (; nowMs < 20 * minuteMs; nowMs += 10_000) selfFault.begin(new JournalError('JOURNAL_FULL', '/state/journal.db'));
+  for (; nowMs < 20 * minuteMs; nowMs += 10_000)
+    selfFault.report('store', new JournalError('JOURNAL_FULL', '/state/journal.db'));
   expect(notes).toHaveLength(2);
   expect(notes[0]).toMatchObject({ severity: 1, title: 'the agent of orders is not working', text: selfFault.now() });
   expect(selfFault.now()).toBe(
     'the agent cannot act: JOURNAL_FULL: no space is left for the journal (/state/journal.db); free space on its disk; it then resumes by itself',
   );
-  selfFault.end();
+  selfFault.clear('store');
   expect(selfFault.now()).toBeNull();
 });
 
 test("pages in the team's language, and reports the status in the caller's language", () => {
   const notes: NotificationMessage[] = [];
-  const selfFault = createAgentFaultTracker('orders', {
+  const selfFault = new AgentFaultTracker('orders', {
     clock: { nowMs: () => 0 },
     timer,
     notifiers: [{ name: 'pager', notify: (note, done) => done(notes.push(note) > 0, '') }],
@@ -37,7 +38,7 @@ test("pages in the team's language, and reports the status in the caller's langu
     language: 'ko',
   });
   const error = new JournalError('JOURNAL_FULL', '/state');
-  selfFault.begin(error);
+  selfFault.report('store', error);
   expect(`${notes[0]!.title} ${notes[0]!.text}`.match(/\w+/g)).toEqual(['orders', 'JOURNAL_FULL', 'state']);
   expect(selfFault.now()).toContain(error.message);
 });
@@ -45,7 +46,7 @@ test("pages in the team's language, and reports the status in the caller's langu
 test('a receiver that fails is retried', async () => {
   let [nowMs, tries] = [0, 0];
   let fire = () => {};
-  const selfFault = createAgentFaultTracker('orders', {
+  const selfFault = new AgentFaultTracker('orders', {
     clock: { nowMs: () => nowMs },
     timer: {
       setAt(_atMs, next) {
@@ -56,7 +57,7 @@ test('a receiver that fails is retried', async () => {
     notifiers: [{ name: 'pager', notify: (_note, done) => done(++tries > 1, '') }],
     logger: pino({ enabled: false }),
   });
-  await selfFault.begin(new JournalError('JOURNAL_FULL', '/state'));
+  await selfFault.report('store', new JournalError('JOURNAL_FULL', '/state'));
   for (; nowMs < minuteMs; nowMs += 1_000) fire();
   expect(tries).toBe(2);
 });

@@ -7,7 +7,7 @@ import {
   removeAgentFromFleet,
   setPlatformLimits,
 } from '../../../stores/postgres/fleet.ts';
-import { newestSchemaVersion, readPostgresSchemaVersion } from '../../../stores/postgres/migrations.ts';
+import { fleetSchemaVersion, readPostgresSchemaVersion } from '../../../stores/postgres/migrations.ts';
 import { type AuditRow, auditRows } from '../../../views/audit.ts';
 import { fleetView } from '../../../views/fleet/fleet.ts';
 import { platformLimitsVersion } from '../../../views/fleet/report.ts';
@@ -26,7 +26,7 @@ function fromFleet<Result>(io: CliIo, ask: (query: SqlQuery) => Promise<Result>)
   return withDatabase(
     { ...config, store },
     async (database) => {
-      if ((await readPostgresSchemaVersion(database.query)) >= newestSchemaVersion) return ask(database.query);
+      if ((await readPostgresSchemaVersion(database.query)) >= fleetSchemaVersion) return ask(database.query);
       throw usageError('store', t`the database schema is older than this version needs`, 'homeostat store migrate');
     },
     30_000,

@@ -196,7 +196,6 @@ export const daemonTexts = {
   'there is no data for that period': '그 기간의 데이터가 없습니다',
   'choose a more recent period with `--since`': '`--since`로 더 최근 기간을 지정하세요',
   'it was interrupted': '사용자 중단',
-  'the agent of {0} is not working': '{0} 에이전트가 동작하지 않습니다',
   'it then resumes by itself': '해결되면 자동으로 재개됩니다',
   'the agent cannot act: {0}; {1}; {2}': '에이전트가 멈춰 있습니다: {0}; {1}; {2}',
   'it has received no inventory of its cluster since it started': '시작한 뒤로 클러스터 정보를 받지 못했습니다',
