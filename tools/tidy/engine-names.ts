@@ -9,7 +9,7 @@ const neutral = /^(model|agent|views|config|net|daemon|collectors|api|tui|chatop
  * lists of engine metrics.
  */
 const exempt =
-  /^(daemon\/integrations|config\/reserved-causes|cli\/commands\/(chaos\/chaos|demo\/demo)|collectors\/prometheus\/(consumers\/exporters|inventory-queries|replicated|rules))\.ts$/;
+  /^(daemon\/(integrations|demo-web-ui)|config\/reserved-causes|cli\/commands\/(chaos\/chaos|demo\/demo)|collectors\/prometheus\/(consumers\/exporters|inventory-queries|replicated|rules))\.ts$/;
 /** The Korean catalogue, which includes the integrations' messages. */
 const translations = /^model\/locales\//;
 /**

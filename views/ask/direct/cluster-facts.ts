@@ -2,9 +2,8 @@ import { indexInventory } from '../../../agent/monitor/inventory-index.ts';
 import { replicaGroupsOfQueue, topologyOf } from '../../../agent/monitor/topology.ts';
 import { type EntityKind, type EntityRef, entityKey } from '../../../model/entity.ts';
 import { type Instance, isInstanceReady, type ReplicaGroup } from '../../../model/inventory.ts';
-import { t, term } from '../../../model/messages/language.ts';
+import { currentDisplayLanguage, t, term } from '../../../model/messages/language.ts';
 import { sum } from '../../../model/statistics.ts';
-import { countedText } from '../../../model/text.ts';
 import { roughDuration } from '../../situation/chart.ts';
 import {
   askedInstances,
@@ -47,6 +46,10 @@ export function stateProblemOf(query: LiveQuery, { kind, id }: EntityRef): strin
   return ready < desired ? t`${ready} of ${desired} ready` : null;
 }
 
+function countOfKind(count: number, kind: EntityKind): string {
+  return currentDisplayLanguage() === 'en' ? `${count} ${kind}${count === 1 ? '' : 's'}` : `${term(kind)} ${count}`;
+}
+
 export function answerCount(query: LiveQuery): DirectAnswer {
   const kind: EntityKind =
     query.kind === 'queue' && query.entities.length > 0 ? 'instance' : (query.kind ?? 'instance');
@@ -66,7 +69,7 @@ export function answerCount(query: LiveQuery): DirectAnswer {
   );
   const [subject, counted, faults] = [
     subjectText(query),
-    countedText(all.length, kind),
+    countOfKind(all.length, kind),
     listText([...faulty.values()], '; '),
   ];
   const details = kind === 'instance' ? instanceDetails(askedInstances(query)) : [];
