@@ -23,28 +23,12 @@ import { securityHandlers } from './handlers/security.ts';
 import { otlpEncodingOf, protobufProblemResponse } from './ingest/otlp-response.ts';
 import { withRequestLanguage } from './language.ts';
 import { HttpProblem, problemResponse } from './problems.ts';
+import { sessionCommands } from './session-commands.ts';
 import { WebSessions } from './sessions.ts';
 import type { TokenReadResult } from './tokens.ts';
 
 /** Maximum concurrent telemetry pushes per caller. Parsing a body takes up to ten times its size in memory. */
 const pushesMax = 8;
-
-/** The API endpoints that accept a web UI session. */
-const webUiCommands: readonly EndpointName[] = [
-  'answer',
-  'own',
-  'override',
-  'silence',
-  'mute',
-  'unmute',
-  'checkProposal',
-  'propose',
-  'draft',
-  'giveFeedback',
-  'stopAfterStep',
-  'pause',
-  'resume',
-];
 
 /** Creates the web UI's routes. It is injected to avoid a circular import, since the web UI depends on the API. */
 export type WebUiRouteFactory = (
@@ -91,7 +75,7 @@ export function createApiApp(
       endpoint.method.toUpperCase(),
       endpoint.path,
       apiAccessMiddleware(
-        webUiCommands.includes(name) ? webUiRules : rules,
+        sessionCommands.has(name) ? webUiRules : rules,
         endpoint.scope,
         endpoint.takes,
         endpoint.takesTokenInUrl,

@@ -19,7 +19,19 @@ import { systemTime } from '../daemon/system-clock.ts';
 import { type BenchRow, goalRow } from './pair.ts';
 
 const pages = 200;
-const paths = ['/', '/map', '/forecast', '/stories', '/stories/INC-0001', '/sources', '/week'];
+const paths = [
+  '/',
+  '/map',
+  '/forecast',
+  '/stories',
+  '/stories/INC-0001',
+  '/sources',
+  '/week',
+  '/entities',
+  '/entities?kind=instances',
+  '/entity?q=workload/worker',
+  '/audit',
+];
 
 export async function benchWebUi(seconds = 30): Promise<BenchRow[]> {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'homeostat-bench-'));

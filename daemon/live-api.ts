@@ -6,7 +6,7 @@ import { redactText } from '../agent/knowledge/redact.ts';
 import { withCallEdges } from '../agent/monitor/calls/call-metrics.ts';
 import { identifyEntity } from '../agent/monitor/identify.ts';
 import { entityNamesBySource } from '../agent/monitor/subjects.ts';
-import { groupsOfOperator } from '../agent/policy/authorization.ts';
+import { canRunCommand, groupsOfOperator, roleOfOperator } from '../agent/policy/authorization.ts';
 import { policyOfTeam } from '../agent/policy/domain-policy.ts';
 import type { Clock, PagedGroup } from '../agent/ports.ts';
 import type { AgentShell } from '../agent/shell-types.ts';
@@ -166,7 +166,7 @@ function stateQueries(
   agent: () => AgentState,
 ): Pick<
   LiveAgentApi,
-  'slackGroups' | 'pageDetails' | 'callees' | 'knowledge' | 'identify' | 'readAccessOf' | 'groupsOf'
+  'slackGroups' | 'pageDetails' | 'callees' | 'knowledge' | 'identify' | 'readAccessOf' | 'groupsOf' | 'mayRun'
 > {
   return {
     slackGroups: () => Object.values(agent().guard.policy.people).flatMap(({ slackGroup }) => slackGroup ?? []),
@@ -179,6 +179,7 @@ function stateQueries(
     identify: (attributes) => identifyEntity(agent().monitor, attributes),
     readAccessOf: (operator, live) =>
       readAccessOf(operator, live, agent().guard.policy, agent().monitor.observedInventory),
+    mayRun: (operator, live, type) => canRunCommand(roleOfOperator(operator, agent().guard.policy, live), type),
     groupsOf: (operatorId, live) => groupsOfOperator(operatorId, agent().guard.policy, live),
   };
 }

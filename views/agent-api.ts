@@ -26,6 +26,7 @@ export { isRequestIncident, silencedUntilMs } from '../agent/knowledge/incident-
 export type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 export { activeMuteOf } from '../agent/knowledge/notifications.ts';
 export { compilePolicy } from '../agent/policy/policy-reader.ts';
+export { namespaceOfWorkload } from '../agent/policy/selector-subjects.ts';
 export type { Clock } from '../agent/ports.ts';
 export type { AgentCommand } from '../model/command.ts';
 export type { EngineQueryResult, Policy };
@@ -113,6 +114,8 @@ export interface AgentApi {
   readonly investigator: Investigator;
   /** The read access that the policy grants to a user. */
   readAccessOf(user: Operator, liveGroups: LiveGroups): ReadAccess;
+  /** Whether the user's role allows this type of command. */
+  mayRun(user: Operator, liveGroups: LiveGroups, type: CommandRequest['command']['type']): boolean;
   /** The policy groups that a user belongs to. */
   groupsOf(userId: string, liveGroups: LiveGroups): readonly string[];
   /** What the policy permits, or what a candidate would change. Null until there is an inventory. */

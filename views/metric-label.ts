@@ -9,6 +9,8 @@ const labels: Readonly<Record<string, string>> = {
   'queue.enqueued': phrase('incoming rate'),
   'queue.dequeued': phrase('throughput'),
   'work.completed': phrase('throughput'),
+  'queue.redelivered': phrase('redeliveries'),
+  'replica.lag': phrase('replication lag'),
   'work.errors': phrase('error rate'),
   'work.duration': phrase('mean processing time'),
   'work.latency': phrase('p95 latency'),

@@ -7,6 +7,7 @@ import { renderForDisplay } from '../model/messages/render.ts';
 import type { ChangeEnding, OutstandingChange } from '../model/outstanding-change.ts';
 import { durationText, escapeForDisplay, formatAction, percentText } from '../model/text.ts';
 import type { AnswerRow } from './ask/answer-parts.ts';
+import { completedActionText } from './short-descriptions.ts';
 
 /** A change by the agent that is still in force. */
 export interface OutstandingChangeView {
@@ -22,6 +23,8 @@ export interface OutstandingChangeView {
   readonly endsBy: ChangeEnding;
   readonly expiresAtMs: number | null;
   readonly does: string;
+  /** The same in plain words. */
+  readonly title: string;
   /** The action that restores what the owner declared; null if there is none. */
   readonly restore: string | null;
   /** Whether an operator can ask the agent to run `restore`. */
@@ -50,6 +53,7 @@ export function outstandingView(knowledge: Knowledge, nowMs: number): Outstandin
       endsBy: review?.endsBy ?? unreviewed,
       expiresAtMs,
       does: formatAction(spec) + extentText(change),
+      title: completedActionText(spec) + extentText(change),
       restore: restore && formatAction(restore),
       canGiveBack:
         restore !== null &&

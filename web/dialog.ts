@@ -1,4 +1,5 @@
 import { t } from '../model/messages/language.ts';
+import { durationText } from '../model/text.ts';
 import { type Html, html } from '../views/html/html.ts';
 
 interface Dialog {
@@ -23,7 +24,7 @@ interface Dialog {
  */
 export function dialogButton(dialog: Dialog): Html {
   const { id, label, key = '', isMain = false } = dialog;
-  return html`<button type="button" id="open-${id}" class="${isMain ? 'go' : ''}" data-opens="${id}" aria-haspopup="dialog" aria-keyshortcuts="${key}">${label}${shortcutKeyHtml(key)}</button>
+  return html`<button data-posts="${dialog.path}" type="button" id="open-${id}" class="${isMain ? 'go' : ''}" data-opens="${id}" aria-haspopup="dialog" aria-keyshortcuts="${key}">${label}${shortcutKeyHtml(key)}</button>
 <template id="${id}">${dialogForm(dialog)}</template>`;
 }
 
@@ -41,4 +42,11 @@ export function shortcutKeyHtml(key: string): Html | null {
 
 export function reasonInputHtml(name = 'why'): Html {
   return html`<label>${t`Reason (recorded in the journal)`}<input name="${name}" required pattern=".*\S.*" maxlength="500" autocomplete="off"></label>`;
+}
+
+export function durationInputHtml(): Html {
+  const options = [30, 60, 120, 480, 1_440].map(
+    (count) => html`<option value="${count}m">${durationText(count * 60_000)}</option>`,
+  );
+  return html`<label>${t`For how long?`}<select name="for">${options}</select></label>`;
 }

@@ -6,7 +6,7 @@ import { formatTimeOfDay, timeZone } from '../model/text.ts';
 import type { AgentStatus } from '../views/agent-api.ts';
 import { type Html, html } from '../views/html/html.ts';
 import { dialogButton, reasonInputHtml } from './dialog.ts';
-import { attentionCountText } from './screens/screen.ts';
+import { attentionCountText, hrefOf } from './screens/screen.ts';
 
 /** The part of a screen that is the same for all viewers. */
 export interface RenderedScreen {
@@ -34,6 +34,13 @@ const navRoutes = [
   ['/policy', phrase('Policy')],
 ] as const;
 
+/** These have letters as keys, so that the numbers keep their screens. */
+const letteredRoutes = [
+  ['/entities', phrase('Workloads'), 'W'],
+  ['/ask', phrase('Ask'), 'Q'],
+  ['/audit', phrase('Audit log'), 'U'],
+] as const;
+
 const modes = {
   observe: phrase('observes only'),
   propose: phrase('needs approval to act'),
@@ -49,14 +56,17 @@ export function webScreenHtmlDocument(
   request: WebRequestInfo,
   { status, nowMs, needs, main, isProduction }: RenderedScreen,
 ): string {
-  const [here, name] = navRoutes.findLast(([path]) => request.url.pathname.startsWith(path))!;
-  const count = needs === 0 ? null : html` <b class="count">${needs}</b>`;
-  const links = navRoutes
+  const numbered = navRoutes
     .filter(([path]) => path !== '/fleet' || status.inFleet)
-    .map(
-      ([path, text], index) =>
-        html`<a href="${path}" aria-keyshortcuts="${index + 1}" aria-current="${path === here ? 'page' : 'false'}">${translated(text)}${index === 0 ? count : null}</a>`,
-    );
+    .map(([path, text], index) => [path, text, index + 1] as const);
+  const routes = [numbered[0]!, ...letteredRoutes.slice(0, -1), ...numbered.slice(1), ...letteredRoutes.slice(-1)];
+  const section = request.url.pathname.replace(/^\/(entity|logs)$/, '/entities');
+  const [here, name] = routes.findLast(([path]) => section.startsWith(path))!;
+  const count = needs === 0 ? null : html` <b class="count">${needs}</b>`;
+  const links = routes.map(
+    ([path, text, key]) =>
+      html`<a href="${path}" aria-keyshortcuts="${key}" title="${key}" aria-current="${path === here ? 'page' : 'false'}">${translated(text)}${path === '/' ? count : null}</a>`,
+  );
   const mark = isProduction ? html` <span class="production">${t`[PROD]`}</span>` : null;
   const caution = isProduction
     ? html`<template id="caution"><p class="production">${t`This is PRODUCTION: ${status.clusterId}`}</p></template>`
@@ -67,7 +77,7 @@ export function webScreenHtmlDocument(
 <main id="main" tabindex="-1">${main ?? html`<h1>${t`Not found.`}</h1>`}</main>
 <footer class="bottom" id="bottom" data-zone="${timeZone()}"><span>${t`As of ${formatTimeOfDay(nowMs)}. All times are ${timeZone()}.`}</span>
 <label id="zone" data-own><input type="checkbox"> ${t`My time zone`}</label>
-<label id="keys" data-own><input type="checkbox" checked> ${t`Keyboard shortcuts: 1 to ${links.length} switch screens`}</label>${otherLanguage()}</footer>`;
+<label id="keys" data-own><input type="checkbox" checked> ${t`Keyboard shortcuts: 1 to ${numbered.length} switch screens`}</label>${otherLanguage(request.url.search)}</footer>`;
   return documentOf(`${needs === 0 ? '' : `(${needs}) `}${status.clusterId} · ${translated(name)}`, body, needs > 0);
 }
 
@@ -100,10 +110,9 @@ function documentOf(title: string, body: Html, isNeeded = false): string {
     .markup;
 }
 
-function otherLanguage(): Html {
-  return currentLocale() === 'ko'
-    ? html`<a href="?lang=en" lang="en">English</a>`
-    : html`<a href="?lang=ko" lang="ko">한국어</a>`;
+function otherLanguage(search = ''): Html {
+  const [lang, name] = currentLocale() === 'ko' ? (['en', 'English'] as const) : (['ko', '한국어'] as const);
+  return html`<a href="${hrefOf('', { ...Object.fromEntries(new URLSearchParams(search)), lang })}" lang="${lang}">${name}</a>`;
 }
 
 function pauseButton({ paused, stop }: AgentStatus): Html {

@@ -16,8 +16,9 @@ import type { WebSessions } from '../api/sessions.ts';
 import { entityKinds } from '../model/entity.ts';
 import { type DisplayLanguage, inLanguage, parseLanguage } from '../model/messages/language.ts';
 import { inTimeZone } from '../model/text.ts';
-import { itemsNeedingOperator } from '../views/needs-you.ts';
+import { situationOf } from '../views/situation/situation.ts';
 import { forecastChartData } from './chart-data.ts';
+import { inquiryHandlers } from './inquiry-handlers.ts';
 import {
   type RenderedScreen,
   signInCompleteDocument,
@@ -27,9 +28,13 @@ import {
 } from './layout.ts';
 import { WebProposalHandlers } from './proposal-handlers.ts';
 import { createRenderCache } from './render-cache.ts';
+import { auditScreen } from './screens/audit.ts';
+import { entityListScreen } from './screens/entities.ts';
+import { entityScreen } from './screens/entity.ts';
 import { fleetScreen } from './screens/fleet.ts';
 import { forecastScreen } from './screens/forecast.ts';
 import { incidentDetailScreen, incidentListScreen, weeklyReportScreen } from './screens/incidents.ts';
+import { askScreen, logsScreen } from './screens/inquiry.ts';
 import { mapScreen } from './screens/map.ts';
 import { webHomeScreen } from './screens/now.ts';
 import { policyScreen } from './screens/policy.ts';
@@ -38,6 +43,7 @@ import type { WebScreen } from './screens/screen.ts';
 import { sourcesScreen } from './screens/sources.ts';
 import { oidcSignInHandlers } from './sign-in.ts';
 import { staticFileHandler, webUiStaticFiles } from './static-files.ts';
+import { withUsableButtons } from './usable-buttons.ts';
 
 const screens: Readonly<Record<string, WebScreen>> = {
   '/': webHomeScreen,
@@ -48,6 +54,11 @@ const screens: Readonly<Record<string, WebScreen>> = {
   '/sources': sourcesScreen,
   '/week': weeklyReportScreen,
   '/policy': policyScreen,
+  '/entities': entityListScreen,
+  '/entity': entityScreen,
+  '/ask': askScreen,
+  '/logs': logsScreen,
+  '/audit': auditScreen,
   '/fleet': fleetScreen,
 };
 
@@ -79,25 +90,16 @@ export function webUiRoutes(parts: ApiDependencies, rules: ApiAccessRules, sessi
     return next();
   };
   const mayRead = apiAccessMiddleware(rules, 'read');
-  const [shown, charts] = [createRenderCache<RenderedScreen>(parts), createRenderCache<string>(parts)];
+  const [serve, charts] = [screenServer(parts, sessions), createRenderCache<string>(parts)];
 
   for (const name of Object.keys(webUiStaticFiles)) app.get(`/page/${name}`, guarded, staticFileHandler(name));
   for (const [path, screen] of Object.entries(screens))
-    app.get(path, guarded, mayRead, async (context) => {
-      const [language, about] = [
-        requestLanguage(context),
-        context.req.param('id') ?? context.req.query('q')?.trim() ?? '',
-      ];
-      const zone = zoneOf(context);
-      const localized = <Result>(render: () => Result) => inLanguage(language, () => inTimeZone(zone, render));
-      const rendered = await shown(`${language} ${zone} ${path} ${about}`, () =>
-        localized(() => renderScreen(parts, sessions, screen, about)),
-      );
-      return context.html(
-        localized(() => webScreenHtmlDocument(requestInfoOf(parts, context), rendered)),
-        rendered.main === null ? 404 : 200,
-      );
-    });
+    app.get(path, guarded, mayRead, (context) => serve(screen, context));
+  const inquiries = inquiryHandlers(parts.agent);
+  for (const name of ['ask', 'logs'] as const)
+    app.post(`/page/${name}`, guarded, apiAccessMiddleware(rules, apiEndpoints[name].scope), (context) =>
+      inquiries[name](context, requestLanguage(context)),
+    );
   const [proposals, mayRehearse] = [
     new WebProposalHandlers(parts),
     apiAccessMiddleware(rules, apiEndpoints.checkProposal.scope),
@@ -139,6 +141,21 @@ export function webUiRoutes(parts: ApiDependencies, rules: ApiAccessRules, sessi
   });
 }
 
+function screenServer(parts: ApiDependencies, sessions: WebSessions) {
+  const shown = createRenderCache<RenderedScreen>(parts);
+  return async (screen: WebScreen, context: Context<ApiAccessEnv>): Promise<Response> => {
+    const [language, zone, request] = [requestLanguage(context), zoneOf(context), requestInfoOf(parts, context)];
+    const { lang: _, ...query } = context.req.query();
+    const about = context.req.param('id') ?? query.q?.trim() ?? '';
+    const localized = <Result>(render: () => Result) => inLanguage(language, () => inTimeZone(zone, render));
+    const rendered = await shown(JSON.stringify([language, zone, context.req.path, query]), () =>
+      localized(() => renderScreen(parts, sessions, screen, about, query)),
+    );
+    const markup = localized(() => webScreenHtmlDocument(request, rendered));
+    return context.html(withUsableButtons(markup, parts.agent, request.caller), rendered.main === null ? 404 : 200);
+  };
+}
+
 /**
  * Serves the "Propose a plan" screen. It bypasses the render cache, because it must ask the agent which actions can be
  * proposed.
@@ -153,7 +170,13 @@ async function proposeResponse(
   const listed = await proposals.candidates(context, language);
   const screen: WebScreen = (props) => proposeScreen(props, listed);
   const page = () => webScreenHtmlDocument(requestInfoOf(parts, context), renderScreen(parts, sessions, screen, id));
-  return context.html(inLanguage(language, () => inTimeZone(zoneOf(context), page)));
+  return context.html(
+    withUsableButtons(
+      inLanguage(language, () => inTimeZone(zoneOf(context), page)),
+      parts.agent,
+      context.get('caller'),
+    ),
+  );
 }
 
 function renderScreen(
@@ -161,10 +184,12 @@ function renderScreen(
   { names }: WebSessions,
   screen: WebScreen,
   about: string,
+  query: Record<string, string> = {},
 ): RenderedScreen {
   const [knowledge, status, nowMs] = [agent.knowledge(), agent.status(), clock.nowMs()];
-  const needs = itemsNeedingOperator(knowledge, nowMs).sort((a, b) => a.severity - b.severity);
-  const main = screen({ agent, knowledge, status, nowMs, needs, about, names });
+  const situation = situationOf(agent);
+  const needs = situation.steps.filter(({ needsYou }) => needsYou);
+  const main = screen({ agent, knowledge, status, nowMs, situation, about, query, names });
   return { status, nowMs, needs: needs.length, main, isProduction: config.cluster.production === true };
 }
 

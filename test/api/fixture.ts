@@ -98,6 +98,7 @@ export function fakeAgent(records: readonly AgentRecord[] = recordsUntilApproval
     readAccessOf: ({ id }) => publicReadAccess(id),
     entities: (query) =>
       inventory && entityListView({ knowledge, inventory, nowMs: startMs, stores: [], stale: new Set() }, query),
+    mayRun: () => true,
     entity: () => null,
     policyMatrix: (candidate) => inventory && policyMatrixView(scopeOf(inventory), candidate, startMs),
     explainPolicy: () => null,

@@ -103,6 +103,37 @@ describe.runIf(canRun('chromium'))('the web UI in Chromium', { timeout: 300_000 
     expect(tab.faults).toEqual([]);
   });
 
+  test('a list leads to an entity, which is held and released; logs, ask and the audit log answer', async () => {
+    await using site = await startTestSite({ scenario: 'crash' });
+    await using tab = await openTab({ viewport: { width: 390, height: 850 }, colorScheme: 'dark' });
+    const { page } = tab;
+    site.untilApprovalRequested();
+    await page.goto(`${site.url}/entities?kind=instances#ticket=${await site.ticket()}`);
+    await waitForElement(page, '#top', 'token:local');
+    await checkAccessibility(page, 'entities');
+    await page.locator('tbody a').first().click();
+    await waitForElement(page, 'h1', 'worker-3');
+    await checkAccessibility(page, 'entity');
+    await press(page, 'h', 'Shift+Tab', 'x', 'Enter');
+    await waitForElement(page, '#notice', 'worker-3');
+    expect([...site.knowledge.holds.keys()]).toEqual(['instance/worker-3']);
+    await page.click('[data-posts="/v1/release"]');
+    await press(page, 'Shift+Tab', 'x', 'Enter');
+    await waitForElement(page, '[data-posts="/v1/hold"]');
+    expect(site.knowledge.holds.size).toBe(0);
+    await press(page, 'l');
+    await waitForElement(page, '#result > *');
+    await press(page, 'u');
+    await waitForElement(page, '.audit li', 'token:local');
+    await checkAccessibility(page, 'audit');
+    await press(page, 'q');
+    await page.fill('[name=text]', 'what is wrong?');
+    await press(page, 'Enter');
+    await waitForElement(page, '#result', 'worker-3');
+    await checkAccessibility(page, 'ask');
+    expect(tab.faults).toEqual([]);
+  });
+
   test.each(variants)(
     'keyboard alone leads from an alert to a verified action: %i px, %s, %s',
     async (width, colorScheme, locale) => {
@@ -115,7 +146,7 @@ describe.runIf(canRun('chromium'))('the web UI in Chromium', { timeout: 300_000 
       await waitForElement(page, 'h1', localized('All is well.'));
       const { id } = site.untilApprovalRequested();
       const decision = () => site.knowledge.decisions.get(id)!;
-      await waitForElement(page, 'h1', localized('One thing needs you.'));
+      await waitForElement(page, 'h2', localized('One thing needs you.'));
       expect(await page.title()).toMatch(/^\(1\)/);
       await press(page, 'a');
       await signIn(page);
@@ -157,7 +188,7 @@ describe.runIf(canRun('chromium'))('the web UI in Chromium', { timeout: 300_000 
     await waitForElement(page, '.ask', 'token:local is on it.');
     await press(page, 'r', 'Shift+Tab', ...'wait');
     site.pass(20_000);
-    await waitForElement(page, '.ask', 'answer within 9');
+    await waitForElement(page, '.ask', '9 min left');
     expect(await page.inputValue('dialog :focus')).toBe('wait');
     await site.asToken(`/v1/approvals/${id}/answer`, { answer: 'deny', planHash, reason: 'no' });
     await triggerRefresh(page);

@@ -1,33 +1,14 @@
 import { expect, test } from 'vitest';
-import type { Interval80 } from '../../model/plan.ts';
-import { rehearsalComparisonLines } from '../../web/screens/rehearsal-lines.ts';
 import { noKeepAliveHeaders, startTestSite } from './site.ts';
 
-test('the card of a preventive restart shows no rehearsal result twice, and gives the reason for the plan', async () => {
+test('an approval has its chart and buttons, no command line, and its checks and hashes folded', async () => {
   await using site = await startTestSite();
-  site.untilApprovalRequested();
+  const { id, planHash } = site.untilApprovalRequested();
   const page = await (await fetch(site.url, { headers: noKeepAliveHeaders })).text();
-  const results = page.match(/(in rehearsal|rehearsal shows no difference)[^<]*/g)!;
-  expect(results).toEqual([...new Set(results)]);
-  expect(page).toMatch(/proposed because of the diagnosis \(memory-leak of [^)]*worker-3, confidence 0\.\d\d\)/);
+  const card = /<article.*?<\/article>/s.exec(page)![0].replace(/<template.*?<\/template>/gs, '');
+  const [open, folded] = card.split('<details') as [string, string];
+  expect(open).toMatch(/class="is-why">worker-3 .*class="is-change">.*class="picture"/s);
+  expect(open).toContain(`data-posts="/v1/approvals/${id}/answer"`);
+  expect(open).not.toMatch(/homeostat approve|\/override|instance\.ready\(/);
+  expect(folded).toContain(planHash);
 }, 60_000);
-
-test.each<[string, Interval80, Interval80, Interval80, string, string | null]>([
-  ['no loss either way', [0, 0, 0], [0, 0, 0], [0, 0, 0], 'no difference: service is unaffected', null],
-  ['a gain in bad cases only', [0, 0, 0], [0, 0, 12_000], [0, 0, 12_000], 'is unaffected', 'up to 12 s'],
-  ['a clear gain', [0, 5_000, 5_000], [0, 60_000, 300_000], [0, 55_000, 295_000], 'for 5 s of', 'percentile: 5 min'],
-  [
-    'a gain that is lost in rounding',
-    [600_000, 600_000, 600_000],
-    [620_000, 620_000, 620_000],
-    [20_000, 20_000, 20_000],
-    'no difference: service is degraded for 10 min',
-    null,
-  ],
-])('a rehearsal with %s', (_, withPlan, doNothing, spared, ifApproved, ifNot) => {
-  const rest = { recoversAlone: 0, horizonMs: 1_800_000, checkpoints: [], assumptions: [] };
-  expect(rehearsalComparisonLines({ status: 'rehearsed', withPlan, doNothing, spared, ...rest })).toEqual({
-    withPlan: [expect.stringContaining(ifApproved)],
-    doNothing: ifNot === null ? [] : [expect.stringContaining(ifNot)],
-  });
-});

@@ -19,7 +19,7 @@ const hangul = /[가-힣]/;
  * formats.
  */
 const names =
-  /^((INC|D|A|worker|broker|gateway|node|zone|orders|stream)(-[\w.-]+)?|sim|memory\.usage|MiB|Mi|Gi|m|ms|UTC|Mon|Jan)$/;
+  /^((INC|D|A|worker|broker|gateway|node|zone|orders|stream)(-[\w.-]+)?|sim|memory\.usage|CPU|v1|GiB|MiB|Mi|Gi|m|ms|UTC|Mon|Jan)$/;
 
 test.each([
   '/',
@@ -32,6 +32,12 @@ test.each([
   '/stories/INC-9',
   '/sources',
   '/week',
+  '/entities',
+  '/entities?kind=instances',
+  '/entities?kind=queues',
+  '/entity?q=worker-3',
+  '/ask',
+  '/logs',
   '/page/callback',
 ])('every word of %s is from the catalogue', async (path) => {
   const markup = await read(path, 'marked');
@@ -47,8 +53,8 @@ test.each([
 
 test("a user's chosen language overrides the browser's", async () => {
   const cookie = (await ask('/?lang=en', 'ko')).headers.get('set-cookie')!.split(';')[0];
-  expect(await read('/', 'ko-KR,en;q=0.8')).toContain('<h1>확인이 필요한 일이');
-  expect(await read('/', 'ko', { cookie })).toContain('<h1>One thing needs you.');
+  expect(await read('/', 'ko-KR,en;q=0.8')).toContain('<h2>확인이 필요한 일이');
+  expect(await read('/', 'ko', { cookie })).toContain('<h2>One thing needs you.');
 });
 
 test('the API answers concurrent callers in their own languages, and the journal stays untranslated', async () => {

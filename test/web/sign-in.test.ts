@@ -69,17 +69,27 @@ class Visitor {
 
 const refused = (status: number, why: string) => ({ status, text: expect.stringContaining(why) });
 
-test.each(['/', '/map', '/forecast', '/stories', '/stories/INC-0001', '/sources', '/week', '/policy', '/page/series'])(
-  'an anonymous visitor at %s sees only the sign-in screen',
-  async (path) => {
-    const answer = await new Visitor().request(path);
-    expect(answer).toMatchObject(refused(401, 'id="door"'));
-    expect(answer.text).not.toMatch(/stream-small|worker/);
-    expect(answer.headers.get('content-security-policy')).toMatch(
-      /^default-src 'none'; script-src 'self';.*frame-ancestors 'none'$/,
-    );
-  },
-);
+test.each([
+  '/',
+  '/map',
+  '/forecast',
+  '/stories',
+  '/stories/INC-0001',
+  '/sources',
+  '/week',
+  '/policy',
+  '/entities',
+  '/entity?q=broker',
+  '/audit',
+  '/page/series',
+])('an anonymous visitor at %s sees only the sign-in screen', async (path) => {
+  const answer = await new Visitor().request(path);
+  expect(answer).toMatchObject(refused(401, 'id="door"'));
+  expect(answer.text).not.toMatch(/stream-small|worker/);
+  expect(answer.headers.get('content-security-policy')).toMatch(
+    /^default-src 'none'; script-src 'self';.*frame-ancestors 'none'$/,
+  );
+});
 
 test('maps provider groups to policy groups by oidcGroup only, not by user name or a matching group name', async () => {
   const { id, planHash } = site.untilApprovalRequested();
@@ -172,7 +182,7 @@ test("shows the incident's owner by name", async () => {
   await expect.poll(async () => (await maria.request('/')).text, { timeout: 30_000 }).toContain('Maria is on it.');
 });
 
-test('a session cannot push telemetry, read logs or create tickets', async () => {
+test('a session cannot push telemetry, query engines or create tickets', async () => {
   const maria = await new Visitor().signIn('maria');
   const answers = await Promise.all([
     maria.request('/v1/hooks/changes', {}),
@@ -181,6 +191,26 @@ test('a session cannot push telemetry, read logs or create tickets', async () =>
     maria.request('/v1/describe?entity=worker-1'),
   ]);
   expect(answers.map(({ status }) => status)).toEqual([401, 401, 401, 401]);
+});
+
+test('a viewer may ask, but gets neither logs nor buttons', async () => {
+  const [maria, ivo] = [await new Visitor().signIn('maria'), await new Visitor().signIn('ivo')];
+  const logs = (who: Visitor, headers = {}) => who.request('/page/logs', { entity: 'worker-1' }, headers);
+  const answers = [
+    await logs(maria),
+    await logs(maria, { 'homeostat-proof': '' }),
+    await logs(ivo),
+    await logs(new Visitor()),
+  ];
+  expect(answers.map(({ status }) => status)).toEqual([200, 403, 403, 401]);
+  expect((await ivo.request('/page/ask', { text: 'what is wrong?' })).status).toBe(200);
+  expect((await maria.request('/entity?q=worker-1')).text).toContain('"/v1/hold" type');
+  expect((await ivo.request('/entity?q=worker-1')).text).toContain('"/v1/hold" hidden disabled');
+  expect((await ivo.request('/v1/hold', { entity: 'instance/worker-1', for: '1h', why: 'x' })).status).toBe(403);
+  for (const verb of ['adopt', 'give-back'])
+    expect(await ivo.request(`/v1/outstanding/${verb}`, { change: 'D-1', why: 'x' })).toMatchObject(
+      refused(403, 'COMMAND_NOT_ALLOWED'),
+    );
 });
 
 test('rejects a DNS-rebound Host header', async () => {
@@ -220,6 +250,7 @@ test('without a provider, a token signs in with its own scopes and an HttpOnly c
   expect(headers.get('set-cookie')).toMatch(/^__Host-.*; Path=\/; HttpOnly; Secure; SameSite=Lax$/);
   await wall.request('/page/session', { secret });
   expect(await wall.isSignedIn()).toBe(true);
+  expect(await wall.request('/page/logs', { entity: 'worker-1' })).toMatchObject(refused(403, 'SCOPE_MISSING'));
   expect(await wall.request('/v1/pause', { why: 'x' })).toMatchObject(refused(403, 'SCOPE_MISSING'));
 });
 

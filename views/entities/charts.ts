@@ -2,12 +2,13 @@ import type { AgentState } from '../../agent/agent-state.ts';
 import { indexInventory } from '../../agent/monitor/inventory-index.ts';
 import { findSeries } from '../../agent/monitor/series-store.ts';
 import { type EntityRef, entityKey, isSameEntity } from '../../model/entity.ts';
-import { phrase, t, translated } from '../../model/messages/language.ts';
+import { t } from '../../model/messages/language.ts';
 import { wellKnownMetric } from '../../model/metrics.ts';
 import { minuteMs } from '../../model/time.ts';
 import { liveQueryContext } from '../ask/query-context.ts';
 import { forecastsView } from '../forecasts.ts';
 import type { ChartPoint } from '../html/line-chart.ts';
+import { metricLabel } from '../metric-label.ts';
 import { someInstancesOf } from './list.ts';
 import { type EntitySources, meanOverTime, thinned } from './sources.ts';
 import type { EntityChart } from './types.ts';
@@ -15,31 +16,27 @@ import type { EntityChart } from './types.ts';
 const [pastMs, aheadMs] = [30 * minuteMs, 10 * minuteMs];
 const [chartsMax, pointsMax, instancesMax] = [8, 120, 50];
 
-/** In the order shown. Other metrics follow under their own names. */
-const titles = new Map<string, string>([
-  ['queue.oldest_age', phrase('Oldest message')],
-  ['queue.depth', phrase('Backlog')],
-  ['cpu.utilization', phrase('CPU usage')],
-  ['memory.usage', phrase('Memory')],
-  ['work.errors', phrase('Errors per second')],
-  ['work.completed', phrase('Items finished per second')],
-  ['work.duration', phrase('Service time')],
-  ['queue.enqueued', phrase('Messages in per second')],
-  ['queue.dequeued', phrase('Messages out per second')],
-  ['replica.lag', phrase('Replication lag')],
-  ['disk.usage', phrase('Disk usage')],
-]);
-
-const titleOf = (metric: string) => (titles.has(metric) ? translated(titles.get(metric)!) : metric);
+/** Other metrics follow these. */
+const leadingMetrics = [
+  'queue.oldest_age',
+  'queue.depth',
+  'cpu.utilization',
+  'memory.usage',
+  'work.errors',
+  'work.completed',
+];
 
 /** The last 30 minutes of what is measured on an entity, anomalous metrics first. */
 export function entityCharts(agent: AgentState, sources: EntitySources, entity: EntityRef): EntityChart[] {
   const { knowledge, inventory, nowMs } = sources;
   const signals = [...knowledge.signals.values()].filter((one) => isSameEntity(one.entity, entity));
   const { forecasts } = forecastsView(knowledge, { nowMs, inventory, about: entityKey(entity) });
+  const objectives = agent.analysis.slos.flatMap(({ objective }) =>
+    objective && isSameEntity(objective.entity, entity) ? objective : [],
+  );
   const order = [
     ...signals.filter(({ severity }) => severity !== 'info').map(({ metric }) => metric),
-    ...titles.keys(),
+    ...leadingMetrics,
   ];
   const rank = ({ metric }: EntityChart) => (order.includes(metric) ? order.indexOf(metric) : order.length);
   const own = liveQueryContext(agent, nowMs)
@@ -53,12 +50,14 @@ export function entityCharts(agent: AgentState, sources: EntitySources, entity: 
         ?.numbers?.usual;
       return {
         metric,
-        title: titleOf(metric),
+        title: unit.endsWith('/s') ? t`${metricLabel(metric)}, per second` : metricLabel(metric),
         unit,
         measured: peaksOf(points.filter(([atMs]) => atMs >= nowMs - pastMs)),
         baseline: usual ? { low: usual.low, high: usual.high } : baselineOf(agent, entity, metric),
         forecast: band?.filter(([atMs]) => atMs >= nowMs && atMs <= nowMs + aheadMs) ?? [],
-        limit: limitOf(sources, entity, metric) || (forecast?.limit?.value ?? null),
+        limit:
+          limitOf(sources, entity, metric) ||
+          (objectives.find((one) => one.metric === metric)?.bound ?? forecast?.limit?.value ?? null),
       };
     });
   return [...own, ...(entity.kind === 'workload' ? meanCharts(sources, entity) : [])]
@@ -94,7 +93,7 @@ function meanCharts(sources: EntitySources, workload: EntityRef): EntityChart[] 
   const instances = someInstancesOf(sources, workload, instancesMax);
   return ['cpu.utilization', 'memory.usage', 'work.duration'].map((metric) => ({
     metric,
-    title: t`${titleOf(metric)}, mean of ${instances.length} instances`,
+    title: t`${metricLabel(metric)}, mean of ${instances.length} instances`,
     unit: wellKnownMetric(metric)!.unit,
     measured: meanOverTime(sources, instances, metric, minuteMs / 2),
     baseline: null,

@@ -9,7 +9,7 @@ import { type ActionName, actionCatalogue } from '../../model/actions.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
-import { formatDateTimeWithZone } from '../../model/text.ts';
+import { formatDateTimeWithZone, formatTimeOfDay } from '../../model/text.ts';
 import { compactMetricValueText } from '../format-amounts.ts';
 import { completedActionText } from '../short-descriptions.ts';
 import { incidentTitle } from '../situation/titles.ts';
@@ -36,6 +36,7 @@ export function entityView(
   const own = new Set<string>([key, ...owners.map(entityKey), ...members.map(({ id }) => `instance/${id}`)]);
   // A deploy of a queue's consumers is what its charts most need marked.
   if (entity.kind === 'queue') for (const { workloadId } of members) own.add(`workload/${workloadId}`);
+  if (entity.kind === 'queue') own.add(`replica-group/${entity.id}`);
   const concerns: Concerns = (one) => own.has(entityKey(one));
   const events = agent.monitor.events
     .filter((one) => concerns(one.entity))
@@ -82,7 +83,13 @@ function factsOf({ inventory, knowledge }: EntitySources, entity: EntityRef): En
     (one) => one.severity !== 'info' && entityKey(one.entity) === entityKey(entity),
   );
   const facts: (readonly [string, unknown])[] = [
-    ...signals.slice(0, 3).map(({ explanation }) => [t`Signal`, renderForDisplay(explanation)] as const),
+    // A signal keeps the numbers of when it was recorded.
+    ...signals
+      .sort((a, b) => b.atMs - a.atMs)
+      .slice(0, 2)
+      .map(
+        ({ atMs, explanation }) => [t`Signal`, `${formatTimeOfDay(atMs)} ${renderForDisplay(explanation)}`] as const,
+      ),
     [t`Reason`, pending ? (pending.detail ?? term(pending.reason)) : of('job', jobs)?.reason],
     [
       t`Last exit`,

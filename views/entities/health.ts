@@ -36,6 +36,13 @@ export const healthRank = (health: EntityHealth): number => healthLevels.indexOf
 export const worstOf = (first: Standing, ...others: readonly (Standing | undefined)[]): Standing =>
   others.reduce<Standing>((worst, one) => (one && healthRank(one[0]) < healthRank(worst[0]) ? one : worst), first);
 
+/** The worse health, under the name that says most. */
+export function withFinding(own: Standing, found: Standing | undefined): Standing {
+  if (found === undefined) return own;
+  if (found[1] === 'anomalous' && own[0] !== 'ok') return [worstOf(own, found)[0], own[1]];
+  return own[1] === 'degraded' ? worstOf(found, own) : worstOf(own, found);
+}
+
 /** What replica groups, diagnoses and signals say about entities, beyond their own state. */
 export const findingsOf = memoizeWeak(({ knowledge, inventory }: EntitySources): ReadonlyMap<string, Standing> => {
   const found = new Map<string, Standing>();

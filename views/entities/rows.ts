@@ -14,6 +14,7 @@ import {
   nodeStanding,
   type Standing,
   standingOfParts,
+  withFinding,
   worstOf,
 } from './health.ts';
 import { currentValue, type EntitySources } from './sources.ts';
@@ -22,9 +23,7 @@ import type { EntityRow } from './types.ts';
 function rowOf(sources: EntitySources, entity: EntityRef, own: Standing, values: Partial<EntityRow> = {}): EntityRow {
   const key = entityKey(entity);
   const found = findingsOf(sources).get(key);
-  // A diagnosis says more than "degraded", and less than a state such as "crash-looping".
-  const known = found && found[1] !== 'anomalous' && own[1] === 'degraded' ? worstOf(found, own) : worstOf(own, found);
-  const [health, state]: Standing = sources.stale.has(key) ? ['unknown', 'stale'] : known;
+  const [health, state]: Standing = sources.stale.has(key) ? ['unknown', 'stale'] : withFinding(own, found);
   return {
     key,
     entity,

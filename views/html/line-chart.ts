@@ -32,6 +32,7 @@ export interface LineChart {
   readonly measured: readonly ChartPoint[];
   /** The same series as it would have been without the agent. */
   readonly without?: readonly ChartPoint[];
+  readonly withoutLabel?: string;
   readonly ahead?: readonly ForecastBandPoint[];
   /** Label above the end of the forecast band. */
   readonly forecastLabel?: string;
@@ -73,7 +74,7 @@ ${anomalies.map(([from, to]) => anomalyRect(frame.x(from), frame.x(to)))}
 <path class="line ahead" d="${pathOf(middle, frame)}"/>
 <path class="line" d="${pathOf(downsample(measured), frame)}"/>
 </svg>
-${withoutLabel(without, frame)}
+${withoutLabelSvg(chart, frame)}
 ${forecastLabelSvg(chart, frame)}
 ${pinHeads(pins, frame)}
 </svg>`;
@@ -114,10 +115,13 @@ function valueAxis({ y, lowest, highest, unit }: Frame): Html {
 function references({ baseline, limit }: LineChart, { y, unit }: Frame): Html {
   const named = (height: number, name: string, tone: string) =>
     html`<text class="${tone}" x="100%" dx=".6em" y="${percent(height)}" dy=".35em">${name}</text>`;
+  // The limit's label wins where the two would overlap.
+  const bandLabel = (height: number) =>
+    limit != null && Math.abs(y(limit) - height) < 0.1 ? null : named(height, t`usual`, '');
   const band =
     baseline == null
       ? null
-      : html`<rect class="usual" width="100%" y="${percent(y(baseline.high))}" height="${percent(y(baseline.low) - y(baseline.high))}"/>${named((y(baseline.low) + y(baseline.high)) / 2, t`usual`, '')}`;
+      : html`<rect class="usual" width="100%" y="${percent(y(baseline.high))}" height="${percent(y(baseline.low) - y(baseline.high))}"/>${bandLabel((y(baseline.low) + y(baseline.high)) / 2)}`;
   if (limit == null) return html`${band}`;
   const height = percent(y(limit));
   const name = t`limit ${Number((limit / unit.size).toPrecision(3))}`;
@@ -133,11 +137,11 @@ function anomalyRect(from: number, to: number): Html {
  * Draws the label of the "without the agent" line. It stays out of the top 30 % of the chart if possible, to avoid
  * other labels.
  */
-function withoutLabel(without: readonly ChartPoint[], { x, y }: Frame): Html | null {
+function withoutLabelSvg({ without = [], withoutLabel }: LineChart, { x, y }: Frame): Html | null {
   const anchor = without.findLast(([, value]) => y(value) > 0.3) ?? without.at(-1);
   if (anchor === undefined || y(anchor[1]) < 0) return null;
   const isRight = x(anchor[0]) > 0.4;
-  return html`<text x="${percent(x(anchor[0]))}" dx="${isRight ? '-1em' : '1em'}" y="${percent(y(anchor[1]))}" text-anchor="${isRight ? 'end' : 'start'}">${t`without the agent`}</text>`;
+  return html`<text x="${percent(x(anchor[0]))}" dx="${isRight ? '-1em' : '1em'}" y="${percent(y(anchor[1]))}" text-anchor="${isRight ? 'end' : 'start'}">${withoutLabel ?? t`without the agent`}</text>`;
 }
 
 function forecastLabelSvg({ ahead = [], forecastLabel }: LineChart, { x, y }: Frame): Html | null {

@@ -3,6 +3,8 @@ import { refresh, requireElement } from './live.js';
 
 const refreshMs = 2_000;
 const noticeMs = 12_000;
+/** A language model may take minutes. */
+const askTimeoutMs = 600_000;
 const dialog = /** @type {HTMLDialogElement} */ (requireElement('dialog'));
 const notice = requireElement('#notice');
 let noticeTimer = 0;
@@ -52,7 +54,7 @@ async function post(path, fields, key) {
     'homeostat-face': 'page',
     'homeostat-proof': localStorage.proof ?? '',
   };
-  const signal = AbortSignal.timeout(20_000);
+  const signal = AbortSignal.timeout(path.endsWith('/page/ask') ? askTimeoutMs : 20_000);
   const response = await fetch(path, {
     method: 'POST',
     headers,
@@ -102,11 +104,30 @@ async function send(path, fields) {
   return '';
 }
 
+/** Shows an answer or logs. Commands stay possible meanwhile. @param {HTMLFormElement} form */
+async function inquire(form) {
+  if (document.getElementById('sign-in')) return openDialog();
+  if (form.ariaBusy) return;
+  form.ariaBusy = 'true';
+  const { result = '', error } = await post(form.action, fieldsOf(form), newIdempotencyKey()).catch(() => ({
+    error: notice.dataset.unsure,
+  }));
+  form.ariaBusy = null;
+  requireElement('[role=alert]', form).textContent = error;
+  requireElement('#result').innerHTML = result;
+}
+
 const isScreen = () => !location.pathname.startsWith('/page/');
 
 /** Runs after each refresh. */
 function afterRefresh() {
   if (document.querySelector('forecast-chart')) import('./chart.js');
+  if (document.getElementById('sign-in')) document.getElementById('result')?.replaceChildren();
+  const logs = document.querySelector('#logs:not([data-read], :has([value=""]))');
+  if (logs instanceof HTMLFormElement && !document.getElementById('sign-in')) {
+    logs.dataset.read = '';
+    inquire(logs);
+  }
   const keys = document.querySelector('#keys input');
   if (keys instanceof HTMLInputElement) keys.checked = localStorage.keys !== 'off';
   const zone = document.querySelector('#zone input');
@@ -130,7 +151,7 @@ function afterRefresh() {
 async function redeemTicket() {
   const secret = new URLSearchParams(location.hash.slice(1)).get('ticket');
   if (secret === null) return;
-  history.replaceState(null, '', location.pathname);
+  history.replaceState(null, '', location.pathname + location.search);
   showNotice(await send('/page/session', { secret }));
 }
 
@@ -158,6 +179,7 @@ document.addEventListener('submit', async (event) => {
   const form = /** @type {HTMLFormElement} */ (event.target);
   if (form.method !== 'post') return;
   event.preventDefault();
+  if (form.matches('.inquiry')) return inquire(form);
   if (isSending) return;
   const isRehearsal = form.id === 'propose';
   if (isRehearsal && document.getElementById('sign-in')) return openDialog();

@@ -1,213 +1,72 @@
-import { entityKey } from '../../model/entity.ts';
-import type { Incident } from '../../model/incident.ts';
-import { phrase, t, term, translated } from '../../model/messages/language.ts';
-import { formatAction, formatTimeOfDay } from '../../model/text.ts';
-import { type ApprovalView, approvalSubjectId } from '../../views/approvals.ts';
-import { currentDecisions } from '../../views/current-decisions.ts';
-import { decisionState, decisionView } from '../../views/decision.ts';
-import { forecastsView } from '../../views/forecasts.ts';
-import { predictedEffectText } from '../../views/format-amounts.ts';
+import type { IncidentId } from '../../model/entity.ts';
+import { t } from '../../model/messages/language.ts';
+import { formatTimeOfDay } from '../../model/text.ts';
+import { approvalCardOf } from '../../views/approval-card/approval-card.ts';
+import { rolloutOfApproval } from '../../views/approvals.ts';
 import { type Html, html } from '../../views/html/html.ts';
-import { type AttentionItem, canOverrideIncident } from '../../views/needs-you.ts';
-import { muteView, notificationsView, pagingWarnings } from '../../views/notifications.ts';
-import { proposalApprovalWarnings, proposalReasonLines } from '../../views/proposal.ts';
-import { rolloutTimeText } from '../../views/rollout-text.ts';
 import { incidentPages } from '../../views/sent-pages.ts';
+import type { NextStep, OfferedCommand, StepBlock } from '../../views/situation/types.ts';
 import { dialogButton, reasonInputHtml, shortcutKeyHtml } from '../dialog.ts';
-import { upcomingForecastRows } from './forecast.ts';
-import { rehearsalComparisonLines } from './rehearsal-lines.ts';
+import { answerButtons, approvalDetails } from './approval.ts';
 import { rolloutPlanHtml } from './rollout.ts';
-import { coarseDurationText, incidentLink, listHtml, type WebScreenProps } from './screen.ts';
+import type { WebScreenProps } from './screen.ts';
 
-const stateDescriptions: Readonly<Record<Incident['state'], string>> = {
-  open: phrase('The agent is looking into it.'),
-  planned: phrase('The agent has a plan.'),
-  'waiting-approval': phrase('The agent is waiting for approval.'),
-  acting: phrase('The agent is acting.'),
-  verifying: phrase('The agent is checking whether it helped.'),
-  abstained: phrase('The agent does not know the cause.'),
-  escalated: phrase('The agent has escalated it to an operator.'),
-  blocked: phrase('Its plan was denied or rejected.'),
-  resolved: phrase('It is resolved.'),
-};
-
-/** The card for an item that needs an operator. Only the first card gets keyboard shortcuts and the red marker. */
-export function needsOperatorCard(props: WebScreenProps, need: AttentionItem, isFirst: boolean): Html {
-  const { id, incidentId, severity, question: request } = need;
-  const incident = props.knowledge.incidents.get(incidentId);
-  const key = (letter: string) => (isFirst ? letter : '');
-  // If an incident has several cards, only the first shows the incident-wide controls.
-  const isLeading = props.needs.find((one) => one.incidentId === incidentId) === need;
-  const evidence =
-    incident === undefined || !isLeading || props.about === incidentId
-      ? null
-      : html`<a href="/stories/${incidentId}" aria-keyshortcuts="${key('E')}">${t`Show me the evidence`}${shortcutKeyHtml(key('E'))}</a>`;
-  return html`<article class="ask" id="need-${id}">
-<header>${severityMark(severity, isFirst)}<div><h2>${incident ? incidentLink(props.knowledge, incident) : (request?.summary ?? id)}</h2><p>${incident ? statusText(props, incident) : id}</p></div>
-${request && html`<small>${t`answer within ${coarseDurationText(request.leftMs)}`}</small>`}</header>
-<div class="choice">${request ? (rolloutApprovalDetails(request) ?? approvalComparison(props, request)) : blockedDetails(need)}</div>
-<div class="buttons">${request ? answerButtons(request, key) : overrideButton(props, need)}${incident && isLeading ? ownButton(incident, key('O')) : null}${evidence}</div></article>`;
+/** One card per step. The first of an incident has its controls, and only one card has each keyboard shortcut. */
+export function stepCards(props: WebScreenProps, steps: readonly NextStep[]): Html[] {
+  const firstRequest = steps.find(({ state }) => state === 'approval');
+  return steps.map((step) => {
+    const { id, incidentId, decisionId, title, helps, stateText, needsYou, state } = step;
+    const key = (letter: string) => (step === (firstRequest ?? steps[0]) ? letter : '');
+    const isLeading = props.knowledge.incidents.has(incidentId) && steps.find((one) => one.incidentId === incidentId) === step;
+    const card = state === 'approval' ? approvalCardOf(props.agent, decisionId!) : null;
+    const rollout = card && rolloutOfApproval(props.knowledge, card.id);
+    const change = rollout ? rolloutPlanHtml(rollout) : null;
+    const evidence = html`<a href="/stories/${incidentId}" aria-keyshortcuts="${key('E')}">${t`Show me the evidence`}${shortcutKeyHtml(key('E'))}</a>`;
+    const buttons = [
+      ...(card ? answerButtons(card, change, key) : []),
+      ...step.commands.map((one) => commandHtml(step, one)),
+      state === 'acting' ? stopButton(id) : null,
+      ...(isLeading ? [ownButton(incidentId, key('O')), props.about === incidentId ? null : evidence] : []),
+    ].filter((one) => one !== null);
+    return html`<article class="ask" id="need-${id}"><header><div><h3>${title} <small>${id}</small></h3><p>${helps}</p></div><span class="state ${needsYou ? 'other' : 'acted'}">${stateText}</span></header>
+${step.blocks.map((block) => blockHtml(block, state))}<div class="buttons">${buttons}</div>${isLeading ? ownerHtml(props, incidentId) : null}${card && approvalDetails(card, change)}</article>`;
+  });
 }
 
-/** The row for an open incident that needs no operator. */
-export function openIncidentRow(props: WebScreenProps, incident: Incident): Html {
-  const running = currentDecisions(props.knowledge, incident.id).find((one) => decisionState(one) === 'acting')?.id;
-  const stop =
-    running === undefined
-      ? null
-      : dialogButton({
-          id: `stop-${running}`,
-          label: t`Stop after this step`,
-          prompt: t`Stop ${running} after this step?`,
-          body: reasonInputHtml(),
-          path: `/v1/decisions/${running}/stop-after-step`,
-        });
-  return html`<div class="incident" id="row-${incident.id}">${severityMark(incident.severity, false)}<div><b>${incidentLink(props.knowledge, incident)}</b><p>${statusText(props, incident)}</p></div>${stop}${ownButton(incident, '')}</div>`;
+function blockHtml({ rule, why, freedBy, ruleToAdd }: StepBlock, state: NextStep['state']): Html {
+  if (rule === 'approval' || !['blocked', 'approval'].includes(state)) return html`<p>${why}</p>`;
+  const wayOut = ruleToAdd === null ? html`<small>${t`to unblock: ${freedBy}`}</small>` : html`<small>${t`Add this rule to the policy:`}</small> <code>${ruleToAdd}</code>`;
+  return html`<p>${why}<br>${wayOut}</p>`;
 }
 
-function severityMark(severity: number, isRed: boolean): Html {
-  return html`<span class="severity ${isRed ? 'missed' : 'seen'}" role="img" aria-label="${t`severity ${severity}`}">${severity}</span>`;
-}
-
-/** How long the incident has been open, its state, and who owns it or was paged. */
-function statusText({ knowledge, nowMs, names }: WebScreenProps, incident: Incident): string {
-  const { id, state, openedAtMs } = incident;
-  const paging = { id, muted: muteView(knowledge, incident, nowMs), notifications: notificationsView(knowledge, id) };
-  const lastPage = incidentPages(knowledge, id).at(-1);
-  const owner = knowledge.controls.findLast(({ event, incidentId }) => event === 'owned' && incidentId === id)?.person
-    ?.id;
-  const who = owner
-    ? t`${names.get(owner) ?? owner} is on it.`
-    : lastPage
-      ? t`${lastPage.person} was paged at ${formatTimeOfDay(lastPage.atMs)}.`
-      : '';
-  return `${t`${id}, for ${coarseDurationText(nowMs - openedAtMs)}.`} ${translated(stateDescriptions[state])} ${[who, ...pagingWarnings(paging)].join(' ')}`;
-}
-
-function approvalComparison({ agent, knowledge, nowMs, needs }: WebScreenProps, request: ApprovalView): Html {
-  const { steps, rehearsal, blastRadius, gain, cause } = decisionView(knowledge, request.id)!.plan;
-  const coming = upcomingForecastRows(
-    forecastsView(knowledge, { nowMs, inventory: agent.inventory(), about: entityKey(cause.entity) }),
-  );
-  const loss = rehearsalComparisonLines(rehearsal);
-  const price = [
-    ...(request.consequences ?? []),
-    ...loss.withPlan,
-    ...(request.planReason === null ? [] : [request.planReason]),
-    ...(gain === undefined ? [] : [gain]),
-    ...steps.flatMap(({ predict }) => (predict === null ? [] : t`expected: ${predictedEffectText(predict)}`)),
-    ...(blastRadius.healthyInstances.length === 0 ? [] : [t`interrupts ${blastRadius.healthyInstances.join(', ')}`]),
-    ...new Set(
-      steps.map(({ action, undo, undoReason }) =>
-        undo !== null
-          ? t`can be undone by ${formatAction(undo)}`
-          : request.proposal
-            ? t`${formatAction(action)} cannot be undone`
-            : t`no undo: ${undoReason}`,
-      ),
-    ),
-  ];
-  const { summary, does, expiresAtMs, approvedBy, need, from, proposal } = request;
-  const answers = [
-    t`${approvedBy.length} of ${need} approvals from ${from.join(', ')}`,
-    ...approvedBy.map((approver) => t`${approver} has approved`),
-  ];
-  return html`<div><h3>${planHeading(request, needs)}</h3><p>${summary}</p>${stepList(does)}${diffHtml(request.patchLines)}${listHtml([...price, ...proposalReasonLines(proposal)])}</div>
-<div><h3>${t`If nobody answers`}</h3><p>${t`The approval request expires at ${formatTimeOfDay(expiresAtMs)}, and this plan does not run.`}</p>${listHtml([...coming, ...loss.doNothing, ...answers])}</div>`;
-}
-
-/**
- * The approval details of a patch rollout: what it installs, where and when, and why it needs approval. Null for other
- * plans.
- */
-function rolloutApprovalDetails({
-  rollout,
-  rule,
-  why,
-  expiresAtMs,
-  approvedBy,
-  need,
-  from,
-}: ApprovalView): Html | null {
-  if (rollout === undefined) return null;
-  const answers = [
-    t`${approvedBy.length} of ${need} approvals from ${from.join(', ')}`,
-    ...approvedBy.map((approver) => t`${approver} has approved`),
-  ];
-  return html`<div><h3>${t`Patch rollout ${rollout.id}`}</h3>${rolloutPlanHtml(rollout)}</div>
-<div><h3>${t`Why approval is needed`}</h3><p>${why} <code>${rule}</code></p>${listHtml([t`The approval request expires at ${rolloutTimeText(expiresAtMs)}, and this plan does not run.`, ...answers])}</div>`;
-}
-
-/** If an incident has several plans, each is labelled with its decision id and author. */
-function planHeading({ id, incidentId, proposal }: ApprovalView, needs: readonly AttentionItem[]): string {
-  if (proposal) return `${id}: ${proposal.label}`;
-  const hasOthers = needs.some((need) => need.incidentId === incidentId && need.question?.proposal);
-  return hasOthers ? `${id}: ${t`from a playbook`}` : t`Proposed`;
-}
-
-function blockedDetails({ does, blockedBy: { rule, why, freedBy } }: AttentionItem): Html {
-  return html`<div><h3>${t`Blocked by`}</h3><p>${why} <code>${rule}</code></p>${stepList(does)}</div>
-<div><h3>${t`To unblock`}</h3><p>${freedBy}</p></div>`;
-}
-
-function stepList(does: readonly string[]): Html | null {
-  return listHtml(
-    does.map((step) => html`<code>${step}</code>`),
-    'steps',
-  );
-}
-
-function diffHtml(lines: readonly string[] = []): Html {
-  return lines.length === 0 ? html`` : html`<div class="diff">${lines.map((line) => html`<div>${line}</div>`)}</div>`;
-}
-
-function answerButtons(
-  { id, incidentId, planHash, does, risk, rule, why, proposal, rollout, patchLines, consequences = [] }: ApprovalView,
-  key: (letter: string) => string,
-): Html[] {
-  const subject = approvalSubjectId(incidentId, id);
-  const number = /\d+$/.exec(subject)?.[0] ?? subject;
-  const path = `/v1/approvals/${id}/answer`;
-  const plan = html`${rollout ? rolloutPlanHtml(rollout) : stepList(does)}${diffHtml(patchLines)}${listHtml([...consequences, ...proposalApprovalWarnings(proposal)])}<p>${t`Risk: ${term(risk)}.`} ${t`The rule ${rule} requires approval: ${why}`}</p>
-<p><small>${t`Your answer applies only to plan ${planHash.slice(0, 6)} of ${id}. If the plan or a check changes, it is withdrawn.`}</small></p>`;
-  const typed = html`<label>${t`Type ${number} to approve`}<input required pattern="${number}" inputmode="numeric" autocomplete="off"></label>`;
-  return [
-    dialogButton({
-      id: `approve-${id}-${planHash}`,
-      label: t`Approve`,
-      key: key('A'),
-      isMain: true,
-      prompt: t`${subject}: may the agent do this?`,
-      body: html`${plan}${typed}`,
-      path,
-      sends: { answer: 'approve', planHash },
-    }),
-    dialogButton({
-      id: `reject-${id}-${planHash}`,
-      label: t`Reject`,
-      key: key('R'),
-      prompt: t`${subject}: reject this plan?`,
-      body: html`${plan}${reasonInputHtml('reason')}`,
-      path,
-      sends: { answer: 'deny', planHash },
-    }),
-  ];
-}
-
-/** The button that overrides the limits blocking a plan for 30 minutes. Null if that would not help. */
-function overrideButton({ knowledge }: WebScreenProps, { incidentId, blockedBy }: AttentionItem): Html | null {
-  if (!canOverrideIncident(knowledge, incidentId)) return null;
+/** Null for the commands that have their button elsewhere on the page. */
+function commandHtml({ id, incidentId, blocks }: NextStep, { kind, label, cli }: OfferedCommand): Html | null {
+  if (kind === 'shell') return html`<code>${cli}</code>`;
+  if (kind === 'propose') return html`<span><a href="/stories/${incidentId}/propose">${label}</a></span>`;
+  if (kind !== 'override') return null;
   return dialogButton({
-    id: `lift-${incidentId}`,
-    label: t`Override for 30 min`,
+    id: `lift-${id}`,
+    label,
     prompt: t`${incidentId}: override the limits that the policy allows?`,
-    body: html`<p>${blockedBy.why}</p>${reasonInputHtml()}`,
+    body: html`${blocks.map(({ why }) => html`<p>${why}</p>`)}${reasonInputHtml()}`,
     path: `/v1/incidents/${incidentId}/override`,
     sends: { for: '30m' },
   });
 }
 
-function ownButton({ id }: Incident, key: string): Html {
+function stopButton(id: string): Html {
+  return dialogButton({ id: `stop-${id}`, label: t`Stop after this step`, prompt: t`Stop ${id} after this step?`, body: reasonInputHtml(), path: `/v1/decisions/${id}/stop-after-step` });
+}
+
+/** Who owns the incident, or else who was paged. */
+export function ownerHtml({ knowledge, names }: WebScreenProps, id: IncidentId): Html | null {
+  const page = incidentPages(knowledge, id).at(-1);
+  const owner = knowledge.controls.findLast(({ event, incidentId }) => event === 'owned' && incidentId === id)?.person?.id;
+  const text = owner ? t`${names.get(owner) ?? owner} is on it.` : page && t`${page.person} was paged at ${formatTimeOfDay(page.atMs)}.`;
+  return text ? html`<p><small>${text}</small></p>` : null;
+}
+
+export function ownButton(id: IncidentId, key: string): Html {
   return dialogButton({
     id: `own-${id}`,
     label: t`I am on it`,

@@ -6,6 +6,8 @@ export interface GraphNode {
   readonly name: string;
   readonly caption: string;
   readonly isUnhealthy: boolean;
+  /** It no longer serves what depends on it. */
+  readonly isDown: boolean;
 }
 
 /** A dependency: `from` depends on `to`. */
@@ -14,7 +16,7 @@ export type GraphEdge = readonly [from: string, to: string];
 const [width, height, columnWidth, rowHeight] = [184, 56, 256, 84];
 const lettersMax = 20;
 
-/** Draws each node to the left of its dependencies. Edges that lead to an unhealthy node are highlighted. */
+/** Draws each node to the left of its dependencies. Edges that lead to a node that is down are highlighted. */
 export function dependencyGraphSvg(boxes: readonly GraphNode[], all: readonly GraphEdge[]): Html | null {
   const keys = new Set(boxes.map(({ key }) => key));
   const arrows = all.filter(([from, to]) => keys.has(from) && keys.has(to));
@@ -32,8 +34,7 @@ export function dependencyGraphSvg(boxes: readonly GraphNode[], all: readonly Gr
       ),
     ),
   );
-  const affected = new Set(boxes.filter(({ isUnhealthy }) => isUnhealthy).map(({ key }) => key));
-  for (const key of affected) for (const [from, to] of arrows) if (to === key) affected.add(from);
+  const affected = new Set(boxes.filter(({ isDown }) => isDown).map(({ key }) => key));
   const lines = arrows.map(([from, to]) => {
     const [a, b] = [positions.get(from)!, positions.get(to)!];
     const [fromX, fromY, toY] = [a.x + width, a.y + height / 2, b.y + height / 2];

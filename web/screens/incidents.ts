@@ -11,10 +11,11 @@ import { incidentHtmlReport } from '../../views/reporting/incident-sheet.ts';
 import { reportSheetHtml } from '../../views/reporting/sheet.ts';
 import { weeklyReport } from '../../views/reporting/week.ts';
 import { dialogButton, reasonInputHtml } from '../dialog.ts';
-import { needsOperatorCard, openIncidentRow } from './cards.ts';
+import { ownButton, ownerHtml, stepCards } from './cards.ts';
 import { muteButtons } from './paging.ts';
 import {
   coarseDurationText,
+  entityHref,
   headlineHtml,
   incidentLink,
   listHtml,
@@ -49,7 +50,7 @@ ${[...days].map(([day, incidents]) => sectionHtml(day, listHtml(incidents.map(ro
 }
 
 export function incidentDetailScreen(props: WebScreenProps): Html | null {
-  const { agent, knowledge, status, needs, nowMs, about } = props;
+  const { agent, knowledge, status, situation, nowMs, about } = props;
   const incident = knowledge.incidents.get(about as IncidentId);
   if (incident === undefined) return null;
   const report = incidentHtmlReport({
@@ -59,18 +60,19 @@ export function incidentDetailScreen(props: WebScreenProps): Html | null {
     clusterId: status.clusterId,
     ...agent.investigator.annex(incident.id),
   });
-  const cards = needs
-    .filter(({ incidentId }) => incidentId === incident.id)
-    .map((need, index) => needsOperatorCard(props, need, index === 0));
+  const cards = stepCards(
+    props,
+    situation.steps.filter(({ incidentId }) => incidentId === incident.id),
+  );
   const isOpen = incident.resolvedAtMs === null;
   const propose = html`<a class="go" href="/stories/${incident.id}/propose">${t`Propose a plan`}</a>`;
   const cause = renderForDisplay(knowledge.diagnoses.get(incident.id)?.causes[0]);
+  const { entity } = cause ?? incident;
   const suspects = renderForDisplay(knowledge.diagnoses.get(incident.id)?.suspects ?? []);
   const evidence = (all: readonly { text: string }[] = []) => listHtml(all.map(({ text }) => text));
-  return html`<div class="report">${cards}${contentOf(report)}
+  return html`<div class="report">${cards.length === 0 ? null : html`<h2 class="unseen">${t`Next steps`}</h2>`}${cards}${contentOf(report)}<p class="pager"><a href="${entityHref(entityKey(entity))}">${t`Charts, logs and changes of ${entity.id}`}</a></p>
 ${sectionHtml(t`Evidence for this cause`, evidence(cause?.evidenceFor))}${sectionHtml(t`Evidence against it`, evidence(cause?.evidenceAgainst))}${sectionHtml(t`Suspects, none of them confirmed`, listHtml(suspects.map(suspectText)))}
-${cards.length === 0 && isOpen ? openIncidentRow(props, incident) : null}
-${isOpen ? sectionHtml(t`Intervene`, html`<div class="buttons"><span>${propose}</span>${muteButtons(props, incident)}</div>`) : null}
+${isOpen ? sectionHtml(t`Intervene`, html`<div class="buttons"><span>${propose}</span>${muteButtons(props, incident)}${cards.length === 0 ? html`${ownButton(incident.id, 'O')}${ownerHtml(props, incident.id)}` : null}</div>`) : null}
 ${sectionHtml(t`Confidence`, listHtml(incidentProbabilityLines(incidentProbabilities(knowledge, incident.id))))}${feedbackButtons(props, incident)}</div>`;
 }
 

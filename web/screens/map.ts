@@ -1,11 +1,14 @@
 import { type EntityRef, entityKey } from '../../model/entity.ts';
-import type { Inventory } from '../../model/inventory.ts';
+import { type Inventory, isInstanceReady } from '../../model/inventory.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { entityDisplayName } from '../../model/text.ts';
+import { namespaceOfWorkload } from '../../views/agent-api.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { findEntities, impactView } from '../../views/impact.ts';
+import { someNames } from '../../views/situation/titles.ts';
 import { dependencyGraphSvg, type GraphEdge, type GraphNode } from './graph.ts';
 import {
+  entityHref,
   hasNoRecentData,
   headlineHtml,
   listHtml,
@@ -17,10 +20,13 @@ import {
 } from './screen.ts';
 
 const shownMax = 40;
+const boxesMax = 12;
+const chipsMax = 8;
 
 /** A workload, a replica group, a queue or a zone. */
 interface Component extends GraphNode {
   readonly members: readonly GraphNode[];
+  readonly namespace?: string;
 }
 
 /** The map screen: dependencies, unhealthy components, and the impact of stopping one. */
@@ -37,18 +43,48 @@ export function mapScreen({ agent, knowledge, status, about }: WebScreenProps): 
   const found = parts.filter((part) => [part, ...part.members].some(({ key }) => matchesSearch(key, about)));
   const arrows = arrowsOf(inventory);
   const wanted = new Set(found.map(({ key }) => key));
-  const linked = new Set(arrows.filter((ends) => ends.some((key) => wanted.has(key))).flat());
+  const linked = neighboursOf(wanted, arrows);
   const boxes = parts.filter(({ key }) => linked.has(key));
-  const groups = found.filter(({ members }) => members.length > 0);
+  // A few neighbours of each, so that a hub such as the brokers does not fill the picture.
+  const fewOf = ({ key }: Component) => [...neighboursOf(new Set([key]), arrows)].slice(0, about === '' ? 4 : boxesMax);
+  const near = new Set((about === '' ? unhealthy : found).slice(0, boxesMax).flatMap(fewOf));
+  const drawn = boxes
+    .filter(({ key }) => boxes.length <= boxesMax || near.size === 0 || near.has(key))
+    .slice(0, boxesMax);
+  const { failing = [], healthy = [] } = Object.groupBy(found, ({ isUnhealthy }) =>
+    isUnhealthy ? 'failing' : 'healthy',
+  );
   const chosen = about === '' ? [] : findEntities(inventory, about).slice(0, 3);
-  return html`${names.length === 0 ? headlineHtml(t`Every component is healthy.`) : headlineHtml(t`Something is wrong in ${names.slice(0, 3).join(', ') + (names.length > 3 ? ', …' : '')}.`)}
-<p class="lead">${t`Choose a component to see what stops if it stops.`}</p>${searchField(about)}${chosen.map((entity) => impact(inventory, entity))}
-${sectionHtml(t`Dependencies`, dependencyGraphSvg(boxes.slice(0, shownMax), arrows))}${omittedCountHtml(boxes, shownMax)}
-${sectionHtml(t`Components and their members`, listHtml(groups.slice(0, shownMax).map(partRow), 'rows parts'))}${omittedCountHtml(groups, shownMax)}`;
+  return html`${names.length === 0 ? headlineHtml(t`Every component is healthy.`) : headlineHtml(t`Something is wrong in ${someNames(names)}.`)}
+<p class="lead">${t`Choose a component to see what stops if it stops.`}</p>${searchField(about)}${chosen.map((entity) => stopImpactSection(inventory, entity))}
+${sectionHtml(t`Unhealthy components`, partRows(failing))}
+${sectionHtml(t`Dependencies`, dependencyGraphSvg(drawn, arrows))}${omittedCountHtml(boxes, drawn.length)}
+${sectionHtml(t`Healthy components`, healthy.length <= chipsMax ? partRows(healthy) : foldedByNamespace(healthy))}`;
+}
+
+const neighboursOf = (keys: ReadonlySet<string>, arrows: readonly GraphEdge[]) =>
+  new Set(arrows.filter((ends) => ends.some((key) => keys.has(key))).flat());
+
+function partRows(parts: readonly Component[]): Html | null {
+  return parts.length === 0
+    ? null
+    : html`${listHtml(parts.slice(0, shownMax).map(partRow), 'rows parts')}${omittedCountHtml(parts, shownMax)}`;
+}
+
+/** What has no namespace is grouped by its kind. */
+function foldedByNamespace(parts: readonly Component[]): Html {
+  const groups = [...Map.groupBy(parts, ({ namespace, key }) => namespace || term(key.split('/')[0]!))];
+  const folds = groups
+    .slice(0, shownMax)
+    .map(
+      ([name, own]) =>
+        html`<details id="fold-${name}" class="fold"><summary>${name} <small>${t`${own.length} healthy`}</small></summary>${partRows(own)}</details>`,
+    );
+  return html`${folds}${omittedCountHtml(groups, shownMax)}`;
 }
 
 function unhealthyFirst<One extends GraphNode>(all: readonly One[]): One[] {
-  return all.toSorted((a, b) => Number(b.isUnhealthy) - Number(a.isUnhealthy));
+  return all.toSorted((a, b) => Number(b.isDown) - Number(a.isDown) || Number(b.isUnhealthy) - Number(a.isUnhealthy));
 }
 
 function partsOf(
@@ -59,27 +95,32 @@ function partsOf(
     kind: EntityRef['kind'],
     id: string,
     caption: string,
-    isDown = false,
+    isFaulty = false,
     members: readonly GraphNode[] = [],
   ): Component => {
     const key = entityKey({ kind, id });
-    const isUnhealthy = isDown || affected.has(key) || members.some((one) => one.isUnhealthy);
-    return { key, href: `/map?${new URLSearchParams({ q: key })}`, name: id, caption, isUnhealthy, members };
+    const isUnhealthy = isFaulty || affected.has(key) || members.some((one) => one.isUnhealthy);
+    return { key, href: entityHref(key), isDown: false, name: id, caption, isUnhealthy, members };
   };
   const byWorkload = Map.groupBy(instances, ({ workloadId }) => workloadId);
   return [
-    ...workloads.map(({ id, desired }) => {
+    ...workloads.map((workload) => {
+      const { id, desired } = workload;
       const own = byWorkload.get(id) ?? [];
-      const up = own.filter(({ state, ready }) => state === 'running' && ready !== false).length;
+      const up = own.filter(isInstanceReady).length;
       const members = own.map((one) => part('instance', one.id, one.state === 'running' ? '' : term(one.state)));
-      return part('workload', id, t`${up} of ${desired} running`, up < desired, members);
+      const whole = part('workload', id, t`${up} of ${desired} running`, up < desired, members);
+      return { ...whole, isDown: up === 0 && desired > 0, namespace: namespaceOfWorkload(workload) };
     }),
-    ...replicaGroups.map(({ id, members }) => {
+    ...replicaGroups.map(({ id, members, quorum }) => {
       const up = members.filter(({ online, inSync }) => online && inSync).length;
       const replicas = members.map(({ instanceId, online, inSync }) =>
         part('instance', instanceId, '', !online || !inSync),
       );
-      return part('replica-group', id, t`${up} of ${members.length} replicas in sync`, false, replicas);
+      return {
+        ...part('replica-group', id, t`${up} of ${members.length} replicas in sync`, false, replicas),
+        isDown: up < quorum,
+      };
     }),
     ...queues.map(({ id }) => part('queue', id, term('queue'))),
     ...jobs.map(({ id, state }) => part('job', id, term(state))),
@@ -114,16 +155,18 @@ function arrowsOf({ edges, instances }: Inventory): GraphEdge[] {
 }
 
 function partRow({ href, name, caption, members }: Component): Html {
-  const chips = unhealthyFirst(members)
-    .slice(0, shownMax)
+  const notable = members.length <= chipsMax ? members : members.filter((one) => one.isUnhealthy || one.caption);
+  const folded = members.length - notable.length;
+  const chips = unhealthyFirst(notable)
+    .slice(0, chipsMax)
     .map(
       (one) =>
         html`<a href="${one.href}" class="state ${one.isUnhealthy ? 'other' : one.caption ? 'seen' : 'held'}">${one.name} ${one.caption || (one.isUnhealthy ? t`unhealthy` : '')}</a>`,
     );
-  return html`<div><a href="${href}"><b>${name}</b></a><br><small>${caption}</small></div><div class="members">${chips}${omittedCountHtml(members, shownMax)}</div>`;
+  return html`<div><a href="${href}"><b>${name}</b></a><br><small>${caption}</small></div><div class="members">${chips}${omittedCountHtml(notable, chipsMax)}${folded === 0 ? null : html`<a href="${href}" class="state held">${t`${folded} healthy`}</a>`}</div>`;
 }
 
-function impact(inventory: Inventory, entity: EntityRef): Html {
+export function stopImpactSection(inventory: Inventory, entity: EntityRef): Html {
   const { workloads, replicaGroups, dependents, weakened } = impactView(inventory, entity);
   const lines = [
     ...workloads.map(({ id, healthyAfter, desired }) => t`${id} is left with ${healthyAfter} of ${desired} members.`),

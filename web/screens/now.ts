@@ -7,12 +7,12 @@ import { type Html, html } from '../../views/html/html.ts';
 import { type TimelineRow, timelineChart } from '../../views/html/timeline-chart.ts';
 import { currentRolloutView } from '../../views/rollout.ts';
 import { completedActionText } from '../../views/short-descriptions.ts';
-import { needsOperatorCard, openIncidentRow } from './cards.ts';
+import type { AgentProblem } from '../../views/situation/types.ts';
 import { upcomingForecastRows } from './forecast.ts';
+import { holdsSection } from './holds.ts';
 import { outstandingSection } from './outstanding.ts';
 import { rolloutSection } from './rollout.ts';
 import {
-  attentionCountText,
   coarseDurationText,
   hasNoRecentData,
   headlineHtml,
@@ -22,19 +22,13 @@ import {
   sectionHtml,
   type WebScreenProps,
 } from './screen.ts';
+import { situationHtml } from './situation.ts';
 
-const openMax = 30;
 const rowsMax = 8;
 
-/**
- * The home screen: what needs an operator, open incidents, recent actions and forecasts, in the same order as in every
- * front end.
- */
+/** The home screen: the situation, then recent actions and forecasts. */
 export function webHomeScreen(props: WebScreenProps): Html {
-  const { agent, knowledge, needs, nowMs, status } = props;
-  const others = [...knowledge.incidents.values()]
-    .filter(({ id, resolvedAtMs }) => resolvedAtMs === null && !needs.some(({ incidentId }) => incidentId === id))
-    .toSorted((a, b) => a.severity - b.severity);
+  const { agent, knowledge, nowMs, status, situation } = props;
   const rollout = currentRolloutView(knowledge, nowMs);
   const warnings = [
     ...warningsOf(props),
@@ -46,32 +40,25 @@ export function webHomeScreen(props: WebScreenProps): Html {
   ];
   const holds = [...knowledge.holds]
     .filter(([, { untilMs }]) => untilMs > nowMs)
-    .map(
-      ([entity, { untilMs, why }]) =>
-        t`${entity}, for another ${coarseDurationText(untilMs - nowMs)}: ${renderForDisplay(why)}`,
-    );
-  return html`${summaryHeadline(props, others.length, warnings.length > 0)}
-${warnings.map((text) => html`<p class="warning">${text}</p>`)}
-${needs.slice(0, openMax).map((need, index) => needsOperatorCard(props, need, index === 0))}${omittedCountHtml(needs, openMax)}
-${others.slice(0, openMax).map((incident) => openIncidentRow(props, incident))}${omittedCountHtml(others, openMax)}${rolloutSection(rollout)}${outstandingSection(props)}
+    .map(([entity, { untilMs, why }]) => ({ entity, untilMs, why: renderForDisplay(why) }));
+  const notes = [
+    ...situation.agentProblems.filter(isMinor).map(({ text }) => text),
+    ...(status.policyWarnings ?? []).slice(0, 3).map((warning) => t`policy warning: ${warning}`),
+  ];
+  const warn = (text: string) => html`<p class="warning">${text}</p>`;
+  return html`${summaryHeadline(props, warnings.length + notes.length > 0)}
+${warnings.map(warn)}${situationHtml(props)}${notes.map(warn)}${rolloutSection(rollout)}${outstandingSection(props)}
 <div class="columns" id="day"><div>${sectionHtml(t`The last 24 hours`, lastDay(props))}${sectionHtml(t`What the agent did`, recentActions(props))}</div>
 <div>${sectionHtml(t`Coming up`, listHtml(coming.length === 0 ? [t`No limit is forecast to be reached.`] : coming.slice(0, rowsMax), 'rows'))}${omittedCountHtml(coming, rowsMax)}
-${sectionHtml(t`Service objectives`, objectives(props))}${sectionHtml(t`On hold`, listHtml(holds, 'rows'))}</div></div>`;
+${sectionHtml(t`Service objectives`, objectives(props))}${holdsSection(holds, nowMs)}</div></div>`;
 }
 
-function summaryHeadline({ agent, needs, status }: WebScreenProps, open: number, isWarned: boolean): Html {
-  const isHealthy = !isWarned && !hasNoRecentData(status);
-  if (needs.length > 0)
-    return headlineHtml(
-      attentionCountText(needs.length),
-      open > 0 ? t`Other open incidents: ${open}.` : isHealthy ? t`Everything else is healthy.` : '',
-    );
+function summaryHeadline({ agent, situation, status }: WebScreenProps, isWarned: boolean): Html {
+  if (situation.level === 'critical' || situation.level === 'warning')
+    return html`<h1 class="tight">${situation.headline}</h1>`;
   if (hasNoRecentData(status)) return headlineHtml(t`The cluster is not reporting.`);
-  if (open > 0)
-    return headlineHtml(
-      open === 1 ? t`One incident is open.` : t`${open} incidents are open.`,
-      t`No approval is pending.`,
-    );
+  if (situation.level === 'unknown') return headlineHtml(situation.headline);
+  const isHealthy = !isWarned && !situation.steps.some(({ needsYou }) => needsYou);
   const ages = Object.values(status.dataAgeMs).filter((age) => age !== null);
   const lastUpdate =
     ages.length === 0
@@ -80,20 +67,14 @@ function summaryHeadline({ agent, needs, status }: WebScreenProps, open: number,
   return html`${headlineHtml(isHealthy ? t`All is well.` : t`No incident is open.`)}<p class="lead">${lastUpdate}</p>`;
 }
 
-/** Warnings for the home screen, such as a paused agent. If there are any, the headline does not say "All is well". */
-function warningsOf({
-  agent,
-  status: { notReadyWhy, stop, paused, policyProblem, policyWarnings, slos },
-}: WebScreenProps): string[] {
+/** These do not change how the situation is to be read, so they follow it. */
+const isMinor = ({ kind }: AgentProblem) => kind === 'paging' || kind === 'slo-unmeasured';
+
+function warningsOf({ agent, situation }: WebScreenProps): string[] {
   return [
-    notReadyWhy,
-    stop === null ? null : t`The agent is stopped: ${stop}`,
-    paused === null ? null : t`The agent is paused: ${paused}`,
-    ...(policyWarnings ?? []).slice(0, 3).map((warning) => t`policy warning: ${warning}`),
-    policyProblem && t`The policy file was rejected; the last valid one stays in force: ${policyProblem}`,
-    ...agent.sources().map(({ name, state }) => (state === 'silent' ? t`${name} has stopped reporting.` : null)),
-    ...slos.map(({ sloId, good }) => (good === false ? t`The objective ${sloId} is being missed.` : null)),
-  ].filter((text) => text !== null);
+    ...situation.agentProblems.filter((one) => !isMinor(one)).map(({ text }) => text),
+    ...agent.sources().flatMap(({ name, state }) => (state === 'silent' ? t`${name} has stopped reporting.` : [])),
+  ];
 }
 
 function lastDay({ knowledge, nowMs }: WebScreenProps): Html {

@@ -13,7 +13,7 @@ export function outstandingSection({ knowledge, nowMs }: WebScreenProps): Html |
     .slice(0, rowsMax)
     .map(
       (one) =>
-        html`<div class="incident"><div><b>${one.does}</b><p>${outstandingChangeText(one, nowMs)}</p></div>${buttons(one)}</div>`,
+        html`<div class="incident"><div><b>${one.title}</b><p>${outstandingChangeText(one, nowMs)}</p></div>${buttons(one)}</div>`,
     );
   return sectionHtml(t`Outstanding changes`, html`${rows}${omittedCountHtml(all, rowsMax)}`);
 }

@@ -1,19 +1,16 @@
 import type { Incident } from '../../model/incident.ts';
 import { t } from '../../model/messages/language.ts';
-import { durationText, formatTimeOfDay } from '../../model/text.ts';
+import { formatTimeOfDay } from '../../model/text.ts';
 import { silencedUntilMs } from '../../views/agent-api.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { muteView } from '../../views/notifications.ts';
-import { dialogButton, reasonInputHtml } from '../dialog.ts';
+import { dialogButton, durationInputHtml, reasonInputHtml } from '../dialog.ts';
 import type { WebScreenProps } from './screen.ts';
-
-const minutes = [30, 60, 120, 480, 1_440];
 
 /** The buttons for mute, which stops pages, and silence, which also stops remediation. */
 export function muteButtons({ knowledge, nowMs }: WebScreenProps, incident: Incident): Html {
   const { id } = incident;
-  const options = minutes.map((count) => html`<option value="${count}m">${durationText(count * 60_000)}</option>`);
-  const duration = html`<label>${t`For how long?`}<select name="for">${options}</select></label>`;
+  const duration = durationInputHtml();
   const button = (type: string, label: string, prompt: string, more: Html | null) =>
     dialogButton({
       id: `${type}-${id}`,

@@ -11,7 +11,7 @@ import {
 } from '../../views/policy-matrix-sheet.ts';
 import { headlineHtml, listHtml, searchField, sectionHtml, type WebScreenProps } from './screen.ts';
 
-const tones = { auto: 'held', ask: 'other', deny: 'seen' } as const;
+export const effectTones = { auto: 'held', ask: 'other', deny: 'seen' } as const;
 
 /** What the policy permits, by target and action. */
 export function policyScreen({ agent, about }: WebScreenProps): Html {
@@ -40,5 +40,5 @@ function tableHtml(sheet: PolicySheet, { kind, actions, rows }: PolicyTable): Ht
 function cellHtml({ footnoteOf }: PolicySheet, cell: PolicyMatrixCell | undefined): Html {
   if (cell === undefined) return html`<td>-</td>`;
   const footnote = footnoteOf(cell);
-  return html`<td title="${cellRuleLines(cell).join('; ')}"><span class="state ${tones[cell.effect]}">${cellEffectText(cell)}</span> ${footnote === null ? null : html`<a href="#rules-${footnote}">[${footnote}]</a>`}</td>`;
+  return html`<td title="${cellRuleLines(cell).join('; ')}"><span class="state ${effectTones[cell.effect]}">${cellEffectText(cell)}</span> ${footnote === null ? null : html`<a href="#rules-${footnote}">[${footnote}]</a>`}</td>`;
 }

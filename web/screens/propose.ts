@@ -11,7 +11,7 @@ import {
   reversibilityText,
 } from '../../views/proposal-steps.ts';
 import { dialogButton, dialogForm, reasonInputHtml } from '../dialog.ts';
-import { needsOperatorCard } from './cards.ts';
+import { stepCards } from './cards.ts';
 import { headlineHtml, incidentLink, listHtml, sectionHtml, type WebScreenProps } from './screen.ts';
 
 /**
@@ -22,13 +22,13 @@ export function proposeScreen(props: WebScreenProps, listed: CommandResult): Htm
   const incident = props.knowledge.incidents.get(props.about as IncidentId);
   if (incident === undefined) return null;
   const { id } = incident;
-  const waiting = props.needs.filter(({ incidentId, question }) => incidentId === id && question !== null);
+  const waiting = props.situation.steps.filter(({ incidentId, state }) => incidentId === id && state === 'approval');
   const candidates = (listed.ok && listed.moves) || [];
   const allowed = candidates.filter(({ effect }) => effect !== 'deny');
   const why = listed.ok ? t`no action can be proposed for ${id}` : listed.message;
   return html`${headlineHtml(t`Propose a plan for ${id}`)}<p class="lead">${incidentLink(props.knowledge, incident)}</p>
 ${allowed.length === 0 ? html`<p class="warning">${why}</p>` : stepsForm(id, allowed)}
-${waiting.map((need) => needsOperatorCard(props, need, false))}
+${waiting.length === 0 ? null : sectionHtml(t`Next steps`, html`${stepCards(props, waiting)}`)}
 ${sectionHtml(t`Moves`, listHtml(candidates.map(candidateRow), 'rows'))}`;
 }
 

@@ -1,26 +1,26 @@
 import type { Incident } from '../../model/incident.ts';
 import { t } from '../../model/messages/language.ts';
-import { renderForDisplay } from '../../model/messages/render.ts';
 import { durationText } from '../../model/text.ts';
 import { minuteMs } from '../../model/time.ts';
 import type { AgentApi, AgentStatus, Knowledge } from '../../views/agent-api.ts';
 import { type Html, html } from '../../views/html/html.ts';
-import type { AttentionItem } from '../../views/needs-you.ts';
-import { causeText } from '../../views/short-descriptions.ts';
+import { incidentTitle } from '../../views/situation/titles.ts';
+import type { Situation } from '../../views/situation/types.ts';
 
 /**
  * The data that a web UI screen renders. It holds nothing about the signed-in user, so one rendering can be cached for
  * everyone.
  */
 export interface WebScreenProps {
-  readonly agent: Pick<AgentApi, 'inventory' | 'sources' | 'fleet' | 'investigator' | 'policyMatrix'>;
+  readonly agent: Omit<AgentApi, 'submit' | 'observe'>;
   readonly knowledge: Knowledge;
   readonly status: AgentStatus;
-  readonly needs: readonly AttentionItem[];
+  readonly situation: Situation;
   readonly nowMs: number;
   readonly names: ReadonlyMap<string, string>;
   /** The id from the URL path, or the search term. */
   readonly about: string;
+  readonly query: Readonly<Record<string, string>>;
 }
 
 /** Renders a screen; returns null for "not found". */
@@ -46,10 +46,19 @@ export function hasNoRecentData({ ready, dataAgeMs }: AgentStatus): boolean {
   return !ready || (ages.length > 0 && ages.every((age) => age === null || age > minuteMs));
 }
 
-export function incidentLink(knowledge: Knowledge, { id, title }: Incident): Html {
-  const cause = knowledge.diagnoses.get(id)?.causes[0];
-  return html`<a href="/stories/${id}">${cause === undefined ? renderForDisplay(title) : causeText(cause)}</a>`;
+export function incidentLink(knowledge: Knowledge, incident: Incident): Html {
+  return html`<a href="/stories/${incident.id}">${incidentTitle(knowledge, incident)}</a>`;
 }
+
+type UrlParameters = Readonly<Record<string, string | undefined>>;
+
+const given = (parameters: UrlParameters) =>
+  Object.entries(parameters).filter((pair): pair is [string, string] => Boolean(pair[1]));
+
+export const hrefOf = (path: string, parameters: UrlParameters): string =>
+  `${path}?${new URLSearchParams(given(parameters))}`;
+
+export const entityHref = (key: string): string => hrefOf('/entity', { q: key });
 
 export function listHtml(items: readonly (Html | string)[], kind = 'points'): Html | null {
   return items.length === 0 ? null : html`<ul class="${kind}">${items.map((item) => html`<li>${item}</li>`)}</ul>`;
@@ -59,8 +68,9 @@ export function sectionHtml(heading: string, body: Html | null): Html | null {
   return body && html`<section><h2>${heading}</h2>${body}</section>`;
 }
 
-export function searchField(about: string): Html {
-  return html`<form role="search" id="search" data-own><input type="search" name="q" value="${about}" aria-keyshortcuts="/" aria-label="${t`Find by name`}" placeholder="${t`Find by name`}"></form>`;
+export function searchField(about: string, kept: UrlParameters = {}): Html {
+  const hidden = given(kept).map(([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`);
+  return html`<form role="search" id="search" data-own><input type="search" name="q" value="${about}" aria-keyshortcuts="/" aria-label="${t`Find by name`}" placeholder="${t`Find by name`}">${hidden}</form>`;
 }
 
 export function matchesSearch(text: string, about: string): boolean {

@@ -1,4 +1,6 @@
 export const entityTexts = {
+  redeliveries: '재전송',
+  'replication lag': '복제 지연',
   Age: '가동 시간',
   Autoscaler: '오토스케일러',
   Backlog: '적체',

@@ -1,0 +1,23 @@
+import type { AgentCommand } from '../model/command.ts';
+import type { EndpointName } from './endpoints.ts';
+
+/** The endpoints that accept a web UI session, each with the command whose role it needs. */
+export const sessionCommands: ReadonlyMap<EndpointName, AgentCommand['type']> = new Map([
+  ['answer', 'answer'],
+  ['own', 'own'],
+  ['override', 'override'],
+  ['silence', 'silence'],
+  ['mute', 'mute'],
+  ['unmute', 'unmute'],
+  ['checkProposal', 'list-moves'],
+  ['propose', 'propose'],
+  ['draft', 'draft-plan'],
+  ['giveFeedback', 'feedback'],
+  ['stopAfterStep', 'stop-after-step'],
+  ['pause', 'pause'],
+  ['resume', 'resume'],
+  ['hold', 'hold'],
+  ['release', 'release'],
+  ['adoptChange', 'adopt-change'],
+  ['giveBack', 'give-back'],
+]);

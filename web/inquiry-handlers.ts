@@ -1,0 +1,65 @@
+import type { Context } from 'hono';
+import { z } from 'zod';
+import type { ApiAccessEnv, ApiCaller } from '../api/access.ts';
+import { readJsonBody, validateBody } from '../api/body.ts';
+import { ConcurrencyLimiter } from '../api/concurrency-limiter.ts';
+import { apiEndpoints, commandBodyBytesMax } from '../api/endpoints.ts';
+import { HttpProblem } from '../api/problems.ts';
+import { readEntityLogs } from '../api/read-logs.ts';
+import { hasScope } from '../api/tokens.ts';
+import { type DisplayLanguage, inLanguage, phrase, t } from '../model/messages/language.ts';
+import type { AgentApi } from '../views/agent-api.ts';
+import type { ReadAccess } from '../views/ask/read-access.ts';
+import { logSourcesOf } from '../views/logs.ts';
+import { answerHtml, logsHtml } from './screens/inquiry.ts';
+
+const inquiriesMax = 8;
+const askBody = apiEndpoints.ask.body.pick({ text: true }).extend({ follows: z.literal('on').optional() });
+const logsBody = apiEndpoints.logs.query.extend({ filter: z.string().max(200).default('') });
+
+/** Single sign-on gives every scope, so there the policy's roles and teams decide, as in chat. */
+function readerOf(agent: AgentApi, caller: ApiCaller): ReadAccess {
+  const id = caller.personId;
+  if (id.startsWith('oidc:')) return agent.readAccessOf({ id, via: 'page' }, caller.liveGroups ?? new Map());
+  return { id, mayRead: () => hasScope(caller, 'logs') };
+}
+
+/** Answers the forms of `ask` and of the logs with markup. */
+export function inquiryHandlers(agent: AgentApi) {
+  const running = new ConcurrencyLimiter(phrase('questions'), inquiriesMax);
+  return {
+    async ask(context: Context<ApiAccessEnv>, language: DisplayLanguage): Promise<Response> {
+      const { text, follows } = validateBody(askBody, await readJsonBody(context.req.raw, commandBodyBytesMax));
+      const caller = context.get('caller')!;
+      const request = {
+        text,
+        reader: readerOf(agent, caller),
+        place: 'page',
+        follows: follows === 'on',
+        signal: context.req.raw.signal,
+      };
+      const release = running.acquire(caller);
+      const answer = await inLanguage(language, () => agent.investigator.ask(request)).finally(release);
+      return context.json({ result: answerHtml(answer).markup });
+    },
+    async logs(context: Context<ApiAccessEnv>, language: DisplayLanguage): Promise<Response> {
+      const { entity, filter } = validateBody(logsBody, await readJsonBody(context.req.raw, commandBodyBytesMax));
+      const caller = context.get('caller')!;
+      const reader = readerOf(agent, caller);
+      const withheld = logSourcesOf(agent.queryContext(), entity).find((one) => !reader.mayRead(one));
+      if (withheld !== undefined) {
+        throw new HttpProblem(
+          403,
+          'COMMAND_NOT_ALLOWED',
+          () => t`${reader.id} may not read the logs of ${withheld.id}`,
+          {
+            hint: phrase('this needs the role operator, and membership of the team that owns it'),
+          },
+        );
+      }
+      const release = running.acquire(caller);
+      const logs = await inLanguage(language, () => readEntityLogs(agent, entity)).finally(release);
+      return context.json({ result: inLanguage(language, () => logsHtml(logs, filter)).markup });
+    },
+  };
+}

@@ -1,0 +1,67 @@
+import { t, term } from '../../model/messages/language.ts';
+import { formatTimeOfDay } from '../../model/text.ts';
+import type { ApprovalCard, CardRow } from '../../views/approval-card/types.ts';
+import { approvalSubjectId } from '../../views/approvals.ts';
+import { type Html, html } from '../../views/html/html.ts';
+import { dialogButton, reasonInputHtml } from '../dialog.ts';
+import { situationChartHtml } from './charts.ts';
+import { listHtml } from './screen.ts';
+
+/** @param change replaces the lines of the row `change` */
+export function approvalDetails(card: ApprovalCard, change: Html | null): Html {
+  const { summary, passedChecks, conditions, planHash, policyHash } = card.folded;
+  const folded = [
+    ...passedChecks.map(({ name, why }) => html`<code>${name}</code> ${why}`),
+    ...conditions.map((one) => html`<code>${one}</code>`),
+    html`${t`Plan hash`} <code>${planHash}</code>`,
+    html`${t`Policy hash`} <code>${policyHash}</code>`,
+  ];
+  const expiry =
+    card.expiresAtMs &&
+    t`The approval request expires at ${formatTimeOfDay(card.expiresAtMs)}, and this plan does not run.`;
+  return html`<div class="choice"><div>${rowsHtml(card, card.rows, change)}${listHtml(card.unverified)}</div><div>${card.chart && situationChartHtml(card.chart)}<p><small>${t`Risk: ${term(card.risk)}.`} ${expiry}</small></p></div></div>
+<details id="checks-${card.id}"><summary>${summary}</summary>${listHtml(folded)}</details>`;
+}
+
+/** A line may begin with the name of an action or a rule. */
+function withCodeMarked(line: string): Html {
+  const code = /^[a-z-]+\.[\w.-]+(?=[ :])|^mode(?=:)/.exec(line)?.[0];
+  return code === undefined ? html`${line}` : html`<code>${code}</code>${line.slice(code.length)}`;
+}
+
+function rowsHtml({ diff }: ApprovalCard, rows: readonly CardRow[], change: Html | null): Html {
+  const tone = (line: string) => ({ '+': 'held', '-': 'missed' })[line.trimStart()[0]!] ?? '';
+  const diffHtml =
+    diff.length === 0
+      ? null
+      : html`<dd class="diff">${diff.map((line) => html`<div class="${tone(line)}">${line}</div>`)}</dd>`;
+  const diffAfter = rows.find(({ key }) => key === 'change') ?? rows.at(-1);
+  const items = rows.map((row) => {
+    const lines = row.key === 'change' && change ? [change] : row.lines.map(withCodeMarked);
+    return html`<dt>${row.label}</dt>${lines.map((line) => html`<dd class="is-${row.key}">${line}</dd>`)}${row === diffAfter ? diffHtml : null}`;
+  });
+  return html`<dl class="facts">${items}</dl>`;
+}
+
+export function answerButtons(card: ApprovalCard, change: Html | null, key: (letter: string) => string): Html[] {
+  const { id, incidentId, title, risk, rows, commands } = card;
+  const subject = approvalSubjectId(incidentId, id);
+  const number = /\d+$/.exec(subject)?.[0] ?? subject;
+  const binding = rows.filter((row) => !['why', 'expect', 'waiting'].includes(row.key));
+  const typed = html`<label>${t`Type ${number} to approve`}<input required pattern="${number}" inputmode="numeric" autocomplete="off"></label>`;
+  return commands.flatMap(({ kind, label, planHash }) => {
+    if (planHash === undefined) return [];
+    const approves = kind === 'approve';
+    return dialogButton({
+      id: `${kind}-${id}-${planHash}`,
+      label,
+      key: key(approves ? 'A' : 'R'),
+      isMain: approves,
+      prompt: approves ? t`${subject}: may the agent do this?` : t`${subject}: reject this plan?`,
+      body: html`<p><b>${title}</b> <small>${t`Risk: ${term(risk)}.`}</small></p>${rowsHtml(card, binding, change)}
+<p><small>${t`Your answer applies only to plan ${planHash.slice(0, 6)} of ${id}. If the plan or a check changes, it is withdrawn.`}</small></p>${approves ? typed : reasonInputHtml('reason')}`,
+      path: `/v1/approvals/${id}/answer`,
+      sends: { answer: approves ? 'approve' : 'deny', planHash },
+    });
+  });
+}
