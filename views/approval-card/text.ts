@@ -34,3 +34,14 @@ function sparkline({ title, measured, unit, limit }: SituationChart): string {
   const line = values.map((value) => bars[Math.round(Math.max(0, value / top) * (bars.length - 1))]).join('');
   return `${title} ${line} ${amountText(values.at(-1)!, unit)}`;
 }
+
+export function foldedLines({ folded }: ApprovalCard, { width }: TextLayout): string[] {
+  const { summary, passedChecks, conditions, planHash, policyHash } = folded;
+  return [
+    summary,
+    ...passedChecks.flatMap(({ name, why }) => hanging('  - ', `${name}: ${why}`, width)),
+    ...(conditions.length > 0 ? [t`Conditions (CEL)`, ...conditions.map((one) => `  ${one}`)] : []),
+    t`Plan hash: ${planHash}`,
+    t`policy ${policyHash ?? '-'}`,
+  ];
+}

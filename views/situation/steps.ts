@@ -95,7 +95,10 @@ export function stepOfDecision(sources: SituationSources, decision: Decision): N
     decisionId: id,
     severity: incident?.severity ?? 4,
     ...progress,
-    needsYou: progress.state === 'approval' || (isStuck && needsPerson(sources, incident, sparedMsOf(plan))),
+    needsYou:
+      progress.state === 'approval' ||
+      (isStuck &&
+        needsPerson(sources, incident, sparedMsOf(plan) > 0 || blocks.some(({ ruleToAdd }) => ruleToAdd !== null))),
     title: rollout ? rolloutApprovalSummary(rollout) : planTitle(plan),
     helps: helpsText(sources, plan),
     blocks,
@@ -103,11 +106,11 @@ export function stepOfDecision(sources: SituationSources, decision: Decision): N
   };
 }
 
-function needsPerson({ knowledge, nowMs }: SituationSources, incident: Incident, sparedMs = 0): boolean {
+function needsPerson({ knowledge, nowMs }: SituationSources, incident: Incident, hasRemedy = false): boolean {
   const { id, severity, waitsFor } = incident;
   if (waitsFor != null || silencedUntilMs(knowledge, id) > nowMs || externalSilenceOf(knowledge, id, nowMs))
     return false;
-  return severity <= 3 || sparedMs > 0 || isBlockedBeforeLoss(knowledge, incident);
+  return severity <= 3 || hasRemedy || isBlockedBeforeLoss(knowledge, incident);
 }
 
 type Progress = Pick<NextStep, 'state' | 'stateText' | 'untilMs'>;

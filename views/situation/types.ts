@@ -116,7 +116,16 @@ export interface OfferedCommand {
 }
 
 export interface AgentProblem {
-  readonly kind: 'stopped' | 'paused' | 'not-ready' | 'standby' | 'policy' | 'stale-data' | 'slo-unmeasured' | 'paging';
+  readonly kind:
+    | 'stopped'
+    | 'paused'
+    | 'not-ready'
+    | 'standby'
+    | 'policy'
+    | 'stale-data'
+    | 'slo-unmeasured'
+    | 'paging'
+    | 'own';
   readonly text: string;
   readonly commands: readonly OfferedCommand[];
 }

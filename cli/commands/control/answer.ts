@@ -139,7 +139,7 @@ function approvalRequestText(io: CliIo, request: ApprovalView): string {
   if (card === undefined) return [`${id}: ${summary}`, ...does, ...patchLines, ...consequences].join('\n');
   return [
     ...approvalCardLines(card, textLayoutOf(io, expiresAtMs - leftMs)),
-    `  ${card.folded.summary}: homeostat why ${id}`,
+    `  ${card.folded.summary}: homeostat why ${id} --all`,
   ].join('\n');
 }
 

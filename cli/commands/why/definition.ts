@@ -7,7 +7,7 @@ export const whyCommands: readonly CliCommandEntry[] = [
     alias: 'why',
     args: '<id>',
     summary: phrase('Explain a decision: evidence, verdict and outcome'),
-    options: [...watchOptions],
+    options: [['--all', phrase('also list the passed checks, the conditions and the hashes')], ...watchOptions],
     example: 'homeostat why D-4127',
     load: async () => (await import('./why.ts')).explainDecisionCommand,
   },

@@ -6,7 +6,7 @@ import type { Rehearsal } from '../../../model/plan.ts';
 import { countedText, dateTimeText, formatAction, formatTimeOfDay, percentText } from '../../../model/text.ts';
 import { isVerdictDueToApproval } from '../../../model/verdict.ts';
 import { buildApprovalCard } from '../../../views/approval-card/approval-card.ts';
-import { approvalCardLines, cardCommandLines } from '../../../views/approval-card/text.ts';
+import { approvalCardLines, cardCommandLines, foldedLines } from '../../../views/approval-card/text.ts';
 import { consequencesOf } from '../../../views/consequences.ts';
 import { type DecisionView, decisionView } from '../../../views/decision.ts';
 import { expectationMetSuffix } from '../../../views/format-amounts.ts';
@@ -16,11 +16,11 @@ import { outcomeText, rehearsalText } from '../../../views/record-line.ts';
 import type { TextLayout } from '../../../views/situation/text.ts';
 import { loadConfig } from '../../config-file.ts';
 import { parseDecisionIdArgument } from '../../ids.ts';
-import { type CliIo, exitCodes, printResult, textLayoutOf } from '../../io.ts';
+import { type CliIo, type CliOptions, exitCodes, printResult, textLayoutOf } from '../../io.ts';
 import { readViewFromDaemonOrJournal } from '../../read-view.ts';
 import { padToWidth } from '../../table.ts';
 
-export async function explainDecisionCommand(io: CliIo, args: readonly string[]): Promise<number> {
+export async function explainDecisionCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
   const id = parseDecisionIdArgument(args[0]!);
   const view = await readViewFromDaemonOrJournal(io, loadConfig(io), `/v1/decisions/${id}`, (knowledge) => {
     const stored = decisionView(knowledge, id);
@@ -30,12 +30,17 @@ export async function explainDecisionCommand(io: CliIo, args: readonly string[])
       stored && card && { ...stored, card: { ...card, commands: card.commands.filter(({ kind }) => kind === 'show') } }
     );
   });
-  printResult(io, view, () => whyText(view, textLayoutOf(io)));
+  const layout = textLayoutOf(io);
+  printResult(io, view, () =>
+    [whyText(view, layout), ...(options.all === true && view.card ? ['', ...foldedLines(view.card, layout)] : [])].join(
+      '\n',
+    ),
+  );
   return exitCodes.done;
 }
 
 /** A plan that a person can still decide on leads with its card. */
-export function whyText(view: DecisionView, layout: TextLayout): string {
+function whyText(view: DecisionView, layout: TextLayout): string {
   const { card } = view;
   if (!card || (card.expiresAtMs === null && card.blocks.length === 0)) return decisionText(view, layout.width);
   return [
@@ -159,7 +164,7 @@ function verdictLines({ verdict }: DecisionView): [string, string][] {
     ...verdict.checks
       .filter(({ name }) => verdict.setAside?.includes(name))
       .map((check): [string, string] => [t`  waived`, `${check.name}: ${check.why}`]),
-    [t`  passed`, passed.length === 0 ? t`nothing` : t`${passed.length} checks (-o json shows them)`],
+    [t`  passed`, passed.length === 0 ? t`nothing` : t`${passed.length} checks (--all shows them)`],
     ...verdict.checks.flatMap(({ ruleToAdd }): [string, string][] => (ruleToAdd ? [[t`  add rule`, ruleToAdd]] : [])),
     ...verdict.wouldBeAutoIf.map((text): [string, string] => [t`  runs if`, text]),
     [t`policy`, t`${verdict.policyHash.slice(0, 12)}, mode ${term(verdict.mode)}`],

@@ -1,4 +1,7 @@
 export const situationTexts = {
+  'also list the passed checks, the conditions and the hashes': '통과한 검사, 조건, 해시도 표시',
+  'Conditions (CEL)': '조건 (CEL)',
+  'Plan hash: {0}': '계획 해시: {0}',
   'Shed the load on *': '* 부하 차단',
   'the limit is {0}': '한도 {0}',
   'none: {0}': '없음: {0}',
@@ -67,7 +70,7 @@ export const situationTexts = {
   'waiting to start': '시작 대기 중',
   '{0} (for {1})': '{0} ({1}째)',
   '{0} cannot be undone: {1}': '{0} 되돌리기 불가: {1}',
-  '{0} checks (-o json shows them)': '검사 {0}개 (-o json으로 확인)',
+  '{0} checks (--all shows them)': '검사 {0}개 (--all로 확인)',
   '{0} checks passed': '검사 {0}개 통과',
   '{0} did not help: {1}': '{0} 효과 없음: {1}',
   '{0} has about {1} left': '{0} 남은 시간 약 {1}',
