@@ -16,6 +16,7 @@ import { createGuard, type Guard } from './guard/guard.ts';
 import type { IntegrationCapabilities } from './integration.ts';
 import { createKnowledge, type Knowledge } from './knowledge/knowledge.ts';
 import { restoreCachedOutputs } from './knowledge/model-outputs.ts';
+import { createExpiryState, type ExpiryState } from './monitor/absences.ts';
 import { createPatchExposureTimer, type PatchExposureTimer } from './monitor/exposure.ts';
 import { createMonitor, type Monitor } from './monitor/monitor.ts';
 import { createPatchingState, type PatchingState } from './patching/state.ts';
@@ -47,6 +48,7 @@ export interface AgentState {
   readonly options: AgentOptions;
   readonly monitor: Monitor;
   readonly exposure: PatchExposureTimer;
+  readonly expiry: ExpiryState;
   readonly analysis: AnalysisState;
   /**
    * Separate analyses of less trusted telemetry: data that senders push to the agent, and data queried from monitoring
@@ -91,6 +93,7 @@ export function createAgentState(
     options,
     monitor,
     exposure: createPatchExposureTimer(),
+    expiry: createExpiryState(learned),
     analysis,
     unverified,
     reports: createExternalReportState(),

@@ -23,6 +23,7 @@ import {
 import { clusterHealthOf, hasSignalCleared } from './execute/health.ts';
 import { pageAfterAction, pageOnCall, recordPage } from './execute/paging.ts';
 import { stopWithdrawnOrders } from './execute/withdrawn-orders.ts';
+import { expireEntities } from './expire-entities.ts';
 import { planGiveBacks, storeGiveBackRehearsal } from './give-back/plan-give-backs.ts';
 import { requestApproval, withdrawApproval } from './guard/approvals.ts';
 import {
@@ -88,6 +89,7 @@ export function step(agent: AgentState, nowMs: number, inputs: readonly CoreInpu
   runExecutor(agent, log, nowMs, inputs);
   recordIncidentStates(agent, log, nowMs);
   pageOnCall(agent, log, nowMs, inputs);
+  expireEntities(agent, log, nowMs);
   return log;
 }
 

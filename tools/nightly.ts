@@ -27,6 +27,7 @@ const campaigns: readonly Campaign[] = [
   { name: 'nobody loses less than the oracle', command: ['npm', 'run', '-s', 'campaign:limit', '--', '--count', '3'] },
   { name: 'whole-system simulation', command: ['./bin/homeostat', 'chaos', 'campaign', '--seeds', '1..1000'] },
   { name: 'replay of a month', command: ['npm', 'run', '-s', 'campaign:past', '--', '--days', '30'] },
+  { name: 'thirty days of running', command: ['npm', 'run', '-s', 'campaign:long-run', '--', '--days', '30'] },
   { name: 'stated probabilities', command: ['npm', 'run', '-s', 'campaign:calibration'] },
   { name: 'known bugs are found', command: ['npm', 'run', '-s', 'bugs'] },
   { name: 'lying sensors', command: ['npm', 'run', '-s', 'campaign:sensors', '--', '--count', '5000'] },

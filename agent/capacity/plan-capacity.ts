@@ -24,7 +24,7 @@ import { emptyWorkloadState, parseWorkloadState, workloadStateKey } from './work
 
 export interface CapacityState {
   /** Serialized capacity state that earlier runs of the agent stored, by storage key. */
-  readonly learned: ReadonlyMap<string, string>;
+  readonly learned: Map<string, string>;
   readonly workloadPlanners: Map<string, WorkloadPlanner>;
   readonly nodes: CapacityUsageRecorder;
   readonly warmUps: WarmUpPlanner;

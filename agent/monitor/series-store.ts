@@ -329,10 +329,17 @@ function evictIdleSeries(store: SeriesStore, nowMs: number): void {
   const { maxSeries, forgetsFrom = maxSeries } = store.options;
   const isCrowded = forgetsFrom < maxSeries && store.count > 0.75 * maxSeries;
   const silentMs = isCrowded ? crowdedSilentMs : (store.options.silentMs ?? silentMsMin);
-  const gone = new Set<SeriesId>();
-  for (let id = 0; id < store.end; id += 1) {
-    if (store.length[id]! > 0 && nowMs - lastSampleAtMs(store, id)! > silentMs) gone.add(id);
-  }
+  evictSeries(store, new Set(idleSeries(store, nowMs, silentMs)));
+}
+
+export function idleSeries(store: SeriesStore, nowMs: number, silentMs: number): SeriesId[] {
+  const idle: SeriesId[] = [];
+  for (let id = 0; id < store.end; id += 1)
+    if (store.length[id]! > 0 && nowMs - lastSampleAtMs(store, id)! > silentMs) idle.push(id);
+  return idle;
+}
+
+export function evictSeries(store: SeriesStore, gone: ReadonlySet<SeriesId>): void {
   if (gone.size === 0) return;
   store.names.remove(gone);
   for (const id of gone) {

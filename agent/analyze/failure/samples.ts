@@ -16,7 +16,8 @@ export interface FailureSample {
  */
 const chunkMs = 6 * 3_600_000;
 const chunks = 120;
-const keyOf = (index: number) => `failure-samples ${index % chunks}`;
+const keyPrefix = 'failure-samples ';
+const keyOf = (index: number) => `${keyPrefix}${index % chunks}`;
 const rowsPerStratumMax = 300;
 const persistEveryMs = 15 * 60_000;
 /** A node without fresh measurements for longer than this may have failed and recovered unobserved. */
@@ -51,7 +52,7 @@ export class FailureSamples {
    * next `tick`.
    */
   restore(learned: ReadonlyMap<string, string>): void {
-    this.#learned = learned;
+    this.#learned = new Map([...learned].filter(([key]) => key.startsWith(keyPrefix)));
   }
 
   /** @param nodeIds the nodes that have fresh measurements */

@@ -26,7 +26,7 @@ export class WarmUpPlanner {
   readonly #services = new Map<string, ServerlessPlanner>();
 
   constructor(stored: ReadonlyMap<string, string>) {
-    this.#stored = stored;
+    this.#stored = new Map([...stored].filter(([key]) => key.startsWith(trafficHistoryKey(''))));
   }
 
   /** Records the traffic of each listed serverless service. Called on every pass of the control loop. */

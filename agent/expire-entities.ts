@@ -1,0 +1,70 @@
+import { type EntityRef, entityKey, entityKinds } from '../model/entity.ts';
+import type { AgentState } from './agent-state.ts';
+import { absencesKey, sweepEveryMs } from './monitor/absences.ts';
+import { evictSeries, idleSeries, seriesLabelsOf } from './monitor/series-store.ts';
+import type { StepLog } from './step-log.ts';
+
+/**
+ * Drops the series, models, forecasts and stored rows of entities that are gone. What restricts the agent, such as a
+ * hold or a spent budget, ends by its own rules.
+ */
+export function expireEntities(agent: AgentState, log: StepLog, nowMs: number): void {
+  const { expiry, monitor } = agent;
+  for (const request of log.requests) if (request.type === 'keep-model') expiry.storedKeys.add(request.key);
+  expiry.sweptAtMs ??= nowMs;
+  if (Math.abs(nowMs - expiry.sweptAtMs) < sweepEveryMs) return;
+  expiry.sweptAtMs = nowMs;
+
+  const entries = modelEntries(agent, log);
+  const stores = [monitor, ...monitor.unverified.values()].map(({ series }) => ({
+    series,
+    idle: idleSeries(series, nowMs, sweepEveryMs).map((id) => ({ id, entity: seriesLabelsOf(series, id).entity })),
+  }));
+  const subjects = [...entries, ...stores.flatMap(({ idle }) => idle)];
+  const gone = expiry.absences.sweep(
+    new Map(subjects.map(({ entity }) => [entityKey(entity), entity])),
+    monitor,
+    nowMs,
+  );
+  const isGone = ({ entity }: { readonly entity: EntityRef }) => gone.has(entityKey(entity));
+  for (const entry of entries.filter(isGone)) entry.drop();
+  for (const { series, idle } of stores) evictSeries(series, new Set(idle.filter(isGone).map(({ id }) => id)));
+
+  const text = expiry.absences.serialize(new Set(entries.map(({ entity }) => entityKey(entity))));
+  if (text !== expiry.savedAbsences) log.requests.push({ type: 'keep-model', key: absencesKey, text });
+  expiry.savedAbsences = text;
+}
+
+interface Entry {
+  readonly entity: EntityRef;
+  drop(): void;
+}
+
+function modelEntries({ expiry, knowledge, analysis, unverified, capacity }: AgentState, log: StepLog): Entry[] {
+  const entries: Entry[] = [];
+  const live = [analysis.forecasts, unverified.queried.forecasts];
+  // An SLO may name an entity that no inventory lists.
+  const inUse = new Set(live.flatMap(({ bySeries }) => [...bySeries.values()].map(({ entity }) => entityKey(entity))));
+  const add = (entity: EntityRef | null, drop: () => void) => {
+    if (entity !== null && !inUse.has(entityKey(entity))) entries.push({ entity, drop });
+  };
+  for (const key of expiry.storedKeys)
+    add(entityOfModelKey(key), () => {
+      for (const holder of [expiry.storedKeys, capacity.learned, ...live.map(({ stored }) => stored)])
+        holder.delete(key);
+      log.requests.push({ type: 'forget-model', key });
+    });
+  for (const cards of [knowledge.models, ...live.map(({ known }) => known)])
+    for (const [key, { series }] of cards) add(entityOfModelKey(series), () => cards.delete(key));
+  for (const outputs of [knowledge.forecasts, knowledge.predictions])
+    for (const [key, { entity }] of outputs) add(entity, () => outputs.delete(key));
+  return entries;
+}
+
+/** The entity in `capacity KIND/ID`, `KIND/ID:METRIC` or `latest WHAT KIND/ID:METRIC`; null for other keys. */
+export function entityOfModelKey(key: string): EntityRef | null {
+  // An id may contain colons, and so may the labels that follow a metric's name.
+  const [, name, id] = /^capacity ([a-z-]+)\/(.+)$/.exec(key) ?? /^(?:latest \S+ )?([a-z-]+)\/([^{]+):/.exec(key) ?? [];
+  const kind = entityKinds.find((one) => one === name);
+  return kind === undefined ? null : { kind, id: id! };
+}
