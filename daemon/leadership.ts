@@ -2,22 +2,22 @@ import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type AgentOptions, createAgentState } from '../agent/agent-state.ts';
-import { applyRecordToKnowledge } from '../agent/knowledge/knowledge.ts';
+import { alignKnowledgeToClock } from '../agent/knowledge/align-to-clock.ts';
 import { redactText } from '../agent/knowledge/redact.ts';
 import type { KillSwitch, Lease, ModelStore, Timer } from '../agent/ports.ts';
-import { createAgentShell, whenJournalDurable } from '../agent/shell.ts';
+import { createAgentShell } from '../agent/shell.ts';
 import type { AgentShell } from '../agent/shell-types.ts';
 import { stateFiles } from '../config/state-files.ts';
 import type { StoreConfig } from '../config/store.ts';
-import { renderForDisplay } from '../model/messages/render.ts';
+import type { JournalRow } from '../model/record.ts';
 import { catchDiskError, type JournalError } from '../stores/journal-error.ts';
 import { type ErasableJournal, openSqliteJournal } from '../stores/journal-sqlite.ts';
 import { fileKillSwitch } from '../stores/kill-switch-file.ts';
 import { openSqliteLease, type SqliteLease } from '../stores/lease-sqlite.ts';
 import { openSqliteModelStore } from '../stores/model-store-sqlite.ts';
 import { createKnowledgeSnapshotWriter, restoreKnowledgeFromJournalFile } from '../stores/snapshot-file.ts';
-import { scheduleJournalRetention } from '../stores/watch-retention.ts';
 import { threadedTwin } from '../twin/threaded-twin.ts';
+import { ClockWatch } from './clock-watch.ts';
 import type { LeadershipOptions } from './daemon-options.ts';
 import { submitToReplica } from './ha/commands.ts';
 import { JournalFollower } from './ha/journal-follower.ts';
@@ -27,6 +27,7 @@ import { StandbyReplica } from './ha/standby.ts';
 import type { LiveAgentApi } from './live-api.ts';
 import type { OpenedIntegrations } from './open-integrations.ts';
 import type { ResourceUseWatcher } from './resource-use.ts';
+import { retainJournal } from './retain-journal.ts';
 import { type AgentFaultTracker, storeProblemKeyOf } from './self-fault.ts';
 import { standbyJournalReader } from './standby-rows.ts';
 import type { TimeSource } from './system-clock.ts';
@@ -64,6 +65,8 @@ export class Leadership {
   readonly #twin = threadedTwin();
   /** Timer for the control loop. It catches disk errors that its callbacks throw. */
   readonly #timer: Timer = { setAt: (atMs, fire) => this.#time.timer.setAt(atMs, () => this.#catchDiskErrors(fire)) };
+  readonly #clockWatch: ClockWatch;
+  readonly #loopTimer: Timer;
   readonly #policyFile: PolicyWatcher;
   readonly #follower: JournalFollower;
   #lease: SqliteLease | null = null;
@@ -87,6 +90,8 @@ export class Leadership {
   ) {
     const { config, time } = options;
     this.#time = time;
+    this.#clockWatch = new ClockWatch(time, options.trouble);
+    this.#loopTimer = this.#clockWatch.guard(this.#timer, () => this.#startOver('the clock was stepped'));
     this.#watch = watch;
     this.#options = options;
     this.#agentOptions = agentOptions;
@@ -182,7 +187,7 @@ export class Leadership {
   }
 
   #startStandby(killSwitch: KillSwitch): StandbyReplica {
-    const ports = { clock: this.#time.clock, timer: this.#timer, collectors: this.#opened.collectors, killSwitch };
+    const ports = { clock: this.#time.clock, timer: this.#loopTimer, collectors: this.#opened.collectors, killSwitch };
     const standby = new StandbyReplica(this.#agentOptions, this.#policyFile.policy, ports, this.#shellOptions());
     this.#policyFile.restore(standby.shell.agent);
     this.#options.logger.info('on standby');
@@ -303,7 +308,13 @@ export class Leadership {
     const restored = this.#follower.take() ?? restoreKnowledgeFromJournalFile(this.#journalPath, journal);
     const { rowsFolded, fullBecause } = restored;
     logger.info({ rows: journal.head().seq, rowsFolded, fullBecause }, 'recovered state from the journal');
-    let keep = createKnowledgeSnapshotWriter(this.#journalPath, journal, restored);
+    const gapMs = this.#clockWatch.record(journal, restored.knowledge);
+    const keep = createKnowledgeSnapshotWriter(this.#journalPath, journal, restored);
+    alignKnowledgeToClock(restored.knowledge, this.#time.clock.nowMs());
+    const onRow = (row: JournalRow) => {
+      keep(row);
+      this.#api.emitRow(row);
+    };
     const standby = this.#standby;
     this.#standby = null;
     standby?.shell.drain();
@@ -313,7 +324,7 @@ export class Leadership {
       standby === null ? agent : { ...agent, monitor: standby.shell.agent.monitor },
       {
         clock: this.#time.clock,
-        timer: this.#timer,
+        timer: this.#loopTimer,
         collectors: this.#opened.collectors.map((one) => standby?.withoutRepeats(one) ?? one),
         actuators: this.#options.shadows ? [] : this.#opened.actuators,
         journal,
@@ -326,56 +337,20 @@ export class Leadership {
         model: this.#options.model && this.#api.investigator.withTools(this.#options.model),
         models,
       },
-      {
-        ...this.#shellOptions(),
-        onRow: (row) => {
-          keep(row);
-          this.#api.emitRow(row);
-        },
-      },
+      { ...this.#shellOptions(), onRow },
     );
     this.#shell = shell;
     this.#cleanups.push(() => shell.halt());
     this.#setProblem(null);
     this.#api.setShell(shell, journal);
     this.#onActing();
-    const stopRetention = this.#retain(journal, shell, () => {
-      // After rows were erased, rebuild the snapshot writer's state from the journal. Otherwise the next snapshot would
-      // still contain the erased data.
-      keep = createKnowledgeSnapshotWriter(
-        this.#journalPath,
-        journal,
-        restoreKnowledgeFromJournalFile(this.#journalPath, journal),
-      );
-    });
-    this.#cleanups.push(stopRetention);
+    this.#cleanups.push(
+      retainJournal(this.#options, { journal, knowledge: agent.knowledge, timer: this.#timer, gapMs, onRow }),
+    );
     logger.info('acquired the lease; now active');
     shell.start();
     if (reload !== null) shell.push(reload);
     this.#stopBot = this.#startBot();
-  }
-
-  /** Erases rows older than the configured retention, now and then daily. */
-  #retain(journal: ErasableJournal, shell: AgentShell, forget: () => void): () => void {
-    const { keepMs } = this.#options.config.audit;
-    if (keepMs === null) return () => {};
-    return scheduleJournalRetention(journal, {
-      clock: this.#time.clock,
-      timer: this.#timer,
-      keepMs,
-      knowledge: () => shell.agent.knowledge,
-      onErased: (rows) => {
-        for (const row of rows) {
-          applyRecordToKnowledge(shell.agent.knowledge, row.record);
-          whenJournalDurable(journal, () => this.#api.emitRow(row));
-          this.#options.logger.info(
-            { seq: row.seq, why: row.record.type === 'control' ? renderForDisplay(row.record.why) : '' },
-            'erased',
-          );
-        }
-        forget();
-      },
-    });
   }
 
   /** The chat bot runs only in the process that holds the lease. */

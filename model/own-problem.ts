@@ -12,6 +12,7 @@ export const ownProblemTypes = {
   'certificate-expired': { severity: 2, stopsActions: false, title: phrase('serves an expired TLS certificate') },
   disk: { severity: 3, stopsActions: false, title: phrase('is running out of disk space') },
   clock: { severity: 3, stopsActions: false, title: phrase('has an unsteady clock') },
+  'clock-gap': { severity: 4, stopsActions: false, title: phrase('has an unsteady clock') },
   models: { severity: 4, stopsActions: false, title: phrase('has lost its learned models') },
   configuration: { severity: 4, stopsActions: false, title: phrase('does not run with its current configuration') },
 } as const;

@@ -62,6 +62,7 @@ export interface ControlRecord {
     | 'change-adopted'
     | 'give-back-asked'
     | 'erased'
+    | 'clock-stepped'
     | 'logins-counted'
     | 'snapshot-taken';
   readonly person: Operator | null;
@@ -70,6 +71,8 @@ export interface ControlRecord {
   readonly incidentId: IncidentId | null;
   readonly mode: AgentMode | null;
   readonly untilMs: number | null;
+  /** How far the clock was stepped; negative if it was set back. */
+  readonly stepMs?: number;
   /** Policy limits that an operator lifted for this incident until `untilMs`. */
   readonly limits?: readonly string[];
   /** The versions before and after an observed change, if the engine reports them. */

@@ -14,7 +14,8 @@ export function callBudget(perMinute: number, clock: Clock): ApiCallBudget {
       total -= counts[i % slices]!;
       counts[i % slices] = 0;
     }
-    second = Math.max(second, now);
+    // Follow a clock that was set back, or the budget would stay spent until it had caught up.
+    second = second - now > 5 ? now : Math.max(second, now);
   };
   return {
     perMinute,

@@ -11,6 +11,7 @@ import {
   sealJournalRows,
 } from '../agent/knowledge/hash-chain.ts';
 import { redactRecord } from '../agent/knowledge/redact.ts';
+import { isManualErasure } from '../agent/knowledge/retained.ts';
 import type { Journal } from '../agent/ports.ts';
 import { ensurePrivateFile } from '../config/state-files.ts';
 import type { Operator } from '../model/approval.ts';
@@ -19,6 +20,7 @@ import type { Statement } from '../model/statement.ts';
 import { type AnchorFile, openJournalAnchor, readJournalAnchor } from './anchor-file.ts';
 import { checkStoreFormat, markStoreFormat } from './format-version.ts';
 import { JournalError, toJournalError } from './journal-error.ts';
+import { reclaimSpace } from './reclaim-space.ts';
 import { removeKnowledgeSnapshot } from './snapshot-file.ts';
 
 /** How long to wait for another process's SQLite lock, in ms. */
@@ -93,6 +95,7 @@ class FileJournal implements SqliteJournal {
   readonly #anchor: AnchorFile | null;
   #head: JournalHead;
   #usable = true;
+  #wasScanned = false;
 
   constructor(path: string, anchor: string | null) {
     this.#path = path;
@@ -128,20 +131,23 @@ class FileJournal implements SqliteJournal {
   erase(atMs: number, rows: readonly [fromSeq: number, toSeq: number], person: Operator | null, why: Statement): void {
     const record = redactRecord(erasureRecord(atMs, rows, person, why));
     this.#commit(atMs, [record], () => eraseContent(this.#database, rows));
-    this.#scrub();
+    this.#scrub(isManualErasure(record));
   }
 
   async importRows(pages: Pages): Promise<void> {
     const database = this.#database;
     const insert = database.prepare('INSERT INTO rows (seq, at_ms, record, content_hash, hash) VALUES (?, ?, ?, ?, ?)');
     const ranges: (readonly [number, number])[] = [];
+    let isManual = false;
     try {
       database.exec('BEGIN IMMEDIATE');
       for await (const page of pages)
         for (const { seq, atMs, recordJson, contentHash, hash } of page) {
           insert.run(seq, atMs, recordJson, contentHash, hash);
           const range = erasedJournalRowRange(recordJson ?? '');
-          if (range !== null) ranges.push(range);
+          if (range === null) continue;
+          ranges.push(range);
+          isManual ||= isManualErasure(JSON.parse(recordJson!));
         }
       const { head, findings } = findHashChainBreaks(storedRows(database, this.#head.seq + 1), this.#head);
       if (findings[0] !== undefined) throw new JournalError('STORE_CORRUPT', findings[0].why);
@@ -149,15 +155,18 @@ class FileJournal implements SqliteJournal {
       database.exec('COMMIT');
       this.#head = head;
       this.#anchor?.write(head);
-      if (ranges.length > 0) this.#scrub();
+      if (ranges.length > 0) this.#scrub(isManual);
     } catch (error) {
       if (database.isTransaction) database.exec('ROLLBACK');
       throw toJournalError(error, this.#path);
     }
   }
 
-  #scrub(): void {
-    removeKnowledgeSnapshot(this.#path);
+  #scrub(isManual: boolean): void {
+    // Earlier releases emptied rows in place, which left gaps that only a scan finds.
+    reclaimSpace(this.#database, this.#path, !this.#wasScanned);
+    this.#wasScanned = true;
+    if (isManual) removeKnowledgeSnapshot(this.#path);
     // Truncate the WAL, because it still contains the erased text.
     this.#database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
   }
@@ -262,14 +271,22 @@ export function erasureRecord(
   return { type: 'control', atMs, event: 'erased', person, ...nothing, erasedRows, why };
 }
 
+/** Deletes the rows and inserts their hashes anew, because a row that shrinks in place frees no page. */
 function eraseContent(database: DatabaseSync, [fromSeq, toSeq]: readonly [number, number]): void {
-  const rows = database
-    .prepare('SELECT seq, record FROM rows WHERE seq BETWEEN ? AND ? AND record IS NOT NULL')
-    .all(fromSeq, toSeq);
-  const update = database.prepare('UPDATE rows SET record = NULL, content_hash = ? WHERE seq = ?');
-  for (const { seq, record } of rows) {
-    const text = String(record);
-    if (erasedJournalRowRange(text) === null) update.run(contentHashOf(text), Number(seq));
+  const remove = database.prepare('DELETE FROM rows WHERE seq BETWEEN ? AND ?');
+  const insert = database.prepare('INSERT INTO rows (seq, at_ms, record, content_hash, hash) VALUES (?, ?, ?, ?, ?)');
+  for (let next = fromSeq; next <= toSeq; ) {
+    const rows = [...Iterator.from(storedRows(database, next)).take(Math.min(5_000, toSeq + 1 - next))].filter(
+      ({ seq }) => seq <= toSeq,
+    );
+    if (rows.length === 0) return;
+    remove.run(next, rows.at(-1)!.seq);
+    for (const { seq, atMs, recordJson, contentHash, hash } of rows) {
+      if (recordJson === null || erasedJournalRowRange(recordJson) !== null)
+        insert.run(seq, atMs, recordJson, contentHash, hash);
+      else insert.run(seq, atMs, null, contentHashOf(recordJson), hash);
+    }
+    next = rows.at(-1)!.seq + 1;
   }
 }
 

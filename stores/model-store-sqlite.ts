@@ -4,7 +4,7 @@ import type { ModelStore } from '../agent/ports.ts';
 import { ensurePrivateFile } from '../config/state-files.ts';
 import { checkStoreFormat, markStoreFormat } from './format-version.ts';
 import { forecastStatesMax, newestStateFirst, shortLivedKinds } from './model-bounds.ts';
-import { shrinkIfMostlyFree } from './reclaim-space.ts';
+import { reclaimSpace } from './reclaim-space.ts';
 
 /** How long to wait for the SQLite lock while another process closes the file, in ms. */
 const busyMs = 2_000;
@@ -52,7 +52,7 @@ function open(path: string): DatabaseSync {
     `DELETE FROM model WHERE key IN (SELECT key FROM model WHERE key GLOB ? ${newestStateFirst} LIMIT -1 OFFSET ?)`,
   );
   for (const kind of shortLivedKinds) prune.run(`${kind}/*`, forecastStatesMax);
-  shrinkIfMostlyFree(database, path);
+  reclaimSpace(database, path);
   return database;
 }
 

@@ -1,10 +1,11 @@
 import { type Decision, type Knowledge, knowledgeRetentionMs } from '../agent/knowledge/knowledge.ts';
 import { changeKeyOf } from '../agent/knowledge/outstanding.ts';
-import { unresolvedPolicyRejection } from '../agent/knowledge/policy-rejection.ts';
 import { planShowsRelapse } from '../agent/knowledge/relapse.ts';
+import { isControlNeeded } from '../agent/knowledge/retained.ts';
 import { lastRollout } from '../agent/knowledge/rollouts.ts';
 import { isFailedAction } from '../agent/knowledge/track-record.ts';
-import { type DecisionId, entityKey, type IncidentId } from '../model/entity.ts';
+import type { DecisionId, IncidentId } from '../model/entity.ts';
+import type { ModelCard } from '../model/model-card.ts';
 import { notificationRetryMsMax } from '../model/paging.ts';
 import type { AgentRecord, ControlRecord, JournalRow } from '../model/record.ts';
 import { statement } from '../model/statement.ts';
@@ -12,8 +13,19 @@ import type { ErasableJournal } from './journal-sqlite.ts';
 
 export type JournalRowRange = readonly [fromSeq: number, toSeq: number];
 
+interface RetentionBatch {
+  readonly keepMs: number;
+  readonly nowMs: number;
+  readonly fromSeq?: number;
+  /** How far the clock may be ahead. */
+  readonly doubtMs?: number;
+}
+
+/** The most that one batch erases, so that it blocks the loop for about a second. Each range is a commit. */
+const batchMax = { rows: 10_000, ranges: 100 };
+
 /**
- * Permanently erases the content of rows older than `keepMs`, except those that still constrain the agent. Hashes are
+ * Permanently erases one batch of rows older than `keepMs`, except those that still constrain the agent. Hashes are
  * retained and each erased range is journalled, so the chain still verifies.
  * @param knowledge the state derived from the whole journal
  * @returns the erased ranges
@@ -21,9 +33,12 @@ export type JournalRowRange = readonly [fromSeq: number, toSeq: number];
 export function applyJournalRetention(
   journal: ErasableJournal,
   knowledge: Knowledge,
-  { keepMs, nowMs }: { readonly keepMs: number; readonly nowMs: number },
+  { keepMs, nowMs, fromSeq = 1, doubtMs = 0 }: RetentionBatch,
 ): readonly JournalRowRange[] {
-  const ranges = expiredJournalRowRanges(journal.read(1), knowledge, { beforeMs: nowMs - keepMs, nowMs });
+  const ranges = expiredJournalRowRanges(journal.read(fromSeq), knowledge, {
+    beforeMs: nowMs - doubtMs - keepMs,
+    nowMs: nowMs - doubtMs,
+  });
   const days = Math.round(keepMs / 86_400_000);
   for (const range of ranges) journal.erase(nowMs, range, null, statement('older-than-kept', { days }));
   return ranges;
@@ -38,14 +53,21 @@ export function expiredJournalRowRanges(
   const context = { knowledge, nowMs, decisions: neededDecisions(knowledge, nowMs) };
   const ranges: JournalRowRange[] = [];
   let open: JournalRowRange | null = null;
+  let count = 0;
   for (const { seq, atMs, record } of rows) {
-    if (atMs >= beforeMs) break;
+    if (count >= batchMax.rows || ranges.length >= batchMax.ranges) break;
+    // A row from a clock that ran ahead is as old as the correction; otherwise it would stop retention for years.
+    const correction = knowledge.clockSteps?.findLast((step) => atMs > step.atMs && atMs <= step.atMs - step.stepMs);
+    if ((atMs > nowMs ? (correction?.atMs ?? atMs) : atMs) >= beforeMs) break;
     // Skip erasure records without ending the range. Erasing a range leaves them intact anyway.
     if (record.type === 'control' && record.event === 'erased') continue;
     if (isStillNeeded(record, context)) {
       if (open !== null) ranges.push(open);
       open = null;
-    } else open = [open?.[0] ?? seq, seq];
+    } else {
+      open = [open?.[0] ?? seq, seq];
+      count += 1;
+    }
   }
   return open === null ? ranges : [...ranges, open];
 }
@@ -73,7 +95,7 @@ function isStillNeeded(record: AgentRecord, { knowledge, nowMs, decisions }: Ret
     case 'own-model':
       return knowledge.ownModels.get(record.name)?.atMs === record.atMs;
     case 'model-card':
-      return knowledge.models.get(`${record.task} ${record.series}`)?.atMs === record.atMs;
+      return isCardNeeded(record, knowledge);
     case 'incident':
       // Retain the newest incident, so that its id is never reused.
       return isOpen(record.id, knowledge) || numberOf(record.id) === knowledge.lastIncidentNumber;
@@ -91,7 +113,7 @@ function isStillNeeded(record: AgentRecord, { knowledge, nowMs, decisions }: Ret
     case 'control':
       return record.change
         ? isChangeControlNeeded(record, knowledge, decisions)
-        : isControlNeeded(record, knowledge, nowMs);
+        : isControlNeeded(record, knowledge, nowMs, knowledgeRetentionMs);
     case 'approval':
       return isRetained(record.id);
     case 'plan':
@@ -101,6 +123,12 @@ function isStillNeeded(record: AgentRecord, { knowledge, nowMs, decisions }: Ret
     default:
       return isRetained(record.decisionId);
   }
+}
+
+/** A pin must outlive the model store, which has the newer cards. */
+function isCardNeeded({ task, series, atMs, pinned }: ModelCard, { models }: Knowledge): boolean {
+  const latest = models.get(`${task} ${series}`);
+  return latest !== undefined && (latest.atMs === atMs || (pinned && latest.pinned));
 }
 
 function numberOf(id: DecisionId | IncidentId): number {
@@ -155,37 +183,4 @@ function isUnresetFailure({ outcome, relapsed, verdict }: Decision, { controls }
   return !controls.some(
     ({ event, rule, atMs }) => event === 'record-reset' && rule === verdict?.rule && atMs > outcome.atMs,
   );
-}
-
-function isControlNeeded(record: ControlRecord, knowledge: Knowledge, nowMs: number): boolean {
-  const { paused, holds, accepted } = knowledge;
-  const { event, entity, untilMs } = record;
-  switch (event) {
-    case 'paused':
-    case 'stop-engaged':
-      return paused !== null;
-    case 'policy-rejected':
-      return unresolvedPolicyRejection(knowledge)?.atMs === record.atMs;
-    case 'held':
-      return entity !== null && (holds.get(entityKey(entity))?.untilMs ?? 0) > nowMs;
-    case 'unmuted':
-      return record.incidentId !== null && isOpen(record.incidentId, knowledge);
-    case 'muted':
-    case 'silenced':
-    case 'feedback':
-      return (untilMs ?? 0) > nowMs;
-    case 'accepted':
-    case 'acceptance-ended':
-      return accepted.has(record.incidentId!);
-    case 'person-change-seen':
-      return record.atMs >= nowMs - knowledgeRetentionMs;
-    case 'breaker-opened':
-    case 'breaker-reset':
-    case 'record-reset':
-      return true;
-    // All other control records may be erased. That includes the record that ended a hold or pause, because the hold or
-    // pause itself is erased too.
-    default:
-      return false;
-  }
 }

@@ -1,6 +1,7 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { applyRecordToKnowledge, type Knowledge } from '../agent/knowledge/knowledge.ts';
+import { retentionCutoffOf } from '../agent/knowledge/retained.ts';
 import {
   copyKnowledge,
   type JournalRowSource,
@@ -58,7 +59,8 @@ export function createKnowledgeSnapshotWriter(
     // Skip rows that the restored knowledge already includes.
     if (seq <= restoredSeq) return;
     applyRecordToKnowledge(followed, record);
-    rowsSince += 1;
+    // The last snapshot may hold what retention has just erased, so replace it at once.
+    rowsSince += retentionCutoffOf(record) === null ? 1 : every;
     // Take a snapshot only at the journal's last row, because the `snapshot-taken` record must directly follow that
     // row.
     if (rowsSince < every || journal.head().seq !== seq) return;

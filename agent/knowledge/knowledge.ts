@@ -17,6 +17,7 @@ import type { Statement } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { type AlertAndChangeKnowledge, rememberAlert, rememberChange, toObservedChange } from './alerts-and-changes.ts';
 import { type CapacityHistory, capacityRetentionMs, rememberCapacity } from './capacity-history.ts';
+import { type ClockKnowledge, rememberClockStep, settledTimeOf } from './clock-steps.ts';
 import { type HostSecurityUpdateHistory, rememberHostSecurityUpdates } from './exposure.ts';
 import {
   type FeedbackKnowledge,
@@ -43,6 +44,7 @@ import {
   rememberClearedSignal,
 } from './recovery-facts.ts';
 import { markRelapsedDecisions } from './relapse.ts';
+import { forgetErased, retentionCutoffOf } from './retained.ts';
 import { type RolloutKnowledge, rememberRollout } from './rollouts.ts';
 import { isFailedAction } from './track-record.ts';
 
@@ -87,6 +89,7 @@ export interface Hold {
  */
 export interface Knowledge
   extends AlertAndChangeKnowledge,
+    ClockKnowledge,
     FeedbackKnowledge,
     FailurePredictionKnowledge,
     LedgerKnowledge,
@@ -190,7 +193,7 @@ export function applyRecordToKnowledge(knowledge: Knowledge, record: AgentRecord
       rememberIncident(knowledge, record);
       forgetClearedSignals(knowledge, record);
       knowledge.lastIncidentNumber = Math.max(knowledge.lastIncidentNumber, Number(record.id.slice('INC-'.length)));
-      if (record.resolvedAtMs !== null) forgetIncidents(knowledge, record.atMs - knowledgeRetentionMs);
+      if (record.resolvedAtMs !== null) forgetIncidents(knowledge, forgetBeforeMs(knowledge, record.atMs));
       return;
     case 'diagnosis':
       knowledge.diagnoses.set(record.incidentId, record);
@@ -203,10 +206,10 @@ export function applyRecordToKnowledge(knowledge: Knowledge, record: AgentRecord
       rememberNotification(knowledge, record);
       return;
     case 'alert':
-      rememberAlert(knowledge, record, record.atMs - knowledgeRetentionMs);
+      rememberAlert(knowledge, record, forgetBeforeMs(knowledge, record.atMs));
       return;
     case 'change':
-      rememberChange(knowledge, record, record.atMs - knowledgeRetentionMs);
+      rememberChange(knowledge, record, forgetBeforeMs(knowledge, record.atMs));
       return;
     case 'context':
       knowledge.contexts.set(record.incidentId, record);
@@ -297,8 +300,8 @@ function addDecision(knowledge: Knowledge, plan: Plan): void {
   rememberOutstanding(knowledge, knowledge.decisions.get(plan.decisionId)!, plan);
   markRelapsedDecisions(knowledge.decisions.values(), plan);
   knowledge.lastDecisionNumber = Math.max(knowledge.lastDecisionNumber, Number(plan.decisionId.slice('D-'.length)));
-  forgetDecisions(knowledge, plan.atMs - knowledgeRetentionMs);
-  if (isCapacityPlan(plan)) forgetPlanned(knowledge, plan);
+  forgetDecisions(knowledge, forgetBeforeMs(knowledge, plan.atMs));
+  if (isCapacityPlan(plan)) forgetPlanned(knowledge, { ...plan, atMs: settledTimeOf(knowledge, plan.atMs) });
 }
 
 /**
@@ -322,6 +325,7 @@ function forgetPlanned({ decisions, ledger }: Knowledge, next: Plan): void {
  * longer.
  */
 export const knowledgeRetentionMs = 90 * 24 * 3_600_000;
+const forgetBeforeMs = (knowledge: Knowledge, atMs: number) => settledTimeOf(knowledge, atMs) - knowledgeRetentionMs;
 
 /**
  * Drops old decisions that nothing depends on, to bound memory. Failures are retained, because they suspend earned
@@ -369,12 +373,23 @@ function applyControl(knowledge: Knowledge, record: ControlRecord): void {
   knowledge.changes += 1;
   const { entity } = record;
   const change = record.event === 'person-change-seen' ? toObservedChange(record) : null;
-  if (change !== null) rememberChange(knowledge, change, record.atMs - knowledgeRetentionMs);
+  if (change !== null) rememberChange(knowledge, change, forgetBeforeMs(knowledge, record.atMs));
   switch (record.event) {
     case 'paused':
     case 'stop-engaged':
       knowledge.paused = record.why;
       return;
+    case 'clock-stepped':
+      rememberClockStep(knowledge, record);
+      return;
+    case 'erased': {
+      const beforeMs = retentionCutoffOf(record);
+      if (beforeMs === null) return;
+      forgetDecisions(knowledge, forgetBeforeMs(knowledge, record.atMs));
+      forgetIncidents(knowledge, forgetBeforeMs(knowledge, record.atMs));
+      forgetErased(knowledge, record.atMs, beforeMs, knowledgeRetentionMs);
+      return;
+    }
     case 'feedback':
       rememberFeedback(knowledge, record);
       return;

@@ -6,6 +6,7 @@ import { type JournalHead, journalRowHash } from './hash-chain.ts';
 import { applyRecordToKnowledge, createKnowledge, type Decision, type Knowledge } from './knowledge.ts';
 import { rebuildLedger } from './outstanding.ts';
 import { restoreKnowledge } from './restore.ts';
+import { isManualErasure } from './retained.ts';
 
 /*
  * A snapshot of `Knowledge` at one journal row, so that a restart need not replay every row. It is only a cache: a
@@ -70,7 +71,7 @@ export function restoreKnowledgeFromSnapshot(text: string | null, rows: JournalR
     if (rowsFolded === 0 && !confirmsSnapshot(row, seq, digest))
       return foldAll(rows, `row ${seq + 1} does not record its digest`);
     // The snapshot may contain data that was erased later, which must not be restored.
-    if (row.record.type === 'control' && row.record.event === 'erased') return foldAll(rows, 'rows were erased since');
+    if (isManualErasure(row.record)) return foldAll(rows, 'rows were erased since');
     applyRecordToKnowledge(knowledge, row.record);
     rowsFolded += 1;
   }

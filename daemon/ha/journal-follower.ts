@@ -1,5 +1,6 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { applyRecordToKnowledge, type Knowledge } from '../../agent/knowledge/knowledge.ts';
+import { isManualErasure } from '../../agent/knowledge/retained.ts';
 import type { JournalRowSource, RestoredKnowledge } from '../../agent/knowledge/snapshot.ts';
 import type { JournalRow } from '../../model/record.ts';
 import { restoreKnowledgeFromJournalFile } from '../../stores/snapshot-file.ts';
@@ -39,7 +40,7 @@ export class JournalFollower {
         const event = row.record.type === 'control' ? row.record.event : null;
         applyRecordToKnowledge(followed.knowledge, row.record);
         followed.rowsFolded = event === 'snapshot-taken' ? 0 : followed.rowsFolded + 1;
-        this.#holdsErased ||= event === 'erased';
+        this.#holdsErased ||= isManualErasure(row.record);
         this.#seq = row.seq;
         this.#onRow(row);
       });

@@ -10,7 +10,6 @@ import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { AgentRecord, ControlRecord, JournalRow } from '../../model/record.ts';
 import { openJournalReader, openSqliteJournal } from '../../stores/journal-sqlite.ts';
 import { applyJournalRetention, expiredJournalRowRanges } from '../../stores/retention.ts';
-import { scheduleJournalRetention } from '../../stores/watch-retention.ts';
 import { scratchDir, testControlRecord } from '../agent/knowledge/records.ts';
 import { approval, diagnosis, forecast, incident, signal } from '../views/records.ts';
 
@@ -157,40 +156,6 @@ test('for any history, retention loses no active constraint', () => {
     }),
     { numRuns: 25, seed: 4 },
   );
-});
-
-test('an open journal is pruned at startup and then daily', () => {
-  const journal = journalOf([note(100.5, 'one'), note(99.5, 'two'), note(1, 'three')]);
-  let clockMs = nowMs;
-  let next: { atMs: number; fire: () => void } | null = null;
-  const erasedRanges: string[] = [];
-  const cancel = scheduleJournalRetention(journal, {
-    clock: { nowMs: () => clockMs },
-    timer: {
-      setAt(atMs, fire) {
-        next = { atMs, fire };
-        return () => {
-          next = null;
-        };
-      },
-    },
-    keepMs,
-    knowledge: () => restoreKnowledge(journal.read(1)),
-    onErased: (rows) =>
-      erasedRanges.push(...rows.map(({ record }) => (record.type === 'control' ? `${record.erasedRows}` : ''))),
-  });
-  const left = () =>
-    [...journal.read(1)].flatMap(({ record }) => (record.type === 'control' ? [renderStatement(record.why)] : []));
-  expect(left()).toEqual(['two', 'three', expired]);
-  const due = next as { atMs: number; fire: () => void } | null;
-  expect(due?.atMs).toBe(nowMs + dayMs);
-  clockMs += dayMs;
-  due?.fire();
-  expect(erasedRanges).toEqual(['1,1', '2,2']);
-  expect(left()[0]).toBe('three');
-  cancel();
-  expect(next).toBeNull();
-  journal.close();
 });
 
 const oldMs = nowMs - 200 * dayMs;

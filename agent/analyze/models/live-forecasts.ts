@@ -24,7 +24,13 @@ import {
   skipForecastMinute,
 } from './series-models.ts';
 import { selectSeriesToForecast } from './served-series.ts';
-import { clearMinuteHistory, forecastStepMs, forecastStepsPerDay, minuteHistoryValues } from './step-history.ts';
+import {
+  clearMinuteHistory,
+  dropMinutesAfter,
+  forecastStepMs,
+  forecastStepsPerDay,
+  minuteHistoryValues,
+} from './step-history.ts';
 import { restoreForecastModels, serializeForecastModels } from './stored-state.ts';
 
 /** The forecast models of all series in the running agent. Only the control loop modifies them. */
@@ -156,7 +162,11 @@ function initSeriesModels(context: AnalysisContext, state: LiveForecasts, key: s
   const identity = { key, entity, metric, unit: rate, startedAtMs: startOf(context, id) };
   const models = createSeriesModels(identity, Math.ceil(firstMs / forecastStepMs) - 1, customModelsFor(state, metric));
   const stored = state.stored.get(key);
-  if (stored !== undefined) restoreForecastModels(models, stored);
+  if (stored !== undefined && restoreForecastModels(models, stored)) {
+    dropMinutesAfter(models.history, Math.floor(context.nowMs / forecastStepMs));
+    // Leave the stored state alone for a while, in case the clock is briefly wrong.
+    models.persistedAtMs = context.nowMs;
+  }
   const hourly = context.monitor.series.hourly.read(id);
   // History from before the process started is irrelevant.
   if (hourly.hours.length > 0 && hourMs * hourly.hours[0]! >= models.startedAtMs)
@@ -192,7 +202,10 @@ function catchUp(
   const lastCompleteStep = Math.floor((context.nowMs - lateMs) / forecastStepMs) - 1;
   const events: ForecastModelChangeEvent[] = [];
   // After a gap of more than a day, the history is obsolete.
-  if (lastCompleteStep - history.endStep > forecastStepsPerDay) clearMinuteHistory(history);
+  if (lastCompleteStep - history.endStep > forecastStepsPerDay) {
+    clearMinuteHistory(history);
+    history.endStep = lastCompleteStep - forecastStepsPerDay;
+  }
   while (lastCompleteStep - history.endStep > backfillSteps) skipForecastMinute(models);
   let steps = 0;
   while (history.endStep < lastCompleteStep && steps < budget) {

@@ -86,3 +86,12 @@ export function minuteHistoryValues({ values, length }: MinuteHistory): Float64A
 export function clearMinuteHistory(history: MinuteHistory): void {
   history.length = 0;
 }
+
+/** Drops the minutes after `lastStep`, which were recorded under a clock that ran ahead. */
+export function dropMinutesAfter(history: MinuteHistory, lastStep: number): void {
+  if (history.endStep <= lastStep) return;
+  history.length = Math.max(0, history.length - (history.endStep - lastStep));
+  history.endStep = lastStep;
+  history.gaps = history.gaps.filter(([from]) => from <= lastStep).map(([from, to]) => [from, Math.min(to, lastStep)]);
+  history.observedFromStep = Math.min(history.observedFromStep, lastStep + 1);
+}

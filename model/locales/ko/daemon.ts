@@ -1,4 +1,8 @@
 export const daemonTexts = {
+  'check the time synchronization of this host; audit.keep erases nothing for a day':
+    '이 호스트의 시간 동기화를 확인하세요. audit.keep은 하루 동안 아무것도 지우지 않습니다',
+  'the last journal row was {0} old: the agent was stopped or idle for that long, or the clock is ahead':
+    '저널의 마지막 행이 {0} 전의 것입니다. 그동안 에이전트가 중지 또는 유휴 상태였거나 시계가 앞서 있습니다',
   'it needs {0}': '필요한 것: {0}',
   llm: 'LLM',
   'not configured; the agent uses its rules only': '없음. 규칙만으로 동작합니다',

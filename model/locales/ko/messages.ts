@@ -1,4 +1,7 @@
 export const statementTexts = {
+  'the clock was set back by {0}': '시계가 {0}만큼 뒤로 조정되었습니다',
+  'the clock jumped ahead by {0}, or the agent did not run in that time':
+    '시계가 {0}만큼 앞으로 건너뛰었거나 그동안 에이전트가 실행되지 않았습니다',
   'more of its requests end in an error or skip their usual steps, as after an exception':
     '예외가 발생한 것처럼 오류로 끝나거나 평소 단계를 건너뛰는 요청이 늘었습니다',
   'the mode that a rejected policy file lowered': '거부된 정책 파일 때문에 낮아진 모드',

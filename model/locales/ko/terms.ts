@@ -287,6 +287,7 @@ export const terms: Readonly<Record<string, string>> = {
   'policy-loaded': '정책 적용',
   'policy-rejected': '정책 거부',
   'lease-acquired': '리스 확보',
+  'clock-stepped': '시계 변경',
   'lease-lost': '리스 상실',
   'breaker-opened': '차단기 작동',
   'change-reviewed': '미반환 변경 검토',

@@ -1,10 +1,15 @@
 import { shellQuote } from '../../shell-quote.ts';
+import { durationText } from '../../text.ts';
 import { t } from '../language.ts';
 
 /** Messages about the journal, and about journalled pauses, holds and other state that still restricts the agent. */
 export const journalMessages = {
   'snapshot-taken': ({ seq }: { seq: number }) =>
     t`a snapshot of the state up to row ${seq} was written beside the journal`,
+  'clock-stepped': ({ stepMs }: { stepMs: number }) =>
+    stepMs < 0
+      ? t`the clock was set back by ${durationText(-stepMs)}`
+      : t`the clock jumped ahead by ${durationText(stepMs)}, or the agent did not run in that time`,
   'older-than-kept': ({ days }: { days: number }) => t`older than ${days} days (audit.keep)`,
   'platform-limits': ({ version }: { version: string }) => t`platform limits, version ${version}`,
   'platform-withdrew': () => t`no platform limits are set`,
