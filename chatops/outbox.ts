@@ -92,7 +92,8 @@ export class ChatOutbox {
     const { store } = this.#options;
     const cards = store.unwritten().map((card): Job => {
       const isFree = card.messageId === null || this.#showsClosedRequest(card.incidentId);
-      const gapEndMs = isFree ? 0 : card.writtenAtMs + editGapMs;
+      // An edit is dated in the future after the clock was set back.
+      const gapEndMs = isFree || card.writtenAtMs > this.#options.clock.nowMs() ? 0 : card.writtenAtMs + editGapMs;
       return { dueAtMs: Math.max(gapEndMs, this.#heldUntil(card.incidentId)), run: () => this.#write(card) };
     });
     const jobs = [...cards, ...this.#noteJobs(store.notes())];

@@ -1,6 +1,7 @@
 import { clockStepRecord } from '../agent/knowledge/clock-steps.ts';
 import { applyRecordToKnowledge, type Knowledge } from '../agent/knowledge/knowledge.ts';
-import type { Journal, Timer } from '../agent/ports.ts';
+import { cachedOutputPrefix } from '../agent/knowledge/model-outputs.ts';
+import type { Journal, ModelStore, Timer } from '../agent/ports.ts';
 import { phrase, t } from '../model/messages/language.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
 import { statement } from '../model/statement.ts';
@@ -83,6 +84,19 @@ export class ClockWatch {
     for (const { record } of journal.append(atMs, stepMs === 0 ? [] : [clockStepRecord({ atMs, stepMs })]))
       applyRecordToKnowledge(knowledge, record);
     return gapMs;
+  }
+
+  /** Keeps the stored models for an hour after a large step, on which the running ones discard their history. */
+  protect(models: ModelStore, { clockSteps }: Knowledge): ModelStore {
+    const step = clockSteps?.findLast(({ stepMs }) => Math.abs(stepMs) > hourMs);
+    if (step === undefined) return models;
+    return {
+      load: () => models.load(),
+      save: (key, text) => {
+        const isSteady = Math.abs(this.#time.clock.nowMs() - step.atMs) >= hourMs;
+        if (isSteady || text === null || key.startsWith(cachedOutputPrefix)) models.save(key, text);
+      },
+    };
   }
 
   #reportStep(stepMs: number): void {

@@ -335,7 +335,7 @@ export class Leadership {
         fleet: this.#options.fleet,
         inference: this.#options.inference,
         model: this.#options.model && this.#api.investigator.withTools(this.#options.model),
-        models,
+        models: this.#clockWatch.protect(models, agent.knowledge),
       },
       { ...this.#shellOptions(), onRow },
     );

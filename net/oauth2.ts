@@ -54,7 +54,7 @@ export class OAuthTokenCache {
    */
   reject(value: string): boolean {
     if (this.#token?.value !== value) return true;
-    if (Date.now() - this.#fetchedAtMs < retryMs) return false;
+    if (Math.abs(Date.now() - this.#fetchedAtMs) < retryMs) return false;
     this.#token = null;
     return true;
   }

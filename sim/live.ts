@@ -1,5 +1,6 @@
 import type { Actuator, Clock, Collector, Timer } from '../agent/ports.ts';
 import type { ActionName } from '../model/actions.ts';
+import type { Observation } from '../model/observation.ts';
 import type { Slo } from '../model/slo.ts';
 import { simActuator } from './adapters/actuator.ts';
 import { simCollector } from './adapters/collector.ts';
@@ -13,6 +14,8 @@ const paceMs = 100;
  * Maximum simulated time per advance, in ms, so that catching up after a machine suspend does not block the process.
  */
 const catchUpMsMax = 5_000;
+/** A longer lag is a clock step, and is skipped. */
+const behindMsMax = 600_000;
 
 /**
  * A simulated cluster that runs in real time. The agent reaches it through a collector and an actuator, as it would a
@@ -39,13 +42,28 @@ export interface LiveSimulatorOptions {
 export function startLiveSimulator({ actions, scenario, seed, clock, timer }: LiveSimulatorOptions): LiveSimulator {
   const world = createSimWorld({ scenario, seed, startMs: clock.nowMs() });
   let cancel = () => {};
+  // The cluster keeps its own time when the agent's clock steps, and is observed on the agent's.
+  let aheadMs = 0;
+  const dated = (batch: readonly Observation[]) =>
+    aheadMs === 0 ? batch : batch.map((one) => ({ ...one, observedAtMs: one.observedAtMs + aheadMs }));
+  const collector = simCollector(world);
   const turn = () => {
-    world.runUntilMs(Math.min(clock.nowMs(), world.clock.nowMs() + catchUpMsMax));
+    const behindMs = clock.nowMs() - aheadMs - world.clock.nowMs();
+    if (behindMs < -catchUpMsMax || behindMs > behindMsMax) aheadMs += behindMs;
+    world.runUntilMs(Math.min(clock.nowMs() - aheadMs, world.clock.nowMs() + catchUpMsMax));
     cancel = timer.setAt(clock.nowMs() + paceMs, turn);
   };
   turn();
   return {
-    collector: simCollector(world),
+    collector: {
+      name: collector.name,
+      start: (emit, report) => collector.start((batch) => emit(dated(batch)), report),
+      stop: () => collector.stop(),
+      readFacts: (request, done) =>
+        collector.readFacts(request, (answer) =>
+          done(answer.ok ? { ...answer, observations: dated(answer.observations) } : answer),
+        ),
+    },
     actuator: simActuator(world, 'sim', new Set(actions)),
     slos: world.slos,
     close: () => cancel(),

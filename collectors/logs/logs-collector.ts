@@ -1,6 +1,7 @@
 import type { Clock, Collector, IntegrationStateStore, Timer } from '../../agent/ports.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { LogLine, SecurityObservation } from '../../model/observation.ts';
+import { isWaiting } from '../../model/time.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
 import { parseLogSeverity, truncateLogText } from '../log-text.ts';
 import { journalSecurityEvents } from '../security/journal-events.ts';
@@ -114,7 +115,7 @@ class LogReader {
    */
   markDelivered(): void {
     this.#checkpoint = { files: this.#files.storedPositions, cursor: this.#cursor };
-    if (this.#options.clock.nowMs() - this.#savedAtMs >= checkpointIntervalMs) this.saveCheckpoint();
+    if (Math.abs(this.#options.clock.nowMs() - this.#savedAtMs) >= checkpointIntervalMs) this.saveCheckpoint();
   }
 
   /** Saves the position up to which lines have been emitted. */
@@ -132,7 +133,7 @@ class LogReader {
 
   #readJournal(nowMs: number): (LogLine | SecurityObservation)[] {
     const { journal, here } = this.#options;
-    if (journal === null || nowMs < this.#journalRetryAtMs) return [];
+    if (journal === null || isWaiting(this.#journalRetryAtMs, nowMs, journalRetryMs)) return [];
     this.#journal ??= new SystemdJournalTailer(journal.folder, this.#cursor);
     const entries = this.#journal.take();
     const events = this.#journal

@@ -1,6 +1,7 @@
 import type { Clock } from '../../agent/ports.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { MetricSample } from '../../model/observation.ts';
+import { isWaiting } from '../../model/time.ts';
 import { formatHttpFailure } from '../../net/fetch-text.ts';
 import { type MetricMappingRule, sourceMetricNamesOfRule } from './rules.ts';
 import type { PrometheusMetricsReader } from './server-reader.ts';
@@ -65,7 +66,7 @@ export function createPrometheusSamplePoller(
       })),
     ].filter(({ rule }) => kinds?.has(rule?.of ?? 'workload') ?? true);
     for (const { key, rule, what, ask } of queries) {
-      if (failed.has(what) || clock.nowMs() < (backoffs.get(key)?.retryAtMs ?? 0)) continue;
+      if (failed.has(what) || isWaiting(backoffs.get(key)?.retryAtMs ?? 0, clock.nowMs(), emptyBackoffMsMax)) continue;
       const result = await ask();
       if (!result.ok) {
         problems.add(formatHttpFailure(result));

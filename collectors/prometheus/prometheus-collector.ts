@@ -1,6 +1,7 @@
 import type { Clock, Collector, Timer } from '../../agent/ports.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { MetricSample, Observation } from '../../model/observation.ts';
+import { isWaiting } from '../../model/time.ts';
 import { formatHttpFailure } from '../../net/fetch-text.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
 import { type PrometheusBackfill, startPrometheusBackfill } from './backfill.ts';
@@ -86,7 +87,7 @@ function startPolling(
     // Emit no samples on the first poll. Other integrations must report their inventory first, so that the agent knows
     // which metrics it already gets from them.
     if (polls === 1) return;
-    if (clock.nowMs() >= disksDueAtMs) {
+    if (!isWaiting(disksDueAtMs, clock.nowMs())) {
       disksDueAtMs = clock.nowMs() + diskIntervalMs;
       const disks = await reader.disks(AbortSignal.timeout(diskQueryTimeoutMs));
       if (signal.aborted) return;

@@ -117,7 +117,7 @@ class SecurityLogReader {
   markDelivered(): void {
     const { clock, kept } = this.#context;
     this.#positions = Object.fromEntries([...this.#files].map(([format, files]) => [format, files.storedPositions]));
-    if (clock.nowMs() - this.#savedAtMs < checkpointIntervalMs) return;
+    if (Math.abs(clock.nowMs() - this.#savedAtMs) < checkpointIntervalMs) return;
     kept.write(this.#positions);
     this.#savedAtMs = clock.nowMs();
   }

@@ -8,6 +8,7 @@ import type { ToolLoopResult } from '../../llm/tool-loop.ts';
 import type { LlmConversation } from '../../llm/turns.ts';
 import type { InvestigationToolCall, LlmUsage } from '../../model/investigation.ts';
 import { investigationToolNames, isObjectTool, type ToolName } from '../../model/investigation-tools.ts';
+import { isWaiting } from '../../model/time.ts';
 import { investigatorReplySchema, parseInvestigatorReply } from '../../views/ask/reply.ts';
 import { sanitizeText, type ToolCall } from '../../views/ask/run-tool.ts';
 import type { TimeSource } from '../system-clock.ts';
@@ -54,7 +55,7 @@ export class LlmInvestigator {
   /** Returns the budget for the next question, or a code that says why the LLM may not be called. */
   allowance(spentToday: (what: keyof LlmUsage) => number): LlmUsage | string {
     const nowMs = this.#time.clock.nowMs();
-    if (nowMs < this.#breakerOpenUntilMs) return 'BREAKER_OPEN';
+    if (isWaiting(this.#breakerOpenUntilMs, nowMs, breaker.restMs)) return 'BREAKER_OPEN';
     if (this.#failures >= breaker.failuresMax) this.#breakerOpenUntilMs = nowMs + breaker.restMs;
     const { perQuestion, perDay } = this.access.ask;
     const left = (what: keyof LlmUsage) => Math.max(0, Math.min(perQuestion[what], perDay[what] - spentToday(what)));

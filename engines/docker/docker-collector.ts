@@ -139,7 +139,7 @@ interface StoredLogCursors {
 /** Loads how far each container's log had been read at the agent's last clean shutdown. */
 function loadLogCursors({ store, clock }: DockerCollectorOptions): ContainerLogCursors {
   const { heard } = (store?.read() ?? {}) as StoredLogCursors;
-  return heard !== undefined && clock.nowMs() - heard.atMs < logCursorMaxAgeMs ? heard.until : {};
+  return heard !== undefined && Math.abs(clock.nowMs() - heard.atMs) < logCursorMaxAgeMs ? heard.until : {};
 }
 
 /**

@@ -76,7 +76,11 @@ export class StateLossDetector {
   persist(nowMs: number): void {
     for (const [id, { seenAtMs }] of this.#jobs) if (nowMs - seenAtMs > retentionMs) this.#jobs.delete(id);
     const digest = JSON.stringify([...this.#jobs].map(([id, one]) => [id, one.run, one.lost, one.checkpoint === null]));
-    if (digest === this.#written.digest && (this.#jobs.size === 0 || nowMs - this.#written.atMs < writeEveryMs)) return;
+    if (
+      digest === this.#written.digest &&
+      (this.#jobs.size === 0 || Math.abs(nowMs - this.#written.atMs) < writeEveryMs)
+    )
+      return;
     this.#written = { digest, atMs: nowMs };
     this.#store.write([...this.#jobs]);
   }

@@ -55,7 +55,7 @@ export class HdfsBlockScanner {
     const serving = new Set(dataNodes.filter(isDataNodeInService).map(({ id }) => id));
     const of = [...serving, endangered > 0, missing > 0, TotalECBlockGroups > 0].join();
     const everyMs = nameNode.LowRedundancyECBlockGroups > 0 ? scanDegradedEveryMs : scanEveryMs;
-    if (!forceScan && of === this.#lastScan?.of && nowMs - this.#lastScan.atMs < everyMs)
+    if (!forceScan && of === this.#lastScan?.of && Math.abs(nowMs - this.#lastScan.atMs) < everyMs)
       return this.#lastScan.placement;
     const sequence = ++this.#scansBegun;
     // Never put external input in this URL: an injected `delete` parameter would make `fsck` delete corrupt files.

@@ -216,7 +216,7 @@ class Kafka implements PolledEngine {
    * retried on a later poll.
    */
   #runBackgroundTasks(state: KafkaState, nowMs: number): void {
-    if (nowMs - this.#exported.atMs < exportersEveryMs) return;
+    if (Math.abs(nowMs - this.#exported.atMs) < exportersEveryMs) return;
     this.#exported.atMs = nowMs;
     void Promise.allSettled([
       readJmxExporters(state.brokers, this.#settings).then((exported) =>

@@ -166,7 +166,7 @@ export class KraftQuorumReader {
     const voters = listed.length > 0 ? listed : this.#configured;
     const broker = brokers.find(({ tookMs }) => tookMs !== null);
     const isLacking = voters.length === 0 || voters.some((one) => addressed(one).host === '');
-    if (isLacking && broker !== undefined && nowMs - this.#fromBrokerConfig.atMs >= configEveryMs)
+    if (isLacking && broker !== undefined && Math.abs(nowMs - this.#fromBrokerConfig.atMs) >= configEveryMs)
       this.#fromBrokerConfig = { voters: await this.#readVotersSetting(broker).catch(() => []), atMs: nowMs };
     return (voters.length > 0 ? voters : this.#fromBrokerConfig.voters).map(addressed);
   }

@@ -83,7 +83,7 @@ export class KafkaPartitionReader {
     names: readonly string[],
     { through, nowMs, isFresh, canQuery }: ReadOptions,
   ): Promise<boolean> {
-    const isDue = isFresh || nowMs - this.#minimumsAtMs >= minimumsEveryMs;
+    const isDue = isFresh || Math.abs(nowMs - this.#minimumsAtMs) >= minimumsEveryMs;
     if (!canQuery.configs || (!isDue && names.every((name) => this.#minimums.has(name)))) return false;
     const minimums = new Map(names.map((name) => [name, Number.NaN]));
     let gap: KafkaApiUnavailability | undefined;

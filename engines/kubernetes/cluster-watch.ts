@@ -157,7 +157,7 @@ export class KubeClusterWatch {
   async measure(): Promise<void> {
     const { api, clock, emit } = this.#options;
     const nowMs = clock.nowMs();
-    if (nowMs - this.#certificates.atMs > certificatesEveryMs) {
+    if (Math.abs(nowMs - this.#certificates.atMs) > certificatesEveryMs) {
       this.#certificates = { atMs: nowMs, ends: await api.certificates(AbortSignal.timeout(livenessTimeoutMs)) };
       this.#hasChanged = true;
     }

@@ -17,3 +17,13 @@ test('grants at most its limit within a sliding one-minute window', () => {
   nowMs += 600_000;
   expect(budget.used()).toBe(0);
 });
+
+test('the budget refills after the clock was set back', () => {
+  let nowMs = 86_400_000;
+  const budget = callBudget(60, { nowMs: () => nowMs });
+  budget.take(60);
+  nowMs = 0;
+  expect(budget.take(1)).toBe(false);
+  nowMs = 61_000;
+  expect(budget.take(60)).toBe(true);
+});

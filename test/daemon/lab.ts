@@ -30,6 +30,7 @@ export interface DaemonLab {
   pass(seconds: number): Promise<void>;
   /** Runs the timers that are already due, such as the step that answers a command, without advancing the clock. */
   runDue(): void;
+  stepClock(byMs: number): void;
   close(): Promise<void>;
 }
 
@@ -70,12 +71,17 @@ export async function startDaemonLab(
   const problems: string[] = [];
   const logger = loggerInto(problems);
   const wall = new SimulationKernel(Date.UTC(2030, 5, 3, 12));
+  let aheadMs = 0;
   const starting = startDaemon({
     ...loaded.files,
     config,
     logger,
     integrations: kinds,
-    time: { clock: wall, timer: wall },
+    time: {
+      clock: { nowMs: () => wall.nowMs() + aheadMs },
+      timer: { setAt: (atMs, fire) => wall.setAt(atMs - aheadMs, fire) },
+      elapsedMs: () => wall.nowMs(),
+    },
   });
   const daemon = await starting.catch((error) => {
     rmSync(folder, { recursive: true });
@@ -107,6 +113,9 @@ export async function startDaemonLab(
     pass(seconds) {
       const untilMs = wall.nowMs() + 1_000 * seconds;
       return lab.until('time has passed', () => wall.nowMs() >= untilMs);
+    },
+    stepClock(byMs) {
+      aheadMs += byMs;
     },
     runDue: () => wall.runUntilMs(wall.nowMs()),
     async close() {

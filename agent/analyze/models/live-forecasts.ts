@@ -164,8 +164,6 @@ function initSeriesModels(context: AnalysisContext, state: LiveForecasts, key: s
   const stored = state.stored.get(key);
   if (stored !== undefined && restoreForecastModels(models, stored)) {
     dropMinutesAfter(models.history, Math.floor(context.nowMs / forecastStepMs));
-    // Leave the stored state alone for a while, in case the clock is briefly wrong.
-    models.persistedAtMs = context.nowMs;
   }
   const hourly = context.monitor.series.hourly.read(id);
   // History from before the process started is irrelevant.

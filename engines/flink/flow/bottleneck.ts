@@ -57,7 +57,7 @@ export class BottleneckProbe {
   /** @param taskName the vertex's full name, which its threads bear */
   async observe(api: FlinkJobApi, taskName: string, nowMs: number): Promise<void> {
     if (this.#isReading) this.#triedAtMs = nowMs;
-    if (nowMs - this.#triedAtMs < (this.isPending ? dumps.firstEveryMs : dumps.laterEveryMs)) return;
+    if (Math.abs(nowMs - this.#triedAtMs) < (this.isPending ? dumps.firstEveryMs : dumps.laterEveryMs)) return;
     [this.#triedAtMs, this.#isReading] = [nowMs, true];
     const reading = this.#read({ ...api, signal: AbortSignal.timeout(dumps.timeoutMs) }, taskName, nowMs)
       .catch((error: Error) => {

@@ -124,7 +124,7 @@ export class FlinkOperatorClusters implements FlinkClusterSource {
   }
 
   async #list({ nowMs, isForEffect }: FlinkPollPacing, signal: AbortSignal): Promise<Listing> {
-    if (this.#listing && !isForEffect && nowMs - this.#listing.atMs < listEveryMs) return this.#listing;
+    if (this.#listing && !isForEffect && Math.abs(nowMs - this.#listing.atMs) < listEveryMs) return this.#listing;
     const [deployments, sessionJobs, pods] = await Promise.all([
       this.#kube.list(flinkResourceTypes.FlinkDeployment, flinkResourceSchema, { signal }),
       this.#kube.list(flinkResourceTypes.FlinkSessionJob, flinkResourceSchema, { signal }),

@@ -2,6 +2,7 @@ import type { IntegrationContext } from '../../../agent/integration.ts';
 import { otlpPointToSamples } from '../../../collectors/otlp/observations.ts';
 import { OtlpSeriesState } from '../../../collectors/otlp/series-state.ts';
 import type { MetricSample } from '../../../model/observation.ts';
+import { isWaiting } from '../../../model/time.ts';
 import { parseMetricPointMessage, partitionSubjectFilterOf } from './messages.ts';
 import type { AgentGroupStreams } from './streams.ts';
 
@@ -102,6 +103,7 @@ export class GroupPartitionReader {
     const { clock, timer } = this.#ports;
     const nowMs = clock.nowMs();
     this.#spentUntilMs = Math.max(this.#spentUntilMs, nowMs) + (1_000 * samples) / samplesPerSecond;
-    if (this.#spentUntilMs > nowMs + 100) await new Promise<void>((go) => timer.setAt(this.#spentUntilMs, go));
+    if (isWaiting(this.#spentUntilMs, nowMs + 100))
+      await new Promise<void>((go) => timer.setAt(this.#spentUntilMs, go));
   }
 }
