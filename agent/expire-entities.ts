@@ -15,7 +15,8 @@ export function expireEntities(agent: AgentState, log: StepLog, nowMs: number): 
   if (Math.abs(nowMs - expiry.sweptAtMs) < sweepEveryMs) return;
   expiry.sweptAtMs = nowMs;
 
-  const entries = modelEntries(agent, log);
+  const models = modelEntries(agent, log);
+  const entries = [...models, ...detectorEntries(agent, nowMs)];
   const stores = [monitor, ...monitor.unverified.values()].map(({ series }) => ({
     series,
     idle: idleSeries(series, nowMs, sweepEveryMs).map((id) => ({ id, entity: seriesLabelsOf(series, id).entity })),
@@ -30,7 +31,7 @@ export function expireEntities(agent: AgentState, log: StepLog, nowMs: number): 
   for (const entry of entries.filter(isGone)) entry.drop();
   for (const { series, idle } of stores) evictSeries(series, new Set(idle.filter(isGone).map(({ id }) => id)));
 
-  const text = expiry.absences.serialize(new Set(entries.map(({ entity }) => entityKey(entity))));
+  const text = expiry.absences.serialize(new Set(models.map(({ entity }) => entityKey(entity))));
   if (text !== expiry.savedAbsences) log.requests.push({ type: 'keep-model', key: absencesKey, text });
   expiry.savedAbsences = text;
 }
@@ -58,6 +59,22 @@ function modelEntries({ expiry, knowledge, analysis, unverified, capacity }: Age
     for (const [key, { series }] of cards) add(entityOfModelKey(series), () => cards.delete(key));
   for (const outputs of [knowledge.forecasts, knowledge.predictions])
     for (const [key, { entity }] of outputs) add(entity, () => outputs.delete(key));
+  return entries;
+}
+
+function detectorEntries({ monitor, analysis, unverified }: AgentState, nowMs: number): Entry[] {
+  const entries: Entry[] = [];
+  for (const { logs, leaders } of [analysis, ...Object.values(unverified)]) {
+    for (const [key, { entity, lastAtMs }] of logs.byKey)
+      if (nowMs - lastAtMs > sweepEveryMs) entries.push({ entity, drop: () => logs.byKey.delete(key) });
+    for (const id of leaders.keys())
+      entries.push({ entity: { kind: 'replica-group', id }, drop: () => leaders.delete(id) });
+  }
+  for (const lines of [monitor, ...monitor.unverified.values()].flatMap(({ logs }) => logs.byEntity))
+    for (const key of lines.keys()) {
+      const kind = entityKinds.find((one) => key.startsWith(`${one}/`))!;
+      entries.push({ entity: { kind, id: key.slice(kind.length + 1) }, drop: () => lines.delete(key) });
+    }
   return entries;
 }
 

@@ -93,6 +93,11 @@ export class LogWindow {
     return this.#last.get(entityKey(entity))?.map(shown) ?? [];
   }
 
+  /** What is remembered of each entity, so that it can expire with the entity. */
+  get byEntity(): readonly Map<EntityKey, unknown>[] {
+    return [this.#last, this.#learned];
+  }
+
   #keepLast(owner: EntityKey, text: string): void {
     if (this.#last.size >= maxEntities && !this.#last.has(owner)) this.#last.clear();
     const lines = this.#last.get(owner) ?? [];

@@ -1,6 +1,5 @@
-import { cachedOutputPrefix, restoreCachedOutputs } from '../../agent/knowledge/model-outputs.ts';
 import type { TopologyEdge } from '../../model/topology-edge.ts';
-import { loadModelStatesFromPostgres } from '../../stores/postgres/models.ts';
+import { restoreSharedOutputs } from '../../stores/postgres/models.ts';
 import type { SharedPostgresStore } from '../../stores/postgres/shared-store.ts';
 import type { AgentApi, AgentStatus } from '../../views/agent-api.ts';
 
@@ -50,8 +49,7 @@ export function shareLeaderStatus(
     // Ignore errors here, because `AgentReplica` already reports database problems.
     latest = (await asked.catch(() => []))[0]?.value ?? null;
     if (!api.status().holdsLease && exchanges++ % exchangesPerCacheRead === 0) {
-      const cached = await loadModelStatesFromPostgres(query, agent, cachedOutputPrefix).catch(() => null);
-      if (cached !== null) restoreCachedOutputs(api.knowledge(), cached);
+      await restoreSharedOutputs(query, agent, api.knowledge()).catch(() => {});
     }
     isAsking = false;
   };

@@ -1,3 +1,5 @@
+import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
+import { cachedOutputPrefix, restoreCachedOutputs } from '../../agent/knowledge/model-outputs.ts';
 import type { ModelStore } from '../../agent/ports.ts';
 import { forecastStatesMax, newestStateFirst, shortLivedKinds } from '../model-bounds.ts';
 import type { SqlQuery } from './database.ts';
@@ -72,4 +74,9 @@ export async function openPostgresModelStore(
     },
     close: () => sending,
   };
+}
+
+/** Adds the forecasts and model cards that the leader has cached to a reader's knowledge. */
+export async function restoreSharedOutputs(query: SqlQuery, agent: string, knowledge: Knowledge): Promise<void> {
+  restoreCachedOutputs(knowledge, await loadModelStatesFromPostgres(query, agent, cachedOutputPrefix));
 }

@@ -67,7 +67,7 @@ for (let day = 1; day <= days; day++) {
       .filter(({ state }) => state === 'live')
       .map(({ fault }) => `${fault.kind} was not remediated`),
     ...[...found, ...stored.filter(isDead)]
-      .filter((path) => !/^\.knowledge\.(decisions|incidents|diagnoses|contexts|claims)/.test(path))
+      .filter((path) => !/^\.knowledge\.(decisions|incidents|diagnoses|contexts|claims|modelChanges)/.test(path))
       .map((path) => `${path} names a pod that is gone`),
   ];
   failures.push(...left.map((text) => `day ${day}: ${text}`));

@@ -1,6 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { createKnowledge } from '../../agent/knowledge/knowledge.ts';
+import { cachedOutputKey } from '../../agent/knowledge/model-outputs.ts';
 import type { ModelStore } from '../../agent/ports.ts';
 import type { PostgresConfig } from '../../config/store.ts';
 import { verbatimStatement } from '../../model/statement.ts';
@@ -10,12 +12,14 @@ import { openSqliteLease } from '../../stores/lease-sqlite.ts';
 import { openSqliteModelStore } from '../../stores/model-store-sqlite.ts';
 import { openPostgresDatabase, type PostgresDatabase } from '../../stores/postgres/database.ts';
 import { acquirePostgresLease } from '../../stores/postgres/lease.ts';
+import { restoreSharedOutputs } from '../../stores/postgres/models.ts';
 import { SharedPostgresStore } from '../../stores/postgres/shared-store.ts';
 import { scratchDir, testControlRecord } from '../agent/knowledge/records.ts';
 import { canRun } from '../servers/availability.ts';
 import { startDatabaseProxy } from '../servers/database-proxy.ts';
 import { type Postgres, startPostgres } from '../servers/postgres.ts';
 import { until } from '../servers/until.ts';
+import { forecast } from '../views/records.ts';
 
 const ttlMs = 600_000;
 let server: Postgres;
@@ -90,6 +94,16 @@ function onPostgres() {
   };
 }
 
+test('a reader finds the forecasts that the leader cached in PostgreSQL', async () => {
+  const { agent, take } = onPostgres();
+  const leader = (await take('a'))!;
+  leader.models.save(cachedOutputKey(forecast), JSON.stringify(forecast));
+  await leader.release();
+  const knowledge = createKnowledge();
+  await restoreSharedOutputs(database.query, agent, knowledge);
+  expect([...knowledge.forecasts.values()]).toEqual([forecast]);
+});
+
 function contract(createStore: () => AgentStore): void {
   test('the lease has one holder, keeps its epoch on renewal, and gives each new holder a higher epoch', async () => {
     const { take, expire } = createStore();
@@ -114,6 +128,24 @@ function contract(createStore: () => AgentStore): void {
     expect(b.journal.head()).toEqual({ seq: 2, hash: expected[1]!.hash });
     expect(b.models.load()).toEqual(new Map([['a\0"b', 'two']]));
     expect([...(await createStore().take('of another agent'))!.journal.read(1)]).toEqual([]);
+  });
+
+  test('removed models stay removed, and the next holder loads only the newest states of instances', async () => {
+    const { take } = createStore();
+    const a = (await take('a'))!;
+    const state = (minute: number) => JSON.stringify({ layout: 1, endStep: 30_000_000 + minute });
+    for (let pod = 0; pod <= 400; pod++) a.models.save(`instance/${pod}:memory.usage`, state(pod));
+    for (const key of ['queue/kept:depth', 'queue/gone:depth']) a.models.save(key, state(0));
+    await a.release();
+    const b = (await take('b'))!;
+    b.models.save('queue/gone:depth', null);
+    await b.release();
+    const stored = (await take('c'))!.models.load();
+    expect([stored.size, stored.has('instance/0:memory.usage'), stored.has('queue/kept:depth')]).toEqual([
+      401,
+      false,
+      true,
+    ]);
   });
 
   test('a former holder that missed a takeover cannot write', async () => {

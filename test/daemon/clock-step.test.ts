@@ -50,7 +50,7 @@ test.each([
     'held',
     'clock-stepped',
   ]);
-  expect(lab.records().filter(({ type }) => type === 'verdict')).not.toEqual([]);
+  await lab.until('the hold blocks the restart', () => JSON.stringify(lab.records()).includes('GUARD_HELD'));
   expect(restarts()).toEqual([]);
 });
 
