@@ -16,6 +16,7 @@ export const sessionCommands: ReadonlyMap<EndpointName, AgentCommand['type']> = 
   ['stopAfterStep', 'stop-after-step'],
   ['pause', 'pause'],
   ['resume', 'resume'],
+  ['accept', 'accept'],
   ['hold', 'hold'],
   ['release', 'release'],
   ['adoptChange', 'adopt-change'],

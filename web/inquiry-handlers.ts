@@ -12,6 +12,7 @@ import type { AgentApi } from '../views/agent-api.ts';
 import type { ReadAccess } from '../views/ask/read-access.ts';
 import { logSourcesOf } from '../views/logs.ts';
 import { answerHtml, logsHtml } from './screens/inquiry.ts';
+import { typedCommandReply } from './screens/typed-command.ts';
 
 const inquiriesMax = 8;
 const askBody = apiEndpoints.ask.body.pick({ text: true }).extend({ follows: z.literal('on').optional() });
@@ -30,6 +31,8 @@ export function inquiryHandlers(agent: AgentApi) {
   return {
     async ask(context: Context<ApiAccessEnv>, language: DisplayLanguage): Promise<Response> {
       const { text, follows } = validateBody(askBody, await readJsonBody(context.req.raw, commandBodyBytesMax));
+      const reply = inLanguage(language, () => typedCommandReply(agent, text));
+      if (reply !== null) return context.json(reply);
       const caller = context.get('caller')!;
       const request = {
         text,

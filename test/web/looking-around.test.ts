@@ -1,4 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { sessionCommands } from '../../api/session-commands.ts';
+import { commandsOf } from '../../views/commands/table.ts';
 import { noKeepAliveHeaders, startTestSite, type TestSite } from './site.ts';
 
 let site: TestSite;
@@ -36,3 +38,35 @@ test('the pages of the audit log hold every record once, newest first', async ()
   const second = await read(`/audit?q=turn&${/before=\d+/.exec(first)![0]}`);
   expect([...turns(first), ...turns(second)]).toEqual(Array.from({ length: 55 }, (_, i) => 54 - i));
 }, 60_000);
+
+const type = async (text: string) =>
+  (await (await site.asToken('/page/ask', { text })).json()) as { dialog?: string; result?: string };
+
+test.each(['hold broker-2 for 2h', 'release broker-2', 'silence 1 for 5m', 'unsilence 1'])(
+  '`%s` changes nothing until its dialog is sent',
+  async (text) => {
+    const before = site.knowledge.controls.at(-1);
+    const dialog = (await type(text)).dialog!;
+    expect(site.knowledge.controls.at(-1)).toBe(before);
+    const fields = Object.fromEntries(
+      [...dialog.matchAll(/name="(\w+)" value="(.*?)"/g)].map(([, name, value]) => [name, value]),
+    );
+    expect((await site.asToken(/action="(.*?)"/.exec(dialog)![1]!, fields)).status).toBe(200);
+    expect(site.knowledge.controls.at(-1)).not.toBe(before);
+  },
+);
+
+test.each(['pause the rollout of worker', 'aprove 1', 'approve 1'])(
+  '`%s` is neither offered nor taken as a question',
+  async (text) => {
+    expect(await type(text)).toEqual({ result: expect.stringContaining('class="warning"') });
+  },
+);
+
+test('a session can send every command that the table gives to the web UI', () => {
+  expect([...sessionCommands.values()]).toEqual(expect.arrayContaining(commandsOf('web').map((one) => one.type)));
+});
+
+test('a question that begins with the name of a command is answered', async () => {
+  expect((await type('why is worker-3 down')).result).toMatch(/^<h2>.*worker-3/);
+});

@@ -89,7 +89,7 @@ async function send(path, fields) {
     idempotencyKey = newIdempotencyKey();
     if (error !== '') return error;
     if (markup !== undefined) {
-      showDialog('propose', Object.assign(document.createElement('template'), { innerHTML: markup }));
+      showDialog('propose', templateOf(markup));
       return '';
     }
     if (proof !== undefined) localStorage.proof = proof;
@@ -109,13 +109,20 @@ async function inquire(form) {
   if (document.getElementById('sign-in')) return openDialog();
   if (form.ariaBusy) return;
   form.ariaBusy = 'true';
-  const { result = '', error } = await post(form.action, fieldsOf(form), newIdempotencyKey()).catch(() => ({
+  const {
+    result = '',
+    dialog: markup,
+    error,
+  } = await post(form.action, fieldsOf(form), newIdempotencyKey()).catch(() => ({
     error: notice.dataset.unsure,
   }));
   form.ariaBusy = null;
   requireElement('[role=alert]', form).textContent = error;
   requireElement('#result').innerHTML = result;
+  if (markup !== undefined) showDialog(form.id, templateOf(markup));
 }
+
+const templateOf = (innerHTML = '') => Object.assign(document.createElement('template'), { innerHTML });
 
 const isScreen = () => !location.pathname.startsWith('/page/');
 

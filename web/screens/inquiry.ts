@@ -4,6 +4,7 @@ import { type AnswerRow, answerParts } from '../../views/ask/answer-parts.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import type { LogsView } from '../../views/logs.ts';
 import { headlineHtml, listHtml, matchesSearch, type WebScreenProps } from './screen.ts';
+import { commandListHtml } from './typed-command.ts';
 
 /** The result depends on who asks, so it is posted for, and never part of a cached screen. */
 function inquiryForm(name: 'ask' | 'logs', fields: Html, label: string): Html {
@@ -14,7 +15,7 @@ function inquiryForm(name: 'ask' | 'logs', fields: Html, label: string): Html {
 export function askScreen({ about }: WebScreenProps): Html {
   const fields = html`<input name="text" value="${about}" required maxlength="500" aria-keyshortcuts="/" aria-label="${t`Your question`}" placeholder="${t`What is wrong?`}">
 <label><input type="checkbox" name="follows"> ${t`Follow up`}</label>`;
-  return html`${headlineHtml(t`Ask about the cluster`)}<p class="lead">${t`Why, what if, who, where, how much, what is allowed, what to do. A question changes nothing.`}</p>${inquiryForm('ask', fields, t`Ask`)}`;
+  return html`${headlineHtml(t`Ask about the cluster`)}<p class="lead">${t`Why, what if, who, where, how much, what is allowed, what to do. A question changes nothing.`}</p>${inquiryForm('ask', fields, t`Ask`)}${commandListHtml()}`;
 }
 
 export function logsScreen({ about }: WebScreenProps): Html {

@@ -26,5 +26,13 @@ export function muteButtons({ knowledge, nowMs }: WebScreenProps, incident: Inci
   const stops = html`<p>${t`This stops both pages and remediation.`}</p>${duration}`;
   const untilMs = silencedUntilMs(knowledge, id);
   const silenced = html`<small>${t`Silenced`} ${t`until ${formatTimeOfDay(untilMs)}: no pages and no remediation`}</small>`;
-  return html`${mute}${button('silence', t`Silence`, t`Silence ${id}?`, stops)}${untilMs > nowMs ? silenced : null}`;
+  const unsilence = dialogButton({
+    id: `unsilence-${id}`,
+    label: t`End the silence`,
+    prompt: t`Resume pages and remediation for ${id}?`,
+    body: reasonInputHtml(),
+    path: `/v1/incidents/${id}/silence`,
+    sends: { for: '0ms' },
+  });
+  return html`${mute}${button('silence', t`Silence`, t`Silence ${id}?`, stops)}${untilMs > nowMs ? [unsilence, silenced] : null}`;
 }
