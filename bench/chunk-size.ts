@@ -4,7 +4,7 @@
  * and compared.
  */
 import { ChunkStore, createSampleBuffer } from '../agent/monitor/chunks/chunks.ts';
-import { uncompressedSampleCount } from '../agent/monitor/series-store.ts';
+import { uncompressedSampleCount } from '../agent/monitor/chunks/plain-store.ts';
 import { chunkFamilies, type RecordedSeries, type SeriesFamily } from './chunk-families.ts';
 import { gorillaBits } from './gorilla.ts';
 import { type BenchRow, goalRow } from './pair.ts';

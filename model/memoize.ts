@@ -4,7 +4,8 @@ export function memoizeWeak<Key extends object, Value>(make: (key: Key) => Value
   return (key) => {
     const value = known.get(key);
     if (value !== undefined || known.has(key)) return value as Value;
-    known.set(key, make(key));
-    return known.get(key)!;
+    const made = make(key);
+    known.set(key, made);
+    return made;
   };
 }

@@ -1,3 +1,4 @@
+import { withUnchangedFields } from '../../model/same-data.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type {
   InventoryObservation,
@@ -176,7 +177,7 @@ function ingestSnapshot(monitor: Monitor, observation: InventoryObservation): bo
   // A late snapshot must not overwrite a newer one.
   if (known !== undefined && observedAtMs < known.observedAtMs) return false;
   if (known !== undefined && observedAtMs > known.observedAtMs) updateCadence(monitor, known, observedAtMs);
-  monitor.rawParts.set(source, { source, observedAtMs, part });
+  monitor.rawParts.set(source, { source, observedAtMs, part: known ? withUnchangedFields(known.part, part) : part });
   return true;
 }
 

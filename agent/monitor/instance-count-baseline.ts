@@ -48,8 +48,9 @@ export class InstanceCountBaseline {
 
   expectedCount(workloads: Inventory['workloads'], nowMs: number): number {
     const oldest = Math.floor(nowMs / minuteMs) - windowMinutes;
-    const listed = this.#highs.filter(([minute]) => minute > oldest).map(([, count]) => count);
-    return Math.max(0, desiredCount(workloads) - this.#removedAtMs.size, ...listed);
+    let most = Math.max(0, desiredCount(workloads) - this.#removedAtMs.size);
+    for (const high of this.#highs) if (high[0] > oldest) most = Math.max(most, high[1]);
+    return most;
   }
 }
 

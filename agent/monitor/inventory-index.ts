@@ -33,22 +33,29 @@ const indexInstances = memoizeWeak((instances: readonly Instance[]) => ({
 }));
 
 /** Builds the index once per inventory; one guard evaluation uses it about 20 times. */
-export const indexInventory = memoizeWeak(
-  (inventory: Inventory): InventoryIndex => ({
-    ...indexInstances(inventory.instances),
+export const indexInventory = memoizeWeak((inventory: Inventory): InventoryIndex => {
+  const { instances, instancesOfWorkload, instancesOfNode } = indexInstances(inventory.instances);
+  return {
+    instances,
+    instancesOfWorkload,
+    instancesOfNode,
     workloads: byId(inventory.workloads),
     nodes: byId(inventory.nodes),
     zones: byId(inventory.zones),
     groups: byId(inventory.replicaGroups),
     queues: byId(inventory.queues),
     jobs: byId(inventory.jobs),
-  }),
-);
+  };
+});
 
-function byId<Item extends { readonly id: string }>(items: readonly Item[]): Map<string, Item> {
-  const found = new Map<string, Item>();
+const indexList = memoizeWeak((items: readonly { readonly id: string }[]) => {
+  const found = new Map<string, unknown>();
   for (const item of items) found.set(item.id, item);
   return found;
+});
+
+function byId<Item extends { readonly id: string }>(items: readonly Item[]): ReadonlyMap<string, Item> {
+  return indexList(items) as Map<string, Item>;
 }
 
 /** Whether an entity is in the inventory, by kind and exact id. */

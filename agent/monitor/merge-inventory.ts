@@ -70,14 +70,14 @@ export function mergeInventory(
   const current = input.parts.map(({ source, part }) =>
     input.silent.has(source) ? { ...part, complaints: [] } : part,
   );
-  const plain = concatenatedInventoryListKeys.map(
-    (key) => [key, current.flatMap<object>((part) => part[key] ?? [])] as const,
-  );
+  const plain = concatenatedInventoryListKeys
+    .filter((key) => current.some((part) => part[key]?.length))
+    .map((key) => [key, current.flatMap<object>((part) => part[key] ?? [])] as const);
   const nodeGroups = current.flatMap((part) => part.nodeGroups ?? []).sort(byId);
   const identities = () => current.flatMap((part) => part.identities ?? []);
   return {
     ...merged,
-    ...Object.fromEntries(plain.filter(([, list]) => list.length > 0)),
+    ...Object.fromEntries(plain),
     ...(nodeGroups.length > 0 &&
       matchNodesToMachines({ ...merged, nodeGroups }, identities(), before?.nodeGroups ?? [], nowMs)),
     ...(contradictions.length > 0 ? { contradictions } : {}),

@@ -1,8 +1,9 @@
+import { PlainStore, plainSeriesMax, uncompressedSampleCount } from './chunks/plain-store.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { growTypedArray } from '../../model/grow-typed-array.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { sampleTimestampMsMax } from './chunks/chunk-header.ts';
-import { ChunkStore, createSampleBuffer, ensureSampleCapacity, type SampleColumns } from './chunks/chunks.ts';
+import { type ChunkStore, createSampleBuffer, ensureSampleCapacity, type SampleColumns } from './chunks/chunks.ts';
 import { largeStoreSeriesCount } from './chunks/decoded-chunk-cache.ts';
 import { HourlyHistory } from './hourly-history.ts';
 import { type SeriesId, SeriesIndex, type SeriesLabels } from './series-index.ts';
@@ -43,17 +44,14 @@ export interface SeriesStoreOptions {
   readonly forgetsFrom?: number;
 }
 
-/** Number of newest samples per series that are stored uncompressed; most reads need no more. */
-export const uncompressedSampleCount = 6;
-
 /**
  * Time series store. The newest six samples of each series are in flat columns, and older ones are compressed
- * (docs/adr/0025). Read it through the functions in this file and in `series-window.ts`.
+ * (docs/adr/0025) unless the store is small. Read it through the functions in this file and in `series-window.ts`.
  */
 export interface SeriesStore {
   readonly options: SeriesStoreOptions;
   readonly names: SeriesIndex;
-  readonly chunks: ChunkStore;
+  chunks: PlainStore | ChunkStore;
   /** Hourly means of the last four weeks. */
   readonly hourly: HourlyHistory;
   /** Number of series in the store. All series ids are below `end`. */
@@ -88,7 +86,7 @@ export function createSeriesStore(options: SeriesStoreOptions): SeriesStore {
   return {
     options,
     names: new SeriesIndex(),
-    chunks: new ChunkStore(),
+    chunks: new PlainStore(),
     hourly: new HourlyHistory(),
     count: 0,
     end: 0,
@@ -298,6 +296,7 @@ function addSeries(store: SeriesStore, sample: MetricSample, nowMs: number): Ser
   const id = store.free.pop() ?? (store.end < options.maxSeries ? store.end++ : null);
   if (id === null) return null;
   if (id >= store.length.length) grow(store);
+  if (id >= plainSeriesMax && store.chunks instanceof PlainStore) store.chunks = store.chunks.compressed();
   store.count += 1;
   names.add(id, { entity: sample.entity, metric: seriesName(sample), unit: sample.unit, type: sample.type });
   return id;

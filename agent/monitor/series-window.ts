@@ -1,6 +1,7 @@
+import { PlainStore, uncompressedSampleCount } from './chunks/plain-store.ts';
 import { createSampleBuffer, ensureSampleCapacity } from './chunks/chunks.ts';
 import type { SeriesId, SeriesStore } from './series-store.ts';
-import { lastSampleAtMs, uncompressedSampleCount } from './series-store.ts';
+import { lastSampleAtMs, lastSampleValue } from './series-store.ts';
 
 /** Samples of one series in time order. */
 export interface SeriesWindow {
@@ -22,7 +23,7 @@ const unpacked = createSampleBuffer();
 const view: SampleView = { ...unpacked, first: 0, from: 0, end: 0 };
 
 /** Returns a view of all samples from `fromMs` on, plus the preceding one if there is any. */
-function viewSamples(store: SeriesStore, id: SeriesId, fromMs: number): SampleView {
+export function viewSamples(store: SeriesStore, id: SeriesId, fromMs: number): SampleView {
   const { newest, newestLength, options, chunks } = store;
   const base = id * uncompressedSampleCount;
   const count = newestLength[id]!;
@@ -34,15 +35,16 @@ function viewSamples(store: SeriesStore, id: SeriesId, fromMs: number): SampleVi
     view.first = base + (count === store.length[id]! ? hidden : 0);
     view.end = base + count;
   } else {
-    chunks.read(id, fromMs - 1, unpacked);
-    ensureSampleCapacity(unpacked, unpacked.length + count);
+    const older = chunks instanceof PlainStore ? chunks.samplesOf(id) : unpacked;
+    if (older === unpacked) chunks.read(id, fromMs - 1, unpacked);
+    ensureSampleCapacity(older, older.length + count);
     for (let i = 0; i < count; i += 1) {
-      unpacked.atMs[unpacked.length + i] = newest.atMs[base + i]!;
-      unpacked.values[unpacked.length + i] = newest.values[base + i]!;
+      older.atMs[older.length + i] = newest.atMs[base + i]!;
+      older.values[older.length + i] = newest.values[base + i]!;
     }
-    view.atMs = unpacked.atMs;
-    view.values = unpacked.values;
-    view.end = unpacked.length + count;
+    view.atMs = older.atMs;
+    view.values = older.values;
+    view.end = older.length + count;
     view.first = Math.max(0, hidden - (store.length[id]! - view.end));
   }
   view.from = lowerBound(view, fromMs);
@@ -140,6 +142,8 @@ export function sampleCompletenessRatio(
 
 /** Since when a series has had its current value; null if it has no samples. */
 export function unchangedSinceMs(store: SeriesStore, id: SeriesId): number | null {
+  const before = store.options.samplesPerSeries > 1 ? lastSampleValue(store, id, 1) : null;
+  if (before !== null && before !== lastSampleValue(store, id)) return lastSampleAtMs(store, id);
   // Search the newest samples first, which nearly always suffice, then five minutes, then everything.
   for (const backMs of [0, 300_000, Number.POSITIVE_INFINITY]) {
     const { atMs, values, first, end } = viewSamples(store, id, (lastSampleAtMs(store, id) ?? 0) - backMs);

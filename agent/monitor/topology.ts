@@ -14,18 +14,23 @@ export interface Topology extends InventoryIndex {
 /** Returns the topology of an inventory; cached per inventory. */
 export const topologyOf = memoizeWeak(buildTopology);
 
-function buildTopology(inventory: Inventory): Topology {
+const groupsByInstance = memoizeWeak((groups: readonly ReplicaGroup[]) => {
   const groupsOfInstance = new Map<string, ReplicaGroup[]>();
-  for (const group of inventory.replicaGroups) {
+  for (const group of groups) {
     for (const member of group.members) {
       groupsOfInstance.set(member.instanceId, [...(groupsOfInstance.get(member.instanceId) ?? []), group]);
     }
   }
+  return groupsOfInstance;
+});
+const nodesByZone = memoizeWeak((nodes: readonly ClusterNode[]) => Map.groupBy(nodes, (node) => node.zoneId));
+
+function buildTopology(inventory: Inventory): Topology {
   return {
-    ...indexInventory(inventory),
     inventory,
-    groupsOfInstance,
-    nodesOfZone: Map.groupBy(inventory.nodes, (node) => node.zoneId),
+    groupsOfInstance: groupsByInstance(inventory.replicaGroups),
+    nodesOfZone: nodesByZone(inventory.nodes),
+    ...indexInventory(inventory),
   };
 }
 
