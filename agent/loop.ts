@@ -26,6 +26,7 @@ import { stopWithdrawnOrders } from './execute/withdrawn-orders.ts';
 import { expireEntities } from './expire-entities.ts';
 import { planGiveBacks, storeGiveBackRehearsal } from './give-back/plan-give-backs.ts';
 import { requestApproval, withdrawApproval } from './guard/approvals.ts';
+import { decideVerdictWithoutHints } from './guard/decide.ts';
 import {
   applyEmergencyStop,
   applyPlatformLimits,
@@ -38,6 +39,7 @@ import {
 } from './guard/guard.ts';
 import { detectManualChanges } from './guard/manual-changes.ts';
 import { recordIncidentStates } from './incident-states.ts';
+import { actionHistory } from './knowledge/action-history.ts';
 import { instancesKilledSince } from './knowledge/exits.ts';
 import { openIncidents } from './knowledge/incident-queries.ts';
 import type { Decision } from './knowledge/knowledge.ts';
@@ -164,7 +166,9 @@ function handleCommands(agent: AgentState, log: StepLog, nowMs: number, inputs: 
 /** Records manual changes. A plan that is working on a manually changed entity stops after its current step. */
 function yieldToOperators(agent: AgentState, log: StepLog, nowMs: number): void {
   log.note(...detectManualChanges(agent, nowMs));
-  for (const plan of agent.executions.plans()) {
+  const plans = agent.executions.plans();
+  if (plans.length === 0 || !actionHistory(agent.knowledge, nowMs).some(({ by }) => by === 'person')) return;
+  for (const plan of plans) {
     const change = failedChecksOfPlan(agent, plan, nowMs).find(({ code }) => code === 'GUARD_PERSON_CHANGE');
     if (change !== undefined) stopAfterStep(agent.executions, plan.decisionId, change.why);
   }
@@ -212,10 +216,12 @@ function planProactively(agent: AgentState, log: StepLog, nowMs: number): void {
 
 function evaluateDecision(agent: AgentState, log: StepLog, decision: Decision, nowMs: number): void {
   refreshApproval(agent, log, decision, nowMs);
-  const verdict = evaluatePlan(agent, decision.plan, 'apply', nowMs);
-  if (verdict === null) return;
-  if (hasVerdictChanged(decision, verdict))
-    log.note(verdict, ...newlyOpenedBreakerRecords(agent, decision.plan, verdict, nowMs));
+  const bare = evaluatePlan(agent, decision.plan, 'apply', nowMs, undefined, decideVerdictWithoutHints);
+  if (bare === null) return;
+  // The hints cost several more evaluations, and are only read from the journal.
+  const hasChanged = hasVerdictChanged(decision, bare);
+  const verdict = hasChanged ? evaluatePlan(agent, decision.plan, 'apply', nowMs)! : bare;
+  if (hasChanged) log.note(verdict, ...newlyOpenedBreakerRecords(agent, decision.plan, verdict, nowMs));
   if (agent.options.shadows) return;
   switch (verdict.effect) {
     case 'auto':

@@ -79,6 +79,8 @@ export function attachAgentToSimulation(world: SimWorld, options: SimulatedAgent
     restoreKnowledge(journal.read(1)),
     options.learned ?? options.models?.load(),
   );
+  // A simulation has no model store to serialize them for.
+  agent.analysis.forecasts.shouldPersist = false;
   const shell = createAgentShell(
     agent,
     {

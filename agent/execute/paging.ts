@@ -252,9 +252,11 @@ function resolvedWithoutPageNotice(
 }
 
 function renewAlerts(agent: PagingScope, log: StepLog, nowMs: number): void {
+  const isDue = Math.abs(nowMs - agent.calls.alertsRenewedAtMs) >= renewMs;
+  if (!isDue && !log.records.some((one) => one.type === 'incident' && one.resolvedAtMs !== null)) return;
   const alerts = alertsOf(agent, nowMs);
   const hasEnded = alerts.some(({ endedAtMs }) => endedAtMs === nowMs);
-  if (alerts.length === 0 || (!hasEnded && Math.abs(nowMs - agent.calls.alertsRenewedAtMs) < renewMs)) return;
+  if (alerts.length === 0 || (!hasEnded && !isDue)) return;
   agent.calls.alertsRenewedAtMs = nowMs;
   log.requests.push({ type: 'renew-alerts', alerts });
 }

@@ -1,4 +1,3 @@
-import { withUnchangedFields } from '../../model/same-data.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type {
   InventoryObservation,
@@ -8,6 +7,7 @@ import type {
   TrustLevel,
   UnverifiedSource,
 } from '../../model/observation.ts';
+import { withUnchangedFields } from '../../model/same-data.ts';
 import { trustLevelOfIntegration } from '../integration.ts';
 import { toAgentIds } from './aliases.ts';
 import { callMetricSamples } from './calls/call-metrics.ts';

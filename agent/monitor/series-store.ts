@@ -1,10 +1,10 @@
-import { PlainStore, plainSeriesMax, uncompressedSampleCount } from './chunks/plain-store.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { growTypedArray } from '../../model/grow-typed-array.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { sampleTimestampMsMax } from './chunks/chunk-header.ts';
 import { type ChunkStore, createSampleBuffer, ensureSampleCapacity, type SampleColumns } from './chunks/chunks.ts';
 import { largeStoreSeriesCount } from './chunks/decoded-chunk-cache.ts';
+import { PlainStore, plainSeriesMax, uncompressedSampleCount } from './chunks/plain-store.ts';
 import { HourlyHistory } from './hourly-history.ts';
 import { type SeriesId, SeriesIndex, type SeriesLabels } from './series-index.ts';
 import { seriesName } from './series-name.ts';

@@ -1,5 +1,5 @@
-import { PlainStore, uncompressedSampleCount } from './chunks/plain-store.ts';
 import { createSampleBuffer, ensureSampleCapacity } from './chunks/chunks.ts';
+import { PlainStore, uncompressedSampleCount } from './chunks/plain-store.ts';
 import type { SeriesId, SeriesStore } from './series-store.ts';
 import { lastSampleAtMs, lastSampleValue } from './series-store.ts';
 
@@ -10,7 +10,7 @@ export interface SeriesWindow {
 }
 
 /** A view of one series' samples, in the uncompressed buffer or decoded. Valid until the next read. */
-interface SampleView {
+export interface SampleView {
   atMs: Float64Array;
   values: Float64Array;
   /** Indexes of the first visible sample, the first sample of the window, and the end. */

@@ -87,11 +87,13 @@ export function proposePlans(input: PlanDraftingInput): PlanDrafts {
   return { drafts: withoutDuplicates(rank(withoutShadowed(drafts, input.playbooks))) };
 }
 
+const actionsOf = ({ steps }: PlanDraft) => canonicalJson(steps.map(({ action }) => action));
+
 /** Drops a general playbook's draft if an engine-specific playbook takes the same actions on the same targets. */
 function withoutShadowed(drafts: readonly PlanDraft[], playbooks: readonly Playbook[]): readonly PlanDraft[] {
   if (drafts.length < 2) return drafts;
   const specific = new Set(playbooks.filter(({ trigger }) => trigger.engine !== null).map(({ name }) => name));
-  const actionsOf = ({ steps }: PlanDraft) => canonicalJson(steps.map(({ action }) => action));
+  if (!drafts.some(({ playbook }) => specific.has(playbook))) return drafts;
   const covered = new Set(drafts.filter(({ playbook }) => specific.has(playbook)).map(actionsOf));
   return drafts.filter(
     (draft) => specific.has(draft.playbook) || isPageOnlyPlan(draft) || !covered.has(actionsOf(draft)),
@@ -100,11 +102,12 @@ function withoutShadowed(drafts: readonly PlanDraft[], playbooks: readonly Playb
 
 /** If several causes lead to the same plan, keeps the one with the highest confidence. */
 function withoutDuplicates(drafts: readonly PlanDraft[]): PlanDraft[] {
-  const seen = new Set<string>();
-  return drafts.filter(({ playbook, steps }) => {
-    const key = canonicalJson([playbook, steps.map(({ action }) => action)]);
-    return !seen.has(key) && seen.add(key);
-  });
+  return drafts.filter(
+    (draft, index) =>
+      !drafts.some(
+        (other, i) => i < index && other.playbook === draft.playbook && actionsOf(other) === actionsOf(draft),
+      ),
+  );
 }
 
 export const riskClassOrder: readonly RiskClass[] = ['safe', 'low', 'high', 'severe'];
@@ -377,10 +380,18 @@ export function finalizePlan(draft: PlanDraft, decisionId: DecisionId, revision:
   return { ...draft, decisionId, revision, planHash: hashOf(draft) };
 }
 
+/** By the JSON of what is hashed. An open incident gets the same drafts in every tick. */
+const recentHashes = new Map<string, string>();
+const recentHashesMax = 64;
+
 function hashOf({ playbook, steps, checks, verification, footprint }: PlanDraft): string {
   // Leave `members` out of the hash, so that a change among other replicas does not invalidate an approval. It only
   // serves to keep concurrent plans apart.
   const { members: _, ...binding } = footprint;
   const agreed = { playbook, steps, checks, verification, footprint: binding };
-  return createHash('sha256').update(canonicalJson(agreed)).digest('hex');
+  const text = JSON.stringify(agreed);
+  if (recentHashes.size >= recentHashesMax) recentHashes.clear();
+  const hash = recentHashes.get(text) ?? createHash('sha256').update(canonicalJson(agreed)).digest('hex');
+  recentHashes.set(text, hash);
+  return hash;
 }

@@ -86,9 +86,9 @@ export const metricConditionFunctions: ConditionFunction[] = [
     signature: 'series.usual(Entity, string): double',
     means: 'baseline of a metric: its median over the last 20 min, excluding the latest minute and anomalous periods',
     call: (facts, entity, metricName) => {
-      const baseline = facts.analysis.levels.get(seriesOf(facts, entity, metricName));
+      const baseline = facts.analysis.levels.recentOf(facts.analysis.context, seriesOf(facts, entity, metricName));
       return valueOrNoDataError(
-        baseline?.recent.center ?? null,
+        baseline?.center ?? null,
         statement('usual-unknown', { metric: metricName, entity: entity.id }),
       );
     },

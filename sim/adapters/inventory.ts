@@ -84,13 +84,14 @@ function describeInstance(state: SimClusterState, instance: SimInstance): Instan
   const calledDead =
     effects.has('instance', instance.id, 'telemetryDead') || effects.has('node', node.id, 'telemetryDead');
   const seen = controlPlaneReaches(state, node) && !calledDead;
+  const status: ReturnType<typeof instanceStatusOf> = seen ? instanceStatusOf(state, instance) : { state: 'unknown' };
   const started = instance.state === 'running' || instance.state === 'paused';
   return {
     id: instance.id,
     name: instance.id,
     workloadId: instance.workloadId,
     nodeId: instance.nodeId,
-    ...(seen ? instanceStatusOf(state, instance) : { state: 'unknown' }),
+    state: status.state,
     ready: seen ? instance.ready : null,
     generation: String(instance.generation),
     startedAtMs: started ? instance.startedAtMs : null,
@@ -100,9 +101,10 @@ function describeInstance(state: SimClusterState, instance: SimInstance): Instan
     cpuLimitCores: instance.cpuLimitCores,
     memoryLimitBytes: instance.memoryLimitBytes,
     version: instance.version,
+    labels: {},
+    ...(status.pending && { pending: status.pending }),
     ...(isRescheduledOnRestart(state, instance) && { isRescheduled: true }),
     ...(hasLocalVolume(instance) && { localVolume: volumeNameOf(instance.id) }),
-    labels: {},
   };
 }
 

@@ -46,12 +46,19 @@ export class SimSensors {
     const noisy = type === 'gauge' ? this.#addNoise(metric, truth) * this.#factor(entity) : truth;
     const value = this.#replay(entity, metric, this.#freeze(entity, metric, noisy));
     const observedAtMs = this.#state.kernel.nowMs() + this.#clockOffsetMs(entity);
-    const sample = { kind: 'metric', source: this.#source, observedAtMs, entity, name: metric, type } as const;
     // A unit-change fault reports KiB instead of bytes and labels them correctly, as an upgraded exporter might. A
     // consumer that ignores units gets wrong values.
-    if (unit === 'By' && this.#isAffected(entity, 'telemetryUnit'))
-      return { ...sample, unit: 'KiBy', value: value / 1024 };
-    return { ...sample, unit, value };
+    const isKiB = unit === 'By' && this.#isAffected(entity, 'telemetryUnit');
+    return {
+      kind: 'metric',
+      source: this.#source,
+      observedAtMs,
+      entity,
+      name: metric,
+      type,
+      unit: isKiB ? 'KiBy' : unit,
+      value: isKiB ? value / 1024 : value,
+    };
   }
 
   /** A frozen sensor repeats the first value that it read after freezing. */
@@ -106,6 +113,7 @@ export class SimSensors {
   /** Whether the effect applies to the entity, its node, its zone or the whole cluster. */
   #isAffected(entity: EntityRef, name: EffectName): boolean {
     const { effects } = this.#state;
+    if (!effects.inUse[name]) return false;
     if (effects.has(entity.kind, entity.id, name) || effects.has('cluster', this.#state.id, name)) return true;
     const node = this.#nodeOf(entity);
     return node !== undefined && (effects.has('node', node.id, name) || effects.has('zone', node.zoneId, name));
@@ -117,6 +125,7 @@ export class SimSensors {
 
   /** Offset that a node's skewed clock adds to sample timestamps. */
   #clockOffsetMs(entity: EntityRef): number {
+    if (!this.#state.effects.inUse.clockOffsetMs) return 0;
     const node = this.#nodeOf(entity);
     return node === undefined ? 0 : Math.round(this.#state.effects.sum('node', node.id, 'clockOffsetMs'));
   }

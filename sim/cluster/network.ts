@@ -51,6 +51,7 @@ export function nodePacketLossRatio(state: SimClusterState, nodeId: string): num
 /** Whether the cluster's control plane can reach a node: the node is powered and not cut off by a network fault. */
 export function controlPlaneReaches(state: SimClusterState, node: SimNode): boolean {
   if (!node.powered) return false;
+  if (!isPartitioned(state)) return true;
   const { effects } = state;
   if (effects.has('node', node.id, 'isolated') || effects.has('node', node.id, 'muted')) return false;
   return !linkIsCut(state, node);

@@ -1,5 +1,6 @@
 import { commitOverdueMs } from '../../../model/commit-interval.ts';
 import type { EntityRef } from '../../../model/entity.ts';
+import { flatMap } from '../../../model/flat-map.ts';
 import { statement } from '../../../model/statement.ts';
 import { isSparselyScraped, queueArrivalSurgeFactor } from '../../monitor/arrival-surge.ts';
 import { isConsumerGroupFallingBehind } from '../../monitor/falling-behind.ts';
@@ -31,7 +32,7 @@ export function findBacklogs(
   numbersOf: BaselineComparisonProvider,
 ): Finding[] {
   for (const id of baselineDepths.keys()) if (!context.topology.queues.has(id)) baselineDepths.delete(id);
-  return context.inventory.queues.flatMap((queue): Finding[] => {
+  return flatMap(context.inventory.queues, (queue): Finding[] => {
     const entity = { kind: 'queue', id: queue.id } as const;
     const { series } = context.monitor;
     const id = findSeries(series, entity, metric);

@@ -1,4 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
+import { flatMap } from '../../../model/flat-map.ts';
 import type { PartitionCounts, ReplicaGroup } from '../../../model/inventory.ts';
 import type { ClusterEvent, EventName } from '../../../model/observation.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
@@ -17,7 +18,7 @@ const flapWindowMs = 180_000;
 const flapChanges = 3;
 
 export function findNodesDown(context: AnalysisContext): Finding[] {
-  return context.inventory.nodes.flatMap((node): Finding[] => {
+  return flatMap(context.inventory.nodes, (node): Finding[] => {
     if (node.isUnreachable || node.transition || (node.state !== 'not-ready' && node.state !== 'unknown')) return [];
     const instances = context.topology.instancesOfNode.get(node.id)?.length ?? 0;
     const explanation = statement(node.state === 'unknown' ? 'node-unseen' : 'node-not-ready', { instances });
@@ -32,7 +33,7 @@ export function findNodesDown(context: AnalysisContext): Finding[] {
 
 /** Warning if one more lost member would stop writes; critical if writes have stopped. */
 export function findQuorumAtRisk(context: AnalysisContext, history: LeaderHistory): Finding[] {
-  return context.inventory.replicaGroups.flatMap((group): Finding[] => {
+  return flatMap(context.inventory.replicaGroups, (group): Finding[] => {
     const status = quorumStatusOf(group);
     if (status === null || isElecting(group, history, context.nowMs)) return [];
     const { lost, explanation } = status;
@@ -83,7 +84,7 @@ function partitionStatus(partitions: PartitionCounts): QuorumStatus {
 }
 
 export function findLeaderFlapping(context: AnalysisContext, history: LeaderHistory): Finding[] {
-  return context.inventory.replicaGroups.flatMap((group): Finding[] => {
+  return flatMap(context.inventory.replicaGroups, (group): Finding[] => {
     const changes = recordLeader(context, history, group);
     if (changes.length < flapChanges) return [];
     const explanation = statement('leader-lost', { times: changes.length, overMs: flapWindowMs });

@@ -1,4 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
+import { flatMap } from '../../../model/flat-map.ts';
 import { onlyRuntimeManaged } from '../../../model/inventory.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { trustLevelOfIntegration } from '../../integration.ts';
@@ -101,7 +102,7 @@ const frozenSeriesMin = 2;
 
 /** Finds gauges that used to vary and now keep arriving with fresh timestamps and identical values. */
 export function findFrozenData(context: AnalysisContext): Finding[] {
-  return context.inventory.instances.flatMap((instance): Finding[] => {
+  return flatMap(context.inventory.instances, (instance): Finding[] => {
     if (instance.state !== 'running') return [];
     const frozen = frozenGaugesOf(context, instance.id, frozenSamples);
     if (frozen === null) return [];
@@ -131,23 +132,21 @@ export function findFrozenData(context: AnalysisContext): Finding[] {
  */
 export function frozenGaugesOf(context: AnalysisContext, instanceId: string, samples: number): SeriesId[] | null {
   const { series } = context.monitor;
-  const gauges = seriesOfEntity(series, { kind: 'instance', id: instanceId }).filter(
-    (id) => !series.names.isCounter(id),
-  );
+  const ids = seriesOfEntity(series, { kind: 'instance', id: instanceId });
   // Check the newest samples first. That rules out most instances without decompressing old samples.
-  const constant = new Set(gauges.filter((id) => isConstant(context, id, samples)));
-  if (constant.size < frozenSeriesMin) return null;
-  const varying = gauges.filter((id) => usedToVary(context, id));
-  const frozen = varying.filter((id) => constant.has(id));
+  const constant = ids.filter((id) => isConstant(context, id, samples) && !series.names.isCounter(id));
+  if (constant.length < frozenSeriesMin) return null;
+  const varying = ids.filter((id) => !series.names.isCounter(id) && usedToVary(context, id));
+  const frozen = varying.filter((id) => constant.includes(id));
   return frozen.length < frozenSeriesMin || frozen.length < varying.length ? null : frozen;
 }
 
 function isConstant(context: AnalysisContext, id: SeriesId, samples: number): boolean {
   const { series } = context.monitor;
   const last = lastSampleValue(series, id);
-  if (last === 0 || newestSampleAgeMs(series, id, context.nowMs) > maxSampleGapMs(series, id, staleMsMin)) return false;
+  if (last === 0) return false;
   for (let before = 1; before < samples; before += 1) if (lastSampleValue(series, id, before) !== last) return false;
-  return true;
+  return newestSampleAgeMs(series, id, context.nowMs) <= maxSampleGapMs(series, id, staleMsMin);
 }
 
 // With long scrape intervals, fewer samples must do to show that a gauge varies.
@@ -215,7 +214,7 @@ const overLimitRatio = 1.05;
 
 /** Finds impossible values: a running process cannot use more memory than its limit. */
 export function findImplausibleValues(context: AnalysisContext): Finding[] {
-  return context.inventory.instances.flatMap((instance): Finding[] => {
+  return flatMap(context.inventory.instances, (instance): Finding[] => {
     const entity: EntityRef = { kind: 'instance', id: instance.id };
     const id = findSeries(context.monitor.series, entity, 'memory.usage');
     const { state, memoryLimitBytes: limitBytes } = instance;

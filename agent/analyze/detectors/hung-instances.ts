@@ -1,3 +1,4 @@
+import { flatMap } from '../../../model/flat-map.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { findSeries, lastSampleAtMs } from '../../monitor/series-store.ts';
@@ -32,7 +33,7 @@ const rateOverMs = 10_000;
  * rate is used.
  */
 export function findHungInstances(context: AnalysisContext): Finding[] {
-  return context.inventory.instances.flatMap((instance) => {
+  return flatMap(context.inventory.instances, (instance) => {
     if (instance.state !== 'running') return [];
     const id = findSeries(context.monitor.series, { kind: 'instance', id: instance.id }, metric);
     if (id === null) return [];

@@ -1,5 +1,11 @@
 import type { EntityRef } from '../../../model/entity.ts';
-import { type Instance, type InstanceState, onlyRuntimeManaged, type ProcessExit } from '../../../model/inventory.ts';
+import {
+  type Instance,
+  type InstanceState,
+  onlyRuntimeManaged,
+  type ProcessExit,
+  type Workload,
+} from '../../../model/inventory.ts';
 import { memoizeWeak } from '../../../model/memoize.ts';
 import type { EventName } from '../../../model/observation.ts';
 import type { Signal } from '../../../model/signal.ts';
@@ -70,11 +76,13 @@ function relist(known: KnownInstances, { inventory, topology }: AnalysisContext)
 }
 
 /** Workloads that have fewer instances than desired, or have instances that are terminating or evicted. */
-const mayBeShort = memoizeWeak(({ inventory, instancesOfWorkload }: Topology) =>
-  inventory.workloads.filter(({ id, desired }) => {
-    const members = instancesOfWorkload.get(id) ?? [];
-    return members.length < desired || members.some(({ state }) => isLeaving.has(state));
-  }),
+const mayBeShort = memoizeWeak((instancesOfWorkload: Topology['instancesOfWorkload']) =>
+  memoizeWeak((workloads: readonly Workload[]) =>
+    workloads.filter(({ id, desired }) => {
+      const members = instancesOfWorkload.get(id) ?? [];
+      return members.length < desired || members.some(({ state }) => isLeaving.has(state));
+    }),
+  ),
 );
 
 /**
@@ -84,7 +92,8 @@ function findMissingMembers({ topology, nowMs }: AnalysisContext, known: KnownIn
   // A terminating instance still counts during its grace period, because not every engine starts a replacement before
   // it exits.
   const isPresent = ({ state, graceEndsAtMs = 0 }: Instance) => !isLeaving.has(state) || nowMs < graceEndsAtMs;
-  return mayBeShort(topology).flatMap(({ id, desired, pending, rollout }): Finding[] => {
+  const suspects = mayBeShort(topology.instancesOfWorkload)(topology.inventory.workloads);
+  return suspects.flatMap(({ id, desired, pending, rollout }): Finding[] => {
     const there = (topology.instancesOfWorkload.get(id) ?? []).filter(isPresent).length;
     // Do not report missing instances if the workload is pending or in a rolling update.
     if (there >= desired || pending !== undefined || rollout === 'rolling') return [];

@@ -1,9 +1,10 @@
+import { flatMap } from '../../../model/flat-map.ts';
 import { statement } from '../../../model/statement.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
 
 /** Jobs that have failed, and those that run past their deadline. */
 export function findJobFaults(context: AnalysisContext): Finding[] {
-  return context.inventory.jobs.flatMap((job): Finding[] => {
+  return flatMap(context.inventory.jobs, (job): Finding[] => {
     const base = { entity: { kind: 'job', id: job.id }, metric: null, score: 10, model: 'inventory' } as const;
     const { stages = null } = job;
     if (job.state === 'failed') {

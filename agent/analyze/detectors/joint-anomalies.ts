@@ -44,6 +44,7 @@ export function findJointAnomalies(
   { touched, tracks }: { readonly touched: readonly SeriesId[]; readonly tracks: SignalTracks },
 ): Finding[] {
   for (const id of touched) recordSample(context, state, levels, id);
+  if (state.outliers.size < 2) return [];
   const outliers = [...state.outliers.keys()].filter((id) => isEligibleOutlier(context, levels, id));
   if (outliers.length < 2) return [];
   const reported = reportedScopes(context, tracks);
@@ -74,8 +75,7 @@ function recordSample(
 }
 
 function historyOf({ history }: JointAnomalyState, metric: string): { samples: number; lone: number } {
-  if (!history.has(metric)) history.set(metric, { samples: 0, lone: 0 });
-  return history.get(metric)!;
+  return history.get(metric) ?? history.set(metric, { samples: 0, lone: 0 }).get(metric)!;
 }
 
 /** Series that are habitually noisy, stale or already reported do not count. */

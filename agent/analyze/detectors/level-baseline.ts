@@ -117,7 +117,8 @@ export function currentLevelBaseline(
     models,
   }: { readonly recent: RobustBaseline; readonly id: SeriesId; readonly models: SeriesModels | null },
 ): LevelBaseline {
-  if (models === null || models.season.serving === 'recent') return { ...recent, of: 'recent' };
+  if (models === null || models.season.serving === 'recent')
+    return { center: recent.center, spread: recent.spread, of: 'recent' };
   // If the incident has lasted about a day, do not use the seasonal baseline: yesterday's values are part of the
   // incident.
   if (context.nowMs - (inIncidentSinceMs(context.exclusions, models.entity) ?? context.nowMs) > seasonalForMs)

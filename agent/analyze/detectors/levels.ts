@@ -5,7 +5,7 @@ import type { SignalNumbers } from '../../../model/signal-numbers.ts';
 import { statement } from '../../../model/statement.ts';
 import { dayMs } from '../../../model/time.ts';
 import type { SeriesId } from '../../monitor/series-store.ts';
-import { isLargeSeriesStore, lastSampleAtMs, seriesLabelsOf } from '../../monitor/series-store.ts';
+import { lastSampleAtMs, seriesLabelsOf } from '../../monitor/series-store.ts';
 import { type Cusum, createCusum, cusumLimit, pushCusum } from '../algorithms/cusum.ts';
 import type { RobustBaseline } from '../models/season-selection.ts';
 import { findOpenIncidentSignal, inIncidentSinceMs } from '../signals/exclusions.ts';
@@ -25,11 +25,13 @@ interface SeriesBaseline {
   /** Findings are listed in the order in which their series got a baseline. */
   readonly order: number;
   refreshedAtMs: number;
-  readonly recent: RobustBaseline;
+  /** Earlier than `refreshedAtMs` if that refresh was put off, because nothing has depended on its result so far. */
+  computedAtMs: number;
+  recent: RobustBaseline;
   /**
    * Consecutive outliers needed for a finding. It is higher if the series had earlier spikes that ended on their own.
    */
-  readonly strikesToRaise: number;
+  strikesToRaise: number;
   /** Number of consecutive outlier samples so far. `beyond` sums how far they were from normal. */
   strikes: number;
   beyond: number;
@@ -50,11 +52,23 @@ export class LevelDetectorState extends Map<SeriesId, SeriesBaseline> {
   /** Series that may have a finding, so that a tick need not scan all of them. */
   readonly found = new Set<SeriesId>();
   added = 0;
+
+  /** The baseline of a series as of its last refresh, which is computed now if it was put off. */
+  recentOf(context: AnalysisContext | null, id: SeriesId): RobustBaseline | undefined {
+    const baseline = this.get(id);
+    if (context === null || baseline === undefined || baseline.computedAtMs === baseline.refreshedAtMs)
+      return baseline?.recent;
+    baseline.computedAtMs = baseline.refreshedAtMs;
+    const recent = recentLevelBaseline({ ...context, nowMs: baseline.refreshedAtMs }, id);
+    if (recent === null) return baseline.recent;
+    baseline.strikesToRaise = strikesFor(recent.values, recent.center, recent.spread);
+    baseline.recent = { center: recent.center, spread: recent.spread };
+    return baseline.recent;
+  }
 }
 
 const refreshEveryMs = 15_000;
-// Slower refresh interval for the baselines of series that stay near normal. It saves CPU, and applies only when there
-// are thousands of series.
+// How long the refreshes of a series that stays near normal may be put off.
 const steadyRefreshEveryMs = 240_000;
 const zSteady = 1.5;
 const baselineWindowMs = 1_200_000;
@@ -103,12 +117,18 @@ export function findLevelAnomalies(
 function evaluateSeries(levelContext: LevelDetectorContext, state: LevelDetectorState, id: SeriesId): void {
   const { context } = levelContext;
   const level = smoothedSeriesValue(levelContext.levels, id);
-  if (level !== null && isLargeSeriesStore(context.monitor.series) && isSteady(levelContext, state.get(id), id, level))
+  const known = state.get(id);
+  if (
+    level !== null &&
+    known !== undefined &&
+    isSteady(levelContext, known, id, level) &&
+    putOffRefresh(context, known, id)
+  )
     return;
   const baseline = baselineOf(context, state, id);
   if (baseline === null || level === null) return;
   const band = currentLevelBaseline(context, level, {
-    recent: baseline.recent,
+    recent: state.recentOf(context, id)!,
     id,
     models: levelContext.models.get(id) ?? null,
   });
@@ -137,18 +157,31 @@ function evaluateSeries(levelContext: LevelDetectorContext, state: LevelDetector
 /** True if the series is clearly normal, so that the full evaluation can be skipped. */
 function isSteady(
   { context, models }: LevelDetectorContext,
-  baseline: SeriesBaseline | undefined,
+  baseline: SeriesBaseline,
   id: SeriesId,
   level: number,
 ): boolean {
-  if (baseline === undefined || isAnomalous(baseline) || baseline.outlier !== null || baseline.drift.sinceMs !== null)
-    return false;
-  // Stagger the refreshes of series that started together.
-  if (context.nowMs - baseline.refreshedAtMs >= steadyRefreshEveryMs + (id % 8) * refreshEveryMs || models.has(id))
-    return false;
+  if (isAnomalous(baseline) || baseline.outlier !== null || baseline.drift.sinceMs !== null) return false;
+  if ((models.get(id)?.season.serving ?? 'recent') !== 'recent') return false;
   const { center, spread } = baseline.recent;
   const newest = newestUnsmoothedLevel(context, id) ?? level;
   return Math.abs(level - center) < zSteady * spread && Math.abs(newest - center) < allowance * spread;
+}
+
+/** Notes a due refresh without computing it. Returns false if it cannot wait. */
+function putOffRefresh(
+  { nowMs, exclusions, monitor }: AnalysisContext,
+  baseline: SeriesBaseline,
+  id: SeriesId,
+): boolean {
+  if (nowMs - baseline.refreshedAtMs < refreshEveryMs) return true;
+  // An incident freezes the baseline, which must be computed while its samples are still stored.
+  if (inIncidentSinceMs(exclusions, monitor.series.names.entityOf(id)) !== null)
+    return baseline.computedAtMs === baseline.refreshedAtMs;
+  // Stagger the refreshes of series that started together.
+  if (nowMs - baseline.computedAtMs >= steadyRefreshEveryMs + (id % 8) * refreshEveryMs) return false;
+  baseline.refreshedAtMs = nowMs;
+  return true;
 }
 
 function outlierSample(levelContext: LevelDetectorContext, scored: ScoredLevel): SeriesBaseline['outlier'] {
@@ -223,7 +256,7 @@ export function createBaselineComparisonProvider(
   state: LevelDetectorState,
 ): BaselineComparisonProvider {
   return (id, value) => {
-    const recent = state.get(id)?.recent;
+    const recent = state.recentOf(levelContext.context, id);
     const models = levelContext.models.get(id) ?? null;
     if (recent !== undefined) {
       const band = currentLevelBaseline(levelContext.context, value, { recent, id, models });
@@ -268,6 +301,7 @@ function baselineOf(context: AnalysisContext, state: LevelDetectorState, id: Ser
   const fresh: SeriesBaseline = {
     order: known?.order ?? state.added++,
     refreshedAtMs: context.nowMs,
+    computedAtMs: context.nowMs,
     recent: { center, spread },
     strikesToRaise: strikesFor(values, center, spread),
     strikes: 0,

@@ -1,4 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
+import { flatMap } from '../../../model/flat-map.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { LogWindow } from '../../monitor/log-window.ts';
@@ -44,14 +45,24 @@ const templatesNamed = 3;
  */
 export function findLogAnomalies(context: AnalysisContext, state: LogStreams): Finding[] {
   updateLogStreams(context, state);
-  return [...state.byKey.values()].flatMap((stream) => {
-    const last = lastTwoMinutes(stream);
-    const anomalies = [...findNew(stream, last), ...findPromptInjection(stream, last)];
-    const found = [...anomalies, ...findBursts(stream), ...findVanished(stream, context.monitor.logs, context.nowMs)];
-    if (anomalies.length > 0) stream.anomalousSinceMs ??= context.nowMs;
-    else stream.anomalousSinceMs = null;
-    return found;
+  return flatMap(state.byKey.values(), (stream) => {
+    stream.findings ??= findInCounts(stream, context.nowMs);
+    return stream.findings.concat(findVanished(stream, context.monitor.logs, context.nowMs));
   });
+}
+
+function findInCounts(stream: LogStream, nowMs: number): Finding[] {
+  const last = hasSuspectLines(stream) ? lastTwoMinutes(stream) : [];
+  const anomalies = [...findNew(stream, last), ...findPromptInjection(stream, last)];
+  if (anomalies.length > 0) stream.anomalousSinceMs ??= nowMs;
+  else stream.anomalousSinceMs = null;
+  return [...anomalies, ...findBursts(stream)];
+}
+
+function hasSuspectLines({ slices }: LogStream): boolean {
+  for (const { byEntity } of slices)
+    for (const { fresh, orders } of byEntity.values()) if (fresh + orders > 0) return true;
+  return false;
 }
 
 function lastTwoMinutes({ slices }: LogStream): EntityLineCounts[] {
@@ -148,7 +159,7 @@ function findPromptInjection(stream: LogStream, last: readonly EntityLineCounts[
 
 function findBursts(stream: LogStream): Finding[] {
   const allowed = significanceLevel(stream);
-  return [...stream.templates].flatMap(([template, rate]): Finding[] => {
+  return flatMap(stream.templates, ([template, rate]): Finding[] => {
     if (rate.minutes < knownMinutes || rate.lines === 0) return [];
     const chance = probabilityOfAtLeastNEvents(rate.thisMinute, minuteMs, historyOf(rate), dispersionOf(rate));
     if (chance >= allowed) return [];
@@ -160,7 +171,7 @@ function findBursts(stream: LogStream): Finding[] {
 function findVanished(stream: LogStream, logs: LogWindow, nowMs: number): Finding[] {
   if (nowMs - stream.lastAtMs > alsoSilentMs) return [];
   const allowed = significanceLevel(stream);
-  return [...stream.templates].flatMap(([template, rate]): Finding[] => {
+  return flatMap(stream.templates, ([template, rate]): Finding[] => {
     const silentMs = nowMs - rate.lastAtMs;
     if (silentMs < minuteMs || rate.minutes < knownMinutes || rate.lines < knownLines) return [];
     // Skip a template that was merged into another, or has been absent for longer than it was observed.

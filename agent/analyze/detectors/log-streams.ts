@@ -4,7 +4,7 @@ import { minuteMs } from '../../../model/time.ts';
 import type { LogTally, LogWindow } from '../../monitor/log-window.ts';
 import type { ObservedEventRate } from '../../monitor/logs/count-probability.ts';
 import { inIncidentSinceMs } from '../signals/exclusions.ts';
-import type { AnalysisContext } from '../signals/finding.ts';
+import type { AnalysisContext, Finding } from '../signals/finding.ts';
 
 /** Log line counts of one entity in one time slice. */
 export interface EntityLineCounts {
@@ -48,6 +48,8 @@ export interface LogStream {
   anomalousSinceMs: number | null;
   /** The stream's entity, or an instance that logged recently, is part of an open incident. */
   isInIncident: boolean;
+  /** The findings that depend only on the counts; null if those have changed since. */
+  findings: readonly Finding[] | null;
 }
 
 export interface LogStreams {
@@ -83,6 +85,9 @@ export function updateLogStreams(context: AnalysisContext, state: LogStreams): v
   }
   const isInIncident = ({ entity }: { entity: EntityRef }) => inIncidentSinceMs(context.exclusions, entity) !== null;
   for (const stream of state.byKey.values()) {
+    if (context.nowMs - stream.minuteFromMs < minuteMs && context.nowMs - stream.slices.at(-1)!.fromMs < sliceMs)
+      continue;
+    stream.findings = null;
     stream.isInIncident =
       isInIncident(stream) || stream.slices.some(({ byEntity }) => byEntity.values().some(isInIncident));
     advanceStream(stream, context.nowMs);
@@ -111,6 +116,7 @@ function streamOf({ topology, nowMs }: AnalysisContext, state: LogStreams, entit
     injectionsBefore: { count: 0, overMs: 0 },
     anomalousSinceMs: null,
     isInIncident: false,
+    findings: null,
   };
   state.byKey.set(key, fresh);
   return fresh;
@@ -171,6 +177,7 @@ function decayAndAdd(history: ObservedEventRate, count: number, overMs: number):
 
 function count(stream: LogStream, logs: LogWindow, tally: LogTally, nowMs: number): void {
   stream.lastAtMs = nowMs;
+  stream.findings = null;
   const rate = rateOf(stream, logs, logs.templateOf(tally.handle), nowMs);
   rate.lastAtMs = nowMs;
   rate.thisMinute += tally.lines;

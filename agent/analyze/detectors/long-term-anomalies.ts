@@ -73,7 +73,8 @@ export function findLongTermAnomalies(
   const findings: Finding[] = [];
   let budget = stepsPerTick;
   for (const watch of state.watches.values()) {
-    budget -= catchUp(watch, budget, inIncidentSinceMs(context.exclusions, watch.series[0]!.entity) !== null);
+    if (watch.series[0]!.history.endStep >= Math.max(watch.nextStep, watch.firstStep + forecastStepsPerDay))
+      budget -= catchUp(watch, budget, inIncidentSinceMs(context.exclusions, watch.series[0]!.entity) !== null);
     if (watch.found !== null && context.nowMs < (watch.found.step + shownSteps) * forecastStepMs)
       findings.push(watch.found.finding);
   }

@@ -45,6 +45,8 @@ export interface NodeFailurePredictorState {
   assessedAtMs: number;
   /** Not yet scored, oldest first. */
   readonly open: Assessment[];
+  /** The nodes at the last scoring. While they are unchanged, none has gone down. */
+  scoredNodes: ReadonlyMap<string, ClusterNode> | null;
   /**
    * Totals over all scored assessments. `squares` and `baseSquares` sum the squared errors of the model and of the base
    * rate (Brier, 1950).
@@ -67,6 +69,7 @@ export function createNodeFailurePredictorState(own = new CustomModels()): NodeF
     weights: initialNodeFailureWeights,
     assessedAtMs: 0,
     open: [],
+    scoredNodes: null,
     scored: 0,
     failures: 0,
     squares: 0,
@@ -117,6 +120,7 @@ export function updateNodeFailurePredictions(
   if (context.nowMs - state.assessedAtMs < assessEveryMs)
     return { predictions: reportAssessments(context, state), changes: [], cards: [], keep };
   state.assessedAtMs = context.nowMs;
+  state.scoredNodes = null;
   if (state.since === 0) state.since = context.nowMs;
   if (state.challengers.replace(state.own.of('failure').map(({ name }) => name))) state.cardAtMs = 0;
   const changes = state.challengers.review(context.nowMs);
@@ -231,6 +235,9 @@ function extrapolateTemperature({ monitor, nowMs }: AnalysisContext, id: SeriesI
  * are dropped unscored.
  */
 function scoreAssessments({ topology, nowMs }: AnalysisContext, state: NodeFailurePredictorState): void {
+  const isDue = state.open.some(({ atMs }) => nowMs - atMs >= horizonMs);
+  if (!isDue && state.scoredNodes === topology.nodes) return;
+  state.scoredNodes = topology.nodes;
   const stillOpen = state.open.filter((one) => {
     const failed = isNodeDown(topology.nodes.get(one.nodeId));
     if (failed === false && nowMs - one.atMs < horizonMs) return true;

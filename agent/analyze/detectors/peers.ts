@@ -89,7 +89,7 @@ function compare(
     members.push(member!);
     all.push(level);
   }
-  if (all.length < peersMin + 1) return [];
+  if (all.length < peersMin + 1 || areAlike(all, compared)) return [];
   const mayBeOutlier = outlierPrefilter(all, compared);
   if (!all.some(mayBeOutlier)) return [];
   const scoreAmong =
@@ -142,6 +142,17 @@ function isLevelOfPredecessor(
 ): boolean {
   const startedAtMs = topology.instances.get(id)?.startedAtMs ?? 0;
   return (lastSampleAtMs(series, member) ?? 0) - series.cadenceMs[member]! < startedAtMs;
+}
+
+/** True if even the lowest and the highest level are too close for either to be an outlier. */
+function areAlike(levels: readonly number[], { floor, floorRatio }: ComparedMetric): boolean {
+  let low = Number.POSITIVE_INFINITY;
+  let high = Number.NEGATIVE_INFINITY;
+  for (const level of levels) {
+    low = Math.min(low, level);
+    high = Math.max(high, level);
+  }
+  return high - low < zToRaise * Math.max(floor, floorRatio * low);
 }
 
 /**

@@ -8,6 +8,13 @@ export function median(values: ArrayLike<number>): number {
   return middleOf(scratch, values.length);
 }
 
+/** Median of the values from index `from` up to, but not including, `to`. */
+export function medianOfRange(values: Float64Array, from: number, to: number): number {
+  if (scratch.length < to - from) scratch = new Float64Array(2 * (to - from));
+  for (let i = from; i < to; i += 1) scratch[i - from] = values[i]!;
+  return middleOf(scratch, to - from);
+}
+
 export function medianDeviation(values: ArrayLike<number>, center: number): number {
   if (scratch.length < values.length) scratch = new Float64Array(2 * values.length);
   for (let i = 0; i < values.length; i += 1) scratch[i] = Math.abs(values[i]! - center);
@@ -85,7 +92,8 @@ const z80 = 1.2816;
 export function theilSen(atMs: ArrayLike<number>, values: ArrayLike<number>, pointsMin = 8): LinearTrend | null {
   const n = values.length;
   if (n < pointsMin) return null;
-  const slopes = new Float64Array((n * (n - 1)) / 2);
+  if (scratch.length < (n * n) / 2) scratch = new Float64Array(n * n);
+  const slopes = scratch;
   let count = 0;
   for (let i = 0; i < n; i += 1) {
     for (let j = i + 1; j < n; j += 1) {
@@ -94,18 +102,19 @@ export function theilSen(atMs: ArrayLike<number>, values: ArrayLike<number>, poi
       count += 1;
     }
   }
-  slopes.sort();
   const reach = (z80 * kendallSigma(n)) / 2;
-  const rank = (position: number) => slopes[Math.min(count - 1, Math.max(0, Math.round(position)))]!;
+  const rank = (position: number) => select(slopes, count, Math.min(count - 1, Math.max(0, Math.round(position))));
   const slope = rank((count - 1) / 2);
+  const slopeLow = rank((count - 1) / 2 - reach);
+  const slopeHigh = rank((count - 1) / 2 + reach);
   const end = atMs[n - 1]!;
-  const levels = new Float64Array(values);
-  for (let i = 0; i < n; i += 1) levels[i] = levels[i]! - slope * (atMs[i]! - end);
+  const levels: number[] = [];
+  for (let i = 0; i < n; i += 1) levels.push(values[i]! - slope * (atMs[i]! - end));
   const atEnd = median(levels);
   return {
     slope,
-    slopeLow: rank((count - 1) / 2 - reach),
-    slopeHigh: rank((count - 1) / 2 + reach),
+    slopeLow,
+    slopeHigh,
     z: kendallZ(values),
     atEnd,
     residualMad: medianDeviation(levels, atEnd),
@@ -139,7 +148,7 @@ export function downsampleByMedian(
     const from = Math.floor((p * n) / points);
     const to = Math.floor(((p + 1) * n) / points);
     thinned.atMs[p] = atMs[(from + to - 1) >> 1]!;
-    thinned.values[p] = median(values.subarray(from, to));
+    thinned.values[p] = medianOfRange(values, from, to);
   }
   return thinned;
 }

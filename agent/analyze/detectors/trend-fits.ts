@@ -64,7 +64,10 @@ export function refitDueTrends<Trend>(
     hasChanged = true;
     return nowMs;
   };
-  const isKnown = state.limited?.inventory === inventory && state.limited.version === version;
+  const isKnown =
+    state.limited?.inventory.instances === inventory.instances &&
+    state.limited.inventory.nodes === inventory.nodes &&
+    state.limited.version === version;
   if (!isKnown) state.limited = { inventory, version, ids: limitedSeries(context) };
   if (!isKnown || nowMs - state.limitedSinceMs >= fitEveryMs)
     state.limitedSinceMs = state.limited!.ids.reduce((oldest, id) => Math.min(oldest, visit(id)), nowMs);
@@ -81,7 +84,8 @@ function fitOf<Trend>(
   id: SeriesId,
 ): TrendFit<Trend> {
   const { names } = monitor.series;
-  const [entity, metric] = [names.entityOf(id), names.metricOf(id)];
+  const entity = names.entityOf(id);
+  const metric = names.metricOf(id);
   const known = bySeries.get(id);
   if (known?.entity === entity && known.metric === metric) return known;
   const key = `${entityKey(entity)} ${metric}`;

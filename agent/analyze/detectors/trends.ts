@@ -3,7 +3,6 @@ import { entityKey } from '../../../model/entity.ts';
 import type { FailurePrediction, Forecast } from '../../../model/forecast.ts';
 import type { SignalNumbers } from '../../../model/signal-numbers.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
-import { createSampleBuffer, ensureSampleCapacity } from '../../monitor/chunks/chunks.ts';
 import { isDiskUsage } from '../../monitor/series-name.ts';
 import type { SeriesId, SeriesStore } from '../../monitor/series-store.ts';
 import {
@@ -13,12 +12,7 @@ import {
   lastSampleValue,
   seriesLabelsOf,
 } from '../../monitor/series-store.ts';
-import {
-  newestSampleAgeMs,
-  peekSeriesWindow,
-  type SeriesWindow,
-  sampleCompletenessRatio,
-} from '../../monitor/series-window.ts';
+import { newestSampleAgeMs, sampleCompletenessRatio, viewSamples } from '../../monitor/series-window.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
 import type { BaselineComparisonProvider } from './levels.ts';
 import { metricLimitOf } from './limits.ts';
@@ -30,6 +24,7 @@ import {
   type TrendForecastRecords,
 } from './trend-accuracy.ts';
 import { createTrendFits, refitDueTrends, type TrendFit, type TrendFits } from './trend-fits.ts';
+import { copyToScratch, hasGrown, highestOfNewest, largestRise, windowSince } from './trend-windows.ts';
 
 /**
  * A series that is trending towards its limit. Crossing times are in ms from `atMs`; null if beyond the horizon or too
@@ -119,15 +114,15 @@ function fitSeries(context: AnalysisContext, id: SeriesId, fit: TrendFit<TrendTo
   const windowScale = Math.max(1, Math.floor(cadenceMs / cadenceMsDefault));
   // Ignore the first 30 s of a process, so that its warm-up is not mistaken for a leak.
   const fromMsOf = (windowMs: number) => Math.max(context.nowMs - windowMs, startedAtMs + 30_000);
-  const longest = copyToScratch(
-    peekSeriesWindow(context.monitor.series, id, fromMsOf(windowScale * windowsMs.at(-1)!), context.nowMs),
-  );
-  fit.steadyBelow = Math.max(...longest.values.subarray(-steadySamples)) + (growthOfLimit / 3) * limit;
+  const stored = viewSamples(context.monitor.series, id, fromMsOf(windowScale * windowsMs.at(-1)!));
+  const growthMin = (growthOfLimit / 3) * limit;
+  fit.steadyBelow = highestOfNewest(stored, steadySamples) + growthMin;
+  if (stored.end - stored.from < pointsMin || largestRise(stored) <= growthMin) return null;
+  const longest = copyToScratch(stored, context.nowMs);
   for (const baseMs of windowsMs) {
     const windowMs = windowScale * baseMs;
-    if (longest.values.length < pointsMin) break;
-    const window = since(longest, fromMsOf(windowMs));
-    if (window.values.length < pointsMin || !hasGrown(window.values, limit)) continue;
+    const window = windowSince(longest, fromMsOf(windowMs));
+    if (window.values.length < pointsMin || !hasGrown(window.values, growthMin)) continue;
     if (window.atMs.at(-1)! - window.atMs[0]! < windowMs / 3) continue;
     // Skip the fit if more than half of the samples are missing.
     if ((sampleCompletenessRatio(context.monitor.series, id, context.nowMs, windowMs) ?? 0) < 0.5) continue;
@@ -144,31 +139,6 @@ function fitSeries(context: AnalysisContext, id: SeriesId, fit: TrendFit<TrendTo
     significant ??= found;
   }
   return significant;
-}
-
-const scratch = createSampleBuffer();
-
-/**
- * Returns a copy that survives further store reads, until the next call. Allocating arrays would cost more than the
- * fit.
- */
-function copyToScratch({ atMs, values }: SeriesWindow): SeriesWindow {
-  ensureSampleCapacity(scratch, atMs.length);
-  scratch.atMs.set(atMs);
-  scratch.values.set(values);
-  return { atMs: scratch.atMs.subarray(0, atMs.length), values: scratch.values.subarray(0, atMs.length) };
-}
-
-function since({ atMs, values }: SeriesWindow, fromMs: number): SeriesWindow {
-  let from = 0;
-  while (from < atMs.length && atMs[from]! < fromMs) from += 1;
-  return { atMs: atMs.subarray(from), values: values.subarray(from) };
-}
-
-/** Compares both ends of the window to skip the fit if nothing has grown, which is the common case. */
-function hasGrown(values: Float64Array, limit: number): boolean {
-  const third = Math.max(3, Math.floor(values.length / 3));
-  return median(values.subarray(-third)) - median(values.subarray(0, third)) > (growthOfLimit / 3) * limit;
 }
 
 function isSignificant(trend: LinearTrend, limit: number, atMs: ArrayLike<number>): boolean {

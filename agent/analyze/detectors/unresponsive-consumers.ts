@@ -1,4 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
+import { flatMap } from '../../../model/flat-map.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { statement } from '../../../model/statement.ts';
 import type { SeriesId, SeriesStore } from '../../monitor/series-store.ts';
@@ -25,7 +26,7 @@ const freshCadences = 3;
  */
 export function findUnresponsiveConsumers(context: AnalysisContext): Finding[] {
   const { series } = context.monitor;
-  return context.inventory.instances.flatMap((instance): Finding[] => {
+  return flatMap(context.inventory.instances, (instance): Finding[] => {
     const sinceMs = unresponsiveSinceMs(series, instance, context.nowMs);
     if (sinceMs === null) return [];
     const queue = queuesReadBy(context.topology, instance.workloadId).find(

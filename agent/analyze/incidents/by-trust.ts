@@ -40,9 +40,11 @@ export function groupSignalsByTrust(
   monitor: Monitor,
 ): SignalGroup[] {
   const actionable = signals.filter((signal) => signal.severity !== 'info');
+  if (actionable.length === 0) return [];
   const alerts = actionable.filter(isCallSignal);
   return [undefined, ...unverifiedSources].flatMap((level) => {
     const own = actionable.filter(({ trust }) => trust === level);
+    if (own.length === 0) return [];
     const detected = own.filter((signal) => !isConditionSignal(signal));
     const groups = groupSignals(detected, topologyFor(level), (signal) => blamedCallee(signal, alerts, monitor.calls), {
       rolledOut: (signal) => rolledOutWorkloadOf(signal, monitor, topologyFor(level)),

@@ -1,4 +1,6 @@
 import { entityKey } from '../../../model/entity.ts';
+import { flatMap } from '../../../model/flat-map.ts';
+import { memoizeWeak } from '../../../model/memoize.ts';
 import type { Signal } from '../../../model/signal.ts';
 import type { RecoveryFacts } from '../../knowledge/recovery-facts.ts';
 import type { BaselineExclusions } from '../signals/exclusions.ts';
@@ -7,6 +9,11 @@ import type { IncidentRegistry } from './incident-registry.ts';
 
 /** How long a recovered signal is still excluded from baselines. No short-term baseline looks back further. */
 const recoveredRetentionMs = 3_600_000;
+
+/** The last result for each kind of source, which stays valid while it has the same inputs. */
+const lastBuilt = memoizeWeak(
+  (_: IncidentRegistry) => new Map<Signal['trust'], { inputs: readonly object[]; exclusions: BaselineExclusions }>(),
+);
 
 /**
  * Lists the incident periods that baselines must not learn from. Uses only incidents from one kind of source (`trust`),
@@ -21,17 +28,24 @@ export function buildBaselineExclusions(
   registry.recovered = registry.recovered.filter(({ atMs }) => Math.abs(nowMs - atMs) < recoveredRetentionMs);
   // Security conditions are not excluded: a public host is scanned all day, and its baselines must keep learning.
   const isExcluded = (one: Signal) => one.trust === trust && one.condition?.security === undefined;
-  const open = [...registry.cases.values()].flatMap(({ signals }) => [...signals.values()]).filter(isExcluded);
-  const spans = [
-    ...open.map((signal) => ({ signal, atMs: Number.POSITIVE_INFINITY })),
-    ...registry.recovered.filter(({ signal }) => isExcluded(signal)),
-  ].map(({ signal, atMs }) => ({ key: entityKey(signal.entity), fromMs: signal.sinceMs, toMs: atMs }));
-  const levels = [...accepted.values()].flat().filter(({ signal }) => signal.trust === trust);
-  return {
+  const open: Signal[] = [];
+  for (const { signals } of registry.cases.values())
+    for (const one of signals.values()) if (isExcluded(one)) open.push(one);
+  const recovered = registry.recovered.filter(({ signal }) => isExcluded(signal));
+  const levels = flatMap(accepted.values(), (some) => some.filter(({ signal }) => signal.trust === trust));
+  const inputs = [...open, ...recovered, ...levels];
+  const last = lastBuilt(registry).get(trust);
+  if (last?.inputs.length === inputs.length && inputs.every((one, i) => one === last.inputs[i])) return last.exclusions;
+  const spans = [...open.map((signal) => ({ signal, atMs: Number.POSITIVE_INFINITY })), ...recovered].map(
+    ({ signal, atMs }) => ({ key: entityKey(signal.entity), fromMs: signal.sinceMs, toMs: atMs }),
+  );
+  const exclusions: BaselineExclusions = {
     spans: Map.groupBy(spans, ({ key }) => key),
     symptoms: new Map(open.map((signal) => [withoutTrustSuffix(signal.id), signal])),
     ceilings: new Map(
       levels.flatMap(({ signal, ceiling }) => (ceiling === null ? [] : [[withoutTrustSuffix(signal.id), ceiling]])),
     ),
   };
+  lastBuilt(registry).set(trust, { inputs, exclusions });
+  return exclusions;
 }

@@ -75,7 +75,8 @@ export function createIncidentRegistry(): IncidentRegistry {
  */
 export function updateIncidents(registry: IncidentRegistry, input: IncidentInput): IncidentChanges {
   const { inventory, observedInventory } = input.monitor;
-  if (observedInventory === null) return { incidents: [], diagnoses: [] };
+  const isQuiet = registry.cases.size === 0 && input.signals.every(({ severity }) => severity === 'info');
+  if (observedInventory === null || isQuiet) return { incidents: [], diagnoses: [] };
   const topologyFor: TopologyByTrust = (trust) =>
     topologyOf(trust === undefined && inventory !== null ? inventory : observedInventory);
   const before = new Map([...registry.cases].map(([id, one]) => [id, one.incident]));
@@ -108,7 +109,7 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
       one.supersededSignalIds.delete(signal.id);
     }
     setSymptomsAside(one, group, input.nowMs);
-    one.incident = refreshIncident(one, group, { ...input, topology, groups });
+    one.incident = refreshIncident(one, group, { topology, groups, ...input });
   }
   over.push(...resolveRecoveredIncidents(registry, input));
   const diagnoses = diagnoseOpen(registry, input, topologyFor);

@@ -1,7 +1,7 @@
 import { computeDayProfiles, forecastFromDayProfile, splitIntoRecentDays } from '../forecast/day-profile.ts';
 import { solvePositiveDefinite } from '../forecast/linear-system.ts';
 import { meanOfRange } from '../forecast/season.ts';
-import { downsampleByMean, type Forecaster, type MinuteSeries, type ModelFit } from './family.ts';
+import { downsampleByMean, type Forecaster, forecastPath, type MinuteSeries, type ModelFit } from './family.ts';
 import { forecastStepsPerDay } from './step-history.ts';
 
 // Yesterday's value is averaged over this many minutes on each side, so that its noise is not copied into the forecast.
@@ -12,7 +12,7 @@ export const sameTimeYesterdayForecaster: Forecaster = {
   name: 'seasonal-naive',
   stepsMin: forecastStepsPerDay,
   fit: null,
-  forecast: ({ values }, _fit, ahead) => Float64Array.from(ahead, (steps) => yesterday(values, steps)),
+  forecast: ({ values }, _fit, ahead) => forecastPath(ahead, (steps) => yesterday(values, steps)),
 };
 
 /** Mean of the minutes around the time one day before `end + steps`. */
@@ -42,7 +42,7 @@ export const dayWeekProfileForecaster: Forecaster = {
       fadeHours: 16,
       persistentShare: 0.5,
     });
-    return Float64Array.from(ahead, (steps) => {
+    return forecastPath(ahead, (steps) => {
       const slot = Math.max(0, (steps - (profileSteps + 1) / 2) / profileSteps);
       const below = path[Math.floor(slot)]!;
       const between = below + (slot - Math.floor(slot)) * (path[Math.floor(slot) + 1]! - below);
@@ -77,7 +77,7 @@ export const lagRegressionForecaster: Forecaster = {
     const end = series.values.length;
     const last = series.values[end - 1]!;
     const atKnots = knots.map((steps, knot) => last + changeAt(series, fit, end, knot, steps));
-    return Float64Array.from(ahead, (steps) => interpolate(last, atKnots, steps));
+    return forecastPath(ahead, (steps) => interpolate(last, atKnots, steps));
   },
 };
 

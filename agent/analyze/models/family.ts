@@ -30,6 +30,13 @@ export interface Forecaster {
   forecast(series: MinuteSeries, fit: ModelFit | null, ahead: readonly number[]): Float64Array | null;
 }
 
+/** One value per step of `ahead`. `Float64Array.from` would cost more than most forecasts do. */
+export function forecastPath(ahead: readonly number[], valueAt: (steps: number) => number): Float64Array {
+  const path = new Float64Array(ahead.length);
+  for (let i = 0; i < path.length; i++) path[i] = valueAt(ahead[i]!);
+  return path;
+}
+
 /**
  * Returns the fit with the lowest error on a grid of coefficients.
  * @param errorOf returns Infinity or NaN for invalid coefficients

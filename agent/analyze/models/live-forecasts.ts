@@ -1,11 +1,12 @@
 import { type Forecast, limitForecastTtlMs } from '../../../model/forecast.ts';
 import type { ModelCard, ModelChange } from '../../../model/model-card.ts';
+import { isSameData } from '../../../model/same-data.ts';
 import { mean } from '../../../model/statistics.ts';
 import { hourMs } from '../../../model/time.ts';
 import { activeFeedback, type FeedbackKnowledge } from '../../knowledge/feedback-history.ts';
 import type { SeriesId } from '../../monitor/series-store.ts';
 import { seriesLabelsOf } from '../../monitor/series-store.ts';
-import { counterIncrease, newestSampleAgeMs, oldestSampleAtMs, readSeriesWindow } from '../../monitor/series-window.ts';
+import { counterIncrease, newestSampleAgeMs, oldestSampleAtMs, peekSeriesWindow } from '../../monitor/series-window.ts';
 import { metricLimitOf } from '../detectors/limits.ts';
 import type { AnalysisContext } from '../signals/finding.ts';
 import { backfillFromHourlyMeans } from './backfill-steps.ts';
@@ -15,6 +16,7 @@ import { fitForecastModels, needsModelRefit } from './fitting.ts';
 import { buildForecastRecord } from './forecast-record.ts';
 import { forecastModelCard } from './model-card.ts';
 import {
+  activeForecastModel,
   advanceForecastModels,
   createSeriesModels,
   type ForecastModelChangeEvent,
@@ -43,10 +45,14 @@ export interface LiveForecasts {
   /** Models of the series that are currently being forecast. */
   bySeries: ReadonlyMap<SeriesId, SeriesModels>;
   servedAtMs: number;
+  /** What the choice of series depended on; null while one of them awaits a recent sample. */
+  servedFor: readonly unknown[] | null;
   /** Operator feedback on incidents; the same map object as in `Knowledge`. */
   feedback: FeedbackKnowledge['feedback'];
   /** Position in the round-robin over the series. */
   cursor: number;
+  /** The last complete minute if no series has work left for it; otherwise null. */
+  idleAtStep: number | null;
   /**
    * Model cards and saved states to restore when their series is first
    * forecast.
@@ -65,8 +71,10 @@ export function createLiveForecasts(own: CustomModels): LiveForecasts {
     served: new Map(),
     bySeries: new Map(),
     servedAtMs: 0,
+    servedFor: null,
     feedback: new Map(),
     cursor: 0,
+    idleAtStep: null,
     known: new Map(),
     stored: new Map(),
     shouldPersist: true,
@@ -96,9 +104,14 @@ const backfillSteps = 60;
 
 /** Advances the models of each series whose minute is complete, and fits at most one series. */
 export function updateForecasts(context: AnalysisContext, state: LiveForecasts): ForecastUpdateResult {
-  if (context.nowMs - state.servedAtMs >= chooseEveryMs) chooseServedSeries(context, state);
-  const keys = [...state.served.keys()];
+  if (context.nowMs - state.servedAtMs >= chooseEveryMs) {
+    chooseServedSeries(context, state);
+    forgetGone(state, context.nowMs);
+  }
   const records = syncCustomModels(state, context.nowMs);
+  const step = lastCompleteStepAt(context.nowMs);
+  if (state.idleAtStep === step) return { records, keep: null };
+  const keys = [...state.served.keys()];
   let budget = stepsPerTick;
   let visited = 0;
   for (; visited < keys.length && budget > 0; visited++) {
@@ -112,8 +125,17 @@ export function updateForecasts(context: AnalysisContext, state: LiveForecasts):
   const unfitted = keys.find((key) => needsModelRefit(state.byKey.get(key)!));
   if (unfitted !== undefined)
     fitForecastModels(state.byKey.get(unfitted)!, context.nowMs, activeFeedback(state, context.nowMs));
-  return { records, keep: state.shouldPersist ? nextToPersist(state, keys, context.nowMs) : null };
+  const keep = state.shouldPersist ? nextToPersist(state, keys, context.nowMs) : null;
+  const isDone =
+    budget > 0 &&
+    unfitted === undefined &&
+    keep === null &&
+    keys.every((key) => state.byKey.get(key)!.history.endStep >= step);
+  state.idleAtStep = isDone ? step : null;
+  return { records, keep };
 }
+
+const lastCompleteStepAt = (nowMs: number): number => Math.floor((nowMs - lateMs) / forecastStepMs) - 1;
 
 /** Updates every series after user-supplied model versions were loaded or unloaded. */
 function syncCustomModels(state: LiveForecasts, nowMs: number): (ModelChange | ModelCard)[] {
@@ -134,8 +156,15 @@ function chooseServedSeries(context: AnalysisContext, state: LiveForecasts): voi
   // that the new models would miss.
   const isPresent = ([key, id]: [string, SeriesId]) =>
     state.byKey.has(key) || newestSampleAgeMs(context.monitor.series, id, context.nowMs) <= freshWithinMs;
-  state.served = new Map([...selectSeriesToForecast(context)].filter(isPresent));
+  const { queues, nodes, instances } = context.inventory;
+  const inputs = [context.monitor.series.names.version, queues, nodes, instances, context.slos];
+  const isUnchanged = state.servedAtMs !== 0 && isSameData(inputs, state.servedFor);
   state.servedAtMs = context.nowMs;
+  state.idleAtStep = null;
+  if (isUnchanged) return;
+  const selected = selectSeriesToForecast(context);
+  state.served = new Map([...selected].filter(isPresent));
+  state.servedFor = state.served.size === selected.size ? inputs : null;
   for (const [key, id] of state.served) {
     const startedAtMs = startOf(context, id);
     const models = state.byKey.get(key) ?? initSeriesModels(context, state, key, id);
@@ -143,7 +172,6 @@ function chooseServedSeries(context: AnalysisContext, state: LiveForecasts): voi
     models.startedAtMs = startedAtMs;
   }
   state.bySeries = new Map([...state.served].map(([key, id]) => [id, state.byKey.get(key)!]));
-  forgetGone(state, context.nowMs);
 }
 
 /** Start time of the instance behind a series; 0 for other entities. */
@@ -197,7 +225,7 @@ function catchUp(
   budget: number,
 ): { events: ForecastModelChangeEvent[]; steps: number } {
   const { history } = models;
-  const lastCompleteStep = Math.floor((context.nowMs - lateMs) / forecastStepMs) - 1;
+  const lastCompleteStep = lastCompleteStepAt(context.nowMs);
   const events: ForecastModelChangeEvent[] = [];
   // After a gap of more than a day, the history is obsolete.
   if (lastCompleteStep - history.endStep > forecastStepsPerDay) {
@@ -242,7 +270,7 @@ function measured({ monitor }: AnalysisContext, { startedAtMs }: SeriesModels, i
     const grown = counterIncrease(series, id, fromMs, fromMs + forecastStepMs - 1);
     return grown === null || grown.overMs < forecastStepMs / 4 ? Number.NaN : (1_000 * grown.increase) / grown.overMs;
   }
-  const { values } = readSeriesWindow(series, id, fromMs, fromMs + forecastStepMs - 1);
+  const { values } = peekSeriesWindow(series, id, fromMs, fromMs + forecastStepMs - 1);
   return mean(values);
 }
 
@@ -298,23 +326,21 @@ export function emitDueForecasts(
   raised: ReadonlySet<string>,
 ): Forecast[] {
   const written: Forecast[] = [];
-  for (const [key, id] of state.served) {
+  for (const [id, models] of state.bySeries) {
     if (written.length >= writtenPerTick) break;
-    const models = state.byKey.get(key)!;
-    const { history, entity, metric, writtenAtMs } = models;
+    const { key, history, entity, metric, writtenAtMs } = models;
     // Skip the series if this minute was already checked, or if no forecast has been made since the restart.
     if (models.checkedStep === history.endStep || models.latest.size === 0) continue;
     models.checkedStep = history.endStep;
     if (context.nowMs - writtenAtMs < writeNearLimitMs || raised.has(`trend-to-limit:${key}`)) continue;
     if (history.length < historyMin || history.measuredRatio < measuredMin) continue;
     if (newestSampleAgeMs(context.monitor.series, id, context.nowMs) > freshWithinMs) continue;
-    const record = buildForecastRecord(
-      models,
-      metricLimitOf(context.topology, context.slos, entity, metric),
-      context.nowMs,
-    );
-    const near = record?.limit?.crossMsP50 != null;
-    if (record === null || (!near && context.nowMs - writtenAtMs < writeEveryMs)) continue;
+    const limit = metricLimitOf(context.topology, context.slos, entity, metric);
+    const isNear =
+      limit !== null && models.latest.get(activeForecastModel(models))!.some((value) => Math.max(0, value) >= limit);
+    if (!isNear && context.nowMs - writtenAtMs < writeEveryMs) continue;
+    const record = buildForecastRecord(models, limit, context.nowMs);
+    if (record === null) continue;
     models.writtenAtMs = context.nowMs;
     written.push({ ...record, standsForMs });
   }

@@ -1,4 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
+import { flatMap } from '../../../model/flat-map.ts';
 import type { ModelLineage, ModelTask } from '../../../model/model-card.ts';
 import type { OwnModel } from '../../../model/own-model.ts';
 import { statement } from '../../../model/statement.ts';
@@ -217,7 +218,7 @@ function mixture(
   boards: ReadonlyMap<string, ForecastScoreboard>,
 ): Float64Array | null {
   const reference = boards.get(fallbackForecastModel)!;
-  const candidates = [...latest].flatMap(([name, forecast]) => {
+  const candidates = flatMap(latest, ([name, forecast]) => {
     const skill = errorRatioToReference(boards.get(name)!, reference);
     return skill === null ? [] : [{ forecast, skill }];
   });
@@ -321,27 +322,12 @@ export function forecastWithInterval(models: SeriesModels): BandPaths {
   const ends = scoredForecastMinutesAhead.map((_, i) =>
     predictionIntervalOffsets(models.bands, residuals[i]!, i, models.scatter),
   );
-  const bounded = (value: number) => Math.max(0, value);
+  const downs = ends.map(({ down }) => down);
+  const ups = ends.map(({ up }) => up);
   return {
-    low: forecastMinutesAhead.map((ahead, i) =>
-      bounded(
-        middle[i]! +
-          interpolate(
-            ends.map(({ down }) => down),
-            ahead,
-          ),
-      ),
-    ),
-    middle: [...middle].map(bounded),
-    high: forecastMinutesAhead.map((ahead, i) =>
-      bounded(
-        middle[i]! +
-          interpolate(
-            ends.map(({ up }) => up),
-            ahead,
-          ),
-      ),
-    ),
+    low: forecastMinutesAhead.map((ahead, i) => Math.max(0, middle[i]! + interpolate(downs, ahead))),
+    middle: forecastMinutesAhead.map((_, i) => Math.max(0, middle[i]!)),
+    high: forecastMinutesAhead.map((ahead, i) => Math.max(0, middle[i]! + interpolate(ups, ahead))),
   };
 }
 

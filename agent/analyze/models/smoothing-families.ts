@@ -1,5 +1,5 @@
 import { theilSen } from '../detectors/statistics.ts';
-import { downsampleByMean, type Forecaster, gridSearch, parameterGrid } from './family.ts';
+import { downsampleByMean, type Forecaster, forecastPath, gridSearch, parameterGrid } from './family.ts';
 import { forecastStepsPerDay } from './step-history.ts';
 
 /** Minutes of history that the non-seasonal forecasting methods use. */
@@ -15,6 +15,7 @@ export const lastValueForecaster: Forecaster = {
 };
 
 const linePoints = 20;
+const lineSteps = Float64Array.from({ length: linePoints }, (_, i) => i);
 
 /** The robust linear trend that is also used for time-to-limit estimates. */
 export const linearTrendForecaster: Forecaster = {
@@ -23,8 +24,8 @@ export const linearTrendForecaster: Forecaster = {
   fit: null,
   forecast: ({ values }, _fit, ahead) => {
     const recent = values.subarray(-linePoints);
-    const trend = theilSen(Float64Array.from(recent.keys()), recent);
-    return trend === null ? null : Float64Array.from(ahead, (steps) => trend.atEnd + trend.slope * steps);
+    const trend = theilSen(lineSteps, recent);
+    return trend === null ? null : forecastPath(ahead, (steps) => trend.atEnd + trend.slope * steps);
   },
 };
 
@@ -45,7 +46,7 @@ export const dampedTrendForecaster: Forecaster = {
     const coefficients = fit?.coefficients ?? [0.3, 0.1, 0.9];
     const { level, trend } = smoothDamped(values.subarray(-windowSteps), coefficients);
     const phi = coefficients[2]!;
-    return Float64Array.from(ahead, (steps) => level + trend * dampedSum(phi, steps));
+    return forecastPath(ahead, (steps) => level + trend * dampedSum(phi, steps));
   },
 };
 
@@ -86,7 +87,7 @@ export const thetaMethodForecaster: Forecaster = {
   forecast: ({ values }, fit, ahead) => {
     const alpha = fit?.coefficients[0] ?? 0.2;
     const { level, drift } = smoothTheta(values.subarray(-windowSteps), alpha);
-    return Float64Array.from(ahead, (steps) => level + drift * (steps - 1 + 1 / alpha));
+    return forecastPath(ahead, (steps) => level + drift * (steps - 1 + 1 / alpha));
   },
 };
 
@@ -133,7 +134,7 @@ export const holtWintersForecaster: Forecaster = {
   forecast: (series, fit, ahead) => {
     const slots = downsampleByMean(series.values, slotSteps);
     const { level, trend, seasons } = smoothSeason(slots, fit?.coefficients ?? [0.3, 0.02, 0.15]);
-    return Float64Array.from(ahead, (steps) => {
+    return forecastPath(ahead, (steps) => {
       const slot = (steps - 0.5) / slotSteps;
       const season = (at: number) => seasons[(slots.length + at) % slotsPerDay]!;
       const below = Math.floor(slot);

@@ -1,4 +1,5 @@
 import { type EntityKey, type EntityRef, entityKey } from '../../../model/entity.ts';
+import { memoizeWeak } from '../../../model/memoize.ts';
 import type { Signal, SignalKind } from '../../../model/signal.ts';
 
 /**
@@ -14,10 +15,20 @@ export interface BaselineExclusions {
   readonly ceilings: ReadonlyMap<string, number>;
 }
 
+const idsOf = memoizeWeak(
+  (spans: BaselineExclusions['spans']) => new Set(spans.keys().map((key) => key.slice(key.indexOf('/') + 1))),
+);
+
+/** Looks at the id first: most entities are in no incident, and building a key costs more than a lookup. */
+function spansOf(exclusions: BaselineExclusions | undefined, entity: EntityRef) {
+  return exclusions?.spans.size && idsOf(exclusions.spans).has(entity.id)
+    ? exclusions.spans.get(entityKey(entity))
+    : undefined;
+}
+
 /** Since when an entity has been part of an open incident; null if it is not. */
 export function inIncidentSinceMs(exclusions: BaselineExclusions | undefined, entity: EntityRef): number | null {
-  if (!exclusions?.spans.size) return null;
-  const open = exclusions.spans.get(entityKey(entity))?.filter(({ toMs }) => toMs === Number.POSITIVE_INFINITY);
+  const open = spansOf(exclusions, entity)?.filter(({ toMs }) => toMs === Number.POSITIVE_INFINITY);
   return open?.length ? Math.min(...open.map(({ fromMs }) => fromMs)) : null;
 }
 
@@ -37,7 +48,12 @@ export function valuesOutsideIncidents(
   entity: EntityRef,
   { atMs, values }: { readonly atMs: ArrayLike<number>; readonly values: ArrayLike<number> },
 ): ArrayLike<number> {
-  const spans = exclusions?.spans.size ? exclusions.spans.get(entityKey(entity)) : undefined;
+  const spans = spansOf(exclusions, entity);
   if (spans === undefined) return values;
-  return Array.from(values).filter((_, i) => spans.every(({ fromMs, toMs }) => atMs[i]! < fromMs || atMs[i]! > toMs));
+  const outside: number[] = [];
+  for (let i = 0; i < values.length; i += 1) {
+    const at = atMs[i]!;
+    if (spans.every(({ fromMs, toMs }) => at < fromMs || at > toMs)) outside.push(values[i]!);
+  }
+  return outside;
 }

@@ -54,5 +54,5 @@ export function signalIdOf(finding: Finding): string {
 
 /** Removes the ` (queried)` or ` (pushed)` suffix from a signal id. */
 export function withoutTrustSuffix(signalId: string): string {
-  return signalId.replace(/ \((queried|pushed)\)$/, '');
+  return signalId.endsWith(')') ? signalId.replace(/ \((queried|pushed)\)$/, '') : signalId;
 }

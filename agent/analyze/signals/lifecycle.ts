@@ -151,5 +151,7 @@ function conditionFingerprint({
 }
 
 export function raisedSignals(tracks: SignalTracks): Signal[] {
-  return [...tracks.values()].flatMap((track) => track.signal ?? []);
+  const raised: Signal[] = [];
+  for (const { signal } of tracks.values()) if (signal !== null) raised.push(signal);
+  return raised;
 }

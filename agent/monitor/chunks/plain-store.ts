@@ -1,5 +1,11 @@
 import { growTypedArray } from '../../../model/grow-typed-array.ts';
-import { ChunkStore, createSampleBuffer, ensureSampleCapacity, type SampleBuffer, type SampleColumns } from './chunks.ts';
+import {
+  ChunkStore,
+  createSampleBuffer,
+  ensureSampleCapacity,
+  type SampleBuffer,
+  type SampleColumns,
+} from './chunks.ts';
 
 /** Number of newest samples per series that are never compressed; most reads need no more. */
 export const uncompressedSampleCount = 6;
