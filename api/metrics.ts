@@ -1,4 +1,4 @@
-import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { actionCatalogue } from '../model/actions.ts';
 import type { Approval } from '../model/approval.ts';
 import { wellKnownMetric } from '../model/metrics.ts';
@@ -11,6 +11,7 @@ import type { InvestigationTranscript } from '../views/ask/investigator.ts';
 import { createClusterGauges } from './cluster-metrics.ts';
 import { createNodeGroupGauges } from './node-metrics.ts';
 import { createPatchGauges } from './patch-metrics.ts';
+import { collectProcessMetrics } from './process-metrics.ts';
 import { version } from './version.ts';
 
 /** Histogram buckets for the time that verifying a plan's result takes, in seconds. */
@@ -33,7 +34,7 @@ export interface AgentMetrics {
 
 export function createAgentMetrics(agent: AgentApi): AgentMetrics {
   const registry = new Registry();
-  collectDefaultMetrics({ register: registry });
+  collectProcessMetrics(registry);
   const countRow = createCounters(registry, agent);
   const setGauges = createGauges(registry, agent);
   const setClusterGauges = createClusterGauges(registry, agent);

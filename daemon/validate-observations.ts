@@ -42,6 +42,12 @@ function has(fields: Readonly<Record<string, Test>>): Test {
   return (value) => isObject(value) && tests.every(([name, test]) => test(value[name]));
 }
 
+/** Skips objects that have passed before. Collectors reuse most items of their longest lists. */
+function once(test: Test): Test {
+  const passes = memoizeWeak<object, boolean>(test);
+  return (value) => isObject(value) && passes(value);
+}
+
 const isTexts: Test = (value) => isObject(value) && Object.values(value).every(isText);
 
 // The validators for entities and metric samples run very often, so they avoid `has`, which is several times slower.
@@ -154,14 +160,16 @@ const lists: Readonly<Record<string, Test>> = {
   zones: has({ id: isId, siteId: isId }),
   nodes: has({ id: isId, zoneId: isId, state: isId, labels: isObject }),
   workloads: has({ id: isId, role: isId, desired: isNumber, labels: isObject }),
-  instances: has({
-    id: isId,
-    workloadId: isText,
-    nodeId: orNull(isText),
-    state: oneOf(instanceStates),
-    startedAtMs: orNull(isNumber),
-    labels: isObject,
-  }),
+  instances: once(
+    has({
+      id: isId,
+      workloadId: isText,
+      nodeId: orNull(isText),
+      state: oneOf(instanceStates),
+      startedAtMs: orNull(isNumber),
+      labels: isObject,
+    }),
+  ),
   replicaGroups: has({
     id: isId,
     members: listOf(has({ instanceId: isId, online: isBoolean, inSync: isBoolean })),
@@ -173,7 +181,7 @@ const lists: Readonly<Record<string, Test>> = {
   jobs: has({ id: isId, workloadId: isText }),
   stages: isStage,
   edges: has({ kind: oneOf(edgeKinds), from: isEntity, to: isEntity }),
-  identities: has({ entity: isEntity, attributes: isObject }),
+  identities: once(has({ entity: isEntity, attributes: isObject })),
   objections: has({ instanceId: isId, of: isEntity, values: isObject }),
   domains: has({ id: isId, approvers: listOf(isId), policy: orNull(isText), slos: listOf(has({ entity: isEntity })) }),
   complaints: has({ entity: isEntity, kind: oneOf(signalKinds) }),

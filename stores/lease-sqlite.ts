@@ -15,7 +15,7 @@ export interface SqliteLease extends Lease {
 
 /**
  * Opens the lease, an SQLite file shared by a cluster's agents on this machine. Each call is one immediate transaction,
- * so two processes cannot both acquire it. Writes are synced, so an epoch is never reissued after a power cut.
+ * so two processes cannot both acquire it. A new epoch is synced, so it is never reissued after a power cut.
  * @throws JournalError if the file cannot be opened or locked
  */
 export function openSqliteLease(path: string): SqliteLease {
@@ -39,9 +39,19 @@ export function openSqliteLease(path: string): SqliteLease {
       upsert.run(holder, epoch, expiresAtMs, ttlMs);
     },
   });
+  // A renewal need not survive a power cut, because its holder does not. Syncing it would flush the disk every second.
+  const renew: Lease['acquire'] = (holder, ttlMs, nowMs) => {
+    execute(database, path, 'PRAGMA synchronous = NORMAL');
+    try {
+      return exclusively(database, path, () => lease.current(holder, nowMs) && lease.acquire(holder, ttlMs, nowMs));
+    } finally {
+      execute(database, path, 'PRAGMA synchronous = FULL');
+    }
+  };
   return {
     acquire(holder, ttlMs, nowMs) {
-      const grant = exclusively(database, path, () => lease.acquire(holder, ttlMs, nowMs));
+      const grant =
+        renew(holder, ttlMs, nowMs) ?? exclusively(database, path, () => lease.acquire(holder, ttlMs, nowMs));
       if (grant === null) lock.drop();
       else lock.hold(holder);
       return grant;
@@ -111,12 +121,16 @@ function addTtl(database: DatabaseSync): void {
   if (known === undefined) database.exec('ALTER TABLE lease ADD COLUMN ttl_ms INTEGER NOT NULL DEFAULT 30000');
 }
 
-function exclusively<T>(database: DatabaseSync, path: string, work: () => T): T {
+function execute(database: DatabaseSync, path: string, sql: string): void {
   try {
-    database.exec('BEGIN IMMEDIATE');
+    database.exec(sql);
   } catch (error) {
     throw leaseErrorOf(error, path);
   }
+}
+
+function exclusively<T>(database: DatabaseSync, path: string, work: () => T): T {
+  execute(database, path, 'BEGIN IMMEDIATE');
   try {
     const result = work();
     database.exec('COMMIT');

@@ -14,13 +14,15 @@ export interface SimulatedBacklog {
    * backlog.
    */
   readonly length: number;
-  arrived: Float64Array;
-  left: Float64Array;
+  arrived: number[];
+  left: number[];
   head: number;
   total: number;
 }
 
-const unallocated = new Float64Array(0);
+const unallocated: number[] = [];
+/** Copying a plain array is many times faster than allocating a typed one, and a rehearsal needs thousands. */
+let zeros: number[] = [];
 
 /** An empty backlog with capacity for arrivals in the next `steps` steps. */
 export function emptyBacklog(steps: number): SimulatedBacklog {
@@ -31,8 +33,10 @@ export function emptyBacklog(steps: number): SimulatedBacklog {
 export function addToBacklog(backlog: SimulatedBacklog, step: number, count: number): void {
   if (count <= 0) return;
   if (backlog.left.length === 0) {
-    backlog.arrived = new Float64Array(backlog.length);
-    backlog.left = new Float64Array(backlog.length);
+    // Starting from fractions makes V8 store the elements as doubles.
+    if (zeros.length < backlog.length) zeros = Array.from({ length: backlog.length }, () => 0.5).fill(0);
+    backlog.arrived = zeros.slice(0, backlog.length);
+    backlog.left = zeros.slice(0, backlog.length);
   }
   backlog.arrived[step]! += count;
   backlog.left[step]! += count;

@@ -112,8 +112,10 @@ export function advancePartitionBacklogs(
 ): void {
   const { waiting, owner, before, counts, left, hot, stuck } = lanes;
   const hotReader = hot === -1 ? -1 : owner[hot]!;
-  before.fill(0);
-  counts.fill(0);
+  for (let rank = 0; rank < counts.length; rank++) {
+    before[rank] = 0;
+    counts[rank] = 0;
+  }
   for (let lane = 0; lane < owner.length; lane++) {
     const rank = owner[lane]!;
     if (rank === -1 || lane === stuck) continue;

@@ -140,6 +140,7 @@ function simulate(
 ): BranchRun {
   const branch = createSimulatedClusterState(model, scenario, steps);
   const lostMs = new Float64Array(steps);
+  const before = new Float64Array(branch.ageMs.length);
   let next = 0;
   let lost = 0;
   let badUntil = -1;
@@ -147,7 +148,7 @@ function simulate(
     const endMs = (step + 1) * model.stepMs;
     for (; next < interventions.length && interventions[next]!.atMs < endMs; next++)
       interventions[next]!.change(branch);
-    const before = Float64Array.from(branch.ageMs);
+    for (let queue = 0; queue < before.length; queue++) before[queue] = branch.ageMs[queue]!;
     advanceSimulatedCluster(model, branch, scenario, step);
     const bad = model.slos.reduce((sum, slo) => sum + lostShare(branch, slo, before[slo.queue]!), 0);
     if (bad > 0) badUntil = step;

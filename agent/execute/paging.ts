@@ -253,7 +253,7 @@ function resolvedWithoutPageNotice(
 
 function renewAlerts(agent: PagingScope, log: StepLog, nowMs: number): void {
   const isDue = Math.abs(nowMs - agent.calls.alertsRenewedAtMs) >= renewMs;
-  if (!isDue && !log.records.some((one) => one.type === 'incident' && one.resolvedAtMs !== null)) return;
+  if (!isDue && !agent.knowledge.incidents.values().some(({ resolvedAtMs }) => resolvedAtMs === nowMs)) return;
   const alerts = alertsOf(agent, nowMs);
   const hasEnded = alerts.some(({ endedAtMs }) => endedAtMs === nowMs);
   if (alerts.length === 0 || (!hasEnded && !isDue)) return;

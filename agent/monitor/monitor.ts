@@ -168,7 +168,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
   return monitor;
 }
 
-/** Limit on pushed series: at most 40 MB. */
+/** Limit on pushed series: at most 70 MB. */
 const pushedSeriesMax = 5_000;
 /**
  * When several agents share the telemetry, a series without samples for this long may be evicted, because it probably

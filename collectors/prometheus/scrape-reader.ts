@@ -1,5 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import type { ApiCallBudget, Clock } from '../../agent/ports.ts';
+import { flatMap } from '../../model/flat-map.ts';
 import { t } from '../../model/messages/language.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { fetchHttpText, type HttpAccess, type HttpFailure } from '../../net/fetch-text.ts';
@@ -226,9 +227,10 @@ function snapshotCache(
   const changes = new SeriesChangeDetector((name) => presenceOnly.has(name));
   let last: PrometheusSnapshot | null = null;
   return (nowMs) => {
-    const known = scraped
-      .named((name) => facts.has(name) || isBrokerHealthGauge(name))
-      .flatMap((list) => (states.has(list[0]!.name) ? list.filter((one) => one.value() === 1) : list));
+    const lists = scraped.named((name) => facts.has(name) || isBrokerHealthGauge(name));
+    const known = flatMap(lists, (list) =>
+      states.has(list[0]!.name) ? list.filter((one) => one.value() === 1) : list,
+    );
     const areUp = targets.every(({ succeededAtMs }) => succeededAtMs !== null && nowMs - succeededAtMs < downAfterMs);
     const snapshot = changes.hasChanged(known) || !areUp || last === null ? buildSnapshot(targets, known, nowMs) : last;
     last = areUp ? snapshot : null;

@@ -22,11 +22,14 @@ const stalenessMs = 300_000;
  * @param atMs null for the latest sample of each series
  */
 export function seriesSnapshotAt(series: readonly PrometheusSeries[], atMs: number | null): SeriesSnapshot {
-  const labeled = series.flatMap(({ labels, points }): LabeledPoint | [] => {
+  const byName = new Map<string, LabeledPoint[]>();
+  for (const { labels, points } of series) {
     const last = atMs === null ? points.at(-1) : lastBefore(points, atMs);
-    return last === undefined ? [] : { labels, atMs: last.atMs, value: last.value };
-  });
-  return Map.groupBy(labeled, ({ labels }) => labels.__name__ ?? '');
+    if (last === undefined) continue;
+    const name = labels.__name__ ?? '';
+    (byName.get(name) ?? byName.set(name, []).get(name)!).push({ labels, atMs: last.atMs, value: last.value });
+  }
+  return byName;
 }
 
 function lastBefore(points: readonly SeriesPoint[], atMs: number): SeriesPoint | undefined {

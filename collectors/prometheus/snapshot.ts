@@ -8,6 +8,7 @@ import type {
   WorkloadRole,
 } from '../../model/inventory.ts';
 import { workloadRoles } from '../../model/inventory.ts';
+import { memoizeWeak } from '../../model/memoize.ts';
 import { brokerConditionsFromSeries } from './broker-conditions.ts';
 import { defaultZoneId, hostsByInstanceLabel, nodeAliasesFromSeries, nodesFromSeries } from './hosts.ts';
 import { desiredReplicasFromSeries, podsFromSeries } from './pods.ts';
@@ -135,11 +136,14 @@ function podIdentities(series: SeriesSnapshot): EntityIdentity[] {
   });
 }
 
+/** An unchanged container keeps its entity object from scrape to scrape. */
+const keyOfEntity = memoizeWeak(entityKey);
+
 function mergeIdentities(identities: readonly EntityIdentity[]): EntityIdentity[] {
   const known = new Map<string, EntityIdentity>();
   for (const identity of identities) {
     const { entity, attributes } = identity;
-    const key = entityKey(entity);
+    const key = keyOfEntity(entity);
     const before = known.get(key);
     known.set(key, before === undefined ? identity : { entity, attributes: { ...attributes, ...before.attributes } });
   }
@@ -186,8 +190,8 @@ function containersIn(
     const { entity, attributes } = identity;
     const { id } = entity;
     const instance = {
-      ...instanceDefaults,
       id,
+      ...instanceDefaults,
       name: labels.name || id,
       workloadId: workloadOfContainer(labels, id),
       nodeId,

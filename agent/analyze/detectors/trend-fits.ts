@@ -19,6 +19,8 @@ export interface TrendFit<Trend> {
    */
   sampleAtMs: number;
   steadyBelow: number;
+  /** Time of the newest sample when no window had risen. None can until there is another sample. */
+  flatAtMs: number;
 }
 
 /** Trend fits of the series that have a limit, and the state for scheduling their refits. */
@@ -90,7 +92,16 @@ function fitOf<Trend>(
   if (known?.entity === entity && known.metric === metric) return known;
   const key = `${entityKey(entity)} ${metric}`;
   const never = Number.NEGATIVE_INFINITY;
-  const fit = { key, entity, metric, fittedAtMs: never, trend: null, sampleAtMs: 0, steadyBelow: never };
+  const fit = {
+    key,
+    entity,
+    metric,
+    fittedAtMs: never,
+    trend: null,
+    sampleAtMs: 0,
+    steadyBelow: never,
+    flatAtMs: never,
+  };
   fits.set(key, fit);
   bySeries.set(id, fit);
   return fit;

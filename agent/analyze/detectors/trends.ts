@@ -87,6 +87,7 @@ export function fitTrends(context: AnalysisContext, state: TrendState): void {
   const shouldSkipSteady = isLargeSeriesStore(series);
   refitDueTrends(context, state, (id, fit) => {
     if (shouldSkipSteady && fit.trend === null && canWait(series, id, fit)) return;
+    if (fit.flatAtMs === lastSampleAtMs(series, id)) return;
     // Stagger the fits of series that started together.
     fit.sampleAtMs =
       (lastSampleAtMs(series, id) ?? 0) - (fit.sampleAtMs === 0 ? (id % steadySamples) * series.cadenceMs[id]! : 0);
@@ -117,7 +118,10 @@ function fitSeries(context: AnalysisContext, id: SeriesId, fit: TrendFit<TrendTo
   const stored = viewSamples(context.monitor.series, id, fromMsOf(windowScale * windowsMs.at(-1)!));
   const growthMin = (growthOfLimit / 3) * limit;
   fit.steadyBelow = highestOfNewest(stored, steadySamples) + growthMin;
-  if (stored.end - stored.from < pointsMin || largestRise(stored) <= growthMin) return null;
+  if (stored.end - stored.from < pointsMin || largestRise(stored) <= growthMin) {
+    fit.flatAtMs = lastSampleAtMs(context.monitor.series, id) ?? 0;
+    return null;
+  }
   const longest = copyToScratch(stored, context.nowMs);
   for (const baseMs of windowsMs) {
     const windowMs = windowScale * baseMs;

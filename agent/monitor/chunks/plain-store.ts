@@ -9,13 +9,13 @@ import {
 
 /** Number of newest samples per series that are never compressed; most reads need no more. */
 export const uncompressedSampleCount = 6;
-/** A store of up to this many series compresses nothing. At 720 samples each, they take 25 MB. */
-export const plainSeriesMax = 2_000;
+/** A store of up to this many series compresses nothing. At 720 samples each, they take 64 MB. */
+export const plainSeriesMax = 5_000;
 /** Samples are dropped in groups of this size, as whole chunks are. */
 const groupSamples = 32;
 
 /**
- * Uncompressed sample storage with the methods of `ChunkStore`. In a small cluster, compression saves a few megabytes
+ * Uncompressed sample storage with the methods of `ChunkStore`. In a small cluster, compression saves little memory
  * and costs a tenth of every tick.
  */
 export class PlainStore {
