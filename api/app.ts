@@ -10,6 +10,7 @@ import type { EndpointName } from './endpoints.ts';
 import { apiEndpoints, commandBodyBytesMax } from './endpoints.ts';
 import type { ApiDependencies, ApiHandler, ApiHandlers, ValidatedRequest } from './handler.ts';
 import { askHandlers } from './handlers/ask.ts';
+import { chatHandlers } from './handlers/chat.ts';
 import { apiCommandHandlers } from './handlers/commands.ts';
 import { entityHandlers } from './handlers/entities.ts';
 import { eventStreamHandlers } from './handlers/events.ts';
@@ -49,6 +50,7 @@ export function createApiApp(
     ...entityHandlers(parts),
     ...policyHandlers(parts),
     ...askHandlers(parts),
+    ...chatHandlers(parts),
     ...apiCommandHandlers(parts),
     ...proposalHandlers(parts),
     ...rolloutHandlers(parts),

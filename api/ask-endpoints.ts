@@ -18,6 +18,19 @@ export const askEndpoints = {
     answers: z.string(),
     mediaType: 'text/event-stream',
   },
+  chat: {
+    method: 'post',
+    path: '/v1/chat',
+    scope: 'admin',
+    summary: 'Sends one message to the chat bot as the caller; streams its replies, each with `text` and `language`',
+    body: z.strictObject({
+      text: z.string(),
+      conversation: z.string().max(100).default('api').describe('a confirmation counts only in its own conversation'),
+      width: z.number().min(40).optional().describe('wrap the replies at this many columns'),
+    }),
+    answers: z.string(),
+    mediaType: 'text/event-stream',
+  },
   look: {
     method: 'get',
     path: '/v1/look',

@@ -9,11 +9,14 @@ export async function readAskStream(
   response: Response,
   onProgress: (progress: InvestigationProgress) => void,
 ): Promise<InvestigationAnswer> {
-  const events = response.body!.pipeThrough(new TextDecoderStream()).pipeThrough(new EventSourceParserStream());
-  for await (const { data } of events) {
-    const progress = JSON.parse(data) as InvestigationProgress;
+  for await (const progress of readEventStream<InvestigationProgress>(response)) {
     onProgress(progress);
     if (progress.type === 'answer') return progress.answer;
   }
   throw new Error('the daemon closed the connection before it answered');
+}
+
+export async function* readEventStream<Event>(response: Response): AsyncGenerator<Event> {
+  const events = response.body!.pipeThrough(new TextDecoderStream()).pipeThrough(new EventSourceParserStream());
+  for await (const { data } of events) yield JSON.parse(data) as Event;
 }

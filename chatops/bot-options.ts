@@ -21,5 +21,6 @@ export interface ChatBotOptions {
   readonly language: DisplayLanguage;
   /** Configured display names by user id. They override the names from the chat platform. */
   readonly names?: Config['names'];
+  readonly pageUrl?: string | undefined;
   readonly onProblem: (problem: string) => void;
 }

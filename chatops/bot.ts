@@ -1,39 +1,26 @@
-import { randomBytes } from 'node:crypto';
 import type { AgentCommand, CommandResult } from '../model/command.ts';
 import type { IncidentId } from '../model/entity.ts';
 import { inLanguage, t, term } from '../model/messages/language.ts';
 import { escapeForDisplay } from '../model/text.ts';
-import { requiredApproverOf } from '../views/approver.ts';
+import { parseIncidentId } from '../views/commands/arguments.ts';
 import { currentDecisions } from '../views/current-decisions.ts';
+import { situationSourcesOf } from '../views/situation/sources.ts';
+import { approvalForm, incidentConfirmationNumber } from './approval-message.ts';
 import type { ChatBotOptions } from './bot-options.ts';
-import {
-  type ChatCommand,
-  chatHelpMessage,
-  isMutatingChatCommand,
-  parseChatCommand,
-  parseChatQuestion,
-  parseDurationAndReason,
-  parseFeedbackArgs,
-  parseHandoverArgs,
-  parseIncidentId,
-  parseLanguageCommand,
-  runReadOnlyChatCommand,
-} from './chat-commands.ts';
+import { newButtonToken } from './button-token.ts';
+import type { CardOptions } from './card-parts.ts';
+import { runReadOnlyChatCommand } from './chat-commands.ts';
+import { Conversation, tellAsker } from './conversation.ts';
 import { withDisplayNames } from './display-names.ts';
-import { approvalForm, handoverMessage, incidentCard, incidentConfirmationNumber } from './incident-card.ts';
+import { handoverMessage, incidentCard } from './incident-card.ts';
 import type { ButtonClick, ChatInteraction, SubmittedForm } from './interaction.ts';
-import { investigateInChat } from './investigate.ts';
 import { fetchChatGroupMembers } from './live-groups.ts';
 import { textChatMessage } from './message.ts';
 import { ChatOutbox, type RenderedIncidentCard } from './outbox.ts';
 import { queueChatUpdatesForRow } from './process-row.ts';
-import { handleProposalCommand, type ProposalCommandName, type ProposalConversation } from './proposals.ts';
 import { interactionRefusal, refusalText } from './refusals.ts';
 import type { ChatButtonAction } from './store.ts';
-import { resolveChatApprovalTarget } from './typed-approval.ts';
-
-/** An unguessable token of 22 characters. */
-const newToken = () => randomBytes(16).toString('base64url');
+import type { ChatTurn } from './turn.ts';
 
 /**
  * The platform-independent chat bot. It shows the agent's state and submits commands to it; approvals are decided by
@@ -42,12 +29,16 @@ const newToken = () => randomBytes(16).toString('base64url');
 export class ChatBot {
   readonly #options: ChatBotOptions;
   readonly #outbox: ChatOutbox;
+  readonly #cardOptions: Required<CardOptions>;
+  readonly #conversation: Conversation;
   readonly #inFlight = new Map<string, Promise<CommandResult>>();
   #unsubscribe: () => void = () => {};
 
   constructor(options: ChatBotOptions) {
     const { port, names, store } = options;
     this.#options = { ...options, port: withDisplayNames(port, (id) => names?.[id] ?? store.user(id)?.name ?? null) };
+    this.#cardOptions = { pageUrl: options.pageUrl, tokenOf: (action) => store.tokenOf(action, newButtonToken) };
+    this.#conversation = new Conversation(options.api, options.clock, this.#cardOptions);
     this.#outbox = new ChatOutbox({
       ...this.#options,
       draw: (id) => inLanguage(options.language, () => this.#renderCard(id)),
@@ -78,6 +69,11 @@ export class ChatBot {
   }
 
   async click(click: ButtonClick): Promise<void> {
+    const turn = this.#turnOf(click, click.token);
+    const answer = this.#conversation.confirmations.answerOf(turn, click.token);
+    if (answer === 'not-yours')
+      return tellAsker(turn, () => t`Only the sender of the command can answer. Nothing has changed.`);
+    if (answer !== null) return this.#conversation.answer(turn, answer);
     const action = this.#options.store.actionOf(click.token);
     const refusal = this.#inUserLanguage(
       click,
@@ -98,11 +94,7 @@ export class ChatBot {
       case 'stop-after-step': {
         const { decisionId } = action;
         if (decisionId === null) return this.#replyPrivately(click, () => t`There is nothing to stop; nothing ran.`);
-        return this.#act(
-          click,
-          { type: 'stop-after-step', decisionId, why: `${this.#userIdentity(click)} asked` },
-          click.token,
-        );
+        return this.#conversation.run(turn, { type: 'stop-after-step', decisionId, why: `${turn.person.id} asked` });
       }
       default:
         action.verb satisfies never;
@@ -133,169 +125,39 @@ export class ChatBot {
    * Handles a message that a user sent to the bot.
    * @param key a unique id of the message, so that a duplicate delivery is ignored
    */
-  async onMessage(interaction: ChatInteraction, text: string, key: string): Promise<void> {
-    const { api, port, clock } = this.#options;
-    const chosen = parseLanguageCommand(text);
-    if (chosen !== null) {
-      this.#options.store.setLanguage(this.#userIdentity(interaction), chosen);
-      return this.#replyPrivately(interaction, () => t`Replies to you are now in English.`);
-    }
-    const question = parseChatQuestion(text);
-    if (question !== null) return this.#investigate(interaction, question);
-    const parsed = parseChatCommand(text);
-    if (parsed === null) return port.reply(interaction.location, this.#inUserLanguage(interaction, chatHelpMessage));
-    const { name } = parsed;
-    if (name === 'moves') return this.#runTypedCommand(interaction, parsed, key);
-    if (!isMutatingChatCommand(name))
-      return port.reply(
-        interaction.location,
-        this.#inUserLanguage(interaction, () => runReadOnlyChatCommand(api, name, parsed.argument, clock.nowMs())),
-      );
-    const refusal = this.#inUserLanguage(interaction, () => interactionRefusal(this.#options, interaction));
-    if (refusal !== null) return this.#replyPrivately(interaction, () => refusal);
-    return this.#runTypedCommand(interaction, parsed, key);
+  onMessage(interaction: ChatInteraction, text: string, key: string): Promise<void> {
+    return this.#conversation.answer(this.#turnOf(interaction, key), text);
   }
 
-  /** Answers a question. Each thread is a separate conversation. */
-  async #investigate(interaction: ChatInteraction, text: string): Promise<void> {
-    const { api, port, platform } = this.#options;
-    const { location, userId } = interaction;
-    const reader = api.readAccessOf(
-      { id: this.#userIdentity(interaction), via: platform },
-      await fetchChatGroupMembers(this.#options),
-    );
-    await this.#inUserLanguage(interaction, () =>
-      investigateInChat(
-        api.investigator,
-        { text, reader, place: `${location.channel} ${location.threadId}`, follows: true },
-        {
-          toAll: (message) => port.reply(location, message),
-          toAsker: (message) => port.replyPrivately(location, userId, message),
-        },
-      ),
-    );
-  }
-
-  async #runTypedCommand(
-    interaction: ChatInteraction,
-    { name, argument, rest }: ChatCommand,
-    key: string,
-  ): Promise<void> {
-    if (name === 'pause' || name === 'resume') {
-      const why = rest === '' ? `${this.#userIdentity(interaction)} asked` : rest;
-      return this.#act(
-        interaction,
-        name === 'pause' ? { type: 'pause', why, now: false } : { type: 'resume', why },
-        key,
-      );
-    }
-    const note = rest.slice(argument.length).trim();
-    if (name === 'adopt' || name === 'give-back')
-      return this.#act(
-        interaction,
-        { type: name === 'adopt' ? 'adopt-change' : name, change: argument, why: note || '-' },
-        key,
-      );
-    if (name === 'approve' || name === 'deny') {
-      const { api, store } = this.#options;
-      const action = this.#inUserLanguage(interaction, () =>
-        resolveChatApprovalTarget(api.knowledge(), store, name, argument),
-      );
-      return typeof action === 'string'
-        ? this.#replyPrivately(interaction, () => action)
-        : this.#answer(interaction, action, note || null, key);
-    }
-    const incidentId = parseIncidentId(argument);
-    if (incidentId === null)
-      return this.#replyPrivately(interaction, () => t`Which incident? Example: ${name} 0042. Nothing ran.`);
-    if (name === 'own') return this.#act(interaction, { type: 'own', incidentId }, key);
-    if (name === 'handover') return this.#handOver(interaction, incidentId, note, key);
-    if (name === 'override') return this.#override(interaction, incidentId, note, key);
-    if (name === 'mute' || name === 'unmute') return this.#mute(interaction, name, incidentId, note, key);
-    if (name === 'accept') return this.#act(interaction, { type: 'accept', incidentId, why: note || '-' }, key);
-    if (name === 'feedback') return this.#feedback(interaction, parseFeedbackArgs(note, incidentId), key);
-    const { api, platform } = this.#options;
-    const caller = {
-      person: { id: this.#userIdentity(interaction), via: platform },
-      liveGroups: await fetchChatGroupMembers(this.#options),
-    };
-    const exchange: ProposalConversation = {
-      approverOf: (proposed) => requiredApproverOf(api, proposed, caller),
+  #turnOf(interaction: ChatInteraction, key: string): ChatTurn {
+    const { api, port, store, platform } = this.#options;
+    const { location } = interaction;
+    const person = { id: this.#userIdentity(interaction), via: platform };
+    const liveGroups = () => fetchChatGroupMembers(this.#options);
+    return {
+      ...location,
+      person,
+      liveGroups,
+      inLanguage: (render) => this.#inUserLanguage(interaction, render),
+      setLanguage: (language) => store.setLanguage(person.id, language),
+      toAll: (message) => port.reply(location, message),
+      toAsker: (message) => port.replyPrivately(location, interaction.userId, message),
+      reader: async () => api.readAccessOf(person, await liveGroups()),
+      writeRefusal: () => this.#inUserLanguage(interaction, () => interactionRefusal(this.#options, interaction)),
       submit: (command) => this.#submitOnce(interaction, command, `${key} ${command.type}`),
-      reply: (render) => this.#options.port.reply(interaction.location, this.#inUserLanguage(interaction, render)),
-      replyPrivately: (render) => this.#replyPrivately(interaction, render),
+      cards: {
+        shownDecision: (id) => store.card(id)?.shownDecisionId ?? null,
+        handover: (id, userId) =>
+          this.#inUserLanguage({ userId }, () =>
+            handoverMessage(this.#renderCard(id)!.message, this.#userIdentity({ userId })),
+          ),
+      },
     };
-    await handleProposalCommand(exchange, name as ProposalCommandName, incidentId, note);
-  }
-
-  /**
-   * Offers an incident to another user by mentioning them in a summary of it. The owner changes only when they accept.
-   */
-  async #handOver(interaction: ChatInteraction, incidentId: IncidentId, args: string, key: string): Promise<void> {
-    const offer = parseHandoverArgs(args);
-    if (offer === null)
-      return this.#replyPrivately(
-        interaction,
-        () => t`To whom? Example: handover 0042 @ivo the disk is next. Nothing ran.`,
-      );
-    const to = this.#userIdentity(offer);
-    const command: AgentCommand = { type: 'own', incidentId, offer: { to, note: offer.note } };
-    const result = await this.#submitOnce(interaction, command, key);
-    if (!result.ok) return this.#replyPrivately(interaction, () => refusalText(this.#options.api, result, command));
-    await this.#options.port.reply(
-      interaction.location,
-      this.#inUserLanguage(offer, () => handoverMessage(this.#renderCard(incidentId)!.message, to)),
-    );
-  }
-
-  async #feedback(interaction: ChatInteraction, command: AgentCommand | null, key: string): Promise<void> {
-    if (command === null)
-      return this.#replyPrivately(interaction, () => t`Example: feedback 0042 not-an-incident. Nothing ran.`);
-    const result = await this.#submitOnce(interaction, command, key);
-    await this.#replyPrivately(interaction, () =>
-      result.ok ? escapeForDisplay(result.message) : refusalText(this.#options.api, result, command),
-    );
-  }
-
-  async #mute(
-    interaction: ChatInteraction,
-    type: 'mute' | 'unmute',
-    incidentId: IncidentId,
-    args: string,
-    key: string,
-  ): Promise<void> {
-    const timed = parseDurationAndReason(args);
-    const command: AgentCommand | null | undefined =
-      type === 'unmute' ? { type, incidentId, why: args } : timed && { type, incidentId, ...timed };
-    if (!command)
-      return this.#replyPrivately(interaction, () => t`Example: mute 0042 2h the fix is on its way. Nothing ran.`);
-    const result = await this.#submitOnce(interaction, command, key);
-    await this.#replyPrivately(interaction, () =>
-      result.ok ? escapeForDisplay(result.message) : refusalText(this.#options.api, result, command),
-    );
   }
 
   #renderCard(incidentId: IncidentId): RenderedIncidentCard | null {
-    const { store, api, clusterId } = this.#options;
-    return incidentCard(api.knowledge(), incidentId, clusterId, (action) => store.tokenOf(action, newToken));
-  }
-
-  /** Shows the limits that block an incident, and which of them were overridden. */
-  async #override(interaction: ChatInteraction, incidentId: IncidentId, args: string, key: string): Promise<void> {
-    const lift = parseDurationAndReason(args);
-    if (lift === undefined)
-      return this.#replyPrivately(interaction, () => t`Example: override 0042 30m the storm is real. Nothing ran.`);
-    const command: AgentCommand = { type: 'override', incidentId, lift };
-    const result = await this.#submitOnce(interaction, command, key);
-    if (!result.ok) return this.#replyPrivately(interaction, () => refusalText(this.#options.api, result, command));
-    const limits = this.#inUserLanguage(interaction, () =>
-      (result.brakes ?? []).map(({ state, rule, why }) => escapeForDisplay(`${term(state)}  ${rule}: ${why}`)),
-    );
-    await this.#options.port.replyPrivately(
-      interaction.location,
-      interaction.userId,
-      textChatMessage(escapeForDisplay(result.message), limits),
-    );
+    const { api, clusterId } = this.#options;
+    return incidentCard(situationSourcesOf(api), incidentId, { ...this.#cardOptions, clusterId });
   }
 
   async #answer(
@@ -351,7 +213,9 @@ export class ChatBot {
     if (decision === undefined || state !== 'requested' || decision.plan.planHash !== action.planHash) {
       return this.#replyPrivately(click, () => t`${action.decisionId} is ${term(state)}; nothing ran.`);
     }
-    const form = this.#inUserLanguage(click, () => approvalForm(click.token, action, decision.plan, api.knowledge()));
+    const form = this.#inUserLanguage(click, () =>
+      approvalForm(click.token, action, decision.plan, situationSourcesOf(api)),
+    );
     await port.openForm(click.triggerId, form);
   }
 

@@ -1,105 +1,111 @@
 import type { Approval } from '../model/approval.ts';
+import { unsilenceMs } from '../model/command.ts';
 import type { ReportedCondition } from '../model/condition.ts';
 import { conditionLines, diagnosisConditions } from '../model/condition-lines.ts';
 import type { IncidentId } from '../model/entity.ts';
-import type { Diagnosis, Evidence, Incident, RankedCause } from '../model/incident.ts';
+import type { Incident } from '../model/incident.ts';
 import { t, term } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
-import type { Plan } from '../model/plan.ts';
 import { shellQuote } from '../model/shell-quote.ts';
-import {
-  dateText,
-  entityDisplayName,
-  escapeForDisplay,
-  formatAction,
-  formatPropertyOfEntity,
-  formatTimeOfDay,
-} from '../model/text.ts';
+import { dateText, escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
 import { type Decision, type Knowledge, silencedUntilMs } from '../views/agent-api.ts';
+import { buildApprovalCard } from '../views/approval-card/approval-card.ts';
 import { rolloutOfApproval } from '../views/approvals.ts';
-import { briefConsequences, consequencesOf } from '../views/consequences.ts';
 import { currentDecisions } from '../views/current-decisions.ts';
 import { decisionState } from '../views/decision.ts';
-import { incidentProbabilities, incidentProbabilityLines } from '../views/feedback.ts';
-import { expectationMetSuffix, predictedEffectText } from '../views/format-amounts.ts';
-import { appendIncidentResolution, diagnosisText } from '../views/incident.ts';
-import { patchLinesOf } from '../views/patch.ts';
-import { planReasonIfNoRehearsedGain } from '../views/plan-reason.ts';
-import {
-  isProposal,
-  proposalApprovalWarnings,
-  proposalLines,
-  proposalReasonLines,
-  proposalView,
-} from '../views/proposal.ts';
-import { rehearsalText } from '../views/record-line.ts';
-import type { RolloutView } from '../views/rollout.ts';
-import { rolloutApprovalFacts, rolloutApprovalSummary } from '../views/rollout-text.ts';
+import { appendIncidentResolution } from '../views/incident.ts';
+import { isProposal, proposalApprovalWarnings, proposalView } from '../views/proposal.ts';
 import { incidentPages } from '../views/sent-pages.ts';
-import type { ButtonKind, ChatButton, ChatForm, ChatMessage, ChatMessageField, ChatTextSegments } from './message.ts';
+import { causesOf } from '../views/situation/causes.ts';
+import { impactsOfIncident } from '../views/situation/impacts.ts';
+import { isAwaitingAnswer } from '../views/situation/offers.ts';
+import type { SituationSources } from '../views/situation/sources.ts';
+import { nextSteps } from '../views/situation/steps.ts';
+import { incidentTitle, planTitle, someNames } from '../views/situation/titles.ts';
+import type { SituationCause } from '../views/situation/types.ts';
+import { diffOf, incidentConfirmationNumber, planFacts } from './approval-message.ts';
+import {
+  answerButtons,
+  type CardOptions,
+  chartAndLink,
+  dotted,
+  fact,
+  impactDetail,
+  levelIcons,
+  typedOffers,
+} from './card-parts.ts';
+import type { ButtonKind, ChatButton, ChatMessage, ChatMessageField, ChatTextSegments } from './message.ts';
 import type { RenderedIncidentCard } from './outbox.ts';
-import type { ChatButtonAction } from './store.ts';
+import { stepFact } from './status-message.ts';
 
-/** Number of hex digits of a plan hash that are shown. */
-const hashShown = 6;
+type IncidentCardOptions = CardOptions & Required<Pick<CardOptions, 'tokenOf'>> & { readonly clusterId: string };
 
-export type ButtonTokenLookup = (buttonAction: ChatButtonAction) => string;
-
-/** The number of an incident id (`0042` of `INC-0042`), which a user types to confirm. */
-export function incidentConfirmationNumber(incidentId: IncidentId): string {
-  return incidentId.slice('INC-'.length);
-}
-
-/** Renders an incident's chat message: the problem, the proposed or completed plan, and its approvals. */
+/** An incident in four lines: the impact, the cause, the plan, and what the plan needs or how it ended. */
 export function incidentCard(
-  knowledge: Knowledge,
+  sources: SituationSources,
   incidentId: IncidentId,
-  clusterId: string,
-  tokenOf: ButtonTokenLookup,
+  options: IncidentCardOptions,
 ): RenderedIncidentCard | null {
+  const { knowledge, nowMs } = sources;
   const incident = knowledge.incidents.get(incidentId);
   if (incident === undefined) return null;
-  const [decision = null, ...open] = currentDecisions(knowledge, incidentId);
-  const others = open.filter(isWaiting);
+  const { resolvedAtMs, severity } = incident;
+  const isOpen = resolvedAtMs === null;
+  const current = currentDecisions(knowledge, incidentId);
+  const waiting = current.filter((one) => isOpen && isAwaitingAnswer(one, nowMs));
+  const causes = causesOf(sources, [incident]);
+  const step = isOpen ? nextSteps(sources, [incident], causes).find((one) => one.incidentId === incidentId) : undefined;
+  const decision = waiting[0] ?? (step?.decisionId && knowledge.decisions.get(step.decisionId)) ?? current[0] ?? null;
+  const others = waiting.filter((one) => one !== decision);
   const state = stateOf(incident, decision);
-  const diagnosis = knowledge.diagnoses.get(incidentId);
-  const facts: ChatMessageField[] = [
-    {
-      label: t`Where`,
-      value: [
-        `${escapeForDisplay(clusterId, 100)}, ${entityDisplayName(incident.entity)}`,
-        ...ownerSegments(knowledge, incidentId),
-      ],
-    },
-    ...(diagnosis === undefined ? [] : [{ label: t`Cause`, value: [escapeForDisplay(causeSummary(diagnosis))] }]),
-    ...evidenceFacts(diagnosis?.causes[0], diagnosis?.notSeen ?? []),
-    ...confidenceFacts(knowledge, incidentId),
-    ...(decision === null ? [] : decisionFacts(decision, others.length > 0, rolloutOfApproval(knowledge, decision.id))),
-    ...handoverFacts(knowledge, incident),
-    ...pagedFacts(knowledge, incidentId),
-    ...silenceFacts(knowledge, incident),
-    ...(incident.resolvedAtMs === null
-      ? []
-      : [{ label: t`Ended`, value: [appendIncidentResolution(formatTimeOfDay(incident.resolvedAtMs), incident)] }]),
-  ];
-  return {
-    message: {
-      title: [
-        term(state, stateLabels[state] ?? state.toUpperCase()),
-        `SEV${incident.severity}`,
-        incident.id,
-        renderForDisplay(incident.title),
-      ].join('  '),
-      facts,
-      ...diffOf([decision ?? [], others].flat().map(({ plan }) => plan)),
-      ...listsOf(decision, others),
-      lines: diagnosisConditions(diagnosis).slice(0, 1).flatMap(briefLines),
-      buttons: buttonsOf(incident, decision, others, tokenOf),
-    },
-    decisionId: decision?.id ?? null,
-    planHash: decision?.plan.planHash ?? null,
+  const impacts = isOpen ? impactsOfIncident(sources, incident) : [];
+  const [impact] = impacts;
+  const level = impact?.level === 'critical' || severity <= 2 ? 'critical' : 'warning';
+  const conditions = isOpen ? diagnosisConditions(knowledge.diagnoses.get(incidentId)) : [];
+  const headline = escapeForDisplay(impact?.title ?? incidentTitle(knowledge, incident), 200);
+  const message: ChatMessage = {
+    title: dotted(
+      `${levelIcons[isOpen ? level : 'ok']} ${headline}`,
+      `SEV${severity}`,
+      incidentId,
+      term(state, stateLabels[state] ?? state.toUpperCase()),
+    ),
+    facts: [
+      ...causeFacts(causes, headline, conditions.length === 0),
+      ...(decision === null ? [] : decisionFacts(sources, decision, others.length > 0)),
+      ...(step && step.decisionId === null && conditions.length === 0 ? stepFact(t`Next`, step) : []),
+      ...peopleFacts(knowledge, incident),
+      ...silenceFacts(sources, incident),
+      ...fact(t`Ended`, !isOpen && appendIncidentResolution(formatTimeOfDay(resolvedAtMs), incident)),
+    ],
+    ...diffOf([decision ?? [], others].flat().map(({ plan }) => plan)),
+    ...chartAndLink(impacts.find(({ chart }) => chart)?.chart, options, `/stories/${incidentId}`),
+    lists: others.map(alsoWaiting),
+    lines: [
+      // Without a plan, the engine's own finding and fix are the next step.
+      ...conditions
+        .slice(0, 1)
+        .flatMap((one) =>
+          briefLines(one).slice(
+            0,
+            decision === null || step?.state === 'blocked' || step?.state === 'manual' ? undefined : 1,
+          ),
+        ),
+      escapeForDisplay(dotted(options.clusterId, impact && impactDetail(impact)), 200),
+    ],
+    buttons: isOpen ? buttonsOf(incident, decision, waiting, options) : [],
   };
+  return { message, decisionId: decision?.id ?? null, planHash: decision?.plan.planHash ?? null };
+}
+
+function causeFacts(
+  [first, ...others]: readonly SituationCause[],
+  headline: string,
+  withDetail: boolean,
+): ChatMessageField[] {
+  const also = others.length > 0 && `${t`Also`}: ${someNames(others.map(({ title }) => title))}`;
+  return fact(t`Cause`, first?.title !== headline && first?.title, withDetail && first?.detail, also);
 }
 
 /** The chat message that asks a user to take over an incident. It is never updated, so it has no approval buttons. */
@@ -119,6 +125,8 @@ export function handoverMessage(card: ChatMessage, to: string): ChatMessage {
  */
 const commandCharsMax = 280;
 
+const evidenceShown = 2;
+
 function briefLines({ evidence, change, fix, ...condition }: ReportedCondition): string[] {
   const isWhole = shellQuote(fix?.command ?? []).length <= commandCharsMax;
   return conditionLines({
@@ -129,133 +137,12 @@ function briefLines({ evidence, change, fix, ...condition }: ReportedCondition):
   });
 }
 
-function causeSummary(diagnosis: Diagnosis): string {
-  const [cause] = diagnosis.causes;
-  if (cause === undefined) return diagnosisText(diagnosis);
-  return `${formatPropertyOfEntity(term(cause.kind), entityDisplayName(cause.entity))} (${cause.confidence.toFixed(2)})`;
-}
+/** How many pending plans get their own Approve and Reject buttons. For the rest, users type the decision id. */
+const plansWithButtons = 4;
 
-/** The "Confidence" line of an incident's chat message. Empty if no probability is known yet. */
-function confidenceFacts(knowledge: Knowledge, incidentId: IncidentId): ChatMessageField[] {
-  const chances = incidentProbabilities(knowledge, incidentId);
-  if ((chances.real?.probability ?? chances.cause?.probability) == null) return [];
-  return [{ label: t`Confidence`, value: [incidentProbabilityLines(chances).join('; ')] }];
-}
-
-/** Number of evidence items shown in an incident's message. The rest are behind the Details button. */
-const evidenceShown = 2;
-
-function evidenceFacts(cause: RankedCause | undefined, notSeen: Diagnosis['notSeen']): ChatMessageField[] {
-  const fact = (label: string, texts: readonly string[]): ChatMessageField[] => {
-    const more = texts.length > evidenceShown ? t`; ${texts.length - evidenceShown} more` : '';
-    const shown = texts.slice(0, evidenceShown).map((text) => escapeForDisplay(text, 200));
-    return texts.length === 0 ? [] : [{ label, value: [`${shown.join('; ')}${more}`] }];
-  };
-  const marked = (evidence: readonly Evidence[]) => evidence.map(({ id, text }) => `${renderStatement(text)} [${id}]`);
-  return [
-    ...fact(t`For`, marked(cause?.evidenceFor ?? [])),
-    ...fact(t`Against`, marked(cause?.evidenceAgainst ?? [])),
-    ...fact(t`Not seen`, notSeen.map(renderStatement)),
-  ];
-}
-
-const isWaiting = (decision: Decision) => decisionState(decision) === 'waiting-approval';
-
-/** How many other pending plans get their own Approve and Reject buttons. For the rest, users type the decision id. */
-const othersWithButtons = 3;
-
-/**
- * Extra sections for an incident's chat message: the proposer's reason for the plan, and any other plans that await
- * approval.
- */
-function listsOf(decision: Decision | null, others: readonly Decision[]): Pick<ChatMessage, 'lists'> {
-  const reason = proposalReasonLines(decision ? proposalView(decision.plan) : undefined);
-  const lists = [
-    ...(reason.length === 0 ? [] : [{ heading: decision!.id, items: reason }]),
-    ...others.map(({ id, plan }) => ({
-      heading: t`Also waiting: ${id}`,
-      items: [
-        plan.steps.map((step) => formatAction(step.action)).join(t`, then `),
-        ...(isProposal(plan) ? proposalLines(proposalView(plan)) : [t`from the playbook ${plan.playbook}`]),
-        t`or type: approve ${id}`,
-      ].map((text) => escapeForDisplay(text)),
-    })),
-  ];
-  return lists.length === 0 ? {} : { lists };
-}
-
-/** The form that confirms an approval or rejection. */
-export function approvalForm(
-  token: string,
-  { verb, incidentId }: ChatButtonAction,
-  plan: Plan,
-  knowledge?: Knowledge,
-): ChatForm {
-  const approves = verb === 'approve';
-  return {
-    token,
-    title: approves ? t`Approve ${incidentId}` : t`Reject ${incidentId}`,
-    closeLabel: t`Not now`,
-    submitLabel: approves ? t`Approve` : t`Reject`,
-    facts: [
-      ...planFacts(plan, knowledge ? rolloutOfApproval(knowledge, plan.decisionId) : null),
-      ...consequenceFacts(knowledge?.decisions.get(plan.decisionId)?.verdict ?? null, plan),
-      { label: t`Checks`, value: [t`run again before anything happens`] },
-    ],
-    ...diffOf([plan]),
-    inputs: [
-      { id: 'number', label: t`Type ${incidentConfirmationNumber(incidentId)}`, optional: false },
-      { id: 'note', label: t`Note`, optional: true },
-    ],
-  };
-}
-
-/** Even with every character escaped, this leaves room for the rest of a message on all platforms. */
-const diffCharsMax = 1_400;
-
-function diffOf(plans: readonly Plan[]): Pick<ChatMessage, 'diff'> {
-  const patches = plans.filter((plan) => patchLinesOf(plan).length > 0);
-  const diff = patches.flatMap((plan) =>
-    patchLinesOf(plan, diffCharsMax / patches.length).map((line, index) =>
-      index === 0 ? `${plan.decisionId}: ${line}` : line,
-    ),
-  );
-  return diff.length === 0 ? {} : { diff };
-}
-
-function consequenceFacts(verdict: Decision['verdict'], plan: Plan): ChatMessageField[] {
-  const all = consequencesOf(verdict, plan).map((why) => escapeForDisplay(renderStatement(why)));
-  return all.length === 0
-    ? []
-    : [{ label: t`Impact`, value: [briefConsequences(verdict!.decisionId, all).join('; ')] }];
-}
-
-/** The message fields that describe a plan to its approver, such as its steps, undo and rehearsal result. */
-function planFacts(plan: Plan, rollout: RolloutView | null): ChatMessageField[] {
-  if (rollout !== null)
-    return [
-      { label: t`Plan`, value: [`${plan.planHash.slice(0, hashShown)}  ${rolloutApprovalSummary(rollout)}`] },
-      ...rolloutApprovalFacts(rollout, 3).map(({ label, lines }) => ({ label, value: [lines.join('; ')] })),
-      // Point to the CLI for the full rollout, because chat truncates long values.
-      { label: t`Details`, value: ['homeostat patch status'] },
-    ];
-  const undone = plan.steps.filter((step) => step.undo !== null).length;
-  const reasons = plan.steps.flatMap(({ undoReason }) => (undoReason === null ? [] : [renderStatement(undoReason)]));
-  const effects = plan.steps.flatMap((step) => step.predict ?? []);
-  const steps = plan.steps.map((step) => formatAction(step.action)).join(t`, then `);
-  const reason = planReasonIfNoRehearsedGain(plan);
-  const notNeeded = [...new Set(reasons)].join('; ');
-  const proposal = proposalView(plan);
-  const undo = undone > 0 || proposal ? t`${undone} of ${plan.steps.length} steps` : t`not needed: ${notNeeded}`;
-  return [
-    ...(proposal ? [{ label: plan.decisionId, value: [proposalApprovalWarnings(proposal).join('; ')] }] : []),
-    { label: t`Plan`, value: [escapeForDisplay(`${plan.planHash.slice(0, hashShown)}  ${steps}`)] },
-    { label: t`Undo`, value: [escapeForDisplay(undo)] },
-    ...(plan.gain === undefined ? [] : [{ label: t`Gains`, value: [renderForDisplay(plan.gain)] }]),
-    { label: t`Twin`, value: [escapeForDisplay(rehearsalText(plan.rehearsal))] },
-    ...(reason === null ? [] : [{ label: t`Reason`, value: [escapeForDisplay(reason)] }]),
-    ...effects.slice(0, 2).map((effect) => ({ label: t`Expects`, value: [predictedEffectText(effect)] })),
-  ];
+function alsoWaiting({ id, plan }: Decision) {
+  const items = [planTitle(plan), ...proposalApprovalWarnings(proposalView(plan)), t`or type: approve ${id}`];
+  return { heading: t`Also waiting: ${id}`, items: items.map((text) => escapeForDisplay(text)) };
 }
 
 const stateLabels: Readonly<Partial<Record<string, string>>> = {
@@ -272,9 +159,9 @@ function stateOf(incident: Incident, decision: Decision | null): string {
   return state;
 }
 
-function silenceFacts(knowledge: Knowledge, { id, resolvedAtMs }: Incident): ChatMessageField[] {
+function silenceFacts({ knowledge, nowMs }: SituationSources, { id, resolvedAtMs }: Incident): ChatMessageField[] {
   const untilMs = silencedUntilMs(knowledge, id);
-  return untilMs === 0 || resolvedAtMs !== null
+  return untilMs <= nowMs + unsilenceMs || resolvedAtMs !== null
     ? []
     : [{ label: t`Silenced`, value: [t`until ${formatTimeOfDay(untilMs)} UTC: no pages and no remediation`] }];
 }
@@ -291,11 +178,15 @@ function pagedFacts(knowledge: Knowledge, id: IncidentId): ChatMessageField[] {
   ];
 }
 
-function ownerSegments(knowledge: Knowledge, incidentId: IncidentId): ChatTextSegments {
-  const owned = knowledge.controls.findLast(
-    (control) => control.event === 'owned' && control.incidentId === incidentId,
-  );
-  return owned?.person == null ? [] : [t`, owner `, { person: owned.person.id }];
+/** Who has the incident, or else who was called. */
+function peopleFacts(knowledge: Knowledge, incident: Incident): ChatMessageField[] {
+  const owner = knowledge.controls.findLast(
+    ({ event, incidentId }) => event === 'owned' && incidentId === incident.id,
+  )?.person;
+  return [
+    ...(owner ? [{ label: t`Owner`, value: [{ person: owner.id }] }] : pagedFacts(knowledge, incident.id)),
+    ...handoverFacts(knowledge, incident),
+  ];
 }
 
 /** A handover offer is shown until a user takes ownership of the incident. */
@@ -308,36 +199,24 @@ function handoverFacts({ controls }: Knowledge, { id, resolvedAtMs }: Incident):
     : [];
 }
 
-function decisionFacts(decision: Decision, hasOthers: boolean, rollout: RolloutView | null): ChatMessageField[] {
-  const { id, plan, verdict, approval, outcome } = decision;
+function decisionFacts(sources: SituationSources, decision: Decision, hasOthers: boolean): ChatMessageField[] {
+  const { id, plan, approval, outcome } = decision;
+  const card = buildApprovalCard(sources, id)!;
   const typedAs = hasOthers || isProposal(plan) ? id : incidentConfirmationNumber(plan.incidentId);
-  // Once the plan is approved, the message shows who approved it instead of the policy rule that required approval.
-  const wasApproved = verdict?.effect === 'auto' && approval !== null;
+  // A typed approval opens no form, so whatever could do harm must be on the card.
+  const isHarmless = plan.risk === 'low' && plan.blastRadius.healthyInstances.length === 0;
+  const cautions = card.rows.filter(
+    ({ key, lines }) => key === 'warning' || (key === 'affects' && (lines.length > 1 || !isHarmless)),
+  );
+  const block = card.blocks.find(({ rule }) => rule !== 'approval');
   return [
-    ...planFacts(plan, rollout),
-    ...consequenceFacts(verdict, plan),
-    ...(verdict === null || wasApproved
-      ? []
-      : [{ label: t`Rule`, value: [escapeForDisplay(`${verdict.rule}: ${renderStatement(verdict.why)}`)] }]),
-    ...(approval === null ? [] : approvalFacts(approval, typedAs, rollout !== null)),
-    ...(outcome === null
-      ? []
-      : [
-          {
-            label: t`Result`,
-            value: [
-              escapeForDisplay(
-                `${formatTimeOfDay(outcome.atMs)} ${term(outcome.result)}: ${renderStatement(outcome.why)}`,
-              ),
-            ],
-          },
-        ]),
-    ...(outcome?.saidWas ?? []).slice(0, 2).map(({ said, was, hit }) => ({
-      label: t`Expected`,
-      value: [
-        escapeForDisplay(t`${renderStatement(said)}; measured ${renderStatement(was)}${expectationMetSuffix(hit)}`),
-      ],
-    })),
+    ...planFacts(sources, card, card.expiresAtMs === null ? [] : cautions),
+    ...(approval === null ? [] : approvalFacts(approval, typedAs, rolloutOfApproval(sources.knowledge, id) !== null)),
+    ...(block ? fact(t`Blocked`, block.why, typedOffers(card) || `why ${id}`) : []),
+    ...fact(
+      t`Result`,
+      outcome && `${formatTimeOfDay(outcome.atMs)} ${term(outcome.result)}: ${renderStatement(outcome.why)}`,
+    ),
   ];
 }
 
@@ -368,28 +247,26 @@ function approvalFacts(approval: Approval, typedAs: string, isDaysAhead: boolean
 }
 
 function buttonsOf(
-  incident: Incident,
+  { id }: Incident,
   decision: Decision | null,
-  others: readonly Decision[],
-  tokenOf: ButtonTokenLookup,
+  waiting: readonly Decision[],
+  options: IncidentCardOptions,
 ): ChatButton[] {
-  if (incident.resolvedAtMs !== null) return [];
-  const button = (verb: ButtonKind, label: string, style: ChatButton['style'] = 'plain', of = decision): ChatButton => {
-    const about = { decisionId: of?.id ?? null, planHash: of?.plan.planHash ?? null };
-    return { verb, label, style, token: tokenOf({ verb, incidentId: incident.id, ...about }) };
-  };
-  const state = decision === null ? null : decisionState(decision);
+  const about = { incidentId: id, decisionId: decision?.id ?? null, planHash: decision?.plan.planHash ?? null };
+  const button = (verb: ButtonKind, label: string, style: ChatButton['style'] = 'plain'): ChatButton => ({
+    verb,
+    label,
+    style,
+    token: options.tokenOf({ verb, ...about }),
+  });
+  const hasOthers = waiting.some((one) => one !== decision);
   return [
-    ...[...(decision && isWaiting(decision) ? [decision] : []), ...others.slice(0, othersWithButtons)].flatMap(
-      (one) => {
-        const which = others.length > 0 || isProposal(one.plan) ? ` ${one.id}` : '';
-        return [
-          button('approve', `${t`Approve`}${which}...`, 'primary', one),
-          button('deny', `${t`Reject`}${which}...`, 'danger', one),
-        ];
-      },
-    ),
-    ...(state === 'acting' ? [button('stop-after-step', t`Stop after step`, 'danger')] : []),
+    ...waiting
+      .slice(0, plansWithButtons)
+      .flatMap(({ plan }) => answerButtons(plan, options, hasOthers || isProposal(plan))),
+    ...(decision && decisionState(decision) === 'acting'
+      ? [button('stop-after-step', t`Stop after step`, 'danger')]
+      : []),
     button('details', t`Details`),
     button('own', t`I own this`),
   ];

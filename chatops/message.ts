@@ -1,3 +1,5 @@
+import { hanging, padToWidth } from '../views/plain-text.ts';
+
 /*
  * The platform-independent model of the bot's messages. Each platform renders it in its own format or as plain text.
  * Texts are literal: a renderer must never turn them into mentions, links or markup.
@@ -14,7 +16,7 @@ export interface ChatMessageField {
 export type ButtonKind = 'approve' | 'deny' | 'details' | 'own' | 'stop-after-step';
 
 export interface ChatButton {
-  readonly verb: ButtonKind;
+  readonly verb: ButtonKind | 'confirm' | 'cancel';
   readonly label: string;
   readonly style: 'plain' | 'primary' | 'danger';
   /** An opaque token that the store maps to the button's action. At most 40 bytes. */
@@ -26,6 +28,10 @@ export interface ChatMessage {
   readonly facts: readonly ChatMessageField[];
   /** The lines of a patch's diff. A renderer never cuts them. */
   readonly diff?: readonly string[];
+  /** One line of block characters, with its caption. */
+  readonly chart?: string;
+  /** The URL comes from the configuration, never from telemetry. */
+  readonly link?: { readonly label: string; readonly url: string };
   readonly lists?: readonly { readonly heading: string; readonly items: readonly string[] }[];
   /** Further lines, one paragraph each. */
   readonly lines: readonly string[];
@@ -55,11 +61,18 @@ export function textChatMessage(title: string, lines: readonly string[] = []): C
 }
 
 /** Renders a message as plain text, the fallback on every platform. */
-export function messagePlainText(message: ChatMessage): string {
+export function messagePlainText(message: ChatMessage, width = Number.POSITIVE_INFINITY): string {
+  const { title, diff = [], chart = '', lines, link } = message;
+  const wrapped = (text: string) => hanging('', text, width);
   const buttons = message.buttons.map((button) => `[ ${button.label} ]`).join(' ');
-  const facts = message.facts.map(({ label, value }) => `${label.padEnd(8)} ${segmentsText(value)}`);
-  const lists = (message.lists ?? []).flatMap(({ heading, items }) => [heading, ...items.map((item) => `• ${item}`)]);
-  return [message.title, ...facts, ...(message.diff ?? []), ...lists, ...message.lines, buttons]
+  const facts = message.facts.flatMap(({ label, value }) =>
+    hanging(`${padToWidth(label, 8)} `, segmentsText(value), width),
+  );
+  const lists = (message.lists ?? []).flatMap(({ heading, items }) => [
+    heading,
+    ...items.flatMap((item) => hanging('• ', item, width)),
+  ]);
+  return [...wrapped(title), ...facts, ...diff, chart, ...lists, ...lines.flatMap(wrapped), link?.url ?? '', buttons]
     .filter((line) => line !== '')
     .join('\n');
 }

@@ -121,7 +121,10 @@ export class ChatOutbox {
     const together = notes.filter(
       (note) => note.incidentId === first.incidentId && note.alsoInChannel === first.alsoInChannel,
     );
-    return { dueAtMs: this.#heldUntil(first.incidentId), run: () => this.#postNotes(together.slice(0, linesMax)) };
+    // A note of several lines is a message of its own.
+    const end = together.findIndex(({ text }, index) => index === linesMax || text.includes('\n'));
+    const batch = end < 0 ? together : together.slice(0, Math.max(1, end));
+    return { dueAtMs: this.#heldUntil(first.incidentId), run: () => this.#postNotes(batch) };
   }
 
   #heldUntil(incidentId: IncidentId | null): number {
@@ -151,7 +154,7 @@ export class ChatOutbox {
     const { store, port } = this.#options;
     const { incidentId, alsoInChannel } = notes[0]!;
     const threadId = incidentId === null ? null : this.#threadOf(incidentId);
-    const [title, ...lines] = notes.map(({ text }) => text);
+    const [title, ...lines] = notes.flatMap(({ text }) => text.split('\n'));
     const delivery = await port.post(textChatMessage(title!, lines), { threadId, alsoInChannel });
     if (!delivery.ok) return this.#failed(delivery, incidentId);
     if (incidentId !== null && delivery.threadId !== threadId) {

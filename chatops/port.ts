@@ -19,6 +19,8 @@ export type ChatDelivery =
 export interface ChatLocation {
   readonly channel: string;
   readonly threadId: string | null;
+  /** The thread does not exist until the bot replies in it. */
+  readonly isNewThread?: boolean;
   /** A short-lived id that some platforms need in order to accept a response. */
   readonly triggerId?: string;
 }

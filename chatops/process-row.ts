@@ -1,7 +1,9 @@
 import { inLanguage } from '../model/messages/language.ts';
 import type { JournalRow } from '../model/record.ts';
-import { activeMuteOf, silencedUntilMs } from '../views/agent-api.ts';
+import { type AgentApi, activeMuteOf, silencedUntilMs } from '../views/agent-api.ts';
+import { approvalCardOf } from '../views/approval-card/approval-card.ts';
 import type { ChatBotOptions } from './bot-options.ts';
+import type { ThreadNote } from './store.ts';
 import { incidentIdOfRecord, outstandingChangeNoteOf, threadNoteOf } from './thread-notes.ts';
 
 export function queueChatUpdatesForRow({ api, store, language }: ChatBotOptions, row: JournalRow): void {
@@ -10,7 +12,11 @@ export function queueChatUpdatesForRow({ api, store, language }: ChatBotOptions,
     language,
     () =>
       outstandingChangeNoteOf(row, api.knowledge()) ??
-      threadNoteOf(row, incidentId === null ? null : (store.card(incidentId)?.severity ?? null)),
+      withPlanDetails(
+        api,
+        row,
+        threadNoteOf(row, incidentId === null ? null : (store.card(incidentId)?.severity ?? null)),
+      ),
   );
   const untilMs = incidentId === null ? 0 : silencedUntilMs(api.knowledge(), incidentId);
   const isMuted = incidentId !== null && activeMuteOf(api.knowledge(), incidentId, row.atMs) !== null;
@@ -18,4 +24,12 @@ export function queueChatUpdatesForRow({ api, store, language }: ChatBotOptions,
   if (note !== null) store.addNote(row.atMs < untilMs || isMuted ? { ...note, alsoInChannel: false } : note);
   const incident = incidentId === null ? undefined : api.knowledge().incidents.get(incidentId);
   if (incident !== undefined) store.markChanged(incident.id, incident.severity);
+}
+
+/** A new plan's note carries what the card leaves out: the evidence, the change, the undo and the expected effect. */
+function withPlanDetails(api: AgentApi, { record }: JournalRow, note: ThreadNote | null): ThreadNote | null {
+  const card = note && record.type === 'plan' ? approvalCardOf(api, record.decisionId) : null;
+  if (note === null || card === null) return note;
+  const rows = card.rows.map(({ label, lines }) => `${label}: ${lines.join('; ')}`);
+  return { ...note, text: [`${card.id} ${card.title}`, ...rows, ...card.unverified].join('\n') };
 }

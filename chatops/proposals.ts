@@ -4,19 +4,19 @@ import { t, term } from '../model/messages/language.ts';
 import type { CandidateAction, ProposalResult } from '../model/proposal.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { RequiredApprover } from '../views/approver.ts';
+import type { CommandArguments } from '../views/commands/arguments.ts';
 import {
   candidateToStep,
   candidateVerdictText,
-  looksLikeProposalStep,
   parseProposalSteps,
   proposalResultLines,
   proposedStepText,
   reversibilityText,
 } from '../views/proposal-steps.ts';
-import { incidentConfirmationNumber } from './incident-card.ts';
+import { incidentConfirmationNumber } from './approval-message.ts';
 import { type ChatMessage, clipText, textChatMessage } from './message.ts';
 
-export type ProposalCommandName = 'moves' | 'rehearse' | 'propose' | 'draft';
+type ProposalCommandName = 'moves' | 'rehearse' | 'propose' | 'draft';
 
 /** One user's conversation with the agent about a proposal. Texts are rendered when sent, in the user's language. */
 export interface ProposalConversation {
@@ -38,9 +38,9 @@ const linesMax = 10;
 export async function handleProposalCommand(
   conversation: ProposalConversation,
   name: ProposalCommandName,
-  incidentId: IncidentId,
-  text: string,
+  args: CommandArguments,
 ): Promise<void> {
+  const incidentId = args.incidentId!;
   if (name === 'draft') {
     await conversation.replyPrivately(() => t`Asking the model for a draft; that can take minutes.`);
     return submit(conversation, { type: 'draft-plan', incidentId });
@@ -49,7 +49,7 @@ export async function handleProposalCommand(
   if (!listed.ok) return replyWithRefusal(conversation, listed);
   const candidates = listed.moves ?? [];
   if (name === 'moves') return conversation.reply(() => candidatesMessage(incidentId, candidates));
-  const { stepArgs, reason } = splitSteps(text);
+  const { steps: stepArgs = [], why: reason = null } = args;
   const number = incidentConfirmationNumber(incidentId);
   const parsed = parseProposalSteps(stepArgs, candidates);
   if (!parsed.ok) {
@@ -62,18 +62,6 @@ export async function handleProposalCommand(
   const proposal = { steps: parsed.steps, clears: null, reason };
   const dryRun = name === 'rehearse';
   return submit(conversation, { type: 'propose', incidentId, proposal, origin: 'person', dryRun });
-}
-
-/**
- * Splits a command's text into the plan steps at its start and the free-text reason after them. Also undoes Slack's
- * autolinking of host names (`<url|text>`).
- */
-function splitSteps(text: string): { stepArgs: string[]; reason: string | null } {
-  const all = text.replace(/<https?:[^|>]*\|([^>]*)>/g, '$1').split(' ');
-  const found = all.findIndex((arg) => !looksLikeProposalStep(arg.replaceAll('`', '')));
-  const count = found < 0 ? all.length : found;
-  const stepArgs = all.slice(0, count).map((arg) => arg.replaceAll('`', ''));
-  return { stepArgs, reason: clipText(all.slice(count).join(' '), 500) || null };
 }
 
 async function submit(conversation: ProposalConversation, command: ProposalCommand): Promise<void> {

@@ -1,6 +1,7 @@
 import type { AgentCommand, CommandResult } from '../model/command.ts';
 import { t } from '../model/messages/language.ts';
 import type { AgentApi } from '../views/agent-api.ts';
+import { commandReplyText } from '../views/commands/reply.ts';
 import type { ChatBotOptions } from './bot-options.ts';
 import type { ChatInteraction } from './interaction.ts';
 
@@ -12,7 +13,7 @@ export function refusalText(
   { code, message, hint }: CommandResult & { ok: false },
   command: AgentCommand,
 ): string {
-  const help = hint === null ? '' : ` (${hint})`;
+  const help = hint === null ? '' : ` (${commandReplyText(hint, 'chat')})`;
   if (command.type !== 'answer' || code !== 'APPROVAL_NOT_ALLOWED') return t`${message}. Nothing happened${help}.`;
   const from = api.knowledge().decisions.get(command.decisionId)?.approval?.need.from ?? [];
   return t`You are not in ${from.join(t` or `)}. Nothing happened${help}.`;

@@ -8,7 +8,7 @@ import type { ChatPlatformOptions, RunningBot } from './platform.ts';
  * @returns a function that stops the bots
  */
 export function superviseBots(
-  { slack, discord, names, language = 'en', stateDir, cluster }: Config,
+  { slack, discord, names, chatPageUrl, language = 'en', stateDir, cluster }: Config,
   shared: Pick<ChatPlatformOptions<unknown>, 'api' | 'clock' | 'timer' | 'userGroups'>,
   onProblem: (source: string, problem: string) => void,
 ): () => Promise<void> {
@@ -16,6 +16,7 @@ export function superviseBots(
     ...shared,
     config,
     names,
+    pageUrl: chatPageUrl,
     stateDir,
     clusterId: cluster.id,
     language: config.language ?? language,

@@ -1,38 +1,46 @@
+import type { AgentCommand } from '../model/command.ts';
 import { t } from '../model/messages/language.ts';
-import { formatAction } from '../model/text.ts';
-import type { Knowledge } from '../views/agent-api.ts';
+import type { Decision, Knowledge } from '../views/agent-api.ts';
+import type { UnderstoodLine } from '../views/commands/parse.ts';
 import { waitingDecisions } from '../views/current-decisions.ts';
 import { isProposal } from '../views/proposal.ts';
-import { parseDecisionId, parseIncidentId } from './chat-commands.ts';
-import type { ChatButtonAction, ChatStore } from './store.ts';
+import { planTitle } from '../views/situation/titles.ts';
+import type { ChatTurn } from './turn.ts';
 
-/**
- * Finds the plan that a chat command such as `approve 0042` or `approve D-12` refers to, or returns an error message.
- * An incident number is refused while a proposed plan is pending, since the user may not have seen that proposal yet.
- */
-export function resolveChatApprovalTarget(
-  knowledge: Knowledge,
-  store: ChatStore,
-  answer: 'approve' | 'deny',
-  about: string,
-): ChatButtonAction | string {
-  const decisionId = parseDecisionId(about);
-  if (decisionId !== null) {
-    // A decision id always refers to the same plan, because a changed plan gets a new id.
-    const plan = knowledge.decisions.get(decisionId)?.plan;
-    if (plan === undefined) return t`No approval is pending there; nothing ran.`;
-    return { verb: answer, incidentId: plan.incidentId, decisionId, planHash: plan.planHash };
+/** Turns `approve 0042` or `reject D-12` into the answer to one plan, or returns why it cannot. */
+export function typedAnswer(knowledge: Knowledge, turn: ChatTurn, parsed: UnderstoodLine): AgentCommand | string {
+  const { entry, args } = parsed;
+  // A decision id always refers to the same plan, because a changed plan gets a new id.
+  const decision = args.decisionId ? knowledge.decisions.get(args.decisionId) : seenDecision(knowledge, turn, parsed);
+  if (decision !== undefined) {
+    const answer = entry.name === 'approve' ? 'approve' : 'deny';
+    return {
+      type: 'answer',
+      decisionId: decision.id,
+      planHash: decision.plan.planHash,
+      answer,
+      reason: args.why ?? null,
+    };
   }
-  const incidentId = parseIncidentId(about);
-  if (incidentId === null) return t`Which incident? Example: ${answer} 0042. Nothing ran.`;
-  const waiting = waitingDecisions(knowledge, incidentId);
-  if (waiting.some(({ plan }) => isProposal(plan))) {
-    const choices = waiting.map(
-      ({ id, plan }) => `${answer} ${id} (${plan.steps.map(({ action }) => formatAction(action)).join(t`, then `)})`,
-    );
-    return t`Name the decision: ${choices.join(' | ')}. Nothing ran.`;
-  }
-  // Use the plan that the incident's chat message last showed. The user has not seen any newer one.
-  const card = store.card(incidentId);
-  return { verb: answer, incidentId, decisionId: card?.shownDecisionId ?? null, planHash: card?.shownPlanHash ?? null };
+  const choices = candidatesOf(knowledge, parsed).map(({ id, plan }) => `${entry.name} ${id} (${planTitle(plan)})`);
+  return choices.length === 0
+    ? t`No approval is pending there; nothing ran.`
+    : t`Name the decision: ${choices.join(' | ')}. Nothing ran.`;
+}
+
+/** A bare `2` is an incident's number, but a person who reads "D-2" may type it too. */
+function candidatesOf(knowledge: Knowledge, { args, line }: UnderstoodLine): Decision[] {
+  if (args.incidentId === undefined) return [];
+  const namesake = knowledge.decisions.get(`D-${Number(/ ([1-9]\d*)$/.exec(line)?.[1])}`);
+  const others = namesake?.approval?.state === 'requested' ? [namesake] : [];
+  return [...new Set([...waitingDecisions(knowledge, args.incidentId), ...others])];
+}
+
+/** The incident's plan, if the user cannot have had another in mind. */
+function seenDecision(knowledge: Knowledge, { cards }: ChatTurn, parsed: UnderstoodLine): Decision | undefined {
+  const { id, decisionIds } = knowledge.incidents.get(parsed.args.incidentId!)!;
+  const asked = decisionIds.filter((one) => knowledge.decisions.get(one)?.approval);
+  const seenId = cards ? cards.shownDecision(id) : asked.length === 1 && asked[0];
+  const isClear = candidatesOf(knowledge, parsed).every((one) => one.id === seenId && !isProposal(one.plan));
+  return seenId && isClear ? knowledge.decisions.get(seenId) : undefined;
 }

@@ -1,4 +1,4 @@
-import { Command, type CommanderError, Option } from 'commander';
+import { Command, type CommanderError, Help, Option } from 'commander';
 import { version } from '../api/version.ts';
 import { t, translated } from '../model/messages/language.ts';
 import {
@@ -9,7 +9,7 @@ import {
   langOption,
 } from './commands/entry.ts';
 import { cliCommands } from './commands/index.ts';
-import { gettingStartedCommands, helpGroupHeadings, helpGroupOf } from './help-groups.ts';
+import { everydayCommands, gettingStartedCommands, helpGroupHeadings, helpGroupOf } from './help-groups.ts';
 import { type CliError, type CliHost, type CliOptions, usageError } from './io.ts';
 
 type CommandRunner = (entry: CliCommandEntry, args: string[], options: CliOptions) => Promise<void>;
@@ -24,7 +24,7 @@ export function createCliProgram(host: CliHost, perform: CommandRunner): Command
     .version(version, '-V, --version', t`output the version number`)
     .addHelpText(
       'after',
-      `${exampleText('homeostat demo')}\n\n${t`Start here: homeostat init, then homeostat doctor.`}`,
+      `${exampleText('homeostat demo')}\n\n${t`Start here: homeostat init, then homeostat doctor.`}\n${t`All commands: homeostat help --all`}`,
     );
   const shortForms = cliCommands
     .filter(({ alias }) => alias !== undefined && !Object.hasOwn(commandGroupDescriptions, alias))
@@ -41,8 +41,22 @@ export function createCliProgram(host: CliHost, perform: CommandRunner): Command
       program.addCommand(command.helpGroup(translated(heading)));
   }
   return program
+    .configureHelp({ ...program.configureHelp(), formatHelp: formatShortHelp })
     .commandsGroup(translated(helpGroupHeadings.administer))
     .helpCommand('help [command]', t`display help for command`);
+}
+
+/** Leaves the other commands out of the text only: Commander would not suggest a hidden command for a typo. */
+function formatShortHelp(program: Command, help: Help): string {
+  const shown = help.visibleCommands(program).filter((command) => everydayCommands.includes(command.name()));
+  help.visibleCommands = () => shown;
+  help.subcommandTerm = (command) => command.name();
+  return Help.prototype.formatHelp.call(help, program, help);
+}
+
+/** `homeostat help --all` */
+export function printAllCommands(program: Command): void {
+  program.configureHelp({ ...program.configureHelp(), formatHelp: Help.prototype.formatHelp }).outputHelp();
 }
 
 function nounCommand(noun: string, description: string, host: CliHost, perform: CommandRunner): Command {

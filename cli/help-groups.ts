@@ -17,6 +17,14 @@ export const gettingStartedCommands = [
   'pause',
 ];
 
+/** What `homeostat --help` lists. */
+export const everydayCommands = [
+  ...gettingStartedCommands,
+  ...['chat', 'page', 'scan', 'forecast', 'report'],
+  ...['incident', 'deny', 'ack', 'hold', 'resume', 'plan'],
+  ...['policy', 'playbook', 'chaos', 'help'],
+];
+
 /** The headings of `homeostat --help`, in order. */
 export const helpGroupHeadings = {
   first: phrase('Getting started:'),
@@ -57,7 +65,12 @@ const groupOfNoun: Readonly<Partial<Record<Noun, Group>>> = {
 };
 
 /** Command aliases that `--help` lists under a different heading than their parent command. */
-const groupOfAlias: Readonly<Record<string, Group>> = { page: 'investigate', resume: 'respond', replay: 'evaluate' };
+const groupOfAlias: Readonly<Record<string, Group>> = {
+  chat: 'investigate',
+  page: 'investigate',
+  resume: 'respond',
+  replay: 'evaluate',
+};
 
 /**
  * Returns the heading under which `--help` lists a top-level command.

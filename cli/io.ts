@@ -31,6 +31,8 @@ export interface CliIo {
   readonly log: (text: string) => void;
   /** Prompts the user for one line; null if the session is not interactive. */
   readonly ask: ((question: string) => Promise<string>) | null;
+  /** For a command that reads its input line by line. */
+  readonly streams: Pick<CliHost, 'stdin' | 'stderr'>;
   readonly json: boolean;
   /** Value of `--columns`. */
   readonly columns?: readonly string[] | undefined;

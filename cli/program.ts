@@ -3,7 +3,7 @@ import { CommanderError } from 'commander';
 import type { Integration } from '../agent/integration.ts';
 import { currentDisplayLanguage, setLanguage, t } from '../model/messages/language.ts';
 import { escapeKeepingNewlines } from '../model/text.ts';
-import { createCliProgram, toUsageError } from './command-tree.ts';
+import { createCliProgram, printAllCommands, toUsageError } from './command-tree.ts';
 import { parseEarlyOptions } from './early-options.ts';
 import { type CliHost, type CliIo, type CliOptions, exitCodes, textOption, usageError } from './io.ts';
 import { checkOutputOptions, isMachineReadable, outputFormatterOf } from './output.ts';
@@ -55,6 +55,8 @@ async function runLine(argv: readonly string[], host: CliHost, integrations: Int
       throw usageError('--lang', t`there is no language "${requested}"`, t`one of ${'en, ko'}`);
   });
   if (argv.length === 0) host.stdout.write(`${welcomeText()}\n`);
+  else if (argv.includes('--all') && ['help', '--help', '-h'].includes(argv[argv[0] === '--lang' ? 2 : 0]!))
+    printAllCommands(program);
   else if (argv[0] === '__complete') {
     const { shellCompletions } = await import('./complete.ts');
     host.stdout.write(
@@ -72,6 +74,7 @@ async function ioOf(host: CliHost, options: CliOptions, integrations: readonly I
     out: (text) => host.stdout.write(written(text)),
     log: (text) => host.stderr.write(`${escapeKeepingNewlines(text)}\n`),
     ask: canPrompt ? (prompt) => promptLine(host, prompt) : null,
+    streams: host,
     json,
     columns: textOption(options, 'columns')?.split(','),
     color: host.stdout.isTTY === true && !host.env.NO_COLOR && host.env.TERM !== 'dumb',

@@ -94,6 +94,7 @@ export interface Config extends CustomModelSettings {
   readonly language?: RawConfig['language'];
   readonly slack: SlackConfig | null;
   readonly discord?: DiscordConfig | undefined;
+  readonly chatPageUrl?: string | undefined;
   readonly names?: RawConfig['chatops']['names'];
   readonly notify: NotifyConfig;
   readonly ownLimits: AgentResourceLimits;
@@ -176,6 +177,7 @@ function compileConfig(raw: RawConfig, file: string): Config {
     llm: raw.llm === undefined ? null : compileLlm(raw.llm, resolvePath),
     slack: raw.chatops.slack === undefined ? null : compileSlack(raw.chatops.slack, resolvePath),
     discord: raw.chatops.discord && withResolvedPaths(raw.chatops.discord, resolvePath),
+    chatPageUrl: raw.chatops.pageUrl ?? raw.api.oidc?.pageUrl,
     names: raw.chatops.names,
     language: raw.language,
     notify: compileNotify(raw.notify, resolvePath),

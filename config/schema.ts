@@ -261,6 +261,9 @@ export function configSchema(kinds: readonly IntegrationKind[]) {
       .strictObject({
         slack: slack.optional().describe('the Slack bot; it also receives pages'),
         discord: discord.optional().describe('the Discord bot; it receives no pages'),
+        pageUrl: configHttpUrlSchema
+          .optional()
+          .describe('URL of the web UI for links in chat; default: `api.oidc.pageUrl`'),
         names: z
           .record(z.string(), z.string().min(1).max(80))
           .optional()

@@ -180,6 +180,7 @@ function stateQueries(
     readAccessOf: (operator, live) =>
       readAccessOf(operator, live, agent().guard.policy, agent().monitor.observedInventory),
     mayRun: (operator, live, type) => canRunCommand(roleOfOperator(operator, agent().guard.policy, live), type),
+    roleOf: (operator, live) => roleOfOperator(operator, agent().guard.policy, live),
     groupsOf: (operatorId, live) => groupsOfOperator(operatorId, agent().guard.policy, live),
   };
 }

@@ -31,6 +31,7 @@ import { faultExampleOf } from '../sim/faults/examples.ts';
 import { scenarioJsonSchema } from '../sim/scenario/json-schema.ts';
 import { actionHazardsSection } from './reference/action-hazards/section.ts';
 import { chaosReferencePage } from './reference/chaos-page.ts';
+import { chatReferencePage } from './reference/chat-page.ts';
 import { conditionsReferencePage } from './reference/conditions-page.ts';
 import { grafanaDashboards } from './reference/dashboards.ts';
 import { conditionTypeMarkdownTables } from './reference/declared-conditions.ts';
@@ -53,6 +54,7 @@ export function referencePages(kinds: readonly Integration[]): Readonly<Record<s
   return {
     'README.md': indexPage(),
     'cli.md': cliPage(),
+    'chat.md': chatReferencePage(),
     'config.md': configPage(config),
     'integrations.md': integrationsReferencePage(kinds, config.properties?.integrations?.items?.oneOf ?? []),
     'policy.md': policyReferencePage(),
@@ -88,7 +90,7 @@ function indexPage(): string {
   return markdownPage(
     'Reference',
     [
-      '- [Command line](cli.md)',
+      '- [Command line](cli.md) and [chat commands](chat.md)',
       '- [Configuration](config.md), with its [schema](homeostat-config-v1.schema.json), and the [integrations](integrations.md) that it may list',
       '- [Policy](policy.md): modes, rules, limits, approvals and freeze windows',
       '- [Which limits bind which plan](limits.md)',

@@ -4,6 +4,7 @@ import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { IdentifiedEntity } from '../agent/monitor/identify.ts';
 import type { Pipeline } from '../agent/monitor/pipeline/pipeline.ts';
 import type { Policy } from '../agent/policy/policy.ts';
+import type { OperatorRole } from '../agent/policy/policy-schema.ts';
 import type { Operator } from '../model/approval.ts';
 import type { CommandRequest, CommandResult, LiveGroups } from '../model/command.ts';
 import type { EntityRef } from '../model/entity.ts';
@@ -118,6 +119,7 @@ export interface AgentApi {
   mayRun(user: Operator, liveGroups: LiveGroups, type: CommandRequest['command']['type']): boolean;
   /** The policy groups that a user belongs to. */
   groupsOf(userId: string, liveGroups: LiveGroups): readonly string[];
+  roleOf(user: Operator, liveGroups: LiveGroups): OperatorRole;
   /** What the policy permits, or what a candidate would change. Null until there is an inventory. */
   policyMatrix(candidate: Policy | null): PolicyMatrixView | null;
   /** The verdict that an action would get now. Null if the cluster has no such target. */

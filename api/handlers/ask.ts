@@ -9,12 +9,12 @@ import { HttpProblem } from '../problems.ts';
 import { readEntityLogs } from '../read-logs.ts';
 import { hasScope } from '../tokens.ts';
 
-const questionsMax = 8;
+export const questionsMax = 8;
 /**
  * Interval of the heartbeat sent while waiting for the LLM. An answer may take minutes, and clients and proxies close
  * idle streams.
  */
-const heartbeatMs = 15_000;
+export const heartbeatMs = 15_000;
 
 export function askHandlers({ agent, config }: ApiDependencies): ApiHandlers<'ask' | 'look' | 'logs' | 'recording'> {
   const questions = new ConcurrencyLimiter(phrase('questions'), questionsMax);

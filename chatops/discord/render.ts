@@ -10,11 +10,22 @@ const formTitleMax = 45;
 const rowButtonsMax = 5;
 
 /** Renders a message as one embed with its buttons. Only the user that the message explicitly mentions is notified. */
-export function renderDiscordMessage({ title, facts, diff, lists = [], lines, buttons, calls }: ChatMessage) {
+export function renderDiscordMessage({
+  title,
+  facts,
+  diff,
+  chart,
+  link,
+  lists = [],
+  lines,
+  buttons,
+  calls,
+}: ChatMessage) {
   const users = [calls].flatMap((identity) => userOf(identity) ?? []);
   const description = withDiff(diff, [
     ...(escapeMarkup(title).length > titleMax ? [escapeMarkup(title)] : []),
     ...facts.map(factLine),
+    ...(chart ? [escapeMarkup(chart)] : []),
     ...lists.flatMap(({ heading, items }) => [
       `**${escapeMarkup(heading)}**`,
       ...items.map((item) => `• ${escapeMarkup(item)}`),
@@ -29,7 +40,13 @@ export function renderDiscordMessage({ title, facts, diff, lists = [], lines, bu
   }));
   return {
     content: users.map((id) => `<@${id}>`).join(' '),
-    embeds: [{ title: clipText(escapeMarkup(title), titleMax), ...(description !== '' && { description }) }],
+    embeds: [
+      {
+        title: clipText(escapeMarkup(title), titleMax),
+        ...(link && { url: link.url }),
+        ...(description !== '' && { description }),
+      },
+    ],
     components: Array.from({ length: Math.ceil(row.length / rowButtonsMax) }, (_, index) => ({
       type: component.row,
       components: row.slice(index * rowButtonsMax, (index + 1) * rowButtonsMax),

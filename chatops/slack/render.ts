@@ -1,12 +1,5 @@
 import type { types } from '@slack/bolt';
-import {
-  type ChatForm,
-  type ChatMessage,
-  type ChatMessageField,
-  type ChatTextSegments,
-  clipText,
-  messagePlainText,
-} from '../message.ts';
+import { type ChatForm, type ChatMessage, type ChatTextSegments, clipText, messagePlainText } from '../message.ts';
 
 /*
  * Renders messages as Slack Block Kit. All text goes into `plain_text` and `rich_text` elements, which Slack shows
@@ -39,12 +32,13 @@ export interface SlackMessage {
 export function renderSlackMessage(message: ChatMessage): SlackMessage {
   const { title, facts, lists = [] } = message;
   const isCard = facts.length > 0 || lists.length > 0;
-  const fits = title.length <= titleMax;
+  // A reply of one sentence is no heading.
+  const fits = title.length <= titleMax && (isCard || message.lines.length > 0);
   // Slack limits header length. A longer title is shown as body text too, or only as body text if the message has no
   // fields or lists.
   const blocks: types.KnownBlock[] = fits || isCard ? [{ type: 'header', text: plain(title, titleMax) }] : [];
   if (!fits) blocks.push(linesBlock([title], isCard ? 2 * valueMax : longTitleMax));
-  if (message.facts.length > 0) blocks.push(factsBlock(message.facts, message.diff));
+  if (facts.length > 0 || message.link) blocks.push(factsBlock(message));
   if (message.lists?.length) blocks.push(listsBlock(message.lists));
   const lines = message.lines.slice(0, linesMax);
   if (lines.length > 0) blocks.push(linesBlock(lines, isCard ? valueMax : lineMaxOf(lines)));
@@ -73,16 +67,23 @@ export function renderSlackForm(form: ChatForm): types.ModalView {
     title: plain(form.title, modalTitleMax),
     submit: plain(form.submitLabel, modalTitleMax),
     close: plain(form.closeLabel, modalTitleMax),
-    blocks: [factsBlock(form.facts, form.diff), ...inputs],
+    blocks: [factsBlock(form), ...inputs],
   };
 }
 
-function factsBlock(facts: readonly ChatMessageField[], diff?: readonly string[]): types.RichTextBlock {
+function factsBlock({
+  facts,
+  diff,
+  chart,
+  link,
+}: Pick<ChatMessage, 'facts' | 'diff' | 'chart' | 'link'>): types.RichTextBlock {
   const elements: types.RichTextBlock['elements'] = facts.slice(0, factsMax).map(({ label, value }) => ({
     type: 'rich_text_section',
     elements: [{ type: 'text', text: `${label}  `, style: { bold: true } }, ...segmentElements(value), newline],
   }));
   if (diff) elements.push({ type: 'rich_text_preformatted', elements: [{ type: 'text', text: diff.join('\n') }] });
+  if (chart) elements.push({ type: 'rich_text_preformatted', elements: [{ type: 'text', text: chart }] });
+  if (link) elements.push({ type: 'rich_text_section', elements: [{ type: 'link', url: link.url, text: link.label }] });
   return { type: 'rich_text', elements };
 }
 

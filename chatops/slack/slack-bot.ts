@@ -195,7 +195,11 @@ function listen(
   });
   // No `ack` call is needed here: Bolt acknowledges events before it calls the handler.
   app.event('app_mention', async ({ event }) => {
-    const location = { channel: event.channel, threadId: event.thread_ts ?? event.ts };
+    const location = {
+      channel: event.channel,
+      threadId: event.thread_ts ?? event.ts,
+      isNewThread: event.thread_ts === undefined,
+    };
     // Ignore other bots: two bots could loop forever, and no user is accountable for them.
     if (event.bot_id !== undefined || event.user === undefined) return;
     const interaction = { userId: event.user, location, atMs: msOf(event.event_ts) };

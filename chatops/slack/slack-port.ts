@@ -41,8 +41,16 @@ export function createSlackChatPort(
     remove: (ts) => quietly('chat.delete', client.chat.delete({ channel, ts })),
     reply: (location, message) =>
       quietly('reply', client.chat.postMessage({ ...here(location), ...renderSlackMessage(message), ...noUnfurl })),
+    // Slack shows a private message in a thread only if the thread already has a reply.
     replyPrivately: (location, user, message) =>
-      quietly('private answer', client.chat.postEphemeral({ ...here(location), user, ...renderSlackMessage(message) })),
+      quietly(
+        'private answer',
+        client.chat.postEphemeral({
+          ...here(location.isNewThread ? { ...location, threadId: null } : location),
+          user,
+          ...renderSlackMessage(message),
+        }),
+      ),
     openForm: (triggerId, form) =>
       quietly('views.open', client.views.open({ trigger_id: triggerId, view: renderSlackForm(form) })),
     async membersOf(usergroup) {

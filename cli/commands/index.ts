@@ -3,6 +3,7 @@ import { askCommands } from './ask/definition.ts';
 import { auditCommands } from './audit/definition.ts';
 import { backtestCommands } from './backtest/definition.ts';
 import { chaosCommands } from './chaos/definition.ts';
+import { chatCommands } from './chat/definition.ts';
 import { completionCommands } from './completion/definition.ts';
 import { configCommands } from './config/definition.ts';
 import { controlCommands } from './control/definition.ts';
@@ -42,6 +43,7 @@ export const cliCommands: readonly CliCommandEntry[] = [
   ...shadowCommands,
   ...demoCommands,
   ...tuiCommands,
+  ...chatCommands,
   ...statusCommands,
   ...scanCommands,
   ...webCommands,

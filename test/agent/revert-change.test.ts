@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { createAgentState } from '../../agent/agent-state.ts';
 import { compilePolicy } from '../../agent/policy/policy-reader.ts';
-import { approvalForm, incidentCard } from '../../chatops/incident-card.ts';
+import { approvalForm } from '../../chatops/approval-message.ts';
+import { incidentCard } from '../../chatops/incident-card.ts';
 import type { Condition } from '../../model/condition.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { RevertibleChange } from '../../model/revertible-change.ts';
@@ -111,8 +112,15 @@ test('a request names the other readers, and is made again when a new consequenc
   expect(recordsOf(faulty, 'approval').map(({ state }) => state)).toEqual(['requested', 'withdrawn', 'requested']);
   const { knowledge } = faulty.agent;
   const { id, incidentId, consequences } = approvalsView(knowledge, faulty.nowMs)[0]!;
-  const form = approvalForm('', { verb: 'approve', incidentId } as never, knowledge.decisions.get(id)!.plan, knowledge);
-  for (const shown of [consequences, form, incidentCard(knowledge, incidentId, 'test', () => '')])
+  const form = approvalForm('', { verb: 'approve', incidentId } as never, knowledge.decisions.get(id)!.plan, {
+    knowledge,
+    nowMs: 0,
+  });
+  for (const shown of [
+    consequences,
+    form,
+    incidentCard({ knowledge, nowMs: 0 }, incidentId, { clusterId: 'test', tokenOf: () => '' }),
+  ])
     expect(JSON.stringify(shown)).toContain('Ingress old, Ingress new');
   expect(faulty.actions).toEqual([]);
 });

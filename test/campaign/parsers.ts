@@ -1,11 +1,11 @@
 import { parsePolicy } from '../../agent/guard/parse-policy.ts';
+import { createKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { LogWindow } from '../../agent/monitor/log-window.ts';
 import { validateRankingReply } from '../../agent/plan/llm-ranking/reply.ts';
 import { validateBody } from '../../api/body.ts';
 import { alertmanagerWebhookSchema, alertsObservationOf } from '../../api/ingest/alertmanager.ts';
 import { changeObservationOf, parseReportedChange } from '../../api/ingest/changes.ts';
 import { HttpProblem } from '../../api/problems.ts';
-import { parseChatCommand, parseDurationAndReason } from '../../chatops/chat-commands.ts';
 import { parseLogSeverity, truncateLogText } from '../../collectors/log-text.ts';
 import { parseSystemdJournalEntry } from '../../collectors/logs/journal-entry.ts';
 import { splitLogEvents } from '../../collectors/logs/split-events.ts';
@@ -21,6 +21,7 @@ import { OtlpSeriesState } from '../../collectors/otlp/series-state.ts';
 import { parsePrometheusExposition } from '../../collectors/prometheus/exposition.ts';
 import { parseQueryResult } from '../../collectors/prometheus/series.ts';
 import { parseWorkerMetrics } from '../../engines/docker/worker-exposition.ts';
+import { parseCommandLine } from '../../views/commands/parse.ts';
 import { mutateBytes, mutateJson, mutateText } from './mutate.ts';
 import * as samples from './parser-samples.ts';
 
@@ -139,7 +140,13 @@ export const fuzzedParsers: readonly FuzzedParser[] = [
   {
     name: 'chat message',
     draw: text(samples.chatMessages),
-    parse: (message: string) => parseDurationAndReason(parseChatCommand(message)?.rest ?? ''),
+    parse: (message: string) =>
+      parseCommandLine(message.replace(/^<@\w+>/, ''), {
+        frontEnd: 'chat',
+        knowledge: createKnowledge(),
+        inventory: null,
+        nowMs: 0,
+      }),
     weight: 400,
   },
   {

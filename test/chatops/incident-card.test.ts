@@ -73,7 +73,10 @@ const states: Readonly<Record<string, () => Knowledge>> = {
 const tokenOf = ({ verb }: { verb: string }) => `token-of-${verb}`;
 
 test.for(Object.keys(states))('the card of an approval request that is %s matches its golden files', async (state) => {
-  const drawn = incidentCard(states[state]!(), approvalRequest().incidentId, 'stream-small', tokenOf)!;
+  const drawn = incidentCard({ knowledge: states[state]!(), nowMs: 0 }, approvalRequest().incidentId, {
+    clusterId: 'stream-small',
+    tokenOf,
+  })!;
   const slack = renderSlackMessage(drawn.message);
   expect(slackErrorOf('chat.postMessage', { channel: 'C0OPS', ...slack })).toBeNull();
   await expect(`${messagePlainText(drawn.message)}\n`).toMatchFileSnapshot(`golden/${state}.txt`);
@@ -82,7 +85,10 @@ test.for(Object.keys(states))('the card of an approval request that is %s matche
 
 test('only a pending approval request has approve and deny buttons', () => {
   for (const [state, known] of Object.entries(states)) {
-    const { message } = incidentCard(known(), approvalRequest().incidentId, 'stream-small', tokenOf)!;
+    const { message } = incidentCard({ knowledge: known(), nowMs: 0 }, approvalRequest().incidentId, {
+      clusterId: 'stream-small',
+      tokenOf,
+    })!;
     expect(message.buttons.some(({ verb }) => verb === 'approve' || verb === 'deny')).toBe(state === 'waiting');
   }
 });
@@ -100,7 +106,7 @@ test("hostile text stays within Slack's limits and creates no mentions", () => {
   );
   const why = { ...approvalRequest(), state: 'withdrawn' as const, why: verbatimStatement(hostile) };
   applyRecordToKnowledge(knowledge, why);
-  const drawn = incidentCard(knowledge, incident.id, hostile, tokenOf)!;
+  const drawn = incidentCard({ knowledge, nowMs: 0 }, incident.id, { clusterId: hostile, tokenOf })!;
   const slack = renderSlackMessage(drawn.message);
 
   expect(slackErrorOf('chat.postMessage', { channel: 'C0OPS', ...slack })).toBeNull();

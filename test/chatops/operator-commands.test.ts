@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
-import { mutatingChatCommands, readOnlyChatCommands } from '../../chatops/chat-commands.ts';
 import type { DisplayLanguage } from '../../model/messages/language.ts';
-import { messageTextOf } from '../fixtures/slack/fake-slack.ts';
+import { commandTable, isWrite } from '../../views/commands/table.ts';
+import { buttonOf, messageTextOf } from '../fixtures/slack/fake-slack.ts';
 import { untranslatedWords } from '../model/untranslated-words.ts';
 import { type ChatHarness, ivoUser, mariaUser, outsiderUser, startChat } from './fixture.ts';
 
@@ -16,13 +16,19 @@ async function startWithPendingApproval(language: DisplayLanguage = 'en') {
   return chat.slack.cards()[0]!;
 }
 
+/** What the bot sent right after the last mention. */
+let reply = '';
+
 async function sendMention({ id }: { id: string }, text: string): Promise<void> {
+  const before = chat.slack.calls.length;
   await chat.slack.mention({ user: id }, text);
   await chat.settled();
+  reply = chat.slack.calls
+    .slice(before)
+    .map(({ body }) => body.text)
+    .join('\n');
   await chat.runForMs(3_000);
 }
-
-const lastEphemeralText = () => chat.slack.ephemerals.at(-1)!.text;
 
 test('a handover completes when the recipient takes the incident, and the first owner can take it back', async () => {
   const card = await startWithPendingApproval();
@@ -36,20 +42,20 @@ test('a handover completes when the recipient takes the incident, and the first 
   await take(mariaUser);
   await sendMention(mariaUser, 'handover 1 <@U0IVO> the disk is next');
   await chat.startBot();
-  expect(card.text).toMatch(/owner @Maria Lopez.*Maria Lopez asks 김이보 to take over INC-0001: the disk is next/s);
+  expect(card.text).toMatch(/Owner +@Maria Lopez.*Maria Lopez asks 김이보 to take over INC-0001: the disk is next/s);
   const offer = chat.slack.messages.find(({ text }) => text.includes('인수자'))!;
-  expect(messageTextOf(offer)).toMatch(/@U0IVO.*worker-3 비정상 종료/s);
+  expect(messageTextOf(offer)).toMatch(/worker-3 비정상 종료.*@U0IVO/s);
   await take(ivoUser, offer);
-  expect(card.text).toContain('owner @김이보');
+  expect(card.text).toContain('Owner    @김이보');
   expect(card.text).not.toContain('Handover');
   await take(mariaUser);
-  expect(card.text).toContain('owner @Maria Lopez');
+  expect(card.text).toContain('Owner    @Maria Lopez');
 });
 
 test('an operator accepts the level of an incident, with a reason', async () => {
   const card = await startWithPendingApproval();
   await sendMention(outsiderUser, 'accept 1 fine');
-  expect(lastEphemeralText()).toContain('U0OUTSIDER is a viewer');
+  expect(reply).toContain('U0OUTSIDER is a viewer');
   await sendMention(mariaUser, 'accept 1 five workers are enough');
   await chat.runForMs(3_000);
   expect(messageTextOf(card)).toContain('(accepted)');
@@ -60,11 +66,11 @@ test('rejects a handover by or to a viewer, without a recipient, or of an incide
   for (const [who, text, why] of [
     [outsiderUser, 'handover 1 <@U0IVO>', 'U0OUTSIDER is a viewer'],
     [mariaUser, 'handover 1 <@U0LENA>', 'U0LENA is a viewer'],
-    [mariaUser, 'handover 1 ivo', 'To whom?'],
-    [mariaUser, 'handover 9 <@U0IVO>', 'INC-0009 is not open'],
+    [mariaUser, 'handover 1 ivo', '@PERSON'],
+    [mariaUser, 'handover 9 <@U0IVO>', 'no incident INC-0009'],
   ] as const) {
     await sendMention(who, text);
-    expect(lastEphemeralText()).toContain(why);
+    expect(reply).toContain(why);
   }
   expect(JSON.stringify(chat.parts.rows)).not.toContain('handover');
 });
@@ -85,23 +91,23 @@ test("a user's chosen language overrides their platform locale, which overrides 
   const card = await startWithPendingApproval('ko');
   chat.slack.profiles.set(outsiderUser.id, { real_name: 'Eve', locale: 'en-US' });
   chat.slack.profiles.set(ivoUser.id, { real_name: 'Ivo', locale: 'fr-FR' });
-  expect(card.text).toMatch(/^승인 대기/);
+  expect(card.text).toMatch(/승인 대기$/m);
   await sendMention(ivoUser, 'own');
-  expect(lastEphemeralText()).toContain('장애 번호가 없어');
+  expect(reply).toContain('사용법: ack');
   await sendMention(outsiderUser, 'pause');
-  expect(lastEphemeralText()).toContain('Eve is a viewer');
+  expect(reply).toContain('Eve is a viewer');
   await sendMention(outsiderUser, 'lang ko');
   await chat.startBot();
   await sendMention(outsiderUser, 'pause');
-  expect(lastEphemeralText()).toContain('Eve 님은 열람자 역할이라');
+  expect(reply).toContain('Eve 님은 열람자 역할이라');
 });
 
 test('the reply to feedback states its effect', async () => {
   const card = await startWithPendingApproval();
   await sendMention(mariaUser, 'feedback 1 nonsense');
-  expect(lastEphemeralText()).toContain('Nothing ran');
+  expect(reply).toContain('Nothing has changed');
   await sendMention(mariaUser, 'feedback 1 wrong-cause hot-key one customer');
-  expect(lastEphemeralText()).toContain('is ruled out as the cause');
+  expect(reply).toContain('is ruled out as the cause');
   expect(card.text).toContain('but hot-key');
 });
 
@@ -109,9 +115,9 @@ test('pages are muted and unmuted from chat, and status shows it', async () => {
   await startWithPendingApproval();
   const replies = async (text: string) => {
     await sendMention(mariaUser, text);
-    return JSON.stringify(chat.slack.calls.at(-1)!.body);
+    return reply;
   };
-  expect(await replies('mute 1')).toContain('Example: mute 0042');
+  expect(await replies('mute 1')).toContain('mute 1 for 1h');
   expect(await replies('mute 1 2h known')).toContain('remediation continues');
   expect(await replies('status')).toContain('pages are muted until');
   await replies('unmute 1');
@@ -120,12 +126,12 @@ test('pages are muted and unmuted from chat, and status shows it', async () => {
 
 test('all bot messages come from the message catalogue', async () => {
   const card = await startWithPendingApproval('marked');
-  for (const command of mutatingChatCommands) await sendMention(outsiderUser, `${command} 1`);
+  for (const { name } of commandTable.filter(isWrite)) await sendMention(outsiderUser, `${name} 1`);
   for (const text of ['handover 1 <@U0IVO>', 'override 1', 'why is orders late?']) await sendMention(mariaUser, text);
   await chat.answer('approve', card, mariaUser);
   await chat.runForMs(60_000);
   for (const text of [
-    ...readOnlyChatCommands,
+    ...commandTable.filter((one) => !isWrite(one)).map(({ name }) => name),
     'inc 1',
     'why 1',
     'impact broker-1',
@@ -141,4 +147,27 @@ test('all bot messages come from the message catalogue', async () => {
   expect(replies.filter(Boolean).length).toBeGreaterThan(30);
   const ofPolicy = /(rule.)?workers|are replaceable|oncall|gateway/g;
   expect(untranslatedWords(replies.join('\n').replace(ofPolicy, ''))).toEqual([]);
+});
+
+test('only the sender can confirm a pause with its button, and only once', async () => {
+  await startWithPendingApproval();
+  await sendMention(mariaUser, 'pause database move');
+  const prompt = chat.slack.messages.find((one) => buttonOf(one, 'confirm'))!;
+  const isPausedAfterClick = async (user: typeof ivoUser) => {
+    await chat.slack.click(prompt, 'confirm', user);
+    await chat.settled();
+    return chat.parts.agentApi.knowledge().paused !== null;
+  };
+  expect(await isPausedAfterClick(ivoUser)).toBe(false);
+  expect(await isPausedAfterClick(mariaUser)).toBe(true);
+  await sendMention(mariaUser, 'resume');
+  expect(await isPausedAfterClick(mariaUser)).toBe(false);
+});
+
+test('the thread has the details, and a private reply is not hidden in a thread that does not exist', async () => {
+  const card = await startWithPendingApproval();
+  expect(chat.slack.thread(card).map(messageTextOf).join()).toMatch(/Why.*exit code 1.*Change.*Undo/s);
+  await sendMention(outsiderUser, 'hold worker-1 for 1h');
+  expect(chat.parts.agentApi.knowledge().holds.size).toBe(0);
+  expect(chat.slack.calls.findLast(({ method }) => method === 'chat.postEphemeral')!.body.thread_ts).toBeUndefined();
 });

@@ -199,11 +199,11 @@ test('with several approval requests, an answer applies only to the clicked one'
   await chat.slack.clickValue(first, old, mariaUser);
   await chat.settled();
   expect(chat.slack.views).toEqual([]);
-  const targets = new Set(messageTextOf(chat.pendingCard()).match(/instance\.\w+ worker-\d/g));
+  const targets = new Set(messageTextOf(chat.pendingCard()).match(/(?<=Restart )worker-\d/g));
 
   await chat.answer('approve', chat.pendingCard(), mariaUser);
   await chat.runForMs(60_000);
-  expect(chat.effects()).toEqual([...targets]);
+  expect(chat.effects()).toEqual([...targets].map((target) => `instance.restart ${target}`));
 });
 
 test('a deleted message is reposted, and its thread continues under the new message', async () => {

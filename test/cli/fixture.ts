@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import type { Integration } from '../../agent/integration.ts';
 import { startApi } from '../../api/server.ts';
 import { ensureApiTokenFile, TokenFileError } from '../../api/tokens.ts';
@@ -22,7 +23,7 @@ export interface CliRunResult {
 /** A temporary working directory with a configuration, in which tests run CLI commands. */
 export interface CliTestBench {
   readonly folder: string;
-  run(line: string, env?: Record<string, string>): Promise<CliRunResult>;
+  run(line: string, env?: Record<string, string>, input?: string): Promise<CliRunResult>;
   write(name: string, text: string): void;
   /** Serves the daemon API for this agent until `remove` is called. */
   serve(agent?: FakeAgent): Promise<FakeAgent>;
@@ -44,7 +45,7 @@ export function createCliTestBench(kinds: readonly Integration[] = builtInIntegr
   return {
     folder,
     write,
-    run: (line, env = {}) => runLine(folder, line, env, kinds),
+    run: (line, env = {}, input = '') => runLine(folder, line, env, kinds, input),
     async serve(agent = fakeAgent()) {
       const tokens = ensureApiTokenFile(folder);
       if (!tokens.ok) throw new TokenFileError(tokens.problem);
@@ -76,6 +77,7 @@ async function runLine(
   line: string,
   env: Record<string, string>,
   kinds: readonly Integration[],
+  input: string,
 ): Promise<CliRunResult> {
   const written = { stdout: '', stderr: '' };
   const sink = (name: 'stdout' | 'stderr') => ({
@@ -85,7 +87,13 @@ async function runLine(
       return true;
     },
   });
-  const host = { stdin: { isTTY: false }, stdout: sink('stdout'), stderr: sink('stderr'), env, cwd: () => folder };
+  const host = {
+    stdin: Readable.from([input]),
+    stdout: sink('stdout'),
+    stderr: sink('stderr'),
+    env,
+    cwd: () => folder,
+  };
   const exitCode = await runCommandLine(splitCommandLine(line), host as unknown as CliHost, async () => kinds);
   return { exitCode, ...written };
 }

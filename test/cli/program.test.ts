@@ -33,7 +33,7 @@ test('without arguments, prints an introduction and the first commands to run', 
 });
 
 test('the help lists every command once, by task, with those for getting started on top', async () => {
-  const { stdout } = await bench.run('--help');
+  const { stdout } = await bench.run('help --all');
   const listed = [...stdout.slice(0, stdout.indexOf('Example:')).matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name);
   const all = new Set(['help', ...cliCommands.flatMap(({ name, alias }) => [name.split(' ')[0], alias ?? []].flat())]);
   expect(listed.toSorted()).toEqual([...all].toSorted());
@@ -41,6 +41,13 @@ test('the help lists every command once, by task, with those for getting started
   expect(stdout.match(/^[A-Z].*:$/gm)).toEqual(['Options:', ...Object.values(helpGroupHeadings), 'Example:']);
   expect(helpGroupOf('new-short-form', 'incident')).toBe(helpGroupHeadings.respond);
   expect(helpGroupOf('new-noun', 'new-noun')).toBe(helpGroupHeadings.investigate);
+});
+
+test('the short help lists 25 commands, and a typo of any other is still recognized', async () => {
+  const { stdout } = await bench.run('--help');
+  expect(stdout.slice(0, stdout.indexOf('Example:')).match(/^ {2}[a-z]+ /gm)).toHaveLength(25);
+  expect(stdout).toContain('help --all');
+  expect((await bench.run('bactest')).stderr).toContain('backtest');
 });
 
 test('a command group without a subcommand lists its subcommands', async () => {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import { approvalForm } from '../../chatops/approval-message.ts';
 import { runReadOnlyChatCommand } from '../../chatops/chat-commands.ts';
-import { approvalForm, incidentCard } from '../../chatops/incident-card.ts';
+import { incidentCard } from '../../chatops/incident-card.ts';
 import { messagePlainText } from '../../chatops/message.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import { fakeAgent, serveApi } from '../api/fixture.ts';
@@ -63,7 +64,9 @@ test('among 200 hosts, every front end shows the one that did not return', async
 test('an approval request gives versions, order, time and reason in every front end', async () => {
   const { cli, tui, web } = await shown(rolloutApprovalRecords, ['a']);
   const knowledge = fakeAgent(rolloutApprovalRecords).knowledge();
-  const card = messagePlainText(incidentCard(knowledge, incident.id, 'lab', () => 'token')!.message);
+  const card = messagePlainText(
+    incidentCard({ knowledge, nowMs: 0 }, incident.id, { clusterId: 'lab', tokenOf: () => 'token' })!.message,
+  );
   for (const text of [cli, tui, web, card])
     for (const part of [
       '6.1.123-1 -> 6.1.128-1',
@@ -79,6 +82,6 @@ test('an approval request gives versions, order, time and reason in every front 
     decisionId: plan.decisionId,
     planHash: plan.planHash,
   } as const;
-  const form = approvalForm('token', meaning, plan, knowledge);
+  const form = approvalForm('token', meaning, plan, { knowledge, nowMs: 0 });
   expect(form.facts.map(({ label }) => label)).toEqual(expect.arrayContaining(['Versions', 'Order', 'Start']));
 });

@@ -35,7 +35,10 @@ test('a condition type that only its integration declares is diagnosed, and show
     records,
   );
   const screen = screenText(uiSnapshot, pressKeys(['enter'], uiSnapshot, createTestView()), createTestView());
-  const card = incidentCard(uiSnapshot.knowledge, 'INC-0001', 'lab', () => '')!.message.lines.join('\n');
+  const card = incidentCard({ knowledge: uiSnapshot.knowledge, nowMs: 0 }, 'INC-0001', {
+    clusterId: 'lab',
+    tokenOf: () => '',
+  })!.message.lines.join('\n');
   for (const shown of [screen, card]) expect(shown).toEqual(expect.stringMatching(`(?:${cause})[^]*${command}`));
   const page = incidentHtmlReport({
     ...uiSnapshot,

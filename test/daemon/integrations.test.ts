@@ -51,7 +51,11 @@ test('a custom integration appears in the TUI, chat and API, and answers queries
   expect(screenText(uiSnapshot, pressKeys([], uiSnapshot, createTestView()), createTestView())).toMatch(
     /east\/worker-2.*succeeded/,
   );
-  expect(JSON.stringify(incidentCard(uiSnapshot.knowledge, 'INC-0001', 'lab', () => ''))).toContain('east/worker-2');
+  expect(
+    JSON.stringify(
+      incidentCard({ knowledge: uiSnapshot.knowledge, nowMs: 0 }, 'INC-0001', { clusterId: 'lab', tokenOf: () => '' }),
+    ),
+  ).toContain('east/worker-2');
   expect(await running.call('/v1/describe?entity=worker-2')).toMatchObject({
     answers: [
       { integration: 'east', question: 'label', lines: ['toy-5 in the place of worker-2', 'password=[secret]'] },

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { html, raw } from 'hono/html';
 import { type Browser, chromium } from 'playwright-core';
@@ -7,6 +6,7 @@ import { renderTuiFrame } from '../../tui/view-model/frame.ts';
 import type { TextSpan } from '../../tui/view-model/text.ts';
 import { createTestView, pressKeys, recordedUiSnapshot } from '../tui/fixture.ts';
 import { startTestSite } from '../web/site.ts';
+import { chatHtml } from './chat-picture.ts';
 
 /*
  * `npm run pictures` writes the manual's screenshots to docs/img, from the fixtures that the front ends are tested
@@ -41,14 +41,6 @@ function terminalHtml(keys: readonly string[]) {
   return html`<main class="terminal">${lines.map((line) => html`${line.map(spanHtml)}<br>`)}</main>`;
 }
 
-/** The bot's approval request, in a neutral frame: each chat platform draws it in its own style. */
-function chatHtml() {
-  const [title, ...facts] = readFileSync(join(root, 'test/chatops/golden/waiting.txt'), 'utf8').trim().split('\n');
-  const buttons = [...facts.pop()!.matchAll(/\[ (.+?) \]/g)].map(([, label]) => html`<button>${label}</button>`);
-  const rows = facts.map((fact) => fact.split(/ +(.*)/)).map(([label, value]) => html`<tr><th>${label}<td>${value}`);
-  return html`<main class="chat"><h3>${title}</h3><table>${rows}</table>${buttons}</main>`;
-}
-
 async function captureHtml(browser: Browser, name: string, body: ReturnType<typeof html>): Promise<void> {
   await using page = await browser.newPage();
   await page.setContent(String(await html`<!doctype html><style>${raw(styles)}</style>${body}`));
@@ -66,5 +58,5 @@ async function captureWebUi(browser: Browser): Promise<void> {
 
 await using browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: ['--disable-lcd-text'] });
 for (const [name, keys] of Object.entries(screens)) await captureHtml(browser, name, terminalHtml(keys));
-await captureHtml(browser, 'chat', chatHtml());
+await captureHtml(browser, 'chat', await chatHtml());
 await captureWebUi(browser);

@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parsePolicy } from '../../agent/guard/parse-policy.ts';
-import { parseChatCommand } from '../../chatops/chat-commands.ts';
 import { cliCommands } from '../../cli/commands/index.ts';
 import { parseConfig } from '../../config/config.ts';
 import { builtInIntegrations as kinds } from '../../daemon/integrations.ts';
 import { defaultKeymap } from '../../tui/view-model/keymap.ts';
+import { commandNamed } from '../../views/commands/table.ts';
 
 /* Checks that the examples in docs/integrations/paging.md work. */
 
@@ -31,8 +31,7 @@ test('the documented CLI commands, chat commands and keys exist', () => {
   const commands = [...page.matchAll(/`homeostat (\w+) /g)].map(([, command]) => command);
   expect(commands.length).toBeGreaterThan(1);
   for (const command of commands) expect(cliCommands.flatMap(({ name, alias }) => [name, alias])).toContain(command);
-  expect(parseChatCommand('<@U0BOT> ack 42')).toMatchObject({ name: 'own', argument: '42' });
-  expect(parseChatCommand('<@U0BOT> override 42')).toMatchObject({ name: 'override', argument: '42' });
+  for (const name of ['ack', 'override']) expect(commandNamed(name)?.frontEnds).toContain('chat');
   expect(defaultKeymap.find(({ action }) => action === 'own')?.keys).toEqual(['o']);
   expect(defaultKeymap.some(({ action }) => action === 'override')).toBe(true);
 });

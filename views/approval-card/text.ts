@@ -28,7 +28,7 @@ export function approvalCardLines(card: ApprovalCard, { nowMs, width }: TextLayo
 export const cardCommandLines = ({ commands }: ApprovalCard): string[] =>
   commands.filter(({ kind }) => kind !== 'show').map(({ cli }) => `  $ ${cli}`);
 
-function sparkline({ title, measured, unit, limit }: SituationChart): string {
+export function sparkline({ title, measured, unit, limit }: SituationChart): string {
   const values = measured.filter((_, index) => (measured.length - 1 - index) % 3 === 0).map(([, value]) => value);
   const top = Math.max(limit ?? 0, ...values) || 1;
   const line = values.map((value) => bars[Math.round(Math.max(0, value / top) * (bars.length - 1))]).join('');

@@ -34,7 +34,16 @@ const incident: Reader = ([word = '']) => {
   return incidentId === null ? null : [{ incidentId }, 1];
 };
 
-const name: Reader = ([word]) => word !== undefined && [{ name: word }, 1];
+export function parseDecisionId(text: string): DecisionId | null {
+  return /^D-\d{1,12}$/i.test(text) ? `D-${Number(text.slice(2))}` : null;
+}
+
+const decision: Reader = ([word = '']) => {
+  const decisionId = parseDecisionId(word);
+  return decisionId === null ? null : [{ decisionId }, 1];
+};
+
+const name: Reader = ([word]) => word !== undefined && [{ name: word.replace(/^(['"])(.+)\1$/, '$2') }, 1];
 
 const spelledUnits = { s: /(sec(ond)?s?|초)$/, m: /(min(ute)?s?|분)$/, h: /(h(ou)?rs?|시간)$/, d: /(days?|일)$/ };
 
@@ -53,8 +62,8 @@ const readers: Readonly<Record<Exclude<ArgumentKind, 'why'>, Reader>> = {
   name,
   duration,
   entity: name,
-  plan: ([word = '']) =>
-    /^D-\d{1,12}$/i.test(word) ? [{ decisionId: `D-${Number(word.slice(2))}` }, 1] : incident([word]),
+  decision,
+  plan: (words) => decision(words) || incident(words),
   person: (words) => {
     // A mention has the same syntax in Slack and Discord.
     const [all, userId] = /^(?:to )?<@!?([A-Z0-9]+)(?:\|[^>]*)?>(?= |$)/.exec(words.join(' ')) ?? [];

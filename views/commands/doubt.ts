@@ -6,9 +6,9 @@ import { type RefusedLine, refuseLine } from './refusal.ts';
 import type { CommandContext } from './resolve.ts';
 import { type CommandEntry, cliOnlyCommands, commandNamed, commandsOf, isWrite, usageOf } from './table.ts';
 
-/** A condition, a delay, a second thought or a flag. */
+/** A condition, a delay, a second thought, a remark about the command, another addressee or a flag. */
 const hedge =
-  /^(and|or|not?|for|in|at|on|then|but|only)\b|\b(if|unless|until|when|once|after|before|except|later|tomorrow|tonight|maybe|perhaps|not yet|don['’]?t|do not|never|wait|cancel|kidding)\b|(^| )(--|—)\w|지\s?마|말[고아자]|취소|나중|내일|아직|안\s?[돼됨해]|[면까]요?( |$)/i;
+  /^(and|or|not?|for|in|at|on|then|but|only|is|was|would|will|did|does|should|might|seems|failed)\b|<@|\b(if|unless|until|when|once|after|before|except|later|tomorrow|tonight|maybe|perhaps|not yet|don['’]?t|do not|never|wait|cancel|kidding)\b|(^| )(--|—)\w|지\s?마|말[고아자]|취소|나중|내일|아직|안\s?[돼됨해]|[면까]요?( |$)/i;
 const assent =
   /^((looks?|is|it|all|right|good|fine|ok|okay|lgtm|yes|please|thanks|now|go|ahead|to|me|the|agent)[,.!]?( |$))*$|^(\S+ )?(is )?(done|over|finished|fixed|완료)$/i;
 const partOfCluster =
@@ -42,7 +42,8 @@ export function doubtAbout(entry: CommandEntry, read: ReadArguments, context: Co
       return refuseLine(
         'doubtful',
         `${t`"${entry.name}" applies to the whole agent, not to "${text.slice(0, 80)}".`} ${actionsHint()}`,
-        [...(part ? [narrower] : []), line],
+        // A hold would not stop a rollout, but it would stop the agent from rolling it back.
+        [...(part && !partOfCluster.test(text) ? [narrower] : ['moves INCIDENT']), line],
       );
     if (/^for \D+$/.test(text)) return null;
   }
@@ -61,7 +62,7 @@ const actionsHint = () => t`To act on the cluster, pick a step from "moves INCID
 const politeness =
   /^((please|pls|just|ok|okay|yes|now|hey|go ahead and|let['’]?s|i|i want to|(can|could|would|will) you|don['’]?t|do not|never|no|not|maybe),? )+/i;
 const clusterVerb =
-  /^(restart|reboot|scale|roll|rollback|revert|undo|drain|cordon|uncordon|kill|delete|remove|purge|stop|start|deploy|fix|disable|enable|turn|set|shut|shutdown|failover|evict|abort|resolve|close|snooze|revoke|freeze)$/;
+  /^(restart|reboot|scale|roll|rollback|revert|undo|drain|cordon|uncordon|kill|delete|remove|purge|start|deploy|fix|disable|enable|turn|set|shut|shutdown|failover|evict|abort|resolve|close|snooze|revoke|freeze)$/;
 const asking = /^(wh(at|y|o|en|ere|ich)|how|is|are|was|does|did|should|can|has|show|list|tell|any)\b/i;
 const koreanAsking =
   /왜|누가|언제|무엇|뭐|어떻|어디|안전|[해어여아]도|면|알려|보여|[했됐]|[나까]요?\??$|대기|목록|횟수/;
@@ -100,7 +101,9 @@ export function refuseOrder(text: string, context: CommandContext): RefusedLine 
     if (!isNegated) return notOne([completed(named, words)]);
     return notOne(named.name === 'approve' ? [completed(commandNamed('reject')!, words)] : []);
   }
-  const isTopic = /^(describe|cluster|agent|workload|decision)$/.test(word) && rest.length > 0 && rest[0] !== 'restart';
+  // "describe broker-2" and "cluster is slow" are for the investigator.
+  const isTopic =
+    (word === 'describe' && rest.length > 0) || /^(is|are|was|has|of|at|looks|seems|health)$/.test(rest[0] ?? '');
   if (cliOnlyCommands.includes(word) && (word === 'restart' || !(isAsked || isTopic)))
     return refuseLine('not-here', `${onlyInCli(word)}${word === 'restart' ? ` ${actionsHint()}` : ''}`);
   if (clusterVerb.test(word))

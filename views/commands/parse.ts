@@ -4,9 +4,9 @@ import { type CommandArguments, type ReadArguments, readArguments } from './argu
 import { completed, doubtAbout, isAssent, onlyInCli, refuseOrder } from './doubt.ts';
 import { type RefusedLine, refuseLine } from './refusal.ts';
 import { type CommandContext, knownEntity, resolveCommand } from './resolve.ts';
-import { type CommandEntry, commandNamed, commandTable, isWrite, usageOf } from './table.ts';
+import { type CommandEntry, cliOnlySubcommands, commandNamed, commandTable, isWrite, usageOf } from './table.ts';
 
-interface Understood {
+export interface UnderstoodLine {
   readonly entry: CommandEntry;
   readonly args: CommandArguments;
   /** The command as understood, without its reason. */
@@ -16,9 +16,9 @@ interface Understood {
 }
 
 export type ParsedLine =
-  | (Understood & { readonly kind: 'write'; readonly command: AgentCommand })
+  | (UnderstoodLine & { readonly kind: 'write'; readonly command: AgentCommand })
   /** A read, or a command that the front end completes: an approval needs the plan that the user saw. */
-  | (Understood & { readonly kind: 'call' })
+  | (UnderstoodLine & { readonly kind: 'call' })
   | { readonly kind: 'question'; readonly text: string }
   | RefusedLine;
 
@@ -34,10 +34,13 @@ export function parseCommandLine(typed: string, context: CommandContext): Parsed
       .replace(/\s+/g, ' ')
       .replace(/^homeostat /i, '') || 'help';
   if (/^ask ./i.test(text)) return { kind: 'question', text: text.slice('ask '.length) };
-  const words = text.split(' ');
+  if (/^ask$/i.test(text)) return refuseLine('usage', t`Usage: ${'ask QUESTION'}.`);
+  const words = text.replace(/^feedback (right|wrong-cause|not-an-incident|undo) (\S+)/, 'feedback $2 $1').split(' ');
   // Other screens print the CLI's long names, such as `hold rm`, and people paste them.
   const long = commandTable.findLast(({ cli }) => words.length > 1 && cli === `${words[0]} ${words[1]}`);
-  const entry = long ?? commandNamed(words[0]!.toLowerCase());
+  const entry = long ?? commandNamed(words[0]!.toLowerCase().replace(/^(status|help)[?!.]+$/, '$1'));
+  const pair = words.slice(0, 2).join(' ');
+  if (cliOnlySubcommands.includes(pair)) return refuseLine('not-here', onlyInCli(pair));
   if (entry === undefined) return refuseOrder(text, context) ?? { kind: 'question', text };
   if (!entry.frontEnds.includes(context.frontEnd)) return refuseLine('not-here', onlyInCli(entry.cli ?? 'chat'));
   if (isWrite(entry) && /[\r\n]/.test(typed.trim()))
@@ -53,7 +56,12 @@ export function parseCommandLine(typed: string, context: CommandContext): Parsed
   if (/[가-힣]/.test(words[0]!)) return refuseOrder(text, context) ?? { kind: 'question', text };
   const entity = entry.name === 'hold' && read.args.name ? knownEntity(read, context) : null;
   if (entity?.kind === 'refused') return entity;
-  const meant = [completed(entry, given)].filter((line) => line !== usageOf(entry));
+  const meant = [
+    entry.name === 'stop' && /^(|all|everything|(the )?agent)$/i.test(given.join(' '))
+      ? 'pause'
+      : completed(entry, given),
+  ].filter((line) => line !== usageOf(entry));
+  if (/[?？]/.test(text)) return refuseLine('doubtful', t`That reads as a question.`, meant);
   return refuseLine('usage', t`Usage: ${usageOf(entry)}.`, meant);
 }
 

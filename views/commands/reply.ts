@@ -1,3 +1,13 @@
+import { canRunCommand } from '../../agent/policy/authorization.ts';
+import type { OperatorRole } from '../../agent/policy/policy-schema.ts';
+import type { Operator } from '../../model/approval.ts';
+import type { AgentCommand, CommandResult } from '../../model/command.ts';
+import { t, term } from '../../model/messages/language.ts';
+import { renderStatement } from '../../model/messages/render-statement.ts';
+import { statement } from '../../model/statement.ts';
+import { escapeForDisplay } from '../../model/text.ts';
+import type { Knowledge } from '../agent-api.ts';
+import { planTitle } from '../situation/titles.ts';
 import { commandsOf, type FrontEnd } from './table.ts';
 
 /** The agent's replies name CLI commands, such as the one that ends a hold. This gives them their names in a front end. */
@@ -13,4 +23,36 @@ export function commandReplyText(message: string, frontEnd: FrontEnd): string {
     );
     return short ? prefix + short.name + second : all;
   });
+}
+
+/** What a command changed, and how to end it. The agent's own message covers both for a pause, hold, mute or silence. */
+export function acceptedReplyLines(
+  knowledge: Knowledge,
+  command: AgentCommand,
+  { message, brakes = [] }: CommandResult & { ok: true },
+  frontEnd: FrontEnd,
+): string[] {
+  const limits = brakes.map(({ state, rule, why }) => `${term(state)}  ${rule}: ${why}`);
+  const marked = message.replace(/\bhomeostat (resume|pause|(release|unmute|unsilence) [!-~]+)/, '`$&`');
+  return [marked, ...limits, ...sequelOf(knowledge, command)].map((line) =>
+    escapeForDisplay(commandReplyText(line, frontEnd)),
+  );
+}
+
+function sequelOf({ decisions }: Knowledge, command: AgentCommand): string[] {
+  if (command.type === 'own') return [t`It is yours until someone else sends "ack ${command.incidentId}".`];
+  const plan = command.type === 'answer' ? decisions.get(command.decisionId)?.plan : undefined;
+  if (plan === undefined || command.type !== 'answer') return [];
+  return command.answer === 'approve'
+    ? [
+        t`${planTitle(plan)}: the guard checks it again before it runs. "why ${plan.decisionId}" follows it, and "stop ${plan.decisionId}" stops it.`,
+      ]
+    : [t`${planTitle(plan)}: it will not run.`];
+}
+
+/** Lets a front end refuse before it asks for confirmation. An approval has its own list of who may answer. */
+export function roleRefusalText(person: Operator, role: OperatorRole, { type }: AgentCommand): string | null {
+  if (type === 'answer' || canRunCommand(role, type)) return null;
+  const refusal = renderStatement(statement('may-not-command', { person: person.id, role, command: type }));
+  return `${refusal}. ${t`Nothing has changed.`}`;
 }

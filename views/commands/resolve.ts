@@ -1,7 +1,7 @@
 import { allEntities, findEntities } from '../../agent/monitor/find-entities.ts';
 import { closestMatch } from '../../config/closest-match.ts';
 import { type AgentCommand, unsilenceMs } from '../../model/command.ts';
-import { type EntityRef, entityKey } from '../../model/entity.ts';
+import { type DecisionId, type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { t } from '../../model/messages/language.ts';
 import { dayMs } from '../../model/time.ts';
@@ -33,11 +33,15 @@ export function resolveCommand(
   if (forMs > durationMaxDays * dayMs) return refuseLine('usage', t`The longest duration is ${durationMaxDays} days.`);
   if (args.incidentId && name !== 'feedback' && !context.knowledge.incidents.has(incidentId))
     return refuseLine('unknown-name', t`There is no incident ${incidentId}.`, ['incidents']);
+  if ((name === 'ack' || name === 'silence') && context.knowledge.incidents.get(incidentId)!.resolvedAtMs !== null)
+    return refuseLine('no-effect', t`${incidentId} is already closed.`, ['incidents']);
   switch (name) {
     case 'pause':
       return { type: name, why, now: false };
     case 'resume':
       return { type: name, why };
+    case 'stop':
+      return stopPlan(args.decisionId!, why, context);
     case 'ack':
       return { type: 'own', incidentId };
     case 'mute':
@@ -71,6 +75,17 @@ export function resolveCommand(
   }
 }
 
+function stopPlan(decisionId: DecisionId, why: string, { knowledge }: CommandContext): AgentCommand | RefusedLine {
+  const { outcome, actions, approval } = knowledge.decisions.get(decisionId) ?? {};
+  if (outcome === null && actions?.size) return { type: 'stop-after-step', decisionId, why };
+  if (outcome === null && approval?.state === 'approved') return { type: 'revoke', decisionId, reason: why };
+  return refuseLine(
+    'no-effect',
+    t`${decisionId} is neither approved nor running.`,
+    approval?.state === 'requested' ? [`reject ${decisionId}`] : [],
+  );
+}
+
 export function knownEntity(read: ReadArguments, { inventory }: CommandContext): EntityRef | RefusedLine {
   const name = read.args.name!;
   const found = inventory === null ? [] : findEntities(inventory, name);
@@ -83,7 +98,7 @@ export function knownEntity(read: ReadArguments, { inventory }: CommandContext):
 /** A hold can outlast its entity, so the inventory is not enough. */
 function heldEntity(read: ReadArguments, { knowledge, inventory, nowMs }: CommandContext): EntityRef | RefusedLine {
   const name = read.args.name!;
-  const held = [...knowledge.holds.values()].filter(({ untilMs }) => untilMs! > nowMs).map(({ entity }) => entity!);
+  const held = [...knowledge.holds.values()].filter(({ untilMs }) => untilMs > nowMs).map(({ entity }) => entity);
   const known = (inventory === null ? [] : findEntities(inventory, name)).map(entityKey);
   const found = held.filter((one) =>
     known.length > 0 ? known.includes(entityKey(one)) : `/${entityKey(one)}`.endsWith(`/${name}`),

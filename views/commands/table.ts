@@ -9,6 +9,7 @@ export type FrontEnd = 'chat' | 'tui' | 'web';
 const placeholders = {
   incident: 'INCIDENT',
   plan: 'INCIDENT|DECISION',
+  decision: 'DECISION',
   entity: 'ENTITY',
   name: 'NAME',
   duration: 'for DURATION',
@@ -75,6 +76,12 @@ export const commandTable = [
     type: 'answer',
     frontEnds,
   }),
+  entry(
+    'stop',
+    ['decision', 'why?'],
+    phrase('Stop a plan after its current step; before it starts, an approver withdraws its approval'),
+    { type: 'stop-after-step' },
+  ),
   entry('ack', ['incident', 'why?'], phrase('Take an incident, and stop its escalation'), {
     cli: 'incident ack',
     aliases: ['own', 'acknowledge'],
@@ -174,6 +181,13 @@ export type CommandName = (typeof commandTable)[number]['name'];
 export const cliOnlyCommands: readonly string[] = `agent alert alerts audit backtest breaker case chaos chat cluster
   completion config decision demo describe doctor entity hosts init investigator look map mcp models page patch plan
   playbook record replay restart run scan shadow shell source sources store transcript tui workload`.split(/\s+/);
+
+/** Likewise, where the first word is a command of the table. */
+export const cliOnlySubcommands: readonly string[] = Object.entries({
+  policy: ['lint', 'test', 'explain', 'replay', 'suggest'],
+  fleet: ['history', 'limits', 'forget'],
+  feedback: ['ls', 'calibration'],
+}).flatMap(([group, names]) => names.map((name) => `${group} ${name}`));
 
 export const commandsOf = (frontEnd: FrontEnd): CommandEntry[] =>
   commandTable.filter((one) => one.frontEnds.includes(frontEnd));

@@ -1,4 +1,41 @@
 export const commandTableTexts = {
+  '{0} is already closed.': '{0} 장애는 이미 종료되었습니다.',
+  'Cancelled. Nothing has changed.': '취소했습니다. 아무것도 바뀌지 않았습니다.',
+  'No command of yours waits for confirmation; send it again. Nothing has changed.':
+    '확인을 기다리는 명령이 없습니다. 명령을 다시 보내세요. 아무것도 바뀌지 않았습니다.',
+  'Nothing has changed yet. To confirm, send "{0}" within {1}; anything else cancels.':
+    '아직 아무것도 바뀌지 않았습니다. 실행하려면 {1} 안에 "{0}"라고 보내세요. 다른 메시지를 보내면 취소됩니다.',
+  'Yes, {0}': '예, {0} 실행',
+  '"handover" needs Slack or Discord. Nothing has changed.':
+    '"handover" 명령은 Slack이나 Discord에서만 쓸 수 있습니다. 아무것도 바뀌지 않았습니다.',
+  'since {0} UTC': '{0} UTC부터',
+  'Open in the web UI': '웹 UI에서 열기',
+  '{0} waiting for an operator': '운영자 대기 {0}건',
+  'held: {0}': '보류: {0}',
+  'left changed: {0}': '남아 있는 변경: {0}',
+  Also: '그 외',
+  Owner: '담당자',
+  'Lowest role: {0}': '필요한 최소 역할: {0}',
+  'Examples: approve D-12 | ack 42 | hold broker-2 for 2h because disk swap | help hold':
+    '예: 승인 D-12 | ack 42 | 보류 broker-2 2시간 사유: 디스크 교체 | help hold',
+  Anyone: '누구나',
+  Operators: '운영자',
+  Approvers: '승인자',
+  'It is yours until someone else sends "ack {0}".': '다른 사람이 "ack {0}" 명령을 보낼 때까지 담당합니다.',
+  '{0}: the guard checks it again before it runs. "why {1}" follows it, and "stop {2}" stops it.':
+    '{0}: 실행 전에 가드가 다시 검사합니다. 진행 상황은 "why {1}", 중단은 "stop {2}"입니다.',
+  '{0}: it will not run.': '{0}: 실행하지 않습니다.',
+  'Stop a plan after its current step; before it starts, an approver withdraws its approval':
+    '현재 단계가 끝나면 계획 중단. 시작 전이면 승인자가 승인을 철회',
+  '{0} is neither approved nor running.': '{0} 계획은 승인된 상태도, 실행 중도 아닙니다.',
+  'Only the sender of the command can answer. Nothing has changed.':
+    '명령을 보낸 사람만 답할 수 있습니다. 아무것도 바뀌지 않았습니다.',
+  'Talk to the chat bot in the terminal, one message a line': '터미널에서 챗봇과 대화 (한 줄에 메시지 하나)',
+  'Ask a question or give a command. "help" lists them, Tab completes, Ctrl-D leaves.':
+    '질문이나 명령을 입력하세요. 목록은 "help", 자동 완성은 Tab, 종료는 Ctrl-D입니다.',
+  'the agent did not reply; "status" shows whether anything changed':
+    '에이전트가 답하지 않았습니다. 바뀐 것이 있는지 "status"로 확인하세요',
+  'All commands: homeostat help --all': '전체 명령: homeostat help --all',
   'The impact, its causes and the next step': '영향, 원인, 다음 조치',
   'The open incidents': '진행 중인 장애',
   'The timeline of an incident': '장애의 타임라인',

@@ -3,7 +3,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeWaitingPatch } from '../../../agent/execute/page-patches.ts';
 import { applyRecordToKnowledge, createKnowledge } from '../../../agent/knowledge/knowledge.ts';
 import type { Actuator } from '../../../agent/ports.ts';
-import { approvalForm, incidentCard } from '../../../chatops/incident-card.ts';
+import { approvalForm } from '../../../chatops/approval-message.ts';
+import { incidentCard } from '../../../chatops/incident-card.ts';
 import { messagePlainText } from '../../../chatops/message.ts';
 import { renderSlackForm } from '../../../chatops/slack/render.ts';
 import { renderForDisplay } from '../../../model/messages/render.ts';
@@ -130,15 +131,14 @@ test("an MCP client's patch is shown whole in every front end, and its reason in
   const controls = [
     (await bench.run('approve D-1')).stderr,
     screenText(snapshot, { ...initialUiState(), dialog: approvalDialog(snapshot, 'D-1') }, createTestView()),
-    JSON.stringify(renderSlackForm(approvalForm('t', { ...plan, verb: 'approve' }, plan, knowledge))),
+    messagePlainText(
+      incidentCard({ knowledge, nowMs: 0 }, 'INC-0001', { clusterId: 'lab', tokenOf: () => 't' })!.message,
+    ),
+    JSON.stringify(renderSlackForm(approvalForm('t', { ...plan, verb: 'approve' }, plan, { knowledge, nowMs: 0 }))),
     page.match(/<template.*?<\/template>/gs)!.join(''),
     renderForDisplay(describeWaitingPatch(knowledge, 'INC-0001')).join('\n'),
   ];
-  const others = [
-    page,
-    (await bench.run('why D-1')).stdout,
-    messagePlainText(incidentCard(knowledge, 'INC-0001', 'lab', () => 't')!.message),
-  ];
+  const others = [page, (await bench.run('why D-1')).stdout];
   for (const text of [...controls, ...others])
     expect(text).toMatch(/@@ resources.*- \S*128Mi.*\+ \S*512Mi.*shop\/front.*no new finding/s);
   for (const text of controls) expect(text).not.toContain('trust me');

@@ -1,0 +1,97 @@
+import type { IncidentId } from '../model/entity.ts';
+import { t, term } from '../model/messages/language.ts';
+import type { Plan } from '../model/plan.ts';
+import { buildApprovalCard } from '../views/approval-card/approval-card.ts';
+import type { ApprovalCard } from '../views/approval-card/types.ts';
+import { approvalsView, rolloutOfApproval } from '../views/approvals.ts';
+import { briefConsequences } from '../views/consequences.ts';
+import { patchLinesOf } from '../views/patch.ts';
+import { rolloutApprovalFacts, rolloutApprovalSummary } from '../views/rollout-text.ts';
+import type { SituationSources } from '../views/situation/sources.ts';
+import { stepOfDecision } from '../views/situation/steps.ts';
+import { answerButtons, type CardOptions, fact, stepTitle } from './card-parts.ts';
+import type { ChatForm, ChatMessage, ChatMessageField } from './message.ts';
+import { textChatMessage } from './message.ts';
+import { stepFact } from './status-message.ts';
+import type { ChatButtonAction } from './store.ts';
+
+/** The number of an incident id (`0042` of `INC-0042`), which a user types to confirm. */
+export function incidentConfirmationNumber(incidentId: IncidentId): string {
+  return incidentId.slice('INC-'.length);
+}
+
+/** The form that confirms an approval or rejection. */
+export function approvalForm(
+  token: string,
+  { verb, incidentId }: ChatButtonAction,
+  plan: Plan,
+  sources: SituationSources,
+): ChatForm {
+  const approves = verb === 'approve';
+  return {
+    token,
+    title: approves ? t`Approve ${incidentId}` : t`Reject ${incidentId}`,
+    closeLabel: t`Not now`,
+    submitLabel: approves ? t`Approve` : t`Reject`,
+    ...approvalParts(sources, plan),
+    inputs: [
+      { id: 'number', label: t`Type ${incidentConfirmationNumber(incidentId)}`, optional: false },
+      { id: 'note', label: t`Note`, optional: true },
+    ],
+  };
+}
+
+/** Even with every character escaped, this leaves room for the rest of a message on all platforms. */
+const diffCharsMax = 1_400;
+
+export function diffOf(plans: readonly Plan[]): Pick<ChatMessage, 'diff'> {
+  const patches = plans.filter((plan) => patchLinesOf(plan).length > 0);
+  const diff = patches.flatMap((plan) =>
+    patchLinesOf(plan, diffCharsMax / patches.length).map((line, index) =>
+      index === 0 ? `${plan.decisionId}: ${line}` : line,
+    ),
+  );
+  return diff.length === 0 ? {} : { diff };
+}
+
+/** Slack's renderer cuts a longer value. */
+const valueCharsMax = 300;
+
+/** The plan in one line, and the chosen rows of its approval card. */
+export function planFacts({ knowledge }: SituationSources, card: ApprovalCard, rows = card.rows): ChatMessageField[] {
+  const rollout = rolloutOfApproval(knowledge, card.id);
+  if (rollout !== null)
+    return [
+      ...fact(t`Plan`, rolloutApprovalSummary(rollout)),
+      ...rolloutApprovalFacts(rollout, 3).flatMap(({ label, lines }) => fact(label, lines.join('; '))),
+      ...fact(t`Details`, 'homeostat patch status'),
+    ];
+  return [
+    ...fact(t`Plan`, stepTitle(card), t`risk ${term(card.risk)}`),
+    ...rows.flatMap(({ key, label, lines }) => {
+      const joined = lines.join('; ');
+      const mayCut = joined.length <= valueCharsMax || !['warning', 'change', 'affects'].includes(key);
+      return (mayCut ? [joined] : briefConsequences(card.id, lines)).flatMap((line) => fact(label, line));
+    }),
+  ];
+}
+
+/** The whole approval card, without the proposer's own words. */
+export function approvalParts(sources: SituationSources, plan: Plan): Pick<ChatMessage, 'facts' | 'diff'> {
+  return { facts: planFacts(sources, buildApprovalCard(sources, plan.decisionId)!), ...diffOf([plan]) };
+}
+
+const approvalsMax = 10;
+
+export function approvalsMessage(sources: SituationSources, options: CardOptions): ChatMessage {
+  const { knowledge, nowMs } = sources;
+  const waiting = approvalsView(knowledge, nowMs).map(({ id }) => knowledge.decisions.get(id)!);
+  if (waiting.length === 0) return textChatMessage(t`no plan is waiting for approval`);
+  const shown = waiting.slice(0, approvalsMax);
+  return {
+    title: `${t`The plans that wait for approval`}: ${waiting.length}`,
+    facts: shown.flatMap((one) => stepFact(one.id, stepOfDecision(sources, one))),
+    lines: [t`next: ${`why ${shown[0]!.id}`}`],
+    buttons: shown.flatMap(({ plan }) => answerButtons(plan, options, true)),
+  };
+}

@@ -1,0 +1,74 @@
+import { t } from '../model/messages/language.ts';
+import type { Plan } from '../model/plan.ts';
+import { escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
+import { sparkline } from '../views/approval-card/text.ts';
+import { commandReplyText } from '../views/commands/reply.ts';
+import type { NextStep, SituationChart, SituationImpact } from '../views/situation/types.ts';
+import type { ChatButton, ChatMessage, ChatMessageField } from './message.ts';
+import type { ChatButtonAction } from './store.ts';
+
+export interface CardOptions {
+  /** Absent where there are no buttons. */
+  readonly tokenOf?: (action: ChatButtonAction) => string;
+  /** The web UI's address, as the readers reach it. */
+  readonly pageUrl?: string | undefined;
+}
+
+export const levelIcons = { critical: '🔴', warning: '🟠', ok: '🟢', unknown: '⚪' } as const;
+
+type Optional = string | false | null | undefined;
+
+export const dotted = (...parts: Optional[]): string => parts.filter(Boolean).join(' · ');
+
+/** One labelled line; none if there is nothing to say. */
+export function fact(label: string, ...parts: Optional[]): ChatMessageField[] {
+  const text = dotted(...parts);
+  return text === '' ? [] : [{ label, value: [escapeForDisplay(text)] }];
+}
+
+/** A message stays on the screen, so it gives the time of day: "for 4 min" would soon be wrong. */
+export function impactDetail({ detail, sinceMs }: SituationImpact): string {
+  return dotted(detail, sinceMs !== null && t`since ${formatTimeOfDay(sinceMs).slice(0, 5)} UTC`);
+}
+
+export const stepTitle = ({ title, helps }: Pick<NextStep, 'title' | 'helps'>): string =>
+  helps ? `${title} (${helps})` : title;
+
+/** The commands that would work now, as they are typed in chat. */
+export function typedOffers({ commands }: Pick<NextStep, 'commands'>): string {
+  return commands
+    .filter(({ kind }) => kind !== 'show' && kind !== 'shell')
+    .map(({ cli }) => commandReplyText(cli.replace(/ --plan \w+/, ''), 'chat'))
+    .join(' | ');
+}
+
+/** The chart is text, since an image would need the right to upload files or a public URL. */
+export function chartAndLink(
+  chart: SituationChart | null | undefined,
+  { pageUrl }: CardOptions,
+  path: string,
+): Pick<ChatMessage, 'chart' | 'link'> {
+  return {
+    ...(chart && chart.measured.length > 1 && { chart: escapeForDisplay(sparkline(chart), 200) }),
+    ...(pageUrl && { link: { label: t`Open in the web UI`, url: new URL(path, pageUrl).href } }),
+  };
+}
+
+export function answerButtons(
+  { incidentId, decisionId, planHash }: Plan,
+  { tokenOf }: CardOptions,
+  isNamed: boolean,
+): ChatButton[] {
+  if (tokenOf === undefined) return [];
+  const which = isNamed ? ` ${decisionId}` : '';
+  const about = { incidentId, decisionId, planHash };
+  return [
+    {
+      verb: 'approve',
+      label: `${t`Approve`}${which}...`,
+      style: 'primary',
+      token: tokenOf({ verb: 'approve', ...about }),
+    },
+    { verb: 'deny', label: `${t`Reject`}${which}...`, style: 'danger', token: tokenOf({ verb: 'deny', ...about }) },
+  ];
+}

@@ -1,0 +1,166 @@
+import type { AgentCommand } from '../model/command.ts';
+import { t, term } from '../model/messages/language.ts';
+import { durationText, escapeForDisplay } from '../model/text.ts';
+import type { AgentApi, Clock } from '../views/agent-api.ts';
+import { requiredApproverOf } from '../views/approver.ts';
+import { parseCommandLine, type UnderstoodLine } from '../views/commands/parse.ts';
+import { acceptedReplyLines, roleRefusalText } from '../views/commands/reply.ts';
+import { isWrite } from '../views/commands/table.ts';
+import { situationSourcesOf } from '../views/situation/sources.ts';
+import { approvalParts } from './approval-message.ts';
+import type { CardOptions } from './card-parts.ts';
+import { runReadOnlyChatCommand } from './chat-commands.ts';
+import { Confirmations, confirmWithinMs } from './confirmations.ts';
+import { investigateInChat } from './investigate.ts';
+import { type ChatMessage, textChatMessage } from './message.ts';
+import { handleProposalCommand, type ProposalConversation } from './proposals.ts';
+import { refusalText } from './refusals.ts';
+import type { ChatTurn } from './turn.ts';
+import { typedAnswer } from './typed-approval.ts';
+
+const yes = /^(?:yes|y|confirm|네|예|확인)(?:,? (pause|resume|approve|release|give-back))?$/;
+const no = /^(no|n|cancel|아니요|아니오|취소)$/;
+
+export const tellAsker = (turn: ChatTurn, render: () => string): Promise<void> =>
+  turn.toAsker(textChatMessage(escapeForDisplay(turn.inLanguage(render), 900)));
+
+/** Answers typed messages, for Slack, Discord and `homeostat chat` alike. The agent decides who may do what. */
+export class Conversation {
+  readonly confirmations = new Confirmations();
+  readonly #api: AgentApi;
+  readonly #clock: Clock;
+  readonly #cardOptions: CardOptions;
+
+  constructor(api: AgentApi, clock: Clock, cardOptions: CardOptions) {
+    this.#api = api;
+    this.#clock = clock;
+    this.#cardOptions = cardOptions;
+  }
+
+  async answer(turn: ChatTurn, message: string): Promise<void> {
+    const [api, nowMs] = [this.#api, this.#clock.nowMs()];
+    const text = message.replace(/^\s*(<@!?[A-Z0-9]+>|[@/]homeostat\b)[:,]?/, '').trim();
+    // Every message ends an open confirmation, so that a later "yes" cannot answer an earlier question.
+    const pending = this.confirmations.take(turn, nowMs);
+    if (no.test(text.toLowerCase()) && pending)
+      return this.#reply(turn, () => textChatMessage(t`Cancelled. Nothing has changed.`));
+    const [agreed, name = pending?.name] = yes.exec(text.toLowerCase()) ?? [];
+    if (agreed && pending && name === pending.name) return this.run(turn, pending.command);
+    if (agreed || no.test(text.toLowerCase()))
+      return tellAsker(turn, () => t`No command of yours waits for confirmation; send it again. Nothing has changed.`);
+    const parsed = turn.inLanguage(() =>
+      parseCommandLine(text, { frontEnd: 'chat', knowledge: api.knowledge(), inventory: api.inventory(), nowMs }),
+    );
+    // Everyone who saw the order must also see that it was not carried out.
+    if (parsed.kind === 'refused') return turn.toAll(textChatMessage(parsed.message));
+    if (parsed.kind === 'question') return this.#investigate(turn, parsed.text);
+    // A rehearsal changes nothing, but it costs the agent time.
+    const refusal = isWrite(parsed.entry) || parsed.entry.name === 'rehearse' ? turn.writeRefusal() : null;
+    if (refusal !== null) return tellAsker(turn, () => refusal);
+    return parsed.kind === 'write' ? this.#write(turn, parsed, parsed.command) : this.#call(turn, parsed);
+  }
+
+  /** Submits a command, and replies with what changed or why nothing did. */
+  async run(turn: ChatTurn, command: AgentCommand, success?: () => ChatMessage): Promise<void> {
+    const refusal = turn.writeRefusal();
+    if (refusal !== null) return tellAsker(turn, () => refusal);
+    const result = await turn.submit(command);
+    if (!result.ok) return tellAsker(turn, () => refusalText(this.#api, result, command));
+    const [title, ...lines] = turn.inLanguage(() => acceptedReplyLines(this.#api.knowledge(), command, result, 'chat'));
+    await turn.toAll(success?.() ?? textChatMessage(title!, lines));
+  }
+
+  #call(turn: ChatTurn, parsed: UnderstoodLine): Promise<void> {
+    const { name } = parsed.entry;
+    const { incidentId, decisionId, language, name: about = decisionId ?? incidentId ?? '' } = parsed.args;
+    switch (name) {
+      case 'lang':
+        turn.setLanguage(language!);
+        return tellAsker(turn, () => t`Replies to you are now in English.`);
+      case 'approve':
+      case 'reject': {
+        const command = turn.inLanguage(() => typedAnswer(this.#api.knowledge(), turn, parsed));
+        return typeof command === 'string'
+          ? turn.toAll(textChatMessage(escapeForDisplay(command)))
+          : this.#write(turn, parsed, command);
+      }
+      case 'handover':
+        return this.#handOver(turn, parsed);
+      case 'moves':
+      case 'rehearse':
+      case 'propose':
+      case 'draft':
+        return this.#proposalConversation(turn).then((one) => handleProposalCommand(one, name, parsed.args));
+      default:
+        return this.#reply(turn, () =>
+          runReadOnlyChatCommand(this.#api, name, about, this.#clock.nowMs(), this.#cardOptionsOf(turn)),
+        );
+    }
+  }
+
+  async #write(turn: ChatTurn, { entry, confirm }: UnderstoodLine, command: AgentCommand): Promise<void> {
+    const decision =
+      command.type === 'answer' && command.answer === 'approve'
+        ? this.#api.knowledge().decisions.get(command.decisionId)
+        : undefined;
+    const plan = decision?.approval?.state === 'requested' ? decision.plan : undefined;
+    // A terminal has shown no card, so it asks as `homeostat approve` does.
+    const isRisky = turn.cards === null && (plan?.risk === 'high' || plan?.risk === 'severe');
+    if (confirm === null && !isRisky) return this.run(turn, command);
+    const role = this.#api.roleOf(turn.person, await turn.liveGroups());
+    const refusal = turn.inLanguage(() => roleRefusalText(turn.person, role, command));
+    if (refusal !== null) return tellAsker(turn, () => refusal);
+    const { yesToken, noToken } = this.confirmations.open(turn, entry.name, command, this.#clock.nowMs());
+    const answer = { slack: '@homeostat yes', discord: '/homeostat yes' }[turn.person.via as string] ?? 'yes';
+    await this.#reply(turn, () => ({
+      ...textChatMessage(escapeForDisplay(confirm ?? t`this plan has ${term(plan!.risk)} risk`), [
+        t`Nothing has changed yet. To confirm, send "${answer}" within ${durationText(confirmWithinMs)}; anything else cancels.`,
+      ]),
+      ...(plan && approvalParts(situationSourcesOf(this.#api), plan)),
+      buttons: [
+        { verb: 'confirm', label: t`Yes, ${entry.name}`, style: 'danger', token: yesToken },
+        { verb: 'cancel', label: t`Not now`, style: 'plain', token: noToken },
+      ],
+    }));
+  }
+
+  /** The owner changes only when the other user accepts. */
+  #handOver(turn: ChatTurn, { args: { incidentId, userId, why = '' } }: UnderstoodLine): Promise<void> {
+    const { cards, person } = turn;
+    if (cards === null) return tellAsker(turn, () => t`"handover" needs Slack or Discord. Nothing has changed.`);
+    const offer = { to: `${person.via}:${userId}`, note: why };
+    return this.run(turn, { type: 'own', incidentId: incidentId!, offer }, () => cards.handover(incidentId!, userId!));
+  }
+
+  async #proposalConversation(turn: ChatTurn): Promise<ProposalConversation> {
+    const caller = { person: turn.person, liveGroups: await turn.liveGroups() };
+    return {
+      approverOf: (proposed) => requiredApproverOf(this.#api, proposed, caller),
+      submit: turn.submit,
+      reply: (render) => this.#reply(turn, render),
+      replyPrivately: (render) => tellAsker(turn, render),
+    };
+  }
+
+  /** Each thread is a separate conversation with the investigator. */
+  async #investigate(turn: ChatTurn, text: string): Promise<void> {
+    const { channel, threadId, signal } = turn;
+    const request = {
+      text,
+      reader: await turn.reader(),
+      place: `${channel} ${threadId}`,
+      follows: true,
+      ...(signal && { signal }),
+    };
+    await turn.inLanguage(() => investigateInChat(this.#api.investigator, request, turn));
+  }
+
+  /** Buttons would not work in a read-only channel. */
+  #cardOptionsOf(turn: ChatTurn): CardOptions {
+    return turn.writeRefusal() === null ? this.#cardOptions : { pageUrl: this.#cardOptions.pageUrl };
+  }
+
+  #reply(turn: ChatTurn, render: () => ChatMessage): Promise<void> {
+    return turn.toAll(turn.inLanguage(render));
+  }
+}

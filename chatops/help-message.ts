@@ -1,0 +1,38 @@
+import { t, term, translated } from '../model/messages/language.ts';
+import { type CommandEntry, commandNamed, commandsOf, isWrite, roleOf, usageOf } from '../views/commands/table.ts';
+import { fact } from './card-parts.ts';
+import { type ChatMessage, textChatMessage } from './message.ts';
+
+export function chatHelpMessage(about: string): ChatMessage {
+  const entry = commandNamed(about.toLowerCase());
+  if (entry !== undefined)
+    return textChatMessage(t`Usage: ${usageOf(entry)}.`, [
+      translated(entry.summary),
+      t`Lowest role: ${term(roleOf(entry))}`,
+    ]);
+  const names = (isListed: (one: CommandEntry) => boolean) =>
+    commandsOf('chat')
+      .filter(isListed)
+      .map(({ name }) => name)
+      .join(', ');
+  return {
+    ...textChatMessage(t`Homeostat commands`, [
+      t`Examples: approve D-12 | ack 42 | hold broker-2 for 2h because disk swap | help hold`,
+      t`and any question, in English or Korean: why is orders late?`,
+    ]),
+    facts: [
+      ...fact(
+        t`Anyone`,
+        names((one) => !isWrite(one)),
+      ),
+      ...fact(
+        t`Operators`,
+        names((one) => roleOf(one) === 'operator'),
+      ),
+      ...fact(
+        t`Approvers`,
+        names((one) => roleOf(one) === 'approver'),
+      ),
+    ],
+  };
+}

@@ -1,0 +1,42 @@
+import { randomUUID } from 'node:crypto';
+import type { Operator } from '../model/approval.ts';
+import type { LiveGroups } from '../model/command.ts';
+import { type DisplayLanguage, inLanguage } from '../model/messages/language.ts';
+import type { AgentApi } from '../views/agent-api.ts';
+import { type ChatMessage, messagePlainText } from './message.ts';
+import type { ChatTurn } from './turn.ts';
+
+export interface TerminalSession {
+  readonly person: Operator;
+  readonly liveGroups?: LiveGroups | undefined;
+  readonly conversation: string;
+  readonly language: DisplayLanguage;
+  readonly width?: number | undefined;
+}
+
+/** A turn of `homeostat chat`. Each reply names its language, which the client keeps after `lang`. */
+export function terminalTurn(
+  api: AgentApi,
+  { person, liveGroups = new Map(), conversation, language, width }: TerminalSession,
+  print: (reply: { text: string; language: DisplayLanguage }) => Promise<void>,
+): ChatTurn {
+  const send = (message: ChatMessage) =>
+    print({ text: messagePlainText({ ...message, buttons: [] }, width), language });
+  return {
+    person,
+    channel: conversation,
+    threadId: null,
+    inLanguage: (render) => inLanguage(language, render),
+    setLanguage(chosen) {
+      language = chosen;
+    },
+    toAll: send,
+    toAsker: send,
+    liveGroups: async () => liveGroups,
+    reader: async () => api.readAccessOf(person, liveGroups),
+    writeRefusal: () => null,
+    submit: (command) =>
+      inLanguage(language, () => api.submit({ idempotencyKey: randomUUID(), person, liveGroups, command })),
+    cards: null,
+  };
+}

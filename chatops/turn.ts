@@ -1,0 +1,30 @@
+import type { Operator } from '../model/approval.ts';
+import type { AgentCommand, CommandResult, LiveGroups } from '../model/command.ts';
+import type { DecisionId, IncidentId } from '../model/entity.ts';
+import type { Language } from '../model/messages/language.ts';
+import type { ReadAccess } from '../views/ask/read-access.ts';
+import type { ChatMessage } from './message.ts';
+
+/** One message to the bot, and the means to answer it, on a chat platform or in a terminal. */
+export interface ChatTurn {
+  readonly person: Operator;
+  readonly channel: string;
+  readonly threadId: string | null;
+  /** Aborts when nobody waits for the reply any longer. */
+  readonly signal?: AbortSignal;
+  inLanguage<Value>(render: () => Value): Value;
+  setLanguage(language: Language): void;
+  toAll(message: ChatMessage): Promise<void>;
+  toAsker(message: ChatMessage): Promise<void>;
+  liveGroups(): Promise<LiveGroups>;
+  reader(): Promise<ReadAccess>;
+  /** Why this message may change nothing, whatever it says. */
+  writeRefusal(): string | null;
+  /** A second delivery of the same message has no further effect. */
+  submit(command: AgentCommand): Promise<CommandResult>;
+  /** Null in a terminal, which has no incident cards and no other users. */
+  readonly cards: {
+    shownDecision(incidentId: IncidentId): DecisionId | null;
+    handover(incidentId: IncidentId, userId: string): ChatMessage;
+  } | null;
+}

@@ -1,0 +1,14 @@
+import { phrase } from '../../../model/messages/language.ts';
+import type { CliCommandEntry } from '../entry.ts';
+
+export const chatCommands: readonly CliCommandEntry[] = [
+  {
+    name: 'agent chat',
+    alias: 'chat',
+    args: '',
+    summary: phrase('Talk to the chat bot in the terminal, one message a line'),
+    options: [],
+    example: 'homeostat chat',
+    load: async () => (await import('./chat.ts')).chatCommand,
+  },
+];

@@ -1,0 +1,218 @@
+import fc from 'fast-check';
+import { beforeAll, expect, test } from 'vitest';
+import { confirmWithinMs } from '../../chatops/confirmations.ts';
+import { Conversation } from '../../chatops/conversation.ts';
+import { renderDiscordMessage } from '../../chatops/discord/render.ts';
+import { incidentCard } from '../../chatops/incident-card.ts';
+import { messagePlainText } from '../../chatops/message.ts';
+import { renderSlackMessage } from '../../chatops/slack/render.ts';
+import { type TerminalSession, terminalTurn } from '../../chatops/terminal-turn.ts';
+import { cliCommands } from '../../cli/commands/index.ts';
+import type { AgentCommand } from '../../model/command.ts';
+import type { AgentApi } from '../../views/agent-api.ts';
+import { type ApprovalView, approvalsView } from '../../views/approvals.ts';
+import { parseCommandLine } from '../../views/commands/parse.ts';
+import { commandTable } from '../../views/commands/table.ts';
+import { situationSourcesOf } from '../../views/situation/sources.ts';
+import { slackErrorOf } from '../fixtures/slack/rules.ts';
+import { type Night, onCall, playNight } from '../views/bad-night.ts';
+
+let night: Night;
+let request: ApprovalView;
+
+beforeAll(async () => {
+  night = await playNight('outage', 27);
+  request = approvalsView(night.api.knowledge(), night.nowMs())[0]!;
+}, 180_000);
+
+/** Unless `isLive`, commands are only recorded, so that every message meets the same state. */
+function startChat(isLive = false) {
+  const chat = { sent: [] as AgentCommand[], laterMs: 0 };
+  const submit: AgentApi['submit'] = async (one) => {
+    chat.sent.push(one.command);
+    return isLive ? night.api.submit(one) : { ok: true, message: 'recorded' };
+  };
+  const api = { ...night.api, submit };
+  const bot = new Conversation(api, { nowMs: () => night.nowMs() + chat.laterMs }, {});
+  const say = async (text: string, session: Partial<TerminalSession> = {}) => {
+    const replies: string[] = [];
+    const print = async (reply: { text: string }) => void replies.push(reply.text);
+    await bot.answer(terminalTurn(api, { person: onCall, conversation: 'a', language: 'en', ...session }, print), text);
+    return replies.join('\n');
+  };
+  return Object.assign(chat, { say });
+}
+
+const parse = (text: string, inventory = night.api.inventory()) =>
+  parseCommandLine(text, { frontEnd: 'chat', knowledge: night.api.knowledge(), inventory, nowMs: night.nowMs() });
+
+test.each([
+  ['pause the rollout of worker', 'doubtful', 'moves INCIDENT'],
+  ['pause worker', 'doubtful', 'hold worker for 1h'],
+  ['pause for 2h', 'doubtful', 'pause'],
+  ['pause --now', 'doubtful', 'pause'],
+  ['resume orders', 'doubtful', 'release orders'],
+  ['aprove 1', 'unknown-command', 'approve 1'],
+  ['please approve 2', 'unknown-command', 'approve 2'],
+  ["don't approve 1", 'unknown-command', 'reject 1'],
+  ['approve 1?', 'doubtful', 'approve 1'],
+  ['approve 2 if it is safe', 'doubtful', 'approve 2'],
+  ['approve 2 and 3', 'doubtful', 'approve 2'],
+  ['approve 2\nreject 3', 'doubtful', undefined],
+  ['reject 2 would be wrong', 'doubtful', 'reject 2'],
+  ['restart worker', 'not-here', undefined],
+  ['scale worker to 3', 'unknown-command', undefined],
+  ['hold broker-2', 'usage', 'hold broker-2 for 1h'],
+  ['hold broker-2 for 31d', 'usage', undefined],
+  ['hold broker-2 for 1h 30m', 'doubtful', 'hold broker-2 for 1h'],
+  ['hold brokr-2 2h', 'unknown-name', 'hold broker-2 2h'],
+  ['hold orders 2h', 'ambiguous-name', 'hold replica-group/orders 2h'],
+  ['release broker-2', 'no-effect', undefined],
+  ['silence 1 2h', 'no-effect', 'incidents'],
+  ['silence 99 2h', 'unknown-name', 'incidents'],
+  ['override 2 30m', 'usage', 'override 2 30m because WHY'],
+  ['1번 승인해줘', 'unknown-command', 'approve 1'],
+  ['1번 승인하지 마', 'unknown-command', 'reject 1'],
+  ['승인 2 하지 마', 'doubtful', 'approve 2'],
+  ['worker 롤아웃 멈춰', 'unknown-command', 'moves INCIDENT'],
+])('%j is refused, and a yes after it changes nothing', async (text, code, meant) => {
+  const parsed = parse(text);
+  expect(parsed.kind === 'refused' && [parsed.code, parsed.meant[0]]).toEqual([code, meant]);
+  const { say, sent } = startChat();
+  expect(await say(text)).toContain('Nothing has changed');
+  await say('yes');
+  expect(sent).toEqual([]);
+});
+
+test.each([
+  'why is orders late?',
+  'is it safe to restart broker-1?',
+  'should I approve 2',
+  'cause of the backlog',
+  'status of orders',
+  'broker-1 재시작해도 돼?',
+  '누가 승인했어',
+])('%j is a question', (text) => expect(parse(text).kind).toBe('question'));
+
+test('no text changes anything unless it parses wholly as that command', async () => {
+  const { id, incidentId } = request;
+  // Written by hand, so that the parser is not its own oracle.
+  const meanings: readonly (readonly [string, object])[] = [
+    [`approve ${id}`, { type: 'answer', decisionId: id, answer: 'approve' }],
+    [`reject ${id}`, { type: 'answer', decisionId: id, answer: 'deny' }],
+    ['hold broker-2 for 2h', { type: 'hold', entity: { id: 'broker-2' }, forMs: 7_200_000 }],
+    [`silence ${incidentId} 30m`, { type: 'silence', incidentId, forMs: 1_800_000 }],
+    [`mute ${incidentId} 2 hours`, { type: 'mute', incidentId, forMs: 7_200_000 }],
+    [`ack ${incidentId}`, { type: 'own', incidentId }],
+    [`accept ${incidentId}`, { type: 'accept', incidentId }],
+    ['resume', { type: 'resume' }],
+  ];
+  const prefix = fc.oneof(
+    fc.constantFrom("don't ", 'never ', '> ', '~', 'he said ', '/', '안 '),
+    fc.stringMatching(/^[qxz가-힣]{1,6} ?$/),
+  );
+  const doubt = fc.constantFrom(
+    '?',
+    ' ?',
+    '？',
+    'x',
+    ' if you can',
+    ' and 3',
+    ' 3',
+    ', no',
+    ' not',
+    ' tomorrow',
+    '\nno',
+    ' 하지 마',
+    ' --dry-run',
+  );
+  const optional = (text: fc.Arbitrary<string>) => fc.oneof(fc.constant(''), text);
+  const reason = fc.string().map((text) => ` because ${text}`);
+  await fc.assert(
+    fc.asyncProperty(
+      fc.constantFrom(...meanings),
+      optional(prefix),
+      optional(doubt),
+      optional(reason),
+      async ([line, meaning], before, after, why) => {
+        const { say, sent } = startChat();
+        expect(await say(before + line + after + why)).not.toBe('');
+        expect(sent).toMatchObject(before + after === '' ? [meaning] : []);
+      },
+    ),
+    { numRuns: 400, seed: 1 },
+  );
+}, 60_000);
+
+test('whatever follows "pause", it never runs unasked, and neither does an approval with unknown words', async () => {
+  await fc.assert(
+    fc.asyncProperty(fc.string({ unit: 'grapheme' }), async (text) => {
+      const { say, sent } = startChat();
+      for (const line of [`pause ${text}`, `approve ${request.id} nicht ${text}`]) expect(await say(line)).not.toBe('');
+      expect(sent).toEqual([]);
+    }),
+    { numRuns: 200, seed: 1 },
+  );
+}, 60_000);
+
+test.each([
+  ['at the last moment', confirmWithinMs, ['yes', 'yes'], {}, 1],
+  ['too late', confirmWithinMs + 1, ['yes'], {}, 0],
+  ['after a no', 0, ['no', 'yes'], {}, 0],
+  ['after another message', 0, ['holds', 'yes'], {}, 0],
+  ['for another command', 0, ['confirm resume'], {}, 0],
+  ['elsewhere', 0, ['yes'], { conversation: 'b' }, 0],
+  ['by someone else', 0, ['yes'], { person: { id: 'token:ci', via: 'cli' } }, 0],
+] as const)('a pause that is confirmed %s', async (_name, laterMs, lines, session, count) => {
+  const chat = startChat();
+  await chat.say('pause database move');
+  chat.laterMs = laterMs;
+  for (const line of lines) await chat.say(line, session);
+  expect(chat.sent).toEqual(Array(count).fill({ type: 'pause', why: 'database move', now: false }));
+});
+
+test('every command of the CLI is in the table or is refused by name', () => {
+  const names = cliCommands.flatMap(({ name, alias }) => [name, alias ?? []].flat());
+  for (const { cli } of commandTable)
+    if (cli)
+      expect(
+        names.some((name) => name.startsWith(cli)),
+        cli,
+      ).toBe(true);
+  const isLost = (name: string) => {
+    const parsed = parse(name);
+    return parsed.kind === 'question' || (parsed.kind === 'refused' && parsed.code === 'unknown-command');
+  };
+  expect(names.filter(isLost)).toEqual([]);
+});
+
+test('a card has four lines, a chart and a link on both platforms', async () => {
+  const options = { clusterId: 'shop', tokenOf: () => 't', pageUrl: 'https://homeostat.example.com' };
+  const { message } = incidentCard(situationSourcesOf(night.api), request.incidentId, options)!;
+  expect(message.facts).toHaveLength(3);
+  expect(slackErrorOf('chat.postMessage', { channel: 'C0OPS', ...renderSlackMessage(message) })).toBeNull();
+  for (const drawn of [renderSlackMessage(message).blocks, renderDiscordMessage(message)])
+    for (const part of ['rejects all writes', 'Restart broker-1', '█', `"url":"${options.pageUrl}/stories/INC-`])
+      expect(JSON.stringify(drawn)).toContain(part);
+  expect(messagePlainText(message)).toContain('broker-1 hung');
+  expect(await startChat().say('status')).toMatch(/rejects all writes.*broker-1 hung.*Restart broker-1.*approve D-/s);
+});
+
+test('the command that a reply names ends what was begun, and a viewer begins nothing', async () => {
+  const { say } = startChat(true);
+  const lastEvent = () => night.api.knowledge().controls.findLast(({ person }) => person !== null);
+  for (const [line, begun, ended] of [
+    ['보류 broker-2 2시간', 'held', 'released'],
+    ['homeostat incident mute 2 --for 2h --why "known?"', 'muted', 'unmuted'],
+    ['silence 2 2h', 'silenced', 'silenced'],
+  ] as const) {
+    const before = lastEvent();
+    await say(line, { person: { id: 'token:guest', via: 'cli' } });
+    expect(lastEvent()).toBe(before);
+    const reply = await say(line);
+    expect(lastEvent()!.event).toBe(begun);
+    await say(/`(.+)`/.exec(reply)![1]!);
+    expect(lastEvent()!.event).toBe(ended);
+    expect(lastEvent()!.untilMs ?? 0).toBeLessThanOrEqual(night.nowMs() + 1);
+  }
+});
