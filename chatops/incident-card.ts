@@ -3,7 +3,7 @@ import { unsilenceMs } from '../model/command.ts';
 import type { ReportedCondition } from '../model/condition.ts';
 import { conditionLines, diagnosisConditions } from '../model/condition-lines.ts';
 import type { IncidentId } from '../model/entity.ts';
-import type { Incident } from '../model/incident.ts';
+import type { Diagnosis, Incident } from '../model/incident.ts';
 import { t, term } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
@@ -14,7 +14,7 @@ import { buildApprovalCard } from '../views/approval-card/approval-card.ts';
 import { rolloutOfApproval } from '../views/approvals.ts';
 import { currentDecisions } from '../views/current-decisions.ts';
 import { decisionState } from '../views/decision.ts';
-import { appendIncidentResolution } from '../views/incident.ts';
+import { appendIncidentResolution, diagnosisText } from '../views/incident.ts';
 import { isProposal, proposalApprovalWarnings, proposalView } from '../views/proposal.ts';
 import { incidentPages } from '../views/sent-pages.ts';
 import { causesOf } from '../views/situation/causes.ts';
@@ -62,7 +62,7 @@ export function incidentCard(
   const impacts = isOpen ? impactsOfIncident(sources, incident) : [];
   const [impact] = impacts;
   const level = impact?.level === 'critical' || severity <= 2 ? 'critical' : 'warning';
-  const conditions = isOpen ? diagnosisConditions(knowledge.diagnoses.get(incidentId)) : [];
+  const conditions = diagnosisConditions(knowledge.diagnoses.get(incidentId));
   const headline = escapeForDisplay(impact?.title ?? incidentTitle(knowledge, incident), 200);
   const message: ChatMessage = {
     title: dotted(
@@ -72,7 +72,7 @@ export function incidentCard(
       term(state, stateLabels[state] ?? state.toUpperCase()),
     ),
     facts: [
-      ...causeFacts(causes, headline, conditions.length === 0),
+      ...causeFacts(causes, headline, knowledge.diagnoses.get(incidentId)),
       ...(decision === null ? [] : decisionFacts(sources, decision, others.length > 0)),
       ...(step && step.decisionId === null && conditions.length === 0 ? stepFact(t`Next`, step) : []),
       ...peopleFacts(knowledge, incident),
@@ -89,7 +89,7 @@ export function incidentCard(
         .flatMap((one) =>
           briefLines(one).slice(
             0,
-            decision === null || step?.state === 'blocked' || step?.state === 'manual' ? undefined : 1,
+            step?.decisionId === null || step?.state === 'blocked' || step?.state === 'manual' ? undefined : 1,
           ),
         ),
       escapeForDisplay(dotted(options.clusterId, impact && impactDetail(impact)), 200),
@@ -102,10 +102,13 @@ export function incidentCard(
 function causeFacts(
   [first, ...others]: readonly SituationCause[],
   headline: string,
-  withDetail: boolean,
+  diagnosis: Diagnosis | undefined,
 ): ChatMessageField[] {
+  // A condition has lines of its own.
+  const withDetail = diagnosisConditions(diagnosis).length === 0;
+  const abstained = diagnosis?.causes.length === 0 && diagnosisText(diagnosis);
   const also = others.length > 0 && `${t`Also`}: ${someNames(others.map(({ title }) => title))}`;
-  return fact(t`Cause`, first?.title !== headline && first?.title, withDetail && first?.detail, also);
+  return fact(t`Cause`, first?.title !== headline && first?.title, withDetail && first?.detail, abstained, also);
 }
 
 /** The chat message that asks a user to take over an incident. It is never updated, so it has no approval buttons. */

@@ -99,7 +99,7 @@ test('a handover notifies the recipient, and mentions and links in user text are
   expect(offer.embeds[0].description).toContain(String.raw`\@everyone \<\@13\> \[see\](https\://evil.example)`);
   await interact('12', click(offer, 'own'));
   await chat.runForMs(6_000);
-  expect(cards()[0]!.embeds[0].description).toContain('owner <@12>');
+  expect(cards()[0]!.embeds[0].description).toContain('**Owner**  <@12>');
   const long = renderDiscordMessage(textChatMessage('long', [...Array(12).fill('*'.repeat(2_000)), 'last']));
   expect(long.embeds[0]!.description).toMatch(/^.{1,4000}last$/s);
 });

@@ -215,7 +215,7 @@ export class ChatHarness {
 
   /** The Slack message of the pending approval request. */
   pendingCard(): FakeMessage {
-    const card = this.slack.cards().find((message) => messageTextOf(message).startsWith('WAITING'));
+    const card = this.slack.cards().find((message) => /^.* WAITING\n/.test(message.text));
     if (card === undefined) throw new Error('no message waits for an answer');
     return card;
   }

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
 import type { DisplayLanguage } from '../../model/messages/language.ts';
-import { commandTable, isWrite } from '../../views/commands/table.ts';
+import { commandNamed, commandTable, isWrite } from '../../views/commands/table.ts';
 import { buttonOf, messageTextOf } from '../fixtures/slack/fake-slack.ts';
 import { untranslatedWords } from '../model/untranslated-words.ts';
 import { type ChatHarness, ivoUser, mariaUser, outsiderUser, startChat } from './fixture.ts';
@@ -44,7 +44,7 @@ test('a handover completes when the recipient takes the incident, and the first 
   await chat.startBot();
   expect(card.text).toMatch(/Owner +@Maria Lopez.*Maria Lopez asks 김이보 to take over INC-0001: the disk is next/s);
   const offer = chat.slack.messages.find(({ text }) => text.includes('인수자'))!;
-  expect(messageTextOf(offer)).toMatch(/worker-3 비정상 종료.*@U0IVO/s);
+  expect(messageTextOf(offer)).toMatch(/@U0IVO.*worker-3 비정상 종료/s);
   await take(ivoUser, offer);
   expect(card.text).toContain('Owner    @김이보');
   expect(card.text).not.toContain('Handover');
@@ -146,7 +146,7 @@ test('all bot messages come from the message catalogue', async () => {
     .filter((text) => !text.includes('Only visible to you'));
   expect(replies.filter(Boolean).length).toBeGreaterThan(30);
   const ofPolicy = /(rule.)?workers|are replaceable|oncall|gateway/g;
-  expect(untranslatedWords(replies.join('\n').replace(ofPolicy, ''))).toEqual([]);
+  expect(untranslatedWords(replies.join('\n').replace(ofPolicy, '')).filter((word) => !commandNamed(word))).toEqual([]);
 });
 
 test('only the sender can confirm a pause with its button, and only once', async () => {

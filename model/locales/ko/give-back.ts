@@ -80,5 +80,4 @@ export const giveBackTexts: Readonly<Record<string, string>> = {
   'Give a change back without the usual wait, or ask its approvers again':
     '대기 없이 변경을 반환하거나 승인을 다시 요청합니다',
   'no change is outstanding': '미반환 변경 없음',
-  'adopt TARGET WHY | give-back TARGET WHY': 'adopt 대상 이유 | give-back 대상 이유',
 };
