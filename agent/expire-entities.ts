@@ -1,4 +1,5 @@
-import { type EntityRef, entityKey, entityKinds } from '../model/entity.ts';
+import { type EntityRef, entityKey, entityKinds, type IncidentId } from '../model/entity.ts';
+import { dayMs } from '../model/time.ts';
 import type { AgentState } from './agent-state.ts';
 import { absencesKey, sweepEveryMs } from './monitor/absences.ts';
 import { evictSeries, idleSeries, seriesLabelsOf } from './monitor/series-store.ts';
@@ -14,6 +15,7 @@ export function expireEntities(agent: AgentState, log: StepLog, nowMs: number): 
   expiry.sweptAtMs ??= nowMs;
   if (Math.abs(nowMs - expiry.sweptAtMs) < sweepEveryMs) return;
   expiry.sweptAtMs = nowMs;
+  forgetEndedPlanning(agent, nowMs);
 
   const models = modelEntries(agent, log);
   const entries = [...models, ...detectorEntries(agent, nowMs)];
@@ -34,6 +36,22 @@ export function expireEntities(agent: AgentState, log: StepLog, nowMs: number): 
   const text = expiry.absences.serialize(new Set(models.map(({ entity }) => entityKey(entity))));
   if (text !== expiry.savedAbsences) log.requests.push({ type: 'keep-model', key: absencesKey, text });
   expiry.savedAbsences = text;
+}
+
+/** Drops the drafts and notes, which name their targets, of incidents and decisions that ended a day ago. */
+function forgetEndedPlanning({ planner, guard, knowledge, executions }: AgentState, nowMs: number): void {
+  const isOver = (id: IncidentId) => {
+    const incident = knowledge.incidents.get(id);
+    return incident === undefined || nowMs - (incident.resolvedAtMs ?? nowMs) > dayMs;
+  };
+  for (const [id, { current }] of planner.byIncident)
+    if (isOver(id) && (current === null || !executions.has(current))) planner.byIncident.delete(id);
+  for (const notes of [planner.sloLostAtPlanMs, guard.factsRead])
+    for (const id of notes.keys()) {
+      const plan = knowledge.decisions.get(id)?.plan;
+      if (plan === undefined || (nowMs - plan.atMs > dayMs && isOver(plan.incidentId) && !executions.has(id)))
+        notes.delete(id);
+    }
 }
 
 interface Entry {

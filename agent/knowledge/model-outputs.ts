@@ -35,11 +35,12 @@ export function cachedOutputKey(output: RoutineOutput): string {
     : `${cachedOutputPrefix}${output.task}-card ${output.series}`;
 }
 
-export function rememberForecast({ forecasts }: OutputKnowledge, forecast: Forecast): void {
+export function rememberForecast(knowledge: OutputKnowledge, forecast: Forecast): void {
+  const { forecasts } = knowledge;
   const key = forecastKey(forecast);
   if (!forecasts.has(key))
     for (const [other, { atMs }] of forecasts) if (forecast.atMs - atMs > dayMs) forecasts.delete(other);
-  forecasts.set(key, forecast);
+  forecasts.set(key, forecast.earlier ? forecast : withEarlierValues(knowledge, forecast));
 }
 
 export function rememberModelCard({ models }: OutputKnowledge, card: ModelCard): void {

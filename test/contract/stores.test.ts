@@ -94,16 +94,6 @@ function onPostgres() {
   };
 }
 
-test('a reader finds the forecasts that the leader cached in PostgreSQL', async () => {
-  const { agent, take } = onPostgres();
-  const leader = (await take('a'))!;
-  leader.models.save(cachedOutputKey(forecast), JSON.stringify(forecast));
-  await leader.release();
-  const knowledge = createKnowledge();
-  await restoreSharedOutputs(database.query, agent, knowledge);
-  expect([...knowledge.forecasts.values()]).toEqual([forecast]);
-});
-
 function contract(createStore: () => AgentStore): void {
   test('the lease has one holder, keeps its epoch on renewal, and gives each new holder a higher epoch', async () => {
     const { take, expire } = createStore();
@@ -185,6 +175,16 @@ describe.runIf(canRun('postgres'))('on PostgreSQL', () => {
   afterAll(() => database.close().finally(() => server.end()));
 
   contract(onPostgres);
+
+  test('a reader finds the forecasts that the leader cached in PostgreSQL', async () => {
+    const { agent, take } = onPostgres();
+    const leader = (await take('a'))!;
+    leader.models.save(cachedOutputKey(forecast), JSON.stringify(forecast));
+    await leader.release();
+    const knowledge = createKnowledge();
+    await restoreSharedOutputs(database.query, agent, knowledge);
+    expect([...knowledge.forecasts.values()]).toEqual([forecast]);
+  });
 
   test('only one of many concurrent candidates gets the lease', async () => {
     const { agent, open } = onPostgres();

@@ -1,12 +1,14 @@
 import { expect, test } from 'vitest';
 import { createAgentState } from '../../agent/agent-state.ts';
-import { entityOfModelKey } from '../../agent/expire-entities.ts';
+import { entityOfModelKey, expireEntities } from '../../agent/expire-entities.ts';
 import { createKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { step } from '../../agent/loop.ts';
 import { mapInventoryPartIds } from '../../agent/monitor/rename.ts';
+import { StepLog } from '../../agent/step-log.ts';
 import type { Observation } from '../../model/observation.ts';
 import type { Slo } from '../../model/slo.ts';
 import { dayMs, hourMs, minuteMs } from '../../model/time.ts';
+import { startAgent } from '../agent/fixture.ts';
 import { noonMs, testCluster } from '../agent/guard/fixture.ts';
 import { ReportHarness } from '../agent/report-harness.ts';
 import { walkObjectGraph } from '../campaign/object-graph.ts';
@@ -135,4 +137,16 @@ test.each([
   ['security baseline', null],
 ])('finds the entity of the model key %s', (key, entity) => {
   expect(entityOfModelKey(key)).toEqual(entity);
+});
+
+test('the planner and the guard forget an incident a day after its end', () => {
+  const running = startAgent();
+  running.runForMs(10 * minuteMs);
+  const { agent } = running.shell;
+  const keptAfter = (ms: number) => {
+    expireEntities(agent, new StepLog(agent.knowledge), running.world.clock.nowMs() + ms);
+    return [agent.planner.byIncident, agent.planner.sloLostAtPlanMs, agent.guard.factsRead].map(({ size }) => size > 0);
+  };
+  expect(keptAfter(23 * hourMs)).toEqual([true, true, true]);
+  expect(keptAfter(25 * hourMs)).toEqual([false, false, false]);
 });
