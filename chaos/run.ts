@@ -79,8 +79,7 @@ export function attachAgentToSimulation(world: SimWorld, options: SimulatedAgent
     restoreKnowledge(journal.read(1)),
     options.learned ?? options.models?.load(),
   );
-  // A simulation has no model store to serialize them for.
-  agent.analysis.forecasts.shouldPersist = false;
+  agent.analysis.forecasts.shouldPersist = options.models !== undefined;
   const shell = createAgentShell(
     agent,
     {

@@ -54,6 +54,9 @@ export function effectChart(
     predict &&
     (charts.find(({ entity, metric }) => metric === predict.metric && isSameEntity(entity, predict.entity)) ??
       chartOf(sources, { ...predict, limit: null }));
+  // A prediction is a bound. A line towards one that already holds would point the wrong way.
+  if (predict && predicted && predicted.measured.at(-1)![1] < predict.value === (predict.becomes === 'below'))
+    return predicted;
   if (predict && predicted)
     return {
       ...predicted,

@@ -143,8 +143,8 @@ function forecastImpact(
     return { ...base, title, detail, sloId, budgetRatio, limit: objective.bound };
   }
   const title = left
-    ? t`${entity.id} will reach its ${metricLabel(metric)} limit in about ${left}`
-    : t`${entity.id} is nearing its ${metricLabel(metric)} limit`;
+    ? t`${entity.id} will reach the limit of its ${metricLabel(metric)} in about ${left}`
+    : t`${entity.id} is nearing the limit of its ${metricLabel(metric)}`;
   return {
     ...base,
     title: title + (trust ? t` (${term(trust)} only)` : ''),
