@@ -5,10 +5,14 @@ import { type Instance, render } from 'ink';
 import { createElement, type FunctionComponent } from 'react';
 import { median } from '../agent/analyze/detectors/statistics.ts';
 import { secondMs } from '../model/time.ts';
-import { createTestView, FakeUiSource, recordedUiSnapshot } from '../test/tui/fixture.ts';
+import { createTestView, FakeUiSource, largeUiSnapshot, recordedUiSnapshot } from '../test/tui/fixture.ts';
+import { tuiSession } from '../test/tui/session.ts';
 import type { TuiAppProps } from '../tui/components/app.tsx';
 import { themeOf } from '../tui/theme.ts';
+import { renderTuiFrame } from '../tui/view-model/frame.ts';
+import { reduceKeyPress } from '../tui/view-model/reduce.ts';
 import type { BenchRow } from './pair.ts';
+import { runPairs } from './pair.ts';
 
 const pairs = 11;
 const framesPerRun = 20;
@@ -64,13 +68,40 @@ export async function benchTui(): Promise<readonly BenchRow[]> {
       referenceSpread: (Math.max(...references) - Math.min(...references)) / median(references),
       pairs,
     },
+    ...(await benchKeys()),
   ];
+}
+
+/** The time from a key to its frame, before Ink, with 5,000 instances. The reference has 100. */
+async function benchKeys(): Promise<BenchRow[]> {
+  const view = createTestView({ columns: 120, rows: 40 });
+  const timer = async (count: number, keys: string) => {
+    const snapshot = largeUiSnapshot(count);
+    const tui = tuiSession(new FakeUiSource(snapshot), view);
+    await tui.type(keys);
+    return () => {
+      const beganMs = performance.now();
+      renderTuiFrame(snapshot, reduceKeyPress(tui.ui(), 'j', snapshot, view).ui, view);
+      return performance.now() - beganMs;
+    };
+  };
+  const rows: BenchRow[] = [];
+  for (const [name, keys] of Object.entries({ overview: '', list: 'i', filtered: 'i/web.*8$\ns', map: '4' }))
+    rows.push(
+      runPairs({
+        name: `tui-key-${name}`,
+        unit: 'ms',
+        candidate: await timer(5_000, keys),
+        reference: await timer(100, keys),
+      }),
+    );
+  return rows;
 }
 
 /** Node strips types but does not know JSX, so the component comes from the build. */
 async function compiledApp(): Promise<FunctionComponent<TuiAppProps>> {
   const file = join(import.meta.dirname, '..', 'dist', 'tui', 'components', 'app.js');
-  return ((await import(pathToFileURL(file).href)) as { App: FunctionComponent<TuiAppProps> }).App;
+  return ((await import(pathToFileURL(file).href)) as { TuiApp: FunctionComponent<TuiAppProps> }).TuiApp;
 }
 
 async function bytesPerFrame(App: FunctionComponent<TuiAppProps>, incrementalRendering: boolean): Promise<number> {

@@ -28,6 +28,7 @@ export function terminalUiOptions(io: CliIo, options: CliOptions): TerminalUiOpt
     isAscii: options.ascii === true || io.env.TERM === 'linux' || io.env.TERM === 'dumb',
     isPlain: options.plain === true,
     isReadOnly: options.readOnly === true,
+    hasMouse: options.mouse === true,
     keymap: loadKeymap(io, textOption(options, 'keys')),
   };
 }

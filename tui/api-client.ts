@@ -10,6 +10,9 @@ import {
   problemDetailsOf,
   repeatWhilePending,
 } from '../net/daemon-client.ts';
+import type { ApprovalCard } from '../views/approval-card/types.ts';
+import { httpRequestOf } from '../views/commands/request.ts';
+import type { ViewReader } from './source.ts';
 
 const responseTimeoutMs = 10_000;
 const rehearsalTimeoutMs = 60_000;
@@ -24,12 +27,12 @@ interface OutgoingRequest {
 type ResponseBody = Partial<ProposalResponse & { moves: CandidateAction[]; message: string }>;
 
 /**
- * Sends a GET request. Returns null if the daemon is not ready (503).
+ * Sends a GET request. Returns null if the daemon is not ready (503) or does not know the resource (404).
  * @throws Error if the request fails
  */
 export async function getDaemonJson(connection: DaemonConnection, path: string): Promise<unknown> {
   const response = await fetchDaemon(connection, path, { timeoutMs: responseTimeoutMs });
-  if (response.status === 503) return null;
+  if (response.status === 503 || response.status === 404) return null;
   if (!response.ok) throw refusal(response, path);
   return response.json();
 }
@@ -120,43 +123,19 @@ function refused(code: string, message: string, hint: string | null): CommandRes
 }
 
 function requestOf(command: AgentCommand): OutgoingRequest | null {
-  switch (command.type) {
-    case 'answer': {
-      const { answer, planHash, reason } = command;
-      return { path: `/v1/approvals/${command.decisionId}/answer`, body: { answer, planHash, reason } };
-    }
-    case 'pause':
-      return { path: '/v1/pause', body: { why: command.why, now: command.now } };
-    case 'resume':
-      return { path: '/v1/resume', body: { why: command.why } };
-    case 'own':
-      return { path: `/v1/incidents/${command.incidentId}/own`, body: {} };
-    case 'feedback':
-      return { path: `/v1/incidents/${command.incidentId}/feedback`, body: { says: command.says, why: command.why } };
-    case 'override': {
-      const { incidentId, lift } = command;
-      const body = lift === null ? {} : { for: `${lift.forMs}ms`, why: lift.why };
-      return { path: `/v1/incidents/${incidentId}/override`, body };
-    }
-    case 'mute':
-    case 'silence':
-      return {
-        path: `/v1/incidents/${command.incidentId}/${command.type}`,
-        body: { for: `${command.forMs}ms`, why: command.why },
-      };
-    case 'unmute':
-      return { path: `/v1/incidents/${command.incidentId}/unmute`, body: { why: command.why } };
-    case 'list-moves':
-      return { path: `/v1/incidents/${command.incidentId}/moves` };
-    case 'propose': {
-      const path = `/v1/incidents/${command.incidentId}/proposals${command.dryRun ? '/check' : ''}`;
-      return { path, body: command.proposal, timeoutMs: rehearsalTimeoutMs };
-    }
-    case 'draft-plan':
-      return { path: `/v1/incidents/${command.incidentId}/drafts`, body: {}, timeoutMs: rehearsalTimeoutMs };
-    default:
-      return null;
-  }
+  const request = httpRequestOf(command);
+  const isSlow = command.type === 'propose' || command.type === 'draft-plan';
+  return request && isSlow ? { ...request, timeoutMs: rehearsalTimeoutMs } : request;
+}
+
+export function daemonViews(connection: DaemonConnection): ViewReader {
+  const get = <View>(path: string, query: object = {}) =>
+    getDaemonJson(connection, `${path}?${new URLSearchParams(Object.entries(query))}`) as Promise<View | null>;
+  return {
+    entities: (query) => get('/v1/entities', query),
+    entity: (entity) => get('/v1/entity', { entity }),
+    card: async (id) => (await get<{ card?: ApprovalCard }>(`/v1/decisions/${id}`))?.card ?? null,
+  };
 }
 
 /** Describes why a request failed. `fetch` puts the system error in `cause`. */

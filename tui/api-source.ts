@@ -12,12 +12,21 @@ import type { ForecastsView } from '../views/forecasts.ts';
 import type { LogsView } from '../views/logs.ts';
 import type { Overview } from '../views/overview.ts';
 import type { PolicyMatrixView } from '../views/policy-matrix.ts';
-import { fetchErrorText, getDaemonJson, openAskStream, openEventStream, sendCommandToDaemon } from './api-client.ts';
+import {
+  daemonViews,
+  fetchErrorText,
+  getDaemonJson,
+  openAskStream,
+  openEventStream,
+  sendCommandToDaemon,
+} from './api-client.ts';
 import type { TuiDataSource } from './source.ts';
 import type { ConnectionStatus, UiSnapshot } from './view-model/ui-snapshot.ts';
 
 /** Poll interval. Ages and clocks are shown in seconds, so faster polling would not help. */
 const readEveryMs = 1_000;
+/** A large inventory takes megabytes, and is read less often. */
+const instancesPerPoll = 500;
 const pollsPerForecastRead = 5;
 /** Initial reconnect delay, doubled up to `retryLongestMs`, ms. */
 const retryFirstMs = 500;
@@ -37,6 +46,7 @@ export function createDaemonUiSource(connection: DaemonConnection): TuiDataSourc
 }
 
 class ApiSource implements TuiDataSource {
+  readonly views;
   readonly #connection: DaemonConnection;
   readonly #listeners = new Set<() => void>();
   readonly #closing = new AbortController();
@@ -46,12 +56,14 @@ class ApiSource implements TuiDataSource {
   #polls = 0;
   #status: UiSnapshot['status'] = null;
   #inventory: Inventory | null = null;
+  #situation: UiSnapshot['situation'];
   #fleet: UiSnapshot['fleet'];
   #link: ConnectionStatus;
   #repaintTimer: NodeJS.Timeout | null = null;
 
   constructor(connection: DaemonConnection) {
     this.#connection = connection;
+    this.views = daemonViews(connection);
     this.#link = { state: 'connecting', where: connection.address(), sinceMs: Date.now(), why: null };
     void this.#follow();
     void this.#poll();
@@ -64,6 +76,7 @@ class ApiSource implements TuiDataSource {
       knowledge: this.#knowledge,
       inventory: this.#inventory,
       rows: this.#rows,
+      situation: this.#situation,
       fleet: this.#fleet,
       link: this.#link,
       day: null,
@@ -155,11 +168,13 @@ class ApiSource implements TuiDataSource {
   async #poll(): Promise<void> {
     while (!this.#closing.signal.aborted) {
       try {
+        const pollsPerInventory = Math.ceil((this.#inventory?.instances.length || 1) / instancesPerPoll);
         const [status, inventory] = await Promise.all([
           getDaemonJson(this.#connection, '/v1/status'),
-          getDaemonJson(this.#connection, '/v1/inventory'),
+          this.#polls % pollsPerInventory === 0 ? getDaemonJson(this.#connection, '/v1/inventory') : null,
         ]);
         this.#status = (status as Overview | null)?.status ?? this.#status;
+        this.#situation = (status as Overview | null)?.situation;
         this.#inventory = (inventory as Inventory | null) ?? this.#inventory;
         this.#forgetOtherCluster();
         await this.#readForecasts();

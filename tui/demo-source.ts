@@ -4,7 +4,9 @@ import type { InvestigationProgress } from '../model/investigation.ts';
 import { t } from '../model/messages/language.ts';
 import type { JournalRow } from '../model/record.ts';
 import type { AgentApi } from '../views/agent-api.ts';
+import { situationOf } from '../views/situation/situation.ts';
 import { DemoWalk } from './demo-walk.ts';
+import { localViews } from './local-views.ts';
 import type { TuiDataSource } from './source.ts';
 import type { UiSnapshot } from './view-model/ui-snapshot.ts';
 
@@ -46,6 +48,7 @@ export function createDemoSource(day: SimulatedDay, webUrl?: string): TuiDataSou
 }
 
 class DemoSource implements TuiDataSource {
+  readonly views;
   readonly #day: SimulatedDay;
   readonly #listeners = new Set<() => void>();
   readonly #rows: JournalRow[] = [];
@@ -61,6 +64,7 @@ class DemoSource implements TuiDataSource {
 
   constructor(day: SimulatedDay, webUrl?: string) {
     this.#day = day;
+    this.views = localViews(day.api);
     this.#webUrl = webUrl;
     day.api.onRow((row) => {
       if (row.record.type === 'approval') this.#walk.begin(row.record.id);
@@ -79,6 +83,7 @@ class DemoSource implements TuiDataSource {
       status: api.status(),
       knowledge: api.knowledge(),
       inventory: api.inventory(),
+      situation: situationOf(api),
       rows: this.#rows,
       link: { state: 'attached', where: 'simulated', sinceMs: startMs, why: null },
       day: {

@@ -11,6 +11,7 @@ export interface TerminalUiOptions {
   readonly isPlain: boolean;
   readonly isReadOnly: boolean;
   readonly isProduction?: boolean;
+  readonly hasMouse?: boolean;
   readonly keymap: Keymap;
 }
 
@@ -21,7 +22,12 @@ export async function runTerminalUi(source: TuiDataSource, options: TerminalUiOp
   const { mountTui } = await import('./components/mount.tsx');
   const { isAscii, isPlain, isReadOnly, isProduction = false, keymap, theme, noColor } = options;
   const display = { glyphs: isAscii ? asciiGlyphs : blockGlyphs, isPlain, isReadOnly, isProduction, keymap };
-  const app = mountTui({ source, theme: themeOf(theme, noColor), display });
+  const app = mountTui({
+    source,
+    theme: themeOf(theme, noColor),
+    display,
+    hasMouse: options.hasMouse === true && !isPlain,
+  });
   try {
     await app.waitUntilExit();
   } finally {

@@ -1,14 +1,25 @@
 import type { AgentCommand, CommandResult } from '../model/command.ts';
+import type { DecisionId } from '../model/entity.ts';
 import type { InvestigationProgress } from '../model/investigation.ts';
+import type { ApprovalCard } from '../views/approval-card/types.ts';
+import type { EntityListQuery, EntityListView, EntityView } from '../views/entities/types.ts';
 import type { LogsView } from '../views/logs.ts';
 import type { PolicyMatrixView } from '../views/policy-matrix.ts';
 import type { UiSnapshot } from './view-model/ui-snapshot.ts';
+
+/** Each gives null if the agent does not know the thing, and rejects if the request fails. */
+export interface ViewReader {
+  entities(query: EntityListQuery): Promise<EntityListView | null>;
+  entity(key: string): Promise<EntityView | null>;
+  card(id: DecisionId): Promise<ApprovalCard | null>;
+}
 
 /**
  * The terminal UI's backend, which provides snapshots and accepts commands: a daemon, or a simulation in the same
  * process.
  */
 export interface TuiDataSource {
+  readonly views: ViewReader;
   snapshot(): UiSnapshot;
   /** Calls the listener whenever a repaint is due; returns a function that unsubscribes it. */
   onChange(listener: () => void): () => void;

@@ -47,6 +47,7 @@ export const tuiDisplayOptions = [
   ['--ascii', phrase('use ASCII instead of block characters')],
   ['--plain', phrase('for screen readers: sentences, no boxes')],
   ['--read-only', phrase('disable the keys that change anything')],
+  ['--mouse', phrase('click to select and open, and scroll with the wheel')],
   ['--keys <file>', phrase('custom key bindings; default: ~/.config/homeostat/keys.yaml if it exists')],
 ] as const;
 

@@ -54,6 +54,7 @@ import { stateAfterTexts } from './ko/state-after.ts';
 import { storesTexts } from './ko/stores.ts';
 import { throughputTexts } from './ko/throughput.ts';
 import { tuiTexts } from './ko/tui.ts';
+import { tuiScreenTexts } from './ko/tui-screens.ts';
 import { viewsTexts } from './ko/views.ts';
 import { webTexts } from './ko/web.ts';
 
@@ -116,6 +117,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...stateAfterTexts,
   ...storesTexts,
   ...tuiTexts,
+  ...tuiScreenTexts,
   ...policyMatrixTexts,
   ...viewsTexts,
   ...entityTexts,

@@ -34,7 +34,7 @@ test('a condition type that only its integration declares is diagnosed, and show
     { ...recordedUiSnapshot(), rows: [], inventory, nowMs: records.at(-1)!.atMs },
     records,
   );
-  const screen = screenText(uiSnapshot, pressKeys(['enter'], uiSnapshot, createTestView()), createTestView());
+  const screen = screenText(uiSnapshot, pressKeys(['2'], uiSnapshot, createTestView()), createTestView());
   const card = incidentCard({ knowledge: uiSnapshot.knowledge, nowMs: 0 }, 'INC-0001', {
     clusterId: 'lab',
     tokenOf: () => '',

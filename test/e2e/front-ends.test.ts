@@ -124,7 +124,7 @@ describe.runIf(canRun('docker', 'example-image', 'tmux'))('front ends of one age
     answersAs: { id: 'token:local', via: 'tui' },
     async untilShown({ decisionId, number }) {
       terminal.press('1');
-      await onScreen(`  ${number}  `);
+      await onScreen(` ${number}  `);
       // Another approval request may be first in the list.
       await moveTo(number);
       terminal.press('a');

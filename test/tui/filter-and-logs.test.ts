@@ -36,10 +36,10 @@ test.each([
   ['4/-l role=worker,zone=zone-a', ['instance/worker-1', 'instance/worker-4']],
   ['4/-l homeostat.rack=rack-c2,!role', ['node/node-6']],
   ['4/-l role,role!=worker workload/', ['workload/broker', 'workload/gateway']],
-  ['\t/-l role=broker', ['INC-0004']],
-  ['\t/!-l role=worker', ['INC-0004']],
-  ['\t:sort -target\n', ['INC-0003', 'INC-0001', 'INC-0002', 'INC-0004']],
-  ['\t:sort ta\t\n', ['INC-0004', 'INC-0002', 'INC-0001', 'INC-0003']],
+  ['I/-l role=broker', ['INC-0004']],
+  ['I/!-l role=worker', ['INC-0004']],
+  ['I:sort -target\n', ['INC-0003', 'INC-0001', 'INC-0002', 'INC-0004']],
+  ['I:sort ta\t\n', ['INC-0004', 'INC-0002', 'INC-0001', 'INC-0003']],
 ])('%j lists %j', (typed, wanted) => expect(ids(typed)).toEqual(wanted));
 
 test.each(['required-by', 'rule-that-asks', 'rule'])(
@@ -53,7 +53,7 @@ test.each(['required-by', 'rule-that-asks', 'rule'])(
 test('sorting by health puts the worst first', () => expect(ids('4:sort health\n')[0]).toBe('instance/broker-2'));
 
 test.each(['상태:해결', 'state:resolved'])('in Korean %s finds what is resolved', (filter) => {
-  expect(inLanguage('ko', () => ids(`\t/${filter}`))).toEqual(['INC-0002', 'INC-0001']);
+  expect(inLanguage('ko', () => ids(`I/${filter}`))).toEqual(['INC-0002', 'INC-0001']);
 });
 
 test('a filter shows how many pending items it hides', () => {
@@ -75,50 +75,49 @@ test('a command navigates to its argument, or reports that it does not exist', (
   expect(currentRoute(typing(':inc 2\n'))).toEqual({ screen: 'incident', id: 'INC-0002' });
   expect(list(typing(':map node-3\n')).selected).toBe('node/node-3');
   expect(typing(':logs nobody\n').notice).toContain('nothing here is named nobody');
-  // Opening a dialog would show the selected row's approval request, not that of incident 4.
-  expect(typing(':approve 4\n').dialog).toBeNull();
+  expect(typing(':approve 3\n').dialog?.question?.decisionId).toBe('D-3');
 });
 
 test('pressing up at the end of a text scrolls immediately', () => {
-  expect(screenText(uiSnapshot, typing('\nGk'), view)).not.toBe(screenText(uiSnapshot, typing('\nG'), view));
+  expect(screenText(uiSnapshot, typing('eGk'), view)).not.toBe(screenText(uiSnapshot, typing('eG'), view));
 });
 
 test('copies full values, even if the screen truncates them', () => {
-  expect(['', '\t', '\n', '\t\tjjj'].map((typed) => copied(typing(typed)))).toEqual([
-    'D-3',
+  expect(['', '\t', 'e', '4/replica\n'].map((typed) => copied(typing(typed)))).toEqual([
+    'D-4',
     'INC-0004',
-    'INC-0003',
+    'INC-0004',
     'replica-group/orders',
   ]);
-  expect(copied(typing('\t/broker\n'), 'Y')).toBe('0004\t3\t00:01\tbroker-2\twaiting-approval\tinstance-crash 0.95');
-  expect(copied(typing('\n'), 'Y')).toMatch(/DIAGNOSIS.*delivers again what was not acknowledged.*TIMELINE/s);
+  expect(copied(typing('I/broker\n'), 'Y')).toBe('0004\t3\t1m\tbroker-2\twaiting-approval\tbroker-2 crashed (0.95)');
+  expect(copied(typing('e'), 'Y')).toMatch(/DIAGNOSIS.*delivers again what was not acknowledged.*TIMELINE/s);
 });
 
 describe('a log', () => {
   const entity = 'instance/worker-6';
   const receiveLogs = async (ui: UiState, ...tails: string[][]) =>
     (await Promise.all(tails.map((tail) => fakeLogsResponse(uiSnapshot, entity, tail)))).reduce(
-      (next, logs) => appendFollowedLogLines(next, entity, logs),
+      (next, logs) => appendFollowedLogLines(next, entity, logs, 0),
       ui,
     );
 
   test('has each line once, and marks possible gaps', async () => {
-    const ui = await receiveLogs(typing('l'), [...'aba'], [...'aba'], [], [...'bac'], [...'xyz']);
+    const ui = await receiveLogs(typing('jl'), [...'aba'], [...'aba'], [], [...'bac'], [...'xyz']);
     expect(ui.log?.lines.map(({ text }) => text)).toEqual([...'abac', null, ...'xyz']);
   });
 
   test('follows new lines until one is selected, and can be filtered like any list', async () => {
-    const held = await receiveLogs(typing('j', await receiveLogs(typing('l'), [...'abc'])), [...'bcd']);
+    const held = await receiveLogs(typing('j', await receiveLogs(typing('jl'), [...'abc'])), [...'bcd']);
     expect(copied(held)).toBe('b');
     expect(copied(await receiveLogs(typing('g', held), [...'cde']))).toBe('e');
-    expect(copied(typing('/text:c\n', held), 'Y')).toBe('3\tworker-6\tc');
+    expect(copied(typing('/text:c\n', held), 'Y')).toBe('3\t<00:00:00\tworker-6\tc');
     expect(list(typing(':logs worker-1\n', held)).rows).toEqual([]);
   });
 
   test('redacts secrets and escapes clipboard control sequences', async () => {
     const screen = screenText(
       uiSnapshot,
-      await receiveLogs(typing('l'), ['\x1b]52;c;cm0=\x07 password=hunter2hunter2']),
+      await receiveLogs(typing('jl'), ['\x1b]52;c;cm0=\x07 password=hunter2hunter2']),
       view,
     );
     expect(screen).toContain('\\u{1b}]52');
@@ -140,7 +139,7 @@ describe('a log', () => {
     const queryContext = { ...journalQueryContext(uiSnapshot.knowledge, 0), lines: () => ['of the agent'] };
     const answers = [{ integration: 'docker', question: 'logs', means: '', ...engineAnswer }];
     const logs = logsView(queryContext, [{ entity: { kind: 'instance', id: 'worker-6' }, answers }], 0);
-    expect(screenText(uiSnapshot, appendFollowedLogLines(typing('l'), entity, logs), view)).toMatch(shown);
+    expect(screenText(uiSnapshot, appendFollowedLogLines(typing('jl'), entity, logs, 0), view)).toMatch(shown);
   });
 
   test('is not served without a token', async () => {
@@ -157,7 +156,7 @@ describe('a keys file', () => {
     expect(pressKeys(['a'], uiSnapshot, own).dialog).toBeNull();
     expect(pressKeys(['x'], uiSnapshot, own).dialog?.focus).toBe(0);
     expect(currentRoute(pressKeys(['9'], uiSnapshot, own)).screen).toBe('map');
-    expect(screenText(uiSnapshot, pressKeys(['enter'], uiSnapshot, own), own)).toMatch(
+    expect(screenText(uiSnapshot, pressKeys(['e'], uiSnapshot, own), own)).toMatch(
       /x opens the dialog.*x approve {2}:reject/s,
     );
   });

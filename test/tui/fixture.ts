@@ -6,16 +6,20 @@ import { Investigations } from '../../daemon/ask/investigations.ts';
 import type { CommandRequest, CommandResult } from '../../model/command.ts';
 import type { InvestigationProgress } from '../../model/investigation.ts';
 import type { AgentRecord, JournalRow } from '../../model/record.ts';
-import type { TuiDataSource } from '../../tui/source.ts';
+import type { TuiDataSource, ViewReader } from '../../tui/source.ts';
 import { renderTuiFrame } from '../../tui/view-model/frame.ts';
 import { asciiGlyphs, blockGlyphs, type TuiDisplayOptions } from '../../tui/view-model/glyphs.ts';
 import { defaultKeymap } from '../../tui/view-model/keymap.ts';
+import { wantedView, withLiveView } from '../../tui/view-model/live-views.ts';
 import { reduceKeyPress } from '../../tui/view-model/reduce.ts';
 import { lineText } from '../../tui/view-model/text.ts';
 import type { UiSnapshot } from '../../tui/view-model/ui-snapshot.ts';
 import { initialUiState, type UiState } from '../../tui/view-model/ui-state.ts';
+import { buildApprovalCard } from '../../views/approval-card/approval-card.ts';
 import { journalQueryContext, type QueryContext } from '../../views/ask/query-context.ts';
 import { publicReadAccess } from '../../views/ask/read-access.ts';
+import { entityListView } from '../../views/entities/list.ts';
+import type { EntityListQuery } from '../../views/entities/types.ts';
 import type { RecordedDay } from './record-day.ts';
 
 const golden = join(import.meta.dirname, 'golden');
@@ -89,7 +93,38 @@ export function pressKeys(
   view: TuiDisplayOptions,
   ui: UiState = initialUiState(),
 ): UiState {
-  return keys.reduce((state, key) => reduceKeyPress(state, key, uiSnapshot, view).ui, ui);
+  const withList = (state: UiState) => {
+    const request = wantedView(state);
+    const list = request?.kind === 'list' && recordedList(uiSnapshot, { kind: request.id });
+    return list ? withLiveView(state, request, { list }) : state;
+  };
+  return keys.reduce((state, key) => withList(reduceKeyPress(state, key, uiSnapshot, view).ui), withList(ui));
+}
+
+/** A journal has no series, so CPU and memory are unknown. */
+function recordedList({ knowledge, inventory, nowMs }: UiSnapshot, query: EntityListQuery) {
+  return inventory && entityListView({ knowledge, inventory, nowMs, stores: [], stale: new Set() }, query);
+}
+
+/** The recorded day, with copies of a healthy worker in two namespaces. Every thousandth copy is stopped. */
+export function largeUiSnapshot(count: number): UiSnapshot {
+  const day = recordedUiSnapshot();
+  const { instances, workloads } = day.inventory!;
+  const worker = instances.find(({ id }) => id === 'worker-1')!;
+  const owners = ['shop/web', 'data/etl'].map((id) => ({ ...workloads.at(-1)!, id, desired: count / 2 }));
+  const copies = Array.from({ length: count }, (_, index) => {
+    const workloadId = owners[index % 2]!.id;
+    return {
+      ...worker,
+      id: `${workloadId}-${index}`,
+      workloadId,
+      state: index % 1_000 === 999 ? ('stopped' as const) : worker.state,
+    };
+  });
+  return {
+    ...day,
+    inventory: { ...day.inventory!, workloads: [...workloads, ...owners], instances: [...instances, ...copies] },
+  };
 }
 
 export function screenText(uiSnapshot: UiSnapshot, ui: UiState, view: TuiDisplayOptions): string {
@@ -101,6 +136,11 @@ export function screenText(uiSnapshot: UiSnapshot, ui: UiState, view: TuiDisplay
 /** A `TuiDataSource` that shows the snapshot set by the test and records the submitted commands. */
 export class FakeUiSource implements TuiDataSource {
   shown: UiSnapshot;
+  readonly views: ViewReader = {
+    entities: async (query) => recordedList(this.shown, query),
+    entity: async () => null,
+    card: async (id) => buildApprovalCard(this.shown, id),
+  };
   readonly sent: CommandRequest['command'][] = [];
   readonly #investigator = new Investigations({
     queryContext: () => ({

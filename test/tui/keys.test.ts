@@ -11,7 +11,7 @@ import { createTestView, pressKeys, recordedUiSnapshot, screenText, withRecords 
 
 const uiSnapshot = recordedUiSnapshot();
 const view = createTestView();
-const pendingDecision = [...uiSnapshot.knowledge.decisions.values()].find(
+const pendingDecision = [...uiSnapshot.knowledge.decisions.values()].findLast(
   ({ approval }) => approval?.state === 'requested',
 )!;
 const number = pendingDecision.plan.incidentId.slice('INC-'.length);
@@ -60,7 +60,7 @@ describe('an approval dialog', () => {
   });
 
   test('is rejected only with a reason', () => {
-    const rejecting = ['x', 'tab', 'tab', 'enter'];
+    const rejecting = ['x', 'tab', 'enter'];
     expect(reduceKeyPress(pressKeys(rejecting, uiSnapshot, view), 'enter', uiSnapshot, view).effect).toBeNull();
     const withReason = pressKeys([...rejecting, ...'wait'], uiSnapshot, view);
     expect(reduceKeyPress(withReason, 'enter', uiSnapshot, view).effect).toMatchObject({
@@ -112,7 +112,7 @@ test('a read-only screen opens no dialog and shows no keys that act', () => {
 
 describe('a selection', () => {
   test('stays with its row when the order changes', () => {
-    const chosen = pressKeys(['tab', 'j'], uiSnapshot, view);
+    const chosen = pressKeys(['I', 'j'], uiSnapshot, view);
     const before = currentPanels(uiSnapshot, chosen, view).find((panel) => panel.isFocused)!;
     const sorted = pressKeys(['s'], uiSnapshot, view, chosen);
     const after = currentPanels(uiSnapshot, sorted, view).find((panel) => panel.isFocused)!;
@@ -124,7 +124,7 @@ describe('a selection', () => {
 describe('a filter', () => {
   const idsAfter = (text: string) => {
     const ui = pressKeys(
-      ['tab', '/', ...[...text].map((key) => (key === ' ' ? 'space' : key)), 'enter'],
+      ['I', '/', ...[...text].map((key) => (key === ' ' ? 'space' : key)), 'enter'],
       uiSnapshot,
       view,
     );
@@ -190,7 +190,7 @@ test('names in wide characters and with escapes keep columns straight and the te
   const later = withRecords(uiSnapshot, [hostile]);
   const plain = screenText(later, initialUiState(), view);
   for (const unsafe of ['\u001b', '\u202e']) expect(plain).not.toContain(unsafe);
-  const rows = renderTuiFrame(later, initialUiState(), view).filter((line) =>
+  const rows = renderTuiFrame(later, pressKeys(['I'], later, view), view).filter((line) =>
     /00(99|02)/.test(lineText(line).slice(0, 12)),
   );
   expect(rows).toHaveLength(2);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { noIncident } from '../../model/entity.ts';
+import { reduceKeyPress } from '../../tui/view-model/reduce.ts';
 import { outstandingSection } from '../../web/screens/outstanding.ts';
 import type { WebScreenProps } from '../../web/screens/screen.ts';
 import { recordsOf, scale } from '../agent/give-back/journal.ts';
@@ -23,4 +24,11 @@ test('both UIs list an outstanding change', () => {
 
 test('a request without an incident is answered from the overview', () => {
   expect(pressKeys(['a'], snapshot, view).dialog?.question?.decisionId).toBe('D-2');
+});
+
+test('A adopts the selected change', () => {
+  const typed = pressKeys(['tab', 'tab', 'tab', 'A', 'tab', 'enter', ...'keep'], snapshot, view);
+  expect(reduceKeyPress(typed, 'enter', snapshot, view).effect).toMatchObject({
+    command: { type: 'adopt-change', change: 'D-1:worker', why: 'keep' },
+  });
 });

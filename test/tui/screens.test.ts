@@ -37,6 +37,7 @@ const start = appendFollowedLogLines(
   initialUiState(),
   'instance/worker-6',
   await fakeLogsResponse(uiSnapshot, 'worker-6', logLines),
+  uiSnapshot.nowMs,
 );
 const golden = (name: string) => join(import.meta.dirname, 'golden', `${name}.txt`);
 
@@ -48,14 +49,16 @@ function shown(keys: readonly string[], viewOptions: TestViewOptions, language: 
 /** The keys that open each screen from the overview. */
 const screens: Readonly<Record<string, readonly string[]>> = {
   overview: [],
-  incident: ['enter'],
+  plan: ['enter'],
+  incident: ['e'],
+  instances: ['i'],
   question: ['a'],
   number: ['a', 'tab', 'enter', '0', '0'],
   forecast: ['3'],
   map: ['4', 'j', 'j'],
   audit: ['5'],
   help: ['?'],
-  logs: ['l'],
+  logs: ['j', 'l'],
   command: [...':logs w', 'tab'],
 };
 
@@ -94,12 +97,12 @@ test('in mono, all screens match the golden file (1 is bold, 2 dim, 7 inverse)',
 });
 
 test('in Korean, borders stay aligned, even beside a long reason', () => {
-  const rows = shown(['x', 'tab', 'tab', 'enter', ...'점검 중'.repeat(20)], {}, 'ko').split('\n');
+  const rows = shown(['x', 'tab', 'enter', ...'점검 중'.repeat(20)], {}, 'ko').split('\n');
   const walls = rows
     .filter((row) => row.includes('│'))
     .slice(1)
     .map((row) => displayWidth(row.slice(0, row.lastIndexOf('│'))));
-  expect(new Set(walls)).toEqual(new Set([61, 77]));
+  expect(new Set(walls)).toEqual(new Set([77]));
 });
 
 test.each([false, true])('all text except names comes from the message catalogue (plain: %s)', (isPlain) => {

@@ -66,7 +66,7 @@ function open(theme: ThemeName = 'dark', noColor?: string, viewOptions: TuiDispl
 describe('on a terminal', () => {
   test('an approval is sent only after the incident number is typed and confirmed', async () => {
     const { source, stdin, stdout, app } = open();
-    for (const key of ['a', '\t', '\r', '0003']) {
+    for (const key of ['a', '\t', '\r', '0004']) {
       stdin.type(key);
       await app.waitUntilRenderFlush();
     }
@@ -74,7 +74,7 @@ describe('on a terminal', () => {
     stdin.type('\r');
     await app.waitUntilRenderFlush();
     expect(source.sent).toMatchObject([{ type: 'answer', answer: 'approve' }]);
-    expect(stdout.written).toContain('Type 0003 to approve');
+    expect(stdout.written).toContain('Type 0004 to approve');
   });
 
   test(":ask answers in the question's language, supports follow-ups, and sends no command", async () => {
@@ -92,7 +92,7 @@ describe('on a terminal', () => {
 
   test('keys that arrive in one chunk are handled one by one, including control keys', async () => {
     const { source, stdin, stdout, app } = open();
-    stdin.type('a\t\r00x\b03\r');
+    stdin.type('a\t\r00x\b04\r');
     await app.waitUntilRenderFlush();
     expect(stdout.written).toContain('Not now');
     expect(source.sent).toMatchObject([{ type: 'answer', answer: 'approve' }]);

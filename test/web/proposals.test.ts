@@ -121,8 +121,8 @@ function openTui() {
 test('the TUI answers the decision of the selected row, and shows the other one', async () => {
   const press = openTui();
   const dialog = await press('j', 'a');
-  expect(dialog).toMatch(/also open \(n\): D-1.*proposed by token:local.*of D-2/s);
-  expect(await press('esc', 'n', 'a')).toMatch(/also open \(n\): D-2.*of D-1/s);
+  expect(dialog).toMatch(/plan D-2.*also open \(n\): D-1.*proposed by token:local.*Not now/s);
+  expect(await press('esc', 'n', 'a')).toMatch(/plan D-1.*also open \(n\): D-2.*Not now/s);
 });
 
 test('the TUI shows the verdict, then proposes the selected action with the chosen value', async () => {

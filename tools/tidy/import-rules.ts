@@ -193,8 +193,15 @@ const layers: readonly Layer[] = [
     instead: 'compute it in the analysis',
   },
   {
+    name: 'tui-recording',
+    files: /^tools\/tui-recording/,
+    mayImport: /^(model\/|tui\/|test\/(tui|views)\/|tools\/tui-recording)/,
+    why: 'the recording drives the terminal UI as its tests do',
+    instead: 'press a key',
+  },
+  {
     name: 'tools',
-    files: /^(tools|bin)\/(?!reference(\.ts$|\/)|train)/,
+    files: /^(tools|bin)\/(?!reference(\.ts$|\/)|train|tui-recording)/,
     mayImport: /^(tools\/|model\/(locales\/ko|messages\/language)\.ts)/,
     why: 'tools check the product, they are no part of it',
     instead: 'read the file as text',

@@ -1,14 +1,17 @@
 import { useApp, useInput, useStdout, useWindowSize } from 'ink';
-import { useCallback, useEffect, useRef, useState } from 'react';
+import { type RefObject, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react';
 import type { InvestigationProgress } from '../../model/investigation.ts';
 import { followLogs } from '../follow-logs.ts';
 import { followPolicy } from '../follow-policy.ts';
+import { followView } from '../read-view.ts';
 import type { TuiDataSource } from '../source.ts';
 import type { Theme } from '../theme.ts';
 import { reduceAskProgress } from '../view-model/ask-screen.ts';
 import { renderTuiFrame } from '../view-model/frame.ts';
 import type { TuiDisplayOptions } from '../view-model/glyphs.ts';
+import { shownView, type ViewRequest, wantedView, withLiveView } from '../view-model/live-views.ts';
 import { appendFollowedLogLines } from '../view-model/log-screen.ts';
+import { pinSelection } from '../view-model/panel-focus.ts';
 import { reduceCommandResult, reduceKeyPress, reduceSnapshotUpdate } from '../view-model/reduce.ts';
 import type { UiSnapshot } from '../view-model/ui-snapshot.ts';
 import { currentRoute, initialUiState, type UiState } from '../view-model/ui-state.ts';
@@ -17,12 +20,13 @@ import { TerminalFrame } from './screen.tsx';
 
 export interface TuiAppProps {
   readonly source: TuiDataSource;
+  readonly hasMouse?: boolean;
   readonly theme: Theme;
   readonly display: Omit<TuiDisplayOptions, 'columns' | 'rows'>;
 }
 
 /** The terminal UI's root component: passes keys to the reducer and snapshots to the view model. */
-export function TuiApp({ source, theme, display }: TuiAppProps) {
+export function TuiApp({ source, theme, display, hasMouse }: TuiAppProps) {
   const { exit } = useApp();
   const { stdout } = useStdout();
   const { columns, rows } = useWindowSize();
@@ -43,19 +47,13 @@ export function TuiApp({ source, theme, display }: TuiAppProps) {
 
   useEffect(() => source.onChange(() => show(reduceSnapshotUpdate(ui.current, source.snapshot()))), [source, show]);
 
-  const route = currentRoute(ui.current);
-  const followed = route.screen === 'logs' && !ui.current.isFrozen ? route.id : null;
-  useEffect(() => {
-    if (followed !== null)
-      return followLogs(source, followed, (logs) => show(appendFollowedLogLines(ui.current, followed, logs)));
-    return undefined;
-  }, [source, followed, show]);
-
-  const showsPolicy = route.screen === 'policy' && !ui.current.isFrozen;
-  useEffect(
-    () => (showsPolicy ? followPolicy(source, (policy) => show({ ...ui.current, policy })) : undefined),
-    [source, showsPolicy, show],
-  );
+  useScreenData(source, ui, show, display);
+  useLayoutEffect(() => {
+    if (!hasMouse) return undefined;
+    // xterm's button reports, in the SGR encoding.
+    stdout.write('\x1b[?1000h\x1b[?1006h');
+    return () => void stdout.write('\x1b[?1006l\x1b[?1000l');
+  }, [hasMouse, stdout]);
 
   useInput((input, key) => {
     for (const name of keyNamesOf(input, key)) {
@@ -80,4 +78,39 @@ export function TuiApp({ source, theme, display }: TuiAppProps) {
   });
 
   return <TerminalFrame lines={renderTuiFrame(frozen.current ?? source.snapshot(), ui.current, view)} theme={theme} />;
+}
+
+/** Polls what only the current screen needs. */
+function useScreenData(
+  source: TuiDataSource,
+  ui: RefObject<UiState>,
+  show: (next: UiState) => void,
+  display: TuiAppProps['display'],
+) {
+  const { columns, rows } = useWindowSize();
+  const route = currentRoute(ui.current);
+  const followed = route.screen === 'logs' && !ui.current.isFrozen ? route.id : null;
+  useEffect(() => {
+    if (followed !== null)
+      return followLogs(source, followed, (logs) =>
+        show(appendFollowedLogLines(ui.current, followed, logs, source.snapshot().nowMs)),
+      );
+    return undefined;
+  }, [source, followed, show, ui]);
+
+  const showsPolicy = route.screen === 'policy' && !ui.current.isFrozen;
+  useEffect(
+    () => (showsPolicy ? followPolicy(source, (policy) => show({ ...ui.current, policy })) : undefined),
+    [source, showsPolicy, show, ui],
+  );
+
+  const wanted = JSON.stringify(wantedView(ui.current));
+  useEffect(() => {
+    const request = JSON.parse(wanted) as ViewRequest | null;
+    if (request === null) return undefined;
+    return followView(source.views, request, (read) => {
+      if (ui.current.isFrozen && Object.keys(shownView(ui.current)).length > 0) return;
+      show(withLiveView(pinSelection(ui.current, source.snapshot(), { ...display, columns, rows }), request, read));
+    });
+  }, [source, wanted, show, ui, display, columns, rows]);
 }

@@ -5,10 +5,20 @@ import type { AgentStatus } from '../../views/agent-api.ts';
 import { dataAgeText, shortDuration } from './format.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import { staleDataAfterMs } from './health.ts';
-import { availableKeyBindings, navigationKeysText, primaryKeyLabel, screenNames } from './keymap.ts';
-import { clipLine, lineWidth, type ScreenLine, screenLine, styledSpan, suffixThatFits, type TextSpan } from './text.ts';
+import { availableKeyBindings, type KeyAction, navigationKeysText, primaryKeyLabel, screenNames } from './keymap.ts';
+import { shownView } from './live-views.ts';
+import {
+  clipLine,
+  lineWidth,
+  type ScreenLine,
+  screenLine,
+  styledSpan,
+  suffixThatFits,
+  type TextSpan,
+  wrapText,
+} from './text.ts';
 import type { UiSnapshot } from './ui-snapshot.ts';
-import { currentRoute, type UiState } from './ui-state.ts';
+import { currentRoute, routeKey, type UiState } from './ui-state.ts';
 
 /**
  * The top row. Cluster, mode and data age are always shown; other items are dropped from the right if space is short.
@@ -27,7 +37,7 @@ export function tuiHeaderLine(snapshot: UiSnapshot, ui: UiState, view: TuiDispla
       styledSpan(term(mode).toUpperCase(), mode === 'autonomous' ? 'good' : 'accent'),
     );
     required.push(dataSpan(snapshot));
-    optional.push(...daySpans(snapshot, view), styledSpan(t`policy ${policyName}`), ...budgetSpans(snapshot));
+    optional.push(...daySpans(snapshot, view), ...budgetSpans(snapshot), styledSpan(t`policy ${policyName}`));
     if (view.isReadOnly) required.push(styledSpan(t`READ ONLY`, 'accent'));
   } else {
     required.push(styledSpan(t`connecting to ${link.where}`, 'dim'));
@@ -93,12 +103,14 @@ function daySpans({ day }: UiSnapshot, { keymap }: TuiDisplayOptions): TextSpan[
 }
 
 /** The second row: the current screen, the filter or prompt, and the last notice. */
-export function breadcrumbLine(ui: UiState, snapshot: UiSnapshot, view: TuiDisplayOptions): ScreenLine {
+export function breadcrumbLines(ui: UiState, snapshot: UiSnapshot, view: TuiDisplayOptions): ScreenLine[] {
   const { screen, id } = currentRoute(ui);
   const name = translated(screenNames[screen]);
   const path = screen === 'overview' ? name : `${t`overview`} > ${name}${id === null ? '' : ` ${id}`}`;
-  const filter = ui.filter[screen] ?? '';
+  const filter = ui.filter[routeKey(ui)] ?? '';
   const parts: TextSpan[] = [styledSpan(` ${path}`, 'strong')];
+  if (ui.namespace) parts.push(styledSpan(`  [${t`namespace ${ui.namespace}`}]`, 'accent'));
+  const { problem } = shownView(ui);
   const prompt = (text: string, hint: string) => {
     const shown = view.isPlain ? text : suffixThatFits(text, view.columns - lineWidth(parts) - 3);
     parts.push(styledSpan(`   ${shown}`, 'accent'), styledSpan(`  ${hint}`, 'dim'));
@@ -109,10 +121,18 @@ export function breadcrumbLine(ui: UiState, snapshot: UiSnapshot, view: TuiDispl
     prompt(t`filter: ${filter}`, t`${primaryKeyLabel('clear', view.keymap)} clears`);
   if (ui.notice !== null) parts.push(styledSpan(`   ${ui.notice}`, 'warn'));
   else if (snapshot.link.why !== null) parts.push(styledSpan(`   ${snapshot.link.why}`, 'warn'));
+  else if (problem !== undefined) parts.push(styledSpan(`   ${t`not read: ${problem}`}`, 'warn'));
   else if (snapshot.status?.policyProblem != null) parts.push(styledSpan(`   ${refusalText(snapshot.status)}`, 'bad'));
   else if (snapshot.status?.policyWarnings)
     parts.push(styledSpan(`   ${t`policy warning: ${snapshot.status.policyWarnings[0]}`}`, 'warn'));
-  return parts;
+  if (ui.notice === null || lineWidth(parts) <= view.columns) return [parts];
+  // The end of a reply says how to undo the change, so it must not be cut off.
+  return [
+    parts.slice(0, -1),
+    ...wrapText(ui.notice, view.columns - 2)
+      .slice(0, view.rows / 3)
+      .map((text) => screenLine(' ', styledSpan(text, 'warn'))),
+  ];
 }
 
 /**
@@ -123,14 +143,52 @@ function refusalText({ policyProblem }: Pick<AgentStatus, 'policyProblem'>): str
   return escapeForDisplay(t`policy rejected, mode lowered: ${policyProblem?.replace(/^\S*\//, '')}`);
 }
 
-/** The bottom row: key hints for the current screen. */
-export function keyHintsLine(ui: UiState, snapshot: UiSnapshot, view: TuiDisplayOptions): ScreenLine {
+/** The hints that come first, since a narrow terminal drops the last ones. */
+const firstHints: readonly KeyAction[] = [
+  'open',
+  'approve',
+  'reject',
+  'override',
+  'adopt',
+  'evidence',
+  'checks',
+  'propose',
+  'value',
+  'draft',
+  'back',
+  'next-panel',
+  'go-logs',
+  'hold',
+  'command',
+  'go-help',
+  'filter',
+  'quit',
+];
+const hintRank = (action: KeyAction) => [...firstHints, action].indexOf(action);
+
+/** The bottom row: the keys that would work now. */
+export function keyHintsLine(
+  ui: UiState,
+  idle: readonly KeyAction[],
+  snapshot: UiSnapshot,
+  view: TuiDisplayOptions,
+): ScreenLine {
   const { screen } = currentRoute(ui);
-  const hints = availableKeyBindings(view.keymap, view.isReadOnly, snapshot.day !== null)
-    .filter((entry) => entry.hintOn?.includes(screen))
+  const labels: Partial<Record<KeyAction, string>> = {
+    ...(screen === 'moves' && { open: t`pick ` }),
+    ...(snapshot.status?.paused != null && { pause: t`resume agent ` }),
+    ...(shownView(ui).entity?.holds.some(({ entity }) => entity === currentRoute(ui).id) && { hold: t`release ` }),
+  };
+  const hints = availableKeyBindings(
+    view.keymap,
+    view.isReadOnly || snapshot.link.state !== 'attached',
+    snapshot.day !== null,
+  )
+    .filter(({ action, hintOn }) => hintOn?.includes(screen) && !idle.includes(action))
+    .sort((a, b) => hintRank(a.action) - hintRank(b.action))
     .map(({ action, hint }): ScreenLine => {
       const key = action === 'down' ? navigationKeysText(view.keymap) : primaryKeyLabel(action, view.keymap);
-      const label = screen === 'moves' && action === 'open' ? t`pick ` : translated(hint!);
+      const label = labels[action] ?? translated(hint!);
       return [styledSpan(` ${key} `, 'accent'), styledSpan(label, 'dim')];
     });
   return partsThatFit(hints, view.columns).flat();

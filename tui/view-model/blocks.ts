@@ -52,11 +52,11 @@ export function visibleScrolledLines(
 
 /** Renders a block as lines of at most `width` cells. */
 export function detailBlockLines(block: DetailBlock, width: number, view: TuiDisplayOptions): ScreenLine[] {
-  return [
-    titleLine(block.title, width, view),
-    ...block.rows.flatMap(({ indent, line }) => wrapLine(line, indent, width)),
-  ];
+  return [titleLine(block.title, width, view), ...rowLines(block.rows, width)];
 }
+
+export const rowLines = (rows: readonly DetailBlockRow[], width: number): ScreenLine[] =>
+  rows.flatMap(({ indent, line }) => wrapLine(line, indent, width));
 
 function titleLine(title: string, width: number, view: TuiDisplayOptions): ScreenLine {
   if (view.isPlain) return screenLine(styledSpan(title.endsWith('?') ? title : `${title}.`, 'title'));

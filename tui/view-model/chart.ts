@@ -110,7 +110,7 @@ function drawHistory(grid: Grid, history: readonly Point[], scale: Scale, { glyp
 }
 
 /** Merges adjacent cells of the same style, to keep the number of spans small. */
-function joinCells(cells: readonly TextSpan[]): TextSpan[] {
+export function joinCells(cells: readonly TextSpan[]): TextSpan[] {
   const joined: TextSpan[] = [];
   for (const { text, style } of cells) {
     const last = joined.at(-1);

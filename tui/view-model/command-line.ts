@@ -1,7 +1,17 @@
-import { t, translated } from '../../model/messages/language.ts';
-import { entityDisplayName } from '../../model/text.ts';
+import { translated } from '../../model/messages/language.ts';
+import { entityDisplayName, escapeForDisplay } from '../../model/text.ts';
+import { commandsOf } from '../../views/commands/table.ts';
+import { namespacesOf } from '../../views/entities/namespaces.ts';
+import { entityListKinds } from '../../views/entities/types.ts';
+import { outstandingView } from '../../views/outstanding.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
-import { availableKeyBindings, defaultKeymap, type KeyAction, keyActionCommandName } from './keymap.ts';
+import {
+  availableKeyBindings,
+  defaultKeymap,
+  isMutatingKeyAction,
+  type KeyAction,
+  keyActionCommandName,
+} from './keymap.ts';
 import type { FilteredSortedPanel } from './panel-lines.ts';
 import { columnFieldName } from './row-filter.ts';
 import { applyEditKey } from './text.ts';
@@ -12,8 +22,8 @@ import type { UiState } from './ui-state.ts';
 export interface CommandLineResult {
   readonly ui: UiState;
   /** The command's action, once Enter was pressed on a valid command. */
-  readonly action: KeyAction | 'ask' | null;
-  /** The text after the command name. */
+  readonly action: KeyAction | 'ask' | 'shared' | null;
+  /** The text after the command name; the whole line for the `shared` command table. */
   readonly argument: string;
 }
 
@@ -31,12 +41,43 @@ const actions = new Map<string, KeyAction | 'ask'>([
 /** Commands that lose when an abbreviation is ambiguous. For example, `:m` means `:map` rather than `:mute`. */
 const lowPriorityCommands = new Set(['mute', 'propose', 'value', 'draft', 'decision', 'policy']);
 
+const lowestPriorityCommands = new Set([
+  ...entityListKinds,
+  'incidents',
+  'entity',
+  'evidence',
+  'checks',
+  'fold',
+  'hold',
+  'adopt',
+]);
+const priorityOf = (name: string) => (lowestPriorityCommands.has(name) ? 0 : lowPriorityCommands.has(name) ? 1 : 2);
+
+/** The names of k9s and kubectl, and those of the shared table's reads, for the screens that show the same. */
+const aliases = new Map(
+  Object.entries({
+    instances: 'pods pod po containers',
+    workloads: 'deployments deployment deploy dp statefulsets sts daemonsets ds wk',
+    nodes: 'no',
+    queues: 'topics',
+    namespaces: 'ns',
+    entity: 'describe',
+    overview: 'status approvals holds outstanding',
+    map: 'impact',
+    incident: 'why',
+    propose: 'moves',
+    quit: 'q! exit',
+  }).flatMap(([name, others]) => others.split(' ').map((other) => [other, name] as const)),
+);
+
 /** A command may be abbreviated to any unambiguous prefix: `:q`, `:inc 3`. */
 function parseCommand(text: string) {
   const [word = '', ...rest] = text.trimStart().split(' ');
-  const begun = [...actions.keys()].filter((name) => name.startsWith(word));
-  const meant = begun.length > 1 ? begun.filter((name) => !lowPriorityCommands.has(name)) : begun;
-  const action = actions.get(meant.length === 1 ? meant[0]! : word) ?? null;
+  const begun = [...actions.keys()]
+    .filter((name) => name.startsWith(word))
+    .sort((a, b) => priorityOf(b) - priorityOf(a));
+  const meant = begun.filter((name) => priorityOf(name) === priorityOf(begun[0]!));
+  const action = actions.get(aliases.get(word) ?? word) ?? (meant.length === 1 ? actions.get(meant[0]!)! : null);
   return { word, begun, action, given: rest.length === 0 ? null : rest.join(' ').trim() };
 }
 
@@ -60,9 +101,10 @@ export function reduceCommandPromptKey(ui: UiState, key: string, offered: readon
   const { word, begun, action, given } = parseCommand(text);
   if (word === '') return write(null);
   if (action === 'ask' && !given) return write('ask ');
-  if (begun.length === 0) return write(null, { notice: t`there is no :${word}; ? lists the commands` });
-  if (action === null) return write(text);
+  if (action === null && begun.length > 0) return write(text);
   const commands = [...new Set([text, ...ui.commands])].slice(0, historyMax);
+  if (action === null || (given && action !== 'ask' && isMutatingKeyAction(action)))
+    return { ...write(null, { commands }), action: 'shared', argument: text.trim() };
   return { ...write(null, { commands }), action, argument: given ?? '' };
 }
 
@@ -78,28 +120,36 @@ export function commandCompletions(
     const usable = availableKeyBindings(view.keymap, view.isReadOnly, snapshot.day !== null).map((entry) =>
       keyActionCommandName(entry.action),
     );
-    return begun.filter((name) => name === 'ask' || usable.includes(name));
+    const others = ['pods', 'ns', ...(view.isReadOnly ? [] : commandsOf('tui').map(({ name }) => name))];
+    const own = begun.filter((name) => name === 'ask' || usable.includes(name));
+    return [...new Set([...own, ...others.filter((name) => name.startsWith(word))])];
   }
   const sign = action === 'sort' && given.startsWith('-') ? '-' : '';
   const at = (name: string) => name.toLowerCase().indexOf(given.slice(sign.length).toLowerCase());
-  return [...new Set(choicesOf(action, panels, snapshot))]
+  return [...new Set(choicesOf(action ?? word, panels, snapshot))]
     .filter((name) => at(name) >= 0)
     .sort((a, b) => Math.sign(at(a)) - Math.sign(at(b)))
     .map((name) => `${word} ${sign}${name}`);
 }
 
 function choicesOf(
-  action: CommandLineResult['action'],
+  action: string,
   panels: readonly FilteredSortedPanel[],
-  { knowledge, inventory }: UiSnapshot,
+  { knowledge, inventory, nowMs }: UiSnapshot,
 ): string[] {
-  if (action === 'go-incident') return [...knowledge.incidents.keys()].reverse();
+  if (action === 'go-namespaces') return ['all', ...namespacesOf(inventory)];
+  if (action === 'adopt' || action === 'give-back') return outstandingView(knowledge, nowMs).map(({ id }) => id);
+  if (action === 'release')
+    return [...knowledge.holds].flatMap(([key, { untilMs }]) => (untilMs > nowMs ? escapeForDisplay(key) : []));
+  const first = commandsOf('tui').find(({ name }) => name === action)?.args[0];
+  if (action === 'go-incident' || first === 'incident' || first === 'plan')
+    return [...knowledge.incidents.keys()].reverse();
   if (action === 'sort')
     return (
       panels.find(({ isFocused }) => isFocused)?.panel.columns.map(({ title }) => columnFieldName(translated(title))) ??
       []
     );
-  if ((action !== 'go-logs' && action !== 'go-map') || inventory === null) return [];
+  if (!['go-logs', 'go-map', 'go-entity', 'hold'].includes(action) || inventory === null) return [];
   return [
     ...inventory.instances.map(({ id }) => entityDisplayName({ kind: 'instance', id })),
     ...inventory.workloads.map(({ id }) => entityDisplayName({ kind: 'workload', id })),

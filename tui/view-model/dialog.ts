@@ -45,11 +45,15 @@ const numberToType = ({ incidentId, question }: ConfirmDialog) =>
   incidentId === null ? '' : incidentNumber(approvalSubjectId(incidentId, question?.decisionId ?? ''));
 
 /** The dialog for a decision's pending approval request; null if it has none. */
-export function approvalDialog(snapshot: UiSnapshot, decisionId: string | undefined): ConfirmDialog | null {
+export function approvalDialog(
+  snapshot: UiSnapshot,
+  decisionId: string | undefined,
+  answer: 'approve' | 'reject' = 'approve',
+): ConfirmDialog | null {
   const request = approvalsView(snapshot.knowledge, snapshot.nowMs).find(({ id }) => id === decisionId);
   if (request === undefined) return null;
   return {
-    ...blank('answer', [phrase('Approve'), phrase('Reject')]),
+    ...blank('answer', [...(answer === 'approve' ? [phrase('Approve')] : []), phrase('Reject')]),
     question: { decisionId: request.id, planHash: request.planHash },
     incidentId: request.incidentId,
   };
@@ -105,6 +109,10 @@ export function proposeDialog(incidentId: IncidentId, rehearsed: ProposalResult)
   return { ...blank('propose', rehearsed.effect === 'deny' ? [] : [phrase('Propose')]), incidentId, rehearsed };
 }
 
+export function choiceDialog(prompt: string, commands: Readonly<Record<string, AgentCommand>>): ConfirmDialog {
+  return { ...blank('choice', Object.keys(commands)), choice: { prompt, commands } };
+}
+
 function blank(kind: ConfirmDialog['kind'], buttons: readonly string[]): ConfirmDialog {
   const about = { question: null, incidentId: null };
   return { kind, ...about, buttons: [notNow, ...buttons], focus: 0, typing: null, isSending: false, error: null };
@@ -131,8 +139,13 @@ function chooseKey(dialog: ConfirmDialog, key: string): DialogKeyResult {
   if (key !== 'enter') return { dialog, command: null };
   if (dialog.focus === 0) return { dialog: null, command: null };
   if (dialog.kind === 'own' || dialog.kind === 'draft') return send(dialog, '');
+  const chosen = dialog.choice?.commands[dialog.buttons[dialog.focus]!];
+  if (chosen && !('why' in chosen && chosen.why === '')) return send(dialog, '');
   const wants = dialog.buttons[dialog.focus] === 'Approve' ? 'number' : 'reason';
-  return { dialog: { ...dialog, typing: { wants, text: '' }, error: null }, command: null };
+  return {
+    dialog: { ...dialog, typing: { wants, text: (wants === 'reason' && dialog.reason) || '' }, error: null },
+    command: null,
+  };
 }
 
 function typeKey(dialog: ConfirmDialog, typing: NonNullable<ConfirmDialog['typing']>, key: string): DialogKeyResult {
@@ -160,15 +173,22 @@ function send(dialog: ConfirmDialog, text: string): DialogKeyResult {
 }
 
 function commandOf(
-  { kind, question, incidentId, buttons, focus, rehearsed }: ConfirmDialog,
+  { kind, question, incidentId, buttons, focus, rehearsed, choice, reason }: ConfirmDialog,
   text: string,
 ): AgentCommand | null {
   switch (kind) {
     case 'answer': {
       if (question === null) return null;
       const approves = buttons[focus] === 'Approve';
-      return { type: 'answer', ...question, answer: approves ? 'approve' : 'deny', reason: approves ? null : text };
+      return {
+        type: 'answer',
+        ...question,
+        answer: approves ? 'approve' : 'deny',
+        reason: approves ? reason || null : text,
+      };
     }
+    case 'choice':
+      return { ...choice!.commands[buttons[focus]!]!, ...(text && { why: text }) };
     case 'pause':
       return { type: 'pause', why: text, now: false };
     case 'resume':
@@ -252,7 +272,7 @@ export function dialogLines(dialog: ConfirmDialog, snapshot: UiSnapshot, view: T
 }
 
 function promptLines(
-  { kind, question, incidentId, rehearsed }: ConfirmDialog,
+  { kind, question, incidentId, rehearsed, choice }: ConfirmDialog,
   { knowledge, nowMs, status }: UiSnapshot,
   showsDiff: boolean,
 ): string[] {
@@ -270,9 +290,10 @@ function promptLines(
           : [renderForDisplay(diffTooLong(request.id))]),
         ...briefConsequences(request.id, request.consequences),
         ...proposalApprovalWarnings(request.proposal),
-        t`Plan ${request.planHash.slice(0, 6)} of ${request.id}. ${request.rule ?? ''} requires approval: ${request.why ?? ''}`,
       ];
     }
+    case 'choice':
+      return [choice!.prompt];
     case 'pause':
       return [t`Pause the agent? No new plan starts; running plans finish. Closing this screen does not stop it.`];
     case 'resume':

@@ -12,20 +12,11 @@ export function incidentNumber(id: string): string {
   return id.slice(id.indexOf('-') + 1);
 }
 
-/** Formats a duration in five cells: `07:41` under an hour, `2h05` above. */
+/** Formats a duration with seconds under an hour: `7m41s`, `2h05m`. */
 export function shortDuration(ms: number): string {
-  const seconds = Math.max(0, Math.floor(ms / 1_000));
-  const two = (value: number) => String(value).padStart(2, '0');
-  if (seconds < 3_600) return `${two(Math.floor(seconds / 60))}:${two(seconds % 60)}`;
-  if (seconds < 86_400) return t`${Math.floor(seconds / 3_600)}h${two(Math.floor(seconds / 60) % 60)}`;
-  return t`${Math.floor(seconds / 86_400)}d${two(Math.floor(seconds / 3_600) % 24)}`;
-}
-
-/** Formats a duration as hours and minutes (`00:31`). It changes only once a minute, which avoids needless repaints. */
-export function formatHoursMinutes(ms: number): string {
-  const minutes = Math.floor(ms / 60_000);
-  const two = (value: number) => String(value).padStart(2, '0');
-  return minutes < 6_000 ? `${two(Math.floor(minutes / 60))}:${two(minutes % 60)}` : shortDuration(ms);
+  const seconds = Math.floor(ms / 1_000);
+  if (seconds < 60 || seconds >= 3_600) return compactDuration(ms);
+  return t`${Math.floor(seconds / 60)}m` + t`${String(seconds % 60).padStart(2, '0')}s`;
 }
 
 /** Formats a duration at the precision of a forecast: `45s`, `13m`, `6h10m`, `3d04h`. */
@@ -39,7 +30,7 @@ export function compactDuration(ms: number): string {
 }
 
 export function durationCell(ms: number): TableCell {
-  return tableCell(shortDuration(ms), 'plain', ms);
+  return tableCell(compactDuration(ms), 'plain', ms);
 }
 
 const incidentStateStyles: Readonly<Record<IncidentState, SpanStyle>> = {

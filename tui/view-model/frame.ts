@@ -1,26 +1,31 @@
 import { t } from '../../model/messages/language.ts';
-import { itemsNeedingOperator } from '../../views/needs-you.ts';
 import { askScreenLines } from './ask-screen.ts';
 import { auditPanels, auditScreenLines } from './audit-screen.ts';
-import { breadcrumbLine, completionsLine, headerSeparatorLine, keyHintsLine, tuiHeaderLine } from './bars.ts';
+import { breadcrumbLines, completionsLine, headerSeparatorLine, keyHintsLine, tuiHeaderLine } from './bars.ts';
 import { visibleScrolledLines } from './blocks.ts';
 import { candidateActionPanels, candidateScreenLines } from './candidates-screen.ts';
 import { commandCompletions } from './command-line.ts';
 import { dialogLines } from './dialog.ts';
+import { liveListPanel } from './entity-list.ts';
+import { entityPanels, entityScreenLines } from './entity-screen.ts';
 import { fleetPanels, fleetScreenLines } from './fleet-screen.ts';
 import { forecastPanels, forecastScreenLines } from './forecast-screen.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
+import { asciiGlyphs } from './glyphs.ts';
 import { helpScreenLines } from './help-screen.ts';
 import { incidentScreenLines } from './incident-screen.ts';
 import { primaryKeyLabel } from './keymap.ts';
 import { logPanels, logScreenLines } from './log-screen.ts';
 import { clusterMapPanels, clusterMapScreenLines } from './map-screen.ts';
-import { overviewPanels } from './overview.ts';
+import { incidentsPanel, overviewPanels } from './overview.ts';
 import { type FilteredSortedPanel, filterAndSortPanels, panelLines } from './panel-lines.ts';
+import { planScreenLines } from './plan-screen.ts';
 import { policyScreenLines } from './policy-screen.ts';
 import { rowLabelLookup } from './row-entities.ts';
+import { shownSituation, situationLines } from './situation-panels.ts';
+import { idleActions } from './subject.ts';
 import type { TuiPanel } from './table.ts';
-import { clipLine, fitToWidth, type ScreenLine, screenLine, wrapScreenLine } from './text.ts';
+import { clipLine, fitToWidth, type ScreenLine, screenLine, styledSpan, wrapScreenLine } from './text.ts';
 import type { UiSnapshot } from './ui-snapshot.ts';
 import { currentRoute, type UiState } from './ui-state.ts';
 
@@ -37,7 +42,11 @@ function rawPanels(snapshot: UiSnapshot, ui: UiState, view: TuiDisplayOptions): 
   const { screen } = currentRoute(ui);
   switch (screen) {
     case 'overview':
-      return overviewPanels(snapshot, view);
+      return overviewPanels(snapshot, ui, view);
+    case 'incidents':
+      return [incidentsPanel(snapshot, view.glyphs)];
+    case 'entity':
+      return entityPanels(snapshot, ui, view);
     case 'forecast':
       return forecastPanels(snapshot, view.glyphs);
     case 'map':
@@ -50,13 +59,14 @@ function rawPanels(snapshot: UiSnapshot, ui: UiState, view: TuiDisplayOptions): 
       return fleetPanels(snapshot);
     case 'moves':
       return candidateActionPanels(ui);
+    case 'plan':
     case 'incident':
     case 'ask':
     case 'policy':
     case 'help':
       return [];
     default:
-      return screen satisfies never;
+      return [liveListPanel(screen, ui, view.glyphs)];
   }
 }
 
@@ -74,7 +84,8 @@ export function renderTuiFrame(snapshot: UiSnapshot, ui: UiState, view: TuiDispl
   const dialog = folded(ui.dialog === null ? [] : dialogLines(ui.dialog, snapshot, view));
   const head = folded([
     tuiHeaderLine(snapshot, ui, view),
-    breadcrumbLine(ui, snapshot, view),
+    ...breadcrumbLines(ui, snapshot, view),
+    ...(snapshot.day?.caption ? wrapScreenLine([styledSpan(` ${snapshot.day.caption}`, 'acting')], view.columns) : []),
     headerSeparatorLine(view),
   ]);
   const foot = footLines(panels, snapshot, ui, view);
@@ -84,8 +95,12 @@ export function renderTuiFrame(snapshot: UiSnapshot, ui: UiState, view: TuiDispl
     { length: view.isPlain ? 0 : Math.max(0, height - head.length - body.length - dialog.length - foot.length) },
     () => screenLine(''),
   );
-  return [...head, ...body, ...filler, ...dialog, ...foot].slice(0, height).map((row) => clipLine(row, view.columns));
+  return [...head, ...body, ...filler, ...dialog, ...foot]
+    .slice(0, height)
+    .map((row) => clipLine(view.glyphs === asciiGlyphs ? withAsciiArrows(row) : row, view.columns));
 }
+
+const withAsciiArrows = (row: ScreenLine) => row.map((span) => ({ ...span, text: span.text.replaceAll('→', '>') }));
 
 function footLines(
   panels: readonly FilteredSortedPanel[],
@@ -94,7 +109,7 @@ function footLines(
   view: TuiDisplayOptions,
 ): ScreenLine[] {
   if (ui.dialog !== null) return [];
-  if (ui.typed === null) return [keyHintsLine(ui, snapshot, view)];
+  if (ui.typed === null) return [keyHintsLine(ui, idleActions(panels, snapshot, ui), snapshot, view)];
   return [completionsLine(commandCompletions(ui, panels, snapshot, view), ui.typed, view)];
 }
 
@@ -133,8 +148,14 @@ function bodyLines(
 ): ScreenLine[] {
   const { screen, id } = currentRoute(ui);
   switch (screen) {
-    case 'overview':
-      return panelLines(panels, ui, height, view);
+    case 'overview': {
+      const top = situationLines(snapshot, view).slice(0, height / 2);
+      return [...top, ...panelLines(panels, ui, height - top.length, view)];
+    }
+    case 'plan':
+      return visibleScrolledLines(planScreenLines(snapshot, ui, view), ui.scroll, height, view);
+    case 'entity':
+      return entityScreenLines(panels, snapshot, ui, height, view);
     case 'incident':
       return incidentScreenLines(id ?? '', snapshot, ui, height, view).slice(0, height);
     case 'forecast':
@@ -156,12 +177,12 @@ function bodyLines(
     case 'help':
       return visibleScrolledLines(helpScreenLines(snapshot, view), ui.scroll, height, view);
     default:
-      return screen satisfies never;
+      return panelLines(panels, ui, height, view);
   }
 }
 
-function tinyLine({ knowledge, nowMs }: UiSnapshot, view: TuiDisplayOptions): ScreenLine {
-  const waiting = itemsNeedingOperator(knowledge, nowMs).length;
+function tinyLine(snapshot: UiSnapshot, view: TuiDisplayOptions): ScreenLine {
+  const waiting = shownSituation(snapshot).steps.filter(({ needsYou }) => needsYou).length;
   const text = t`needs you: ${waiting}   (${columnsMin}x${rowsMin} shows more; ${primaryKeyLabel('quit', view.keymap)} quits)`;
   const marked = view.isProduction ? `${t`[PROD]`} ${text}` : text;
   return screenLine(view.isPlain ? marked : fitToWidth(marked, view.columns).trimEnd());

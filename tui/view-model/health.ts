@@ -26,21 +26,21 @@ const shown: Readonly<
 const worstFirst: readonly HealthState[] = ['down', 'warn', 'acting', 'unknown', 'ok'];
 
 /** The health of a set of entities, from running actions, raised signals, availability and data freshness. */
-export function entityHealthState(
+export function healthLookup(
   snapshot: UiSnapshot,
-  entities: ReadonlySet<string>,
-  up: InstanceAvailability,
-): HealthState {
-  const { knowledge } = snapshot;
-  if (hasNoFreshData(snapshot)) return 'unknown';
-  const isActing = [...knowledge.decisions.values()].some(
-    ({ actions, outcome }) =>
-      outcome === null && [...actions.values()].some(({ spec }) => entities.has(entityKey(spec.target))),
+): (entities: Iterable<string>, up: InstanceAvailability) => HealthState {
+  const { decisions, signals } = snapshot.knowledge;
+  if (hasNoFreshData(snapshot)) return () => 'unknown';
+  const running = [...decisions.values()].flatMap(({ actions, outcome }) => (outcome ? [] : [...actions.values()]));
+  const acting = new Set<string>(running.map(({ spec }) => entityKey(spec.target)));
+  const raised = new Set<string>(
+    [...signals.values()].flatMap(({ severity, entity }) => (severity === 'info' ? [] : entityKey(entity))),
   );
-  if (isActing) return 'acting';
-  const raised = [...knowledge.signals.values()].filter((signal) => entities.has(entityKey(signal.entity)));
-  if (up === 'none') return 'down';
-  return up === 'some' || raised.some((signal) => signal.severity !== 'info') ? 'warn' : 'ok';
+  return ([...keys], up) => {
+    if (keys.some((key) => acting.has(key))) return 'acting';
+    if (up === 'none') return 'down';
+    return up === 'some' || keys.some((key) => raised.has(key)) ? 'warn' : 'ok';
+  };
 }
 
 function hasNoFreshData({ status }: UiSnapshot): boolean {

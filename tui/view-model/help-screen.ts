@@ -71,6 +71,7 @@ const screenBlock = (): DetailBlock => ({
     detailBlockRow(11, '--theme    ', 'dark light cb-safe mono'),
     detailBlockRow(11, '--plain    ', t`for screen readers`),
     detailBlockRow(11, '--read-only ', t`disable the keys that change anything`),
+    detailBlockRow(11, '--mouse    ', t`click to select and open, and scroll with the wheel`),
     detailBlockRow(11, '--keys     ', t`your own keys.yaml`),
   ],
 });

@@ -2,7 +2,7 @@ import { t, term } from '../../model/messages/language.ts';
 import { approvalsView } from '../../views/approvals.ts';
 import type { DecisionView } from '../../views/decision.ts';
 import { type DetailBlock, detailBlockRow } from './blocks.ts';
-import { incidentNumber, shortDuration } from './format.ts';
+import { shortDuration } from './format.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import { primaryKeyLabel } from './keymap.ts';
 import { styledSpan } from './text.ts';
@@ -29,17 +29,7 @@ export function approvalBlock(
         ),
         ...(request.patchLines ?? []).map((line) => detailBlockRow(0, line)),
         ...(request.consequences ?? []).map((text) => detailBlockRow(0, styledSpan(text, 'strong'))),
-        ...(request.planReason === null ? [] : [detailBlockRow(0, request.planReason)]),
-        detailBlockRow(
-          0,
-          t`Bound to plan ${request.planHash.slice(0, 6)}. If the plan or a check changes, it is withdrawn.`,
-        ),
         detailBlockRow(0, styledSpan(keys, 'strong')),
-        detailBlockRow(0, styledSpan(t`Approve asks you to type: ${incidentNumber(request.incidentId)}`, 'dim')),
-        detailBlockRow(
-          0,
-          styledSpan(t`The first valid answer wins, also from chat, API or \`homeostat approve\`.`, 'dim'),
-        ),
       ],
     };
   }

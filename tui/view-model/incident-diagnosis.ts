@@ -20,7 +20,7 @@ export function diagnosisBlock(diagnosis: Rendered<Diagnosis> | null, chances: I
   if (suspects.length > 0) rows.push(detailBlockRow(0, styledSpan(t`suspects, none of them confirmed:`, 'dim')));
   rows.push(...suspects.flatMap((suspect, index) => causeRows(suspect, index + 1)));
   rows.push(...diagnosis.notSeen.map((text) => labelledRow(styledSpan(t`not seen: `, 'dim'), styledSpan(text, 'dim'))));
-  const chance = chances.cause === null ? '' : `, ${t`chance ${calibratedProbabilityText(chances.cause)}`}`;
+  const chance = chances.cause?.probability == null ? '' : `, ${t`chance ${calibratedProbabilityText(chances.cause)}`}`;
   return { title: t`DIAGNOSIS by ${term(diagnosis.model)}` + chance, rows };
 }
 

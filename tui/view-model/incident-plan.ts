@@ -1,6 +1,6 @@
 import { t, term } from '../../model/messages/language.ts';
 import type { Rendered } from '../../model/messages/render.ts';
-import { durationText, escapeForDisplay, formatAction, formatPropertyOfEntity } from '../../model/text.ts';
+import { escapeForDisplay, formatAction, formatPropertyOfEntity } from '../../model/text.ts';
 import { type GuardCheck, isVerdictDueToApproval } from '../../model/verdict.ts';
 import type { DecisionView } from '../../views/decision.ts';
 import { expectationMetSuffix, predictedEffectText } from '../../views/format-amounts.ts';
@@ -9,9 +9,8 @@ import { rehearsalText } from '../../views/record-line.ts';
 import { type DetailBlock, type DetailBlockRow, detailBlockRow, labelledRow } from './blocks.ts';
 import { outcomeResultStyle, verdictEffectStyle } from './format.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
+import { primaryKeyLabel } from './keymap.ts';
 import { displayWidth, fitToWidth, styledSpan } from './text.ts';
-
-const hashShown = 6;
 
 /** The plan's steps with risk and undo, its rehearsal, and its expected effects. */
 export function planBlock(decision: DecisionView | null, view: TuiDisplayOptions): DetailBlock {
@@ -29,9 +28,8 @@ export function planBlock(decision: DecisionView | null, view: TuiDisplayOptions
     );
   });
   const expectations = plan.steps.flatMap(({ predict }) => (predict === null ? [] : [predictedEffectText(predict)]));
-  const { verification } = plan;
   return {
-    title: t`PLAN ${decision.id}  hash ${plan.planHash.slice(0, hashShown)}  risk ${term(plan.risk)}`,
+    title: `${t`PLAN`} ${decision.id}  ${t`risk ${term(plan.risk)}`}`,
     rows: [
       ...(decision.proposal
         ? proposalLines(decision.proposal).map((text, index) =>
@@ -52,14 +50,6 @@ export function planBlock(decision: DecisionView | null, view: TuiDisplayOptions
       detailBlockRow(11, styledSpan(rehearsalText(plan.rehearsal))),
       ...(plan.prior === undefined ? [] : [detailBlockRow(11, styledSpan(plan.prior))]),
       ...expectations.map((text) => labelledRow(styledSpan(t`expects `, 'dim'), text)),
-      ...(verification.expect.length === 0
-        ? []
-        : [
-            labelledRow(
-              styledSpan(t`succeeds if `, 'dim'),
-              t`${verification.expect.join(t` and `)}, measured ${durationText(verification.afterMs)} to ${durationText(verification.withinMs)} after it`,
-            ),
-          ]),
     ],
   };
 }
@@ -71,8 +61,7 @@ export function guardVerdictBlock(decision: DecisionView | null, view: TuiDispla
   const would = verdict.wouldEffect === null ? '' : t`, would be ${term(verdict.wouldEffect)}`;
   // Leave out the check that decided the verdict, since it is already shown at the top.
   const failed = verdict.checks.filter((check) => !check.ok && check.why !== verdict.why);
-  const held = verdict.checks.filter((check) => check.ok).map(shortCheck);
-  const passed = view.isPlain || held.length === 0 ? held : [held.join('; ')];
+  const passed = verdict.checks.filter((check) => check.ok).length;
   return {
     title: t`WHY ${term(isVerdictDueToApproval(verdict) ? 'approved' : verdict.effect).toUpperCase()}`,
     rows: [
@@ -82,7 +71,7 @@ export function guardVerdictBlock(decision: DecisionView | null, view: TuiDispla
         styledSpan(`"${verdict.why}"${would}`),
       ),
       ...failed.map(checkRow),
-      ...passed.map((text) => labelledRow(styledSpan(t`ok  `, 'good'), styledSpan(text, 'dim'))),
+      detailBlockRow(0, styledSpan(`${t`${passed} checks passed`} (${primaryKeyLabel('checks', view.keymap)})`, 'dim')),
       ...(verdict.wouldBeAutoIf.length === 0
         ? []
         : [labelledRow(styledSpan(t`allowed if: `, 'dim'), verdict.wouldBeAutoIf.join('; '))]),
@@ -97,10 +86,6 @@ function checkRow(check: Rendered<GuardCheck>): DetailBlockRow {
     styledSpan(fitToWidth(effect, Math.max(5, displayWidth(effect) + 1)), verdictEffectStyle(check.effect)),
     `${check.name}: ${check.why}`,
   );
-}
-
-function shortCheck({ name, why }: Rendered<GuardCheck>): string {
-  return `${name.replace(/^limits\./, '')}: ${why}`;
 }
 
 /** The LLM's ranking, labelled as LLM output. The LLM may choose among plans but cannot authorize any. */

@@ -6,6 +6,7 @@ import { currentDecisions } from '../../views/current-decisions.ts';
 import { decisionView } from '../../views/decision.ts';
 import { appendIncidentResolution, type IncidentView, incidentView } from '../../views/incident.ts';
 import { precedingChangeText, relatedAlertText } from '../../views/incident-background.ts';
+import { incidentTitle } from '../../views/situation/titles.ts';
 import { type DetailBlock, detailBlockLines, detailBlockRow, joinColumns, visibleScrolledLines } from './blocks.ts';
 import { shortDuration } from './format.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
@@ -82,7 +83,7 @@ export function shownDecisionId(
 }
 
 /** Lists the other open plans above both columns, so that they never scroll out of view. */
-function otherPlanLines(
+export function otherPlanLines(
   { id, decisions }: IncidentView,
   shown: DecisionId | undefined,
   { knowledge }: UiSnapshot,
@@ -104,11 +105,15 @@ function otherPlanLines(
   ];
 }
 
-function titleLines({ incident }: IncidentView, { nowMs }: UiSnapshot, view: TuiDisplayOptions): ScreenLine[] {
+function titleLines(
+  { incident }: IncidentView,
+  { knowledge, nowMs }: UiSnapshot,
+  view: TuiDisplayOptions,
+): ScreenLine[] {
   const until = incident.resolvedAtMs ?? nowMs;
   const time = shortDuration(until - incident.openedAtMs);
   const age = incident.resolvedAtMs === null ? t`open ${time}` : appendIncidentResolution(t`lasted ${time}`, incident);
-  const text = ` ${incident.id}  ${incident.title}   SEV${incident.severity}   ${term(incident.state)}   ${age}`;
+  const text = ` ${incident.id}  ${incidentTitle(knowledge, knowledge.incidents.get(incident.id)!)}   SEV${incident.severity}   ${term(incident.state)}   ${age}`;
   if (view.isPlain) return [screenLine(styledSpan(text, 'strong'))];
   return wrapText(text, view.columns)
     .slice(0, 1)

@@ -1,4 +1,5 @@
 import { phrase } from '../../model/messages/language.ts';
+import { entityListKinds } from '../../views/entities/types.ts';
 import { numberedScreens, type ScreenName } from './ui-state.ts';
 
 export type KeyAction =
@@ -32,6 +33,11 @@ export type KeyAction =
   | 'value'
   | 'draft'
   | 'decision'
+  | 'evidence'
+  | 'checks'
+  | 'fold'
+  | 'hold'
+  | 'adopt'
   | 'command'
   | 'pause'
   | 'faster'
@@ -53,7 +59,18 @@ export interface KeyBinding {
   readonly hint?: string;
 }
 
-const lists: readonly ScreenName[] = ['overview', 'forecast', 'map', 'audit', 'logs', 'fleet'];
+const lists: readonly ScreenName[] = [
+  'overview',
+  'forecast',
+  'map',
+  'audit',
+  'logs',
+  'fleet',
+  'incidents',
+  ...entityListKinds,
+];
+
+const listKeys: Partial<Record<ScreenName, string[]>> = { workloads: ['w'], instances: ['i'], incidents: ['I'] };
 
 export type Keymap = readonly KeyBinding[];
 
@@ -69,6 +86,15 @@ export const screenNames: Readonly<Record<ScreenName, string>> = {
   policy: phrase('policy'),
   ask: 'ask',
   moves: phrase('moves'),
+  plan: phrase('plan'),
+  entity: phrase('entity'),
+  incidents: phrase('incidents'),
+  workloads: phrase('workloads'),
+  instances: phrase('instances'),
+  nodes: phrase('nodes'),
+  queues: phrase('queues'),
+  jobs: phrase('jobs'),
+  namespaces: phrase('namespaces'),
 };
 
 /**
@@ -93,7 +119,7 @@ export const defaultKeymap: Keymap = [
     keys: ['enter'],
     group: 'move',
     means: phrase('open the row'),
-    hintOn: ['overview', 'audit', 'map', 'moves'],
+    hintOn: [...lists, 'entity', 'moves'],
     hint: phrase('open '),
   },
   {
@@ -101,7 +127,7 @@ export const defaultKeymap: Keymap = [
     keys: ['esc'],
     group: 'move',
     means: phrase('back'),
-    hintOn: ['incident', 'forecast', 'map', 'audit', 'help', 'ask', 'logs', 'fleet', 'policy', 'moves'],
+    hintOn: (Object.keys(screenNames) as ScreenName[]).filter((screen) => screen !== 'overview'),
     hint: phrase('back '),
   },
   { action: 'history-back', keys: ['['], group: 'move', means: phrase('history back') },
@@ -111,7 +137,7 @@ export const defaultKeymap: Keymap = [
     keys: ['tab'],
     group: 'move',
     means: phrase('next panel or page'),
-    hintOn: ['overview', 'incident', 'map', 'fleet'],
+    hintOn: ['overview', 'incident', 'entity', 'fleet'],
     hint: phrase('panel '),
   },
   { action: 'previous-panel', keys: ['shift-tab'], group: 'move', means: phrase('previous panel') },
@@ -128,7 +154,7 @@ export const defaultKeymap: Keymap = [
     keys: ['?', '6'],
     group: 'look',
     means: screenNames.help,
-    hintOn: [...lists, 'incident', 'policy'],
+    hintOn: [...lists, 'incident', 'policy', 'plan', 'entity'],
     hint: phrase('help '),
   },
   {
@@ -136,9 +162,35 @@ export const defaultKeymap: Keymap = [
     keys: ['l', '7'],
     group: 'look',
     means: phrase('logs of this row'),
-    hintOn: ['incident', 'map'],
+    hintOn: ['incident', 'map', 'entity', ...entityListKinds],
     hint: phrase('logs '),
   },
+  ...([...entityListKinds, 'incidents'] as const).map(
+    (screen): KeyBinding => ({
+      action: `go-${screen}`,
+      keys: listKeys[screen] ?? [],
+      group: 'look',
+      means: screenNames[screen],
+    }),
+  ),
+  { action: 'go-entity', keys: ['d'], group: 'look', means: phrase('describe the entity') },
+  {
+    action: 'evidence',
+    keys: ['e'],
+    group: 'look',
+    means: phrase('evidence for the plan'),
+    hintOn: ['plan'],
+    hint: phrase('evidence '),
+  },
+  {
+    action: 'checks',
+    keys: ['c'],
+    group: 'look',
+    means: phrase('checks that passed'),
+    hintOn: ['plan'],
+    hint: phrase('checks '),
+  },
+  { action: 'fold', keys: ['z'], group: 'find', means: phrase('show or fold healthy rows') },
   { action: 'decision', keys: ['n'], group: 'look', means: phrase('next open plan') },
   { action: 'go-fleet', keys: ['8'], group: 'look', means: screenNames.fleet },
   { action: 'go-policy', keys: ['9'], group: 'look', means: screenNames.policy },
@@ -149,7 +201,7 @@ export const defaultKeymap: Keymap = [
     action: 'filter',
     keys: ['/'],
     group: 'find',
-    means: phrase('filter: text, !text, field:text, field:<3, -f fuzzy, -l label=value'),
+    means: phrase('filter: text, regex, !text, field:text, field:<3, -f fuzzy, -l label=value'),
     hintOn: lists,
     hint: phrase('filter '),
   },
@@ -157,7 +209,9 @@ export const defaultKeymap: Keymap = [
     action: 'command',
     keys: [':'],
     group: 'find',
-    means: phrase('command, Tab completes: :ask, :logs, :sort, :override'),
+    means: phrase('command, Tab completes: :pods, :ns, :ask, :hold'),
+    hintOn: lists,
+    hint: phrase('go to '),
   },
   {
     action: 'sort',
@@ -174,7 +228,7 @@ export const defaultKeymap: Keymap = [
     keys: ['a'],
     group: 'act',
     means: phrase('approve (asks first)'),
-    hintOn: ['incident'],
+    hintOn: ['overview', 'incident', 'plan'],
     hint: phrase('approve '),
   },
   {
@@ -182,7 +236,7 @@ export const defaultKeymap: Keymap = [
     keys: ['x'],
     group: 'act',
     means: phrase('reject (asks first)'),
-    hintOn: ['incident'],
+    hintOn: ['overview', 'incident', 'plan'],
     hint: phrase('reject '),
   },
   {
@@ -198,7 +252,7 @@ export const defaultKeymap: Keymap = [
     keys: ['p'],
     group: 'act',
     means: phrase('propose a plan'),
-    hintOn: ['incident', 'moves'],
+    hintOn: ['overview', 'incident', 'plan', 'entity', 'moves'],
     hint: phrase('propose '),
   },
   {
@@ -218,7 +272,30 @@ export const defaultKeymap: Keymap = [
     hint: phrase('model draft '),
   },
   { action: 'mute', keys: ['M'], group: 'act', means: phrase('mute or silence') },
-  { action: 'override', keys: ['O'], group: 'act', means: phrase('override its limits') },
+  {
+    action: 'override',
+    keys: ['O'],
+    group: 'act',
+    means: phrase('override its limits'),
+    hintOn: ['overview', 'incident', 'plan'],
+    hint: phrase('override '),
+  },
+  {
+    action: 'hold',
+    keys: ['H'],
+    group: 'act',
+    means: phrase('hold or release an entity'),
+    hintOn: ['overview', 'entity', 'map', ...entityListKinds],
+    hint: phrase('hold '),
+  },
+  {
+    action: 'adopt',
+    keys: ['A'],
+    group: 'act',
+    means: phrase('adopt or give back a change'),
+    hintOn: ['overview'],
+    hint: phrase('adopt '),
+  },
   { action: 'feedback', keys: ['F'], group: 'act', means: phrase('give feedback') },
   {
     action: 'pause',

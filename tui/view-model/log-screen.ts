@@ -1,4 +1,5 @@
 import { phrase, t } from '../../model/messages/language.ts';
+import { formatTimeOfDay } from '../../model/text.ts';
 import type { LogsView } from '../../views/logs.ts';
 import { detailBlockLines, detailBlockRow } from './blocks.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
@@ -11,8 +12,14 @@ const linesMax = 2_000;
 const sourcesMax = 50;
 const errorPattern = /error|fail|fatal|panic|exception|warn/i;
 
+/** The time at the start of a line, if it names its zone. Of any other line, only the time of reading is known. */
+function ownTime(text: string | null): string | null {
+  const atMs = Date.parse(/^.{0,20}?(\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:?\d\d))/.exec(text ?? '')?.[1] ?? '');
+  return Number.isNaN(atMs) ? null : formatTimeOfDay(atMs);
+}
+
 /** Appends the new lines of a logs response to the displayed log. */
-export function appendFollowedLogLines(ui: UiState, entity: string, logs: LogsView): UiState {
+export function appendFollowedLogLines(ui: UiState, entity: string, logs: LogsView, nowMs: number): UiState {
   const log = ui.log?.entity === entity ? ui.log : null;
   const lines = [...(log?.lines ?? [])];
   // Remember each source's last lines, so that they are not shown twice after a missed poll.
@@ -21,7 +28,12 @@ export function appendFollowedLogLines(ui: UiState, entity: string, logs: LogsVi
   // top.
   for (const tail of logs.tails.filter((one) => one.lines.length > 0).reverse()) {
     for (const text of newIn(tail.lines, tails.get(tail.of)?.lines ?? []))
-      lines.push({ number: (lines.at(-1)?.number ?? 0) + 1, of: tail.of, text });
+      lines.push({
+        number: (lines.at(-1)?.number ?? 0) + 1,
+        of: tail.of,
+        text,
+        time: ownTime(text) ?? `<${formatTimeOfDay(nowMs)}`,
+      });
     tails.delete(tail.of);
     tails.set(tail.of, tail);
   }
@@ -48,16 +60,18 @@ export function logPanels(ui: UiState): TuiPanel[] {
       note: log === null ? '' : noteOf(log),
       columns: [
         { title: phrase('LINE'), width: 4, align: 'right', priority: 1 },
+        { title: phrase('TIME'), width: 9, align: 'right', priority: 0 },
         { title: phrase('WRITER'), width: 8, grow: true, priority: 0, cutAt: 'middle' },
         { title: phrase('TEXT'), width: 36, grow: true, priority: 0 },
       ],
-      rows: (log?.lines ?? []).toReversed().map(({ number, of, text }) => ({
+      rows: (log?.lines ?? []).toReversed().map(({ number, of, text, time }) => ({
         id: String(number),
         about: of,
         copyText: text,
         opens: null,
         cells: [
           tableCell(String(number), 'dim', number),
+          tableCell(time, 'dim'),
           tableCell(of, 'dim'),
           text === null
             ? tableCell(t`(lines may be missing here)`, 'dim')

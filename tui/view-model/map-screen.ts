@@ -1,12 +1,13 @@
-import type { ClusterNode, Instance, Inventory } from '../../model/inventory.ts';
+import type { Instance, Inventory } from '../../model/inventory.ts';
 import { phrase, t, term } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
+import { escapeForDisplay } from '../../model/text.ts';
 import { findEntities, impactView } from '../../views/impact.ts';
 import { headingLine } from './bars.ts';
 import { detailBlockLines, detailBlockRow, labelledRow } from './blocks.ts';
 import { type ClusterPanelEntry, clusterPanelEntries } from './cluster-panel.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
-import { entityHealthState, healthCell, healthStateSymbol } from './health.ts';
+import { type HealthState, healthCell, healthLookup, healthStateSymbol } from './health.ts';
 import { type FilteredSortedPanel, panelLines } from './panel-lines.ts';
 import { type TuiPanel, tableCell } from './table.ts';
 import { fitToWidth, lineWidth, type ScreenLine, screenLine, styledSpan, type TextSpan } from './text.ts';
@@ -15,8 +16,9 @@ import type { UiState } from './ui-state.ts';
 
 /** The cluster map's list of entities, each with its health and where it runs. */
 export function clusterMapPanels(snapshot: UiSnapshot): TuiPanel[] {
-  const inventory = snapshot.inventory === null ? null : renderForDisplay({ ...snapshot.inventory, conditions: [] });
+  const { inventory } = snapshot;
   const entries = inventory === null ? [] : entriesOf(inventory);
+  const healthOf = healthLookup(snapshot);
   return [
     {
       key: 'map',
@@ -28,12 +30,18 @@ export function clusterMapPanels(snapshot: UiSnapshot): TuiPanel[] {
         { title: phrase('STATE'), width: 16, grow: true, priority: 1 },
         { title: phrase('ON'), width: 18, grow: true, priority: 2 },
       ],
-      rows: entries.map(({ key, state, on, entities, up }) => ({
-        id: key,
-        about: key,
-        opens: null,
-        cells: [tableCell(key), healthCell(entityHealthState(snapshot, entities, up)), tableCell(state), tableCell(on)],
-      })),
+      rows: entries
+        .map(({ key, state, on, entities, up }) => {
+          const id = escapeForDisplay(key);
+          const cells = [
+            tableCell(id),
+            healthCell(healthOf(entities, up)),
+            tableCell(state),
+            tableCell(escapeForDisplay(on)),
+          ];
+          return { id, about: id, opens: { screen: 'entity', id } as const, cells };
+        })
+        .sort((a, b) => Number(a.cells[1]!.sort) - Number(b.cells[1]!.sort)),
       empty: t`no inventory of the cluster yet`,
       share: 1,
     },
@@ -45,7 +53,7 @@ interface Entry extends ClusterPanelEntry {
   readonly on: string;
 }
 
-/** Workloads, replica groups and queues as on the overview, then nodes and instances. */
+/** Workloads, replica groups and queues, then nodes and instances. */
 function entriesOf(inventory: Inventory): Entry[] {
   const leaders = new Map(inventory.replicaGroups.map(({ id, leaderId }) => [`replica-group/${id}`, leaderId]));
   const parts = clusterPanelEntries(inventory).map((part): Entry => {
@@ -78,69 +86,89 @@ export function clusterMapScreenLines(
   view: TuiDisplayOptions,
 ): ScreenLine[] {
   if (snapshot.inventory === null) return panelLines(panels, ui, height, view);
-  const inventory = renderForDisplay({ ...snapshot.inventory, conditions: [] });
-  const zones = view.isPlain
-    ? []
-    : zoneLines(inventory, snapshot, view).slice(0, Math.max(0, Math.floor(height * 0.4)));
-  const impact = impactLines(inventory, panels[0]?.selected ?? null, view);
+  const { inventory } = snapshot;
+  const third = Math.floor(height / 3);
+  const zones = view.isPlain ? [] : atMost(zoneLines(inventory, snapshot, view), third);
+  const impact = atMost(impactLines(inventory, panels[0]?.selected ?? null, view), Math.max(3, third - 2));
   return [...zones, ...panelLines(panels, ui, Math.max(3, height - zones.length - impact.length), view), ...impact];
 }
 
-/** One row per zone, wrapped as needed, that shows each node with its instances. */
-function zoneLines(inventory: Inventory, snapshot: UiSnapshot, view: TuiDisplayOptions): ScreenLine[] {
-  const lines: ScreenLine[] = [headingLine(t`ZONES`, t`.. ok   ! warn   A acting   X down   ? no data`, false, view)];
-  for (const zone of inventory.zones) {
-    const nodes = inventory.nodes.filter((node) => node.zoneId === zone.id);
-    let current: TextSpan[] = [styledSpan(` ${fitToWidth(zone.id, 10)}`, 'strong')];
-    let used = 11;
-    for (const node of nodes) {
-      const cells = nodeCells(node, inventory, snapshot);
-      const width = lineWidth(cells) + 2;
-      if (used + width > view.columns && used > 11) {
-        lines.push(screenLine(...current));
-        current = [styledSpan(' '.repeat(11))];
-        used = 11;
-      }
-      current.push(...cells, styledSpan('  '));
-      used += width;
-    }
-    lines.push(screenLine(...current));
-  }
-  return lines;
+function atMost(lines: ScreenLine[], count: number): ScreenLine[] {
+  if (lines.length <= count) return lines;
+  return [
+    ...lines.slice(0, count - 1),
+    screenLine(' ', styledSpan(t`${lines.length - count + 1} more are not shown.`, 'dim')),
+  ];
 }
 
-function nodeCells(node: ClusterNode, inventory: Inventory, snapshot: UiSnapshot): TextSpan[] {
-  const own = inventory.instances.filter((instance) => instance.nodeId === node.id);
-  const health = healthStateSymbol(
-    entityHealthState(snapshot, new Set([`node/${node.id}`]), node.state !== 'not-ready' ? 'all' : 'none'),
-  );
+/** One row per zone, the worst first. A zone that does not fit shows only what is unhealthy, and counts the rest. */
+function zoneLines(inventory: Inventory, snapshot: UiSnapshot, view: TuiDisplayOptions): ScreenLine[] {
+  const healthOf = healthLookup(snapshot);
+  const onNode = Map.groupBy(inventory.instances, ({ nodeId }) => nodeId);
+  const part = (kind: string, id: string, up: boolean) => ({
+    id,
+    health: healthOf([`${kind}/${id}`], up ? 'all' : 'none'),
+  });
+  const isUnwell = ({ health }: Part) => health !== 'ok';
+  const zones = [...Map.groupBy(inventory.nodes, ({ zoneId }) => zoneId)].map(([zoneId, members]) => {
+    const nodes = members.map(({ id, state }) => [
+      part('node', id, state !== 'not-ready'),
+      ...(onNode.get(id) ?? []).map((one) => part('instance', one.id, isUp(one))),
+    ]);
+    const unwell = nodes.filter((parts) => parts.some(isUnwell));
+    const name = styledSpan(` ${fitToWidth(escapeForDisplay(zoneId), 14, 'left', 'middle')} `, 'strong');
+    const whole = [name, ...nodes.slice(0, nodesDrawnMax).flatMap(nodeCells)];
+    if (nodes.length <= nodesDrawnMax && lineWidth(whole) <= view.columns + 2) return { unwell, line: whole };
+    const count = styledSpan(
+      `${t`${nodes.length - unwell.length} of ${nodes.length} nodes healthy`}  `,
+      unwell.length > 0 ? 'warn' : 'good',
+    );
+    const cells = unwell
+      .slice(0, nodesDrawnMax)
+      .flatMap(([node, ...own]) => nodeCells([node!, ...own.filter(isUnwell)]));
+    return { unwell, line: [name, count, ...cells] };
+  });
   return [
-    styledSpan(`[${node.id} `, 'dim'),
-    styledSpan(health.mark, health.style),
-    ...own.flatMap((instance) => {
-      const { mark, style } = healthStateSymbol(
-        entityHealthState(snapshot, new Set([`instance/${instance.id}`]), isUp(instance) ? 'all' : 'none'),
-      );
-      return [styledSpan(` ${instance.id} `, 'plain'), styledSpan(mark, style)];
-    }),
-    styledSpan(']', 'dim'),
+    headingLine(t`ZONES`, t`.. ok   ! warn   A acting   X down   ? no data`, false, view),
+    ...zones.sort((a, b) => b.unwell.length - a.unwell.length).map(({ line }) => line),
   ];
+}
+
+const nodesDrawnMax = 16;
+
+interface Part {
+  readonly id: string;
+  readonly health: HealthState;
+}
+
+function nodeCells(parts: readonly Part[]): TextSpan[] {
+  const cells = parts.flatMap(({ id, health }, index) => {
+    const { mark, style } = healthStateSymbol(health);
+    return [
+      styledSpan(`${index === 0 ? '[' : ' '}${escapeForDisplay(id)} `, index === 0 ? 'dim' : 'plain'),
+      styledSpan(mark, style),
+    ];
+  });
+  return [...cells, styledSpan(']  ', 'dim')];
 }
 
 function impactLines(inventory: Inventory, key: string | null, view: TuiDisplayOptions): ScreenLine[] {
   const entity = key === null ? undefined : findEntities(inventory, key)[0];
   if (entity === undefined) return [];
-  const impact = impactView(inventory, entity);
+  const impact = renderForDisplay(impactView(inventory, entity));
   const workloads = impact.workloads.map(
     ({ id, healthyBefore, healthyAfter, desired }) => t`${id} ${healthyBefore} -> ${healthyAfter} of ${desired}`,
   );
-  const groups = impact.replicaGroups.map(({ id, onlineAfter, quorum, keepsQuorum }) =>
-    keepsQuorum
-      ? t`${id} keeps quorum (${onlineAfter} online, ${quorum} needed)`
-      : t`${id} LOSES quorum (${onlineAfter} online, ${quorum} needed)`,
-  );
+  const groups = impact.replicaGroups
+    .toSorted((a, b) => Number(a.keepsQuorum) - Number(b.keepsQuorum))
+    .map(({ id, onlineAfter, quorum, keepsQuorum }) =>
+      keepsQuorum
+        ? t`${id} keeps quorum (${onlineAfter} online, ${quorum} needed)`
+        : t`${id} LOSES quorum (${onlineAfter} online, ${quorum} needed)`,
+    );
   const rows = [...workloads, ...groups].map((text) => detailBlockRow(2, text));
-  if (impact.dependents.length > 0) rows.push(labelledRow(styledSpan(t`stops: `, 'bad'), impact.dependents.join(', ')));
+  if (impact.dependents.length > 0)
+    rows.unshift(labelledRow(styledSpan(t`stops: `, 'bad'), impact.dependents.join(', ')));
   if (impact.weakened.length > 0)
     rows.push(labelledRow(styledSpan(t`degraded:  `, 'warn'), impact.weakened.join(', ')));
   if (rows.length === 0) rows.push(detailBlockRow(0, t`nothing else changes`));

@@ -5,13 +5,12 @@ import type { JournalRow } from '../../model/record.ts';
 import { entityDisplayName, escapeForDisplay, formatTimeOfDay } from '../../model/text.ts';
 import { type IncidentSummary, incidentsView } from '../../views/incident.ts';
 import { buildOverview, type Overview } from '../../views/overview.ts';
-import type { ProposalView } from '../../views/proposal.ts';
 import { journalRecordText } from '../../views/record-line.ts';
 import { raisedSignalCounts } from './activity.ts';
-import { clusterPanel } from './cluster-panel.ts';
+import { sloNote } from './cluster-panel.ts';
+import { liveListPanel } from './entity-list.ts';
 import {
-  durationCell,
-  formatHoursMinutes,
+  compactDuration,
   incidentNumber,
   incidentStateCell,
   outcomeResultStyle,
@@ -19,80 +18,50 @@ import {
   translatedTermCell,
 } from './format.ts';
 import { type Glyphs, sparkline, type TuiDisplayOptions } from './glyphs.ts';
-import { outstandingPanel } from './outstanding-panel.ts';
+import { holdsPanel, outstandingPanel } from './outstanding-panel.ts';
 import { rolloutPanel } from './rollout-panel.ts';
+import { causesPanel, shownSituation, stepsPanel } from './situation-panels.ts';
 import { type PanelRow, type TuiPanel, tableCell } from './table.ts';
 import type { UiSnapshot } from './ui-snapshot.ts';
+import type { UiState } from './ui-state.ts';
 
 /** How long a resolved incident stays on the overview, ms. */
 const endedShownMs = 24 * 3_600_000;
 const eventsMax = 30;
-/** On a shorter terminal the events panel is hidden, to leave space for the cluster panel. */
+/** On a shorter terminal the events panel is hidden, to leave space for the workloads. */
 const eventsPanelRowsMin = 28;
 
-/** The overview's panels: what needs an operator, incidents, the cluster, recent actions and events. */
-export function overviewPanels(snapshot: UiSnapshot, view: TuiDisplayOptions): TuiPanel[] {
-  const { glyphs } = view;
-  if (snapshot.status === null) return [];
-  const now = buildOverview(snapshot.knowledge, snapshot.status, snapshot.nowMs);
-  const incidents = incidentsView(snapshot.knowledge, snapshot.nowMs);
-  return [
-    needsYouPanel(now),
-    incidentsPanel(incidents, snapshot, glyphs),
-    ...(now.rollout === undefined ? [] : [rolloutPanel(now.rollout)]),
-    clusterPanel(snapshot, glyphs),
+/** The panels below the impact. While nothing is wrong, the day's incidents take the place of the causes. */
+export function overviewPanels(snapshot: UiSnapshot, ui: UiState, view: TuiDisplayOptions): TuiPanel[] {
+  const { knowledge, status, nowMs } = snapshot;
+  if (status === null) return [];
+  const now = buildOverview(knowledge, status, nowMs);
+  const situation = shownSituation(snapshot);
+  const workloads = liveListPanel('workloads', ui, view.glyphs);
+  const optional = [
+    outstandingPanel(now.outstanding, nowMs),
+    holdsPanel(now.holds, nowMs),
     lastActionsPanel(now, snapshot),
-    ...(now.outstanding.length === 0 ? [] : [outstandingPanel(now.outstanding, snapshot.nowMs)]),
     ...(view.rows < eventsPanelRowsMin ? [] : [eventsPanel(snapshot)]),
+  ];
+  return [
+    stepsPanel(situation, snapshot),
+    situation.causes.length > 0 ? causesPanel(situation, nowMs) : incidentsPanel(snapshot, view.glyphs),
+    ...(now.rollout === undefined ? [] : [rolloutPanel(now.rollout)]),
+    { ...workloads, note: workloads.note || sloNote(snapshot), rowsMin: 2 },
+    ...optional.filter(({ rows }) => rows.length > 0),
   ];
 }
 
-function needsYouPanel({ needsYou }: Overview): TuiPanel {
-  return {
-    key: 'needs-you',
-    title: t`1 NEEDS YOU (${needsYou.length})`,
-    note: '',
-    columns: [
-      { title: phrase('INC'), width: 4, priority: 0 },
-      { title: phrase('SEV'), width: 3, priority: 2 },
-      { title: phrase('PROPOSED ACTION'), width: 24, grow: true, priority: 0, cutAt: 'middle' },
-      { title: phrase('NEED'), width: 12, grow: true, priority: 3 },
-      { title: phrase('REQUIRED BY'), width: 14, grow: true, priority: 1 },
-      { title: phrase('LEFT'), width: 5, priority: 0 },
-    ],
-    rows: needsYou.map(({ id, incidentId, severity, does, question, blockedBy }) => ({
-      id,
-      copyText: id,
-      opens: incidentId === noIncident ? null : { screen: 'incident', id: incidentId },
-      cells: [
-        tableCell(incidentId === noIncident ? '-' : incidentNumber(incidentId), 'accent'),
-        severityCell(severity),
-        tableCell(`${proposalTag(question?.proposal)}${does.join(t`, then `) || t`none that is safe`}`),
-        tableCell(
-          question === null ? t`refused` : `${question.approvedBy.length}/${question.need} ${question.from.join(' ')}`,
-        ),
-        tableCell(blockedBy.rule),
-        question === null ? tableCell('-', 'dim') : durationCell(question.leftMs),
-      ],
-    })),
-    empty: t`no approval is pending`,
-    share: 4,
-  };
-}
-
-function proposalTag(proposal: ProposalView | undefined): string {
-  if (proposal === undefined) return '';
-  return proposal.source === 'model' ? `[${t`model draft`}] ` : `[${proposal.by}] `;
-}
-
-function incidentsPanel(incidents: readonly IncidentSummary[], snapshot: UiSnapshot, glyphs: Glyphs): TuiPanel {
+export function incidentsPanel(snapshot: UiSnapshot, glyphs: Glyphs): TuiPanel {
+  const incidents = incidentsView(snapshot.knowledge, snapshot.nowMs);
   const open = incidents.filter((incident) => incident.resolvedAtMs === null);
   const ended = incidents.filter(
     ({ resolvedAtMs }) => resolvedAtMs !== null && resolvedAtMs > snapshot.nowMs - endedShownMs,
   );
   return {
     key: 'incidents',
-    title: t`2 INCIDENTS (${open.length} open, ${ended.length} resolved)`,
+    title: t`INCIDENTS (${open.length} open, ${ended.length} resolved)`,
     note: '',
     columns: [
       { title: phrase('INC'), width: 4, priority: 0 },
@@ -101,7 +70,7 @@ function incidentsPanel(incidents: readonly IncidentSummary[], snapshot: UiSnaps
       { title: phrase('TARGET'), width: 14, grow: true, priority: 0, cutAt: 'middle' },
       { title: phrase('STATE'), width: 16, priority: 0 },
       { title: phrase('CAUSE (CONFIDENCE)'), width: 22, grow: true, priority: 1 },
-      { title: phrase('LAST 30 MIN'), width: 15, priority: 4, isGraphic: true },
+      { title: phrase('SIGNALS, 30 MIN'), width: 15, priority: 4, isGraphic: true },
     ],
     rows: [...open, ...ended].map((incident) => incidentRow(incident, snapshot, glyphs)),
     empty: t`none; nothing is out of the ordinary`,
@@ -116,8 +85,7 @@ function incidentRow(incident: IncidentSummary, { knowledge, rows, nowMs }: UiSn
   const [cause] = causes;
   const isOpen = resolvedAtMs === null;
   const durationMs = (resolvedAtMs ?? nowMs) - incident.openedAtMs;
-  const causeText =
-    cause === undefined ? t`unknown: ${incident.title}` : `${term(cause.kind)} ${cause.confidence.toFixed(2)}`;
+  const causeText = cause === undefined ? incident.headline : `${incident.headline} (${cause.confidence.toFixed(2)})`;
   return {
     id: incident.id,
     copyText: incident.id,
@@ -125,10 +93,10 @@ function incidentRow(incident: IncidentSummary, { knowledge, rows, nowMs }: UiSn
     cells: [
       tableCell(incidentNumber(incident.id), isOpen ? 'strong' : 'dim'),
       isOpen ? severityCell(incident.severity) : tableCell(String(incident.severity), 'dim', incident.severity),
-      tableCell(formatHoursMinutes(durationMs), isOpen ? 'plain' : 'dim', durationMs),
+      tableCell(compactDuration(durationMs), isOpen ? 'plain' : 'dim', durationMs),
       tableCell(cause?.entity ?? incident.entity, isOpen ? 'plain' : 'dim'),
       incidentStateCell(incident.state),
-      tableCell(causeText, isOpen ? 'plain' : 'dim'),
+      tableCell(causeText, isOpen ? 'plain' : 'dim', cause?.kind),
       tableCell(sparkline(raised, glyphs, 4), isOpen ? 'warn' : 'dim'),
     ],
   };
@@ -142,7 +110,7 @@ function lastActionsPanel({ lastActions }: Overview, { knowledge, rows }: UiSnap
   );
   return {
     key: 'last-actions',
-    title: t`4 LAST ACTIONS`,
+    title: t`LAST ACTIONS`,
     note: [t`24 h, ${lastActions.length} done, ${count('succeeded')} succeeded`, ...rest].join(', '),
     columns: [
       { title: phrase('TIME'), width: 8, priority: 2 },
@@ -187,7 +155,7 @@ function eventsPanel({ rows }: UiSnapshot): TuiPanel {
   }
   return {
     key: 'news',
-    title: t`5 EVENTS`,
+    title: t`EVENTS`,
     note: t`the newest on top`,
     columns: [
       { title: phrase('TIME'), width: 8, priority: 1 },

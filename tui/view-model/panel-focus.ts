@@ -1,27 +1,24 @@
 import { currentPanels, fullTextScreenLines } from './frame.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import type { FilteredSortedPanel } from './panel-lines.ts';
+import { type Subject, subjectOf } from './subject.ts';
 import type { PanelRow } from './table.ts';
 import type { UiSnapshot } from './ui-snapshot.ts';
-import { currentRoute, type UiState } from './ui-state.ts';
+import { currentRoute, isListScreen, routeKey, type UiState } from './ui-state.ts';
 
 export function rowInFocus(ui: UiState, snapshot: UiSnapshot, view: TuiDisplayOptions): PanelRow | undefined {
   const panel = panelInFocus(ui, snapshot, view);
   return panel?.rows.find((row) => row.id === panel.selected);
 }
 
-export function incidentInFocus(ui: UiState, snapshot: UiSnapshot, view: TuiDisplayOptions): string | null {
-  const route = currentRoute(ui);
-  if (route.screen === 'incident' || route.screen === 'moves') return route.id;
-  const opens = rowInFocus(ui, snapshot, view)?.opens;
-  return opens?.screen === 'incident' ? opens.id : null;
-}
+export const subjectInFocus = (ui: UiState, snapshot: UiSnapshot, view: TuiDisplayOptions): Subject =>
+  subjectOf(currentPanels(snapshot, ui, view), snapshot, ui);
 
-/** If the cursor is in the NEEDS YOU panel, remembers that row's decision so that the incident screen shows it. */
-export function withDecisionInFocus(ui: UiState, snapshot: UiSnapshot, view: TuiDisplayOptions): UiState {
-  const panel = panelInFocus(ui, snapshot, view);
-  if (panel === undefined) return ui;
-  return { ...ui, selected: { ...ui.selected, decision: (panel.panel.key === 'needs-you' && panel.selected) || '' } };
+/** Ties a cursor that was never moved to its entity, before new data reorders the rows. */
+export function pinSelection(ui: UiState, snapshot: UiSnapshot, view: TuiDisplayOptions): UiState {
+  const { screen } = currentRoute(ui);
+  const list = screen === 'entity' || isListScreen(screen) ? panelInFocus(ui, snapshot, view) : undefined;
+  return list?.selected ? { ...ui, selected: { ...ui.selected, [list.panel.key]: list.selected } } : ui;
 }
 
 export function panelInFocus(
@@ -32,10 +29,18 @@ export function panelInFocus(
   return currentPanels(snapshot, ui, view).find((panel) => panel.isFocused);
 }
 
-export function moveCursor(ui: UiState, by: number, snapshot: UiSnapshot, view: TuiDisplayOptions): UiState {
+export function moveCursor(
+  ui: UiState,
+  by: number,
+  snapshot: UiSnapshot,
+  view: TuiDisplayOptions,
+  coveredRows = 0,
+): UiState {
   const panel = panelInFocus(ui, snapshot, view);
   if (panel === undefined) {
-    const scrollMax = fullTextScreenLines(snapshot, ui, view).length - (view.isPlain ? 1 : view.rows - barRows);
+    const scrollMax =
+      fullTextScreenLines(snapshot, ui, view).length -
+      (view.isPlain ? 1 : view.rows - barRows - coveredRows - (snapshot.day?.caption ? 1 : 0));
     return { ...ui, scroll: Math.max(0, Math.min(scrollMax, ui.scroll + by)) };
   }
   const at = panel.rows.findIndex((row) => row.id === panel.selected);
@@ -51,12 +56,12 @@ export function cyclePanelFocus(ui: UiState, by: number, snapshot: UiSnapshot, v
   const panels = currentPanels(snapshot, ui, view);
   const count = screen === 'incident' ? 5 : Math.max(1, panels.length);
   const now =
-    ui.panel[screen] ??
+    ui.panel[routeKey(ui)] ??
     Math.max(
       0,
       panels.findIndex((panel) => panel.isFocused),
     );
-  return { ...ui, scroll: 0, panel: { ...ui.panel, [screen]: (now + by + count) % count } };
+  return { ...ui, scroll: 0, panel: { ...ui.panel, [routeKey(ui)]: (now + by + count) % count } };
 }
 
 export function sortByNextColumn(ui: UiState, snapshot: UiSnapshot, view: TuiDisplayOptions): UiState {

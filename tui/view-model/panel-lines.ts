@@ -4,8 +4,10 @@ import { headingLine } from './bars.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import { filterAndSortRows, type RowLabelLookup } from './row-filter.ts';
 import { type PanelRow, type TuiPanel, tableLines } from './table.ts';
-import { type ScreenLine, screenLine, styledSpan } from './text.ts';
-import { currentRoute, type UiState } from './ui-state.ts';
+import { type ScreenLine, screenLine, styledSpan, wrapText } from './text.ts';
+import { routeKey, type UiState } from './ui-state.ts';
+
+const detailRowsMax = 4;
 
 export interface FilteredSortedPanel {
   readonly panel: TuiPanel;
@@ -21,10 +23,9 @@ export function filterAndSortPanels(
   ui: UiState,
   labelsOf: RowLabelLookup,
 ): FilteredSortedPanel[] {
-  const { screen } = currentRoute(ui);
   const focused = focusedPanel(panels, ui);
   return panels.map((panel, index) => {
-    const rows = filterAndSortRows(panel, ui.filter[screen] ?? '', ui.sort[panel.key], labelsOf);
+    const rows = filterAndSortRows(panel, ui.filter[routeKey(ui)] ?? '', ui.sort[panel.key], labelsOf);
     const wanted = ui.selected[panel.key];
     const selected = rows.find((row) => row.id === wanted)?.id ?? rows[0]?.id ?? null;
     return { panel, rows, selected, isFocused: index === focused };
@@ -33,7 +34,7 @@ export function filterAndSortPanels(
 
 /** Index of the panel that the user focused, else of the first panel with rows. */
 function focusedPanel(panels: readonly TuiPanel[], ui: UiState): number {
-  const chosen = ui.panel[currentRoute(ui).screen];
+  const chosen = ui.panel[routeKey(ui)];
   if (chosen !== undefined) return Math.min(chosen, panels.length - 1);
   return Math.max(
     0,
@@ -61,8 +62,10 @@ function onePanel(item: FilteredSortedPanel, ui: UiState, height: number, view: 
     const why = panel.rows.length === 0 ? panel.empty : t`${panel.rows.length} hidden by the filter`;
     return [head, screenLine(styledSpan(`   ${why}`, 'dim'))].slice(0, height);
   }
-  const lead = (panel.lead ?? []).slice(0, Math.max(1, height - 2 - headHeight(view)));
-  const visible = Math.max(1, height - 1 - lead.length - headHeight(view));
+  if (height < 2 + headHeight(panel, view)) return [headingLine(panel.title, '', isFocused, view)];
+  const detail = detailLines(item, view).slice(0, height - 2 - headHeight(panel, view));
+  const lead = (panel.lead ?? []).slice(0, Math.max(1, height - 2 - headHeight(panel, view)));
+  const visible = Math.max(1, height - 1 - lead.length - detail.length - headHeight(panel, view));
   const at = Math.max(
     0,
     rows.findIndex((row) => row.id === selected),
@@ -71,18 +74,27 @@ function onePanel(item: FilteredSortedPanel, ui: UiState, height: number, view: 
   const part = visible < rows.length ? t`rows ${from + 1}-${from + visible} of ${rows.length}` : '';
   const head = headingLine(panel.title, noteOf(panel, ui, part), isFocused, view);
   const shown = tableLines(panel, rows.slice(from, from + visible), isFocused ? selected : null, view);
+  shown.splice(headHeight(panel, view) + at - from + 1, 0, ...detail);
   return [head, ...lead.map((text) => screenLine(`   ${text}`)), ...shown].slice(0, height);
 }
 
 function noteOf(panel: TuiPanel, ui: UiState, part: string): string {
   const sort = ui.sort[panel.key];
-  const title = sort === undefined ? '' : translated(panel.columns[sort.column]!.title);
+  const title = sort === undefined ? '' : translated(panel.columns[sort.column]?.title ?? '');
   const order = sort === undefined ? '' : sort.isFlipped ? t`sorted by ${title}, flipped` : t`sorted by ${title}`;
   return [panel.note, order, part].filter((text) => text !== '').join('   ');
 }
 
-function headHeight(view: TuiDisplayOptions): number {
-  return view.isPlain ? 0 : 1;
+function headHeight(panel: TuiPanel, view: TuiDisplayOptions): number {
+  return view.isPlain || panel.isHeadless ? 0 : 1;
+}
+
+function detailLines({ rows, selected, isFocused }: FilteredSortedPanel, view: TuiDisplayOptions): ScreenLine[] {
+  const detail = (isFocused && rows.find(({ id }) => id === selected)?.detail) || [];
+  const lines = detail.flatMap((text) => wrapText(text, view.columns - 12));
+  const shown =
+    lines.length > detailRowsMax ? [...lines.slice(0, detailRowsMax - 1), `${lines[detailRowsMax - 1]} ~`] : lines;
+  return shown.map((text) => screenLine(' '.repeat(view.isPlain ? 2 : 9), text));
 }
 
 /**
@@ -90,10 +102,13 @@ function headHeight(view: TuiDisplayOptions): number {
  * that need more, weighted by `share`.
  */
 function allocateHeights(arranged: readonly FilteredSortedPanel[], height: number, view: TuiDisplayOptions): number[] {
-  const wants = arranged.map(
-    ({ rows, panel }) => 1 + (rows.length === 0 ? 1 : (panel.lead?.length ?? 0) + headHeight(view) + rows.length),
+  const frames = arranged.map((item) => 1 + headHeight(item.panel, view) + detailLines(item, view).length);
+  const wants = arranged.map(({ rows, panel }, index) =>
+    rows.length === 0 ? 2 : frames[index]! + (panel.lead?.length ?? 0) + rows.length,
   );
-  const heights = wants.map((want, index) => Math.min(want, (arranged[index]!.panel.lead ? 3 : 2) + headHeight(view)));
+  const heights = arranged.map(({ panel }, index) =>
+    Math.min(wants[index]!, frames[index]! + (panel.lead ? 1 : 0) + (panel.rowsMin ?? 1)),
+  );
   let left = height - sum(heights);
   while (left > 0) {
     const wantingMore = arranged.flatMap((_, index) => (heights[index]! < wants[index]! ? [index] : []));

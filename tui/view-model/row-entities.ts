@@ -1,4 +1,4 @@
-import { entityKey, type IncidentId } from '../../model/entity.ts';
+import { type DecisionId, entityKey, type IncidentId } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import { findEntities } from '../../views/impact.ts';
@@ -13,12 +13,20 @@ export function resolveEntityKey({ inventory }: UiSnapshot, name: string): strin
   return found === undefined ? null : escapeForDisplay(entityKey(found));
 }
 
+export function incidentOfRoute({ screen, id }: UiRoute, { knowledge }: UiSnapshot): IncidentId | undefined {
+  if (screen === 'plan') return knowledge.decisions.get(id as DecisionId)?.plan.incidentId;
+  return screen === 'incident' || screen === 'moves' ? (id as IncidentId) : undefined;
+}
+
 /** The entity that a row is about: its own, or that of the incident which it opens. */
 export function rowEntityOf(
   { about, opens }: Pick<PanelRow, 'about'> & { readonly opens: UiRoute | null },
-  { knowledge }: UiSnapshot,
+  snapshot: UiSnapshot,
 ): string | null {
-  const incident = opens?.screen === 'incident' ? knowledge.incidents.get(opens.id as IncidentId) : undefined;
+  const { knowledge } = snapshot;
+  const plan = opens?.screen === 'plan' ? knowledge.decisions.get(opens.id as DecisionId)?.plan : undefined;
+  if (plan) return entityKey(plan.cause.entity);
+  const incident = opens ? knowledge.incidents.get(incidentOfRoute(opens, snapshot)!) : undefined;
   if (about || incident === undefined) return about ?? null;
   return entityKey((knowledge.diagnoses.get(incident.id)?.causes[0] ?? incident).entity);
 }

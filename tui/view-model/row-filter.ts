@@ -20,10 +20,13 @@ export function filterAndSortRows(
     // Ignore incomplete terms, so that they hide nothing while being typed.
     .filter((token) => !/^!?(-[fl]?)?$/.test(token))
     .map((token) => testOf(panel, token, labelsOf));
-  const found = panel.rows.filter((row) => tests.every((test) => test(row)));
-  if (sort === undefined) return found;
+  const found = panel.rows.filter((row) => row.banner || tests.every((test) => test(row)));
+  if (sort === undefined || sort.column >= panel.columns.length) return found;
   const direction = sort.isFlipped ? -1 : 1;
-  return found.toSorted((a, b) => direction * compare(a.cells[sort.column]!.sort, b.cells[sort.column]!.sort));
+  const isLast = (row: PanelRow) => (row.banner ? 2 : Number(Number.isNaN(row.cells[sort.column]?.sort)));
+  return found.toSorted(
+    (a, b) => isLast(a) - isLast(b) || direction * compare(a.cells[sort.column]!.sort, b.cells[sort.column]!.sort),
+  );
 }
 
 /** Converts a column heading to a field name: `next-limit-80-band`. */
@@ -54,13 +57,27 @@ function testOf(panel: TuiPanel, token: string, labelsOf: RowLabelLookup): Test 
   if (flag === '-l') return (row) => given.split(',').every((selector) => selects(selector, labelsOf(row)));
   const [, field = '', wanted = ''] = /^(\p{L}[^:]*):(.*)$/u.exec(token) ?? [];
   const index = findColumnIndex(panel.columns, field);
-  return index >= 0 ? fieldTest(index, wanted) : ({ cells }) => cells.some((cell) => cellContains(cell, token));
+  const matches = cellTest(token);
+  return index >= 0 ? fieldTest(index, wanted) : ({ cells }) => cells.some(matches);
 }
 
 /** Also matches the sort key, so that a translated state can be found by its code. */
-function cellContains({ text, sort }: TableCell, wanted: string): boolean {
-  return [text, sort].some((one) => typeof one === 'string' && one.toLowerCase().includes(wanted.toLowerCase()));
+function cellTest(wanted: string): (cell: TableCell) => boolean {
+  const [literal, pattern] = [wanted.toLowerCase(), patternOf(wanted)];
+  return ({ text, sort }) =>
+    [text, sort].some((one) => typeof one === 'string' && (one.toLowerCase().includes(literal) || pattern?.test(one)));
 }
+
+/** Null for plain text, which includes names with dots, and for an expression that is still being typed. */
+function patternOf(text: string): RegExp | null {
+  try {
+    return /[\\^$*+?|[{]/.test(text) ? new RegExp(text, 'i') : null;
+  } catch {
+    return null;
+  }
+}
+
+const compareTexts = new Intl.Collator('en', { numeric: true }).compare;
 
 function hasInOrder(text: string, letters: string): boolean {
   const wanted = [...letters.toLowerCase()];
@@ -77,7 +94,8 @@ function selects(selector: string, labels: ReadonlyMap<string, string>): boolean
 
 function fieldTest(index: number, wanted: string): Test {
   const limit = /^([<>])(\d+(?:\.\d+)?)$/.exec(wanted);
-  if (limit === null) return ({ cells }) => cellContains(cells[index]!, wanted);
+  const matches = cellTest(wanted);
+  if (limit === null) return ({ cells }) => matches(cells[index]!);
   const bound = Number(limit[2]);
   return ({ cells }) => {
     const value = Number(cells[index]!.sort);
@@ -87,5 +105,5 @@ function fieldTest(index: number, wanted: string): Test {
 
 function compare(a: string | number, b: string | number): number {
   if (typeof a === 'number' && typeof b === 'number') return a - b;
-  return String(a).localeCompare(String(b), 'en', { numeric: true });
+  return compareTexts(String(a), String(b));
 }

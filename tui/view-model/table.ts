@@ -1,4 +1,5 @@
 import { translated } from '../../model/messages/language.ts';
+import type { OutstandingChangeView } from '../../views/outstanding.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import {
   clipLine,
@@ -11,6 +12,7 @@ import {
   type TextSpan,
   type TruncatePosition,
 } from './text.ts';
+import type { UiRoute, UiState } from './ui-state.ts';
 
 /** One table cell. `sort` is its sort key, which defaults to the text. */
 export interface TableCell {
@@ -48,7 +50,14 @@ export interface PanelRow {
   /** The text to copy for this row; defaults to `about`. */
   readonly copyText?: string | null;
   /** What Enter opens. */
-  readonly opens: { readonly screen: 'incident' | 'audit' | 'map'; readonly id: string } | null;
+  readonly opens: UiRoute | null;
+  /** What Enter sets as well. */
+  readonly sets?: Partial<Pick<UiState, 'namespace' | 'isUnfolded'>>;
+  /** Shown below the row while it is selected. */
+  readonly detail?: readonly string[];
+  /** Replaces the cells of a row that stands for rows not read. It stays last, and no filter hides it. */
+  readonly banner?: string;
+  readonly change?: OutstandingChangeView;
 }
 
 /** One list on a screen. */
@@ -60,6 +69,10 @@ export interface TuiPanel {
   readonly lead?: readonly string[];
   readonly columns: readonly TableColumn[];
   readonly rows: readonly PanelRow[];
+  /** True if the columns need no headings. */
+  readonly isHeadless?: true;
+  /** The rows that it gets before the panels below it get any; 1 by default. */
+  readonly rowsMin?: number;
   /** Text shown if there are no rows. */
   readonly empty: string;
   /** The panel's weight when the screen's height is divided among panels. */
@@ -78,7 +91,7 @@ const measuredMax = 100;
 
 /** The columns that fit, each with its width in cells. */
 export function layoutColumns(
-  { columns, rows }: Pick<TuiPanel, 'columns' | 'rows'>,
+  { columns, rows, isHeadless }: Pick<TuiPanel, 'columns' | 'rows' | 'isHeadless'>,
   width: number,
 ): { column: TableColumn; index: number; width: number }[] {
   const measured = rows.slice(0, measuredMax);
@@ -88,7 +101,11 @@ export function layoutColumns(
   const visible = columns.map((column, index) => ({
     column,
     index,
-    width: Math.max(column.width, displayWidth(translated(column.title)), column.grow ? 0 : widest(index)),
+    width: Math.max(
+      column.width,
+      isHeadless ? 0 : displayWidth(translated(column.title)),
+      column.grow ? 0 : widest(index),
+    ),
   }));
   const needed = () => cursorWidth + visible.reduce((sum, item) => sum + item.width + gap, 0) - gap;
   while (needed() > width) {
@@ -109,8 +126,8 @@ export function layoutColumns(
     item.width += extra;
     spare -= extra;
   });
-  const last = visible.findLast((item) => item.column.grow);
-  if (last !== undefined && spare > 0) last.width += spare;
+  const last = visible.at(-1);
+  if (last?.column.grow && spare > 0) last.width += spare;
   return visible;
 }
 
@@ -124,11 +141,14 @@ export function tableLines(
   if (view.isPlain) return rows.map((row) => plainRow(panel, row, row.id === selected));
   const layout = layoutColumns(panel, view.columns);
   const heads = layout
-    .map(({ column, width }) => fitToWidth(translated(column.title), width, column.align))
+    .map(({ column, width }) => fitToWidth(translated(column.title).toUpperCase(), width, column.align))
     .join(' '.repeat(gap));
   return [
-    screenLine(styledSpan(' '.repeat(cursorWidth) + heads, 'dim')),
-    ...rows.map((row) => tableRow(row, layout, row.id === selected, view)),
+    ...(panel.isHeadless ? [] : [screenLine(styledSpan(' '.repeat(cursorWidth) + heads, 'dim'))]),
+    ...rows.map((row) => {
+      const [cursor, ...cells] = tableRow(row, layout, row.id === selected, view);
+      return [{ ...cursor!, target: { panel: panel.key, row: row.id } }, ...cells];
+    }),
   ];
 }
 
@@ -141,6 +161,7 @@ function tableRow(
   const spans: TextSpan[] = [
     isSelected ? styledSpan(` ${view.glyphs.cursor} `, 'selected') : styledSpan(' '.repeat(cursorWidth)),
   ];
+  if (row.banner) return [...spans, styledSpan(row.banner, isSelected ? 'selected' : 'dim')];
   layout.forEach(({ column, index, width }, position) => {
     const { text, style } = row.cells[index]!;
     if (position > 0) spans.push(styledSpan(' '.repeat(gap)));
@@ -160,5 +181,5 @@ function plainRow({ columns }: TuiPanel, row: PanelRow, isSelected: boolean): Sc
     const text = row.cells[index]!.text.trim();
     return column.isGraphic || text === '' ? [] : [`${translated(column.title).toLowerCase()} ${text}`];
   });
-  return screenLine(`${isSelected ? '> ' : '  '}${fields.join('; ')}`);
+  return screenLine(`${isSelected ? '> ' : '  '}${row.banner ?? fields.join('; ')}`);
 }

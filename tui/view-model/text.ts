@@ -17,12 +17,15 @@ export type SpanStyle =
 export interface TextSpan {
   readonly text: string;
   readonly style: SpanStyle;
+  /** What a click on this span, or to its right, selects. */
+  readonly target?: { readonly panel: string; readonly row?: string };
 }
 
 /** One row of the screen. */
 export type ScreenLine = readonly TextSpan[];
 
-const printableAscii = /^[\x20-\x7e]*$/;
+/** ASCII, box drawing and blocks. Segmenting the rules and charts would take most of a frame's time. */
+const oneCellEach = /^[\x20-\x7e\u2500-\u259f]*$/;
 const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
 
 export function styledSpan(text: string, style: SpanStyle = 'plain'): TextSpan {
@@ -36,12 +39,12 @@ export function screenLine(...parts: readonly (string | TextSpan)[]): ScreenLine
 
 /** Terminal cells that a text takes (Unicode UAX #11; combined characters count once). */
 export function displayWidth(text: string): number {
-  return printableAscii.test(text) ? text.length : stringWidth(text);
+  return oneCellEach.test(text) ? text.length : stringWidth(text);
 }
 
 /** The longest prefix of a text that fits in `width` cells. */
 function cut(text: string, width: number): string {
-  if (printableAscii.test(text)) return text.slice(0, Math.max(0, width));
+  if (oneCellEach.test(text)) return text.slice(0, Math.max(0, width));
   let taken = '';
   let used = 0;
   for (const { segment } of graphemes.segment(text)) {

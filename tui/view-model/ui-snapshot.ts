@@ -5,6 +5,7 @@ import type { Rendered } from '../../model/messages/render.ts';
 import type { JournalRow } from '../../model/record.ts';
 import type { AgentStatus } from '../../views/agent-api.ts';
 import type { FleetView } from '../../views/fleet/fleet.ts';
+import type { Situation } from '../../views/situation/types.ts';
 
 /** The state of the UI's connection to its data source. */
 export interface ConnectionStatus {
@@ -39,6 +40,8 @@ export interface UiSnapshot {
   readonly inventory: Inventory | null;
   /** The newest journal rows, oldest first. The source decides how many to retain. */
   readonly rows: readonly JournalRow[];
+  /** As the agent sees it. An older agent sends none, and it is then derived from the journal. */
+  readonly situation?: Situation | undefined;
   readonly fleet?: FleetView | null | undefined;
   readonly link: ConnectionStatus;
   readonly day: DemoProgress | null;

@@ -1,8 +1,12 @@
+import type { AgentCommand } from '../../model/command.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import type { InvestigationAnswer, InvestigationProgress } from '../../model/investigation.ts';
 import type { CandidateAction, ProposalResult } from '../../model/proposal.ts';
+import { type EntityListKind, entityListKinds } from '../../views/entities/types.ts';
 import type { LogsView } from '../../views/logs.ts';
 import type { PolicyMatrixView } from '../../views/policy-matrix.ts';
+import type { LiveView } from './live-views.ts';
+import type { DemoStage } from './ui-snapshot.ts';
 
 export const numberedScreens = [
   'overview',
@@ -15,11 +19,18 @@ export const numberedScreens = [
   'fleet',
   'policy',
 ] as const;
-/**
- * The screens of the terminal UI. Two have no number key: `ask` shows the answer to a question, and `moves` lists
- * actions for proposing a plan.
- */
-export type ScreenName = (typeof numberedScreens)[number] | 'ask' | 'moves';
+/** `ask` shows the answer to a question, `moves` the actions for a proposal, and `plan` an approval card. */
+export type ScreenName =
+  | (typeof numberedScreens)[number]
+  | EntityListKind
+  | 'ask'
+  | 'moves'
+  | 'plan'
+  | 'entity'
+  | 'incidents';
+
+export const isListScreen = (screen: string): screen is EntityListKind =>
+  entityListKinds.some((kind) => kind === screen);
 
 /** An incident's candidate actions, and the plan that the user is assembling from them. */
 export interface CandidateActionPicker {
@@ -51,7 +62,12 @@ export interface FollowedLog {
   /** The last response, used to find the new lines in the next. */
   readonly last: LogsView;
   /** The log lines, oldest first. A null `text` marks a gap where lines may have been missed between two polls. */
-  readonly lines: readonly { readonly number: number; readonly of: string; readonly text: string | null }[];
+  readonly lines: readonly {
+    readonly number: number;
+    readonly of: string;
+    readonly time: string;
+    readonly text: string | null;
+  }[];
 }
 
 /** A screen and the id of what it shows, such as an incident. */
@@ -60,7 +76,17 @@ export interface UiRoute {
   readonly id: string | null;
 }
 
-export type DialogKind = 'answer' | 'pause' | 'resume' | 'own' | 'override' | 'feedback' | 'mute' | 'propose' | 'draft';
+export type DialogKind =
+  | 'answer'
+  | 'pause'
+  | 'resume'
+  | 'own'
+  | 'override'
+  | 'feedback'
+  | 'mute'
+  | 'propose'
+  | 'draft'
+  | 'choice';
 
 /** A confirmation dialog. It opens on the button that changes nothing. */
 export interface ConfirmDialog {
@@ -70,6 +96,10 @@ export interface ConfirmDialog {
   readonly incidentId: IncidentId | null;
   /** The dry run that the dialog shows. */
   readonly rehearsed?: ProposalResult;
+  /** The text of a `choice`, and the command of each button. An empty `why` is asked for. */
+  readonly choice?: { readonly prompt: string; readonly commands: Readonly<Record<string, AgentCommand>> };
+  /** A reason that was typed with the command. */
+  readonly reason?: string;
   /** Button labels in English; translated when rendered. */
   readonly buttons: readonly string[];
   /** Index of the focused button; 0 is "Not now". */
@@ -84,13 +114,13 @@ export interface ConfirmDialog {
 export interface UiState {
   readonly history: readonly UiRoute[];
   readonly historyIndex: number;
-  /** Focused panel per screen. */
-  readonly panel: Readonly<Partial<Record<ScreenName, number>>>;
+  /** Focused panel per `routeKey`. */
+  readonly panel: Readonly<Record<string, number>>;
   /** Selected row id per panel key. The key `decision` holds the decision shown on the incident screen. */
   readonly selected: Readonly<Record<string, string>>;
   /** Scroll offset of a text screen that is longer than the terminal. */
   readonly scroll: number;
-  readonly filter: Readonly<Partial<Record<ScreenName, string>>>;
+  readonly filter: Readonly<Record<string, string>>;
   readonly isFiltering: boolean;
   /** A command that is being typed after `:`. */
   readonly typed: string | null;
@@ -102,6 +132,12 @@ export interface UiState {
   /** The policy matrix, or why it could not be read. Absent until its screen was opened. */
   readonly policy?: PolicyMatrixView | string;
   readonly sort: Readonly<Record<string, { readonly column: number; readonly isFlipped: boolean }>>;
+  readonly views: Readonly<Record<string, LiveView>>;
+  /** The namespace that lists are limited to; empty for all. */
+  readonly namespace: string;
+  readonly isUnfolded: boolean;
+  readonly showsChecks: boolean;
+  readonly demoStage: DemoStage | null;
   readonly isFrozen: boolean;
   readonly dialog: ConfirmDialog | null;
   readonly inquiry: AskScreenState | null;
@@ -123,6 +159,11 @@ export function initialUiState(): UiState {
     commands: [],
     log: null,
     sort: {},
+    views: {},
+    namespace: '',
+    isUnfolded: false,
+    showsChecks: false,
+    demoStage: null,
     isFrozen: false,
     dialog: null,
     inquiry: null,
@@ -139,5 +180,11 @@ export function navigateToRoute(ui: UiState, route: UiRoute): UiState {
   const now = currentRoute(ui);
   if (now.screen === route.screen && now.id === route.id) return ui;
   const history = [...ui.history.slice(0, ui.historyIndex + 1), route];
-  return { ...ui, history, historyIndex: history.length - 1, scroll: 0, notice: null };
+  return { ...ui, history, historyIndex: history.length - 1, scroll: 0, notice: null, showsChecks: false };
+}
+
+/** The key of the current filter and focus. Each entity has its own, so that Esc finds them as they were. */
+export function routeKey(ui: UiState): string {
+  const { screen, id } = currentRoute(ui);
+  return screen === 'entity' ? id! : screen;
 }

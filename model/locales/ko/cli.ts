@@ -1168,7 +1168,6 @@ export const cliTexts = {
   'POLICY REJECTED; the last valid version of {0} stays in force, in mode {1}:':
     '정책 적용 실패. 마지막으로 읽은 {0} 정책을 {1} 모드로 유지합니다:',
   'uses {0} MiB, {1} cores, {2} calls a minute': '{0} MiB, {1}코어, 분당 호출 {2}회 사용',
-  NEED: '필요',
   LEFT: '남은 시간',
   ENTITY: '대상',
   OUTCOME: '결과',

@@ -152,7 +152,6 @@ export const terms: Readonly<Record<string, string>> = {
   critical: '위험',
   intended: '실행 예정',
   answered: '응답됨',
-  refused: '거부됨',
   apply: '적용',
   finish: '마무리',
   undo: '되돌리기',

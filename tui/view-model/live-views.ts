@@ -1,0 +1,49 @@
+import type { DecisionId } from '../../model/entity.ts';
+import type { ApprovalCard } from '../../views/approval-card/types.ts';
+import type { EntityListKind, EntityListView, EntityView } from '../../views/entities/types.ts';
+import { currentRoute, isListScreen, type UiState } from './ui-state.ts';
+
+/** What a screen needs beyond the journal, because only the agent holds the series. */
+export type ViewRequest =
+  | { readonly kind: 'entity'; readonly id: string }
+  | { readonly kind: 'card'; readonly id: DecisionId }
+  | {
+      readonly kind: 'list';
+      readonly id: EntityListKind;
+      readonly namespace: string;
+      readonly parent: string;
+      /** All rows instead of the first page. Filters and sorting run in this process, and must see every row. */
+      readonly isWhole: boolean;
+    };
+
+export interface LiveView {
+  readonly list?: EntityListView;
+  readonly entity?: EntityView;
+  readonly card?: ApprovalCard;
+  /** Why the last read failed. The other fields are then those of an earlier read. */
+  readonly problem?: string;
+}
+
+/** Enough for Esc to show the earlier screens at once. */
+const viewsKept = 8;
+
+export function wantedView(ui: UiState): ViewRequest | null {
+  const { screen, id } = currentRoute(ui);
+  if (screen === 'entity') return { kind: 'entity', id: id! };
+  if (screen === 'plan') return { kind: 'card', id: id as DecisionId };
+  const list = screen === 'overview' ? 'workloads' : screen;
+  if (!isListScreen(list)) return null;
+  const isWhole = ui.isUnfolded || Boolean(ui.filter[screen]) || list in ui.sort;
+  return { kind: 'list', id: list, namespace: id === null ? ui.namespace : '', parent: id ?? '', isWhole };
+}
+
+const keyOf = (request: ViewRequest | null) => JSON.stringify({ ...request, isWhole: undefined });
+
+export const shownView = (ui: UiState): LiveView => ui.views[keyOf(wantedView(ui))] ?? {};
+
+export function withLiveView(ui: UiState, request: ViewRequest, read: LiveView): UiState {
+  const { [keyOf(request)]: earlier, ...others } = ui.views;
+  const view = read.problem === undefined ? read : { ...earlier, ...read };
+  const views = Object.fromEntries([...Object.entries(others), [keyOf(request), view]].slice(-viewsKept));
+  return { ...ui, views };
+}
