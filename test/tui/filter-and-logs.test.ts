@@ -79,7 +79,7 @@ test('a command navigates to its argument, or reports that it does not exist', (
 });
 
 test('pressing up at the end of a text scrolls immediately', () => {
-  expect(screenText(uiSnapshot, typing('eGk'), view)).not.toBe(screenText(uiSnapshot, typing('eG'), view));
+  expect(screenText(uiSnapshot, typing('?Gk'), view)).not.toBe(screenText(uiSnapshot, typing('?G'), view));
 });
 
 test('copies full values, even if the screen truncates them', () => {
@@ -89,8 +89,8 @@ test('copies full values, even if the screen truncates them', () => {
     'INC-0004',
     'replica-group/orders',
   ]);
-  expect(copied(typing('I/broker\n'), 'Y')).toBe('0004\t3\t1m\tbroker-2\twaiting-approval\tbroker-2 crashed (0.95)');
-  expect(copied(typing('e'), 'Y')).toMatch(/DIAGNOSIS.*delivers again what was not acknowledged.*TIMELINE/s);
+  expect(copied(typing('I/broker\n'), 'Y')).toBe('0004\t3\t1m\tbroker-2\twaiting-approval\tbroker-2: missing (0.95)');
+  expect(copied(typing('je'), 'Y')).toMatch(/DIAGNOSIS.*delivers again what was not acknowledged.*TIMELINE/s);
 });
 
 describe('a log', () => {

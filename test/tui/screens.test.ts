@@ -7,7 +7,7 @@ import { type DisplayLanguage, inLanguage } from '../../model/messages/language.
 import { TerminalFrame } from '../../tui/components/screen.tsx';
 import { themeOf } from '../../tui/theme.ts';
 import { renderTuiFrame } from '../../tui/view-model/frame.ts';
-import { defaultKeymap } from '../../tui/view-model/keymap.ts';
+import { defaultKeymap, keyActionCommandName } from '../../tui/view-model/keymap.ts';
 import { appendFollowedLogLines } from '../../tui/view-model/log-screen.ts';
 import { displayWidth } from '../../tui/view-model/text.ts';
 import { initialUiState } from '../../tui/view-model/ui-state.ts';
@@ -132,9 +132,11 @@ test.each([false, true])('all text except names comes from the message catalogue
     ),
     ...'restart-replaceable guarded target memory true restarted'.split(' '),
     ...unmarkedWords(logLines.join(' ')),
-    ...defaultKeymap.flatMap(({ keys }) => keys),
-    ...'Enter Esc Tab PgDn PgUp logs ascii NO_COLOR theme dark light cb-safe mono plain read-only keys'.split(' '),
-    ...'homeostat UTC MiB stream-small oncall'.split(' '),
+    ...defaultKeymap.flatMap(({ keys, action }) => (keys.length > 0 ? keys : keyActionCommandName(action))),
+    ...'Enter Esc Tab PgDn PgUp logs ascii NO_COLOR theme dark light cb-safe mono plain read-only keys mouse'.split(
+      ' ',
+    ),
+    ...'homeostat UTC MiB CPU cpu stream-small oncall broker worker gateway v1'.split(' '),
   ];
   expect([...new Set(untranslated)].filter((word) => !ids.test(word) && !allowed.includes(word)).join(' ')).toBe('');
 });
@@ -149,8 +151,8 @@ describe.each(['en', 'ko'] as const)('--plain truncates no sentence in %s', (lan
       .map((one) => one.replace(/^>|rows\s+\d+-\d+\s+of\s+\d+|\d+건\s+중\s+\d+-\d+|\s/g, ''));
 
   test.each([...'1234567'])('on screen %s', (key) => {
-    const whole = sentences(shown([key], { isPlain: true, columns: 2_000, rows: 300 }, language));
-    const narrow = sentences(shown([key], { isPlain: true, columns: 60, rows: 24 }, language));
+    const whole = sentences(shown(['j', key], { isPlain: true, columns: 2_000, rows: 300 }, language));
+    const narrow = sentences(shown(['j', key], { isPlain: true, columns: 60, rows: 24 }, language));
     expect(narrow.length).toBeGreaterThan(2);
     expect(narrow.filter((one) => !whole.includes(one))).toEqual([]);
   });

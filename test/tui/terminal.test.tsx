@@ -94,7 +94,7 @@ describe('on a terminal', () => {
     const { source, stdin, stdout, app } = open();
     stdin.type('a\t\r00x\b04\r');
     await app.waitUntilRenderFlush();
-    expect(stdout.written).toContain('Not now');
+    expect(stdout.written).toContain('plan D-4');
     expect(source.sent).toMatchObject([{ type: 'answer', answer: 'approve' }]);
   });
 

@@ -283,7 +283,7 @@ function promptLines(
       return [
         t`${approvalSubjectId(request.incidentId, request.id)}: may the agent do this? Risk ${term(request.risk)}.`,
         ...(request.rollout
-          ? rolloutApprovalLines(request.rollout)
+          ? [...rolloutApprovalLines(request.rollout), request.why ?? '']
           : request.does.map((does, index) => `  ${index + 1}. ${does}`)),
         ...(showsDiff || !request.patchLines
           ? (request.patchLines ?? [])

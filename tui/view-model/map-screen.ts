@@ -89,7 +89,10 @@ export function clusterMapScreenLines(
   const { inventory } = snapshot;
   const third = Math.floor(height / 3);
   const zones = view.isPlain ? [] : atMost(zoneLines(inventory, snapshot, view), third);
-  const impact = atMost(impactLines(inventory, panels[0]?.selected ?? null, view), Math.max(3, third - 2));
+  const impact = atMost(
+    impactLines(inventory, panels[0]?.selected ?? null, view),
+    view.isPlain ? height : Math.max(3, third - 2),
+  );
   return [...zones, ...panelLines(panels, ui, Math.max(3, height - zones.length - impact.length), view), ...impact];
 }
 

@@ -39,6 +39,7 @@ export function situationLines(snapshot: UiSnapshot, view: TuiDisplayOptions): S
   const { level, headline, impacts, agentProblems } = shownSituation(snapshot);
   const count = Math.max(1, Math.floor(view.rows / 12));
   const some = <Item>(items: readonly Item[], max: number, linesOf: (item: Item) => ScreenLine[]) => {
+    if (view.isPlain) return items.flatMap(linesOf);
     const lines = items.slice(0, max).flatMap(linesOf);
     return items.length > max
       ? lines.with(-1, [...lines.at(-1)!, styledSpan(`  (+${items.length - max})`, 'dim')])

@@ -70,7 +70,7 @@ function statusProblems({ status }: SituationSources): AgentProblem[] {
   if (paused !== null) add('paused', t`PAUSED: ${paused}`, resumeCommand());
   if (notReadyWhy !== null) add(leader === undefined ? 'not-ready' : 'standby', notReadyWhy);
   for (const { message } of status.problems ?? []) if (!notReadyWhy?.includes(message)) add('own', message);
-  if (policyProblem !== null) add('policy', t`The policy file was rejected: ${policyProblem}`);
+  if (policyProblem) add('policy', t`The policy file was rejected: ${policyProblem}`);
   for (const [source, ageMs] of notReadyWhy === null ? Object.entries(dataAgeMs) : []) {
     if (ageMs === null) add('stale-data', t`No data from ${source} yet`);
     else if (ageMs > staleAfterMs) add('stale-data', t`No data from ${source} for ${roughDuration(ageMs)}`);
