@@ -8,7 +8,12 @@ interface Bench {
   /** An older name, which also selects the benchmark and prefixes its row names. */
   readonly alias: string;
   /** @param count number of cases, for benchmarks that count cases instead of pairs; defaults to a few */
-  readonly load: (count?: number, dataRoot?: string, rounds?: number) => Promise<readonly BenchRow[]>;
+  readonly load: (
+    count?: number,
+    dataRoot?: string,
+    rounds?: number,
+    reference?: string,
+  ) => Promise<readonly BenchRow[]>;
 }
 
 const benches: readonly Bench[] = [
@@ -16,6 +21,12 @@ const benches: readonly Bench[] = [
     name: 'scrape',
     alias: 'INGEST',
     load: async (count, _, rounds) => (await import('./scrape/main.ts')).benchScrape(count, rounds),
+  },
+  {
+    name: 'chaos-suite',
+    alias: 'SUITE',
+    load: async (count, _, rounds, reference) =>
+      (await import('./chaos-suite.ts')).benchChaosSuite(reference, count, rounds),
   },
   { name: 'ingest-path', alias: 'P3', load: async (count) => (await import('./ingest.ts')).benchIngest(count) },
   { name: 'otlp-decode', alias: 'P4', load: async () => (await import('./otlp.ts')).benchOtlp() },
@@ -82,7 +93,8 @@ const benches: readonly Bench[] = [
 const removed = ['P1', 'detector-pass', 'P2', 'half-space-trees'];
 
 /**
- * `npm run -s bench -- [-o json] [--count N] [--rounds N] [--data ROOT] [NAME...]`: prints the results, whether or not
+ * `npm run -s bench -- [-o json] [--count N] [--rounds N] [--data ROOT] [--reference BUILD] [NAME...]`:
+ * prints the results, whether or not
  * they meet their goals, and returns the exit code. `npm run -s bench -- outages [--only NAME...] [--ci] [--keep
  * FOLDER] [-o json]` takes an hour and runs only when named.
  */
@@ -94,6 +106,7 @@ async function main(argv: readonly string[]): Promise<number> {
       output: { type: 'string', short: 'o', default: 'table' },
       count: { type: 'string' },
       rounds: { type: 'string' },
+      reference: { type: 'string' },
       data: { type: 'string' },
     },
     allowPositionals: true,
@@ -117,7 +130,7 @@ async function main(argv: readonly string[]): Promise<number> {
   const chosen =
     positionals.length === 0 ? benches : benches.filter((bench) => positionals.some((name) => isNamed(bench, name)));
   for (const bench of chosen) {
-    for (const row of await bench.load(count, values.data, rounds))
+    for (const row of await bench.load(count, values.data, rounds, values.reference))
       console.log(values.output === 'json' ? JSON.stringify(row) : rowText(row));
   }
   return Number(process.exitCode ?? 0);

@@ -169,6 +169,7 @@ function recordBreach(
   broken: boolean,
   concerns: (instanceId: string) => boolean,
 ): void {
+  if (!broken && openBreaches.size === 0) return;
   const key = `${what}/${entity.id}`;
   if (!broken) return void openBreaches.delete(key);
   if (openBreaches.has(key)) return;

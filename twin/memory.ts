@@ -92,7 +92,8 @@ function growthWithin(points: readonly [number, number][], limitBytes: number | 
   const none = { growthPerStep: 0, growthSdPerStep: 0 };
   if (points.length < 4 || limitBytes === null) return none;
   const slopes: number[] = [];
-  for (const [i, [x, y]] of points.entries()) for (const [u, v] of points.slice(i + 1)) slopes.push((y - v) / (x - u));
+  for (const [i, [x, y]] of points.entries())
+    for (let j = i + 1; j < points.length; j++) slopes.push((y - points[j]![1]) / (x - points[j]![0]));
   const growthPerStep = median(slopes);
   const rising = slopes.filter((slope) => slope > 0).length / slopes.length;
   if (rising < 0.8 || growthPerStep < limitBytes / 10 / slowSteps) return none;

@@ -1,4 +1,5 @@
 import { entityKey } from '../../model/entity.ts';
+import { flatMap } from '../../model/flat-map.ts';
 import type { Forecast } from '../../model/forecast.ts';
 import { type UnverifiedSource, unverifiedSources } from '../../model/observation.ts';
 import type { Slo } from '../../model/slo.ts';
@@ -111,7 +112,7 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
   const feedback = activeFeedback(agent.knowledge, nowMs);
   const { incidents, diagnoses } = updateIncidents(agent.analysis.incidents, {
     signals: withoutMaintenanceSignals(
-      analyses.flatMap(activeSignals),
+      flatMap(analyses, activeSignals),
       agent.knowledge,
       agent.monitor.inventory,
       nowMs,

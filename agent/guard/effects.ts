@@ -2,6 +2,7 @@ import type { EffectKind, Settings } from '../../model/actions/effects.ts';
 import { removed } from '../../model/actions/effects.ts';
 import { type ActionSpec, actionCatalogue, settingsOf } from '../../model/actions.ts';
 import { type EntityKey, type EntityKind, type EntityRef, entityKey } from '../../model/entity.ts';
+import { flatMap } from '../../model/flat-map.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { memoizeWeak } from '../../model/memoize.ts';
 import { ancestorsOf } from '../monitor/ancestors.ts';
@@ -28,7 +29,7 @@ const computedFor = memoizeWeak((inventory: Inventory) =>
 
 /** The effects of actions, from their catalogue entries. They are computed once for each action and inventory. */
 export function effectsOf(actions: readonly ActionSpec[], inventory: Inventory): Effect[] {
-  return actions.flatMap((action) => computedFor(inventory)(action));
+  return flatMap(actions, computedFor(inventory));
 }
 
 function effectsOfAction(action: ActionSpec, inventory: Inventory): Effect[] {
@@ -85,9 +86,10 @@ export function affectedIds(effects: readonly Effect[], kind: EntityKind, ...how
 }
 
 /** Every affected entity, and everything that one belongs to. */
-export function affectedWithAncestors(effects: readonly Effect[]): Set<EntityKey> {
-  return new Set(effects.flatMap(({ entity, ancestors }) => [entity, ...ancestors]).map(entityKey));
-}
+export const affectedWithAncestors = memoizeWeak(
+  (effects: readonly Effect[]): ReadonlySet<EntityKey> =>
+    new Set(flatMap(effects, ({ entity, ancestors }) => [entity, ...ancestors]).map(entityKey)),
+);
 
 /** Whether the action is aimed at this entity: it is the target, or the node that a node group's action names. */
 export function isSubject({ isTarget, entity }: Effect): boolean {

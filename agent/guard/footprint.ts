@@ -1,6 +1,7 @@
 import type { ActionSpec } from '../../model/actions.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
+import { flatMap } from '../../model/flat-map.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Footprint } from '../../model/plan.ts';
 import { resourceScopesOf } from '../../model/revertible-change.ts';
@@ -35,17 +36,17 @@ function boundOf(targets: readonly EntityRef[], inventory: Inventory): string[] 
 
 /** Members of the replica groups that the targets belong to. */
 function replicasOf(targets: readonly EntityRef[], inventory: Inventory): string[] {
-  const touched = new Set(targets.flatMap((target) => instancesBehind(target, inventory)));
+  const touched = new Set(flatMap(targets, (target) => instancesBehind(target, inventory)));
   const groups = inventory.replicaGroups.filter((group) => group.members.some((one) => touched.has(one.instanceId)));
-  return groups.flatMap((group) => group.members.map((member) => member.instanceId));
+  return flatMap(groups, (group) => group.members.map((member) => member.instanceId));
 }
 
 /** Instances of the workloads that the targets belong to. */
 function peersOf(targets: readonly EntityRef[], inventory: Inventory): string[] {
   const index = indexInventory(inventory);
-  const touched = targets.flatMap((target) => instancesBehind(target, inventory));
+  const touched = flatMap(targets, (target) => instancesBehind(target, inventory));
   const workloadIds = new Set(touched.map((id) => index.instances.get(id)?.workloadId ?? ''));
-  return [...workloadIds].flatMap((id) => index.instancesOfWorkload.get(id) ?? []).map((peer) => peer.id);
+  return flatMap(workloadIds, (id) => index.instancesOfWorkload.get(id) ?? []).map((peer) => peer.id);
 }
 
 function sorted(ids: readonly string[]): string[] {

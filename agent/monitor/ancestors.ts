@@ -1,4 +1,5 @@
 import type { EntityKind, EntityRef } from '../../model/entity.ts';
+import { flatMap } from '../../model/flat-map.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { memoizeWeak } from '../../model/memoize.ts';
 import { indexInventory } from './inventory-index.ts';
@@ -14,7 +15,7 @@ const groupIdsByNode = memoizeWeak(({ nodeGroups = [] }: Inventory) =>
 /** Everything that an entity belongs to: its workload, replica groups, node, node group, zone, site and cluster. */
 export function ancestorsOf(entity: EntityRef, inventory: Inventory): EntityRef[] {
   const above = (one: EntityRef): EntityRef[] =>
-    parentsOf(one, inventory).flatMap((parent) => [parent, ...above(parent)]);
+    flatMap(parentsOf(one, inventory), (parent) => [parent, ...above(parent)]);
   return entity.kind === 'cluster' ? [] : [...above(entity), { kind: 'cluster', id: inventory.clusterId }];
 }
 

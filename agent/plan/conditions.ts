@@ -166,6 +166,7 @@ function evaluate(
   const context: Record<string, unknown> = { target: new ConditionTarget(target, facts) };
   const asked: string[] = [];
   for (const [name, Type] of namespaceTypes) {
+    if (!text.includes(name)) continue;
     const namespace = new Type();
     namespace.facts = facts;
     namespace.asked = asked;

@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { extname } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import { parentPort, Worker } from 'node:worker_threads';
 
 /*
@@ -34,6 +35,10 @@ export async function runOnWorkerPool<Task, Result>(
   tasks: readonly Task[],
   onResult: (result: Result) => void,
 ): Promise<Result[]> {
+  // Each new fault invalidates optimized code, and V8's slowest compiler would take a quarter of the CPU time. Keep it
+  // for the hottest functions. Every core has a worker, so parallel garbage collection only adds overhead.
+  setFlagsFromString('--invocation-count-for-turbofan=30000');
+  setFlagsFromString('--no-parallel-scavenge');
   const results: Result[] = [];
   const threads = Array.from(
     { length: Math.min(availableParallelism(), tasks.length) },

@@ -125,16 +125,20 @@ class SimCollector implements Collector {
     const { state } = this.#world;
     const maps = { instance: state.instances, node: state.nodes, queue: state.queues };
     const samples: MetricSample[] = [];
-    for (const kind of kinds) for (const id of maps[kind].keys()) samples.push(...this.#sample({ kind, id }));
+    for (const kind of kinds) for (const id of maps[kind].keys()) this.#sample({ kind, id }, samples);
     return samples;
   }
 
-  #sample(entity: EntityRef): MetricSample[] {
+  #sample(entity: EntityRef, samples: MetricSample[] = []): MetricSample[] {
     const { state } = this.#world;
     const workload = entity.kind === 'instance' ? state.instances.get(entity.id)?.workloadId : undefined;
     const isBroker = workload !== undefined && state.workloads.get(workload)?.spec.role === 'broker';
     const names = isBroker ? brokerMetrics : (metricsOf[entity.kind] ?? []);
-    return names.map((metric) => this.#sensors.read(entity, metric)).filter((sample) => sample !== null);
+    for (const metric of names) {
+      const sample = this.#sensors.read(entity, metric);
+      if (sample !== null) samples.push(sample);
+    }
+    return samples;
   }
 
   /** Simulates the network: drops, delays or duplicates some samples. */

@@ -133,7 +133,6 @@ export class SimSensors {
   #nodeOf(entity: EntityRef) {
     if (entity.kind === 'node') return this.#state.nodes.get(entity.id);
     if (entity.kind !== 'instance') return undefined;
-    const instance = this.#state.instances.get(entity.id);
-    return instance === undefined ? undefined : this.#state.nodes.get(instance.nodeId);
+    return this.#state.instances.get(entity.id)?.node;
   }
 }

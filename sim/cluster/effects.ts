@@ -50,8 +50,11 @@ export class FaultEffects {
     boolean
   >;
   readonly #byName = new Map<EffectName, Map<EntityKey, Map<string, number>>>();
+  /** The keys of the entities that have had an effect, by id. Building a key costs more than the lookup that needs it. */
+  readonly #keys = new Map<string, Partial<Record<EntityKind, EntityKey>>>();
 
   set(entity: EntityRef, name: EffectName, faultId: string, value: number): void {
+    this.#keys.set(entity.id, { ...this.#keys.get(entity.id), [entity.kind]: entityKey(entity) });
     const byEntity = this.#byName.get(name) ?? new Map<EntityKey, Map<string, number>>();
     this.#byName.set(name, byEntity);
     this.inUse[name] = true;
@@ -99,12 +102,12 @@ export class FaultEffects {
 
   /** Whether any fault has the effect on the entity. */
   has(kind: EntityKind, id: string, name: EffectName): boolean {
-    return this.#byName.get(name)?.has(`${kind}/${id}`) ?? false;
+    return this.#byFault(kind, id, name) !== undefined;
   }
 
   /** Sum of an effect's values on an entity over all faults; 0 if there are none. */
   sum(kind: EntityKind, id: string, name: EffectName): number {
-    const values = this.#valuesOf(kind, id, name);
+    const values = this.#byFault(kind, id, name)?.values();
     if (values === undefined) return 0;
     let total = 0;
     for (const value of values) total += value;
@@ -113,14 +116,16 @@ export class FaultEffects {
 
   /** Product of an effect's values on an entity over all faults; 1 if there are none. */
   product(kind: EntityKind, id: string, name: EffectName): number {
-    const values = this.#valuesOf(kind, id, name);
+    const values = this.#byFault(kind, id, name)?.values();
     if (values === undefined) return 1;
     let total = 1;
     for (const value of values) total *= value;
     return total;
   }
 
-  #valuesOf(kind: EntityKind, id: string, name: EffectName): Iterable<number> | undefined {
-    return this.#byName.get(name)?.get(`${kind}/${id}`)?.values();
+  #byFault(kind: EntityKind, id: string, name: EffectName): ReadonlyMap<string, number> | undefined {
+    const byEntity = this.#byName.get(name);
+    const key = byEntity && this.#keys.get(id)?.[kind];
+    return key && byEntity!.get(key);
   }
 }

@@ -5,7 +5,13 @@ import { statement } from '../../../model/statement.ts';
 import { isSparselyScraped, queueArrivalSurgeFactor } from '../../monitor/arrival-surge.ts';
 import { isConsumerGroupFallingBehind } from '../../monitor/falling-behind.ts';
 import { findSeries, lastSampleAtMs, lastSampleValue, type SeriesId } from '../../monitor/series-store.ts';
-import { maxSampleGapMs, newestSampleAgeMs, oldestSampleAtMs, readSeriesWindow } from '../../monitor/series-window.ts';
+import {
+  maxSampleGapMs,
+  newestSampleAgeMs,
+  oldestSampleAtMs,
+  peekSeriesWindow,
+  readSeriesWindow,
+} from '../../monitor/series-window.ts';
 import { consumersOf } from '../../monitor/topology.ts';
 import { findOpenIncidentSignal, inIncidentSinceMs, valuesOutsideIncidents } from '../signals/exclusions.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
@@ -41,7 +47,7 @@ export function findBacklogs(
     // Skip the queue if it is too short to be a backlog, or if its lag may be only uncommitted offsets.
     if (depth < depthMin || awaitsCommit(context, entity)) return [];
     const isFitted = !isSparselyScraped(series, id);
-    if (isFitted && readSeriesWindow(series, id, context.nowMs - recentMs, context.nowMs).values.length < pointsMin)
+    if (isFitted && peekSeriesWindow(series, id, context.nowMs - recentMs, context.nowMs).values.length < pointsMin)
       return [];
     const baseline = baselineDepth(context, baselineDepths, entity, id);
     const threshold = depthThreshold(context, entity, baseline);
@@ -66,8 +72,8 @@ function fittedGrowth(
   baseline: number | null,
 ) {
   // Require a high depth for all of `persistMs`: a backlog left by a restart or a pause drains sooner.
-  if (readSeriesWindow(series, id, nowMs - persistMs, nowMs).values.some((value) => value < threshold)) return null;
-  const thinned = downsampleByMedian(readSeriesWindow(series, id, nowMs - recentMs, nowMs), 30);
+  if (peekSeriesWindow(series, id, nowMs - persistMs, nowMs).values.some((value) => value < threshold)) return null;
+  const thinned = downsampleByMedian(peekSeriesWindow(series, id, nowMs - recentMs, nowMs), 30);
   const trend = theilSen(thinned.atMs, thinned.values);
   // Without a baseline, a depth that is not growing may be normal for this queue.
   if (trend === null || trend.z < (baseline === null ? significantZ : -significantZ)) return null;
@@ -171,7 +177,7 @@ function baselineDepth(
     const history = valuesOutsideIncidents(
       exclusions,
       entity,
-      readSeriesWindow(monitor.series, id, nowMs - baselineWindowMs, nowMs - recentMs),
+      peekSeriesWindow(monitor.series, id, nowMs - baselineWindowMs, nowMs - recentMs),
     );
     if (history.length >= pointsMin) known.set(entity.id, median(history));
   }

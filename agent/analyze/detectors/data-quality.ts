@@ -65,6 +65,8 @@ export function findStaleData(context: AnalysisContext, known: KnownInstances): 
   for (const instance of context.inventory.instances) {
     if (instance.state !== 'running' || onStaleSource.has(instance.id)) continue;
     const entity: EntityRef = { kind: 'instance', id: instance.id };
+    const [first] = seriesOfEntity(monitor.series, entity);
+    if (first === undefined || newestSampleAgeMs(monitor.series, first, nowMs) <= silentMsMin) continue;
     const newest = newestSample(context, entity);
     if (newest === null) continue;
     // No samples are expected from the time when the instance was down or unreachable.

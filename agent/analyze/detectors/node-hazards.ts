@@ -235,7 +235,7 @@ function extrapolateTemperature({ monitor, nowMs }: AnalysisContext, id: SeriesI
  * are dropped unscored.
  */
 function scoreAssessments({ topology, nowMs }: AnalysisContext, state: NodeFailurePredictorState): void {
-  const isDue = state.open.some(({ atMs }) => nowMs - atMs >= horizonMs);
+  const isDue = nowMs - (state.open[0]?.atMs ?? nowMs) >= horizonMs;
   if (!isDue && state.scoredNodes === topology.nodes) return;
   state.scoredNodes = topology.nodes;
   const stillOpen = state.open.filter((one) => {

@@ -8,24 +8,18 @@ import { median } from './statistics.ts';
 
 const freshWithinMs = 20_000;
 // A process that has just started is not yet comparable with its peers.
-const warmUpMs = 45_000;
+export const peerWarmUpMs = 45_000;
 
 /** Ids of a workload's running instances that are past their warm-up. */
 export function warmedUpInstanceIds({ topology, nowMs }: AnalysisContext, workloadId: string): string[] {
   const members = topology.instancesOfWorkload.get(workloadId) ?? [];
   return members
-    .filter((m) => m.state === 'running' && (m.startedAtMs === null || nowMs - m.startedAtMs >= warmUpMs))
+    .filter((m) => m.state === 'running' && (m.startedAtMs === null || nowMs - m.startedAtMs >= peerWarmUpMs))
     .map((m) => m.id);
 }
 
-/** Finds the series of a metric; null if there is none or its newest sample is stale. */
-export function findFreshSeries(
-  { monitor: { series }, nowMs }: AnalysisContext,
-  entity: EntityRef,
-  metric: string,
-): SeriesId | null {
-  const id = findSeries(series, entity, metric);
-  return id === null || newestSampleAgeMs(series, id, nowMs) > maxSampleGapMs(series, id, freshWithinMs) ? null : id;
+export function isSeriesFresh({ monitor: { series }, nowMs }: AnalysisContext, id: SeriesId): boolean {
+  return newestSampleAgeMs(series, id, nowMs) <= maxSampleGapMs(series, id, freshWithinMs);
 }
 
 /** The current level of a metric with its unit; null if it is unknown or stale. */
@@ -36,8 +30,8 @@ function freshLevel(
   metric: string,
 ): { readonly level: number; readonly unit: string } | null {
   const { series } = context.monitor;
-  const at = findFreshSeries(context, entity, metric);
-  if (at === null) return null;
+  const at = findSeries(series, entity, metric);
+  if (at === null || !isSeriesFresh(context, at)) return null;
   const level = smoothedSeriesValue(levels, at);
   return level === null ? null : { level, unit: valueOrRateUnitOf(seriesLabelsOf(series, at)) };
 }
@@ -53,7 +47,7 @@ export function valueOrRateUnitOf({
   return type === 'counter' ? `${unit}/s` : unit;
 }
 
-const peersMin = 2;
+export const peersMin = 2;
 
 /**
  * Current median of an entity's peers (the rest of its workload, or the other nodes); null with fewer than two peers.

@@ -1,11 +1,19 @@
 import type { EntityKind } from '../../../model/entity.ts';
-import { type MetricDefinition, wellKnownMetrics } from '../../../model/metrics.ts';
+import { flatMap } from '../../../model/flat-map.ts';
 import { statement } from '../../../model/statement.ts';
 import { lastSampleAtMs, type SeriesId, seriesLabelsOf } from '../../monitor/series-store.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
 import { type SmoothedSeriesValues, smoothedSeriesValue } from './current-level.ts';
 import { newestUnsmoothedLevel } from './level-baseline.ts';
-import { findFreshSeries, valueOrRateUnitOf, warmedUpInstanceIds } from './peer-levels.ts';
+import {
+  type ComparedMetric,
+  currentPeerGroups,
+  instanceMetrics,
+  nodeMetrics,
+  type PeerGroup,
+  type PeerGroups,
+} from './peer-groups.ts';
+import { isSeriesFresh, peersMin, valueOrRateUnitOf } from './peer-levels.ts';
 import { leaveOneOutMedian, madToSigma, median, medianDeviation } from './statistics.ts';
 
 export interface PeerOutlierState {
@@ -13,27 +21,13 @@ export interface PeerOutlierState {
   readonly since: Map<string, number>;
   /** Findings of the last comparison; valid until there are new samples. */
   findings: Finding[];
+  groups: PeerGroups | null;
 }
 
 export function createPeerOutlierState(): PeerOutlierState {
-  return { since: new Map(), findings: [] };
+  return { since: new Map(), findings: [], groups: null };
 }
 
-interface ComparedMetric extends NonNullable<MetricDefinition['peers']> {
-  readonly metric: string;
-  readonly bad: MetricDefinition['bad'];
-}
-
-const instanceMetrics = comparedBy('instance');
-const nodeMetrics = comparedBy('node');
-
-function comparedBy(kind: 'instance' | 'node'): ComparedMetric[] {
-  return Object.entries(wellKnownMetrics).flatMap(([metric, { bad, peers }]) =>
-    peers?.of.includes(kind) ? [{ metric, bad, ...peers }] : [],
-  );
-}
-
-const peersMin = 2;
 const manyPeers = 64;
 const zToRaise = 4;
 const persistMs = 10_000;
@@ -49,18 +43,9 @@ export function findPeerOutliers(
   state: PeerOutlierState,
   levels: SmoothedSeriesValues,
 ): Finding[] {
-  const findings: Finding[] = [];
   const seen = new Set<string>();
-  const measured = instanceMetrics.filter(({ metric }) => context.monitor.series.names.hasMetric(metric));
-  for (const workload of context.inventory.workloads) {
-    const ids = warmedUpInstanceIds(context, workload.id);
-    if (ids.length <= peersMin) continue;
-    for (const compared of measured)
-      findings.push(...compare({ context, state, levels, seen }, 'instance', ids, compared));
-  }
-  const nodes = context.inventory.nodes.filter((node) => node.state === 'ready').map((node) => node.id);
-  for (const compared of nodeMetrics)
-    findings.push(...compare({ context, state, levels, seen }, 'node', nodes, compared));
+  state.groups = currentPeerGroups(context, state.groups);
+  const findings = flatMap(state.groups.groups, (group) => compare({ context, state, levels, seen }, group));
   for (const key of state.since.keys()) if (!seen.has(key)) state.since.delete(key);
   state.findings = findings;
   return findings;
@@ -73,20 +58,14 @@ interface Comparison {
   readonly seen: Set<string>;
 }
 
-function compare(
-  { context, state, levels: current, seen }: Comparison,
-  kind: EntityKind,
-  ids: readonly string[],
-  compared: ComparedMetric,
-): Finding[] {
+function compare({ context, state, levels: current, seen }: Comparison, { kind, ids, compared }: PeerGroup): Finding[] {
   const { series } = context.monitor;
   const members: SeriesId[] = [];
   const all: number[] = [];
   for (const id of ids) {
-    const member = findFreshSeries(context, { kind, id }, compared.metric);
-    const level = member === null ? null : smoothedSeriesValue(current, member);
+    const level = isSeriesFresh(context, id) ? smoothedSeriesValue(current, id) : null;
     if (level === null) continue;
-    members.push(member!);
+    members.push(id);
     all.push(level);
   }
   if (all.length < peersMin + 1 || areAlike(all, compared)) return [];
@@ -163,7 +142,7 @@ function outlierPrefilter(
   levels: readonly number[],
   { floor, floorRatio }: ComparedMetric,
 ): (level: number) => boolean {
-  const sorted = levels.length > 16 ? Float64Array.from(levels).sort() : levels.toSorted((a, b) => a - b);
+  const sorted = new Float64Array(levels).sort();
   const low = sorted[(sorted.length >> 1) - 1]!;
   const high = sorted[(sorted.length + 1) >> 1]!;
   const reach = zToRaise * Math.max(floor, floorRatio * Math.max(0, low, -high));

@@ -1,4 +1,4 @@
-import { entityKey } from '../../../model/entity.ts';
+import { isSameEntity } from '../../../model/entity.ts';
 import type { Incident, RankedCause } from '../../../model/incident.ts';
 import { isPageOnlyPlan, isPreparationStep } from '../../../model/plan.ts';
 import type { Slo } from '../../../model/slo.ts';
@@ -28,7 +28,7 @@ export function slosAtRisk(facts: PlaybookConditionFacts, incident: Incident): S
   const own = facts.signals.filter(({ id }) => incident.signalIds.includes(id));
   return (facts.analysis.context?.slos ?? [])
     .flatMap((slo) => {
-      const onsets = own.filter(({ entity }) => entityKey(entity) === entityKey(slo.entity)).map((one) => one.sinceMs);
+      const onsets = own.filter(({ entity }) => isSameEntity(entity, slo.entity)).map((one) => one.sinceMs);
       const trend = onsets.length === 0 ? null : sloTrend(facts, slo);
       return trend !== null && isSloAtRisk(trend) ? [{ slo, trend, sinceMs: Math.min(...onsets) }] : [];
     })

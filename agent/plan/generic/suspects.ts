@@ -1,4 +1,4 @@
-import { type EntityRef, entityKey } from '../../../model/entity.ts';
+import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
 import type { CauseKind, RankedCause } from '../../../model/incident.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import type { Signal } from '../../../model/signal.ts';
@@ -131,7 +131,7 @@ function nodesOf(instances: readonly Instance[]): EntityRef[] {
 }
 
 function signalsOn({ signals }: PlaybookConditionFacts, entity: EntityRef): Signal[] {
-  return signals.filter((signal) => entityKey(signal.entity) === entityKey(entity));
+  return signals.filter((signal) => isSameEntity(signal.entity, entity));
 }
 
 /**

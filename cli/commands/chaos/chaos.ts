@@ -59,6 +59,8 @@ const builtInScenarios = () => join(packageRoot(), 'sim', 'scenarios');
 function scenarioPath(io: CliIo, name: string): string {
   const path = resolve(io.workDir, name);
   if (existsSync(path)) return path;
+  const file = join(builtInScenarios(), `${name}.yaml`);
+  if (/^[\w-]+$/.test(name) && existsSync(file)) return file;
   return loadScenarios([builtInScenarios()]).find(({ scenario }) => scenario.name === name)?.file ?? path;
 }
 
