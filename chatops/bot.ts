@@ -10,7 +10,7 @@ import type { ChatBotOptions } from './bot-options.ts';
 import { newButtonToken } from './button-token.ts';
 import type { CardOptions } from './card-parts.ts';
 import { runReadOnlyChatCommand } from './chat-commands.ts';
-import { Conversation, tellAsker } from './conversation.ts';
+import { Conversation, replyPrivately } from './conversation.ts';
 import { withDisplayNames } from './display-names.ts';
 import { handoverMessage, incidentCard } from './incident-card.ts';
 import type { ButtonClick, ChatInteraction, SubmittedForm } from './interaction.ts';
@@ -72,7 +72,7 @@ export class ChatBot {
     const turn = this.#turnOf(click, click.token);
     const answer = this.#conversation.confirmations.answerOf(turn, click.token);
     if (answer === 'not-yours')
-      return tellAsker(turn, () => t`Only the sender of the command can answer. Nothing has changed.`);
+      return replyPrivately(turn, () => t`Only the sender of the command can answer. Nothing has changed.`);
     if (answer !== null) return this.#conversation.answer(turn, answer);
     const action = this.#options.store.actionOf(click.token);
     const refusal = this.#inUserLanguage(

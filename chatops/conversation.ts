@@ -21,7 +21,7 @@ import { typedAnswer } from './typed-approval.ts';
 const yes = /^(?:yes|y|confirm|네|예|확인)(?:,? (pause|resume|approve|release|give-back))?$/;
 const no = /^(no|n|cancel|아니요|아니오|취소)$/;
 
-export const tellAsker = (turn: ChatTurn, render: () => string): Promise<void> =>
+export const replyPrivately = (turn: ChatTurn, render: () => string): Promise<void> =>
   turn.toAsker(textChatMessage(escapeForDisplay(turn.inLanguage(render), 900)));
 
 /** Answers typed messages, for Slack, Discord and `homeostat chat` alike. The agent decides who may do what. */
@@ -47,7 +47,10 @@ export class Conversation {
     const [agreed, name = pending?.name] = yes.exec(text.toLowerCase()) ?? [];
     if (agreed && pending && name === pending.name) return this.run(turn, pending.command);
     if (agreed || no.test(text.toLowerCase()))
-      return tellAsker(turn, () => t`No command of yours waits for confirmation; send it again. Nothing has changed.`);
+      return replyPrivately(
+        turn,
+        () => t`No command of yours waits for confirmation; send it again. Nothing has changed.`,
+      );
     const parsed = turn.inLanguage(() =>
       parseCommandLine(text, { frontEnd: 'chat', knowledge: api.knowledge(), inventory: api.inventory(), nowMs }),
     );
@@ -56,16 +59,16 @@ export class Conversation {
     if (parsed.kind === 'question') return this.#investigate(turn, parsed.text);
     // A rehearsal changes nothing, but it costs the agent time.
     const refusal = isWrite(parsed.entry) || parsed.entry.name === 'rehearse' ? turn.writeRefusal() : null;
-    if (refusal !== null) return tellAsker(turn, () => refusal);
+    if (refusal !== null) return replyPrivately(turn, () => refusal);
     return parsed.kind === 'write' ? this.#write(turn, parsed, parsed.command) : this.#call(turn, parsed);
   }
 
   /** Submits a command, and replies with what changed or why nothing did. */
   async run(turn: ChatTurn, command: AgentCommand, success?: () => ChatMessage): Promise<void> {
     const refusal = turn.writeRefusal();
-    if (refusal !== null) return tellAsker(turn, () => refusal);
+    if (refusal !== null) return replyPrivately(turn, () => refusal);
     const result = await turn.submit(command);
-    if (!result.ok) return tellAsker(turn, () => refusalText(this.#api, result, command));
+    if (!result.ok) return replyPrivately(turn, () => refusalText(this.#api, result, command));
     const [title, ...lines] = turn.inLanguage(() => acceptedReplyLines(this.#api.knowledge(), command, result, 'chat'));
     await turn.toAll(success?.() ?? textChatMessage(title!, lines));
   }
@@ -76,7 +79,7 @@ export class Conversation {
     switch (name) {
       case 'lang':
         turn.setLanguage(language!);
-        return tellAsker(turn, () => t`Replies to you are now in English.`);
+        return replyPrivately(turn, () => t`Replies to you are now in English.`);
       case 'approve':
       case 'reject': {
         const command = turn.inLanguage(() => typedAnswer(this.#api.knowledge(), turn, parsed));
@@ -109,7 +112,7 @@ export class Conversation {
     if (confirm === null && !isRisky) return this.run(turn, command);
     const role = this.#api.roleOf(turn.person, await turn.liveGroups());
     const refusal = turn.inLanguage(() => roleRefusalText(turn.person, role, command));
-    if (refusal !== null) return tellAsker(turn, () => refusal);
+    if (refusal !== null) return replyPrivately(turn, () => refusal);
     const { yesToken, noToken } = this.confirmations.open(turn, entry.name, command, this.#clock.nowMs());
     const answer = { slack: '@homeostat yes', discord: '/homeostat yes' }[turn.person.via as string] ?? 'yes';
     await this.#reply(turn, () => ({
@@ -127,7 +130,7 @@ export class Conversation {
   /** The owner changes only when the other user accepts. */
   #handOver(turn: ChatTurn, { args: { incidentId, userId, why = '' } }: UnderstoodLine): Promise<void> {
     const { cards, person } = turn;
-    if (cards === null) return tellAsker(turn, () => t`"handover" needs Slack or Discord. Nothing has changed.`);
+    if (cards === null) return replyPrivately(turn, () => t`"handover" needs Slack or Discord. Nothing has changed.`);
     const offer = { to: `${person.via}:${userId}`, note: why };
     return this.run(turn, { type: 'own', incidentId: incidentId!, offer }, () => cards.handover(incidentId!, userId!));
   }
@@ -138,7 +141,7 @@ export class Conversation {
       approverOf: (proposed) => requiredApproverOf(this.#api, proposed, caller),
       submit: turn.submit,
       reply: (render) => this.#reply(turn, render),
-      replyPrivately: (render) => tellAsker(turn, render),
+      replyPrivately: (render) => replyPrivately(turn, render),
     };
   }
 

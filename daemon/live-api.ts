@@ -166,7 +166,15 @@ function stateQueries(
   agent: () => AgentState,
 ): Pick<
   LiveAgentApi,
-  'slackGroups' | 'pageDetails' | 'callees' | 'knowledge' | 'identify' | 'readAccessOf' | 'groupsOf' | 'mayRun'
+  | 'slackGroups'
+  | 'pageDetails'
+  | 'callees'
+  | 'knowledge'
+  | 'identify'
+  | 'readAccessOf'
+  | 'groupsOf'
+  | 'roleOf'
+  | 'mayRun'
 > {
   return {
     slackGroups: () => Object.values(agent().guard.policy.people).flatMap(({ slackGroup }) => slackGroup ?? []),

@@ -199,7 +199,7 @@ test('with several approval requests, an answer applies only to the clicked one'
   await chat.slack.clickValue(first, old, mariaUser);
   await chat.settled();
   expect(chat.slack.views).toEqual([]);
-  const targets = new Set(messageTextOf(chat.pendingCard()).match(/(?<=Restart )worker-\d/g));
+  const targets = new Set(messageTextOf(chat.pendingCard()).match(/(?<=Restart [^(]*)worker-\d/g));
 
   await chat.answer('approve', chat.pendingCard(), mariaUser);
   await chat.runForMs(60_000);

@@ -9,6 +9,7 @@ export function createTestIo(workDir: string, out: string[], json = true): CliIo
     out: (text) => void out.push(text),
     log: () => {},
     ask: null,
+    streams: process,
     json,
     color: false,
     env: {},
