@@ -1,3 +1,4 @@
+import { restoreKnowledgeFromJournalFile } from './snapshot-file.ts';
 import {
   exportJournalLine,
   importJournalLine,
@@ -17,12 +18,9 @@ import { readCachedOutputs } from './model-store-sqlite.ts';
 export type { Knowledge };
 export { JournalError };
 
-/** Replays a state directory's journal into `Knowledge`. Safe to use while the daemon is running. */
+/** Reads a state directory's snapshot and the rows after it. Safe to use while the daemon is running. */
 export function readKnowledgeFromStateDir(stateDir: string): Knowledge {
-  const knowledge = createKnowledge();
-  withReader(stateDir, (reader) => {
-    for (const row of reader.read(1)) applyRecordToKnowledge(knowledge, row.record);
-  });
+const { knowledge } = withReader(stateDir, (reader) => restoreKnowledgeFromJournalFile(stateFiles(stateDir).journal, reader));
   restoreCachedOutputs(knowledge, readCachedOutputs(stateFiles(stateDir).models));
   return knowledge;
 }

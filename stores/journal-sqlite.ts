@@ -1,3 +1,4 @@
+import { createJournalIndexes } from './journal-index.ts';
 import { existsSync, statSync } from 'node:fs';
 import { DatabaseSync, type StatementSync } from 'node:sqlite';
 import { checkJournalRowLink, erasedJournalRowRange, findHashChainBreaks } from '../agent/knowledge/audit.ts';
@@ -115,6 +116,7 @@ class FileJournal implements SqliteJournal {
       this.#head = headOf(this.#last);
       checkTail(this.#database, this.#head, path);
       if (anchor !== null) checkAnchor(this.#database, this.#head, anchor);
+      createJournalIndexes(this.#database);
       markStoreFormat('journal', this.#database);
       this.#anchor = anchor === null ? null : openJournalAnchor(anchor);
       this.#anchor?.write(this.#head);

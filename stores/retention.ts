@@ -1,6 +1,7 @@
 import { type Decision, type Knowledge, knowledgeRetentionMs } from '../agent/knowledge/knowledge.ts';
 import { changeKeyOf } from '../agent/knowledge/outstanding.ts';
-import { planShowsRelapse } from '../agent/knowledge/relapse.ts';
+import { type DecisionSummary, numberOfId } from '../agent/knowledge/summaries.ts';
+import { mayShowRelapse, planShowsRelapse } from '../agent/knowledge/relapse.ts';
 import { isControlNeeded } from '../agent/knowledge/retained.ts';
 import { lastRollout } from '../agent/knowledge/rollouts.ts';
 import { isFailedAction } from '../agent/knowledge/track-record.ts';
@@ -50,7 +51,8 @@ export function expiredJournalRowRanges(
   knowledge: Knowledge,
   { beforeMs, nowMs }: { readonly beforeMs: number; readonly nowMs: number },
 ): JournalRowRange[] {
-  const context = { knowledge, nowMs, decisions: neededDecisions(knowledge, nowMs) };
+  const summaries = neededSummaries(knowledge, nowMs);
+const context = { knowledge, nowMs, summaries, decisions: neededDecisions(knowledge, summaries, nowMs) };
   const ranges: JournalRowRange[] = [];
   let open: JournalRowRange | null = null;
   let count = 0;
@@ -75,12 +77,13 @@ export function expiredJournalRowRanges(
 interface RetentionContext {
   readonly knowledge: Knowledge;
   readonly nowMs: number;
+  readonly summaries: ReadonlyMap<DecisionId, DecisionSummary>;
   readonly decisions: ReadonlyMap<DecisionId, Decision>;
 }
 
 /** Whether a restarted agent would need this record to behave the same. */
-function isStillNeeded(record: AgentRecord, { knowledge, nowMs, decisions }: RetentionContext): boolean {
-  const isRetained = (id: DecisionId) => decisions.has(id) || numberOf(id) === knowledge.lastDecisionNumber;
+function isStillNeeded(record: AgentRecord, { knowledge, nowMs, decisions, summaries }: RetentionContext): boolean {
+  const isRetained = (id: DecisionId) => decisions.has(id) || summaries.has(id) || numberOfId(id) === knowledge.lastDecisionNumber;
   switch (record.type) {
     case 'signal':
       return knowledge.signals.has(record.id) || knowledge.clearedSignals.get(record.id)?.atMs === record.atMs;
@@ -98,7 +101,7 @@ function isStillNeeded(record: AgentRecord, { knowledge, nowMs, decisions }: Ret
       return isCardNeeded(record, knowledge);
     case 'incident':
       // Retain the newest incident, so that its id is never reused.
-      return isOpen(record.id, knowledge) || numberOf(record.id) === knowledge.lastIncidentNumber;
+      return isOpen(record.id, knowledge) || numberOfId(record.id) === knowledge.lastIncidentNumber;
     // Keep an alert past the retention period only while it is still firing.
     case 'alert':
       return knowledge.alerts.get(record.id)?.endedAtMs === null;
@@ -112,13 +115,13 @@ function isStillNeeded(record: AgentRecord, { knowledge, nowMs, decisions }: Ret
       return isOpen(record.incidentId, knowledge);
     case 'control':
       return record.change
-        ? isChangeControlNeeded(record, knowledge, decisions)
+        ? isChangeControlNeeded(record, knowledge, decisions.has(record.decisionId!) || summaries.has(record.decisionId!))
         : isControlNeeded(record, knowledge, nowMs, knowledgeRetentionMs);
     case 'approval':
       return isRetained(record.id);
     case 'plan':
       return (
-        isRetained(record.decisionId) || [...decisions.values()].some((earlier) => planShowsRelapse(earlier, record))
+        isRetained(record.decisionId) || [...decisions.values()].some((earlier) => planShowsRelapse(earlier, record)) || summaries.values().some((earlier) => mayShowRelapse(earlier, record))
       );
     default:
       return isRetained(record.decisionId);
@@ -131,9 +134,6 @@ function isCardNeeded({ task, series, atMs, pinned }: ModelCard, { models }: Kno
   return latest !== undefined && (latest.atMs === atMs || (pinned && latest.pinned));
 }
 
-function numberOf(id: DecisionId | IncidentId): number {
-  return Number(id.slice(id.indexOf('-') + 1));
-}
 
 function isOpen(id: IncidentId, { incidents }: Knowledge): boolean {
   const incident = incidents.get(id);
@@ -141,11 +141,12 @@ function isOpen(id: IncidentId, { incidents }: Knowledge): boolean {
 }
 
 /** The decisions that are still open, or that budgets or track records count. */
-function neededDecisions(knowledge: Knowledge, nowMs: number): RetentionContext['decisions'] {
+function neededDecisions(knowledge: Knowledge, summaries: RetentionContext['summaries'], nowMs: number): RetentionContext['decisions'] {
   const needed = new Map(
     [...knowledge.decisions].filter(([, decision]) => isDecisionNeeded(decision, knowledge, nowMs)),
   );
   const keys = new Set(needed.values().flatMap(({ actions }) => actions.values().map(({ spec }) => changeKeyOf(spec))));
+  for (const key of summaries.values().flatMap(({ changeKeys = [] }) => changeKeys)) keys.add(key);
   // An ended change would be outstanding again if the decision that made it outlived the one that ended it.
   const changes = knowledge.ledger.values().filter(({ key, endedAtMs }) => endedAtMs === null || keys.has(key));
   for (const id of changes.flatMap(({ decisionIds }) => decisionIds)) {
@@ -157,12 +158,12 @@ function neededDecisions(knowledge: Knowledge, nowMs: number): RetentionContext[
 
 /** Of a change's reviews and reminders only the last counts. The rest is kept as long as the change's decision. */
 function isChangeControlNeeded(
-  { event, change, decisionId, atMs }: ControlRecord,
+  { event, change, atMs }: ControlRecord,
   { ledger }: Knowledge,
-  decisions: RetentionContext['decisions'],
+  isDecisionRetained: boolean,
 ): boolean {
   const { review, remindedAtMs } = ledger.get(change!.key) ?? {};
-  if (!decisions.has(decisionId!)) return false;
+  if (!isDecisionRetained) return false;
   if (event === 'change-reminded') return atMs === remindedAtMs;
   return change!.endsBy === undefined || atMs === review?.atMs;
 }
@@ -180,7 +181,15 @@ function isDecisionNeeded(decision: Decision, knowledge: Knowledge, nowMs: numbe
  */
 function isUnresetFailure({ outcome, relapsed, verdict }: Decision, { controls }: Knowledge): boolean {
   if (outcome === null || !isFailedAction({ outcome: outcome.result, ineffective: relapsed })) return false;
-  return !controls.some(
-    ({ event, rule, atMs }) => event === 'record-reset' && rule === verdict?.rule && atMs > outcome.atMs,
-  );
+  return !wasReset(controls, verdict?.rule, outcome.atMs);
+}
+
+function wasReset(controls: readonly ControlRecord[], ofRule: string | null | undefined, afterMs: number): boolean {
+  return controls.some(({ event, rule, atMs }) => event === 'record-reset' && rule === ofRule && atMs > afterMs);
+}
+
+function neededSummaries({ oldDecisions, controls }: Knowledge, nowMs: number): RetentionContext['summaries'] {
+  const isNeeded = ({ endedAtMs, actions }: DecisionSummary) =>
+    endedAtMs >= nowMs - knowledgeRetentionMs || actions.some((one) => isFailedAction(one) && !wasReset(controls, one.rule, endedAtMs));
+  return new Map([...oldDecisions].filter(([, summary]) => isNeeded(summary)));
 }

@@ -1,3 +1,4 @@
+import { journalFileIndex } from './journal-index.ts';
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { applyRecordToKnowledge, type Knowledge } from '../agent/knowledge/knowledge.ts';
@@ -15,7 +16,7 @@ import type { JournalRow } from '../model/record.ts';
 import { catchDiskError } from './journal-error.ts';
 
 /** Number of journal rows between two snapshots. A restart replays at most this many, which takes about 0.2 s. */
-const rowsPerSnapshot = 20_000;
+const rowsPerSnapshot = 5_000;
 
 function snapshotPathOf(journalPath: string): string {
   return stateFiles(dirname(journalPath)).snapshot;
@@ -23,7 +24,8 @@ function snapshotPathOf(journalPath: string): string {
 
 /** Restores knowledge from a journal, starting at the snapshot beside it. */
 export function restoreKnowledgeFromJournalFile(journalPath: string, journal: JournalRowSource): RestoredKnowledge {
-  return restoreKnowledgeFromSnapshot(readSnapshot(snapshotPathOf(journalPath)), journal);
+  return restoreKnowledgeFromSnapshot(readSnapshot(snapshotPathOf(journalPath)), {
+read: (fromSeq) => journal.read(fromSeq), head: () => journal.head(), index: journalFileIndex(journalPath) });
 }
 
 /** An unreadable snapshot is treated as missing, because the journal has everything. */

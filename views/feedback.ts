@@ -7,7 +7,7 @@ import {
 import {
   causeCalibrationCase,
   detectorCalibrationCase,
-  incidentCalibrationCases,
+  incidentCalibrationCases, scoredIncidents,
 } from '../agent/knowledge/calibration-cases.ts';
 import { activeFeedback, feedbackEffects, isSameCause } from '../agent/knowledge/feedback-history.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
@@ -29,7 +29,7 @@ export function incidentProbabilities(knowledge: Knowledge, id: IncidentId): Inc
   const predictions = knowledge.claims.get(id);
   if (predictions === undefined) return { real: null, cause: null };
   const calibration = new ConfidenceCalibration();
-  for (const incident of knowledge.incidents.values()) {
+  for (const incident of scoredIncidents(knowledge)) {
     if (incident.id === id) break;
     for (const prediction of incidentCalibrationCases(knowledge, incident)) calibration.learn(prediction);
   }
@@ -60,7 +60,7 @@ export function incidentProbabilityLines({ real, cause }: IncidentProbabilities)
  */
 export function calibrationView(knowledge: Knowledge) {
   const calibration = new ConfidenceCalibration();
-  const predictions = [...knowledge.incidents.values()].map((incident) =>
+  const predictions = scoredIncidents(knowledge).map((incident) =>
     incidentCalibrationCases(knowledge, incident),
   );
   const estimates = calibrateChronologically(

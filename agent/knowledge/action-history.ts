@@ -1,7 +1,9 @@
 import type { Action } from '../../model/action.ts';
 import type { Rehearsal } from '../../model/plan.ts';
 import { wasVerificationInterrupted } from './exits.ts';
-import { type Decision, type Knowledge, knowledgeRetentionMs } from './knowledge.ts';
+import type { Decision, Knowledge } from './knowledge-types.ts';
+import { knowledgeRetentionMs, manualChangeKey } from './summaries.ts';
+import type { ControlRecord } from '../../model/record.ts';
 import { decidingPolicyRuleOf, decisionAppliedManually, outcomeOfManualChange } from './manual-remediation.ts';
 import { hasRelapsedOn } from './relapse.ts';
 import type { ActionHistoryEntry } from './track-record.ts';
@@ -51,6 +53,11 @@ function cachedHistory(knowledge: Knowledge): ActionHistoryCache {
 function buildHistory(knowledge: Knowledge): ActionHistoryCache {
   const actions = [...operatorActions(knowledge)];
   const refusals: ActionHistoryEntry[] = [];
+  for (const [id, summary] of knowledge.oldDecisions) {
+    if (knowledge.decisions.has(id)) continue;
+    actions.push(...summary.actions);
+    refusals.push(...(summary.refusals ?? []));
+  }
   for (const decision of knowledge.decisions.values()) {
     for (const action of decision.actions.values())
       (action.state === 'refused' ? refusals : actions).push(toActionHistoryEntry(decision, action));
@@ -59,7 +66,7 @@ function buildHistory(knowledge: Knowledge): ActionHistoryCache {
   return { changes: knowledge.changes, actions: actions.sort(inOrder), refusals: refusals.sort(inOrder) };
 }
 
-function toActionHistoryEntry(decision: Decision, action: Action): ActionHistoryEntry {
+export function toActionHistoryEntry(decision: Decision, action: Action): ActionHistoryEntry {
   const { id, plan, verdict, outcome, intendedAtMs } = decision;
   return {
     atMs: intendedAtMs.get(action.id) ?? action.atMs,
@@ -100,27 +107,27 @@ function neededHelp(rehearsal: Rehearsal): boolean {
  * counts in that playbook's track record.
  */
 function operatorActions(knowledge: Knowledge): readonly ActionHistoryEntry[] {
-  return knowledge.controls.flatMap((control) => {
-    const { event, atMs, entity, decisionId, incidentId, why } = control;
-    if (event !== 'person-change-seen' || entity === null) return [];
-    const proposal = decisionAppliedManually(control, knowledge);
-    return [
-      {
+  return knowledge.controls.filter(({ event, entity }) => event === 'person-change-seen' && entity !== null)
+.map((control) => knowledge.oldManualChanges.get(manualChangeKey(control)) ?? manualChangeEntry(knowledge, control));
+}
+
+export function manualChangeEntry(knowledge: Knowledge, control: ControlRecord): ActionHistoryEntry {
+const { atMs, entity, decisionId, incidentId, why } = control;
+const proposal = decisionAppliedManually(control, knowledge);
+return {
         atMs,
-        by: 'person' as const,
+        by: 'person',
         did: why,
         name: null,
-        target: entity,
+        target: entity!,
         decisionId,
         incidentId,
         playbook: proposal?.plan.playbook ?? null,
         cause: proposal?.plan.cause.kind ?? null,
         rule: proposal === null ? null : decidingPolicyRuleOf(proposal),
-        purpose: 'apply' as const,
+        purpose: 'apply',
         outcome: proposal === null ? null : outcomeOfManualChange(proposal, atMs, knowledge),
         counts: proposal !== null && neededHelp(proposal.plan.rehearsal),
         ineffective: false,
-      },
-    ];
-  });
+      };
 }

@@ -1,3 +1,4 @@
+import { numberOfId } from './summaries.ts';
 import type { CauseSummary } from '../../model/feedback.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { SignalKind } from '../../model/signal.ts';
@@ -22,8 +23,16 @@ export function causeCalibrationCase({ kind, confidence }: CauseSummary): Omit<C
   return { of: 'cause', kind, grade: probabilityBinOf(confidence) };
 }
 
+type ScoredIncident = Pick<Incident, 'id' | 'trust' | 'signalIds'>;
+
+/** The incidents that calibration learns from, whole or summarized, oldest first. */
+export function scoredIncidents({ incidents, oldIncidents }: Knowledge): ScoredIncident[] {
+  const all = new Map<string, ScoredIncident>([...oldIncidents, ...incidents]);
+  return [...all.values()].sort((a, b) => numberOfId(a.id) - numberOfId(b.id));
+}
+
 /** An incident's detection and diagnosed causes, in that order, each with whether it proved right. */
-export function incidentCalibrationCases(knowledge: Knowledge, incident: Incident): CalibrationCase[] {
+export function incidentCalibrationCases(knowledge: Knowledge, incident: ScoredIncident): CalibrationCase[] {
   const claims = knowledge.claims.get(incident.id);
   if (claims === undefined) return [];
   return [
@@ -33,7 +42,7 @@ export function incidentCalibrationCases(knowledge: Knowledge, incident: Inciden
 }
 
 /** Whether an incident was real, from operator feedback or else from how it ended. */
-function wasReal({ feedback, claims }: Knowledge, { id, trust, signalIds }: Incident): boolean | null {
+function wasReal({ feedback, claims }: Knowledge, { id, trust, signalIds }: ScoredIncident): boolean | null {
   const given = feedback.get(id);
   if (given !== undefined) return given.says !== 'not-an-incident';
   const { ranItsCourse, isAftermath, causes } = claims.get(id)!;
@@ -47,7 +56,7 @@ function wasReal({ feedback, claims }: Knowledge, { id, trust, signalIds }: Inci
  * Whether a diagnosed cause was right. Only operator feedback decides this, because a remediation can succeed after a
  * wrong diagnosis or fail after a right one (ADR 46).
  */
-function wasCause({ feedback }: Knowledge, { id }: Incident, cause: CauseSummary): boolean | null {
+function wasCause({ feedback }: Knowledge, { id }: ScoredIncident, cause: CauseSummary): boolean | null {
   const given = feedback.get(id);
   if (given?.says === 'not-an-incident' || given?.denied.some((one) => isSameCause(one, cause))) return false;
   return given?.cause ? given.cause === cause.kind : null;

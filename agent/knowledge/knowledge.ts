@@ -48,85 +48,14 @@ import { forgetErased, retentionCutoffOf } from './retained.ts';
 import { type RolloutKnowledge, rememberRollout } from './rollouts.ts';
 import { isFailedAction } from './track-record.ts';
 
-/** One plan together with its verdict, approval, actions and outcome. */
-export interface Decision {
-  readonly id: DecisionId;
-  readonly plan: Plan;
-  verdict: Verdict | null;
-  approval: Approval | null;
-  advice: LlmRanking | null;
-  readonly actions: Map<ActionId, Action>;
-  /**
-   * When each action was first journalled, just before it was sent. Stored separately, because later records of the
-   * action overwrite its timestamp.
-   */
-  readonly intendedAtMs: Map<ActionId, number>;
-  outcome: Outcome | null;
-  /** The plan succeeded, but the same cause soon needed another plan. */
-  relapsed: boolean;
-  /** Ids of the targets on which the fault recurred. */
-  relapsedOn?: readonly string[];
-  /** Its change was given back, at least in part. */
-  givenBack?: true;
-  /**
-   * What user-supplied models predicted about the plan's entities when the plan was made. Absent if there were no
-   * predictions.
-   */
-  readonly models?: readonly ModelOutput[];
-}
+import { knowledgeRetentionMs, type SummaryKnowledge } from './summaries.ts';
+import { journalIndexes } from './journal-index.ts';
+import type { Decision, Knowledge } from './knowledge-types.ts';
+import { forgetBeforeMs, forgetDecisions, forgetIncidents, forgetPlanned } from './forget.ts';
+import { summarizeOldHistory } from './summarize.ts';
 
-/** An operator's order not to act on an entity until `untilMs`. */
-export interface Hold {
-  readonly entity: EntityRef;
-  readonly untilMs: number;
-  readonly why: Statement;
-  readonly personId: string;
-}
-
-/**
- * The state derived from the journal. The running agent and all journal readers build it with the same function, so a
- * restarted agent and the UI cannot disagree.
- */
-export interface Knowledge
-  extends AlertAndChangeKnowledge,
-    ClockKnowledge,
-    FeedbackKnowledge,
-    FailurePredictionKnowledge,
-    LedgerKnowledge,
-    NotificationKnowledge,
-    RecoveryFacts,
-    RolloutKnowledge {
-  readonly signals: Map<string, Signal>;
-  readonly forecasts: Map<string, Forecast>;
-  readonly incidents: Map<IncidentId, Incident>;
-  readonly diagnoses: Map<IncidentId, Diagnosis>;
-  readonly decisions: Map<DecisionId, Decision>;
-  /** LLM requests to draft a plan for an incident, with their replies, oldest first. */
-  readonly drafts: Map<IncidentId, readonly LlmRanking[]>;
-  /** The pages that were delivered for each incident, oldest first. */
-  readonly calls: Map<IncidentId, readonly PageRecord[]>;
-  /** Context for each incident from sources other than the detectors, such as external alerts and changes. */
-  readonly contexts: Map<IncidentId, IncidentContext>;
-  readonly holds: Map<EntityKey, Hold>;
-  readonly controls: ControlRecord[];
-  /** Counts of failed and accepted logins, for about the last month. */
-  readonly logins: ControlRecord[];
-  /** The most recent model changes, oldest first. */
-  readonly modelChanges: ModelChange[];
-  /** The latest model status for each prediction task and series, keyed by `<task> <series>`. */
-  readonly models: Map<string, ModelCard>;
-  /** The latest state of each user-supplied model (`models:` in the configuration), by model name. */
-  readonly ownModels: Map<string, OwnModelRecord>;
-  readonly capacity: Map<EntityKey, CapacityHistory>;
-  /** Pending security updates of each host, by node id. */
-  readonly exposure: Map<string, HostSecurityUpdateHistory>;
-  /** Why an operator paused the agent; null if it is not paused. */
-  paused: Statement | null;
-  lastDecisionNumber: number;
-  lastIncidentNumber: number;
-  /** Incremented by every decision or control record, so that derived data can be cached. */
-  changes: number;
-}
+export type { Decision, Hold, Knowledge } from './knowledge-types.ts';
+export { knowledgeRetentionMs };
 
 export function createKnowledge(): Knowledge {
   return {
@@ -158,6 +87,10 @@ export function createKnowledge(): Knowledge {
     rollouts: new Map(),
     badVersions: new Map(),
     exposure: new Map(),
+    oldDecisions: new Map(),
+    oldIncidents: new Map(),
+    oldManualChanges: new Map(),
+    summarizedBeforeMs: 0,
     paused: null,
     lastDecisionNumber: 0,
     lastIncidentNumber: 0,
@@ -189,11 +122,7 @@ export function applyRecordToKnowledge(knowledge: Knowledge, record: AgentRecord
       rememberFailurePrediction(knowledge, record);
       return;
     case 'incident':
-      knowledge.incidents.set(record.id, record);
-      rememberIncident(knowledge, record);
-      forgetClearedSignals(knowledge, record);
-      knowledge.lastIncidentNumber = Math.max(knowledge.lastIncidentNumber, Number(record.id.slice('INC-'.length)));
-      if (record.resolvedAtMs !== null) forgetIncidents(knowledge, forgetBeforeMs(knowledge, record.atMs));
+applyIncident(knowledge, record);
       return;
     case 'diagnosis':
       knowledge.diagnoses.set(record.incidentId, record);
@@ -234,6 +163,16 @@ export function applyRecordToKnowledge(knowledge: Knowledge, record: AgentRecord
     default:
       applyToDecision(knowledge, record);
   }
+}
+
+function applyIncident(knowledge: Knowledge, record: Incident): void {
+      knowledge.incidents.set(record.id, record);
+      rememberIncident(knowledge, record);
+      forgetClearedSignals(knowledge, record);
+      knowledge.lastIncidentNumber = Math.max(knowledge.lastIncidentNumber, Number(record.id.slice('INC-'.length)));
+      if (record.resolvedAtMs === null) return;
+summarizeOldHistory(knowledge, record.atMs);
+forgetIncidents(knowledge, forgetBeforeMs(knowledge, record.atMs));
 }
 
 function applyToModels(knowledge: Knowledge, record: ModelChange | ModelCard | OwnModelRecord): void {
@@ -301,63 +240,8 @@ function addDecision(knowledge: Knowledge, plan: Plan): void {
   markRelapsedDecisions(knowledge.decisions.values(), plan);
   knowledge.lastDecisionNumber = Math.max(knowledge.lastDecisionNumber, Number(plan.decisionId.slice('D-'.length)));
   forgetDecisions(knowledge, forgetBeforeMs(knowledge, plan.atMs));
-  if (isCapacityPlan(plan)) forgetPlanned(knowledge, { ...plan, atMs: settledTimeOf(knowledge, plan.atMs) });
-}
-
-/**
- * Drops a workload's old capacity changes that succeeded or never started, once the weekly report no longer needs them.
- * A workload can have dozens a day.
- */
-function forgetPlanned({ decisions, ledger }: Knowledge, next: Plan): void {
-  for (const { id, plan, outcome, actions } of decisions.values()) {
-    if (next.atMs - plan.atMs < capacityRetentionMs) return;
-    const isRoutine =
-      plan.kind !== 'give-back' &&
-      plan.incidentId === noIncident &&
-      (outcome?.result === 'succeeded' || actions.size === 0);
-    if (isRoutine && entityKey(plan.cause.entity) === entityKey(next.cause.entity) && releaseFromLedger({ ledger }, id))
-      decisions.delete(id);
-  }
-}
-
-/**
- * How long a finished decision counts towards the guard's windows and track records, in ms. The journal retains it
- * longer.
- */
-export const knowledgeRetentionMs = 90 * 24 * 3_600_000;
-const forgetBeforeMs = (knowledge: Knowledge, atMs: number) => settledTimeOf(knowledge, atMs) - knowledgeRetentionMs;
-
-/**
- * Drops old decisions that nothing depends on, to bound memory. Failures are retained, because they suspend earned
- * autonomy until an operator resets the track record.
- */
-function forgetDecisions({ decisions, incidents, ledger }: Knowledge, beforeMs: number): void {
-  for (const { id, plan, outcome, actions, relapsed } of decisions.values()) {
-    if (isFailedAction({ outcome: outcome?.result ?? null, ineffective: relapsed }) && actions.size > 0) continue;
-    const endedAtMs = outcome?.atMs ?? (actions.size === 0 ? plan.atMs : Number.POSITIVE_INFINITY);
-    const incident = incidents.get(plan.incidentId);
-    // If the incident is not in memory, it was dropped earlier, so treat it as resolved long ago.
-    const resolvedAtMs = incident === undefined ? 0 : (incident.resolvedAtMs ?? Number.POSITIVE_INFINITY);
-    if (Math.max(endedAtMs, resolvedAtMs) >= beforeMs) return;
-    if (releaseFromLedger({ ledger }, id)) decisions.delete(id);
-  }
-}
-
-/** Drops incidents that ended before `beforeMs`, with their related data, once none of their decisions is retained. */
-function forgetIncidents(knowledge: Knowledge, beforeMs: number): void {
-  const { incidents, decisions, diagnoses, calls, contexts, claims } = knowledge;
-  for (const { id, openedAtMs, resolvedAtMs, decisionIds } of incidents.values()) {
-    // Incidents are in opening order, so all remaining ones are newer.
-    if (openedAtMs >= beforeMs) return;
-    if (resolvedAtMs === null || resolvedAtMs >= beforeMs || decisionIds.some((one) => decisions.has(one))) continue;
-    incidents.delete(id);
-    diagnoses.delete(id);
-    knowledge.drafts.delete(id);
-    calls.delete(id);
-    knowledge.notifications.delete(id);
-    contexts.delete(id);
-    claims.delete(id);
-  }
+  summarizeOldHistory(knowledge, plan.atMs);
+  if (isCapacityPlan(plan) && !knowledge.keepsAll) forgetPlanned(knowledge, { ...plan, atMs: settledTimeOf(knowledge, plan.atMs) });
 }
 
 function applyControl(knowledge: Knowledge, record: ControlRecord): void {

@@ -3,7 +3,7 @@ import { entityKey } from '../../model/entity.ts';
 import type { OutcomeResult } from '../../model/outcome.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import type { Statement } from '../../model/statement.ts';
-import type { Decision, Knowledge } from './knowledge.ts';
+import type { Decision, Knowledge } from './knowledge-types.ts';
 
 type ManualChange = Extract<Statement, { code: 'changed-by-person' }>['values']['did'];
 

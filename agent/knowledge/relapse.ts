@@ -1,3 +1,4 @@
+import type { DecisionSummary } from './summaries.ts';
 import { settingsOf } from '../../model/actions.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { CauseKind } from '../../model/incident.ts';
@@ -46,6 +47,12 @@ export function hasRelapsedOn(
 /** True if a new plan shows that the fault came back after an earlier decision succeeded. */
 export function planShowsRelapse(earlier: Pick<FinishedDecision, 'outcome' | 'plan'>, plan: Plan): boolean {
   return relapsedTargets(earlier, plan).length > 0;
+}
+
+/** True if a plan may be the one that showed a summarized decision to be ineffective. */
+export function mayShowRelapse({ endedAtMs, actions }: DecisionSummary, { atMs, cause }: Plan): boolean {
+  if (atMs <= endedAtMs || atMs - endedAtMs > relapseMs) return false;
+  return actions.some((one) => one.ineffective && one.cause === cause.kind);
 }
 
 /** Ids of an earlier decision's targets on which, according to a new plan, the fault recurred. */

@@ -42,7 +42,7 @@ export function forgetErased(knowledge: ControlKnowledge, nowMs: number, beforeM
   for (const [key, change] of changesMade) if (!isRecent(change)) changesMade.delete(key);
 }
 
-function keepOnly<Item>(items: Item[], isKept: (item: Item) => boolean): void {
+export function keepOnly<Item>(items: Item[], isKept: (item: Item) => boolean): void {
   const kept = items.filter(isKept);
   items.length = 0;
   for (const item of kept) items.push(item);

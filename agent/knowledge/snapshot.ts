@@ -1,3 +1,4 @@
+import { type JournalIndex, journalIndexes } from './journal-index.ts';
 import { hash } from 'node:crypto';
 import { upgradeStoredPlan } from '../../model/plan.ts';
 import type { ControlRecord, JournalRow } from '../../model/record.ts';
@@ -13,8 +14,8 @@ import { isManualErasure } from './retained.ts';
  * hash-chained journal row records its digest, and on any mismatch the whole journal is replayed instead.
  */
 
-/** Increment on every format change. Snapshots in any other format are ignored. */
-export const knowledgeSnapshotFormat = 3;
+/** Increment on every format change. Format 3 lacks only the summaries and is still read; others are ignored. */
+export const knowledgeSnapshotFormat = 4;
 
 /** The serialized knowledge after row `seq`: a header line and a body line. */
 export interface KnowledgeSnapshot {
@@ -47,6 +48,8 @@ export function takeKnowledgeSnapshot(knowledge: Knowledge, seq: number, atMs: n
 export interface JournalRowSource {
   read(fromSeq: number): Iterable<JournalRow>;
   head(): JournalHead;
+  /** With an index, old history is summarized, because it can be read back. */
+  readonly index?: JournalIndex;
 }
 
 export interface RestoredKnowledge {
@@ -66,6 +69,7 @@ export function restoreKnowledgeFromSnapshot(text: string | null, rows: JournalR
   const opened = openSnapshot(text);
   if (typeof opened === 'string') return foldAll(rows, opened);
   const { seq, digest, knowledge } = opened;
+  if (rows.index) journalIndexes.set(knowledge, rows.index);
   let rowsFolded = 0;
   for (const row of rows.read(seq + 1)) {
     if (rowsFolded === 0 && !confirmsSnapshot(row, seq, digest))
@@ -79,14 +83,17 @@ export function restoreKnowledgeFromSnapshot(text: string | null, rows: JournalR
 }
 
 function foldAll(rows: JournalRowSource, fullBecause: string): RestoredKnowledge {
-  return { knowledge: restoreKnowledge(rows.read(1)), rowsFolded: rows.head().seq, fullBecause };
+  const knowledge = createKnowledge();
+  if (rows.index) journalIndexes.set(knowledge, rows.index);
+  for (const { record } of rows.read(1)) applyRecordToKnowledge(knowledge, record);
+  return { knowledge, rowsFolded: rows.head().seq, fullBecause };
 }
 
 function openSnapshot(text: string): { seq: number; digest: string; knowledge: Knowledge } | string {
   const end = text.indexOf('\n');
   try {
     const head = JSON.parse(text.slice(0, end));
-    if (head.format !== knowledgeSnapshotFormat || !Number.isSafeInteger(head.seq))
+    if (![3, knowledgeSnapshotFormat].includes(head.format) || !Number.isSafeInteger(head.seq))
       return `it has format ${head.format}`;
     const body = text.slice(end + 1, -1);
     if (hash('sha256', body, 'hex') !== head.digest) return 'it is incomplete or was edited';
@@ -115,12 +122,19 @@ export function serializeKnowledge(knowledge: Knowledge): string {
   return JSON.stringify(knowledge, (_key, value) => (value instanceof Map ? { [mapKey]: [...value] } : value));
 }
 
+/** Revives in place, which is several times faster than a reviver of `JSON.parse`. */
+function reviveMaps(value: object): object {
+  const fields = value as Record<string, unknown>;
+  for (const key of Array.isArray(value) ? value.keys() : Object.keys(value)) {
+    const field = fields[key];
+    if (typeof field === 'object' && field !== null) fields[key] = reviveMaps(field);
+  }
+  const entries = fields[mapKey];
+  return Array.isArray(entries) ? new Map(entries) : value;
+}
+
 export function parseKnowledge(body: string): Knowledge {
-  const reviveMap = (_key: string, value: unknown) => {
-    const entries = typeof value === 'object' && value !== null && mapKey in value ? value[mapKey] : null;
-    return Array.isArray(entries) ? new Map(entries) : value;
-  };
-  const stored = JSON.parse(body, reviveMap);
+  const stored: Partial<Knowledge> = reviveMaps(JSON.parse(body));
   const knowledge: Knowledge = { ...createKnowledge(), ...stored };
   for (const [id, decision] of knowledge.decisions)
     knowledge.decisions.set(id, { ...decision, plan: upgradeStoredPlan(decision.plan) });
@@ -135,6 +149,8 @@ export function copyKnowledge(knowledge: Knowledge): Knowledge {
   const fields = Object.entries(knowledge).map(([name, value]) => [name, copyOf(value)]);
   const copy: Knowledge = Object.fromEntries(fields);
   for (const [id, decision] of copy.decisions) copy.decisions.set(id, copyDecision(decision));
+  const index = journalIndexes.get(knowledge);
+  if (index) journalIndexes.set(copy, index);
   return copy;
 }
 

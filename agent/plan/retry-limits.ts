@@ -1,3 +1,4 @@
+import { rollbackUndosOf } from '../knowledge/summarize.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { ClusterEvent } from '../../model/observation.ts';
 import { isGenericMitigation, isPageOnlyPlan } from '../../model/plan.ts';
@@ -44,12 +45,10 @@ function weightOf({ actions, plan, outcome }: Decision): number {
 }
 
 /** Whether a draft would roll back an earlier rollback, and so release the bad version again. */
-function undoesRollback({ decisions }: Knowledge, { steps }: PlanDraft): boolean {
+function undoesRollback({ decisions, oldDecisions }: Knowledge, { steps }: PlanDraft): boolean {
   const rollbacks = steps.filter(({ action }) => action.name === 'workload.rollback');
   if (rollbacks.length === 0) return false;
-  const undos = [...decisions.values()]
-    .filter(({ outcome }) => outcome?.result === 'succeeded' || outcome?.result === 'inconclusive')
-    .flatMap(({ plan }) => plan.steps.map(({ undo }) => canonicalJson(undo)));
+const undos = [...decisions.values().flatMap(rollbackUndosOf), ...oldDecisions.values().flatMap(({ rollbackUndos = [] }) => rollbackUndos)];
   return rollbacks.some(({ action }) => undos.includes(canonicalJson(action)));
 }
 

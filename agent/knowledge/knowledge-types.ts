@@ -1,0 +1,136 @@
+import type { Action } from '../../model/action.ts';
+import type { Approval } from '../../model/approval.ts';
+import type { ActionId, DecisionId, EntityKey, EntityRef, IncidentId } from '../../model/entity.ts';
+import { entityKey, noIncident } from '../../model/entity.ts';
+import type { Forecast } from '../../model/forecast.ts';
+import type { Diagnosis, Incident } from '../../model/incident.ts';
+import type { IncidentContext } from '../../model/incident-context.ts';
+import type { ModelCard, ModelChange } from '../../model/model-card.ts';
+import type { Outcome } from '../../model/outcome.ts';
+import type { ModelOutput, OwnModelRecord } from '../../model/own-model.ts';
+import type { PageRecord } from '../../model/page-record.ts';
+import type { Plan } from '../../model/plan.ts';
+import { isCapacityPlan } from '../../model/plan.ts';
+import type { AgentRecord, ControlRecord, LlmRanking } from '../../model/record.ts';
+import type { Signal } from '../../model/signal.ts';
+import type { Statement } from '../../model/statement.ts';
+import type { Verdict } from '../../model/verdict.ts';
+import { type AlertAndChangeKnowledge, rememberAlert, rememberChange, toObservedChange } from './alerts-and-changes.ts';
+import { type CapacityHistory, capacityRetentionMs, rememberCapacity } from './capacity-history.ts';
+import { type ClockKnowledge, rememberClockStep, settledTimeOf } from './clock-steps.ts';
+import { type HostSecurityUpdateHistory, rememberHostSecurityUpdates } from './exposure.ts';
+import {
+  type FeedbackKnowledge,
+  rememberEndedSignalShape,
+  rememberFeedback,
+  rememberIncident,
+  rememberTopRankedCause,
+} from './feedback-history.ts';
+import { rememberForecast, rememberModelCard } from './model-outputs.ts';
+import { type NotificationKnowledge, rememberNotification } from './notifications.ts';
+import {
+  type LedgerKnowledge,
+  markGivenBack,
+  releaseFromLedger,
+  rememberChangeControl,
+  rememberOutstanding,
+} from './outstanding.ts';
+import { modelOutputsForPlan } from './own-models.ts';
+import { type FailurePredictionKnowledge, rememberFailurePrediction } from './predictions.ts';
+import {
+  forgetClearedSignals,
+  type RecoveryFacts,
+  rememberAcceptedLevels,
+  rememberClearedSignal,
+} from './recovery-facts.ts';
+import { markRelapsedDecisions } from './relapse.ts';
+import { forgetErased, retentionCutoffOf } from './retained.ts';
+import { type RolloutKnowledge, rememberRollout } from './rollouts.ts';
+import { isFailedAction } from './track-record.ts';
+
+import { knowledgeRetentionMs, type SummaryKnowledge } from './summaries.ts';
+import { journalIndexes } from './journal-index.ts';
+
+/** One plan together with its verdict, approval, actions and outcome. */
+export interface Decision {
+  readonly id: DecisionId;
+  readonly plan: Plan;
+  verdict: Verdict | null;
+  approval: Approval | null;
+  advice: LlmRanking | null;
+  readonly actions: Map<ActionId, Action>;
+  /**
+   * When each action was first journalled, just before it was sent. Stored separately, because later records of the
+   * action overwrite its timestamp.
+   */
+  readonly intendedAtMs: Map<ActionId, number>;
+  outcome: Outcome | null;
+  /** The plan succeeded, but the same cause soon needed another plan. */
+  relapsed: boolean;
+  /** Ids of the targets on which the fault recurred. */
+  relapsedOn?: readonly string[];
+  /** Its change was given back, at least in part. */
+  givenBack?: true;
+  /**
+   * What user-supplied models predicted about the plan's entities when the plan was made. Absent if there were no
+   * predictions.
+   */
+  readonly models?: readonly ModelOutput[];
+}
+
+/** An operator's order not to act on an entity until `untilMs`. */
+export interface Hold {
+  readonly entity: EntityRef;
+  readonly untilMs: number;
+  readonly why: Statement;
+  readonly personId: string;
+}
+
+/**
+ * The state derived from the journal. The running agent and all journal readers build it with the same function, so a
+ * restarted agent and the UI cannot disagree.
+ */
+export interface Knowledge
+  extends AlertAndChangeKnowledge,
+    ClockKnowledge,
+    FeedbackKnowledge,
+    FailurePredictionKnowledge,
+    LedgerKnowledge,
+    NotificationKnowledge,
+    RecoveryFacts,
+    RolloutKnowledge,
+    SummaryKnowledge {
+  readonly signals: Map<string, Signal>;
+  readonly forecasts: Map<string, Forecast>;
+  readonly incidents: Map<IncidentId, Incident>;
+  readonly diagnoses: Map<IncidentId, Diagnosis>;
+  readonly decisions: Map<DecisionId, Decision>;
+  /** LLM requests to draft a plan for an incident, with their replies, oldest first. */
+  readonly drafts: Map<IncidentId, readonly LlmRanking[]>;
+  /** The pages that were delivered for each incident, oldest first. */
+  readonly calls: Map<IncidentId, readonly PageRecord[]>;
+  /** Context for each incident from sources other than the detectors, such as external alerts and changes. */
+  readonly contexts: Map<IncidentId, IncidentContext>;
+  readonly holds: Map<EntityKey, Hold>;
+  readonly controls: ControlRecord[];
+  /** Counts of failed and accepted logins, for about the last month. */
+  readonly logins: ControlRecord[];
+  /** The most recent model changes, oldest first. */
+  readonly modelChanges: ModelChange[];
+  /** The latest model status for each prediction task and series, keyed by `<task> <series>`. */
+  readonly models: Map<string, ModelCard>;
+  /** The latest state of each user-supplied model (`models:` in the configuration), by model name. */
+  readonly ownModels: Map<string, OwnModelRecord>;
+  readonly capacity: Map<EntityKey, CapacityHistory>;
+  /** Pending security updates of each host, by node id. */
+  readonly exposure: Map<string, HostSecurityUpdateHistory>;
+  /** Why an operator paused the agent; null if it is not paused. */
+  paused: Statement | null;
+  /** Set while old rows are read back for a view: nothing is dropped for its age. */
+  readonly keepsAll?: true;
+  lastDecisionNumber: number;
+  lastIncidentNumber: number;
+  /** Incremented by every decision or control record, so that derived data can be cached. */
+  changes: number;
+}
+
