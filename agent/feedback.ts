@@ -13,6 +13,7 @@ import { scheduleRefit } from './analyze/models/training-feedback.ts';
 import { type Executions, stopAfterStep } from './execute/executor.ts';
 import { feedbackEffects, isSameCause } from './knowledge/feedback-history.ts';
 import { type Knowledge, knowledgeRetentionMs } from './knowledge/knowledge.ts';
+import { recall } from './knowledge/recall.ts';
 import { isUndismissableSignal, mergeSignalShape } from './knowledge/signal-shapes.ts';
 import type { StepLog } from './step-log.ts';
 
@@ -34,17 +35,18 @@ export function handleIncidentFeedback(
   nowMs: number,
 ): Result {
   const { incidentId, person, says, why } = command;
-  const refused = validateFeedback(agent.knowledge, command);
+  const knowledge = recall(agent.knowledge, incidentId);
+  const refused = validateFeedback(knowledge, command);
   if (refused !== null) return refused;
-  const incident = agent.knowledge.incidents.get(incidentId);
-  // The incident may be gone from memory. Its feedback is retained longer, and an operator can still undo that
+  const incident = knowledge.incidents.get(incidentId);
+  // The incident may have been erased. Its feedback is retained longer, and an operator can still undo that
   // feedback.
-  const shapes = incident === undefined ? [] : shapesOf(agent, incident);
+  const shapes = incident === undefined ? [] : shapesOf({ ...agent, knowledge }, incident);
   const untilMs = nowMs + knowledgeRetentionMs;
   const feedback =
     says === 'undo'
       ? null
-      : { incidentId, says, personId: person.id, untilMs, shapes, ...causesOf(agent.knowledge, command) };
+      : { incidentId, says, personId: person.id, untilMs, shapes, ...causesOf(knowledge, command) };
   const record = createControlRecord('feedback', nowMs, statement('feedback-given', { person: person.id, says, why }));
   log.note({ ...record, person, incidentId, untilMs, ...(feedback && { feedback }) });
   for (const { forecasts } of [agent.analysis, agent.unverified.queried]) scheduleRefit(forecasts.byKey, shapes);

@@ -6,6 +6,7 @@ import type { ApiEndpoint } from './endpoint-definition.ts';
 import { entityEndpoints } from './entity-endpoints.ts';
 import { feedbackEndpoints } from './feedback-endpoints.ts';
 import { hookEndpoints } from './hook-endpoints.ts';
+import { incidentPageQuery } from './incident-page-query.ts';
 import { otlpMediaTypes } from './ingest/otlp-response.ts';
 import { mcpEndpoint } from './mcp-endpoint.ts';
 import { outstandingEndpoints } from './outstanding-endpoints.ts';
@@ -124,7 +125,7 @@ export const apiEndpoints = {
     path: '/v1/incidents',
     scope: 'read',
     summary: 'Incidents, the open ones first',
-    query: z.object({ state: z.enum(['open', 'resolved', 'all']).default('all') }),
+    query: incidentPageQuery,
   },
   incident: {
     method: 'get',

@@ -14,7 +14,8 @@ import type { calibrationView, feedbackView } from '../views/feedback.ts';
 import type { FleetView } from '../views/fleet/fleet.ts';
 import type { ForecastsView } from '../views/forecasts.ts';
 import type { ImpactView } from '../views/impact.ts';
-import type { IncidentSummary, IncidentView } from '../views/incident.ts';
+import type { IncidentView } from '../views/incident.ts';
+import type { IncidentPage } from '../views/incident-page.ts';
 import type { ApiInventoryView } from '../views/inventory.ts';
 import type { LogsView } from '../views/logs.ts';
 import type { ModelsView } from '../views/models.ts';
@@ -45,7 +46,7 @@ export interface ApiResponseBodies {
   readonly status: Overview;
   readonly sources: { readonly sources: readonly SourceRow[] };
   readonly fleet: { readonly fleet: FleetView | null };
-  readonly incidents: { readonly incidents: readonly IncidentSummary[] };
+  readonly incidents: IncidentPage;
   readonly incident: IncidentView;
   readonly decision: DecisionView;
   readonly approvals: { readonly approvals: readonly ApprovalView[] };

@@ -74,6 +74,11 @@ const benches: readonly Bench[] = [
     load: async (count) => (await import('./patching/main.ts')).patchingRows(count),
   },
   { name: 'restart', alias: 'P17', load: async () => (await import('./restart.ts')).benchRestart() },
+  {
+    name: 'ageing',
+    alias: 'AGEING',
+    load: async (_count, _data, rounds, against) => (await import('./ageing/main.ts')).benchAgeing(rounds, against),
+  },
   { name: 'overload', alias: 'P18', load: async () => (await import('./overload.ts')).benchOverload() },
   { name: 'fleet', alias: 'AGENTS', load: async (count) => (await import('./agents.ts')).benchAgents(count) },
   {

@@ -2,9 +2,10 @@ import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { Config } from '../config/config.ts';
 import type { Investigations } from '../daemon/ask/investigations.ts';
 import { systemTime } from '../daemon/system-clock.ts';
+import { JournalError } from '../stores/journal-error.ts';
 import { journalQueryContext } from '../views/ask/query-context.ts';
 import type { CliIo } from './io.ts';
-import { withJournalFile } from './journal.ts';
+import { journalCliError, withJournalFile } from './journal.ts';
 
 /**
  * Runs the investigator on the state directory's files, without a daemon. Its modules are imported lazily because
@@ -25,6 +26,8 @@ export async function withLocalInvestigator<Result>(
   );
   try {
     return await work(investigations, knowledge);
+  } catch (error) {
+    throw error instanceof JournalError ? journalCliError(config, error) : error;
   } finally {
     await investigations.close();
   }

@@ -23,7 +23,7 @@ export async function readViewFromDaemonOrJournal<View>(
   const knowledge = withJournalFile(config, readKnowledgeFromStateDir);
   if (config.store && /^\/v1\/(forecasts|models)/.test(path))
     await (await import('./shared-outputs.ts')).addSharedOutputs(io, config, knowledge);
-  const view = local(knowledge);
+  const view = withJournalFile(config, () => local(knowledge));
   if (view !== null) return view;
   throw notFoundError('journal', t`${path.split('/').at(-1)} is not in the journal`, 'homeostat incident ls');
 }

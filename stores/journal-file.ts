@@ -1,4 +1,3 @@
-import { restoreKnowledgeFromJournalFile } from './snapshot-file.ts';
 import {
   exportJournalLine,
   importJournalLine,
@@ -6,21 +5,25 @@ import {
   verifyJournalIntegrity,
 } from '../agent/knowledge/audit.ts';
 import type { StoredJournalRow } from '../agent/knowledge/hash-chain.ts';
-import { applyRecordToKnowledge, createKnowledge, type Knowledge } from '../agent/knowledge/knowledge.ts';
+import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import { restoreCachedOutputs } from '../agent/knowledge/model-outputs.ts';
 import { stateFiles } from '../config/state-files.ts';
 import type { JournalRow } from '../model/record.ts';
 import { readJournalAnchor } from './anchor-file.ts';
 import { JournalError } from './journal-error.ts';
+import { firstSeqSince } from './journal-index.ts';
 import { type JournalReader, openJournalReader } from './journal-sqlite.ts';
 import { readCachedOutputs } from './model-store-sqlite.ts';
+import { restoreKnowledgeFromJournalFile } from './snapshot-file.ts';
 
 export type { Knowledge };
 export { JournalError };
 
 /** Reads a state directory's snapshot and the rows after it. Safe to use while the daemon is running. */
 export function readKnowledgeFromStateDir(stateDir: string): Knowledge {
-const { knowledge } = withReader(stateDir, (reader) => restoreKnowledgeFromJournalFile(stateFiles(stateDir).journal, reader));
+  const { knowledge } = withReader(stateDir, (reader) =>
+    restoreKnowledgeFromJournalFile(stateFiles(stateDir).journal, reader),
+  );
   restoreCachedOutputs(knowledge, readCachedOutputs(stateFiles(stateDir).models));
   return knowledge;
 }
@@ -30,6 +33,12 @@ export function forEachJournalRow(stateDir: string, fromSeq: number, visit: (row
   withReader(stateDir, (reader) => {
     for (const row of reader.read(fromSeq)) visit(row);
   });
+}
+
+/** Like `forEachJournalRow`, from the first row written at or after `fromMs`. */
+export function forEachJournalRowSince(stateDir: string, fromMs: number, visit: (row: JournalRow) => void): void {
+  const fromSeq = fromMs > 0 ? firstSeqSince(stateFiles(stateDir).journal, fromMs) : 1;
+  if (fromSeq !== null) forEachJournalRow(stateDir, fromSeq, visit);
 }
 
 export interface JournalCheck {

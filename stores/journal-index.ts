@@ -46,6 +46,12 @@ export function journalFileIndex(path: string): JournalIndex {
   };
 }
 
+export function firstSeqSince(path: string, fromMs: number): number | null {
+  // The plus keeps SQLite from walking the table by its key.
+  const [first] = query<{ seq: number | null }>(path, `SELECT min(+seq) AS seq ${where} at_ms >= ?`, [fromMs]);
+  return first!.seq;
+}
+
 type Values = readonly (string | number)[];
 
 /** Each row is checked against the hash of the row before it. */

@@ -1,4 +1,3 @@
-import { createJournalIndexes } from './journal-index.ts';
 import { existsSync, statSync } from 'node:fs';
 import { DatabaseSync, type StatementSync } from 'node:sqlite';
 import { checkJournalRowLink, erasedJournalRowRange, findHashChainBreaks } from '../agent/knowledge/audit.ts';
@@ -21,6 +20,7 @@ import type { Statement } from '../model/statement.ts';
 import { type AnchorFile, openJournalAnchor, readJournalAnchor } from './anchor-file.ts';
 import { checkStoreFormat, markStoreFormat } from './format-version.ts';
 import { JournalError, toJournalError } from './journal-error.ts';
+import { createJournalIndexes } from './journal-index.ts';
 import { reclaimSpace } from './reclaim-space.ts';
 import { removeKnowledgeSnapshot } from './snapshot-file.ts';
 

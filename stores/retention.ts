@@ -1,9 +1,9 @@
 import { type Decision, type Knowledge, knowledgeRetentionMs } from '../agent/knowledge/knowledge.ts';
 import { changeKeyOf } from '../agent/knowledge/outstanding.ts';
-import { type DecisionSummary, numberOfId } from '../agent/knowledge/summaries.ts';
 import { mayShowRelapse, planShowsRelapse } from '../agent/knowledge/relapse.ts';
 import { isControlNeeded } from '../agent/knowledge/retained.ts';
 import { lastRollout } from '../agent/knowledge/rollouts.ts';
+import { type DecisionSummary, numberOfId } from '../agent/knowledge/summaries.ts';
 import { isFailedAction } from '../agent/knowledge/track-record.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import type { ModelCard } from '../model/model-card.ts';
@@ -52,7 +52,7 @@ export function expiredJournalRowRanges(
   { beforeMs, nowMs }: { readonly beforeMs: number; readonly nowMs: number },
 ): JournalRowRange[] {
   const summaries = neededSummaries(knowledge, nowMs);
-const context = { knowledge, nowMs, summaries, decisions: neededDecisions(knowledge, summaries, nowMs) };
+  const context = { knowledge, nowMs, summaries, decisions: neededDecisions(knowledge, summaries, nowMs) };
   const ranges: JournalRowRange[] = [];
   let open: JournalRowRange | null = null;
   let count = 0;
@@ -83,7 +83,8 @@ interface RetentionContext {
 
 /** Whether a restarted agent would need this record to behave the same. */
 function isStillNeeded(record: AgentRecord, { knowledge, nowMs, decisions, summaries }: RetentionContext): boolean {
-  const isRetained = (id: DecisionId) => decisions.has(id) || summaries.has(id) || numberOfId(id) === knowledge.lastDecisionNumber;
+  const isRetained = (id: DecisionId) =>
+    decisions.has(id) || summaries.has(id) || numberOfId(id) === knowledge.lastDecisionNumber;
   switch (record.type) {
     case 'signal':
       return knowledge.signals.has(record.id) || knowledge.clearedSignals.get(record.id)?.atMs === record.atMs;
@@ -115,13 +116,19 @@ function isStillNeeded(record: AgentRecord, { knowledge, nowMs, decisions, summa
       return isOpen(record.incidentId, knowledge);
     case 'control':
       return record.change
-        ? isChangeControlNeeded(record, knowledge, decisions.has(record.decisionId!) || summaries.has(record.decisionId!))
+        ? isChangeControlNeeded(
+            record,
+            knowledge,
+            decisions.has(record.decisionId!) || summaries.has(record.decisionId!),
+          )
         : isControlNeeded(record, knowledge, nowMs, knowledgeRetentionMs);
     case 'approval':
       return isRetained(record.id);
     case 'plan':
       return (
-        isRetained(record.decisionId) || [...decisions.values()].some((earlier) => planShowsRelapse(earlier, record)) || summaries.values().some((earlier) => mayShowRelapse(earlier, record))
+        isRetained(record.decisionId) ||
+        [...decisions.values()].some((earlier) => planShowsRelapse(earlier, record)) ||
+        summaries.values().some((earlier) => mayShowRelapse(earlier, record))
       );
     default:
       return isRetained(record.decisionId);
@@ -134,14 +141,17 @@ function isCardNeeded({ task, series, atMs, pinned }: ModelCard, { models }: Kno
   return latest !== undefined && (latest.atMs === atMs || (pinned && latest.pinned));
 }
 
-
 function isOpen(id: IncidentId, { incidents }: Knowledge): boolean {
   const incident = incidents.get(id);
   return incident !== undefined && incident.resolvedAtMs === null;
 }
 
 /** The decisions that are still open, or that budgets or track records count. */
-function neededDecisions(knowledge: Knowledge, summaries: RetentionContext['summaries'], nowMs: number): RetentionContext['decisions'] {
+function neededDecisions(
+  knowledge: Knowledge,
+  summaries: RetentionContext['summaries'],
+  nowMs: number,
+): RetentionContext['decisions'] {
   const needed = new Map(
     [...knowledge.decisions].filter(([, decision]) => isDecisionNeeded(decision, knowledge, nowMs)),
   );
@@ -190,6 +200,7 @@ function wasReset(controls: readonly ControlRecord[], ofRule: string | null | un
 
 function neededSummaries({ oldDecisions, controls }: Knowledge, nowMs: number): RetentionContext['summaries'] {
   const isNeeded = ({ endedAtMs, actions }: DecisionSummary) =>
-    endedAtMs >= nowMs - knowledgeRetentionMs || actions.some((one) => isFailedAction(one) && !wasReset(controls, one.rule, endedAtMs));
+    endedAtMs >= nowMs - knowledgeRetentionMs ||
+    actions.some((one) => isFailedAction(one) && !wasReset(controls, one.rule, endedAtMs));
   return new Map([...oldDecisions].filter(([, summary]) => isNeeded(summary)));
 }

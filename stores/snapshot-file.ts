@@ -1,4 +1,3 @@
-import { journalFileIndex } from './journal-index.ts';
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { applyRecordToKnowledge, type Knowledge } from '../agent/knowledge/knowledge.ts';
@@ -14,6 +13,7 @@ import type { Journal } from '../agent/ports.ts';
 import { stateFiles } from '../config/state-files.ts';
 import type { JournalRow } from '../model/record.ts';
 import { catchDiskError } from './journal-error.ts';
+import { journalFileIndex } from './journal-index.ts';
 
 /** Number of journal rows between two snapshots. A restart replays at most this many, which takes about 0.2 s. */
 const rowsPerSnapshot = 5_000;
@@ -25,7 +25,10 @@ function snapshotPathOf(journalPath: string): string {
 /** Restores knowledge from a journal, starting at the snapshot beside it. */
 export function restoreKnowledgeFromJournalFile(journalPath: string, journal: JournalRowSource): RestoredKnowledge {
   return restoreKnowledgeFromSnapshot(readSnapshot(snapshotPathOf(journalPath)), {
-read: (fromSeq) => journal.read(fromSeq), head: () => journal.head(), index: journalFileIndex(journalPath) });
+    read: (fromSeq) => journal.read(fromSeq),
+    head: () => journal.head(),
+    index: journalFileIndex(journalPath),
+  });
 }
 
 /** An unreadable snapshot is treated as missing, because the journal has everything. */

@@ -28,6 +28,7 @@ const campaigns: readonly Campaign[] = [
   { name: 'whole-system simulation', command: ['./bin/homeostat', 'chaos', 'campaign', '--seeds', '1..1000'] },
   { name: 'replay of a month', command: ['npm', 'run', '-s', 'campaign:past', '--', '--days', '30'] },
   { name: 'thirty days of running', command: ['npm', 'run', '-s', 'campaign:long-run', '--', '--days', '30'] },
+  { name: 'a year of history', command: ['npm', 'run', '-s', 'bench', '--', 'ageing', '--rounds', '11'] },
   { name: 'stated probabilities', command: ['npm', 'run', '-s', 'campaign:calibration'] },
   { name: 'known bugs are found', command: ['npm', 'run', '-s', 'bugs'] },
   { name: 'lying sensors', command: ['npm', 'run', '-s', 'campaign:sensors', '--', '--count', '5000'] },

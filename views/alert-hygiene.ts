@@ -1,6 +1,7 @@
 import { stringify } from 'yaml';
 import { acknowledgementsOf } from '../agent/knowledge/acknowledgements.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
+import { recallSince } from '../agent/knowledge/recall.ts';
 import type { FiredAlert } from '../model/alert.ts';
 import { entityKey, type IncidentId } from '../model/entity.ts';
 import { t } from '../model/messages/language.ts';
@@ -38,10 +39,11 @@ const lateThresholdMs = 60_000;
 const transientMaxMs = 3_600_000;
 
 /** Finds the alerting rules that fired late, redundantly or without any response since `fromMs`. */
-export function alertHygiene(knowledge: Knowledge, fromMs: number, nowMs: number): AlertHygiene {
-  const fired = [...knowledge.alerts.values()].filter(
+export function alertHygiene(recent: Knowledge, fromMs: number, nowMs: number): AlertHygiene {
+  const fired = [...recent.alerts.values()].filter(
     ({ startedAtMs, severity }) => startedAtMs >= fromMs && severity !== 'info',
   );
+  const knowledge = recallSince(recent, Math.min(...fired.map(({ startedAtMs }) => startedAtMs)));
   const rules = Map.groupBy(fired, ({ rule }) => rule);
   const incidentsOf = incidentsByAlert(knowledge);
   const findings = [...rules.values()].flatMap(

@@ -1,5 +1,6 @@
 import { type BlockExplanation, explainDecisionBlocks } from '../agent/knowledge/blocked-by.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
+import { recall } from '../agent/knowledge/recall.ts';
 import type { Action } from '../model/action.ts';
 import type { Approval } from '../model/approval.ts';
 import type { DecisionId } from '../model/entity.ts';
@@ -80,7 +81,8 @@ export interface DecisionSummary {
 }
 
 /** The view of one decision; null if the id is unknown. */
-export function decisionView(knowledge: Knowledge, id: DecisionId, nowMs?: number): DecisionView | null {
+export function decisionView(recent: Knowledge, id: DecisionId, nowMs?: number): DecisionView | null {
+  const knowledge = recall(recent, id);
   const decision = knowledge.decisions.get(id);
   if (decision === undefined) return null;
   const incident = knowledge.incidents.get(decision.plan.incidentId);

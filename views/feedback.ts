@@ -7,7 +7,8 @@ import {
 import {
   causeCalibrationCase,
   detectorCalibrationCase,
-  incidentCalibrationCases, scoredIncidents,
+  incidentCalibrationCases,
+  scoredIncidents,
 } from '../agent/knowledge/calibration-cases.ts';
 import { activeFeedback, feedbackEffects, isSameCause } from '../agent/knowledge/feedback-history.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
@@ -60,9 +61,7 @@ export function incidentProbabilityLines({ real, cause }: IncidentProbabilities)
  */
 export function calibrationView(knowledge: Knowledge) {
   const calibration = new ConfidenceCalibration();
-  const predictions = scoredIncidents(knowledge).map((incident) =>
-    incidentCalibrationCases(knowledge, incident),
-  );
+  const predictions = scoredIncidents(knowledge).map((incident) => incidentCalibrationCases(knowledge, incident));
   const estimates = calibrateChronologically(
     [...predictions, ...knowledge.predictionsScored.map((prediction) => [prediction])],
     calibration,

@@ -19,12 +19,18 @@ export interface IncidentPage {
   readonly next?: string;
 }
 
-export function incidentPage(knowledge: Knowledge, { state, limit, before }: IncidentPageQuery, nowMs: number): IncidentPage {
+export function incidentPage(
+  knowledge: Knowledge,
+  { state, limit, before }: IncidentPageQuery,
+  nowMs: number,
+): IncidentPage {
   const found = state === 'open' ? { knowledge, ids: [] } : resolvedBefore(knowledge, before, limit + 1);
   const shown = new Set(found.ids.slice(0, limit));
   const showsOpen = state !== 'resolved' && before === undefined;
   return {
-    incidents: incidentsView(found.knowledge, nowMs, ({ id, resolvedAtMs }) => resolvedAtMs === null ? showsOpen : shown.has(id)),
+    incidents: incidentsView(found.knowledge, nowMs, ({ id, resolvedAtMs }) =>
+      resolvedAtMs === null ? showsOpen : shown.has(id),
+    ),
     ...(found.ids.length > limit && { next: found.ids[limit - 1] }),
   };
 }

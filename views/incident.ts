@@ -1,5 +1,6 @@
 import { type BlockExplanation, explainIncidentBlocks } from '../agent/knowledge/blocked-by.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
+import { recall } from '../agent/knowledge/recall.ts';
 import type { ObjectRef } from '../model/condition.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Diagnosis, Incident, IncidentResolution, RankedCause } from '../model/incident.ts';
@@ -102,9 +103,14 @@ export interface SavedEvidence {
 }
 
 /** Open incidents by severity, then resolved incidents, newest first. */
-export function incidentsView(knowledge: Knowledge, nowMs: number): IncidentSummary[] {
+export function incidentsView(
+  knowledge: Knowledge,
+  nowMs: number,
+  isWanted: (incident: Incident) => boolean = () => true,
+): IncidentSummary[] {
   const open = (incident: Incident) => (incident.resolvedAtMs === null ? 0 : 1);
   return [...knowledge.incidents.values()]
+    .filter(isWanted)
     .toSorted((a, b) => open(a) - open(b) || bySeverity(a, b) || b.openedAtMs - a.openedAtMs)
     .map((incident) => incidentSummary(knowledge, incident, nowMs));
 }
@@ -146,7 +152,8 @@ function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number
 }
 
 /** The view of one incident; null if the id is unknown. */
-export function incidentView(knowledge: Knowledge, id: IncidentId, nowMs: number): IncidentView | null {
+export function incidentView(recent: Knowledge, id: IncidentId, nowMs: number): IncidentView | null {
+  const knowledge = recall(recent, id);
   const incident = knowledge.incidents.get(id);
   if (incident === undefined) return null;
   const decisions = [...knowledge.decisions.values()].filter((decision) => decision.plan.incidentId === id);

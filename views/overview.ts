@@ -61,7 +61,7 @@ export function buildOverview(
   const shown = renderForDisplay({
     status,
     needsYou: itemsNeedingOperator(knowledge, nowMs).map((need) => ({ ...need.question, ...need })),
-    openIncidents: incidentsView(knowledge, nowMs).filter((incident) => incident.resolvedAtMs === null),
+    openIncidents: incidentsView(knowledge, nowMs, (incident) => incident.resolvedAtMs === null),
     holds: holds.map(([entity, { untilMs, why }]) => ({ entity, untilMs, why })),
     outstanding: outstandingView(knowledge, nowMs),
     lastActions: lastActions(knowledge, nowMs - lastActionsMs),

@@ -1,5 +1,6 @@
 import { type ReplayedVerdict, replayPolicy } from '../agent/guard/what-if/replay.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
+import { recallSince } from '../agent/knowledge/recall.ts';
 import type { Policy } from '../agent/policy/policy.ts';
 import type { DecisionId } from '../model/entity.ts';
 import type { Inventory } from '../model/inventory.ts';
@@ -20,11 +21,12 @@ export interface PolicyReplayView {
 
 /** Re-evaluates the decisions since `sinceMs` under another policy, and lists those whose verdict differs. */
 export function policyReplayView(
-  knowledge: Knowledge,
+  recent: Knowledge,
   policy: Policy,
   inventory: Inventory,
   sinceMs: number,
 ): PolicyReplayView {
+  const knowledge = recallSince(recent, sinceMs);
   const history = [...knowledge.decisions.values()].flatMap(({ plan, verdict }) =>
     verdict === null || plan.atMs < sinceMs
       ? []

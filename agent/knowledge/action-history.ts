@@ -1,11 +1,11 @@
 import type { Action } from '../../model/action.ts';
 import type { Rehearsal } from '../../model/plan.ts';
+import type { ControlRecord } from '../../model/record.ts';
 import { wasVerificationInterrupted } from './exits.ts';
 import type { Decision, Knowledge } from './knowledge-types.ts';
-import { knowledgeRetentionMs, manualChangeKey } from './summaries.ts';
-import type { ControlRecord } from '../../model/record.ts';
 import { decidingPolicyRuleOf, decisionAppliedManually, outcomeOfManualChange } from './manual-remediation.ts';
 import { hasRelapsedOn } from './relapse.ts';
+import { knowledgeRetentionMs, manualChangeKey } from './summaries.ts';
 import type { ActionHistoryEntry } from './track-record.ts';
 import { isFailedAction } from './track-record.ts';
 
@@ -107,27 +107,30 @@ function neededHelp(rehearsal: Rehearsal): boolean {
  * counts in that playbook's track record.
  */
 function operatorActions(knowledge: Knowledge): readonly ActionHistoryEntry[] {
-  return knowledge.controls.filter(({ event, entity }) => event === 'person-change-seen' && entity !== null)
-.map((control) => knowledge.oldManualChanges.get(manualChangeKey(control)) ?? manualChangeEntry(knowledge, control));
+  return knowledge.controls
+    .filter(({ event, entity }) => event === 'person-change-seen' && entity !== null)
+    .map(
+      (control) => knowledge.oldManualChanges.get(manualChangeKey(control)) ?? manualChangeEntry(knowledge, control),
+    );
 }
 
 export function manualChangeEntry(knowledge: Knowledge, control: ControlRecord): ActionHistoryEntry {
-const { atMs, entity, decisionId, incidentId, why } = control;
-const proposal = decisionAppliedManually(control, knowledge);
-return {
-        atMs,
-        by: 'person',
-        did: why,
-        name: null,
-        target: entity!,
-        decisionId,
-        incidentId,
-        playbook: proposal?.plan.playbook ?? null,
-        cause: proposal?.plan.cause.kind ?? null,
-        rule: proposal === null ? null : decidingPolicyRuleOf(proposal),
-        purpose: 'apply',
-        outcome: proposal === null ? null : outcomeOfManualChange(proposal, atMs, knowledge),
-        counts: proposal !== null && neededHelp(proposal.plan.rehearsal),
-        ineffective: false,
-      };
+  const { atMs, entity, decisionId, incidentId, why } = control;
+  const proposal = decisionAppliedManually(control, knowledge);
+  return {
+    atMs,
+    by: 'person',
+    did: why,
+    name: null,
+    target: entity!,
+    decisionId,
+    incidentId,
+    playbook: proposal?.plan.playbook ?? null,
+    cause: proposal?.plan.cause.kind ?? null,
+    rule: proposal === null ? null : decidingPolicyRuleOf(proposal),
+    purpose: 'apply',
+    outcome: proposal === null ? null : outcomeOfManualChange(proposal, atMs, knowledge),
+    counts: proposal !== null && neededHelp(proposal.plan.rehearsal),
+    ineffective: false,
+  };
 }

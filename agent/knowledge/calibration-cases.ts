@@ -1,4 +1,3 @@
-import { numberOfId } from './summaries.ts';
 import type { CauseSummary } from '../../model/feedback.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { SignalKind } from '../../model/signal.ts';
@@ -6,6 +5,7 @@ import { type CalibrationCase, probabilityBinOf } from './calibration.ts';
 import { type IncidentFindingsForScoring, isSameCause } from './feedback-history.ts';
 import type { Knowledge } from './knowledge.ts';
 import { isAnomalySignal } from './signal-shapes.ts';
+import { numberOfId } from './summaries.ts';
 
 /**
  * Assigns a detection to a group whose accuracy is tracked. Anomalies that closely follow another incident form their

@@ -1,57 +1,14 @@
-import type { Action } from '../../model/action.ts';
-import type { Approval } from '../../model/approval.ts';
-import type { ActionId, DecisionId, EntityKey, EntityRef, IncidentId } from '../../model/entity.ts';
+import type { IncidentId } from '../../model/entity.ts';
 import { entityKey, noIncident } from '../../model/entity.ts';
-import type { Forecast } from '../../model/forecast.ts';
-import type { Diagnosis, Incident } from '../../model/incident.ts';
-import type { IncidentContext } from '../../model/incident-context.ts';
-import type { ModelCard, ModelChange } from '../../model/model-card.ts';
-import type { Outcome } from '../../model/outcome.ts';
-import type { ModelOutput, OwnModelRecord } from '../../model/own-model.ts';
-import type { PageRecord } from '../../model/page-record.ts';
 import type { Plan } from '../../model/plan.ts';
-import { isCapacityPlan } from '../../model/plan.ts';
-import type { AgentRecord, ControlRecord, LlmRanking } from '../../model/record.ts';
-import type { Signal } from '../../model/signal.ts';
-import type { Statement } from '../../model/statement.ts';
-import type { Verdict } from '../../model/verdict.ts';
-import { type AlertAndChangeKnowledge, rememberAlert, rememberChange, toObservedChange } from './alerts-and-changes.ts';
-import { type CapacityHistory, capacityRetentionMs, rememberCapacity } from './capacity-history.ts';
-import { type ClockKnowledge, rememberClockStep, settledTimeOf } from './clock-steps.ts';
-import { type HostSecurityUpdateHistory, rememberHostSecurityUpdates } from './exposure.ts';
-import {
-  type FeedbackKnowledge,
-  rememberEndedSignalShape,
-  rememberFeedback,
-  rememberIncident,
-  rememberTopRankedCause,
-} from './feedback-history.ts';
-import { rememberForecast, rememberModelCard } from './model-outputs.ts';
-import { type NotificationKnowledge, rememberNotification } from './notifications.ts';
-import {
-  type LedgerKnowledge,
-  markGivenBack,
-  releaseFromLedger,
-  rememberChangeControl,
-  rememberOutstanding,
-} from './outstanding.ts';
-import { modelOutputsForPlan } from './own-models.ts';
-import { type FailurePredictionKnowledge, rememberFailurePrediction } from './predictions.ts';
-import {
-  forgetClearedSignals,
-  type RecoveryFacts,
-  rememberAcceptedLevels,
-  rememberClearedSignal,
-} from './recovery-facts.ts';
-import { markRelapsedDecisions } from './relapse.ts';
-import { forgetErased, retentionCutoffOf } from './retained.ts';
-import { type RolloutKnowledge, rememberRollout } from './rollouts.ts';
-import { isFailedAction } from './track-record.ts';
-
-import { knowledgeRetentionMs, type SummaryKnowledge } from './summaries.ts';
-import { journalIndexes } from './journal-index.ts';
-import type { Decision, Knowledge } from './knowledge-types.ts';
+import type { ControlRecord } from '../../model/record.ts';
+import { capacityRetentionMs } from './capacity-history.ts';
+import { settledTimeOf } from './clock-steps.ts';
+import type { Knowledge } from './knowledge-types.ts';
+import { releaseFromLedger } from './outstanding.ts';
 import { keepOnly } from './retained.ts';
+import { knowledgeRetentionMs } from './summaries.ts';
+import { isFailedAction } from './track-record.ts';
 
 /**
  * Drops a workload's old capacity changes that succeeded or never started, once the weekly report no longer needs them.
@@ -69,7 +26,8 @@ export function forgetPlanned({ decisions, ledger }: Knowledge, next: Plan): voi
   }
 }
 
-export const forgetBeforeMs = (knowledge: Knowledge, atMs: number): number => knowledge.keepsAll ? -Infinity : settledTimeOf(knowledge, atMs) - knowledgeRetentionMs;
+export const forgetBeforeMs = (knowledge: Knowledge, atMs: number): number =>
+  knowledge.keepsAll ? -Infinity : settledTimeOf(knowledge, atMs) - knowledgeRetentionMs;
 
 /**
  * Drops old decisions that nothing depends on, to bound memory. Failures are retained, because they suspend earned
@@ -120,12 +78,29 @@ function forgetSummaries(knowledge: Knowledge, beforeMs: number): void {
   }
   // A halted rollout asks whether an operator has touched its hosts since, however long ago that was.
   const hosts = new Set(knowledge.rollouts.values().flatMap((one) => one.hosts.flatMap((host) => host.decisionIds)));
-  const spentMs = hosts.values().reduce((first, id) => Math.min(first, knowledge.decisions.get(id)?.plan.atMs ?? first), beforeMs);
-  keepOnly(controls, ({ event, atMs, untilMs, incidentId }) =>
-    Math.max(atMs, untilMs ?? 0) >= spentMs || !passingEvents.has(event) || incidents.has(incidentId ?? noIncident));
+  const spentMs = hosts
+    .values()
+    .reduce((first, id) => Math.min(first, knowledge.decisions.get(id)?.plan.atMs ?? first), beforeMs);
+  keepOnly(
+    controls,
+    ({ event, atMs, untilMs, incidentId }) =>
+      Math.max(atMs, untilMs ?? 0) >= spentMs || !passingEvents.has(event) || incidents.has(incidentId ?? noIncident),
+  );
 }
 
 /** Events that set no lasting state, unlike a pause, a hold, a breaker or a reset. */
 const passingEvents: ReadonlySet<ControlRecord['event']> = new Set([
-  'started', 'stopped', 'lease-acquired', 'lease-lost', 'person-change-seen', 'restart-asked', 'silenced', 'muted', 'unmuted', 'owned', 'feedback', 'handover-offered', 'overridden',
+  'started',
+  'stopped',
+  'lease-acquired',
+  'lease-lost',
+  'person-change-seen',
+  'restart-asked',
+  'silenced',
+  'muted',
+  'unmuted',
+  'owned',
+  'feedback',
+  'handover-offered',
+  'overridden',
 ]);

@@ -1,7 +1,6 @@
 import type { Action } from '../../model/action.ts';
 import type { Approval } from '../../model/approval.ts';
 import type { ActionId, DecisionId, EntityKey, EntityRef, IncidentId } from '../../model/entity.ts';
-import { entityKey, noIncident } from '../../model/entity.ts';
 import type { Forecast } from '../../model/forecast.ts';
 import type { Diagnosis, Incident } from '../../model/incident.ts';
 import type { IncidentContext } from '../../model/incident-context.ts';
@@ -10,46 +9,22 @@ import type { Outcome } from '../../model/outcome.ts';
 import type { ModelOutput, OwnModelRecord } from '../../model/own-model.ts';
 import type { PageRecord } from '../../model/page-record.ts';
 import type { Plan } from '../../model/plan.ts';
-import { isCapacityPlan } from '../../model/plan.ts';
-import type { AgentRecord, ControlRecord, LlmRanking } from '../../model/record.ts';
+import type { ControlRecord, LlmRanking } from '../../model/record.ts';
 import type { Signal } from '../../model/signal.ts';
 import type { Statement } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
-import { type AlertAndChangeKnowledge, rememberAlert, rememberChange, toObservedChange } from './alerts-and-changes.ts';
-import { type CapacityHistory, capacityRetentionMs, rememberCapacity } from './capacity-history.ts';
-import { type ClockKnowledge, rememberClockStep, settledTimeOf } from './clock-steps.ts';
-import { type HostSecurityUpdateHistory, rememberHostSecurityUpdates } from './exposure.ts';
-import {
-  type FeedbackKnowledge,
-  rememberEndedSignalShape,
-  rememberFeedback,
-  rememberIncident,
-  rememberTopRankedCause,
-} from './feedback-history.ts';
-import { rememberForecast, rememberModelCard } from './model-outputs.ts';
-import { type NotificationKnowledge, rememberNotification } from './notifications.ts';
-import {
-  type LedgerKnowledge,
-  markGivenBack,
-  releaseFromLedger,
-  rememberChangeControl,
-  rememberOutstanding,
-} from './outstanding.ts';
-import { modelOutputsForPlan } from './own-models.ts';
-import { type FailurePredictionKnowledge, rememberFailurePrediction } from './predictions.ts';
-import {
-  forgetClearedSignals,
-  type RecoveryFacts,
-  rememberAcceptedLevels,
-  rememberClearedSignal,
-} from './recovery-facts.ts';
-import { markRelapsedDecisions } from './relapse.ts';
-import { forgetErased, retentionCutoffOf } from './retained.ts';
-import { type RolloutKnowledge, rememberRollout } from './rollouts.ts';
-import { isFailedAction } from './track-record.ts';
+import type { AlertAndChangeKnowledge } from './alerts-and-changes.ts';
+import type { CapacityHistory } from './capacity-history.ts';
+import type { ClockKnowledge } from './clock-steps.ts';
+import type { HostSecurityUpdateHistory } from './exposure.ts';
+import type { FeedbackKnowledge } from './feedback-history.ts';
+import type { NotificationKnowledge } from './notifications.ts';
+import type { LedgerKnowledge } from './outstanding.ts';
+import type { FailurePredictionKnowledge } from './predictions.ts';
+import type { RecoveryFacts } from './recovery-facts.ts';
+import type { RolloutKnowledge } from './rollouts.ts';
 
-import { knowledgeRetentionMs, type SummaryKnowledge } from './summaries.ts';
-import { journalIndexes } from './journal-index.ts';
+import type { SummaryKnowledge } from './summaries.ts';
 
 /** One plan together with its verdict, approval, actions and outcome. */
 export interface Decision {
@@ -133,4 +108,3 @@ export interface Knowledge
   /** Incremented by every decision or control record, so that derived data can be cached. */
   changes: number;
 }
-

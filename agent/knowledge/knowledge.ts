@@ -1,57 +1,36 @@
 import type { Action } from '../../model/action.ts';
 import type { Approval } from '../../model/approval.ts';
-import type { ActionId, DecisionId, EntityKey, EntityRef, IncidentId } from '../../model/entity.ts';
-import { entityKey, noIncident } from '../../model/entity.ts';
-import type { Forecast } from '../../model/forecast.ts';
-import type { Diagnosis, Incident } from '../../model/incident.ts';
-import type { IncidentContext } from '../../model/incident-context.ts';
+import { entityKey } from '../../model/entity.ts';
+import type { Incident } from '../../model/incident.ts';
 import type { ModelCard, ModelChange } from '../../model/model-card.ts';
 import type { Outcome } from '../../model/outcome.ts';
-import type { ModelOutput, OwnModelRecord } from '../../model/own-model.ts';
-import type { PageRecord } from '../../model/page-record.ts';
+import type { OwnModelRecord } from '../../model/own-model.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isCapacityPlan } from '../../model/plan.ts';
 import type { AgentRecord, ControlRecord, LlmRanking } from '../../model/record.ts';
-import type { Signal } from '../../model/signal.ts';
-import type { Statement } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
-import { type AlertAndChangeKnowledge, rememberAlert, rememberChange, toObservedChange } from './alerts-and-changes.ts';
-import { type CapacityHistory, capacityRetentionMs, rememberCapacity } from './capacity-history.ts';
-import { type ClockKnowledge, rememberClockStep, settledTimeOf } from './clock-steps.ts';
-import { type HostSecurityUpdateHistory, rememberHostSecurityUpdates } from './exposure.ts';
+import { rememberAlert, rememberChange, toObservedChange } from './alerts-and-changes.ts';
+import { rememberCapacity } from './capacity-history.ts';
+import { rememberClockStep, settledTimeOf } from './clock-steps.ts';
+import { rememberHostSecurityUpdates } from './exposure.ts';
 import {
-  type FeedbackKnowledge,
   rememberEndedSignalShape,
   rememberFeedback,
   rememberIncident,
   rememberTopRankedCause,
 } from './feedback-history.ts';
+import { forgetBeforeMs, forgetDecisions, forgetIncidents, forgetPlanned } from './forget.ts';
+import type { Knowledge } from './knowledge-types.ts';
 import { rememberForecast, rememberModelCard } from './model-outputs.ts';
-import { type NotificationKnowledge, rememberNotification } from './notifications.ts';
-import {
-  type LedgerKnowledge,
-  markGivenBack,
-  releaseFromLedger,
-  rememberChangeControl,
-  rememberOutstanding,
-} from './outstanding.ts';
+import { rememberNotification } from './notifications.ts';
+import { markGivenBack, rememberChangeControl, rememberOutstanding } from './outstanding.ts';
 import { modelOutputsForPlan } from './own-models.ts';
-import { type FailurePredictionKnowledge, rememberFailurePrediction } from './predictions.ts';
-import {
-  forgetClearedSignals,
-  type RecoveryFacts,
-  rememberAcceptedLevels,
-  rememberClearedSignal,
-} from './recovery-facts.ts';
+import { rememberFailurePrediction } from './predictions.ts';
+import { forgetClearedSignals, rememberAcceptedLevels, rememberClearedSignal } from './recovery-facts.ts';
 import { markRelapsedDecisions } from './relapse.ts';
 import { forgetErased, retentionCutoffOf } from './retained.ts';
-import { type RolloutKnowledge, rememberRollout } from './rollouts.ts';
-import { isFailedAction } from './track-record.ts';
-
-import { knowledgeRetentionMs, type SummaryKnowledge } from './summaries.ts';
-import { journalIndexes } from './journal-index.ts';
-import type { Decision, Knowledge } from './knowledge-types.ts';
-import { forgetBeforeMs, forgetDecisions, forgetIncidents, forgetPlanned } from './forget.ts';
+import { rememberRollout } from './rollouts.ts';
+import { knowledgeRetentionMs } from './summaries.ts';
 import { summarizeOldHistory } from './summarize.ts';
 
 export type { Decision, Hold, Knowledge } from './knowledge-types.ts';
@@ -122,7 +101,7 @@ export function applyRecordToKnowledge(knowledge: Knowledge, record: AgentRecord
       rememberFailurePrediction(knowledge, record);
       return;
     case 'incident':
-applyIncident(knowledge, record);
+      applyIncident(knowledge, record);
       return;
     case 'diagnosis':
       knowledge.diagnoses.set(record.incidentId, record);
@@ -166,13 +145,13 @@ applyIncident(knowledge, record);
 }
 
 function applyIncident(knowledge: Knowledge, record: Incident): void {
-      knowledge.incidents.set(record.id, record);
-      rememberIncident(knowledge, record);
-      forgetClearedSignals(knowledge, record);
-      knowledge.lastIncidentNumber = Math.max(knowledge.lastIncidentNumber, Number(record.id.slice('INC-'.length)));
-      if (record.resolvedAtMs === null) return;
-summarizeOldHistory(knowledge, record.atMs);
-forgetIncidents(knowledge, forgetBeforeMs(knowledge, record.atMs));
+  knowledge.incidents.set(record.id, record);
+  rememberIncident(knowledge, record);
+  forgetClearedSignals(knowledge, record);
+  knowledge.lastIncidentNumber = Math.max(knowledge.lastIncidentNumber, Number(record.id.slice('INC-'.length)));
+  if (record.resolvedAtMs === null) return;
+  summarizeOldHistory(knowledge, record.atMs);
+  forgetIncidents(knowledge, forgetBeforeMs(knowledge, record.atMs));
 }
 
 function applyToModels(knowledge: Knowledge, record: ModelChange | ModelCard | OwnModelRecord): void {
@@ -241,7 +220,8 @@ function addDecision(knowledge: Knowledge, plan: Plan): void {
   knowledge.lastDecisionNumber = Math.max(knowledge.lastDecisionNumber, Number(plan.decisionId.slice('D-'.length)));
   forgetDecisions(knowledge, forgetBeforeMs(knowledge, plan.atMs));
   summarizeOldHistory(knowledge, plan.atMs);
-  if (isCapacityPlan(plan) && !knowledge.keepsAll) forgetPlanned(knowledge, { ...plan, atMs: settledTimeOf(knowledge, plan.atMs) });
+  if (isCapacityPlan(plan) && !knowledge.keepsAll)
+    forgetPlanned(knowledge, { ...plan, atMs: settledTimeOf(knowledge, plan.atMs) });
 }
 
 function applyControl(knowledge: Knowledge, record: ControlRecord): void {

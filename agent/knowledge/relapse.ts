@@ -1,10 +1,10 @@
-import type { DecisionSummary } from './summaries.ts';
 import { settingsOf } from '../../model/actions.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { CauseKind } from '../../model/incident.ts';
 import type { Outcome } from '../../model/outcome.ts';
 import { isCapacityPlan, isPageOnlyPlan, isPatchPlan, type LastExit, type Plan } from '../../model/plan.ts';
 import { isContainmentPlan } from '../../model/security/containment-kinds.ts';
+import type { DecisionSummary } from './summaries.ts';
 
 /**
  * If the same cause needs a new plan on the same target within this many ms of a success, the first fix counts as

@@ -1,12 +1,11 @@
-import { type JournalIndex, journalIndexes } from './journal-index.ts';
 import { hash } from 'node:crypto';
 import { upgradeStoredPlan } from '../../model/plan.ts';
 import type { ControlRecord, JournalRow } from '../../model/record.ts';
 import { statement } from '../../model/statement.ts';
 import { type JournalHead, journalRowHash } from './hash-chain.ts';
+import { type JournalIndex, journalIndexes } from './journal-index.ts';
 import { applyRecordToKnowledge, createKnowledge, type Decision, type Knowledge } from './knowledge.ts';
 import { rebuildLedger } from './outstanding.ts';
-import { restoreKnowledge } from './restore.ts';
 import { isManualErasure } from './retained.ts';
 
 /*

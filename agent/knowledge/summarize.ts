@@ -1,4 +1,3 @@
-import { canonicalJson } from './hash-chain.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { isCapacityPlan } from '../../model/plan.ts';
@@ -7,6 +6,7 @@ import { dayMs } from '../../model/time.ts';
 import { manualChangeEntry, toActionHistoryEntry } from './action-history.ts';
 import { settledTimeOf } from './clock-steps.ts';
 import { dropIncidentDetails } from './forget.ts';
+import { canonicalJson } from './hash-chain.ts';
 import { journalIndexes } from './journal-index.ts';
 import type { Decision, Knowledge } from './knowledge-types.ts';
 import { decisionAppliedManually } from './manual-remediation.ts';
@@ -29,7 +29,9 @@ export function summarizeOldHistory(knowledge: Knowledge, atMs: number): void {
   const byIncident = Map.groupBy(decisions.values(), ({ plan }) => plan.incidentId);
   const old = [...incidents.values()].filter(
     ({ id, resolvedAtMs }) =>
-      (resolvedAtMs ?? beforeMs) < beforeMs && !knowledge.accepted.has(id) && (byIncident.get(id) ?? []).every(mayLeave),
+      (resolvedAtMs ?? beforeMs) < beforeMs &&
+      !knowledge.accepted.has(id) &&
+      (byIncident.get(id) ?? []).every(mayLeave),
   );
   const leaving = new Set([
     ...old.flatMap(({ id }) => byIncident.get(id) ?? []),

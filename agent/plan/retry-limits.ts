@@ -1,4 +1,3 @@
-import { rollbackUndosOf } from '../knowledge/summarize.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { ClusterEvent } from '../../model/observation.ts';
 import { isGenericMitigation, isPageOnlyPlan } from '../../model/plan.ts';
@@ -6,6 +5,7 @@ import { wasVerificationInterrupted } from '../knowledge/exits.ts';
 import { canonicalJson } from '../knowledge/hash-chain.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { hasRelapsedOn } from '../knowledge/relapse.ts';
+import { rollbackUndosOf } from '../knowledge/summarize.ts';
 import type { PlanDraft } from './bind-playbook.ts';
 import { hasNodeOpenedSince, wasPartialDrain } from './recent-failures.ts';
 
@@ -48,7 +48,10 @@ function weightOf({ actions, plan, outcome }: Decision): number {
 function undoesRollback({ decisions, oldDecisions }: Knowledge, { steps }: PlanDraft): boolean {
   const rollbacks = steps.filter(({ action }) => action.name === 'workload.rollback');
   if (rollbacks.length === 0) return false;
-const undos = [...decisions.values().flatMap(rollbackUndosOf), ...oldDecisions.values().flatMap(({ rollbackUndos = [] }) => rollbackUndos)];
+  const undos = [
+    ...decisions.values().flatMap(rollbackUndosOf),
+    ...oldDecisions.values().flatMap(({ rollbackUndos = [] }) => rollbackUndos),
+  ];
   return rollbacks.some(({ action }) => undos.includes(canonicalJson(action)));
 }
 

@@ -5,6 +5,7 @@ import type { CommandResult } from '../../model/command.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
 import type { AgentApi, AgentCommand } from '../../views/agent-api.ts';
+import { recall } from '../../views/agent-api.ts';
 import type { ApiAccessEnv } from '../access.ts';
 import type { ApiDependencies, ApiHandlers } from '../handler.ts';
 import { type HttpErrorStatus, HttpProblem } from '../problems.ts';
@@ -61,10 +62,10 @@ export function apiCommandHandlers({ agent }: ApiDependencies): ApiHandlers<Comm
     accept: ({ context, id, body }) =>
       submit(context, { type: 'accept', incidentId: requireIncidentId(agent, id), ...body }),
     giveFeedback: ({ context, id, body: { says, cause = null, why } }) =>
-      submit(context, { type: 'feedback', incidentId: id as IncidentId, says, cause, why }),
+      submit(context, { type: 'feedback', incidentId: readAhead(agent, id), says, cause, why }),
     stopAfterStep: ({ context, id, body }) => {
       const decisionId = id as DecisionId;
-      if (!agent.knowledge().decisions.has(decisionId)) throwNotFound('decision', id);
+      if (!recall(agent.knowledge(), id).decisions.has(decisionId)) throwNotFound('decision', id);
       return submit(context, { type: 'stop-after-step', decisionId, why: body.why });
     },
     pause: ({ context, body }) => submit(context, { type: 'pause', ...body }),
@@ -88,11 +89,11 @@ export function apiCommandHandlers({ agent }: ApiDependencies): ApiHandlers<Comm
  * replies with what blocks it.
  */
 function requireDecisionId(agent: AgentApi, id: string): DecisionId {
-  return agent.knowledge().decisions.get(id as DecisionId)?.id ?? throwNotFound('approval', id);
+  return recall(agent.knowledge(), id).decisions.get(id as DecisionId)?.id ?? throwNotFound('approval', id);
 }
 
 export function requireIncidentId(agent: AgentApi, id: string): IncidentId {
-  return agent.knowledge().incidents.get(id as IncidentId)?.id ?? throwNotFound('incident', id);
+  return recall(agent.knowledge(), id).incidents.get(id as IncidentId)?.id ?? throwNotFound('incident', id);
 }
 
 export type AcceptedCommand = Extract<CommandResult, { ok: true }>;
@@ -165,4 +166,10 @@ function statusOf(code: string): HttpErrorStatus {
   if (invalidProposal.test(code) || invalidPatch.test(code)) return 422;
   if (code === 'PROPOSAL_RATE_LIMITED' || code === 'PROPOSAL_BUSY') return 429;
   return code.endsWith('_UNKNOWN') ? 404 : 409;
+}
+
+/** Reads an old incident here, where a damaged row fails one request and not the control loop. */
+function readAhead(agent: AgentApi, id: string): IncidentId {
+  recall(agent.knowledge(), id);
+  return id as IncidentId;
 }

@@ -9,7 +9,8 @@ import { decisionView } from '../../views/decision.ts';
 import { calibrationView, feedbackView } from '../../views/feedback.ts';
 import { forecastsView } from '../../views/forecasts.ts';
 import { findEntities, formatEntityCandidates, impactView } from '../../views/impact.ts';
-import { incidentsView, incidentView } from '../../views/incident.ts';
+import { incidentView } from '../../views/incident.ts';
+import { incidentPage } from '../../views/incident-page.ts';
 import { inventoryView } from '../../views/inventory.ts';
 import { modelsView } from '../../views/models.ts';
 import { type Overview, overviewOf } from '../../views/overview.ts';
@@ -63,12 +64,7 @@ export function readOnlyApiHandlers({ agent, clock, metrics }: ApiDependencies):
     statusText: ({ query }) => printedStatus(overviewOf(agent, clock.nowMs()), query),
     sources: () => ({ sources: agent.sources() }),
     fleet: () => ({ fleet: agent.fleet() }),
-    incidents: ({ query }) => {
-      const incidents = incidentsView(agent.knowledge(), clock.nowMs());
-      const open = (resolvedAtMs: number | null) => (resolvedAtMs === null ? 'open' : 'resolved');
-      const wanted = incidents.filter((row) => query.state === 'all' || open(row.resolvedAtMs) === query.state);
-      return { incidents: wanted };
-    },
+    incidents: ({ query }) => incidentPage(agent.knowledge(), query, clock.nowMs()),
     incident: ({ id }) =>
       withSituation(
         situationSourcesOf(agent, clock.nowMs()),

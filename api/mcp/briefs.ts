@@ -3,6 +3,7 @@ import type { ProposalResult } from '../../model/proposal.ts';
 import { formatAction } from '../../model/text.ts';
 import type { DecisionView } from '../../views/decision.ts';
 import type { IncidentSummary, IncidentView } from '../../views/incident.ts';
+import type { IncidentPage } from '../../views/incident-page.ts';
 import type { Overview } from '../../views/overview.ts';
 import { rehearsalText } from '../../views/record-line.ts';
 
@@ -48,6 +49,13 @@ export function mcpIncidentSummary(view: IncidentView): object {
     })),
     decisionsNewestFirst: view.decisions.toSorted((a, b) => b.atMs - a.atMs),
     timelineNewestFirst: view.timeline.toReversed(),
+  };
+}
+
+export function mcpIncidentPage({ incidents, next }: IncidentPage): object {
+  return {
+    next,
+    incidents: incidents.map((one) => pick(one, 'id', 'severity', 'headline', 'openedAtMs', 'resolvedAtMs')),
   };
 }
 

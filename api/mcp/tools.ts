@@ -6,9 +6,16 @@ import { type ProposalResult, proposalStepsMax } from '../../model/proposal.ts';
 import { argumentsSchemaOfTool } from '../../views/ask/run-tool.ts';
 import type { DecisionView } from '../../views/decision.ts';
 import type { IncidentView } from '../../views/incident.ts';
+import type { IncidentPage } from '../../views/incident-page.ts';
 import type { Overview } from '../../views/overview.ts';
 import { type McpApiClient, McpToolError } from './api-client.ts';
-import { mcpDecisionSummary, mcpIncidentSummary, mcpProposalSummary, mcpStatusSummary } from './briefs.ts';
+import {
+  mcpDecisionSummary,
+  mcpIncidentPage,
+  mcpIncidentSummary,
+  mcpProposalSummary,
+  mcpStatusSummary,
+} from './briefs.ts';
 import { patchHelp } from './proposal-help.ts';
 
 /* An MCP tool definition. Its description is read by an LLM, so it is not translated. */
@@ -97,6 +104,16 @@ export const mcpTools: Readonly<Record<string, McpTool>> = {
     'Start here: the mode, SLOs, open incidents, what waits for a person, and recent actions.',
     { namespace: z.string().max(100).optional().describe('only the incidents of this namespace') },
     async (api, { namespace }) => mcpStatusSummary(await api<Overview>('/v1/status'), namespace),
+  ),
+  past_incidents: tool(
+    'Resolved incidents, newest first, 20 at a time. If there are more, pass `next` as `before`.',
+    { before: incident.optional() },
+    async (api, { before }) =>
+      mcpIncidentPage(
+        await api<IncidentPage>(
+          `/v1/incidents?state=resolved&limit=20${before ? `&before=INC-${numberOf(before)}` : ''}`,
+        ),
+      ),
   ),
   why: tool(
     'Explains an incident (causes, raised signals, decisions, timeline) or a decision (state, plan, rehearsal, verdict, ' +

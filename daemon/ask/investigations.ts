@@ -26,6 +26,7 @@ import {
   runInvestigatorTool,
   sanitizeText,
   type ToolCall,
+  withNamedHistory,
 } from '../../views/ask/run-tool.ts';
 import type { PrefetchedText, ToolScope } from '../../views/ask/tool-scope.ts';
 import {
@@ -139,7 +140,7 @@ export class Investigations implements Investigator {
   annex(id: IncidentId): IncidentAnnex {
     const [drafted = null] = this.store.conversation(`${agentReader.id} ${id}`);
     return {
-      chart: updateIncidentChart(this.#agentApi.queryContext(), id, this.store.chart(id)),
+      chart: updateIncidentChart(withNamedHistory(this.#agentApi.queryContext(), id), id, this.store.chart(id)),
       draft: drafted && incidentReportLlmDraft(drafted),
     };
   }
@@ -204,7 +205,7 @@ export class Investigations implements Investigator {
     asked: AskRequest,
     onProgress: (progress: InvestigationProgress) => void,
   ): Promise<InvestigationAnswer> {
-    const context = this.#agentApi.queryContext();
+    const context = withNamedHistory(this.#agentApi.queryContext(), asked.text);
     const conversation = `${asked.reader.id} ${asked.place}`;
     const earlier = asked.follows ? this.store.conversation(conversation).filter((turn) => turn !== null) : [];
     const question = sanitizeText(asked.text.replace(/\s+/g, ' '));

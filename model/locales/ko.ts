@@ -34,6 +34,7 @@ import { sparkEngineTexts } from './ko/engines/spark.ts';
 import { sparkScanTexts } from './ko/engines/spark-scan.ts';
 import { entityTexts } from './ko/entities.ts';
 import { giveBackTexts } from './ko/give-back.ts';
+import { historyTexts } from './ko/history.ts';
 import { investigationToolTexts } from './ko/investigation-tools.ts';
 import { statementTexts } from './ko/messages.ts';
 import { modelTexts } from './ko/model.ts';
@@ -115,6 +116,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...simTexts,
   ...situationTexts,
   ...stateAfterTexts,
+  ...historyTexts,
   ...storesTexts,
   ...tuiTexts,
   ...tuiScreenTexts,

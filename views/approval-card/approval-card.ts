@@ -1,4 +1,5 @@
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
+import { recall } from '../../agent/knowledge/recall.ts';
 import { actionCatalogue } from '../../model/actions.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
@@ -27,7 +28,8 @@ export const approvalCardOf = (api: SituationApi, id: DecisionId): ApprovalCard 
   buildApprovalCard(situationSourcesOf(api), id);
 
 /** The card of any decision; null if the id is unknown. */
-export function buildApprovalCard(present: SituationSources, id: DecisionId): ApprovalCard | null {
+export function buildApprovalCard(given: SituationSources, id: DecisionId): ApprovalCard | null {
+  const present = { ...given, knowledge: recall(given.knowledge, id) };
   const { knowledge } = present;
   const decision = knowledge.decisions.get(id);
   if (decision === undefined) return null;

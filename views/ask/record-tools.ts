@@ -15,7 +15,7 @@ import { formatAction, formatTimeOfDay } from '../../model/text.ts';
 import { dayMs } from '../../model/time.ts';
 import { decisionState } from '../decision.ts';
 import { failureProbabilityText, failureTargetName, forecastsView } from '../forecasts.ts';
-import { incidentCause, incidentDecisions, similarIncidents } from './similar-incidents.ts';
+import { incidentCause, incidentDecisions, recallWithSimilar, similarIncidents } from './similar-incidents.ts';
 import { filterNearQueriedEntity, proximityToQueriedEntity, type ToolScope } from './tool-scope.ts';
 
 /* Investigation tools that read the agent's own records, such as incidents, decisions and forecasts. */
@@ -231,9 +231,9 @@ export function changesTool(scope: ToolScope): ToolFact[] {
 export function similarIncidentsTool(
   scope: Pick<ToolScope, 'knowledge' | 'inventory' | 'entity' | 'nowMs' | 'incident'>,
 ): ToolFact[] {
-  const { knowledge } = scope;
   const to = scope.incident ?? relatedIncidents(scope)[0];
   if (to === undefined) return [];
+  const knowledge = recallWithSimilar(scope.knowledge, to.id);
   return similarIncidents(knowledge, to).map(({ incident, alike }) => {
     const { id, entity, openedAtMs, resolvedAtMs } = incident;
     const byAgent = incidentDecisions(knowledge, incident)
@@ -246,7 +246,7 @@ export function similarIncidentsTool(
       .filter((one) => one.event === 'person-change-seen' && one.entity?.id === entity.id)
       .filter(({ atMs }) => atMs >= openedAtMs && atMs <= resolvedAtMs!)
       .map(({ why }) => renderStatement(why));
-    const cause = incidentCauseText(scope, incident);
+    const cause = incidentCauseText({ ...scope, knowledge }, incident);
     return {
       id,
       text: words.similar(

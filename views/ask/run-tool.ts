@@ -1,7 +1,9 @@
 import { z } from 'zod';
+import { recall } from '../../agent/knowledge/recall.ts';
 import { redactText } from '../../agent/knowledge/redact.ts';
+import { incidentIdOfNumber } from '../../agent/knowledge/summaries.ts';
 import { findEntities } from '../../agent/monitor/find-entities.ts';
-import { type EntityRef, entityKey } from '../../model/entity.ts';
+import { type DecisionId, type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { InvestigationToolCall, ToolFact } from '../../model/investigation.ts';
 import {
@@ -124,9 +126,20 @@ export function resolveEntityName(
 }
 
 export function findIncidentByReference({ knowledge }: QueryContext, name: string): Incident | null {
+  const id = idOfReference(name);
+  const { incidents, decisions } = recall(knowledge, id);
+  return incidents.get(decisions.get(id as DecisionId)?.plan.incidentId ?? (id as Incident['id'])) ?? null;
+}
+
+function idOfReference(name: string): string {
   const number = Number(name.replace(/^(INC|D)-/i, ''));
-  const decided = knowledge.decisions.get(`D-${number}`)?.plan.incidentId ?? 'INC-';
-  return knowledge.incidents.get(/^D-/i.test(name) ? decided : `INC-${String(number).padStart(4, '0')}`) ?? null;
+  return /^D-/i.test(name) ? `D-${number}` : incidentIdOfNumber(number);
+}
+
+/** Adds the old incidents and decisions that a text names. */
+export function withNamedHistory(context: QueryContext, text: string): QueryContext {
+  const ids = (text.match(/\b(INC|D)-\d+/gi) ?? []).slice(0, 3).map(idOfReference);
+  return { ...context, knowledge: ids.reduce(recall, context.knowledge) };
 }
 
 export function unknownNameText({ inventory: seen }: QueryContext, name: string): string {
@@ -156,7 +169,7 @@ export function resolveToolScope(
   if (investigationTools[call.tool].quotes && !reader.mayRead(entity)) return words.withheld();
   const search = call.search?.toLowerCase().split(/\s+/).filter(Boolean) ?? [];
   return {
-    ...context,
+    ...withNamedHistory(context, incident?.id ?? ''),
     entity,
     incident,
     search,

@@ -1,4 +1,6 @@
 import type { Decision, Knowledge } from '../../agent/knowledge/knowledge.ts';
+import { recall, recallAll } from '../../agent/knowledge/recall.ts';
+import { incidentIdOfNumber, numberOfId } from '../../agent/knowledge/summaries.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
 
@@ -41,6 +43,35 @@ export function incidentLocationKey(entity: EntityRef): string {
   return entity.kind === 'instance' ? entity.id.replace(/[-#/]\d+$/, '') : entity.id;
 }
 
+const recalledMax = 50;
+
+/** Adds an incident and the old incidents that are most like it, read back from the journal. */
+export function recallWithSimilar(recent: Knowledge, id: Incident['id']): Knowledge {
+  const knowledge = recall(recent, id);
+  const to = knowledge.incidents.get(id);
+  if (to === undefined) return knowledge;
+  const kind = incidentCause(knowledge, to)?.kind;
+  const earlier = [...knowledge.oldIncidents.values()].filter(({ resolvedAtMs }) => resolvedAtMs! < to.openedAtMs);
+  // No summary reaches back so far, so its predecessors are compared.
+  if (earlier.length === 0)
+    return recallAll(
+      knowledge,
+      Array.from({ length: recalledMax }, (_, back) => incidentIdOfNumber(numberOfId(id) - back - 1)),
+    );
+  const score = (one: (typeof earlier)[number]) =>
+    weights.cause * Number(one.cause === kind) +
+    weights.shape * Number(haveSimilarSignals(one, to)) +
+    weights.place * Number(incidentLocationKey(one.entity) === incidentLocationKey(to.entity));
+  const best = earlier
+    .map((one) => ({ id: one.id, score: score(one) }))
+    .filter((one) => one.score >= weights.cause)
+    .sort((a, b) => a.score - b.score);
+  return recallAll(
+    knowledge,
+    best.slice(-recalledMax).map((one) => one.id),
+  );
+}
+
 /** Similar incidents resolved before this one opened, sorted by similarity and then newest first. */
 export function similarIncidents(knowledge: Knowledge, to: Incident): SimilarIncident[] {
   const kind = incidentCause(knowledge, to)?.kind;
@@ -63,7 +94,7 @@ export function similarIncidents(knowledge: Knowledge, to: Incident): SimilarInc
 }
 
 /** Whether the two incidents share at least half of their combined signal kinds. */
-function haveSimilarSignals(one: Incident, other: Incident): boolean {
-  const kinds = ({ signalIds }: Incident) => new Set(signalIds.map((id) => id.split(':')[0]));
+function haveSimilarSignals(one: Pick<Incident, 'signalIds'>, other: Incident): boolean {
+  const kinds = ({ signalIds }: typeof one) => new Set(signalIds.map((id) => id.split(':')[0]));
   return kinds(one).intersection(kinds(other)).size / kinds(one).union(kinds(other)).size >= 0.5;
 }

@@ -4,6 +4,8 @@ import type { Incident, RankedCause } from '../../model/incident.ts';
 import { t, term, translated } from '../../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../../model/messages/render.ts';
 import { countedText, dateText, entityDisplayName, formatPropertyOfEntity, formatTimeOfDay } from '../../model/text.ts';
+import { recallAll } from '../../views/agent-api.ts';
+import { recallWithSimilar } from '../../views/ask/similar-incidents.ts';
 import { incidentProbabilities, incidentProbabilityLines } from '../../views/feedback.ts';
 import { Html, html } from '../../views/html/html.ts';
 import { appendIncidentResolution } from '../../views/incident.ts';
@@ -29,10 +31,14 @@ import {
 const incidentsMax = 200;
 
 /** The list of incidents, grouped by day. */
-export function incidentListScreen({ knowledge, about }: WebScreenProps): Html {
-  const all = [...knowledge.incidents.values()].sort((a, b) => b.openedAtMs - a.openedAtMs);
+export function incidentListScreen({ knowledge: recent, about }: WebScreenProps): Html {
+  const all = [...recent.oldIncidents.values(), ...recent.incidents.values()].sort(
+    (a, b) => b.openedAtMs - a.openedAtMs,
+  );
   if (all.length === 0) return headlineHtml(t`Nothing went wrong.`);
   const found = all.filter(({ id, entity }) => matchesSearch(`${id} ${entityKey(entity)}`, about));
+  const shown = found.slice(0, incidentsMax).map(({ id }) => id);
+  const knowledge = recallAll(recent, shown);
   const row = (one: Incident) => {
     const [tone, end] =
       one.resolvedAtMs === null
@@ -43,14 +49,18 @@ export function incidentListScreen({ knowledge, about }: WebScreenProps): Html {
           ];
     return html`<span><time>${formatTimeOfDay(one.openedAtMs).slice(0, 5)}</time> ${incidentLink(knowledge, one)} <small>${one.id}</small></span><span class="state ${tone}">${end}</span>`;
   };
-  const days = Map.groupBy(found.slice(0, incidentsMax), ({ openedAtMs }) => dateText(openedAtMs));
+  const days = Map.groupBy(
+    shown.flatMap((id) => knowledge.incidents.get(id) ?? []),
+    ({ openedAtMs }) => dateText(openedAtMs),
+  );
   const open = all.filter(({ resolvedAtMs }) => resolvedAtMs === null).length;
   return html`${headlineHtml(t`${countedText(all.length, 'incident')} so far.`, open === 0 ? t`No incident is open.` : t`${open} still open.`)}${searchField(about)}
 ${[...days].map(([day, incidents]) => sectionHtml(day, listHtml(incidents.map(row), 'rows'))!)}${omittedCountHtml(found, incidentsMax)}`;
 }
 
 export function incidentDetailScreen(props: WebScreenProps): Html | null {
-  const { agent, knowledge, status, situation, nowMs, about } = props;
+  const { agent, status, situation, nowMs, about } = props;
+  const knowledge = recallWithSimilar(props.knowledge, about as IncidentId);
   const incident = knowledge.incidents.get(about as IncidentId);
   if (incident === undefined) return null;
   const report = incidentHtmlReport({

@@ -1,13 +1,11 @@
 import { once } from 'node:events';
 import { createWriteStream, existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { Config } from '../../../config/config.ts';
 import { phrase, t, term } from '../../../model/messages/language.ts';
-import type { JournalRow } from '../../../model/record.ts';
 import { isoTime } from '../../../model/text.ts';
 import {
   forEachExportLine,
-  forEachJournalRow,
+  forEachJournalRowSince,
   type JournalCheck,
   verifyJournal,
   verifyJournalExport,
@@ -32,9 +30,11 @@ import { tableTextWithSelectedColumns } from '../../table.ts';
  * authoritative record.
  */
 export function auditListCommand(io: CliIo, _args: readonly string[], options: CliOptions): number {
-  const rows: JournalRow[] = [];
-  readRows(loadConfig(io), (row) => rows.push(row));
-  const shown = auditRows(rows, { sinceMs: sinceOptionStartMs(io, options), all: options.all === true });
+  const shown: AuditRow[] = [];
+  const filter = { sinceMs: sinceOptionStartMs(io, options), all: options.all === true };
+  withJournalFile(loadConfig(io), (stateDir) =>
+    forEachJournalRowSince(stateDir, filter.sinceMs, (row) => shown.push(...auditRows([row], filter))),
+  );
   printResult(io, { rows: shown }, () => auditTable(io, shown));
   return exitCodes.done;
 }
@@ -130,8 +130,4 @@ export async function exportAudit(io: CliIo, _args: readonly string[], options: 
   }
   io.log(t`${count} rows${file === null ? '' : t` written to ${file}`}`);
   return exitCodes.done;
-}
-
-function readRows(config: Config, onRow: (row: JournalRow) => void): void {
-  withJournalFile(config, () => forEachJournalRow(config.stateDir, 1, onRow));
 }

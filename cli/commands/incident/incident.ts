@@ -7,26 +7,51 @@ import {
   diagnosisText,
   type IncidentSummary,
   type IncidentView,
-  incidentsView,
   incidentView,
 } from '../../../views/incident.ts';
 import { precedingChangeText, relatedAlertText } from '../../../views/incident-background.ts';
+import { type IncidentPage, incidentPage, incidentPageSize } from '../../../views/incident-page.ts';
 import { pagingWarnings } from '../../../views/notifications.ts';
 import { columnLines, hanging } from '../../../views/plain-text.ts';
 import { proposalLines } from '../../../views/proposal.ts';
 import { impactLines, stepLines } from '../../../views/situation/text.ts';
 import { loadConfig } from '../../config-file.ts';
 import { parseIncidentIdArgument } from '../../ids.ts';
-import { type CliIo, type CliOptions, exitCodes, printResult, textLayoutOf } from '../../io.ts';
+import {
+  type CliIo,
+  type CliOptions,
+  exitCodes,
+  printResult,
+  textLayoutOf,
+  textOption,
+  wholeNumberOption,
+} from '../../io.ts';
 import { readViewFromDaemonOrJournal } from '../../read-view.ts';
 import { tableTextWithSelectedColumns } from '../../table.ts';
 
 export async function incidentListCommand(io: CliIo, _args: readonly string[], options: CliOptions): Promise<number> {
-  const view = await readViewFromDaemonOrJournal(io, loadConfig(io), '/v1/incidents', (knowledge) => ({
-    incidents: incidentsView(knowledge, io.nowMs()),
-  }));
-  const incidents = view.incidents.filter((row) => options.open !== true || row.resolvedAtMs === null);
-  printResult(io, { incidents }, () => incidentTable(io, incidents));
+  const config = loadConfig(io);
+  const state = options.open === true ? 'open' : 'all';
+  const first = textOption(options, 'before');
+  const incidents: IncidentSummary[] = [];
+  let left = options.all === true ? Infinity : wholeNumberOption(options, 'limit', incidentPageSize.usual);
+  let next: string | undefined = first === null ? undefined : parseIncidentIdArgument(first);
+  do {
+    // Small pages let the daemon's loop run in between.
+    const limit = Math.max(1, Math.min(left, 2 * incidentPageSize.usual));
+    const path: string = `/v1/incidents?state=${state}&limit=${limit}${next ? `&before=${next}` : ''}`;
+    const page: IncidentPage = await readViewFromDaemonOrJournal(
+      incidents.length === 0 ? io : { ...io, log: () => {} },
+      config,
+      path,
+      (knowledge) => incidentPage(knowledge, { state, limit, before: next }, io.nowMs()),
+    );
+    incidents.push(...page.incidents);
+    left -= limit;
+    next = page.next;
+  } while (next !== undefined && left > 0);
+  printResult(io, { incidents, ...(next && { next }) }, () => incidentTable(io, incidents));
+  if (next !== undefined) io.log(t`there are older incidents: add --before ${next}, or --all`);
   return exitCodes.done;
 }
 

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { setImmediate as drained } from 'node:timers/promises';
+import { recallSince } from '../../../agent/knowledge/recall.ts';
 import type { Config } from '../../../config/config.ts';
 import type { CustomModelEntry } from '../../../config/models.ts';
 import { stateFiles } from '../../../config/state-files.ts';
@@ -31,7 +32,9 @@ export async function exportTrainingData(io: CliIo, args: readonly string[], opt
   const { task, ...layout } = layoutOf(config, args[0], options);
   const source = {
     sinceMs: sinceOptionStartMs(io, options),
-    knowledge: withJournalFile(config, readKnowledgeFromStateDir),
+    knowledge: withJournalFile(config, (stateDir) =>
+      recallSince(readKnowledgeFromStateDir(stateDir), sinceOptionStartMs(io, options)),
+    ),
     learned: await loadModelState(config),
   };
   const { columns, rows } = task === 'forecast' ? forecastTrainingData(source, layout) : failureTrainingData(source);

@@ -20,7 +20,9 @@ export async function policyReplayCommand(io: CliIo, args: readonly string[], op
   const answer = await getFromDaemon(config, '/v1/inventory');
   if (answer === null) throw noDaemonError(config);
   const inventory = responseBodyOrThrow(answer) as Inventory;
-  const view = policyReplayView(withJournalFile(config, readKnowledgeFromStateDir), policy, inventory, sinceAtMs);
+  const view = withJournalFile(config, (stateDir) =>
+    policyReplayView(readKnowledgeFromStateDir(stateDir), policy, inventory, sinceAtMs),
+  );
   printResult(io, view, replayText);
   return view.changes.length === 0 ? exitCodes.done : exitCodes.findings;
 }

@@ -1,3 +1,4 @@
+import { recall } from '../../../agent/knowledge/recall.ts';
 import { llmDraftRecordOfDecision, replayLlmReply } from '../../../agent/plan/llm-ranking/replay.ts';
 import { t, term } from '../../../model/messages/language.ts';
 import { renderForDisplay } from '../../../model/messages/render.ts';
@@ -13,7 +14,7 @@ import { withJournalFile } from '../../journal.ts';
 export async function replayLlmRankingCommand(io: CliIo, args: readonly string[]): Promise<number> {
   const id = parseDecisionIdArgument(args[0]!);
   const { readKnowledgeFromStateDir } = await import('../../../stores/journal-file.ts');
-  const knowledge = withJournalFile(loadConfig(io), readKnowledgeFromStateDir);
+  const knowledge = withJournalFile(loadConfig(io), (stateDir) => recall(readKnowledgeFromStateDir(stateDir), id));
   const recorded = llmDraftRecordOfDecision(knowledge, id) ?? knowledge.decisions.get(id)?.advice ?? null;
   if (recorded === null) throw notFoundError('journal', t`${id} has no advice`, `homeostat why ${id}`);
   const { advice, replayed } = renderForDisplay({ advice: recorded, replayed: replayLlmReply(recorded) });

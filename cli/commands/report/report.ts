@@ -1,7 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
+import { recallSince } from '../../../agent/knowledge/recall.ts';
 import { t } from '../../../model/messages/language.ts';
 import type { Investigator } from '../../../views/ask/investigator.ts';
+import { recallWithSimilar } from '../../../views/ask/similar-incidents.ts';
 import { buildIncidentReport } from '../../../views/report.ts';
 import { onCallHandoverReport, onCallShiftMs } from '../../../views/reporting/handover.ts';
 import {
@@ -68,19 +70,24 @@ function writersOf(
   investigator: Investigator,
   fromMs: (since: string) => number,
 ): Writers {
-  const { knowledge, clusterId, nowMs } = known;
-  if (about === 'week') return sheetWriters(weeklyReport(knowledge, clusterId, nowMs));
+  const { clusterId, nowMs } = known;
+  const since = (duration: string) => recallSince(known.knowledge, fromMs(duration));
+  if (about === 'week') return sheetWriters(weeklyReport(known.knowledge, clusterId, nowMs));
   if (about === 'handover')
-    return sheetWriters(onCallHandoverReport(knowledge, clusterId, fromMs(`${onCallShiftMs}ms`), nowMs));
+    return sheetWriters(
+      onCallHandoverReport(since(`${onCallShiftMs}ms`), clusterId, fromMs(`${onCallShiftMs}ms`), nowMs),
+    );
   if (about === undefined) {
+    const knowledge = since('24h');
     const { data, markdown } = buildIncidentReport(knowledge, { only: null, fromMs: fromMs('24h'), nowMs })!;
     return { html: () => incidentsReportHtml(knowledge, data), md: () => markdown, json: () => json(data) };
   }
   const only = parseIncidentIdArgument(about);
+  const knowledge = recallWithSimilar(known.knowledge, only);
   const incident = knowledge.incidents.get(only);
   if (incident === undefined) throw notFoundError('journal', t`there is no ${only}`, 'homeostat incident ls');
   const annex = investigator.annex(only);
-  const reportInput = { ...known, ...annex, incident };
+  const reportInput = { ...known, ...annex, knowledge, incident };
   const sheet = incidentSummaryReport(reportInput);
   const { data, markdown } = buildIncidentReport(knowledge, { only, fromMs: 0, nowMs, sheet })!;
   return {

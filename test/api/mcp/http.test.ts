@@ -37,6 +37,7 @@ test.each(['2024-11-05', '2025-03-26', '2025-06-18', '2025-11-25', '2026-07-28']
     const { tools } = await mcp.client.listTools();
     expect(tools.map(({ name }) => name)).toEqual([
       'status',
+      'past_incidents',
       'why',
       ...investigationToolNames,
       'moves',
