@@ -3,7 +3,9 @@ import { renderStatement } from '../model/messages/render-statement.ts';
 import { durationText, entityDisplayName, escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
 import { isVerdictDueToApproval } from '../model/verdict.ts';
 import type { AgentApi } from '../views/agent-api.ts';
+import { recall } from '../views/agent-api.ts';
 import { buildApprovalCard } from '../views/approval-card/approval-card.ts';
+import { recallWithSimilar } from '../views/ask/similar-incidents.ts';
 import { parseDecisionId, parseIncidentId } from '../views/commands/arguments.ts';
 import { commandReplyText } from '../views/commands/reply.ts';
 import { type CommandName, commandNamed } from '../views/commands/table.ts';
@@ -24,7 +26,6 @@ import { weeklyReport } from '../views/reporting/week.ts';
 import { roughDuration } from '../views/situation/chart.ts';
 import { situationSourcesOf } from '../views/situation/sources.ts';
 import { blockLines } from '../views/situation/text.ts';
-import { incidentTitle } from '../views/situation/titles.ts';
 import { approvalParts, approvalsMessage } from './approval-message.ts';
 import { type CardOptions, chartAndLink, dotted, typedOffers } from './card-parts.ts';
 import { diagnosisFacts } from './diagnosis-facts.ts';
@@ -98,15 +99,16 @@ function incidentMessage(api: AgentApi, about: string, nowMs: number): ChatMessa
   if (view === null) return textChatMessage(t`there is no incident ${escapeForDisplay(about, 40)}; try: status`);
   const lines = view.timeline.slice(-linesMax).map(({ atMs, text }) => `${formatTimeOfDay(atMs)} ${text}`);
   const message = textChatMessage(
-    `${view.incident.id} ${term(view.incident.state)}: ${incidentTitle(api.knowledge(), api.knowledge().incidents.get(id!)!)}`,
+    `${view.incident.id} ${term(view.incident.state)}: ${view.headline ?? view.incident.title}`,
     [...lines],
   );
-  return { ...message, facts: diagnosisFacts(api.knowledge(), id!) };
+  return { ...message, facts: diagnosisFacts(recall(api.knowledge(), id!), id!) };
 }
 
 function whyMessage(api: AgentApi, about: string): ChatMessage {
   const incidentId = parseIncidentId(about);
-  const [latest, ...others] = incidentId === null ? [] : currentDecisions(api.knowledge(), incidentId);
+  const [latest, ...others] =
+    incidentId === null ? [] : currentDecisions(recall(api.knowledge(), incidentId), incidentId);
   const id = parseDecisionId(about) ?? latest?.id ?? null;
   const view = id === null ? null : decisionView(api.knowledge(), id);
   if (view === null) return textChatMessage(t`nothing was decided about ${escapeForDisplay(about, 40)}`);
@@ -133,7 +135,7 @@ function whyMessage(api: AgentApi, about: string): ChatMessage {
       `${view.id} ${term(view.state)}: ${card.title}`,
       lines.map((line) => commandReplyText(line, 'chat')),
     ),
-    ...approvalParts(sources, sources.knowledge.decisions.get(view.id)!.plan),
+    ...approvalParts(sources, recall(sources.knowledge, view.id).decisions.get(view.id)!.plan),
     ...chartAndLink(card.chart, {}, ''),
   };
 }
@@ -214,11 +216,13 @@ function namedReport(api: AgentApi, about: string, nowMs: number): ChatMessage {
   if (about === 'week') return sheetMessage(weeklyReport(knowledge, clusterId, nowMs));
   if (about === 'handover')
     return sheetMessage(onCallHandoverReport(knowledge, clusterId, nowMs - onCallShiftMs, nowMs));
-  const incident = knowledge.incidents.get(parseIncidentId(about) ?? 'INC-');
+  const id = parseIncidentId(about) ?? 'INC-';
+  const recalled = recallWithSimilar(knowledge, id);
+  const incident = recalled.incidents.get(id);
   const timeline = incidentMessage(api, about, nowMs);
   if (incident === undefined) return timeline;
   const sheet = incidentSummaryReport({
-    knowledge,
+    knowledge: recalled,
     clusterId,
     nowMs,
     incident,

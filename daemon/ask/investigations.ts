@@ -1,3 +1,4 @@
+import { recallSince } from '../../agent/knowledge/recall.ts';
 import type { LanguageModel, LanguageModelResponse } from '../../agent/ports.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { DraftBrief } from '../../model/investigated-draft.ts';
@@ -211,7 +212,8 @@ export class Investigations implements Investigator {
     const question = sanitizeText(asked.text.replace(/\s+/g, ' '));
     const focus = parseQuestion(question, context, earlier[0]?.focus ?? null);
     const slots = readSlots(question, context, earlier[0]?.focus.entity ?? null);
-    const direct = inLanguage(focus.language, () => directReply(slots, context, this.#agentApi.live?.() ?? null));
+    const period = { ...context, knowledge: recallSince(context.knowledge, context.nowMs - (slots.backMs ?? 0)) };
+    const direct = inLanguage(focus.language, () => directReply(slots, period, this.#agentApi.live?.() ?? null));
     const consultant = asked.rulesOnly ? null : (this.#options.consultant ?? null);
     const looks: InvestigationTranscript['looks'][number][] = [];
     const sendsDetails = this.#options.consultant?.access.investigate === true;

@@ -1,3 +1,4 @@
+import { recall } from '../../agent/knowledge/recall.ts';
 import { allEntities, findEntities } from '../../agent/monitor/find-entities.ts';
 import { closestMatch } from '../../config/closest-match.ts';
 import { type AgentCommand, unsilenceMs } from '../../model/command.ts';
@@ -31,9 +32,10 @@ export function resolveCommand(
   const { incidentId, forMs, says, cause } = args as Required<typeof args>;
   const why = args.why ?? `from ${context.frontEnd}`;
   if (forMs > durationMaxDays * dayMs) return refuseLine('usage', t`The longest duration is ${durationMaxDays} days.`);
-  if (args.incidentId && name !== 'feedback' && !context.knowledge.incidents.has(incidentId))
+  const incident = args.incidentId && recall(context.knowledge, incidentId).incidents.get(incidentId);
+  if (args.incidentId && name !== 'feedback' && !incident)
     return refuseLine('unknown-name', t`There is no incident ${incidentId}.`, ['incidents']);
-  if ((name === 'ack' || name === 'silence') && context.knowledge.incidents.get(incidentId)!.resolvedAtMs !== null)
+  if ((name === 'ack' || name === 'silence') && incident!.resolvedAtMs !== null)
     return refuseLine('no-effect', t`${incidentId} is already closed.`, ['incidents']);
   switch (name) {
     case 'pause':
