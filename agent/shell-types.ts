@@ -1,6 +1,6 @@
 import type { CommandRequest, CommandResult } from '../model/command.ts';
 import type { Language } from '../model/messages/language.ts';
-import type { JournalRow } from '../model/record.ts';
+import type { AgentRecord, JournalRow } from '../model/record.ts';
 import type { AgentState } from './agent-state.ts';
 import type { CoreInput } from './core.ts';
 import type {
@@ -76,6 +76,8 @@ export interface AgentShell {
   submit(request: CommandRequest, done: (result: CommandResult) => void): void;
   /** Whether the control loop has ever had to be slowed down, because each step triggered another. */
   hasBusyLooped(): boolean;
+  /** Journals what happened outside the control loop. */
+  record(records: readonly AgentRecord[], onDurable: () => void): void;
   push(input: CoreInput): void;
   /** Sends a page for a plan's `person.page` step through the normal outbox. */
   page(note: NotificationMessage, watch: DeliveryWatcher): void;

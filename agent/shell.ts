@@ -131,6 +131,11 @@ class PortShell implements AgentShell {
     this.#scheduleStep();
   }
 
+  record(records: readonly AgentRecord[], onDurable: () => void): void {
+    this.#record(records);
+    whenJournalDurable(this.#ports.journal, onDurable);
+  }
+
   hasBusyLooped(): boolean {
     return this.#limiter.hasRefused;
   }

@@ -1,6 +1,4 @@
-import { readFileSync } from 'node:fs';
 import { createServer as createPlainServer, type Server } from 'node:http';
-import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { getRequestListener } from '@hono/node-server';
 import type { Config } from '../config/config.ts';
@@ -9,6 +7,7 @@ import { removeAddressFile, writeAddressFile } from './address.ts';
 import { createApiApp, type WebUiRouteFactory } from './app.ts';
 import { createEventLoopQueue } from './event-loop-turns.ts';
 import { createAgentMetrics } from './metrics.ts';
+import { createReloadableTlsServer, type ServedCertificate } from './tls-files.ts';
 import { watchApiTokens } from './tokens.ts';
 import type { AgentTraceExporter } from './traces.ts';
 
@@ -23,6 +22,8 @@ export interface RunningApi {
   readonly port: number;
   /** Writes the address file, so that the CLI finds this process as the active one. */
   announce(): void;
+  /** Reads the TLS files again, for new connections. Null without TLS. */
+  reloadTls(): ServedCertificate | null;
   /** Ends streams, refuses new requests and returns when all are done. */
   close(): Promise<void>;
 }
@@ -50,7 +51,8 @@ export async function startApi({ config, agent, clock, webUi }: ApiServerOptions
   });
   const parts = { config, agent, clock, metrics, closing: closing.signal, waitForTurn: createEventLoopQueue() };
   const app = createApiApp(parts, watchApiTokens(config.stateDir), webUi);
-  const server = createServer(config);
+  const secure = config.api.tls && createReloadableTlsServer(config.api.tls);
+  const server: Server = secure?.server ?? createPlainServer();
   server.on('request', getRequestListener(app.fetch, { overrideGlobalObjects: false }));
   server.maxConnections = connectionsMax;
   server.keepAliveTimeout = keepAliveMs;
@@ -59,6 +61,7 @@ export async function startApi({ config, agent, clock, webUi }: ApiServerOptions
   return {
     port,
     announce: () => writeAddressFile(config, port),
+    reloadTls: () => secure?.reloadTls() ?? null,
     async close() {
       stopCounting();
       stopTracing();
@@ -87,16 +90,6 @@ async function traceTo(
 ): Promise<AgentTraceExporter> {
   const { exportTraces } = await import('./traces.ts');
   return exportTraces(otel, config.cluster.id, agent);
-}
-
-function createServer(config: Config): Server {
-  const { tls } = config.api;
-  if (tls === null) return createPlainServer();
-  const own = { cert: readFileSync(tls.certFile), key: readFileSync(tls.keyFile), minVersion: 'TLSv1.2' } as const;
-  if (tls.clients === null) return createTlsServer(own);
-  // A client without a certificate from this CA may still authenticate with a token.
-  const clientAuth = { ca: readFileSync(tls.clients.caFile), requestCert: true, rejectUnauthorized: false };
-  return createTlsServer({ ...own, ...clientAuth });
 }
 
 function listen(server: Server, config: Config): Promise<void> {

@@ -84,17 +84,17 @@ function readMcpToken(stateDir: string): TokenReadResult {
 
 /** Refuses a file that other users can read, as SSH does for keys. Errors never quote the file's content. */
 function readSecretFile(where: string, parse: (text: string) => TokenReadResult): TokenReadResult {
-  const stats = statSync(where, { throwIfNoEntry: false });
-  if (stats === undefined) return refusal('TOKENS_MISSING', where, t`does not exist`, t`the first start writes it`);
-  if (stats.isFile() && (stats.mode & 0o077) !== 0) {
-    return refusal(
-      'TOKENS_UNSAFE',
-      where,
-      t`other users can read it`,
-      t`chmod 600 ${shellQuote(where)}, or delete that file to get new tokens`,
-    );
-  }
   try {
+    const stats = statSync(where, { throwIfNoEntry: false });
+    if (stats === undefined) return refusal('TOKENS_MISSING', where, t`does not exist`, t`the first start writes it`);
+    if (stats.isFile() && (stats.mode & 0o077) !== 0) {
+      return refusal(
+        'TOKENS_UNSAFE',
+        where,
+        t`other users can read it`,
+        t`chmod 600 ${shellQuote(where)}, or delete that file to get new tokens`,
+      );
+    }
     return parse(readFileSync(where, 'utf8'));
   } catch (error) {
     if (error instanceof SyntaxError) return refusal('TOKENS_INVALID', where, t`it is not JSON`);

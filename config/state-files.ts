@@ -24,6 +24,8 @@ export function stateFiles(stateDir: string) {
      * disconnected.
      */
     fleet: join(stateDir, 'fleet.json'),
+    /** Pages that were sent while the store was away, until they are journalled. */
+    pages: join(stateDir, 'pages.json'),
     tokens: join(stateDir, 'tokens.json'),
     mcpToken: join(stateDir, 'mcp-token'),
     /** A hash of the configuration that the daemon last started with. */

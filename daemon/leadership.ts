@@ -4,17 +4,15 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type AgentOptions, createAgentState } from '../agent/agent-state.ts';
 import { alignKnowledgeToClock } from '../agent/knowledge/align-to-clock.ts';
 import { redactText } from '../agent/knowledge/redact.ts';
-import type { KillSwitch, Lease, ModelStore, Timer } from '../agent/ports.ts';
+import type { Timer } from '../agent/ports.ts';
 import { createAgentShell } from '../agent/shell.ts';
 import type { AgentShell } from '../agent/shell-types.ts';
 import { stateFiles } from '../config/state-files.ts';
 import type { StoreConfig } from '../config/store.ts';
 import type { JournalRow } from '../model/record.ts';
 import { catchDiskError, type JournalError } from '../stores/journal-error.ts';
-import { type ErasableJournal, openSqliteJournal } from '../stores/journal-sqlite.ts';
 import { fileKillSwitch } from '../stores/kill-switch-file.ts';
 import { openSqliteLease, type SqliteLease } from '../stores/lease-sqlite.ts';
-import { openSqliteModelStore } from '../stores/model-store-sqlite.ts';
 import { createKnowledgeSnapshotWriter, restoreKnowledgeFromJournalFile } from '../stores/snapshot-file.ts';
 import { threadedTwin } from '../twin/threaded-twin.ts';
 import { ClockWatch } from './clock-watch.ts';
@@ -23,12 +21,15 @@ import { submitToReplica } from './ha/commands.ts';
 import { JournalFollower } from './ha/journal-follower.ts';
 import { shareLeaderStatus } from './ha/leader-status.ts';
 import type { AgentReplica } from './ha/replica.ts';
+import { SharedPages } from './ha/shared-pages.ts';
 import { StandbyReplica } from './ha/standby.ts';
 import type { LiveAgentApi } from './live-api.ts';
+import { type LeaderStores, openLocalStores } from './local-stores.ts';
 import type { OpenedIntegrations } from './open-integrations.ts';
+import { repeat } from './own-problems/repeat.ts';
+import { StoreOutage } from './own-problems/store-outage.ts';
 import type { ResourceUseWatcher } from './resource-use.ts';
 import { retainJournal } from './retain-journal.ts';
-import { type AgentFaultTracker, storeProblemKeyOf } from './self-fault.ts';
 import { standbyJournalReader } from './standby-rows.ts';
 import type { TimeSource } from './system-clock.ts';
 import { PolicyWatcher } from './watch-policy.ts';
@@ -40,20 +41,13 @@ const tickMs = 1_000;
  * standby waits at most this long to take over.
  */
 const leaseTtlMs = 30_000;
-/** Delay before retrying after a state directory failure, in ms. */
-const retryMs = 10_000;
 /** How long a handover waits for in-flight calls, in ms. Slightly longer than the slowest call. */
 const drainMs = 22_000;
 
-interface Stores {
-  readonly lease: Lease;
-  readonly journal: ErasableJournal;
-  readonly models: ModelStore;
-}
-
 /** Switches the process between standby and active as it acquires and loses the lease. */
 export class Leadership {
-  readonly #selfFault: AgentFaultTracker;
+  readonly #outage: StoreOutage;
+  readonly #stopPaging: () => void;
   readonly #options: LeadershipOptions;
   readonly #agentOptions: AgentOptions;
   readonly #opened: OpenedIntegrations;
@@ -71,8 +65,9 @@ export class Leadership {
   readonly #follower: JournalFollower;
   #lease: SqliteLease | null = null;
   #shell: AgentShell | null = null;
-  /** This field and `#standby` are set only if several agent processes share a database. */
+  /** Set only if several agent processes share a database. */
   #replica: AgentReplica | null = null;
+  /** Monitors while another replica is active, or while the store is away. */
   #standby: StandbyReplica | null = null;
   #stopLeaderStatus: () => void = () => {};
   #stopBot: () => Promise<void> = async () => {};
@@ -98,7 +93,9 @@ export class Leadership {
     this.#opened = opened;
     this.#api = api;
     this.#policyFile = new PolicyWatcher(options, api);
-    this.#selfFault = options.trouble;
+    this.#outage = new StoreOutage(options);
+    this.#stopPaging = repeat(time, tickMs, () => this.#catchDiskErrors(() => this.#pageThroughOutage()));
+    api.viewWhileInactive(() => this.#standby?.view(this.#follower.lastKnown(), this.#outage.problem !== null) ?? null);
     this.#journalPath = stateFiles(config.stateDir).journal;
     this.#follower = new JournalFollower(this.#journalPath, api.emitRow);
   }
@@ -111,12 +108,21 @@ export class Leadership {
     this.#onActing = onActing;
     if (this.#options.config.store) await this.#join(this.#options.config.store);
     const found = catchDiskError(this.#options.config.stateDir, () => this.#standBy());
-    if (found !== null && !found.passes) throw found;
-    if (found !== null) this.#backOff(found);
+    if (found !== null && this.#outage.preventsStart(found)) throw found;
+    if (found !== null) {
+      this.#backOff(found);
+      this.#attempt(onActing);
+    }
     this.#policyFile.start((reload) => (this.#shell ?? this.#standby?.shell)?.push(reload));
   }
 
+  /** @returns whether the policy file is valid */
+  reloadPolicy(): boolean {
+    return this.#policyFile.reload();
+  }
+
   async end(): Promise<void> {
+    this.#stopPaging();
     this.#cancel();
     this.#policyFile.stop();
     if (this.#replica !== null) await this.#handOver(this.#replica);
@@ -142,10 +148,10 @@ export class Leadership {
       onProblem,
     });
     this.#replica = replica;
+    this.#outage.shared = new SharedPages(replica.store.auxiliary.query, store.agent, this.#holder);
     const leaderStatus = shareLeaderStatus(replica.store, store.agent, this.#api);
     this.#stopLeaderStatus = leaderStatus.end;
     this.#api.joinReplicas({
-      view: () => this.#standby?.view(this.#follower.knowledge) ?? null,
       leaderStatus: () => this.#standby && leaderStatus.latest(),
       leader: () =>
         this.#standby && replica.problem === null && replica.store.leader !== this.#holder
@@ -153,10 +159,10 @@ export class Leadership {
           : null,
       submit: (agent, request) => submitToReplica(replica, this.#shell, agent, request),
     });
-    await replica.begin(() => this.#catchDiskErrors(() => this.#syncRole(replica)));
+    await replica.begin(() => this.#catchDiskErrors(() => this.#syncRole(replica)), this.#outage.preventsStart);
     // With a shared database, each replica has its own state directory, so even a standby may write its API address
     // there.
-    this.#onActing();
+    this.#attempt(this.#onActing);
   }
 
   /** After each sync with the database, switches to active or standby according to the lease. */
@@ -166,27 +172,25 @@ export class Leadership {
       this.#stepDown();
     }
     if (!wantsLease) return;
-    this.#setProblem(problem);
+    this.#outage.setProblem(problem);
     if (this.#shell === null) {
-      if (store.term === null) this.#standby ??= this.#startStandby(store.stop);
+      if (store.term === null) this.#standby ??= this.#startStandby();
       if (store.term !== null) this.#becomeActive(store.term);
     }
     this.#api.setShell(
       this.#shell,
       standbyJournalReader(this.#journalPath),
-      problem === null ? undefined : this.#selfFault.now,
+      problem === null ? undefined : this.#options.trouble.now,
     );
   }
 
-  #setProblem(problem: JournalError | null): void {
-    const failed = problem && storeProblemKeyOf(problem);
-    for (const key of ['store', 'database'] as const) {
-      if (key === failed) void this.#selfFault.report(key, problem!);
-      else this.#selfFault.clear(key);
-    }
+  #pageThroughOutage(): void {
+    const leader = () => this.#shell;
+    this.#outage.tick(leader, this.#standby?.shell.agent, () => this.#follower.lastKnown());
   }
 
-  #startStandby(killSwitch: KillSwitch): StandbyReplica {
+  #startStandby(): StandbyReplica {
+    const killSwitch = this.#replica?.store.stop ?? fileKillSwitch(this.#options.config.stateDir);
     const ports = { clock: this.#time.clock, timer: this.#loopTimer, collectors: this.#opened.collectors, killSwitch };
     const standby = new StandbyReplica(this.#agentOptions, this.#policyFile.policy, ports, this.#shellOptions());
     this.#policyFile.restore(standby.shell.agent);
@@ -213,6 +217,7 @@ export class Leadership {
   }
 
   #standBy(): void {
+    this.#outage.assertRoom();
     if (this.#replica !== null) {
       this.#replica.wantsLease = true;
       this.#syncRole(this.#replica);
@@ -221,11 +226,11 @@ export class Leadership {
     const nowMs = this.#time.clock.nowMs();
     this.#lease ??= openSqliteLease(stateFiles(this.#options.config.stateDir).lease);
     if (this.#lease.acquire(this.#holder, leaseTtlMs, nowMs) !== null) {
-      this.#becomeActive(this.#openFiles(this.#lease));
+      this.#becomeActive(openLocalStores(this.#options, this.#lease, this.#cleanups));
       return;
     }
-    this.#setProblem(null);
-    this.#api.setShell(null, standbyJournalReader(this.#journalPath));
+    this.#outage.setProblem(null);
+    this.#stepDown();
     this.#cancel = this.#timer.setAt(nowMs + tickMs, () => this.#standBy());
   }
 
@@ -248,12 +253,18 @@ export class Leadership {
   }
 
   #backOff(error: JournalError): void {
+    const retryMs = this.#outage.retryDelayMs(this.#shell !== null);
+    // Keep monitoring across retries, or no incident would grow old enough to be paged.
+    const standby = this.#standby;
+    this.#standby = null;
+    this.#cancel();
     this.#stepDown();
+    this.#standby = standby ?? this.#startStandby();
     this.#attempt(() => this.#lease?.close());
     this.#lease = null;
     if (this.#replica !== null) this.#replica.wantsLease = false;
-    this.#setProblem(error);
-    this.#api.setShell(null, standbyJournalReader(this.#journalPath), this.#selfFault.now);
+    this.#outage.setProblem(error);
+    this.#api.setShell(null, standbyJournalReader(this.#journalPath), this.#options.trouble.now);
     this.#cancel = this.#timer.setAt(this.#time.clock.nowMs() + retryMs, () => this.#standBy());
   }
 
@@ -261,6 +272,9 @@ export class Leadership {
     this.#replica?.store.resign();
     this.#standby?.shell.halt();
     this.#standby = null;
+    // With a database, a leader also knows uncommitted incidents, whose keys no other replica could derive.
+    if (this.#shell && !this.#replica) this.#follower.remember(this.#shell.agent.knowledge);
+    if (this.#shell && this.#replica?.problem) this.#outage.keepPagesOf(this.#shell.agent);
     this.#shell = null;
     this.#api.setShell(null, standbyJournalReader(this.#journalPath));
     void this.#stopBot();
@@ -272,21 +286,6 @@ export class Leadership {
   #attempt(end: () => void): void {
     const found = catchDiskError(this.#options.config.stateDir, end);
     if (found !== null) this.#options.logger.warn(found.message);
-  }
-
-  /**
-   * Opens the journal and the model store. Call only while holding the lease, so that the previous holder has finished
-   * writing.
-   */
-  #openFiles(lease: Lease): Stores {
-    const { config, logger } = this.#options;
-    const journal = openSqliteJournal(this.#journalPath, { anchor: config.audit.anchorPath });
-    this.#cleanups.push(() => journal.close());
-    const models = openSqliteModelStore(stateFiles(config.stateDir).models, (problem) =>
-      logger.warn({ source: 'models' }, redactText(problem)),
-    );
-    this.#cleanups.push(() => models.close());
-    return { lease, journal, models };
   }
 
   #shellOptions() {
@@ -303,7 +302,7 @@ export class Leadership {
     };
   }
 
-  #becomeActive({ lease, journal, models }: Stores): void {
+  #becomeActive({ lease, journal, models }: LeaderStores): void {
     const { config, logger } = this.#options;
     const restored = this.#follower.take() ?? restoreKnowledgeFromJournalFile(this.#journalPath, journal);
     const { rowsFolded, fullBecause } = restored;
@@ -340,8 +339,9 @@ export class Leadership {
       { ...this.#shellOptions(), onRow },
     );
     this.#shell = shell;
+    if (!this.#options.shadows) this.#options.trouble.resolveInherited();
     this.#cleanups.push(() => shell.halt());
-    this.#setProblem(null);
+    this.#outage.setProblem(null);
     this.#api.setShell(shell, journal);
     this.#onActing();
     this.#cleanups.push(

@@ -43,11 +43,7 @@ export interface LiveJournalRowSource {
 
 /** Behaviour that differs if several replicas share a database. */
 interface ReplicaSet {
-  /**
-   * The agent's state as this standby sees it. Like the next two methods, it returns null on the active process or if
-   * the value is unknown.
-   */
-  view(): AgentState | null;
+  /** Like `leader`, it returns null on the active process or if the value is unknown. */
   leaderStatus(): LeaderStatus | null;
   leader(): string | null;
   submit(agent: AgentState, request: CommandRequest): Promise<CommandResult>;
@@ -67,6 +63,8 @@ export interface LiveAgentApi extends AgentApi {
    */
   noteRefusal(inKorean: string): void;
   showProblems(current: () => readonly OwnProblem[]): void;
+  /** Sets where the state comes from while no control loop is connected. */
+  viewWhileInactive(view: () => AgentState | null): void;
   joinReplicas(replicas: ReplicaSet): void;
   emitRow(row: JournalRow): void;
   /** Records a problem that a collector reported about its source, and returns it. */
@@ -90,15 +88,15 @@ export function createLiveAgentApi(
   ask: IntegrationQueryRunner = async () => [],
   investigating: InvestigationOptions = {},
 ): LiveAgentApi {
-  const listeners = new Set<(row: JournalRow) => void>();
   let shell: AgentShell | null = null;
   let rows: LiveJournalRowSource = { read: () => [], head: () => ({ seq: 0 }) };
   let selfFault = (): string | null => null;
   let ownProblems = (): readonly OwnProblem[] => [];
+  let inactiveView = (): AgentState | null => null;
   let refusalInKorean = '';
   let replicas: ReplicaSet | null = null;
   const problems = new Map<string, SourceProblem>();
-  const agent = (): AgentState => shell?.agent ?? replicas?.view() ?? standby;
+  const agent = (): AgentState => shell?.agent ?? inactiveView() ?? standby;
   const investigatorApi = investigatorApiOf(agent, clock, ask);
 
   const api: LiveAgentApi = {
@@ -113,12 +111,13 @@ export function createLiveAgentApi(
     showProblems(current) {
       ownProblems = current;
     },
+    viewWhileInactive(view) {
+      inactiveView = view;
+    },
     joinReplicas(others) {
       replicas = others;
     },
-    emitRow: (row) => {
-      for (const listener of listeners) listener(row);
-    },
+    ...rowEvents(),
     ...stateQueries(agent),
     ...entityQueries(agent, () => inventoryOf(agent(), replicas?.leaderStatus()), clock),
     ...policyQueries(agent, clock),
@@ -146,12 +145,21 @@ export function createLiveAgentApi(
       shell?.push({ type: 'observed', source, from, trust: 'pushed', observations }),
     headSeq: () => rows.head().seq,
     rows: (fromSeq) => rows.read(fromSeq),
+  };
+  return api;
+}
+
+function rowEvents(): Pick<LiveAgentApi, 'emitRow' | 'onRow'> {
+  const listeners = new Set<(row: JournalRow) => void>();
+  return {
+    emitRow(row) {
+      for (const listener of listeners) listener(row);
+    },
     onRow(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
   };
-  return api;
 }
 
 function investigatorApiOf(agent: () => AgentState, clock: Clock, ask: IntegrationQueryRunner): InvestigatorAgentApi {

@@ -25,7 +25,9 @@ import { createLiveAgentApi, type LiveAgentApi } from './live-api.ts';
 import { ModelSupervisor } from './models/supervisor.ts';
 import { createIncidentTeamLookup, notifiersOf } from './notifiers.ts';
 import { type OpenedIntegrations, openIntegrations } from './open-integrations.ts';
+import { SurroundingsWatcher } from './own-problems/surroundings.ts';
 import { createIntegrationQueryRunner } from './query-integrations.ts';
+import { type RereadConfig, reportReload } from './reload.ts';
 import { processMeter, resourceStatusOf, watchResourceUse } from './resource-use.ts';
 import {
   createSecretPseudonymizer,
@@ -43,6 +45,8 @@ export interface Daemon {
   readonly port: number;
   /** Whether custom models have work in progress. A virtual clock must not advance while they do. */
   areModelsBusy(): boolean;
+  /** Reads the policy, tokens and TLS files again, and reports which other changes need a restart. */
+  reload(found: RereadConfig): void;
   close(): Promise<void>;
 }
 
@@ -67,8 +71,15 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const opened = new AsyncDisposableStack();
   opened.defer(selfFault.stop);
   try {
-    const served = await serve({ ...options, time, trouble: selfFault, model, keepBot }, opened);
-    return { ...served, close: () => opened.disposeAsync() };
+    const { reloadTls, reloadPolicy, ...served } = await serve(
+      { ...options, time, trouble: selfFault, model, keepBot },
+      opened,
+    );
+    const surroundings = new SurroundingsWatcher({ ...options, time, trouble: selfFault }, reloadTls);
+    opened.defer(surroundings.stop);
+    const reload = (found: RereadConfig) =>
+      reportReload(options, selfFault, { policy: reloadPolicy(), ...surroundings.check() }, found);
+    return { ...served, reload, close: () => opened.disposeAsync() };
   } catch (error) {
     await opened.disposeAsync();
     const found = toStateDirDiskError(error, config.stateDir);
@@ -145,7 +156,8 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   opened.defer(startAgentHeartbeat(options, api, selfFault));
   opened.defer(pageIfNoInventory(api.status, selfFault, time));
   logger.info({ host: config.api.host, port: server.port, cluster: config.cluster.id }, 'homeostat is running');
-  return { port: server.port, areModelsBusy: () => inference.isBusy };
+  const { port, reloadTls } = server;
+  return { port, reloadTls, reloadPolicy: () => leadership.reloadPolicy(), areModelsBusy: () => inference.isBusy };
 }
 
 async function openApiServer(

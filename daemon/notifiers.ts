@@ -55,6 +55,6 @@ export function createReceiverNotifiers(
     ...(pagerduty === null ? [] : [pagerdutyNotifier(pagerduty, clusterId)]),
     ...(jsm === null ? [] : [jsmNotifier(jsm, clusterId)]),
     ...(webhook === null ? [] : [webhookNotifier(webhook.urls[0]!, webhook)]),
-    ...(alertmanager === null ? [] : [alertmanagerNotifier(alertmanager.urls, clock, alertmanager)]),
+    ...(alertmanager === null ? [] : [alertmanagerNotifier(alertmanager.urls, clock, alertmanager, clusterId)]),
   ];
 }

@@ -10,8 +10,8 @@ import {
 } from '../model/own-problem.ts';
 import { isNotificationDelivered } from '../model/paging.ts';
 import { minuteMs } from '../model/time.ts';
-import { MemoryAlert, type MemoryAlertPorts } from './trouble/memory-alert.ts';
-import { repeat } from './trouble/repeat.ts';
+import { MemoryAlert, type MemoryAlertPorts } from './own-problems/memory-alert.ts';
+import { repeat } from './own-problems/repeat.ts';
 
 /** Interval at which a page is repeated while the agent cannot act, or while no receiver has accepted it, in ms. */
 const repageIntervalMs = 15 * minuteMs;
@@ -100,7 +100,7 @@ export class AgentFaultTracker {
     if (page) this.#resolveLater(page.note);
   }
 
-  /** Restarts the wait before a page is resolved, because its problem may return or another replica still has it. */
+  /** Restarts the wait before a page is resolved, because its problem may not be over. */
   keepOpen(key: string): void {
     const ending = this.#ending.get(ownPageKey(key));
     if (ending !== undefined) ending.secondsLeft = steadySeconds;
@@ -109,12 +109,15 @@ export class AgentFaultTracker {
   /**
    * Resolves the page of every problem that stays away. An earlier process may have had no way to record what it paged,
    * and receivers ignore a resolve for a key that is not open.
+   * @param only the problems to resolve, if not all
    */
-  resolveInherited(): void {
+  resolveInherited(only?: readonly string[]): void {
     const noteOf = (key: OwnProblemKey) => this.#noteOf(key, () => '');
     for (const key of Object.keys(ownProblemTypes) as OwnProblemKey[])
-      if (ownProblemTypes[key].severity < 4 && !this.has(key)) this.#resolveLater(noteOf(key));
-    for (const key of [legacyPageKey, ownPageKey('policy')]) this.#resolveLater({ ...noteOf('store'), key });
+      if (ownProblemTypes[key].severity < 4 && !this.has(key) && (only?.includes(key) ?? true))
+        this.#resolveLater(noteOf(key));
+    for (const key of only ? [] : [legacyPageKey, ownPageKey('policy')])
+      this.#resolveLater({ ...noteOf('store'), key });
   }
 
   #resolveLater(note: NotificationMessage): void {

@@ -33,6 +33,7 @@ export class PolicyWatcher {
   #last: PolicyReload;
   #changedAtMs: number | null = null;
   #cancel = () => {};
+  #onReload: (reload: PolicyReload) => void = () => {};
 
   constructor(options: PolicyWatcherOptions, api: Pick<LiveAgentApi, 'noteRefusal'>) {
     this.#options = options;
@@ -46,8 +47,15 @@ export class PolicyWatcher {
 
   start(onReload: (reload: PolicyReload) => void): void {
     const { clock, timer } = this.#options.time;
-    if (this.#reloadIfChanged()) onReload(this.#last);
+    this.#onReload = onReload;
+    this.reload();
     this.#cancel = timer.setAt(clock.nowMs() + policyPollMs, () => this.start(onReload));
+  }
+
+  /** @returns whether the file is valid */
+  reload(): boolean {
+    if (this.#reloadIfChanged()) this.#onReload(this.#last);
+    return this.#last.problem === null;
   }
 
   stop(): void {

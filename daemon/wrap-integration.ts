@@ -141,3 +141,15 @@ export function exceptionCatchingTimer(timer: Timer, onProblem: (problem: string
       }),
   };
 }
+
+/** Passes each call to whichever instance of an integration is open at the time. */
+export function replaceableActuator(current: () => Actuator): Actuator {
+  const { name, actions, previewPatch } = current();
+  return {
+    name,
+    actions,
+    apply: (...given) => current().apply(...given),
+    readBack: (...given) => current().readBack(...given),
+    previewPatch: previewPatch && ((...given) => current().previewPatch!(...given)),
+  };
+}

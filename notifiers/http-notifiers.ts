@@ -32,6 +32,7 @@ export function alertmanagerNotifier(
   members: string | readonly string[],
   clock: Clock,
   settings: HttpClientSettings = {},
+  cluster?: string,
 ): Notifier {
   // Send to every member of the Alertmanager cluster, because members do not share alerts with each other.
   const urls = [members].flat().map(alertmanagerAlertsUrl);
@@ -49,7 +50,9 @@ export function alertmanagerNotifier(
       else warned.delete(nameOf(alert));
     }
     const all = [...replaced, ...alerts].flatMap((alert) => alertsOf(alert, nowMs));
-    postJsonToReceivers(settings, urls, all, done);
+    // Every cluster has the same keys, and one agent must not resolve another's alert.
+    const labelled = all.map((one) => ('problem' in one.labels ? { ...one, labels: { ...one.labels, cluster } } : one));
+    postJsonToReceivers(settings, urls, labelled, done);
   };
   return {
     name: 'alertmanager',

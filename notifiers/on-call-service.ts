@@ -36,7 +36,9 @@ export function onCallServiceNotifier(service: OnCallService, clusterId: string)
   const renew = async ({ note, sinceMs, endedAtMs, isDelivered }: ActiveAlert): Promise<PagerAcknowledgement[]> => {
     const key = keyOf(note);
     if (endedAtMs !== null) {
-      assertReceiverAccepted(await service.close(key));
+      const response = await service.close(key);
+      // The agent's own keys are resolved after every start, whether or not they were ever opened.
+      if (response.status !== 404 || note.incidentId !== null) assertReceiverAccepted(response);
       known.delete(key);
       return [];
     }

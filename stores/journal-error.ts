@@ -6,6 +6,7 @@ export const journalErrorCodes = {
   JOURNAL_IO: phrase('the disk of the journal has failed'),
   JOURNAL_CORRUPT: phrase('the hash chain of the journal is broken'),
   JOURNAL_LOST: phrase('the journal is missing or empty, although one existed before'),
+  JOURNAL_REPLACED: phrase('the journal was deleted or replaced while in use'),
   JOURNAL_ROLLED_BACK: phrase(
     'the journal ends before the row in its anchor file: it is an old copy, or was truncated',
   ),
@@ -39,6 +40,7 @@ const hints: Readonly<Record<JournalErrorCode, string>> = {
     'homeostat audit verify lists every broken row; run homeostat store restore BACKUP --replace-damaged, or move the journal and its anchor file away to start a new one',
   ),
   JOURNAL_LOST: restoreHint,
+  JOURNAL_REPLACED: restoreHint,
   JOURNAL_ROLLED_BACK: restoreHint,
   JOURNAL_FENCED: phrase('another process is now active: use that one'),
   JOURNAL_BUSY: phrase('another process is writing to the journal: try again'),

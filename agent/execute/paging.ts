@@ -196,7 +196,7 @@ function isBeingHandled(knowledge: Knowledge, incident: Incident, nowMs: number)
   return isUnderWay || incident.waitsFor != null || isMutedOrSilenced(knowledge, incident.id, nowMs);
 }
 
-function isMutedOrSilenced(knowledge: Knowledge, id: IncidentId, nowMs: number): boolean {
+export function isMutedOrSilenced(knowledge: Knowledge, id: IncidentId, nowMs: number): boolean {
   const isMuted = activeMuteOf(knowledge, id, nowMs) !== null || externalSilenceOf(knowledge, id, nowMs) !== null;
   return isMuted || silencedUntilMs(knowledge, id) > nowMs;
 }

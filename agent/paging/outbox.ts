@@ -278,7 +278,7 @@ function attemptKey({ id }: Notification, receiver: string): string {
 }
 
 /** Builds the journal record saying that on-call was paged. It is written when the first receiver accepts the page. */
-function pageRecordOf({ id, kind, atMs, note }: Notification): PageRecord[] {
+export function pageRecordOf({ id, kind, atMs, note }: Notification): PageRecord[] {
   const { incidentId, decisionId, severity, reason, rung = 1, to = [] } = note;
   if (kind !== 'page' || incidentId === null || reason === null) return [];
   const groups = to.map(({ group }) => group);

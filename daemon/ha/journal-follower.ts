@@ -1,8 +1,9 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
-import { applyRecordToKnowledge, type Knowledge } from '../../agent/knowledge/knowledge.ts';
+import { applyRecordToKnowledge, createKnowledge, type Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { isManualErasure } from '../../agent/knowledge/retained.ts';
 import type { JournalRowSource, RestoredKnowledge } from '../../agent/knowledge/snapshot.ts';
 import type { JournalRow } from '../../model/record.ts';
+import { catchDiskError } from '../../stores/journal-error.ts';
 import { restoreKnowledgeFromJournalFile } from '../../stores/snapshot-file.ts';
 import { standbyJournalReader } from '../standby-rows.ts';
 
@@ -15,6 +16,7 @@ export class JournalFollower {
   readonly #rows: JournalRowSource;
   readonly #onRow: (row: JournalRow) => void;
   #followed: { knowledge: Knowledge; rowsFolded: number; fullBecause: string | null } | null = null;
+  #remembered: Knowledge | null = null;
   #seq = 0;
   /** Whether the knowledge still holds something that has been erased since. */
   #holdsErased = false;
@@ -25,8 +27,19 @@ export class JournalFollower {
     this.#onRow = onRow;
   }
 
-  get knowledge(): Knowledge | null {
-    return this.#followed?.knowledge ?? null;
+  /** What the journal said last. Empty if it cannot be read, which the store reports. */
+  lastKnown(): Knowledge {
+    if (this.#followed !== null) return this.#followed.knowledge;
+    catchDiskError('', () => {
+      this.#remembered ??= restoreKnowledgeFromJournalFile(this.#path, this.#rows).knowledge;
+    });
+    this.#remembered ??= createKnowledge();
+    return this.#remembered;
+  }
+
+  /** Keeps a leader's knowledge for the time in which the journal cannot be read. */
+  remember(knowledge: Knowledge): void {
+    this.#remembered = knowledge;
   }
 
   /**
@@ -53,6 +66,7 @@ export class JournalFollower {
   take(): RestoredKnowledge | null {
     const followed = this.#followed;
     this.#followed = null;
+    this.#remembered = null;
     return followed;
   }
 
@@ -63,6 +77,7 @@ export class JournalFollower {
     const restored = restoreKnowledgeFromJournalFile(this.#path, tail);
     if (restored.fullBecause !== null)
       await this.#replay(1, ({ record }) => applyRecordToKnowledge(restored.knowledge, record));
+    this.#remembered = null;
     this.#followed = { ...restored };
     this.#seq = rows.head().seq;
     this.#holdsErased = false;

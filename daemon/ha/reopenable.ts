@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { OpenIntegrationResult } from '../../agent/integration.ts';
 import type { Collector, IntegrationStateStore } from '../../agent/ports.ts';
+import { replaceableActuator } from '../wrap-integration.ts';
 
 type Opened = Extract<OpenIntegrationResult, { ok: true }>;
 
@@ -58,13 +59,7 @@ function delegatingTo(current: () => Opened): Opened {
   const { actuator, objects } = current();
   return {
     ...current(),
-    actuator: actuator && {
-      name: actuator.name,
-      actions: actuator.actions,
-      apply: (...given) => current().actuator!.apply(...given),
-      readBack: (...given) => current().actuator!.readBack(...given),
-      previewPatch: actuator.previewPatch && ((...given) => current().actuator!.previewPatch!(...given)),
-    },
+    actuator: actuator && replaceableActuator(() => current().actuator!),
     ...(objects && {
       objects: { read: (...given) => current().objects!.read(...given), changes: () => current().objects!.changes() },
     }),

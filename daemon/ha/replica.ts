@@ -48,11 +48,11 @@ export class AgentReplica {
 
   /**
    * Syncs with the database once, then keeps syncing in the background.
-   * @throws JournalError if the first sync finds a permanent error
+   * @throws JournalError if the first sync finds a fatal error
    */
-  async begin(afterRound: () => void): Promise<void> {
+  async begin(afterRound: () => void, isFatal: (error: JournalError) => boolean): Promise<void> {
     await this.#round();
-    if (this.problem?.passes === false) throw this.problem;
+    if (this.problem !== null && isFatal(this.problem)) throw this.problem;
     afterRound();
     // Crash the process if the sync loop throws. Otherwise the replica would keep running but could never take over.
     this.#rounds = this.#syncLoop(afterRound).catch((error) =>

@@ -1,16 +1,17 @@
 import { type AgentOptions, type AgentState, createAgentState } from '../../agent/agent-state.ts';
-import { createKnowledge, type Knowledge } from '../../agent/knowledge/knowledge.ts';
+import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { Policy } from '../../agent/policy/policy.ts';
 import type { Collector } from '../../agent/ports.ts';
 import { createAgentShell } from '../../agent/shell.ts';
 import type { AgentShell, AgentShellOptions, AgentShellPorts } from '../../agent/shell-types.ts';
 import type { ClusterEvent } from '../../model/observation.ts';
 import { memoryLease } from '../../stores/lease-memory.ts';
+import { withUnjournalledIncidents } from '../own-problems/outage-incidents.ts';
 import { discardingJournal } from '../replay/discarding-journal.ts';
 
 /**
- * A passive replica. It follows the journal and runs its own collectors, so it can serve reads and has data as soon as
- * it takes over. The results of its own analysis are discarded.
+ * A passive replica. It runs its own collectors, so it can serve reads and has data as soon as
+ * it takes over. The results of its own analysis are used only while the store is away.
  */
 export class StandbyReplica {
   readonly shell: AgentShell;
@@ -39,9 +40,11 @@ export class StandbyReplica {
     );
   }
 
-  /** @param knowledge what the journal says; null if it could not be read */
-  view(knowledge: Knowledge | null): AgentState {
-    return { ...this.shell.agent, options: this.#options, knowledge: knowledge ?? createKnowledge() };
+  /** @param known what the journal says */
+  view(known: Knowledge, isStoreAway: boolean): AgentState {
+    const { agent } = this.shell;
+    const knowledge = isStoreAway ? withUnjournalledIncidents(known, agent.knowledge) : known;
+    return { ...agent, options: this.#options, knowledge };
   }
 
   /**

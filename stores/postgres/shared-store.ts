@@ -3,6 +3,7 @@ import { stateFiles } from '../../config/state-files.ts';
 import type { StoreConfig } from '../../config/store.ts';
 import { JournalError } from '../journal-error.ts';
 import { openSqliteJournal, type SqliteJournal } from '../journal-sqlite.ts';
+import { inodeOf } from '../journal-watch.ts';
 import { openSqliteLease, type SqliteLease } from '../lease-sqlite.ts';
 import { openPostgresDatabase, type PostgresDatabase } from './database.ts';
 import { PostgresJournal } from './journal.ts';
@@ -61,6 +62,7 @@ export class SharedPostgresStore {
   /** A local copy of the committed journal. Reads come from here, so they never show rows that could still be lost. */
   #replica: SqliteJournal | null = null;
   #folder: SqliteLease | null = null;
+  #inode: bigint | undefined;
   #isRegistered = false;
   /** End of the lease on the monotonic clock. */
   #untilMs = 0;
@@ -148,7 +150,10 @@ export class SharedPostgresStore {
     const nowMs = Date.now();
     const grant = this.#folder.current(holder, nowMs + 20_000) ?? this.#folder.acquire(holder, 30_000, nowMs);
     if (grant === null) throw new JournalError('STORE_FOLDER_IN_USE', stateDir);
+    if (this.#replica !== null && inodeOf(files.journal) !== this.#inode)
+      throw new JournalError('JOURNAL_LOST', files.journal);
     this.#replica ??= openSqliteJournal(files.journal, { anchor: anchorPath });
+    this.#inode = inodeOf(files.journal);
     return this.#replica;
   }
 

@@ -1,5 +1,3 @@
-import { fork } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,14 +8,13 @@ import { readJournalAnchor } from '../../stores/anchor-file.ts';
 import { openPostgresDatabase, type SqlQuery } from '../../stores/postgres/database.ts';
 import { readLeaseStatus } from '../../stores/postgres/lease.ts';
 import { journalPagesAfter } from '../../stores/postgres/rows.ts';
-import type { Overview } from '../../views/overview.ts';
-import { type ClusterConnection, type ReplicaSetup, sharedCluster } from '../daemon/shared-cluster.ts';
+import { sharedCluster } from '../daemon/shared-cluster.ts';
 import { startDatabaseProxy } from '../servers/database-proxy.ts';
 import { startPostgres } from '../servers/postgres.ts';
 import { until } from '../servers/until.ts';
-import type { ReplicaCall } from './failover-replica.ts';
 import { seeded } from './random.ts';
 import { campaignArguments, reportCampaign } from './report.ts';
+import { spawnReplica } from './spawn-replica.ts';
 
 /*
  * Two full daemons, a real PostgreSQL and one dead worker. During the worker's restart, the leader is killed, paused or
@@ -88,7 +85,10 @@ async function runRound(
     wires[at]!.onSend = (bytes) => {
       if (moment === 'intent' && bytes.includes('"intended')) injected ??= injectFault(at);
     };
-    return spawn({ folder, postgres: wires[at]!.config, leaseTtlMs }, cluster.reach(`${at}`), opened);
+    const setup = { folder, postgres: wires[at]!.config, leaseTtlMs };
+    const replica = spawnReplica(setup, cluster.reach(`${at}`), opened, join(scratch.path, 'compiled'));
+    replica.child.on('exit', (code) => code === null || failures.push(`a copy ended by itself, with ${code}`));
+    return replica;
   });
   await until('a leader that sees', async () =>
     (await Promise.all(replicas.map((one) => one.status()))).some(({ ready }) => ready),
@@ -125,28 +125,6 @@ async function databaseFor(fault: Fault, opened: AsyncDisposableStack) {
     for (const wire of wires) wire.port = standby.port;
   };
   return { postgres, failOver };
-}
-
-function spawn(setup: ReplicaSetup, reach: ClusterConnection, opened: AsyncDisposableStack) {
-  const env = { ...process.env, NODE_COMPILE_CACHE: join(scratch.path, 'compiled') };
-  const child = fork(new URL('./failover-replica.ts', import.meta.url), [JSON.stringify(setup)], {
-    env,
-    serialization: 'advanced',
-  });
-  const exited = once(child, 'exit');
-  void exited.then(([code]) => code === null || failures.push(`a copy ended by itself, with ${code}`));
-  let port = 0;
-  child.on('message', (asked: ReplicaCall | number) => {
-    if (typeof asked === 'number') port = asked;
-    else {
-      const done = (answer: unknown) => child.send({ id: asked.id, answer }, () => {});
-      Reflect.get(reach[asked.port], asked.method).call(reach[asked.port], ...asked.args, done, () => {});
-    }
-  });
-  const end = async () => void (child.kill('SIGKILL') && (await exited));
-  opened.defer(end);
-  const status = async () => ((await (await fetch(`http://127.0.0.1:${port}/v1/status`)).json()) as Overview).status;
-  return { child, end, status };
 }
 
 function rowsOf(query: SqlQuery) {

@@ -1,9 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import type { Integration } from '../../agent/integration.ts';
 import { stateFiles } from '../../config/state-files.ts';
 import { type StrictEndpoint, strictServer } from '../fixtures/notifiers/strict-server.ts';
 import { toyIntegration } from '../fixtures/toy-engine/integration.ts';
+import { until } from '../servers/until.ts';
 import { startDaemonLab } from './lab.ts';
 
 /*
@@ -30,10 +31,20 @@ function writeIn(stateDir: string, file: string): void {
   writeFileSync(file, rubbish, { mode: 0o600 });
 }
 
-test.each(broken)("pages on-call if the agent's %s is unusable", async (_lack, expectedText, breakIt) => {
+test.each(broken)("pages on-call if the agent's %s is unusable", async (lack, expectedText, breakIt) => {
   const receiver = await strictServer([webhook]);
   const setup = { notify: `{ webhookUrl: "${receiver.url}/" }`, prepare: breakIt };
-  await expect(startDaemonLab('[{ kind: toy, workers: 2 }]', [toyIntegration], 0, setup)).rejects.toThrow();
+  const start = (notify: string) =>
+    startDaemonLab('[{ kind: toy, workers: 2 }]', [toyIntegration], 0, { ...setup, notify });
+  // It stays up only to page.
+  await expect(start('{}')).rejects.toThrow();
+  if (lack === 'disk') await expect(start(setup.notify)).rejects.toThrow();
+  else {
+    const lab = await start(setup.notify);
+    onTestFinished(lab.close);
+    expect(await lab.status()).toMatchObject({ ready: false, problems: [{ key: 'store', code: expectedText }] });
+    await until('the page', () => receiver.got.length);
+  }
   expect(receiver.got.map(({ given }) => given)).toMatchObject([
     { severity: 1, title: expect.stringMatching(/\blab\b/), text: expect.stringContaining(expectedText) },
   ]);

@@ -1,8 +1,9 @@
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
-import type { NotificationMessage } from '../../agent/ports.ts';
+import type { NotificationMessage, Notifier } from '../../agent/ports.ts';
 import { AgentFaultTracker } from '../../daemon/self-fault.ts';
 import { JournalError } from '../../stores/journal-error.ts';
+import { SimulationKernel } from '../../twin/kernel/kernel.ts';
 
 const minuteMs = 60_000;
 const timer = { setAt: () => () => {} };
@@ -60,4 +61,52 @@ test('a receiver that fails is retried', async () => {
   await selfFault.report('store', new JournalError('JOURNAL_FULL', '/state'));
   for (; nowMs < minuteMs; nowMs += 1_000) fire();
   expect(tries).toBe(2);
+});
+
+function trackerWithPager() {
+  const kernel = new SimulationKernel(0);
+  const events: string[] = [];
+  const pager: Notifier = {
+    name: 'pager',
+    notify: (note, done) => done(events.push(`open ${note.key}`) > 0, ''),
+    renew(alerts, done) {
+      for (const { note, endedAtMs } of alerts) if (endedAtMs !== null) events.push(`close ${note.key}`);
+      done(true, '');
+    },
+  };
+  const chat: Notifier = { name: 'chat', notify: (note, done) => done(events.push(`say ${note.key}`) > 0, '') };
+  const ports = { clock: kernel, timer: kernel, notifiers: [pager, chat], logger: pino({ enabled: false }) };
+  const pass = (seconds: number) => {
+    kernel.runUntilMs(kernel.nowMs() + seconds * 1_000);
+    return events.splice(0);
+  };
+  return { tracker: new AgentFaultTracker('orders', ports), pass };
+}
+
+const cause = new JournalError('JOURNAL_FULL', '/state');
+
+test('each problem has one page, which is resolved only after two minutes without a relapse', () => {
+  const { tracker, pass } = trackerWithPager();
+  for (const key of ['store', 'tokens', 'models'] as const) tracker.report(key, cause);
+  tracker.clear('store');
+  expect(pass(119)).toEqual(['open agent-store', 'say agent-store', 'open agent-tokens', 'say agent-tokens']);
+  tracker.report('store', cause);
+  tracker.clear('store');
+  expect([pass(119), pass(1), pass(3_600)]).toEqual([[], ['close agent-store'], []]);
+  tracker.report('store', cause);
+  expect(pass(1)).toContain('open agent-store');
+});
+
+test("a healthy start resolves an earlier process's pages, except those of problems that remain", () => {
+  const { tracker, pass } = trackerWithPager();
+  tracker.resolveInherited();
+  tracker.report('tokens', cause);
+  pass(60);
+  tracker.keepOpen('policy');
+  // Another replica has this one.
+  tracker.resolveInherited(['disk']);
+  const events = pass(60);
+  expect(events).toEqual(expect.arrayContaining(['close agent', 'close agent-store', 'close agent-database']));
+  expect(events.filter((one) => /say|tokens|policy|disk/.test(one))).toEqual([]);
+  expect(pass(60)).toEqual(['close agent-disk', 'close agent-policy']);
 });

@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pino } from 'pino';
 import type { Integration } from '../../agent/integration.ts';
@@ -46,7 +46,8 @@ export function sharedCluster(onCall: (carryOut: () => void, by: string) => void
   return {
     received,
     calls: () => received.filter(({ what }) => what === 'call'),
-    crash: () => faultKindOf(crash.kind).begin(world.state, crash, () => {}),
+    crash: (id: string = crash.target.id) =>
+      faultKindOf(crash.kind).begin(world.state, { ...crash, target: { ...crash.target, id } }, () => {}),
     reach: (by: string): ClusterConnection => ({
       collector: simCollector(world),
       actuator: {
@@ -67,7 +68,8 @@ export function sharedCluster(onCall: (carryOut: () => void, by: string) => void
 
 export interface ReplicaSetup {
   readonly folder: string;
-  readonly postgres: PostgresConfig;
+  /** Null for SQLite. */
+  readonly postgres: PostgresConfig | null;
   readonly leaseTtlMs?: number;
   readonly notify?: object;
 }
@@ -81,17 +83,26 @@ export async function startReplicaDaemon(
   connection: ClusterConnection,
   time = systemTime,
 ) {
+  const isNew = !existsSync(join(folder, 'homeostat.yaml'));
+  // A restart must work on a full disk.
+  const write = (path: string, text: string) => isNew && writeFileSync(path, text);
   const shipped = (path: string) => readFileSync(join(packageRoot(), path), 'utf8');
   const playbook = 'playbooks/restart-dead-instance';
   mkdirSync(folder, { recursive: true });
-  cpSync(join(packageRoot(), playbook), join(folder, playbook), { recursive: true });
+  if (isNew) cpSync(join(packageRoot(), playbook), join(folder, playbook), { recursive: true });
   const steps = shipped(`${playbook}/playbook.yaml`)
     .replace('60s', `${leaseTtlMs / 2}ms`)
     .replace('after: 5s', 'after: 1s');
-  writeFileSync(join(folder, playbook, 'playbook.yaml'), steps);
-  writeFileSync(join(folder, 'policy.yaml'), shipped('sim/policy.yaml').replace('crash: 5s', 'crash: 0s'));
+  write(join(folder, playbook, 'playbook.yaml'), steps);
+  write(join(folder, 'policy.yaml'), shipped('sim/policy.yaml').replace('crash: 5s', 'crash: 0s'));
   const file = join(folder, 'homeostat.yaml');
-  const own = { stateDir: '.', playbooks: ['playbooks'], api: { port: 0 }, store: { postgres }, notify };
+  const own = {
+    stateDir: '.',
+    playbooks: ['playbooks'],
+    api: { port: 0 },
+    ...(postgres && { store: { postgres } }),
+    notify,
+  };
   // High limits, because several replicas may share one process.
   const ownLimits = { memory: '8GiB', cpuRatio: 8 };
   const text = JSON.stringify({
@@ -101,7 +112,7 @@ export async function startReplicaDaemon(
     ownLimits,
     ...own,
   });
-  writeFileSync(file, text);
+  write(file, text);
   const kinds: Integration[] = [{ ...simIntegration, open: async () => ({ ok: true, ...connection }) }];
   const parsed = parseConfig(text, file, { kinds });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));

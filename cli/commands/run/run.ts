@@ -1,3 +1,4 @@
+import { isatty } from 'node:tty';
 import { setFlagsFromString } from 'node:v8';
 import { readApiTokenFile, TokenFileError } from '../../../api/tokens.ts';
 import type { Config } from '../../../config/config.ts';
@@ -6,6 +7,7 @@ import { shadowConfigOf } from '../../../config/shadow.ts';
 import { loadAgentFiles } from '../../../daemon/agent-files.ts';
 import type { Daemon, DaemonOptions } from '../../../daemon/main.ts';
 import { NoIntegrationsError } from '../../../daemon/open-integrations.ts';
+import type { RereadConfig } from '../../../daemon/reload.ts';
 import { currentDisplayLanguage, setLanguage, t, translated } from '../../../model/messages/language.ts';
 import type { Problem } from '../../../model/problem.ts';
 import { toStateDirDiskError } from '../../../stores/journal-error.ts';
@@ -17,7 +19,7 @@ import { printProblems, printWarnings, toCliError } from '../../problems.ts';
 import { markConfigChecked } from '../../quick-status.ts';
 import { integrationSelectedByFlag, printIncidentsLive, writeStandaloneConfig } from './run-alone.ts';
 
-/** `homeostat run`: runs the daemon until SIGINT or SIGTERM. */
+/** `homeostat run`: runs the daemon until SIGINT or SIGTERM. SIGHUP reloads. */
 export async function runDaemonCommand(io: CliIo, _args: readonly string[], options: CliOptions): Promise<number> {
   const standalone = integrationSelectedByFlag(io, options);
   const configFile = standalone === null ? io.configFile : writeStandaloneConfig(io, standalone);
@@ -31,7 +33,9 @@ export async function runDaemonCommand(io: CliIo, _args: readonly string[], opti
   printWarnings(io, policyDeprecations(files.policy, config.policy));
   for (const { warnings = [] } of files.playbooks) printWarnings(io, warnings);
   const userLanguage = currentDisplayLanguage();
-  const daemon = await start({ config, integrations, shadows, ...files }, standalone === null ? 'info' : 'fatal');
+  const starting = start({ config, integrations, shadows, ...files }, standalone === null ? 'info' : 'fatal');
+  reloadOnHangup(starting, () => rereadConfig({ ...io, configFile }, options));
+  const daemon = await starting;
   exitOnUncaughtException(io, config);
   if (!hasWarnings) markConfigChecked(written.file, text, io.env, written.stateDir);
   const stopPrinting = standalone === null ? () => {} : printIncidentsLive(io, config, userLanguage);
@@ -125,6 +129,28 @@ function stopSignal(): Promise<void> {
     process.on('SIGINT', () => resolve());
     process.on('SIGTERM', () => resolve());
   });
+}
+
+/** SIGHUP also means that the terminal was closed, and an agent must not go on acting unseen after that. */
+function reloadOnHangup(starting: Promise<Daemon>, reread: () => RereadConfig): void {
+  const terminals = [0, 1, 2].filter(isatty);
+  process.on('SIGHUP', async () => {
+    // The command reports a failed start.
+    const daemon = await starting.catch(() => null);
+    if (terminals.every(isatty)) daemon?.reload(reread());
+    else process.kill(process.pid, 'SIGTERM');
+  });
+}
+
+function rereadConfig(io: CliIo, options: CliOptions): RereadConfig {
+  try {
+    const { config } = loadConfigFile(io, flagOverrides(options));
+    return options.shadow === true ? shadowConfigOf(config) : config;
+  } catch (error) {
+    const rejected = toCliError(error);
+    if (rejected === null) throw error;
+    return rejected;
+  }
 }
 
 function flagOverrides(options: CliOptions): ConfigOverride[] {

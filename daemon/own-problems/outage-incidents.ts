@@ -1,0 +1,72 @@
+import { hash } from 'node:crypto';
+import type { AgentState } from '../../agent/agent-state.ts';
+import { describeCauseForPage } from '../../agent/execute/page-details.ts';
+import { pageRecipientsOf } from '../../agent/guard/escalation.ts';
+import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
+import { entityKey, type IncidentId } from '../../model/entity.ts';
+import type { Incident } from '../../model/incident.ts';
+import { t } from '../../model/messages/language.ts';
+import { renderStatement } from '../../model/messages/render-statement.ts';
+import { outagePageKeyPrefix } from '../../model/own-problem.ts';
+import type { NotificationMessage } from '../../model/paging.ts';
+
+/* Without the journal, each process numbers incidents for itself. So they are told apart by what they are about. */
+
+/** The incident's own entity first, then those of its signals. */
+export function incidentSubjectsOf({ signals }: Knowledge, { entity, signalIds }: Incident): string[] {
+  return [...new Set([entity, ...signalIds.flatMap((id) => signals.get(id)?.entity ?? [])].map(entityKey))].slice(
+    0,
+    20,
+  );
+}
+
+/** Sharing a symptom is not enough: one's own entity must be among the other's subjects. */
+export const isSameFault = (a: readonly string[], b: readonly string[]) => a.includes(b[0]!) || b.includes(a[0]!);
+
+export function openIncidentAbout(knowledge: Knowledge, subjects: readonly string[]): Incident | undefined {
+  return openIncidents(knowledge).find((one) => isSameFault(incidentSubjectsOf(knowledge, one), subjects));
+}
+
+/** The same at every replica, so that a receiver opens one alert. */
+export const outagePageKeyOf = ({ entity }: Incident) =>
+  outagePageKeyPrefix + hash('sha256', entityKey(entity), 'hex').slice(0, 16);
+
+/** @param fault why the agent cannot act */
+export function outagePageOf(
+  { knowledge, monitor, guard }: AgentState,
+  incident: Incident,
+  fault: string,
+): NotificationMessage {
+  const diagnosis = knowledge.diagnoses.get(incident.id);
+  const cause = diagnosis?.causes[0];
+  const details = cause === undefined ? [] : describeCauseForPage(cause, diagnosis, monitor);
+  return {
+    severity: incident.severity,
+    title: renderStatement(incident.title),
+    text: [
+      t`This is not being remediated, because ${fault}`,
+      ...details.map((one) => renderStatement(one)),
+      'homeostat status',
+    ].join('\n'),
+    incidentId: null,
+    decisionId: null,
+    reason: { rule: 'lease', code: 'GUARD_LEASE' },
+    to: pageRecipientsOf(guard.policy, 1),
+  };
+}
+
+/** What the journal knew, and under provisional numbers the incidents that have been seen since. For display only. */
+export function withUnjournalledIncidents(known: Knowledge, seen: Knowledge): Knowledge {
+  const [incidents, diagnoses] = [new Map(known.incidents), new Map(known.diagnoses)];
+  let number = known.lastIncidentNumber;
+  for (const incident of openIncidents(seen).toSorted((a, b) => a.openedAtMs - b.openedAtMs)) {
+    const same = openIncidentAbout(known, incidentSubjectsOf(seen, incident));
+    if (same !== undefined && same.severity <= incident.severity) continue;
+    const id = same?.id ?? (`INC-${++number}` as IncidentId);
+    incidents.set(id, { ...incident, id, decisionIds: same?.decisionIds ?? [], waitsFor: null });
+    const diagnosis = seen.diagnoses.get(incident.id);
+    if (diagnosis !== undefined) diagnoses.set(id, { ...diagnosis, incidentId: id });
+  }
+  return { ...known, incidents, diagnoses, signals: new Map([...known.signals, ...seen.signals]) };
+}

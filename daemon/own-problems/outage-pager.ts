@@ -1,0 +1,151 @@
+import { randomUUID } from 'node:crypto';
+import type { AgentState } from '../../agent/agent-state.ts';
+import { isMutedOrSilenced } from '../../agent/execute/paging.ts';
+import { acknowledgementsOf } from '../../agent/knowledge/acknowledgements.ts';
+import { isIncidentStillUnhealthy, openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
+import { owningTeamOf } from '../../agent/monitor/domains.ts';
+import { incidentPageKeyOf, pageRecordOf } from '../../agent/paging/outbox.ts';
+import type { AgentShell } from '../../agent/shell-types.ts';
+import { noIncident } from '../../model/entity.ts';
+import { type Incident, isHighSeverity } from '../../model/incident.ts';
+import { type DisplayLanguage, inLanguage } from '../../model/messages/language.ts';
+import { isDeliveryOutstanding, isNotificationDelivered, type Notification } from '../../model/paging.ts';
+import {
+  incidentSubjectsOf,
+  isSameFault,
+  openIncidentAbout,
+  outagePageKeyOf,
+  outagePageOf,
+} from './outage-incidents.ts';
+import type { BacklogEntry, PageBacklog } from './page-backlog.ts';
+
+/** How old an incident must be to be paged, in ms. With the lease's 30 s, that is the usual 50 s. */
+const pageAfterMs = 20_000;
+/** How long no incident must match a page before it is resolved. A new leader needs time to find the fault again. */
+const quietSecondsMax = 120;
+
+/** Pages SEV1 and SEV2 while the store is away, and journals those pages afterwards. Called once a second. */
+export class OutagePager {
+  readonly #backlog: PageBacklog;
+  readonly #language: DisplayLanguage;
+  /** The entries whose rows are not durable yet, with the loop that wrote them. */
+  readonly #recording = new WeakMap<BacklogEntry, AgentShell>();
+
+  constructor(backlog: PageBacklog, language: DisplayLanguage = 'en') {
+    this.#backlog = backlog;
+    this.#language = language;
+  }
+
+  /** Takes over the last leader's current pages, whose rows may be lost. */
+  keepPagesOf(known: Knowledge, seeing: AgentState): void {
+    for (const [incidentId, all] of known.notifications) {
+      const incident = known.incidents.get(incidentId);
+      const notifications = all.filter(({ kind }) => kind !== 'notice');
+      const [first, last] = [notifications[0], notifications.at(-1)];
+      if (incident === undefined || first === undefined || last === undefined) continue;
+      const kept = this.#backlog.get(first.id)?.alert.notifications;
+      if (kept === undefined && incident.resolvedAtMs !== null && !last.deliveries.some(isDeliveryOutstanding))
+        continue;
+      if (kept?.some(({ id, atMs }) => id === last.id && atMs >= last.atMs)) continue;
+      const about = { subjects: incidentSubjectsOf(known, incident), team: teamOf(seeing, incident) };
+      this.#backlog.put({
+        ...about,
+        id: first.id,
+        key: incidentPageKeyOf(known, incident),
+        isNumbered: true,
+        notifications,
+      });
+    }
+  }
+
+  /**
+   * @param known what the journal said last
+   * @param seeing the state of the loop that only monitors
+   */
+  withoutStore(known: Knowledge, seeing: AgentState, fault: () => string | null, nowMs: number): void {
+    const seen = seeing.knowledge;
+    for (const incident of openIncidents(seen).filter(isHighSeverity)) {
+      if (Math.abs(nowMs - incident.openedAtMs) < pageAfterMs || !isIncidentStillUnhealthy(seen, incident)) continue;
+      const subjects = incidentSubjectsOf(seen, incident);
+      if (isMutedOrSilenced(seen, incident.id, nowMs) || this.#isPaged(subjects, nowMs)) continue;
+      if (incident.waitsFor != null && isHighSeverity(seen.incidents.get(incident.waitsFor))) continue;
+      const same = openIncidentAbout(known, subjects);
+      if (same !== undefined && isAttended(known, same, nowMs)) continue;
+      const key = same === undefined ? outagePageKeyOf(incident) : incidentPageKeyOf(known, same);
+      const note = inLanguage(this.#language, () => outagePageOf(seeing, incident, fault() ?? ''));
+      const about = { id: randomUUID(), key, subjects, team: teamOf(seeing, incident), isNumbered: same !== undefined };
+      this.#backlog.put({ ...about, notifications: [] }).alert.page({ ...note, key, incidentId: same?.id ?? null });
+    }
+    for (const entry of this.#backlog.all()) {
+      if (!entry.isNumbered && entry.subjects.length > 0) resolveIfQuiet(entry, seeing, nowMs);
+      entry.alert.flush();
+    }
+  }
+
+  /**
+   * Hands each open page to the incident that it is about, which then escalates and resolves it under the same key.
+   * Any other page is journalled once it has been resolved.
+   */
+  asLeader(shell: AgentShell, nowMs: number): void {
+    const { knowledge } = shell.agent;
+    for (const entry of this.#backlog.all()) {
+      if (this.#recording.get(entry) === shell) continue;
+      const isOpen = entry.subjects.length > 0 && entry.alert.openPage !== null;
+      const owner = isOpen ? ownerOf(knowledge, entry) : undefined;
+      const journalled = new Set([...knowledge.notifications.values()].flat().map(({ id }) => id));
+      const missing = entry.alert.notifications.filter(({ id }) => !journalled.has(id));
+      if (owner === undefined && missing.length > 0 && (isOpen || entry.alert.isDelivering)) {
+        resolveIfQuiet(entry, shell.agent, nowMs);
+        entry.alert.flush();
+        continue;
+      }
+      this.#recording.set(entry, shell);
+      shell.record(
+        missing.flatMap((one) => recordsOf(one, owner)),
+        () => this.#backlog.delete(entry.id),
+      );
+    }
+  }
+
+  /** A page that every receiver has rejected counts for five minutes. */
+  #isPaged(subjects: readonly string[], nowMs: number): boolean {
+    return this.#backlog.all().some(({ alert, subjects: paged }) => {
+      const page = alert.openPage;
+      if (page === null || !isHighSeverity(page.note) || !isSameFault(paged, subjects)) return false;
+      const isFresh = page.deliveries.length === 0 || Math.abs(nowMs - page.raisedAtMs) < 300_000;
+      return isFresh || alert.isDelivering || isNotificationDelivered(page);
+    });
+  }
+}
+
+const teamOf = ({ monitor: { inventory } }: AgentState, { entity }: Incident) =>
+  inventory && owningTeamOf(entity, inventory);
+
+function isAttended(known: Knowledge, { id }: Incident, nowMs: number): boolean {
+  return isMutedOrSilenced(known, id, nowMs) || acknowledgementsOf(known, id).at(-1)?.handsBack === false;
+}
+
+/** An incident has one key, so it takes over a page only if it has that key or none yet. */
+function ownerOf(knowledge: Knowledge, { key, subjects }: BacklogEntry): Incident | undefined {
+  const same = openIncidentAbout(knowledge, subjects);
+  const isUnpaged = same !== undefined && !knowledge.notifications.has(same.id) && !knowledge.calls.has(same.id);
+  return (
+    openIncidents(knowledge).find((one) => incidentPageKeyOf(knowledge, one) === key) ?? (isUnpaged ? same : undefined)
+  );
+}
+
+function resolveIfQuiet(entry: BacklogEntry, { knowledge, monitor }: AgentState, nowMs: number): void {
+  const page = entry.alert.openPage;
+  // An agent that does not see the cluster cannot tell that it has recovered.
+  const sees = Object.values(monitor.observedInventory?.observedAtMs ?? {}).some((atMs) => nowMs - atMs < 90_000);
+  entry.quietSeconds = sees && openIncidentAbout(knowledge, entry.subjects) === undefined ? entry.quietSeconds + 1 : 0;
+  if (page !== null && entry.quietSeconds >= quietSecondsMax) entry.alert.resolve(page.note);
+}
+
+function recordsOf(sent: Notification, owner: Incident | undefined) {
+  // The number of a decision that was never committed may have been given to another.
+  const note = { ...sent.note, incidentId: owner?.id ?? null, decisionId: null };
+  const notification = { ...sent, incidentId: owner?.id ?? noIncident, note };
+  return [notification, ...(isNotificationDelivered(sent) ? pageRecordOf(notification) : [])];
+}
