@@ -320,12 +320,6 @@ export const apiEndpoints = {
     summary: 'The model registry: active models and challengers, with scores, lineage and changes',
     query: z.object({ series: z.string().min(1).optional() }),
   },
-  inventory: {
-    method: 'get',
-    path: '/v1/inventory',
-    scope: 'read',
-    summary: 'The current inventory of the cluster',
-  },
   pipeline: {
     method: 'get',
     path: '/v1/pipeline',

@@ -4,6 +4,12 @@ import { entityListKinds, entitySortKeys } from '../views/entities/types.ts';
 const name = z.string().max(300);
 
 export const entityEndpoints = {
+  inventory: {
+    method: 'get',
+    path: '/v1/inventory',
+    scope: 'read',
+    summary: 'The current inventory of the cluster',
+  },
   entities: {
     method: 'get',
     path: '/v1/entities',

@@ -31,7 +31,7 @@ async function captureWebUi(browser: Browser): Promise<void> {
   site.untilApprovalRequested();
   await page.goto(`${site.url}/#ticket=${await site.ticket()}`);
   await page.locator('#top', { hasText: 'Sign out' }).waitFor();
-  await page.screenshot({ path: imagePath('page'), caret: 'initial', clip: { x: 0, y: 0, width: 1440, height: 740 } });
+  await page.screenshot({ path: imagePath('page'), caret: 'initial', clip: { x: 0, y: 0, width: 1440, height: 980 } });
 }
 
 await using browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: ['--disable-lcd-text'] });

@@ -100,9 +100,12 @@ export function groupStanding(group: ReplicaGroup): Standing {
   return count < group.members.filter(({ drained }) => !drained).length ? ['warning', 'degraded'] : ['ok', 'healthy'];
 }
 
-/** A whole is degraded, not down, while only some of its parts are unhealthy. */
+/** A whole is critical only if most of its parts are. */
 export function standingOfParts(parts: readonly { readonly health: EntityHealth }[]): Standing {
   if (parts.every(({ health }) => health === 'ok')) return ['ok', 'healthy'];
   if (parts.every(({ health }) => health === 'ok' || health === 'unknown')) return ['unknown', 'unknown'];
-  return [parts.every(({ health }) => health === 'critical') ? 'critical' : 'warning', 'degraded'];
+  return [
+    2 * parts.filter(({ health }) => health === 'critical').length > parts.length ? 'critical' : 'warning',
+    'degraded',
+  ];
 }

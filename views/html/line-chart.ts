@@ -138,10 +138,13 @@ function anomalyRect(from: number, to: number): Html {
  * other labels.
  */
 function withoutLabelSvg({ without = [], withoutLabel }: LineChart, { x, y }: Frame): Html | null {
+  const end = without.at(-1);
+  if (withoutLabel !== undefined && end !== undefined)
+    return html`<text x="${percent(x(end[0]))}" y="${percent(Math.max(0, y(end[1])))}" dy="-.6em" text-anchor="end">${withoutLabel}</text>`;
   const anchor = without.findLast(([, value]) => y(value) > 0.3) ?? without.at(-1);
   if (anchor === undefined || y(anchor[1]) < 0) return null;
   const isRight = x(anchor[0]) > 0.4;
-  return html`<text x="${percent(x(anchor[0]))}" dx="${isRight ? '-1em' : '1em'}" y="${percent(y(anchor[1]))}" text-anchor="${isRight ? 'end' : 'start'}">${withoutLabel ?? t`without the agent`}</text>`;
+  return html`<text x="${percent(x(anchor[0]))}" dx="${isRight ? '-1em' : '1em'}" y="${percent(y(anchor[1]))}" text-anchor="${isRight ? 'end' : 'start'}">${t`without the agent`}</text>`;
 }
 
 function forecastLabelSvg({ ahead = [], forecastLabel }: LineChart, { x, y }: Frame): Html | null {

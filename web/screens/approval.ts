@@ -3,11 +3,12 @@ import { formatTimeOfDay } from '../../model/text.ts';
 import type { ApprovalCard, CardRow } from '../../views/approval-card/types.ts';
 import { approvalSubjectId } from '../../views/approvals.ts';
 import { type Html, html } from '../../views/html/html.ts';
+import { rolloutTimeText } from '../../views/rollout-text.ts';
 import { dialogButton, reasonInputHtml } from '../dialog.ts';
 import { situationChartHtml } from './charts.ts';
 import { listHtml } from './screen.ts';
 
-/** @param change replaces the lines of the row `change` */
+/** @param change a patch rollout's plan, which replaces the lines of the row `change` */
 export function approvalDetails(card: ApprovalCard, change: Html | null): Html {
   const { summary, passedChecks, conditions, planHash, policyHash } = card.folded;
   const folded = [
@@ -18,7 +19,7 @@ export function approvalDetails(card: ApprovalCard, change: Html | null): Html {
   ];
   const expiry =
     card.expiresAtMs &&
-    t`The approval request expires at ${formatTimeOfDay(card.expiresAtMs)}, and this plan does not run.`;
+    t`The approval request expires at ${(change ? rolloutTimeText : formatTimeOfDay)(card.expiresAtMs)}, and this plan does not run.`;
   return html`<div class="choice"><div>${rowsHtml(card, card.rows, change)}${listHtml(card.unverified)}</div><div>${card.chart && situationChartHtml(card.chart)}<p><small>${t`Risk: ${term(card.risk)}.`} ${expiry}</small></p></div></div>
 <details id="checks-${card.id}"><summary>${summary}</summary>${listHtml(folded)}</details>`;
 }

@@ -12,6 +12,7 @@ import {
 import { compactMetricValueText } from '../../views/format-amounts.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { htmlTable } from '../../views/html/html-report.ts';
+import { metricLabel } from '../../views/metric-label.ts';
 import {
   coarseDurationText,
   headlineHtml,
@@ -70,7 +71,7 @@ export function upcomingForecastRows({ forecasts, predictions, capacity = [] }: 
   ];
 }
 
-const seriesName = ({ entity, metric }: ActiveForecast) => `${entityDisplayName(entity)}, ${metric}`;
+const seriesName = ({ entity, metric }: ActiveForecast) => `${entityDisplayName(entity)}, ${metricLabel(metric)}`;
 
 function limitText({ ahead }: ActiveForecast): string {
   if (ahead === null) return t`No limit is forecast to be reached.`;

@@ -45,8 +45,11 @@ export function mapScreen({ agent, knowledge, status, about }: WebScreenProps): 
   const wanted = new Set(found.map(({ key }) => key));
   const linked = neighboursOf(wanted, arrows);
   const boxes = parts.filter(({ key }) => linked.has(key));
-  // A few neighbours of each, so that a hub such as the brokers does not fill the picture.
-  const fewOf = ({ key }: Component) => [...neighboursOf(new Set([key]), arrows)].slice(0, about === '' ? 4 : boxesMax);
+  // The healthy neighbours of a hub, such as the brokers, would fill the picture.
+  const fewOf = ({ key }: Component) => {
+    const all = [...neighboursOf(new Set([key]), arrows)];
+    return about === '' && all.length > boxesMax / 2 ? [key] : all;
+  };
   const near = new Set((about === '' ? unhealthy : found).slice(0, boxesMax).flatMap(fewOf));
   const drawn = boxes
     .filter(({ key }) => boxes.length <= boxesMax || near.size === 0 || near.has(key))
@@ -123,7 +126,7 @@ function partsOf(
       };
     }),
     ...queues.map(({ id }) => part('queue', id, term('queue'))),
-    ...jobs.map(({ id, state }) => part('job', id, term(state))),
+    ...jobs.map(({ id, state }) => part('job', id, term(state), state === 'failed')),
     ...[...Map.groupBy(nodes, ({ zoneId }) => zoneId)].map(([zone, own]) => {
       const members = own.map(({ id, state }) =>
         part('node', id, state === 'ready' ? '' : term(state), state === 'not-ready'),
@@ -168,6 +171,9 @@ function partRow({ href, name, caption, members }: Component): Html {
 
 export function stopImpactSection(inventory: Inventory, entity: EntityRef): Html {
   const { workloads, replicaGroups, dependents, weakened } = impactView(inventory, entity);
+  const emptied = new Set(workloads.filter(({ healthyAfter }) => healthyAfter === 0).map(({ id }) => `workload/${id}`));
+  const unread = inventory.edges.filter(({ kind, from }) => kind === 'consumes-from' && emptied.has(entityKey(from)));
+  const degraded = [...new Set([...weakened, ...unread.map(({ to }) => entityKey(to))])];
   const lines = [
     ...workloads.map(({ id, healthyAfter, desired }) => t`${id} is left with ${healthyAfter} of ${desired} members.`),
     ...replicaGroups.map(({ id, keepsQuorum, losesLeader }) =>
@@ -178,7 +184,7 @@ export function stopImpactSection(inventory: Inventory, entity: EntityRef): Html
           : t`${id} keeps its quorum.`,
     ),
     ...(dependents.length === 0 ? [t`Nothing else stops.`] : [t`These stop too: ${dependents.join(', ')}`]),
-    ...(weakened.length === 0 ? [] : [t`These are degraded: ${weakened.join(', ')}`]),
+    ...(degraded.length === 0 ? [] : [t`These are degraded: ${degraded.join(', ')}`]),
   ];
   return sectionHtml(t`If ${entityDisplayName(entity)} stops`, listHtml(lines, 'rows'))!;
 }
