@@ -16,6 +16,8 @@ export interface QuestionFocus {
   /** Set if the question is about a whole namespace rather than an entity in it. */
   readonly namespace?: string;
   readonly incidentId: IncidentId | null;
+  /** A component in the question that is no entity, so the incident found may have nothing to do with it. */
+  readonly unmatched?: string;
   /** The one investigation tool that answers the question, such as `logs`. Null if a full investigation is needed. */
   readonly wants: ToolName | null;
   /** Set if a name in the question is unknown or ambiguous. */
@@ -70,8 +72,10 @@ export function parseQuestion(question: string, context: QueryContext, before: Q
   // Attach an open incident only to questions that are about incidents. "What will run out?" is about the whole
   // cluster, even while an incident is open.
   const isAboutIncident = wants === null || ['similar', 'runbooks', 'playbooks'].includes(wants);
+  const unmatched = entity === null && /\b(dns|tls|api|database|network|ingress)\b/.exec(rest)?.[0];
   return {
     ...nothing,
+    ...(unmatched ? { unmatched } : {}),
     entity,
     incidentId: isAboutIncident ? (relatedIncidents({ ...context, entity })[0]?.id ?? null) : null,
   };

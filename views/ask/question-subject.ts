@@ -9,7 +9,7 @@ const commonWords = new Set(
   latency error traffic load lag backlog throughput performance processing request response message data memory cpu disk storage
   capacity slo sla alert incident page problem issue failure outage change log event trace metric forecast runbook playbook plan
   action restart start slow late down up wrong well ok okay fine healthy broken high low going happening happened failing
-  be been being to of in on at for with and or about time dns tls oom http api`.split(/\s+/),
+  be been being to of in on at for with and or about time dns tls oom http api write read`.split(/\s+/),
 );
 
 export function isCommonWord(word: string): boolean {

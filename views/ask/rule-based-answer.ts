@@ -247,7 +247,8 @@ function headline(context: QueryContext, focus: QuestionFocus, toolResults: read
     ...incidentEntities(knowledge, incident),
     ...[...knowledge.signals.values()].map((one) => one.entity),
   ].some((one) => near(one) === 'here');
-  const lead = isAffected || entity === null ? '' : words.onlyNear(entity.id);
+  const doubt = focus.unmatched ? `${t`I cannot tell whether this concerns ${focus.unmatched}:`} ` : '';
+  const lead = isAffected || entity === null ? doubt : words.onlyNear(entity.id);
   if (incident.resolvedAtMs !== null) return lead + words.resolved(cause, nowMs - incident.resolvedAtMs);
   return lead + words.ongoing(cause, nowMs - incidentStartMs(knowledge, incident));
 }

@@ -5,6 +5,8 @@ import { type Instance, isInstanceReady, type ReplicaGroup } from '../../../mode
 import { currentDisplayLanguage, t, term } from '../../../model/messages/language.ts';
 import { sum } from '../../../model/statistics.ts';
 import { roughDuration } from '../../situation/chart.ts';
+import { decisionStepsText } from '../record-tools.ts';
+import { askedDecisions } from './history.ts';
 import {
   askedInstances,
   askedOfKind,
@@ -61,6 +63,10 @@ export function answerCount(query: LiveQuery): DirectAnswer {
   });
   const { causes, impacts } = query.situation();
   const diagnosed = [...impacts, ...causes].filter(({ entity }) => keys.has(entityKey(entity)));
+  // Instances can all be ready while their workload is at fault.
+  const shared = causes.filter(
+    ({ entity }) => !keys.has(entityKey(entity)) && query.entities.some(({ id }) => id === entity.id),
+  );
   const faulty = new Map(
     [...stated, ...diagnosed.map(({ entity, title }) => ({ id: entity.id, text: title }))].map(({ id, text }) => [
       id,
@@ -70,12 +76,12 @@ export function answerCount(query: LiveQuery): DirectAnswer {
   const [subject, counted, faults] = [
     subjectText(query),
     countOfKind(all.length, kind),
-    listText([...faulty.values()], '; '),
+    listText([...faulty.values(), ...shared.map(({ title }) => title)], '; '),
   ];
   const details = kind === 'instance' ? instanceDetails(askedInstances(query)) : [];
   if (unhealthyWords.test(query.text))
     return {
-      answer: t`${faulty.size} of ${counted} of ${subject} with a fault of its own${faults && `: ${faults}`}.`,
+      answer: t`${faulty.size} of ${counted} of ${subject} with a fault of its own${faults && `; ${faults}`}.`,
       details,
     };
   const names = /\bhow many|\bnumber|\bcount|몇/.test(query.text) ? '' : ` (${idsText(all)})`;
@@ -157,9 +163,20 @@ export function answerRestarts(query: LiveQuery): DirectAnswer {
       : t`${id} × ${restarts} (last ${roughDuration(query.nowMs - startedAtMs)} ago)`,
   );
   const total = sum(restarted.map(({ restarts }) => restarts));
-  return {
-    answer: t`Restarts of the present instances of ${subjectText(query)}: ${total}${total > 0 ? `; ${listText(each)}` : ''}.`,
-  };
+  const counted = t`Restarts of the present instances of ${subjectText(query)}: ${total}${total > 0 ? `; ${listText(each)}` : ''}.`;
+  // An engine's counter starts again when the instance is replaced.
+  const own = askedDecisions(query)
+    .filter(({ actions }) => actions.size > 0)
+    .map((one) => `${decisionStepsText(one)} (${one.id})`);
+  return { answer: own.length === 0 ? counted : `${t`The agent ran ${listText(own)}.`} ${counted}` };
+}
+
+export function answerFullestNodes(query: LiveQuery): DirectAnswer {
+  const counts = [...Map.groupBy(askedInstances(query), ({ nodeId }) => nodeId)]
+    .filter(([id]) => id !== null)
+    .toSorted(([, a], [, b]) => b.length - a.length)
+    .map(([id, { length }]) => `${id}: ${countOfKind(length, 'instance')}`);
+  return counts.length === 0 ? noInstances(query) : { answer: `${listText(counts, '; ', 3)}.` };
 }
 
 export function answerUptime(query: LiveQuery): DirectAnswer {

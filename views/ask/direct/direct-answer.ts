@@ -13,14 +13,32 @@ const detailsMax = 10;
 
 /** Null if the question is one for the investigator's tools, such as a diagnosis or logs. */
 export function directReply(slots: QuestionSlots, context: QueryContext, live: LiveQueries | null): DirectReply | null {
+  const { parts = [] } = slots;
+  const replies = parts.map((part) => singleReply(part, context, live));
+  if (!replies[0]) return singleReply(slots, context, live);
+  const given = replies.filter((one) => one !== null);
+  const answers = replies.map(
+    (one, index) => one?.answer ?? t`Ask separately: ${sanitizeText(parts[index]!.question)}`,
+  );
+  return {
+    understood: given.every(({ understood }) => understood),
+    answer: [...new Set(answers)].join(' '),
+    claims: [...new Map(given.flatMap(({ claims }) => claims).map((one) => [one.text, one])).values()],
+    nextSteps: given.flatMap(({ nextSteps }) => nextSteps),
+    sure: given.every(({ sure }) => sure === 'sure') ? 'sure' : 'unsure',
+  };
+}
+
+function singleReply(slots: QuestionSlots, context: QueryContext, live: LiveQueries | null): DirectReply | null {
   const intent = intentOf(slots);
   const query = { ...context, ...slots };
   if (intent !== null && !intent.live && !intent.recorded) return null;
   // The journal alone still knows the incidents.
-  if (live === null && ['health', 'since', 'next-step', 'incidents', 'forecast'].includes(intent?.name ?? ''))
+  if (live === null && ['health', 'causes', 'since', 'next-step', 'incidents', 'forecast'].includes(intent?.name ?? ''))
     return null;
   const refusal = refusalOf(intent, query);
   const found = refusal ?? intent!.recorded?.(query) ?? liveAnswer(intent!, query, live);
+  if (found === null) return null;
   return {
     understood: refusal === null,
     // Quoted reasons bring their own full stop.
@@ -40,14 +58,16 @@ export function withDirectReply(answer: InvestigationAnswer, direct: DirectReply
   return { ...answer, ...direct, claims, causes, foundNothing: [], wouldSettle: [] };
 }
 
-function liveAnswer(intent: Intent, query: RecordQuery, live: LiveQueries | null): DirectAnswer {
+function liveAnswer(intent: Intent, query: RecordQuery, live: LiveQueries | null): DirectAnswer | null {
   const { inventory } = query;
   if (live === null || inventory === null)
     return unknownAnswer(t`I cannot tell: that needs a running agent that sees the cluster.`);
   const { status, explainPolicy, policyMatrix } = live;
   const situation = () => buildSituation({ ...query, status: status() });
   const found = intent.live!({ ...query, status, explainPolicy, policyMatrix, situation, inventory });
-  return hasFreshInventory(query) ? found : { ...found, ...unknownAnswer(words.notReporting() + found.answer) };
+  return found === null || hasFreshInventory(query)
+    ? found
+    : { ...found, ...unknownAnswer(words.notReporting() + found.answer) };
 }
 
 function refusalOf(intent: Intent | null, query: RecordQuery): DirectAnswer | null {
@@ -60,6 +80,8 @@ function refusalOf(intent: Intent | null, query: RecordQuery): DirectAnswer | nu
     );
   if (reference !== null && findIncidentByReference(query, reference) === null)
     return unknownAnswer(words.unknown(reference, null));
+  if (intent?.name !== 'forecast' && /\b(tomorrow|next (\d+ )?(week|day|hour)s?)\b|내일|모레|다음 ?[주달]/.test(text))
+    return unknownAnswer(t`I cannot answer that for the future.`);
   const asksForPast = backMs !== null || /\b(was|were|did)\b/.test(text);
   if (intent !== null && unknownWords.length === 0)
     return intent.isPresentOnly && asksForPast

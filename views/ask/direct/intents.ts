@@ -2,6 +2,7 @@ import { t } from '../../../model/messages/language.ts';
 import * as cluster from './cluster-facts.ts';
 import * as history from './history.ts';
 import * as measurements from './measurements.ts';
+import * as outlook from './outlook.ts';
 import { type DirectAnswer, type LiveQuery, type RecordQuery, unknownAnswer } from './query.ts';
 import type { QuestionSlots } from './slots.ts';
 import * as state from './state.ts';
@@ -13,7 +14,8 @@ export interface Intent {
   readonly name: string;
   readonly pattern: RegExp;
   readonly needs?: (slots: QuestionSlots) => unknown;
-  readonly live?: (query: LiveQuery) => DirectAnswer;
+  /** Null leaves the question to the investigator's tools. */
+  readonly live?: (query: LiveQuery) => DirectAnswer | null;
   /** Also works on a journal alone. */
   readonly recorded?: (query: RecordQuery) => DirectAnswer;
   /** It can only describe the present, so a question about the past is not answered by it. */
@@ -115,6 +117,16 @@ const aboutTheAgent: readonly Intent[] = [
     recorded: history.answerWhyNot,
   },
   {
+    name: 'inaction',
+    pattern: anyOf(
+      /\b(if (i|we|you)|to|(can|should) (i|we)) (just )?(do not|not|do nothing|wait|ignore|skip|leave|reject|deny)\b/,
+      /\b(safe|ok|okay|fine) not to\b|^can (it|this|that|@) wait\b|\bif (nobody|no one)\b/,
+      /안 ?(하면|해도)|하지 않(으면|아도)|(놔|그냥 |내버려 ?)(두면|둬도)/,
+    ),
+    needs: ({ text }) => !/^(what|which|how) (?!if|happens|would|will)/.test(text),
+    live: outlook.answerInaction,
+  },
+  {
     name: 'benefit',
     pattern:
       /^(should|shall|must|do) (i|we)\b|\b(would|will|does)\b.*\b(help|fix|work|do)\b|\bwhy (do you (want|propose|recommend|suggest)|should)|도움|해야 ?(하나|할까|돼|해|합니까)/,
@@ -165,6 +177,18 @@ const aboutTheAgent: readonly Intent[] = [
 
 const aboutTheCluster: readonly Intent[] = [
   {
+    name: 'writes',
+    pattern: /^(is|are|does|can|why)\b(?!.*\b(if|slow|rate)\b).*\bwrites\b|쓰기.*(되|돼|실패|거부)/,
+    live: outlook.answerWrites,
+    isPresentOnly: true,
+  },
+  {
+    name: 'causes',
+    pattern: /^(what is the )?root cause$|^(지금 )?(무슨 일|원인이 ?(뭐|뭔|무엇))/,
+    needs: (slots) => !named(slots) && slots.reference === null,
+    live: outlook.answerCauses,
+  },
+  {
     name: 'load',
     pattern: /\b(traffic|load)\b.*\b(doubl|tripl)|\b(double|twice|\d+x)\b.*\b(traffic|load)|(트래픽|부하).*배/,
     live: answerLoadChange,
@@ -172,7 +196,7 @@ const aboutTheCluster: readonly Intent[] = [
   {
     name: 'loss',
     pattern:
-      /\b(if|when|suppose)\b(?! (will|did|was|does)\b).*\b(down|offline|away|fail(s|ed)?|die[sd]?|crash(es|ed)?|stop(s|ped)?|hangs?|lose|lost|disappears|re(start|boot)s)\b|\b(survive|tolerate|losing @|lose @|loss of|blast radius of)|(죽으|멈추|다운되|내려가|꺼지|중단되|장애가? ?나)면/,
+      /\b(if|when|suppose)\b(?! (will|did|was|does)\b).*\b(down|offline|away|fail(s|ed)?|die[sd]?|crash(es|ed)?|stop(s|ped)?|hangs?|lose|lost|disappears|re(start|boot)s)\b|\b(survive|tolerate|los(e|ing) (an? |another |one more )?@|loss of|blast radius of)|(죽으|멈추|다운되|내려가|꺼지|중단되|장애가? ?나)면/,
     live: answerLoss,
   },
   {
@@ -235,7 +259,7 @@ const aboutTheCluster: readonly Intent[] = [
     pattern:
       /\b(growing|rising|increasing|climbing|shrinking|falling|dropping|decreasing|draining|trend\w*|stable|changed|going (up|down))\b|늘고|줄고|증가|감소|추세/,
     needs: metric,
-    live: measurements.answerTrend,
+    live: measurements.forEachMetric(measurements.answerTrend),
   },
   {
     name: 'trend',
@@ -255,17 +279,29 @@ const aboutTheCluster: readonly Intent[] = [
     live: cluster.answerRestarts,
   },
   {
+    name: 'threshold',
+    pattern: /^(which|how many|any|are)\b.*\b(above|over|below|under|than) [\d.]+ ?(%|percent)/,
+    needs: metric,
+    live: measurements.answerThreshold,
+  },
+  {
     name: 'ranking',
     pattern:
       /\b(most|least|top|worst|rank|hog\w*|eating|compare|(?!oldest|latest|request|ingest)\w{3,}est)\b|^(which|who)\b|^what is using|가장(?! 오래)|제일/,
     needs: (slots) => slots.metrics && !/\bwas the highest/.test(slots.text),
-    live: measurements.answerRanking,
+    live: measurements.forEachMetric(measurements.answerRanking),
   },
   {
     name: 'value',
     pattern: /^(?!.*\b(when|where|will|would|if|should|usual\w*|before|lost|losing|size of the disk)\b)/,
     needs: metric,
-    live: measurements.answerValue,
+    live: measurements.forEachMetric(measurements.answerValue),
+  },
+  {
+    name: 'density',
+    pattern: /\b(node|host)s? \w+ (the )?most (pods|instances|@)$/,
+    live: cluster.answerFullestNodes,
+    isPresentOnly: true,
   },
   {
     name: 'uptime',
@@ -294,6 +330,7 @@ const aboutTheCluster: readonly Intent[] = [
   {
     name: 'count',
     pattern: anyOf(
+      /(죽은|다운된|비정상인?) (노드|서버|파드|인스턴스|@)/,
       /^(list|show)( me)?( all)?( the)? (\w+ )?(@|\w+s)( (in|of|on) \S+)?$/,
       /^(which|what) (@|\w+s) (do we have|are there|exist|are (running|ready|healthy|in @))$/,
       new RegExp(`^(which|what (?=\\w{3,}s\\b)|((are|is) (there )?)?any\\b).*(${unhealthyWords.source})`),

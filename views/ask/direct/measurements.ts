@@ -19,6 +19,7 @@ import {
   subjectText,
   unknownAnswer,
 } from './query.ts';
+import { meaningOf, metricWords } from './vocabulary.ts';
 
 /* Answers from metrics: a value, its trend, a ranking, and when a limit is reached. */
 
@@ -124,6 +125,39 @@ const isAdditive = ({ unit }: Reading) => unit === 'By' || unit.startsWith('{');
 const combined = (all: readonly Reading[]) =>
   sum(all.map(({ value }) => value)) / (isAdditive(all[0]!) ? 1 : all.length);
 
+/** "CPU and memory" gets an answer for each. */
+export function forEachMetric(answerOne: (query: LiveQuery) => DirectAnswer): typeof answerOne {
+  return (query) => {
+    const named = query.text.split(/\b(?:and|or)\b|[,&랑와과]/).map((part) => meaningOf(metricWords, part));
+    const distinct = [...new Set(named)].filter((one) => one !== null);
+    if (distinct.length < 2) return answerOne(query);
+    const all = distinct.map((metrics) => answerOne({ ...query, metrics }));
+    const answer = all.map((one) => one.answer).join(' ');
+    return all.some(({ isUnknown }) => isUnknown) ? unknownAnswer(answer) : { answer };
+  };
+}
+
+export function answerThreshold(query: LiveQuery): DirectAnswer {
+  const statistic = statisticOf(query);
+  const readings = readingsOf(query, statistic, true).toSorted((a, b) => b.value - a.value);
+  const shareOf = (one: Reading) => one.value / (one.metric === 'cpu.utilization' ? 1 : (limitOf(query, one) ?? NaN));
+  if (readings.length === 0 || readings.some((one) => Number.isNaN(shareOf(one)))) return answerValue(query);
+  const bound = Number(/([\d.]+) ?(%|percent)/.exec(query.text)![1]) / 100;
+  const isBelow = /\b(below|under|less|lower)\b/.test(query.text) !== /\bnot\b/.test(query.text);
+  const usedBound = /\b(free|left|available)\b/.test(query.text)
+    ? { at: 1 - bound, isBelow: !isBelow }
+    : { at: bound, isBelow };
+  const found = readings.filter((one) =>
+    usedBound.isBelow ? shareOf(one) < usedBound.at : shareOf(one) > usedBound.at,
+  );
+  const condition = `${labelOf(query, readings[0]!, statistic)} ${usedBound.isBelow ? '<' : '>'} ${percentText(usedBound.at)}`;
+  const names = listText(found.map(({ entity }) => entity.id));
+  return {
+    answer: t`${found.length} of the ${readings.length} measured have ${condition}${names && `: ${names}`}.`,
+    details: detailsOf(query, found),
+  };
+}
+
 export function answerValue(query: LiveQuery): DirectAnswer {
   const statistic = statisticOf(query);
   const readings = readingsOf(query, statistic).toSorted((a, b) => b.value - a.value);
@@ -171,6 +205,11 @@ export function answerRanking(query: LiveQuery): DirectAnswer {
   const [label, amount] = [labelOf(query, first, statistic), readingText(query, first)];
   const names = listText(ranked.filter((one) => sizeOf(one) === sizeOf(first)).map(({ entity }) => entity.id));
   const end = asksForLeast === asksForFree ? t`highest` : t`lowest`;
+  const wanted = Number(/(?:\btop|상위) (\d+)/.exec(query.text)?.[1] ?? 1);
+  if (wanted > 1) {
+    const details = detailsOf(query, ranked.slice(0, wanted));
+    return { answer: `${listText(details.map(({ text }) => text))} (${end} ${label}).`, details };
+  }
   return {
     answer: t`${names}: the ${end} ${label} of the ${ranked.length} measured, at ${amount}.`,
     details: detailsOf(query, ranked),

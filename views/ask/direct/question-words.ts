@@ -1,3 +1,5 @@
+import { editDistance } from '../../../config/closest-match.ts';
+
 /**
  * The words that direct answers either act on or can safely pass over. A word outside this list, such as "certificate"
  * or "p99", may change the meaning, so the question is not answered.
@@ -33,8 +35,15 @@ const stems = new Set(
   old new young age uptime freshness delay late stale latency response slow fast error rate redeliver redelivery traffic incoming arrive ingest
   produce consumption throughput temperature hot clock offset skew watt network packet drop replication level value capacity
   grow rise increase climb shrink fall decrease trend stable normal usual improve recover clear catch empty end eta forecast expect predict
-  log line print accept serve exist cause reason root due`.split(/\s+/),
+  log line print accept serve exist cause reason root due tomorrow ignore skip avoid`.split(/\s+/),
 );
+
+/** Only terms with no ordinary word one edit away, so that a correction cannot change the question. */
+const correctable = 'backlog memory latency restart rollback version quorum throughput traffic approval'.split(' ');
+
+export function correctedWord(word: string): string | undefined {
+  return correctable.find((one) => editDistance(word, one) === 1);
+}
 
 export function isQuestionWord(word: string): boolean {
   const bare = word.replace(/(ing|ed|est|er|es)$/, '');

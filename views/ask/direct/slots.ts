@@ -5,8 +5,8 @@ import { isInNamespace, isNamespace, similarEntityIds } from '../names.ts';
 import type { QueryContext } from '../query-context.ts';
 import { isCommonWord } from '../question-subject.ts';
 import { resolveEntityName } from '../run-tool.ts';
-import { isQuestionWord } from './question-words.ts';
-import { actionWords, kindWords, loanWords, meaningOf, metricWords } from './vocabulary.ts';
+import { correctedWord, isQuestionWord } from './question-words.ts';
+import { actionWords, kindWords, loanWords, meaningOf, metricWords, paraphrases } from './vocabulary.ts';
 
 /** What a question mentions, whatever it asks about it. */
 export interface QuestionSlots {
@@ -25,14 +25,39 @@ export interface QuestionSlots {
   readonly unclear: { readonly name: string; readonly candidates: readonly string[] } | null;
   /** Words that mean nothing here. An answer that ignored them might answer another question. */
   readonly unknownWords: readonly string[];
+  /** The single questions of a compound one. */
+  readonly parts?: readonly (QuestionSlots & { readonly question: string })[];
 }
 
+const beforeName = /\b(of|is|does|did|has|on|for|if|restart|scale|bounce|stop|lose|back|rollback|deployed|owns) $/i;
 const token = /[A-Za-z0-9](?:[\w./:#-]*\w)?/g;
+
+const opener = String.raw`(?:(?:what|who|where|how)s?|which|when|why|is|are|can|should|did|does|do|will)\b`;
+const clauseBreak = new RegExp(`(?:[,?]? and|[,?;]) (?=${opener})`, 'i');
+const startsQuestion = new RegExp(String.raw`^${opener}(?!.*\bif\b)`, 'i');
 
 /** @param before what "it" stands for */
 export function readSlots(question: string, context: QueryContext, before: EntityRef | null): QuestionSlots {
+  const whole = readClause(question, context, before);
+  const clauses = question.split(clauseBreak);
+  if (clauses.length < 2 || !startsQuestion.test(clauses[0]!)) return whole;
+  let subject = before;
+  const parts = clauses.map((clause) => {
+    const part = readClause(clause, context, subject);
+    subject = part.entities[0] ?? subject;
+    return { ...part, question: clause };
+  });
+  return { ...whole, parts };
+}
+
+function readClause(question: string, context: QueryContext, before: EntityRef | null): QuestionSlots {
   const { inventory } = context;
-  const plain = plainForm(question);
+  const exists = (name: string) => entitiesNamed(name, context, null).length > 0;
+  // "node 7" and "node7" mean node-7, but "worker 5 minutes ago" does not mean worker-5.
+  const plain = plainForm(question).replace(
+    /(?<![\w/-])([a-z]+) ?(\d+)\b(?![.%-]| ?(?:[smhd]\b|sec|min|hour|hr|day|week|times|more|replica|pod|instance|[분시일개대]))/gi,
+    (typed, name, number) => (!exists(typed) && exists(`${name}-${number}`) ? `${name}-${number}` : typed),
+  );
   const namespace =
     [...plain.matchAll(/\b(?:in|namespace) (?:the )?(?:namespace )?([\w-]+)/g)]
       .map(([, name]) => name!)
@@ -48,7 +73,10 @@ export function readSlots(question: string, context: QueryContext, before: Entit
     if (name === namespace && /\b(in|the|namespace) $/.test(plain.slice(0, at))) return 'namespace';
     const found = entitiesNamed(name, context, namespace);
     // A workload named `events` or `version` must not capture every question with that word.
-    const isName = !isQuestionWord(word) || /\b(of|is|does|on|for|restart|scale) $/i.test(plain.slice(0, at));
+    const isName =
+      !isQuestionWord(word) ||
+      beforeName.test(plain.slice(0, at)) ||
+      /^ (pods?|replicas?|instances?)\b|^ ?\p{Script=Hangul}/u.test(plain.slice(at + name.length));
     if (found.length === 0 || !isName) {
       if (isQuestionWord(word)) return word;
       if (
@@ -56,6 +84,8 @@ export function readSlots(question: string, context: QueryContext, before: Entit
         (inventory && !isCommonWord(word) && similarEntityIds(inventory, name).length > 0)
       )
         return unclear.push({ name, candidates: [] }) ? '@' : '';
+      const corrected = correctedWord(word);
+      if (corrected !== undefined) return corrected;
       unknownWords.push(name);
       return word;
     }
@@ -66,7 +96,7 @@ export function readSlots(question: string, context: QueryContext, before: Entit
   const refersBack =
     before !== null &&
     entities.size === 0 &&
-    /(?<!^is )\b(it|its|them|they|their)\b|^is it \w+$|그거|그것|거기/.test(text);
+    /(?<!^is )\b(it|its|them|they|their)\b|^is it (still )?\w+$|그거|그것|거기/.test(text);
   const [actions, metrics] = [exact.filter((one) => !wellKnownMetric(one)), exact.filter(wellKnownMetric)];
   return {
     text,
@@ -83,8 +113,12 @@ export function readSlots(question: string, context: QueryContext, before: Entit
 }
 
 function plainForm(question: string): string {
-  return Object.entries(loanWords)
-    .reduce((text, [hangul, latin]) => text.replaceAll(hangul, latin), question)
+  const latinized = Object.entries(loanWords).reduce(
+    (text, [hangul, latin]) => text.replaceAll(hangul, latin),
+    question,
+  );
+  return paraphrases
+    .reduce((text, [typed, plain]) => text.replace(typed, plain), latinized)
     .replaceAll('’', "'")
     .replace(/\b(can'?t|cannot)\b/gi, 'can not')
     .replace(/\bwon'?t\b/gi, 'will not')

@@ -19,6 +19,7 @@ import { answerWhyNot, askedDecisions } from './history.ts';
 import {
   askedInstances,
   type DirectAnswer,
+  instanceStateText,
   isInScope,
   type LiveQuery,
   listText,
@@ -34,7 +35,7 @@ const impactText = ({ title, detail }: SituationImpact) => (detail === '' ? titl
 const isMoreThanItsCause = ({ kind }: SituationImpact) => kind !== 'degraded';
 const stepText = ({ title, helps, stateText }: NextStep) =>
   `${title} (${[helps, stateText].filter(Boolean).join('; ')})`;
-const causeDetails = (causes: readonly SituationCause[]): NonNullable<DirectAnswer['details']> =>
+export const causeDetails = (causes: readonly SituationCause[]): NonNullable<DirectAnswer['details']> =>
   causes.map(({ incidentId, title, detail }) => ({
     from: 'incidents',
     id: incidentId,
@@ -138,7 +139,7 @@ function withSteps(answer: string, steps: readonly NextStep[]): DirectAnswer {
 export function answerNextStep(query: LiveQuery): DirectAnswer {
   const steps = askedSteps(query);
   const needed = steps.filter(({ needsYou }) => needsYou);
-  if (needed.length > 0) return withSteps(`${listText(needed.map(stepText), t`, then `, 2)}.`, steps);
+  if (needed.length > 0) return withSteps(`${needed.slice(0, 2).map(stepText).join(t`, then `)}.`, steps);
   const { headline, agentProblems } = query.situation();
   if (agentProblems[0] !== undefined) return withSteps(t`See to the agent itself: ${agentProblems[0].text}.`, steps);
   return withSteps(
@@ -259,6 +260,17 @@ export function answerHealth(query: LiveQuery): DirectAnswer {
     entities.length === 1 && entities[0]!.kind === 'node' && !faults.some((one) => one.includes(subject));
   if (faults.length > 0 && isOnlyHost && stateProblemOf(query, entities[0]!) === null)
     return { answer: t`${subject} is ready, but there: ${listText(faults, '; ', 3)}.`, details };
+  // A fault of the workload does not say whether this instance is up.
+  if (
+    faults.length > 0 &&
+    !asksIfWell &&
+    entities.length === 1 &&
+    entities[0]!.kind === 'instance' &&
+    !faults.some((one) => one.includes(subject))
+  ) {
+    const states = askedInstances(query).map((one) => `${one.id}: ${instanceStateText(one)}`);
+    return { answer: `${listText([...states, ...faults], '; ', 4)}.`, details };
+  }
   if (faults.length > 0) return { answer: `${asksIfWell ? t`No: ` : ''}${listText(faults, '; ', 3)}.`, details };
   const gone = entities.find((one) => !isInInventory(one, inventory) && !query.stagesNamed?.(one.id).length);
   if (gone !== undefined) return { answer: t`${entityKey(gone)} no longer exists.` };

@@ -87,5 +87,16 @@ export const unhealthyWords =
 export const healthyWords =
   /\b(healthy|ok|okay|fine|up|alive|well|good|alright|running|ready|working|available|online|responding|back|recovered)\b|정상|괜찮|살아|실행 ?중/;
 
+/** Terse wordings, and the plain ones that the intents know. All that match apply. */
+export const paraphrases: WordTable<string> = [
+  [/\b(wtf|wth|what the (hell|heck|fuck))\b/gi, 'what'],
+  [/\b(the (hell|heck|fuck)|pls|plz|rn|atm|damn)(?=[\s?]|$)/gi, ''],
+  [/(?<=^|\s)u(?=\s)/gi, 'you'],
+  [/^(ok|okay) (?=to |if )/i, 'is it ok '],
+  [/\bsaid no to\b/gi, 'rejected'],
+  [/\bsigned off on\b/gi, 'approved'],
+  [/^(is \S+) leaking( memory)?/i, '$1 memory growing'],
+];
+
 /** Korean spells common workload names in Hangul. */
 export const loanWords: Readonly<Record<string, string>> = { 워커: 'worker', 브로커: 'broker', 게이트웨이: 'gateway' };

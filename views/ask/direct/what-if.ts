@@ -43,6 +43,10 @@ export function answerLoss(query: LiveQuery): DirectAnswer {
 const permissionCheck =
   /^(mode|default|approval|paused|stop|lease|cooldown|origin|rehearsal|limits\.(changeBudget.*|errorBudget|holdDown|breaker)|(rule|earned|lint)\..*)$/;
 
+/** To such a question, the "No" of a refusal would read as "it is harmless". */
+const asksIfHarmful =
+  /\b(danger\w*|risk\w*|unsafe|bad|harm|hurt|break|lose|loss|outage|problems?|issues?|affect|impact|not)\b|^(what|how|will|does|if)\b|^would (?!it be)|위험|문제|하면/;
+
 function sizeAskedFor({ text, inventory }: LiveQuery, { id }: EntityRef): Record<string, number> {
   const [, to] = /\bto (\d+)/.exec(text.replace('to zero', 'to 0')) ?? /(\d+) ?(?:개|대)?(?:로|으로)/.exec(text) ?? [];
   if (to !== undefined) return { 'plan.to': Number(to) };
@@ -89,8 +93,12 @@ export function answerVerdict(query: LiveQuery): DirectAnswer {
     effect === 'deny'
       ? t`No, the guard refuses ${subject}${loses}: ${why}.`
       : t`Not without risk: ${why}, so the guard asks before ${subject}.`;
+  const withoutYesOrNo =
+    harm === undefined
+      ? t`No safety limit objects to ${subject} now (policy: ${term(effect)}).`
+      : t`Risky: the guard objects to ${subject}${loses}: ${why}.`;
   return {
-    answer: harm === undefined ? byPolicy[effect] : byHarm,
+    answer: asksIfHarmful.test(query.text) ? withoutYesOrNo : harm === undefined ? byPolicy[effect] : byHarm,
     isHarmful: harm !== undefined,
     details: failed.map(({ name, why: text }) => ({
       from: 'journal',
@@ -116,7 +124,9 @@ export function answerAllowed(query: LiveQuery): DirectAnswer {
       (targets.length === 0 || targets.includes(target)) && (actions?.includes(action) ?? action !== 'person.page'),
   );
   if (actions !== null && cells.length > 0 && cells.every(({ effect }) => effect === 'deny'))
-    return { answer: t`The policy denies ${listText(cells.map(({ action, target }) => `${action} ${target}`))}.` };
+    return {
+      answer: t`The policy denies ${listText(cells.map(({ action, target }) => (targets.length === 0 ? action : `${action} ${target}`)))}.`,
+    };
   const rows = verdictEffects.toReversed().flatMap((effect) =>
     [
       ...Map.groupBy(
