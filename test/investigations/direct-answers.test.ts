@@ -25,7 +25,7 @@ const answered: [string, RegExp][] = [
   ['what is the cpu of worker-1?', /worker-1 is [\d.]+ %/],
   ['when will the disk of node-1 be full?', /^No forecast .*35%/],
   ['are we meeting our SLO?', /^Yes.*limit 30 s.*but orders/],
-  ['are customers affected?', /^Not by the SLOs/],
+  ['are customers affected?', /^All SLOs are met/],
   ['is it safe to restart broker-1?', /^No.*quorum.*1 of 3/],
   ['should I drain node-3?', /^No.*quorum/],
   ['is it safe to stop broker-1 and broker-3?', /no quorum \(0 in sync/],
@@ -60,6 +60,9 @@ const answered: [string, RegExp][] = [
   ['is orders accepting writes', /^No rejected.*2 of 3/],
   ['root cause?', /(?=.*broker-2).*deploy of worker/],
   ['why is dns broken', /^I cannot tell whether/],
+  ['would it hurt to drain node-1', /^Risky/],
+  ['what version is gateway on and where does it run', /v1.*node-4/],
+  ['클러스터 괜찮아?', /broker-2/],
   ['restart worker-1', /^Nothing has changed/],
   ['broker-1을 재시작해도 안전한가요?', /^아니요/],
   ['메모리를 가장 많이 쓰는 워커는?', /^worker-\d/],
@@ -76,6 +79,8 @@ test.each([
   'what is the cpu of worker-77?',
   'is payments healthy?',
   '내일 트래픽 얼마야?',
+  '결제 서비스 괜찮아?',
+  'is everything but broker-2 fine',
   '점심 뭐 먹을까?',
 ])('"%s" is not answered with something else', async (text) => {
   expect(await ask(text)).toMatchObject({ understood: false, sure: 'unsure', claims: [], causes: [] });

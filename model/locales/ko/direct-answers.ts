@@ -125,7 +125,7 @@ export const directAnswersTexts: Readonly<Record<string, string>> = {
   ', but ': '. 다만 ',
   'Service is affected: {0}.': '서비스에 영향이 있습니다: {0}.',
   'I cannot tell without measured SLOs; what is known: {0}.': '측정되는 SLO가 없어 알 수 없습니다. 파악된 내용: {0}.',
-  'Not by the SLOs, which are all met{0}.': 'SLO 기준으로는 영향이 없습니다. 모두 충족 중입니다{0}.',
+  'All SLOs are met{0}.': 'SLO 기준으로는 영향이 없습니다. 모두 충족 중입니다{0}.',
   '{0}; to unblock: {1}': '{0}. 해제 방법: {1}',
   'See to the agent itself: {0}.': '에이전트부터 확인하세요: {0}.',
   'No step for {0} waits for you: {1}.': '{0}에서 운영자를 기다리는 단계는 없습니다: {1}.',

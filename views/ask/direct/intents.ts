@@ -143,7 +143,7 @@ const aboutTheAgent: readonly Intent[] = [
   {
     name: 'safety',
     pattern:
-      /\b(safe|safely|unsafe|ok|okay|fine|risk|risky|dangerous|harmless|wise|idea|allow\w*|permit\w*)\b|^(can|could|may) (i|we|you|the agent|@ be)\b|\b(if|when) (i|we|you)\b|^(would|will) \w+ing\b|\b(impact|effect) of \w+ing|안전|[해려꺼여]도 ?(돼|되|됩|될|괜찮)|하면/,
+      /\b(safe|safely|unsafe|ok|okay|fine|risk|risky|dangerous|harmless|hurt to|wise|idea|allow\w*|permit\w*)\b|^(can|could|may) (i|we|you|the agent|@ be)\b|\b(if|when) (i|we|you)\b|^(would|will) \w+ing\b|\b(impact|effect) of \w+ing|안전|[해려꺼여]도 ?(돼|되|됩|될|괜찮)|하면/,
     needs: plan,
     live: answerSafety,
   },
@@ -344,7 +344,7 @@ const aboutTheCluster: readonly Intent[] = [
     pattern: anyOf(
       /^how (is|are)\b|\b(status|state|health)\b|상태|어때|정상|괜찮|살아/,
       new RegExp(
-        `^(is|are|any|all|everything|@|(what|which) (\\S+ )?(is|are)(?! (the|up)\\b)|does|do).*(${anyOf(healthyWords, unhealthyWords, /\b(slow|late|affected|crashing|accepting)\b/).source})`,
+        `^(is|are|any|all|everything|@|(what|which) (\\S+ )?(is|are)(?! (the|up)\\b)|does|do).*(${anyOf(healthyWords, unhealthyWords, /\b(slow|late|affected|crashing|crash-?looping|accepting)\b/).source})`,
       ),
     ),
     needs: ({ reference, text }) => reference === null && !/\b(data|safe|to)\b/.test(text),

@@ -1,4 +1,5 @@
 import { editDistance } from '../../../config/closest-match.ts';
+import { actionWords, meaningOf, metricWords } from './vocabulary.ts';
 
 /**
  * The words that direct answers either act on or can safely pass over. A word outside this list, such as "certificate"
@@ -43,6 +44,16 @@ const correctable = 'backlog memory latency restart rollback version quorum thro
 
 export function correctedWord(word: string): string | undefined {
   return correctable.find((one) => editDistance(word, one) === 1);
+}
+
+const generalKoreanSubject =
+  /^(지금|현재|이제|아직|오늘|전체|전부|모두|모든|우리|어느|어떤|무슨|다$|[이그저뭐왜너]|클러스터|시스템|서비스|서버|노드|파드|인스턴스|워크로드|큐|에이전트|상태|상황|배포|승인|쿼럼|인시던트)/;
+
+/** The subject of a Korean "is X healthy", unless it is a general word. The cluster's health would not answer that. */
+export function unknownKoreanSubject(text: string): string[] {
+  const [, subject] = /^(?:지금 )?([가-힣]+) (?:(?:서비스|서버|앱)\S? )?(?:괜찮|정상|상태|살아|죽었)/.exec(text) ?? [];
+  if (subject === undefined || generalKoreanSubject.test(subject)) return [];
+  return meaningOf(metricWords, subject) || meaningOf(actionWords, subject) || /도$/.test(subject) ? [] : [subject];
 }
 
 export function isQuestionWord(word: string): boolean {

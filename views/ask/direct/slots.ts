@@ -5,7 +5,7 @@ import { isInNamespace, isNamespace, similarEntityIds } from '../names.ts';
 import type { QueryContext } from '../query-context.ts';
 import { isCommonWord } from '../question-subject.ts';
 import { resolveEntityName } from '../run-tool.ts';
-import { correctedWord, isQuestionWord } from './question-words.ts';
+import { correctedWord, isQuestionWord, unknownKoreanSubject } from './question-words.ts';
 import { actionWords, kindWords, loanWords, meaningOf, metricWords, paraphrases } from './vocabulary.ts';
 
 /** What a question mentions, whatever it asks about it. */
@@ -29,7 +29,8 @@ export interface QuestionSlots {
   readonly parts?: readonly (QuestionSlots & { readonly question: string })[];
 }
 
-const beforeName = /\b(of|is|does|did|has|on|for|if|restart|scale|bounce|stop|lose|back|rollback|deployed|owns) $/i;
+const beforeName =
+  /\b(of|is|does|did|has|on|for|if|restart|scale|bounce|stop|lose|back|rollback|deployed|owns|^is the|^where is the) $/i;
 const token = /[A-Za-z0-9](?:[\w./:#-]*\w)?/g;
 
 const opener = String.raw`(?:(?:what|who|where|how)s?|which|when|why|is|are|can|should|did|does|do|will)\b`;
@@ -76,7 +77,7 @@ function readClause(question: string, context: QueryContext, before: EntityRef |
     const isName =
       !isQuestionWord(word) ||
       beforeName.test(plain.slice(0, at)) ||
-      /^ (pods?|replicas?|instances?)\b|^ ?\p{Script=Hangul}/u.test(plain.slice(at + name.length));
+      /^ (pods?|replicas?|instances?|status)\b|^ ?\p{Script=Hangul}/u.test(plain.slice(at + name.length));
     if (found.length === 0 || !isName) {
       if (isQuestionWord(word)) return word;
       if (
@@ -93,13 +94,14 @@ function readClause(question: string, context: QueryContext, before: EntityRef |
     entities.set(entityKey(found[0]!), found[0]!);
     return '@';
   });
+  if (entities.size === 0) unknownWords.push(...unknownKoreanSubject(text));
   const refersBack =
     before !== null &&
     entities.size === 0 &&
     /(?<!^is )\b(it|its|them|they|their)\b|^is it (still )?\w+$|그거|그것|거기/.test(text);
   const [actions, metrics] = [exact.filter((one) => !wellKnownMetric(one)), exact.filter(wellKnownMetric)];
   return {
-    text,
+    text: refersBack ? text.replace(/^(where \w+) (it|they)\b/, '$1 @') : text,
     entities: refersBack ? [before] : [...entities.values()],
     namespace,
     reference: references[0] ?? null,

@@ -106,7 +106,7 @@ export function answerImpact(query: LiveQuery): DirectAnswer {
     '; ',
     3,
   );
-  return { answer: t`Not by the SLOs, which are all met${threats && t`, but ` + threats}.`, details };
+  return { answer: t`All SLOs are met${threats && t`, but ` + threats}.`, details };
 }
 
 function askedSteps(query: LiveQuery): readonly NextStep[] {

@@ -93,6 +93,8 @@ export const paraphrases: WordTable<string> = [
   [/\b(the (hell|heck|fuck)|pls|plz|rn|atm|damn)(?=[\s?]|$)/gi, ''],
   [/(?<=^|\s)u(?=\s)/gi, 'you'],
   [/^(ok|okay) (?=to |if )/i, 'is it ok '],
+  [/ (-n|--namespace)[ =]/g, ' in namespace '],
+  [/\b(everything|anything|all) (but|other than)\b/gi, '$1 except'],
   [/\bsaid no to\b/gi, 'rejected'],
   [/\bsigned off on\b/gi, 'approved'],
   [/^(is \S+) leaking( memory)?/i, '$1 memory growing'],
