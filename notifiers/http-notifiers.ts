@@ -87,7 +87,7 @@ function alertsOf(alert: ActiveAlert, nowMs: number) {
 
 /** A page that was first sent without an incident number is told from others by its key. */
 function identityLabelsOf({ key = '', incidentId }: NotificationMessage) {
-  const isUnnumbered = key.startsWith(outagePageKeyPrefix) || key.startsWith(ownPageKey(''));
+  const isUnnumbered = key.startsWith(outagePageKeyPrefix) || (incidentId === null && key.startsWith(ownPageKey('')));
   return isUnnumbered ? { incident: 'none', problem: key } : { incident: incidentId ?? 'none' };
 }
 

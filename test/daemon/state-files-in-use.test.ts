@@ -9,6 +9,9 @@ import { testControlRecord } from '../agent/knowledge/records.ts';
 import { toyIntegration } from '../fixtures/toy-engine/integration.ts';
 import { startDaemonLab } from './lab.ts';
 
+/** When the lab's clock starts. */
+const atMs = Date.UTC(2030, 5, 3, 12);
+
 async function start() {
   let folder = '';
   const file = (name: string) => join(folder, name);
@@ -16,7 +19,7 @@ async function start() {
     folder = stateDir;
     mkdirSync(folder, { recursive: true });
     const journal = openSqliteJournal(file('journal.db'), { anchor: null });
-    journal.append(1, [testControlRecord('a')]);
+    journal.append(atMs, [testControlRecord('a', { atMs })]);
     journal.close();
   };
   const lab = await startDaemonLab('[{ kind: toy, workers: 2 }]', [toyIntegration], 0, { prepare });
