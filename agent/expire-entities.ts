@@ -82,7 +82,9 @@ function modelEntries({ expiry, knowledge, analysis, unverified, capacity }: Age
 
 function detectorEntries({ monitor, analysis, unverified }: AgentState, nowMs: number): Entry[] {
   const entries: Entry[] = [];
-  for (const { logs, leaders } of [analysis, ...Object.values(unverified)]) {
+  for (const { logs, leaders, known } of [analysis, ...Object.values(unverified)]) {
+    for (const [id, { lastSeenMs }] of known)
+      if (lastSeenMs < nowMs) entries.push({ entity: { kind: 'instance', id }, drop: () => known.delete(id) });
     for (const [key, { entity, lastAtMs }] of logs.byKey)
       if (nowMs - lastAtMs > sweepEveryMs) entries.push({ entity, drop: () => logs.byKey.delete(key) });
     for (const id of leaders.keys())

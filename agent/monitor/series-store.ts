@@ -332,10 +332,8 @@ function evictIdleSeries(store: SeriesStore, nowMs: number): void {
 }
 
 export function idleSeries(store: SeriesStore, nowMs: number, silentMs: number): SeriesId[] {
-  const idle: SeriesId[] = [];
-  for (let id = 0; id < store.end; id += 1)
-    if (store.length[id]! > 0 && nowMs - lastSampleAtMs(store, id)! > silentMs) idle.push(id);
-  return idle;
+  const ids = Array.from({ length: store.end }, (_, id) => id);
+  return ids.filter((id) => store.length[id]! > 0 && nowMs - lastSampleAtMs(store, id)! > silentMs);
 }
 
 export function evictSeries(store: SeriesStore, gone: ReadonlySet<SeriesId>): void {

@@ -9,6 +9,7 @@ import { parseConfig } from '../../config/config.ts';
 import { stateFiles } from '../../config/state-files.ts';
 import { loadAgentFiles, packageRoot } from '../../daemon/agent-files.ts';
 import { startDaemon } from '../../daemon/main.ts';
+import type { TimeSource } from '../../daemon/system-clock.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import { openJournalReader } from '../../stores/journal-sqlite.ts';
@@ -71,18 +72,8 @@ export async function startDaemonLab(
   const problems: string[] = [];
   const logger = loggerInto(problems);
   const wall = new SimulationKernel(Date.UTC(2030, 5, 3, 12));
-  let aheadMs = 0;
-  const starting = startDaemon({
-    ...loaded.files,
-    config,
-    logger,
-    integrations: kinds,
-    time: {
-      clock: { nowMs: () => wall.nowMs() + aheadMs },
-      timer: { setAt: (atMs, fire) => wall.setAt(atMs - aheadMs, fire) },
-      elapsedMs: () => wall.nowMs(),
-    },
-  });
+  const { time, stepClock } = steppableTime(wall);
+  const starting = startDaemon({ ...loaded.files, config, logger, integrations: kinds, time });
   const daemon = await starting.catch((error) => {
     rmSync(folder, { recursive: true });
     throw error;
@@ -114,9 +105,7 @@ export async function startDaemonLab(
       const untilMs = wall.nowMs() + 1_000 * seconds;
       return lab.until('time has passed', () => wall.nowMs() >= untilMs);
     },
-    stepClock(byMs) {
-      aheadMs += byMs;
-    },
+    stepClock,
     runDue: () => wall.runUntilMs(wall.nowMs()),
     async close() {
       await daemon.close();
@@ -145,4 +134,18 @@ function loggerInto(problems: string[]) {
       },
     },
   );
+}
+
+function steppableTime(wall: SimulationKernel): { time: TimeSource; stepClock(byMs: number): void } {
+  let aheadMs = 0;
+  return {
+    time: {
+      clock: { nowMs: () => wall.nowMs() + aheadMs },
+      timer: { setAt: (atMs, fire) => wall.setAt(atMs - aheadMs, fire) },
+      elapsedMs: () => wall.nowMs(),
+    },
+    stepClock(byMs) {
+      aheadMs += byMs;
+    },
+  };
 }
