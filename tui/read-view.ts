@@ -4,7 +4,8 @@ import { healthRank } from '../views/entities/health.ts';
 import type { EntityListView } from '../views/entities/types.ts';
 import { fetchErrorText } from './api-client.ts';
 import type { ViewReader } from './source.ts';
-import type { LiveView, ViewRequest } from './view-model/live-views.ts';
+import type { ViewRequest } from './view-model/live-views.ts';
+import type { LiveView } from './view-model/ui-state.ts';
 
 /** The largest page that the API serves. */
 const pageRows = 500;

@@ -50,7 +50,7 @@ afterEach(() => {
 function open(theme: ThemeName = 'dark', noColor?: string, viewOptions: TuiDisplayOptions = createTestView()) {
   const source = new FakeUiSource(recordedUiSnapshot());
   const [stdout, stdin] = [new Terminal(), new Keyboard()];
-  const app = render(<TuiApp source={source} theme={themeOf(theme, noColor)} display={viewOptions} />, {
+  const app = render(<TuiApp hasMouse source={source} theme={themeOf(theme, noColor)} display={viewOptions} />, {
     stdout: stdout as never,
     stdin: stdin as never,
     interactive: true,
@@ -96,6 +96,15 @@ describe('on a terminal', () => {
     await app.waitUntilRenderFlush();
     expect(stdout.written).toContain('plan D-4');
     expect(source.sent).toMatchObject([{ type: 'answer', answer: 'approve' }]);
+  });
+
+  test('a click on the selected row opens it', async () => {
+    const { stdin, stdout, app } = open();
+    for (const key of ['I', '\x1b[<0;9;6M\x1b[<0;9;6m']) {
+      stdin.type(key);
+      await app.waitUntilRenderFlush();
+    }
+    await expect.poll(() => stdout.written, { timeout: 30_000 }).toContain('DIAGNOSIS');
   });
 
   test('q quits, except in a dialog', async () => {

@@ -1,5 +1,5 @@
 import { useApp, useInput, useStdout, useWindowSize } from 'ink';
-import { type RefObject, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react';
+import { type RefObject, useCallback, useEffect, useRef, useState } from 'react';
 import type { InvestigationProgress } from '../../model/investigation.ts';
 import { followLogs } from '../follow-logs.ts';
 import { followPolicy } from '../follow-policy.ts';
@@ -17,6 +17,7 @@ import type { UiSnapshot } from '../view-model/ui-snapshot.ts';
 import { currentRoute, initialUiState, type UiState } from '../view-model/ui-state.ts';
 import { keyNamesOf } from './keys.ts';
 import { TerminalFrame } from './screen.tsx';
+import { useMouse } from './use-mouse.ts';
 
 export interface TuiAppProps {
   readonly source: TuiDataSource;
@@ -48,15 +49,9 @@ export function TuiApp({ source, theme, display, hasMouse }: TuiAppProps) {
   useEffect(() => source.onChange(() => show(reduceSnapshotUpdate(ui.current, source.snapshot()))), [source, show]);
 
   useScreenData(source, ui, show, display);
-  useLayoutEffect(() => {
-    if (!hasMouse) return undefined;
-    // xterm's button reports, in the SGR encoding.
-    stdout.write('\x1b[?1000h\x1b[?1006h');
-    return () => void stdout.write('\x1b[?1006l\x1b[?1000l');
-  }, [hasMouse, stdout]);
 
-  useInput((input, key) => {
-    for (const name of keyNamesOf(input, key)) {
+  const press = (names: readonly string[]) => {
+    for (const name of names) {
       const { ui: next, effect } = reduceKeyPress(ui.current, name, frozen.current ?? source.snapshot(), view);
       show(next);
       if (effect?.type === 'quit') exit();
@@ -75,7 +70,9 @@ export function TuiApp({ source, theme, display, hasMouse }: TuiAppProps) {
           .then((result) => show(reduceCommandResult(ui.current, result, effect.command)));
       }
     }
-  });
+  };
+  useInput((input, key) => press(keyNamesOf(input, key)));
+  useMouse(hasMouse === true, press);
 
   return <TerminalFrame lines={renderTuiFrame(frozen.current ?? source.snapshot(), ui.current, view)} theme={theme} />;
 }

@@ -1,5 +1,4 @@
 import type { Key } from 'ink';
-import { mouseReport } from '../view-model/mouse.ts';
 
 const named: readonly (readonly [keyof Key, string])[] = [
   ['upArrow', 'up'],
@@ -18,7 +17,6 @@ const named: readonly (readonly [keyof Key, string])[] = [
 
 /** The names of the keys in one input event. Pasted or quickly typed text arrives as one string and is split. */
 export function keyNamesOf(input: string, key: Key): string[] {
-  if (mouseReport.test(input)) return [input];
   if (key.tab) return [key.shift ? 'shift-tab' : 'tab'];
   const special = named.find(([flag]) => key[flag] === true);
   if (special !== undefined) return [special[1]];

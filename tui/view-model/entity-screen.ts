@@ -82,7 +82,7 @@ function section(key: string, title: string, headings: readonly string[], rows: 
         width: 3,
         grow: true,
         priority: 0,
-        ...(heading === trendTitle && { isGraphic: true }),
+        ...(heading === trendTitle && { isGraphic: true as const }),
       }) as const,
   );
   return { key, title, note: '', columns, rows, empty: t`none`, share: 1 };

@@ -1,7 +1,6 @@
 import type { DecisionId } from '../../model/entity.ts';
-import type { ApprovalCard } from '../../views/approval-card/types.ts';
-import type { EntityListKind, EntityListView, EntityView } from '../../views/entities/types.ts';
-import { currentRoute, isListScreen, type UiState } from './ui-state.ts';
+import type { EntityListKind } from '../../views/entities/types.ts';
+import { currentRoute, isListScreen, type LiveView, type UiState } from './ui-state.ts';
 
 /** What a screen needs beyond the journal, because only the agent holds the series. */
 export type ViewRequest =
@@ -15,14 +14,6 @@ export type ViewRequest =
       /** All rows instead of the first page. Filters and sorting run in this process, and must see every row. */
       readonly isWhole: boolean;
     };
-
-export interface LiveView {
-  readonly list?: EntityListView;
-  readonly entity?: EntityView;
-  readonly card?: ApprovalCard;
-  /** Why the last read failed. The other fields are then those of an earlier read. */
-  readonly problem?: string;
-}
 
 /** Enough for Esc to show the earlier screens at once. */
 const viewsKept = 8;

@@ -169,7 +169,7 @@ function impactLines(inventory: Inventory, key: string | null, view: TuiDisplayO
         ? t`${id} keeps quorum (${onlineAfter} online, ${quorum} needed)`
         : t`${id} LOSES quorum (${onlineAfter} online, ${quorum} needed)`,
     );
-  const rows = [...workloads, ...groups].map((text) => detailBlockRow(2, text));
+  const rows = [...groups, ...workloads].map((text) => detailBlockRow(2, text));
   if (impact.dependents.length > 0)
     rows.unshift(labelledRow(styledSpan(t`stops: `, 'bad'), impact.dependents.join(', ')));
   if (impact.weakened.length > 0)

@@ -48,7 +48,7 @@ export function overviewPanels(snapshot: UiSnapshot, ui: UiState, view: TuiDispl
     stepsPanel(situation, snapshot),
     situation.causes.length > 0 ? causesPanel(situation, nowMs) : incidentsPanel(snapshot, view.glyphs),
     ...(now.rollout === undefined ? [] : [rolloutPanel(now.rollout)]),
-    { ...workloads, note: workloads.note || sloNote(snapshot), rowsMin: 2 },
+    { ...workloads, note: workloads.note || sloNote(snapshot), rowsMin: 3 },
     ...optional.filter(({ rows }) => rows.length > 0),
   ];
 }

@@ -7,7 +7,7 @@ import { type PanelRow, type TuiPanel, tableLines } from './table.ts';
 import { type ScreenLine, screenLine, styledSpan, wrapText } from './text.ts';
 import { routeKey, type UiState } from './ui-state.ts';
 
-const detailRowsMax = 4;
+const detailRowsMax = 6;
 
 export interface FilteredSortedPanel {
   readonly panel: TuiPanel;
@@ -91,7 +91,11 @@ function headHeight(panel: TuiPanel, view: TuiDisplayOptions): number {
 
 function detailLines({ rows, selected, isFocused }: FilteredSortedPanel, view: TuiDisplayOptions): ScreenLine[] {
   const detail = (isFocused && rows.find(({ id }) => id === selected)?.detail) || [];
-  const lines = detail.flatMap((text) => wrapText(text, view.columns - 12));
+  // A rule or a command that is cut short means something else, so a later text is shown whole or not at all.
+  const texts = detail.map((text) => wrapText(text, view.columns - 12));
+  const lines = texts
+    .filter((_, index) => index === 0 || texts.slice(0, index + 1).flat().length <= detailRowsMax)
+    .flat();
   const shown =
     lines.length > detailRowsMax ? [...lines.slice(0, detailRowsMax - 1), `${lines[detailRowsMax - 1]} ~`] : lines;
   return shown.map((text) => screenLine(' '.repeat(view.isPlain ? 2 : 9), text));

@@ -2,10 +2,16 @@ import type { AgentCommand } from '../../model/command.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import type { InvestigationAnswer, InvestigationProgress } from '../../model/investigation.ts';
 import type { CandidateAction, ProposalResult } from '../../model/proposal.ts';
-import { type EntityListKind, entityListKinds } from '../../views/entities/types.ts';
+import type { ApprovalCard } from '../../views/approval-card/types.ts';
+import {
+  type EntityListKind,
+  type EntityListView,
+  type EntityView,
+  entityListKinds,
+} from '../../views/entities/types.ts';
 import type { LogsView } from '../../views/logs.ts';
 import type { PolicyMatrixView } from '../../views/policy-matrix.ts';
-import type { LiveView } from './live-views.ts';
+
 import type { DemoStage } from './ui-snapshot.ts';
 
 export const numberedScreens = [
@@ -68,6 +74,14 @@ export interface FollowedLog {
     readonly time: string;
     readonly text: string | null;
   }[];
+}
+
+export interface LiveView {
+  readonly list?: EntityListView;
+  readonly entity?: EntityView;
+  readonly card?: ApprovalCard;
+  /** Why the last read failed. The other fields are then those of an earlier read. */
+  readonly problem?: string;
 }
 
 /** A screen and the id of what it shows, such as an incident. */
