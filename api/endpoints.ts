@@ -4,6 +4,7 @@ import { type EntityKind, type EntityRef, entityKinds } from '../model/entity.ts
 import { askEndpoints } from './ask-endpoints.ts';
 import type { ApiEndpoint } from './endpoint-definition.ts';
 import { entityEndpoints } from './entity-endpoints.ts';
+import { eventsQuery } from './events-query.ts';
 import { feedbackEndpoints } from './feedback-endpoints.ts';
 import { hookEndpoints } from './hook-endpoints.ts';
 import { incidentPageQuery } from './incident-page-query.ts';
@@ -365,7 +366,7 @@ export const apiEndpoints = {
     path: '/v1/events',
     scope: 'read',
     summary: 'Journal rows as CloudEvents; resumes after Last-Event-ID',
-    query: z.object({ from: z.coerce.number().int().min(0).optional() }),
+    query: eventsQuery,
     answers: z.string(),
     mediaType: 'text/event-stream',
   },

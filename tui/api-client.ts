@@ -44,10 +44,11 @@ export async function getDaemonJson(connection: DaemonConnection, path: string):
 export async function openEventStream(
   connection: DaemonConnection,
   lastSeq: number,
+  backlog: number,
   signal: AbortSignal,
 ): Promise<ReadableStream<Uint8Array>> {
   const headers = { accept: 'text/event-stream', 'last-event-id': String(lastSeq) };
-  const response = await fetchDaemon(connection, '/v1/events', { headers, signal });
+  const response = await fetchDaemon(connection, `/v1/events?backlog=${backlog}`, { headers, signal });
   if (!response.ok || response.body === null) throw refusal(response, '/v1/events');
   return response.body;
 }

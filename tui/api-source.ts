@@ -8,6 +8,7 @@ import { t } from '../model/messages/language.ts';
 import type { AgentRecord, JournalRow } from '../model/record.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { DaemonConnection } from '../net/daemon-client.ts';
+import { parseKnowledge } from '../views/agent-api.ts';
 import type { ForecastsView } from '../views/forecasts.ts';
 import type { LogsView } from '../views/logs.ts';
 import type { Overview } from '../views/overview.ts';
@@ -53,6 +54,8 @@ class ApiSource implements TuiDataSource {
   #knowledge = createKnowledge();
   #rows: JournalRow[] = [];
   #lastSeq = 0;
+  /** The rows up to here came folded into the daemon's state, and are only listed. */
+  #stateSeq = 0;
   #polls = 0;
   #status: UiSnapshot['status'] = null;
   #inventory: Inventory | null = null;
@@ -120,7 +123,7 @@ class ApiSource implements TuiDataSource {
     let waitMs = retryFirstMs;
     while (!this.#closing.signal.aborted) {
       try {
-        const stream = await openEventStream(this.#connection, this.#lastSeq, this.#closing.signal);
+        const stream = await openEventStream(this.#connection, this.#lastSeq, rowsMax, this.#closing.signal);
         this.#setLinkState('attached', null);
         waitMs = retryFirstMs;
         await this.#readRows(stream);
@@ -136,8 +139,9 @@ class ApiSource implements TuiDataSource {
 
   async #readRows(stream: ReadableStream<Uint8Array>): Promise<void> {
     const parser = createParser({
-      onEvent: ({ id, data }) => {
-        if (id !== undefined) this.#take(Number(id), JSON.parse(data) as { data: AgentRecord });
+      onEvent: ({ id, event, data }) => {
+        if (event === 'state') [this.#knowledge, this.#stateSeq, this.#rows] = [parseKnowledge(data), Number(id), []];
+        else if (id !== undefined) this.#take(Number(id), JSON.parse(data) as { data: AgentRecord });
       },
     });
     const reader = stream.pipeThrough(new TextDecoderStream()).getReader();
@@ -156,7 +160,7 @@ class ApiSource implements TuiDataSource {
   #take(seq: number, { data: record }: { readonly data: AgentRecord }): void {
     if (seq <= this.#lastSeq) return;
     this.#lastSeq = seq;
-    applyRecordToKnowledge(this.#knowledge, record);
+    if (seq > this.#stateSeq) applyRecordToKnowledge(this.#knowledge, record);
     // The hashes stay empty because the event stream omits them. `homeostat audit verify` checks the journal's hash
     // chain.
     this.#rows.push({ seq, atMs: record.atMs, record, prevHash: '', hash: '' });
@@ -202,6 +206,7 @@ class ApiSource implements TuiDataSource {
       this.#knowledge = createKnowledge();
       this.#rows = [];
       this.#lastSeq = 0;
+      this.#stateSeq = 0;
     }
     this.#cluster = id ?? null;
   }

@@ -27,6 +27,7 @@ export { isRequestIncident, silencedUntilMs } from '../agent/knowledge/incident-
 export type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 export { activeMuteOf } from '../agent/knowledge/notifications.ts';
 export { recall, recallAll } from '../agent/knowledge/recall.ts';
+export { parseKnowledge, serializeKnowledge } from '../agent/knowledge/snapshot.ts';
 export { compilePolicy } from '../agent/policy/policy-reader.ts';
 export { namespaceOfWorkload } from '../agent/policy/selector-subjects.ts';
 export type { Clock } from '../agent/ports.ts';

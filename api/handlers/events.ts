@@ -3,6 +3,7 @@ import { phrase } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import type { JournalRow } from '../../model/record.ts';
 import { isoTime } from '../../model/text.ts';
+import { serializeKnowledge } from '../../views/agent-api.ts';
 import { ConcurrencyLimiter } from '../concurrency-limiter.ts';
 import type { ApiDependencies, ApiHandlers, ValidatedRequest } from '../handler.ts';
 import { withRequestLanguage } from '../language.ts';
@@ -50,10 +51,11 @@ async function sendRows(
   { agent, config, closing, waitForTurn }: ApiDependencies,
   stream: SSEStreamingApi,
   fromSeq: number,
-  { context }: ValidatedRequest<'events'>,
+  { context, query }: ValidatedRequest<'events'>,
 ): Promise<void> {
   const isStillAllowed = context.get('isStillAllowed');
-  let nextSeq = fromSeq;
+  let nextSeq = Math.max(fromSeq, agent.headSeq() + 1 - (query.backlog ?? Number.POSITIVE_INFINITY));
+  if (nextSeq > Math.max(1, fromSeq)) await stream.write(withRequestLanguage(context, () => stateText(agent)));
   let wake = () => {};
   const isOver = () => stream.aborted || closing.aborted || !isStillAllowed();
   const stopListening = agent.onRow(() => wake());
@@ -95,6 +97,11 @@ function firstRows(rows: Iterable<JournalRow>): JournalRow[] {
     if (taken.length === rowsPerBatch) break;
   }
   return taken;
+}
+
+function stateText(agent: ApiDependencies['agent']): string {
+  const state = renderForDisplay(JSON.parse(serializeKnowledge(agent.knowledge())));
+  return `event: state\ndata: ${JSON.stringify(state)}\nid: ${agent.headSeq()}\n\n`;
 }
 
 function eventText(row: JournalRow, clusterId: string): string {

@@ -19,17 +19,15 @@ export const podName = (generation: number, index: number) => `worker-g${generat
 
 /** A small cluster in which a pod of each day's generation fails, twelve hours into the day. */
 export function churningWorld(days: number, seed: number): SimWorld {
-  const listed = Array.from(
-    { length: days },
-    (_, day) => `{ at: 12h, target: worker-1, kind: ${faultKinds[day % faultKinds.length]} }`,
-  );
+  const listed = faultKinds.map((kind) => `{ at: 12h, target: worker-1, kind: ${kind} }`);
   const parsed = parseScenario(
     `{ version: 1, name: long-run, duration: 24h, scrapeInterval: 15s, cluster: { preset: stream-small }, faults: [${listed}] }`,
     'long-run.yaml',
   );
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
   // A scenario file can name only the pods that exist at its start.
-  const faults = parsed.scenario.faults.map((fault, day) => ({
+  const daily = Array.from({ length: days }, (_, day) => parsed.scenario.faults[day % faultKinds.length]!);
+  const faults = daily.map((fault, day) => ({
     ...fault,
     atMs: fault.atMs + day * dayMs,
     target: { ...fault.target, id: podName(day + 1, 0) },

@@ -46,6 +46,22 @@ test("loads a daemon's whole journal and follows new rows", async () => {
   expect(next.knowledge.incidents.get(incident.id)?.title).toBe('moved on');
 });
 
+test('reads only the end of a long journal, and still knows what came before', async () => {
+  const served = await serveApi();
+  ending.push(() => served.close());
+  const { agent } = served;
+  const incident = [...agent.knowledge().incidents.values()][0]!;
+  for (let count = 0; count < 5_100; count++) agent.append({ ...incident, title: verbatimStatement(`row ${count}`) });
+  const source = attach(() => served);
+  const first = await until(source, ({ rows }) => rows.length > 0);
+  expect(first.rows[0]!.seq).toBe(agent.headSeq() - 4_999);
+  expect(first.knowledge.incidents.get(incident.id)?.title).toBe('row 5099');
+  expect([...first.knowledge.decisions.keys()]).toEqual([...agent.knowledge().decisions.keys()]);
+  agent.append({ ...incident, title: verbatimStatement('moved on') });
+  const next = await until(source, ({ rows }) => rows.at(-1)?.seq === agent.headSeq());
+  expect(next.knowledge.incidents.get(incident.id)?.title).toBe('moved on');
+});
+
 test('reports a lost daemon, reconnects, and misses no rows', async () => {
   const agent = fakeAgent();
   let served = await serveApi({ agent });
