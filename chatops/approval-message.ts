@@ -1,5 +1,6 @@
 import type { IncidentId } from '../model/entity.ts';
 import { t, term } from '../model/messages/language.ts';
+import { renderStatement } from '../model/messages/render-statement.ts';
 import type { Plan } from '../model/plan.ts';
 import { buildApprovalCard } from '../views/approval-card/approval-card.ts';
 import type { ApprovalCard } from '../views/approval-card/types.ts';
@@ -60,10 +61,12 @@ const valueCharsMax = 300;
 /** The plan in one line, and the chosen rows of its approval card. */
 export function planFacts({ knowledge }: SituationSources, card: ApprovalCard, rows = card.rows): ChatMessageField[] {
   const rollout = rolloutOfApproval(knowledge, card.id);
+  const { verdict } = knowledge.decisions.get(card.id)!;
   if (rollout !== null)
     return [
       ...fact(t`Plan`, rolloutApprovalSummary(rollout)),
       ...rolloutApprovalFacts(rollout, 3).flatMap(({ label, lines }) => fact(label, lines.join('; '))),
+      ...fact(t`Asked`, card.expiresAtMs !== null && verdict && renderStatement(verdict.why)),
       ...fact(t`Details`, 'homeostat patch status'),
     ];
   return [

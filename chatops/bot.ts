@@ -3,7 +3,6 @@ import type { IncidentId } from '../model/entity.ts';
 import { inLanguage, t, term } from '../model/messages/language.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { parseIncidentId } from '../views/commands/arguments.ts';
-import { currentDecisions } from '../views/current-decisions.ts';
 import { situationSourcesOf } from '../views/situation/sources.ts';
 import { approvalForm, incidentConfirmationNumber } from './approval-message.ts';
 import type { ChatBotOptions } from './bot-options.ts';
@@ -86,7 +85,7 @@ export class ChatBot {
       case 'deny':
         return this.#confirm(click, action);
       case 'details':
-        return this.#details(click, action.incidentId);
+        return this.#details(click, action);
       case 'own':
         // Include the click's time in the idempotency key. A user may later click the same button again to take the
         // incident back, and that must not count as a duplicate.
@@ -219,13 +218,13 @@ export class ChatBot {
     await port.openForm(click.triggerId, form);
   }
 
-  async #details(click: ButtonClick, incidentId: IncidentId): Promise<void> {
+  async #details(click: ButtonClick, { incidentId, decisionId }: ChatButtonAction): Promise<void> {
     const { api, port, clock } = this.#options;
-    const why = currentDecisions(api.knowledge(), incidentId).length === 0 ? 'incident' : 'why';
+    const why = decisionId === null ? 'incident' : 'why';
     await port.replyPrivately(
       click.location,
       click.userId,
-      this.#inUserLanguage(click, () => runReadOnlyChatCommand(api, why, incidentId, clock.nowMs())),
+      this.#inUserLanguage(click, () => runReadOnlyChatCommand(api, why, decisionId ?? incidentId, clock.nowMs())),
     );
   }
 

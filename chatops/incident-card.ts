@@ -215,7 +215,9 @@ function decisionFacts(sources: SituationSources, decision: Decision, hasOthers:
   return [
     ...planFacts(sources, card, card.expiresAtMs === null ? [] : cautions),
     ...(approval === null ? [] : approvalFacts(approval, typedAs, rolloutOfApproval(sources.knowledge, id) !== null)),
-    ...(block ? fact(t`Blocked`, block.why, typedOffers(card) || `why ${id}`) : []),
+    ...(block
+      ? fact(t`Blocked`, block.why, typedOffers(card) || `why ${id}`)
+      : fact(t`Next`, card.blocks.length > 0 && typedOffers(card))),
     ...fact(
       t`Result`,
       outcome && `${formatTimeOfDay(outcome.atMs)} ${term(outcome.result)}: ${renderStatement(outcome.why)}`,

@@ -65,8 +65,9 @@ export function messagePlainText(message: ChatMessage, width = Number.POSITIVE_I
   const { title, diff = [], chart = '', lines, link } = message;
   const wrapped = (text: string) => hanging('', text, width);
   const buttons = message.buttons.map((button) => `[ ${button.label} ]`).join(' ');
+  const labelCells = Math.max(8, ...message.facts.map(({ label }) => label.replace(/[가-힣]/g, '  ').length));
   const facts = message.facts.flatMap(({ label, value }) =>
-    hanging(`${padToWidth(label, 8)} `, segmentsText(value), width),
+    hanging(`${padToWidth(label, labelCells)} `, segmentsText(value), width),
   );
   const lists = (message.lists ?? []).flatMap(({ heading, items }) => [
     heading,

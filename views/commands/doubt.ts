@@ -10,7 +10,7 @@ import { type CommandEntry, cliOnlyCommands, commandNamed, commandsOf, isWrite, 
 const hedge =
   /^(and|or|not?|for|in|at|on|then|but|only|is|was|would|will|did|does|should|might|seems|failed)\b|<@|\b(if|unless|until|when|once|after|before|except|later|tomorrow|tonight|maybe|perhaps|not yet|don['’]?t|do not|never|wait|cancel|kidding)\b|(^| )(--|—)\w|지\s?마|말[고아자]|취소|나중|내일|아직|안\s?[돼됨해]|[면까]요?( |$)/i;
 const assent =
-  /^((looks?|is|it|all|right|good|fine|ok|okay|lgtm|yes|please|thanks|now|go|ahead|to|me|the|agent)[,.!]?( |$))*$|^(\S+ )?(is )?(done|over|finished|fixed|완료)$/i;
+  /^((looks?|is|it|all|right|good|fine|ok|okay|lgtm|yes|please|thanks|now|go|ahead|to|me|the|agent)[,.!]?( |$))*$|^((all|maintenance|migration|move|upgrade|work|작업|점검) )?(is )?(done|over|finished|fixed|완료)$/i;
 const partOfCluster =
   /\b(rollouts?|deployments?|jobs?|queues?|alerts?|pages|paging|(auto)?scaling)\b|롤아웃|\b(INC|D)-\d|^\d+$/i;
 
@@ -69,7 +69,7 @@ const koreanAsking =
 const koreanVerbs: readonly (readonly [RegExp, string])[] = [
   [/재시작|롤백|롤아웃|늘려|줄여|삭제|드레인|스케일/, 'moves'],
   [/승인/, 'approve'],
-  [/거절|거부/, 'reject'],
+  [/반려|거절|거부해/, 'reject'],
   [/해제|풀어/, 'release'],
   [/보류|홀드/, 'hold'],
   [/음소거|알림.*꺼/, 'mute'],

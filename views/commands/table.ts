@@ -72,7 +72,7 @@ export const commandTable = [
   }),
   entry('reject', ['plan', 'why?'], phrase('Reject a plan'), {
     cli: 'decision deny',
-    aliases: ['deny', '거절'],
+    aliases: ['deny', '반려', '거절'],
     type: 'answer',
     frontEnds,
   }),
