@@ -60,11 +60,12 @@ export const findingsOf = memoizeWeak(({ knowledge, inventory }: EntitySources):
     if (cause && signalIds.some((one) => knowledge.signals.has(one)))
       add(cause.entity, [severity <= 2 ? 'critical' : 'warning', cause.kind]);
   }
-  for (const { entity, severity, kind, condition } of signals)
-    add(
-      entity,
-      severity === 'critical' ? ['critical', condition?.type ?? kind] : ['warning', condition?.type ?? 'anomalous'],
-    );
+  for (const { entity, severity, kind, condition } of signals) {
+    // A starved worker looks hung, so it takes a diagnosis to name an instance's fault.
+    const isSymptom = entity.kind === 'instance' && condition === undefined && kind !== 'trend-to-limit';
+    const isCritical = severity === 'critical' && !isSymptom;
+    add(entity, isCritical ? ['critical', condition?.type ?? kind] : ['warning', condition?.type ?? 'anomalous']);
+  }
   return found;
 });
 

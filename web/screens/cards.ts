@@ -1,5 +1,6 @@
 import type { IncidentId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
+import { renderForDisplay } from '../../model/messages/render.ts';
 import { formatTimeOfDay } from '../../model/text.ts';
 import { approvalCardOf } from '../../views/approval-card/approval-card.ts';
 import { rolloutOfApproval } from '../../views/approvals.ts';
@@ -17,10 +18,13 @@ export function stepCards(props: WebScreenProps, steps: readonly NextStep[]): Ht
   return steps.map((step) => {
     const { id, incidentId, decisionId, title, helps, stateText, needsYou, state } = step;
     const key = (letter: string) => (step === (firstRequest ?? steps[0]) ? letter : '');
-    const isLeading = props.knowledge.incidents.has(incidentId) && steps.find((one) => one.incidentId === incidentId) === step;
+    const isLeading =
+      props.knowledge.incidents.has(incidentId) && steps.find((one) => one.incidentId === incidentId) === step;
     const card = state === 'approval' ? approvalCardOf(props.agent, decisionId!) : null;
     const rollout = card && rolloutOfApproval(props.knowledge, card.id);
-    const change = rollout ? rolloutPlanHtml(rollout) : null;
+    const change = rollout
+      ? html`${rolloutPlanHtml(rollout)}<small>${renderForDisplay(props.knowledge.decisions.get(decisionId!)?.verdict?.why ?? null)}</small>`
+      : null;
     const evidence = html`<a href="/stories/${incidentId}" aria-keyshortcuts="${key('E')}">${t`Show me the evidence`}${shortcutKeyHtml(key('E'))}</a>`;
     const buttons = [
       ...(card ? answerButtons(card, change, key) : []),
@@ -35,7 +39,10 @@ ${step.blocks.map((block) => blockHtml(block, state))}<div class="buttons">${but
 
 function blockHtml({ rule, why, freedBy, ruleToAdd }: StepBlock, state: NextStep['state']): Html {
   if (rule === 'approval' || !['blocked', 'approval'].includes(state)) return html`<p>${why}</p>`;
-  const wayOut = ruleToAdd === null ? html`<small>${t`to unblock: ${freedBy}`}</small>` : html`<small>${t`Add this rule to the policy:`}</small> <code>${ruleToAdd}</code>`;
+  const wayOut =
+    ruleToAdd === null
+      ? html`<small>${t`to unblock: ${freedBy}`}</small>`
+      : html`<small>${t`Add this rule to the policy:`}</small> <code>${ruleToAdd}</code>`;
   return html`<p>${why}<br>${wayOut}</p>`;
 }
 
@@ -55,14 +62,23 @@ function commandHtml({ id, incidentId, blocks }: NextStep, { kind, label, cli }:
 }
 
 function stopButton(id: string): Html {
-  return dialogButton({ id: `stop-${id}`, label: t`Stop after this step`, prompt: t`Stop ${id} after this step?`, body: reasonInputHtml(), path: `/v1/decisions/${id}/stop-after-step` });
+  return dialogButton({
+    id: `stop-${id}`,
+    label: t`Stop after this step`,
+    prompt: t`Stop ${id} after this step?`,
+    body: reasonInputHtml(),
+    path: `/v1/decisions/${id}/stop-after-step`,
+  });
 }
 
 /** Who owns the incident, or else who was paged. */
 export function ownerHtml({ knowledge, names }: WebScreenProps, id: IncidentId): Html | null {
   const page = incidentPages(knowledge, id).at(-1);
-  const owner = knowledge.controls.findLast(({ event, incidentId }) => event === 'owned' && incidentId === id)?.person?.id;
-  const text = owner ? t`${names.get(owner) ?? owner} is on it.` : page && t`${page.person} was paged at ${formatTimeOfDay(page.atMs)}.`;
+  const owner = knowledge.controls.findLast(({ event, incidentId }) => event === 'owned' && incidentId === id)?.person
+    ?.id;
+  const text = owner
+    ? t`${names.get(owner) ?? owner} is on it.`
+    : page && t`${page.person} was paged at ${formatTimeOfDay(page.atMs)}.`;
   return text ? html`<p><small>${text}</small></p>` : null;
 }
 

@@ -32,7 +32,7 @@ export function muteButtons({ knowledge, nowMs }: WebScreenProps, incident: Inci
     prompt: t`Resume pages and remediation for ${id}?`,
     body: reasonInputHtml(),
     path: `/v1/incidents/${id}/silence`,
-    sends: { for: '0ms' },
+    sends: { for: '1ms' },
   });
   return html`${mute}${button('silence', t`Silence`, t`Silence ${id}?`, stops)}${untilMs > nowMs ? [unsilence, silenced] : null}`;
 }
