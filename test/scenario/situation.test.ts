@@ -23,7 +23,12 @@ test('through four overlapping faults, the situation leads with the impact and t
 
   await playTo(19);
   expect(situationOf(api).impacts[0]).toMatchObject({ kind: 'slo-missed', chart: { limit: 30_000 } });
-  expect(faults()).toEqual(['instance-hang broker-2', 'bad-deploy worker', 'slow-node node-2']);
+  expect(faults()).toEqual(['bad-deploy worker', 'slow-node node-2', 'instance-hang broker-2']);
+  expect(
+    approvalCardOf(api, 'D-2')!
+      .rows.find(({ key }) => key === 'waiting')!
+      .lines.join(),
+  ).not.toContain('SLO');
   expect(situationOf(api).steps[0]).toMatchObject(rollback);
 
   await playTo(23.5);

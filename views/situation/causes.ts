@@ -15,6 +15,8 @@ export const faultKey = ({ kind, entity }: Pick<SituationCause, 'kind' | 'entity
 /** One row per fault, although an incident can hold two faults and two incidents can name the same one. */
 export function causesOf(sources: SituationSources, incidents: readonly Incident[]): SituationCause[] {
   const leading = incidents.map((one) => leadingCause(sources, one));
+  const burning = incidents.filter((one) => raisedSignalsOf(sources, one).some(({ kind }) => kind === 'slo-burn'));
+  const burns = ({ incidentId }: SituationCause) => burning.some(({ id }) => id === incidentId);
   const named = new Set(leading.map(faultKey));
   const further = incidents
     .flatMap((one) => [...furtherCauses(sources, one), ...earlierCauses(sources, one)])
@@ -25,7 +27,7 @@ export function causesOf(sources: SituationSources, incidents: readonly Incident
       incidentIds: [...new Set(same.map(({ incidentId }) => incidentId))],
       sinceMs: Math.min(...same.map(({ sinceMs }) => sinceMs)),
     }))
-    .sort((a, b) => a.severity - b.severity || a.sinceMs - b.sinceMs);
+    .sort((a, b) => a.severity - b.severity || +burns(b) - +burns(a) || a.sinceMs - b.sinceMs);
 }
 
 function leadingCause(sources: SituationSources, incident: Incident): SituationCause {

@@ -1,7 +1,7 @@
 import { lostQuorums } from '../../agent/execute/page-impact.ts';
 import { lastDecision } from '../../agent/knowledge/blocks.ts';
 import { quorumImpactTitle } from '../../agent/knowledge/quorum-impact.ts';
-import { entityKey, isSameEntity } from '../../model/entity.ts';
+import { type EntityRef, entityKey, isSameEntity } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { isInstanceReady } from '../../model/inventory.ts';
 import { t, term } from '../../model/messages/language.ts';
@@ -64,9 +64,13 @@ export function impactsOfIncident(sources: SituationSources, incident: Incident)
   // The twin sums the loss over all SLOs, so it cannot tell several apart.
   const helps = plan && sparedMsOf(plan) > 0 && sources.status?.slos.length === 1;
   return all.filter(
-    ({ kind, entity }) => kind !== 'slo-missed' || helps || signals.some((one) => one.entity.id === entity.id),
+    ({ kind, entity }) => kind !== 'slo-missed' || helps || signals.some((one) => explainsMissOf(entity, one)),
   );
 }
+
+/** A replica group has the id of its queue, and delays it only once the quorum is lost. */
+const explainsMissOf = (subject: EntityRef, { entity, severity }: Signal) =>
+  entity.id === subject.id && (entity.kind !== 'replica-group' || severity === 'critical');
 
 const unitOf = (metric: string) => (metric === freshnessMetric ? 'ms' : (wellKnownMetric(metric)?.unit ?? ''));
 

@@ -9,7 +9,7 @@ export const situationTexts = {
   'the agent is looking for the next step': '에이전트가 다음 조치를 찾는 중',
   'the expected effect was measured': '기대한 효과가 측정됨',
   '  because': '  사유',
-  ', {0} of the error budget left': ', 에러 버짓 {0} 남음',
+  ', {0} of the error budget left': ', 오류 예산 {0} 남음',
   Affects: '영향 범위',
   Asked: '승인 사유',
   'CAUSES ({0})': '원인 ({0})',
