@@ -9,6 +9,7 @@ import { builtInIntegrations as integrations } from '../../daemon/integrations.t
 import { startDaemon } from '../../daemon/main.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { createCliTestBench } from '../cli/fixture.ts';
+import { canRun } from '../servers/availability.ts';
 import { startPostgres } from '../servers/postgres.ts';
 import { until } from '../servers/until.ts';
 
@@ -68,4 +69,4 @@ async function checkOldIds(isShared: boolean): Promise<void> {
 }
 
 test('every command answers for ids that have left memory', () => checkOldIds(false), 180_000);
-test('they do so with PostgreSQL too', () => checkOldIds(true), 180_000);
+test.runIf(canRun('postgres'))('they do so with PostgreSQL too', () => checkOldIds(true), 180_000);
