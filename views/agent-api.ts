@@ -26,7 +26,7 @@ export type { LivePolicyExplanation } from '../agent/guard/what-if/explain-live.
 export { isRequestIncident, silencedUntilMs } from '../agent/knowledge/incident-queries.ts';
 export type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 export { activeMuteOf } from '../agent/knowledge/notifications.ts';
-export { recall, recallAll } from '../agent/knowledge/recall.ts';
+export { recall, recallAll, recallSince } from '../agent/knowledge/recall.ts';
 export { parseKnowledge, serializeKnowledge } from '../agent/knowledge/snapshot.ts';
 export { compilePolicy } from '../agent/policy/policy-reader.ts';
 export { namespaceOfWorkload } from '../agent/policy/selector-subjects.ts';

@@ -10,7 +10,7 @@ export interface IncidentPageQuery {
   readonly state: 'open' | 'resolved' | 'all';
   /** Counts resolved incidents only: the first page has every open one. */
   readonly limit: number;
-  readonly before?: string;
+  readonly before?: string | undefined;
 }
 
 export interface IncidentPage {

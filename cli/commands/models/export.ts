@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { setImmediate as drained } from 'node:timers/promises';
-import { recallSince } from '../../../agent/knowledge/recall.ts';
 import type { Config } from '../../../config/config.ts';
 import type { CustomModelEntry } from '../../../config/models.ts';
 import { stateFiles } from '../../../config/state-files.ts';
@@ -8,6 +7,7 @@ import { t } from '../../../model/messages/language.ts';
 import { readKnowledgeFromStateDir } from '../../../stores/journal-file.ts';
 import { openSqliteModelStore } from '../../../stores/model-store-sqlite.ts';
 import { loadModelStatesFromPostgres } from '../../../stores/postgres/models.ts';
+import { recallSince } from '../../../views/agent-api.ts';
 import { failureTrainingData, forecastTrainingData, type TrainingCell } from '../../../views/training-data.ts';
 import { loadConfig } from '../../config-file.ts';
 import { withDatabase } from '../../database.ts';

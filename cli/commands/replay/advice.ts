@@ -1,7 +1,7 @@
-import { recall } from '../../../agent/knowledge/recall.ts';
 import { llmDraftRecordOfDecision, replayLlmReply } from '../../../agent/plan/llm-ranking/replay.ts';
 import { t, term } from '../../../model/messages/language.ts';
 import { renderForDisplay } from '../../../model/messages/render.ts';
+import { recall } from '../../../views/agent-api.ts';
 import { loadConfig } from '../../config-file.ts';
 import { parseDecisionIdArgument } from '../../ids.ts';
 import { type CliIo, exitCodes, notFoundError, printResult } from '../../io.ts';

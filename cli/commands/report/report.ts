@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
-import { recallSince } from '../../../agent/knowledge/recall.ts';
 import { t } from '../../../model/messages/language.ts';
+import { recallSince } from '../../../views/agent-api.ts';
 import type { Investigator } from '../../../views/ask/investigator.ts';
 import { recallWithSimilar } from '../../../views/ask/similar-incidents.ts';
 import { buildIncidentReport } from '../../../views/report.ts';
