@@ -3,7 +3,7 @@ import { type CliCommandEntry, columnsOption, reasonCliOption, watchOptions } fr
 
 export const controlCommands: readonly CliCommandEntry[] = [
   {
-    name: 'decision approvals',
+    name: 'decision pending',
     alias: 'approvals',
     args: '',
     summary: phrase('Show the plans that wait for approval'),
