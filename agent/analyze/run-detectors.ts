@@ -102,7 +102,7 @@ function prepareTick(analysis: AnalysisState, monitor: Monitor, slos: readonly S
     exclusions,
   };
   analysis.context = context;
-  fitTrends(context, analysis.trends);
+  fitTrends(context, analysis.trends, touched.length > 0);
   return { context, touched, statuses: assessSlos(context, analysis.slo) };
 }
 

@@ -74,9 +74,7 @@ export interface SeriesStore {
   evictionCheckedAtMs: number;
 }
 
-/**
- * True if the store has so many series that detectors save CPU by checking unchanged ones less often (docs/adr/0062).
- */
+/** True if the store has so many series that detectors check unchanged ones less often (docs/adr/0062). */
 export const isLargeSeriesStore = ({ count }: SeriesStore): boolean => count > largeStoreSeriesCount;
 
 /** How far a source's clock may be ahead of the agent's. Hosts that use NTP are accurate to within a second. */

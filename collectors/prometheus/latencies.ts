@@ -72,15 +72,17 @@ export function latencySamplesFromHistograms(
   { part, names }: PrometheusSnapshot,
   overMs: number,
 ): MetricSample[] {
-  const workloads = new Map(part.instances?.map(({ id, workloadId }) => [id, workloadId]));
   const byInstance = new Map<string, RequestRates[]>();
   for (const [name, series] of seriesByName) {
     const toMs = /_milliseconds(_count)?$/.test(name) ? 1 : 1_000;
     for (const rows of Map.groupBy(series, ({ labels }) => targetKeyOf(labels)).values()) {
       const id = scrapeTargetEntityOf(rows[0]!.labels, names)?.entity.id ?? '';
-      if (workloads.has(id)) byInstance.set(id, [...(byInstance.get(id) ?? []), requestRatesOf(rows, toMs)]);
+      byInstance.set(id, [...(byInstance.get(id) ?? []), requestRatesOf(rows, toMs)]);
     }
   }
+  const measured = part.instances?.filter(({ id }) => byInstance.has(id));
+  const workloads = new Map(measured?.map(({ id, workloadId }) => [id, workloadId]));
+  for (const id of byInstance.keys()) if (!workloads.has(id)) byInstance.delete(id);
   const byWorkload = Map.groupBy(byInstance, ([id]) => workloads.get(id)!);
   const isEnough = (all: readonly RequestRates[]) => countOf(all) * (overMs / 1_000) >= requestsMin;
   return [

@@ -104,16 +104,14 @@ interface DiscoveredInstance {
 
 /** Container names and target addresses that are not unique, and so cannot serve as ids alone. */
 function sharedNames(series: SeriesSnapshot, targets: readonly ScrapeTarget[]): Set<string> {
-  const nameUses = [
-    ...(series.get('container_start_time_seconds') ?? []).map(({ labels }) => [labels.name, labels.instance]),
-    ...targets.map(({ labels }) => [labels.instance, labels.job]),
-  ];
   const by = new Map<string, string>();
   const shared = new Set<string>();
-  for (const [name = '', owner = ''] of nameUses) {
+  const use = (name = '', owner = '') => {
     if (name !== '' && (by.get(name) ?? owner) !== owner) shared.add(name);
     by.set(name, owner);
-  }
+  };
+  for (const { labels } of series.get('container_start_time_seconds') ?? []) use(labels.name, labels.instance);
+  for (const { labels } of targets) use(labels.instance, labels.job);
   return shared;
 }
 
@@ -169,11 +167,10 @@ function containersIn(
   names: SeriesEntityLookups,
   locateNode: NodeLocator,
 ): DiscoveredInstance[] {
-  const limits = new Map(
-    series.get('container_spec_memory_limit_bytes')?.map(({ labels, value }) => [labels.id, value]),
-  );
+  const limits = new Map<string | undefined, number>();
+  for (const { labels, value } of series.get('container_spec_memory_limit_bytes') ?? []) limits.set(labels.id, value);
   const started = series.get('container_start_time_seconds') ?? [];
-  return started.flatMap(({ labels, value }): DiscoveredInstance | [] => {
+  const containers = started.map(({ labels, value }): DiscoveredInstance | null => {
     const limit = limits.get(labels.id) ?? 0;
     const nodeId = locateNode(labels)?.id ?? null;
     const isShared = names.shared.has(labels.name ?? '');
@@ -186,7 +183,7 @@ function containersIn(
     )
       return last;
     const identity = containerEntityOf(labels, names);
-    if (identity === null || !identity.isWhole) return [];
+    if (identity === null || !identity.isWhole) return null;
     const { entity, attributes } = identity;
     const { id } = entity;
     const instance = {
@@ -205,6 +202,7 @@ function containersIn(
     containerCache.set(labels, found);
     return found;
   });
+  return containers.filter((one) => one !== null);
 }
 
 /**
@@ -290,10 +288,9 @@ function workloadsOf(instances: readonly Instance[], declared: ReadonlyMap<strin
   const byWorkload = Map.groupBy(instances, ({ workloadId }) => workloadId);
   return [...new Set([...declared.keys(), ...byWorkload.keys()])].map((id) => {
     const own = byWorkload.get(id) ?? [];
-    const labelValue = (label: string) => own.find(({ labels }) => labels[label])?.labels[label];
-    const roleLabel = labelValue('homeostat.role');
+    const roleLabel = own.find(({ labels }) => labels['homeostat.role'])?.labels['homeostat.role'];
     const role = workloadRoles.find((one): one is WorkloadRole => one === roleLabel) ?? 'worker';
-    const wanted = Number(labelValue('homeostat.desired'));
+    const wanted = Number(own.find(({ labels }) => labels['homeostat.desired'])?.labels['homeostat.desired']);
     const desired = declared.get(id) ?? (Number.isInteger(wanted) ? wanted : own.length);
     return { id, role, desired, version: null, previousVersion: null, labels: {} };
   });

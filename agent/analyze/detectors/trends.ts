@@ -48,10 +48,12 @@ export interface TrendTowardsLimit {
 export interface TrendState extends TrendFits<TrendTowardsLimit> {
   readonly written: Map<string, number>;
   readonly records: TrendForecastRecords;
+  /** When samples last arrived. Once every series has been fitted since, no new trend can appear. */
+  sampledAtMs: number;
 }
 
 export function createTrendState(): TrendState {
-  return { ...createTrendFits(), written: new Map(), records: new Map() };
+  return { ...createTrendFits(), written: new Map(), records: new Map(), sampledAtMs: 0 };
 }
 
 // A short window catches a fast leak before it reaches the limit; a slow leak needs a long window.
@@ -82,9 +84,11 @@ const steadySamples = 8;
 const hintZ = 2;
 
 /** Fits every series that has a limit, each at most every five seconds. */
-export function fitTrends(context: AnalysisContext, state: TrendState): void {
+export function fitTrends(context: AnalysisContext, state: TrendState, hasNewSamples: boolean): void {
   const { series } = context.monitor;
   const shouldSkipSteady = isLargeSeriesStore(series);
+  if (hasNewSamples) state.sampledAtMs = context.nowMs;
+  if (shouldSkipSteady && state.rising.length === 0 && !hasNewSamples && state.allSinceMs >= state.sampledAtMs) return;
   refitDueTrends(context, state, (id, fit) => {
     if (shouldSkipSteady && fit.trend === null && canWait(series, id, fit)) return;
     if (fit.flatAtMs === lastSampleAtMs(series, id)) return;

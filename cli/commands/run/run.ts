@@ -1,5 +1,4 @@
 import { isatty } from 'node:tty';
-import { setFlagsFromString } from 'node:v8';
 import { readApiTokenFile, TokenFileError } from '../../../api/tokens.ts';
 import type { Config } from '../../../config/config.ts';
 import type { ConfigOverride } from '../../../config/overrides.ts';
@@ -18,6 +17,7 @@ import { journalCliError } from '../../journal.ts';
 import { printProblems, printWarnings, toCliError } from '../../problems.ts';
 import { markConfigChecked } from '../../quick-status.ts';
 import { integrationSelectedByFlag, printIncidentsLive, writeStandaloneConfig } from './run-alone.ts';
+import { tuneV8ForDaemon } from './tune-v8.ts';
 
 /** `homeostat run`: runs the daemon until SIGINT or SIGTERM. SIGHUP reloads. */
 export async function runDaemonCommand(io: CliIo, _args: readonly string[], options: CliOptions): Promise<number> {
@@ -53,11 +53,7 @@ async function start(options: Omit<DaemonOptions, 'logger'>, level: 'info' | 'fa
     import('../../../daemon/main.ts'),
     import('../../../daemon/logger.ts'),
   ]);
-  // Limit heap growth. On a host with much memory, V8 would let the heap grow to four times its live size between full
-  // collections.
-  setFlagsFromString('--heap-growing-percent=100');
-  // Keep V8's young generation small. By default it grows to almost 200 MiB.
-  setFlagsFromString('--semi-space-growth-factor=1');
+  tuneV8ForDaemon();
   // If the log cannot be written, such as on a full disk, the agent keeps running without it.
   process.stderr.on('error', () => {});
   // The journal and log are always in English, regardless of the user's locale.

@@ -39,6 +39,11 @@ export class SeriesKeyTable {
     const start = this.#starts[slot]!;
     const length = this.#lengths[slot]!;
     let i = 0;
+    // Equal doubles other than zero have equal bytes, and compare eight at a time.
+    for (; i + 8 <= length; i += 8) {
+      const eight = own.getFloat64(start + i, true);
+      if (eight !== view.getFloat64(from + i, true) || eight === 0) break;
+    }
     for (; i + 4 <= length; i += 4) if (own.getInt32(start + i, true) !== view.getInt32(from + i, true)) return false;
     for (; i < length; i += 1) if (own.getUint8(start + i) !== view.getUint8(from + i)) return false;
     return true;
