@@ -1,6 +1,6 @@
 /**
- * Goal INGEST: the whole daemon, detection included, needs at most twice the CPU per scraped sample of a real Prometheus that
- * scrapes the same exporters at the same time, and no more memory.
+ * Goal INGEST: the whole daemon, detection included, needs at most 1.5 times the CPU per scraped sample of a real
+ * Prometheus that scrapes the same 100,000 series at the same time (4 times at 10,000), and no more memory.
  */
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
