@@ -185,7 +185,8 @@ class PortShell implements AgentShell {
   #staleBecause(grant: LeaseGrant | null, nowMs: number): string | null {
     const { lease } = this.agent.guard;
     // If the lease was lost or changed hands, another process may have acted, so this agent's state is outdated.
-    if (grant === null || (lease !== null && grant.epoch !== lease.epoch)) return 'another process took the lease';
+    if (grant === null || (lease !== null && grant.epoch !== lease.epoch))
+      return 'the lease expired, or another process took it';
     // Treat the state as outdated if the clock jumped far back. Stored deadlines would lie too far in the future, so
     // timeouts would not fire.
     const backMs = this.#tickedAtMs - nowMs;

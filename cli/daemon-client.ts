@@ -98,13 +98,16 @@ async function fetchFromDaemon<Result>(
   } catch (error) {
     if (error instanceof CliError) throw error;
     if (isConnectionRefused(error)) return null;
-    const reason =
-      error instanceof SyntaxError ? t`another program is listening on that port` : (error as Error).message;
+    // The message of fetch is only "fetch failed".
+    const { message, code = '' } = ((error as Error).cause ?? error) as NodeJS.ErrnoException;
+    const reason = error instanceof SyntaxError ? t`another program is listening on that port` : message || code;
     throw new CliError(exitCodes.failed, {
       code: 'DAEMON_NOT_REACHED',
       message: `${url}: ${reason}`,
       where: url,
-      hint: 'homeostat doctor',
+      hint: /SELF_SIGNED|^UNABLE_TO_/.test(code)
+        ? t`set NODE_EXTRA_CA_CERTS to the file of the CA that signed api.tls.certFile`
+        : 'homeostat doctor',
     });
   }
 }

@@ -18,6 +18,8 @@ export interface DaemonOptions extends AgentFiles {
   readonly shadows?: boolean;
   /** Lifetime of the lease in a shared database, in ms. The agent starts no action whose timeout is longer. */
   readonly leaseTtlMs?: number;
+  /** How long the shared database may be unreachable before that is paged. */
+  readonly databaseGraceSeconds?: number;
 }
 
 export type LeadershipOptions = DaemonOptions & {

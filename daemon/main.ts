@@ -64,6 +64,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
     notifiers,
     logger,
     language: config.language,
+    databaseGraceSeconds: options.databaseGraceSeconds,
   });
   const model = await createLlmClientFromConfig(config);
   const keepBot =

@@ -17,6 +17,8 @@ import { repeat } from './own-problems/repeat.ts';
 const repageIntervalMs = 15 * minuteMs;
 /** How long a problem must stay away before its page is resolved. Counted in ticks, which no clock step shortens. */
 const steadySeconds = 120;
+/** How long the database may be away before that is paged. A routine restart or switchover takes less. */
+const databaseGraceSeconds = 30;
 
 /** What is wrong with the agent, in the shape of a `JournalError`. */
 export interface AgentFaultCause {
@@ -31,6 +33,7 @@ export const storeProblemKeyOf = ({ code }: AgentFaultCause) => (code.startsWith
 interface SelfFaultOptions extends MemoryAlertPorts {
   readonly timer: Timer;
   readonly language?: DisplayLanguage | undefined;
+  readonly databaseGraceSeconds?: number | undefined;
 }
 
 /** Tracks the problems of the agent itself, and pages each under its own key without relying on the journal or loop. */
@@ -45,6 +48,8 @@ export class AgentFaultTracker {
   readonly #alerts = new Map<string, MemoryAlert>();
   /** The pages to resolve, by their key at receivers. */
   readonly #ending = new Map<string, { note: NotificationMessage; secondsLeft: number }>();
+  /** Absences add up until the database has been steady, so that one that keeps failing is paged too. */
+  readonly #database = { awaySeconds: 0, backSeconds: 0 };
 
   constructor(clusterId: string, options: SelfFaultOptions) {
     this.#clusterId = clusterId;
@@ -88,7 +93,7 @@ export class AgentFaultTracker {
     if (before?.code !== code)
       this.#options.logger[severity <= 2 ? 'error' : 'warn']({ source: key, code }, redactText(tell()));
     this.#current.set(key, { code, tell, sinceMs: before?.sinceMs ?? this.#options.clock.nowMs() });
-    this.#ending.delete(ownPageKey(key));
+    this.keepOpen(key);
     return this.#pageIfDue(key, tell);
   }
 
@@ -125,7 +130,11 @@ export class AgentFaultTracker {
   }
 
   #tick(): void {
-    for (const [key, { tell }] of this.#current) void this.#pageIfDue(key, tell);
+    this.#countDatabaseAbsence();
+    for (const [key, { tell }] of this.#current) {
+      this.keepOpen(key);
+      void this.#pageIfDue(key, tell);
+    }
     for (const [key, ending] of this.#ending) {
       // While the agent cannot act, it cannot tell whether a page that it did not send is over.
       if (!this.#alerts.get(key)?.openPage && this.now() !== null) ending.secondsLeft = steadySeconds;
@@ -139,9 +148,19 @@ export class AgentFaultTracker {
     }
   }
 
+  #countDatabaseAbsence(): void {
+    const database = this.#database;
+    if (this.has('database')) {
+      database.awaySeconds++;
+      database.backSeconds = 0;
+    } else if (++database.backSeconds >= steadySeconds) database.awaySeconds = 0;
+  }
+
   async #pageIfDue(key: OwnProblemKey, tell: () => string): Promise<void> {
     const { severity, stopsActions } = ownProblemTypes[key];
     if (severity === 4 || this.#options.notifiers.length === 0) return;
+    const graceSeconds = this.#options.databaseGraceSeconds ?? databaseGraceSeconds;
+    if (this.#current.get(key)?.code === 'STORE_UNREACHABLE' && this.#database.awaySeconds < graceSeconds) return;
     const alert = this.#alertOf(ownPageKey(key));
     const page = alert.openPage;
     if (page !== null) {

@@ -94,6 +94,9 @@ const codeOfSqlite: Readonly<Record<number, JournalErrorCode>> = {
   26: 'JOURNAL_CORRUPT',
 };
 
+/** SQLITE_IOERR_SHMSIZE, which is how opening a database fails on a full disk. */
+const cannotGrowWalIndex = 4_874;
+
 /** System error codes for a full disk or an exceeded quota. */
 const fullCodes: ReadonlySet<string | undefined> = new Set(['ENOSPC', 'EDQUOT']);
 
@@ -128,6 +131,7 @@ export function toStateDirDiskError(error: unknown, stateDir: string): JournalEr
 export function toJournalError(error: unknown, path: string): JournalError {
   if (error instanceof JournalError) return error;
   const { errcode, code } = error as { errcode?: number; code?: string };
-  const known = fullCodes.has(code) ? 'JOURNAL_FULL' : codeOfSqlite[(errcode ?? 0) & 0xff];
+  const known =
+    fullCodes.has(code) || errcode === cannotGrowWalIndex ? 'JOURNAL_FULL' : codeOfSqlite[(errcode ?? 0) & 0xff];
   return new JournalError(known ?? 'JOURNAL_IO', `${path}: ${(error as Error).message}`, error);
 }

@@ -5,6 +5,7 @@ import type { HistoryId, JournalIndex } from '../agent/knowledge/journal-index.t
 import { noIncident } from '../model/entity.ts';
 import type { JournalRow } from '../model/record.ts';
 import { JournalError, toJournalError } from './journal-error.ts';
+import { readerLocationOf } from './read-only-media.ts';
 
 /*
  * These are indexes on expressions, so no row is rewritten, an erasure takes their entries along, and SQLite keeps them
@@ -69,7 +70,7 @@ function* verifiedRows(path: string, seqs: string, values: Values): Generator<Jo
 function* query<Row>(path: string, sql: string, values: Values): Generator<Row> {
   let database: DatabaseSync | undefined;
   try {
-    database = new DatabaseSync(path, { readOnly: true, timeout: 2_000 });
+    database = new DatabaseSync(readerLocationOf(path), { readOnly: true, timeout: 2_000 });
     yield* database.prepare(sql).iterate(...values) as unknown as Iterable<Row>;
   } catch (error) {
     throw toJournalError(error, path);

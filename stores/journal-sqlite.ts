@@ -21,6 +21,7 @@ import { type AnchorFile, openJournalAnchor, readJournalAnchor } from './anchor-
 import { checkStoreFormat, markStoreFormat } from './format-version.ts';
 import { JournalError, toJournalError } from './journal-error.ts';
 import { createJournalIndexes } from './journal-index.ts';
+import { readerLocationOf } from './read-only-media.ts';
 import { reclaimSpace } from './reclaim-space.ts';
 import { removeKnowledgeSnapshot } from './snapshot-file.ts';
 
@@ -225,7 +226,7 @@ export function openJournalReader(path: string): JournalReader {
   if (!existsSync(path)) throw new JournalError('JOURNAL_IO', `${path}: no such file`);
   checkStoreFormat('journal', path);
   try {
-    const database = new DatabaseSync(path, { readOnly: true });
+    const database = new DatabaseSync(readerLocationOf(path), { readOnly: true });
     database.exec(`PRAGMA busy_timeout = ${busyMs}`);
     const last = database.prepare(lastRow);
     return {

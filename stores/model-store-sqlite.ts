@@ -4,6 +4,7 @@ import type { ModelStore } from '../agent/ports.ts';
 import { ensurePrivateFile } from '../config/state-files.ts';
 import { checkStoreFormat, markStoreFormat } from './format-version.ts';
 import { forecastStatesMax, newestStateFirst, shortLivedKinds } from './model-bounds.ts';
+import { readerLocationOf } from './read-only-media.ts';
 import { reclaimSpace } from './reclaim-space.ts';
 
 /** How long to wait for the SQLite lock while another process closes the file, in ms. */
@@ -67,9 +68,18 @@ function attempt<Result>(work: () => Result, report: (problem: string) => void):
 
 /** Reads the cached forecasts and model cards without changing the file. A missing or damaged file has none. */
 export function readCachedOutputs(path: string): ReadonlyMap<string, string> {
+  return readModelFile(path, cachedOutputPrefix, () => {});
+}
+
+/** Reads the entries whose key starts with `prefix`, without changing the file. */
+export function readModelFile(
+  path: string,
+  prefix: string,
+  onProblem: (problem: string) => void,
+): ReadonlyMap<string, string> {
   const read = () => {
-    using database = new DatabaseSync(path, { readOnly: true, timeout: busyMs });
-    return database.prepare('SELECT key, text FROM model WHERE key GLOB ?').all(`${cachedOutputPrefix}*`);
+    using database = new DatabaseSync(readerLocationOf(path), { readOnly: true, timeout: busyMs });
+    return database.prepare('SELECT key, text FROM model WHERE key GLOB ?').all(`${prefix}*`);
   };
-  return new Map(attempt(read, () => {})?.map((row) => [String(row.key), String(row.text)]));
+  return new Map(attempt(read, onProblem)?.map((row) => [String(row.key), String(row.text)]));
 }

@@ -6,7 +6,7 @@ import { forEachJournalRow, verifyJournal } from './journal-file.ts';
 import { openJournalReader, openSqliteJournal } from './journal-sqlite.ts';
 import { fileKillSwitch } from './kill-switch-file.ts';
 import { openSqliteLease } from './lease-sqlite.ts';
-import { openSqliteModelStore, type SqliteModelStore } from './model-store-sqlite.ts';
+import { openSqliteModelStore, readModelFile, type SqliteModelStore } from './model-store-sqlite.ts';
 import type { PostgresDatabase, SqlQuery } from './postgres/database.ts';
 import { readLeaseStatus, registerAgentInDatabase } from './postgres/lease.ts';
 import { migratePostgresSchema } from './postgres/migrations.ts';
@@ -19,6 +19,7 @@ import {
   journalRowsPerPage,
 } from './postgres/rows.ts';
 import { engageKillSwitchInDatabase } from './postgres/stop.ts';
+import { isOnReadOnlyMedia } from './read-only-media.ts';
 
 /*
  * Copies, backs up and restores an agent's state. All three only append the source's newer rows to the target journal,
@@ -61,7 +62,7 @@ export function folderTransferSource({ stateDir, anchorPath }: StateFolder): Sta
   return {
     epoch,
     stop: fileKillSwitch(stateDir).engaged(),
-    models: existsSync(stateFiles(stateDir).models) ? withModels(stateDir, (store) => store.load()) : new Map(),
+    models: modelsOf(stateDir),
     async *after(head) {
       const reader = openJournalReader(stateFiles(stateDir).journal);
       const from = (seq: number) => Iterator.from(reader.stored(seq)).take(journalRowsPerPage).toArray();
@@ -151,10 +152,20 @@ export async function transferStateToDatabase(
   });
 }
 
+function throwModelsError(problem: string): never {
+  throw new JournalError(/not a database|malformed/.test(problem) ? 'MODELS_CORRUPT' : 'JOURNAL_IO', problem);
+}
+
+function modelsOf(stateDir: string): ReadonlyMap<string, string> {
+  const path = stateFiles(stateDir).models;
+  if (!existsSync(path)) return new Map();
+  return isOnReadOnlyMedia(path)
+    ? readModelFile(path, '', throwModelsError)
+    : withModels(stateDir, (store) => store.load());
+}
+
 function withModels<Result>(stateDir: string, use: (store: SqliteModelStore) => Result): Result {
-  const store = openSqliteModelStore(stateFiles(stateDir).models, (problem) => {
-    throw new JournalError(/not a database|malformed/.test(problem) ? 'MODELS_CORRUPT' : 'JOURNAL_IO', problem);
-  });
+  const store = openSqliteModelStore(stateFiles(stateDir).models, throwModelsError);
   try {
     return use(store);
   } finally {

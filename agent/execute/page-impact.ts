@@ -50,12 +50,13 @@ const impactTitle = (signal: Signal): Statement =>
 
 /** The title of every page about an incident. A pager shows nothing else on a phone's lock screen. */
 export function pageTitleOf(scope: Scope, incident: Incident): Statement {
+  return statement('about', { what: incident.id, why: impactAndCauseOf(scope, incident) });
+}
+
+export function impactAndCauseOf(scope: Scope, incident: Incident): Statement {
   const [worst] = impactSignals(scope, incident);
   const title = incidentHeadline(scope.knowledge, incident);
-  return statement('about', {
-    what: incident.id,
-    why: worst ? statement('each', { all: [impactTitle(worst), title] }) : title,
-  });
+  return worst ? statement('each', { all: [impactTitle(worst), title] }) : title;
 }
 
 /** How far the impact goes, and the requests of other incidents whose approval would help the same quorum. */

@@ -2,6 +2,7 @@ import { indexInventory } from './inventory-index.ts';
 import type { Monitor } from './monitor.ts';
 import { findSeries } from './series-store.ts';
 import { peekSeriesWindow } from './series-window.ts';
+import { startTimeOf } from './start-time.ts';
 
 /** An instance whose lag has not reached a new minimum for this long is stalled. */
 const stalledAfterMs = 60_000;
@@ -11,7 +12,8 @@ const stalledAfterMs = 60_000;
  * progress.
  */
 export function isReplicaCatchingUp({ series, inventory }: Monitor, instanceId: string, nowMs: number): boolean {
-  const startedAtMs = inventory && indexInventory(inventory).instances.get(instanceId)?.startedAtMs;
+  const instance = inventory && indexInventory(inventory).instances.get(instanceId);
+  const startedAtMs = instance && startTimeOf({ series }, instance, nowMs);
   const lag = findSeries(series, { kind: 'instance', id: instanceId }, 'replica.lag');
   if (lag === null || startedAtMs == null) return false;
   const { atMs, values } = peekSeriesWindow(series, lag, startedAtMs, nowMs);

@@ -6,6 +6,7 @@ import { downsampleByMedian, theilSen } from '../analyze/detectors/statistics.ts
 import { unresponsiveSinceMs } from '../analyze/detectors/unresponsive-consumers.ts';
 import { inSyncCountOf } from '../monitor/dependencies.ts';
 import { isInInventory } from '../monitor/inventory-index.ts';
+import { startTimeOf } from '../monitor/start-time.ts';
 import type { ConditionEntity, ConditionFunction, PlaybookConditionFacts } from './condition-facts.ts';
 import { NoDataError, requireInstance, requireNode, requireTopology } from './condition-facts.ts';
 import { containmentConditionFunctions } from './containment.ts';
@@ -119,7 +120,7 @@ const entities: ConditionFunction[] = [
     signature: 'instance.upMs(Entity): double',
     means: 'uptime of the instance, in ms',
     call: (facts, entity) => {
-      const { startedAtMs } = requireInstance(facts, entity.id);
+      const startedAtMs = startTimeOf(facts.monitor, requireInstance(facts, entity.id), facts.nowMs);
       return facts.nowMs - valueOrNoDataError(startedAtMs, statement('start-unknown', { entity: entity.id }));
     },
   },
@@ -245,7 +246,7 @@ function requireQueue(facts: PlaybookConditionFacts, id: string) {
  */
 function isSendingHeartbeats(facts: PlaybookConditionFacts, id: string): boolean {
   const isIt = ({ entity }: { readonly entity: EntityRef }) => entity.kind === 'instance' && entity.id === id;
-  const { startedAtMs } = requireInstance(facts, id);
+  const startedAtMs = startTimeOf(facts.monitor, requireInstance(facts, id), facts.nowMs);
   return [...facts.monitor.parts.values()].every(({ observedAtMs, part: { complaints, identities = [] } }) => {
     if (complaints === undefined || !identities.some(isIt)) return true;
     return observedAtMs > (startedAtMs ?? 0) && !complaints.some((one) => one.kind === 'unheard' && isIt(one));

@@ -1,10 +1,12 @@
 import { hash } from 'node:crypto';
 import type { AgentState } from '../../agent/agent-state.ts';
 import { describeCauseForPage } from '../../agent/execute/page-details.ts';
+import { impactAndCauseOf } from '../../agent/execute/page-impact.ts';
 import { pageRecipientsOf } from '../../agent/guard/escalation.ts';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
-import { entityKey, type IncidentId } from '../../model/entity.ts';
+import { incidentIdOfNumber } from '../../agent/knowledge/summaries.ts';
+import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
@@ -43,7 +45,7 @@ export function outagePageOf(
   const details = cause === undefined ? [] : describeCauseForPage(cause, diagnosis, monitor);
   return {
     severity: incident.severity,
-    title: renderStatement(incident.title),
+    title: renderStatement(impactAndCauseOf({ knowledge, monitor }, incident)),
     text: [
       t`This is not being remediated, because ${fault}`,
       ...details.map((one) => renderStatement(one)),
@@ -63,7 +65,7 @@ export function withUnjournalledIncidents(known: Knowledge, seen: Knowledge): Kn
   for (const incident of openIncidents(seen).toSorted((a, b) => a.openedAtMs - b.openedAtMs)) {
     const same = openIncidentAbout(known, incidentSubjectsOf(seen, incident));
     if (same !== undefined && same.severity <= incident.severity) continue;
-    const id = same?.id ?? (`INC-${++number}` as IncidentId);
+    const id = same?.id ?? incidentIdOfNumber(++number);
     incidents.set(id, { ...incident, id, decisionIds: same?.decisionIds ?? [], waitsFor: null });
     const diagnosis = seen.diagnoses.get(incident.id);
     if (diagnosis !== undefined) diagnoses.set(id, { ...diagnosis, incidentId: id });

@@ -18,7 +18,7 @@ import {
   outagePageKeyOf,
   outagePageOf,
 } from './outage-incidents.ts';
-import type { BacklogEntry, PageBacklog } from './page-backlog.ts';
+import type { BacklogEntry, PageBacklog, StoredPages } from './page-backlog.ts';
 
 /** How old an incident must be to be paged, in ms. With the lease's 30 s, that is the usual 50 s. */
 const pageAfterMs = 20_000;
@@ -39,24 +39,24 @@ export class OutagePager {
 
   /** Takes over the last leader's current pages, whose rows may be lost. */
   keepPagesOf(known: Knowledge, seeing: AgentState): void {
-    for (const [incidentId, all] of known.notifications) {
-      const incident = known.incidents.get(incidentId);
-      const notifications = all.filter(({ kind }) => kind !== 'notice');
-      const [first, last] = [notifications[0], notifications.at(-1)];
-      if (incident === undefined || first === undefined || last === undefined) continue;
-      const kept = this.#backlog.get(first.id)?.alert.notifications;
-      if (kept === undefined && incident.resolvedAtMs !== null && !last.deliveries.some(isDeliveryOutstanding))
-        continue;
-      if (kept?.some(({ id, atMs }) => id === last.id && atMs >= last.atMs)) continue;
-      const about = { subjects: incidentSubjectsOf(known, incident), team: teamOf(seeing, incident) };
-      this.#backlog.put({
-        ...about,
-        id: first.id,
-        key: incidentPageKeyOf(known, incident),
-        isNumbered: true,
-        notifications,
-      });
+    for (const pages of currentPagesOf(known, seeing, (id) => this.#backlog.get(id) !== undefined)) {
+      const last = pages.notifications.at(-1)!;
+      const kept = this.#backlog.get(pages.id)?.alert.notifications;
+      if (!kept?.some(({ id, atMs }) => id === last.id && atMs >= last.atMs)) this.#backlog.put(pages);
     }
+  }
+
+  /** Notes the open pages outside the journal, so that they are resolved even if a restore loses their rows. */
+  copyOpenPages(leader: AgentState): void {
+    const copies = currentPagesOf(leader.knowledge, leader).flatMap((pages) => {
+      const page = pages.notifications.find((one) => one.kind === 'page' && isNotificationDelivered(one));
+      if (page === undefined) return [];
+      // The text may quote logs, and erasure does not reach the copy. Its early time lets the journal's version win.
+      const note = { ...page.note, text: page.note.title };
+      const deliveries = page.deliveries.filter((one) => !isDeliveryOutstanding(one));
+      return { ...pages, notifications: [{ ...page, atMs: page.raisedAtMs, note, deliveries }] };
+    });
+    this.#backlog.setCopies(copies);
   }
 
   /**
@@ -117,6 +117,20 @@ export class OutagePager {
       return isFresh || alert.isDelivering || isNotificationDelivered(page);
     });
   }
+}
+
+/** The pages of each incident that is open, is still being delivered, or `isKept`. */
+function currentPagesOf(known: Knowledge, seeing: AgentState, isKept?: (id: string) => boolean): StoredPages[] {
+  return [...known.notifications].flatMap(([incidentId, all]) => {
+    const incident = known.incidents.get(incidentId);
+    const notifications = all.filter(({ kind }) => kind !== 'notice');
+    const [first, last] = [notifications[0], notifications.at(-1)];
+    if (incident === undefined || first === undefined || last === undefined) return [];
+    if (incident.resolvedAtMs !== null && !last.deliveries.some(isDeliveryOutstanding) && !isKept?.(first.id))
+      return [];
+    const about = { subjects: incidentSubjectsOf(known, incident), team: teamOf(seeing, incident) };
+    return { ...about, id: first.id, key: incidentPageKeyOf(known, incident), isNumbered: true, notifications };
+  });
 }
 
 const teamOf = ({ monitor: { inventory } }: AgentState, { entity }: Incident) =>

@@ -1,4 +1,5 @@
 import { closeSync, constants, fdatasyncSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import type { TeamDomain } from '../../model/domain.ts';
 import type { Notification } from '../../model/paging.ts';
 import { MemoryAlert, type MemoryAlertPorts } from './memory-alert.ts';
@@ -35,6 +36,7 @@ export class PageBacklog {
   readonly #path: string;
   readonly #ports: MemoryAlertPorts;
   #fileBytes = 0;
+  #copies: readonly StoredPages[] = [];
 
   constructor(path: string, ports: MemoryAlertPorts) {
     this.#path = path;
@@ -65,16 +67,25 @@ export class PageBacklog {
     if (this.#entries.delete(id)) this.#save();
   }
 
+  /** Pages that are only in the file. The next process finds them as entries, and drops those that its journal has. */
+  setCopies(copies: readonly StoredPages[]): void {
+    if (isDeepStrictEqual(copies, this.#copies)) return;
+    this.#copies = copies;
+    this.#save();
+  }
+
   #set({ notifications, ...about }: StoredPages): void {
     const alert = new MemoryAlert(this.#ports, notifications, () => this.#save());
     this.#entries.set(about.id, { ...about, alert, quietSeconds: 0 });
   }
 
   #save(): void {
-    const encode = (entries: BacklogEntry[]) => Buffer.from(JSON.stringify(entries.map(storedPagesOf)));
+    const encode = (entries: BacklogEntry[], copies: readonly StoredPages[] = []) =>
+      Buffer.from(JSON.stringify([...copies, ...entries.map(storedPagesOf)]));
     // If the file cannot grow, keep what would otherwise stay open.
     const open = () => this.all().filter(({ subjects, alert }) => subjects.length > 0 && alert.openPage !== null);
-    if (!this.#attempt(() => this.#write(encode(this.all())))) this.#attempt(() => this.#write(encode(open())));
+    if (!this.#attempt(() => this.#write(encode(this.all(), this.#copies))))
+      this.#attempt(() => this.#write(encode(open())));
   }
 
   #write(json: Buffer): void {

@@ -2,6 +2,7 @@ import type { AgentState } from '../../agent/agent-state.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { AgentShell } from '../../agent/shell-types.ts';
 import { stateFiles } from '../../config/state-files.ts';
+import { ownProblemTypes } from '../../model/own-problem.ts';
 import { isDeliveryOutstanding } from '../../model/paging.ts';
 import type { JournalError } from '../../stores/journal-error.ts';
 import type { LeadershipOptions } from '../daemon-options.ts';
@@ -28,6 +29,8 @@ export class StoreOutage {
   /** Null if this process pages no one. */
   readonly #paging: { readonly backlog: PageBacklog; readonly pager: OutagePager } | null = null;
   #ticksToExchange = 0;
+  #hasExchanged = false;
+  #exchangeFails = false;
   #failedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: LeadershipOptions) {
@@ -100,6 +103,8 @@ export class StoreOutage {
     if (shell === null || shell.agent.guard.policyProblem !== null) trouble.keepOpen('policy');
     if (this.problem === null) {
       if (shell !== null) pager.asLeader(shell, time.clock.nowMs());
+      // A shared database already has a second copy in each replica's journal.
+      if (shell !== null && this.shared === null) pager.copyOpenPages(shell.agent);
     } else if (shell !== null) this.keepPagesOf(shell.agent);
     else if (seeing !== undefined) {
       pager.keepPagesOf(known(), seeing);
@@ -114,11 +119,16 @@ export class StoreOutage {
     this.#ticksToExchange = Number.POSITIVE_INFINITY;
     try {
       const theirs = await shared.exchangeProblems(trouble.problems().map(({ key }) => key));
-      // Their process may be replaced, and so never resolve its page.
-      trouble.resolveInherited(theirs);
+      // Their process may be replaced, and so never resolve its page. This one may itself replace a replica that was
+      // cut off, and so could tell nobody what it had paged.
+      trouble.resolveInherited(this.#hasExchanged ? theirs : Object.keys(ownProblemTypes));
+      this.#hasExchanged = true;
       if (this.problem === null) await shared.exchangePages(backlog, isLeader);
+      this.#exchangeFails = false;
     } catch (error) {
-      logger.warn({ source: 'store' }, `cannot share pages with the other replicas: ${(error as Error).message}`);
+      if (!this.#exchangeFails)
+        logger.warn({ source: 'store' }, `cannot share pages with the other replicas: ${(error as Error).message}`);
+      this.#exchangeFails = true;
     }
     this.#ticksToExchange = ticksPerExchange;
   }

@@ -1,9 +1,12 @@
-import { readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { openJournalAnchor } from '../../stores/anchor-file.ts';
 import { openSqliteLease } from '../../stores/lease-sqlite.ts';
 import { testControlRecord } from '../agent/knowledge/records.ts';
+import { canRun } from '../servers/availability.ts';
+import { smallDisk } from '../servers/small-disk.ts';
 import { createCliTestBench } from './fixture.ts';
 
 const restore = 'store restore kept --replace-damaged';
@@ -61,4 +64,15 @@ test('moves nothing while an agent runs, or for a damaged backup', async () => {
   lease.close();
   overwrite(file('kept/journal.db'));
   expect([await run(restore), setAside()]).toEqual(['JOURNAL_CORRUPT', []]);
+});
+
+test.runIf(canRun('small-disk'))('restores from a backup that is mounted read-only', async () => {
+  const { run, file } = await backedUp();
+  mkdirSync(file('mounted'));
+  const disk = smallDisk(file('mounted'), 4_096);
+  onTestFinished(disk.remove);
+  await run(`store backup ${disk.path}`);
+  execFileSync('mount', ['-o', 'remount,ro', disk.path]);
+  rmSync(file('journal.db'));
+  expect(await run(`store restore ${disk.path} --replace-damaged`)).toMatchObject({ rows: 3, lostRows: 0 });
 });

@@ -63,3 +63,14 @@ test('a restart under a clock that ran ahead does not block the next one', async
   await lab.pass(150);
   expect(restarts()).toHaveLength(2);
 });
+
+test('a hung instance gets its restart plan although its start is in the future of a clock that was set back', async () => {
+  const scenario = join(import.meta.dirname, 'hung-brokers.yaml');
+  const lab = await startDaemonLab(`[{ kind: sim, scenario: ${scenario} }]`, builtInIntegrations);
+  onTestFinished(lab.close);
+  await lab.pass(5);
+  lab.stepClock(-dayMs);
+  await lab.pass(150);
+  const steps = lab.records().flatMap((one) => (one.type === 'plan' ? one.steps : []));
+  expect(steps.map(({ action }) => `${action.name} ${action.target.id}`)).toContain('instance.restart broker-1');
+});

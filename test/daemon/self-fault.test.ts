@@ -110,3 +110,18 @@ test("a healthy start resolves an earlier process's pages, except those of probl
   expect(events.filter((one) => /say|tokens|policy|disk/.test(one))).toEqual([]);
   expect(pass(60)).toEqual(['close agent-disk', 'close agent-policy']);
 });
+
+test('a database is paged once its absences add up to 30 s', () => {
+  const { tracker, pass } = trackerWithPager();
+  const away = (seconds: number, backSeconds: number) => {
+    tracker.report('database', new JournalError('STORE_UNREACHABLE', 'db'));
+    const events = pass(seconds);
+    tracker.clear('database');
+    return [...events, ...pass(backSeconds)];
+  };
+  tracker.resolveInherited(['database']);
+  expect([away(29, 120), away(29, 119)]).toEqual([['close agent-database'], []]);
+  expect(away(1, 120)).toEqual(['open agent-database', 'say agent-database', 'close agent-database']);
+  tracker.report('database', new JournalError('STORE_REFUSED', 'db'));
+  expect(pass(1)).toContain('open agent-database');
+});

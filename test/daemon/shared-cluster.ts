@@ -119,5 +119,13 @@ export async function startReplicaDaemon(
   const loaded = loadAgentFiles(parsed.config);
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
   const logger = pino({ level: 'fatal' });
-  return startDaemon({ ...loaded.files, config: parsed.config, logger, integrations: kinds, leaseTtlMs, time });
+  return startDaemon({
+    ...loaded.files,
+    config: parsed.config,
+    logger,
+    integrations: kinds,
+    leaseTtlMs,
+    databaseGraceSeconds: 0,
+    time,
+  });
 }

@@ -1,5 +1,6 @@
 import type { Instance } from '../../../model/inventory.ts';
 import { statement } from '../../../model/statement.ts';
+import { startTimeOf } from '../../monitor/start-time.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
 
 /** Automatic restarts of one instance. */
@@ -72,7 +73,8 @@ function recordRestarts(context: AnalysisContext, history: RestartHistory, insta
   const isSettled =
     state === 'running' &&
     startedAtMs !== null &&
-    context.nowMs - startedAtMs > Math.min(withinMs, Math.max(settledMs, settledTimes * known.livedMs));
+    context.nowMs - startTimeOf(context.monitor, instance, context.nowMs)! >
+      Math.min(withinMs, Math.max(settledMs, settledTimes * known.livedMs));
   known.looping = !isSettled && (known.looping || known.atMs.length >= loopRestarts || state === 'crash-looping');
   if (isSettled) known.livedMs = 0;
   // The engine has stopped restarting the instance, so it counts as down, not as crash-looping.

@@ -9,6 +9,7 @@ import {
   readSeriesWindow,
   unchangedSinceMs,
 } from '../../monitor/series-window.ts';
+import { startTimeOf } from '../../monitor/start-time.ts';
 import { queuesReadBy } from '../../monitor/topology.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
 import { frozenGaugesOf } from './data-quality.ts';
@@ -62,7 +63,8 @@ function silentSince(context: AnalysisContext, id: number): number | null {
 }
 
 function isYoung(context: AnalysisContext, instance: Instance, silentMs: number): boolean {
-  return instance.startedAtMs !== null && context.nowMs - instance.startedAtMs < silentMs;
+  const startedAtMs = startTimeOf(context.monitor, instance, context.nowMs);
+  return startedAtMs !== null && context.nowMs - startedAtMs < silentMs;
 }
 
 function expectedWork(context: AnalysisContext, instance: Instance, id: number, sinceMs: number): Statement | null {

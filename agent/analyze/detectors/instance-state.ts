@@ -11,6 +11,7 @@ import type { EventName } from '../../../model/observation.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { isReplicaCatchingUp } from '../../monitor/catching-up.ts';
+import { startTimeOf } from '../../monitor/start-time.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
 import { pendingReasonStatement } from './engine-reported-faults.ts';
@@ -142,7 +143,8 @@ function statesOf(context: AnalysisContext, instance: Instance): Finding[] {
       instanceFinding(context, 'unreachable', id, 'critical', statement('network-detached'), 'network.disconnected'),
     );
   }
-  const settled = instance.startedAtMs === null || context.nowMs - instance.startedAtMs >= startGraceMs;
+  const startedAtMs = startTimeOf(context.monitor, instance, context.nowMs);
+  const settled = startedAtMs === null || context.nowMs - startedAtMs >= startGraceMs;
   if (instance.ready === false && settled && !isReplicaCatchingUp(context.monitor, id, context.nowMs)) {
     findings.push(
       instanceFinding(context, 'not-ready', id, 'critical', statement('health-check-fails'), 'instance.health-changed'),

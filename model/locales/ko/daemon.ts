@@ -1,4 +1,6 @@
 export const daemonTexts = {
+  'set NODE_EXTRA_CA_CERTS to the file of the CA that signed api.tls.certFile':
+    'NODE_EXTRA_CA_CERTS를 api.tls.certFile에 서명한 CA의 파일로 설정하세요',
   'check the time synchronization of this host; audit.keep erases nothing for a day':
     '이 호스트의 시간 동기화를 확인하세요. audit.keep은 하루 동안 아무것도 지우지 않습니다',
   'the last journal row was {0} old: the agent was stopped or idle for that long, or the clock is ahead':
