@@ -3,7 +3,9 @@ import { type EntityKey, entityKey } from '../../model/entity.ts';
 import { isGenericMitigation, isPageOnlyPlan, type Plan, type PlanStep } from '../../model/plan.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
 import { type AgentStateForGuard, causeOnsetMs, failedChecksOfPlan, isRecoveryPlan } from '../guard/guard.ts';
+import { inSyncCountOf } from '../monitor/dependencies.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
+import { topologyOf } from '../monitor/topology.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { isReducibleScaleOut } from './smaller-sizes.ts';
 
@@ -149,8 +151,8 @@ export function isAsReady(agent: AgentStateForGuard, plan: Plan, other: Plan, no
 
 /**
  * Starts dependencies first: drops plans that would start a workload whose dependencies are down, unless all plans that
- * start something are blocked that way. An incident runs one plan at a time, so a blocked plan would keep its own
- * dependencies from being started.
+ * start something are blocked that way and none repairs a lost quorum. An incident runs one plan at a time, so a blocked
+ * plan would keep its own dependencies from being started.
  */
 export function deferStartsAwaitingDependencies(
   agent: AgentStateForGuard,
@@ -158,11 +160,21 @@ export function deferStartsAwaitingDependencies(
   nowMs: number,
 ): readonly Plan[] {
   const starts = plans.length < 2 ? [] : plans.filter((plan) => isRecoveryPlan(agent, plan));
-  if (starts.length < 2) return plans;
+  if (starts.length === 0) return plans;
+  const repairs = plans.filter((plan) => starts.includes(plan) || repairsLostQuorum(agent, plan));
+  if (repairs.length < 2) return plans;
   const waiting = starts.filter((plan) =>
     failedChecksOfPlan(agent, plan, nowMs).some(({ code }) => code === 'GUARD_NEEDS'),
   );
-  return waiting.length === starts.length ? plans : plans.filter((plan) => !waiting.includes(plan));
+  return waiting.length === repairs.length ? plans : plans.filter((plan) => !waiting.includes(plan));
+}
+
+/** A hung member still runs, so its restart does not count as a start. */
+function repairsLostQuorum(agent: AgentStateForGuard, plan: Plan): boolean {
+  const { kind, id } = plan.cause.entity;
+  if (kind !== 'instance' || isPageOnlyPlan(plan) || isGenericMitigation(plan)) return false;
+  const topology = topologyOf(agent.monitor.inventory!);
+  return (topology.groupsOfInstance.get(id) ?? []).some((group) => inSyncCountOf(group, topology) < group.quorum);
 }
 
 /** A playbook is deprioritized once this many targets that it remediated have become unhealthy again. */
