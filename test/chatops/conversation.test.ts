@@ -65,6 +65,7 @@ test.each([
   ['hold broker-2', 'usage', 'hold broker-2 for 1h'],
   ['hold broker-2 for 31d', 'usage', undefined],
   ['hold broker-2 for 1h 30m', 'doubtful', 'hold broker-2 for 1h'],
+  ['mute 2 2h nvm', 'doubtful', 'mute 2 2h'],
   ['hold brokr-2 2h', 'unknown-name', 'hold broker-2 2h'],
   ['hold orders 2h', 'ambiguous-name', 'hold replica-group/orders 2h'],
   ['release broker-2', 'no-effect', undefined],
@@ -104,7 +105,7 @@ test('no text changes anything unless it parses wholly as that command', async (
     [`silence ${incidentId} 30m`, { type: 'silence', incidentId, forMs: 1_800_000 }],
     [`mute ${incidentId} 2 hours`, { type: 'mute', incidentId, forMs: 7_200_000 }],
     [`ack ${incidentId}`, { type: 'own', incidentId }],
-    [`accept ${incidentId}`, { type: 'accept', incidentId }],
+    ['accept 1', { type: 'accept', incidentId: 'INC-0001' }],
     ['resume', { type: 'resume' }],
   ];
   const prefix = fc.oneof(
@@ -170,6 +171,26 @@ test.each([
   for (const line of lines) await chat.say(line, session);
   expect(chat.sent).toEqual(Array(count).fill({ type: 'pause', why: 'database move', now: false }));
 });
+
+test.each([
+  'accept ID',
+  'accept ID because it is safe',
+  'accept 1 plan',
+  'hold broker-2 2h scratch that',
+  'silence ID 1h hmm',
+])('%j stops repairs only after a yes', async (text) => {
+  const { say, sent } = startChat();
+  await say(text.replace('ID', request.incidentId));
+  expect(sent).toEqual([]);
+  await say('yes');
+  expect(sent).toMatchObject([{ type: text.split(' ')[0] }]);
+});
+
+test.each(['*hold broker-2 2h because disk*', 'hold broker-2 —for 2h —why “disk”'])(
+  '%j is read as it was typed',
+  (text) =>
+    expect(parse(text)).toMatchObject({ confirm: null, command: { type: 'hold', forMs: 7_200_000, why: 'disk' } }),
+);
 
 test('every command of the CLI is in the table or is refused by name', () => {
   const names = cliCommands.flatMap(({ name, alias }) => [name, alias ?? []].flat());

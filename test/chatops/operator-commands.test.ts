@@ -57,6 +57,7 @@ test('an operator accepts the level of an incident, with a reason', async () => 
   await sendMention(outsiderUser, 'accept 1 fine');
   expect(reply).toContain('U0OUTSIDER is a viewer');
   await sendMention(mariaUser, 'accept 1 five workers are enough');
+  await sendMention(mariaUser, 'yes');
   await chat.runForMs(3_000);
   expect(messageTextOf(card)).toContain('(accepted)');
 });

@@ -8,7 +8,7 @@ import { type CommandEntry, cliOnlyCommands, commandNamed, commandsOf, isWrite, 
 
 /** A condition, a delay, a second thought, a remark about the command, another addressee or a flag. */
 const hedge =
-  /^(and|or|not?|for|in|at|on|then|but|only|is|was|would|will|did|does|should|might|seems|failed)\b|<@|\b(if|unless|until|when|once|after|before|except|later|tomorrow|tonight|maybe|perhaps|not yet|don['’]?t|do not|never|wait|cancel|kidding)\b|(^| )(--|—)\w|지\s?마|말[고아자]|취소|나중|내일|아직|안\s?[돼됨해]|[면까]요?( |$)/i;
+  /^(and|or|not?|for|in|at|on|then|but|only|is|was|would|will|did|does|should|might|seems|failed)\b|<@|\b(if|unless|until|when|once|after|before|except|later|tomorrow|tonight|maybe|perhaps|not yet|don['’]?t|do not|never|wait|cancel|kidding|jk|nvm|nevermind|nope|oops)\b|(^| )(--|—)\w|지\s?마|말[고아자]|취소|아니|잠깐|나중|내일|아직|안\s?[돼됨해]|[면까]요?( |$)/i;
 const assent =
   /^((looks?|is|it|all|right|good|fine|ok|okay|lgtm|yes|please|thanks|now|go|ahead|to|me|the|agent)[,.!]?( |$))*$|^((all|maintenance|migration|move|upgrade|work|작업|점검) )?(is )?(done|over|finished|fixed|완료)$/i;
 const partOfCluster =

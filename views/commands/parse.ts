@@ -1,5 +1,6 @@
 import type { AgentCommand } from '../../model/command.ts';
 import { t } from '../../model/messages/language.ts';
+import { waitingDecisions } from '../current-decisions.ts';
 import { type CommandArguments, type ReadArguments, readArguments } from './arguments.ts';
 import { completed, doubtAbout, isAssent, onlyInCli, refuseOrder } from './doubt.ts';
 import { type RefusedLine, refuseLine } from './refusal.ts';
@@ -32,6 +33,9 @@ export function parseCommandLine(typed: string, context: CommandContext): Parsed
       .replaceAll('`', '')
       .trim()
       .replace(/\s+/g, ' ')
+      // Copied text keeps its bold or italics, and phones turn two hyphens into a dash.
+      .replace(/^(\*{1,2}|_)(\S.*)\1$/, '$2')
+      .replace(/ [—–](for|why|reason) /g, ' --$1 ')
       .replace(/^homeostat /i, '') || 'help';
   if (/^ask ./i.test(text)) return { kind: 'question', text: text.slice('ask '.length) };
   if (/^ask$/i.test(text)) return refuseLine('usage', t`Usage: ${'ask QUESTION'}.`);
@@ -67,12 +71,19 @@ export function parseCommandLine(typed: string, context: CommandContext): Parsed
 
 function parseWrite(entry: CommandEntry, read: ReadArguments, context: CommandContext): ParsedLine {
   const command = resolveCommand(entry, read, context);
-  const understood = { entry, args: read.args, line: read.line, confirm: confirmationOf(entry, read) };
+  const understood = { entry, args: read.args, line: read.line, confirm: confirmationOf(entry, read, context) };
   if (command === null) return { kind: 'call', ...understood };
   return 'kind' in command ? command : { kind: 'write', command, ...understood };
 }
 
-function confirmationOf({ confirms }: CommandEntry, { line, loose, args }: ReadArguments): string | null {
+function confirmationOf(
+  { name, confirms }: CommandEntry,
+  { line, loose, args }: ReadArguments,
+  { knowledge }: CommandContext,
+): string | null {
+  // People say "accept" for "approve", but it does the opposite.
+  const [waiting] = name === 'accept' ? waitingDecisions(knowledge, args.incidentId!) : [];
+  if (waiting) return t`Close ${args.incidentId} without a repair? To run its plan instead: approve ${waiting.id}`;
   if (confirms === 'always') return t`Pause the whole agent? It will repair nothing until an approver resumes it.`;
   return confirms === 'if-wordy' && !isAssent(loose) ? t`Run "${line}" now, with "${args.why}" only as a note?` : null;
 }

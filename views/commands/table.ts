@@ -33,7 +33,7 @@ export interface CommandEntry<Name extends string = CommandName> {
   readonly frontEnds: readonly FrontEnd[];
   /** What it asks of the agent, which decides who may run it. */
   readonly type: AgentCommand['type'] | null;
-  /** `if-wordy`: it lets the agent act, so words that are not marked as the reason must not be a condition. */
+  /** `if-wordy`: it starts or stops repairs, so words that are not marked as the reason must not be a condition. */
   readonly confirms: 'never' | 'if-wordy' | 'always';
 }
 
@@ -97,11 +97,13 @@ export const commandTable = [
   entry('unmute', ['incident', 'why?'], phrase('End a mute'), { cli: 'incident unmute', type: 'unmute', frontEnds }),
   entry('silence', ['incident', 'duration', 'why?'], phrase('Stop pages and remediation'), {
     cli: 'incident silence',
+    confirms: 'if-wordy',
     type: 'silence',
     frontEnds,
   }),
   entry('unsilence', ['incident', 'why?'], phrase('End a silence'), {
     cli: 'incident unsilence',
+    confirms: 'if-wordy',
     type: 'silence',
     frontEnds,
   }),
@@ -113,6 +115,7 @@ export const commandTable = [
   ),
   entry('accept', ['incident', 'why?'], phrase('Close an incident at its current level'), {
     cli: 'incident accept',
+    confirms: 'if-wordy',
     type: 'accept',
     frontEnds,
   }),
@@ -123,6 +126,7 @@ export const commandTable = [
   }),
   entry('hold', ['entity', 'duration', 'why?'], phrase('Keep the agent from acting on an entity'), {
     cli: 'hold add',
+    confirms: 'if-wordy',
     aliases: ['보류'],
     type: 'hold',
     frontEnds,
@@ -136,6 +140,7 @@ export const commandTable = [
   }),
   entry('adopt', ['name', 'why?'], phrase('Keep a change that the agent made'), {
     cli: 'outstanding adopt',
+    confirms: 'if-wordy',
     type: 'adopt-change',
     frontEnds,
   }),

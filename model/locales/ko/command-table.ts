@@ -93,6 +93,8 @@ export const commandTableTexts = {
   'Usage: {0}.': '사용법: {0}.',
   'Pause the whole agent? It will repair nothing until an approver resumes it.':
     '에이전트 전체를 일시 정지할까요? 승인자가 재개할 때까지 아무것도 복구하지 않습니다.',
+  'Close {0} without a repair? To run its plan instead: approve {1}':
+    '{0} 장애를 복구하지 않고 종료할까요? 계획을 실행하려면: approve {1}',
   'Run "{0}" now, with "{1}" only as a note?': '"{0}" 명령을 지금 실행할까요? "{1}" 부분은 메모로만 남습니다.',
   '{0} is no longer silenced: pages and remediation continue': '{0}의 호출과 복구를 다시 시작합니다',
 };
