@@ -22,6 +22,7 @@ import {
   sendCommandToDaemon,
 } from './api-client.ts';
 import type { TuiDataSource } from './source.ts';
+import { watchForStaleLink } from './stale-link.ts';
 import type { ConnectionStatus, UiSnapshot } from './view-model/ui-snapshot.ts';
 
 /** Poll interval. Ages and clocks are shown in seconds, so faster polling would not help. */
@@ -51,6 +52,7 @@ class ApiSource implements TuiDataSource {
   readonly #connection: DaemonConnection;
   readonly #listeners = new Set<() => void>();
   readonly #closing = new AbortController();
+  readonly #judgeLink = watchForStaleLink();
   #knowledge = createKnowledge();
   #rows: JournalRow[] = [];
   #lastSeq = 0;
@@ -81,7 +83,7 @@ class ApiSource implements TuiDataSource {
       rows: this.#rows,
       situation: this.#situation,
       fleet: this.#fleet,
-      link: this.#link,
+      link: this.#judgeLink(this.#link, this.#status, Date.now()),
       day: null,
     };
   }

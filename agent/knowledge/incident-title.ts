@@ -22,10 +22,17 @@ export function titleCauseOf({ diagnoses }: Diagnoses, { id, entity }: Incident)
   );
 }
 
+/** The event stream delivers titles as text. In every language, that of a signal begins with the entity. */
+function namesOnlySignal(incident: Incident, cause: RankedCause): boolean {
+  const title = incident.title as Statement | string;
+  if (typeof title !== 'string') return title.code === 'trouble';
+  return !cause.condition && title.startsWith(`${incident.entity.id}: `);
+}
+
 /** The one title of an incident for people. A diagnosed cause replaces a title that only names a signal. */
 export function incidentHeadline(knowledge: Diagnoses, incident: Incident): Statement {
   const cause = titleCauseOf(knowledge, incident);
-  if (incident.title.code !== 'trouble' || cause === undefined || cause.suspected) return incident.title;
+  if (cause === undefined || cause.suspected || !namesOnlySignal(incident, cause)) return incident.title;
   if (!isBuiltInCause(cause.kind)) return cause.condition ? conditionTitle(cause.condition) : incident.title;
   const template = causeTraits[cause.kind].title;
   return statement('diagnosed-title', { template, entity: cause.entity.id, trust: incident.trust ?? null });

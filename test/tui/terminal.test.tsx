@@ -98,6 +98,22 @@ describe('on a terminal', () => {
     expect(source.sent).toMatchObject([{ type: 'answer', answer: 'approve' }]);
   });
 
+  test.each([
+    ['', 'Pod crashed\t\rerror\r', []],
+    ['a', '\t\r0004\r', []],
+    ['a\t\r', '0004\r', [{ type: 'answer' }]],
+    [':', 'mute 4 1h\r', [{ type: 'mute' }]],
+  ])('after %j, the paste %j only fills a field', async (keys, pasted, afterEnter) => {
+    const { source, stdin, stdout, app } = open();
+    stdin.type(`${keys}\x1b[200~${pasted}\x1b[201~`);
+    await app.waitUntilRenderFlush();
+    expect(stdout.written).toContain('\x1b[?2004h');
+    expect(source.sent).toEqual([]);
+    stdin.type('\r');
+    await app.waitUntilRenderFlush();
+    expect(source.sent).toMatchObject(afterEnter);
+  });
+
   test('a click on the selected row opens it', async () => {
     const { stdin, stdout, app } = open();
     for (const key of ['I', '\x1b[<0;9;6M\x1b[<0;9;6m']) {

@@ -1,4 +1,4 @@
-import { useApp, useInput, useStdout, useWindowSize } from 'ink';
+import { useApp, useInput, usePaste, useStdout, useWindowSize } from 'ink';
 import { type RefObject, useCallback, useEffect, useRef, useState } from 'react';
 import type { InvestigationProgress } from '../../model/investigation.ts';
 import { followLogs } from '../follow-logs.ts';
@@ -12,6 +12,7 @@ import type { TuiDisplayOptions } from '../view-model/glyphs.ts';
 import { shownView, type ViewRequest, wantedView, withLiveView } from '../view-model/live-views.ts';
 import { appendFollowedLogLines } from '../view-model/log-screen.ts';
 import { pinSelection } from '../view-model/panel-focus.ts';
+import { reducePaste } from '../view-model/paste.ts';
 import { reduceCommandResult, reduceKeyPress, reduceSnapshotUpdate } from '../view-model/reduce.ts';
 import type { UiSnapshot } from '../view-model/ui-snapshot.ts';
 import { currentRoute, initialUiState, type UiState } from '../view-model/ui-state.ts';
@@ -72,6 +73,7 @@ export function TuiApp({ source, theme, display, hasMouse }: TuiAppProps) {
     }
   };
   useInput((input, key) => press(keyNamesOf(input, key)));
+  usePaste((text) => show(reducePaste(ui.current, text)));
   useMouse(hasMouse === true, press);
 
   return <TerminalFrame lines={renderTuiFrame(frozen.current ?? source.snapshot(), ui.current, view)} theme={theme} />;

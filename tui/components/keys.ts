@@ -15,7 +15,7 @@ const named: readonly (readonly [keyof Key, string])[] = [
   ['delete', 'backspace'],
 ];
 
-/** The names of the keys in one input event. Pasted or quickly typed text arrives as one string and is split. */
+/** The names of the keys in one input event. Quickly typed text arrives as one string and is split. */
 export function keyNamesOf(input: string, key: Key): string[] {
   if (key.tab) return [key.shift ? 'shift-tab' : 'tab'];
   const special = named.find(([flag]) => key[flag] === true);

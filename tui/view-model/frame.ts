@@ -182,8 +182,11 @@ function bodyLines(
 }
 
 function tinyLine(snapshot: UiSnapshot, view: TuiDisplayOptions): ScreenLine {
-  const waiting = shownSituation(snapshot).steps.filter(({ needsYou }) => needsYou).length;
-  const text = t`needs you: ${waiting}   (${columnsMin}x${rowsMin} shows more; ${primaryKeyLabel('quit', view.keymap)} quits)`;
+  const { steps, level, headline } = shownSituation(snapshot);
+  const waiting = steps.filter(({ needsYou }) => needsYou).length;
+  const count = t`needs you: ${waiting}   (${columnsMin}x${rowsMin} shows more; ${primaryKeyLabel('quit', view.keymap)} quits)`;
+  const known = waiting === 0 && level !== 'ok' ? `${headline}; ${count}` : count;
+  const text = snapshot.link.state === 'lost' ? t`the daemon has stopped responding` : known;
   const marked = view.isProduction ? `${t`[PROD]`} ${text}` : text;
   return screenLine(view.isPlain ? marked : fitToWidth(marked, view.columns).trimEnd());
 }

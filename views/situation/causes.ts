@@ -14,7 +14,7 @@ export const faultKey = ({ kind, entity }: Pick<SituationCause, 'kind' | 'entity
 
 /** One row per fault, although an incident can hold two faults and two incidents can name the same one. */
 export function causesOf(sources: SituationSources, incidents: readonly Incident[]): SituationCause[] {
-  const leading = incidents.map((one) => leadingCause(sources, one));
+  const leading = incidents.map((one) => withOwnOnset(sources, one, leadingCause(sources, one)));
   const burning = incidents.filter((one) => raisedSignalsOf(sources, one).some(({ kind }) => kind === 'slo-burn'));
   const burns = ({ incidentId }: SituationCause) => burning.some(({ id }) => id === incidentId);
   const named = new Set(leading.map(faultKey));
@@ -45,6 +45,13 @@ function leadingCause(sources: SituationSources, incident: Incident): SituationC
     detail: pendingRecovery ? renderStatement(pendingRecovery) : detail,
     sinceMs: incident.openedAtMs,
   };
+}
+
+/** A fault that joined the incident of another is younger than that incident. */
+function withOwnOnset(sources: SituationSources, incident: Incident, cause: SituationCause): SituationCause {
+  if (isSameEntity(cause.entity, incident.entity) || furtherCauses(sources, incident).length === 0) return cause;
+  const own = raisedSignalsOf(sources, incident).filter(({ entity }) => isSameEntity(entity, cause.entity));
+  return own.length === 0 ? cause : { ...cause, sinceMs: Math.min(...own.map(({ sinceMs }) => sinceMs)) };
 }
 
 function undiagnosedText(sources: SituationSources, incident: Incident): string {

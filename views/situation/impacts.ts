@@ -24,9 +24,20 @@ const chartsMax = 3;
 export const raisedSignalsOf = ({ knowledge }: SituationSources, { signalIds }: Incident): Signal[] =>
   signalIds.flatMap((id) => knowledge.signals.get(id) ?? []);
 
+/** Accepting an incident closes it, but a group without a quorum still takes no writes. */
+export const acceptedOutages = ({ knowledge }: SituationSources): Signal[] =>
+  [...knowledge.accepted.values()]
+    .flat()
+    .flatMap(({ signal }) => knowledge.signals.get(signal.id) ?? [])
+    .filter(({ kind, severity }) => kind === 'quorum-at-risk' && severity === 'critical');
+
 /** What users of the cluster lose now, or are about to lose. */
-export function impactsOf(sources: SituationSources, incidents: readonly Incident[]): SituationImpact[] {
-  const signals = [...new Set(incidents.flatMap((one) => raisedSignalsOf(sources, one)))];
+export function impactsOf(
+  sources: SituationSources,
+  incidents: readonly Incident[],
+  others: readonly Signal[] = [],
+): SituationImpact[] {
+  const signals = [...new Set([...incidents.flatMap((one) => raisedSignalsOf(sources, one)), ...others])];
   const drafts = [
     ...missedSlos(sources),
     ...signals.flatMap((signal) => impactOfSignal(sources, signal) ?? []),

@@ -8,7 +8,7 @@ import type { IncidentView } from '../incident.ts';
 import { muteView, notificationsView, pagingWarnings } from '../notifications.ts';
 import { causesOf } from './causes.ts';
 import { roughDuration } from './chart.ts';
-import { impactsOf, impactsOfIncident } from './impacts.ts';
+import { acceptedOutages, impactsOf, impactsOfIncident } from './impacts.ts';
 import { resumeCommand } from './offers.ts';
 import { type SituationApi, type SituationSources, situationSourcesOf } from './sources.ts';
 import { nextSteps } from './steps.ts';
@@ -24,7 +24,7 @@ export function buildSituation(sources: SituationSources): Situation {
   const incidents = openIncidents(sources.knowledge)
     .filter((one) => !isRequestIncident(one))
     .sort((a, b) => a.severity - b.severity || a.openedAtMs - b.openedAtMs);
-  const impacts = impactsOf(sources, incidents);
+  const impacts = impactsOf(sources, incidents, acceptedOutages(sources));
   const causes = causesOf(sources, incidents);
   const agentProblems = [...statusProblems(sources), ...pagingProblems(sources, incidents)];
   const isBlind = !sources.status || agentProblems.some(({ kind }) => ['not-ready', 'stale-data'].includes(kind));

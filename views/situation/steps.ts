@@ -135,10 +135,19 @@ function progressOf(decision: Decision, blocks: readonly StepBlock[], nowMs: num
   if (verdict?.mode === 'observe')
     return { state: 'blocked', stateText: t`not run, as the agent only observes`, untilMs: null };
   if (isRefused(decision)) return { state: 'blocked', stateText: t`blocked: rejected`, untilMs: null };
-  if (!isDecisionBlocked(decision)) return { state: 'waiting', stateText: t`waiting to start`, untilMs };
+  if (!isDecisionBlocked(withoutWaitForTurn(decision)))
+    return { state: 'waiting', stateText: t`waiting to start`, untilMs };
   const stateText =
     blocks[0]?.code === 'GUARD_NO_RULE' ? t`blocked: no rule allows it` : t`blocked: ${(blocks[0] ?? verdict)?.rule}`;
   return { state: 'blocked', stateText, untilMs };
+}
+
+/** A plan with one step exceeds the limit on targets only until another plan ends. */
+function withoutWaitForTurn(decision: Decision): Decision {
+  const { plan, verdict } = decision;
+  if (verdict === null || plan.steps.length > 1) return decision;
+  const checks = verdict.checks.filter(({ name }) => name !== 'limits.targetsAtOnce');
+  return { ...decision, verdict: { ...verdict, checks } };
 }
 
 /** What a person can do where the agent has no plan: the finding's own fix, or a look at the evidence. */

@@ -272,6 +272,7 @@ export const tuiTexts = {
   'this screen is read-only': '읽기 전용 화면입니다',
   'nothing here is named {0}; Tab lists the names': '{0} 항목이 없습니다. Tab 키로 목록을 보세요',
   'this command takes no arguments': '인자를 받지 않는 명령입니다',
+  'paste ignored: no text field is open': '입력란이 열려 있지 않아 붙여넣기를 무시했습니다',
   'nothing to copy here': '복사할 내용이 없습니다',
   'copied: {0}': '복사함: {0}',
   'copied {0} lines': '{0}줄 복사함',
