@@ -213,8 +213,10 @@ document.addEventListener('keydown', (event) => {
   const shortcutTarget = key && document.querySelector(`[aria-keyshortcuts="${CSS.escape(key)}"]`);
   if (!(shortcutTarget instanceof HTMLElement)) return;
   event.preventDefault();
+  // The keys belong to the first card. Someone who is on another card is only taken there.
+  const [from, to] = [document.activeElement?.closest('article'), shortcutTarget.closest('article')];
   shortcutTarget.focus();
-  shortcutTarget.click();
+  if (!from || !to || from === to) shortcutTarget.click();
 });
 
 const signInRedirect = document.getElementById('arrived');
