@@ -3,6 +3,8 @@ import { type EntityKey, entityKey } from '../../model/entity.ts';
 import { isGenericMitigation, isPageOnlyPlan, type Plan, type PlanStep } from '../../model/plan.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
 import { type AgentStateForGuard, causeOnsetMs, failedChecksOfPlan, isRecoveryPlan } from '../guard/guard.ts';
+import { lastDecision } from '../knowledge/blocks.ts';
+import { openIncidents } from '../knowledge/incident-queries.ts';
 import { inSyncCountOf } from '../monitor/dependencies.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { topologyOf } from '../monitor/topology.ts';
@@ -174,7 +176,16 @@ function repairsLostQuorum(agent: AgentStateForGuard, plan: Plan): boolean {
   const { kind, id } = plan.cause.entity;
   if (kind !== 'instance' || isPageOnlyPlan(plan) || isGenericMitigation(plan)) return false;
   const topology = topologyOf(agent.monitor.inventory!);
-  return (topology.groupsOfInstance.get(id) ?? []).some((group) => inSyncCountOf(group, topology) < group.quorum);
+  const members = (topology.groupsOfInstance.get(id) ?? [])
+    .filter((group) => inSyncCountOf(group, topology) < group.quorum)
+    .flatMap((group) => group.members.map(({ instanceId }) => instanceId));
+  if (members.length === 0) return false;
+  // Leave the repair to an incident that has already planned it, so that nobody is asked twice.
+  const repairing = openIncidents(agent.knowledge).filter((one) => {
+    const last = lastDecision(agent.knowledge, one);
+    return last?.outcome === null && members.includes(last.plan.cause.entity.id);
+  });
+  return repairing.length === 0 || repairing.some((one) => one.id === plan.incidentId);
 }
 
 /** A playbook is deprioritized once this many targets that it remediated have become unhealthy again. */

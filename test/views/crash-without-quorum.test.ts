@@ -28,6 +28,12 @@ test('a worker that crashes during an outage does not displace the approval that
   expect(night.api.inventory()!.instances.find((one) => one.id === 'worker-5')!.state).toBe('running');
 }, 120_000);
 
+test('a worker with an incident of its own does not ask for the same repair again', async () => {
+  const night = await playNight('early-crash-without-quorum', 2.2);
+  expect(new Set(situationOf(night.api).causes.map(({ incidentId }) => incidentId)).size).toBe(2);
+  expect(approvalsView(night.api.knowledge(), night.nowMs())).toHaveLength(1);
+}, 120_000);
+
 test('a client of the event stream derives the same titles as the daemon', async () => {
   const night = await playNight('crash-without-quorum', 1.2);
   const own = night.api.knowledge();
