@@ -14,6 +14,7 @@ import { investigationTools, type ToolName } from '../../model/investigation-too
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import { inLanguage, t, translated } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
+import { listText } from './direct/query.ts';
 import { conditionFixSteps, nextStepsForOpenIncident } from './next-steps.ts';
 import type { QuestionFocus } from './parse-question.ts';
 import type { QueryContext } from './query-context.ts';
@@ -248,9 +249,16 @@ function headline(context: QueryContext, focus: QuestionFocus, toolResults: read
     ...[...knowledge.signals.values()].map((one) => one.entity),
   ].some((one) => near(one) === 'here');
   const doubt = focus.unmatched ? `${t`I cannot tell whether this concerns ${focus.unmatched}:`} ` : '';
-  const lead = isAffected || entity === null ? doubt : words.onlyNear(entity.id);
+  const culprit = incidentCause(knowledge, incident)?.entity;
+  const isBystander = entity?.kind === 'instance' && culprit?.kind === 'instance' && culprit.id !== entity.id;
+  const elsewhere = isBystander ? `${t`The likely cause is outside ${entity.id}:`} ` : '';
+  const lead = isAffected || entity === null ? doubt + elsewhere : words.onlyNear(entity.id);
   if (incident.resolvedAtMs !== null) return lead + words.resolved(cause, nowMs - incident.resolvedAtMs);
-  return lead + words.ongoing(cause, nowMs - incidentStartMs(knowledge, incident));
+  const others = (entity === null && focus.namespace === undefined ? openIncidents(knowledge) : [])
+    .map((one) => incidentCauseText({ knowledge }, one))
+    .filter((one) => one !== cause);
+  const also = others.length === 0 ? '' : ` ${t`Other open incidents: ${listText(others, '; ', 3)}.`}`;
+  return lead + words.ongoing(cause, nowMs - incidentStartMs(knowledge, incident)) + also;
 }
 
 function logsHeadline({ facts }: InvestigationToolCall): string {

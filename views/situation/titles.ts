@@ -77,6 +77,12 @@ export function planTitle({ steps }: Pick<Plan, 'steps'>): string {
   return escapeForDisplay(parts.join(t`, then `));
 }
 
+/** Such as `Restart worker`, for an action that has no plan yet. */
+export function actionTitleOn(name: ActionName, target: string): string {
+  const imperative = imperatives[name];
+  return imperative === undefined ? `${name} ${target}` : translated(imperative).replace('*', () => target);
+}
+
 export function someNames(names: readonly string[]): string {
   const first = names.slice(0, namesMax).join(', ');
   return names.length <= namesMax ? first : t`${first} and ${names.length - namesMax} more`;

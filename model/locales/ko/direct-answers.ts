@@ -168,5 +168,20 @@ export const directAnswersTexts: Readonly<Record<string, string>> = {
   'The policy denies {0}.': '정책이 거부하는 작업: {0}.',
   'Alone, on {0}: {1}; with an approval: {2}; nothing else (mode {3}).':
     '{0}에서 단독으로 가능: {1}. 승인 후 가능: {2}. 그 밖에는 불가합니다(모드 {3}).',
+  'I cannot tell: the agent keeps no record of that.': '알 수 없습니다. 에이전트가 기록하지 않는 내용입니다.',
+  'Crash-looping now in {0}: {1}.': '{0}에서 지금 크래시 루프 중인 인스턴스: {1}.',
+  'I cannot count out-of-memory kills; ask why an instance restarted.':
+    '메모리 부족으로 종료된 횟수는 알 수 없습니다. 인스턴스가 재시작된 이유를 물어보세요.',
+  'The rollout of {0} is under way': '{0} 롤아웃 진행 중',
+  'The rollout of {0} is on pause': '{0} 롤아웃 일시 정지',
+  'The rollout of {0} has stalled': '{0} 롤아웃 정체',
+  'No unfinished rollout is reported in {0}': '{0}에 보고된 미완료 롤아웃은 없습니다',
+  'Consumers of {0}: {1}.': '{0}의 컨슈머: {1}.',
+  'Producers of {0}: {1}.': '{0}의 프로듀서: {1}.',
+  'No such action failed in the last {0}': '최근 {0} 동안 실패한 해당 조치는 없습니다',
+  'I cannot give the bounds; ask whether one size or action is safe. ':
+    '한도는 답할 수 없습니다. 특정 크기나 조치가 안전한지 물어보세요. ',
+  'The likely cause is outside {0}:': '유력한 원인은 {0} 외부에 있습니다:',
+  'Other open incidents: {0}.': '그 밖에 열린 인시던트: {0}.',
   'See the whole table': '전체 표 보기',
 };

@@ -5,8 +5,7 @@ import { type Instance, isInstanceReady, type ReplicaGroup } from '../../../mode
 import { currentDisplayLanguage, t, term } from '../../../model/messages/language.ts';
 import { sum } from '../../../model/statistics.ts';
 import { roughDuration } from '../../situation/chart.ts';
-import { decisionStepsText } from '../record-tools.ts';
-import { askedDecisions } from './history.ts';
+import { askedDecisions, decisionName } from './history.ts';
 import {
   askedInstances,
   askedOfKind,
@@ -167,7 +166,7 @@ export function answerRestarts(query: LiveQuery): DirectAnswer {
   // An engine's counter starts again when the instance is replaced.
   const own = askedDecisions(query)
     .filter(({ actions }) => actions.size > 0)
-    .map((one) => `${decisionStepsText(one)} (${one.id})`);
+    .map(decisionName);
   return { answer: own.length === 0 ? counted : `${t`The agent ran ${listText(own)}.`} ${counted}` };
 }
 

@@ -5,7 +5,9 @@ import { buildSituation } from '../../situation/situation.ts';
 import type { QueryContext } from '../query-context.ts';
 import { hasFreshInventory } from '../rule-based-answer.ts';
 import { findIncidentByReference, sanitizeText, unknownNameText } from '../run-tool.ts';
-import { type Intent, intentOf } from './intents.ts';
+import { aboutTheAgent } from './agent-intents.ts';
+import { aboutTheCluster } from './cluster-intents.ts';
+import type { Intent } from './intent.ts';
 import { type DirectAnswer, type LiveQueries, listText, type RecordQuery, unknownAnswer } from './query.ts';
 import type { QuestionSlots } from './slots.ts';
 
@@ -29,12 +31,26 @@ export function directReply(slots: QuestionSlots, context: QueryContext, live: L
   };
 }
 
+/** The first match wins. */
+function intentOf(slots: QuestionSlots): Intent | null {
+  return (
+    [...aboutTheAgent, ...aboutTheCluster].find(
+      ({ pattern, needs }) => pattern.test(slots.text) && (needs === undefined || needs(slots)),
+    ) ?? null
+  );
+}
+
 function singleReply(slots: QuestionSlots, context: QueryContext, live: LiveQueries | null): DirectReply | null {
   const intent = intentOf(slots);
   const query = { ...context, ...slots };
   if (intent !== null && !intent.live && !intent.recorded) return null;
   // The journal alone still knows the incidents.
-  if (live === null && ['health', 'causes', 'since', 'next-step', 'incidents', 'forecast'].includes(intent?.name ?? ''))
+  if (
+    live === null &&
+    ['health', 'causes', 'since', 'timeline', 'crash-loops', 'next-step', 'incidents', 'forecast'].includes(
+      intent?.name ?? '',
+    )
+  )
     return null;
   const refusal = refusalOf(intent, query);
   const found = refusal ?? intent!.recorded?.(query) ?? liveAnswer(intent!, query, live);

@@ -13,6 +13,7 @@ import { outstandingView } from '../../outstanding.ts';
 import { incidentPages } from '../../sent-pages.ts';
 import { causeText } from '../../short-descriptions.ts';
 import { roughDuration } from '../../situation/chart.ts';
+import { planTitle } from '../../situation/titles.ts';
 import { decisionStepsText, incidentCauseText, relatedIncidents } from '../record-tools.ts';
 import { findIncidentByReference } from '../run-tool.ts';
 import { proximityToQueriedEntity } from '../tool-scope.ts';
@@ -43,7 +44,9 @@ export function askedDecisions(query: RecordQuery): Decision[] {
   );
 }
 
-const nameOf = (one: Decision) => `${decisionStepsText(one)} (${one.id})`;
+export const decisionName = (one: Decision) => `"${planTitle(one.plan)}" (${one.id})`;
+/** Drops a reason's code and technical detail, which `homeostat why` shows. */
+const plainReason = (text: string) => text.replace(/^[A-Z][A-Z_]+: (.*?) \(.*\)$/s, '$1');
 const periodText = ({ backMs }: RecordQuery) => roughDuration(backMs ?? dayMs);
 
 function withDecisions(answer: string, decisions: readonly Decision[]): DirectAnswer {
@@ -52,7 +55,7 @@ function withDecisions(answer: string, decisions: readonly Decision[]): DirectAn
     details: decisions.map((one) => ({
       from: 'journal',
       id: one.id,
-      text: `${formatTimeOfDay(one.plan.atMs)} ${decisionStepsText(one)}: ${term(decisionState(one))}`,
+      text: `${formatTimeOfDay(one.plan.atMs)} ${planTitle(one.plan)}: ${term(decisionState(one))}`,
     })),
     nextSteps: decisions.slice(0, 1).map(({ id }) => ({ text: t`See the decision`, command: `homeostat why ${id}` })),
   };
@@ -62,7 +65,7 @@ function answerLines(decision: Decision, wanted: 'approve' | 'deny'): string[] {
   return (decision.approval?.answers ?? [])
     .filter(({ answer }) => answer === wanted)
     .map(({ person, atMs, reason }) => {
-      const [what, when] = [nameOf(decision), formatTimeOfDay(atMs)];
+      const [what, when] = [decisionName(decision), formatTimeOfDay(atMs)];
       const line =
         wanted === 'deny'
           ? t`${formatOperatorId(person.id)} rejected ${what} at ${when}`
@@ -74,9 +77,10 @@ function answerLines(decision: Decision, wanted: 'approve' | 'deny'): string[] {
 /** What became of a plan, and why. */
 function fateText(decision: Decision, nowMs: number): string {
   const { plan, outcome, approval, verdict } = decision;
-  const [name, state] = [nameOf(decision), decisionState(decision)];
+  const [name, state] = [decisionName(decision), decisionState(decision)];
   if (decision.actions.size > 0) {
-    const result = term(state) + (outcome && state !== 'succeeded' ? `, ${renderStatement(outcome.why)}` : '');
+    const result =
+      term(state) + (outcome && state !== 'succeeded' ? `, ${plainReason(renderStatement(outcome.why))}` : '');
     const atMs = Math.min(nowMs, ...decision.intendedAtMs.values());
     return t`The agent ran ${name} at ${formatTimeOfDay(atMs)} because ${causeText(plan.cause)}: ${result}`;
   }
@@ -96,7 +100,10 @@ export function answerWhyNot(query: RecordQuery): DirectAnswer {
   const { knowledge, nowMs, entities, actions } = query;
   const all = onePerChange(askedDecisions(query));
   const unrun = all.filter((one) => one.actions.size === 0);
-  const shown = unrun.length > 0 ? unrun : all;
+  const refused = /\b(denied|rejected|refused)\b/.test(query.text)
+    ? unrun.filter((one) => decisionState(one) !== 'waiting-approval')
+    : [];
+  const shown = [refused, unrun].find(({ length }) => length > 0) ?? all;
   if (shown.length > 0)
     return withDecisions(
       `${listText(
@@ -114,7 +121,7 @@ export function answerWhyNot(query: RecordQuery): DirectAnswer {
     const why = explainIncidentBlocks(knowledge, incident, nowMs)[0]?.why;
     const cause = incidentCauseText(query, incident);
     return chosen && actions && !isPageOnlyPlan(chosen.plan)
-      ? t`for "${cause}" it chose ${nameOf(chosen)}`
+      ? t`for "${cause}" it chose ${decisionName(chosen)}`
       : `${cause} (${why ? renderStatement(why) : term(incident.state)})`;
   });
   const because = listText(reasons, '; ', 2) || t`no incident is open on ${subjectText(query)}`;
@@ -124,6 +131,15 @@ export function answerWhyNot(query: RecordQuery): DirectAnswer {
 export function answerWhatWasDone(query: RecordQuery): DirectAnswer {
   const all = askedDecisions(query);
   const ran = all.filter(({ actions }) => actions.size > 0);
+  if (/\bactions (have )?fail|\bfailed actions|실패한/.test(query.text)) {
+    const failed = ran.filter(({ outcome }) => outcome !== null && outcome.result !== 'succeeded');
+    const lines = listText(
+      failed.map((one) => fateText(one, query.nowMs)),
+      '; ',
+      3,
+    );
+    return withDecisions(`${lines || t`No such action failed in the last ${periodText(query)}`}.`, failed);
+  }
   const fates = listText(
     (ran.length > 0 ? ran : onePerChange(all)).map((one) => fateText(one, query.nowMs)),
     '; ',
@@ -170,7 +186,7 @@ export function answerChanges(query: RecordQuery): DirectAnswer {
     });
   const own = askedDecisions(query)
     .filter((one) => !isDeploy && one.actions.size > 0)
-    .map((one) => ({ atMs: one.plan.atMs, id: one.id, text: t`the agent ran ${decisionStepsText(one)}` }));
+    .map((one) => ({ atMs: one.plan.atMs, id: one.id, text: t`the agent ran ${decisionName(one)}` }));
   const details = [...(actions !== null && own.length > 0 ? [] : byOthers), ...own]
     .toSorted((a, b) => b.atMs - a.atMs)
     .map(({ atMs, id, text: what }) => ({

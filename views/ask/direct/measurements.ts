@@ -205,7 +205,9 @@ export function answerRanking(query: LiveQuery): DirectAnswer {
   const [label, amount] = [labelOf(query, first, statistic), readingText(query, first)];
   const names = listText(ranked.filter((one) => sizeOf(one) === sizeOf(first)).map(({ entity }) => entity.id));
   const end = asksForLeast === asksForFree ? t`highest` : t`lowest`;
-  const wanted = Number(/(?:\btop|상위) (\d+)/.exec(query.text)?.[1] ?? 1);
+  const wanted = Number(
+    /(?:\btop|상위) (\d+)/.exec(query.text)?.[1] ?? (/^(rank|sort|compare)\b/.test(query.text) ? ranked.length : 1),
+  );
   if (wanted > 1) {
     const details = detailsOf(query, ranked.slice(0, wanted));
     return { answer: `${listText(details.map(({ text }) => text))} (${end} ${label}).`, details };

@@ -1,7 +1,8 @@
 import { t } from '../../../model/messages/language.ts';
 import { answerReplication } from './cluster-facts.ts';
+import { answerChanges } from './history.ts';
 import { type DirectAnswer, type LiveQuery, listText, unknownAnswer } from './query.ts';
-import { answerNextStep, causeDetails } from './state.ts';
+import { answerIncidents, answerNextStep, causeDetails } from './state.ts';
 
 /* Answers about the situation as a whole, where naming one incident would hide the others. */
 
@@ -34,4 +35,14 @@ export function answerWrites(query: LiveQuery): DirectAnswer | null {
   if (rejected.length === 0 && query.text.startsWith('why')) return null;
   const quorum = answerReplication(query);
   return { ...quorum, answer: `${titlesOf(rejected) || t`No rejected writes are known`}; ${quorum.answer}` };
+}
+
+export function answerTimeline(query: LiveQuery): DirectAnswer {
+  // "An hour ago" means about then, so it includes what came shortly before.
+  const period = /\bago\b/.test(query.text) ? { ...query, backMs: query.backMs! * 2 } : query;
+  const parts = [answerIncidents(period), answerChanges(period)];
+  return {
+    answer: parts.map(({ answer }) => answer).join(' '),
+    details: parts.flatMap(({ details }) => details ?? []),
+  };
 }

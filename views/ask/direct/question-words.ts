@@ -36,7 +36,9 @@ const stems = new Set(
   old new young age uptime freshness delay late stale latency response slow fast error rate redeliver redelivery traffic incoming arrive ingest
   produce consumption throughput temperature hot clock offset skew watt network packet drop replication level value capacity
   grow rise increase climb shrink fall decrease trend stable normal usual improve recover clear catch empty end eta forecast expect predict
-  log line print accept serve exist cause reason root due tomorrow ignore skip avoid`.split(/\s+/),
+  log line print accept serve exist cause reason root due tomorrow ignore skip avoid
+  way mitigate auto progress underway finish complete share publish enqueue dequeue producers expand enlarge resize extend
+  overloaded sort different fault crashloop crashloopbackoff pick inside`.split(/\s+/),
 );
 
 /** Only terms with no ordinary word one edit away, so that a correction cannot change the question. */

@@ -157,6 +157,11 @@ export function answerApprovals(query: LiveQuery): DirectAnswer {
   return withSteps(`${listText(lines, '; ') || t`No approval is pending for ${subjectText(query)}`}.`, steps);
 }
 
+export function answerApprovalEffect(query: LiveQuery): DirectAnswer {
+  const steps = askedSteps(query).filter(({ state }) => state === 'approval');
+  return steps.length === 0 ? answerApprovals(query) : withSteps(`${listText(steps.map(stepText), '; ', 3)}.`, steps);
+}
+
 /** Whether an action would help, which only a rehearsed plan can say. */
 export function answerBenefit(query: LiveQuery): DirectAnswer {
   const planned = askedDecisions(query);
@@ -172,6 +177,8 @@ export function answerRecoveryTime(query: LiveQuery): DirectAnswer {
 }
 
 export function answerSince(query: LiveQuery): DirectAnswer {
+  if (/\bsl[oa]s?\b/.test(query.text) && query.status().slos.every(({ good }) => good !== false))
+    return answerSlos(query);
   const { impacts, causes } = query.situation();
   const named = query.reference && findIncidentByReference(query, query.reference);
   const found = named

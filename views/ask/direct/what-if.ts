@@ -6,6 +6,7 @@ import { t, term } from '../../../model/messages/language.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { verdictEffects } from '../../../model/verdict.ts';
 import { impactView } from '../../impact.ts';
+import { actionTitleOn, someNames } from '../../situation/titles.ts';
 import { safeShellArgument } from '../next-steps.ts';
 import { type DirectAnswer, idsText, type LiveQuery, listText, subjectText, unknownAnswer } from './query.ts';
 
@@ -77,11 +78,14 @@ export function answerVerdict(query: LiveQuery): DirectAnswer {
     const loss = query.actions!.some((name) => /restart|stop|drain/.test(name)) ? answerLoss(query) : null;
     return loss === null ? unknownAnswer(note) : { ...loss, answer: `${loss.answer} ${note}` };
   }
-  const { subject, effect, action } = verdict;
+  const { effect, action } = verdict;
+  const subject = `"${verdict.subject.replace(`${action} ${target.id}`, () => actionTitleOn(action, target.id))}"`;
   const failed = verdict.checks
     .filter(({ ok }) => !ok)
     .toSorted((a, b) => Number(b.effect === undefined) - Number(a.effect === undefined));
-  const harm = failed.find(({ name }) => !permissionCheck.test(name));
+  // A lost quorum is the worst harm, and a general limit must not hide it.
+  const harm =
+    failed.find(({ name }) => name === 'limits.keepQuorum') ?? failed.find(({ name }) => !permissionCheck.test(name));
   const why = renderStatement((harm ?? verdict).why).replace(/\.$/, '');
   const byPolicy = {
     auto: t`Yes: the guard allows ${subject} now.`,
@@ -135,23 +139,31 @@ export function answerAllowed(query: LiveQuery): DirectAnswer {
       ),
     ].map(([action, own]) => {
       const where = idsText(own.map(({ target }) => ({ id: target })));
-      const isEverywhere = own.length === cells.filter((one) => one.action === action).length;
       const conditions = listText(
         own.flatMap(({ condition }) => condition ?? []),
         '; ',
         1,
       );
       const line = `${term(effect)}: ${action} ${where}${conditions && t`, if ${conditions}`}`;
-      return { effect, line, rule: own[0]!.rule, name: isEverywhere ? action : `${action} (${where})` };
+      return {
+        effect,
+        line,
+        rule: own[0]!.rule,
+        name: `"${actionTitleOn(action, someNames([...new Set(own.map(({ target }) => target.replace(/^(node|queue|job|replica-group)\//, '')))]))}"`,
+      };
     }),
   );
   const names = (wanted: string) =>
     listText(rows.filter(({ effect }) => effect === wanted).map(({ name }) => name)) || t`nothing`;
   const halted = (stop ?? paused) === null ? '' : t`Nothing for now: the agent is paused (${stop ?? paused}). `;
+  const bounds = /^how (far|many|much|often)\b/.test(text)
+    ? t`I cannot give the bounds; ask whether one size or action is safe. `
+    : '';
   const asksForDenied = /\b(not|forbid\w*|denied)\b|금지/.test(text);
   return {
     answer:
       halted +
+      bounds +
       (asksForDenied
         ? t`The policy denies ${names('deny')}.`
         : t`Alone, on ${subjectText(query)}: ${names('auto')}; with an approval: ${names('ask')}; nothing else (mode ${term(mode)}).`),
