@@ -254,7 +254,9 @@ function headline(context: QueryContext, focus: QuestionFocus, toolResults: read
   const elsewhere = isBystander ? `${t`The likely cause is outside ${entity.id}:`} ` : '';
   const lead = isAffected || entity === null ? doubt + elsewhere : words.onlyNear(entity.id);
   if (incident.resolvedAtMs !== null) return lead + words.resolved(cause, nowMs - incident.resolvedAtMs);
-  const others = (entity === null && focus.namespace === undefined ? openIncidents(knowledge) : [])
+  // The headline goes to the model, so it names only incidents that the incidents tool lists too.
+  const related = entity === null ? relatedIncidents({ ...context, entity }) : [];
+  const others = (related[0] === incident ? related : [])
     .map((one) => incidentCauseText({ knowledge }, one))
     .filter((one) => one !== cause);
   const also = others.length === 0 ? '' : ` ${t`Other open incidents: ${listText(others, '; ', 3)}.`}`;
