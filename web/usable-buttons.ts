@@ -12,7 +12,10 @@ export function withUsableButtons(markup: string, agent: AgentApi, caller: ApiCa
   if (caller === null) return markup;
   const user = { id: caller.personId, via: 'page' } as const;
   const refused = [...sessionCommands]
-    .filter(([name, type]) => !hasScope(caller, apiEndpoints[name].scope) || !agent.mayRun(user, caller.liveGroups ?? new Map(), type))
+    .filter(
+      ([name, type]) =>
+        !hasScope(caller, apiEndpoints[name].scope) || !agent.mayRun(user, caller.liveGroups ?? new Map(), type),
+    )
     .map(([name]) => apiEndpoints[name].path.replace(':id', '[^"/]+'));
   if (refused.length === 0) return markup;
   return markup.replace(new RegExp(`<button data-posts="(?:${refused.join('|')})"`, 'g'), '$& hidden disabled');

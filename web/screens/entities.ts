@@ -8,7 +8,8 @@ import { entityHref, headlineHtml, hrefOf, searchField, type WebScreenProps } fr
 
 const tones = { critical: 'missed', warning: 'other', unknown: 'seen', ok: 'held' } as const;
 
-export const healthHtml = (health: EntityHealth, text: string): Html => html`<span class="state ${tones[health]}">${text}</span>`;
+export const healthHtml = (health: EntityHealth, text: string): Html =>
+  html`<span class="state ${tones[health]}">${text}</span>`;
 
 export function entityListScreen({ agent, query, about }: WebScreenProps): Html | null {
   const asked = entityEndpoints.entities.query.safeParse({ ...query, filter: about }).data;
@@ -19,8 +20,12 @@ export function entityListScreen({ agent, query, about }: WebScreenProps): Html 
   if (list === null) return headlineHtml(t`The cluster is not reporting.`);
   const { rows, offset, total, unhealthy, foldedHealthy, namespaces } = list;
   const href = (changes: Record<string, string>) => hrefOf('/entities', { ...query, offset: '', ...changes });
-  const tabs = entityListKinds.map((one) => html`<a href="${hrefOf('/entities', { kind: one, namespace })}" aria-current="${String(one === kind)}">${entityListTitle(one)}</a>`);
-  const heading = ({ key, label }: EntityColumn) => html`<a href="${href({ sort: key, reverse: key === sort && !reverse ? 'true' : '' })}">${label}${key !== sort ? '' : reverse ? ' ↑' : ' ↓'}</a>`;
+  const tabs = entityListKinds.map(
+    (one) =>
+      html`<a href="${hrefOf('/entities', { kind: one, namespace })}" aria-current="${String(one === kind)}">${entityListTitle(one)}</a>`,
+  );
+  const heading = ({ key, label }: EntityColumn) =>
+    html`<a href="${href({ sort: key, reverse: key === sort && !reverse ? 'true' : '' })}">${label}${key !== sort ? '' : reverse ? ' ↑' : ' ↓'}</a>`;
   const scope = [kind !== 'namespaces' && namespaces.length > 0 && namespace, parent].filter(Boolean).join(', ');
   const links = [
     offset > 0 && ([href({ offset: String(Math.max(0, offset - limit)) }), t`Previous page`] as const),
@@ -34,18 +39,28 @@ ${rows.length === 0 ? html`<p class="pager">${t`Nothing to list.`}</p>` : entity
 <p class="pager">${total > rows.length ? html`<small>${offset + 1}–${offset + rows.length} / ${total}</small>` : null}${links}</p>`;
 }
 
-export function entityTable({ kind, rows }: EntityListView, heading = ({ label }: EntityColumn) => html`${label}`): Html {
+export function entityTable(
+  { kind, rows }: EntityListView,
+  heading = ({ label }: EntityColumn) => html`${label}`,
+): Html {
   const columns = entityColumns(kind);
   const hasTrend = rows.some(({ trend }) => trend.length > 1);
-  const head = columns.map((one) => html`<th scope="col" class="${one.isNumeric ? 'amount' : ''}">${heading(one)}</th>`);
+  const head = columns.map(
+    (one) => html`<th scope="col" class="${one.isNumeric ? 'amount' : ''}">${heading(one)}</th>`,
+  );
   const trendHead = html`<th scope="col">${t`${kind === 'queues' ? t`Backlog` : 'CPU'}, last 30 min`}</th>`;
-  const body = rows.map((row) => html`<tr id="row-${row.key}">${columns.map((column) => cellHtml(column, row))}${hasTrend ? html`<td>${sparklineSvg(row.trend)}</td>` : null}</tr>`);
+  const body = rows.map(
+    (row) =>
+      html`<tr id="row-${row.key}">${columns.map((column) => cellHtml(column, row))}${hasTrend ? html`<td>${sparklineSvg(row.trend)}</td>` : null}</tr>`,
+  );
   return html`<div class="scroll entities"><table><thead><tr>${head}${hasTrend ? trendHead : null}</tr></thead><tbody>${body}</tbody></table></div>`;
 }
 
 function cellHtml({ key, text, isNumeric }: EntityColumn, row: EntityRow): Html {
-  if (key === 'name') return html`<th scope="row"><a href="${row.entity ? entityHref(row.key) : hrefOf('/entities', { namespace: row.name })}">${row.name}</a></th>`;
+  if (key === 'name')
+    return html`<th scope="row"><a href="${row.entity ? entityHref(row.key) : hrefOf('/entities', { namespace: row.name })}">${row.name}</a></th>`;
   if (key === 'health') return html`<td>${healthHtml(row.health, text(row))}</td>`;
-  if (key === 'node' && row.nodeId) return html`<td><a href="${entityHref(`node/${row.nodeId}`)}">${row.nodeId}</a></td>`;
+  if (key === 'node' && row.nodeId)
+    return html`<td><a href="${entityHref(`node/${row.nodeId}`)}">${row.nodeId}</a></td>`;
   return html`<td class="${isNumeric ? 'amount' : ''}">${text(row)}</td>`;
 }

@@ -10,7 +10,15 @@ import { entityTable, healthHtml } from './entities.ts';
 import { holdButton, holdsSection } from './holds.ts';
 import { stopImpactSection } from './map.ts';
 import { effectTones } from './policy.ts';
-import { entityHref, headlineHtml, hrefOf, listHtml, omittedCountHtml, sectionHtml, type WebScreenProps } from './screen.ts';
+import {
+  entityHref,
+  headlineHtml,
+  hrefOf,
+  listHtml,
+  omittedCountHtml,
+  sectionHtml,
+  type WebScreenProps,
+} from './screen.ts';
 
 const marksMax = 6;
 const relatedMax = 20;
@@ -20,14 +28,22 @@ export function entityScreen({ agent, about, nowMs }: WebScreenProps): Html {
   if (inventory === null) return headlineHtml(t`The cluster is not reporting.`);
   const [entity] = findEntities(inventory, about);
   const view = entity && agent.entity(entity);
-  if (!view) return html`${headlineHtml(t`${about} is not in the observed inventory`)}<p><a href="/stories">${t`Incidents`}</a></p>`;
+  if (!view)
+    return html`${headlineHtml(t`${about} is not in the observed inventory`)}<p><a href="/stories">${t`Incidents`}</a></p>`;
   const { row, holds, incidents } = view;
   const figures = entityColumns()
     .filter(({ key, text }) => !['name', 'health'].includes(key) && text(row) !== '-')
     .map(({ label, text }) => html`<div><dt>${label}</dt><dd>${text(row)}</dd></div>`);
-  const time = (atMs: number) => html`<time>${dateText(atMs) === dateText(nowMs) ? '' : `${dateText(atMs)} `}${formatTimeOfDay(atMs)}</time>`;
-  const events = (all: readonly EntityEvent[]) => listHtml(all.map(({ atMs, text }) => html`<span>${time(atMs)} ${text}</span>`), 'rows');
-  const past = incidents.filter(({ isOpen }) => !isOpen).map(({ id, title, openedAtMs }) => html`<span>${time(openedAtMs)} <a href="/stories/${id}">${title}</a></span>`);
+  const time = (atMs: number) =>
+    html`<time>${dateText(atMs) === dateText(nowMs) ? '' : `${dateText(atMs)} `}${formatTimeOfDay(atMs)}</time>`;
+  const events = (all: readonly EntityEvent[]) =>
+    listHtml(
+      all.map(({ atMs, text }) => html`<span>${time(atMs)} ${text}</span>`),
+      'rows',
+    );
+  const past = incidents
+    .filter(({ isOpen }) => !isOpen)
+    .map(({ id, title, openedAtMs }) => html`<span>${time(openedAtMs)} <a href="/stories/${id}">${title}</a></span>`);
   const open = incidents.filter(({ isOpen }) => isOpen);
   return html`<p class="crumb">${term(view.entity.kind)}</p><div class="buttons title"><h1>${row.name} ${healthHtml(row.health, row.stateText)}</h1>
 ${holds.some((one) => one.entity === row.key) ? null : holdButton(row.key)}<span><a href="${hrefOf('/logs', { q: row.key })}" aria-keyshortcuts="L">${t`Logs`}${shortcutKeyHtml('L')}</a></span></div>
@@ -42,8 +58,14 @@ ${sectionHtml(t`Changes`, events(view.changes))}${sectionHtml(t`Events`, events(
 function chartsHtml({ charts, changes }: EntityView, nowMs: number): Html {
   if (charts.length === 0) return html`<p class="pager"><small>${t`No source reports metrics for it.`}</small></p>`;
   const fromMs = Math.min(...charts.map(({ measured }) => measured[0]![0]));
-  const marks = changes.filter(({ atMs }) => atMs >= fromMs && atMs <= nowMs).slice(0, marksMax).reverse();
-  const legend = marks.map((mark) => html`<li class="${markTone(mark)}"><time>${formatTimeOfDay(mark.atMs)}</time><div>${mark.text}</div></li>`);
+  const marks = changes
+    .filter(({ atMs }) => atMs >= fromMs && atMs <= nowMs)
+    .slice(0, marksMax)
+    .reverse();
+  const legend = marks.map(
+    (mark) =>
+      html`<li class="${markTone(mark)}"><time>${formatTimeOfDay(mark.atMs)}</time><div>${mark.text}</div></li>`,
+  );
   return html`<div class="gallery">${charts.map((chart) => entityChartHtml(chart, marks, fromMs, nowMs))}</div><ol class="moments">${legend}</ol>`;
 }
 
@@ -56,11 +78,19 @@ function instancesSection({ instances, row }: EntityView): Html | null {
 
 function permittedHtml(all: readonly PermittedAction[]): Html | null {
   if (all.length === 0) return null;
-  const rows = all.map(({ title, effect, why }) => html`<div><code>${title}</code><br><small>${why}</small></div><span class="state ${effectTones[effect]}">${term(effect)}</span>`);
+  const rows = all.map(
+    ({ title, effect, why }) =>
+      html`<div><code>${title}</code><br><small>${why}</small></div><span class="state ${effectTones[effect]}">${term(effect)}</span>`,
+  );
   return html`<p><small>${t`The guard's verdicts, supposing a confident diagnosis.`}</small></p>${listHtml(rows, 'rows verdicts')}`;
 }
 
 function relatedHtml(all: readonly RelatedEntity[]): Html | null {
-  const rows = all.slice(0, relatedMax).map(({ key, name, health, stateText }) => html`<span><a href="${entityHref(key)}">${name}</a> <small>${term(key.split('/')[0]!)}</small></span>${healthHtml(health, stateText)}`);
+  const rows = all
+    .slice(0, relatedMax)
+    .map(
+      ({ key, name, health, stateText }) =>
+        html`<span><a href="${entityHref(key)}">${name}</a> <small>${term(key.split('/')[0]!)}</small></span>${healthHtml(health, stateText)}`,
+    );
   return all.length === 0 ? null : html`${listHtml(rows, 'rows')}${omittedCountHtml(all, relatedMax)}`;
 }

@@ -18,7 +18,14 @@ export function holdButton(entity: string): Html {
 
 export function holdsSection(holds: EntityView['holds'], nowMs: number): Html | null {
   const rows = holds.map(({ entity, untilMs, why }) => {
-    const release = dialogButton({ id: `release-${entity}`, label: t`End the hold`, prompt: t`Let the agent act on ${entity} again?`, body: reasonInputHtml(), path: '/v1/release', sends: { entity } });
+    const release = dialogButton({
+      id: `release-${entity}`,
+      label: t`End the hold`,
+      prompt: t`Let the agent act on ${entity} again?`,
+      body: reasonInputHtml(),
+      path: '/v1/release',
+      sends: { entity },
+    });
     return html`<span>${t`${entity}, for another ${coarseDurationText(untilMs - nowMs)}: ${why}`}</span>${release}`;
   });
   return sectionHtml(t`On hold`, listHtml(rows, 'rows'));

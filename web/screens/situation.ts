@@ -5,7 +5,15 @@ import { type Html, html } from '../../views/html/html.ts';
 import type { SituationCause, SituationImpact } from '../../views/situation/types.ts';
 import { ownerHtml, stepCards } from './cards.ts';
 import { situationChartHtml } from './charts.ts';
-import { attentionCountText, coarseDurationText, entityHref, listHtml, omittedCountHtml, sectionHtml, type WebScreenProps } from './screen.ts';
+import {
+  attentionCountText,
+  coarseDurationText,
+  entityHref,
+  listHtml,
+  omittedCountHtml,
+  sectionHtml,
+  type WebScreenProps,
+} from './screen.ts';
 
 const itemsMax = 30;
 
@@ -18,11 +26,19 @@ export function situationHtml(props: WebScreenProps): Html {
   const shown = steps.filter(({ state }, index) => index < itemsMax || state === 'approval');
   const cards = html`${stepCards(props, shown)}${omittedCountHtml(steps, shown.length)}`;
   return html`<div class="situation" id="situation"><div>${foldedList('impacts', impacts, 2, (one) => impactHtml(props, one))}
-${sectionHtml(t`Causes`, foldedList('causes', causes, 3, (one) => causeHtml(props, one)))}</div>
+${sectionHtml(
+  t`Causes`,
+  foldedList('causes', causes, 3, (one) => causeHtml(props, one)),
+)}</div>
 ${steps.length === 0 ? null : sectionHtml(needs > 0 ? attentionCountText(needs) : t`Next steps`, cards)}${chart ? situationChartHtml(chart) : null}</div>`;
 }
 
-function foldedList<Item>(kind: string, all: readonly Item[], openMax: number, draw: (item: Item) => Html): Html | null {
+function foldedList<Item>(
+  kind: string,
+  all: readonly Item[],
+  openMax: number,
+  draw: (item: Item) => Html,
+): Html | null {
   const items = all.slice(0, itemsMax).map(draw);
   if (all.length <= openMax + 1) return listHtml(items, kind);
   return html`${listHtml(items.slice(0, openMax), kind)}<details id="more-${kind}"><summary>${t`${all.length - openMax} more`}</summary>${listHtml(items.slice(openMax), kind)}${omittedCountHtml(all, itemsMax)}</details>`;
@@ -30,7 +46,10 @@ function foldedList<Item>(kind: string, all: readonly Item[], openMax: number, d
 
 function impactHtml({ situation, nowMs }: WebScreenProps, impact: SituationImpact): Html {
   const { level, entity, title, detail, sinceMs, budgetRatio } = impact;
-  const budget = budgetRatio !== null && budgetRatio < 1 ? t`, ${percentText(Math.max(0, budgetRatio))} of the error budget left` : '';
+  const budget =
+    budgetRatio !== null && budgetRatio < 1
+      ? t`, ${percentText(Math.max(0, budgetRatio))} of the error budget left`
+      : '';
   const text = `${title === situation.headline ? '' : `${title}: `}${detail}${budget}`;
   return html`<a class="state ${level === 'critical' ? 'missed' : 'other'}" href="${entityHref(entityKey(entity))}">${sinceMs === null ? text : t`${text} (for ${coarseDurationText(nowMs - sinceMs)})`}</a>`;
 }
