@@ -1,3 +1,4 @@
+import { noIncident } from '../model/entity.ts';
 import { t, term, translated } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
@@ -122,7 +123,7 @@ function auditFieldsOf(record: AgentRecord): AuditFields {
       };
     case 'notification':
       return {
-        id: record.incidentId,
+        id: record.incidentId === noIncident ? null : record.incidentId,
         what: notificationKindName(record.kind),
         target: null,
         result: notificationDeliveryText(record),

@@ -2,6 +2,7 @@ import type { AgentState } from '../../agent/agent-state.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { AgentShell } from '../../agent/shell-types.ts';
 import { stateFiles } from '../../config/state-files.ts';
+import { phrase } from '../../model/messages/language.ts';
 import { ownProblemTypes } from '../../model/own-problem.ts';
 import { isDeliveryOutstanding } from '../../model/paging.ts';
 import type { JournalError } from '../../stores/journal-error.ts';
@@ -79,8 +80,9 @@ export class StoreOutage {
     // The first error names the rescued rows; those that follow from it do not.
     if (this.problem?.code === 'JOURNAL_REPLACED' && problem?.code.startsWith('JOURNAL_')) return;
     this.problem = problem;
+    const then = problem?.code === 'STORE_BEHIND' ? phrase('then start them again') : undefined;
     for (const key of ['store', 'database'] as const) {
-      if (problem !== null && key === storeProblemKeyOf(problem)) void trouble.report(key, problem);
+      if (problem !== null && key === storeProblemKeyOf(problem)) void trouble.report(key, problem, then);
       else trouble.clear(key);
     }
   }

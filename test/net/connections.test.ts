@@ -61,11 +61,11 @@ describe.runIf(canRun('openssl'))('behind a proxy and with a private CA', () => 
       config: { ...services.settings.chatops.slack, timeout: 30_000, http: null, writeChannels: [] },
     };
     const bot = await startSlackBot(options);
-    await services.slack.mention({ user: 'U0MARIA' }, 'incident `<http://db.example.com|db.example.com>`&amp;', {
+    await services.slack.mention({ user: 'U0MARIA' }, 'impact `<http://db.example.com|db.example.com>`&amp;', {
       atMs: world.clock.nowMs(),
     });
     await vi.waitFor(
-      () => expect(services.slack.messages[0]?.text).toContain('no incident db.example.com&amp;;'),
+      () => expect(services.slack.messages[0]?.text).toContain('db.example.com&amp; is not in the inventory'),
       60_000,
     );
     await bot.stop();

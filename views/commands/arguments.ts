@@ -23,9 +23,9 @@ export interface CommandArguments {
 /** The values at the start of `words`, and the number of words that they take. */
 type Reader = (words: readonly string[]) => readonly [CommandArguments, number] | null | undefined | false;
 
-/** Parses `42`, `0042` or `INC-0042` as INC-0042; null for anything else. */
+/** Parses `42`, `#42`, `0042` or `INC-0042` as INC-0042; null for anything else. */
 export function parseIncidentId(text: string): IncidentId | null {
-  const digits = /^(?:INC-)?(\d{1,9})$/i.exec(text)?.[1];
+  const digits = /^(?:INC-|#)?(\d{1,9})$/i.exec(text)?.[1];
   return digits === undefined ? null : `INC-${String(Number(digits)).padStart(4, '0')}`;
 }
 

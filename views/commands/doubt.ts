@@ -41,14 +41,14 @@ export function doubtAbout(entry: CommandEntry, read: ReadArguments, context: Co
     if (part !== undefined || partOfCluster.test(text))
       return refuseLine(
         'doubtful',
-        `${t`"${entry.name}" applies to the whole agent, not to "${text.slice(0, 80)}".`} ${actionsHint()}`,
+        `${t`"${entry.name}" applies to the whole agent, not to "${text.slice(0, 80)}".`} ${actionsHint(context)}`,
         // A hold would not stop a rollout, but it would stop the agent from rolling it back.
-        [...(part && !partOfCluster.test(text) ? [narrower] : ['moves INCIDENT']), line],
+        [...(part && !partOfCluster.test(text) ? [narrower] : [movesUsage(context)]), line],
       );
     if (/^for \D+$/.test(text)) return null;
   }
   const isSecondTarget =
-    /^((INC-|D-)?\d|[,&+])/i.test(first) || (!!args.name && loose.length === 1 && namesEntity(first, context));
+    /^((INC-|D-|#)?\d|[,&+])/i.test(first) || (!!args.name && loose.length === 1 && namesEntity(first, context));
   if (!isSecondTarget && !hedge.test(text)) return null;
   return refuseLine(
     'doubtful',
@@ -57,7 +57,11 @@ export function doubtAbout(entry: CommandEntry, read: ReadArguments, context: Co
   );
 }
 
-const actionsHint = () => t`To act on the cluster, pick a step from "moves INCIDENT" and propose it.`;
+const movesUsage = ({ frontEnd }: CommandContext) =>
+  commandNamed('moves')!.frontEnds.includes(frontEnd) ? 'moves INCIDENT' : 'homeostat plan moves INCIDENT';
+
+const actionsHint = (context: CommandContext) =>
+  t`To act on the cluster, pick a step from "${movesUsage(context)}" and propose it.`;
 
 const politeness =
   /^((please|pls|just|ok|okay|yes|now|hey|go ahead and|let['’]?s|i|i want to|(can|could|would|will) you|don['’]?t|do not|never|no|not|maybe),? )+/i;
@@ -105,9 +109,9 @@ export function refuseOrder(text: string, context: CommandContext): RefusedLine 
   const isTopic =
     (word === 'describe' && rest.length > 0) || /^(is|are|was|has|of|at|looks|seems|health)$/.test(rest[0] ?? '');
   if (cliOnlyCommands.includes(word) && (word === 'restart' || !(isAsked || isTopic)))
-    return refuseLine('not-here', `${onlyInCli(word)}${word === 'restart' ? ` ${actionsHint()}` : ''}`);
+    return refuseLine('not-here', `${onlyInCli(word)}${word === 'restart' ? ` ${actionsHint(context)}` : ''}`);
   if (clusterVerb.test(word))
-    return refuseLine('unknown-command', `${t`There is no command "${word}".`} ${actionsHint()}`);
+    return refuseLine('unknown-command', `${t`There is no command "${word}".`} ${actionsHint(context)}`);
   if (asking.test(word) || namesEntity(word, context)) return null;
   const known = commandsOf(context.frontEnd).flatMap(({ name, aliases }) => [name, ...aliases]);
   const near = /^[a-z-]{2,}$/.test(word) ? commandNamed(closestMatch(word, known) ?? '') : undefined;

@@ -56,5 +56,5 @@ function impactHtml({ situation, nowMs }: WebScreenProps, impact: SituationImpac
 
 function causeHtml(props: WebScreenProps, { incidentId, severity, title, detail, sinceMs }: SituationCause): Html {
   const hasCard = props.situation.steps.some((step) => step.incidentId === incidentId);
-  return html`<span class="severity ${severity <= 2 ? 'missed' : 'seen'}" role="img" aria-label="${t`severity ${severity}`}">${severity}</span><div><a href="/stories/${incidentId}"><b>${title}</b></a> <small>${coarseDurationText(props.nowMs - sinceMs)}</small><small class="evidence">${detail}</small>${hasCard ? null : ownerHtml(props, incidentId)}</div>`;
+  return html`<span class="severity ${severity <= 2 ? 'missed' : 'seen'}" role="img" aria-label="${t`severity ${severity}`}">SEV${severity}</span><div><a href="/stories/${incidentId}"><b>${title}</b></a> <small>${coarseDurationText(props.nowMs - sinceMs)}</small><small class="evidence">${detail}</small>${hasCard ? null : ownerHtml(props, incidentId)}</div>`;
 }

@@ -1,4 +1,5 @@
 export const daemonTexts = {
+  'then start them again': '그런 다음 다시 시작하세요',
   'set NODE_EXTRA_CA_CERTS to the file of the CA that signed api.tls.certFile':
     'NODE_EXTRA_CA_CERTS를 api.tls.certFile에 서명한 CA의 파일로 설정하세요',
   'check the time synchronization of this host; audit.keep erases nothing for a day':
