@@ -8,12 +8,15 @@ import {
   listKubeObjects,
 } from '../action-call.ts';
 import { kubeCollectionPath } from '../collections.ts';
-import { kubeIdOf } from '../objects.ts';
+import { kubeIdOf, type WorkloadController } from '../objects.ts';
 import { isScaledObjectTarget, kedaMinReplicasOf } from './keda.ts';
-import { knativeMinReplicasOf, knativeRevisionNameOf } from './knative.ts';
+import { type KnativeDefaults, knativeDefaultsRef, knativeMinReplicasOf, knativeRevisionNameOf } from './knative.ts';
 import type { KnativeRevision, ScaledObject, ServerlessMinReplicas } from './resources.ts';
 
 type Scaler = FetchedKubeObject & { readonly minimum: ServerlessMinReplicas };
+
+const undefinedIfUnreadable = (error: unknown) =>
+  hasHttpStatus(error, 404) || hasHttpStatus(error, 403) ? undefined : Promise.reject(error);
 
 /** Reads the Revision or ScaledObject that scales a workload to zero; null if there is none. */
 export async function readServerlessScaler(
@@ -27,12 +30,16 @@ export async function readServerlessScaler(
       call,
       kubeCollectionPath('revisions', namespace, revisionName),
     );
-    return { ...found, minimum: knativeMinReplicasOf(found.object) };
+    const defaults = await fetchKubeObject<KnativeDefaults>(
+      call,
+      kubeCollectionPath('configmaps', knativeDefaultsRef.namespace, knativeDefaultsRef.name),
+    ).catch(undefinedIfUnreadable);
+    return { ...found, minimum: knativeMinReplicasOf(found.object, defaults?.object) };
   }
   const all = await listKubeObjects<ScaledObject>(call, kubeCollectionPath('scaledobjects', namespace)).catch(
-    (error) => (hasHttpStatus(error, 404) || hasHttpStatus(error, 403) ? [] : Promise.reject(error)),
+    undefinedIfUnreadable,
   );
-  const one = all.find((object) => isScaledObjectTarget(object, controller.kind, name));
+  const one = all?.find((object) => isScaledObjectTarget(object, controller.kind, name));
   const minimum = one && kedaMinReplicasOf(one);
   if (!minimum) return null;
   const object = { ...one, kind: 'ScaledObject', apiVersion: 'keda.sh/v1alpha1' };
@@ -45,7 +52,7 @@ export async function readServerlessScaler(
  */
 export async function buildServerlessMinReplicasEdit(
   call: KubeActionCallOf<'workload.keep-warm'>,
-  workload: FetchedKubeObject,
+  workload: FetchedKubeObject<WorkloadController>,
 ) {
   const { to } = call.spec.params;
   const scaler = await readServerlessScaler(call, workload);
@@ -53,7 +60,7 @@ export async function buildServerlessMinReplicasEdit(
     return { ...workload, fields: [], words: 'End the warm-up', isDirect: true } as const;
   if (scaler === null) throw new ActionRefusedError(`neither Knative nor KEDA scales ${call.spec.target.id} to zero`);
   const { minimum, ...found } = scaler;
-  const refusal = to === 0 ? null : refusalReason(to, minimum);
+  const refusal = to === 0 ? null : refusalReason(to, minimum, workload.object.spec.replicas ?? 1);
   if (refusal !== null) throw new ActionRefusedError(`${found.object.kind} ${kubeIdOf(found.object)} ${refusal}`);
   const description =
     to === 0
@@ -71,9 +78,16 @@ const blocks = {
   invalid: 'has scale bounds that are not numbers',
 } as const;
 
-function refusalReason(to: number, { blocked, isOverridden, ownerMin, max }: ServerlessMinReplicas): string | null {
+function refusalReason(
+  to: number,
+  { blocked, isOverridden, isMinUnknown, ownerMin, max }: ServerlessMinReplicas,
+  replicas: number,
+): string | null {
   if (blocked !== undefined) return blocks[blocked];
   if (isOverridden) return 'had its minimum changed during the warm-up';
   if (to <= ownerMin) return `already has a minimum of ${ownerMin}`;
+  // The default is at most what runs now.
+  if (isMinUnknown && to < replicas)
+    return `may have a minimum of ${replicas} from the ConfigMap ${knativeDefaultsRef.name}, which cannot be read`;
   return max !== null && to > max ? `allows at most ${max} replicas, not ${to}` : null;
 }

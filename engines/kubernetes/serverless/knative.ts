@@ -24,31 +24,48 @@ export function knativeServiceNameOf({ metadata: { labels = {}, name } }: Kubern
   return labels['serving.knative.dev/service'] ?? labels['serving.knative.dev/configuration'] ?? name;
 }
 
-export function knativeMinReplicasOf(revision: KnativeRevision): ServerlessMinReplicas {
+/** The ConfigMap whose values apply to every Revision without an annotation of its own. */
+export const knativeDefaultsRef = { namespace: 'knative-serving', name: 'config-autoscaler' } as const;
+
+export interface KnativeDefaults extends KubernetesObject {
+  readonly data?: Readonly<Record<string, string>>;
+}
+
+/** @param config undefined if it cannot be read */
+export function knativeMinReplicasOf(
+  revision: KnativeRevision,
+  config: KnativeDefaults | undefined,
+): ServerlessMinReplicas {
   const annotations = revision.metadata.annotations ?? {};
   // Picks the annotation name in use. Knative accepts two spellings, such as `min-scale` and the older `minScale`, and
   // prefers the newer.
   const keyOf = (...names: string[]) => prefix + (names.find((name) => prefix + name in annotations) ?? names[0]);
   const minKey = keyOf('min-scale', 'minScale');
-  const [min, max] = [minKey, keyOf('max-scale', 'maxScale')].map((key) => annotations[key]);
-  const isValid = [min, max].every((text) => text === undefined || /^\d{1,9}$/.test(text));
+  const defaults = config?.data ?? {};
+  const settingOf = (name: string, older: string) => annotations[keyOf(name, older)] ?? defaults[name];
+  const [min, max] = [annotations[minKey], settingOf('max-scale', 'maxScale')];
+  const isValid = [min, max, defaults['min-scale']].every((text) => text === undefined || /^\d{1,9}$/.test(text));
   const isFailing = statusConditionOf(revision.status?.conditions, 'Ready')?.status === 'False';
   const blocked = isValid ? isFailing && 'not-ready' : 'invalid';
-  const msOf = (...names: string[]) => goDurationMs(annotations[keyOf(...names)]);
+  const msOf = (name: string, older: string) => goDurationMs(settingOf(name, older));
   return {
     platform: 'Knative',
     ...readServerlessWarmUpState(revision, {
       noteKey,
       value: min !== undefined && isValid ? Number(min) : null,
-      // Write 0 instead of removing the annotation. Some Knative versions do not propagate a removal to the
-      // PodAutoscaler.
-      write: (to) => ({ at: ['metadata', 'annotations', minKey], to: String(to ?? 0) }),
+      byDefault: Number(defaults['min-scale']) || 0,
+      // An annotation of 0 would override the cluster's minimum, so one that was absent is removed.
+      write: (to) => ({ at: ['metadata', 'annotations', minKey], to: to?.toString() }),
     }),
+    isMinUnknown: min === undefined && config === undefined,
     max: (isValid && Number(max)) || null,
     idleAfterMs:
-      (msOf('window') || windowMs) +
+      (goDurationMs(annotations[keyOf('window')] ?? defaults['stable-window']) || windowMs) +
       msOf('scale-down-delay', 'scaleDownDelay') +
-      Math.max(graceMs, msOf('scale-to-zero-pod-retention-period', 'scaleToZeroPodRetentionPeriod')),
+      Math.max(
+        goDurationMs(defaults['scale-to-zero-grace-period']) || graceMs,
+        msOf('scale-to-zero-pod-retention-period', 'scaleToZeroPodRetentionPeriod'),
+      ),
     ...(blocked && { blocked }),
   };
 }

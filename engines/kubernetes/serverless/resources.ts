@@ -24,6 +24,8 @@ export interface KnativeRoute extends KubernetesObject {
 
 /** The minimum replica count of one Revision or ScaledObject, and how to change it. */
 export interface ServerlessMinReplicas extends Omit<Serverless, 'serviceId' | 'trafficShare'> {
+  /** The minimum comes from a default that cannot be read, so `ownerMin` may be too low. */
+  readonly isMinUnknown?: boolean;
   /** The field changes that set the minimum replicas to `to`. Passing 0 restores the user's original minimum. */
   fieldsFor(to: number): DesiredField[];
 }
@@ -46,6 +48,8 @@ interface MinimumField {
   readonly noteKey: string;
   /** The current minimum; null if it is not set. */
   readonly value: number | null;
+  /** What the platform uses while it is not set. */
+  readonly byDefault?: number;
   readonly write: (value: number | null) => DesiredField;
 }
 
@@ -53,14 +57,17 @@ interface MinimumField {
  * Reads from an annotation whether the agent has temporarily raised a workload's minimum replicas (a warm-up). If
  * someone else has changed the minimum since, ending the warm-up keeps their value and only removes the annotation.
  */
-export function readServerlessWarmUpState({ metadata }: KubernetesObject, { noteKey, value, write }: MinimumField) {
+export function readServerlessWarmUpState(
+  { metadata }: KubernetesObject,
+  { noteKey, value, byDefault = 0, write }: MinimumField,
+) {
   const text = metadata.annotations?.[noteKey];
   const note = text === undefined ? undefined : parseNote(text);
   const isOurs = note !== undefined && note.to === value;
   const from = isOurs ? note.from : value;
   const at = ['metadata', 'annotations', noteKey];
   return {
-    ownerMin: from ?? 0,
+    ownerMin: from ?? byDefault,
     warm: text === undefined ? 0 : (note?.to ?? 1),
     ...(text !== undefined && !isOurs && ({ isOverridden: true } as const)),
     fieldsFor: (to: number): DesiredField[] =>

@@ -3,6 +3,7 @@ import type { KubeObjects } from '../cluster-cache.ts';
 import { type KubernetesObject, kubeControllerRefOf, kubeIdOf } from '../objects.ts';
 import { isScaledObjectTarget, kedaMinReplicasOf } from './keda.ts';
 import {
+  knativeDefaultsRef,
   knativeMinReplicasOf,
   knativeRevisionNameOf,
   knativeRevisionTrafficShare,
@@ -10,7 +11,7 @@ import {
 } from './knative.ts';
 import type { ServerlessMinReplicas } from './resources.ts';
 
-const reported = ({ fieldsFor: _, ...minimum }: ServerlessMinReplicas) => minimum;
+const reported = ({ fieldsFor: _, isMinUnknown: __, ...minimum }: ServerlessMinReplicas) => minimum;
 
 /** @returns a lookup of how Knative or KEDA scales a workload; it gives undefined if neither scales it to zero */
 export function serverlessLookup(
@@ -30,9 +31,10 @@ export function serverlessLookup(
       return minimum ? { ...reported(minimum), serviceId: kubeIdOf(controller), trafficShare: 1 } : undefined;
     }
     const revision = cluster.get('revisions', `${namespace}/${revisionName}`);
+    const defaults = cluster.get('configmaps', `${knativeDefaultsRef.namespace}/${knativeDefaultsRef.name}`);
     const isKnown = revision?.metadata.uid === kubeControllerRefOf(controller)!.uid && routes.has(namespace);
     return {
-      ...reported(knativeMinReplicasOf(revision ?? controller)),
+      ...reported(knativeMinReplicasOf(revision ?? controller, defaults)),
       serviceId: `${namespace}/${knativeServiceNameOf(revision ?? controller)}`,
       trafficShare: knativeRevisionTrafficShare(revisionName, routes.get(namespace) ?? []),
       ...(!isKnown && { blocked: 'unreadable' }),

@@ -147,6 +147,7 @@ export async function startCapacityApis() {
         metadata,
         ...rest,
       }),
+    post: (path: string, body: object) => ask('POST', path, body),
     get: (kind: Kind, name: string) => ask('GET', pathOf(kind, name)),
     list: async (kind: Kind) => ((await ask('GET', pathOf(kind))) as unknown as { items: StoredResource[] }).items,
     remove: (kind: Kind, name: string) => ask('DELETE', pathOf(kind, name)),

@@ -56,6 +56,7 @@ export function serverlessTests(started: () => CapacityApis, kubernetes: () => C
 
   onKnative();
   onKeda();
+  onKnativeDefaults();
 }
 
 function onKnative(): void {
@@ -86,7 +87,6 @@ function onKnative(): void {
     const next = await apis.open('kubernetes', { kubelets: 'none' });
     expect(await next.act(warm('fn-1-deployment', 0)).finally(next.close)).toMatch(/^ok/);
     expect(await annotationsOf('fn-1')).toEqual({
-      [knative('min-scale')]: '0',
       [knative('max-scale')]: '3',
       [knative('scale-down-delay')]: '1m30s',
     });
@@ -135,5 +135,29 @@ function onKeda(): void {
         /^refused: \w+ sets the replica count/,
       );
     expect((await driver.see()).conditions).toEqual([]);
+  });
+}
+
+function onKnativeDefaults(): void {
+  test('Knative: a warm-up never lowers the cluster’s minimum, and leaves it in force', async () => {
+    await revision('fn-3', {});
+    await apis.set('Deployment', 'fn-3-deployment', { '/spec/replicas': 3 });
+    expect(await driver.act(warm('fn-3-deployment', 2))).toMatch(/^refused: .*config-autoscaler/);
+    expect(await driver.act(warm('fn-3-deployment', 3))).toMatch(/^ok/);
+    expect(await driver.act(warm('fn-3-deployment', 0))).toMatch(/^ok/);
+
+    await apis.post('/api/v1/namespaces', { metadata: { name: 'knative-serving' } });
+    await apis.post('/api/v1/namespaces/knative-serving/configmaps', {
+      metadata: { name: 'config-autoscaler' },
+      data: { _example: '# '.repeat(5_000), 'min-scale': '3', 'max-scale': '5', 'stable-window': '2m' },
+    });
+    await expect
+      .poll(async () => (await seen('fn-3-deployment')).serverless, { timeout: 30_000 })
+      .toMatchObject({ ownerMin: 3, max: 5, idleAfterMs: 150_000 });
+    expect((await seen('fn-2-deployment')).serverless).toMatchObject({ ownerMin: 5 });
+    expect(await driver.act(warm('fn-3-deployment', 3))).toMatch(/^refused: .*minimum of 3/);
+    expect(await driver.act(warm('fn-3-deployment', 6))).toMatch(/^refused: .*at most 5/);
+    for (const to of [4, 0]) expect(await driver.act(warm('fn-3-deployment', to))).toMatch(/^ok/);
+    expect((await apis.get('Revision', 'fn-3')).metadata.annotations ?? {}).toEqual({});
   });
 }
