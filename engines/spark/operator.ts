@@ -2,9 +2,10 @@ import { z } from 'zod';
 import type { Job } from '../../model/job.ts';
 import { t } from '../../model/messages/language.ts';
 import { RequestRejected } from '../../net/rest-client.ts';
+import { parseQuantity } from '../shared/kube-quantity.ts';
 import { type KubeResourceClient, kubeObjectMetaShape, kubeResourcePath } from '../shared/kube-resources.ts';
 import type { ActionHandler } from '../shared/polled-engine.ts';
-import { hasJobEnded, relevantSparkConf, type SparkConf } from './run.ts';
+import { hasJobEnded, parseSparkMemoryMiB, relevantSparkConf, type SparkConf } from './run.ts';
 
 /*
  * The schemas in this file follow API v1beta2 of the Kubeflow Spark operator
@@ -12,7 +13,11 @@ import { hasJobEnded, relevantSparkConf, type SparkConf } from './run.ts';
  */
 
 const text = z.string().default('');
-const role = z.looseObject({ memory: z.string().optional(), memoryOverhead: z.string().optional() });
+const role = z.looseObject({
+  memory: z.string().optional(),
+  memoryOverhead: z.string().optional(),
+  memoryLimit: z.string().optional(),
+});
 
 export const sparkApplicationType = { apiVersion: 'sparkoperator.k8s.io/v1beta2', plural: 'sparkapplications' };
 
@@ -110,6 +115,17 @@ const tracking =
   /argoproj\.io|fluxcd\.io|helm\.sh|kubectl\.kubernetes\.io|^app\.kubernetes\.io\/(instance|managed-by)$/;
 const untracked = (marks: object) => Object.fromEntries(Object.entries(marks).filter(([name]) => !tracking.test(name)));
 
+/** A pod whose limit is below its request is invalid, so a `memoryLimit` grows by the same factor as the heap. */
+function executorMemoryOf(failed: SparkApplication, heapMiB: number): { memory: string; memoryLimit?: string } {
+  const [memory, limit] = [`${heapMiB}m`, failed.spec.executor?.memoryLimit];
+  if (limit === undefined) return { memory };
+  const beforeMiB = parseSparkMemoryMiB(sparkConfOfSpec(failed)['spark.executor.memory'] ?? '1g');
+  // The Spark operator takes Java's units as binary ones, and anything else as a Kubernetes quantity.
+  const limitBytes = parseQuantity(limit.trim().replace(/([kmgt])b?$/i, (_, unit) => `${unit.toUpperCase()}i`));
+  if (!beforeMiB || !limitBytes) throw new Error(t`its executor.memory or executor.memoryLimit is not a size`);
+  return { memory, memoryLimit: `${Math.ceil((limitBytes / 2 ** 20) * Math.max(1, heapMiB / beforeMiB))}m` };
+}
+
 /**
  * Builds the SparkApplication that retries a failed one. Its name is derived from the failed resource, so the API
  * server rejects a duplicate retry.
@@ -118,7 +134,7 @@ function copyOf(failed: SparkApplication, actionId: string, memoryBytes: number 
   const { metadata, spec } = failed;
   const { podName: _, ...driver } = spec.driver ?? {};
   const { 'spark.kubernetes.driver.pod.name': __, ...sparkConf } = spec.sparkConf ?? {};
-  const memory = memoryBytes === null ? {} : { memory: `${Math.ceil(memoryBytes / 2 ** 20)}m` };
+  const memory = memoryBytes === null ? {} : executorMemoryOf(failed, Math.ceil(memoryBytes / 2 ** 20));
   return {
     apiVersion: sparkApplicationType.apiVersion,
     kind: 'SparkApplication',

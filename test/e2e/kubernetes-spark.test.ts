@@ -17,7 +17,13 @@ import { until } from './fixture/until.ts';
 
 const [string, integer] = [{ type: 'string' }, { type: 'integer' }];
 const object = (properties: object, required: string[] = []) => ({ type: 'object', properties, required });
-const role = object({ memory: string, memoryOverhead: string, podName: string, instances: integer });
+const role = object({
+  memory: string,
+  memoryOverhead: string,
+  memoryLimit: string,
+  podName: string,
+  instances: integer,
+});
 const spec = object(
   {
     type: { ...string, enum: ['Java', 'Python', 'Scala', 'R'] },
@@ -183,6 +189,18 @@ test('an application whose executor ran out of heap is one job, and is resubmitt
   await setState(retry!.metadata.name, 'FAILED');
   expect(await act('heap')).toMatch(/^ok/);
   expect((await seen('heap')).job).toMatchObject({ state: 'pending', attempts: 3 });
+});
+
+test.each([
+  ['java', '3g', ['6144m']],
+  ['quantity', '2.5Gi', ['5120m']],
+  ['nonsense', 'plenty', []],
+])('a memory limit grows with the heap: %s', async (name, memoryLimit, limits) => {
+  await submit(name, 'FAILED', {}, { executor: { memory: '2g', memoryLimit } });
+  expect(await act(name, 'job.enlarge', { memoryBytes: 2 ** 32 })).toMatch(limits.length ? /^ok/ : /^refused/);
+  expect(await retriesOf(name)).toMatchObject(
+    limits.map((one) => ({ spec: { executor: { memory: '4096m', memoryLimit: one } } })),
+  );
 });
 
 test.each<[string, string, object, object, RegExp]>([

@@ -1,4 +1,6 @@
 export const sparkEngineTexts = {
+  'its executor.memory or executor.memoryLimit is not a size':
+    'executor.memory 또는 executor.memoryLimit 값이 크기 형식이 아닙니다',
   'An executor of {0} ran out of JVM heap': '{0}의 executor에서 JVM 힙이 부족했습니다',
   'Raise {0}, or make tasks smaller with more partitions (spark.sql.shuffle.partitions)':
     '{0} 값을 높이거나 파티션을 늘려(spark.sql.shuffle.partitions) 태스크를 작게 만드세요',
