@@ -68,6 +68,19 @@ describe.runIf(canRun('kubernetes'))('a real API server with an imitation of Str
     expect((await strimzi.pod('main-pool-1')).metadata).toEqual(metadata);
   });
 
+  test('a pod that cannot start is not annotated', async () => {
+    const { metadata, status } = await strimzi.pod('main-pool-1');
+    const setState = (value: unknown) => {
+      const patch = JSON.stringify([{ op: 'add', path: '/status/containerStatuses/0/state', value }]);
+      strimzi.kubectl(`patch pod main-pool-1 --subresource=status --type=json -p ${patch}`);
+    };
+    setState({ waiting: { reason: 'CrashLoopBackOff' } });
+    const { answer } = await strimzi.act(restart(1), metadata.uid);
+    setState(status.containerStatuses![0]!.state);
+    expect(formatAnswer(answer)).toMatch(/^refused: .*CrashLoopBackOff/);
+    expect((await strimzi.pod('main-pool-1')).metadata.annotations).toBeUndefined();
+  });
+
   test('a drain also goes through the Strimzi operator', async () => {
     const target = { kind: 'node', id: 'node-2' } as const;
     const { answer, readBack } = await strimzi.act({ name: 'node.drain', target, params: { graceMs: 0 } });

@@ -16,7 +16,7 @@ import {
 } from '../action-call.ts';
 import { kubeApiPath, kubeCollectionPath } from '../collections.ts';
 import { toJsonPatch } from '../fields.ts';
-import { type KubernetesObject, kubeIdOf, type Pod } from '../objects.ts';
+import { type KubernetesObject, kubeIdOf, type Pod, statusConditionOf } from '../objects.ts';
 import { strimziRollTimeoutMs } from './pod-sets.ts';
 import { withServedStrimziVersion } from './versions.ts';
 
@@ -48,12 +48,22 @@ async function whyNotReconciled({ api, signal }: KubeActionCall, pod: Pod): Prom
 
 const nullIfAbsent = (error: unknown) => (hasHttpStatus(error, 404) ? null : Promise.reject(error));
 
+/** Strimzi fails to roll a broker that cannot start. Before 0.44, that also ends every reconciliation of its cluster. */
+function whyStuck({ metadata, status }: Pod): string | null {
+  if (metadata.labels?.['strimzi.io/kind'] !== 'Kafka' || metadata.deletionTimestamp !== undefined) return null;
+  const reason = [
+    statusConditionOf(status.conditions, 'PodScheduled')?.reason,
+    ...(status.containerStatuses ?? []).map(({ state }) => state?.waiting?.reason),
+  ].find((one = '') => /^(Unschedulable|CrashLoopBackOff|ImagePullBackOff|ErrImagePull)$/.test(one));
+  return reason === undefined ? null : `it is stuck (${reason}); fix that cause instead`;
+}
+
 /**
- * Throws if Strimzi is not reconciling the pod's cluster, for example because it is paused. A restart request would
+ * Throws if Strimzi would not roll the pod now, for example because its cluster is paused. A restart request would
  * otherwise take effect at an unpredictable later time.
  */
 export async function assertStrimziReconciles(call: KubeActionCall, pod: Pod): Promise<void> {
-  const why = await whyNotReconciled(call, pod);
+  const why = whyStuck(pod) ?? (await whyNotReconciled(call, pod));
   if (why !== null) throw new ActionRefusedError(`Strimzi would not roll pod ${pod.metadata.name}: ${why}`);
 }
 
