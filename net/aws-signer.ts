@@ -49,6 +49,8 @@ export async function awsSigner(
   ]);
   const credentials = defaultProvider({
     ...(profile && { profile }),
+    // By default each renewal under IRSA has a new session name, and Kafka refuses a changed principal on a connection.
+    roleSessionName: process.env.AWS_ROLE_SESSION_NAME || 'homeostat',
     clientConfig: { region, ...(httpsAgent && { requestHandler: { httpsAgent } }) },
   });
   return new SignatureV4({ service, region, credentials, sha256: Sha256 });
