@@ -162,7 +162,8 @@ function failureOf(
   if (ready?.status === 'False')
     return {
       ...classifyLaunchFailure(`${ready.reason}: ${ready.message}`),
-      atMs: parseKubeTimeMs(ready.lastTransitionTime) ?? nowMs,
+      // Unlike a failed launch, this does not age: it holds for as long as the condition does.
+      atMs: nowMs,
     };
   const launchedAtMs = claims.flatMap(({ status }) => {
     const launched = findKubeCondition(status.conditions, 'Launched');

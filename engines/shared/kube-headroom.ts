@@ -7,6 +7,8 @@ import type { NodeGroup } from '../../model/node-group.ts';
 import { headroomPlaceholderLabel, type headroomSettings } from './kube-headroom-settings.ts';
 import {
   kubeConditionsShape,
+  kubeQuantitiesShape,
+  medianNodeSize,
   nodeGroupPermissionsFinding,
   parseKubeTimeMs,
   withKubeConflictRetries,
@@ -17,9 +19,14 @@ import type { ActionHandler } from './polled-engine.ts';
 const jobType = { apiVersion: 'batch/v1', plural: 'jobs' };
 const priorityClassType = { apiVersion: 'scheduling.k8s.io/v1', plural: 'priorityclasses' };
 
+const containerShape = z.object({ resources: z.object({ requests: kubeQuantitiesShape }).prefault({}) });
+
 const jobShape = z.object({
   metadata: kubeObjectMetaShape,
-  spec: z.object({ parallelism: z.number().default(1) }),
+  spec: z.object({
+    parallelism: z.number().default(1),
+    template: z.object({ spec: z.object({ containers: z.array(containerShape) }) }),
+  }),
   status: z
     .object({ ready: z.number().default(0), startTime: z.string().optional(), conditions: kubeConditionsShape })
     .prefault({}),
@@ -48,6 +55,12 @@ const isFinished = ({ metadata, status }: Job): boolean =>
   status.conditions.some(({ type, status: is }) => is === 'True' && /^(Complete|Failed|FailureTarget)$/.test(type));
 
 const reservedBy = (job: Job | null | undefined): number => (job == null || isFinished(job) ? 0 : job.spec.parallelism);
+
+/** A Job's pods cannot be resized, so a reservation keeps the node size that it began with. */
+function reservedNodeSizeOf({ spec }: Job): NodeGroup['nodeSize'] {
+  const pod = medianNodeSize(spec.template.spec.containers.map(({ resources }) => resources.requests));
+  return pod && { cpuCores: pod.cpuCores / shareOfNode, memoryBytes: Math.round(pod.memoryBytes / shareOfNode) };
+}
 
 /**
  * Makes a cluster autoscaler keep spare nodes, by running one low-priority placeholder pod per spare node. The pods
@@ -79,6 +92,7 @@ export class HeadroomReserver {
       const reserved = reservedBy(job);
       return {
         ...group,
+        nodeSize: (reserved > 0 && reservedNodeSizeOf(job!)) || group.nodeSize,
         control: { by: 'headroom', reserved },
         reservedReady: Math.min(reserved, job?.status.ready ?? 0),
       };

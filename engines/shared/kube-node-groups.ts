@@ -52,14 +52,15 @@ export function medianStartMs(
   return upperMedianOrNull(all.filter((ms) => ms >= 0 && ms <= startMsMax));
 }
 
-/** The median of each resource across nodes that may differ in size. */
+/** The size of the median node by cores. Of two in the middle it is the smaller, which rounds a reservation up less. */
 export function medianNodeSize(
   all: readonly Readonly<Record<string, string | number | undefined>>[],
 ): NodeGroup['nodeSize'] {
-  const [cpuCores, memoryBytes] = ['cpu', 'memory'].map((name) =>
-    upperMedianOrNull(all.flatMap((one) => parseQuantity(one[name]) || [])),
-  );
-  return cpuCores && memoryBytes ? { cpuCores, memoryBytes } : null;
+  const sizes = all
+    .map(({ cpu, memory }) => ({ cpuCores: parseQuantity(cpu) ?? 0, memoryBytes: parseQuantity(memory) ?? 0 }))
+    .filter(({ cpuCores, memoryBytes }) => cpuCores > 0 && memoryBytes > 0)
+    .sort((a, b) => a.cpuCores - b.cpuCores || a.memoryBytes - b.memoryBytes);
+  return sizes[(sizes.length - 1) >> 1] ?? null;
 }
 
 const triesMax = 5;

@@ -258,6 +258,32 @@ describe('node groups on the simulator', { timeout: 120_000 }, () => {
     expect(new Set(t.world.truth.actions.map(({ spec }) => spec.name))).toEqual(new Set([action, 'workload.scale']));
   });
 
+  test('reserved nodes are released once they are used, so at most one too many is ordered', () => {
+    const launches = (control: string) => {
+      const t = runWithAgent({ group: { control }, load: [1, 1, 1, 2], nodes: { downAfter: '10m' } });
+      t.until(36);
+      expect(t.world.truth.sloMsLost).toBe(0);
+      return t.pool.launches;
+    };
+    // The autoscaler can replace a displaced placeholder before the agent has released it.
+    expect(launches('headroom')).toBeLessThanOrEqual(launches('floor') + 1);
+  });
+
+  test('a reservation is counted in the node size that the provider reserves', () => {
+    const t = runWithAgent({ group: { control: 'headroom' }, load: [1, 1, 1, 2] });
+    const push = t.shell.push.bind(t.shell);
+    const nodeSize = { cpuCores: 64, memoryBytes: 2 ** 38 };
+    t.shell.push = (input) => {
+      for (const one of 'observations' in input ? input.observations : [])
+        if (one.kind === 'inventory') for (const group of one.part.nodeGroups ?? []) Object.assign(group, { nodeSize });
+      push(input);
+    };
+    t.until(22);
+    expect(Math.max(...t.done('node-group.reserve').map(({ spec }) => (spec.params as { nodes: number }).nodes))).toBe(
+      1,
+    );
+  });
+
   test('a scenario file that names an unknown zone is refused', () => {
     expect(scenarioWith({ zones: ['c'] }, 3)).toMatchObject({
       ok: false,

@@ -123,5 +123,7 @@ function expectedReplicas(
 function emptyNode({ context, group, machines }: NodeGroupPlanningState): BinPackingNode | null {
   const node = machines.find((one) => one.node?.state === 'ready')?.node;
   if (node === undefined) return group.nodeSize && { ...group.nodeSize, instances: [] };
-  return { ...nodeBinOf(context, node), instances: instancesOnNode(context, node).filter(({ perNode }) => perNode) };
+  // The provider sizes a reservation by its own `nodeSize`, whatever sizes the group mixes.
+  const size = (group.control.by === 'headroom' && group.nodeSize) || nodeBinOf(context, node);
+  return { ...size, instances: instancesOnNode(context, node).filter(({ perNode }) => perNode) };
 }

@@ -6,6 +6,7 @@ import { type Statement, statement, templated } from '../../../model/statement.t
 import { openIncidents } from '../../knowledge/incident-queries.ts';
 import { billedNodes } from '../../policy/node-settings.ts';
 import type { StepLog } from '../../step-log.ts';
+import { sumBy } from '../capacity-context.ts';
 import { CapacityUsageRecorder } from '../ledger.ts';
 import type { PlannedCapacityChange } from '../planned-change.ts';
 import type { WorkloadPlanningResult } from '../workload-planner.ts';
@@ -170,7 +171,10 @@ export class NodeGroupPlanner {
               Math.min(ceiling, Math.max(total, settings.floor)),
             ),
           ];
-    const to = Math.max(wanted, Math.min(from, this.#held.next(wanted, from, context.nowMs, settings.downAfterMs)));
+    // What is held is the total, so that a reserved node is released once it is used and not ordered a second time.
+    const used = control.by === 'headroom' ? occupiedNodeUnits(demand) : 0;
+    const held = this.#held.next(used + wanted, used + from, context.nowMs, settings.downAfterMs) - used;
+    const to = Math.max(wanted, Math.min(from, held));
     const why = beyond > 0 ? whyNeeded(demand, total) : templated(phrase('no further node is expected to be needed'));
     const planned = Math.max(desired, Math.min(ceiling, total));
     return {
@@ -180,6 +184,11 @@ export class NodeGroupPlanner {
       changes: [nodeReservationChanges(seen, from, to, why)],
     };
   }
+}
+
+/** The occupied cores in nodes of the reserved size, since an autoscaler may deliver several of those as one machine. */
+function occupiedNodeUnits({ occupied, empty }: NodeGroupDemand): number {
+  return empty?.cpuCores ? Math.round(sumBy(occupied, ({ cpuCores }) => cpuCores) / empty.cpuCores) : occupied.length;
 }
 
 function whyNeeded({ pending, expected, soon }: NodeGroupDemand, nodes: number): Statement {

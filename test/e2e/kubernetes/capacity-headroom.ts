@@ -43,6 +43,7 @@ export function headroomTests(started: () => CapacityApis, kubernetes: () => Cap
 
   reservations();
   reports(kubernetes);
+  changingPools();
 }
 
 function reservations(): void {
@@ -147,5 +148,26 @@ function reports(kubernetes: () => CapacityDriver): void {
       members: [{ interruptionAtMs }, { state: 'failed', failure: { cause: 'quota-exceeded' } }, { state: 'starting' }],
     });
     expect((await seen('small')).failure).toBeUndefined();
+  });
+}
+
+function changingPools(): void {
+  test('a reservation in a pool of mixed sizes keeps its node size until it is released', async () => {
+    const large = { allocatable: { cpu: '64', memory: '256Gi' } };
+    await pool('mixed');
+    await createNodeClaim('mixed-bbbbb', large);
+    expect(await driver.act(reserve('mixed', 2))).toMatch(/^ok/);
+    await createNodeClaim('mixed-ccccc', large);
+    expect((await seen('mixed')).nodeSize).toEqual({ cpuCores: 4, memoryBytes: 2 ** 34 });
+    expect(await driver.act(reserve('mixed', 0))).toMatch(/^ok/);
+    expect((await seen('mixed')).nodeSize).toEqual({ cpuCores: 64, memoryBytes: 2 ** 38 });
+  });
+
+  test('the failure of a NodePool is current for as long as it is not ready', async () => {
+    const ready = { type: 'Ready', status: 'False', lastTransitionTime: '2020-01-01T00:00:00Z' };
+    await apis.make('NodePool', { name: 'broken' }, { spec: {}, status: { conditions: [ready] } });
+    expect((await seen('broken')).failure!.atMs).toBeGreaterThan(Date.parse(ready.lastTransitionTime));
+    await apis.set('NodePool', 'broken', { '/status/conditions/0/status': 'True' });
+    expect((await seen('broken')).failure).toBeUndefined();
   });
 }
