@@ -55,6 +55,8 @@ export interface LogExcerpt extends ContainerLogRequest {
 export interface KubeCustomResource extends CachedKubeObject {
   readonly kind: string;
   readonly apiVersion: string;
+  /** Set while it waits for its operator. `state` is null if the operator has not written its status yet. */
+  readonly pending?: { readonly since: string; readonly state: string | null } | undefined;
 }
 
 /** Everything that the Kubernetes diagnosis reads. The diagnosis is a pure function of this snapshot. */

@@ -3,6 +3,7 @@ import type { KubeCustomResource } from '../snapshot.ts';
 import { statusConditionsOf } from '../statuses.ts';
 import { healthSummaryTests } from './conventions.ts';
 import { isHealthFieldPath, operatorHealthOf } from './operators.ts';
+import { pendingReconciliationOf } from './stalled.ts';
 
 const commonPaths = [
   ...Object.keys(healthSummaryTests),
@@ -25,6 +26,7 @@ export function toCachedCustomResource(object: KubeCustomResource): KubeCustomRe
     apiVersion,
     metadata: { ...metadata, annotations: Object.fromEntries(kept) },
     spec,
+    pending: pendingReconciliationOf(object),
     status: { ...status, conditions: statusConditionsOf(object) },
   };
 }

@@ -13,6 +13,7 @@ import {
 } from '../statuses.ts';
 import { hasFailureReason, healthSummaryTests, soundsFailing, statesFailure } from './conventions.ts';
 import { type HealthTests, isHealthFieldPath, operatorHealthOf } from './operators.ts';
+import { diagnoseStalledResources } from './stalled.ts';
 
 /** One sign of health in an object's status. */
 interface Sign {
@@ -43,10 +44,14 @@ function signsOf(object: KubeCustomResource, tests: HealthTests = {}): Sign[] {
   });
 }
 
+const isStoppedOnPurpose = (object: KubeCustomResource): boolean =>
+  Boolean(object.metadata.deletionTimestamp) ||
+  isKubeObjectSuspended(object) ||
+  signsOf(object, operatorHealthOf(object.apiVersion, object.kind)?.idle).length > 0;
+
 function ownCause(graph: DiagnosisGraph, object: KubeCustomResource): KubeCause | null {
   const row = operatorHealthOf(object.apiVersion, object.kind);
-  if (row?.run === 'build' || object.metadata.deletionTimestamp) return null;
-  if (isKubeObjectSuspended(object) || signsOf(object, row?.idle).length > 0) return null;
+  if (row?.run === 'build' || isStoppedOnPurpose(object)) return null;
   if (graph.ageMs(firstValueAtFieldPath(object, 'status.finishedAt|completionTimestamp')) > dayMs) return null;
   // A field has no timestamp, and a new cluster is red until its first member is up.
   const isStarting = /^(ApplyingChanges|Progressing|Creating)$/.test(`${object.status?.phase}`);
@@ -90,7 +95,7 @@ export function diagnoseCustomResources(graph: DiagnosisGraph): KubeCause[] {
     custom.filter((one) => causes.get(one)),
     topOf,
   );
-  return [...families].map(([top, members]) => {
+  const failing = [...families].map(([top, members]) => {
     const { isWarning, ...cause } = causes.get(top)!;
     const owned = members.filter((one) => one !== top).map((one) => causes.get(one)!);
     return {
@@ -99,4 +104,6 @@ export function diagnoseCustomResources(graph: DiagnosisGraph): KubeCause[] {
       ...(isWarning && owned.every((one) => one.isWarning) && { isWarning }),
     };
   });
+  const waiting = custom.filter((one) => one.pending && !causes.get(one) && !isStoppedOnPurpose(one));
+  return [...failing, ...diagnoseStalledResources(graph, waiting)];
 }

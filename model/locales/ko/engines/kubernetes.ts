@@ -1,4 +1,9 @@
 export const kubernetesEngineTexts = {
+  'Also stalled: {0}': '함께 멈춘 리소스: {0}',
+  'No operator has taken up {0} for over {1} min': '{1}분 넘게 {0} 리소스를 처리한 오퍼레이터가 없습니다',
+  '{0} has stayed at {1} for over {2} min': '{0} 리소스가 {2}분 넘게 {1} 상태입니다',
+  'Check that its operator runs and watches this namespace, and read the operator’s log':
+    '오퍼레이터가 실행 중이고 이 네임스페이스를 감시하는지 확인하고, 오퍼레이터 로그를 살펴보세요',
   'Warning: {0} (to dismiss it, annotate the object with homeostat.dev/dismiss={1})':
     '경고: {0} (숨기려면 오브젝트에 homeostat.dev/dismiss={1} 어노테이션을 추가하세요)',
   'the token may not push to {0}': '토큰에 {0} 푸시 권한이 없습니다',
