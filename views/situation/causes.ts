@@ -105,5 +105,10 @@ export function evidenceLines({ condition, evidenceFor, entity }: RankedCause): 
   const prefix = `${entity.id}: `;
   return (condition ? [condition.summary] : evidenceFor.map(({ text }) => text))
     .map((one) => renderStatement(one))
-    .map((text) => (text.startsWith(prefix) ? text.slice(prefix.length) : text));
+    .map((text) => (text.startsWith(prefix) ? text.slice(prefix.length) : text))
+    .filter((text, index, all) => !repeatsOneOf(all.slice(0, index), text));
 }
+
+/** A signal and the diagnosis can state the same fact, such as an exit code. */
+const repeatsOneOf = (earlier: readonly string[], text: string) =>
+  earlier.some((one) => one.split('; ').includes(text.replace(/^it /, '')));
