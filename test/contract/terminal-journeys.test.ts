@@ -58,23 +58,24 @@ test.runIf(canRun('tmux'))(
     const minji = openTui(folder, 'ko_KR.UTF-8');
     const sam = openTui(folder, 'C.UTF-8', '--plain', '--read-only');
 
-    await anna.sees(/\[PROD\] │ tour.*▶ 0001 [^\n]*0\/1 oncall/s);
-    await anna.types('\ry', 'copied: INC-0001');
+    await anna.sees(/\[PROD\] │ tour.*▶ 0001 [^\n]*needs approval/s);
+    await anna.types('\r', 'plan D-1');
+    await anna.types('ey', 'copied: INC-0001');
     await expect.poll(anna.clipboard, pollOptions).toBe('INC-0001');
     await anna.types('m/-l zone=zone-c -f wkr\r', /ON *\n ▶ instance\/worker-3.*\n +instance\/worker-6.*\n━/);
     await anna.types(':so\t -pa\t\r', /sorted by PART, flipped.*▶ instance\/worker-6/s);
     await anna.types(':logs workload/w\t\r', 'logs workload/worker');
-    await anna.types('/processed\r', /filter: processed.*▶ +\d+ +worker-\d +processed batch/s);
+    await anna.types('/processed\r', /filter: processed.*▶ +\d+ +<?[\d:]{8} +worker-\d +processed batch/s);
     await anna.types('y', 'copied: ');
     await expect.poll(anna.clipboard, pollOptions).toMatch(/^processed batch \w+ of \d+ messages in \d+ ms$/);
     await anna.types(':inc 1\ra', /This is PRODUCTION: tour.*\[> Not now <\]/s);
 
     await sam.sees('ask-me-first');
     sam.resize(60, 24);
-    await sam.sees(/instance.restart\n {4}worker-3;.*ask-me-first;\n {4}left \d\d:\d\d/);
+    await sam.sees(/Restart worker-3; state\n {4}needs approval, \d+ min left; required by ask-me-first/);
     await sam.types('a', 'this screen is read-only');
 
-    await minji.sees(/\[운영\].*▶ 0001 [^\n]*0\/1 oncall/s);
+    await minji.sees(/\[운영\].*▶ 0001 [^\n]*승인 필요/s);
     await minji.types('a', '[> 나중에 <]');
     await minji.types('\t\r승인\r', '번호가 달라 보내지 않았습니다');
     await minji.types('\x7f\x7f0001', '승인하려면 0001 입력: 0001_');
