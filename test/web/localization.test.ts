@@ -15,11 +15,11 @@ const read = async (...asked: Parameters<typeof ask>) => (await ask(...asked)).t
 const hangul = /[가-힣]/;
 
 /**
- * Text that is not translated: ids, this cluster's names, a metric, units, and the simulated date, which `Intl`
- * formats.
+ * Text that is not translated: ids, severities, this cluster's names, a metric, units, and the simulated date,
+ * which `Intl` formats.
  */
 const names =
-  /^((INC|D|A|worker|broker|gateway|node|zone|orders|stream)(-[\w.-]+)?|sim|memory\.usage|CPU|v1|GiB|MiB|Mi|Gi|m|ms|UTC|Mon|Jan)$/;
+  /^((INC|D|A|worker|broker|gateway|node|zone|orders|stream)(-[\w.-]+)?|SEV\d|sim|memory\.usage|CPU|v1|GiB|MiB|Mi|Gi|m|ms|UTC|Mon|Jan)$/;
 
 test.each([
   '/',
