@@ -57,7 +57,7 @@ async function expectOnlyStaleData(agent: KubernetesTestAgent, recover: (() => u
   await until(
     'a call',
     180_000,
-    () => agent.calls.some((call) => call.includes('data-stale')),
+    () => agent.calls.some((call) => call.includes('telemetry-lost of')),
     agent.timeline,
     1_000,
   ).finally(() => {
