@@ -88,7 +88,7 @@ export function gettingStartedTests(): void {
     await adminShell(`IMAGE=homeostat:0.2.0\n${install}`);
     await expect
       .poll(() => adminShell(ask), { timeout: 120_000, interval: 3_000 })
-      .toContain(`bad-deploy workload/${space.name}/app`);
+      .toContain(`A deploy of ${space.name}/app went wrong`);
 
     const inPod = (command: string) => adminShell(`kubectl -n homeostat exec deploy/homeostat -- homeostat ${command}`);
     expect(await inPod(`describe ${space.name}/app-3`)).toMatch(/Started: .*no such table/s);
