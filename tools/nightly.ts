@@ -85,6 +85,8 @@ const campaigns: readonly Campaign[] = [
   { name: 'data engines', command: ['npm', 'run', '-s', 'test:e2e', '--', 'data-engines'] },
   { name: 'data engines: what watching costs', command: ['node', 'test/e2e/data-engines/cost.ts'] },
   { name: 'data engines: 10,000 Kafka partitions', command: ['npm', 'run', '-s', 'bench', '--', 'kafka'] },
+  { name: 'controllers', command: ['npm', 'run', '-s', 'test:e2e', '--', 'e2e/controllers'] },
+  { name: 'hosts', command: ['npm', 'run', '-s', 'test:e2e', '--', 'e2e/hosts'] },
   { name: 'Spark on YARN and Kubernetes', command: ['npm', 'run', '-s', 'test:e2e', '--', 'spark-deployments'] },
   { name: 'MLflow example', command: ['npm', 'run', '-s', 'test:e2e', '--', 'mlflow-example'] },
   { name: 'OpenStack', command: ['npm', 'run', '-s', 'test:e2e', '--', 'cloud-openstack'] },

@@ -77,6 +77,8 @@ export type ScriptArgumentRule = { readonly oneOf: readonly string[] } | { reado
 export interface HostCommand {
   /** Lower case, with hyphens. */
   readonly name: string;
+  /** Everything that it reads or changes on the host, for the table that an administrator reviews. */
+  readonly access: { readonly reads: string } | { readonly changes: string };
   /** Arguments are validated and counted before `script` receives them as `$1`, `$2`, ... */
   readonly args: readonly ScriptArgumentRule[];
   /** Rule for any number of additional arguments. */
@@ -87,6 +89,8 @@ export interface HostCommand {
 /** A read-only shell script that collects one kind of data, such as disk usage, when a host is polled. */
 export interface HostPollSectionScript {
   readonly name: string;
+  /** Everything that it reads, for the table that an administrator reviews. */
+  readonly reads: string;
   /** Rule for `$1`, which is empty if the agent sends no argument. */
   readonly argument?: ScriptArgumentRule;
   readonly script: string;

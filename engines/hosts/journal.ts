@@ -15,6 +15,7 @@ const sectionName = (feature: string) => `${feature}-journal`;
 export function journalctlSectionScript(feature: string, matches: string): HostPollSectionScript {
   return {
     name: sectionName(feature),
+    reads: `journal entries of any age, unredacted, that match ${matches}`,
     argument: { pattern: `@[0-9]{1,12}|${cursorPattern}` },
     script: `case $1 in @*) from=--since=$1 ;; ?*) from=--after-cursor=$1 ;; *) from=--since=now ;; esac
 set -- ${matches}

@@ -18,6 +18,7 @@ export const isRebootAllowed = ({ reboot }: HostSystemSettings, host: SshTarget)
 /** The request names the current boot id, so a repeated or delayed request cannot reboot the host twice. */
 export const rebootCommand: HostCommand = {
   name: 'reboot',
+  access: { changes: 'reboots the host' },
   args: [{ pattern: '[0-9a-f-]{36}' }],
   script: `read -r boot </proc/sys/kernel/random/boot_id
 [ "$boot" = "$1" ] || refuse 'the host has rebooted since'

@@ -24,9 +24,9 @@ export const hostSystemModule: HostFeatureModule<HostSystemSettings> = {
   script: (settings, host) => ({
     commands: isRebootAllowed(settings, host) ? [rebootCommand] : [],
     sections: [
-      { name: 'system', script: hostSystemFactsScript },
-      { name: 'addresses', script: hostAddressesScript },
-      { name: 'disks', script: hostDiskUsageScript },
+      { name: 'system', reads: 'boot id, clock, CPU and memory of the host', script: hostSystemFactsScript },
+      { name: 'addresses', reads: 'host names and IP addresses', script: hostAddressesScript },
+      { name: 'disks', reads: 'size and use of the local file systems', script: hostDiskUsageScript },
     ],
   }),
   open(settings, context) {

@@ -22,18 +22,38 @@ const seconds = { pattern: '[0-9]{1,2}' };
 const checkedLater = { oneOf: ['*'] };
 
 const readCommands: readonly HostCommand[] = [
-  { name: 'packages-list', args: [], script: 'packages list' },
-  { name: 'packages-refresh', args: [seconds], script: 'packages start_refresh "$1"' },
+  {
+    name: 'packages-list',
+    access: {
+      reads: 'pending updates, installed versions, services that run replaced code, and whether a reboot is due',
+    },
+    args: [],
+    script: 'packages list',
+  },
+  {
+    name: 'packages-refresh',
+    access: { changes: "downloads the package lists of the host's repositories" },
+    args: [seconds],
+    script: 'packages start_refresh "$1"',
+  },
 ];
 
 const writeCommands: readonly HostCommand[] = [
   {
     name: 'packages-start',
+    access: {
+      changes: "downloads, upgrades or rolls back packages from the host's repositories, whose scripts run as root",
+    },
     args: [{ oneOf: ['fetch', 'install'] }, checkedLater, checkedLater],
     rest: checkedLater,
     script: 'packages start_job "$@"',
   },
-  { name: 'packages-job', args: [checkedLater, seconds], script: 'packages await_job "$@"' },
+  {
+    name: 'packages-job',
+    access: { reads: 'the state and output of such a job' },
+    args: [checkedLater, seconds],
+    script: 'packages await_job "$@"',
+  },
 ];
 
 /** @param units names or patterns of the watched units */
@@ -53,6 +73,8 @@ export function packagesScript(
   return {
     shared: `packages_code() { cat <<'PACKAGES'\n${code}\nPACKAGES\n}\npackages() { bash -c "$(packages_code)" packages "$@"; }`,
     commands: isInstalling ? [...readCommands, ...writeCommands] : readCommands,
-    sections: [{ name: 'packages', script: 'packages status' }],
+    sections: [
+      { name: 'packages', reads: 'whether the packages or their lists have changed', script: 'packages status' },
+    ],
   };
 }

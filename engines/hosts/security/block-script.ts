@@ -55,6 +55,10 @@ block_spelled() {
 export const ipBlockCommands: readonly HostCommand[] = [
   {
     name: 'block',
+    access: {
+      changes:
+        "drops all traffic from and to addresses for up to a week, in the nftables table homeostat; never the agent's or the host's own",
+    },
     args: [{ pattern: '[1-9][0-9]{0,5}' }, address],
     rest: address,
     script: `seconds=$1; shift
@@ -76,6 +80,7 @@ for one; do echo $(($(date +%s) + seconds)) >"${folder}/$one"; done`,
   },
   {
     name: 'unblock',
+    access: { changes: 'lifts such blocks' },
     args: [address],
     rest: address,
     script: `block_without "$@" | nft -f - || refuse 'nft failed'

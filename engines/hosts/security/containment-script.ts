@@ -26,6 +26,10 @@ cat /etc/resolv.conf /run/systemd/resolve/resolv.conf 2>/dev/null | awk '$1 == "
  */
 const evidenceCommand: HostCommand = {
   name: 'evidence',
+  access: {
+    reads:
+      'recent logins and sudo commands, the journal of a unit, the busiest processes with their arguments, and sockets',
+  },
   args: [],
   rest: { pattern: systemdUnitNamePattern },
   script: `[ $# -le 1 ] || refuse 'one unit at most'
@@ -47,7 +51,11 @@ export function containmentScript(enabled: readonly HostContainmentKind[]): Host
     shared: chosen.map(({ shared }) => shared).join('\n'),
     commands: [evidenceCommand, ...chosen.flatMap(({ commands }) => commands)],
     sections: [
-      { name: containmentSectionName, script: [protectedScript, ...chosen.map(({ state }) => state), ':'].join('\n') },
+      {
+        name: containmentSectionName,
+        reads: "gateways, name servers, and the agent's own blocks, throttles and locks",
+        script: [protectedScript, ...chosen.map(({ state }) => state), ':'].join('\n'),
+      },
     ],
   };
 }

@@ -10,6 +10,7 @@ import type { UnitEntityResolver } from './unit-entity.ts';
  */
 export const unitCpuUsageScript: HostPollSectionScript = {
   name: 'security-cpu',
+  reads: 'names and CPU time of all units, and which of them timers start',
   script: String.raw`read -r uptime _ </proc/uptime; echo "uptime $uptime"
 root=/sys/fs/cgroup; [ ! -d $root/unified ] || root=$root/unified
 [ -e $root/cgroup.controllers ] || { echo 'cgroup v2 is not mounted'; exit 1; }

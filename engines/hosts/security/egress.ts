@@ -16,6 +16,7 @@ const count = (family: string, set: string) =>
  */
 export const installEgressCountersCommand: HostCommand = {
   name: 'count-egress',
+  access: { changes: 'adds the nftables table homeostat_egress, which counts traffic and drops none' },
   args: [],
   script: `echo 'table inet homeostat_egress {}
 delete table inet homeostat_egress
@@ -28,6 +29,7 @@ table inet homeostat_egress {
 
 export const egressCountersScript: HostPollSectionScript = {
   name: 'security-egress',
+  reads: 'bytes sent to each address',
   script: 'nft -j list table inet homeostat_egress 2>/dev/null || :',
 };
 

@@ -15,6 +15,7 @@ lock_field() { awk -F: -v name="$1" -v field="$2" '$1 == name { print $field; fo
 export const accountLockCommands: readonly HostCommand[] = [
   {
     name: 'lock',
+    access: { changes: "locks and expires any local account except root and the agent's" },
     args: [account],
     script: `expiry=$(lock_field "$1" 8) || refuse "$1 is not a local account"
 agent=$(printenv SUDO_UID || id -u)
@@ -28,6 +29,7 @@ if [ -n "$(lock_field "$1" 2)" ]; then usermod -L -e 1 "$1"; else usermod -e 1 "
   },
   {
     name: 'unlock',
+    access: { changes: 'restores an account that it locked' },
     args: [account],
     script: `[ -e "${folder}/$1" ] || exit 0
 read -r password expiry <"${folder}/$1"

@@ -31,6 +31,10 @@ throttle_quota() {
 export const cpuThrottleCommands: readonly HostCommand[] = [
   {
     name: 'throttle',
+    access: {
+      changes:
+        'lowers the CPU quota of any running unit until the next boot, except SSH, systemd, D-Bus and containers',
+    },
     args: [unit, { pattern: '[1-9][0-9]?|100' }],
     script: `case $1 in ${neverThrottled.join(' | ')}) refuse "$1 is never throttled" ;; esac
 if grep -qF "/$1" /proc/self/cgroup; then refuse "$1 runs the session of the agent"; fi
@@ -45,6 +49,7 @@ systemctl set-property --runtime "$1" "CPUQuota=$2%"`,
   },
   {
     name: 'unthrottle',
+    access: { changes: 'restores the quota of a unit that it throttled' },
     args: [unit],
     script: `[ -e "${folder}/$1" ] || exit 0
 read -r before set <"${folder}/$1"

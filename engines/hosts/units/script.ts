@@ -104,7 +104,14 @@ function hostCommandOf(name: UnitOperation, units: readonly WatchedUnitSettings[
   );
   const exceptions = units.every(allows) ? '' : `case $1 in ${branches.join(' ')} esac\n`;
   const args = name === 'restart' ? [{ oneOf }, { pattern: '[0-9a-f]{32}|none' }] : [{ oneOf }];
-  return [{ name, args, script: `${exceptions}case $1 in */*) refuse 'not a unit' ;; esac\n${commands[name]}` }];
+  return [
+    {
+      name,
+      access: { changes: `${name}s a configured unit` },
+      args,
+      script: `${exceptions}case $1 in */*) refuse 'not a unit' ;; esac\n${commands[name]}`,
+    },
+  ];
 }
 
 export function systemdUnitsScript(units: readonly WatchedUnitSettings[]): HostFeatureScript {
@@ -116,13 +123,22 @@ export function systemdUnitsScript(units: readonly WatchedUnitSettings[]): HostF
       ...unitOperations.flatMap((name) => hostCommandOf(name, units)),
       {
         name: 'logs',
+        access: { reads: 'the last 50 journal entries of a configured unit' },
         args: [{ oneOf: units.map(({ name }) => name) }],
         script: 'journalctl -q -n 50 -o short-iso --unit="$1"',
       },
     ],
     sections: [
-      { name: 'units', script: `units_each units_details && printf '%s\\n' "$units_shown"` },
-      { name: 'processes', script: 'listening=$(ss -Hltnp 2>/dev/null)\nunits_each units_processes' },
+      {
+        name: 'units',
+        reads: 'state, CPU and memory of the configured units; runs their probes as root',
+        script: `units_each units_details && printf '%s\\n' "$units_shown"`,
+      },
+      {
+        name: 'processes',
+        reads: 'programs, Java main classes and listening ports of the configured units; no other arguments',
+        script: 'listening=$(ss -Hltnp 2>/dev/null)\nunits_each units_processes',
+      },
     ],
     journalMatches: units.map(({ name }) => `--unit=${shellSingleQuote(name)}`).join(' '),
   };
