@@ -11,6 +11,7 @@ cluster=${HOMEOSTAT_CLUSTER:-$default_cluster}
 subnet=${HOMEOSTAT_SUBNET:-$default_subnet} # first three numbers of a private /24
 api_port=${HOMEOSTAT_API_PORT:-7070}
 hosts=${HOMEOSTAT_HOSTS:-3}
+IFS=, read -ra releases <<<"${HOMEOSTAT_HOSTS_DEBIAN:-12}" # given to the hosts in turn
 
 run=$here/.run # keys, the package repository, the load's account
 [ "$cluster" = "$default_cluster" ] || run+=-$cluster
