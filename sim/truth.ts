@@ -8,7 +8,7 @@ import { trueMetricValue } from './cluster/measure.ts';
 import type { SimOperationResult } from './cluster/operation-result.ts';
 import { queueDepth } from './cluster/queues.ts';
 import { lastLogIndex } from './cluster/raft.ts';
-import type { SimClusterState, SimRaftGroup } from './cluster/state.ts';
+import type { SimClusterState, SimRaftGroup, SimWorkload } from './cluster/state.ts';
 import type { DataHarm } from './cluster/stored-data.ts';
 import type { Fault } from './faults/fault.ts';
 import type { DeclaredValues, GiveBackTruth } from './give-back-truth.ts';
@@ -68,6 +68,8 @@ export interface GroundTruth {
   replicaMs: number;
   /** Replica counts that an operator has set, by workload. They replace those that the scenario declares. */
   readonly redeclared: Map<string, number>;
+  /** The healthy instances that each workload must keep. */
+  readonly minimumHealthy: Map<string, number>;
 }
 
 /**
@@ -94,6 +96,7 @@ export function createGroundTruth(faults: readonly Fault[]): GroundTruth {
     energyWh: 0,
     replicaMs: 0,
     redeclared: new Map(),
+    minimumHealthy: new Map(),
   };
 }
 
@@ -134,11 +137,22 @@ export function recordGroundTruthTick(
     truth.replicaMs += Math.max(0, workload.desired - declared) * dtMs;
     const instances = simInstancesOf(state, workload.id);
     const healthy = instances.filter((instance) => isSimInstanceHealthy(state, instance)).length;
-    const short = healthy < Math.max(1, Math.ceil(workload.desired * minimumCapacityRatio));
+    const short = healthy < updateMinimumHealthy(truth, workload, healthy);
     recordBreach(state, truth, openBreaches, 'minimum-capacity', { kind: 'workload', id: workload.id }, short, (id) =>
       id.startsWith(`${workload.id}-`),
     );
   }
+}
+
+/**
+ * After a scale-up the minimum rises only as the new instances become healthy. Asking for more loses no capacity, and a
+ * breach recorded for it would hide a real one while they start.
+ */
+function updateMinimumHealthy({ minimumHealthy }: GroundTruth, { id, desired }: SimWorkload, healthy: number): number {
+  const ofDesired = Math.max(1, Math.ceil(desired * minimumCapacityRatio));
+  const minimum = Math.min(ofDesired, Math.max(healthy, minimumHealthy.get(id) ?? ofDesired));
+  minimumHealthy.set(id, minimum);
+  return minimum;
 }
 
 /** Whether the metric's true value meets the SLO. */
