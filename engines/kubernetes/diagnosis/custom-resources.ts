@@ -2,6 +2,7 @@ import { KubeApiError, type KubernetesApi } from '../../shared/kube-api.ts';
 import { apiGroupOfVersion, kubeApiPath, kubeCollections } from '../collections.ts';
 import { firstValueAtFieldPath } from './field-paths.ts';
 import { toCachedCustomResource } from './health/cached-status.ts';
+import { hasProgressRule, withObservedWait } from './health/stalled.ts';
 import type { KubeCustomResource } from './snapshot.ts';
 
 interface Resource {
@@ -13,7 +14,7 @@ interface Resource {
 
 type Kind = Resource & { readonly apiVersion: string };
 
-const limits = { groups: 100, kinds: 150, objectsPerList: 250, atOnce: 4, discoveryMs: 5 * 60_000 } as const;
+const limits = { groups: 100, kinds: 150, objectsPerList: 250, pages: 8, atOnce: 4, discoveryMs: 5 * 60_000 } as const;
 
 const builtInGroup =
   /^([^.]+|(admissionregistration|apiextensions|apiregistration|authentication|(rbac\.)?authorization|certificates|coordination|discovery|events|\w+\.apiserver|networking|node|resource|scheduling|storage|storagemigration|(\w+\.)?metrics)\.k8s\.io)$/;
@@ -54,12 +55,11 @@ export class CustomResourceReader {
     const refused = new Set<Kind>();
     await forEachConcurrently(lists, async ({ kind, path }) => {
       try {
-        const { items } = (await this.#api.request({ path: `${path}?limit=${limits.objectsPerList}`, signal })) as {
-          items: KubeCustomResource[];
-        };
+        const before = new Map(this.#byPath.get(path)?.map((one) => [one.metadata.uid, one]));
+        const objects = await this.#list(kind, path, signal);
         this.#byPath.set(
           path,
-          items.map((one) => toCachedCustomResource({ ...one, kind: kind.kind, apiVersion: kind.apiVersion })),
+          objects.map((one) => withObservedWait(one, before.get(one.metadata.uid), nowMs)),
         );
       } catch (error) {
         if (!(error instanceof KubeApiError) || (error.status !== 403 && error.status !== 404)) return;
@@ -70,6 +70,22 @@ export class CustomResourceReader {
     this.#kinds = this.#kinds.filter(
       (kind) => !refused.has(kind) || lists.some((one) => one.kind === kind && this.#byPath.has(one.path)),
     );
+  }
+
+  async #list({ kind, apiVersion }: Kind, path: string, signal: AbortSignal): Promise<KubeCustomResource[]> {
+    const objects: KubeCustomResource[] = [];
+    const query = new URLSearchParams({ limit: `${limits.objectsPerList}` });
+    // Finished runs pile up, and would hide one that waits.
+    for (let pages = hasProgressRule({ kind, apiVersion }) ? limits.pages : 1; pages > 0; pages--) {
+      const { items, metadata } = (await this.#api.request({ path: `${path}?${query}`, signal })) as {
+        items: KubeCustomResource[];
+        metadata?: { continue?: string };
+      };
+      objects.push(...items.map((one) => toCachedCustomResource({ ...one, kind, apiVersion })));
+      if (!metadata?.continue) break;
+      query.set('continue', metadata.continue);
+    }
+    return objects;
   }
 
   async #discover(signal: AbortSignal): Promise<Kind[]> {

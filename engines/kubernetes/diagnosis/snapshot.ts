@@ -55,8 +55,21 @@ export interface LogExcerpt extends ContainerLogRequest {
 export interface KubeCustomResource extends CachedKubeObject {
   readonly kind: string;
   readonly apiVersion: string;
-  /** Set while it waits for its operator. `state` is null if the operator has not written its status yet. */
-  readonly pending?: { readonly since: string; readonly state: string | null } | undefined;
+  readonly pending?: PendingReconciliation | undefined;
+}
+
+/** What a custom resource waits for its operator to move on from. */
+export interface PendingReconciliation {
+  /** The index of its row in `operatorProgressRules`. */
+  readonly rule: number;
+  readonly waitsFor: 'status' | 'generation' | 'state';
+  /** The fields and conditions that show the wait. */
+  readonly states: readonly string[];
+  /** Changes whenever the operator gets a step further. */
+  readonly step: string;
+  /** Null if the object does not show it. */
+  readonly sinceMs: number | null;
+  readonly deadlineMs: number;
 }
 
 /** Everything that the Kubernetes diagnosis reads. The diagnosis is a pure function of this snapshot. */

@@ -1,71 +1,35 @@
 import { dayMs, minuteMs } from '../../../../model/time.ts';
-import { type KubeCondition, objectRefOf } from '../../objects.ts';
-import { type KubeCause, sanitizeKubeMessage } from '../cause.ts';
-import { firstValueAtFieldPath, locateFields } from '../field-paths.ts';
+import { objectRefOf } from '../../objects.ts';
+import type { KubeCause } from '../cause.ts';
+import { firstValueAtFieldPath } from '../field-paths.ts';
 import type { DiagnosisGraph } from '../graph.ts';
 import type { KubeCustomResource } from '../snapshot.ts';
-import {
-  failingStatusCause,
-  formatKubeStatusCondition,
-  hasStatusLasted,
-  isKubeObjectSuspended,
-  statusConditionsOf,
-} from '../statuses.ts';
+import { failingStatusCause, hasStatusLasted, statusConditionsOf } from '../statuses.ts';
 import { hasFailureReason, healthSummaryTests, soundsFailing, statesFailure } from './conventions.ts';
-import { type HealthTests, isHealthFieldPath, operatorHealthOf } from './operators.ts';
-import { diagnoseStalledResources } from './stalled.ts';
-
-/** One sign of health in an object's status. */
-interface Sign {
-  readonly reason: string;
-  readonly line: string;
-  readonly condition?: KubeCondition;
-}
-
-const signOf = (condition: KubeCondition): Sign => ({
-  reason: condition.reason ?? condition.type,
-  line: formatKubeStatusCondition(condition),
-  condition,
-});
-
-function signsOf(object: KubeCustomResource, tests: HealthTests = {}): Sign[] {
-  return Object.entries(tests).flatMap(([key, pattern]) => {
-    if (!isHealthFieldPath(key))
-      return statusConditionsOf(object)
-        .filter(({ type, status, reason = '' }) => type === key && pattern.test(`${status} ${reason}`))
-        .map(signOf);
-    return locateFields(object, key)
-      .filter(({ value }) => typeof value !== 'object' && pattern.test(String(value)))
-      .map(({ path, value, parent }) => {
-        const detail = firstValueAtFieldPath(parent, 'message|reason|error');
-        const more = typeof detail === 'string' && detail !== value ? `: ${detail}` : '';
-        return { reason: String(value), line: `${path}=${sanitizeKubeMessage(`${value}${more}`)}` };
-      });
-  });
-}
-
-const isStoppedOnPurpose = (object: KubeCustomResource): boolean =>
-  Boolean(object.metadata.deletionTimestamp) ||
-  isKubeObjectSuspended(object) ||
-  signsOf(object, operatorHealthOf(object.apiVersion, object.kind)?.idle).length > 0;
+import { operatorHealthOf } from './operators.ts';
+import { type HealthSign, healthSignOf, healthSignsOf, isResourceStoppedOnPurpose } from './signs.ts';
+import { diagnoseStalledResources, isResourceStalled } from './stalled.ts';
 
 function ownCause(graph: DiagnosisGraph, object: KubeCustomResource): KubeCause | null {
   const row = operatorHealthOf(object.apiVersion, object.kind);
-  if (row?.run === 'build' || isStoppedOnPurpose(object)) return null;
+  if (row?.run === 'build' || isResourceStoppedOnPurpose(object)) return null;
   if (graph.ageMs(firstValueAtFieldPath(object, 'status.finishedAt|completionTimestamp')) > dayMs) return null;
   // A field has no timestamp, and a new cluster is red until its first member is up.
   const isStarting = /^(ApplyingChanges|Progressing|Creating)$/.test(`${object.status?.phase}`);
-  const hasLasted = ({ condition }: Sign) =>
-    condition
+  const hasLasted = ({ condition, line }: HealthSign) =>
+    !object.pending?.states.includes(line) &&
+    (condition
       ? hasStatusLasted(graph, object, condition)
-      : graph.ageMs(object.metadata.creationTimestamp) > (isStarting ? 15 : 1) * minuteMs;
+      : graph.ageMs(object.metadata.creationTimestamp) > (isStarting ? 15 : 1) * minuteMs);
   const named = statusConditionsOf(object).filter(soundsFailing);
-  const certain = [...signsOf(object, row?.failing), ...named.filter(statesFailure).map(signOf)].filter(hasLasted);
+  const certain = [...healthSignsOf(object, row?.failing), ...named.filter(statesFailure).map(healthSignOf)].filter(
+    hasLasted,
+  );
   const others = [
-    ...signsOf(object, row?.impaired),
-    ...named.map(signOf),
-    ...statusConditionsOf(object).filter(hasFailureReason).map(signOf),
-    ...signsOf(object, healthSummaryTests),
+    ...healthSignsOf(object, row?.impaired),
+    ...named.map(healthSignOf),
+    ...statusConditionsOf(object).filter(hasFailureReason).map(healthSignOf),
+    ...healthSignsOf(object, healthSummaryTests),
   ];
   const signs = [...certain, ...others.filter(hasLasted)];
   if (signs.length === 0) return null;
@@ -81,6 +45,11 @@ export function diagnoseCustomResources(graph: DiagnosisGraph): KubeCause[] {
   const { custom } = graph.snapshot;
   const byUid = new Map(custom.map((one) => [one.metadata.uid, one]));
   const causes = new Map(custom.map((one) => [one, ownCause(graph, one)]));
+  // A failure that the operator reports says more than a missed deadline, and that says more than a warning.
+  const stalled = custom.filter(
+    (one) => (!causes.get(one) || causes.get(one)!.isWarning) && isResourceStalled(graph, one),
+  );
+  for (const one of stalled) causes.delete(one);
   const topOf = (object: KubeCustomResource) => {
     let [top, current] = [object, object];
     for (let depth = 0; depth < ownersMax; depth++) {
@@ -104,6 +73,11 @@ export function diagnoseCustomResources(graph: DiagnosisGraph): KubeCause[] {
       ...(isWarning && owned.every((one) => one.isWarning) && { isWarning }),
     };
   });
-  const waiting = custom.filter((one) => one.pending && !causes.get(one) && !isStoppedOnPurpose(one));
-  return [...failing, ...diagnoseStalledResources(graph, waiting)];
+  return [
+    ...failing,
+    ...diagnoseStalledResources(
+      graph,
+      stalled.filter((one) => topOf(one) === one || causes.get(topOf(one))!.isWarning),
+    ),
+  ];
 }

@@ -1,6 +1,8 @@
 export const kubernetesEngineTexts = {
   'Also stalled: {0}': '함께 멈춘 리소스: {0}',
   'No operator has taken up {0} for over {1} min': '{1}분 넘게 {0} 리소스를 처리한 오퍼레이터가 없습니다',
+  '{0} is at generation {1}, but its operator has stayed at {2} for over {3} min':
+    '{0}의 세대는 {1}이지만 오퍼레이터는 {3}분 넘게 {2}세대에 머물러 있습니다',
   '{0} has stayed at {1} for over {2} min': '{0} 리소스가 {2}분 넘게 {1} 상태입니다',
   'Check that its operator runs and watches this namespace, and read the operator’s log':
     '오퍼레이터가 실행 중이고 이 네임스페이스를 감시하는지 확인하고, 오퍼레이터 로그를 살펴보세요',
