@@ -1,4 +1,5 @@
 import { Gauge, type Registry } from 'prom-client';
+import { scaleCost } from '../model/cost.ts';
 import { nodeGroupMemberStates } from '../model/node-group.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 
@@ -28,7 +29,8 @@ export function createNodeGroupGauges(registry: Registry, agent: AgentApi): () =
       all.planned.set({ group }, nodeGroup.planned);
       all.unused.set({ group }, nodeGroup.unused.length);
       if (nodeGroup.isStartMeasured) all.start.set({ group }, nodeGroup.startMs / 1_000);
-      if (tally?.memberHour.money != null) all.cost.set({ group }, tally.memberHour.money * nodeGroup.nodes);
+      const { money } = nodeGroup.costPerHour ?? scaleCost(tally!.memberHour, nodeGroup.nodes);
+      if (money !== null) all.cost.set({ group }, money);
     }
   };
 }

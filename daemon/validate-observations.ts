@@ -123,6 +123,7 @@ const isPendingUpdate = has({
 
 const isLaunchFailure = has({ cause: oneOf(nodeLaunchFailureCauses), detail: isText });
 const isCount: Test = (value) => Number.isInteger(value) && (value as number) >= 0;
+const isResources = has({ cpuCores: isNumber, memoryBytes: isNumber });
 const groupControls = [
   has({ by: oneOf(['agent']) }),
   has({ by: oneOf(['floor']), ownerFloor: isCount }),
@@ -134,7 +135,9 @@ const isNodeGroup = has({
   desired: isCount,
   min: isCount,
   max: orNull(isCount),
-  nodeSize: orNull(has({ cpuCores: isNumber, memoryBytes: isNumber })),
+  nodeSize: orNull(isResources),
+  headroom: optional(has({ cpuCores: isNumber, memoryBytes: isNumber, pods: isCount })),
+  headroomReady: optional(isResources),
   zones: listOf(isText),
   quotaLeft: orNull(isNumber),
   pricePerHour: orNull(isNumber),
@@ -148,6 +151,7 @@ const isNodeGroup = has({
       zone: orNull(isText),
       state: oneOf(nodeGroupMemberStates),
       createdAtMs: orNull(isNumber),
+      size: optional(isResources),
       interruptionAtMs: optional(isNumber),
       failure: optional(isLaunchFailure),
     }),

@@ -1,6 +1,8 @@
+import { addBoughtTallies, type BoughtNodes, type BoughtNodesTally } from './bought-nodes.ts';
 import { addCosts, type Cost, scaleCost } from './cost.ts';
 import type { EntityRef } from './entity.ts';
 import type { NodeGroupControl } from './node-group.ts';
+import type { Headroom, Resources } from './resources.ts';
 import { addServerlessTallies, type ServerlessStatus, type ServerlessTally } from './serverless.ts';
 import type { Statement } from './statement.ts';
 
@@ -59,6 +61,7 @@ export interface CapacityTally {
   readonly sloLostMs: number;
   readonly memberHour: Cost;
   readonly serverless?: ServerlessTally;
+  readonly bought?: BoughtNodesTally;
 }
 
 /** The capacity status of one workload or job. */
@@ -99,6 +102,12 @@ export interface NodeGroupStatus {
   readonly isStartMeasured: boolean;
   /** Nodes that the agent has created or reserved and that nothing uses. */
   readonly unused: readonly Statement[];
+  /** Hourly cost of `nodes`. Earlier releases did not record it. */
+  readonly costPerHour?: Cost;
+  readonly headroom?: Headroom & { readonly ready: Resources };
+  readonly bought?: BoughtNodes;
+  /** When the machines of a reservation took all groups over the spending ceiling, and to what hourly cost. */
+  readonly overspent?: { readonly atMs: number; readonly perHour: number };
 }
 
 export interface CapacityRecord {
@@ -128,6 +137,7 @@ export function mergeCapacityTallies(a: CapacityTally, b: CapacityTally): Capaci
   // If `a` has no entry for a percentile, use its actual usage instead.
   const would = Object.entries(b.would).map(([cover, usage]) => [cover, add(a.would[cover] ?? a.had, usage)]);
   const serverless = addServerlessTallies(a.serverless, b.serverless);
+  const bought = addBoughtTallies(a.bought, b.bought);
   return {
     fromMs: a.fromMs,
     forMs,
@@ -137,5 +147,6 @@ export function mergeCapacityTallies(a: CapacityTally, b: CapacityTally): Capaci
     sloLostMs: a.sloLostMs + b.sloLostMs,
     memberHour: addCosts(scaleCost(a.memberHour, 1 - share), scaleCost(b.memberHour, share)),
     ...(serverless && { serverless }),
+    ...(bought && { bought }),
   };
 }

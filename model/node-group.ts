@@ -1,4 +1,5 @@
 import type { ActionId } from './entity.ts';
+import type { Headroom, Resources } from './resources.ts';
 
 /*
  * The interface for cloud node providers (docs/adr/0066). A provider is an integration that owns the entity kind
@@ -38,6 +39,8 @@ export interface NodeGroupMember {
   readonly state: (typeof nodeGroupMemberStates)[number];
   /** Null if the provider does not report it. */
   readonly createdAtMs: number | null;
+  /** The size of the whole machine, if the provider reports it. */
+  readonly size?: Resources;
   /** The agent's action that created the machine, if the provider supports tags. */
   readonly createdBy?: ActionId;
   /** The machine has scale-in protection or a lock, so the agent never removes or parks it. */
@@ -90,6 +93,12 @@ export interface NodeGroup {
   readonly desired: number;
   /** Under `headroom` control: how many of the reserved nodes are ready, as shown by a running placeholder. */
   readonly reservedReady?: number;
+  /** What is reserved. A provider that can reserve cores and bytes always reports it, as zero if there is nothing. */
+  readonly headroom?: Headroom;
+  /** The part of `headroom` whose placeholders are running. */
+  readonly headroomReady?: Resources;
+  /** Under `floor` control: nothing is known to scale the group in, so the nodes of a raised minimum would stay. */
+  readonly lacksScaleIn?: true;
   /** The provider's own bounds; `max` is null if there is none. */
   readonly min: number;
   readonly max: number | null;

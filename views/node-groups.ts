@@ -18,7 +18,7 @@ export function nodeGroupViews({ capacity, decisions }: Knowledge, nowMs: number
     const last = [...decisions.values()].findLast(
       ({ plan }) => isCapacityPlan(plan) && plan.steps.some(({ action }) => isSameEntity(action.target, entity)),
     );
-    const costPerHour = scaleCost(tally.memberHour, nodeGroup.nodes);
+    const costPerHour = nodeGroup.costPerHour ?? scaleCost(tally.memberHour, nodeGroup.nodes);
     return [{ entity, atMs, ...nodeGroup, costPerHour, decision: capacityDecisionSummary(last) }];
   });
 }

@@ -53,7 +53,7 @@ export class ScalerSimulations {
   }
 }
 
-interface LedgerEntry extends Pick<CapacityTally, 'serverless'> {
+interface LedgerEntry extends Pick<CapacityTally, 'serverless' | 'bought'> {
   readonly entity: EntityRef;
   readonly status: CapacityStatus | null;
   readonly nodeGroup?: NodeGroupStatus;
@@ -95,6 +95,12 @@ export class CapacityUsageRecorder {
       had.members,
       status && [status.acts, status.planned, status.hasAutoscaler, codesOf(status.why)],
       nodeGroup && [nodeGroup.acts, nodeGroup.planned, nodeGroup.starting, nodeGroup.heldBy, nodeGroup.unused],
+      nodeGroup && [
+        nodeGroup.headroom,
+        nodeGroup.bought?.machines,
+        nodeGroup.bought?.cpuCores,
+        nodeGroup.bought?.released,
+      ],
     ]);
     const isDue = summary !== this.#reportedSummary || tally.forMs >= capacityRecordIntervalMs;
     this.#reportedSummary = summary;

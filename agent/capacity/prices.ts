@@ -12,8 +12,11 @@ export function replicaCostPerHour(
   return hourOf(context, rent, priced(context, 'coreWatts', cores / 1_000));
 }
 
-export function nodeCostPerHour(context: CapacityContext, rent = priced(context, 'nodeHour', 1)): Cost {
-  return hourOf(context, rent, priced(context, 'nodeWatts', 1 / 1_000));
+export const generalNodeRent = (context: CapacityContext): number | null => priced(context, 'nodeHour', 1);
+
+/** @param rent of all the nodes together */
+export function nodeCostPerHour(context: CapacityContext, rent = generalNodeRent(context), nodes = 1): Cost {
+  return hourOf(context, rent, priced(context, 'nodeWatts', nodes / 1_000));
 }
 
 function hourOf(context: CapacityContext, rent: number | null, kWh: number | null): Cost {

@@ -39,10 +39,10 @@ function valueSchema(parameter: ActionParameter): z.ZodType {
 }
 
 function schemaOf({ params, conflict }: ActionCatalogueEntry): z.ZodObject {
-  const shape = Object.entries(params).map(([key, one]) => [
-    key,
-    one.nullable ? valueSchema(one).nullable() : valueSchema(one),
-  ]);
+  const shape = Object.entries(params).map(([key, one]) => {
+    const value = one.nullable ? valueSchema(one).nullable() : valueSchema(one);
+    return [key, one.optional ? value.optional() : value];
+  });
   const schema = z.strictObject(Object.fromEntries(shape));
   if (conflict === undefined) return schema;
   return schema.superRefine((values, context) => {

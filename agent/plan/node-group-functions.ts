@@ -38,6 +38,16 @@ export const nodeGroupConditionFunctions: ConditionFunction[] = [
     call: (facts, { id }) => requireNodeGroup(facts, id).reservedReady ?? 0,
   },
   {
+    signature: 'pool.reservedCoresReady(Entity): double',
+    means: 'reserved cores whose placeholders are running',
+    call: (facts, { id }) => requireNodeGroup(facts, id).headroomReady?.cpuCores ?? 0,
+  },
+  {
+    signature: 'pool.reservedBytesReady(Entity): double',
+    means: 'reserved bytes of memory whose placeholders are running',
+    call: (facts, { id }) => requireNodeGroup(facts, id).headroomReady?.memoryBytes ?? 0,
+  },
+  {
     signature: 'pool.running(Entity): double',
     means: 'number of the group’s machines that are running',
     call: (facts, { id }) => requireNodeGroup(facts, id).members.filter(({ state }) => state === 'running').length,

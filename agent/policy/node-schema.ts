@@ -35,7 +35,11 @@ const group = z
       .number()
       .min(0)
       .optional()
-      .describe('price of one node for an hour; default `prices.nodeHour`, then the provider’s price'),
+      .describe(
+        'price of the group’s usual node for an hour, from which larger ones are estimated; default `prices.nodeHour`, then the provider’s price',
+      ),
+    coreHour: z.number().min(0).optional().describe('price of one core of a machine for an hour; replaces `nodeHour`'),
+    gibHour: z.number().min(0).optional().describe('price of one GiB of a machine for an hour; added to `coreHour`'),
     workloads: z
       .array(name)
       .optional()

@@ -35,6 +35,7 @@ export const nodeClaimShape = z.object({
       nodeName: z.string().optional(),
       providerID: z.string().optional(),
       allocatable: kubeQuantitiesShape,
+      capacity: kubeQuantitiesShape,
       conditions: kubeConditionsShape,
     })
     .prefault({}),
@@ -135,6 +136,7 @@ function memberOf({ metadata, status }: NodeClaim, events: readonly Warning[]): 
   const notice = events.find(
     ({ reason, involvedObject }) => reason === 'SpotInterrupted' && involvedObject.name === metadata.name,
   );
+  const size = medianNodeSize([{ ...status.allocatable, ...status.capacity }]);
   const live = hasFailed ? 'failed' : launched?.status === 'True' ? 'running' : 'starting';
   const state = metadata.deletionTimestamp === undefined ? live : 'terminating';
   return {
@@ -144,6 +146,7 @@ function memberOf({ metadata, status }: NodeClaim, events: readonly Warning[]): 
     zone: metadata.labels[zoneLabel] ?? null,
     state,
     createdAtMs: parseKubeTimeMs(metadata.creationTimestamp),
+    ...(size && { size }),
     ...(notice && { interruptionAtMs: atMsOf(notice) + spotNoticeMs }),
     ...(state === 'failed' && { failure: classifyLaunchFailure(`${launched!.reason}: ${launched!.message}`) }),
   };

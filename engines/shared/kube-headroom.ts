@@ -1,9 +1,19 @@
 import { hash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
 import type { Clock } from '../../agent/ports.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import type { NodeGroup } from '../../model/node-group.ts';
+import {
+  type Headroom,
+  headroomAskedBy,
+  headroomOf,
+  noResources,
+  placeholderSizeOf,
+  type Resources,
+  scaleResources,
+} from '../../model/resources.ts';
 import { headroomPlaceholderLabel, type headroomSettings } from './kube-headroom-settings.ts';
 import {
   kubeConditionsShape,
@@ -13,6 +23,7 @@ import {
   parseKubeTimeMs,
   withKubeConflictRetries,
 } from './kube-node-groups.ts';
+import { parseQuantity } from './kube-quantity.ts';
 import { type KubeResourceClient, kubeObjectMetaShape, kubeResourcePath } from './kube-resources.ts';
 import type { ActionHandler } from './polled-engine.ts';
 
@@ -45,8 +56,8 @@ export interface NodeGroupPlacement {
 }
 
 /**
- * Share of a node's resources that one placeholder pod requests. It leaves room for DaemonSets, but not for a second
- * placeholder.
+ * Share of a node's resources that the placeholder for a whole node requests. It leaves room for DaemonSets, but not
+ * for a second placeholder.
  */
 const shareOfNode = 0.75;
 
@@ -54,16 +65,62 @@ const isFinished = ({ metadata, status }: Job): boolean =>
   metadata.deletionTimestamp !== undefined ||
   status.conditions.some(({ type, status: is }) => is === 'True' && /^(Complete|Failed|FailureTarget)$/.test(type));
 
-const reservedBy = (job: Job | null | undefined): number => (job == null || isFinished(job) ? 0 : job.spec.parallelism);
+/** Set on a Job that reserves cores and bytes: the number of nodes that it counts as, and the size of one. */
+const annotations = {
+  nodes: 'homeostat.dev/nodes',
+  cpu: 'homeostat.dev/node-cpu',
+  memory: 'homeostat.dev/node-memory',
+};
 
-/** A Job's pods cannot be resized, so a reservation keeps the node size that it began with. */
-function reservedNodeSizeOf({ spec }: Job): NodeGroup['nodeSize'] {
-  const pod = medianNodeSize(spec.template.spec.containers.map(({ resources }) => resources.requests));
-  return pod && { cpuCores: pod.cpuCores / shareOfNode, memoryBytes: Math.round(pod.memoryBytes / shareOfNode) };
+type Order = { readonly nodes: number } & Partial<Headroom>;
+
+const isSized = ({ metadata }: Job): boolean => /^[1-9]\d{0,4}$/.test(metadata.annotations[annotations.nodes] ?? '');
+
+function reservedBy(job: Job | null | undefined): number {
+  if (job == null || isFinished(job) || job.spec.parallelism === 0) return 0;
+  return isSized(job) ? Number(job.metadata.annotations[annotations.nodes]) : job.spec.parallelism;
+}
+
+function podSizeOf({ spec }: Job): Resources {
+  const { cpu, memory } = spec.template.spec.containers[0]?.resources.requests ?? {};
+  return scaleResources({ cpuCores: parseQuantity(cpu) ?? 0, memoryBytes: parseQuantity(memory) ?? 0 }, 1);
+}
+
+/** Whether the Job's pods are those that the order asks for. They cannot be resized. */
+function hasPodsFor(job: Job, order: Order): boolean {
+  const room = headroomAskedBy(order);
+  if (room === undefined) return !isSized(job);
+  return isSized(job) && isDeepStrictEqual(podSizeOf(job), placeholderSizeOf(room));
+}
+
+const holds = (job: Job | null, order: Order): boolean =>
+  reservedBy(job) === order.nodes &&
+  (order.nodes === 0 || (hasPodsFor(job!, order) && job!.spec.parallelism === (order.pods ?? order.nodes)));
+
+/** A reservation is counted and priced in the node size that it began with. */
+function reservedNodeSizeOf(job: Job): NodeGroup['nodeSize'] {
+  if (!isSized(job)) return scaleResources(podSizeOf(job), 1 / shareOfNode);
+  const { [annotations.cpu]: cpu, [annotations.memory]: memory } = job.metadata.annotations;
+  return medianNodeSize([{ cpu, memory }]);
+}
+
+function requestsFor({ id, nodeSize }: NodeGroupPlacement['group'], order: Order): Record<string, string> {
+  const room = headroomAskedBy(order);
+  if (room !== undefined) {
+    const { cpuCores, memoryBytes } = placeholderSizeOf(room);
+    const memory = memoryBytes % 1_024 === 0 ? `${memoryBytes / 1_024}Ki` : `${memoryBytes}`;
+    return { cpu: `${cpuCores}`, memory };
+  }
+  if (nodeSize === null)
+    throw new Error(`the node size of ${id} is unknown while it has no node; set it in the configuration`);
+  return {
+    cpu: `${Math.ceil(1_000 * shareOfNode * nodeSize.cpuCores)}m`,
+    memory: `${Math.ceil((shareOfNode * nodeSize.memoryBytes) / 2 ** 20)}Mi`,
+  };
 }
 
 /**
- * Makes a cluster autoscaler keep spare nodes, by running one low-priority placeholder pod per spare node. The pods
+ * Makes a cluster autoscaler keep spare room, by running low-priority placeholder pods in it. The pods
  * belong to a Job with a deadline, so they expire even if the agent is down.
  */
 export class HeadroomReserver {
@@ -90,11 +147,15 @@ export class HeadroomReserver {
     return placements.map(({ group }) => {
       const job = jobs.find(({ metadata }) => metadata.name === this.#nameOf(group.id));
       const reserved = reservedBy(job);
+      const [pod, pods] = reserved > 0 ? [podSizeOf(job!), job!.spec.parallelism] : [noResources, 0];
+      const ready = Math.min(pods, job?.status.ready ?? 0);
       return {
         ...group,
         nodeSize: (reserved > 0 && reservedNodeSizeOf(job!)) || group.nodeSize,
         control: { by: 'headroom', reserved },
-        reservedReady: Math.min(reserved, job?.status.ready ?? 0),
+        reservedReady: Math.floor((reserved * ready) / Math.max(1, pods)),
+        headroom: headroomOf(pod, pods),
+        headroomReady: scaleResources(pod, ready),
       };
     });
   }
@@ -103,7 +164,7 @@ export class HeadroomReserver {
     placements: (signal: AbortSignal) => Promise<readonly NodeGroupPlacement[]>,
   ): ActionHandler<'node-group.reserve'> {
     return withKubeConflictRetries({
-      isDone: async ({ spec, signal }) => reservedBy(await this.#job(spec.target.id, signal)) === spec.params.nodes,
+      isDone: async ({ spec, signal }) => holds(await this.#job(spec.target.id, signal), spec.params),
       prepare: async ({ spec: { target, params }, generation, signal }) => {
         if ((generation ?? 'headroom') !== 'headroom')
           throw new Error(`${target.id} was changed after the plan was made`);
@@ -114,8 +175,8 @@ export class HeadroomReserver {
         if (params.nodes === 0) return async () => {};
         if (params.nodes > reservedBy(job))
           await this.#assertCanReserve(placement.group, params.nodes - reservedBy(job), signal);
-        if (job !== null && !isFinished(job)) return () => this.#resize(job, params.nodes, signal);
-        const body = this.#manifest(placement, params.nodes);
+        if (job !== null && !isFinished(job) && hasPodsFor(job, params)) return () => this.#resize(job, params, signal);
+        const body = this.#manifest(placement, params);
         return async () => {
           if (job !== null) await this.#delete(job, signal);
           // The name is fixed, so a request that is repeated cannot create a second Job.
@@ -194,24 +255,27 @@ export class HeadroomReserver {
     return this.#kube.send({ method: 'DELETE', path: kubeResourcePath(jobType, namespace, name), body, signal });
   }
 
-  #resize({ metadata, status }: Job, nodes: number, signal: AbortSignal): Promise<unknown> {
+  #resize({ metadata, status }: Job, { nodes, pods }: Order, signal: AbortSignal): Promise<unknown> {
     const nowMs = this.#clock.nowMs();
     const ranS = Math.max(0, Math.round((nowMs - (parseKubeTimeMs(status.startTime) ?? nowMs)) / 1_000));
     const operations = [
-      { op: 'add', path: '/spec/parallelism', value: nodes },
+      { op: 'add', path: '/spec/parallelism', value: pods ?? nodes },
+      ...(pods === undefined
+        ? []
+        : [{ op: 'add', path: `/metadata/annotations/${annotations.nodes.replace('/', '~1')}`, value: `${nodes}` }]),
       { op: 'add', path: '/spec/activeDeadlineSeconds', value: ranS + 60 * this.#settings.expireMinutes },
     ];
     return this.#kube.patch(jobType, metadata, operations, signal);
   }
 
-  #manifest({ group: { id, nodeSize }, nodeSelector, taints: taintsShape }: NodeGroupPlacement, nodes: number): object {
-    if (nodeSize === null)
-      throw new Error(`the node size of ${id} is unknown while it has no node; set it in the configuration`);
+  #manifest({ group, nodeSelector, taints: taintsShape }: NodeGroupPlacement, order: Order): object {
+    const { id, nodeSize } = group;
     const { priorityClass, image, expireMinutes } = this.#settings;
     const labels = { [headroomPlaceholderLabel]: 'true' };
-    const requests = {
-      cpu: `${Math.ceil(1_000 * shareOfNode * nodeSize.cpuCores)}m`,
-      memory: `${Math.ceil((shareOfNode * nodeSize.memoryBytes) / 2 ** 20)}Mi`,
+    const requests = requestsFor(group, order);
+    const counted = order.pods !== undefined && {
+      [annotations.nodes]: `${order.nodes}`,
+      ...(nodeSize && { [annotations.cpu]: `${nodeSize.cpuCores}`, [annotations.memory]: `${nodeSize.memoryBytes}` }),
     };
     const securityContext = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
     const pod = {
@@ -230,10 +294,10 @@ export class HeadroomReserver {
       metadata: {
         name: this.#nameOf(id),
         labels,
-        annotations: { 'homeostat.dev/idempotent': 'true', 'homeostat.dev/node-group': id },
+        annotations: { 'homeostat.dev/idempotent': 'true', 'homeostat.dev/node-group': id, ...counted },
       },
       spec: {
-        parallelism: nodes,
+        parallelism: order.pods ?? order.nodes,
         activeDeadlineSeconds: 60 * expireMinutes,
         ttlSecondsAfterFinished: 0,
         // Allow practically unlimited retries, because Kubernetes counts each preempted placeholder pod as a failure of

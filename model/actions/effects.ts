@@ -1,5 +1,6 @@
 import type { PackageChange } from '../patch.ts';
 import type { PreparedPatch } from '../prepared-patch.ts';
+import type { Headroom } from '../resources.ts';
 
 /** What an action can do to an entity. The guard's limits read these and never an action's name (docs/adr/0068). */
 export type EffectKind =
@@ -60,6 +61,7 @@ export interface Settings {
   readonly nodes?: number;
   readonly nodeFloor?: number;
   readonly reservedNodes?: number;
+  readonly headroom?: Headroom;
   /** One machine of a node group, by the provider's id. It may have no node. */
   readonly machine?: { readonly id: string; readonly state: 'terminated' | 'parked' | 'running' };
   readonly block?: { readonly addresses: readonly string[]; readonly forMs: number };

@@ -86,9 +86,15 @@ export interface ActionEntry<Params, Inverse extends string | null> {
   inverseParams?(id: string, cluster: ClusterView, params: Params): object | null;
 }
 
-type ValuesOf<Shape extends Record<string, TypedParameter<unknown>>> = {
+type OptionalKeys<Shape> = { [Key in keyof Shape]: Shape[Key] extends { optional: true } ? Key : never }[keyof Shape];
+
+type AllValuesOf<Shape extends Record<string, TypedParameter<unknown>>> = {
   readonly [Key in keyof Shape]: Required<Shape[Key]>['value'];
 };
+
+type ValuesOf<Shape extends Record<string, TypedParameter<unknown>>> = [OptionalKeys<Shape>] extends [never]
+  ? AllValuesOf<Shape>
+  : Omit<AllValuesOf<Shape>, OptionalKeys<Shape>> & Partial<AllValuesOf<Shape>>;
 
 /** Defines a catalogue action, inferring the TypeScript type of its parameters from their schema. */
 export function defineAction<Shape extends Record<string, ActionParameter>, Inverse extends string | null>(

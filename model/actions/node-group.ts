@@ -1,9 +1,10 @@
 import { phrase, t } from '../messages/language.ts';
+import { formatResources, headroomAskedBy } from '../resources.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { removed, stopped } from './effects.ts';
 import { actionUndoneBy, actionWithoutUndo, defineAction } from './entry.ts';
 import { nodeImpact } from './impact.ts';
-import { countParam, nameParam } from './parameters.ts';
+import { actionInstanceCountMax, countParam, integerParam, nameParam, optionalParam } from './parameters.ts';
 
 const shared = { since: 3, targetKind: 'node-group', simulated: false } as const;
 
@@ -110,15 +111,33 @@ export const nodeGroupActions = {
     done: phrase('Set the reserved headroom of *'),
     ...actionUndoneBy('node-group.reserve'),
     idempotency: 'sets an absolute count of spare nodes; 0 releases them',
-    params: { nodes: countParam },
+    // With `pods`, the reservation is `cpuCores` and `memoryBytes` in all, and `nodes` is what that is expected to take.
+    params: {
+      nodes: countParam,
+      cpuCores: optionalParam<number>({ type: 'number', min: 0, max: 1_000_000 }),
+      memoryBytes: optionalParam<number>(integerParam(0)),
+      pods: optionalParam<number>(integerParam(1, actionInstanceCountMax)),
+    },
+    conflict({ nodes, cpuCores = 0, memoryBytes = 0, pods }) {
+      if (cpuCores + memoryBytes > 0 !== (pods !== undefined))
+        return 'takes `pods` together with `cpuCores` or `memoryBytes`';
+      return nodes === 0 && pods !== undefined ? 'takes no `pods` with 0 `nodes`' : null;
+    },
     sample: (input) => ({ nodes: input.count }),
-    detail: ({ nodes }) => t` to ${nodes}`,
+    detail(params) {
+      const room = headroomAskedBy(params);
+      return t` to ${room === undefined ? params.nodes : formatResources(room)}`;
+    },
     takes: () => ({}),
     inverseParams(id, cluster) {
-      const control = groupOf(id, cluster)?.control;
-      return control?.by === 'headroom' ? { nodes: control.reserved } : null;
+      const { control, headroom } = groupOf(id, cluster) ?? {};
+      if (control?.by !== 'headroom') return null;
+      return { nodes: control.reserved, ...(control.reserved > 0 && headroom) };
     },
     effects: { target: ['scales', 'costs'] },
-    sets: ({ nodes }) => ({ reservedNodes: nodes }),
+    sets(params) {
+      const headroom = headroomAskedBy(params);
+      return { reservedNodes: params.nodes, ...(headroom && { headroom }) };
+    },
   }),
 };

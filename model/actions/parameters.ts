@@ -7,7 +7,7 @@ import { type PackageChange, packageChangesMax } from '../patch.ts';
 import type { PreparedPatch } from '../prepared-patch.ts';
 import { addressesPerActionMax } from '../security/containment-kinds.ts';
 
-export type ActionParameter = { readonly nullable?: true } & (
+export type ActionParameter = { readonly nullable?: true; readonly optional?: true } & (
   | { readonly type: 'integer'; readonly min: number; readonly max?: number }
   | { readonly type: 'number'; readonly min?: number; readonly above?: number; readonly max: number }
   | { readonly type: 'text'; readonly lengthMax: number }
@@ -30,6 +30,10 @@ export const choiceParam = <Value extends string>(...of: Value[]): TypedParamete
 export const nullableParam = <Value>(parameter: TypedParameter<Value>): TypedParameter<Value | null> => ({
   ...parameter,
   nullable: true,
+});
+export const optionalParam = <Value>(parameter: TypedParameter<Value>): TypedParameter<Value> & { optional: true } => ({
+  ...parameter,
+  optional: true,
 });
 
 /**

@@ -40,6 +40,7 @@ import { statementTexts } from './ko/messages.ts';
 import { modelTexts } from './ko/model.ts';
 import { netTexts } from './ko/net.ts';
 import { nodeBudgetTexts } from './ko/node-budget.ts';
+import { nodeCostTexts } from './ko/node-costs.ts';
 import { ownProblemTexts } from './ko/own-problems.ts';
 import { pipelineTexts } from './ko/pipeline.ts';
 import { policyLintTexts } from './ko/policy-lint.ts';
@@ -94,6 +95,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...hostsEngineTexts,
   ...kafkaEngineTexts,
   ...karpenterEngineTexts,
+  ...nodeCostTexts,
   ...kubernetesEngineTexts,
   ...kubernetesAdviceTexts,
   ...kubernetesSemanticsTexts,

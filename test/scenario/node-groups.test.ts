@@ -284,6 +284,20 @@ describe('node groups on the simulator', { timeout: 120_000 }, () => {
     );
   });
 
+  test('the report prices the nodes that came for an order, across a restart', () => {
+    const t = runWithAgent({ group: { control: 'floor' }, pool: { floor: 5, coreHour: 3 } });
+    t.until(14);
+    t.restart();
+    t.until(15);
+    const { knowledge } = t.shell.agent;
+    const { last, hours } = knowledge.capacity.get('node-group/pool')!;
+    const { cost, coreHours } = hours[0]!.bought!;
+    const livedHours = (last.atMs - t.pool.machines.get('pool-1')!.createdAtMs!) / (60 * minuteMs);
+    expect(last.nodeGroup!.bought).toMatchObject({ machines: ['pool-1', 'pool-2'], costPerHour: { money: 12 } });
+    expect([coreHours, cost.money]).toEqual([expect.closeTo(4 * livedHours, 1), expect.closeTo(3 * coreHours)]);
+    expect(JSON.stringify(capacitySavings(knowledge, 0, last.atMs))).toContain('core-hours');
+  });
+
   test('a scenario file that names an unknown zone is refused', () => {
     expect(scenarioWith({ zones: ['c'] }, 3)).toMatchObject({
       ok: false,

@@ -76,6 +76,7 @@ export function capacitySavings(
         ...watched.map(watchedRow),
         ...groups.filter((one) => !isChanged(one)).map(watchedGroupRow),
       ],
+      [phrase('Cost of the nodes that the agent ordered')]: groups.flatMap(boughtRows),
       [phrase('Unused nodes')]: groups.flatMap(({ last }) =>
         last.nodeGroup!.unused.map((one) => ({ lead: last.entity.id, text: renderStatement(one) })),
       ),
@@ -161,6 +162,14 @@ function groupRow(account: CapacityAccount): AnswerRow {
   const { ms, cost } = savedBy(account);
   const saved = t`${hoursText(ms)} node-hours saved (${formatCost(cost)}) compared with a fixed count of ${sum.membersMax}, its peak.`;
   return { lead: last.entity.id, text: t`${saved} Instances waited for a node ${timeText(sum.had.shortMs)}.` };
+}
+
+function boughtRows({ last, sum: { bought } }: CapacityAccount): AnswerRow[] {
+  if (bought === undefined) return [];
+  const [nodes, cores, gib] = [bought.nodeHours, bought.coreHours, bought.gibHours].map(formatApproximateNumber);
+  const all = t`${nodes!} node-hours, ${cores!} core-hours and ${gib!} GiB-hours (${formatCost(bought.cost)}).`;
+  const idle = bought.idleCost.money ? t` Of that, while they ran nothing: ${formatCost(bought.idleCost)}.` : '';
+  return [{ lead: last.entity.id, text: all + idle }];
 }
 
 function watchedGroupRow(account: CapacityAccount): AnswerRow {

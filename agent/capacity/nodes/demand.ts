@@ -1,5 +1,16 @@
 import type { ClusterNode, Instance } from '../../../model/inventory.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import {
+  maxResources,
+  noResources,
+  type Resources,
+  resourcesLeft,
+  scaleResources,
+  sumResources,
+} from '../../../model/resources.ts';
+import { type Statement, templated } from '../../../model/statement.ts';
 import { isUnschedulable } from '../../monitor/node-groups.ts';
+import { allocatableOf, holdsRoom, requestedBy } from '../../monitor/node-sizes.ts';
 import { matchesNamePattern } from '../../policy/capacity-schema.ts';
 import { nodeGroupSettings } from '../../policy/node-settings.ts';
 import {
@@ -22,6 +33,8 @@ export interface NodeGroupDemand extends NodeDemand {
   readonly outlooks: readonly WorkloadPlanningResult[];
   /** Number of replicas that these workloads are expected to add. */
   readonly expected: number;
+  /** The cores and bytes of the replicas that they have now. */
+  readonly present: Resources;
 }
 
 /**
@@ -68,7 +81,7 @@ export function nodeGroupDemand(
   const outlooks = all.filter(({ entity }) => entity.kind === 'workload' && own.has(entity.id));
   const open = serving.flatMap(({ node }) => node ?? []);
   const isOccupied = (node: ClusterNode) => instancesOnNode(context, node).some(({ perNode }) => !perNode);
-  const bins = new Map(open.filter(isOccupied).map((node) => [node.id, nodeBinOf(context, node)]));
+  const bins = new Map(open.filter(isOccupied).map((node) => [node.id, binOf(survey, node)]));
   const displaced = machines
     .filter(
       ({ node, replaceReason, isCordonedByAgent }) =>
@@ -86,13 +99,16 @@ export function nodeGroupDemand(
     bins,
     outlooks,
     expected: soon.length,
+    present: sumResources(
+      outlooks.map((one) => scaleResources(requestedBy(replicaOf(survey, one)), one.reading.members)),
+    ),
     occupied: [...bins.values()],
     shared: inventory.nodes
       .filter(
         (node) => isSchedulableNode(node) && !groupOfNode.has(node.id) && instancesOnNode(context, node).some(isOwn),
       )
-      .map((node) => nodeBinOf(context, node)),
-    empty: emptyNode(survey),
+      .map((node) => binOf(survey, node)),
+    empty: reservesBySize(survey) ? emptyNodeFor(survey, soon) : emptyNode(survey),
     pending: reacts ? inventory.instances.filter((one) => isUnschedulable(one) && isOwn(one)) : [],
     soon: [...soon, ...moving],
     later: [...outlooks.flatMap((outlook) => expectedReplicas(survey, outlook, aheadMs + nodeLookaheadMs)), ...moving],
@@ -100,20 +116,57 @@ export function nodeGroupDemand(
   };
 }
 
+export function whyNodesNeeded({ pending, expected, soon }: NodeGroupDemand, nodes: number): Statement {
+  if (pending.length + soon.length === 0) return templated(phrase('the current replicas use {0} nodes'), nodes);
+  const template = phrase(
+    '{0} nodes are needed for the current replicas, plus {1} forecast, {2} pending and {3} to be moved',
+  );
+  return templated(template, nodes, expected, pending.length, soon.length - expected);
+}
+
 /** Replicas that a workload is expected to add within `withinMs`. */
 function expectedReplicas(
-  { context, settings }: NodeGroupPlanningState,
+  survey: NodeGroupPlanningState,
   outlook: WorkloadPlanningResult,
   withinMs: number,
 ): HostedInstance[] {
-  const { entity, wanted, situation, count, reading, learned } = outlook;
+  const { entity, wanted, situation, count, reading } = outlook;
+  const { context, settings } = survey;
   // Expect no new replicas if neither the agent nor an autoscaler scales the workload.
   if (settings.acts && !wanted.acts && reading.autoscaler === undefined) return [];
   const event = announcedLoadEventWithin(context, entity, 0, withinMs + situation.startUpMs + loadForecastIntervalMs);
   const isTrusted = count.basis === 'forecast' || event !== undefined;
   const ahead = isTrusted ? forecastReplicas({ ...situation, event }, wanted.cover, withinMs) : 0;
-  const instance = { cpuLimitCores: learned.size.cpuCores, memoryLimitBytes: learned.size.memoryBytes };
+  const instance = replicaOf(survey, outlook);
   return new Array<HostedInstance>(Math.max(0, Math.max(ahead, count.members) - reading.members)).fill(instance);
+}
+
+/** Whether headroom is reserved in cores and bytes. `spare` is a number of nodes, so it takes whole ones. */
+export const reservesBySize = ({ group, settings }: NodeGroupPlanningState): boolean =>
+  group.headroom !== undefined && settings.spare === 0;
+
+/** Placeholders compete with pods in the scheduler, so headroom is planned by requests. */
+export function asRequested(instance: HostedInstance): HostedInstance {
+  const { cpuCores, memoryBytes } = requestedBy(instance);
+  return { ...instance, cpuLimitCores: cpuCores, memoryLimitBytes: memoryBytes };
+}
+
+function binOf(survey: NodeGroupPlanningState, node: ClusterNode): BinPackingNode {
+  if (!reservesBySize(survey)) return nodeBinOf(survey.context, node);
+  const instances = instancesOnNode(survey.context, node).filter(holdsRoom);
+  return { ...allocatableOf(node), instances: instances.map(asRequested) };
+}
+
+function replicaOf(survey: NodeGroupPlanningState, { entity, learned }: WorkloadPlanningResult): HostedInstance {
+  const one = reservesBySize(survey) && survey.context.topology.instancesOfWorkload.get(entity.id)?.find(holdsRoom);
+  return one ? asRequested(one) : { cpuLimitCores: learned.size.cpuCores, memoryLimitBytes: learned.size.memoryBytes };
+}
+
+/** A new node of the group's usual size, or as large as the largest replica needs. */
+function emptyNodeFor(survey: NodeGroupPlanningState, replicas: readonly HostedInstance[]): BinPackingNode {
+  const usual = emptyNode(survey) ?? { ...noResources, instances: [] };
+  const free = resourcesLeft(usual, sumResources(usual.instances.map(requestedBy)));
+  return { ...maxResources([free, ...replicas.map(requestedBy)]), instances: [] };
 }
 
 /**

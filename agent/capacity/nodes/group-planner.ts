@@ -1,27 +1,24 @@
 import { z } from 'zod';
-import type { NodeGroupStatus } from '../../../model/capacity.ts';
+import type { CapacityRecord, NodeGroupStatus } from '../../../model/capacity.ts';
 import { isHighSeverity } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
+import { noResources } from '../../../model/resources.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
 import { billedNodes } from '../../policy/node-settings.ts';
 import type { StepLog } from '../../step-log.ts';
-import { sumBy } from '../capacity-context.ts';
 import { CapacityUsageRecorder } from '../ledger.ts';
 import type { PlannedCapacityChange } from '../planned-change.ts';
 import type { WorkloadPlanningResult } from '../workload-planner.ts';
-import { type NodeGroupDemand, nodeGroupDemand } from './demand.ts';
+import { AutoscaledGroupPlanner, type GroupPlan } from './autoscaled-group.ts';
+import { BoughtNodeTracker } from './bought.ts';
+import { type NodeGroupDemand, nodeGroupDemand, whyNodesNeeded } from './demand.ts';
 import { planNodeGroupScaleOut } from './grow.ts';
-import { nodeReservationChanges, nodesCostPerHour } from './node-changes.ts';
-import { extraNodesNeeded, NodeScaler, SlidingWindowMaximum } from './node-scaler.ts';
+import { nodesCostPerHour } from './node-changes.ts';
+import { NodeScaler } from './node-scaler.ts';
 import { discardMachineChanges, drainedNodeChanges, replaceNodeChanges, surplusNodeDrainChanges } from './shrink.ts';
 import type { NodeGroupPlanningState } from './survey.ts';
 import { UnusedNodeTracker } from './unused.ts';
-
-interface GroupPlan extends Pick<NodeGroupStatus, 'planned' | 'why' | 'heldBy'> {
-  /** Each inner list holds alternative changes, of which at most one is applied. */
-  readonly changes: PlannedCapacityChange[][];
-}
 
 const assumedStartMs = 5 * 60_000;
 /** Assumed time from a running machine to a ready node, if only the boot time was measured. */
@@ -38,13 +35,16 @@ export const nodeStartTimesKey = (id: string): string => `capacity node-group/${
  */
 export class NodeGroupPlanner {
   readonly #scaler = new NodeScaler();
-  readonly #held = new SlidingWindowMaximum();
+  readonly #autoscaled: AutoscaledGroupPlanner;
+  readonly #bought: BoughtNodeTracker;
   readonly #ledger = new CapacityUsageRecorder();
   readonly #unused = new UnusedNodeTracker();
   #startsMs: number[];
   #timed = new Set<string>();
 
-  constructor(stored: string | undefined) {
+  constructor(stored: string | undefined, last: CapacityRecord | undefined) {
+    this.#autoscaled = new AutoscaledGroupPlanner(last?.nodeGroup);
+    this.#bought = new BoughtNodeTracker(last);
     this.#startsMs = storedStarts.parse(stored?.split(' '));
   }
 
@@ -58,6 +58,7 @@ export class NodeGroupPlanner {
     const startMs = measuredMs ?? assumedStartMs;
     const demand = nodeGroupDemand(seen, outlooks, startMs);
     const nodes = billedNodes(group);
+    const { bought, tally } = this.#bought.update(seen);
     const { changes, ...plan }: GroupPlan = !settings.isPlanned
       ? {
           changes: [],
@@ -67,7 +68,7 @@ export class NodeGroupPlanner {
         }
       : group.control.by === 'agent'
         ? this.#planDirectly(seen, demand)
-        : this.#planWithAutoscaler(seen, demand);
+        : this.#autoscaled.plan(seen, demand, bought);
     const nodeGroup: NodeGroupStatus = {
       ...plan,
       acts: settings.acts,
@@ -79,7 +80,10 @@ export class NodeGroupPlanner {
       quotaLeft: group.quotaLeft,
       startMs,
       isStartMeasured: measuredMs !== null,
-      unused: this.#unused.check(seen),
+      unused: this.#unused.check(seen, demand, bought),
+      ...(bought && { bought }),
+      ...(group.headroom?.pods ? { headroom: { ...group.headroom, ready: group.headroomReady ?? noResources } } : {}),
+      costPerHour: nodesCostPerHour(seen, nodes, ({ billed }) => billed),
     };
     const had = { members: nodes, isShort: demand.pending.length > 0 };
     const would = { planned: { members: plan.planned, isShort: false } };
@@ -91,7 +95,8 @@ export class NodeGroupPlanner {
       had,
       would,
       missesSlo: false,
-      memberHour: nodesCostPerHour(seen, 1),
+      memberHour: nodesCostPerHour(seen, 1, (prices) => (nodes > 0 ? prices.billed / nodes : prices.ofOrder(1))),
+      ...(tally && { bought: tally }),
     };
     log.note(...this.#ledger.record(context, entry));
     const isQueried = demand.expected > 0 && demand.outlooks.some(({ reading }) => reading.isQueried);
@@ -129,7 +134,7 @@ export class NodeGroupPlanner {
     const why =
       needed > least
         ? templated(phrase('the floor is {0} nodes'), floor + aside - serving.length)
-        : whyNeeded(demand, least);
+        : whyNodesNeeded(demand, least);
     const cleaning = [discardMachineChanges(seen), ...replaceNodeChanges(seen)];
     if (needed > working) {
       const { changes, ...rest } = planNodeGroupScaleOut(seen, needed - working, why);
@@ -151,52 +156,6 @@ export class NodeGroupPlanner {
       changes: [...cleaning, drainedNodeChanges(seen, spare) ?? drains()],
     };
   }
-
-  /**
-   * Plans a node group that an autoscaler controls. The agent only adjusts the minimum size or the reserved nodes, to
-   * make room for forecast replicas.
-   */
-  #planWithAutoscaler(seen: NodeGroupPlanningState, demand: NodeGroupDemand): GroupPlan {
-    const { context, group, settings, ceiling } = seen;
-    const { control, desired } = group;
-    const beyond = extraNodesNeeded(demand, demand.soon);
-    const total = beyond > 0 ? demand.occupied.length + beyond : 0;
-    const [from, wanted] =
-      control.by === 'headroom'
-        ? [control.reserved, Math.min(beyond, control.reserved + Math.max(0, ceiling - desired))]
-        : [
-            group.min,
-            Math.max(
-              control.by === 'floor' ? control.ownerFloor : 0,
-              Math.min(ceiling, Math.max(total, settings.floor)),
-            ),
-          ];
-    // What is held is the total, so that a reserved node is released once it is used and not ordered a second time.
-    const used = control.by === 'headroom' ? occupiedNodeUnits(demand) : 0;
-    const held = this.#held.next(used + wanted, used + from, context.nowMs, settings.downAfterMs) - used;
-    const to = Math.max(wanted, Math.min(from, held));
-    const why = beyond > 0 ? whyNeeded(demand, total) : templated(phrase('no further node is expected to be needed'));
-    const planned = Math.max(desired, Math.min(ceiling, total));
-    return {
-      planned,
-      why,
-      heldBy: total > ceiling ? 'ceiling' : null,
-      changes: [nodeReservationChanges(seen, from, to, why)],
-    };
-  }
-}
-
-/** The occupied cores in nodes of the reserved size, since an autoscaler may deliver several of those as one machine. */
-function occupiedNodeUnits({ occupied, empty }: NodeGroupDemand): number {
-  return empty?.cpuCores ? Math.round(sumBy(occupied, ({ cpuCores }) => cpuCores) / empty.cpuCores) : occupied.length;
-}
-
-function whyNeeded({ pending, expected, soon }: NodeGroupDemand, nodes: number): Statement {
-  if (pending.length + soon.length === 0) return templated(phrase('the current replicas use {0} nodes'), nodes);
-  const template = phrase(
-    '{0} nodes are needed for the current replicas, plus {1} forecast, {2} pending and {3} to be moved',
-  );
-  return templated(template, nodes, expected, pending.length, soon.length - expected);
 }
 
 function scaleInBlocker(

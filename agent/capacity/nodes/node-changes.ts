@@ -1,22 +1,39 @@
-import { scaleCost } from '../../../model/cost.ts';
+import { type Cost, scaleCost } from '../../../model/cost.ts';
+import type { NodeGroup } from '../../../model/node-group.ts';
+import { fitsWithin, type Headroom } from '../../../model/resources.ts';
 import type { Statement } from '../../../model/statement.ts';
 import { isMemberReady } from '../../monitor/node-groups.ts';
+import { type NodeGroupPrices, nodeGroupPrices } from '../../policy/node-prices.ts';
 import { nodePrice } from '../../policy/node-settings.ts';
 import { nodeRefOf } from '../bin-packing.ts';
+import type { CapacityContext } from '../capacity-context.ts';
 import type { PlannedCapacityChange } from '../planned-change.ts';
-import { nodeCostPerHour } from '../prices.ts';
+import { generalNodeRent, nodeCostPerHour } from '../prices.ts';
 import type { NodeGroupMachineState, NodeGroupPlanningState } from './survey.ts';
 
 const targetOf = ({ group }: NodeGroupPlanningState) => ({ kind: 'node-group', id: group.id }) as const;
 
-export const nodesCostPerHour = ({ context, group }: NodeGroupPlanningState, nodes: number) =>
-  scaleCost(nodeCostPerHour(context, nodePrice(group, context.policy) ?? undefined), nodes);
+/** Unlike the guard's prices, these may come from a metric. */
+export function pricesOf(context: CapacityContext, group: NodeGroup): NodeGroupPrices | null {
+  const nodeHour = nodePrice(group, context.policy) ?? generalNodeRent(context);
+  return nodeGroupPrices(group, context.policy, context.topology.inventory, nodeHour);
+}
+
+/** The hourly cost of `nodes` machines, whose rent is taken from the group's prices. */
+export function nodesCostPerHour(
+  { context, group }: NodeGroupPlanningState,
+  nodes: number,
+  rentOf = (prices: NodeGroupPrices) => prices.ofOrder(nodes),
+): Cost {
+  const prices = pricesOf(context, group);
+  return nodeCostPerHour(context, prices && rentOf(prices), nodes);
+}
 
 /**
  * Node counts to try adding, from `most` down to 1, in case the spending limit or a policy rule allows only a smaller
  * increase.
  */
-function steps(most: number): number[] {
+export function decreasingSteps(most: number): number[] {
   const all: number[] = [];
   for (let step = most; step > 0; step = Math.trunc(0.75 * step)) all.push(step);
   return all;
@@ -42,7 +59,7 @@ export function addNodeChanges(survey: NodeGroupPlanningState, add: number, why:
     staying < ready.length
       ? [`${readyCount(survey)} >= pool.desired(target) - ${survey.group.desired - ready.length - survey.starting}.0`]
       : [];
-  return steps(add).map((step) => {
+  return decreasingSteps(add).map((step) => {
     const to = survey.group.desired + step;
     return {
       name: 'add-nodes',
@@ -64,7 +81,7 @@ export function nodeReservationChanges(
 ): PlannedCapacityChange[] {
   const { control, desired } = survey.group;
   const target = targetOf(survey);
-  return (wanted < from ? [wanted] : steps(wanted - from).map((step) => from + step)).map((to) => ({
+  return (wanted < from ? [wanted] : decreasingSteps(wanted - from).map((step) => from + step)).map((to) => ({
     name: to > from ? 'reserve-nodes' : 'release-nodes',
     why,
     ...(to > from && { joinWithinMs: survey.settings.joinWithinMs }),
@@ -83,6 +100,33 @@ export function nodeReservationChanges(
   }));
 }
 
+/** Sets the reserved cores and bytes, which count as `nodes` nodes instead of `from`. */
+export function headroomChange(
+  survey: NodeGroupPlanningState,
+  from: number,
+  nodes: number,
+  room: Headroom,
+  why: Statement,
+): PlannedCapacityChange {
+  const params = { nodes, ...(nodes > 0 && room) };
+  const actions = [{ name: 'node-group.reserve', target: targetOf(survey), params }] as const;
+  const ready = (is: '>=' | '<=') => [
+    `pool.reservedCoresReady(target) ${is} ${room.cpuCores.toFixed(3)}`,
+    `pool.reservedBytesReady(target) ${is} ${room.memoryBytes}.0`,
+  ];
+  // A release has no price: the nodes stay if replicas use them, and otherwise until the autoscaler removes them.
+  if (fitsWithin(room, survey.group.headroom!))
+    return { name: 'release-nodes', actions, why, expect: [`pool.reserved(target) == ${nodes}.0`, ...ready('<=')] };
+  return {
+    name: 'reserve-nodes',
+    actions,
+    why,
+    expect: ready('>='),
+    joinWithinMs: survey.settings.joinWithinMs,
+    costPerHour: nodesCostPerHour(survey, nodes - from, (prices) => prices.ofOrder(nodes - from, room)),
+  };
+}
+
 const machineActions = {
   'node-group.remove-node': { is: '== "gone"', nodes: -1 },
   'node-group.park-node': { is: '== "parked"', nodes: -1 },
@@ -93,9 +137,11 @@ export function plannedMachineChange(
   survey: NodeGroupPlanningState,
   name: PlannedCapacityChange['name'],
   action: keyof typeof machineActions,
-  { member: { id, state } }: NodeGroupMachineState,
+  { member }: NodeGroupMachineState,
   why: Statement,
 ): PlannedCapacityChange {
+  const { id, state } = member;
+  const cost = nodesCostPerHour(survey, 1, (prices) => prices.ofMember(member));
   const { is, nodes } = machineActions[action];
   return {
     name,
@@ -104,7 +150,7 @@ export function plannedMachineChange(
     actions: [{ name: action, target: targetOf(survey), params: { member: id } }],
     why,
     expect: [`pool.memberState(target, ${JSON.stringify(id)}) ${is}`],
-    costPerHour: nodesCostPerHour(survey, state === 'parked' && nodes < 0 ? 0 : nodes),
+    costPerHour: scaleCost(cost, state === 'parked' && nodes < 0 ? 0 : nodes),
   };
 }
 

@@ -29,7 +29,8 @@ export class NodePlanner {
     const leaving = failingNodeChanges(context, outlooks).filter((change) => !replaced.includes(targetIdOf(change)));
     const ofGroups = surveys.flatMap((survey) => {
       const { id } = survey.group;
-      const planner = this.#groups.get(id) ?? new NodeGroupPlanner(learned.get(nodeStartTimesKey(id)));
+      const last = context.agent.knowledge.capacity.get(`node-group/${id}`)?.last;
+      const planner = this.#groups.get(id) ?? new NodeGroupPlanner(learned.get(nodeStartTimesKey(id)), last);
       this.#groups.set(id, planner);
       return planner.plan(survey, outlooks, log);
     });

@@ -1,8 +1,11 @@
+import type { BoughtNodes } from '../../../model/bought-nodes.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { actionHistory } from '../../knowledge/action-history.ts';
 import { isNodeCreatedByAgent } from '../../knowledge/node-history.ts';
 import { hostedInstancesOf } from '../../monitor/node-groups.ts';
+import { asRequested, type NodeGroupDemand } from './demand.ts';
+import { extraNodesNeeded } from './node-scaler.ts';
 import type { NodeGroupMachineState, NodeGroupPlanningState } from './survey.ts';
 
 const unusedAfterMs = 3_600_000;
@@ -11,11 +14,15 @@ const unusedAfterMs = 3_600_000;
 export class UnusedNodeTracker {
   #sinceMs = new Map<string, number>();
 
-  check(survey: NodeGroupPlanningState): Statement[] {
+  check(survey: NodeGroupPlanningState, demand: NodeGroupDemand, bought: BoughtNodes | undefined): Statement[] {
     const { context, group, settings } = survey;
     const history = actionHistory(context.agent.knowledge, context.nowMs);
+    const isReleased = group.control.by === 'headroom' && group.control.reserved === 0;
+    const left = isReleased ? (bought?.machines ?? []) : [];
     const idle = survey.machines.filter(
-      (one) => isIdle(survey, one) && isNodeCreatedByAgent(one.member, group, history),
+      (one) =>
+        isIdleMachine(survey, one) &&
+        (left.includes(one.member.id) || isNodeCreatedByAgent(one.member, group, history)),
     );
     // Do not report empty nodes that are needed for the policy's minimum size or spare node count.
     const reserved = Math.max(
@@ -27,11 +34,33 @@ export class UnusedNodeTracker {
     this.#sinceMs = new Map(ids.map((id) => [id, this.#sinceMs.get(id) ?? context.nowMs]));
     const template = phrase('the agent created machine {0} in node group {1}, and nothing has run on it for over 1 h');
     const unused = ids.filter((id) => context.nowMs - this.#sinceMs.get(id)! >= unusedAfterMs);
-    return [...unused.map((id) => templated(template, id, group.id)), ...leftoverReservations(survey)];
+    return [
+      ...unused.map((id) => templated(template, id, group.id)),
+      ...leftoverReservations(survey),
+      ...stayedLarge(survey, demand, bought),
+    ];
   }
 }
 
-function isIdle({ context, serving }: NodeGroupPlanningState, machine: NodeGroupMachineState): boolean {
+/** Reports a group that has not shrunk since its minimum was given back, although its replicas fit on fewer nodes. */
+function stayedLarge(
+  { context, group }: NodeGroupPlanningState,
+  demand: NodeGroupDemand,
+  bought: BoughtNodes | undefined,
+): Statement[] {
+  const released = bought?.released;
+  if (released === undefined || group.desired < released.nodes || context.nowMs - released.atMs < unusedAfterMs)
+    return [];
+  const running = demand.occupied.flatMap(({ instances }) => instances.filter(({ perNode }) => !perNode));
+  const replicas = [...running.map(asRequested), ...demand.later];
+  const needed = Math.max(group.min, extraNodesNeeded({ ...demand, occupied: [], shared: [] }, replicas));
+  const template = phrase(
+    'node group {0} still has {1} nodes over 1 h after its minimum was given back, and needs {2}; check what scales it in',
+  );
+  return needed < group.desired ? [templated(template, group.id, group.desired, needed)] : [];
+}
+
+export function isIdleMachine({ context, serving }: NodeGroupPlanningState, machine: NodeGroupMachineState): boolean {
   const { member, phase } = machine;
   if (phase === 'parked' || phase === 'terminating' || member.engineMembers !== undefined) return false;
   if (phase === 'unmatched') return !serving.includes(machine) && machine.replaceReason === null;

@@ -4,12 +4,15 @@ import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { NodeGroup } from '../../../model/node-group.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { fitsWithin, noResources } from '../../../model/resources.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
 import { findNodeGroupById, nodeGroupContaining, nodeGroupMemberPhase } from '../../monitor/node-groups.ts';
+import { nodesToMeetHeadroom } from '../../monitor/node-sizes.ts';
 import type { InventorySources } from '../../monitor/owners.ts';
-import { billedNodes, nodeGroupSettings, nodePrice } from '../../policy/node-settings.ts';
+import { nodeGroupPrices } from '../../policy/node-prices.ts';
+import { billedNodes, nodeGroupSettings } from '../../policy/node-settings.ts';
 import { failedCheck, passedCheck } from '../check.ts';
 import { affectedIds } from '../effects.ts';
 import type { GuardContext } from '../guard-input.ts';
@@ -45,13 +48,25 @@ export function nodeGroupOfAction({ target }: ActionSpec, inventory: Inventory):
 export function nodesAddedByAction(action: ActionSpec, inventory: Inventory): number {
   const group = nodeGroupOfAction(action, inventory);
   if (group === undefined) return 0;
-  const { nodes, nodeFloor, reservedNodes, machine } = settingsOf(action);
+  const { nodes, nodeFloor, reservedNodes, headroom, machine } = settingsOf(action);
   if (nodes !== undefined) return Math.max(0, nodes - group.desired);
   if (nodeFloor !== undefined) return Math.max(0, nodeFloor - Math.max(group.desired, group.min));
-  if (reservedNodes !== undefined)
-    return Math.max(0, reservedNodes - (group.control.by === 'headroom' ? group.control.reserved : 0));
+  if (reservedNodes !== undefined) {
+    // The stated count is not trusted to cover the cores and bytes.
+    const bySize =
+      nodesToMeetHeadroom(headroom, group, inventory) - nodesToMeetHeadroom(group.headroom, group, inventory);
+    return Math.max(0, bySize, reservedNodes - (group.control.by === 'headroom' ? group.control.reserved : 0));
+  }
   const member = group.members.find(({ id, nodeId }) => (machine ? id === machine.id : nodeId === action.target.id));
   return Number(member?.state === 'parked' && actionDoes(action.name, 'node', 'starts'));
+}
+
+/** More headroom can cost more without adding to the count, since the autoscaler may choose a larger machine. */
+function ordersCapacity(action: ActionSpec, inventory: Inventory): boolean {
+  const group = nodeGroupOfAction(action, inventory);
+  if (group === undefined) return false;
+  const { headroom = noResources } = settingsOf(action);
+  return nodesAddedByAction(action, inventory) > 0 || !fitsWithin(headroom, group.headroom ?? noResources);
 }
 
 /**
@@ -66,10 +81,7 @@ export function onlyAwaitsNodes(
 ): boolean {
   if (!verification.background || !executions.isVerifying(decisionId)) return false;
   const orderedAtMs = Math.max(...knowledge.decisions.get(decisionId)!.intendedAtMs.values());
-  return (
-    nowMs - orderedAtMs >= orderShowsWithinMs ||
-    steps.every(({ action }) => nodesAddedByAction(action, inventory) === 0)
-  );
+  return nowMs - orderedAtMs >= orderShowsWithinMs || steps.every(({ action }) => !ordersCapacity(action, inventory));
 }
 
 const orderShowsWithinMs = 60_000;
@@ -156,19 +168,22 @@ const cents = (amount: number): number => Math.round(100 * amount) / 100;
 function checkSpending({ actions, facts, policy: { capacity } }: GuardContext): GuardCheck[] {
   const { inventory, inFlight, unseenProviders: [unseen] = [] } = facts;
   const max = capacity?.nodes?.spendPerHour;
-  if (max === undefined || !actions.some((action) => nodesAddedByAction(action, inventory) > 0)) return [];
+  if (max === undefined || !actions.some((action) => ordersCapacity(action, inventory))) return [];
   const name = 'capacity.nodes.spendPerHour';
   const deny = (why: Statement) => [failedCheck(name, 'deny', 'GUARD_SPENDING', why)];
   if (unseen !== undefined) return deny(templated(phrase('{0} is not reporting'), unseen));
   const coming = [...actions, ...inFlight.flatMap(({ steps }) => steps.map(({ action }) => action))];
   let total = 0;
   for (const group of inventory.nodeGroups!) {
-    const own = coming.filter((action) => nodeGroupOfAction(action, inventory) === group);
-    const nodes = own.reduce((sum, action) => sum + nodesAddedByAction(action, inventory), billedNodes(group));
-    const price = nodes === 0 ? 0 : nodePrice(group, capacity);
-    if (price === null)
+    const orders = coming.filter(
+      (one) => nodeGroupOfAction(one, inventory) === group && ordersCapacity(one, inventory),
+    );
+    const prices = nodeGroupPrices(group, capacity, inventory);
+    if (prices === null && billedNodes(group) + orders.length === 0) continue;
+    if (prices === null)
       return deny(templated(phrase('the price of {0} is unknown; set its `nodeHour` in the policy'), group.id));
-    total += nodes * price;
+    total += prices.billed + prices.awaited;
+    for (const one of orders) total += prices.ofOrder(nodesAddedByAction(one, inventory), settingsOf(one).headroom);
   }
   const template = phrase('node groups would cost {0} {1} an hour; `spendPerHour` is {2}');
   const numbers = templated(template, cents(total), capacity!.prices.currency, max);

@@ -1,9 +1,21 @@
 import { formatCost } from '../../../model/messages/en/capacity.ts';
 import { t } from '../../../model/messages/language.ts';
 import type { Rendered } from '../../../model/messages/render.ts';
+import { formatResources } from '../../../model/resources.ts';
 import { durationText, entityDisplayName, formatTimeOfDay } from '../../../model/text.ts';
 import type { NodeGroupView } from '../../../views/node-groups.ts';
 import { capacityDecisionLines, type LabeledLine, labeledBlockText } from './capacity-text.ts';
+
+function orderLines({ headroom, bought }: Rendered<NodeGroupView>): LabeledLine[] {
+  const lines: LabeledLine[] = [];
+  if (headroom) lines.push([t`reserved`, t`${formatResources(headroom)}; ready: ${formatResources(headroom.ready)}`]);
+  if (bought)
+    lines.push([
+      t`ordered`,
+      t`machines: ${bought.machines.length} (${formatResources(bought)}); per hour: ${formatCost(bought.costPerHour)}`,
+    ]);
+  return lines;
+}
 
 /** Formats a node group's current and planned size, with the reason. */
 export function nodeGroupText(view: Rendered<NodeGroupView>): string {
@@ -21,6 +33,7 @@ export function nodeGroupText(view: Rendered<NodeGroupView>): string {
     [t`bounds`, t`floor ${floor}, ceiling ${ceiling ?? '-'}, quota left ${quotaLeft ?? '-'}`],
     [t`start-up`, view.isStartMeasured ? t`${start}, measured` : t`${start}, assumed`],
     [t`${1} h cost`, formatCost(view.costPerHour)],
+    ...orderLines(view),
     ...view.unused.map((text): LabeledLine => [t`unused`, text]),
     ...capacityDecisionLines(view.decision),
   ];

@@ -152,6 +152,21 @@ function reports(kubernetes: () => CapacityDriver): void {
 }
 
 function changingPools(): void {
+  test('cores and bytes are reserved as asked, in a Job that is replaced only for pods of another size', async () => {
+    await pool('sized');
+    const order = async (nodes: number, pods: number, cpuCores: number) => {
+      const headroom = { pods, cpuCores, memoryBytes: pods * 2 ** 30 };
+      expect(await driver.act({ ...reserve('sized', nodes), params: { nodes, ...headroom } })).toMatch(/^ok/);
+      expect(await seen('sized')).toMatchObject({ control: { reserved: nodes }, headroom, nodeSize: { cpuCores: 4 } });
+      return (await jobsOf('sized'))[0]!.metadata;
+    };
+    const { uid, name, creationTimestamp: startTime } = await order(2, 7, 4.9);
+    await apis.set('Job', `${name}/status`, { '/status': { startTime, active: 7, ready: 3 } });
+    expect((await seen('sized')).headroomReady).toEqual({ cpuCores: 2.1, memoryBytes: 3 * 2 ** 30 });
+    expect((await order(1, 3, 2.1)).uid).toBe(uid);
+    expect((await order(1, 3, 0)).uid).not.toBe(uid);
+  });
+
   test('a reservation in a pool of mixed sizes keeps its node size until it is released', async () => {
     const large = { allocatable: { cpu: '64', memory: '256Gi' } };
     await pool('mixed');

@@ -41,7 +41,10 @@ export const nodeHazards = {
     spending,
     stated('The group stays large after the minimum is lowered, if nothing scales it in'),
   ],
-  'node-group.reserve': [spending, stated('The autoscaler buys larger machines than the plan priced')],
+  'node-group.reserve': [
+    spending,
+    stated('The autoscaler buys larger machines than the plan priced, which are billed until it removes them'),
+  ],
   'evidence.save-host': [evidence],
   'evidence.save-pod': [evidence],
   'traffic.block-address': [
