@@ -143,7 +143,7 @@ function expectedReplicas(
 
 /** Whether headroom is reserved in cores and bytes. `spare` is a number of nodes, so it takes whole ones. */
 export const reservesBySize = ({ group, settings }: NodeGroupPlanningState): boolean =>
-  group.headroom !== undefined && settings.spare === 0;
+  group.control.by === 'headroom' && group.headroom !== undefined && settings.spare === 0;
 
 /** Placeholders compete with pods in the scheduler, so headroom is planned by requests. */
 export function asRequested(instance: HostedInstance): HostedInstance {

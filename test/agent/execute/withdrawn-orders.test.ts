@@ -8,12 +8,16 @@ import { planOf, reads, SteppedExecution } from './stepped-execution.ts';
 
 const floor = (to: number, id = 'pool') => actionOn('node-group.set-floor', id, { to });
 const reserve = (nodes: number) => actionOn('node-group.reserve', 'pool', { nodes });
+const cores = (pods: number) => actionOn('node-group.reserve', 'pool', { nodes: 1, cpuCores: pods, pods });
 const order = (action: ActionSpec) =>
   planOf([{ action }], { cause: { ...planOf().cause, entity: action.target } }, { background: true });
 
 test.each([
   ['a lower floor', true, order(floor(3)), floor(2)],
   ['a smaller reserve', true, order(reserve(3)), reserve(0)],
+  ['fewer cores', true, order(cores(3)), cores(2)],
+  ['more cores', false, order(cores(3)), cores(4)],
+  ['no cores', true, order(cores(3)), reserve(0)],
   ['the same floor', false, order(floor(3)), floor(3)],
   ["another group's floor", false, order(floor(3)), floor(2, 'other')],
   ['growth', false, order(floor(3)), actionOn('node-group.grow', 'pool', { to: 2 })],

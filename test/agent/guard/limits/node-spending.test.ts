@@ -3,14 +3,16 @@ import { actionValidationError } from '../../../../agent/guard/parameters.ts';
 import type { ActionSpec } from '../../../../model/actions.ts';
 import type { Inventory } from '../../../../model/inventory.ts';
 import { holding, mixedPool, sized } from '../../capacity/mixed-pool.ts';
-import { actionOn, policyWith, reasonCodeFor } from '../fixture.ts';
+import { actionOn, policyWith, reasonCodeFor, testCluster } from '../fixture.ts';
 
 const reserve = (nodes: number, cores?: number) =>
   actionOn('node-group.reserve', 'pool', { nodes, ...(cores && { ...sized(cores), pods: cores }) });
 
-function codeOf(inventory: Inventory, action: ActionSpec, price: string, spend: number, ceiling = 99) {
+function codeOf(pool: Inventory, action: ActionSpec, price: string, spend: number, ceiling = 99) {
   const nodes = `{ spendPerHour: ${spend}, groups: { pool: { ceiling: ${ceiling}, ${price} } } }`;
   const policy = policyWith({}, `actionCatalogue: 3\ncapacity: { nodes: ${nodes} }`);
+  // A cluster without any instance would look like a failed inventory.
+  const inventory = pool.nodes.length > 0 ? pool : testCluster({ nodeGroups: pool.nodeGroups! });
   return reasonCodeFor({ policy, facts: { inventory }, actions: [action] });
 }
 
