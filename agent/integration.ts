@@ -200,6 +200,7 @@ export interface HostSetupRequest extends Pick<IntegrationContext, 'pathOf'> {
   readonly host: string | undefined;
   /** The agent's public key file, if it cannot be derived from the settings. */
   readonly keyFile: string | undefined;
+  readonly warn: (message: string) => void;
 }
 
 /** An address or path that is enough for a scan, written as `NAME=ADDRESS`. */

@@ -35,6 +35,7 @@ import { chatReferencePage } from './reference/chat-page.ts';
 import { conditionsReferencePage } from './reference/conditions-page.ts';
 import { grafanaDashboards } from './reference/dashboards.ts';
 import { conditionTypeMarkdownTables } from './reference/declared-conditions.ts';
+import { hostVerbsPage } from './reference/host-verbs-page.ts';
 import { integrationsReferencePage } from './reference/integrations-page.ts';
 import { limitsReferencePage } from './reference/limits-page.ts';
 import { markdownPage, markdownTable, type ReferenceJsonSchema, schemaKeyRows } from './reference/markdown.ts';
@@ -70,6 +71,7 @@ export function referencePages(kinds: readonly Integration[]): Readonly<Record<s
     'tools.md': toolsPage(),
     'signals.md': signalsPage(),
     'reason-codes.md': reasonCodesPage(),
+    'host-verbs.md': hostVerbsPage(),
     'kubernetes-rights.md': rbacReferencePage(),
     '../../charts/homeostat/rights.yaml': chartRbacYaml(),
     'homeostat-config-v1.schema.json': json(config),
@@ -96,7 +98,7 @@ function indexPage(): string {
       '- [Which limits bind which plan](limits.md)',
       '- Schemas of [policy files](homeostat-policy-v1.schema.json), [playbooks](homeostat-playbook-v1.schema.json) and [scenarios](homeostat-scenario-v1.schema.json)',
       '- [Playbooks](playbooks.md), and the [conditions](conditions.md) of playbooks and policies',
-      '- [Kubernetes RBAC permissions](kubernetes-rights.md), each with its reason',
+      '- [Kubernetes RBAC permissions](kubernetes-rights.md), each with its reason, and [what the agent can do on a host](host-verbs.md)',
       '- [HTTP API](api.md), with its [OpenAPI document](openapi.json)',
       '- [Investigator tools](tools.md)',
       '- [Scenario files](scenario.md), and the [output of `chaos run`](chaos.md)',

@@ -38,6 +38,7 @@ export function hostsCollector(
     name: hostsSourceName,
     start(emit, report) {
       Object.assign(engine.sink, { emit, report });
+      for (const warning of engine.skipped) report(warning);
       for (const [i, connection] of connections.entries()) {
         const begin = () => rounds.push(startRepeatingTask({ clock, timer, intervalMs }, () => connection.poll()));
         cancels.push(timer.setAt(clock.nowMs() + i * loginGapMs, begin));

@@ -37,8 +37,10 @@ export const hostsCoreSettings = z.object({
     .array(z.union([name, host]))
     .default([])
     .describe('names as `ssh` accepts them, or objects with `name`'),
-  inventory: file.optional().describe('a static Ansible inventory, INI or YAML'),
-  limit: hostSelectorSchema.optional().describe('only these hosts and groups'),
+  inventory: file.optional().describe('an Ansible inventory: a file or a folder'),
+  limit: hostSelectorSchema
+    .optional()
+    .describe('only these hosts and groups; as in Ansible, `!` excludes and `&` intersects'),
   user: user.optional().describe('the account on every host; it overrides `ansible_user`'),
   port: port.optional().describe('default SSH port'),
   identityFile: file.optional().describe('the private key for every host; it overrides that of the inventory'),

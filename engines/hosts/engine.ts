@@ -22,6 +22,8 @@ export interface HostsEngine {
   readonly features: readonly RunningHostFeature[];
   /** Receives the features' observations and problems; set by the collector. */
   readonly sink: { emit(observations: readonly Observation[]): void; report(problem: string): void };
+  /** Warnings about what was left out of the Ansible inventory. */
+  readonly skipped: readonly string[];
   inventory(): InventoryPart;
   close(): void;
 }
@@ -34,7 +36,8 @@ const socketFolder = () => mkdtempSync(join(tmpdir().length > 50 ? '/tmp' : tmpd
 
 export async function openHostsEngine(settings: HostsSettings, context: IntegrationContext): Promise<HostsEngine> {
   const { pathOf, clock } = context;
-  const targets = readHostTargets(settings, pathOf);
+  const skipped: string[] = [];
+  const targets = readHostTargets(settings, pathOf, (message) => skipped.push(message));
   const loaded = await loadHostFeatures();
   const sink: HostsEngine['sink'] = { emit: () => {}, report: () => {} };
   const emit = (observations: readonly Observation[]) => sink.emit(observations);
@@ -68,6 +71,7 @@ export async function openHostsEngine(settings: HostsSettings, context: Integrat
     connections,
     features,
     sink,
+    skipped,
     close,
     inventory: () => joined(features.map((one) => one.inventory?.() ?? {})),
   };

@@ -48,8 +48,10 @@ export function checkHosts(
   settings: HostsSettings,
   context: IntegrationCheckContext,
 ): Promise<IntegrationCheckFinding[]> {
-  const check = async ({ connections, features, sink }: HostsEngine): Promise<IntegrationCheckFinding[]> => {
-    const problems: IntegrationCheckFinding[] = [];
+  const check = async ({ connections, features, sink, skipped }: HostsEngine): Promise<IntegrationCheckFinding[]> => {
+    const problems = skipped.map(
+      (says): IntegrationCheckFinding => ({ result: 'WARN', what: 'Ansible', says, fix: null }),
+    );
     sink.report = (problem) => problems.push({ result: 'WARN', what: 'SSH', says: problem, fix: null });
     await pollAllHosts(connections);
     return [...(await Promise.all(features.map(async (one) => one.findings?.() ?? []))).flat(), ...problems];

@@ -24,8 +24,8 @@ export const hostSystemModule: HostFeatureModule<HostSystemSettings> = {
   script: (settings, host) => ({
     commands: isRebootAllowed(settings, host) ? [rebootCommand] : [],
     sections: [
-      { name: 'system', reads: 'boot id, clock, CPU and memory of the host', script: hostSystemFactsScript },
-      { name: 'addresses', reads: 'host names and IP addresses', script: hostAddressesScript },
+      { name: 'system', reads: 'name, boot id, clock, CPU and memory of the host', script: hostSystemFactsScript },
+      { name: 'addresses', reads: 'the IP addresses of the host', script: hostAddressesScript },
       { name: 'disks', reads: 'size and use of the local file systems', script: hostDiskUsageScript },
     ],
   }),

@@ -53,6 +53,7 @@ const probes = {
   shells: { command: ['sh', '-c', 'zsh --version && fish --version'], install: 'Debian: zsh fish' },
   chromium: { command: ['/usr/bin/chromium', '--version'], install: 'Debian: chromium' },
   openssl: { command: ['openssl', 'version'], install: 'Debian: openssl' },
+  ansible: { command: ['sh', '-c', 'command -v ansible-inventory'], install: 'Debian: ansible-core' },
   tmux: { command: ['tmux', '-V'], install: 'Debian: tmux' },
 } as const;
 

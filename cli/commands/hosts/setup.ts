@@ -20,7 +20,7 @@ export async function hostsSetupCommand(io: CliIo, [host]: readonly string[], op
       `--integration ${candidates.map(({ entry }) => entry.name).join('|')}`,
     );
   const keyFile = typeof options.key === 'string' ? resolve(io.workDir, options.key) : undefined;
-  const request = { pathOf: integrationEnvironmentOf(config).pathOf, host, keyFile };
+  const request = { pathOf: integrationEnvironmentOf(config).pathOf, host, keyFile, warn: io.log };
   const script = await chosen.integration.setup!(chosen.entry.settings, request).catch(({ message }: Error) => {
     throw fail(message, null);
   });

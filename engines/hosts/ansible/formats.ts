@@ -1,6 +1,6 @@
-import { parse } from 'yaml';
 import { t } from '../../../model/messages/language.ts';
-import { AnsibleInventory, type AnsibleVariables } from './inventory.ts';
+import type { AnsibleInventory, AnsibleVariables, Warn } from './inventory.ts';
+import { asMapping, isMapping } from './yaml.ts';
 
 /** Splits a line into arguments as a shell does, stopping at a comment. */
 export function splitShellArgs(text: string): string[] {
@@ -17,14 +17,15 @@ export function splitShellArgs(text: string): string[] {
 }
 
 function assignment(text: string): [string, string] {
-  const [, key, value] = /^(\w+)\s*=\s*(.*)$/s.exec(text) ?? [];
+  const [, key, value] = /^([^=]*?)\s*=\s*(.*)$/s.exec(text) ?? [];
   if (key === undefined) throw new Error(t`expected key=value`);
-  return [key, value!];
+  // Ansible reads a value as a Python literal where it is one.
+  const quoted = /^(['"])((?:(?!\1)[^\\]|\\.)*)\1\s*(#.*)?$/.exec(value!)?.[2];
+  return [key, quoted?.replace(/\\(['"\\])/g, '$1') ?? value!.replace(/\s+#.*/, '')];
 }
 
-export function parseIniInventory(text: string): AnsibleInventory {
-  const inventory = new AnsibleInventory();
-  const declared = new Set(['all', 'ungrouped']);
+export function addIniInventory(inventory: AnsibleInventory, text: string): void {
+  const declared = new Set(['all', 'ungrouped', ...inventory.groups.keys()]);
   let [group, part] = ['ungrouped', 'hosts'];
   const read = (line: string): void => {
     const header = /^\[([^\s:\]]+)(?::([a-z]{2,}))?\]\s*([#;].*)?$/i.exec(line);
@@ -35,14 +36,15 @@ export function parseIniInventory(text: string): AnsibleInventory {
       inventory.group(group);
     } else if (part === 'vars') {
       const [key, value] = assignment(line);
-      inventory.group(group).variables[key] = /^(['"])(.*)\1\s*(#.*)?$/.exec(value)?.[2] ?? value.replace(/\s+#.*/, '');
+      inventory.group(group).variables[key] = value;
     } else {
-      const [name = '', ...rest] = splitShellArgs(line);
+      // Unlike a shell, Ansible starts a comment even in the middle of a word.
+      const [name = '', ...rest] = splitShellArgs(line.replace(/(\\.|'[^']*'|"(?:[^"\\]|\\.)*")|#.*/g, '$1'));
       if (part === 'children') inventory.group(group).children.add(name);
       else inventory.addHosts(group, name, Object.fromEntries(rest.map(assignment)));
     }
   };
-  for (const [i, line] of text.split('\n').entries()) {
+  for (const [i, line] of text.split(/\r\n?|\n/).entries()) {
     try {
       if (!/^\s*([#;]|$)/.test(line)) read(line.trim());
     } catch (error) {
@@ -52,45 +54,36 @@ export function parseIniInventory(text: string): AnsibleInventory {
   const used = [...inventory.groups].flatMap(([name, { children }]) => [name, ...children]);
   const unknown = used.find((name) => !declared.has(name));
   if (unknown !== undefined) throw new Error(t`group ${unknown} is used and never defined`);
-  return inventory;
 }
 
-/**
- * Parses a YAML mapping; `!vault` and `!unsafe` values are kept as strings. Parse errors do not quote the source line,
- * because it may hold a secret.
- */
-export function parseYamlMapping(text: string): AnsibleVariables {
-  return mapping(parse(text, { merge: true, logLevel: 'error', prettyErrors: false }), '/');
-}
-
-function mapping(value: unknown, where: string): AnsibleVariables {
-  if (value === null || value === undefined) return {};
-  if (typeof value !== 'object' || Array.isArray(value)) throw new Error(t`${where} must be a mapping`);
-  return value as AnsibleVariables;
-}
-
-export function parseYamlInventory(text: string): AnsibleInventory {
-  const inventory = new AnsibleInventory();
+/** Adds the groups of a YAML, JSON or TOML inventory, or of the output of `ansible-inventory --list`. */
+export function addGroupTree(inventory: AnsibleInventory, { _meta, ...groups }: AnsibleVariables, warn: Warn): void {
+  const members = (value: unknown, where: string): [string, unknown][] =>
+    [value].flat().flatMap((one) => {
+      const name = isMapping(one) ? one.__ansible_unsafe : one;
+      return typeof name === 'string' ? [[name, null] as [string, unknown]] : Object.entries(asMapping(one, where));
+    });
   const read = (name: string, value: unknown): void => {
-    const { hosts, vars, children, ...rest } = mapping(value, name);
-    const [unknown] = Object.keys(rest);
-    if (unknown !== undefined)
-      throw new Error(t`group ${name} has the key ${unknown}; expected hosts, vars or children`);
-    Object.assign(inventory.group(name).variables, mapping(vars, `${name}.vars`));
-    for (const [pattern, own] of Object.entries(
-      typeof hosts === 'string' ? { [hosts]: null } : mapping(hosts, `${name}.hosts`),
-    ))
-      inventory.addHosts(name, pattern, mapping(own, pattern));
-    for (const [child, content] of Object.entries(mapping(children, `${name}.children`))) {
-      inventory.group(name).children.add(child);
-      read(child, content);
+    if (value !== null && !isMapping(value)) {
+      warn(t`${name} is not a group, and is skipped`);
+      return;
+    }
+    const group = inventory.group(name);
+    for (const [key, content] of Object.entries(value ?? {})) {
+      const where = `${name}.${key}`;
+      if (key === 'vars') Object.assign(group.variables, Object.fromEntries(members(content, where)));
+      else if (key === 'hosts')
+        for (const [pattern, own] of members(content, where))
+          inventory.addHosts(name, pattern, asMapping(own, pattern));
+      else if (key === 'children')
+        for (const [child, own] of members(content, where)) {
+          group.children.add(child);
+          read(child, own);
+        }
+      else warn(t`group ${name} has the key ${key}; expected hosts, vars or children`);
     }
   };
-  const top = parseYamlMapping(text);
-  if (typeof top.plugin === 'string') throw dynamicInventoryError();
-  for (const [name, value] of Object.entries(top)) read(name, value);
-  return inventory;
+  for (const [name, value] of Object.entries(groups)) read(name, value);
+  for (const [host, own] of members(asMapping(_meta, '_meta').hostvars, '_meta.hostvars'))
+    Object.assign(inventory.hosts.get(host) ?? {}, asMapping(own, host));
 }
-
-export const dynamicInventoryError = (): Error =>
-  new Error(t`it is dynamic or encrypted; save the output of \`ansible-inventory --list --yaml\` and name that file`);

@@ -8,9 +8,19 @@ export interface AnsibleGroup {
   readonly variables: Record<string, unknown>;
 }
 
+export type Warn = (message: string) => void;
+
+export function withErrorContext<Result>(where: string, read: () => Result): Result {
+  try {
+    return read();
+  } catch (error) {
+    throw new Error(`${where}: ${(error as Error).message}`, { cause: error });
+  }
+}
+
 const hostsMax = 10_000;
 
-/** A static Ansible inventory, parsed from INI or YAML. */
+/** The groups and hosts of an Ansible inventory. */
 export class AnsibleInventory {
   readonly groups = new Map<string, AnsibleGroup>();
   readonly hosts = new Map<string, Record<string, unknown>>();
@@ -26,7 +36,8 @@ export class AnsibleInventory {
       /^(?:\[([\da-f]*:[\da-f]*:[\da-f:.]*)\]|((?:[^:[\]]|\[[^\]]*\])+)):(\d+)$/i.exec(pattern) ?? [];
     for (const name of expandRanges(bracketed ?? plain ?? pattern)) {
       this.group(group).hosts.add(name);
-      this.hosts.set(name, { ...this.hosts.get(name), ...(port && { ansible_port: port }), ...variables });
+      // As in Ansible, `host:port` counts only where the host first appears.
+      this.hosts.set(name, { ...(this.hosts.get(name) ?? (port && { ansible_port: port })), ...variables });
     }
     if (this.hosts.size > hostsMax) throw new Error(t`it has more than ${hostsMax} hosts`);
   }
@@ -47,8 +58,11 @@ export class AnsibleInventory {
     const priority = (name: string) => Number(this.group(name).variables.ansible_group_priority ?? 1);
     const order = (a: string, b: string) =>
       depths.get(a)! - depths.get(b)! || priority(a) - priority(b) || (a < b ? -1 : 1);
-    const without = (all: Set<string>) => [...all].filter((name) => name !== 'ungrouped' || all.size <= 2);
-    return new Map([...this.hosts.keys()].map((host) => [host, without(members.get(host)!).sort(order)]));
+    const withUngrouped = (all: Set<string>) => {
+      all.delete('ungrouped');
+      return all.size === 1 ? ['all', 'ungrouped'] : [...all].sort(order);
+    };
+    return new Map([...this.hosts.keys()].map((host) => [host, withUngrouped(members.get(host)!)]));
   }
 }
 

@@ -1,18 +1,22 @@
 import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { readHostTargets } from '../../../engines/hosts/read-targets.ts';
 import { hostsSettings } from '../../../engines/hosts/settings.ts';
 import { sshArguments } from '../../../engines/hosts/ssh-session.ts';
 
-function read(inventory: string, more: object = {}, files: Record<string, string> = {}) {
+function read(inventory: string, more: object = {}, files: Record<string, string> = {}, warnings: string[] = []) {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'inventory-'));
   for (const [name, text] of Object.entries({ inventory, ...files })) {
     mkdirSync(dirname(join(folder.path, name)), { recursive: true });
     writeFileSync(join(folder.path, name), text);
   }
-  return readHostTargets(hostsSettings.parse({ inventory: 'inventory', ...more }), (file) => join(folder.path, file));
+  return readHostTargets(
+    hostsSettings.parse({ inventory: 'inventory', ...more }),
+    (file) => join(folder.path, file),
+    (one) => warnings.push(one),
+  );
 }
 
 const ini = `bastion:2200 # a comment
@@ -61,15 +65,13 @@ test.each([
   ['a\nb port', /line 2: expected key=value/],
   ['a ansible_host=-oProxyCommand=x', /ansible_host is invalid/],
   ['a$(id)', /is not a host name/],
-  ['a ansible_user="{{ x | default(1) }}"', /ansible_user is a template/],
+  ['a ansible_user="{{ x | upper }}"', /ansible_user is a template/],
   ['a ansible_ssh_common_args="other id"', /other is not supported/],
   ['a ansible_connection=winrm', /not ssh/],
   ['a[9:1]', /invalid range/],
   ['a[0:99999999]', /more than 10000/],
   ['[a:children]\nb\n[b:children]\na', /its own descendant/],
   ['[a:children]\nb', /never defined/],
-  ['plugin: amazon.aws.aws_ec2', /dynamic/],
-  ['#!/bin/sh', /dynamic/],
 ])('%j is refused', (text, message) => expect(() => read(text)).toThrow(message));
 
 test('an inventory cannot relax host key checking, and a host name cannot inject an SSH option', () => {
@@ -78,4 +80,47 @@ test('an inventory cannot relax host key checking, and a host name cannot inject
   expect(args.find((one) => one.startsWith('StrictHostKeyChecking'))).toBe('StrictHostKeyChecking=yes');
   expect(args.slice(-3, -1)).toEqual(['--', 'a']);
   expect(hostsSettings.safeParse({ hosts: ['-oProxyCommand=x'] }).success).toBe(false);
+});
+
+test('what cannot be used is skipped with a warning, and overridden templates need none', () => {
+  const inventory = 'localhost ansible_connection=local\na ansible_user="{{ secret }}"\nb ansible_host="{{ x }}"';
+  const files = { 'group_vars/all/vault.yml': '$ANSIBLE_VAULT;1.1;AES256\n00', 'group_vars/all/z.yml': 'a: [' };
+  const warnings: string[] = [];
+  expect(read(inventory, { user: 'agent' }, files, warnings)).toMatchObject([{ name: 'a', user: 'agent' }]);
+  expect(warnings).toEqual(
+    [/vault.yml/, /z.yml: line/, /localhost/, /host b.*ansible_host/].map((one) => expect.stringMatching(one)),
+  );
+  expect(() => read('a', {}, { 'host_vars/a': 'ansible_host: [' })).toThrow(/host_vars\/a: line/);
+});
+
+test.each(['plugin: constructed', '#!/bin/sh', '$ANSIBLE_VAULT;1.1;AES256'])('%s needs Ansible', (text) => {
+  vi.stubEnv('PATH', '/nonexistent');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(() => read(text)).toThrow(/install Ansible/);
+});
+
+test.each([
+  [['!bastion', '!localhost', '!web*'], 'db-a db-b'],
+  [['prod:&web:!web09'], 'web08 web10'],
+  [['!db-a', '~(db|x)-'], 'db-b'],
+])('limit %j selects %s', (limit, names) => {
+  expect(read(ini, { limit }).map(({ name }) => name)).toEqual(names.split(' '));
+});
+
+test('a mistyped exclusion is an error', () => expect(() => read(ini, { limit: ['!dbs'] })).toThrow(/!dbs/));
+
+test.each([
+  ['{{ missing | default(net.ips[1]) }}', 'second'],
+  ["{{ hostvars[groups['jump'] | first].ansible_host }}", 'j.example'],
+  ["{{ lookup('env', 'NO_SUCH_NAME') | default('x', true) ~ '.' ~ inventory_hostname_short }}", 'x.a'],
+  ['{{ ansible_host }}', undefined],
+  ["{{ lookup('pipe', 'id') }}", undefined],
+  ['{{ net.constructor }}', undefined],
+  ["{{ 'a' if net else 'b' }}", undefined],
+])('the address %s is %s', (template, address) => {
+  const files = {
+    'host_vars/a.example': JSON.stringify({ ansible_host: template, net: { ips: ['first', 'second'] } }),
+  };
+  const targets = read('[jump]\nj ansible_host="{{ inventory_hostname }}.example"\n[web]\na.example', {}, files);
+  expect(targets[1]?.address).toBe(address);
 });

@@ -1,4 +1,12 @@
 export const hostsEngineTexts = {
+  "{0}; the rest of the file is skipped": "{0}. 파일의 나머지는 건너뜁니다",
+  "{0} is dynamic or encrypted, and is skipped; install Ansible, or save the output of `ansible-inventory --list` and name that file": "{0}은(는) 동적이거나 암호화되어 건너뜁니다. Ansible을 설치하거나 `ansible-inventory --list`의 출력을 저장해 그 파일을 지정하세요",
+  "Ansible could not read all of it; `ansible-inventory --inventory {0} --list` says why": "Ansible이 전부 읽지 못했습니다. 이유는 `ansible-inventory --inventory {0} --list`로 확인하세요",
+  "{0} is encrypted, so its variables are skipped": "{0}은(는) 암호화되어 있어 변수를 건너뜁니다",
+  "{0}; the file has no connection variable, and is skipped": "{0}. 접속 변수가 없는 파일이므로 건너뜁니다",
+  "{0} is not a group, and is skipped": "{0}은(는) 그룹이 아니므로 건너뜁니다",
+  "host {0} is skipped: {1}": "호스트 {0}을(를) 건너뜁니다: {1}",
+  "the key for {0} has a certificate, so it may be a person's login; create a key for the agent alone": "{0}의 키에 인증서가 있어 사람의 로그인용일 수 있습니다. 에이전트 전용 키를 만드세요",
   'a quote is not closed': '따옴표가 닫히지 않았습니다',
   'expected key=value': 'key=value 형식이어야 합니다',
   'expected :vars or :children': ':vars 또는 :children이어야 합니다',
@@ -6,8 +14,6 @@ export const hostsEngineTexts = {
   '{0} must be a mapping': '{0}은(는) 매핑이어야 합니다',
   'group {0} has the key {1}; expected hosts, vars or children':
     '그룹 {0}에 키 {1}이(가) 있습니다. hosts, vars, children만 쓸 수 있습니다',
-  'it is dynamic or encrypted; save the output of `ansible-inventory --list --yaml` and name that file':
-    '동적이거나 암호화된 인벤토리입니다. `ansible-inventory --list --yaml`의 출력을 저장해 그 파일을 지정하세요',
   'it has more than {0} hosts': '호스트가 {0}개를 넘습니다',
   'group {0} is its own descendant': '그룹 {0}이(가) 자기 자신의 하위 그룹입니다',
   '{0} has an invalid range; write it as [01:20] or [a:f]':
