@@ -64,6 +64,11 @@ const benches: readonly Bench[] = [
     load: async (_, dataRoot) => (await import('./capacity/traces.ts')).scalingValidationRows(dataRoot),
   },
   {
+    name: 'nodes-validation',
+    alias: 'NODES-VALIDATION',
+    load: async (_, dataRoot) => (await import('./nodes/main.ts')).nodeValidationRows(dataRoot),
+  },
+  {
     name: 'node-parking',
     alias: 'FLEET',
     load: async (count) => (await import('./capacity/fleet.ts')).capacityFleetRows(count),

@@ -1,15 +1,16 @@
 import { emptyLoadHistory, LoadForecast, loadForecastIntervalMs } from '../../agent/capacity/load-forecast.ts';
 import { replicasForLoad } from '../../agent/capacity/replica-count.ts';
-import { ReplicaScaler } from '../../agent/capacity/scaler.ts';
 import { SimulatedReplicas } from '../../agent/capacity/simulated-replicas.ts';
 import { capacitySchema, capacitySettingsFor } from '../../agent/policy/capacity-schema.ts';
 import { quantileOfSorted } from '../../model/statistics.ts';
 import { minuteMs } from '../../model/time.ts';
 import { RandomStreams } from '../../twin/kernel/random.ts';
+import { GuardedPlanner, replicaBounds } from './guarded-planner.ts';
+import { ModelCluster, replicaStartUpMs as startUpMs } from './model-cluster.ts';
 
 /* Shared by all scalers. Load is measured in replicas: the 99th percentile of the training data needs twenty. */
-const [floor, ceiling, staticCount] = [2, 100, 20];
-const startUpMs = 2 * minuteMs;
+export const staticCount = 20;
+const withinBounds = (count: number) => Math.max(replicaBounds.floor, Math.min(replicaBounds.ceiling, count));
 const hiddenRatio = 0.2;
 /** Rows that are simulated but not scored, so that every scaler reaches its steady state first. */
 const warmUpRows = 72;
@@ -34,29 +35,26 @@ export interface ScalerScore extends Omit<ScalerCandidate, 'rule'> {
   takenBack: number;
 }
 
-function settingsFor(setting: string) {
-  const { cover, busyRatio, downAfterMs } = capacitySettingsFor('trace', capacitySchema.parse({ cover: setting }));
-  return { cover, downAfterMs, sizing: { perMember: 1, busyRatio, partitions: null, zones: 1, floor, ceiling } };
-}
-
 /** Scales to exactly the count that `cover` requires at every sample: a lower bound on its cost with this forecast. */
 export function undampedScaler(setting: string): ScalerCandidate {
-  const { cover, sizing } = settingsFor(setting);
+  const { cover, busyRatio } = capacitySettingsFor('trace', capacitySchema.parse({ cover: setting }));
+  const sizing = { perMember: 1, busyRatio, partitions: null, zones: 1, ...replicaBounds };
   const rule: ScalerCandidate['rule'] = (forecast) => (members) => {
     const covered = forecast.peak(startUpMs, cover);
-    return covered === null ? members : replicasForLoad(covered, sizing);
+    return covered === null ? members : withinBounds(replicasForLoad(covered, sizing));
   };
   return { family: 'undamped', setting, rule };
 }
 
-/** The agent's own scaler, as `capacity: { cover }` sets it up. */
+/** The agent's own scaler behind the guard, as `capacity: { cover }` sets it up. */
 export function homeostatScaler(setting: string): ScalerCandidate {
-  const { cover, downAfterMs, sizing } = settingsFor(setting);
   const rule: ScalerCandidate['rule'] = (forecast) => {
-    const scaler = new ReplicaScaler();
-    const given = { forecast, sizing, startUpMs, downAfterMs, backlog: 0, unit: '' };
-    return (members, sample, nowMs) =>
-      scaler.decide(members, cover, { ...given, nowMs, load: sample?.load ?? null }).members;
+    const cluster = new ModelCluster(staticCount, replicaBounds.ceiling);
+    const planner = new GuardedPlanner(cluster, forecast, { capacity: { cover: setting } });
+    return (_, sample, nowMs) => {
+      planner.scaleReplicas(sample?.load ?? null, nowMs);
+      return cluster.desired;
+    };
   };
   return { family: 'homeostat', setting, rule };
 }
@@ -75,9 +73,12 @@ function tracking(desired: (sample: NonNullable<Sample>) => number, windowMinute
       ...recommendations.filter(({ atMs }) => nowMs - atMs <= windowMinutes * minuteMs),
       { atMs: nowMs, count },
     ];
-    return Math.max(count, Math.min(members, Math.max(...recommendations.map((one) => one.count))));
+    return withinBounds(Math.max(count, Math.min(members, Math.max(...recommendations.map((one) => one.count)))));
   };
 }
+
+export const hpaRule = (percent: number, windowMinutes: number): Rule =>
+  tracking(({ load }) => (100 * load) / percent, windowMinutes);
 
 /** HPA stabilization windows, from the Kubernetes default to the maximum. */
 const windowsMinutes = [5, 15, 30, 60];
@@ -89,7 +90,7 @@ export const referenceScalers: readonly ScalerCandidate[] = [
       (percent): ScalerCandidate => ({
         family: 'hpa',
         setting: `${percent}% ${minutes}m`,
-        rule: () => tracking(({ load }) => (100 * load) / percent, minutes),
+        rule: () => hpaRule(percent, minutes),
       }),
     ),
     // KEDA gives the HPA the lag divided by `lagThreshold`, here in seconds of one replica's work.
@@ -106,7 +107,16 @@ export const referenceScalers: readonly ScalerCandidate[] = [
 /** Messages that are read but not committed count as lag; Kafka consumers commit every five seconds. */
 const uncommittedS = 2.5;
 
-class ScalerRun {
+export interface TraceRun {
+  readonly score: ScalerScore;
+  beginCounting(): void;
+  /** Serves the load of one row. */
+  serve(load: number, fromMs: number): void;
+  /** @param load of the row that has just ended; null if the sample is hidden */
+  decide(load: number | null, nowMs: number): void;
+}
+
+class ScalerRun implements TraceRun {
   readonly #rule: Rule;
   readonly #members = new SimulatedReplicas(staticCount);
   #waitingS = 0;
@@ -136,7 +146,7 @@ class ScalerRun {
   decide(load: number | null, nowMs: number): void {
     const { count } = this.#members;
     const sample = load === null ? null : { load, lag: this.#waitingS + uncommittedS * load };
-    const next = Math.max(floor, Math.min(ceiling, this.#rule(count, sample, nowMs)));
+    const next = this.#rule(count, sample, nowMs);
     this.#members.scale(next, nowMs + startUpMs);
     if (next > count)
       this.score.takenBack += this.#downsAtMs.splice(0).filter((atMs) => nowMs - atMs <= 10 * minuteMs).length;
@@ -146,36 +156,45 @@ class ScalerRun {
   }
 }
 
-const zeroScore = { memberHours: 0, unusedHours: 0, lostMinutes: 0, downs: 0, takenBack: 0 };
+export const zeroScore = { memberHours: 0, unusedHours: 0, lostMinutes: 0, downs: 0, takenBack: 0 };
 
 /**
  * Runs all scalers over five-minute rows and scores the rows from `scoredFrom` on. A scaler sees a row only after it
  * ends.
  */
-export function simulateScalers(
+export function replayTrace(
   rows: readonly number[],
   scoredFrom: number,
-  contenders: readonly ScalerCandidate[],
+  runsOn: (forecast: LoadForecast) => TraceRun[],
 ): ScalerScore[] {
   const learnt = Float64Array.from(rows.slice(0, scoredFrom).filter(Number.isFinite)).sort();
   const perMember = quantileOfSorted(learnt, 0.99) / staticCount;
   const random = new RandomStreams(1).of('hidden');
   const forecast = new LoadForecast(emptyLoadHistory());
-  const runs = contenders.map((contender) => new ScalerRun(contender, forecast));
+  const runs = runsOn(forecast);
   for (const [row, value] of rows.entries()) {
     const load = value / perMember;
     const seen = random.next() < hiddenRatio || Number.isNaN(load) ? null : load;
+    const active = row < scoredFrom - warmUpRows ? [] : runs;
+    for (const run of active) {
+      if (row === scoredFrom) run.beginCounting();
+      run.serve(load || 0, row * loadForecastIntervalMs);
+    }
+    // Only now, because nodes are also planned while the row is served.
     forecast.record(row * loadForecastIntervalMs, seen);
     forecast.record((row + 1) * loadForecastIntervalMs, null);
     forecast.refresh();
-    if (row < scoredFrom - warmUpRows) continue;
-    for (const run of runs) {
-      if (row === scoredFrom) run.beginCounting();
-      run.serve(load || 0, row * loadForecastIntervalMs);
-      run.decide(seen, (row + 1) * loadForecastIntervalMs);
-    }
+    for (const run of active) run.decide(seen, (row + 1) * loadForecastIntervalMs);
   }
   return runs.map(({ score }) => score);
+}
+
+export function simulateScalers(
+  rows: readonly number[],
+  scoredFrom: number,
+  contenders: readonly ScalerCandidate[],
+): ScalerScore[] {
+  return replayTrace(rows, scoredFrom, (forecast) => contenders.map((one) => new ScalerRun(one, forecast)));
 }
 
 /** Sums each scaler's scores over several traces. */

@@ -39,37 +39,45 @@ function readTraces(dataRoot: string): Record<'long' | 'short', { name: string; 
 
 const halfOf = (rows: readonly number[]) => Math.floor(rows.length / 2);
 
+export interface ScoredTrace {
+  readonly name: string;
+  readonly rows: readonly number[];
+  readonly scoredFrom: number;
+}
+
 /** Trains on the first half of each long trace and evaluates on the following week. */
-export function simulatePublicTraces(dataRoot: string): Map<string, ScalerScore[]> {
-  return new Map(
-    readTraces(dataRoot).long.map(({ name, rows }) => [
-      name,
-      simulateScalers(rows.slice(0, halfOf(rows) + 7 * rowsPerDay), halfOf(rows), contenders),
-    ]),
-  );
+export function judgedTraces(dataRoot: string): ScoredTrace[] {
+  return readTraces(dataRoot).long.map(({ name, rows }) => ({
+    name,
+    rows: rows.slice(0, halfOf(rows) + 7 * rowsPerDay),
+    scoredFrom: halfOf(rows),
+  }));
 }
 
 /**
  * Validation data for tuning, which excludes the evaluated weeks: first halves and short traces, scored from day eight.
  */
-export function scalingValidationRows(dataRoot?: string): BenchRow[] {
+export function validationTraces(dataRoot?: string): [label: string, traces: ScoredTrace[]][] {
   if (dataRoot === undefined) {
-    console.error('scaling-validation needs the public traces: add --data ROOT');
+    console.error('validation needs the public traces: add --data ROOT');
     return [];
   }
   const { long, short } = readTraces(dataRoot);
-  const groups = {
-    'first halves, ': long.map(({ rows }) => rows.slice(0, halfOf(rows))),
-    'short traces, ': short.map(({ rows }) => rows),
-  };
-  return Object.entries(groups)
-    .filter(([, traces]) => traces.length > 0)
-    .flatMap(([label, traces]) =>
-      goalRows(
-        label,
-        traces.map((rows) => simulateScalers(rows, 7 * rowsPerDay, contenders)),
-      ),
-    );
+  const scoredFrom = 7 * rowsPerDay;
+  return Object.entries({
+    'first halves, ': long.map(({ name, rows }) => ({ name, rows: rows.slice(0, halfOf(rows)), scoredFrom })),
+    'short traces, ': short.map((trace) => ({ ...trace, scoredFrom })),
+  }).filter(([, traces]) => traces.length > 0);
+}
+
+const simulateTrace = ({ rows, scoredFrom }: ScoredTrace) => simulateScalers(rows, scoredFrom, contenders);
+
+export function simulatePublicTraces(dataRoot: string): Map<string, ScalerScore[]> {
+  return new Map(judgedTraces(dataRoot).map((trace) => [trace.name, simulateTrace(trace)]));
+}
+
+export function scalingValidationRows(dataRoot?: string): BenchRow[] {
+  return validationTraces(dataRoot).flatMap(([label, traces]) => goalRows(label, traces.map(simulateTrace)));
 }
 
 /** Seven days of training and two scored days: a daily cycle, a spike at 09:00, and both correlated and white noise. */

@@ -1,48 +1,47 @@
-import { join } from 'node:path';
-import { z } from 'zod';
-import { cellToNumber, readCsvRows, readJsonInput } from '../accuracy/input.ts';
-import { UnusableInputError } from '../accuracy/task.ts';
 import { lostMinutesAtCost, sumScalerScores } from '../capacity/simulate-scalers.ts';
+import { judgedTraces, type ScoredTrace, validationTraces } from '../capacity/traces.ts';
 import { type BenchRow, goalRow } from '../pair.ts';
 import { homeostatNodeScaler, referenceNodeScalers, simulateNodeScalers } from './simulate-node-scalers.ts';
 
-const rowsPerDay = 288;
+const agents = [
+  homeostatNodeScaler('default limits', {}),
+  homeostatNodeScaler('no daily node budget', { nodeDisruption: { perDay: 1_000 } }),
+];
 
-/**
- * Uses the traces of the `scaling` benchmark: trains on the first half, evaluates on the following week. Needs
- * `--data`.
- */
-export function nodeScalingRows(dataRoot?: string): BenchRow[] {
-  if (dataRoot === undefined) return [];
-  const folder = join(dataRoot, 'reqrate', 'input');
-  const tasks = readJsonInput(
-    join(folder, 'tasks.json'),
-    z.record(z.string(), z.object({ season: z.number(), n: z.number() })),
+/** Uses the traces of the `scaling` benchmark. Needs `--data`. */
+export const nodeScalingRows = (dataRoot?: string): BenchRow[] =>
+  dataRoot === undefined ? [] : goalRows('', judgedTraces(dataRoot));
+
+export const nodeValidationRows = (dataRoot?: string): BenchRow[] =>
+  validationTraces(dataRoot).flatMap(([label, traces]) => goalRows(label, traces));
+
+function goalRows(label: string, traces: readonly ScoredTrace[]): BenchRow[] {
+  const scores = sumScalerScores(
+    traces.map(({ rows, scoredFrom }) => simulateNodeScalers(rows, scoredFrom, [...agents, ...referenceNodeScalers])),
   );
-  const long = Object.entries(tasks).filter(([, { season, n }]) => season === rowsPerDay && n >= 27 * rowsPerDay);
-  if (long.length === 0) throw new UnusableInputError(`${folder}: no trace has 27 days in rows of five minutes`);
-  const traces = long.map(([name]) => {
-    const rows = readCsvRows(join(folder, `${name}.csv`)).map(([cell]) => cellToNumber(cell));
-    const half = Math.floor(rows.length / 2);
-    return simulateNodeScalers(rows.slice(0, half + 7 * rowsPerDay), half, [
-      homeostatNodeScaler(),
-      ...referenceNodeScalers,
-    ]);
-  });
-  const [ours, ...others] = sumScalerScores(traces);
-  const against = (rival: string, scores: typeof others) =>
-    goalRow(
-      `NODES SLO minutes lost against ${rival} at equal node-hours (goal 0.5)`,
-      'minutes',
-      ours!.lostMinutes,
-      lostMinutesAtCost(ours!.memberHours, scores),
-      traces.length,
-    );
+  const others = scores.splice(agents.length);
+  const rivals = {
+    'the best pending-pod autoscaler': others,
+    'one with default delays': others.filter(({ setting }) => setting.endsWith(' 5m 10m')),
+  };
+  const row = (name: string, unit: string, figure: number, reference: number) =>
+    goalRow(`NODES ${label}${name}`, unit, figure, reference, traces.length);
   return [
-    against('the best pending-pod autoscaler', others),
-    against(
-      'one with default delays',
-      others.filter(({ setting }) => setting.endsWith(' 5m 10m')),
+    ...scores.flatMap(({ setting, lostMinutes, memberHours }, i) =>
+      Object.entries(rivals).map(([rival, theirs]) =>
+        row(
+          `${i === 0 ? '' : `${setting}, `}SLO minutes lost against ${rival} at equal node-hours (goal 0.5)`,
+          'minutes',
+          lostMinutes,
+          lostMinutesAtCost(memberHours, theirs),
+        ),
+      ),
+    ),
+    row(
+      'cost with the daily node budget against without',
+      'node-hours',
+      scores[0]!.memberHours,
+      scores[1]!.memberHours,
     ),
   ];
 }
