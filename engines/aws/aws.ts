@@ -89,12 +89,13 @@ export class AwsProvider implements CloudProvider {
       api.policies(),
       api.isRefreshing().catch(() => null),
     ]);
-    const isAutoscaled = this.#settings.groups.some((one) => one.name === name && one.autoscaled);
+    const { autoscaled, takeOver } = this.#settings.groups.find((one) => one.name === name)!;
     return {
       group,
       activities,
       policies,
-      isAutoscaled,
+      autoscaled,
+      takeOver,
       isRefreshing: refreshes ?? hasRecentInstanceRefresh(activities, this.#clock.nowMs()),
     };
   }
@@ -105,7 +106,14 @@ export class AwsProvider implements CloudProvider {
     const countsRebalance = this.#settings.replaceOnRebalance && !described.CapacityRebalance;
     const members = group.members.map((member) => {
       const interruptionAtMs = this.#notices?.interruptionAtMs(member.id, countsRebalance);
-      return { ...member, ...this.#machines.machine(member.id), ...(interruptionAtMs && { interruptionAtMs }) };
+      const type = described.Instances!.find(({ InstanceId }) => InstanceId === member.id)?.InstanceType;
+      const size = type && this.#machines.smallest([type]);
+      return {
+        ...member,
+        ...this.#machines.machine(member.id),
+        ...(size && { size }),
+        ...(interruptionAtMs && { interruptionAtMs }),
+      };
     });
     return { ...group, members, nodeSize: this.#machines.smallest(typesOf(described)) };
   }

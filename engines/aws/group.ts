@@ -1,7 +1,8 @@
-import type { Activity, AutoScalingGroup, Instance, ScalingPolicy } from '@aws-sdk/client-auto-scaling';
+import type { AutoScalingGroup, Instance } from '@aws-sdk/client-auto-scaling';
 import { t } from '../../model/messages/language.ts';
 import type { NodeGroup, NodeGroupMember } from '../../model/node-group.ts';
 import { userConfiguredMinSizeOf } from './floor-tag.ts';
+import { type OwnershipFacts, ownershipOf } from './ownership.ts';
 import {
   isScalingProcessSuspended,
   latestLaunchFailureOf,
@@ -10,13 +11,8 @@ import {
 } from './scaling-activities.ts';
 
 /** The API responses that describe one Auto Scaling group. */
-export interface AutoScalingGroupFacts {
-  readonly group: AutoScalingGroup;
-  readonly activities: readonly Activity[];
-  readonly policies: readonly ScalingPolicy[];
+export interface AutoScalingGroupFacts extends OwnershipFacts {
   readonly isRefreshing: boolean;
-  /** True if the group is configured with `autoscaled: true`. */
-  readonly isAutoscaled: boolean;
 }
 
 /**
@@ -36,16 +32,6 @@ export function whyCapacityIsNotInstanceCount(group: AutoScalingGroup): string |
   return isWeighted ? t`${name} has weighted instance types, so its nodes cannot be counted` : null;
 }
 
-/** The autoscaler that also sets the desired capacity, or null if there is none. */
-export function externalAutoscalerNameOf({ group, policies, isAutoscaled }: AutoScalingGroupFacts): string | null {
-  const keys = (group.Tags ?? []).map(({ Key = '' }) => Key);
-  if (keys.includes('eks:nodegroup-name')) return t`an EKS managed node group`;
-  if (keys.some((key) => key.startsWith('k8s.io/cluster-autoscaler/'))) return 'Cluster Autoscaler';
-  const policy = policies.find(({ Enabled }) => Enabled !== false);
-  if (policy) return t`scaling policy ${policy.PolicyName}`;
-  return isAutoscaled ? t`an autoscaler` : null;
-}
-
 /**
  * Maps an EC2 lifecycle state to a node state. Null for an instance that is in the warm pool, detached or terminated.
  */
@@ -59,10 +45,10 @@ function memberStateOf({ LifecycleState = 'InService' }: Instance): NodeGroupMem
  * Why the agent must not terminate an instance, or null. The agent must check this itself, because the AWS API ignores
  * scale-in protection for explicit terminations.
  */
-export function whyInstanceProtected(
-  instance: Instance,
-  { group, isRefreshing }: AutoScalingGroupFacts,
-): string | null {
+export function whyInstanceProtected(instance: Instance, facts: AutoScalingGroupFacts): string | null {
+  const { group, isRefreshing } = facts;
+  const owner = ownershipOf(facts);
+  if (owner.is === 'grow-only') return t`${owner.other} may also size the group, and \`takeOver\` is not set`;
   if (instance.ProtectedFromScaleIn) return t`it has scale-in protection`;
   if (memberStateOf(instance) === 'running' && instance.LifecycleState !== 'InService')
     return t`its lifecycle state is ${instance.LifecycleState}`;
@@ -88,12 +74,14 @@ export function awsNodeGroupOf(facts: AutoScalingGroupFacts): NodeGroup {
   );
   const failure = latestLaunchFailureOf(activities, counted.length < desired);
   const zoneRebalancing = zoneRebalancingStateOf(group, activities, counted.length > desired);
+  const { is } = ownershipOf(facts);
   return {
     id: group.AutoScalingGroupName!,
     control:
-      externalAutoscalerNameOf(facts) === null
+      is === 'agent' || is === 'grow-only'
         ? { by: 'agent' }
         : { by: 'floor', ownerFloor: userConfiguredMinSizeOf(group) },
+    ...(is === 'unproven' && { lacksScaleIn: true }),
     desired,
     min: group.MinSize ?? 0,
     max: group.MaxSize ?? null,

@@ -7,15 +7,24 @@ import { cloudPollIntervalSetting } from '../shared/cloud-provider.ts';
 
 const name = z.string().min(1).max(255).describe('name of the Auto Scaling group, which is also the node group’s id');
 
-const group = z.strictObject({
-  name,
-  autoscaled: z
-    .boolean()
-    .default(false)
-    .describe(
-      'set this if an autoscaler controls the group without tagging it; the agent then changes only the minimum size',
-    ),
-});
+const group = z
+  .strictObject({
+    name,
+    autoscaled: z
+      .boolean()
+      .optional()
+      .describe(
+        '`true`: something scales the group in, so the agent moves only its minimum; `false`: its tags are to be ignored, and the agent grows it; detected by default',
+      ),
+    takeOver: z
+      .boolean()
+      .default(false)
+      .describe('let the agent grow the group and terminate its machines, whatever else seems to size it'),
+  })
+  .refine(
+    ({ autoscaled, takeOver }) => !(autoscaled && takeOver),
+    phrase('cannot have both `autoscaled: true` and `takeOver: true`'),
+  );
 
 export const awsIntegrationSettings = z.strictObject({
   ...awsSettings.shape,

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
-import { Connection, TimeoutError } from '@platformatic/kafka';
+import { AuthenticationError, Connection, TimeoutError } from '@platformatic/kafka';
 import type { IntegrationContext } from '../../agent/integration.ts';
 import { callBudgetUsedUpMessage, RequestRejected } from '../../net/rest-client.ts';
 import { KafkaApiUnavailableError, negotiateApiVersions, responseDespitePartialErrors } from './apis.ts';
@@ -78,22 +78,30 @@ export class BrokerConnections {
     for (const key of this.#open.keys()) this.#drop(key);
   }
 
-  async #send<Result>(address: string, lane: Lane, request: Request<Result>): Promise<Result> {
+  async #send<Result>(address: string, lane: Lane, request: Request<Result>, mayReconnect = true): Promise<Result> {
     const key = `${lane} ${address}`;
     let isConnected = false;
+    let used = this.#open.get(key);
+    // Requests fail together, and a later one must not close the connection that an earlier one has opened since.
+    const dropUsed = () => this.#open.get(key) === used && this.#drop(key);
     try {
-      const existing = await this.#open.get(key);
-      if (existing !== undefined && !/^(connected|reauthenticating)$/.test(existing.status)) this.#drop(key);
+      const existing = await used;
+      if (existing !== undefined && !/^(connected|reauthenticating)$/.test(existing.status)) dropUsed();
       // A background read must not open a connection that nothing would close.
       if (this.#isClosed) throw new Error('the integration is closed');
-      if (!this.#open.has(key)) this.#open.set(key, this.#connect(address, laneTimeoutsMs[lane]));
-      const connection = await this.#open.get(key)!;
+      used = this.#open.get(key) ?? this.#connect(address, laneTimeoutsMs[lane]);
+      this.#open.set(key, used);
+      const connection = await used;
       isConnected = true;
       return await request(connection);
     } catch (error) {
       if (error instanceof KafkaApiUnavailableError)
         throw Object.assign(error, { message: `${address}: ${error.message}` });
-      this.#drop(key);
+      dropUsed();
+      // Kafka refuses another principal on an open connection, as after a renewal under EKS Pod Identity. The request
+      // was waiting for the re-authentication and has not been sent, so even a change is safe to send now.
+      if (isConnected && mayReconnect && (error as Error).cause instanceof AuthenticationError)
+        return this.#send(address, lane, request, false);
       const root: NodeJS.ErrnoException = rootOf(error as Error);
       const message = `${address}: ${root.message}`;
       if (root instanceof TimeoutError) throw new BrokerUnreachableError(message, isConnected);

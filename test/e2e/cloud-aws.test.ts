@@ -167,6 +167,28 @@ describe.runIf(canRun('pip'))('AWS against moto', () => {
     },
   );
 
+  test('an EKS group counts as autoscaled only with evidence, and its machines are protected until it is taken over', async () => {
+    const name = 'managed';
+    const { read } = await create(name, {
+      Tags: [{ Key: 'eks:nodegroup-name', Value: 'a', PropagateAtLaunch: false }],
+    });
+    const readWith = async (more: object) =>
+      (await openCloud('aws', { ...settingsOf(name), groups: [{ name, ...more }] })).group(name);
+    expect(await read()).toMatchObject({ control: { by: 'floor' }, lacksScaleIn: true });
+    expect(await doctorOutputOf('aws', settingsOf(name))).toMatch(/WARN nothing shows/);
+    const kept = { isProtected: true, size: { cpuCores: 2 } };
+    expect(await readWith({ autoscaled: false })).toMatchObject({ control: { by: 'agent' }, members: [kept, kept] });
+    expect((await readWith({ takeOver: true })).members[0]).not.toHaveProperty('isProtected');
+    await admin.putScalingPolicy({
+      AutoScalingGroupName: name,
+      PolicyName: 'in',
+      PolicyType: 'SimpleScaling',
+      AdjustmentType: 'ChangeInCapacity',
+      ScalingAdjustment: -1,
+    });
+    expect(await read()).not.toHaveProperty('lacksScaleIn');
+  });
+
   test('refuses changes during an instance refresh, a zone rebalance and suspended processes', async () => {
     const { run, ids } = await create('busy');
     const [member] = await ids();

@@ -20,7 +20,6 @@ function groupWith(group: object, facts: Partial<AutoScalingGroupFacts> = {}) {
     activities: [],
     policies: [],
     isRefreshing: false,
-    isAutoscaled: false,
     ...facts,
   });
 }
@@ -60,6 +59,42 @@ test('an enabled scaling policy owns the count, and a disabled one does not', ()
     'floor',
     'agent',
   ]);
+});
+
+const enabled = { Key: 'k8s.io/cluster-autoscaler/enabled', Value: 'true' };
+const eks = { Tags: [enabled, { Key: 'eks:nodegroup-name' }] };
+const tracking = (DisableScaleIn: boolean) => ({
+  policies: [{ PolicyType: 'TargetTrackingScaling', TargetTrackingConfiguration: { DisableScaleIn } }],
+});
+const step = (ScalingAdjustment: number) => ({ policies: [{ StepAdjustments: [{ ScalingAdjustment }] }] });
+const shrunk = (by: string) => ({
+  activities: [{ Cause: `in response to ${by}, shrinking the capacity from 3 to 2.` }],
+});
+
+test.each<[string, object, object, string]>([
+  ['an EKS group', eks, {}, 'unproven'],
+  ['an EKS group that was scaled in', eks, shrunk('a user request'), 'autoscaled'],
+  ['an EKS group that was shrunk by hand', eks, shrunk('a difference between desired and actual capacity'), 'unproven'],
+  ['an EKS group with `autoscaled: true`', eks, { autoscaled: true }, 'autoscaled'],
+  ['an EKS group with `autoscaled: false`', eks, { autoscaled: false }, 'grow-only'],
+  ['a group that was taken over', eks, { takeOver: true, ...shrunk('a user request') }, 'agent'],
+  ['a group that the agent scaled in', {}, shrunk('a user request'), 'agent'],
+  ['a tagged group', { Tags: [enabled] }, {}, 'autoscaled'],
+  ['a group tagged as not enabled', { Tags: [{ ...enabled, Value: 'false' }] }, {}, 'unproven'],
+  ['target tracking', {}, { ...tracking(false), autoscaled: false }, 'autoscaled'],
+  ['target tracking without scale-in', {}, tracking(true), 'unproven'],
+  ['suspended alarms', { SuspendedProcesses: [{ ProcessName: 'AlarmNotification' }] }, tracking(false), 'unproven'],
+  ['predictive scaling', {}, { policies: [{ PolicyType: 'PredictiveScaling' }] }, 'unproven'],
+  ['a step up', {}, step(1), 'unproven'],
+  ['a step down', {}, step(-1), 'autoscaled'],
+])('who sizes the group: %s', (_, group, facts, is) => {
+  const {
+    control,
+    lacksScaleIn = false,
+    members,
+  } = groupWith({ ...group, Instances: [{ InstanceId: 'i-1', LifecycleState: 'InService' }] }, facts);
+  expect(control.by).toBe(is === 'agent' || is === 'grow-only' ? 'agent' : 'floor');
+  expect([lacksScaleIn, members[0]!.isProtected ?? false]).toEqual([is === 'unproven', is === 'grow-only']);
 });
 
 test('activities show an instance refresh for an hour', () => {

@@ -1,4 +1,14 @@
 export const awsEngineTexts = {
+  '{0} may also size the group, and `takeOver` is not set':
+    '{0}도 그룹 크기를 정할 수 있고 `takeOver`가 설정되지 않았습니다',
+  'cannot have both `autoscaled: true` and `takeOver: true`':
+    '`autoscaled: true`와 `takeOver: true`를 함께 지정할 수 없습니다',
+  'set `autoscaled: true` if something scales it in, or `takeOver: true` to let the agent do that':
+    '그룹을 축소하는 주체가 있으면 `autoscaled: true`를, 에이전트에 맡기려면 `takeOver: true`를 설정하세요',
+  'nothing shows that {0} scales the group in, so its minimum is not raised for forecasts':
+    '{0}이(가) 그룹을 축소한다는 근거가 없어 예측에 따라 최소 크기를 올리지 않습니다',
+  '{0} may also size the group, so the agent grows it but terminates no machine':
+    '{0}도 그룹 크기를 정할 수 있어 에이전트는 그룹을 늘리기만 하고 머신을 종료하지 않습니다',
   '{0}: the response is not that of AWS; check endpoint': '{0}: AWS의 응답이 아닙니다. endpoint를 확인하세요',
   'there is no Auto Scaling group {0} in {1}': '{1}에 Auto Scaling 그룹 {0}이(가) 없습니다',
   '{0} is not among the configured groups': '{0}은(는) 설정된 그룹이 아닙니다',
