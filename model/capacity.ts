@@ -104,6 +104,8 @@ export interface NodeGroupStatus {
   readonly unused: readonly Statement[];
   /** Hourly cost of `nodes`. Earlier releases did not record it. */
   readonly costPerHour?: Cost;
+  /** The machines differ in size, and there is only a price per node. */
+  readonly isCostEstimated?: true;
   readonly headroom?: Headroom & { readonly ready: Resources };
   readonly bought?: BoughtNodes;
   /** When the machines of a reservation took all groups over the spending ceiling, and to what hourly cost. */

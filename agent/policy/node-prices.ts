@@ -9,6 +9,8 @@ import { billedNodes, nodePrice } from './node-settings.ts';
 export interface NodeGroupPrices {
   /** The machines that are billed or on order. */
   readonly billed: number;
+  /** The machines differ in size, and there is only a price per node. */
+  readonly isEstimate: boolean;
   ofMember(member: NodeGroupMember): number;
   /** The machines that the standing reservation still waits for. */
   readonly awaited: number;
@@ -66,6 +68,7 @@ export function nodeGroupPrices(
   const leastPerNode = sizes.length > 0 ? Math.min(...sizes.map(priceOf)) : isBySize ? 0 : nodeHour!;
   return {
     billed: listed.reduce((sum, member) => sum + ofMember(member), (nodes - listed.length) * priceOf(next)),
+    isEstimate: !isBySize && present.some((size) => weightOf(size) > sameTypeFactor * weightOf(present[0]!)),
     ofMember,
     awaited,
     ofOrder: (added, room) =>

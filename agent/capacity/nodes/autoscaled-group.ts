@@ -44,7 +44,7 @@ export class AutoscaledGroupPlanner {
     const why = lacksScaleIn ? statement('each', { all: [needed, templated(notRaised)] }) : needed;
     const ordered = lacksScaleIn ? 0 : total;
     const changes =
-      control.by === 'headroom' && reservesBySize(seen)
+      control.by === 'headroom' && reservesBySize(seen) && !(group.nodeSize && isSizeUnknown(demand))
         ? this.#headroom.plan(seen, demand, control.reserved, why)
         : this.#inWholeNodes(seen, demand, control.by === 'headroom' ? beyond : ordered, why);
     const planned = Math.max(desired, Math.min(ceiling, ordered));
@@ -91,6 +91,10 @@ export class AutoscaledGroupPlanner {
     return { planned: group.desired, why, heldBy: 'back-off', overspent, changes: [changes] };
   }
 }
+
+/** As for a workload without limits that is scaled to zero. */
+const isSizeUnknown = ({ soon }: NodeGroupDemand): boolean =>
+  soon.length > 0 && soon.every(({ cpuLimitCores, memoryLimitBytes }) => !cpuLimitCores && !memoryLimitBytes);
 
 const notRaised = phrase(
   'its minimum is not raised for forecasts, because nothing is known to scale it in; set `autoscaled` for the group',

@@ -14,7 +14,7 @@ import { AutoscaledGroupPlanner, type GroupPlan } from './autoscaled-group.ts';
 import { BoughtNodeTracker } from './bought.ts';
 import { type NodeGroupDemand, nodeGroupDemand, whyNodesNeeded } from './demand.ts';
 import { planNodeGroupScaleOut } from './grow.ts';
-import { nodesCostPerHour } from './node-changes.ts';
+import { nodesCostPerHour, pricesOf } from './node-changes.ts';
 import { NodeScaler } from './node-scaler.ts';
 import { discardMachineChanges, drainedNodeChanges, replaceNodeChanges, surplusNodeDrainChanges } from './shrink.ts';
 import type { NodeGroupPlanningState } from './survey.ts';
@@ -84,6 +84,7 @@ export class NodeGroupPlanner {
       ...(bought && { bought }),
       ...(group.headroom?.pods ? { headroom: { ...group.headroom, ready: group.headroomReady ?? noResources } } : {}),
       costPerHour: nodesCostPerHour(seen, nodes, ({ billed }) => billed),
+      ...(pricesOf(context, group)?.isEstimate && { isCostEstimated: true }),
     };
     const had = { members: nodes, isShort: demand.pending.length > 0 };
     const would = { planned: { members: plan.planned, isShort: false } };

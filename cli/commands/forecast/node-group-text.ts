@@ -26,13 +26,14 @@ export function nodeGroupText(view: Rendered<NodeGroupView>): string {
     floor: t`an autoscaler sets its node count; the agent changes only the minimum`,
     headroom: t`an autoscaler sets its node count; the agent reserves headroom`,
   }[view.control];
+  const estimate = view.isCostEstimated ? t`, estimated for mixed sizes; set \`coreHour\` for the group` : '';
   const start = durationText(startMs);
   const lines: LabeledLine[] = [
     [t`why`, view.why],
     [t`control`, control],
     [t`bounds`, t`floor ${floor}, ceiling ${ceiling ?? '-'}, quota left ${quotaLeft ?? '-'}`],
     [t`start-up`, view.isStartMeasured ? t`${start}, measured` : t`${start}, assumed`],
-    [t`${1} h cost`, formatCost(view.costPerHour)],
+    [t`${1} h cost`, formatCost(view.costPerHour) + estimate],
     ...orderLines(view),
     ...view.unused.map((text): LabeledLine => [t`unused`, text]),
     ...capacityDecisionLines(view.decision),

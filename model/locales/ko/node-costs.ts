@@ -12,6 +12,8 @@ export const nodeCostTexts = {
   ' Of that, while they ran nothing: {0}.': ' 그중 유휴 상태의 비용: {0}.',
   '{0}; ready: {1}': '{0}, 준비됨: {1}',
   'machines: {0} ({1}); per hour: {2}': '머신 {0}대({1}), 시간당 {2}',
+  ', estimated for mixed sizes; set `coreHour` for the group':
+    ', 크기가 섞여 있어 추정한 값입니다. 그룹에 `coreHour`를 설정하세요',
   reserved: '예약',
   ordered: '요청분',
 };

@@ -74,6 +74,10 @@ test('replicas count with their requests', () => {
   expect(plannerWith()({ ...pool, instances }, [[8, sized(2)]]).params).toEqual({ nodes: 2, pods: 8, ...sized(4, 8) });
 });
 
+test('replicas of unknown size get one whole node of an empty pool', () => {
+  expect(plannerWith()(mixedPool([], { nodeSize: sized(4) }), [[8, sized(0)]]).params).toEqual({ nodes: 1 });
+});
+
 test('nothing is reserved for replicas that fit', () => {
   expect(plannerWith()(mixedPool([2, [64, 56]]), [[8, sized(1)]]).change).toBeUndefined();
 });
