@@ -138,6 +138,8 @@ export interface ActionCall {
   /** Start time of the target's process by the engine's clock. Null if none was running; absent if unknown. */
   readonly startedAtMs?: number | null | undefined;
   readonly timeoutMs: number;
+  /** Lets a read-back take back the call's own request, if that has expired and could still take effect later. */
+  readonly mayWithdraw?: boolean;
 }
 
 export type { EngineActionResponse };
@@ -152,8 +154,8 @@ export interface Actuator {
   readonly actions: ReadonlySet<ActionName>;
   apply(call: ActionCall, done: (answer: EngineActionResponse) => void): void;
   /**
-   * Asks the engine whether an earlier call took effect; changes nothing. `intendedAtMs` is when the call was
-   * journalled, just before it was sent.
+   * Asks the engine whether an earlier call took effect; changes nothing, except under `mayWithdraw`. `intendedAtMs` is
+   * when the call was journalled, just before it was sent.
    */
   readBack(call: ActionCall, intendedAtMs: number, done: (answer: EngineActionResponse) => void): void;
   /** Dry-runs a patch and changes nothing. Its target is in the collector's inventory before `done` is called. */

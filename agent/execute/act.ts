@@ -67,8 +67,8 @@ export function sendAction(
 }
 
 /**
- * Asks the engine whether an earlier call took effect. This is read-only, so the kill switch and the lease are not
- * checked.
+ * Asks the engine whether an earlier call took effect. Reading needs neither the kill switch nor the lease. Withdrawing
+ * an expired request is a write and does, but any epoch will do, since it may be a predecessor's request.
  */
 export function readBackAction(
   action: Action,
@@ -79,7 +79,11 @@ export function readBackAction(
   const actuator = actuatorFor(action, ports.actuators);
   if (actuator === undefined) {
     done({ status: 'unknown', detail: statement('cannot-read-back', { action: action.spec.name }) });
-  } else actuator.readBack(callOf(action, timeoutMs), action.atMs, done);
+    return;
+  }
+  const mayWithdraw =
+    ports.killSwitch.engaged() === null && ports.lease.current(ports.holder, ports.clock.nowMs()) !== null;
+  actuator.readBack({ ...callOf(action, timeoutMs), mayWithdraw }, action.atMs, done);
 }
 
 function callActuator(

@@ -150,6 +150,16 @@
       { group: kafka.strimzi.io, resource: kafkaconnects, verbs: [ get ] },
       { group: kafka.strimzi.io, resource: kafkamirrormaker2s, verbs: [ get ] }
     ],
+  seeStrimzi:
+    [
+      { group: kafka.strimzi.io, resource: kafkas, verbs: [ list ] },
+      { group: kafka.strimzi.io, resource: kafkanodepools, verbs: [ list ] },
+      { group: kafka.strimzi.io, resource: kafkatopics, verbs: [ list ] },
+      { group: kafka.strimzi.io, resource: kafkarebalances, verbs: [ list ] },
+      { group: kafka.strimzi.io, resource: kafkaconnects, verbs: [ list ] },
+      { group: kafka.strimzi.io, resource: kafkamirrormaker2s, verbs: [ list ] },
+      { group: kafka.strimzi.io, resource: kafkabridges, verbs: [ list ] }
+    ],
   engineOperators:
     {
       flink:

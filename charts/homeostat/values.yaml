@@ -34,7 +34,8 @@ operators: []
 # Operators whose resources an integration under `config.integrations` uses: [flink, spark, cluster-api, karpenter]. It may list them,
 # and change them where a rule lets one of their actions pass (docs/reference/kubernetes-rights.md).
 engineOperators: []
-# Whether it may patch pods, to ask Strimzi to roll them: true, false, or auto (where Strimzi's CRDs are installed).
+# Whether it may list Strimzi's clusters and topics and, where a rule allows restarts, patch pods to ask Strimzi to roll them:
+# true, false, or auto (where Strimzi's CRDs are installed).
 strimzi: auto
 # API groups of custom resources whose status conditions it may read, such as kafka.strimzi.io.
 statusGroups: []

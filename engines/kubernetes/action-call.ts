@@ -6,7 +6,7 @@ import type { KubernetesObject } from './objects.ts';
 
 /** The state of one action call while it runs. */
 export interface KubeActionCall<Spec extends ActionCall['spec'] = ActionCall['spec']>
-  extends Pick<ActionCall, 'actionId' | 'incidentId' | 'generation'> {
+  extends Pick<ActionCall, 'actionId' | 'incidentId' | 'generation' | 'mayWithdraw'> {
   readonly api: KubernetesApi;
   readonly spec: Spec;
   /** Deadline for sending requests, in Unix ms. After it, another agent process may have taken over as leader. */

@@ -3,6 +3,8 @@ import { phrase, t } from '../../model/messages/language.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
 import { connectToKubernetes, type KubeClusterAccess } from '../shared/kube-connect.ts';
 import { apiGroupOfVersion, kubeCollections } from './collections.ts';
+import { discoverCustomKinds } from './diagnosis/custom-resources.ts';
+import { hasProgressRule } from './diagnosis/health/stalled.ts';
 import {
   createEventPermission,
   kubeletStatsPermission,
@@ -124,13 +126,33 @@ async function permissionFindings(
   const { groups } = (await api.request({ path: '/apis', signal })) as { readonly groups: readonly { name: string }[] };
   const { toSee, overOperators, overServerless } = permissionsForServedGroups(new Set(groups.map(({ name }) => name)));
   return Promise.all([
-    finding('see', [...toSee, ...(kubelets === 'direct' ? [kubeletStatsPermission] : [])]),
+    finding('see', [
+      ...toSee,
+      ...(await operatorStatusPermissions(api, namespaces, signal)),
+      ...(kubelets === 'direct' ? [kubeletStatsPermission] : []),
+    ]),
     finding('act', [...new Set(Object.values(toAct).flat()), createEventPermission, ...overOperators]),
     finding('revert', toRevert),
     ...(overServerless.length > 0 ? [finding('warm', overServerless)] : []),
     finding('isolate', toIsolate),
     finding('patch', toPatch),
   ]);
+}
+
+/** Listing the installed kinds whose progress the diagnosis judges. */
+async function operatorStatusPermissions(
+  api: KubernetesApi,
+  namespaces: readonly string[],
+  signal: AbortSignal,
+): Promise<RbacRule[]> {
+  return (await discoverCustomKinds(api, signal))
+    .filter((kind) => hasProgressRule(kind) && (kind.namespaced || namespaces.length === 0))
+    .map(({ apiVersion, name }) => ({
+      group: apiGroupOfVersion(apiVersion),
+      resource: name,
+      verbs: ['list'],
+      why: 'its status',
+    }));
 }
 
 /** The permissions to check, without those for add-ons (such as Strimzi or KEDA) that are not installed. */

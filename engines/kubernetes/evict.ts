@@ -23,7 +23,13 @@ import { type KubeJob, type KubeNode, kubeControllerRefOf, kubeIdOf, type Pod } 
 import { isPinnedToNode } from './pods.ts';
 import { evictionProtectionOf } from './protection.ts';
 import { isStrimziPod } from './strimzi/pod-sets.ts';
-import { assertStrimziReconciles, readBackStrimziRoll, requestStrimziRoll, rollStrimziPod } from './strimzi/roll.ts';
+import {
+  assertStrimziReconciles,
+  readBackStrimziRoll,
+  requestStrimziRoll,
+  rollStrimziPod,
+  withdrawStrimziRolls,
+} from './strimzi/roll.ts';
 
 /**
  * Restarts a pod by evicting it, so that its controller creates a new one; a PodDisruptionBudget may block that. Pods
@@ -104,7 +110,7 @@ export async function readBackPodReplacement(
   if (pod === undefined) return okActionResponse(`the previous pod of replica ${id} is gone`);
   const { metadata } = pod;
   if (isStrimziPod(pod) && metadata.deletionTimestamp === undefined)
-    return readBackStrimziRoll(call, pod, intendedAtMs);
+    return readBackStrimziRoll(call, [pod], intendedAtMs);
   return metadata.deletionTimestamp === undefined
     ? refusedActionResponse(`pod ${metadata.name} is still running`)
     : okActionResponse(`pod ${metadata.name} is terminating`);
@@ -123,7 +129,6 @@ export async function drainNode(call: KubeActionCallOf<'node.drain'>): Promise<E
     for (const pod of pods) await refuseProtected(call, pod);
     const rolled = pods.filter(isStrimziPod);
     for (const pod of rolled) await assertStrimziReconciles(call, pod);
-    for (const pod of rolled) await requestStrimziRoll(call, pod);
     for (const pod of pods.filter((one) => !isStrimziPod(one))) {
       await evict(call, pod, call.spec.params.graceMs).catch((error) => {
         if (hasHttpStatus(error, 429)) held.push(pod.metadata.name);
@@ -131,7 +136,11 @@ export async function drainNode(call: KubeActionCallOf<'node.drain'>): Promise<E
         else if (!hasHttpStatus(error, 404)) throw error;
       });
     }
-    if (held.length === 0 && rolled.length > 0) return awaitsStrimzi(rolled);
+    // Strimzi is asked last, so that a drain that another pod blocks leaves no request behind.
+    if (held.length === 0 && rolled.length > 0) {
+      for (const pod of rolled) await requestStrimziRoll(call, pod);
+      return awaitsStrimzi(rolled);
+    }
     if (held.length === 0) return okActionResponse(`${call.spec.target.id} is cordoned, and its pods were evicted`);
     if (Date.now() + 2 * evictionRetryMs > call.notAfterMs)
       return partialActionResponse(`PodDisruptionBudgets block the eviction of ${held.join(', ')}`);
@@ -157,13 +166,14 @@ export async function readBackDrain(call: KubeActionCall, intendedAtMs: number):
     call,
     kubeCollectionPath('nodes', null, call.spec.target.id),
   );
-  if (!node.spec.unschedulable) return refusedActionResponse(`${call.spec.target.id} is not cordoned`);
   const left = await podsToEvict(call);
-  if (left.length > 0 && left.every(isStrimziPod)) {
-    const { status, detail } = await readBackStrimziRoll(call, left[0]!, intendedAtMs);
+  if (node.spec.unschedulable && left.length > 0 && left.every(isStrimziPod)) {
+    const { status, detail } = await readBackStrimziRoll(call, left, intendedAtMs);
     return status === 'unknown' ? awaitsStrimzi(left) : partialActionResponse(detail);
   }
+  const { detail } = await withdrawStrimziRolls(call, left);
+  if (!node.spec.unschedulable) return refusedActionResponse(`${call.spec.target.id} is not cordoned${detail}`);
   return left.length === 0
     ? okActionResponse('no pod is left to evict')
-    : partialActionResponse(`${left.length} pods are not evicted yet`);
+    : partialActionResponse(`${left.length} pods are not evicted yet${detail}`);
 }

@@ -75,6 +75,17 @@ export const strimziPermissions: readonly RbacRule[] = [
   })),
 ];
 
+/** Connectors and users are left to the chart's `statusGroups`: a connector's settings often hold a password. */
+export const strimziReadPermissions: readonly RbacRule[] = [
+  'kafkas',
+  'kafkanodepools',
+  'kafkatopics',
+  'kafkarebalances',
+  'kafkaconnects',
+  'kafkamirrormaker2s',
+  'kafkabridges',
+].map((resource) => ({ group: 'kafka.strimzi.io', resource, verbs: ['list'], why: 'whether it fails or has stalled' }));
+
 /** Needed by every action, to record on the object who changed it and why. */
 export const createEventPermission: RbacRule = {
   group: '',

@@ -28,6 +28,7 @@ export const sparkApplicationShape = z.object({
     executor: role.optional(),
     sparkConf: z.record(z.string(), z.string()).optional(),
     restartPolicy: z.looseObject({ type: z.string().optional() }).optional(),
+    memoryOverheadFactor: z.string().optional(),
     suspend: z.boolean().optional(),
   }),
   status: z
@@ -115,7 +116,30 @@ const tracking =
   /argoproj\.io|fluxcd\.io|helm\.sh|kubectl\.kubernetes\.io|^app\.kubernetes\.io\/(instance|managed-by)$/;
 const untracked = (marks: object) => Object.fromEntries(Object.entries(marks).filter(([name]) => !tracking.test(name)));
 
-/** A pod whose limit is below its request is invalid, so a `memoryLimit` grows by the same factor as the heap. */
+/** The memory that Spark requests for an executor's pod, with its defaults. */
+function executorRequestMiB({ spec }: SparkApplication, heapMiB: number): number {
+  const setting = (name: string) => spec.sparkConf?.[`spark.${name}`];
+  const size = (name: string) => parseSparkMemoryMiB(setting(name));
+  const factor =
+    setting('executor.memoryOverheadFactor') ||
+    spec.memoryOverheadFactor ||
+    setting('kubernetes.memoryOverheadFactor') ||
+    (spec.type === 'Python' || spec.type === 'R' ? 0.4 : 0.1);
+  const overhead =
+    parseSparkMemoryMiB(spec.executor?.memoryOverhead) ??
+    size('executor.memoryOverhead') ??
+    Math.max(Math.floor(Number(factor) * heapMiB) || 0, size('executor.minMemoryOverhead') ?? 384);
+  // This setting alone is in bytes where it has no unit.
+  const offHeap = setting('memory.offHeap.size')?.replace(/^(\d+)b?$/i, (_, bytes) => `${Math.ceil(bytes / 1024)}k`);
+  return (
+    heapMiB +
+    overhead +
+    ((setting('memory.offHeap.enabled') === 'true' && parseSparkMemoryMiB(offHeap)) || 0) +
+    ((spec.type === 'Python' && size('executor.pyspark.memory')) || 0)
+  );
+}
+
+/** A pod whose limit is below its request is invalid, so a `memoryLimit` grows with the heap, and covers the request. */
 function executorMemoryOf(failed: SparkApplication, heapMiB: number): { memory: string; memoryLimit?: string } {
   const [memory, limit] = [`${heapMiB}m`, failed.spec.executor?.memoryLimit];
   if (limit === undefined) return { memory };
@@ -123,7 +147,8 @@ function executorMemoryOf(failed: SparkApplication, heapMiB: number): { memory: 
   // The Spark operator takes Java's units as binary ones, and anything else as a Kubernetes quantity.
   const limitBytes = parseQuantity(limit.trim().replace(/([kmgt])b?$/i, (_, unit) => `${unit.toUpperCase()}i`));
   if (!beforeMiB || !limitBytes) throw new Error(t`its executor.memory or executor.memoryLimit is not a size`);
-  return { memory, memoryLimit: `${Math.ceil((limitBytes / 2 ** 20) * Math.max(1, heapMiB / beforeMiB))}m` };
+  const scaledMiB = Math.ceil((limitBytes / 2 ** 20) * Math.max(1, heapMiB / beforeMiB));
+  return { memory, memoryLimit: `${Math.max(scaledMiB, executorRequestMiB(failed, heapMiB))}m` };
 }
 
 /**

@@ -6,13 +6,14 @@ import { connectToKubernetes } from '../../engines/shared/kube-connect.ts';
 import { KubeResourceClient, kubeResourcePath } from '../../engines/shared/kube-resources.ts';
 import { conditionText, watchFlink } from '../engines/flink/watch.ts';
 import { checkpoint, flinkJobRun, hourMs, savepoint, startFakeFlink } from '../servers/fake-flink.ts';
+import { installFlinkCrds } from '../servers/flink-operator.ts';
 import { doctorOutputOf } from '../servers/integration-driver.ts';
 import { startKubeApiServer } from '../servers/kube-apiserver.ts';
 import { startFlinkAgent } from './fixture/flink-agent.ts';
-import { deployedStatus, installCrds } from './fixture/flink-operator.ts';
+import { deployedStatus } from './fixture/flink-operator.ts';
 import { isNightly } from './fixture/nightly.ts';
 
-/* Uses a real API server, with fakes for the Flink operator and Flink's REST API. */
+/* Uses a real API server and the published CRDs, with fakes for the Flink operator and Flink's REST API. */
 
 let kube: Awaited<ReturnType<typeof startKubeApiServer>>;
 let withoutCrds = '';
@@ -21,12 +22,12 @@ const deployments = { apiVersion: 'flink.apache.org/v1beta1', plural: 'flinkdepl
 beforeAll(async () => {
   kube = await startKubeApiServer();
   withoutCrds = await doctorOutputOf('flink', { kubernetes: { kubeconfig: kube.kubeconfig } });
-  installCrds(kube);
+  await installFlinkCrds(kube, '1.10.0');
 }, 900_000);
 afterAll(() => kube?.stop());
 
 const stateful = { parallelism: 2, upgradeMode: 'savepoint' };
-const noAutoscaler = { job: { autoscaler: { enabled: false } } };
+const noAutoscaler = { 'job.autoscaler.enabled': 'false' };
 const error = JSON.stringify({
   type: 'org.apache.flink.kubernetes.operator.exception.ReconciliationException',
   message: 'Could not deploy',
@@ -167,7 +168,7 @@ test('rescale, stop, resume and restore go through the spec', async () => {
   for (const [action, params, job] of [
     ['job.rescale', { parallelism: 4 }, { parallelism: 4 }],
     ['job.stop', {}, { state: 'suspended' }],
-    ['job.restart', {}, { state: 'running' }],
+    ['job.restart', {}, { parallelism: 4 }],
   ] as const) {
     expect(await flink.act(action, id('orders'), params)).toEqual([false, true]);
     expect((await read('orders')).spec).toMatchObject({ job });
@@ -176,6 +177,7 @@ test('rescale, stop, resume and restore go through the spec', async () => {
     await reconcile('orders');
     await flink.poll();
   }
+  expect((await read('orders')).spec.job).not.toHaveProperty('state');
   const restoreWith = async (exception: string, ageMs: number) => {
     const lastSavepoint = {
       location: 's3://a/savepoint-1',
@@ -215,6 +217,28 @@ test.each([
   expect((await flink.poll()).jobs).toMatchObject([{ parallelism: 2, parallelismMax: 2 }]);
   await expect(flink.prepare('job.rescale', id('orders'), { parallelism: 4 })).rejects.toThrow(why);
 });
+
+test.each([{}, { parallelism: 0 }, { parallelism: 2 }])(
+  'undoing a rescale restores %j, also if the job ignored it',
+  async (declared) => {
+    const { create, read, reconcile, server, flink, id } = await startOperator();
+    const job = { upgradeMode: 'savepoint', ...declared };
+    await create('session', { flinkConfiguration: { ...noAutoscaler, 'parallelism.default': '2' } });
+    await create('sums', { deploymentName: 'session', job });
+    server.add('session');
+    for (const [parallelism, expected] of [
+      [4, { ...job, parallelism: 4 }],
+      [2, job],
+    ] as const) {
+      flink.restartAgent();
+      await flink.poll();
+      await flink.act('job.rescale', id('session/sums'), { parallelism });
+      expect((await read('sums')).spec.job).toEqual(expected);
+      await reconcile('sums');
+    }
+    expect((await read('sums')).metadata).not.toHaveProperty(['annotations', 'homeostat.dev/replaced']);
+  },
+);
 
 test('a stateless upgrade loses no state, and a crash without high availability does', async () => {
   const { create, reconcile, server, flink, namespace } = await startOperator();

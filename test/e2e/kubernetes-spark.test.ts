@@ -6,65 +6,12 @@ import type { ActionRequest } from '../../engines/shared/polled-engine.ts';
 import { sparkApplicationType, sparkResubmitHandler } from '../../engines/spark/operator.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import { sparkRecording } from '../engines/spark/recorded.ts';
+import { installCrds } from '../servers/controllers/published.ts';
 import { doctorOutputOf, openIntegrationDriver } from '../servers/integration-driver.ts';
 import { startKubeApiServer } from '../servers/kube-apiserver.ts';
 import { until } from './fixture/until.ts';
 
-/*
- * A real API server without the operator or a kubelet: the tests write the statuses. The CRD is written from the
- * Kubeflow operator's published v1beta2 types, and has only the fields that matter here.
- */
-
-const [string, integer] = [{ type: 'string' }, { type: 'integer' }];
-const object = (properties: object, required: string[] = []) => ({ type: 'object', properties, required });
-const role = object({
-  memory: string,
-  memoryOverhead: string,
-  memoryLimit: string,
-  podName: string,
-  instances: integer,
-});
-const spec = object(
-  {
-    type: { ...string, enum: ['Java', 'Python', 'Scala', 'R'] },
-    sparkVersion: string,
-    mainApplicationFile: string,
-    driver: role,
-    executor: role,
-    sparkConf: { type: 'object', additionalProperties: string },
-    restartPolicy: object({ type: { ...string, enum: ['Never', 'Always', 'OnFailure'] }, onFailureRetries: integer }),
-  },
-  ['type', 'sparkVersion', 'mainApplicationFile', 'driver', 'executor'],
-);
-const status = object({
-  sparkApplicationId: string,
-  applicationState: object({ state: string, errorMessage: string }),
-  driverInfo: object({ podName: string }),
-  submissionAttempts: integer,
-  terminationTime: { ...string, format: 'date-time', nullable: true },
-});
-const crd = {
-  apiVersion: 'apiextensions.k8s.io/v1',
-  kind: 'CustomResourceDefinition',
-  metadata: {
-    name: 'sparkapplications.sparkoperator.k8s.io',
-    annotations: { 'api-approved.kubernetes.io': 'unapproved, for tests' },
-  },
-  spec: {
-    group: 'sparkoperator.k8s.io',
-    scope: 'Namespaced',
-    names: { kind: 'SparkApplication', plural: 'sparkapplications' },
-    versions: [
-      {
-        name: 'v1beta2',
-        served: true,
-        storage: true,
-        subresources: { status: {} },
-        schema: { openAPIV3Schema: object({ spec, status }) },
-      },
-    ],
-  },
-};
+/* A real API server and the published CRD, without the operator or a kubelet: the tests write the statuses. */
 
 let server: Awaited<ReturnType<typeof startKubeApiServer>>;
 let kube: KubeResourceClient;
@@ -85,7 +32,7 @@ beforeAll(async () => {
     calls: { take: () => true },
   } as never);
   withoutCrd = await doctorOutputOf('spark', settings());
-  server.kubectl(['apply', '-f', '-'], JSON.stringify(crd));
+  await installCrds(server, 'spark-operator', /_sparkapplications/);
   await until('the CRD is served', 60_000, () => ask(applications).catch(() => null));
 }, 900_000);
 afterAll(() => server?.stop());
@@ -201,6 +148,20 @@ test.each([
   expect(await retriesOf(name)).toMatchObject(
     limits.map((one) => ({ spec: { executor: { memory: '4096m', memoryLimit: one } } })),
   );
+});
+
+test.each([
+  ['rounded', {}, '9011m'],
+  ['python', { type: 'Python', sparkConf: { 'spark.executor.pyspark.memory': '1g' } }, '12492m'],
+  [
+    'off-heap',
+    { sparkConf: { 'spark.memory.offHeap.enabled': 'true', 'spark.memory.offHeap.size': '1048576' } },
+    '9012m',
+  ],
+])('a memory limit covers what Spark will request: %s', async (name, more, memoryLimit) => {
+  await submit(name, 'FAILED', {}, { ...more, executor: { memory: '4g', memoryLimit: '4505m' } });
+  await act(name, 'job.enlarge', { memoryBytes: 2 ** 33 });
+  expect(await retriesOf(name)).toMatchObject([{ spec: { executor: { memoryLimit } } }]);
 });
 
 test.each<[string, string, object, object, RegExp]>([

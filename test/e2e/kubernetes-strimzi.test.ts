@@ -2,7 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { EngineActionResponse } from '../../agent/ports.ts';
+import { systemTime } from '../../daemon/system-clock.ts';
 import { checkKubernetes } from '../../engines/kubernetes/check.ts';
+import { scanKubernetes } from '../../engines/kubernetes/scan.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import { canRun } from '../servers/availability.ts';
 import { startAgent } from './fixture/agent.ts';
@@ -43,10 +45,11 @@ describe.runIf(canRun('kubernetes'))('a real API server with an imitation of Str
     expect(formatAnswer(first.answer)).toMatch(/^unknown: .*waiting for Strimzi/);
     const asked = await strimzi.pod('main-pool-0');
     expect(asked.metadata).toMatchObject({ uid: before.metadata.uid, annotations: { [rollKey]: 'true' } });
-    await strimzi.act(restart(0), before.metadata.uid);
+    const second = await strimzi.act(restart(0), before.metadata.uid);
+    expect((await second.readBack(301_000)).status, 'another decision’s request stands').toBe('partial');
     expect(await strimzi.pod('main-pool-0')).toEqual(asked);
     expect(formatAnswer(await first.readBack())).toMatch(/^unknown/);
-    expect(formatAnswer(await first.readBack(301_000))).toMatch(
+    expect(formatAnswer(await first.readBack(301_000, false))).toMatch(
       /^partial: Strimzi has not rolled .*5 min.*annotate pod/,
     );
 
@@ -79,6 +82,31 @@ describe.runIf(canRun('kubernetes'))('a real API server with an imitation of Str
     setState(status.containerStatuses![0]!.state);
     expect(formatAnswer(answer)).toMatch(/^refused: .*CrashLoopBackOff/);
     expect((await strimzi.pod('main-pool-1')).metadata.annotations).toBeUndefined();
+  });
+
+  test('a request that has timed out is withdrawn, so that the pod is not rolled later', async () => {
+    const { metadata } = await strimzi.pod('main-pool-1');
+    const { readBack } = await strimzi.act(restart(1), metadata.uid);
+    expect((await readBack(301_000)).status).toBe('refused');
+    await strimzi.reconcile();
+    const after = (await strimzi.pod('main-pool-1')).metadata;
+    expect([after.uid, after.annotations]).toEqual([metadata.uid, undefined]);
+  });
+
+  test.each([
+    ['times out', 301_000, 'cordon', 'partial'],
+    ['is called off', 0, 'uncordon', 'refused'],
+  ])('a drain that %s restores the annotation', async (_, ageMs, command, status) => {
+    strimzi.kubectl(`annotate --overwrite pod main-pool-2 ${rollKey}=false`);
+    const { readBack } = await strimzi.act({
+      name: 'node.drain',
+      target: { kind: 'node', id: 'node-2' },
+      params: { graceMs: 0 },
+    });
+    expect((await strimzi.pod('main-pool-2')).metadata.annotations).toMatchObject({ [rollKey]: 'true' });
+    strimzi.kubectl(`${command} node-2`);
+    expect((await readBack(ageMs)).status).toBe(status);
+    expect((await strimzi.pod('main-pool-2')).metadata.annotations).toEqual({ [rollKey]: 'false' });
   });
 
   test('a drain also goes through the Strimzi operator', async () => {
@@ -178,8 +206,17 @@ describe.runIf(canRun('kubernetes'))('a real API server with an imitation of Str
     grant();
     await expect.poll(doctor, { timeout: 30_000 }).not.toContain('strimzipodsets');
     expect(await doctor()).toContain('patch pods in kafka, get kafkas in kafka');
+    expect(await doctor()).toContain('list kafkas in kafka');
+    const failing = { type: 'NotReady', status: 'True', reason: 'TimeoutException', lastTransitionTime: new Date(0) };
+    strimzi.kubectl(`patch kafka main --type=merge -p ${JSON.stringify({ status: { conditions: [failing] } })}`);
+    const scan = () =>
+      scanKubernetes({ kubeconfig }, ['kafka'], { ...systemTime, signal: AbortSignal.timeout(60_000) } as never);
+    expect((await scan()).notes.join()).toContain('kafkas.kafka.strimzi.io');
     grant('--api-versions', 'core.strimzi.io/v1beta2');
-    await expect.poll(doctor, { timeout: 30_000 }).not.toMatch(/patch pods|get kafka/);
+    await expect.poll(doctor, { timeout: 30_000 }).not.toMatch(/patch pods|(get|list) kafka/);
+    const { notes, conditions } = await scan();
+    expect(notes.join()).not.toContain('strimzi');
+    expect(conditions.map(({ reason }) => reason)).toContain('TimeoutException');
   });
 
   test('Strimzi 1.0 serves only v1, which is used after an upgrade', async () => {

@@ -11,6 +11,7 @@ import {
   kubernetesActions,
   type RbacRule,
   strimziPermissions,
+  strimziReadPermissions,
 } from '../../engines/kubernetes/permissions.ts';
 import { sparkOperatorPermissions } from '../../engines/spark/permissions.ts';
 import { actionCatalogue } from '../../model/actions.ts';
@@ -51,8 +52,8 @@ export function rbacReferencePage(): string {
     'Granted only for the resources listed in the chart value `operators`.',
     markdownTable(head, kubeOperatorPermissions.map(row)),
     '## Strimzi',
-    'Needed for `instance.restart` and `node.drain`. The chart grants them if Strimzi is installed; the value `strimzi` overrides that. Permission to patch a pod is enough to change its image, although the agent only sets one annotation.',
-    markdownTable(head, strimziPermissions.map(row)),
+    '`list` is needed in every mode, and the others for `instance.restart` and `node.drain`. The chart grants them if Strimzi is installed; the value `strimzi` overrides that. Permission to patch a pod is enough to change its image, although the agent only sets one annotation.',
+    markdownTable(head, [...strimziReadPermissions, ...strimziPermissions].map(row)),
     '## Flink and Spark operators, Cluster API and Karpenter',
     'Granted only for the operators listed in the chart value `engineOperators`. Write permissions are granted only if a policy rule can allow one of their actions; for Flink and Spark they are enough to run any image in the namespace.',
     markdownTable(
@@ -90,6 +91,7 @@ export function chartRbacYaml(): string {
     actions: Object.fromEntries(actions),
     operators,
     strimzi: strimziPermissions.map(bare),
+    seeStrimzi: strimziReadPermissions.map(bare),
     engineOperators: Object.fromEntries(engineOperators),
   };
   return `# Written by tools/reference.ts.\n${stringify(all, { collectionStyle: 'flow', lineWidth: 140, aliasDuplicateObjects: false })}`;

@@ -71,7 +71,7 @@
 {{- range ternary list .Values.operators (empty $toAct) -}}
 {{- $toAct = append $toAct (get $known.operators . | required (printf "operators: %s is not known" .)) -}}
 {{- end -}}
-{{- $ofEngines := list -}}
+{{- $ofEngines := ternary $known.seeStrimzi list $rolls -}}
 {{- range .Values.engineOperators -}}
 {{- $engine := get $known.engineOperators . | required (printf "engineOperators: %s is not flink, spark, cluster-api or karpenter" .) -}}
 {{- $ofEngines = concat $ofEngines $engine.see -}}

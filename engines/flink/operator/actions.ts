@@ -6,13 +6,14 @@ import { readFlinkJobRun } from '../api.ts';
 import type { FlinkClusterJobs } from '../cluster-jobs.ts';
 import { savepointAgeAndIoErrorOf, throwIfRefused } from '../refusals.ts';
 import { flinkIdempotencyIdOf } from '../rest-actions.ts';
+import { defaultFlinkParallelismOf, flinkOperatorParallelismMaxOf } from './parallelism.ts';
 import {
-  flinkOperatorParallelismMaxOf,
   flinkOperatorRescaleRefusalReason,
   flinkRedeployRefusalReason,
   flinkRestartRefusalReason,
   flinkUpgradeRefusalReason,
 } from './refusals.ts';
+import { type FlinkSpecChange, flinkJobFieldChange, replacedFlinkJobField } from './replaced-fields.ts';
 import {
   type FlinkResource,
   flinkResourceIdOf,
@@ -34,9 +35,6 @@ export interface FlinkOperatorActionTarget {
   readonly jobs: FlinkClusterJobs | undefined;
 }
 
-/** New values by their path below `spec`. */
-type SpecChange = Readonly<Record<string, string | number>>;
-
 const next = (nonce: number | null | undefined): number =>
   Number.isSafeInteger((nonce ?? 0) + 1) ? (nonce ?? 0) + 1 : 1;
 
@@ -49,27 +47,33 @@ export const flinkOperatorJobActions = (target: FlinkOperatorActionTarget): Poll
     if (recordedUpgradePathOf(resource) !== recordedUpgradePathOf(target.polledResource))
       throw new Error(t`its resume point has changed since it was last read`);
     return isFlinkResourceSuspended(resource)
-      ? { 'job/state': 'running' }
-      : { restartNonce: next(resource.spec.restartNonce) };
+      ? flinkJobFieldChange(resource, 'state', 'running', 'running')
+      : { fields: { restartNonce: next(resource.spec.restartNonce) } };
   }),
   'job.stop': specChangeHandler(target, (resource) => {
     throwIfRefused(flinkUpgradeRefusalReason(resource));
-    return { 'job/state': 'suspended' };
+    return flinkJobFieldChange(resource, 'state', 'suspended', 'running');
   }),
   'job.rescale': specChangeHandler<'job.rescale'>(target, async (resource, { spec, signal }) => {
-    const { run, settings, config } = await readJob(target, signal);
-    throwIfRefused(flinkOperatorRescaleRefusalReason(resource, run, config, settings));
-    const parallelismMax = flinkOperatorParallelismMaxOf(run);
-    if (spec.params.parallelism > parallelismMax) throw new Error(t`its maximum parallelism is ${parallelismMax}`);
-    return { 'job/parallelism': spec.params.parallelism };
+    const { run, settings, config, cluster } = await readJob(target, signal);
+    const { parallelism } = spec.params;
+    // A job that sets its parallelism in code ignores a rescale. The spec is put back all the same.
+    const isUndo = parallelism === replacedFlinkJobField(resource, 'parallelism')?.meant;
+    const asDeclared = isUndo ? { ...run, parallelism: resource.spec.job!.parallelism! } : run;
+    throwIfRefused(flinkOperatorRescaleRefusalReason(resource, asDeclared, config, settings));
+    const parallelismMax = flinkOperatorParallelismMaxOf(run, cluster, target.deployment);
+    if (parallelism > parallelismMax) throw new Error(t`its maximum parallelism is ${parallelismMax}`);
+    return flinkJobFieldChange(resource, 'parallelism', parallelism, defaultFlinkParallelismOf(resource, config));
   }),
   'job.restore': specChangeHandler(target, async (resource, { signal }) => {
     const { run, settings } = await readJob(target, signal);
     const saved = latestSavepointOf(resource, run);
     throwIfRefused(flinkRedeployRefusalReason(resource, savepointAgeAndIoErrorOf(run, saved, settings)));
     return {
-      'job/initialSavepointPath': saved.savepoint!,
-      'job/savepointRedeployNonce': next(resource.spec.job?.savepointRedeployNonce),
+      fields: {
+        'job/initialSavepointPath': saved.savepoint!,
+        'job/savepointRedeployNonce': next(resource.spec.job?.savepointRedeployNonce),
+      },
     };
   }),
 });
@@ -80,6 +84,7 @@ async function readJob({ polledResource, deployment, jobs }: FlinkOperatorAction
   const last = cluster?.runs.get(id)?.at(-1);
   if (!jobs || !cluster || !last) throw new Error(t`the JobManager has no record of the job`);
   return {
+    cluster,
     run: await readFlinkJobRun(cluster.rest, last, signal),
     settings: jobs.settingsOf(id, last.name),
     config: new Map([...cluster.config, ...(deployment?.spec.flinkConfiguration ?? [])]),
@@ -88,7 +93,7 @@ async function readJob({ polledResource, deployment, jobs }: FlinkOperatorAction
 
 function specChangeHandler<Name extends ActionName>(
   { kube, polledResource }: FlinkOperatorActionTarget,
-  changeOf: (resource: FlinkResource, order: ActionRequest<Name>) => SpecChange | Promise<SpecChange>,
+  changeOf: (resource: FlinkResource, order: ActionRequest<Name>) => FlinkSpecChange | Promise<FlinkSpecChange>,
 ): ActionHandler<Name> {
   const type = flinkResourceTypes[polledResource.kind];
   const { namespace, name, uid, generation } = polledResource.metadata;
@@ -107,9 +112,13 @@ function specChangeHandler<Name extends ActionName>(
         {
           op: 'add',
           path: '/metadata/annotations',
-          value: { ...metadata.annotations, [changedBy]: flinkIdempotencyIdOf(order) },
+          value: { ...metadata.annotations, ...change.annotations, [changedBy]: flinkIdempotencyIdOf(order) },
         },
-        ...Object.entries(change).map(([path, value]) => ({ op: 'add', path: `/spec/${path}`, value })),
+        // `remove` alone fails on a field that is already absent.
+        ...Object.entries(change.fields).flatMap(([path, value]) => [
+          { op: 'add', path: `/spec/${path}`, value: value ?? null },
+          ...(value === undefined ? [{ op: 'remove', path: `/spec/${path}` }] : []),
+        ]),
       ];
       return () => kube.patch(type, metadata, operations, order.signal);
     },

@@ -1,10 +1,8 @@
+import { flinkChangeDeadlineMinutes } from '../../shared/flink-reconciliation.ts';
 import type { FlinkResourceHistory } from './managed-job.ts';
 import { type FlinkResource, hasPendingSpec } from './resources.ts';
 
-/**
- * A spec change that has been pending for this long is overdue. This is three times Flink's default savepoint timeout.
- */
-const changeWithinMs = 30 * 60_000;
+const changeWithinMs = flinkChangeDeadlineMinutes * 60_000;
 /**
  * How long a failed run is counted among a job's attempts. A Flink session cluster lists ended runs for the same time.
  */

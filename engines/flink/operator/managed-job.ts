@@ -15,8 +15,8 @@ import type { ObservedFlinkJob } from '../observed-job.ts';
 import { savepointAgeAndIoErrorOf } from '../refusals.ts';
 import { flinkSnapshotAt } from '../resume-point.ts';
 import { hasRunEnded } from '../runs.ts';
+import { flinkOperatorParallelismMaxOf } from './parallelism.ts';
 import {
-  flinkOperatorParallelismMaxOf,
   flinkOperatorRescaleRefusalReason,
   flinkRedeployRefusalReason,
   flinkRestartRefusalReason,
@@ -26,9 +26,9 @@ import {
   flinkLifecycleStateOf,
   flinkObjectRefOf,
   flinkResourceIdOf,
+  hasPendingSpec,
   hasStatelessUpgradeMode,
   isFlinkResourceSuspended,
-  isFlinkResourceUpgrading,
   latestSavepointOf,
 } from './resources.ts';
 import { redeployPointOf } from './resume-point.ts';
@@ -78,7 +78,13 @@ export function observeOperatorManagedFlinkJob(
   surroundings: FlinkSurroundings,
 ): ObservedFlinkJob {
   const observed = observeJobState(resource, history, surroundings);
-  return { ...observed, job: { ...observed.job, ...resumePointsOf(resource, observed.job, surroundings) } };
+  // The Kubernetes integration reports the same status under the resource's name.
+  const { kind, metadata } = resource;
+  const alias = { kind: 'resource', id: `${kind}/${metadata.namespace}/${metadata.name}` } as const;
+  const conditions = observed.conditions.map((one) =>
+    one.object.kind === kind ? { ...one, explains: [...one.explains, alias] } : one,
+  );
+  return { ...observed, conditions, job: { ...observed.job, ...resumePointsOf(resource, observed.job, surroundings) } };
 }
 
 /** Flink itself resumes a live job; the Kubernetes operator redeploys one that has ended. */
@@ -131,8 +137,7 @@ function observeJobState(
   const settings = cluster.jobs.settingsOf(id, listed.name);
   const restore = savepointAgeAndIoErrorOf(run, latestSavepointOf(resource, run), settings);
   const config = new Map([...cluster.cluster.config, ...(deployment?.spec.flinkConfiguration ?? [])]);
-  // The Kubernetes operator starts TaskManagers as needed, so free slots do not limit a rescale.
-  const stepLimit = Math.min(2 * run.parallelism, flinkOperatorParallelismMaxOf(run));
+  const stepLimit = Math.min(2 * run.parallelism, flinkOperatorParallelismMaxOf(run, cluster.cluster, deployment));
   const parallelismMax =
     flinkOperatorRescaleRefusalReason(resource, run, config, settings) === null ? stepLimit : run.parallelism;
   return {
@@ -159,7 +164,7 @@ export function flinkOperatorErrorConditions(resource: FlinkResource, { change }
     const works = jobManagerStatus !== 'ERROR' && ['RUNNING', 'FINISHED'].includes(jobStatus?.state ?? '');
     return [{ ...deploymentFailedCondition(affected, lifecycle, summary), ...(works && { severity: 4 }) }];
   }
-  if (change === 'overdue' && isFlinkResourceUpgrading(resource))
+  if (change === 'overdue' && hasPendingSpec(resource))
     return [
       deploymentFailedCondition(affected, lifecycle, templated(phrase('The upgrade has not finished within 30 min'))),
     ];

@@ -4,6 +4,7 @@ import type { FlinkRunDetails } from '../api.ts';
 import { isFlinkAutoscalerEnabled } from '../deployment.ts';
 import { flinkRescaleRefusalReason, flinkRestoreRefusalReason, type savepointAgeAndIoErrorOf } from '../refusals.ts';
 import type { FlinkJobSettings } from '../settings.ts';
+import { defaultFlinkParallelismOf } from './parallelism.ts';
 import {
   type FlinkResource,
   flinkLifecycleStateOf,
@@ -97,10 +98,6 @@ function whyNonceIsTaken({ metadata: { managedFields, annotations } }: FlinkReso
   );
 }
 
-/** The new parallelism goes to every vertex that has the job's, and Flink cannot restore one above its maximum. */
-export const flinkOperatorParallelismMaxOf = ({ vertices, parallelism }: FlinkRunDetails): number =>
-  Math.min(...vertices.filter((one) => one.parallelism === parallelism).map((one) => one.maxParallelism));
-
 /** @param inherited the cluster's configuration, which a session job's own configuration overrides */
 export function flinkOperatorRescaleRefusalReason(
   resource: FlinkResource,
@@ -116,7 +113,7 @@ export function flinkOperatorRescaleRefusalReason(
   const isOverridden =
     taskManager?.replicas != null ||
     Boolean(config.get('pipeline.jobvertex-parallelism-overrides')) ||
-    (job?.parallelism || 1) !== run.parallelism;
+    (job?.parallelism || defaultFlinkParallelismOf(resource, inherited)) !== run.parallelism;
   return (
     flinkRescaleRefusalReason(run, { config }, { autoscaled }) ??
     (isOverridden

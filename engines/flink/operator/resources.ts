@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { ObjectRef } from '../../../model/condition.ts';
+import { flinkObservedGenerationOf } from '../../shared/flink-reconciliation.ts';
 import { type KubeResourceType, kubeObjectMetaShape } from '../../shared/kube-resources.ts';
 import type { FlinkRunDetails } from '../api.ts';
 import type { JobRestorePoint } from '../restore-points.ts';
@@ -24,6 +25,7 @@ function flatten(value: unknown, key = ''): [string, string][] {
 
 const spec = z.object({
   deploymentName: text,
+  mode: text,
   restartNonce: number,
   flinkConfiguration: z
     .unknown()
@@ -47,7 +49,7 @@ const status = z.object({
   observedGeneration: number,
   lifecycleState: text,
   jobManagerDeploymentStatus: text,
-  reconciliationStatus: z.object({ state: text }).nullish(),
+  reconciliationStatus: z.object({ state: text, lastReconciledSpec: text }).nullish(),
   jobStatus: z
     .object({
       jobId: text,
@@ -108,7 +110,7 @@ export const isFlinkResourceSuspended = ({ metadata, spec }: FlinkResource): boo
 export const flinkLifecycleStateOf = ({ status }: FlinkResource): string =>
   status.lifecycleState ?? status.reconciliationStatus?.state ?? 'CREATED';
 
-export const isFlinkResourceUpgrading = (resource: FlinkResource): boolean =>
+const isFlinkResourceUpgrading = (resource: FlinkResource): boolean =>
   ['UPGRADING', 'ROLLING_BACK'].includes(flinkLifecycleStateOf(resource));
 
 /** Whether the Kubernetes operator has yet to deploy the current spec. */
@@ -117,7 +119,7 @@ export function hasPendingSpec(resource: FlinkResource): boolean {
   const lifecycle = flinkLifecycleStateOf(resource);
   if (isFlinkResourceUpgrading(resource) || lifecycle === 'CREATED') return true;
   if (lifecycle === 'SUSPENDED' && !isFlinkResourceSuspended(resource)) return true;
-  return (status.observedGeneration ?? Number.POSITIVE_INFINITY) < (metadata.generation ?? 0);
+  return (flinkObservedGenerationOf(status) ?? Number.POSITIVE_INFINITY) < (metadata.generation ?? 0);
 }
 
 /** True if upgrades drop the job's state. This includes an unset `upgradeMode`, because the default is `stateless`. */

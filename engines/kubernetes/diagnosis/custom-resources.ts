@@ -28,6 +28,7 @@ export class CustomResourceReader {
   #kinds: readonly Kind[] = [];
   #discoveredAtMs = Number.NEGATIVE_INFINITY;
   readonly #byPath = new Map<string, readonly KubeCustomResource[]>();
+  readonly #forbidden = new Set<string>();
 
   constructor(api: KubernetesApi, namespaces: readonly string[]) {
     this.#api = api;
@@ -38,13 +39,20 @@ export class CustomResourceReader {
     return [...this.#byPath.values()].flat();
   }
 
+  /** The operators' kinds, as `PLURAL.GROUP`, that have a deadline but may not be listed. */
+  get forbidden(): string[] {
+    return [...this.#forbidden].sort();
+  }
+
   /**
    * Lists all custom resources. A kind that may not be listed is skipped until the next API discovery. After other
    * errors, its previous objects are kept.
    */
   async read(nowMs: number, signal: AbortSignal): Promise<void> {
     if (nowMs - this.#discoveredAtMs > limits.discoveryMs) {
-      this.#kinds = await this.#discover(signal);
+      this.#kinds = await discoverCustomKinds(this.#api, signal);
+      for (const name of this.#forbidden)
+        if (!this.#kinds.some((kind) => nameOf(kind) === name)) this.#forbidden.delete(name);
       this.#discoveredAtMs = nowMs;
     }
     const lists = this.#kinds.flatMap((kind) => {
@@ -52,7 +60,7 @@ export class CustomResourceReader {
       return within.map((namespace) => ({ kind, path: kubeApiPath(kind.apiVersion, kind.name, namespace) }));
     });
     for (const path of this.#byPath.keys()) if (!lists.some((one) => one.path === path)) this.#byPath.delete(path);
-    const refused = new Set<Kind>();
+    const refused = new Map<Kind, number>();
     await forEachConcurrently(lists, async ({ kind, path }) => {
       try {
         const before = new Map(this.#byPath.get(path)?.map((one) => [one.metadata.uid, one]));
@@ -64,9 +72,12 @@ export class CustomResourceReader {
       } catch (error) {
         if (!(error instanceof KubeApiError) || (error.status !== 403 && error.status !== 404)) return;
         this.#byPath.delete(path);
-        refused.add(kind);
+        refused.set(kind, error.status);
       }
     });
+    for (const kind of this.#kinds.filter(hasProgressRule))
+      if (refused.get(kind) === 403) this.#forbidden.add(nameOf(kind));
+      else this.#forbidden.delete(nameOf(kind));
     this.#kinds = this.#kinds.filter(
       (kind) => !refused.has(kind) || lists.some((one) => one.kind === kind && this.#byPath.has(one.path)),
     );
@@ -87,31 +98,37 @@ export class CustomResourceReader {
     }
     return objects;
   }
+}
 
-  async #discover(signal: AbortSignal): Promise<Kind[]> {
-    const { groups } = (await this.#api.request({ path: '/apis', signal })) as {
-      groups: { name: string; preferredVersion: { groupVersion: string } }[];
-    };
-    const isWatched = (group: string, { name }: Resource) =>
-      Object.entries(kubeCollections).some(
-        ([plural, one]) => plural === name && !one.isCustom && apiGroupOfVersion(one.apiVersion) === group,
-      );
-    const kinds: Kind[] = [];
-    await forEachConcurrently(
-      groups.filter(({ name }) => !builtInGroup.test(name)).slice(0, limits.groups),
-      async ({ name, preferredVersion }) => {
-        const apiVersion = preferredVersion.groupVersion;
-        // Skip an API group that does not respond. The outage is reported separately, from its APIService object.
-        const answer = await this.#api.request({ path: `/apis/${apiVersion}`, signal }).catch(() => null);
-        for (const one of firstValueAtFieldPath<Resource[]>(answer, 'resources') ?? [])
-          if (!one.name.includes('/') && one.verbs.includes('list') && !records.test(one.kind) && !isWatched(name, one))
-            kinds.push({ ...one, apiVersion });
-      },
+const nameOf = ({ name, apiVersion }: Kind): string => `${name}.${apiGroupOfVersion(apiVersion)}`;
+
+export async function discoverCustomKinds(api: KubernetesApi, signal: AbortSignal): Promise<Kind[]> {
+  const { groups } = (await api.request({ path: '/apis', signal })) as {
+    groups: { name: string; preferredVersion: { groupVersion: string } }[];
+  };
+  const isWatched = (group: string, { name }: Resource) =>
+    Object.entries(kubeCollections).some(
+      ([plural, one]) => plural === name && !one.isCustom && apiGroupOfVersion(one.apiVersion) === group,
     );
-    return kinds
-      .sort((a, b) => `${a.apiVersion}${a.name}`.localeCompare(`${b.apiVersion}${b.name}`))
-      .slice(0, limits.kinds);
-  }
+  const kinds: Kind[] = [];
+  await forEachConcurrently(
+    groups.filter(({ name }) => !builtInGroup.test(name)).slice(0, limits.groups),
+    async ({ name, preferredVersion }) => {
+      const apiVersion = preferredVersion.groupVersion;
+      // Skip an API group that does not respond. The outage is reported separately, from its APIService object.
+      const answer = await api.request({ path: `/apis/${apiVersion}`, signal }).catch(() => null);
+      for (const one of firstValueAtFieldPath<Resource[]>(answer, 'resources') ?? [])
+        if (!one.name.includes('/') && one.verbs.includes('list') && !records.test(one.kind) && !isWatched(name, one))
+          kinds.push({ ...one, apiVersion });
+    },
+  );
+  return kinds
+    .sort(
+      (a, b) =>
+        Number(hasProgressRule(b)) - Number(hasProgressRule(a)) ||
+        `${a.apiVersion}${a.name}`.localeCompare(`${b.apiVersion}${b.name}`),
+    )
+    .slice(0, limits.kinds);
 }
 
 async function forEachConcurrently<Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> {

@@ -1,5 +1,6 @@
 import type { Clock } from '../../../agent/ports.ts';
 import type { Condition, StatusCause } from '../../../model/condition.ts';
+import { t } from '../../../model/messages/language.ts';
 import type { LogCause } from '../../../model/user-cause.ts';
 import type { EarlyWarning } from '../../../model/warning.ts';
 import type { KubernetesApi } from '../../shared/kube-api.ts';
@@ -62,7 +63,7 @@ export class KubeDiagnostician {
 
   conditions(): Condition[] {
     const graph = this.graph();
-    this.warnings = kubeDiagnosisWarnings(graph);
+    this.warnings = [...kubeDiagnosisWarnings(graph), ...forbiddenKindWarnings(this.#custom.forbidden)];
     return diagnoseKubernetes(graph);
   }
 
@@ -82,4 +83,10 @@ export class KubeDiagnostician {
       nowMs: clock.nowMs(),
     };
   }
+}
+
+function forbiddenKindWarnings(kinds: readonly string[]): EarlyWarning[] {
+  if (kinds.length === 0) return [];
+  const detail = t`listing ${kinds.join(', ')} is forbidden, so their failures go unnoticed; grant \`list\`, or add the group to the chart’s \`statusGroups\``;
+  return [{ kind: 'unusable', about: 'operator status', detail }];
 }

@@ -17,10 +17,12 @@ import {
 import { kubeApiPath, kubeCollectionPath } from '../collections.ts';
 import { toJsonPatch } from '../fields.ts';
 import { type KubernetesObject, kubeIdOf, type Pod, statusConditionOf } from '../objects.ts';
-import { strimziRollTimeoutMs } from './pod-sets.ts';
+import { isStrimziPod, strimziRollTimeoutMs } from './pod-sets.ts';
 import { withServedStrimziVersion } from './versions.ts';
 
 const rollKey = 'strimzi.io/manual-rolling-update';
+/** `DECISION`, or `DECISION=VALUE` if the request replaced another value of the annotation. */
+const requestedByKey = 'homeostat.dev/roll-requested-by';
 const pauseKey = 'strimzi.io/pause-reconciliation';
 const pluralOfKind = new Map([
   ['Kafka', 'kafkas'],
@@ -73,12 +75,42 @@ export async function assertStrimziReconciles(call: KubeActionCall, pod: Pod): P
  */
 export async function requestStrimziRoll(call: KubeActionCall, pod: Pod): Promise<void> {
   if (isSet(pod, rollKey)) return;
-  const body = [
-    { op: 'test', path: '/metadata/uid', value: pod.metadata.uid },
-    ...toJsonPatch(pod, [{ at: ['metadata', 'annotations', rollKey], to: 'true' }]),
-  ];
+  const mark = [decisionOf(call), pod.metadata.annotations?.[rollKey] ?? []].flat().join('=');
+  await annotate(call, pod, { [rollKey]: 'true', [requestedByKey]: mark }, 'Ask Strimzi to roll the pod');
+}
+
+const decisionOf = ({ actionId }: KubeActionCall): string => actionId.split('.')[0]!;
+
+async function annotate(call: KubeActionCall, pod: Pod, values: Record<string, string | undefined>, event: string) {
+  const fields = Object.entries(values).map(([key, to]) => ({ at: ['metadata', 'annotations', key], to }));
+  const body = [{ op: 'test', path: '/metadata/uid', value: pod.metadata.uid }, ...toJsonPatch(pod, fields)];
   await dryRunThenSendKubeMutation(call, { method: 'PATCH', path: pathOfPod(pod), body });
-  await recordKubeEvent(call, { kind: 'Pod', apiVersion: 'v1', metadata: pod.metadata }, 'Ask Strimzi to roll the pod');
+  await recordKubeEvent(call, { kind: 'Pod', apiVersion: 'v1', metadata: pod.metadata }, event);
+}
+
+/**
+ * Takes back this decision's requests. Those of a person or of Drain Cleaner are left alone.
+ * @returns what became of each request, and whether none stands any more
+ */
+export async function withdrawStrimziRolls(call: KubeActionCall, pods: readonly Pod[]) {
+  const result = { detail: '', isComplete: true };
+  for (const pod of pods.filter((one) => isStrimziPod(one) && isSet(one, rollKey))) {
+    const { name, namespace, annotations } = pod.metadata;
+    const [decision, before] = annotations?.[requestedByKey]?.split('=') ?? [];
+    const restored = { [rollKey]: before, [requestedByKey]: undefined };
+    const obstacle =
+      call.mayWithdraw && decision === decisionOf(call)
+        ? await annotate(call, pod, restored, 'Withdraw the request to roll the pod').catch(
+            ({ message }: Error) => ` (${message})`,
+          )
+        : '';
+    result.isComplete &&= obstacle === undefined;
+    result.detail +=
+      obstacle === undefined
+        ? `. The request for ${name} was withdrawn; a roll that Strimzi has already begun may still finish`
+        : `. The request stands${obstacle}; to withdraw it: kubectl -n ${namespace} annotate pod ${name} ${rollKey}-`;
+  }
+  return result;
 }
 
 /**
@@ -103,19 +135,27 @@ export async function rollStrimziPod(call: KubeActionCall, pod: Pod): Promise<En
 const waiting = ({ metadata }: Pod) =>
   unknownActionResponse(`pod ${metadata.name} has ${rollKey}; waiting for Strimzi's next reconciliation`);
 
-/** @param pod the pod that was to be restarted, which still exists and is not terminating */
+async function whyNotRolled(call: KubeActionCall, pod: Pod, intendedAtMs: number): Promise<string | null> {
+  if (!isSet(pod, rollKey)) return `it is still running, and does not have ${rollKey}`;
+  if (Date.now() - intendedAtMs <= strimziRollTimeoutMs) return whyStuck(pod) ?? whyNotReconciled(call, pod);
+  return `${strimziRollTimeoutMs / 60_000} min have passed; the Cluster Operator is down or finds the roll unsafe, see its log`;
+}
+
+/**
+ * Once one pod will not be rolled in time, the step has failed, and no request of it may take effect later.
+ * @param pods the pods that were to be restarted, which still exist and are not terminating
+ */
 export async function readBackStrimziRoll(
   call: KubeActionCall,
-  pod: Pod,
+  pods: readonly Pod[],
   intendedAtMs: number,
 ): Promise<EngineActionResponse> {
-  const { name, namespace } = pod.metadata;
-  if (!isSet(pod, rollKey)) return refusedActionResponse(`pod ${name} is still running, and does not have ${rollKey}`);
-  const late = `${strimziRollTimeoutMs / 60_000} min have passed; the Cluster Operator is down or finds the roll unsafe, see its log`;
-  const why = (await whyNotReconciled(call, pod)) ?? (Date.now() - intendedAtMs > strimziRollTimeoutMs ? late : null);
-  if (why === null) return waiting(pod);
-  const withdraw = `kubectl -n ${namespace} annotate pod ${name} ${rollKey}-`;
-  return partialActionResponse(
-    `Strimzi has not rolled pod ${name}: ${why}. The request stands; to withdraw it: ${withdraw}`,
-  );
+  for (const pod of pods) {
+    const why = await whyNotRolled(call, pod, intendedAtMs);
+    if (why === null) continue;
+    const { detail, isComplete } = await withdrawStrimziRolls(call, pods);
+    const respond = isComplete ? refusedActionResponse : partialActionResponse;
+    return respond(`Strimzi has not rolled pod ${pod.metadata.name}: ${why}${detail}`);
+  }
+  return waiting(pods[0]!);
 }

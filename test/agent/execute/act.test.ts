@@ -163,6 +163,15 @@ test('reads back with the time of the intent, even without the lease', () => {
   expect(answers[1]?.status).toBe('unknown');
 });
 
+test('a read-back may withdraw a request only with the lease, of any epoch, and without an emergency stop', () => {
+  const allowed: unknown[] = [];
+  for (const ports of [portsOf(), withNewEpoch(portsOf()), withStop(portsOf()), portsOf({ lease: memoryLease() })]) {
+    const actuator: Actuator = { ...ports.actuators[0]!, readBack: (call) => void allowed.push(call.mayWithdraw) };
+    readBackAction(action, 1_000, { ...ports, actuators: [actuator] }, onAnswer);
+  }
+  expect(allowed).toEqual([true, true, false, false]);
+});
+
 function withStop(ports: ActionPorts): ActionPorts {
   ports.killSwitch.engage('db move');
   return ports;

@@ -118,8 +118,10 @@ async function openAgent(kubeconfig: string) {
       const call = { actionId: `D-${count}.1`, incidentId: 'INC-1', spec, epoch: 1, generation, timeoutMs } as const;
       return {
         answer: await new Promise<EngineActionResponse>((done) => actuator!.apply(call, done)),
-        readBack: (ageMs = 0) =>
-          new Promise<EngineActionResponse>((done) => actuator!.readBack(call, Date.now() - ageMs, done)),
+        readBack: (ageMs = 0, mayWithdraw = true) =>
+          new Promise<EngineActionResponse>((done) =>
+            actuator!.readBack({ ...call, mayWithdraw }, Date.now() - ageMs, done),
+          ),
       };
     },
   };

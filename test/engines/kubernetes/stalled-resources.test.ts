@@ -2,23 +2,42 @@ import { expect, test } from 'vitest';
 import { DiagnosisGraph } from '../../../engines/kubernetes/diagnosis/graph.ts';
 import { toCachedCustomResource } from '../../../engines/kubernetes/diagnosis/health/cached-status.ts';
 import { diagnoseCustomResources } from '../../../engines/kubernetes/diagnosis/health/custom-health.ts';
+import { withObservedWait } from '../../../engines/kubernetes/diagnosis/health/stalled.ts';
+import type { KubeCustomResource } from '../../../engines/kubernetes/diagnosis/snapshot.ts';
 import { cacheOfObjects, objectMeta, secondsAgo } from './objects.ts';
 
 const spark = { apiVersion: 'sparkoperator.k8s.io/v1beta2', kind: 'SparkApplication' };
 const flink = { apiVersion: 'flink.apache.org/v1beta1', kind: 'FlinkDeployment' };
 const kafka = { apiVersion: 'kafka.strimzi.io/v1', kind: 'Kafka' };
 const inState = (state: string) => ({ ...spark, status: { applicationState: { state } } });
+const kafkaAt = (observedGeneration: number, type = 'Ready', reason?: string) => ({
+  ...kafka,
+  status: { observedGeneration, conditions: [{ type, status: 'True', reason, lastTransitionTime: secondsAgo(7_200) }] },
+});
+const flinkAt = (state: string, more: object = {}) => ({
+  ...flink,
+  status: { reconciliationStatus: { state }, ...more },
+});
+const backingOff = { ...inState('FAILING'), spec: { restartPolicy: { onFailureRetryInterval: 3_600 } } };
+const reconciling = flinkAt('DEPLOYED', { jobStatus: { state: 'RECONCILING' } });
 
-function written(object: object, minutesAgo: number | null, name = 'a') {
+function written(object: object, minutesAgo: number | null, name = 'a', more: object = {}) {
   const managedFields = minutesAgo === null ? [] : [60 * minutesAgo, 86_400].map((s) => ({ time: secondsAgo(s) }));
-  return { ...object, metadata: objectMeta(name, { creationTimestamp: secondsAgo(86_400), managedFields }) };
+  return {
+    ...object,
+    metadata: objectMeta(name, { creationTimestamp: secondsAgo(86_400), managedFields, generation: 2, ...more }),
+  };
 }
 
-const causesOf = (...objects: object[]) =>
+const cached = (one: object) => toCachedCustomResource(one as never);
+const causesOf = (...objects: object[]) => diagnose(objects.map(cached));
+const atMs = (minutesAgo: number) => Date.parse(secondsAgo(60 * minutesAgo));
+
+const diagnose = (custom: KubeCustomResource[], pods: object[] = []) =>
   diagnoseCustomResources(
     new DiagnosisGraph({
-      objects: cacheOfObjects({}),
-      custom: objects.map((one) => toCachedCustomResource(one as never)),
+      objects: cacheOfObjects({ pods }),
+      custom,
       statusCauses: [],
       logsOf: () => [],
       changesOf: () => [],
@@ -35,6 +54,17 @@ test.each([
   [inState('PENDING_RERUN'), 1, false],
   [inState('PENDING_RERUN'), null, false],
   [inState('RUNNING'), 300, false],
+  [{ ...spark, spec: { managedBy: 'kueue.x-k8s.io/multikueue' } }, 300, false],
+  [backingOff, 80, false],
+  [backingOff, 81, true],
+  [flinkAt('UPGRADING'), 30, false],
+  [flinkAt('UPGRADING'), 31, true],
+  [flinkAt('DEPLOYED', { observedGeneration: 1, jobStatus: { state: 'FAILED' } }), 31, true],
+  [reconciling, 300, false],
+  [{ ...reconciling, spec: { job: {} } }, 31, true],
+  [kafkaAt(1), 21, true],
+  [kafkaAt(2), 300, false],
+  [kafkaAt(1, 'ReconciliationPaused'), 300, false],
   [flink, 30, true],
   [{ ...flink, spec: { job: { state: 'suspended' } } }, 30, false],
   [{ ...flink, status: { reconciliationStatus: { state: 'DEPLOYED' } } }, 30, false],
@@ -50,4 +80,46 @@ test('the stalled objects of one kind are one cause', () => {
   const causes = causesOf(written(spark, 30, 'later'), written(spark, 40, 'first'));
   expect(causes).toMatchObject([{ object: { name: 'first' } }]);
   expect(JSON.stringify(causes[0]!.evidence)).toContain('later');
+});
+
+const pod = (labels: object, minutesAgo: number, status: object = { phase: 'Running' }) => ({
+  metadata: objectMeta('pod', { labels, creationTimestamp: secondsAgo(60 * minutesAgo) }),
+  spec: { containers: [] },
+  status,
+});
+const inCluster = { 'strimzi.io/cluster': 'a' };
+const driver = (phase: string, minutesAgo: number) =>
+  pod({ 'sparkoperator.k8s.io/app-name': 'a', 'spark-role': 'driver' }, 300, {
+    phase,
+    containerStatuses: [{ name: 'a', state: { terminated: { finishedAt: secondsAgo(60 * minutesAgo) } } }],
+  });
+
+test.each([
+  ['a long rolling update that replaces pods', kafkaAt(1), pod(inCluster, 20), []],
+  ['one that has stopped', kafkaAt(1), pod(inCluster, 21), ['NoProgress']],
+  ['one beside another cluster’s', kafkaAt(1), pod({ 'strimzi.io/cluster': 'b' }, 1), ['NoProgress']],
+  ['a slow creation', kafkaAt(0, 'NotReady', 'Creating'), pod(inCluster, 5), []],
+  ['a reported failure', kafkaAt(1, 'NotReady', 'TimeoutException'), pod(inCluster, 60), ['TimeoutException']],
+  ['a queued driver', inState('SUBMITTED'), driver('Pending', 60), []],
+  ['a driver that has just ended', inState('RUNNING'), driver('Succeeded', 1), []],
+  ['a driver whose end goes unnoticed', inState('RUNNING'), driver('Failed', 21), ['NoProgress']],
+])('pods show progress: %s', (_, object, one, reasons) => {
+  expect(diagnose([cached(written(object, 120))], [one]).map(({ reason }) => reason)).toEqual(reasons);
+});
+
+test('a topic is not stalled while its cluster is paused', () => {
+  const topic = written({ ...kafka, kind: 'KafkaTopic' }, 60, 'orders', { labels: inCluster });
+  expect(causesOf(topic, written(kafkaAt(2, 'ReconciliationPaused'), 60))).toEqual([]);
+  expect(causesOf(topic, written(kafkaAt(2), 60))).toMatchObject([{ object: { name: 'orders' } }]);
+});
+
+const rerun = (submissionID: string) => ({ ...spark, status: { ...inState('PENDING_RERUN').status, submissionID } });
+
+test.each([
+  ['writes without progress keep the deadline', written(rerun('a'), 60), written(rerun('a'), 0), 1],
+  ['a new attempt renews it', written(rerun('a'), 60), written(rerun('b'), 0), 0],
+  ['a change that left no time is new', written(kafkaAt(2), 60), written(kafkaAt(2), 60, 'a', { generation: 3 }), 0],
+  ['time in suspension does not count', written({ ...spark, spec: { suspend: true } }, 60), written(spark, 60), 0],
+])('between listings, %s', (_, before, after, count) => {
+  expect(diagnose([withObservedWait(cached(after), cached(before), atMs(0))])).toHaveLength(count);
 });

@@ -1,5 +1,7 @@
 export const kubernetesEngineTexts = {
   'Also stalled: {0}': '함께 멈춘 리소스: {0}',
+  'listing {0} is forbidden, so their failures go unnoticed; grant `list`, or add the group to the chart’s `statusGroups`':
+    '{0} 목록을 조회할 권한이 없어 장애를 감지하지 못합니다. `list` 권한을 부여하거나 차트의 `statusGroups`에 그룹을 추가하세요',
   'No operator has taken up {0} for over {1} min': '{1}분 넘게 {0} 리소스를 처리한 오퍼레이터가 없습니다',
   '{0} is at generation {1}, but its operator has stayed at {2} for over {3} min':
     '{0}의 세대는 {1}이지만 오퍼레이터는 {3}분 넘게 {2}세대에 머물러 있습니다',
