@@ -181,7 +181,7 @@ const layers: readonly Layer[] = [
     name: 'generator of the reference',
     files: /^tools\/reference(\.ts$|\/)/,
     mayImport:
-      /^((model|config|views|api|cli|tools)\/|daemon\/(integrations|agent-files)\.ts|engines\/[\w-]+\/permissions\.ts|agent\/(integration\.ts|policy\/|guard\/(parse-policy|parameters|limit-table|waivers)|plan\/(playbook|condition))|chaos\/suite\/|sim\/(cluster|faults|presets|scenario)\/)/,
+      /^((model|config|views|api|cli|tools)\/|daemon\/(integrations|agent-files)\.ts|engines\/[\w-]+\/permissions\.ts|engines\/hosts\/(load-features|settings)\.ts|agent\/(integration\.ts|policy\/|guard\/(parse-policy|parameters|limit-table|waivers)|plan\/(playbook|condition))|chaos\/suite\/|sim\/(cluster|faults|presets|scenario)\/)/,
     why: 'the reference is written from the tables and schemas that the program itself uses',
     instead: 'export the table from the front end that uses it',
   },
