@@ -1,5 +1,5 @@
 import { t } from './messages/language.ts';
-import type { VulnerabilityFeed } from './patch.ts';
+import type { HostPackages, VulnerabilityFeed } from './patch.ts';
 import { durationText } from './text.ts';
 
 export const isVulnerabilityFeedHealthy = ({ error, isStale }: VulnerabilityFeed): boolean =>
@@ -16,3 +16,6 @@ export function describeVulnerabilityFeed(
   const text = isStale ? t`${name} is stale: ${age} old` : t`${name} is ${age} old`;
   return error === null ? text : `${text}; ${error}`;
 }
+
+export const describeReleaseLock = ({ release, setting }: NonNullable<HostPackages['releaseLock']>): string =>
+  t`it is locked to release ${release} (${setting})`;

@@ -89,6 +89,12 @@ export interface HostPackages {
    * version is listed only if the dependencies needed to roll back to it are downloaded too.
    */
   readonly fetched: readonly PackageVersion[];
+  /** Packages whose pending update is known, before any fetch, to have no rollback. */
+  readonly irreversible?: readonly string[];
+  /** Timers that install updates on their own, and so would undo a rollback. */
+  readonly otherUpdaters?: readonly string[];
+  /** Set if a setting ties the host to a release, so that it does not see newer security updates. */
+  readonly releaseLock?: { readonly release: string; readonly setting: string };
   /**
    * Packages that an interrupted installation left half installed. They block all patching. The entry `(journal)` means
    * that dpkg's own journal is unfinished.

@@ -1,7 +1,7 @@
 import type { Operator } from './approval.ts';
 import type { DecisionId } from './entity.ts';
-import type { PendingUpdate } from './patch.ts';
-import type { Statement } from './statement.ts';
+import type { HostPackages, PendingUpdate } from './patch.ts';
+import { type Statement, statement } from './statement.ts';
 import type { VerdictEffect } from './verdict.ts';
 
 export type RolloutId = `R-${number}`;
@@ -59,8 +59,10 @@ export interface RolloutHost {
   /** The host led a replica group when the plan was made. */
   readonly isLeader: boolean;
   readonly updates: readonly PlannedUpdate[];
-  /** False if the currently installed versions cannot be downloaded, so that the patch could not be rolled back. */
+  /** False if any of the updates cannot be rolled back. */
   readonly canRollBack: boolean;
+  /** The packages that a rollback leaves at their new version. If absent, `canRollBack` applies to all. */
+  readonly irreversible?: readonly string[];
   readonly state: RolloutHostState;
   readonly sinceMs: number;
   readonly why: Statement | null;
@@ -116,6 +118,28 @@ export interface Rollout {
 
 export const packageVersionKey = ({ package: name, candidate }: Pick<PlannedUpdate, 'package' | 'candidate'>): string =>
   `${name}=${candidate}`;
+
+export const reversibleUpdates = ({ updates, canRollBack, irreversible }: RolloutHost): PlannedUpdate[] =>
+  updates.filter((one) => (irreversible ? !irreversible.includes(one.package) : canRollBack));
+
+/**
+ * The updates that a rollback reverts: those planned as reversible, and those that turned out to be. If there are none
+ * it tries all, so that a rollback of nothing never counts as a success.
+ */
+export function updatesToRollBack(host: RolloutHost, { fetched }: HostPackages): readonly PlannedUpdate[] {
+  const possible = host.updates.filter(
+    ({ package: name, installed }) =>
+      !host.irreversible?.includes(name) || fetched.some((one) => one.package === name && one.version === installed),
+  );
+  return possible.length > 0 ? possible : host.updates;
+}
+
+export function noRollbackReason({
+  nodeId: host,
+  irreversible,
+}: Pick<RolloutHost, 'nodeId' | 'irreversible'>): Statement {
+  return statement('no-rollback-asks', { host, ...(irreversible && { packages: irreversible }) });
+}
 
 /** The response to `homeostat patch plan`, `patch start` and `patch abort`. */
 export interface PatchAnswer {

@@ -130,7 +130,7 @@ export function rolloutApprovalFacts(rollout: RolloutView, max = namesMax): Roll
   const named = ({ host, isLeader }: RolloutHostView) => (isLeader ? t`${host} (leader)` : host);
   const waves = [...Map.groupBy(hosts, ({ wave }) => wave)];
   const rebooted = hosts.filter(({ reboots }) => reboots).length;
-  const withoutRollback = hosts.filter(({ canRollBack }) => !canRollBack).map(({ host }) => host);
+  const withoutRollback = noRollbackLines(hosts, max);
   return [
     { label: t`Versions`, lines: versionLines(hosts, max) },
     {
@@ -139,8 +139,24 @@ export function rolloutApprovalFacts(rollout: RolloutView, max = namesMax): Roll
     },
     { label: t`Reboots`, lines: [rebooted === 0 ? t`none` : countedText(rebooted, 'host')] },
     { label: t`Start`, lines: [startAtMs === null ? timing : `${rolloutTimeText(startAtMs)} (${timing})`] },
-    ...(withoutRollback.length === 0 ? [] : [{ label: t`No rollback`, lines: [shortList(withoutRollback, max)] }]),
+    ...(withoutRollback.length === 0 ? [] : [{ label: t`No rollback`, lines: withoutRollback }]),
   ];
+}
+
+/** The packages that cannot be rolled back, with one line for the hosts that share them. */
+export function noRollbackLines(hosts: readonly RolloutHostView[], max: number): string[] {
+  const affected = hosts.filter(({ canRollBack }) => !canRollBack);
+  return [...Map.groupBy(affected, ({ irreversible = [] }) => shortList(irreversible, max))].map(([packages, same]) =>
+    [
+      shortList(
+        same.map(({ host }) => host),
+        max,
+      ),
+      packages,
+    ]
+      .filter(Boolean)
+      .join(': '),
+  );
 }
 
 /** Formats `rolloutApprovalFacts` for a terminal: each label with its lines next to it or below it. */

@@ -1,6 +1,6 @@
 import { patchParams, reversePatch } from '../../model/actions/patch.ts';
 import type { Plan, PlanStep } from '../../model/plan.ts';
-import type { Rollout } from '../../model/rollout.ts';
+import { noRollbackReason, type Rollout } from '../../model/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { openApprovalIncident } from '../capacity/decisions.ts';
@@ -60,7 +60,7 @@ export function requestRolloutApproval(step: PatchingContext): boolean {
     const action = { name: 'node.patch', target: hostNodeRef(host), params: patchParams(host.updates) } as const;
     const back = host.canRollBack
       ? { undo: { ...action, params: reversePatch(action.params) }, undoReason: null }
-      : { undo: null, undoReason: statement('no-rollback-asks', { host: host.nodeId }) };
+      : { undo: null, undoReason: noRollbackReason(host) };
     return { id: host.nodeId, action, timeoutMs: settings.installWithin, predict: null, ...back };
   });
   const summary = statement('rollout-to-approve', { rollout: rollout.id, what: rolloutSummary(pending) });

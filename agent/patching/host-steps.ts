@@ -4,7 +4,7 @@ import type { EntityRef } from '../../model/entity.ts';
 import { type Instance, isInstanceReady } from '../../model/inventory.ts';
 import type { HostPackages } from '../../model/patch.ts';
 import type { PlanStep } from '../../model/plan.ts';
-import type { RolloutHost } from '../../model/rollout.ts';
+import { type RolloutHost, reversibleUpdates, updatesToRollBack } from '../../model/rollout.ts';
 import { statement } from '../../model/statement.ts';
 import { isCordonedOrDrainedByRollout, rolloutActionsOn } from '../knowledge/rollout-actions.ts';
 import {
@@ -58,7 +58,7 @@ export function watchedUnitsOf(step: PatchingContext, host: RolloutHost): Rollou
  */
 export function hostPatchSteps(hostPatch: HostPatch): { readonly steps: PlanStep[]; readonly expect: string[] } {
   const { step, host, packages, isRollback } = hostPatch;
-  const all = isRollback ? reversePatch(patchParams(host.updates)) : patchParams(host.updates);
+  const all = isRollback ? reversePatch(patchParams(updatesToRollBack(host, packages))) : patchParams(host.updates);
   const isBroken = isRollback && packages.job?.failure === 'broken';
   const changes = all.changes.filter((one) => isBroken || !hasPackageVersion(packages.installed, one.package, one.to));
   const installed = `host.installed(target, ${quote(all.changes.map((one) => `${one.package}=${one.to}`))})`;
@@ -94,14 +94,15 @@ function stepOf({ step: { inventory, settings }, isRollback }: HostPatch, id: st
 
 function fetchSteps(hostPatch: HostPatch, changes: ReturnType<typeof patchParams>['changes']): PlanStep[] {
   const { host, packages } = hostPatch;
-  if (!host.canRollBack || changes.every((one) => hasPackageVersion(packages.fetched, one.package, one.from)))
-    return [];
+  const reversible = new Set(reversibleUpdates(host).map((one) => one.package));
+  const needed = changes.filter((one) => reversible.has(one.package));
+  if (needed.every((one) => hasPackageVersion(packages.fetched, one.package, one.from))) return [];
   const fetch = stepOf(hostPatch, 'fetch', {
     name: 'node.fetch-packages',
     target: hostNodeRef(host),
     params: { changes },
   });
-  return [{ ...fetch, until: [`host.fetched(target, ${quote(changes.map((one) => `${one.package}=${one.from}`))})`] }];
+  return [{ ...fetch, until: [`host.fetched(target, ${quote(needed.map((one) => `${one.package}=${one.from}`))})`] }];
 }
 
 /**

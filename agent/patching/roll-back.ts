@@ -3,7 +3,7 @@ import type { RolloutHost } from '../../model/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { decideVerdictWithoutHints } from '../guard/decide.ts';
 import { evaluatePlan } from '../guard/guard.ts';
-import { findHostPackages } from '../monitor/hosts.ts';
+import { findHostPackages, hasPackageVersion } from '../monitor/hosts.ts';
 import { hostPatchPlan } from './host-plan.ts';
 import {
   currentRollout,
@@ -46,7 +46,24 @@ export function rollBackHost(step: PatchingContext, host: RolloutHost): Plan | n
 }
 
 function finish(step: PatchingContext, host: RolloutHost): null {
-  setRolloutHostState(step, host, 'rolled-back', statement('host-rolled-back', { why: host.why ?? '' }));
+  const { installed, otherUpdaters: timers = [] } = findHostPackages(step.inventory, host.nodeId) ?? {};
+  const packages = host.updates
+    .filter(
+      (one) =>
+        host.irreversible?.includes(one.package) && !hasPackageVersion(installed ?? [], one.package, one.installed),
+    )
+    .map((one) => one.package);
+  const cause = { why: host.why ?? '' };
+  const why =
+    packages.length === 0
+      ? statement('host-rolled-back', cause)
+      : statement('host-partly-rolled-back', { ...cause, packages });
+  setRolloutHostState(
+    step,
+    host,
+    'rolled-back',
+    timers.length === 0 ? why : statement('rollback-may-be-undone', { why, timers }),
+  );
   return null;
 }
 

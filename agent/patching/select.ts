@@ -3,7 +3,7 @@ import { type HostPackages, type PendingUpdate, packageChangesMax, patchUrgencie
 import { type PlannedUpdate, packageVersionKey, type Rollout, type RolloutHost } from '../../model/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { lastRollout } from '../knowledge/rollouts.ts';
-import { replicaGroupsOnHost } from '../monitor/hosts.ts';
+import { findHostPackages, replicaGroupsOnHost } from '../monitor/hosts.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { isSelectedForPatching } from '../policy/patching-schema.ts';
 import type { PatchingContext } from './state.ts';
@@ -118,7 +118,7 @@ function hostOf(step: PatchingContext, nodeId: string, due: readonly PendingUpda
       ({ leaderId }) => instances.get(leaderId ?? '')?.nodeId === nodeId,
     ),
     updates,
-    canRollBack: true,
+    ...knownRollbackOf(step, nodeId, updates),
     state: 'pending',
     sinceMs: step.nowMs,
     why: null,
@@ -128,6 +128,16 @@ function hostOf(step: PatchingContext, nodeId: string, due: readonly PendingUpda
     patchedAtMs: null,
     watched: {},
   };
+}
+
+/** A fetch may find more updates without a rollback. */
+function knownRollbackOf({ inventory }: PatchingContext, nodeId: string, updates: readonly PlannedUpdate[]) {
+  const known = findHostPackages(inventory, nodeId)?.irreversible ?? [];
+  const irreversible = updates
+    .map((one) => one.package)
+    .filter((name) => known.includes(name))
+    .sort();
+  return irreversible.length === 0 ? { canRollBack: true } : { canRollBack: false, irreversible };
 }
 
 function plannedOf({ sourcePackage, held, priority, cves, epss, ...planned }: PendingUpdate): PlannedUpdate {
@@ -169,11 +179,11 @@ export const packageUpdateSignatures = (updates: readonly PlannedUpdate[]): stri
 
 /** Hash of everything that an approver agrees to. */
 export function rolloutPlanHash(hosts: readonly RolloutHost[]): string {
-  const agreed = hosts.map(({ nodeId, wave, updates, canRollBack }) => [
+  const agreed = hosts.map(({ nodeId, wave, updates, canRollBack, irreversible }) => [
     nodeId,
     wave,
     packageUpdateSignatures(updates),
-    canRollBack,
+    irreversible ?? canRollBack,
   ]);
   return hash('sha256', JSON.stringify(agreed), 'hex');
 }

@@ -4,14 +4,13 @@ import { abandonExecution } from '../execute/executor.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
 import { findHostPackages, hasPackageVersion, hostProblemOf } from '../monitor/hosts.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
-import { rolloutPlanHash } from './select.ts';
+import { hasFetchFoundIrreversible, markIrreversibleUpdates } from './irreversible.ts';
 import {
   currentRollout,
   isRolloutWindingDown,
   type PatchingContext,
   setRolloutHostState,
   trackFaultDurationMs,
-  updateRollout,
 } from './state.ts';
 import {
   beginHostRollback,
@@ -32,7 +31,12 @@ const lagMs = 15_000;
 export function trackHostPatch(step: PatchingContext, host: RolloutHost): void {
   const { knowledge, executions } = step.agent;
   const decision = knowledge.decisions.get(host.decisionIds.at(-1)!)!;
-  if (executions.has(decision.id)) failFast(step, host, decision);
+  if (executions.has(decision.id) && hasFetchFoundIrreversible(step, host, decision))
+    abandonExecution(executions, decision.id, {
+      result: 'error',
+      why: statement('rollback-not-fetched', { host: host.nodeId }),
+    });
+  else if (executions.has(decision.id)) failFast(step, host, decision);
   // The agent was restarted before the first action.
   else if (decision.outcome === null) setRolloutHostState(step, host, 'pending', statement('host-interrupted'));
   else if (decision.outcome.result === 'succeeded') beginHostSoak(step, host);
@@ -98,12 +102,7 @@ function handleUnsuccessfulPatch(step: PatchingContext, host: RolloutHost, decis
   const hasFailed = result === 'failed' || (failed !== undefined && problem?.kind === 'down');
   if (isBroken || (isChanged && hasFailed))
     rollBackHarmfulPatch(step, [host], isBroken ? detail : (problem?.why ?? why));
-  else if (
-    ownJob?.operation === 'fetch' &&
-    ownJob.failure === 'not-available' &&
-    missingRollbackPackages(step, host).size > 0
-  )
-    forgoRollback(step, host);
+  else if (hasFetchFoundIrreversible(step, host, decision)) markIrreversibleUpdates(step, host);
   else if (failed !== undefined || result === 'failed') retry(step, host, detail);
   // An interruption by the guard or an operator does not count as an attempt.
   else setRolloutHostState(step, host, 'pending', why);
@@ -124,28 +123,6 @@ export function markHostLost(step: PatchingContext, host: RolloutHost): void {
   const why = statement('host-did-not-return', { host: host.nodeId, withinMs: step.settings.returnWithin });
   setRolloutHostState(step, host, 'lost', why);
   beginRolloutAbort(step, why);
-}
-
-/** The pre-patch versions whose package files are not stored on the host. */
-function missingRollbackPackages({ inventory }: PatchingContext, { nodeId, updates }: RolloutHost): Set<string> {
-  const fetched = findHostPackages(inventory, nodeId)?.fetched ?? [];
-  const missing = updates.filter((one) => !hasPackageVersion(fetched, one.package, one.installed));
-  return new Set(missing.map((one) => `${one.package}=${one.installed}`));
-}
-
-/**
- * Marks the host as impossible to roll back, because its old packages are unavailable. Other hosts that lack the same
- * packages are marked too, so that one approval covers them all.
- */
-function forgoRollback(step: PatchingContext, host: RolloutHost): void {
-  const missing = missingRollbackPackages(step, host);
-  const isAlike = (one: RolloutHost) => missing.isSubsetOf(missingRollbackPackages(step, one));
-  setRolloutHostState(step, host, 'pending', statement('no-rollback-asks', { host: host.nodeId }), {
-    canRollBack: false,
-  });
-  const alike = currentRollout(step).hosts.filter((one) => one.state === 'pending' && one.canRollBack && isAlike(one));
-  if (alike.length > 0) updateRollout(step, { hosts: alike.map((one) => ({ ...one, canRollBack: false })) });
-  updateRollout(step, { planHash: rolloutPlanHash(currentRollout(step).hosts) });
 }
 
 function retry(step: PatchingContext, host: RolloutHost, why: Statement): void {

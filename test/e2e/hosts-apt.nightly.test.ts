@@ -111,10 +111,11 @@ test('a fetch is refused without a mirror; a fetched patch and its rollback incl
   expect((await engine.packages(true)).refreshError).toBeNull();
 });
 
-test('a version that no repository has any more is not reported as fetched', async () => {
-  expect(await engine.act(packageCall('node.fetch-packages', 'gone=1=2'))).toEqual(answer('ok', 'no rollback'));
-  const { fetched } = await engine.packages();
-  expect(fetched.filter((one) => one.package === 'gone')).toEqual([{ package: 'gone', version: '2' }]);
+test('a version that no repository has any more is rebuilt', async () => {
+  expect(await engine.act(packageCall('node.fetch-packages', 'gone=1=2'))).toEqual(
+    answer('ok', 'installed files: gone'),
+  );
+  expect((await engine.packages()).fetched).toContainEqual({ package: 'gone', version: '1' });
 });
 
 test('a job installs once however often it is sent, and the unit still running old code is reported as stale', async () => {

@@ -2,7 +2,7 @@ import { actionDoes } from '../../../model/actions.ts';
 import type { Approval } from '../../../model/approval.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { isPatchPlan, isPatchRollback, type Plan } from '../../../model/plan.ts';
-import type { RolloutHost } from '../../../model/rollout.ts';
+import { noRollbackReason, type RolloutHost, reversibleUpdates } from '../../../model/rollout.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import type { ApprovalNeed, GuardCheck } from '../../../model/verdict.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
@@ -58,7 +58,7 @@ export function checkPatching(context: GuardContext): GuardCheck[] {
   return [passed, ...approvalsNeeded(host, policy.patching)];
 }
 
-interface HostPatch extends Pick<RolloutHost, 'nodeId' | 'canRollBack'> {
+interface HostPatch extends Pick<RolloutHost, 'nodeId' | 'canRollBack' | 'irreversible'> {
   readonly updates: readonly { readonly package: string; readonly isKernel: boolean }[];
 }
 
@@ -93,7 +93,7 @@ function approvalsNeeded(host: HostPatch, { approval }: PatchingPolicy): GuardCh
   const ask = (name: string, reason: Statement) => [failedCheck(`patching.${name}`, 'ask', 'GUARD_PATCH_ASK', reason)];
   return [
     ...(host.updates.some(({ isKernel }) => isKernel) ? ask('kernel', statement('kernel-asks')) : []),
-    ...(host.canRollBack ? [] : ask('noRollback', statement('no-rollback-asks', { host: host.nodeId }))),
+    ...(host.canRollBack ? [] : ask('noRollback', noRollbackReason(host))),
     ...(approval === 'always' ? ask('approval', statement('rollout-always-asks')) : []),
   ];
 }
@@ -122,10 +122,11 @@ function whyForeignCordon(target: Effect, { facts, plan }: GuardContext): Statem
  * Whether the packages needed for a rollback are missing from the host. Always false while the plan has yet to fetch
  * them.
  */
-function lacksRollback({ targets, facts }: GuardContext, { nodeId, canRollBack }: RolloutHost): boolean {
-  if (!canRollBack || affectedIds(targets, 'node', 'prepares').length > 0) return false;
-  const changes = targets.flatMap(({ sets }) => sets.packages ?? []);
-  const fetched = findHostPackages(facts.inventory, nodeId)?.fetched ?? [];
+function lacksRollback({ targets, facts }: GuardContext, host: RolloutHost): boolean {
+  if (affectedIds(targets, 'node', 'prepares').length > 0) return false;
+  const reversible = new Set(reversibleUpdates(host).map((one) => one.package));
+  const changes = targets.flatMap(({ sets }) => sets.packages ?? []).filter((one) => reversible.has(one.package));
+  const fetched = findHostPackages(facts.inventory, host.nodeId)?.fetched ?? [];
   return !changes.every((change) => hasPackageVersion(fetched, change.package, change.from));
 }
 

@@ -3,7 +3,11 @@ import { readPendingPackageUpdates } from '../../../daemon/read-packages.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase, t } from '../../../model/messages/language.ts';
 import type { HostPackages, PackageReport, PendingUpdate } from '../../../model/patch.ts';
-import { describeVulnerabilityFeed, isVulnerabilityFeedHealthy } from '../../../model/patch-text.ts';
+import {
+  describeReleaseLock,
+  describeVulnerabilityFeed,
+  isVulnerabilityFeedHealthy,
+} from '../../../model/patch-text.ts';
 import { escapeForDisplay, percentText } from '../../../model/text.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, responseBodyOrThrow } from '../../daemon-client.ts';
@@ -110,6 +114,9 @@ function hostNotes({ nodeId, isRebootDue, staleUnits, interrupted = [] }: HostPa
 function gapsOf({ hosts, unread }: PackageReport): string[] {
   return [
     ...unread.map(({ nodeId, why }) => t`${nodeId}: its updates are unknown: ${why}`),
+    ...hosts.flatMap(({ nodeId, releaseLock }) =>
+      releaseLock ? t`${nodeId}: updates may be missing: ${describeReleaseLock(releaseLock)}` : [],
+    ),
     ...hosts.flatMap(({ nodeId, refreshError }) =>
       refreshError === null ? [] : t`${nodeId}: updates may be missing: ${refreshError}`,
     ),

@@ -1,7 +1,7 @@
 import { phrase, t, term } from '../../../model/messages/language.ts';
 import { formatDateTimeWithZone } from '../../../model/text.ts';
 import { lastRolloutView, type PatchAnswerView, type RolloutView } from '../../../views/rollout.ts';
-import { suspectOrBlockedUpdateLines } from '../../../views/rollout-text.ts';
+import { noRollbackLines, suspectOrBlockedUpdateLines } from '../../../views/rollout-text.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, postToDaemonAndWait, responseBodyOrThrow } from '../../daemon-client.ts';
 import { type CliIo, type CliOptions, exitCodes, printResult, textOption } from '../../io.ts';
@@ -80,6 +80,7 @@ function rolloutLines(io: CliIo, rollout: RolloutView): string[] {
   return [
     ...(endedAtMs === null ? [t`start: ${when}`] : []),
     ...suspectOrBlockedUpdateLines(rollout),
+    ...noRollbackLines(hosts, Number.POSITIVE_INFINITY).map((line) => t`no rollback: ${line}`),
     '',
     table,
     ...reasons,

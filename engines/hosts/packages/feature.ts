@@ -1,11 +1,16 @@
 import { defineHostFeature } from '../feature.ts';
-import { installInterruptedType, packageListsUnavailableType, packagesFeatureSettings } from './settings.ts';
+import {
+  installInterruptedType,
+  packageListsUnavailableType,
+  packagesFeatureSettings,
+  rollbackUndoneType,
+} from './settings.ts';
 
 /** Pending updates from apt and dnf, their ranking, and the jobs that fetch and install them. */
 export const packagesFeature = defineHostFeature({
   name: 'packages',
   settings: packagesFeatureSettings,
   actions: ['node.fetch-packages', 'node.patch'],
-  conditions: [packageListsUnavailableType, installInterruptedType],
+  conditions: [packageListsUnavailableType, installInterruptedType, rollbackUndoneType],
   load: async () => (await import('./packages.ts')).hostPackagesFeatureModule,
 });

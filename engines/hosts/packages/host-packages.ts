@@ -47,6 +47,7 @@ export function createHostPackagesBuilder(
         ...{ nodeId: host.name, manager, bootId, installed, fetched, interrupted, staleUnits, isRebootDue },
         refreshedAtMs: status.refreshedAtMs && status.refreshedAtMs + (host.system?.clockOffsetMs ?? 0),
         refreshError,
+        ...listing.caveats,
         updates: listing.updates
           .map((one) => ({
             ...rankPackageUpdate(one, listing, snapshot.contents),

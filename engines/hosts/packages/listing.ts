@@ -1,5 +1,6 @@
 import { t } from '../../../model/messages/language.ts';
 import {
+  type HostPackages,
   type PackageJob,
   type PackageVersion,
   packageNamePattern,
@@ -7,7 +8,7 @@ import {
 } from '../../../model/patch.ts';
 import { distroReleaseOf } from './feeds/osv.ts';
 import { parseSeverityRating, type VulnerabilitySeverity } from './feeds/severity.ts';
-import { compareRpm } from './version-order.ts';
+import { compareDpkg, compareRpm } from './version-order.ts';
 
 /* Parses the output of host/common.sh: one record per line, with tab-separated fields. */
 
@@ -34,7 +35,7 @@ export interface UnrankedPackageUpdate {
   readonly candidate: string;
   readonly source: { readonly package: string; readonly installed: string; readonly candidate: string };
   readonly held: boolean;
-  /** True if the update comes from a security repository, or a security advisory names it. */
+  /** True if a version that the update passes or reaches is in a security repository or advisory. */
   readonly security: boolean;
   readonly advisories: readonly { readonly id: string; readonly severity: VulnerabilitySeverity | null }[];
   readonly units: readonly string[];
@@ -55,6 +56,9 @@ export interface PackageListing {
   readonly staleUnits: readonly string[];
   readonly isRebootDue: boolean;
   readonly job: HostPackageJob | null;
+  readonly caveats: Pick<HostPackages, 'irreversible' | 'otherUpdaters' | 'releaseLock'>;
+  /** Versions that were rolled back, and that something else has installed again. */
+  readonly reinstalled: readonly PackageVersion[];
 }
 
 type Rows = (kind: string) => string[][];
@@ -121,12 +125,16 @@ function updatesOf(rows: Rows): UnrankedPackageUpdate[] {
   const byName = (kind: string) => new Map(rows(kind).map(([name, ...rest]) => [name, rest]));
   const [free, sources, candidateSources] = [byName('free'), byName('source'), byName('candidate-source')];
   const users = Map.groupBy(rows('uses'), ([, name]) => name);
+  const securityVersions = Map.groupBy(rows('security-version'), ([name]) => name);
   const advisoriesFor = advisoriesOf(rows);
   return [...byName('update')].flatMap(([name = '', [installed = '', candidate = '', origins = '']]) => {
     if (!isValidPackage(name, installed, candidate) || installed === candidate) return [];
     const bare = name.split(':')[0]!;
     const [source, sourceVersion] = sources.get(name) ?? [];
     const advisories = advisoriesFor(bare, candidate);
+    const passesFix = (securityVersions.get(name) ?? []).some(
+      ([, version = '']) => compareDpkg(installed, version) < 0 && compareDpkg(version, candidate) <= 0,
+    );
     return {
       package: name,
       installed,
@@ -137,7 +145,7 @@ function updatesOf(rows: Rows): UnrankedPackageUpdate[] {
         candidate: candidateSources.get(bare)?.[0] || candidate,
       },
       held: !free.has(name),
-      security: /security/i.test(origins) || advisories.length > 0,
+      security: /security/i.test(origins) || passesFix || advisories.length > 0,
       advisories,
       units: users.get(name)?.map(([unit]) => unit!) ?? [],
     };
@@ -151,6 +159,15 @@ function fetchedOf(rows: Rows): PackageVersion[] {
     const [name = '', version = ''] = stem.split('@');
     return isValidPackage(name, version) && !incomplete.has(stem) ? { package: name, version } : [];
   });
+}
+
+function caveatsOf(rows: Rows): PackageListing['caveats'] {
+  const [[release, setting = ''] = []] = rows('release-lock');
+  return {
+    irreversible: rows('no-rollback').flat(),
+    otherUpdaters: rows('updater').flat(),
+    ...(release && { releaseLock: { release, setting } }),
+  };
 }
 
 /**
@@ -177,5 +194,9 @@ export function parsePackageListing(lines: readonly string[]): PackageListing {
     staleUnits: rows('stale').flat().filter(Boolean),
     isRebootDue: rows('reboot').length > 0,
     job: parsePackageJob(lines),
+    caveats: caveatsOf(rows),
+    reinstalled: rows('returned').flatMap(([name = '', at = '', left = '']) =>
+      (manager === 'apt' ? compareDpkg : compareRpm)(at, left) > 0 ? { package: name, version: at } : [],
+    ),
   };
 }

@@ -79,7 +79,7 @@ function openPackages(settings: PackageSettings, context: HostFeatureContext): R
       return { conditions, hostPackages: clock.nowMs() < rankedFromMs ? [] : hostPackages(feeds.snapshot()) };
     },
     findings: async () => [
-      ...packageFindings(states, await settled()),
+      ...packageFindings(settings, states, await settled()),
       ...vulnerabilityFeedFindings(feeds.snapshot().feeds, clock.nowMs()),
     ],
     async report(isRefreshForced) {

@@ -5,7 +5,7 @@ import type { PackageListing, UnrankedPackageUpdate } from './listing.ts';
 import { compareDpkg, compareRpm } from './version-order.ts';
 
 const kernel =
-  /^(linux-(image|modules|signed|generic|virtual|lowlatency|aws|azure|gcp|gke|kvm|oracle|oem|raspi)(-|$)|kernel(-(rt|uek|64k|lt|ml))?(-core|-modules.*)?$)/;
+  /^(linux-(image|modules|signed|generic|virtual|lowlatency|aws|azure|gcp|gke|kvm|oracle|oem|raspi)(-|$)|(proxmox|pve)-(default-kernel$|kernel-\d)|raspberrypi-kernel$|kernel(\d+\.\d+)?(-(rt|uek|16k|64k|lt|ml|default|azure))?(-core|-base|-uki-virt|-modules.*)?$)/;
 /** Packages that need a reboot, because every process uses them or they are loaded only at boot. */
 const loadedAtBoot =
   /^(libc6|glibc|systemd|dbus(-broker|-daemon)?|linux-firmware|(intel|amd64)-microcode|microcode_ctl)$/;

@@ -8,7 +8,7 @@ export const canInstallPackagesOn = ({ install }: PackageSettings, host: SshTarg
   typeof install === 'boolean' ? install : matchesHostSelector(host, install);
 
 const files = new Map(
-  ['common', 'apt', 'dnf', 'jobs'].map((name) => [
+  ['common', 'apt', 'dnf', 'influences', 'jobs', 'rollback', 'apt-rebuild'].map((name) => [
     name,
     readFileSync(new URL(`host/${name}.sh`, import.meta.url), 'utf8'),
   ]),
@@ -25,7 +25,8 @@ const readCommands: readonly HostCommand[] = [
   {
     name: 'packages-list',
     access: {
-      reads: 'pending updates, installed versions, services that run replaced code, and whether a reboot is due',
+      reads:
+        'pending updates, installed versions, the settings of other updaters, services that run replaced code, and whether a reboot is due',
     },
     args: [],
     script: 'packages list',
@@ -42,7 +43,8 @@ const writeCommands: readonly HostCommand[] = [
   {
     name: 'packages-start',
     access: {
-      changes: "downloads, upgrades or rolls back packages from the host's repositories, whose scripts run as root",
+      changes:
+        "downloads, upgrades or rolls back packages from the host's repositories, whose scripts run as root; stores copies of installed packages; dnf removes kernels beyond the host's limit",
     },
     args: [{ oneOf: ['fetch', 'install'] }, checkedLater, checkedLater],
     rest: checkedLater,
@@ -63,9 +65,10 @@ export function packagesScript(
   units: readonly string[],
 ): HostFeatureScript {
   const isInstalling = canInstallPackagesOn(settings, host);
-  const parts = ['common', ...(settings.manager === 'auto' ? ['apt', 'dnf'] : [settings.manager])];
+  const parts = ['common', 'influences', ...(settings.manager === 'auto' ? ['apt', 'dnf'] : [settings.manager])];
+  const changing = ['jobs', 'rollback', ...(parts.includes('apt') ? ['apt-rebuild'] : [])];
   const code = [
-    ...[...parts, ...(isInstalling ? ['jobs'] : [])].map((name) => files.get(name)),
+    ...[...parts, ...(isInstalling ? changing : [])].map((name) => files.get(name)),
     `manager=${settings.manager} lock_timeout=${Math.ceil(settings.lockTimeout / 1_000)}`,
     `unit_patterns=(${units.map(shellSingleQuote).join(' ')})`,
     'main "$@"',

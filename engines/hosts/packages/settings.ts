@@ -62,3 +62,11 @@ export const installInterruptedType: ConditionType = {
   severity: 4,
   holdDownMs: 600_000,
 };
+
+export const rollbackUndoneType: ConditionType = {
+  id: 'package-rollback-undone',
+  title: phrase('A version that was rolled back is installed again on *'),
+  layer: 'configuration',
+  severity: 3,
+  holdDownMs: 60_000,
+};

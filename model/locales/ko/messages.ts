@@ -1,4 +1,11 @@
 export const statementTexts = {
+  'it is locked to release {0} ({1})': '릴리스 {0}에 고정되어 있습니다({1})',
+  'these packages cannot be rolled back on {0}: {1}': '{0}에서 롤백할 수 없는 패키지: {1}',
+  'rolled back and verified, except for {0}, which cannot go back ({1})':
+    '되돌릴 수 없는 패키지({0})를 제외하고 롤백 및 검증을 마쳤습니다({1})',
+  '{0}; turn off {1} on the host, or it will install these versions again':
+    '{0}. 호스트에서 {1} 타이머를 끄지 않으면 이 버전이 다시 설치됩니다',
+  'no rollback: {0}': '롤백 불가: {0}',
   'the clock was set back by {0}': '시계가 {0}만큼 뒤로 조정되었습니다',
   'the clock jumped ahead by {0}, or the agent did not run in that time':
     '시계가 {0}만큼 앞으로 건너뛰었거나 그동안 에이전트가 실행되지 않았습니다',

@@ -14,6 +14,8 @@ const reasonOf = ({ reason }: { reason: string }) => (reason === '' ? '' : `: ${
 const listed = ({ versions, more }: { versions: readonly string[]; more: number }) =>
   more > 0 ? t`${versions.join(', ')} and ${more} more packages` : versions.join(', ');
 
+const packageList = (names: readonly string[]) => listed({ versions: names.slice(0, 10), more: names.length - 10 });
+
 export const patchingMessages = {
   'patching-not-configured': () => t`the policy has no patching: section, so nothing is patched`,
   'not-in-rollout': (it: Host) => t`this change of ${it.host} is not part of the active rollout`,
@@ -22,8 +24,10 @@ export const patchingMessages = {
   'excluded-from-patching': (it: { name: string }) => t`${it.name} is excluded by patching.hosts or patching.packages`,
   'rollback-not-fetched': (it: Host) => t`the rollback packages are not stored on ${it.host}`,
   'kernel-asks': () => t`a kernel update needs an approval`,
-  'no-rollback-asks': (it: Host) =>
-    t`the installed versions on ${it.host} cannot be fetched, so the patch may not be reversible`,
+  'no-rollback-asks': (it: Host & { packages?: readonly string[] }) =>
+    it.packages
+      ? t`these packages cannot be rolled back on ${it.host}: ${packageList(it.packages)}`
+      : t`the installed versions on ${it.host} cannot be fetched, so the patch may not be reversible`,
   'rollout-always-asks': () => t`patching.approval requires an approval for every rollout`,
   'cordoned-by-others': (it: Host) => t`the rollout did not cordon ${it.host}, so it does not uncordon it`,
   'package-held': () => t`the package is held on the host`,
@@ -84,6 +88,10 @@ export const patchingMessages = {
   'host-did-not-return': (it: Host & { withinMs: number }) =>
     t`${it.host} did not return within ${formatRoundedDuration(it.withinMs)}`,
   'host-rolled-back': (it: Why) => t`rolled back and verified (${it.why})`,
+  'host-partly-rolled-back': (it: Why & { packages: readonly string[] }) =>
+    t`rolled back and verified, except for ${packageList(it.packages)}, which cannot go back (${it.why})`,
+  'rollback-may-be-undone': (it: Why & { timers: readonly string[] }) =>
+    t`${it.why}; turn off ${it.timers.join(', ')} on the host, or it will install these versions again`,
   'rollback-failed': (it: Host & Why) => t`the rollback of ${it.host} failed: ${it.why}`,
   'soak-cut-short': () => t`patched, but the rollout ended before its soak did`,
   'patch-did-harm': (it: Why) => t`the patch did harm: ${it.why}`,

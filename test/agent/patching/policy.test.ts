@@ -160,9 +160,9 @@ describe('the approval', () => {
     const { planHash } = agent.start().rollout!;
     expect(agent.run(60).rollout()).toMatchObject({
       state: 'waiting-approval',
-      why: expect.stringContaining(renderStatement(statement('no-rollback-asks', { host: 'h1' }))),
+      why: expect.stringContaining(renderStatement(statement('no-rollback-asks', { host: 'h1', packages: ['shop'] }))),
     });
-    expect([agent.rollout()!.planHash === planHash, agent.engine.effects]).toEqual([false, []]);
+    expect([agent.rollout()!.planHash === planHash, agent.engine.effects]).toEqual([false, ['node.fetch-packages h1']]);
     agent.answer('approve');
     expect(agent.untilEnd().versions()).toEqual(allPatched);
   });

@@ -17,11 +17,11 @@ export function packageCall(name: 'node.fetch-packages' | 'node.patch', ...chang
   return { actionId: `D-${++calls}.1`, incidentId: 'INC-1', spec, epoch: 1, generation: null, timeoutMs: 20_000 };
 }
 
-/** Drives the hosts engine on host 1 without an agent. Each call reopens the engine, as a restarted agent would. */
-export function directHostsEngine(hosts: ExampleHosts) {
+/** Drives the hosts engine on one host without an agent. Each call reopens the engine, as a restarted agent would. */
+export function directHostsEngine(hosts: ExampleHosts, host = 1) {
   let settings!: HostsSettings;
   hosts.configure(({ kind: _, ...given }) => {
-    settings = hostsIntegration.settings.parse({ ...given, limit: ['host-1'] });
+    settings = hostsIntegration.settings.parse({ ...given, limit: [`host-${host}`] });
   });
   const context = {
     ...systemTime,

@@ -18,8 +18,13 @@ export interface DebPackage {
   readonly files?: Readonly<Record<string, string>>;
 }
 
-/** Adds packages to the security suite of the example's repository, and runs `apt-get update` on the given hosts. */
-export async function publishDebs(hosts: ExampleHosts, debs: readonly DebPackage[], on = [1, 2, 3]): Promise<void> {
+/** Adds packages to a suite of the example's repository, and runs `apt-get update` on the given hosts. */
+export async function publishDebs(
+  hosts: ExampleHosts,
+  debs: readonly DebPackage[],
+  on = [1, 2, 3],
+  suite = 'stable-security',
+): Promise<void> {
   for (const { name, version, control = [], files } of debs) {
     const tree = mkdtempSync(join(tmpdir(), 'deb-'));
     const fields = [`Package: ${name}`, `Version: ${version}`, 'Architecture: all', 'Maintainer: t', 'Description: t'];
@@ -28,10 +33,10 @@ export async function publishDebs(hosts: ExampleHosts, debs: readonly DebPackage
       writeFileSync(join(tree, path), `${text}\n`, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
     }
     await run('chmod', ['-R', 'a+rX', tree]);
-    await run('dpkg-deb', ['--root-owner-group', '-Zgzip', '-b', tree, join(hosts.folder, 'repo/stable-security')]);
+    await run('dpkg-deb', ['--root-owner-group', '-Zgzip', '-b', tree, join(hosts.folder, 'repo', suite)]);
     rmSync(tree, { recursive: true });
   }
-  await run('bash', ['-ec', '. "$0"; run=$1; index_suite stable-security', settings, hosts.folder]);
+  await run('bash', ['-ec', '. "$0"; run=$1; index_suite "$2"', settings, hosts.folder, suite]);
   await Promise.all(on.map((host) => hosts.exec(host, 'apt-get -qq update || { sleep 3; apt-get -qq update; }')));
 }
 

@@ -15,6 +15,7 @@ const recordSchema = z.object({
   aliases: texts,
   upstream: texts,
   related: texts,
+  references: z.array(z.object({ url: z.string() })).catch([]),
   severity: ratings,
   database_specific: rated.catch({}),
   affected: z
@@ -56,19 +57,35 @@ const distributions: Readonly<Record<string, string>> = {
 };
 
 /**
- * Builds a release key such as `debian 12`, `ubuntu 22.04` or `rhel 9`. The minor version is dropped, except for Ubuntu
- * and openEuler, whose versions are dates.
+ * Builds a release key such as `debian 12`, `ubuntu 22.04` or `rhel 9`. The minor version is dropped, except where it is
+ * part of a date or names a release with packages of its own.
  */
 export function distroReleaseOf(id: string, version: string): string {
-  const name = id.toLowerCase();
-  return `${name} ${(name === 'ubuntu' || name === 'openeuler' ? /\d+\.\d+/ : /\d+/).exec(version)?.[0] ?? ''}`;
+  const name = id.toLowerCase().replace(/^sle(d|s_sap|_hpc)$/, 'sles');
+  if (name === 'opensuse-tumbleweed') return name;
+  const [, major = '', minor = '0'] = /(\d+)(?:(?:\.| SP)(\d+))?/.exec(version) ?? [];
+  return ['ubuntu', 'openeuler', 'sles', 'opensuse-leap'].includes(name)
+    ? `${name} ${major}.${minor}`
+    : `${name} ${major}`;
 }
+
+/** SUSE names a product, such as `SUSE:Linux Enterprise Module for Python 3 15 SP6`. */
+const suseProducts: readonly (readonly [RegExp, string])[] = [
+  [/^SUSE:Linux Enterprise (?!Micro|Real Time|Live Patching).* (\d\d(?: SP\d+|\.\d+)?)(?:-.*)?$/, 'sles'],
+  [/^openSUSE:Leap (\d+\.\d+)/, 'opensuse-leap'],
+  [/^openSUSE:Tumbleweed$/, 'opensuse-tumbleweed'],
+];
+
+/** Bug-fix and enhancement advisories (ALBA, RLEA, RHBA, MGAA), and SUSE's recommended, optional and feature updates. */
+const ordinaryAdvisory = /^([A-Z]{2}[BE]A|MGAA|(open)?SUSE-[ROF]U)-/;
 
 /**
  * Maps an OSV ecosystem to a release key. Null for unsupported ecosystems, and for variants with their own package
  * versions, such as FIPS and EUS.
  */
 function releaseOfEcosystem(ecosystem: string): string | null {
+  const [product, id] = suseProducts.find(([pattern]) => pattern.test(ecosystem)) ?? [];
+  if (product && id) return distroReleaseOf(id, product.exec(ecosystem)![1] ?? '');
   const [name = '', ...rest] = ecosystem.split(':');
   if (!Object.hasOwn(distributions, name) || /FIPS|Realtime|Nvidia/i.test(ecosystem)) return null;
   if (name === 'Red Hat' && rest[0] !== 'enterprise_linux') return null;
@@ -85,13 +102,18 @@ function severityIn(record: OsvRecord, { ecosystem_specific: own, severity }: Af
     scores.find(({ type }) => type === 'Ubuntu')?.score,
     record.database_specific.severity,
     /^(\w+): /.exec(record.summary ?? '')?.[1],
-    ...scores.map(({ score }) => score),
+    // Red Hat gives its rating only as a link.
+    ...record.references.map(({ url }) => /\/security\/updates\/classification\/?#(\w+)$/.exec(url)?.[1]),
   ];
-  return candidates.map((one) => parseSeverityRating(one ?? '')).find((one) => one !== null) ?? null;
+  // An advisory may have a score for each of its CVEs.
+  const scored = scores.map(({ score }) => parseSeverityRating(score));
+  const highest = (['high', 'medium', 'low'] as const).find((one) => scored.includes(one));
+  return candidates.map((one) => parseSeverityRating(one ?? '')).find((one) => one !== null) ?? highest ?? null;
 }
 
 /**
- * Adds an OSV record to the index. Skips vulnerabilities without a fix, since no update removes them.
+ * Adds an OSV record to the index. Skips vulnerabilities without a fix, since no update removes them, and
+ * bug-fix advisories that name no CVE.
  * @returns the record's modification time, or 0 if it has none; null if the input is not an OSV record
  */
 export function addOsvRecord(index: OsvIndex, json: unknown): number | null {
@@ -99,9 +121,11 @@ export function addOsvRecord(index: OsvIndex, json: unknown): number | null {
   if (record === undefined) return null;
   const cvesIn = (...names: string[]) => [...new Set(names.join(' ').match(/CVE-\d{4}-\d{4,}/g))];
   const own = cvesIn(record.id, ...(record.aliases ?? []), ...(record.upstream ?? []));
-  // Older advisories list the CVEs that they fix under `related`.
-  const cves = own.length > 0 ? own : cvesIn(...(record.related ?? []));
-  for (const affected of record.withdrawn ? [] : (record.affected ?? [])) {
+  // Older advisories list the CVEs that they fix under `related`, or only link to them.
+  const related = own.length > 0 ? own : cvesIn(...(record.related ?? []));
+  const cves = related.length > 0 ? related : cvesIn(...record.references.map(({ url }) => url));
+  const isSecurity = cves.length > 0 || !ordinaryAdvisory.test(record.id);
+  for (const affected of record.withdrawn || !isSecurity ? [] : (record.affected ?? [])) {
     const release = releaseOfEcosystem(affected.package?.ecosystem ?? '');
     const ranges = (affected.ranges ?? []).filter(({ type }) => type === 'ECOSYSTEM').map(({ events }) => events);
     if (release === null || !ranges.flat().some((one) => one.fixed ?? one.last_affected)) continue;

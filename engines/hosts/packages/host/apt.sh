@@ -36,8 +36,35 @@ apt_simulated() { sed -nE 's/^Inst ([^ ]+) (\[([^]]*)\] )?\(([^ ]+) ([^[]*).*/\1
 # The list of a `file:` repository is a link into it, and apt ignores one that dangles.
 apt_lost_list() { find /var/lib/apt/lists -maxdepth 1 -xtype l -printf 'the repository of %l is missing\n' -quit; }
 
+apt_setting() { apt-config dump --format '%v%n' "$1" | sed -n 1p; }
+
+# Priority and description of each list that belongs to a security suite, by its release file: a mirror's address says nothing.
+apt_security_lists() {
+  apt-cache policy | awk '/^ *-?[0-9]+ / { $1 = $1; list = $0 } $1 == "release" && tolower($0) ~ /[ ,][anl]=[^,]*security/ { print list }'
+}
+
+# The candidate may be an ordinary version that includes an earlier security fix.
+apt_security_versions() {
+  apt-cache madison "$@" | awk -F' *[|] *' 'FILENAME != "-" { sub(/^[^ ]* /, ""); security[$0]; next }
+    { sub(/^ */, ""); gsub(/  +/, " ") } $3 in security { print "security-version\t" $1 "\t" $2 }' <(apt_security_lists) -
+}
+
+apt_other_updaters() {
+  command -v unattended-upgrade >/dev/null && is_timer_on apt-daily-upgrade.timer && [ "$(apt_setting APT::Periodic::Enable)" != 0 ] &&
+    [[ ! $(apt_setting APT::Periodic::Unattended-Upgrade) =~ ^(0[smhd]?)?$ ]] && echo apt-daily-upgrade.timer
+}
+
+# A default release of `bookworm` outranks `bookworm-security`, whose updates then never become candidates.
+apt_release_lock() {
+  local release
+  release=$(apt_setting APT::Default-Release)
+  [ -z "$release" ] || apt_security_lists | awk -v release="$release" '$1 >= 990 { found = 1 }
+    END { if (NR && !found) print release "\tAPT::Default-Release" }'
+}
+
 apt_updates() {
   local all free names
+  outside_influences
   apt_lost_list | sed 's/^/error\t/'
   if ! all=$(apt-get -s --ignore-hold dist-upgrade 2>&1); then
     printf 'error\t%s\n' "$(error_in <(echo "$all"))"
@@ -51,6 +78,7 @@ apt_updates() {
   sed 's/^/update\t/' <<<"$all"
   sed 's/^/free\t/' <<<"$free"
   apt_installed | awk -F'\t' 'NR == FNR { pending[$1]; next } $1 in pending { print "source\t" $1 "\t" $5 "\t" $6 }' <(echo "$all") -
+  apt_security_versions "${names[@]}"
   apt-cache show --no-all-versions "${names[@]}" 2>/dev/null |
     awk '/^Package:/ { name = $2 } /^Source:.*\(/ { gsub(/[()]/, ""); print "candidate-source\t" name "\t" $3 }'
 }
@@ -64,7 +92,28 @@ apt_failure() {
   fi
 }
 
-apt_get_files() { (cd "$job/download" && try apt-get -q -o APT::Sandbox::User=root -o Acquire::Retries=1 download "$@"); }
+apt_get_files() {
+  require_space < <(apt-get --print-uris download "$@" 2>/dev/null | awk -v at="$state" '{ sum += $3 } END { printf "%.0f %s\n", sum, at }')
+  (cd "$job/download" && try apt-get -q -o APT::Sandbox::User=root -o Acquire::Retries=1 download "$@")
+}
+
+# Each kernel has a package name of its own.
+apt_installed_beside() { :; }
+apt_resolve() { apt-get -s --no-remove --no-install-recommends install "${@/=*=/=}" 2>>"$job/log" | apt_simulated | cut -f1; }
+
+# What the closure needs in each folder: its growth, and the old files that dpkg keeps while it unpacks one package.
+apt_space() {
+  local name from to
+  while IFS='=' read -r name from to; do
+    dpkg-deb -c "$(stored "$name" "$to")" | awk '/^-/ { sub(/^\.?\/?/, "/", $6); print "new", $3, $6 }' | tee "$job/contents"
+    [ -z "$from" ] || dpkg-query -L "$name" 2>/dev/null | grep ^/ | xargs -rd '\n' stat -c '%A %s %n' 2>/dev/null | sed -n 's/^-[^ ]*/old/p'
+    ! grep -q '/vmlinuz' "$job/contents" || initramfs_space | sed 's,.*,new &/initrd,'
+    echo end
+  done <"$job/closure" | awk '$1 == "end" { for (at in old) if (old[at] > most[at]) most[at] = old[at]; split("", old); next }
+    { at = split($3, part, "/") > 3 ? "/" part[2] "/" part[3] : "/" part[2] }
+    $1 == "new" { need[at] += $2 } $1 == "old" { need[at] -= $2; old[at] += $2 }
+    END { for (at in need) if (need[at] + most[at] > 0) printf "%.0f %s\n", need[at] + most[at], at }'
+}
 
 apt_download() {
   local name from to missing=()
@@ -92,6 +141,7 @@ apt_download_installed() {
   done
   ((${#asked[@]} == 0)) || apt_get_files "${asked[@]}" || [ "$(apt_failure "$job/out")" = not-available ] || fail_by_output
   keep_downloads
+  apt_rebuild_missing
 }
 
 # With no repositories apt can install nothing but these files.
@@ -99,7 +149,7 @@ apt_install() {
   local automatic code
   export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none
   # apt refuses to start after an interruption.
-  if [ -s "$job/broken" ]; then try dpkg --force-confold -i "$@"; return; fi
+  if [ -s "$job/broken" ]; then try dpkg --force-confold -i "$@"; dpkg --force-confold --configure --pending >>"$job/log" 2>&1; return; fi
   automatic=$({ apt-mark showauto "${steps[@]%%=*}"; printf '%s\n' "${steps[@]}" | sed -n 's/==.*//p'; } 2>/dev/null)
   try apt-get -qy --no-remove --no-install-recommends --allow-downgrades -o DPkg::Lock::Timeout="$lock_timeout" \
     -o Dpkg::Options::=--force-confold -o Dpkg::Use-Pty=0 -o APT::Sandbox::User=root \

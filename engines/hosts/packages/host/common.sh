@@ -128,7 +128,7 @@ start_refresh() {
 main() {
   if [ "$manager" = auto ]; then
     if [ -s /var/lib/dpkg/status ] && command -v apt-get >/dev/null; then manager=apt
-    elif command -v dnf >/dev/null; then manager=dnf
+    elif command -v dnf dnf5 >/dev/null; then manager=dnf
     else refuse 'neither apt nor dnf is installed'
     fi
   fi

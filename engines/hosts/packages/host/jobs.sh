@@ -8,7 +8,7 @@ start_job() {
   for change in "${@:4}"; do
     [[ $change =~ ^[A-Za-z0-9][A-Za-z0-9+._-]{0,127}(:[a-z0-9_]{1,20})?=$version=$version$ ]] || refuse 'not NAME=FROM=TO'
   done
-  mkdir -p "$state"/{jobs,files,plans,incomplete}
+  mkdir -p "$state"/{jobs,files,plans,incomplete,replaced}
   exec 9>"$state/lock"
   flock -w 10 9 || refuse 'another package job is starting'
   if [ ! -e "$job/id" ]; then
@@ -43,7 +43,9 @@ fail() { finish failed "$@"; }
 
 # Runs a command of the package manager. Its output is in $job/out.
 try() { "$@" >"$job/out" 2>&1; local code=$?; cat "$job/out" >>"$job/log"; return $code; }
-fail_by_output() { fail "$(pm failure "$job/out")" "$(error_in "$job/out")"; }
+fail_by_output() {
+  fail "$(pm failure "$job/out")" "$(error_in "$job/out")$(grep -m1 -E 'needs .* on the .* filesystem|No space left' "$job/out")"
+}
 
 await_lock() {
   local until=$((SECONDS + lock_timeout))
@@ -87,13 +89,15 @@ fetch() {
     [ -z "$from" ] || [ -e "$(stored "$name" "$from")" ] || lacking+=("$name=$from")
   done <"$job/closure"
   ((${#lacking[@]} == 0)) || pm download_installed "${lacking[@]}"
-  note=$(for name in "${lacking[@]}"; do [ -e "$(stored "${name%=*}" "${name#*=}")" ] || echo "$name"; done)
-  # Without all of its files none of the plan can be rolled back.
+  kept_changes | put "$plan.kept"
   printf '%s\n' "${wanted[@]}" | while IFS='=' read -r name from to; do
-    if [ -n "$note" ]; then touch "$state/incomplete/$name@$from"; else rm -f "$state/incomplete/$name@$from"; fi
+    if grep -qxF "$name=$from=$to" "$plan.kept"; then touch "$state/incomplete/$name@$from"; else rm -f "$state/incomplete/$name@$from"; fi
   done
-  note="${#closure[@]} packages fetched${note:+; no rollback, since no repository has $note}"
+  note="${#closure[@]} packages fetched$(grep -v == "$plan.kept" | cut -d= -f1 | listed 'no rollback')"
+  [ ! -e "$job/rebuilt" ] || note+=$(listed 'rebuilt from the installed files' <"$job/rebuilt")
+  pm space | put "$plan.space"
   put "$plan" <"$job/closure"
+  require_space <"$plan.space"
 }
 
 # Moves downloaded files into the store, named by what their headers say.
@@ -121,19 +125,11 @@ stored_plan() {
   for name in "${wanted[@]}"; do [[ " ${steps[*]} " == *" $name "* ]] || return 1; done
 }
 
-can_roll_back() {
-  local name from to
-  while IFS='=' read -r name from to; do
-    [ -e "$(stored "$name" "$from")" ] && [ ! -e "$state/incomplete/$name@$from" ] || return 1
-  done < <(printf '%s\n' "${wanted[@]}")
-}
-
 # The agent skips its fetch where the replaced versions are stored from an earlier patch, and then counts on a rollback.
 fetch_to_install() {
-  local was_reversible=false
-  if can_roll_back; then was_reversible=true; fi
+  reversible_changes >"$job/reversible"
   fetch
-  ! $was_reversible || can_roll_back || fail not-available "$note"
+  ! grep -qxFf "$job/reversible" "$plan.kept" || fail not-available "$note"
   stored_plan || fail not-available 'the package files are not stored'
 }
 
@@ -146,6 +142,7 @@ adopt_plan() {
       # Its dependencies, and not the packages that were asked for only then.
       { cat "$job/changes"; grep -vxFf "$undo" "${undo%.undo}"; } | sort -u | put "$plan"
       cp "$undo" "$plan.undo"
+      cp "${undo%.undo}.left" "$plan.left" 2>/dev/null
       return
     fi
   done
@@ -156,13 +153,18 @@ listed() { local names; names=$(head -n 20 | paste -sd ' '); [ -z "$names" ] || 
 
 install_stored() {
   local undo code name from to
+  # A rollback has no estimate, and is always tried.
+  [ ! -e "$plan.space" ] || require_space <"$plan.space"
+  touch "$plan.kept"
   # The rollback is written first, so that it exists whenever anything has changed.
   mapfile -t undo < <(reverse <"$job/changes")
   undo=$(plan_of "${undo[@]}")
-  [ -s "$job/broken" ] || printf '%s\n' "${steps[@]}" | reverse | put "$undo"
+  [ -s "$job/broken" ] || printf '%s\n' "${steps[@]}" | grep -vxFf "$plan.kept" | reverse | put "$undo"
+  cp "$plan.kept" "$undo.left"
   reverse <"$job/changes" >"$undo.undo"
   config_sums >"$job/config"
   put "$job/changing" </dev/null
+  for name in "${steps[@]}"; do rm -f "$state/replaced/${name%%=*}"; done
   pm install "${files[@]}"
   code=$?
   note=$(printf '%s\n' "${steps[@]}" | grep -vxFf "$job/changes" | sed -E 's/==/=new=/; s/=(.*)=/ \1 -> /; s/.*/(&)/' | listed dependencies)
@@ -170,8 +172,10 @@ install_stored() {
   note+=$(pm kept_config "$job/out" | listed 'local configuration kept')
   [ -z "$(pm broken)" ] || is_locked || fail broken "left unconfigured: $(pm broken); $(error_in "$job/out")$note"
   ((code == 0)) || fail_by_output
+  pm installed | cut -f1,2 >"$job/after"
   for name in "${steps[@]}"; do
-    pm installed | cut -f1,2 | grep -xF "${name%%=*}"$'\t'"${name##*=}" >/dev/null || fail other "${name%%=*} is not at ${name##*=} afterwards$note"
+    grep -qxF "${name%%=*}"$'\t'"${name##*=}" "$job/after" || fail other "${name%%=*} is not at ${name##*=} afterwards$note"
+    echo "$name" >"$state/replaced/${name%%=*}"
   done
   note="${#steps[@]} packages changed$note"
 }
@@ -179,7 +183,7 @@ install_stored() {
 # Files of installed versions stay: they are the next patch's rollback.
 prune() {
   local file name
-  find "$state"/{jobs,plans,incomplete} -mindepth 1 -maxdepth 1 -mtime +30 -exec rm -r {} +
+  find "$state"/{jobs,plans,incomplete,replaced} -mindepth 1 -maxdepth 1 -mtime +30 -exec rm -r {} +
   find "$state/files" -type f -mtime +30 | while read -r file; do
     name=$(basename "${file%@*}" | tr , :)
     [ "$file" = "$(stored "$name" "${installed[$name]:-}")" ] || rm "$file"
@@ -196,7 +200,7 @@ work() {
   pm broken >"$job/broken"
   [ "$1" = fetch ] || adopt_plan
   # Only the rollback of the job that broke them may touch half-installed packages.
-  if [ -s "$job/broken" ] && ! { [ -e "$plan.undo" ] && ! grep -qvxFf <(cut -d= -f1 "$plan"; echo '(journal)') "$job/broken"; }; then
+  if [ -s "$job/broken" ] && ! { [ -e "$plan.undo" ] && ! grep -qvxFf <(cut -d= -f1 "$plan" "$plan.left" 2>/dev/null; echo '(journal)') "$job/broken"; }; then
     fail broken "an earlier installation was interrupted: $(<"$job/broken"); $(pm repair_hint)"
   fi
   check_versions

@@ -7,6 +7,18 @@ export const hostsEngineTexts = {
   "{0} is not a group, and is skipped": "{0}은(는) 그룹이 아니므로 건너뜁니다",
   "host {0} is skipped: {1}": "호스트 {0}을(를) 건너뜁니다: {1}",
   "the key for {0} has a certificate, so it may be a person's login; create a key for the agent alone": "{0}의 키에 인증서가 있어 사람의 로그인용일 수 있습니다. 에이전트 전용 키를 만드세요",
+  'A version that was rolled back is installed again on *': '*에 롤백했던 버전이 다시 설치됨',
+  'Versions that were rolled back on {0} are installed again, probably by its own updater':
+    '{0}에서 롤백했던 버전이 다시 설치되었습니다. 호스트의 자동 업데이트가 설치한 것으로 보입니다',
+  'turn off the timer that `homeostat doctor` names, and check the services; the old packages are in /var/lib/homeostat/packages/files':
+    '`homeostat doctor`가 알려 주는 타이머를 끄고 서비스를 확인하세요. 이전 패키지는 /var/lib/homeostat/packages/files에 있습니다',
+  '{0}: rolled back, but installed again: {1}': '{0}: 롤백했지만 다시 설치됨: {1}',
+  '{0}: {1} installs updates too, without a canary, and would undo a rollback':
+    '{0}: {1}도 카나리 없이 업데이트를 설치하므로 롤백이 무효가 될 수 있습니다',
+  'once rollouts patch these hosts, run `systemctl disable --now {0}` on them':
+    '롤아웃으로 이 호스트를 패치하게 되면 호스트에서 `systemctl disable --now {0}` 명령을 실행하세요',
+  'change {0} on the host; see docs/reference/rules/vulnerabilities.md':
+    '호스트에서 {0} 설정을 변경하세요. docs/reference/rules/vulnerabilities.md를 참고하세요',
   'a quote is not closed': '따옴표가 닫히지 않았습니다',
   'expected key=value': 'key=value 형식이어야 합니다',
   'expected :vars or :children': ':vars 또는 :children이어야 합니다',

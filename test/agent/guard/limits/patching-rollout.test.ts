@@ -103,6 +103,20 @@ test('a policy that changed since the rollout was planned stops a patch, but not
   );
 });
 
+test('a package that is planned without a rollback asks, and does not excuse the others', () => {
+  const partly = { host: { ...host, canRollBack: false, irreversible: ['zip'] } };
+  expect(checksOf({ facts: { inventory: fetched('zip') } }, partly)).toEqual(
+    denied(statement('rollback-not-fetched', { host: 'node-4' })),
+  );
+  expect(checksOf({ facts: { inventory: fetched('ssl') } }, partly).slice(1)).toEqual([
+    asking(
+      'patching.noRollback',
+      'GUARD_PATCH_ASK',
+      statement('no-rollback-asks', { host: 'node-4', packages: ['zip'] }),
+    ),
+  ]);
+});
+
 test('every old package must be on the host, or be fetched by the plan', () => {
   for (const inventory of [testCluster(), fetched('ssl')]) {
     expect(checksOf({ facts: { inventory } })).toEqual(denied(statement('rollback-not-fetched', { host: 'node-4' })));

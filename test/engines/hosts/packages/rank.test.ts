@@ -121,3 +121,58 @@ test('a cached version whose dependencies are not cached is not available for ro
   const { fetched } = packageListingOf(['files|shop@1:1.0.deb', 'files|shop@1:1.1.deb', 'incomplete|shop@1:1.0']);
   expect(fetched).toEqual([{ package: 'shop', version: '1:1.1' }]);
 });
+
+test.each([
+  ['1.0', false],
+  ['1.1', true],
+  ['1.10', true],
+  ['1.11', false],
+])('with %s in a security suite, the update from 1.0 to 1.10 is one for security: %s', (version, security) => {
+  expect(ranked(['update|tool|1.0|1.10|Debian:12', `security-version|tool|${version}`])).toMatchObject([{ security }]);
+});
+
+const link = (url: string) => ({ references: [{ type: 'ADVISORY', url }] });
+const redHat = 'Red Hat:enterprise_linux:9::baseos';
+const localRead = 'CVSS:3.1/AV:L/AC:L/PR:L/UI:N/S:U/C:L/I:N/A:N';
+
+test.each([
+  ['ALBA-2022:1', 'AlmaLinux:9', 'almalinux|9.4', {}, 'none'],
+  ['ALBA-2022:2', 'AlmaLinux:9', 'almalinux|9.4', link(`https://example.com/${cve}`), 'medium'],
+  ['ALSA-2022:3', 'AlmaLinux:9', 'almalinux|9.4', {}, 'medium'],
+  ['RLEA-2022:1', 'Rocky Linux:9', 'rocky|9.4', {}, 'none'],
+  ['RHBA-2022:1', redHat, 'rhel|9.4', { upstream: [cve] }, 'medium'],
+  [
+    'RHSA-2022:2',
+    redHat,
+    'rhel|9.4',
+    { ...cvss(remoteCode), ...link('https://access.redhat.com/security/updates/classification/#low') },
+    'low',
+  ],
+  [
+    'RHSA-2022:3',
+    redHat,
+    'rhel|9.4',
+    { severity: [localRead, remoteCode].flatMap((one) => cvss(one).severity) },
+    'high',
+  ],
+  ['SUSE-SU-2024:1-1', 'SUSE:Linux Enterprise Module for Python 3 15 SP6', 'sles|15.6', {}, 'medium'],
+  ['SUSE-SU-2024:2-1', 'SUSE:Linux Enterprise Server 15-LTSS', 'sles_sap|15', {}, 'medium'],
+  ['SUSE-SU-2024:3-1', 'SUSE:Linux Enterprise Server 15 SP5-LTSS', 'sles|15.6', {}, 'none'],
+  ['SUSE-RU-2024:4-1', 'openSUSE:Leap 15.6', 'opensuse-leap|15.6', {}, 'none'],
+  ['SUSE-SU-2024:5-1', 'openSUSE:Leap 15.6', 'opensuse-leap|15.6', {}, 'medium'],
+  ['openSUSE-SU-2024:6-1', 'openSUSE:Tumbleweed', 'opensuse-tumbleweed|20260101', {}, 'medium'],
+])('%s of %s is ranked on %s', (id, ecosystem, host, more, urgency) => {
+  const feed = osvFeedOf(osvRecord(id, ecosystem, 'openssl', '1:3.0.7-10.el9', more));
+  expect(ranked(rpm, [feed], `dnf|b|${host}`)).toMatchObject([{ urgency, security: urgency !== 'none' }]);
+});
+
+test('kernels are known by their names, and their tools are not kernels', () => {
+  const kernels = ['proxmox-kernel-6.8', 'proxmox-default-kernel', 'pve-kernel-5.15', 'kernel6.12', 'kernel-default'];
+  const all = ranked([...kernels, 'proxmox-kernel-helper', 'kernel-headers'].map((name) => `update|${name}|1|2|`));
+  expect(all.filter((one) => one.isKernel).map((one) => one.package)).toEqual(kernels);
+});
+
+test('a version that returns after a rollback is reported, and a downgrade by hand is not', () => {
+  const { reinstalled } = packageListingOf(['returned|shop|1.10|1.9', 'returned|tool|1.9|1.10']);
+  expect(reinstalled).toEqual([{ package: 'shop', version: '1.10' }]);
+});
