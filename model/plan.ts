@@ -125,6 +125,8 @@ export interface Verification {
    * failure is left to the launch back-off instead of the circuit breaker.
    */
   readonly background?: true;
+  /** Verification only waits for added replicas to start, so it blocks no other plan. A failure counts as usual. */
+  readonly nonBlocking?: true;
 }
 
 /** 80 % interval around the median. */

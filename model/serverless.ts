@@ -1,5 +1,13 @@
 /** Why the minimum of a serverless workload cannot be raised. */
-export const warmUpBlockReasons = ['paused', 'idle-count', 'managed', 'unreadable', 'not-ready', 'invalid'] as const;
+export const warmUpBlockReasons = [
+  'paused',
+  'idle-count',
+  'managed',
+  'unreadable',
+  'not-ready',
+  'invalid',
+  'outdated',
+] as const;
 export type WarmUpBlock = (typeof warmUpBlockReasons)[number];
 
 /**
@@ -16,9 +24,9 @@ export interface Serverless {
   readonly serviceId: string;
   /** The workload's share of the service's traffic, from 0 to 1. */
   readonly trafficShare: number;
-  /** The minimum replica count that the workload's owner set. */
+  /** The minimum replica count that the platform keeps without a warm-up. */
   readonly ownerMin: number;
-  /** The maximum replica count; null if there is none. */
+  /** The highest minimum that the platform accepts; null if there is no limit. */
   readonly max: number | null;
   /** How long after the last request the platform removes the last replica. */
   readonly idleAfterMs: number;

@@ -49,6 +49,8 @@ export interface PlannedCapacityChange {
   readonly involuntary?: true;
   /** Set if the change orders nodes: how long they may take to become ready. */
   readonly joinWithinMs?: number;
+  /** How long replicas may take to become ready. Other plans do not wait for that; a late change is undone. */
+  readonly readyWithinMs?: number;
 }
 
 /** Builds the plan for a capacity change, with the next decision id. */
@@ -100,7 +102,8 @@ export function planForCapacityChange(
   );
 }
 
-function verificationOf({ name, expect, joinWithinMs }: PlannedCapacityChange): Plan['verification'] {
+function verificationOf({ name, expect, joinWithinMs, readyWithinMs }: PlannedCapacityChange): Plan['verification'] {
+  if (readyWithinMs !== undefined) return { afterMs: 0, withinMs: readyWithinMs, expect, nonBlocking: true };
   if (joinWithinMs !== undefined) return { afterMs: 0, withinMs: joinWithinMs, expect, background: true };
   // New limits trigger a rollout, and an undersized replica may fail only after a while.
   return name === 'resize'

@@ -132,7 +132,9 @@ function clusterFacts(agent: AgentStateForGuard, plan: Plan, nowMs: number): Clu
   const unhealthy = unhealthyInstances(inventory, raised);
   // A plan that waits for its pull request to be merged must not block other plans, because it may wait for hours.
   const isActive = (other: Plan) =>
-    pullRequestOf(other.decisionId, inventory) === null && !onlyAwaitsNodes(other, agent, inventory, nowMs);
+    pullRequestOf(other.decisionId, inventory) === null &&
+    !onlyAwaitsNodes(other, agent, inventory, nowMs) &&
+    !(other.verification.nonBlocking && agent.executions.isVerifying(other.decisionId));
   const inFlight = agent.executions.plans().filter((other) => other.decisionId !== plan.decisionId && isActive(other));
   const ofTeams = new Set(teamDeclaredSlos(inventory).map(({ id }) => id));
   return {

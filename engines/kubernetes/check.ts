@@ -14,6 +14,7 @@ import {
   type RbacRule,
   strimziPermissions,
 } from './permissions.ts';
+import { checkKnative } from './serverless/check-knative.ts';
 import type { KubeUsageOptions } from './usage.ts';
 
 type Watched = Pick<KubeUsageOptions, 'namespaces' | 'kubelets'>;
@@ -43,6 +44,7 @@ export async function checkKubernetes(
     return [
       { result: 'ok', what: phrase('API server'), says: t`version ${gitVersion} at ${api.server}`, fix: null },
       ...permissions,
+      ...(await checkKnative(api, signal)),
     ];
   } catch (error) {
     const fix = t`try \`kubectl get --raw /readyz\` with the same kubeconfig`;

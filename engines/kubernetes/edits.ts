@@ -26,6 +26,7 @@ import { reconcilingOwnerOf } from './owners.ts';
 import { replicaSetVersionOf } from './pod-members.ts';
 import { totalContainerLimitOf } from './pods.ts';
 import { formatQuantity, parseQuantity } from './quantity.ts';
+import { readOwningScaledObject, scaledObjectBoundsEdit, scaledObjectFloorEdit } from './serverless/keda-bounds.ts';
 import { buildServerlessMinReplicasEdit, readServerlessScaler } from './serverless/keep-warm.ts';
 import { withServedStrimziVersion } from './strimzi/versions.ts';
 import { workloadGenerationOf } from './workloads.ts';
@@ -113,7 +114,10 @@ export async function buildScaleEdit(call: KubeActionCallOf<'workload.scale'>): 
     throw new ActionRefusedError(
       `${scaler.minimum.platform} sets the replica count of ${kubeIdOf(found.object)}, and would revert a change`,
     );
-  if (autoscaler !== undefined) return floorFor(autoscaler, to);
+  if (autoscaler !== undefined) {
+    const owner = await readOwningScaledObject(call, autoscaler);
+    return owner ? scaledObjectFloorEdit(owner, to) : floorFor(autoscaler, to);
+  }
   const description = `Scale from ${found.object.spec.replicas} to ${to}`;
   return { ...found, fields: [{ at: ['spec', 'replicas'], to }], words: description, subresource: '/scale' };
 }
@@ -146,6 +150,8 @@ export async function buildAutoscalerEdit(call: KubeActionCallOf<'workload.set-a
   // Leave the minimum of a KEDA-managed HPA alone. That HPA shows 1 when the real minimum is 0, and writing 1 back
   // would disable scale-to-zero.
   const isServerless = (await readServerlessScaler(call, found)) !== null;
+  const owner = await readOwningScaledObject(call, autoscaler);
+  if (owner) return scaledObjectBoundsEdit(owner, isServerless ? null : floor, ceiling);
   const fields = [
     ...(isServerless ? [] : [{ at: ['spec', 'minReplicas'], to: floor }]),
     { at: ['spec', 'maxReplicas'], to: ceiling },

@@ -27,6 +27,7 @@ import { karpenterEngineTexts } from './ko/engines/karpenter.ts';
 import { kubernetesEngineTexts } from './ko/engines/kubernetes.ts';
 import { kubernetesAdviceTexts } from './ko/engines/kubernetes-advice.ts';
 import { kubernetesSemanticsTexts } from './ko/engines/kubernetes-semantics.ts';
+import { kubernetesServerlessTexts } from './ko/engines/kubernetes-serverless.ts';
 import { natsEngineTexts } from './ko/engines/nats.ts';
 import { openstackEngineTexts } from './ko/engines/openstack.ts';
 import { sharedEngineTexts } from './ko/engines/shared.ts';
@@ -99,6 +100,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...kubernetesEngineTexts,
   ...kubernetesAdviceTexts,
   ...kubernetesSemanticsTexts,
+  ...kubernetesServerlessTexts,
   ...natsEngineTexts,
   ...openstackEngineTexts,
   ...sharedEngineTexts,

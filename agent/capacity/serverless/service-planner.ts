@@ -80,6 +80,7 @@ export class ServerlessPlanner {
         : {
             ...keepWarmChange(revision, to, why),
             costPerHour,
+            ...(to > revision.serverless.warm && { readyWithinMs: readyWithinMsOf(history) }),
             ...(to > 0 && isQueried && { trust: 'queried' as const }),
           };
     });
@@ -198,6 +199,10 @@ export class ServerlessPlanner {
   }
 }
 
+/** Three times the slowest recent start. Before any was measured, a Deployment's default progress deadline. */
+const readyWithinMsOf = ({ startsMs }: TrafficHistory): number =>
+  startsMs.length === 0 ? 600_000 : Math.max(180_000, 3 * Math.max(...startsMs));
+
 const byTraffic = (revisions: readonly ServerlessRevision[]): ServerlessRevision[] =>
   revisions.toSorted((a, b) => b.serverless.trafficShare - a.serverless.trafficShare);
 
@@ -226,10 +231,7 @@ function replicasByRevision(
   );
 }
 
-/**
- * Builds the change that sets a revision's warm replicas. It also verifies that the platform scaled up, because old
- * platform versions ignore the setting.
- */
+/** Builds the change that sets a revision's warm replicas. A warm-up succeeds only once they are ready. */
 export function keepWarmChange(
   { id, serverless }: ServerlessRevision,
   to: number,
@@ -239,6 +241,11 @@ export function keepWarmChange(
     name: to > serverless.warm ? 'warm-up' : 'end-warm-up',
     actions: [{ name: 'workload.keep-warm', target: { kind: 'workload', id }, params: { to } }],
     why,
-    expect: [`workload.warm(target.id) == ${to}.0`, ...(to > 0 ? [`workload.desired(target.id) >= ${to}.0`] : [])],
+    expect: [
+      `workload.warm(target.id) == ${to}.0`,
+      ...(to > serverless.warm
+        ? [`workload.desired(target.id) >= ${to}.0`, `workload.ready(target.id) >= ${to}.0`]
+        : []),
+    ],
   };
 }

@@ -18,9 +18,11 @@ const startUpMsMax = 30 * 60_000;
 /** Maximum time counted between two samples, so that agent downtime is not counted as idle replica time. */
 const tickMsMax = 60_000;
 
-/** The longest idle time before any of the revisions scales to zero. */
-export const idleAfterMsOf = (revisions: readonly ServerlessRevision[]): number =>
-  Math.max(...revisions.map(({ serverless }) => serverless.idleAfterMs));
+/** The longest idle time before a revision with traffic scales to zero. */
+export function idleAfterMsOf(revisions: readonly ServerlessRevision[]): number {
+  const routed = revisions.filter(({ serverless }) => serverless.trafficShare > 0);
+  return Math.max(...(routed.length > 0 ? routed : revisions).map(({ serverless }) => serverless.idleAfterMs));
+}
 
 /** Tracks one serverless service on every tick: its bursts, its start-up time, and actual and avoided cold starts. */
 export class ServerlessTrafficTracker {
@@ -35,7 +37,12 @@ export class ServerlessTrafficTracker {
   readonly #had = new WarmUpCounter();
   readonly #would = new WarmUpCounter();
   #coldStarts = 0;
-  #before: { readonly atMs: number; readonly desired: number; readonly isWarmAndReady: boolean } | null = null;
+  #before: {
+    readonly atMs: number;
+    readonly desired: number;
+    readonly ids: readonly string[];
+    readonly isWarmAndReady: boolean;
+  } | null = null;
   #startingSinceMs: number | null = null;
 
   constructor(history: TrafficHistory) {
@@ -62,9 +69,11 @@ export class ServerlessTrafficTracker {
     const warmed = revisions.filter(({ serverless }) => serverless.warm > 0 && !serverless.isOverridden);
     const routed = revisions.filter(({ serverless }) => serverless.trafficShare > 0);
     const wakes = before?.desired === 0 && desired > 0;
+    // A new revision starts replicas without any request, before traffic is routed to it.
+    const isRequested = wakes && routed.some((one) => one.desired > 0 && before.ids.includes(one.id));
     const hasFloor = revisions.some(({ serverless }) => serverless.warm + serverless.ownerMin > 0);
     // A scale-up from zero also counts as traffic, because metrics lag and may miss a single request.
-    const isActive = this.#read(context, revisions, source, desired) || (wakes && !hasFloor);
+    const isActive = this.#read(context, revisions, source, desired) || (isRequested && !hasFloor);
     const isKnown = (isActive || this.isMeasured === true || desired === 0) && !routed.some(isPaused);
     const idleAfterMs = idleAfterMsOf(revisions);
     const begins = isKnown && recordTraffic(history, { atMs: nowMs, isActive, load: this.load ?? 0, idleAfterMs });
@@ -87,7 +96,12 @@ export class ServerlessTrafficTracker {
       isAvoided: isCold && recommended !== null && nowMs - recommended.sinceMs >= this.startUpMs,
     });
     this.#learnStart(context, revisions, wakes, desired);
-    this.#before = { atMs: nowMs, desired, isWarmAndReady: this.#isServing(context, warmed) };
+    this.#before = {
+      atMs: nowMs,
+      desired,
+      ids: revisions.map(({ id }) => id),
+      isWarmAndReady: this.#isServing(context, warmed),
+    };
   }
 
   /** Returns the counts since the last call and resets them. */

@@ -1,10 +1,9 @@
 import type { WarmUpBlock } from '../../../model/serverless.ts';
 import { homeostatAnnotationOf, statusConditionOf } from '../objects.ts';
 import { reconcilingOwnerOf } from '../owners.ts';
-import { readServerlessWarmUpState, type ScaledObject, type ServerlessMinReplicas } from './resources.ts';
+import { isGoFalse, readServerlessWarmUpState, type ScaledObject, type ServerlessMinReplicas } from './resources.ts';
 
-/** KEDA's defaults. */
-const [maxReplicas, cooldownS] = [100, 300];
+export const kedaDefaults = { maxReplicaCount: 100, cooldownPeriod: 300 } as const;
 
 export const isScaledObjectTarget = (
   { spec: { scaleTargetRef: target } }: ScaledObject,
@@ -18,35 +17,48 @@ export const isScaledObjectTarget = (
  */
 export function kedaMinReplicasOf(object: ScaledObject): ServerlessMinReplicas | null {
   const { spec, status } = object;
-  const warmUp = readServerlessWarmUpState(object, {
+  const { declared, ...warmUp } = readServerlessWarmUpState(object, {
     noteKey: 'homeostat.dev/warm-up',
-    value: spec.minReplicaCount ?? null,
+    current: { from: spec.minReplicaCount ?? null },
     write: (to) => ({ at: ['spec', 'minReplicaCount'], to: to ?? undefined }),
   });
   const blocked = blockOf(object);
-  if (warmUp.ownerMin > 0 && warmUp.warm === 0 && blocked !== 'paused' && blocked !== 'idle-count') return null;
-  const active = statusConditionOf(status?.conditions, 'Active')?.status;
+  if (declared && warmUp.warm === 0 && blocked !== 'paused' && blocked !== 'idle-count') return null;
+  const isForced = isKedaFlagSet(object, 'force-activation');
+  // `Active` says nothing about traffic if it is forced, and is also false while the triggers cannot be read.
+  const active = isForced ? undefined : statusConditionOf(status?.conditions, 'Active')?.status;
+  const isMeasured = active === 'True' || (active === 'False' && !isFailing(object));
   return {
     platform: 'KEDA',
     ...warmUp,
-    max: spec.maxReplicaCount ?? maxReplicas,
-    idleAfterMs: 1_000 * (spec.cooldownPeriod ?? cooldownS),
-    ...((active === 'True' || active === 'False') && { isActive: active === 'True' }),
+    ownerMin: Math.max(declared ?? 0, Number(isForced)),
+    max: spec.maxReplicaCount ?? kedaDefaults.maxReplicaCount,
+    idleAfterMs: 1_000 * (spec.cooldownPeriod ?? kedaDefaults.cooldownPeriod),
+    ...(isMeasured && { isActive: active === 'True' }),
     ...(blocked && { blocked }),
   };
 }
 
+/** As in KEDA, every value except an explicit false sets a flag. */
+const isKedaFlagSet = ({ metadata }: ScaledObject, name: string): boolean =>
+  !isGoFalse(metadata.annotations?.[`autoscaling.keda.sh/${name}`] ?? 'false');
+
+/** Whether a pause keeps KEDA from adding replicas. */
+export const isKedaScaleOutPaused = (object: ScaledObject): boolean =>
+  object.metadata.annotations?.['autoscaling.keda.sh/paused-replicas'] !== undefined ||
+  ['paused', 'paused-scale-out'].some((name) => isKedaFlagSet(object, name));
+
+/** While its triggers fail, KEDA does not scale up to the minimum. With a `fallback` it stays Ready meanwhile. */
+const isFailing = ({ status }: ScaledObject): boolean =>
+  statusConditionOf(status?.conditions, 'Ready')?.status === 'False' ||
+  statusConditionOf(status?.conditions, 'Fallback')?.status === 'True';
+
 function blockOf(object: ScaledObject): WarmUpBlock | null {
-  // Do not raise the minimum replicas if any KEDA pause annotation is set, because the extra replica might never be
-  // scaled down. As in KEDA, every value except an explicit false means paused.
-  const isPaused = Object.entries(object.metadata.annotations ?? {}).some(
-    ([key, value]) =>
-      key.startsWith('autoscaling.keda.sh/paused') &&
-      (key.endsWith('-replicas') || !/^(0|f|F|false|False|FALSE)$/.test(value)),
-  );
+  // With scale-in paused, the extra replica would never be removed.
+  const isPaused = isKedaScaleOutPaused(object) || isKedaFlagSet(object, 'paused-scale-in');
   if (isPaused) return 'paused';
   if (object.spec.idleReplicaCount !== undefined) return 'idle-count';
   if (reconcilingOwnerOf(object) !== null && homeostatAnnotationOf(object, 'allow-warm-up') !== 'true')
     return 'managed';
-  return statusConditionOf(object.status?.conditions, 'Ready')?.status === 'False' ? 'not-ready' : null;
+  return isFailing(object) ? 'not-ready' : null;
 }

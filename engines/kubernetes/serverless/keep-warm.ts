@@ -75,16 +75,18 @@ const blocks = {
   managed: 'is owned by GitOps or an operator, which would revert the minimum',
   unreadable: 'cannot be read',
   'not-ready': 'is not ready',
-  invalid: 'has scale bounds that are not numbers',
+  invalid: 'has scale bounds that are not numbers, or that config-autoscaler forbids',
+  outdated: 'would restart its pods and ignore the minimum: Knative is older than 1.21',
 } as const;
 
 function refusalReason(
   to: number,
-  { blocked, isOverridden, isMinUnknown, ownerMin, max }: ServerlessMinReplicas,
+  { blocked, isOverridden, isMinUnknown, isUnreachable, ownerMin, max }: ServerlessMinReplicas,
   replicas: number,
 ): string | null {
   if (blocked !== undefined) return blocks[blocked];
   if (isOverridden) return 'had its minimum changed during the warm-up';
+  if (isUnreachable) return 'is in no Route, so Knative ignores its minimum';
   if (to <= ownerMin) return `already has a minimum of ${ownerMin}`;
   // The default is at most what runs now.
   if (isMinUnknown && to < replicas)

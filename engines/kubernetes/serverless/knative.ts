@@ -1,9 +1,12 @@
+import type { WarmUpBlock } from '../../../model/serverless.ts';
 import { type KubernetesObject, kubeControllerRefOf, statusConditionOf } from '../objects.ts';
 import {
+  isGoFalse,
   type KnativeRevision,
   type KnativeRoute,
   readServerlessWarmUpState,
   type ServerlessMinReplicas,
+  warmUpNoteOf,
 } from './resources.ts';
 
 const prefix = 'autoscaling.knative.dev/';
@@ -31,43 +34,97 @@ export interface KnativeDefaults extends KubernetesObject {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-/** @param config undefined if it cannot be read */
+/**
+ * The release that installed one of Knative's own objects; null for a build without a number. Before 1.21, a changed
+ * annotation of a Revision does not reach its autoscaler, and restarts its pods.
+ */
+export function knativeReleaseOf(object: KubernetesObject | undefined) {
+  const labels = object?.metadata.labels ?? {};
+  const label = labels['app.kubernetes.io/version'] ?? labels['serving.knative.dev/release'] ?? '';
+  const [, version, major, minor] = /^(?:release-)?v?((\d+)\.(\d+)(?:\.\d+)?)/.exec(label) ?? [];
+  return version === undefined ? null : { version, isOutdated: (Number(major) - 1 || Number(minor) - 21) < 0 };
+}
+
+/** Knative accepts two spellings of most annotations, and prefers the newer. */
+const olderSpellings: Readonly<Record<string, string>> = {
+  'min-scale': 'minScale',
+  'max-scale': 'maxScale',
+  'initial-scale': 'initialScale',
+  'scale-down-delay': 'scaleDownDelay',
+  'scale-to-zero-pod-retention-period': 'scaleToZeroPodRetentionPeriod',
+};
+
+const annotationOf = ({ metadata: { annotations = {} } }: KnativeRevision, name: string): string | undefined =>
+  annotations[prefix + name] ?? annotations[prefix + (olderSpellings[name] ?? name)];
+
+const countOf = (text: string | undefined): number | null => (/^\+?\d{1,9}$/.test(text ?? '') ? Number(text) : null);
+
+/**
+ * The bounds that Knative's autoscaler applies to a Revision. `max` is the highest minimum that it accepts.
+ * @param config undefined if it cannot be read
+ */
 export function knativeMinReplicasOf(
   revision: KnativeRevision,
   config: KnativeDefaults | undefined,
 ): ServerlessMinReplicas {
-  const annotations = revision.metadata.annotations ?? {};
-  // Picks the annotation name in use. Knative accepts two spellings, such as `min-scale` and the older `minScale`, and
-  // prefers the newer.
-  const keyOf = (...names: string[]) => prefix + (names.find((name) => prefix + name in annotations) ?? names[0]);
-  const minKey = keyOf('min-scale', 'minScale');
   const defaults = config?.data ?? {};
-  const settingOf = (name: string, older: string) => annotations[keyOf(name, older)] ?? defaults[name];
-  const [min, max] = [annotations[minKey], settingOf('max-scale', 'maxScale')];
-  const isValid = [min, max, defaults['min-scale']].every((text) => text === undefined || /^\d{1,9}$/.test(text));
-  const isFailing = statusConditionOf(revision.status?.conditions, 'Ready')?.status === 'False';
-  const blocked = isValid ? isFailing && 'not-ready' : 'invalid';
-  const msOf = (name: string, older: string) => goDurationMs(settingOf(name, older));
+  const settingOf = (name: string, byDefault = name) => annotationOf(revision, name) ?? defaults[byDefault];
+  const { declared, ...warmUp } = warmUpStateOf(revision);
+  const keepsOne =
+    isGoFalse(defaults['enable-scale-to-zero']) ||
+    settingOf('class', 'pod-autoscaler-class') === 'hpa.autoscaling.knative.dev';
+  const isUnreachable = revision.metadata.labels?.['serving.knative.dev/routingState'] === 'reserve';
+  // The webhook rejects a minimum above the activation scale.
+  const maxima = [settingOf('max-scale'), annotationOf(revision, 'activation-scale')].flatMap(
+    (one) => countOf(one) || [],
+  );
+  const blocked = blockOf(revision, config);
   return {
     platform: 'Knative',
-    ...readServerlessWarmUpState(revision, {
-      noteKey,
-      value: min !== undefined && isValid ? Number(min) : null,
-      byDefault: Number(defaults['min-scale']) || 0,
-      // An annotation of 0 would override the cluster's minimum, so one that was absent is removed.
-      write: (to) => ({ at: ['metadata', 'annotations', minKey], to: to?.toString() }),
-    }),
-    isMinUnknown: min === undefined && config === undefined,
-    max: (isValid && Number(max)) || null,
+    ...warmUp,
+    ownerMin: Math.max(Number(keepsOne), isUnreachable ? 0 : (declared ?? countOf(defaults['min-scale']) ?? 0)),
+    isMinUnknown: annotationOf(revision, 'min-scale') === undefined && config === undefined,
+    isUnreachable,
+    max: maxima.length === 0 ? null : Math.min(...maxima),
     idleAfterMs:
-      (goDurationMs(annotations[keyOf('window')] ?? defaults['stable-window']) || windowMs) +
-      msOf('scale-down-delay', 'scaleDownDelay') +
+      (goDurationMs(settingOf('window', 'stable-window')) || windowMs) +
+      goDurationMs(settingOf('scale-down-delay')) +
       Math.max(
         goDurationMs(defaults['scale-to-zero-grace-period']) || graceMs,
-        msOf('scale-to-zero-pod-retention-period', 'scaleToZeroPodRetentionPeriod'),
+        goDurationMs(settingOf('scale-to-zero-pod-retention-period')),
       ),
     ...(blocked && { blocked }),
   };
+}
+
+function warmUpStateOf(revision: KnativeRevision) {
+  const textOf = (key: string) => revision.metadata.annotations?.[prefix + key];
+  const inForce = textOf('min-scale') === undefined && textOf('minScale') !== undefined ? 'minScale' : 'min-scale';
+  const key = warmUpNoteOf(revision, noteKey)?.key ?? inForce;
+  const [text, from] = [textOf(key), countOf(textOf(key))];
+  const state = readServerlessWarmUpState(revision, {
+    noteKey,
+    current: { from, key, ...(from !== null && text !== String(from) && { text }) },
+    // An annotation of 0 would override the cluster's minimum, so one that was absent is removed.
+    write: (to, spelled) => ({ at: ['metadata', 'annotations', prefix + key], to: spelled ?? to?.toString() }),
+  });
+  // During a warm-up the owner may set the other spelling, which then hides the agent's value or is hidden by it.
+  const other = countOf(textOf(key === 'minScale' ? 'min-scale' : 'minScale'));
+  const isRespelled = state.warm > 0 && other !== null && (key === 'minScale' || state.declared === null);
+  return isRespelled ? { ...state, declared: other, isOverridden: true as const } : state;
+}
+
+function blockOf(revision: KnativeRevision, config: KnativeDefaults | undefined): WarmUpBlock | null {
+  if (knativeReleaseOf(config)?.isOutdated) return 'outdated';
+  const defaults = config?.data ?? {};
+  const bounds = ['min-scale', 'max-scale'].flatMap((name) => [annotationOf(revision, name), defaults[name]]);
+  if (bounds.some((text) => text !== undefined && countOf(text) === null)) return 'invalid';
+  // The webhook checks every annotation at each update, against limits that may be newer than the Revision.
+  const [max, limit] = [countOf(annotationOf(revision, 'max-scale')), countOf(defaults['max-scale-limit'])];
+  if (limit && max !== null && (max === 0 || max > limit)) return 'invalid';
+  const forbidsZero = config !== undefined && isGoFalse(defaults['allow-zero-initial-scale'] ?? 'false');
+  if (forbidsZero && countOf(annotationOf(revision, 'initial-scale')) === 0) return 'invalid';
+  return statusConditionOf(revision.status?.conditions, 'Ready')?.status === 'False' ? 'not-ready' : null;
 }
 
 const unitsMs: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };

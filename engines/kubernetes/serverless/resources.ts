@@ -26,51 +26,66 @@ export interface KnativeRoute extends KubernetesObject {
 export interface ServerlessMinReplicas extends Omit<Serverless, 'serviceId' | 'trafficShare'> {
   /** The minimum comes from a default that cannot be read, so `ownerMin` may be too low. */
   readonly isMinUnknown?: boolean;
+  /** No route leads to it, so the platform ignores its minimum. */
+  readonly isUnreachable?: boolean;
   /** The field changes that set the minimum replicas to `to`. Passing 0 restores the user's original minimum. */
   fieldsFor(to: number): DesiredField[];
 }
 
 /**
  * Content of the annotation that the agent writes when it raises the minimum replicas: the original minimum (`from`,
- * null if unset) and the raised one (`to`).
+ * null if unset) and the raised one (`to`). `key` and `text` keep how an annotation and its value were spelled.
  */
-const noteShape = z.object({ from: z.int().min(0).nullable(), to: z.int().min(1) });
+const noteShape = z.object({
+  from: z.int().min(0).nullable(),
+  to: z.int().min(1),
+  key: z.enum(['min-scale', 'minScale']).optional(),
+  text: z
+    .string()
+    .regex(/^[+-]?\d+$/)
+    .optional(),
+});
+type WarmUpNote = z.output<typeof noteShape>;
 
-function parseNote(text: string): z.output<typeof noteShape> | undefined {
+export function warmUpNoteOf({ metadata }: KubernetesObject, noteKey: string): WarmUpNote | undefined {
+  const text = metadata.annotations?.[noteKey];
   try {
-    return noteShape.safeParse(JSON.parse(text)).data;
+    return text === undefined ? undefined : noteShape.safeParse(JSON.parse(text)).data;
   } catch {
     return undefined;
   }
 }
 
+type Original = Omit<WarmUpNote, 'to'>;
+
 interface MinimumField {
   readonly noteKey: string;
-  /** The current minimum; null if it is not set. */
-  readonly value: number | null;
-  /** What the platform uses while it is not set. */
-  readonly byDefault?: number;
-  readonly write: (value: number | null) => DesiredField;
+  /** What the field holds now. */
+  readonly current: Original;
+  readonly write: (value: number | null, text?: string) => DesiredField;
 }
 
 /**
  * Reads from an annotation whether the agent has temporarily raised a workload's minimum replicas (a warm-up). If
  * someone else has changed the minimum since, ending the warm-up keeps their value and only removes the annotation.
  */
-export function readServerlessWarmUpState(
-  { metadata }: KubernetesObject,
-  { noteKey, value, byDefault = 0, write }: MinimumField,
-) {
-  const text = metadata.annotations?.[noteKey];
-  const note = text === undefined ? undefined : parseNote(text);
-  const isOurs = note !== undefined && note.to === value;
-  const from = isOurs ? note.from : value;
+export function readServerlessWarmUpState(object: KubernetesObject, { noteKey, current, write }: MinimumField) {
+  const isNoted = object.metadata.annotations?.[noteKey] !== undefined;
+  const note = warmUpNoteOf(object, noteKey);
+  const isOurs = note !== undefined && note.to === current.from;
+  const original = isOurs ? note : current;
   const at = ['metadata', 'annotations', noteKey];
   return {
-    ownerMin: from ?? byDefault,
-    warm: text === undefined ? 0 : (note?.to ?? 1),
-    ...(text !== undefined && !isOurs && ({ isOverridden: true } as const)),
+    /** The owner's value of the field; null if they set none. */
+    declared: original.from,
+    warm: isNoted ? (note?.to ?? 1) : 0,
+    ...(isNoted && !isOurs && ({ isOverridden: true } as const)),
     fieldsFor: (to: number): DesiredField[] =>
-      to > 0 ? [write(to), { at, to: JSON.stringify({ from, to }) }] : [...(isOurs ? [write(from)] : []), { at }],
+      to > 0
+        ? [write(to), { at, to: JSON.stringify({ ...original, to }, Object.keys(noteShape.shape)) }]
+        : [...(isOurs ? [write(original.from, original.text)] : []), { at }],
   };
 }
+
+/** Whether Go's `strconv.ParseBool` reads a text as false. */
+export const isGoFalse = (text = ''): boolean => /^(0|f|F|false|False|FALSE)$/.test(text);

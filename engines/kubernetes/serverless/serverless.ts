@@ -11,7 +11,7 @@ import {
 } from './knative.ts';
 import type { ServerlessMinReplicas } from './resources.ts';
 
-const reported = ({ fieldsFor: _, isMinUnknown: __, ...minimum }: ServerlessMinReplicas) => minimum;
+const reported = ({ fieldsFor: _, isMinUnknown: __, isUnreachable: ___, ...minimum }: ServerlessMinReplicas) => minimum;
 
 /** @returns a lookup of how Knative or KEDA scales a workload; it gives undefined if neither scales it to zero */
 export function serverlessLookup(

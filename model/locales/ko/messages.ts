@@ -797,7 +797,6 @@ export const statementTexts = {
   'its {0} resources cannot be read; `homeostat doctor` checks the RBAC permissions':
     '{0} 리소스를 읽을 수 없습니다. `homeostat doctor`로 RBAC 권한을 확인하세요',
   '{0} reports that it is not ready': '{0}에서 준비되지 않은 상태로 보고합니다',
-  'its {0} scale bounds are not valid numbers': '{0} 스케일 범위가 올바른 숫자가 아닙니다',
   '{0} sets the replica count of {1}, and would revert a change':
     '{1}의 레플리카 수는 {0}에서 정하므로 변경해도 되돌려집니다',
   'no serverless platform scales {0}': '{0}의 규모를 조정하는 서버리스 플랫폼이 없습니다',

@@ -40,7 +40,10 @@ export const serverlessMessages = {
   'warm-up-unreadable': (it: Platform) =>
     t`its ${it.platform} resources cannot be read; \`homeostat doctor\` checks the RBAC permissions`,
   'warm-up-not-ready': (it: Platform) => t`${it.platform} reports that it is not ready`,
-  'warm-up-invalid': (it: Platform) => t`its ${it.platform} scale bounds are not valid numbers`,
+  'warm-up-invalid': (it: Platform) =>
+    t`its ${it.platform} scale bounds are not numbers, or are outside the cluster’s limits`,
+  'warm-up-outdated': (it: Platform) =>
+    t`this version of ${it.platform} ignores a changed minimum; \`homeostat doctor\` names the version needed`,
 
   // Guard checks of warm-ups.
   'scaled-by-platform': (it: Platform & { target: string }) =>
