@@ -102,8 +102,9 @@ const operatorHealthTable: readonly OperatorHealth[] = [
   { of: /^(config|operator|machineconfiguration)\.openshift\.io\//, failing: { Degraded: yes, Available: no } },
   { of: /^projectcontour\.io\/HTTPProxy$/, failing: { 'status.currentStatus': /^invalid/ } },
   { of: /^gateway\.networking\.k8s\.io\//, failing: { Accepted: no, Programmed: no, ResolvedRefs: no } },
+  { of: /(^|\.)keda\.sh\//, failing: ready, impaired: { Fallback: yes } },
   {
-    of: /(^|\.)(cert-manager\.io|external-secrets\.io|keda\.sh|knative\.dev|kserve\.io|k8s\.mariadb\.com|k8s\.keycloak\.org|cnrm\.cloud\.google\.com)\//,
+    of: /(^|\.)(cert-manager\.io|external-secrets\.io|knative\.dev|kserve\.io|k8s\.mariadb\.com|k8s\.keycloak\.org|cnrm\.cloud\.google\.com)\//,
     failing: ready,
   },
 ];

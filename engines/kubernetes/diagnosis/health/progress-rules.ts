@@ -1,9 +1,16 @@
+import type { Statement } from '../../../../model/statement.ts';
 import { flinkChangeDeadlineMinutes, flinkObservedGenerationOf } from '../../../shared/flink-reconciliation.ts';
 import { firstValueAtFieldPath } from '../field-paths.ts';
 import type { DiagnosisGraph } from '../graph.ts';
 import type { KubeCustomResource } from '../snapshot.ts';
 import type { HealthTests } from './operators.ts';
 import { flinkProgressedAtMs, sparkDriverRanAtMs, strimziProgressedAtMs } from './progress-evidence.ts';
+import {
+  kedaProgressedAtMs,
+  kedaStallSummary,
+  knativeProgressedAtMs,
+  wantsKedaReplicas,
+} from './serverless-progress.ts';
 
 /** When an object waits for its operator, and for how long it may. The hooks without a graph get the whole object. */
 export interface OperatorProgressRule {
@@ -24,6 +31,8 @@ export interface OperatorProgressRule {
   readonly unless?: (object: KubeCustomResource) => boolean;
   /** The last progress that other objects show; now, while something else explains the wait. */
   readonly progressedAtMs?: (graph: DiagnosisGraph, cached: KubeCustomResource) => number;
+  /** Says what is overdue, where the object's own state does not. */
+  readonly summary?: (graph: DiagnosisGraph, cached: KubeCustomResource) => Statement;
 }
 
 const observedGeneration = (object: unknown) => firstValueAtFieldPath<number>(object, 'status.observedGeneration');
@@ -85,5 +94,30 @@ export const operatorProgressRules: readonly OperatorProgressRule[] = [
   { ...strimzi, of: /^kafka\.strimzi\.io\/KafkaNodePool$/ },
   // Moving data takes as long as it takes, and a ready proposal waits for a person.
   { of: /^kafka\.strimzi\.io\/KafkaRebalance$/, deadlineMinutes: 60, passing: { PendingProposal: /^True/ } },
-  { of: /^(keda\.sh\/Scaled(Object|Job)|serving\.knative\.dev\/Service)$/, deadlineMinutes: 20, takenUp: anyCondition },
+  {
+    of: /^keda\.sh\/Scaled(Object|Job)$/,
+    deadlineMinutes: 20,
+    takenUp: anyCondition,
+    passing: { Ready: /^Unknown $/ },
+  },
+  {
+    // KEDA scales from zero in the same poll that finds a trigger active or the minimum unmet.
+    of: /^keda\.sh\/ScaledObject$/,
+    deadlineMinutes: 3,
+    backOffMs: ({ spec }) => 1_000 * Number(spec?.pollingInterval ?? 30),
+    passing: { Active: /^(True|False)/ },
+    counters: 'metadata.generation',
+    unless: (object) => !wantsKedaReplicas(object),
+    progressedAtMs: kedaProgressedAtMs,
+    summary: kedaStallSummary,
+  },
+  {
+    of: /^serving\.knative\.dev\/(Service|Route|Configuration|DomainMapping)$/,
+    deadlineMinutes: 20,
+    takenUp: anyCondition,
+    observedGeneration,
+    // A gradual rollout lasts for the `rollout-duration` that its owner chose.
+    passing: { Ready: /^Unknown (?!RolloutInProgress)/ },
+    progressedAtMs: knativeProgressedAtMs,
+  },
 ];

@@ -105,8 +105,9 @@ function summaryOf(object: KubeCustomResource) {
 
 function stalledCause(graph: DiagnosisGraph, object: KubeCustomResource, others: KubeCustomResource[]): KubeCause {
   const [ref, { states }] = [objectRefOf(object.kind, object), object.pending!];
+  const summary = operatorProgressRules[object.pending!.rule]!.summary?.(graph, object);
   const lines = new Set([
-    states[0] ?? '',
+    summary ? '' : (states[0] ?? ''),
     ...states,
     ...healthSignsOf(object, { 'status.error': /./ }).map(({ line }) => line),
     ...statusConditionsOf(object).map(formatKubeStatusCondition),
@@ -116,7 +117,7 @@ function stalledCause(graph: DiagnosisGraph, object: KubeCustomResource, others:
     others.length === 0 ? [] : [templated(phrase('Also stalled: {0}'), formatNameList(others.map(kubeIdOf)))];
   return {
     ...cause,
-    summary: summaryOf(object),
+    summary: summary ?? summaryOf(object),
     evidence: [...cause.evidence, ...also],
     fix: {
       ...kubectlDescribeFix(ref),

@@ -11,4 +11,6 @@ export const kubernetesServerlessTexts = {
   'version {0} ignores a changed minimum, so nothing is warmed up':
     '버전 {0}은(는) 최소값 변경을 무시하므로 예열하지 않습니다',
   'version {0} supports warm-ups': '버전 {0}은(는) 예열을 지원합니다',
+  '{0} wants replicas, but {1} has stayed at zero for over {2} min':
+    '{0}에 레플리카가 필요하지만 {1}이(가) {2}분 넘게 0개에 머물러 있습니다',
 };
