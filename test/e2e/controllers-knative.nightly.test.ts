@@ -6,9 +6,9 @@ import type { AgentProcess } from './fixture/agent.ts';
 import {
   announceTraffic,
   deploymentPath,
-  eventually,
   incidentEntities,
   startWarmingDaemon,
+  untilMatches,
   untilReplicas,
 } from './fixture/warm-ups.ts';
 import { openDriver } from './kubernetes/capacity-apis.ts';
@@ -35,12 +35,23 @@ const readinessOf = async (name: string) =>
 /** A Service whose ingress class has no controller. Its conditions are then made an hour old, which Knative keeps. */
 async function createStuckService(): Promise<void> {
   await createService('unrouted', {}, { 'networking.knative.dev/ingress-class': 'absent' });
-  await eventually(() => readinessOf('unrouted')).toMatchObject({ status: 'Unknown', reason: 'IngressNotConfigured' });
+  await untilMatches(() => readinessOf('unrouted'), { status: 'Unknown', reason: 'IngressNotConfigured' });
   const lastTransitionTime = new Date(Date.now() - 3_600_000).toISOString();
   for (const path of ['routes', 'services'].map((plural) => `${serving}/${plural}/unrouted/status`)) {
     const { conditions } = (await plane.get(path)).status;
     await plane.set(path, { '/status/conditions': conditions.map((one: object) => ({ ...one, lastTransitionTime })) });
   }
+}
+
+/** A Service whose first Revision never started, and whose second serves. The failed one stays for days. */
+async function createMendedService(): Promise<void> {
+  const { podStatus } = plane.kubelet;
+  plane.kubelet.podStatus = (pod) => (pod.metadata.name.startsWith('mended-00001') ? null : podStatus(pod));
+  await createService('mended', { 'serving.knative.dev/progress-deadline': '2s' });
+  await untilMatches(() => readinessOf('mended'), { status: 'False' });
+  await plane.set(`${serving}/services/mended`, { '/spec/template/metadata/annotations': {} });
+  await untilMatches(() => readinessOf('mended'), { status: 'True' });
+  await untilReplicas(plane, 'mended-00001-deployment', 0);
 }
 
 async function respectsBounds(): Promise<void> {
@@ -75,8 +86,9 @@ describe.runIf(canRun('kubernetes'))('the daemon beside the real Knative Serving
     plane = await startControlPlane();
     await plane.addNode('node-1');
     knative = await startKnative(plane);
-    await eventually(() => createService('fn')).toBeDefined();
+    await untilMatches(() => createService('fn'), { kind: 'Service' });
     await createService('bounded', { 'autoscaling.knative.dev/activation-scale': '3' });
+    await createMendedService();
     await createStuckService();
     agent = await startWarmingDaemon(plane, { fn: { load: 'requests' } });
   }, 3_600_000);

@@ -204,7 +204,7 @@ export class KubeChangeHistory {
     const earlier = this.#byObject.get(keyOf(ref)) ?? [];
     const wasTried = earlier.some(({ attempt }) => attempt !== undefined && atMs - attempt.atMs < ownWithinMs);
     const by = changeAuthorOf(object, differences)?.manager ?? (wasTried ? agentKubeFieldManagerName : null);
-    const isAutoscaling = by === 'kube-controller-manager' && differences.every(isReplicas);
+    const isAutoscaling = autoscalers.test(by ?? '') && differences.every(isReplicas);
     if (isAutoscaling) return;
     // Allow a revert only if the whole change can be displayed, because the approver must see every field that will be
     // restored.
@@ -258,6 +258,9 @@ const isSecret = memoizeWeak(({ differences }: RecordedKubeChange) => difference
 
 const withoutSecrets = (entry: RecordedKubeChange): RecordedKubeChange =>
   isSecret(entry) ? { ...entry, differences: [] } : entry;
+
+/** The field managers of the HPA, KEDA and Knative. */
+const autoscalers = /^(kube-controller-manager|keda|autoscaler)$/;
 
 const isReplicas = ({ at }: KubeFieldDifference): boolean => formatKubeFieldPath(at) === 'spec.replicas';
 

@@ -18,7 +18,7 @@ const { nodes, zones, sites, instances } = readSimInventory(
 export const [minuteMs, dayMs] = [60_000, 86_400_000];
 /** Midnight UTC on a Monday. */
 export const startMs = Date.parse('2027-03-01T00:00:00Z');
-const [tickMs, startUpMs, idleAfterMs] = [30_000, 30_000, 90_000];
+const [tickMs, idleAfterMs] = [30_000, 90_000];
 
 interface Revision extends Partial<Serverless> {
   trafficShare: number;
@@ -36,6 +36,7 @@ export class FakeServerlessPlatform {
   revisions: Record<string, Revision> = { 'fn-1': { trafficShare: 1, warm: 0 } };
   /** False simulates an old platform version that ignores the replica minimum. */
   followsMinimum = true;
+  startUpMs = 30_000;
   readonly truth = { coldStarts: 0, avoided: 0, idleMs: 0 };
   /** The actions sent, each as `DAY HH:MM REVISION TO`. */
   readonly sent: string[] = [];
@@ -115,7 +116,7 @@ export class FakeServerlessPlatform {
   }
 
   #isReady({ upSinceMs }: Revision): boolean {
-    return upSinceMs != null && this.nowMs - upSinceMs >= startUpMs;
+    return upSinceMs != null && this.nowMs - upSinceMs >= this.startUpMs;
   }
 
   #step(): void {

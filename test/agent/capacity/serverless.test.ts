@@ -143,6 +143,31 @@ describe('serverless warm-up', () => {
     expect(trained(policy({}, { events })).until(4, '08:47').sent).toEqual(['4 08:38 fn-1 1', '4 08:45 fn-1 0']);
   });
 
+  test.each([
+    [150_000, 'succeeded', 1],
+    [dayMs, 'failed', 0],
+  ])('replicas that start in %i ms are awaited side by side, and the warm-up has %s', (startUpMs, result, warm) => {
+    const platform = Object.assign(
+      trained(policy({ worth: '4h' }), () => 0),
+      { startUpMs },
+    );
+    platform.revisions = { a: { trafficShare: 0.5, warm: 0 }, b: { trafficShare: 0.5, warm: 0 } };
+    const results = () =>
+      [...platform.agent.knowledge.decisions.values()]
+        .filter(({ actions }) => actions.size > 0)
+        .map(({ outcome }) => outcome?.result);
+    for (let minute = 31; platform.sent.length < 2 && minute < 60; minute++) platform.until(4, `08:${minute}`);
+    expect(results()).toEqual([undefined, undefined]);
+    expect(platform.until(4, '08:59').revisions).toMatchObject({ a: { warm }, b: { warm } });
+    expect(results()).toEqual([result, result]);
+  });
+
+  test('the first replica of a new revision is no cold start', () => {
+    const platform = trained(policy(), () => 0).until(4, '08:32');
+    platform.revisions['fn-2'] = { trafficShare: 0, warm: 0, requestedAtMs: platform.nowMs };
+    expect(platform.until(4, '09:20').view().warmUps).toMatchObject({ coldStarts: 0 });
+  });
+
   test('withdraws a minimum that the platform ignores, and counts no avoided cold start', () => {
     const platform = trained(policy(), () => 0);
     platform.followsMinimum = false;

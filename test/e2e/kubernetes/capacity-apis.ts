@@ -74,7 +74,7 @@ export interface StoredResource {
   readonly spec: Record<string, unknown>;
 }
 
-async function openDriver(kind: string, settings: object) {
+export async function openDriver(kind: string, settings: object) {
   const integration = builtInIntegrations.find((one) => one.kind === kind)!;
   const context = {
     ...systemTime,
