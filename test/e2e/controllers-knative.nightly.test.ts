@@ -123,7 +123,7 @@ describe.runIf(canRun('kubernetes'))('the daemon beside the real Knative Serving
   test('a Service whose ingress is never configured is the only incident', async () => {
     const { id } = await agent.untilRecord('incident', 90_000, ({ entity }) => entity.id === stuckId);
     const { stdout } = await agent.cli('incident', 'show', id);
-    expect(stdout).toContain('IngressNotConfigured');
+    for (const text of ['IngressNotConfigured', 'service.serving.knative.dev/unrouted']) expect(stdout).toContain(text);
     expect(incidentEntities(agent)).toEqual([stuckId]);
   });
 

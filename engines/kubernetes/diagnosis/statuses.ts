@@ -10,6 +10,7 @@ import {
   formatNameList,
   formatObjectRef,
   type KubeCause,
+  kubectlCommand,
   kubectlDescribeFix,
   kubeEventEvidenceLines,
   relevantFieldFix,
@@ -92,7 +93,13 @@ export function failingStatusCause(
       ...rest.slice(0, 3).map((line) => fieldEvidenceLine(ref, 'status', line)),
       ...kubeEventEvidenceLines(graph.events(ref.kind, object)),
     ],
-    fix: kubectlDescribeFix(ref),
+    fix: {
+      ...kubectlDescribeFix(ref),
+      // To kubectl, `service` is the built-in kind, and `route` may be OpenShift's.
+      ...(firstValueAtFieldPath<string>(object, 'apiVersion')?.startsWith('serving.knative.dev/') && {
+        command: kubectlCommand(ref, 'describe', `${ref.kind.toLowerCase()}.serving.knative.dev/${ref.name}`),
+      }),
+    },
     confidence: causeConfidenceByEvidence.reported,
   };
 }

@@ -102,6 +102,8 @@ const operatorHealthTable: readonly OperatorHealth[] = [
   { of: /^(config|operator|machineconfiguration)\.openshift\.io\//, failing: { Degraded: yes, Available: no } },
   { of: /^projectcontour\.io\/HTTPProxy$/, failing: { 'status.currentStatus': /^invalid/ } },
   { of: /^gateway\.networking\.k8s\.io\//, failing: { Accepted: no, Programmed: no, ResolvedRefs: no } },
+  // A Revision that failed stays for days after it was replaced. While it is in use, its Route reports the failure.
+  { of: /\.knative\.dev\/PodAutoscaler$/, failing: ready, idle: { 'spec.reachability': /^Unreachable/ } },
   { of: /(^|\.)keda\.sh\//, failing: ready, impaired: { Fallback: yes } },
   {
     of: /(^|\.)(cert-manager\.io|external-secrets\.io|knative\.dev|kserve\.io|k8s\.mariadb\.com|k8s\.keycloak\.org|cnrm\.cloud\.google\.com)\//,

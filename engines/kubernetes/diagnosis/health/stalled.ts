@@ -2,7 +2,7 @@ import { phrase } from '../../../../model/messages/language.ts';
 import { templated } from '../../../../model/statement.ts';
 import { minuteMs } from '../../../../model/time.ts';
 import { kubeIdOf, objectRefOf } from '../../objects.ts';
-import { formatNameList, formatObjectRef, type KubeCause, kubectlDescribeFix } from '../cause.ts';
+import { formatNameList, formatObjectRef, type KubeCause } from '../cause.ts';
 import { firstValueAtFieldPath, locateFields } from '../field-paths.ts';
 import type { DiagnosisGraph } from '../graph.ts';
 import type { KubeCustomResource, PendingReconciliation } from '../snapshot.ts';
@@ -120,7 +120,7 @@ function stalledCause(graph: DiagnosisGraph, object: KubeCustomResource, others:
     summary: summary ?? summaryOf(object),
     evidence: [...cause.evidence, ...also],
     fix: {
-      ...kubectlDescribeFix(ref),
+      ...cause.fix,
       text: templated(phrase('Check that its operator runs and watches this namespace, and read the operator’s log')),
     },
   };
