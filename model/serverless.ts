@@ -81,3 +81,10 @@ export interface ServerlessStatus {
   /** The planned warm-up windows in the next 24 hours, predicted from the service's history. */
   readonly windows: readonly { readonly fromMs: number; readonly toMs: number }[];
 }
+
+/** Whether only serverless workloads may want replicas, so that an inventory without any instance is no sign of a fault. */
+export const mayAllBeScaledToZero = (
+  workloads: readonly { readonly desired: number; readonly serverless?: Serverless }[],
+): boolean =>
+  workloads.some(({ serverless }) => serverless) &&
+  workloads.every(({ desired, serverless }) => serverless || desired === 0);

@@ -8,6 +8,7 @@ import type {
   TrustLevel,
   UnverifiedSource,
 } from '../../model/observation.ts';
+import { mayAllBeScaledToZero } from '../../model/serverless.ts';
 import { minuteMs } from '../../model/time.ts';
 import type { UserCause } from '../../model/user-cause.ts';
 import type { IntegrationCapabilities } from '../integration.ts';
@@ -236,7 +237,12 @@ export const hasEngine = (integrations: Monitor['integrations']): boolean =>
 
 /** True if the inventory is known and usable. While it is not, an absent entity must not be taken as removed. */
 export function hasInventory({ inventory, integrations }: Monitor): boolean {
-  return inventory !== null && (inventory.instances.length > 0 || isInstanceListExpectedEmpty(integrations));
+  return (
+    inventory !== null &&
+    (inventory.instances.length > 0 ||
+      isInstanceListExpectedEmpty(integrations) ||
+      mayAllBeScaledToZero(inventory.workloads))
+  );
 }
 
 export type ReceivedDiskReading = DiskReading & { readonly trust: TrustLevel };

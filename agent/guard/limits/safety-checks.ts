@@ -14,6 +14,7 @@ import { capacityEffectOf } from '../disruption.ts';
 import { effectsOf, hasEffect, isSubject } from '../effects.ts';
 import type { GuardContext } from '../guard-input.ts';
 import { nodesAddedByAction } from './nodes.ts';
+import { onlyWarmsIdleCluster } from './serverless.ts';
 
 /** The kill switch denies everything, including undo. */
 export function checkEmergencyStop({ facts }: GuardContext): GuardCheck {
@@ -96,7 +97,7 @@ export function checkInventoryCollapse(context: GuardContext): GuardCheck {
   const seen = onlyRuntimeManaged(facts.inventory.instances).length;
   const least = Math.ceil(facts.baselineInstances * minInventoryShare);
   const numbers = statement('instances-seen', { seen, most: facts.baselineInstances });
-  const isEmpty = facts.inventory.instances.length === 0 && !facts.enginesStandAlone;
+  const isEmpty = facts.inventory.instances.length === 0 && !facts.enginesStandAlone && !onlyWarmsIdleCluster(context);
   if (!isEmpty && seen >= least) return passedCheck('inventory', numbers);
   return passCheckIfPageOnly(context, failedCheck('inventory', 'deny', 'GUARD_INVENTORY_COLLAPSED', numbers));
 }

@@ -1,6 +1,7 @@
 import type { ActionSpec } from '../../../model/actions.ts';
 import { settingsOf } from '../../../model/actions.ts';
 import type { Inventory } from '../../../model/inventory.ts';
+import { mayAllBeScaledToZero } from '../../../model/serverless.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { hourMs } from '../../../model/time.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
@@ -44,3 +45,8 @@ export function warmUpViolation(
   );
   return changes < capacity.changesPerHour ? null : statement('warmed-too-often', { changes });
 }
+
+/** A warm-up is needed just when nothing runs. */
+export const onlyWarmsIdleCluster = ({ facts, plan }: Pick<GuardContext, 'facts' | 'plan'>): boolean =>
+  mayAllBeScaledToZero(facts.inventory.workloads) &&
+  plan.steps.every(({ action }) => settingsOf(action).warmReplicas !== undefined);

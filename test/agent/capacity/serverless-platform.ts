@@ -37,6 +37,7 @@ export class FakeServerlessPlatform {
   /** False simulates an old platform version that ignores the replica minimum. */
   followsMinimum = true;
   startUpMs = 30_000;
+  otherReplicas = 1;
   readonly truth = { coldStarts: 0, avoided: 0, idleMs: 0 };
   /** The actions sent, each as `DAY HH:MM REVISION TO`. */
   readonly sent: string[] = [];
@@ -158,7 +159,7 @@ export class FakeServerlessPlatform {
       const serverless = { platform: 'Knative', serviceId: 'fn', ownerMin: 0, max: null, idleAfterMs, ...own };
       return { ...base, id, desired: upSinceMs == null ? 0 : Math.max(1, this.#minimum(revision)), serverless };
     });
-    const workloads = [...functions, { ...base, id: 'other', desired: 1 }];
+    const workloads = [...functions, { ...base, id: 'other', desired: this.otherReplicas }];
     const members = workloads.flatMap(({ id, desired }) =>
       Array.from({ length: desired }, (_, i) => ({
         ...instances[0]!,

@@ -112,6 +112,12 @@ describe('serverless warm-up', () => {
     expect(counts(platform.restart(next).until(4, '08:59'))).toEqual(['fn-1 1', 'fn-1 0']);
   });
 
+  test('warms up while nothing at all runs', () => {
+    const platform = Object.assign(trained(), { otherReplicas: 0 }).until(4, '09:20');
+    expect(counts(platform)).toEqual(['fn-1 1', 'fn-1 0']);
+    expect(platform.agent.knowledge.incidents.size).toBe(0);
+  });
+
   test('stays warm through a restart', () => {
     const platform = trained().until(4, '08:57').restart().until(4, '09:20');
     expect(counts(platform)).toEqual(['fn-1 1', 'fn-1 0']);

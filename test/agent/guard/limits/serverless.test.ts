@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { checkInventoryCollapse } from '../../../../agent/guard/limits/safety-checks.ts';
 import { serverlessActionViolation, warmUpViolation } from '../../../../agent/guard/limits/serverless.ts';
 import { checkActionsSupported } from '../../../../agent/guard/limits/targets.ts';
 import type { ActionHistoryEntry } from '../../../../agent/knowledge/track-record.ts';
@@ -77,4 +78,17 @@ test('scaling a serverless workload is denied as unsupported', () => {
       statement('scaled-by-platform', { platform: 'knative', target: 'worker' }),
     ),
   );
+});
+
+test('without any instance, only a warm-up passes, and only if scaling to zero explains it', () => {
+  const wanting = (desired: number, { workloads } = inventory) => workloads.map((one) => ({ ...one, desired }));
+  const isDenied = (workloads = wanting(0), actions = [warm(2)], baselineInstances = 0) =>
+    checkInventoryCollapse(
+      guardContextFor({ actions, facts: { baselineInstances, inventory: { ...inventory, instances: [], workloads } } }),
+    ).effect === 'deny';
+  expect(isDenied()).toBe(false);
+  expect(isDenied(wanting(1))).toBe(true);
+  expect(isDenied(wanting(0, testCluster()))).toBe(true);
+  expect(isDenied(wanting(0), [warm(2), actionOn('workload.restart', 'worker')])).toBe(true);
+  expect(isDenied(wanting(0), [warm(2)], 1)).toBe(true);
 });
