@@ -4,6 +4,7 @@ import type { TeamDomain } from './domain.ts';
 import type { EngineCondition } from './engine-condition.ts';
 import type { ActionId, ClusterId, EntityRef } from './entity.ts';
 import type { RehearsedChange, RehearsedRollback } from './graph-rehearsal.ts';
+import type { RebootObstacle } from './host-services.ts';
 import type {
   FutileRollbackReason,
   PartitionCounts,
@@ -69,6 +70,7 @@ export interface ClusterNode extends NodeStateFacts {
   readonly upSinceMs?: number;
   /** The kernel's boot id. A reboot is complete when this id has changed and the node is ready. */
   readonly bootId?: string;
+  readonly rebootObstacles?: readonly RebootObstacle[];
   /** The cloud's id of its machine, as in a Kubernetes Node's `spec.providerID`. */
   readonly providerId?: string;
   readonly labels: Readonly<Record<string, string>>;

@@ -1,3 +1,5 @@
+import type { HostService, SpaceShortage } from './host-services.ts';
+
 /** Update urgencies in ascending order. `critical` means known to be exploited. */
 export const patchUrgencies = ['none', 'low', 'medium', 'high', 'critical'] as const;
 export type PatchUrgency = (typeof patchUrgencies)[number];
@@ -102,6 +104,20 @@ export interface HostPackages {
   readonly interrupted?: readonly string[];
   /** Systemd units that still run old code after an update. */
   readonly staleUnits: readonly string[];
+  /** Programs that run old code and that no restart of a service renews, such as those of a login session. */
+  readonly staleProcesses?: readonly string[];
+  /** Absent if the host cannot report its services, and null while it fails to. */
+  readonly services?: readonly HostService[] | null;
+  readonly shortages?: readonly SpaceShortage[];
+  /** What the integration's settings allow on this host; everything, if absent. */
+  readonly allows?: {
+    readonly install: boolean;
+    readonly reboot: boolean;
+    /** Listed units that may not be restarted. */
+    readonly noRestartOf: readonly string[];
+  };
+  /** A kernel has been installed since the boot. */
+  readonly hasNewKernel?: boolean;
   readonly isRebootDue: boolean;
   readonly job: PackageJob | null;
   readonly feeds: readonly VulnerabilityFeed[];

@@ -1,5 +1,6 @@
 import type { Operator } from './approval.ts';
 import type { DecisionId } from './entity.ts';
+import type { HostBaseline } from './host-services.ts';
 import type { HostPackages, PendingUpdate } from './patch.ts';
 import { type Statement, statement } from './statement.ts';
 import type { VerdictEffect } from './verdict.ts';
@@ -58,7 +59,18 @@ export interface RolloutHost {
   readonly wave: number;
   /** The host led a replica group when the plan was made. */
   readonly isLeader: boolean;
+  /** Empty if the host is only rebooted. */
   readonly updates: readonly PlannedUpdate[];
+  /**
+   * Absent: the host reboots if an update needs it. `due`: a reboot was due already. `if-due`: it reboots if the
+   * installation asks for it. `never`: an update needs it, and the host's settings forbid it.
+   */
+  readonly reboot?: 'due' | 'if-due' | 'never';
+  /** Services that are not instances are restarted too. */
+  readonly restartsServices?: true;
+  /** What the rollout will leave undone on the host or, once it is patched, has left. */
+  readonly undone?: readonly Statement[];
+  readonly baseline?: HostBaseline;
   /** False if any of the updates cannot be rolled back. */
   readonly canRollBack: boolean;
   /** The packages that a rollback leaves at their new version. If absent, `canRollBack` applies to all. */
@@ -116,6 +128,9 @@ export interface Rollout {
   readonly hosts: readonly RolloutHost[];
 }
 
+export const isRebootPlanned = ({ reboot, updates }: Pick<RolloutHost, 'reboot' | 'updates'>): boolean =>
+  reboot === 'due' || (reboot !== 'never' && updates.some(({ needsReboot }) => needsReboot));
+
 export const packageVersionKey = ({ package: name, candidate }: Pick<PlannedUpdate, 'package' | 'candidate'>): string =>
   `${name}=${candidate}`;
 
@@ -149,6 +164,8 @@ export interface PatchAnswer {
    * not journalled.
    */
   readonly rollout: Rollout | null;
+  /** Why reboots that are due are not rolled out, on hosts outside the rollout. */
+  readonly undone?: readonly { readonly host: string; readonly why: Statement }[];
   /** Pending updates that are not due, as `package=version`, with the number of hosts that have each. */
   readonly leftOut: readonly { readonly version: string; readonly hosts: number; readonly why: Statement }[];
 }

@@ -64,7 +64,35 @@ export function rolloutStatusLines(rollout: RolloutView): string[] {
     why,
     ...(isWaiting && startAtMs !== null ? [t`Start: ${rolloutTimeText(startAtMs)} (${timing})`] : []),
     ...suspectOrBlockedUpdateLines(rollout),
+    ...(state === 'succeeded' ? undoneLines(undoneOf(rollout)).slice(0, 3) : []),
   ];
+}
+
+type Undone = { readonly host: string; readonly why: string };
+
+/** What is left undone on the hosts that are patched, or still will be. */
+export function undoneOf({ hosts, endedAtMs }: RolloutView): Undone[] {
+  return hosts
+    .filter(({ state }) => state === 'patched' || state === 'unverified' || (endedAtMs === null && state !== 'skipped'))
+    .flatMap(({ host, undone = [] }) => undone.map((why) => ({ host, why })));
+}
+
+const byReason = (all: readonly Undone[], max: number) =>
+  [...Map.groupBy(all, ({ why }) => why)].map(([why, same]) => ({
+    why,
+    hosts: shortList(
+      same.map(({ host }) => host),
+      max,
+    ),
+  }));
+
+export const undoneLines = (all: readonly Undone[], max = namesMax): string[] =>
+  byReason(all, max).map(({ hosts, why }) => t`Left undone on ${hosts}: ${why}`);
+
+/** Adds the host's reboot to a text about its updates. */
+export function withRebootText(changes: string, { updates, reboots, reboot }: RolloutHostView): string {
+  if (updates.length === 0) return t`reboot`;
+  return reboots ? t`${changes}, reboot` : reboot === 'if-due' ? t`${changes}, reboot if due` : changes;
 }
 
 export function suspectOrBlockedUpdateLines({ suspectOf, badVersions }: RolloutView): string[] {
@@ -79,10 +107,11 @@ export function suspectOrBlockedUpdateLines({ suspectOf, badVersions }: RolloutV
 export const rolloutWaveText = (wave: number): string => (wave === 0 ? t`canary` : t`wave ${wave}`);
 
 /** Formats a host's updates: `openssl 3.0.1 -> 3.0.2`, or `linux, openssl and 2 more, reboot` for several. */
-export function hostUpdatesText({ updates, reboots }: RolloutHostView): string {
+export function hostUpdatesText(host: RolloutHostView): string {
+  const { updates } = host;
   const names = mostUrgentFirst(updates).map((one) => one.package);
   const changes = updates.length === 1 ? changeText(updates[0]!) : shortList(names, 2);
-  return reboots ? t`${changes}, reboot` : changes;
+  return withRebootText(changes, host);
 }
 
 /** Detail to show next to a host's state; empty if there is none. */
@@ -114,7 +143,9 @@ export function rolloutChatLines(rollout: RolloutView): string[] {
 
 /** A one-line summary of a patch rollout for its approval request, such as `patch 6 hosts`. */
 export const rolloutApprovalSummary = ({ id, hosts }: RolloutView): string =>
-  t`patch ${countedText(hosts.length, 'host')} (${id})`;
+  hosts.every(({ updates }) => updates.length === 0)
+    ? t`reboot ${countedText(hosts.length, 'host')} (${id})`
+    : t`patch ${countedText(hosts.length, 'host')} (${id})`;
 
 export interface RolloutFact {
   readonly label: string;
@@ -130,6 +161,12 @@ export function rolloutApprovalFacts(rollout: RolloutView, max = namesMax): Roll
   const named = ({ host, isLeader }: RolloutHostView) => (isLeader ? t`${host} (leader)` : host);
   const waves = [...Map.groupBy(hosts, ({ wave }) => wave)];
   const rebooted = hosts.filter(({ reboots }) => reboots).length;
+  const ifDue = hosts.filter(({ reboot }) => reboot === 'if-due').length;
+  const reboots = [
+    ...(rebooted > 0 ? [countedText(rebooted, 'host')] : []),
+    ...(ifDue > 0 ? [t`${countedText(ifDue, 'host')}, if the update asks for it`] : []),
+  ];
+  const undone = byReason(undoneOf(rollout), max).map((one) => `${one.hosts}: ${one.why}`);
   const withoutRollback = noRollbackLines(hosts, max);
   return [
     { label: t`Versions`, lines: versionLines(hosts, max) },
@@ -137,10 +174,21 @@ export function rolloutApprovalFacts(rollout: RolloutView, max = namesMax): Roll
       label: t`Order`,
       lines: waves.map(([wave, all]) => `${rolloutWaveText(wave)}: ${shortList(all.map(named), max)}`),
     },
-    { label: t`Reboots`, lines: [rebooted === 0 ? t`none` : countedText(rebooted, 'host')] },
+    { label: t`Reboots`, lines: reboots.length === 0 ? [t`none`] : reboots },
+    {
+      label: t`Other services`,
+      lines: hosts.some((one) => one.restartsServices) ? [t`restarted if they run replaced code`] : [],
+    },
+    {
+      label: t`Left undone`,
+      lines:
+        undone.length > max
+          ? [...undone.slice(0, max), t`${undone.length - max} more: homeostat patch status`]
+          : undone,
+    },
     { label: t`Start`, lines: [startAtMs === null ? timing : `${rolloutTimeText(startAtMs)} (${timing})`] },
     ...(withoutRollback.length === 0 ? [] : [{ label: t`No rollback`, lines: withoutRollback }]),
-  ];
+  ].filter(({ lines }) => lines.length > 0);
 }
 
 /** The packages that cannot be rolled back, with one line for the hosts that share them. */

@@ -2,10 +2,18 @@ import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import { lastRollout } from '../agent/knowledge/rollouts.ts';
 import type { DecisionId } from '../model/entity.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
-import type { PatchAnswer, Rollout, RolloutHost, RolloutHostState, RolloutId, RolloutState } from '../model/rollout.ts';
+import {
+  isRebootPlanned,
+  type PatchAnswer,
+  type Rollout,
+  type RolloutHost,
+  type RolloutHostState,
+  type RolloutId,
+  type RolloutState,
+} from '../model/rollout.ts';
 
 export interface RolloutHostView
-  extends Rendered<Omit<RolloutHost, 'nodeId' | 'zoneId' | 'watched' | 'beganAtMs' | 'attempts'>> {
+  extends Rendered<Omit<RolloutHost, 'nodeId' | 'zoneId' | 'watched' | 'beganAtMs' | 'attempts' | 'baseline'>> {
   readonly host: string;
   readonly zone: string;
   readonly reboots: boolean;
@@ -52,11 +60,11 @@ export function rolloutView(rollout: Rollout | Rendered<Rollout>): RolloutView {
     startedBy: startedBy?.id ?? null,
     waves: new Set(hosts.map(({ wave }) => wave)).size,
     counts: Object.fromEntries([...byState].map(([state, { length }]) => [state, length])),
-    hosts: hosts.map(({ nodeId, zoneId, watched, beganAtMs, attempts, ...host }) => ({
+    hosts: hosts.map(({ nodeId, zoneId, watched, beganAtMs, attempts, baseline, ...host }) => ({
       host: nodeId,
       zone: zoneId,
       ...host,
-      reboots: host.updates.some(({ needsReboot }) => needsReboot),
+      reboots: isRebootPlanned(host),
       soakEndsAtMs: host.state === 'soaking' ? host.sinceMs + soakMs : null,
     })),
   });
@@ -89,9 +97,9 @@ export interface PatchAnswerView extends Rendered<Omit<PatchAnswer, 'rollout'>> 
 }
 
 export function rolloutCommandResultView(
-  { effect, rollout, leftOut }: Rendered<PatchAnswer>,
+  { effect, rollout, ...left }: Rendered<PatchAnswer>,
   message: string,
 ): PatchAnswerView {
   const decisionId = rollout?.state === 'waiting-approval' ? rollout.approvalId : null;
-  return { effect, message, decisionId, rollout: rollout && rolloutView(rollout), leftOut };
+  return { effect, message, decisionId, rollout: rollout && rolloutView(rollout), ...left };
 }

@@ -1,3 +1,4 @@
+import type { HostService, RebootObstacle } from '../../model/host-services.ts';
 import { type Instance, type Inventory, isInstanceReady, type ReplicaGroup } from '../../model/inventory.ts';
 import type { HostPackages, PackageVersion } from '../../model/patch.ts';
 import { type Statement, statement } from '../../model/statement.ts';
@@ -70,4 +71,26 @@ export function hostProblemOf(inventory: Inventory, nodeId: string, unitIds: rea
   return behind === undefined
     ? null
     : { kind: 'unready', why: statement('unit-out-of-sync', { unit: behind.instanceId }) };
+}
+
+/** @param service undefined if it is stopped */
+export function isServiceWell(service: HostService | undefined, mustRun: boolean): boolean {
+  const state = service?.state;
+  return mustRun ? state === 'running' : state !== 'failed' && state !== 'restarting';
+}
+
+export const rebootObstaclesOf = (inventory: Inventory, nodeId: string): readonly RebootObstacle[] =>
+  indexInventory(inventory).nodes.get(nodeId)?.rebootObstacles ?? [];
+
+export const describeRebootObstacle = (host: string, { kind, detail }: RebootObstacle): Statement =>
+  statement(kind === 'inhibitor' ? 'reboot-inhibited' : 'no-initramfs', { host, detail });
+
+/** Why the host's settings or disks rule out an update; null if they do not. */
+export function whyNotInstallable(
+  { nodeId: host, allows, shortages }: HostPackages,
+  isKernel: boolean,
+): Statement | null {
+  if (allows?.install === false) return statement('install-forbidden', { host });
+  const shortage = shortages?.find(({ folder }) => isKernel || folder !== '/boot');
+  return shortage === undefined ? null : statement('too-little-space', { host, ...shortage });
 }

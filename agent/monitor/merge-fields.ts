@@ -64,6 +64,7 @@ const optionalFields: ReadonlySet<string> = new Set([
   'memoryLimitBytes',
   'diskBytes',
   'bootId',
+  'rebootObstacles',
   'upSinceMs',
   'partitions',
 ]);

@@ -13,7 +13,7 @@ import type { Decision } from '../knowledge/knowledge.ts';
 import { findHostPackages } from '../monitor/hosts.ts';
 import { incidentPlanningOf } from '../plan/planner-state.ts';
 import { buildPatchPlan, hostPatchPlan } from './host-plan.ts';
-import { hostNodeRef } from './host-steps.ts';
+import { hostNodeRef, hostRebootStep } from './host-steps.ts';
 import { rolloutSummary } from './select.ts';
 import { currentRollout, type PatchingContext, updateRollout } from './state.ts';
 
@@ -57,6 +57,7 @@ export function requestRolloutApproval(step: PatchingContext): boolean {
   closeRolloutApproval(step, statement('rollout-plan-changed'));
   const pending = rollout.hosts.filter(({ state }) => state === 'pending');
   const steps = pending.slice(0, listedMax).map((host): PlanStep => {
+    if (host.updates.length === 0) return { ...hostRebootStep({ step, host, isRollback: false }), id: host.nodeId };
     const action = { name: 'node.patch', target: hostNodeRef(host), params: patchParams(host.updates) } as const;
     const back = host.canRollBack
       ? { undo: { ...action, params: reversePatch(action.params) }, undoReason: null }

@@ -1,6 +1,7 @@
 import type { AgentCommand, CommandRequest, CommandResult, PatchCommand } from '../../model/command.ts';
-import { type PatchAnswer, packageVersionKey, type Rollout } from '../../model/rollout.ts';
+import { isRebootPlanned, type PatchAnswer, packageVersionKey, type Rollout } from '../../model/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
+import { describeRebootObstacle, rebootObstaclesOf } from '../monitor/hosts.ts';
 import { groupsOfOperator } from '../policy/authorization.ts';
 import type { StepLog } from '../step-log.ts';
 import { onlyNeedsRolloutApproval, pendingHostVerdicts, requestRolloutApproval } from './approval.ts';
@@ -18,6 +19,7 @@ import {
   updateRollout,
 } from './state.ts';
 import { isInPatchWindow } from './timing.ts';
+import { whyNoReboot } from './undone.ts';
 import { beginRolloutAbort, endRollout } from './wind-down.ts';
 
 type Result = CommandResult<Statement>;
@@ -51,7 +53,12 @@ function answer(
   const leftOut = [
     ...Map.groupBy(excluded, ({ update, why }) => `${packageVersionKey(update)} ${why!.code}`).values(),
   ].map((same) => ({ version: packageVersionKey(same[0]!.update), hosts: same.length, why: same[0]!.why! }));
-  return { ok: true, message, patch: { effect, rollout, leftOut } };
+  const undone = (step.inventory.hostPackages ?? []).flatMap((packages) => {
+    const isLeft = packages.isRebootDue && !rollout?.hosts.some(({ nodeId }) => nodeId === packages.nodeId);
+    const why = isLeft ? whyNoReboot(step, packages) : null;
+    return why === null ? [] : { host: packages.nodeId, why: statement('reboot-left-due', { why }) };
+  });
+  return { ok: true, message, patch: { effect, rollout, leftOut, ...(undone.length > 0 && { undone }) } };
 }
 
 /** Before any package list has been read, the agent cannot know that no update is due. */
@@ -78,7 +85,13 @@ function verdictOf(step: PatchingContext, rollout: Rollout): readonly [PatchAnsw
 function preview(step: PatchingContext): Result {
   const rollout = activeRollout(step) ?? draftPatchRollout(step, step.nowMs);
   if (rollout === null) return nothingToPatch(step);
-  return answer(step, ...verdictOf(step, rollout), rollout);
+  // Show the hosts that the guard would hold back, even if it lets others through.
+  const isBusy = hasRolloutBegun(rollout);
+  const hosts = rollout.hosts.map((host) => {
+    const [obstacle] = isBusy || !isRebootPlanned(host) ? [] : rebootObstaclesOf(step.inventory, host.nodeId);
+    return obstacle ? { ...host, why: describeRebootObstacle(host.nodeId, obstacle) } : host;
+  });
+  return answer(step, ...verdictOf(step, rollout), { ...rollout, hosts });
 }
 
 function start(step: PatchingContext, { person: operator, liveGroups }: Request, retry: boolean): Result {

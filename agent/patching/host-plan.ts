@@ -12,19 +12,22 @@ import { finalizePlan, riskClassOrder } from '../plan/bind-playbook.ts';
 import { type HostPatch, hostNodeRef, hostPatchSteps } from './host-steps.ts';
 import { rolloutVersionsPreview } from './select.ts';
 import type { PatchingContext } from './state.ts';
+import { withBaseline } from './whole-host.ts';
 
 /** Delay before verification, because a unit that crashes on start briefly appears to be up. */
 const stableMs = 5_000;
 
 export function hostPatchPlan(patch: HostPatch, rollout: RolloutId): Plan | null {
   const { step, host, isRollback } = patch;
-  const { steps, expect } = hostPatchSteps(patch);
+  const { steps, expect } = hostPatchSteps({ ...patch, host: withBaseline(step, host) });
   const last = steps.pop();
   if (last === undefined) return null;
   const what = statement('patch-versions', rolloutVersionsPreview([host]));
   const why = isRollback
     ? statement('rollback-of-host', { rollout, host: host.nodeId, why: host.why ?? '' })
-    : statement('patch-of-host', { rollout, wave: host.wave, what, host: host.nodeId });
+    : host.updates.length === 0
+      ? statement('reboot-of-host', { rollout, wave: host.wave, host: host.nodeId })
+      : statement('patch-of-host', { rollout, wave: host.wave, what, host: host.nodeId });
   const playbook = isRollback ? 'patch-rollback' : 'patch-host';
   return buildPatchPlan(step, playbook, hostNodeRef(host), why, [...steps, { ...last, expect }]);
 }

@@ -1,10 +1,11 @@
 import { patchParams, reversePatch } from '../../model/actions/patch.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { EntityRef } from '../../model/entity.ts';
+import type { ExpectedService } from '../../model/host-services.ts';
 import { type Instance, isInstanceReady } from '../../model/inventory.ts';
 import type { HostPackages } from '../../model/patch.ts';
 import type { PlanStep } from '../../model/plan.ts';
-import { type RolloutHost, reversibleUpdates, updatesToRollBack } from '../../model/rollout.ts';
+import { isRebootPlanned, type RolloutHost, reversibleUpdates, updatesToRollBack } from '../../model/rollout.ts';
 import { statement } from '../../model/statement.ts';
 import { isCordonedOrDrainedByRollout, rolloutActionsOn } from '../knowledge/rollout-actions.ts';
 import {
@@ -12,12 +13,14 @@ import {
   hostProblemOf,
   isOneOfServiceUnits,
   processRunId,
+  rebootObstaclesOf,
   replicaGroupsOnHost,
 } from '../monitor/hosts.ts';
 import { executingIntegrationOf } from '../monitor/owners.ts';
 import { topologyOf } from '../monitor/topology.ts';
 import { inverseActionOf } from '../plan/bind-action.ts';
 import type { PatchingContext } from './state.ts';
+import { expectedServicesOf, unwellServicesOf } from './whole-host.ts';
 
 /** One host that is being patched or rolled back. */
 export interface HostPatch {
@@ -68,12 +71,13 @@ export function hostPatchSteps(hostPatch: HostPatch): { readonly steps: PlanStep
     install.push({ ...patch, until: [installed], commits: true });
   }
   const restarts = restartSteps(hostPatch, changes.length > 0);
-  const reboots = restarts.some(({ action }) => action.name === 'node.reboot');
-  const out = install.length > 0 || reboots ? drainSteps(hostPatch) : [];
+  const reboot = restarts.find(({ action }) => action.name === 'node.reboot');
+  const out = install.length > 0 || reboot ? drainSteps(hostPatch) : [];
   const expect = [
     installed,
-    ...(reboots ? [`host.rebooted(target, ${quote([packages.bootId])})`] : []),
+    ...(reboot?.until ?? []),
     `host.serves(target, ${quote(Object.keys(watchedUnitsOf(step, host)))})`,
+    ...wholeHostConditions(hostPatch, reboot !== undefined),
   ];
   const work = [...(isRollback ? [] : fetchSteps(hostPatch, changes)), ...out, ...install, ...restarts];
   const back = returnToServiceSteps(hostPatch, out);
@@ -83,7 +87,11 @@ export function hostPatchSteps(hostPatch: HostPatch): { readonly steps: PlanStep
   return { steps: [...work, ...back], expect };
 }
 
-function stepOf({ step: { inventory, settings }, isRollback }: HostPatch, id: string, action: ActionSpec): PlanStep {
+function stepOf(
+  { step: { inventory, settings }, isRollback }: Omit<HostPatch, 'packages'>,
+  id: string,
+  action: ActionSpec,
+): PlanStep {
   const { undo, reason } = isRollback
     ? { undo: null, reason: statement('rollback-is-final') }
     : inverseActionOf(action, topologyOf(inventory));
@@ -136,22 +144,79 @@ function drainSteps(hostPatch: HostPatch): PlanStep[] {
     .map((action, i) => stepOf(hostPatch, `${action.name.split('.')[1]}-${i + 1}`, action));
 }
 
+export const hostRebootStep = (hostPatch: Omit<HostPatch, 'packages'>): PlanStep =>
+  stepOf(hostPatch, 'reboot', { name: 'node.reboot', target: hostNodeRef(hostPatch.host), params: { graceMs } });
+
+function wholeHostConditions({ step, host }: HostPatch, mayReboot: boolean): string[] {
+  if (host.baseline === undefined) return [];
+  const names = expectedServicesOf(step, host, mayReboot).map(({ name, must }) => (must === 'run' ? name : `${name}?`));
+  return [`host.runs(target, ${quote(names)})`, ...(host.baseline.couldBoot ? ['host.canBoot(target)'] : [])];
+}
+
+/** Whether the host has refused this action in the rollout, as it does when its forced command is outdated. */
+function wasRefused({ step, host }: HostPatch, name: ActionSpec['name']): boolean {
+  return host.decisionIds.some((id) =>
+    step.agent.knowledge.decisions
+      .get(id)
+      ?.actions.values()
+      .some(({ spec, state }) => spec.name === name && state === 'refused'),
+  );
+}
+
+/**
+ * A host that cannot reboot is not begun, because the guard objects. Once its packages are installed, the reboot is left
+ * due instead: that is no reason to take the updates back.
+ */
+function rebootStep(hostPatch: HostPatch, isInstalled: boolean): PlanStep | null {
+  const { step, host, packages, isRollback } = hostPatch;
+  const isCertain = isRollback || isRebootPlanned(host);
+  if (!isCertain && host.reboot !== 'if-due') return null;
+  const isBlocked =
+    packages.allows?.reboot === false ||
+    (!isRollback && host.reboot !== undefined && !step.settings.rebootWhenDue) ||
+    rebootObstaclesOf(step.inventory, host.nodeId).length > 0 ||
+    wasRefused(hostPatch, 'node.reboot');
+  if (isBlocked && (isInstalled || !isCertain)) return null;
+  const reboot = hostRebootStep(hostPatch);
+  const [rebooted, due] = [`host.rebooted(target, ${quote([packages.bootId])})`, 'host.rebootDue(target)'];
+  return isCertain ? { ...reboot, until: [rebooted] } : { ...reboot, onlyIf: due, until: [`${rebooted} || !${due}`] };
+}
+
+/** Restarts the stale services that are not instances. A rollback also starts those that the patch took down. */
+function otherServicesSteps(hostPatch: HostPatch): PlanStep[] {
+  const { step, host, isRollback } = hostPatch;
+  const namesOf = (services: readonly ExpectedService[]) =>
+    services.filter(({ mayRestart }) => mayRestart).map(({ name }) => name);
+  const names = host.restartsServices && step.settings.restartServices ? namesOf(expectedServicesOf(step, host)) : [];
+  const down = isRollback ? namesOf(unwellServicesOf(step, host)) : [];
+  const params = { ifStale: names.join(' '), ifDown: down.join(' ') || null };
+  const action = { name: 'node.restart-services', target: hostNodeRef(host), params } as const;
+  if (
+    names.length === 0 ||
+    executingIntegrationOf(step.agent.monitor, action) === null ||
+    wasRefused(hostPatch, action.name)
+  )
+    return [];
+  const restart = stepOf(hostPatch, 'restart-services', action);
+  return [down.length > 0 ? restart : { ...restart, onlyIf: `host.runsOldCode(target, ${quote(names)})` }];
+}
+
 /** Steps that load the new code: a reboot, or a restart of each service that still runs old code. */
 function restartSteps(hostPatch: HostPatch, installs: boolean): PlanStep[] {
-  const { step, host, isRollback } = hostPatch;
+  const { step, host, packages, isRollback } = hostPatch;
   const done = rolloutActionsOn(step.agent.knowledge, host);
   const lastInstall = done.findLastIndex(({ spec }) => spec.name === 'node.patch');
-  if (!installs && lastInstall === -1) return [];
+  if (!installs && lastInstall === -1 && (isRollback || host.updates.length > 0)) return [];
   const since = installs ? [] : done.slice(lastInstall + 1).filter(({ ok }) => ok);
   const isReboot = ({ spec }: (typeof done)[number]) => spec.name === 'node.reboot';
   const isRebooted = since.some(isReboot);
   // A rollback needs a reboot only if the new versions were booted.
-  if (!isRebooted && (isRollback ? done.some(isReboot) : host.updates.some(({ needsReboot }) => needsReboot)))
-    return [stepOf(hostPatch, 'reboot', { name: 'node.reboot', target: hostNodeRef(host), params: { graceMs } })];
+  const reboot = isRebooted || (isRollback && !done.some(isReboot)) ? null : rebootStep(hostPatch, lastInstall !== -1);
+  if (reboot !== null && reboot.onlyIf === undefined) return [reboot];
   const affected = host.updates.flatMap(({ units }) => units);
   const watched = watchedUnitsOf(step, host);
-  return unitsOf(step, host)
-    .filter(({ id }) => Object.hasOwn(watched, id))
+  const listed = unitsOf(step, host)
+    .filter((unit) => Object.hasOwn(watched, unit.id) && !isOneOfServiceUnits(unit, packages.allows?.noRestartOf ?? []))
     .map((unit, i) => {
       const isRestarted = isRebooted || since.some(({ spec }) => spec.target.id === unit.id);
       const isDue = !isRestarted && isOneOfServiceUnits(unit, affected);
@@ -165,6 +230,7 @@ function restartSteps(hostPatch: HostPatch, installs: boolean): PlanStep[] {
         onlyIf: isRollback ? `${runsOldCode} || !instance.ready(target)` : runsOldCode,
       };
     });
+  return [...(reboot ? [reboot] : []), ...otherServicesSteps(hostPatch), ...listed];
 }
 
 /** Entities that an earlier decision of the rollout left cordoned or drained. */

@@ -20,6 +20,7 @@ import {
 } from './state.ts';
 import { isInPatchWindow, scheduleRollout } from './timing.ts';
 import { beginHostSoak } from './track-host.ts';
+import { withBaseline } from './whole-host.ts';
 import { beginHostRollback, endRollout, isPartlyPatched } from './wind-down.ts';
 
 /** A host that is blocked for this long is left to the next rollout. */
@@ -44,11 +45,9 @@ export function beginPatchingNextHost(step: PatchingContext): Plan | null {
   const left = rollout.hosts.filter((host) => host.state === 'pending' || isInProgress(host));
   if (left.length === 0) {
     const isAnyPatched = rollout.hosts.some(({ state }) => state === 'patched');
-    endRollout(
-      step,
-      isAnyPatched ? 'succeeded' : 'aborted',
-      statement(isAnyPatched ? 'rollout-done' : 'no-host-patched'),
-    );
+    const hosts = rollout.hosts.filter(({ state, undone }) => state === 'patched' && undone?.length).length;
+    const done = hosts === 0 ? statement('rollout-done') : statement('rollout-left-undone', { hosts });
+    endRollout(step, isAnyPatched ? 'succeeded' : 'aborted', isAnyPatched ? done : statement('no-host-patched'));
     return null;
   }
   const wave = left.filter((host) => host.wave === left[0]!.wave && host.state === 'pending');
@@ -128,12 +127,14 @@ const rolloutBlockingCodes: readonly (ReasonCode | null)[] = [
 function tryHost(step: PatchingContext, host: RolloutHost): Plan | null | 'next' {
   const { agent, inventory, nowMs, log } = step;
   const packages = findHostPackages(inventory, host.nodeId);
-  if (packages === null) return block(step, host, statement('host-not-reporting', { host: host.nodeId }));
+  if (packages === null || packages.services === null)
+    return block(step, host, statement('host-not-reporting', { host: host.nodeId }));
   if (!isPartlyPatched(step, host)) {
     const isPending = ({ package: name, installed, candidate }: RolloutHost['updates'][number]) =>
       hasPackageVersion(packages.installed, name, installed) &&
       packages.updates.some((one) => one.package === name && one.candidate === candidate && !one.held);
     if (!host.updates.every(isPending)) return skip(step, host, statement('host-updates-changed'));
+    if (host.updates.length === 0 && !packages.isRebootDue) return skip(step, host, statement('reboot-no-longer-due'));
     const broken = degradedGroupOnHost(inventory, host.nodeId);
     if (broken !== undefined) return block(step, host, statement('group-not-whole', { group: broken.id }));
   }
@@ -146,11 +147,17 @@ function tryHost(step: PatchingContext, host: RolloutHost): Plan | null | 'next'
   if (verdict.effect !== 'auto') return handleBlockingVerdict(step, host, plan, verdict);
   log.note(plan);
   markRunning(step, host);
-  setRolloutHostState(step, host, 'patching', statement('host-patching', { decision: plan.decisionId }), {
-    decisionIds: [...host.decisionIds, plan.decisionId],
-    beganAtMs: host.beganAtMs ?? nowMs,
-    watched: watchedUnitsOf(step, host),
-  });
+  setRolloutHostState(
+    step,
+    withBaseline(step, host),
+    'patching',
+    statement('host-patching', { decision: plan.decisionId }),
+    {
+      decisionIds: [...host.decisionIds, plan.decisionId],
+      beganAtMs: host.beganAtMs ?? nowMs,
+      watched: watchedUnitsOf(step, host),
+    },
+  );
   return plan;
 }
 

@@ -7,7 +7,7 @@ import { refreshRolloutApproval, requestRolloutApproval, rolloutApprovalDecision
 import { hostLoadHistoryKey, measureHostLoad } from './load.ts';
 import { beginPatchingNextHost } from './next-host.ts';
 import { rollBackHost } from './roll-back.ts';
-import { draftPatchRollout, dueUpdatesByHost, packageUpdateSignatures, rolloutSummary } from './select.ts';
+import { draftPatchRollout, draftRolloutHost, dueUpdatesByHost, plannedWorkOf, rolloutSummary } from './select.ts';
 import { watchPatchedHosts } from './soak.ts';
 import {
   type AgentStateForPatching,
@@ -117,11 +117,12 @@ function replace(step: PatchingContext, old: Rollout): void {
 
 /** Whether the due updates differ from the planned ones. Hosts that are currently unreachable are ignored. */
 export function isRolloutOutdated(step: PatchingContext, { hosts }: Rollout): boolean {
-  const planned = new Map(hosts.map(({ nodeId, updates }) => [nodeId, packageUpdateSignatures(updates).join()]));
+  const planned = new Map(hosts.map((host) => [host.nodeId, plannedWorkOf(host).join()]));
   const { due } = dueUpdatesByHost(step, false);
-  return due
-    .entries()
-    .some(([nodeId, updates]) => packageUpdateSignatures(updates).join() !== (planned.get(nodeId) ?? ''));
+  return due.entries().some(([nodeId, updates]) => {
+    const host = draftRolloutHost(step, nodeId, updates);
+    return (host ? plannedWorkOf(host).join() : undefined) !== planned.get(nodeId);
+  });
 }
 
 /** Reschedules the start, because the forecast covers only one day and the policy's windows may have changed. */
@@ -149,7 +150,9 @@ function retryNotBeforeMs(step: PatchingContext, last: Rollout, draft: Rollout):
 
 function repeats(last: Rollout, draft: Rollout, how: 'some' | 'every'): boolean {
   const keysOf = ({ hosts }: Rollout) =>
-    hosts.flatMap(({ nodeId, updates }) => updates.map((update) => `${nodeId} ${packageVersionKey(update)}`));
+    hosts.flatMap(({ nodeId, updates }) =>
+      updates.length === 0 ? nodeId : updates.map((update) => `${nodeId} ${packageVersionKey(update)}`),
+    );
   const before = new Set(keysOf(last));
   return keysOf(draft)[how]((key) => before.has(key));
 }

@@ -3,12 +3,13 @@ import { type HostPackages, type PendingUpdate, packageChangesMax, patchUrgencie
 import { type PlannedUpdate, packageVersionKey, type Rollout, type RolloutHost } from '../../model/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { lastRollout } from '../knowledge/rollouts.ts';
-import { findHostPackages, replicaGroupsOnHost } from '../monitor/hosts.ts';
+import { findHostPackages, replicaGroupsOnHost, whyNotInstallable } from '../monitor/hosts.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { isSelectedForPatching } from '../policy/patching-schema.ts';
 import type { PatchingContext } from './state.ts';
 import { type RetryableRolledBackUpdate, retryableRolledBackUpdates } from './suspects.ts';
 import { scheduleRollout } from './timing.ts';
+import { expectedUndone, whyNoReboot } from './undone.ts';
 
 /** Which package versions to try again although they were rolled back before: all, none, or those in the set. */
 type Retry = boolean | ReadonlySet<string>;
@@ -37,10 +38,13 @@ function exclusionReason(
  * Each pending update of a host, with the reason if it is excluded. Updates from one source package are installed
  * together or not at all.
  */
-export function evaluatePendingUpdates(step: PatchingContext, { nodeId, updates }: HostPackages, retry: Retry) {
+export function evaluatePendingUpdates(step: PatchingContext, packages: HostPackages, retry: Retry) {
+  const { nodeId, updates } = packages;
   const isHostSelected = isSelectedForPatching(nodeId, step.settings.hosts);
   return [...Map.groupBy(updates, ({ sourcePackage }) => sourcePackage).values()].flatMap((siblings) => {
-    const reasons = siblings.flatMap((update) => exclusionReason(step, update, retry) ?? []);
+    const reasons = siblings.flatMap(
+      (update) => exclusionReason(step, update, retry) ?? whyNotInstallable(packages, update.isKernel) ?? [],
+    );
     const isWanted = ({ code }: Statement) => code !== 'not-a-security-update' && code !== 'below-urgency';
     const ofSiblings = reasons.length === siblings.length ? reasons[0]! : (reasons.find(isWanted) ?? null);
     const why = isHostSelected ? ofSiblings : statement('excluded-from-patching', { name: nodeId });
@@ -82,7 +86,7 @@ const compare = (a: string, b: string) => Number(a > b) - Number(a < b);
 export function draftPatchRollout(step: PatchingContext, earliestMs: number, retry = false): Rollout | null {
   const { agent, nowMs, settings } = step;
   const { due, suspect } = dueUpdatesByHost(step, retry);
-  const all = [...due].flatMap(([nodeId, updates]) => hostOf(step, nodeId, updates) ?? []);
+  const all = [...due].flatMap(([nodeId, updates]) => draftRolloutHost(step, nodeId, updates) ?? []);
   const hosts = inWaves(inOrder(all, suspect?.canary));
   if (hosts.length === 0) return null;
   return {
@@ -105,12 +109,29 @@ export function draftPatchRollout(step: PatchingContext, earliestMs: number, ret
   };
 }
 
-function hostOf(step: PatchingContext, nodeId: string, due: readonly PendingUpdate[]): RolloutHost | null {
+function rebootOf(
+  step: PatchingContext,
+  packages: HostPackages,
+  updates: readonly PlannedUpdate[],
+): RolloutHost['reboot'] {
+  if (updates.some(({ needsReboot }) => needsReboot)) return packages.allows?.reboot === false ? 'never' : undefined;
+  if ((updates.length === 0 && !packages.isRebootDue) || whyNoReboot(step, packages) !== null) return undefined;
+  return packages.isRebootDue ? 'due' : 'if-due';
+}
+
+/** The host's part in a new rollout; null if it has none. */
+export function draftRolloutHost(
+  step: PatchingContext,
+  nodeId: string,
+  due: readonly PendingUpdate[],
+): RolloutHost | null {
   const { nodes, instances } = indexInventory(step.inventory);
   const node = nodes.get(nodeId);
   const updates = due.map(plannedOf);
-  if (node === undefined || updates.length === 0) return null;
-  return {
+  const packages = findHostPackages(step.inventory, nodeId)!;
+  const reboot = rebootOf(step, packages, updates);
+  if (node === undefined || (updates.length === 0 && reboot === undefined)) return null;
+  const host: RolloutHost = {
     nodeId,
     zoneId: node.zoneId,
     wave: 0,
@@ -118,6 +139,8 @@ function hostOf(step: PatchingContext, nodeId: string, due: readonly PendingUpda
       ({ leaderId }) => instances.get(leaderId ?? '')?.nodeId === nodeId,
     ),
     updates,
+    ...(reboot && { reboot }),
+    ...(step.settings.restartServices && { restartsServices: true }),
     ...knownRollbackOf(step, nodeId, updates),
     state: 'pending',
     sinceMs: step.nowMs,
@@ -128,6 +151,7 @@ function hostOf(step: PatchingContext, nodeId: string, due: readonly PendingUpda
     patchedAtMs: null,
     watched: {},
   };
+  return { ...host, undone: expectedUndone(step, host, packages) };
 }
 
 /** A fetch may find more updates without a rollback. */
@@ -174,15 +198,23 @@ function inWaves(hosts: readonly RolloutHost[]): RolloutHost[] {
   });
 }
 
-export const packageUpdateSignatures = (updates: readonly PlannedUpdate[]): string[] =>
-  updates.map((one) => `${packageVersionKey(one)} ${one.installed} ${one.needsReboot}`).sort();
+/** What is planned for a host, as texts to compare. */
+export const plannedWorkOf = ({
+  updates,
+  reboot,
+  restartsServices,
+}: Pick<RolloutHost, 'updates' | 'reboot' | 'restartsServices'>): string[] => [
+  ...updates.map((one) => `${packageVersionKey(one)} ${one.installed} ${one.needsReboot}`).sort(),
+  ...(reboot ? [`reboot ${reboot}`] : []),
+  ...(restartsServices ? ['restart services'] : []),
+];
 
 /** Hash of everything that an approver agrees to. */
 export function rolloutPlanHash(hosts: readonly RolloutHost[]): string {
-  const agreed = hosts.map(({ nodeId, wave, updates, canRollBack, irreversible }) => [
+  const agreed = hosts.map(({ nodeId, wave, canRollBack, irreversible, ...work }) => [
     nodeId,
     wave,
-    packageUpdateSignatures(updates),
+    plannedWorkOf(work),
     irreversible ?? canRollBack,
   ]);
   return hash('sha256', JSON.stringify(agreed), 'hex');
@@ -196,5 +228,7 @@ export function rolloutVersionsPreview(hosts: readonly RolloutHost[]) {
 
 export function rolloutSummary(hosts: readonly RolloutHost[]): Statement {
   const waves = new Set(hosts.map(({ wave }) => wave)).size;
+  if (hosts.every(({ updates }) => updates.length === 0))
+    return statement('reboots-summary', { hosts: hosts.length, waves });
   return statement('rollout-summary', { ...rolloutVersionsPreview(hosts), hosts: hosts.length, waves });
 }

@@ -4,7 +4,7 @@ import type { RolloutHost } from '../../model/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { unhealthyInstances } from '../analyze/unhealthy.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
-import { type HostProblem, hostProblemOf } from '../monitor/hosts.ts';
+import type { HostProblem } from '../monitor/hosts.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { findServiceSlowedByPatch } from './latency-regression.ts';
 import {
@@ -15,6 +15,8 @@ import {
   trackFaultDurationMs,
 } from './state.ts';
 import { markHostLost, patchedServiceDownMsMax } from './track-host.ts';
+import { observedUndone } from './undone.ts';
+import { baselineAfterSoak, crashingServiceOf, wholeHostProblemOf } from './whole-host.ts';
 import { beginRolloutAbort, rollBackHarmfulPatch } from './wind-down.ts';
 
 /**
@@ -68,7 +70,10 @@ export function watchPatchedHosts(step: PatchingContext, elapsedMs: number): voi
     else watch.slowerMs += elapsedMs;
     if (slower !== null && watch.slowerMs >= step.settings.returnWithin) rollBackHarmfulPatch(step, [host], slower);
     else if (watch.soakedMs >= soakMs)
-      setRolloutHostState(step, host, 'patched', statement('host-patched', { soakMs }));
+      setRolloutHostState(step, host, 'patched', statement('host-patched', { soakMs }), {
+        undone: observedUndone(step, host),
+        ...baselineAfterSoak(host),
+      });
   }
   evaluateSloMiss(step, slo?.isMissed ? slo.why : null, elapsedMs);
 }
@@ -77,8 +82,10 @@ export function watchPatchedHosts(step: PatchingContext, elapsedMs: number): voi
 function checkHostHealth(step: PatchingContext, host: RolloutHost, sloUnknown: Statement | null): boolean {
   const isSoaking = host.state === 'soaking';
   if (isLeftToOperator(step, host)) return false;
-  const restarted = restartsOf(step, host, isSoaking ? 1 : lateRestarts);
-  const problem = hostProblemOf(step.inventory, host.nodeId, Object.keys(host.watched)) ?? crashingPod(step, host);
+  const restarted =
+    restartsOf(step, host, isSoaking ? 1 : lateRestarts) ??
+    crashingServiceOf(step, host, isSoaking ? undefined : lateRestarts);
+  const problem = wholeHostProblemOf(step, host) ?? crashingPod(step, host);
   // A service in a crash loop alternates between down and unready, so both count as one kind of fault.
   const kind = problem === null ? sloUnknown && 'slo' : problem.kind === 'unknown' ? 'unknown' : 'ill';
   const isNewFault =

@@ -2,7 +2,7 @@ import type { RolloutHost } from '../../model/rollout.ts';
 import { type Statement, statement, verbatimStatement } from '../../model/statement.ts';
 import { abandonExecution } from '../execute/executor.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
-import { findHostPackages, hasPackageVersion, hostProblemOf } from '../monitor/hosts.ts';
+import { findHostPackages, hasPackageVersion } from '../monitor/hosts.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { hasFetchFoundIrreversible, markIrreversibleUpdates } from './irreversible.ts';
 import {
@@ -12,13 +12,13 @@ import {
   setRolloutHostState,
   trackFaultDurationMs,
 } from './state.ts';
+import { baselineForSoak, wasPatchAttemptedOn, wholeHostProblemOf } from './whole-host.ts';
 import {
   beginHostRollback,
   beginRolloutAbort,
   failedHostCount,
   isPartlyPatched,
   rollBackHarmfulPatch,
-  wasPatchAttemptedOn,
 } from './wind-down.ts';
 
 /** A patch has failed if a service stays down this long after its restart. A longer limit applies after a reboot. */
@@ -26,6 +26,7 @@ export const patchedServiceDownMsMax = 15_000;
 const downAfterRebootMs = 60_000;
 /** How long the inventory may lag behind an action's response. */
 const lagMs = 15_000;
+const optionalActions = ['node.reboot', 'node.restart-services'];
 
 /** Tracks the decision that patches a host, and updates the host's state from its outcome and the inventory. */
 export function trackHostPatch(step: PatchingContext, host: RolloutHost): void {
@@ -59,15 +60,14 @@ export function beginHostSoak(step: PatchingContext, host: RolloutHost): void {
   const { instances } = indexInventory(step.inventory);
   const watched = Object.fromEntries(Object.keys(host.watched).map((id) => [id, instances.get(id)?.restarts ?? 0]));
   const why = statement('host-soaking', { soakMs: currentRollout(step).soakMs });
-  setRolloutHostState(step, host, 'soaking', why, { watched, patchedAtMs: step.nowMs });
+  setRolloutHostState(step, host, 'soaking', why, { watched, ...baselineForSoak(step, host), patchedAtMs: step.nowMs });
 }
 
 /** Fails the decision as soon as a service is down, without waiting for the timeout. */
 function failFast(step: PatchingContext, host: RolloutHost, { id, plan, actions }: Decision): void {
   const { phase, stepIndex } = step.agent.executions.running.get(id)!;
   const isReturn = plan.steps[stepIndex]!.id.startsWith('return-');
-  const problem =
-    phase === 'verifying' || isReturn ? hostProblemOf(step.inventory, host.nodeId, Object.keys(host.watched)) : null;
+  const problem = phase === 'verifying' || isReturn ? wholeHostProblemOf(step, host) : null;
   const limitMs = actions.values().some(({ spec }) => spec.name === 'node.reboot')
     ? downAfterRebootMs
     : patchedServiceDownMsMax;
@@ -95,14 +95,25 @@ function handleUnsuccessfulPatch(step: PatchingContext, host: RolloutHost, decis
   const detail = ownJob?.failure
     ? statement('package-job-failed', { failure: ownJob.failure, why: verbatimStatement(ownJob.detail) })
     : why;
-  const isChanged = host.updates.some((one) => !hasPackageVersion(packages.installed, one.package, one.installed));
+  const isChanged =
+    host.updates.length === 0
+      ? wasPatchAttemptedOn(step, host)
+      : host.updates.some((one) => !hasPackageVersion(packages.installed, one.package, one.installed));
   const isBroken =
     failed?.spec.name === 'node.patch' && (ownJob?.failure === 'broken' || (isChanged && failed.ok === false));
-  const problem = hostProblemOf(inventory, host.nodeId, Object.keys(host.watched));
+  const problem = wholeHostProblemOf(step, host);
   const hasFailed = result === 'failed' || (failed !== undefined && problem?.kind === 'down');
   if (isBroken || (isChanged && hasFailed))
     rollBackHarmfulPatch(step, [host], isBroken ? detail : (problem?.why ?? why));
   else if (hasFetchFoundIrreversible(step, host, decision)) markIrreversibleUpdates(step, host);
+  // The next plan goes without the step, and reports it as left undone.
+  else if (
+    isChanged &&
+    host.updates.length > 0 &&
+    failed?.state === 'refused' &&
+    optionalActions.includes(failed.spec.name)
+  )
+    setRolloutHostState(step, host, 'pending', why);
   else if (failed !== undefined || result === 'failed') retry(step, host, detail);
   // An interruption by the guard or an operator does not count as an attempt.
   else setRolloutHostState(step, host, 'pending', why);

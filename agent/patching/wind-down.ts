@@ -1,27 +1,30 @@
 import { packageVersionKey, type Rollout, type RolloutHost } from '../../model/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { abandonExecution } from '../execute/executor.ts';
-import { rolloutActionsOn } from '../knowledge/rollout-actions.ts';
-import { hostProblemOf } from '../monitor/hosts.ts';
 import { closeRolloutApproval } from './approval.ts';
 import { entitiesLeftOutOfService } from './host-steps.ts';
 import { currentRollout, type PatchingContext, setRolloutHostState, updateRollout } from './state.ts';
-
-export const wasPatchAttemptedOn = ({ agent }: PatchingContext, host: RolloutHost): boolean =>
-  rolloutActionsOn(agent.knowledge, host).some(({ spec }) => spec.name === 'node.patch');
+import { wasPatchAttemptedOn, wholeHostProblemOf } from './whole-host.ts';
 
 /** Whether patching has begun to change a host, which must then be finished or rolled back. */
 export const isPartlyPatched = (step: PatchingContext, host: RolloutHost): boolean =>
   host.beganAtMs !== null && (wasPatchAttemptedOn(step, host) || entitiesLeftOutOfService(step, host).length > 0);
 
 export function beginHostRollback(step: PatchingContext, host: RolloutHost, why: Statement): void {
-  setRolloutHostState(step, host, 'rolling-back', why, { attempts: 0 });
+  setRolloutHostState(step, host, 'rolling-back', why, { attempts: 0, undone: [] });
 }
 
 /**
  * Marks the versions on these hosts as harmful, so that they are rolled back on every host that this rollout patched.
  */
-export function rollBackHarmfulPatch(step: PatchingContext, hosts: readonly RolloutHost[], why: Statement): void {
+export function rollBackHarmfulPatch(step: PatchingContext, harmed: readonly RolloutHost[], why: Statement): void {
+  // A reboot cannot be taken back.
+  for (const host of harmed.filter(({ updates }) => updates.length === 0)) {
+    setRolloutHostState(step, host, 'failed', why);
+    beginRolloutAbort(step, statement('reboot-did-harm', { why }));
+  }
+  const hosts = harmed.filter(({ updates }) => updates.length > 0);
+  if (hosts.length === 0) return;
   const rollout = currentRollout(step);
   const versions = hosts.flatMap(({ updates }) => updates.map(packageVersionKey));
   const badVersions = [...new Set([...rollout.badVersions, ...versions])];
@@ -47,7 +50,7 @@ export function windDownRollout(step: PatchingContext): void {
   const { hosts, state, why, badVersions } = rollout;
   const isBad = ({ updates }: RolloutHost) =>
     state === 'rolling-back' &&
-    (badVersions.length === 0 || updates.some((one) => badVersions.includes(packageVersionKey(one))));
+    updates.some((one) => badVersions.length === 0 || badVersions.includes(packageVersionKey(one)));
   for (const host of hosts.filter((one) => one.state === 'patching' && (isBad(one) || !wasPatchAttemptedOn(step, one))))
     abandonExecution(step.agent.executions, host.decisionIds.at(-1)!, { result: 'error', why });
   if (hosts.some((host) => host.state === 'patching' || host.state === 'rolling-back')) return;
@@ -58,7 +61,7 @@ export function windDownRollout(step: PatchingContext): void {
         : ['soaking', 'patched'].includes(host.state) && isBad(host),
     )
     .reverse();
-  const next = left.find((host) => hostProblemOf(step.inventory, host.nodeId, Object.keys(host.watched))) ?? left[0];
+  const next = left.find((host) => wholeHostProblemOf(step, host)) ?? left[0];
   if (next !== undefined) {
     beginHostRollback(step, next, why);
     return;

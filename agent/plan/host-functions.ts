@@ -5,7 +5,9 @@ import {
   hasPackageVersion,
   hostProblemOf,
   isOneOfServiceUnits,
+  isServiceWell,
   processRunId,
+  rebootObstaclesOf,
 } from '../monitor/hosts.ts';
 import {
   type ConditionFunction,
@@ -56,6 +58,38 @@ export const hostConditionFunctions: ConditionFunction[] = [
       if (problem?.kind === 'unknown') throw new NoDataError(problem.why);
       return problem === null && degradedGroupOnHost(inventory, node) === undefined;
     },
+  },
+  {
+    signature: 'host.runs(Entity, string): bool',
+    means:
+      'these systemd services (names separated by spaces) run; one with `?` after its name only must not have failed',
+    call(facts, { node }, names) {
+      const { services } = requirePackages(facts, node);
+      if (!services) throw new NoDataError(statement('host-not-reporting', { host: node }));
+      return splitList(names).every((item) =>
+        isServiceWell(
+          services.find(({ name }) => name === item.replace('?', '')),
+          !item.endsWith('?'),
+        ),
+      );
+    },
+  },
+  {
+    signature: 'host.runsOldCode(Entity, string): bool',
+    means: 'one of these systemd services runs outdated binaries or libraries',
+    call: (facts, { node }, names) =>
+      splitList(names).some((name) => requirePackages(facts, node).staleUnits.includes(name)),
+  },
+  {
+    signature: 'host.rebootDue(Entity): bool',
+    means: 'the host reports that it needs a reboot',
+    call: (facts, { node }) => requirePackages(facts, node).isRebootDue,
+  },
+  {
+    signature: 'host.canBoot(Entity): bool',
+    means: 'the host does not report that its newest kernel lacks an initramfs',
+    call: (facts, { node }) =>
+      rebootObstaclesOf(requireTopology(facts).inventory, node).every(({ kind }) => kind !== 'no-initramfs'),
   },
   {
     signature: 'instance.runsOldCode(Entity, string): bool',

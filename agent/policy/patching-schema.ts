@@ -37,6 +37,14 @@ export const patchingSchema = z.strictObject({
   urgency: z.enum(patchUrgencies).default('none').describe('the lowest urgency to install'),
   packages: selection('packages'),
   hosts: selection('hosts'),
+  rebootWhenDue: z.boolean().default(false).describe('also reboot hosts that ask for it, with or without a patch'),
+  restartServices: z
+    .boolean()
+    .default(false)
+    .describe('also restart services outside `units` that run replaced code after a patch'),
+  ignoreServices: patterns
+    .default([])
+    .describe('services outside `units` that are neither judged nor restarted; a name may end in `*`'),
   windows: z.array(window).default([]).describe('when rollouts run; without one, only `patch start` starts a rollout'),
   startOutsideWindow: names.default([]).describe('groups of `people` who may start a rollout outside the windows'),
   minAge: durationMsSchema
@@ -88,4 +96,8 @@ export type PatchingPolicy = z.output<typeof patchingSchema>;
 /** Whether an id matches `include` and not `exclude`. */
 export function isSelectedForPatching(id: string, { include, exclude }: PatchingPolicy['hosts']): boolean {
   return include.some((name) => matchesNamePattern(id, name)) && !exclude.some((name) => matchesNamePattern(id, name));
+}
+
+export function isIgnoredService(name: string, { ignoreServices }: PatchingPolicy): boolean {
+  return ignoreServices.some((pattern) => matchesNamePattern(name, pattern) || name === `${pattern}.service`);
 }

@@ -67,6 +67,7 @@ export const draftStepDefaults: Readonly<Record<ActionName, StepDefaults>> = {
   'node.reboot': { ...nodeReady, params: graceful },
   'node.fetch-packages': nodeReady,
   'node.patch': nodeReady,
+  'node.restart-services': nodeReady,
   'node.park': { expect: ['!node.ready(target)'] },
   'node.unpark': nodeReady,
   'node-group.grow': groupReports,

@@ -18,10 +18,16 @@ export const isRebootAllowed = ({ reboot }: HostSystemSettings, host: SshTarget)
 /** The request names the current boot id, so a repeated or delayed request cannot reboot the host twice. */
 export const rebootCommand: HostCommand = {
   name: 'reboot',
-  access: { changes: 'reboots the host' },
+  access: {
+    changes:
+      'reboots the host, unless an inhibitor blocks it, packages are being installed, or the newest kernel has no initramfs',
+  },
   args: [{ pattern: '[0-9a-f-]{36}' }],
   script: `read -r boot </proc/sys/kernel/random/boot_id
 [ "$boot" = "$1" ] || refuse 'the host has rebooted since'
+obstacles=$(system_reboot_obstacles)
+[ -z "$obstacles" ] || refuse "$obstacles"
+! lslocks -nu -o PATH 2>/dev/null | grep -Eq '/dpkg/lock$|/[.]rpm[.]lock$' || refuse 'packages are being installed'
 systemctl reboot`,
 };
 

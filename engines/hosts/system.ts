@@ -1,8 +1,10 @@
 import { isIP } from 'node:net';
+import type { RebootObstacle } from '../../model/host-services.ts';
 import type { ClusterNode, EntityIdentity, InventoryPart } from '../../model/inventory.ts';
 import type { HostFeatureContext, HostFeatureModule, HostPollSection, HostSystemFacts, SshHost } from './feature.ts';
 import { hostConditions, hostFindings } from './host-problems.ts';
 import { isRebootAllowed, rebootCommand, rebootHandler } from './reboot.ts';
+import { parseRebootObstacles, rebootObstaclesFunction } from './reboot-obstacles.ts';
 import { gaugeSample } from './samples.ts';
 import {
   type HostDisk,
@@ -17,22 +19,29 @@ import {
 import type { HostSystemSettings } from './system-settings.ts';
 
 const readings = new WeakMap<SshHost, HostSystemReading>();
+const obstacles = new WeakMap<SshHost, readonly RebootObstacle[]>();
 
 export const systemFactsOf = (host: SshHost): HostSystemFacts | null => readings.get(host)?.facts ?? null;
 
 export const hostSystemModule: HostFeatureModule<HostSystemSettings> = {
   script: (settings, host) => ({
+    shared: rebootObstaclesFunction,
     commands: isRebootAllowed(settings, host) ? [rebootCommand] : [],
     sections: [
       { name: 'system', reads: 'name, boot id, clock, CPU and memory of the host', script: hostSystemFactsScript },
       { name: 'addresses', reads: 'the IP addresses of the host', script: hostAddressesScript },
+      {
+        name: 'reboot-obstacles',
+        reads: 'shutdown inhibitors, and whether the newest kernel has an initramfs',
+        script: 'system_reboot_obstacles',
+      },
       { name: 'disks', reads: 'size and use of the local file systems', script: hostDiskUsageScript },
     ],
   }),
   open(settings, context) {
     const disks = new Map<SshHost, readonly HostDisk[]>();
     return {
-      sections: [systemSection(context), addressesSection, disksSection(context, disks)],
+      sections: [systemSection(context), obstaclesSection, addressesSection, disksSection(context, disks)],
       inventory: () => inventoryOf(context.hosts, disks),
       actions: { 'node.reboot': rebootHandler(settings, context) },
       findings: () => hostFindings(context.hosts),
@@ -63,6 +72,14 @@ function systemSection({ clock, emit }: HostFeatureContext): HostPollSection {
     },
   };
 }
+
+const obstaclesSection: HostPollSection = {
+  name: 'reboot-obstacles',
+  everyMs: 8_000,
+  isForGuard: true,
+  isDue: (host) => Boolean(obstacles.get(host)?.length),
+  read: (host, { lines }) => void obstacles.set(host, parseRebootObstacles(lines)),
+};
 
 const addressesSection: HostPollSection = {
   name: 'addresses',
@@ -102,7 +119,9 @@ function inventoryOf(hosts: readonly SshHost[], disks: ReadonlyMap<SshHost, read
   };
 }
 
-function nodeOf({ name, zone, labels, isReachable, system }: SshHost, disks: readonly HostDisk[]): ClusterNode {
+function nodeOf(host: SshHost, disks: readonly HostDisk[]): ClusterNode {
+  const { name, zone, labels, isReachable, system } = host;
+  const rebootObstacles = (isReachable && obstacles.get(host)) || [];
   const volumes = disks.flatMap(({ mount, bytes }) => (mount === '/' ? [] : { id: mount, bytes }));
   const isUp = system?.state !== 'stopping' && system?.state !== 'maintenance';
   return {
@@ -116,6 +135,7 @@ function nodeOf({ name, zone, labels, isReachable, system }: SshHost, disks: rea
     diskBytes: disks.find(({ mount }) => mount === '/')?.bytes ?? null,
     ...(volumes.length > 0 && { volumes }),
     ...(system && { upSinceMs: system.upSinceMs, bootId: system.bootId }),
+    ...(rebootObstacles.length > 0 && { rebootObstacles }),
     labels,
   };
 }

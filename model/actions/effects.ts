@@ -57,6 +57,8 @@ export interface Settings {
   readonly revert?: { readonly changeId: string; readonly restore: 'before' | 'after'; readonly rollouts: number };
   readonly fields?: { readonly patch: PreparedPatch; readonly restore: 'before' | 'after' };
   readonly packages?: readonly PackageChange[];
+  /** Services of a host that are not instances. */
+  readonly services?: readonly string[];
   readonly leader?: { readonly from: string; readonly to: string | null };
   readonly nodes?: number;
   readonly nodeFloor?: number;

@@ -1,9 +1,10 @@
+import { serviceNamePattern } from '../host-services.ts';
 import { phrase, t } from '../messages/language.ts';
 import type { PackageChange, PendingUpdate } from '../patch.ts';
 import { restarted } from './effects.ts';
 import { actionUndoneBy, actionWithoutUndo, defineAction } from './entry.ts';
 import { affectsNode, nodeImpact } from './impact.ts';
-import { packageChangesParam } from './parameters.ts';
+import { nullableParam, packageChangesParam, textParam } from './parameters.ts';
 
 /** Parameters of `node.fetch-packages` and `node.patch`. */
 export interface PatchParams {
@@ -43,6 +44,12 @@ const shared = {
   },
 } as const;
 
+/** Names of services, separated by spaces. Which of them run replaced code is known only after the installation. */
+type RestartParams = { readonly ifStale: string | null; readonly ifDown: string | null };
+const serviceNames = nullableParam(textParam(32_000));
+const servicesOf = ({ ifStale, ifDown }: RestartParams) =>
+  [ifStale, ifDown].flatMap((names) => names?.split(' ') ?? []);
+
 export const patchActions = {
   'node.fetch-packages': defineAction({
     ...shared,
@@ -64,5 +71,27 @@ export const patchActions = {
     inverseParams: (_id, _cluster, params) => reversePatch(params),
     effects: { target: ['changes-spec', 'destroys-evidence'], instance: restarted },
     sets: ({ changes }) => ({ packages: changes }),
+  }),
+  'node.restart-services': defineAction({
+    since: 4,
+    namedOnly: true,
+    targetKind: 'node',
+    risk: 'high',
+    capacity: 'neither',
+    simulated: false,
+    done: phrase('Restarted services on *'),
+    ...actionWithoutUndo(phrase('a restart cannot be undone'), false),
+    idempotency: 'a service that runs current code is not restarted',
+    params: { ifStale: serviceNames, ifDown: serviceNames },
+    sample: (): RestartParams => ({ ifStale: 'cron.service', ifDown: null }),
+    conflict: (params) =>
+      servicesOf(params).every((name) => serviceNamePattern.test(name))
+        ? null
+        : 'names something that is not a service',
+    detail: () => '',
+    // Any instance on the node may depend on one of the services.
+    takes: (id, cluster) => nodeImpact(id, cluster),
+    effects: { target: ['destroys-evidence'], instance: restarted },
+    sets: (params) => ({ services: servicesOf(params) }),
   }),
 };

@@ -167,6 +167,7 @@ export const actionGenerators: Readonly<Record<ActionName, ActionGenerator>> = {
   'node.unpark': { prepare: parked },
   'node.fetch-packages': { params: packages },
   'node.patch': { params: packages },
+  'node.restart-services': { params: () => ({ ifStale: 'cron.service', ifDown: null }) },
   'node-group.grow': { params: nearSize },
   'node-group.remove-node': { prepare: drained, params: member },
   'node-group.park-node': { prepare: drained, params: member },

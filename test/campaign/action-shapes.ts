@@ -46,6 +46,7 @@ const shapes: Readonly<Record<string, readonly [kind: string, valid: (params: Re
   'node.park': ['node', isEmpty],
   'node.fetch-packages': ['node', hasChanges],
   'node.patch': ['node', hasChanges],
+  'node.restart-services': ['node', (p) => hasOnly(p, ['ifStale', 'ifDown'])],
   'node-group.grow': ['node-group', (p) => hasOnly(p, ['to']) && isCount(p.to, 10_000)],
   'node-group.set-floor': ['node-group', (p) => hasOnly(p, ['to']) && isCount(p.to, 10_000)],
   'node-group.reserve': ['node-group', (p) => hasOnly(p, ['nodes']) && isCount(p.nodes, 10_000)],

@@ -1,15 +1,19 @@
+import { publishDebs } from './hosts-patches/repository.ts';
+import { idleCommand, servicePackage } from './hosts-patches/services.ts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type AgentProcess, startAgent } from './fixture/agent.ts';
 import { type ExampleHosts, startHosts } from './fixture/hosts.ts';
-import { installedVersions, startRollout, untilRolloutEnded } from './hosts-patches/rollout.ts';
+import { installedVersions, startRollout, untilRolloutEnded, untilUpdatePending } from './hosts-patches/rollout.ts';
 
-/* Follows a new user's steps in examples/hosts, with the example's policy. The second test depends on the first. */
+/* Follows a new user's steps in examples/hosts, with the example's policy. Each test builds on the last. */
 
 let hosts: ExampleHosts;
 let agent: AgentProcess;
 
 beforeAll(async () => {
   hosts = await startHosts({ name: 'e2e-patches', subnet: '172.29.110' });
+  await publishDebs(hosts, [servicePackage('queue', '1', idleCommand)]);
+ await Promise.all([1, 2, 3].map((host) => hosts.exec(host, 'NEEDRESTART_SUSPEND=1 apt-get -qy install queue')));
   agent = await startAgent(hosts.site);
   await agent.untilReady();
 }, 600_000);
@@ -54,4 +58,16 @@ test('a good update reaches all hosts, with at most one down and no request lost
   expect(await installedVersions(hosts, 'shop')).toEqual(['1.2', '1.2', '1.2']);
   expect(hosts.account()).toMatchObject({ lost: 0, badMs: 0 });
   expect(hosts.account().mostDown).toBeLessThanOrEqual(1);
+});
+
+test('an update that kills a service which nobody listed is rolled back at the canary', { retry: 0 }, async () => {
+  await publishDebs(hosts, [servicePackage('queue', '2', 'ExecStart=/bin/false')]);
+  await untilUpdatePending(agent, 'queue', '2');
+
+  const rollout = await untilRolloutEnded(agent, await startRollout(agent));
+
+  expect(rollout).toMatchObject({ state: 'rolled-back', why: expect.stringContaining('host-1/queue.service') });
+  expect(rollout.hosts.map(({ state }) => state)).toEqual(['rolled-back', 'pending', 'pending']);
+  expect(await installedVersions(hosts, 'queue')).toEqual(['1', '1', '1']);
+  expect(await hosts.exec(1, 'systemctl is-active queue')).toBe('active');
 });

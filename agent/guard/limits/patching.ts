@@ -17,6 +17,7 @@ import { failedCheck, passedCheck } from '../check.ts';
 import { affectedIds, type Effect, hasEffect } from '../effects.ts';
 import type { RolloutFacts } from '../facts.ts';
 import type { GuardContext } from '../guard-input.ts';
+import { checkPatchingOptIns } from './host-readiness.ts';
 
 /**
  * What the guard needs to know about the current patch rollout, for the host that a plan patches. Empty if the plan
@@ -40,6 +41,10 @@ const deny = (why: Statement) => failedCheck('patching', 'deny', 'GUARD_PATCH_PL
  * and the policy still permits.
  */
 export function checkPatching(context: GuardContext): GuardCheck[] {
+  return [...checkUpdates(context), ...checkPatchingOptIns(context)];
+}
+
+function checkUpdates(context: GuardContext): GuardCheck[] {
   const { plan, targets, policy, facts, purpose } = context;
   if (!isPatchPlan(plan)) return targets.flatMap((target) => checkOutsideRollout(target, context));
   if (facts.rollout === undefined) return [deny(statement('not-in-rollout', { host: plan.cause.entity.id }))];

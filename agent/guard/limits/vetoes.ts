@@ -8,6 +8,7 @@ import { failedCheck, passedCheck } from '../check.ts';
 import { disruptionOf } from '../disruption.ts';
 import { hasEffect } from '../effects.ts';
 import type { GuardContext } from '../guard-input.ts';
+import { hostVeto } from './host-readiness.ts';
 import { unmatchedMemberVeto } from './unmatched.ts';
 import { onlyIsolatesNonServingWorkload } from './unserved.ts';
 
@@ -35,8 +36,8 @@ export function checkVetoes(context: GuardContext): GuardCheck {
       !(exceptHandovers && isHandoverOnly),
   );
   if (veto !== undefined) return failedCheck(name, 'deny', 'GUARD_OBJECTION', describeVeto(veto));
-  const unmatched = unmatchedMemberVeto(context, running);
-  if (unmatched !== null) return failedCheck(name, 'deny', 'GUARD_OBJECTION', unmatched);
+  const other = hostVeto(context) ?? unmatchedMemberVeto(context, running);
+  if (other !== null) return failedCheck(name, 'deny', 'GUARD_OBJECTION', other);
   const silence = facts.silences?.find((one) => mightVeto(one, blast.healthyInstances));
   if (silence === undefined) return passedCheck(name, statement('no-objection'));
   const silentMs = nowMs - silence.sinceMs;

@@ -95,6 +95,7 @@ function impliedByContainment(policy: Policy, { action, inventory }: ActionCase)
 }
 
 function ofPatching({ patching }: Policy, { action: { name, target }, inventory }: ActionCase): PolicyProvision[] {
+  if (name === 'node.restart-services' && !patching?.restartServices) return [restriction('patching', 'deny')];
   if (name !== 'node.patch') return [];
   if (patching === undefined || (inventory !== null && !isSelectedForPatching(target.id, patching.hosts)))
     return [restriction('patching', 'deny')];

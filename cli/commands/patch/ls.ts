@@ -1,5 +1,6 @@
 import type { Config } from '../../../config/config.ts';
 import { readPendingPackageUpdates } from '../../../daemon/read-packages.ts';
+import { inLinesOfNames } from '../../../model/host-services.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase, t } from '../../../model/messages/language.ts';
 import type { HostPackages, PackageReport, PendingUpdate } from '../../../model/patch.ts';
@@ -101,12 +102,12 @@ function cells({ host, package: name, installed, candidate, urgency, needsReboot
   );
 }
 
-function hostNotes({ nodeId, isRebootDue, staleUnits, interrupted = [] }: HostPackages): string[] {
+function hostNotes({ nodeId, isRebootDue, staleUnits, staleProcesses = [], interrupted = [] }: HostPackages): string[] {
   return [
     ...(isRebootDue ? [t`${nodeId}: a reboot is due`] : []),
-    ...(staleUnits.length > 0
-      ? [t`${nodeId}: still running outdated binaries or libraries: ${staleUnits.join(', ')}`]
-      : []),
+    ...inLinesOfNames([...staleUnits, ...staleProcesses]).map(
+      (names) => t`${nodeId}: still running outdated binaries or libraries: ${names.join(', ')}`,
+    ),
     ...(interrupted.length > 0 ? [t`${nodeId}: an installation was interrupted: ${interrupted.join(', ')}`] : []),
   ];
 }

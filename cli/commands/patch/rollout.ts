@@ -1,7 +1,7 @@
 import { phrase, t, term } from '../../../model/messages/language.ts';
 import { formatDateTimeWithZone } from '../../../model/text.ts';
 import { lastRolloutView, type PatchAnswerView, type RolloutView } from '../../../views/rollout.ts';
-import { noRollbackLines, suspectOrBlockedUpdateLines } from '../../../views/rollout-text.ts';
+import { noRollbackLines, suspectOrBlockedUpdateLines, undoneLines, undoneOf, withRebootText } from '../../../views/rollout-text.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, postToDaemonAndWait, responseBodyOrThrow } from '../../daemon-client.ts';
 import { type CliIo, type CliOptions, exitCodes, printResult, textOption } from '../../io.ts';
@@ -53,9 +53,14 @@ export async function patchStatusCommand(io: CliIo): Promise<number> {
   return exitCodes.done;
 }
 
-function answerText(io: CliIo, { rollout, leftOut }: PatchAnswerView, heading: string): string {
+function answerText(io: CliIo, { rollout, leftOut, undone = [] }: PatchAnswerView, heading: string): string {
   const left = leftOut.map(({ version, hosts, why }) => t`left out: ${version} (hosts: ${hosts}): ${why}`);
-  return [heading, ...left, ...(rollout === null ? [] : rolloutLines(io, rollout))].join('\n');
+  return [
+    heading,
+    ...left,
+    ...undoneLines(undone, Infinity),
+    ...(rollout === null ? [] : rolloutLines(io, rollout)),
+  ].join('\n');
 }
 
 function rolloutLines(io: CliIo, rollout: RolloutView): string[] {
@@ -84,12 +89,12 @@ function rolloutLines(io: CliIo, rollout: RolloutView): string[] {
     '',
     table,
     ...reasons,
+    ...undoneLines(undoneOf(rollout), Infinity),
     ...next,
   ];
 }
 
-function updatesText({ updates, reboots }: RolloutView['hosts'][number]): string {
-  const [{ package: name, installed, candidate }] = updates as [(typeof updates)[number]];
-  const all = `${name} ${installed} -> ${candidate}${updates.length > 1 ? ` +${updates.length - 1}` : ''}`;
-  return reboots ? t`${all}, reboot` : all;
+function updatesText(host: RolloutView['hosts'][number]): string {
+  const [first = '', ...more] = host.updates.map((one) => `${one.package} ${one.installed} -> ${one.candidate}`);
+  return withRebootText(more.length > 0 ? `${first} +${more.length}` : first, host);
 }

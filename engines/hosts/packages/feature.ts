@@ -10,7 +10,7 @@ import {
 export const packagesFeature = defineHostFeature({
   name: 'packages',
   settings: packagesFeatureSettings,
-  actions: ['node.fetch-packages', 'node.patch'],
+  actions: ['node.fetch-packages', 'node.patch', 'node.restart-services'],
   conditions: [packageListsUnavailableType, installInterruptedType, rollbackUndoneType],
   load: async () => (await import('./packages.ts')).hostPackagesFeatureModule,
 });

@@ -4,6 +4,7 @@ import type { VulnerabilityFeedSnapshot } from './feeds/feeds.ts';
 import type { HostPackageState } from './host-state.ts';
 import type { UnrankedPackageUpdate } from './listing.ts';
 import { rankPackageUpdate } from './rank.ts';
+import { serviceFactsOf } from './services.ts';
 
 const forgetAfterMs = 90 * 86_400_000;
 const keyOf = (update: UnrankedPackageUpdate) => `${update.package}=${update.candidate}`;
@@ -16,6 +17,7 @@ export function createHostPackagesBuilder(
   states: readonly HostPackageState[],
   store: IntegrationStateStore,
   clock: Clock,
+  allowsOf: (state: HostPackageState) => NonNullable<HostPackages['allows']>,
 ) {
   const firstSeen = new Map(Object.entries(store.read() ?? {}).filter(([, atMs]) => Number.isFinite(atMs)));
   const cache = new Map<HostPackageState, { inputs: readonly unknown[]; packages: HostPackages }>();
@@ -37,14 +39,16 @@ export function createHostPackagesBuilder(
       const { current: listing, status, host } = state;
       if (listing === null || status === null) return [];
       const refreshError = state.error ?? status.refreshError ?? listing.error;
-      const inputs = [listing, snapshot, status.refreshedAtMs, refreshError];
+      const inputs = [listing, snapshot, status.refreshedAtMs, refreshError, JSON.stringify(status.running)];
       const before = cache.get(state);
       if (before?.inputs.every((one, i) => one === inputs[i])) return before.packages;
       remember(listing.updates);
       const { manager, bootId, installed, fetched, interrupted, staleUnits, isRebootDue } = listing;
       const { hasChanged: _, ...job } = listing.job ?? {};
       const packages: HostPackages = {
-        ...{ nodeId: host.name, manager, bootId, installed, fetched, interrupted, staleUnits, isRebootDue },
+        ...{ nodeId: host.name, manager, bootId, installed, fetched, interrupted, isRebootDue },
+        ...serviceFactsOf(status.running, listing.replaced, staleUnits),
+        allows: allowsOf(state),
         refreshedAtMs: status.refreshedAtMs && status.refreshedAtMs + (host.system?.clockOffsetMs ?? 0),
         refreshError,
         ...listing.caveats,

@@ -8,6 +8,8 @@ const listWithinMs = 180_000;
  * manager.
  */
 const listEveryMs = 3_600_000;
+/** For this long after a package job, the services are read with every poll. */
+const watchAfterJobMs = 600_000;
 const listRetryMs = 30_000;
 const refreshRetryMs = 600_000;
 /** How long a one-off command such as `patch ls` waits for a host to refresh its package lists, in seconds. */
@@ -26,6 +28,7 @@ export class HostPackageState {
   readonly #clock: Clock;
   readonly #refreshEveryMs: number;
   #listedAtMs = Number.NEGATIVE_INFINITY;
+  #jobSeenAtMs = Number.NEGATIVE_INFINITY;
   #reading: Promise<void> | null = null;
   #isRefreshing = false;
 
@@ -45,12 +48,13 @@ export class HostPackageState {
   }
 
   /**
-   * True while a package job is running, or while updated services still need a restart. A patch rollout waits until
-   * this is false.
+   * True during and shortly after a package job, and while listed units still need a restart.
    */
   get isBusy(): boolean {
     const { job, staleUnits = [] } = this.listing ?? {};
-    return job?.state === 'running' || staleUnits.length > 0;
+    return (
+      job?.state === 'running' || staleUnits.length > 0 || this.#clock.nowMs() - this.#jobSeenAtMs < watchAfterJobMs
+    );
   }
 
   get isRefreshDue(): boolean {
@@ -102,13 +106,17 @@ export class HostPackageState {
     if (status === null) return false;
     if (listing === null || this.error !== null) return ageMs >= listRetryMs;
     const hasRestarted = listing.staleUnits.length > 0 && listing.status.unitsStamp !== status.unitsStamp;
-    return listing.status.stamp !== status.stamp || hasRestarted || ageMs >= listEveryMs;
+    const isSetUpAgain = !listing.status.running.services && Boolean(status.running.services);
+    return listing.status.stamp !== status.stamp || isSetUpAgain || hasRestarted || ageMs >= listEveryMs;
   }
 
   async #read(): Promise<void> {
     try {
       const { lines } = await this.host.call('packages-list', [], AbortSignal.timeout(listWithinMs));
+      const before = this.listing;
       this.listing = parsePackageListing(lines);
+      if (before !== null && before.job?.actionId !== this.listing.job?.actionId)
+        this.#jobSeenAtMs = this.#clock.nowMs();
       [this.status, this.error] = [this.listing.status, null];
     } catch (error) {
       this.error = (error as Error).message;

@@ -8,6 +8,7 @@ import {
 } from '../../../model/patch.ts';
 import { distroReleaseOf } from './feeds/osv.ts';
 import { parseSeverityRating, type VulnerabilitySeverity } from './feeds/severity.ts';
+import { parseReplacedCode, parseServiceStatus, type ReplacedCode, type ServiceStatus } from './services.ts';
 import { compareDpkg, compareRpm } from './version-order.ts';
 
 /* Parses the output of host/common.sh: one record per line, with tab-separated fields. */
@@ -22,6 +23,7 @@ export interface PackageStatus {
   /** Time of the last successful refresh, by the host's clock. */
   readonly refreshedAtMs: number | null;
   readonly refreshError: string | null;
+  readonly running: ServiceStatus;
 }
 
 export interface HostPackageJob extends PackageJob {
@@ -54,6 +56,7 @@ export interface PackageListing {
   readonly fetched: readonly PackageVersion[];
   readonly interrupted: readonly string[];
   readonly staleUnits: readonly string[];
+  readonly replaced: ReplacedCode;
   readonly isRebootDue: boolean;
   readonly job: HostPackageJob | null;
   readonly caveats: Pick<HostPackages, 'irreversible' | 'otherUpdaters' | 'releaseLock'>;
@@ -85,7 +88,14 @@ export function parsePackageStatus(lines: readonly string[]): PackageStatus {
   // If the last attempt appears to be in the future, the host's clock was set back. Treat it as no attempt, so that the
   // refresh is not postponed.
   const sinceRefreshMs = triedAtMs === null || triedAtMs > nowMs + 1_000 ? null : nowMs - triedAtMs;
-  return { stamp, unitsStamp, sinceRefreshMs, refreshedAtMs: ms(refreshed), refreshError: error || null };
+  return {
+    stamp,
+    unitsStamp,
+    sinceRefreshMs,
+    refreshedAtMs: ms(refreshed),
+    refreshError: error || null,
+    running: parseServiceStatus(rows, nowMs),
+  };
 }
 
 const failures = ['locked', 'mirror-unreachable', 'not-available', 'broken'] as const;
@@ -192,6 +202,7 @@ export function parsePackageListing(lines: readonly string[]): PackageListing {
     fetched: fetchedOf(rows),
     interrupted: rows('broken').flat().filter(Boolean),
     staleUnits: rows('stale').flat().filter(Boolean),
+    replaced: parseReplacedCode(rows),
     isRebootDue: rows('reboot').length > 0,
     job: parsePackageJob(lines),
     caveats: caveatsOf(rows),

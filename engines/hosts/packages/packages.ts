@@ -10,8 +10,10 @@ import { createHostPackagesBuilder } from './host-packages.ts';
 import { HostPackageState } from './host-state.ts';
 import { parsePackageStatus } from './listing.ts';
 import { packageConditions, packageFindings, vulnerabilityFeedFindings } from './problems.ts';
+import { type AllHostSettings, allowedByHostSettings, patchReadinessFindings } from './readiness.ts';
+import { restartServicesHandler } from './restart-services.ts';
 import { packagesScript } from './script.ts';
-import type { PackageSettings, PackagesFeatureSettings } from './settings.ts';
+import type { PackagesFeatureSettings } from './settings.ts';
 
 export interface RunningPackagesFeature extends RunningHostFeature {
   /** Builds the package report for `patch ls`. The hosts must have been polled once. */
@@ -34,7 +36,7 @@ export const hostPackagesFeatureModule: HostFeatureModule<PackagesFeatureSetting
     );
     return settings.packages ? packagesScript(settings.packages, host, units) : {};
   },
-  open: (settings, context) => (settings.packages ? openPackages(settings.packages, context) : {}),
+  open: (settings, context) => (settings.packages ? openPackages(settings as AllHostSettings, context) : {}),
 };
 
 function statusSection(states: ReadonlyMap<string, HostPackageState>, { report }: HostFeatureContext): HostPollSection {
@@ -55,12 +57,13 @@ function statusSection(states: ReadonlyMap<string, HostPackageState>, { report }
   };
 }
 
-function openPackages(settings: PackageSettings, context: HostFeatureContext): RunningPackagesFeature {
+function openPackages(all: AllHostSettings, context: HostFeatureContext): RunningPackagesFeature {
+  const settings = all.packages;
   const { clock, hosts, kept } = context;
   const states = hosts.map((host) => new HostPackageState(host, settings.refreshEvery, clock));
   const byName = new Map(states.map((one) => [one.host.name, one]));
   const feeds = new VulnerabilityFeeds(settings.feeds, context);
-  const hostPackages = createHostPackagesBuilder(states, kept, clock);
+  const hostPackages = createHostPackagesBuilder(states, kept, clock, (state) => allowedByHostSettings(all, state));
   const handler = packageActionHandler(settings, byName, context);
   let rankedFromMs = clock.nowMs() + feedsWithinMs;
   const feedsRead = feeds.update().then(() => {
@@ -72,7 +75,16 @@ function openPackages(settings: PackageSettings, context: HostFeatureContext): R
   };
   return {
     sections: [statusSection(byName, context)],
-    actions: settings.install === false ? {} : { 'node.fetch-packages': handler, 'node.patch': handler },
+    actions:
+      settings.install === false
+        ? {}
+        : {
+            'node.fetch-packages': handler,
+            'node.patch': handler,
+            ...(settings.restartServices !== false && {
+              'node.restart-services': restartServicesHandler(byName, clock),
+            }),
+          },
     inventory() {
       void feeds.update();
       const conditions = states.flatMap(packageConditions);
@@ -80,6 +92,7 @@ function openPackages(settings: PackageSettings, context: HostFeatureContext): R
     },
     findings: async () => [
       ...packageFindings(settings, states, await settled()),
+      ...patchReadinessFindings(hosts, hostPackages(feeds.snapshot())),
       ...vulnerabilityFeedFindings(feeds.snapshot().feeds, clock.nowMs()),
     ],
     async report(isRefreshForced) {

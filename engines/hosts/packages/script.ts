@@ -7,8 +7,15 @@ import type { PackageSettings } from './settings.ts';
 export const canInstallPackagesOn = ({ install }: PackageSettings, host: SshTarget): boolean =>
   typeof install === 'boolean' ? install : matchesHostSelector(host, install);
 
+function canRestartServicesOn(settings: PackageSettings, host: SshTarget): boolean {
+  const { restartServices: where } = settings;
+  return (
+    canInstallPackagesOn(settings, host) && (typeof where === 'boolean' ? where : matchesHostSelector(host, where))
+  );
+}
+
 const files = new Map(
-  ['common', 'apt', 'dnf', 'influences', 'jobs', 'rollback', 'apt-rebuild'].map((name) => [
+  ['common', 'services', 'restart', 'apt', 'dnf', 'influences', 'jobs', 'rollback', 'apt-rebuild'].map((name) => [
     name,
     readFileSync(new URL(`host/${name}.sh`, import.meta.url), 'utf8'),
   ]),
@@ -26,7 +33,7 @@ const readCommands: readonly HostCommand[] = [
     name: 'packages-list',
     access: {
       reads:
-        'pending updates, installed versions, the settings of other updaters, services that run replaced code, and whether a reboot is due',
+        'pending updates, installed versions, the settings of other updaters, the names of services and programs that run replaced code, and whether a reboot is due',
     },
     args: [],
     script: 'packages list',
@@ -58,6 +65,18 @@ const writeCommands: readonly HostCommand[] = [
   },
 ];
 
+const serviceRun = { pattern: String.raw`[A-Za-z0-9:_.@\-]+\.service=([0-9a-f]{32}|none)` };
+const restartCommand: HostCommand = {
+  name: 'services-restart',
+  access: {
+    changes:
+      'restarts services that ran before a package job and now run replaced code or are down, except those of `units` and `neverRestart` and those that are unsafe to restart',
+  },
+  args: [serviceRun],
+  rest: serviceRun,
+  script: 'packages restart_services "$@"',
+};
+
 /** @param units names or patterns of the watched units */
 export function packagesScript(
   settings: PackageSettings,
@@ -65,19 +84,31 @@ export function packagesScript(
   units: readonly string[],
 ): HostFeatureScript {
   const isInstalling = canInstallPackagesOn(settings, host);
-  const parts = ['common', 'influences', ...(settings.manager === 'auto' ? ['apt', 'dnf'] : [settings.manager])];
+  const isRestarting = canRestartServicesOn(settings, host);
+  const neverRestart = settings.neverRestart.map((name) => name.replace(/(\.service)?$/, '.service'));
+  const parts = [
+    'common', 'influences',
+    'services',
+    ...(isRestarting ? ['restart'] : []),
+    ...(settings.manager === 'auto' ? ['apt', 'dnf'] : [settings.manager]),
+  ];
   const changing = ['jobs', 'rollback', ...(parts.includes('apt') ? ['apt-rebuild'] : [])];
   const code = [
     ...[...parts, ...(isInstalling ? changing : [])].map((name) => files.get(name)),
     `manager=${settings.manager} lock_timeout=${Math.ceil(settings.lockTimeout / 1_000)}`,
     `unit_patterns=(${units.map(shellSingleQuote).join(' ')})`,
+    `restarts_services=${isRestarting} never_restart=(${neverRestart.map(shellSingleQuote).join(' ')})`,
     'main "$@"',
   ].join('\n');
   return {
     shared: `packages_code() { cat <<'PACKAGES'\n${code}\nPACKAGES\n}\npackages() { bash -c "$(packages_code)" packages "$@"; }`,
-    commands: isInstalling ? [...readCommands, ...writeCommands] : readCommands,
+    commands: [...readCommands, ...(isInstalling ? writeCommands : []), ...(isRestarting ? [restartCommand] : [])],
     sections: [
-      { name: 'packages', reads: 'whether the packages or their lists have changed', script: 'packages status' },
+      {
+        name: 'packages',
+        reads: 'whether the packages or their lists have changed, the state of every service, and free space',
+        script: 'packages status',
+      },
     ],
   };
 }

@@ -27,6 +27,20 @@ const packages = z.strictObject({
     .union([z.boolean(), hostSelectorSchema])
     .default(false)
     .describe('whether the forced command allows fetching and installing, or the hosts and groups on which it does'),
+  restartServices: z
+    .union([z.boolean(), hostSelectorSchema])
+    .default(false)
+    .describe(
+      'whether the forced command allows restarting services outside `units` after a patch, or the hosts and groups on which it does',
+    ),
+  neverRestart: z
+    .array(
+      z
+        .string()
+        .regex(/^[\w:.@*-]{1,250}$/, phrase('must be the name of a service, in which * stands for any characters')),
+    )
+    .default([])
+    .describe('services that `restartServices` leaves alone; a name may contain `*`'),
   manager: z.enum(['auto', 'apt', 'dnf']).default('auto').describe('`auto`: apt where dpkg has packages, else dnf'),
   refreshEvery: durationMsSchema
     .refine((ms) => ms >= 5_000, phrase('is shorter than 5s'))

@@ -6,6 +6,39 @@ export const statementTexts = {
   '{0}; turn off {1} on the host, or it will install these versions again':
     '{0}. 호스트에서 {1} 타이머를 끄지 않으면 이 버전이 다시 설치됩니다',
   'no rollback: {0}': '롤백 불가: {0}',
+  'the setting reboot of the hosts integration does not allow a reboot':
+    'hosts 통합의 reboot 설정이 재부팅을 허용하지 않습니다',
+  'patching.rebootWhenDue is off in the policy': '정책의 patching.rebootWhenDue가 꺼져 있습니다',
+  'the host refused it, or could not reboot at the time': '호스트가 거부했거나 그때 재부팅할 수 없었습니다',
+  'the host still asks for a reboot after one, so it is not rebooted again':
+    '재부팅한 뒤에도 호스트가 재부팅을 요구하므로 다시 재부팅하지 않습니다',
+  'its reboot is no longer due': '더 이상 재부팅이 필요하지 않습니다',
+  'a reboot stays due: {0}': '재부팅이 필요한 상태로 남습니다: {0}',
+  'the reboot did harm: {0}': '재부팅이 문제를 일으켰습니다: {0}',
+  'an inhibitor blocks the shutdown of {0}: {1}': '억제 잠금이 {0}의 종료를 막고 있습니다: {1}',
+  '{0} may not boot, because kernel {1} has no initramfs; build one with update-initramfs or dracut':
+    '커널 {1}에 initramfs가 없어 {0}의 부팅이 실패할 수 있습니다. update-initramfs 또는 dracut으로 만드세요',
+  '{0}, {1}: reboot {2}, which asks for it': '{0}, {1}: 재부팅이 필요한 {2} 재부팅',
+  'reboots that are due; hosts: {0}, waves: {1}': '필요한 재부팅. 호스트: {0}, 웨이브: {1}',
+  'the setting packages.install does not allow installing on {0}':
+    'packages.install 설정이 {0}에 설치하는 것을 허용하지 않습니다',
+  '{0} on {1} has {2} free, and needs {3}': '{1}의 {0} 여유 공간: {2}, 필요한 공간: {3}',
+  'old code keeps running in {0}: {1}': '{0}에서 이전 코드가 계속 실행됩니다: {1}',
+  'a restart could end sessions, jobs, containers, the network or dependent services, so this waits for a reboot':
+    '재시작하면 세션, 작업, 컨테이너, 네트워크 또는 의존하는 서비스가 끊길 수 있어 재부팅을 기다립니다',
+  'the policy allows no restart (patching.restartServices, patching.ignoreServices)':
+    '정책이 재시작을 허용하지 않습니다 (patching.restartServices, patching.ignoreServices)',
+  'the forced command allows no restart (packages.restartServices, packages.neverRestart)':
+    '강제 명령이 재시작을 허용하지 않습니다 (packages.restartServices, packages.neverRestart)',
+  'the unit’s actions do not include restart': '유닛의 actions에 restart가 없습니다',
+  'no restart was possible during the rollout; restart by hand':
+    '롤아웃 중에 재시작할 수 없었습니다. 직접 재시작하세요',
+  'no restart of a service renews these programs':
+    '이 프로그램들은 서비스를 재시작해도 갱신되지 않습니다',
+  'not enabled, so not started after a reboot: {0}': '활성화되어 있지 않아 재부팅 후 시작되지 않습니다: {0}',
+  'the forced command is too old to report inhibitors and unlisted services; run homeostat hosts setup again':
+    '강제 명령이 오래되어 억제 잠금과 목록에 없는 서비스를 보고하지 못합니다. homeostat hosts setup을 다시 실행하세요',
+  'the rollout is complete, with work left undone (hosts: {0})': '롤아웃이 끝났지만 남은 작업이 있습니다 (호스트: {0})',
   'the clock was set back by {0}': '시계가 {0}만큼 뒤로 조정되었습니다',
   'the clock jumped ahead by {0}, or the agent did not run in that time':
     '시계가 {0}만큼 앞으로 건너뛰었거나 그동안 에이전트가 실행되지 않았습니다',

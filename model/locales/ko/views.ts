@@ -1,4 +1,11 @@
 export const viewsTexts = {
+  '{0}, reboot if due': '{0}, 필요하면 재부팅',
+  '{0}, if the update asks for it': '{0} (업데이트가 요구하는 경우)',
+  'Left undone': '남는 작업',
+  'Left undone on {0}: {1}': '{0}에 남는 작업: {1}',
+  'Other services': '다른 서비스',
+  'restarted if they run replaced code': '교체된 코드를 실행 중이면 재시작',
+  'reboot {0} ({1})': '{0} 재부팅 ({1})',
   'it fires {0} after the agent detected the fault or an SLO began to degrade':
     '에이전트의 감지나 SLO 악화보다 {0} 늦게 발생함',
   '{0} always fires with it and reports the same fault': '매번 같은 내용의 {0} 알림이 함께 발생함',

@@ -1,12 +1,13 @@
 import { formatDateTimeWithZone, percentText } from '../../text.ts';
 import { t } from '../language.ts';
-import { formatRoundedDuration } from './numbers.ts';
+import { formatMetricValue, formatRoundedDuration } from './numbers.ts';
 
 type Host = { host: string };
 type Id = { rollout: string };
 type ByOperator = { person: string };
 type Soak = { soakMs: number };
 type Unit = { unit: string };
+type Services = { services: readonly string[] };
 type Why = { why: string };
 
 const waveName = ({ wave }: { wave: number }) => (wave === 0 ? t`the canary` : t`wave ${wave}`);
@@ -108,5 +109,37 @@ export const patchingMessages = {
     t`${it.why}. Hosts patched: ${it.patched}, rolled back: ${it.rolledBack}, failed: ${it.failed}, untouched: ${it.untouched}`,
   'rollout-stopped': (it: Id) => t`Patch rollout ${it.rollout} stopped; no rollout starts until homeostat patch start`,
   'rollout-rolled-back': (it: Id) => t`Patch rollout ${it.rollout} did harm and was rolled back`,
+  'reboot-forbidden': () => t`the setting reboot of the hosts integration does not allow a reboot`,
+  'reboot-not-opted-in': () => t`patching.rebootWhenDue is off in the policy`,
+  'reboot-not-done': () => t`the host refused it, or could not reboot at the time`,
+  'reboot-did-not-help': (_: { bootId: string }) =>
+    t`the host still asks for a reboot after one, so it is not rebooted again`,
+  'reboot-no-longer-due': () => t`its reboot is no longer due`,
+  'reboot-left-due': (it: Why) => t`a reboot stays due: ${it.why}`,
+  'reboot-did-harm': (it: Why) => t`the reboot did harm: ${it.why}`,
+  'reboot-inhibited': (it: Host & { detail: string }) =>
+    t`an inhibitor blocks the shutdown of ${it.host}: ${it.detail}`,
+  'no-initramfs': (it: Host & { detail: string }) =>
+    t`${it.host} may not boot, because kernel ${it.detail} has no initramfs; build one with update-initramfs or dracut`,
+  'reboot-of-host': (it: Id & Host & { wave: number }) =>
+    t`${it.rollout}, ${waveName(it)}: reboot ${it.host}, which asks for it`,
+  'reboots-summary': (it: { hosts: number; waves: number }) =>
+    t`reboots that are due; hosts: ${it.hosts}, waves: ${it.waves}`,
+  'install-forbidden': (it: Host) => t`the setting packages.install does not allow installing on ${it.host}`,
+  'too-little-space': (it: Host & { folder: string; freeBytes: number; neededBytes: number }) =>
+    t`${it.folder} on ${it.host} has ${formatMetricValue(it.freeBytes, 'By')} free, and needs ${formatMetricValue(it.neededBytes, 'By')}`,
+  'left-stale': (it: Why & Services) => t`old code keeps running in ${it.services.join(', ')}: ${it.why}`,
+  'restart-unsafe': () =>
+    t`a restart could end sessions, jobs, containers, the network or dependent services, so this waits for a reboot`,
+  'restart-not-opted-in': () => t`the policy allows no restart (patching.restartServices, patching.ignoreServices)`,
+  'restart-forbidden': () => t`the forced command allows no restart (packages.restartServices, packages.neverRestart)`,
+  'restart-not-in-actions': () => t`the unit’s actions do not include restart`,
+  'restart-not-done': () => t`no restart was possible during the rollout; restart by hand`,
+  'outside-services': () => t`no restart of a service renews these programs`,
+  'not-started-at-boot': (it: Services) => t`not enabled, so not started after a reboot: ${it.services.join(', ')}`,
+  'services-not-reported': () =>
+    t`the forced command is too old to report inhibitors and unlisted services; run homeostat hosts setup again`,
+  'rollout-left-undone': (it: { hosts: number }) =>
+    t`the rollout is complete, with work left undone (hosts: ${it.hosts})`,
   'patch-versions': listed,
 };

@@ -52,6 +52,7 @@ const expected: Readonly<Record<ActionName, readonly [healthy: number, workloads
   'node.drain': [2, 'broker,worker'],
   'node.reboot': [2, 'broker,worker'],
   'node.fetch-packages': [0, ''],
+  'node.restart-services': [2, 'broker,worker'],
   'node.patch': [2, 'broker,worker'],
   'node.park': [2, 'broker,worker'],
   'node.unpark': [0, ''],

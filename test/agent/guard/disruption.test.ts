@@ -52,6 +52,7 @@ const taken: Readonly<Partial<Record<ActionName, object>>> = {
   'workload.rollback': { workloadIds: ['worker'], instanceIds: workers, oneByOne: true },
   'node.drain': { nodeIds: ['node-1'], instanceIds: ['worker-1', 'broker-1'] },
   'node.fetch-packages': { nodeIds: ['node-1'] },
+  'node.restart-services': { nodeIds: ['node-1'], instanceIds: ['worker-1', 'broker-1'] },
   'node.patch': { nodeIds: ['node-1'], instanceIds: ['worker-1', 'broker-1'] },
   'node.reboot': { nodeIds: ['node-1'], instanceIds: ['worker-1', 'broker-1'] },
   'node.park': { nodeIds: ['node-1'], instanceIds: ['worker-1', 'broker-1'] },

@@ -114,6 +114,7 @@ const affected: Readonly<Record<ActionName, string>> = {
   'node.drain': nodeAndGuests,
   'node.reboot': nodeAndGuests,
   'node.park': nodeAndGuests,
+  'node.restart-services': nodeAndGuests,
   'node.patch': nodeAndGuests,
   'replica.transfer-leader': allMembers,
   'replica.rebalance': allMembers,
@@ -206,6 +207,7 @@ test('what ends a suspected host’s processes or deletes its files needs an app
     'node.park',
     'node.patch',
     'node.reboot',
+    'node.restart-services',
     'storage.reclaim',
   ]);
 });

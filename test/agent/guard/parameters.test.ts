@@ -50,6 +50,7 @@ const accepted: readonly (readonly [ActionName, object])[] = [
   ['job.restart-tasks', {}],
   ['node.fetch-packages', { changes: [change('libstdc++6:i386')] }],
   ['node.patch', changes(500)],
+  ['node.restart-services', { ifStale: 'a.service b@1.service', ifDown: null }],
   ['evidence.save-host', {}],
   ['evidence.save-pod', {}],
   ['traffic.block-address', { addresses: ['2001:db8::9'], forMs: 1_000 }],

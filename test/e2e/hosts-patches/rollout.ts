@@ -1,6 +1,7 @@
 import { expect } from 'vitest';
 import type { HostPackages } from '../../../model/patch.ts';
 import type { Rollout } from '../../../model/rollout.ts';
+import type { RolloutView } from '../../../views/rollout.ts';
 import type { AgentSite } from '../fixture/agent.ts';
 import type { ExampleHosts } from '../fixture/hosts.ts';
 import { until } from '../fixture/until.ts';
@@ -32,7 +33,7 @@ export async function startRollout(site: AgentSite, exitCode = 0): Promise<strin
 export async function untilRolloutEnded(site: AgentSite, id: string, withinMs = 240_000) {
   await site.untilRecord('rollout', withinMs, (one: Rollout) => one.id === id && one.endedAtMs !== null);
   const { state, why, hosts } = JSON.parse((await site.cli('patch', 'status')).stdout).rollout;
-  return { state, why, hosts } as { state: string; why: string; hosts: { host: string; state: string; why: string }[] };
+  return { state, why, hosts } as Pick<RolloutView, 'state' | 'why' | 'hosts'>;
 }
 
 /** Returns, as JSON, the journaled state and detail of all actions with this name. */

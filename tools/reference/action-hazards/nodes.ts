@@ -33,6 +33,10 @@ export const nodeHazards = {
       'dpkg',
     ),
   ],
+  'node.restart-services': [
+    refused('GUARD_PATCH_PLAN', 'A service is restarted outside a patch rollout'),
+    stated('A service drops its connections, or fails on a configuration that was changed since it started'),
+  ],
   'node-group.grow': [spending, stated('The new machines use up a quota that other groups need')],
   'node-group.remove-node': [localData, stated('Files that no integration reports are lost', 'instanceStore')],
   'node-group.park-node': [localData, stated('The machine may come back with another public address', 'ec2Stop')],

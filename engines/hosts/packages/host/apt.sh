@@ -3,7 +3,11 @@
 apt_use() { suffix=deb lock_files='/var/lib/dpkg/lock(-frontend)?$'; }
 apt_stamp() { stat -Lc '%n %s %y' /var/lib/dpkg/{status,updates} /etc/apt/preferences{,.d/*}; stat -Lc '%n %s %Y' /var/lib/apt/lists/*Packages*; cat /var/lib/apt/lists/*Release /dev/null; }
 apt_repair_hint() { echo 'run `dpkg --configure -a` or `apt-get --fix-broken install` on the host'; }
-apt_replaced_since() { return 1; }
+apt_replaced_since() {
+  find /var/lib/dpkg/info -regextype posix-extended -regex '.*/(libc6|systemd|dbus(-broker|-daemon)?|linux-firmware|(intel|amd64)-microcode)(:.*)?\.list' \
+    -newermt "@$(($1 + 1))" | grep . >/dev/null
+}
+apt_files() { local name; for name; do grep -sH . /var/lib/dpkg/info/"$name"{,:*}.list; done | sed -E 's,^/var/lib/dpkg/info/([^:/]*)(:[^/]*)?\.list:,\1\t,'; }
 apt_native() { sed -E "s/:($(dpkg --print-architecture)|all)(\t|$)/\2/"; }
 apt_identify() { dpkg-deb -W --showformat '${Package}:${Architecture}\t${Version}\n' "$1" | apt_native; }
 apt_owners() { xargs -rd '\n' dpkg-query -S 2>/dev/null | grep -v '^diversion \|^local diversion ' | sed 's/: \/.*//; s/, /\n/g' | apt_native; }

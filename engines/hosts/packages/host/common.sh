@@ -43,10 +43,12 @@ status() {
   local job
   job=$(last_job)
   printf 'stamp\t%s\t%s\n' "$({ echo "$job"; boot_id
-    [[ $job == *$'\trunning\t'* ]] || { pm stamp; stat -c %y /run/reboot-required; }; } 2>/dev/null | cksum)" \
+    [[ $job == *$'\trunning\t'* ]] || { pm stamp; stat -c %y /run/reboot-{required,needed}; }; } 2>/dev/null | cksum)" \
     "$( ((${#unit_patterns[@]} == 0)) || systemctl show -p InvocationID "${unit_patterns[@]}" | cksum)"
   printf 'refresh\t%(%s)T\t%s\t%s\t%s\n' -1 "$(mtime "$state/refresh.sh")" "$(mtime "$state/refreshed")" \
     "$([ ! -e "$state/refresh-error" ] || echo "$(<"$state/refresh-error")")"
+  service_lines
+  space_lines 2>/dev/null
 }
 mtime() { [ ! -e "$1" ] || stat -c %Y "$1"; }
 
@@ -76,11 +78,12 @@ unit_lines() {
   fi
 }
 
-is_reboot_due() {
+reboot_line() {
   local booted
   booted=$(unit_time UserspaceTimestamp)
-  [ -e /run/reboot-required ] || pm replaced_since "$booted" ||
-    [ -n "$(find /boot -maxdepth 1 -name 'vmlinuz-*' ! -name "vmlinuz-$(uname -r)" -newerct "@$booted" 2>/dev/null)" ]
+  if [ -n "$(find /boot -maxdepth 1 -name 'vmlinuz-*' ! -name '*rescue*' ! -name "vmlinuz-$(uname -r)" -newerct "@$((booted + 1))" 2>/dev/null)" ]; then printf 'reboot\tkernel\n'
+  elif [ -e /run/reboot-required ] || [ -e /run/reboot-needed ] || pm replaced_since "$booted"; then echo reboot
+  fi
 }
 
 watched_units() {
@@ -88,18 +91,21 @@ watched_units() {
 }
 
 list() {
-  local unit
+  local unit updates
   status
   (. /etc/os-release; printf 'host\t%s\t%s\t%s\t%s\n' "$manager" "$(boot_id)" "${ID:-}" "${VERSION_ID:-}")
   last_job
-  pm updates
+  updates=$(pm updates)
+  echo "$updates"
   find "$state/files" "$state/incomplete" -type f -printf '%h\t%f\n' 2>/dev/null | sed "s,^$state/,," | tr , :
   # Only versions that the agent has to do with: a host has thousands.
   pm installed | awk -F'\t' 'FILENAME != "-" { split($0, change, "="); known[change[1]]; next }
     $1 in known { print "installed\t" $1 "\t" $2 }' "$state"/jobs/*/changes /dev/null -
   is_locked || pm broken | sed 's/^/broken\t/'
   for unit in $(watched_units); do unit_lines "$unit" 2>/dev/null; done
-  if is_reboot_due; then echo reboot; fi
+  # shellcheck disable=SC2046
+  replaced_code_lines $(awk -F'\t' '$1 == "update" { print $2 }' <<<"$updates") 2>/dev/null
+  reboot_line
   echo end
 }
 
@@ -133,5 +139,6 @@ main() {
     fi
   fi
   pm use
+  if [ "$1" = start_job ] && $restarts_services; then remember_services; fi
   "$@"
 }

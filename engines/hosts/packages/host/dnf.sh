@@ -9,6 +9,7 @@ dnf_repair_hint() { echo 'run `dnf check` and `dnf remove --duplicates` on the h
 dnf_native() { sed -E "s/:($(uname -m)|noarch)(\t|$)/\2/; s/\t0:/\t/"; }
 dnf_identify() { rpm -qp --nosignature --qf '%{NAME}:%{ARCH}\t%{EVR}\n' "$1" | dnf_native; }
 dnf_owners() { xargs -rd '\n' rpm -qf --qf '=%{NAME}:%{ARCH}\n' 2>/dev/null | sed -n 's/^=//p' | dnf_native; }
+dnf_files() { rpm -q --qf '[%{=NAME}\t%{FILENAMES}\n]' "$@"; }
 dnf_config_files() { rpm -qc "${@/:/.}" | grep ^/; }
 dnf_kept_config() { sed -nE 's/.* (\/.*) created as .*\.rpmnew.*/\1/p' "$1"; }
 dnf_specs() { printf '%s\n' "$@" | sed -E 's/=.*=/=/; s/^([^:=]*):([^=]*)=(.*)/\1-\3.\2/; s/=/-/'; }

@@ -19,6 +19,15 @@ export const hostsEngineTexts = {
     '롤아웃으로 이 호스트를 패치하게 되면 호스트에서 `systemctl disable --now {0}` 명령을 실행하세요',
   'change {0} on the host; see docs/reference/rules/vulnerabilities.md':
     '호스트에서 {0} 설정을 변경하세요. docs/reference/rules/vulnerabilities.md를 참고하세요',
+  'updates need a reboot, which the setting `reboot` does not allow':
+    '업데이트에 재부팅이 필요하지만 `reboot` 설정이 허용하지 않습니다',
+  'reboot by hand after the rollout, or set `reboot` and run `homeostat hosts setup` again':
+    '롤아웃 후 직접 재부팅하거나, `reboot`를 설정하고 `homeostat hosts setup`을 다시 실행하세요',
+  '{0} has too little free space for updates': '{0}에 업데이트할 여유 공간이 부족합니다',
+  'free some space; in /boot, remove old kernels with the package manager':
+    '공간을 확보하세요. /boot에서는 패키지 관리자로 오래된 커널을 제거하세요',
+  'must be the name of a service, in which * stands for any characters':
+    '서비스 이름이어야 하며, *는 임의의 문자를 뜻합니다',
   'a quote is not closed': '따옴표가 닫히지 않았습니다',
   'expected key=value': 'key=value 형식이어야 합니다',
   'expected :vars or :children': ':vars 또는 :children이어야 합니다',
