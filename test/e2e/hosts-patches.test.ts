@@ -1,9 +1,9 @@
-import { publishDebs } from './hosts-patches/repository.ts';
-import { idleCommand, servicePackage } from './hosts-patches/services.ts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type AgentProcess, startAgent } from './fixture/agent.ts';
 import { type ExampleHosts, startHosts } from './fixture/hosts.ts';
+import { publishDebs } from './hosts-patches/repository.ts';
 import { installedVersions, startRollout, untilRolloutEnded, untilUpdatePending } from './hosts-patches/rollout.ts';
+import { idleCommand, servicePackage } from './hosts-patches/services.ts';
 
 /* Follows a new user's steps in examples/hosts, with the example's policy. Each test builds on the last. */
 
@@ -13,7 +13,7 @@ let agent: AgentProcess;
 beforeAll(async () => {
   hosts = await startHosts({ name: 'e2e-patches', subnet: '172.29.110' });
   await publishDebs(hosts, [servicePackage('queue', '1', idleCommand)]);
- await Promise.all([1, 2, 3].map((host) => hosts.exec(host, 'NEEDRESTART_SUSPEND=1 apt-get -qy install queue')));
+  await Promise.all([1, 2, 3].map((host) => hosts.exec(host, 'NEEDRESTART_SUSPEND=1 apt-get -qy install queue')));
   agent = await startAgent(hosts.site);
   await agent.untilReady();
 }, 600_000);

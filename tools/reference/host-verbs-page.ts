@@ -11,6 +11,7 @@ const grants: Readonly<Record<string, object>> = {
   reboot: { reboot: true },
   packages: { packages: { install: false } },
   'packages.install': { packages: { install: true } },
+  'packages.restartServices': { packages: { install: true, restartServices: true } },
   'security.journal': { security: { journal: true } },
   'security.cpu': { security: { cpu: true } },
   'security.egress': { security: { egress: true } },
@@ -26,7 +27,9 @@ export function hostVerbsPage(): string {
   );
   const rows = [...Map.groupBy(granted, ({ row }) => row[0]).values()].map((same) => {
     const [request, access, what] = same[0]!.row;
-    const keys = same.map(({ key }) => key).filter((key, _, all) => !all.some((one) => key.startsWith(`${one}.`)));
+    // `packages.restartServices` works only together with `packages.install`.
+    const own = same.filter(({ key }, i) => i === 0 || key !== 'packages.restartServices');
+    const keys = own.map(({ key }) => key).filter((key, _, all) => !all.some((one) => key.startsWith(`${one}.`)));
     return [`\`${request}\``, keys.includes('hosts') ? 'always' : `\`${keys.join('`, `')}\``, access, what];
   });
   return markdownPage(

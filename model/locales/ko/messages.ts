@@ -33,8 +33,7 @@ export const statementTexts = {
   'the unit’s actions do not include restart': '유닛의 actions에 restart가 없습니다',
   'no restart was possible during the rollout; restart by hand':
     '롤아웃 중에 재시작할 수 없었습니다. 직접 재시작하세요',
-  'no restart of a service renews these programs':
-    '이 프로그램들은 서비스를 재시작해도 갱신되지 않습니다',
+  'no restart of a service renews these programs': '이 프로그램들은 서비스를 재시작해도 갱신되지 않습니다',
   'not enabled, so not started after a reboot: {0}': '활성화되어 있지 않아 재부팅 후 시작되지 않습니다: {0}',
   'the forced command is too old to report inhibitors and unlisted services; run homeostat hosts setup again':
     '강제 명령이 오래되어 억제 잠금과 목록에 없는 서비스를 보고하지 못합니다. homeostat hosts setup을 다시 실행하세요',

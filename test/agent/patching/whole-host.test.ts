@@ -5,7 +5,14 @@ import { PatchingAgent, patchPolicy } from '../../fixtures/fake-hosts/agent.ts';
 import type { FakeHost, FakeHosts } from '../../fixtures/fake-hosts/engine.ts';
 
 type Change = Partial<HostService> | null;
-const running = { name: 'queue.service', state: 'running', kind: 'daemon', restarts: 0, isRecycled: false, run: 'a' } as const;
+const running = {
+  name: 'queue.service',
+  state: 'running',
+  kind: 'daemon',
+  restarts: 0,
+  isRecycled: false,
+  run: 'a',
+} as const;
 const queue = (change: Change): HostService[] =>
   change === null ? [] : [{ ...running, startsAtBoot: true, restartRule: 'allowed', packages: [], ...change }];
 const allows = { install: true, reboot: true, noRestartOf: [] };
@@ -21,7 +28,8 @@ function rollOut(agent: PatchingAgent) {
   agent.start();
   return agent.untilEnd().rollout()!.state;
 }
-const undone = ({ state }: PatchingAgent) => JSON.stringify(lastRollout(state.knowledge)!.hosts[0]!.undone).match(/(?<="code":")[\w-]+/g) ?? [];
+const undone = ({ state }: PatchingAgent) =>
+  JSON.stringify(lastRollout(state.knowledge)!.hosts[0]!.undone).match(/(?<="code":")[\w-]+/g) ?? [];
 const boots = ({ engine }: PatchingAgent) => engine.hosts.map((one) => one.boots);
 
 describe('a service that is not listed', () => {
@@ -36,7 +44,9 @@ describe('a service that is not listed', () => {
     ['belongs to a timer and fails', { kind: 'task' }, { kind: 'task', ...failed }, 'succeeded'],
     ['is ignored and fails', { name: 'flaky.service' }, { name: 'flaky.service', ...failed }, 'succeeded'],
   ])('%s', (_what, before, after, state) => {
-    const agent = agentWith((host) => ({ services: queue(isPatched(host) ? after : before) }), { ignoreServices: ['flaky'] });
+    const agent = agentWith((host) => ({ services: queue(isPatched(host) ? after : before) }), {
+      ignoreServices: ['flaky'],
+    });
     expect(rollOut(agent.publish('1.1'))).toBe(state);
     expect(agent.states().h2).toBe(state === 'succeeded' ? 'patched' : 'pending');
   });
@@ -59,27 +69,45 @@ describe('a service that is not listed', () => {
     [true, 'unsafe', ['left-stale', 'restart-unsafe']],
     [true, 'forbidden', ['left-stale', 'restart-forbidden']],
     [true, 'allowed', []],
-  ] as const)('is restarted, or plan and result say why not (opted in: %s, %s)', (restartServices, restartRule, left) => {
-    const agent: PatchingAgent = agentWith((host) => ({
-      services: queue({ restartRule, packages: ['shop'] }),
-      staleUnits: isPatched(host) && !agent.engine.effects.includes(`node.restart-services ${host.id}`) ? ['queue.service'] : [],
-    }), { restartServices });
-    agent.publish('1.1').start();
-    expect([undone(agent), undone(agent.untilEnd()), agent.rollout()!.state]).toEqual([left, left, 'succeeded']);
-  });
+  ] as const)(
+    'is restarted, or plan and result say why not (opted in: %s, %s)',
+    (restartServices, restartRule, left) => {
+      const agent: PatchingAgent = agentWith(
+        (host) => ({
+          services: queue({ restartRule, packages: ['shop'] }),
+          staleUnits:
+            isPatched(host) && !agent.engine.effects.includes(`node.restart-services ${host.id}`)
+              ? ['queue.service']
+              : [],
+        }),
+        { restartServices },
+      );
+      agent.publish('1.1').start();
+      expect([undone(agent), undone(agent.untilEnd()), agent.rollout()!.state]).toEqual([left, left, 'succeeded']);
+    },
+  );
 });
 
 describe('the settings of a host', () => {
   test('without reboots, the update is installed, units restart, and the reboot is reported', () => {
     const agent = agentWith(() => ({ allows: { ...allows, reboot: false } }), { rebootWhenDue: true });
     expect(rollOut(agent.publish('1.1', undefined, { needsReboot: true }))).toBe('succeeded');
-    expect([agent.versions(), boots(agent), undone(agent)]).toEqual([['1.1', '1.1', '1.1'], [0, 0, 0], ['reboot-left-due', 'reboot-forbidden']]);
+    expect([agent.versions(), boots(agent), undone(agent)]).toEqual([
+      ['1.1', '1.1', '1.1'],
+      [0, 0, 0],
+      ['reboot-left-due', 'reboot-forbidden'],
+    ]);
   });
 
   test('a host that may not install is left out, and a unit that may not restart is reported', () => {
-    const agent = agentWith(({ id }) => ({ allows: { ...allows, install: id !== 'h3', noRestartOf: ['shop.service'] } }));
+    const agent = agentWith(({ id }) => ({
+      allows: { ...allows, install: id !== 'h3', noRestartOf: ['shop.service'] },
+    }));
     expect(rollOut(agent.publish('1.1'))).toBe('succeeded');
-    expect([agent.versions(), undone(agent)]).toEqual([['1.0/1.1', '1.0/1.1', '1.0'], ['left-stale', 'restart-not-in-actions']]);
+    expect([agent.versions(), undone(agent)]).toEqual([
+      ['1.0/1.1', '1.0/1.1', '1.0'],
+      ['left-stale', 'restart-not-in-actions'],
+    ]);
   });
 
   test('a host with an older forced command is patched, even if that refuses the reboot', () => {
@@ -87,7 +115,10 @@ describe('the settings of a host', () => {
     agent.engine.reports = (host) => ({ allows, isRebootDue: isPatched(host) });
     agent.engine.refused.add('node.reboot');
     expect(rollOut(agent.publish('1.1', undefined, { needsReboot: true }))).toBe('succeeded');
-    expect([agent.versions(), undone(agent)]).toEqual([['1.1', '1.1', '1.1'], ['services-not-reported', 'reboot-left-due', 'reboot-not-done']]);
+    expect([agent.versions(), undone(agent)]).toEqual([
+      ['1.1', '1.1', '1.1'],
+      ['services-not-reported', 'reboot-left-due', 'reboot-not-done'],
+    ]);
   });
 });
 
@@ -96,7 +127,10 @@ describe('a reboot that is due', () => {
   const optIn = { rebootWhenDue: true };
 
   test('is only reported, unless both the policy and the host allow it', () => {
-    for (const agent of [agentWith(due), agentWith(() => ({ isRebootDue: true, allows: { ...allows, reboot: false } }), optIn)])
+    for (const agent of [
+      agentWith(due),
+      agentWith(() => ({ isRebootDue: true, allows: { ...allows, reboot: false } }), optIn),
+    ])
       expect(agent.start()).toMatchObject({ rollout: null, undone: { length: 3 } });
   });
 
@@ -104,7 +138,10 @@ describe('a reboot that is due', () => {
     const agent = agentWith(due, optIn, { mode: 'guarded' });
     expect(agent.start().effect).toBe('ask');
     agent.answer('approve');
-    agent.until(() => boots(agent)[0] === 1).crash().untilEnd();
+    agent
+      .until(() => boots(agent)[0] === 1)
+      .crash()
+      .untilEnd();
     expect([agent.rollout()!.state, boots(agent), agent.mostDown]).toEqual(['succeeded', [1, 1, 1], 1]);
   });
 

@@ -18,6 +18,8 @@ restart_services() {
       refuse "$name may not be restarted"
     [ "${run:-none}" = "${one##*=}" ] || continue
     [ "$now" != running ] || grep -qxF $'stale-service\t'"$name" <<<"$stale" || continue
+    # With a broken configuration sshd would stop and not start again, which locks everybody out.
+    case $now/$name in running/ssh.service | running/sshd.service) sshd -t >/dev/null 2>&1 || continue ;; esac
     due+=("$name")
   done
   ((${#due[@]} > 0)) || return 0

@@ -14,7 +14,10 @@ const nodeId = 'node-4';
 const reboot = actionOn('node.reboot', nodeId, { graceMs: 0 });
 const restart = actionOn('node.restart-services', nodeId, { ifStale: 'a.service', ifDown: null });
 const patch = (name: string) => actionOn('node.patch', nodeId, { changes: [{ package: name, from: '1', to: '2' }] });
-const updates = [{ package: 'linux', isKernel: true }, { package: 'zip', isKernel: false }];
+const updates = [
+  { package: 'linux', isKernel: true },
+  { package: 'zip', isKernel: false },
+];
 
 interface Given {
   readonly packages?: Partial<HostPackages>;
@@ -39,7 +42,9 @@ function contextOf(action: ActionSpec, { packages, obstacle, host, patching, isR
   });
 }
 
-const allowing = (install: boolean, reboot: boolean) => ({ packages: { allows: { install, reboot, noRestartOf: [] } } });
+const allowing = (install: boolean, reboot: boolean) => ({
+  packages: { allows: { install, reboot, noRestartOf: [] } },
+});
 const full = (folder: string) => ({ packages: { shortages: [{ folder, freeBytes: 1, neededBytes: 2 }] } });
 
 test.each<[ActionSpec, Given, string | null]>([
