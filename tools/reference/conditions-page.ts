@@ -27,6 +27,10 @@ const moreExamples = [
   'host.fetched(target, "openssl=3.0.14-1")',
   'host.rebooted(target, "5f0c2d1e")',
   'host.serves(target, "web-1/nginx.service")',
+  'host.runs(target, "cron.service cups.service?")',
+  'host.runsOldCode(target, "cron.service")',
+  'host.rebootDue(target)',
+  'host.canBoot(target)',
   'instance.runsOldCode(target, "")',
 ];
 

@@ -55,7 +55,10 @@ service_lines() {
 # Pid and file, for the code of each process: mapped, open as a jar, or the script of an interpreter. Containers bring their own.
 code_in_use() {
   local folder own=()
-  for folder in /proc/[0-9]*; do [[ ! $folder/ns/pid -ef /proc/self/ns/pid || ! $folder/root/usr -ef /usr ]] || own+=("$folder"); done
+  for folder in $(grep -LE $'^NSpid:\t[0-9]+\t|^Name:\thomeostat-comma' /proc/[0-9]*/status); do
+    folder=${folder%/status}
+    [[ -e $folder/root && ! $folder/root/usr -ef /usr ]] || own+=("$folder")
+  done
   { grep -aHE '^[^ ]+ ..x' "${own[@]/%//maps}" | sed -E 's,^/proc/([0-9]+)/maps:[^/]*,\1\t,'
     find "${own[@]/%//fd}" -lname '*.jar*' -printf '%h\t%l\n' | sed -E 's,^/proc/([0-9]+)/fd,\1,'
     grep -azH -m3 '' "${own[@]/%//cmdline}" | tr '\n\0' ' \n' | sed -E 's,^/proc/([0-9]+)/cmdline:,\1\t,'
