@@ -1,7 +1,13 @@
 import { phrase, t, term } from '../../../model/messages/language.ts';
 import { formatDateTimeWithZone } from '../../../model/text.ts';
 import { lastRolloutView, type PatchAnswerView, type RolloutView } from '../../../views/rollout.ts';
-import { noRollbackLines, suspectOrBlockedUpdateLines, undoneLines, undoneOf, withRebootText } from '../../../views/rollout-text.ts';
+import {
+  noRollbackLines,
+  suspectOrBlockedUpdateLines,
+  undoneLines,
+  undoneOf,
+  withRebootText,
+} from '../../../views/rollout-text.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, postToDaemonAndWait, responseBodyOrThrow } from '../../daemon-client.ts';
 import { type CliIo, type CliOptions, exitCodes, printResult, textOption } from '../../io.ts';

@@ -87,7 +87,8 @@ export function packagesScript(
   const isRestarting = canRestartServicesOn(settings, host);
   const neverRestart = settings.neverRestart.map((name) => name.replace(/(\.service)?$/, '.service'));
   const parts = [
-    'common', 'influences',
+    'common',
+    'influences',
     'services',
     ...(isRestarting ? ['restart'] : []),
     ...(settings.manager === 'auto' ? ['apt', 'dnf'] : [settings.manager]),

@@ -1,12 +1,15 @@
 export const hostsEngineTexts = {
-  "{0}; the rest of the file is skipped": "{0}. 파일의 나머지는 건너뜁니다",
-  "{0} is dynamic or encrypted, and is skipped; install Ansible, or save the output of `ansible-inventory --list` and name that file": "{0}은(는) 동적이거나 암호화되어 건너뜁니다. Ansible을 설치하거나 `ansible-inventory --list`의 출력을 저장해 그 파일을 지정하세요",
-  "Ansible could not read all of it; `ansible-inventory --inventory {0} --list` says why": "Ansible이 전부 읽지 못했습니다. 이유는 `ansible-inventory --inventory {0} --list`로 확인하세요",
-  "{0} is encrypted, so its variables are skipped": "{0}은(는) 암호화되어 있어 변수를 건너뜁니다",
-  "{0}; the file has no connection variable, and is skipped": "{0}. 접속 변수가 없는 파일이므로 건너뜁니다",
-  "{0} is not a group, and is skipped": "{0}은(는) 그룹이 아니므로 건너뜁니다",
-  "host {0} is skipped: {1}": "호스트 {0}을(를) 건너뜁니다: {1}",
-  "the key for {0} has a certificate, so it may be a person's login; create a key for the agent alone": "{0}의 키에 인증서가 있어 사람의 로그인용일 수 있습니다. 에이전트 전용 키를 만드세요",
+  '{0}; the rest of the file is skipped': '{0}. 파일의 나머지는 건너뜁니다',
+  '{0} is dynamic or encrypted, and is skipped; install Ansible, or save the output of `ansible-inventory --list` and name that file':
+    '{0}은(는) 동적이거나 암호화되어 건너뜁니다. Ansible을 설치하거나 `ansible-inventory --list`의 출력을 저장해 그 파일을 지정하세요',
+  'Ansible could not read all of it; `ansible-inventory --inventory {0} --list` says why':
+    'Ansible이 전부 읽지 못했습니다. 이유는 `ansible-inventory --inventory {0} --list`로 확인하세요',
+  '{0} is encrypted, so its variables are skipped': '{0}은(는) 암호화되어 있어 변수를 건너뜁니다',
+  '{0}; the file has no connection variable, and is skipped': '{0}. 접속 변수가 없는 파일이므로 건너뜁니다',
+  '{0} is not a group, and is skipped': '{0}은(는) 그룹이 아니므로 건너뜁니다',
+  'host {0} is skipped: {1}': '호스트 {0}을(를) 건너뜁니다: {1}',
+  "the key for {0} has a certificate, so it may be a person's login; create a key for the agent alone":
+    '{0}의 키에 인증서가 있어 사람의 로그인용일 수 있습니다. 에이전트 전용 키를 만드세요',
   'A version that was rolled back is installed again on *': '*에 롤백했던 버전이 다시 설치됨',
   'Versions that were rolled back on {0} are installed again, probably by its own updater':
     '{0}에서 롤백했던 버전이 다시 설치되었습니다. 호스트의 자동 업데이트가 설치한 것으로 보입니다',
