@@ -62,3 +62,11 @@ export interface JobStages {
   readonly done: number;
   readonly all: number;
 }
+
+/** Why something is pending, with the engine's own message if there is one. */
+export interface PendingStatus {
+  readonly reason: PendingReason;
+  readonly detail: string | null;
+  /** The machine that an autoscaler is starting for it. Set only until that is overdue, and until then waiting is no fault. */
+  readonly awaitedNode?: string;
+}

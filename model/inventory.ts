@@ -8,7 +8,7 @@ import type { RebootObstacle } from './host-services.ts';
 import type {
   FutileRollbackReason,
   PartitionCounts,
-  PendingReason,
+  PendingStatus,
   ProcessExit,
   vetoCodes,
 } from './inventory-terms.ts';
@@ -30,6 +30,7 @@ export {
   type FutileRollbackReason,
   type PartitionCounts,
   type PendingReason,
+  type PendingStatus,
   type ProcessExit,
   pendingReasons,
   vetoCodes,
@@ -138,12 +139,6 @@ export const instanceStates = [
   'unknown',
 ] as const;
 export type InstanceState = (typeof instanceStates)[number];
-
-/** Why something is pending, with the engine's own message if there is one. */
-export interface PendingStatus {
-  readonly reason: PendingReason;
-  readonly detail: string | null;
-}
 
 export interface Instance extends InstanceStateFacts {
   /**

@@ -67,6 +67,12 @@ export interface NodeGroupMember {
   readonly engineMembers?: readonly string[];
 }
 
+/** A machine that was deleted without having been a ready node, as it was last seen. Its creation time is known. */
+export interface VanishedMachine {
+  readonly member: NodeGroupMember;
+  readonly atMs: number;
+}
+
 /** Who decides how many nodes a group has, and so which action the agent uses. */
 export type NodeGroupControl =
   /** The agent sets the node count itself, with `node-group.grow` and `node-group.remove-node`. */
@@ -125,6 +131,8 @@ export interface NodeGroup {
   /** Set if the latest launch failed without creating a machine. Cleared when a launch succeeds. */
   readonly failure?: LaunchFailure & { readonly atMs: number };
   readonly members: readonly NodeGroupMember[];
+  /** Those since the last machine that joined, oldest first. Set by the core, never by a provider. */
+  readonly vanished?: readonly VanishedMachine[];
 }
 
 /**

@@ -45,7 +45,32 @@ export function matchNodesToMachines(
     }),
   }));
   const parked = (node: ClusterNode): ClusterNode => (off.has(node.id) ? { ...node, state: 'parked' } : node);
-  return { nodeGroups: matched, nodes: off.size === 0 ? nodes : nodes.map(parked) };
+  return {
+    nodeGroups: matched.map((group) =>
+      withVanished(
+        group,
+        before.find(({ id }) => id === group.id),
+        nowMs,
+      ),
+    ),
+    nodes: off.size === 0 ? nodes : nodes.map(parked),
+  };
+}
+
+const vanishedKept = { count: 20, forMs: 2 * 3_600_000 };
+
+function withVanished({ vanished: _, ...group }: NodeGroup, last: NodeGroup | undefined, nowMs: number): NodeGroup {
+  const awaited = last?.members.filter(({ hasJoined, state }) => !hasJoined && state !== 'terminating') ?? [];
+  if (awaited.length === 0 && last?.vanished === undefined) return group;
+  const present = new Set(group.members.flatMap(({ id, state }) => (state === 'terminating' ? [] : id)));
+  // A few of each round, so that a large one does not displace those before it.
+  const gone = awaited.filter(({ id }) => !present.has(id)).slice(0, 3);
+  const workedAtMs = Math.max(-1, ...group.members.map((one) => (one.hasJoined && one.createdAtMs) || -1));
+  const vanished = [...(last?.vanished ?? []), ...gone.map((member) => ({ member, atMs: nowMs }))]
+    .filter(({ member }) => (member.createdAtMs ?? -1) > workedAtMs && !present.has(member.id))
+    .filter(({ atMs }) => nowMs - atMs < vanishedKept.forMs)
+    .slice(-vanishedKept.count);
+  return vanished.length === 0 ? group : { ...group, vanished };
 }
 
 function withHistory(

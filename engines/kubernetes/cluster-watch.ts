@@ -11,6 +11,7 @@ import { KubeClusterCache } from './cluster-cache.ts';
 import { isDiagnosisOnlyCollection } from './collections.ts';
 import { KubeDiagnostician, type KubeDiagnosticianOptions } from './diagnosis/diagnostician.ts';
 import type { DiagnosisGraph } from './diagnosis/graph.ts';
+import { withAwaitedNodes } from './diagnosis/scale-up/pod-scale-up.ts';
 import type { KubeChangeHistory } from './history/change-history.ts';
 import type { KubeRevertCandidates } from './history/revert-offers.ts';
 import { toKubernetesInventory } from './inventory.ts';
@@ -141,6 +142,7 @@ export class KubeClusterWatch {
     const { clock, emit, pullRequests } = this.#options;
     await this.#ensureAlive();
     if (!this.#cluster.isListed()) return;
+    if (this.#lastInventory === null) await this.readScaleUps();
     const nowMs = clock.nowMs();
     const lastInventory = this.#lastInventory;
     const ageMs = Math.abs(nowMs - (lastInventory?.atMs ?? 0));
@@ -187,6 +189,11 @@ export class KubeClusterWatch {
   readCustomResources(): Promise<void> {
     const signal = AbortSignal.any([this.#ending.signal, AbortSignal.timeout(customWithinMs)]);
     return this.#diagnostician.readCustomResources(signal).catch(() => {});
+  }
+
+  async readScaleUps(): Promise<void> {
+    const signal = AbortSignal.any([this.#ending.signal, AbortSignal.timeout(logsWithinMs)]);
+    if (await this.#diagnostician.readScaleUps(signal)) this.#hasChanged = true;
   }
 
   async readFacts({ entities, timeoutMs }: FreshFactsRequest): Promise<Observation> {
@@ -280,7 +287,15 @@ export class KubeClusterWatch {
       ...(this.#options.isNarrowed ? [narrowedTo(this.#options.namespaces)] : []),
     ];
     const workloads = this.#diagnostician.goingBack.withRollbacks(seen.workloads!, this.#conditions);
-    const part = { ...seen, workloads, warnings, ...this.#diagnosed(), pullRequests: this.#options.pullRequests() };
+    const instances = withAwaitedNodes(seen.instances!, this.#diagnostician.awaitedNodes);
+    const part = {
+      ...seen,
+      instances,
+      workloads,
+      warnings,
+      ...this.#diagnosed(),
+      pullRequests: this.#options.pullRequests(),
+    };
     this.#lastInventory = { part, atMs };
     this.#hasChanged = false;
     return part;

@@ -11,6 +11,7 @@ import {
   homeostatAnnotationOf,
   isConditionTrue,
   isJobAwaitingStart,
+  isSchedulingEvent,
   type KubeJob as JobObject,
   type KubeEvent,
   kubeControllerRefOf,
@@ -43,7 +44,7 @@ export function toKubernetesInventory(
   nowMs: number,
 ): InventoryPart {
   const nodes = cluster.all('nodes');
-  const lastEvents = lastEventMessages(cluster.all('events'));
+  const lastEvents = lastEventMessages(cluster.all('events').filter((one) => !isSchedulingEvent(one)));
   const controllers = workloadControllerResources.flatMap((name) => cluster.all(name));
   const allowances = startupAllowancesMs(
     members,

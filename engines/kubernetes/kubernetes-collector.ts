@@ -17,6 +17,7 @@ export interface KubernetesCollectorOptions
 const pollEveryMs = 2_000;
 const measureEveryMs = 15_000;
 const diagnoseEveryMs = 10_000;
+const scaleUpEveryMs = 5_000;
 const customEveryMs = 60_000;
 
 export interface KubernetesCollector extends Collector {
@@ -69,6 +70,7 @@ export function kubernetesCollector({
         every(pollEveryMs, () => opened.poll());
         every(measureEveryMs, () => opened.measure());
         every(diagnoseEveryMs, () => opened.diagnose());
+        every(scaleUpEveryMs, () => opened.readScaleUps());
         every(customEveryMs, () => opened.readCustomResources());
         every(measureEveryMs, () => pullRequests.follow(api));
       });

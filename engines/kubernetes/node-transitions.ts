@@ -32,13 +32,15 @@ export function nodeTransitionsOf(cluster: KubeObjects, nowMs: number): NodeTran
   return found;
 }
 
-function isLeaving({ metadata, spec, status }: KubeNode, nowMs: number): boolean {
+export const isNodeBeingRemoved = ({ metadata, spec }: KubeNode): boolean =>
+  metadata.deletionTimestamp !== undefined || (spec.taints ?? []).some(({ key }) => removalTaint.test(key));
+
+function isLeaving(node: KubeNode, nowMs: number): boolean {
+  const { metadata, spec, status } = node;
   const ready = statusConditionOf(status.conditions, 'Ready');
   const sinceMs = Date.parse(ready?.lastTransitionTime ?? metadata.deletionTimestamp ?? metadata.creationTimestamp);
   const isAnnounced =
-    metadata.deletionTimestamp !== undefined ||
-    (spec.taints ?? []).some(({ key }) => removalTaint.test(key)) ||
-    (spec.unschedulable === true && /node is shutting down/.test(ready?.message ?? ''));
+    isNodeBeingRemoved(node) || (spec.unschedulable === true && /node is shutting down/.test(ready?.message ?? ''));
   return isAnnounced && nowMs - sinceMs < transitionMaxMs;
 }
 

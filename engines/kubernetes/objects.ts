@@ -324,6 +324,9 @@ export interface KubeEvent extends KubernetesObject {
   readonly eventTime?: string | null;
 }
 
+export const isSchedulingEvent = ({ reason }: KubeEvent): boolean =>
+  reason === 'FailedScheduling' || reason === 'FailedScaleUp';
+
 /** `namespace/name`, or just the name for a cluster-scoped object. */
 export const kubeIdOf = ({ metadata: { name, namespace } }: KubernetesObject): string =>
   namespace === undefined ? name : `${namespace}/${name}`;

@@ -46,6 +46,7 @@ export async function scanKubernetes(
   const [unread, customError] = await Promise.all([
     diagnostician.readLogs(logBudget, inTime),
     diagnostician.readCustomResources(inTime).catch((error: Error) => error.message),
+    diagnostician.readScaleUps(inTime),
   ]);
   const unknown = [...cluster.unreadable(), ...(diagnostician.logs.isForbidden ? ['pods/log'] : [])];
   const notes = [
@@ -58,5 +59,7 @@ export async function scanKubernetes(
   ];
   const conditions = diagnostician.conditions();
   const warnings = diagnostician.warnings.map((warning) => renderStatement(statement('warning', { warning })));
-  return { conditions, notes: [...warnings, ...notes] };
+  const awaited = new Map([...diagnostician.awaitedNodes.values()].map(({ workload, detail }) => [workload, detail]));
+  const waits = [...awaited].map(([workload, detail]) => t`${workload} waits for a node that is starting: ${detail}`);
+  return { conditions, notes: [...warnings, ...waits, ...notes] };
 }

@@ -40,6 +40,7 @@ import { investigationToolTexts } from './ko/investigation-tools.ts';
 import { statementTexts } from './ko/messages.ts';
 import { modelTexts } from './ko/model.ts';
 import { netTexts } from './ko/net.ts';
+import { nodeAutoscalerTexts } from './ko/node-autoscalers.ts';
 import { nodeBudgetTexts } from './ko/node-budget.ts';
 import { nodeCostTexts } from './ko/node-costs.ts';
 import { ownProblemTexts } from './ko/own-problems.ts';
@@ -113,6 +114,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...netTexts,
   ...ownProblemTexts,
   ...pipelineTexts,
+  ...nodeAutoscalerTexts,
   ...nodeBudgetTexts,
   ...policyLintTexts,
   ...repairTexts,

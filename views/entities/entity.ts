@@ -91,6 +91,7 @@ function factsOf({ inventory, knowledge }: EntitySources, entity: EntityRef): En
         ({ atMs, explanation }) => [t`Signal`, `${formatTimeOfDay(atMs)} ${renderForDisplay(explanation)}`] as const,
       ),
     [t`Reason`, pending ? (pending.detail ?? term(pending.reason)) : of('job', jobs)?.reason],
+    [t`Starting node`, pending?.awaitedNode],
     [
       t`Last exit`,
       exit &&

@@ -125,6 +125,7 @@ function statesOf(context: AnalysisContext, instance: Instance): Finding[] {
       if (context.topology.nodes.get(instance.nodeId ?? '')?.isUnreachable) return [];
       return [instanceFinding(context, 'not-ready', id, 'warning', statement('state-unknown'), null)];
     case 'pending':
+      if (instance.pending?.awaitedNode !== undefined) return [];
       return [instanceFinding(context, 'pending', id, 'critical', pendingReasonStatement(instance.pending), null)];
     case 'terminating':
       return [instanceFinding(context, 'stuck-terminating', id, 'warning', statement('ends-not'), null)];

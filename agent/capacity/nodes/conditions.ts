@@ -7,10 +7,11 @@ import type { NodeGroup } from '../../../model/node-group.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { type CurrentCondition, currentCondition } from '../../analyze/detectors/conditions.ts';
 import type { AgentStateForGuard } from '../../guard/guard.ts';
-import { isUnschedulable } from '../../monitor/node-groups.ts';
+import { isUnschedulable, nodeGroupMemberPhase } from '../../monitor/node-groups.ts';
 import { owningIntegrationOf } from '../../monitor/owners.ts';
 import { nodeGroupSettings } from '../../policy/node-settings.ts';
 import { failedNodeLaunches, launchRetryAtMs } from './launch-failures.ts';
+import { vanishedLaunches } from './vanished-machines.ts';
 import { widespreadFaultConditions } from './widespread-faults.ts';
 
 type Kind = keyof typeof nodeGroupConditionTypes;
@@ -72,6 +73,9 @@ function faultsOf({ monitor, knowledge, guard }: Scope, group: NodeGroup, nowMs:
     const machine = member && templated(phrase('machine {0} is {1}'), member.id, member.state);
     return [[cause, machine ?? null] as [Kind, Statement | null], [cause, detail]];
   });
+  for (const { cause, detail } of vanishedLaunches(group, settings, monitor.inventory!, nowMs))
+    faults.push([cause!, detail]);
+  if (isJoinUnproven({ monitor, knowledge, guard }, group, nowMs)) faults.push(['unjoined', null]);
   for (const { id, interruptionAtMs, state } of group.members)
     if (interruptionAtMs !== undefined && state !== 'terminating')
       faults.push(['interrupted', templated(phrase('machine {0} has an interruption notice'), id)]);
@@ -79,6 +83,23 @@ function faultsOf({ monitor, knowledge, guard }: Scope, group: NodeGroup, nowMs:
   if (last?.nodeGroup?.acts && last.nodeGroup.heldBy === 'quota' && nowMs - last.atMs < 2 * capacityRecordIntervalMs)
     faults.push(['quota-exceeded', last.nodeGroup.why]);
   return faults;
+}
+
+/** A reported fault lasts while the next machine is on its way. The journal has it, so a restart does not end it. */
+function isJoinUnproven({ monitor, knowledge, guard }: Scope, group: NodeGroup, nowMs: number): boolean {
+  const settings = nodeGroupSettings(group, guard.policy.capacity);
+  if (!group.members.some((one) => nodeGroupMemberPhase(one, monitor.inventory!, settings, nowMs) === 'joining'))
+    return false;
+  const key = `${nodeGroupConditionTypes.unjoined.id}/${group.id}`;
+  const raised = knowledge.signals
+    .values()
+    .find(({ condition, clearedAtMs }) => clearedAtMs === null && condition?.key === key);
+  return (
+    raised !== undefined &&
+    !group.members.some(
+      ({ hasJoined, createdAtMs, joinMs = 0 }) => hasJoined && (createdAtMs ?? 0) + joinMs > raised.sinceMs,
+    )
+  );
 }
 
 function conditionOf(kind: Kind, { id }: NodeGroup, evidence: readonly Statement[], inventory: Inventory): Condition {

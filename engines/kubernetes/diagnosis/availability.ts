@@ -4,6 +4,7 @@ import {
   type ContainerStatus,
   isConditionTrue,
   isIntentionallyPending,
+  isSchedulingEvent,
   type Pod,
   statusConditionOf,
 } from '../objects.ts';
@@ -11,6 +12,7 @@ import { startupAllowancesMs } from '../startup.ts';
 import { podsUnreadyByDesign } from '../unready-by-design.ts';
 import { firstValueAtFieldPath } from './field-paths.ts';
 import type { DiagnosisGraph } from './graph.ts';
+import { podsAwaitingNodes } from './scale-up/pod-scale-up.ts';
 import {
   compareKubeObjectsNewestFirst,
   type DiagnosedWorkload,
@@ -93,7 +95,7 @@ function isOverdue(graph: DiagnosisGraph, workload: DiagnosedWorkload, pod: Pod)
   if (crashing.length === 0 && isUnreadyByDesign(graph, pod)) return false;
   const ageMs = graph.ageMs(pod.metadata.creationTimestamp);
   if (pod.spec.nodeName === undefined) {
-    if (isIntentionallyPending(pod)) return false;
+    if (isIntentionallyPending(pod) || podsAwaitingNodes(graph).has(pod.metadata.uid)) return false;
     const mayPass = /Insufficient|Too many pods|unbound|^$/.test(
       statusConditionOf(conditions, 'PodScheduled')?.message ?? '',
     );
@@ -103,8 +105,11 @@ function isOverdue(graph: DiagnosisGraph, workload: DiagnosedWorkload, pod: Pod)
   const unreadyMs = graph.ageMs(statusConditionOf(conditions, 'Ready')?.lastTransitionTime) || ageMs;
   if (crashing.length > 0) return unreadyMs > graceMs.crashing || crashing.some((one) => one.restartCount >= 3);
   const started = all.flatMap(({ state }) => state?.running?.startedAt ?? []);
+  // Warnings from the wait for a node say nothing about the start.
   if (started.length === 0)
-    return unreadyMs > (graph.events('Pod', pod).length > 0 ? graceMs.warned : graceMs.creating);
+    return (
+      unreadyMs > (graph.events('Pod', pod).some((one) => !isSchedulingEvent(one)) ? graceMs.warned : graceMs.creating)
+    );
   if (isBatchWorkload(workload) && pod.status.phase === 'Running') return false;
   const wasReady = pod.status.phase === 'Running' && started.every((at) => graph.ageMs(at) > unreadyMs + 2 * secondMs);
   return unreadyMs > (wasReady ? graceMs.warned : startupGraceMs(graph, workload, pod));

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../../agent/ports.ts';
 import type { Condition, StatusCause } from '../../../model/condition.ts';
 import { t } from '../../../model/messages/language.ts';
@@ -12,6 +13,8 @@ import { diagnoseKubernetes, kubeDiagnosisWarnings } from './diagnose.ts';
 import { DiagnosisGraph } from './graph.ts';
 import { ContainerLogReader } from './log-reader.ts';
 import { dueLogRequests } from './log-requests.ts';
+import { type AwaitedNode, podsAwaitingNodes } from './scale-up/pod-scale-up.ts';
+import { ScaleUpReader } from './scale-up/scale-up-reader.ts';
 import type { DiagnosisSnapshot } from './snapshot.ts';
 
 export interface KubeDiagnosticianOptions extends Pick<DiagnosisSnapshot, 'cpuPressureOf'> {
@@ -33,15 +36,19 @@ export class KubeDiagnostician {
   readonly #options: KubeDiagnosticianOptions;
   readonly #objects: SyncedKubeObjects;
   readonly #custom: CustomResourceReader;
+  readonly #scaleUp: ScaleUpReader;
   readonly logs: ContainerLogReader;
   readonly goingBack = new GoingBackRehearsals(() => this.#snapshot());
   /** The warnings that the last call of `conditions` found. */
   warnings: readonly EarlyWarning[] = [];
+  /** The pods that it excused because a node is starting for them, by UID. */
+  awaitedNodes: ReadonlyMap<string, AwaitedNode> = new Map();
 
   constructor(objects: SyncedKubeObjects, options: KubeDiagnosticianOptions) {
     this.#options = options;
     this.#objects = objects;
     this.#custom = new CustomResourceReader(options.api, options.namespaces);
+    this.#scaleUp = new ScaleUpReader(options.api, options.namespaces);
     this.logs = new ContainerLogReader(options.api, options.logCauses);
   }
 
@@ -61,9 +68,17 @@ export class KubeDiagnostician {
     return this.#custom.read(this.#options.clock.nowMs(), signal);
   }
 
+  /** @returns whether what the node autoscalers do has changed */
+  async readScaleUps(signal: AbortSignal): Promise<boolean> {
+    const before = this.#scaleUp.activity;
+    await this.#scaleUp.read(this.#objects, this.#options.clock.nowMs(), signal);
+    return !isDeepStrictEqual(before, this.#scaleUp.activity);
+  }
+
   conditions(): Condition[] {
     const graph = this.graph();
     this.warnings = [...kubeDiagnosisWarnings(graph), ...forbiddenKindWarnings(this.#custom.forbidden)];
+    this.awaitedNodes = podsAwaitingNodes(graph);
     return diagnoseKubernetes(graph);
   }
 
@@ -76,6 +91,7 @@ export class KubeDiagnostician {
     return {
       objects: this.#objects,
       custom: this.#custom.objects,
+      scaleUp: this.#scaleUp.activity,
       statusCauses,
       cpuPressureOf: this.#options.cpuPressureOf,
       logsOf: (owner) => this.logs.of(owner),

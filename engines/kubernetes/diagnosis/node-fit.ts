@@ -32,11 +32,9 @@ export function untoleratedTaints({ tolerations = [] }: PodSpec, node: KubeNode)
   return all.filter((taint) => taint.effect !== 'PreferNoSchedule' && !isTolerated(taint));
 }
 
-export function matchingNodes(graph: DiagnosisGraph, spec: PodSpec): KubeNode[] {
+export function matchingNodes(graph: DiagnosisGraph, spec: PodSpec, nodes = graph.all<KubeNode>('nodes')): KubeNode[] {
   const affinity = firstValueAtFieldPath<NodeSelector>(spec, `affinity.nodeAffinity.${requiredAffinity}`);
-  return graph
-    .all<KubeNode>('nodes')
-    .filter((node) => matchesNodeSelector(spec, node) && matchesAffinity(affinity, node));
+  return nodes.filter((node) => matchesNodeSelector(spec, node) && matchesAffinity(affinity, node));
 }
 
 /** The nodes from which all the bound volumes of a pod spec can be reached. */

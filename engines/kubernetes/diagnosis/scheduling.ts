@@ -1,5 +1,6 @@
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
+import { isNodeBeingRemoved } from '../node-transitions.ts';
 import { type KubeNode, objectRefOf, statusConditionOf } from '../objects.ts';
 import { parseQuantity } from '../quantity.ts';
 import { correctSpellingOf } from './advice/misspelling.ts';
@@ -22,10 +23,12 @@ import {
   untoleratedTaints,
 } from './node-fit.ts';
 import { explainBlockedRollout } from './progress/blocked-rollout.ts';
+import { explainByNodeAutoscaler } from './scale-up/explain-by-autoscaler.ts';
 import { diagnoseUnusablePvc, volumeEvidenceLines } from './storage.ts';
 import { DiagnosisSubject } from './subject.ts';
 import { declaredPodSpecOf } from './workloads.ts';
 
+const nodeGroupKind = /^(NodePool|Machine(Deployment|Pool))$/;
 const nodeAffinity = `affinity.nodeAffinity.${required}.nodeSelectorTerms`;
 
 /**
@@ -65,7 +68,7 @@ export function diagnoseUnschedulablePod(subject: DiagnosisSubject): KubeCause {
         {});
   const field = detail.field ?? subject.fields(...fields)[0];
   const others = fields.filter((path) => subject.fields(path)[0]?.path !== field?.path);
-  return {
+  return explainByNodeAutoscaler(subject, {
     type: 'pod-unschedulable',
     object: subject.ref,
     reason: schedulerMessage === undefined ? 'Pending' : 'FailedScheduling',
@@ -88,7 +91,7 @@ export function diagnoseUnschedulablePod(subject: DiagnosisSubject): KubeCause {
       detail.why && spec.schedulerName === 'default-scheduler'
         ? causeConfidenceByEvidence.proven
         : causeConfidenceByEvidence.reported,
-  };
+  });
 }
 
 function unseenByScheduler(subject: DiagnosisSubject): Detail {
@@ -154,6 +157,8 @@ function constraintFix(subject: DiagnosisSubject, field: Detail['field'], nodes:
     );
     // Values with digits name zones, versions and machine types, which differ by one letter on purpose.
     if (meant === undefined || meant === value || /\d/.test(value)) continue;
+    if (subject.graph.snapshot.custom.some((one) => nodeGroupKind.test(one.kind) && one.metadata.name === value))
+      continue;
     const path = `nodeSelector.${key}`;
     const text = templated(phrase('Set {0} of {1} to {2}'), path, formatObjectRef(subject.workload.ref), meant);
     return subject.patchFix(text, { nodeSelector: { [key]: meant } }, { path, isShownWrong: true, hint });
@@ -191,6 +196,11 @@ function byTaints(subject: DiagnosisSubject, nodes: readonly KubeNode[], holdVol
     untoleratedTaints(spec, one).map(({ key, value, effect }) => `${key}${value ? `=${value}` : ''}:${effect}`);
   const taints = [...new Set([node, ...nodes].flatMap(written))];
   const evidence = subject.lines('nodeSelector', nodeAffinity);
+  if (isNodeBeingRemoved(node))
+    return {
+      why: templated(phrase('the node that would fit, {0}, is being removed'), name),
+      fix: { text: templated(phrase('Check why no node takes its place')) },
+    };
   if (node.spec.unschedulable) return byCordon(node, holdVolume);
   const added = untoleratedTaints(spec, node).map(({ key, value, effect }) => ({ key, value, effect }));
   const own = declaredPodSpecOf(subject.workload).spec.tolerations ?? [];

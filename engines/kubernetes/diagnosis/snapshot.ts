@@ -3,6 +3,7 @@ import type { LogCause } from '../../../model/user-cause.ts';
 import type { SyncedKubeObjects } from '../cluster-cache.ts';
 import type { CpuPressure } from '../cpu-limits.ts';
 import type { Pod } from '../objects.ts';
+import type { ScaleUpActivity } from './scale-up/scale-up-reader.ts';
 import type { CachedKubeObject } from './shapes.ts';
 
 export interface LogExcerptLine {
@@ -76,6 +77,7 @@ export interface PendingReconciliation {
 export interface DiagnosisSnapshot {
   readonly objects: SyncedKubeObjects;
   readonly custom: readonly KubeCustomResource[];
+  readonly scaleUp?: ScaleUpActivity;
   readonly statusCauses: readonly StatusCause[];
   /** The excerpts of a workload's containers, newest first, including those of deleted pods. */
   logsOf(owner: string): readonly LogExcerpt[];

@@ -9,13 +9,12 @@ import type { KubeRequest } from '../../../engines/shared/kube-api.ts';
 import { connectToKubernetes } from '../../../engines/shared/kube-connect.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
 import { lastPart } from '../../contract/watch-collector.ts';
+import { type KubeObjects, kubeObjects } from '../../servers/controllers/objects.ts';
+import { installCrds } from '../../servers/controllers/published.ts';
 import { startKubeApiServer } from '../../servers/kube-apiserver.ts';
 import { until } from '../../servers/until.ts';
 
-/*
- * A real API server without any controller. The CRDs have the projects' groups, versions, scopes and scale subresources, and
- * accept any field; the tests write what the controllers would.
- */
+/* A real API server with the projects' published CRDs and without any controller. The tests write what those would. */
 
 const kinds = {
   Cluster: 'cluster.x-k8s.io/v1beta1',
@@ -47,26 +46,30 @@ function pathOf(kind: Kind, name = ''): string {
   return `${root}${ofCluster(kind) ? '' : '/namespaces/default'}/${pluralOf(kind)}${name && `/${name}`}`;
 }
 
-function definition(kind: keyof typeof kinds, more: readonly string[] = []) {
-  const [group, version] = kinds[kind].split('/');
+const crdsPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+
+/** Accepts any field. */
+function standInCrd(kind: keyof typeof kinds) {
+  const [group, name] = kinds[kind].split('/');
   const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
-  const scale = { specReplicasPath: '.spec.replicas', statusReplicasPath: '.status.replicas' };
-  const subresources = /^Machine./.test(kind) ? { scale, status: {} } : {};
-  return {
-    metadata: { name: `${pluralOf(kind)}.${group}` },
-    spec: {
-      group,
-      scope: ofCluster(kind) ? 'Cluster' : 'Namespaced',
-      names: { kind, plural: pluralOf(kind) },
-      versions: [version, ...more].map((name) => ({
-        name,
-        served: true,
-        storage: name === version,
-        schema,
-        subresources,
-      })),
-    },
-  };
+  const versions = [{ name, served: true, storage: true, schema, subresources: { status: {} } }];
+  const spec = { group, scope: 'Namespaced', names: { kind, plural: pluralOf(kind) }, versions };
+  return { metadata: { name: `${pluralOf(kind)}.${group}` }, spec };
+}
+
+/** Without the conversion webhook, only one version of Cluster API can be served at a time. */
+async function serveClusterApi(objects: KubeObjects, version: 'v1beta1' | 'v1beta2'): Promise<void> {
+  const flags = ['v1beta1', 'v1beta2'].flatMap((name, i) =>
+    ['served', 'storage'].map((flag) => [`/spec/versions/${i}/${flag}`, name === version]),
+  );
+  for (const kind of ['Cluster', 'MachineDeployment', 'MachinePool', 'Machine'] as const) {
+    await objects.set(`${crdsPath}/${pluralOf(kind)}.cluster.x-k8s.io`, Object.fromEntries(flags));
+    const isServed = (name: string) => objects.list(pathOf(kind).replace('v1beta1', name)).then(Boolean, () => false);
+    await until(
+      `only ${version} is served`,
+      async () => (await isServed(version)) && !(await isServed(version === 'v1beta1' ? 'v1beta2' : 'v1beta1')),
+    );
+  }
 }
 
 export interface StoredResource {
@@ -122,44 +125,40 @@ export async function startCapacityApis() {
   const api = await connectToKubernetes({ kubeconfig: server.kubeconfig });
   const ask = (method: NonNullable<KubeRequest['method']>, path: string, body?: object) =>
     api.request({ method, path, ...(body && { body }) }) as Promise<StoredResource>;
-  const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+  const objects = await kubeObjects(server.kubeconfig);
   const custom = Object.keys(kinds) as (keyof typeof kinds)[];
   try {
-    for (const kind of custom) await ask('POST', crds, definition(kind));
+    await installCrds(server, 'cluster-api', /_(clusters|machine(s|deployments|pools))\.yaml/);
+    await installCrds(server, 'karpenter', /_node(pools|claims)/);
+    for (const kind of ['Revision', 'Route', 'ScaledObject'] as const) await ask('POST', crdsPath, standInCrd(kind));
+    await serveClusterApi(objects, 'v1beta1');
     for (const kind of custom) await until(`${kind} is served`, () => ask('GET', pathOf(kind)));
   } catch (error) {
     await server.stop();
     throw error;
   }
-  const set = (path: string, fields: Record<string, unknown>) =>
-    ask(
-      'PATCH',
-      path,
-      Object.entries(fields).map(([at, value]) => ({ op: 'add', path: at, value })),
-    );
   return {
     ...server,
     open: (kind: string, settings: object = {}) => openDriver(kind, { kubeconfig: server.kubeconfig, ...settings }),
-    make: (kind: Kind, metadata: object, rest: object = {}, manager = 'test') =>
-      ask('POST', `${pathOf(kind)}?fieldManager=${manager}`, {
+    async make(kind: Kind, metadata: object, rest: object = {}, manager = 'test') {
+      const made = await ask('POST', `${pathOf(kind)}?fieldManager=${manager}`, {
         apiVersion: apiVersionOf(kind),
         kind,
         metadata,
         ...rest,
-      }),
+      });
+      if (kind in kinds && 'status' in rest)
+        await objects.set(pathOf(kind, `${made.metadata.name}/status`), { '/status': rest.status });
+      return made;
+    },
+    objects,
     post: (path: string, body: object) => ask('POST', path, body),
     get: (kind: Kind, name: string) => ask('GET', pathOf(kind, name)),
     list: async (kind: Kind) => ((await ask('GET', pathOf(kind))) as unknown as { items: StoredResource[] }).items,
     remove: (kind: Kind, name: string) => ask('DELETE', pathOf(kind, name)),
     /** @param fields new values, keyed by JSON pointer */
-    set: (kind: Kind, name: string, fields: Record<string, unknown>) => set(pathOf(kind, name), fields),
-    async serveV1beta2() {
-      for (const kind of custom.filter((one) => kinds[one].startsWith('cluster.'))) {
-        const { metadata, spec } = definition(kind, ['v1beta2']);
-        await set(`${crds}/${metadata.name}`, { '/spec/versions': spec.versions });
-        await until('v1beta2 is served', () => ask('GET', pathOf(kind).replace('v1beta1', 'v1beta2')));
-      }
-    },
+    set: (kind: Kind, name: string, fields: Record<string, unknown>) => objects.set(pathOf(kind, name), fields),
+    serveV1beta2: () => serveClusterApi(objects, 'v1beta2'),
     /** Creates a user with only these RBAC rules, waits until they apply, and returns its kubeconfig. */
     async userWith(name: string, rules: readonly object[]) {
       const [apiGroup, metadata] = ['rbac.authorization.k8s.io', { name }];
@@ -199,4 +198,13 @@ export const capacityContractFixture = (driver: CapacityDriver) => ({
     params: { member: 'any' },
   } as const,
   close: () => {},
+});
+
+/** A status condition with the fields that the CRDs require. */
+export const kubeCondition = (type: string, status: string, reason = type, message = reason) => ({
+  type,
+  status,
+  reason,
+  message,
+  lastTransitionTime: '2020-01-01T00:00:00Z',
 });

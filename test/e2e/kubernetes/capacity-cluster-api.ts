@@ -4,7 +4,7 @@ import type { ActionSpec } from '../../../model/actions.ts';
 import { nodeGroupGeneration } from '../../../model/node-group.ts';
 import { actuatorContract } from '../../contract/actuator-contract.ts';
 import { doctorOutputOf } from '../../servers/integration-driver.ts';
-import { type CapacityApis, type CapacityDriver, capacityContractFixture } from './capacity-apis.ts';
+import { type CapacityApis, type CapacityDriver, capacityContractFixture, kubeCondition } from './capacity-apis.ts';
 
 const [mark, minKey, maxKey] = [
   'delete-machine',
@@ -15,6 +15,11 @@ const on = (name: string, id: string, params: object) =>
   ({ name: `node-group.${name}`, target: { kind: 'node-group', id }, params }) as ActionSpec;
 const remove = (id: string, n = 1) => on('remove-node', id, { member: `${id}-${n}` });
 const settings = { cluster: 'prod' };
+const machineSpec = {
+  clusterName: 'prod',
+  bootstrap: { dataSecretName: 'any' },
+  infrastructureRef: { kind: 'Any', name: 'any' },
+};
 
 let [apis, driver] = [] as unknown as [CapacityApis, CapacityDriver];
 
@@ -35,7 +40,7 @@ async function group(
   await apis.make(
     kind,
     { name, ...more.metadata },
-    { spec: { clusterName: 'prod', replicas: 3, ...more.spec } },
+    { spec: { clusterName: 'prod', replicas: 3, selector: {}, template: { spec: machineSpec }, ...more.spec } },
     more.manager,
   );
   await apis.set(kind, `${name}/status`, {
@@ -47,7 +52,11 @@ async function group(
   };
   for (const n of [0, 1, 2]) {
     const { metadata, status = { phase: 'Running', nodeRef: { name: `node-${n}` } } } = more.machines?.[n] ?? {};
-    await apis.make('Machine', { name: `${name}-${n}`, labels, ...metadata }, { spec: { failureDomain: 'a' }, status });
+    await apis.make(
+      'Machine',
+      { name: `${name}-${n}`, labels, ...metadata },
+      { spec: { ...machineSpec, failureDomain: 'a' }, status },
+    );
   }
 }
 
@@ -65,10 +74,14 @@ export function clusterApiTests(started: () => CapacityApis): void {
   beforeAll(async () => {
     apis = started();
     const machineDeployments = [
-      { name: 'fixed', replicas: 3 },
-      { name: 'floored', metadata: { annotations: { [minKey]: '1' } } },
+      { name: 'fixed', class: 'any', replicas: 3 },
+      { name: 'floored', class: 'any', metadata: { annotations: { [minKey]: '1' } } },
     ];
-    await apis.make('Cluster', { name: 'prod' }, { spec: { topology: { workers: { machineDeployments } } } });
+    await apis.make(
+      'Cluster',
+      { name: 'prod' },
+      { spec: { topology: { class: 'any', version: 'v1.34.0', workers: { machineDeployments } } } },
+    );
     await group('contract');
     driver = await apis.open('cluster-api', settings);
   });
@@ -141,7 +154,7 @@ const inTopology = (name: string) => ({ labels: { 'topology.cluster.x-k8s.io/dep
 const bounds = { annotations: { [minKey]: '1', [maxKey]: '6' } };
 
 const withHealth = (status: string) => ({
-  status: { nodeRef: { name: 'node' }, conditions: [{ type: 'NodeHealthy', status }] },
+  status: { nodeRef: { name: 'node' }, conditions: [kubeCondition('NodeHealthy', status)] },
 });
 
 function refusals(): void {
@@ -175,7 +188,7 @@ function refusals(): void {
     for (const kind of ['AWS', 'Azure'])
       await group(
         kind.toLowerCase(),
-        { spec: { template: { spec: { infrastructureRef: { kind: `${kind}MachinePool` } } } } },
+        { spec: { template: { spec: { ...machineSpec, infrastructureRef: { kind: `${kind}MachinePool` } } } } },
         'MachinePool',
       );
     expect(await driver.act(on('remove-node', 'pool/aws', { member: 'aws-1' }))).toMatch(/^refused: .*AWSMachinePool/);
@@ -212,7 +225,7 @@ function floors(): void {
 
 function reports(): void {
   test('failures and the start time are read from v1beta1 and from v1beta2', async () => {
-    const waiting = { type: 'InfrastructureReady', status: 'False', reason: 'InstanceProvisionFailed' };
+    const waiting = kubeCondition('InfrastructureReady', 'False', 'InstanceProvisionFailed');
     const machines = {
       1: { status: { phase: 'Failed', failureReason: 'CreateError', failureMessage: 'VcpuLimitExceeded: 32' } },
       2: { status: { phase: 'Provisioning', conditions: [{ ...waiting, message: 'InsufficientInstanceCapacity' }] } },
@@ -220,14 +233,14 @@ function reports(): void {
     await group('failing', { machines });
     const createdAtMs = Date.parse((await apis.get('Machine', 'failing-0')).metadata.creationTimestamp);
     const ready = { type: 'InfrastructureReady', status: 'True', lastTransitionTime: new Date(createdAtMs + 240_000) };
-    await apis.set('Machine', 'failing-0', { '/status/conditions': [ready] });
+    await apis.set('Machine', 'failing-0/status', { '/status/conditions': [ready] });
     const members = [
       { state: 'running', names: ['node-0'] },
       ...['quota-exceeded', 'no-capacity'].map((cause) => ({ state: 'failed', failure: { cause } })),
     ];
     expect(await seen('failing')).toMatchObject({ startMs: 240_000, zones: ['a'], members });
     await apis.serveV1beta2();
-    await apis.set('Machine', 'failing-1', {
+    await apis.objects.set('/apis/cluster.x-k8s.io/v1beta2/namespaces/default/machines/failing-1/status', {
       '/status': { deprecated: { v1beta1: { failureMessage: 'Quota exceeded for cores' } } },
     });
     expect(await seen('failing')).toMatchObject({ members });

@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import { actuatorContract } from '../../contract/actuator-contract.ts';
 import { doctorOutputOf } from '../../servers/integration-driver.ts';
-import { type CapacityApis, type CapacityDriver, capacityContractFixture } from './capacity-apis.ts';
+import { type CapacityApis, type CapacityDriver, capacityContractFixture, kubeCondition } from './capacity-apis.ts';
 
 const reserve = (id: string, nodes: number) =>
   ({ name: 'node-group.reserve', target: { kind: 'node-group', id }, params: { nodes } }) as const;
@@ -13,14 +13,19 @@ let [apis, driver] = [] as unknown as [CapacityApis, CapacityDriver];
 const seen = async (id: string, by = driver) => (await by.see()).nodeGroups!.find((one) => one.id === id)!;
 const jobsOf = async (id: string) =>
   (await apis.list('Job')).filter(({ metadata }) => metadata.name.startsWith(`headroom-${id}-`));
+const claimSpec = {
+  nodeClassRef: { group: 'karpenter.kwok.sh', kind: 'KWOKNodeClass', name: 'any' },
+  requirements: [],
+};
+const template = { spec: claimSpec };
 const createNodeClaim = (name: string, status: object) =>
-  apis.make('NodeClaim', { name, labels: { 'karpenter.sh/nodepool': name.slice(0, -6) } }, { status });
+  apis.make('NodeClaim', { name, labels: { 'karpenter.sh/nodepool': name.slice(0, -6) } }, { spec: claimSpec, status });
 
 async function pool(name: string, spec: object = {}) {
-  await apis.make('NodePool', { name }, { spec, status: { resources: allocatable } });
+  await apis.make('NodePool', { name }, { spec: { template, ...spec }, status: { resources: allocatable } });
   await createNodeClaim(`${name}-aaaaa`, {
     allocatable,
-    conditions: [{ type: 'Launched', status: 'True', lastTransitionTime: '2026-01-01T00:00:00Z' }],
+    conditions: [kubeCondition('Launched', 'True')],
   });
 }
 
@@ -50,7 +55,7 @@ function reservations(): void {
   test('headroom is one expiring Job within the pool’s limits, and is released', async () => {
     await pool('small', {
       limits: { cpu: '16' },
-      template: { spec: { taints: [{ key: 'batch', effect: 'NoSchedule' }] } },
+      template: { spec: { ...claimSpec, taints: [{ key: 'batch', effect: 'NoSchedule' }] } },
     });
     expect(await driver.act(reserve('small', 4))).toMatch(/^refused: .*allow 3 more nodes; 4 were requested/);
     await Promise.all([driver.act(reserve('small', 3)), driver.act(reserve('small', 3))]);
@@ -133,10 +138,10 @@ function reports(kubernetes: () => CapacityDriver): void {
   test('failed launches, sold-out capacity and spot interruptions are reported', async () => {
     await pool('spot');
     await createNodeClaim('spot-bbbbb', {
-      conditions: [{ type: 'Launched', status: 'Unknown', reason: 'VCPULimitExceeded' }],
+      conditions: [kubeCondition('Launched', 'Unknown', 'VCPULimitExceeded')],
     });
     await createNodeClaim('spot-ccccc', {
-      conditions: [{ type: 'Launched', status: 'Unknown', reason: 'AwaitingReconciliation' }],
+      conditions: [kubeCondition('Launched', 'Unknown', 'AwaitingReconciliation')],
     });
     const warn = (name: string, reason: string) =>
       apis.make('Event', { name }, { type: 'Warning', reason, involvedObject: { kind: 'NodeClaim', name } });
@@ -179,10 +184,10 @@ function changingPools(): void {
   });
 
   test('the failure of a NodePool is current for as long as it is not ready', async () => {
-    const ready = { type: 'Ready', status: 'False', lastTransitionTime: '2020-01-01T00:00:00Z' };
-    await apis.make('NodePool', { name: 'broken' }, { spec: {}, status: { conditions: [ready] } });
+    const ready = kubeCondition('Ready', 'False');
+    await apis.make('NodePool', { name: 'broken' }, { spec: { template }, status: { conditions: [ready] } });
     expect((await seen('broken')).failure!.atMs).toBeGreaterThan(Date.parse(ready.lastTransitionTime));
-    await apis.set('NodePool', 'broken', { '/status/conditions/0/status': 'True' });
+    await apis.set('NodePool', 'broken/status', { '/status/conditions/0/status': 'True' });
     expect((await seen('broken')).failure).toBeUndefined();
   });
 }

@@ -21,7 +21,7 @@ const idle = {
 };
 
 /** Starts a real Prometheus and the metrics endpoint from which it scrapes the load. */
-async function startLoad(requests: number | null) {
+export async function startLoad(requests: number | null) {
   const load = { requests };
   const exporter = createServer((_, reply) =>
     reply

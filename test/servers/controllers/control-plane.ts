@@ -6,7 +6,7 @@ import { stringify } from 'yaml';
 import { freePort, openSite, startAgent } from '../../e2e/fixture/agent.ts';
 import { startKubeApiServer } from '../kube-apiserver.ts';
 import type { Isolation } from './isolate.ts';
-import { playKubelet } from './kubelet.ts';
+import { playKubelet, reconcileLoop } from './kubelet.ts';
 import { kubeObjects } from './objects.ts';
 
 const controllers = [
@@ -94,6 +94,8 @@ export async function startControlPlane(apiServerFlags: readonly string[] = []) 
       const metadata = { name, labels: { 'kubernetes.io/hostname': name, 'kubernetes.io/os': 'linux', ...labels } };
       return objects.post('/api/v1/nodes', { metadata, spec, status: { capacity, allocatable: capacity } });
     },
+    /** Plays a controller until the control plane stops. */
+    play: (round: () => Promise<void>) => void stops.push(reconcileLoop(round)),
     certificate: () => writeCertificate(newFolder('certificate')),
     /** Starts a program with `KUBECONFIG` set, in a network namespace from which it reaches only the API server and `reach`. */
     startController(

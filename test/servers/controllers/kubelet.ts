@@ -31,7 +31,8 @@ async function syncNode(objects: KubeObjects, node: TestObject, behavior: Kubele
   if (!node.status.conditions?.length) {
     const at = new Date().toISOString();
     const ready = { type: 'Ready', status: 'True', reason: 'KubeletReady', lastTransitionTime: at };
-    await objects.set(`${path}/status`, { '/status/conditions': [{ ...ready, lastHeartbeatTime: at }] });
+    const pressures = ['Memory', 'Disk', 'PID'].map((of) => ({ ...ready, type: `${of}Pressure`, status: 'False' }));
+    await objects.set(`${path}/status`, { '/status/conditions': [ready, ...pressures] });
     return;
   }
   // The node lifecycle controller, which would do this, is off, so that nodes need no heartbeat.
@@ -55,7 +56,7 @@ export function reconcileLoop(round: () => Promise<void>): () => Promise<void> {
   let running = true;
   const done = (async () => {
     for (; running; await pause(1_000))
-      await round().catch((error) => [404, 409].includes(error.status) || console.error(error));
+      await round().catch((error) => [404, 409, 429].includes(error.status) || console.error(error));
   })();
   return () => {
     running = false;

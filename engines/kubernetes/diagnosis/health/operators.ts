@@ -81,7 +81,11 @@ const operatorHealthTable: readonly OperatorHealth[] = [
   },
   { of: /^bitnami\.com\/SealedSecret$/, failing: { Synced: no } },
   { of: /\.(crossplane|upbound)\.io\//, failing: { ...ready, Synced: no, Healthy: no }, impaired: { Installed: no } },
-  { of: /(^|\.)cluster\.x-k8s\.io\//, failing: { 'status.phase': /^Failed/, 'status.failureReason': /./ } },
+  {
+    of: /(^|\.)cluster\.x-k8s\.io\//,
+    failing: { 'status.phase': /^Failed/, 'status.failureReason': /./ },
+    idle: { Paused: yes },
+  },
   { of: /\.services\.k8s\.aws\//, failing: { 'ACK.Terminal': yes }, impaired: { 'ACK.Recoverable': yes } },
   {
     of: /^velero\.io\//,

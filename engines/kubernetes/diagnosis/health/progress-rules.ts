@@ -3,6 +3,7 @@ import { flinkChangeDeadlineMinutes, flinkObservedGenerationOf } from '../../../
 import { firstValueAtFieldPath } from '../field-paths.ts';
 import type { DiagnosisGraph } from '../graph.ts';
 import type { KubeCustomResource } from '../snapshot.ts';
+import { machineProgressRules } from './machine-progress.ts';
 import type { HealthTests } from './operators.ts';
 import { flinkProgressedAtMs, sparkDriverRanAtMs, strimziProgressedAtMs } from './progress-evidence.ts';
 import {
@@ -70,6 +71,7 @@ const strimzi = {
 
 /** The first row that finds an object waiting applies. */
 export const operatorProgressRules: readonly OperatorProgressRule[] = [
+  ...machineProgressRules,
   { ...spark, takenUp: sparkState, passing: { [sparkState]: /^(PENDING_RERUN|INVALIDATING|SUCCEEDING|RESUMING)$/ } },
   { ...spark, passing: { [sparkState]: /^FAILING$/ }, backOffMs: sparkBackOffMs },
   { ...spark, passing: { [sparkState]: /^(SUBMITTED|RUNNING|UNKNOWN)$/ }, progressedAtMs: sparkDriverRanAtMs },
