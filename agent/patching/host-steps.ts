@@ -104,7 +104,9 @@ function fetchSteps(hostPatch: HostPatch, changes: ReturnType<typeof patchParams
   const { host, packages } = hostPatch;
   const reversible = new Set(reversibleUpdates(host).map((one) => one.package));
   const needed = changes.filter((one) => reversible.has(one.package));
-  if (needed.every((one) => hasPackageVersion(packages.fetched, one.package, one.from))) return [];
+  // A fetch that failed for lack of space has stored its files, and should fail again before the host is drained.
+  const isRepeated = packages.job?.operation === 'fetch' && packages.job.state === 'failed';
+  if (needed.every((one) => !isRepeated && hasPackageVersion(packages.fetched, one.package, one.from))) return [];
   const fetch = stepOf(hostPatch, 'fetch', {
     name: 'node.fetch-packages',
     target: hostNodeRef(host),

@@ -58,3 +58,14 @@ test('the page about a rollback names the updater that would undo it', () => {
       .join(),
   ).toContain('apt-daily-upgrade.timer');
 });
+
+test.each([
+  ['failed', 'node.fetch-packages h1'],
+  ['succeeded', 'node.patch h1 1.1'],
+] as const)('with the old version stored by a fetch that %s, a host begins with %s', (state, first) => {
+  const agent = new PatchingAgent();
+  agent.engine.host('h1').fetched.add('1.0');
+  agent.engine.host('h1').job = { actionId: 'D-0.1', operation: 'fetch', state, failure: null, detail: '' };
+  agent.publish('1.1').start();
+  expect(agent.run(30).engine.effects[0]).toBe(first);
+});
