@@ -61,7 +61,10 @@ async function awaitJob(state: HostPackageState, key: string, { timeoutMs, signa
   // List the host's packages again before returning, so that the inventory already shows the new versions.
   if (job.state !== 'running')
     await Promise.race([state.list(), once(AbortSignal.timeout(Math.floor(timeoutMs / 4)), 'abort')]);
-  return resultOf(job, state.host.name);
+  // The forced command of 0.2.0 reports a job as interrupted while systemd re-executes, so the later reading counts.
+  const later =
+    job.state === 'failed' && state.host.isOutdated ? await state.host.call('packages-job', [key, '0'], signal) : null;
+  return resultOf(parsePackageJob(later?.lines ?? []) ?? job, state.host.name);
 }
 
 export function packageActionHandler(

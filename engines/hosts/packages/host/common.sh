@@ -25,11 +25,17 @@ detach() {
 
 # --- Reading ---
 
+# An update of libc or systemd makes systemd re-execute, and it gives no answer meanwhile. That is not the job's end.
+is_job_running() {
+  [ -e "$state/jobs/$1/id" ] && [ ! -e "$state/jobs/$1/result" ] &&
+    [[ ! $(systemctl is-active "homeostat-packages-$1" 2>/dev/null) =~ ^(inactive|failed|unknown)$ ]]
+}
+
 # ID, operation, state, failure, whether anything changed, detail.
 job_line() {
   local job=$state/jobs/$1 result
   [ -e "$job/id" ] || return 0
-  if is_active "homeostat-packages-$1"; then result=$'running\t-\t-\t'
+  if is_job_running "$1"; then result=$'running\t-\t-\t'
   elif [ -e "$job/result" ]; then result=$(<"$job/result")
   elif [ -e "$job/changing" ]; then result=$'failed\tbroken\tyes\tinterrupted while it installed, by a reboot or a kill'
   else result=$'failed\tother\tno\tinterrupted by a reboot or a kill'

@@ -28,7 +28,7 @@ await_job() {
   [[ $1 =~ ^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$ ]] || refuse 'not an action id'
   # A job that is starting has its record before its unit.
   [ ! -e "$state/lock" ] || flock -s -w 10 "$state/lock" true
-  while ((SECONDS < until)) && is_active "homeostat-packages-$1"; do sleep 0.2; done
+  while ((SECONDS < until)) && is_job_running "$1"; do sleep 0.2; done
   job_line "$1"
 }
 
