@@ -115,8 +115,9 @@ function reservations(): void {
       ...kwokNodePool('mixed', { consolidationPolicy: 'WhenEmpty' }),
       ...appOnNodes('large', 1, inNodePool('mixed'), 63),
     );
-    await untilCores('mixed', [64]);
+    await untilReplicasReady(plane, 'large', 1);
     plane.apply(...appOnNodes('web', 1, inNodePool('mixed')), hpaManifest('web', 1, 9));
+    await untilReplicasReady(plane, 'web', 1);
     await untilCores('mixed', [2, 64]);
   }, 900_000);
 

@@ -30,7 +30,7 @@ async function reportCapacity(plane: ControlPlane): Promise<void> {
   for (const path of ['/apis/karpenter.sh/v1/nodeclaims', '/api/v1/nodes'])
     for (const { metadata, status } of await plane.list(path)) {
       const type = instanceTypes.find(({ name }) => name === metadata.labels?.['node.kubernetes.io/instance-type']);
-      if (type && status.capacity && status.capacity.cpu !== type.resources.cpu)
+      if (type && status?.capacity && status.capacity.cpu !== type.resources.cpu)
         await plane.set(`${path}/${metadata.name}/status`, { '/status/capacity': type.resources });
     }
 }

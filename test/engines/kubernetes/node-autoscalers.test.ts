@@ -24,10 +24,10 @@ const event = (reason: string, ageS: number, message = '') => ({
   reason,
   message,
 });
-const node = (pool: string, spec = {}) => ({
+const node = (pool: string, spec = {}, readyS = 60) => ({
   metadata: meta('n1', 9_000, { namespace: undefined, labels: { pool } }),
   spec,
-  status: { conditions: [is('Ready', 'True')] },
+  status: { conditions: [is('Ready', 'True', '', readyS)] },
 });
 const claim = (ageS: number, status = {}, spec = {}, pool = 'bench') => ({
   metadata: meta('c1', ageS, { namespace: undefined, labels: { pool } }),
@@ -81,6 +81,7 @@ describe('an unschedulable pod', () => {
       'a Machine of its cluster, although Karpenter refuses',
       { machines: [joined, machine('prod')], warnings: [refused(290)] },
     ],
+    ['a Machine whose node has just become ready', { machines: [joined], nodes: [node('none', {}, 59)] }],
     ['an order for a pod like it', { pods: [pod(300), pod(200, 'other')], events: [triggered] }],
     ['an order after a first refusal', { events: [event('NotTriggerScaleUp', 295), triggered] }],
     ['an order and the other autoscaler’s refusal', { events: [nominated, event('NotTriggerScaleUp', 5)] }],

@@ -87,7 +87,10 @@ export class ScaleUpReader {
     const claims = await list('karpenter.sh/v1/nodeclaims');
     const machines =
       (await list('cluster.x-k8s.io/v1beta2/machines')) ?? (await list('cluster.x-k8s.io/v1beta1/machines'));
-    return [...startingNodeClaims(claims ?? []), ...startingClusterApiMachines(machines ?? [], cluster)];
+    return [
+      ...startingNodeClaims(claims ?? []),
+      ...startingClusterApiMachines(machines ?? [], cluster, this.#readAtMs),
+    ];
   }
 
   /** Null for a kind that is not installed or may not be listed. */

@@ -1,3 +1,4 @@
+import { minuteMs } from '../../../../model/time.ts';
 import type { KubeObjects } from '../../cluster-cache.ts';
 import {
   isConditionTrue,
@@ -52,18 +53,23 @@ export function startingNodeClaims(claims: readonly MachineObject[]): StartingMa
     });
 }
 
+/** A node gets its labels and loses its startup taints only after it has become ready. */
+function hasSettled(node: KubeNode | undefined, nowMs: number): boolean {
+  const ready = statusConditionOf(node?.status.conditions, 'Ready');
+  return ready?.status === 'True' && !(nowMs - Date.parse(ready.lastTransitionTime ?? '') < minuteMs);
+}
+
 /** Only the workers of this cluster: a management cluster holds the Machines of others too. */
 export function startingClusterApiMachines(
   machines: readonly MachineObject[],
   cluster: KubeObjects,
+  nowMs: number,
 ): StartingMachine[] {
   const nodeOf = ({ status }: MachineObject) => cluster.get('nodes', status?.nodeRef?.name ?? '');
   const labelOf = ({ metadata }: MachineObject, key: string) => metadata.labels?.[`cluster.x-k8s.io/${key}-name`];
   const groupOf = (one: MachineObject) => labelOf(one, 'deployment') ?? labelOf(one, 'pool');
   const isStarting = (one: MachineObject) =>
-    groupOf(one) !== undefined &&
-    !one.metadata.deletionTimestamp &&
-    !isConditionTrue(nodeOf(one)?.status.conditions, 'Ready');
+    groupOf(one) !== undefined && !one.metadata.deletionTimestamp && !hasSettled(nodeOf(one), nowMs);
   const clusters = Map.groupBy(machines, (one) => `${one.metadata.namespace}/${labelOf(one, 'cluster')}`);
   const own = [...clusters.values()].find((all) => all.some(nodeOf)) ?? [];
   return own.filter(isStarting).map((machine) => {
