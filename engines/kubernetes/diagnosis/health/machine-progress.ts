@@ -1,7 +1,6 @@
 import { firstValueAtFieldPath } from '../field-paths.ts';
 import type { DiagnosisGraph } from '../graph.ts';
 import type { KubeCustomResource } from '../snapshot.ts';
-import type { OperatorProgressRule } from './progress-rules.ts';
 
 const [yes, unknown] = [/^True/, /^Unknown/];
 const provisioning = /^(Pending|Provisioning|Provisioned)$/;
@@ -22,13 +21,13 @@ function machinesProgressedAtMs(graph: DiagnosisGraph, { kind, metadata }: KubeC
   return Math.max(0, ...times);
 }
 
-const machineGroup: OperatorProgressRule = {
+const machineGroup = {
   of: /^cluster\.x-k8s\.io\/Machine(Deployment|Pool)$/,
   deadlineMinutes: 30,
 };
 
 /** The resources of Karpenter and Cluster API. */
-export const machineProgressRules: readonly OperatorProgressRule[] = [
+export const machineProgressRules = [
   {
     of: /^karpenter\.sh\/NodePool$/,
     deadlineMinutes: 20,
@@ -59,12 +58,12 @@ export const machineProgressRules: readonly OperatorProgressRule[] = [
       NodeReady: /^Unknown InspectionFailed/,
       Available: /^False NotReady/,
     },
-    unless: ({ status }) => !provisioning.test(`${status?.phase ?? 'Pending'}`),
+    unless: ({ status }: KubeCustomResource) => !provisioning.test(`${status?.phase ?? 'Pending'}`),
   },
   {
     ...machineGroup,
     takenUp: 'status.phase',
-    observedGeneration: (object) => firstValueAtFieldPath<number>(object, 'status.observedGeneration'),
+    observedGeneration: (object: unknown) => firstValueAtFieldPath<number>(object, 'status.observedGeneration'),
   },
   {
     ...machineGroup,
@@ -77,10 +76,10 @@ export const machineProgressRules: readonly OperatorProgressRule[] = [
     },
     counters: 'status.replicas|readyReplicas|upToDateReplicas|updatedReplicas',
     // Such a rollout waits for a person to delete each Machine.
-    unless: (object) =>
+    unless: (object: unknown) =>
       ['spec.rollout.strategy.type', 'spec.strategy.type'].some(
         (path) => firstValueAtFieldPath(object, path) === 'OnDelete',
       ),
     progressedAtMs: machinesProgressedAtMs,
   },
-];
+] as const;
