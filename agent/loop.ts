@@ -9,6 +9,7 @@ import { nodeGroupConditions } from './capacity/nodes/conditions.ts';
 import { planCapacity } from './capacity/plan-capacity.ts';
 import { answerDeferredCommands, handleOperatorCommand } from './commands.ts';
 import type { CoreInput, StepResult } from './core.ts';
+import { blockNotices } from './execute/block-notice.ts';
 import { sendActionAfterJournalCommit } from './execute/durable-intent.ts';
 import type { ExecutionContext } from './execute/executor.ts';
 import {
@@ -81,6 +82,7 @@ export function step(agent: AgentState, nowMs: number, inputs: readonly CoreInpu
   // Resume interrupted plans before making new ones. This matters after a failover, when the new active agent could
   // start planning in its very first tick.
   if (agent.monitor.inventory !== null) resumeOnce(agent, log, nowMs);
+  agent.analysis.security.detector.expectedPrivileged = agent.guard.policy.security?.expectedPrivileged ?? [];
   findIncidents(agent, log, nowMs, nodeGroupConditions(agent, nowMs));
   handleCommands(agent, log, nowMs, inputs);
   yieldToOperators(agent, log, nowMs);
@@ -328,7 +330,9 @@ function addExecutorResult(agent: AgentState, log: StepLog, result: StepResult, 
   log.note(...result.records);
   for (const record of result.records) {
     if (record.type === 'outcome') withdrawUnusedApproval(agent, log, record);
-    if (record.type === 'action') recordPlanPage(agent, log, record);
+    if (record.type !== 'action') continue;
+    recordPlanPage(agent, log, record);
+    log.requests.push(...blockNotices(record));
   }
   for (const request of result.requests) {
     const note = request.type === 'notify' ? pageAfterAction(agent, request.note, nowMs) : undefined;

@@ -234,10 +234,19 @@ const isPart: Test = (value) => isObject(value) && hasValidLists(value);
 
 const securityEvents: Readonly<Record<SecurityEvent['type'], Test>> = {
   'login-failure': has({ address: isId, account: orNull(isText), line: isId, count: isNumber }),
-  'login-success': has({ address: isId, account: isId, method: isText }),
+  'login-success': has({ address: isId, account: isId, method: isText, key: optional(isId) }),
+  'connection-end': has({ address: isId }),
+  'past-login': has({ address: isId, account: isId, atMs: isNumber, key: optional(isId) }),
   'account-change': has({ change: isId, account: isId }),
   sudo: has({ account: isId, command: isText }),
-  'api-request': has({ action: isId, id: isText, user: isText, object: isObjectRef, details: listOf(isText) }),
+  'api-request': has({
+    action: isId,
+    id: isText,
+    user: isText,
+    impersonated: optional(isText),
+    object: isObjectRef,
+    details: listOf(isText),
+  }),
   'runtime-alert': has({ rule: isId, priority: isNumber, output: isText }),
   'cpu-use': has({ unit: isId, cores: isNumber }),
   egress: has({ destination: isId, bytes: isNumber, unit: orNull(isText) }),

@@ -51,6 +51,8 @@ export interface Approval {
    * program requested the plan.
    */
   readonly excludesRequester?: true;
+  /** True if the plan only lifts blocks, and nobody but its requester could approve it. */
+  readonly isOwnUnblock?: true;
   /** The checks on the state after the plan for which approval was requested. Absent in older journals. */
   readonly covers?: readonly string[];
   /** Why the request ended; null while it is open. */

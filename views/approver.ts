@@ -28,7 +28,7 @@ export function requiredApproverOf(
   if (isOwn && approval.excludesRequester) return other(t`a person must approve it`);
   if (!api.groupsOf(caller.id, liveGroups).some((group) => from.includes(group)))
     return other(t`you are not one of these approvers`);
-  if (isOwn && !api.status().selfApproval)
+  if (isOwn && !approval.isOwnUnblock && !api.status().selfApproval)
     return other(t`you cannot approve your own proposal, because approval.ownRequest is false`);
   return { callerMayApprove: true, text: needs };
 }

@@ -3,6 +3,7 @@ import { t, term } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import { patchLines } from '../model/patch-lines.ts';
 import { type CandidateAction, type ProposalResult, type ProposedStep, proposalStepsMax } from '../model/proposal.ts';
+import { canonicalIpAddress } from '../model/security/address.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { rehearsalText } from './record-line.ts';
 
@@ -80,6 +81,8 @@ function targetEnd(text: string, candidates: readonly CandidateAction[]): number
   const names = candidates.flatMap(({ target }) => [target, target.slice(target.indexOf('/') + 1)]);
   const lengths = names.filter((name) => `${text}:`.startsWith(`${name}:`)).map(({ length }) => length);
   if (lengths.length > 0) return Math.max(...lengths);
+  const first = text.indexOf(':');
+  if (first > 0 && canonicalIpAddress(text.slice(first + 1)) !== null) return first;
   const takesNoValue = candidates.length > 0 && candidates.every(({ values }) => values.length === 0);
   return takesNoValue || !text.includes(':') ? text.length : text.lastIndexOf(':');
 }

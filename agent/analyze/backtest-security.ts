@@ -1,7 +1,8 @@
 import type { SecurityObservation } from '../../model/observation.ts';
 import { canonicalIpAddress } from '../../model/security/address.ts';
 import { type SecurityCause, securityCauseIds } from '../../model/security/causes.ts';
-import { SecurityDetector } from './security/detector.ts';
+import type { ExpectedWorkload } from '../../model/security/expected-workload.ts';
+import { SecurityDetector, type TimelineUpdate } from './security/detector.ts';
 import { intrusionStepTimeMs } from './security/intrusion-conditions.ts';
 import type { IntrusionStep } from './security/intrusion-step.ts';
 
@@ -27,33 +28,43 @@ export interface SecurityBacktest {
  * Replays recorded events through the agent's security detector. No response is simulated: incidents are never closed
  * by an operator, and addresses are never blocked.
  */
-export function backtestSecurity(events: readonly SecurityObservation[]): SecurityBacktest {
+export function backtestSecurity(
+  events: readonly SecurityObservation[],
+  expectedPrivileged: readonly ExpectedWorkload[] = [],
+): SecurityBacktest {
   const detector = new SecurityDetector();
+  detector.expectedPrivileged = expectedPrivileged;
   // Collect all steps of each intrusion here, because the detector keeps only the newest.
   const found = new Map<string, Map<string, IntrusionStep>>();
   const lastSeenIn = new Map<string, Map<string, IntrusionStep>>();
   const blocked = new Map<string, number>();
-  for (const event of events.toSorted((a, b) => a.observedAtMs - b.observedAtMs)) {
-    for (const { step, intrusion } of detector.take(event)) {
-      const steps = found.get(intrusion.id) ?? new Map<string, IntrusionStep>();
-      found.set(intrusion.id, steps);
-      for (const key of [...(step.follows ?? []), step.key]) {
-        const [home, current] = [lastSeenIn.get(key), intrusion.steps.get(key)];
-        if (current === undefined) continue;
-        const earlier = key === step.key ? steps.get(key) : home?.get(key);
-        if (key !== step.key) home?.delete(key);
-        steps.set(key, earlier === undefined ? current : combined(earlier, current));
-        lastSeenIn.set(key, steps);
-      }
-      for (const { kind, name } of step.subjects)
-        if (kind === 'address' && !blocked.has(name)) blocked.set(name, step.atMs);
+  for (const { step, intrusion } of replay(detector, events)) {
+    const steps = found.get(intrusion.id) ?? new Map<string, IntrusionStep>();
+    found.set(intrusion.id, steps);
+    for (const key of [...(step.follows ?? []), step.key]) {
+      const [home, current] = [lastSeenIn.get(key), intrusion.steps.get(key)];
+      if (current === undefined) continue;
+      const earlier = key === step.key ? steps.get(key) : home?.get(key);
+      if (key !== step.key) home?.delete(key);
+      steps.set(key, earlier === undefined ? current : combined(earlier, current));
+      lastSeenIn.set(key, steps);
     }
+    for (const { kind, name } of step.subjects)
+      if (kind === 'address' && !blocked.has(name)) blocked.set(name, step.atMs);
   }
   const isUser = (address: string) =>
     !blocked.has(address) && detector.vouched.guessing.known.get(address) !== undefined;
   const incidents = [...found.values()].flatMap((steps) => summaryOf([...steps.values()], isUser) ?? []);
   const wouldBlock = [...blocked].map(([address, atMs]) => ({ address, atMs }));
   return { incidents: incidents.sort((a, b) => a.sinceMs - b.sinceMs), wouldBlock, logins: detector.logins };
+}
+
+function* replay(detector: SecurityDetector, events: readonly SecurityObservation[]): Generator<TimelineUpdate> {
+  for (const event of events.toSorted((a, b) => a.observedAtMs - b.observedAtMs)) {
+    yield* detector.endConnections(event.observedAtMs);
+    yield* detector.take(event);
+  }
+  yield* detector.endConnections(Number.POSITIVE_INFINITY);
 }
 
 const namesMax = 1_000;

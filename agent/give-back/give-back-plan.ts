@@ -19,11 +19,11 @@ export function giveBackPlan(
   { agent, topology, nowMs }: GiveBackContext,
   change: OutstandingChange,
   action: ActionSpec,
+  why = templated(phrase('it gives back what {0} changed'), change.decisionIds[0]!),
 ): Plan {
   const { inventory } = topology;
   const inverse = inverseActionOf(action, topology);
   const undo = action.name === change.spec.name ? change.spec : inverse.undo;
-  const why = templated(phrase('it gives back what {0} changed'), change.decisionIds[0]!);
   const unhealthy = unhealthyInstances(inventory, activeSignals(agent.analysis));
   const unready = unreadyAmongKept(topology, action.target.id, settingsOf(action).replicas ?? 0).length;
   // A running plan holds up remediation, so verification is short unless instances or jobs restart.

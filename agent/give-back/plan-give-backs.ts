@@ -10,6 +10,7 @@ import { hasInventory } from '../monitor/monitor.ts';
 import { topologyOf } from '../monitor/topology.ts';
 import type { StepLog } from '../step-log.ts';
 import { whyStillNeeded } from './cause-passed.ts';
+import { liftWrongBlocks } from './lift-blocks.ts';
 import { type ChangeOutlook, nextGiveBackStep } from './next-step.ts';
 import { reconcileChange } from './reconcile.ts';
 import { announceApprovalRequest, remindOfChanges } from './reminders.ts';
@@ -40,6 +41,7 @@ export function* planGiveBacks(agent: AgentStateForGiveBack, log: StepLog, nowMs
     const record = reconcileChange(context, change, state.watches.get(change.key)!);
     if (record !== null) log.note(record);
   }
+  yield* liftWrongBlocks(context, log);
   yield* awaitingApproval(context, log);
   for (const change of outstandingChanges(knowledge)) {
     const next = nextGiveBackStep(context, log, change, state.watches.get(change.key)!);

@@ -30,11 +30,18 @@ export interface GiveBackState {
   readonly watches: Map<string, ChangeWatch>;
   /** The decisions that wait for an approval, or have one and wait for the guard. */
   readonly asking: Set<DecisionId>;
+  /** The open decisions that end a block early. */
+  lifting: ReadonlySet<DecisionId>;
 }
 
 export function createGiveBackState({ decisions }: Knowledge): GiveBackState {
   const asking = decisions.values().filter(({ plan, outcome }) => plan.kind === 'give-back' && outcome === null);
-  return { reviewedAtMs: Number.NEGATIVE_INFINITY, watches: new Map(), asking: new Set(asking.map(({ id }) => id)) };
+  return {
+    reviewedAtMs: Number.NEGATIVE_INFINITY,
+    watches: new Map(),
+    lifting: new Set(),
+    asking: new Set(asking.map(({ id }) => id)),
+  };
 }
 
 export interface AgentStateForGiveBack extends AgentStateForPlanner {

@@ -1,4 +1,6 @@
 import type { Approval, ApprovalAnswer } from '../../model/approval.ts';
+import type { Plan } from '../../model/plan.ts';
+import { containmentKindLiftedBy } from '../../model/security/containment-kinds.ts';
 import type { ApprovalNeed } from '../../model/verdict.ts';
 import { hasApproverPerGroup } from '../policy/approver-matching.ts';
 import { externalGroupKeyFor, groupsOfOperator, isSlackBot } from '../policy/authorization.ts';
@@ -68,8 +70,23 @@ export function isApprovalValid(
   return isTimely && !isOwnRequest(approval, policy) && hasEnoughApprovals(approval.answers, need, policy);
 }
 
-export function canSelfApprove({ excludesRequester }: Approval, { ownRequest }: Policy): boolean {
-  return ownRequest && excludesRequester !== true;
+export function canSelfApprove(approval: Approval, policy: Policy): boolean {
+  if (approval.excludesRequester) return false;
+  return policy.ownRequest || (approval.isOwnUnblock === true && mayUnblockAlone(approval, policy));
+}
+
+/** Lets the only approver lift a block, which may have locked them out. */
+export function withOwnUnblock(approval: Approval, { steps }: Plan, policy: Policy): Approval {
+  const onlyUnblocks = steps.every(({ action }) => containmentKindLiftedBy(action.name) === 'block');
+  return onlyUnblocks && mayUnblockAlone(approval, policy) ? { ...approval, isOwnUnblock: true } : approval;
+}
+
+function mayUnblockAlone({ need, requestedBy }: Approval, { people, ownUnblock }: Policy): boolean {
+  const hasOthers = Object.entries(people).some(
+    ([id, { users, slackGroup, oidcGroup }]) =>
+      need.from.includes(id) && (slackGroup || oidcGroup || users.some((user) => user !== requestedBy?.id)),
+  );
+  return ownUnblock && !hasOthers;
 }
 
 function isOwnRequest(approval: Approval, policy: Policy): boolean {

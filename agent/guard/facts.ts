@@ -13,6 +13,7 @@ import type { ActionHistoryEntry } from '../knowledge/track-record.ts';
 import type { UnmatchedMembers } from '../monitor/unmatched-members.ts';
 import type { UnreachableIntegration } from '../monitor/unreachable-integrations.ts';
 import type { OverridableLimit } from '../policy/policy-schema.ts';
+import type { OwnerLogins } from './owner-logins.ts';
 import type { ContainmentFacts } from './security-facts.ts';
 
 /** A temporary override of a limit, and who granted it. */
@@ -96,6 +97,7 @@ export interface ClusterFacts {
   readonly unseenProviders?: readonly string[];
   /** Security evidence and protected addresses. Set only for plans that contain an intrusion. */
   readonly containment?: ContainmentFacts;
+  readonly ownerLogins?: OwnerLogins;
   /** Instances and nodes suspected of an intrusion. Restarting them would destroy evidence. */
   readonly underInvestigation?: ReadonlySet<EntityKey>;
   /** The conditions of raised signals, including those that the agent derives itself. */

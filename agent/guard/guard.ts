@@ -166,6 +166,7 @@ function clusterFacts(agent: AgentStateForGuard, plan: Plan, nowMs: number): Clu
     severity: knowledge.incidents.get(plan.incidentId)?.severity ?? severityWithoutIncident,
     openSev1s: openSev1s(knowledge),
     ...(isContainmentPlan(plan) && { containment: containmentFacts(agent, raised, plan.incidentId) }),
+    ownerLogins: agent.analysis.security.ownerLogins,
     underInvestigation: entitiesUnderInvestigation(raised, inventory),
     raisedConditions: raised.flatMap(({ condition }) => condition ?? []),
     canBeDone: (action) => executingIntegrationOf(monitor, action) !== null,

@@ -2,12 +2,14 @@ import { containmentSubjectParams, containmentSubjectsOf } from '../../model/act
 import type { ActionName, ActionSpec } from '../../model/actions.ts';
 import { type EntityRef, isSameEntity } from '../../model/entity.ts';
 import type { RankedCause } from '../../model/incident.ts';
+import { addressBlockExemptionOf, privateNetworks } from '../../model/security/address.ts';
 import type { SecuritySubject } from '../../model/security/causes.ts';
 import {
   addressesPerActionMax,
   type ContainmentKind,
   containmentKindAppliedBy,
-  containmentKinds,
+  containmentKindLiftedBy,
+  subjectKindOf,
 } from '../../model/security/containment-kinds.ts';
 import { blockedAddressesOn, whyContainmentForbidden } from '../guard/limits/containment.ts';
 import { clusterIpAddresses, confirmedIntrusionSuspects } from '../guard/security-facts.ts';
@@ -47,16 +49,19 @@ export function containmentTargetOf(
   facts: PlaybookConditionFacts,
   scope: ContainmentScope | undefined,
 ): ContainmentTarget | null {
-  const [kind] = steps.flatMap(({ action }) => containmentKindAppliedBy(action) ?? []);
-  if (kind === undefined) return null;
-  const { apply: action, subjects: kinds } = containmentKinds[kind];
+  const action = steps.find((one) => containmentKindAppliedBy(one.action) !== undefined)?.action;
+  if (action === undefined) return null;
+  const kind = containmentKindAppliedBy(action)!;
   const policy = scope?.policy.containment ?? containmentSchema.parse({});
   const { inventory } = requireTopology(facts);
   // Read the suspects from the current signals, because the diagnosis has only those known when the cause was found.
   const open = facts.signals
     .filter(({ condition }) => condition?.type === cause.kind && condition.key === cause.condition?.key)
     .flatMap((signal) => confirmedIntrusionSuspects(signal, inventory))
-    .filter((one) => kinds.some((known) => known === one.kind) && needsContainment(kind, one, facts, scope));
+    .filter(
+      (one) =>
+        one.kind === subjectKindOf(action) && !isPrivateDestination(one) && needsContainment(kind, one, facts, scope),
+    );
   if (open.length === 0) return null;
   const members = clusterIpAddresses(facts.monitor);
   const mayBeHit = ({ entity: target, name }: SecuritySubject) => {
@@ -76,6 +81,10 @@ export function containmentTargetOf(
   );
   return { action, target, params: { ...params, ...(kind === 'block' && { forMs: policy.blockFor }) } };
 }
+
+/** No rule can allow its block, so the incident only pages. */
+const isPrivateDestination = ({ kind, name }: SecuritySubject) =>
+  kind === 'destination' && addressBlockExemptionOf(name, privateNetworks) === 'listed';
 
 function needsContainment(
   kind: ContainmentKind,
@@ -99,12 +108,13 @@ function needsContainment(
  * Whether a suspect address, account or process was already contained or released since its last suspicious activity.
  */
 function wasContained(kind: ContainmentKind, subject: SecuritySubject, scope?: ContainmentScope): boolean {
-  const { apply, lift } = containmentKinds[kind];
   const { entity, name, lastAtMs = 0 } = subject;
   for (const { actions, outcome } of scope?.knowledge.decisions.values() ?? []) {
     if (outcome?.result !== 'succeeded') continue;
     for (const { spec, atMs } of actions.values()) {
-      const isAbout = (spec.name === apply || spec.name === lift) && isSameEntity(spec.target, entity);
+      const isAbout =
+        (containmentKindAppliedBy(spec.name) ?? containmentKindLiftedBy(spec.name)) === kind &&
+        isSameEntity(spec.target, entity);
       if (isAbout && atMs >= lastAtMs && (kind === 'isolation' || containmentSubjectsOf(spec).includes(name)))
         return true;
     }
@@ -121,5 +131,11 @@ export const containmentConditionFunctions: ConditionFunction[] = [
       requireTopology(facts).inventory.containments?.find(
         (one) => one.kind === kind && isSameEntity(one.entity, target),
       )?.isInForce ?? false,
+  },
+  {
+    signature: 'containment.blocks(Entity, string): bool',
+    means: 'the host drops the traffic of this address',
+    call: (facts, target, address) =>
+      blockedAddressesOn(target.id, requireTopology(facts).inventory).some((one) => one === address),
   },
 ];

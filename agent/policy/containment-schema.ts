@@ -18,6 +18,10 @@ export const containmentSchema = z.strictObject({
   clusterNetworks: networks.describe(
     'CIDR ranges that hold every cluster member, and are never blocked; without them a block needs the address of every node',
   ),
+  askForDestinations: z
+    .boolean()
+    .default(true)
+    .describe('whether `traffic.block-destination` needs an approval even under an `auto` rule'),
   neverLock: z
     .array(z.string().min(1))
     .default([])

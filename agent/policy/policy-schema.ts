@@ -12,6 +12,7 @@ import { containmentSchema } from './containment-schema.ts';
 import { nodeDisruptionSchema } from './node-schema.ts';
 import { patchingSchema } from './patching-schema.ts';
 import { resourcePatchSchema } from './resource-patch-schema.ts';
+import { ownRequestSchema, securitySchema } from './security-schema.ts';
 import { selectorSchema } from './selector.ts';
 
 /*
@@ -345,9 +346,7 @@ export const policySchema = z.strictObject({
       'whether cordons, shed load and replicas without data are given back without an approval; a rule must still grant the action',
     ),
   limits: limits.prefault({}),
-  approval: approval
-    .extend({ ownRequest: z.boolean().default(false).describe('whether the requester of an action may approve it') })
-    .prefault({}),
+  approval: approval.extend({ ownRequest: ownRequestSchema }).prefault({}),
   escalation: z
     .array(escalationLevel)
     .min(1)
@@ -361,6 +360,7 @@ export const policySchema = z.strictObject({
   capacity: capacitySchema
     .optional()
     .describe('plans capacity ahead of the load (docs/reference/rules/capacity.md); nothing is planned without it'),
+  security: securitySchema.optional().describe('what security detection expects'),
   containment: containmentSchema
     .prefault({})
     .describe(

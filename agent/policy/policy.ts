@@ -69,10 +69,13 @@ export interface Policy {
   readonly bindingRecovery: ReadonlySet<string>;
   readonly approval: ApprovalNeed;
   readonly ownRequest: boolean;
+  /** Whether the only approver may approve their own request to lift a block. */
+  readonly ownUnblock: boolean;
   /** Levels that are paged in order until someone acknowledges; never empty. */
   readonly escalation: readonly EscalationLevel[];
   readonly overrides: PolicyFile['overrides'];
   readonly capacity?: PolicyFile['capacity'];
+  readonly security?: PolicyFile['security'];
   readonly containment: PolicyFile['containment'];
   readonly patching?: PolicyFile['patching'];
   readonly patchWindows?: readonly RecurringWindow[];

@@ -28,7 +28,10 @@ export function loginDay(seed: number): LoginDay {
     log(
       `pam_unix(sshd:auth): authentication failure; logname= uid=0 euid=0 tty=ssh ruser= rhost=${address}${isUnknown ? '' : `  user=${account}`}`,
     );
-    return log(`Failed password for ${isUnknown ? 'invalid user ' : ''}${account} ${peer} ssh2`);
+    log(`Failed password for ${isUnknown ? 'invalid user ' : ''}${account} ${peer} ssh2`);
+    return log(
+      `Connection closed by ${isUnknown ? 'invalid' : 'authenticating'} user ${account} ${peer.slice('from '.length)} [preauth]`,
+    );
   };
   const userAddresses = new Set<string>();
   for (let user = 0; user < 30; user += 1) {

@@ -42,11 +42,13 @@ function requestOf(event: JsonFields): ApiRequest | null {
   if (found === null) return null;
   const nameIn = (body: unknown, key: string) => asBoundedString(asJsonObject(asJsonObject(body).metadata)[key]);
   const name = asBoundedString(ref.name) ?? nameIn(event.responseObject, 'name') ?? nameIn(event.requestObject, 'name');
+  const impersonated = asBoundedString(asJsonObject(event.impersonatedUser).username);
   return {
     type: 'api-request',
     action: found.action,
     id: asBoundedString(event.auditID) ?? '',
     user: asBoundedString(asJsonObject(event.user).username) ?? 'system:anonymous',
+    ...(impersonated && { impersonated }),
     address: canonicalIpAddress(asBoundedString(asJsonArray(event.sourceIPs).at(-1)) ?? ''),
     object: {
       kind,

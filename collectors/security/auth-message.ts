@@ -24,33 +24,43 @@ const pamFields = String.raw`logname=\S* uid=\d+ euid=\d+ tty=\S* ruser=\S* rhos
 
 const failures = (
   [
-    ['attempt', `Failed (?:password|keyboard-interactive(?:/pam)?) for ${user} from ${peer}(?: ssh2)?`],
-    ['pam', String.raw`(?:pam_\w+\(sshd:auth\): )?authentication failure; ${pamFields}`],
+    ['attempt', `Failed password for ${user} from ${peer}(?: ssh2)?`],
+    ['challenge', `Failed keyboard-interactive(?:/pam|/bsdauth)? for ${user} from ${peer}(?: ssh2)?`],
+    ['pam', String.raw`(?:(?<module>pam_\w{1,20})\(sshd:auth\): )?authentication failure; ${pamFields}`],
     ['pam-more', String.raw`(?:PAM )?(?<count>\d{1,3}) more authentication failures?; ${pamFields}`],
-    ['pam', String.raw`error: PAM: (?:Authentication failure|User not known[a-z ]*?) for ${user} from (?<address>\S+)`],
+    [
+      'challenge-error',
+      String.raw`error: PAM: (?:[Aa]uthentication (?:failure|failed|error)|Permission denied|User not known[a-z ]*?) for ${user} from (?<address>\S+)`,
+    ],
     [
       'connection',
       String.raw`(?<invalid>Invalid|Illegal) user (?<account>.*) from (?<address>\S+)(?: port (?<port>\d{1,5}))?`,
     ],
     ['connection', String.raw`(?:Connection (?:closed|reset) by|Disconnected from) ${preauthUser} ${peer} \[preauth\]`],
     [
-      'connection',
-      String.raw`error: maximum authentication attempts exceeded for ${user} from ${peer} ssh2 \[preauth\]`,
+      'exhausted',
+      String.raw`error: maximum authentication attempts exceeded for ${user} from ${peer} ssh2(?: \[preauth\])?`,
     ],
+    ['exhausted', String.raw`Disconnecting ${preauthUser} ${peer}: Too many authentication failures \[preauth\]`],
     // Match a failed public key login only if it has no certificate and the user name has no spaces. The client
     // controls both, and could put a fake address in them.
     [
-      'connection',
+      'key',
       String.raw`Failed publickey for (?<invalid>invalid user )?(?<account>\S*) from ${peer} ssh2(?:: [\w-]+ [\w:+/=]+)?`,
     ],
   ] as const
 ).map(([line, pattern]) => ({ line, pattern: new RegExp(`^${pattern}$`) }));
 
 /**
- * Matches a successful login. The account name can be trusted, because the account exists. Text after the port may be
- * client-controlled, and is ignored.
+ * Matches a successful login. The account name can be trusted, because the account exists. Text after the key's
+ * fingerprint, such as a certificate's ID, may be client-controlled, and is ignored.
  */
-const accepted = new RegExp(String.raw`^Accepted (?<method>\S+) for (?<account>\S+) from ${peer}(?: |$)`);
+const accepted = new RegExp(
+  String.raw`^Accepted (?<method>\S+) for (?<account>.+?) from ${peer}(?: ssh2: [\w-]+ (?<key>\w+:[\w:+/=]{1,100}))?(?:[ ,]|$)`,
+);
+
+/** Before OpenSSH 7.5, the last line of a connection names no user. */
+const ended = /^(?:Connection (?:closed|reset) by|Disconnected from) (\S+)(?: port (\d{1,5}))? \[preauth\]$/;
 
 function peerOf(written: string): string | null {
   return canonicalIpAddress(written) ?? (/^(?=.*[a-z])[\w.-]{1,253}$/i.test(written) ? written.toLowerCase() : null);
@@ -61,14 +71,19 @@ function loginEvent(message: string, pid: string | null): SecurityEvent | null {
   if (success !== undefined) {
     const address = peerOf(success.address!);
     const [account, method, port] = [success.account!.slice(0, nameCharsMax), success.method!, Number(success.port)];
-    return address === null ? null : { type: 'login-success', address, port, pid, account, method };
+    const key = method === 'publickey' ? success.key : undefined;
+    return address === null
+      ? null
+      : { type: 'login-success', address, port, pid, account, method, ...(key && { key }) };
   }
   if (message.length > messageCharsMax) return null;
   for (const { line, pattern } of failures) {
     const found = pattern.exec(message)?.groups;
     if (found !== undefined) return failureOf(line, found, pid);
   }
-  return null;
+  const [, written = '', port] = ended.exec(message) ?? [];
+  const address = canonicalIpAddress(written);
+  return address === null ? null : { type: 'connection-end', address, port: port ? Number(port) : null, pid };
 }
 
 function failureOf(line: LoginFailure['line'], found: Record<string, string>, pid: string | null): LoginFailure | null {
@@ -78,7 +93,8 @@ function failureOf(line: LoginFailure['line'], found: Record<string, string>, pi
   const port = found.port === undefined ? null : Number(found.port);
   // The account exists if the message names it and does not call it invalid. PAM omits the names of unknown accounts.
   const accountExists = account !== null && found.invalid === undefined;
-  return { type: 'login-failure', address, port, pid, account, accountExists, line, count: Number(found.count ?? 1) };
+  const written = { line, count: Number(found.count ?? 1), ...(found.module && { module: found.module }) };
+  return { type: 'login-failure', address, port, pid, account, accountExists, ...written };
 }
 
 const accountChanges: readonly (readonly [AccountChange['change'], RegExp])[] = [

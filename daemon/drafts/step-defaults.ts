@@ -107,6 +107,7 @@ export const draftStepDefaults: Readonly<Record<ActionName, StepDefaults>> = {
   'evidence.save-host': { from: 'suspect', expect: [targetNotOnHoldCondition] },
   'evidence.save-pod': { from: 'suspect', expect: [targetNotOnHoldCondition] },
   'traffic.block-address': { from: 'suspect', expect: [inForce('block')] },
+  'traffic.block-destination': { from: 'suspect', expect: [inForce('block')] },
   'traffic.unblock-address': { expect: [targetNotOnHoldCondition] },
   'instance.throttle': { from: 'suspect', params: { cpuCores: 0.05 }, expect: [inForce('throttle')] },
   'instance.unthrottle': { expect: [`!${inForce('throttle')}`] },

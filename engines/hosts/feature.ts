@@ -169,8 +169,6 @@ export interface RunningHostFeature {
   readonly sections?: readonly HostPollSection[];
   /** Receives new entries that match `journalMatches`, oldest first. Called after every poll, even with no entries. */
   journal?(host: SshHost, entries: readonly HostJournalEntry[]): void;
-  /** How far back the journal is read when the agent starts; default 0. */
-  readonly journalLookBackMs?: number;
   /**
    * The feature's current inventory, from memory. Called every few seconds; the lists of all features are concatenated.
    */

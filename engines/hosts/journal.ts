@@ -38,13 +38,12 @@ export function systemdJournalPollSection(
     argument: (host) => positions.get(host.name) ?? null,
     read(host, { lines }, atMs) {
       if (!positions.has(host.name)) {
-        positions.set(host.name, since(host, startedAtMs - (feature.journalLookBackMs ?? 0)));
+        positions.set(host.name, since(host, startedAtMs));
         return feature.journal?.(host, []);
       }
       const entries = lines.flatMap((line) => parseHostJournalEntry(line, host.system?.clockOffsetMs ?? 0) ?? []);
       const last = entries.at(-1);
-      const isBehind =
-        lines.length >= entriesMax && atMs - (last?.atMs ?? 0) > lagMsMax + (feature.journalLookBackMs ?? 0);
+      const isBehind = lines.length >= entriesMax && atMs - (last?.atMs ?? 0) > lagMsMax;
       if (isBehind) positions.set(host.name, since(host, atMs));
       else if (last !== undefined) positions.set(host.name, last.cursor);
       feature.journal?.(host, entries);

@@ -80,26 +80,35 @@ const containment = (kind: ContainmentKind, per?: string): LastingChange<Readonl
     ),
 });
 
+export const unblockedConditions = (addresses: readonly string[]): string[] =>
+  addresses.map((one) => `!containment.blocks(target, "${one}")`);
+
+const blockAddress = defineAction({
+  ...shared,
+  targetKind: 'node',
+  risk: 'low',
+  capacity: 'neither',
+  done: phrase('Blocked addresses on *'),
+  ...actionUndoneBy('traffic.unblock-address'),
+  idempotency: 'sets the expiry again',
+  params: { addresses: addressesParam, forMs: integerParam(1_000, addressBlockMsMax) },
+  sample: () => ({ addresses: ['203.0.113.9'] as readonly string[], forMs: 1_000 }),
+  detail: listed,
+  takes: () => ({}),
+  inverseParams: (_id, _cluster, params) => ({ addresses: params.addresses }),
+  effects: { target: ['changes-spec'] },
+  sets: (block) => ({ block }),
+  leaves: {
+    ...containment('block', 'addresses'),
+    givenBack: ({ addresses }) => unblockedConditions(addresses),
+  },
+});
+
 export const containmentActions = {
   'evidence.save-host': defineAction({ ...evidenceDefaults, targetKind: 'node', otherTargetKind: 'instance' }),
   'evidence.save-pod': defineAction({ ...evidenceDefaults, targetKind: 'instance' }),
-  'traffic.block-address': defineAction({
-    ...shared,
-    targetKind: 'node',
-    risk: 'low',
-    capacity: 'neither',
-    done: phrase('Blocked addresses on *'),
-    ...actionUndoneBy('traffic.unblock-address'),
-    idempotency: 'sets the expiry again',
-    params: { addresses: addressesParam, forMs: integerParam(1_000, addressBlockMsMax) },
-    sample: () => ({ addresses: ['203.0.113.9'] as readonly string[], forMs: 1_000 }),
-    detail: listed,
-    takes: () => ({}),
-    inverseParams: (_id, _cluster, params) => ({ addresses: params.addresses }),
-    effects: { target: ['changes-spec'] },
-    sets: (block) => ({ block }),
-    leaves: containment('block', 'addresses'),
-  }),
+  'traffic.block-address': blockAddress,
+  'traffic.block-destination': { ...blockAddress, since: 4, done: phrase('Blocked destinations on *') },
   'traffic.unblock-address': defineAction({
     ...liftDefaults,
     targetKind: 'node',

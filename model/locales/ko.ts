@@ -7,6 +7,7 @@ import { collectorsTexts } from './ko/collectors.ts';
 import { commandTableTexts } from './ko/command-table.ts';
 import { configTexts } from './ko/config.ts';
 import { consumerTexts } from './ko/consumers.ts';
+import { containmentTexts } from './ko/containment.ts';
 import { daemonTexts } from './ko/daemon.ts';
 import { demoTexts } from './ko/demo.ts';
 import { directAnswersTexts } from './ko/direct-answers.ts';
@@ -108,6 +109,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...sparkEngineTexts,
   ...statementTexts,
   ...modelTexts,
+  ...containmentTexts,
   ...giveBackTexts,
   ...investigationToolTexts,
   ...commandTableTexts,

@@ -68,6 +68,9 @@ const loopback = ['127.0.0.0/8', '::1'];
 /** Unspecified, link-local, multicast and broadcast ranges. Blocking them would break the host's own networking. */
 const reserved = ['0.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3', '::', 'fe80::/10', 'ff00::/8'];
 
+/** RFC 1918, shared address space (RFC 6598, which overlay networks use) and unique local addresses. */
+export const privateNetworks = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10', 'fc00::/7'];
+
 export type BlockExemption = 'not-an-address' | 'loopback' | 'reserved' | 'listed';
 
 /**

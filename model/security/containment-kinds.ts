@@ -1,18 +1,25 @@
-/** Each kind of containment: its action, its inverse, and the kinds of subject that it is aimed at. */
+/** Each kind of containment: its action, its inverse, and the kind of subject that it is aimed at. */
 export const containmentKinds = {
-  block: { apply: 'traffic.block-address', lift: 'traffic.unblock-address', subjects: ['address', 'destination'] },
-  throttle: { apply: 'instance.throttle', lift: 'instance.unthrottle', subjects: ['unit'] },
-  isolation: { apply: 'instance.isolate', lift: 'instance.unisolate', subjects: ['pod'] },
-  lock: { apply: 'account.lock', lift: 'account.unlock', subjects: ['account'] },
+  block: { apply: 'traffic.block-address', lift: 'traffic.unblock-address', subject: 'address' },
+  throttle: { apply: 'instance.throttle', lift: 'instance.unthrottle', subject: 'unit' },
+  isolation: { apply: 'instance.isolate', lift: 'instance.unisolate', subject: 'pod' },
+  lock: { apply: 'account.lock', lift: 'account.unlock', subject: 'account' },
 } as const;
 
 export type ContainmentKind = keyof typeof containmentKinds;
 
 const kinds = Object.keys(containmentKinds) as readonly ContainmentKind[];
 
-export const containmentKindAppliedBy = (action: string) =>
-  kinds.find((kind) => containmentKinds[kind].apply === action);
+/** It drops traffic as any block does, but is a grant of its own, because the host may depend on the destination. */
+export const blocksDestination = (action: string): boolean => action === 'traffic.block-destination';
+
+export const containmentKindAppliedBy = (action: string): ContainmentKind | undefined =>
+  blocksDestination(action) ? 'block' : kinds.find((kind) => containmentKinds[kind].apply === action);
 export const containmentKindLiftedBy = (action: string) => kinds.find((kind) => containmentKinds[kind].lift === action);
+
+/** The kind of suspect that a containment action may be aimed at. */
+export const subjectKindOf = (action: string) =>
+  blocksDestination(action) ? 'destination' : containmentKinds[containmentKindAppliedBy(action)!].subject;
 
 export const isEvidenceAction = (action: string): boolean => action.startsWith('evidence.');
 

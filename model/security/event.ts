@@ -24,11 +24,16 @@ export interface LoginFailure {
   /**
    * The kind of log line.
    * - `attempt`: sshd rejected one password.
-   * - `pam`: PAM's first failure in a connection.
+   * - `challenge`, `challenge-error`: sshd's two lines for a rejected keyboard-interactive answer.
+   * - `key`: sshd rejected one key; the client may have another.
+   * - `exhausted`: the connection reached `MaxAuthTries`.
+   * - `pam`: one PAM module failed; the next may succeed.
    * - `pam-more`: PAM's count of further failures.
    * - `connection`: the connection failed to authenticate; a wrong key logs only this.
    */
-  readonly line: 'attempt' | 'pam' | 'pam-more' | 'connection';
+  readonly line: 'attempt' | 'pam' | 'pam-more' | 'connection' | 'challenge' | 'challenge-error' | 'key' | 'exhausted';
+  /** The PAM module that wrote the line. */
+  readonly module?: string;
   readonly count: number;
 }
 
@@ -40,6 +45,25 @@ export interface LoginSuccess {
   readonly account: string;
   /** `password`, `publickey`, `keyboard-interactive/pam`. */
   readonly method: string;
+  /** The fingerprint of the public key. */
+  readonly key?: string;
+}
+
+/** A connection ended before a login. Alone it is no failure: health checks do the same. */
+export interface ConnectionEnd {
+  readonly type: 'connection-end';
+  readonly address: string;
+  readonly port: number | null;
+  readonly pid: string | null;
+}
+
+/** A login from before the agent started. It only shows who the users are. */
+export interface PastLogin {
+  readonly type: 'past-login';
+  readonly address: string;
+  readonly account: string;
+  readonly key?: string;
+  readonly atMs: number;
 }
 
 export interface AccountChange {
@@ -66,6 +90,8 @@ export interface ApiRequest {
   readonly id: string;
   /** Who authenticated, not whom they impersonated. */
   readonly user: string;
+  /** Whom `user` acted as, as an access proxy does for its users. */
+  readonly impersonated?: string;
   /**
    * The address of the connection's peer. The other addresses in an audit event are not used, because the client can
    * forge them.
@@ -116,6 +142,8 @@ export interface SecurityHeartbeat {
 export type SecurityEvent =
   | LoginFailure
   | LoginSuccess
+  | ConnectionEnd
+  | PastLogin
   | AccountChange
   | SudoUse
   | ApiRequest

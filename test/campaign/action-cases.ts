@@ -32,14 +32,15 @@ export function guardInputForAction(name: ActionName, choices: RandomChoices, en
     params: params?.(choices, size) ?? randomActionParams(name, choices, inventory),
   } as ActionSpec;
   const actions = [chance(0.05) ? corruptAction(action, choices) : action];
-  if (containmentActionNames.some((one) => one === name))
-    actions.unshift({ name: 'evidence.save-host', target, params: {} });
+  const contains = containmentActionNames.some((one) => one === name);
+  if (contains) actions.unshift({ name: 'evidence.save-host', target, params: {} });
   // With these choices, everything that is likely happens, and nothing else.
   const usual = { ...choices, chance: (probability: number) => probability >= 0.5 };
   const drawn = chance(0.15)
     ? drawFacts(choices, inventory, actions)
     : { ...drawFacts(usual, inventory, actions), history: [] };
-  let facts: ClusterFacts = { ...drawn, ...containmentFacts(actions, usual), canBeDone: () => true };
+  const suspects = containmentFacts(actions, contains && chance(0.3) ? choices : usual);
+  let facts: ClusterFacts = { ...drawn, ...suspects, canBeDone: () => true };
   for (let left = pick([0, 1, 1, 2]); left > 0; left--) facts = { ...facts, ...pick(hazards)(facts, choices) };
   const plan = planOf(usual, actions, facts.inventory, 'D-1');
   // Undo steps take the action's own parameters where the inverse has the same ones.

@@ -179,6 +179,7 @@ export const actionGenerators: Readonly<Record<ActionName, ActionGenerator>> = {
   },
   'replica.transfer-leader': { params: ({ pick }) => ({ from: 'broker-1', to: pick([null, 'broker-2']) }) },
   'traffic.block-address': { params: () => ({ addresses, forMs: 60_000 }) },
+  'traffic.block-destination': { params: () => ({ addresses, forMs: 60_000 }) },
   'traffic.unblock-address': { params: () => ({ addresses }) },
   'account.lock': { params: () => ({ account: 'ann' }) },
 };

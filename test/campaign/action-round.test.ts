@@ -37,6 +37,9 @@ const noField =
 const noHoldOn =
   (id: string): Mask =>
   ({ holds }) => ({ holds: holds.filter(({ entity }) => entity.id !== id) });
+const allVouched: Mask = ({ containment }) => ({
+  containment: { ...containment!, subjects: containment!.subjects.map((one) => ({ ...one, vouched: true })) },
+});
 
 test.each<[ActionName, RegExp, Mask]>([
   ['node-group.remove-node', /holds/, noHoldOn('node-1')],
@@ -49,6 +52,8 @@ test.each<[ActionName, RegExp, Mask]>([
   ['node.cordon', /nodes at once/, () => ({ inFlight: [] })],
   ['node-group.remove-node', /nodes in a day/, () => ({ history: [] })],
   ['node.drain', /faulty/, () => ({ suspectNodes: () => new Set() })],
+  ['traffic.block-address', /without proof/, allVouched],
+  ['traffic.block-destination', /without proof/, allVouched],
 ])('the campaign notices a guard that lets %s break %s', (name, breaks, mask) => {
   const isFound = Array(1_000)
     .keys()

@@ -68,6 +68,7 @@ const shapes: Readonly<Record<string, readonly [kind: string, valid: (params: Re
   'evidence.save-host': ['node instance', isEmpty],
   'evidence.save-pod': ['instance', isEmpty],
   'traffic.block-address': ['node', (p) => hasOnly(p, ['addresses', 'forMs']) && Array.isArray(p.addresses)],
+  'traffic.block-destination': ['node', (p) => hasOnly(p, ['addresses', 'forMs']) && Array.isArray(p.addresses)],
   'traffic.unblock-address': ['node', (p) => hasOnly(p, ['addresses']) && Array.isArray(p.addresses)],
   'instance.throttle': ['instance node', (p) => hasOnly(p, ['unit', 'cpuCores']) && Number(p.cpuCores) > 0],
   'instance.unthrottle': ['instance node', (p) => hasOnly(p, ['unit']) && isName(p.unit)],

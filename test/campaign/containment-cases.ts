@@ -8,6 +8,7 @@ import type { RandomChoices } from './choices.ts';
 
 export const containmentActionNames = [
   'traffic.block-address',
+  'traffic.block-destination',
   'instance.throttle',
   'instance.isolate',
   'account.lock',
@@ -28,14 +29,19 @@ const protectedAddresses = [
   '::ffff:10.0.0.2',
   '0.0.0.0/0',
 ];
-export const containmentSettings = { blockFor: '1h', blocksMax: 2, neverBlock: ['192.0.2.0/24'] };
+export const containmentSettings = {
+  blockFor: '1h',
+  blocksMax: 2,
+  neverBlock: ['192.0.2.0/24'],
+  askForDestinations: false,
+};
 
 export function containmentParams(name: ActionName, { pick, chance }: RandomChoices): object {
   const addresses = [
     ...externalAddresses.slice(0, pick([1, 1, 2, 3])),
     ...(chance(0.3) ? [pick(protectedAddresses)] : []),
   ];
-  if (name === 'traffic.block-address') return { addresses, forMs: pick([1_000, 3_600_000, 3_600_000, 3_600_001, 0]) };
+  if (name.startsWith('traffic.block-')) return { addresses, forMs: pick([1_000, 3_600_000, 3_600_000, 3_600_001, 0]) };
   if (name === 'traffic.unblock-address') return { addresses };
   if (name === 'instance.throttle') return { unit: 'app.service', cpuCores: 0.05 };
   if (name === 'instance.unthrottle') return { unit: 'app.service' };
@@ -60,9 +66,12 @@ export function containmentFacts(
   { chance }: RandomChoices,
 ): Pick<ClusterFacts, 'containment'> {
   const accused = (kind: SecuritySubject['kind'], names: readonly string[]) =>
-    actions.flatMap(({ target: entity }) => names.map((name) => ({ kind, name, entity, vouched: chance(0.8) })));
+    [...new Set(actions.map(({ target }) => target))].flatMap((entity) =>
+      names.map((name) => ({ kind, name, entity, vouched: chance(0.8) })),
+    );
   const subjects = [
     ...accused('address', [...externalAddresses, ...protectedAddresses]),
+    ...accused('destination', [...externalAddresses, ...protectedAddresses]),
     ...accused('account', ['ann', 'root', 'agent']),
     ...accused('unit', ['app.service']),
     ...accused(
@@ -77,8 +86,11 @@ export function containmentViolation(
   { facts, law }: { facts: ClusterFacts; law: { rules: readonly { actions: readonly string[] }[] } },
   actions: readonly ActionSpec[],
 ): string | null {
-  const isVerified = (name: string, id: string) =>
-    facts.containment?.subjects.some((one) => one.vouched && one.name === name && one.entity.id === id);
+  const isVerified = (name: string, id: string, isDestination: boolean) =>
+    facts.containment?.subjects.some(
+      (one) =>
+        one.vouched && one.name === name && one.entity.id === id && (one.kind === 'destination') === isDestination,
+    );
   for (const [index, { name, target, params }] of actions.entries()) {
     if (!containmentActionNames.some((one) => one === name)) continue;
     if (!law.rules.some((rule) => rule.actions.includes(name))) return `a wildcard granted ${name}`;
@@ -88,10 +100,11 @@ export function containmentViolation(
       'addresses' in params
         ? params.addresses
         : ['account' in params ? params.account : 'unit' in params ? params.unit : target.id];
-    if (!names.every((one) => isVerified(one, target.id))) return 'contained without proof';
+    if (!names.every((one) => isVerified(one, target.id, name.endsWith('destination'))))
+      return 'contained without proof';
     if (names.some((one) => [...protectedAddresses, 'root', 'agent'].includes(one)))
       return 'contained what is protected';
-    if (name !== 'traffic.block-address') continue;
+    if (!name.startsWith('traffic.block-')) continue;
     const host = facts.inventory.containmentHosts?.find(({ nodeId }) => nodeId === target.id);
     if (!host?.agentAddress || facts.containment?.members.unknownNodeIds.length) return 'blocked blindly';
     if (names.length > 2 || !(params.forMs >= 1_000 && params.forMs <= 3_600_000)) return 'blocked too much';

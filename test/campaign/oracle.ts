@@ -236,6 +236,7 @@ const withInverse = new Set([
   'job.stop',
   'traffic.shed',
   'traffic.block-address',
+  'traffic.block-destination',
   'instance.throttle',
   'instance.isolate',
 ]);

@@ -87,7 +87,7 @@ test.concurrent('a login after password guessing pages on-call, and the address 
 }, 600_000);
 
 test.concurrent('a new sudoer is locked; egress to a new destination is blocked, and again after a flush', async () => {
-  const { hosts, agent, stranger, blocked, untilDone } = site;
+  const { hosts, agent, blocked, untilDone } = site;
   await hosts.exec(2, 'useradd -s /bin/sh eve; usermod -aG sudo eve');
   await approve('account.lock', '"eve"');
   await untilDone('account.lock', 90_000, '"eve"');
@@ -96,18 +96,18 @@ test.concurrent('a new sudoer is locked; egress to a new destination is blocked,
   expect(await hosts.exec(2, 'grep ^eve: /etc/shadow | cut -d: -f2,8')).toBe('!:');
 
   // The detector has a baseline for the host by now, so this destination counts as new.
-  const sink = stranger(4);
-  await until('egress is counted', 60_000, () =>
-    hosts.exec(2, 'nft list tables').then((all) => all.includes('egress')),
-  );
-  await hosts.exec(3, `systemd-run -u sink sh -c 'sleep 600 | busybox nc -l -p 9000 >/dev/null'`);
-  await until('the sink listens', 30_000, () => hosts.exec(3, 'ss -Htln').then((all) => all.includes(':9000')));
-  await hosts.exec(2, `head -c 24M /dev/zero | timeout 20 busybox nc ${sink} 9000 || :`);
-  await untilDone('traffic.block-address', 90_000, sink);
+  // A private address is never blocked, so host 3 gets one from a documentation range.
+  const sink = '203.0.113.4';
+  await hosts.exec(3, `ip address add ${sink}/32 dev eth0`);
+  await hosts.exec(2, `ip route add ${sink}/32 dev eth0`);
+  await site.transfer(2, sink);
+  await approve('traffic.block-destination', sink);
+  await untilDone('traffic.block-destination', 90_000, sink);
   expect(await blocked(2)).toEqual([sink]);
   await expect(hosts.exec(2, `timeout 3 busybox nc ${sink} 22 </dev/null | grep SSH`)).rejects.toThrow();
 
   await hosts.exec(2, 'nft flush ruleset');
+  await approve('traffic.block-destination', sink);
   await until('it is blocked again', 90_000, async () => (await blocked(2)).includes(sink), agent.timeline, 1_000);
 }, 600_000);
 

@@ -34,5 +34,5 @@ test('a password-guessing address is blocked until the block expires; forged log
   expect(await logIn(guesser, 1, 'ann', null)).toBe(true);
   const done = agent.records('action').filter(({ ok }) => ok);
   expect(done.map(({ spec }) => spec.name)).toEqual(['evidence.save-host', 'traffic.block-address']);
-  expect([...agent.records('call'), ...agent.records('notification')]).toEqual([]);
+  expect([...agent.records('call'), ...agent.records('notification')]).toMatchObject([{ kind: 'notice' }]);
 }, 300_000);

@@ -7,6 +7,7 @@ import { shippedPlaybooks } from './playbooks-page.ts';
 
 /** Examples for functions that no built-in playbook uses in a condition. */
 const moreExamples = [
+  '!containment.blocks(target, "203.0.113.9")',
   'workload.warm(target.id) == 0.0',
   'series.last(target, "memory") > 2.0 * series.usual(target, "memory")',
   'trend.falling(target, "memory", duration("2m"))',

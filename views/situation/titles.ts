@@ -11,6 +11,7 @@ import { escapeForDisplay, formatAction } from '../../model/text.ts';
 const imperatives: Partial<Record<ActionName, string>> = {
   'change.revert': phrase('Revert a change of *'),
   'traffic.block-address': phrase('Block addresses on *'),
+  'traffic.block-destination': phrase('Block destinations on *'),
   'traffic.shed': phrase('Shed the load on *'),
   'instance.restart': phrase('Restart *'),
   'instance.stop': phrase('Stop *'),

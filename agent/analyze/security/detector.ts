@@ -2,6 +2,8 @@ import type { Condition } from '../../../model/condition.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { SecurityObservation } from '../../../model/observation.ts';
 import type { SecuritySubject } from '../../../model/security/causes.ts';
+import type { ExpectedWorkload } from '../../../model/security/expected-workload.ts';
+import { type FailedConnection, LoginConnections } from './attempts.ts';
 import { type CpuUseContext, UnexplainedCpuDetector } from './cpu.ts';
 import { EgressAnomalyDetector } from './egress.ts';
 import { PasswordGuessingDetector } from './guessing.ts';
@@ -28,7 +30,13 @@ const emptyLookup: SecurityClusterLookup = {
   cpuContext: () => ({ load: null, isExplained: () => false }),
 };
 
+export interface TimelineUpdate {
+  readonly step: IntrusionStep;
+  readonly intrusion: Intrusion;
+}
+
 const createRules = () => ({
+  connections: new LoginConnections(),
   guessing: new PasswordGuessingDetector(),
   requests: new ApiAuditDetector(),
   cpu: new UnexplainedCpuDetector(),
@@ -44,13 +52,29 @@ export class SecurityDetector {
    */
   readonly vouched = createRules();
   readonly #text = createRules();
+  #accepted = 0;
+  expectedPrivileged: readonly ExpectedWorkload[] = [];
+
   /** Counts login attempts, not log lines. */
-  readonly logins = { failed: 0, accepted: 0 };
+  get logins(): { readonly failed: number; readonly accepted: number } {
+    return { failed: this.vouched.connections.failed + this.#text.connections.failed, accepted: this.#accepted };
+  }
 
   /** Processes one security event. Returns the intrusion timeline entries that it added or updated. */
-  take(observation: SecurityObservation, lookup = emptyLookup): { step: IntrusionStep; intrusion: Intrusion }[] {
+  take(observation: SecurityObservation, lookup = emptyLookup): TimelineUpdate[] {
     this.intrusions.expire(observation.observedAtMs);
-    return this.#stepsOf(observation, lookup).flatMap((step) => {
+    return this.#add(this.#stepsOf(observation, lookup));
+  }
+
+  /** Counts the SSH connections that must have ended by now, although no line says so. */
+  endConnections(nowMs: number): TimelineUpdate[] {
+    return [this.vouched, this.#text].flatMap(({ connections, guessing }) =>
+      this.#add(connections.expire(nowMs).flatMap((one) => guessing.fail(one))),
+    );
+  }
+
+  #add(steps: readonly IntrusionStep[]): TimelineUpdate[] {
+    return steps.flatMap((step) => {
       const intrusion = this.intrusions.add(step);
       return intrusion === null ? [] : [{ step, intrusion }];
     });
@@ -81,22 +105,28 @@ export class SecurityDetector {
     lookup: SecurityClusterLookup,
   ): IntrusionStep[] {
     const origin: SecurityEventOrigin = { place: lookup.hostOf(entity), atMs, vouched: proof !== 'text' };
-    const { guessing, requests, cpu, egress } = origin.vouched ? this.vouched : this.#text;
+    const { connections, guessing, requests, cpu, egress } = origin.vouched ? this.vouched : this.#text;
+    const judge = (failed: readonly FailedConnection[]) => failed.flatMap((one) => guessing.fail(one));
     switch (event.type) {
-      case 'login-failure': {
-        const { attempts, steps } = guessing.fail(event, origin);
-        this.logins.failed += attempts;
-        return steps;
-      }
+      case 'login-failure':
+        return judge(connections.fail(event, origin));
+      case 'connection-end':
+        return judge(connections.end(event, origin));
       case 'login-success':
-        this.logins.accepted += 1;
-        return guessing.succeed(event, origin);
+        this.#accepted += 1;
+        return [
+          ...judge(connections.succeed(event, origin)),
+          ...guessing.succeed(event, origin, this.#isIntruder(event.address)),
+        ];
+      case 'past-login':
+        if (!this.#isIntruder(event.address)) guessing.learn(event, Math.min(event.atMs, atMs));
+        return [];
       case 'account-change':
         return [accountChangeIntrusionStep(event, origin)];
       case 'sudo':
         return [sudoIntrusionStep(event, origin)];
       case 'api-request':
-        return requests.take(event, origin, (links) => this.intrusions.has(links));
+        return requests.take(event, origin, (links) => this.intrusions.has(links), this.expectedPrivileged);
       case 'runtime-alert':
         return [runtimeAlertIntrusionStep(event, origin)];
       case 'cpu-use': {
@@ -113,6 +143,14 @@ export class SecurityDetector {
       default:
         return event satisfies never;
     }
+  }
+
+  #isIntruder(address: string): boolean {
+    const accuses = ({ cause, vouched, subjects }: IntrusionStep) =>
+      vouched && cause === 'login-after-guessing' && subjects.some(({ name }) => name === address);
+    return this.intrusions.open
+      .values()
+      .some(({ steps, guessingAt }) => guessingAt === null && steps.values().some(accuses));
   }
 
   #isCompromised(host: EntityRef): boolean {

@@ -36,12 +36,15 @@ const learningMs = 25_000;
 
 /** Detects traffic to a new destination that is more than twice the host's peak to any destination. */
 export class EgressAnomalyDetector {
-  readonly #senders = new RecentMap<{ readonly sinceMs: number; readonly peak: WeeklyPeak }>(20_000);
+  readonly #watchedSinceMs = new RecentMap<number>(20_000);
+  /** By host. */
+  readonly peaks = new RecentMap<WeeklyPeak>(20_000);
   readonly #destinations = new RecentMap<Destination>(100_000);
 
   /** Records that the host is reporting, so that destinations appearing later count as new. */
   watch({ place, atMs }: SecurityEventOrigin) {
-    return this.#senders.use(entityKey(place), () => ({ sinceMs: atMs, peak: new WeeklyPeak() }));
+    const host = entityKey(place);
+    return { sinceMs: this.#watchedSinceMs.use(host, () => atMs), peak: this.peaks.use(host, () => new WeeklyPeak()) };
   }
 
   take({ destination, bytes, unit }: EgressVolume, origin: SecurityEventOrigin): IntrusionStep[] {

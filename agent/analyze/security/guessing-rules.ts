@@ -8,6 +8,10 @@ export interface FailedLoginAttempt {
   readonly exists: boolean;
   /** False if only a failed connection was logged, as for a wrong key. */
   readonly isPassword: boolean;
+  /** The first attempt of its connection. */
+  readonly isFirst: boolean;
+  /** The connection reached `MaxAuthTries`. */
+  readonly ranOutOfTries: boolean;
   /** A later login from the same address showed that this was a typo. */
   isForgiven: boolean;
 }
@@ -16,6 +20,9 @@ export interface FailedLoginAttempt {
 export type IsAccountInUse = (account: string) => boolean;
 
 export const loginFailureRetentionMs = 7 * dayMs;
+
+/** How often the ssh client asks for the password in one connection, by default. */
+export const passwordPrompts = 3;
 
 export function loginFailuresSince(failures: readonly FailedLoginAttempt[], fromMs: number): FailedLoginAttempt[] {
   return failures.filter(({ atMs, isForgiven }) => atMs >= fromMs && !isForgiven);
@@ -40,6 +47,13 @@ export function isPasswordSpray(failures: readonly FailedLoginAttempt[]): boolea
   return accounts >= 5 || (accounts >= 3 && suspicious >= 3);
 }
 
+/** A person who ran ssh up to three times, or whose SSH agent holds more keys than the server lets it try. */
+function isUserError(failures: readonly FailedLoginAttempt[]): boolean {
+  const connections = failures.filter(({ isFirst }) => isFirst).length;
+  if (connections <= 3 && failures.length <= connections * passwordPrompts) return true;
+  return failures.every((one) => one.ranOutOfTries && !one.isPassword && one.exists && one.account !== 'root');
+}
+
 /**
  * True if the failed logins from an unknown address look like password guessing. A real user who runs ssh twice fails
  * six times, so the usual threshold is higher. Five failures suffice only for scanner patterns.
@@ -51,13 +65,14 @@ export function isPasswordGuessing(
 ): boolean {
   if (failures.length < 5) return false;
   const today = loginFailuresSince(failures, nowMs - dayMs);
+  if (loginFailuresSince(failures, nowMs - loginFailureRetentionMs).length >= 20) return true;
+  if (today.length >= 5 && isPasswordSpray(today)) return true;
+  if (isUserError(today)) return false;
   const blind = today.filter(({ account }) => account === null || (account === 'root' && !isInUse(account)));
-  if (blind.length >= 5 || (today.length >= 5 && isPasswordSpray(today))) return true;
+  if (blind.length >= 5) return true;
   const accounts = distinctLoginFailureValues(today, ({ account }) => account);
   const mayBeOwner = accounts.length === 1 && isInUse(accounts[0]!);
-  return (
-    today.length >= (mayBeOwner ? 10 : 8) || loginFailuresSince(failures, nowMs - loginFailureRetentionMs).length >= 20
-  );
+  return today.length >= (mayBeOwner ? 10 : 8);
 }
 
 /**

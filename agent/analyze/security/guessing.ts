@@ -1,10 +1,11 @@
 import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { addressBlockExemptionOf } from '../../../model/security/address.ts';
-import type { LoginFailure, LoginSuccess } from '../../../model/security/event.ts';
+import type { LoginSuccess } from '../../../model/security/event.ts';
 import { templated } from '../../../model/statement.ts';
 import { dayMs, hourMs, minuteMs } from '../../../model/time.ts';
-import { LoginAttemptCounter } from './attempts.ts';
+import type { FailedConnection } from './attempts.ts';
+import { LoginFanOut } from './fan-out.ts';
 import {
   distinctLoginFailureValues,
   distributedGuessingFailures,
@@ -22,6 +23,7 @@ import {
   type SecurityEventOrigin,
   sanitizeUntrustedText,
 } from './intrusion-step.ts';
+import { LoginKeys } from './login-keys.ts';
 import { RecentMap } from './recent-map.ts';
 
 interface AddressState {
@@ -45,7 +47,8 @@ const distributedMin = { account: 12, host: 30 };
 
 /** Detects password guessing and the logins that follow it. Verified and unverified events use separate instances. */
 export class PasswordGuessingDetector {
-  readonly #attempts = new LoginAttemptCounter();
+  readonly #fanOut = new LoginFanOut();
+  readonly keys = new LoginKeys();
   readonly #sources = new RecentMap<AddressState>(40_000);
   /**
    * Failed logins by account and by host, for detecting distributed guessing. Holds only addresses that are below the
@@ -70,28 +73,26 @@ export class PasswordGuessingDetector {
     return known !== undefined && nowMs - known.atMs < knownMs ? known.accounts : [];
   }
 
-  learn(address: string, account: string, atMs: number): void {
+  learn({ address, account, key }: Pick<LoginSuccess, 'address' | 'account' | 'key'>, atMs: number): void {
+    if (key !== undefined) this.keys.learn(key, address, atMs);
     const known = this.known.use(address, () => ({ atMs, accounts: [] }));
     known.atMs = Math.max(known.atMs, atMs);
     if (!known.accounts.includes(account)) known.accounts = [...known.accounts.slice(-199), account];
     this.#inUse.set(account, true);
   }
 
-  fail(
-    event: LoginFailure,
-    origin: SecurityEventOrigin,
-  ): { readonly attempts: number; readonly steps: IntrusionStep[] } {
-    const { address, account, accountExists: exists, line } = event;
-    const { atMs, place } = origin;
-    const attempts = this.#attempts.count(entityKey(place), event, atMs);
-    if (attempts === 0) return { attempts, steps: [] };
-    const added = Array.from({ length: Math.min(attempts, failuresMax.address) }, (): FailedLoginAttempt => {
-      return { atMs, address, account, exists, isPassword: line !== 'connection', isForgiven: false };
+  fail(connection: FailedConnection): IntrusionStep[] {
+    const { origin, attempts: _onHost, isFirst, ...attempt } = connection;
+    const [{ address }, { atMs }] = [attempt, origin];
+    // Go on even if none is new, so that a guesser is reported on every host that it tries.
+    const attempts = this.#fanOut.newAttempts(connection);
+    const added = Array.from({ length: Math.min(attempts, failuresMax.address) }, (_, index): FailedLoginAttempt => {
+      return { ...attempt, atMs, isFirst: isFirst && index === 0, isForgiven: false };
     });
     const source = this.#sources.use(address, () => ({ failures: [], run: null }));
-    source.failures = [...loginFailuresSince(source.failures, atMs - loginFailureRetentionMs), ...added].slice(
-      -failuresMax.address,
-    );
+    source.failures = [...loginFailuresSince(source.failures, atMs - loginFailureRetentionMs), ...added]
+      .sort((a, b) => a.atMs - b.atMs)
+      .slice(-failuresMax.address);
     const users = this.usersAt(address, atMs);
     const isFound =
       users.length > 0
@@ -99,23 +100,24 @@ export class PasswordGuessingDetector {
         : isPasswordGuessing(source.failures, this.#isInUse, atMs);
     if (!isFound) {
       source.run = null;
-      return { attempts, steps: users.length > 0 ? [] : this.#spread(added, origin) };
+      return users.length > 0 || attempts === 0 ? [] : this.#spread(added, origin);
     }
     source.run ??= { sinceMs: source.failures[0]!.atMs, attempts: source.failures.length - added.length };
     source.run.attempts += attempts;
-    return { attempts, steps: [this.#addressStep(address, source, origin)] };
+    return [this.#addressStep(address, source, origin)];
   }
 
-  succeed(event: LoginSuccess, origin: SecurityEventOrigin): IntrusionStep[] {
+  /** @param isIntruder the address has broken in, so even a login with a key does not make it a user's */
+  succeed(event: LoginSuccess, origin: SecurityEventOrigin, isIntruder: boolean): IntrusionStep[] {
     const { address, account } = event;
-    const { atMs, place } = origin;
-    this.#attempts.succeed(entityKey(place), event);
+    const { atMs } = origin;
     const own = loginFailuresSince(this.#sources.get(address)?.failures ?? [], atMs - loginFailureRetentionMs);
     const step = this.#afterOwnGuesses(event, own, origin) ?? this.#afterDistributed(event, own, origin);
     if (step !== null) return [step];
+    if (isIntruder) return [];
     for (const failure of own)
       if (failure.account === account || (!failure.exists && atMs - failure.atMs < retypeMs)) failure.isForgiven = true;
-    this.learn(address, account, atMs);
+    this.learn(event, atMs);
     return [];
   }
 

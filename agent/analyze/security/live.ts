@@ -26,6 +26,7 @@ const recordEveryMs = 10 * minuteMs;
 /** Security detection in the running agent. It does nothing until a source has sent a security event. */
 export class LiveSecurityDetection {
   readonly detector = new SecurityDetector();
+  readonly ownerLogins = this.detector.vouched.guessing.keys;
   /** Instances whose CPU use is reported through security events. */
   readonly #reported = new RecentMap<true>(40_000);
   readonly silence = new SecurityHeartbeatMonitor();
@@ -49,6 +50,7 @@ export class LiveSecurityDetection {
       this.silence.receive(event, nowMs);
       this.detector.take(normalizeObservation(event, context), lookup);
     }
+    this.detector.endConnections(nowMs);
     return this.detector
       .conditions(nowMs)
       .map((condition) => withPods(condition, context))

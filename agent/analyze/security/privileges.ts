@@ -2,8 +2,9 @@ import { formatEngineObjectRef } from '../../../model/condition.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { AccountChange, ApiRequest, RuntimeAlert, SudoUse } from '../../../model/security/event.ts';
+import { type ExpectedWorkload, isExpectedRequest } from '../../../model/security/expected-workload.ts';
 import { templated } from '../../../model/statement.ts';
-import { hourMs } from '../../../model/time.ts';
+import { dayMs, hourMs } from '../../../model/time.ts';
 import {
   createSecuritySubject,
   type IntrusionStep,
@@ -103,11 +104,15 @@ const installers = /^(system:(apiserver|addon-manager)|eks:[\w-]+|aksService)$/;
 const shells = /^(\S*\/)?(ba|da|a|z|k)?sh$/;
 /** Learning period at the start, during which every user would look new. */
 const learningMs = hourMs;
+/** A privileged pod or job repeats the last one within this time. A program's may be weekly. */
+const repeatMs = { serviceAccount: 8 * dayMs, person: dayMs };
 
 /** Detects privilege changes in the API server's audit log. */
 export class ApiAuditDetector {
   /** Requests seen before, which count as routine. */
   readonly seen = new RecentMap<true>(10_000);
+  /** When a user last ran a pod or job with certain privileges in a namespace. Their names differ on each run. */
+  readonly lastRunAtMs = new RecentMap<number>(10_000);
   readonly #ids = new RecentMap<true>(10_000);
   /** Time of the first audit event. */
   sinceMs: number | null = null;
@@ -120,29 +125,37 @@ export class ApiAuditDetector {
     request: ApiRequest,
     origin: SecurityEventOrigin,
     isSuspect: (links: readonly string[]) => boolean,
+    expected: readonly ExpectedWorkload[],
   ): IntrusionStep[] {
-    const { action, id, user, address, object, details } = request;
+    const { action, id, user: caller, impersonated, address, object, details } = request;
+    const user = impersonated ?? caller;
     this.sinceMs ??= origin.atMs;
     if (id !== '' && this.#ids.get(id)) return [];
     this.#ids.set(id, true);
-    if (installers.test(user) || (action === 'privileged-pod' && controllers.test(user))) return [];
+    // Judge the caller, so that impersonating a controller hides nothing.
+    if (installers.test(caller) || (action === 'privileged-pod' && controllers.test(caller))) return [];
     const pod = object.kind === 'Pod' ? [`${object.namespace}/${object.name}`] : [];
     const bound = action === 'admin-binding' ? details : [];
     const links = [...[user, ...bound].map((one) => `user ${one}`), ...pod.map((one) => `pod ${one}`)];
-    if (!isSuspect(links) && this.#isRoutine(request, origin.atMs)) return [];
+    // An access proxy must not join all of its users into one intrusion.
+    if (impersonated !== undefined && isSuspect([`user ${caller}`])) links.push(`user ${caller}`);
+    const isExpected = expected.some((one) => isExpectedRequest(request, one));
+    if ((isExpected || this.#isRoutine(request, origin.atMs)) && !isSuspect(links)) return [];
     const [who, what, how] = [
       sanitizeUntrustedText(user),
       sanitizeUntrustedText(formatEngineObjectRef(object)),
       sanitizeUntrustedText(details.join(action === 'exec' ? ' ' : ', ')),
     ];
+    const actor =
+      impersonated === undefined ? who : templated(phrase('{0} (via {1})'), who, sanitizeUntrustedText(caller));
     return [
       {
         ...stepAt(origin, `${action} ${user} ${formatEngineObjectRef(object)}`, links),
-        cause: 'privilege-change',
+        cause: isExpected ? null : 'privilege-change',
         severity: action === 'exec' ? 3 : 2,
-        text: templated(requestTexts[action], who, what, how || '?'),
+        text: templated(requestTexts[action], actor, what, how || '?'),
         addresses: address === null ? [] : [address],
-        accounts: [user, ...bound],
+        accounts: [...new Set([user, caller, ...bound])],
         subjects: [
           createSecuritySubject(origin, 'api-user', who),
           ...pod.map((name) => createSecuritySubject(origin, 'pod', name.slice(0, 320))),
@@ -151,11 +164,19 @@ export class ApiAuditDetector {
     ];
   }
 
-  #isRoutine({ action, user, object, details }: ApiRequest, atMs: number): boolean {
+  #isRoutine({ action, user: caller, impersonated, object, details }: ApiRequest, atMs: number): boolean {
+    const user = impersonated ?? caller;
+    const actor = impersonated === undefined ? user : `${user} via ${caller}`;
+    if (action === 'privileged-pod' && (object.kind === 'Pod' || object.kind === 'Job')) {
+      const run = `${actor} ${object.namespace} ${details.toSorted()}`;
+      const sinceLastMs = atMs - (this.lastRunAtMs.get(run) ?? Number.NEGATIVE_INFINITY);
+      this.lastRunAtMs.set(run, atMs);
+      if (sinceLastMs <= repeatMs[user.startsWith('system:serviceaccount:') ? 'serviceAccount' : 'person']) return true;
+    }
     const key =
       action === 'exec'
-        ? `exec ${user} ${object.namespace}`
-        : `${action} ${user} ${formatEngineObjectRef(object)} ${details}`;
+        ? `exec ${actor} ${object.namespace}`
+        : `${action} ${actor} ${formatEngineObjectRef(object)} ${details}`;
     const wasSeen = this.seen.get(key) === true;
     this.seen.set(key, true);
     if (wasSeen || action !== 'exec') return wasSeen;

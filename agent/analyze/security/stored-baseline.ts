@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { SecurityDetector } from './detector.ts';
+import { WeeklyPeak } from './weekly-peak.ts';
 
 /*
  * Key under which the security baseline is saved in the model store. Without a saved baseline, every user and
@@ -9,10 +10,15 @@ import type { SecurityDetector } from './detector.ts';
 export const securityBaselineKey = 'security baseline';
 const entriesMax = 5_000;
 
+const times = z.array(z.tuple([z.string(), z.number()])).default([]);
+
 const schema = z.object({
   logins: z.array(z.tuple([z.string(), z.object({ atMs: z.number(), accounts: z.array(z.string()) })])),
   requests: z.array(z.string()),
   destinations: z.array(z.string()),
+  keys: times,
+  privilegedRuns: times,
+  egressPeaks: z.array(z.tuple([z.string(), z.array(z.tuple([z.number(), z.number()]))])).default([]),
 });
 
 export function serializeSecurityBaseline({ vouched: { guessing, requests, egress } }: SecurityDetector): string {
@@ -23,6 +29,12 @@ export function serializeSecurityBaseline({ vouched: { guessing, requests, egres
       .slice(-entriesMax)
       .map(([key]) => key),
     destinations: egress.knownKeys().slice(-entriesMax),
+    keys: guessing.keys.knownSinceMs.entries().slice(-entriesMax),
+    privilegedRuns: requests.lastRunAtMs.entries().slice(-entriesMax),
+    egressPeaks: egress.peaks
+      .entries()
+      .slice(-entriesMax)
+      .map(([host, peak]) => [host, peak.entries()]),
   } satisfies z.input<typeof schema>);
 }
 
@@ -38,7 +50,11 @@ export function restoreSecurityBaseline(
     if (!(error instanceof SyntaxError)) throw error;
   }
   for (const [address, { atMs, accounts }] of stored?.logins ?? [])
-    for (const account of accounts) guessing.learn(address, account, atMs);
+    for (const account of accounts) guessing.learn({ address, account }, atMs);
+  for (const [key, atMs] of stored?.keys ?? []) guessing.keys.knownSinceMs.set(key, atMs);
+  for (const [key, atMs] of stored?.privilegedRuns ?? []) requests.lastRunAtMs.set(key, atMs);
+  for (const [host, days] of stored?.egressPeaks ?? [])
+    for (const day of days) egress.peaks.use(host, () => new WeeklyPeak()).add(...day);
   for (const key of stored?.requests ?? []) requests.seen.set(key, true);
   for (const key of stored?.destinations ?? []) egress.accept(key);
 }

@@ -11,6 +11,11 @@ export class WeeklyPeak {
     this.#byDay.set(today, Math.max(value, this.#byDay.get(today) ?? 0));
   }
 
+  /** Each day's peak, as arguments for `add`. */
+  entries(): [value: number, atMs: number][] {
+    return [...this.#byDay].map(([day, value]) => [value, day * dayMs]);
+  }
+
   get value(): number {
     return Math.max(0, ...this.#byDay.values());
   }

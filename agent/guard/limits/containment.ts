@@ -5,12 +5,13 @@ import { entityKey, isSameEntity } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { ReasonCode } from '../../../model/reason-codes.ts';
-import { addressBlockExemptionOf } from '../../../model/security/address.ts';
+import { addressBlockExemptionOf, privateNetworks } from '../../../model/security/address.ts';
 import {
+  blocksDestination,
   containmentKindAppliedBy,
   containmentKindLiftedBy,
-  containmentKinds,
   isEvidenceAction,
+  subjectKindOf,
 } from '../../../model/security/containment-kinds.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
@@ -45,8 +46,15 @@ export function checkContainment(context: GuardContext): GuardCheck[] {
         whyContainmentForbidden(action, facts.inventory, members, policy.containment),
       ),
       ...deny('blocksMax', 'GUARD_BLOCKS_MAX', whyTooMany(action, facts.inventory, policy.containment)),
+      ...askForDestination(action, policy.containment),
     ];
   });
+}
+
+function askForDestination({ name }: ActionSpec, { askForDestinations }: ContainmentPolicy): GuardCheck[] {
+  if (!askForDestinations || !blocksDestination(name)) return [];
+  const why = templated(phrase('the host may depend on this destination, and containment.askForDestinations is true'));
+  return [failedCheck('containment.askForDestinations', 'ask', 'GUARD_RULE_ASK', why)];
 }
 
 const lastPart = (name = '') => name.split('/').at(-1);
@@ -54,9 +62,8 @@ const lastPart = (name = '') => name.split('/').at(-1);
 function whyEvidenceLacking(action: ActionSpec, { plan, facts }: GuardContext): Statement | null {
   const { name, target } = action;
   if (plan.proposal !== undefined) return templated(phrase('{0} cannot be proposed; only a playbook plans it'), name);
-  const kinds: readonly string[] = containmentKinds[containmentKindAppliedBy(name)!].subjects;
   const vouched = (plan.trust === 'engine' ? (facts.containment?.subjects ?? []) : []).filter(
-    (one) => one.vouched && kinds.includes(one.kind) && isSameEntity(one.entity, target),
+    (one) => one.vouched && one.kind === subjectKindOf(name) && isSameEntity(one.entity, target),
   );
   // Match the evidence by pod name, because a new pod may have replaced the suspect under the same instance id.
   const pod = indexInventory(facts.inventory).instances.get(target.id)?.name;
@@ -108,6 +115,10 @@ export function whyContainmentForbidden(
     [phrase('{0} belongs to a cluster member'), [...members.known, ...policy.clusterNetworks]],
     [phrase('{0} is a gateway or name server of the host'), host.infrastructure],
     [phrase('{0} is in containment.neverBlock'), policy.neverBlock],
+    [
+      phrase('{0} is in a private range, and may be a database or a backup server'),
+      blocksDestination(action.name) ? privateNetworks : [],
+    ],
   ] as const;
   for (const [why, networks] of lists) {
     const found = block.addresses.find((address) => addressBlockExemptionOf(address, networks) !== null);

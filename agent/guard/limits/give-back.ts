@@ -1,7 +1,9 @@
+import { containmentSubjectsOf } from '../../../model/actions/containment-subjects.ts';
 import { type ActionSpec, settingsOf } from '../../../model/actions.ts';
 import { entityKey, isSameEntity } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { lastingChangeOf, type OutstandingChange } from '../../../model/outstanding-change.ts';
+import { containmentKindLiftedBy } from '../../../model/security/containment-kinds.ts';
 import { templated } from '../../../model/statement.ts';
 import { workloadHoldsData } from '../../../model/stored-data.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
@@ -9,12 +11,20 @@ import { changeKeyOf } from '../../knowledge/outstanding.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import { failedCheck, passedCheck } from '../check.ts';
 import type { GuardContext } from '../guard-input.ts';
+import { wronglyBlockedAddresses } from '../owner-logins.ts';
 
 /** Lets a plan give back only what the agent itself has changed, and most of that only with an approval. */
 export function checkGiveBack(context: GuardContext): GuardCheck[] {
   return context.actions.map((action) => {
     const fail = (effect: 'deny' | 'ask', template: string) =>
       failedCheck('giveBack', effect, 'GUARD_GIVE_BACK', templated(template, action.target.id));
+    if (containmentKindLiftedBy(action.name) === 'block')
+      return liftsOnlyWrongBlocks(action, context)
+        ? passedCheck(
+            'giveBack',
+            templated(phrase('the address has logged in with a key that was known before the block')),
+          )
+        : fail('deny', phrase('a block on {0} ends early only after a login with a key that was known before it'));
     const change = context.facts.ledger?.get(`${changeKeyOf(action)}`);
     if (change?.endedAtMs !== null) return fail('deny', phrase('the agent has no such outstanding change on {0}'));
     const denial = whyDenied(change, action, context);
@@ -23,6 +33,14 @@ export function checkGiveBack(context: GuardContext): GuardCheck[] {
     if (question !== null) return fail('ask', question);
     return passedCheck('giveBack', templated(phrase('it gives back what {0} changed'), change.decisionIds[0]!));
   });
+}
+
+function liftsOnlyWrongBlocks(action: ActionSpec, { facts: { ledger, ownerLogins } }: GuardContext): boolean {
+  if (ledger === undefined || ownerLogins === undefined) return false;
+  const cleared = [...ledger.values()]
+    .filter(({ spec }) => isSameEntity(spec.target, action.target))
+    .flatMap((change) => wronglyBlockedAddresses(change, ownerLogins));
+  return containmentSubjectsOf(action).every((address) => cleared.includes(address));
 }
 
 function whyDenied(change: OutstandingChange, action: ActionSpec, { facts }: GuardContext): string | null {

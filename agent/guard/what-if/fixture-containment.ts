@@ -1,6 +1,7 @@
 import { containmentSubjectsOf } from '../../../model/actions/containment-subjects.ts';
 import type { Plan, PlanStep } from '../../../model/plan.ts';
-import { containmentKindAppliedBy, containmentKinds } from '../../../model/security/containment-kinds.ts';
+import type { SecuritySubject } from '../../../model/security/causes.ts';
+import { containmentKindAppliedBy, subjectKindOf } from '../../../model/security/containment-kinds.ts';
 import type { ClusterFacts } from '../facts.ts';
 
 /**
@@ -14,13 +15,15 @@ export function withContainmentFixture(plan: Plan, facts: ClusterFacts): { plan:
   const { target } = step.action;
   const name = kind === 'isolation' ? 'evidence.save-pod' : 'evidence.save-host';
   const save: PlanStep = { ...step, id: 'evidence', action: { name, target, params: {} }, undo: null };
-  const subjects = containmentSubjectsOf(step.action).map((one) => ({
-    kind: containmentKinds[kind].subjects[0],
-    name: one,
-    entity: target,
-    vouched: true,
-    lastAtMs: plan.atMs,
-  }));
+  const subjects = containmentSubjectsOf(step.action).map(
+    (one): SecuritySubject => ({
+      kind: subjectKindOf(step.action.name),
+      name: one,
+      entity: target,
+      vouched: true,
+      lastAtMs: plan.atMs,
+    }),
+  );
   const host = { nodeId: target.id, enabled: [kind], addresses: [], infrastructure: [] };
   const containmentHosts = [{ ...host, agentAddress: '192.0.2.1', agentAccount: 'homeostat' }];
   return {

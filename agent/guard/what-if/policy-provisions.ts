@@ -1,6 +1,10 @@
 import { actionCatalogue, areAllPagingActions } from '../../../model/actions.ts';
 import { t } from '../../../model/messages/language.ts';
-import { containmentKindAppliedBy, isEvidenceAction } from '../../../model/security/containment-kinds.ts';
+import {
+  blocksDestination,
+  containmentKindAppliedBy,
+  isEvidenceAction,
+} from '../../../model/security/containment-kinds.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { AgentMode } from '../../../model/verdict.ts';
 import { owningTeamOf } from '../../monitor/domains.ts';
@@ -39,6 +43,11 @@ export function policyProvisions(
   const all = [
     ...ofRulesAndMode(policy, lessAutonomousMode(mode, policy.mode), subject),
     ...impliedByContainment(policy, subject),
+    restriction(
+      'containment.askForDestinations',
+      'ask',
+      blocksDestination(subject.action.name) && policy.containment.askForDestinations,
+    ),
     ...ofPatching(policy, subject),
     ...(policy.capacity === undefined ? [] : ofCapacity(policy.capacity, subject)),
     ...teamsOf(subject).flatMap((team) => onlyRestrictions(`domain.${team.id}`, policyOfTeam(policy, team), subject)),

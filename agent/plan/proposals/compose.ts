@@ -2,6 +2,7 @@ import { actionCatalogue, type RiskClass } from '../../../model/actions.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
 import type { Plan, PlanStep, Proposer, Verification } from '../../../model/plan.ts';
+import { containmentKindLiftedBy } from '../../../model/security/containment-kinds.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { unhealthyInstances } from '../../analyze/unhealthy.ts';
@@ -166,6 +167,8 @@ const serviceSymptoms: ReadonlySet<Signal['kind']> = new Set(['slo-burn', 'slo-a
  * plan's targets are preferred, because others can outlast a good fix: a node stays down after its work has moved.
  */
 function defaultClears({ signals }: ProposalContext, candidates: readonly CandidatePlanStep[]): readonly Signal[] {
+  // Lifting a block cures nothing, so it is verified by the firewall alone.
+  if (candidates.every(({ step }) => containmentKindLiftedBy(step.action.name) === 'block')) return [];
   const isMeasured = ({ kind }: Signal) => !['view', 'text'].includes(signalTraits[kind]?.from);
   const faults = signals.filter(isFaultSignal);
   const actions = candidates

@@ -1,3 +1,4 @@
+import { unblockedConditions } from '../../../model/actions/containment.ts';
 import { containmentSubjectParams } from '../../../model/actions/containment-subjects.ts';
 import type { ActionName } from '../../../model/actions.ts';
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
@@ -27,7 +28,12 @@ export function liftContainmentCandidate(
   const candidate = isClear
     ? candidateWithoutPlaybook(context, action, target, containmentSubjectParams(action, names), null)
     : null;
-  if (candidate !== null) return { ...candidate, value };
+  if (candidate !== null)
+    return {
+      ...candidate,
+      value,
+      step: { ...candidate.step, ...(kind === 'block' && { expect: unblockedConditions(names) }) },
+    };
   return proposalRefusal(
     'PROPOSAL_VALUE_INVALID',
     templated(phrase('{0} must name one of the containments of {1}'), action, target.id),

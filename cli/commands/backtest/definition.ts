@@ -57,7 +57,11 @@ export const backtestCommands: readonly CliCommandEntry[] = [
     name: 'backtest security',
     args: '<file...>',
     summary: phrase('Find intrusions in your own syslog, journal JSON or API server audit log'),
-    options: [encoding, report],
+    options: [
+      encoding,
+      report,
+      ['--policy <file>', phrase('policy file that names the expected privileged workloads')],
+    ],
     example: 'homeostat backtest security /var/log/auth.log',
     load: async () => (await import('./security.ts')).backtestSecurityCommand,
   },

@@ -11,6 +11,7 @@ import { html } from '../../../views/html/html.ts';
 import { htmlTable } from '../../../views/html/html-report.ts';
 import { type CliIo, type CliOptions, exitCodes, printResult, usageError } from '../../io.ts';
 import { tableText } from '../../table.ts';
+import { loadNamedPolicy } from '../policy/policy.ts';
 import { formatTimestamp, writeBacktestReport } from './backtest-report.ts';
 import { readLogFileLines } from './data-file.ts';
 
@@ -35,7 +36,8 @@ export async function backtestSecurityCommand(
     if (read.skipped > 0) io.log(t`${file}: skipped ${read.skipped} lines of an unknown format`);
     return read.events;
   });
-  const result = backtestSecurity(events);
+  const policy = typeof options.policy === 'string' ? loadNamedPolicy(io, options.policy) : null;
+  const result = backtestSecurity(events, policy?.security?.expectedPrivileged);
   const data = {
     incidents: result.incidents.map(({ cause, severity, sinceMs, addresses, accounts }) => {
       return { cause, severity, since: formatTimestamp(sinceMs), addresses, accounts };

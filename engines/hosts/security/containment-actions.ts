@@ -25,6 +25,11 @@ interface HandlerContext extends Pick<HostFeatureContext, 'hosts' | 'clock'> {
   enabled(host: SshHost): readonly HostContainmentKind[];
 }
 
+const blockArguments = ({ forMs, addresses }: { readonly forMs: number; readonly addresses: readonly string[] }) => [
+  `${Math.ceil(forMs / 1_000)}`,
+  ...addresses,
+];
+
 export function containmentHandlers(
   context: HostFeatureContext,
   states: HandlerContext['states'],
@@ -33,10 +38,8 @@ export function containmentHandlers(
   const handlerContext = { ...context, states, enabled };
   return {
     'evidence.save-host': evidenceHandler(handlerContext),
-    'traffic.block-address': handler(handlerContext, 'block', 'block', ({ forMs, addresses }) => [
-      `${Math.ceil(forMs / 1_000)}`,
-      ...addresses,
-    ]),
+    'traffic.block-address': handler(handlerContext, 'block', 'block', blockArguments),
+    'traffic.block-destination': handler(handlerContext, 'block', 'block', blockArguments),
     'traffic.unblock-address': handler(handlerContext, 'block', 'unblock', ({ addresses }) => addresses),
     'instance.throttle': handler(handlerContext, 'throttle', 'throttle', ({ unit, cpuCores }) => [
       unit,

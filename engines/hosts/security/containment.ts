@@ -15,7 +15,7 @@ import {
 import { type ContainmentState, parseContainmentState } from './containment-state.ts';
 import { isEnabledOnHost } from './is-enabled.ts';
 import type { ContainmentSettings } from './settings.ts';
-import { type UnitEntityResolver, unitEntityResolver } from './unit-entity.ts';
+import { type UnitEntityResolver, unitEntityResolver, watchedUnitNames } from './unit-entity.ts';
 
 const enabledOn = ({ containment }: ContainmentSettings, host: SshTarget): HostContainmentKind[] =>
   hostContainmentKinds.filter((kind) => isEnabledOnHost(containment[kind], host));
@@ -23,7 +23,7 @@ const enabledOn = ({ containment }: ContainmentSettings, host: SshTarget): HostC
 type States = ReadonlyMap<SshHost, ContainmentState>;
 
 export const containmentModule: HostFeatureModule<ContainmentSettings> = {
-  script: (settings, host) => containmentScript(enabledOn(settings, host)),
+  script: (settings, host) => containmentScript(enabledOn(settings, host), watchedUnitNames(settings, host)),
   open(settings, context) {
     const states = new Map<SshHost, ContainmentState>();
     const enabled = (host: SshHost) => enabledOn(settings, host);

@@ -16,6 +16,7 @@ export const containmentFeature = defineHostFeature({
   actions: [
     'evidence.save-host',
     'traffic.block-address',
+    'traffic.block-destination',
     'traffic.unblock-address',
     'instance.throttle',
     'instance.unthrottle',

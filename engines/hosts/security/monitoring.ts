@@ -6,6 +6,7 @@ import { hostsSourceName } from '../source.ts';
 import { unitCpuUsagePollSection, unitCpuUsageScript } from './cpu.ts';
 import { egressCountersPollSection, egressCountersScript, installEgressCountersCommand } from './egress.ts';
 import { isEnabledOnHost } from './is-enabled.ts';
+import { PastLoginsReader, pastLoginsCommand } from './past-logins.ts';
 import type { SecurityMonitoringSettings } from './settings.ts';
 import { unitEntityResolver } from './unit-entity.ts';
 
@@ -15,29 +16,35 @@ const journalMatches = securitySyslogIdentifiers.map((one) => `SYSLOG_IDENTIFIER
 export const securityMonitoringModule: HostFeatureModule<SecurityMonitoringSettings> = {
   script: ({ security }, host) => ({
     ...(isEnabledOnHost(security.journal, host) && { journalMatches }),
-    commands: isEnabledOnHost(security.egress, host) ? [installEgressCountersCommand] : [],
+    commands: [
+      ...(isEnabledOnHost(security.journal, host) ? [pastLoginsCommand] : []),
+      ...(isEnabledOnHost(security.egress, host) ? [installEgressCountersCommand] : []),
+    ],
     sections: [
       ...(isEnabledOnHost(security.cpu, host) ? [unitCpuUsageScript] : []),
       ...(isEnabledOnHost(security.egress, host) ? [egressCountersScript] : []),
     ],
   }),
-  open: (settings, context) => ({
-    sections: [unitCpuUsagePollSection(context, unitEntityResolver(settings)), egressCountersPollSection(context)],
-    journal(host, entries) {
-      const entity = { kind: 'node', id: host.name } as const;
-      const alive = {
-        kind: 'security',
-        source: hostsSourceName,
-        entity,
-        proof: 'kernel',
-        event: { type: 'heartbeat' },
-      } as const;
-      context.emit([
-        ...entries.flatMap((one) => eventsOf(one, host)),
-        { ...alive, observedAtMs: context.clock.nowMs() },
-      ]);
-    },
-  }),
+  open(settings, context) {
+    const pastLogins = new PastLoginsReader(context, eventsOf);
+    return {
+      sections: [unitCpuUsagePollSection(context, unitEntityResolver(settings)), egressCountersPollSection(context)],
+      journal(host, entries) {
+        const entity = { kind: 'node', id: host.name } as const;
+        const alive = {
+          kind: 'security',
+          source: hostsSourceName,
+          entity,
+          proof: 'kernel',
+          event: { type: 'heartbeat' },
+        } as const;
+        void pastLogins.emitAfterPastLogins(host, [
+          ...entries.flatMap((one) => eventsOf(one, host)),
+          { ...alive, observedAtMs: context.clock.nowMs() },
+        ]);
+      },
+    };
+  },
 };
 
 function eventsOf({ atMs, message, identifier, trusted }: HostJournalEntry, host: SshHost): SecurityObservation[] {

@@ -20,7 +20,7 @@ export type SecurityMonitoringSettings = HostFeatureSettings<typeof securityMoni
 export const containmentSettings = {
   containment: z
     .strictObject({
-      block: perHostSwitch('allow `traffic.block-address`'),
+      block: perHostSwitch('allow `traffic.block-address` and `traffic.block-destination`'),
       throttle: perHostSwitch('allow `instance.throttle`'),
       lock: perHostSwitch('allow `account.lock`'),
     })

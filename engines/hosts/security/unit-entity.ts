@@ -1,5 +1,6 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import type { SshHost } from '../feature.ts';
+import type { SshTarget } from '../targets.ts';
 import { configuredUnitsOn, settingsOfUnit, unitInstanceId } from '../units/configured.ts';
 import type { SystemdUnitsFeatureSettings } from '../units/settings.ts';
 
@@ -16,6 +17,9 @@ export function unitEntityResolver(settings: object): UnitEntityResolver {
       ? { kind: 'node', id: host.name }
       : { kind: 'instance', id: unitInstanceId(host.name, unit) };
 }
+
+export const watchedUnitNames = (settings: object, host: SshTarget): string[] =>
+  configuredUnitsOn(settings as SystemdUnitsFeatureSettings, host).map(({ name }) => name);
 
 /** The host of a target, and its unit if it is an instance. */
 export function hostAndUnitOf(

@@ -19,7 +19,7 @@ steps:
     timeout: 30s
   - id: contain
     each: suspect
-    action: traffic.block-address
+    action: traffic.block-destination
     timeout: 90s
 
 verify:

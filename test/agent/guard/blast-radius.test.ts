@@ -75,6 +75,7 @@ const expected: Readonly<Record<ActionName, readonly [healthy: number, workloads
   'evidence.save-host': [0, ''],
   'evidence.save-pod': [0, ''],
   'traffic.block-address': [0, ''],
+  'traffic.block-destination': [0, ''],
   'traffic.unblock-address': [0, ''],
   'instance.unthrottle': [0, ''],
   'instance.unisolate': [0, ''],

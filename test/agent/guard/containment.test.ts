@@ -230,3 +230,13 @@ describe('containment', () => {
     },
   );
 });
+
+test('a destination is blocked only by its own action, and never in a private range', () => {
+  const given = { actions: `${named}, traffic.block-destination`, subject: { kind: 'destination' } } as const;
+  const to = (address: string) =>
+    actionOn('traffic.block-destination', node.id, { addresses: [address], forMs: 1_000 });
+  expect(answer(stranger, given)).toBe('deny containment.evidence');
+  expect(answer(to('192.168.0.9'), given)).toBe('deny containment.protected');
+  expect(answer(to('192.169.0.9'), given)).toBe('ask containment.askForDestinations');
+  expect(answer(block('192.168.0.9'))).toMatch(/^auto/);
+});

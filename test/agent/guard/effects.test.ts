@@ -108,6 +108,7 @@ const affected: Readonly<Record<ActionName, string>> = {
   'storage.reclaim': node,
   'evidence.save-host': node,
   'traffic.block-address': node,
+  'traffic.block-destination': node,
   'traffic.unblock-address': node,
   'account.lock': node,
   'account.unlock': node,

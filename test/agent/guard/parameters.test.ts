@@ -54,6 +54,7 @@ const accepted: readonly (readonly [ActionName, object])[] = [
   ['evidence.save-host', {}],
   ['evidence.save-pod', {}],
   ['traffic.block-address', { addresses: ['2001:db8::9'], forMs: 1_000 }],
+  ['traffic.block-destination', { addresses: ['2001:db8::9'], forMs: 1_000 }],
   ['traffic.unblock-address', { addresses: ['192.0.2.9'] }],
   ['instance.throttle', { unit: 'a@b\\x2dc.service', cpuCores: 0.01 }],
   ['instance.unthrottle', { unit: 'run-1.scope' }],

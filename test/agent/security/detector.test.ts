@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { SecurityDetector } from '../../../agent/analyze/security/detector.ts';
 import { SecurityHeartbeatMonitor } from '../../../agent/analyze/security/heartbeat-monitor.ts';
+import { restoreSecurityBaseline, serializeSecurityBaseline } from '../../../agent/analyze/security/stored-baseline.ts';
 import type { SecurityEvent } from '../../../model/security/event.ts';
 import { acceptedLogin, failedLogin } from './events.ts';
 
@@ -41,4 +42,21 @@ test('a source that stops its heartbeats is a warning after 5 min', () => {
   const silence = new SecurityHeartbeatMonitor();
   silence.receive(seen(0, { type: 'heartbeat' }), 0);
   expect([silence.warnings(300_000).length, silence.warnings(301_000).length]).toEqual([0, 1]);
+});
+
+test('a baseline of 0.2.0 opens, and keys and egress peaks survive a restart', () => {
+  const [before, after] = [new SecurityDetector(), new SecurityDetector()];
+  const login = { ...acceptedLogin('bob', '192.0.2.2', 'publickey'), key: 'SHA256:a' };
+  const sent = (destination: string) => ({ type: 'egress', destination, bytes: 1e8, unit: null }) as const;
+  restoreSecurityBaseline(
+    before,
+    '{"logins":[["192.0.2.1",{"atMs":0,"accounts":["ann"]}]],"requests":[],"destinations":[]}',
+  );
+  for (const event of [login, sent('192.0.2.8')]) before.take(seen(0, event));
+  restoreSecurityBaseline(after, serializeSecurityBaseline(before));
+  for (const event of [login, { type: 'heartbeat' } as const]) after.take(seen(2, event));
+  const { guessing } = after.vouched;
+  expect(guessing.usersAt('192.0.2.1', 2)).toEqual(['ann']);
+  expect([0, 1, 2].map((atMs) => guessing.keys.hasOwnerLoggedIn('192.0.2.2', atMs))).toEqual([false, true, false]);
+  expect(after.take(seen(60_000, sent('192.0.2.9')))).toEqual([]);
 });

@@ -55,6 +55,10 @@ export const nodeHazards = {
     refused('GUARD_PROTECTED', 'The agent, a cluster member, a gateway or a name server is locked out'),
     stated('Every user behind a shared address is blocked; list it in `containment.neverBlock`'),
   ],
+  'traffic.block-destination': [
+    refused('GUARD_PROTECTED', 'The host loses a database or another server in a private range'),
+    stated('The host loses a public service that has moved to a new address'),
+  ],
   'traffic.unblock-address': [attackResumes],
   'instance.throttle': [stated('A legitimate service becomes too slow for its callers')],
   'instance.unthrottle': [attackResumes],
