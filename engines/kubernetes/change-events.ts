@@ -14,15 +14,18 @@ import { reconcilingOwnerOf } from './owners.ts';
 import { formatImages } from './pod-members.ts';
 
 type ChangeEvent = Pick<ClusterEvent, 'entity' | 'name' | 'attributes'>;
+type PlatformLookup = (workload: WorkloadController) => string | undefined;
 
 /**
  * Converts a change of a Kubernetes object to the agent's events, such as `instance.died`.
  * @param slotOf returns a pod's instance id, which a replacement pod inherits
+ * @param platformOf names what scales a workload to zero, if anything does
  */
 export function kubeChangeToClusterEvents<Name extends KubeCollectionName>(
   name: Name,
   change: KubeObjectUpdate<KubeCollections[Name]>,
   slotOf: (pod: Pod) => string | null,
+  platformOf: PlatformLookup = () => undefined,
 ): ChangeEvent[] {
   switch (name) {
     case 'pods':
@@ -32,7 +35,7 @@ export function kubeChangeToClusterEvents<Name extends KubeCollectionName>(
     case 'deployments':
     case 'statefulsets':
     case 'daemonsets':
-      return workloadEvents(change as KubeObjectUpdate<WorkloadController>);
+      return workloadEvents(change as KubeObjectUpdate<WorkloadController>, platformOf);
     default:
       return [];
   }
@@ -78,7 +81,10 @@ function nodeEvents({ before, after }: KubeObjectUpdate<KubeNode>): ChangeEvent[
   ];
 }
 
-function workloadEvents({ before, after }: KubeObjectUpdate<WorkloadController>): ChangeEvent[] {
+function workloadEvents(
+  { before, after }: KubeObjectUpdate<WorkloadController>,
+  platformOf: PlatformLookup,
+): ChangeEvent[] {
   if (before === null || after === null || before.metadata.generation === after.metadata.generation) return [];
   const entity = { kind: 'workload', id: kubeIdOf(after) } as const;
   const [from = 1, to = 1] = [before, after].map(({ spec }) => spec.replicas);
@@ -87,9 +93,16 @@ function workloadEvents({ before, after }: KubeObjectUpdate<WorkloadController>)
   return [
     ...(from === to
       ? []
-      : [{ entity, name: 'workload.scaled', attributes: { from, to, ...fieldAuthorOf(after, 'replicas') } } as const]),
+      : [{ entity, name: 'workload.scaled', attributes: { from, to, ...scaleAuthorOf(after, platformOf) } } as const]),
     ...(previous === version ? [] : [{ entity, name: 'workload.deployed', attributes: rollout } as const]),
   ];
+}
+
+/** The scale subresource omits a count of zero, so KEDA's scaling to zero leaves no field manager. */
+function scaleAuthorOf(after: WorkloadController, platformOf: PlatformLookup): ChangeEvent['attributes'] {
+  const who = fieldAuthorOf(after, 'replicas');
+  const controller = after.spec.replicas === 0 && Object.keys(who).length === 0 && platformOf(after);
+  return controller ? { controller } : who;
 }
 
 /**

@@ -8,7 +8,7 @@ import { containmentConditions } from '../../model/security/containment.ts';
 import type { EarlyWarning } from '../../model/warning.ts';
 import { backfilledRolloutEvent, kubeChangeToClusterEvents } from './change-events.ts';
 import { KubeClusterCache } from './cluster-cache.ts';
-import { isDiagnosisOnlyCollection } from './collections.ts';
+import { isDiagnosisOnlyCollection, kubeCollections } from './collections.ts';
 import { KubeDiagnostician, type KubeDiagnosticianOptions } from './diagnosis/diagnostician.ts';
 import type { DiagnosisGraph } from './diagnosis/graph.ts';
 import { withAwaitedNodes } from './diagnosis/scale-up/pod-scale-up.ts';
@@ -24,6 +24,7 @@ import {
   type ReplicaSlots,
   replicaSetVersionOf,
 } from './pod-members.ts';
+import { serverlessLookup } from './serverless/serverless.ts';
 import { stateAfterRevert } from './state/after-revert.ts';
 import { type KubeUsageOptions, KubeUsageReader } from './usage.ts';
 import { replicaSetsByDeployment } from './workloads.ts';
@@ -103,7 +104,12 @@ export class KubeClusterWatch {
         this.#hasChanged = true;
         // Use the pod's instance id from the last poll. Recomputing all ids for every new pod would take quadratic
         // time.
-        const events = kubeChangeToClusterEvents(name, change, (pod) => this.#slotByUid.get(pod.metadata.uid) ?? null);
+        const events = kubeChangeToClusterEvents(
+          name,
+          change,
+          (pod) => this.#slotByUid.get(pod.metadata.uid) ?? null,
+          (workload) => serverlessLookup(this.#cluster)(kubeCollections[name].kind, workload)?.platform,
+        );
         if (events.length > 0)
           emit(events.map((event) => ({ kind: 'event', source, observedAtMs: clock.nowMs(), ...event })));
       },

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { kubeChangeToClusterEvents } from '../../../engines/kubernetes/change-events.ts';
 import { DiagnosisGraph } from '../../../engines/kubernetes/diagnosis/graph.ts';
 import { toCachedCustomResource } from '../../../engines/kubernetes/diagnosis/health/cached-status.ts';
 import { diagnoseCustomResources } from '../../../engines/kubernetes/diagnosis/health/custom-health.ts';
@@ -7,7 +8,11 @@ import { snapshotOfRecording } from './recorded.ts';
 
 const nowMs = Date.parse(secondsAgo(0));
 const template = { spec: { containers: [{ name: 'app' }] } };
-const deployment = (spec: object, metadata: object = {}) => ({ metadata: objectMeta('fn', metadata), spec: { template, ...spec }, status: {} });
+const deployment = (spec: object, metadata: object = {}) => ({
+  metadata: objectMeta('fn', metadata),
+  spec: { template, ...spec },
+  status: {},
+});
 
 function found(listed: object[], objects: object = {}, changes: object[] = []) {
   const custom = listed.map((one) => toCachedCustomResource(one as never));
@@ -20,7 +25,12 @@ const scaledObject = ({ active = 'True', ageS = 211, spec = {}, annotations = {}
   kind: 'ScaledObject',
   metadata: objectMeta('fn', { annotations, managedFields: [{ time: secondsAgo(ageS) }] }),
   spec: { scaleTargetRef: { name: 'fn' }, ...spec },
-  status: { conditions: [{ type: 'Ready', status: 'True' }, { type: 'Active', status: active }] },
+  status: {
+    conditions: [
+      { type: 'Ready', status: 'True' },
+      { type: 'Active', status: active },
+    ],
+  },
 });
 
 test.each([
@@ -35,7 +45,9 @@ test.each([
   [{ active: 'False', spec: { minReplicaCount: 1, idleReplicaCount: 0 } }, 0, false],
 ])('a ScaledObject %j over %i replicas is stalled: %s', (given, replicas, isStalled) => {
   const scaledobjects = [scaledObject(given)];
-  expect(found(scaledobjects, { scaledobjects, deployments: [deployment({ replicas })] })).toEqual(isStalled ? ['ScaledObject NoProgress'] : []);
+  expect(found(scaledobjects, { scaledobjects, deployments: [deployment({ replicas })] })).toEqual(
+    isStalled ? ['ScaledObject NoProgress'] : [],
+  );
 });
 
 test('a Deployment that has just been scaled to zero, by KEDA or by a person, is not stalled', () => {
@@ -57,20 +69,28 @@ test.each([
   ['IngressNotConfigured', 21, true],
   ['IngressNotConfigured', 20, false],
   ['RolloutInProgress', 300, false],
-])('a Knative Service at %s for %i min is stalled: %s; its Route only stands in for it', (reason, minutes, isStalled) => {
-  const route = waiting('Route', reason, minutes, { uid: 'route', ...ownedBy('Service', 'fn') });
-  expect(found([waiting('Service', reason, minutes), route])).toEqual(isStalled ? ['Service NoProgress'] : []);
-  expect(found([route])).toEqual(isStalled ? ['Route NoProgress'] : []);
-});
+])(
+  'a Knative Service at %s for %i min is stalled: %s; its Route only stands in for it',
+  (reason, minutes, isStalled) => {
+    const route = waiting('Route', reason, minutes, { uid: 'route', ...ownedBy('Service', 'fn') });
+    expect(found([waiting('Service', reason, minutes), route])).toEqual(isStalled ? ['Service NoProgress'] : []);
+    expect(found([route])).toEqual(isStalled ? ['Route NoProgress'] : []);
+  },
+);
 
 test.each([
   [600, ['Service NoProgress']],
   [3_600, []],
-])('a Revision that has been starting for 40 min, with a progress deadline of %i s: %j', (progressDeadlineSeconds, causes) => {
-  const ownerReferences = [{ apiVersion, kind: 'Revision', name: 'fn-1', controller: true }];
-  const deployments = [deployment({ progressDeadlineSeconds }, { ownerReferences, creationTimestamp: secondsAgo(2_400) })];
-  expect(found([waiting('Service', 'RevisionMissing', 40)], { deployments })).toEqual(causes);
-});
+])(
+  'a Revision that has been starting for 40 min, with a progress deadline of %i s: %j',
+  (progressDeadlineSeconds, causes) => {
+    const ownerReferences = [{ apiVersion, kind: 'Revision', name: 'fn-1', controller: true }];
+    const deployments = [
+      deployment({ progressDeadlineSeconds }, { ownerReferences, creationTimestamp: secondsAgo(2_400) }),
+    ];
+    expect(found([waiting('Service', 'RevisionMissing', 40)], { deployments })).toEqual(causes);
+  },
+);
 
 test.each([
   ['Reachable', ['PodAutoscaler TimedOut']],
@@ -79,4 +99,24 @@ test.each([
   const type = { apiVersion: 'autoscaling.internal.knative.dev/v1alpha1', kind: 'PodAutoscaler' };
   const status = { conditions: [{ type: 'Ready', status: 'False', reason: 'TimedOut' }] };
   expect(found([{ ...type, metadata: objectMeta('fn'), spec: { reachability }, status }])).toEqual(causes);
+});
+
+test.each([
+  [0, [], 'KEDA', { controller: 'KEDA' }],
+  [0, [], undefined, {}],
+  [2, [], 'KEDA', {}],
+  [0, ['kubectl-edit'], 'KEDA', { tool: 'kubectl-edit' }],
+])('scaling to %i, with the field managers %j and under %s, was done by %j', (to, managers, platform, who) => {
+  const managedFields = managers.map((manager) => ({ manager, fieldsV1: { 'f:replicas': true } }));
+  const change = {
+    before: deployment({ replicas: 1 }),
+    after: deployment({ replicas: to }, { generation: 2, managedFields }),
+  };
+  const [event] = kubeChangeToClusterEvents(
+    'deployments',
+    change as never,
+    () => null,
+    () => platform,
+  );
+  expect(event!.attributes).toEqual({ from: 1, to, ...who });
 });
