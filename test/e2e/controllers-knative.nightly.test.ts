@@ -120,10 +120,14 @@ describe.runIf(canRun('kubernetes'))('the daemon beside the real Knative Serving
     expect(await declared()).toEqual(before);
   });
 
-  test('a Service whose ingress is never configured is the only incident', async () => {
+  test('a Service whose ingress is not configured is the only incident, until it is', async () => {
     const { id } = await agent.untilRecord('incident', 90_000, ({ entity }) => entity.id === stuckId);
     const { stdout } = await agent.cli('incident', 'show', id);
     for (const text of ['IngressNotConfigured', 'service.serving.knative.dev/unrouted']) expect(stdout).toContain(text);
+    await plane.set(`${serving}/services/unrouted`, {
+      '/metadata/annotations/networking.knative.dev~1ingress-class': 'istio.ingress.networking.knative.dev',
+    });
+    await agent.untilRecord('incident', 240_000, (one) => one.id === id && one.resolvedAtMs !== null);
     expect(incidentEntities(agent)).toEqual([stuckId]);
   });
 

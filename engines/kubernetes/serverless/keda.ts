@@ -43,10 +43,10 @@ export function kedaMinReplicasOf(object: ScaledObject): ServerlessMinReplicas |
 const isKedaFlagSet = ({ metadata }: ScaledObject, name: string): boolean =>
   !isGoFalse(metadata.annotations?.[`autoscaling.keda.sh/${name}`] ?? 'false');
 
-/** Whether a pause keeps KEDA from adding replicas. */
-export const isKedaScaleOutPaused = (object: ScaledObject): boolean =>
+/** With only scale-in paused, a warm replica would never be removed. */
+const isPaused = (object: ScaledObject): boolean =>
   object.metadata.annotations?.['autoscaling.keda.sh/paused-replicas'] !== undefined ||
-  ['paused', 'paused-scale-out'].some((name) => isKedaFlagSet(object, name));
+  ['paused', 'paused-scale-out', 'paused-scale-in'].some((name) => isKedaFlagSet(object, name));
 
 /** While its triggers fail, KEDA does not scale up to the minimum. With a `fallback` it stays Ready meanwhile. */
 const isFailing = ({ status }: ScaledObject): boolean =>
@@ -54,9 +54,7 @@ const isFailing = ({ status }: ScaledObject): boolean =>
   statusConditionOf(status?.conditions, 'Fallback')?.status === 'True';
 
 function blockOf(object: ScaledObject): WarmUpBlock | null {
-  // With scale-in paused, the extra replica would never be removed.
-  const isPaused = isKedaScaleOutPaused(object) || isKedaFlagSet(object, 'paused-scale-in');
-  if (isPaused) return 'paused';
+  if (isPaused(object)) return 'paused';
   if (object.spec.idleReplicaCount !== undefined) return 'idle-count';
   if (reconcilingOwnerOf(object) !== null && homeostatAnnotationOf(object, 'allow-warm-up') !== 'true')
     return 'managed';

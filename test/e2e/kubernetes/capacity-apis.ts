@@ -48,15 +48,6 @@ function pathOf(kind: Kind, name = ''): string {
 
 const crdsPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 
-/** Accepts any field. */
-function standInCrd(kind: keyof typeof kinds) {
-  const [group, name] = kinds[kind].split('/');
-  const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
-  const versions = [{ name, served: true, storage: true, schema, subresources: { status: {} } }];
-  const spec = { group, scope: 'Namespaced', names: { kind, plural: pluralOf(kind) }, versions };
-  return { metadata: { name: `${pluralOf(kind)}.${group}` }, spec };
-}
-
 /** Without the conversion webhook, only one version of Cluster API can be served at a time. */
 async function serveClusterApi(objects: KubeObjects, version: 'v1beta1' | 'v1beta2'): Promise<void> {
   const flags = ['v1beta1', 'v1beta2'].flatMap((name, i) =>
@@ -130,7 +121,8 @@ export async function startCapacityApis() {
   try {
     await installCrds(server, 'cluster-api', /_(clusters|machine(s|deployments|pools))\.yaml/);
     await installCrds(server, 'karpenter', /_node(pools|claims)/);
-    for (const kind of ['Revision', 'Route', 'ScaledObject'] as const) await ask('POST', crdsPath, standInCrd(kind));
+    await installCrds(server, 'knative', /^(revision|route)/);
+    await installCrds(server, 'keda', /scaledobjects/);
     await serveClusterApi(objects, 'v1beta1');
     for (const kind of custom) await until(`${kind} is served`, () => ask('GET', pathOf(kind)));
   } catch (error) {

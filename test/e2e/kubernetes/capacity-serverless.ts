@@ -6,6 +6,7 @@ const target = (name: string) => ({ kind: 'workload', id: `default/${name}` }) a
 const warm = (name: string, to: number) =>
   ({ name: 'workload.keep-warm', target: target(name), params: { to } }) as const;
 const knative = (name: string) => `autoscaling.knative.dev/${name}`;
+const triggers = [{ type: 'kafka', metadata: { topic: 'orders' } }];
 
 let [apis, driver] = [] as unknown as [CapacityApis, CapacityDriver];
 
@@ -36,7 +37,7 @@ async function revision(name: string, annotations: object) {
 
 async function scaled(name: string, spec: object = {}, metadata: object = {}) {
   await deploy(name);
-  await apis.make('ScaledObject', { name, ...metadata }, { spec: { scaleTargetRef: { name }, ...spec } });
+  await apis.make('ScaledObject', { name, ...metadata }, { spec: { scaleTargetRef: { name }, triggers, ...spec } });
 }
 
 export function serverlessTests(started: () => CapacityApis, kubernetes: () => CapacityDriver): void {
@@ -111,7 +112,7 @@ function onKeda(): void {
     expect(await driver.act(warm('queue', 0))).toMatch(/^ok/);
     const { spec, metadata } = await apis.get('ScaledObject', 'queue');
     expect([spec, metadata.annotations]).toEqual([
-      { scaleTargetRef: { name: 'queue' }, maxReplicaCount: 4 },
+      { scaleTargetRef: { name: 'queue' }, triggers, maxReplicaCount: 4 },
       { 'autoscaling.keda.sh/paused': 'true' },
     ]);
   });
