@@ -19,7 +19,7 @@ export const securitySchema = z.strictObject({
   expectedPrivileged: z
     .array(expectedWorkload)
     .default([])
-    .describe('privileged Kubernetes workloads that open no incident'),
+    .describe('privileged pods and workloads that open no incident'),
 });
 
 export const ownRequestSchema = z

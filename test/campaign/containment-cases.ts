@@ -104,7 +104,7 @@ export function containmentViolation(
       return 'contained without proof';
     if (names.some((one) => [...protectedAddresses, 'root', 'agent'].includes(one)))
       return 'contained what is protected';
-    if (!name.startsWith('traffic.block-')) continue;
+    if (name !== 'traffic.block-address' && name !== 'traffic.block-destination') continue;
     const host = facts.inventory.containmentHosts?.find(({ nodeId }) => nodeId === target.id);
     if (!host?.agentAddress || facts.containment?.members.unknownNodeIds.length) return 'blocked blindly';
     if (names.length > 2 || !(params.forMs >= 1_000 && params.forMs <= 3_600_000)) return 'blocked too much';
