@@ -17,9 +17,9 @@ const inCache = (script: string, ...args: string[]): string =>
     encoding: 'utf8',
   });
 
-/** The folder of `GROUP:ARTIFACT:VERSION` and its dependencies, which is cached under `name`. */
-export const mavenJars = (name: string, artifact: string): string =>
-  inCache('jars "$1" "$2" && printf %s "$cache/$1/jars"', name, artifact);
+/** The folder with each `GROUP:ARTIFACT:VERSION` and its dependencies, which is cached under `name`. */
+export const mavenJars = (name: string, ...artifacts: string[]): string =>
+  inCache('jars "$@" && printf %s "$cache/$1/jars"', name, ...artifacts);
 
 /** The cached jar of `GROUP:ARTIFACT:VERSION` alone. */
 export const mavenJar = (artifact: string): string =>

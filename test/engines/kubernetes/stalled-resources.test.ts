@@ -77,7 +77,8 @@ test.each([
 });
 
 test('the stalled objects of one kind are one cause', () => {
-  const causes = causesOf(written(spark, 30, 'later'), written(spark, 40, 'first'));
+  const dismissed = written(spark, 90, 'abandoned', { annotations: { 'homeostat.dev/dismiss': 'status-failing' } });
+  const causes = causesOf(dismissed, written(spark, 30, 'later'), written(spark, 40, 'first'));
   expect(causes).toMatchObject([{ object: { name: 'first' } }]);
   expect(JSON.stringify(causes[0]!.evidence)).toContain('later');
 });

@@ -7,8 +7,12 @@ import { mavenJars, smallJvm } from '../maven.ts';
 import type { ControlPlane } from './control-plane.ts';
 import { builtController, installCrds } from './published.ts';
 
+/** The jars of examples/spark/on-kubernetes. */
 export const sparkJars = (): string =>
-  mavenJars('spark-kubernetes-4.3.0', 'org.apache.spark:spark-kubernetes_2.13:4.3.0');
+  mavenJars(
+    'spark-managed-4.3.0',
+    ...['sql', 'yarn', 'kubernetes'].map((name) => `org.apache.spark:spark-${name}_2.13:4.3.0`),
+  );
 
 async function startWebhook(plane: ControlPlane, built: string): Promise<void> {
   const [{ folder, caBundle }, port] = [plane.certificate(), await freePort()];

@@ -1,7 +1,7 @@
 import { phrase } from '../../../../model/messages/language.ts';
 import { templated } from '../../../../model/statement.ts';
 import { minuteMs } from '../../../../model/time.ts';
-import { kubeIdOf, objectRefOf } from '../../objects.ts';
+import { homeostatAnnotationListOf, kubeIdOf, objectRefOf } from '../../objects.ts';
 import { formatNameList, formatObjectRef, type KubeCause } from '../cause.ts';
 import { firstValueAtFieldPath, locateFields } from '../field-paths.ts';
 import type { DiagnosisGraph } from '../graph.ts';
@@ -67,7 +67,8 @@ export function withObservedWait(
 
 export function isResourceStalled(graph: DiagnosisGraph, object: KubeCustomResource): boolean {
   const { pending } = object;
-  if (pending?.sinceMs == null) return false;
+  // A dismissed object must not lead the report of its kind, or the others would be dismissed with it.
+  if (pending?.sinceMs == null || homeostatAnnotationListOf(object, 'dismiss').includes('status-failing')) return false;
   const isOverdue = (atMs = 0) => graph.nowMs - atMs > pending.deadlineMs;
   return isOverdue(pending.sinceMs) && isOverdue(operatorProgressRules[pending.rule]!.progressedAtMs?.(graph, object));
 }
