@@ -1,3 +1,4 @@
+import java.io.File;
 import java.io.FileReader;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
@@ -6,6 +7,7 @@ import org.apache.spark.SparkContext;
 public class SparkDriver {
   public static void main(String[] args) throws Exception {
     System.getProperties().load(new FileReader(args[0]));
+    System.getProperties().replace("spark.kubernetes.executor.podTemplateFile", new File("podspec-configmap-key").getAbsolutePath());
     // Outside a pod, it reaches the API server through KUBECONFIG.
     new SparkContext(new SparkConf()
         .set("spark.kubernetes.submitInDriver", "false").set("spark.submit.deployMode", "client")

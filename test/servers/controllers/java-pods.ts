@@ -8,7 +8,7 @@ import type { TestObject } from './objects.ts';
 
 /**
  * Runs a class of this folder for as long as a selected pod exists. Its working directory has the files of the pod's
- * ConfigMap, and its port `rest` answers on loopback. Its log ends with `exit code N`.
+ * ConfigMaps, and its port `rest` answers on loopback. Its log ends with `exit code N`.
  */
 export function runJavaPods(plane: ControlPlane, selector: string, jars: string, main: string, argument: string) {
   const source = join(import.meta.dirname, `${main}.java`);
@@ -16,11 +16,12 @@ export function runJavaPods(plane: ControlPlane, selector: string, jars: string,
     stdio: 'pipe',
   });
   const start = async ({ metadata, spec }: TestObject) => {
-    const { name } = spec.volumes.find((one: object) => 'configMap' in one).configMap;
-    const found: object = await plane.get(`/api/v1/namespaces/${metadata.namespace}/configmaps/${name}`);
     const folder = mkdtempSync(join(plane.folder, 'pod-'));
-    for (const [file, text] of Object.entries((found as { data: object }).data))
-      writeFileSync(join(folder, file), text);
+    for (const { configMap } of spec.volumes.filter((one: object) => 'configMap' in one)) {
+      const found: object = await plane.get(`/api/v1/namespaces/${metadata.namespace}/configmaps/${configMap.name}`);
+      for (const [file, text] of Object.entries((found as { data: object }).data))
+        writeFileSync(join(folder, file), text);
+    }
     const port = spec.containers[0].ports.find((one: { name: string }) => one.name === 'rest')?.containerPort;
     const java = [...smallJvm, `-Djava.io.tmpdir=${folder}`, '-cp', `${jars}/*:${plane.folder}`, main, argument];
     return plane.startController('sh', ['-c', 'cd "$0" && java "$@"; echo "exit code $?"', folder, ...java], {
