@@ -11,7 +11,7 @@ import {
   type WorkloadController,
 } from './objects.ts';
 import { reconcilingOwnerOf } from './owners.ts';
-import { formatImages } from './pod-members.ts';
+import { formatImages, isPodInInventory } from './pod-members.ts';
 
 type ChangeEvent = Pick<ClusterEvent, 'entity' | 'name' | 'attributes'>;
 type PlatformLookup = (workload: WorkloadController) => string | undefined;
@@ -50,9 +50,12 @@ function podEvents({ before, after }: KubeObjectUpdate<Pod>, slotOf: (pod: Pod) 
 
 function podTransitions(before: Pod | null, after: Pod | null): Omit<ChangeEvent, 'entity'>[] {
   const eventOf = (name: EventName, attributes: ChangeEvent['attributes'] = {}) => ({ name, attributes });
-  if (after === null) return [eventOf('instance.removed', { name: before!.metadata.name })];
+  // A pod that has finished leaves the inventory too. Unannounced, the end of a batch would look like a broken inventory.
+  const hasLeft = before !== null && isPodInInventory(before) && (after === null || !isPodInInventory(after));
+  const removal = hasLeft ? [eventOf('instance.removed', { name: before.metadata.name })] : [];
+  if (after === null) return removal;
   const was = new Map((before?.status.containerStatuses ?? []).map((one) => [one.name, one]));
-  return (after.status.containerStatuses ?? []).flatMap((now) => {
+  const ofContainers = (after.status.containerStatuses ?? []).flatMap((now) => {
     const ended = endedSince(was.get(now.name), now);
     const started = now.state?.running?.startedAt;
     return [
@@ -63,6 +66,7 @@ function podTransitions(before: Pod | null, after: Pod | null): Omit<ChangeEvent
         : []),
     ];
   });
+  return [...ofContainers, ...removal];
 }
 
 /** The container's latest termination, if it is new since the last status. The container may have restarted since. */

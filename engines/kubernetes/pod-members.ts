@@ -23,7 +23,7 @@ export function assignPodsToReplicaSlots(
   cluster: KubeObjects,
   before: ReplicaSlots,
 ): { readonly members: PodWithReplicaSlot[]; readonly slots: ReplicaSlots } {
-  const own = Map.groupBy(cluster.all('pods').filter(isWanted), (pod) => topControllerOf(cluster, pod).id);
+  const own = Map.groupBy(cluster.all('pods').filter(isPodInInventory), (pod) => topControllerOf(cluster, pod).id);
   const slots = new Map<string, ReadonlyMap<string, string>>();
   const members = [...own].flatMap(([workloadId, pods]) => {
     const { kind } = topControllerOf(cluster, pods[0]!);
@@ -42,7 +42,7 @@ export function assignPodsToReplicaSlots(
 }
 
 /** Excludes completed, failed and evicted pods from the inventory. */
-const isWanted = ({ status }: Pod): boolean => status.phase !== 'Succeeded' && status.phase !== 'Failed';
+export const isPodInInventory = ({ status }: Pod): boolean => status.phase !== 'Succeeded' && status.phase !== 'Failed';
 
 const toFiller = ({ metadata }: Pod): ReplicaSlotCandidate => ({
   name: metadata.name,

@@ -22,11 +22,11 @@ export function flinkOperatorParallelismMaxOf(
   deployment: FlinkResource | undefined,
 ): number {
   const setting = (key: string) => Number(deployment?.spec.flinkConfiguration.get(key) ?? config.get(key));
-  const perTaskManager = setting('taskmanager.numberOfTaskSlots') || 1;
+  const slotsEach = setting('taskmanager.numberOfTaskSlots') || 1;
   const isFixed = deployment?.spec.mode === 'standalone' && !deployment.spec.job;
   const slotsMax = isFixed
     ? sum(taskManagers.map(({ slotsNumber }) => slotsNumber))
-    : perTaskManager * Math.floor((setting('slotmanager.number-of-slots.max') || Infinity) / perTaskManager);
+    : slotsEach * Math.floor((setting('slotmanager.number-of-slots.max') || Infinity) / slotsEach);
   const used = Math.max(parallelism, sum(taskManagers.map(({ slotsNumber, freeSlots }) => slotsNumber - freeSlots)));
   return Math.min(
     parallelism + Math.max(0, slotsMax - used),
