@@ -120,7 +120,14 @@ export class GuardedPlanner {
       ...modelInventoryOf(this.#cluster, nowMs),
       ...(policy.nodes && { nodeGroups: [modelNodeGroupOf(this.#cluster, nowMs)] }),
     };
-    ingestObservations(agent.monitor, nowMs, [{ kind: 'inventory', source: 'model', observedAtMs: nowMs, part }]);
+    const about = { source: 'model', observedAtMs: nowMs };
+    // Without these events, which real engines send, the guard takes a deep scale-down for a broken inventory.
+    const present = new Set(part.instances!.map(({ id }) => id));
+    const removal = { kind: 'event', name: 'instance.removed', attributes: {}, ...about } as const;
+    const removals = (agent.monitor.inventory?.instances ?? [])
+      .filter(({ id }) => !present.has(id))
+      .map(({ id }) => ({ ...removal, entity: { kind: 'instance', id } as const }));
+    ingestObservations(agent.monitor, nowMs, [...removals, { kind: 'inventory', part, ...about }]);
     return { agent, policy, topology: topologyOf(agent.monitor.inventory!), nowMs };
   }
 
