@@ -1,10 +1,9 @@
 import { quantileOfSorted } from '../../model/statistics.ts';
 import { forecastByEnsemble } from '../analyze/forecast/ensemble.ts';
-import { fitPeakLoadModel, type PeakLoadModel, RecentLoadStats } from './peak-fit.ts';
+import { fitPeakLoadModel, type PeakLoadModel, RecentLoadStats, slotsPerDay } from './peak-fit.ts';
 
 export const loadForecastIntervalMs = 300_000;
 export const forecastIntervalsPerHour = 12;
-const slotsPerDay = 24 * forecastIntervalsPerHour;
 const retainedSlots = 28 * slotsPerDay;
 const renewEverySlots = 6 * forecastIntervalsPerHour;
 
@@ -86,7 +85,8 @@ export class LoadForecast {
     const slots = 1 + Math.ceil(aheadMs / loadForecastIntervalMs);
     if (usual.length < this.#now + slots) return null;
     if (!this.#fits.has(slots)) this.#fits.set(slots, fitPeakLoadModel(loads.slice(0, -1), usual, slots));
-    return this.#fits.get(slots)?.(this.#recent, usual.slice(this.#now, this.#now + slots), probability) ?? null;
+    const inputs = this.#recent.features(loads, usual, this.#now, slots);
+    return inputs && (this.#fits.get(slots)?.(inputs, this.#recent.volatility, probability) ?? null);
   }
 
   /**
@@ -111,6 +111,22 @@ export class LoadForecast {
   last(): number | null {
     return this.history.loads.findLast((load) => load !== null) ?? null;
   }
+}
+
+/**
+ * The median peak load within `expectedMs`, plus the safety margin that `cover` needs within `marginMs`. This separates
+ * a rise that is foreseen from the chance of a burst, which grows with the time ahead.
+ */
+export function peakWithMargin(
+  forecast: Pick<LoadForecast, 'peak'>,
+  cover: number,
+  { expectedMs, marginMs }: { expectedMs: number; marginMs: number },
+): number | null {
+  const expected = forecast.peak(expectedMs, 0.5);
+  const [middle, high] = [forecast.peak(marginMs, 0.5), forecast.peak(marginMs, cover)];
+  if (expected === null || middle === null || high === null) return null;
+  // Forecast errors are about equal at every level on the scale of square roots.
+  return roundLoad((Math.sqrt(expected) + Math.sqrt(high) - Math.sqrt(middle)) ** 2);
 }
 
 export const roundLoad = (load: number): number => Number(load.toPrecision(4));

@@ -1,6 +1,6 @@
 import { type CapacitySizing, percentileName, type SizingBasis } from '../../model/capacity.ts';
 import { type Statement, statement } from '../../model/statement.ts';
-import type { LoadForecast } from './load-forecast.ts';
+import { type LoadForecast, peakWithMargin } from './load-forecast.ts';
 import { clampReplicas, replicasAtSaturation, replicasForLoad } from './replica-count.ts';
 
 /** Inputs to one scaling decision for a workload. */
@@ -41,10 +41,14 @@ export interface ReplicaTarget {
 interface ReplicaBand extends Omit<ReplicaTarget, 'members'> {
   readonly least: number;
   readonly most: number;
+  /** The count that is kept for `downAfter` from now on; default: `most`. */
+  readonly held?: number;
 }
 
 /** Scale down only if the remaining replicas could carry this multiple of the load. */
 const scaleDownHeadroom = 1.2;
+/** The same for the load within `lookaheadMs`, whose forecast has a wider margin of its own. */
+const lookaheadHeadroom = 1.1;
 /** Without a forecast, the reactive rule provisions for this multiple of the current load. */
 const reactiveHeadroom = 1.2;
 /**
@@ -72,28 +76,28 @@ export class ReplicaScaler {
   decide(members: number, cover: number, situation: ScalingInput): ReplicaTarget {
     const { nowMs, load, backlog, sizing, downAfterMs, scaleDownBlocker, unit } = situation;
     if (this.#last?.members !== members || this.#last.sinceMs > nowMs) this.#last = { members, sinceMs: nowMs };
-    const { basis, why, ...band } = withEvent(this.#band(cover, situation), cover, situation);
+    const { basis, why, ...band } = withEvent(this.#band(members, cover, situation), cover, situation);
     const full = replicasAtSaturation((load ?? 0) + backlog, sizing);
     const least = clampReplicas(Math.max(band.least, full), sizing);
     this.#useful = this.#useful.filter(({ atMs }) => atMs <= nowMs && nowMs - atMs < downAfterMs);
     // With no recent history, as after a restart, assume that all current replicas are needed.
     if (this.#useful.length === 0) this.#useful.push({ atMs: nowMs, members });
     if (basis === 'hold') return { members: Math.max(members, least), basis, why };
-    this.#useful.push({ atMs: nowMs, members: Math.max(least, clampReplicas(band.most, sizing)) });
+    this.#useful.push({ atMs: nowMs, members: Math.max(least, clampReplicas(band.held ?? band.most, sizing)) });
     const because = (also: Statement) => ({ basis, why: statement('each', { all: [why, also] }) });
     if (band.least > sizing.ceiling && members <= least)
       return { members: least, ...because(statement('held-at-ceiling', { ceiling: least })) };
     if (least > members && full > band.least)
       return { members: least, ...because(statement('load-fills', { load: load! + backlog, unit, members: full })) };
     if (least >= members) return { members: least, basis, why };
-    const useful = Math.max(...this.#useful.map((entry) => entry.members));
+    const useful = Math.max(clampReplicas(band.most, sizing), ...this.#useful.map((entry) => entry.members));
     if (useful >= members || nowMs - this.#last.sinceMs < downAfterMs / 3) return { members, basis, why };
     if (scaleDownBlocker !== undefined) return { members, ...because(scaleDownBlocker) };
     const fewer = Math.max(useful, members - Math.ceil(downAtOnceRatio * members));
     return { members: fewer, ...because(statement('spare-for', { members: useful, forMs: downAfterMs })) };
   }
 
-  #band(cover: number, situation: ScalingInput): ReplicaBand {
+  #band(members: number, cover: number, situation: ScalingInput): ReplicaBand {
     const { nowMs, load, unit, forecast, sizing, startUpMs } = situation;
     const wrong = detectForecastMiss(situation);
     if (wrong !== null) this.#forecastMiss = { atMs: nowMs, why: wrong };
@@ -107,9 +111,26 @@ export class ReplicaScaler {
     const soon = (probability: number) => forecast.peak(startUpMs + lookaheadMs, probability) ?? covered;
     if (load === 0 && sizing.floor === 0 && soon(0.5) < idleRatio * sizing.perMember)
       return { basis: 'forecast', why: statement('nothing-expected'), least: 0, most: 0 };
-    const why = statement('load-expected', { load: covered, unit, cover: percentileName(cover), members: least });
-    return { basis: 'forecast', why, least, most: replicasForLoad(scaleDownHeadroom * soon(cover), sizing) };
+    const planned = least > members ? Math.max(covered, scaleUpLoad(cover, situation)) : covered;
+    const count = replicasForLoad(planned, sizing);
+    return {
+      basis: 'forecast',
+      why: statement('load-expected', { load: planned, unit, cover: percentileName(cover), members: count }),
+      least: count,
+      most: replicasForLoad(Math.max(scaleDownHeadroom * covered, lookaheadHeadroom * soon(cover)), sizing),
+      // The forecast remembers a burst by itself. Holding its headroom too would pay for the burst twice.
+      held: replicasForLoad(soon(cover), sizing),
+    };
   }
+}
+
+/**
+ * New replicas stay for a while anyway, so a scale-up takes the safety margin for that time. A foreseen rise is not
+ * brought forward, because its nodes may not be ready yet.
+ */
+function scaleUpLoad(cover: number, { forecast, startUpMs, downAfterMs }: ScalingInput): number {
+  const marginMs = startUpMs + Math.min(downAfterMs, lookaheadMs) + lookaheadMs;
+  return peakWithMargin(forecast, cover, { expectedMs: startUpMs, marginMs }) ?? 0;
 }
 
 function reactiveBand(load: number, reason: Statement, { sizing, unit, hasAutoscaler }: ScalingInput): ReplicaBand {

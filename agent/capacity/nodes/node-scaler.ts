@@ -1,4 +1,5 @@
 import { type BinPackingNode, fitsByBinPacking, type HostedInstance } from '../bin-packing.ts';
+import { peakWithMargin } from '../load-forecast.ts';
 import { clampReplicas, replicasForLoad } from '../replica-count.ts';
 import type { ScalingInput } from '../scaler.ts';
 
@@ -30,7 +31,9 @@ export function forecastReplicas(
   cover: number,
   withinMs: number,
 ): number {
-  const load = forecast.peak(withinMs + startUpMs, cover) ?? (event === undefined ? null : forecast.last());
+  // The replica scaler will add only its own margin. Nodes for a wider one would stay empty, and serve no burst.
+  const peak = peakWithMargin(forecast, cover, { expectedMs: withinMs + startUpMs, marginMs: startUpMs });
+  const load = peak ?? (event === undefined ? null : forecast.last());
   if (load === null || sizing.perMember === null) return 0;
   return clampReplicas(replicasForLoad((event?.factor ?? 1) * load, sizing), sizing);
 }

@@ -115,7 +115,7 @@ describe('with an autoscaler', () => {
     expect(harness.run(0.5).view().why).toBe(
       renderStatement(
         statement('left-to-autoscaler', {
-          why: statement('forecast-wrong', { load: 50, low: 585, high: 633, unit: 'requests/s' }),
+          why: statement('forecast-wrong', { load: 50, low: 586, high: 635, unit: 'requests/s' }),
         }),
       ),
     );

@@ -144,6 +144,15 @@ describe('the forecast', () => {
     expect(restored.peak(60 * minuteMs, 0.5)).toBeGreaterThan(700);
   });
 
+  test('rises for a step that came at this time yesterday, and does not fall for an outage then', () => {
+    const { history } = learnedLoadUntil(nineMs, 'queue', (atMs) => (new Date(atMs).getUTCHours() >= 9 ? 780 : 360));
+    const [step, unmeasured, outage] = [780, null, 0].map(
+      (load) => new LoadForecast({ ...history, loads: history.loads.with(-288, load) }).peak(minuteMs, 0.95)!,
+    );
+    expect(step).toBeGreaterThan(1.05 * unmeasured!);
+    expect(outage).toBeGreaterThan(0.95 * unmeasured!);
+  });
+
   test('abstains without history, and treats truncated stored history as none', () => {
     expect(new LoadForecast(emptyLoadHistory()).peak(0, 0.5)).toBeNull();
     expect([parseWorkloadState('{"gauge'), parseWorkloadState('{}')]).toEqual([null, null]);
