@@ -245,14 +245,15 @@ describe('node groups on the simulator', { timeout: 120_000 }, () => {
   });
 
   test.each([
-    ['floor', 'node-group.set-floor'],
-    ['headroom', 'node-group.reserve'],
-  ] as const)('with an external autoscaler, only its %s is changed and later restored', (control, action) => {
+    // The last order is withdrawn before its nodes come.
+    ['floor', 'node-group.set-floor', ['succeeded', 'inconclusive']],
+    // Replicas take the reserved nodes as they come.
+    ['headroom', 'node-group.reserve', ['succeeded']],
+  ] as const)('with an external autoscaler, only its %s is changed and later restored', (control, action, results) => {
     const t = runWithAgent({ group: { control, min: 2 }, load: [1, 1, 1, 2] });
     t.until(45);
     expect(t.minuteOf(action)).toBeLessThan(22);
-    // The last order is withdrawn before its nodes come.
-    expect(new Set(t.outcomes('reserve-nodes'))).toEqual(new Set(['succeeded', 'inconclusive']));
+    expect(new Set(t.outcomes('reserve-nodes'))).toEqual(new Set(results));
     expect(t.pages()).toEqual([]);
     expect([t.pool.min, t.pool.reserved]).toEqual([2, 0]);
     expect(new Set(t.world.truth.actions.map(({ spec }) => spec.name))).toEqual(new Set([action, 'workload.scale']));

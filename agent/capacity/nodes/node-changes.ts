@@ -81,6 +81,9 @@ export function nodeReservationChanges(
 ): PlannedCapacityChange[] {
   const { control, desired } = survey.group;
   const target = targetOf(survey);
+  // While the load rises, replicas take the nodes as they come, and the reservation never stands ready.
+  const isDelivered = (to: number) =>
+    `pool.reservedReady(target) >= ${to}.0 || ${hasNodes(survey, desired + to - from)}`;
   return (wanted < from ? [wanted] : decreasingSteps(wanted - from).map((step) => from + step)).map((to) => ({
     name: to > from ? 'reserve-nodes' : 'release-nodes',
     why,
@@ -94,7 +97,7 @@ export function nodeReservationChanges(
         }
       : {
           actions: [{ name: 'node-group.reserve', target, params: { nodes: to } }],
-          expect: [to > from ? `pool.reservedReady(target) >= ${to}.0` : `pool.reserved(target) == ${to}.0`],
+          expect: [to > from ? isDelivered(to) : `pool.reserved(target) == ${to}.0`],
           costPerHour: nodesCostPerHour(survey, to - from),
         }),
   }));
