@@ -59,9 +59,7 @@ export interface ClusterNode extends NodeStateFacts {
   readonly cordoned: boolean;
   readonly cpuCores: number;
   readonly memoryBytes: number;
-  /**
-   * Size of the node's main disk, which `disk.usage` samples without a `volume` attribute describe. Null if unknown.
-   */
+  /** Size of the main disk, which `disk.usage` samples without a `volume` attribute describe. Null if unknown. */
   readonly diskBytes: number | null;
   /** Additional disks and volumes. Their samples carry the attribute `volume`. */
   readonly volumes?: readonly Volume[];

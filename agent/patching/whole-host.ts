@@ -109,11 +109,12 @@ export function wholeHostProblemOf(step: PatchingContext, host: RolloutHost): Ho
   const unbootable = host.baseline.couldBoot && missingInitramfs(step, host);
   if (unbootable) return { kind: 'down', why: describeRebootObstacle(host.nodeId, unbootable) };
   const [now, isNewBoot] = [servicesOn(step, host), hasRebooted(step, host)];
+  const isLooping = crashingServiceOf(step, host) !== null;
   const problems = [...unwellServicesOf(step, host), ...(isNewBoot ? [] : newlyFailed(step, host))].map(
     ({ name }): HostProblem => {
       const state = now.get(name)?.state ?? 'stopped';
       // During a boot, a service waits for others, or restarts until they are up.
-      const isDown = state === 'failed' || (state === 'stopped' && !isNewBoot);
+      const isDown = state === 'failed' || (!isNewBoot && (state === 'stopped' || isLooping));
       return {
         kind: isDown ? 'down' : 'unready',
         why: statement('unit-down', { unit: `${host.nodeId}/${name}`, state }),

@@ -28,7 +28,7 @@ service_table() {
         p["ActiveState"] ~ /activating$/ ? "starting" : p["SubState"] == "exited" ? "exited" : "running"
       enabled = p["UnitFileState"] == "enabled"
       kind = p["Transient"] == "yes" || p["TriggeredBy"] ~ /\.(timer|path)/ && !enabled || \
-        p["Id"] ~ /^user(-runtime-dir)?@|getty|wait-online|@[0-9]+-.*[-:][0-9]+\.service$/ ? "task" : \
+        p["Id"] ~ /^user(-runtime-dir)?@|getty|wait-online|@[0-9]+-[0-9a-f.:_]*[0-9]-[-0-9a-f.:_]+\.service$/ ? "task" : \
         p["Type"] == "oneshot" ? (p["TriggeredBy"] == "" ? "one-shot" : "task") : \
         p["TriggeredBy"] != "" || p["StopWhenUnneeded"] == "yes" || p["BusName"] != "" && !enabled ? "on-demand" : "daemon"
       print p["Id"], state, kind, p["NRestarts"], p["ExecMainStartTimestamp"], p["InvocationID"], (enabled || p["WantedBy"] ~ /\.target/),
@@ -62,7 +62,7 @@ code_in_use() {
   { grep -aHE '^[^ ]+ ..x' "${own[@]/%//maps}" | sed -E 's,^/proc/([0-9]+)/maps:[^/]*,\1\t,'
     find "${own[@]/%//fd}" -lname '*.jar*' -printf '%h\t%l\n' | sed -E 's,^/proc/([0-9]+)/fd,\1,'
     grep -azH -m3 '' "${own[@]/%//cmdline}" | tr '\n\0' ' \n' | sed -E 's,^/proc/([0-9]+)/cmdline:,\1\t,'
-  } | grep -aE $'^[0-9]+\t/(usr|lib|lib64|bin|sbin|opt)/'
+  } | grep -aE $'^[0-9]+\t/(usr|lib|lib64|bin|sbin|opt)/' | grep -avE '/te?mp/' # A JVM unpacks native libraries there, and deletes them.
 }
 
 # Service (or `-`), pid and file. A process that would outlive a restart of its service does not count as part of it.
