@@ -14,12 +14,24 @@ beforeAll(async () => {
   hosts = await startHosts({ name: 'e2e-patches', subnet: '172.29.110' });
   await publishDebs(hosts, [servicePackage('queue', '1', idleCommand)]);
   await Promise.all([1, 2, 3].map((host) => hosts.exec(host, 'NEEDRESTART_SUSPEND=1 apt-get -qy install queue')));
+  await publishDebs(hosts, [servicePackage('queue', '2', 'ExecStart=/bin/false')]);
   agent = await startAgent(hosts.site);
   await agent.untilReady();
 }, 600_000);
 afterAll(async () => {
   await agent?.stop();
   await hosts?.down();
+});
+
+test('an update that kills a service which nobody listed is rolled back at the canary', { retry: 0 }, async () => {
+  await untilUpdatePending(agent, 'queue', '2');
+
+  const rollout = await untilRolloutEnded(agent, await startRollout(agent));
+
+  expect(rollout).toMatchObject({ state: 'rolled-back', why: expect.stringContaining('host-1/queue.service') });
+  expect(rollout.hosts.map(({ state }) => state)).toEqual(['rolled-back', 'pending', 'pending']);
+  expect(await installedVersions(hosts, 'queue')).toEqual(['1', '1', '1']);
+  expect(await hosts.exec(1, 'systemctl is-active queue')).toBe('active');
 });
 
 test('a bad update stops at the canary and is rolled back; the other hosts are untouched', { retry: 0 }, async () => {
@@ -33,7 +45,9 @@ test('a bad update stops at the canary and is rolled back; the other hosts are u
     needsReboot: false,
   };
   expect(JSON.parse((await agent.cli('patch', 'ls')).stdout)).toEqual({
-    patches: ['host-1', 'host-2', 'host-3'].map((host) => ({ host, ...update })),
+    patches: [{ ...update, package: 'queue', installed: '1', candidate: '2' }, update].flatMap((one) =>
+      ['host-1', 'host-2', 'host-3'].map((host) => ({ host, ...one })),
+    ),
   });
 
   const rollout = await untilRolloutEnded(agent, await startRollout(agent));
@@ -58,16 +72,4 @@ test('a good update reaches all hosts, with at most one down and no request lost
   expect(await installedVersions(hosts, 'shop')).toEqual(['1.2', '1.2', '1.2']);
   expect(hosts.account()).toMatchObject({ lost: 0, badMs: 0 });
   expect(hosts.account().mostDown).toBeLessThanOrEqual(1);
-});
-
-test('an update that kills a service which nobody listed is rolled back at the canary', { retry: 0 }, async () => {
-  await publishDebs(hosts, [servicePackage('queue', '2', 'ExecStart=/bin/false')]);
-  await untilUpdatePending(agent, 'queue', '2');
-
-  const rollout = await untilRolloutEnded(agent, await startRollout(agent));
-
-  expect(rollout).toMatchObject({ state: 'rolled-back', why: expect.stringContaining('host-1/queue.service') });
-  expect(rollout.hosts.map(({ state }) => state)).toEqual(['rolled-back', 'pending', 'pending']);
-  expect(await installedVersions(hosts, 'queue')).toEqual(['1', '1', '1']);
-  expect(await hosts.exec(1, 'systemctl is-active queue')).toBe('active');
 });
