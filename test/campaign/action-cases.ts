@@ -21,7 +21,7 @@ import type { CampaignPolicy } from './random-policy.ts';
 
 export function guardInputForAction(name: ActionName, choices: RandomChoices, enacted: CampaignPolicy): GuardInput {
   const { pick, chance } = choices;
-  const { params, prepare } = actionGenerators[name];
+  const { params, prepare, facts: needed } = actionGenerators[name];
   const size = pick([9, 10, 19, 20]);
   const inventory = prepare?.(healthyCluster(size)) ?? healthyCluster(size);
   const { targetKind: kind } = actionCatalogue[name];
@@ -40,7 +40,7 @@ export function guardInputForAction(name: ActionName, choices: RandomChoices, en
     ? drawFacts(choices, inventory, actions)
     : { ...drawFacts(usual, inventory, actions), history: [] };
   const suspects = containmentFacts(actions, contains && chance(0.3) ? choices : usual);
-  let facts: ClusterFacts = { ...drawn, ...suspects, canBeDone: () => true };
+  let facts: ClusterFacts = { ...drawn, ...needed, ...suspects, canBeDone: () => true };
   for (let left = pick([0, 1, 1, 2]); left > 0; left--) facts = { ...facts, ...pick(hazards)(facts, choices) };
   const plan = planOf(usual, actions, facts.inventory, 'D-1');
   // Undo steps take the action's own parameters where the inverse has the same ones.

@@ -1,6 +1,8 @@
+import type { ClusterFacts } from '../../agent/guard/facts.ts';
 import type { ActionName } from '../../model/actions.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { NodeGroupControl } from '../../model/node-group.ts';
+import type { RolloutHost } from '../../model/rollout.ts';
 import { testInstance } from '../agent/guard/fixture.ts';
 import { patchParamsWith } from '../agent/guard/patch-action.ts';
 import type { RandomChoices } from './choices.ts';
@@ -70,7 +72,15 @@ export interface ActionGenerator {
   /** By default, `randomActionParams` draws them. */
   readonly params?: (choices: RandomChoices, size: number) => object;
   readonly prepare?: (inventory: Inventory) => Inventory;
+  readonly facts?: Partial<ClusterFacts>;
 }
+
+const patchedHost = {
+  nodeId: 'node-1',
+  restartsServices: true,
+  decisionIds: [],
+} as Partial<RolloutHost> as RolloutHost;
+const inRollout = { rollout: { host: patchedHost, approval: null, asked: [], tookOut: () => false } };
 
 const drained = (inventory: Inventory) =>
   withFields(withFields(inventory, 'instances', ['worker-1'], { nodeId: 'node-2' }), 'nodes', ['node-1'], {
@@ -167,7 +177,7 @@ export const actionGenerators: Readonly<Record<ActionName, ActionGenerator>> = {
   'node.unpark': { prepare: parked },
   'node.fetch-packages': { params: packages },
   'node.patch': { params: packages },
-  'node.restart-services': { params: () => ({ ifStale: 'cron.service', ifDown: null }) },
+  'node.restart-services': { facts: inRollout, params: () => ({ ifStale: 'cron.service', ifDown: null }) },
   'node-group.grow': { params: nearSize },
   'node-group.remove-node': { prepare: drained, params: member },
   'node-group.park-node': { prepare: drained, params: member },

@@ -138,7 +138,7 @@ function write(spec: PolicySpec): string {
       nodeDisruption: spec.nodeDisruption,
     },
     actionCatalogue: 3,
-    ...(spec.patches && { patching: {} }),
+    ...(spec.patches && { patching: { restartServices: true } }),
     containment: containmentSettings,
     rules,
   });
