@@ -133,13 +133,19 @@ function reservations(): void {
   });
 
   test('is released if the machine that Karpenter chose passes the ceiling', async () => {
-    const agent = await startBeforeSale(3.9);
+    const allow = (requirement: object) =>
+      plane.set('/apis/karpenter.sh/v1/nodepools/mixed', {
+        '/spec/template/spec/requirements': [{ key: 'node.kubernetes.io/instance-type', ...requirement }],
+      });
+    await allow({ operator: 'In', values: ['s-2x', 's-64x'] });
+    onTestFinished(async () => void (await allow({ operator: 'Exists' })));
+    const agent = await startBeforeSale(4.2);
     const { nodeGroup } = await agent.untilRecord(
       'capacity',
       nodeWaitMs,
       (one) => one.nodeGroup?.overspent !== undefined,
     );
-    expect(nodeGroup!.overspent!.perHour).toBeCloseTo(4.1);
+    expect(nodeGroup!.overspent!.perHour).toBeCloseTo(6.5);
     await untilCores('mixed', [2, 64]);
     expect(await placeholderJobs()).toEqual([]);
   });
