@@ -233,6 +233,8 @@ export interface Plan {
   readonly verification: Verification;
   /** The machine is lost whatever the agent does: it is being reclaimed, or never worked. No disruption budget applies. */
   readonly involuntary?: true;
+  /** How many nodes the plan adds to its group. */
+  readonly nodesAdded?: number;
   readonly cooldownMs: number;
   /**
    * The cooldown before the action may first be repeated on a target. It doubles with each repeat, up to `cooldownMs`.

@@ -47,6 +47,7 @@ export interface PlannedCapacityChange {
   /** The trust in the telemetry behind the change. Absent if it rests on the inventory alone. */
   readonly trust?: TrustLevel;
   readonly involuntary?: true;
+  readonly nodesAdded?: number;
   /** Set if the change orders nodes: how long they may take to become ready. */
   readonly joinWithinMs?: number;
   /** How long replicas may take to become ready. Other plans do not wait for that; a late change is undone. */
@@ -58,7 +59,7 @@ export function planForCapacityChange(
   { agent, topology, nowMs }: CapacityContext,
   change: PlannedCapacityChange,
 ): Plan {
-  const { name, actions, why, costPerHour, trust = 'engine', involuntary, joinWithinMs } = change;
+  const { name, actions, why, costPerHour, trust = 'engine', involuntary, nodesAdded, joinWithinMs } = change;
   const { inventory } = topology;
   const steps = actions.map((action) => {
     const { undo, reason: undoReason } = inverseActionOf(action, topology);
@@ -88,6 +89,7 @@ export function planForCapacityChange(
       checks: [],
       verification: verificationOf(change),
       ...(involuntary && { involuntary }),
+      ...(nodesAdded && { nodesAdded }),
       cooldownMs: 0,
       risk: riskClassOrder.findLast((risk) => actions.some((action) => actionCatalogue[action.name].risk === risk))!,
       blastRadius: blastRadiusOf(actions, { inventory, unhealthyInstances: unhealthy }),

@@ -40,6 +40,7 @@ export interface ActionHistoryEntry {
   readonly interrupted?: true;
   /** Copied from the plan and its verification. */
   readonly involuntary?: true;
+  readonly nodesAdded?: number;
   readonly background?: true;
   /** The node group member that the action named. */
   readonly member?: string;

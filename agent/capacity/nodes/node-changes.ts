@@ -63,6 +63,7 @@ export function addNodeChanges(survey: NodeGroupPlanningState, add: number, why:
     const to = survey.group.desired + step;
     return {
       name: 'add-nodes',
+      nodesAdded: step,
       actions: [{ name: 'node-group.grow', target: targetOf(survey), params: { to } }],
       why,
       expect: [hasNodes(survey, staying + survey.starting + step), ...settled],

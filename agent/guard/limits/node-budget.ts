@@ -92,13 +92,22 @@ function checkPerDay({ context, pool, past, wanted, inFlight }: Budget): GuardCh
   const taken = inFlight.union(idsIn(pool, counted));
   const after = taken.union(wanted).size + vanishedNodes(counted, nodePoolsOf(facts.inventory));
   const firstAtMs = counted.find((entry) => machineIn(pool, entry))?.atMs;
-  const max = nodesAllowed(perDay ?? defaultPerDay, sizeBefore(pool, taken, nowMs - dayMs));
+  // By default the nodes of a burst may go again. Replacements get no such credit, since each of them adds a node too.
+  const added = perDay === undefined && plan.kind === 'node-scale-in' ? nodesAddedToday(context, pool) : 0;
+  const max = added + nodesAllowed(perDay ?? defaultPerDay, sizeBefore(pool, taken, nowMs - dayMs) - added);
   const template = phrase('nodes of {0} taken out of service in 24 h: {1}, counting this plan; at most {2}');
   const numbers = templated(template, pool.entity.id, after, max);
   if (after <= max || wanted.isSubsetOf(taken)) return [passedCheck(name, numbers)];
   return [
     failedCheck(name, 'deny', 'GUARD_NODE_BUDGET', numbers, firstAtMs === undefined ? null : firstAtMs + dayMs - nowMs),
   ];
+}
+
+function nodesAddedToday({ facts, nowMs }: GuardContext, pool: NodePool): number {
+  const orders = facts.history.filter(
+    ({ atMs, target, outcome }) => nowMs - atMs < dayMs && outcome === 'succeeded' && isSameEntity(target, pool.entity),
+  );
+  return new Map(orders.map((one) => [one.decisionId, one.nodesAdded ?? 0])).values().reduce((a, b) => a + b, 0);
 }
 
 /** The size that a daily share refers to. Removals must not shrink it, and their replacements must not enlarge it. */

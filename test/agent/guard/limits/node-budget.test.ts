@@ -296,3 +296,34 @@ test('only the default daily budget, and only with `giveBack`, leaves out a node
   ] as const;
   for (const more of others) expect(isDenied(more)).toBe(true);
 });
+
+describe('a group of 8 that the agent grew by 12', () => {
+  const nodes = Array.from({ length: 20 }, (_, i) => i + 1);
+  const after = (gone: number, order: Partial<ActionHistoryEntry> = {}): Case => ({
+    size: 20,
+    plan: scaleIn,
+    members: Object.fromEntries(nodes.map((n) => [`n${n}`, {}])),
+    history: [
+      priorAction({
+        name: 'node-group.grow',
+        target: { kind: 'node-group', id: 'pool' },
+        atMs: noonMs - dayMs + 1,
+        outcome: 'succeeded',
+        nodesAdded: 12,
+        ...order,
+      }),
+      ...drained(nodes.slice(-gone), hourMs, { cause: 'planned-capacity' }),
+    ],
+  });
+  const denied: Record<string, Case> = {
+    'going below half of its earlier size': after(16),
+    'more than a written value': { ...after(10), limit: '{ perDay: 10 }' },
+    'more replacements': { ...after(10), plan: { ...scaleIn, kind: 'node-replacement' } },
+    'credit for an order that failed': after(10, { outcome: 'failed' }),
+    'credit for an order a day ago': after(10, { atMs: noonMs - dayMs }),
+    'credit for another group': after(10, { target: { kind: 'node-group', id: 'other' } }),
+  };
+  verdicts('limits.nodeDisruption.perDay', 'GUARD_NODE_BUDGET', denied, {
+    'giving back those and half of the rest': after(15),
+  });
+});
