@@ -17,6 +17,7 @@ import {
   tolerationBound,
   unavailableBound,
 } from './pod-bounds.ts';
+import { stringMap } from './set-fields.ts';
 import { settingProblems } from './setting-bounds.ts';
 import { backendNameBound, backendPortBound, selectorBound, servicePortBound } from './traffic-bounds.ts';
 
@@ -110,6 +111,9 @@ function refusalOfValues(patch: PatchToJudge): PatchRefusal | null {
       .replace(/^pod (containers|initContainers)/, 'container');
     const row = allowedFields.get(patch.ref.kind)!.find(([pattern]) => pattern.test(path));
     if (row === undefined) return notAllowed(fieldOfChange(change));
+    // The path has no list positions, so a list would pass for the map that belongs there.
+    if (change.at.some((step, i) => typeof step !== 'string' && stringMap.test(`${change.at[i - 1]}`)))
+      return patchRefusal('PATCH_INVALID', templated(problems.shape));
     const problem = row[1]?.(change, patch);
     if (problem) return outOfBounds(fieldOfChange(change), problem);
   }

@@ -9,7 +9,7 @@ const ofContainer = /^(resources|\w+Probe|env|envFrom|image|imagePullPolicy|comm
 const ofPod =
   /^(containers|initContainers|volumes|nodeSelector|affinity|tolerations|topologySpreadConstraints|enableServiceLinks|dns\w+|securityContext|serviceAccount\w*|host\w+)$/;
 /** Maps of strings whose keys may contain dots. */
-const stringMap = /^(data|nodeSelector|selector|matchLabels|limits|requests)$/;
+export const stringMap = /^(data|nodeSelector|selector|matchLabels|limits|requests)$/;
 
 const problems = {
   path: phrase('{0} is not a field path. Write it like spec.template.spec.containers[name=web].resources.limits.cpu'),

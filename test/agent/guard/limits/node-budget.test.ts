@@ -299,7 +299,7 @@ test('only the default daily budget, and only with `giveBack`, leaves out a node
 
 describe('a group of 8 that the agent grew by 12', () => {
   const nodes = Array.from({ length: 20 }, (_, i) => i + 1);
-  const after = (gone: number, order: Partial<ActionHistoryEntry> = {}): Case => ({
+  const withGone = (gone: number, order: Partial<ActionHistoryEntry> = {}): Case => ({
     size: 20,
     plan: scaleIn,
     members: Object.fromEntries(nodes.map((n) => [`n${n}`, {}])),
@@ -316,14 +316,14 @@ describe('a group of 8 that the agent grew by 12', () => {
     ],
   });
   const denied: Record<string, Case> = {
-    'going below half of its earlier size': after(16),
-    'more than a written value': { ...after(10), limit: '{ perDay: 10 }' },
-    'more replacements': { ...after(10), plan: { ...scaleIn, kind: 'node-replacement' } },
-    'credit for an order that failed': after(10, { outcome: 'failed' }),
-    'credit for an order a day ago': after(10, { atMs: noonMs - dayMs }),
-    'credit for another group': after(10, { target: { kind: 'node-group', id: 'other' } }),
+    'going below half of its earlier size': withGone(16),
+    'more than a written value': { ...withGone(10), limit: '{ perDay: 10 }' },
+    'more replacements': { ...withGone(10), plan: { ...scaleIn, kind: 'node-replacement' } },
+    'credit for an order that failed': withGone(10, { outcome: 'failed' }),
+    'credit for an order a day ago': withGone(10, { atMs: noonMs - dayMs }),
+    'credit for another group': withGone(10, { target: { kind: 'node-group', id: 'other' } }),
   };
   verdicts('limits.nodeDisruption.perDay', 'GUARD_NODE_BUDGET', denied, {
-    'giving back those and half of the rest': after(15),
+    'giving back those and half of the rest': withGone(15),
   });
 });
