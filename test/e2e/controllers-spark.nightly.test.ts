@@ -99,5 +99,6 @@ test('a starved application is enlarged, a stuck rerun is reported, and the othe
     120_000,
     (one) => /NoProgress/.test(JSON.stringify(one)) && one.entity.id.endsWith('/stuck'),
   );
+  await agent.untilRecord('incident', 180_000, ({ entity, state }) => /hungry/.test(entity.id) && state === 'resolved');
   expect(agent.records('incident').filter(({ entity }) => !/hungry|stuck/.test(entity.id))).toEqual([]);
 }, 3_600_000);

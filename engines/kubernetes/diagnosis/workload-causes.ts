@@ -1,6 +1,6 @@
 import { phrase } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
-import { isSchedulingGated, type KubeEvent, statusConditionOf } from '../objects.ts';
+import { homeostatAnnotationOf, isSchedulingGated, type KubeEvent, statusConditionOf } from '../objects.ts';
 import { admissionCause, admissionRefusalOf } from './admission.ts';
 import { failingContainer, nodesInTransition, overduePods } from './availability.ts';
 import {
@@ -104,6 +104,14 @@ function throughCallees(subject: DiagnosisSubject, lines: readonly string[], own
   return { ...own, evidence: [...own.evidence, ...calledServiceEvidenceLines(subject, lines)] };
 }
 
+/** Whether these are the leftover pods of a run that the agent has replaced, such as a failed Spark driver's executors. */
+function wasResubmitted(graph: DiagnosisGraph, { ref }: DiagnosedWorkload): boolean {
+  const owners = graph.find(ref)?.metadata.ownerReferences ?? [];
+  return owners.some(({ uid }) =>
+    graph.snapshot.custom.some((one) => one.metadata.uid === uid && homeostatAnnotationOf(one, 'retried-as')),
+  );
+}
+
 /** Reports a failed pod that has no controller, or a workload whose pods the kubelet keeps evicting or rejecting. */
 function endedPodsCause(graph: DiagnosisGraph, workload: DiagnosedWorkload): KubeCause | null {
   const ended = workload.pods
@@ -114,7 +122,9 @@ function endedPodsCause(graph: DiagnosisGraph, workload: DiagnosedWorkload): Kub
       statusConditionOf(pod.status.conditions, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp,
     );
   if (workload.ref.kind === 'Pod' && ended[0]?.status.phase === 'Failed')
-    return ageMs(ended[0]) < jobFailureRetentionMs ? diagnosePodFailure(graph, workload, ended[0]) : null;
+    return ageMs(ended[0]) < jobFailureRetentionMs && !wasResubmitted(graph, workload)
+      ? diagnosePodFailure(graph, workload, ended[0])
+      : null;
   const reports = ended.flatMap((pod) => {
     const { reason, message } = graph.events('Pod', pod).find((one) => one.reason === 'Evicted') ?? pod.status;
     return reason && !/Shutdown|Terminated|Preempt/.test(reason) && ageMs(pod) < recentMs
