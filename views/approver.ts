@@ -1,6 +1,7 @@
 import type { CommandRequest } from '../model/command.ts';
 import { t } from '../model/messages/language.ts';
 import type { ProposalResult } from '../model/proposal.ts';
+import { containmentKindLiftedBy } from '../model/security/containment-kinds.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { AgentApi } from './agent-api.ts';
 
@@ -28,7 +29,13 @@ export function requiredApproverOf(
   if (isOwn && approval.excludesRequester) return other(t`a person must approve it`);
   if (!api.groupsOf(caller.id, liveGroups).some((group) => from.includes(group)))
     return other(t`you are not one of these approvers`);
+  const { steps } = api.knowledge().decisions.get(decisionId!)!.plan;
+  const onlyUnblocks = steps.every(({ action }) => containmentKindLiftedBy(action.name) === 'block');
   if (isOwn && !approval.isOwnUnblock && !api.status().selfApproval)
-    return other(t`you cannot approve your own proposal, because approval.ownRequest is false`);
+    return other(
+      onlyUnblocks
+        ? t`you can approve your own unblock only as the sole approver, with approval.ownUnblock: true`
+        : t`you cannot approve your own proposal, because approval.ownRequest is false`,
+    );
   return { callerMayApprove: true, text: needs };
 }

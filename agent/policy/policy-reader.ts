@@ -95,8 +95,8 @@ function compile(file: PolicyFile, text: string, writtenLimits: ReadonlySet<stri
     writtenLimits,
     bindingRecovery: limitsApplyingToRecovery(file, writtenLimits),
     approval,
-    ownRequest: file.approval.ownRequest ?? false,
-    ownUnblock: file.approval.ownRequest ?? true,
+    ownRequest: file.approval.ownRequest,
+    ownUnblock: file.approval.ownUnblock,
     escalation: file.escalation?.map(({ to, after }) => ({ to: [to], afterMs: after })) ?? [
       { to: approval.from, afterMs: 0 },
     ],

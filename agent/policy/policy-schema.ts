@@ -12,7 +12,7 @@ import { containmentSchema } from './containment-schema.ts';
 import { nodeDisruptionSchema } from './node-schema.ts';
 import { patchingSchema } from './patching-schema.ts';
 import { resourcePatchSchema } from './resource-patch-schema.ts';
-import { ownRequestSchema, securitySchema } from './security-schema.ts';
+import { securitySchema, selfApprovalKeys } from './security-schema.ts';
 import { selectorSchema } from './selector.ts';
 
 /*
@@ -346,7 +346,7 @@ export const policySchema = z.strictObject({
       'whether cordons, shed load and replicas without data are given back without an approval; a rule must still grant the action',
     ),
   limits: limits.prefault({}),
-  approval: approval.extend({ ownRequest: ownRequestSchema }).prefault({}),
+  approval: approval.extend(selfApprovalKeys).prefault({}),
   escalation: z
     .array(escalationLevel)
     .min(1)

@@ -22,9 +22,10 @@ export const securitySchema = z.strictObject({
     .describe('privileged pods and workloads that open no incident'),
 });
 
-export const ownRequestSchema = z
-  .boolean()
-  .optional()
-  .describe(
-    'whether the requester of an action may approve it; by default not, except that the only approver may lift a block',
-  );
+export const selfApprovalKeys = {
+  ownRequest: z.boolean().default(false).describe('whether the requester of an action may approve it'),
+  ownUnblock: z
+    .boolean()
+    .default(false)
+    .describe('whether the only approver may approve their own request to lift a block'),
+};

@@ -7,7 +7,7 @@ timezone: UTC
 people:
   oncall: { users: ["token:local"] }      # the token that the first start writes
 
-approval: { from: [oncall], need: 1, expires: 10m }
+approval: { from: [oncall], need: 1, expires: 10m, ownUnblock: true }
 
 limits:
   targetsAtOnce: 1

@@ -12,7 +12,9 @@ beforeAll(async () => {
     debian: [12, 13],
     async beforeAgent({ hosts, stranger, logIn }) {
       hosts.configure((_settings, config) => void Object.assign(config, { notify: { webhookUrl: pager.url } }));
-      hosts.site.changePolicy((policy) => void Object.assign(policy, { approval: { from: ['oncall'] } }));
+      hosts.site.changePolicy(
+        (policy) => void Object.assign(policy, { approval: { from: ['oncall'], ownUnblock: true } }),
+      );
       expect([await logIn(stranger(1), 1, 'ann', null), await logIn(stranger(4), 2, 'ann', null)]).toEqual([
         true,
         true,

@@ -1,4 +1,6 @@
 export const containmentTexts: Readonly<Record<string, string>> = {
+  'you can approve your own unblock only as the sole approver, with approval.ownUnblock: true':
+    '본인의 차단 해제는 유일한 승인자이고 approval.ownUnblock: true일 때만 승인할 수 있습니다',
   '{0} (via {1})': '{0}({1} 경유)',
   'needs a user or a namespace, because anybody can choose a name':
     '이름은 누구나 정할 수 있으므로 user 또는 namespace가 필요합니다',

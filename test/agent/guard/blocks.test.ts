@@ -18,7 +18,12 @@ const [block, unblock, destination] = [
 const rule = (effect: string, ...actions: string[]) =>
   `{ id: r-${effect}, effect: ${effect}, actions: [${actions}], why: t }`;
 const usual = rule('auto', block, unblock, 'person.page');
-const policy = ({ rules = usual, containment = '', oncall = 'users: ["unix:maria"]', approval = '' } = {}) =>
+const policy = ({
+  rules = usual,
+  containment = '',
+  oncall = 'users: ["unix:maria"]',
+  approval = 'ownUnblock: true',
+} = {}) =>
   policyOf(`{ version: 1, name: t, mode: guarded, timezone: UTC, people: { oncall: { ${oncall} }, dev: { users: ["unix:dev"] } },
     approval: { from: [oncall], ${approval} }, containment: { clusterNetworks: [10.9.0.0/16], ${containment} }, rules: [${rules}] }`);
 
@@ -148,7 +153,7 @@ test('a granted destination block asks unless the policy says otherwise, and no 
 test.each([
   [{}, [unblock], true],
   [{}, [unblock, 'node.cordon'], false],
-  [{ approval: 'ownRequest: false' }, [unblock], false],
+  [{ approval: '' }, [unblock], false],
   [{ oncall: 'users: ["unix:maria", "unix:bob"]' }, [unblock], false],
   [{ oncall: 'users: ["unix:maria"], slackGroup: S012AB3CD' }, [unblock], false],
   [{ oncall: 'users: ["unix:maria"], oidcGroup: sre' }, [unblock], false],
