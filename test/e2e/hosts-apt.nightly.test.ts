@@ -125,7 +125,8 @@ test('a job installs once however often it is sent, and the unit still running o
   expect(await engine.send(call)).toMatchObject({ status: 'unknown' });
   expect(await engine.send(packageCall('node.patch', 'gone=1=2'))).toEqual(answer('refused', 'is still running'));
   // As while systemd re-executes, `systemctl` gives no answer.
-  const ask = 'mount --bind /bin/false /bin/systemctl; /usr/local/sbin/homeostat-command packages-list';
+  const ask =
+    'mount --bind /bin/false /bin/systemctl; /usr/local/sbin/homeostat-command "packages-job $(cat /var/lib/homeostat/packages/last) 0"';
   expect(await exec(`unshare -m sh -c '${ask}' | grep ^job`)).toContain('\trunning\t');
   await exec('rm /run/slow');
   expect([await engine.act(call), await engine.act(call)]).toMatchObject([{ status: 'ok' }, { status: 'ok' }]);
