@@ -156,5 +156,8 @@ export const refusedPatches = {
     ...lines('Ingress/shop/door', 'rules[0].http.paths[0].backend.service.name=inner'),
     ...lines('HTTPRoute/shop/door', 'rules[0].backendRefs[1].port=80'),
   ],
-  PATCH_INVALID: lines(web, 'spec..a=1\nspec.__proto__.a=1\ncontainers[name=ap].image=web:1\nimage.tag=1\nenv[99]=1'),
+  PATCH_INVALID: lines(
+    web,
+    'spec..a=1\nspec.__proto__.a=1\ncontainers[name=ap].image=web:1\nimage.tag=1\nenv[99]=1\nnodeSelector=[{"a":"b"}]',
+  ),
 };
