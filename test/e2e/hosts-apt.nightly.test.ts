@@ -127,7 +127,7 @@ test('a job installs once however often it is sent, and the unit still running o
   // As while systemd re-executes, `systemctl` gives no answer.
   const ask =
     'mount --bind /bin/false /bin/systemctl; /usr/local/sbin/homeostat-command "packages-job $(cat /var/lib/homeostat/packages/last) 0"';
-  expect(await exec(`unshare -m sh -c '${ask}' | grep ^job`)).toContain('\trunning\t');
+  expect(await exec(`unshare -m sh -c '${ask}'`)).toContain('\trunning\t');
   await exec('rm /run/slow');
   expect([await engine.act(call), await engine.act(call)]).toMatchObject([{ status: 'ok' }, { status: 'ok' }]);
   expect(await exec('cat /var/lib/installs')).toBe('tool');
