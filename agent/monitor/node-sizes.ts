@@ -31,6 +31,15 @@ export function machineSizeOf({ size, nodeId = '' }: NodeGroupMember, inventory:
   return known !== undefined && known.cpuCores > 0 && known.memoryBytes > 0 ? known : null;
 }
 
+/** What the instances on a group's nodes request, without the daemons that come with each node. */
+export function requestedInGroup({ members }: NodeGroup, inventory: Inventory): Resources {
+  const { instancesOfNode } = indexInventory(inventory);
+  const placed = members.flatMap(({ nodeId }) => (nodeId && instancesOfNode.get(nodeId)) || []);
+  return sumResources(
+    placed.filter((one) => holdsRoom(one) && !one.perNode && one.state !== 'terminating').map(requestedBy),
+  );
+}
+
 /** The part of some headroom that the group's present and starting machines have no room for. */
 export function unmetHeadroom(room: Resources, { members, nodeSize }: NodeGroup, inventory: Inventory): Resources {
   const { nodes, instancesOfNode } = indexInventory(inventory);

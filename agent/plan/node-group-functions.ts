@@ -1,5 +1,6 @@
 import { statement } from '../../model/statement.ts';
 import { findNodeGroupById, isMemberReady } from '../monitor/node-groups.ts';
+import { requestedInGroup } from '../monitor/node-sizes.ts';
 import {
   type ConditionFunction,
   NoDataError,
@@ -12,6 +13,9 @@ function requireNodeGroup(facts: PlaybookConditionFacts, id: string) {
   if (group === undefined) throw new NoDataError(statement('not-in-inventory', { target: `node-group/${id}` }));
   return group;
 }
+
+const requestedIn = (facts: PlaybookConditionFacts, id: string) =>
+  requestedInGroup(requireNodeGroup(facts, id), requireTopology(facts).inventory);
 
 export const nodeGroupConditionFunctions: ConditionFunction[] = [
   {
@@ -46,6 +50,16 @@ export const nodeGroupConditionFunctions: ConditionFunction[] = [
     signature: 'pool.reservedBytesReady(Entity): double',
     means: 'reserved bytes of memory whose placeholders are running',
     call: (facts, { id }) => requireNodeGroup(facts, id).headroomReady?.memoryBytes ?? 0,
+  },
+  {
+    signature: 'pool.requestedCores(Entity): double',
+    means: 'cores requested on the group’s nodes, without daemons and placeholders',
+    call: (facts, { id }) => requestedIn(facts, id).cpuCores,
+  },
+  {
+    signature: 'pool.requestedBytes(Entity): double',
+    means: 'bytes of memory requested on the group’s nodes, without daemons and placeholders',
+    call: (facts, { id }) => requestedIn(facts, id).memoryBytes,
   },
   {
     signature: 'pool.running(Entity): double',

@@ -23,6 +23,8 @@ const moreExamples = [
   'pool.reservedReady(target) >= 2.0',
   'pool.reservedCoresReady(target) >= 8.0',
   'pool.reservedBytesReady(target) >= 1073741824.0',
+  'pool.requestedCores(target) >= 8.0',
+  'pool.requestedBytes(target) >= 1073741824.0',
   'pool.memberState(target, "i-0abc") == "gone"',
   'host.installed(target, "openssl=3.0.15-1")',
   'host.fetched(target, "openssl=3.0.14-1")',

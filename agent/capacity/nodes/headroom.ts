@@ -52,9 +52,10 @@ export class HeadroomPlanner {
       const covered = most((count) => fitsWithin(sumResources(sizesOf(count)), standing) || nodesFor(count) === 0);
       const awaited = nodesToMeetHeadroom(standing, group, context.topology.inventory);
       const allowed = most((count) => nodesFor(count) <= reserved + Math.max(0, ceiling - group.desired - awaited));
+      const unplaced = requestedByUnplaced(seen, demand);
       return decreasingSteps(allowed - covered).map((step) => {
         const room = splitIntoPods(sizesOf(covered + step), demand.empty!);
-        return headroomChange(seen, reserved, Math.max(reserved, nodesFor(covered + step)), room, why);
+        return headroomChange(seen, reserved, Math.max(reserved, nodesFor(covered + step)), room, why, unplaced);
       });
     }
     const pod = placeholderSizeOf(standing);
@@ -63,6 +64,11 @@ export class HeadroomPlanner {
     const spare = templated(phrase('{0} of {1} placeholders are still needed'), pods, standing.pods);
     return [headroomChange(seen, reserved, Math.ceil((reserved * pods) / standing.pods), headroomOf(pod, pods), spare)];
   }
+}
+
+function requestedByUnplaced({ context }: NodeGroupPlanningState, { outlooks }: NodeGroupDemand): Resources {
+  const replicas = outlooks.flatMap(({ entity }) => context.topology.instancesOfWorkload.get(entity.id) ?? []);
+  return sumResources(replicas.filter(({ nodeId, state }) => !nodeId && state === 'pending').map(requestedBy));
 }
 
 /** The expected replicas, without those that fit on nodes outside the group. */

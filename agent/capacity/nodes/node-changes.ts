@@ -1,8 +1,9 @@
 import { type Cost, scaleCost } from '../../../model/cost.ts';
 import type { NodeGroup } from '../../../model/node-group.ts';
-import { fitsWithin, type Headroom } from '../../../model/resources.ts';
+import { fitsWithin, type Headroom, noResources, placeholderSizeOf, resourcesFrom } from '../../../model/resources.ts';
 import type { Statement } from '../../../model/statement.ts';
 import { isMemberReady } from '../../monitor/node-groups.ts';
+import { requestedInGroup } from '../../monitor/node-sizes.ts';
 import { type NodeGroupPrices, nodeGroupPrices } from '../../policy/node-prices.ts';
 import { nodePrice } from '../../policy/node-settings.ts';
 import { nodeRefOf } from '../bin-packing.ts';
@@ -104,13 +105,17 @@ export function nodeReservationChanges(
   }));
 }
 
-/** Sets the reserved cores and bytes, which count as `nodes` nodes instead of `from`. */
+/**
+ * Sets the reserved cores and bytes, which count as `nodes` nodes instead of `from`.
+ * @param unplaced the requests of the replicas that already wait for a node
+ */
 export function headroomChange(
   survey: NodeGroupPlanningState,
   from: number,
   nodes: number,
   room: Headroom,
   why: Statement,
+  unplaced = noResources,
 ): PlannedCapacityChange {
   const params = { nodes, ...(nodes > 0 && room) };
   const actions = [{ name: 'node-group.reserve', target: targetOf(survey), params }] as const;
@@ -121,11 +126,19 @@ export function headroomChange(
   // A release has no price: the nodes stay if replicas use them, and otherwise until the autoscaler removes them.
   if (fitsWithin(room, survey.group.headroom!))
     return { name: 'release-nodes', actions, why, expect: [`pool.reserved(target) == ${nodes}.0`, ...ready('<=')] };
+  // On a rising load, replicas take the room as it comes. Those that were already waiting are no part of this order.
+  const before = requestedInGroup(survey.group, survey.context.topology.inventory);
+  // Placeholders are rounded up, so the replicas may request a little less.
+  const total = resourcesFrom((key) => before[key] + unplaced[key] + room[key] - placeholderSizeOf(room)[key] / 2);
+  const taken = [
+    `pool.reservedCoresReady(target) + pool.requestedCores(target) >= ${total.cpuCores.toFixed(3)}`,
+    `pool.reservedBytesReady(target) + pool.requestedBytes(target) >= ${total.memoryBytes.toFixed(1)}`,
+  ];
   return {
     name: 'reserve-nodes',
     actions,
     why,
-    expect: ready('>='),
+    expect: ready('>=').map((stands, i) => `${stands} || ${taken[i]}`),
     joinWithinMs: survey.settings.joinWithinMs,
     costPerHour: nodesCostPerHour(survey, nodes - from, (prices) => prices.ofOrder(nodes - from, room)),
   };

@@ -5,6 +5,7 @@ import { nodeGroupPlanningStateOf } from '../../../agent/capacity/nodes/survey.t
 import { UnusedNodeTracker } from '../../../agent/capacity/nodes/unused.ts';
 import { createKnowledge } from '../../../agent/knowledge/knowledge.ts';
 import { topologyOf } from '../../../agent/monitor/topology.ts';
+import { evaluateCondition } from '../../../agent/plan/conditions.ts';
 import type { NodeGroupStatus } from '../../../model/capacity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import type { Resources } from '../../../model/resources.ts';
@@ -152,4 +153,30 @@ test('a minimum is not raised if nothing scales the group in', () => {
   const raised = (more: object) =>
     plannerWith()(mixedPool([2], { control: { by: 'floor', ownerFloor: 0 }, ...more }), [[8, sized(1)]]).params;
   expect([raised({}), raised({ lacksScaleIn: true })]).toEqual([{ to: 5 }, undefined]);
+});
+
+test.each<[string, boolean, PoolNode[], number, number]>([
+  [
+    'stands ready while other pods left',
+    true,
+    [
+      [2, 0],
+      [8, 0],
+    ],
+    8,
+    0,
+  ],
+  ['was taken by replicas', true, [2, 8], 0, 0],
+  ['was partly taken', true, [2, [8, 5]], 3, 0],
+  ['is one replica short', false, [2, [7, 5]], 2, 0],
+  ['never came', false, [2], 0, 0],
+  ['went to replicas that were already waiting', false, [2, 8], 0, 8],
+])('room that %s is delivered: %s', (_, isDelivered, nodes, readyCores, waiting) => {
+  const pool = mixedPool([2]);
+  const pending = { nodeId: null, state: 'pending', cpuLimitCores: 1, memoryLimitBytes: sized(1).memoryBytes } as const;
+  const unplaced = Array.from({ length: waiting }, (_, i) => testInstance(`p${i}`, 'worker', 'n0', pending));
+  const { change } = plannerWith()({ ...pool, instances: [...pool.instances, ...unplaced] }, [[8, sized(1)]]);
+  const facts = { topology: topologyOf(mixedPool(nodes, { headroomReady: sized(readyCores) })) };
+  const values = change!.expect.map((one) => evaluateCondition(one, change!.actions[0].target, facts as never).value);
+  expect(values).toEqual([isDelivered, isDelivered]);
 });
