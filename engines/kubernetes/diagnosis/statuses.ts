@@ -19,6 +19,7 @@ import {
 import { firstValueAtFieldPath, locateFields } from './field-paths.ts';
 import { type DiagnosisGraph, kubeEventLastSeenAtMs } from './graph.ts';
 import { soundsFailing } from './health/conventions.ts';
+import { drainGraceMs } from './health/drain-grace.ts';
 import { operatorHealthOf } from './health/operators.ts';
 import type { CachedKubeObject } from './shapes.ts';
 import { resourceEntityOf } from './workloads.ts';
@@ -121,6 +122,8 @@ export function diagnoseRepeatedWarningEvents(graph: DiagnosisGraph): KubeCause[
       graph.nowMs - lastAtMs < 6 * minuteMs;
     if (!isRepeated || explainedElsewhere.test(kind) || graph.isMissing(ref)) return [];
     if (operatorHealthOf(firstValueAtFieldPath<string>(event, 'involvedObject.apiVersion') ?? '', kind)?.run) return [];
+    // Karpenter announces the end of the grace period throughout a drain.
+    if (event.reason === 'TerminationGracePeriodExpiring') return [];
     const object = graph.find(ref);
     // Skip suspended objects and unbound PVCs. An unbound PVC is reported only through a pod that waits for it.
     if (
@@ -158,7 +161,8 @@ export function diagnoseStuckDeletion(
   const { deletionTimestamp, finalizers = [] } = object.metadata;
   // The finalizer of a machine waits for its drain and for the cloud.
   const allowedMs = (/^(Node|NodeClaim|\w*Machine)$/.test(ref.kind) ? 10 : 3) * minuteMs;
-  if (deletionTimestamp === undefined || graph.ageMs(deletionTimestamp) < allowedMs) return null;
+  if (deletionTimestamp === undefined || graph.ageMs(deletionTimestamp) < allowedMs + drainGraceMs(graph, ref))
+    return null;
   const held =
     ref.kind === 'Namespace'
       ? [...finalizers, ...(firstValueAtFieldPath<string[]>(object, 'spec.finalizers') ?? [])]

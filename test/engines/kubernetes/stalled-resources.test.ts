@@ -4,6 +4,7 @@ import { toCachedCustomResource } from '../../../engines/kubernetes/diagnosis/he
 import { diagnoseCustomResources } from '../../../engines/kubernetes/diagnosis/health/custom-health.ts';
 import { withObservedWait } from '../../../engines/kubernetes/diagnosis/health/stalled.ts';
 import type { KubeCustomResource } from '../../../engines/kubernetes/diagnosis/snapshot.ts';
+import { diagnoseStuckDeletion } from '../../../engines/kubernetes/diagnosis/statuses.ts';
 import { cacheOfObjects, objectMeta, secondsAgo } from './objects.ts';
 
 const spark = { apiVersion: 'sparkoperator.k8s.io/v1beta2', kind: 'SparkApplication' };
@@ -33,19 +34,38 @@ const cached = (one: object) => toCachedCustomResource(one as never);
 const causesOf = (...objects: object[]) => diagnose(objects.map(cached));
 const atMs = (minutesAgo: number) => Date.parse(secondsAgo(60 * minutesAgo));
 
-const diagnose = (custom: KubeCustomResource[], pods: object[] = []) =>
-  diagnoseCustomResources(
-    new DiagnosisGraph({
-      objects: cacheOfObjects({ pods }),
-      custom,
-      statusCauses: [],
-      logsOf: () => [],
-      changesOf: () => [],
-      nowMs: Date.parse(secondsAgo(0)),
-    }),
-  );
+const graphOf = (custom: KubeCustomResource[], pods: object[] = []) =>
+  new DiagnosisGraph({
+    objects: cacheOfObjects({ pods }),
+    custom,
+    statusCauses: [],
+    logsOf: () => [],
+    changesOf: () => [],
+    nowMs: Date.parse(secondsAgo(0)),
+  });
+const diagnose = (custom: KubeCustomResource[], pods: object[] = []) => diagnoseCustomResources(graphOf(custom, pods));
+
+const scheduled = (minutesAgo: number, scheduleState = 'Scheduled') => ({
+  ...spark,
+  kind: 'ScheduledSparkApplication',
+  status: { scheduleState, nextRun: secondsAgo(60 * minutesAgo), lastRun: secondsAgo(86_400) },
+});
+const controlPlane = (replicas: number) => ({
+  apiVersion: 'controlplane.cluster.x-k8s.io/v1beta2',
+  kind: 'KubeadmControlPlane',
+  status: { replicas, conditions: [{ type: 'ScalingUp', status: 'True' }] },
+});
+const withoutSlots = { ...flinkAt('DEPLOYED', { jobStatus: { state: 'CREATED' } }), spec: { job: {} } };
 
 test.each([
+  [scheduled(21), 300, true],
+  [scheduled(20), 300, false],
+  [scheduled(-600), 300, false],
+  [{ ...scheduled(60), spec: { concurrencyPolicy: 'Forbid' } }, 300, false],
+  [controlPlane(2), 31, true],
+  [controlPlane(2), 30, false],
+  [controlPlane(0), 31, false],
+  [withoutSlots, 31, true],
   [spark, 21, true],
   [spark, 20, false],
   [spark, null, true],
@@ -101,6 +121,7 @@ test.each([
   ['one beside another cluster’s', kafkaAt(1), pod({ 'strimzi.io/cluster': 'b' }, 1), ['NoProgress']],
   ['a slow creation', kafkaAt(0, 'NotReady', 'Creating'), pod(inCluster, 5), []],
   ['a reported failure', kafkaAt(1, 'NotReady', 'TimeoutException'), pod(inCluster, 60), ['TimeoutException']],
+  ['a queued TaskManager', withoutSlots, pod({ app: 'a', component: 'taskmanager' }, 60, { phase: 'Pending' }), []],
   ['a queued driver', inState('SUBMITTED'), driver('Pending', 60), []],
   ['a driver that has just ended', inState('RUNNING'), driver('Succeeded', 1), []],
   ['a driver whose end goes unnoticed', inState('RUNNING'), driver('Failed', 21), ['NoProgress']],
@@ -123,4 +144,37 @@ test.each([
   ['time in suspension does not count', written({ ...spark, spec: { suspend: true } }, 60), written(spark, 60), 0],
 ])('between listings, %s', (_, before, after, count) => {
   expect(diagnose([withObservedWait(cached(after), cached(before), atMs(0))])).toHaveLength(count);
+});
+
+const mirrorStatus = { ...kafkaAt(2).status, connectors: [{ tasks: [{ state: 'FAILED' }] }] };
+
+test.each([
+  ['FAILED', undefined, { ...kafka, kind: 'KafkaMirrorMaker2', status: mirrorStatus }],
+  ['FailedValidation', undefined, scheduled(60, 'FailedValidation')],
+  ['ROLLED_BACK', true, flinkAt('ROLLED_BACK', { lifecycleState: 'ROLLED_BACK' })],
+])('%s is reported although no condition shows it', (reason, isWarning, object) => {
+  expect(causesOf(written(object, 60)).map((one) => [one.reason, one.isWarning])).toEqual([[reason, isWarning]]);
+});
+
+test('an error is not hidden behind another stalled object', () => {
+  const lost = written(flinkAt('UPGRADING', { error: 'no HA metadata' }), 40, 'lost');
+  expect(JSON.stringify(causesOf(written(flinkAt('UPGRADING'), 60), lost))).toContain('no HA metadata');
+});
+
+test.each([
+  [undefined, 'Unknown', 120, true],
+  ['1h51m0s', 'Unknown', 120, false],
+  ['1h50m', 'Unknown', 120, true],
+  ['48h', 'True', 9, false],
+  ['48h', 'True', 10, true],
+])('deleted 2 h ago with a grace of %s, Drained=%s for %s min, is stuck: %s', (grace, status, minutes, isStuck) => {
+  const claim = cached({
+    apiVersion: 'karpenter.sh/v1',
+    kind: 'NodeClaim',
+    metadata: objectMeta('a', { deletionTimestamp: secondsAgo(7_200), finalizers: ['karpenter.sh/termination'] }),
+    spec: { terminationGracePeriod: grace },
+    status: { nodeName: 'n', conditions: [{ type: 'Drained', status, lastTransitionTime: secondsAgo(60 * minutes) }] },
+  });
+  for (const [kind, name] of Object.entries({ NodeClaim: 'a', Node: 'n' }))
+    expect(diagnoseStuckDeletion(graphOf([claim]), { kind, name, namespace: null }, claim) !== null).toBe(isStuck);
 });

@@ -10,6 +10,8 @@ const commonPaths = [
   'spec.suspend|paused|replicas',
   'status.message|reason|error|finishedAt|completionTimestamp',
   'status.health.message',
+  'status.nextRun|nodeName',
+  'spec.terminationGracePeriod',
 ];
 
 /** Reduces a custom resource to the fields that show its health. The rest is not cached: it may contain anything. */

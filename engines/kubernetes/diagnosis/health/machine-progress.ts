@@ -7,7 +7,7 @@ const provisioning = /^(Pending|Provisioning|Provisioned)$/;
 
 /** A Machine that is starting or leaving has a deadline of its own, and its report says more than its group's. */
 function machinesProgressedAtMs(graph: DiagnosisGraph, { kind, metadata }: KubeCustomResource): number {
-  const label = `cluster.x-k8s.io/${kind === 'MachinePool' ? 'pool' : 'deployment'}-name`;
+  const label = `cluster.x-k8s.io/${{ MachinePool: 'pool', MachineDeployment: 'deployment' }[kind] ?? 'control-plane'}-name`;
   const times = graph.snapshot.custom
     .filter(
       (one) =>
@@ -80,6 +80,15 @@ export const machineProgressRules = [
       ['spec.rollout.strategy.type', 'spec.strategy.type'].some(
         (path) => firstValueAtFieldPath(object, path) === 'OnDelete',
       ),
+    progressedAtMs: machinesProgressedAtMs,
+  },
+  {
+    ...machineGroup,
+    of: /^controlplane\.cluster\.x-k8s\.io\/KubeadmControlPlane$/,
+    passing: { ScalingUp: yes, ScalingDown: yes, RollingOut: yes },
+    counters: 'status.replicas|readyReplicas|upToDateReplicas',
+    // Its first Machine waits for the Cluster's infrastructure, which has a longer deadline.
+    unless: (object: unknown) => !firstValueAtFieldPath(object, 'status.replicas'),
     progressedAtMs: machinesProgressedAtMs,
   },
 ] as const;

@@ -39,7 +39,7 @@ const operatorHealthTable: readonly OperatorHealth[] = [
   { of: /\.toolkit\.fluxcd\.io\//, failing: { ...ready, Stalled: yes } },
   {
     of: /^kafka\.strimzi\.io\//,
-    failing: { ...ready, NotReady: yes, 'status.connectorStatus.connector|tasks.state': /^FAILED/ },
+    failing: { ...ready, NotReady: yes, 'status.connectorStatus|connectors.connector|tasks.state': /^FAILED/ },
     idle: { ReconciliationPaused: yes },
   },
   { of: /\.k8s\.elastic\.co\//, failing: { 'status.health': /^red/, 'status.phase': /^Invalid/ } },
@@ -93,10 +93,15 @@ const operatorHealthTable: readonly OperatorHealth[] = [
     impaired: { 'status.phase': /PartiallyFailed/ },
   },
   { of: /^snapshot\.storage\.k8s\.io\//, impaired: { 'status.error.message': /./ } },
+  { of: /^sparkoperator\.k8s\.io\/ScheduledSparkApplication$/, failing: { 'status.scheduleState': /^Failed/ } },
   { of: /^sparkoperator\.k8s\.io\//, run: 'task', impaired: { 'status.applicationState.state': /FAILED/ } },
   {
     of: /^flink\.apache\.org\//,
-    impaired: { 'status.jobStatus.state': /^FAILED/, 'status.jobManagerDeploymentStatus': /^ERROR/ },
+    impaired: {
+      'status.jobStatus.state': /^FAILED/,
+      'status.jobManagerDeploymentStatus': /^ERROR/,
+      'status.lifecycleState': /^(FAILED|ROLLED_BACK)/,
+    },
     idle: { 'spec.job.state': /^suspended/ },
   },
   {

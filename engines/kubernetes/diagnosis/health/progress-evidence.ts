@@ -23,12 +23,12 @@ export function sparkDriverRanAtMs(graph: DiagnosisGraph, application: KubeCusto
   return (haveEnded && latestAtMs(drivers, 'status.containerStatuses.state.terminated.finishedAt')) || graph.nowMs;
 }
 
-/** A pending JobManager is queued, or has a diagnosis of its own. */
+/** A pending JobManager or TaskManager is queued, or has a diagnosis of its own. */
 export function flinkProgressedAtMs(graph: DiagnosisGraph, resource: KubeCustomResource): number {
-  const pods = podsLabelled(graph, resource, 'app').filter(
-    ({ metadata }) => metadata.labels?.component === 'jobmanager',
-  );
-  return pods.some(({ status }) => status.phase === 'Pending')
+  const podsOf = (component: string) =>
+    podsLabelled(graph, resource, 'app').filter(({ metadata }) => metadata.labels?.component === component);
+  const pods = podsOf('jobmanager');
+  return [...pods, ...podsOf('taskmanager')].some(({ status }) => status.phase === 'Pending')
     ? graph.nowMs
     : latestAtMs(pods, 'status.conditions.lastTransitionTime');
 }

@@ -75,6 +75,16 @@ export const operatorProgressRules: readonly OperatorProgressRule[] = [
   { ...spark, takenUp: sparkState, passing: { [sparkState]: /^(PENDING_RERUN|INVALIDATING|SUCCEEDING|RESUMING)$/ } },
   { ...spark, passing: { [sparkState]: /^FAILING$/ }, backOffMs: sparkBackOffMs },
   { ...spark, passing: { [sparkState]: /^(SUBMITTED|RUNNING|UNKNOWN)$/ }, progressedAtMs: sparkDriverRanAtMs },
+  {
+    of: /^sparkoperator\.k8s\.io\/ScheduledSparkApplication$/,
+    deadlineMinutes: 20,
+    takenUp: 'status.scheduleState',
+    passing: { 'status.nextRun': /./ },
+    // After a run that it skipped, the operator leaves `nextRun` in the past until the following one.
+    unless: ({ spec, status }) =>
+      spec?.concurrencyPolicy === 'Forbid' && Boolean(firstValueAtFieldPath(status, 'lastRun')),
+    progressedAtMs: (_, object) => Date.parse(firstValueAtFieldPath(object, 'status.nextRun') ?? '') || 0,
+  },
   { ...flink, deadlineMinutes: 20, takenUp: 'status.reconciliationStatus.state' },
   {
     ...flink,
@@ -83,7 +93,7 @@ export const operatorProgressRules: readonly OperatorProgressRule[] = [
   },
   {
     ...flink,
-    passing: { 'status.jobStatus.state': /^(RECONCILING|CANCELLING)$/ },
+    passing: { 'status.jobStatus.state': /^(RECONCILING|CREATED|CANCELLING)$/ },
     unless: ({ spec }) => !spec?.job,
     progressedAtMs: flinkProgressedAtMs,
   },

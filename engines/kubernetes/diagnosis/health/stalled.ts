@@ -73,12 +73,12 @@ export function isResourceStalled(graph: DiagnosisGraph, object: KubeCustomResou
   return isOverdue(pending.sinceMs) && isOverdue(operatorProgressRules[pending.rule]!.progressedAtMs?.(graph, object));
 }
 
-/** One cause for each kind, since an operator that is down stalls all of its objects. */
+/** One cause for each kind, since an operator that is down stalls all of its objects. An error of its own sets one apart. */
 export function diagnoseStalledResources(graph: DiagnosisGraph, stalled: readonly KubeCustomResource[]): KubeCause[] {
   const ordered = stalled.toSorted((a, b) => a.pending!.sinceMs! - b.pending!.sinceMs!);
-  return [...Map.groupBy(ordered, groupAndKindOf).values()].map(([first, ...others]) =>
-    stalledCause(graph, first!, others),
-  );
+  const keyOf = (one: KubeCustomResource) =>
+    `${groupAndKindOf(one)} ${firstValueAtFieldPath(one, 'status.error') ?? ''}`;
+  return [...Map.groupBy(ordered, keyOf).values()].map(([first, ...others]) => stalledCause(graph, first!, others));
 }
 
 function summaryOf(object: KubeCustomResource) {
