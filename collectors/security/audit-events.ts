@@ -32,6 +32,15 @@ export function parseAuditEvent(value: unknown): TimedSecurityEvent | null {
   return { atMs, event: requestOf(event) ?? { type: 'heartbeat' } };
 }
 
+/** Whether the audit events record the creation of pods, but never with a spec that could show privileges. */
+export function auditLacksPodSpecs(values: readonly unknown[]): boolean {
+  const created = values.map(asJsonObject).filter(({ verb, objectRef }) => {
+    const { resource, subresource } = asJsonObject(objectRef);
+    return verb === 'create' && resource === 'pods' && !subresource;
+  });
+  return created.length > 0 && created.every(({ level }) => level === 'Metadata');
+}
+
 function requestOf(event: JsonFields): ApiRequest | null {
   const ref = asJsonObject(event.objectRef);
   const kind = kinds.get(ref.resource);

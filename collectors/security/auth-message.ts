@@ -36,6 +36,8 @@ const failures = (
       'connection',
       String.raw`(?<invalid>Invalid|Illegal) user (?<account>.*) from (?<address>\S+)(?: port (?<port>\d{1,5}))?`,
     ],
+    // sshd treats an account that AllowUsers or a similar option excludes as invalid.
+    ['connection', String.raw`(?<invalid>User) (?<account>\S+) from (?<address>\S+) not allowed because [A-Za-z' ]+`],
     ['connection', String.raw`(?:Connection (?:closed|reset) by|Disconnected from) ${preauthUser} ${peer} \[preauth\]`],
     [
       'exhausted',

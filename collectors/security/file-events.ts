@@ -1,5 +1,5 @@
 import type { SecurityObservation } from '../../model/observation.ts';
-import { parseAuditEvent } from './audit-events.ts';
+import { auditLacksPodSpecs, parseAuditEvent } from './audit-events.ts';
 import { parseFalcoEvent } from './falco-events.ts';
 import { journalSecurityEvents } from './journal-events.ts';
 import { asBoundedString, asJsonArray, asJsonObject, parseJsonOrUndefined } from './json-fields.ts';
@@ -15,16 +15,21 @@ const source = 'file';
 export function parseSecurityLogFile(
   lines: readonly string[],
   nowMs: number,
-): { events: SecurityObservation[]; skipped: number } | null {
+): { events: SecurityObservation[]; skipped: number; lacksPodSpecs: boolean } | null {
   const syslog = parseSyslogEvents(lines, nowMs);
-  const records = syslog.lines > 0 ? [] : recordsOf(lines).map(eventsOfRecord);
+  const values = syslog.lines > 0 ? [] : recordsOf(lines);
+  const records = values.map(eventsOfRecord);
   const [known, all] =
     syslog.lines > 0 ? [syslog.lines, lines.length] : [records.filter((one) => one !== null).length, records.length];
   if (known === 0 || 2 * known < all) return null;
   const fromSyslog = syslog.events.map(({ atMs, host, event }): SecurityObservation => {
     return { kind: 'security', source, entity: { kind: 'node', id: host }, observedAtMs: atMs, proof: 'kernel', event };
   });
-  return { events: [...fromSyslog, ...records.flatMap((one) => one ?? [])], skipped: all - known };
+  return {
+    events: [...fromSyslog, ...records.flatMap((one) => one ?? [])],
+    skipped: all - known,
+    lacksPodSpecs: auditLacksPodSpecs(values),
+  };
 }
 
 /**

@@ -7,10 +7,10 @@ const iso = String.raw`(?<iso>\d{4}-\d\d-\d\d[T ]${clock})(?<zone>Z|[+-]\d\d:?\d
 const yearless = String.raw`(?<month>${months.join('|')}) +(?<day>\d\d?) (?<clock>${clock})`;
 /**
  * RFC 3164, with its own timestamp format or RFC 3339. BusyBox adds the facility; old PAM appends its module to the
- * program name.
+ * program name; Solaris adds a message id; `journalctl --utc -o short-full` adds the weekday.
  */
 const traditional = new RegExp(
-  String.raw`^(?:<\d+>)?(?:${yearless}|${iso}) (?<host>\S+) (?:\w+\.\w+ )?(?:(?<program>[^\s[(:]+)(?:\(\w+\))?(?:\[(?<pid>\d+)\])?: )?(?<message>.*)$`,
+  String.raw`^(?:<\d+>)?(?:${yearless}|(?:[A-Z][a-z]{2} (?=\S+ \S+ UTC ))?${iso}(?: UTC)?) (?<host>\S+) (?:\w+\.\w+ )?(?:(?<program>[^\s[(:]+)(?:\(\w+\))?(?:\[(?<pid>\d+)\])?: (?:\[ID \d+ \w+\.\w+\] )?)?(?<message>.*)$`,
   's',
 );
 const rfc5424 = new RegExp(

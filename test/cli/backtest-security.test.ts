@@ -95,3 +95,28 @@ test('a privileged pod is reported unless a controller made it or the request wa
 test('a file of another kind is refused', async () => {
   expect(await run(['time,value', '1,2'])).toEqual({ exitCode: 2 });
 });
+
+test.each(['Tue 2026-03-03 00:00:00 UTC web sshd[1]:', 'Mar  3 00:00:00 web sshd[1]: [ID 800047 auth.info]'])(
+  'lines that start with %s are read',
+  async (start) => {
+    const { wouldBlock } = await run(
+      many(9, (i) => `${start} Failed password for root from 192.0.2.1 port ${i + 1} ssh2`),
+    );
+    expect(wouldBlock).toMatchObject([{ address: '192.0.2.1' }]);
+  },
+);
+
+test.each([
+  ['Metadata', true],
+  ['Request', false],
+])('pods audited at level %s cause a warning: %s', async (level, isWarned) => {
+  const event = {
+    level,
+    verb: 'create',
+    user: {},
+    objectRef: { resource: 'pods' },
+    stageTimestamp: '2026-03-03T00:00:00Z',
+  };
+  bench.write('audit.log', JSON.stringify(event));
+  expect((await bench.run('backtest security audit.log')).stderr.includes('Metadata')).toBe(isWarned);
+});

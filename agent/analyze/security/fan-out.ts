@@ -1,5 +1,5 @@
 import { entityKey } from '../../../model/entity.ts';
-import { minuteMs } from '../../../model/time.ts';
+import { hourMs, minuteMs } from '../../../model/time.ts';
 import type { FailedConnection } from './attempts.ts';
 import { RecentMap } from './recent-map.ts';
 
@@ -10,10 +10,13 @@ interface Run {
   attemptsMax: number;
 }
 
-/** Ansible works in batches of five hosts, and a wrong password delays each by a few seconds. */
-const gapMs = 10_000;
-/** Bounds what a guesser gains by trying each password on another host. */
-const runMsMax = minuteMs;
+/**
+ * Ansible works in batches of five hosts, and a wrong password delays each by a few seconds. The length bounds what a
+ * guesser gains by trying each password on another host.
+ */
+const passwordRun = { gapMs: 10_000, runMsMax: minuteMs };
+/** A key or an unknown account gains a guesser nothing, so such a run may take as long as a large fleet needs. */
+const otherRun = { gapMs: 30_000, runMsMax: hourMs };
 /** Hosts are polled in turn, so their lines arrive out of order. */
 const runsKept = 8;
 
@@ -22,7 +25,8 @@ export class LoginFanOut {
   readonly #runs = new RecentMap<Run[]>(10_000);
 
   /** @returns how many of the connection's attempts were not seen on another host */
-  newAttempts({ address, account, attempts, origin: { atMs, place } }: FailedConnection): number {
+  newAttempts({ address, account, attempts, isPassword, origin: { atMs, place } }: FailedConnection): number {
+    const { gapMs, runMsMax } = isPassword ? passwordRun : otherRun;
     const runs = this.#runs.use(`${address} ${account}`, () => []);
     let run = runs.find(
       ({ firstAtMs, lastAtMs }) =>

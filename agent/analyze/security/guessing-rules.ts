@@ -68,7 +68,11 @@ export function isPasswordGuessing(
   if (loginFailuresSince(failures, nowMs - loginFailureRetentionMs).length >= 20) return true;
   if (today.length >= 5 && isPasswordSpray(today)) return true;
   if (isUserError(today)) return false;
-  const blind = today.filter(({ account }) => account === null || (account === 'root' && !isInUse(account)));
+  // ssh-copy-id tries each key in a connection of its own, and on a new host that is often as root.
+  const blind = today.filter(
+    ({ account, exists, isPassword }) =>
+      account === null || (account === 'root' && (isPassword || !exists) && !isInUse(account)),
+  );
   if (blind.length >= 5) return true;
   const accounts = distinctLoginFailureValues(today, ({ account }) => account);
   const mayBeOwner = accounts.length === 1 && isInUse(accounts[0]!);

@@ -139,9 +139,12 @@ export class PasswordGuessingDetector {
     // SSH keys cannot be guessed, so a key login after a few failures is probably a real user. Flag it only if the
     // address tried many accounts.
     else if (isKey) isFound = loginFailuresSince(own, atMs - hourMs).length >= 10 && isPasswordSpray(own);
-    else
+    else {
+      // Keys that the account refused were no guesses at its password.
+      const guesses = own.filter((one) => one.isPassword || one.account !== account);
       isFound =
-        isPasswordGuessing(own, this.#isInUse, atMs) && (onAccount.length > 0 || atMs - own.at(-1)!.atMs < dayMs);
+        isPasswordGuessing(guesses, this.#isInUse, atMs) && (onAccount.length > 0 || atMs - own.at(-1)!.atMs < dayMs);
+    }
     if (!isFound) return null;
     const run = this.#sources.get(address)?.run;
     const template = phrase('{0} logged in from {1} after {2} failed attempts from that address');

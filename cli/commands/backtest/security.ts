@@ -34,6 +34,10 @@ export async function backtestSecurityCommand(
         t`pass a file such as /var/log/auth.log, or the output of journalctl -o json`,
       );
     if (read.skipped > 0) io.log(t`${file}: skipped ${read.skipped} lines of an unknown format`);
+    if (read.lacksPodSpecs)
+      io.log(
+        t`${file}: pods are logged at level Metadata, which hides their privileges; set level Request in the audit policy`,
+      );
     return read.events;
   });
   const policy = typeof options.policy === 'string' ? loadNamedPolicy(io, options.policy) : null;

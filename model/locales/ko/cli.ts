@@ -1,4 +1,6 @@
 export const cliTexts = {
+  '{0}: pods are logged at level Metadata, which hides their privileges; set level Request in the audit policy':
+    '{0}: 파드가 Metadata 수준으로 기록되어 권한을 알 수 없습니다. 감사 정책에서 수준을 Request로 설정하세요',
   '{0} records expired unread; {1} without the agent': '레코드 {0}개가 읽히지 않고 만료됨, 에이전트가 없으면 {1}개',
   'Write a configuration and a policy, by default in mode observe': '설정과 정책을 작성 (기본 모드는 observe)',
   'starting point of the policy: watch, ask or stateless': '정책의 시작 템플릿: watch, ask, stateless',

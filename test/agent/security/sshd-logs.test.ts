@@ -18,6 +18,7 @@ const challenge = [
   'Failed keyboard-interactive/pam for USER from PEER ssh2',
 ];
 const answered = 'Accepted keyboard-interactive/pam for USER from PEER ssh2';
+const excluded = `User USER from ${address} not allowed because not listed in AllowUsers`;
 const sssd = [pam('pam_unix'), pam('pam_sss'), wrong];
 
 let pid = 2_000;
@@ -67,6 +68,15 @@ test.each<[string, number, ...string[][]]>([
     connect(3, [wrong, wrong, wrong, closed], { gap: 20 }),
     connect(1, [wrong, wrong, right], later),
   ],
+  [
+    'ssh-copy-id with seven keys',
+    7,
+    connect(7, [closed], { user: 'root' }),
+    connect(1, [right], { at: 9, user: 'root' }),
+  ],
+  ['the wrong user on a large fleet', 300, connect(300, ['Invalid user USER from PEER'], { hosts: 300, gap: 2 })],
+  ['the wrong key in a slow loop', 12, connect(12, [closed], { hosts: 12, gap: 30 })],
+  ['an excluded account', 4, connect(4, [excluded, closed.replace('authenticating', 'invalid')])],
   ['a health check', 0, connect(50, ['Connection closed by PEER [preauth]'], { gap: 5 })],
 ])('%s: %i failures, and no incident', (_name, failed, ...logs) => {
   expect(judge(logs)).toMatchObject({ incidents: [], wouldBlock: [], logins: { failed } });
@@ -82,6 +92,10 @@ test.each<[string, number, ...string[][]]>([
   ['an endless fast walk', 4, connect(100, [wrong, closed], { hosts: 100, gap: 5 })],
   ['spraying over the hosts', 4, connect(5, [wrong, closed], { hosts: 5, user: 'u#' })],
   ['wrong keys on OpenSSH 7.4', 4, connect(8, [wrongKey, 'Connection closed by PEER [preauth]'])],
+  ['five passwords for root', 4, connect(5, [wrong, closed], { user: 'root' })],
+  ['keys on all hosts, again and again', 4, connect(80, [closed], { hosts: 10, gap: 5 })],
+  ['a slower walk with keys', 4, connect(8, [closed], { hosts: 8, gap: 31 })],
+  ['guessing at an excluded account', 4, connect(8, [excluded])],
   ['a fourth run', 4, connect(4, [wrong, wrong, wrong, closed], { gap: 20 })],
   ['a success within one long connection', 1, connect(1, [`message repeated 9 times: [ ${wrong}]`, right])],
   ['a success after guessing', 1, connect(8, challenge), connect(1, [answered], { at: 5 })],
@@ -89,4 +103,9 @@ test.each<[string, number, ...string[][]]>([
   const { incidents, wouldBlock } = judge(logs);
   expect(Math.min(...incidents.map((one) => one.severity))).toBe(severity);
   expect(wouldBlock).toMatchObject([{ address }]);
+});
+
+test('the right password after many refused keys is no break-in', () => {
+  const { incidents } = judge([connect(12, [closed]), connect(1, [right], later)]);
+  expect(incidents.map(({ cause }) => cause)).toEqual(['password-guessing']);
 });
