@@ -7,9 +7,9 @@ describe.runIf(canRun('docker', 'hosts'))('hosts setup on Debian 13', () => {
   let hosts: ExampleHosts;
   let key: string;
   const command = '/usr/local/sbin/homeostat-command';
-  const setUp = async (host: number, user: string) => {
+  const setUp = async (host: number, user: string, before = '') => {
     hosts.configure((settings) => Object.assign(settings, { user }));
-    return hosts.exec(host, JSON.parse((await hosts.site.cli('hosts', 'setup')).stdout).script);
+    return hosts.exec(host, before + JSON.parse((await hosts.site.cli('hosts', 'setup')).stdout).script);
   };
   const addUser = (user: string, script: string) =>
     hosts.exec(1, `useradd -mp '*' ${user}; cd ~${user}; mkdir .ssh; KEY='${key}'; ${script}; chown -R ${user} .`);
@@ -32,6 +32,10 @@ describe.runIf(canRun('docker', 'hosts'))('hosts setup on Debian 13', () => {
       'directory',
       'echo "$KEY" >/etc/ssh/directory.keys; printf "Match User directory\\nAuthorizedKeysCommand /usr/bin/cat /etc/ssh/%%u.keys\\nAuthorizedKeysCommandUser nobody\\n" >>/etc/ssh/sshd_config',
     ],
+    [
+      'office',
+      'echo "$KEY" >office; printf "Match Address 192.0.2.0/24\\nAuthorizedKeysFile .ssh/authorized_keys office\\n" >>/etc/ssh/sshd_config',
+    ],
   ])('a key that already logs in as %s is refused, and nothing changes', async (user, script) => {
     await addUser(user, script);
     const before = await files();
@@ -49,6 +53,28 @@ describe.runIf(canRun('docker', 'hosts'))('hosts setup on Debian 13', () => {
       expect.stringMatching(/^restrict,/),
     ]);
     expect(await hosts.exec(1, 'grep NOPASSWD /etc/sudoers.d/homeostat | cut -d" " -f1')).toBe('homeostat\nops');
+  });
+
+  test('while the directory of keys is down, a key needs one confirmation', async () => {
+    await addUser(
+      'down',
+      'printf "Match User down\\nAuthorizedKeysCommand /usr/bin/false\\nAuthorizedKeysCommandUser nobody\\n" >>/etc/ssh/sshd_config',
+    );
+    const before = await files();
+    await expect(setUp(1, 'down')).rejects.toMatchObject({ stderr: expect.stringContaining('HOMEOSTAT_KEY_IS_NEW') });
+    expect(await files()).toBe(before);
+    await setUp(1, 'down', 'export HOMEOSTAT_KEY_IS_NEW=1\n');
+    expect(await setUp(1, 'down', 'exec 2>&1\n')).not.toContain('homeostat:');
+  });
+
+  test('what keeps the agent out, and its earlier key, are warned of', async () => {
+    await addUser(
+      'kept',
+      `usermod -s /bin/false kept; echo 'command="${command}" ssh-ed25519 AAAA' >.ssh/authorized_keys
+printf 'Match User kept,welcome\\nAllowUsers ops wel*@192.0.2.1\\nAllowGroups sudo welcome\\n' >>/etc/ssh/sshd_config`,
+    );
+    expect(await setUp(1, 'kept', 'exec 2>&1\n')).toMatch(/AllowUsers.*AllowGroups.*usermod.*another key/s);
+    expect(await setUp(1, 'welcome', 'exec 2>&1\n')).not.toContain('homeostat:');
   });
 
   test('with sudo-rs the command runs, and knows the address of the agent', async () => {

@@ -35,7 +35,7 @@ export function hostVerbsPage(): string {
   return markdownPage(
     'What the agent can do on a host',
     "The agent's SSH key runs only these requests, as root, and only those that the [settings](../engines/hosts.md) enable. " +
-      'The script that `homeostat hosts setup` prints starts with the rows for its host. The policy binds the agent, but not somebody who has its key.',
+      'The script that `homeostat hosts setup` prints starts with the rows for its host. The policy binds the agent, but not somebody who has its key. `homeostat-session` reads these same requests from its input.',
     markdownTable(['Request', 'Enabled by', 'Access', 'What'], rows),
   );
 }

@@ -68,8 +68,10 @@ function textOf(scope: TemplateScope, names: readonly string[]): string | undefi
   return text?.trim() || undefined;
 }
 
-function targetOf(name: string, groups: readonly string[], scope: TemplateScope, own: OwnLogin): SshTarget {
-  if (!hostNamePattern.test(name)) throw new Error(`${name} ${t`is not a host name`}`);
+function targetOf(written: string, groups: readonly string[], scope: TemplateScope, own: OwnLogin): SshTarget {
+  // Ansible also takes an IPv6 address or `user@host` as a name, and a node's id cannot hold their separators.
+  const name = written.replace(/[:@]/g, '-');
+  if (!hostNamePattern.test(name)) throw new Error(`${written} ${t`is not a host name`}`);
   const value = (names: readonly string[], valid: RegExp) => {
     const text = textOf(scope, names);
     if (text !== undefined && !valid.test(text))
@@ -77,18 +79,22 @@ function targetOf(name: string, groups: readonly string[], scope: TemplateScope,
     return text;
   };
   const connection = textOf(scope, ['ansible_connection']) ?? 'ssh';
-  if (!/^(\w+\.\w+\.)?(ssh|smart|paramiko(_ssh)?|libssh)$/.test(connection))
+  if (!/^(\w+\.\w+\.)?((mitogen_)?ssh|smart|paramiko(_ssh)?|libssh)$/.test(connection))
     throw new Error(t`ansible_connection is ${connection}, not ssh; leave the host out with \`limit\``);
   const port = value(['ansible_ssh_port', 'ansible_port'], /^[1-9]\d{0,4}$/);
   const key = own.identityFile ?? value(['ansible_ssh_private_key_file', 'ansible_private_key_file'], /^.+$/);
   const args = ['ansible_ssh_args', 'ansible_ssh_common_args', 'ansible_ssh_extra_args'].flatMap((one) =>
     withErrorContext(one, () => sshOptionsIn(textOf(scope, [one]) ?? '')),
   );
+  const destination = textOf(scope, ['ansible_ssh_host', 'ansible_host']) ?? written;
+  const [, user, address = ''] = /^(?:(.*)@)?(.*)$/.exec(destination) ?? [];
+  if (!hostAddressPattern.test(address) || (user !== undefined && !userNamePattern.test(user)))
+    throw new Error(t`${'ansible_host'} is invalid: ${JSON.stringify(destination)}`);
   return {
     name,
-    address: value(['ansible_ssh_host', 'ansible_host'], hostAddressPattern) ?? name,
+    address,
     port: port === undefined ? undefined : Number(port),
-    user: own.user ?? value(['ansible_ssh_user', 'ansible_user'], userNamePattern),
+    user: own.user ?? value(['ansible_ssh_user', 'ansible_user'], userNamePattern) ?? user,
     identityFile: key && resolve(String(scope.variables.inventory_dir), key.replace(/^~(?=\/)/, homedir)),
     sshArgs: args,
     groups,

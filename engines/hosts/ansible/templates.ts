@@ -17,7 +17,7 @@ const depthMax = 8;
 
 /**
  * Renders the Jinja that connection variables commonly use: variables and their keys, `hostvars`, `groups`, `~`,
- * `lookup('env', …)`, and the filters `default`, `first`, `int`, `string` and `lower`.
+ * `lookup('env', …)`, `if` on a boolean, and the filters `default`, `first`, `int`, `string`, `lower` and `replace`.
  * @returns null for anything else, and for an encrypted or undefined value
  */
 export function renderVariable(name: string, scope: TemplateScope): string | null {
@@ -56,10 +56,12 @@ function rendered(value: unknown, scope: TemplateScope, depth: number): unknown 
 const keyOf = (value: unknown, key: string): unknown =>
   typeof value === 'function' ? (value as Lookup)(key) : undefined;
 
-function filtered(name: string, value: unknown, [fallback, isForEmpty]: readonly unknown[]): unknown {
+function filtered(name: string, value: unknown, args: readonly unknown[]): unknown {
+  const [fallback, isForEmpty] = args;
   if (name === 'default' || name === 'd') return value === undefined || (isForEmpty && !value) ? fallback : value;
   if (name === 'first') return keyOf(value, '0');
   if (name === 'lower') return textOf(value).toLowerCase();
+  if (name === 'replace' && args.length === 2) return textOf(value).replaceAll(textOf(args[0]), () => textOf(args[1]));
   if (name === 'int' || name === 'string') return textOf(value);
   throw new UnsupportedTemplate();
 }
@@ -87,13 +89,23 @@ function evaluate(source: string, scope: TemplateScope, depth: number): unknown 
     if (token !== 'lookup' || !/^(ansible\.builtin\.)?env$/.test(plugin!)) throw new UnsupportedTemplate();
     return process.env[name ?? ''] ?? '';
   };
-  const expression = (): unknown => {
+  const operand = (): unknown => {
     for (let value = atom(); ; ) {
       if (accept('.')) value = keyOf(value, next(/^\w/));
       else if (accept('[')) value = keyOf(value, textOf(listUntil(/^\]$/)[0]));
       else if (accept('|')) value = filtered(next(/^\w/), value, accept('(') ? listUntil(/^\)$/) : []);
-      else return accept('~') ? textOf(value) + textOf(expression()) : value;
+      else return accept('~') ? textOf(value) + textOf(operand()) : value;
     }
+  };
+  const expression = (): unknown => {
+    const value = operand();
+    if (!accept('if')) return value;
+    const condition = operand();
+    // Whether Ansible takes the text `False` for true depends on where it was written.
+    if (typeof condition !== 'boolean') throw new UnsupportedTemplate();
+    next(/^else$/);
+    const otherwise = expression();
+    return condition ? value : otherwise;
   };
   const value = expression();
   if (tokens.length > 0) throw new UnsupportedTemplate();

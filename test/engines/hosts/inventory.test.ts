@@ -113,6 +113,9 @@ test.each([
   ['{{ missing | default(net.ips[1]) }}', 'second'],
   ["{{ hostvars[groups['jump'] | first].ansible_host }}", 'j.example'],
   ["{{ lookup('env', 'NO_SUCH_NAME') | default('x', true) ~ '.' ~ inventory_hostname_short }}", 'x.a'],
+  ["{{ inventory_hostname | replace('.', '-') }}", 'a-example'],
+  ["{{ 'a' ~ 'b' if vpn | default(false) else 'c' if true else 'd' }}", 'c'],
+  ['-x@host', undefined],
   ['{{ ansible_host }}', undefined],
   ["{{ lookup('pipe', 'id') }}", undefined],
   ['{{ net.constructor }}', undefined],
@@ -123,4 +126,13 @@ test.each([
   };
   const targets = read('[jump]\nj ansible_host="{{ inventory_hostname }}.example"\n[web]\na.example', {}, files);
   expect(targets[1]?.address).toBe(address);
+});
+
+test('a host may be written as an IPv6 address or with its user', () => {
+  const targets = read('2001:db8::1\npi@a\nb ansible_host=pi@c ansible_user=ops ansible_connection=mitogen_ssh');
+  expect(targets.map(({ name, address, user }) => [name, address, user])).toEqual([
+    ['2001-db8--1', '2001:db8::1', undefined],
+    ['pi-a', 'a', 'pi'],
+    ['b', 'c', 'ops'],
+  ]);
 });
