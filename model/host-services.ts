@@ -4,10 +4,10 @@ export const serviceNamePattern = /^[A-Za-z0-9_][A-Za-z0-9:_.@\\-]{0,246}\.servi
 export const hostServiceStates = ['running', 'exited', 'starting', 'restarting', 'failed'] as const;
 /** `on-demand`: started by a socket or the bus, and may exit when idle. `task`: a timer's job, a session or the like. */
 export const hostServiceKinds = ['daemon', 'on-demand', 'one-shot', 'task'] as const;
-/** `listed`: restarted as an instance. `forbidden`: by a setting. `unsafe`: a restart would take more down with it. */
+/** `listed`: restarted as an instance. `forbidden`: by a setting or a mask. `unsafe`: a restart would take more down with it. */
 export const serviceRestartRules = ['allowed', 'listed', 'forbidden', 'unsafe'] as const;
 
-/** A systemd service that is not stopped, whether or not the configuration lists it. */
+/** A systemd service, socket or mount that is not stopped, whether or not the configuration lists it. */
 export interface HostService {
   readonly name: string;
   readonly state: (typeof hostServiceStates)[number];

@@ -107,7 +107,8 @@ export function packagesScript(
     sections: [
       {
         name: 'packages',
-        reads: 'whether the packages or their lists have changed, the state of every service, and free space',
+        reads:
+          'whether the packages or their lists have changed, the state of services, sockets and mounts, and free space; with `restartServices` it evaluates the Perl configuration of needrestart',
         script: 'packages status',
       },
     ],

@@ -31,6 +31,7 @@ export interface ReplacedCode {
 /** A service in a crash loop is up most of the time, so it counts as restarting until it has run this long. */
 const settledMs = 15_000;
 const recycledMs = 3_600_000;
+const isJudgedUnitName = (name: string) => serviceNamePattern.test(name.replace(/\.(socket|mount)$/, '.service'));
 const count = (text = '') => (/^\d{1,15}$/.test(text) ? Number(text) : 0);
 
 /** @param nowMs by the host's clock */
@@ -52,7 +53,7 @@ function serviceOf(row: readonly string[], nowMs: number): Omit<HostService, 'pa
   const [name = '', stateText, kindText, restarts, started = '', run = '', atBoot, rule] = row;
   const state = hostServiceStates.find((one) => one === stateText);
   const kind = hostServiceKinds.find((one) => one === kindText);
-  if (!serviceNamePattern.test(name) || state === undefined || kind === undefined) return null;
+  if (!isJudgedUnitName(name) || state === undefined || kind === undefined) return null;
   const sinceRestartMs = count(restarts) > 0 ? Math.abs(nowMs - Date.parse(started.slice('Mon '.length))) : Infinity;
   return {
     name,

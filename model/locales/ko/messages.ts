@@ -28,8 +28,8 @@ export const statementTexts = {
     '재시작하면 세션, 작업, 컨테이너, 네트워크 또는 의존하는 서비스가 끊길 수 있어 재부팅을 기다립니다',
   'the policy allows no restart (patching.restartServices, patching.ignoreServices)':
     '정책이 재시작을 허용하지 않습니다 (patching.restartServices, patching.ignoreServices)',
-  'the forced command allows no restart (packages.restartServices, packages.neverRestart)':
-    '강제 명령이 재시작을 허용하지 않습니다 (packages.restartServices, packages.neverRestart)',
+  'the host allows no restart (packages.restartServices, packages.neverRestart, needrestart’s configuration, or a masked or removed unit)':
+    '호스트가 재시작을 허용하지 않습니다 (packages.restartServices, packages.neverRestart, needrestart 설정, 또는 마스킹되거나 삭제된 유닛)',
   'the unit’s actions do not include restart': '유닛의 actions에 restart가 없습니다',
   'no restart was possible during the rollout; restart by hand':
     '롤아웃 중에 재시작할 수 없었습니다. 직접 재시작하세요',

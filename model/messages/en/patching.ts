@@ -132,7 +132,8 @@ export const patchingMessages = {
   'restart-unsafe': () =>
     t`a restart could end sessions, jobs, containers, the network or dependent services, so this waits for a reboot`,
   'restart-not-opted-in': () => t`the policy allows no restart (patching.restartServices, patching.ignoreServices)`,
-  'restart-forbidden': () => t`the forced command allows no restart (packages.restartServices, packages.neverRestart)`,
+  'restart-forbidden': () =>
+    t`the host allows no restart (packages.restartServices, packages.neverRestart, needrestart’s configuration, or a masked or removed unit)`,
   'restart-not-in-actions': () => t`the unit’s actions do not include restart`,
   'restart-not-done': () => t`no restart was possible during the rollout; restart by hand`,
   'outside-services': () => t`no restart of a service renews these programs`,

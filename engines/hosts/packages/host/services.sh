@@ -15,11 +15,28 @@ any_matches() {
   return 1
 }
 
-# Name, state, kind, restarts, start time, run, whether it starts at boot, main pid, kill mode, whether it refuses a restart,
+# The mounts of containers, sessions and automounts come and go, so only those of the boot are judged.
+boot_mounts() {
+  systemctl show -p Requires,Wants local-fs.target remote-fs.target | tr '= ' '\n' | sed -n 's/"//g; s/\\\\/\\/g; /^[^-].*\.mount$/p' | sort -u
+}
+
+# Those of the names on stdin that the needrestart configuration in $1 excludes, or all if it is broken. It is a Perl program.
+excluded_by_needrestart() {
+  [ ! -e "$1" ] || perl -e '@names = map { split /[|\s]+/ } <STDIN>; do $ARGV[0]; die if $@; %rules = %{$nrconf{override_rc}};
+    for $pattern (@{$nrconf{blacklist_rc}}, grep { !$rules{$_} } keys %rules) { print "$_\n" for grep { /\.service$/ && /$pattern/ } @names }' \
+    "$1" 2>/dev/null || echo '*'
+}
+
+# Name, state, kind, restarts, start time, run, whether it starts at boot, main pid, kill mode, the rule that its unit implies,
 # its names, and the units that would restart with it. Stopped services are left out.
+# Enabled sockets and the mounts of the boot count as daemons: they serve without a process of their own.
 service_table() {
-  systemctl show -p Id,Names,Type,ActiveState,SubState,NRestarts,InvocationID,MainPID,KillMode,Transient,BusName,UnitFileState \
-    -p TriggeredBy,WantedBy,RequiredBy,BoundBy,ConsistsOf,StopWhenUnneeded,RefuseManualStop,RefuseManualStart,ExecMainStartTimestamp '*.service' |
+  local mounts
+  mounts=$(boot_mounts) || return
+  # shellcheck disable=SC2086
+  systemctl show -p Id,Names,Type,ActiveState,SubState,NRestarts,InvocationID,MainPID,KillMode,Transient,BusName,UnitFileState,LoadState \
+    -p TriggeredBy,WantedBy,RequiredBy,BoundBy,ConsistsOf,StopWhenUnneeded,RefuseManualStop,RefuseManualStart,ExecMainStartTimestamp \
+    '*.service' '*.socket' $mounts |
     awk -v RS= -F'\n' -v OFS='|' '{
       split("", p)
       for (i = 1; i <= NF; i++) p[substr($i, 1, index($i, "=") - 1)] = substr($i, index($i, "=") + 1)
@@ -31,21 +48,28 @@ service_table() {
         p["Id"] ~ /^user(-runtime-dir)?@|getty|wait-online|@[0-9]+-[0-9a-f.:_]*[0-9]-[-0-9a-f.:_]+\.service$/ ? "task" : \
         p["Type"] == "oneshot" ? (p["TriggeredBy"] == "" ? "one-shot" : "task") : \
         p["TriggeredBy"] != "" || p["StopWhenUnneeded"] == "yes" || p["BusName"] != "" && !enabled ? "on-demand" : "daemon"
+      rule = p["RefuseManualStop"] p["RefuseManualStart"] ~ /yes/ || p["TriggeredBy"] ~ /\.timer/ ? "unsafe" : p["LoadState"] != "loaded" ? "forbidden" : ""
+      if (p["Id"] !~ /\.service$/) {
+        if (p["Id"] ~ /\.mount$/) enabled = 1
+        if (kind == "task" || !enabled && state != "failed") next
+        rule = "unsafe"
+      }
       print p["Id"], state, kind, p["NRestarts"], p["ExecMainStartTimestamp"], p["InvocationID"], (enabled || p["WantedBy"] ~ /\.target/),
-        p["MainPID"], p["KillMode"], (p["RefuseManualStop"] p["RefuseManualStart"] ~ /yes/), p["Names"],
+        p["MainPID"], p["KillMode"], rule, p["Names"],
         p["RequiredBy"] " " p["BoundBy"] " " p["ConsistsOf"]
     }' | sort
 }
 
 service_lines() {
-  local table name now kind restarts started run at_boot refuses names dependents rule
+  local table name now kind restarts started run at_boot implied names dependents rule excluded=()
   table=$(service_table) || { printf 'services\tunknown\n'; return; }
-  while IFS='|' read -r name now kind restarts started run at_boot _ _ refuses names dependents; do
+  ! $restarts_services || mapfile -t excluded < <(excluded_by_needrestart /etc/needrestart/needrestart.conf <<<"$table")
+  while IFS='|' read -r name now kind restarts started run at_boot _ _ implied names dependents; do
     if any_matches "$names" "${unit_patterns[@]}"; then rule=listed
-    elif [[ $refuses = 1 || $kind = task || $kind = one-shot ]] || any_matches "$names $dependents" "${unsafe_to_restart[@]}"; then rule=unsafe
+    elif [[ $implied = unsafe || $kind = task || $kind = one-shot ]] || any_matches "$names $dependents" "${unsafe_to_restart[@]}"; then rule=unsafe
     elif any_matches "$dependents" "${unit_patterns[@]}"; then rule=unsafe
-    elif ! $restarts_services || any_matches "$names $dependents" "${never_restart[@]}"; then rule=forbidden
-    else rule=allowed
+    elif ! $restarts_services || any_matches "$names $dependents" "${never_restart[@]}" "${excluded[@]}"; then rule=forbidden
+    else rule=${implied:-allowed}
     fi
     printf 'service\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$name" "$now" "$kind" "$restarts" "$started" "$run" "$at_boot" "$rule"
   done <<<"$table"

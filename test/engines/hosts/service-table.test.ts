@@ -1,0 +1,48 @@
+import { execFileSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { parseServiceStatus } from '../../../engines/hosts/packages/services.ts';
+
+const script = fileURLToPath(new URL('../../../engines/hosts/packages/host/services.sh', import.meta.url));
+const bash = (code: string, given: string) =>
+  execFileSync('bash', ['-c', `set -o pipefail; . "$0"; given=$1; ${code}`, script, given], { encoding: 'utf8' })
+    .split('\n')
+    .filter(Boolean);
+
+function reported(name: string, properties: string) {
+  const lines = bash(
+    'systemctl() { echo "$given"; }; restarts_services=true; service_lines',
+    `Id=${name} Names=${name} LoadState=loaded ActiveState=active ${properties}`.replaceAll(' ', '\n'),
+  ).map((line) => line.split('\t'));
+  const rows = (kind: string) => lines.filter(([first]) => first === kind).map((row) => row.slice(1));
+  return parseServiceStatus(rows, 0).services;
+}
+
+const mustRun = { kind: 'daemon', state: 'running', startsAtBoot: true };
+test.each([
+  ['a.service', 'UnitFileState=enabled', [{ ...mustRun, restartRule: 'allowed' }]],
+  ['a.service', 'LoadState=masked', [{ restartRule: 'forbidden' }]],
+  ['a.service', 'LoadState=not-found', [{ restartRule: 'forbidden' }]],
+  ['a.service', 'RefuseManualStop=yes', [{ restartRule: 'unsafe' }]],
+  ['a.service', 'UnitFileState=enabled TriggeredBy=a.timer', [{ restartRule: 'unsafe' }]],
+  ['a.socket', 'UnitFileState=enabled', [{ ...mustRun, restartRule: 'unsafe' }]],
+  ['a.socket', 'UnitFileState=static', []],
+  ['a.socket', 'UnitFileState=static ActiveState=failed', [{ kind: 'daemon', state: 'failed' }]],
+  ['a.mount', 'UnitFileState=generated', [{ ...mustRun, restartRule: 'unsafe' }]],
+])('%s with %s', (name, properties, expected) => {
+  expect(reported(name, properties)).toMatchObject(expected);
+});
+
+test('the mounts of the boot are read from the quoted lists of systemd', () => {
+  const shown = 'Requires=-.mount "a\\\\x2db.mount"\nWants=data.mount nfs.automount fsck.service';
+  expect(bash('systemctl() { echo "$given"; }; boot_mounts', shown)).toEqual(['a\\x2db.mount', 'data.mount']);
+});
+
+test.each([
+  ['$nrconf{override_rc} = { qr(^db) => 0, qr(^web) => 1 };', ['db.service']],
+  ['$nrconf{blacklist_rc} = [qr(^web)];', ['web.service']],
+  ['', []],
+  ['$nrconf{', ['*']],
+])('the needrestart configuration `%s` excludes %j', (configuration, names) => {
+  expect(bash('excluded_by_needrestart <(echo "$given") <<<"db.service|web.service"', configuration)).toEqual(names);
+});
