@@ -36,8 +36,12 @@ const hasAll =
 export const hostConditionFunctions: ConditionFunction[] = [
   {
     signature: 'host.installed(Entity, string): bool',
-    means: 'these versions are installed, as `name=version` separated by spaces',
-    call: hasAll('installed'),
+    means: 'these versions are installed, as `name=version` separated by spaces, and no installation is running',
+    call(facts, target, versions) {
+      // A listing from the middle of a job has the new version, but not yet everything that runs replaced code.
+      const { job } = requirePackages(facts, target.node);
+      return !(job?.operation === 'install' && job.state === 'running') && hasAll('installed')(facts, target, versions);
+    },
   },
   {
     signature: 'host.fetched(Entity, string): bool',

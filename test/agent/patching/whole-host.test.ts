@@ -179,3 +179,15 @@ describe('a reboot that is due', () => {
     expect([rollOut(agent), boots(agent)]).toEqual([state, [0, 0, 0]]);
   });
 });
+
+test('restarts are not decided on a listing from the middle of the installation', () => {
+  let isListingOld = true;
+  const job = { actionId: 'D-1.2', operation: 'install', state: 'running', failure: null, detail: '' } as const;
+  const agent = agentWith((host) => (isPatched(host) && isListingOld ? { job } : {})).publish('1.1');
+  agent.start();
+  agent.until(() => isPatched(agent.engine.hosts[0]!)).run(20);
+  const actions = () => [...agent.state.knowledge.decisions.values()].flatMap((one) => [...one.actions.values()]);
+  expect([agent.states().h1, actions().at(-1)!.spec.name]).toEqual(['patching', 'node.patch']);
+  isListingOld = false;
+  expect(agent.untilEnd().rollout()!.state).toBe('succeeded');
+});
