@@ -81,8 +81,12 @@ class ScriptedEngine implements Actuator {
 /** A key for the setting that an action changes. An action and its inverse share the key. */
 export function settingKeyOf({ name, target }: ActionSpec): string {
   // An action that lifts a containment has no inverse of its own.
-  const undoneBy = (Object.keys(actionCatalogue) as ActionName[]).find((one) => actionCatalogue[one].inverse === name);
-  const names: readonly ActionName[] = [name, actionCatalogue[name].inverse ?? undoneBy ?? name];
+  // Several actions may share one inverse.
+  const inverse = actionCatalogue[name].inverse ?? name;
+  const alike = (Object.keys(actionCatalogue) as ActionName[]).filter(
+    (one) => actionCatalogue[one].inverse === inverse,
+  );
+  const names: readonly ActionName[] = [...new Set([inverse, ...alike])];
   return `${names.toSorted()[0]} ${target.id}`;
 }
 
