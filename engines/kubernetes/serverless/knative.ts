@@ -1,4 +1,5 @@
 import type { WarmUpBlock } from '../../../model/serverless.ts';
+import { goDurationMs } from '../go-duration.ts';
 import { type KubernetesObject, kubeControllerRefOf, statusConditionOf } from '../objects.ts';
 import {
   isGoFalse,
@@ -126,15 +127,6 @@ function blockOf(revision: KnativeRevision, config: KnativeDefaults | undefined)
   if (forbidsZero && countOf(annotationOf(revision, 'initial-scale')) === 0) return 'invalid';
   return statusConditionOf(revision.status?.conditions, 'Ready')?.status === 'False' ? 'not-ready' : null;
 }
-
-const unitsMs: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
-
-/** Parses a Go duration such as `1m30s`; 0 if invalid. */
-const goDurationMs = (text = ''): number =>
-  [...text.matchAll(/(\d+(?:\.\d+)?)(ms|h|m|s)/g)].reduce(
-    (sum, [, amount, unit]) => sum + Number(amount) * unitsMs[unit!]!,
-    0,
-  );
 
 /**
  * A Knative Revision's share of traffic, from 0 to 1. It is read from the Routes' status, which reflects
