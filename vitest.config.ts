@@ -1,28 +1,45 @@
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { isNightly } from './test/e2e/fixture/nightly.ts';
 
 /*
- * `npm test` runs `unit*` and `contract`. Suites that need real servers ask `test/servers/availability.ts` what this
+ * `npm test` runs `unit*` and `contract*`. Suites that need real servers ask `test/servers/availability.ts` what this
  * machine has: they skip with a printed reason where one is missing, and fail instead where HOMEOSTAT_CI=1.
  * `npm run test:simulation` runs the simulator's tests and whole scenarios, which take minutes of CPU.
  * `npm run test:e2e` injects faults into a real Docker cluster, one file at a time.
  */
 /** Real servers on a busy machine may be late once; what fails again after they have settled is broken. Tests that needed it say so. */
-const sequential = { fileParallelism: false, hookTimeout: 180_000, retry: { count: 1, delay: 10_000 } };
+const realServers = { hookTimeout: 180_000, retry: { count: 1, delay: 10_000 } };
+const sequential = { ...realServers, fileParallelism: false };
 
 /** By default Vitest leaves one core idle, which is half of a small machine. CI runs other stages beside these tests. */
 const parallel = { maxWorkers: availableParallelism(), testTimeout: 180_000 };
 
-/** The core keeps no state in modules, so these files share a process: it is imported and optimized once. No `vi.mock` here. */
-const core = ['test/{agent,views}/**/*.test.ts'];
-const simulation = ['test/{campaign,scenario,sim}/**/*.test.ts'];
+/** Importing the product takes about a second, so files share a process unless they are listed in `isolated`. */
+const shared = { ...parallel, isolate: false };
+
+/** These mock a module, or change the environment, the timers or the terminal. */
+const isolated = [
+  'test/{net,tui}/**/*.test.{ts,tsx}',
+  'test/engines/{docker/client,hosts/inventory,kafka/sasl,member-tracker,openstack/openstack}.test.ts',
+  'test/{investigations/{daemon,model},llm/{chat-model,providers},tools/opentelemetry-docs}.test.ts',
+];
+const simulation = ['test/{campaign,scenario,sim}/**/*.test.ts', 'test/**/*.sim.test.ts'];
+
+/** These mostly wait, and share no server or port. */
+const parallelContracts = [
+  'test/contract/{clock-step,data-engines-bad-servers,guides,simulator,terminal-journeys}.test.ts',
+  'test/contract/{fleet,high-availability,old-ids,releases,store-commands,stores,takeover}.test.ts',
+];
 
 // Tests, and the programs that they start, speak English whatever the developer's shell does.
 for (const name of ['HOMEOSTAT_LANG', 'LC_ALL', 'LC_MESSAGES']) delete process.env[name];
 process.env.LANG = 'C.UTF-8';
 // No test may ask a cloud's instance metadata service for credentials.
 process.env.AWS_EC2_METADATA_DISABLED = 'true';
+// Tests start the product from its source many times, and would strip its types each time.
+process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, 'node_modules/.cache/node');
 
 export default defineConfig({
   test: {
@@ -36,17 +53,26 @@ export default defineConfig({
       reportOnFailure: true,
     },
     projects: [
-      { test: { name: 'unit-core', include: core, isolate: false, ...parallel } },
-      { test: { name: 'simulation', include: simulation, isolate: false, ...parallel } },
       {
         test: {
           name: 'unit',
           include: ['test/**/*.test.{ts,tsx}'],
-          exclude: ['test/contract/**', 'test/e2e/**', 'test/bugs/**', ...core, ...simulation],
-          ...parallel,
+          exclude: ['test/{bugs,contract,e2e}/**', ...isolated, ...simulation],
+          ...shared,
         },
       },
-      { test: { name: 'contract', include: ['test/contract/**/*.test.ts'], testTimeout: 60_000, ...sequential } },
+      { test: { name: 'unit-isolated', include: isolated, ...parallel } },
+      { test: { name: 'simulation', include: simulation, ...shared } },
+      { test: { name: 'contract-parallel', include: parallelContracts, ...parallel, ...realServers } },
+      {
+        test: {
+          name: 'contract',
+          include: ['test/contract/**/*.test.ts'],
+          exclude: parallelContracts,
+          testTimeout: 60_000,
+          ...sequential,
+        },
+      },
       {
         test: {
           name: 'e2e',

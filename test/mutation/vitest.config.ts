@@ -10,7 +10,7 @@ export default defineConfig({
       ...(process.env.MUTATION_JOURNAL === 'false' ? [] : ['test/{agent/knowledge/**/*,cli/audit-erase}.test.ts']),
     ],
     // These search many cases or run a whole simulated cluster. A mutant that only they kill needs a test of its own.
-    exclude: ['test/agent/guard/properties.test.ts', 'test/agent/execute/{end-states,paging}.test.ts'],
+    exclude: ['test/agent/guard/properties.test.ts', '**/*.sim.test.ts'],
     sequence: { sequencer: LikelyKillerFirst },
     reporters: ['dot', reachRecorder],
     isolate: false,
