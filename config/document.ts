@@ -1,6 +1,7 @@
 import { type Alias, type Document, isMap, isNode, LineCounter, parseDocument, visit, type YAMLParseError } from 'yaml';
 import { z } from 'zod';
 import { t, translated } from '../model/messages/language.ts';
+import { isPlainMap } from '../model/plain-map.ts';
 import type { Problem } from '../model/problem.ts';
 import { closestMatch } from './closest-match.ts';
 import { findDroppedNegations } from './dropped-negations.ts';
@@ -109,7 +110,7 @@ export function parseDocumentWithSchema<Schema extends z.ZodType>(
   const problems = checked.error.issues.flatMap((issue) =>
     shapeProblems(issue, { document, at, where, shape, format }),
   );
-  const readable = isRecord(data) ? parseValidParts(schema, data) : null;
+  const readable = isPlainMap(data) ? parseValidParts(schema, data) : null;
   return { ok: false, problems: problems.toSorted(byPosition), readable, where };
 }
 
@@ -125,10 +126,6 @@ function byPosition(a: Problem, b: Problem): number {
   const [lineA = 0, columnA = 0] = position(a);
   const [lineB = 0, columnB = 0] = position(b);
   return lineA - lineB || columnA - columnB;
-}
-
-function isRecord(data: unknown): boolean {
-  return typeof data === 'object' && data !== null && !Array.isArray(data);
 }
 
 function toPlainData(document: Document): { readonly data: unknown } | null {

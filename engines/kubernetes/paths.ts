@@ -1,11 +1,10 @@
+import { isPlainMap } from '../../model/plain-map.ts';
+
 /**
  * One step in a field path: either a map key, or a selector such as `{ name: 'app' }` that finds a list item regardless
  * of its position.
  */
 export type KubeFieldPathStep = string | Readonly<Record<string, string | number>>;
-
-export const isPlainMap = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 export const matchesListItem = (item: unknown, step: Exclude<KubeFieldPathStep, string>): boolean =>
   isPlainMap(item) && Object.entries(step).every(([key, id]) => item[key] === id);

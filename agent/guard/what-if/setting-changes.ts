@@ -1,4 +1,5 @@
 import { parse, stringify } from 'yaml';
+import { isPlainMap } from '../../../model/plain-map.ts';
 import type { Policy } from '../../policy/policy.ts';
 
 /** A key that differs between two policy files. The values are YAML; null if the file does not have the key. */
@@ -22,11 +23,8 @@ function settingsOf({ text }: Policy): object {
   };
 }
 
-const isMapping = (value: unknown): value is object =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 function differences(before: unknown, after: unknown, path: readonly string[]): PolicySettingChange[] {
-  if (isMapping(before) && isMapping(after)) {
+  if (isPlainMap(before) && isPlainMap(after)) {
     const [old, next] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
     return [...new Set([...old.keys(), ...next.keys()])].flatMap((key) =>
       differences(old.get(key), next.get(key), [...path, key]),

@@ -1,6 +1,7 @@
 import { t } from '../../../model/messages/language.ts';
+import { isPlainMap } from '../../../model/plain-map.ts';
 import type { AnsibleInventory, AnsibleVariables, Warn } from './inventory.ts';
-import { asMapping, isMapping } from './yaml.ts';
+import { asMapping } from './yaml.ts';
 
 /** Splits a line into arguments as a shell does, stopping at a comment. */
 export function splitShellArgs(text: string): string[] {
@@ -60,11 +61,11 @@ export function addIniInventory(inventory: AnsibleInventory, text: string): void
 export function addGroupTree(inventory: AnsibleInventory, { _meta, ...groups }: AnsibleVariables, warn: Warn): void {
   const members = (value: unknown, where: string): [string, unknown][] =>
     [value].flat().flatMap((one) => {
-      const name = isMapping(one) ? one.__ansible_unsafe : one;
+      const name = isPlainMap(one) ? one.__ansible_unsafe : one;
       return typeof name === 'string' ? [[name, null] as [string, unknown]] : Object.entries(asMapping(one, where));
     });
   const read = (name: string, value: unknown): void => {
-    if (value !== null && !isMapping(value)) {
+    if (value !== null && !isPlainMap(value)) {
       warn(t`${name} is not a group, and is skipped`);
       return;
     }

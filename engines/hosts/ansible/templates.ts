@@ -1,5 +1,5 @@
+import { isPlainMap } from '../../../model/plain-map.ts';
 import type { AnsibleVariables } from './inventory.ts';
-import { isMapping } from './yaml.ts';
 
 export interface TemplateScope {
   readonly variables: AnsibleVariables;
@@ -45,7 +45,7 @@ function variable(name: string, scope: TemplateScope, depth: number): unknown {
 
 /** Returns a scalar, or a `Lookup` for a list or mapping. */
 function rendered(value: unknown, scope: TemplateScope, depth: number): unknown {
-  if (isMapping(value) && '__ansible_unsafe' in value) return value.__ansible_unsafe;
+  if (isPlainMap(value) && '__ansible_unsafe' in value) return value.__ansible_unsafe;
   if (typeof value === 'object' && value !== null)
     return (key: string) => (Object.hasOwn(value, key) ? rendered(Reflect.get(value, key), scope, depth) : undefined);
   if (typeof value !== 'string') return value;

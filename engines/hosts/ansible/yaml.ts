@@ -1,5 +1,6 @@
 import { CORE_SCHEMA, load, Type, YAMLException } from 'js-yaml';
 import { t } from '../../../model/messages/language.ts';
+import { isPlainMap } from '../../../model/plain-map.ts';
 import type { AnsibleVariables } from './inventory.ts';
 
 const schema = CORE_SCHEMA.extend({
@@ -23,11 +24,8 @@ export function parseAnsibleYaml(text: string): AnsibleVariables {
   }
 }
 
-export const isMapping = (value: unknown): value is AnsibleVariables =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 export function asMapping(value: unknown, where: string): AnsibleVariables {
   if (!value) return {};
-  if (!isMapping(value)) throw new Error(t`${where} must be a mapping`);
+  if (!isPlainMap(value)) throw new Error(t`${where} must be a mapping`);
   return value;
 }

@@ -1,4 +1,4 @@
-import { isPlainMap } from '../paths.ts';
+import { isPlainMap } from '../../../model/plain-map.ts';
 
 /** A field that matches a path pattern. */
 export interface LocatedField {

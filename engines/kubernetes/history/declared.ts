@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
+import { isPlainMap } from '../../../model/plain-map.ts';
 import type { KubernetesObject, ManagedFields } from '../objects.ts';
-import { isPlainMap, type KubeFieldPathStep, matchesListItem } from '../paths.ts';
+import { type KubeFieldPathStep, matchesListItem } from '../paths.ts';
 import type { KubeFieldDifference } from './diff.ts';
 
 /** Labels and annotations that controllers and deployment tools write for their own bookkeeping. */

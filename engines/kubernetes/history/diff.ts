@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isPlainMap, type KubeFieldPathStep, valueAtPath } from '../paths.ts';
+import { isPlainMap } from '../../../model/plain-map.ts';
+import { type KubeFieldPathStep, valueAtPath } from '../paths.ts';
 
 /** One field that differs, with its unredacted values. A value is undefined if the field is absent. */
 export interface KubeFieldDifference {

@@ -1,7 +1,8 @@
 import type { FieldChange } from '../../../model/condition.ts';
+import { isPlainMap } from '../../../model/plain-map.ts';
 import { withoutConfigSecrets } from '../../../model/secret-patterns.ts';
 import { isSecretSetting } from '../../../model/secrets/names.ts';
-import { formatKubeFieldPath, isPlainMap, type KubeFieldPathStep } from '../paths.ts';
+import { formatKubeFieldPath, type KubeFieldPathStep } from '../paths.ts';
 import type { KubeFieldDifference } from './diff.ts';
 
 const hidden = '[secret]';

@@ -1,8 +1,9 @@
 import type { Condition, ObjectRef } from '../../../model/condition.ts';
+import { isPlainMap } from '../../../model/plain-map.ts';
 import type { RevertScope } from '../../../model/revertible-change.ts';
 import type { KubernetesObject } from '../objects.ts';
 import { reconcilingOwnerOf } from '../owners.ts';
-import { formatKubeFieldPath, isPlainMap, valueAtPath } from '../paths.ts';
+import { formatKubeFieldPath, valueAtPath } from '../paths.ts';
 import type { KubeChangeHistory, KubeChangeImpact, RecordedKubeChange } from './change-history.ts';
 
 export const kubeWorkloadKinds: readonly string[] = ['Deployment', 'StatefulSet', 'DaemonSet'];

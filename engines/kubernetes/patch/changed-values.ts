@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ObjectRef } from '../../../model/condition.ts';
+import { isPlainMap } from '../../../model/plain-map.ts';
 import type { DiagnosisGraph } from '../diagnosis/graph.ts';
-import { formatKubeFieldPath, isPlainMap, type KubeFieldPathStep } from '../paths.ts';
+import { formatKubeFieldPath, type KubeFieldPathStep } from '../paths.ts';
 
 export interface PatchToJudge {
   readonly ref: ObjectRef;

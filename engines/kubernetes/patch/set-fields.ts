@@ -1,8 +1,9 @@
 import type { ObjectRef } from '../../../model/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
+import { isPlainMap } from '../../../model/plain-map.ts';
 import { type PatchRefusal, type PatchRequest, patchRefusal } from '../../../model/resource-patch.ts';
 import { templated } from '../../../model/statement.ts';
-import { isPlainMap, matchesListItem, valueAtPath } from '../paths.ts';
+import { matchesListItem, valueAtPath } from '../paths.ts';
 import { parseKubeField, type WrittenStep } from './parse-field.ts';
 
 const ofContainer = /^(resources|\w+Probe|env|envFrom|image|imagePullPolicy|command|args|volumeMounts|ports)$/;

@@ -1,7 +1,8 @@
+import { isPlainMap } from '../../../model/plain-map.ts';
 import { withoutSecrets } from '../../../model/secret-patterns.ts';
 import { redactObjectSecrets } from '../history/redact.ts';
 import type { KubeEvent, KubernetesObject } from '../objects.ts';
-import { formatKubeFieldPath, isPlainMap, type KubeFieldPathStep, valueAtPath } from '../paths.ts';
+import { formatKubeFieldPath, type KubeFieldPathStep, valueAtPath } from '../paths.ts';
 
 /** A longer value is split, so that the limit on one tool result does not cut it. */
 const valueCharsMax = 340;

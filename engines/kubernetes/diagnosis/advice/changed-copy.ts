@@ -1,4 +1,4 @@
-import { isPlainMap } from '../../paths.ts';
+import { isPlainMap } from '../../../../model/plain-map.ts';
 import type { SuggestedChange } from '../cause.ts';
 import type { DiagnosisGraph } from '../graph.ts';
 import type { CachedKubeObject } from '../shapes.ts';

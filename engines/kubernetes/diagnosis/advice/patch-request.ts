@@ -1,5 +1,6 @@
+import { isPlainMap } from '../../../../model/plain-map.ts';
 import type { PatchRequest } from '../../../../model/resource-patch.ts';
-import { formatKubeFieldPath, isPlainMap, type KubeFieldPathStep } from '../../paths.ts';
+import { formatKubeFieldPath, type KubeFieldPathStep } from '../../paths.ts';
 import type { SuggestedChange } from '../cause.ts';
 
 /** A suggested change as a request for `resource.patch`. The dry run decides whether its fields may be patched. */

@@ -1,4 +1,4 @@
-import { isPlainMap } from '../../paths.ts';
+import { isPlainMap } from '../../../../model/plain-map.ts';
 import type { KubeCustomResource } from '../snapshot.ts';
 import { statusConditionsOf } from '../statuses.ts';
 import { healthSummaryTests } from './conventions.ts';
