@@ -36,7 +36,7 @@ function panel(
     const covers = isLabelled && family === 'homeostat' ? points : [];
     return html`<g class="${family}"><polyline points="${points.map((one) => html`${one.x},${one.y}`)}"/>
 ${dots.map((one) => html`<circle cx="${one.x}" cy="${one.y}" r="${family === 'static' ? 4 : 2.5}"/>`)}
-${covers.map((one) => html`<text x="${one.x - 26}" y="${one.y + 17}">${one.setting}</text>`)}
+${covers.map((one) => html`<text x="${one.x - 26}" y="${Math.min(one.y + 17, height)}">${one.setting}</text>`)}
 ${isLabelled ? html`<text x="${first!.x + (family === 'static' ? 78 : -10)}" y="${first!.y}" text-anchor="end">${name}</text>` : null}</g>`;
   });
   const ours = of('homeostat').find(({ setting }) => setting === 'p95')!;
