@@ -7,6 +7,7 @@ import { type GuardCheck, type Verdict, type VerdictEffect, verdictEffects } fro
 import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
 import type { Policy } from '../../policy/policy.ts';
 import { severityWithoutIncident } from '../../policy/selector.ts';
+import { strictestEffect } from '../build-verdict.ts';
 import { decideVerdict } from '../decide.ts';
 import type { ClusterFacts } from '../facts.ts';
 import { planFootprintOf } from '../footprint.ts';
@@ -46,7 +47,7 @@ const stateChecks = new Set([
 /**
  * Re-evaluates recorded decisions, oldest first, under another policy. The journal lacks the full cluster state, so:
  * - Targets are looked up in the given inventory. A missing target is denied.
- * - Budgets and cooldowns count the actions that this policy would have allowed.
+ * - Budgets and cooldowns count the actions that this policy would have allowed, with the approvals given then.
  * - State checks that failed at the time still fail.
  */
 export function replayPolicy(
@@ -57,7 +58,9 @@ export function replayPolicy(
   const history: ActionHistoryEntry[] = [];
   return decisions.map((recorded) => {
     const replayed = replayOne(recorded, policy, inventory, history);
-    if (replayed.now === 'auto') history.push(...actionsOf(recorded.plan, recorded.verdict.atMs, replayed.rule));
+    const wasApproved = replayed.was === 'ask' && recorded.verdict.effect === 'auto';
+    if (replayed.now === 'auto' || (replayed.now === 'ask' && wasApproved))
+      history.push(...actionsOf(recorded.plan, recorded.verdict.atMs, replayed.rule));
     return replayed;
   });
 }
@@ -89,11 +92,17 @@ function replayOne(
     decisionId: plan.decisionId,
     atMs: verdict.atMs,
     summary: plan.summary,
-    was: verdict.effect,
+    was: effectBeforeAnswer(verdict),
     now: stricter?.effect ?? newVerdict.effect,
     rule: stricter?.name ?? newVerdict.rule,
     why: stricter?.why ?? newVerdict.why,
   };
+}
+
+/** The last verdict on a plan that asked is `auto` once approved, and `deny` once rejected or expired. */
+function effectBeforeAnswer({ effect, checks }: Verdict): VerdictEffect {
+  const isAnswer = ({ name, code }: GuardCheck) => name === 'approval' && code !== 'GUARD_NOBODY_TO_ASK';
+  return checks.some(isAnswer) ? strictestEffect(checks.filter((check) => !isAnswer(check))) : effect;
 }
 
 function strictestStateCheck(checks: readonly GuardCheck[]): GuardCheck | null {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { decideVerdict } from '../../../agent/guard/decide.ts';
 import { type RecordedDecision, replayPolicy } from '../../../agent/guard/what-if/replay.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
-import { actionOn, guardInputFor, noonMs, policyWith, testCluster } from './fixture.ts';
+import { actionOn, guardInputFor, noonMs, policyWith, testApproval, testCluster } from './fixture.ts';
 
 function decision(n: number, more: Parameters<typeof guardInputFor>[0] = {}): RecordedDecision {
   const input = guardInputFor({ nowMs: noonMs + n, ...more, plan: { decisionId: `D-${n}`, cooldownMs: 0 } });
@@ -14,6 +14,30 @@ test('reports the verdicts that another policy would have given', () => {
   expect(replayPolicy([decision(1)], asking, testCluster())).toMatchObject([
     { decisionId: 'D-1', was: 'auto', now: 'ask', rule: 'k', why: verbatimStatement('careful') },
   ]);
+});
+
+test.each([
+  ['approved', 'auto'],
+  ['rejected', 'deny'],
+  ['expired', 'deny'],
+] as const)('a plan whose request was %s counts as one that asked', (state, effect) => {
+  const asking = policyWith({}, 'replace:rules: [{ id: k, effect: ask, actions: ["*"], why: careful }]');
+  const answered = decision(1, { policy: asking, approval: testApproval({ state }) });
+  expect(answered.verdict.effect).toBe(effect);
+  expect(replayPolicy([answered], asking, testCluster())).toMatchObject([{ was: 'ask', now: 'ask' }]);
+  expect(replayPolicy([answered], policyWith(), testCluster())).toMatchObject([{ was: 'ask', now: 'auto' }]);
+});
+
+test.each([
+  ['approved', 'deny'],
+  ['rejected', 'ask'],
+] as const)('after a plan was %s, a budget of one change gives %s', (state, next) => {
+  const policy = policyWith(
+    { changeBudget: '{ perTarget: 1 per 30m, perCluster: 9 per 1h }' },
+    'replace:rules: [{ id: k, effect: ask, actions: ["*"], why: careful }]',
+  );
+  const recorded = [decision(1, { policy, approval: testApproval({ state }) }), decision(2)];
+  expect(replayPolicy(recorded, policy, testCluster()).map(({ now }) => now)).toEqual(['ask', next]);
 });
 
 test('counts budgets by the actions that the replayed policy would have allowed', () => {
