@@ -14,7 +14,8 @@ import { type OutboundSettings, withResolvedPaths } from './outbound.ts';
 import { type ConfigContext, readConfig } from './read-config.ts';
 import { configSchema, type RawConfig } from './schema.ts';
 import type { ApiScope } from './scopes.ts';
-import { compileSlo } from './slo.ts';
+import { compileSlo, withUniqueIds } from './slo.ts';
+import { sloWarnings } from './slo-warnings.ts';
 import { compilePostgres, type StoreConfig } from './store.ts';
 
 export interface LlmConfig extends LlmServerConfig {
@@ -130,7 +131,11 @@ export function parseConfig(text: string, fileName: string, context: ConfigConte
       problems: [{ code: 'CONFIG_VALUE', message: translated(message), where: read.where(path), hint }],
     };
   }
-  return { ok: true, config: compileConfig(read.value, resolve(fileName)), warnings: read.warnings };
+  const ofSlos = sloWarnings(read.value.slos.map(compileSlo)).map(({ path, ...one }) => ({
+    ...one,
+    where: read.where(path),
+  }));
+  return { ok: true, config: compileConfig(read.value, resolve(fileName)), warnings: [...read.warnings, ...ofSlos] };
 }
 
 /** JSON Schema of `homeostat.yaml`, for editors and the reference. */
@@ -162,7 +167,7 @@ function compileConfig(raw: RawConfig, file: string): Config {
     playbooks: raw.playbooks.map(resolvePath),
     runbooks: raw.runbooks.map(resolvePath),
     integrations: raw.integrations.map(compileIntegration),
-    slos: raw.slos.map(compileSlo),
+    slos: withUniqueIds(raw.slos.map(compileSlo)),
     ...(raw.causes.length > 0 && { causes: raw.causes.map(compileUserCause) }),
     models: raw.models.map((model) => ({ ...model, file: model.file && resolvePath(model.file) })),
     ...(raw.mlflow && { mlflow: withResolvedPaths(raw.mlflow, resolvePath) }),

@@ -160,6 +160,8 @@ function syntaxText(error: YAMLParseError): Pick<Problem, 'message' | 'hint'> {
   if (error.code === 'MULTIPLE_DOCS')
     return { message: t`the file holds more than one YAML document`, hint: t`put each document in a separate file` };
   const message = (error.message.split('\n')[0] ?? '').replace(/ at line .*$/, '');
+  if (error.code === 'DUPLICATE_KEY')
+    return { message, hint: t`this key is already set above; move its content there` };
   return { message, hint: t`fix the YAML syntax first; other errors are reported after that` };
 }
 

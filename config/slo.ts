@@ -52,3 +52,17 @@ export function compileSlo(raw: z.output<typeof sloSchema>): Slo {
   const bound = raw.below ?? raw.above!;
   return { id, entity, metric, direction: raw.below === undefined ? 'above' : 'below', bound, target, windowMs };
 }
+
+/** Numbers a repeated id. SLOs with one id would share their state, so one that is met would hide a violation. */
+export function withUniqueIds(slos: readonly Slo[]): Slo[] {
+  const taken = new Set(slos.map(({ id }) => id));
+  return slos.map((slo, index) => {
+    if (slos.findIndex(({ id }) => id === slo.id) === index) return slo;
+    let number = 2;
+    while (taken.has(`${number}/${slo.id}`)) number++;
+    // As a prefix, so that a policy that names the id still covers both.
+    const id = `${number}/${slo.id}`;
+    taken.add(id);
+    return { ...slo, id };
+  });
+}

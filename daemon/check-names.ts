@@ -1,4 +1,5 @@
 import type { Integration, IntegrationCheckFinding } from '../agent/integration.ts';
+import { teamDeclaredSlos } from '../agent/monitor/domains.ts';
 import { allEntities, findEntities } from '../agent/monitor/find-entities.ts';
 import { isInInventory } from '../agent/monitor/inventory-index.ts';
 import { stageRefKey } from '../agent/monitor/pipeline/link-stages.ts';
@@ -10,6 +11,7 @@ import type { Config } from '../config/config.ts';
 import { entityKey } from '../model/entity.ts';
 import type { Inventory } from '../model/inventory.ts';
 import { phrase, t } from '../model/messages/language.ts';
+import type { Slo } from '../model/slo.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { callBudget } from '../net/call-budget.ts';
 import { readFirstInventories } from './check-members.ts';
@@ -24,7 +26,8 @@ export async function checkClusterNames(
 ): Promise<IntegrationCheckFinding[]> {
   const configured = configuredIntegrations(config, integrations);
   const sources = configured.filter(({ integration }) => integration.owns.length > 0);
-  const hasNames = config.slos.length > 0 || (policy !== null && clusterNamesIn(policy).length > 0);
+  const namedSlos = [policy?.limits.errorBudget?.slo ?? [], policy?.patching?.slos ?? []].flat();
+  const hasNames = config.slos.length + namedSlos.length > 0 || (policy !== null && clusterNamesIn(policy).length > 0);
   if (!hasNames || sources.length === 0) return [];
   const calls = callBudget(config.ownLimits.callsPerMinute, systemTime.clock);
   const context = integrationContextOf(config, { ...systemTime, calls });
@@ -32,6 +35,7 @@ export async function checkClusterNames(
   const unknown = inventory && [
     ...(policy === null ? [] : unknownClusterNames(policy, inventory)),
     ...unknownSloEntities(config, inventory, pipeline),
+    ...unknownSloIds(namedSlos, [...config.slos, ...teamDeclaredSlos(inventory)]),
   ];
   const late = sources.find(({ entry }) => !rawParts.has(entry.name));
   if (unknown?.length === 0) return [];
@@ -42,6 +46,16 @@ export async function checkClusterNames(
 
 function warning(says: string, fix: string): IntegrationCheckFinding {
   return { result: 'WARN', what: phrase('names'), says: escapeForDisplay(says), fix: escapeForDisplay(fix) };
+}
+
+function unknownSloIds(named: readonly string[], slos: readonly Slo[]): { message: string; hint: string }[] {
+  const ids = slos.map(({ id }) => id);
+  return named
+    .filter((name) => !ids.some((id) => `/${id}`.endsWith(`/${name}`)))
+    .map((name) => ({
+      message: t`the policy names the SLO ${name}, which \`slos\` does not define`,
+      hint: nearestValueHint(name, ids),
+    }));
 }
 
 function unknownSloEntities(

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { parseDocumentWithSchema } from '../../config/document.ts';
-import { compileSlo, sloSchema } from '../../config/slo.ts';
+import { compileSlo, sloSchema, withUniqueIds } from '../../config/slo.ts';
 import type { TeamDomain } from '../../model/domain.ts';
 import type { Slo } from '../../model/slo.ts';
 import type { EarlyWarning } from '../../model/warning.ts';
@@ -54,7 +54,7 @@ function slosOf(namespace: KubernetesObject, validationWarnings: EarlyWarning[])
     );
     return [];
   }
-  return read.value.slos.map(compileSlo).map(({ id, entity, ...rest }) => ({
+  return withUniqueIds(read.value.slos.map(compileSlo)).map(({ id, entity, ...rest }) => ({
     ...rest,
     id: `${id}@${name}`,
     entity: { ...entity, id: `${name}/${entity.id}` },

@@ -119,7 +119,7 @@ export function checkPolicyWindows(context: GuardContext): GuardCheck[] {
   return open.length > 0 ? open : [passedCheck('windows', statement('no-window-open'))];
 }
 
-/** Restricts actions while an SLO's error budget is nearly spent. An unmeasured SLO counts as spent. */
+/** Restricts actions while an SLO's error budget is nearly spent. An SLO that is not defined counts as spent. */
 export function checkErrorBudget(context: GuardContext): GuardCheck {
   const { policy, facts } = context;
   const limit = policy.limits.errorBudget;

@@ -163,4 +163,16 @@ export const configTexts = {
   '"{0}" is not a percentage or ratio': '비율이 아닙니다: "{0}"',
   'such as "99%" or 0.99': '예: "99%", 0.99',
   'is not a factor such as 2x': '2x 같은 배수가 아닙니다',
+  'another SLO has the id {0}, so this one runs as {1}':
+    '다른 SLO가 id {0}을(를) 사용하므로 이 SLO는 {1} 이름으로 실행됩니다',
+  'give it an id of its own': '고유한 id를 지정하세요',
+  '{0} is not a built-in metric': '{0}은(는) 내장 메트릭이 아닙니다',
+  '{0} is a counter, so the bound applies to its total and not to its rate':
+    '{0}은(는) 카운터이므로 기준값이 증가율이 아닌 누적값에 적용됩니다',
+  'use a gauge, such as queue.oldest_age or stage.freshness':
+    'queue.oldest_age 또는 stage.freshness 같은 게이지를 사용하세요',
+  '{0} is not measured for the kind {1}': '{0}은(는) {1} 종류에서는 측정되지 않습니다',
+  '{0} is a share from 0 to 1': '{0}은(는) 0에서 1 사이의 비율입니다',
+  'for {0} %, write {1}': '{0} %를 뜻한다면 {1} 값을 쓰세요',
+  'this key is already set above; move its content there': '이 키는 위에 이미 있습니다. 내용을 그쪽으로 옮기세요',
 };

@@ -207,4 +207,6 @@ export const daemonTexts = {
   'the agent cannot act: {0}; {1}; {2}': '에이전트가 멈춰 있습니다: {0}; {1}; {2}',
   'it has received no inventory of its cluster since it started': '시작한 뒤로 클러스터 정보를 받지 못했습니다',
   'run homeostat doctor to find the cause': 'homeostat doctor로 원인을 확인하세요',
+  'the policy names the SLO {0}, which `slos` does not define':
+    '정책이 SLO {0}을(를) 참조하지만 `slos`에 정의되어 있지 않습니다',
 };

@@ -1,0 +1,48 @@
+import { t } from '../model/messages/language.ts';
+import { wellKnownMetric, wellKnownMetrics } from '../model/metrics.ts';
+import { freshnessMetric } from '../model/pipeline/stage.ts';
+import type { Slo } from '../model/slo.ts';
+import { closestMatch } from './closest-match.ts';
+import type { ValidationError } from './document.ts';
+import { withUniqueIds } from './slo.ts';
+
+type Warning = readonly [key: string, message: string, hint: string];
+
+/** SLOs that do not measure what they seem to. They are warnings, because earlier releases load such files. */
+export function sloWarnings(written: readonly Slo[]): ValidationError[] {
+  return withUniqueIds(written).flatMap((slo, index) => {
+    const { id } = written[index]!;
+    const renamed: Warning = [
+      'id',
+      t`another SLO has the id ${id}, so this one runs as ${slo.id}`,
+      t`give it an id of its own`,
+    ];
+    return [slo.id === id ? null : renamed, metricWarning(slo)]
+      .filter((warning) => warning !== null)
+      .map(([key, message, hint]) => ({ code: 'CONFIG_VALUE', message, hint, path: ['slos', index, key] }));
+  });
+}
+
+function metricWarning({ metric, entity, direction, bound }: Slo): Warning | null {
+  const known = wellKnownMetric(metric);
+  if (known === undefined) {
+    // Any other name may be a custom series.
+    const meant =
+      Object.entries(wellKnownMetrics).find(([, { word }]) => word === metric)?.[0] ??
+      closestMatch(metric, [freshnessMetric, ...Object.keys(wellKnownMetrics)]);
+    if (meant === null || meant === metric) return null;
+    return ['metric', t`${metric} is not a built-in metric`, t`did you mean "${meant}"?`];
+  }
+  if (known.type === 'counter')
+    return [
+      'metric',
+      t`${metric} is a counter, so the bound applies to its total and not to its rate`,
+      t`use a gauge, such as queue.oldest_age or stage.freshness`,
+    ];
+  // A stage stands for an entity whose kind only the inventory tells.
+  if (entity.kind !== 'resource' && !known.of.includes(entity.kind))
+    return ['entity', t`${metric} is not measured for the kind ${entity.kind}`, t`one of: ${known.of.join(', ')}`];
+  if (known.unit === '1' && bound > 1)
+    return [direction, t`${metric} is a share from 0 to 1`, t`for ${bound} %, write ${bound / 100}`];
+  return null;
+}
