@@ -3,9 +3,10 @@ import type { RequestOptions } from 'node:https';
 import type { KubeConfig } from '@kubernetes/client-node';
 import { goCompatibleProxyFor } from '../../net/proxy.ts';
 import { type KubeRequestSigner, type KubernetesApi, kubernetesApi } from './kube-api.ts';
+import { loadKubeconfig } from './load-kubeconfig.ts';
 
 export interface KubeClusterAccess {
-  /** Absolute path of a kubeconfig. Defaults to `KUBECONFIG`, `~/.kube/config`, or the pod's service account. */
+  /** Absolute path of a kubeconfig, or a list. Defaults to `KUBECONFIG`, `~/.kube/config`, or the pod's service account. */
   readonly kubeconfig?: string | undefined;
   /** Kubeconfig context; defaults to the current one. */
   readonly context?: string | undefined;
@@ -16,10 +17,7 @@ export async function connectToKubernetes({ kubeconfig, context }: KubeClusterAc
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = 443, KUBECONFIG } = process.env;
   if (host !== undefined && (kubeconfig ?? context ?? KUBECONFIG) === undefined)
     return kubernetesApi(httpsUrlOf(host, port), signAsPod);
-  const { KubeConfig } = await import('@kubernetes/client-node');
-  const config = new KubeConfig();
-  if (kubeconfig !== undefined) config.loadFromFile(kubeconfig);
-  else config.loadFromDefault();
+  const config = await loadKubeconfig(kubeconfig ?? KUBECONFIG);
   if (context !== undefined) {
     if (config.getContextObject(context) === null) {
       const known = config.getContexts().map(({ name }) => name);
@@ -37,6 +35,7 @@ export async function connectToKubernetes({ kubeconfig, context }: KubeClusterAc
   const namespace = config.getContextObject(config.getCurrentContext())?.namespace ?? null;
   const user = config.getCurrentUser();
   if (!user?.exec) return kubernetesApi(cluster.server, (options) => config.applyToHTTPSOptions(options), namespace);
+  const { KubeConfig } = await import('@kubernetes/client-node');
   const key = JSON.stringify([cluster.server, user]);
   if (!pluginSigners.has(key))
     pluginSigners.set(

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { basename, join, resolve } from 'node:path';
+import { basename, delimiter, join, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import type { Integration } from '../../../agent/integration.ts';
 import type { Config } from '../../../config/config.ts';
@@ -18,7 +18,7 @@ import { type CliIo, type CliOptions, textOption } from '../../io.ts';
 /** An integration that a flag such as `--kubeconfig` selects, so that no configuration file is needed. */
 export interface FlagSelectedIntegration {
   readonly integration: Integration;
-  /** Absolute path of the file that the flag names, such as a kubeconfig. */
+  /** Absolute path of the file that the flag names, such as a kubeconfig, or a list of paths as in `KUBECONFIG`. */
   readonly file: string;
 }
 
@@ -29,7 +29,9 @@ export interface FlagSelectedIntegration {
 export function integrationSelectedByFlag(io: CliIo, options: CliOptions): FlagSelectedIntegration | null {
   for (const integration of io.integrations) {
     const file = integration.alone === undefined ? null : textOption(options, integration.alone);
-    if (file !== null) return { integration, file: resolve(io.workDir, file) };
+    if (file === null) continue;
+    const paths = existsSync(resolve(io.workDir, file)) ? [file] : file.split(delimiter).filter(Boolean);
+    return { integration, file: paths.map((path) => resolve(io.workDir, path)).join(delimiter) };
   }
   return null;
 }
