@@ -1,8 +1,8 @@
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
 import { phrase, t } from '../../model/messages/language.ts';
-import type { KubernetesApi } from '../shared/kube-api.ts';
+import { KubeApiError, type KubernetesApi } from '../shared/kube-api.ts';
 import { connectToKubernetes, type KubeClusterAccess } from '../shared/kube-connect.ts';
-import { apiGroupOfVersion, kubeCollections } from './collections.ts';
+import { apiGroupOfVersion, kubeCollectionPath, kubeCollections } from './collections.ts';
 import { discoverCustomKinds } from './diagnosis/custom-resources.ts';
 import { hasProgressRule } from './diagnosis/health/stalled.ts';
 import {
@@ -43,6 +43,7 @@ export async function checkKubernetes(
     const permissions = await permissionFindings(api, watched, signal);
     return [
       { result: 'ok', what: phrase('API server'), says: t`version ${gitVersion} at ${api.server}`, fix: null },
+      ...(await missingNamespaceFindings(api, watched, signal)),
       ...permissions,
       ...(await checkKnative(api, signal)),
     ];
@@ -50,6 +51,25 @@ export async function checkKubernetes(
     const fix = t`try \`kubectl get --raw /readyz\` with the same kubeconfig`;
     return [{ result: 'FAIL', what: phrase('API server'), says: `${api.server}: ${(error as Error).message}`, fix }];
   }
+}
+
+async function missingNamespaceFindings(
+  api: KubernetesApi,
+  { namespaces }: Watched,
+  signal: AbortSignal,
+): Promise<IntegrationCheckFinding[]> {
+  const check = (name: string) =>
+    api.request({ path: kubeCollectionPath('namespaces', null, name), signal }).then(
+      () => [],
+      (error): IntegrationCheckFinding[] => {
+        if (!(error instanceof KubeApiError)) throw error;
+        // A missing permission has a finding of its own.
+        if (error.status !== 404) return [];
+        const says = t`The namespace ${name} does not exist; correct \`namespaces\`.`;
+        return [{ result: 'WARN', what: phrase('names'), says, fix: 'kubectl get namespaces' }];
+      },
+    );
+  return (await Promise.all(namespaces.map(check))).flat();
 }
 
 const purposes = {

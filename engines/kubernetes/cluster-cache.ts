@@ -139,6 +139,15 @@ export class KubeClusterCache implements SyncedKubeObjects {
     ];
   }
 
+  /** The configured namespaces that do not exist. Lists within them succeed, and are empty. */
+  missingNamespaces(): string[] {
+    return this.#byName
+      .get('namespaces')!
+      .flatMap(({ namespace, followed }) =>
+        namespace !== null && followed.error !== null && followed.isAbsent ? namespace : [],
+      );
+  }
+
   /** Whether the first list request of every resource type has finished, successfully or not. */
   isListed(): boolean {
     return this.#sources.every(({ followed }) => followed.lastSyncAtMs !== null || followed.error !== null);

@@ -290,6 +290,7 @@ export class KubeClusterWatch {
       ...seen.warnings!,
       ...this.#diagnostician.warnings,
       ...kubeletWarnings,
+      ...this.#cluster.missingNamespaces().map(missingNamespace),
       ...(this.#options.isNarrowed ? [narrowedTo(this.#options.namespaces)] : []),
     ];
     const workloads = this.#diagnostician.goingBack.withRollbacks(seen.workloads!, this.#conditions);
@@ -336,6 +337,12 @@ const narrowedTo = ([namespace]: readonly string[]): EarlyWarning => ({
   kind: 'unusable',
   about: 'the list of all namespaces',
   detail: `forbidden, so only the context's namespace ${namespace} is watched; set \`namespaces\` to choose`,
+});
+
+const missingNamespace = (name: string): EarlyWarning => ({
+  kind: 'unusable',
+  about: `the namespace ${name}`,
+  detail: 'it does not exist; correct `namespaces`',
 });
 
 /** Blanks an object's resourceVersion, so that an update that changes nothing else compares as equal. */

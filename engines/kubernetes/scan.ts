@@ -13,7 +13,7 @@ const evidenceMs = 6_000;
 
 /**
  * Lists the cluster once and diagnoses it.
- * @throws if the pods and workloads cannot be read
+ * @throws if the pods and workloads cannot be read, or none of the namespaces exists
  */
 export async function scanKubernetes(
   access: KubeClusterAccess,
@@ -34,6 +34,10 @@ export async function scanKubernetes(
   }
   const syncError = cluster.syncError(clock.nowMs());
   if (syncError !== null) throw new Error(`${api.server}: ${syncError}`);
+  const missing = cluster
+    .missingNamespaces()
+    .map((name) => t`The namespace ${name} does not exist; correct \`namespaces\`.`);
+  if (missing.length > 0 && missing.length === namespaces.length) throw new Error(missing.join(' '));
   const diagnostician = new KubeDiagnostician(cluster, {
     api,
     clock,
@@ -50,6 +54,7 @@ export async function scanKubernetes(
   ]);
   const unknown = [...cluster.unreadable(), ...(diagnostician.logs.isForbidden ? ['pods/log'] : [])];
   const notes = [
+    ...missing,
     ...(namespaces === configured
       ? []
       : [t`Only the context's namespace ${namespaces[0]} was scanned: listing pods in all namespaces is forbidden.`]),

@@ -1,4 +1,6 @@
-import { afterAll, beforeAll, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { systemTime } from '../../daemon/system-clock.ts';
+import { checkKubernetes } from '../../engines/kubernetes/check.ts';
 import { kubeApiPath } from '../../engines/kubernetes/collections.ts';
 import { scanKubernetes } from '../../engines/kubernetes/scan.ts';
 import { connectToKubernetes } from '../../engines/shared/kube-connect.ts';
@@ -59,4 +61,14 @@ test.each(adviceCases)('%s prints kubectl %s', (namespace, verb, fact) => {
 
 test('a draining machine keeps its finalizer, and the finding says what it waits for', () => {
   expectAdvice(found, 'machines', 'describe', 'shop/db-0');
+});
+
+test('a misspelt namespace is never reported as healthy', async () => {
+  const [access, signal] = [{ kubeconfig: kube.kubeconfig }, AbortSignal.timeout(240_000)];
+  const scan = (...namespaces: string[]) =>
+    scanKubernetes(access, namespaces, { ...systemTime, pathOf: String, signal });
+  await expect(scan('shpo')).rejects.toThrow('shpo');
+  expect((await scan('default', 'shpo')).notes).toEqual([expect.stringContaining('shpo')]);
+  const findings = await checkKubernetes(access, { namespaces: ['default', 'shpo'], kubelets: false }, signal);
+  expect(findings.filter(({ what }) => what === 'names')).toMatchObject([{ says: expect.stringContaining('shpo') }]);
 });

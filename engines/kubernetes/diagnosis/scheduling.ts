@@ -103,7 +103,7 @@ function unseenByScheduler(subject: DiagnosisSubject): Detail {
     field: subject.fields('schedulerName')[0],
     fix:
       schedulerName === 'default-scheduler'
-        ? { text }
+        ? { text: templated(phrase('Check that kube-scheduler runs')) }
         : subject.patchFix(
             text,
             { schedulerName: null },

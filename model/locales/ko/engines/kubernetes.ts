@@ -231,4 +231,7 @@ export const kubernetesEngineTexts = {
   '{0} container logs were not read, to stay within the budget.':
     '조회 한도 때문에 컨테이너 로그 {0}개를 읽지 않았습니다.',
   'Custom resources were not checked: {0}': '커스텀 리소스를 검사하지 못했습니다: {0}',
+  'The namespace {0} does not exist; correct `namespaces`.':
+    '네임스페이스 {0}이(가) 없습니다. `namespaces`를 수정하세요.',
+  'Check that kube-scheduler runs': 'kube-scheduler가 실행 중인지 확인하세요',
 };
