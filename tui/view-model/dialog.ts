@@ -156,7 +156,7 @@ function typeKey(dialog: ConfirmDialog, typing: NonNullable<ConfirmDialog['typin
 
 function finishTyping(dialog: ConfirmDialog, { wants, text }: NonNullable<ConfirmDialog['typing']>): DialogKeyResult {
   const number = numberToType(dialog);
-  if (wants === 'number' && text.trim() !== number) {
+  if (wants === 'number' && text.trim().padStart(number.length, '0') !== number) {
     return { dialog: { ...dialog, error: t`that is not ${number}; nothing was sent` }, command: null };
   }
   if (wants === 'reason' && text.trim() === '') {
