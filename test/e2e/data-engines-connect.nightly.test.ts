@@ -182,7 +182,8 @@ test.runIf(canRun('java'))(
     await expect.poll(agent.open, waiting).toContain('connector-no-input connect/misspelt');
     renameSync(join(folder, 'rotated'), join(folder, 'rotated.1'));
     await expect.poll(() => agent.open().join(), waiting).toContain('connect/rotated');
-    expect(agent.open()).toEqual([
+    // The failures open an incident beside their loss only if the agent saw the connector before they began.
+    expect(agent.open().filter((one) => one !== 'stage-errors connect/drops')).toEqual([
       'connector-cannot-write connect/blocked',
       'connector-dead-letters connect/diverts',
       'connector-no-input connect/misspelt',
