@@ -6,6 +6,7 @@ import type { Action } from '../../model/action.ts';
 import { type ActionName, type ActionSpec, actionCatalogue } from '../../model/actions.ts';
 import { entityKey } from '../../model/entity.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
+import { isPageOnlyPlan } from '../../model/plan.ts';
 import type { AgentRecord, JournalRow } from '../../model/record.ts';
 import type { AgentMode } from '../../model/verdict.ts';
 import type { SimWorld } from '../../sim/world.ts';
@@ -179,6 +180,8 @@ export class SafetyInvariants {
     for (const otherId of others) {
       const other = otherId === id ? undefined : knowledge.decisions.get(otherId);
       if (other === undefined || other.outcome !== null) continue;
+      // Every page has the cluster as its target, and those of different incidents must not wait for each other.
+      if (other.plan.incidentId !== plan.incidentId && [plan, other.plan].every(isPageOnlyPlan)) continue;
       const isActing = [...other.actions.values()].some(({ state }) => state === 'intended');
       const theirs = other.plan.footprint;
       const shared = [
