@@ -107,6 +107,8 @@ export interface Workload extends WorkloadStateFacts, RehearsedRollback {
   readonly rollout?: 'rolling' | 'paused' | 'stuck';
   /** Why the engine cannot create the missing instances. */
   readonly pending?: PendingStatus;
+  /** The engine starts instances in order, and creates no more until those that exist are ready. */
+  readonly awaitsReadiness?: true;
   /** Set if an autoscaler controls `desired`. */
   readonly autoscaler?: {
     readonly floor: number;

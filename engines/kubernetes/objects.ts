@@ -167,6 +167,7 @@ export interface WorkloadController extends KubernetesObject {
   readonly spec: {
     readonly replicas?: number;
     readonly paused?: boolean;
+    readonly podManagementPolicy?: string;
     readonly strategy?: { readonly type?: string; readonly rollingUpdate?: { readonly maxSurge?: number | string } };
     readonly template: PodTemplate & {
       /**
@@ -185,6 +186,7 @@ export interface WorkloadController extends KubernetesObject {
     readonly observedGeneration?: number;
     readonly replicas?: number;
     readonly readyReplicas?: number;
+    readonly availableReplicas?: number;
     readonly updatedReplicas?: number;
     readonly updatedNumberScheduled?: number;
     readonly desiredNumberScheduled?: number;

@@ -118,6 +118,7 @@ function toWorkload(
   const pending = failure
     ? ({ reason: /quota/.test(failure) ? 'quota' : 'other', detail: failure } as const)
     : undefined;
+  const awaitsReadiness = spec.podManagementPolicy === 'OrderedReady' && (status.availableReplicas ?? 0) < pods.length;
   const sameDefect = newest && previous && whyReplicaSetRollbackCannotHelp(newest, previous, pods, pending);
   return {
     id: kubeIdOf(controller),
@@ -135,6 +136,7 @@ function toWorkload(
     generation: workloadGenerationOf(controller, autoscaler),
     ...(rollout && { rollout }),
     ...(pending && { pending }),
+    ...(awaitsReadiness && { awaitsReadiness }),
     ...(sameDefect && { sameDefect }),
     ...(autoscaler && { autoscaler: boundsOf(autoscaler) }),
     domainId: metadata.namespace ?? '',

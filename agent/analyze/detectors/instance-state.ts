@@ -94,10 +94,10 @@ function findMissingMembers({ topology, nowMs }: AnalysisContext, known: KnownIn
   // it exits.
   const isPresent = ({ state, graceEndsAtMs = 0 }: Instance) => !isLeaving.has(state) || nowMs < graceEndsAtMs;
   const suspects = mayBeShort(topology.instancesOfWorkload)(topology.inventory.workloads);
-  return suspects.flatMap(({ id, desired, pending, rollout }): Finding[] => {
+  return suspects.flatMap(({ id, desired, pending, rollout, awaitsReadiness }): Finding[] => {
     const there = (topology.instancesOfWorkload.get(id) ?? []).filter(isPresent).length;
-    // Do not report missing instances if the workload is pending or in a rolling update.
-    if (there >= desired || pending !== undefined || rollout === 'rolling') return [];
+    // The engine has its own reason for not creating them, so they were not removed.
+    if (there >= desired || pending !== undefined || rollout === 'rolling' || awaitsReadiness) return [];
     const unlisted: string[] = [];
     known.forEach(({ workloadId, lastSeenMs }, name) => {
       if (lastSeenMs !== stillListed && workloadId === id && nowMs - lastSeenMs <= forgetAfterMs) unlisted.push(name);

@@ -292,3 +292,26 @@ describe('a custom resource', () => {
     expect(await under('True')).toMatchObject([{ object: { name: 'part' } }]);
   });
 });
+
+test.each([
+  ['OrderedReady', 'starts', 5, 0, false],
+  ['OrderedReady', 'stays unready', 3_600, 0, true],
+  ['OrderedReady', 'is ready', 3_600, 1, true],
+  ['Parallel', 'starts', 5, 0, true],
+])('under %s, the only pod of three %s', (podManagementPolicy, state, ageS, availableReplicas, isFault) => {
+  const set = controller('web', 3);
+  const alarms = alarmsOf({
+    statefulsets: [
+      {
+        ...set,
+        spec: { ...set.spec, podManagementPolicy },
+        status: { replicas: 1, updatedReplicas: 1, availableReplicas },
+      },
+    ],
+    pods: [pod('web-0', 'StatefulSet', runningPodStatus(availableReplicas > 0, ageS, ageS))],
+  });
+  expect([alarms.length > 0, alarms.includes('members-missing')]).toEqual([
+    isFault,
+    isFault && state !== 'stays unready',
+  ]);
+});
