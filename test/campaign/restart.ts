@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as pause } from 'node:timers/promises';
-import { restoreKnowledge } from '../../agent/knowledge/restore.ts';
-import { serializeKnowledge } from '../../agent/knowledge/snapshot.ts';
+import { restoreKnowledgeFromSnapshot, serializeKnowledge } from '../../agent/knowledge/snapshot.ts';
 import { sampleForecastRecord } from '../../bench/decisions.ts';
+import { journalFileIndex } from '../../stores/journal-index.ts';
 import { openSqliteJournal } from '../../stores/journal-sqlite.ts';
 import { createKnowledgeSnapshotWriter, restoreKnowledgeFromJournalFile } from '../../stores/snapshot-file.ts';
 import { between, seeded } from './random.ts';
@@ -84,8 +84,13 @@ function check(kill: number): void {
   ratios.push((performance.now() - beganMs) / rawMs);
   rows = journal.head().seq;
   fromSnapshot += fullBecause === null ? 1 : 0;
-  if (serializeKnowledge(knowledge) !== serializeKnowledge(restoreKnowledge(journal.read(1))))
-    failures.push(`kill ${kill}: it knows something else`);
+  const indexed = {
+    read: (seq: number) => journal.read(seq),
+    head: () => journal.head(),
+    index: journalFileIndex(path),
+  };
+  if (serializeKnowledge(knowledge) !== serializeKnowledge(restoreKnowledgeFromSnapshot(null, indexed).knowledge))
+    failures.push(`kill ${kill}: the restored knowledge differs from a full replay`);
   journal.close();
 }
 
