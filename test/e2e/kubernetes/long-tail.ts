@@ -30,6 +30,12 @@ export function longTailTests(): void {
       policy: repairPolicy,
     });
     await using mcp = await connectMcpOverStdio(['mcp', '--config', agent.config]);
+    // The replay is faster than detection, and only three proposals may be open without an incident.
+    const undetected = () =>
+      longTailNamespaces.filter(
+        (name) => !agent.records('incident').some(({ entity }) => entity.id.includes(`${name}/`)),
+      );
+    await expect.poll(() => undetected().length, { timeout: 300_000, interval: 3_000 }).toBeLessThanOrEqual(2);
     for (const { tool, input, shows = [], diff } of calls) {
       const unseen = async () => {
         const { facts } = await mcp.call<{ facts: ToolFact[] }>(tool, input);
