@@ -151,7 +151,7 @@ function rollbacks(): void {
     await using agent = await watch(space);
     await space.kubectl('delete secret bank');
     await space.kubectl('rollout restart deployment/app');
-    await agent.paged('previous version also needs Secret bank');
+    await agent.paged(`Secret ${space.name}/bank, which does not exist`);
     expect(agent.changes()).toEqual([]);
   });
 
