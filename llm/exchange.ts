@@ -60,6 +60,8 @@ export class LlmHttpExchange {
     const { api } = this.#dialect;
     const { signal, messages, outputTokens } = this.#call;
     this.#headers = headers;
+    // A POST is not sent again if the server has just closed a kept connection, and a new one costs little beside a reply.
+    headers.set('connection', 'close');
     await setLlmAuthHeaders(headers, this.#server, api);
     this.sent = JSON.stringify(llmRequestBody(sdkBody, this.#call, this.#server, this.#dialect));
     const request = { method: 'POST', headers, body: this.sent, signal, bytesMax: bodyBytesMax(outputTokens) };

@@ -91,3 +91,20 @@ test('neither traces nor logs prompts, even if environment variables enable that
   expect(calls).toBe(0);
   for (const spy of printed) expect(spy).not.toHaveBeenCalled();
 });
+
+test('a server that has closed an idle connection still gets the next request', async ({ onTestFinished }) => {
+  const used = new WeakSet();
+  const closing = createServer(({ socket }, response) => {
+    if (used.has(socket)) return void socket.destroy();
+    used.add(socket);
+    response.end(
+      JSON.stringify({ choices: [{ finish_reason: 'stop', message: { role: 'assistant', content: '{}' } }] }),
+    );
+  });
+  await new Promise<void>((resolve) => closing.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => void closing.close());
+  const baseUrl = `http://127.0.0.1:${(closing.address() as AddressInfo).port}/v1`;
+  const model = createChatLanguageModel({ baseUrl, model: 'fake', apiKey: 'key-1' }, systemTime);
+  for (const _ of [1, 2])
+    expect(await new Promise((resolve) => model.ask(request, resolve))).toMatchObject({ ok: true });
+});
