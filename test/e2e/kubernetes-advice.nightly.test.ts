@@ -69,6 +69,6 @@ test('a misspelt namespace is never reported as healthy', async () => {
     scanKubernetes(access, namespaces, { ...systemTime, pathOf: String, signal });
   await expect(scan('shpo')).rejects.toThrow('shpo');
   expect((await scan('default', 'shpo')).notes).toEqual([expect.stringContaining('shpo')]);
-  const findings = await checkKubernetes(access, { namespaces: ['default', 'shpo'], kubelets: false }, signal);
+  const findings = await checkKubernetes(access, { namespaces: ['default', 'shpo'], kubelets: 'none' }, signal);
   expect(findings.filter(({ what }) => what === 'names')).toMatchObject([{ says: expect.stringContaining('shpo') }]);
 });
