@@ -107,7 +107,10 @@ export const remediatedFaults: Readonly<Record<string, RemediatedFault>> = {
   'a stateful set whose broken member outlives the mended template': {
     async fault(space) {
       await release({ runs: 'exit 3' }, { kind: 'StatefulSet' })(space);
-      await adminShell(`until kubectl -n ${space.name} get pod app-1 | grep -E 'Error|BackOff'; do sleep 2; done`);
+      // The old pod shows Error too while it is killed, so only a restart proves that the broken one exists.
+      await adminShell(
+        `until kubectl -n ${space.name} get pod app-1 -o yaml | grep 'restartCount: [1-9]'; do sleep 2; done`,
+      );
       await space.apply(appManifest({ ...healthy, kind: 'StatefulSet' }));
     },
     by: 'instance.restart',
