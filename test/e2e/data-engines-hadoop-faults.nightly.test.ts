@@ -29,6 +29,7 @@ async function startHdfs() {
       'dfs.replication': 2,
       'dfs.heartbeat.interval': 1,
       'dfs.namenode.decommission.interval': 1,
+      'dfs.namenode.reconstruction.pending.timeout-sec': 10,
       'dfs.namenode.checkpoint.txns': 30,
       'dfs.datanode.directoryscan.interval': 5,
       'dfs.datanode.hostname': '127.0.0.1',
@@ -74,14 +75,16 @@ test.runIf(canRun('java'))(
     const agent = await watchedEngine({ kind: 'hadoop', nameNodes: [url], userName });
     expect.soft([await agent.scan(), agent.open()]).toEqual([[], []]);
 
+    // First, because the NameNode may try to copy the lost block from a DataNode that is leaving.
+    for (const block of globSync(`${folder}/data-*/**/blk_*[0-9]`))
+      if (readFileSync(block, 'utf8') === 'roomy') rmSync(block);
+    await expect.poll(agent.open, waiting).toContain('blocks-missing hdfs');
     await put('/full', 'SETQUOTA&namespacequota=2');
     await put(`/deep${'/d'.repeat(90)}`, 'MKDIRS');
     writeFileSync(join(folder, 'exclude'), leaving);
     await admin('-refreshNodes');
     replaceByFile(join(folder, 'name-b'));
     await admin('-rollEdits');
-    for (const block of globSync(`${folder}/data-*/**/blk_*[0-9]`))
-      if (readFileSync(block, 'utf8') === 'roomy') rmSync(block);
     const faults = [
       'blocks-missing hdfs',
       `decommission-stuck hdfs/${leaving}`,
