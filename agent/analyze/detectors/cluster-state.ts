@@ -4,6 +4,7 @@ import type { PartitionCounts, ReplicaGroup } from '../../../model/inventory.ts'
 import type { ClusterEvent, EventName } from '../../../model/observation.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
+import { reportedConditions } from './conditions.ts';
 
 /** Current leader and recent leader changes of each replica group. */
 export type LeaderHistory = Map<string, { leaderId: string | null; readonly changes: LeaderChange[] }>;
@@ -35,13 +36,22 @@ export function findNodesDown(context: AnalysisContext): Finding[] {
 export function findQuorumAtRisk(context: AnalysisContext, history: LeaderHistory): Finding[] {
   return flatMap(context.inventory.replicaGroups, (group): Finding[] => {
     const status = quorumStatusOf(group);
-    if (status === null || isElecting(group, history, context.nowMs)) return [];
+    if (status === null || isElecting(group, history, context.nowMs) || isReportedAsLoss(group, context)) return [];
     const { lost, explanation } = status;
     const severity = lost ? 'critical' : 'warning';
     const entity = { kind: 'replica-group', id: group.id } as const;
     const finding = { kind: 'quorum-at-risk', entity, metric: null, sinceMs: null, model: 'inventory' } as const;
     return [{ ...finding, score: lost ? 10 : 5, severity, explanation }];
   });
+}
+
+/** With every member online, data that the engine counts as lost has an incident of its own, which names it. */
+function isReportedAsLoss({ id, members, partitions }: ReplicaGroup, { monitor }: AnalysisContext): boolean {
+  if (!partitions?.offline || partitions.readOnly > 0 || !members.every(({ online }) => online)) return false;
+  return reportedConditions(monitor, 'engine').some(
+    ({ condition: { entity, loss } }) =>
+      entity.kind === 'replica-group' && entity.id === id && (loss?.count ?? 0) >= partitions.offline,
+  );
 }
 
 /** A group of healthy members elects a leader within this time. */

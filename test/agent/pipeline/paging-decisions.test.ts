@@ -46,3 +46,19 @@ test('a sink that is paused on purpose pages only when its records are about to 
   line.after(120);
   expect(line.harness.hasPaged).toBe(true);
 });
+
+test('lost blocks are one incident, and more that go offline are another', () => {
+  const line = new Line();
+  const setOffline = (offline: number) => {
+    const partitions = { all: 9, underReplicated: offline, readOnly: 0, offline };
+    line.replicaGroups = [
+      { id: 'files', members: [], leaderId: null, leaderless: true, quorum: 0, minInSync: 0, partitions },
+    ];
+  };
+  setOffline(1);
+  line.after(30);
+  line.conditions = [conditionOn({ kind: 'replica-group', id: 'files' }, 'records-lost', { loss: { count: 1 } })];
+  expect(line.after(180)).toEqual(['files undefined merged', 'files records-lost open']);
+  setOffline(2);
+  expect(line.after(60).filter((one) => one.endsWith('open'))).toHaveLength(2);
+});

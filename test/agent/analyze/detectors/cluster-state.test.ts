@@ -6,6 +6,7 @@ import {
 } from '../../../../agent/analyze/detectors/cluster-state.ts';
 import type { AnalysisContext } from '../../../../agent/analyze/signals/finding.ts';
 import { redactRecord } from '../../../../agent/knowledge/redact.ts';
+import { createMonitor } from '../../../../agent/monitor/monitor.ts';
 import { topologyOf } from '../../../../agent/monitor/topology.ts';
 import type { ReplicaGroup } from '../../../../model/inventory.ts';
 import type { ClusterEvent } from '../../../../model/observation.ts';
@@ -16,7 +17,10 @@ import { testCluster } from '../../guard/fixture.ts';
 const members = ['a', 'b', 'c'].map((instanceId) => ({ instanceId, online: true, inSync: true }));
 const group: ReplicaGroup = { id: 'orders', members, leaderId: null, quorum: 2, minInSync: 2 };
 const severityOf = (more: Partial<ReplicaGroup>) => {
-  const analysisContext = { inventory: testCluster({ replicaGroups: [{ ...group, ...more }] }) } as AnalysisContext;
+  const analysisContext = {
+    inventory: testCluster({ replicaGroups: [{ ...group, ...more }] }),
+    monitor: createMonitor({ clusterId: 'lab' }),
+  } as AnalysisContext;
   return findQuorumAtRisk(analysisContext, new Map())[0]?.severity ?? 'none';
 };
 
