@@ -19,8 +19,11 @@ const parallel = { maxWorkers: availableParallelism(), testTimeout: 180_000 };
 /** Importing the product takes about a second, so files share a process unless they are listed in `isolated`. */
 const shared = { ...parallel, isolate: false };
 
-/** These mock a module, or change the environment, the timers or the terminal. */
 const isolated = [
+  // These start a daemon, which ends its process if that exceeds `ownLimits.memory`.
+  'test/{daemon,releases}/**/*.test.ts',
+  'test/{api/mcp/{agent,patch},cli/upgrade,stores/format-version}.test.ts',
+  // These mock a module, or change the environment, the timers or the terminal.
   'test/{net,tui}/**/*.test.{ts,tsx}',
   'test/engines/{docker/client,hosts/inventory,kafka/sasl,member-tracker,openstack/openstack}.test.ts',
   'test/{investigations/{daemon,model},llm/{chat-model,providers},tools/opentelemetry-docs}.test.ts',
