@@ -11,7 +11,7 @@ import type { Config } from '../config/config.ts';
 import { entityKey } from '../model/entity.ts';
 import type { Inventory } from '../model/inventory.ts';
 import { phrase, t } from '../model/messages/language.ts';
-import type { Slo } from '../model/slo.ts';
+import { isSloNamed, type Slo } from '../model/slo.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { callBudget } from '../net/call-budget.ts';
 import { readFirstInventories } from './check-members.ts';
@@ -51,7 +51,7 @@ function warning(says: string, fix: string): IntegrationCheckFinding {
 function unknownSloIds(named: readonly string[], slos: readonly Slo[]): { message: string; hint: string }[] {
   const ids = slos.map(({ id }) => id);
   return named
-    .filter((name) => !ids.some((id) => `/${id}`.endsWith(`/${name}`)))
+    .filter((name) => !ids.some((id) => isSloNamed(id, name)))
     .map((name) => ({
       message: t`the policy names the SLO ${name}, which \`slos\` does not define`,
       hint: nearestValueHint(name, ids),

@@ -12,3 +12,6 @@ export interface Slo {
   readonly target: number;
   readonly windowMs: number;
 }
+
+/** A policy may leave out the prefix of an SLO's id, such as a team's namespace. */
+export const isSloNamed = (id: string, name: string): boolean => `/${id}`.endsWith(`/${name}`);

@@ -1,6 +1,7 @@
 import { entityKey } from '../../model/entity.ts';
 import { isInstanceReady } from '../../model/inventory.ts';
 import type { RolloutHost } from '../../model/rollout.ts';
+import { isSloNamed } from '../../model/slo.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { unhealthyInstances } from '../analyze/unhealthy.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
@@ -34,7 +35,7 @@ export function patchSloProblem({
 }: PatchingContext): { readonly isMissed: boolean; readonly why: Statement } | null {
   const all = agent.analysis.slos;
   const slos =
-    settings.slos?.map((id) => all.find(({ sloId }) => `/${sloId}`.endsWith(`/${id}`)) ?? { sloId: id, good: null }) ??
+    settings.slos?.map((id) => all.find(({ sloId }) => isSloNamed(sloId, id)) ?? { sloId: id, good: null }) ??
     all.filter(({ trust }) => trust !== 'pushed');
   const slo = slos.find(({ good }) => good === false) ?? slos.find(({ good }) => good === null);
   if (slo === undefined) return null;

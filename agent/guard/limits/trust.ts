@@ -1,6 +1,7 @@
 import { actionCatalogue } from '../../../model/actions.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { isCapacityPlan } from '../../../model/plan.ts';
+import { isSloNamed } from '../../../model/slo.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { type AgentMode, agentModes, type GuardCheck } from '../../../model/verdict.ts';
 import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
@@ -124,7 +125,7 @@ export function checkErrorBudget(context: GuardContext): GuardCheck {
   const { policy, facts } = context;
   const limit = policy.limits.errorBudget;
   if (limit === undefined) return passedCheck('limits.errorBudget', statement('no-limit'));
-  const matching = facts.slos.filter(({ sloId }) => `/${sloId}`.endsWith(`/${limit.slo}`));
+  const matching = facts.slos.filter(({ sloId }) => isSloNamed(sloId, limit.slo));
   // If several SLOs match the name, use the one with the least budget left.
   const [status] = matching.toSorted((a, b) => a.budgetRatio - b.budgetRatio);
   const { slo, under: minRatio } = limit;
